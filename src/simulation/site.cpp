@@ -144,6 +144,7 @@ void SimSite::crash() {
   to_self_.clear();
   answers_.clear();
   links_.clear();
+  early_.clear();
 }
 
 void SimSite::lose_power() {
@@ -173,6 +174,10 @@ void SimSite::fail_store() {
 
 void SimSite::receive(const SiteName& from, const Message& message) {
   if (!is_up()) return;
+  if (!greeted_ && std::holds_alternative<Hello>(message)) {
+    early_.insert_or_assign(from, message);
+    return;
+  }
   if (!is_about_members(message)) note("<- " + from.value + " " + brief(message));
   dispatch([&](Now now, Effects& out) { controller_->step(now, from, message, out); });
   flush();
@@ -183,6 +188,7 @@ void SimSite::link(const SiteName& peer, bool up) {
   if (!is_up()) return;
   std::erase(links_, peer);
   if (up) links_.push_back(peer);
+  if (!up) early_.erase(peer);
   dispatch([&](Now now, Effects& out) { controller_->link(now, peer, up, out); });
   if (const auto hello = controller_->hello(); up && hello && greeted_) around_.send(name(), peer, *hello);
   flush();
@@ -222,6 +228,7 @@ void SimSite::flush() {
   if (const auto hello = controller_->hello(); hello && !greeted_) {
     greeted_ = true;
     for (const auto& peer : links_) around_.send(name(), peer, *hello);
+    for (const auto& [peer, message] : std::exchange(early_, {})) receive(peer, message);
   }
   arm();
   look_for_sign();

@@ -177,6 +177,7 @@ class SimSite {
   std::function<void()> in_next_write_;
   std::pair<Sign, std::function<void()>> ambush_;
   std::optional<bool> last_write_landed_;
+  std::map<SiteName, Message> early_;  // greetings that wait until this site is ready, as in the link actor
   bool greeted_ = false;
   std::vector<SiteName> links_;
 };
