@@ -74,11 +74,15 @@ function(hansa_library name)
   endif()
 endfunction()
 
+file(READ include/hansa/types/slurm_commands.hpp slurm_commands)
+string(REGEX MATCHALL "\"[a-z]+\"" slurm_commands "${slurm_commands}")
+string(REPLACE "\"" "" slurm_commands "${slurm_commands}")
+
 foreach(box IN ITEMS
     src/types protocol
     src/scheduling/planner src/scheduling/placement src/scheduling/policy src/simulation
     src/clock src/identity src/audit src/config src/enrolment src/store src/backup src/transport src/bundle src/staging src/backends
-    src/api src/gateway src/telemetry src/service
+    src/api src/gateway src/telemetry src/service src/home
     actors src/client src/bin)
   if(EXISTS ${CMAKE_SOURCE_DIR}/${box}/CMakeLists.txt)
     add_subdirectory(${box})

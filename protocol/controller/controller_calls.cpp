@@ -44,7 +44,7 @@ void Controller::ask(Now now, Ticket ticket, const Caller&, const GetFigures&, E
 
 void Controller::ask(Now now, Ticket ticket, const Caller&, const QuoteJob& call, Effects& out) {
   if (auto error = submission_.refuse(now, *call.request)) return reply(out, ticket, std::move(*error));
-  placement_.quotes.ask(now, ticket, placement_.eligibility.with_modules(call.request, call.modules), out);
+  placement_.quotes.ask(now, ticket, placement_.eligibility.narrowed(call.request, call.needs), out);
 }
 
 void Controller::ask(Now now, Ticket ticket, const Caller&, const TestPolicy& call, Effects& out) {

@@ -205,6 +205,7 @@ void Controller::hear_backend(Now now, const LoadReported& load, Effects& out) {
   }
   return_stuck_guests(now, options_.site, {}, host_, *parts_.planner, out);
   if (!was_open || closed_before != condition_.closed_pools) placement_.placer.look_again_at_all();
+  placement_.placer.load_changed(now);
 }
 
 // Nothing of an older store runs any more: this site may announce itself.
@@ -219,10 +220,12 @@ void Controller::step(Now now, const StagingEvent& event, Effects& out) {
   const Tally::Watch watch(tally_, out);
   placement_.speeds.hear(now, event);
   if (const auto* home = std::get_if<OutputsHome>(&event)) {
-    origin_.outputs_home(now, home->run, home->missing, out);
+    origin_.outputs_home(now, home->run, home->missing, out, home->remark);
     custody_.result_home(now, *home, out);
   } else if (const auto* checkpoint = std::get_if<CheckpointHome>(&event)) {
     origin_.step(now, *checkpoint, out);
+  } else if (const auto* folder = std::get_if<FolderRead>(&event)) {
+    origin_.step(now, *folder, out);
   } else if (const auto* progress = std::get_if<CheckpointProgress>(&event)) {
     origin_.step(now, *progress, out);
   } else {

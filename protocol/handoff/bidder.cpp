@@ -17,7 +17,12 @@ bool Bidder::is_live(const BidId& bid, const SiteName& caller) const {
 
 bool Bidder::is_for(const BidId& bid, const JobRequest& request) const {
   const auto found = live_.find(bid);
-  return found != live_.end() && *found->second.request == request;
+  if (found == live_.end()) return false;
+  const auto& called = *found->second.request;
+  if (called.home == request.home) return called == request;
+  auto without_home = request;  // as calls for bids have it
+  without_home.home = {};
+  return called == without_home;
 }
 
 bool Bidder::use_up(const BidId& bid, const SiteName& caller) {

@@ -44,7 +44,8 @@ void Host::restore(Now now, std::vector<RunRecord> records, Effects& out) {
     if (leased(run) && run.record.origin != self_ && !same_boot) run.record.lease_until = Instant{};
     if (!is_over(run.record) || run.record.stopping) {
       run.looked = false;
-      run.inputs_ready = run.record.request->bundle_bytes == 0 || handed_over || run.record.state == RunState::started;
+      run.inputs_ready = !run.record.request->has_inputs(run.record.origin == self_) || handed_over ||
+                         run.record.state == RunState::started;
       if (rule(Rule::runs_are_looked_for)) out.backend.emplace_back(LookForRun{key});
     }
     arm(now, run);

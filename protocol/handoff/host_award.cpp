@@ -77,7 +77,7 @@ void Host::take_own(Now now, const RunKey& key, const Shared<JobRequest>& reques
   run.record = {.key = key, .origin = self_, .state = RunState::confirmed, .request = request, .accepted_at = now.wall};
   run.since = now.instant;
   run.queued_at = now.instant;
-  run.inputs_ready = request->bundle_bytes == 0;
+  run.inputs_ready = !request->has_inputs(true);
   save(run, out);
   if (!run.inputs_ready) fetch_inputs(run, out);
   arm(now, run);

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "hansa/invariant.hpp"
+#include "hansa/types/job_number.hpp"
 #include "protocol/handoff/rules.hpp"
 
 namespace hansa {
@@ -22,7 +23,7 @@ bool Origin::operator==(const Origin& other) const {
 }
 
 void Origin::restore(Now now, std::vector<JobRecord> records, std::uint64_t number_floor, Effects& out) {
-  last_number_ = number_floor;
+  last_number_ = std::max(number_floor, options_.numbers_from);
   for (auto& record : records) {
     last_number_ = std::max(last_number_, record.id.number);
     if (!(record.request == last_request_)) last_request_ = record.request;
@@ -61,7 +62,12 @@ Origin::Job* Origin::find_own(const JobId& id) {
 
 std::optional<JobId> Origin::resolve(std::uint64_t number, std::int32_t task) const {
   const JobId id{.store = store_, .number = number, .task = task};
-  return jobs_.contains(id) ? std::optional(id) : std::nullopt;
+  if (jobs_.contains(id)) return id;
+  for (auto each : tasks_numbered(number)) {
+    each.store = store_;
+    if (task == JobId::no_task && slurm_number(each) == number && jobs_.contains(each)) return each;
+  }
+  return std::nullopt;
 }
 
 std::vector<JobId> Origin::take_changed() {
@@ -114,7 +120,7 @@ void Origin::index(Job& job) {
   if (!record.idempotency_key->empty())
     by_key_.emplace(record.request->user + '\n' + *record.idempotency_key, record.id);
   if (!record.array->empty()) arrays_.insert(record.id);
-  const bool final = std::holds_alternative<Ended>(record.state);
+  const bool final = is_done(record);
   if (record.id.task != JobId::no_task && !final) {
     ++array_active_[{.store = record.id.store, .number = record.id.number}];
   }
@@ -224,8 +230,14 @@ void Origin::send_duties(const Job& job, Effects& out) {
 
 void Origin::pull_outputs(const Job& job, Effects& out) {
   const auto& ended = std::get<Ended>(job.record.state);
-  out.staging.emplace_back(PullOutputs{
-      .run = {.job = job.record.id, .epoch = job.record.epoch}, .host = ended.host, .outputs = ended.outcome->outputs});
+  PullOutputs pull{
+      .run = {.job = job.record.id, .epoch = job.record.epoch}, .host = ended.host, .outputs = ended.outcome->outputs};
+  const auto& home = *job.record.request->home;
+  if (home.has_folder() && !(home.in_place && ended.host == self_)) {
+    pull.request = job.record.request;
+    pull.submitted = job.record.submitted;
+  }
+  out.staging.emplace_back(std::move(pull));
 }
 
 // A final job is kept for the history time, with its outputs home and its duties done.

@@ -44,6 +44,8 @@ struct OriginOptions {
   std::size_t array_window = 256;
   // How long a final job can be asked for.
   Duration history = std::chrono::hours(24 * 7);
+  // Jobs are numbered from behind this one.
+  std::uint64_t numbers_from = 0;
 };
 
 // Whether a site that was declared dead may come back and answer.
@@ -125,6 +127,10 @@ class Origin {
   Status release(Now now, const JobId& id, Effects& out);
   // Gives the epoch up by a human's word, though the run may be alive, and places the job again.
   Status rerun(Now now, const JobId& id, Effects& out);
+  // Stops its run, and places the job again once the host has said that the run is over.
+  Status requeue(Now now, const JobId& id, Effects& out);
+  // Of an array, all tasks that have not started.
+  Status update(Now now, const JobId& id, const JobChange& change, Effects& out);
   // A job that has ended, or an array whose tasks all have, stays so: this makes a new one of its request.
   bool has_ended(const JobId& id) const;
   Submission submission_again(const JobId& id, EncodedPayload payload, std::string idempotency_key) const;
@@ -143,6 +149,13 @@ class Origin {
   void set_reason(const JobId& id, const Reason& reason);
   // Reports the job as changed, so that whoever places jobs looks at it again.
   void look_again(const JobId& id) { touch(id); }
+
+  // --- A job's submission folder is read when the job first needs a copy of it.
+  bool folder_is_unread(const JobId& id) const;
+  // The job is reported as changed when that is over.
+  void read_folder(const JobId& id, Effects& out);
+  bool awaits_folder(const JobId& id) const;
+  void step(Now now, const FolderRead& event, Effects& out);
 
   // --- What hosts say. `from` is who sent it.
   void step(Now now, const SiteName& from, const Accepted& message, Effects& out);
@@ -173,7 +186,8 @@ class Origin {
   void host_store_changed(Now now, const SiteName& host, const StoreId& store, Effects& out);
 
   // --- Outputs of a final job are home, but for what is missing.
-  void outputs_home(Now now, const RunKey& run, const MissingResults& missing, Effects& out);
+  void outputs_home(Now now, const RunKey& run, const MissingResults& missing, Effects& out,
+                    const std::string& remark = {});
   // A state of a run's checkpoint folder is among the job's inputs by now, or never will be.
   void step(Now now, const CheckpointHome& event, Effects& out);
   void step(Now now, const CheckpointProgress& event, Effects& out);
@@ -185,7 +199,9 @@ class Origin {
   const Job* find(const JobId& id) const;
   const Jobs& jobs() const { return jobs_; }
   std::uint64_t last_number() const { return last_number_; }
+  // A number may be that of a task (job_number.hpp).
   std::optional<JobId> resolve(std::uint64_t number, std::int32_t task) const;
+  std::vector<Dependency> resolve(std::vector<Dependency> dependencies) const;
   // Pending, not held, its dependencies met, its array's limit not reached: may be placed.
   bool is_placeable(const JobId& id) const;
   // Why a pending job is not placeable; ReasonCode::none when it is.
@@ -244,6 +260,7 @@ class Origin {
   };
   std::map<JobId, Arrival> arrivals_;
   std::map<JobId, ReasonCode> withheld_;
+  std::map<JobId, std::set<JobId>> folder_waits_;  // by the job whose payload gets the files
 
   Job* find_own(const JobId& id);
   void skip_numbers(Now now, const SiteName& from, const JobId& seen, Effects& out);
@@ -314,6 +331,9 @@ class Origin {
   void end_checkpoint(Job& job, Effects& out);
   static void drop_checkpoint(const Job& job, Effects& out);
   bool is_array(const Job& job) const { return !job.record.array->empty() || has_tasks(job.record.id); }
+  const Job& folder_owner(const Job& job) const;
+  void go_without_folder(Now now, Job& job, const std::string& why, Effects& out);
+  void update_one(Now now, Job& job, const JobChange& change, Effects& out);
   void hold_one(Now now, Job& job, Effects& out);
   void release_one(Now now, Job& job, Effects& out);
   template <class Deed>
@@ -329,6 +349,10 @@ class Origin {
 const SiteName* host_of(const JobState& state);
 // Of an array that ends: that it was one is kept, and none of the tasks that it still had.
 void drop_waiting_tasks(JobRecord& record);
+// It has ended, and its results are in its submission folder, if it has one: the jobs behind it may go on.
+bool is_done(const JobRecord& record);
+// The request as it is after the change.
+JobRequest changed(JobRequest request, const JobChange& change);
 // It runs, or has ended.
 bool has_begun(const JobRecord& record);
 // Whether the job waits for what this run left at this host.

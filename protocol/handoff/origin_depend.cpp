@@ -13,10 +13,6 @@ JobId array_of(const JobId& task) {
   return {.store = task.store, .number = task.number};
 }
 
-bool is_final(const JobRecord& record) {
-  return std::holds_alternative<Ended>(record.state);
-}
-
 bool ended_well(const JobRecord& record) {
   const auto* ended = std::get_if<Ended>(&record.state);
   return ended && ended->outcome->state == FinalState::completed;
@@ -55,8 +51,15 @@ std::size_t Origin::active_tasks(const JobId& array) const {
   return found == array_active_.end() ? 0 : found->second;
 }
 
+std::vector<Dependency> Origin::resolve(std::vector<Dependency> dependencies) const {
+  for (auto& each : dependencies) {
+    if (each.job.store == store_) each.job = resolve(each.job.number, each.job.task).value_or(each.job);
+  }
+  return dependencies;
+}
+
 Status Origin::check_dependencies(const JobRequest& request) const {
-  for (const auto& dependency : request.dependencies) {
+  for (const auto& dependency : resolve(request.dependencies)) {
     if (dependency.kind == DependencyKind::singleton || find(dependency.job)) continue;
     return refusal(
         {ReasonCode::dependency_not_found, {{"job", format_job(self_, dependency.job)}, {"site", self_.value}}});
@@ -80,7 +83,7 @@ void Origin::know_singletons() {
 }
 
 void Origin::index_namesake(const Job& job) {
-  if (!knows_singletons_ || is_final(job.record)) return;
+  if (!knows_singletons_ || is_done(job.record)) return;
   const auto& request = *job.record.request;
   namesakes_.emplace(name_hash(request), job.record.id);
   if (has_singleton(request)) singletons_.emplace(name_hash(request), job.record.id);
@@ -103,7 +106,7 @@ bool Origin::is_depended_on(const JobId& id) const {
     const auto found = dependents_.find(key);
     return found != dependents_.end() && std::any_of(found->second.begin(), found->second.end(), [&](const JobId& job) {
              const auto* dependent = find(job);
-             return dependent && !is_final(dependent->record);
+             return dependent && !is_done(dependent->record);
            });
   };
   return waits_for(id) || (id.task != JobId::no_task && waits_for(array_of(id)));
@@ -125,7 +128,7 @@ Origin::DependencyState Origin::state_of(const JobRecord& record, const Dependen
     const bool is_it = other->first == dependency.job;
     const bool is_task = dependency.job.task == JobId::no_task && other->first.number == dependency.job.number;
     if (!is_it && !is_task) break;
-    waits = waits || !(dependency.from_start ? has_begun(other->second.record) : is_final(other->second.record));
+    waits = waits || !(dependency.from_start ? has_begun(other->second.record) : is_done(other->second.record));
     all_well = all_well && ended_well(other->second.record);
   }
   if (waits) return DependencyState::waiting;
@@ -141,7 +144,7 @@ Origin::DependencyState Origin::state_of_same_task(const JobRecord& record, cons
   const auto* other = find(same);
   if (!other) other = find(dependency.job);
   if (!other) return DependencyState::met;
-  if (!is_final(other->record)) return DependencyState::waiting;
+  if (!is_done(other->record)) return DependencyState::waiting;
   return ended_well(other->record) ? DependencyState::met : DependencyState::never;
 }
 

@@ -205,6 +205,8 @@ void Origin::step(Now now, const SiteName& from, const Revoked& message, Effects
 void Origin::step(Now now, const SiteName& from, const Return& message, Effects& out) {
   auto* job = find_own(message.run.job);
   if (job && standing(job->record, message.run, from) != Standing::other) {
+    const bool needs_copy = from == self_ && read_reason(message.text).code == ReasonCode::folder_not_entered;
+    if (needs_copy) job->record.request.edit().home.edit().in_place = false;
     back(now, *job, {ReasonCode::returned, {{"site", from.value}, {"why", why_returned(message)}}}, out);
   } else if (job) {
     end_duty(*job, message.run, from, out);
@@ -213,13 +215,21 @@ void Origin::step(Now now, const SiteName& from, const Return& message, Effects&
   after_disk(Rule::return_ack_waits_for_disk, out).push_back({from, ReturnAck{.run = message.run}});
 }
 
-void Origin::outputs_home(Now now, const RunKey& run, const MissingResults& missing, Effects& out) {
+void Origin::outputs_home(Now now, const RunKey& run, const MissingResults& missing, Effects& out,
+                          const std::string& remark) {
   auto* job = find_own(run.job);
   if (!job || job->record.epoch != run.epoch) return;
   auto* ended = std::get_if<Ended>(&job->record.state);
   if (!ended) return;
   if (!ended->outputs_home) {
+    const bool was_done = is_done(job->record);
     ended->outputs_home = true;
+    if (!was_done) ended_changes_others(*job);
+    if (!remark.empty()) {
+      auto& reason = ended->outcome.edit().reason;
+      reason = remark + (reason.empty() ? "" : "; ") + reason;
+      job->record.reason = reason;
+    }
     if (!missing.empty()) {
       add_missing(ended->outcome.edit(), missing);
       job->record.reason = ended->outcome->reason;

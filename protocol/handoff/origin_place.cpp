@@ -117,7 +117,7 @@ void Origin::to_ended(Now now, Job& job, Outcome outcome, const SiteName& host, 
   save(job, out);
   announce(now, job, "job_finished", std::string(to_word(std::get<Ended>(job.record.state).outcome->state)), out);
   start_changes_others(now, job);  // it may never have begun
-  ended_changes_others(job);
+  if (is_done(job.record)) ended_changes_others(job);
   arm(now, job);
   touch(job.record.id);
 }

@@ -130,10 +130,12 @@ Call& Market::open_call(Now now, Call call, Survey survey, Effects& out) {
   const auto count = static_cast<std::uint32_t>(std::max<std::size_t>(1, call.jobs.size()));
   auto patience = options_.answer_by;
   for (const auto& candidate : survey.candidates) patience = std::max(patience, 3 * candidate.option.rtt);
+  auto request = call.request;
+  if (request->unused_last_fields() == 0) request.edit().home = {};  // no bidder needs its user's folder or address
   for (const auto& candidate : survey.candidates) {
     call.asked.push_back(ask(candidate, call.quote ? 0 : count));
     out.send.push_back({candidate.option.site, CallForBids{.call = call.id,
-                                                           .request = call.request,
+                                                           .request = request,
                                                            .count = count,
                                                            .answer_by = patience - candidate.option.rtt,
                                                            .hold = !call.quote}});

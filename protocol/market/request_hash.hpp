@@ -40,6 +40,10 @@ class FieldHash {
     add(std::uint64_t{list.size()});
     for (const auto& item : list) add(item);
   }
+  template <class T>
+  void add(const Shared<T>& value) {
+    add(*value);
+  }
   template <HasFields T>
   void add(const T& value) {
     value.visit_fields([this](const auto&... field) { (this->add(field), ...); });

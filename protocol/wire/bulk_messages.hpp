@@ -123,7 +123,27 @@ struct FileData {
   bool operator==(const FileData&) const = default;
 };
 
-using BulkMessage =
-    std::variant<ChunkGet, ChunkData, ChunkMissing, LogGet, LogData, FolderGet, FolderData, FileGet, FileData>;
+// A request of a running job to the API of its origin. Answered by ApiData with the same request number.
+struct ApiGet {
+  static constexpr std::uint8_t tag = 10;
+  std::uint64_t request = 0;
+  RunKey run;
+  std::string http;
+
+  HANSA_FIELDS(request, run, http)
+  bool operator==(const ApiGet&) const = default;
+};
+
+struct ApiData {
+  static constexpr std::uint8_t tag = 11;
+  std::uint64_t request = 0;
+  std::string http;  // empty: the request has arrived, and its response follows
+
+  HANSA_FIELDS(request, http)
+  bool operator==(const ApiData&) const = default;
+};
+
+using BulkMessage = std::variant<ChunkGet, ChunkData, ChunkMissing, LogGet, LogData, FolderGet, FolderData, FileGet,
+                                 FileData, ApiGet, ApiData>;
 
 }  // namespace hansa

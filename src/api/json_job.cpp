@@ -1,6 +1,7 @@
 #include "src/api/json_job.hpp"
 
 #include <algorithm>
+#include <filesystem>
 
 #include "hansa/types/datasets.hpp"
 #include "src/api/json_fields.hpp"
@@ -207,6 +208,76 @@ Complaint read_user(const json& value, Draft& draft) {
   return {};
 }
 
+// In its shortest form: folders are compared as text.
+Complaint read_absolute_path(const json& value, std::string& into) {
+  if (auto complaint = read_text(value, into, 4'096); !complaint.empty()) return complaint;
+  const bool is_plain = into.starts_with('/') && std::filesystem::path(into).lexically_normal().string() == into;
+  return is_plain ? Complaint{} : said("must be an absolute path without '.' and '..'");
+}
+
+JobHome& home_of(Draft& draft) {
+  return draft.form.request.home.edit();
+}
+
+const FormField<Draft> folder_fields[] = {
+    {"path", [](const json& v, Draft& d) { return read_absolute_path(v, home_of(d).folder); }},
+    {"bytes", [](const json& v, Draft& d) { return read_count(v, d.form.request.bundle_bytes); }},
+    {"stays", [](const json& v, Draft& d) { return read_flag(v, home_of(d).folder_stays); }},
+};
+
+const FormField<ScriptNeeds> need_fields[] = {
+    {"paths", [](const json& v, ScriptNeeds& n) { return read_texts(v, n.paths); }},
+    {"home", [](const json& v, ScriptNeeds& n) { return read_flag(v, n.home); }},
+    {"pmi", [](const json& v, ScriptNeeds& n) { return read_flag(v, n.pmi); }},
+};
+
+// Options of sbatch that the origin acts on or repeats.
+void complete_home(JobForm& form) {
+  constexpr std::size_t bytes_max = 1'024;
+  auto home = *form.request.home;
+  const auto& passed = form.payload.passed_through;
+  const auto option = [&](const char* name) {
+    return passed.contains(name) ? passed.at(name).substr(0, bytes_max) : "";
+  };
+  home.mail_types = option("mail-type");
+  home.mail_user = option("mail-user");
+  home.command = option("command");
+  home.comment = option("comment");
+  home.billing_account = option("account");
+  home.qos = option("qos");
+  if (home.has_folder()) {
+    const auto start = option("chdir").empty() ? form.payload.workdir : option("chdir");
+    home.start_folder = start.empty() ? home.folder : (std::filesystem::path(home.folder) / start).string();
+    if (form.payload.stdout_path.empty())
+      form.payload.stdout_path = form.array.empty() ? "slurm-%j.out" : "slurm-%A_%a.out";
+    home.stdout_path = form.payload.stdout_path;
+    home.stderr_path = form.payload.stderr_path;
+    form.request.bundle_bytes = std::max<std::uint64_t>(form.request.bundle_bytes, 1);
+  } else {
+    form.request.bundle_bytes = form.payload.inputs.bytes_to_fetch();
+  }
+  if (home != *form.request.home) form.request.home = std::move(home);
+}
+
+struct ChangeDraft {
+  JobChange change;
+  Draft job;
+};
+
+const FormField<ChangeDraft> change_fields[] = {
+    {"name", [](const json& v, ChangeDraft& d) { return read_word(v, d.change.name.emplace()); }},
+    {"comment", [](const json& v, ChangeDraft& d) { return read_word(v, d.change.comment.emplace(), 1'024); }},
+    {"time_limit_s", [](const json& v, ChangeDraft& d) { return read_time_limit(v, d.change.time_limit.emplace()); }},
+    {"pools", [](const json& v, ChangeDraft& d) { return read_texts(v, d.change.pools.emplace(), 256); }},
+    {"begin_after_s", [](const json& v, ChangeDraft& d) { return read_seconds(v, d.change.begin_in.emplace()); }},
+    {"dependencies",
+     [](const json& v, ChangeDraft& d) {
+       auto complaint = read_dependencies(v, d.job);
+       d.change.dependencies = d.job.form.request.dependencies;
+       return complaint;
+     }},
+};
+
 const FormField<Draft> job_fields[] = {
     {"name", [](const json& v, Draft& d) { return read_word(v, d.form.request.name); }},
     {"user", read_user},
@@ -229,6 +300,8 @@ const FormField<Draft> job_fields[] = {
     {"arguments", [](const json& v, Draft& d) { return read_texts(v, d.form.payload.arguments, 128u << 10); }},
     {"environment", [](const json& v, Draft& d) { return read_map(v, d.form.payload.environment); }},
     {"inputs", read_inputs},
+    {"folder", [](const json& v, Draft& d) { return read_form(v, d, folder_fields); }},
+    {"needs", [](const json& v, Draft& d) { return read_form(v, d.form.needs, need_fields); }},
     {"workdir", [](const json& v, Draft& d) { return read_text(v, d.form.payload.workdir); }},
     {"outputs", [](const json& v, Draft& d) { return read_texts(v, d.form.payload.outputs); }},
     {"stdout_path", [](const json& v, Draft& d) { return read_text(v, d.form.payload.stdout_path); }},
@@ -266,6 +339,10 @@ Complaint check(const JobForm& form) {
   if (form.payload.script.empty() && form.payload.arguments.empty()) {
     return ReasonCode::nothing_to_run;
   }
+  const bool names_files =
+      !form.payload.inputs.empty() || !form.payload.outputs.empty() || !form.request.checkpoint.empty();
+  if (form.request.home->has_folder() && names_files)
+    return in_field("folder", said("can't be combined with inputs, outputs or a checkpoint"));
   if (resources.nodes == 0) return in_field("resources.nodes", ReasonCode::must_be_positive);
   if (resources.per_node.cores == 0 && resources.per_node.accelerators == 0 && resources.pflops == 0) {
     return ReasonCode::no_resources;
@@ -283,6 +360,7 @@ Result<JobForm> read_job(const json& value, const JobFormContext& context) {
   draft.form.names_time_limit = names_time_limit(value);
   if (!complaint.empty()) return wrong_body(std::move(complaint));
   add_array_variables(draft.form.array, draft.form.payload.environment);
+  complete_home(draft.form);
   return std::move(draft.form);
 }
 
@@ -290,6 +368,15 @@ Result<JobForm> parse_job(std::string_view text, const JobFormContext& context) 
   const auto value = json::parse(text, nullptr, false);
   if (value.is_discarded()) return usage_error(ReasonCode::not_json);
   return read_job(value, context);
+}
+
+Result<JobChange> parse_change(std::string_view text, const JobFormContext& context) {
+  const auto value = json::parse(text, nullptr, false);
+  if (value.is_discarded()) return usage_error(ReasonCode::not_json);
+  ChangeDraft draft{.change = {}, .job = {.form = {}, .context = context}};
+  if (auto complaint = read_form(value, draft, change_fields); !complaint.empty())
+    return wrong_body(std::move(complaint));
+  return std::move(draft.change);
 }
 
 std::vector<std::string> job_field_names() {

@@ -20,6 +20,7 @@ struct JobForm {
   bool held = false;
   bool names_time_limit = false;  // else the site sets one
   std::string idempotency_key;
+  ScriptNeeds needs;
 };
 
 // What a job's names mean here: "wujiang-1041" in a dependency is a job of this origin.
@@ -33,6 +34,8 @@ inline constexpr std::size_t idempotency_key_bytes_max = 200;
 
 Result<JobForm> read_job(const nlohmann::json& value, const JobFormContext& context);
 Result<JobForm> parse_job(std::string_view text, const JobFormContext& context);
+
+Result<JobChange> parse_change(std::string_view text, const JobFormContext& context);
 
 // What a job may say, at its top level.
 std::vector<std::string> job_field_names();

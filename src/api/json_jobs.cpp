@@ -22,6 +22,38 @@ Json request_json(const JobRequest& request) {
           {"bundle_bytes", request.bundle_bytes}};
 }
 
+// As sbatch writes them: "afterok:7,singleton".
+std::string dependencies_text(const std::vector<Dependency>& dependencies) {
+  constexpr const char* kinds[] = {"afterok", "afterany", "afternotok", "singleton"};
+  std::string text;
+  for (const auto& each : dependencies) {
+    if (!text.empty()) text += each.alternative ? '?' : ',';
+    text += each.from_start ? "after" : each.same_task ? "aftercorr" : kinds[static_cast<std::size_t>(each.kind)];
+    if (each.kind != DependencyKind::singleton) text += ":" + std::to_string(each.job.number);
+    if (each.job.task != JobId::no_task) text += "_" + std::to_string(each.job.task);
+  }
+  return text;
+}
+
+// Without what is empty.
+Json submission_json(const JobView& job) {
+  const auto& home = *job.request->home;
+  auto facts = Json::object();
+  const auto add = [&](const char* name, const std::string& text) {
+    if (!text.empty()) facts[name] = text;
+  };
+  add("folder", home.start_folder);
+  add("command", home.command);
+  add("stdout_path", home.stdout_path);
+  add("stderr_path", home.stderr_path);
+  add("comment", home.comment);
+  add("account", home.billing_account);
+  add("qos", home.qos);
+  add("dependency", dependencies_text(job.request->dependencies));
+  if (home.restarts > 0) facts["restarts"] = home.restarts;
+  return facts;
+}
+
 Json name_or_null(const SiteName& site) {
   return site.empty() ? Json() : Json(site.value);
 }
@@ -112,6 +144,8 @@ Json job_json(const JobView& job) {
             {"array_waiting", job.array_waiting},
             {"request", request_json(*job.request)}};
   view["outcome"] = job.outcome ? outcome_json(*job.outcome) : Json();
+  view["submission"] = submission_json(job);
+  view["machines"] = job.machines;
   view["checkpoint"] = checkpoint_json(*job.checkpoint);
   return view;
 }

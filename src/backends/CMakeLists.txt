@@ -2,9 +2,10 @@
 # wrapper starts in a millisecond.
 hansa_library(hansa_run_files SOURCES process/run_files.cpp process/run_signs.cpp process/run_spec.cpp process/claim.cpp
   process/process_handle.cpp process/remnants.cpp process/private_view.cpp process/search_paths.cpp
-  process/shim/run_cgroups.cpp)
+  process/user_wrapper.cpp process/shim/run_cgroups.cpp)
 hansa_library(hansa_shim_core
   SOURCES process/shim/job_launch.cpp process/shim/remains.cpp process/shim/run_guard.cpp process/shim/wrapper.cpp
+    process/shim/folder_streams.cpp process/shim/run_socket.cpp
   LINKS hansa_run_files)
 
 # The configuration checks with it which devices belong to which pool.
@@ -29,6 +30,6 @@ hansa_library(hansa_backends LIGHT
     slurm/slurm_load.cpp slurm/slurm_outlook.cpp slurm/slurm_run.cpp slurm/slurm_starts.cpp
     slurm/slurm_supervisor.cpp slurm/slurm_text.cpp
     fake/fake_backend.cpp fake/fake_commands.cpp fake/fake_machine.cpp fake/fake_run.cpp fake/fake_script.cpp
-    process/scope_queue.cpp slurm/slurm_request.cpp slurm/slurm_pools.cpp site_software.cpp
+    process/job_commands.cpp process/scope_queue.cpp slurm/slurm_request.cpp slurm/slurm_pools.cpp site_software.cpp
   LINKS hansa_types hansa_run_files hansa_accelerators hansa_cgroups
-  PRIVATE_LINKS hansa_bundle hansa_wire Threads::Threads)
+  PRIVATE_LINKS hansa_bundle hansa_shim_core hansa_wire Threads::Threads)

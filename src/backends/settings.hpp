@@ -25,7 +25,9 @@ struct BackendSettings {
 
   std::string environment_file;  // lines of bash that run before each job; empty: none
   std::string shim_path;         // empty: hansa-shim beside the running program
-  std::string run_as;            // user of the jobs; empty: nobody when started as root, else whoever started it
+  std::string commands_folder;   // first in the PATH of jobs; the backend makes it
+  std::string run_as;            // user of the jobs; empty: see resolve_account
+  std::string guest_user = "nobody";
   std::uint64_t open_files = 0;  // the soft limit of jobs, as they have it without the daemon; 0: the daemon's own
   int nice = 10;                 // of the jobs, 0–19; higher gives the daemon more room
   Duration grace = std::chrono::seconds(10);  // from TERM to KILL; longer delays cancelling and eats into leases

@@ -9,7 +9,7 @@ add_executable(hansad hansad/main.cpp hansad/daemon.cpp hansad/daemon_parts.cpp 
   hansad/preflight.cpp)
 hansa_light(hansad)
 target_compile_definitions(hansad PRIVATE HANSA_VERSION="${PROJECT_VERSION}")
-target_link_libraries(hansad PRIVATE hansa_actors hansa_audit hansa_backends hansa_clock hansa_config hansa_gateway hansa_identity
+target_link_libraries(hansad PRIVATE hansa_actors hansa_audit hansa_backends hansa_clock hansa_config hansa_gateway hansa_home hansa_identity
   hansa_placement hansa_planner hansa_staging hansa_store hansa_telemetry hansa_transport PkgConfig::SYSTEMD)
 set_target_properties(hansad PROPERTIES EXCLUDE_FROM_ALL ${HANSA_SANITIZE})  # no test starts it there
 
@@ -23,9 +23,11 @@ target_link_libraries(hansa-init PRIVATE hansa_audit hansa_backup hansa_client h
 add_executable(hansa-tls hansa_tls.cpp)  # beside hansa, which starts it for an https address
 target_link_libraries(hansa-tls PRIVATE hansa_tls_pipe)
 add_dependencies(hansa hansa-init hansa-tls)
-foreach(name IN ITEMS sbatch squeue scancel sinfo)  # Slurm's commands: the same program by other names
+file(MAKE_DIRECTORY ${CMAKE_RUNTIME_OUTPUT_DIRECTORY}/slurm)
+foreach(name IN LISTS slurm_commands)  # Slurm's commands: the same program by other names
   add_custom_command(TARGET hansa POST_BUILD
-    COMMAND ${CMAKE_COMMAND} -E create_symlink hansa $<TARGET_FILE_DIR:hansa>/hansa-${name})
+    COMMAND ${CMAKE_COMMAND} -E create_symlink hansa $<TARGET_FILE_DIR:hansa>/hansa-${name}
+    COMMAND ${CMAKE_COMMAND} -E create_symlink ../hansa $<TARGET_FILE_DIR:hansa>/slurm/${name})
 endforeach()
 
 add_custom_target(programs DEPENDS hansad hansa hansa-init hansa-tls hansa-shim)

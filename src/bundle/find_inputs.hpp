@@ -10,6 +10,7 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <functional>
 #include <map>
 #include <string>
 #include <vector>
@@ -33,6 +34,7 @@ struct InputOptions {
   LinkPolicy links = LinkPolicy::follow;
   bool strict = false;     // follow no link, and refuse instead of leaving something out
   bool may_share = false;  // small files may share chunks
+  std::function<bool(const std::string& path, bool is_folder)> stays = {};  // whatever the ignore files say
 };
 
 struct FoundInputs {

@@ -5,6 +5,7 @@
 #include <string_view>
 #include <system_error>
 
+#include "hansa/types/job_number.hpp"
 #include "src/bundle/glob.hpp"
 #include "src/bundle/manifest_check.hpp"
 #include "src/bundle/paths.hpp"
@@ -86,6 +87,39 @@ std::string expand_stream_path(const std::string& pattern, const std::function<s
     path += value;
   }
   return path;
+}
+
+std::string stream_value(char letter, const StreamFacts& facts) {
+  constexpr const char* no_task = "4294967294";  // what Slurm says when there is none
+  const auto task = facts.job.task;
+  switch (letter) {
+    case 'j':
+    case 'J':
+      return std::to_string(slurm_number(facts.job));
+    case 'A':
+      return std::to_string(facts.job.number);
+    case 'a':
+      return task < 0 ? no_task : std::to_string(task);
+    case 'b':
+      return task < 0 ? no_task : std::to_string(task % 10);
+    case 'x':
+      return without_slashes(facts.name);
+    case 'u':
+      return without_slashes(facts.user);
+    case 'N':
+      return facts.node;
+    case 'n':
+    case 't':
+      return "0";
+    case 's':
+      return "batch";
+    default:
+      return std::string{'%', letter};
+  }
+}
+
+std::string expand_stream_path(const std::string& pattern, const StreamFacts& facts) {
+  return expand_stream_path(pattern, [&](char letter) { return stream_value(letter, facts); });
 }
 
 std::string without_slashes(std::string name) {

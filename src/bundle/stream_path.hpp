@@ -15,6 +15,16 @@ namespace hansa::staging {
 // "out/%x.%4j" with what each letter stands for. As in Slurm, a backslash anywhere means that nothing is expanded.
 std::string expand_stream_path(const std::string& pattern, const std::function<std::string(char)>& value_of);
 
+// The same with what each letter means for a job's script.
+struct StreamFacts {
+  JobId job;
+  std::string name;
+  std::string user;
+  std::string node;
+};
+std::string stream_value(char letter, const StreamFacts& facts);
+std::string expand_stream_path(const std::string& pattern, const StreamFacts& facts);
+
 // A job's or user's name within a path: it makes no folders.
 std::string without_slashes(std::string name);
 

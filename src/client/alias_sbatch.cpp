@@ -1,3 +1,6 @@
+#include <filesystem>
+
+#include "hansa/types/utf8.hpp"
 #include "src/client/aliases.hpp"
 #include "src/client/sbatch_options.hpp"
 #include "src/client/submit_job.hpp"
@@ -29,6 +32,12 @@ Outcome alias_sbatch(Context& context, const Args& args) {
   });
   if (!form) return form.error();
   form->manner.numbers = true;
+  // Over TCP this folder may be on another machine than the daemon.
+  if (!form->names_files() && !context.daemon.address().socket_path.empty()) form->in_folder = true;
+  std::error_code ignored;
+  if (!rest.empty())
+    form->passed_through["command"] =
+        shown_as_utf8(std::filesystem::absolute(rest.front(), ignored).lexically_normal().string());
   if (form->stdout_path.empty()) form->stdout_path = form->array.empty() ? "slurm-%j.out" : "slurm-%A_%a.out";
   return submit_job(context, *work, *form);
 }

@@ -22,7 +22,7 @@ Result<std::vector<std::string>> jobs_of_word(const std::string& word) {
 // Of --me and --user the first counts. PENDING is all that does not run yet, as in Slurm.
 Result<JobFilter> filter_of(const Args& args) {
   for (const auto* unknown : {"account", "clusters", "interactive", "qos", "reservation", "nodelist", "wckey"}) {
-    if (args.has(unknown))
+    if (args.has(unknown) && (args.words.empty() || std::string_view(unknown) != "clusters"))
       return usage_error("--" + std::string(unknown) +
                          " is not supported: select jobs by --user, --name, --partition or --state");
   }

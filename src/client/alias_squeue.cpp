@@ -4,6 +4,7 @@
 
 #include "src/client/aliases.hpp"
 #include "src/client/formats.hpp"
+#include "src/client/job_facts.hpp"
 #include "src/client/job_list.hpp"
 #include "src/client/json_read.hpp"
 #include "src/client/slurm_format.hpp"
@@ -28,15 +29,21 @@ struct Wanted {
   std::set<std::string> users, names, pools, states, sites;
   std::vector<std::string> jobs;
   bool ended_too = false;
+  bool follows_jobs = false;  // a tool looks for its jobs in the cluster and partition that it named, wherever they run
 
   bool admits(const nlohmann::json& job) const {
     const auto in = [](const std::set<std::string>& set, const std::string& value) {
       return set.empty() || set.contains(value);
     };
     const auto host = text_of(job, "host");
-    if (!in(sites, host.empty() ? text_of(job, "origin") : host)) return false;
-    return in(users, text_of(job, "user")) && in(names, text_of(job, "name")) && in(pools, pool_of(job)) &&
-           in(states, text_of(job, "state"));
+    if (!in(sites, host.empty() ? text_of(job, "origin") : host) &&
+        !(follows_jobs && in(sites, text_of(job, "origin"))))
+      return false;
+    const auto asked = list_of(object_of(job, "request"), "pools");
+    const bool asked_for_pool =
+        follows_jobs && std::any_of(asked.begin(), asked.end(), [&](const auto& pool) { return in(pools, pool); });
+    return in(users, text_of(job, "user")) && in(names, text_of(job, "name")) &&
+           (asked_for_pool || in(pools, pool_of(job))) && in(states, text_of(job, "state"));
   }
 };
 
@@ -69,7 +76,7 @@ Result<Wanted> wanted_of(const Args& args) {
 Status add_job(Daemon& daemon, const std::string& id, const Wanted& wanted, std::vector<nlohmann::json>& jobs) {
   for (const auto* history : {"", "&history=1"}) {
     if (*history != '\0' && !wanted.ended_too) continue;
-    const auto list = list_named(daemon, id, history);
+    const auto list = list_job_or_task(daemon, id, history);
     if (!list) return list.error();
     jobs.insert(jobs.end(), list->begin(), list->end());
   }
@@ -81,7 +88,9 @@ Result<std::vector<nlohmann::json>> find_jobs(Daemon& daemon, const Wanted& want
   for (const auto& id : wanted.jobs) {
     auto added = add_job(daemon, id, wanted, jobs);
     const bool is_unknown = !added && added.error().kind == ErrorKind::not_found;
-    if (!added && !(is_unknown && wanted.jobs.size() > 1)) return added.error();  // of several, squeue shows the others
+    if (is_unknown && wanted.jobs.size() == 1)
+      return invalid_job(added.error());  // of several, squeue shows the others
+    if (!added && !is_unknown) return added.error();
   }
   const auto user = wanted.users.size() == 1 ? "&user=" + escape(*wanted.users.begin()) : std::string();
   for (const auto* history : {"", "&history=1"}) {
@@ -129,6 +138,7 @@ Outcome alias_squeue(Context& context, const Args& args) {
   if (!format) return format.error();
   auto wanted = wanted_of(args);
   if (!wanted) return wanted.error();
+  wanted->follows_jobs = context.has_slurms_name;
   if (args.has("start")) wanted->states = {"PENDING"};
   for (const auto* other : {"account", "licenses", "nodelist", "qos", "reservation"}) {
     if (args.has(other)) complain("--" + std::string(other) + " has no effect: jobs have none across sites");
@@ -137,10 +147,14 @@ Outcome alias_squeue(Context& context, const Args& args) {
   if (!jobs) return jobs.error();
   if (args.has("json")) return print(nlohmann::json{{"jobs", *jobs}}.dump() + "\n"), 0;
   sort_jobs(*jobs, split(args.last("sort").value_or(""), ','));
+  if (context.has_slurms_name && args.has("clusters") && !args.has("noheader"))
+    print("CLUSTER: " + *args.last("clusters") + "\n");
   if (!args.has("noheader")) print(format_header(*format, squeue_names()));
   const bool converts = !args.has("noconvert");
   for (const auto& job : *jobs) {
-    print(format_line(*format, [&](char letter) { return squeue_value(letter, job, converts); }));
+    print(format_line(*format, [&](char letter) {
+      return context.has_slurms_name ? strict_squeue_value(letter, job, converts) : squeue_value(letter, job, converts);
+    }));
   }
   return 0;
 }

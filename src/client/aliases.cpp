@@ -48,7 +48,7 @@ const Option squeue_options[] = {
 const Option scancel_options[] = {
     {"account", 'A', "ACCOUNT", "not supported: the command refuses it"},
     {"batch", 'b', "", "no effect"},
-    {"clusters", 'M', "SITE", "not supported: the command refuses it"},
+    {"clusters", 'M', "SITE", "no effect on named jobs; else refused"},
     {"ctld", 0, "", "no effect"},
     {"full", 'f', "", "no effect"},
     {"hurry", 'H', "", "no effect"},
@@ -90,6 +90,57 @@ const Option sinfo_options[] = {
     alias_help,
 };
 
+const Option sacct_options[] = {
+    {"accounts", 'A', "LIST", "only jobs with these accounts"},
+    {"allclusters", 'L', "", "no effect"},
+    {"allocations", 'X', "", "no line for the batch step"},
+    {"allusers", 'a', "", "the jobs of all users"},
+    {"array", 0, "", "no effect"},
+    {"brief", 'b', "", "only id, state and exit code"},
+    {"clusters", 'M', "LIST", "no effect: jobs are listed wherever they ran"},
+    {"delimiter", 0, "TEXT", "between the fields of -p and -P"},
+    {"duplicates", 'D', "", "no effect"},
+    {"endtime", 'E', "TIME", "only jobs that were submitted by then"},
+    {"fields", 0, "LIST", "the same as --format"},
+    {"format", 'o', "LIST", "columns, each with a width if you like: JobID,State%20"},
+    {"helpformat", 'e', "", "list the columns"},
+    {"jobs", 'j', "LIST", "only these jobs"},
+    {"local", 0, "", "no effect"},
+    {"long", 'l', "", "more columns"},
+    {"name", 0, "LIST", "only jobs of these names"},
+    {"noconvert", 0, "", "no effect"},
+    {"noheader", 'n', "", "print no header"},
+    {"parsable", 'p', "", "end each field with a bar"},
+    {"parsable2", 'P', "", "put a bar between fields"},
+    {"partition", 'r', "LIST", "only jobs in these pools"},
+    {"starttime", 'S', "TIME", "only jobs that had not ended by then (default: midnight)"},
+    {"state", 's', "LIST", "only jobs in these states"},
+    {"truncate", 'T', "", "no effect"},
+    {"units", 0, "UNIT", "memory in K, M or G"},
+    {"user", 'u', "LIST", "only jobs of these users (default: yours)"},
+    alias_help,
+};
+const Option scontrol_options[] = {
+    {"all", 'a', "", "no effect"},
+    {"clusters", 'M', "LIST", "no effect"},
+    {"details", 'd', "", "no effect"},
+    {"local", 0, "", "no effect"},
+    {"oneliner", 'o', "", "one line for each record"},
+    {"quiet", 'Q', "", "no effect"},
+    alias_help,
+};
+const Option sacctmgr_options[] = {
+    {"associations", 's', "", "no effect"},
+    {"immediate", 'i', "", "no effect"},
+    {"noheader", 'n', "", "print no header"},
+    {"parsable", 'p', "", "end each field with a bar"},
+    {"parsable2", 'P', "", "put a bar between fields"},
+    {"quiet", 'Q', "", "no effect"},
+    {"readonly", 'r', "", "no effect"},
+    alias_help,
+};
+const Option seff_options[] = {alias_help};
+
 const Verb table_of_aliases[] = {
     {.name = "sbatch",
      .summary = "submit a script, as sbatch does",
@@ -127,6 +178,61 @@ const Verb table_of_aliases[] = {
      .examples = "  hansa-sinfo\n  hansa-sinfo -h -p a100 -o '%D %t %N'\n",
      .options = sinfo_options,
      .run = alias_sinfo,
+     .is_alias = true},
+    {.name = "srun",
+     .summary = "start the tasks of a step, as srun does",
+     .usage = "[options] COMMAND [arguments]",
+     .examples = "  hansa-srun -n 4 -l hostname\n  hansa-srun -c 8 -t 30 --pty bash\n",
+     .options = {},
+     .run = alias_srun,
+     .words = Words::raw,
+     .further = "Outside a job it first gets an allocation at this site. docs/sbatch.md lists the options.\n",
+     .is_alias = true},
+    {.name = "salloc",
+     .summary = "get an allocation at this site, as salloc does",
+     .usage = "[options] [COMMAND [arguments]]",
+     .examples = "  hansa-salloc -n 4 -t 30\n",
+     .options = {},
+     .run = alias_salloc,
+     .words = Words::raw,
+     .further = "It takes the options of sbatch. The allocation ends with COMMAND, by default your shell.\n",
+     .is_alias = true},
+    {.name = "sacct",
+     .summary = "list jobs, ended ones too, as sacct does",
+     .usage = "[options]",
+     .examples = "  hansa-sacct -j 1042 -o JobID,State,Elapsed,MaxRSS\n",
+     .options = sacct_options,
+     .run = alias_sacct,
+     .is_alias = true},
+    {.name = "scontrol",
+     .summary = "show and change jobs, as scontrol does",
+     .usage = "show job|node|partition|hostnames|config [NAME]\n       hansa-scontrol hold|release|requeue ID…\n       "
+              "hansa-scontrol update JobId=ID NAME=VALUE…",
+     .examples = "  hansa-scontrol show job 1042\n  hansa-scontrol update JobId=1042 TimeLimit=2:00:00\n",
+     .options = scontrol_options,
+     .run = alias_scontrol,
+     .is_alias = true},
+    {.name = "seff",
+     .summary = "show how well a job used its cores and memory",
+     .usage = "ID",
+     .examples = "  hansa-seff 1042\n",
+     .options = seff_options,
+     .run = alias_seff,
+     .is_alias = true},
+    {.name = "sacctmgr",
+     .summary = "show clusters and users, as sacctmgr does",
+     .usage = "show cluster|user|association|account|qos [format=LIST]",
+     .examples = "  hansa-sacctmgr -nP show cluster format=Cluster\n",
+     .options = sacctmgr_options,
+     .run = alias_sacctmgr,
+     .is_alias = true},
+    {.name = "sstat",
+     .summary = "list the steps of running jobs, as sstat does",
+     .usage = "-j ID [options]",
+     .examples = "  hansa-sstat -j 1042 -o JobID,NTasks\n",
+     .options = sacct_options,
+     .run = alias_sstat,
+     .further = "Use is measured when a job ends: until then these columns are empty.\n",
      .is_alias = true},
 };
 
@@ -185,8 +291,7 @@ std::string_view compact_state(std::string_view state) {
 }
 
 std::string_view full_state(std::string_view word) {
-  std::string capitals(word);
-  std::transform(word.begin(), word.end(), capitals.begin(), [](unsigned char c) { return std::toupper(c); });
+  const auto capitals = in_capitals(word);
   for (const auto& words : state_words) {
     if (words.full == capitals || words.compact == capitals) return words.full;
   }

@@ -1,7 +1,7 @@
-// hansa-sbatch, hansa-squeue, hansa-scancel, hansa-sinfo: links to hansa, for hands and tools that know Slurm.
+// hansa-sbatch, hansa-squeue and their like: links to hansa, for hands and tools that know Slurm.
 //
 // They take what users of those commands give and print what those expect: numbers for jobs, Slurm's columns, exit code
-// 1 for every error. The link may also be called sbatch, squeue, scancel or sinfo. docs/sbatch.md says what differs.
+// 1 for every error. The link may also have Slurm's plain name. docs/sbatch.md says what differs.
 #pragma once
 
 #include <span>
@@ -12,6 +12,9 @@
 #include "src/client/verbs.hpp"
 
 namespace hansa::client {
+
+// The release whose answers they give.
+inline constexpr std::string_view slurm_version = "22.05.8";
 
 std::span<const Verb> aliases();
 // By the name under which the program was started, with or without a folder; null for hansa itself.
@@ -28,5 +31,12 @@ Outcome alias_sbatch(Context&, const Args&);
 Outcome alias_squeue(Context&, const Args&);
 Outcome alias_scancel(Context&, const Args&);
 Outcome alias_sinfo(Context&, const Args&);
+Outcome alias_srun(Context&, const Args&);
+Outcome alias_salloc(Context&, const Args&);
+Outcome alias_sacct(Context&, const Args&);
+Outcome alias_scontrol(Context&, const Args&);
+Outcome alias_seff(Context&, const Args&);
+Outcome alias_sacctmgr(Context&, const Args&);
+Outcome alias_sstat(Context&, const Args&);
 
 }  // namespace hansa::client

@@ -5,7 +5,6 @@
 #include <netinet/tcp.h>
 #include <spawn.h>
 #include <sys/socket.h>
-#include <sys/un.h>
 #include <unistd.h>
 
 #include <cerrno>
@@ -15,6 +14,7 @@
 #include <thread>
 
 #include "src/client/helper.hpp"
+#include "src/os/unix_socket.hpp"
 
 extern char** environ;
 
@@ -24,19 +24,7 @@ namespace {
 constexpr auto start_takes_max = std::chrono::seconds(5);
 
 int open_unix_now(const std::string& path) {
-  sockaddr_un address{};
-  address.sun_family = AF_UNIX;
-  if (path.size() >= sizeof address.sun_path) {
-    errno = ENAMETOOLONG;
-    return -1;
-  }
-  std::memcpy(address.sun_path, path.data(), path.size());
-  const int fd = socket(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0);
-  if (fd >= 0 && connect(fd, reinterpret_cast<sockaddr*>(&address), sizeof address) == 0) return fd;
-  const int why = errno;
-  if (fd >= 0) close(fd);
-  errno = why;
-  return -1;
+  return unix_socket_at(path, ::connect).release();
 }
 
 // A daemon that was started a moment ago has no socket yet, or is only about to listen at it. Where neither a socket

@@ -297,4 +297,10 @@ std::string format_bytes(double bytes) {
   return text;
 }
 
+std::string in_capitals(std::string_view text) {
+  std::string capitals(text);
+  for (auto& c : capitals) c = c >= 'a' && c <= 'z' ? static_cast<char>(c - 'a' + 'A') : c;
+  return capitals;
+}
+
 }  // namespace hansa::client

@@ -127,6 +127,7 @@ Result<nlohmann::json> list_named(Daemon& daemon, const std::string& id, const s
   for (const auto& item : *all) {
     const auto each = text_of(item, "id");
     if (each == name || each.starts_with(name + "_")) jobs.push_back(item);
+    if (each == name) jobs.back()["machines"] = text_of(*job, "machines");
   }
   return jobs;
 }

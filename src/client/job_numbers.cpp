@@ -2,41 +2,16 @@
 
 #include <nlohmann/json.hpp>
 
+#include "hansa/types/job_number.hpp"
 #include "src/bundle/stream_path.hpp"
 #include "src/client/json_read.hpp"
 
 namespace hansa::client {
 namespace {
 
-constexpr std::uint64_t task_numbers = 10'000'000;
-constexpr const char* no_task = "4294967294";  // what Slurm says when there is none
-
-std::string value_of(char letter, const nlohmann::json& job) {
-  const auto task = text_of(job, "task");
-  switch (letter) {
-    case 'j':
-    case 'J':
-      return slurm_job_id(job);
-    case 'A':
-      return slurm_array_job_id(job);
-    case 'a':
-      return task.empty() ? no_task : task;
-    case 'b':
-      return task.empty() ? no_task : std::to_string(std::stoull(task) % 10);
-    case 'x':
-      return staging::without_slashes(text_of(job, "name"));
-    case 'u':
-      return staging::without_slashes(text_of(job, "user"));
-    case 'N':
-      return first_node(job);
-    case 'n':
-    case 't':
-      return "0";
-    case 's':
-      return "batch";
-    default:
-      return std::string{'%', letter};
-  }
+JobId id_of(const nlohmann::json& job) {
+  return {.number = static_cast<std::uint64_t>(number_of(job, "number")),
+          .task = static_cast<std::int32_t>(number_of(job, "task", -1))};
 }
 
 }  // namespace
@@ -49,9 +24,7 @@ std::string first_node(const nlohmann::json& job) {
 }
 
 std::string slurm_job_id(const nlohmann::json& job) {
-  const auto number = static_cast<std::uint64_t>(number_of(job, "number"));
-  const auto task = number_of(job, "task", -1);
-  return std::to_string(task < 0 ? number : number * task_numbers + static_cast<std::uint64_t>(task));
+  return std::to_string(slurm_number(id_of(job)));
 }
 
 std::string slurm_array_job_id(const nlohmann::json& job) {
@@ -67,7 +40,8 @@ std::string slurm_shown_id(const nlohmann::json& job) {
 }
 
 std::string expand_file_name(const std::string& pattern, const nlohmann::json& job) {
-  return staging::expand_stream_path(pattern, [&](char letter) { return value_of(letter, job); });
+  return staging::expand_stream_path(pattern,
+                                     {id_of(job), text_of(job, "name"), text_of(job, "user"), first_node(job)});
 }
 
 }  // namespace hansa::client

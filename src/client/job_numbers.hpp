@@ -1,8 +1,4 @@
-// Jobs by the numbers that Slurm's users know them by.
-//
-// A job's id here is its site and a number, a task's the array's number and its index: wujiang-1042_7. What Slurm calls
-// the job id of a task is a number of its own, which scripts take for names of files and ports: the array's number
-// times ten million and the index. The process backend tells a job the same (SLURM_JOB_ID).
+// Jobs by the numbers that Slurm's users know them by (hansa/types/job_number.hpp).
 #pragma once
 
 #include <nlohmann/json_fwd.hpp>

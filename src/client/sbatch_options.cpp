@@ -115,9 +115,8 @@ Status apply_known(const SbatchOption& option, const std::string& value, SubmitF
     case SbatchFate::slurm_only:
       give_to_slurm(name, value, form);
       break;
-    case SbatchFate::named_only:
+    case SbatchFate::carried:
       form.passed_through[name] = value;
-      leave_out("--" + name, form);
       break;
     case SbatchFate::unsupported:
       leave_out("--" + name, form);
@@ -216,8 +215,13 @@ std::string describe_limited_options(const SubmitForm& form) {
     names.push_back("--" + name + (passed->second.empty() ? "" : "=" + passed->second));
   }
   auto some = joined("only hosts that run Slurm apply", names);
-  if (const auto folder = form.passed_through.find("chdir"); folder != form.passed_through.end())
+  if (const auto folder = form.passed_through.find("chdir"); folder != form.passed_through.end() && !form.in_folder)
     some += std::string(some.empty() ? "" : "; ") + "only hosts that have the folder apply --chdir=" + folder->second;
+  names.clear();
+  for (const std::string name : {"account", "qos"}) {
+    if (form.passed_through.contains(name) && !form.manner.parsable) names.push_back("--" + name);
+  }
+  if (!names.empty()) some += (some.empty() ? "" : "; ") + joined("only this site's own Slurm applies", names);
   const auto none = joined("no host applies", form.left_out);
   return some + (some.empty() || none.empty() ? "" : "; ") + none;
 }

@@ -48,13 +48,29 @@ Status sbatch_accelerators(const std::string& value, SubmitForm& form) {
   return sbatch_gpus(value, Field, form);
 }
 
+// Each line adds its types to those before, as in Slurm.
+Status sbatch_mail_type(const std::string& value, SubmitForm& form) {
+  constexpr std::string_view sent = ",BEGIN,END,FAIL,REQUEUE,ALL,TIME_LIMIT,ARRAY_TASKS,";
+  auto& types = form.passed_through["mail-type"];
+  for (const auto& type : split(in_capitals(value), ',')) {
+    if (sent.find("," + type + ",") != std::string_view::npos) {
+      types += (types.empty() ? "" : ",") + type;
+    } else if (type == "NONE") {
+      types.clear();
+    } else {
+      leave_out("--mail-type=" + type, form);
+    }
+  }
+  return success();
+}
+
 Status sbatch_wrap(const std::string& value, SubmitForm& form) {
   form.manner.wrap = value;
   return success();
 }
 
 const SbatchOption table_of_sbatch[] = {
-    {"account", 'A', needed, named_only},
+    {"account", 'A', needed, carried},
     {"acctg-freq", 0, needed, unsupported},
     {"array", 'a', needed, honoured, sbatch_array},
     {"batch", 0, needed, unsupported},
@@ -65,7 +81,7 @@ const SbatchOption table_of_sbatch[] = {
     {"cluster", 0, needed, unsupported},
     {"cluster-constraint", 0, needed, unsupported},
     {"clusters", 'M', needed, unsupported},
-    {"comment", 0, needed, ignored},
+    {"comment", 0, needed, carried},
     {"consolidate-segments", 0, none, unsupported, nullptr, true},
     {"constraint", 'C', needed, honoured, sbatch_constraint},
     {"container", 0, needed, unsupported},
@@ -107,8 +123,8 @@ const SbatchOption table_of_sbatch[] = {
     {"job-name", 'J', needed, honoured, sbatch_text<&SubmitForm::name>},
     {"kill-on-invalid-dep", 0, needed, unsupported},
     {"licenses", 'L', needed, slurm_only},
-    {"mail-type", 0, needed, unsupported},
-    {"mail-user", 0, needed, unsupported},
+    {"mail-type", 0, needed, honoured, sbatch_mail_type},
+    {"mail-user", 0, needed, carried},
     {"mcs-label", 0, needed, unsupported},
     {"mem", 0, needed, honoured, sbatch_memory},
     {"mem-bind", 0, needed, slurm_only},
@@ -129,7 +145,7 @@ const SbatchOption table_of_sbatch[] = {
     {"ntasks-per-socket", 0, needed, slurm_only},
     {"ntasks-per-tres", 0, needed, honoured, sbatch_count<&SubmitForm::tasks_per_gpu>},
     {"oom-kill-step", 0, optional, unsupported, nullptr, true},
-    {"open-mode", 0, needed, unsupported},
+    {"open-mode", 0, needed, carried},
     {"output", 'o', needed, honoured, sbatch_text<&SubmitForm::stdout_path>},
     {"overcommit", 'O', none, unsupported},
     {"oversubscribe", 's', none, unsupported},
@@ -140,7 +156,7 @@ const SbatchOption table_of_sbatch[] = {
     {"priority", 0, needed, unsupported},
     {"profile", 0, needed, unsupported},
     {"propagate", 0, optional, ignored},
-    {"qos", 'q', needed, named_only},
+    {"qos", 'q', needed, carried},
     {"quiet", 'Q', none, honoured, sbatch_manner<&SubmitManner::quiet>},
     {"reboot", 0, none, unsupported},
     {"requeue", 0, none, honoured, sbatch_flag<&SubmitForm::requeue>},

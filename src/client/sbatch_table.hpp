@@ -15,7 +15,7 @@ enum class SbatchValue { none, needed, optional };  // optional: only as in --na
 enum class SbatchFate {
   honoured,     // means the same everywhere
   slurm_only,   // a host that runs Slurm applies it, others can't
-  named_only,   // no host applies it, but it is told in the job's environment
+  carried,      // the job carries it as it was typed, for the daemon that acts on it
   unsupported,  // no host applies it
   ignored,      // changes nothing that matters here
 };

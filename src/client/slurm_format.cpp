@@ -66,7 +66,7 @@ Result<LineFormat> parse_long_format(std::string_view text, std::span<const Form
     field.right = width.starts_with('.');
     if (field.right) width.remove_prefix(1);
     field.width = take_number(width);
-    if (field.width == 0) field.width = width_usual;
+    if (colon == std::string::npos) field.width = width_usual;
     field.before = std::exchange(format.behind, std::string(width));  // what is left stands behind the field
     const auto name = in_lower_case(item.substr(0, colon));
     const auto known = std::find_if(names.begin(), names.end(), [&](const auto& n) { return n.long_name == name; });

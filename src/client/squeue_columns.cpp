@@ -7,6 +7,8 @@
 
 #include "src/client/aliases.hpp"
 #include "src/client/formats.hpp"
+#include "src/client/host_list.hpp"
+#include "src/client/job_facts.hpp"
 #include "src/client/job_list.hpp"
 #include "src/client/job_numbers.hpp"
 #include "src/client/json_read.hpp"
@@ -23,7 +25,7 @@ constexpr FormatName names[] = {
     {'P', "PARTITION", "partition"},
     {'j', "NAME", "name"},
     {'u', "USER", "username"},
-    {'U', "USER", ""},
+    {'U', "USER", "userid"},
     {'a', "ACCOUNT", "account"},
     {'q', "QOS", "qos"},
     {'t', "ST", "statecompact"},
@@ -54,6 +56,24 @@ constexpr FormatName names[] = {
     {'f', "FEATURES", "feature"},
     {'g', "GROUP", "groupname"},
     {'Y', "SCHEDNODES", "schednodes"},
+    {'d', "MIN_TMP_DISK", "mintmpdisk"},
+    {'G', "GROUP", "groupid"},
+    {'H', "SOCKETS_PER_NODE", "sockets"},
+    {'I', "CORES_PER_SOCKET", "cores"},
+    {'J', "THREADS_PER_CORE", "threads"},
+    {'n', "REQ_NODES", "reqnodes"},
+    {'O', "CONTIGUOUS", "contiguous"},
+    {'w', "WCKEY", "wckey"},
+    {'W', "LICENSES", "licenses"},
+    {'x', "EXC_NODES", "excnodes"},
+    {'X', "CORE_SPEC", "corespec"},
+    {'y', "NICE", "nice"},
+    {'z', "S:C:T", "sct"},
+    {'!', "TRES_ALLOC", "tres-alloc"},
+    {'>', "STDOUT", "stdout"},
+    {'<', "STDERR", "stderr"},
+    {'@', "CLUSTER", "cluster"},
+    {'#', "EXIT_CODE", "exit_code"},
 };
 
 constexpr std::string_view not_here = "N/A";
@@ -82,12 +102,6 @@ std::string reason_of_job(const nlohmann::json& job) {
   const auto reason = text_of(job, "reason");
   if (reason.empty()) return "None";
   return reason == "Held" ? "JobHeldUser" : reason;
-}
-
-double run_seconds(const nlohmann::json& job) {
-  if (has_run(job)) return number_of(job["outcome"], "elapsed_s");
-  const auto started = parse_utc(text_of(job, "started"));
-  return started ? std::max(0.0, static_cast<double>(std::time(nullptr)) - *started) : 0;
 }
 
 // Of "3", "3-5", "node7" or "node[1-3]".
@@ -154,6 +168,16 @@ std::string end_of(const nlohmann::json& job) {
   return with_t(show_time(*started + number_of(job, "time_limit_s")));
 }
 
+std::string submitted_with(char letter, const nlohmann::json& job) {
+  constexpr std::pair<char, const char*> facts[] = {
+      {'a', "Account"},   {'q', "QOS"},    {'k', "Comment"}, {'o', "Command"}, {'Z', "WorkDir"}, {'E', "Dependency"},
+      {'!', "AllocTRES"}, {'>', "StdOut"}, {'<', "StdErr"},  {'@', "Cluster"}, {'#', "ExitCode"}};
+  const auto* known =
+      std::find_if(std::begin(facts), std::end(facts), [&](const auto& fact) { return fact.first == letter; });
+  const auto text = known == std::end(facts) ? "" : job_fact(known->second, job);
+  return text.empty() ? std::string(not_here) : text;
+}
+
 std::string start_of(const nlohmann::json& job) {
   return slurm_time_text(text_of(job, waits(job) ? "expected_start" : "started"));
 }
@@ -218,8 +242,24 @@ std::string squeue_value(char letter, const nlohmann::json& job, bool converts) 
     case 'Q':
       return "1";
     default:
-      return std::string(not_here);
+      return submitted_with(letter, job);
   }
+}
+
+double run_seconds(const nlohmann::json& job) {
+  if (has_run(job)) return number_of(job["outcome"], "elapsed_s");
+  const auto started = parse_utc(text_of(job, "started"));
+  return started ? std::max(0.0, static_cast<double>(std::time(nullptr)) - *started) : 0;
+}
+
+std::string strict_squeue_value(char letter, const nlohmann::json& job, bool converts) {
+  if (letter == 'N' || (letter == 'R' && !waits(job))) return node_list_of(job);
+  if (letter == 'B') {
+    const auto hosts = expand_host_list(node_list_of(job));
+    return hosts && !hosts->empty() ? hosts->front() : "n/a";
+  }
+  if (letter == 't') return std::string(compact_state(slurm_state_of(job)));
+  return letter == 'T' ? slurm_state_of(job) : squeue_value(letter, job, converts);
 }
 
 }  // namespace hansa::client

@@ -78,6 +78,7 @@ struct SubmitForm {
   std::uint64_t begin_after_s = 0;  // from now on
   bool held = false;
 
+  bool in_folder = false;  // the current one, as with sbatch
   std::vector<std::string> inputs;
   std::string workdir;
   std::string links;    // follow, keep or skip; empty: follow
@@ -90,8 +91,10 @@ struct SubmitForm {
   std::map<std::string, std::string> passed_through;  // what only some hosts need to know
   std::map<std::string, std::string> as_typed;        // options that sbatch repeats to the job in its variables
   std::set<std::string> slurm_only;   // of those passed through, the options that only hosts with Slurm apply
-  std::vector<std::string> left_out;  // options that no host applies: "--mail-type"
+  std::vector<std::string> left_out;  // options that no host applies: "--nice"
   SubmitManner manner;
+
+  bool names_files() const { return !inputs.empty() || !workdir.empty() || !outputs.empty() || !checkpoint.empty(); }
 };
 
 // Of the command line and of #HANSA lines.

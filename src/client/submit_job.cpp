@@ -17,6 +17,7 @@
 #include "src/client/quote_table.hpp"
 #include "src/client/sbatch_options.hpp"
 #include "src/client/submit_files.hpp"
+#include "src/client/submit_folder.hpp"
 #include "src/client/submit_json.hpp"
 
 extern char** environ;
@@ -143,10 +144,17 @@ Outcome tell_submitted(Context& context, const SubmitForm& form, const Reply& re
   return wait_for(context.daemon, id);
 }
 
-Outcome ask_quote(Context& context, const SubmitManner& manner, const std::string& body) {
-  const auto quote = context.daemon.ask({.method = "POST", .target = "/v1/jobs?test_only=1", .body = body});
-  if (!quote) return quote.error();
-  return manner.numbers ? say_quote(quote->body) : print_quote(quote->body, manner.json, context.coloured);
+// A daemon of release 0.1.0 knows no submission folders, and says so.
+Result<Reply> post_job(Daemon& daemon, Json job, const SubmitManner& manner) {
+  const Ask ask{.method = "POST",
+                .target = manner.test_only ? "/v1/jobs?test_only=1" : "/v1/jobs",
+                .json = &job,
+                .idempotency_key = manner.idempotency_key.empty() ? random_key() : manner.idempotency_key};
+  auto reply = daemon.ask(ask);
+  if (reply || reply.error().kind != ErrorKind::usage || job.erase("folder") + job.erase("needs") == 0) return reply;
+  const auto version = daemon.ask({.target = "/v1/version"});
+  const bool is_older = version && text_of(nlohmann::json::parse(version->body, nullptr, false), "version") == "0.1.0";
+  return is_older ? daemon.ask(ask) : reply;
 }
 
 // What a script may have at most, and a little more when it has more: a pipe doesn't tell its size beforehand.
@@ -244,25 +252,35 @@ Result<SubmitForm> gather_form(const Work& work, const std::function<Status(Subm
   return form;
 }
 
-Outcome submit_job(Context& context, const Work& work, SubmitForm form) {
+Result<Reply> send_job(Context& context, const Work& work, SubmitForm form) {
+  if (form.in_folder && form.names_files())
+    return usage_error("--in-place can't be combined with --input, --workdir, --output or --checkpoint");
   if (auto checked = check_streams(form); !checked) return checked.error();
   const auto shape = shape_of(form);
   if (!shape) return shape.error();
   if (const auto warning = describe_limited_options(form); !warning.empty()) complain(warning);
   tell_what_stays(form);
+  const SubmitFolder folder(work, form);
   auto bundle = pack_bundle(context.daemon, form);
   if (!bundle) return bundle.error();
   if (auto fits = fit_into_message(*bundle, text_bytes(work, form)); !fits) return fits.error();
-  const auto body = context.daemon.write(job_json(work, form, *shape, *bundle));
-  if (!body) return body.error();
-  const auto& manner = form.manner;
-  if (manner.test_only) return ask_quote(context, manner, *body);
-  if (auto sent = upload(context.daemon, *bundle); !sent) return sent.error();
-  const auto key = manner.idempotency_key.empty() ? random_key() : manner.idempotency_key;
-  const auto reply =
-      context.daemon.ask({.method = "POST", .target = "/v1/jobs", .body = *body, .idempotency_key = key});
+  auto job = job_json(work, form, *shape, *bundle);
+  folder.add_to(job);
+  if (!form.manner.test_only && !bundle->manifest.empty()) {
+    if (const auto body = context.daemon.write(job); !body) return body.error();
+    if (auto sent = upload(context.daemon, *bundle); !sent) return sent.error();
+  }
+  auto reply = post_job(context.daemon, std::move(job), form.manner);
+  if (reply) folder.tell(nlohmann::json::parse(reply->body, nullptr, false), form.manner);
+  return reply;
+}
+
+Outcome submit_job(Context& context, const Work& work, const SubmitForm& form) {
+  const auto reply = send_job(context, work, form);
   if (!reply) return reply.error();
-  return tell_submitted(context, form, *reply);
+  const auto& manner = form.manner;
+  if (!manner.test_only) return tell_submitted(context, form, *reply);
+  return manner.numbers ? say_quote(reply->body) : print_quote(reply->body, manner.json, context.coloured);
 }
 
 }  // namespace hansa::client

@@ -27,6 +27,8 @@ Work wrapped_command(const std::string& command);
 // #SBATCH lines, then SBATCH_ variables, then #HANSA lines, then what `command_line` adds.
 Result<SubmitForm> gather_form(const Work& work, const std::function<Status(SubmitForm&)>& command_line);
 
-Outcome submit_job(Context& context, const Work& work, SubmitForm form);
+// Prints warnings only.
+Result<Reply> send_job(Context& context, const Work& work, SubmitForm form);
+Outcome submit_job(Context& context, const Work& work, const SubmitForm& form);
 
 }  // namespace hansa::client

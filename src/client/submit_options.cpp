@@ -168,6 +168,8 @@ const SubmitOption settings[] = {
      [](const std::string& v, SubmitForm& f) {
        return one_of(v, {"follow", "keep", "skip"}, f.links);
      }},
+    {{"in-place", 0, "", "start in the current folder and leave the results there, as sbatch does"},
+     [](const std::string&, SubmitForm& f) { return f.in_folder = true, success(); }},
     {{"strict", 0, "",
       "refuse the submission if a link would be followed or a file left out, other than by .hansaignore"},
      [](const std::string&, SubmitForm& f) { return f.strict = true, success(); }},

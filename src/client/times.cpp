@@ -135,6 +135,8 @@ Result<std::int64_t> parse_moment(std::string_view text, std::int64_t now_s) {
 }
 
 std::string user_name() {
+  const char* of_job = std::getenv("HANSA_JOB_USER");
+  if (of_job != nullptr) return of_job;
   const auto mine = std::to_string(geteuid());
   std::ifstream passwd("/etc/passwd");
   for (std::string line; std::getline(passwd, line);) {

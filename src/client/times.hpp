@@ -21,7 +21,8 @@ std::string show_moment(double unix_s);
 // time zone, with "Z" or "+08:00" behind it in that one; "03:00" the next time; "+2h" from now.
 Result<std::int64_t> parse_moment(std::string_view text, std::int64_t now_s);
 
-// $USER, $LOGNAME, or as /etc/passwd has it. (A static program asks no directory; the daemon knows better anyway.)
+// In a job its user at the origin; else $USER, $LOGNAME, or as /etc/passwd has it. (A static program asks no directory;
+// the daemon knows better anyway.)
 std::string user_name();
 
 }  // namespace hansa::client

@@ -23,6 +23,7 @@ Outcome create_token(Context& context, const Args& args) {
   if (!args.has("user")) return usage_error("--user NAME is missing: name the user of the token");
   nlohmann::ordered_json wanted{{"user", *args.last("user")}};
   if (const auto role = args.last("role")) wanted["role"] = *role;
+  if (const auto account = args.last("account")) wanted["account"] = *account;
   if (const auto expires = args.last("expires")) {
     const auto seconds = parse_expiry(*expires);
     if (!seconds) return seconds.error();

@@ -119,6 +119,7 @@ const Option policy_options[] = {
 
 const Option token_options[] = {
     {"user", 'u', "NAME", "create: the user of the token"},
+    {"account", 0, "NAME", "create: the local account under which its jobs run at this site (only root)"},
     {"role", 0, "ROLE", "create: reader, user (default) or operator"},
     {"expires", 0, "TIME", "create: how long the token is valid: 12h, 30d (default), at most 366d"},
     json_option,
@@ -311,7 +312,7 @@ Result<Args> args_of(const Verb& verb, const std::vector<std::string>& arguments
   return args;
 }
 
-int run_verb(const Verb& verb, std::vector<std::string> arguments) {
+int run_verb(const Verb& verb, std::vector<std::string> arguments, bool has_slurms_name = false) {
   const auto args = args_of(verb, arguments);
   if (!args) return fail(args.error(), &verb);
   if (args->has("help")) {
@@ -321,7 +322,8 @@ int run_verb(const Verb& verb, std::vector<std::string> arguments) {
   auto address = find_daemon(environment("HANSA_SOCKET"), environment("HANSA_URL"), environment("HANSA_TOKEN"));
   if (!address) return fail(address.error());
   Daemon daemon(std::move(*address), &*args);
-  Context context{.daemon = daemon, .coloured = wants_colour(), .all = std::move(arguments)};
+  Context context{
+      .daemon = daemon, .coloured = wants_colour(), .all = std::move(arguments), .has_slurms_name = has_slurms_name};
   const auto outcome = verb.run(context, *args);
   if (std::fflush(stdout) != 0) return fail(internal_error("the answer could not be written to standard output"));
   return outcome ? *outcome : fail(outcome.error(), &verb);
@@ -400,9 +402,11 @@ namespace {
 
 int run_named(std::string_view program, const std::vector<std::string>& arguments) {
   if (const auto* alias = find_alias(program)) {
-    speaker = command_of(*alias);
+    const bool has_slurms_name = !program.ends_with(command_of(*alias));
+    speaker = has_slurms_name ? std::string(alias->name) : command_of(*alias);
     const bool asks_version = arguments.size() == 1 && (arguments[0] == "--version" || arguments[0] == "-V");
-    return asks_version ? (print(speaker + " " HANSA_VERSION "\n"), 0) : run_verb(*alias, arguments);
+    if (!asks_version) return run_verb(*alias, arguments, has_slurms_name);
+    return print(has_slurms_name ? "slurm " + std::string(slurm_version) + "\n" : speaker + " " HANSA_VERSION "\n"), 0;
   }
   const auto first = arguments.empty() ? std::string("--help") : arguments.front();
   if (first == "--help" || first == "help") {

@@ -17,6 +17,7 @@ struct Context {
   Daemon& daemon;
   bool coloured = false;         // standard output is a terminal that wants it
   std::vector<std::string> all;  // the verb's arguments as they came
+  bool has_slurms_name = false;  // tools call it so, and parse its answers strictly
 };
 
 // The exit code of the command, or what to say on standard error.

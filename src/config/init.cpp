@@ -69,8 +69,7 @@ void place_in_system(SiteConfig& config) {
   config.audit = state + "/audit";
   config.tokens = state + "/tokens";
   config.socket = "/run/hansa/hansa.sock";
-  const bool has_user = config.backend.run_as.empty() && ::getpwnam("hansa") != nullptr;
-  if (has_user) config.backend.run_as = "hansa";
+  if (::getpwnam("hansa") != nullptr) config.backend.guest_user = "hansa";
 }
 
 Result<SiteConfig> config_of(const InitOptions& options) {

@@ -148,6 +148,11 @@ std::vector<Setting> file_settings() {
                    HANSA_AT(keys.identity)),
       path_setting({"", "transport_key", "The private key of this site's connections to other sites."},
                    HANSA_AT(keys.transport)),
+      text_setting(
+          {"", "mailer",
+           "The program that sends mail for --mail-type, called as mail is. Empty: mail or sendmail, if installed."},
+          HANSA_AT(mailer), "an absolute path, \"none\", or empty",
+          [](std::string_view text) { return text.empty() || text == "none" || text.starts_with('/'); }),
       path_setting({"", "api_token", "The file with the operator's token for the API over TCP."}, HANSA_AT(api_token)),
       path_setting({"", "tokens", "The file of users' tokens, hashed; 'hansa token create' adds one."},
                    HANSA_AT(tokens)),
@@ -168,9 +173,16 @@ std::vector<Setting> backend_settings() {
                     "slurm: the Slurm cluster that this user can submit to; see [slurm]. fake: simulated runs that "
                     "start nothing, for trying things out."},
                    HANSA_AT(backend.kind), kinds),
-      text_setting({"backend", "run_as", "The user that runs jobs when root starts the daemon. Empty: nobody."},
+      text_setting({"backend", "run_as",
+                    "The user that runs jobs when root starts the daemon. Empty: this site's own users run as "
+                    "themselves, all others as guest_user."},
                    HANSA_AT(backend.run_as), "a user's name other than root, or empty",
                    [](std::string_view text) { return is_user(text) && text != "root"; }),
+      text_setting({"backend", "guest_user",
+                    "With an empty run_as: the user that runs the jobs of other sites, of root, and of tokens without "
+                    "an account."},
+                   HANSA_AT(backend.guest_user), "a user's name other than root",
+                   [](std::string_view text) { return is_user(text) && !text.empty() && text != "root"; }),
       number_setting({"backend", "nice",
                       "The nice value of jobs. When the machine is full, a lower value gives jobs more CPU time and "
                       "the daemon less."},

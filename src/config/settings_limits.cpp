@@ -21,6 +21,10 @@ std::vector<Setting> limit_settings() {
   return {
       size_setting({"limits", "bundle_bytes_max", "The most bytes of one job's input files."},
                    HANSA_AT(limits.bundle_bytes_max), mib, 100 * tib),
+      size_setting(
+          {"limits", "folder_bytes_max",
+           "The most bytes of a submission folder that travels by itself. With a larger one the job stays here."},
+          HANSA_AT(limits.folder_bytes_max), mib, 100 * tib),
       number_setting({"limits", "bundle_files_max", "The most files in one job's inputs, and in one run's outputs."},
                      HANSA_AT(limits.bundle_files_max), 1, 60'000),
       size_setting({"limits", "output_bytes_max", "The most bytes of one run's output files."},

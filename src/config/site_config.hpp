@@ -33,7 +33,8 @@ struct PeerConfig {
 
 struct BackendConfig {
   std::string kind = "process";
-  std::string run_as;  // empty: nobody when started as root, else whoever started the daemon
+  std::string run_as;  // empty, as root: each local user, and guest_user for others; else the daemon's user
+  std::string guest_user = "nobody";
   int nice = 10;
   Duration grace = std::chrono::seconds(10);
   std::string shim;  // empty: hansa-shim beside the daemon
@@ -105,6 +106,7 @@ struct PlacementConfig {
 struct LimitsConfig {
   std::uint64_t bundle_bytes_max = 10ull << 30;
   std::uint64_t bundle_files_max = 20'000;
+  std::uint64_t folder_bytes_max = 1ull << 30;
   std::uint64_t output_bytes_max = 16ull << 30;
   std::uint64_t chunk_store_bytes_max = 100ull << 30;
   std::uint64_t script_bytes_max = 1ull << 20;
@@ -154,6 +156,7 @@ struct SiteConfig {
 
   std::string state;
   KeyFiles keys;
+  std::string mailer;     // a program; empty: found by its name
   std::string api_token;  // a file
   std::string tokens;     // a file
   std::string audit;      // a folder

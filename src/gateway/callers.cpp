@@ -24,7 +24,9 @@ Caller Callers::of_unix_socket(int fd) {
   ucred peer{};
   socklen_t size = sizeof peer;
   if (getsockopt(fd, SOL_SOCKET, SO_PEERCRED, &peer, &size) != 0) return {.user = "unknown"};
-  return {.user = name_of(peer.uid), .is_operator = peer.uid == 0 || peer.uid == geteuid()};
+  const auto& name = name_of(peer.uid);
+  const bool has_account = name != "uid-" + std::to_string(peer.uid);
+  return {.user = name, .is_operator = peer.uid == 0 || peer.uid == geteuid(), .account = has_account ? name : ""};
 }
 
 bool same_token(std::string_view given, std::string_view right) {

@@ -39,6 +39,10 @@ void Gateway::publish(const FederationEvent& event) {
   server_->publish(event);
 }
 
+void Gateway::serve_request(Caller caller, std::string request, std::function<void(std::string)> respond) {
+  server_->serve_request(std::move(caller), std::move(request), std::move(respond));
+}
+
 std::uint16_t Gateway::tcp_port() const {
   return server_->tcp_port();
 }

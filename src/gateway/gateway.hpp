@@ -17,6 +17,7 @@
 #include "hansa/audit.hpp"
 #include "hansa/run_files_handler.hpp"
 #include "hansa/types/api.hpp"
+#include "src/gateway/home_access.hpp"
 #include "src/gateway/policy_access.hpp"
 #include "src/gateway/tokens.hpp"
 
@@ -59,6 +60,7 @@ struct GatewayOptions {
   RunFilesHandler* run_files = nullptr;  // outlives the gateway; null: files at hosts can't be read here
   TokenBook* tokens = nullptr;           // outlives the gateway; null: the token above is the only one
   std::function<void(AuditNote)> audit = [](AuditNote) {};
+  SettleHome settle_home = {};
 };
 
 class GatewayServer;
@@ -79,6 +81,8 @@ class Gateway {
 
   // To every event stream, and kept for a while for those that come back. Any thread; never blocks.
   void publish(const FederationEvent& event);
+  // Answers one whole HTTP request that came by another way. Any thread; the response comes on the gateway's.
+  void serve_request(Caller caller, std::string request, std::function<void(std::string)> respond);
   // 0 without TCP.
   std::uint16_t tcp_port() const;
 

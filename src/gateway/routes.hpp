@@ -12,6 +12,7 @@
 #include "hansa/audit.hpp"
 #include "hansa/run_files_handler.hpp"
 #include "hansa/types/api.hpp"
+#include "src/gateway/home_access.hpp"
 #include "src/gateway/http.hpp"
 #include "src/gateway/policy_access.hpp"
 #include "src/gateway/tokens.hpp"
@@ -33,6 +34,7 @@ struct RouteContext {
   RunFilesHandler* run_files = nullptr;
   TokenBook* tokens = nullptr;  // null: this daemon keeps none
   std::function<void(AuditNote)> audit = [](AuditNote) {};
+  SettleHome settle_home = {};
 };
 
 // What stood for the {} of a route's path.
@@ -70,6 +72,8 @@ void cancel_job(const RouteContext&, HttpRequest, const PathArguments&, Respond)
 void hold_job(const RouteContext&, HttpRequest, const PathArguments&, Respond);
 void release_job(const RouteContext&, HttpRequest, const PathArguments&, Respond);
 void rerun_job(const RouteContext&, HttpRequest, const PathArguments&, Respond);
+void requeue_job(const RouteContext&, HttpRequest, const PathArguments&, Respond);
+void update_job(const RouteContext&, HttpRequest, const PathArguments&, Respond);
 void read_log(const RouteContext&, HttpRequest, const PathArguments&, Respond);
 void get_outputs(const RouteContext&, HttpRequest, const PathArguments&, Respond);
 void get_chunk(const RouteContext&, HttpRequest, const PathArguments&, Respond);

@@ -114,6 +114,14 @@ void hold_job(const RouteContext& context, HttpRequest request, const PathArgume
 void release_job(const RouteContext& context, HttpRequest request, const PathArguments& arguments, Respond respond) {
   act(context, request, arguments, {.act = JobAct::release}, std::move(respond));
 }
+void requeue_job(const RouteContext& context, HttpRequest request, const PathArguments& arguments, Respond respond) {
+  act(context, request, arguments, {.act = JobAct::requeue}, std::move(respond));
+}
+void update_job(const RouteContext& context, HttpRequest request, const PathArguments& arguments, Respond respond) {
+  auto change = parse_change(request.body, {.site = context.site, .store = context.store, .caller = request.caller});
+  if (!change) return respond(problem(change.error()));
+  act(context, request, arguments, {.act = JobAct::update, .change = std::move(*change)}, std::move(respond));
+}
 void rerun_job(const RouteContext& context, HttpRequest request, const PathArguments& arguments, Respond respond) {
   auto job = read_job_name(arguments.front(), context.site);
   if (!job) return respond(problem(job.error()));

@@ -109,13 +109,14 @@ void entrust_site(const RouteContext& context, HttpRequest request, const PathAr
 }
 
 void get_version(const RouteContext& context, HttpRequest, const PathArguments&, Respond respond) {
-  respond({.body = to_text(
-               {{"version", context.version},
-                {"site", context.site.value},
-                {"api", 1},
-                {"protocol", {{"oldest", spoken_versions.oldest}, {"newest", spoken_versions.newest}}},
-                {"limits",
-                 {{"bundle_bytes_max", context.bundle_bytes_max}, {"bundle_files_max", context.bundle_files_max}}}})});
+  respond({.body = to_text({{"version", context.version},
+                            {"site", context.site.value},
+                            {"api", 1},
+                            {"protocol", {{"oldest", spoken_versions.oldest}, {"newest", spoken_versions.newest}}},
+                            {"limits",
+                             {{"bundle_bytes_max", context.bundle_bytes_max},
+                              {"bundle_files_max", context.bundle_files_max},
+                              {"array_tasks_max", context.array_tasks_max}}}})});
 }
 
 void get_openapi(const RouteContext&, HttpRequest, const PathArguments&, Respond respond) {

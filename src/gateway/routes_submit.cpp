@@ -20,6 +20,7 @@ using nlohmann::json;
 struct Parsed {
   std::vector<Submission> jobs;
   bool many = false;
+  std::vector<std::string> notes;  // of the last job
 };
 
 // What the key of the request makes of the key of its `index`th job: its own, or one derived.
@@ -52,7 +53,8 @@ Result<Submission> to_submission(JobForm form, const RouteContext& limits) {
                         .held = form.held,
                         .names_time_limit = form.names_time_limit,
                         .idempotency_key = std::move(form.idempotency_key),
-                        .modules = modules_loaded_by(form.payload.script)};
+                        .needs = std::move(form.needs)};
+  submission.needs.modules = modules_loaded_by(form.payload.script);
   submission.payload = EncodedPayload(encode(form.payload));
   submission.request = Shared<JobRequest>(std::move(form.request));
   if (auto checked = check_message(submission); !checked) return checked.error();
@@ -70,6 +72,12 @@ Status add_job(const json& value, const Reading& reading, Parsed& parsed) {
   auto form = read_job(value, reading.context);
   if (!form) return form.error();
   form->idempotency_key = key_of(form->idempotency_key, reading.request, parsed.many, parsed.jobs.size());
+  if (reading.limits.settle_home) {
+    parsed.notes = reading.limits.settle_home(reading.request.caller, form->request, form->needs);
+  } else if (form->request.home->has_folder()) {
+    form->request.home.edit().folder.clear();
+    form->request.bundle_bytes = 0;
+  }
   auto submission = to_submission(std::move(*form), reading.limits);
   if (!submission) return submission.error();
   parsed.jobs.push_back(std::move(*submission));
@@ -126,11 +134,26 @@ Result<Parsed> parse_body(const Reading& reading) {
   return parsed;
 }
 
+// What the site decided about a single job's account and folder.
+std::string with_home(const std::string& text, const SiteName& site, const JobRequest& request,
+                      const std::vector<std::string>& notes) {
+  const auto& home = *request.home;
+  if (notes.empty() && !home.has_folder()) return text;
+  auto answer = nlohmann::ordered_json::parse(text);
+  if (!notes.empty()) answer["notes"] = notes;
+  if (home.has_folder()) {
+    answer["folder"] = {{"in_place", home.in_place},
+                        {"travels", home.folder_travels()},
+                        {"home_only", request.wishes.sites == std::vector{site}}};
+  }
+  return to_text(answer);
+}
+
 void quote(const RouteContext& context, const Caller& caller, Parsed parsed, Respond respond) {
   if (parsed.jobs.size() != 1)
     return respond(bad_parameter("test_only", said("asks for the bids of one job at a time")));
   const auto render = [](const Quote& answer) { return HttpResponse{.body = to_text(quote_json(answer))}; };
-  context.handler.call(caller, QuoteJob{std::move(parsed.jobs.front().request), std::move(parsed.jobs.front().modules)},
+  context.handler.call(caller, QuoteJob{std::move(parsed.jobs.front().request), std::move(parsed.jobs.front().needs)},
                        answering<Quote>(std::move(respond), render));
 }
 
@@ -146,8 +169,9 @@ void submit_jobs(const RouteContext& context, HttpRequest request, const PathArg
                             .limits = context});
   if (!parsed) return respond(problem(parsed.error()));
   if (is_set(request, "test_only")) return quote(context, request.caller, std::move(*parsed), std::move(respond));
-  const auto render = [site = context.site, many = parsed->many](const Submitted& answer) {
-    return HttpResponse{.status = 201, .body = submitted_text(site, answer, many)};
+  const auto render = [site = context.site, many = parsed->many, notes = parsed->notes](const Submitted& answer) {
+    const auto text = submitted_text(site, answer, many);
+    return HttpResponse{.status = 201, .body = many ? text : with_home(text, site, *answer.request, notes)};
   };
   context.handler.call(request.caller, SubmitJobs{std::move(parsed->jobs)},
                        answering<Submitted>(std::move(respond), render));

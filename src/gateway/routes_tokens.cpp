@@ -16,10 +16,12 @@ struct TokenForm {
   std::string user;
   std::string role = "user";
   Duration valid_for = valid_for_usually;
+  std::string account;
 };
 
 const FormField<TokenForm> token_fields[] = {
     {"user", [](const json& v, TokenForm& f) { return read_word(v, f.user, 64); }},
+    {"account", [](const json& v, TokenForm& f) { return read_word(v, f.account, 64); }},
     {"role", [](const json& v, TokenForm& f) { return read_word(v, f.role); }},
     {"expires_s", [](const json& v, TokenForm& f) { return read_seconds(v, f.valid_for); }},
 };
@@ -27,6 +29,7 @@ const FormField<TokenForm> token_fields[] = {
 json token_json(const Token& token) {
   return {{"id", token.id},
           {"user", token.user},
+          {"account", token.account},
           {"role", to_word(token.role)},
           {"created", time_json(token.created)},
           {"expires", time_json(token.expires)}};
@@ -43,7 +46,10 @@ Result<TokenBook::Created> create(const RouteContext& context, const HttpRequest
   if (form.valid_for <= Duration{0} || form.valid_for > valid_for_most) {
     return usage_error(in_field("expires_s", said("must be above 0 and within a year")));
   }
-  return context.tokens->create(form.user, *role, form.valid_for);
+  if (!form.account.empty() && request.caller.account != "root")
+    return refusal("only root, at the site's socket, assigns a local account to a token");
+  if (form.account == "root") return usage_error(in_field("account", said("must not be root")));
+  return context.tokens->create(form.user, *role, form.valid_for, form.account);
 }
 
 // Nothing when the caller may.
@@ -67,7 +73,9 @@ void create_token(const RouteContext& context, HttpRequest request, const PathAr
   const auto created = create(context, request);
   if (!created) return respond(problem(created.error()));
   const auto& token = created->token;
-  note(context, request, "token-create", token.id, std::string(to_word(token.role)) + " " + token.user);
+  note(context, request, "token-create", token.id,
+       std::string(to_word(token.role)) + " " + token.user +
+           (token.account.empty() ? "" : " with the account " + token.account));
   auto body = token_json(token);
   body["token"] = created->text;
   respond({.status = 201, .body = to_text(body)});

@@ -35,7 +35,8 @@ GatewayServer::GatewayServer(GatewayOptions options, ApiHandler& handler)
                .policy = options_.policy,
                .run_files = options_.run_files,
                .tokens = options_.tokens,
-               .audit = options_.audit},
+               .audit = options_.audit,
+               .settle_home = options_.settle_home},
       events_(options_.limits.events_kept_max, std::random_device{}()) {}
 
 GatewayServer::~GatewayServer() {
@@ -194,6 +195,28 @@ gateway::Respond GatewayServer::responder(SessionId id) {
     }
     asio::post(server->loop_, [server] { server->bring_answers(); });
   };
+}
+
+void GatewayServer::serve_request(Caller caller, std::string text, std::function<void(std::string)> respond) {
+  asio::post(loop_, [this, caller = std::move(caller), text = std::move(text), respond = std::move(respond)] {
+    const auto self = weak_from_this().lock();
+    if (stopping_ || !self) return;
+    const auto answer = [self, respond](const HttpResponse& response) {
+      asio::post(self->loop_,
+                 [respond, bytes = gateway::response_head(response, true) + response.body] { respond(bytes); });
+    };
+    count_request();
+    auto request = gateway::parse_request(text);
+    if (!request) return answer(gateway::problem(usage_error("this is no HTTP/1.1 request")));
+    const auto match = gateway::find_route(request->method, request->path);
+    if (match.route == nullptr) return answer(match.otherwise);
+    if (match.route->streams) return answer(gateway::problem(refusal("a job's socket has no event stream")));
+    if (request->body.size() > match.route->body_bytes_max)
+      return answer(
+          gateway::problem(413, "usage", {ReasonCode::body_too_large, {{"most", match.route->body_bytes_max}}}));
+    request->caller = caller;
+    match.route->run(context_, std::move(*request), match.arguments, answer);
+  });
 }
 
 void GatewayServer::bring_answers() {

@@ -357,4 +357,20 @@ std::shared_ptr<Session> Session::make(GatewayServer& server, GatewayServer::Ses
   return std::make_shared<HttpSession>(server, id, std::move(socket), std::move(caller), needs_token);
 }
 
+std::optional<HttpRequest> parse_request(std::string_view text) {
+  http::request_parser<http::string_body> parser;
+  parser.eager(true);
+  parser.body_limit(text.size());
+  error_code error;
+  parser.put(asio::buffer(text), error);
+  if (error || !parser.is_done()) return std::nullopt;
+  auto& message = parser.get();
+  HttpRequest request{.method = std::string(view(message.method_string())),
+                      .content_type = std::string(view(message[http::field::content_type])),
+                      .idempotency_key = std::string(view(message["Idempotency-Key"])),
+                      .body = std::move(message.body())};
+  if (!parse_target(view(message.target()), request)) return std::nullopt;
+  return request;
+}
+
 }  // namespace hansa::gateway

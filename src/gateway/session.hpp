@@ -35,4 +35,7 @@ class Session : public std::enable_shared_from_this<Session> {
   virtual const Caller& owner() const = 0;
 };
 
+// Of a request that is there as a whole; without its caller.
+std::optional<HttpRequest> parse_request(std::string_view text);
+
 }  // namespace hansa::gateway

@@ -79,12 +79,14 @@ Caller caller_of(const Token& token) {
   return {.user = token.user,
           .is_operator = token.role == TokenRole::operator_,
           .reads_only = token.role == TokenRole::reader,
-          .token = token.id};
+          .token = token.id,
+          .account = token.account};
 }
 
 std::string write_token(const Token& token) {
   return token.id + '\t' + std::string(to_word(token.role)) + '\t' + std::to_string(token.created.unix_ms) + '\t' +
-         std::to_string(token.expires.unix_ms) + '\t' + to_hex(token.secret_hash) + '\t' + token.user + '\n';
+         std::to_string(token.expires.unix_ms) + '\t' + to_hex(token.secret_hash) + '\t' + token.user +
+         (token.account.empty() ? "" : '\t' + token.account) + '\n';
 }
 
 std::optional<Token> read_token(std::string_view line) {
@@ -96,14 +98,17 @@ std::optional<Token> read_token(std::string_view line) {
   if (!take_moment(line, token.created) || !take_moment(line, token.expires) || !take_word(line, hash)) {
     return std::nullopt;
   }
+  std::string_view user;
+  if (!take_word(line, user)) return std::nullopt;
   const auto known = parse_role(role);
   const auto bytes = parse_key<ContentHash>(hash);
   const bool has_tab = line.find('\t') != std::string_view::npos;
-  if (!known || !bytes || hash.size() != 64 || id.size() != id_length || line.empty() || has_tab) return std::nullopt;
+  if (!known || !bytes || hash.size() != 64 || id.size() != id_length || has_tab) return std::nullopt;
   token.id = id;
   token.role = *known;
   token.secret_hash = *bytes;
-  token.user = line;
+  token.user = user;
+  token.account = line;
   return token;
 }
 
@@ -147,7 +152,8 @@ Status TokenBook::save(const std::map<std::string, Token>& tokens) const {
   return success();
 }
 
-Result<TokenBook::Created> TokenBook::create(const std::string& user, TokenRole role, Duration valid_for) {
+Result<TokenBook::Created> TokenBook::create(const std::string& user, TokenRole role, Duration valid_for,
+                                             const std::string& account) {
   const std::lock_guard lock(mutex_);
   if (tokens_.size() >= tokens_max) return refusal({ReasonCode::tokens_limit, {{"most", tokens_max}}});
   const auto now = clock_();
@@ -155,7 +161,8 @@ Result<TokenBook::Created> TokenBook::create(const std::string& user, TokenRole 
               .user = user,
               .role = role,
               .created = now,
-              .expires = {now.unix_ms + std::chrono::duration_cast<std::chrono::milliseconds>(valid_for).count()}};
+              .expires = {now.unix_ms + std::chrono::duration_cast<std::chrono::milliseconds>(valid_for).count()},
+              .account = account};
   if (tokens_.contains(token.id)) return internal_error("the new token's id is taken; try again");
   const auto secret = random_token();
   token.secret_hash = content_hash(secret);

@@ -30,6 +30,7 @@ struct Token {
   WallTime created;
   WallTime expires;
   ContentHash secret_hash;
+  std::string account{};  // the local one that root assigned to it; empty: none
 
   bool operator==(const Token&) const = default;
 };
@@ -44,7 +45,7 @@ class TokenBook {
     std::string text;  // shown once: what goes into $HANSA_TOKEN
   };
   // On disk when it returns.
-  Result<Created> create(const std::string& user, TokenRole role, Duration valid_for);
+  Result<Created> create(const std::string& user, TokenRole role, Duration valid_for, const std::string& account = {});
   Status revoke(const std::string& id);
   std::vector<Token> list() const;
 

@@ -25,11 +25,25 @@ void ApiService::call(const Caller& caller, ApiCall call, std::function<void(Api
     answer = noted(std::move(*note), parts_.audit, std::move(answer));
   if (auto* act = std::get_if<ActOnJob>(&call); act && act->act == JobAct::rerun) attach_payload(*act);
   if (const auto* act = std::get_if<ActOnSite>(&call)) answer = audited(caller, *act, std::move(answer));
+  if (const auto* get = std::get_if<GetJob>(&call)) answer = with_machines(*get, std::move(answer));
   if (auto* trust = std::get_if<TrustCall>(&call))
     return parts_.trust->call(caller, std::move(*trust), std::move(answer));
   auto admitted = limit_.enter(caller, call, answer);
   if (!admitted) return answer(admitted.error());
   parts_.controller(caller, std::move(call), std::move(*admitted));
+}
+
+// Read here, not where the answer comes: the controller waits for no file system.
+std::function<void(ApiReply)> ApiService::with_machines(const GetJob& call,
+                                                        std::function<void(ApiReply)> answer) const {
+  const auto id = parts_.directory->resolve(call.job);
+  const auto job = id ? parts_.directory->find(*id) : std::nullopt;
+  if (!job || job->ended || job->host != parts_.site || parts_.backend == nullptr) return answer;
+  return [machines = parts_.backend->machines_of({*id, job->epoch}), answer = std::move(answer)](ApiReply reply) {
+    auto* view = reply ? std::get_if<JobView>(&*reply) : nullptr;
+    if (view != nullptr && view->state == "RUNNING") view->machines = machines;
+    answer(std::move(reply));
+  };
 }
 
 // A job that has ended is run again as a new one, which needs what the journal keeps of it.

@@ -176,6 +176,12 @@ bool RunIndex::is_origin(const SiteName& site, const RunKey& run) {
   return origin == site || custodian;
 }
 
+SiteName RunIndex::origin_of(const RunKey& run) const {
+  const std::lock_guard lock(mutex_);
+  const auto* here = run_of(run);
+  return here == nullptr ? SiteName{} : *here->origin;
+}
+
 FilesNeed RunIndex::files_need(const RunKey& run) const {
   const std::lock_guard lock(mutex_);
   const auto* here = run_of(run);

@@ -35,6 +35,9 @@ class RunIndex final : public staging::StagingDirectory {
   };
   std::optional<Placed> find(const JobId& job) const;
   std::optional<JobId> resolve(const JobName& name) const;
+  bool is_own(const JobId& job) const { return job.store == own_store_; }
+  // Of a run at this host; empty when there is none.
+  SiteName origin_of(const RunKey& run) const;
   // Every job and run on record, for cleaning up after a restart.
   std::vector<JobId> jobs() const;
   std::vector<RunKey> runs() const;

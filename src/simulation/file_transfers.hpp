@@ -87,6 +87,7 @@ class FileTransfers {
   void on(const WatchCheckpoint& command) {
     if (watched_.insert(command.run).second) write_states(command.run);
   }
+  void on(const ReadFolder& command) { collect(FolderRead{.job = command.run.job, .payload = command.payload}); }
   void on(const DropCheckpoint& command) {
     if (copies_.erase(command.run) > 0) under_way_.erase({command.run, Way::home});
   }
@@ -109,7 +110,7 @@ class FileTransfers {
   Duration some_time(std::uint64_t ms_max) {
     return std::chrono::milliseconds(1 + static_cast<std::int64_t>(rng_.below(ms_max)));
   }
-  void collect(const OutputsCollected& event) {
+  void collect(const StagingEvent& event) {
     timeline_.after(some_time(500), [this, event, life = life_] {
       if (life != life_) return;
       if (full) return collect(event);

@@ -5,6 +5,7 @@
 
 #include <algorithm>
 #include <cerrno>
+#include <map>
 
 #include "hansa/types/reason.hpp"
 #include "protocol/wire/codec.hpp"
@@ -30,6 +31,19 @@ std::string without_path(const std::string& path, const std::string& text) {
 
 bool lies_in(const std::string& folder, const std::string& path) {
   return folder.empty() || (path.starts_with(folder) && path.size() > folder.size() && path[folder.size()] == '/');
+}
+
+// By size, time and mode, as they were laid out: nothing is read.
+void leave_out_unchanged(const Manifest& inputs, std::vector<ManifestEntry>& found) {
+  std::map<std::string_view, const ManifestEntry*> by_path;
+  for (const auto& entry : inputs.entries) by_path[entry.path] = &entry;
+  std::erase_if(found, [&](const ManifestEntry& now) {
+    const auto known = by_path.find(now.path);
+    if (known == by_path.end() || known->second->kind != now.kind) return false;
+    const auto& was = *known->second;
+    if (now.kind != EntryKind::file) return was.target == now.target;
+    return was.size_bytes == now.size_bytes && was.modified_ns == now.modified_ns && (was.mode & 0775) == now.mode;
+  });
 }
 
 class Collection {
@@ -103,7 +117,11 @@ Status Collection::add_files(const Result<std::string>& folder, const std::vecto
   limits.entries_max += counted_max;
   auto tree = walk_tree(root->get(), globs, limits);
   make_own_links_relative(*folder, tree.found);
-  note_unused(root->get(), globs, tree);
+  if (wanted_.unless_in == nullptr) {
+    note_unused(root->get(), globs, tree);
+  } else {
+    leave_out_unchanged(*wanted_.unless_in, tree.found);
+  }
   leave_out_surplus(tree.found);
   auto packed = pack_found(root->get(), std::move(tree), limits, sink_, true);
   if (!packed.ok()) return packed.error();

@@ -31,6 +31,7 @@ struct WantedOutputs {
   std::vector<std::string> globs;
   std::string stdout_path;  // as the user named the streams; empty: not at all
   std::string stderr_path;
+  const Manifest* unless_in = nullptr;  // files that are as this list has them are no outputs
 };
 
 // `why`: the sentence of a Reason.

@@ -38,6 +38,8 @@ void Engine::stop() {
   for (auto& [key, op] : operations_) op->cancelled = true;
   for (auto& [run, watch] : watches_) watch->folder.stop_looking();
   if (checkpoint_worker_) checkpoint_worker_->stop();
+  if (seams_.users != nullptr) seams_.users->stop();
+  for (auto& worker : folder_workers_) worker.reset();
   file_workers_.stop();
   chunk_workers_.stop();
 }

@@ -14,6 +14,7 @@
 // asks which are missing until its files are dropped; at most a window of chunks is in memory.
 #pragma once
 
+#include <array>
 #include <atomic>
 #include <functional>
 #include <map>
@@ -102,6 +103,10 @@ class Engine {
     std::map<ContentHash, std::string> lost;  // pull: chunks that can't be had, and why, as MissingResult has it
     std::map<ContentHash, int> unstored;      // pull: how often this site's disk failed to take a chunk
     int disk_failures = 0;                    // collect, pull: the most often for one of them
+
+    Shared<JobRequest> request;  // pull into a submission folder
+    WallTime submitted;
+    std::string remark;
   };
   using Op = std::shared_ptr<Operation>;
   class StoreSink;
@@ -143,6 +148,12 @@ class Engine {
   void outputs_home(const Op& op);
   void start(const DropRunFiles& command);
   void start(const DropJobFiles& command);
+
+  // Submission folders (engine_folder.cpp)
+  void start(const ReadFolder& command);
+  Result<EncodedPayload> read_folder(const ReadFolder& command);
+  void write_to_folder(const Op& op);
+  WorkerPool& folder_worker(const std::string& account);
 
   // Checkpoints at the host (engine_watch.cpp)
   void start(const WatchCheckpoint& command);
@@ -199,7 +210,7 @@ class Engine {
   void drop(const Key& key);
   // Work on a worker, then `then(result)` on the loop; not if the operation was dropped meanwhile.
   template <class Work, class Then>
-  void in_background(const Op& op, Work work, Then then);
+  void in_background(const Op& op, Work work, Then then, WorkerPool* workers = nullptr);
   // Not if the operation is dropped meanwhile.
   void retry(const Op& op, std::function<void()> event);
   bool is_here(const Operation& op) const { return op.peer == options_.self; }
@@ -223,8 +234,9 @@ class Engine {
   ChunkMemory memory_;
   WorkerPool chunk_workers_;
   WorkerPool file_workers_;
-  std::unique_ptr<WorkerPool> checkpoint_worker_;  // once there is a checkpoint to look at
-  EventLoop loop_;                                 // last: its thread uses what is above
+  std::unique_ptr<WorkerPool> checkpoint_worker_;              // once there is a checkpoint to look at
+  std::array<std::unique_ptr<WorkerPool>, 8> folder_workers_;  // each once it has work
+  EventLoop loop_;                                             // last: its thread uses what is above
 };
 
 // A disk that fails, unlike a full one, is given up after so many tries, and what it did not take is named as missing.
@@ -244,19 +256,20 @@ Engine::Op Engine::begin_pull(const Command& command, IsInTheWay is_in_the_way) 
 }
 
 template <class Work, class Then>
-void Engine::in_background(const Op& op, Work work, Then then) {
+void Engine::in_background(const Op& op, Work work, Then then, WorkerPool* workers) {
   op->working = true;
-  file_workers_.submit([this, op, work = std::move(work), then = std::move(then)]() mutable {
-    auto result = work();
-    loop_.post([this, op, then = std::move(then), result = std::move(result)]() mutable {
-      op->working = false;
-      if (op->cancelled) {
-        end(op);
-      } else {
-        then(std::move(result));
-      }
-    });
-  });
+  (workers != nullptr ? *workers : file_workers_)
+      .submit([this, op, work = std::move(work), then = std::move(then)]() mutable {
+        auto result = work();
+        loop_.post([this, op, then = std::move(then), result = std::move(result)]() mutable {
+          op->working = false;
+          if (op->cancelled) {
+            end(op);
+          } else {
+            then(std::move(result));
+          }
+        });
+      });
 }
 
 }  // namespace hansa::staging

@@ -48,7 +48,8 @@ void Engine::run_collect(const Op& op, const CollectOutputs& command) {
 
 Result<Collected> Engine::collect(Operation& op, const CollectOutputs& command) {
   const auto decoded = decode<JobPayload>(*command.payload);
-  const auto wanted = decoded.ok() ? wanted_outputs(*decoded) : WantedOutputs{};
+  auto wanted = decoded.ok() ? wanted_outputs(*decoded) : WantedOutputs{};
+  if (decoded.ok() && decoded->changes_only) wanted.unless_in = &decoded->inputs;
   op.state = collect_checkpoint(op, command.checkpoint);
   StoreSink sink(parts_.chunks, op);
   auto found = collect_outputs(seams_.folders, op.run, wanted, options_.output_limits, sink);
@@ -93,6 +94,8 @@ void Engine::start(const PullOutputs& command) {
   const auto op = begin_pull(command, [](const Operation& other) { return !other.folder.empty(); });
   if (op == nullptr) return;
   op->outputs = command.outputs;
+  op->request = command.request;
+  op->submitted = command.submitted;
   load_manifest(op);
 }
 
@@ -200,7 +203,7 @@ bool Engine::take_earlier_outputs(Operation& op) {
 }
 
 void Engine::kept(const Op& op, const Status& status) {
-  if (status.ok()) return make_durable(op, file_name(op->run.job), [this, op] { outputs_home(op); });
+  if (status.ok()) return make_durable(op, file_name(op->run.job), [this, op] { write_to_folder(op); });
   if (may_pass(*op, status.error())) return retry(op, [this, op] { bring_home(op); });
   miss_all(op->manifest, status.error(), wanted_by(op->run.job), op->missing);
   outputs_home(op);
@@ -209,7 +212,7 @@ void Engine::kept(const Op& op, const Status& status) {
 void Engine::outputs_home(const Op& op) {
   end(op);
   parts_.bundles.drop(pull_holder(op->run));
-  seams_.handler.on_event(OutputsHome{op->run, op->missing});
+  seams_.handler.on_event(OutputsHome{op->run, op->missing, op->remark});
 }
 
 }  // namespace hansa::staging

@@ -28,7 +28,7 @@ struct StagingOptions {
   DownloadOptions downloads;
   LogOptions logs;                                    // `self` is filled in
   RunFilesOptions run_files;                          // likewise
-  int chunk_workers = 2;                              // storing and serving single chunks
+  int chunk_workers = 4;                              // storing and serving single chunks
   int file_workers = 2;                               // packing and unpacking: as many bundles at once
   std::size_t serving_per_peer_max = 64;              // more is not answered; they ask again
   std::uint64_t uploads_max = 32;                     // whole chunks of clients in memory, or as many bytes
@@ -46,6 +46,8 @@ struct StagingSeams {
   RunFolders& folders;
   StagingHandler& handler;
   Disk& disk = local_disk();
+  UserFolders* users = nullptr;  // null: no job has a submission folder
+  RunCalls* calls = nullptr;     // null: runs can't call their origin
 };
 
 }  // namespace hansa::staging

@@ -10,6 +10,8 @@
 #include "hansa/types/job.hpp"
 #include "hansa/types/result.hpp"
 #include "protocol/wire/bulk_messages.hpp"
+#include "src/bundle/pack.hpp"
+#include "src/bundle/write_back.hpp"
 
 namespace hansa::staging {
 
@@ -44,6 +46,24 @@ class RunFolders {
   virtual Result<std::string> folder_of(const RunKey& run) = 0;
   virtual std::string stdout_file(const RunKey& run) const = 0;
   virtual std::string stderr_file(const RunKey& run) const = 0;
+};
+
+// Submission folders, read and written with the rights of a local account. Both may take long.
+class UserFolders {
+ public:
+  virtual ~UserFolders() = default;
+  virtual Result<Manifest> read(const JobHome& home, const BundleLimits& limits, ChunkSink& sink) = 0;
+  virtual Result<WrittenBack> write(const JobHome& home, const WriteBack& plan, ChunkSource& source) = 0;
+  // What is under way fails soon.
+  virtual void stop() = 0;
+};
+
+// Requests of runs to their origins share the bulk lane. Both return at once.
+class RunCalls {
+ public:
+  virtual ~RunCalls() = default;
+  virtual void on_get(const SiteName& from, ApiGet get) = 0;
+  virtual void on_data(const SiteName& from, ApiData data) = 0;
 };
 
 class BackendFolders final : public RunFolders {

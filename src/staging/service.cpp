@@ -40,6 +40,7 @@ Result<std::unique_ptr<StagingService>> StagingService::open(StagingOptions opti
 
 StagingService::StagingService(StagingOptions options, StagingSeams seams, Opened opened)
     : options_(std::move(options)),
+      calls_(seams.calls),
       chunks_(std::move(opened.chunks)),
       bundles_(std::move(opened.bundles)),
       outputs_(std::move(opened.outputs)),
@@ -72,6 +73,12 @@ void StagingService::on_bulk_frame(const SiteName& from, BulkMessage message) {
     void operator()(FolderData& data) const { service.run_files_.on_data(from, std::move(data)); }
     void operator()(FileGet& get) const { service.run_files_.on_get(from, get); }
     void operator()(FileData& data) const { service.run_files_.on_data(from, std::move(data)); }
+    void operator()(ApiGet& get) const {
+      if (service.calls_ != nullptr) service.calls_->on_get(from, std::move(get));
+    }
+    void operator()(ApiData& data) const {
+      if (service.calls_ != nullptr) service.calls_->on_data(from, std::move(data));
+    }
   };
   std::visit(Forward{*this, from}, message);
 }

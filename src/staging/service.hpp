@@ -69,6 +69,7 @@ class StagingService {
   Status keep_checkpoint(const JobId& job, const Manifest& inputs);
 
   const StagingOptions options_;
+  RunCalls* const calls_;
   const std::unique_ptr<ChunkStore> chunks_;
   const std::unique_ptr<ManifestBook> bundles_;
   const std::unique_ptr<ManifestBook> outputs_;

@@ -1,12 +1,23 @@
 // Job scripts with #SBATCH and #HANSA lines, as users of Slurm have them.
 #include "src/client/directives.hpp"
+#include "src/client/host_list.hpp"
 #include "src/client/sbatch_options.hpp"
+#include "src/client/script_paths.hpp"
+#include "src/client/steps/srun_options.hpp"
 #include "tests/fuzz/fuzz.hpp"
 
 using namespace hansa;
 
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
   const auto text = fuzz::text_of(data, size);
+  for (const auto& path : client::paths_named_in(text, "/home/ann"))
+    fuzz::promise(path.starts_with('/'), "a path is absolute");
+  if (const auto hosts = client::expand_host_list(text)) {
+    const auto again = client::expand_host_list(client::compact_host_list(*hosts));
+    fuzz::promise(again && *again == *hosts, "a list of hosts is read as it was written");
+  }
+  const auto step = client::parse_srun(client::split(text, ' '));
+  fuzz::promise(step.ok() || !step.error().text.empty(), "a bad option of srun is named");
   const auto directives = client::read_directives(text, "job.sh");
   if (!directives) {
     fuzz::promise(!directives.error().text.empty(), "a bad line is named");

@@ -208,6 +208,8 @@ class Backend {
   // Where the run's output streams are written.
   virtual std::string stdout_file(const RunKey& run) const = 0;
   virtual std::string stderr_file(const RunKey& run) const = 0;
+  // The host names of a running job's machines, as a list of Slurm: "node[3-4]". Empty: not known. Any thread.
+  virtual std::string machines_of(const RunKey&) const { return {}; }
 };
 
 }  // namespace hansa

@@ -39,6 +39,8 @@ struct PullOutputs {
   RunKey run;
   SiteName host;
   ContentHash outputs;
+  Shared<JobRequest> request{};  // if it has a submission folder, the outputs are written there too
+  WallTime submitted{};
 
   bool operator==(const PullOutputs&) const = default;
 };
@@ -84,8 +86,17 @@ struct DropCheckpoint {
   bool operator==(const DropCheckpoint&) const = default;
 };
 
+// Origin: make the files of the job's submission folder its inputs. The run has no epoch. Answered by FolderRead.
+struct ReadFolder {
+  RunKey run;
+  Shared<JobHome> home;
+  EncodedPayload payload;  // attached by the shell
+
+  bool operator==(const ReadFolder&) const = default;
+};
+
 using StagingCommand = std::variant<FetchInputs, CollectOutputs, PullOutputs, BringCheckpoint, DropRunFiles,
-                                    DropJobFiles, WatchCheckpoint, DropCheckpoint>;
+                                    DropJobFiles, WatchCheckpoint, DropCheckpoint, ReadFolder>;
 
 struct InputsReady {
   RunKey run;
@@ -114,6 +125,7 @@ struct OutputsCollected {
 struct OutputsHome {
   RunKey run;
   MissingResults missing;  // what the host could not give, or this site not keep
+  std::string remark{};    // files that were put beside those of the submission folder
   bool operator==(const OutputsHome&) const = default;
 };
 
@@ -138,8 +150,15 @@ struct CheckpointMade {
   bool operator==(const CheckpointMade&) const = default;
 };
 
+struct FolderRead {
+  JobId job;
+  EncodedPayload payload;  // with the files among its inputs
+  std::string problem;     // not empty: why there is none
+  bool operator==(const FolderRead&) const = default;
+};
+
 using StagingEvent = std::variant<InputsReady, InputsFailed, InputsProgress, OutputsCollected, OutputsHome,
-                                  CheckpointHome, CheckpointProgress, CheckpointMade>;
+                                  CheckpointHome, CheckpointProgress, CheckpointMade, FolderRead>;
 
 class StagingHandler {
  public:

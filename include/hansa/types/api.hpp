@@ -38,9 +38,20 @@ struct Caller {
   bool reads_only = false;
   std::string token;        // the id of the token that was shown; empty: the kernel's word, or the site's own token
   bool asks_alone = false;  // nobody else has asked since this connection did: no other waits while it is served
+  std::string account{};    // the caller's local account, by the word of the kernel or of root; empty: none
+  // A run that is not under that account asks for its user. Of the account it may use only its own job's folder.
+  std::optional<Shared<JobHome>> confined_to{};
 };
 
 // --- Calls ----------------------------------------------------------------------------------------------------------
+
+// What a script seems to need of its host. Each narrows the choice of sites only while one is left that fits the job.
+struct ScriptNeeds {
+  std::vector<std::string> modules;
+  bool pmi = false;                // srun starts an MPI program
+  std::vector<std::string> paths;  // absolute ones of the home site
+  bool home = false;               // no other site will do
+};
 
 struct Submission {
   Shared<JobRequest> request;
@@ -49,7 +60,7 @@ struct Submission {
   bool held = false;
   bool names_time_limit = true;  // else the request's is a default, for which a pool of this site may have another
   std::string idempotency_key;   // the same key again answers with the same job; empty: none
-  std::vector<std::string> modules = {};  // that its script loads
+  ScriptNeeds needs = {};
 };
 
 struct SubmitJobs {
@@ -58,7 +69,7 @@ struct SubmitJobs {
 // Which sites would take it, when and at what price; nothing is submitted or reserved.
 struct QuoteJob {
   Shared<JobRequest> request;
-  std::vector<std::string> modules = {};
+  ScriptNeeds needs = {};
 };
 // Empty fields don't filter. Final jobs only with `history`.
 struct ListJobs {
@@ -85,11 +96,22 @@ struct GetJob {
 struct WhyJob {
   JobName job;
 };
-enum class JobAct : std::uint8_t { cancel, hold, release, rerun };
+enum class JobAct : std::uint8_t { cancel, hold, release, rerun, requeue, update };
 constexpr std::string_view to_word(JobAct act) {
-  constexpr std::string_view words[] = {"cancel", "hold", "release", "rerun"};
+  constexpr std::string_view words[] = {"cancel", "hold", "release", "rerun", "requeue", "update"};
   return words[static_cast<std::size_t>(act)];
 }
+// Name and comment can change at any time, the others while the job is held.
+struct JobChange {
+  std::optional<std::string> name;
+  std::optional<std::string> comment;
+  std::optional<Duration> time_limit;
+  std::optional<std::vector<std::string>> pools;
+  std::optional<std::vector<Dependency>> dependencies;
+  std::optional<Duration> begin_in;  // from now
+
+  bool needs_hold() const { return time_limit || pools || dependencies || begin_in; }
+};
 // Answered by Acknowledged; rerun of a job that has ended by Submitted: that makes a new one.
 struct ActOnJob {
   JobAct act = JobAct::cancel;
@@ -98,6 +120,7 @@ struct ActOnJob {
   EncodedPayload payload;       // the ended job's; whoever hands the call to the brain reads it from the store
   // cancel: only in these states; of an array, the tasks that are in them. Empty: in any.
   std::vector<std::string> states;
+  Shared<JobChange> change{};
 };
 struct ListSites {};
 struct GetStatus {};
@@ -186,7 +209,8 @@ using ApiCall = OneOf<HANSA_API_CALLS>;
 
 struct Submitted {
   std::vector<JobId> jobs;
-  Duration time_limit{0};  // of the last of them, if it named none
+  Duration time_limit{0};        // of the last of them, if it named none
+  Shared<JobRequest> request{};  // of the last of them, as it was accepted
 };
 
 struct QuoteLine {
@@ -234,6 +258,7 @@ struct JobView {
   std::uint64_t staged_bytes = 0;  // of its inputs, at the host by now; while they travel
   Rare<Checkpoint> checkpoint;
   Shared<JobRequest> request;
+  std::string machines{};  // host names, of a single job that runs at its home
 };
 struct JobList {
   std::vector<JobView> jobs;

@@ -16,6 +16,7 @@
 #include "hansa/types/checkpoint.hpp"
 #include "hansa/types/fields.hpp"
 #include "hansa/types/ids.hpp"
+#include "hansa/types/job_home.hpp"
 #include "hansa/types/resources.hpp"
 #include "hansa/types/time.hpp"
 
@@ -95,9 +96,14 @@ struct JobRequest {
   std::vector<Dependency> dependencies;
   std::string checkpoint;   // a folder that goes along from a run that died to the next one; empty: none
   Duration begin_after{0};  // not placed before so long after its submission
+  Shared<JobHome> home;
+
+  // Whether a host has to lay files out before the start.
+  bool has_inputs(bool at_home) const { return bundle_bytes > 0 && !(at_home && home->in_place); }
+  std::size_t unused_last_fields() const { return home == Shared<JobHome>() ? 1 : 0; }
 
   HANSA_FIELDS(name, user, resources, wishes, on_partition, lease, requeue, bundle_bytes, dependencies, checkpoint,
-               begin_after)
+               begin_after, home)
   bool operator==(const JobRequest&) const = default;
 };
 
@@ -112,6 +118,9 @@ struct JobPayload {
   std::string stderr_path;                            // empty: joined with stdout
   std::map<std::string, std::string> passed_through;  // directives only some batch systems know
   CheckpointInput checkpoint;                         // what the run goes on from
+  bool changes_only = false;                          // an input that is as it was is no output
+
+  std::size_t unused_last_fields() const { return changes_only ? 0 : 1; }
 
   // With those whose place a checkpoint took: they are needed when the job is submitted again.
   Manifest all_inputs() const {
@@ -121,7 +130,7 @@ struct JobPayload {
   }
 
   HANSA_FIELDS(script, arguments, environment, inputs, workdir, outputs, stdout_path, stderr_path, passed_through,
-               checkpoint)
+               checkpoint, changes_only)
   bool operator==(const JobPayload&) const = default;
 };
 

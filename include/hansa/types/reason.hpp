@@ -88,6 +88,7 @@ enum class ReasonCode : std::uint16_t {
   checkpoint_unusable,
   cancelled,
   tasks_split,
+  folder_not_read,
   ran_since_copy,
 
   // How a run ended, as its host or its batch system says.
@@ -106,6 +107,7 @@ enum class ReasonCode : std::uint16_t {
   wrapper_killed,
   result_lost,
   machine_restarted,
+  folder_not_entered,
   start_revoked,
   start_not_claimed,
   sbatch_refused,
@@ -199,6 +201,8 @@ enum class ReasonCode : std::uint16_t {
   file_of_another_user,
   file_refused,
   file_not_stored,
+  file_not_written,
+  file_conflict,
   file_lost,
 
   // What will happen next.
@@ -294,6 +298,7 @@ enum class ReasonCode : std::uint16_t {
   // The job's state does not allow it.
   job_ended,
   job_started,
+  job_not_held,
   job_not_ended,
   job_has_no_run,
   task_in_array,

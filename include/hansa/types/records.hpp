@@ -103,6 +103,7 @@ struct JobRecord {
   JobState state;
   bool cancel_wished = false;
   bool held = false;
+  bool folder_read = false;  // its payload names the files of its submission folder
   Rare<std::string> reason;  // why it waits, or what became of it; for people
   WallTime submitted;
   std::vector<Duty> duties;
@@ -111,8 +112,10 @@ struct JobRecord {
   Rare<ArraySpec> array;        // the tasks not yet split off, when this is the record of a waiting array
   Rare<Checkpoint> checkpoint;  // once a run left one
 
+  std::size_t unused_last_fields() const { return folder_read ? 0 : 1; }
+
   HANSA_FIELDS(id, epoch, state, cancel_wished, held, reason, submitted, duties, request, idempotency_key, array,
-               checkpoint)
+               checkpoint, folder_read)
   bool operator==(const JobRecord&) const = default;
 };
 

@@ -7,6 +7,7 @@ ApiReply JobActions::act(Now now, const Caller& caller, const ActOnJob& call, Ef
   const auto id = jobs_.find(call.job);
   if (!id) return id.error();
   if (auto allowed = may_act(caller, *id); !allowed) return allowed.error();
+  if (auto allowed = may_use_account(caller, *id, call.act); !allowed) return allowed.error();
   if (call.act == JobAct::rerun && origin_.has_ended(*id)) return run_again(now, *id, call, out);
   const auto status = [&]() -> Status {
     switch (call.act) {
@@ -21,6 +22,10 @@ ApiReply JobActions::act(Now now, const Caller& caller, const ActOnJob& call, Ef
         return origin_.release(now, *id, out);
       case JobAct::rerun:
         return origin_.rerun(now, *id, out);
+      case JobAct::requeue:
+        return origin_.requeue(now, *id, out);
+      case JobAct::update:
+        return update(now, *id, *call.change, out);
     }
     return success();
   };
@@ -33,6 +38,24 @@ Status JobActions::may_act(const Caller& caller, const JobId& id) const {
   if (!job || caller.is_operator || job->record.request->user == caller.user) return success();
   return refusal({ReasonCode::not_your_job,
                   {{"job", format_job(self_, id)}, {"owner", job->record.request->user}, {"user", caller.user}}});
+}
+
+// A token may bear the name of a local user without being that user.
+Status JobActions::may_use_account(const Caller& caller, const JobId& id, JobAct act) const {
+  const auto& home = *origin_.find(id)->record.request->home;
+  const bool uses_it = (act == JobAct::rerun || act == JobAct::update) && (home.runs_as_account || home.has_folder());
+  const bool is_within = !caller.confined_to || (*caller.confined_to)->folder == home.folder;
+  if (!uses_it || caller.is_operator || (caller.account == home.account && is_within)) return success();
+  return refusal("job " + format_job(self_, id) + " uses the local account " + home.account +
+                 ": log in as that user to " + std::string(to_word(act)) + " it");
+}
+
+Status JobActions::update(Now now, const JobId& id, JobChange change, Effects& out) {
+  if (change.dependencies) change.dependencies = origin_.resolve(*change.dependencies);
+  if (change.needs_hold()) {
+    if (auto error = submission_.refuse(now, changed(*origin_.find(id)->record.request, change))) return *error;
+  }
+  return origin_.update(now, id, change, out);
 }
 
 ApiReply JobActions::run_again(Now now, const JobId& id, const ActOnJob& call, Effects& out) {

@@ -1,4 +1,4 @@
-// JobActions: what users do to their jobs: cancel, hold, release, and run again.
+// JobActions: what users do to their jobs: cancel, hold, release, change, and run again.
 //
 // What has ended stays so: to run it again is a new job, of the same user and with the same wishes. A job that this
 // site adopted of a lost one is run again by AdoptedReruns.
@@ -23,6 +23,8 @@ class JobActions {
 
  private:
   Status may_act(const Caller& caller, const JobId& id) const;
+  Status may_use_account(const Caller& caller, const JobId& id, JobAct act) const;
+  Status update(Now now, const JobId& id, JobChange change, Effects& out);
   ApiReply run_again(Now now, const JobId& id, const ActOnJob& call, Effects& out);
 
   SiteName self_;

@@ -3,10 +3,15 @@
 namespace hansa {
 
 // With what the user left to the site. `limit` is 0 for a job that names its own.
-static Submission completed(Submission submission, Duration limit, const Eligibility& eligibility) {
+static Submission completed(Submission submission, Duration limit, const Eligibility& eligibility,
+                            const Origin& origin) {
   auto& request = submission.request;
+  if (!request->dependencies.empty()) {
+    auto& own = request.edit();
+    own.dependencies = origin.resolve(own.dependencies);
+  }
   if (limit > Duration{0} && request->resources.time_limit != limit) request.edit().resources.time_limit = limit;
-  request = eligibility.with_modules(request, submission.modules);
+  request = eligibility.narrowed(request, submission.needs);
   return submission;
 }
 
@@ -18,11 +23,12 @@ ApiReply JobSubmission::submit(Now now, const Caller& caller, const SubmitJobs& 
   Submitted submitted;
   for (const auto& submission : call.jobs) {
     const auto limit = submission.names_time_limit ? Duration{0} : eligibility_.usual_time_limit(*submission.request);
-    auto id = origin_.submit(now, completed(submission, limit, eligibility_), out);
+    auto id = origin_.submit(now, completed(submission, limit, eligibility_, origin_), out);
     // All or none: a refusal before the first record changes nothing; the checks above leave no other.
     if (!id) return id.error();
     submitted.jobs.push_back(*id);
     submitted.time_limit = limit;
+    submitted.request = origin_.find(*id)->record.request;
   }
   return ApiAnswer{std::move(submitted)};
 }

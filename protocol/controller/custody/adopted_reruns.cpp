@@ -57,6 +57,7 @@ ApiReply AdoptedReruns::submit(Now now, const JobCopy& copy, const Request& requ
   auto& wanted = again.request.edit();
   wanted.user = request.user;
   wanted.dependencies.clear();
+  wanted.home = {};  // accounts and folders of another site mean nothing here
   if (copy.record.id.task != JobId::no_task) again.array.tasks = {copy.record.id.task};
   return submission_.submit_again(now, again, out);
 }

@@ -17,18 +17,48 @@ std::optional<Reason> Eligibility::why_not_here(const JobRequest& request) const
                            .datasets = options_.datasets});
 }
 
-Shared<JobRequest> Eligibility::with_modules(Shared<JobRequest> request,
-                                             const std::vector<std::string>& modules) const {
-  if (modules.empty()) return request;
+// False when no site would be left.
+bool Eligibility::add_label(JobRequest& request, const std::string& label) const {
+  request.resources.labels.push_back(label);
+  if (fits_somewhere(request)) return true;
+  request.resources.labels.pop_back();
+  return false;
+}
+
+// A site declares a folder that it shares with others by the label "path:/data".
+static bool declares(const std::vector<std::string>& labels, const std::string& path) {
+  const auto wanted = "path:" + path + "/";
+  return std::any_of(labels.begin(), labels.end(), [&](const std::string& label) {
+    return wanted.starts_with(label.ends_with('/') ? label : label + "/");
+  });
+}
+
+std::vector<SiteName> Eligibility::sites_with(const JobRequest& request, const ScriptNeeds& needs) const {
+  std::vector<SiteName> sites;
+  if (!why_not_here(request)) sites.push_back(options_.site);
+  if (needs.home) return sites;
+  for (const auto& [site, other] : capacity_.sites()) {
+    const auto& record = other.record;
+    const auto is_there = [&](const std::string& path) { return declares(record.labels, path); };
+    if (std::all_of(needs.paths.begin(), needs.paths.end(), is_there) && !why_not_there(request, site, record))
+      sites.push_back(site);
+  }
+  return sites;
+}
+
+Shared<JobRequest> Eligibility::narrowed(Shared<JobRequest> request, const ScriptNeeds& needs) const {
+  const bool is_bound = needs.home || !needs.paths.empty();
+  if (needs.modules.empty() && !needs.pmi && !is_bound && !request->home->in_place) return request;
   auto narrower = *request;
-  auto& labels = narrower.resources.labels;
-  for (const auto& name : modules) {
+  if (auto sites = is_bound ? sites_with(narrower, needs) : std::vector<SiteName>(); !sites.empty())
+    narrower.wishes.sites = std::move(sites);
+  if (needs.pmi) add_label(narrower, "pmi");
+  for (const auto& name : needs.modules) {
     for (const auto& label : labels_for_module(name)) {
-      labels.push_back(label);
-      if (fits_somewhere(narrower)) break;
-      labels.pop_back();
+      if (add_label(narrower, label)) break;
     }
   }
+  if (narrower.home->in_place && why_not_here(narrower)) narrower.home.edit().in_place = false;
   return narrower == *request ? request : Shared<JobRequest>(std::move(narrower));
 }
 

@@ -5,6 +5,7 @@
 #include <vector>
 
 #include "hansa/planner.hpp"
+#include "hansa/types/api.hpp"
 #include "hansa/types/reason.hpp"
 #include "hansa/types/result.hpp"
 #include "protocol/capacity/capacity_view.hpp"
@@ -23,9 +24,9 @@ class Eligibility {
 
   std::optional<Reason> why_not_here(const JobRequest& request) const;
   bool fits_somewhere(const JobRequest& request) const;
-  // The request with a label for each of these modules that a site has which can run it. No job is refused for a
-  // module: a site need not announce its own.
-  Shared<JobRequest> with_modules(Shared<JobRequest> request, const std::vector<std::string>& modules) const;
+  // The request, kept to the sites that have what its script needs. No job is refused for that: the needs are guessed,
+  // and a site need not announce all that it has.
+  Shared<JobRequest> narrowed(Shared<JobRequest> request, const ScriptNeeds& needs) const;
   // Of a job that names none: that of the first of its pools that this site has, else of the first pool that it fits,
   // else the request's own.
   Duration usual_time_limit(const JobRequest& request) const;
@@ -33,6 +34,8 @@ class Eligibility {
   std::optional<Error> refuse(Now now, const JobRequest& request) const;
 
  private:
+  bool add_label(JobRequest& request, const std::string& label) const;
+  std::vector<SiteName> sites_with(const JobRequest& request, const ScriptNeeds& needs) const;
   std::optional<Reason> why_not_there(const JobRequest& request, const SiteName& site, const SiteRecord& record) const;
   Reason reason_against(const JobRequest& request, const SiteName& site) const;
   std::vector<Reason> reasons_against(const JobRequest& request) const;

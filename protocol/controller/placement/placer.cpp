@@ -27,6 +27,8 @@ bool failed_at_last_host(const JobRecord& record) {
 }  // namespace
 
 void Placer::job_changed(Now now, const JobId& id, const Origin::Job* job, Effects& out) {
+  without_home_offer_.erase(id);
+  if (follow_folder(now, id, out)) return;
   if (!job || std::holds_alternative<Ended>(job->record.state)) {
     drop_move(id, out);
     market_.forget(id);
@@ -74,6 +76,7 @@ void Placer::place(Now now, const JobId& id, Effects& out) {
   drop_move(id, out);  // the bid is too old by now
   const auto request = origin_.find(id)->record.request;
   const auto home = home_.is_passed_over(now, id) ? std::nullopt : home_.offer(now, *request);
+  if (!home && !eligibility_.why_not_here(*request)) without_home_offer_.insert(id);
   const bool at_once = home && home->start <= now.instant;
   const bool content = request->wishes.prefer != Prefer::cheapest && home && home->preference == 0;
   if (at_once && content) return go_home(now, id, out);
@@ -88,6 +91,7 @@ void Placer::go_home(Now now, const JobId& id, Effects& out) {
   const auto* job = origin_.find(id);
   if (!job) return;
   const auto request = job->record.request;
+  if (!request->home->in_place && origin_.folder_is_unread(id)) return origin_.read_folder(id, out);
   if (const auto run = origin_.delegate_to_self(now, id, out)) host_.take_own(now, *run, request, out);
 }
 
@@ -101,7 +105,10 @@ void Placer::carry_out(Now now, const Verdict& verdict, Effects& out) {
     case VerdictKind::award:
       note(verdict, out);
       if (may_not_leave(verdict, out)) break;
-      if (verdict.was_at_home) {
+      if (origin_.folder_is_unread(verdict.job)) {
+        origin_.read_folder(verdict.job, out);
+        postponed_.insert_or_assign(verdict.job, std::pair(verdict, now.instant + options_.bid_hold));
+      } else if (verdict.was_at_home) {
         start_move(now, verdict.job, target, verdict.promise, out);
       } else {
         promises_.made(now.instant, verdict.job, verdict.promise);
@@ -125,6 +132,20 @@ void Placer::carry_out(Now now, const Verdict& verdict, Effects& out) {
       break;
     }
   }
+}
+
+// True while the job's award waits for its folder, and when it has just been made.
+bool Placer::follow_folder(Now now, const JobId& id, Effects& out) {
+  if (!postponed_.contains(id)) return false;
+  if (origin_.awaits_folder(id)) return true;
+  const auto [verdict, until] = std::move(postponed_.extract(id).mapped());
+  if (now.instant >= until || origin_.folder_is_unread(id)) {
+    out.send.push_back({verdict.site, Release{.bids = {verdict.bid}}});
+    return false;
+  }
+  carry_out(now, verdict, out);
+  origin_.look_again(id);
+  return true;
 }
 
 void Placer::not_kept(Now now, const SiteName& from, const RunKey& run) {
@@ -172,6 +193,19 @@ void Placer::note(const Verdict& verdict, Effects& out) {
     noted_text_ = to_json(*verdict.explanation);
   }
   out.persist.emplace_back(PutNote{verdict.job, noted_text_});
+}
+
+void Placer::load_changed(Now now) {
+  const JobRequest* hopeless = nullptr;  // equal jobs stand in a row
+  for (const auto& id : without_home_offer_) {
+    const auto* job = origin_.find(id);
+    if (!job || &*job->record.request == hopeless) continue;
+    if (home_.offer(now, *job->record.request)) {
+      origin_.look_again(id);
+    } else {
+      hopeless = &*job->record.request;
+    }
+  }
 }
 
 void Placer::look_again_at_all() {

@@ -5,6 +5,7 @@
 #pragma once
 
 #include <map>
+#include <set>
 #include <string>
 
 #include "protocol/controller/options.hpp"
@@ -41,6 +42,8 @@ class Placer {
   void hear_market(Now now, Effects& out);
   // More may be possible now: a site opened, or a policy changed.
   void look_again_at_all();
+  // Nodes that were down, or taken without a time limit, may be free again.
+  void load_changed(Now now);
   // A host refused the run or gave it back: it is asked for this job again only after a while.
   void not_kept(Now now, const SiteName& host, const RunKey& run);
 
@@ -59,6 +62,7 @@ class Placer {
   void place(Now now, const JobId& id, Effects& out);
   void go_home(Now now, const JobId& id, Effects& out);
   void carry_out(Now now, const Verdict& verdict, Effects& out);
+  bool follow_folder(Now now, const JobId& id, Effects& out);
   bool may_not_leave(const Verdict& verdict, Effects& out);
   void start_move(Now now, const JobId& id, const AwardTarget& target, const HomeOffer& promise, Effects& out);
   void drop_move(const JobId& id, Effects& out);
@@ -73,6 +77,8 @@ class Placer {
   Market& market_;
   Origin& origin_;
   Host& host_;
+  std::map<JobId, std::pair<Verdict, Instant>> postponed_;  // awards that wait for a folder, and until when they hold
+  std::set<JobId> without_home_offer_;                      // though they fit here
   std::map<JobId, Move> moves_;
   SharedExplanation noted_;  // the last one written, and its text: jobs placed together
   std::string noted_text_;

@@ -40,36 +40,44 @@ static Account own_account() {
   return account;
 }
 
-Result<Account> resolve_account(const std::string& run_as) {
-  const bool root = ::geteuid() == 0;
-  if (run_as.empty() && !root) return own_account();
-  const std::string name = run_as.empty() ? "nobody" : run_as;
+std::optional<Account> find_account(const std::string& name) {
   passwd entry{};
   passwd* found = nullptr;
   std::array<char, 16384> buffer;
   ::getpwnam_r(name.c_str(), &entry, buffer.data(), buffer.size(), &found);
-  if (found == nullptr)
-    return usage_error("there is no user '" + name + "' to run jobs as; create it, or set run_as to another user");
-  if (found->pw_uid == 0) return usage_error("jobs never run as root; set run_as to another user, such as nobody");
-  if (!root) {
-    if (found->pw_uid == ::geteuid()) return own_account();
-    return usage_error("jobs can run as '" + name +
-                       "' only when hansad is started as root; start it as root, or leave run_as empty");
-  }
+  if (found == nullptr) return std::nullopt;
   return Account{.switch_user = true,
                  .name = name,
                  .shell = shell_of(*found),
                  .uid = found->pw_uid,
                  .gid = found->pw_gid,
-                 .groups = groups_of(name.c_str(), found->pw_gid)};
+                 .groups = groups_of(name.c_str(), found->pw_gid),
+                 .home = found->pw_dir};
 }
 
-static bool may_pass(const Account& account, const struct stat& facts) {
-  if (facts.st_uid == account.uid) return (facts.st_mode & S_IXUSR) != 0;
+Result<Account> resolve_account(const std::string& run_as, const std::string& guest_user) {
+  const bool root = ::geteuid() == 0;
+  if (run_as.empty() && !root) return own_account();
+  const std::string name = run_as.empty() ? guest_user : run_as;
+  const auto found = find_account(name);
+  if (!found)
+    return usage_error("there is no user '" + name + "' to run jobs as; create it, or set run_as to another user");
+  if (found->uid == 0) return usage_error("jobs never run as root; set run_as to another user, such as nobody");
+  if (!root) {
+    if (found->uid == ::geteuid()) return own_account();
+    return usage_error("jobs can run as '" + name +
+                       "' only when hansad is started as root; start it as root, or leave run_as empty");
+  }
+  return *found;
+}
+
+// `rights` as those of others: S_IXOTH.
+static bool has_rights(const Account& account, const struct stat& facts, mode_t rights) {
   const auto& groups = account.groups;
   const bool member =
       facts.st_gid == account.gid || std::find(groups.begin(), groups.end(), facts.st_gid) != groups.end();
-  return (facts.st_mode & (member ? S_IXGRP : S_IXOTH)) != 0;
+  const int shift = facts.st_uid == account.uid ? 6 : member ? 3 : 0;
+  return (facts.st_mode >> shift & rights) == rights;
 }
 
 std::string closed_folder_on_the_way(const Account& account, const std::string& path) {
@@ -78,9 +86,16 @@ std::string closed_folder_on_the_way(const Account& account, const std::string& 
   for (const auto& part : std::filesystem::path(path)) {
     walked /= part;
     struct stat facts {};
-    if (::stat(walked.c_str(), &facts) == 0 && S_ISDIR(facts.st_mode) && !may_pass(account, facts)) return walked;
+    if (::stat(walked.c_str(), &facts) == 0 && S_ISDIR(facts.st_mode) && !has_rights(account, facts, S_IXOTH))
+      return walked;
   }
   return {};
+}
+
+bool may_write_in(const Account& account, const std::string& folder) {
+  struct stat facts {};
+  return !account.switch_user || (closed_folder_on_the_way(account, folder).empty() &&
+                                  ::stat(folder.c_str(), &facts) == 0 && has_rights(account, facts, S_IRWXO));
 }
 
 }  // namespace hansa

@@ -3,6 +3,7 @@
 
 #include <sys/types.h>
 
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -17,12 +18,20 @@ struct Account {
   uid_t uid = 0;
   gid_t gid = 0;
   std::vector<gid_t> groups;
+  std::string home;
 };
 
-// `run_as` empty: nobody when started as root. Root itself is refused, and so is any other user unless started as root.
-Result<Account> resolve_account(const std::string& run_as);
+// Of any user, root too. It may ask a directory across the network.
+std::optional<Account> find_account(const std::string& name);
+
+// `run_as` empty: `guest_user` when started as root. Root itself is refused, and so is any other user unless started as
+// root.
+Result<Account> resolve_account(const std::string& run_as, const std::string& guest_user);
 
 // The first folder on the way to `path` that the account can't pass through; empty when it can reach it.
 std::string closed_folder_on_the_way(const Account& account, const std::string& path);
+
+// By the modes of the folder and of those above it. The daemon's own user is taken to be able to.
+bool may_write_in(const Account& account, const std::string& folder);
 
 }  // namespace hansa

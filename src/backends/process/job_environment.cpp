@@ -21,7 +21,9 @@ static void drop_submitters_job(std::map<std::string, std::string>& out) {
   std::erase_if(out, [](const auto& variable) {
     const auto& name = variable.first;
     return name == export_variable || name == "HANSA_ARRAY_TASK_ID" || name == "HANSA_CHECKPOINT" ||
-           name.starts_with("HANSA_DATASET_");
+           name.starts_with("HANSA_DATASET_") || name.starts_with("HANSA_SLURM_") || name.starts_with("HANSA_FOLDER") ||
+           name.starts_with("HANSA_STEP") ||
+           (name == "BASH_FUNC_srun%%" && variable.second.find("/.commands/") != std::string::npos);
   });
 }
 
@@ -43,6 +45,7 @@ static void add_checkpoint(const StartRun& start, const JobPayload& payload, con
 static void add_job(const StartRun& start, const JobPlace& place, std::map<std::string, std::string>& out) {
   const auto& task = start.run.job.task;
   out["HANSA_JOB_ID"] = start.job_name;
+  out["HANSA_JOB_USER"] = start.request->user;
   out["HANSA_JOB_NAME"] = start.request->name;
   if (task != JobId::no_task) out["HANSA_ARRAY_TASK_ID"] = std::to_string(task);
   out["HANSA_SITE"] = place.site.value;
@@ -66,10 +69,22 @@ static void add_datasets(const JobRequest& request, const JobPlace& place, std::
   }
 }
 
+// A daemon that the user named stays.
+static void add_commands(const JobHome& home, const JobPlace& place, std::map<std::string, std::string>& out) {
+  if (!place.socket.empty() && !out.contains("HANSA_URL")) out.emplace("HANSA_SOCKET", place.socket);
+  if (!place.tmp_folder.empty()) out["HANSA_STEPS"] = place.tmp_folder + "/.steps";
+  if (home.has_folder()) out["HANSA_FOLDER"] = home.folder;
+  if (place.submit_folder.empty()) out["HANSA_FOLDER_COPY"] = place.work_folder;
+  if (place.commands_folder.empty()) return;
+  auto& path = out["PATH"];
+  if (const auto colon = path.find(':'); path.substr(0, colon).ends_with("/.commands")) path.erase(0, colon + 1);
+  path = place.commands_folder + ":" + path;
+}
+
 std::map<std::string, std::string> job_environment(const StartRun& start, const JobPayload& payload,
                                                    const JobPlace& place) {
   auto out = payload.environment;
-  if (start.origin != place.site) fit_to_host(place.account, out);
+  if (start.origin != place.site || start.request->home->confined) fit_to_host(place.account, out);
   drop_submitters_job(out);
   out.emplace("PATH", default_path);
   out.emplace("HOME", place.home_folder);
@@ -78,6 +93,10 @@ std::map<std::string, std::string> job_environment(const StartRun& start, const 
   } else {
     out.emplace("TMPDIR", place.tmp_folder);
   }
+  if (start.origin == place.site && start.request->home->runs_as_account) {
+    for (const auto* name : {"USER", "LOGNAME"}) out.emplace(name, place.account.user);
+  }
+  add_commands(*start.request->home, place, out);
   add_job(start, place, out);
   add_checkpoint(start, payload, place, out);
   add_allocation(start.allocation, out);

@@ -22,6 +22,9 @@ struct JobPlace {
   HostAccount account;
   std::string machine;                          // this host's name
   std::map<std::string, std::string> datasets;  // that lie here: name, path
+  std::string submit_folder = {};               // where the job runs instead of its work folder
+  std::string socket = {};
+  std::string commands_folder = {};
 };
 
 std::map<std::string, std::string> job_environment(const StartRun& start, const JobPayload& payload,

@@ -3,8 +3,10 @@
 #include <pwd.h>
 #include <unistd.h>
 
+#include <algorithm>
 #include <functional>
 
+#include "src/backends/process/job_commands.hpp"
 #include "src/backends/process/private_view.hpp"
 #include "src/backends/process/run_supervisor.hpp"
 
@@ -50,7 +52,7 @@ Result<std::unique_ptr<Backend>> make_process_backend(const BackendSettings& set
   auto shim = find_shim(settings.shim_path);
   if (!shim) return shim.error();
   resolved.shim_path = *shim;
-  const auto account = resolve_account(settings.run_as);
+  const auto account = resolve_account(settings.run_as, settings.guest_user);
   if (!account) return account.error();
   auto devices = MachineDevices::assign(settings.pools, settings.devices);
   if (!devices) return devices.error();
@@ -60,6 +62,10 @@ Result<std::unique_ptr<Backend>> make_process_backend(const BackendSettings& set
   const LimitChoice choice{
       .enabled = settings.limits, .processes_max = settings.processes_max, .cpu_quota = settings.cpu_quota};
   hide_what_is_not_theirs(resolved, *account);
+  const auto hides_programs = [&](const std::string& folder) { return shim->starts_with(folder + "/"); };
+  const bool out_of_reach = !closed_folder_on_the_way(*account, *shim).empty() ||
+                            std::any_of(resolved.hidden.begin(), resolved.hidden.end(), hides_programs);
+  resolved.commands_folder = place_commands(folders, *shim, out_of_reach);
   const auto cgroups =
       Cgroups::probe(choice, std::to_string(std::hash<std::string>{}(folders.root())), resolved.shim_path);
   const auto abilities = abilities_of(resolved, *account, cgroups, folders);

@@ -1,10 +1,12 @@
 #include "src/backends/process/run_files.hpp"
 
 #include <fcntl.h>
+#include <sys/random.h>
 #include <sys/stat.h>
 #include <time.h>
 #include <unistd.h>
 
+#include <algorithm>
 #include <cerrno>
 #include <charconv>
 #include <cstdio>
@@ -22,12 +24,12 @@ Fd open_folder(const std::string& path) {
   return open_patiently([&] { return ::open(path.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC); });
 }
 
-std::optional<std::string> read_file_at(int folder, const char* name) {
+std::optional<std::string> read_file_at(int folder, const char* name, std::size_t bytes_max) {
   const Fd file = open_patiently([&] { return ::openat(folder, name, O_RDONLY | O_CLOEXEC | O_NOFOLLOW); });
   if (!file.valid()) return std::nullopt;
   struct stat facts {};
   if (::fstat(file.get(), &facts) != 0) return std::nullopt;
-  std::string bytes(static_cast<std::size_t>(facts.st_size), '\0');
+  std::string bytes(std::min(bytes_max, static_cast<std::size_t>(facts.st_size)), '\0');
   std::size_t filled = 0;
   while (filled < bytes.size()) {
     const auto count = ::read(file.get(), bytes.data() + filled, bytes.size() - filled);
@@ -41,9 +43,13 @@ std::optional<std::string> read_file_at(int folder, const char* name) {
 bool write_file_at(int folder, const char* name, std::string_view bytes, mode_t mode) {
   // On a full disk its room is what reserve_file_at() took, or the version before the last: written over, not emptied.
   const std::string fresh = std::string(name) + ".new";
-  const Fd file(::openat(folder, fresh.c_str(), O_WRONLY | O_CREAT | O_CLOEXEC | O_NOFOLLOW, mode));
+  Fd file(::openat(folder, fresh.c_str(), O_WRONLY | O_CREAT | O_CLOEXEC | O_NOFOLLOW, mode));
+  const bool in_its_place = !file.valid() && errno == EACCES;
+  if (in_its_place) file = Fd(::openat(folder, name, O_WRONLY | O_CLOEXEC | O_NOFOLLOW));
+  if (file.valid() && (mode & S_IROTH) != 0) ::fchmod(file.get(), mode);  // whatever the umask is
   if (!file.valid() || !write_all(file.get(), bytes)) return false;
   if (::ftruncate(file.get(), static_cast<off_t>(bytes.size())) != 0) return false;
+  if (in_its_place) return true;
   const bool may_be_written_again = (mode & S_IWUSR) != 0;
   if (may_be_written_again && ::renameat2(folder, fresh.c_str(), folder, name, RENAME_EXCHANGE) == 0) return true;
   return ::renameat(folder, fresh.c_str(), folder, name) == 0;
@@ -55,6 +61,12 @@ bool reserve_file_at(int folder, const char* name, std::size_t bytes) {
   if (!file.valid()) return false;
   errno = ::posix_fallocate(file.get(), 0, static_cast<off_t>(bytes));
   return errno != ENOSPC && errno != EDQUOT;
+}
+
+std::string random_name() {
+  std::uint64_t bits[2] = {};
+  if (::getrandom(bits, sizeof bits, 0) != sizeof bits) std::abort();
+  return std::to_string(bits[0]) + "-" + std::to_string(bits[1]);
 }
 
 void FieldText::add(std::string_view name, std::string_view value) {

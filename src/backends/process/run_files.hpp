@@ -41,8 +41,11 @@ Fd open_patiently(Open open) {
 }
 
 Fd open_folder(const std::string& path);  // invalid when it is not there
-std::optional<std::string> read_file_at(int folder, const char* name);
-// Under another name first, then renamed. False with errno set.
+// Of files that a job's user may write.
+inline constexpr std::size_t small_file_bytes_max = 64u << 10;
+// No more than its first `bytes_max`.
+std::optional<std::string> read_file_at(int folder, const char* name, std::size_t bytes_max = SIZE_MAX);
+// Under another name first, then renamed; in its place, if the folder is another user's. False with errno set.
 bool write_file_at(int folder, const char* name, std::string_view bytes, mode_t mode);
 // So that write_file_at() can write so many bytes under this name when the disk is full. False when it is full already.
 bool reserve_file_at(int folder, const char* name, std::size_t bytes);
@@ -66,6 +69,9 @@ class FieldText {
   std::string text_;
   std::vector<std::pair<std::string, std::string>> entries_;
 };
+
+// 128 random bits.
+std::string random_name();
 
 std::int64_t boottime_us();
 std::int64_t wall_ms();

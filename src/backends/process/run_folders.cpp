@@ -36,6 +36,7 @@ Status RunFolders::make_root() const {
   std::error_code ignored;  // make_folder() says what is wrong
   fs::create_directories(fs::path(root_).parent_path(), ignored);
   auto made = make_folder(root_, 0711);
+  if (made) made = make_folder(calls(), 0700);
   return made ? make_folder(aside_, 0700) : made;
 }
 

@@ -24,6 +24,7 @@ class RunFolders {
   const std::string& root() const { return root_; }
   std::string of(const RunKey& run) const { return root_ + "/" + file_name(run); }
   std::string work_of(const RunKey& run) const { return of(run) + "/work"; }
+  std::string calls() const { return root_ + "/.calls"; }  // of runs to their origins (run_call.hpp)
   std::string control_of(const RunKey& run) const { return of(run) + "/control"; }
   std::string tmp_of(const RunKey& run) const { return of(run) + "/tmp"; }
 

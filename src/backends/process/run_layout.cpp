@@ -11,6 +11,7 @@
 #include <filesystem>
 #include <string_view>
 
+#include "hansa/types/reason.hpp"
 #include "protocol/wire/codec.hpp"
 #include "src/backends/passed_options.hpp"
 #include "src/backends/process/allocation_text.hpp"
@@ -19,6 +20,7 @@
 #include "src/backends/process/run_files.hpp"
 #include "src/backends/process/run_signs.hpp"
 #include "src/backends/site_software.hpp"
+#include "src/bundle/stream_path.hpp"
 
 namespace hansa {
 
@@ -33,11 +35,6 @@ std::vector<std::string> as_strings(const std::map<std::string, std::string>& en
   std::vector<std::string> strings;
   for (const auto& [name, value] : environment) strings.push_back(name + "=" + value);
   return strings;
-}
-
-std::string machine_name() {
-  char name[HOST_NAME_MAX + 1] = {};
-  return ::gethostname(name, HOST_NAME_MAX) == 0 ? name : "";
 }
 
 std::int64_t limit_us(Duration limit) {
@@ -63,6 +60,21 @@ void read_warning(const JobPayload& payload, RunSpec& spec) {
   spec.warns_script = to_script;
 }
 
+void run_in_place(const StartRun& command, const JobPayload& payload, RunSpec& spec) {
+  const auto& request = *command.request;
+  const auto& start = request.home->start_folder;
+  const auto file = [&](const std::string& pattern) {
+    const auto name =
+        staging::expand_stream_path(pattern, {command.run.job, request.name, request.user, std::string(1, '\0')});
+    return name.empty() || name.starts_with('/') ? name : start + "/" + name;
+  };
+  spec.submit_folder = request.home->folder;
+  spec.users_folder = start;
+  spec.stdout_file = file(payload.stdout_path);
+  spec.stderr_file = file(payload.stderr_path);
+  spec.appends = PassedOptions(payload.passed_through).text("open-mode") == "append";
+}
+
 Error cannot_write(const std::string& what) {
   const auto text =
       what + " could not be written: " + std::strerror(errno) + "; free some space on the disk of the state folder";
@@ -79,6 +91,11 @@ bool reserve(int control, const RunSpec& spec) {
 }
 
 }  // namespace
+
+std::string machine_name() {
+  char name[HOST_NAME_MAX + 1] = {};
+  return ::gethostname(name, HOST_NAME_MAX) == 0 ? name : "";
+}
 
 Result<std::string> find_shim(const std::string& configured) {
   std::error_code error;
@@ -99,13 +116,23 @@ std::string RunLayout::script_path(const StartRun& command, const RunSpec& spec,
   return (reachable ? control : control.lexically_relative(spec.start_folder)) / "script";
 }
 
-// Looking one up may ask a directory across the network, so that it is asked once.
+bool RunLayout::is_personal(const StartRun& command) const {
+  return command.origin == settings_.site && command.request->home->runs_as_account && settings_.run_as.empty();
+}
+
+// Looking one up may ask a directory across the network, so that it is asked once a minute.
 Result<Account> RunLayout::account_of(const StartRun& command) {
-  if (command.account.empty() || command.account == account_.name) return account_;
-  if (const auto known = mapped_.find(command.account); known != mapped_.end()) return known->second;
-  auto account = resolve_account(command.account);
+  const auto& name = is_personal(command) ? command.request->home->account : command.account;
+  if (name.empty() || name == account_.name) return account_;
+  if (const auto now = boottime_us(); now - mapped_since_us_ > 60'000'000) {
+    mapped_.clear();
+    mapped_since_us_ = now;
+  }
+  if (const auto known = mapped_.find(name); known != mapped_.end()) return known->second;
+  auto account = resolve_account(name, settings_.guest_user);
+  if (!account && is_personal(command)) return account;
   if (!account) return refusal("policy maps this guest to a local account: " + account.error().text);
-  return mapped_[command.account] = std::move(*account);
+  return mapped_[name] = std::move(*account);
 }
 
 Result<RunSpec> RunLayout::specify(const StartRun& command, bool accelerators) {
@@ -129,11 +156,22 @@ Result<RunSpec> RunLayout::specify(const StartRun& command, bool accelerators) {
   spec.work_folder = folders_.work_of(command.run);
   spec.start_folder = payload->workdir.empty() ? spec.work_folder : spec.work_folder + "/" + payload->workdir;
   spec.users_folder = PassedOptions(payload->passed_through).text("chdir");
+  const bool in_place = command.origin == settings_.site && command.request->home->in_place;
+  if (in_place && !reachable)
+    return refusal({ReasonCode::folder_not_entered,
+                    {{"error", account->name + " can't reach " + folders_.root() + " from there"}}});
+  if (in_place) run_in_place(command, *payload, spec);
+  if (const PassedOptions passed(payload->passed_through); passed.has("umask"))
+    spec.umask = passed.count("umask") & 077;
   auto preparation = read_preparation(settings_.environment_file);
   if (!preparation) return preparation.error();
   spec.preparation = std::move(*preparation);
   spec.tmp_folder = folders_.tmp_of(command.run);
   const auto home = reachable ? spec.tmp_folder + "/home" : spec.work_folder;
+  const bool has_own_home = is_personal(command) && !account->home.empty() && account->name != account_.name;
+  if (reachable) spec.socket = spec.tmp_folder + "/.socket";
+  spec.calls_folder = folders_.calls();
+  spec.secret = random_name();
   if (!payload->script.empty()) spec.script = script_path(command, spec, reachable);
   spec.arguments = payload->arguments;
   spec.environment = as_strings(job_environment(command, *payload,
@@ -141,12 +179,15 @@ Result<RunSpec> RunLayout::specify(const StartRun& command, bool accelerators) {
                                                  .run = spec.run,
                                                  .work_folder = spec.work_folder,
                                                  .tmp_folder = reachable ? spec.tmp_folder : "",
-                                                 .home_folder = home,
+                                                 .home_folder = has_own_home ? account->home : home,
                                                  .model = pool != nullptr ? pool->model : "",
                                                  .chooses_accelerators = accelerators,
                                                  .account = {.user = account->name, .shell = account->shell},
                                                  .machine = machine_name(),
-                                                 .datasets = settings_.datasets}));
+                                                 .datasets = settings_.datasets,
+                                                 .submit_folder = spec.submit_folder,
+                                                 .socket = spec.socket,
+                                                 .commands_folder = reachable ? settings_.commands_folder : ""}));
   if (command.origin != settings_.site) spec.search_paths = search_paths_in(payload->environment);
   if (std::find(spec.environment.begin(), spec.environment.end(), "HOME=" + home) != spec.environment.end())
     spec.home_folder = home;

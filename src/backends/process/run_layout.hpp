@@ -17,6 +17,8 @@ namespace hansa {
 // The shim as configured, or beside the running program.
 Result<std::string> find_shim(const std::string& configured);
 
+std::string machine_name();
+
 class RunLayout {
  public:
   RunLayout(const BackendSettings& settings, Account account, RunFolders folders);
@@ -24,6 +26,9 @@ class RunLayout {
   // `accelerators`: the allocation names the very ones that the job is shown; else the batch system does that.
   Result<RunSpec> specify(const StartRun& command, bool accelerators);
   Status lay_out(const StartRun& command, const RunSpec& spec) const;
+
+  // Whether the run is under the account of the person who submitted it.
+  bool is_personal(const StartRun& command) const;
 
   const std::string& boot() const { return boot_; }
 
@@ -33,7 +38,8 @@ class RunLayout {
 
   const BackendSettings& settings_;  // the supervisor's own, which outlives this
   Account account_;
-  std::map<std::string, Account> mapped_;  // others that policy named, looked up once
+  std::map<std::string, Account> mapped_;  // other accounts, as they were looked up lately
+  std::int64_t mapped_since_us_ = 0;
   RunFolders folders_;
   std::string boot_;
 };

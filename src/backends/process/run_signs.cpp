@@ -10,7 +10,7 @@ bool write_lease(int control_folder, const LeaseFile& lease) {
   out.add("until_us", lease.until_us);
   out.add("boot", lease.boot);
   out.add("wall_us", wall_ms() * 1'000 + left_us - lease.skew_us);
-  return write_file_at(control_folder, "lease", out.text(), 0600);
+  return write_file_at(control_folder, "lease", out.text(), 0644);
 }
 
 std::optional<std::int64_t> read_lease(int control_folder, const std::string& boot) {
@@ -24,7 +24,7 @@ std::optional<std::int64_t> read_lease(int control_folder, const std::string& bo
 bool write_stop(int control_folder, StopRequest request) {
   FieldText out;
   out.add("stop", static_cast<std::int64_t>(request));
-  return write_file_at(control_folder, "stop", out.text(), 0600);
+  return write_file_at(control_folder, "stop", out.text(), 0644);
 }
 
 std::optional<StopRequest> read_stop(int control_folder) {
@@ -44,7 +44,7 @@ bool write_pulse(int control_folder, const Pulse& pulse) {
 }
 
 std::optional<Pulse> read_pulse(int control_folder) {
-  auto text = read_file_at(control_folder, "pulse");
+  auto text = read_file_at(control_folder, "pulse", small_file_bytes_max);
   const auto in = text ? FieldText::parse(std::move(*text)) : std::nullopt;
   if (!in || in->find("count").empty()) return std::nullopt;
   return Pulse{.count = in->number("count"),

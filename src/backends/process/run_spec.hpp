@@ -29,6 +29,16 @@ struct RunSpec {
   std::string boot;  // the boot this was written in
   std::string work_folder;
   std::string start_folder;  // where the job starts: the work folder or below it
+  // The job runs there instead, or not at all. Its streams are files, with a NUL for the name of the node.
+  std::string submit_folder;
+  std::string stdout_file;
+  std::string stderr_file;
+  bool appends = false;
+  mode_t umask = 022;
+  // By which the job calls its origin (run_call.hpp); empty: it can't.
+  std::string socket;
+  std::string calls_folder;
+  std::string secret;
   std::string users_folder;  // where it starts instead, if its user can enter it; empty: none
   std::string preparation;   // the site's lines of bash that run before the job; empty: none
   std::string tmp_folder;

@@ -60,6 +60,7 @@ void RunSupervisor::start_untouched(const StartRun& ordered) {
   spec->hidden = settings_.hidden;
   hide_devices(command.allocation, *spec);
   for (const auto& [name, path] : settings_.datasets) spec->shown.push_back(path);
+  if (!settings_.commands_folder.empty()) spec->shown.push_back(settings_.commands_folder);
   spec->scope = cgroups_.scope_of(spec->run);
   spec->cgroups = cgroups_.plan(spec->run, command.allocation);
   const auto laid_out = layout_.lay_out(command, *spec);

@@ -29,6 +29,8 @@ class RunSupervisor final : public ShimBackend {
                 Cgroups cgroups, MachineDevices devices);
   ~RunSupervisor() override;  // wrappers and their jobs go on
 
+  std::string machines_of(const RunKey&) const override { return machine_name(); }
+
  private:
   // A wrapper that is alive, ours or an earlier daemon's.
   struct LiveRun {

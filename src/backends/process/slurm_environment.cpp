@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <cctype>
 
+#include "hansa/types/job_number.hpp"
 #include "src/backends/process/allocation_text.hpp"
 
 namespace hansa {
@@ -12,14 +13,8 @@ using Variables = std::map<std::string, std::string>;
 bool tells_of_submission(std::string_view variable) {
   const auto name = variable.substr(0, variable.find('='));
   return name.starts_with("SLURM_ARRAY_") || name == "SLURM_JOB_NAME" || name == "SLURM_SUBMIT_DIR" ||
-         name == "SLURM_SUBMIT_HOST";
-}
-
-// A task of an array has a job id of its own in Slurm, by which scripts name files and choose ports.
-static std::uint64_t slurm_job_number(const JobId& job) {
-  constexpr std::uint64_t task_numbers = 10'000'000;
-  if (job.task == JobId::no_task) return job.number;
-  return job.number * task_numbers + static_cast<std::uint64_t>(job.task);
+         name == "SLURM_SUBMIT_HOST" || name == "SLURM_JOB_ID" || name == "SLURM_JOBID" ||
+         name == "SLURM_RESTART_COUNT";
 }
 
 std::string slurm_per_node(std::uint64_t each, std::size_t nodes) {
@@ -45,13 +40,15 @@ static void add_if(const std::string& name, const std::string& value, Variables&
 
 static void add_names(const StartRun& start, const JobPlace& place, Variables& out) {
   const auto& job = start.run.job;
-  const auto id = std::to_string(slurm_job_number(job));
+  const auto id = std::to_string(slurm_number(job));
   out["SLURM_JOB_ID"] = out["SLURM_JOBID"] = id;
   out["SLURM_JOB_NAME"] = start.request->name;
   out["SLURM_JOB_USER"] = start.request->user;
   out["SLURM_JOB_PARTITION"] = start.allocation.pool;
   out["SLURM_CLUSTER_NAME"] = place.site.value;
-  out["SLURM_SUBMIT_DIR"] = place.work_folder;
+  out["SLURM_SUBMIT_DIR"] = place.submit_folder.empty() ? place.work_folder : place.submit_folder;
+  if (const auto restarts = start.request->home->restarts; restarts > 0)
+    out["SLURM_RESTART_COUNT"] = std::to_string(restarts);
   out["SLURM_SUBMIT_HOST"] = start.origin.value;
   if (job.task == JobId::no_task) return;
   out["SLURM_ARRAY_JOB_ID"] = std::to_string(job.number);
@@ -113,6 +110,7 @@ Variables variables_unknown_to_slurm(const PassedOptions& passed) {
   auto account = passed.text("account");
   for (auto& c : account) c = static_cast<char>(std::tolower(static_cast<unsigned char>(c)));
   add_if("SLURM_JOB_ACCOUNT", account, out);
+  add_if("SLURM_OPEN_MODE", passed.text("open-mode").substr(0, 1), out);
   add_if("SLURM_JOB_QOS", passed.text("qos"), out);
   add_if("SLURM_JOB_DEPENDENCY", passed.text("dependency"), out);
   for (const auto* option : gpu_options) {

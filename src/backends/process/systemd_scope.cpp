@@ -16,8 +16,8 @@ namespace {
 
 constexpr std::chrono::seconds systemd_patience{5};
 
-// One connection for each call: systemd sends every event of the machine to whoever stays connected, and drops all
-// connections when it is upgraded.
+// One connection for each call: systemd sends every event of the machine to each client that stays connected, and drops
+// all connections when it is upgraded.
 struct ManagerBus {
   explicit ManagerBus(const std::string& socket) {
     problem = sd_bus_new(&bus);

@@ -10,6 +10,7 @@
 #include <cstring>
 
 #include "src/backends/process/process_handle.hpp"
+#include "src/os/words.hpp"
 
 namespace hansa {
 namespace {
@@ -23,13 +24,6 @@ bool make_pipe(Pipe& pipe) {
   pipe.read = Fd(ends[0]);
   pipe.write = Fd(ends[1]);
   return true;
-}
-
-std::vector<char*> c_strings(const std::vector<std::string>& texts) {
-  std::vector<char*> list;
-  for (const auto& text : texts) list.push_back(const_cast<char*>(text.c_str()));
-  list.push_back(nullptr);
-  return list;
 }
 
 // In a session of its own, with no signal blocked or ignored, and nothing of ours open but its three streams.

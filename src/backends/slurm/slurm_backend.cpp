@@ -5,8 +5,10 @@
 #include <filesystem>
 #include <future>
 
+#include "src/backends/process/job_commands.hpp"
 #include "src/backends/process/run_disk.hpp"
 #include "src/backends/slurm/slurm_supervisor.hpp"
+#include "src/os/find_program.hpp"
 
 namespace hansa {
 namespace {
@@ -43,12 +45,23 @@ Result<std::string> place_shim(const std::string& shim, const RunFolders& folder
   return target;
 }
 
+// Hansa's stand-ins may have the same names. A command that is missing gets a path at which nothing can come to lie.
+void find_commands(SlurmSettings& slurm) {
+  if (!slurm.ssh.empty()) return;
+  for (const std::string name : {"sbatch", "squeue", "sinfo", "scancel", "scontrol", "sacct", "srun"}) {
+    const auto found = find_program(name, slurm.bin.empty() ? from_environment("PATH") : slurm.bin);
+    slurm.programs[name] = found.empty() ? "/nonexistent/" + name : found;
+  }
+}
+
 BackendAbilities abilities_of(const SlurmPools& pools, const DiskRules& disk, const std::string& problem) {
+  auto labels = pools.labels;
+  labels.emplace_back("pmi");  // its srun starts MPI programs
   return {.holds_leases = true,
           .lease_nodes_max = 1,
           .has_own_queue = true,
           .pools = pools.pools,
-          .labels = pools.labels,
+          .labels = labels,
           .limits = (problem.empty() ? "set by Slurm" : "set by Slurm, which does not answer yet (" + problem + ")") +
                     describe_disk_limit(disk)};
 }
@@ -66,10 +79,13 @@ Result<std::unique_ptr<Backend>> make_slurm_backend(const BackendSettings& setti
   const auto placed = place_shim(*shim, folders);
   if (!placed) return placed.error();
   resolved.shim_path = *placed;
-  const auto account = resolve_account(settings.run_as);
+  const auto account = resolve_account(settings.run_as, settings.guest_user);
   if (!account) return account.error();
+  resolved.commands_folder = place_commands(folders, *shim, true);
+  if (account->switch_user) ::chmod(folders.calls().c_str(), 01733);  // for wrappers that are their job's user
+  find_commands(resolved.slurm);
 
-  const SlurmCommands commands(settings.slurm, resolved.state_folder, settings.site);
+  const SlurmCommands commands(resolved.slurm, resolved.state_folder, settings.site);
   // A hidden partition is offered only if the operator declares a pool for it.
   const auto nodes = run_now(commands.nodes(!settings.pools.empty()));
   const auto problem = nodes.ok() ? std::string() : nodes.problem();

@@ -131,7 +131,11 @@ SlurmCommands::SlurmCommands(SlurmSettings settings, std::string state_folder, S
       environment_(environment_for(settings_.ssh.empty() ? settings_.conf : "")) {}
 
 Command SlurmCommands::command(std::vector<std::string> words) const {
-  if (!settings_.bin.empty()) words.front() = settings_.bin + "/" + words.front();
+  if (const auto found = settings_.programs.find(words.front()); found != settings_.programs.end()) {
+    words.front() = found->second;
+  } else if (!settings_.bin.empty()) {
+    words.front() = settings_.bin + "/" + words.front();
+  }
   Command made{.words = std::move(words), .environment = environment_, .input = {}, .time_max = settings_.command_time};
   if (settings_.ssh.empty()) return made;
   std::string line = "env TZ=UTC LC_ALL=C SLURM_TIME_FORMAT=standard";
@@ -182,10 +186,10 @@ Command SlurmCommands::ask_to_stop(std::uint64_t id) const {
   return command({"scancel", "--signal=USR1", "--batch", std::to_string(id)});
 }
 
-std::vector<std::string> SlurmCommands::policy(const SiteName& origin) const {
+std::vector<std::string> SlurmCommands::policy(const SiteName& origin, bool for_person) const {
   std::vector<std::string> words;
-  if (!settings_.account.empty()) words.push_back("--account=" + settings_.account);
-  if (!settings_.qos.empty()) words.push_back("--qos=" + settings_.qos);
+  if (!settings_.account.empty() && !for_person) words.push_back("--account=" + settings_.account);
+  if (!settings_.qos.empty() && !for_person) words.push_back("--qos=" + settings_.qos);
   if (!settings_.reservation.empty()) words.push_back("--reservation=" + settings_.reservation);
   words.insert(words.end(), settings_.arguments.begin(), settings_.arguments.end());
   const auto add = [&](const std::string& who) {
@@ -201,7 +205,7 @@ std::vector<std::string> SlurmCommands::policy(const SiteName& origin) const {
 
 Command SlurmCommands::submit(const StartRun& run, const SlurmPool& pool,
                               const std::map<std::string, std::string>& passed_through, const std::string& shim,
-                              const std::string& script_folder) const {
+                              const std::string& script_folder, const std::optional<Submitter>& by) const {
   const auto name = file_name(run.run);
   // ALL: for anything else the node first opens a login shell (Slurm 22.05 for NIL too), whose profile may take a
   // minute.
@@ -227,13 +231,22 @@ Command SlurmCommands::submit(const StartRun& run, const SlurmPool& pool,
     if (std::find(passed_options.begin(), passed_options.end(), option) == passed_options.end()) continue;
     words.push_back("--" + option + (value.empty() ? "" : "=" + value));
   }
-  for (auto& word : policy(run.origin)) words.push_back(std::move(word));
+  const bool for_person = by && by->is_person;
+  for (const std::string option : {"account", "qos"}) {
+    if (for_person && passed_through.contains(option)) words.push_back("--" + option + "=" + passed_through.at(option));
+  }
+  for (auto& word : policy(run.origin, for_person)) words.push_back(std::move(word));
   auto made = command(std::move(words));
   if (settings_.ssh.empty()) made.environment = environment_for_submissions(std::move(made.environment));
+  if (by) {
+    made.words.insert(made.words.begin(), {"setpriv", "--reuid=" + std::to_string(by->uid),
+                                           "--regid=" + std::to_string(by->gid), "--init-groups"});
+  }
   if (settings_.ssh.empty() && settings_.open_files > 0)
     made.words = with_usual_limits(std::move(made.words), settings_.open_files);
   // The token is the daemon's: no job may read it.
-  made.input = "#!/bin/sh\nunset SLURM_JWT\nexec " + shell_quoted(shim) + " " + shell_quoted(script_folder) + "\n";
+  made.input = "#!/bin/sh\nunset SLURM_JWT SLURM_OPEN_MODE\nexec " + shell_quoted(shim) + " " +
+               shell_quoted(script_folder) + "\n";
   return made;
 }
 

@@ -2,6 +2,7 @@
 #pragma once
 
 #include <map>
+#include <optional>
 #include <set>
 #include <string>
 #include <vector>
@@ -22,6 +23,13 @@ struct SlurmPool {
   std::set<std::string> features = {};  // of its nodes, all or some
 };
 
+// A user who runs sbatch in the daemon's place.
+struct Submitter {
+  uid_t uid = 0;
+  gid_t gid = 0;
+  bool is_person = false;  // one of the cluster's own users: their own account and QOS count, not the site's
+};
+
 class SlurmCommands {
  public:
   SlurmCommands(SlurmSettings settings, std::string state_folder, SiteName site);
@@ -33,7 +41,8 @@ class SlurmCommands {
   Command accounted(const std::vector<std::uint64_t>& ids) const;
   // `script_folder`: the run's control folder.
   Command submit(const StartRun& run, const SlurmPool& pool, const std::map<std::string, std::string>& passed_through,
-                 const std::string& shim, const std::string& script_folder) const;
+                 const std::string& shim, const std::string& script_folder,
+                 const std::optional<Submitter>& by = {}) const;
   // When would that many nodes with that much of each start?
   Command when(const SlurmPool& pool, const Shape& shape) const;
   Command configuration() const;
@@ -42,7 +51,7 @@ class SlurmCommands {
 
  private:
   Command command(std::vector<std::string> words) const;
-  std::vector<std::string> policy(const SiteName& origin) const;
+  std::vector<std::string> policy(const SiteName& origin, bool for_person = false) const;
 
   SlurmSettings settings_;
   std::string state_folder_;

@@ -10,6 +10,12 @@ namespace hansa {
 
 static constexpr Duration say_again = std::chrono::seconds(5);
 
+std::string SlurmSupervisor::machines_of(const RunKey& run) const {
+  const auto where = read_pulse(control_of(run).get()).value_or(Pulse{}).where;
+  const auto bracket = where.find('[');
+  return bracket == std::string::npos ? "" : where.substr(bracket + 1, where.size() - bracket - 2);
+}
+
 SlurmSight SlurmSupervisor::see(const RunKey& run) const {
   const auto control = control_of(run);
   return control.valid() ? see_slurm_run(control.get()) : SlurmSight{};
@@ -62,10 +68,12 @@ void SlurmSupervisor::say_stop(const RunKey& key, SlurmRun& run) {
   const auto sight = see(key);
   if (!sight.pulse || sight.pulse->batch_job <= 0 || sight.standing != SlurmStanding::running) return;
   const auto id = static_cast<std::uint64_t>(sight.pulse->batch_job);
+  // The job's user may have written any number there.
+  const auto is_this_run = [&](const slurm::Job& job) { return job.id == id && run_of_slurm_job(job.name) == key; };
   const auto patience = settings_.grace + 4 * settings_.slurm.pulse + std::chrono::seconds(10);
   if (now() - run.stop_since > patience) {
     unwanted_.insert({id, key});  // its wrapper does not hear
-  } else {
+  } else if (id == run.id || std::any_of(state_.jobs.begin(), state_.jobs.end(), is_this_run)) {
     runner_.run(commands_.ask_to_stop(id), [](const CommandResult&) {});
   }
 }
@@ -171,7 +179,7 @@ void SlurmSupervisor::ask_up_since(const RunKey& key, SlurmRun& run) {
 
 // Its end as its wrapper saw it, with what Slurm adds; written down, so that it is told the same ever after.
 void SlurmSupervisor::settle(const RunKey& key, SlurmRun& run, RunStatus status, const Lines& lines) {
-  const auto log = read_file_at(control_of(key).get(), "batch").value_or("");
+  const auto log = read_file_at(control_of(key).get(), "batch", small_file_bytes_max).value_or("");
   SlurmVerdict verdict{
       .state = run.accounted.state, .log = log, .start_s = run.accounted.start_s, .up_since_s = run.up_since_s};
   const auto pulse = read_pulse(control_of(key).get());

@@ -4,17 +4,22 @@
 
 #include <algorithm>
 
+#include "src/backends/process/user_wrapper.hpp"
+
 namespace hansa {
 
 SlurmSight see_slurm_run(int control_folder) {
   SlurmSight sight;
-  const auto claim = read_claim(control_folder);
+  auto claim = read_claim(control_folder);
+  if (!claim && grant_claim(control_folder)) claim = read_claim(control_folder);
   if (!claim) return sight;
   sight.claim = *claim;
   sight.standing = claim->by_host ? SlurmStanding::host_claimed : SlurmStanding::running;
   if (claim->by_host) return sight;
   sight.pulse = read_pulse(control_folder);
-  const auto status = RunStatus::from_text(read_file_at(control_folder, "status").value_or(""));
+  const auto read_status = [&] { return RunStatus::from_text(read_file_at(control_folder, "status").value_or("")); };
+  auto status = read_status();
+  if (!status && accept_status(control_folder)) status = read_status();
   if (!status) return sight;
   sight.status = *status;
   sight.standing = status->ending == RunEnding::never_ran ? SlurmStanding::never_ran

@@ -32,6 +32,7 @@ struct SlurmSight {
   RunStatus status;            // when over
   std::optional<Pulse> pulse;  // of the wrapper
 };
+// It first does what a wrapper of the job's user has asked for (user_wrapper.hpp).
 SlurmSight see_slurm_run(int control_folder);
 
 struct SlurmRun {

@@ -3,6 +3,7 @@
 
 #include <chrono>
 #include <cstdint>
+#include <map>
 #include <string>
 #include <vector>
 
@@ -25,7 +26,8 @@ struct SlurmSettings {
   Duration command_time = std::chrono::seconds(30);  // what takes longer is ended and asked again
   Duration pulse = std::chrono::seconds(5);
   Duration clock_skew = std::chrono::seconds(30);
-  Duration give_up = std::chrono::minutes(2);  // Slurm away for so long: guests that wait go home
+  Duration give_up = std::chrono::minutes(2);        // Slurm away for so long: guests that wait go home
+  std::map<std::string, std::string> programs = {};  // where the backend found each command when it started
 };
 
 }  // namespace hansa

@@ -4,11 +4,14 @@
 
 #include <algorithm>
 #include <charconv>
+#include <cstring>
 #include <utility>
 
 #include "protocol/wire/codec.hpp"
 #include "src/backends/process/accelerators.hpp"
+#include "src/backends/process/shim/job_launch.hpp"
 #include "src/backends/process/slurm_environment.hpp"
+#include "src/backends/process/user_wrapper.hpp"
 #include "src/backends/slurm/slurm_supervisor.hpp"
 
 namespace hansa {
@@ -39,6 +42,25 @@ void drop_inherited(const PassedOptions& passed, RunSpec& spec) {
                        [&](const auto& beginning) { return variable.starts_with(beginning); });
   });
   for (const auto& [name, value] : variables_unknown_to_slurm(passed)) spec.environment.push_back(name + "=" + value);
+}
+
+// Slurm's own srun needs Slurm's number of the job, which only the stand-in gives it. The function keeps the stand-in
+// first after `module load slurm`.
+void lead_to_srun(const BackendSettings& settings, RunSpec& spec) {
+  if (spec.socket.empty() || settings.commands_folder.empty()) {
+    std::erase_if(spec.environment, [](const auto& each) {
+      return each.starts_with("SLURM_JOB_ID=") || each.starts_with("SLURM_JOBID=");
+    });
+    return;
+  }
+  const auto& slurm = settings.slurm;
+  const auto srun = slurm.programs.find("srun");
+  spec.environment.push_back("HANSA_SLURM_BIN=" + (srun == slurm.programs.end()
+                                                       ? slurm.bin
+                                                       : srun->second.substr(0, srun->second.rfind('/'))));
+  spec.environment.push_back("HANSA_SLURM_PROLOG=" + settings.commands_folder + "/hansa-task-prolog");
+  spec.environment.push_back("BASH_FUNC_srun%%=() { " + shell_quoted(settings.commands_folder + "/srun") +
+                             " \"$@\"\n}");
 }
 
 // Without select/cons_tres Slurm refuses the options for GPUs other than --gres. The layout of another cluster's
@@ -119,6 +141,33 @@ void SlurmSupervisor::start_untouched(const StartRun& command) {
   poll_soon();
 }
 
+// A guest's job is root's in Slurm, whose accounting may not know the guest's account. But only its owner can start
+// steps in it. The user must reach the run's folder, and must not get the daemon's token.
+bool SlurmSupervisor::is_submitted_by_its_user(const StartRun& command, const JobPayload& payload,
+                                               const RunSpec& spec) const {
+  const bool can =
+      spec.switch_user && !spec.socket.empty() && settings_.slurm.ssh.empty() && std::getenv("SLURM_JWT") == nullptr;
+  auto text = payload.script;
+  for (const auto& word : payload.arguments) text += " " + word;
+  const auto calls = [&](const char* program) { return text.find(program) != std::string::npos; };
+  const bool starts_steps =
+      calls("srun") || (command.allocation.nodes.size() > 1 && (calls("mpirun") || calls("mpiexec")));
+  return can && (layout_.is_personal(command) || starts_steps);
+}
+
+// Once: afterwards the user may change what is in the run's folders.
+Status SlurmSupervisor::hand_to_user(const RunKey& run) const {
+  const auto control = control_of(run);
+  const auto spec = RunSpec::from_text(read_file_at(control.get(), "spec").value_or(""));
+  const bool is_prepared = ::faccessat(control.get(), user_spec_file, F_OK, 0) == 0;
+  if (!spec || is_prepared) return success();
+  JobFiles files;
+  if (const auto problem = prepare_folder(control.get(), *spec, files); !problem.empty())
+    return internal_error(problem);
+  if (share_control_folder(control.get(), *spec)) return success();
+  return internal_error(std::string("the run's files could not be given to its user: ") + std::strerror(errno));
+}
+
 Status SlurmSupervisor::prepare(const StartRun& command) {
   auto spec = layout_.specify(command, false);
   if (!spec) return spec.error();
@@ -126,8 +175,10 @@ Status SlurmSupervisor::prepare(const StartRun& command) {
   if (pool == nullptr) return refusal("Slurm has no partition for the pool " + command.allocation.pool);
   const auto facts = std::find_if(settings_.pools.begin(), settings_.pools.end(),
                                   [&](const Pool& each) { return each.name == command.allocation.pool; });
-  const auto passed = decode<JobPayload>(*command.payload)->passed_through;
+  const auto payload = *decode<JobPayload>(*command.payload);
+  const auto& passed = payload.passed_through;
   drop_inherited(PassedOptions(passed), *spec);
+  lead_to_srun(settings_, *spec);
   spec->pulse_us = settings_.slurm.pulse.count();
   spec->where = command.allocation.pool;
   if (!spec->warns_script) spec->warn_signal = 0;  // Slurm signals the job's steps, on all of its nodes
@@ -138,10 +189,15 @@ Status SlurmSupervisor::prepare(const StartRun& command) {
   const auto laid_out = layout_.lay_out(command, *spec);
   if (!laid_out) return laid_out.error();
   const auto control = folders_.control_of(command.run);
+  std::optional<Submitter> by;
+  if (is_submitted_by_its_user(command, payload, *spec)) {
+    if (auto handed = hand_to_user(command.run); !handed) return handed;
+    by = {.uid = spec->uid, .gid = spec->gid, .is_person = layout_.is_personal(command)};
+  }
   auto& run = runs_[command.run];
-  run.submission = commands_.submit(command, *pool, passed, settings_.shim_path, control);
+  run.submission = commands_.submit(command, *pool, passed, settings_.shim_path, control, by);
   if (const auto fewer = plainer(passed); fewer != passed)
-    run.plainer_submission = commands_.submit(command, *pool, fewer, settings_.shim_path, control);
+    run.plainer_submission = commands_.submit(command, *pool, fewer, settings_.shim_path, control, by);
   return success();
 }
 

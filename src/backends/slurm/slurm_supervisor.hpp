@@ -34,12 +34,16 @@ class SlurmSupervisor final : public ShimBackend {
                   SlurmPools pools);
   ~SlurmSupervisor() override;  // what Slurm has goes on
 
+  std::string machines_of(const RunKey& run) const override;
+
  private:
   using Lines = std::vector<const slurm::Job*>;  // Slurm's jobs of one run
 
   // slurm_starts.cpp: from a command to a job in Slurm
   void on(const StartRun& command) override;
   void start_untouched(const StartRun& command);
+  bool is_submitted_by_its_user(const StartRun& command, const JobPayload& payload, const RunSpec& spec) const;
+  Status hand_to_user(const RunKey& run) const;
   Status prepare(const StartRun& command);
   void submit(const RunKey& run);
   void submitted(const RunKey& run, const CommandResult& result);

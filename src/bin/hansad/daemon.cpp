@@ -58,6 +58,7 @@ void Daemon::Parts::publish(const FederationEvent& event) {
     log_event(*severity, event.kind, {{"job", event.job}, {"site", event.site.value}, {"text", event.text}});
   }
   gateway->publish(event);
+  if (mail) mail->hear(event);
 }
 
 void Daemon::Parts::run(StoredState stored, std::function<void(std::string)> on_fatal) {
@@ -98,6 +99,7 @@ void Daemon::Parts::run(StoredState stored, std::function<void(std::string)> on_
   auto controller = std::make_unique<Controller>(controller_options(config, keys), std::move(brain), stored);
   system->start(std::move(controller), std::move(stored));
   system->set_peers(known_sites(config.peers));
+  calls->start(std::bind_front(&Gateway::serve_request, gateway.get()));
   gateway->serve();  // who asked earlier is answered now, by a site that knows its peers
 }
 
@@ -129,6 +131,8 @@ Daemon::~Daemon() = default;
 // are stopped and stay: the actors publish, and staging sends, until they have ended themselves.
 // This also runs after a start that failed halfway.
 Daemon::Parts::~Parts() {
+  if (calls) calls->stop();
+  if (mail) mail->stop();
   if (gateway) gateway->stop();
   if (system) system->stop();  // says goodbye over the transport
   trust.reset();

@@ -11,6 +11,7 @@
 #include "src/backends/registry.hpp"
 #include "src/backends/site_software.hpp"
 #include "src/bin/hansad/options.hpp"
+#include "src/home/local_accounts.hpp"
 #include "src/identity/secret_file.hpp"
 #include "src/identity/sodium.hpp"
 #include "src/scheduling/placement/registry.hpp"
@@ -133,8 +134,15 @@ Status Daemon::Parts::open_policy() {
 }
 
 Status Daemon::Parts::open_staging(const StoredState&) {
-  auto opened = staging::StagingService::open(
-      staging_options(config), {.directory = *directory, .sender = bulk, .folders = *folders, .handler = inbox});
+  const bool has_slurm = config.backend.kind == "slurm";
+  const RunFolders runs(has_slurm && !config.slurm.runs.empty() ? config.slurm.runs : config.state);
+  calls = std::make_unique<CallRelay>(config.site, runs, has_slurm, *directory, bulk);
+  auto opened = staging::StagingService::open(staging_options(config), {.directory = *directory,
+                                                                        .sender = bulk,
+                                                                        .folders = *folders,
+                                                                        .handler = inbox,
+                                                                        .users = &user_folders,
+                                                                        .calls = calls.get()});
   if (!opened) return opened.error();
   staging = std::move(*opened);
   staging->keep_only(directory->jobs(), directory->runs());
@@ -159,6 +167,21 @@ Status Daemon::Parts::open_transport() {
                        "Frames dropped because too many frames of the same peer waited to be read.",
                        [this] { return static_cast<double>(inbox.frames_refused_total()); });
   return success();
+}
+
+// A simulated machine has no accounts and no files.
+SettleHome Daemon::Parts::open_home() {
+  const auto mailer = find_mailer(config.mailer);
+  if (!mailer.empty()) mail = std::make_unique<JobMail>(mailer, *directory, ControllerClient(addresses));
+  const auto account = resolve_account(config.backend.run_as, config.backend.guest_user);
+  if (!account || config.backend.kind == "fake") return {};
+  const LocalAccounts accounts{
+      .of_jobs = *account,
+      .people_run_as_themselves = config.backend.run_as.empty(),
+      .runs_see_folders = config.backend.ssh.empty(),
+      .folder_bytes_max = std::min(config.limits.folder_bytes_max, config.limits.bundle_bytes_max),
+      .has_mailer = !mailer.empty()};
+  return std::bind_front(&LocalAccounts::settle, accounts);
 }
 
 Status Daemon::Parts::open_gateway(const StoredState& stored) {
@@ -187,13 +210,15 @@ Status Daemon::Parts::open_gateway(const StoredState& stored) {
                                                        .trust = trust.get(),
                                                        .metrics = [this] { return metrics.text(); },
                                                        .site = config.site,
-                                                       .audit = note});
+                                                       .audit = note,
+                                                       .backend = backend.get()});
   auto options = gateway_options(config, stored.store, token);
   auto book = TokenBook::open(config.tokens, [this] { return clock.now().wall; });
   if (!book) return book.error();
   tokens = std::move(*book);
   options.tokens = tokens.get();
   options.audit = note;
+  options.settle_home = open_home();
   options.policy = policy.access(config.pools);
   options.run_files = api.get();
   auto started = Gateway::listen(std::move(options), *api);

@@ -18,6 +18,9 @@
 #include "src/clock/boot_clock.hpp"
 #include "src/gateway/gateway.hpp"
 #include "src/gateway/tokens.hpp"
+#include "src/home/call_relay.hpp"
+#include "src/home/folder_access.hpp"
+#include "src/home/job_mail.hpp"
 #include "src/identity/sodium_signatures.hpp"
 #include "src/service/api_service.hpp"
 #include "src/service/failed_invariants.hpp"
@@ -70,6 +73,9 @@ struct Daemon::Parts {
   RateLimitedLog strangers{10};  // whoever reaches a port can provoke a line
   std::unique_ptr<ZmqTransport> transport;
   BulkLane bulk{transport};
+  FolderAccess user_folders;
+  std::unique_ptr<CallRelay> calls;
+  std::unique_ptr<JobMail> mail;  // null: no mailer
   std::unique_ptr<staging::StagingService> staging;
   std::unique_ptr<FederationService> trust;
   std::unique_ptr<ApiService> api;
@@ -87,6 +93,7 @@ struct Daemon::Parts {
   Status open_policy();
   Status open_staging(const StoredState& stored);
   Status open_transport();
+  SettleHome open_home();
   Status open_gateway(const StoredState& stored);
   void run(StoredState stored, std::function<void(std::string)> on_fatal);
   void publish(const FederationEvent& event);

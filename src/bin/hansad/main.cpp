@@ -19,6 +19,7 @@
 #include "src/clock/heap.hpp"
 #include "src/clock/time_slice.hpp"
 #include "src/config/advice.hpp"
+#include "src/home/folder_access.hpp"
 #include "src/telemetry/log.hpp"
 
 namespace {
@@ -182,6 +183,7 @@ int print_peer(const std::string& config_path) {
 }  // namespace
 
 int main(int argc, char** argv) {
+  if (argc > 0 && argv[0] == hansa::folder_helper_name) return hansa::run_folder_helper();
   const std::string_view verb = argc > 1 ? argv[1] : "";
   if (verb == "--help" || verb == "-h") return std::fputs(help.data(), stdout) < 0;
   if (verb == "--version") return std::printf("hansad %s\n", hansa::hansa_version) < 0;

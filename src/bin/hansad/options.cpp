@@ -3,6 +3,7 @@
 #include <pwd.h>
 #include <unistd.h>
 
+#include "hansa/types/job_number.hpp"
 #include "src/config/addresses.hpp"
 
 namespace hansa {
@@ -11,7 +12,7 @@ namespace {
 // Whom a run's files belong to: the user that jobs run as.
 std::optional<staging::Owner> owner_of_jobs(const SiteConfig& config) {
   if (geteuid() != 0) return std::nullopt;
-  const auto name = config.backend.run_as.empty() ? std::string("nobody") : config.backend.run_as;
+  const auto name = config.backend.run_as.empty() ? config.backend.guest_user : config.backend.run_as;
   const auto* account = getpwnam(name.c_str());
   if (!account) return std::nullopt;
   return staging::Owner{account->pw_uid, account->pw_gid};
@@ -48,6 +49,7 @@ ControllerOptions controller_options(const SiteConfig& config, const SiteKeys& k
   options.host.stop_time = config.backend.grace + std::chrono::seconds(2);
   options.host.retention = config.limits.retention;
   options.origin.history = config.limits.history;
+  if (config.backend.kind == "slurm") options.origin.numbers_from = numbers_beside_slurm;
   options.publisher.interval_min = config.gossip.digest_interval_min;
   options.market.fanout = config.placement.fan_out;
   options.market.answer_by = config.placement.answer_by;
@@ -71,6 +73,7 @@ BackendSettings backend_settings(const SiteConfig& config, std::uint64_t open_fi
   settings.shim_path = config.backend.shim;
   settings.environment_file = config.backend.environment;
   settings.run_as = config.backend.run_as;
+  settings.guest_user = config.backend.guest_user;
   settings.nice = config.backend.nice;
   settings.grace = config.backend.grace;
   settings.limits = config.backend.limits;

@@ -63,7 +63,7 @@ std::vector<std::string> obstacles_to_start(const SiteConfig& config) {
   note(check_own_address("bulk_listen", config.bulk_listen));
   if (config.backend.kind != "fake") {
     note(find_shim(config.backend.shim));
-    note(resolve_account(config.backend.run_as));
+    note(resolve_account(config.backend.run_as, config.backend.guest_user));
   }
   note(read_preparation(config.backend.environment));
   note(module_labels_in(config.backend.module_paths));

@@ -90,14 +90,14 @@ TEST_F(ProcessBackendTest, AwayFromItsSiteAJobHasAHomeFolderThatItCanWriteTo) {
 }
 
 TEST_F(ProcessBackendTest, AwayFromItsSiteAJobSearchesOnlyFoldersThatExist) {
-  EXPECT_EQ(output_of({.script = "echo $PATH ${PYTHONPATH-unset}",
+  EXPECT_EQ(output_of({.script = "echo ${PATH#*/.commands:} ${PYTHONPATH-unset}",
                        .environment = {{"PATH", "/home/ana/bin:/usr/bin:/bin"}, {"PYTHONPATH", "/home/ana/lib"}}}),
             "/usr/bin:/bin unset\n");
 }
 
 TEST_F(ProcessBackendTest, AtHomeAJobKeepsItsUsersFolders) {
   auto start =
-      start_of(run, {.script = "echo $HOME $PATH $TMPDIR",
+      start_of(run, {.script = "echo $HOME ${PATH#*/.commands:} $TMPDIR",
                      .environment = {{"HOME", "/home/ana"}, {"PATH", "/home/ana/bin:/bin"}, {"TMPDIR", "/tmp"}}});
   start.origin = site->settings.site;
   perform(start);

@@ -68,11 +68,13 @@ class Site:
         return os.path.join(self.folder, "hansad.toml")
 
     def set(self, section, line):
-        """Adds a key below a section's header, or a new section at the end."""
+        """Adds a key below a section's header, or a new section at the end. Without a section it comes first."""
         with open(self.config, encoding="utf-8") as file:
             text = file.read()
         header = f"[{section}]\n"
-        if f"\n{header}" in text:
+        if not section:
+            text = f"{line}\n{text}"
+        elif f"\n{header}" in text:
             text = text.replace(f"\n{header}", f"\n{header}{line}\n", 1)
         else:
             text += f"\n{header}{line}\n"

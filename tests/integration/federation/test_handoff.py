@@ -37,7 +37,7 @@ class Handoff(unittest.TestCase):
 
     def test_keeps_a_cache_in_its_home_folder_away_and_has_its_users_at_home(self):
         environment = {"HOME": "/home/ana", "SSH_AUTH_SOCK": "/tmp/agent", "PATH": os.environ["PATH"] + ":/home/ana/bin"}
-        script = 'echo "$HOME ${SSH_AUTH_SOCK-none} $PATH"; mkdir -p ~/.cache && echo kept'
+        script = 'echo "$HOME ${SSH_AUTH_SOCK-none} ${PATH#*/.commands:}"; mkdir -p ~/.cache && echo kept'
         at_home = self.home.submit("--sites", "home", "--wrap", script, variables=environment)
         away = self.home.submit("--sites", "away", "--wrap", script, variables=environment)
         self.home.hansa("wait", at_home, away)

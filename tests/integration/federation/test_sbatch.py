@@ -14,7 +14,7 @@ SCRIPT = """#!/bin/bash
 #SBATCH --time=0:05:00
 #SBATCH -o logs/%x-%j.out
 #SBATCH --partition=cpu
-#SBATCH --mail-user=ann@example.org
+#SBATCH --nice=5
 cd $SLURM_SUBMIT_DIR || exit 9
 echo "$SLURM_JOB_ID $SLURM_JOB_NAME $SLURM_NTASKS $SLURM_CPUS_PER_TASK $SLURM_NNODES $SLURM_JOB_PARTITION" \\
      "$SLURM_MEM_PER_NODE $1"
@@ -35,6 +35,7 @@ class Sbatch(unittest.TestCase):
 
     def run_alias(self, name, *words, **options):
         environment = dict(os.environ, HANSA_SOCKET=os.path.join(self.site.folder, "hansa.sock"))
+        options.setdefault("cwd", tempfile.mkdtemp(dir=self.folder.name))
         return subprocess.run([f"{PROGRAMS}/hansa-{name}", *words], env=environment, text=True, capture_output=True,
                               timeout=DEADLINE_S, **options)
 
@@ -56,7 +57,7 @@ class Sbatch(unittest.TestCase):
         done = self.run_alias("sbatch", script, "argument")
         self.assertRegex(done.stdout, r"^Submitted batch job \d+\n$")
         self.assertEqual(len(done.stderr.splitlines()), 1)
-        self.assertIn("no host applies --mail-user", done.stderr)
+        self.assertIn("no host applies --nice", done.stderr)
         job = done.stdout.split()[-1]
         self.assertEqual(self.site.wait_for(job, "COMPLETED", "FAILED")["outcome"]["exit_code"], 0)
         with open(os.path.join(self.fetch(job), f"logs/unchanged-{job}.out"), encoding="utf-8") as file:

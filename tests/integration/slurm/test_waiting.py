@@ -56,6 +56,13 @@ class Waiting(ClusterTest):
             self.offers("cpu", left)
         self.site.wait_for(self.site.submit("--wrap", "true"), "COMPLETED")  # five minutes end before the maintenance
 
+    def test_a_job_starts_when_a_job_without_a_time_limit_has_left_its_node(self):
+        other = self.shell("sbatch --parsable -t unlimited -n32 --wrap 'sleep 600'")
+        self.offers("cpu", 32)
+        job = self.site.submit("--nodes", "2", "--wrap", "true")
+        self.shell(f"scancel {other}")
+        self.site.wait_for(job, "COMPLETED")
+
     def test_accelerators_that_others_took_by_task_are_not_offered(self):
         job = self.shell("sbatch --parsable -p a100 -n3 --gpus-per-task=2 --wrap 'sleep 600'")
         self.addCleanup(self.shell, f"scancel {job}")

@@ -36,7 +36,7 @@ TEST_F(SlurmCommandsTest, ASubmissionSaysWhatTheRunNeedsAndWhoseItIs) {
     EXPECT_THAT(made.words, Contains(std::string(word)));
   EXPECT_THAT(made.words, Contains("--job-name=" + slurm_job_name(start.run)));
   EXPECT_THAT(made.words, Contains(HasSubstr("--comment=hansa run=")));
-  EXPECT_EQ(made.input, "#!/bin/sh\nunset SLURM_JWT\nexec '/runs/shim' '/runs/7/control'\n");
+  EXPECT_EQ(made.input, "#!/bin/sh\nunset SLURM_JWT SLURM_OPEN_MODE\nexec '/runs/shim' '/runs/7/control'\n");
 }
 
 // sbatch gives the node the environment that it has itself.

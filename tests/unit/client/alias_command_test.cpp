@@ -30,9 +30,10 @@ TEST_F(Alias, SbatchReadsTheScriptAndItsOwnOptionsWin) {
   const auto payload = payload_of(job);
   EXPECT_EQ(payload.arguments, (std::vector<std::string>{"--epochs", "3"}));
   EXPECT_EQ(payload.stdout_path, "slurm-%j.out");
-  EXPECT_EQ(payload.passed_through,
-            (std::map<std::string, std::string>{
-                {"account", "lab"}, {"cpus-per-task", "2"}, {"ntasks", "8"}, {"ntasks-per-node", "4"}}));
+  auto passed = payload.passed_through;
+  EXPECT_EQ(passed.erase("command") + passed.erase("umask"), 2u);
+  EXPECT_EQ(passed, (std::map<std::string, std::string>{
+                        {"account", "lab"}, {"cpus-per-task", "2"}, {"ntasks", "8"}, {"ntasks-per-node", "4"}}));
 }
 
 TEST_F(Alias, SbatchPrintsWhatToolsParse) {

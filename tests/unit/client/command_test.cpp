@@ -102,11 +102,11 @@ TEST_F(Command, EveryWishOfTheCommandLineReachesTheDaemon) {
 }
 
 TEST_F(Command, DirectivesThatNoHostAppliesAreNamedOnce) {
-  write("s.sh", "#!/bin/sh\n#SBATCH -p gpu --qos=high\n");
+  write("s.sh", "#!/bin/sh\n#SBATCH -p gpu --qos=high --nice=5\n");
   const auto ran = hansa({"submit", "s.sh"});
   EXPECT_EQ(ran.code, 0);
   EXPECT_EQ(std::count(ran.err.begin(), ran.err.end(), '\n'), 1);
-  EXPECT_NE(ran.err.find("no host applies --qos"), std::string::npos);
+  EXPECT_NE(ran.err.find("own Slurm applies --qos; no host applies --nice"), std::string::npos);
   EXPECT_EQ(api_.submissions().at(0).request->resources.pools, std::vector<std::string>{"gpu"});
   EXPECT_EQ(decode<JobPayload>(*api_.submissions().at(0).payload)->passed_through.at("qos"), "high");
 }

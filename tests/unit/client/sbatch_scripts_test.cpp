@@ -179,7 +179,7 @@ TEST(SbatchScript, MayHaveLinesOfLsf) {
 
 TEST(SbatchScript, IsToldWhichOptionsNoHostApplies) {
   EXPECT_EQ(describe_limited_options(form_of("#SBATCH --exclusive=user --mem-bind=local --mail-type=END --nice=5")),
-            "only hosts that run Slurm apply --exclusive=user, --mem-bind=local; no host applies --mail-type, --nice");
+            "only hosts that run Slurm apply --exclusive=user, --mem-bind=local; no host applies --nice");
   EXPECT_EQ(describe_limited_options(form_of("#SBATCH --comment=x --propagate -v -t 10")), "");
   EXPECT_EQ(read_script_text("#SBATCH --mem-per=4G").error().text,
             "the script, line 2: --mem-per is ambiguous: it can mean --mem-per-cpu, --mem-per-gpu");

@@ -53,7 +53,7 @@ TEST(Sbatch, DirectivesWithAMeaningEverywhereAreHonoured) {
   EXPECT_TRUE(form.requeue);
   EXPECT_TRUE(form.held);
   EXPECT_EQ(form.chdir, "sub");
-  EXPECT_TRUE(form.passed_through.empty());
+  EXPECT_EQ(form.passed_through, (std::map<std::string, std::string>{{"comment", "hello"}}));
   const auto shape = shape_of(form);
   ASSERT_TRUE(shape.ok());
   EXPECT_EQ(shape->nodes, 2u);
@@ -66,13 +66,14 @@ TEST(Sbatch, OthersAreNamedInOneWarningWithThoseWhoApplyThem) {
   const auto form = sbatch({"--qos=high", "--account", "lab", "--mail-type", "END", "--mail-user=a@b",
                             "--gres=shard:2,gpu:1", "-C", "a|b", "-D", "/home/ann", "--new-thing=3", "--newer"});
   EXPECT_EQ(form.gpus_per_node, 1u);
-  const std::map<std::string, std::string> expected{
-      {"qos", "high"}, {"account", "lab"}, {"gres", "shard:2"}, {"constraint", "a|b"}, {"chdir", "/home/ann"}};
+  const std::map<std::string, std::string> expected{{"qos", "high"},       {"account", "lab"},     {"gres", "shard:2"},
+                                                    {"constraint", "a|b"}, {"chdir", "/home/ann"}, {"mail-type", "END"},
+                                                    {"mail-user", "a@b"}};
   EXPECT_EQ(form.passed_through, expected);
   EXPECT_EQ(describe_limited_options(form),
             "only hosts that run Slurm apply --constraint=a|b, --gres=shard:2; only hosts that have the folder apply "
-            "--chdir=/home/ann; no host applies --qos, --account, "
-            "--mail-type, --mail-user, --new-thing, --newer");
+            "--chdir=/home/ann; only this site's own Slurm applies --account, --qos; "
+            "no host applies --new-thing, --newer");
   EXPECT_EQ(describe_limited_options(SubmitForm{}), "");
 }
 

@@ -184,9 +184,10 @@ TEST_F(OpenApi, AnswersAreAsDescribed) {
   expect("GET", "/v1/jobs/{job}", get("/v1/jobs/1042"), 200);
   expect("GET", "/v1/jobs/{job}", get("/v1/jobs/7"), 404);
   expect("GET", "/v1/jobs/{job}/why", get("/v1/jobs/1042/why"), 200);
-  for (const auto* act : {"cancel", "hold", "release", "rerun"}) {
+  for (const auto* act : {"cancel", "hold", "release", "rerun", "requeue"}) {
     expect("POST", std::string("/v1/jobs/{job}/") + act, post(std::string("/v1/jobs/1043/") + act), 200);
   }
+  expect("POST", "/v1/jobs/{job}/update", post("/v1/jobs/1043/update", R"({"name":"x"})"), 200);
   api_.append_log("hello\n", true);
   expect("GET", "/v1/jobs/{job}/logs", get("/v1/jobs/1042/logs"), 200);
   api_.put_output({{{.path = "out", .kind = EntryKind::folder, .mode = 0755},

@@ -141,7 +141,8 @@ TEST(TokenLine, IsReadAsItWasWrittenAndNothingElseIs) {
   EXPECT_EQ(read_token(line), token);
   for (std::size_t i = 0; i < line.size(); ++i) EXPECT_FALSE(read_token(line.substr(0, i)) == token);
   EXPECT_FALSE(read_token("\t\t\t\t\t\t"));
-  EXPECT_FALSE(read_token(line + "\tmore"));
+  EXPECT_EQ(read_token(line + "\tana")->account, "ana");
+  EXPECT_FALSE(read_token(line + "\tana\tmore"));
 }
 
 }  // namespace

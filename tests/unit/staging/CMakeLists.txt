@@ -3,8 +3,9 @@ pkg_check_modules(ZSTD REQUIRED IMPORTED_TARGET GLOBAL libzstd)
 hansa_test(bundle_test
   SOURCES chunk_test.cpp glob_test.cpp manifest_check_test.cpp pack_test.cpp unpack_test.cpp round_trip_test.cpp
     direct_write_test.cpp stream_path_test.cpp ignore_rules_test.cpp find_inputs_test.cpp file_time_test.cpp link_rewrite_test.cpp
+    write_back_test.cpp
   LINKS hansa_bundle rapidcheck PkgConfig::ZSTD
-  LABELS unit)
+  LABELS unit UNWATCHED WriteBack.KilledAtAnyMoment*)
 hansa_test(staging_test
   SOURCES checkpoint_folder_test.cpp collect_test.cpp chunk_store_test.cpp downloads_test.cpp fresh_chunks_test.cpp manifest_size_test.cpp
   LINKS hansa_staging hansa_wire

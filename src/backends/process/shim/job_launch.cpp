@@ -19,6 +19,7 @@
 #include "src/backends/process/private_view.hpp"
 #include "src/backends/process/shim/run_cgroups.hpp"
 #include "src/clock/time_slice.hpp"
+#include "src/os/words.hpp"
 
 namespace hansa {
 namespace {
@@ -54,6 +55,7 @@ Fd open_output(int control_folder, const char* name, const RunSpec& spec) {
 struct Child {
   const RunSpec& spec;
   const JobFiles& files;
+  FolderStreams& streams;
   const PrivateView& view;
   std::vector<std::string> cgroup_files;
   std::vector<char*> arguments;
@@ -65,13 +67,6 @@ struct Child {
   volatile int setup_error = 0;
   const char* volatile setup_step = "";
 };
-
-std::vector<char*> pointers(const std::vector<std::string>& texts) {
-  std::vector<char*> list;
-  for (const auto& text : texts) list.push_back(const_cast<char*>(text.c_str()));
-  list.push_back(nullptr);
-  return list;
-}
 
 // Raw calls: glibc's wrappers would look for other threads.
 bool become_user(const RunSpec& spec) {
@@ -137,7 +132,10 @@ const char* set_up(const Child& child) {
   if (child.spec.switch_user && !become_user(child.spec)) return "switching to its user";
   if (::geteuid() == 0) return "dropping root privileges";
   if (::prctl(PR_SET_PDEATHSIG, SIGKILL) != 0 || ::getppid() != child.wrapper) return "binding it to its wrapper";
-  ::umask(022);
+  ::umask(child.spec.umask);
+  const auto& folder = child.spec.submit_folder;
+  if (!folder.empty() && ::chdir(folder.c_str()) != 0) return "entering the submission folder";
+  child.streams.open();
   return nullptr;
 }
 
@@ -218,7 +216,7 @@ static ViewChoice view_of(const RunSpec& spec) {
   return choice;
 }
 
-Launch launch_job(const RunSpec& spec, const JobFiles& files) {
+Launch launch_job(const RunSpec& spec, const JobFiles& files, FolderStreams& streams) {
   std::vector<std::string> arguments = spec.arguments;
   if (!spec.script.empty()) arguments.insert(arguments.begin(), spec.script);
   if (arguments.empty()) return {.failed = "there is neither a script nor a command to run"};
@@ -227,10 +225,11 @@ Launch launch_job(const RunSpec& spec, const JobFiles& files) {
   Child child{
       .spec = spec,
       .files = files,
+      .streams = streams,
       .view = view,
       .cgroup_files = process_files(spec.cgroups),
-      .arguments = pointers(arguments),
-      .environment = pointers(spec.environment),
+      .arguments = c_strings(arguments),
+      .environment = c_strings(spec.environment),
       .own_tmp = "TMPDIR=" + spec.tmp_folder,
       .folder_warning = "hansa: can't enter " + spec.users_folder + " at this host: the job starts in its own folder\n",
       .wrapper = ::getpid()};
@@ -239,6 +238,7 @@ Launch launch_job(const RunSpec& spec, const JobFiles& files) {
   const int spawn_error = errno;
   ::environ = own_environment;
   if (pid < 0) return {.failed = std::string("can't create a process for the job: ") + std::strerror(spawn_error)};
+  streams.take();
   if (child.setup_error == 0 && child.exec_error == 0) return {.pid = pid};
   ::waitpid(pid, nullptr, 0);
   if (child.setup_error == 0) return {.exec_error = child.exec_error};

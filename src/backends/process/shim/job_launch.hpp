@@ -7,6 +7,7 @@
 
 #include "src/backends/process/run_files.hpp"
 #include "src/backends/process/run_spec.hpp"
+#include "src/backends/process/shim/folder_streams.hpp"
 
 namespace hansa {
 
@@ -25,6 +26,6 @@ struct Launch {
   std::string failed;  // not empty: what the machine refused
 };
 // The job dies with the caller. It is never root: a spec that says so is refused.
-Launch launch_job(const RunSpec& spec, const JobFiles& files);
+Launch launch_job(const RunSpec& spec, const JobFiles& files, FolderStreams& streams);
 
 }  // namespace hansa

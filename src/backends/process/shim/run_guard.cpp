@@ -159,14 +159,19 @@ void RunGuard::on_time(std::int64_t now, RunStatus& status) {
   }
 }
 
-void RunGuard::watch(pid_t leader, std::int64_t started_us, RunStatus& status) {
+void RunGuard::watch(pid_t leader, std::int64_t started_us, RunSocket& socket, FolderStreams& streams,
+                     RunStatus& status) {
   leader_ = leader;
   if (spec_.time_limit_us > 0) limit_at_ = started_us + spec_.time_limit_us;
   if (spec_.time_limit_us > 0 && spec_.warn_signal > 0) warn_at_ = limit_at_ - spec_.warn_before_us;
   while (!leader_has_ended()) {
     arm(next_deadline());
-    std::array<pollfd, 2> waits{{{.fd = signals_.get(), .events = POLLIN}, {.fd = timer_.get(), .events = POLLIN}}};
-    ::poll(waits.data(), waits.size(), -1);
+    std::array<pollfd, 3> waits{{{.fd = signals_.get(), .events = POLLIN},
+                                 {.fd = timer_.get(), .events = POLLIN},
+                                 {.fd = socket.listener(), .events = POLLIN}}};
+    constexpr int copy_every_ms = 250;
+    ::poll(waits.data(), waits.size(), streams.empty() ? -1 : streams.copy_some() ? 0 : copy_every_ms);
+    if (waits[2].revents != 0) socket.accept();
     on_signals(status);
     const auto now = boottime_us();
     if (now >= next_deadline()) on_time(now, status);

@@ -18,6 +18,8 @@
 #include "src/backends/process/run_files.hpp"
 #include "src/backends/process/run_signs.hpp"
 #include "src/backends/process/run_spec.hpp"
+#include "src/backends/process/shim/folder_streams.hpp"
+#include "src/backends/process/shim/run_socket.hpp"
 
 namespace hansa {
 
@@ -33,8 +35,8 @@ class RunGuard {
   void beat(const Pulse& pulse);
 
   // Returns when the leader, started at this boottime, has ended; it is not reaped yet. Fills ending, reason,
-  // elapsed_us.
-  void watch(pid_t leader, std::int64_t started_us, RunStatus& status);
+  // elapsed_us. Serves the socket and copies the streams meanwhile.
+  void watch(pid_t leader, std::int64_t started_us, RunSocket& socket, FolderStreams& streams, RunStatus& status);
 
  private:
   static constexpr std::int64_t never = std::numeric_limits<std::int64_t>::max();

@@ -24,6 +24,7 @@
 #include "src/backends/process/shim/remains.hpp"
 #include "src/backends/process/shim/run_cgroups.hpp"
 #include "src/backends/process/shim/run_guard.hpp"
+#include "src/backends/process/user_wrapper.hpp"
 
 namespace hansa {
 namespace {
@@ -72,6 +73,7 @@ void inherit_environment(RunSpec& spec) {
     if (begins_with_one_of(*variable, spec.inherited) && !has_variable(own, *variable))
       spec.environment.push_back(*variable);
   }
+  if (const char* id = std::getenv("SLURM_JOB_ID")) spec.environment.push_back(std::string("HANSA_SLURM_JOB_ID=") + id);
   const char* accelerators = accelerators_of_batch_job();
   if (accelerators == nullptr) {
     for (const auto& variable : spec.without_accelerators) {
@@ -145,10 +147,10 @@ bool is_unsettled(const RunStatus& status) {
 }
 
 // A disk that is full delays the end, and loses nothing: the result waits here.
-void keep_status(int control_folder, RunStatus status) {
+void keep_status(int control_folder, const char* name, RunStatus status) {
   status.ended_ms = wall_ms();
   const auto text = status.to_text();
-  while (!write_file_at(control_folder, "status", text, 0600)) {
+  while (!write_file_at(control_folder, name, text, 0600)) {
     if (errno == ENOENT || errno == ESTALE) return;  // the folder was removed: nobody wants to know
     const timespec second{.tv_sec = 1, .tv_nsec = 0};
     ::nanosleep(&second, nullptr);
@@ -168,14 +170,16 @@ void run_job(int control_folder, const RunSpec& spec, const std::string& refused
   if (spec.pulse_us > 0) guard.beat(pulse);
   if (guard.must_not_start(status)) return;
   JobFiles files;
+  RunSocket socket(spec);
   auto problem = refused;
   if (problem.empty()) problem = prepare_folder(control_folder, spec, files);
   if (problem.empty()) problem = divide_scope(spec.scope, spec.cgroups);
   if (problem.empty()) problem = make_cgroups(spec.cgroups);
+  FolderStreams streams(spec, files.output.get(), files.error.get());
   Launch launch;
   const auto started_us = boottime_us();
   if (problem.empty()) {
-    launch = launch_job(spec, files);
+    launch = launch_job(spec, files, streams);
     problem = launch.failed;
   }
   if (!problem.empty()) {
@@ -187,10 +191,11 @@ void run_job(int control_folder, const RunSpec& spec, const std::string& refused
   pulse.started_ms = status.started_ms;
   if (spec.pulse_us > 0) guard.beat(pulse);
   if (launch.exec_error != 0) return cannot_execute(spec, launch.exec_error, status);
-  guard.watch(launch.pid, started_us, status);
+  guard.watch(launch.pid, started_us, socket, streams, status);
   kill_group(launch.pid);
   read_exit(launch.pid, status);
   kill_and_reap_all(spec.cgroups);
+  while (streams.copy_some()) continue;
   read_usage(status);
   // Whatever the script then made of it, as with Slurm: a program that was killed leaves results that look whole.
   if (status.ending == RunEnding::exited && out_of_memory_seen(spec.cgroups)) status.ending = RunEnding::out_of_memory;
@@ -207,16 +212,18 @@ int run_wrapper(const char* control_path, int notify_fd, bool waits) {
   const Fd control = open_folder(control_path);
   if (!control.valid()) return wrapper_unusable;
   auto text = read_file_at(control.get(), "spec");
+  const bool is_users = !text && errno == EACCES && ::geteuid() != 0;
+  if (is_users) text = read_file_at(control.get(), user_spec_file);
   if (!text) return wrapper_unusable;
   auto spec = RunSpec::from_text(std::move(*text));
   if (!spec || ::prctl(PR_SET_CHILD_SUBREAPER, 1) != 0) return wrapper_unusable;
 
   const auto claim = claim_of_this_process(*spec);
-  const auto attempt = make_claim(control.get(), claim);
+  const auto attempt = is_users ? ask_for_claim(control.get(), claim) : make_claim(control.get(), claim);
   if (attempt != ClaimAttempt::won) return attempt == ClaimAttempt::taken ? wrapper_claim_lost : wrapper_unusable;
 
   RunStatus status;
-  status.started_ms = claim.made_at_ms;
+  status.started_ms = is_users ? wall_ms() : claim.made_at_ms;
   if (spec->pulse_us > 0) {
     inherit_environment(*spec);
     status.where = place_in(*spec);
@@ -228,7 +235,7 @@ int run_wrapper(const char* control_path, int notify_fd, bool waits) {
     status.unsettled = is_unsettled(status);
   }
   remove_cgroups(spec->cgroups);
-  keep_status(control.get(), status);
+  keep_status(control.get(), is_users ? user_status_file : "status", status);
   return spec->pulse_us > 0 ? status.code : wrapper_done;  // a batch system's own records show how the job ended
 }
 

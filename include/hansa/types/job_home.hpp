@@ -1,0 +1,45 @@
+// JobHome: what ties a job to the site where it was submitted: its user's account, its folder and its mail.
+//
+// Only the origin acts on it. A host takes nothing from a guest's JobHome but names for the job's environment.
+#pragma once
+
+#include <cstdint>
+#include <string>
+
+#include "hansa/types/fields.hpp"
+
+namespace hansa {
+
+struct JobHome {
+  // The submitter's local account, by the word of the kernel or of root. It reads and writes the folder. Empty: none.
+  std::string account;
+  bool runs_as_account = false;  // at home; else the job runs as the site's user for jobs
+  // Submitted by a run that was not under that account. The job gets no more of the account than that run had.
+  bool confined = false;
+
+  std::string folder;         // the submission folder, absolute; empty: the job has none
+  std::string start_folder;   // absolute; the names of the streams are relative to it
+  bool in_place = false;      // at home the job runs in the folder itself, else in a copy
+  bool folder_stays = false;  // no copy is ever made: only the streams come back
+
+  std::string mail_types;  // "BEGIN,END"
+  std::string mail_user;
+  std::uint32_t restarts = 0;  // by its user
+
+  // What Slurm's commands repeat of a submission.
+  std::string command;
+  std::string stdout_path;
+  std::string stderr_path;
+  std::string comment;
+  std::string billing_account;
+  std::string qos;
+
+  bool has_folder() const { return !folder.empty(); }
+  bool folder_travels() const { return has_folder() && !folder_stays; }
+
+  HANSA_FIELDS(account, runs_as_account, confined, folder, start_folder, in_place, folder_stays, mail_types, mail_user,
+               restarts, command, stdout_path, stderr_path, comment, billing_account, qos)
+  bool operator==(const JobHome&) const = default;
+};
+
+}  // namespace hansa

@@ -1,0 +1,71 @@
+// Origin: when a job's submission folder is read.
+//
+// A job that runs in the folder itself needs no copy. So the folder is read only when the job is about to be placed
+// otherwise. By then the jobs that it waited for have written their results there.
+//
+// Invariant: a payload gets the folder's files once. Results are compared with them, and hosts fetch them.
+#include <algorithm>
+
+#include "protocol/handoff/origin.hpp"
+
+namespace hansa {
+
+bool is_done(const JobRecord& record) {
+  const auto* ended = std::get_if<Ended>(&record.state);
+  return ended != nullptr && (ended->outputs_home || !record.request->home->has_folder());
+}
+
+// The tasks of an array share one copy, unless each waits for another task.
+const Origin::Job& Origin::folder_owner(const Job& job) const {
+  const auto* array = find({.store = job.record.id.store, .number = job.record.id.number});
+  const bool waits_by_task = std::ranges::any_of(job.record.request->dependencies, &Dependency::same_task);
+  return array == nullptr || waits_by_task || array->record.array->parallel_max == 1 ? job : *array;
+}
+
+bool Origin::folder_is_unread(const JobId& id) const {
+  const auto* job = find(id);
+  return job != nullptr && job->record.request->home->folder_travels() && !folder_owner(*job).record.folder_read;
+}
+
+bool Origin::awaits_folder(const JobId& id) const {
+  const auto* job = find(id);
+  return job != nullptr && folder_waits_.contains(folder_owner(*job).record.id);
+}
+
+void Origin::read_folder(const JobId& id, Effects& out) {
+  const auto& owner = folder_owner(*find(id)).record;
+  auto& waiting = folder_waits_[owner.id];
+  if (waiting.empty()) out.staging.emplace_back(ReadFolder{.run = {.job = owner.id}, .home = owner.request->home});
+  waiting.insert(id);
+}
+
+void Origin::step(Now now, const FolderRead& event, Effects& out) {
+  const auto waiting = folder_waits_.extract(event.job);
+  auto* owner = find_own(event.job);
+  if (!waiting || owner == nullptr) return;
+  if (event.problem.empty()) {
+    owner->record.folder_read = true;
+    out.persist.emplace_back(PutJobPayload{event.job, event.payload});
+    save(*owner, out);
+  }
+  for (const auto& id : waiting.mapped()) {
+    if (auto* job = find_own(id); job != nullptr && !event.problem.empty())
+      go_without_folder(now, *job, event.problem, out);
+    touch(id);
+  }
+}
+
+// It stays at home if it can run there without a copy.
+void Origin::go_without_folder(Now now, Job& job, const std::string& why, Effects& out) {
+  auto& record = job.record;
+  if (std::holds_alternative<Ended>(record.state)) return;
+  if (record.request->home->in_place) {
+    record.request.edit().wishes.sites = {self_};
+    save(job, out);
+  } else if (std::holds_alternative<Pending>(record.state)) {
+    const auto reason = to_text({ReasonCode::folder_not_read, {{"why", why}}});
+    to_ended(now, job, {.state = FinalState::failed, .reason = reason, .ended = now.wall}, {}, out);
+  }
+}
+
+}  // namespace hansa

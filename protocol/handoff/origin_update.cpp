@@ -1,0 +1,73 @@
+// Origin: a job that its user changes, or wants to start again under the same number.
+#include "protocol/handoff/origin.hpp"
+
+namespace hansa {
+
+JobRequest changed(JobRequest request, const JobChange& change) {
+  if (change.name) request.name = *change.name;
+  if (change.comment) request.home.edit().comment = *change.comment;
+  if (change.time_limit) request.resources.time_limit = *change.time_limit;
+  if (change.pools) {
+    request.resources.pools = *change.pools;
+    request.resources.home_pools_only = !change.pools->empty();
+  }
+  if (change.dependencies) request.dependencies = *change.dependencies;
+  return request;
+}
+
+// A host has its own copy of the request, and an award is repeated as it was sent.
+Status Origin::update(Now now, const JobId& id, const JobChange& change, Effects& out) {
+  const Error not_held = refusal({ReasonCode::job_not_held, {{"job", format_job(self_, id)}}});
+  std::vector<JobId> ids{id};
+  if (id.task == JobId::no_task) {
+    for (const auto task : tasks_of(id)) ids.push_back({.store = id.store, .number = id.number, .task = task});
+  }
+  std::erase_if(ids, [&](const JobId& each) {
+    const auto& record = find(each)->record;
+    return change.needs_hold() ? has_begun(record) : std::holds_alternative<Ended>(record.state);
+  });
+  for (const auto& each : ids) {
+    const auto& record = find(each)->record;
+    const bool is_held = record.held && std::holds_alternative<Pending>(record.state);
+    if (std::holds_alternative<Awarding>(record.state) || (change.needs_hold() && !is_held)) return not_held;
+  }
+  for (const auto& each : ids) update_one(now, *find_own(each), change, out);
+  return ids.empty() ? Status(not_held) : success();
+}
+
+void Origin::update_one(Now now, Job& job, const JobChange& change, Effects& out) {
+  auto& record = job.record;
+  wake_namesakes(job);
+  record.request = changed(*record.request, change);
+  if (change.begin_in) {
+    const Duration waited = std::chrono::milliseconds(now.wall.unix_ms - record.submitted.unix_ms);
+    record.request.edit().begin_after = waited + *change.begin_in;
+  }
+  if (change.needs_hold()) {
+    begins_.erase(record.id);
+    await_begin(now, job);
+  }
+  index_dependencies(job);
+  save(job, out);
+  arm(now, job);
+  wake(record.id);
+}
+
+// A run that ends by itself before its host hears of this ends the job.
+Status Origin::requeue(Now now, const JobId& id, Effects& out) {
+  auto* job = find_own(id);
+  if (job == nullptr) return not_found(ReasonCode::job_forgotten);
+  auto* delegated = std::get_if<Delegated>(&job->record.state);
+  if (delegated == nullptr) return refusal({ReasonCode::job_has_no_run, {{"job", format_job(self_, id)}}});
+  if (std::exchange(delegated->wish, Wish::revoke) == Wish::revoke) return success();
+  ++job->record.request.edit().home.edit().restarts;
+  job->first_try();
+  save(*job, out);
+  send_revoke(*job, out);
+  announce(now, *job, "job_requeued", "by its user", out);
+  arm(now, *job);
+  touch(id);
+  return success();
+}
+
+}  // namespace hansa

@@ -1,0 +1,39 @@
+// A job in the words of sacct and scontrol.
+#pragma once
+
+#include <nlohmann/json_fwd.hpp>
+#include <span>
+#include <string>
+#include <string_view>
+
+#include "src/client/daemon.hpp"
+
+namespace hansa::client {
+
+struct JobFact {
+  std::string_view name;
+  int width;                                     // in sacct; below 0: to the left
+  std::string (*of)(const nlohmann::json& job);  // null: Hansa does not measure it
+};
+
+std::span<const JobFact> job_facts();
+// By its name or the beginning of it, in any case; null when there is none.
+const JobFact* find_job_fact(std::string_view name);
+std::string job_fact(std::string_view name, const nlohmann::json& job);
+
+// Host names where they are known, else names made of site and pool: "taihu-a100-[3-4]".
+std::string node_list_of(const nlohmann::json& job);
+// Slurm has no UNKNOWN, and tools give up a job whose state they don't know.
+std::string slurm_state_of(const nlohmann::json& job);
+// "01:02:03", "1-02:03:04".
+std::string clock_time(double seconds);
+
+// As list_named(), and also a task that still waits in its array.
+Result<nlohmann::json> list_job_or_task(Daemon& daemon, const std::string& id, const std::string& filters);
+// Whether they wait, run or have ended, each once and by number. An empty id means all that meet the filters.
+Result<nlohmann::json> list_in_any_state(Daemon& daemon, const std::string& id, const std::string& filters = "");
+// With the words that tools look for.
+Error invalid_job(Error error);
+Result<nlohmann::json> read_json(Daemon& daemon, const std::string& target);
+
+}  // namespace hansa::client

@@ -1,0 +1,19 @@
+// What a script seems to need of the site where it is submitted. It is read as text: nothing is run or expanded.
+#pragma once
+
+#include <string>
+#include <string_view>
+#include <vector>
+
+namespace hansa::client {
+
+// The first 64 absolute paths, without those that every machine has. `~/` and `$HOME/` count as `home`.
+std::vector<std::string> paths_named_in(std::string_view script, const std::string& home);
+
+// A tool that calls back to this machine or waits for files of other jobs: "dask". Empty: none.
+std::string tool_that_needs_home(std::string_view script);
+
+// Whether srun starts an MPI program, which needs Slurm's process manager.
+bool needs_pmi(std::string_view script);
+
+}  // namespace hansa::client

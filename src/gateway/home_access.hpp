@@ -1,0 +1,15 @@
+// What the gateway asks the daemon about a submission's account and folder (src/home/local_accounts.hpp).
+#pragma once
+
+#include <functional>
+#include <string>
+#include <vector>
+
+#include "hansa/types/api.hpp"
+
+namespace hansa {
+
+// Completes the request's JobHome, and returns notes for its user. Without one, no job has a submission folder.
+using SettleHome = std::function<std::vector<std::string>(const Caller&, JobRequest&, ScriptNeeds&)>;
+
+}  // namespace hansa

@@ -1,0 +1,142 @@
+#include "src/home/call_relay.hpp"
+
+#include <fcntl.h>
+#include <poll.h>
+#include <sys/eventfd.h>
+#include <sys/inotify.h>
+#include <sys/stat.h>
+
+#include "src/backends/process/run_call.hpp"
+#include "src/backends/process/run_spec.hpp"
+#include "src/bundle/chunk.hpp"
+#include "src/bundle/files.hpp"
+#include "src/home/local_accounts.hpp"
+#include "src/identity/sodium.hpp"
+
+namespace hansa {
+namespace {
+
+constexpr std::size_t calls_max = 512;
+// An origin of release 0.1.0 never answers.
+constexpr auto arrival_patience = std::chrono::seconds(20);
+
+void write_response(const Fd& file, const std::string& response) {
+  FieldText text;
+  text.add("response", response);
+  if (::ftruncate(file.get(), 0) == 0) write_all(file.get(), text.text());
+}
+
+std::string silence_of(const SiteName& origin) {
+  return failed_call(origin.value + ", where this job was submitted, does not answer: try again later");
+}
+
+}  // namespace
+
+void CallRelay::start(Serve serve) {
+  const std::lock_guard lock(mutex_);
+  serve_ = std::move(serve);
+  thread_ = std::jthread([this](const std::stop_token& stop) { watch(stop); });
+}
+
+void CallRelay::watch(const std::stop_token& stop) {
+  const Fd changes(::inotify_init1(IN_CLOEXEC | IN_NONBLOCK));
+  const Fd stopped(::eventfd(0, EFD_CLOEXEC));
+  const std::stop_callback wake(stop, [&] { ::eventfd_write(stopped.get(), 1); });
+  const bool is_told =
+      ::inotify_add_watch(changes.get(), folders_.calls().c_str(), IN_MOVED_TO) >= 0 && !other_machines_;
+  while (!stop.stop_requested()) {
+    look();
+    give_up_late_calls();
+    pollfd waits[] = {{.fd = changes.get(), .events = POLLIN}, {.fd = stopped.get(), .events = POLLIN}};
+    ::poll(waits, 2, is_told ? 5'000 : 250);
+    char events[4096];
+    while (::read(changes.get(), events, sizeof events) > 0) continue;
+  }
+}
+
+// Under a batch system every user may put anything there.
+void CallRelay::look() {
+  const Fd folder = open_folder(folders_.calls());
+  const auto before = std::exchange(seen_, {});
+  for (const auto& name : staging::names_in(folder.get())) {
+    seen_.insert(name);
+    Fd file(::openat(folder.get(), name.c_str(), O_RDWR | O_NOFOLLOW | O_NONBLOCK | O_CLOEXEC));
+    struct stat facts {};
+    const bool is_file = ::fstat(file.get(), &facts) == 0 && S_ISREG(facts.st_mode) && facts.st_nlink == 1;
+    if (is_file && wall_ms() / 1000 - facts.st_ctime > 2 * call_patience.count()) {
+      ::unlinkat(folder.get(), name.c_str(), 0);
+    } else if (is_file && name.ends_with(".call") && !before.contains(name)) {
+      take(std::move(file));
+    }
+  }
+}
+
+void CallRelay::take(Fd file) {
+  std::string bytes;
+  const auto call =
+      staging::read_at(file.get(), 0, call_bytes_max + 1024, bytes) ? FieldText::parse(bytes) : std::nullopt;
+  const auto run = call ? parse_run_file_name(call->find("run")) : std::nullopt;
+  if (!run) return;
+  const auto spec = RunSpec::from_text(read_file_at(open_folder(folders_.control_of(*run)).get(), "spec").value_or(""));
+  const bool knows_secret =
+      spec && !spec->secret.empty() && staging::chunk_hash(spec->secret) == staging::chunk_hash(call->find("secret"));
+  const auto origin = runs_.origin_of(*run);
+  if (!knows_secret || origin.empty()) return write_response(file, failed_call("this run is not known here"));
+  ApiGet get{.run = *run, .http = std::string(call->find("request"))};
+  fill_random(reinterpret_cast<std::uint8_t*>(&get.request), sizeof get.request);
+  {
+    const std::lock_guard lock(mutex_);
+    if (calls_.size() >= calls_max)
+      return write_response(file, failed_call("too many jobs call at once: try again later"));
+    calls_[get.request] = {std::move(file), origin, std::chrono::steady_clock::now() + arrival_patience};
+  }
+  if (origin == self_) return on_get(self_, std::move(get));
+  if (!sender_.send(origin, get)) on_data(origin, {get.request, silence_of(origin)});
+}
+
+void CallRelay::give_up_late_calls() {
+  const std::lock_guard lock(mutex_);
+  std::erase_if(calls_, [](const auto& each) {
+    if (std::chrono::steady_clock::now() < each.second.until) return false;
+    write_response(each.second.file, silence_of(each.second.origin));
+    return true;
+  });
+}
+
+void CallRelay::on_data(const SiteName& from, ApiData data) {
+  const std::lock_guard lock(mutex_);
+  const auto call = calls_.find(data.request);
+  if (call == calls_.end() || call->second.origin != from) return;
+  call->second.until = std::chrono::steady_clock::now() + call_patience;
+  if (data.http.empty()) return;
+  write_response(call->second.file, data.http);
+  calls_.erase(call);
+}
+
+void CallRelay::reply(const SiteName& to, ApiData data) {
+  if (to == self_) return on_data(self_, std::move(data));
+  if (data.http.size() > call_bytes_max)
+    data.http = failed_call("the answer is too long for a job at another site: ask for fewer jobs");
+  sender_.send(to, data);
+}
+
+void CallRelay::on_get(const SiteName& from, ApiGet get) {
+  const auto job = runs_.find(get.run.job);
+  const bool is_there =
+      job && runs_.is_own(get.run.job) && job->accepted && !job->ended && runs_.is_host(from, get.run);
+  if (!is_there) return reply(from, {get.request, failed_call("this run is over")});
+  std::unique_lock lock(mutex_);
+  const bool has_room = serve_ && serving_[from] < calls_max;
+  if (has_room) ++serving_[from];
+  lock.unlock();
+  reply(from, {get.request, has_room ? "" : silence_of(self_)});
+  if (!has_room) return;
+  serve_(caller_of_run(*job->request, from == self_), std::move(get.http),
+         [this, from, request = get.request](std::string response) {
+           reply(from, {request, std::move(response)});
+           const std::lock_guard done(mutex_);
+           --serving_[from];
+         });
+}
+
+}  // namespace hansa

@@ -1,0 +1,66 @@
+// CallRelay: takes the requests of running jobs to the API of their origins.
+//
+// A run's wrapper leaves each request as a file (backends/process/shim/run_socket.hpp), with the run's secret. The host
+// checks the secret and sends the request on. The origin checks that the run is at that host, and answers as it would
+// answer the job's user.
+#pragma once
+
+#include <functional>
+#include <map>
+#include <mutex>
+#include <set>
+#include <string>
+#include <thread>
+
+#include "src/backends/process/run_folders.hpp"
+#include "src/os/fd.hpp"
+#include "src/service/run_index.hpp"
+
+namespace hansa {
+
+class CallRelay final : public staging::RunCalls {
+ public:
+  // Answers an HTTP request, from any thread.
+  using Serve = std::function<void(Caller, std::string request, std::function<void(std::string response)>)>;
+
+  // `other_machines`: runs write from there, which no notification tells.
+  CallRelay(SiteName self, RunFolders folders, bool other_machines, RunIndex& runs, staging::BulkSender& sender)
+      : self_(std::move(self)),
+        folders_(std::move(folders)),
+        other_machines_(other_machines),
+        runs_(runs),
+        sender_(sender) {}
+
+  void start(Serve serve);
+  void stop() { thread_ = {}; }
+
+  void on_get(const SiteName& from, ApiGet get) override;
+  void on_data(const SiteName& from, ApiData data) override;
+
+ private:
+  struct Call {
+    Fd file;
+    SiteName origin;
+    std::chrono::steady_clock::time_point until;
+  };
+  void watch(const std::stop_token& stop);
+  void look();
+  void take(Fd file);
+  void give_up_late_calls();
+  void reply(const SiteName& to, ApiData data);
+
+  const SiteName self_;
+  const RunFolders folders_;
+  const bool other_machines_;
+  RunIndex& runs_;
+  staging::BulkSender& sender_;
+  std::set<std::string> seen_;  // files; of the thread alone
+
+  std::mutex mutex_;
+  Serve serve_;
+  std::map<std::uint64_t, Call> calls_;
+  std::map<SiteName, std::size_t> serving_;
+  std::jthread thread_;
+};
+
+}  // namespace hansa

@@ -1,0 +1,67 @@
+#include "src/home/folder_access.hpp"
+
+#include "protocol/wire/codec.hpp"
+#include "src/bundle/chunk.hpp"
+#include "src/home/helper_process.hpp"
+
+namespace hansa {
+namespace {
+
+// Gives the order, and serves the helper until it sends its result.
+template <class Serve>
+Result<FieldText> ask_helper(const JobHome& home, FieldText order, const std::atomic<bool>& stopping, Serve serve) {
+  const HelperProcess helper("/proc/self/exe", {std::string(folder_helper_name)});
+  const Channel channel{.socket = helper.socket(), .stopping = &stopping};
+  order.add("account", home.account);
+  order.add("folder", home.folder);
+  order.add("folder_stays", home.folder_stays);
+  channel.send(order);
+  while (auto message = channel.receive()) {
+    if (const auto error = message->find("error"); !error.empty()) return refusal(std::string(error));
+    if (message->number("done") != 0) return std::move(*message);
+    if (const Status served = serve(*message, channel); !served) return served.error();
+  }
+  return internal_error("the process that acts as " + home.account + " ended or hangs");
+}
+
+}  // namespace
+
+Result<Manifest> FolderAccess::read(const JobHome& home, const staging::BundleLimits& limits,
+                                    staging::ChunkSink& sink) {
+  FieldText order;
+  order.add("bytes_max", static_cast<std::int64_t>(limits.bytes_max));
+  order.add("entries_max", static_cast<std::int64_t>(limits.entries_max));
+  const auto result = ask_helper(home, order, stopping_, [&](const FieldText& message, const Channel&) {
+    return sink.put(staging::chunk_hash(message.find("chunk")), message.find("chunk"));
+  });
+  if (!result) return result.error();
+  return decode_long_manifest(result->find("files"));
+}
+
+Result<staging::WrittenBack> FolderAccess::write(const JobHome& home, const staging::WriteBack& plan,
+                                                 staging::ChunkSource& source) {
+  FieldText order;
+  order.add("job", plan.job);
+  order.add("sent", encode(plan.sent));
+  order.add("results", encode(plan.results));
+  order.add("stdout", plan.stdout_file);
+  order.add("stderr", plan.stderr_file);
+  order.add("replace_before_ns", plan.streams_replace_before_ns);
+  const auto result = ask_helper(home, order, stopping_, [&](const FieldText& message, const Channel& channel) {
+    const auto hash = parse_hash(message.find("hash"));
+    const auto bytes = hash ? source.read(*hash) : hash.error();
+    FieldText answer;
+    answer.add(bytes ? "chunk" : "error", bytes ? *bytes : bytes.error().text);
+    channel.send(answer);
+    return success();
+  });
+  if (!result) return result.error();
+  staging::WrittenBack written{.conflicts = result->all("conflict")};
+  const auto paths = result->all("path");
+  const auto reasons = result->all("why");
+  for (std::size_t i = 0; i < std::min(paths.size(), reasons.size()); ++i) written.missing.add({paths[i], reasons[i]});
+  written.missing.count = static_cast<std::uint64_t>(result->number("missing"));
+  return written;
+}
+
+}  // namespace hansa

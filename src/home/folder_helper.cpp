@@ -1,0 +1,112 @@
+// The process that reads or writes one submission folder as its user.
+#include <grp.h>
+#include <signal.h>
+#include <sys/prctl.h>
+#include <sys/stat.h>
+
+#include "protocol/wire/codec.hpp"
+#include "src/backends/process/account.hpp"
+#include "src/bundle/pack_inputs.hpp"
+#include "src/bundle/paths.hpp"
+#include "src/bundle/submission_folder.hpp"
+#include "src/home/folder_access.hpp"
+#include "src/home/helper_process.hpp"
+
+namespace hansa {
+namespace {
+
+const Channel to_daemon{.socket = 0};
+
+class DaemonStore final : public staging::ChunkSink, public staging::ChunkSource {
+ public:
+  Status put(const ContentHash&, std::string_view bytes) override {
+    FieldText message;
+    message.add("chunk", bytes);
+    if (!to_daemon.send(message)) ::_exit(1);
+    return success();
+  }
+
+  Result<std::string> read(const ContentHash& hash) override {
+    FieldText question;
+    question.add("hash", to_hex(hash));
+    const auto answer = to_daemon.send(question) ? to_daemon.receive() : std::nullopt;
+    if (!answer) ::_exit(1);
+    if (!answer->find("error").empty()) return corrupt(std::string(answer->find("error")));
+    return std::string(answer->find("chunk"));
+  }
+};
+
+// Its user can't trace it, and it ends with the daemon: the next daemon repeats the work.
+bool become(const Account& account) {
+  const pid_t daemon = ::getppid();
+  const bool has_account =
+      ::geteuid() == account.uid || (::setgroups(account.groups.size(), account.groups.data()) == 0 &&
+                                     ::setgid(account.gid) == 0 && ::setuid(account.uid) == 0);
+  ::umask(002);
+  return has_account && ::prctl(PR_SET_DUMPABLE, 0) == 0 && ::prctl(PR_SET_PDEATHSIG, SIGKILL) == 0 &&
+         ::getppid() == daemon;
+}
+
+// Other jobs may be writing in the folder, and a file that changes while it is read is refused.
+Result<FieldText> read_files(const FieldText& order, const std::string& folder) {
+  const auto options =
+      staging::travel_options(folder, {.bytes_max = static_cast<std::uint64_t>(order.number("bytes_max")),
+                                       .entries_max = static_cast<std::size_t>(order.number("entries_max"))});
+  DaemonStore store;
+  auto packed = staging::pack_folder(folder, options, store);
+  for (int attempt = 1; attempt < 5 && !packed; ++attempt) packed = staging::pack_folder(folder, options, store);
+  if (!packed) return packed.error();
+  FieldText result;
+  result.add("files", encode(packed->manifest));
+  return result;
+}
+
+Result<FieldText> write_files(const FieldText& order, const std::string& folder, bool streams_only) {
+  auto sent = decode_long_manifest(order.find("sent"));
+  auto results = decode_long_manifest(order.find("results"));
+  if (!sent || !results) return (sent ? results : sent).error();
+  if (streams_only)
+    std::erase_if(results->entries, [](const auto& entry) { return !staging::is_reserved(entry.path); });
+  DaemonStore store;
+  const auto written = staging::write_back({.folder = folder,
+                                            .job = std::string(order.find("job")),
+                                            .sent = std::move(*sent),
+                                            .results = std::move(*results),
+                                            .stdout_file = std::string(order.find("stdout")),
+                                            .stderr_file = std::string(order.find("stderr")),
+                                            .streams_replace_before_ns = order.number("replace_before_ns")},
+                                           store);
+  FieldText result;
+  for (const auto& conflict : written.conflicts) result.add("conflict", conflict);
+  for (const auto& one : written.missing.named) {
+    result.add("path", one.path);
+    result.add("why", one.why);
+  }
+  result.add("missing", static_cast<std::int64_t>(written.missing.count));
+  return result;
+}
+
+Result<FieldText> carry_out(const FieldText& order) {
+  const std::string name(order.find("account"));
+  const std::string folder(order.find("folder"));
+  const auto account = find_account(name);
+  if (!account || !become(*account)) return refusal("the daemon can't act as the user " + name);
+  const auto why = staging::why_folder_stays(folder, account->home);
+  if (!order.find("results").empty())
+    return write_files(order, folder, !why.empty() || order.number("folder_stays") != 0);
+  if (!why.empty()) return refusal(staging::in_quotes(folder) + " " + why);
+  return read_files(order, folder);
+}
+
+}  // namespace
+
+int run_folder_helper() {
+  const auto order = to_daemon.receive();
+  if (!order) return 1;
+  const auto result = carry_out(*order);
+  auto answer = result ? *result : FieldText();
+  answer.add(result ? "done" : "error", result ? "1" : result.error().text);
+  return to_daemon.send(answer) ? 0 : 1;
+}
+
+}  // namespace hansa

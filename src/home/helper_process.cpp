@@ -1,0 +1,92 @@
+#include "src/home/helper_process.hpp"
+
+#include <fcntl.h>
+#include <poll.h>
+#include <signal.h>
+#include <spawn.h>
+#include <sys/socket.h>
+#include <sys/wait.h>
+
+#include "src/backends/process/process_handle.hpp"
+#include "src/os/words.hpp"
+
+namespace hansa {
+
+bool Channel::wait_for(short event) const {
+  const auto until = std::chrono::steady_clock::now() + patience;
+  pollfd wanted{.fd = socket, .events = event};
+  while (socket >= 0 && (stopping == nullptr || !*stopping) && std::chrono::steady_clock::now() < until) {
+    if (::poll(&wanted, 1, 100) > 0) return true;
+  }
+  return false;
+}
+
+bool Channel::send_bytes(std::string_view bytes) const {
+  while (!bytes.empty() && wait_for(POLLOUT)) {
+    const auto sent = ::send(socket, bytes.data(), bytes.size(), MSG_DONTWAIT | MSG_NOSIGNAL);
+    if (sent < 0 && errno != EAGAIN) return false;
+    if (sent > 0) bytes.remove_prefix(static_cast<std::size_t>(sent));
+  }
+  return bytes.empty();
+}
+
+bool Channel::receive_bytes(char* into, std::size_t size) const {
+  while (size > 0 && wait_for(POLLIN)) {
+    const auto count = ::read(socket, into, size);
+    if (count <= 0) return false;
+    into += count;
+    size -= static_cast<std::size_t>(count);
+  }
+  return size == 0;
+}
+
+bool Channel::send(const FieldText& message) const {
+  const std::size_t size = message.text().size();
+  return send_bytes({reinterpret_cast<const char*>(&size), sizeof size}) && send_bytes(message.text());
+}
+
+std::optional<FieldText> Channel::receive() const {
+  constexpr std::size_t bytes_max = 64u << 20;
+  std::size_t size = 0;
+  if (!receive_bytes(reinterpret_cast<char*>(&size), sizeof size) || size > bytes_max) return std::nullopt;
+  std::string text(size, '\0');
+  return receive_bytes(text.data(), size) ? FieldText::parse(std::move(text)) : std::nullopt;
+}
+
+HelperProcess::HelperProcess(const std::string& program, std::vector<std::string> words) {
+  int ends[2];
+  if (::socketpair(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0, ends) != 0) return;
+  socket_ = Fd(ends[0]);
+  const Fd theirs(ends[1]);
+  posix_spawn_file_actions_t files;
+  ::posix_spawn_file_actions_init(&files);
+  ::posix_spawn_file_actions_adddup2(&files, theirs.get(), 0);
+  ::posix_spawn_file_actions_addopen(&files, 1, "/dev/null", O_WRONLY, 0);
+  ::posix_spawn_file_actions_adddup2(&files, 1, 2);
+  ::posix_spawn_file_actions_addclosefrom_np(&files, 3);
+  posix_spawnattr_t attributes;
+  sigset_t none;
+  ::sigemptyset(&none);
+  ::posix_spawnattr_init(&attributes);
+  ::posix_spawnattr_setsigmask(&attributes, &none);
+  ::posix_spawnattr_setflags(&attributes, POSIX_SPAWN_SETSID | POSIX_SPAWN_SETSIGMASK);
+  if (::posix_spawn(&pid_, program.c_str(), &files, &attributes, c_strings(words).data(), ::environ) != 0) pid_ = 0;
+  ::posix_spawnattr_destroy(&attributes);
+  ::posix_spawn_file_actions_destroy(&files);
+}
+
+HelperProcess::~HelperProcess() {
+  if (pid_ == 0) return;
+  ::kill(pid_, SIGKILL);
+  ::waitpid(pid_, nullptr, 0);
+}
+
+bool HelperProcess::finish(std::chrono::seconds patience) {
+  ::shutdown(socket(), SHUT_WR);
+  const Fd process = pid_ == 0 ? Fd() : open_process(pid_);
+  if (!Channel{.socket = process.get(), .patience = patience}.wait_for(POLLIN)) return false;
+  pid_ = 0;
+  return reap_process(process) == 0;
+}
+
+}  // namespace hansa

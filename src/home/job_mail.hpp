@@ -1,0 +1,40 @@
+// Mail about a site's own jobs, as sbatch's --mail-type asks for it. It is sent once at most: a daemon that ends
+// forgets what it has not sent.
+#pragma once
+
+#include <mutex>
+#include <set>
+#include <string>
+
+#include "hansa/types/api.hpp"
+#include "src/service/ask_controller.hpp"
+#include "src/service/run_index.hpp"
+#include "src/staging/worker_pool.hpp"
+
+namespace hansa {
+
+// The configured program, else mail or sendmail; empty when there is none, or "none" is configured.
+std::string find_mailer(const std::string& configured);
+
+class JobMail {
+ public:
+  JobMail(std::string mailer, const RunIndex& jobs, AskController controller)
+      : mailer_(std::move(mailer)), jobs_(jobs), controller_(std::move(controller)) {}
+
+  // Any thread; returns at once.
+  void hear(const FederationEvent& event);
+  void stop() { worker_.stop(); }
+
+ private:
+  void ask(const JobName& name, const std::string& kind);
+  void send(const JobView& job, const std::string& kind) const;
+
+  const std::string mailer_;
+  const RunIndex& jobs_;
+  const AskController controller_;
+  std::mutex mutex_;
+  std::set<std::pair<std::uint64_t, std::string>> told_;  // number and event: one mail for all tasks of an array
+  staging::WorkerPool worker_{1};
+};
+
+}  // namespace hansa

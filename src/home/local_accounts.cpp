@@ -1,0 +1,62 @@
+#include "src/home/local_accounts.hpp"
+
+namespace hansa {
+namespace {
+
+// Only root names another account than its own.
+std::string account_for(const Caller& caller, const std::string& user) {
+  if (user == caller.user) return caller.account;
+  return caller.account == "root" && caller.is_operator ? user : "";
+}
+
+// Empty when it can be used.
+std::string why_no_folder(const Caller& caller, const JobHome& home) {
+  if (home.account.empty()) return "this site's daemon can't act under your account";
+  if (caller.confined_to && (*caller.confined_to)->folder != home.folder)
+    return "it is not that of the job which submits this one";
+  return {};
+}
+
+}  // namespace
+
+std::vector<std::string> LocalAccounts::settle(const Caller& caller, JobRequest& request, ScriptNeeds& needs) const {
+  std::vector<std::string> notes;
+  auto home = *request.home;
+  const auto account = account_for(caller, request.user);
+  const bool is_jobs_user = account == of_jobs.name;
+  if (of_jobs.switch_user || is_jobs_user) {
+    home.account = account;
+  } else if (!account.empty()) {
+    notes.push_back("the job runs as " + of_jobs.name + ", not as " + account +
+                    ": this site's daemon was not started as root");
+  }
+  home.confined = caller.confined_to.has_value();
+  home.runs_as_account = !home.account.empty() && home.account != "root" && !home.confined && runs_see_folders &&
+                         (people_run_as_themselves || is_jobs_user);
+  if (home.runs_as_account && request.user != caller.user && !find_account(account)) home = *request.home;
+  if (const auto why = why_no_folder(caller, home); home.has_folder() && !why.empty()) {
+    notes.push_back("the job starts without its submission folder, because " + why +
+                    ": send files with --workdir, and get results with hansa fetch");
+    home.folder = home.start_folder = "";
+    request.bundle_bytes = 0;
+  }
+  if (home.has_folder()) {
+    home.in_place = runs_see_folders && (home.runs_as_account || may_write_in(of_jobs, home.folder));
+    if (request.bundle_bytes > folder_bytes_max || (home.confined && (*caller.confined_to)->folder_stays))
+      home.folder_stays = true;
+    if (home.folder_stays) request.bundle_bytes = 0;
+    needs.home = needs.home || home.folder_stays;
+  }
+  if (!home.mail_types.empty() && !has_mailer) notes.emplace_back("--mail-type has no effect: this site has no mailer");
+  if (!home.runs_as_account && !home.has_folder()) home.account.clear();
+  if (home != *request.home) request.home = std::move(home);
+  return notes;
+}
+
+Caller caller_of_run(const JobRequest& request, bool at_home) {
+  Caller caller{.user = request.user, .account = request.home->account};
+  if (!at_home || !request.home->runs_as_account) caller.confined_to = request.home;
+  return caller;
+}
+
+}  // namespace hansa

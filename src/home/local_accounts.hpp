@@ -1,0 +1,26 @@
+// Under which account a submission runs at home, and whether its folder can be used.
+#pragma once
+
+#include <string>
+#include <vector>
+
+#include "hansa/types/api.hpp"
+#include "src/backends/process/account.hpp"
+
+namespace hansa {
+
+struct LocalAccounts {
+  Account of_jobs;                // the site's user for jobs
+  bool people_run_as_themselves;  // run_as is empty
+  bool runs_see_folders;          // false when they are on a cluster behind ssh
+  std::uint64_t folder_bytes_max;
+  bool has_mailer;
+
+  // Completes the request's JobHome from who asks. Returns what its user should know, in sentences.
+  std::vector<std::string> settle(const Caller& caller, JobRequest& request, ScriptNeeds& needs) const;
+};
+
+// Who asks when a run of this job calls its origin.
+Caller caller_of_run(const JobRequest& request, bool at_home);
+
+}  // namespace hansa

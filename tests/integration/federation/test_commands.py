@@ -1,0 +1,109 @@
+"""Slurm's commands, inside jobs and outside, at hosts that start processes."""
+import unittest
+from pathlib import Path
+
+from person import USER, AtHome, needs_root
+from sites import wait_until
+
+
+class Commands(AtHome):
+    @classmethod
+    def configure(cls):
+        cls.mail = Path(cls.sites.folder) / "mail"
+        cls.mail.write_text('#!/bin/sh\necho "$@" >> "$0.sent"\n')
+        cls.mail.chmod(0o755)
+        cls.home.set("", f'mailer = "{cls.mail}"')
+
+    def test_a_job_and_a_task_have_one_number_everywhere(self):
+        for site in ("home", "away"):
+            job = self.me.sbatch("echo $SLURM_JOB_ID; squeue --me -h -j $SLURM_JOB_ID -o %i", f"--sites {site}")
+            self.assertEqual(self.me.log(job).split(), [job, job])
+            array = self.me.sbatch("squeue -h -j $SLURM_JOB_ID -o %i", f"-W -a 7 -o %j --sites {site}")
+            self.assertEqual(self.me.read(self.me.shell(f"sacct -nPX -j {array}_7 -o JobIDRaw")), f"{array}_7")
+
+    def test_a_script_submits_itself_and_goes_on_from_its_results(self):
+        for site in ("home", "away"):
+            self.me.shell("cat > job.sh; sbatch job.sh", input=f"#!/bin/sh\n#HANSA --sites {site}\n"
+                          f"echo x >> {site}; [ $(wc -l < {site}) = 3 ] || sbatch job.sh\n")
+            wait_until(lambda: self.me.run(f"cat {site}").stdout == "x\n" * 3, f"the chain ends at {site}")
+
+    @needs_root
+    def test_a_run_can_do_what_its_user_may_and_no_more(self):
+        other = self.home.submit("--hold", "--wrap", "true")
+        for site in ("home", "away"):
+            own = self.me.sbatch("true", "-H")
+            said = self.me.output(f"exec 2>&-; scancel {own}; echo $?; scancel {other}; echo $?; hansa drain; echo $?",
+                                  f"--sites {site}")
+            self.assertEqual(said.split(), ["0", "1", "1"])
+        self.assertEqual(self.home.hansa("submit", "--wait", "--", "hansa", "drain").returncode, 1, "of root too")
+
+    def test_srun_starts_the_tasks_on_the_nodes(self):
+        said = self.me.output("srun -l sh -c 'echo $SLURM_NODEID $SLURM_LOCALID' | sort; scontrol show hostnames\n"
+                              "echo in | srun -n2 -N1 cat; srun -n1 -c2 printenv SLURM_STEP_ID", "-N2 -n4")
+        self.assertEqual(said.split("\n"), ["0: 0 0", "1: 0 1", "2: 1 0", "3: 1 1", "cpu-0", "cpu-1", "in", "in", "2"])
+
+    def test_srun_exits_with_the_highest_code_and_passes_signals_on(self):
+        said = self.me.output("""exec 2> errors; srun sh -c 'exit $((SLURM_PROCID + 3))'; echo $?
+            srun -K sh -c '[ $SLURM_PROCID = 0 ] && exec sleep 600'; echo $?; srun -n3 true; srun --mpi=pmix true
+            srun -n1 sh -c 'trap "exit 7" USR1; touch ready; while sleep 0.1; do :; done' &
+            until [ -e ready ]; do sleep 0.1; done; kill -USR1 $!; wait $!; echo $?""", "-n2")
+        self.assertEqual(said.split(), ["4", "143", "7"])
+        self.assertRegex(self.me.read("errors"), "(?s)task 1: Exited with exit code 4.*More processors.*by PMI")
+
+    def test_exclusive_steps_wait_for_their_share_of_the_job(self):
+        step = "srun -n1 --exclusive --gpus=1 sh -c 'd=$CUDA_VISIBLE_DEVICES; mkdir $d && sleep 0.2 && rmdir $d && echo ok'"
+        self.assertEqual(self.me.output(f"for i in 1 2 3 4 5; do {step} & done; wait", "-n2 --gpus=2").split(), ["ok"] * 5)
+
+    def test_srun_gives_each_task_its_program_and_its_file(self):
+        job = self.me.sbatch(r"printf '0 echo a%%t\n* echo b%%t\n' > plan; srun -o %j-%2t --multi-prog plan", "-W -n2")
+        self.assertEqual([self.me.read(f"{job}-0{task}") for task in (0, 1)], ["a0", "b1"])
+
+    def test_srun_and_salloc_get_an_allocation_and_give_it_back(self):
+        done = self.me.run("srun -J alone -n2 sh -c 'echo $(cat; id -un; pwd); exit 3'", input="hello\n")
+        self.assertEqual((done.returncode, done.stdout), (3, f"hello {USER} {self.me.folder}\n" * 2), done.stderr)
+        job, *tasks = self.me.shell("salloc -n2 sh -c 'echo $SLURM_JOB_ID; srun printenv HANSA_JOB_ID'").split()
+        self.assertEqual(tasks, [f"home-{job}"] * 2)
+        self.home.wait_for(job, "COMPLETED")
+
+    def test_srun_gives_a_shell_a_terminal(self):
+        self.assertRegex(self.me.shell("script -qec \"srun --pty bash -ic 'tty; echo \\$-'\" /dev/null"), r"/dev/pts/\d+\s+\w*m")
+
+    def test_scontrol_changes_a_job_that_waits_in_a_queue(self):
+        blocker = self.me.sbatch("sleep 600", "--gpus=4 --sites home")
+        self.home.wait_for(blocker, "RUNNING")
+        job = self.me.sbatch("echo $SLURM_JOB_NAME", "--gpus=1 --sites home")
+        self.me.shell(f"scontrol update JobId={job} TimeLimit=+10 JobName=renamed Comment=note")
+        self.assertRegex(self.me.shell(f"scontrol -o show job {job}"),
+                         f"JobState=PENDING.*TimeLimit=00:15:00.*Comment=note.*StdOut={self.me.folder}/slurm-{job}.out")
+        self.assertIn("no longer pending", self.me.run(f"scontrol update job {blocker} timelimit=9").stderr)
+        self.me.shell(f"scancel {blocker}")
+        self.assertEqual(self.me.log(job), "renamed")
+
+    def test_a_job_requeues_itself_under_its_number(self):
+        said = self.me.output('echo run$SLURM_RESTART_COUNT; [ "$SLURM_RESTART_COUNT" ] || '
+                              "{ scontrol requeue $SLURM_JOB_ID; exec sleep 600; }", "--open-mode=append")
+        self.assertEqual(said.split(), ["run", "run1"])
+
+    def test_reports_show_an_ended_job_and_the_pools(self):
+        job = self.me.sbatch("exit 3", "-J a-long-name-here -A lab -c2")
+        self.me.log(job)
+        self.assertEqual(self.me.shell(f"sacct -j {job}").split("\n")[2:],
+                         [f"{job:12} a-long-na+        cpu        lab          2     FAILED      3:0 ",
+                          f"{job + '.batch':12}      batch                   lab          2     FAILED      3:0"])
+        self.assertRegex(self.me.shell(f"seff {job}"), r"(?s)State: FAILED \(exit code 3\).*CPU Efficiency")
+        self.assertIn("no steps running", self.me.run(f"sstat -j {job}").stderr)
+        self.assertIn("Nodes=home-cpu-[0-1],away-cpu-[0-1]", self.me.shell("scontrol show partition cpu"))
+        self.assertIn("Gres=gpu:a100:4", self.me.shell("scontrol show node away-gpu-0"))
+
+    def test_mail_comes_from_home_once_for_an_array(self):
+        self.me.sbatch("true", "-W --mail-type=fail")
+        self.me.sbatch("true", "-W --mail-type=all --mail-user=-oops")
+        job = self.me.sbatch("exit 2", "-a 1-3 -J sweep --sites away --mail-type=BEGIN,FAIL --mail-user=ann@example.org")
+        sent = self.mail.with_suffix(".sent")
+        wait_until(lambda: sent.exists() and "Failed" in sent.read_text(), "the end is mailed")
+        self.assertEqual(sent.read_text().splitlines(), [f"-s Hansa Job_id={job} Name=sweep {news} ann@example.org"
+                                                         for news in ("Began", "Failed, FAILED, ExitCode 2")])
+
+
+if __name__ == "__main__":
+    unittest.main()

@@ -1,0 +1,53 @@
+#include <gmock/gmock.h>
+
+#include "hansa/types/job_number.hpp"
+#include "src/client/host_list.hpp"
+#include "src/client/script_paths.hpp"
+#include "src/client/steps/srun_options.hpp"
+#include "src/client/steps/step_plan.hpp"
+
+namespace hansa::client {
+namespace {
+
+TEST(HostList, IsWrittenAsItIsRead) {
+  EXPECT_THAT(*expand_host_list("a,n[08-10],r[1-2]x"), testing::ElementsAre("a", "n08", "n09", "n10", "r1x", "r2x"));
+  for (const auto* list : {"login", "n1", "n[1-2]", "a,n[08-11,14,20-21],b7"})
+    EXPECT_EQ(compact_host_list(*expand_host_list(list)), list);
+  for (const auto* list : {"n[", "n]", "n[]", "n[3-1]", "n[1-999999999]", "n[1-999][1-999]"})
+    EXPECT_FALSE(expand_host_list(list)) << list;
+}
+
+TEST(ScriptPaths, AreThoseThatOtherMachinesMayLack) {
+  EXPECT_THAT(paths_named_in("#!/bin/sh\n#SBATCH -o /data/log\nrun --in=\"/data/a/\"*.csv ~/x > /dev/null # /data/old\n"
+                             "awk '/total/' $TMPDIR/work $(pwd)/data https://data/x; cd /scratch/$USER\n",
+                             "/home/ann"),
+              testing::ElementsAre("/data/a", "/home/ann/x", "/scratch"));
+}
+
+TEST(ScriptPaths, OnlySrunWithMpiNeedsPmi) {
+  EXPECT_TRUE(needs_pmi("module load openmpi/4\nsrun ./a.out\n"));
+  EXPECT_FALSE(needs_pmi("module load openmpi/4\nmpirun ./a.out\n# srun ./a.out\n"));
+  EXPECT_FALSE(needs_pmi("module load compiler/gcc\nsrun ./a.out\n"));
+}
+
+TEST(SrunOptions, EndWhereTheCommandBegins) {
+  const std::vector<std::string> words{"-ln2", "--cpu_bind", "cores", "-K", "--exclusive", "--time", "5", "echo", "-n"};
+  EXPECT_THAT(as_words(*parse_srun(words)),
+              testing::ElementsAre("--label", "--ntasks=2", "--cpu-bind=cores", "--kill-on-bad-exit", "--exclusive",
+                                   "--time=5", "echo", "-n"));
+}
+
+TEST(SrunOptions, SlurmExpandsWhatOnlyItKnows) {
+  EXPECT_EQ(expand_step_file("%4j-%2t-%J", {{"SLURM_JOB_ID", "7"}}, "ts"), "0007-%2t-7.%s");
+}
+
+TEST(JobNumber, OfATaskBesideSlurmIsNoneOfSlurmsEvenWhenCutTo32Bits) {
+  for (const std::int32_t task : {0, 1, 999'999}) {
+    const JobId job{.number = numbers_beside_slurm + 1, .task = task};
+    EXPECT_GT(static_cast<std::uint32_t>(slurm_number(job)), 67'108'863u);
+    EXPECT_THAT(tasks_numbered(slurm_number(job)), testing::Contains(job));
+  }
+}
+
+}  // namespace
+}  // namespace hansa::client
