@@ -176,16 +176,19 @@ class ChaosSite(Site):
     # Its runs' wrappers
     def shims(self):
         """(pid, run folder's name) of each wrapper that lives."""
-        found = []
+        found, parents = [], {}
         for pid in filter(str.isdigit, os.listdir("/proc")):
             try:
                 with open(f"/proc/{pid}/cmdline", "rb") as file:
                     words = file.read().decode(errors="replace").split("\0")
+                with open(f"/proc/{pid}/stat", "rb") as file:
+                    parents[int(pid)] = int(file.read().rpartition(b")")[2].split()[1])
             except OSError:
                 continue
             if len(words) > 1 and words[0].endswith("hansa-shim") and words[1].startswith(self.state + "/"):
                 found.append((int(pid), words[1].split("/")[-2]))
-        return found
+        # Until its exec, a job has the command line of its wrapper.
+        return [(pid, run) for pid, run in found if (parents[pid], run) not in found]
 
     def remove(self):
         self.kill_hard()
