@@ -12,6 +12,7 @@ class SitePlan:
     pools: list = field(default_factory=list)
     opens_later: bool = False
     backend: str = "process"
+    title: str = ""
 
     def pool_options(self):
         """As `hansa init --pool` takes them."""
@@ -29,5 +30,5 @@ def load(path: Path) -> Scenario:
     with open(path, "rb") as file:
         data = tomllib.load(file)
     sites = [SitePlan(site["name"], site["owner"], site.get("region", data["region"]), site["pool"],
-                      site.get("opens_later", False)) for site in data["site"]]
+                      site.get("opens_later", False), title=site.get("title", "")) for site in data["site"]]
     return Scenario(data["title"], data["source"], sites)

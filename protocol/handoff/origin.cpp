@@ -273,7 +273,8 @@ void Origin::announce(Now now, const Job& job, std::string kind, std::string tex
                         .site = host    ? *host
                                 : ended ? ended->host
                                         : SiteName{},
-                        .text = std::move(text)});
+                        .text = std::move(text),
+                        .user = job.record.request->user});
 }
 
 }  // namespace hansa

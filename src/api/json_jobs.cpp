@@ -145,6 +145,8 @@ Json job_json(const JobView& job) {
             {"request", request_json(*job.request)}};
   view["outcome"] = job.outcome ? outcome_json(*job.outcome) : Json();
   view["submission"] = submission_json(job);
+  auto& counts = view["array_counts"];
+  for (const auto& [state, count] : job.array_counts) counts[std::string(state)] = count;
   view["machines"] = job.machines;
   view["checkpoint"] = checkpoint_json(*job.checkpoint);
   return view;

@@ -65,8 +65,16 @@ Json site_json(const SiteView& site) {
             {"age_s", seconds(site.age)},
             {"store", to_hex(record.store)},
             {"endpoints", record.endpoints},
-            {"labels", record.labels},
-            {"datasets", record.datasets}};
+            {"labels", Json::array()},
+            {"datasets", record.datasets},
+            {"title", ""}};
+  for (const auto& label : record.labels) {
+    if (label.starts_with(title_label)) {
+      view["title"] = label.substr(title_label.size());
+    } else {
+      view["labels"].push_back(label);
+    }
+  }
   auto& pools = view["pools"] = Json::array();
   for (const auto& pool : record.pools) pools.push_back(pool_json(pool, digest_of(site, pool.name)));
   return view;
@@ -168,7 +176,8 @@ Json event_json(const FederationEvent& event) {
           {"at", time_json(event.at)},
           {"job", event.job.empty() ? Json() : Json(event.job)},
           {"site", event.site.empty() ? Json() : Json(event.site.value)},
-          {"text", event.text}};
+          {"text", event.text},
+          {"user", event.user.empty() ? Json() : Json(event.user)}};
 }
 
 }  // namespace hansa::gateway

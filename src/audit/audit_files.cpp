@@ -9,6 +9,7 @@
 #include <charconv>
 #include <cstring>
 #include <filesystem>
+#include <fstream>
 
 namespace hansa::audit {
 namespace {
@@ -109,6 +110,22 @@ Status AuditFile::append(std::string_view lines) {
   const auto error = cannot(is_written ? "synced to disk" : "written", path_);
   [[maybe_unused]] const int cut = ::ftruncate(fd_.get(), static_cast<off_t>(size_));
   return error;
+}
+
+std::vector<std::string> last_lines(const std::string& folder, std::int64_t bytes) {
+  std::vector<std::string> all;
+  const auto files = files_in(folder);
+  for (auto each = files.rbegin(); each != files.rend() && bytes > 0; ++each) {
+    std::ifstream file(each->second, std::ios::ate);
+    bytes -= file.tellg();
+    file.seekg(std::max<std::int64_t>(0, -bytes));
+    std::string line;
+    if (bytes < 0) std::getline(file, line);
+    std::vector<std::string> lines;
+    while (std::getline(file, line) && !file.eof()) lines.push_back(line);
+    all.insert(all.end(), lines.rbegin(), lines.rend());
+  }
+  return all;
 }
 
 }  // namespace hansa::audit

@@ -20,6 +20,9 @@ std::string file_name(std::uint64_t first_line);
 // In order; (first line, path).
 std::vector<std::pair<std::uint64_t, std::string>> files_in(const std::string& folder);
 
+// The whole lines within the last `bytes` of the log, the newest first.
+std::vector<std::string> last_lines(const std::string& folder, std::int64_t bytes);
+
 class AuditFile {
  public:
   AuditFile() = default;

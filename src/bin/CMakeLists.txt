@@ -9,8 +9,8 @@ add_executable(hansad hansad/main.cpp hansad/daemon.cpp hansad/daemon_parts.cpp 
   hansad/preflight.cpp)
 hansa_light(hansad)
 target_compile_definitions(hansad PRIVATE HANSA_VERSION="${PROJECT_VERSION}")
-target_link_libraries(hansad PRIVATE hansa_actors hansa_audit hansa_backends hansa_clock hansa_config hansa_gateway hansa_home hansa_identity
-  hansa_placement hansa_planner hansa_staging hansa_store hansa_telemetry hansa_transport PkgConfig::SYSTEMD)
+target_link_libraries(hansad PRIVATE hansa_actors hansa_audit hansa_backends hansa_client hansa_clock hansa_config hansa_gateway hansa_home hansa_identity
+  hansa_placement hansa_planner hansa_staging hansa_store hansa_telemetry hansa_transport hansa_web PkgConfig::SYSTEMD)
 set_target_properties(hansad PROPERTIES EXCLUDE_FROM_ALL ${HANSA_SANITIZE})  # no test starts it there
 
 add_executable(hansa hansa.cpp)
@@ -22,7 +22,10 @@ add_executable(hansa-init hansa_init.cpp)  # beside hansa, which starts it for `
 target_link_libraries(hansa-init PRIVATE hansa_audit hansa_backup hansa_client hansa_config)
 add_executable(hansa-tls hansa_tls.cpp)  # beside hansa, which starts it for an https address
 target_link_libraries(hansa-tls PRIVATE hansa_tls_pipe)
-add_dependencies(hansa hansa-init hansa-tls)
+pkg_check_modules(CURSES REQUIRED IMPORTED_TARGET ncursesw)
+add_executable(hansa-top hansa_top.cpp)  # beside hansa, which starts it for `hansa top`
+target_link_libraries(hansa-top PRIVATE hansa_client PkgConfig::CURSES)
+add_dependencies(hansa hansa-init hansa-tls hansa-top)
 file(MAKE_DIRECTORY ${CMAKE_RUNTIME_OUTPUT_DIRECTORY}/slurm)
 foreach(name IN LISTS slurm_commands)  # Slurm's commands: the same program by other names
   add_custom_command(TARGET hansa POST_BUILD

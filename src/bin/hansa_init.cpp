@@ -36,6 +36,7 @@ InitOptions options_from(const client::Args& args) {
   return {.folder = args.has("system") ? system_config_folder : args.words.front(),
           .is_system = args.has("system"),
           .site = last("site"),
+          .title = last("title"),
           .region = last("region"),
           .listen = last("listen"),
           .bulk_listen = last("bulk-listen"),

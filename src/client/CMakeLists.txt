@@ -8,9 +8,19 @@ hansa_library(hansa_client LIGHT
     verb_audit.cpp verb_backup.cpp verb_token.cpp verb_policy.cpp script_paths.cpp submit_folder.cpp
     host_list.cpp job_facts.cpp accounting_table.cpp alias_sacct.cpp alias_sacctmgr.cpp alias_seff.cpp scontrol_show.cpp alias_scontrol.cpp
     alias_srun.cpp steps/srun_options.cpp steps/step_plan.cpp steps/task_group.cpp steps/local_step.cpp steps/step_server.cpp
+    language.cpp top_screen.cpp verb_web.cpp
   LINKS hansa_types
   PRIVATE_LINKS hansa_api_json hansa_bundle utf8proc)
 target_compile_definitions(hansa_client PRIVATE HANSA_VERSION="${PROJECT_VERSION}")
+
+file(GLOB sources_with_texts *.cpp *.hpp)
+add_custom_command(OUTPUT chinese.checked BYPRODUCTS chinese.inc
+  COMMAND python3 ${CMAKE_CURRENT_SOURCE_DIR}/texts.py ${CMAKE_CURRENT_SOURCE_DIR}/chinese.po chinese.checked
+  COMMAND ${CMAKE_COMMAND} -E copy_if_different chinese.checked chinese.inc
+  DEPENDS texts.py chinese.po ${sources_with_texts})
+add_custom_target(translations DEPENDS chinese.checked)
+add_dependencies(hansa_client translations)
+target_include_directories(hansa_client PRIVATE ${CMAKE_CURRENT_BINARY_DIR})
 
 # Linked by hansa-tls alone.
 find_package(OpenSSL REQUIRED)

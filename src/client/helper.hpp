@@ -12,7 +12,7 @@ namespace hansa::client {
 // Where a program of this name lies beside this one.
 std::string helper_path(const char* name);
 
-// Becomes `hansa-init` with these words; returns only when it can't.
-Outcome run_helper(const std::vector<std::string>& words);
+// Becomes that program with these words; returns only when it can't.
+Outcome run_helper(const std::vector<std::string>& words, const char* name = "hansa-init");
 
 }  // namespace hansa::client

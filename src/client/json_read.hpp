@@ -5,6 +5,7 @@
 #include <string>
 
 #include "hansa/types/result.hpp"
+#include "src/client/language.hpp"
 
 namespace hansa::client {
 
@@ -41,6 +42,7 @@ inline Result<nlohmann::json> parse_answer(const std::string& body) {
   if (!json.is_object())
     return internal_error(
         "the daemon's answer can't be read: check with hansa version that hansa and hansad have the same version");
+  translate_reasons(json);
   return json;
 }
 

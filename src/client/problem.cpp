@@ -3,6 +3,7 @@
 #include <nlohmann/json.hpp>
 
 #include "src/client/daemon.hpp"
+#include "src/client/language.hpp"
 
 namespace hansa::client {
 namespace {
@@ -20,7 +21,8 @@ ErrorKind kind_of(const std::string& word, int status) {
 }  // namespace
 
 Error problem_of(const Reply& reply) {
-  const auto body = nlohmann::json::parse(reply.body, nullptr, false);
+  auto body = nlohmann::json::parse(reply.body, nullptr, false);
+  translate_reasons(body);
   const auto text = [&](const char* field) {
     return body.is_object() && body.contains(field) && body[field].is_string() ? body[field].get<std::string>() : "";
   };

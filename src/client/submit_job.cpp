@@ -11,16 +11,16 @@
 
 #include "hansa/types/job.hpp"
 #include "hansa/types/utf8.hpp"
+#include "src/api/json_common.hpp"
 #include "src/bundle/stream_path.hpp"
 #include "src/client/directives.hpp"
 #include "src/client/json_read.hpp"
 #include "src/client/quote_table.hpp"
 #include "src/client/sbatch_options.hpp"
+#include "src/client/script_paths.hpp"
 #include "src/client/submit_files.hpp"
 #include "src/client/submit_folder.hpp"
 #include "src/client/submit_json.hpp"
-
-extern char** environ;
 
 namespace hansa::client {
 namespace {
@@ -78,8 +78,8 @@ std::size_t text_bytes(const Work& work, const SubmitForm& form) {
   return bytes;
 }
 
-std::map<std::string, std::string> environment_to_send(const SubmitForm& form) {
-  auto environment = exported(form.export_words, environ);
+std::map<std::string, std::string> environment_to_send(const Work& work, const SubmitForm& form) {
+  auto environment = exported(form.export_words, work.environment);
   if (const auto marker = export_marker(form.export_words); !marker.empty()) environment["HANSA_EXPORT"] = marker;
   return environment;
 }
@@ -106,7 +106,7 @@ Json job_json(const Work& work, const SubmitForm& form, const NodeShape& shape, 
   if (form.held) json["held"] = true;
   if (!work.script.empty()) json["script"] = work.script;
   if (!work.arguments.empty()) json["arguments"] = work.arguments;
-  json["environment"] = environment_to_send(form);
+  json["environment"] = environment_to_send(work, form);
   add_files(form, bundle, json);
   json["passed_through"] = passed_on(form, shape);
   return json;
@@ -168,9 +168,10 @@ std::string read_text(std::istream& in) {
 }
 
 // --ignore-pbs counts wherever it stands. What else is wrong there is said in its turn.
-bool ignores_other_lines(const SubmitForm& of_script, const std::function<Status(SubmitForm&)>& command_line) {
+bool ignores_other_lines(const Work& work, const SubmitForm& of_script,
+                         const std::function<Status(SubmitForm&)>& command_line) {
   SubmitForm later;
-  (void)apply_sbatch_variables(environ, later);
+  (void)apply_sbatch_variables(work.environment, later);
   (void)command_line(later);
   return of_script.manner.ignore_pbs || later.manner.ignore_pbs;
 }
@@ -242,14 +243,35 @@ Result<SubmitForm> gather_form(const Work& work, const std::function<Status(Subm
   const auto directives = read_directives(work.script, work.source);
   if (!directives) return directives.error();
   if (auto applied = apply_sbatch_lines(directives->sbatch, work.source, form); !applied) return applied.error();
-  if (!ignores_other_lines(form, command_line)) {
+  if (!ignores_other_lines(work, form, command_line)) {
     if (auto applied = apply_other_lines(*directives, work.source, form); !applied) return applied.error();
   }
-  if (auto applied = apply_sbatch_variables(environ, form); !applied) return applied.error();
+  if (auto applied = apply_sbatch_variables(work.environment, form); !applied) return applied.error();
   if (auto applied = apply_hansa_lines(directives->hansa, work.source, form); !applied) return applied.error();
   if (auto applied = command_line(form); !applied) return applied.error();
   if (form.name.empty()) form.name = work.default_name;
   return form;
+}
+
+Result<std::string> describe_script(std::string text) {
+  const char* const no_variables[] = {nullptr};
+  const auto work = script_of_text(std::move(text), {.default_name = "script", .environment = no_variables});
+  if (!work) return work.error();
+  auto form = gather_form(*work, [](SubmitForm&) { return success(); });
+  if (!form) return form.error();
+  if (auto checked = check_streams(*form); !checked) return checked.error();
+  const auto shape = shape_of(*form);
+  if (!shape) return shape.error();
+  const auto array = form->array.empty() ? Result<ArraySpec>(ArraySpec{}) : parse_array(form->array);
+  if (!array) return array.error();
+  auto job = job_json(*work, *form, *shape, {});
+  if (needs_pmi(work->script)) job["needs"]["pmi"] = true;
+  auto warnings = Json::array();
+  if (const auto warning = describe_limited_options(*form); !warning.empty()) warnings.push_back(warning);
+  return gateway::to_text({{"job", job},
+                           {"tasks", std::max<std::size_t>(1, array->tasks.size())},
+                           {"warnings", warnings},
+                           {"inputs", form->inputs}});
 }
 
 Result<Reply> send_job(Context& context, const Work& work, SubmitForm form) {

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "src/client/language.hpp"
 #include "src/client/text_width.hpp"
 
 namespace hansa::client {
@@ -43,7 +44,7 @@ std::string Table::text(bool coloured) const {
     if (widths.size() <= column) widths.resize(column + 1);
     widths[column] = std::max(widths[column], shown_width(cell));
   };
-  for (std::size_t i = 0; i < header.size(); ++i) measure(i, header[i]);
+  for (std::size_t i = 0; i < header.size(); ++i) measure(i, translated(header[i]));
   for (const auto& row : rows) {
     for (std::size_t i = 0; i < row.size(); ++i) measure(i, row[i].text);
   }
@@ -56,7 +57,7 @@ std::string Table::text(bool coloured) const {
   if (!header.empty()) {
     std::vector<Cell> cells;
     for (std::size_t i = 0; i < header.size(); ++i) {
-      cells.emplace_back(header[i], Colour::faint);
+      cells.emplace_back(translated(header[i]), Colour::faint);
       cells.back().right = !rows.empty() && i < rows.front().size() && rows.front()[i].right;
     }
     write_row(cells);

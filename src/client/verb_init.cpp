@@ -14,8 +14,8 @@ std::string helper_path(const char* name) {
   return std::filesystem::read_symlink("/proc/self/exe", error).replace_filename(name).string();
 }
 
-Outcome run_helper(const std::vector<std::string>& words) {
-  const auto helper = helper_path("hansa-init");
+Outcome run_helper(const std::vector<std::string>& words, const char* name) {
+  const auto helper = helper_path(name);
   std::vector<char*> all{const_cast<char*>(helper.c_str())};
   for (const auto& word : words) all.push_back(const_cast<char*>(word.c_str()));
   all.push_back(nullptr);

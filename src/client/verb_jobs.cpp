@@ -97,7 +97,7 @@ Outcome show_list(Context& context, Args args, bool history, std::vector<std::st
 }
 
 void add_line(Table& table, const char* label, std::string text, Colour colour = Colour::none) {
-  if (!text.empty()) table.rows.push_back({Cell(label, Colour::faint), Cell(std::move(text), colour)});
+  if (!text.empty()) table.rows.push_back({Cell(translated(label), Colour::faint), Cell(std::move(text), colour)});
 }
 
 void add_missing(Table& table, const nlohmann::json& job, const MissingFiles& missing) {

@@ -19,9 +19,10 @@ Table verdict(const nlohmann::json& status) {
   const bool well = flag_of(status, "well");
   std::size_t errors = 0;
   for (const auto& problem : list_of(status, "problems")) errors += flag_of(problem, "warning") ? 0 : 1;
-  const auto text =
-      text_of(status, "site") +
-      (well ? " is well" : " is not well: " + std::to_string(errors) + (errors == 1 ? " problem" : " problems"));
+  const auto site = text_of(status, "site");
+  const auto text = well          ? translated(site + " is well")
+                    : errors == 1 ? translated(site + " is not well: 1 problem")
+                                  : translated(site + " is not well: " + std::to_string(errors) + " problems");
   return {.header = {}, .rows = {{Cell(text, well ? Colour::good : Colour::bad)}}};
 }
 
@@ -30,9 +31,10 @@ Table problems_of(const nlohmann::json& status) {
   for (const auto& problem : list_of(status, "problems")) {
     const bool warning = flag_of(problem, "warning");
     const auto since = parse_utc(text_of(problem, "since"));
-    table.rows.push_back({Cell(since ? show_moment(*since) : "?"),
-                          Cell(warning ? "warning" : "error", warning ? Colour::waiting : Colour::bad),
-                          text_of(problem, "text")});
+    table.rows.push_back(
+        {Cell(since ? show_moment(*since) : "?"),
+         Cell(warning ? translated("warning") : translated("error"), warning ? Colour::waiting : Colour::bad),
+         text_of(problem, "text")});
   }
   return table;
 }
@@ -49,15 +51,16 @@ std::string maintenance_text(const nlohmann::json& status) {
 Table figures_of(const nlohmann::json& status) {
   Table table;
   const auto add = [&](const char* label, const std::string& text) {
-    if (!text.empty()) table.rows.push_back({Cell(label, Colour::faint), Cell(text)});
+    if (!text.empty()) table.rows.push_back({Cell(translated(label), Colour::faint), Cell(text)});
   };
   add("maintenance", maintenance_text(status));
-  add("other sites", figure(status, "sites_connected") + " of " + figure(status, "sites_known") + " connected");
+  add("other sites",
+      translated(figure(status, "sites_connected") + " of " + figure(status, "sites_known") + " connected"));
   add("jobs from here",
-      figure(status, "jobs_pending") + " pending, " + figure(status, "jobs_running") + " running anywhere");
+      translated(figure(status, "jobs_pending") + " pending, " + figure(status, "jobs_running") + " running anywhere"));
   add("jobs at this site",
-      figure(status, "runs_queued_here") + " waiting, " + figure(status, "runs_here") + " running");
-  add("disk", format_bytes(number_of(status, "disk_free_bytes")) + " free");
+      translated(figure(status, "runs_queued_here") + " waiting, " + figure(status, "runs_here") + " running"));
+  add("disk", translated(format_bytes(number_of(status, "disk_free_bytes")) + " free"));
   add("version", text_of(status, "version") + ", backend " + text_of(status, "backend"));
   return table;
 }

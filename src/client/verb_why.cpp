@@ -58,7 +58,7 @@ std::string offers_text(const nlohmann::json& sites, bool coloured) {
                           Cell::number(decimal_or_dash(number_of(site, "price_per_hour"))),
                           Cell::number(decimal(number_of(site, "total"))), terms_text(site)});
   }
-  return table.rows.empty() ? "no site made a bid\n" : table.text(coloured);
+  return table.rows.empty() ? translated("no site made a bid\n") : table.text(coloured);
 }
 
 std::string others_text(const nlohmann::json& note, bool coloured) {
@@ -77,7 +77,7 @@ std::string others_text(const nlohmann::json& note, bool coloured) {
 std::string moment_text(const nlohmann::json& note) {
   const auto at = number_of(note, "at");
   const auto jobs = number_of(note, "jobs");
-  std::string text = "the last call for bids" + (at > 0 ? ", " + show_time(at) : "");
+  std::string text = translated("the last call for bids") + (at > 0 ? ", " + show_time(at) : "");
   if (jobs > 1) text += " (for " + decimal(jobs) + " equal jobs at once; estimates are for the first)";
   return text + ":\n";
 }
@@ -85,9 +85,9 @@ std::string moment_text(const nlohmann::json& note) {
 // Nothing is noted of a job for which no other site was asked.
 std::string unasked_text(const nlohmann::json& job) {
   const bool has_started = has_run(job) || !text_of(job, "started").empty();
-  if (!has_started && !text_of(job, "host").empty()) return "no other site was asked for bids\n";
-  return has_started ? "its own site started it and asked no other site for bids\n"
-                     : "no site has been chosen for it yet\n";
+  if (!has_started && !text_of(job, "host").empty()) return translated("no other site was asked for bids\n");
+  return has_started ? translated("its own site started it and asked no other site for bids\n")
+                     : translated("no site has been chosen for it yet\n");
 }
 
 }  // namespace
@@ -106,9 +106,10 @@ Outcome run_why(Context& context, const Args& args) {
   print(text_of(job, "id") + " is " + text_of(job, "state") +
         (text_of(job, "reason").empty() ? "" : " (" + text_of(job, "reason") + ")") +
         (host.empty() ? "" : " at " + host) + "\n");
-  if (const auto next = text_of(job, "next"); !next.empty()) print("next: " + next + "\n");
-  if (const auto checkpoint = checkpoint_text(job); !checkpoint.empty()) print("checkpoint: " + checkpoint + "\n");
-  for (const auto& line : MissingFiles(job).lines()) print("missing: " + line + "\n");
+  if (const auto next = text_of(job, "next"); !next.empty()) print(translated("next: ") + next + "\n");
+  if (const auto checkpoint = checkpoint_text(job); !checkpoint.empty())
+    print(translated("checkpoint: ") + checkpoint + "\n");
+  for (const auto& line : MissingFiles(job).lines()) print(translated("missing: ") + line + "\n");
   if (note.is_string()) return print(harmless(note.get<std::string>()) + "\n"), 0;
   if (!note.is_object()) return print(unasked_text(job)), 0;
   print("\n" + moment_text(note));

@@ -9,6 +9,7 @@
 #include "src/client/aliases.hpp"
 #include "src/client/formats.hpp"
 #include "src/client/init_options.hpp"
+#include "src/client/language.hpp"
 #include "src/client/problem.hpp"
 #include "src/client/submit_form.hpp"
 #include "src/client/table.hpp"
@@ -127,6 +128,12 @@ const Option token_options[] = {
     help_option,
 };
 
+const Option web_options[] = {
+    {"port", 0, "PORT", "the loopback port of the page (default: any free one)"},
+    {"no-open", 0, "", "only print the address; start no browser"},
+    help_option,
+};
+
 const Option restore_options[] = {
     {"moved", 0, "DIR", "keep the site in DIR as it is: its state folder was moved, and no other copy is in use"},
     help_option,
@@ -204,6 +211,12 @@ const Verb all_verbs[] = {
      "  hansa sites\n  hansa sites --trust\n", sites_options, run_sites},
     {"capacity", "list the pools of all sites, and what is free", "[options]", "  hansa capacity --json\n",
      table_options, run_capacity},
+    {"web", "open the site's web page, signed in as you", "[options]",
+     "  hansa web\n  hansa web --no-open --port 7781\n", web_options, run_web, Words::anywhere,
+     "The address signs in once, within ten minutes. The page works until you end this command.\n"
+     "From another machine: ssh -t -L 7781:127.0.0.1:7781 HOST hansa web --no-open --port 7781\n"},
+    {"top", "watch sites and jobs in the terminal", "", "  hansa top\n", plain_options, run_top, Words::anywhere,
+     "Keys: q quits, Tab shows only jobs or only sites, m only your own jobs; arrows and Page Down scroll.\n"},
     {"version", "show the versions of this command and of the daemon", "", "  hansa version\n", json_options,
      run_version},
     {"init", "create a site in a folder (operators)",
@@ -300,7 +313,8 @@ std::string command_of(const Verb& verb) {
 }
 
 int fail(const Error& error, const Verb* verb = nullptr) {
-  complain(error.text + (error.kind == ErrorKind::usage && verb ? "; see " + command_of(*verb) + " --help" : ""));
+  const bool has_help = error.kind == ErrorKind::usage && verb;
+  complain(translated(error.text) + (has_help ? translated("; see " + command_of(*verb) + " --help") : ""));
   return verb && verb->is_alias ? exit_refused : exit_code_of(error.kind);
 }
 
@@ -315,6 +329,7 @@ Result<Args> args_of(const Verb& verb, const std::vector<std::string>& arguments
 int run_verb(const Verb& verb, std::vector<std::string> arguments, bool has_slurms_name = false) {
   const auto args = args_of(verb, arguments);
   if (!args) return fail(args.error(), &verb);
+  if (args->has("json")) set_language(Language::en);
   if (args->has("help")) {
     print(help_of(verb));
     return 0;
@@ -338,21 +353,15 @@ const Verb* find_verb(std::string_view name) {
 constexpr std::size_t help_column = 30;
 constexpr std::size_t help_width = 100;
 
-// What is said of an option, in lines that end before the screen does.
+// What is said of an option, in lines that end before the screen does. Chinese may break anywhere.
 std::string wrapped(std::string_view help) {
-  std::string text;
-  std::size_t at = help_column;
-  for (const auto& word : split(help, ' ')) {
-    const auto width = shown_width(word);
-    if (at > help_column && at + 1 + width > help_width) {
-      text += "\n" + std::string(help_column, ' ');
-      at = help_column;
-    }
-    if (at > help_column) text += ' ';
-    text += word;
-    at += width + (at > help_column ? 1 : 0);
-  }
-  return text;
+  auto line = cut_to_width(help, help_width - help_column);
+  if (line.size() == help.size()) return line;
+  const auto space = std::min(help.rfind(' ', line.size()), help.find(' ', line.size()));
+  const bool at_space = space != std::string_view::npos && (help[line.size()] & 0x80) == 0;
+  if (!at_space && (help[line.size()] & 0x80) == 0) return std::string(help);  // one long word
+  if (at_space) line = help.substr(0, space);
+  return line + "\n" + std::string(help_column, ' ') + wrapped(help.substr(line.size() + (at_space ? 1 : 0)));
 }
 
 }  // namespace
@@ -367,35 +376,37 @@ void print(std::string_view text) {
 
 void complain(std::string_view text) {
   std::fflush(stdout);
-  std::fprintf(stderr, "%s: %.*s\n", speaker.c_str(), static_cast<int>(text.size()), text.data());
+  std::fprintf(stderr, "%s: %s\n", speaker.c_str(), translated(text).c_str());
 }
 
 std::string help_of(const Verb& verb) {
   const auto command = command_of(verb);
-  std::string text = command + ": " + std::string(verb.summary) + "\n\nusage: " + command +
+  std::string text = command + ": " + translated(verb.summary) + "\n\n" + translated("usage: ") + command +
                      (verb.usage.empty() ? "" : " ") + std::string(verb.usage) + "\n" +
-                     (options_of(verb).empty() ? "" : "\noptions:\n");
+                     (options_of(verb).empty() ? "" : translated("\noptions:\n"));
   for (const auto& option : options_of(verb)) {
     std::string left = option.letter ? "  -" + std::string(1, option.letter) + ", " : "      ";
     left += "--" + std::string(option.name) + (option.value.empty() ? "" : " " + std::string(option.value));
     const auto width = shown_width(left);
     text += left + (width < help_column ? std::string(help_column - width, ' ') : "\n" + std::string(help_column, ' '));
-    text += wrapped(option.help) + "\n";
+    text += wrapped(translated(option.help)) + "\n";
   }
-  if (!verb.further.empty()) text += "\n" + std::string(verb.further);
-  return text + "\nexamples:\n" + std::string(verb.examples);
+  if (!verb.further.empty()) text += "\n" + translated(verb.further);
+  return text + translated("\nexamples:\n") + std::string(verb.examples);
 }
 
 std::string help_of_all() {
-  std::string text = "hansa: submit jobs to a federation of sites and follow them\n\nusage: hansa VERB [options] …\n\n";
+  std::string text =
+      translated("hansa: submit jobs to a federation of sites and follow them\n\nusage: hansa VERB [options] …\n\n");
   for (const auto& verb : all_verbs) {
-    text += "  " + std::string(verb.name) + std::string(12 - verb.name.size(), ' ') + std::string(verb.summary) + "\n";
+    text += "  " + std::string(verb.name) + std::string(12 - verb.name.size(), ' ') + translated(verb.summary) + "\n";
   }
   return text +
-         "\nhansa VERB --help shows the options and examples of a verb. A job's id is written as in wujiang-1042;\n"
-         "a number alone means a job of this site. hansa connects to the daemon at $HANSA_SOCKET, else at\n"
-         "$HANSA_URL with $HANSA_TOKEN, else at\n" +
-         std::string(system_socket) + ".\nexample: hansa submit train.sh && hansa queue --me\n";
+         translated(
+             "\nhansa VERB --help shows the options and examples of a verb. A job's id is written as in wujiang-1042;\n"
+             "a number alone means a job of this site. hansa connects to the daemon at $HANSA_SOCKET, else at\n"
+             "$HANSA_URL with $HANSA_TOKEN, else at\n" +
+             std::string(system_socket) + ".\nexample: hansa submit train.sh && hansa queue --me\n");
 }
 
 namespace {
@@ -408,6 +419,7 @@ int run_named(std::string_view program, const std::vector<std::string>& argument
     if (!asks_version) return run_verb(*alias, arguments, has_slurms_name);
     return print(has_slurms_name ? "slurm " + std::string(slurm_version) + "\n" : speaker + " " HANSA_VERSION "\n"), 0;
   }
+  set_language(language_of_terminal());
   const auto first = arguments.empty() ? std::string("--help") : arguments.front();
   if (first == "--help" || first == "help") {
     const auto* about = arguments.size() > 1 ? find_verb(arguments[1]) : nullptr;

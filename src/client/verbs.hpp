@@ -70,6 +70,8 @@ Outcome run_key(Context&, const Args&);
 Outcome run_status(Context&, const Args&);
 Outcome run_site_check(Context&, const Args&);
 Outcome run_version(Context&, const Args&);
+Outcome run_web(Context&, const Args&);
+Outcome run_top(Context&, const Args&);
 Outcome run_audit(Context&, const Args&);
 Outcome run_token(Context&, const Args&);
 Outcome run_policy(Context&, const Args&);

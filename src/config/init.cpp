@@ -86,6 +86,10 @@ Result<SiteConfig> config_of(const InitOptions& options) {
   config.advertise = options.advertise;
   config.bulk_advertise = options.bulk_advertise;
   config.http = options.http;
+  config.title = options.title;
+  // Stricter than the defaults, which sites of release 0.1.0 rely on.
+  config.http_hosts = {"localhost"};
+  config.show_jobs = "own";
   config.labels = options.labels;
   if (!options.backend.empty()) config.backend.kind = options.backend;
   config.backend.run_as = options.run_as;

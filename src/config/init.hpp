@@ -16,6 +16,7 @@ struct InitOptions {
   // system_state_folder, and its socket where every user's hansa looks for it.
   bool is_system = false;
   std::string site;
+  std::string title;
   std::string region;
   std::string listen;       // empty: dials out only
   std::string bulk_listen;  // empty: the port after it

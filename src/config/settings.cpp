@@ -1,4 +1,6 @@
 // The keys that say what a site is: its name, addresses, files, backend.
+#include <algorithm>
+
 #include "src/config/setting.hpp"
 
 #define HANSA_AT(field)       \
@@ -37,6 +39,14 @@ bool is_region_or_empty(std::string_view text) {
 
 bool is_label(std::string_view text) {
   return !text.empty() && text.size() <= 128 && text.find_first_of(",<> \t\n") == std::string_view::npos;
+}
+
+bool is_title(std::string_view text) {
+  return text.size() <= 120 && std::none_of(text.begin(), text.end(), [](unsigned char c) { return c < ' '; });
+}
+
+bool is_host_name(std::string_view text) {
+  return !text.empty() && text.find_first_of(":/* \t\n") == std::string_view::npos;
 }
 
 bool is_user(std::string_view text) {
@@ -135,6 +145,14 @@ std::vector<Setting> address_settings() {
                       "Serve the API without TLS on an address other than loopback. Others on the way can then read "
                       "tokens, scripts and logs: use this only on a network that is encrypted otherwise."},
                      HANSA_AT(serve_http_without_tls)),
+      list_setting(
+          {"", "http_hosts",
+           "The host names under which the web page and /metrics are served without TLS. Numeric addresses always "
+           "work. Empty: any name."},
+          HANSA_AT(http_hosts), "a list of names without ports, as in [\"localhost\"]", is_host_name),
+      word_setting({"", "show_jobs", "Whose jobs users and readers see: their own, or all. Operators see all."},
+                   HANSA_AT(show_jobs),
+                   std::vector<std::pair<std::string, std::string>>{{"own", "own"}, {"all", "all"}}),
       path_setting({"", "socket", "The Unix socket on which local users reach the API (HANSA_SOCKET)."},
                    HANSA_AT(socket)),
   };
@@ -259,6 +277,8 @@ std::vector<Setting> site_settings() {
       text_setting(
           {"", "region", "This site's location, from the largest region to the smallest. Users can ask for a region."},
           HANSA_AT(region), "words between slashes as in \"cn/east/suzhou\", or empty", is_region_or_empty),
+      text_setting({"", "title", "What the web page shows beside this site's name, in any language."}, HANSA_AT(title),
+                   "one line of at most 120 bytes", is_title),
       list_setting({"", "labels", "What jobs can ask for with --label: software, versions, properties."},
                    HANSA_AT(labels), "a list of words as in [\"apptainer\", \"cuda=12.2\"]", is_label),
   };

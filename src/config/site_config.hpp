@@ -139,6 +139,7 @@ struct SiteConfig {
   std::string folder;  // where hansad.toml is
 
   SiteName site;
+  std::string title;
   std::string region;
   std::vector<std::string> labels;
 
@@ -152,7 +153,9 @@ struct SiteConfig {
   std::string tls_certificate;  // files; empty: no TLS
   std::string tls_key;
   bool serve_http_without_tls = false;  // also on an address that is not loopback
+  std::vector<std::string> http_hosts;  // empty: any
   std::string socket;
+  std::string show_jobs = "all";
 
   std::string state;
   KeyFiles keys;

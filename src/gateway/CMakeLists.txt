@@ -1,6 +1,7 @@
 # Only session.cpp compiles Boost.Beast.
 find_package(Boost REQUIRED)
 find_package(OpenSSL REQUIRED)
+find_package(ZLIB REQUIRED)
 # The file that describes the API is part of the program that it describes.
 set(OPENAPI_FILE ${CMAKE_SOURCE_DIR}/docs/api/openapi.json)
 set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS ${OPENAPI_FILE})
@@ -10,6 +11,7 @@ hansa_library(hansa_gateway
   SOURCES gateway.cpp server.cpp session.cpp event_ring.cpp listen.cpp callers.cpp http.cpp problem.cpp
           routes.cpp routes_submit.cpp submission_size.cpp routes_jobs.cpp routes_files.cpp routes_run_files.cpp routes_site.cpp routes_trust.cpp routes_policy.cpp
           routes_tokens.cpp tls_terminator.cpp tokens.cpp figures_text.cpp
+          browsers.cpp sign_ins.cpp routes_sessions.cpp routes_page.cpp routes_plain_files.cpp
           ${CMAKE_CURRENT_BINARY_DIR}/openapi_text.cpp
   LINKS hansa_types
-  PRIVATE_LINKS hansa_api_json hansa_bundle hansa_identity hansa_telemetry hansa_wire Boost::headers OpenSSL::SSL Threads::Threads)
+  PRIVATE_LINKS hansa_api_json hansa_bundle hansa_identity hansa_telemetry hansa_wire Boost::headers OpenSSL::SSL Threads::Threads ZLIB::ZLIB)

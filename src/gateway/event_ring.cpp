@@ -52,7 +52,7 @@ std::optional<EventPlace> EventRing::place_of(std::string_view id) const {
   return EventPlace{.number = *number};
 }
 
-EventRing::Piece EventRing::after(const EventPlace& place, std::size_t bytes_max) const {
+EventRing::Piece EventRing::after(const EventPlace& place, std::size_t bytes_max, std::string_view only_user) const {
   const std::lock_guard lock(mutex_);
   const auto lost = gone();
   Piece piece{.next = {.number = place.of_another_life ? lost : std::max(lost, place.number)}};
@@ -60,7 +60,10 @@ EventRing::Piece EventRing::after(const EventPlace& place, std::size_t bytes_max
     piece.text = lost_text(place, lost);
     piece.lost = place.of_another_life ? lost : lost - place.number;
   }
-  while (piece.next.number < last_ && piece.text.size() < bytes_max) piece.text += text_of(++piece.next.number);
+  while (piece.next.number < last_ && piece.text.size() < bytes_max) {
+    const auto& event = kept(++piece.next.number).event;
+    if (only_user.empty() || event.job.empty() || event.user == only_user) piece.text += text_of(piece.next.number);
+  }
   return piece;
 }
 

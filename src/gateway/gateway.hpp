@@ -18,17 +18,19 @@
 #include "hansa/run_files_handler.hpp"
 #include "hansa/types/api.hpp"
 #include "src/gateway/home_access.hpp"
+#include "src/gateway/page_access.hpp"
 #include "src/gateway/policy_access.hpp"
 #include "src/gateway/tokens.hpp"
 
 namespace hansa {
 
 struct GatewayLimits {
-  std::size_t connections_max = 1'024;
-  std::size_t connections_per_user_max = 768;  // operators are not counted
-  std::size_t streams_max = 256;               // of events
-  std::size_t stream_bytes_max = 64u << 10;    // about so much is written to a reader at a time
-  std::size_t events_kept_max = 4'096;         // for readers that are slow or come back
+  std::size_t connections_max = 8'192;
+  std::size_t connections_per_user_max = 7'168;  // operators are not counted
+  std::size_t streams_max = 2'048;               // of events
+  std::size_t prompt_streams_max = 16;           // with more of them, events are sent once a second
+  std::size_t stream_bytes_max = 64u << 10;      // about so much is written to a reader at a time
+  std::size_t events_kept_max = 4'096;           // for readers that are slow or come back
   std::size_t header_bytes_max = 16u << 10;
   std::size_t body_bytes_total_max = 256u << 20;  // of all requests being read or answered
   std::chrono::milliseconds idle_max{75'000};     // between requests
@@ -61,6 +63,8 @@ struct GatewayOptions {
   TokenBook* tokens = nullptr;           // outlives the gateway; null: the token above is the only one
   std::function<void(AuditNote)> audit = [](AuditNote) {};
   SettleHome settle_home = {};
+  PageAccess page = {};
+  std::vector<std::string> http_hosts = {};  // see is_known_host; empty: any
 };
 
 class GatewayServer;

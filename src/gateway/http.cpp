@@ -78,6 +78,8 @@ std::string_view reason_phrase(unsigned status) {
       return "Created";
     case 204:
       return "No Content";
+    case 304:
+      return "Not Modified";
     case 400:
       return "Bad Request";
     case 401:
@@ -94,6 +96,8 @@ std::string_view reason_phrase(unsigned status) {
       return "Conflict";
     case 413:
       return "Content Too Large";
+    case 421:
+      return "Misdirected Request";
     case 429:
       return "Too Many Requests";
     case 431:
@@ -114,11 +118,11 @@ std::string response_head(const HttpResponse& response, bool keep) {
   head += std::to_string(response.status);
   head += ' ';
   head += reason_phrase(response.status);
-  if (response.status != 204) {
+  if (response.status != 204 && response.status != 304) {
     head += "\r\nContent-Type: ";
     head += response.content_type;
     head += "\r\nContent-Length: ";
-    head += std::to_string(response.body.size());
+    head += std::to_string(response.body.size() + response.further_bytes);
   }
   head += "\r\n";
   head += response.headers;

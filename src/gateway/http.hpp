@@ -24,6 +24,7 @@ struct HttpRequest {
   std::string last_event_id;    // likewise
   std::string body;
   Caller caller;
+  std::string session = {};  // its token, if the caller showed one
 
   // The last value given for `name`, or nothing.
   std::optional<std::string_view> parameter(std::string_view name) const;
@@ -34,6 +35,9 @@ struct HttpResponse {
   std::string content_type = "application/json";
   std::string headers;  // further ones, each ended by CRLF
   std::string body;
+  // A long body: so many bytes follow. Each call of `more` responds with the next piece, or with an error.
+  std::uint64_t further_bytes = 0;
+  std::function<void(std::function<void(HttpResponse)>)> more = {};
 };
 
 // May be called from any thread, once.

@@ -14,7 +14,9 @@
 #include "hansa/types/api.hpp"
 #include "src/gateway/home_access.hpp"
 #include "src/gateway/http.hpp"
+#include "src/gateway/page_access.hpp"
 #include "src/gateway/policy_access.hpp"
+#include "src/gateway/sign_ins.hpp"
 #include "src/gateway/tokens.hpp"
 
 namespace hansa::gateway {
@@ -35,6 +37,10 @@ struct RouteContext {
   TokenBook* tokens = nullptr;  // null: this daemon keeps none
   std::function<void(AuditNote)> audit = [](AuditNote) {};
   SettleHome settle_home = {};
+  PageAccess page = {};
+  SignIns* sign_ins = nullptr;
+  // For what would hold up the gateway's thread. The context outlives the work.
+  std::function<void(std::function<void()>)> in_background = [](const auto& work) { work(); };
 };
 
 // What stood for the {} of a route's path.
@@ -50,8 +56,10 @@ struct Route {
   std::string_view path;  // "/v1/jobs/{}/why"
   RouteFunction run;
   std::size_t body_bytes_max = small_body_bytes_max;
-  bool open = false;     // needs no token over TCP
-  bool streams = false;  // /v1/events: the connection becomes an event stream; `run` is not called
+  bool open = false;         // needs no token over TCP
+  bool streams = false;      // /v1/events: the connection becomes an event stream; `run` is not called
+  bool for_readers = false;  // though it is no GET
+  bool for_jobs = true;      // also served at the socket of a run
 };
 
 // Either a route, or what to answer instead.
@@ -104,6 +112,20 @@ void show_policy(const RouteContext&, HttpRequest, const PathArguments&, Respond
 void create_token(const RouteContext&, HttpRequest, const PathArguments&, Respond);
 void list_tokens(const RouteContext&, HttpRequest, const PathArguments&, Respond);
 void revoke_token(const RouteContext&, HttpRequest, const PathArguments&, Respond);
+void act_on_jobs(const RouteContext&, HttpRequest, const PathArguments&, Respond);
+void get_source(const RouteContext&, HttpRequest, const PathArguments&, Respond);
+void read_script(const RouteContext&, HttpRequest, const PathArguments&, Respond);
+void upload_file(const RouteContext&, HttpRequest, const PathArguments&, Respond);
+void download_results(const RouteContext&, HttpRequest, const PathArguments&, Respond);
+void get_page(const RouteContext&, HttpRequest, const PathArguments&, Respond);
+void get_reasons(const RouteContext&, HttpRequest, const PathArguments&, Respond);
+void get_history(const RouteContext&, HttpRequest, const PathArguments&, Respond);
+void get_audit(const RouteContext&, HttpRequest, const PathArguments&, Respond);
+void get_me(const RouteContext&, HttpRequest, const PathArguments&, Respond);
+void begin_session(const RouteContext&, HttpRequest, const PathArguments&, Respond);
+void end_session(const RouteContext&, HttpRequest, const PathArguments&, Respond);
+void make_code(const RouteContext&, HttpRequest, const PathArguments&, Respond);
+void begin_relay(const RouteContext&, HttpRequest, const PathArguments&, Respond);
 void get_version(const RouteContext&, HttpRequest, const PathArguments&, Respond);
 void get_openapi(const RouteContext&, HttpRequest, const PathArguments&, Respond);
 void get_metrics(const RouteContext&, HttpRequest, const PathArguments&, Respond);

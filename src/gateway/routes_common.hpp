@@ -3,6 +3,9 @@
 
 #include <charconv>
 #include <chrono>
+#include <map>
+#include <memory>
+#include <mutex>
 #include <string>
 #include <utility>
 #include <variant>
@@ -65,6 +68,18 @@ auto answering(Respond respond, Render render) {
     if (!reply) return respond(problem(reply.error()));
     if (const auto* answer = std::get_if<Answer>(&reply.value())) return respond(render(*answer));
     respond(problem(internal_error("internal error: unexpected kind of answer; see the daemon's log")));
+  };
+}
+
+// Takes `count` answers with their index, from any thread, and gives them to `done` when all have come.
+template <class Answer, class Done>
+auto gather(std::size_t count, Done done) {
+  const auto answers = std::make_shared<std::map<std::size_t, Answer>>();
+  if (count == 0) done(*answers);
+  return [count, done, answers, mutex = std::make_shared<std::mutex>()](std::size_t index, Answer answer) {
+    const std::lock_guard lock(*mutex);
+    answers->emplace(index, std::move(answer));
+    if (answers->size() == count) done(*answers);
   };
 }
 

@@ -1,6 +1,7 @@
 #include <nlohmann/json.hpp>
 
 #include "src/api/json_common.hpp"
+#include "src/api/json_fields.hpp"
 #include "src/api/json_job.hpp"
 #include "src/api/json_views.hpp"
 #include "src/gateway/routes.hpp"
@@ -63,7 +64,80 @@ HttpResponse show_rerun(const SiteName& site, const ApiAnswer& answer) {
   return {.body = R"({"acknowledged":true,"new_job":")" + format_job(site, made->jobs.front()) + "\"}"};
 }
 
+// Nothing when they are right.
+std::optional<HttpResponse> read_selection(const HttpRequest& request, ListJobs& call) {
+  call.live_and_ended = request.parameter("history") == "all";
+  call.folds_arrays = request.parameter("arrays") == "fold";
+  call.search = request.parameter("search").value_or("");
+  for (const auto& [name, time] : {std::pair("from_ms", &call.from), std::pair("until_ms", &call.until)}) {
+    if (!read_number(request, name, time->unix_ms)) return bad_parameter(name, said("must be milliseconds since 1970"));
+  }
+  if (!read_number(request, "offset", call.offset)) return bad_parameter("offset", said("must be a number of jobs"));
+  constexpr std::string_view orders[] = {"number", "newest", "oldest", "attention"};
+  const auto* order = std::find(std::begin(orders), std::end(orders), request.parameter("order").value_or("number"));
+  if (order == std::end(orders))
+    return bad_parameter("order", {ReasonCode::must_be_one_of, {{"words", "number, newest, oldest, attention"}}});
+  call.order = static_cast<JobOrder>(order - orders);
+  return std::nullopt;
+}
+
+constexpr std::size_t jobs_per_act_max = 500;  // within what may wait for the controller (RequestLimit)
+
+struct ActForm {
+  std::optional<JobAct> act;
+  std::vector<std::string> jobs;
+};
+
+Complaint read_act(const json& value, ActForm& form) {
+  for (const auto each : {JobAct::cancel, JobAct::hold, JobAct::release}) {
+    if (value == std::string(to_word(each))) form.act = each;
+  }
+  return form.act ? Complaint() : Complaint(ReasonCode::must_be_one_of, {{"words", "cancel, hold, release"}});
+}
+
+const FormField<ActForm> act_fields[] = {
+    {"act", read_act},
+    {"jobs", [](const json& v, ActForm& f) { return read_texts(v, f.jobs); }},
+};
+
+HttpResponse show_acts(const std::vector<std::string>& jobs, const std::map<std::size_t, ApiReply>& replies) {
+  auto done = nlohmann::ordered_json::array();
+  auto failed = done;
+  for (const auto& [index, reply] : replies) {
+    if (reply) {
+      done.push_back(jobs[index]);
+      continue;
+    }
+    const auto why = reason_of(reply.error());
+    failed.push_back({{"job", jobs[index]},
+                      {"detail", reply.error().text},
+                      {"code", to_word(why.code)},
+                      {"values", reason_values_json(why)}});
+  }
+  return {.body = to_text({{"done", done}, {"failed", failed}})};
+}
+
 }  // namespace
+
+void act_on_jobs(const RouteContext& context, HttpRequest request, const PathArguments&, Respond respond) {
+  const auto value = json::parse(request.body, nullptr, false);
+  const auto form = std::make_shared<ActForm>();
+  auto complaint = value.is_discarded() ? Complaint(ReasonCode::not_json) : read_form(value, *form, act_fields);
+  if (!complaint.empty()) return respond(problem(wrong_body(std::move(complaint))));
+  if (!form->act) return respond(bad_parameter("act", ReasonCode::must_be_given));
+  if (form->jobs.size() > jobs_per_act_max)
+    return respond(bad_parameter("jobs", {ReasonCode::must_have_fewer, {{"most", jobs_per_act_max}}}));
+  const auto keep =
+      gather<ApiReply>(form->jobs.size(), [form, respond](const auto& all) { respond(show_acts(form->jobs, all)); });
+  request.caller.asks_alone = false;
+  for (std::size_t i = 0; i < form->jobs.size(); ++i) {
+    if (const auto job = read_job_name(form->jobs[i], context.site)) {
+      context.handler.call(request.caller, ActOnJob{.act = *form->act, .job = *job}, std::bind_front(keep, i));
+    } else {
+      keep(i, job.error());
+    }
+  }
+}
 
 void list_jobs(const RouteContext& context, HttpRequest request, const PathArguments&, Respond respond) {
   ListJobs call;
@@ -82,6 +156,7 @@ void list_jobs(const RouteContext& context, HttpRequest request, const PathArgum
   if (!read_after(request, call)) {
     return respond(bad_parameter("after", said("must be a job number, or one with its task, as in 1042_7")));
   }
+  if (auto wrong = read_selection(request, call)) return respond(std::move(*wrong));
   const auto render = [](const JobList& list) { return HttpResponse{.body = to_text(job_list_json(list))}; };
   context.handler.call(request.caller, std::move(call), answering<JobList>(std::move(respond), render));
 }

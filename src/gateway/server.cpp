@@ -11,6 +11,8 @@
 
 #include "src/gateway/problem.hpp"
 #include "src/gateway/session.hpp"
+#include "src/identity/key_text.hpp"
+#include "src/identity/sodium.hpp"
 #include "src/telemetry/metric_text.hpp"
 
 namespace hansa {
@@ -20,8 +22,15 @@ using boost::system::error_code;
 using gateway::HttpResponse;
 using gateway::Session;
 
+static WallTime system_time() {
+  using namespace std::chrono;
+  return {duration_cast<milliseconds>(system_clock::now().time_since_epoch()).count()};
+}
+
 GatewayServer::GatewayServer(GatewayOptions options, ApiHandler& handler)
     : options_(std::move(options)),
+      sign_ins_((options_.page.session_key.empty() ? random_token() : options_.page.session_key) + options_.token,
+                options_.tokens, system_time),
       context_{.handler = handler,
                .site = options_.site,
                .store = options_.store,
@@ -36,7 +45,10 @@ GatewayServer::GatewayServer(GatewayOptions options, ApiHandler& handler)
                .run_files = options_.run_files,
                .tokens = options_.tokens,
                .audit = options_.audit,
-               .settle_home = options_.settle_home},
+               .settle_home = options_.settle_home,
+               .page = options_.page,
+               .sign_ins = &sign_ins_,
+               .in_background = [this](std::function<void()> work) { asio::post(background_, std::move(work)); }},
       events_(options_.limits.events_kept_max, std::random_device{}()) {}
 
 GatewayServer::~GatewayServer() {
@@ -84,6 +96,7 @@ void GatewayServer::stop() {
   if (!thread_.joinable()) return;
   asio::post(loop_, [this] { close_all(); });
   thread_.join();
+  background_.join();
 }
 
 void GatewayServer::close_all() {
@@ -147,14 +160,16 @@ void GatewayServer::admit(Socket socket, Caller caller, bool needs_token) {
 }
 
 // Who asks over TCP, by the token that they show.
-Result<Caller> GatewayServer::authenticate(std::string_view authorization) const {
+Result<Caller> GatewayServer::authenticate(std::string_view authorization, const gateway::Route& route) {
   const auto shown = gateway::bearer_token(authorization);
   if (shown.empty()) {
     return refusal(ReasonCode::token_needed);
   }
+  if (gateway::SignIns::is_session(shown)) return sign_ins_.find(shown);
+  if (gateway::SignIns::is_code(shown) && route.run == gateway::begin_session) return sign_ins_.use_code(shown);
   if (!options_.token.empty() && gateway::same_token(shown, options_.token)) {
     options_.audit({.act = "token", .actor = "operator", .subject = "the site's own token", .repeats = true});
-    return Caller{.user = "operator", .is_operator = true, .token = "of the site"};
+    return Caller{.user = "operator", .is_operator = true, .token = site_token_id};
   }
   const auto token = options_.tokens ? options_.tokens->find(shown) : Result<Token>(refusal(ReasonCode::token_unknown));
   options_.audit({.act = "token",
@@ -210,7 +225,8 @@ void GatewayServer::serve_request(Caller caller, std::string text, std::function
     if (!request) return answer(gateway::problem(usage_error("this is no HTTP/1.1 request")));
     const auto match = gateway::find_route(request->method, request->path);
     if (match.route == nullptr) return answer(match.otherwise);
-    if (match.route->streams) return answer(gateway::problem(refusal("a job's socket has no event stream")));
+    if (!match.route->for_jobs)
+      return answer(gateway::problem(refusal("a job's socket does not serve " + request->path)));
     if (request->body.size() > match.route->body_bytes_max)
       return answer(
           gateway::problem(413, "usage", {ReasonCode::body_too_large, {{"most", match.route->body_bytes_max}}}));
@@ -265,7 +281,7 @@ void GatewayServer::each_stream(void (Session::*tell)()) {
 // A stream that joins meanwhile either finds the event in the ring or begins behind it.
 void GatewayServer::publish(const FederationEvent& event) {
   events_.add(event);
-  if (streams_ == 0 || news_coming_.exchange(true)) return;
+  if (streams_ == 0 || streams_ > options_.limits.prompt_streams_max || news_coming_.exchange(true)) return;
   asio::post(loop_, [this] {
     news_coming_ = false;
     each_stream(&Session::tell_news);
@@ -287,6 +303,7 @@ void GatewayServer::sweep() {
   const auto now = std::chrono::steady_clock::now();
   const auto open = sessions_;
   for (const auto& [id, session] : open) session->sweep(now);
+  each_stream(&Session::tell_news);
   if (now < next_heartbeat_) return;
   next_heartbeat_ = now + options_.limits.heartbeat;
   each_stream(&Session::beat);

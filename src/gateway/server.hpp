@@ -14,6 +14,7 @@
 #include <boost/asio/ip/tcp.hpp>
 #include <boost/asio/local/stream_protocol.hpp>
 #include <boost/asio/steady_timer.hpp>
+#include <boost/asio/thread_pool.hpp>
 #include <map>
 #include <memory>
 #include <mutex>
@@ -57,7 +58,7 @@ class GatewayServer : public std::enable_shared_from_this<GatewayServer> {
   // What a route answers with: finds the session again from any thread.
   gateway::Respond responder(SessionId session);
   void forget(SessionId session);
-  Result<Caller> authenticate(std::string_view authorization) const;
+  Result<Caller> authenticate(std::string_view authorization, const gateway::Route& route);
   // Memory for a body; false when the sum of all is reached.
   bool reserve_body(std::size_t bytes);
   void release_body(std::size_t bytes) { body_bytes_ -= bytes; }
@@ -84,6 +85,7 @@ class GatewayServer : public std::enable_shared_from_this<GatewayServer> {
   std::string metrics_text() const;
 
   const GatewayOptions options_;
+  gateway::SignIns sign_ins_;
   gateway::RouteContext context_;
   boost::asio::io_context loop_{1};
   boost::asio::local::stream_protocol::acceptor unix_acceptor_{loop_};
@@ -102,6 +104,7 @@ class GatewayServer : public std::enable_shared_from_this<GatewayServer> {
   std::uint16_t tcp_port_ = 0;
   bool stopping_ = false;
   std::thread thread_;
+  boost::asio::thread_pool background_{1};
 
   std::mutex answers_mutex_;
   std::vector<std::pair<SessionId, gateway::HttpResponse>> answers_;  // that the loop has not taken yet

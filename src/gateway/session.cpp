@@ -7,6 +7,7 @@
 #include <boost/beast/http/read.hpp>
 #include <boost/beast/http/string_body.hpp>
 
+#include "src/gateway/browsers.hpp"
 #include "src/gateway/problem.hpp"
 
 namespace hansa::gateway {
@@ -25,7 +26,8 @@ constexpr std::size_t buffer_bytes_kept = 64u << 10;
 constexpr std::size_t linger_bytes_max = 8u << 20;
 constexpr auto linger_max = std::chrono::seconds(2);
 constexpr std::string_view stream_head =
-    "HTTP/1.1 200 OK\r\nContent-Type: text/event-stream\r\nCache-Control: no-store\r\nConnection: close\r\n\r\n";
+    "HTTP/1.1 200 OK\r\nContent-Type: text/event-stream\r\nCache-Control: no-store\r\nX-Accel-Buffering: no\r\n"
+    "Connection: close\r\n\r\n";
 
 class HttpSession final : public Session {
  public:
@@ -36,7 +38,7 @@ class HttpSession final : public Session {
   void start() override { read_header(); }
   void answer(HttpResponse response) override;
   void tell_news() override;
-  void beat() override { write_stream(":\n\n"); }
+  void beat() override;
   void close() override;
   void sweep(Time now) override;
   const Caller& owner() const override { return caller_; }
@@ -50,6 +52,8 @@ class HttpSession final : public Session {
 
   void read_header();
   void on_header(error_code error);
+  std::string_view header_value(http::field name) const { return view(parser_->get()[name]); }
+  std::optional<HttpResponse> check_access();
   void choose_route();
   void continue_then_read_body();
   void read_body();
@@ -71,7 +75,8 @@ class HttpSession final : public Session {
   const GatewayServer::SessionId id_;
   GatewayServer::Socket socket_;
   const Caller caller_;
-  const bool needs_token_;
+  bool needs_token_;
+  bool is_relayed_ = false;  // by hansa web: whoever reaches its port speaks here
   Phase phase_ = Phase::idle;
   Time deadline_{};
 
@@ -85,6 +90,8 @@ class HttpSession final : public Session {
 
   std::string head_;
   std::string body_;
+  std::uint64_t further_bytes_ = 0;  // of a long body
+  std::function<void(Respond)> more_;
 
   EventPlace place_;  // of a stream: told up to here
   std::string events_text_;
@@ -164,16 +171,31 @@ void HttpSession::on_header(error_code error) {
   choose_route();
 }
 
+// Nothing when the request may go on; its caller is known then.
+std::optional<HttpResponse> HttpSession::check_access() {
+  if (!needs_token_) return std::nullopt;
+  const auto& route = *match_.route;
+  const auto& options = server_.options();
+  // A foreign page has no token, and no certificate for its name.
+  const bool checks_host =
+      is_relayed_ || (route.open && options.tls_certificate.empty() && !options.http_hosts.empty());
+  if (const auto host = header_value(http::field::host); checks_host && !is_known_host(host, options.http_hosts))
+    return problem(421, "refused", {ReasonCode::host_unknown, {{"host", host.substr(0, host.find(':'))}}});
+  if (route.open) return std::nullopt;
+  const auto authorization = header_value(http::field::authorization);
+  auto caller = server_.authenticate(authorization, route);
+  if (!caller) return problem(401, "refused", reason_of(caller.error()));
+  if (caller->reads_only && route.method != "GET" && !route.for_readers)
+    return problem(403, "refused", ReasonCode::token_reads_only);
+  request_.caller = std::move(*caller);
+  if (const auto token = bearer_token(authorization); SignIns::is_session(token)) request_.session = token;
+  return std::nullopt;
+}
+
 void HttpSession::choose_route() {
   const auto& header = parser_->get();
   if (!match_.route) return refuse(std::move(match_.otherwise));
-  if (needs_token_ && !match_.route->open) {
-    auto caller = server_.authenticate(view(header[http::field::authorization]));
-    if (!caller) return refuse(problem(401, "refused", reason_of(caller.error())));
-    const bool reads = match_.route->method == "GET";
-    if (caller->reads_only && !reads) return refuse(problem(403, "refused", ReasonCode::token_reads_only));
-    request_.caller = std::move(*caller);
-  }
+  if (auto refused = check_access()) return refuse(std::move(*refused));
   const auto length = parser_->content_length().value_or(parser_->chunked() ? match_.route->body_bytes_max : 0);
   if (length > match_.route->body_bytes_max) {
     return refuse(problem(413, "usage", {ReasonCode::body_too_large, {{"most", match_.route->body_bytes_max}}}));
@@ -218,6 +240,7 @@ void HttpSession::on_body(error_code error) {
 
 void HttpSession::dispatch() {
   if (match_.route->streams) return begin_stream();
+  if (match_.route->run == begin_relay) needs_token_ = is_relayed_ = true;
   enter(Phase::answering, server_.options().limits.answer_max);
   request_.caller.asks_alone = server_.asks_again(id_);
   match_.route->run(server_.context(), std::move(request_), match_.arguments, server_.responder(id_));
@@ -248,7 +271,18 @@ void HttpSession::refuse(HttpResponse response) {
 // --- Writing --------------------------------------------------------------------------------------------------------
 
 void HttpSession::answer(HttpResponse response) {
-  if (phase_ == Phase::answering) write(std::move(response));
+  if (phase_ != Phase::answering) return;
+  if (further_bytes_ > 0) {
+    if (response.status != 200 || response.body.size() > further_bytes_)
+      return close();  // the client sees it cut short
+    further_bytes_ -= response.body.size();
+    return send({}, std::move(response.body));
+  }
+  if (match_.route->method == "GET")
+    fit_for_browser(response, header_value(http::field::accept_encoding), header_value(http::field::if_none_match));
+  further_bytes_ = head_only_ ? 0 : response.further_bytes;
+  more_ = std::exchange(response.more, {});
+  write(std::move(response));
 }
 
 void HttpSession::write(HttpResponse response) {
@@ -268,8 +302,13 @@ void HttpSession::on_written(error_code error) {
   if (phase_ == Phase::closed) return;
   server_.release_body(reserved_bytes_);
   reserved_bytes_ = 0;
-  body_ = {};
+  std::string().swap(body_);
   if (error) return close();
+  if (further_bytes_ > 0) {
+    enter(Phase::answering, server_.options().limits.answer_max);
+    return more_(server_.responder(id_));
+  }
+  more_ = {};
   keep_ ? read_header() : linger();
 }
 
@@ -324,10 +363,17 @@ void HttpSession::begin_stream() {
 // A reader that is slow is told later, from wherever it was.
 void HttpSession::tell_news() {
   if (phase_ != Phase::streaming || writing_events_) return;
-  auto piece = server_.events().after(place_, server_.options().limits.stream_bytes_max);
+  const auto& options = server_.options();
+  const bool sees_all = options.page.shows_all_jobs || request_.caller.is_operator;
+  auto piece = server_.events().after(place_, options.limits.stream_bytes_max, sees_all ? "" : request_.caller.user);
   place_ = piece.next;
   server_.count_lost(piece.lost);
   if (!piece.text.empty()) write_stream(std::move(piece.text));
+}
+
+// A stream ends with its token.
+void HttpSession::beat() {
+  check_access() ? close() : write_stream(":\n\n");
 }
 
 void HttpSession::write_stream(std::string text) {
@@ -339,6 +385,7 @@ void HttpSession::write_stream(std::string text) {
     if (self->phase_ == Phase::closed) return;
     if (error) return self->close();
     self->writing_events_ = false;
+    std::string().swap(self->events_text_);
     self->tell_news();
   });
 }

@@ -190,6 +190,12 @@ std::vector<Token> TokenBook::list() const {
   return list;
 }
 
+bool TokenBook::is_valid(const std::string& id) const {
+  const std::lock_guard lock(mutex_);
+  const auto found = tokens_.find(id);
+  return found != tokens_.end() && found->second.expires > clock_();
+}
+
 Result<Token> TokenBook::find(std::string_view text) const {
   const auto unknown = [] { return refusal(ReasonCode::token_unknown); };
   const auto mark = text.substr(0, token_mark.size());

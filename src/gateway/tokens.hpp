@@ -35,6 +35,8 @@ struct Token {
   bool operator==(const Token&) const = default;
 };
 
+inline constexpr const char* site_token_id = "of the site";
+
 class TokenBook {
  public:
   // The file is made with the first token. One that others can read is refused, as is one that makes no sense.
@@ -48,6 +50,7 @@ class TokenBook {
   Result<Created> create(const std::string& user, TokenRole role, Duration valid_for, const std::string& account = {});
   Status revoke(const std::string& id);
   std::vector<Token> list() const;
+  bool is_valid(const std::string& id) const;
 
   // Whose token this is; one sentence when it is nobody's, or expired.
   Result<Token> find(std::string_view text) const;

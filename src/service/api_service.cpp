@@ -15,11 +15,39 @@ std::string text_of(const JobName& name) {
          (name.task == JobId::no_task ? "" : "_" + std::to_string(name.task));
 }
 
+Error no_such_job(const JobName& name) {
+  return not_found({ReasonCode::job_not_found, {{"job", text_of(name)}}});
+}
+
+// For a user who sees no jobs of others, these do not exist.
+void hide_others_jobs(const std::string& user, ApiCall& call, std::function<void(ApiReply)>& answer) {
+  const auto guard = [&](const JobName& name) {
+    answer = [user, name, pass = std::move(answer)](ApiReply reply) {
+      if (!reply)
+        return pass(reason_of(reply.error()).code == ReasonCode::not_your_job ? no_such_job(name) : reply.error());
+      const auto* why = std::get_if<Why>(&*reply);
+      const auto* job = why != nullptr ? &why->job : std::get_if<JobView>(&*reply);
+      if (job != nullptr && job->user != user) return pass(no_such_job(name));
+      pass(std::move(reply));
+    };
+  };
+  if (const auto* get = std::get_if<GetJob>(&call)) guard(get->job);
+  if (const auto* why = std::get_if<WhyJob>(&call)) guard(why->job);
+  if (const auto* act = std::get_if<ActOnJob>(&call)) guard(act->job);
+}
+
 }  // namespace
 
 void ApiService::call(const Caller& caller, ApiCall call, std::function<void(ApiReply)> answer) {
   if (const auto* submit = std::get_if<SubmitJobs>(&call)) {
     if (auto checked = check_inputs(*submit); !checked) return answer(checked.error());
+  }
+  if (!parts_.shows_all_jobs && !caller.is_operator) {
+    if (auto* list = std::get_if<ListJobs>(&call)) {
+      if (!list->user.empty() && list->user != caller.user) return answer(ApiAnswer{JobList{}});
+      list->user = caller.user;
+    }
+    hide_others_jobs(caller.user, call, answer);
   }
   if (auto note = note_of(caller, call, *parts_.directory))
     answer = noted(std::move(*note), parts_.audit, std::move(answer));
@@ -96,10 +124,21 @@ Result<ApiService::Found> ApiService::find(const Caller& caller, const JobName& 
   if (!caller.is_operator && !own)
     return refusal({ReasonCode::operators_only, {{"act", "read files of jobs that this site adopted"}}});
   if (!caller.is_operator && placed->request->user != caller.user) {
+    if (!parts_.shows_all_jobs) return no_such_job(name);
     return refusal(
         {ReasonCode::not_your_job, {{"job", text_of(name)}, {"owner", placed->request->user}, {"user", caller.user}}});
   }
   return Found{*id, *placed};
+}
+
+Result<JobPayload> ApiService::source_of(const Caller& caller, const JobName& job) const {
+  const auto found = find(caller, job);
+  if (!found) return found.error();
+  const auto encoded = parts_.directory->payload_of(found->id);
+  if (!encoded) return not_found({ReasonCode::script_gone, {{"job", text_of(job)}}});
+  auto payload = decode<JobPayload>(**encoded);
+  if (payload && !payload->checkpoint.folder.empty()) return staging::as_submitted(*payload);
+  return payload;
 }
 
 void ApiService::read_log(const Caller& caller, const JobName& job, bool stderr_stream, std::uint64_t offset,

@@ -26,6 +26,7 @@ class ApiService final : public ApiHandler, public RunFilesHandler {
     SiteName site;
     std::function<void(AuditNote)> audit = [](AuditNote) {};
     const Backend* backend = nullptr;
+    bool shows_all_jobs = true;
   };
   explicit ApiService(Parts parts) : parts_(std::move(parts)) {}
 
@@ -41,6 +42,8 @@ class ApiService final : public ApiHandler, public RunFilesHandler {
   void get_output_chunk(const Caller& caller, const JobName& job, const ContentHash& hash,
                         std::function<void(Result<std::string>)> answer) override;
   std::string metrics() override { return parts_.metrics(); }
+  // As it was submitted. Reads the journal.
+  Result<JobPayload> source_of(const Caller& caller, const JobName& job) const;
   // In run_files_service.cpp.
   void list_run_files(const Caller& caller, const JobName& job, RunFilesQuery query,
                       std::function<void(Result<RunFilesAnswer>)> answer) override;

@@ -233,6 +233,8 @@ constexpr ReasonTable words{{
     {ReasonCode::token_needed, "token_needed"},
     {ReasonCode::token_unknown, "token_unknown"},
     {ReasonCode::token_expired, "token_expired"},
+    {ReasonCode::session_over, "session_over"},
+    {ReasonCode::host_unknown, "host_unknown"},
     {ReasonCode::token_reads_only, "token_reads_only"},
     {ReasonCode::operators_only, "operators_only"},
     {ReasonCode::operators_are, "operators_are"},

@@ -56,12 +56,12 @@ std::string number_text(double number, std::string_view format) {
   return printed("%.0f", number);
 }
 
-std::string value_text(const ReasonValue& value, std::string_view format) {
+std::string value_text(const ReasonValue& value, std::string_view format, Language language = Language::en) {
   if (const auto* text = std::get_if<std::string>(&value.value)) return *text;
   if (const auto* number = std::get_if<double>(&value.value)) return number_text(*number, format);
   std::string all;
   for (const auto& reason : std::get<std::vector<Reason>>(value.value)) {
-    all += (all.empty() ? "" : "; ") + to_text(reason);
+    all += (all.empty() ? "" : "; ") + to_text(reason, language);
   }
   return all;
 }
@@ -75,23 +75,23 @@ std::string counts_text(const Reason& reason) {
   return text;
 }
 
-std::string slot_text(const Slot& slot, const Reason& reason) {
+std::string slot_text(const Slot& slot, const Reason& reason, Language language) {
   if (slot.name == "*") return counts_text(reason);
   const auto* value = reason.find(slot.name);
   if (!value) return {};
-  return (slot.optional ? ": " : "") + value_text(*value, slot.format);
+  return (slot.optional ? ": " : "") + value_text(*value, slot.format, language);
 }
 
-std::string written(const ReasonTable& table, const Reason& reason) {
+std::string written(Language language, const Reason& reason) {
   std::string text;
-  auto sentence = table[static_cast<std::size_t>(reason.code)].text;
+  auto sentence = sentence_of(reason.code, language);
   while (!sentence.empty()) {
     const auto literal = sentence.substr(0, sentence.find('{'));
     text += literal;
     sentence.remove_prefix(literal.size());
-    if (!sentence.empty()) text += slot_text(take_slot(sentence), reason);
+    if (!sentence.empty()) text += slot_text(take_slot(sentence), reason, language);
   }
-  if (const auto* more = reason.find(Reason::also)) text += "; " + value_text(*more, "");
+  if (const auto* more = reason.find(Reason::also)) text += "; " + value_text(*more, "", language);
   return text;
 }
 
@@ -181,8 +181,12 @@ Reason read(std::string_view text, int depth) {
 
 }  // namespace
 
-std::string to_text(const Reason& reason) {
-  return written(english, reason);
+std::string_view sentence_of(ReasonCode code, Language language) {
+  return (language == Language::zh ? chinese : english)[static_cast<std::size_t>(code)].text;
+}
+
+std::string to_text(const Reason& reason, Language language) {
+  return written(language, reason);
 }
 
 Reason read_reason(std::string_view sentence) {

@@ -25,5 +25,6 @@ constexpr bool is_complete(const ReasonTable& table) {
 }
 
 extern const ReasonTable english;
+extern const ReasonTable chinese;
 
 }  // namespace hansa

@@ -71,6 +71,8 @@ struct QuoteJob {
   Shared<JobRequest> request;
   ScriptNeeds needs = {};
 };
+// attention: lost and failed jobs, then running, waiting and ended ones; the newest first among each.
+enum class JobOrder : std::uint8_t { number, newest, oldest, attention };
 // Empty fields don't filter. Final jobs only with `history`.
 struct ListJobs {
   std::string user;
@@ -83,6 +85,13 @@ struct ListJobs {
   // For paging: job numbers above this one, and when a task is given, the tasks of this one above that.
   std::uint64_t after = 0;
   std::optional<std::int32_t> after_task;
+  bool live_and_ended = false;
+  bool folds_arrays = false;  // an array is one row, without its tasks
+  std::string search{};       // a part of the name or the id, in any case
+  WallTime from{};            // of the submission
+  WallTime until{};
+  JobOrder order = JobOrder::number;
+  std::uint64_t offset = 0;
 
   bool reaches(const JobId& id) const {
     if (number != 0 && id.number != number) return false;
@@ -258,7 +267,8 @@ struct JobView {
   std::uint64_t staged_bytes = 0;  // of its inputs, at the host by now; while they travel
   Rare<Checkpoint> checkpoint;
   Shared<JobRequest> request;
-  std::string machines{};  // host names, of a single job that runs at its home
+  std::string machines{};                                  // host names, of a single job that runs at its home
+  std::map<std::string_view, std::size_t> array_counts{};  // tasks by state, of an array as a whole
 };
 struct JobList {
   std::vector<JobView> jobs;
@@ -335,6 +345,12 @@ struct SiteFigures {
   WallTime membership_expires;            // of this site in its federation
   Counts events;                          // by kind, as /v1/events shows them: "job_submitted"
   Counts jobs_ended;                      // by final state: "COMPLETED"
+};
+struct LoadSample {
+  WallTime at;
+  std::uint64_t accelerators_busy = 0;
+  std::uint64_t cores_busy = 0;  // of pools without accelerators
+  std::uint64_t waiting = 0;     // jobs of this origin
 };
 struct Acknowledged {};
 // What became of what was shared with a site that was declared dead.
@@ -418,6 +434,7 @@ struct FederationEvent {
   std::string job;  // "wujiang-1042"
   SiteName site;    // whom it concerns: the host, the member
   std::string text;
+  std::string user{};  // of a job of this site
 };
 
 // --- Files and logs -------------------------------------------------------------------------------------------------

@@ -275,6 +275,8 @@ enum class ReasonCode : std::uint16_t {
   token_needed,
   token_unknown,
   token_expired,
+  session_over,
+  host_unknown,
   token_reads_only,
   operators_only,
   operators_are,
@@ -396,8 +398,13 @@ std::string_view to_word(ReasonCode code);  // "too_busy"
 ReasonCode code_of(DeclineReason reason);
 ReasonCode code_of(ReturnReason reason);
 
+enum class Language : std::uint8_t { en, zh };
+
+// With slots for its values, as src/types/reason_text.cpp describes them.
+std::string_view sentence_of(ReasonCode code, Language language);
+
 // The sentence, or the REASON word of a job: "policy: night: it accepts jobs only 20:00-06:00, and it is 12:00 on mon".
-std::string to_text(const Reason& reason);
+std::string to_text(const Reason& reason, Language language = Language::en);
 
 // The reason that an English sentence of to_text() says. Records in the journal and messages between sites hold
 // sentences, as released versions read them; nothing else is read back. What is no known sentence is `said`, and

@@ -92,4 +92,7 @@ using SignedDigest = Signed<CapacityDigest>;
 // Whether `path` is `region` itself or lies below it: "cn/east/suzhou" lies within "cn/east".
 bool within_region(std::string_view path, std::string_view region);
 
+// A site's title travels as one of its labels, which every release passes on.
+inline constexpr std::string_view title_label = "title:";
+
 }  // namespace hansa

@@ -30,6 +30,7 @@ class TaskSum {
   }
 
   void describe(JobView& view) const {
+    view.array_counts = states_;
     view.reason = states_.empty() ? ReasonCode::none : ReasonCode::tasks;
     for (const auto& [state, count] : states_) view.reason.values.emplace_back(state, count);
     const auto state =
@@ -79,6 +80,7 @@ bool is_settled(const JobRecord& record) {
 JobView ArrayViews::view(Now now, const Origin::Job& job) const {
   auto view = views_.view(now, job);
   const auto& array = job.record.id;
+  if (view.array_tasks_waiting > 0) view.array_counts["PENDING"] = view.array_tasks_waiting;
   if (!origin_.has_tasks(array)) return view;
   TaskSum sum;
   sum.add("PENDING", job.record.array->tasks.size());

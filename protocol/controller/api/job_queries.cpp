@@ -2,39 +2,38 @@
 
 #include <algorithm>
 
+#include "protocol/controller/api/job_selection.hpp"
 #include "protocol/controller/reply.hpp"
 
 namespace hansa {
 
 ApiReply JobQueries::list(Now now, const ListJobs& call) const {
-  JobList list;
-  const auto wanted = [&](const JobView& job) {
-    return (call.states.empty() || is_one_of(job.state, call.states)) && (call.user.empty() || call.user == job.user) &&
-           (call.name.empty() || call.name == job.name);
-  };
-  const auto add = [&](JobView job) {
-    if (!wanted(job)) return;
-    ++list.total;
-    if (list.jobs.size() < call.limit) list.jobs.push_back(std::move(job));
-  };
+  JobSelection selection(call);
+  const auto is_listed = [&](bool final) { return call.live_and_ended || final == call.history; };
+  const auto view_of = [&](const Origin::Job& job) { return views_.view(now, job); };
   for (const auto& [id, job] : origin_.jobs()) {
-    const bool final = is_settled(job.record);
-    if (!call.reaches(id) || final != call.history || arrays_.is_spent(job)) continue;
-    add(views_.view(now, job));
+    if (!call.reaches(id)) continue;
+    const bool is_task = id.task != JobId::no_task;
+    if (call.folds_arrays && is_task && origin_.find({.store = id.store, .number = id.number})) continue;
+    if (call.folds_arrays && !is_task && (!job.record.array->empty() || origin_.has_tasks(id))) {
+      if (is_listed(arrays_.is_over(job))) selection.offer(arrays_.view(now, job));
+    } else if (is_listed(is_settled(job.record)) && !arrays_.is_spent(job)) {
+      selection.offer(self_, job.record, views_.state_of(job), [&view_of, each = &job] { return view_of(*each); });
+    }
   }
   for (const auto& [id, copy] : shelf_.copies()) {
     const bool final = std::holds_alternative<Ended>(copy.record.state);
-    if (!call.guests || call.number != 0 || final != call.history || !custodian_.has_adopted(copy.origin)) continue;
-    add(copies_.view(now, copy));
+    if (!call.guests || call.number != 0 || !is_listed(final) || !custodian_.has_adopted(copy.origin)) continue;
+    selection.offer(copies_.view(now, copy));
   }
   for (const auto& [key, run] : host_.runs()) {
     if (custodian_.has_adopted(run.record.origin) && shelf_.find(key.job)) continue;  // its copy speaks for it
     const bool over = run.record.answered || run.record.state == RunState::revoked;
-    const bool wants_guests = call.guests && !call.history && call.number == 0;
+    const bool wants_guests = call.guests && is_listed(false) && call.number == 0;
     if (!wants_guests || over || run.record.origin == self_) continue;
-    add(views_.guest_view(now, run));
+    selection.offer(views_.guest_view(now, run));
   }
-  return ApiAnswer{std::move(list)};
+  return ApiAnswer{selection.page()};
 }
 
 void JobQueries::get(Now now, Ticket ticket, const GetJob& call, Effects& out) {

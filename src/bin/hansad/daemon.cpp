@@ -134,6 +134,7 @@ Daemon::Parts::~Parts() {
   if (calls) calls->stop();
   if (mail) mail->stop();
   if (gateway) gateway->stop();
+  load.reset();
   if (system) system->stop();  // says goodbye over the transport
   trust.reset();
   if (transport) transport->stop();

@@ -11,6 +11,7 @@
 #include "src/backends/registry.hpp"
 #include "src/backends/site_software.hpp"
 #include "src/bin/hansad/options.hpp"
+#include "src/client/submit_job.hpp"
 #include "src/home/local_accounts.hpp"
 #include "src/identity/secret_file.hpp"
 #include "src/identity/sodium.hpp"
@@ -19,6 +20,7 @@
 #include "src/telemetry/log.hpp"
 #include "src/telemetry/process_metrics.hpp"
 #include "src/telemetry/transport_metrics.hpp"
+#include "src/web/page_files.hpp"
 
 namespace hansa {
 
@@ -184,6 +186,20 @@ SettleHome Daemon::Parts::open_home() {
   return std::bind_front(&LocalAccounts::settle, accounts);
 }
 
+PageAccess Daemon::Parts::open_page() {
+  load = std::make_unique<LoadHistory>(config.state + "/load", ControllerClient(addresses),
+                                       [this] { return clock.now().wall; });
+  const auto& secret = keys.identity_secret.bytes;
+  return {.files = page_files(),
+          .title = config.title,
+          .shows_all_jobs = config.show_jobs == "all",
+          .session_key = to_hex(content_hash("sessions " + std::string(secret.begin(), secret.end()))),
+          .read_script = client::describe_script,
+          .source_of = std::bind_front(&ApiService::source_of, api.get()),
+          .load = [this] { return load->samples(); },
+          .audit_lines = [this] { return audit::last_lines(config.audit, 1 << 20); }};
+}
+
 Status Daemon::Parts::open_gateway(const StoredState& stored) {
   std::string token;
   if (!config.http.empty()) {
@@ -211,7 +227,8 @@ Status Daemon::Parts::open_gateway(const StoredState& stored) {
                                                        .metrics = [this] { return metrics.text(); },
                                                        .site = config.site,
                                                        .audit = note,
-                                                       .backend = backend.get()});
+                                                       .backend = backend.get(),
+                                                       .shows_all_jobs = config.show_jobs == "all"});
   auto options = gateway_options(config, stored.store, token);
   auto book = TokenBook::open(config.tokens, [this] { return clock.now().wall; });
   if (!book) return book.error();
@@ -219,6 +236,7 @@ Status Daemon::Parts::open_gateway(const StoredState& stored) {
   options.tokens = tokens.get();
   options.audit = note;
   options.settle_home = open_home();
+  options.page = open_page();
   options.policy = policy.access(config.pools);
   options.run_files = api.get();
   auto started = Gateway::listen(std::move(options), *api);

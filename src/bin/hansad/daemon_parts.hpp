@@ -24,6 +24,7 @@
 #include "src/identity/sodium_signatures.hpp"
 #include "src/service/api_service.hpp"
 #include "src/service/failed_invariants.hpp"
+#include "src/service/load_history.hpp"
 #include "src/service/run_index.hpp"
 #include "src/store/sqlite_store.hpp"
 #include "src/telemetry/counted_store.hpp"
@@ -79,6 +80,7 @@ struct Daemon::Parts {
   std::unique_ptr<staging::StagingService> staging;
   std::unique_ptr<FederationService> trust;
   std::unique_ptr<ApiService> api;
+  std::unique_ptr<LoadHistory> load;
   std::unique_ptr<Gateway> gateway;
   std::unique_ptr<SiteSystem> system;
 
@@ -94,6 +96,7 @@ struct Daemon::Parts {
   Status open_staging(const StoredState& stored);
   Status open_transport();
   SettleHome open_home();
+  PageAccess open_page();
   Status open_gateway(const StoredState& stored);
   void run(StoredState stored, std::function<void(std::string)> on_fatal);
   void publish(const FederationEvent& event);

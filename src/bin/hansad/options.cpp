@@ -36,6 +36,7 @@ ControllerOptions controller_options(const SiteConfig& config, const SiteKeys& k
   options.version = hansa_version;
   options.backend = config.backend.kind;
   options.labels = config.labels;
+  if (!config.title.empty()) options.labels.push_back(std::string(title_label) + config.title);
   for (const auto& dataset : config.datasets) options.datasets.push_back(dataset.name);
   options.endpoints = or_else(config.advertise, config.listen);
   options.bulk_endpoints = or_else(config.bulk_advertise, config.bulk_listen);
@@ -143,6 +144,7 @@ GatewayOptions gateway_options(const SiteConfig& config, const StoreId& store, c
   options.socket_path = config.socket;
   options.http_address = config.http;
   options.token = token;
+  options.http_hosts = config.http_hosts;
   options.tls_certificate = config.tls_certificate;
   options.tls_key = config.tls_key;
   options.serve_http_without_tls = config.serve_http_without_tls;

@@ -39,6 +39,13 @@ class GatewayTest : public testing::Test {
     options.socket_path = folder + "/hansa.sock";
     options.http_address = "127.0.0.1:0";
     options.token = test_token;
+    options.page = {.files = {{"/", "<!doctype html>"}},
+                    .source_of = [](const Caller&, const JobName&) { return JobPayload{.script = "#!/bin/sh\n"}; },
+                    .load = [] { return std::vector<LoadSample>{{.at = {1'000}}}; },
+                    .audit_lines =
+                        [] {
+                          return std::vector<std::string>{R"({"actor":"ana"})", "torn"};
+                        }};
     return options;
   }
 

@@ -245,6 +245,13 @@ TEST_F(OpenApi, AnswersAreAsDescribed) {
   expect("POST", "/v1/sites/{site}/evict", post("/v1/sites/taihu/evict", R"({"subtree":true,"reason":"harm"})"), 200);
   expect("POST", "/v1/sites/{site}/evict", post("/v1/sites/taihu/evict", R"({"everybody":true})"), 400);
   expect("GET", "/v1/sites/{site}/check", get("/v1/sites/taihu/check"), 200);
+  expect("POST", "/v1/jobs/actions", post("/v1/jobs/actions", R"({"act":"hold","jobs":["1043","?"]})"), 200);
+  expect("POST", "/v1/jobs/actions", post("/v1/jobs/actions", R"({"act":"burn"})"), 400);
+  expect("GET", "/v1/jobs/{job}/source", get("/v1/jobs/1042/source"), 200);
+  expect("POST", "/v1/files", post("/v1/files", "pixels"), 201);
+  for (const auto* path : {"/v1/me", "/v1/history", "/v1/audit", "/v1/reasons", "/"})
+    expect("GET", path, get(path), 200);
+  for (const auto* path : {"/v1/sessions", "/v1/sessions/codes"}) expect("POST", path, post(path), 201);
   expect("GET", "/v1/version", get("/v1/version"), 200);
   expect("GET", "/metrics", get("/metrics"), 200);
   expect("GET", "/healthz", get("/healthz"), 200);

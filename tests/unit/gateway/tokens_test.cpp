@@ -7,6 +7,7 @@
 #include <fstream>
 #include <iterator>
 
+#include "src/gateway/sign_ins.hpp"
 #include "tests/support/failing_sync.hpp"
 #include "tests/unit/gateway/gateway_fixture.hpp"
 
@@ -143,6 +144,30 @@ TEST(TokenLine, IsReadAsItWasWrittenAndNothingElseIs) {
   EXPECT_FALSE(read_token("\t\t\t\t\t\t"));
   EXPECT_EQ(read_token(line + "\tana")->account, "ana");
   EXPECT_FALSE(read_token(line + "\tana\tmore"));
+}
+
+TEST(SignIns, ACodeLastsTenMinutesAndASessionTwelveHours) {
+  WallTime now{1'000};
+  gateway::SignIns book("key", nullptr, [&] { return now; });
+  const auto code = book.make_code({.user = "ana"});
+  const auto session = book.begin({.user = "ana", .account = "ana"});
+  now.unix_ms += 600'001;
+  EXPECT_FALSE(book.use_code(code->text).ok());
+  EXPECT_EQ(book.find(session.text)->account, "ana");
+  now.unix_ms += 42'600'000;
+  EXPECT_FALSE(book.find(session.text).ok());
+}
+
+TEST(SignIns, ASessionThatWasChangedOrIsOfAnotherSiteIsRefused) {
+  const auto clock = [] { return WallTime{1'000}; };
+  const gateway::SignIns book("key", nullptr, clock);
+  const auto session = book.begin({.user = "ana"}).text;
+  for (std::size_t i = 0; i < session.size(); ++i) {
+    auto changed = session;
+    changed[i] ^= 1;
+    EXPECT_FALSE(book.find(changed).ok() || book.find(session.substr(0, i)).ok()) << i;
+  }
+  EXPECT_FALSE(gateway::SignIns("other", nullptr, clock).find(session).ok());
 }
 
 }  // namespace

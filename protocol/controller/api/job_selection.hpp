@@ -1,0 +1,38 @@
+// JobSelection: filter, order and page of a list of jobs. Only the jobs on the page are made into views.
+#pragma once
+
+#include <functional>
+#include <string_view>
+#include <vector>
+
+#include "hansa/types/api.hpp"
+
+namespace hansa {
+
+class JobSelection {
+ public:
+  explicit JobSelection(const ListJobs& call) : call_(call) {}
+
+  void offer(const SiteName& origin, const JobRecord& job, std::string_view state, std::function<JobView()> view);
+  void offer(JobView job);
+  JobList page();
+
+ private:
+  struct Facts {
+    const SiteName& origin;
+    const JobId& id;
+    std::string_view name, user, state;
+    WallTime submitted;
+  };
+  struct Row {
+    int urgency;
+    WallTime submitted;
+    std::function<JobView()> view;
+  };
+  bool matches(const Facts& job) const;
+
+  const ListJobs& call_;
+  std::vector<Row> rows_;
+};
+
+}  // namespace hansa

@@ -1,0 +1,25 @@
+// What the web page needs of a daemon beyond ApiHandler. The functions may block: they are called in the background.
+#pragma once
+
+#include <functional>
+#include <map>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "hansa/types/api.hpp"
+
+namespace hansa {
+
+struct PageAccess {
+  std::map<std::string_view, std::string_view> files;  // by path: "/", "/app.js"
+  std::string title;
+  bool shows_all_jobs = true;
+  std::string session_key;  // a secret that outlasts the daemon; empty: sessions end with it
+  std::function<Result<std::string>(std::string script)> read_script;  // gives JSON
+  std::function<Result<JobPayload>(const Caller&, const JobName&)> source_of;
+  std::function<std::vector<LoadSample>()> load;
+  std::function<std::vector<std::string>()> audit_lines;  // the newest first
+};
+
+}  // namespace hansa

@@ -1,0 +1,111 @@
+// The files of the web page, and what it reads through PageAccess.
+#include <nlohmann/json.hpp>
+
+#include "src/api/json_common.hpp"
+#include "src/api/json_fields.hpp"
+#include "src/api/json_job.hpp"
+#include "src/api/json_manifest.hpp"
+#include "src/gateway/routes.hpp"
+#include "src/gateway/routes_common.hpp"
+
+namespace hansa::gateway {
+namespace {
+
+constexpr std::size_t audit_lines_max = 1'000;
+
+const FormField<std::string> script_fields[] = {
+    {"script", [](const json& v, std::string& script) { return read_text(v, script, long_text_bytes_max); }},
+};
+
+const char* type_of_file(std::string_view path) {
+  if (path.ends_with(".js")) return "text/javascript; charset=utf-8";
+  if (path.ends_with(".css")) return "text/css; charset=utf-8";
+  return path.ends_with(".svg") ? "image/svg+xml" : "text/html; charset=utf-8";
+}
+
+// `work` gives the body.
+void respond_later(const RouteContext& context, Respond respond, std::function<Result<std::string>()> work) {
+  context.in_background([respond = std::move(respond), work = std::move(work)] {
+    try {
+      auto body = work();
+      respond(body ? HttpResponse{.body = std::move(*body)} : problem(body.error()));
+    } catch (const std::exception& failure) {
+      respond(problem(internal_error(std::string("unexpected error: ") + failure.what())));
+    }
+  });
+}
+
+}  // namespace
+
+void get_page(const RouteContext& context, HttpRequest request, const PathArguments&, Respond respond) {
+  const auto file = context.page.files.find(request.path);
+  if (file == context.page.files.end()) return respond(problem(not_found("this daemon has no web page")));
+  respond({.content_type = type_of_file(request.path), .body = std::string(file->second)});
+}
+
+void get_reasons(const RouteContext&, HttpRequest request, const PathArguments&, Respond respond) {
+  const auto language = request.parameter("language").value_or("en");
+  if (language != "en" && language != "zh")
+    return respond(bad_parameter("language", {ReasonCode::must_be_one_of, {{"words", "en, zh"}}}));
+  json sentences;
+  for (std::size_t i = 0; i < reason_count; ++i) {
+    const auto code = static_cast<ReasonCode>(i);
+    sentences[std::string(to_word(code))] = sentence_of(code, language == "zh" ? Language::zh : Language::en);
+  }
+  respond({.body = sentences.dump()});
+}
+
+void read_script(const RouteContext& context, HttpRequest request, const PathArguments&, Respond respond) {
+  respond_later(context, std::move(respond), [&context, body = std::move(request.body)]() -> Result<std::string> {
+    const auto value = json::parse(body, nullptr, false);
+    std::string script;
+    auto complaint = value.is_discarded() ? Complaint(ReasonCode::not_json) : read_form(value, script, script_fields);
+    if (!complaint.empty()) return wrong_body(std::move(complaint));
+    return context.page.read_script(std::move(script));
+  });
+}
+
+void get_source(const RouteContext& context, HttpRequest request, const PathArguments& arguments, Respond respond) {
+  const auto job = read_job_name(arguments.front(), context.site);
+  if (!job) return respond(problem(job.error()));
+  // An environment may hold secrets that give more than reading.
+  if (request.caller.reads_only) return respond(problem(403, "refused", ReasonCode::token_reads_only));
+  respond_later(context, std::move(respond), [&context, caller = request.caller, name = *job]() -> Result<std::string> {
+    const auto source = context.page.source_of(caller, name);
+    if (!source) return source.error();
+    return to_text({{"script", source->script},
+                    {"arguments", source->arguments},
+                    {"environment", source->environment},
+                    {"inputs", manifest_json(source->inputs)},
+                    {"workdir", source->workdir},
+                    {"outputs", source->outputs}});
+  });
+}
+
+void get_history(const RouteContext& context, HttpRequest, const PathArguments&, Respond respond) {
+  respond_later(context, std::move(respond), [&context] {
+    auto samples = nlohmann::ordered_json::array();
+    for (const auto& each : context.page.load()) {
+      samples.push_back({{"at", time_json(each.at)},
+                         {"accelerators_busy", each.accelerators_busy},
+                         {"cores_busy", each.cores_busy},
+                         {"waiting", each.waiting}});
+    }
+    return to_text({{"samples", std::move(samples)}});
+  });
+}
+
+void get_audit(const RouteContext& context, HttpRequest request, const PathArguments&, Respond respond) {
+  if (!request.caller.is_operator) return respond(for_operators("read the audit log"));
+  respond_later(context, std::move(respond), [&context] {
+    auto lines = json::array();
+    for (const auto& text : context.page.audit_lines()) {
+      auto line = json::parse(text, nullptr, false);
+      if (line.contains("actor")) lines.push_back(std::move(line));  // a seal has none
+      if (lines.size() == audit_lines_max) break;
+    }
+    return json{{"lines", std::move(lines)}}.dump();
+  });
+}
+
+}  // namespace hansa::gateway

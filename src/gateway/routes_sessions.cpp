@@ -1,0 +1,56 @@
+// Who am I, and signing in and out of the web page.
+#include <nlohmann/json.hpp>
+
+#include "src/api/json_common.hpp"
+#include "src/gateway/routes.hpp"
+#include "src/gateway/routes_common.hpp"
+
+namespace hansa::gateway {
+namespace {
+
+// Else a session could make itself last for ever.
+HttpResponse no_renewal() {
+  return problem(403, "refused", said("a session can't begin another one: sign in with a token"));
+}
+
+}  // namespace
+
+void get_me(const RouteContext& context, HttpRequest request, const PathArguments&, Respond respond) {
+  const auto& caller = request.caller;
+  const auto role = caller.is_operator ? TokenRole::operator_ : caller.reads_only ? TokenRole::reader : TokenRole::user;
+  respond({.body = to_text({{"user", caller.user},
+                            {"role", to_word(role)},
+                            {"site", context.site.value},
+                            {"title", context.page.title},
+                            {"sees", caller.is_operator || context.page.shows_all_jobs ? "all" : "own"}})});
+}
+
+void make_code(const RouteContext& context, HttpRequest request, const PathArguments&, Respond respond) {
+  if (!request.session.empty()) return respond(no_renewal());
+  const auto code = context.sign_ins->make_code(request.caller);
+  if (!code) return respond(problem(code.error()));
+  respond({.status = 201, .body = to_text({{"code", code->text}, {"expires", time_json(code->expires)}})});
+}
+
+void begin_session(const RouteContext& context, HttpRequest request, const PathArguments&, Respond respond) {
+  if (!request.session.empty()) return respond(no_renewal());
+  const auto& caller = request.caller;
+  const auto session = context.sign_ins->begin(caller);
+  context.audit({.act = "sign-in",
+                 .actor = caller.user,
+                 .subject = caller.token.empty() ? "the socket" : "token " + caller.token,
+                 .repeats = true});
+  respond({.status = 201, .body = to_text({{"token", session.text}, {"expires", time_json(session.expires)}})});
+}
+
+void end_session(const RouteContext& context, HttpRequest request, const PathArguments&, Respond respond) {
+  const auto ended = request.session.empty() ? success() : context.sign_ins->end(request.session, request.caller);
+  respond(ended ? HttpResponse{.status = 204} : problem(ended.error()));
+}
+
+// The connection has taken note of it (session.cpp).
+void begin_relay(const RouteContext&, HttpRequest, const PathArguments&, Respond respond) {
+  respond({.status = 204});
+}
+
+}  // namespace hansa::gateway

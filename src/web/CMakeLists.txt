@@ -1,0 +1,19 @@
+# The page is built in a copy of this folder: npm writes beside its sources.
+file(GLOB page_sources CONFIGURE_DEPENDS *.* screens/*)
+set(page ${CMAKE_BINARY_DIR}/web)
+set(here ${CMAKE_CURRENT_SOURCE_DIR})
+file(MAKE_DIRECTORY ${page})
+add_custom_command(OUTPUT ${page}/node_modules/.package-lock.json
+  COMMAND ${CMAKE_COMMAND} -E copy ${here}/package.json ${here}/package-lock.json ${here}/.npmrc .
+  COMMAND npm ci --loglevel=error --include=dev
+  DEPENDS ${here}/package-lock.json
+  WORKING_DIRECTORY ${page})
+add_custom_command(OUTPUT ${page}/page_files.cpp
+  COMMAND ${CMAKE_COMMAND} -E copy_directory ${here} .
+  COMMAND npm run --silent build
+  COMMAND ${CMAKE_COMMAND} -P embed.cmake
+  DEPENDS ${page_sources} ${page}/node_modules/.package-lock.json
+  WORKING_DIRECTORY ${page})
+hansa_library(hansa_web SOURCES ${page}/page_files.cpp)
+target_compile_options(hansa_web PRIVATE -Wno-overlength-strings)
+set_target_properties(hansa_web PROPERTIES EXCLUDE_FROM_ALL ON UNITY_BUILD OFF)

@@ -1,0 +1,78 @@
+// Requests to the site. Addresses are relative, so that the page works below a path of a proxy.
+import { useEffect, useState } from "preact/hooks";
+import { changes, redraw, setToken, state, tell } from "./state";
+import { sentence, t } from "./text";
+
+export async function request(path: string, options: RequestInit = {}): Promise<Response> {
+  const token = state.token;
+  const headers = { Authorization: `Bearer ${token}`, ...options.headers };
+  const response = await fetch(`v1/${path}`, { signal: AbortSignal.timeout(20_000), ...options, headers }).catch(
+    () => null,
+  );
+  options.signal?.throwIfAborted();
+  const problem = response && !response.ok ? await response.json().catch(() => null) : null;
+  const lost = !response?.ok && !problem; // a proxy may answer in the site's place
+  if (!lost) state.heard = Date.now();
+  if (lost !== state.lost) {
+    state.lost = lost;
+    redraw();
+  }
+  if (response?.ok) return response;
+  if (response?.status === 401 && token && token === state.token) setToken(null);
+  throw new Error(problem ? sentence(problem.code, problem.values) : t("noAnswer"));
+}
+
+export async function get<T>(path: string): Promise<T> {
+  return (await request(path)).json();
+}
+
+export async function post<T>(path: string, body: unknown, headers: Record<string, string> = {}): Promise<T> {
+  return (await request(path, { method: "POST", body: JSON.stringify(body), headers })).json();
+}
+
+export function report(error: Error): void {
+  tell(error.message);
+}
+
+export function pause(ms: number): Promise<void> {
+  return new Promise((done) => setTimeout(done, ms));
+}
+
+// A link can't carry the token.
+export async function download(path: string, name: string): Promise<void> {
+  const href = URL.createObjectURL(await (await request(path, { signal: null })).blob());
+  Object.assign(document.createElement("a"), { href, download: name }).click();
+  setTimeout(() => URL.revokeObjectURL(href), 60_000);
+}
+
+export interface Answer<T> {
+  value?: T;
+  error?: string;
+  key?: string;
+}
+
+// Asked when `key` has stayed the same for `delay`, and at each refresh. The last value stays until the next one comes.
+export function useAnswer<T>(key: string | null, ask: (key: string) => Promise<T> = get, delay = 0): Answer<T> {
+  const [answer, setAnswer] = useState<Answer<T>>({});
+  useEffect(() => {
+    if (key === null) return;
+    let latest = 0;
+    const renew = () => {
+      const own = ++latest;
+      ask(key).then(
+        (value) => own === latest && setAnswer({ value, key }),
+        (error) =>
+          own === latest &&
+          setAnswer((last) => (state.lost && last.key === key ? last : { error: error.message, key })),
+      );
+    };
+    const timer = setTimeout(renew, delay);
+    changes.addEventListener("refresh", renew);
+    return () => {
+      latest++;
+      clearTimeout(timer);
+      changes.removeEventListener("refresh", renew);
+    };
+  }, [key]);
+  return answer;
+}

@@ -1,0 +1,67 @@
+// The site's events. A browser opens six connections to a host, so one tab reads the stream for all tabs of its user.
+import { pause, request } from "./api";
+import { refresh, state } from "./state";
+import { t, word } from "./text";
+import type { Me, News } from "./types";
+
+// EventSource can't send a token.
+async function read(signal: AbortSignal, hear: (news: News) => void): Promise<void> {
+  for (let last = ""; !signal.aborted; await pause(2000)) {
+    try {
+      const response = await request("events", {
+        signal,
+        cache: "no-store",
+        headers: last ? { "Last-Event-ID": last } : {},
+      });
+      const reader = response.body!.pipeThrough(new TextDecoderStream()).getReader();
+      refresh();
+      for (let rest = "", piece = await reader.read(); !piece.done; piece = await reader.read()) {
+        const lines = (rest + piece.value).split("\n");
+        rest = lines.pop()!;
+        for (const line of lines) {
+          if (line.startsWith("id: ")) last = line.slice(4);
+          if (line.startsWith("data: ")) hear(JSON.parse(line.slice(6)));
+        }
+      }
+    } catch {
+      // request() has shown that the site is lost.
+    }
+  }
+}
+
+function notify(news: News): void {
+  if (news.kind !== "job_finished" || !news.job || window.Notification?.permission !== "granted") return;
+  new Notification(t("ended", news.job, word(news.text)), { tag: news.job.split("_")[0] });
+}
+
+// A visible page asks again every 15 s, and for two seconds after news that concern it. Returns what ends this.
+export function followNews(me: Me): () => void {
+  const end = new AbortController();
+  const name = `${location.pathname} ${me.role} ${me.user}`;
+  const tabs = new BroadcastChannel(name);
+  let due = 0;
+  let seconds = 0;
+  const hear = (news: News) => {
+    if (news.kind !== "lost") state.events = [news, ...state.events.slice(0, 9)];
+    if (!news.job || news.user === me.user || me.role === "operator") due = 2;
+  };
+  const timer = setInterval(() => {
+    if (++seconds % 15 === 0) due = Math.max(due, 1);
+    if (document.hidden || due === 0) return;
+    due--;
+    refresh();
+  }, 1000);
+  const lead = () =>
+    read(end.signal, (news) => {
+      hear(news);
+      if (navigator.locks) tabs.postMessage(news);
+      if (news.user === me.user) notify(news);
+    });
+  tabs.onmessage = (message) => hear(message.data);
+  (navigator.locks?.request(name, { signal: end.signal }, lead) ?? lead()).catch(() => {});
+  return () => {
+    end.abort();
+    tabs.close();
+    clearInterval(timer);
+  };
+}

@@ -1,0 +1,154 @@
+// Lists of jobs. The daemon filters, orders and pages them.
+import type { ComponentChildren } from "preact";
+import { useState } from "preact/hooks";
+import { useAnswer } from "../api";
+import { Choice, Field, pageSize, Pages, Pending, State, Table } from "../parts";
+import { place, redraw, state } from "../state";
+import { counts, moment, sentence, siteName, t, word } from "../text";
+import type { Job, JobList } from "../types";
+import { Actions, isMine } from "./actions";
+import { Capacity } from "./sites";
+
+const states =
+  "PENDING CONFIGURING RUNNING COMPLETING UNKNOWN COMPLETED FAILED CANCELLED TIMEOUT OUT_OF_MEMORY NODE_FAIL PREEMPTED".split(
+    " ",
+  );
+
+export function jobsPath(filters: Record<string, string | number>): string {
+  const given = Object.entries({ history: "all", arrays: "fold", limit: pageSize, ...filters }).filter(
+    ([, value]) => value,
+  );
+  return `jobs?${new URLSearchParams(given.map(([name, value]) => [name, String(value)]))}`;
+}
+
+export function whyOf(job: Job): string {
+  const reason = sentence(job.reason_code, job.reason_values);
+  return [
+    job.array_counts && job.reason_code !== "tasks" && counts(job.array_counts),
+    reason,
+    job.expected_start && t("expected", moment(job.expected_start)),
+  ]
+    .filter(Boolean)
+    .join(" · ");
+}
+
+// `below` comes with the list, so that nothing moves.
+export function JobTable({ filters, below }: { filters: Record<string, string | number>; below?: ComponentChildren }) {
+  const path = jobsPath(filters);
+  const [page, setPage] = useState({ path, offset: 0 });
+  const offset = page.path === path ? page.offset : 0;
+  const [ids, select] = useState<string[]>([]);
+  const answer = useAnswer<JobList>(`${path}&offset=${offset}`);
+  if (!answer.value) return <Pending answer={answer} />;
+  const { jobs, total } = answer.value;
+  const open = jobs.filter((job) => isMine(job) && !job.outcome);
+  const chosen = open.filter((job) => ids.includes(job.id));
+  const allChosen = open.length > 0 && chosen.length === open.length;
+  const cells = (job: Job) => [
+    <span class="pick">
+      <input
+        type="checkbox"
+        aria-label={t("select", job.id)}
+        disabled={!open.includes(job)}
+        checked={chosen.includes(job)}
+        onChange={() => select(ids.includes(job.id) ? ids.filter((id) => id !== job.id) : [...ids, job.id])}
+      />
+      <a href={`#/jobs/${job.id}`}>{job.id}</a>
+    </span>,
+    job.name,
+    job.user,
+    <State of={job.state} />,
+    whyOf(job),
+    siteName(job.host),
+    moment(job.submitted),
+  ];
+  return (
+    <>
+      <section>
+        <div class="row">
+          <label class="pick">
+            <input
+              type="checkbox"
+              checked={allChosen}
+              onChange={() => select(allChosen ? [] : open.map((job) => job.id))}
+            />
+            {t("selectAll")}
+          </label>
+          <Actions jobs={chosen} />
+          <span class="faint">{t("selected", chosen.length)}</span>
+        </div>
+        <Table
+          heads={["job", "name", "user", "state", "why", "site", "submitted"]}
+          rows={jobs}
+          id={(job) => job.id}
+          cells={cells}
+          empty="noJobs"
+        />
+        <Pages total={total} offset={offset} go={(next) => setPage({ path, offset: next })} />
+      </section>
+      {below}
+    </>
+  );
+}
+
+export function Notify() {
+  if (window.Notification?.permission !== "default") return null;
+  return <button onClick={() => Notification.requestPermission().then(redraw)}>{t("notify")}</button>;
+}
+
+export function MyJobs() {
+  return (
+    <>
+      <p class="row">
+        <a class="button primary" href="#/new">
+          {t("newJob")}
+        </a>
+        <Notify />
+      </p>
+      <JobTable filters={{ user: state.me!.user, order: "attention" }} below={<Capacity />} />
+    </>
+  );
+}
+
+// The filters are in the address: it can be passed on, and the way back finds them again.
+export function Jobs() {
+  const { query } = place();
+  const of = (name: string, usual = "") => ({
+    value: query.get(name) ?? usual,
+    set: (value: string) => {
+      query.set(name, value);
+      history.replaceState(null, "", `#/jobs?${query}`);
+      redraw();
+    },
+  });
+  const { from, until, ...others } = Object.fromEntries(query);
+  const time = (text: string) => Math.max(0, Date.parse(text));
+  return (
+    <>
+      <div class="row filters">
+        <Field label="search" type="search" {...of("search")} />
+        {state.me!.sees === "all" && <Field label="user" {...of("user")} />}
+        <Choice
+          label="state"
+          options={[["", t("anyState")], ...states.map((each) => [each, word(each)])]}
+          {...of("state")}
+        />
+        <Field label="from" type="date" {...of("from")} />
+        <Field label="until" type="date" {...of("until")} />
+        <Choice
+          label="order"
+          options={["newest", "oldest", "attention"].map((each) => [each, word(each)])}
+          {...of("order", "newest")}
+        />
+      </div>
+      <JobTable
+        filters={{
+          order: "newest",
+          ...others,
+          from_ms: time(`${from}T00:00`),
+          until_ms: time(`${until}T23:59:59.999`),
+        }}
+      />
+    </>
+  );
+}

@@ -1,0 +1,129 @@
+// A city's public platform: kinds of work with their price and wait, three offers, and what one has spent.
+import { useState } from "preact/hooks";
+import { get, useAnswer } from "../api";
+import { Field, Figure, Pending } from "../parts";
+import { offersFor, withOptions } from "../script";
+import { state } from "../state";
+import { amount, money, siteName, span, t, type Text, wait } from "../text";
+import type { Bid, Job, JobList } from "../types";
+import { jobsPath, JobTable } from "./jobs";
+import { openPools, pflops, sum } from "./sites";
+
+const kinds: [Text, Record<string, string>][] = [
+  ["train", { gpus: "8", time: "8h" }],
+  ["infer", { gpus: "1", time: "1h" }],
+  ["render", { gpus: "2", time: "4h" }],
+  ["simulate", { cpus: "32", time: "12h" }],
+  ["own", { cpus: "1", time: "1h" }],
+];
+
+const measures: [Text, (bid: Bid) => number][] = [
+  ["cheapest", (bid) => bid.price_per_hour!],
+  ["fastest", (bid) => bid.start_s!],
+  ["nearest", (bid) => (bid.site === state.me!.site ? 0 : (state.sites.get(bid.site)?.rtt_s ?? 1))],
+];
+
+function costOf(job: Job): number {
+  const pool = state.sites.get(job.host ?? "")?.pools.find((each) => each.pool === job.where.split("[")[0]);
+  return (job.outcome?.unit_hours ?? 0) * (pool?.price_per_unit_hour ?? 0);
+}
+
+function readPlatform() {
+  const today = new Date();
+  const month = jobsPath({
+    user: state.me!.user,
+    arrays: "",
+    order: "newest",
+    limit: 1000,
+    from_ms: new Date(today.getFullYear(), today.getMonth()).getTime(),
+  });
+  const offers = kinds.map(([, options]) => offersFor(withOptions("#!/bin/sh\n", options)).catch(() => null));
+  return Promise.all([get<JobList>(month), Promise.all(offers)]);
+}
+
+export function Platform() {
+  const [chosen, choose] = useState(0);
+  const [budget, setBudget] = useState(localStorage.getItem("budget") ?? "");
+  const answer = useAnswer("", readPlatform);
+  if (!answer.value) return <Pending answer={answer} />;
+  const [{ jobs, total }, offers] = answer.value;
+  const best = (kind: number, measure: (bid: Bid) => number) =>
+    offers[kind]?.quotes.filter((bid) => bid.offers).sort((a, b) => measure(a) - measure(b))[0];
+  const summary = (bid?: Bid) => (bid ? t("offer", wait(bid.start_s!), money(bid.price_per_hour!)) : t("noOffer"));
+  const spent = sum(jobs, costOf);
+  return (
+    <>
+      <p class="band">
+        {t("cityFree")}: <strong>{pflops(openPools())} PFLOPS</strong>
+      </p>
+      <div class="cards">
+        {kinds.map(([name, options], i) => (
+          <button aria-pressed={i === chosen} onClick={() => choose(i)}>
+            <strong>{t(name)}</strong>
+            <small>
+              {t(options.gpus ? "gpus" : "cores")}: {options.gpus ?? options.cpus} ·{" "}
+              {span(parseInt(options.time) * 3600)}
+            </small>
+            {summary(best(i, measures[0][1]))}
+          </button>
+        ))}
+      </div>
+      <h2>{t("offers")}</h2>
+      <div class="columns">
+        {measures.map(([name, measure]) => {
+          const bid = best(chosen, measure);
+          return (
+            <section class="offer">
+              <h3>{t(name)}</h3>
+              <p>
+                {bid && (
+                  <>
+                    {siteName(bid.site)} {bid.model}
+                    <br />
+                  </>
+                )}
+                {summary(bid)}
+              </p>
+              {bid && (
+                <p class="row">
+                  <strong>
+                    {t("atMost")}: {money(bid.price_per_hour! * offers[chosen]!.hours)}
+                  </strong>
+                  <a
+                    class="button primary"
+                    href={`#/new?${new URLSearchParams({ ...kinds[chosen][1], name: kinds[chosen][0], sites: bid.site, gpu: bid.model ?? "" })}`}
+                  >
+                    {t("take")}
+                  </a>
+                </p>
+              )}
+            </section>
+          );
+        })}
+      </div>
+      <h2>{t("month")}</h2>
+      <dl class="cards">
+        <Figure label="jobs">{amount(total)}</Figure>
+        <Figure label="spent">
+          {money(spent)}
+          {total > jobs.length && <small>{t("latestOnly", jobs.length)}</small>}
+        </Figure>
+        <Figure label="remaining">{budget ? money(Number(budget) - spent) : "–"}</Figure>
+      </dl>
+      <div class="row">
+        <Field
+          label="budget"
+          type="number"
+          min={0}
+          value={budget}
+          set={(value) => {
+            setBudget(value);
+            localStorage.setItem("budget", value);
+          }}
+        />
+      </div>
+      <h2>{t("myJobs")}</h2>
+      <JobTable filters={{ user: state.me!.user, order: "newest" }} />
+    </>
+  );
+}

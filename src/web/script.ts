@@ -1,0 +1,50 @@
+// A script as the form edits it. The form owns the #HANSA lines that hold one option; the daemon reads the whole.
+import { post } from "./api";
+import type { Bid, JobForm } from "./types";
+
+// The comments at its beginning, and its commands.
+export function parts(script: string): [string, string] {
+  const head = script.match(/^(?:\s*#.*\n)*/)![0];
+  return [head, script.slice(head.length)];
+}
+
+export function quoted(text: string): string {
+  return /^[\w.,:%/=-]+$/.test(text) ? text : `'${text.replaceAll("'", `'"'"'`)}'`;
+}
+
+function line(name: string): RegExp {
+  return new RegExp(`^#HANSA --${name}[ =](?:'(.*)'|(\\S*))\n`, "m");
+}
+
+export function option(script: string, name: string): string {
+  const found = parts(script)[0].match(line(name));
+  return (found?.[1] ?? found?.[2] ?? "").replaceAll(`'"'"'`, "'");
+}
+
+// An empty value removes its line.
+export function withOptions(script: string, options: Record<string, string>): string {
+  const [head, commands] = parts(script);
+  const change = (text: string, [name, value]: [string, string]) => {
+    const written = value && `#HANSA --${name} ${quoted(value)}\n`;
+    return line(name).test(text) ? text.replace(line(name), () => written) : text + written;
+  };
+  return Object.entries(options).reduce(change, head) + commands;
+}
+
+export interface Reading {
+  job: JobForm;
+  tasks: number;
+  warnings: string[];
+  inputs: string[];
+}
+
+export function readScript(script: string): Promise<Reading> {
+  return post("scripts", { script });
+}
+
+// `hours`: of all its tasks, up to their limits.
+export async function offersFor(script: string): Promise<Reading & { quotes: Bid[]; hours: number }> {
+  const reading = await readScript(script);
+  const { quotes } = await post<{ quotes: Bid[] }>("jobs?test_only=1", reading.job);
+  return { ...reading, quotes, hours: (reading.tasks * (reading.job.resources.time_limit_s ?? 3600)) / 3600 };
+}

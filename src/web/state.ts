@@ -1,0 +1,42 @@
+// What all screens share. Whatever changes it calls redraw().
+import type { Me, News, Site } from "./types";
+
+export const state = {
+  token: sessionStorage.getItem("token"),
+  me: null as Me | null,
+  sites: new Map<string, Site>(),
+  events: [] as News[],
+  heard: Date.now(), // when the site last answered
+  lost: false,
+  message: null as { text: string; undo?: () => void } | null,
+};
+
+export const changes = new EventTarget();
+
+export function redraw(): void {
+  changes.dispatchEvent(new Event("redraw"));
+}
+
+// Asks again for all that is on the screen.
+export function refresh(): void {
+  changes.dispatchEvent(new Event("refresh"));
+}
+
+export function tell(text: string, undo?: () => void): void {
+  state.message = { text, undo };
+  redraw();
+}
+
+// No cookie: all ports of a host share cookies, and a job may listen on one.
+export function setToken(token: string | null): void {
+  if (token) sessionStorage.setItem("token", token);
+  else sessionStorage.removeItem("token");
+  Object.assign(state, { token, me: null, events: [], message: null });
+  redraw();
+}
+
+// "#/jobs?state=FAILED"
+export function place(): { path: string[]; query: URLSearchParams } {
+  const [path, query] = location.hash.split("?");
+  return { path: path.split("/").slice(1), query: new URLSearchParams(query) };
+}

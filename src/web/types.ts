@@ -1,0 +1,139 @@
+// What the page reads of the API's answers (docs/api/openapi.json).
+export interface Reason {
+  code: string;
+  values: Values;
+}
+export type Values = Record<string, string | number | Reason[]>;
+export interface Reasoned {
+  reason_code?: string;
+  reason_values?: Values;
+}
+export interface Me {
+  user: string;
+  role: "reader" | "user" | "operator";
+  site: string;
+  title: string;
+  sees: "own" | "all";
+}
+export interface Job extends Reasoned {
+  id: string;
+  number: number;
+  epoch: number;
+  name: string;
+  user: string;
+  state: string;
+  origin: string;
+  host: string | null;
+  where: string;
+  time_limit_s: number;
+  age_s: number;
+  submitted: string;
+  started: string | null;
+  ended: string | null;
+  expected_start: string | null;
+  next_code: string;
+  next_values: Values;
+  outputs_home: boolean;
+  array_counts: Record<string, number> | null;
+  request: {
+    nodes: number;
+    cores_per_node: number;
+    accelerators_per_node: number;
+    memory_bytes_per_node: number;
+    models: string[];
+  };
+  submission: { folder?: string };
+  outcome: {
+    exit_code: number;
+    elapsed_s: number;
+    memory_peak_bytes: number;
+    unit_hours: number;
+    missing: { files: { path: string; why_code: string; why_values: Values }[] };
+  } | null;
+}
+export interface JobList {
+  total: number;
+  jobs: Job[];
+}
+export interface Bid extends Reasoned {
+  site: string;
+  model?: string;
+  start_s?: number;
+  price_per_hour?: number;
+  offers: boolean;
+  chosen: boolean | number;
+}
+export interface Why {
+  job: Job;
+  note: { at: number; how_code?: string; how_values?: Values; sites: (Bid & { start?: number })[] } | null;
+}
+export interface Pool {
+  pool: string;
+  model: string;
+  units: number;
+  units_free: number | null;
+  accelerators_per_node: number;
+  tflops_per_unit: number;
+  price_per_unit_hour: number;
+  wait_small_s: number | null;
+}
+export interface Site {
+  site: string;
+  title: string;
+  region: string;
+  state: string;
+  self: boolean;
+  connected: boolean;
+  draining: boolean;
+  rtt_s: number | null;
+  age_s: number;
+  pools: Pool[];
+}
+export interface Status {
+  region: string;
+  well: boolean;
+  problems: (Reason & { warning: boolean })[];
+  runs_here: number;
+  jobs_pending: number;
+  disk_free_bytes: number;
+}
+export interface Sample {
+  at: string;
+  accelerators_busy: number;
+  cores_busy: number;
+  waiting: number;
+}
+export interface Trust {
+  sites: {
+    site: string;
+    standing: string;
+    self: boolean;
+    sponsor: string | null;
+    expires: string | null;
+    votes_against: number;
+    votes_needed: number;
+    promises_kept: number;
+    promises_broken: number;
+  }[];
+  invitations: { site: string | null; region: string; expires: string }[];
+}
+export interface News {
+  kind: string;
+  at: string;
+  job: string | null;
+  site: string | null;
+  user: string | null;
+  text: string;
+}
+export interface Entry {
+  path: string;
+  kind?: string;
+  mode?: string;
+  size_bytes?: number;
+  chunks?: string[];
+}
+export interface JobForm {
+  name: string;
+  environment: Record<string, string>;
+  resources: { nodes: number; cores_per_node: number; accelerators_per_node?: number; time_limit_s?: number };
+}
