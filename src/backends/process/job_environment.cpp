@@ -1,6 +1,7 @@
 #include "src/backends/process/job_environment.hpp"
 
 #include "hansa/types/datasets.hpp"
+#include "hansa/types/slurm_commands.hpp"
 #include "src/backends/process/allocation_text.hpp"
 #include "src/backends/process/run_spec.hpp"
 #include "src/backends/process/search_paths.hpp"
@@ -23,7 +24,8 @@ static void drop_submitters_job(std::map<std::string, std::string>& out) {
     return name == export_variable || name == "HANSA_ARRAY_TASK_ID" || name == "HANSA_CHECKPOINT" ||
            name.starts_with("HANSA_DATASET_") || name.starts_with("HANSA_SLURM_") || name.starts_with("HANSA_FOLDER") ||
            name.starts_with("HANSA_STEP") ||
-           (name == "BASH_FUNC_srun%%" && variable.second.find("/.commands/") != std::string::npos);
+           (name.starts_with("BASH_FUNC_") && (variable.second.find("/.commands/") != std::string::npos ||
+                                               variable.second.find("$HANSA_SLURM_") != std::string::npos));
   });
 }
 
@@ -81,6 +83,16 @@ static void add_commands(const JobHome& home, const JobPlace& place, std::map<st
   path = place.commands_folder + ":" + path;
 }
 
+// A login shell sets PATH anew, and keeps the functions that it inherits.
+static void keep_commands_through_login(std::string_view script, std::map<std::string, std::string>& out) {
+  const auto first_line = script.substr(0, script.find('\n'));
+  const bool logs_in = first_line.find('l', first_line.find(" -")) != std::string_view::npos;
+  if (!logs_in && script.find("/etc/profile") == std::string_view::npos) return;
+  out["HANSA_SLURM_COMMANDS"] = out["PATH"].substr(0, out["PATH"].find(':'));
+  for (const std::string name : slurm_commands)
+    out["BASH_FUNC_" + name + "%%"] = "() { \"$HANSA_SLURM_COMMANDS/" + name + "\" \"$@\"\n}";
+}
+
 std::map<std::string, std::string> job_environment(const StartRun& start, const JobPayload& payload,
                                                    const JobPlace& place) {
   auto out = payload.environment;
@@ -103,6 +115,7 @@ std::map<std::string, std::string> job_environment(const StartRun& start, const 
   add_accelerators(start, place, out);
   add_datasets(*start.request, place, out);
   add_slurm_variables(start, payload, place, out);
+  if (!place.commands_folder.empty()) keep_commands_through_login(payload.script, out);
   return out;
 }
 

@@ -14,6 +14,10 @@ class Commands(AtHome):
         cls.mail.chmod(0o755)
         cls.home.set("", f'mailer = "{cls.mail}"')
 
+    def test_a_login_shell_still_finds_the_commands(self):
+        job = self.me.shell("sbatch --parsable", input="#!/bin/bash -l\nsrun echo step; squeue -h -j $SLURM_JOB_ID -o %i\n")
+        self.assertEqual(self.me.log(job).split()[-2:], ["step", job])
+
     def test_a_job_and_a_task_have_one_number_everywhere(self):
         for site in ("home", "away"):
             job = self.me.sbatch("echo $SLURM_JOB_ID; squeue --me -h -j $SLURM_JOB_ID -o %i", f"--sites {site}")
