@@ -12,7 +12,7 @@
 #include "protocol/controller/controller.hpp"
 #include "src/scheduling/placement/registry.hpp"
 #include "src/scheduling/planner/easy_planner.hpp"
-#include "tests/support/fake_signatures.hpp"
+#include "src/simulation/fake_signatures.hpp"
 
 namespace hansa::bench {
 namespace {
@@ -112,7 +112,7 @@ class CoreSite {
 
   SiteName name_{"bench"};
   CountedIds ids_;
-  test::FakeSignatures signatures_{"bench"};
+  sim::FakeSignatures signatures_{"bench"};
   Instant time_{std::chrono::hours(1)};
   bool runs_end_ = true;
   std::uint64_t tickets_ = 0;

@@ -5,15 +5,15 @@
 
 #include <algorithm>
 
+#include "src/simulation/fake_signatures.hpp"
 #include "tests/sim/scenario.hpp"
-#include "tests/support/fake_signatures.hpp"
 
 namespace hansa::sim {
 namespace {
 
 ScenarioResult run(std::uint64_t seed, bool faults) {
   return run_scenario({.seed = seed, .faults = faults, .signatures = [](const SiteName& site) {
-                         return std::make_unique<test::FakeSignatures>(site.value);
+                         return std::make_unique<sim::FakeSignatures>(site.value);
                        }});
 }
 

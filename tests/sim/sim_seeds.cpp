@@ -7,8 +7,8 @@
 #include <map>
 #include <string>
 
+#include "src/simulation/fake_signatures.hpp"
 #include "tests/sim/scenario.hpp"
-#include "tests/support/fake_signatures.hpp"
 
 namespace {
 
@@ -33,7 +33,7 @@ sim::ScenarioResult run(const Asked& asked, std::uint64_t seed, bool trace) {
        .faults = !asked.calm,
        .restores = asked.restores,
        .trace = trace,
-       .signatures = [](const SiteName& site) { return std::make_unique<test::FakeSignatures>(site.value); }});
+       .signatures = [](const SiteName& site) { return std::make_unique<sim::FakeSignatures>(site.value); }});
 }
 
 // One seed is one run: the same again must end in the same number.

@@ -3,13 +3,13 @@
 
 #include <gtest/gtest.h>
 
+#include "src/simulation/fake_signatures.hpp"
 #include "tests/sim/checked_federation.hpp"
-#include "tests/support/fake_signatures.hpp"
 
 namespace hansa::sim {
 
 inline std::unique_ptr<Signatures> fake_signatures(const SiteName& site) {
-  return std::make_unique<test::FakeSignatures>(site.value);
+  return std::make_unique<sim::FakeSignatures>(site.value);
 }
 
 // Sites a, b, … of one CPU pool each, with so many nodes of four cores.

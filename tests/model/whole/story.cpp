@@ -3,7 +3,7 @@
 #include <algorithm>
 
 #include "src/simulation/event_text.hpp"
-#include "tests/support/fake_signatures.hpp"
+#include "src/simulation/fake_signatures.hpp"
 
 namespace hansa::model {
 namespace {
@@ -45,7 +45,7 @@ class Story {
         federation_(
             {.seed = 1,
              .trace = trace,
-             .signatures = [](const SiteName& site) { return std::make_unique<test::FakeSignatures>(site.value); },
+             .signatures = [](const SiteName& site) { return std::make_unique<sim::FakeSignatures>(site.value); },
              .plan =
                  [](const RunKey&) {
                    return sim::RunPlan{.wrapper_delay = milliseconds(50), .duration = seconds(5)};

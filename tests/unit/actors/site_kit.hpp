@@ -10,7 +10,7 @@
 #include "src/clock/boot_clock.hpp"
 #include "src/scheduling/placement/registry.hpp"
 #include "src/scheduling/planner/easy_planner.hpp"
-#include "tests/support/fake_signatures.hpp"
+#include "src/simulation/fake_signatures.hpp"
 #include "tests/support/memory_store.hpp"
 
 namespace hansa::test {

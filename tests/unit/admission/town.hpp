@@ -9,7 +9,7 @@
 #include <vector>
 
 #include "protocol/admission/admissions.hpp"
-#include "tests/support/fake_signatures.hpp"
+#include "src/simulation/fake_signatures.hpp"
 
 namespace hansa::test {
 

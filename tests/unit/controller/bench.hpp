@@ -12,7 +12,7 @@
 #include "protocol/controller/trust/trust.hpp"
 #include "src/scheduling/placement/registry.hpp"
 #include "src/scheduling/planner/easy_planner.hpp"
-#include "tests/support/fake_signatures.hpp"
+#include "src/simulation/fake_signatures.hpp"
 #include "tests/support/handoff_kit.hpp"
 
 namespace hansa::test {

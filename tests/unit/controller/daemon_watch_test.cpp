@@ -1,7 +1,7 @@
 // Two daemons speak for one site: a restored one beside its original, or both on copies of one machine.
 #include "protocol/controller/custody/daemon_watch.hpp"
 
-#include "tests/support/fake_signatures.hpp"
+#include "src/simulation/fake_signatures.hpp"
 #include "tests/support/handoff_kit.hpp"
 
 namespace hansa::test {

@@ -15,7 +15,7 @@
 #include "src/scheduling/placement/registry.hpp"
 #include "src/scheduling/planner/easy_planner.hpp"
 #include "src/scheduling/policy/rule_policy.hpp"
-#include "tests/support/fake_signatures.hpp"
+#include "src/simulation/fake_signatures.hpp"
 #include "tests/support/handoff_kit.hpp"
 
 namespace hansa::test {

@@ -12,8 +12,8 @@
 #include <sstream>
 
 #include "src/scheduling/policy/rule_policy.hpp"
+#include "src/simulation/fake_signatures.hpp"
 #include "tests/sim/checked_federation.hpp"
-#include "tests/support/fake_signatures.hpp"
 #include "tests/unit/controller/answer_text.hpp"
 
 namespace hansa::test {

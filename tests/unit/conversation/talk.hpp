@@ -12,8 +12,8 @@
 #include <vector>
 
 #include "protocol/wire/session.hpp"
+#include "src/simulation/fake_signatures.hpp"
 #include "src/simulation/site.hpp"
-#include "tests/support/fake_signatures.hpp"
 
 namespace hansa::test {
 

@@ -4,7 +4,7 @@
 #include <memory>
 
 #include "src/identity/sodium_signatures.hpp"
-#include "tests/support/fake_signatures.hpp"
+#include "src/simulation/fake_signatures.hpp"
 
 namespace hansa {
 namespace {
@@ -14,8 +14,8 @@ struct Real {
   SodiumSignatures theirs{generate_keys()};
 };
 struct Fake {
-  test::FakeSignatures ours{"wujiang"};
-  test::FakeSignatures theirs{"taihu"};
+  sim::FakeSignatures ours{"wujiang"};
+  sim::FakeSignatures theirs{"taihu"};
 };
 
 template <class Kind>

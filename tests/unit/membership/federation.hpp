@@ -11,7 +11,7 @@
 
 #include "hansa/types/rng.hpp"
 #include "protocol/membership/membership.hpp"
-#include "tests/support/fake_signatures.hpp"
+#include "src/simulation/fake_signatures.hpp"
 
 namespace hansa::testing {
 
@@ -21,7 +21,7 @@ SiteName site(int index);  // "s000", "s001", …
 IdentityKey identity_of(const SiteName& name);
 
 // Makes records and digests as long as real ones, because these tests count bytes.
-class PaddedSignatures final : public test::FakeSignatures {
+class PaddedSignatures final : public sim::FakeSignatures {
  public:
   explicit PaddedSignatures(const SiteName& name);
   using FakeSignatures::sign;

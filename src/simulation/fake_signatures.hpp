@@ -12,7 +12,7 @@
 #include "hansa/ports/signatures.hpp"
 #include "protocol/wire/codec.hpp"
 
-namespace hansa::test {
+namespace hansa::sim {
 
 class FakeSignatures : public Signatures {
  public:
@@ -85,4 +85,4 @@ class FakeSignatures : public Signatures {
   IdentityKey identity_;
 };
 
-}  // namespace hansa::test
+}  // namespace hansa::sim
