@@ -103,7 +103,9 @@ std::map<std::string, std::string> job_environment(const StartRun& start, const 
   if (place.tmp_folder.empty()) {
     out.erase("TMPDIR");
   } else {
-    out.emplace("TMPDIR", place.tmp_folder);
+    // A socket's path has 107 bytes, and Python's multiprocessing needs 32 of them. Slurm gives /tmp.
+    const bool is_too_long = place.tmp_folder.size() > 75 && start.request->home->has_folder();
+    out.emplace("TMPDIR", is_too_long ? "/tmp" : place.tmp_folder);
   }
   if (start.origin == place.site && start.request->home->runs_as_account) {
     for (const auto* name : {"USER", "LOGNAME"}) out.emplace(name, place.account.user);

@@ -12,6 +12,9 @@ class Tools(AtHome):
         self.home.wait_for(job, "RUNNING")
         return job
 
+    def test_python_can_open_the_sockets_of_its_workers(self):
+        self.assertEqual(self.me.output("python3 -c 'import multiprocessing as m; print(m.Manager().list([1]))'"), "[1]")
+
     def test_submitit_finds_each_task_by_its_id_and_its_files_by_their_names(self):
         logs = f"{self.me.folder}/%A_%a_%t.out"
         job = self.me.sbatch(f"srun --unbuffered --output {logs} printenv SLURM_LOCALID",
