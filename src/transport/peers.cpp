@@ -37,6 +37,7 @@ void Peers::set(std::vector<PeerAddress> addresses) {
   for (auto& address : addresses)
     if (usable(address)) wanted[address.site] = std::move(address);
   are_set_ = true;
+  reactor_.timing.rarer = std::clamp(static_cast<int>(wanted.size()) - 1, 1, 60);
   std::erase_if(former_, [&](const auto& one) { return one.second <= reactor_.now; });
   remove_unless_in(wanted);
   for (auto& [site, address] : wanted) add(std::move(address));

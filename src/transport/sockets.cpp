@@ -40,6 +40,7 @@ void set_common(zmq::socket_t& socket, Lane lane, const CurveKeys& keys, const S
   socket.set(zmq::sockopt::heartbeat_ivl, in_ms(heartbeat.interval));
   socket.set(zmq::sockopt::heartbeat_timeout, in_ms(heartbeat.timeout));
   socket.set(zmq::sockopt::heartbeat_ttl, in_ms(heartbeat.ttl));
+  socket.set(zmq::sockopt::tcp_maxrt, in_ms(heartbeat.timeout));  // makes each probe and message a heartbeat too
   socket.set(zmq::sockopt::curve_secretkey, bytes_of(keys.secret));
   socket.set(zmq::sockopt::curve_publickey, bytes_of(keys.own.bytes));
 }
@@ -51,14 +52,17 @@ Heartbeat heartbeat_of(const SocketTiming& timing, Lane lane) {
   constexpr std::chrono::milliseconds ttl_max{65'500};
   const int slowness = lane == Lane::control ? 1 : 10;
   const auto silence = slowness * timing.silence;
-  return {.interval = std::min(slowness * timing.heartbeat, silence / 2),  // else the TTL ends before the next question
+  return {.interval = timing.rarer *
+                      std::min(slowness * timing.heartbeat, silence / 2),  // else the TTL ends before the next question
           .timeout = silence,
-          .ttl = silence <= ttl_max ? silence : std::chrono::milliseconds{0}};
+          .ttl = silence <= ttl_max && timing.rarer == 1 ? silence : std::chrono::milliseconds{0}};
 }
 
 zmq::socket_t make_router(zmq::context_t& context, Lane lane, const CurveKeys& keys, const SocketTiming& timing) {
   zmq::socket_t socket(context, zmq::socket_type::router);
-  set_common(socket, lane, keys, timing);
+  auto listening = timing;
+  listening.rarer = 30;  // who dials watches the connection; this only clears away what it left behind
+  set_common(socket, lane, keys, listening);
   socket.set(zmq::sockopt::curve_server, 1);
   socket.set(zmq::sockopt::zap_domain, std::string("hansa"));
   socket.set(zmq::sockopt::router_mandatory, 1);

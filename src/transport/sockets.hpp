@@ -29,6 +29,7 @@ struct SocketTiming {
   std::chrono::milliseconds handshake{5000};  // a connection that isn't greeted by then is cut
   std::chrono::milliseconds heartbeat{2000};  // control lane; ten times as long on the bulk lane
   std::chrono::milliseconds silence{6000};    // a connection this silent is lost; likewise
+  int rarer = 1;  // heartbeats are so many times rarer: a site sends about as many whatever the number of its peers
 };
 
 inline constexpr int io_threads = 2;

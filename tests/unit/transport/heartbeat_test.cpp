@@ -38,5 +38,12 @@ TEST(HeartbeatTest, APeerIsToldNoTtlThatWrapsAndNoneThatEndsBeforeTheNextQuestio
   }
 }
 
+TEST(HeartbeatTest, WithManyPeersItIsRarerAndAsQuicklyMissed) {
+  const auto rare = heartbeat_of({.rarer = 30}, Lane::control);
+  EXPECT_EQ(rare.interval, 60s);
+  EXPECT_EQ(rare.timeout, 6s);
+  EXPECT_EQ(rare.ttl, 0s);
+}
+
 }  // namespace
 }  // namespace hansa::transport
