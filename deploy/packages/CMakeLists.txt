@@ -21,9 +21,9 @@ function(link_program folder name program component)
 endfunction()
 
 # The portable archive brings its libraries along (archive.sh); elsewhere this folder is not there.
-set_target_properties(hansad hansa-init hansa-tls hansa-top PROPERTIES INSTALL_RPATH "$ORIGIN/lib")
+set_target_properties(hansad hansa-init hansa-tls hansa-top hansa-simulate PROPERTIES INSTALL_RPATH "$ORIGIN/lib")
 
-install(TARGETS hansa hansa-init hansa-tls hansa-top RUNTIME DESTINATION lib/hansa COMPONENT hansa)
+install(TARGETS hansa hansa-init hansa-tls hansa-top hansa-simulate RUNTIME DESTINATION lib/hansa COMPONENT hansa)
 link_program(bin hansa hansa hansa)
 foreach(name IN LISTS slurm_commands)
   link_program(bin hansa-${name} hansa-${name} hansa)

@@ -8,7 +8,7 @@ trap 'rm -rf "$stage"' EXIT
 root=$stage/$name
 cmake --install "$build" --prefix "$root" --strip >/dev/null
 mkdir "$root/lib/hansa/lib"
-for program in hansad hansa-init hansa-tls hansa-top; do ldd "$root/lib/hansa/$program"; done |
+for program in hansad hansa-init hansa-tls hansa-top hansa-simulate; do ldd "$root/lib/hansa/$program"; done |
   awk '$2 == "=>" && $3 ~ /^\// { print $3 }' | sort -u |
   grep -vE '/(ld-linux|libc|libm|libdl|libpthread|librt|libresolv)[.-]' |
   xargs cp -L -t "$root/lib/hansa/lib"

@@ -14,6 +14,7 @@
 #include "hansa/ports/backend.hpp"
 #include "hansa/types/ids.hpp"
 #include "hansa/types/job.hpp"
+#include "hansa/types/queue_facts.hpp"
 #include "hansa/types/resources.hpp"
 #include "hansa/types/site.hpp"
 #include "hansa/types/time.hpp"
@@ -29,6 +30,7 @@ struct QueueEntry {
   Instant queued_at;   // its place in line; aging counts from here
   bool ready = false;  // confirmed and its files here: may start. Unready entries keep their place, not their units
   PoolNames pools;     // only these
+  Duration waited{0};  // in other queues before
 
   bool may_use(const std::string& pool) const {
     return pools.empty() || std::find(pools.begin(), pools.end(), pool) != pools.end();
@@ -45,6 +47,7 @@ struct Estimate {
   Instant start;
   std::string pool;
   Shape shape;
+  Instant order{};  // its place in line, as a time; the same for all where a planner does not say
 };
 
 class Planner {
@@ -70,12 +73,16 @@ class Planner {
   // What a batch system says of its nodes and its queue; only planners for backends with a queue of their own listen.
   virtual void learn(const LoadReported& /*load*/, Instant /*now*/) {}
 
+  // A run came to its own end after so long.
+  virtual void learn_run_time(const JobRequest& /*request*/, Duration /*elapsed*/) {}
+
   // What starts now, in order. Everything returned counts as occupied from here on.
   virtual std::vector<StartDecision> starts(Instant now) = 0;
-  // Earliest start of a request that would join the queue's end now; nothing if no pool could ever hold it.
+  // Earliest start of a request that would join the queue now; nothing if no pool could ever hold it.
   virtual std::optional<Estimate> estimate(const JobRequest& request, Instant now, const PoolNames& only = {}) = 0;
   // Expected start of a run that waits here.
   virtual std::optional<Instant> expected_start(const RunKey& run, Instant now) = 0;
+  virtual QueueFacts facts_of(const RunKey& /*run*/) const { return {}; }
 
   // When starts() could have something new without any other call (a hold that ends); nothing if never.
   virtual std::optional<Instant> deadline() const = 0;

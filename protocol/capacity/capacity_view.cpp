@@ -61,7 +61,8 @@ Duration wait_told(const Pool& pool, const PoolDigest& digest, std::uint64_t uni
 bool is_better(const PoolDigest& now, const PoolDigest& before) {
   return now.units_free > before.units_free || now.largest_nodes > before.largest_nodes ||
          now.largest_units_on_node > before.largest_units_on_node || now.wait_small_s < before.wait_small_s ||
-         now.wait_middle_s < before.wait_middle_s || now.wait_large_s < before.wait_large_s;
+         now.wait_middle_s < before.wait_middle_s || now.wait_large_s < before.wait_large_s ||
+         (before.free_for_s > 0 && (now.free_for_s == 0 || now.free_for_s > before.free_for_s));
 }
 
 std::uint64_t* taken_from(CapacityView::Site& site, const std::string& pool) {
@@ -94,6 +95,7 @@ bool CapacityView::learn(Instant now, const CapacityDigest& digest) {
     const auto* before = digest_of(site, pool.pool);
     better = better || before == nullptr || is_better(pool, *before);
   }
+  better = better || std::any_of(site.taken.begin(), site.taken.end(), [](auto units) { return units > 0; });
   site.digest = digest;
   site.digest_at = now;
   std::fill(site.taken.begin(), site.taken.end(), 0);
@@ -129,7 +131,9 @@ Outlook outlook_of(const Pool& pool, const PoolDigest* digest, Duration age, std
                   .preference = preference_of(pool, request),
                   .units = units};
   if (digest == nullptr) return outlook;
-  outlook.at_once = fitting_at_once(pool, *digest, taken, shape);
+  const bool ends_in_time =
+      digest->free_for_s == 0 || request.time_limit < std::chrono::seconds(digest->free_for_s) - age;
+  outlook.at_once = ends_in_time ? fitting_at_once(pool, *digest, taken, shape) : 0;
   outlook.start = Duration{0};
   if (outlook.at_once > 0) return outlook;
   outlook.start = std::max(soonest, wait_told(pool, *digest, units) - age);

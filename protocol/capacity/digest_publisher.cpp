@@ -14,16 +14,17 @@ bool DigestPublisher::wants(Instant now) const {
 
 Instant DigestPublisher::deadline() const {
   if (!told_at_) return Instant::min();
-  const auto in_any_case = *told_at_ + options_.interval_max;
+  const auto in_any_case = due_anyway();
   return touched_ ? std::min(in_any_case, *looked_at_ + options_.interval_min) : in_any_case;
 }
 
 bool DigestPublisher::offer(Instant now, bool draining, const std::vector<PoolDigest>& digest) {
-  const bool publish = !told_at_ || now >= *told_at_ + options_.interval_max ||
-                       (now >= *told_at_ + options_.interval_min && is_news(now, draining, digest));
+  const bool publish =
+      !told_at_ || now >= due_anyway() || (now >= *told_at_ + options_.interval_min && is_news(now, draining, digest));
   looked_at_ = now;
   touched_ = false;
   if (!publish) return false;
+  is_busy_ = false;
   told_ = digest;
   told_draining_ = draining;
   told_at_ = now;
@@ -43,6 +44,7 @@ bool DigestPublisher::is_news(Instant now, const Pool& pool, const PoolDigest& d
   return level(digest.units_free, pool.units()) != level(told.units_free, pool.units()) ||
          level(digest.largest_nodes, pool.nodes) != level(told.largest_nodes, pool.nodes) ||
          level(digest.largest_units_on_node, per_node) != level(told.largest_units_on_node, per_node) ||
+         wait_moved(now, digest.free_for_s, told.free_for_s) ||
          wait_moved(now, digest.wait_small_s, told.wait_small_s) ||
          wait_moved(now, digest.wait_middle_s, told.wait_middle_s) ||
          wait_moved(now, digest.wait_large_s, told.wait_large_s);

@@ -18,8 +18,10 @@ namespace hansa {
 struct PublisherOptions {
   // Raising it saves bytes everywhere and lets others work with older numbers. Sane: 100 ms to 10 s.
   Duration interval_min = std::chrono::milliseconds(500);
-  // Raising it saves bytes while nothing happens. Sane: 10 s to 10 min.
+  // After changes that were no news. Sane: 10 s to 10 min.
   Duration interval_max = std::chrono::seconds(30);
+  // While nothing changes. Push-pull repairs a lost digest long before.
+  Duration interval_at_rest = std::chrono::hours(1);
   // Parts of what a pool has; crossing one is news. More of them: finer numbers, more bytes.
   std::vector<double> thresholds{0.05, 0.25, 0.5, 0.75};
   // By what part of itself an expected wait must move, and by how much at least. Raising them saves bytes.
@@ -32,7 +34,7 @@ class DigestPublisher {
   DigestPublisher(std::vector<Pool> pools, PublisherOptions options);
 
   // Something at this site changed that a digest may show.
-  void touch() { touched_ = true; }
+  void touch() { touched_ = is_busy_ = true; }
   // Whether a digest should be made and offered now.
   bool wants(Instant now) const;
   // Whether this one is to be published; if so it counts as published.
@@ -41,6 +43,7 @@ class DigestPublisher {
   Instant deadline() const;
 
  private:
+  Instant due_anyway() const { return *told_at_ + (is_busy_ ? options_.interval_max : options_.interval_at_rest); }
   bool is_news(Instant now, bool draining, const std::vector<PoolDigest>& digest) const;
   bool is_news(Instant now, const Pool& pool, const PoolDigest& digest, const PoolDigest& told) const;
   int level(std::uint64_t free, std::uint64_t all) const;
@@ -49,6 +52,7 @@ class DigestPublisher {
   std::vector<Pool> pools_;
   PublisherOptions options_;
   bool touched_ = true;
+  bool is_busy_ = false;  // touched since the last one was told
   bool told_draining_ = false;
   std::vector<PoolDigest> told_;
   std::optional<Instant> told_at_;

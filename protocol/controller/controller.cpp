@@ -82,6 +82,7 @@ void Controller::restore(Now now, StoredState stored, Effects& out) {
     if (job && job->record.request == run.request) run.request = job->record.request;
   }
   host_.restore(now, std::move(stored.runs), out);
+  queue_.recall_run_times();
   restored_.restore(stored.documents);
   shelf_.restore(std::move(stored.copies));
   custodian_.restore(stored.facts);
@@ -124,6 +125,7 @@ void Controller::link(Now now, const SiteName& peer, bool up, Effects& out) {
   if (parts_.watches_files_links) files_links_.set_messages(now.instant, peer, up);
   if (!up) {
     links_.erase(peer);
+    membership_.link_lost(peer);
     stores_.link_down(peer);
     daemons_.link_down(peer);
     if (trust_.admissions) trust_.admissions->link(now, peer, false, out);
@@ -213,6 +215,7 @@ void Controller::tick(Now now, Effects& out) {
   const Tally::Watch watch(tally_, out);
   origin_.tick(now, out);
   host_.tick(now, out);
+  queue_.tick(now, out);
   if (condition_.ready) membership_.tick(now, out);
   if (condition_.ready && trust_.admissions) trust_.admissions->tick(now, out);
   trust_.checks.tick(now, out);
@@ -242,6 +245,7 @@ std::optional<Instant> Controller::deadline() const {
   };
   sooner(origin_.deadline());
   sooner(host_.deadline());
+  sooner(queue_.deadline());
   sooner(parts_.planner->deadline());
   if (condition_.ready) sooner(membership_.deadline());
   if (condition_.ready) sooner(copier_.deadline());
@@ -276,14 +280,27 @@ void Controller::settle(Now now, Effects& out) {
     queue_.follow(now, changes);
     for (const auto& id : jobs) job_changed(now, id, out);
     if (condition_.ready) queue_.start_runs(now, out);  // else runs of an older store may still hold the units
+    if (!changes.empty()) placement_.placer.call_home(now, out);
     placement_.market.ask_for_fresh(now, out);
     placement_.placer.hear_market(now, out);
     placement_.quotes.hear_market(out);
   }
-  publish_digest(now);
+  publish_digest(now, out);
   placement_.speeds.follow(now, out.staging);
   policy_.name_accounts(out);
+  add_queue_facts(now, out);
   merge_awards(out);
+}
+
+// The machines of the handoff know nothing of queues.
+void Controller::add_queue_facts(Now now, Effects& out) {
+  for (auto& [to, message] : out.send_durable) {
+    if (to == options_.site) continue;
+    if (auto* progress = std::get_if<Progress>(&message)) queue_.add_estimate(now, *progress);
+    if (auto* award = std::get_if<Award>(&message)) {
+      for (auto& task : award->tasks) task.waited = promises_.waited(now.instant, task.run.job);
+    }
+  }
 }
 
 // The planner reckons in instants; one that nobody knows the end of is reckoned with a year.
@@ -314,12 +331,13 @@ void Controller::job_changed(Now now, const JobId& id, Effects& out) {
   if (!job || std::holds_alternative<Ended>(job->record.state)) job_queries_.waits().job_ended(now, id, out);
 }
 
-void Controller::publish_digest(Now now) {
+void Controller::publish_digest(Now now, Effects& out) {
   if (!condition_.ready || !publisher_.wants(now.instant)) return;
   auto digest = parts_.planner->digest(now.instant);
   if (!publisher_.offer(now.instant, condition_.closed_to_guests().has_value(), digest)) return;
   membership_.publish(
-      {.site = options_.site, .draining = condition_.closed_to_guests().has_value(), .pools = std::move(digest)});
+      {.site = options_.site, .draining = condition_.closed_to_guests().has_value(), .pools = std::move(digest)},
+      links_, out);
 }
 
 // Awards to one host that leave in the same step travel as one message.

@@ -257,7 +257,8 @@ class Controller final {
   // Settling.
   void settle(Now now, Effects& out);
   void job_changed(Now now, const JobId& id, Effects& out);
-  void publish_digest(Now now);
+  void add_queue_facts(Now now, Effects& out);
+  void publish_digest(Now now, Effects& out);
   void count_under_policy(Now now);
   static void merge_awards(Effects& out);
   SiteRecord own_record() const;

@@ -139,6 +139,7 @@ void Controller::on(Now now, const SiteName& from, const Refused& m, Effects& ou
 void Controller::on(Now now, const SiteName& from, const Progress& m, Effects& out) {
   origin_.run_seen(now, from, m.run, out);
   promises_.hear(now, from, m);
+  if (m.expected_start > Duration{0} && promises_.waiting(now.instant, m.run.job)) origin_.look_again(m.run.job);
   origin_.step(now, from, m, out);
 }
 void Controller::on(Now now, const SiteName& from, const Finished& m, Effects& out) {
@@ -160,6 +161,7 @@ void Controller::on(Now now, const SiteName& from, const Renew& m, Effects& out)
 }
 
 void Controller::on(Now now, const SiteName& from, const CallForBids& m, Effects& out) {
+  if (m.hold) publisher_.touch();  // who asks in vain waits for the next digest
   bids_.step(now, from, m, condition_.closed_to(now.wall, m.request->resources.time_limit), out);
 }
 void Controller::on(Now now, const SiteName& from, const Bid& m, Effects& out) {

@@ -53,6 +53,7 @@ class Host {
     std::uint32_t tries = 0;
     Instant since{};      // of the phase, in this daemon's life
     Instant queued_at{};  // its place in line
+    Duration waited{0};   // in other queues before
     std::uint64_t staged_bytes = 0;
     bool operator==(const Run&) const = default;
   };
@@ -66,6 +67,9 @@ class Host {
 
   // --- At the start: every run that is not over is looked for. With a fresh store, strays are stopped first.
   void restore(Now now, std::vector<RunRecord> records, Effects& out);
+
+  // To its origin, also unasked.
+  void say_progress(Now now, const Run& run, Effects& out) const;
 
   // --- Bids.
   Bidder& bidder() { return bidder_; }
@@ -82,7 +86,7 @@ class Host {
   void step(Now now, const SiteName& from, const OutputsAck& message, Effects& out);
 
   // --- The own origin's run: its record goes into the same commit as Delegated(self).
-  void take_own(Now now, const RunKey& run, const Shared<JobRequest>& request, Effects& out);
+  void take_own(Now now, const RunKey& run, const Shared<JobRequest>& request, Effects& out, Duration waited = {});
 
   // --- What the planner decided.
   void start(Now now, const RunKey& run, const Allocation& allocation, Effects& out);
@@ -178,7 +182,6 @@ class Host {
   void answer_award(Now now, Run& run, Effects& out);
   void say_accepted(Now now, Run& run, Effects& out);
   void say_end(const Run& run, Effects& out);
-  void say_progress(Now now, const Run& run, Effects& out) const;
 
   void revoke_waiting(Now now, Run& run, Effects& out);
   bool end_if_forgotten(Now now, Run& run, Effects& out);

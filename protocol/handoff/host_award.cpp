@@ -63,6 +63,7 @@ void Host::accept(Now now, const SiteName& from, const AwardTask& task, Effects&
       .key = task.run, .origin = from, .state = RunState::accepted, .request = task.request, .accepted_at = now.wall};
   run.since = now.instant;
   run.queued_at = now.instant;
+  run.waited = task.waited;
   run.inputs_ready = task.request->bundle_bytes == 0;
   out.persist.emplace_back(PutRunPayload{task.run, task.payload});
   save(run, out);
@@ -72,11 +73,12 @@ void Host::accept(Now now, const SiteName& from, const AwardTask& task, Effects&
   touch(task.run, task.bid);
 }
 
-void Host::take_own(Now now, const RunKey& key, const Shared<JobRequest>& request, Effects& out) {
+void Host::take_own(Now now, const RunKey& key, const Shared<JobRequest>& request, Effects& out, Duration waited) {
   auto& run = runs_[key];
   run.record = {.key = key, .origin = self_, .state = RunState::confirmed, .request = request, .accepted_at = now.wall};
   run.since = now.instant;
   run.queued_at = now.instant;
+  run.waited = waited;
   run.inputs_ready = !request->has_inputs(true);
   save(run, out);
   if (!run.inputs_ready) fetch_inputs(run, out);

@@ -18,7 +18,9 @@ Market::Market(SiteName self, MarketOptions options, const Score& score, Capacit
       last_call_{rng_.next() >> 1} {}
 
 void Market::place(Now now, const PlaceOrder& order) {
-  book_.put(order);
+  auto& group = book_.put(order);
+  if (order.waits_at_home)
+    group.compare_at = now.instant + (order.just_compared ? options_.compare_again : Duration{0});
   if (!look_again_at_) look_again_at_ = now.instant + options_.look_again;
 }
 

@@ -124,6 +124,9 @@ class Market {
   // market_scan.cpp: when to ask, and for which of the waiting jobs.
   void scan_waiting(Now now, Effects& out);
   bool may_ask(Instant now, const OrderGroup& group) const;
+  bool shows_room(Instant now, const OrderGroup& group, const CapacityView::Site& site) const;
+  void keep_those_with_room(Instant now, const OrderGroup& group, Survey& survey) const;
+  void keep_enough(Survey& survey, std::size_t jobs, std::size_t spare) const;
   void ask_for(Now now, OrderGroup& group, Effects& out);
   void stay(Now now, OrderGroup& group, Call call, Survey found);
   std::vector<JobId> who_could_gain(Instant now, const OrderGroup& group, const Survey& survey, double& total_max);
@@ -152,7 +155,7 @@ class Market {
   };
   void close(Now now, CallId id, Effects& out);
   std::vector<Standing> standings(Instant now, const Call& call, double reference_tflops) const;
-  Standing* best_for(Instant now, const JobId& job, std::vector<Standing>& standings) const;
+  Standing* best_for(Instant now, const JobId& job, bool only_at_once, std::vector<Standing>& standings) const;
   std::vector<Taken> choose(Instant now, const Call& call, const OrderGroup& group, std::vector<Standing>& bids,
                             double reference_tflops);
   static HomeOffer promise_of(Instant now, const Standing& standing);
@@ -180,7 +183,7 @@ class Market {
   CallId last_call_;
   std::uint64_t news_ = 0;           // counts improvements of the picture
   std::size_t groups_to_visit_ = 0;  // left of this scan over the waiting
-  GroupId scan_at_ = 0;
+  OrderBook::Turn scan_at_{Instant::min(), 0};
   std::set<std::pair<Instant, GroupId>> retries_;  // after calls that left somebody waiting
   Instant scan_next_ = Instant::min();
   std::optional<Instant> look_again_at_;

@@ -37,6 +37,10 @@ void Market::close(Now now, CallId id, Effects& out) {
   const auto reference = reference_of(call);
   auto bids = standings(now.instant, call, reference);
   if (auto* group = book_.group(call.group)) {
+    for (const auto& asked : call.asked) {
+      if (asked.decline || (asked.bid && asked.bid->earliest_start > Duration{0}))
+        group->asked_in_vain[asked.site] = now.instant;
+    }
     const auto awards = choose(now.instant, call, *group, bids, reference);
     group->explanation = explain(now, call, bids, reference, how_of(now.instant, call, bids));
     if (awards.size() == call.jobs.size()) {
@@ -59,7 +63,7 @@ std::vector<Market::Taken> Market::choose(Instant now, const Call& call, const O
   for (const auto& job : call.jobs) {
     const auto* entry = book_.find(job);
     if (entry == nullptr || entry->group != group.id) continue;  // it wants no place any more, or another one
-    auto* best = best_for(now, job, bids);
+    auto* best = best_for(now, job, entry->at_home && view_.moves_of(job) + 1 >= options_.moves_max, bids);
     if (best == nullptr) continue;
     if (group.can_stay) {
       const auto home = home_total(now, group, job, reference_tflops);
@@ -84,6 +88,7 @@ HomeOffer Market::promise_of(Instant now, const Standing& standing) {
 void Market::decide(Instant now, const Call& call, OrderGroup& group, const std::vector<Taken>& awards) {
   const auto explanation = group.explanation;
   const bool can_stay = group.can_stay;
+  const auto order = group.order;
   for (const auto& award : awards) {  // the group may be gone with its last job
     const auto& asked = *award.of->asked;
     const auto& store = asked.bid->store;
@@ -95,6 +100,7 @@ void Market::decide(Instant now, const Call& call, OrderGroup& group, const std:
                          .promise = promise_of(now, *award.of),
                          .was_at_home = book_.find(award.job)->at_home,
                          .explanation = explanation});
+    verdicts_.back().promise.order = order;
     ++awards_[award.job];
     book_.erase(award.job);
   }
@@ -147,9 +153,11 @@ std::vector<Market::Standing> Market::standings(Instant now, const Call& call, d
   return standings;
 }
 
-Market::Standing* Market::best_for(Instant now, const JobId& job, std::vector<Standing>& standings) const {
+Market::Standing* Market::best_for(Instant now, const JobId& job, bool only_at_once,
+                                   std::vector<Standing>& standings) const {
   for (auto& standing : standings) {
     if (standing.used >= standing.asked->bid->bids.size()) continue;
+    if (only_at_once && standing.asked->bid->earliest_start > Duration{0}) continue;
     if (!passing_over_.passes_over(now, standing.asked->site, job)) return &standing;
   }
   return nullptr;

@@ -57,7 +57,8 @@ OrderGroup* Market::next_to_look_at(Instant now) {
   if (groups_to_visit_ == 0) return nullptr;
   --groups_to_visit_;
   auto* group = book_.group_after(scan_at_);
-  if (group != nullptr) scan_at_ = group->id;
+  scan_at_ = group != nullptr && groups_to_visit_ > 0 ? OrderBook::Turn{group->order, group->id}
+                                                      : OrderBook::Turn{Instant::min(), 0};
   return group;
 }
 
@@ -69,16 +70,55 @@ void Market::retry_later(Instant now, OrderGroup& group) {
   retries_.emplace(*group.retry_at, group.id);
 }
 
+// A site that had none after all is asked again when it has told something new, or after a long pause.
+bool Market::shows_room(Instant now, const OrderGroup& group, const CapacityView::Site& site) const {
+  const auto has_units = [](const PoolDigest& pool) { return pool.units_free > 0; };
+  if (!site.digest || std::none_of(site.digest->pools.begin(), site.digest->pools.end(), has_units)) return false;
+  const auto asked = group.asked_in_vain.find(site.record.site);
+  if (asked != group.asked_in_vain.end() && asked->second >= site.digest_at &&
+      now < asked->second + options_.compare_again)
+    return false;
+  const auto outlooks = capacity_.outlooks(site, *group.request, now);
+  return std::any_of(outlooks.begin(), outlooks.end(), [](const Outlook& outlook) { return outlook.at_once > 0; });
+}
+
+void Market::keep_those_with_room(Instant now, const OrderGroup& group, Survey& survey) const {
+  std::erase_if(survey.candidates, [&](const Candidate& candidate) {
+    if (shows_room(now, group, *capacity_.find(candidate.option.site))) return false;
+    leave_out(survey, {.site = candidate.option.site, .reason = ReasonCode::no_gain_expected});
+    return true;
+  });
+}
+
+// Of candidates that are in order: those that have room for all jobs, and `spare` more.
+void Market::keep_enough(Survey& survey, std::size_t jobs, std::size_t spare) const {
+  auto& candidates = survey.candidates;
+  std::size_t needed = 0;
+  for (std::uint64_t room = 0; needed < candidates.size() && room < jobs; ++needed)
+    room += candidates[needed].outlook.at_once;
+  for (; candidates.size() > needed + spare; candidates.pop_back())
+    leave_out(survey, {.site = candidates.back().option.site, .reason = ReasonCode::others_better});
+}
+
 // Opens a call for those of the group who could gain by it; the fresh ones who could not get their verdict.
 void Market::ask_for(Now now, OrderGroup& group, Effects& out) {
+  const bool wants_room = group.can_stay && group.fresh.empty() && now.instant < group.compare_at;
+  const auto has_room = [&](const auto& site) { return shows_room(now.instant, group, site.second); };
+  if (wants_room && std::none_of(capacity_.sites().begin(), capacity_.sites().end(), has_room)) return;
+  if (!wants_room) group.compare_at = now.instant + options_.compare_again * (1 << std::min(group.comparisons++, 4u));
   const auto* sole_job =
       group.size() > 1 ? nullptr : &(group.fresh.empty() ? group.waiting : group.fresh).begin()->second;
   auto found = survey(now.instant, *group.request, group.home, sole_job);
+  if (wants_room) keep_those_with_room(now.instant, group, found);
   double total_max = no_limit;
   Call call{.group = group.id, .request = group.request, .home = group.home};
   call.jobs = who_could_gain(now.instant, group, found, total_max);
   if (call.jobs.empty()) return stay(now, group, std::move(call), std::move(found));
-  keep_best(found, options_.fanout, total_max);
+  const bool compares_again = group.can_stay && group.fresh.empty() && !wants_room;
+  keep_best(found, compares_again ? std::min<std::size_t>(options_.fanout, 4) : options_.fanout, total_max);
+  // Only a bid tells a guest's price. A job without a home has nowhere to wait if the few decline.
+  if (group.can_stay && group.request->wishes.prefer != Prefer::cheapest)
+    keep_enough(found, call.jobs.size(), group.pause > options_.call_interval ? options_.fanout : wants_room ? 0 : 1);
   const std::set<JobId> asked_for(call.jobs.begin(), call.jobs.end());
   const bool full = call.jobs.size() >= limits::bids_per_call_max && book_.find(call.jobs.back())->is_fresh;
   group.asked_at = now.instant;
@@ -111,8 +151,11 @@ std::vector<JobId> Market::who_could_gain(Instant now, const OrderGroup& group, 
   if (survey.candidates.empty()) return jobs;
   double best = no_limit;
   for (const auto& candidate : survey.candidates) best = std::min(best, candidate.total);
+  const bool has_room = std::any_of(survey.candidates.begin(), survey.candidates.end(),
+                                    [](const Candidate& each) { return each.outlook.at_once > 0; });
   double worst_at_home = -no_limit;
   const auto consider = [&](const JobId& job) {
+    if (book_.find(job)->at_home && view_.moves_of(job) + (has_room ? 0 : 1) >= options_.moves_max) return;
     const auto home = group.can_stay ? home_total(now, group, job, survey.reference_tflops) : no_limit;
     if (!home || *home - margin_seconds(job) <= best) return;
     worst_at_home = std::max(worst_at_home, *home - margin_seconds(job));

@@ -39,6 +39,9 @@ struct MarketOptions {
   Duration margin = std::chrono::seconds(3);
   std::uint32_t margin_doublings_max = 10;
 
+  // How often a job is taken out of a queue for another one. The last time only for a start at once.
+  std::uint32_t moves_max = 2;
+
   // --- How often it is asked again for those who wait.
 
   // Between two calls for equal jobs, when gossip tells of something better. Sane: 100 ms–1 min.
@@ -47,6 +50,9 @@ struct MarketOptions {
   Duration call_interval_max = std::chrono::seconds(30);
   // Jobs that wait are looked at again after this even if gossip told nothing. Sane: 5 s–10 min.
   Duration look_again = std::chrono::seconds(30);
+  // Jobs that wait in a queue ask only for free units, but after this pause for promises too. It doubles each time, up
+  // to 16 times this. Sane: 1–30 min.
+  Duration compare_again = std::chrono::minutes(10);
 
   // --- Work within one tick.
 

@@ -51,6 +51,8 @@ OrderGroup& OrderBook::group_for(const PlaceOrder& order) {
   group.request = order.request;
   group.can_stay = can_stay;
   group.home_site = home;
+  if (order.home) group.order = order.home->order;
+  turns_.emplace(group.order, id);
   by_hash_.emplace(hash, id);
   return group;
 }
@@ -77,6 +79,7 @@ void OrderBook::drop_if_empty(OrderGroup& group) {
     break;
   }
   unasked_.erase(group.id);
+  turns_.erase({group.order, group.id});
   groups_.erase(group.id);
 }
 
@@ -114,11 +117,10 @@ OrderGroup* OrderBook::group(GroupId id) {
   return found == groups_.end() ? nullptr : &found->second;
 }
 
-OrderGroup* OrderBook::group_after(GroupId id) {
-  if (groups_.empty()) return nullptr;
-  auto found = groups_.upper_bound(id);
-  if (found == groups_.end()) found = groups_.begin();
-  return &found->second;
+OrderGroup* OrderBook::group_after(const Turn& turn) {
+  if (turns_.empty()) return nullptr;
+  const auto found = turns_.upper_bound(turn);
+  return group((found == turns_.end() ? turns_.begin() : found)->second);
 }
 
 }  // namespace hansa

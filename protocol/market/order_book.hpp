@@ -30,6 +30,7 @@ struct HomeOffer {
   double tflops = 0;  // of the whole shape; 0: unknown
   double price_per_hour = 0;
   std::size_t preference = 0;
+  Instant order{};  // in the line of this site
 };
 
 struct PlaceOrder {
@@ -37,6 +38,7 @@ struct PlaceOrder {
   Shared<JobRequest> request;
   std::optional<HomeOffer> home;  // nothing: this site can't or may not run it
   bool waits_at_home = false;     // it is in the queue there already
+  bool just_compared = false;     // and that was the best promise a moment ago
 };
 
 using GroupId = std::uint64_t;
@@ -46,17 +48,21 @@ using OrderLine = absl::btree_map<OrderNumber, JobId>;  // a B-tree takes half o
 struct OrderGroup {
   GroupId id = 0;
   Shared<JobRequest> request;
-  bool can_stay = false;              // this site could run them
-  SiteName home_site;                 // where they could stay; empty: this site
-  std::optional<HomeOffer> home;      // as last told; `start` of a waiting job is asked for anew
-  OrderLine waiting;                  // at home, or nowhere because nobody has them yet
-  OrderLine fresh;                    // want a verdict now
-  std::optional<CallId> call;         // the one that is open for them
-  Instant asked_at = Instant::min();  // the last call
-  Duration pause{0};                  // until the next without better news
-  std::optional<Instant> retry_at;    // when the pause is over
-  std::uint64_t news_seen = 0;        // the state of gossip that the last call knew
-  SharedExplanation explanation;      // of the last choice
+  bool can_stay = false;                // this site could run them
+  SiteName home_site;                   // where they could stay; empty: this site
+  std::optional<HomeOffer> home;        // as last told; `start` of a waiting job is asked for anew
+  OrderLine waiting;                    // at home, or nowhere because nobody has them yet
+  OrderLine fresh;                      // want a verdict now
+  std::optional<CallId> call;           // the one that is open for them
+  Instant asked_at = Instant::min();    // the last call
+  Duration pause{0};                    // until the next without better news
+  std::optional<Instant> retry_at;      // when the pause is over
+  std::uint64_t news_seen = 0;          // the state of gossip that the last call knew
+  SharedExplanation explanation;        // of the last choice
+  Instant order{};                      // the earliest group asks first for what becomes free
+  Instant compare_at = Instant::min();  // when promises are asked for again
+  std::uint32_t comparisons = 0;
+  std::map<SiteName, Instant> asked_in_vain;  // though their digests showed room, and when
 
   std::size_t size() const { return waiting.size() + fresh.size(); }
 };
@@ -78,8 +84,9 @@ class OrderBook {
 
   const Entry* find(const JobId& job) const;
   OrderGroup* group(GroupId id);
-  // The group after this one in a fixed order, to walk them all in turns.
-  OrderGroup* group_after(GroupId id);
+  // The group after this place, in a circle, to walk them all in turns.
+  using Turn = std::pair<Instant, GroupId>;
+  OrderGroup* group_after(const Turn& turn);
   std::size_t group_count() const { return groups_.size(); }
   std::size_t job_count() const { return entries_.size(); }
   // Groups with fresh jobs and no open call.
@@ -96,6 +103,7 @@ class OrderBook {
   std::map<GroupId, OrderGroup> groups_;
   std::unordered_multimap<std::uint64_t, GroupId> by_hash_;  // looked up only, never walked
   std::set<GroupId> unasked_;
+  std::set<Turn> turns_;
   GroupId last_group_ = 0;
   OrderNumber last_number_ = 0;
 };

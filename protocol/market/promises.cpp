@@ -27,6 +27,22 @@ void Promises::made(Instant now, const JobId& job, const HomeOffer& offer) {
   timers_.set(job, due(promise));
 }
 
+void Promises::expects(const JobId& job, const SiteName& site, Instant start) {
+  if (auto* promise = find(job, site)) promise->expected = start;
+}
+
+std::optional<HomeOffer> Promises::waiting(Instant now, const JobId& job) const {
+  const auto found = promises_.find(job);
+  if (found == promises_.end() || found->second.started) return std::nullopt;
+  const auto& promise = found->second;
+  auto offer = overdue(now, job);
+  if (!offer && promise.expected == Instant::min()) return std::nullopt;
+  const auto start = std::max(promise.expected, offer ? offer->start : now);
+  offer = promise.offer;
+  offer->start = start;
+  return offer;
+}
+
 void Promises::staging(const JobId& job, const SiteName& site) {
   auto* promise = find(job, site);
   if (!promise || promise->staging || promise->started || promise->overdue) return;

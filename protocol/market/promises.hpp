@@ -36,7 +36,8 @@ class Promises {
 
   // An award to offer.site, whose run should start by offer.start.
   void made(Instant now, const JobId& job, const HomeOffer& offer);
-  // Its host says: files are under way; it started at `at`.
+  // Its host says: it is queued and may start then; files are under way; it started at `at`.
+  void expects(const JobId& job, const SiteName& site, Instant start);
   void staging(const JobId& job, const SiteName& site);
   void started(Instant now, const JobId& job, const SiteName& site, Instant at);
   // The run came to its end there; or it did not, and `lost` was in vain.
@@ -51,6 +52,8 @@ class Promises {
   // Where a job waits longer than was promised; `start` is when it may be expected there by now, for all at one host
   // the same.
   std::optional<HomeOffer> overdue(Instant now, const JobId& job) const;
+  // Where a job waits, overdue or not.
+  std::optional<HomeOffer> waiting(Instant now, const JobId& job) const;
   // Jobs to look at again because they are overdue. Those of hosts that are not heard of are left for later.
   template <class Hears>
   std::vector<JobId> take_overdue(Instant now, Hears hears_of) {
@@ -69,7 +72,8 @@ class Promises {
   struct Promise {
     HomeOffer offer;
     Instant made;
-    Instant counted;  // what it cost is told up to here
+    Instant counted;                    // what it cost is told up to here
+    Instant expected = Instant::min();  // as its host said last
     bool overdue = false;
     bool staging = false;
     bool started = false;

@@ -29,6 +29,8 @@ class MarketView {
   // there no more.
   // Of equal jobs the one that was placed first is expected no later than the others.
   virtual std::optional<Instant> home_start(const JobId& job, Instant now) = 0;
+  // How often it was taken out of a queue for another one.
+  virtual std::uint32_t moves_of(const JobId&) const { return 0; }
   // What promises of this peer cost this site on average (reputation.hpp).
   virtual Duration expected_delay(const SiteName&, Instant) const { return Duration{0}; }
   // Why this site's operator keeps the job from leaving for there; nothing when it may.

@@ -73,7 +73,8 @@ bool Membership::hear_digest(Instant now, const SiteName& from, const SignedDige
   const auto& site = digest.value.site;
   if (site == self_) return true;
   const auto* member = view_.find(site);
-  const bool old_news = member && !member->digest && source == Source::summary;
+  const bool old_news =
+      (member && !member->digest && source == Source::summary) || (source == Source::told_to_all && site == from);
   const auto heard = view_.learn(now, digest);
   if (heard == Heard::forged) note_forgery(from);
   if (heard == Heard::news) {

@@ -48,6 +48,19 @@ void Membership::publish(CapacityDigest digest) {
   if (own_.spoken()) tell_own_digest();
 }
 
+// While other news spreads, views differ.
+void Membership::publish(CapacityDigest digest, const std::set<SiteName>& links, Effects& out) {
+  const bool is_settled = running_ && own_.spoken() && queue_.empty() && view_.reachable() > 0;
+  if (!is_settled || view_.reachable() > options_.direct_members_max) return publish(std::move(digest));
+  const auto members = reachable_members();
+  if (!std::includes(links.begin(), links.end(), members.begin(), members.end())) return publish(std::move(digest));
+  own_.set_digest(std::move(digest));
+  if (!own_.digest()) return;
+  out.send.reserve(out.send.size() + members.size());
+  for (const auto& site : members)
+    out.send.push_back({site, GossipPush{.gossip = {.digests = {*own_.digest()}}, .to_all = true}});
+}
+
 void Membership::start(const Now& now, Effects& out) {
   running_ = true;
   // Sites that start together, as after a power cut, must not probe in step for ever.
@@ -79,6 +92,7 @@ bool Membership::admit(const Now& now, const SiteName& from, Effects& out) {
     ++counters_.strangers_total;
     return false;
   }
+  if (from == lost_link_) lost_link_ = {};
   notice_pause(now.instant);
   if (isolation_.heard(now.instant)) {
     events_.emplace_back(IsolationChanged{false});
@@ -147,7 +161,7 @@ void Membership::push_gossip(Instant now, Effects& out) {
     ++pushed;
   }
   // What is left can't be told to these few; it rides on probes and answers.
-  if (pushed == 0) next_gossip_at_ = now + options_.period;
+  if (pushed == 0) next_gossip_at_ = now + 4 * options_.gossip_every;
 }
 
 void Membership::check_isolation(Instant now) {

@@ -57,6 +57,8 @@ class Membership {
   void set_own_record(SiteRecord record);
   // A meaningful change of capacity, to be gossiped. Incarnation, version and signature are filled in here.
   void publish(CapacityDigest digest);
+  // The same, but straight to each member where `links` reach them all: that takes an eighth of the bytes.
+  void publish(CapacityDigest digest, const std::set<SiteName>& links, Effects& out);
   // Persists the first incarnation; nothing is said of this site until that is on disk.
   void start(const Now& now, Effects& out);
   // Goodbye: others see `left` at once. Nothing is answered afterwards.
@@ -72,6 +74,8 @@ class Membership {
   void step(const Now& now, const SiteName& from, const PushPull& ask, Effects& out);
   void step(const Now& now, const SiteName& from, const PushPullAnswer& answer, Effects& out);
   void step(const Now& now, const SiteName& from, const GossipPush& push, Effects& out);
+  // Its connection broke: it is probed next, through others at once.
+  void link_lost(const SiteName& site) { lost_link_ = site; }
   void tick(const Now& now, Effects& out);
   std::optional<Instant> deadline() const;
 
@@ -102,7 +106,7 @@ class Membership {
 
  private:
   // Where gossip came from: what everybody is being told now, or a whole view, which may be an old one.
-  enum class Source : std::uint8_t { news, summary };
+  enum class Source : std::uint8_t { news, summary, told_to_all };
 
   // membership.cpp
   bool admit(const Now& now, const SiteName& from, Effects& out);
@@ -178,6 +182,7 @@ class Membership {
   std::map<SiteName, Suspicion> suspicions_;
 
   ProbeRound round_;
+  SiteName lost_link_;
   std::optional<ProbeInFlight> probe_;
   LateAnswers late_answers_;
   Relays relays_;

@@ -18,7 +18,9 @@ void Membership::continue_probe(Instant now, Effects& out) {
 }
 
 void Membership::start_probe(Instant now, Effects& out) {
-  const auto target = round_.next(view_, rng_);
+  const auto* lost = view_.find(std::exchange(lost_link_, {}));
+  const bool is_urgent = lost != nullptr && lost->reachable();
+  const auto target = is_urgent ? std::optional(lost->site()) : round_.next(view_, rng_);
   if (!target) {
     next_probe_at_ = now + options_.period;
     return;
@@ -26,7 +28,7 @@ void Membership::start_probe(Instant now, Effects& out) {
   // An isolated site accuses nobody, so it can afford to look for its peers at full pace.
   const auto stretch = [&](Duration duration) { return isolated() ? duration : health_.stretch(duration); };
   const auto sequence = send_probe(*target, out);
-  const auto help_at = now + stretch(patience_with(*view_.find(*target)));
+  const auto help_at = is_urgent ? now : now + stretch(patience_with(*view_.find(*target)));
   probe_ = ProbeInFlight{.target = *target,
                          .sequence = sequence,
                          .sent_at = now,

@@ -24,7 +24,7 @@ struct MembershipOptions {
   // sick site accuses others later, and detects later. 0 (off) – 10.
   std::uint32_t local_health_max = 8;
 
-  // A suspicion that everybody shares lasts suspicion_periods × max(1, log10 n) periods. Raised: fewer false failures,
+  // A suspicion that everybody shares lasts suspicion_periods × max(1, log32 n) periods. Raised: fewer false failures,
   // later detection. 3 – 8; must be longer than isolated_after.
   double suspicion_periods = 4;
   // A suspicion that nobody confirms lasts this many times longer. Raised: a site that alone can't reach a member does
@@ -40,6 +40,8 @@ struct MembershipOptions {
   // spread, fewer messages. The items' bytes don't depend on either: λ counts them. period/10 – period; 1 – 4.
   Duration gossip_every = period / 4;
   std::uint32_t gossip_fanout = 3;
+  // Up to so many members, a site sends its digest to each of them itself. Raised: larger bursts. 0 – 500.
+  std::size_t direct_members_max = 128;
   // Gossip in one message. Raised: faster bursts, longer frames before a probe's answer. 500 – 8,000.
   std::size_t message_bytes_max = 1'200;
 

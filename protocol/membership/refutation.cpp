@@ -64,7 +64,7 @@ void Membership::step(const Now& now, const SiteName& from, const GossipPush& pu
     next_gossip_at_ = now.instant;
     return;
   }
-  if (admit(now, from, out)) hear(now, from, push.gossip, Source::news, out);
+  if (admit(now, from, out)) hear(now, from, push.gossip, push.to_all ? Source::told_to_all : Source::news, out);
 }
 
 }  // namespace hansa

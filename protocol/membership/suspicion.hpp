@@ -5,7 +5,7 @@
 //   timeout(c) = max(low, high − (high − low) · log(c + 1) / log(k + 1))
 //
 // with c confirmations beyond the first accuser and k the number that makes it shortest; low = suspicion_periods ·
-// max(1, log10 n) · period, high = suspicion_stretch · low. The same accuser twice counts once.
+// max(1, log32 n) · period, high = suspicion_stretch · low. The same accuser twice counts once.
 #pragma once
 
 #include <algorithm>
@@ -48,7 +48,7 @@ class Suspicion {
   void postpone(Duration by) { since_ += by; }
 
   static Duration shortest(std::size_t members, const MembershipOptions& options) {
-    const double nodes = std::max(1.0, std::log10(static_cast<double>(std::max<std::size_t>(members, 1))));
+    const double nodes = std::max(1.0, std::log2(static_cast<double>(std::max<std::size_t>(members, 1))) / 5);
     return scale(options.period, options.suspicion_periods * nodes);
   }
 

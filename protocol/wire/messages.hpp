@@ -14,6 +14,7 @@
 #include "hansa/types/ids.hpp"
 #include "hansa/types/job.hpp"
 #include "hansa/types/one_of.hpp"
+#include "hansa/types/queue_facts.hpp"
 #include "hansa/types/records.hpp"
 #include "hansa/types/site.hpp"
 #include "hansa/types/trust.hpp"
@@ -125,8 +126,9 @@ struct PushPullAnswer {
 struct GossipPush {
   static constexpr std::uint8_t tag = 8;
   Gossip gossip;
+  bool to_all = false;  // its sender tells every member its own digest: nobody passes that on
 
-  HANSA_FIELDS(gossip)
+  HANSA_FIELDS(gossip, to_all)
   bool operator==(const GossipPush&) const = default;
 };
 
@@ -240,8 +242,9 @@ struct AwardTask {
   RunKey run;
   Shared<JobRequest> request;
   EncodedPayload payload;  // attached by the shell on its way out; empty within the brain
+  Duration waited{0};      // in other queues: it keeps its place in line
 
-  HANSA_FIELDS(bid, run, request, payload)
+  HANSA_FIELDS(bid, run, request, payload, waited)
   bool operator==(const AwardTask&) const = default;
 };
 
@@ -291,8 +294,9 @@ struct Progress {
   std::uint64_t staged_bytes = 0;
   Rare<CheckpointState> checkpoint;  // the newest whole state that the run has written
   std::string batch_reason = {};     // while starting: why it waits in the host's batch system; empty: it does not
+  QueueFacts queue = {};             // while queued
 
-  HANSA_FIELDS(run, phase, since, expected_start, where, staged_bytes, checkpoint, batch_reason)
+  HANSA_FIELDS(run, phase, since, expected_start, where, staged_bytes, checkpoint, batch_reason, queue)
   bool operator==(const Progress&) const = default;
 };
 

@@ -161,7 +161,11 @@ Json job_list_json(const JobList& list) {
 Json why_json(const Why& why) {
   auto note = Json::parse(why.note, nullptr, false);
   if (note.is_discarded()) note = why.note.empty() ? Json() : Json(why.note);
-  return {{"job", job_json(why.job)}, {"note", std::move(note)}};
+  return {{"job", job_json(why.job)},
+          {"note", std::move(note)},
+          {"queue", to_text(why.job.queue)},
+          {"queue_code", to_word(why.job.queue.code)},
+          {"queue_values", reason_values_json(why.job.queue)}};
 }
 
 Json quote_json(const Quote& quote) {

@@ -176,8 +176,8 @@ Json event_json(const FederationEvent& event) {
           {"at", time_json(event.at)},
           {"job", event.job.empty() ? Json() : Json(event.job)},
           {"site", event.site.empty() ? Json() : Json(event.site.value)},
-          {"text", event.text},
-          {"user", event.user.empty() ? Json() : Json(event.user)}};
+          {"user", event.user.empty() ? Json() : Json(event.user)},
+          {"text", event.text}};
 }
 
 }  // namespace hansa::gateway

@@ -25,7 +25,9 @@ target_link_libraries(hansa-tls PRIVATE hansa_tls_pipe)
 pkg_check_modules(CURSES REQUIRED IMPORTED_TARGET ncursesw)
 add_executable(hansa-top hansa_top.cpp)  # beside hansa, which starts it for `hansa top`
 target_link_libraries(hansa-top PRIVATE hansa_client PkgConfig::CURSES)
-add_dependencies(hansa hansa-init hansa-tls hansa-top)
+add_executable(hansa-simulate hansa_simulate.cpp)  # likewise
+target_link_libraries(hansa-simulate PRIVATE hansa_replay)
+add_dependencies(hansa hansa-init hansa-tls hansa-top hansa-simulate)
 file(MAKE_DIRECTORY ${CMAKE_RUNTIME_OUTPUT_DIRECTORY}/slurm)
 foreach(name IN LISTS slurm_commands)  # Slurm's commands: the same program by other names
   add_custom_command(TARGET hansa POST_BUILD

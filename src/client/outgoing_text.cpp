@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <nlohmann/json.hpp>
 
+#include "hansa/types/hex.hpp"
 #include "hansa/types/utf8.hpp"
 #include "src/client/sbatch_table.hpp"
 
@@ -98,10 +99,6 @@ Error not_utf8(const BadText& bad, const Args* command_line) {
   const auto line = 1 + std::count(bad.text.begin(), bad.text.begin() + static_cast<std::ptrdiff_t>(wrong), '\n');
   return usage_error(field + " is not UTF-8 in line " + std::to_string(line) + ": " + shown +
                      ": save the file as UTF-8");
-}
-
-int hex_digit(char c) {
-  return c >= '0' && c <= '9' ? c - '0' : c >= 'A' && c <= 'F' ? c - 'A' + 10 : -1;
 }
 
 }  // namespace

@@ -107,6 +107,8 @@ Outcome run_why(Context& context, const Args& args) {
         (text_of(job, "reason").empty() ? "" : " (" + text_of(job, "reason") + ")") +
         (host.empty() ? "" : " at " + host) + "\n");
   if (const auto next = text_of(job, "next"); !next.empty()) print(translated("next: ") + next + "\n");
+  if (const auto queue = text_of(*answer, "queue"); !queue.empty())
+    print(translated("may start") + ": " + show_time(text_of(job, "expected_start")) + "; " + queue + "\n");
   if (const auto checkpoint = checkpoint_text(job); !checkpoint.empty())
     print(translated("checkpoint: ") + checkpoint + "\n");
   for (const auto& line : MissingFiles(job).lines()) print(translated("missing: ") + line + "\n");

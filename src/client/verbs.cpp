@@ -8,9 +8,11 @@
 
 #include "src/client/aliases.hpp"
 #include "src/client/formats.hpp"
+#include "src/client/helper.hpp"
 #include "src/client/init_options.hpp"
 #include "src/client/language.hpp"
 #include "src/client/problem.hpp"
+#include "src/client/simulate_options.hpp"
 #include "src/client/submit_form.hpp"
 #include "src/client/table.hpp"
 #include "src/client/text_width.hpp"
@@ -154,6 +156,10 @@ constexpr std::string_view submit_further =
     "--output GLOB names files to bring back; in #SBATCH lines --output FILE names the stdout file, as in\n"
     "Slurm.\n";
 
+Outcome run_simulate(Context& context, const Args&) {
+  return run_helper(context.all, "hansa-simulate");
+}
+
 const Verb all_verbs[] = {
     {"submit",
      "submit a job",
@@ -217,6 +223,10 @@ const Verb all_verbs[] = {
      "From another machine: ssh -t -L 7781:127.0.0.1:7781 HOST hansa web --no-open --port 7781\n"},
     {"top", "watch sites and jobs in the terminal", "", "  hansa top\n", plain_options, run_top, Words::anywhere,
      "Keys: q quits, Tab shows only jobs or only sites, m only your own jobs; arrows and Page Down scroll.\n"},
+    {"simulate", "replay a trace of jobs: what would a federation have saved?", "--jobs FILE [options]",
+     "  hansa simulate --jobs jobs.csv --capacity sites.csv --repeat 5 --report report.html\n"
+     "  hansa simulate --jobs ours=sacct.txt --capacity ours=sinfo.txt --capacity live\n",
+     simulate_options, run_simulate},
     {"version", "show the versions of this command and of the daemon", "", "  hansa version\n", json_options,
      run_version},
     {"init", "create a site in a folder (operators)",

@@ -46,8 +46,10 @@ std::vector<Setting> tuning_settings() {
 
       duration_setting<Milliseconds>({"link", "handshake_ms", "The time limit for the handshake of a new connection."},
                                      HANSA_AT(link.handshake), Milliseconds(100), Milliseconds(60'000)),
-      duration_setting<Milliseconds>({"link", "heartbeat_ms", "The interval between heartbeats on an idle connection."},
-                                     HANSA_AT(link.heartbeat), Milliseconds(50), Milliseconds(60'000)),
+      duration_setting<Milliseconds>(
+          {"link", "heartbeat_ms",
+           "The interval between heartbeats on an idle connection; it grows with the number of peers."},
+          HANSA_AT(link.heartbeat), Milliseconds(50), Milliseconds(60'000)),
       duration_setting<Milliseconds>({"link", "silence_max_ms", "A connection that is silent for this long is closed."},
                                      HANSA_AT(link.silence_max), Milliseconds(100), Milliseconds(600'000)),
       number_setting({"link", "protocol_max",
@@ -55,15 +57,21 @@ std::vector<Setting> tuning_settings() {
                       "newest that both know. Lower this to hold back a new version until every site has it."},
                      HANSA_AT(link.protocol_max), spoken_versions.oldest, spoken_versions.newest),
 
-      text_setting({"placement", "score", "How bids are compared; hansa-sim shows the effect of each score."},
+      text_setting(
+          {"placement", "order",
+           "The order of this site's queue. short-first: jobs that are expected to be short may pass others, within a "
+           "bound. fifo: by arrival. Under Slurm, Slurm's order holds."},
+          HANSA_AT(placement.order), "one of short-first, fifo",
+          [](std::string_view text) { return text == "short-first" || text == "fifo"; }),
+      text_setting({"placement", "score", "How bids are compared; hansa simulate shows the effect of each score."},
                    HANSA_AT(placement.score), known_scores(), is_score),
       duration_setting<Milliseconds>(
           {"placement", "margin_ms",
            "A job moves to another site only if it would start there at least this much sooner, transfer included. A "
            "larger value keeps jobs at home; 0 moves them for no gain."},
           HANSA_AT(placement.margin), Milliseconds(0), Milliseconds(86'400'000)),
-      number_setting({"placement", "fan_out", "How many sites are asked for bids."}, HANSA_AT(placement.fan_out), 1,
-                     64),
+      number_setting({"placement", "fan_out", "The most sites that are asked for bids at once."},
+                     HANSA_AT(placement.fan_out), 1, 64),
       duration_setting<Milliseconds>({"placement", "answer_by_ms",
                                       "How long to wait for bids. Allow at least three times the slowest round trip."},
                                      HANSA_AT(placement.answer_by), Milliseconds(10), Milliseconds(60'000)),

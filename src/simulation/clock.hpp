@@ -60,6 +60,7 @@ class SiteClock {
   }
   Instant true_time_of(Instant shown) const {
     if (shown <= now()) return timeline_.now();
+    if (ppm_ == 0) return since_ + (shown - shown_);  // also after the 100 days at which the product below overflows
     return std::max(since_ + Duration((shown - shown_).count() * million / (million + ppm_)),
                     timeline_.now() + Duration(1));
   }

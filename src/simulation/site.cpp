@@ -85,13 +85,18 @@ Duration SimSite::some_time(Duration min, Duration spread) {
   return min + Duration(static_cast<Duration::rep>(rng_.below(static_cast<std::uint64_t>(spread.count()) + 1)));
 }
 
+template <class What>
+void SimSite::note_briefly(const std::string& before, const What& what) {
+  if (options_.is_logged) note(before + brief(what));
+}
+
 // Adapters answer from threads of their own: a little later, and to this daemon only.
 template <class Event>
 void SimSite::soon(Event event) {
   if (!is_up()) return;
   clock_.after(options_.backend_delay, [this, life = life_, event = std::move(event)] {
     if (life != life_) return;
-    if constexpr (std::is_same_v<Event, BackendEvent>) note(brief(event));
+    if constexpr (std::is_same_v<Event, BackendEvent>) note_briefly("", event);
     dispatch([&](Now now, Effects& out) { controller_->step(now, event, out); });
     flush();
   });
@@ -104,7 +109,7 @@ void SimSite::start(const std::vector<KnownSite>& peers) {
   durable_ = {};
   greeted_ = false;
   armed_ = end_of_time;
-  auto planner = std::make_unique<EasyPlanner>(options_.pools);
+  auto planner = std::make_unique<EasyPlanner>(options_.pools, options_.planner);
   planner_ = planner.get();
   ControllerParts parts{.planner = std::move(planner),
                         .score = *find_score(default_score),
@@ -178,7 +183,7 @@ void SimSite::receive(const SiteName& from, const Message& message) {
     early_.insert_or_assign(from, message);
     return;
   }
-  if (!is_about_members(message)) note("<- " + from.value + " " + brief(message));
+  if (!is_about_members(message)) note_briefly("<- " + from.value + " ", message);
   dispatch([&](Now now, Effects& out) { controller_->step(now, from, message, out); });
   flush();
 }
@@ -222,10 +227,10 @@ void SimSite::flush() {
   while (!to_self_.empty()) {
     const auto message = std::move(to_self_.front());
     to_self_.pop_front();
-    note("<- itself " + brief(message.message));
+    note_briefly("<- itself ", message.message);
     dispatch([&](Now now, Effects& out) { controller_->step(now, name(), message.message, out); });
   }
-  if (const auto hello = controller_->hello(); hello && !greeted_) {
+  if (const auto hello = greeted_ ? std::nullopt : controller_->hello()) {
     greeted_ = true;
     for (const auto& peer : links_) around_.send(name(), peer, *hello);
     for (const auto& [peer, message] : std::exchange(early_, {})) receive(peer, message);
@@ -269,7 +274,7 @@ void SimSite::release(DurablePart part) {
   for (auto& command : part.backend) {
     clock_.after(options_.backend_delay, [this, life = life_, command = std::move(command)] {
       if (life != life_) return;
-      note(brief(command));
+      note_briefly("", command);
       machine_.perform(command);
     });
   }

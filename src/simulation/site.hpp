@@ -18,6 +18,7 @@
 #include "protocol/controller/controller.hpp"
 #include "protocol/copies/restored_state.hpp"
 #include "protocol/perform.hpp"
+#include "src/scheduling/planner/options.hpp"
 #include "src/simulation/clock.hpp"
 #include "src/simulation/disk.hpp"
 #include "src/simulation/event_log.hpp"
@@ -55,6 +56,8 @@ struct SimSiteOptions {
   bool nameless_stores = false;
   // Gives the brain what most simulations do without: admission of sites, a policy.
   std::function<void(ControllerParts& parts)> equip = [](ControllerParts&) {};
+  EasyOptions planner{.short_first = true};
+  bool is_logged = true;
 };
 
 class SimSite;
@@ -128,7 +131,7 @@ class SimSite {
   const Disk& disk() const { return disk_; }
   const Machine& machine() const { return machine_; }
   const std::vector<Pool>& pools() const { return options_.pools; }
-  const Planner& planner() const { return *planner_; }
+  Planner& planner() const { return *planner_; }
   // Nothing waits for the disk.
   bool is_written() const { return durable_.is_clear(); }
   bool is_writing() const { return disk_.is_writing(); }
@@ -146,6 +149,8 @@ class SimSite {
   void flush();
   void arm();
   void note(const std::string& text) { around_.log.line(name().value + ": " + text); }
+  template <class What>
+  void note_briefly(const std::string& before, const What& what);
   template <class Event>
   void soon(Event event);
   Disk::Owner disk_owner();

@@ -183,6 +183,13 @@ constexpr ReasonTable english{{
     {ReasonCode::file_not_written, "can't be written to the submission folder: {error:words}"},
     {ReasonCode::file_conflict, "{path:words} was changed at home meanwhile: the job's copy is {copy:words}"},
     {ReasonCode::file_lost, "can't be fetched from {site}: {why:words}"},
+    {ReasonCode::queue_by_arrival, "jobs start in the order of their arrival"},
+    {ReasonCode::queue_short_first,
+     "short jobs go first: it is expected to run for {run_s:span}, so shorter ones that come within {yields_s:span} "
+     "after it may pass it"},
+    {ReasonCode::queue_protected, "it was moved to the front, because shorter jobs would have delayed it too long"},
+    {ReasonCode::estimate_by_limits, "its expected start rests on time limits"},
+    {ReasonCode::estimate_by_history, "its expected start rests on how long earlier jobs ran"},
     {ReasonCode::next_queued, "queued at {site} if that site accepts it; otherwise placed again"},
     {ReasonCode::next_release, "placed after hansa release {job}"},
     {ReasonCode::next_checkpoint,

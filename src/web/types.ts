@@ -64,6 +64,8 @@ export interface Bid extends Reasoned {
   chosen: boolean | number;
 }
 export interface Why {
+  queue_code?: string;
+  queue_values?: Values;
   job: Job;
   note: { at: number; how_code?: string; how_values?: Values; sites: (Bid & { start?: number })[] } | null;
 }

@@ -117,6 +117,7 @@ class World:
 
     def make(self, name, is_asked):
         site = Site(self.folder, name, [], SITES[name] + (["--http", f"127.0.0.1:{self.http_port}"] if is_asked else []))
+        site.show_all_jobs()
         site.enrol_port = free_port_pair()
         site.set("datasets", f'imagenet = "{self.folder}"')
         with open(site.config, encoding="utf-8") as file:

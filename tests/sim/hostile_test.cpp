@@ -73,7 +73,8 @@ TEST_F(HostileMember, CanSayOnlyOfItsOwnRunsThatTheyAreFinished) {
     return said;
   };
   plan.duration = seconds(30);
-  const auto jobs = submit(12);
+  auto jobs = submit(4, OnPartition::wait, {hai, lin});
+  for (const auto& job : submit(8)) jobs.push_back(job);
   pass(minutes(3));
   EXPECT_FALSE(others.empty());
   int completed = 0;

@@ -269,6 +269,7 @@ struct JobView {
   Shared<JobRequest> request;
   std::string machines{};                                  // host names, of a single job that runs at its home
   std::map<std::string_view, std::size_t> array_counts{};  // tasks by state, of an array as a whole
+  Reason queue{};                                          // what the order of its host's queue does with it
 };
 struct JobList {
   std::vector<JobView> jobs;

@@ -206,6 +206,11 @@ enum class ReasonCode : std::uint16_t {
   file_lost,
 
   // What will happen next.
+  queue_by_arrival,
+  queue_short_first,
+  queue_protected,
+  estimate_by_limits,
+  estimate_by_history,
   next_queued,
   next_release,
   next_checkpoint,

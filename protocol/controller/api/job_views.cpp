@@ -41,11 +41,23 @@ Reason reason_for(RunPhase phase, const std::string& batch_reason) {
   return ReasonCode::none;
 }
 
+Reason reason_of(const QueueFacts& facts) {
+  if (facts.expected_run <= Duration{0}) return {};
+  Reason reason = facts.is_protected ? ReasonCode::queue_protected : ReasonCode::queue_by_arrival;
+  if (facts.yields_for > Duration{0})
+    reason = {ReasonCode::queue_short_first, {{"run_s", facts.expected_run}, {"yields_s", facts.yields_for}}};
+  reason.add(facts.by_history ? ReasonCode::estimate_by_history : ReasonCode::estimate_by_limits);
+  return reason;
+}
+
 void fill_from_progress(Now now, const Origin::Job& job, JobView& view) {
   const auto& progress = **job.dealings->progress;
   view.reason = reason_for(progress.phase, progress.batch_reason);
   view.where = progress.where;
   view.age = now.instant - job.dealings->heard;
+  view.queue = reason_of(progress.queue);
+  if (progress.expected_start > view.age && progress.expected_start < forever)
+    view.expected_start = {now.wall.unix_ms + (progress.expected_start - view.age) / std::chrono::milliseconds(1)};
   if (progress.phase == RunPhase::staging) view.staged_bytes = progress.staged_bytes;
   if (progress.phase != RunPhase::running) return;
   const auto since = progress.since + (now.instant - job.dealings->heard);
@@ -158,6 +170,7 @@ Reason JobViews::fill_from_run(Now now, const Host::Run& run, JobView& view) con
   }
   if (!allocation.nodes.empty()) view.where += "]";
   view.started = run.record.outcome->started;
+  view.queue = reason_of(planner_.facts_of(run.record.key));
   if (Host::waits(run) || !host_.batch_reason(run).empty()) {
     if (const auto at = planner_.expected_start(run.record.key, now.instant)) {
       const auto ahead = std::chrono::duration_cast<std::chrono::milliseconds>(*at - now.instant);

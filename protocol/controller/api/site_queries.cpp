@@ -24,7 +24,7 @@ SiteList SiteQueries::list(Now now) const {
     if (member.digest) {
       view.draining = member.digest->value.draining;
       view.pools = member.digest->value.pools;
-      view.age = now.instant - member.digest_at;
+      view.age = now.instant - std::max(member.digest_at, member.heard_at);  // a site at rest repeats nothing
     }
     list.sites.push_back(std::move(view));
   }

@@ -45,6 +45,10 @@ class MaintenancePlanner final : public Planner {
   void release(const BidId& bid) override { planner_->release(bid); }
   void hold_becomes(const BidId& bid, const QueueEntry& entry, Instant now, Instant until) override;
   void learn(const LoadReported& load, Instant now) override { planner_->learn(load, now); }
+  void learn_run_time(const JobRequest& request, Duration elapsed) override {
+    planner_->learn_run_time(request, elapsed);
+  }
+  QueueFacts facts_of(const RunKey& run) const override { return planner_->facts_of(run); }
   std::vector<StartDecision> starts(Instant now) override;
   std::optional<Estimate> estimate(const JobRequest& request, Instant now, const PoolNames& only = {}) override;
   std::optional<Instant> expected_start(const RunKey& run, Instant now) override;

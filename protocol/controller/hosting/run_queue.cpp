@@ -20,7 +20,8 @@ QueueEntry RunQueue::entry_for(Now now, const Host::Run& run) {
           .request = run.record.request,
           .queued_at = run.queued_at,
           .ready = host_.is_ready(run, now.instant),
-          .pools = policy_.pools_of(now, run)};
+          .pools = policy_.pools_of(now, run),
+          .waited = run.waited};
 }
 
 // True when the bid's units went to the run.
@@ -45,7 +46,7 @@ bool RunQueue::follow(Now now, const Host::Change& change) {
       planner_.occupy(change.run, run->record.request, *run->record.allocation, since);
     }
   } else {
-    occupying_.erase(change.run);
+    if (occupying_.erase(change.run) > 0 && run) learn_from(run->record);
     planner_.remove(change.run);
     policy_.gone(change.run);
     // An own job that had to wait for this run's end may be placed at home again.
@@ -63,6 +64,43 @@ void RunQueue::start_runs(Now now, Effects& out) {
     } else {
       planner_.remove(decision.run);  // it may not start after all: its units are free, and it queues anew
     }
+  }
+}
+
+// A crash or a cancellation says nothing of how long the work takes.
+void RunQueue::learn_from(const RunRecord& run) {
+  const auto& outcome = *run.outcome;
+  const bool counts = outcome.state == FinalState::completed || outcome.state == FinalState::timeout;
+  if (counts && outcome.usage.elapsed > Duration{0}) planner_.learn_run_time(*run.request, outcome.usage.elapsed);
+}
+
+void RunQueue::recall_run_times() {
+  for (const auto& [key, run] : host_.runs()) learn_from(run.record);
+}
+
+static constexpr Duration estimate_looked_at_every = std::chrono::minutes(1);
+
+void RunQueue::add_estimate(Now now, Progress& progress) {
+  if (progress.phase != RunPhase::queued && progress.batch_reason.empty()) return;
+  const auto start = planner_.expected_start(progress.run, now.instant);
+  if (!start) return;
+  progress.expected_start = std::clamp(*start - now.instant, Duration{0}, forever);
+  progress.queue = planner_.facts_of(progress.run);
+  told_starts_[progress.run] = *start;
+  looks_.set(progress.run, now.instant + estimate_looked_at_every);
+}
+
+void RunQueue::tick(Now now, Effects& out) {
+  for (const auto& key : looks_.take_due(now.instant)) {
+    const auto* run = host_.find(key);
+    const auto start = run ? planner_.expected_start(key, now.instant) : std::nullopt;
+    if (!start) {
+      told_starts_.erase(key);
+      continue;
+    }
+    looks_.set(key, now.instant + estimate_looked_at_every);
+    const auto drift = std::chrono::abs(*start - told_starts_[key]);
+    if (drift > estimate_looked_at_every + (*start - now.instant) / 4) host_.say_progress(now, *run, out);
   }
 }
 

@@ -34,11 +34,19 @@ class RunQueue {
   void count_guests(Now now);
   // The planner asks for every run that waits.
   void put_waiting(Now now);
+  // At the start: the planner learns from the runs that are on record.
+  void recall_run_times();
+
+  // Completes what a host says of a guest that waits. Its origin is told again when that is no longer about right.
+  void add_estimate(Now now, Progress& progress);
+  void tick(Now now, Effects& out);
+  std::optional<Instant> deadline() const { return looks_.next(); }
 
   std::size_t started() const { return occupying_.size(); }
 
  private:
   bool follow(Now now, const Host::Change& change);
+  void learn_from(const RunRecord& run);
   QueueEntry entry_for(Now now, const Host::Run& run);
 
   SiteName self_;
@@ -49,6 +57,8 @@ class RunQueue {
   Origin& origin_;
   SitePolicy& policy_;
   std::set<RunKey> occupying_;  // runs that the planner counts as started
+  std::map<RunKey, Instant> told_starts_;
+  Timers<RunKey> looks_;
 };
 
 }  // namespace hansa

@@ -21,7 +21,8 @@ std::optional<HomeOffer> HomeOffers::offer(Now now, const JobRequest& request) {
       .model = pool->model,
       .tflops = units * pool->tflops_per_unit,
       .price_per_hour = units * price,
-      .preference = preference_of(*pool, request.resources) + dataset_steps(options_.datasets, request.wishes)};
+      .preference = preference_of(*pool, request.resources) + dataset_steps(options_.datasets, request.wishes),
+      .order = estimate->order};
 }
 
 void HomeOffers::pass_over(Now now, const JobId& id) {

@@ -23,7 +23,7 @@ std::optional<Reason> MarketFacts::why_not_sent(const JobRequest& request, const
 std::optional<Instant> MarketFacts::home_start(const JobId& id, Instant now) {
   const auto* job = origin_.find(id);
   if (!job) return std::nullopt;
-  if (const auto overdue = promises_.overdue(now, id)) return overdue->start;
+  if (const auto away = promises_.waiting(now, id)) return away->start;
   const RunKey key{.job = id, .epoch = job->record.epoch};
   const auto* run = host_.find(key);
   if (!run || !Host::waits(*run)) return std::nullopt;

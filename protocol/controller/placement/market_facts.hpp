@@ -32,6 +32,7 @@ class MarketFacts final : public MarketView {
   bool isolated() const override { return membership_.isolated(); }
   std::optional<Instant> home_start(const JobId& job, Instant now) override;
   std::optional<Reason> why_not_sent(const JobRequest& request, const SiteName& site) const override;
+  std::uint32_t moves_of(const JobId& job) const override { return promises_.moves_of(job); }
   Duration expected_delay(const SiteName& site, Instant now) const override;
 
  private:

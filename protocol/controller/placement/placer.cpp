@@ -28,6 +28,7 @@ bool failed_at_last_host(const JobRecord& record) {
 
 void Placer::job_changed(Now now, const JobId& id, const Origin::Job* job, Effects& out) {
   without_home_offer_.erase(id);
+  could_come_home_.erase(id);
   if (follow_folder(now, id, out)) return;
   if (!job || std::holds_alternative<Ended>(job->record.state)) {
     drop_move(id, out);
@@ -43,8 +44,7 @@ void Placer::job_changed(Now now, const JobId& id, const Origin::Job* job, Effec
   }
 }
 
-// A job that waits in the own queue stays on the market, and one that waits elsewhere for longer than it was promised;
-// one that runs, or is in good hands elsewhere, does not.
+// A job that waits in a queue stays on the market, here or elsewhere.
 void Placer::delegated_changed(Now now, const Origin::Job& job, const Delegated& delegated, Effects& out) {
   const auto& id = job.record.id;
   const auto* run = delegated.host == options_.site ? host_.find({.job = id, .epoch = job.record.epoch}) : nullptr;
@@ -55,10 +55,14 @@ void Placer::delegated_changed(Now now, const Origin::Job& job, const Delegated&
     market_.place(now, {.job = id, .request = job.record.request, .home = home, .waits_at_home = true});
     return;
   }
-  const auto overdue = promises_.overdue(now.instant, id);
-  if (overdue && delegated.wish == Wish::none && !delegated.started && membership_.hears_of(delegated.host)) {
-    if (market_.is_filed(id)) return;
-    market_.place(now, {.job = id, .request = job.record.request, .home = overdue, .waits_at_home = true});
+  const auto away = promises_.waiting(now.instant, id);
+  if (away && delegated.wish == Wish::none && !delegated.started && membership_.hears_of(delegated.host)) {
+    const auto& request = job.record.request;
+    if (request->wishes.prefer != Prefer::cheapest && !eligibility_.why_not_here(*request)) could_come_home_.insert(id);
+    const bool is_overdue = promises_.overdue(now.instant, id).has_value();
+    if (market_.is_filed(id) && !is_overdue) return;
+    market_.place(now,
+                  {.job = id, .request = request, .home = away, .waits_at_home = true, .just_compared = !is_overdue});
     return;
   }
   drop_move(id, out);
@@ -92,7 +96,8 @@ void Placer::go_home(Now now, const JobId& id, Effects& out) {
   if (!job) return;
   const auto request = job->record.request;
   if (!request->home->in_place && origin_.folder_is_unread(id)) return origin_.read_folder(id, out);
-  if (const auto run = origin_.delegate_to_self(now, id, out)) host_.take_own(now, *run, request, out);
+  if (const auto run = origin_.delegate_to_self(now, id, out))
+    host_.take_own(now, *run, request, out, promises_.waited(now.instant, id));
 }
 
 void Placer::hear_market(Now now, Effects& out) {
@@ -173,10 +178,32 @@ void Placer::start_move(Now now, const JobId& id, const AwardTarget& target, con
   drop_move(id, out);
   // The units of its bid are held for no longer, and what it promised was for about now.
   moves_.emplace(id, Move{.target = target, .promise = promise, .until = now.instant + options_.bid_hold});
-  origin_.move(now, id, out);
   const auto* job = origin_.find(id);
+  if (job) promises_.moved(id, job->since);
+  origin_.move(now, id, out);
   const auto* delegated = job ? std::get_if<Delegated>(&job->record.state) : nullptr;
   if (!delegated || delegated->wish != Wish::move) drop_move(id, out);
+}
+
+// One at a time: nothing is held for it meanwhile.
+void Placer::call_home(Now now, Effects& out) {
+  constexpr std::size_t looks_max = 64;
+  if (now.instant < called_home_until_ && promises_.moves_of(called_home_) > 0) return;
+  std::size_t looks = 0;
+  for (const auto& id : could_come_home_) {
+    if (++looks > looks_max) return;
+    const auto* job = origin_.find(id);
+    const auto away = promises_.waiting(now.instant, id);
+    if (!job || !away || promises_.moves_of(id) >= options_.market.moves_max || home_.is_passed_over(now, id)) continue;
+    if (away->start < now.instant + 2 * options_.market.margin || !membership_.hears_of(away->site)) continue;
+    const auto home = home_.offer(now, *job->record.request);
+    if (!home || home->start > now.instant || home->preference > 0 || home->tflops < away->tflops) continue;
+    called_home_ = id;
+    called_home_until_ = now.instant + options_.bid_hold;
+    promises_.moved(id, job->since);
+    market_.remove(id);
+    return origin_.move(now, id, out);
+  }
 }
 
 void Placer::drop_move(const JobId& id, Effects& out) {

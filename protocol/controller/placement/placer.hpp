@@ -40,6 +40,8 @@ class Placer {
   void job_changed(Now now, const JobId& id, const Origin::Job* job, Effects& out);
   // Carries out what the market decided.
   void hear_market(Now now, Effects& out);
+  // Units may have become free here: a job that waits elsewhere is taken back for them.
+  void call_home(Now now, Effects& out);
   // More may be possible now: a site opened, or a policy changed.
   void look_again_at_all();
   // Nodes that were down, or taken without a time limit, may be free again.
@@ -79,6 +81,9 @@ class Placer {
   Host& host_;
   std::map<JobId, std::pair<Verdict, Instant>> postponed_;  // awards that wait for a folder, and until when they hold
   std::set<JobId> without_home_offer_;                      // though they fit here
+  std::set<JobId> could_come_home_;                         // they wait elsewhere
+  JobId called_home_;
+  Instant called_home_until_ = Instant::min();
   std::map<JobId, Move> moves_;
   SharedExplanation noted_;  // the last one written, and its text: jobs placed together
   std::string noted_text_;

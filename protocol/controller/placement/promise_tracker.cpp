@@ -23,9 +23,11 @@ void PromiseTracker::hear(Now now, const SiteName& from, const Progress& m) {
   if (!speaks_of_its_run(from, m.run)) return;
   const auto& job = m.run.job;
   const bool new_to_us = !promises_.host(job);
+  const auto start = now.instant + std::clamp(m.expected_start, Duration{0}, forever);
   switch (m.phase) {
     case RunPhase::queued:
-      if (new_to_us) promises_.made(now.instant, job, {.site = from, .start = now.instant + m.expected_start});
+      if (new_to_us) promises_.made(now.instant, job, {.site = from, .start = start});
+      if (start > now.instant) promises_.expects(job, from, start);
       break;
     case RunPhase::staging:
       promises_.staging(job, from);
@@ -59,6 +61,9 @@ void PromiseTracker::hear(Now now, const SiteName& from, const Return& m) {
 
 // The job is somewhere else: taken back because it was overdue, or given up without a word of its host, which owes one.
 void PromiseTracker::follow(Now now, const JobId& id, const Origin::Job* job) {
+  const auto* delegated = job ? std::get_if<Delegated>(&job->record.state) : nullptr;
+  if (!job || job->record.held || std::holds_alternative<Ended>(job->record.state) || (delegated && delegated->started))
+    moves_.erase(id);
   const auto* promised = promises_.host(id);
   if (!promised) return;
   const auto* host = job ? host_of(job->record.state) : nullptr;

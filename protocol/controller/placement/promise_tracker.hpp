@@ -45,6 +45,15 @@ class PromiseTracker {
   }
   // Where a job waits longer than was promised, and when it may be expected to start there by now.
   std::optional<HomeOffer> overdue(Instant now, const JobId& job) const { return promises_.overdue(now, job); }
+  std::optional<HomeOffer> waiting(Instant now, const JobId& job) const { return promises_.waiting(now, job); }
+
+  // It is taken out of a queue in which it stood since then. Forgotten when it starts.
+  void moved(const JobId& job, Instant since) { ++moves_.try_emplace(job, Moves{since}).first->second.count; }
+  std::uint32_t moves_of(const JobId& job) const { return moves_.contains(job) ? moves_.at(job).count : 0; }
+  Duration waited(Instant now, const JobId& job) const {
+    return moves_.contains(job) ? now - moves_.at(job).since : Duration{0};
+  }
+
   const Reputation& reputation() const { return promises_.reputation(); }
   std::optional<Instant> deadline() const { return promises_.deadline(); }
 
@@ -55,6 +64,11 @@ class PromiseTracker {
   Duration keep_every_;
   const Origin& origin_;
   Promises promises_;
+  struct Moves {
+    Instant since;
+    std::uint32_t count = 0;
+  };
+  std::map<JobId, Moves> moves_;
   Instant kept_{};
 };
 

@@ -9,6 +9,7 @@
 #include "src/bin/hansad/daemon_parts.hpp"
 #include "src/bin/hansad/options.hpp"
 #include "src/config/advice.hpp"
+#include "src/config/tuning.hpp"
 #include "src/identity/sodium.hpp"
 #include "src/scheduling/planner/batch_planner.hpp"
 #include "src/scheduling/planner/easy_planner.hpp"
@@ -62,7 +63,7 @@ void Daemon::Parts::publish(const FederationEvent& event) {
 }
 
 void Daemon::Parts::run(StoredState stored, std::function<void(std::string)> on_fatal) {
-  std::unique_ptr<Planner> planner = std::make_unique<EasyPlanner>(config.pools);
+  std::unique_ptr<Planner> planner = std::make_unique<EasyPlanner>(config.pools, tuned_planner(config));
   if (backend->abilities().has_own_queue)
     planner = std::make_unique<BatchPlanner>(config.pools, BatchOptions{.ahead_max = config.slurm.ahead_max});
   ControllerParts brain{.planner = std::move(planner),

@@ -3,8 +3,8 @@
 #include <pwd.h>
 #include <unistd.h>
 
-#include "hansa/types/job_number.hpp"
 #include "src/config/addresses.hpp"
+#include "src/config/tuning.hpp"
 
 namespace hansa {
 namespace {
@@ -30,7 +30,7 @@ ProtocolRange spoken_by(const SiteConfig& config) {
 }
 
 ControllerOptions controller_options(const SiteConfig& config, const SiteKeys& keys) {
-  ControllerOptions options;
+  auto options = tuned_controller(config);
   options.site = config.site;
   options.region = config.region;
   options.version = hansa_version;
@@ -42,23 +42,6 @@ ControllerOptions controller_options(const SiteConfig& config, const SiteKeys& k
   options.bulk_endpoints = or_else(config.bulk_advertise, config.bulk_listen);
   options.transport_key = keys.transport;
   options.protocol = spoken_by(config);
-  options.membership = MembershipOptions::with_period(config.gossip.protocol_period);
-  options.membership.helpers = config.gossip.helpers;
-  options.membership.suspicion_periods = config.gossip.suspicion_periods;
-  options.membership.gossip_fanout = config.gossip.fan_out;
-  options.membership.message_bytes_max = config.gossip.message_bytes_max;
-  options.host.stop_time = config.backend.grace + std::chrono::seconds(2);
-  options.host.retention = config.limits.retention;
-  options.origin.history = config.limits.history;
-  if (config.backend.kind == "slurm") options.origin.numbers_from = numbers_beside_slurm;
-  options.publisher.interval_min = config.gossip.digest_interval_min;
-  options.market.fanout = config.placement.fan_out;
-  options.market.answer_by = config.placement.answer_by;
-  options.market.margin = config.placement.margin;
-  options.market.call_interval = config.placement.call_again;
-  options.bid_hold = config.placement.bid_hold;
-  options.bid_valid = config.placement.bid_valid;
-  options.jobs_max = config.limits.queue_length_max;
   return options;
 }
 

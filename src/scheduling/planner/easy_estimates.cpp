@@ -31,11 +31,11 @@ std::uint64_t units_of(const Pool& pool, const Shape& shape) {
 
 // Built again after a change, but no more often than its cost allows.
 const Timetable& EasyPlanner::timetable(Instant now) {
-  const auto rest = [&] {
-    return Duration{static_cast<std::int64_t>(timetable_->steps() * 1'000'000 / options_.timetable_steps_per_second)};
-  };
-  if (!timetable_ || (timetable_stale_ && now - timetable_->built_at() >= rest())) {
+  constexpr auto credit = std::chrono::milliseconds(20);
+  if (!timetable_ || (timetable_stale_ && timetables_paid_at_ <= now + credit)) {
     timetable_.emplace(ledgers_, line_, options_, now);
+    const auto cost = static_cast<std::int64_t>(timetable_->steps() * 1'000'000 / options_.timetable_steps_per_second);
+    timetables_paid_at_ = std::max(timetables_paid_at_, now) + Duration{cost};
     timetable_stale_ = false;
   }
   return *timetable_;
@@ -53,25 +53,33 @@ std::optional<Estimate> EasyPlanner::estimate(const JobRequest& request, Instant
   expire_holds(now);
   auto key = key_of(request.resources, only);
   if (key.choices.empty()) return std::nullopt;
+  const auto expected_run = run_times_.expected(request);
   const auto& last = last_estimate_;
-  if (last && last->now == now && last->changes == changes_ && last->key == key) return last->estimate;
-  auto estimated = estimate(key, now);
-  last_estimate_ = KnownEstimate{std::move(key), now, changes_, estimated};
+  if (last && last->now == now && last->changes == changes_ && last->key == key && last->expected_run == expected_run)
+    return last->estimate;
+  auto estimated = estimate(key, expected_run, now);
+  last_estimate_ = KnownEstimate{std::move(key), expected_run, now, changes_, estimated};
   return estimated;
 }
 
-std::optional<Estimate> EasyPlanner::estimate(const GroupKey& key, Instant now) {
+Estimate EasyPlanner::estimate(const GroupKey& key, Duration expected_run, Instant now) {
+  const auto order = now + yield_of(expected_run);
   if (const auto option = option_now(key, now + key.limit, now)) {
     const auto choice =
         std::find_if(key.choices.begin(), key.choices.end(), [&](const Choice& c) { return c.pool == option->pool; });
-    return Estimate{now, pool_facts_[option->pool].name, choice->shape};
+    return Estimate{now, pool_facts_[option->pool].name, choice->shape, order};
   }
+  auto later = estimate_later(key, expected_run, order, now);
+  later.start = corrected(later.start, now);
+  return later;
+}
+
+Estimate EasyPlanner::estimate_later(const GroupKey& key, Duration expected_run, Instant order, Instant now) {
   const auto& table = timetable(now);
-  std::optional<Estimate> best;
+  Estimate best{.start = Instant::max()};
   for (const auto& choice : key.choices) {
-    const auto start =
-        std::max(now + options_.soonest, table.start_at_end(ledgers_[choice.pool], choice, key.limit, line_));
-    if (!best || start < best->start) best = Estimate{start, pool_facts_[choice.pool].name, choice.shape};
+    const auto start = std::max(now + options_.soonest, table.start_behind(order, choice, expected_run, line_));
+    if (start < best.start || best.pool.empty()) best = {start, pool_facts_[choice.pool].name, choice.shape, order};
   }
   return best;
 }
@@ -81,14 +89,17 @@ std::optional<Instant> EasyPlanner::expected_start(const RunKey& run, Instant no
   const auto* waiting = line_.find(run);
   if (waiting == nullptr) return std::nullopt;
   if (waiting->has_hold) return now;
-  return std::max(now, timetable(now).start_of({run, *waiting}, line_));
+  return corrected(timetable(now).start_of({run, *waiting}, line_), now);
 }
 
 std::optional<Instant> EasyPlanner::wait_of(std::size_t pool, const Shape& shape, Instant now) {
   const Choice choice{static_cast<std::uint32_t>(pool), shape, units_of(pool_facts_[pool], shape)};
   if (!pool_facts_[pool].per_node.covers(shape.per_node) || shape.nodes > pool_facts_[pool].nodes) return std::nullopt;
   if (place(choice, now + options_.typical_limit)) return now;
-  const auto start = timetable(now).start_at_end(ledgers_[pool], choice, options_.typical_limit, line_);
+  const auto& ends = ledgers_[pool].by_end();
+  const bool waits_for_all = line_.size() == 0 && choice.units == pool_facts_[pool].units() && !ends.empty();
+  const auto start =
+      waits_for_all ? ends.rbegin()->first : timetable(now).start_behind(now, choice, options_.typical_limit, line_);
   return std::max(now + options_.soonest, start);
 }
 
@@ -107,6 +118,10 @@ PoolDigest EasyPlanner::digest_of(std::size_t pool, Instant now) {
   digest.wait_small_s = wait(1);
   digest.wait_middle_s = wait(facts.units() / 4);
   digest.wait_large_s = wait(facts.units());
+  // What is free may be gathered for the head of the line.
+  const Choice one{static_cast<std::uint32_t>(pool), shape_of_units(facts, 1), 1};
+  if (const auto needed_at = reserved_start(pool); needed_at && digest.units_free > 0 && !place(one, end_of_time))
+    digest.free_for_s = std::max(1u, seconds_until(std::max(*needed_at, now), now));
   return digest;
 }
 

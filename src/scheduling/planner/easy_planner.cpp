@@ -38,15 +38,6 @@ void EasyPlanner::changed() {
 
 // --- Entries --------------------------------------------------------------------------------------------------------
 
-// All who wait grow older at the same rate, so aging is a fixed place in line: a gang's credit just moves it forward.
-Instant EasyPlanner::order_of(const QueueEntry& entry, const GroupKey& key) const {
-  if (options_.gang_credit <= Duration{0} || key.choices.empty()) return entry.queued_at;
-  const auto& choice = key.choices.front();
-  const auto share = static_cast<double>(choice.units) /
-                     static_cast<double>(std::max<std::uint64_t>(1, pool_facts_[choice.pool].units()));
-  return entry.queued_at - std::chrono::duration_cast<Duration>(options_.gang_credit * std::min(1.0, share));
-}
-
 GroupKey EasyPlanner::key_of(const ResourceRequest& request, const PoolNames& only) const {
   auto key = group_of(pool_facts_, request);
   if (only.empty()) return key;
@@ -59,7 +50,7 @@ GroupKey EasyPlanner::key_of(const ResourceRequest& request, const PoolNames& on
 void EasyPlanner::put(const QueueEntry& entry) {
   if (running_.contains(entry.run)) return;
   const auto key = key_of(entry.request->resources, entry.pools);
-  line_.put(entry.run, key, order_of(entry, key), entry.ready);
+  join_line(entry, key);
   const bool has_hold = held_runs_.contains(entry.run);
   line_.set_hold(entry.run, has_hold);
   if (has_hold && entry.ready) {
@@ -87,7 +78,9 @@ void EasyPlanner::occupy(const RunKey& run, const Shared<JobRequest>& request, c
   const auto pool = pool_index(allocation.pool);
   const auto end = end_after(since, request->resources.time_limit);
   running_[run] = pool == no_pool ? Under{no_pool, 0} : Under{pool, ledgers_[pool].take(allocation, end)};
-  if (pool != no_pool) states_[pool].promise.reset();
+  if (pool == no_pool) return;
+  states_[pool].promise.reset();
+  ledgers_[pool].expect_end(running_[run].id, end_after(since, run_times_.expected(*request)));
 }
 
 std::size_t EasyPlanner::pool_index(const std::string& name) const {
@@ -104,6 +97,8 @@ std::vector<StartDecision> EasyPlanner::starts(Instant now) {
   std::vector<StartDecision> out;
   if (!starts_due_) return out;
   start_held_runs(now, out);
+  if (!out.empty()) timetable_stale_ = true;
+  protect_late_runs(now);
   pass(now, &out);
   check_holds(now);
   starts_due_ = false;
@@ -127,8 +122,7 @@ void EasyPlanner::start_held_runs(Instant now, std::vector<StartDecision>& out) 
     const auto allocation = ledgers_[under.pool].commitment(under.id).allocation;
     drop_hold(hold);
     if (!sound) continue;
-    line_.erase(run);
-    running_[run] = {under.pool, ledgers_[under.pool].take_free(allocation, end_after(now, limit), run.job)};
+    leave_line(run, {under.pool, ledgers_[under.pool].take_free(allocation, end_after(now, limit), run.job)}, now);
     out.push_back({run, allocation});
   }
 }
@@ -175,8 +169,7 @@ bool EasyPlanner::start_front(const Group& group, Instant now, std::vector<Start
     auto option = place(choice, end);
     if (!option) continue;
     const auto run = group.ready.begin()->run->first;
-    line_.erase(run);  // the group may be gone with it
-    running_[run] = commit(option->pool, option->allocation, end, run.job);
+    leave_line(run, commit(option->pool, option->allocation, end, run.job), now);  // the group may be gone with it
     out.push_back({run, std::move(option->allocation)});
     return true;
   }

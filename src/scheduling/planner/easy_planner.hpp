@@ -1,4 +1,4 @@
-// EasyPlanner: first come, first served, with EASY backfilling, over pools of nodes.
+// EasyPlanner: a line by arrival or short runs first (easy_order.cpp), with EASY backfilling, over pools of nodes.
 //
 // Problem: a queue that only serves its head leaves nodes idle while a gang gathers; one that serves whoever fits
 // starves the gang. Idea (Lifka 1995): the first run of a pool's line that can't start gets a reservation for the
@@ -30,6 +30,7 @@
 #include "src/scheduling/planner/options.hpp"
 #include "src/scheduling/planner/pool_ledger.hpp"
 #include "src/scheduling/planner/reservation.hpp"
+#include "src/scheduling/planner/run_times.hpp"
 #include "src/scheduling/planner/timetable.hpp"
 #include "src/scheduling/planner/waiting_line.hpp"
 
@@ -52,6 +53,8 @@ class EasyPlanner final : public Planner {
   std::vector<StartDecision> starts(Instant now) override;
   std::optional<Estimate> estimate(const JobRequest& request, Instant now, const PoolNames& only = {}) override;
   std::optional<Instant> expected_start(const RunKey& run, Instant now) override;
+  QueueFacts facts_of(const RunKey& run) const override;
+  void learn_run_time(const JobRequest& request, Duration elapsed) override { run_times_.learn(request, elapsed); }
   std::optional<Instant> deadline() const override;
 
   std::vector<PoolDigest> digest(Instant now) override;
@@ -111,6 +114,7 @@ class EasyPlanner final : public Planner {
   // Many equal requests are estimated in a row, as when a site comes up with 50,000 of them.
   struct KnownEstimate {
     GroupKey key;
+    Duration expected_run;
     Instant now;
     std::uint64_t changes = 0;
     std::optional<Estimate> estimate;
@@ -138,7 +142,15 @@ class EasyPlanner final : public Planner {
   GroupKey key_of(const ResourceRequest& request, const PoolNames& only) const;
   std::size_t pool_index(const std::string& name) const;
   void changed();
-  Instant order_of(const QueueEntry& entry, const GroupKey& key) const;
+
+  // The order of the line (easy_order.cpp).
+  Instant arrival_of(const QueueEntry& entry, const GroupKey& key) const;
+  Duration yield_of(Duration expected_run) const;
+  void join_line(const QueueEntry& entry, const GroupKey& key);
+  Instant behind_its_like(const QueueEntry& entry, const GroupKey& key, Instant since, Instant order);
+  void protect_late_runs(Instant now);
+  void leave_line(const RunKey& run, const Under& under, Instant now);
+  Instant corrected(Instant start, Instant now) const;
 
   // What must hold before anything of a step leaves (easy_invariants.cpp).
   void check_heads(bool after_starts);
@@ -147,7 +159,8 @@ class EasyPlanner final : public Planner {
   // Looks ahead (easy_estimates.cpp).
   const Timetable& timetable(Instant now);
   std::optional<Option> option_now(const GroupKey& key, Instant end, Instant now);
-  std::optional<Estimate> estimate(const GroupKey& key, Instant now);
+  Estimate estimate(const GroupKey& key, Duration expected_run, Instant now);
+  Estimate estimate_later(const GroupKey& key, Duration expected_run, Instant order, Instant now);
   std::optional<Instant> wait_of(std::size_t pool, const Shape& shape, Instant now);
   PoolDigest digest_of(std::size_t pool, Instant now);
 
@@ -167,6 +180,10 @@ class EasyPlanner final : public Planner {
   std::uint64_t changes_ = 0;
   std::optional<KnownEstimate> last_estimate_;
   std::optional<Timetable> timetable_;
+  Instant timetables_paid_at_{};  // when the work that went into them is within its share of the time
+  RunTimes run_times_;
+  std::map<std::string, RunKey> last_of_kind_;
+  double slack_ = 0;  // of promises, from experience
 };
 
 }  // namespace hansa

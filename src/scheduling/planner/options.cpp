@@ -5,7 +5,7 @@ namespace hansa {
 Status validate(const EasyOptions& options) {
   if (options.backfill_depth == 0) return usage_error("planner: backfill_depth must be at least 1");
   if (options.timetable_depth == 0) return usage_error("planner: timetable_depth must be at least 1");
-  if (options.timetable_ends < 16) return usage_error("planner: timetable_ends must be at least 16");
+  if (options.timetable_steps_max < 16) return usage_error("planner: timetable_steps_max must be at least 16");
   if (options.timetable_steps_per_second == 0) {
     return usage_error("planner: timetable_steps_per_second must be at least 1");
   }

@@ -10,6 +10,9 @@
 namespace hansa {
 
 struct EasyOptions {
+  // Whether runs that are expected to be short may pass others (easy_order.cpp). Else the order is that of arrival.
+  bool short_first = false;
+
   // How many different requests behind a pool's blocked head are tried for a start out of turn, each time something
   // changed. Equal requests count once. Raising it fills gaps better and makes every change cost more.
   // Sane: 16 to 4,096.
@@ -19,9 +22,9 @@ struct EasyOptions {
   // waits before them. Raising it makes estimates for long queues better and slower. Sane: 16 to 4,096.
   std::size_t timetable_depth = 256;
 
-  // When more runs than this are under way in a pool, ends that lie close together (within 3 % of their distance from
-  // now) count as one in the timetable. Raising it makes estimates finer and slower. Sane: 64 to 8,192.
-  std::size_t timetable_ends = 512;
+  // Fewer runs get one in a pool so large that they would take more steps than this: one a node for each run.
+  // Sane: 50,000 to 5,000,000.
+  std::size_t timetable_steps_max = 200'000;
 
   // Work that may go into the timetable, in its own small steps a second (a step is some nanoseconds): one that took
   // s steps is used for s / this seconds before a change makes it be built again. Raising it makes estimates follow

@@ -31,7 +31,8 @@ using CommitmentId = std::uint64_t;
 struct Commitment {
   Allocation allocation;
   Instant end;
-  bool overlaps = false;  // part of it was taken already, or is not there
+  bool overlaps = false;               // part of it was taken already, or is not there
+  Instant expected_end = end_of_time;  // for estimates alone
 };
 
 class PoolLedger {
@@ -49,6 +50,7 @@ class PoolLedger {
   // As take(), for what this site gives away itself instead of finding it taken: no node is given more than it has.
   CommitmentId take_free(Allocation allocation, Instant end, const JobId& job = {});
   void give(CommitmentId id);
+  void expect_end(CommitmentId id, Instant at) { commitments_.at(id).expected_end = at; }
   const Commitment& commitment(CommitmentId id) const { return commitments_.at(id); }
   const std::map<CommitmentId, Commitment>& commitments() const { return commitments_; }
   const std::set<std::pair<Instant, CommitmentId>>& by_end() const { return by_end_; }

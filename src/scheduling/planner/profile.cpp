@@ -1,88 +1,71 @@
 #include "src/scheduling/planner/profile.hpp"
 
 #include <algorithm>
-#include <bit>
-#include <map>
+#include <tuple>
 
 namespace hansa {
-namespace {
 
-Parts part(std::uint64_t need, std::uint64_t total) {
-  return total == 0 ? 0 : static_cast<Parts>(static_cast<double>(need) * parts_of_node / static_cast<double>(total));
-}
-
-// Up to the next of 32 marks in each power of two of the distance.
-Instant rounded_up(Instant at, Instant now) {
-  const auto distance = static_cast<std::uint64_t>(std::max<std::int64_t>(0, (at - now).count()));
-  const auto bits = std::bit_width(distance);
-  if (bits <= 5) return at;
-  const auto grain = std::uint64_t{1} << (bits - 5);
-  return now + Duration{static_cast<std::int64_t>((distance + grain - 1) / grain * grain)};
-}
-
-Instant later(Instant start, Duration length) {
-  return length >= end_of_time - start ? end_of_time : start + length;
-}
-
-}  // namespace
-
-Parts parts_taken(const Pool& pool, const NodeResources& share, std::size_t count) {
-  const auto& node = pool.per_node;
-  const auto largest = std::max({part(share.accelerators, node.accelerators), part(share.cores, node.cores),
-                                 part(share.memory_mib, node.memory_mib)});
-  return largest * static_cast<Parts>(count);
-}
-
-Profile::Profile(const PoolLedger& ledger, Instant now, std::size_t ends_max) {
-  const bool coarse = ledger.commitments().size() > ends_max;
-  auto free = static_cast<Parts>(ledger.node_count()) * parts_of_node;
-  std::map<Instant, Parts> released;
-  for (const auto& [id, commitment] : ledger.commitments()) {
-    const auto& allocation = commitment.allocation;
-    const auto parts = parts_taken(ledger.pool(), allocation.per_node, allocation.nodes.size());
-    const auto end = std::max(commitment.end, now);
-    released[coarse ? rounded_up(end, now) : end] += parts;
-    free -= parts;
+Profile::Profile(const PoolLedger& ledger, Instant now) : nodes_(ledger.node_count()) {
+  for (auto& steps : nodes_) {
+    steps.reserve(4);
+    steps.push_back({now, ledger.pool().per_node});
   }
-  steps_.push_back({now, free});
-  for (const auto& [at, parts] : released) {
-    free += parts;
-    if (at == steps_.back().at) {
-      steps_.back().free = free;
-    } else {
-      steps_.push_back({at, free});
+  for (const auto& [id, taken] : ledger.commitments()) {
+    const auto end = taken.expected_end > now ? std::min(taken.expected_end, taken.end) : taken.end;
+    for (const auto& share : taken.allocation.nodes) {
+      if (share.node < nodes_.size()) take(nodes_[share.node], taken.allocation.per_node, now, end);
     }
   }
 }
 
-Instant Profile::earliest(Parts parts, Duration length, Instant from) const {
-  auto start = std::max(from, steps_.front().at);
-  const auto next =
-      std::upper_bound(steps_.begin(), steps_.end(), start, [](Instant at, const Step& s) { return at < s.at; });
-  for (auto step = next - 1; step != steps_.end(); ++step) {
-    if (step->at >= later(start, length) && step->at > start) return start;
-    if (step->free >= parts) continue;
-    if (step + 1 == steps_.end()) return end_of_time;
-    start = (step + 1)->at;
+void Profile::take(Steps& steps, const NodeResources& share, Instant from, Instant until) {
+  if (until <= from) return;
+  const auto cut = [&](Instant at) {
+    auto next = std::partition_point(steps.begin(), steps.end(), [&](const Step& step) { return step.at < at; });
+    if (next == steps.end() || next->at != at) next = steps.insert(next, {at, (next - 1)->free});
+    return next - steps.begin();
+  };
+  const auto first = cut(from);
+  for (auto i = first, last = cut(until); i < last; ++i) steps[i].free -= share;
+}
+
+Profile::Step Profile::first_gap(const Steps& steps, const NodeResources& share, Duration length, Instant from) {
+  Step gap{std::max(from, steps.front().at), {}};
+  for (auto step = steps.begin(); step != steps.end(); ++step) {
+    const auto until = step + 1 == steps.end() ? end_of_time : (step + 1)->at;
+    if (until <= gap.at) continue;
+    if (step->at <= gap.at) gap.free = step->free;
+    if (!step->free.covers(share)) {
+      gap.at = until;
+    } else if (until >= end_after(gap.at, length)) {
+      break;
+    }
   }
-  return start;
+  return gap;
 }
 
-// The index of the step that begins at `at`, made if there is none.
-std::size_t Profile::cut(Instant at) {
-  const auto next =
-      std::lower_bound(steps_.begin(), steps_.end(), at, [](const Step& s, Instant t) { return s.at < t; });
-  const auto index = static_cast<std::size_t>(next - steps_.begin());
-  if (next != steps_.end() && next->at == at) return index;
-  steps_.insert(next, {at, index == 0 ? steps_.front().free : steps_[index - 1].free});
-  return index;
+// Waits for the last of the nodes that are free first, until these are all free at once. The fullest are taken.
+Booking Profile::earliest(const Shape& shape, Duration length, Instant from) const {
+  if (shape.nodes == 0 || shape.nodes > nodes_.size()) return {};
+  std::vector<std::tuple<Instant, NodeResources, std::uint32_t>> gaps(nodes_.size());
+  const auto last = gaps.begin() + shape.nodes - 1;
+  do {
+    for (std::uint32_t node = 0; node < nodes_.size(); ++node) {
+      const auto gap = first_gap(nodes_[node], shape.per_node, length, from);
+      gaps[node] = {gap.at, gap.free, node};
+    }
+    std::nth_element(gaps.begin(), last, gaps.end());
+    from = std::get<Instant>(*last);
+    if (from >= end_of_time) return {};
+  } while (std::any_of(gaps.begin(), last, [&](const auto& gap) { return std::get<Instant>(gap) != from; }));
+  Booking booking{.start = from, .length = length, .per_node = shape.per_node};
+  for (auto gap = gaps.begin(); gap <= last; ++gap) booking.nodes.push_back(std::get<std::uint32_t>(*gap));
+  return booking;
 }
 
-void Profile::reserve(Parts parts, Instant start, Duration length) {
-  if (start >= end_of_time || length <= Duration{0}) return;
-  const auto first = cut(start);
-  const auto last = cut(later(start, length));
-  for (auto i = first; i < last; ++i) steps_[i].free -= parts;
+void Profile::reserve(const Booking& booking) {
+  for (const auto node : booking.nodes)
+    take(nodes_[node], booking.per_node, booking.start, end_after(booking.start, booking.length));
 }
 
 }  // namespace hansa

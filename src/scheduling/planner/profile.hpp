@@ -1,12 +1,9 @@
-// Profile: how much of a pool is free over the time to come, as one number: parts of a node.
+// Profile: what each node of a pool has free over the time to come.
 //
-// One number, because the timetable is an estimate over hundreds of runs and must be cheap; what starts now is decided
-// node by node (PoolLedger). A run under way counts with the largest part of a node that it takes of any resource; one
-// that waits counts with the part that it makes useless for others like it.
+// Eight free accelerators on eight nodes are no free node, so a sum would promise gangs too early.
 #pragma once
 
 #include <cstdint>
-#include <utility>
 #include <vector>
 
 #include "hansa/types/resources.hpp"
@@ -15,31 +12,32 @@
 
 namespace hansa {
 
-using Parts = std::int64_t;
-inline constexpr Parts parts_of_node = 720'720;  // whole shares for all counts up to 16
-
-// What `count` shares of a node take of a pool.
-Parts parts_taken(const Pool& pool, const NodeResources& share, std::size_t count);
+struct Booking {
+  Instant start = end_of_time;  // of what never fits
+  Duration length{0};
+  NodeResources per_node;
+  std::vector<std::uint32_t> nodes;
+};
 
 class Profile {
  public:
-  // Of what is under way; with more than `ends_max` of those, ends that lie close together count as one.
-  Profile(const PoolLedger& ledger, Instant now, std::size_t ends_max);
+  // Of what is under way. A run that outlasts its expected end counts until its limit.
+  Profile(const PoolLedger& ledger, Instant now);
 
-  // The earliest time, from `from` on, at which so much is free for so long.
-  Instant earliest(Parts parts, Duration length, Instant from) const;
-  void reserve(Parts parts, Instant start, Duration length);
-
-  std::size_t size() const { return steps_.size(); }
+  // The earliest time, from `from` on, at which enough nodes have their share free for so long.
+  Booking earliest(const Shape& shape, Duration length, Instant from) const;
+  void reserve(const Booking& booking);
 
  private:
   struct Step {
     Instant at;
-    Parts free;
+    NodeResources free;
   };
-  std::size_t cut(Instant at);
+  using Steps = std::vector<Step>;  // ascending; each holds until the next; the last for ever
+  static Step first_gap(const Steps& steps, const NodeResources& share, Duration length, Instant from);
+  static void take(Steps& steps, const NodeResources& share, Instant from, Instant until);
 
-  std::vector<Step> steps_;  // ascending; each holds until the next; the last for ever
+  std::vector<Steps> nodes_;
 };
 
 }  // namespace hansa

@@ -3,8 +3,6 @@
 #include <algorithm>
 #include <queue>
 
-#include "src/scheduling/planner/reservation.hpp"
-
 namespace hansa {
 namespace {
 
@@ -83,25 +81,23 @@ class LineWalk {
   std::priority_queue<Strand, std::vector<Strand>, LaterFirst> strands_;
 };
 
-Parts parts_of(const PoolLedger& ledger, const Choice& choice) {
-  return static_cast<Parts>(choice.units) * parts_of_node / std::max<Parts>(1, ledger.pool().units_per_node());
-}
-
 }  // namespace
 
 Timetable::Timetable(const std::vector<PoolLedger>& ledgers, const WaitingLine& line, const EasyOptions& options,
                      Instant now)
-    : built_at_(now), depth_(options.timetable_depth) {
+    : built_at_(now) {
   for (const auto& ledger : ledgers) {
-    pools_.push_back({.profile = Profile(ledger, now, options.timetable_ends), .last_start = now});
+    const auto size = 1 + ledger.node_count() + ledger.commitments().size();
+    const auto depth = std::min(options.timetable_depth, std::max<std::size_t>(8, options.timetable_steps_max / size));
+    pools_.push_back({.profile = Profile(ledger, now), .depth = depth, .last_start = now});
     units_.push_back(std::max<std::uint64_t>(1, ledger.pool().units()));
-    steps_ += ledger.commitments().size();
+    steps_ += size;
   }
   LineWalk walk(line, ledgers.size());
   while (const auto queued = walk.next()) {
     place(ledgers, *queued, walk.open);
     for (std::size_t pool = 0; pool < pools_.size(); ++pool) {
-      walk.open[pool] = pools_[pool].placed < depth_;
+      walk.open[pool] = pools_[pool].placed < pools_[pool].depth;
     }
   }
 }
@@ -109,24 +105,28 @@ Timetable::Timetable(const std::vector<PoolLedger>& ledgers, const WaitingLine& 
 void Timetable::place(const std::vector<PoolLedger>& ledgers, const Queued& queued, const std::vector<char>& open) {
   const auto& key = *queued.run->second.group->key;
   const Choice* best = nullptr;
-  auto start = end_of_time;
+  Booking booking;
   for (const auto& choice : key.choices) {
     if (!open[choice.pool]) continue;
-    const auto& profile = pools_[choice.pool].profile;
-    steps_ += profile.size();
-    const auto earliest = profile.earliest(parts_of(ledgers[choice.pool], choice), key.limit, built_at_);
-    if (best != nullptr && earliest >= start) continue;
+    const auto& table = pools_[choice.pool];
+    steps_ += ledgers[choice.pool].node_count() + ledgers[choice.pool].commitments().size() + table.placed;
+    auto earliest = table.profile.earliest(choice.shape, queued.run->second.terms.expected_run, built_at_);
+    if (best != nullptr && earliest.start >= booking.start) continue;
     best = &choice;
-    start = earliest;
+    booking = std::move(earliest);
   }
   if (best == nullptr) return;
+  const auto start = booking.start;
   starts_[queued.run->first] = queued.run->second.has_hold ? built_at_ : start;
   auto& table = pools_[best->pool];
   ++table.placed;
   table.last = queued.place;
   pools_[key.choices.front().pool].unit_seconds_placed += unit_seconds_of(key);
   if (queued.run->second.has_hold) return;  // its units are taken already
-  table.profile.reserve(parts_of(ledgers[best->pool], *best), start, key.limit);
+  if (!table.without_line) table.without_line = table.profile;
+  table.profile.reserve(booking);
+  table.bookings.emplace_back(queued.place.order, std::move(booking));
+  horizon_ = std::max(horizon_, start);
   table.last_start = std::max(table.last_start, start);
 }
 
@@ -134,7 +134,7 @@ bool Timetable::ends_before(const RunKey& run, const Waiting& waiting) const {
   const auto& choices = waiting.group->key->choices;
   return !starts_.contains(run) && std::all_of(choices.begin(), choices.end(), [&](const Choice& choice) {
     const auto& table = pools_[choice.pool];
-    return table.placed >= depth_ && table.last < waiting.place;
+    return table.placed >= table.depth && table.last < waiting.place;
   });
 }
 
@@ -158,13 +158,21 @@ Instant Timetable::start_of(const WaitingRun& run, const WaitingLine& line) cons
   return table.last_start + drain_time(pool, static_cast<std::uint64_t>(share * static_cast<double>(behind)));
 }
 
-Instant Timetable::start_at_end(const PoolLedger& ledger, const Choice& choice, Duration limit,
-                                const WaitingLine& line) const {
+Instant Timetable::start_behind(Instant order, const Choice& choice, Duration length, const WaitingLine& line) const {
   const auto& table = pools_[choice.pool];
+  if (table.without_line && order < table.last.order) {
+    auto profile = *table.without_line;
+    for (const auto& [place, booking] : table.bookings) {
+      if (place <= order) profile.reserve(booking);
+    }
+    return profile.earliest(choice.shape, length, built_at_).start;
+  }
   const auto waiting = line.queued_unit_seconds(choice.pool);
   const auto behind = waiting - std::min(waiting, table.unit_seconds_placed);
-  const auto from = behind == 0 ? built_at_ : table.last_start + drain_time(choice.pool, behind);
-  return std::max(table.profile.earliest(parts_of(ledger, choice), limit, from), when_fits(ledger, choice.shape));
+  auto& known = table.last_asked;
+  if (known.shape != choice.shape || known.length != length)
+    known = {choice.shape, length, table.profile.earliest(choice.shape, length, built_at_).start};
+  return behind == 0 ? known.start : std::max(known.start, table.last_start + drain_time(choice.pool, behind));
 }
 
 }  // namespace hansa

@@ -23,8 +23,10 @@ class Timetable {
 
   // Of a run that waits.
   Instant start_of(const WaitingRun& run, const WaitingLine& line) const;
-  // Of a request that joins the line's end.
-  Instant start_at_end(const PoolLedger& ledger, const Choice& choice, Duration limit, const WaitingLine& line) const;
+  // Of a request that joins the line behind all runs up to this place.
+  Instant start_behind(Instant order, const Choice& choice, Duration length, const WaitingLine& line) const;
+  // The last start of those that were placed one by one.
+  Instant horizon() const { return horizon_; }
 
   // Whether it stands behind all that were placed one by one: then it is told of without a new timetable.
   bool ends_before(const RunKey& run, const Waiting& waiting) const;
@@ -34,8 +36,17 @@ class Timetable {
   std::uint64_t steps() const { return steps_; }
 
  private:
+  struct Answer {
+    Shape shape;
+    Duration length{0};
+    Instant start;
+  };
   struct PoolTable {
     Profile profile;
+    std::optional<Profile> without_line;
+    std::vector<std::pair<Instant, Booking>> bookings;  // by their order
+    mutable Answer last_asked;                          // equal requests come in a row
+    std::size_t depth = 0;                              // so many of its line are placed one by one
     std::size_t placed = 0;
     std::uint64_t unit_seconds_placed = 0;
     Instant last_start;  // of those placed
@@ -46,7 +57,7 @@ class Timetable {
   Duration drain_time(std::size_t pool, std::uint64_t unit_seconds) const;
 
   Instant built_at_;
-  std::size_t depth_;  // of each pool's line that is placed one by one
+  Instant horizon_ = Instant::min();
   std::uint64_t steps_ = 0;
   std::vector<PoolTable> pools_;
   std::vector<std::uint64_t> units_;

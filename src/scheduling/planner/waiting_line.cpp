@@ -61,10 +61,10 @@ WaitingLine::WaitingLine(const WaitingLine& other) : pools_(other.pools_.size())
   }
 }
 
-void WaitingLine::put(const RunKey& run, const GroupKey& key, Instant order, bool ready) {
+void WaitingLine::put(const RunKey& run, const GroupKey& key, Instant order, bool ready, const WaitingTerms& terms) {
   const auto known = runs_.find(run);
   if (known == runs_.end()) {
-    insert(run, key, {.place = {order, ++arrivals_}, .ready = ready});
+    insert(run, key, {.place = {order, ++arrivals_}, .ready = ready, .terms = terms});
     return;
   }
   const auto waiting = known->second;
@@ -73,7 +73,8 @@ void WaitingLine::put(const RunKey& run, const GroupKey& key, Instant order, boo
     return;
   }
   erase(run);
-  insert(run, key, {.place = {order, waiting.place.arrival}, .ready = ready, .has_hold = waiting.has_hold});
+  insert(run, key,
+         {.place = {order, waiting.place.arrival}, .ready = ready, .has_hold = waiting.has_hold, .terms = terms});
 }
 
 void WaitingLine::change_sides(WaitingRun& run) {
@@ -88,6 +89,7 @@ void WaitingLine::insert(const RunKey& run, const GroupKey& key, const Waiting& 
   group->second.key = &group->first;
   auto& entry = *runs_.emplace(run, waiting).first;
   entry.second.group = &group->second;
+  if (waiting.terms.latest < end_of_time) by_latest_.insert({{waiting.terms.latest, waiting.place.arrival}, &entry});
   change_line(group->second, waiting.ready, [&](auto& line) { line.insert(Queued{waiting.place, &entry}); });
   if (!key.choices.empty()) pools_[key.choices.front().pool].unit_seconds += unit_seconds_of(key);
 }
@@ -100,6 +102,7 @@ void WaitingLine::erase(const RunKey& run) {
   const auto& key = *group.key;
   if (!key.choices.empty()) pools_[key.choices.front().pool].unit_seconds -= unit_seconds_of(key);
   change_line(group, waiting.ready, [&](auto& line) { line.erase(Queued{waiting.place, nullptr}); });
+  by_latest_.erase(Queued{{waiting.terms.latest, waiting.place.arrival}, nullptr});
   runs_.erase(found);
   if (group.ready.empty() && group.unready.empty()) groups_.erase(groups_.find(key));
 }

@@ -5,7 +5,7 @@
 // wait in it. Ready runs and those that still stage or wait for their confirmation stand in two lines.
 //
 // Order: the time from which a run counts as waiting, then arrival. A place never changes while a run waits unless it
-// is put with another time. Every operation is O(log n); an entry takes about 130 bytes.
+// is put with another time. Every operation is O(log n); an entry takes about 190 bytes.
 #pragma once
 
 #include <absl/container/btree_set.h>
@@ -52,11 +52,20 @@ struct Place {
 
 struct Group;
 
+// Settled when a run joins the line.
+struct WaitingTerms {
+  Instant since;  // its place by arrival alone
+  Duration expected_run{0};
+  Instant promised = end_of_time;
+  Instant latest = end_of_time;  // later runs must not delay it beyond this
+};
+
 struct Waiting {
   Group* group = nullptr;
   Place place;
   bool ready = false;
   bool has_hold = false;  // units are held for it: it needs no place in the timetable
+  WaitingTerms terms{};
 };
 
 using WaitingRun = std::pair<const RunKey, Waiting>;
@@ -95,7 +104,7 @@ class WaitingLine {
   WaitingLine& operator=(const WaitingLine&) = delete;
 
   // A run that waits already moves to its new place or group; it keeps its arrival.
-  void put(const RunKey& run, const GroupKey& key, Instant order, bool ready);
+  void put(const RunKey& run, const GroupKey& key, Instant order, bool ready, const WaitingTerms& terms = {});
   void erase(const RunKey& run);
   const Waiting* find(const RunKey& run) const;
   void set_hold(const RunKey& run, bool has_hold);
@@ -103,6 +112,8 @@ class WaitingLine {
   const std::set<Front>& fronts(std::size_t pool, bool ready) const {
     return ready ? pools_[pool].ready : pools_[pool].unready;
   }
+  // Those that others may pass, by their latest start.
+  const Group::Line& by_latest() const { return by_latest_; }
   std::size_t size() const { return runs_.size(); }
   std::uint64_t arrivals() const { return arrivals_; }
   // What waits for this pool before all others, in units × seconds of time limit.
@@ -125,6 +136,7 @@ class WaitingLine {
 
   absl::node_hash_map<RunKey, Waiting, Hash> runs_;  // looked up only, never walked in its own order
   std::map<GroupKey, Group> groups_;
+  Group::Line by_latest_;
   std::vector<PoolLine> pools_;
   std::uint64_t arrivals_ = 0;
 };

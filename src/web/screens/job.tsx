@@ -65,7 +65,7 @@ async function readJob(id: string): Promise<Why & { entries?: Entry[] }> {
 export function JobScreen({ id }: { id: string }) {
   const answer = useAnswer(encodeURIComponent(id), readJob);
   if (!answer.value) return <Pending answer={answer} />;
-  const { job, note, entries } = answer.value;
+  const { job, note, entries, queue_code, queue_values } = answer.value;
   const { request, outcome } = job;
   return (
     <>
@@ -77,6 +77,7 @@ export function JobScreen({ id }: { id: string }) {
           <p>
             <strong>{whyOf(job)}</strong> {job.state === "PENDING" && !job.expected_start && t("noEstimate")}
           </p>
+          {job.state === "PENDING" && <p class="faint">{sentence(queue_code, queue_values)}</p>}
           {job.next_code !== "none" && <p>{t("whatNext", sentence(job.next_code, job.next_values))}</p>}
           {outcome && job.started && (
             <p>{t("used", outcome.exit_code, span(outcome.elapsed_s), bytes(outcome.memory_peak_bytes))}</p>

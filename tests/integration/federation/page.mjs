@@ -33,6 +33,9 @@ async function open(address) {
   page.on("pageerror", (error) => faults.push(error.message));
   page.on("console", (line) => line.text().includes("Content Security") && faults.push(line.text()));
   await page.addInitScript(() => {
+    window.shift = 0;
+    const add = (list) => list.getEntries().forEach((each) => (window.shift += each.hadRecentInput ? 0 : each.value));
+    new PerformanceObserver(add).observe({ type: "layout-shift" });
     window.Notification = class {
       static permission = "granted";
       constructor(text) {
@@ -119,7 +122,7 @@ const steps = {
     await fill("Name", markup);
     await press("Submit");
     await sees(markup, "h2");
-    await sees(/Expected start|No start/);
+    await sees("Expected start");
     await inspect("waiting");
   },
   async "holding is undone, and cancelling asks first"() {
@@ -157,6 +160,22 @@ const steps = {
     await sees("OK, round trip");
     await press("Try a guest's job");
     await sees("allowed", "td");
+  },
+  async "a thousand sites are shown page by page, and found by name"() {
+    await page.route("**/v1/sites", async (route) => {
+      const { sites } = await (await route.fetch()).json();
+      const more = Array.from({ length: 998 }, (_, n) => ({ ...sites[1], site: `made-up-${n}` }));
+      await route.fulfill({ json: { sites: [...sites, ...more] } });
+    });
+    await follow("Sites");
+    await page.reload();
+    await sees("of 1,000");
+    const begun = Date.now();
+    await page.getByLabel("Find a site").fill("made-up-997");
+    await sees("made-up-997", "tr");
+    console.log(`  found in ${Date.now() - begun} ms; layout shift ${await page.evaluate(() => window.shift)}`);
+    await page.unrouteAll({ behavior: "wait" });
+    await page.reload();
   },
   async "a lost site is shown, also in Chinese"() {
     process.kill(world.away, "SIGKILL");

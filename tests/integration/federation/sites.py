@@ -81,6 +81,13 @@ class Site:
         with open(self.config, "w", encoding="utf-8") as file:
             file.write(text)
 
+    def show_all_jobs(self):
+        """As a site does that release 0.1.0 made."""
+        with open(self.config, encoding="utf-8") as file:
+            text = file.read()
+        with open(self.config, "w", encoding="utf-8") as file:
+            file.write(text.replace('\nshow_jobs = "own"', ""))
+
     def keep_state_in(self, folder):
         with open(self.config, encoding="utf-8") as file:
             text = file.read()

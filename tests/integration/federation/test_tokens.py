@@ -17,6 +17,7 @@ class Tokens(unittest.TestCase):
         cls.http = free_port_pair()
         cls.site = Site(cls.federation.folder, "taihu", [CPU], extra=["--http", f"127.0.0.1:{cls.http}"])
         cls.federation.sites["taihu"] = cls.site
+        cls.site.show_all_jobs()
         cls.site.start()
 
     @classmethod

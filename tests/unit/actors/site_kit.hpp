@@ -45,7 +45,7 @@ struct SiteKit {
   std::vector<Pool> pools;
   BootClock clock;
   FirstByteIds ids;
-  FakeSignatures signatures{site.value};
+  sim::FakeSignatures signatures{site.value};
   MemoryDisk disk;
   std::unique_ptr<MemoryStore> store = std::move(MemoryStore::open(disk, StoreId{ids.draw()})).value();
   RunIndex directory{site, *store};

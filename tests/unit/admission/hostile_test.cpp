@@ -15,12 +15,12 @@ struct Trio {
     town.join("taihu", "wujiang");
     town.join("mallory", "wujiang");
   }
-  SignedStatement certificate(const FakeSignatures& signer, const std::string& name, WallTime at) {
+  SignedStatement certificate(const sim::FakeSignatures& signer, const std::string& name, WallTime at) {
     return sign_statement(signer, {.federation = town["wujiang"].book().federation(),
                                    .signer = {},
                                    .at = at,
                                    .what = AdmissionCertificate{.site = SiteName{name},
-                                                                .identity = FakeSignatures::identity_of(name),
+                                                                .identity = sim::FakeSignatures::identity_of(name),
                                                                 .transport = {},
                                                                 .region = "cn/east",
                                                                 .sponsor = {},
@@ -39,7 +39,7 @@ TEST(Hostile, AMemberWithoutTheRightAdmitsNobody) {
 
 TEST(Hostile, AStrangersCertificateIsWorthNothing) {
   Trio trio;
-  const FakeSignatures stranger("stranger");
+  const sim::FakeSignatures stranger("stranger");
   const auto made = trio.certificate(stranger, "accomplice", trio.town.now().wall);
   trio.town.tell("taihu", "mallory", TrustNews{.statements = {made}, .wanted = {}});
   EXPECT_EQ(trio.town.seen("taihu", "accomplice"), "");
@@ -98,7 +98,7 @@ TEST(Hostile, ASponsorThatIsOutAdmitsNobodyForThePast) {
                                          .signer = {},
                                          .at = past,
                                          .what = AdmissionCertificate{.site = SiteName{"accomplice"},
-                                                                      .identity = FakeSignatures::identity_of("a"),
+                                                                      .identity = sim::FakeSignatures::identity_of("a"),
                                                                       .transport = {},
                                                                       .region = "cn/east",
                                                                       .sponsor = {},
@@ -115,7 +115,7 @@ TEST(Hostile, NoCertificateIsPromisedForLongerThanTheBound) {
                               .signer = {},
                               .at = trio.town.now().wall,
                               .what = AdmissionCertificate{.site = SiteName{"eternal"},
-                                                           .identity = FakeSignatures::identity_of("eternal"),
+                                                           .identity = sim::FakeSignatures::identity_of("eternal"),
                                                            .transport = {},
                                                            .region = "cn/east",
                                                            .sponsor = {},

@@ -241,7 +241,7 @@ TEST(Joining, AnAlteredCharterIsNotTaken) {
   const auto line = town.invite("wujiang");
   auto answer = town.enrol("taihu", line);
   auto charter = *decode<Charter>(answer.charter);
-  charter.founders.push_back({SiteName{"mallory"}, FakeSignatures::identity_of("mallory")});
+  charter.founders.push_back({SiteName{"mallory"}, sim::FakeSignatures::identity_of("mallory")});
   answer.charter = encode(charter);
   EXPECT_FALSE(town.act("taihu", [&](auto& a, auto& out) { return a.take(town.now(), line, answer, out); }));
   EXPECT_FALSE(town["taihu"].in_federation());

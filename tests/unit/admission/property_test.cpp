@@ -46,7 +46,7 @@ TEST(AdmissionProperty, BooksAreTheSameWhateverTheOrderOfTheirStatements) {
     const auto& original = town["s0"].book();
     std::vector<SignedStatement> statements;
     for (const auto& [id, statement] : original.statements()) statements.push_back(statement);
-    const FakeSignatures signatures("reader");
+    const sim::FakeSignatures signatures("reader");
     std::optional<Standings> first;
     for (int round = 0; round < 4; ++round) {
       for (std::size_t i = statements.size(); i > 1; --i) std::swap(statements[i - 1], statements[rng.below(i)]);

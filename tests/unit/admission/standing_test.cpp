@@ -49,7 +49,7 @@ TEST(Standing, ANameStaysWithWhoHadItLongBefore) {
   town.elapse(day);
   // A sponsor that gives the name again, to whatever key, changes nothing.
   for (int i = 0; i < 8; ++i) {
-    const FakeSignatures other("pretender " + std::to_string(i));
+    const sim::FakeSignatures other("pretender " + std::to_string(i));
     const auto false_one = sign_statement(town.at("taihu").signatures,
                                           {.federation = town["wujiang"].book().federation(),
                                            .signer = {},

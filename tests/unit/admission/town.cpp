@@ -8,7 +8,7 @@ namespace {
 
 TransportKey transport_of(const std::string& name) {
   TransportKey key;
-  key.bytes = FakeSignatures::identity_of("transport of " + name).bytes;
+  key.bytes = sim::FakeSignatures::identity_of("transport of " + name).bytes;
   return key;
 }
 

@@ -20,7 +20,7 @@ struct TownSite {
   explicit TownSite(const std::string& site_name, const std::string& region, const AdmissionOptions& options);
 
   SiteName name;
-  FakeSignatures signatures;
+  sim::FakeSignatures signatures;
   std::unique_ptr<Admissions> admissions;
   std::map<std::string, std::string> documents;
   std::set<SiteName> linked;

@@ -50,8 +50,10 @@ TEST_F(Publisher, NeverTellsMoreOftenThanTheInterval) {
   EXPECT_TRUE(tell(500, digest(100))) << "what was too early is told as soon as it may be";
 }
 
-TEST_F(Publisher, TellsNowAndThenInAnyCase) {
+TEST_F(Publisher, TellsSoonAfterAnyChangeAndHourlyAtRest) {
   tell(0, digest(50));
+  EXPECT_EQ(publisher.deadline(), at_ms(3'600'000));
+  publisher.touch();
   publisher.offer(at_ms(1'000), false, digest(50));
   EXPECT_EQ(publisher.deadline(), at_ms(30'000));
   EXPECT_FALSE(publisher.wants(at_ms(29'999)));

@@ -31,8 +31,8 @@ struct Bench {
 
   static KnownSite peer(const SiteName& site) {
     PeerAddress address{.site = site, .endpoints = {"tcp://" + site.value}};
-    address.key.bytes = FakeSignatures::identity_of("transport of " + site.value).bytes;
-    return {.site = site, .identity = FakeSignatures::identity_of(site.value), .address = address};
+    address.key.bytes = sim::FakeSignatures::identity_of("transport of " + site.value).bytes;
+    return {.site = site, .identity = sim::FakeSignatures::identity_of(site.value), .address = address};
   }
   static JobRequest nodes(std::uint32_t count) {
     JobRequest request{.name = "frames", .user = "mei"};
@@ -87,7 +87,7 @@ struct Bench {
   ControllerOptions options{.site = taihu, .region = "cn/taihu"};
   SiteCondition condition{.ready = true};
   std::set<SiteName> links{wujiang};
-  FakeSignatures ours{"taihu"}, theirs{"wujiang"};
+  sim::FakeSignatures ours{"taihu"}, theirs{"wujiang"};
   CountingIds ids;
   EasyPlanner planner{pools};
   Origin origin{taihu, store_of(2), {}};

@@ -11,13 +11,13 @@ struct TwoDaemons : testing::Test {
   TestClock now;
   Effects out;
   StoreBook stores{taihu, store_of(1), [this](const SiteName&) { return &identity; }};
-  IdentityKey identity = FakeSignatures::identity_of("wujiang");
+  IdentityKey identity = sim::FakeSignatures::identity_of("wujiang");
   DaemonWatch watch{stores};
 
   static Hello hello(std::uint8_t daemon, std::uint8_t store = 2, std::uint8_t copied_from = 0) {
     const SiteRecord record{.site = wujiang, .store = store_of(store)};
     return {.daemon = daemon_of(daemon),
-            .record = FakeSignatures("wujiang").sign(record),
+            .record = sim::FakeSignatures("wujiang").sign(record),
             .copied_from = copied_from == 0 ? StoreId{} : store_of(copied_from)};
   }
   bool hears(const Message& message) {

@@ -64,7 +64,7 @@ class PolicySite {
 
   // Its operator adds a peer, which is silent.
   void know(const SiteName& peer) {
-    const FakeSignatures silent(peer.value);
+    const sim::FakeSignatures silent(peer.value);
     run([&](Effects& out) { brain->set_peers(now, {{wujiang, theirs_.identity()}, {peer, silent.identity()}}, out); });
   }
 
@@ -192,7 +192,7 @@ class PolicySite {
   template <class Command>
   void answer(const Command&) {}
 
-  FakeSignatures ours_{"taihu"}, theirs_{"wujiang"};
+  sim::FakeSignatures ours_{"taihu"}, theirs_{"wujiang"};
   CountingIds ids_;
   std::uint64_t tickets_ = 0, calls_ = 0, jobs_ = 0;
   std::optional<ApiReply> answer_;

@@ -87,14 +87,14 @@ class Script {
   sim::Federation& federation() { return federation_; }
   static TransportKey transport_of(const SiteName& name) {
     TransportKey key;
-    key.bytes = FakeSignatures::identity_of("transport of " + name.value).bytes;
+    key.bytes = sim::FakeSignatures::identity_of("transport of " + name.value).bytes;
     return key;
   }
   void start(const SiteName& name, const std::vector<SiteName>& peers) {
     std::vector<KnownSite> known;
     for (const auto& peer : peers) {
       known.push_back({.site = peer,
-                       .identity = FakeSignatures::identity_of(peer.value),
+                       .identity = sim::FakeSignatures::identity_of(peer.value),
                        .address = {.site = peer, .key = transport_of(peer), .endpoints = {"tcp://" + peer.value}}});
     }
     site(name).start(known);
@@ -135,7 +135,7 @@ class Script {
   std::uint64_t sites_ = 0;
   sim::CheckedFederation federation_{
       {.seed = 1,
-       .signatures = [](const SiteName& name) { return std::make_unique<FakeSignatures>(name.value); },
+       .signatures = [](const SiteName& name) { return std::make_unique<sim::FakeSignatures>(name.value); },
        .plan = [](const RunKey&) { return sim::RunPlan{.wrapper_delay = milliseconds(10), .duration = seconds(60)}; }}};
 };
 
@@ -244,14 +244,14 @@ void trust(Script& script) {
   const auto line = script.last<InvitationMade>().line;
   show(wujiang);
   const auto request =
-      sign_enrolment(FakeSignatures(suzhou.value), {.federation = line.federation,
-                                                    .invitation = line.invitation,
-                                                    .secret = line.secret,
-                                                    .site = suzhou,
-                                                    .identity = FakeSignatures::identity_of(suzhou.value),
-                                                    .transport = Script::transport_of(suzhou),
-                                                    .region = "cn/suzhou",
-                                                    .clock = script.site(wujiang).clock().both().wall});
+      sign_enrolment(sim::FakeSignatures(suzhou.value), {.federation = line.federation,
+                                                         .invitation = line.invitation,
+                                                         .secret = line.secret,
+                                                         .site = suzhou,
+                                                         .identity = sim::FakeSignatures::identity_of(suzhou.value),
+                                                         .transport = Script::transport_of(suzhou),
+                                                         .region = "cn/suzhou",
+                                                         .clock = script.site(wujiang).clock().both().wall});
   script.ask(wujiang, {}, "enrol suzhou", TrustCall{Enrol{request}});
   const auto admission = script.last<Enrolled>();
   script.ask(wujiang, {}, "enrol it again", TrustCall{Enrol{request}});

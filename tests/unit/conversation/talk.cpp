@@ -90,7 +90,7 @@ Talk::Talk(const SiteName& live, ProtocolRange spoken, const Conversation& recor
 }
 
 void Talk::add(const SiteName& name, ProtocolRange spoken) {
-  auto side = std::make_unique<Side>(Side{Session(spoken), FakeSignatures(name.value), nullptr});
+  auto side = std::make_unique<Side>(Side{Session(spoken), sim::FakeSignatures(name.value), nullptr});
   side->site = std::make_unique<sim::SimSite>(options_of(name, spoken), surroundings(*side));
   sides_.emplace(name, std::move(side));
 }
@@ -146,7 +146,7 @@ void Talk::submit(std::uint32_t accelerators, OnPartition on_partition) {
 void Talk::run() {
   for (auto& [name, side] : sides_) {
     const auto peer = name == origin_name ? host_name : origin_name;
-    side->site->start({{peer, FakeSignatures::identity_of(peer.value)}});
+    side->site->start({{peer, sim::FakeSignatures::identity_of(peer.value)}});
   }
   for (auto& [name, side] : sides_) side->site->link(name == origin_name ? host_name : origin_name, true);
   if (sides_.contains(origin_name)) {

@@ -49,7 +49,7 @@ class Talk {
  private:
   struct Side {
     Session session;
-    FakeSignatures signatures;
+    sim::FakeSignatures signatures;
     std::unique_ptr<sim::SimSite> site;
   };
 

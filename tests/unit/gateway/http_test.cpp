@@ -63,7 +63,7 @@ TEST(RouteTable, EveryPathIsFoundByItsOwnMethodOnly) {
 }
 
 TEST(RouteTable, WhatIsNotServedIsNotFound) {
-  for (const auto* path : {"/", "", "/v1", "/v1/", "/v1/jobs/", "/v1/jobs//why", "/v1/jobs/x/why/", "/v1/jobs/x/y",
+  for (const auto* path : {"/app", "", "/v1", "/v1/", "/v1/jobs/", "/v1/jobs//why", "/v1/jobs/x/why/", "/v1/jobs/x/y",
                            "//v1/jobs", "/v2/jobs"}) {
     EXPECT_EQ(find_route("GET", path).otherwise.status, 404u) << path;
   }

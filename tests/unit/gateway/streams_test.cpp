@@ -33,6 +33,7 @@ TEST_F(Streams, AnEventReachesWhoeverListens) {
                                   {"at", "2026-03-01T08:34:56.125Z"},
                                   {"job", "wujiang-1042"},
                                   {"site", "taihu"},
+                                  {"user", nullptr},
                                   {"text", ""}}));
 }
 

@@ -26,9 +26,15 @@ TEST_F(MarketTest, AJobIsAwardedToTheBidThatStartsNow) {
 
 TEST_F(MarketTest, AsksTheBestByTheirDigests) {
   site("a-busy", 4, 0, 10'000);
-  for (const auto* name : {"b", "c", "d", "e"}) site(name, 4, 32);
+  for (const auto* name : {"b", "c", "d", "e"}) site(name, 4, 0, 100);
   place(1, gpus(8), minutes(600));
   EXPECT_EQ(asked(tick(0)), (std::vector<std::string>{"b", "c", "d", "e"}));
+}
+
+TEST_F(MarketTest, AsksOneMoreThanHaveRoomForIt) {
+  for (const auto* name : {"b", "c", "d", "e"}) site(name, 4, 32);
+  place(1, gpus(8), minutes(600));
+  EXPECT_EQ(asked(tick(0)).size(), 2u);
 }
 
 TEST_F(MarketTest, ChanceDecidesAmongEquals) {
@@ -185,9 +191,7 @@ TEST_F(MarketTest, WhoPrefersTheCheapestHearsAll) {
 }
 
 TEST_F(MarketTest, AnOldBidOrOneOfASuspectIsNotTakenUp) {
-  site("a", 4, 32);
-  site("b", 4, 32);
-  site("c", 4, 32);
+  for (const auto* name : {"a", "b", "c"}) site(name, 4, 0, 10);
   place(1, gpus(8), minutes(60));
   const auto call = call_in(tick(0)).call;
   auto brief = bid(call, {1}, seconds(1));

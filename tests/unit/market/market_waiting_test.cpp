@@ -51,7 +51,7 @@ TEST_F(Waiting, CallsInVainComeAtAPauseThatGrows) {
   site("a", 4, 0, 7'200);
   wait_at_home(1, minutes(600));
   int calls = 0;
-  for (std::int64_t ms = 1'000; ms <= 120'000; ms += 100) {
+  for (std::int64_t ms = 1'000; ms <= 6'000'000; ms += 1'000) {
     for (const auto& send : tick(ms)) {
       const auto* call = std::get_if<CallForBids>(&send.message);
       if (call == nullptr) continue;
@@ -59,8 +59,7 @@ TEST_F(Waiting, CallsInVainComeAtAPauseThatGrows) {
       hear("a", Decline{.call = call->call, .reason = DeclineReason::too_busy});
     }
   }
-  EXPECT_GE(calls, 5);
-  EXPECT_LE(calls, 8) << "at 30 s, then after 1, 2, 4, 8, 16 and 30 s";
+  EXPECT_EQ(calls, 4) << "at 30 s, then after 10, 20 and 40 min";
   EXPECT_TRUE(market.take_verdicts().empty()) << "who waits has no news to hear";
 }
 

@@ -42,7 +42,7 @@ TEST(Suspicion, TheSameAccuserTwiceCountsOnce) {
 
 TEST(Suspicion, GrowsWithTheLogarithmOfTheFederation) {
   EXPECT_EQ(Suspicion::shortest(10, {}), seconds(4));
-  EXPECT_EQ(Suspicion::shortest(1'000, {}), seconds(12));
+  EXPECT_EQ(Suspicion::shortest(1'024, {}), seconds(8));
 }
 
 TEST(Suspicion, WhereNobodyElseCouldConfirmItIsShortFromTheStart) {

@@ -7,8 +7,6 @@
 namespace hansa::planner_test {
 namespace {
 
-constexpr Parts whole_node = parts_of_node;
-
 PoolLedger busy_until(std::vector<std::int64_t> ends) {
   PoolLedger ledger(gpu_pool(static_cast<std::uint32_t>(ends.size())));
   for (const auto end : ends) ledger.take(*ledger.place({1, {.accelerators = 8, .cores = 1}}), at(end));
@@ -16,34 +14,28 @@ PoolLedger busy_until(std::vector<std::int64_t> ends) {
 }
 
 TEST(Profile, FindsTheFirstGapThatIsLongEnough) {
-  Profile profile(busy_until({10, 20}), at(0), 100);
-  EXPECT_EQ(profile.earliest(whole_node, seconds(100), at(0)), at(10));
-  EXPECT_EQ(profile.earliest(2 * whole_node, seconds(100), at(0)), at(20));
-  EXPECT_EQ(profile.earliest(3 * whole_node, seconds(1), at(0)), end_of_time);
-  profile.reserve(2 * whole_node, at(30), seconds(10));
-  EXPECT_EQ(profile.earliest(whole_node, seconds(20), at(0)), at(10));
-  EXPECT_EQ(profile.earliest(whole_node, seconds(21), at(0)), at(40));
-  EXPECT_EQ(profile.earliest(whole_node, seconds(5), at(22)), at(22));
-  EXPECT_EQ(profile.earliest(whole_node, seconds(5), at(32)), at(40));
+  Profile profile(busy_until({10, 20}), at(0));
+  EXPECT_EQ(profile.earliest(gpus(1, 8), seconds(100), at(0)).start, at(10));
+  EXPECT_EQ(profile.earliest(gpus(2, 8), seconds(100), at(0)).start, at(20));
+  EXPECT_EQ(profile.earliest(gpus(3, 8), seconds(1), at(0)).start, end_of_time);
+  profile.reserve(profile.earliest(gpus(2, 8), seconds(10), at(30)));
+  EXPECT_EQ(profile.earliest(gpus(1, 8), seconds(20), at(0)).start, at(10));
+  EXPECT_EQ(profile.earliest(gpus(1, 8), seconds(21), at(0)).start, at(40));
+  EXPECT_EQ(profile.earliest(gpus(1, 8), seconds(5), at(22)).start, at(22));
+  EXPECT_EQ(profile.earliest(gpus(1, 8), seconds(5), at(32)).start, at(40));
 }
 
 TEST(Profile, WhatIsOverdueIsExpectedToEndNow) {
-  EXPECT_EQ(Profile(busy_until({10}), at(50), 100).earliest(whole_node, seconds(1), at(50)), at(50));
+  EXPECT_EQ(Profile(busy_until({10}), at(50)).earliest(gpus(1, 8), seconds(1), at(50)).start, at(50));
 }
 
-TEST(Profile, ManyEndsCountAsOneAndNeverTooEarly) {
-  PoolLedger ledger(cpu_pool(40, 50));
-  for (int i = 0; i < 2'000; ++i) ledger.take(*ledger.place({1, {.cores = 1}}), at(1'000 + i));
-  const Profile fine(ledger, at(0), 10'000);
-  const Profile coarse(ledger, at(0), 100);
-  EXPECT_GT(fine.size(), 1'900u);
-  EXPECT_LT(coarse.size(), 100u);
-  for (const auto nodes : {1, 5, 20, 40}) {
-    const auto exact = fine.earliest(nodes * whole_node * 99 / 100, seconds(60), at(0));
-    const auto rough = coarse.earliest(nodes * whole_node * 99 / 100, seconds(60), at(0));
-    EXPECT_GE(rough, exact);
-    EXPECT_LE(rough - at(0), (exact - at(0)) * 105 / 100);
-  }
+TEST(Profile, FreeAcceleratorsOnSeveralNodesAreNoFreeNode) {
+  PoolLedger ledger(gpu_pool(3));
+  for (const auto end : {100, 200, 300}) ledger.take(*ledger.place(gpus(1, 5)), at(end));
+  const Profile profile(ledger, at(0));
+  EXPECT_EQ(profile.earliest(gpus(3, 3), seconds(1), at(0)).start, at(0));
+  EXPECT_EQ(profile.earliest(gpus(1, 8), seconds(1), at(0)).start, at(100));
+  EXPECT_EQ(profile.earliest(gpus(2, 4), seconds(1), at(0)).start, at(200));
 }
 
 }  // namespace

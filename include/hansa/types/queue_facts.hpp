@@ -1,0 +1,19 @@
+// What a host's own queue does with a waiting run, for people who ask why it waits.
+#pragma once
+
+#include "hansa/types/ids.hpp"
+#include "hansa/types/time.hpp"
+
+namespace hansa {
+
+struct QueueFacts {
+  Duration expected_run{0};   // 0: the host says nothing, as under Slurm
+  Duration yields_for{0};     // shorter runs that come so much later may pass it
+  bool is_protected = false;  // none passes it any more
+  bool by_history = false;    // estimates use learned run times, not limits alone
+
+  HANSA_FIELDS(expected_run, yields_for, is_protected, by_history)
+  bool operator==(const QueueFacts&) const = default;
+};
+
+}  // namespace hansa

@@ -1,0 +1,37 @@
+// The options of a site's core that follow from its configuration, in a daemon as in a simulation.
+#pragma once
+
+#include "hansa/types/job_number.hpp"
+#include "protocol/controller/options.hpp"
+#include "src/config/site_config.hpp"
+#include "src/scheduling/planner/options.hpp"
+
+namespace hansa {
+
+inline ControllerOptions tuned_controller(const SiteConfig& config) {
+  ControllerOptions options;
+  options.membership = MembershipOptions::with_period(config.gossip.protocol_period);
+  options.membership.helpers = config.gossip.helpers;
+  options.membership.suspicion_periods = config.gossip.suspicion_periods;
+  options.membership.gossip_fanout = config.gossip.fan_out;
+  options.membership.message_bytes_max = config.gossip.message_bytes_max;
+  options.host.stop_time = config.backend.grace + std::chrono::seconds(2);
+  options.host.retention = config.limits.retention;
+  options.origin.history = config.limits.history;
+  if (config.backend.kind == "slurm") options.origin.numbers_from = numbers_beside_slurm;
+  options.publisher.interval_min = config.gossip.digest_interval_min;
+  options.market.fanout = config.placement.fan_out;
+  options.market.answer_by = config.placement.answer_by;
+  options.market.margin = config.placement.margin;
+  options.market.call_interval = config.placement.call_again;
+  options.bid_hold = config.placement.bid_hold;
+  options.bid_valid = config.placement.bid_valid;
+  options.jobs_max = config.limits.queue_length_max;
+  return options;
+}
+
+inline EasyOptions tuned_planner(const SiteConfig& config) {
+  return {.short_first = config.placement.order == "short-first"};
+}
+
+}  // namespace hansa

@@ -1,0 +1,46 @@
+// One replay of a trace on the production core of every site, under virtual time.
+//
+// Nothing fails and jobs have no files. So sites keep no copies of records, and probe each other only every ten
+// minutes.
+#pragma once
+
+#include <atomic>
+#include <string>
+#include <vector>
+
+#include "src/replay/trace.hpp"
+
+namespace hansa::replay {
+
+// central: one site that has the pools of all.
+enum class Mode : std::uint8_t { isolated, federated, central };
+inline constexpr const char* mode_words[] = {"isolated", "federated", "central"};
+
+struct ReplayOptions {
+  Mode mode = Mode::federated;
+  std::uint64_t seed = 1;
+  double moved_s_max = 0;  // of submissions
+  std::string explain;     // a job's id
+};
+
+struct Fate {
+  double submit_s = 0;
+  double start_s = -1;     // never: no site could or would run it
+  double promised_s = -1;  // the start that its first queue expected
+  std::size_t host = 0;
+  std::uint32_t queues = 0;  // that it stood in
+
+  bool ran() const { return start_s >= 0; }
+  double wait_s() const { return start_s - submit_s; }
+};
+
+struct Replayed {
+  std::vector<Fate> fates;  // as the trace has its jobs
+  std::uint64_t calls = 0, awards = 0, events = 0;
+  std::vector<std::string> story;
+};
+
+// Counts each job that has started in `progress`.
+Replayed replay(const Trace& trace, const ReplayOptions& options, std::atomic<std::size_t>& progress);
+
+}  // namespace hansa::replay

@@ -1,0 +1,130 @@
+// The order of EasyPlanner's line.
+//
+// With short_first a run stands as if it had come later, the more so the longer it is expected to run. That alone lets
+// a burst of short runs delay it without bound. So each run has a latest start, and goes to the front as soon as the
+// timetable would miss that: before those that would delay it have started.
+//
+// The timetable knows nothing of runs that will come and pass. Once a site has had a late start or a varied line, its
+// promises leave room for them, and are kept in the same way.
+#include <algorithm>
+#include <utility>
+
+#include "src/scheduling/planner/easy_planner.hpp"
+
+namespace hansa {
+namespace {
+
+using std::chrono::hours;
+using std::chrono::minutes;
+
+constexpr Duration front_of_line = hours(24 * 3'650);
+constexpr std::size_t varied_line = 8;  // different requests
+// What a run waited elsewhere is another site's word.
+constexpr Duration waited_max = hours(12);
+
+// Within 1.5 times the wait at the end of the line plus an hour, with room for estimates that are wrong.
+Instant latest_start(Instant now, Instant at_end_of_line) {
+  const auto wait = std::clamp(at_end_of_line - now, Duration{0}, front_of_line / 2);
+  return now + wait + wait / 2 + minutes(55);
+}
+
+// The bound comes before promises, and of these the earliest first.
+Instant protected_place(const WaitingTerms& terms) {
+  const bool is_promise = terms.latest >= terms.promised && terms.latest - terms.promised <= minutes(1);
+  return is_promise ? terms.latest - front_of_line : terms.since - 2 * front_of_line;
+}
+
+}  // namespace
+
+// All who wait grow older at the same rate, so aging is a fixed place in line: a gang's credit just moves it forward.
+Instant EasyPlanner::arrival_of(const QueueEntry& entry, const GroupKey& key) const {
+  const auto since = entry.queued_at - std::clamp(entry.waited, Duration{0}, waited_max);
+  if (options_.gang_credit <= Duration{0} || key.choices.empty()) return since;
+  const auto& choice = key.choices.front();
+  const auto share = static_cast<double>(choice.units) /
+                     static_cast<double>(std::max<std::uint64_t>(1, pool_facts_[choice.pool].units()));
+  return since - std::chrono::duration_cast<Duration>(options_.gang_credit * std::min(1.0, share));
+}
+
+Duration EasyPlanner::yield_of(Duration expected_run) const {
+  return options_.short_first ? 4 * std::min<Duration>(expected_run, hours(6)) : Duration{0};
+}
+
+void EasyPlanner::join_line(const QueueEntry& entry, const GroupKey& key) {
+  const auto since = arrival_of(entry, key);
+  if (const auto* known = line_.find(entry.run); known != nullptr && known->terms.since == since)
+    return line_.put(entry.run, key, known->place.order, entry.ready, WaitingTerms(known->terms));
+  const auto now = entry.queued_at;
+  WaitingTerms terms{.since = since, .expected_run = run_times_.expected(*entry.request)};
+  auto order = since + yield_of(terms.expected_run);
+  if (options_.short_first && !key.choices.empty()) {
+    if (line_.fronts(key.choices[0].pool, true).size() >= varied_line) slack_ = std::max(slack_, 1.0);
+    order = behind_its_like(entry, key, since, order);
+    const bool has_room = held_runs_.contains(entry.run) ||
+                          (line_.size() == 0 && ledgers_[key.choices[0].pool].place(key.choices[0].shape));
+    terms.latest = latest_start(now, has_room ? now : estimate_later(key, terms.expected_run, end_of_time, now).start);
+    if (!has_room && line_.size() < options_.timetable_depth)
+      terms.promised = corrected(estimate_later(key, terms.expected_run, order, now).start, now);
+    if (slack_ > 0) terms.latest = std::min(terms.latest, std::max(terms.promised, now + minutes(1)));
+  }
+  line_.put(entry.run, key, order, entry.ready, terms);
+}
+
+// Equal jobs of a user keep their order, whatever was learned between their submissions.
+Instant EasyPlanner::behind_its_like(const QueueEntry& entry, const GroupKey& key, Instant since, Instant order) {
+  if (line_.size() == 0 || last_of_kind_.size() >= RunTimes::kinds_max) last_of_kind_.clear();
+  const auto* last = line_.find(std::exchange(last_of_kind_[RunTimes::kind_of(*entry.request)], entry.run));
+  return last != nullptr && *last->group->key == key && last->terms.since <= since ? std::max(order, last->place.order)
+                                                                                   : order;
+}
+
+// Who goes to the front may make others late in turn.
+void EasyPlanner::protect_late_runs(Instant now) {
+  for (int round = 0; round < 4 && line_.size() > 1 && !line_.by_latest().empty(); ++round) {
+    const auto& table = timetable(now);
+    if (timetable_stale_) return;
+    std::vector<WaitingRun> late;
+    std::size_t seen = 0;
+    for (const auto& [latest, run] : line_.by_latest()) {
+      if (latest.order >= table.horizon() || ++seen > 2 * options_.timetable_depth) break;
+      if (table.start_of(*run, line_) > latest.order) late.push_back(*run);
+    }
+    if (late.empty()) return;
+    for (auto& [run, waiting] : late) {
+      const auto place = protected_place(waiting.terms);
+      waiting.terms.latest = end_of_time;
+      line_.put(run, GroupKey(*waiting.group->key), place, waiting.ready, waiting.terms);
+    }
+    changed();
+  }
+}
+
+// The slack settles where 1 start in 20 is late.
+void EasyPlanner::leave_line(const RunKey& run, const Under& under, Instant now) {
+  const auto terms = line_.find(run)->terms;
+  line_.erase(run);
+  running_[run] = under;
+  ledgers_[under.pool].expect_end(under.id, end_after(now, terms.expected_run));
+  if (terms.promised >= end_of_time || now < terms.since + minutes(1)) return;
+  const bool is_late = now > terms.promised + minutes(1);
+  if (is_late || slack_ > 0) slack_ = std::clamp(slack_ + (is_late ? 0.19 : -0.01), 1.0, 4.0);
+}
+
+Instant EasyPlanner::corrected(Instant start, Instant now) const {
+  if (start <= now || start - now > front_of_line) return std::max(start, now);
+  const auto wait = start - now;
+  const auto room = wait / 2 + std::min<Duration>(3 * wait, minutes(30));
+  return start + std::chrono::duration_cast<Duration>(room * slack_);
+}
+
+QueueFacts EasyPlanner::facts_of(const RunKey& run) const {
+  const auto* waiting = line_.find(run);
+  if (waiting == nullptr) return {};
+  const auto yield = waiting->place.order - waiting->terms.since;
+  return {.expected_run = waiting->terms.expected_run,
+          .yields_for = std::max(yield, Duration{0}),
+          .is_protected = yield < Duration{0},
+          .by_history = run_times_.has_learned()};
+}
+
+}  // namespace hansa

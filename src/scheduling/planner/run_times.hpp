@@ -1,0 +1,34 @@
+// RunTimes: which part of their time limits people use, by user and kind of job.
+//
+// A kind is a job's name without its digits. A new kind counts as its user's other jobs do, a new user by the limit.
+#pragma once
+
+#include <map>
+#include <string>
+
+#include "hansa/types/job.hpp"
+
+namespace hansa {
+
+class RunTimes {
+ public:
+  static constexpr std::size_t kinds_max = 16'384;
+  static std::string kind_of(const JobRequest& request);
+
+  void learn(const JobRequest& request, Duration elapsed);
+  // Above 0, and never above a limit that is.
+  Duration expected(const JobRequest& request) const;
+  bool has_learned() const { return has_learned_; }
+
+ private:
+  struct Use {
+    double elapsed_s = 0, limits_s = 0;  // sums in which older runs fade
+    int runs = 0;
+    std::uint64_t last_run = 0;
+  };
+  std::map<std::string, Use> uses_;
+  std::uint64_t runs_ = 0;
+  bool has_learned_ = false;
+};
+
+}  // namespace hansa

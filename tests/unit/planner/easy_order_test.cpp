@@ -1,0 +1,93 @@
+#include <gtest/gtest.h>
+
+#include "hansa/types/rng.hpp"
+#include "tests/unit/planner/helpers.hpp"
+
+namespace hansa::planner_test {
+namespace {
+
+// Its one node is taken for an hour.
+class ShortFirst : public testing::Test {
+ protected:
+  ShortFirst() {
+    planner.put(ready(1, {.gpus = 8}));
+    planner.starts(at(0));
+  }
+  static QueueEntry of(const char* user, std::uint64_t number, Duration limit) {
+    auto entry = ready(number, {.gpus = 8, .limit = limit}, at(static_cast<int>(number)));
+    entry.request.edit().user = user;
+    return entry;
+  }
+  Numbers next() {
+    planner.remove(run(1));
+    return numbers(planner.starts(at(3'600)));
+  }
+  void teach(const char* user) {
+    for (int i = 0; i < 3; ++i) planner.learn_run_time(*of(user, 9, hours(1)).request, minutes(6));
+  }
+
+  EasyPlanner planner{{gpu_pool(1)}, {.short_first = true}};
+};
+
+TEST_F(ShortFirst, AShortRunPassesALongOneAndIsPromisedThat) {
+  planner.put(of("ana", 2, hours(5)));
+  EXPECT_EQ(planner.estimate(*of("bo", 3, minutes(5)).request, at(3))->start, at(3'600));
+  planner.put(of("bo", 3, minutes(5)));
+  EXPECT_EQ(next(), Numbers{3});
+}
+
+TEST_F(ShortFirst, NobodyPassesWhoWouldDelayAnotherBeyondTheBound) {
+  planner.put(of("ana", 2, hours(40)));
+  planner.put(of("bo", 3, hours(2)));
+  planner.starts(at(3));
+  EXPECT_TRUE(planner.facts_of(run(2)).is_protected);
+  EXPECT_EQ(next(), Numbers{2});
+}
+
+TEST_F(ShortFirst, WhoOverstatesLimitsIsExpectedToRunAsBefore) {
+  teach("bo");
+  planner.put(of("ana", 2, hours(1)));
+  planner.put(of("bo", 3, hours(2)));
+  EXPECT_NEAR(hansa::seconds(planner.facts_of(run(3)).expected_run), 720, 60);
+  EXPECT_EQ(next(), Numbers{3});
+}
+
+TEST_F(ShortFirst, EqualJobsOfAUserKeepTheirOrderWhateverIsLearned) {
+  planner.put(of("bo", 2, hours(1)));
+  teach("bo");
+  planner.put(of("bo", 3, hours(1)));
+  EXPECT_EQ(next(), Numbers{2});
+}
+
+TEST_F(ShortFirst, ARunThatWaitedElsewhereKeepsItsPlace) {
+  planner.put(of("ana", 2, minutes(10)));
+  auto moved = of("bo", 3, minutes(10));
+  moved.waited = minutes(1);
+  planner.put(moved);
+  EXPECT_EQ(next(), Numbers{3});
+}
+
+TEST(ShortFirstOrder, AGangIsNotStarvedByAnyStreamOfShortRuns) {
+  for (std::uint64_t seed = 1; seed <= 10; ++seed) {
+    Rng rng(seed);
+    EasyPlanner planner({gpu_pool(2)}, {.short_first = true});
+    std::vector<int> lengths{120, 3'000};
+    std::multimap<int, RunKey> ends{{120, run(0)}};
+    planner.put(ready(0, {.gpus = 8, .limit = minutes(120)}));
+    planner.starts(at(0));
+    planner.put(ready(1, {.nodes = 2, .gpus = 8, .limit = minutes(3'000)}));
+    for (int minute = 1; minute <= 120 * 3 / 2 + 60; ++minute) {
+      const auto now = at(60L * minute);
+      while (const auto ended = ends.extract(minute)) planner.remove(ended.mapped());
+      if (minute % 5 == 0) {
+        lengths.push_back(1 + static_cast<int>(rng.below(20 * seed)));
+        planner.put(ready(lengths.size() - 1, {.gpus = 1u << rng.below(4), .limit = minutes(lengths.back())}, now));
+      }
+      for (const auto number : numbers(planner.starts(now))) ends.emplace(minute + lengths[number], run(number));
+    }
+    EXPECT_GT(ends.rbegin()->first, 3'000) << "seed " << seed;
+  }
+}
+
+}  // namespace
+}  // namespace hansa::planner_test
