@@ -244,7 +244,8 @@ void Market::finish_quote(Now now, const Call& call) {
   auto bids = standings(now.instant, call, reference);
   const auto home =
       call.home ? std::optional(total_at_home(now.instant, *call.request, *call.home, reference)) : std::nullopt;
-  const bool away = !bids.empty() && (!home || *home - seconds(options_.margin) > bids.front().total);
+  const bool stays = call.home && call.home->is_good_enough(now.instant, *call.request);
+  const bool away = !stays && !bids.empty() && (!home || *home - seconds(options_.margin) > bids.front().total);
   if (away) bids.front().used = 1;
   auto explanation = *explain(now, call, bids, reference,
                               away || !home ? how_of(now.instant, call, bids) : Reason(ReasonCode::runs_here));

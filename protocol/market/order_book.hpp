@@ -31,6 +31,11 @@ struct HomeOffer {
   double price_per_hour = 0;
   std::size_t preference = 0;
   Instant order{};  // in the line of this site
+
+  // Then no other site is asked.
+  bool is_good_enough(Instant now, const JobRequest& request) const {
+    return start <= now && preference == 0 && request.wishes.prefer != Prefer::cheapest;
+  }
 };
 
 struct PlaceOrder {

@@ -81,9 +81,7 @@ void Placer::place(Now now, const JobId& id, Effects& out) {
   const auto request = origin_.find(id)->record.request;
   const auto home = home_.is_passed_over(now, id) ? std::nullopt : home_.offer(now, *request);
   if (!home && !eligibility_.why_not_here(*request)) without_home_offer_.insert(id);
-  const bool at_once = home && home->start <= now.instant;
-  const bool content = request->wishes.prefer != Prefer::cheapest && home && home->preference == 0;
-  if (at_once && content) return go_home(now, id, out);
+  if (home && home->is_good_enough(now.instant, *request)) return go_home(now, id, out);
   if (membership_.isolated() && home) return go_home(now, id, out);
   market_.place(now, {.job = id, .request = request, .home = home, .waits_at_home = false});
 }
@@ -197,7 +195,7 @@ void Placer::call_home(Now now, Effects& out) {
     if (!job || !away || promises_.moves_of(id) >= options_.market.moves_max || home_.is_passed_over(now, id)) continue;
     if (away->start < now.instant + 2 * options_.market.margin || !membership_.hears_of(away->site)) continue;
     const auto home = home_.offer(now, *job->record.request);
-    if (!home || home->start > now.instant || home->preference > 0 || home->tflops < away->tflops) continue;
+    if (!home || !home->is_good_enough(now.instant, *job->record.request) || home->tflops < away->tflops) continue;
     called_home_ = id;
     called_home_until_ = now.instant + options_.bid_hold;
     promises_.moved(id, job->since);

@@ -9,7 +9,7 @@ import time
 import unittest
 from pathlib import Path
 
-from sites import wait_until
+from sites import Federation, wait_until
 from web_site import Client, WebSite
 
 
@@ -120,6 +120,14 @@ class WebApi(WebSite):
         self.assertEqual(me.json("/v1/history")["samples"][0], first)
         self.assertIn("token-create", [line["act"] for line in me.json("/v1/audit")["lines"]])
         self.assertEqual(self.user("curious").ask("/v1/audit").status, 403)
+
+    def test_the_offer_that_is_marked_is_where_the_job_then_runs(self):
+        pool = "name=gpu,model=a100,nodes=1,accelerators=1,cpus=1,memory_gb=1,tflops="
+        with Federation(slow=pool + "100", fast=pool + "900").start() as sites:
+            job = ("--gpus", "1", "--wrap", "true")
+            quotes = json.loads(sites.slow.hansa("submit", "--test-only", "--json", *job).stdout)["quotes"]
+            host = sites.slow.job(sites.slow.submit("--wait", *job))["host"]
+        self.assertEqual([quote["site"] for quote in quotes if quote["chosen"]], [host])
 
     def test_every_chinese_sentence_has_the_slots_of_the_english_one(self):
         english, chinese = (Client(self.port).json(f"/v1/reasons?language={each}") for each in ("en", "zh"))
