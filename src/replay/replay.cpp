@@ -116,7 +116,10 @@ void World::add_site(const TraceSite& site, std::vector<Pool> pools) {
                      .gossip_fanout = gossip.gossip_fanout,
                      .message_bytes_max = gossip.message_bytes_max,
                      .push_pull_every = probe_period};
-  if (options_.mode != Mode::federated) core.publisher = {24h, 24h, 24h};  // nobody listens
+  if (options_.mode != Mode::federated) {  // nobody to tell or to ask
+    core.publisher = {24h, 24h, 24h};
+    core.market.look_again = 24h;
+  }
   core.copier.holders = 0;
   core.origin.history = core.host.retention = 1min;
   std::transform(pools.begin(), pools.end(), pools.begin(), completed);

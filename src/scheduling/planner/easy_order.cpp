@@ -80,9 +80,12 @@ Instant EasyPlanner::behind_its_like(const QueueEntry& entry, const GroupKey& ke
 
 // Who goes to the front may make others late in turn.
 void EasyPlanner::protect_late_runs(Instant now) {
+  // Mostly newcomers make others late, and the timetable of a long line is dear.
+  if (line_.size() > 16 && watched_.first == line_.arrivals() && now < watched_.second + minutes(5)) return;
   for (int round = 0; round < 4 && line_.size() > 1 && !line_.by_latest().empty(); ++round) {
     const auto& table = timetable(now);
     if (timetable_stale_) return;
+    watched_ = {line_.arrivals(), now};
     std::vector<WaitingRun> late;
     std::size_t seen = 0;
     for (const auto& [latest, run] : line_.by_latest()) {

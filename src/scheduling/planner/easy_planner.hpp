@@ -183,7 +183,8 @@ class EasyPlanner final : public Planner {
   Instant timetables_paid_at_{};  // when the work that went into them is within its share of the time
   RunTimes run_times_;
   std::map<std::string, RunKey> last_of_kind_;
-  double slack_ = 0;  // of promises, from experience
+  std::pair<std::uint64_t, Instant> watched_;  // arrivals and time at the last look for late runs
+  double slack_ = 0;                           // of promises, from experience
 };
 
 }  // namespace hansa

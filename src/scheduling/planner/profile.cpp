@@ -27,11 +27,14 @@ void Profile::take(Steps& steps, const NodeResources& share, Instant from, Insta
   };
   const auto first = cut(from);
   for (auto i = first, last = cut(until); i < last; ++i) steps[i].free -= share;
+  steps.erase(std::unique(steps.begin(), steps.end(), [](const Step& a, const Step& b) { return a.free == b.free; }),
+              steps.end());
 }
 
-Profile::Step Profile::first_gap(const Steps& steps, const NodeResources& share, Duration length, Instant from) {
+Profile::Step Profile::first_gap(const Steps& steps, const NodeResources& share, Duration length, Instant from,
+                                 Instant latest) {
   Step gap{std::max(from, steps.front().at), {}};
-  for (auto step = steps.begin(); step != steps.end(); ++step) {
+  for (auto step = steps.begin(); step != steps.end() && gap.at <= latest; ++step) {
     const auto until = step + 1 == steps.end() ? end_of_time : (step + 1)->at;
     if (until <= gap.at) continue;
     if (step->at <= gap.at) gap.free = step->free;
@@ -44,15 +47,31 @@ Profile::Step Profile::first_gap(const Steps& steps, const NodeResources& share,
   return gap;
 }
 
+Booking Profile::earliest_on_one(const NodeResources& share, Duration length, Instant from) const {
+  Step best{end_of_time, {}};
+  std::uint32_t chosen = 0;
+  for (std::uint32_t node = 0; node < nodes_.size(); ++node) {
+    const auto gap = first_gap(nodes_[node], share, length, from, best.at);
+    if (std::tie(gap.at, gap.free) >= std::tie(best.at, best.free)) continue;
+    best = gap;
+    chosen = node;
+  }
+  return best.at >= end_of_time ? Booking{} : Booking{best.at, length, share, {chosen}};
+}
+
 // Waits for the last of the nodes that are free first, until these are all free at once. The fullest are taken.
 Booking Profile::earliest(const Shape& shape, Duration length, Instant from) const {
   if (shape.nodes == 0 || shape.nodes > nodes_.size()) return {};
+  if (shape.nodes == 1) return earliest_on_one(shape.per_node, length, from);
   std::vector<std::tuple<Instant, NodeResources, std::uint32_t>> gaps(nodes_.size());
+  for (std::uint32_t node = 0; node < nodes_.size(); ++node) gaps[node] = {Instant::min(), {}, node};
   const auto last = gaps.begin() + shape.nodes - 1;
   do {
-    for (std::uint32_t node = 0; node < nodes_.size(); ++node) {
-      const auto gap = first_gap(nodes_[node], shape.per_node, length, from);
-      gaps[node] = {gap.at, gap.free, node};
+    for (auto& [at, free, node] : gaps) {
+      if (at >= from) continue;
+      const auto gap = first_gap(nodes_[node], shape.per_node, length, from, end_of_time);
+      at = gap.at;
+      free = gap.free;
     }
     std::nth_element(gaps.begin(), last, gaps.end());
     from = std::get<Instant>(*last);

@@ -34,7 +34,9 @@ class Profile {
     NodeResources free;
   };
   using Steps = std::vector<Step>;  // ascending; each holds until the next; the last for ever
-  static Step first_gap(const Steps& steps, const NodeResources& share, Duration length, Instant from);
+  Booking earliest_on_one(const NodeResources& share, Duration length, Instant from) const;
+  // Any later time, when there is none by `latest`.
+  static Step first_gap(const Steps& steps, const NodeResources& share, Duration length, Instant from, Instant latest);
   static void take(Steps& steps, const NodeResources& share, Instant from, Instant until);
 
   std::vector<Steps> nodes_;
