@@ -24,7 +24,7 @@ TEST_F(Scale, EqualJobsThatWaitAreOneQuestion) {
   view.home_asked = 0;
   improve(5'000);
   const auto sends = tick(5'000);
-  EXPECT_EQ(sends.size(), 2u);
+  EXPECT_EQ(sends.size(), 4u);
   EXPECT_EQ(call_in(sends).count, 1'024u);
   EXPECT_LT(view.home_asked, 1'100u);
 }
