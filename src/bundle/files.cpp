@@ -55,6 +55,7 @@ std::vector<std::string> names_in(int folder) {
   }
   ::closedir(listing);
   std::sort(names.begin(), names.end());
+  names.erase(std::unique(names.begin(), names.end()), names.end());  // a name that was replaced meanwhile
   return names;
 }
 

@@ -67,7 +67,7 @@ void leave_out_escaping_links(PackedTree& tree) {
   });
 }
 
-Status pack_file(int file, ManifestEntry& entry, ChunkSink& sink) {
+Status pack_file(int file, ManifestEntry& entry, ChunkSink& sink, bool may_change) {
   struct stat before {
   }, after{};
   if (::fstat(file, &before) != 0) return refusal(in_quotes(entry.path) + " can't be read: " + errno_text(errno));
@@ -75,10 +75,10 @@ Status pack_file(int file, ManifestEntry& entry, ChunkSink& sink) {
   entry.chunks.clear();
   entry.modified_ns = modified_ns(before);
   std::string bytes;
-  while (true) {
+  do {
     // One byte more than is left, so that a file that grows is noticed; and no more, as most files are far below a
     // chunk.
-    const auto left = static_cast<std::uint64_t>(before.st_size) - entry.size_bytes + 1;
+    const auto left = static_cast<std::uint64_t>(before.st_size) - entry.size_bytes + (may_change ? 0 : 1);
     if (!read_at(file, entry.size_bytes, std::min<std::uint64_t>(left, chunk_bytes_max), bytes)) {
       return refusal(in_quotes(entry.path) + " can't be read: " + errno_text(errno));
     }
@@ -86,7 +86,8 @@ Status pack_file(int file, ManifestEntry& entry, ChunkSink& sink) {
     entry.chunks.push_back(chunk_hash(bytes));
     entry.size_bytes += bytes.size();
     if (auto put = sink.put(entry.chunks.back(), bytes); !put.ok()) return put;
-  }
+  } while (bytes.size() == chunk_bytes_max);
+  if (may_change) return success();
   const bool same = ::fstat(file, &after) == 0 && unchanged(before, after) &&
                     entry.size_bytes == static_cast<std::uint64_t>(after.st_size);
   if (!same) return changed_while_read(entry.path);

@@ -44,7 +44,7 @@ Result<PackedTree> pack_found(int folder, WalkedTree tree, const BundleLimits& l
 void leave_out_escaping_links(PackedTree& tree);
 
 // Reads one open regular file into entry.size_bytes, .chunks and .modified_ns. Kind `refused`: it changed or can't be
-// read.
-Status pack_file(int file, ManifestEntry& entry, ChunkSink& sink);
+// read. One that `may_change` is taken as it is found, up to the size that it had at first.
+Status pack_file(int file, ManifestEntry& entry, ChunkSink& sink, bool may_change = false);
 
 }  // namespace hansa::staging

@@ -26,6 +26,7 @@ std::string source_of(const std::string& base, const std::map<std::string, std::
 // O_NONBLOCK: a pipe that took the file's place since the walk must not hold us up.
 Result<Fd> open_input(const std::string& file) {
   Fd fd(::open(file.c_str(), O_RDONLY | O_NONBLOCK | O_NOCTTY | O_NOFOLLOW | O_CLOEXEC));
+  if (!fd.valid() && (errno == ENOENT || errno == ENOTDIR)) return not_found(in_quotes(file) + " is gone");
   struct stat facts {};
   if (!fd.valid() || ::fstat(fd.get(), &facts) != 0) {
     return refusal(in_quotes(file) + " can't be read: " + errno_text(errno) +
@@ -78,10 +79,15 @@ Result<PackedInputs> pack(const std::string& base, const std::vector<Glob>& glob
   for (auto& entry : tree.manifest.entries) {
     if (entry.kind != EntryKind::file) continue;
     const auto file = open_input(source_of(base, found->followed, entry.path));
-    if (!file.ok()) return file.error();
-    if (auto read = packer.pack(file->get(), entry); !read.ok()) return read.error();
+    if (!file.ok() && file.error().kind == ErrorKind::not_found && options.in_use) {
+      entry.path.clear();
+      continue;
+    }
+    if (!file.ok()) return refusal(file.error().text);
+    if (auto read = packer.pack(file->get(), entry, options.in_use); !read.ok()) return read.error();
   }
   if (auto finished = packer.finish(); !finished.ok()) return finished.error();
+  std::erase_if(tree.manifest.entries, [](const auto& entry) { return entry.path.empty(); });
   if (auto sound = check_manifest(tree.manifest, options.limits, BundleUse::inputs); !sound.ok()) return sound.error();
   return PackedInputs{std::move(tree.manifest), std::move(found->followed), std::move(found->links_followed),
                       std::move(tree.refused)};
@@ -130,7 +136,7 @@ Result<std::string> PackedChunks::read(const ContentHash& hash) const {
   if (place == places_.end()) return read_shared(hash);
   const auto& [name, offset, size] = place->second;
   const auto file = open_input(name);
-  if (!file.ok()) return file.error();
+  if (!file.ok()) return refusal(file.error().text);
   std::string bytes;
   if (!read_at(file->get(), offset, size, bytes)) return file_error("read", name, errno);
   if (chunk_hash(bytes) != hash) return refusal(in_quotes(name) + " changed while it was being read");

@@ -35,10 +35,10 @@ Result<std::string_view> cut_out(std::string_view shared, std::uint64_t offset, 
   return refusal("the chunk " + to_hex(hash) + " is not in the shared chunk that the manifest names");
 }
 
-Status FilePacker::pack(int file, ManifestEntry& entry) {
+Status FilePacker::pack(int file, ManifestEntry& entry, bool may_change) {
   const auto offset = bytes_.size();
   at_first_chunk_ = true;
-  auto read = pack_file(file, entry, *this);
+  auto read = pack_file(file, entry, *this, may_change);
   if (!read.ok()) bytes_.resize(offset);
   if (bytes_.size() == offset) return read;
   entry.shared_offset = static_cast<std::uint32_t>(offset);

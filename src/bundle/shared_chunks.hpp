@@ -28,7 +28,7 @@ class FilePacker final : private ChunkSink {
   FilePacker(PackedTree& tree, ChunkSink& sink, bool shares) : tree_(tree), sink_(sink), shares_(shares) {}
 
   // As pack_file(). `entry` is one of the tree's, and they stay in their places until finish().
-  Status pack(int file, ManifestEntry& entry);
+  Status pack(int file, ManifestEntry& entry, bool may_change = false);
   // Files whose shared chunk the sink refused are named in the tree's `refused`.
   Status finish();
 

@@ -76,7 +76,7 @@ InputOptions travel_options(const std::string& folder, const BundleLimits& limit
     return holds_secrets(path) || path.find(partial_prefix) != std::string::npos ||
            (is_folder && is_folder_of_site(folder + "/" + path));
   };
-  return {.limits = limits, .links = LinkPolicy::keep, .may_share = true, .stays = stays};
+  return {.limits = limits, .links = LinkPolicy::keep, .may_share = true, .in_use = true, .stays = stays};
 }
 
 }  // namespace hansa::staging

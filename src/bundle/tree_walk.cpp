@@ -39,6 +39,7 @@ class Walk {
  private:
   void visit_folder(const std::string& path) {
     Fd folder = open_beneath(root_, within_root(path), O_RDONLY | O_DIRECTORY);
+    if (!folder.valid() && errno == ENOENT) return;  // removed since it was listed
     if (!folder.valid()) return refuse(path, "can't be listed: " + errno_text(errno), true);
     for (const auto& name : names_in(folder.get())) {
       if (full_) return;
@@ -50,7 +51,7 @@ class Walk {
     if (++looked_at_ > looked_at_max) return stop("the folder holds more than 2 million files");
     struct stat facts {};
     if (::fstatat(parent, name.c_str(), &facts, AT_SYMLINK_NOFOLLOW) != 0) {
-      if (selected(path)) refuse(path, "can't be read: " + errno_text(errno), true);
+      if (errno != ENOENT && selected(path)) refuse(path, "can't be read: " + errno_text(errno), true);
       return;
     }
     if (options_.ignores && options_.ignores(path, S_ISDIR(facts.st_mode))) {
@@ -77,6 +78,7 @@ class Walk {
     } else if (S_ISLNK(facts.st_mode)) {
       entry.kind = EntryKind::link;
       entry.target = target_of(parent, name);
+      if (entry.target.empty()) return false;
     } else {
       return refuse(path, "is " + kind_in_words(facts.st_mode) + ", which a bundle can't hold"), false;
     }

@@ -47,14 +47,12 @@ bool become(const Account& account) {
          ::getppid() == daemon;
 }
 
-// Other jobs may be writing in the folder, and a file that changes while it is read is refused.
 Result<FieldText> read_files(const FieldText& order, const std::string& folder) {
   const auto options =
       staging::travel_options(folder, {.bytes_max = static_cast<std::uint64_t>(order.number("bytes_max")),
                                        .entries_max = static_cast<std::size_t>(order.number("entries_max"))});
   DaemonStore store;
-  auto packed = staging::pack_folder(folder, options, store);
-  for (int attempt = 1; attempt < 5 && !packed; ++attempt) packed = staging::pack_folder(folder, options, store);
+  const auto packed = staging::pack_folder(folder, options, store);
   if (!packed) return packed.error();
   FieldText result;
   result.add("files", encode(packed->manifest));

@@ -20,6 +20,7 @@ class ClusterTest(unittest.TestCase):
         cls.folder.chmod(0o755)
         cls.addClassCleanup(subprocess.run, [TESTBED / "down", cls.folder / "slurm"], check=False)
         subprocess.run([TESTBED / "up", cls.folder / "slurm", "alpha"], check=True, stdout=subprocess.DEVNULL)
+        (cls.folder / ".hansaignore").write_text("/slurm/\n", encoding="utf-8")
         cls.conf = f"{cls.folder}/slurm/alpha/slurm.conf"
         cls.site = sites.Site(str(cls.folder), "alpha", [], extra=["--backend", "slurm"])
         cls.site.set("slurm", f'conf = "{cls.conf}"\npoll_max_ms = 1000')

@@ -2,6 +2,7 @@
 #include <sys/socket.h>
 #include <sys/un.h>
 
+#include "src/bundle/submission_folder.hpp"
 #include "tests/unit/staging/memory_chunks.hpp"
 #include "tests/unit/staging/temp_folder.hpp"
 
@@ -112,6 +113,26 @@ TEST(Pack, NoticesAFileThatChangesWhileItIsRead) {
   const auto packed = pack_all(folder.path(), {}, chunks);
   ASSERT_FALSE(packed.ok());
   EXPECT_EQ(packed.error().text, "'log' changed while it was being read");
+}
+
+TEST(Pack, ASubmissionFolderTravelsWhileOtherJobsWriteAndRemoveFilesInIt) {
+  TempFolder folder;
+  folder.write("log", noise(chunk_bytes_max + 10));
+  for (const auto* name : {"a", "b", "c/x", "scratch", "train.py"}) folder.write(name, name);
+  auto options = travel_options(folder.path(), {});
+  options.stays = [&](const std::string& path, bool) {
+    if (path == "a" || path == "c") std::filesystem::remove_all(folder.path(path == "a" ? "b" : "c"));
+    return false;
+  };
+  MemoryChunks chunks;
+  chunks.after_put = [&] {
+    std::ofstream(folder.path("log"), std::ios::app) << "more";
+    std::filesystem::remove(folder.path("scratch"));
+  };
+  const auto packed = pack_folder(folder.path(), options, chunks);
+  ASSERT_TRUE(packed.ok()) << packed.error().text;
+  ASSERT_EQ(paths_of(packed->manifest), (std::vector<std::string>{"a", "c", "log", "train.py"}));
+  EXPECT_EQ(packed->manifest.entries[2].size_bytes, chunk_bytes_max + 14);
 }
 
 TEST(PackInputs, TakesPathsFoldersAndGlobs) {
