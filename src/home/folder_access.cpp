@@ -2,36 +2,45 @@
 
 #include "protocol/wire/codec.hpp"
 #include "src/bundle/chunk.hpp"
-#include "src/home/helper_process.hpp"
 
 namespace hansa {
-namespace {
+
+// Starting one costs more than most orders. It serves for a moment only, since the account's groups may change.
+FolderAccess::Helper FolderAccess::helper_for(const std::string& account) {
+  const auto now = std::chrono::steady_clock::now();
+  const std::lock_guard lock(mutex_);
+  std::erase_if(idle_, [&](const auto& idle) { return now - idle.second.started > std::chrono::seconds(1); });
+  if (auto idle = idle_.extract(account)) return std::move(idle.mapped());
+  return {std::make_unique<HelperProcess>("/proc/self/exe", std::vector{std::string(folder_helper_name)}), now};
+}
 
 // Gives the order, and serves the helper until it sends its result.
 template <class Serve>
-Result<FieldText> ask_helper(const JobHome& home, FieldText order, const std::atomic<bool>& stopping, Serve serve) {
-  const HelperProcess helper("/proc/self/exe", {std::string(folder_helper_name)});
-  const Channel channel{.socket = helper.socket(), .stopping = &stopping};
+Result<FieldText> FolderAccess::ask_helper(const JobHome& home, FieldText order, Serve serve) {
+  auto helper = helper_for(home.account);
+  const Channel channel{.socket = helper.process->socket(), .stopping = &stopping_};
   order.add("account", home.account);
   order.add("folder", home.folder);
   order.add("folder_stays", home.folder_stays);
   channel.send(order);
   while (auto message = channel.receive()) {
     if (const auto error = message->find("error"); !error.empty()) return refusal(std::string(error));
-    if (message->number("done") != 0) return std::move(*message);
+    if (message->number("done") != 0) {
+      const std::lock_guard lock(mutex_);
+      idle_.emplace(home.account, std::move(helper));
+      return std::move(*message);
+    }
     if (const Status served = serve(*message, channel); !served) return served.error();
   }
   return internal_error("the process that acts as " + home.account + " ended or hangs");
 }
-
-}  // namespace
 
 Result<Manifest> FolderAccess::read(const JobHome& home, const staging::BundleLimits& limits,
                                     staging::ChunkSink& sink) {
   FieldText order;
   order.add("bytes_max", static_cast<std::int64_t>(limits.bytes_max));
   order.add("entries_max", static_cast<std::int64_t>(limits.entries_max));
-  const auto result = ask_helper(home, order, stopping_, [&](const FieldText& message, const Channel&) {
+  const auto result = ask_helper(home, order, [&](const FieldText& message, const Channel&) {
     return sink.put(staging::chunk_hash(message.find("chunk")), message.find("chunk"));
   });
   if (!result) return result.error();
@@ -47,7 +56,7 @@ Result<staging::WrittenBack> FolderAccess::write(const JobHome& home, const stag
   order.add("stdout", plan.stdout_file);
   order.add("stderr", plan.stderr_file);
   order.add("replace_before_ns", plan.streams_replace_before_ns);
-  const auto result = ask_helper(home, order, stopping_, [&](const FieldText& message, const Channel& channel) {
+  const auto result = ask_helper(home, order, [&](const FieldText& message, const Channel& channel) {
     const auto hash = parse_hash(message.find("hash"));
     const auto bytes = hash ? source.read(*hash) : hash.error();
     FieldText answer;

@@ -5,8 +5,12 @@
 #pragma once
 
 #include <atomic>
+#include <map>
+#include <memory>
+#include <mutex>
 #include <string_view>
 
+#include "src/home/helper_process.hpp"
 #include "src/staging/seams.hpp"
 
 namespace hansa {
@@ -22,6 +26,16 @@ class FolderAccess final : public staging::UserFolders {
   void stop() override { stopping_ = true; }
 
  private:
+  struct Helper {
+    std::unique_ptr<HelperProcess> process;
+    std::chrono::steady_clock::time_point started;
+  };
+  Helper helper_for(const std::string& account);
+  template <class Serve>
+  Result<FieldText> ask_helper(const JobHome& home, FieldText order, Serve serve);
+
+  std::mutex mutex_;
+  std::map<std::string, Helper> idle_;  // by account
   std::atomic<bool> stopping_{false};
 };
 

@@ -1,5 +1,6 @@
-// The process that reads or writes one submission folder as its user.
+// The process that reads or writes submission folders as one user.
 #include <grp.h>
+#include <poll.h>
 #include <signal.h>
 #include <sys/prctl.h>
 #include <sys/stat.h>
@@ -99,12 +100,16 @@ Result<FieldText> carry_out(const FieldText& order) {
 }  // namespace
 
 int run_folder_helper() {
-  const auto order = to_daemon.receive();
-  if (!order) return 1;
-  const auto result = carry_out(*order);
-  auto answer = result ? *result : FieldText();
-  answer.add(result ? "done" : "error", result ? "1" : result.error().text);
-  return to_daemon.send(answer) ? 0 : 1;
+  const Channel idle{.socket = to_daemon.socket, .patience = std::chrono::seconds(10)};
+  do {
+    const auto order = to_daemon.receive();
+    if (!order) return 1;
+    const auto result = carry_out(*order);
+    auto answer = result ? *result : FieldText();
+    answer.add(result ? "done" : "error", result ? "1" : result.error().text);
+    if (!to_daemon.send(answer)) return 1;
+  } while (idle.wait_for(POLLIN));
+  return 0;
 }
 
 }  // namespace hansa
