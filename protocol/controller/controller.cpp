@@ -39,6 +39,7 @@ Controller::Controller(ControllerOptions options, ControllerParts parts, const S
       promises_(options_.site, options_.promises, options_.reputation, options_.keep_reputation_every, origin_),
       trust_(options_, *parts_.signatures, parts_.admits_sites, Rng{parts_.seed + 1}, links_, promises_.reputation(),
              *parts_.ids, membership_, for_trust()),
+      marks_(stored, parts_.daemon, *parts_.signatures),
       policy_(options_.site, options_.region, *parts_.planner, membership_, parts_.policy),
       quotas_(origin_, parts_.policy),
       queue_(options_.site, store_, options_.bid_hold, *parts_.planner, host_, origin_, policy_),
@@ -134,8 +135,10 @@ void Controller::link(Now now, const SiteName& peer, bool up, Effects& out) {
   const Tally::Watch watch(tally_, out);
   links_.insert(peer);
   if (trust_.admissions) trust_.admissions->link(now, peer, true, out);
-  origin_.host_reachable(now, peer);
-  host_.origin_reachable(now, peer, out);
+  when_sure(now, out, [this, peer](Now then, Effects& effects) {
+    origin_.host_reachable(then, peer);
+    host_.origin_reachable(then, peer, effects);
+  });
   settle(now, out);
 }
 
@@ -179,6 +182,7 @@ void Controller::set_peers(Now now, std::vector<KnownSite> peers, Effects& out) 
   const Tally::Watch watch(tally_, out);
   trust_.peers.set_configured(now, std::move(peers), out);
   restored_.peers_are_set();
+  peers_are_set_ = true;
   settle(now, out);
 }
 
@@ -203,9 +207,10 @@ void Controller::count_under_policy(Now now) {
 }
 
 void Controller::stop(Now now, Effects& out) {
-  if (is_read_only()) return;
+  if (is_read_only() || marks_.is_in_doubt()) return;
   const Tally::Watch watch(tally_, out);
   return_waiting_guests(now, options_.site, host_, out);
+  if (marks_.deadline()) mark_journal(now, out);
   if (condition_.ready) membership_.leave(now, out);
   settle(now, out);
 }
@@ -213,14 +218,20 @@ void Controller::stop(Now now, Effects& out) {
 void Controller::tick(Now now, Effects& out) {
   if (is_read_only()) return job_queries_.waits().tick(now, out);
   const Tally::Watch watch(tally_, out);
-  origin_.tick(now, out);
-  host_.tick(now, out);
-  queue_.tick(now, out);
   if (condition_.ready) membership_.tick(now, out);
   if (condition_.ready && trust_.admissions) trust_.admissions->tick(now, out);
   trust_.checks.tick(now, out);
-  site_actions_.follow_plan(now, out);
   follow_files_links(now, out);
+  if (!marks_.is_in_doubt()) tick_work(now, out);
+  job_queries_.waits().tick(now, out);
+  settle(now, out);
+}
+
+void Controller::tick_work(Now now, Effects& out) {
+  origin_.tick(now, out);
+  host_.tick(now, out);
+  queue_.tick(now, out);
+  site_actions_.follow_plan(now, out);
   const auto hears_of = [this](const SiteName& site) { return membership_.hears_of(site); };
   for (const auto& id : promises_.take_overdue(now.instant, hears_of)) origin_.look_again(id);
   promises_.keep_reputation(now, out);
@@ -233,8 +244,7 @@ void Controller::tick(Now now, Effects& out) {
     restored_.tick(now, out);
   }
   for (const auto& id : placement_.home.take_due(now.instant)) origin_.look_again(id);
-  job_queries_.waits().tick(now, out);
-  settle(now, out);
+  if (marks_.deadline().value_or(end_of_time) <= now.instant) mark_journal(now, out);
 }
 
 std::optional<Instant> Controller::deadline() const {
@@ -243,23 +253,25 @@ std::optional<Instant> Controller::deadline() const {
   const auto sooner = [&first](std::optional<Instant> at) {
     if (at && (!first || *at < *first)) first = at;
   };
+  if (condition_.ready) sooner(membership_.deadline());
+  if (condition_.ready && trust_.admissions) sooner(trust_.admissions->deadline());
+  sooner(trust_.checks.deadline());
+  sooner(files_links_.deadline());
+  sooner(job_queries_.waits().deadline());
+  sooner(marks_.deadline());
+  if (marks_.is_in_doubt()) return first;
   sooner(origin_.deadline());
   sooner(host_.deadline());
   sooner(queue_.deadline());
   sooner(parts_.planner->deadline());
-  if (condition_.ready) sooner(membership_.deadline());
   if (condition_.ready) sooner(copier_.deadline());
   sooner(shelf_.deadline());
   if (condition_.ready) sooner(custody_.deadline());
   if (condition_.ready) sooner(reruns_.deadline());
   if (condition_.ready) sooner(restored_.deadline());
-  if (condition_.ready && trust_.admissions) sooner(trust_.admissions->deadline());
-  sooner(trust_.checks.deadline());
   sooner(site_actions_.deadline());
-  sooner(files_links_.deadline());
   sooner(placement_.market.deadline());
   sooner(promises_.deadline());
-  sooner(job_queries_.waits().deadline());
   sooner(placement_.home.deadline());
   if (condition_.ready) sooner(publisher_.deadline());
   return first;
@@ -270,6 +282,7 @@ void Controller::settle(Now now, Effects& out) {
   constexpr int rounds_max = 16;
   trust_.peers.follow_admissions(now, out);
   follow_maintenance(now);
+  if (marks_.is_in_doubt()) await_marks(now, out);
   for (int round = 0; round < rounds_max; ++round) {
     hear_membership(now, out);
     const auto changes = host_.take_changed();
@@ -279,6 +292,8 @@ void Controller::settle(Now now, Effects& out) {
     if (!changes.empty()) publisher_.touch();
     queue_.follow(now, changes);
     for (const auto& id : jobs) job_changed(now, id, out);
+    if (marks_.is_in_doubt()) continue;
+    if (!changes.empty() || !jobs.empty()) marks_.journal_changed(now);
     if (condition_.ready) queue_.start_runs(now, out);  // else runs of an older store may still hold the units
     if (!changes.empty()) placement_.placer.call_home(now, out);
     placement_.market.ask_for_fresh(now, out);
@@ -327,7 +342,11 @@ void Controller::job_changed(Now now, const JobId& id, Effects& out) {
   const auto* job = origin_.find(id);
   quotas_.count(id, job);
   promises_.follow(now, id, job);
-  placement_.placer.job_changed(now, id, job, out);
+  if (marks_.is_in_doubt()) {
+    postponed_.emplace_back([this, id](Now, Effects&) { origin_.look_again(id); });
+  } else {
+    placement_.placer.job_changed(now, id, job, out);
+  }
   if (!job || std::holds_alternative<Ended>(job->record.state)) job_queries_.waits().job_ended(now, id, out);
 }
 

@@ -34,6 +34,7 @@
 #include "protocol/controller/custody/custody_service.hpp"
 #include "protocol/controller/custody/daemon_watch.hpp"
 #include "protocol/controller/custody/journal_guard.hpp"
+#include "protocol/controller/custody/journal_marks.hpp"
 #include "protocol/controller/custody/restored_jobs.hpp"
 #include "protocol/controller/files_links.hpp"
 #include "protocol/controller/hosting/bid_responder.hpp"
@@ -148,7 +149,11 @@ class Controller final {
   Trust trust_;
   StoreBook stores_{options_.site, store_, [this](const SiteName& site) { return trust_.peers.identity_of(site); }};
   DaemonWatch daemons_{stores_};
-  JournalGuard journal_{options_.site, store_, stores_, shelf_, origin_, host_, parts_.payload_of_run};
+  JournalMarks marks_;
+  std::vector<std::function<void(Now now, Effects& out)>> postponed_;  // until the journal is not in doubt
+  std::size_t postponed_messages_ = 0;
+  bool peers_are_set_ = false;
+  JournalGuard journal_{options_.site, store_, stores_, shelf_, marks_, origin_, host_, parts_.payload_of_run};
   RestoredJobs restored_{options_.site, store_, trust_.peers, origin_,
                          std::min(options_.host.retention, options_.origin.history)};
 
@@ -213,6 +218,15 @@ class Controller final {
   void hear_of_own_jobs(Now now, const SiteName& from, const CustodyReport& m, Effects& out);
   void open_to_peers(Now now, Effects& out);
 
+  bool postpone(const SiteName& from, const Message& message);
+  void await_marks(Now now, Effects& out);
+  void mark_journal(Now now, Effects& out);
+  template <class Step>
+  void when_sure(Now now, Effects& out, Step step) {
+    marks_.is_in_doubt() ? postponed_.push_back(std::move(step)) : step(now, out);
+  }
+  void hear_staging(Now now, const StagingEvent& event, Effects& out);
+
   // What the backend says.
   template <class Event>
   void hear_backend(Now now, const Event& event, Effects& out) {
@@ -256,6 +270,7 @@ class Controller final {
 
   // Settling.
   void settle(Now now, Effects& out);
+  void tick_work(Now now, Effects& out);
   void job_changed(Now now, const JobId& id, Effects& out);
   void add_queue_facts(Now now, Effects& out);
   void publish_digest(Now now, Effects& out);

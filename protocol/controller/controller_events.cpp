@@ -10,6 +10,7 @@ void Controller::step(Now now, const SiteName& from, const Message& message, Eff
   tally_.heard(from, message);
   if (const auto greeting = daemons_.take_greeting(now, from)) on(now, from, *greeting, out);
   if (daemons_.hears(now, from, message, out)) {
+    if (marks_.is_in_doubt() && postpone(from, message)) return;
     std::visit([&](const auto& content) { on(now, from, content, out); }, message);
   } else if (const auto* ask = std::get_if<AskCustody>(&message)) {
     journal_.refuse(from, *ask, out);
@@ -64,7 +65,9 @@ void Controller::on(Now now, const SiteName& from, const InquiryAnswer& m, Effec
 }
 
 void Controller::on(Now now, const SiteName& from, const KeepCopies& m, Effects& out) {
-  if (const auto store = stores_.of(from)) shelf_.step(now, from, *store, m, out);
+  const auto store = stores_.of(from);
+  if (!store) return;
+  m.mark.empty() ? shelf_.step(now, from, *store, m, out) : marks_.keep(*store, m.mark, out);
 }
 void Controller::on(Now now, const SiteName& from, const CopiesKept& m, Effects&) {
   copier_.step(now, from, m);
@@ -81,6 +84,8 @@ void Controller::on(Now now, const SiteName& from, const CustodyReport& m, Effec
 
 // A peer that knows more of this store than its journal, or another daemon of it, shows that the journal is a copy.
 void Controller::hear_of_own_jobs(Now now, const SiteName& from, const CustodyReport& m, Effects& out) {
+  if (m.kept_for == Duration{0} && options_.copier.holders > 0) marks_.hear(now, from, m.mark, out);
+  if (marks_.is_outdated()) return;
   const auto last = origin_.last_number();
   journal_.step(now, from, m, out);
   const bool is_copy = origin_.last_number() > last || (m.other_daemon && !m.agreed);
@@ -174,6 +179,12 @@ void Controller::on(Now now, const SiteName& from, const Decline& m, Effects& ou
 
 void Controller::step(Now now, const BackendEvent& event, Effects& out) {
   if (is_read_only()) return;
+  if (marks_.is_in_doubt() && !std::holds_alternative<StrayRunsStopped>(event)) {
+    postponed_.emplace_back([this, event](Now then, Effects& later) {
+      std::visit([&](const auto& content) { hear_backend(then, content, later); }, event);
+    });
+    return;
+  }
   const Tally::Watch watch(tally_, out);
   std::visit([&](const auto& content) { hear_backend(now, content, out); }, event);
   settle(now, out);
@@ -219,7 +230,16 @@ void Controller::open_to_peers(Now now, Effects& out) {
 
 void Controller::step(Now now, const StagingEvent& event, Effects& out) {
   if (is_read_only()) return;
+  if (marks_.is_in_doubt()) {
+    postponed_.emplace_back([this, event](Now then, Effects& later) { hear_staging(then, event, later); });
+    return;
+  }
   const Tally::Watch watch(tally_, out);
+  hear_staging(now, event, out);
+  settle(now, out);
+}
+
+void Controller::hear_staging(Now now, const StagingEvent& event, Effects& out) {
   placement_.speeds.hear(now, event);
   if (const auto* home = std::get_if<OutputsHome>(&event)) {
     origin_.outputs_home(now, home->run, home->missing, out, home->remark);
@@ -237,7 +257,6 @@ void Controller::step(Now now, const StagingEvent& event, Effects& out) {
         },
         event);
   }
-  settle(now, out);
 }
 
 void Controller::hear_membership(Now now, Effects& out) {
@@ -250,7 +269,8 @@ void Controller::hear_membership(Now now, Effects& out) {
 
 void Controller::heard(Now now, const MemberChanged& event, Effects& out) {
   // A site that went politely is given nothing new either; what it runs, it runs on.
-  if (event.state != MemberState::alive) origin_.host_suspect(now, event.site, out);
+  if (event.state != MemberState::alive)
+    when_sure(now, out, [this, event](Now then, Effects& effects) { origin_.host_suspect(then, event.site, effects); });
   if (event.state == MemberState::alive) {
     origin_.host_reachable(now, event.site);
     placement_.market.picture_improved(now.instant);

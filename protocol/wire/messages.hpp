@@ -389,8 +389,9 @@ struct KeepCopies {
   GrantNumber number;
   std::vector<JobRecord> records;
   std::vector<JobId> gone;  // no copy is needed any more
+  std::string mark = {};    // of the sender's journal; such a message has nothing else, and is not answered
 
-  HANSA_FIELDS(number, records, gone)
+  HANSA_FIELDS(number, records, gone, mark)
   bool operator==(const KeepCopies&) const = default;
 };
 
@@ -451,9 +452,10 @@ struct CustodyReport {
   Duration kept_for{0};       // answers `whole`: how long a run stays on record here after its end, at least
   bool other_daemon = false;  // another daemon speaks for the asker as well; this one counts if `agreed`
   std::vector<StoreUse> other_stores = {};  // answers `whole`, on the last page: of the asker, with runs or copies here
+  std::string mark = {};                    // the highest that is kept here of the store that was asked about
 
   HANSA_FIELDS(origin, agreed, with_copies, more, last_run, last_copy, runs, copies, kept_for, other_daemon,
-               other_stores)
+               other_stores, mark)
   bool operator==(const CustodyReport&) const = default;
 };
 

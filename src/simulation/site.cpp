@@ -172,6 +172,19 @@ StoredState SimSite::back_up() const {
   return backup;
 }
 
+void SimSite::become_restored() {
+  crash();
+  note("takes its journal for a copy");
+  restore(disk_.load());
+}
+
+void SimSite::publish(const FederationEvent& event) {
+  if (event.kind != "journal_is_outdated") return;
+  clock_.after(std::chrono::milliseconds(100), [this, life = life_] {
+    if (life == life_) around_.falls(name(), &SimSite::become_restored);
+  });
+}
+
 void SimSite::fail_store() {
   note("finds that its disk fails");
   crash();

@@ -90,9 +90,10 @@ class SimSite {
   // As on SIGTERM: what can be handed back is; the end comes with crash().
   void say_goodbye();
   void crash();
-  void lose_power();  // the daemon and every run with it
-  void lose_disk();   // a new store in its place; the machine and its runs are still there
-  void fail_store();  // a commit ended in an error: the daemon ends itself
+  void lose_power();       // the daemon and every run with it
+  void lose_disk();        // a new store in its place; the machine and its runs are still there
+  void fail_store();       // a commit ended in an error: the daemon ends itself
+  void become_restored();  // its journal proved to be from the past
   // While it is down: an older copy of its disk is put back.
   void put_back(const StoredState& copy) { disk_.put_back(copy); }
   // What is durable, as `hansa backup` writes it.
@@ -138,7 +139,7 @@ class SimSite {
 
   // The World of perform().
   void send(Send message);
-  void publish(const FederationEvent&) {}
+  void publish(const FederationEvent& event);
   void cut_off(const SiteName&) {}
   void commit(BatchNumber batch, std::vector<StoreRecord> records);
   void release(DurablePart part);

@@ -4,7 +4,8 @@
 // shows that. Idea: the journal holds the number of its own file and the time at which that file was made. A copy is
 // another file. To move a folder within its filesystem changes neither.
 //
-// What this can't see: a snapshot of the whole disk or machine, and a file that was overwritten in place.
+// Peers show what this can't see (JournalMarks): a snapshot of the whole disk or machine, and a file that was
+// overwritten in place.
 #pragma once
 
 #include <filesystem>

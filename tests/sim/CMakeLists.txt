@@ -1,6 +1,6 @@
 # Simulated users and faults, and the invariants that must hold under both.
 hansa_library(sim_checks
-  SOURCES chaos.cpp checked_federation.cpp coverage.cpp coverage_counting.cpp coverage_gaps.cpp coverage_table.cpp
+  SOURCES chaos.cpp checked_federation.cpp clone.cpp coverage.cpp coverage_counting.cpp coverage_gaps.cpp coverage_table.cpp
           invariant_checker.cpp invariant_checker_messages.cpp restores.cpp scenario.cpp workload.cpp
   LINKS hansa_simulation)
 

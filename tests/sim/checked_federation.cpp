@@ -13,8 +13,19 @@ void CheckedFederation::on_impairment(Impairment impairment, const SimSite& from
 void CheckedFederation::crash(SimSite& site, void (SimSite::*how)()) {
   Coverage struck;
   count_site(struck, Fault::crash, sites(), site);
+  const auto store = site.disk().id();
   Federation::crash(site, how);
   count_crash(site, how, struck);
+  if (how != &SimSite::become_restored) return;
+  const auto lost = rolled_back_.extract(site.name());
+  if (!lost) return checker_.broken(site.name().value + " took its own journal for a copy");
+  checker_.restored(site.name(), lost.mapped(), store, site.disk().load().jobs);
+}
+
+void CheckedFederation::roll_back(SimSite& site, const StoredState& snapshot) {
+  rolled_back_[site.name()] = site.disk().id();
+  crash(site, &SimSite::lose_power);
+  site.put_back(snapshot);
 }
 
 // What a write came to is known only now.

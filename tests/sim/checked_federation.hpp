@@ -15,6 +15,8 @@ class CheckedFederation final : public Federation {
   using Federation::Federation;
 
   void crash(SimSite& site, void (SimSite::*how)()) override;
+  // Its machine goes back to a snapshot, and is off.
+  void roll_back(SimSite& site, const StoredState& snapshot);
   // Counts what such a fault of this site, or of the connection between two, strikes now.
   void count(Fault fault, const SimSite& site) { count_site(coverage_, fault, sites(), site); }
   void count(Fault fault, const SimSite& a, const SimSite& b) { count_pair(coverage_, fault, a, b); }
@@ -45,6 +47,7 @@ class CheckedFederation final : public Federation {
 
   InvariantChecker checker_;
   Coverage coverage_;
+  std::map<SiteName, StoreId> rolled_back_;  // and the store that each had until then
 };
 
 }  // namespace hansa::sim

@@ -1,13 +1,16 @@
-// A copy of a site, of any earlier moment, starts beside its original. Both have the site's keys, and they take each
-// peer's connection from each other. HANSA_CLONE_SEEDS says how many stories are played.
+// A copy of a site, of any earlier moment, starts beside its original or in its place. HANSA_CLONE_SEEDS says how many
+// stories of each kind are played.
 #include <gtest/gtest.h>
 
 #include <cstdlib>
 
+#include "tests/sim/clone.hpp"
 #include "tests/sim/small.hpp"
 
 namespace hansa::sim {
 namespace {
+
+enum class Copy { folder, machine, snapshot };
 
 class CloneStory {
  public:
@@ -16,25 +19,28 @@ class CloneStory {
         federation_({.seed = seed,
                      .signatures = fake_signatures,
                      .plan = [this](const RunKey&) { return plan(); },
-                     .tamper = [this](const SiteName& from, const SiteName& to,
-                                      Message message) { return route(from, to, std::move(message)); }}) {
+                     .tamper =
+                         [this](const SiteName& from, const SiteName& to, Message message) {
+                           return clone_ ? clone_->route(from, to, std::move(message)) : std::vector{message};
+                         }}) {
     for (const auto* name : {"a", "b", "c"}) federation_.add(options_of(SiteName{name}));
     for (auto& site : federation_.sites()) federation_.start(*site);
   }
 
   // What went wrong; empty when nothing did.
-  std::string play() {
+  std::string play(Copy kind) {
     std::vector<StoredState> copies;
     for (int step = 0; step < 8; ++step) {
       work();
-      copies.push_back(original().back_up());
+      copies.push_back(original().disk().load());
     }
-    start_clone(copies[rng_.below(copies.size())]);
-    for (auto turns = 1 + rng_.below(12); turns > 0; --turns) take_turns();
-    clone_->crash();
+    work();
+    federation_.run_until(federation_.timeline().now() + JournalMarks::period);
+    const auto& copy = copies[rng_.below(copies.size())];
+    kind == Copy::snapshot ? roll_back(copy) : run_beside(copy, kind);
     federation_.run_until(federation_.timeline().now() + std::chrono::minutes(8));
     if (const auto& violation = federation_.checker().violation()) return *violation;
-    if (clone_starts_ > 0) return "the clone started a job";
+    if (kind == Copy::snapshot) return federation_.unrest().empty() ? "" : federation_.unrest().front();
     return completed() == acknowledged_ && acknowledged_ > 0 ? "" : "not every acknowledged job completed";
   }
 
@@ -68,78 +74,53 @@ class CloneStory {
     return count;
   }
 
-  void start_clone(const StoredState& copy) {
-    const auto ignore = [](const auto&...) {};
-    const auto send = [this](const SiteName& from, const SiteName& to, const Message& message) {
-      carry(to, federation_.site(to), from, message);
-    };
-    clone_.emplace(
-        options_of(name_),
-        SimSurroundings{.timeline = federation_.timeline(),
-                        .log = federation_.log(),
-                        .signatures = *keys_,
-                        .send = send,
-                        .reachable = [this](const SiteName&, const SiteName& peer) { return taken_.contains(peer); },
-                        .plan = [this](const RunKey&) { return plan(); },
-                        .durable = ignore,
-                        .leaves = ignore,
-                        .started = [this](const auto&...) { ++clone_starts_; },
-                        .ended = ignore,
-                        .falls = ignore});
-    clone_->restore(copy);
-    std::vector<KnownSite> peers;
-    peers.reserve(peers_.size());
-    for (const auto& peer : peers_) peers.push_back({peer, fake_signatures(peer)->identity()});
-    clone_->start(peers);
+  void roll_back(const StoredState& copy) {
+    federation_.roll_back(original(), copy);
+    federation_.start(original());
+    federation_.run_until(federation_.timeline().now() + JournalMarks::period);
+    work();
   }
 
-  void take_turns() {
-    for (const auto& peer : peers_) {
-      if (rng_.below(4) > 0 && taken_.insert(peer).second) hand_over(peer, original(), *clone_);
+  void run_beside(const StoredState& copy, Copy kind) {
+    clone_.emplace(federation_, options_of(name_));
+    kind == Copy::folder ? clone_->site().restore(copy) : clone_->site().put_back(copy);
+    clone_->start();
+    if (kind == Copy::machine) clone_->take(peers_[rng_.below(2)]);
+    for (auto turns = 1 + rng_.below(12); turns > 0; --turns) {
+      for (const auto& peer : peers_) {
+        if (rng_.below(4) > 0) clone_->take(peer);
+      }
+      work();
+      clone_->give_all_back();
+      work();
     }
-    work();
-    for (const auto& peer : std::exchange(taken_, {})) hand_over(peer, *clone_, original());
-    work();
-  }
-
-  void hand_over(const SiteName& peer, SimSite& loser, SimSite& winner) {
-    loser.link(peer, false);
-    federation_.site(peer).link(name_, false);
-    greeted_.erase(peer);
-    winner.link(peer, true);
-    federation_.site(peer).link(name_, true);
-  }
-
-  std::vector<Message> route(const SiteName& from, const SiteName& to, Message message) {
-    if (from == name_ && taken_.contains(to)) return {};
-    if (to != name_ || !taken_.contains(from)) return {std::move(message)};
-    carry(from, *clone_, from, message);
-    return {};
-  }
-
-  // On the clone's connection with `peer`: in order, and nothing of the clone before its Hello (W7).
-  void carry(const SiteName& peer, SimSite& to, const SiteName& from, const Message& message) {
-    if (from == name_ && std::holds_alternative<Hello>(message)) greeted_.insert(peer);
-    if (from == name_ && !greeted_.contains(peer)) return;
-    federation_.timeline().after(std::chrono::milliseconds(5), [this, peer, &to, from, message] {
-      if (taken_.contains(peer)) to.receive(from, message);
-    });
+    clone_->stop();
   }
 
   const SiteName name_{"a"};
   const std::vector<SiteName> peers_{SiteName{"b"}, SiteName{"c"}};
-  const std::unique_ptr<Signatures> keys_ = fake_signatures(name_);
-  std::set<SiteName> taken_, greeted_;  // peers whose connection the clone has, and has greeted on
-  std::size_t acknowledged_ = 0, clone_starts_ = 0;
+  std::size_t acknowledged_ = 0;
   Rng rng_;
   CheckedFederation federation_;
-  std::optional<SimSite> clone_;
+  std::optional<Clone> clone_;
 };
 
-TEST(ClonedSite, RunsNothingAndItsOriginalCompletesEveryJobOnce) {
+void play_stories(Copy kind) {
   const char* wanted = std::getenv("HANSA_CLONE_SEEDS");
   const auto seeds = wanted != nullptr ? std::strtoull(wanted, nullptr, 10) : 100;
-  for (std::uint64_t seed = 1; seed <= seeds; ++seed) EXPECT_EQ(CloneStory(seed).play(), "") << "seed " << seed;
+  for (std::uint64_t seed = 1; seed <= seeds; ++seed) EXPECT_EQ(CloneStory(seed).play(kind), "") << "seed " << seed;
+}
+
+TEST(ClonedSite, ACopiedFolderRunsNothingAndItsOriginalCompletesEveryJobOnce) {
+  play_stories(Copy::folder);
+}
+
+TEST(ClonedSite, AClonedMachineRunsNothingAndItsOriginalCompletesEveryJobOnce) {
+  play_stories(Copy::machine);
+}
+
+TEST(ClonedSite, AMachineThatWentBackToASnapshotRunsNoJobAgain) {
+  play_stories(Copy::snapshot);
 }
 
 }  // namespace

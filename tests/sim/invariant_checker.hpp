@@ -44,6 +44,9 @@ class InvariantChecker {
   void failed(const SiteName& at, const InvariantFailed& failure) {
     broken(at.value + " failed an invariant: " + failure.what() + " (" + failure.where + ")");
   }
+  void broken(std::string text) {
+    if (!violation_) violation_ = std::move(text);
+  }
 
   // The first broken promise.
   const std::optional<std::string>& violation() const { return violation_; }
@@ -66,9 +69,6 @@ class InvariantChecker {
     JobRecord last;
   };
 
-  void broken(std::string text) {
-    if (!violation_) violation_ = std::move(text);
-  }
   void saw(const std::string& what) { ++seen_[what]; }
 
   void put(const SiteName& site, const PutJob& put);

@@ -10,6 +10,8 @@ using std::chrono::milliseconds;
 using std::chrono::seconds;
 
 struct OlderJournal : Small {
+  OlderJournal() { copier.holders = 0; }  // so nobody has its marks, as among sites of release 0.1.0
+
   // Only b can run what a submits.
   JobRequest at_b() const {
     auto wanted = request();

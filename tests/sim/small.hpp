@@ -18,11 +18,12 @@ struct Small : testing::Test {
   CheckedFederation federation{
       {.seed = 1, .signatures = fake_signatures, .plan = [this](const RunKey&) { return plan; }}};
   std::vector<JobId> submitted;
+  CopierOptions copier;
 
   void found(std::vector<std::uint32_t> nodes) {
     char name = 'a';
     for (const auto count : nodes) {
-      ControllerOptions options{.site = SiteName{std::string(1, name++)}};
+      ControllerOptions options{.site = SiteName{std::string(1, name++)}, .copier = copier};
       federation.add({.controller = options,
                       .pools = {{.name = "cpu", .nodes = count, .per_node = {.cores = 4}}},
                       .seed = std::uint64_t(name)});

@@ -40,6 +40,7 @@ void JournalGuard::ask(const SiteName& peer, Effects& out) const {
 void JournalGuard::step(Now now, const SiteName& from, const AskCustody& m, bool other_daemon, Effects& out) const {
   CustodyReport report{.origin = from, .agreed = true, .with_copies = m.with_copies, .other_daemon = other_daemon};
   const auto& store = m.after_run.job.store;
+  report.mark = marks_.highest_of(store);
   if (m.whole) {
     hand_back(from, m, report);
     if (!report.more) report.other_stores = stores_used_by(now, from, store);
@@ -113,7 +114,10 @@ std::vector<StoreUse> JournalGuard::stores_used_by(Now now, const SiteName& orig
 
 void JournalGuard::refuse(const SiteName& from, const AskCustody& m, Effects& out) const {
   if (m.origin != from) return;
-  out.send_durable.push_back({from, CustodyReport{.origin = from, .with_copies = m.with_copies, .other_daemon = true}});
+  out.send_durable.push_back({from, CustodyReport{.origin = from,
+                                                  .with_copies = m.with_copies,
+                                                  .other_daemon = true,
+                                                  .mark = marks_.highest_of(m.after_run.job.store)}});
 }
 
 void JournalGuard::report_other_daemon(Now now, const SiteName& from, bool counts, Effects& out) {

@@ -12,6 +12,7 @@
 #include <map>
 #include <optional>
 
+#include "protocol/controller/custody/journal_marks.hpp"
 #include "protocol/controller/store_book.hpp"
 #include "protocol/copies/shelf.hpp"
 #include "protocol/effects.hpp"
@@ -26,12 +27,13 @@ class JournalGuard {
   using PayloadOfRun = std::function<std::optional<EncodedPayload>(const RunKey& run)>;
 
   // All that is referred to outlives it.
-  JournalGuard(SiteName self, const StoreId& store, const StoreBook& stores, const Shelf& shelf, Origin& origin,
-               Host& host, PayloadOfRun payload_of_run)
+  JournalGuard(SiteName self, const StoreId& store, const StoreBook& stores, const Shelf& shelf,
+               const JournalMarks& marks, Origin& origin, Host& host, PayloadOfRun payload_of_run)
       : self_(std::move(self)),
         store_(store),
         stores_(stores),
         shelf_(shelf),
+        marks_(marks),
         origin_(origin),
         host_(host),
         payload_of_run_(std::move(payload_of_run)) {}
@@ -58,6 +60,7 @@ class JournalGuard {
   StoreId store_;
   const StoreBook& stores_;
   const Shelf& shelf_;
+  const JournalMarks& marks_;
   Origin& origin_;
   Host& host_;
   PayloadOfRun payload_of_run_;

@@ -41,7 +41,7 @@ constexpr LoggedEvent logged_events[] = {
     {"epoch_used_again", LogSeverity::warn},   {"files_port_closed", LogSeverity::warn},
     {"files_port_open", LogSeverity::info},    {"maintenance_began", LogSeverity::info},
     {"maintenance_ended", LogSeverity::info},  {"site_runs_twice", LogSeverity::warn},
-    {"job_ran_since_copy", LogSeverity::warn},
+    {"job_ran_since_copy", LogSeverity::warn}, {"journal_is_outdated", LogSeverity::warn},
 };
 
 std::optional<LogSeverity> severity_of(std::string_view kind) {
@@ -60,6 +60,7 @@ void Daemon::Parts::publish(const FederationEvent& event) {
   }
   gateway->publish(event);
   if (mail) mail->hear(event);
+  if (event.kind == "journal_is_outdated") restart();
 }
 
 void Daemon::Parts::run(StoredState stored, std::function<void(std::string)> on_fatal) {

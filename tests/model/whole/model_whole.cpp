@@ -71,6 +71,7 @@ class Search {
     const auto end = tell(scene_, twists);
     note(twists, end);
     if (more == 0 || !end.problem.empty()) return;
+    if (!twists.empty() && twists.back().kind == TwistKind::clone) return;  // one that reaches no peer is not noticed
     const auto from = twists.empty() ? 0u : line_of(twists.back(), end);
     twists.emplace_back();
     for (std::size_t kind = 0; kind < twist_kinds; ++kind) {

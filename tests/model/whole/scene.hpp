@@ -27,19 +27,21 @@ enum class TwistKind : std::uint8_t {
   cancel,
   rerun,
   drain,
-  back_up,  // without a later `restore`, the site is restored from it when all is over
-  restore,  // after the loss of the disk, from the last backup; without one, from that of the beginning
+  back_up,   // without a later `restore`, the site is restored from it when all is over
+  restore,   // after the loss of the disk, from the last backup; without one, from that of the beginning
+  snapshot,  // the machine goes back to it when all is over
+  clone,     // of the machine; it starts beside its original once no other twist is under way
   // Of a message: the so-manieth of the story.
   lose,
   repeat,
   delay,
 };
-inline constexpr std::size_t twist_kinds = 15;
+inline constexpr std::size_t twist_kinds = 17;
 
 constexpr std::string_view to_word(TwistKind kind) {
-  constexpr std::string_view words[] = {"kill",    "kill-in-write", "power-cut", "lose-disk", "fill-disk",
-                                        "cut",     "lose-all",      "cancel",    "rerun",     "drain",
-                                        "back-up", "restore",       "lose",      "repeat",    "delay"};
+  constexpr std::string_view words[] = {"kill",     "kill-in-write", "power-cut", "lose-disk", "fill-disk", "cut",
+                                        "lose-all", "cancel",        "rerun",     "drain",     "back-up",   "restore",
+                                        "snapshot", "clone",         "lose",      "repeat",    "delay"};
   static_assert(std::size(words) == twist_kinds);
   return words[static_cast<std::size_t>(kind)];
 }

@@ -4,6 +4,7 @@
 
 #include "src/simulation/event_text.hpp"
 #include "src/simulation/fake_signatures.hpp"
+#include "tests/sim/clone.hpp"
 
 namespace hansa::model {
 namespace {
@@ -47,8 +48,10 @@ class Story {
              .trace = trace,
              .signatures = [](const SiteName& site) { return std::make_unique<sim::FakeSignatures>(site.value); },
              .plan =
-                 [](const RunKey&) {
-                   return sim::RunPlan{.wrapper_delay = milliseconds(50), .duration = seconds(5)};
+                 [](const RunKey&) { return sim::RunPlan{.wrapper_delay = milliseconds(50), .duration = seconds(5)}; },
+             .tamper =
+                 [this](const SiteName& from, const SiteName& to, const Message& message) {
+                   return clone_ ? clone_->route(from, to, message) : std::vector{message};
                  }}) {}
 
   StoryEnd run() {
@@ -78,6 +81,9 @@ class Story {
   Instant rest_asked_{};
   StoredState backup_;
   bool is_backup_due_ = false;  // nobody has needed it yet
+  std::optional<std::pair<SimSite*, StoredState>> snapshot_;
+  std::optional<sim::Clone> clone_;
+  bool has_clone_waited_ = false;
 
   Instant now() { return federation_.timeline().now(); }
   sim::InvariantChecker& checker() { return federation_.checker(); }
@@ -164,6 +170,24 @@ class Story {
     passes(seconds(1), [this, &at] { federation_.start(at); });
   }
 
+  void start_clone(std::size_t index, const StoredState& copy) {
+    if (busy_ > 0 || !std::exchange(has_clone_waited_, true))
+      return passes(seconds(6), [this, index, copy] { start_clone(index, copy); });
+    clone_.emplace(federation_, sim::SimSiteOptions{.controller = options_of(index), .pools = site(index).pools()});
+    clone_->site().put_back(copy);
+    clone_->start();
+    for (const int after : {0, 2}) passes(seconds(after), [this, index] { clone_->take(site(1 - index).name()); });
+    passes(seconds(10), [this] { clone_->stop(); });
+  }
+
+  void roll_back() {
+    passes(seconds(1), [this, snapshot = *std::exchange(snapshot_, {})] {
+      federation_.roll_back(*snapshot.first, snapshot.second);
+      federation_.start(*snapshot.first);
+      passes(seconds(10), [] {});
+    });
+  }
+
   void come(const Twist& twist) {
     auto& at = site(twist.site);
     switch (twist.kind) {
@@ -192,6 +216,11 @@ class Story {
         return;
       case TwistKind::restore:
         return restore(at);
+      case TwistKind::snapshot:
+        snapshot_.emplace(&at, at.disk().load());
+        return;
+      case TwistKind::clone:
+        return start_clone(twist.site, at.disk().load());
       case TwistKind::cancel:
         return ask(JobAct::cancel);
       case TwistKind::rerun:
@@ -216,6 +245,7 @@ class Story {
     rest_asked_ = now();
     if (busy_ > 0 || !federation_.unrest().empty()) return false;
     if (is_backup_due_) restore(site(0));
+    if (snapshot_ && busy_ == 0) roll_back();
     return busy_ == 0;
   }
   std::string unrest() {

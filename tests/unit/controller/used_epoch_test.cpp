@@ -1,6 +1,7 @@
 // An origin whose journal is an older copy awards an epoch that this host has on record for another job.
 #include "protocol/controller/custody/journal_guard.hpp"
 #include "tests/unit/controller/bench.hpp"
+#include "src/simulation/fake_signatures.hpp"
 
 namespace hansa::test {
 namespace {
@@ -8,7 +9,9 @@ namespace {
 struct UsedEpoch : testing::Test, Bench {
   StoreBook stores{taihu, store_of(2), [](const SiteName&) { return nullptr; }};
   Shelf shelf{{}};
-  JournalGuard guard{taihu, store_of(2), stores, shelf, origin, host, [](const RunKey&) {
+  sim::FakeSignatures keys{"taihu"};
+  JournalMarks marks{{}, {}, keys};
+  JournalGuard guard{taihu, store_of(2), stores, shelf, marks, origin, host, [](const RunKey&) {
                        return std::optional<EncodedPayload>(std::string("script"));
                      }};
   RunKey run = take_guest(nodes(1));

@@ -1,0 +1,35 @@
+// Controller: what waits while the journal may be from the past (JournalMarks).
+#include "protocol/controller/controller.hpp"
+
+namespace hansa {
+
+// A peer sends again what is dropped here.
+bool Controller::postpone(const SiteName& from, const Message& message) {
+  constexpr std::size_t postponed_messages_max = 10'000;
+  const auto tag = std::visit([](const auto& content) { return content.tag; }, message);
+  const bool moves_work = tag >= CallForBids::tag && tag <= Renewed::tag;
+  if (!moves_work) return false;
+  if (++postponed_messages_ > postponed_messages_max) return true;
+  postponed_.emplace_back([this, from, message, store = stores_.of(from)](Now now, Effects& out) {
+    if (stores_.of(from) == store) std::visit([&](const auto& content) { on(now, from, content, out); }, message);
+  });
+  return true;
+}
+
+void Controller::await_marks(Now now, Effects& out) {
+  if (!condition_.ready || !peers_are_set_) return;
+  std::vector<SiteName> peers;
+  for (const auto& peer : trust_.peers.known()) {
+    if (peer.site != options_.site) peers.push_back(peer.site);
+  }
+  marks_.await(now, peers);
+  if (marks_.is_in_doubt()) return;
+  for (const auto& event : std::exchange(postponed_, {})) event(now, out);
+}
+
+void Controller::mark_journal(Now now, Effects& out) {
+  const bool has_work = origin_.active_count() + queue_.started() + planner_.queue_length() > 0;
+  marks_.mark(now, copier_.holders(), has_work, out);
+}
+
+}  // namespace hansa

@@ -1,0 +1,109 @@
+#include "protocol/controller/custody/journal_marks.hpp"
+
+#include <algorithm>
+#include <charconv>
+
+#include "hansa/types/hex.hpp"
+#include "protocol/admission/documents.hpp"
+
+namespace hansa {
+namespace {
+
+// A mark is text that sorts by its count: the count, then the daemon and the signature in hex.
+constexpr std::size_t count_digits = 20, signed_letters = count_digits + 32, mark_letters = signed_letters + 128;
+constexpr const char* mark_word = "journal_mark";
+
+}  // namespace
+
+JournalMarks::JournalMarks(const StoredState& stored, const DaemonId& daemon, const Signatures& signatures)
+    : store_(stored.store), daemon_(daemon), signatures_(signatures) {
+  if (const auto fact = stored.facts.find(mark_word); fact != stored.facts.end()) opened_at_ = count_ = fact->second;
+  for (const auto& document : stored.documents) {
+    if (document.first.starts_with(documents::marks)) kept_.insert(document);
+  }
+  const auto is_open = [](const JobRecord& job) { return !std::holds_alternative<Ended>(job.state); };
+  const auto is_live = [](const RunRecord& run) { return run.state <= RunState::started; };
+  is_waiting_ = count_ > 0 && (std::any_of(stored.jobs.begin(), stored.jobs.end(), is_open) ||
+                               std::any_of(stored.runs.begin(), stored.runs.end(), is_live));
+}
+
+void JournalMarks::await(Now now, const std::vector<SiteName>& peers) {
+  if (!waits_until_) waits_until_ = now.instant + period;
+  const auto has_answered = [this](const SiteName& peer) { return answered_.contains(peer); };
+  if (now.instant >= *waits_until_ || std::all_of(peers.begin(), peers.end(), has_answered)) is_waiting_ = false;
+}
+
+std::optional<std::uint64_t> JournalMarks::count_of(const std::string& mark) const {
+  Signature signature;
+  if (mark.size() != mark_letters || !from_hex(mark.substr(signed_letters), signature.bytes) ||
+      !signatures_.verify(mark_word, to_hex(store_) + mark.substr(0, signed_letters), signature,
+                          signatures_.identity()))
+    return std::nullopt;
+  std::uint64_t count = 0;
+  std::from_chars(mark.data(), mark.data() + count_digits, count);
+  return count;
+}
+
+// A daemon that its peers have long worked with stays the site, and overtakes the marks of a copy. A mark of this very
+// daemon that it does not remember shows a snapshot of the machine's memory.
+void JournalMarks::hear(Now now, const SiteName& from, const std::string& mark, Effects& out) {
+  constexpr Duration established_after = std::chrono::minutes(10);
+  if (!first_answer_) first_answer_ = now.instant;
+  const bool is_first = answered_.insert(from).second;
+  if (is_first) journal_changed(now);
+  const auto count = count_of(mark);
+  if (!count || is_outdated_) return;
+  is_outdated_ = mark.substr(count_digits).starts_with(to_hex(daemon_))
+                     ? *count > count_
+                     : *count > opened_at_ && is_first && now.instant - *first_answer_ < established_after;
+  if (is_outdated_) {
+    out.persist.emplace_back(PutDocument{documents::place, "past"});
+    out.events.push_back({.kind = "journal_is_outdated",
+                          .at = now.wall,
+                          .site = from,
+                          .text = from.value + " has seen a later state of this journal: it is a snapshot or a clone. "
+                                               "The daemon starts again as a restored site"});
+  } else if (*count > count_) {
+    count_ = *count;
+    out.persist.emplace_back(PutFact{mark_word, count_});
+  }
+}
+
+void JournalMarks::journal_changed(Now now) {
+  if (answered_.empty()) return;
+  repeats_ = 2;
+  next_ = std::min(next_.value_or(end_of_time), now.instant + std::chrono::milliseconds(250));
+}
+
+// A holder that has not answered gets none: it would replace the mark that may prove this journal outdated.
+void JournalMarks::mark(Now now, const std::vector<SiteName>& holders, bool has_work, Effects& out) {
+  next_.reset();
+  if (has_work || repeats_-- > 0) next_ = now.instant + period;
+  if (holders.empty()) return;
+  auto text = std::to_string(++count_);
+  text = std::string(count_digits - text.size(), '0') + text + to_hex(daemon_);
+  text += to_hex(signatures_.sign(mark_word, to_hex(store_) + text));
+  out.persist.emplace_back(PutFact{mark_word, count_});
+  for (const auto& holder : holders) {
+    if (answered_.contains(holder)) out.send_durable.push_back({holder, KeepCopies{.number = {daemon_}, .mark = text}});
+  }
+}
+
+std::optional<Instant> JournalMarks::deadline() const {
+  if (is_outdated_) return std::nullopt;
+  return is_waiting_ ? waits_until_ : next_;
+}
+
+void JournalMarks::keep(const StoreId& store, const std::string& mark, Effects& out) {
+  if (mark.size() != mark_letters || mark <= highest_of(store)) return;
+  const auto name = documents::named(documents::marks, store);
+  kept_[name] = mark;
+  out.persist.emplace_back(PutDocument{name, mark});
+}
+
+std::string JournalMarks::highest_of(const StoreId& store) const {
+  const auto kept = kept_.find(documents::named(documents::marks, store));
+  return kept == kept_.end() ? "" : kept->second;
+}
+
+}  // namespace hansa
