@@ -263,7 +263,7 @@ std::optional<Instant> Controller::deadline() const {
   sooner(origin_.deadline());
   sooner(host_.deadline());
   sooner(queue_.deadline());
-  sooner(parts_.planner->deadline());
+  if (condition_.ready) sooner(parts_.planner->deadline());
   if (condition_.ready) sooner(copier_.deadline());
   sooner(shelf_.deadline());
   if (condition_.ready) sooner(custody_.deadline());

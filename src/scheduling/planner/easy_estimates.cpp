@@ -50,7 +50,7 @@ std::optional<EasyPlanner::Option> EasyPlanner::option_now(const GroupKey& key, 
 }
 
 std::optional<Estimate> EasyPlanner::estimate(const JobRequest& request, Instant now, const PoolNames& only) {
-  expire_holds(now);
+  expire(now);
   auto key = key_of(request.resources, only);
   if (key.choices.empty()) return std::nullopt;
   const auto expected_run = run_times_.expected(request);
@@ -85,7 +85,7 @@ Estimate EasyPlanner::estimate_later(const GroupKey& key, Duration expected_run,
 }
 
 std::optional<Instant> EasyPlanner::expected_start(const RunKey& run, Instant now) {
-  expire_holds(now);
+  expire(now);
   const auto* waiting = line_.find(run);
   if (waiting == nullptr) return std::nullopt;
   if (waiting->has_hold) return now;
@@ -126,7 +126,7 @@ PoolDigest EasyPlanner::digest_of(std::size_t pool, Instant now) {
 }
 
 std::vector<PoolDigest> EasyPlanner::digest(Instant now) {
-  expire_holds(now);
+  expire(now);
   refresh_reservations(now);
   std::vector<PoolDigest> digests;
   for (std::size_t pool = 0; pool < pool_facts_.size(); ++pool) digests.push_back(digest_of(pool, now));

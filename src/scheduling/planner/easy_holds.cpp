@@ -5,7 +5,7 @@ namespace hansa {
 
 std::optional<Estimate> EasyPlanner::hold(const BidId& bid, const Shared<JobRequest>& request, Instant now,
                                           Instant until, const PoolNames& only) {
-  expire_holds(now);
+  expire(now);
   if (const auto known = holds_.find(bid); known != holds_.end()) return known->second.promised;
   const auto key = key_of(request->resources, only);
   const auto end = end_after(until, key.limit);  // it may start as late as that
@@ -45,7 +45,7 @@ void EasyPlanner::drop_hold_of(const RunKey& run) {
 }
 
 void EasyPlanner::hold_becomes(const BidId& bid, const QueueEntry& entry, Instant now, Instant until) {
-  expire_holds(now);
+  expire(now);
   const auto found = holds_.find(bid);
   if (found == holds_.end() || running_.contains(entry.run)) {
     release(bid);
@@ -68,13 +68,21 @@ void EasyPlanner::hold_becomes(const BidId& bid, const QueueEntry& entry, Instan
   put(entry);
 }
 
-void EasyPlanner::expire_holds(Instant now) {
+void EasyPlanner::expire(Instant now) {
   while (!holds_by_end_.empty() && holds_by_end_.begin()->first <= now) release(holds_by_end_.begin()->second);
+  for (std::size_t pool = 0; pool < ledgers_.size(); ++pool) {
+    if (!ledgers_[pool].extend_overdue(now)) continue;
+    states_[pool].promise.reset();
+    changed();
+  }
 }
 
 std::optional<Instant> EasyPlanner::deadline() const {
-  if (holds_by_end_.empty()) return std::nullopt;
-  return holds_by_end_.begin()->first;
+  auto first = holds_by_end_.empty() ? end_of_time : holds_by_end_.begin()->first;
+  if (line_.size() > 0) {
+    for (const auto& ledger : ledgers_) first = std::min(first, ledger.next_counted_on());
+  }
+  return first < end_of_time ? std::optional(first) : std::nullopt;
 }
 
 }  // namespace hansa

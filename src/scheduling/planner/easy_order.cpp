@@ -102,12 +102,28 @@ void EasyPlanner::protect_late_runs(Instant now) {
   }
 }
 
+// With a reservation for the head alone, small runs take each node that the next large one waits for. So large runs
+// have one too, for their latest start.
+void EasyPlanner::reserve_behind_head(const Group& group) {
+  constexpr std::size_t followers_max = 8;
+  if (!options_.short_first) return;
+  const auto& terms = group.ready.begin()->run->second.terms;
+  const bool is_protected = terms.latest >= end_of_time;
+  for (const auto& choice : group.key->choices) {
+    auto& state = states_[choice.pool];
+    const bool is_large = choice.units >= pool_facts_[choice.pool].units_per_node();
+    if (!is_large || !state.open || state.followers.size() >= followers_max) continue;
+    return state.followers.add(ledgers_[choice.pool], state.known->reservation, {state.known->shape, state.head_run},
+                               {choice.shape, terms.expected_run}, is_protected ? Instant::min() : terms.latest);
+  }
+}
+
 // The slack settles where 1 start in 20 is late.
 void EasyPlanner::leave_line(const RunKey& run, const Under& under, Instant now) {
   const auto terms = line_.find(run)->terms;
   line_.erase(run);
   running_[run] = under;
-  ledgers_[under.pool].expect_end(under.id, end_after(now, terms.expected_run));
+  ledgers_[under.pool].expect_end(under.id, end_after(now, terms.expected_run), options_.short_first);
   if (terms.promised >= end_of_time || now < terms.since + minutes(1)) return;
   const bool is_late = now > terms.promised + minutes(1);
   if (is_late || slack_ > 0) slack_ = std::clamp(slack_ + (is_late ? 0.19 : -0.01), 1.0, 4.0);

@@ -80,7 +80,7 @@ void EasyPlanner::occupy(const RunKey& run, const Shared<JobRequest>& request, c
   running_[run] = pool == no_pool ? Under{no_pool, 0} : Under{pool, ledgers_[pool].take(allocation, end)};
   if (pool == no_pool) return;
   states_[pool].promise.reset();
-  ledgers_[pool].expect_end(running_[run].id, end_after(since, run_times_.expected(*request)));
+  ledgers_[pool].expect_end(running_[run].id, end_after(since, run_times_.expected(*request)), options_.short_first);
 }
 
 std::size_t EasyPlanner::pool_index(const std::string& name) const {
@@ -93,7 +93,7 @@ std::size_t EasyPlanner::pool_index(const std::string& name) const {
 // --- What starts ----------------------------------------------------------------------------------------------------
 
 std::vector<StartDecision> EasyPlanner::starts(Instant now) {
-  expire_holds(now);
+  expire(now);
   std::vector<StartDecision> out;
   if (!starts_due_) return out;
   start_held_runs(now, out);
@@ -130,6 +130,7 @@ void EasyPlanner::start_held_runs(Instant now, std::vector<StartDecision>& out) 
 void EasyPlanner::begin_pass() {
   for (auto& state : states_) {
     state.has_head = false;
+    state.followers.clear();
     state.open = true;
     state.tried = 0;
   }
@@ -185,7 +186,8 @@ void EasyPlanner::reserve_for(const Group& group) {
     const auto& reservation = reservation_for(choice);
     if (best == nullptr || reservation.start < best->known->reservation.start) best = &state;
   }
-  if (best == nullptr) return;
+  if (best == nullptr) return reserve_behind_head(group);
+  best->head_run = group.ready.begin()->run->second.terms.expected_run;
   best->has_head = true;
   best->head = group.ready.begin()->run->first;
 }
@@ -214,6 +216,10 @@ std::optional<EasyPlanner::Option> EasyPlanner::place(const Choice& choice, Inst
   const auto* reservation = states_[choice.pool].reservation();
   const bool in_time = reservation == nullptr || end <= reservation->start;
   auto allocation = ledgers_[choice.pool].place(choice.shape, in_time ? nullptr : &reservation->spare);
+  if (const auto& followers = states_[choice.pool].followers; allocation && !in_time && followers.size() > 0) {
+    const auto spare = followers.leave_of(reservation->spare, choice.shape.per_node, end);
+    allocation = ledgers_[choice.pool].place(choice.shape, &spare);
+  }
   if (!allocation) return std::nullopt;
   return Option{choice.pool, std::move(*allocation)};
 }
@@ -225,6 +231,7 @@ EasyPlanner::Under EasyPlanner::commit(std::size_t pool, const Allocation& alloc
   const bool still_known = state.has_head && state.known->ledger_version == ledger.version();
   if (state.has_head) {
     state.known->reservation.account(allocation, end);
+    state.followers.account(allocation, end);
   } else {
     state.promise.reset();  // it stands before the head that the pool had
   }

@@ -9,12 +9,11 @@
 // Holds for bids obey the same rule as runs that start out of turn: a bid never delays who waits already.
 //
 // Invariants: (1) no node is given more than it has; (2) what starts or is held out of turn never moves a head's
-// reserved start later; only an earlier place in the line, a bid that becomes a run, or what occupy() enters does;
-// (3) after starts(), no ready run within the backfill depth could start without delaying a head; (4) what is held is
-// given back at `until`, release, remove or start, whichever is first; (5) no clock, no randomness: same calls, same
-// answers.
-// pool_ledger.cpp checks (1), easy_invariants.cpp (2), (3) for the heads, and (4), before anything of a step leaves.
-// The property tests check (3) for all others, and (5).
+// reserved start later; only an earlier place in the line, a bid that becomes a run, a run that outlasts its expected
+// end, or what occupy() enters does; (3) after starts(), no ready run within the backfill depth could start without
+// delaying a reservation; (4) what is held is given back at `until`, release, remove or start, whichever is first; (5)
+// no clock, no randomness: same calls, same answers. pool_ledger.cpp checks (1), easy_invariants.cpp (2), (3) for the
+// heads, and (4), before anything of a step leaves. The property tests check (3) for all others, and (5).
 //
 // Cost with n waiting runs: put, remove, occupy O(log n); starts() one step a group of equal requests, within the
 // backfill depth; estimates and digest from a timetable whose building is rate-limited (options.hpp).
@@ -101,6 +100,8 @@ class EasyPlanner final : public Planner {
     std::optional<KnownReservation> known;
     bool has_head = false;  // `known` is for the head of the pool's line
     RunKey head;
+    Duration head_run{0};
+    Followers followers;
     std::optional<Promise> promise;  // none after something that may delay the head
     bool open = true;                // within the present pass: more may be tried
     std::size_t tried = 0;
@@ -124,7 +125,7 @@ class EasyPlanner final : public Planner {
   };
 
   // Passes over the line (easy_planner.cpp).
-  void expire_holds(Instant now);
+  void expire(Instant now);
   void start_held_runs(Instant now, std::vector<StartDecision>& out);
   void begin_pass();
   const Front* next_front(const Place& after) const;
@@ -149,6 +150,7 @@ class EasyPlanner final : public Planner {
   void join_line(const QueueEntry& entry, const GroupKey& key);
   Instant behind_its_like(const QueueEntry& entry, const GroupKey& key, Instant since, Instant order);
   void protect_late_runs(Instant now);
+  void reserve_behind_head(const Group& group);
   void leave_line(const RunKey& run, const Under& under, Instant now);
   Instant corrected(Instant start, Instant now) const;
 

@@ -1,6 +1,7 @@
 #include "src/scheduling/planner/pool_ledger.hpp"
 
 #include <algorithm>
+#include <utility>
 
 #include "hansa/invariant.hpp"
 
@@ -97,11 +98,35 @@ CommitmentId PoolLedger::enter(Commitment commitment) {
   return id;
 }
 
+void PoolLedger::expect_end(CommitmentId id, Instant at, bool counted_on) {
+  auto& commitment = commitments_.at(id);
+  commitment.expected_end = at;
+  if (!counted_on || at >= commitment.end) return;
+  limits_[{at, id}] = commitment.end;
+  move_end(id, at);
+}
+
+bool PoolLedger::extend_overdue(Instant now) {
+  const auto before = limits_.size();
+  while (!limits_.empty() && next_counted_on() <= now) {
+    const auto limit = limits_.extract(limits_.begin());
+    move_end(limit.key().second, limit.mapped());
+  }
+  return limits_.size() < before;
+}
+
+void PoolLedger::move_end(CommitmentId id, Instant to) {
+  by_end_.erase({std::exchange(commitments_.at(id).end, to), id});
+  by_end_.emplace(to, id);
+  ++version_;
+}
+
 void PoolLedger::give(CommitmentId id) {
   const auto found = commitments_.find(id);
   if (found == commitments_.end()) return;
   change(found->second.allocation, -1);
   by_end_.erase({found->second.end, id});
+  limits_.erase({found->second.end, id});
   if (found->second.overlaps) --overlaps_;
   commitments_.erase(found);
 }

@@ -50,7 +50,10 @@ class PoolLedger {
   // As take(), for what this site gives away itself instead of finding it taken: no node is given more than it has.
   CommitmentId take_free(Allocation allocation, Instant end, const JobId& job = {});
   void give(CommitmentId id);
-  void expect_end(CommitmentId id, Instant at) { commitments_.at(id).expected_end = at; }
+  // One that is `counted_on` takes the place of the commitment's end, until extend_overdue() finds it passed.
+  void expect_end(CommitmentId id, Instant at, bool counted_on);
+  bool extend_overdue(Instant now);
+  Instant next_counted_on() const { return limits_.empty() ? end_of_time : limits_.begin()->first.first; }
   const Commitment& commitment(CommitmentId id) const { return commitments_.at(id); }
   const std::map<CommitmentId, Commitment>& commitments() const { return commitments_; }
   const std::set<std::pair<Instant, CommitmentId>>& by_end() const { return by_end_; }
@@ -68,6 +71,7 @@ class PoolLedger {
   std::uint64_t version() const { return version_; }
 
  private:
+  void move_end(CommitmentId id, Instant to);
   struct Node {
     NodeResources used;
     std::vector<std::uint16_t> users;  // of each accelerator
@@ -86,6 +90,7 @@ class PoolLedger {
   std::map<NodeResources, std::set<std::uint32_t>> by_free_;
   std::map<CommitmentId, Commitment> commitments_;
   std::set<std::pair<Instant, CommitmentId>> by_end_;
+  std::map<std::pair<Instant, CommitmentId>, Instant> limits_;  // of those whose expected end is counted on
   CommitmentId last_id_ = 0;
   std::size_t overlaps_ = 0;
   std::uint64_t version_ = 0;

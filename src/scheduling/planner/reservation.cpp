@@ -1,6 +1,7 @@
 #include "src/scheduling/planner/reservation.hpp"
 
 #include <algorithm>
+#include <limits>
 
 namespace hansa {
 namespace {
@@ -8,22 +9,35 @@ namespace {
 // The nodes of a pool as they become free, one expected end after the other, until a shape fits.
 class Emptying {
  public:
-  Emptying(const PoolLedger& ledger, const Shape& shape) : ledger_(ledger), shape_(shape) {
-    for (std::size_t node = 0; node < ledger.node_count(); ++node) free.push_back(ledger.free_on(node));
+  Emptying(const PoolLedger& ledger, const Shape& shape, std::vector<NodeResources> at_first = {})
+      : free(std::move(at_first)), ledger_(ledger), shape_(shape) {
+    for (auto node = free.size(); node < ledger.node_count(); ++node) free.push_back(ledger.free_on(node));
     fitting_ = static_cast<std::size_t>(
         std::count_if(free.begin(), free.end(), [&](const auto& node) { return node.covers(shape.per_node); }));
   }
 
   Instant run_until_it_fits() {
-    if (fitting_ >= shape_.nodes) return Instant::min();
-    for (auto end = ledger_.by_end().begin(); end != ledger_.by_end().end();) {
-      const auto at = end->first;
-      for (; end != ledger_.by_end().end() && end->first == at; ++end) {
-        release(ledger_.commitment(end->second).allocation);
-      }
-      if (fitting_ >= shape_.nodes) return at;
+    std::multimap<Instant, Allocation> none;
+    return run_from(Instant::min(), Instant::min(), none);
+  }
+
+  // The same from a later moment, and for no earlier start than `not_before`. `planned` runs end too.
+  Instant run_from(Instant at, Instant not_before, std::multimap<Instant, Allocation>& planned) {
+    const auto& ends = ledger_.by_end();
+    auto end = ends.upper_bound({at, std::numeric_limits<CommitmentId>::max()});
+    for (at = std::max(at, not_before);;) {
+      for (; end != ends.end() && end->first <= at; ++end) release(ledger_.commitment(end->second).allocation);
+      while (!planned.empty() && planned.begin()->first <= at) release(planned.extract(planned.begin()).mapped());
+      if (fitting_ >= shape_.nodes || at >= end_of_time) return at;
+      at = std::min(end == ends.end() ? end_of_time : end->first,
+                    planned.empty() ? end_of_time : planned.begin()->first);
     }
-    return end_of_time;
+  }
+
+  Reservation set_aside(Instant start) {
+    auto nodes = best_fit(free, shape_.per_node, shape_.nodes);
+    for (const auto node : nodes) free[node] -= shape_.per_node;
+    return {start, std::move(free), std::move(nodes)};
   }
 
   std::vector<NodeResources> free;
@@ -47,10 +61,40 @@ class Emptying {
 
 Reservation reserve(const PoolLedger& ledger, const Shape& head) {
   Emptying nodes(ledger, head);
-  Reservation reservation{.start = nodes.run_until_it_fits()};
-  for (const auto node : best_fit(nodes.free, head.per_node, head.nodes)) nodes.free[node] -= head.per_node;
-  reservation.spare = std::move(nodes.free);
-  return reservation;
+  return nodes.set_aside(nodes.run_until_it_fits());
+}
+
+void Followers::add(const PoolLedger& ledger, const Reservation& of_head, const Run& head, const Run& run,
+                    Instant not_before) {
+  const auto& last = reservations_.empty() ? of_head : reservations_.back();
+  if (last.start == Instant::min() || last.start >= end_of_time) return;
+  if (reservations_.empty()) {
+    ends_.clear();
+    book(of_head, head);
+  }
+  Emptying nodes(ledger, run.shape, last.spare);
+  reservations_.push_back(nodes.set_aside(nodes.run_from(last.start, not_before, ends_)));
+  book(reservations_.back(), run);
+}
+
+void Followers::book(const Reservation& reservation, const Run& run) {
+  Allocation allocation{.per_node = run.shape.per_node};
+  for (const auto node : reservation.nodes) allocation.nodes.push_back({.node = node});
+  ends_.emplace(end_after(reservation.start, run.length), std::move(allocation));
+}
+
+std::vector<NodeResources> Followers::leave_of(std::vector<NodeResources> spare, const NodeResources& share,
+                                               Instant end) const {
+  for (const auto& reservation : reservations_) {
+    for (std::size_t node = 0; reservation.start < end && node < spare.size(); ++node) {
+      if (!reservation.spare[node].covers(share)) spare[node] = {};
+    }
+  }
+  return spare;
+}
+
+void Followers::account(const Allocation& allocation, Instant end) {
+  for (auto& reservation : reservations_) reservation.account(allocation, end);
 }
 
 Instant when_fits(const PoolLedger& ledger, const Shape& shape) {

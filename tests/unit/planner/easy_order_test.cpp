@@ -89,5 +89,54 @@ TEST(ShortFirstOrder, AGangIsNotStarvedByAnyStreamOfShortRuns) {
   }
 }
 
+TEST(ShortFirstOrder, ALongSmallRunDoesNotTakeTheNodeThatTheSecondGangWaitsFor) {
+  EasyPlanner planner({gpu_pool(3)}, {.short_first = true});
+  planner.put(ready(1, {.nodes = 2, .gpus = 8}));
+  planner.starts(at(0));
+  planner.put(ready(2, {.nodes = 2, .gpus = 8, .limit = minutes(10)}));
+  planner.put(ready(3, {.nodes = 3, .gpus = 8, .limit = minutes(10)}));
+  planner.put(ready(4, {.gpus = 1, .limit = hours(48)}));
+  planner.put(ready(5, {.gpus = 1, .limit = hours(2)}));
+  EXPECT_EQ(numbers(planner.starts(at(0))), Numbers{5});
+}
+
+TEST(ShortFirstOrder, AGangCountsOnAnExpectedEndUntilThatHasPassed) {
+  EasyPlanner planner({gpu_pool(2)}, {.short_first = true});
+  const auto overstated = ready(1, {.gpus = 8, .limit = hours(10)});
+  for (int i = 0; i < 3; ++i) planner.learn_run_time(*overstated.request, hours(1));
+  planner.put(overstated);
+  planner.starts(at(0));
+  planner.put(ready(2, {.nodes = 2, .gpus = 8}));
+  planner.put(ready(3, {.gpus = 1, .limit = hours(8)}));
+  EXPECT_EQ(numbers(planner.starts(at(0))), Numbers{});
+  ASSERT_LT(planner.deadline().value_or(end_of_time), at(4'000));
+  EXPECT_EQ(numbers(planner.starts(at(4'000))), Numbers{3});
+}
+
+TEST(ShortFirstOrder, EveryRunStartsHoweverWrongTheLearnedRunTimesAre) {
+  for (std::uint64_t seed = 1; seed <= 20; ++seed) {
+    Rng rng(seed);
+    const auto up_to = [&](std::uint64_t most) { return static_cast<std::uint32_t>(1 + rng.below(most)); };
+    EasyPlanner planner({gpu_pool(4)}, {.short_first = true});
+    std::vector<QueueEntry> entries;
+    std::multimap<Instant, RunKey> ends;
+    for (auto now = at(0); entries.size() < 100 || !ends.empty(); now += minutes(1)) {
+      while (const auto ended = ends.extract(now)) planner.remove(ended.mapped());
+      if (entries.size() < 100) {
+        entries.push_back(
+            ready(entries.size(), {.nodes = up_to(4), .gpus = up_to(8), .limit = minutes(up_to(60))}, now));
+        planner.put(entries.back());
+      }
+      for (const auto number : numbers(planner.starts(now))) {
+        const auto& request = *entries[number].request;
+        const minutes length(up_to(static_cast<std::uint64_t>(request.resources.time_limit / minutes(1))));
+        planner.learn_run_time(request, length);
+        ends.emplace(now + length, run(number));
+      }
+    }
+    EXPECT_EQ(planner.queue_length(), 0u) << "seed " << seed;
+  }
+}
+
 }  // namespace
 }  // namespace hansa::planner_test
