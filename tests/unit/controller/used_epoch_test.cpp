@@ -1,7 +1,7 @@
 // An origin whose journal is an older copy awards an epoch that this host has on record for another job.
 #include "protocol/controller/custody/journal_guard.hpp"
-#include "tests/unit/controller/bench.hpp"
 #include "src/simulation/fake_signatures.hpp"
+#include "tests/unit/controller/bench.hpp"
 
 namespace hansa::test {
 namespace {
@@ -11,9 +11,10 @@ struct UsedEpoch : testing::Test, Bench {
   Shelf shelf{{}};
   sim::FakeSignatures keys{"taihu"};
   JournalMarks marks{{}, {}, keys};
-  JournalGuard guard{taihu, store_of(2), stores, shelf, marks, origin, host, [](const RunKey&) {
-                       return std::optional<EncodedPayload>(std::string("script"));
-                     }};
+  JournalGuard guard{
+      taihu, store_of(2), stores, shelf,
+      marks, origin,      host,   [](const RunKey&) {
+                       return std::optional<EncodedPayload>(std::string("script")); }};
   RunKey run = take_guest(nodes(1));
 
   AwardTask award(const JobRequest& request, const std::string& payload) {

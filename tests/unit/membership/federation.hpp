@@ -79,6 +79,7 @@ class Federation {
   void cut_both(int a, int b) { cut(a, b), cut(b, a); }
   void isolate(int index);
   void partition(int first_of_second_half);
+  void set_loss(double share) { network_.loss = share; }
   void heal() { cuts_.clear(); }
 
   // --- What is so ----------------------------------------------------------------------------------------------------

@@ -1,6 +1,7 @@
-// What membership costs and how fast it is, in the simulated federation: a table for docs/protocol/03-gossip.md.
+// What membership costs and how fast it is, in the simulated federation: a table for docs/benchmarks.md.
 #include <algorithm>
 #include <cstdio>
+#include <cstdlib>
 #include <numeric>
 
 #include "tests/unit/membership/federation.hpp"
@@ -34,14 +35,12 @@ Traffic traffic(Federation& f, int periods) {
   return {static_cast<double>(bytes) / shares, static_cast<double>(messages) / shares};
 }
 
-void cost_and_speed(int sites) {
-  Federation f(sites, 1, {}, metro);
-  const double cold = settle(f);
-  const auto idle = traffic(f, 120);
+std::vector<double> spread_times(Federation& f, Duration pause) {
+  const int sites = f.size();
   std::vector<double> spread;
   for (int round = 0; round < 10; ++round) {
     const auto told_at = f.now();
-    const auto news = 1'000 + static_cast<std::uint64_t>(round);
+    const auto news = static_cast<std::uint64_t>(told_at.time_since_epoch().count());
     f.at(round % sites).publish(f.digest(round % sites, news));
     f.perform(round % sites);
     f.run_until(
@@ -53,9 +52,17 @@ void cost_and_speed(int sites) {
         },
         seconds(60));
     spread.push_back(f.periods_since(told_at));
-    f.run_for(seconds(20));
+    f.run_for(pause);
   }
   std::sort(spread.begin(), spread.end());
+  return spread;
+}
+
+void cost_and_speed(int sites) {
+  Federation f(sites, 1, {}, metro);
+  const double cold = settle(f);
+  const auto idle = traffic(f, 120);
+  const auto spread = spread_times(f, seconds(20));
   std::printf(
       "%4d sites: all met after %5.1f periods; idle %6.0f B, %.2f messages a member a period; a digest is everywhere "
       "after %.1f periods (median), %.1f (worst)\n",
@@ -129,6 +136,29 @@ void mistakes(const char* what, int sites, NetworkOptions network, int slow, Dur
               static_cast<unsigned long long>(suspicions), sites * 10 * 10 / 60);
 }
 
+// One federation through rising loss: meeting takes most of the time of a large one.
+void at_scale(int sites) {
+  Federation f(sites, 1, {}, metro);
+  settle(f);
+  const auto suspicions = [&] {
+    double count = 0;
+    for (int i = 0; i < sites; ++i) count += static_cast<double>(f.at(i).counters().refutations_total);
+    return count;
+  };
+  const int periods = std::max(120, 36'000 / sites);
+  for (const int percent : {0, 1, 5}) {
+    f.set_loss(percent / 100.0);
+    const double before = suspicions();
+    const auto idle = traffic(f, periods);
+    const double per_hour = (suspicions() - before) * 3'600 / periods / sites;
+    const auto spread = spread_times(f, seconds(2));
+    std::printf(
+        "%4d sites, %d %% loss: %.0f B a member a period; a digest is everywhere after %.1f periods (median), %.1f "
+        "(worst); %.2f false suspicions a member-hour, %d false failures\n",
+        sites, percent, idle.bytes, spread[spread.size() / 2], spread.back(), per_hour, f.false_failures());
+  }
+}
+
 void print_all() {
   for (const int sites : {3, 9, 35, 100, 200}) cost_and_speed(sites);
   busy(35);
@@ -148,6 +178,7 @@ void print_all() {
 }  // namespace
 }  // namespace hansa::testing
 
-int main() {
-  hansa::testing::print_all();
+int main(int count, char** sizes) {
+  if (count == 1) hansa::testing::print_all();
+  for (int i = 1; i < count; ++i) hansa::testing::at_scale(std::max(3, std::atoi(sizes[i])));
 }
