@@ -9,7 +9,7 @@ sys.path.insert(0, str(Path(__file__).resolve().parents[1] / "integration/slurm"
 import cluster  # noqa: E402
 
 JOBS = 200
-TURNS = 3
+TURNS = 5
 
 
 class TrivialJobs(cluster.ClusterTest):
