@@ -351,12 +351,12 @@ void Controller::job_changed(Now now, const JobId& id, Effects& out) {
 }
 
 void Controller::publish_digest(Now now, Effects& out) {
+  const bool is_closed = condition_.closed_to_guests().has_value();
+  if (const auto* told = membership_.own_digest(); told && told->value.draining != is_closed) publisher_.touch();
   if (!condition_.ready || !publisher_.wants(now.instant)) return;
   auto digest = parts_.planner->digest(now.instant);
-  if (!publisher_.offer(now.instant, condition_.closed_to_guests().has_value(), digest)) return;
-  membership_.publish(
-      {.site = options_.site, .draining = condition_.closed_to_guests().has_value(), .pools = std::move(digest)},
-      links_, out);
+  if (!publisher_.offer(now.instant, is_closed, digest)) return;
+  membership_.publish({.site = options_.site, .draining = is_closed, .pools = std::move(digest)}, links_, out);
 }
 
 // Awards to one host that leave in the same step travel as one message.
