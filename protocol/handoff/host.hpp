@@ -128,6 +128,8 @@ class Host {
   bool is_ready(const Run& run, Instant now) const;
   // Why it waits in the batch system's own queue; empty when it does not.
   std::string batch_reason(const Run& run) const;
+  // In either queue: it can still be taken back.
+  bool is_queued(const Run& run) const { return waits(run) || !batch_reason(run).empty(); }
   // Holds its units: started and not over, or being stopped.
   static bool occupies(const Run& run);
   // Something of this job may be alive here, or its answer is still owed.

@@ -171,7 +171,7 @@ Reason JobViews::fill_from_run(Now now, const Host::Run& run, JobView& view) con
   if (!allocation.nodes.empty()) view.where += "]";
   view.started = run.record.outcome->started;
   view.queue = reason_of(planner_.facts_of(run.record.key));
-  if (Host::waits(run) || !host_.batch_reason(run).empty()) {
+  if (host_.is_queued(run)) {
     if (const auto at = planner_.expected_start(run.record.key, now.instant)) {
       const auto ahead = std::chrono::duration_cast<std::chrono::milliseconds>(*at - now.instant);
       view.expected_start = {now.wall.unix_ms + ahead.count()};

@@ -26,7 +26,7 @@ std::optional<Instant> MarketFacts::home_start(const JobId& id, Instant now) {
   if (const auto away = promises_.waiting(now, id)) return away->start;
   const RunKey key{.job = id, .epoch = job->record.epoch};
   const auto* run = host_.find(key);
-  if (!run || !Host::waits(*run)) return std::nullopt;
+  if (!run || !host_.is_queued(*run)) return std::nullopt;
   return planner_.expected_start(key, now);
 }
 

@@ -49,7 +49,7 @@ void Placer::delegated_changed(Now now, const Origin::Job& job, const Delegated&
   const auto& id = job.record.id;
   const auto* run = delegated.host == options_.site ? host_.find({.job = id, .epoch = job.record.epoch}) : nullptr;
   if (delegated.wish == Wish::move) return;
-  if (run && Host::waits(*run) && delegated.wish == Wish::none) {
+  if (run && host_.is_queued(*run) && delegated.wish == Wish::none) {
     if (market_.is_filed(id)) return;
     const auto home = home_.offer(now, *job.record.request);
     market_.place(now, {.job = id, .request = job.record.request, .home = home, .waits_at_home = true});

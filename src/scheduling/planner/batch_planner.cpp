@@ -107,6 +107,7 @@ void BatchPlanner::learn_waiting(const LoadReported& load, Instant now) {
     if (handed == handed_.end()) continue;
     auto& run = handed->second;
     run.expected = wait.start;
+    run.is_held = wait.reason.starts_with("JobHeld");
     if (run.stand != Stand::in_line && now - run.at >= options_.patience) stand_in_line(wait.run, run);
   }
 }
@@ -239,6 +240,7 @@ std::optional<Estimate> BatchPlanner::estimate(const JobRequest& request, Instan
 
 std::optional<Instant> BatchPlanner::expected_start(const RunKey& run, Instant now) {
   const auto handed = handed_.find(run);
+  if (handed != handed_.end() && handed->second.is_held) return std::nullopt;  // so it is not moved either
   if (handed != handed_.end() && handed->second.expected < end_of_time) return std::max(now, handed->second.expected);
   const auto start = timetable_.expected_start(run, now);
   return start && *start < end_of_time ? start : std::nullopt;

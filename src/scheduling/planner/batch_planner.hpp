@@ -4,8 +4,8 @@
 // run that waits until nodes are free never gets any where somebody always waits in the batch system's line.
 // Idea: an EasyPlanner whose ledger is corrected by what the batch system reports: others' jobs and closed nodes are
 // commitments like runs, and our runs are where it put them. A run goes to the batch system when it fits now, or, while
-// others wait there, up to `ahead_max` of them stand in that line too. All others wait here, where they can still go to
-// another site. Estimates are the later of this timetable's and the batch system's own.
+// others wait there, up to `ahead_max` of them stand in that line too. All others wait here, and cost the batch system
+// nothing. Estimates are the later of this timetable's and the batch system's own.
 //
 // Invariants: (1) a run that was handed over is not handed over again until it is removed; (2) a run in the batch
 // system's line keeps its place in the timetable and takes no units; (3) what can never start here has no estimate.
@@ -20,8 +20,8 @@
 namespace hansa {
 
 struct BatchOptions {
-  // Runs that stand in the batch system's line while others do. More get their turn sooner; fewer can still go
-  // elsewhere at once.
+  // Runs that stand in the batch system's line while others do. More get their turn sooner; fewer leave the
+  // line to others.
   std::size_t ahead_max = 16;
   // A run that was handed over is taken to start at once for so long, before it counts as standing in line.
   Duration patience = std::chrono::seconds(10);
@@ -57,6 +57,7 @@ class BatchPlanner final : public Planner {
     Instant at;
     Stand stand = Stand::starting;
     Instant expected = end_of_time;
+    bool is_held = false;
     Allocation allocation;  // where it runs, once it does
   };
   struct Foreign {

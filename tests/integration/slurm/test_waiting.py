@@ -30,6 +30,16 @@ class Waiting(ClusterTest):
         for origin, job in jobs:
             origin.wait_for(job, "COMPLETED")
 
+    def test_a_job_leaves_the_queue_of_slurm_for_a_site_with_room(self):
+        others = [self.shell("sbatch --parsable -t 600 -n32 --wrap 'sleep 600'") for _ in range(3)]
+        self.addCleanup(self.shell, "scancel " + " ".join(others))
+        self.offers("cpu", 0)
+        job = self.site.submit("--wrap", "echo $HANSA_SITE")
+        sites.wait_until(lambda: len(self.shell("squeue -h -t pending -o %i").split()) == 2, "Slurm has the job")
+        self.start_other()
+        self.assertEqual(self.output(job), "beta\n")
+        sites.wait_until(lambda: len(self.shell("squeue -h -t pending -o %i").split()) == 1, "Slurm has it no more")
+
     def test_a_job_that_sbatch_refuses_shows_its_words_between_the_tries(self):
         job = self.shell("hansa-sbatch --parsable --licenses=unheard-of --wrap true")
         self.addCleanup(self.shell, f"hansa cancel {job}")

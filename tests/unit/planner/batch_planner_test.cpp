@@ -129,5 +129,16 @@ TEST_F(BatchPlannerTest, OnlyWhatEndsBeforeAReservationIsPromisedItsNodes) {
   EXPECT_TRUE(planner.hold({}, request, at(0), at(2)));
 }
 
+TEST_F(BatchPlannerTest, ARunThatTheBatchSystemHoldsHasNoExpectedStart) {
+  planner.put(ready(1, node));
+  planner.starts(at(0));
+  auto load = quiet();
+  for (const std::string reason : {"JobHeldAdmin", "Priority"}) {
+    load.waits = {{.run = run(1), .reason = reason}};
+    planner.learn(load, at(20));
+    EXPECT_EQ(planner.expected_start(run(1), at(20)).has_value(), reason == "Priority");
+  }
+}
+
 }  // namespace
 }  // namespace hansa
