@@ -26,6 +26,8 @@ inline constexpr std::string_view excused_members = "restored/without/";
 inline constexpr const char* copied_at = "journal/copied_at";
 // Where the journal lies: a copy of its file lies elsewhere.
 inline constexpr const char* place = "journal/place";
+// In its place, once a peer has proved that the journal is a copy.
+inline constexpr const char* outdated = "past";
 
 template <class Id>
 std::string named(std::string_view prefix, const Id& id) {

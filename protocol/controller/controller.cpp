@@ -134,6 +134,7 @@ void Controller::link(Now now, const SiteName& peer, bool up, Effects& out) {
   }
   const Tally::Watch watch(tally_, out);
   links_.insert(peer);
+  if (options_.copier.holders > 0) marks_.connected(now, peer);
   if (trust_.admissions) trust_.admissions->link(now, peer, true, out);
   when_sure(now, out, [this, peer](Now then, Effects& effects) {
     origin_.host_reachable(then, peer);
@@ -181,8 +182,6 @@ void Controller::set_peers(Now now, std::vector<KnownSite> peers, Effects& out) 
   if (is_read_only()) return;
   const Tally::Watch watch(tally_, out);
   trust_.peers.set_configured(now, std::move(peers), out);
-  restored_.peers_are_set();
-  peers_are_set_ = true;
   settle(now, out);
 }
 
@@ -222,6 +221,7 @@ void Controller::tick(Now now, Effects& out) {
   if (condition_.ready && trust_.admissions) trust_.admissions->tick(now, out);
   trust_.checks.tick(now, out);
   follow_files_links(now, out);
+  for (const auto& peer : marks_.take_unanswered(now, links_)) journal_.ask(peer, out);
   if (!marks_.is_in_doubt()) tick_work(now, out);
   job_queries_.waits().tick(now, out);
   settle(now, out);
@@ -259,6 +259,7 @@ std::optional<Instant> Controller::deadline() const {
   sooner(files_links_.deadline());
   sooner(job_queries_.waits().deadline());
   sooner(marks_.deadline());
+  sooner(marks_.asks_again());
   if (marks_.is_in_doubt()) return first;
   sooner(origin_.deadline());
   sooner(host_.deadline());

@@ -152,7 +152,6 @@ class Controller final {
   JournalMarks marks_;
   std::vector<std::function<void(Now now, Effects& out)>> postponed_;  // until the journal is not in doubt
   std::size_t postponed_messages_ = 0;
-  bool peers_are_set_ = false;
   JournalGuard journal_{options_.site, store_, stores_, shelf_, marks_, origin_, host_, parts_.payload_of_run};
   RestoredJobs restored_{options_.site, store_, trust_.peers, origin_,
                          std::min(options_.host.retention, options_.origin.history)};

@@ -6,6 +6,13 @@ namespace hansa {
 
 void Controller::call(Now now, Ticket ticket, const Caller& caller, const ApiCall& call, Effects& out) {
   if (is_read_only()) return call_read_only(now, ticket, caller, call, out);
+  // A journal from the past would give a job's number out again, or cancel a job that has completed.
+  if (marks_.is_in_doubt() && (std::holds_alternative<SubmitJobs>(call) || std::holds_alternative<ActOnJob>(call))) {
+    postponed_.emplace_back([this, ticket, caller, call](Now then, Effects& later) {
+      std::visit([&](const auto& content) { ask(then, ticket, caller, content, later); }, call);
+    });
+    return;
+  }
   const Tally::Watch watch(tally_, out);
   std::visit([&](const auto& content) { ask(now, ticket, caller, content, out); }, call);
   settle(now, out);

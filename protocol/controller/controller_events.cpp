@@ -14,6 +14,8 @@ void Controller::step(Now now, const SiteName& from, const Message& message, Eff
     std::visit([&](const auto& content) { on(now, from, content, out); }, message);
   } else if (const auto* ask = std::get_if<AskCustody>(&message)) {
     journal_.refuse(from, *ask, out);
+  } else if (const auto* report = std::get_if<CustodyReport>(&message); report && marks_.is_behind(report->mark)) {
+    marks_.hear(now, from, report->mark, out);  // this site's own signature, whoever shows it
   }
   settle(now, out);
 }
@@ -67,13 +69,16 @@ void Controller::on(Now now, const SiteName& from, const InquiryAnswer& m, Effec
 void Controller::on(Now now, const SiteName& from, const KeepCopies& m, Effects& out) {
   const auto store = stores_.of(from);
   if (!store) return;
-  m.mark.empty() ? shelf_.step(now, from, *store, m, out) : marks_.keep(*store, m.mark, out);
+  if (m.mark.empty()) return shelf_.step(now, from, *store, m, out);
+  const auto marked = JournalMarks::store_of(m.mark);
+  if (marked && stores_.has_had(from, *marked)) marks_.keep(*marked, m.mark, out);
 }
 void Controller::on(Now now, const SiteName& from, const CopiesKept& m, Effects&) {
   copier_.step(now, from, m);
 }
 
 void Controller::on(Now now, const SiteName& from, const AskCustody& m, Effects& out) {
+  if (m.origin == from && !m.whole) marks_.renew(now, from, out);
   if (m.origin == from) return journal_.step(now, from, m, daemons_.has_another(now, from), out);
   custody_.step(now, from, m, out);
 }
@@ -86,6 +91,7 @@ void Controller::on(Now now, const SiteName& from, const CustodyReport& m, Effec
 void Controller::hear_of_own_jobs(Now now, const SiteName& from, const CustodyReport& m, Effects& out) {
   if (m.kept_for == Duration{0} && options_.copier.holders > 0) marks_.hear(now, from, m.mark, out);
   if (marks_.is_outdated()) return;
+  if (m.agreed && !m.more) marks_.renew(now, from, out);
   const auto last = origin_.last_number();
   journal_.step(now, from, m, out);
   const bool is_copy = origin_.last_number() > last || (m.other_daemon && !m.agreed);

@@ -17,10 +17,10 @@ bool Controller::postpone(const SiteName& from, const Message& message) {
 }
 
 void Controller::await_marks(Now now, Effects& out) {
-  if (!condition_.ready || !peers_are_set_) return;
+  if (!condition_.ready || !trust_.peers.is_configured()) return;
   std::vector<SiteName> peers;
   for (const auto& peer : trust_.peers.known()) {
-    if (peer.site != options_.site) peers.push_back(peer.site);
+    if (peer.site != options_.site && options_.copier.holders > 0) peers.push_back(peer.site);
   }
   marks_.await(now, peers);
   if (marks_.is_in_doubt()) return;

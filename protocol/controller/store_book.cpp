@@ -38,6 +38,11 @@ bool StoreBook::knows(const SiteName& site, const StoreId& store) const {
   return known != known_.end() && known->second == Known{.site = site, .gone = false};
 }
 
+bool StoreBook::has_had(const SiteName& site, const StoreId& store) const {
+  const auto known = known_.find(store);
+  return known != known_.end() && known->second.site == site;
+}
+
 bool StoreBook::said(const SiteName& site, const StoreId& store, Effects& out) {
   if (!may_have(site, store)) return false;
   const auto [belief, is_new] = beliefs_.try_emplace(site, Belief{store});

@@ -38,6 +38,7 @@ class StoreBook {
   std::optional<StoreId> of(const SiteName& site) const;
   // Whether the site was believed to have this store, and has not come back with another since.
   bool knows(const SiteName& site, const StoreId& store) const;
+  bool has_had(const SiteName& site, const StoreId& store) const;
   // The site names its store itself, on the link that is up. Whether it is believed.
   bool said(const SiteName& site, const StoreId& store, Effects& out);
   // Its record names it, whoever told that.

@@ -69,6 +69,7 @@ void SimSite::set_full_disk(bool full) {
   disk_.set_full(full);
   machine_.set_full(full);
   transfers_.full = full;
+  if (!full) tell_disk_state();
 }
 
 void SimSite::forget_faults() {

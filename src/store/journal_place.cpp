@@ -26,6 +26,7 @@ std::string place_of_journal(const fs::path& state_folder) {
 }
 
 bool is_copied(std::string_view recorded, std::string_view now) {
+  if (recorded == documents::outdated) return true;
   if (recorded.empty() || now.empty()) return false;
   const auto space = [](std::string_view place) { return std::min(place.find(' '), place.size() - 1); };
   const auto inode = [&](std::string_view place) { return place.substr(0, space(place)); };

@@ -77,7 +77,7 @@ class CloneStory {
   void roll_back(const StoredState& copy) {
     federation_.roll_back(original(), copy);
     federation_.start(original());
-    federation_.run_until(federation_.timeline().now() + JournalMarks::period);
+    work();
     work();
   }
 

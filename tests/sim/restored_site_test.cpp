@@ -52,6 +52,7 @@ TEST_F(RestoredSite, RunsAJobThatNeverRan) {
   ASSERT_TRUE(completed(0, first));
   federation.network().cut(site(0).name(), site(1).name());
   restore();
+  pass(JournalMarks::period);
   release(waits);
   EXPECT_EQ(site(0).controller().origin().waiting_reason(now_called(waits)), ReasonCode::restored);
   federation.network().heal_all();

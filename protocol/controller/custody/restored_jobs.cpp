@@ -86,7 +86,7 @@ void RestoredJobs::ask_members(Now now, Effects& out) {
 }
 
 bool RestoredJobs::have_all_answered() const {
-  if (!peers_are_set_ || !backend_answered_ || !looked_for_.empty()) return false;
+  if (!peers_.is_configured() || !backend_answered_ || !looked_for_.empty()) return false;
   const auto& members = peers_.known();
   return std::all_of(members.begin(), members.end(), [&](const KnownSite& member) {
     const auto answer = answers_.find(member.site);

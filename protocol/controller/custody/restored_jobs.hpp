@@ -44,7 +44,6 @@ class RestoredJobs {
   StoreId copied_from() const;
 
   // --- Who must answer.
-  void peers_are_set() { peers_are_set_ = true; }
   void greeted(const SiteName& site);
   // An operator declared it dead: its answer is not waited for.
   void excuse(const SiteName& site, Effects& out);
@@ -106,7 +105,6 @@ class RestoredJobs {
   std::map<SiteName, Answer> answers_;
   std::vector<RunKey> strays_;
   std::set<RunKey> looked_for_;
-  bool peers_are_set_ = false;
   bool backend_answered_ = false;
   std::uint64_t newest_ = 0;  // the highest number that a member knows
   Instant next_{};

@@ -18,6 +18,7 @@ void PeerDirectory::restore(const std::map<std::string, std::string>& stored) {
 }
 
 void PeerDirectory::set_configured(Now now, std::vector<KnownSite> peers, Effects& out) {
+  is_configured_ = true;
   configured_ = std::move(peers);
   if (admissions_) {
     std::map<SiteName, IdentityKey> names;

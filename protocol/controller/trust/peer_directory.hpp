@@ -44,6 +44,8 @@ class PeerDirectory {
   const IdentityKey* identity_of(const SiteName& site) const;
   // By its name, whether it may speak to this site or not.
   bool knows(const SiteName& site) const;
+  // Until it is, the views may lack peers.
+  bool is_configured() const { return is_configured_; }
   const std::vector<KnownSite>& configured() const { return configured_; }
   const std::vector<KnownSite>& known() const { return known_; }
   std::size_t size() const { return known_.size(); }
@@ -59,6 +61,7 @@ class PeerDirectory {
   TransportKey own_key_;
   Admissions* admissions_;
   Membership& membership_;
+  bool is_configured_ = false;
   std::vector<KnownSite> configured_;
   std::vector<KnownSite> known_;  // the configured and the admitted, without the banned
   Instant last_added_{};

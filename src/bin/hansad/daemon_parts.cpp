@@ -72,8 +72,9 @@ Status Daemon::Parts::check_place(StoredState& stored) {
   const auto now = place_of_journal(config.state);
   const auto recorded = stored.documents.find(documents::place);
   const bool is_known = recorded != stored.documents.end();
-  if (now.empty() || (is_known && recorded->second == now)) return success();
-  if (is_known && is_copied(recorded->second, now)) {
+  const bool is_copy = is_known && is_copied(recorded->second, now);
+  if (!is_copy && (now.empty() || (is_known && recorded->second == now))) return success();
+  if (is_copy) {
     const auto former = stored.store;
     const auto fresh = make_store_id(keys.identity, ids.draw());
     const bool has_files = rename_job_files(config.state, former, fresh);

@@ -82,6 +82,7 @@ class Story {
   StoredState backup_;
   bool is_backup_due_ = false;  // nobody has needed it yet
   std::optional<std::pair<SimSite*, StoredState>> snapshot_;
+  const SimSite* rolled_back_ = nullptr;
   std::optional<sim::Clone> clone_;
   bool has_clone_waited_ = false;
 
@@ -161,6 +162,15 @@ class Story {
     passes(seconds(1), [this, &at] { federation_.start(at); });
   }
 
+  // An operator asks again until the site has answered.
+  void resume(SimSite& at, const std::shared_ptr<bool>& answered = std::make_shared<bool>(false)) {
+    passes(seconds(3), [this, &at, answered] {
+      if (*answered) return;
+      at.call(an_operator, ActOnSite{SiteAct::resume}, [answered](const ApiReply& reply) { *answered = reply.ok(); });
+      resume(at, answered);
+    });
+  }
+
   void restore(SimSite& at) {
     is_backup_due_ = false;
     const auto lost = at.disk().id();
@@ -171,8 +181,9 @@ class Story {
   }
 
   void start_clone(std::size_t index, const StoredState& copy) {
-    if (busy_ > 0 || !std::exchange(has_clone_waited_, true))
+    if (!std::exchange(has_clone_waited_, busy_ == 0) || busy_ > 0)
       return passes(seconds(6), [this, index, copy] { start_clone(index, copy); });
+    if (site(index).disk().load().facts == copy.facts) return;  // no copy of the past: as good as its original
     clone_.emplace(federation_, sim::SimSiteOptions{.controller = options_of(index), .pools = site(index).pools()});
     clone_->site().put_back(copy);
     clone_->start();
@@ -181,14 +192,24 @@ class Story {
   }
 
   void roll_back() {
-    passes(seconds(1), [this, snapshot = *std::exchange(snapshot_, {})] {
+    rolled_back_ = snapshot_->first;
+    const bool follows_a_fault = done_ > 1;  // then its marks take a period to reach the holder
+    passes(seconds(follows_a_fault ? 7 : 1), [this, snapshot = *std::exchange(snapshot_, {})] {
       federation_.roll_back(*snapshot.first, snapshot.second);
       federation_.start(*snapshot.first);
-      passes(seconds(10), [] {});
+      passes(seconds(10), [this] { rolled_back_ = nullptr; });
     });
   }
 
+  // A snapshot that no holder can tell of its marks is outside of what is promised (docs/operators.md).
+  bool silences_the_only_holder(const Twist& twist) {
+    if (rolled_back_ == nullptr) return false;
+    const bool forgets = twist.kind == TwistKind::lose_disk || twist.kind == TwistKind::restore;
+    return twist.kind == TwistKind::cut || (forgets && &site(twist.site) != rolled_back_);
+  }
+
   void come(const Twist& twist) {
+    if (silences_the_only_holder(twist)) return;
     auto& at = site(twist.site);
     switch (twist.kind) {
       case TwistKind::kill:
@@ -196,6 +217,7 @@ class Story {
       case TwistKind::power_cut:
         return fall(at, &SimSite::lose_power);
       case TwistKind::lose_disk:
+        if (snapshot_ && snapshot_->first == &at) snapshot_.reset();  // it lay on that disk
         return fall(at, &SimSite::lose_disk);
       case TwistKind::kill_in_write:
         return at.in_next_write([this, &at] { fall(at, &SimSite::crash); });
@@ -209,7 +231,7 @@ class Story {
         return federation_.network().lose_all();
       case TwistKind::drain:
         at.call(an_operator, ActOnSite{SiteAct::drain}, [](const ApiReply&) {});
-        return passes(seconds(3), [&at] { at.call(an_operator, ActOnSite{SiteAct::resume}, [](const ApiReply&) {}); });
+        return resume(at);
       case TwistKind::back_up:
         backup_ = at.back_up();
         is_backup_due_ = true;

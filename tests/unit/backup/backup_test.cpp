@@ -124,6 +124,7 @@ TEST(JournalPlace, TellsACopyFromAFileThatWasMoved) {
   EXPECT_FALSE(is_copied("", place)) << "an older release recorded none";
   EXPECT_FALSE(is_copied("12 ", "12 5.6")) << "the filesystem did not say when the file was made";
   EXPECT_TRUE(is_copied("12 5.7", "12 5.6"));
+  EXPECT_TRUE(is_copied("past", "")) << "a peer proved it, and the filesystem says nothing";
 }
 
 }  // namespace

@@ -16,7 +16,6 @@ struct MarkedJournal : testing::Test {
   static JournalMarks opened(std::uint64_t count, std::uint8_t daemon, const Signatures& signatures) {
     StoredState stored;
     stored.facts["journal_mark"] = count;
-    stored.jobs.emplace_back();
     return {stored, DaemonId{{daemon}}, signatures};
   }
   std::string next_mark(JournalMarks marks) {

@@ -23,7 +23,7 @@ namespace hansa::test {
 class PolicySite {
  public:
   explicit PolicySite(PolicyRules rules = {}) {
-    StoredState stored{.store = store_of(2)};
+    StoredState stored{.store = store_of(2), .fresh = true};
     ControllerParts parts{.planner = std::make_unique<EasyPlanner>(pools),
                           .score = *find_score(default_score),
                           .signatures = &ours_,

@@ -29,7 +29,6 @@ struct RestoredJobsTest : testing::Test, Bench {
     }
     restored.emplace(taihu, store_of(2), trust.peers, origin, std::chrono::hours(24));
     restored->restore(documents);
-    restored->peers_are_set();
   }
   Effects& tick() {
     now.instant += minutes(1);
@@ -209,7 +208,6 @@ TEST_F(RestoredJobsTest, WhenPeersShowAnOlderJournalItsPendingJobsAreCheckedToo)
   Origin later(taihu, store_of(2), {});
   later.restore(now, {origin.find(job)->record}, 0, out);
   RestoredJobs suspicious(taihu, store_of(2), trust.peers, later, std::chrono::hours(24));
-  suspicious.peers_are_set();
   const auto fresh = later.submit(now, {.request = nodes(1)}, out);
   did([&] { suspicious.suspect(out); });
   EXPECT_FALSE(later.is_placeable(job));
