@@ -33,7 +33,7 @@ class CountedIds final : public IdSource {
 class CoreSite {
  public:
   explicit CoreSite(std::uint32_t cores) {
-    StoredState stored{.store = StoreId{ids_.draw()}};
+    StoredState stored{.store = StoreId{ids_.draw()}, .fresh = true};
     std::vector<Pool> pools{{.name = "cpu", .nodes = 1, .per_node = {.cores = cores, .memory_mib = 1 << 20}}};
     ControllerParts parts{.planner = std::make_unique<EasyPlanner>(std::move(pools)),
                           .score = *find_score(default_score),
