@@ -60,6 +60,11 @@ std::vector<std::string> names_in(int folder) {
 }
 
 bool read_at(int fd, std::uint64_t offset, std::size_t size, std::string& out) {
+  // `size` may be a limit far above what is there, and each page of the buffer costs time.
+  if (struct stat facts{}; ::fstat(fd, &facts) == 0 && S_ISREG(facts.st_mode)) {
+    const auto there = static_cast<std::uint64_t>(facts.st_size);
+    size = std::min<std::uint64_t>(size, there - std::min(there, offset));
+  }
   out.resize(size);
   std::size_t filled = 0;
   while (filled < size) {
@@ -95,12 +100,12 @@ Result<std::string> read_file(const std::string& path, std::size_t bytes_max) {
   return bytes;
 }
 
-Status write_file_atomically(int folder, const std::string& name, std::string_view bytes, WriteBytes write) {
+Status write_file_atomically(int folder, const std::string& name, std::string_view bytes) {
   static std::atomic<std::uint64_t> count{0};
   const auto temporary = ".tmp-" + std::to_string(::getpid()) + "-" + std::to_string(count++);
   const Fd fd(::openat(folder, temporary.c_str(), O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC | O_NOFOLLOW, 0600));
   if (!fd.valid()) return file_error("create", name, errno);
-  if (write(fd.get(), bytes) && ::renameat(folder, temporary.c_str(), folder, name.c_str()) == 0) return success();
+  if (write_all(fd.get(), bytes) && ::renameat(folder, temporary.c_str(), folder, name.c_str()) == 0) return success();
   const int error = errno;
   ::unlinkat(folder, temporary.c_str(), 0);
   return file_error("write", name, error);

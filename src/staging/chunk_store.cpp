@@ -94,7 +94,7 @@ Result<std::size_t> ChunkStore::put_fetched(const ContentHash& hash, std::string
   const auto size = bytes->size();
   fresh_.put(hash, std::move(bytes).value(), readers);  // first: who is told that it is here takes it from there
   if (!has(hash)) {
-    if (auto written = write(hash, zstd, PageCache::skip); !written.ok()) return written.error();
+    if (auto written = write(hash, zstd); !written.ok()) return written.error();
   }
   return size;
 }
@@ -130,13 +130,13 @@ Result<std::string> ChunkStore::load(const ContentHash& hash) {
   return frame;
 }
 
-Status ChunkStore::write(const ContentHash& hash, std::string_view zstd, PageCache cache) {
+Status ChunkStore::write(const ContentHash& hash, std::string_view zstd) {
   if (!begin_write(hash)) return success();
   auto written = reserve(zstd.size());
   if (written.ok()) {
-    written = disk_.write(path_of(hash), zstd, cache);
+    written = disk_.write(path_of(hash), zstd);
     const bool is_full = !written.ok() && written.error().kind == ErrorKind::overloaded;
-    if (is_full && make_room(zstd.size())) written = disk_.write(path_of(hash), zstd, cache);
+    if (is_full && make_room(zstd.size())) written = disk_.write(path_of(hash), zstd);
     unreserve(zstd.size());
   }
   end_write(hash, written.ok() ? zstd.size() : 0);

@@ -59,8 +59,7 @@ class ChunkStore {
   // Takes one zstd frame from outside; its uncompressed size. `corrupt` when it is not what the hash names,
   // `overloaded` when there is no room. A chunk that is here already is a success.
   Result<std::size_t> put_frame(const ContentHash& hash, std::string_view zstd);
-  // The same from a peer, for as many who are about to read() it: they get it from memory, so that it is written past
-  // the page cache.
+  // The same from a peer, for as many who are about to read() it: they get it from memory.
   Result<std::size_t> put_fetched(const ContentHash& hash, std::string_view zstd, std::size_t readers);
   // Takes our own bytes, whose hash the caller has just computed.
   Status put_bytes(const ContentHash& hash, std::string_view bytes);
@@ -113,7 +112,7 @@ class ChunkStore {
   void take_up();
   void take_up_folder(const std::string& prefix);
   std::string path_of(const ContentHash& hash) const;
-  Status write(const ContentHash& hash, std::string_view zstd, PageCache cache = PageCache::keep);
+  Status write(const ContentHash& hash, std::string_view zstd);
   bool begin_write(const ContentHash& hash);
   void end_write(const ContentHash& hash, std::uint64_t bytes);
   Status reserve(std::uint64_t bytes);

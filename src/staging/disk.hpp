@@ -17,8 +17,6 @@
 
 namespace hansa::staging {
 
-enum class PageCache : std::uint8_t { keep, skip };  // skip: nobody reads the file soon
-
 class Disk {
  public:
   struct File {
@@ -38,7 +36,7 @@ class Disk {
   virtual Result<std::string> read(const std::string& path, std::size_t bytes_max) = 0;
   // Replaces the file at once, for whoever reads it; not synced. Makes the file's own folder when it is not there.
   // `overloaded` when the disk is full.
-  virtual Status write(const std::string& path, std::string_view bytes, PageCache cache = PageCache::keep) = 0;
+  virtual Status write(const std::string& path, std::string_view bytes) = 0;
   virtual void remove(const std::string& path) = 0;
   // Begins to write the file's bytes to the disk. Before the syncs of many files it makes them two to three times as
   // quick: the first one then commits for all.

@@ -8,7 +8,6 @@
 #include <map>
 #include <mutex>
 
-#include "src/bundle/direct_write.hpp"
 #include "src/bundle/files.hpp"
 #include "src/bundle/paths.hpp"
 #include "src/os/sync_folder.hpp"
@@ -63,12 +62,11 @@ class LocalDisk final : public Disk {
     return read_file(path, bytes_max);
   }
 
-  Status write(const std::string& path, std::string_view bytes, PageCache cache) override {
+  Status write(const std::string& path, std::string_view bytes) override {
     const auto parent = parent_of(path);
     const Fd folder = open_or_make(parent);
     if (!folder.valid()) return file_error("enter the folder", parent, errno);
-    return write_file_atomically(folder.get(), path.substr(parent.size() + 1), bytes,
-                                 cache == PageCache::skip ? &write_past_cache : &write_all);
+    return write_file_atomically(folder.get(), path.substr(parent.size() + 1), bytes);
   }
 
   void remove(const std::string& path) override { ::unlink(path.c_str()); }

@@ -21,6 +21,8 @@ def make_file(path, size):
     with open("/dev/urandom", "rb") as noise, open(path, "wb") as file:
         for _ in range(size // MIB):
             file.write(noise.read(MIB))
+        file.flush()
+        os.fsync(file.fileno())  # else the kernel writes it during one side of the comparison
 
 
 def use_memory(folder, size):
@@ -61,7 +63,7 @@ def two_sites(folder, wan=None):
 def start_after_release(origin, folder, words, name, size=0):
     mark = os.path.join(folder, "marks", f"started-{name}")
     job = origin.submit("--hold", "--sites", "taihu", "-c", "2", *words, "--", "sh", "-c", f"date +%s.%N > {mark}", cwd=folder)
-    use_memory(folder, size)
+    use_memory(folder, 2 * size)  # the host's chunks, and the run's folder
     begin = time.time()
     released = origin.hansa("release", job)
     assert released.returncode == 0, released.stderr

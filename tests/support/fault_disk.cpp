@@ -95,7 +95,7 @@ Result<std::string> FaultDisk::read(const std::string& path, std::size_t bytes_m
   return bytes;
 }
 
-Status FaultDisk::write(const std::string& path, std::string_view bytes, PageCache) {
+Status FaultDisk::write(const std::string& path, std::string_view bytes) {
   const std::lock_guard lock(mutex_);
   if (!call()) return dead();
   const auto period = std::to_string(writes_++ / 8);

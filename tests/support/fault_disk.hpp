@@ -38,7 +38,7 @@ class FaultDisk final : public Disk {
   Status make_folder(const std::string& path) override;
   std::vector<File> files_in(const std::string& folder) override;
   Result<std::string> read(const std::string& path, std::size_t bytes_max) override;
-  Status write(const std::string& path, std::string_view bytes, PageCache cache) override;
+  Status write(const std::string& path, std::string_view bytes) override;
   void remove(const std::string& path) override;
   Status sync(const std::string& path) override;
 
