@@ -90,9 +90,9 @@ bool Committer::keep_files(const std::vector<StoreRecord>& records) {
   for (const auto& record : records) {
     const auto* job = std::get_if<PutJob>(&record);
     if (!job || job->record.request->bundle_bytes == 0) continue;
-    const auto payload = payloads.find(job->record.id);
-    if (payload == payloads.end()) continue;
-    const auto decoded = decode<JobPayload>(*payload->second);
+    const auto payload = payloads.extract(job->record.id);  // a batch may hold several states of the job
+    if (!payload) continue;
+    const auto decoded = decode<JobPayload>(*payload.mapped());
     if (decoded && !ports_.staging->keep_inputs(job->record.id, decoded->all_inputs())) return false;
   }
   return true;

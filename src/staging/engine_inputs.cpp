@@ -43,7 +43,9 @@ Result<Engine::Missing> Engine::plan_fetch(Operation& op) {
   op.has_manifest = true;
   const auto chunks = chunks_of(op.manifest);
   if (chunks.empty()) return Missing{};
-  if (auto held = parts_.bundles.put(run_inputs_holder(op.run), op.manifest); !held.ok()) return held.error();
+  if (!is_here(op)) {  // else its job holds them
+    if (auto held = parts_.bundles.put(run_inputs_holder(op.run), op.manifest); !held.ok()) return held.error();
+  }
   auto missing = missing_of(op.manifest);
   op.bytes_here = bytes_without(op.manifest, {missing.begin(), missing.end()});
   return missing;

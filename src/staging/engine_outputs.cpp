@@ -122,7 +122,9 @@ Result<Engine::Missing> Engine::plan_pull(Operation& op) {
   for (const auto& one : left_out) miss_entry(op.missing, one.path, one.why, wanted);
   op.manifest = std::move(manifest).value();
   op.has_manifest = true;
-  if (auto held = parts_.bundles.put(pull_holder(op.run), op.manifest); !held.ok()) return held.error();
+  if (!is_here(op)) {  // else its run holds them
+    if (auto held = parts_.bundles.put(pull_holder(op.run), op.manifest); !held.ok()) return held.error();
+  }
   auto missing = parts_.chunks.missing(chunks_of(op.manifest));
   if (missing.empty() || !is_here(op)) return missing;
   recollector_.recollect(op.run);

@@ -1,5 +1,6 @@
 #include <atomic>
 #include <thread>
+#include "src/staging/holders.hpp"
 
 #include "tests/contract/staging/two_sites.hpp"
 
@@ -41,6 +42,7 @@ TEST_F(Inputs, OfALocalJobNeedNoNetwork) {
   origin.service->perform(FetchInputs{run, origin.self, origin.submit(job, files)});
   ASSERT_TRUE(origin.next<InputsReady>());
   EXPECT_EQ(origin.runs.read(file_name(run) + "/work/f"), "here");
+  EXPECT_FALSE(origin.state.exists("bundles/" + run_inputs_holder(run) + ".manifest"));
   EXPECT_EQ(network.sent<ChunkGet>(), 0u);
 }
 
