@@ -65,7 +65,8 @@ std::vector<Setting> slurm_policy_settings() {
                    is_origin_line),
       number_setting({"slurm", "ahead_max",
                       "The most Hansa jobs in Slurm's queue while jobs of Slurm's own users wait there. With more, "
-                      "Hansa jobs start sooner; with 0, none waits there."},
+                      "Hansa jobs start sooner; with 0, none waits there. Eight times as many may wait there while "
+                      "jobs end within seconds."},
                      HANSA_SLURM(ahead_max), 0, 10'000),
   };
 }

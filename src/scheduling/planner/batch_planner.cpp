@@ -1,12 +1,18 @@
 #include "src/scheduling/planner/batch_planner.hpp"
 
 #include <algorithm>
+#include <utility>
 
 namespace hansa {
 namespace {
 
 // An end that the batch system says again a little differently is the same.
 constexpr Duration same_end = std::chrono::seconds(5);
+
+// How long a brief run takes at most, and for how long its end counts.
+constexpr Duration brief = std::chrono::seconds(3);
+// Of `ahead_max`: so many brief runs may stand in the batch system's line.
+constexpr std::size_t brief_factor = 8;
 
 bool is_same_end(Instant a, Instant b) {
   return a > b ? a - b < same_end : b - a < same_end;
@@ -121,6 +127,10 @@ void BatchPlanner::stand_in_line(const RunKey& run, Handed& handed) {
   timetable_.put(entry);
 }
 
+void BatchPlanner::learn_run_time(const JobRequest&, Duration elapsed) {
+  if (elapsed <= brief && !ready_.empty()) ++new_brief_ends_;
+}
+
 const LoadReported::Outlook* BatchPlanner::outlook_of(const std::string& pool) const {
   const auto found =
       std::find_if(outlooks_.begin(), outlooks_.end(), [&](const auto& each) { return each.pool == pool; });
@@ -164,16 +174,36 @@ bool BatchPlanner::others_wait_everywhere(const QueueEntry& entry) const {
   return fits;
 }
 
-// The first of those that wait here, whose nodes the batch system will choose.
-void BatchPlanner::hand_ahead(Instant now, std::vector<StartDecision>& out) {
-  auto in_line = static_cast<std::size_t>(std::count_if(
-      handed_.begin(), handed_.end(), [](const auto& entry) { return entry.second.stand != Stand::on_nodes; }));
+std::size_t BatchPlanner::count_of(Stand stand) const {
+  return static_cast<std::size_t>(
+      std::count_if(handed_.begin(), handed_.end(), [&](const auto& entry) { return entry.second.stand == stand; }));
+}
+
+std::size_t BatchPlanner::room_for_brief_runs(Instant now) {
+  brief_ends_.insert(brief_ends_.end(), std::exchange(new_brief_ends_, 0), now);
+  while (!brief_ends_.empty() &&
+         (brief_ends_.front() + brief < now || brief_ends_.size() > brief_factor * options_.ahead_max))
+    brief_ends_.pop_front();
+  return brief_ends_.empty() ? 0 : brief_ends_.size() - std::min(brief_ends_.size(), count_of(Stand::in_line));
+}
+
+// The first of those that wait here.
+std::vector<RunKey> BatchPlanner::choose_ahead(Instant now) {
+  const bool others_wait = std::any_of(outlooks_.begin(), outlooks_.end(), [](auto& pool) { return pool.others_wait; });
+  const auto for_brief_runs = room_for_brief_runs(now);
+  const auto in_line = others_wait ? handed_.size() - count_of(Stand::on_nodes) : 0;
+  const auto room = others_wait ? options_.ahead_max - std::min(options_.ahead_max, in_line) : for_brief_runs;
   std::vector<RunKey> chosen;
   for (const auto& [order, run] : ready_) {
-    if (in_line + chosen.size() >= options_.ahead_max) break;
-    if (others_wait_everywhere(waiting_.at(run))) chosen.push_back(run);
+    if (chosen.size() >= room) break;
+    if (!others_wait || others_wait_everywhere(waiting_.at(run))) chosen.push_back(run);
   }
-  for (const auto& run : chosen) {
+  return chosen;
+}
+
+// The batch system will choose their nodes.
+void BatchPlanner::hand_ahead(Instant now, std::vector<StartDecision>& out) {
+  for (const auto& run : choose_ahead(now)) {
     const auto& entry = waiting_.at(run);
     const auto estimate = timetable_.estimate(*entry.request, now, entry.pools);
     if (!estimate || estimate->start >= end_of_time) continue;

@@ -7,10 +7,14 @@
 // others wait there, up to `ahead_max` of them stand in that line too. All others wait here, and cost the batch system
 // nothing. Estimates are the later of this timetable's and the batch system's own.
 //
+// A batch system schedules about once a second, and a run that is handed over only when another has ended misses a
+// turn. So for each brief run that has just ended, one more stands in its line.
+//
 // Invariants: (1) a run that was handed over is not handed over again until it is removed; (2) a run in the batch
 // system's line keeps its place in the timetable and takes no units; (3) what can never start here has no estimate.
 #pragma once
 
+#include <deque>
 #include <map>
 #include <set>
 #include <vector>
@@ -40,6 +44,7 @@ class BatchPlanner final : public Planner {
   void release(const BidId& bid) override { timetable_.release(bid); }
   void hold_becomes(const BidId& bid, const QueueEntry& entry, Instant now, Instant until) override;
   void learn(const LoadReported& load, Instant now) override;
+  void learn_run_time(const JobRequest& request, Duration elapsed) override;
   std::vector<StartDecision> starts(Instant now) override;
   std::optional<Estimate> estimate(const JobRequest& request, Instant now, const PoolNames& only = {}) override;
   std::optional<Instant> expected_start(const RunKey& run, Instant now) override;
@@ -75,6 +80,9 @@ class BatchPlanner final : public Planner {
   std::size_t reservations_before(Instant end) const;
   template <class Ask>
   auto with_reservations(Instant before, Instant now, Ask ask);
+  std::size_t count_of(Stand stand) const;
+  std::size_t room_for_brief_runs(Instant now);
+  std::vector<RunKey> choose_ahead(Instant now);
   void hand_ahead(Instant now, std::vector<StartDecision>& out);
 
   EasyPlanner timetable_;
@@ -83,6 +91,8 @@ class BatchPlanner final : public Planner {
   std::set<std::pair<Instant, RunKey>> ready_;  // of the waiting
   std::map<RunKey, Handed> handed_;
   std::map<RunKey, Foreign> foreign_;
+  std::size_t new_brief_ends_ = 0;  // since the last starts()
+  std::deque<Instant> brief_ends_;
   std::vector<LoadReported::Outlook> outlooks_;
   std::vector<LoadReported::Reserved> reserved_later_;
 };

@@ -35,6 +35,29 @@ TEST_F(BatchPlannerTest, WhatFitsIsHandedOverAndTheRestWaitsHere) {
   EXPECT_EQ(numbers(planner.starts(at(2))), (Numbers{3}));
 }
 
+TEST_F(BatchPlannerTest, ForEachBriefRunThatHasJustEndedOneMoreStandsInLine) {
+  const auto end = [&](std::uint64_t number, std::int64_t elapsed_s) {
+    planner.learn_run_time(*ask(node), std::chrono::seconds(elapsed_s));
+    planner.remove(run(number));
+  };
+  for (std::uint64_t i = 1; i <= 9; ++i) planner.put(ready(i, node));
+  ASSERT_EQ(numbers(planner.starts(at(0))), (Numbers{1, 2}));
+  end(1, 1);
+  EXPECT_EQ(numbers(planner.starts(at(1))), (Numbers{3, 4}));
+  EXPECT_TRUE(planner.starts(at(2)).empty());
+  end(2, 600);
+  EXPECT_EQ(numbers(planner.starts(at(600))), (Numbers{5}));
+}
+
+TEST_F(BatchPlannerTest, AnOperatorWhoWantsNoRunInLineGetsNoBriefOneThereEither) {
+  BatchPlanner strict({cpu_pool(1)}, {.ahead_max = 0});
+  for (const std::uint64_t i : {1, 2, 3}) strict.put(ready(i, node));
+  ASSERT_EQ(numbers(strict.starts(at(0))), (Numbers{1}));
+  strict.learn_run_time(*ask(node), std::chrono::seconds(1));
+  strict.remove(run(1));
+  EXPECT_EQ(numbers(strict.starts(at(1))), (Numbers{2}));
+}
+
 TEST_F(BatchPlannerTest, JobsOfOthersTakeRoom) {
   auto load = quiet();
   load.uses = {{foreign(1), true, whole_node(0), at(500)}, {foreign(2), true, whole_node(1), at(300)}};
