@@ -31,7 +31,7 @@ std::string read_stream(const std::string& path) {
   return text;
 }
 
-// Without the kernel's threads, which have no session and are most of a node's processes.
+// Those that take our signals, without the kernel's threads: these have no session and are most of a node's processes.
 std::vector<pid_t> all_processes() {
   const bool has_session = ::getsid(0) > 0;
   std::vector<pid_t> pids;
@@ -42,7 +42,7 @@ std::vector<pid_t> all_processes() {
     pid_t pid = 0;
     const auto* end = entry->d_name + std::strlen(entry->d_name);
     if (std::from_chars(entry->d_name, end, pid).ptr != end || pid <= 0) continue;
-    if (!has_session || ::getsid(pid) != 0) pids.push_back(pid);
+    if ((!has_session || ::getsid(pid) != 0) && ::kill(pid, 0) == 0) pids.push_back(pid);
   }
   return pids;
 }

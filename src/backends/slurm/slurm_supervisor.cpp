@@ -46,13 +46,23 @@ void SlurmSupervisor::poll_soon() {
   poll_after(std::max(Duration{0}, settings_.slurm.poll_min - rested));
 }
 
+// A slow file system makes every look slow. A busy machine or a run that starts only some, and then wrappers wait.
+static Duration usual_sum(std::vector<Duration>& looks) {
+  if (looks.empty()) return Duration{0};
+  const auto count = std::ssize(looks);
+  std::nth_element(looks.begin(), looks.begin() + count / 2, looks.end());
+  return count * looks[looks.size() / 2];
+}
+
 // Between two answers, and while there are none: what the runs' own folders say costs Slurm nothing.
 void SlurmSupervisor::glance() {
-  const auto began = now();
   std::vector<RunKey> keys;
+  std::vector<Duration> looks;
   for (const auto& [key, run] : runs_) keys.push_back(key);
   for (const auto& key : keys) {
+    const auto began = now();
     const auto sight = see(key);
+    looks.push_back(now() - began);
     if (sight.standing == SlurmStanding::ended) look_at(key, {});
     if (sight.standing == SlurmStanding::running) note_started(key, runs_.at(key), sight);
     if (sight.standing == SlurmStanding::unsettled && !runs_.at(key).unsettled_since) {
@@ -60,7 +70,7 @@ void SlurmSupervisor::glance() {
       poll_soon();
     }
   }
-  glance_took_ = now() - began;
+  glance_took_ = usual_sum(looks);
   next_glance_ = end_of_time;
   glance_soon();
 }

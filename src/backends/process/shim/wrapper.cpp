@@ -98,7 +98,9 @@ std::string place_in(const RunSpec& spec) {
 }
 
 // Steps of a job under a batch system are no children of ours; what carries the run's mark on this machine is of it.
+// Only the user who submitted a job can start steps in it.
 void kill_steps(const RunSpec& spec, const Claim& claim) {
+  if (spec.switch_user) return;
   kill_remnants({.run = spec.run, .wrapper = claim.wrapper, .cgroups = {}});
 }
 
