@@ -1,7 +1,6 @@
 #include "src/scheduling/planner/batch_planner.hpp"
 
 #include <algorithm>
-#include <utility>
 
 namespace hansa {
 namespace {
@@ -9,9 +8,9 @@ namespace {
 // An end that the batch system says again a little differently is the same.
 constexpr Duration same_end = std::chrono::seconds(5);
 
-// How long a brief run takes at most, and for how long its end counts.
+// A brief run takes no longer.
 constexpr Duration brief = std::chrono::seconds(3);
-// Of `ahead_max`: so many brief runs may stand in the batch system's line.
+// Of `ahead_max`: so many runs may stand in the batch system's line behind brief ones.
 constexpr std::size_t brief_factor = 8;
 
 bool is_same_end(Instant a, Instant b) {
@@ -127,8 +126,14 @@ void BatchPlanner::stand_in_line(const RunKey& run, Handed& handed) {
   timetable_.put(entry);
 }
 
-void BatchPlanner::learn_run_time(const JobRequest&, Duration elapsed) {
-  if (elapsed <= brief && !ready_.empty()) ++new_brief_ends_;
+void BatchPlanner::learn_run_time(const JobRequest& request, Duration elapsed) {
+  if (brief_kinds_.size() >= RunTimes::kinds_max) brief_kinds_.clear();
+  const auto kind = RunTimes::kind_of(request);
+  if (elapsed <= brief) {
+    brief_kinds_.insert(kind);
+  } else {
+    brief_kinds_.erase(kind);
+  }
 }
 
 const LoadReported::Outlook* BatchPlanner::outlook_of(const std::string& pool) const {
@@ -153,13 +158,17 @@ Instant BatchPlanner::outlook_start(const Estimate& estimate) const {
 std::vector<StartDecision> BatchPlanner::starts(Instant now) {
   auto out = timetable_.starts(now);
   for (const auto& decision : out) {
-    auto waiting = waiting_.extract(decision.run);
-    if (!waiting) continue;
-    ready_.erase({waiting.mapped().queued_at, decision.run});
-    handed_[decision.run] = {.entry = std::move(waiting.mapped()), .at = now};
+    if (waiting_.contains(decision.run)) hand_over(decision.run, now);
   }
   hand_ahead(now, out);
   return out;
+}
+
+BatchPlanner::Handed& BatchPlanner::hand_over(const RunKey& run, Instant now) {
+  auto entry = std::move(waiting_.extract(run).mapped());
+  ready_.erase({entry.queued_at, run});
+  const bool is_brief = brief_kinds_.contains(RunTimes::kind_of(*entry.request));
+  return handed_[run] = {.entry = std::move(entry), .at = now, .is_brief = is_brief};
 }
 
 // In every pool that the run may have.
@@ -174,25 +183,24 @@ bool BatchPlanner::others_wait_everywhere(const QueueEntry& entry) const {
   return fits;
 }
 
-std::size_t BatchPlanner::count_of(Stand stand) const {
-  return static_cast<std::size_t>(
-      std::count_if(handed_.begin(), handed_.end(), [&](const auto& entry) { return entry.second.stand == stand; }));
-}
-
-std::size_t BatchPlanner::room_for_brief_runs(Instant now) {
-  brief_ends_.insert(brief_ends_.end(), std::exchange(new_brief_ends_, 0), now);
-  while (!brief_ends_.empty() &&
-         (brief_ends_.front() + brief < now || brief_ends_.size() > brief_factor * options_.ahead_max))
-    brief_ends_.pop_front();
-  return brief_ends_.empty() ? 0 : brief_ends_.size() - std::min(brief_ends_.size(), count_of(Stand::in_line));
+// A brief run that is still there after a while was none.
+std::size_t BatchPlanner::room_ahead(bool others_wait, Instant now) const {
+  std::size_t in_line = 0, ending = 0;
+  for (const auto& [run, handed] : handed_) {
+    if (others_wait ? handed.stand != Stand::on_nodes : handed.stand == Stand::in_line) {
+      ++in_line;
+    } else if (handed.is_brief && now - handed.at < options_.patience) {
+      ++ending;
+    }
+  }
+  const auto most = others_wait ? options_.ahead_max : std::min(2 * ending, brief_factor * options_.ahead_max);
+  return most - std::min(most, in_line);
 }
 
 // The first of those that wait here.
-std::vector<RunKey> BatchPlanner::choose_ahead(Instant now) {
+std::vector<RunKey> BatchPlanner::choose_ahead(Instant now) const {
   const bool others_wait = std::any_of(outlooks_.begin(), outlooks_.end(), [](auto& pool) { return pool.others_wait; });
-  const auto for_brief_runs = room_for_brief_runs(now);
-  const auto in_line = others_wait ? handed_.size() - count_of(Stand::on_nodes) : 0;
-  const auto room = others_wait ? options_.ahead_max - std::min(options_.ahead_max, in_line) : for_brief_runs;
+  const auto room = ready_.empty() ? 0 : room_ahead(others_wait, now);
   std::vector<RunKey> chosen;
   for (const auto& [order, run] : ready_) {
     if (chosen.size() >= room) break;
@@ -209,10 +217,7 @@ void BatchPlanner::hand_ahead(Instant now, std::vector<StartDecision>& out) {
     if (!estimate || estimate->start >= end_of_time) continue;
     Allocation allocation{.pool = estimate->pool, .per_node = estimate->shape.per_node};
     for (std::uint32_t node = 0; node < estimate->shape.nodes; ++node) allocation.nodes.push_back({.node = node});
-    auto waiting = waiting_.extract(run);
-    ready_.erase({waiting.mapped().queued_at, run});
-    auto& handed = handed_[run] = {.entry = std::move(waiting.mapped()), .at = now};
-    stand_in_line(run, handed);
+    stand_in_line(run, hand_over(run, now));
     out.push_back({run, std::move(allocation)});
   }
 }

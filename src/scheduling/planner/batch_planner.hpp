@@ -8,15 +8,15 @@
 // nothing. Estimates are the later of this timetable's and the batch system's own.
 //
 // A batch system schedules about once a second, and a run that is handed over only when another has ended misses a
-// turn. So for each brief run that has just ended, one more stands in its line.
+// turn. So behind each run that is expected to end within seconds, two more stand in its line.
 //
 // Invariants: (1) a run that was handed over is not handed over again until it is removed; (2) a run in the batch
 // system's line keeps its place in the timetable and takes no units; (3) what can never start here has no estimate.
 #pragma once
 
-#include <deque>
 #include <map>
 #include <set>
+#include <string>
 #include <vector>
 
 #include "src/scheduling/planner/easy_planner.hpp"
@@ -63,6 +63,7 @@ class BatchPlanner final : public Planner {
     Stand stand = Stand::starting;
     Instant expected = end_of_time;
     bool is_held = false;
+    bool is_brief = false;  // as the last of its kind was
     Allocation allocation;  // where it runs, once it does
   };
   struct Foreign {
@@ -80,9 +81,9 @@ class BatchPlanner final : public Planner {
   std::size_t reservations_before(Instant end) const;
   template <class Ask>
   auto with_reservations(Instant before, Instant now, Ask ask);
-  std::size_t count_of(Stand stand) const;
-  std::size_t room_for_brief_runs(Instant now);
-  std::vector<RunKey> choose_ahead(Instant now);
+  Handed& hand_over(const RunKey& run, Instant now);
+  std::size_t room_ahead(bool others_wait, Instant now) const;
+  std::vector<RunKey> choose_ahead(Instant now) const;
   void hand_ahead(Instant now, std::vector<StartDecision>& out);
 
   EasyPlanner timetable_;
@@ -91,8 +92,7 @@ class BatchPlanner final : public Planner {
   std::set<std::pair<Instant, RunKey>> ready_;  // of the waiting
   std::map<RunKey, Handed> handed_;
   std::map<RunKey, Foreign> foreign_;
-  std::size_t new_brief_ends_ = 0;  // since the last starts()
-  std::deque<Instant> brief_ends_;
+  std::set<std::string> brief_kinds_;
   std::vector<LoadReported::Outlook> outlooks_;
   std::vector<LoadReported::Reserved> reserved_later_;
 };

@@ -35,27 +35,31 @@ TEST_F(BatchPlannerTest, WhatFitsIsHandedOverAndTheRestWaitsHere) {
   EXPECT_EQ(numbers(planner.starts(at(2))), (Numbers{3}));
 }
 
-TEST_F(BatchPlannerTest, ForEachBriefRunThatHasJustEndedOneMoreStandsInLine) {
-  const auto end = [&](std::uint64_t number, std::int64_t elapsed_s) {
-    planner.learn_run_time(*ask(node), std::chrono::seconds(elapsed_s));
-    planner.remove(run(number));
-  };
+TEST_F(BatchPlannerTest, BehindEachRunOfAKindThatWasBriefTwoMoreStandInLine) {
   for (std::uint64_t i = 1; i <= 9; ++i) planner.put(ready(i, node));
   ASSERT_EQ(numbers(planner.starts(at(0))), (Numbers{1, 2}));
-  end(1, 1);
-  EXPECT_EQ(numbers(planner.starts(at(1))), (Numbers{3, 4}));
+  planner.learn_run_time(*ask(node), std::chrono::seconds(1));
+  planner.remove(run(1));
+  EXPECT_EQ(numbers(planner.starts(at(1))), (Numbers{3, 4, 5}));
   EXPECT_TRUE(planner.starts(at(2)).empty());
-  end(2, 600);
-  EXPECT_EQ(numbers(planner.starts(at(600))), (Numbers{5}));
 }
 
-TEST_F(BatchPlannerTest, AnOperatorWhoWantsNoRunInLineGetsNoBriefOneThereEither) {
+TEST_F(BatchPlannerTest, NoRunStandsInLineBehindOneThatTurnsOutToBeLong) {
+  planner.learn_run_time(*ask(node), std::chrono::seconds(1));
+  for (const std::uint64_t i : {1, 2}) planner.put(ready(i, node));
+  ASSERT_EQ(numbers(planner.starts(at(0))), (Numbers{1, 2}));
+  for (const std::uint64_t i : {3, 4}) planner.put(ready(i, node));
+  EXPECT_TRUE(planner.starts(at(60)).empty());
+  planner.learn_run_time(*ask(node), std::chrono::seconds(600));
+  planner.remove(run(1));
+  EXPECT_EQ(numbers(planner.starts(at(600))), (Numbers{3}));
+}
+
+TEST_F(BatchPlannerTest, AnOperatorWhoWantsNoRunInLineGetsNoneBehindBriefOnesEither) {
   BatchPlanner strict({cpu_pool(1)}, {.ahead_max = 0});
-  for (const std::uint64_t i : {1, 2, 3}) strict.put(ready(i, node));
-  ASSERT_EQ(numbers(strict.starts(at(0))), (Numbers{1}));
   strict.learn_run_time(*ask(node), std::chrono::seconds(1));
-  strict.remove(run(1));
-  EXPECT_EQ(numbers(strict.starts(at(1))), (Numbers{2}));
+  for (const std::uint64_t i : {1, 2, 3}) strict.put(ready(i, node));
+  EXPECT_EQ(numbers(strict.starts(at(0))), (Numbers{1}));
 }
 
 TEST_F(BatchPlannerTest, JobsOfOthersTakeRoom) {
