@@ -23,7 +23,11 @@ ControllerActor::ControllerActor(caf::actor_config& config, std::unique_ptr<Cont
 caf::behavior ControllerActor::make_behavior() {
   return {
       // Only now: whatever the brain asks for may be answered at once, and must find its address.
-      [this](const BeginSite&) { start(); },
+      [this](const BeginSite&) {
+        const auto free = ports_.disk_free();  // the store's first report found no address
+        controller_->set_disk(free < ports_.disk_free_min, free);
+        start();
+      },
       [this](FromPeer& message) {
         for (auto& content : message.messages) {
           dispatch([&](Now now, Effects& out) { controller_->step(now, message.from, content, out); });

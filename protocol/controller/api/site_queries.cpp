@@ -35,6 +35,8 @@ SiteList SiteQueries::list(Now now) const {
     all_said = all_said && member && member->digest;
   }
   list.expects_news = !all_said && now.instant < of_.peers.last_added() + options_.greet_peers_within;
+  if (!of_.membership.own_record())  // its first commit is under way
+    list.expects_news = now.instant < of_.condition.started_at + options_.greet_peers_within;
   return list;
 }
 
