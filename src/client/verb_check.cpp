@@ -44,17 +44,32 @@ int say(const std::string& site, const std::string& text, bool well) {
   return well ? 0 : 1;
 }
 
-Json canary(const std::string& site) {
+// A job without accelerators runs in a pool with them only if it names the pool. Many sites have no other.
+Result<Json> pools_to_name(Daemon& daemon, const std::string& site) {
+  const auto reply = daemon.ask({.target = "/v1/sites"});
+  const auto answer = reply ? parse_answer(reply->body) : reply.error();
+  if (!answer) return answer.error();
+  auto names = Json::array();
+  for (const auto& each : list_of(*answer, "sites")) {
+    if (text_of(each, "site") != site) continue;
+    for (const auto& pool : list_of(each, "pools")) {
+      if (number_of(pool, "accelerators_per_node") == 0) return Json::array();
+      names.push_back(text_of(pool, "pool"));
+    }
+  }
+  return names;
+}
+
+Json canary(const std::string& site, const Json& pools) {
   return {{"name", "canary"},
           {"script", "#!/bin/sh\nsleep 1\ncat question > answer\n"},
-          {"resources", {{"nodes", 1}, {"cores_per_node", 1}, {"time_limit_s", 60}}},
+          {"resources", {{"nodes", 1}, {"cores_per_node", 1}, {"time_limit_s", 60}, {"pools", pools}}},
           {"placement", {{"sites", Json::array({site})}}},
           {"outputs", {"answer"}}};
 }
 
 // What the site answers when it is asked for an offer; empty when it makes one.
-Result<std::string> no_bid(Daemon& daemon, const std::string& site) {
-  const auto job = canary(site);
+Result<std::string> no_bid(Daemon& daemon, const std::string& site, const Json& job) {
   const auto reply = daemon.ask({.method = "POST", .target = "/v1/jobs?test_only=1", .json = &job});
   if (!reply) return reply.error();
   const auto answer = parse_answer(reply->body);
@@ -66,8 +81,7 @@ Result<std::string> no_bid(Daemon& daemon, const std::string& site) {
   return std::string("it was not asked, or did not answer in time");
 }
 
-Result<std::string> submit_canary(Daemon& daemon, const std::string& site, const Bundle& bundle) {
-  auto job = canary(site);
+Result<std::string> submit_canary(Daemon& daemon, Json job, const Bundle& bundle) {
   job["inputs"] = bundle.json();
   if (!bundle.workdir.empty()) job["workdir"] = bundle.workdir;
   const auto reply =
@@ -79,7 +93,7 @@ Result<std::string> submit_canary(Daemon& daemon, const std::string& site, const
   return jobs.empty() ? text_of(*answer, "id") : text_of(jobs.front(), "id");
 }
 
-Outcome run_canary(Context& context, const std::string& site, const std::string& before) {
+Outcome run_canary(Context& context, const std::string& site, const Json& wanted, const std::string& before) {
   const Scratch scratch;
   const auto question = random_key();
   std::filesystem::create_directories(scratch.path() + "/in");
@@ -89,7 +103,7 @@ Outcome run_canary(Context& context, const std::string& site, const std::string&
   const auto bundle = pack_bundle(context.daemon, form);
   if (!bundle) return bundle.error();
   if (auto sent = upload(context.daemon, *bundle); !sent) return sent.error();
-  const auto job = submit_canary(context.daemon, site, *bundle);
+  const auto job = submit_canary(context.daemon, wanted, *bundle);
   if (!job) return say(site, "job: " + job.error().text, false);
   const auto reply = context.daemon.ask({.target = "/v1/jobs/" + escape(*job) + "?wait=90"});
   if (!reply) return reply.error();
@@ -128,10 +142,13 @@ Outcome run_site_check(Context& context, const Args& args) {
   const auto text = text_of(*check, "text");
   if (!text_of(*check, "failed").empty()) return say(site, text, false);
   if (args.has("short")) return say(site, text, true);
-  const auto why = no_bid(context.daemon, site);
+  const auto pools = pools_to_name(context.daemon, site);
+  if (!pools) return pools.error();
+  const auto job = canary(site, *pools);
+  const auto why = no_bid(context.daemon, site, job);
   if (!why) return say(site, "bid: " + why.error().text, false);
   if (!why->empty()) return say(site, "bid: " + site + " makes no offer for one core: " + *why, false);
-  return run_canary(context, site, text);
+  return run_canary(context, site, job, text);
 }
 
 }  // namespace hansa::client

@@ -18,8 +18,8 @@ class Strangers:
         os.chmod(self.folder, 0o755)
         self.sites = {}
 
-    def make(self, name, *extra, dials_out_only=False, **options):
-        site = Site(self.folder, name, [POOL], extra=extra, **options)
+    def make(self, name, *extra, dials_out_only=False, pool=POOL, **options):
+        site = Site(self.folder, name, [pool], extra=extra, **options)
         with open(site.config, encoding="utf-8") as file:
             text = file.read()
         if dials_out_only:

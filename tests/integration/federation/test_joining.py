@@ -134,6 +134,21 @@ class Joining(unittest.TestCase):
         self.assertIn("taihu: route:", done.stdout)
         self.assertIn("no site called nowhere", wujiang.hansa("site", "check", "nowhere").stdout)
 
+    def test_site_check_passes_at_a_site_whose_nodes_all_have_accelerators(self):
+        wujiang = self.world.found("wujiang")
+        taihu = self.world.join("taihu", wujiang, pool="name=a100,model=a100,nodes=1,accelerators=8,cpus=8,memory_gb=8")
+        wujiang.sees(taihu)
+        done = wujiang.hansa("site", "check", "taihu")
+        self.assertEqual(done.returncode, 0, done.stdout + done.stderr)
+
+    def test_a_site_knows_itself_and_its_disk_from_its_first_answer_on(self):
+        site = self.world.make("wujiang")
+        site.set("limits", 'disk_free_bytes_min = "100T"')
+        site.launch()
+        self.assertIn("wujiang", site.hansa("sites").stdout)
+        self.assertNotEqual(site.hansa("submit", "--wrap", "true").returncode, 0)
+        self.assertNotRegex(site.hansa("status").stdout, r"disk +0 B free")
+
     def test_configured_peers_and_members_live_together(self):
         wujiang = self.world.make("wujiang")
         kunshan = self.world.make("kunshan")
