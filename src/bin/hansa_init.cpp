@@ -130,10 +130,12 @@ int back_up(const std::string& file, const std::string& folder) {
 int restore(const std::string& file, const std::string& folder) {
   const auto done = restore_site(file, folder);
   if (!done) return fail(done.error());
+  const auto start = done->folder == system_config_folder ? "systemctl start hansad"
+                                                          : "hansad --config " + done->folder + "/hansad.toml";
   std::printf(
-      "%s is restored in %s\nStop the original for good before you start this one.\nstart it:   hansad --config "
-      "%s/hansad.toml\nIts pending jobs wait until all sites have said that they did not run since the backup.\n",
-      done->site.c_str(), done->folder.c_str(), done->folder.c_str());
+      "%s is restored in %s\nStop the original for good before you start this one.\nstart it:   %s\n"
+      "Its pending jobs wait until all sites have said that they did not run since the backup.\n",
+      done->site.c_str(), done->folder.c_str(), start.c_str());
   return 0;
 }
 
