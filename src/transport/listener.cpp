@@ -155,8 +155,7 @@ void Listener::read_monitor() {
 
 void Listener::refused_handshake() {
   ++reactor_.counters.handshakes_refused;
-  reactor_.remark("a connection to the " + to_word(lane_) +
-                  " lane ended before its greeting: a peer that had another already, or no Hansa");
+  reactor_.remark(to_word(lane_) + " connection closed during the handshake (duplicate, or not a Hansa site)");
 }
 
 void Listener::connection_ended(int fd) {

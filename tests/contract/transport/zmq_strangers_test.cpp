@@ -97,7 +97,7 @@ TEST_F(ZmqTransportTest, GarbageIsRemarkedUpon) {
   std::atomic<int> remarks{0};
   auto options = quick(site_keys_);
   options.remark = [&](const std::string& text) {
-    if (text.find("control lane ended before its greeting") != text.npos) ++remarks;
+    if (text.find("control connection closed during the handshake") != text.npos) ++remarks;
   };
   site_ = start(options, heard_);
   const int fd = tcp_connect(port_of(endpoint()));
