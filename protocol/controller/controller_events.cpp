@@ -310,7 +310,13 @@ void Controller::heard(Now now, const DigestLearned& event, Effects&) {
   }
 }
 
-void Controller::heard(Now, const IsolationChanged&, Effects&) {}
+// An isolated site suspects nobody: nothing else tells that its only peer died.
+void Controller::heard(Now now, const IsolationChanged& event, Effects& out) {
+  out.events.push_back({.kind = event.isolated ? "isolation_began" : "isolation_ended",
+                        .at = now.wall,
+                        .site = options_.site,
+                        .text = event.isolated ? "no other site answers: they are down, or this site is cut off" : ""});
+}
 
 void Controller::heard(Now, const PeerMisbehaved& event, Effects& out) {
   out.cut_off.push_back(event.site);

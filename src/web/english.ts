@@ -215,4 +215,6 @@ export const english = {
   maintenance_ended: "Maintenance ended",
   files_port_closed: "Port for files is closed",
   files_port_open: "Port for files is open",
+  isolation_began: "No other site answers",
+  isolation_ended: "Another site answers again",
 };

@@ -42,6 +42,7 @@ constexpr LoggedEvent logged_events[] = {
     {"files_port_open", LogSeverity::info},    {"maintenance_began", LogSeverity::info},
     {"maintenance_ended", LogSeverity::info},  {"site_runs_twice", LogSeverity::warn},
     {"job_ran_since_copy", LogSeverity::warn}, {"journal_is_outdated", LogSeverity::warn},
+    {"isolation_began", LogSeverity::warn},    {"isolation_ended", LogSeverity::info},
 };
 
 std::optional<LogSeverity> severity_of(std::string_view kind) {

@@ -111,8 +111,7 @@ class Joining(unittest.TestCase):
         must(taihu, "key", "rotate")
         with open(f"{taihu.folder}/transport.key", encoding="utf-8") as file:
             self.assertNotEqual(file.read(), before)
-        wait_until(lambda: taihu.hansa("sites").returncode == 0, "taihu is back")
-        time.sleep(1)
+        wait_until(lambda: taihu.log().count("event=ready") == 2, "taihu is back")
         all_connected(wujiang, taihu, changshu)
         for site in (wujiang, taihu):
             site.kill()
@@ -148,6 +147,20 @@ class Joining(unittest.TestCase):
         self.assertIn("wujiang", site.hansa("sites").stdout)
         self.assertNotEqual(site.hansa("submit", "--wrap", "true").returncode, 0)
         self.assertNotRegex(site.hansa("status").stdout, r"disk +0 B free")
+
+    def test_the_log_says_when_the_only_other_site_dies_and_when_it_is_back(self):
+        wujiang = self.world.found("wujiang")
+        taihu = self.world.join("taihu", wujiang)
+        wujiang.sees(taihu)
+        taihu.kill()
+
+        def is_isolated():
+            log = wujiang.log()
+            return log.rfind("warning event=isolation_began") > log.rfind("event=isolation_ended")
+
+        wait_until(is_isolated, "the log has a warning")
+        taihu.start()
+        wait_until(lambda: not is_isolated(), "the log says that it is over")
 
     def test_configured_peers_and_members_live_together(self):
         wujiang = self.world.make("wujiang")
