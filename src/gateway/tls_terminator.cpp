@@ -2,12 +2,15 @@
 
 #include <openssl/x509.h>
 #include <sys/stat.h>
+#include <unistd.h>
 
 #include <array>
 #include <boost/asio/local/connect_pair.hpp>
 #include <boost/asio/ssl.hpp>
 #include <boost/asio/steady_timer.hpp>
 #include <boost/asio/write.hpp>
+#include <cerrno>
+#include <cstring>
 #include <ctime>
 #include <map>
 
@@ -115,8 +118,12 @@ class Terminator final : public TlsTerminator {
     error_code error;
     context_.set_options(tls::context::default_workarounds | tls::context::no_sslv2 | tls::context::no_sslv3 |
                          tls::context::no_tlsv1 | tls::context::no_tlsv1_1);
+    for (const auto& [name, path] : {std::pair{"tls_certificate ", certificate}, {"tls_key ", key}}) {
+      // OpenSSL's own error names no cause.
+      if (::access(path.c_str(), R_OK) != 0) return refusal(name + path + " can't be read: " + std::strerror(errno));
+    }
     context_.use_certificate_chain_file(certificate, error);
-    if (error) return refusal("tls_certificate " + certificate + " can't be used: " + error.message());
+    if (error) return refusal("tls_certificate " + certificate + " is no certificate in PEM form: " + error.message());
     struct stat about {};
     if (::stat(key.c_str(), &about) == 0 && (about.st_mode & 077) != 0) {
       return refusal("tls_key " + key + " is a secret and open to others: run chmod 600 " + key);

@@ -25,7 +25,7 @@ class Configuration(unittest.TestCase):
             "lost.key": 'identity_key = "lost.key"\n' + clean,
             "wrong.toml": 'policy = "wrong.toml"\n' + clean,
             "hansad.toml": 'state = "hansad.toml/state"\n' + clean,
-            "lost.pem": 'http = "127.0.0.1:7780"\ntls_certificate = "lost.pem"\ntls_key = "lost.pem"\n' + clean,
+            "lost.pem can't be read: No such file": 'http = "127.0.0.1:7780"\ntls_certificate = "lost.pem"\ntls_key = "lost.pem"\n' + clean,
             "192.0.2.1": clean.replace("127.0.0.1", "192.0.2.1"),
             "no-such-user": clean.replace("\n[backend]\n", '\n[backend]\nrun_as = "no-such-user"\n'),
             "lost.sh": clean.replace("\n[backend]\n", '\n[backend]\nenvironment = "lost.sh"\n'),
