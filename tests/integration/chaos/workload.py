@@ -76,7 +76,7 @@ class User(threading.Thread):
 
     def words(self, job):
         words = ["submit", "--parsable", "--time", "3m", "--name", job.mark, "--export", "NONE"]
-        words += ["--idempotency-key", f"{job.mark}/{self.site.life}"]
+        words += ["--idempotency-key", job.mark]
         if job.target:
             words += ["--sites", job.target if job.kind in ("away", "files", "cancelled", "array") else
                       ",".join(site.name for site in self.world.sites if site is not self.site)]

@@ -260,7 +260,8 @@ class World:
         self.given_up.set()
         for site in self.sites:
             if keep and site.own_disk:
-                shutil.copytree(site.state, site.state + ".kept", dirs_exist_ok=True, symlinks=True)
+                shutil.copytree(site.state, site.state + ".kept", dirs_exist_ok=True, symlinks=True,
+                                ignore=shutil.ignore_patterns(".socket"))
             site.remove()
         self.network.close()
         if not keep:

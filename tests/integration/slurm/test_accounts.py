@@ -7,7 +7,8 @@ from unittest import mock
 from cluster import ClusterTest, sites
 from person import USER, Person, needs_root
 
-FILES = "find . -type f -printf '%p %m ' -exec cat {} ';'"
+# On a busy machine Slurm's srun remarks that it waits for the end of the step before.
+FILES = "find . -type f -printf '%p %m ' -exec grep -Ev '^srun: (Job .* step creation|Step created)' {} ';'"
 
 
 def script(seed):
