@@ -1,4 +1,6 @@
 // Bulk frames: exactly one message each, most of it a chunk or a piece of a log.
+#include <utility>
+
 #include "protocol/wire/codec.hpp"
 #include "protocol/wire/frame_layout.hpp"
 #include "protocol/wire/limits.hpp"
@@ -15,7 +17,6 @@ wire::Bounds bulk_bounds() {
 }
 
 std::size_t expected_size(const BulkMessage& message) {
-  if (const auto* chunk = std::get_if<ChunkData>(&message)) return chunk->zstd.size() + 64;
   if (const auto* log = std::get_if<LogData>(&message)) return log->bytes.size() + log->error.size() + 48;
   if (const auto* file = std::get_if<FileData>(&message)) return file->zstd.size() + 64 * file->facts.size() + 128;
   return 128;
@@ -23,12 +24,15 @@ std::size_t expected_size(const BulkMessage& message) {
 
 }  // namespace
 
-std::string encode_frame(ProtocolVersion version, const BulkMessage& message) {
+std::string encode_frame(ProtocolVersion version, BulkMessage message) {
+  auto* chunk = std::get_if<ChunkData>(&message);
+  auto bytes = chunk != nullptr ? std::exchange(chunk->zstd, {}) : std::string();
   wire::Encoder encoder(expected_size(message), version);
   encoder.array(2);
   encoder.put(version);
   wire::put_message(encoder, message);
-  return std::move(encoder).take();
+  // The bytes are a chunk's last field.
+  return chunk != nullptr ? std::move(encoder).take_ending_in(std::move(bytes)) : std::move(encoder).take();
 }
 
 Result<BulkMessage> decode_bulk_frame(std::string_view bytes) {

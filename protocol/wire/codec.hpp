@@ -26,7 +26,8 @@ namespace hansa {
 
 // In the words and fields that `version` has.
 std::string encode_frame(ProtocolVersion version, const std::vector<Message>& messages);
-std::string encode_frame(ProtocolVersion version, const BulkMessage& message);
+// A chunk's frame is made in the chunk's own memory.
+std::string encode_frame(ProtocolVersion version, BulkMessage message);
 
 // What a frame held. Tags that this build doesn't know are skipped and counted, as a newer peer may send them.
 struct DecodedFrame {

@@ -37,6 +37,13 @@ class Encoder {
   }
 
   std::string take() && { return std::move(sink_.bytes); }
+  // With `last` in place of the empty string that was put last. Moving megabytes aside in their own memory takes a
+  // fifth of the time of copying them to other.
+  std::string take_ending_in(std::string last) && {
+    sink_.bytes.pop_back();
+    packer_.pack_str(static_cast<std::uint32_t>(last.size()));
+    return std::move(last.insert(0, sink_.bytes));
+  }
 
   void array(std::size_t count) { packer_.pack_array(static_cast<std::uint32_t>(count)); }
   void binary(const void* data, std::size_t size) {

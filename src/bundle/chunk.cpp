@@ -3,9 +3,11 @@
 #include <sodium.h>
 #include <zstd.h>
 
+#include <algorithm>
 #include <memory>
 
 #include "hansa/types/ids.hpp"
+#include "src/bundle/buffer.hpp"
 
 namespace hansa::staging {
 namespace {
@@ -37,7 +39,8 @@ Result<std::string> unpack_frame(const ContentHash& hash, std::string_view zstd)
   const auto room = room_for(hash, zstd);
   if (!room.ok()) return room.error();
   thread_local const std::unique_ptr<ZSTD_DCtx, FreeContext> context(ZSTD_createDCtx());
-  std::string bytes(*room, '\0');
+  std::string bytes;
+  resize_to_fill(bytes, *room);
   const auto size = ZSTD_decompressDCtx(context.get(), bytes.data(), bytes.size(), zstd.data(), zstd.size());
   if (ZSTD_isError(size)) return bad_frame(hash, "does not unpack: " + std::string(ZSTD_getErrorName(size)));
   bytes.resize(size);
@@ -47,6 +50,23 @@ Result<std::string> unpack_frame(const ContentHash& hash, std::string_view zstd)
 // RFC 8878, 3.1.1.1.1: bit 2 of the frame header descriptor, which follows the magic number.
 bool has_checksum(std::string_view zstd) {
   return zstd.size() > 4 && (static_cast<unsigned char>(zstd[4]) & 4) != 0;
+}
+
+// Of those that are whole chunks, where two or more can be hashed side by side; else none.
+std::array<std::optional<ContentHash>, hash_lanes> hashes_in_lanes(std::span<const Result<std::string>> chunks) {
+  const auto is_whole = [](const auto& bytes) { return bytes.ok() && bytes->size() == chunk_bytes_max; };
+  if (chunks.size() > hash_lanes || std::count_if(chunks.begin(), chunks.end(), is_whole) < 2) return {};
+  std::array<std::string_view, hash_lanes> messages;
+  messages.fill(**std::find_if(chunks.begin(), chunks.end(), is_whole));
+  for (std::size_t i = 0; i < chunks.size(); ++i) {
+    if (is_whole(chunks[i])) messages[i] = *chunks[i];
+  }
+  const auto hashes = hash_side_by_side(messages);
+  std::array<std::optional<ContentHash>, hash_lanes> found;
+  for (std::size_t i = 0; hashes && i < chunks.size(); ++i) {
+    if (is_whole(chunks[i])) found[i] = (*hashes)[i];
+  }
+  return found;
 }
 
 }  // namespace
@@ -64,15 +84,30 @@ std::string seal_chunk(std::string_view bytes) {
   thread_local const std::unique_ptr<ZSTD_CCtx, FreeContext> context(ZSTD_createCCtx());
   ZSTD_CCtx_setParameter(context.get(), ZSTD_c_compressionLevel, compression_level);
   ZSTD_CCtx_setParameter(context.get(), ZSTD_c_checksumFlag, 1);
-  std::string frame(ZSTD_compressBound(bytes.size()), '\0');
+  std::string frame;
+  resize_to_fill(frame, ZSTD_compressBound(bytes.size()));
   frame.resize(ZSTD_compress2(context.get(), frame.data(), frame.size(), bytes.data(), bytes.size()));
   return frame;
 }
 
 Result<std::string> open_chunk(const ContentHash& hash, std::string_view zstd) {
-  auto bytes = unpack_frame(hash, zstd);
-  if (bytes.ok() && chunk_hash(*bytes) != hash) return bad_frame(hash, "does not match its hash");
-  return bytes;
+  return std::move(open_chunks(std::array{SealedChunk{hash, zstd}}).front());
+}
+
+std::vector<Result<std::string>> open_chunks(std::span<const SealedChunk> chunks) {
+  std::vector<Result<std::string>> opened;
+  for (const auto& chunk : chunks) opened.push_back(unpack_frame(chunk.hash, chunk.zstd));
+  const auto quick = hashes_in_lanes(opened);
+  for (std::size_t i = 0; i < chunks.size(); ++i) {
+    const auto& hash = chunks[i].hash;
+    if (!opened[i].ok() || (i < quick.size() && quick[i] == hash)) continue;
+    if (chunk_hash(*opened[i]) != hash) opened[i] = bad_frame(hash, "does not match its hash");
+  }
+  return opened;
+}
+
+bool opens_quicker_with_others(std::string_view zstd) {
+  return has_hash_lanes() && ZSTD_getFrameContentSize(zstd.data(), zstd.size()) == chunk_bytes_max;
 }
 
 Result<std::string> reopen_chunk(const ContentHash& hash, std::string_view zstd) {

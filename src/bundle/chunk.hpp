@@ -7,11 +7,14 @@
 #pragma once
 
 #include <cstddef>
+#include <span>
 #include <string>
 #include <string_view>
+#include <vector>
 
 #include "hansa/types/bundle.hpp"
 #include "hansa/types/result.hpp"
+#include "src/bundle/hash_lanes.hpp"
 
 namespace hansa::staging {
 
@@ -23,7 +26,16 @@ std::string seal_chunk(std::string_view bytes);
 // An Error of kind corrupt when the frame is damaged, holds other bytes than `hash` names, or more than a chunk may.
 Result<std::string> open_chunk(const ContentHash& hash, std::string_view zstd);
 
-// The same for a frame from our own disk: by its checksum when it has one, else by the hash.
+struct SealedChunk {
+  ContentHash hash;
+  std::string_view zstd;
+};
+
+// open_chunk for each. Up to `hash_lanes` whole chunks are hashed in the time of one and a half.
+std::vector<Result<std::string>> open_chunks(std::span<const SealedChunk> chunks);
+bool opens_quicker_with_others(std::string_view zstd);
+
+// open_chunk for a frame from our own disk: by its checksum when it has one, else by the hash.
 Result<std::string> reopen_chunk(const ContentHash& hash, std::string_view zstd);
 
 }  // namespace hansa::staging

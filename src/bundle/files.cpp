@@ -13,6 +13,7 @@
 #include <system_error>
 
 #include "hansa/types/utf8.hpp"
+#include "src/bundle/buffer.hpp"
 
 namespace hansa::staging {
 
@@ -65,12 +66,12 @@ bool read_at(int fd, std::uint64_t offset, std::size_t size, std::string& out) {
     const auto there = static_cast<std::uint64_t>(facts.st_size);
     size = std::min<std::uint64_t>(size, there - std::min(there, offset));
   }
-  out.resize(size);
+  resize_to_fill(out, size);
   std::size_t filled = 0;
   while (filled < size) {
     const auto got = ::pread(fd, out.data() + filled, size - filled, static_cast<off_t>(offset + filled));
     if (got < 0 && errno == EINTR) continue;
-    if (got < 0) return false;
+    if (got < 0) return out.clear(), false;
     if (got == 0) break;
     filled += static_cast<std::size_t>(got);
   }

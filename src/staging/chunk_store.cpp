@@ -4,7 +4,6 @@
 #include <cstring>
 
 #include "hansa/types/ids.hpp"
-#include "src/bundle/chunk.hpp"
 #include "src/bundle/files.hpp"
 #include "src/staging/clock.hpp"
 
@@ -80,21 +79,16 @@ std::vector<ContentHash> ChunkStore::missing(const std::vector<ContentHash>& has
 }
 
 Result<std::size_t> ChunkStore::put_frame(const ContentHash& hash, std::string_view zstd) {
-  const auto bytes = open_chunk(hash, zstd);
-  if (!bytes.ok()) return bytes.error();
-  if (!has(hash)) {
-    if (auto written = write(hash, zstd); !written.ok()) return written.error();
-  }
-  return bytes->size();
-}
-
-Result<std::size_t> ChunkStore::put_fetched(const ContentHash& hash, std::string_view zstd, std::size_t readers) {
   auto bytes = open_chunk(hash, zstd);
   if (!bytes.ok()) return bytes.error();
-  const auto size = bytes->size();
-  fresh_.put(hash, std::move(bytes).value(), readers);  // first: who is told that it is here takes it from there
-  if (!has(hash)) {
-    if (auto written = write(hash, zstd); !written.ok()) return written.error();
+  return put_opened({hash, zstd}, std::move(bytes).value(), 0);
+}
+
+Result<std::size_t> ChunkStore::put_opened(const SealedChunk& chunk, std::string bytes, std::size_t readers) {
+  const auto size = bytes.size();
+  fresh_.put(chunk.hash, std::move(bytes), readers);  // first: who is told that it is here takes it from there
+  if (!has(chunk.hash)) {
+    if (auto written = write(chunk.hash, chunk.zstd); !written.ok()) return written.error();
   }
   return size;
 }

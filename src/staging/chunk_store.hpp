@@ -27,6 +27,7 @@
 #include "hansa/types/bundle.hpp"
 #include "hansa/types/result.hpp"
 #include "hansa/types/time.hpp"
+#include "src/bundle/chunk.hpp"
 #include "src/staging/disk.hpp"
 #include "src/staging/fresh_chunks.hpp"
 
@@ -59,8 +60,9 @@ class ChunkStore {
   // Takes one zstd frame from outside; its uncompressed size. `corrupt` when it is not what the hash names,
   // `overloaded` when there is no room. A chunk that is here already is a success.
   Result<std::size_t> put_frame(const ContentHash& hash, std::string_view zstd);
-  // The same from a peer, for as many who are about to read() it: they get it from memory.
-  Result<std::size_t> put_fetched(const ContentHash& hash, std::string_view zstd, std::size_t readers);
+  // Takes a frame with the `bytes` that it was opened to, for as many who are about to read() it: they get it from
+  // memory.
+  Result<std::size_t> put_opened(const SealedChunk& chunk, std::string bytes, std::size_t readers);
   // Takes our own bytes, whose hash the caller has just computed.
   Status put_bytes(const ContentHash& hash, std::string_view bytes);
 

@@ -198,6 +198,10 @@ std::vector<TransferKey> Downloads::waiting_for(const ContentHash& hash) const {
   return {chunk->second.waiting.begin(), chunk->second.waiting.end()};
 }
 
+bool Downloads::awaits_answers() const {
+  return std::any_of(in_flight_.begin(), in_flight_.end(), [](const auto& each) { return !each.second.storing; });
+}
+
 std::optional<Instant> Downloads::deadline() const {
   auto earliest = end_of_time;
   for (const auto& [hash, flight] : in_flight_) {

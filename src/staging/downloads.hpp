@@ -96,6 +96,8 @@ class Downloads {
   std::optional<Instant> deadline() const;
 
   std::size_t in_flight() const { return in_flight_.size(); }
+  // Whether some chunk was asked for and has not come.
+  bool awaits_answers() const;
 
  private:
   struct Transfer {

@@ -62,7 +62,7 @@ std::optional<Instant> Engine::tick(Instant now) {
     if (garbage_due_) file_workers_.submit([this] { parts_.chunks.collect_garbage(); });
     garbage_due_ = now + options_.garbage_every;
   }
-  auto next = *garbage_due_;
+  auto next = std::min(*garbage_due_, store_gathered(now));
   if (!delayed_.empty()) next = std::min(next, delayed_.begin()->first);
   next = std::min(next, memory_.deadline().value_or(end_of_time));
   return std::min(next, downloads_.deadline().value_or(end_of_time));

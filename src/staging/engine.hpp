@@ -189,7 +189,14 @@ class Engine {
   static std::uint64_t bytes_without(const Manifest& manifest, const std::set<ContentHash>& absent);
 
   // Chunks (engine_chunks.cpp)
+  struct Fetched {
+    SiteName from;
+    std::shared_ptr<ChunkData> data;
+    std::size_t readers = 0;
+  };
   void want(const Op& op, const Missing& missing);
+  Instant store_gathered(Instant now);
+  void store(std::vector<Fetched> fetched);
   void chunk_stored(const SiteName& from, const ContentHash& hash, const Result<std::size_t>& stored);
   void chunk_here(const ContentHash& hash, std::size_t bytes);
   void not_stored(const ContentHash& hash, const Error& why);
@@ -223,6 +230,8 @@ class Engine {
   const EngineParts parts_;
   std::atomic<std::uint64_t> queued_bytes_{0};  // of chunks that came and wait to be stored
   Downloads downloads_;
+  std::vector<Fetched> gathered_;  // whole chunks, to be hashed together
+  Instant gathered_since_;
   std::map<Key, Op> operations_;
   std::map<RunKey, std::shared_ptr<CheckpointWatch>> watches_;
   std::multimap<Instant, std::function<void()>> delayed_;

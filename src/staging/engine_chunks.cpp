@@ -1,5 +1,6 @@
 // Chunks: asked of peers, stored when they come, and given to peers who may have them.
 #include <algorithm>
+#include <utility>
 
 #include "src/bundle/chunk.hpp"
 #include "src/staging/clock.hpp"
@@ -40,12 +41,35 @@ void Engine::on_data(const SiteName& from, ChunkData data) {
       queued_bytes_ -= size;
       return;
     }
-    chunk_workers_.submit([this, from, size, data, readers = readers_of(data->hash)] {
-      const auto stored = parts_.chunks.put_fetched(data->hash, data->zstd, readers);
-      data->zstd = {};
-      queued_bytes_ -= size;
-      loop_.post([this, from, hash = data->hash, stored] { chunk_stored(from, hash, stored); });
-    });
+    Fetched chunk{.from = from, .data = data, .readers = readers_of(data->hash)};
+    if (!opens_quicker_with_others(data->zstd)) return store({std::move(chunk)});
+    if (gathered_.empty()) gathered_since_ = boot_now();
+    gathered_.push_back(std::move(chunk));
+    if (gathered_.size() == hash_lanes) store(std::exchange(gathered_, {}));
+  });
+}
+
+// Whole chunks wait a moment for those behind them. Returns until when.
+Instant Engine::store_gathered(Instant now) {
+  constexpr auto wait_max = std::chrono::milliseconds(40);
+  if (gathered_.empty()) return end_of_time;
+  if (downloads_.awaits_answers() && now < gathered_since_ + wait_max) return gathered_since_ + wait_max;
+  store(std::exchange(gathered_, {}));
+  return end_of_time;
+}
+
+void Engine::store(std::vector<Fetched> fetched) {
+  chunk_workers_.submit([this, fetched = std::move(fetched)] {
+    std::vector<SealedChunk> sealed;
+    for (const auto& each : fetched) sealed.push_back({each.data->hash, each.data->zstd});
+    auto opened = open_chunks(sealed);
+    for (std::size_t i = 0; i < fetched.size(); ++i) {
+      const auto& [from, data, readers] = fetched[i];
+      const auto stored = opened[i].ok() ? parts_.chunks.put_opened(sealed[i], std::move(opened[i]).value(), readers)
+                                         : opened[i].error();
+      queued_bytes_ -= std::exchange(data->zstd, {}).size();
+      loop_.post([this, from = from, hash = data->hash, stored] { chunk_stored(from, hash, stored); });
+    }
   });
 }
 

@@ -19,7 +19,7 @@ namespace hansa::staging {
 class BulkSender {
  public:
   virtual ~BulkSender() = default;
-  virtual bool send(const SiteName& to, const BulkMessage& message) = 0;
+  virtual bool send(const SiteName& to, BulkMessage message) = 0;
 };
 
 enum class RunLife : std::uint8_t { unknown, alive, ended };  // alive: accepted, queued or running

@@ -1,6 +1,6 @@
 #include "src/transport/envelope.hpp"
 
-#include <cstring>
+#include <utility>
 
 #include "protocol/wire/limits.hpp"
 
@@ -54,22 +54,17 @@ std::optional<Run> read_greeting(std::string_view message, EnvelopeKind kind, La
   return read<Run>(message.substr(fixed));
 }
 
-std::size_t packed_size(std::span<const std::string> frames) {
-  if (frames.size() == 1) return head_bytes + frames.front().size();
-  std::size_t size = head_bytes;
-  for (const auto& frame : frames) size += packed_share(frame);
-  return size;
-}
-
-void pack(std::span<const std::string> frames, char* out) {
+std::string pack(std::vector<std::string> frames) {
   const bool alone = frames.size() == 1;
-  *out = static_cast<char>(alone ? EnvelopeKind::frame : EnvelopeKind::frames);
-  out = put(out + 1, Term{0});
+  std::string message(head_bytes, '\0');
+  message.front() = static_cast<char>(alone ? EnvelopeKind::frame : EnvelopeKind::frames);
+  if (alone) return std::move(frames.front().insert(0, message));
   for (const auto& frame : frames) {
-    if (!alone) out = put(out, static_cast<std::uint32_t>(frame.size()));
-    std::memcpy(out, frame.data(), frame.size());
-    out += frame.size();
+    message.resize(message.size() + sizeof(std::uint32_t));
+    put(&*(message.end() - sizeof(std::uint32_t)), static_cast<std::uint32_t>(frame.size()));
+    message += frame;
   }
+  return message;
 }
 
 void stamp(char* message, Term term) {

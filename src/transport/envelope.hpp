@@ -12,7 +12,6 @@
 #include <cstddef>
 #include <cstdint>
 #include <optional>
-#include <span>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -37,9 +36,8 @@ std::string make_greeting(EnvelopeKind kind, Lane lane, Run run);
 // The run that it names; nothing when this is no such greeting.
 std::optional<Run> read_greeting(std::string_view message, EnvelopeKind kind, Lane lane);
 
-// The size of the message that holds these frames, and the message itself, written to `out`; then its term.
-std::size_t packed_size(std::span<const std::string> frames);
-void pack(std::span<const std::string> frames, char* out);
+// The message that holds these frames, and then its term. That of a single frame is made in the frame's own memory.
+std::string pack(std::vector<std::string> frames);
 void stamp(char* message, Term term);
 
 // What a frame adds to a packed message.

@@ -77,11 +77,12 @@ FlushResult PeerLane::flush() {
 }
 
 bool PeerLane::hold_next() {
-  const auto frames = outbox_->take();
+  auto frames = outbox_->take();
   if (frames.empty()) return false;
-  const std::size_t size = packed_size(frames);
-  held_.emplace(Held{zmq::message_t(size), frames.size(), size});
-  pack(frames, held_->message.data<char>());
+  const auto count = frames.size();
+  auto message = message_of(pack(std::move(frames)));
+  const auto size = message.size();
+  held_.emplace(Held{std::move(message), count, size});
   return true;
 }
 

@@ -2,6 +2,8 @@
 
 #include <algorithm>
 #include <atomic>
+#include <memory>
+#include <tuple>
 
 #include "src/transport/envelope.hpp"
 
@@ -105,6 +107,15 @@ std::optional<MonitorEvent> Monitor::next() {
   }
   skip_parts(socket_, event);  // the endpoint
   return told;
+}
+
+zmq::message_t message_of(std::string bytes) {
+  if (bytes.size() <= packed_bytes_max) return {bytes.data(), bytes.size()};
+  auto owner = std::make_unique<std::string>(std::move(bytes));
+  const auto free_owner = [](void*, void* hint) { delete static_cast<std::string*>(hint); };
+  zmq::message_t message(owner->data(), owner->size(), free_owner, owner.get());
+  std::ignore = owner.release();
+  return message;
 }
 
 void skip_parts(zmq::socket_t& socket, zmq::message_t& part) {

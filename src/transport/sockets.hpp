@@ -73,6 +73,9 @@ class Monitor {
   zmq::socket_t socket_;
 };
 
+// Large ones without a copy.
+zmq::message_t message_of(std::string bytes);
+
 // The rest of a message of several parts is read and thrown away.
 void skip_parts(zmq::socket_t& socket, zmq::message_t& part);
 

@@ -27,10 +27,11 @@ def make_file(path, size):
 
 def use_memory(folder, size):
     """Both sides of the comparison begin with memory that was in use a moment ago. What lies idle, a virtual machine's
-    host takes back, and the first write to each such page then costs up to 10 µs: 2 to 3 s for a GiB, of whoever is next."""
+    host takes back, and the first write to each such page then costs up to 10 µs: 2 to 3 s for a GiB, of whoever is next.
+    Four times the file: the host keeps two copies, and more than a GiB is taken back every two seconds."""
     path = os.path.join(folder, "memory")
     with open(path, "wb") as file:
-        for _ in range(size // MIB):
+        for _ in range(4 * size // MIB):
             file.write(bytes(MIB))
     os.remove(path)
 
@@ -63,7 +64,7 @@ def two_sites(folder, wan=None):
 def start_after_release(origin, folder, words, name, size=0):
     mark = os.path.join(folder, "marks", f"started-{name}")
     job = origin.submit("--hold", "--sites", "taihu", "-c", "2", *words, "--", "sh", "-c", f"date +%s.%N > {mark}", cwd=folder)
-    use_memory(folder, 2 * size)  # the host's chunks, and the run's folder
+    use_memory(folder, size)
     begin = time.time()
     released = origin.hansa("release", job)
     assert released.returncode == 0, released.stderr

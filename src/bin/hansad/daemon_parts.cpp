@@ -28,8 +28,8 @@ std::array<std::uint8_t, 16> SodiumIds::draw() {
   return random_key<BidId>().bytes;
 }
 
-bool BulkLane::send(const SiteName& to, const BulkMessage& message) {
-  return transport_ && transport_->send(to, Lane::bulk, encode_frame(spoken_versions.oldest, message));
+bool BulkLane::send(const SiteName& to, BulkMessage message) {
+  return transport_ && transport_->send(to, Lane::bulk, encode_frame(spoken_versions.oldest, std::move(message)));
 }
 
 Status Daemon::Parts::open(StoredState& stored) {

@@ -42,7 +42,7 @@ class SodiumIds final : public IdSource {
 class BulkLane final : public staging::BulkSender {
  public:
   explicit BulkLane(std::unique_ptr<ZmqTransport>& transport) : transport_(transport) {}
-  bool send(const SiteName& to, const BulkMessage& message) override;
+  bool send(const SiteName& to, BulkMessage message) override;
 
  private:
   std::unique_ptr<ZmqTransport>& transport_;

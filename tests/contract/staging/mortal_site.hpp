@@ -42,7 +42,7 @@ class MortalSite final : public BulkSender, public StagingDirectory, public RunF
     service.reset();
   }
 
-  bool send(const SiteName& to, const BulkMessage& message) override { return network_.send(self, to, message); }
+  bool send(const SiteName& to, BulkMessage message) override { return network_.send(self, to, std::move(message)); }
   std::optional<EncodedPayload> payload_of(const JobId&) override { return std::nullopt; }
   bool is_host(const SiteName&, const RunKey&) override { return true; }
   bool is_origin(const SiteName&, const RunKey&) override { return true; }

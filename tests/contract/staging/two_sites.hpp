@@ -130,7 +130,7 @@ class TestSite final : public BulkSender, public StagingDirectory, public RunFol
   }
 
   // --- What staging asks of a daemon ---
-  bool send(const SiteName& to, const BulkMessage& message) override { return network_.send(self, to, message); }
+  bool send(const SiteName& to, BulkMessage message) override { return network_.send(self, to, std::move(message)); }
   std::optional<EncodedPayload> payload_of(const JobId& job) override {
     const std::lock_guard lock(mutex_);
     const auto found = payloads_.find(job);

@@ -77,17 +77,11 @@ TEST_F(Store, GivesAFetchedChunkFromMemoryToEachWhoWaitedAndFromTheDiskToOthers)
   open();
   const auto bytes = noise(chunk_bytes_max);
   const auto hash = chunk_hash(bytes);
-  ASSERT_TRUE(chunks->put_fetched(hash, seal_chunk(bytes), 2).ok());
+  ASSERT_TRUE(chunks->put_opened({hash, seal_chunk(bytes)}, bytes, 2).ok());
   EXPECT_EQ(folder.read(file_of(hash)), seal_chunk(bytes)) << "it is on the disk as well";
   folder.write(file_of(hash), "garbage");
   for (int i = 0; i < 2; ++i) EXPECT_EQ(*chunks->read(hash), bytes);
   EXPECT_EQ(chunks->read(hash).error().kind, ErrorKind::corrupt);
-}
-
-TEST_F(Store, RefusesAFetchedFrameThatIsNotWhatItsNameSays) {
-  open();
-  EXPECT_EQ(chunks->put_fetched(chunk_hash("one"), seal_chunk("two"), 1).error().kind, ErrorKind::corrupt);
-  EXPECT_EQ(chunks->read(chunk_hash("one")).error().kind, ErrorKind::not_found);
 }
 
 TEST_F(Store, ThrowsAwayAChunkThatWentBadOnTheDisk) {

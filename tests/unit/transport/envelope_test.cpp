@@ -10,17 +10,11 @@ namespace {
 
 using ::testing::ElementsAreArray;
 
-std::string packed(const std::vector<std::string>& frames) {
-  std::string message(packed_size(frames), '\0');
-  pack(frames, message.data());
-  return message;
-}
-
 TEST(Envelope, WhatIsPackedIsUnpacked) {
   const std::vector<std::vector<std::string>> samples{
       {"alone"}, {""}, {"", ""}, {"one", "", "three"}, {std::string(70'000, 'x')}, {std::string(300, '\0'), "y"}};
   for (const auto& frames : samples) {
-    const std::string message = packed(frames);
+    const std::string message = pack(frames);
     const auto unpacked = unpack(message, Lane::control);
     ASSERT_TRUE(unpacked);
     EXPECT_THAT(unpacked->frames, ElementsAreArray(frames.begin(), frames.end()));
@@ -28,11 +22,11 @@ TEST(Envelope, WhatIsPackedIsUnpacked) {
 }
 
 TEST(Envelope, NumbersAreLittleEndian) {
-  std::string message = packed({"ab", "c"});
+  std::string message = pack({"ab", "c"});
   stamp(message.data(), 0x01020304);
   EXPECT_EQ(message, std::string("\3\4\3\2\1\2\0\0\0ab\1\0\0\0c", 16));
   EXPECT_EQ(unpack(message, Lane::control)->term, 0x01020304u);
-  EXPECT_EQ(packed({"ab"}), std::string("\4\0\0\0\0ab", 7));
+  EXPECT_EQ(pack({"ab"}), std::string("\4\0\0\0\0ab", 7));
 }
 
 TEST(Envelope, GreetingsNameVersionLaneAndRun) {
@@ -48,7 +42,7 @@ TEST(Envelope, GreetingsNameVersionLaneAndRun) {
 
 TEST(Envelope, EveryTruncationIsRefusedOrWhole) {
   const std::vector<std::string> frames{"first", "second"};
-  const std::string message = packed(frames);
+  const std::string message = pack(frames);
   for (std::size_t size = 0; size < message.size(); ++size) {
     const auto unpacked = unpack(std::string_view(message).substr(0, size), Lane::control);
     const bool at_a_boundary = size == 5 || size == 5 + 4 + frames[0].size();
@@ -57,7 +51,7 @@ TEST(Envelope, EveryTruncationIsRefusedOrWhole) {
 }
 
 TEST(Envelope, AFrameBeyondTheLimitIsRefused) {
-  std::string message = packed({std::string(frame_bytes_max(Lane::control), 'x')});
+  std::string message = pack({std::string(frame_bytes_max(Lane::control), 'x')});
   EXPECT_TRUE(unpack(message, Lane::control));
   message += 'x';
   EXPECT_FALSE(unpack(message, Lane::control));
