@@ -4,9 +4,11 @@
 #include <cstdio>
 #include <cstdlib>
 
+#include "src/backends/process/shim/exec_as.hpp"
 #include "src/backends/process/shim/wrapper.hpp"
 
 int main(int argc, char** argv) {
+  if (argc > 1 && argv[1] == hansa::exec_as_option) return hansa::exec_as(argv + 2);
   if (argc < 2 || argc > 4) {
     std::fputs("hansad starts hansa-shim for each run; don't start it yourself.\n", stderr);
     return 2;

@@ -79,6 +79,8 @@ Result<std::unique_ptr<Backend>> make_slurm_backend(const BackendSettings& setti
   const auto placed = place_shim(*shim, folders);
   if (!placed) return placed.error();
   resolved.shim_path = *placed;
+  const auto own_shim = find_shim("");  // the configured one may be for the nodes' processors
+  resolved.slurm.local_shim = own_shim ? *own_shim : *shim;
   const auto account = resolve_account(settings.run_as, settings.guest_user);
   if (!account) return account.error();
   resolved.commands_folder = place_commands(folders, *shim, true);

@@ -63,13 +63,6 @@ std::vector<std::string> environment_for_submissions(std::vector<std::string> en
   return environment;
 }
 
-// sbatch hands its own limits on to the job, and the daemon's are not for jobs.
-Words with_usual_limits(Words words, std::uint64_t open_files) {
-  const char* line = "ulimit -S -c 0; ulimit -S -n \"$0\"; exec \"$@\"";
-  words.insert(words.begin(), {"/bin/sh", "-c", line, std::to_string(open_files)});
-  return words;
-}
-
 std::vector<std::string> options_in(const std::string& text) {
   std::istringstream in(text);
   std::vector<std::string> words;
@@ -238,12 +231,12 @@ Command SlurmCommands::submit(const StartRun& run, const SlurmPool& pool,
   for (auto& word : policy(run.origin, for_person)) words.push_back(std::move(word));
   auto made = command(std::move(words));
   if (settings_.ssh.empty()) made.environment = environment_for_submissions(std::move(made.environment));
-  if (by) {
-    made.words.insert(made.words.begin(), {"setpriv", "--reuid=" + std::to_string(by->uid),
-                                           "--regid=" + std::to_string(by->gid), "--init-groups"});
+  // sbatch hands its own limits on to the job, and the daemon's are not for jobs.
+  if (settings_.ssh.empty() && (by || settings_.open_files > 0)) {
+    auto before = exec_as_words(settings_.open_files, by ? std::optional(by->user) : std::nullopt);
+    before.insert(before.begin(), settings_.local_shim);
+    made.words.insert(made.words.begin(), before.begin(), before.end());
   }
-  if (settings_.ssh.empty() && settings_.open_files > 0)
-    made.words = with_usual_limits(std::move(made.words), settings_.open_files);
   // The token is the daemon's: no job may read it.
   made.input = "#!/bin/sh\nunset SLURM_JWT SLURM_OPEN_MODE\nexec " + shell_quoted(shim) + " " +
                shell_quoted(script_folder) + "\n";

@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "hansa/ports/backend.hpp"
+#include "src/backends/process/shim/exec_as.hpp"
 #include "src/backends/slurm/command_runner.hpp"
 #include "src/backends/slurm/slurm_settings.hpp"
 
@@ -25,8 +26,7 @@ struct SlurmPool {
 
 // A user who runs sbatch in the daemon's place.
 struct Submitter {
-  uid_t uid = 0;
-  gid_t gid = 0;
+  ExecUser user;
   bool is_person = false;  // one of the cluster's own users: their own account and QOS count, not the site's
 };
 

@@ -28,6 +28,7 @@ struct SlurmSettings {
   Duration clock_skew = std::chrono::seconds(30);
   Duration give_up = std::chrono::minutes(2);        // Slurm away for so long: guests that wait go home
   std::map<std::string, std::string> programs = {};  // where the backend found each command when it started
+  std::string local_shim = {};                       // the wrapper for this machine, which starts sbatch
 };
 
 }  // namespace hansa

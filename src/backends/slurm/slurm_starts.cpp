@@ -192,7 +192,7 @@ Status SlurmSupervisor::prepare(const StartRun& command) {
   std::optional<Submitter> by;
   if (is_submitted_by_its_user(command, payload, *spec)) {
     if (auto handed = hand_to_user(command.run); !handed) return handed;
-    by = {.uid = spec->uid, .gid = spec->gid, .is_person = layout_.is_personal(command)};
+    by = {.user = {spec->uid, spec->gid, spec->groups}, .is_person = layout_.is_personal(command)};
   }
   auto& run = runs_[command.run];
   run.submission = commands_.submit(command, *pool, passed, settings_.shim_path, control, by);

@@ -131,11 +131,10 @@ TEST_F(SlurmCommandsTest, WholeNodesAreAskedForWithoutFigures) {
 // It hands its own limits on to the job.
 TEST_F(SlurmCommandsTest, SbatchIsStartedWithTheLimitsOfJobs) {
   settings.open_files = 512;
-  const auto words = submission().words;
-  ASSERT_GT(words.size(), 4u);
-  EXPECT_THAT(words[2], HasSubstr("ulimit -S -n"));
-  EXPECT_EQ(words[3], "512");
-  EXPECT_EQ(words[4], "sbatch");
+  settings.local_shim = "/bin/shim";
+  auto words = submission().words;
+  words.resize(5);
+  EXPECT_THAT(words, ::testing::ElementsAre("/bin/shim", "--exec", "512", "--", "sbatch"));
 }
 
 TEST_F(SlurmCommandsTest, ThePolicyOfAnOriginComesLast) {

@@ -101,13 +101,6 @@ void stand_back(int nice) {
   ::close(group);
 }
 
-void set_soft_limit(int what, rlim_t soft) {
-  rlimit limit{};
-  if (::getrlimit(what, &limit) != 0) return;
-  limit.rlim_cur = std::min(soft, limit.rlim_max);
-  ::setrlimit(what, &limit);
-}
-
 // The daemon opens more files than programs that use select() can, and a service may leave core files of any size. A
 // job can raise its limits again (ulimit).
 void take_usual_limits(const RunSpec& spec) {
@@ -188,6 +181,13 @@ void run_after(const std::string& preparation, std::vector<std::string>& argumen
 }
 
 }  // namespace
+
+void set_soft_limit(int what, rlim_t soft) {
+  rlimit limit{};
+  if (::getrlimit(what, &limit) != 0) return;
+  limit.rlim_cur = std::min(soft, limit.rlim_max);
+  ::setrlimit(what, &limit);
+}
 
 std::string prepare_folder(int control_folder, const RunSpec& spec, JobFiles& files) {
   if (::mkdir(spec.tmp_folder.c_str(), 0700) != 0 && errno != EEXIST)

@@ -1,6 +1,7 @@
 // From a spec to a running job: its folder made its user's own, its output files, then vfork and exec.
 #pragma once
 
+#include <sys/resource.h>
 #include <sys/types.h>
 
 #include <string>
@@ -16,6 +17,9 @@ struct JobFiles {
   Fd output;
   Fd error;  // invalid: joined with output
 };
+
+// No higher than the hard one.
+void set_soft_limit(int what, rlim_t soft);
 
 // Gives work, tmp and script to the job's user and opens its output files. Empty when all is well.
 std::string prepare_folder(int control_folder, const RunSpec& spec, JobFiles& files);
