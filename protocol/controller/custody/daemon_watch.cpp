@@ -18,6 +18,12 @@ void remember(std::vector<DaemonId>& daemons, const DaemonId& daemon) {
   daemons.push_back(daemon);
 }
 
+bool is_goodbye(const SiteName& from, const Message& message) {
+  const auto* push = std::get_if<GossipPush>(&message);
+  const auto leaves = [&](const MemberUpdate& each) { return each.site == from && each.state == MemberState::left; };
+  return push != nullptr && std::any_of(push->gossip.updates.begin(), push->gossip.updates.end(), leaves);
+}
+
 }  // namespace
 
 bool DaemonWatch::hears(Now now, const SiteName& from, const Message& message, Effects& out) {
@@ -28,6 +34,7 @@ bool DaemonWatch::hears(Now now, const SiteName& from, const Message& message, E
     return false;
   }
   site.heard = now.instant;
+  site.said_goodbye = site.said_goodbye || is_goodbye(from, message);
   return true;
 }
 
@@ -39,6 +46,7 @@ bool DaemonWatch::greeted(Now now, const SiteName& from, Site& site, const Hello
     note_second(now, from, site, out);
     return false;
   }
+  site.said_goodbye = false;
   if (is_in(site.former, hello.daemon)) {  // it was followed by another, and is there still
     remember(site.copies, site.daemon);
     note_second(now, from, site, out);
@@ -65,9 +73,9 @@ void DaemonWatch::change_daemon(Site& site, const DaemonId& daemon) {
 }
 
 void DaemonWatch::note_second(Now now, const SiteName& from, Site& site, Effects& out) {
-  const bool is_told = site.second_heard && now.instant - *site.second_heard < second_remembered;
+  if (!site.second_heard || now.instant - *site.second_heard >= second_remembered) site.has_warned = false;
   site.second_heard = now.instant;
-  if (is_told) return;
+  if (site.said_goodbye || std::exchange(site.has_warned, true)) return;
   out.events.push_back({.kind = "site_runs_twice",
                         .at = now.wall,
                         .site = from,
@@ -83,6 +91,7 @@ std::optional<Hello> DaemonWatch::take_greeting(Now now, const SiteName& from) {
   if (now.instant - site.heard < silence) return std::nullopt;
   auto hello = std::exchange(site.waiting, std::nullopt);
   if (site.has_hung_up) return std::nullopt;
+  site.said_goodbye = false;
   change_daemon(site, hello->daemon);
   site.heard = now.instant;
   return hello;

@@ -43,6 +43,8 @@ class DaemonWatch {
     std::vector<DaemonId> copies;  // those that were found to be second
     std::optional<Hello> waiting;  // of a daemon that does not count
     bool has_hung_up = false;      // since that greeting
+    bool said_goodbye = false;     // the one that counts: who follows it now is no second one to warn of
+    bool has_warned = false;       // of the second one
     std::optional<Instant> second_heard;
   };
 

@@ -53,6 +53,16 @@ TEST_F(TwoDaemons, ARestoredOneIsHeardOnceTheOriginalHasBeenSilent) {
   EXPECT_TRUE(hears_something());
 }
 
+TEST_F(TwoDaemons, ARestoreAfterTheOriginalsGoodbyeWarnsNobodyUnlessTheOriginalComesBack) {
+  hears(hello(1));
+  hears(GossipPush{.gossip = {.updates = {{wujiang, {1}, MemberState::left, wujiang}}}});
+  EXPECT_FALSE(hears(hello(2, 3, 2)));
+  EXPECT_TRUE(out.events.empty());
+  EXPECT_TRUE(hears(hello(3)));
+  EXPECT_FALSE(hears(hello(2, 3, 2)));
+  EXPECT_EQ(out.events.size(), 1u);
+}
+
 TEST_F(TwoDaemons, TheOriginalIsHeardWheneverItIsConnected) {
   hears(hello(1));
   EXPECT_FALSE(hears(hello(2, 3, 2)));
