@@ -269,7 +269,8 @@ std::string describe(const ResourceRequest& request) {
     if (number.ends_with('.')) number.pop_back();
     text = number + " PFLOPS";
   } else if (request.per_node.accelerators > 0) {
-    text = std::to_string(request.per_node.accelerators) + " accelerators";
+    text = std::to_string(request.per_node.accelerators) +
+           (request.per_node.accelerators == 1 ? " accelerator" : " accelerators");
   }
   if (!request.models.empty()) {
     std::string models;
