@@ -78,7 +78,7 @@ TrustService::Site Controller::for_trust() {
       .version_of = [this](const SiteName& site) -> ProtocolVersion {
         if (site == options_.site) return options_.protocol.newest;
         const auto* member = membership_.find(site);
-        return member ? member->record.value.protocol.newest : 1;
+        return member ? member->record->value.protocol.newest : 1;
       }};
 }
 

@@ -285,7 +285,7 @@ void Controller::heard(Now now, const MemberChanged& event, Effects& out) {
 }
 
 void Controller::heard(Now now, const RecordLearned& event, Effects& out) {
-  const auto& record = membership_.find(event.site)->record.value;
+  const auto& record = membership_.find(event.site)->record->value;
   capacity_.learn(record);
   trust_.peers.record_learned(now, event.site, out);
   if (event.store_changed) {

@@ -15,21 +15,21 @@ void Membership::hear(const Now& now, const SiteName& from, const Gossip& gossip
   for (const auto& claim : gossip.updates) hear_claim(now, from, claim, source, out);
 }
 
-bool Membership::hear_record(const Now& now, const SiteName& from, const SignedRecord& record, Source source,
+bool Membership::hear_record(const Now& now, const SiteName& from, const Shared<SignedRecord>& record, Source source,
                              Effects& out) {
-  const auto& site = record.value.site;
+  const auto& site = record->value.site;
   if (site == self_) {
-    hear_own_record(now, from, record, out);
+    hear_own_record(now, from, *record, out);
     return true;
   }
   const auto heard = view_.learn(now.instant, record);
   if (heard.heard == Heard::forged) note_forgery(from);
-  if (heard.heard == Heard::stale && from == site) remind(site, record, out);
+  if (heard.heard == Heard::stale && from == site) remind(site, *record, out);
   if (heard.heard != Heard::news) return heard.heard != Heard::forged;
 
   // Whoever learns a member from a whole view is the last to know: its own telling would only repeat the others'.
   const bool old_news = heard.is_new && source == Source::summary;
-  if (!old_news) queue_.tell({GossipKind::record, site, {}}, wire_bytes(record), from);
+  if (!old_news) queue_.tell({GossipKind::record, site, {}}, wire_bytes(*record), from);
   events_.emplace_back(RecordLearned{site, heard.store_changed, heard.previous_store});
   if (!heard.raised) return true;
   suspicions_.erase(site);
@@ -50,7 +50,7 @@ bool Membership::hear_record(const Now& now, const SiteName& from, const SignedR
 // know how far it had counted. Its own older record tells it.
 void Membership::remind(const SiteName& site, const SignedRecord& record, Effects& out) {
   const auto* member = view_.find(site);
-  if (!member || member->record.value.store == record.value.store) return;
+  if (!member || member->record->value.store == record.value.store) return;
   out.send.push_back({site, GossipPush{.gossip = {.records = {member->record}}}});
 }
 
@@ -59,8 +59,8 @@ void Membership::remind(const SiteName& site, const SignedRecord& record, Effect
 // its connection greets with its first record, and finds nothing new in its last one.)
 void Membership::remind_of_later_life(const SiteRecord& said, Effects& out) const {
   const auto* member = view_.find(said.site);
-  if (!member || member->record.value.store != said.store) return;
-  const auto& known = member->record.value;
+  if (!member || member->record->value.store != said.store) return;
+  const auto& known = member->record->value;
   const bool is_current = known.incarnation == said.incarnation && known.version == said.version;
   const bool has_left = member->state == MemberState::left;
   if (is_current && !has_left) return;

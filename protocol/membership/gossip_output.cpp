@@ -49,7 +49,7 @@ void Membership::tell_claim(const Member& member, const SiteName& reporter, cons
 }
 
 void Membership::tell_own_record() {
-  if (own_.record()) queue_.tell({GossipKind::record, self_, {}}, wire_bytes(*own_.record()), {});
+  if (own_.record()) queue_.tell({GossipKind::record, self_, {}}, wire_bytes(*own_record()), {});
 }
 
 void Membership::tell_own_digest() {

@@ -50,7 +50,7 @@ class RoundTrip {
 };
 
 struct Member {
-  SignedRecord record;
+  Shared<SignedRecord> record;
   std::optional<SignedDigest> digest;
   Instant digest_at;  // when the digest came
   MemberState state = MemberState::alive;
@@ -58,15 +58,15 @@ struct Member {
   Instant heard_at;  // anything, from the member itself
   RoundTrip rtt;
 
-  const SiteName& site() const { return record.value.site; }
-  Incarnation incarnation() const { return record.value.incarnation; }
+  const SiteName& site() const { return record->value.site; }
+  Incarnation incarnation() const { return record->value.incarnation; }
   // Worth talking to: failed and left members are not.
   bool reachable() const { return state == MemberState::alive || state == MemberState::suspect; }
 };
 
 // A site's entry in a view, this site's own included.
 struct Entry {
-  const SignedRecord* record = nullptr;
+  const Shared<SignedRecord>* record = nullptr;
   const SignedDigest* digest = nullptr;
   MemberState state = MemberState::alive;
 

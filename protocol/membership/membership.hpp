@@ -96,7 +96,7 @@ class Membership {
   std::vector<SiteName> reachable_members() const;
   Incarnation incarnation() const { return own_.incarnation(); }
   // As they may be said; null until the first incarnation is on disk.
-  const SignedRecord* own_record() const { return own_.record(); }
+  const SignedRecord* own_record() const { return own_.record() != nullptr ? &**own_.record() : nullptr; }
   const SignedDigest* own_digest() const { return own_.digest(); }
   std::uint32_t local_health() const { return health_.score(); }
   const MembershipCounters& counters() const { return counters_; }
@@ -131,7 +131,8 @@ class Membership {
 
   // gossip_intake.cpp
   void hear(const Now& now, const SiteName& from, const Gossip& gossip, Source source, Effects& out);
-  bool hear_record(const Now& now, const SiteName& from, const SignedRecord& record, Source source, Effects& out);
+  bool hear_record(const Now& now, const SiteName& from, const Shared<SignedRecord>& record, Source source,
+                   Effects& out);
   void remind(const SiteName& site, const SignedRecord& record, Effects& out);
   void remind_of_later_life(const SiteRecord& said, Effects& out) const;
   bool hear_digest(Instant now, const SiteName& from, const SignedDigest& digest, Source source);

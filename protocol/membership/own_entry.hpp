@@ -42,7 +42,7 @@ class OwnEntry {
     raising_.reset();
     if (incarnation == incarnation_) return true;
     incarnation_ = incarnation;
-    if (record_) set_record(record_->value);
+    if (record_) set_record((*record_)->value);
     if (digest_) set_digest(digest_->value);
     return true;
   }
@@ -50,7 +50,7 @@ class OwnEntry {
   Incarnation incarnation() const { return incarnation_; }
   bool spoken() const { return spoken_; }
   // Nothing before the first incarnation is on disk.
-  const SignedRecord* record() const { return spoken_ && record_ ? &*record_ : nullptr; }
+  const Shared<SignedRecord>* record() const { return spoken_ && record_ ? &*record_ : nullptr; }
   const SignedDigest* digest() const { return spoken_ && digest_ ? &*digest_ : nullptr; }
 
  private:
@@ -60,7 +60,7 @@ class OwnEntry {
   bool spoken_ = false;
   std::uint64_t record_version_ = 0;
   DigestVersion digest_version_;
-  std::optional<SignedRecord> record_;
+  std::optional<Shared<SignedRecord>> record_;
   std::optional<SignedDigest> digest_;
 };
 

@@ -25,14 +25,14 @@ bool worse_state(const ViewSummary& a, const ViewSummary& b) {
 }
 
 std::size_t wire_bytes(const Entry& entry) {
-  return wire_bytes(*entry.record) + (entry.digest ? wire_bytes(*entry.digest) : 0);
+  return wire_bytes(**entry.record) + (entry.digest ? wire_bytes(*entry.digest) : 0);
 }
 
 }  // namespace
 
 ViewSummary Entry::summary() const {
   if (!record) return {};
-  const auto& value = record->value;
+  const auto& value = (*record)->value;
   const bool current = digest && digest->value.incarnation == value.incarnation;
   return {value.site, value.incarnation, state, value.version, current ? digest->value.version : DigestVersion{}};
 }
@@ -58,7 +58,7 @@ void Membership::exchange_views(Instant now, Effects& out) {
 // Sites that are configured but unmet are looked for with a back-off that starts anew with every site that turns up:
 // where one is, others are known.
 void Membership::search_soon(Instant now) {
-  if (!running_ || view_.unmet().empty()) return;
+  if (!running_ || !view_.has_unmet()) return;
   search_every_ = options_.period;
   next_push_pull_at_ = std::min(next_push_pull_at_, now + search_every_);
 }

@@ -27,7 +27,7 @@ void Membership::answer_late_accusation(const Now& now, Effects& out) {
 void Membership::hear_own_record(const Now& now, const SiteName& from, const SignedRecord& record, Effects& out) {
   const auto& value = record.value;
   if (!own_.record() || value.identity != signatures_.identity()) return;
-  const auto& own = own_.record()->value;
+  const auto& own = own_record()->value;
   const bool is_ours = value.store == own.store && value.version <= own.version;
   if (value.incarnation < own_.incarnation() || (is_ours && value.incarnation == own_.incarnation())) return;
   if (!signatures_.verify(record)) return note_forgery(from);
@@ -43,7 +43,7 @@ void Membership::raise(const Now& now, const SiteName& tell, Incarnation above, 
   ++counters_.refutations_total;
   persist_incarnation(*incarnation, out);
   if (!own_.record()) return;
-  auto record = own_.record()->value;
+  auto record = own_record()->value;
   record.incarnation = *incarnation;
   out.send_durable.push_back({tell, GossipPush{.gossip = {.records = {signatures_.sign(std::move(record))}}}});
 }

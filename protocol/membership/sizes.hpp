@@ -21,7 +21,7 @@ inline std::size_t wire_bytes(const ViewSummary& summary) {
 inline std::size_t wire_bytes(const Gossip& gossip) {
   std::size_t sum = 0;
   for (const auto& update : gossip.updates) sum += wire_bytes(update);
-  for (const auto& record : gossip.records) sum += wire_bytes(record);
+  for (const auto& record : gossip.records) sum += wire_bytes(*record);
   for (const auto& digest : gossip.digests) sum += wire_bytes(digest);
   return sum;
 }

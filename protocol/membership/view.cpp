@@ -21,7 +21,7 @@ std::vector<SiteName> View::set_known(const std::vector<KnownSite>& sites) {
   std::vector<SiteName> dropped;
   for (auto& [site, member] : members_) {
     const auto known = known_.find(site);
-    if (known == known_.end() || known->second != member.record.value.identity) dropped.push_back(site);
+    if (known == known_.end() || known->second != member.record->value.identity) dropped.push_back(site);
   }
   for (const auto& site : dropped) {
     if (members_.at(site).reachable()) --reachable_;
@@ -51,15 +51,15 @@ Member* View::find(const SiteName& site) {
 
 bool View::is_newer(const SiteRecord& record) const {
   const auto* member = find(record.site);
-  return !member || rank(record) > rank(member->record.value);
+  return !member || rank(record) > rank(member->record->value);
 }
 
-RecordHeard View::learn(Instant now, const SignedRecord& record) {
-  const auto& value = record.value;
+RecordHeard View::learn(Instant now, const Shared<SignedRecord>& record) {
+  const auto& value = record->value;
   const auto known = known_.find(value.site);
   if (known == known_.end() || known->second != value.identity) return {.heard = Heard::stranger};
   if (!is_newer(value)) return {.heard = Heard::stale};
-  if (!signatures_.verify(record)) return {.heard = Heard::forged};
+  if (!signatures_.verify(*record)) return {.heard = Heard::forged};
 
   auto* member = find(value.site);
   if (!member) {
@@ -72,8 +72,8 @@ RecordHeard View::learn(Instant now, const SignedRecord& record) {
   RecordHeard result{.heard = Heard::news,
                      .raised = value.incarnation > member->incarnation(),
                      .state_before = member->state,
-                     .store_changed = value.store != member->record.value.store,
-                     .previous_store = member->record.value.store};
+                     .store_changed = value.store != member->record->value.store,
+                     .previous_store = member->record->value.store};
   member->record = record;
   if (result.raised) set_state(*member, MemberState::alive, now);
   return result;
@@ -83,7 +83,7 @@ Heard View::learn(Instant now, const SignedDigest& digest) {
   auto* member = find(digest.value.site);
   if (!member) return Heard::stranger;
   if (member->digest && rank(digest.value) <= rank(member->digest->value)) return Heard::stale;
-  if (!signatures_.verify(digest, member->record.value.identity)) return Heard::forged;
+  if (!signatures_.verify(digest, member->record->value.identity)) return Heard::forged;
   member->digest = digest;
   member->digest_at = now;
   return Heard::news;

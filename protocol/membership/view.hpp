@@ -42,8 +42,9 @@ class View {
   bool has_peers() const { return !known_.empty(); }
   // Configured, but no record was ever heard; or within reach, and what it has was never heard.
   std::vector<SiteName> unmet() const;
+  bool has_unmet() const { return members_.size() < known_.size() || !unmet().empty(); }
 
-  RecordHeard learn(Instant now, const SignedRecord& record);
+  RecordHeard learn(Instant now, const Shared<SignedRecord>& record);
   Heard learn(Instant now, const SignedDigest& digest);
 
   const std::map<SiteName, Member>& members() const { return members_; }

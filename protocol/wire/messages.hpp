@@ -36,7 +36,7 @@ struct MemberUpdate {
 
 struct Gossip {
   std::vector<MemberUpdate> updates;
-  std::vector<SignedRecord> records;
+  std::vector<Shared<SignedRecord>> records;  // one copy for all messages and views of a process
   std::vector<SignedDigest> digests;
 
   bool empty() const { return updates.empty() && records.empty() && digests.empty(); }

@@ -105,7 +105,7 @@ class HostileMember : public testing::Test {
   template <class Content>
   static void keep_quiet_about_wujiang(Content& content) {
     if constexpr (requires { content.gossip.records; }) {
-      std::erase_if(content.gossip.records, [](const SignedRecord& record) { return record.value.site == wujiang; });
+      std::erase_if(content.gossip.records, [](const auto& record) { return record->value.site == wujiang; });
     }
   }
   // Jobs of its own that these sites bid for, so that it has something to award.

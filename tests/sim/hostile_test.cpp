@@ -112,7 +112,7 @@ TEST_F(HostileMember, ThatSuspectsEverybodyHasNobodyDeclaredDead) {
       for (const auto& site : {wujiang, hai, lin}) {
         const auto* member = at(mallory).membership().find(site);
         if (!member) continue;
-        const auto incarnation = member->record.value.incarnation;
+        const auto incarnation = member->record->value.incarnation;
         probe->gossip.updates.push_back({site, incarnation, MemberState::suspect, mallory});
         probe->gossip.updates.push_back({site, incarnation, MemberState::failed, mallory});
         lies += 2;

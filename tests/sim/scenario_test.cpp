@@ -81,7 +81,7 @@ TEST_F(Small, ASiteThatLostItsDiskIsKnownAgainUnderItsNewStore) {
   pass(seconds(20));
   const auto* known = site(0).controller().membership().find(site(1).name());
   ASSERT_NE(known, nullptr);
-  EXPECT_EQ(known->record.value.store, site(1).disk().id());
+  EXPECT_EQ(known->record->value.store, site(1).disk().id());
 }
 
 TEST_F(Small, AJobHeldWhileItIsTakenBackReleasesTheBidThatWaitedForIt) {

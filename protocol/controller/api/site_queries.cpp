@@ -15,7 +15,7 @@ SiteList SiteQueries::list(Now now) const {
                           .pools = of_.planner.digest(now.instant)});
   }
   for (const auto& [site, member] : of_.membership.members()) {
-    SiteView view{.record = member.record,
+    SiteView view{.record = *member.record,
                   .state = member.state,
                   .connected = of_.links.contains(site),
                   .rtt = member.rtt.smoothed()};

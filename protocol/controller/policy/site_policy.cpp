@@ -38,7 +38,7 @@ double SitePolicy::price_of(const Pool& pool) const {
 std::string SitePolicy::region_of(const SiteName& site) const {
   if (site == self_) return region_;
   const auto* member = membership_.find(site);
-  return member ? member->record.value.region : std::string();
+  return member ? member->record->value.region : std::string();
 }
 
 GuestRuling SitePolicy::ruling_on(Now now, const SiteName& origin, const JobRequest& request, const Pool& pool,

@@ -106,7 +106,7 @@ void PeerDirectory::record_learned(Now now, const SiteName& site, Effects& out) 
   const auto* member = membership_.find(site);
   const auto* known = find(site);
   if (!admissions_ || !member || !known) return;
-  const auto& record = member->record.value;
+  const auto& record = member->record->value;
   auto base = known->address.key;
   const auto configured =
       std::find_if(configured_.begin(), configured_.end(), [&](const auto& one) { return one.site == site; });

@@ -275,7 +275,7 @@ void Federation::watch_incarnation(const Host& host, const Message& message) {
   const auto found = host.facts.find(Membership::incarnation_fact);
   const auto persisted = found == host.facts.end() ? 0 : found->second;
   for (const auto& record : gossip->records) {
-    if (record.value.site == host.name && record.value.incarnation.value > persisted) spoke_unpersisted_ = true;
+    if (record->value.site == host.name && record->value.incarnation.value > persisted) spoke_unpersisted_ = true;
   }
   for (const auto& digest : gossip->digests) {
     if (digest.value.site == host.name && digest.value.incarnation.value > persisted) spoke_unpersisted_ = true;

@@ -154,7 +154,7 @@ TEST(Gossip, AChangedRecordOfALivingSiteSpreadsWithoutARestart) {
   f.perform(1);
   const auto everywhere = [&] {
     for (int by = 0; by < f.size(); ++by) {
-      if (by != 1 && f.at(by).find(site(1))->record.value.endpoints != record.endpoints) return false;
+      if (by != 1 && f.at(by).find(site(1))->record->value.endpoints != record.endpoints) return false;
     }
     return true;
   };

@@ -148,7 +148,7 @@ TEST(Restart, ALostStoreIsNoticedFromTheOldRecordAndTheSiteGoesOnAbove) {
   EXPECT_TRUE(f.run_until([&] { return f.at(2).incarnation().value >= 4; }, seconds(15)));
   f.run_for(seconds(15));
   EXPECT_TRUE(f.all_see_all_alive());
-  for (int by : {0, 1, 3, 4}) EXPECT_EQ(f.at(by).find(site(2))->record.value.store, f.host(2).store) << by;
+  for (int by : {0, 1, 3, 4}) EXPECT_EQ(f.at(by).find(site(2))->record->value.store, f.host(2).store) << by;
   EXPECT_EQ(f.host(2).facts[Membership::incarnation_fact], f.at(2).incarnation().value);
   EXPECT_FALSE(f.spoke_unpersisted());
 }
