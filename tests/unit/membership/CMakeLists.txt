@@ -1,12 +1,11 @@
 hansa_test(membership_test
-  SOURCES federation.cpp parts_test.cpp detection_test.cpp gossip_test.cpp refutation_test.cpp
+  SOURCES federation.cpp parts_test.cpp detection_test.cpp gossip_test.cpp refutation_test.cpp regions.cpp regions_test.cpp
   LINKS hansa_membership hansa_wire
   LABELS unit
   TIMEOUT 240
   UNWATCHED Gossip.NewsReachesTwoHundred* Gossip.AViewThatDoesNotFit* Membership.ViewsConverge*
   Membership.ASlowMember* Membership.LossAlone*)
 
-# Not a test: prints the figures that docs/protocol/03-gossip.md quotes.
-add_executable(membership_figures figures.cpp federation.cpp)
-hansa_build_quickly(membership_figures)
+# Not a test: prints the figures that docs/benchmarks.md quotes.
+add_executable(membership_figures figures.cpp federation.cpp regions.cpp)
 target_link_libraries(membership_figures PRIVATE hansa_membership hansa_wire)

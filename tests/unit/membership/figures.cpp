@@ -2,9 +2,10 @@
 #include <algorithm>
 #include <cstdio>
 #include <cstdlib>
+#include <cstring>
 #include <numeric>
 
-#include "tests/unit/membership/federation.hpp"
+#include "tests/unit/membership/regions.hpp"
 
 namespace hansa::testing {
 namespace {
@@ -136,27 +137,55 @@ void mistakes(const char* what, int sites, NetworkOptions network, int slow, Dur
               static_cast<unsigned long long>(suspicions), sites * 10 * 10 / 60);
 }
 
-// One federation through rising loss: meeting takes most of the time of a large one.
-void at_scale(int sites) {
-  Federation f(sites, 1, {}, metro);
-  settle(f);
-  const auto suspicions = [&] {
-    double count = 0;
-    for (int i = 0; i < sites; ++i) count += static_cast<double>(f.at(i).counters().refutations_total);
-    return count;
-  };
-  const int periods = std::max(120, 36'000 / sites);
-  for (const int percent : {0, 1, 5}) {
-    f.set_loss(percent / 100.0);
-    const double before = suspicions();
-    const auto idle = traffic(f, periods);
-    const double per_hour = (suspicions() - before) * 3'600 / periods / sites;
-    const auto spread = spread_times(f, seconds(2));
-    std::printf(
-        "%4d sites, %d %% loss: %.0f B a member a period; a digest is everywhere after %.1f periods (median), %.1f "
-        "(worst); %.2f false suspicions a member-hour, %d false failures\n",
-        sites, percent, idle.bytes, spread[spread.size() / 2], spread.back(), per_hour, f.false_failures());
+// For a tenth of a period, in which each site changes with this chance.
+void change_some(Regions& all, double chance, Rng& rng) {
+  for (int index = 0; chance > 0 && index < all.size(); ++index) {
+    if (rng.unit() < chance) all.grow(index);
   }
+  all.run_for(milliseconds(100));
+}
+
+// Periods until all know of a change at one site: the median and the longest of some. Counting stops at 120.
+std::pair<double, double> spread_in(Regions& all, int changes, double others_change, Rng& rng) {
+  std::vector<double> periods;
+  while (std::ssize(periods) < changes) {
+    const auto index = static_cast<int>(rng.below(all.size()));
+    const auto units = all.grow(index);
+    const auto began = all.age();
+    while (!all.all_know(index, units) && all.age() < began + seconds(120)) change_some(all, others_change, rng);
+    periods.push_back(hansa::seconds(all.age() - began));
+  }
+  std::sort(periods.begin(), periods.end());
+  return {periods[periods.size() / 2], periods.back()};
+}
+
+// One federation through rising loss, and then busy: meeting takes most of the time of a large one.
+void at_scale(int regions, int sites_each) {
+  Regions all(regions, sites_each, metro);
+  all.settle();
+  Rng rng(1);
+  const int periods = std::max(30, 36'000 / all.size());
+  for (const int percent : {0, 1, 5}) {
+    all.set_loss(percent / 100.0);
+    const auto before = all.totals();
+    all.run_for(seconds(periods));
+    const auto after = all.totals();
+    const double shares = static_cast<double>(periods) * all.size();
+    const auto [median, worst] = spread_in(all, 5, 0, rng);
+    std::printf(
+        "%d x %d sites, %d %% loss: %.0f B a site a period; a change is everywhere after %.1f periods (median), %.1f "
+        "(worst); %.2f false suspicions a site-hour, %d false failures\n",
+        regions, sites_each, percent, (after.bytes - before.bytes) / shares, median, worst,
+        (after.refutations - before.refutations) * 3'600 / shares, after.false_failures);
+  }
+  all.set_loss(0);
+  constexpr double once_in_30_periods = 1.0 / 300;
+  const auto bytes = all.totals().bytes;
+  for (int tenth = 0; tenth < 10 * periods; ++tenth) change_some(all, once_in_30_periods, rng);
+  const auto busy_bytes = (all.totals().bytes - bytes) / periods / all.size();
+  const auto [median, worst] = spread_in(all, 3, once_in_30_periods, rng);
+  std::printf("%d x %d sites, each changing every 30 periods: %.0f B; everywhere after %.1f periods, %.1f\n", regions,
+              sites_each, busy_bytes, median, worst);
 }
 
 void print_all() {
@@ -180,5 +209,10 @@ void print_all() {
 
 int main(int count, char** sizes) {
   if (count == 1) hansa::testing::print_all();
-  for (int i = 1; i < count; ++i) hansa::testing::at_scale(std::max(3, std::atoi(sizes[i])));
+  for (int i = 1; i < count; ++i) {  // SITES, or REGIONSxSITES
+    const char* times = std::strchr(sizes[i], 'x');
+    hansa::testing::at_scale(times ? std::max(1, std::atoi(sizes[i])) : 1,
+                             std::max(3, std::atoi(times ? times + 1 : sizes[i])));
+    std::fflush(stdout);
+  }
 }
