@@ -44,6 +44,12 @@ std::uint64_t fitting_at_once(const Pool& pool, const PoolDigest& digest, std::u
   return std::min<std::uint64_t>(free / units, nodes_free / shape.nodes);
 }
 
+// Among pools with dozens of free nodes one more or less does not matter.
+double looseness_of(const Pool& pool, const PoolDigest& digest, std::uint64_t units) {
+  const auto in_used_nodes = less(digest.units_free, std::uint64_t{digest.largest_nodes} * pool.units_per_node());
+  return units <= in_used_nodes ? 0 : (digest.largest_nodes + 1.0) / (digest.largest_nodes + 9.0);
+}
+
 double between(double x, double x0, double y0, double x1, double y1) {
   return x1 <= x0 ? y1 : y0 + (y1 - y0) * std::clamp((x - x0) / (x1 - x0), 0.0, 1.0);
 }
@@ -135,7 +141,10 @@ Outlook outlook_of(const Pool& pool, const PoolDigest* digest, Duration age, std
       digest->free_for_s == 0 || request.time_limit < std::chrono::seconds(digest->free_for_s) - age;
   outlook.at_once = ends_in_time ? fitting_at_once(pool, *digest, taken, shape) : 0;
   outlook.start = Duration{0};
-  if (outlook.at_once > 0) return outlook;
+  if (outlook.at_once > 0) {
+    if (units < pool.units_per_node()) outlook.looseness = looseness_of(pool, *digest, taken + units);
+    return outlook;
+  }
   outlook.start = std::max(soonest, wait_told(pool, *digest, units) - age);
   if (taken > 0) outlook.start = std::max(outlook.start, delay_of_taken);
   return outlook;

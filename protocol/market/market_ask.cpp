@@ -100,11 +100,15 @@ void Market::score_candidates(const JobRequest& request, const std::optional<Hom
   survey.candidates = std::move(best);
 }
 
-// Of those worth asking the `count` best, with chance among near ties.
+// Of those worth asking the `count` best. Among near ties a part of a node goes where it fits most tightly, so that
+// some site keeps whole nodes for gangs; else chance decides.
 void Market::keep_best(Survey& survey, std::size_t count, double total_max) {
   std::vector<std::pair<double, std::size_t>> order;
   for (std::size_t i = 0; i < survey.candidates.size(); ++i) {
-    order.emplace_back(survey.candidates[i].total + rng_.unit() * seconds(options_.near_tie), i);
+    const auto& candidate = survey.candidates[i];
+    const auto chance = rng_.unit();
+    const auto tie = 0.9 * candidate.outlook.looseness.value_or(chance) + 0.1 * chance;
+    order.emplace_back(candidate.total + tie * seconds(options_.near_tie), i);
   }
   std::sort(order.begin(), order.end());
   std::vector<Candidate> kept;

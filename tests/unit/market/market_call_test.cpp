@@ -37,6 +37,14 @@ TEST_F(MarketTest, AsksOneMoreThanHaveRoomForIt) {
   EXPECT_EQ(asked(tick(0)).size(), 2u);
 }
 
+TEST_F(MarketTest, APartOfANodeGoesWhereItBreaksNoWholeNodeAndElseWhereFewestAreFree) {
+  for (const auto* name : {"a", "b", "c", "d", "e"}) site(name, 8, 64);
+  site("gap", 8, 59);
+  site("one-node-left", 8, 8);
+  place(1, gpus(2), minutes(600));
+  EXPECT_EQ(asked(tick(0)), (std::vector<std::string>{"gap", "one-node-left"}));
+}
+
 TEST_F(MarketTest, ChanceDecidesAmongEquals) {
   for (char name = 'a'; name < 'u'; ++name) site(std::string(1, name), 4, 32);
   std::set<std::string> ever;
