@@ -188,6 +188,7 @@ constexpr ReasonTable english{{
      "short jobs go first: it is expected to run for {run_s:span}, so shorter ones that come within {yields_s:span} "
      "after it may pass it"},
     {ReasonCode::queue_protected, "it was moved to the front, because shorter jobs would have delayed it too long"},
+    {ReasonCode::queue_brief, "it goes before longer jobs, because it is expected to run for only {run_s:span}"},
     {ReasonCode::estimate_by_limits, "its expected start rests on time limits"},
     {ReasonCode::estimate_by_history, "its expected start rests on how long earlier jobs ran"},
     {ReasonCode::next_queued, "queued at {site} if that site accepts it; otherwise placed again"},

@@ -175,6 +175,7 @@ constexpr ReasonTable chinese{{
     {ReasonCode::queue_short_first,
      "短作业优先：预计运行 {run_s:span}，其后 {yields_s:span} 内到达的更短作业可能排到它前面"},
     {ReasonCode::queue_protected, "为避免被短作业拖延过久，已移到队首"},
+    {ReasonCode::queue_brief, "预计只运行 {run_s:span}，因此排在较长的作业之前"},
     {ReasonCode::estimate_by_limits, "预计开始时间依据各作业的时限"},
     {ReasonCode::estimate_by_history, "预计开始时间依据以往作业的实际运行时长"},
     {ReasonCode::next_queued, "{site} 接受后在那里排队，否则重新调度"},

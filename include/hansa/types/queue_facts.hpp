@@ -6,6 +6,9 @@
 
 namespace hansa {
 
+// A run on one node that is expected to take no longer may go before all others.
+inline constexpr Duration brief_run_max = std::chrono::minutes(5);
+
 struct QueueFacts {
   Duration expected_run{0};   // 0: the host says nothing, as under Slurm
   Duration yields_for{0};     // shorter runs that come so much later may pass it

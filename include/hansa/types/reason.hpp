@@ -209,6 +209,7 @@ enum class ReasonCode : std::uint16_t {
   queue_by_arrival,
   queue_short_first,
   queue_protected,
+  queue_brief,
   estimate_by_limits,
   estimate_by_history,
   next_queued,

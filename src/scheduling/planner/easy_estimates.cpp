@@ -41,10 +41,11 @@ const Timetable& EasyPlanner::timetable(Instant now) {
   return *timetable_;
 }
 
-std::optional<EasyPlanner::Option> EasyPlanner::option_now(const GroupKey& key, Instant end, Instant now) {
+std::optional<EasyPlanner::Option> EasyPlanner::option_now(const GroupKey& key, Instant end, Instant now,
+                                                           std::optional<Instant> expected_end) {
   refresh_reservations(now);
   for (const auto& choice : key.choices) {
-    if (auto option = place(choice, end)) return option;
+    if (auto option = place(choice, end, expected_end)) return option;
   }
   return std::nullopt;
 }
@@ -63,7 +64,7 @@ std::optional<Estimate> EasyPlanner::estimate(const JobRequest& request, Instant
 }
 
 Estimate EasyPlanner::estimate(const GroupKey& key, Duration expected_run, Instant now) {
-  const auto order = now + yield_of(expected_run);
+  const auto order = place_for(key, expected_run, now, now);
   if (const auto option = option_now(key, now + key.limit, now)) {
     const auto choice =
         std::find_if(key.choices.begin(), key.choices.end(), [&](const Choice& c) { return c.pool == option->pool; });

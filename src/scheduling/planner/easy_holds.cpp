@@ -10,7 +10,7 @@ std::optional<Estimate> EasyPlanner::hold(const BidId& bid, const Shared<JobRequ
   const auto key = key_of(request->resources, only);
   const auto end = end_after(until, key.limit);  // it may start as late as that
   check_holds(now);
-  const auto option = option_now(key, end, now);
+  const auto option = option_now(key, end, now, end_after(now, run_times_.expected(*request)));
   if (!option) return std::nullopt;
   const auto& allocation = option->allocation;
   const Estimate promised{

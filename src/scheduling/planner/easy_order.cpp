@@ -6,6 +6,9 @@
 //
 // The timetable knows nothing of runs that will come and pass. Once a site has had a late start or a varied line, its
 // promises leave room for them, and are kept in the same way.
+//
+// In a long burst every run is at the front for its promise, and a run of a minute would wait for hours. So brief runs
+// go before promises, though not before the bound, for a small share of the pool's time.
 #include <algorithm>
 #include <utility>
 
@@ -18,6 +21,7 @@ using std::chrono::hours;
 using std::chrono::minutes;
 
 constexpr Duration front_of_line = hours(24 * 3'650);
+constexpr Duration before_promises = front_of_line * 3 / 2;
 constexpr std::size_t varied_line = 8;  // different requests
 // What a run waited elsewhere is another site's word.
 constexpr Duration waited_max = hours(12);
@@ -50,18 +54,32 @@ Duration EasyPlanner::yield_of(Duration expected_run) const {
   return options_.short_first ? 4 * std::min<Duration>(expected_run, hours(6)) : Duration{0};
 }
 
+Instant EasyPlanner::place_for(const GroupKey& key, Duration expected_run, Instant since, Instant now) const {
+  const bool is_brief = expected_run <= brief_run_max && !key.choices.empty() && key.choices[0].shape.nodes == 1;
+  const bool passes = options_.short_first && is_brief && line_.size() > 0 && brief_runs_paid_at_ <= now + minutes(20);
+  return passes ? since - before_promises : since + yield_of(expected_run);
+}
+
+// A twentieth of the time, and a minute's worth at once.
+void EasyPlanner::pay_for_passing(const Choice& choice, Duration expected_run, Instant now) {
+  const auto all = std::max<std::uint64_t>(1, pool_facts_[choice.pool].units());
+  const auto share = static_cast<double>(choice.units) / static_cast<double>(all);
+  brief_runs_paid_at_ = std::max(brief_runs_paid_at_, now) + std::chrono::ceil<Duration>(20 * share * expected_run);
+}
+
 void EasyPlanner::join_line(const QueueEntry& entry, const GroupKey& key) {
   const auto since = arrival_of(entry, key);
   if (const auto* known = line_.find(entry.run); known != nullptr && known->terms.since == since)
     return line_.put(entry.run, key, known->place.order, entry.ready, WaitingTerms(known->terms));
   const auto now = entry.queued_at;
   WaitingTerms terms{.since = since, .expected_run = run_times_.expected(*entry.request)};
-  auto order = since + yield_of(terms.expected_run);
+  auto order = place_for(key, terms.expected_run, since, now);
   if (options_.short_first && !key.choices.empty()) {
     if (line_.fronts(key.choices[0].pool, true).size() >= varied_line) slack_ = std::max(slack_, 1.0);
     order = behind_its_like(entry, key, since, order);
     const bool has_room = held_runs_.contains(entry.run) ||
                           (line_.size() == 0 && ledgers_[key.choices[0].pool].place(key.choices[0].shape));
+    if (order < since && !has_room) pay_for_passing(key.choices[0], terms.expected_run, now);
     terms.latest = latest_start(now, has_room ? now : estimate_later(key, terms.expected_run, end_of_time, now).start);
     if (!has_room && line_.size() < options_.timetable_depth)
       terms.promised = corrected(estimate_later(key, terms.expected_run, order, now).start, now);
@@ -94,7 +112,7 @@ void EasyPlanner::protect_late_runs(Instant now) {
     }
     if (late.empty()) return;
     for (auto& [run, waiting] : late) {
-      const auto place = protected_place(waiting.terms);
+      const auto place = std::min(waiting.place.order, protected_place(waiting.terms));
       waiting.terms.latest = end_of_time;
       line_.put(run, GroupKey(*waiting.group->key), place, waiting.ready, waiting.terms);
     }

@@ -167,7 +167,7 @@ bool EasyPlanner::start_front(const Group& group, Instant now, std::vector<Start
   const auto end = end_after(now, group.key->limit);
   for (const auto& choice : group.key->choices) {
     if (!states_[choice.pool].open) continue;
-    auto option = place(choice, end);
+    auto option = place(choice, end, end_after(now, group.ready.begin()->run->second.terms.expected_run));
     if (!option) continue;
     const auto run = group.ready.begin()->run->first;
     leave_line(run, commit(option->pool, option->allocation, end, run.job), now);  // the group may be gone with it
@@ -212,13 +212,15 @@ void EasyPlanner::count_trial(const GroupKey& key) {
 }
 
 // A fit that leaves the pool's head its start.
-std::optional<EasyPlanner::Option> EasyPlanner::place(const Choice& choice, Instant end) const {
+std::optional<EasyPlanner::Option> EasyPlanner::place(const Choice& choice, Instant end,
+                                                      std::optional<Instant> expected_end) const {
+  if (!options_.short_first) expected_end.reset();
   const auto* reservation = states_[choice.pool].reservation();
   const bool in_time = reservation == nullptr || end <= reservation->start;
-  auto allocation = ledgers_[choice.pool].place(choice.shape, in_time ? nullptr : &reservation->spare);
+  auto allocation = ledgers_[choice.pool].place(choice.shape, in_time ? nullptr : &reservation->spare, expected_end);
   if (const auto& followers = states_[choice.pool].followers; allocation && !in_time && followers.size() > 0) {
     const auto spare = followers.leave_of(reservation->spare, choice.shape.per_node, end);
-    allocation = ledgers_[choice.pool].place(choice.shape, &spare);
+    allocation = ledgers_[choice.pool].place(choice.shape, &spare, expected_end);
   }
   if (!allocation) return std::nullopt;
   return Option{choice.pool, std::move(*allocation)};

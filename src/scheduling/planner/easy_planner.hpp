@@ -135,7 +135,7 @@ class EasyPlanner final : public Planner {
   const Reservation& reservation_for(const Choice& choice);
   void count_trial(const GroupKey& key);
   void refresh_reservations(Instant now);
-  std::optional<Option> place(const Choice& choice, Instant end) const;
+  std::optional<Option> place(const Choice& choice, Instant end, std::optional<Instant> expected_end = {}) const;
   // `job`: whose run it is for; none for a bid.
   Under commit(std::size_t pool, const Allocation& allocation, Instant end, const JobId& job = {});
   void drop_hold(std::map<BidId, Hold>::iterator hold);
@@ -147,6 +147,8 @@ class EasyPlanner final : public Planner {
   // The order of the line (easy_order.cpp).
   Instant arrival_of(const QueueEntry& entry, const GroupKey& key) const;
   Duration yield_of(Duration expected_run) const;
+  Instant place_for(const GroupKey& key, Duration expected_run, Instant since, Instant now) const;
+  void pay_for_passing(const Choice& choice, Duration expected_run, Instant now);
   void join_line(const QueueEntry& entry, const GroupKey& key);
   Instant behind_its_like(const QueueEntry& entry, const GroupKey& key, Instant since, Instant order);
   void protect_late_runs(Instant now);
@@ -160,7 +162,8 @@ class EasyPlanner final : public Planner {
 
   // Looks ahead (easy_estimates.cpp).
   const Timetable& timetable(Instant now);
-  std::optional<Option> option_now(const GroupKey& key, Instant end, Instant now);
+  std::optional<Option> option_now(const GroupKey& key, Instant end, Instant now,
+                                   std::optional<Instant> expected_end = {});
   Estimate estimate(const GroupKey& key, Duration expected_run, Instant now);
   Estimate estimate_later(const GroupKey& key, Duration expected_run, Instant order, Instant now);
   std::optional<Instant> wait_of(std::size_t pool, const Shape& shape, Instant now);
@@ -186,6 +189,7 @@ class EasyPlanner final : public Planner {
   RunTimes run_times_;
   std::map<std::string, RunKey> last_of_kind_;
   std::pair<std::uint64_t, Instant> watched_;  // arrivals and time at the last look for late runs
+  Instant brief_runs_paid_at_{};               // when those that went ahead are within their share of the time
   double slack_ = 0;                           // of promises, from experience
 };
 

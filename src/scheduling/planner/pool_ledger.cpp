@@ -61,9 +61,28 @@ std::vector<std::uint32_t> PoolLedger::best_nodes(const Shape& shape, const std:
   return {};
 }
 
-std::optional<Allocation> PoolLedger::place(const Shape& shape, const std::vector<NodeResources>* within) const {
-  const auto nodes = best_nodes(shape, within);
+// Of the fullest nodes in use the first that is busy until `end` anyway, else the one that is busy longest.
+std::uint32_t PoolLedger::node_busy_as_long(std::uint32_t fullest, const NodeResources& share,
+                                            const std::vector<NodeResources>* within, Instant end) const {
+  constexpr std::size_t looks_max = 32;
+  std::size_t looks = 0;
+  auto best = fullest;
+  for (auto kind = by_free_.find(free_[fullest]); kind != by_free_.end() && kind->first != pool_.per_node; ++kind) {
+    if (!kind->first.covers(share)) continue;
+    for (const auto node : kind->second) {
+      if (nodes_[best].busy_until >= end || ++looks > looks_max) return best;
+      const bool may = within == nullptr || (*within)[node].covers(share);
+      if (may && nodes_[node].busy_until > nodes_[best].busy_until) best = node;
+    }
+  }
+  return best;
+}
+
+std::optional<Allocation> PoolLedger::place(const Shape& shape, const std::vector<NodeResources>* within,
+                                            std::optional<Instant> expected_end) const {
+  auto nodes = best_nodes(shape, within);
   if (nodes.empty()) return std::nullopt;
+  if (expected_end && nodes.size() == 1) nodes[0] = node_busy_as_long(nodes[0], shape.per_node, within, *expected_end);
   Allocation allocation{.pool = pool_.name, .per_node = shape.per_node};
   allocation.nodes.reserve(nodes.size());
   for (const auto node : nodes) allocation.nodes.push_back(share_on(node, shape.per_node.accelerators));
@@ -101,6 +120,9 @@ CommitmentId PoolLedger::enter(Commitment commitment) {
 void PoolLedger::expect_end(CommitmentId id, Instant at, bool counted_on) {
   auto& commitment = commitments_.at(id);
   commitment.expected_end = at;
+  for (const auto& share : commitment.allocation.nodes) {
+    if (share.node < nodes_.size()) nodes_[share.node].busy_until = std::max(nodes_[share.node].busy_until, at);
+  }
   if (!counted_on || at >= commitment.end) return;
   limits_[{at, id}] = commitment.end;
   move_end(id, at);
@@ -140,6 +162,7 @@ void PoolLedger::change(const Allocation& allocation, int sign) {
       node.used += allocation.per_node;
     } else {
       node.used -= allocation.per_node;
+      if (node.used == NodeResources{}) node.busy_until = Instant::min();
     }
     for (const auto index : share.accelerators) {
       if (index < node.users.size()) node.users[index] = static_cast<std::uint16_t>(node.users[index] + sign);

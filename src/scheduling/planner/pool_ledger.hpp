@@ -3,7 +3,7 @@
 // A commitment is an allocation with an expected end: a run under way (since + time limit) or units held for a bid.
 // What is found at a restart is entered as it is found, even if it takes more than a node has; a node then simply has
 // nothing free. Placing packs: of the nodes that cover a share the fullest are taken, so that whole nodes stay whole
-// for gangs. The nodes of a gang are distinct.
+// for gangs; and runs that end alike share a node, so that it becomes whole again. The nodes of a gang are distinct.
 #pragma once
 
 #include <algorithm>
@@ -44,7 +44,9 @@ class PoolLedger {
   NodeResources free_on(std::size_t node) const { return free_[node]; }
 
   // Where `shape` would go now. With `within`, a node must also have its share there (spare of a reservation).
-  std::optional<Allocation> place(const Shape& shape, const std::vector<NodeResources>* within = nullptr) const;
+  // With an `expected_end`, a part of a node goes where it keeps the node busy least longer.
+  std::optional<Allocation> place(const Shape& shape, const std::vector<NodeResources>* within = nullptr,
+                                  std::optional<Instant> expected_end = {}) const;
 
   CommitmentId take(Allocation allocation, Instant end);
   // As take(), for what this site gives away itself instead of finding it taken: no node is given more than it has.
@@ -74,13 +76,16 @@ class PoolLedger {
   void move_end(CommitmentId id, Instant to);
   struct Node {
     NodeResources used;
-    std::vector<std::uint16_t> users;  // of each accelerator
+    std::vector<std::uint16_t> users;     // of each accelerator
+    Instant busy_until = Instant::min();  // the last expected end since it was empty
   };
   bool is_free(const Allocation& allocation) const;
   CommitmentId enter(Commitment commitment);
   void change(const Allocation& allocation, int sign);
   void update_free(std::size_t node);
   std::vector<std::uint32_t> best_nodes(const Shape& shape, const std::vector<NodeResources>* within) const;
+  std::uint32_t node_busy_as_long(std::uint32_t fullest, const NodeResources& share,
+                                  const std::vector<NodeResources>* within, Instant end) const;
   NodeShare share_on(std::uint32_t node, std::uint32_t accelerators) const;
 
   Pool pool_;

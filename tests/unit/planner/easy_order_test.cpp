@@ -67,6 +67,37 @@ TEST_F(ShortFirst, ARunThatWaitedElsewhereKeepsItsPlace) {
   EXPECT_EQ(next(), Numbers{3});
 }
 
+TEST_F(ShortFirst, ABriefRunPassesOneThatHasWaitedLongButTheNextBriefOneIsPastTheirShare) {
+  planner.put(of("ana", 2, minutes(10)));
+  planner.put(of("bo", 3'000, minutes(4)));
+  planner.put(of("cy", 3'001, minutes(4)));
+  EXPECT_EQ(next(), Numbers{3'000});
+  planner.remove(run(3'000));
+  EXPECT_EQ(numbers(planner.starts(at(3'840))), Numbers{2});
+}
+
+TEST_F(ShortFirst, ABriefRunDoesNotPassOneThatIsAtItsBound) {
+  planner.put(of("ana", 2, hours(40)));
+  planner.put(of("bo", 3, hours(2)));
+  planner.starts(at(3));
+  planner.put(of("cy", 4, minutes(1)));
+  EXPECT_EQ(next(), Numbers{2});
+}
+
+TEST(ShortFirstOrder, ALongRunJoinsTheNodeOfOtherLongRunsSoThatAGangGetsTheOtherSoon) {
+  for (const bool short_first : {true, false}) {
+    EasyPlanner planner({gpu_pool(2)}, {.short_first = short_first});
+    planner.put(ready(1, {.gpus = 6, .limit = hours(1)}));
+    planner.put(ready(2, {.gpus = 4, .limit = hours(48)}));
+    planner.starts(at(0));
+    planner.put(ready(3, {.gpus = 1, .limit = hours(40)}));
+    planner.starts(at(0));
+    planner.remove(run(1));
+    planner.put(ready(4, {.gpus = 8}, at(3'600)));
+    EXPECT_EQ(planner.starts(at(3'600)).size(), short_first ? 1u : 0u) << "first-come order packs the fullest node";
+  }
+}
+
 TEST(ShortFirstOrder, AGangIsNotStarvedByAnyStreamOfShortRuns) {
   for (std::uint64_t seed = 1; seed <= 10; ++seed) {
     Rng rng(seed);
