@@ -1,4 +1,4 @@
-# What packs and unpacks bundles of files: used by the command and by the daemon's staging, so no threads and no daemon.
+# What packs and unpacks bundles of files: used by the command and by the daemon's staging, so nothing of the daemon.
 pkg_check_modules(ZSTD REQUIRED IMPORTED_TARGET GLOBAL libzstd)
 pkg_check_modules(SODIUM REQUIRED IMPORTED_TARGET GLOBAL libsodium)
 
@@ -7,7 +7,7 @@ hansa_library(hansa_bundle
   SOURCES files.cpp file_time.cpp chunk.cpp beneath.cpp paths.cpp link_rewrite.cpp stream_path.cpp glob.cpp manifest_check.cpp manifest_size.cpp tar.cpp tree_walk.cpp ignore_rules.cpp ignore_files.cpp find_inputs.cpp pack.cpp pack_inputs.cpp unpack.cpp shared_chunks.cpp
     submission_folder.cpp write_back.cpp buffer.cpp hash_lanes.cpp
   LINKS hansa_types
-  PRIVATE_LINKS ${ZSTD_LIBRARIES} ${SODIUM_LIBRARIES})
+  PRIVATE_LINKS ${ZSTD_LIBRARIES} ${SODIUM_LIBRARIES} Threads::Threads)
 set_source_files_properties(buffer.cpp PROPERTIES COMPILE_OPTIONS -std=c++2b SKIP_UNITY_BUILD_INCLUSION ON)
 # Optimised in every build: else it is a hundred times slower than libsodium.
 set_source_files_properties(hash_lanes.cpp PROPERTIES COMPILE_OPTIONS -O2 SKIP_UNITY_BUILD_INCLUSION ON)

@@ -6,6 +6,7 @@
 
 #include <algorithm>
 #include <cerrno>
+#include <future>
 #include <utility>
 #include <vector>
 
@@ -35,17 +36,60 @@ class Unpacker {
       : progress_(progress), root_(root), source_(source), options_(options) {}
 
   Status run(const Manifest& manifest) {
-    for (; progress_.entry_ < manifest.entries.size(); ++progress_.entry_) {
+    constexpr std::size_t worth_a_thread = 64;
+    while (progress_.entry_ < manifest.entries.size()) {
+      const auto end = end_of_shared_chunk(manifest);
+      const bool are_many = end - progress_.entry_ >= worth_a_thread && !progress_.file_.valid();
+      if (auto done = are_many ? lay_out_in_halves(manifest, end) : lay_out(manifest, end); !done.ok()) return done;
+    }
+    return finish_folders(manifest);
+  }
+
+ private:
+  // Behind the next entry, and behind all after it that need no other chunk than its shared one.
+  std::size_t end_of_shared_chunk(const Manifest& manifest) const {
+    const auto& entries = manifest.entries;
+    const auto& first = entries[progress_.entry_];
+    auto end = progress_.entry_ + 1;
+    while (manifest.is_shared(first) && end < entries.size() &&
+           (entries[end].chunks.empty() ||
+            (manifest.is_shared(entries[end]) && entries[end].shared_chunk == first.shared_chunk)))
+      ++end;
+    return end;
+  }
+
+  Status lay_out(const Manifest& manifest, std::size_t end) {
+    for (; progress_.entry_ < end; ++progress_.entry_) {
       const auto& entry = manifest.entries[progress_.entry_];
       const auto placed = progress_.file_.valid() ? success() : place(entry);
       if (!placed.ok() && !leave_out(entry, placed.error())) return placed;
       if (!progress_.file_.valid()) continue;  // a folder or a link, or left out
       if (auto filled = fill_file(manifest, entry); !filled.ok()) return filled;
     }
-    return finish_folders(manifest);
+    return success();
   }
 
- private:
+  // Small files cost calls of the kernel, not bytes. The second half is made beside the first, or after it where there
+  // can be no other thread; it has its chunk, and never asks the source.
+  Status lay_out_in_halves(const Manifest& manifest, std::size_t end) {
+    if (auto read = read_shared(manifest, manifest.entries[progress_.entry_]); !read.ok()) return read;
+    const auto middle = progress_.entry_ + (end - progress_.entry_) / 2;
+    Unpacking second;
+    second.entry_ = middle;
+    second.shared_chunk_ = progress_.shared_chunk_;
+    second.shared_bytes_ = progress_.shared_bytes_;
+    std::vector<Refused> left_out;
+    auto options = options_;
+    if (options.left_out != nullptr) options.left_out = &left_out;
+    auto beside = std::async([&] { return Unpacker(second, root_, source_, options).lay_out(manifest, end); });
+    const auto first_done = lay_out(manifest, middle);
+    const auto second_done = beside.get();
+    if (!first_done.ok()) return first_done;
+    if (!left_out.empty()) options_.left_out->insert(options_.left_out->end(), left_out.begin(), left_out.end());
+    if (second_done.ok()) progress_.entry_ = end;
+    return second_done;
+  }
+
   // A full disk takes no other entry either.
   bool leave_out(const ManifestEntry& entry, const Error& error) {
     if (options_.left_out == nullptr || error.kind == ErrorKind::overloaded) return false;
@@ -58,6 +102,7 @@ class Unpacker {
     if (entry.kind == EntryKind::folder) return enter(entry.path);
     if (auto parent = enter(parent_of(entry.path)); !parent.ok()) return parent;
     const auto name = name_of_entry(entry.path);
+    if (entry.kind == EntryKind::file && create(name)) return success();  // mostly nothing is in its place
     if (::unlinkat(folder_.get(), name.c_str(), 0) != 0 && errno != ENOENT) {
       return file_error("replace", entry.path, errno);
     }
@@ -76,9 +121,13 @@ class Unpacker {
     return success();
   }
 
-  Status make_file(const ManifestEntry& entry, const std::string& name) {
+  bool create(const std::string& name) {
     progress_.file_ = open_beneath(folder_.get(), name, O_WRONLY | O_CREAT | O_EXCL, 0600);
-    return progress_.file_.valid() ? success() : Status(file_error("create", entry.path, errno));
+    return progress_.file_.valid();
+  }
+
+  Status make_file(const ManifestEntry& entry, const std::string& name) {
+    return create(name) ? success() : Status(file_error("create", entry.path, errno));
   }
 
   Status fill_file(const Manifest& manifest, const ManifestEntry& entry) {
@@ -101,13 +150,17 @@ class Unpacker {
     return success();
   }
 
+  Status read_shared(const Manifest& manifest, const ManifestEntry& entry) {
+    if (progress_.shared_chunk_ == entry.shared_chunk) return success();
+    auto shared = source_.read(manifest.stored_chunks(entry).front());
+    if (!shared.ok()) return shared.error();
+    progress_.shared_bytes_ = std::move(shared).value();
+    progress_.shared_chunk_ = entry.shared_chunk;
+    return success();
+  }
+
   Status fill_shared(const Manifest& manifest, const ManifestEntry& entry) {
-    if (progress_.shared_chunk_ != entry.shared_chunk) {
-      auto shared = source_.read(manifest.stored_chunks(entry).front());
-      if (!shared.ok()) return shared.error();
-      progress_.shared_bytes_ = std::move(shared).value();
-      progress_.shared_chunk_ = entry.shared_chunk;
-    }
+    if (auto read = read_shared(manifest, entry); !read.ok()) return read;
     const auto bytes = cut_out(progress_.shared_bytes_, entry.shared_offset, entry.size_bytes, entry.chunks.front());
     if (!bytes.ok()) return bytes.error();
     return write_all(progress_.file_.get(), *bytes) ? success() : Status(file_error("write", entry.path, errno));

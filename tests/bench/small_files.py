@@ -74,14 +74,14 @@ def main():
         marks = os.path.join(folder, "marks")
         os.mkdir(marks)
         os.chmod(marks, 0o777)  # jobs run as another user
-        parts = []
-        for first in range(0, args.files, FILES_PER_JOB):
-            parts.append(f"part{len(parts)}")
-            make_files(os.path.join(folder, parts[-1]), min(FILES_PER_JOB, args.files - first), args.bytes)
-        tar = sum(tar_there_and_back(os.path.join(folder, part), os.path.join(folder, "tar-" + part)) for part in parts)
+        tar, times = 0.0, []
         origin, host = two_sites(folder)
-        try:
-            times = [there_and_back(origin, folder, part, marks) for part in parts]
+        try:  # in turns, so that both find the files in memory and the disk in the same state
+            for first in range(0, args.files, FILES_PER_JOB):
+                part = f"part{len(times)}"
+                make_files(os.path.join(folder, part), min(FILES_PER_JOB, args.files - first), args.bytes)
+                tar += tar_there_and_back(os.path.join(folder, part), os.path.join(folder, "tar-" + part))
+                times.append(there_and_back(origin, folder, part, marks))
         finally:
             origin.kill()
             host.kill()

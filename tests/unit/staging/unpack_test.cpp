@@ -20,6 +20,50 @@ ManifestEntry file_of(MemoryChunks& chunks, const std::string& path, const std::
   return {.path = path, .mode = mode, .size_bytes = bytes.size(), .chunks = {chunk_hash(bytes)}};
 }
 
+// 200 files of one shared chunk, which holds their paths; in folders that the manifest does not name.
+Manifest small_files(MemoryChunks& chunks) {
+  Manifest manifest;
+  std::string shared;
+  for (int i = 100; i < 300; ++i) {
+    const auto path = "d" + std::to_string(i / 30 + 10) + "/" + std::to_string(i);
+    manifest.entries.push_back({.path = path, .mode = 0644, .size_bytes = path.size(), .chunks = {chunk_hash(path)}});
+    manifest.entries.back().shared_chunk = 1;
+    manifest.entries.back().shared_offset = static_cast<std::uint32_t>(shared.size());
+    shared += path;
+  }
+  manifest.shared_chunks = {chunk_hash(shared)};
+  (void)chunks.put(chunk_hash(shared), shared);
+  return manifest;
+}
+
+TEST(Unpack, LaysOutManySmallFilesOnceTheirChunkIsHereAndNamesThoseWhosePlaceIsTakenInOrder) {
+  TempFolder to;
+  MemoryChunks chunks, none;
+  const auto manifest = small_files(chunks);
+  const std::vector<std::string> taken{manifest.entries[3].path, manifest.entries[190].path};
+  for (const auto& path : taken) to.folder(path);
+  std::vector<Refused> left_out;
+  Unpacking unpacking;
+  EXPECT_FALSE(*unpacking.go_on(manifest, to.path(), none, {.left_out = &left_out}));
+  EXPECT_TRUE(*unpacking.go_on(manifest, to.path(), chunks, {.left_out = &left_out}));
+  ASSERT_EQ(left_out.size(), 2u);
+  EXPECT_EQ((std::vector{left_out[0].path, left_out[1].path}), taken);
+  for (const auto& entry : manifest.entries) {
+    if (entry.path == taken[0] || entry.path == taken[1]) continue;
+    EXPECT_EQ(to.read(entry.path), entry.path);
+  }
+}
+
+TEST(Unpack, FailsForAWrongOneAmongManySmallFilesWhereverItStands) {
+  for (const std::size_t wrong : {0, 99, 100, 199}) {
+    TempFolder to;
+    MemoryChunks chunks;
+    auto manifest = small_files(chunks);
+    manifest.entries[wrong].chunks = {chunk_hash("other bytes")};
+    EXPECT_FALSE(unpack(manifest, to.path(), chunks, {}).ok()) << wrong;
+  }
+}
+
 TEST(Unpack, WritesFilesFoldersAndLinks) {
   TempFolder from, to;
   const auto large = noise(chunk_bytes_max + 3);

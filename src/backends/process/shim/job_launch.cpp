@@ -33,8 +33,9 @@ uid_t new_owner;
 gid_t new_group;
 
 // A file with another name elsewhere is not the run's alone, and stays whose it is.
-int give_away(const char* path, const struct stat* facts, int, FTW*) {
+int give_away(const char* path, const struct stat* facts, int kind, FTW*) {
   if (S_ISREG(facts->st_mode) && facts->st_nlink > 1) return 0;
+  if (kind != FTW_NS && facts->st_uid == new_owner && facts->st_gid == new_group) return 0;
   return ::lchown(path, new_owner, new_group);
 }
 
