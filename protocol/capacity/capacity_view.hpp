@@ -29,7 +29,7 @@ struct Outlook {
   std::size_t preference = 0;
   std::uint64_t units = 0;    // of one such request
   std::uint64_t at_once = 0;  // how many such requests could start now
-  // Of a part of a node that could: 0 when it fits into a node in use, else the more the more nodes are free, below 1.
+  // For a part of a node that could start now: 0 if it fits into a node in use, else nearer 1 with more free nodes.
   std::optional<double> looseness = {};
 
   bool operator==(const Outlook&) const = default;

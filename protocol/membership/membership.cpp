@@ -34,7 +34,7 @@ void Membership::set_known(const Now& now, std::vector<KnownSite> sites, Effects
     isolation_.clear();
     events_.emplace_back(IsolationChanged{false});
   }
-  if (running_ && view_.has_unmet()) exchange_views(now.instant, out);  // whoever is new there is looked for at once
+  if (running_ && view_.has_unmet()) exchange_views(now.instant, out);  // look for new sites at once
 }
 
 void Membership::set_own_record(SiteRecord record) {

@@ -27,7 +27,7 @@ def make_file(path, size):
 
 def use_memory(folder, size):
     """Both sides of the comparison begin with memory that was in use a moment ago. What lies idle, a virtual machine's
-    host takes back, and the first write to each such page then costs up to 10 µs: 2 to 3 s for a GiB, of whoever is next.
+    host takes back, and the first write to each such page then costs up to 10 µs: 2 to 3 s for the next GiB.
     Four times the file: the host keeps two copies, and more than a GiB is taken back every two seconds."""
     path = os.path.join(folder, "memory")
     with open(path, "wb") as file:

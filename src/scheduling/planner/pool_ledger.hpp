@@ -44,7 +44,7 @@ class PoolLedger {
   NodeResources free_on(std::size_t node) const { return free_[node]; }
 
   // Where `shape` would go now. With `within`, a node must also have its share there (spare of a reservation).
-  // With an `expected_end`, a part of a node goes where it keeps the node busy least longer.
+  // With an `expected_end`, a part of a node prefers a node that is busy until then anyway.
   std::optional<Allocation> place(const Shape& shape, const std::vector<NodeResources>* within = nullptr,
                                   std::optional<Instant> expected_end = {}) const;
 
