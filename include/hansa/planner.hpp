@@ -31,6 +31,8 @@ struct QueueEntry {
   bool ready = false;  // confirmed and its files here: may start. Unready entries keep their place, not their units
   PoolNames pools;     // only these
   Duration waited{0};  // in other queues before
+  // What its origin's jobs ask for with it, against the origin's own size. 0: unknown.
+  std::uint32_t load_percent = 0;
 
   bool may_use(const std::string& pool) const {
     return pools.empty() || std::find(pools.begin(), pools.end(), pool) != pools.end();
@@ -79,7 +81,9 @@ class Planner {
   // What starts now, in order. Everything returned counts as occupied from here on.
   virtual std::vector<StartDecision> starts(Instant now) = 0;
   // Earliest start of a request that would join the queue now; nothing if no pool could ever hold it.
-  virtual std::optional<Estimate> estimate(const JobRequest& request, Instant now, const PoolNames& only = {}) = 0;
+  // `load_percent`: as in QueueEntry.
+  virtual std::optional<Estimate> estimate(const JobRequest& request, Instant now, const PoolNames& only = {},
+                                           std::uint32_t load_percent = 0) = 0;
   // Expected start of a run that waits here.
   virtual std::optional<Instant> expected_start(const RunKey& run, Instant now) = 0;
   virtual QueueFacts facts_of(const RunKey& /*run*/) const { return {}; }

@@ -314,7 +314,10 @@ void Controller::add_queue_facts(Now now, Effects& out) {
     if (to == options_.site) continue;
     if (auto* progress = std::get_if<Progress>(&message)) queue_.add_estimate(now, *progress);
     if (auto* award = std::get_if<Award>(&message)) {
-      for (auto& task : award->tasks) task.waited = promises_.waited(now.instant, task.run.job);
+      for (auto& task : award->tasks) {
+        task.waited = promises_.waited(now.instant, task.run.job);
+        task.load_percent = placement_.load.follow(task.run.job);
+      }
     }
   }
 }
@@ -343,6 +346,7 @@ void Controller::job_changed(Now now, const JobId& id, Effects& out) {
   const auto* job = origin_.find(id);
   quotas_.count(id, job);
   promises_.follow(now, id, job);
+  placement_.load.follow(id);
   if (marks_.is_in_doubt()) {
     postponed_.emplace_back([this, id](Now, Effects&) { origin_.look_again(id); });
   } else {

@@ -51,9 +51,10 @@ class Host {
     Claim claim = Claim::none;             // asked for, not answered
     RunState stored = RunState::accepted;  // as it was last persisted
     std::uint32_t tries = 0;
-    Instant since{};      // of the phase, in this daemon's life
-    Instant queued_at{};  // its place in line
-    Duration waited{0};   // in other queues before
+    std::uint32_t load_percent = 0;  // of its origin (AwardTask)
+    Instant since{};                 // of the phase, in this daemon's life
+    Instant queued_at{};             // its place in line
+    Duration waited{0};              // in other queues before
     std::uint64_t staged_bytes = 0;
     bool operator==(const Run&) const = default;
   };
@@ -86,7 +87,8 @@ class Host {
   void step(Now now, const SiteName& from, const OutputsAck& message, Effects& out);
 
   // --- The own origin's run: its record goes into the same commit as Delegated(self).
-  void take_own(Now now, const RunKey& run, const Shared<JobRequest>& request, Effects& out, Duration waited = {});
+  void take_own(Now now, const RunKey& run, const Shared<JobRequest>& request, Effects& out, Duration waited = {},
+                std::uint32_t load_percent = 0);
 
   // --- What the planner decided.
   void start(Now now, const RunKey& run, const Allocation& allocation, Effects& out);

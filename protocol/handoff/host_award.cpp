@@ -64,6 +64,7 @@ void Host::accept(Now now, const SiteName& from, const AwardTask& task, Effects&
   run.since = now.instant;
   run.queued_at = now.instant;
   run.waited = task.waited;
+  run.load_percent = task.load_percent;
   run.inputs_ready = task.request->bundle_bytes == 0;
   out.persist.emplace_back(PutRunPayload{task.run, task.payload});
   save(run, out);
@@ -73,12 +74,14 @@ void Host::accept(Now now, const SiteName& from, const AwardTask& task, Effects&
   touch(task.run, task.bid);
 }
 
-void Host::take_own(Now now, const RunKey& key, const Shared<JobRequest>& request, Effects& out, Duration waited) {
+void Host::take_own(Now now, const RunKey& key, const Shared<JobRequest>& request, Effects& out, Duration waited,
+                    std::uint32_t load_percent) {
   auto& run = runs_[key];
   run.record = {.key = key, .origin = self_, .state = RunState::confirmed, .request = request, .accepted_at = now.wall};
   run.since = now.instant;
   run.queued_at = now.instant;
   run.waited = waited;
+  run.load_percent = load_percent;
   run.inputs_ready = !request->has_inputs(true);
   save(run, out);
   if (!run.inputs_ready) fetch_inputs(run, out);

@@ -154,6 +154,7 @@ class Market {
     BidId bid;
   };
   void close(Now now, CallId id, Effects& out);
+  bool is_overtaken(const Call& call, const AskedSite& asked) const;
   std::vector<Standing> standings(Instant now, const Call& call, double reference_tflops) const;
   Standing* best_for(Instant now, const JobId& job, bool only_at_once, std::vector<Standing>& standings) const;
   std::vector<Taken> choose(Instant now, const Call& call, const OrderGroup& group, std::vector<Standing>& bids,
@@ -181,8 +182,9 @@ class Market {
   std::map<CallId, Call> calls_;
   std::set<std::pair<Instant, CallId>> calls_by_end_;
   CallId last_call_;
-  std::uint64_t news_ = 0;           // counts improvements of the picture
-  std::size_t groups_to_visit_ = 0;  // left of this scan over the waiting
+  std::map<SiteName, CallId> queued_at_;  // the last call that had left when a job was sent to wait there
+  std::uint64_t news_ = 0;                // counts improvements of the picture
+  std::size_t groups_to_visit_ = 0;       // left of this scan over the waiting
   OrderBook::Turn scan_at_{Instant::min(), 0};
   std::set<std::pair<Instant, GroupId>> retries_;  // after calls that left somebody waiting
   Instant scan_next_ = Instant::min();

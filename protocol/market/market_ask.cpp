@@ -134,6 +134,7 @@ Call& Market::open_call(Now now, Call call, Survey survey, Effects& out) {
   const auto count = static_cast<std::uint32_t>(std::max<std::size_t>(1, call.jobs.size()));
   auto patience = options_.answer_by;
   for (const auto& candidate : survey.candidates) patience = std::max(patience, 3 * candidate.option.rtt);
+  const auto load_percent = view_.load_with(*call.request);
   auto request = call.request;
   if (request->unused_last_fields() == 0) request.edit().home = {};  // no bidder needs its user's folder or address
   for (const auto& candidate : survey.candidates) {
@@ -142,7 +143,8 @@ Call& Market::open_call(Now now, Call call, Survey survey, Effects& out) {
                                                            .request = request,
                                                            .count = count,
                                                            .answer_by = patience - candidate.option.rtt,
-                                                           .hold = !call.quote}});
+                                                           .hold = !call.quote,
+                                                           .load_percent = load_percent}});
   }
   call.not_asked = std::move(survey.not_asked);
   call.left_out = survey.left_out;

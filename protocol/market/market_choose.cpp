@@ -69,6 +69,7 @@ std::vector<Market::Taken> Market::choose(Instant now, const Call& call, const O
       const auto home = home_total(now, group, job, reference_tflops);
       if (!home || *home - margin_seconds(job) <= best->total) continue;
     }
+    if (best->asked->bid->earliest_start > Duration{0}) queued_at_[best->asked->site] = last_call_;
     taken.push_back({job, best, best->asked->bid->bids[best->used++]});
   }
   return taken;
@@ -135,6 +136,14 @@ double Market::reference_of(const Call& call) const {
   return slowest;
 }
 
+// A bid for later holds nothing: calls that were open together were all offered the same gap, which one job has taken.
+// A job that has no other queue takes it all the same.
+bool Market::is_overtaken(const Call& call, const AskedSite& asked) const {
+  if (call.quote || !call.home || asked.bid->earliest_start <= Duration{0}) return false;
+  const auto queued = queued_at_.find(asked.site);
+  return queued != queued_at_.end() && call.id <= queued->second;
+}
+
 // The bids that may be taken up, best first.
 std::vector<Market::Standing> Market::standings(Instant now, const Call& call, double reference_tflops) const {
   std::vector<const AskedSite*> asked;
@@ -142,6 +151,7 @@ std::vector<Market::Standing> Market::standings(Instant now, const Call& call, d
   for (const auto& site : call.asked) {
     if (!site.bid || (!call.quote && (site.bid->bids.empty() || !is_alive(site, options_, now)))) continue;
     if (!call.quote && view_.link(site.site).state != MemberState::alive) continue;
+    if (is_overtaken(call, site)) continue;
     asked.push_back(&site);
     options.push_back(option_of(site, *call.request, now));
     options.back().reference_tflops = reference_tflops;

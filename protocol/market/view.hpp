@@ -31,6 +31,8 @@ class MarketView {
   virtual std::optional<Instant> home_start(const JobId& job, Instant now) = 0;
   // How often it was taken out of a queue for another one.
   virtual std::uint32_t moves_of(const JobId&) const { return 0; }
+  // What this site's jobs would ask for with this one, in percent of the site's own size; 0: unknown.
+  virtual std::uint32_t load_with(const JobRequest&) const { return 0; }
   // What promises of this peer cost this site on average (reputation.hpp).
   virtual Duration expected_delay(const SiteName&, Instant) const { return Duration{0}; }
   // Why this site's operator keeps the job from leaving for there; nothing when it may.

@@ -194,8 +194,12 @@ struct CallForBids {
   std::uint32_t count = 1;  // equal tasks
   Duration answer_by{0};    // from receipt
   bool hold = true;         // false: a question only (--test-only); nothing is reserved and no bid id is minted
+  // What the origin's jobs would ask for with this one, against the origin's own size. 0: it does not say.
+  std::uint32_t load_percent = 0;
 
-  HANSA_FIELDS(call, request, count, answer_by, hold)
+  std::size_t unused_last_fields() const { return load_percent == 0 ? 1 : 0; }
+
+  HANSA_FIELDS(call, request, count, answer_by, hold, load_percent)
   bool operator==(const CallForBids&) const = default;
 };
 
@@ -241,10 +245,13 @@ struct AwardTask {
   BidId bid;
   RunKey run;
   Shared<JobRequest> request;
-  EncodedPayload payload;  // attached by the shell on its way out; empty within the brain
-  Duration waited{0};      // in other queues: it keeps its place in line
+  EncodedPayload payload;          // attached by the shell on its way out; empty within the brain
+  Duration waited{0};              // in other queues: it keeps its place in line
+  std::uint32_t load_percent = 0;  // as in CallForBids
 
-  HANSA_FIELDS(bid, run, request, payload, waited)
+  std::size_t unused_last_fields() const { return load_percent == 0 ? 1 : 0; }
+
+  HANSA_FIELDS(bid, run, request, payload, waited, load_percent)
   bool operator==(const AwardTask&) const = default;
 };
 

@@ -174,6 +174,7 @@ constexpr ReasonTable words{{
     {ReasonCode::queue_short_first, "queue_short_first"},
     {ReasonCode::queue_protected, "queue_protected"},
     {ReasonCode::queue_brief, "queue_brief"},
+    {ReasonCode::queue_within_share, "queue_within_share"},
     {ReasonCode::estimate_by_limits, "estimate_by_limits"},
     {ReasonCode::estimate_by_history, "estimate_by_history"},
     {ReasonCode::next_queued, "next_queued"},

@@ -189,6 +189,9 @@ constexpr ReasonTable english{{
      "after it may pass it"},
     {ReasonCode::queue_protected, "it was moved to the front, because shorter jobs would have delayed it too long"},
     {ReasonCode::queue_brief, "it goes before longer jobs, because it is expected to run for only {run_s:span}"},
+    {ReasonCode::queue_within_share,
+     "it goes before most jobs, because it is small and its site asks for little; it is expected to run for "
+     "{run_s:span}, so shorter ones of such sites may pass it for {yields_s:span}"},
     {ReasonCode::estimate_by_limits, "its expected start rests on time limits"},
     {ReasonCode::estimate_by_history, "its expected start rests on how long earlier jobs ran"},
     {ReasonCode::next_queued, "queued at {site} if that site accepts it; otherwise placed again"},

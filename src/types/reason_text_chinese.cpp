@@ -176,6 +176,9 @@ constexpr ReasonTable chinese{{
      "短作业优先：预计运行 {run_s:span}，其后 {yields_s:span} 内到达的更短作业可能排到它前面"},
     {ReasonCode::queue_protected, "为避免被短作业拖延过久，已移到队首"},
     {ReasonCode::queue_brief, "预计只运行 {run_s:span}，因此排在较长的作业之前"},
+    {ReasonCode::queue_within_share,
+     "作业较小且其站点的需求不大，因此排在多数作业之前；预计运行 {run_s:span}，其后 {yields_s:span} "
+     "内此类站点的更短作业可能排到它前面"},
     {ReasonCode::estimate_by_limits, "预计开始时间依据各作业的时限"},
     {ReasonCode::estimate_by_history, "预计开始时间依据以往作业的实际运行时长"},
     {ReasonCode::next_queued, "{site} 接受后在那里排队，否则重新调度"},

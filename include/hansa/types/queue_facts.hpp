@@ -14,8 +14,9 @@ struct QueueFacts {
   Duration yields_for{0};     // shorter runs that come so much later may pass it
   bool is_protected = false;  // none passes it any more
   bool by_history = false;    // estimates use learned run times, not limits alone
+  bool within_share = false;  // it stands before the jobs of sites that ask for much, for their size
 
-  HANSA_FIELDS(expected_run, yields_for, is_protected, by_history)
+  HANSA_FIELDS(expected_run, yields_for, is_protected, by_history, within_share)
   bool operator==(const QueueFacts&) const = default;
 };
 

@@ -210,6 +210,7 @@ enum class ReasonCode : std::uint16_t {
   queue_short_first,
   queue_protected,
   queue_brief,
+  queue_within_share,
   estimate_by_limits,
   estimate_by_history,
   next_queued,

@@ -47,7 +47,8 @@ Reason reason_of(const QueueFacts& facts) {
   if (facts.is_protected && facts.expected_run <= brief_run_max)
     reason = {ReasonCode::queue_brief, {{"run_s", facts.expected_run}}};
   if (facts.yields_for > Duration{0})
-    reason = {ReasonCode::queue_short_first, {{"run_s", facts.expected_run}, {"yields_s", facts.yields_for}}};
+    reason = {facts.within_share ? ReasonCode::queue_within_share : ReasonCode::queue_short_first,
+              {{"run_s", facts.expected_run}, {"yields_s", facts.yields_for}}};
   reason.add(facts.by_history ? ReasonCode::estimate_by_history : ReasonCode::estimate_by_limits);
   return reason;
 }

@@ -83,7 +83,7 @@ std::optional<Bid> BidResponder::held_bid(Now now, const SiteName& from, const C
 
 std::optional<Bid> BidResponder::later_bid(Now now, const SiteName& from, const CallForBids& m,
                                            const GuestTerms& terms) {
-  const auto estimate = planner_.estimate(*m.request, now.instant, terms.pools);
+  const auto estimate = planner_.estimate(*m.request, now.instant, terms.pools, m.load_percent);
   if (!estimate) return std::nullopt;
   auto bid = offer(now, from, *m.request, *estimate);
   if (!m.hold) return bid;

@@ -100,8 +100,9 @@ void MaintenancePlanner::hold_becomes(const BidId& bid, const QueueEntry& entry,
   planner_->put(not_ready(entry));
 }
 
-std::optional<Estimate> MaintenancePlanner::estimate(const JobRequest& request, Instant now, const PoolNames& only) {
-  auto estimated = planner_->estimate(request, now, only);
+std::optional<Estimate> MaintenancePlanner::estimate(const JobRequest& request, Instant now, const PoolNames& only,
+                                                     std::uint32_t load_percent) {
+  auto estimated = planner_->estimate(request, now, only, load_percent);
   if (window_ && estimated && window_->collides(estimated->start, limit_of(request))) estimated->start = window_->until;
   return estimated;
 }

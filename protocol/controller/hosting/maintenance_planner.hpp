@@ -50,7 +50,8 @@ class MaintenancePlanner final : public Planner {
   }
   QueueFacts facts_of(const RunKey& run) const override { return planner_->facts_of(run); }
   std::vector<StartDecision> starts(Instant now) override;
-  std::optional<Estimate> estimate(const JobRequest& request, Instant now, const PoolNames& only = {}) override;
+  std::optional<Estimate> estimate(const JobRequest& request, Instant now, const PoolNames& only = {},
+                                   std::uint32_t load_percent = 0) override;
   std::optional<Instant> expected_start(const RunKey& run, Instant now) override;
   std::optional<Instant> deadline() const override { return planner_->deadline(); }
   std::vector<PoolDigest> digest(Instant now) override { return planner_->digest(now); }

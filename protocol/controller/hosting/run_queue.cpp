@@ -21,7 +21,8 @@ QueueEntry RunQueue::entry_for(Now now, const Host::Run& run) {
           .queued_at = run.queued_at,
           .ready = host_.is_ready(run, now.instant),
           .pools = policy_.pools_of(now, run),
-          .waited = run.waited};
+          .waited = run.waited,
+          .load_percent = run.load_percent};
 }
 
 // True when the bid's units went to the run.

@@ -9,7 +9,8 @@ namespace hansa {
 std::optional<HomeOffer> HomeOffers::offer(Now now, const JobRequest& request) {
   if (condition_.draining || !condition_.backend_problem.empty() || eligibility_.why_not_here(request))
     return std::nullopt;
-  const auto estimate = planner_.estimate(request, now.instant, home_pools(planner_.pools(), request.resources));
+  const auto estimate = planner_.estimate(request, now.instant, home_pools(planner_.pools(), request.resources),
+                                          load_.percent_with(request));
   if (!estimate) return std::nullopt;
   const auto& pools = planner_.pools();
   const auto pool = std::find_if(pools.begin(), pools.end(), [&](const Pool& p) { return p.name == estimate->pool; });

@@ -11,6 +11,7 @@
 #include "hansa/planner.hpp"
 #include "protocol/controller/options.hpp"
 #include "protocol/controller/placement/eligibility.hpp"
+#include "protocol/controller/placement/own_load.hpp"
 #include "protocol/controller/policy/site_policy.hpp"
 #include "protocol/controller/site_condition.hpp"
 #include "protocol/handoff/timers.hpp"
@@ -22,8 +23,13 @@ class HomeOffers {
  public:
   // All that is referred to outlives it.
   HomeOffers(const ControllerOptions& options, const SiteCondition& condition, const Eligibility& eligibility,
-             const SitePolicy& policy, Planner& planner)
-      : options_(options), condition_(condition), eligibility_(eligibility), policy_(policy), planner_(planner) {}
+             const SitePolicy& policy, const OwnLoad& load, Planner& planner)
+      : options_(options),
+        condition_(condition),
+        eligibility_(eligibility),
+        policy_(policy),
+        load_(load),
+        planner_(planner) {}
 
   std::optional<HomeOffer> offer(Now now, const JobRequest& request);
 
@@ -44,6 +50,7 @@ class HomeOffers {
   const SiteCondition& condition_;
   const Eligibility& eligibility_;
   const SitePolicy& policy_;
+  const OwnLoad& load_;
   Planner& planner_;
   std::map<JobId, Pause> pauses_;
   Timers<JobId> again_;

@@ -5,6 +5,7 @@
 #include <set>
 
 #include "hansa/planner.hpp"
+#include "protocol/controller/placement/own_load.hpp"
 #include "protocol/controller/placement/promise_tracker.hpp"
 #include "protocol/controller/placement/transfer_speeds.hpp"
 #include "protocol/controller/policy/site_policy.hpp"
@@ -17,11 +18,12 @@ class MarketFacts final : public MarketView {
  public:
   // `links`: who is connected now. All outlive the facts.
   MarketFacts(const Membership& membership, const std::set<SiteName>& links, const TransferSpeeds& speeds,
-              const PromiseTracker& promises, const SitePolicy& policy, const Origin& origin, const Host& host,
-              Planner& planner)
+              const OwnLoad& load, const PromiseTracker& promises, const SitePolicy& policy, const Origin& origin,
+              const Host& host, Planner& planner)
       : membership_(membership),
         links_(links),
         speeds_(speeds),
+        load_(load),
         promises_(promises),
         policy_(policy),
         origin_(origin),
@@ -33,12 +35,14 @@ class MarketFacts final : public MarketView {
   std::optional<Instant> home_start(const JobId& job, Instant now) override;
   std::optional<Reason> why_not_sent(const JobRequest& request, const SiteName& site) const override;
   std::uint32_t moves_of(const JobId& job) const override { return promises_.moves_of(job); }
+  std::uint32_t load_with(const JobRequest& request) const override { return load_.percent_with(request); }
   Duration expected_delay(const SiteName& site, Instant now) const override;
 
  private:
   const Membership& membership_;
   const std::set<SiteName>& links_;
   const TransferSpeeds& speeds_;
+  const OwnLoad& load_;
   const PromiseTracker& promises_;
   const SitePolicy& policy_;
   const Origin& origin_;

@@ -7,6 +7,7 @@
 #include "protocol/controller/placement/eligibility.hpp"
 #include "protocol/controller/placement/home_offers.hpp"
 #include "protocol/controller/placement/market_facts.hpp"
+#include "protocol/controller/placement/own_load.hpp"
 #include "protocol/controller/placement/placer.hpp"
 #include "protocol/controller/placement/promise_tracker.hpp"
 #include "protocol/controller/placement/quotes.hpp"
@@ -20,16 +21,18 @@ struct Placement {
             const Membership& membership, const PeerDirectory& peers, const SitePolicy& policy, const Score& score,
             Rng rng, Planner& planner, CapacityView& capacity, PromiseTracker& promises, Origin& origin, Host& host)
       : speeds(options.site, host, origin),
-        facts(membership, links, speeds, promises, policy, origin, host, planner),
+        load(planner, origin),
+        facts(membership, links, speeds, load, promises, policy, origin, host, planner),
         market(options.site, options.market, score, capacity, facts, rng),
         eligibility(options, planner, capacity, facts, peers),
-        home(options, condition, eligibility, policy, planner),
-        placer(options, membership, eligibility, policy, home, promises, market, origin, host),
+        home(options, condition, eligibility, policy, load, planner),
+        placer(options, membership, eligibility, policy, home, load, promises, market, origin, host),
         quotes(market, home) {}
   Placement(const Placement&) = delete;
   Placement& operator=(const Placement&) = delete;
 
   TransferSpeeds speeds;
+  OwnLoad load;
   MarketFacts facts;
   Market market;
   Eligibility eligibility;

@@ -95,7 +95,7 @@ void Placer::go_home(Now now, const JobId& id, Effects& out) {
   const auto request = job->record.request;
   if (!request->home->in_place && origin_.folder_is_unread(id)) return origin_.read_folder(id, out);
   if (const auto run = origin_.delegate_to_self(now, id, out))
-    host_.take_own(now, *run, request, out, promises_.waited(now.instant, id));
+    host_.take_own(now, *run, request, out, promises_.waited(now.instant, id), load_.follow(id));
 }
 
 void Placer::hear_market(Now now, Effects& out) {

@@ -11,6 +11,7 @@
 #include "protocol/controller/options.hpp"
 #include "protocol/controller/placement/eligibility.hpp"
 #include "protocol/controller/placement/home_offers.hpp"
+#include "protocol/controller/placement/own_load.hpp"
 #include "protocol/controller/placement/promise_tracker.hpp"
 #include "protocol/effects.hpp"
 #include "protocol/handoff/host.hpp"
@@ -24,13 +25,14 @@ class Placer {
  public:
   // All that is referred to outlives it.
   Placer(const ControllerOptions& options, const Membership& membership, const Eligibility& eligibility,
-         const SitePolicy& policy, HomeOffers& home, PromiseTracker& promises, Market& market, Origin& origin,
-         Host& host)
+         const SitePolicy& policy, HomeOffers& home, OwnLoad& load, PromiseTracker& promises, Market& market,
+         Origin& origin, Host& host)
       : options_(options),
         membership_(membership),
         eligibility_(eligibility),
         policy_(policy),
         home_(home),
+        load_(load),
         promises_(promises),
         market_(market),
         origin_(origin),
@@ -75,6 +77,7 @@ class Placer {
   const Eligibility& eligibility_;
   const SitePolicy& policy_;
   HomeOffers& home_;
+  OwnLoad& load_;
   PromiseTracker& promises_;
   Market& market_;
   Origin& origin_;

@@ -260,7 +260,8 @@ std::optional<Estimate> BatchPlanner::hold(const BidId& bid, const Shared<JobReq
   return held;
 }
 
-std::optional<Estimate> BatchPlanner::estimate(const JobRequest& request, Instant now, const PoolNames& only) {
+std::optional<Estimate> BatchPlanner::estimate(const JobRequest& request, Instant now, const PoolNames& only,
+                                               std::uint32_t /*load_percent*/) {
   auto estimated = timetable_.estimate(request, now, only);
   for (std::size_t counted = 0; estimated && estimated->start < end_of_time;) {
     const auto end = end_after(estimated->start, request.resources.time_limit);

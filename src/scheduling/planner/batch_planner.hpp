@@ -46,7 +46,8 @@ class BatchPlanner final : public Planner {
   void learn(const LoadReported& load, Instant now) override;
   void learn_run_time(const JobRequest& request, Duration elapsed) override;
   std::vector<StartDecision> starts(Instant now) override;
-  std::optional<Estimate> estimate(const JobRequest& request, Instant now, const PoolNames& only = {}) override;
+  std::optional<Estimate> estimate(const JobRequest& request, Instant now, const PoolNames& only = {},
+                                   std::uint32_t load_percent = 0) override;
   std::optional<Instant> expected_start(const RunKey& run, Instant now) override;
   std::optional<Instant> deadline() const override { return timetable_.deadline(); }
   std::vector<PoolDigest> digest(Instant now) override;

@@ -50,21 +50,23 @@ std::optional<EasyPlanner::Option> EasyPlanner::option_now(const GroupKey& key, 
   return std::nullopt;
 }
 
-std::optional<Estimate> EasyPlanner::estimate(const JobRequest& request, Instant now, const PoolNames& only) {
+std::optional<Estimate> EasyPlanner::estimate(const JobRequest& request, Instant now, const PoolNames& only,
+                                              std::uint32_t load_percent) {
   expire(now);
   auto key = key_of(request.resources, only);
   if (key.choices.empty()) return std::nullopt;
   const auto expected_run = run_times_.expected(request);
+  const auto order = place_for(key, expected_run, load_percent, now, now);
   const auto& last = last_estimate_;
-  if (last && last->now == now && last->changes == changes_ && last->key == key && last->expected_run == expected_run)
+  if (last && last->now == now && last->changes == changes_ && last->key == key && last->expected_run == expected_run &&
+      last->estimate.order == order)
     return last->estimate;
-  auto estimated = estimate(key, expected_run, now);
+  auto estimated = estimate(key, expected_run, order, now);
   last_estimate_ = KnownEstimate{std::move(key), expected_run, now, changes_, estimated};
   return estimated;
 }
 
-Estimate EasyPlanner::estimate(const GroupKey& key, Duration expected_run, Instant now) {
-  const auto order = place_for(key, expected_run, now, now);
+Estimate EasyPlanner::estimate(const GroupKey& key, Duration expected_run, Instant order, Instant now) {
   if (const auto option = option_now(key, now + key.limit, now)) {
     const auto choice =
         std::find_if(key.choices.begin(), key.choices.end(), [&](const Choice& c) { return c.pool == option->pool; });

@@ -9,6 +9,9 @@
 //
 // In a long burst every run is at the front for its promise, and a run of a minute would wait for hours. So brief runs
 // go before promises, though not before the bound, for a small share of the pool's time.
+//
+// Such a burst also fills the sites of others, whose own jobs would not have waited alone. So a small run of an origin
+// that asks for little goes before the promises to the burst, if its wait would be noticed. rank.hpp has all ranks.
 #include <algorithm>
 #include <utility>
 
@@ -20,22 +23,18 @@ namespace {
 using std::chrono::hours;
 using std::chrono::minutes;
 
-constexpr Duration front_of_line = hours(24 * 3'650);
-constexpr Duration before_promises = front_of_line * 3 / 2;
 constexpr std::size_t varied_line = 8;  // different requests
 // What a run waited elsewhere is another site's word.
 constexpr Duration waited_max = hours(12);
 
 // Within 1.5 times the wait at the end of the line plus an hour, with room for estimates that are wrong.
 Instant latest_start(Instant now, Instant at_end_of_line) {
-  const auto wait = std::clamp(at_end_of_line - now, Duration{0}, front_of_line / 2);
+  const auto wait = std::clamp(at_end_of_line - now, Duration{0}, rank_step / 2);
   return now + wait + wait / 2 + minutes(55);
 }
 
-// The bound comes before promises, and of these the earliest first.
-Instant protected_place(const WaitingTerms& terms) {
-  const bool is_promise = terms.latest >= terms.promised && terms.latest - terms.promised <= minutes(1);
-  return is_promise ? terms.latest - front_of_line : terms.since - 2 * front_of_line;
+bool is_large(const Choice& choice, const std::vector<Pool>& pools) {
+  return choice.units >= pools[choice.pool].units_per_node();
 }
 
 }  // namespace
@@ -50,14 +49,25 @@ Instant EasyPlanner::arrival_of(const QueueEntry& entry, const GroupKey& key) co
   return since - std::chrono::duration_cast<Duration>(options_.gang_credit * std::min(1.0, share));
 }
 
-Duration EasyPlanner::yield_of(Duration expected_run) const {
-  return options_.short_first ? 4 * std::min<Duration>(expected_run, hours(6)) : Duration{0};
+// At up to twice its size, its origin alone would start it now or after the next runs that end. Large and long runs
+// would take the nodes that gangs wait for.
+bool EasyPlanner::is_within_share(const GroupKey& key, Duration expected_run, std::uint32_t load_percent) const {
+  return load_percent > 0 && load_percent <= 200 && expected_run <= hours(1) && !is_large(key.choices[0], pool_facts_);
 }
 
-Instant EasyPlanner::place_for(const GroupKey& key, Duration expected_run, Instant since, Instant now) const {
-  const bool is_brief = expected_run <= brief_run_max && !key.choices.empty() && key.choices[0].shape.nodes == 1;
-  const bool passes = options_.short_first && is_brief && line_.size() > 0 && brief_runs_paid_at_ <= now + minutes(20);
-  return passes ? since - before_promises : since + yield_of(expected_run);
+bool EasyPlanner::would_start_at_once(const GroupKey& key) const {
+  return line_.size() == 0 && ledgers_[key.choices[0].pool].place(key.choices[0].shape);
+}
+
+Instant EasyPlanner::place_for(const GroupKey& key, Duration expected_run, std::uint32_t load_percent, Instant since,
+                               Instant now) {
+  if (!options_.short_first || key.choices.empty()) return since;
+  const bool is_brief = expected_run <= brief_run_max && key.choices[0].shape.nodes == 1;
+  if (is_brief && line_.size() > 0 && brief_runs_paid_at_ <= now + minutes(20)) return in_rank(Rank::brief, since);
+  const auto order = since + std::min<Duration>(expected_run, hours(6));
+  const bool passes = is_within_share(key, expected_run, load_percent) && !would_start_at_once(key) &&
+                      estimate_later(key, expected_run, order, now).start >= since + minutes(7);
+  return passes ? in_rank(Rank::within_share, order) : order;
 }
 
 // A twentieth of the time, and a minute's worth at once.
@@ -73,17 +83,19 @@ void EasyPlanner::join_line(const QueueEntry& entry, const GroupKey& key) {
     return line_.put(entry.run, key, known->place.order, entry.ready, WaitingTerms(known->terms));
   const auto now = entry.queued_at;
   WaitingTerms terms{.since = since, .expected_run = run_times_.expected(*entry.request)};
-  auto order = place_for(key, terms.expected_run, since, now);
+  auto order = place_for(key, terms.expected_run, entry.load_percent, since, now);
   if (options_.short_first && !key.choices.empty()) {
     if (line_.fronts(key.choices[0].pool, true).size() >= varied_line) slack_ = std::max(slack_, 1.0);
     order = behind_its_like(entry, key, since, order);
-    const bool has_room = held_runs_.contains(entry.run) ||
-                          (line_.size() == 0 && ledgers_[key.choices[0].pool].place(key.choices[0].shape));
-    if (order < since && !has_room) pay_for_passing(key.choices[0], terms.expected_run, now);
-    terms.latest = latest_start(now, has_room ? now : estimate_later(key, terms.expected_run, end_of_time, now).start);
+    const bool has_room = held_runs_.contains(entry.run) || would_start_at_once(key);
+    if (rank_of(order, since) == Rank::brief && !has_room) pay_for_passing(key.choices[0], terms.expected_run, now);
+    const bool within_share = is_within_share(key, terms.expected_run, entry.load_percent);
+    if (within_share || is_large(key.choices[0], pool_facts_)) terms.rank_for_promise = Rank::promised_first;
+    terms.bound = latest_start(now, has_room ? now : estimate_later(key, terms.expected_run, end_of_time, now).start);
     if (!has_room && line_.size() < options_.timetable_depth)
       terms.promised = corrected(estimate_later(key, terms.expected_run, order, now).start, now);
-    if (slack_ > 0) terms.latest = std::min(terms.latest, std::max(terms.promised, now + minutes(1)));
+    const bool is_defended = slack_ > 0 || (within_share && rank_of(order, since) == Rank::ordinary);
+    terms.latest = is_defended ? std::min(terms.bound, std::max(terms.promised, now + minutes(1))) : terms.bound;
   }
   line_.put(entry.run, key, order, entry.ready, terms);
 }
@@ -112,9 +124,10 @@ void EasyPlanner::protect_late_runs(Instant now) {
     }
     if (late.empty()) return;
     for (auto& [run, waiting] : late) {
-      const auto place = std::min(waiting.place.order, protected_place(waiting.terms));
-      waiting.terms.latest = end_of_time;
-      line_.put(run, GroupKey(*waiting.group->key), place, waiting.ready, waiting.terms);
+      auto& terms = waiting.terms;
+      const auto place = std::min(waiting.place.order, terms.order_if_late());
+      terms.latest = terms.latest < terms.bound ? terms.bound : end_of_time;
+      line_.put(run, GroupKey(*waiting.group->key), place, waiting.ready, terms);
     }
     changed();
   }
@@ -126,11 +139,10 @@ void EasyPlanner::reserve_behind_head(const Group& group) {
   constexpr std::size_t followers_max = 8;
   if (!options_.short_first) return;
   const auto& terms = group.ready.begin()->run->second.terms;
-  const bool is_protected = terms.latest >= end_of_time;
+  const bool is_protected = rank_of(group.ready.begin()->place.order, terms.since) > Rank::within_share;
   for (const auto& choice : group.key->choices) {
     auto& state = states_[choice.pool];
-    const bool is_large = choice.units >= pool_facts_[choice.pool].units_per_node();
-    if (!is_large || !state.open || state.followers.size() >= followers_max) continue;
+    if (!is_large(choice, pool_facts_) || !state.open || state.followers.size() >= followers_max) continue;
     return state.followers.add(ledgers_[choice.pool], state.known->reservation, {state.known->shape, state.head_run},
                                {choice.shape, terms.expected_run}, is_protected ? Instant::min() : terms.latest);
   }
@@ -148,7 +160,7 @@ void EasyPlanner::leave_line(const RunKey& run, const Under& under, Instant now)
 }
 
 Instant EasyPlanner::corrected(Instant start, Instant now) const {
-  if (start <= now || start - now > front_of_line) return std::max(start, now);
+  if (start <= now || start - now > rank_step) return std::max(start, now);
   const auto wait = start - now;
   const auto room = wait / 2 + std::min<Duration>(3 * wait, minutes(30));
   return start + std::chrono::duration_cast<Duration>(room * slack_);
@@ -157,11 +169,15 @@ Instant EasyPlanner::corrected(Instant start, Instant now) const {
 QueueFacts EasyPlanner::facts_of(const RunKey& run) const {
   const auto* waiting = line_.find(run);
   if (waiting == nullptr) return {};
-  const auto yield = waiting->place.order - waiting->terms.since;
-  return {.expected_run = waiting->terms.expected_run,
-          .yields_for = std::max(yield, Duration{0}),
-          .is_protected = yield < Duration{0},
-          .by_history = run_times_.has_learned()};
+  const auto& terms = waiting->terms;
+  const auto rank = rank_of(waiting->place.order, terms.since);
+  const bool is_protected = rank != Rank::ordinary && rank != Rank::within_share;
+  const auto yield = waiting->place.order - in_rank(rank, terms.since);
+  return {.expected_run = terms.expected_run,
+          .yields_for = is_protected ? Duration{0} : std::max(yield, Duration{0}),
+          .is_protected = is_protected,
+          .by_history = run_times_.has_learned(),
+          .within_share = rank == Rank::within_share};
 }
 
 }  // namespace hansa

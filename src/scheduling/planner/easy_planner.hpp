@@ -50,7 +50,8 @@ class EasyPlanner final : public Planner {
   void hold_becomes(const BidId& bid, const QueueEntry& entry, Instant now, Instant until) override;
 
   std::vector<StartDecision> starts(Instant now) override;
-  std::optional<Estimate> estimate(const JobRequest& request, Instant now, const PoolNames& only = {}) override;
+  std::optional<Estimate> estimate(const JobRequest& request, Instant now, const PoolNames& only = {},
+                                   std::uint32_t load_percent = 0) override;
   std::optional<Instant> expected_start(const RunKey& run, Instant now) override;
   QueueFacts facts_of(const RunKey& run) const override;
   void learn_run_time(const JobRequest& request, Duration elapsed) override { run_times_.learn(request, elapsed); }
@@ -118,7 +119,7 @@ class EasyPlanner final : public Planner {
     Duration expected_run;
     Instant now;
     std::uint64_t changes = 0;
-    std::optional<Estimate> estimate;
+    Estimate estimate;
   };
   struct RunHash {
     std::size_t operator()(const RunKey& run) const noexcept;
@@ -146,8 +147,9 @@ class EasyPlanner final : public Planner {
 
   // The order of the line (easy_order.cpp).
   Instant arrival_of(const QueueEntry& entry, const GroupKey& key) const;
-  Duration yield_of(Duration expected_run) const;
-  Instant place_for(const GroupKey& key, Duration expected_run, Instant since, Instant now) const;
+  bool is_within_share(const GroupKey& key, Duration expected_run, std::uint32_t load_percent) const;
+  bool would_start_at_once(const GroupKey& key) const;
+  Instant place_for(const GroupKey& key, Duration expected_run, std::uint32_t load_percent, Instant since, Instant now);
   void pay_for_passing(const Choice& choice, Duration expected_run, Instant now);
   void join_line(const QueueEntry& entry, const GroupKey& key);
   Instant behind_its_like(const QueueEntry& entry, const GroupKey& key, Instant since, Instant order);
@@ -164,7 +166,7 @@ class EasyPlanner final : public Planner {
   const Timetable& timetable(Instant now);
   std::optional<Option> option_now(const GroupKey& key, Instant end, Instant now,
                                    std::optional<Instant> expected_end = {});
-  Estimate estimate(const GroupKey& key, Duration expected_run, Instant now);
+  Estimate estimate(const GroupKey& key, Duration expected_run, Instant order, Instant now);
   Estimate estimate_later(const GroupKey& key, Duration expected_run, Instant order, Instant now);
   std::optional<Instant> wait_of(std::size_t pool, const Shape& shape, Instant now);
   PoolDigest digest_of(std::size_t pool, Instant now);

@@ -125,7 +125,8 @@ void Timetable::place(const std::vector<PoolLedger>& ledgers, const Queued& queu
   if (queued.run->second.has_hold) return;  // its units are taken already
   if (!table.without_line) table.without_line = table.profile;
   table.profile.reserve(booking);
-  table.bookings.emplace_back(queued.place.order, std::move(booking));
+  const auto& terms = queued.run->second.terms;
+  table.bookings.push_back({queued.place.order, terms.order_if_late(), terms.latest - start, std::move(booking)});
   horizon_ = std::max(horizon_, start);
   table.last_start = std::max(table.last_start, start);
 }
@@ -162,8 +163,12 @@ Instant Timetable::start_behind(Instant order, const Choice& choice, Duration le
   const auto& table = pools_[choice.pool];
   if (table.without_line && order < table.last.order) {
     auto profile = *table.without_line;
-    for (const auto& [place, booking] : table.bookings) {
-      if (place <= order) profile.reserve(booking);
+    // It delays others by its share of the pool's time; by more, since few of the pool's units are about to be free.
+    const auto part = std::min(1.0, 4 * static_cast<double>(choice.units) / static_cast<double>(units_[choice.pool]));
+    const auto delay = std::chrono::ceil<Duration>(length * part);
+    for (const auto& placed : table.bookings) {
+      const bool would_return = placed.leeway < delay && placed.order_if_late <= order;
+      if (placed.order <= order || would_return) profile.reserve(placed.booking);
     }
     return profile.earliest(choice.shape, length, built_at_).start;
   }

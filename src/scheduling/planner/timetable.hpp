@@ -23,7 +23,7 @@ class Timetable {
 
   // Of a run that waits.
   Instant start_of(const WaitingRun& run, const WaitingLine& line) const;
-  // Of a request that joins the line behind all runs up to this place.
+  // Of a request that joins the line behind all runs up to this place, and behind those that it would make late.
   Instant start_behind(Instant order, const Choice& choice, Duration length, const WaitingLine& line) const;
   // The last start of those that were placed one by one.
   Instant horizon() const { return horizon_; }
@@ -41,12 +41,18 @@ class Timetable {
     Duration length{0};
     Instant start;
   };
+  struct Placed {
+    Instant order;
+    Instant order_if_late;
+    Duration leeway;  // until it is late
+    Booking booking;
+  };
   struct PoolTable {
     Profile profile;
     std::optional<Profile> without_line;
-    std::vector<std::pair<Instant, Booking>> bookings;  // by their order
-    mutable Answer last_asked;                          // equal requests come in a row
-    std::size_t depth = 0;                              // so many of its line are placed one by one
+    std::vector<Placed> bookings;  // by their order
+    mutable Answer last_asked;     // equal requests come in a row
+    std::size_t depth = 0;         // so many of its line are placed one by one
     std::size_t placed = 0;
     std::uint64_t unit_seconds_placed = 0;
     Instant last_start;  // of those placed

@@ -19,6 +19,7 @@
 #include "hansa/types/ids.hpp"
 #include "hansa/types/resources.hpp"
 #include "hansa/types/time.hpp"
+#include "src/scheduling/planner/rank.hpp"
 
 namespace hansa {
 
@@ -57,7 +58,14 @@ struct WaitingTerms {
   Instant since;  // its place by arrival alone
   Duration expected_run{0};
   Instant promised = end_of_time;
-  Instant latest = end_of_time;  // later runs must not delay it beyond this
+  Instant bound = end_of_time;   // on its wait, whatever was promised
+  Instant latest = end_of_time;  // later runs must not delay it beyond this: its promise, then its bound
+  Rank rank_for_promise = Rank::promised;
+
+  // Where it goes when it would miss `latest`. Of promises the earliest comes first.
+  Instant order_if_late() const {
+    return latest < bound ? in_rank(rank_for_promise, latest) : in_rank(Rank::at_bound, since);
+  }
 };
 
 struct Waiting {

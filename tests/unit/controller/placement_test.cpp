@@ -27,6 +27,21 @@ TEST_F(PlacementTest, AJobGoesHomeWhenHomeStartsItNow) {
   EXPECT_EQ(host.runs().size(), 1u);
 }
 
+TEST_F(PlacementTest, TheLoadOfASiteCountsItsJobsWhereverTheyWaitUntilTheyEnd) {
+  const auto here = submit(nodes(3)), away = submit(nodes(2));
+  EXPECT_EQ(placement.load.follow(here), 0u) << "it is in no queue yet";
+  look_at(here);
+  EXPECT_EQ(host.runs().begin()->second.load_percent, 75u);
+  const auto run = delegate_to(wujiang, away);
+  EXPECT_EQ(placement.load.follow(away), 125u);
+  EXPECT_EQ(placement.load.follow(here), 75u) << "later jobs do not count against it";
+  EXPECT_EQ(placement.facts.load_with(nodes(1)), 150u);
+  EXPECT_EQ(placement.facts.load_with(nodes(5)), 0u) << "this site could not run it alone";
+  origin.step(now, wujiang, Finished{.run = run}, out);
+  placement.load.follow(away);
+  EXPECT_EQ(placement.facts.load_with(nodes(1)), 100u);
+}
+
 TEST_F(PlacementTest, AJobThatNobodyCanHaveWaitsWithAReason) {
   condition.draining = true;
   const auto job = submit(nodes(4));

@@ -24,6 +24,20 @@ TEST_F(MarketTest, AJobIsAwardedToTheBidThatStartsNow) {
   EXPECT_EQ(market.open_calls(), 0u);
 }
 
+TEST_F(MarketTest, OfCallsThatWereOfferedTheSameLaterStartOnlyOneTakesIt) {
+  site("taihu", 4, 0, 100);
+  place(1, gpus(8), minutes(600));
+  place(2, gpus(7), minutes(600));
+  const auto sends = tick(0);
+  hear("taihu", bid(call_in(sends, 0).call, {1}, minutes(5)));
+  EXPECT_EQ(only_verdict().kind, VerdictKind::award);
+  EXPECT_EQ(released(hear("taihu", bid(call_in(sends, 1).call, {2}, minutes(5)))), std::vector{bid_id(2)});
+  EXPECT_EQ(only_verdict().kind, VerdictKind::home);
+  place(3, gpus(6), minutes(600));
+  hear("taihu", bid(call_in(tick(1)).call, {3}, minutes(65)));
+  EXPECT_EQ(only_verdict().kind, VerdictKind::award) << "a later call is answered with the first job in line";
+}
+
 TEST_F(MarketTest, AsksTheBestByTheirDigests) {
   site("a-busy", 4, 0, 10'000);
   for (const auto* name : {"b", "c", "d", "e"}) site(name, 4, 0, 100);

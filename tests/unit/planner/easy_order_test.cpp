@@ -84,6 +84,75 @@ TEST_F(ShortFirst, ABriefRunDoesNotPassOneThatIsAtItsBound) {
   EXPECT_EQ(next(), Numbers{2});
 }
 
+TEST_F(ShortFirst, ABidSaysThatARunCannotPassOneThatItWouldMakeLate) {
+  planner.put(of("ana", 2, hours(40)));
+  const auto entry = of("bo", 3, hours(2));
+  const auto bid = planner.estimate(*entry.request, at(3))->start;
+  planner.put(entry);
+  planner.starts(at(3));
+  EXPECT_EQ(bid, at(3'600) + hours(40));
+  EXPECT_EQ(planner.expected_start(run(3), at(3)), bid);
+}
+
+// One accelerator is left for the line, from ten minutes on.
+class Shares : public testing::Test {
+ protected:
+  Shares() {
+    planner.put(ready(1, {.gpus = 7, .limit = hours(100)}));
+    planner.put(ready(2, {.gpus = 1, .limit = minutes(10)}));
+    planner.starts(at(0));
+  }
+  QueueEntry put(std::uint64_t number, std::uint32_t load_percent, Duration limit = minutes(20), int second = 0) {
+    auto entry = ready(number, {.gpus = 1, .limit = limit}, at(second));
+    entry.request.edit().user = "user" + std::string(number, 'x');
+    entry.load_percent = load_percent;
+    planner.put(entry);
+    planner.starts(at(second));
+    return entry;
+  }
+  Numbers next(std::uint64_t ended = 2, int second = 600) {
+    planner.remove(run(ended));
+    return numbers(planner.starts(at(second)));
+  }
+
+  EasyPlanner planner{{gpu_pool(1)}, {.short_first = true}};
+};
+
+TEST_F(Shares, ARunOfASiteThatAsksForLittlePassesTheBurstOfAnotherAndIsOfferedThat) {
+  const auto request = put(3, 500).request;
+  EXPECT_EQ(planner.estimate(*request, at(0), {}, 500)->start, at(1'800));
+  EXPECT_EQ(planner.estimate(*request, at(0), {}, 150)->start, at(600));
+  put(4, 150);
+  EXPECT_TRUE(planner.facts_of(run(4)).within_share);
+  EXPECT_FALSE(planner.facts_of(run(4)).is_protected);
+  EXPECT_EQ(next(), Numbers{4});
+}
+
+TEST_F(Shares, NeitherALongRunPassesNorOneWhoseSiteSaysNothing) {
+  put(3, 500);
+  put(4, 0);
+  put(5, 50, hours(2));
+  EXPECT_EQ(next(), Numbers{3});
+}
+
+TEST_F(Shares, ARunThatStartsSoonAnywayIsNotPassedByALaterOneOfItsKind) {
+  put(3, 110, minutes(20), 300);
+  put(4, 120, minutes(20), 301);
+  EXPECT_EQ(next(), Numbers{3});
+}
+
+TEST_F(Shares, NoStreamOfRunsWithinTheirShareDelaysAnotherBeyondItsBound) {
+  for (std::uint64_t number = 3; number < 12; ++number) put(number, 500, minutes(number + 10));  // promises count now
+  std::uint64_t running = 2, number = 12;
+  int second = 600;
+  for (; second <= 600 * 3 / 2 + 3'600 && running != 3; second += 1'200) {
+    put(number++, 100, minutes(20), second - 500);
+    running = next(running, second).at(0);
+  }
+  EXPECT_GT(number, 13u) << "it was passed at first";
+  EXPECT_EQ(running, 3u);
+}
+
 TEST(ShortFirstOrder, ALongRunJoinsTheNodeOfOtherLongRunsSoThatAGangGetsTheOtherSoon) {
   for (const bool short_first : {true, false}) {
     EasyPlanner planner({gpu_pool(2)}, {.short_first = short_first});
