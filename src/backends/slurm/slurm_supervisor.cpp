@@ -63,7 +63,7 @@ void SlurmSupervisor::glance() {
     const auto began = now();
     const auto sight = see(key);
     looks.push_back(now() - began);
-    if (sight.standing == SlurmStanding::ended) look_at(key, {});
+    if (sight.standing == SlurmStanding::ended) look_at(key, sight, {});
     if (sight.standing == SlurmStanding::running) note_started(key, runs_.at(key), sight);
     if (sight.standing == SlurmStanding::unsettled && !runs_.at(key).unsettled_since) {
       runs_.at(key).unsettled_since = now();
@@ -137,15 +137,16 @@ void SlurmSupervisor::polled() {
     std::vector<RunKey> keys;
     for (const auto& [key, run] : runs_) keys.push_back(key);
     for (const auto& key : keys) {
-      if (runs_.contains(key)) look_at(key, by_run[key]);
+      if (runs_.contains(key)) look_at(key, see(key), by_run[key]);
     }
     // What is decided and still stands in line came late, or twice, or Slurm has forgotten that it ran.
     for (const auto& [key, lines] : by_run) {
-      const auto standing = see(key).standing;
-      const bool settled = standing == SlurmStanding::host_claimed || standing == SlurmStanding::ended;
-      if (runs_.contains(key) || !settled) continue;
-      for (const auto* job : lines)
-        if (job->phase() == slurm::JobPhase::waiting) unwanted_.insert({job->id, key});
+      for (const auto* job : lines) {
+        if (job->phase() != slurm::JobPhase::waiting || runs_.contains(key)) continue;
+        const auto standing = see(key).standing;
+        if (standing == SlurmStanding::host_claimed || standing == SlurmStanding::ended)
+          unwanted_.insert({job->id, key});
+      }
     }
     cancel_unwanted();
     report_load();
@@ -196,9 +197,8 @@ static bool slurm_runs_it(const std::vector<const slurm::Job*>& lines) {
                      [](const slurm::Job* job) { return job->phase() == slurm::JobPhase::on_nodes; });
 }
 
-void SlurmSupervisor::look_at(const RunKey& key, const Lines& lines) {
+void SlurmSupervisor::look_at(const RunKey& key, const SlurmSight& sight, const Lines& lines) {
   auto& run = runs_.at(key);
-  const auto sight = see(key);
   switch (sight.standing) {
     case SlurmStanding::untouched:
       return look_at_unclaimed(key, run, lines);

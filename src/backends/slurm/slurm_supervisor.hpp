@@ -78,7 +78,7 @@ class SlurmSupervisor final : public ShimBackend {
   void glance();
   void glance_soon();
   void note_trouble(const std::string& what);
-  void look_at(const RunKey& key, const Lines& lines);
+  void look_at(const RunKey& key, const SlurmSight& sight, const Lines& lines);
   void look_at_claimed(const RunKey& key, SlurmRun& run, const SlurmSight& sight, const Lines& lines);
   void look_at_unsettled(const RunKey& key, SlurmRun& run, const SlurmSight& sight, const Lines& lines);
   void look_at_orphan(const RunKey& key, SlurmRun& run, const SlurmSight& sight, const Lines& lines);
