@@ -5,11 +5,11 @@
 
 namespace hansa {
 
-// Starting one costs more than most orders. It serves for a moment only, since the account's groups may change.
+// Starting one costs more than most orders. It serves for seconds only, since the account's groups may change.
 FolderAccess::Helper FolderAccess::helper_for(const std::string& account) {
   const auto now = std::chrono::steady_clock::now();
   const std::lock_guard lock(mutex_);
-  std::erase_if(idle_, [&](const auto& idle) { return now - idle.second.started > std::chrono::seconds(1); });
+  std::erase_if(idle_, [&](const auto& idle) { return now - idle.second.started > std::chrono::seconds(10); });
   if (auto idle = idle_.extract(account)) return std::move(idle.mapped());
   return {std::make_unique<HelperProcess>("/proc/self/exe", std::vector{std::string(folder_helper_name)}), now};
 }

@@ -33,6 +33,15 @@ bool lies_in(const std::string& folder, const std::string& path) {
   return folder.empty() || (path.starts_with(folder) && path.size() > folder.size() && path[folder.size()] == '/');
 }
 
+bool is_dev_null(const std::string& named) {
+  const auto place = place_of_stream(named);
+  return place.ok() && place->empty();
+}
+
+bool is_file(const std::string& named) {
+  return !named.empty() && !is_dev_null(named);
+}
+
 // By size, time and mode, as they were laid out: nothing is read.
 void leave_out_unchanged(const Manifest& inputs, std::vector<ManifestEntry>& found) {
   std::map<std::string_view, const ManifestEntry*> by_path;
@@ -209,18 +218,16 @@ void miss_entry(MissingResults& missing, const std::string& path, const std::str
   if (!is_out && path != stderr_entry) return missing.add(missing_file(path, why));
   const auto& named = is_out ? wanted.stdout_path : wanted.stderr_path;
   if (named.empty()) return missing.add({is_out ? "stdout" : "stderr", why});
-  const auto place = place_of_stream(named);
-  const bool is_dev_null = place.ok() && place->empty();
-  if (!is_dev_null) missing.add(missing_file(named, why));
+  if (!is_dev_null(named)) missing.add(missing_file(named, why));
 }
 
 Result<Collected> collect_outputs(RunFolders& folders, const RunKey& run, const WantedOutputs& wanted,
                                   const BundleLimits& limits, ChunkSink& sink) {
   Collection collection(wanted, limits, sink);
   auto added =
-      collection.add_stream(open_stream(folders, run, LogStream::out), stdout_entry, !wanted.stdout_path.empty());
+      collection.add_stream(open_stream(folders, run, LogStream::out), stdout_entry, is_file(wanted.stdout_path));
   if (added.ok()) {
-    added = collection.add_stream(open_stream(folders, run, LogStream::err), stderr_entry, !wanted.stderr_path.empty());
+    added = collection.add_stream(open_stream(folders, run, LogStream::err), stderr_entry, is_file(wanted.stderr_path));
   }
   const auto globs = collection.usable_globs();
   const auto folder = globs.empty() ? Result<std::string>(std::string()) : folders.folder_of(run);

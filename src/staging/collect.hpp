@@ -1,7 +1,7 @@
 // A run's outputs: what its globs select in its folder, and its two streams, as one manifest in the chunk store.
 //
 // The streams are the entries ".hansa/stdout" and ".hansa/stderr", which no job can name otherwise; an empty one is
-// left out unless the user named it (-o run.log), and an absent stream reads as an empty one. The manifest itself is
+// left out unless it is to be a file (-o run.log), and an absent stream reads as an empty one. The manifest itself is
 // stored as a chunk and named by its hash, so that its origin can fetch it by that name alone. Without any entry
 // there is nothing to fetch, and the hash is zero.
 //

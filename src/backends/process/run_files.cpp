@@ -48,7 +48,8 @@ bool write_file_at(int folder, const char* name, std::string_view bytes, mode_t 
   if (in_its_place) file = Fd(::openat(folder, name, O_WRONLY | O_CLOEXEC | O_NOFOLLOW));
   if (file.valid() && (mode & S_IROTH) != 0) ::fchmod(file.get(), mode);  // whatever the umask is
   if (!file.valid() || !write_all(file.get(), bytes)) return false;
-  if (::ftruncate(file.get(), static_cast<off_t>(bytes.size())) != 0) return false;
+  const auto size = static_cast<off_t>(bytes.size());
+  if (::lseek(file.get(), 0, SEEK_END) != size && ::ftruncate(file.get(), size) != 0) return false;
   if (in_its_place) return true;
   const bool may_be_written_again = (mode & S_IWUSR) != 0;
   if (may_be_written_again && ::renameat2(folder, fresh.c_str(), folder, name, RENAME_EXCHANGE) == 0) return true;
@@ -89,7 +90,8 @@ std::optional<FieldText> FieldText::parse(std::string text) {
     const auto [end, error] = std::from_chars(rest.data() + space + 1, digits_end, size);
     if (error != std::errc() || end != digits_end) return std::nullopt;
     if (rest.size() - line_end - 1 <= size || rest[line_end + 1 + size] != '\n') return std::nullopt;
-    fields.entries_.emplace_back(rest.substr(0, space), rest.substr(line_end + 1, size));
+    const auto begin = text.size() - rest.size();
+    fields.entries_.push_back({{begin, space}, {begin + line_end + 1, size}});
     rest.remove_prefix(line_end + 2 + size);
   }
   fields.text_ = std::move(text);
@@ -98,7 +100,7 @@ std::optional<FieldText> FieldText::parse(std::string text) {
 
 std::string_view FieldText::find(std::string_view name) const {
   for (const auto& [key, value] : entries_)
-    if (key == name) return value;
+    if (at(key) == name) return at(value);
   return {};
 }
 
@@ -112,8 +114,15 @@ std::int64_t FieldText::number(std::string_view name) const {
 std::vector<std::string> FieldText::all(std::string_view name) const {
   std::vector<std::string> values;
   for (const auto& [key, value] : entries_)
-    if (key == name) values.push_back(value);
+    if (at(key) == name) values.emplace_back(at(value));
   return values;
+}
+
+std::vector<std::pair<std::string_view, std::string_view>> FieldText::entries() const {
+  std::vector<std::pair<std::string_view, std::string_view>> entries;
+  entries.reserve(entries_.size());
+  for (const auto& [key, value] : entries_) entries.emplace_back(at(key), at(value));
+  return entries;
 }
 
 static timespec clock_now(clockid_t clock) {

@@ -63,11 +63,16 @@ class FieldText {
   std::int64_t number(std::string_view name) const;    // 0 when absent
   std::vector<std::string> all(std::string_view name) const;
   // In order, for lists whose entries take several fields.
-  const std::vector<std::pair<std::string, std::string>>& entries() const { return entries_; }
+  std::vector<std::pair<std::string_view, std::string_view>> entries() const;
 
  private:
+  struct Span {
+    std::size_t at = 0, size = 0;
+  };
+  std::string_view at(Span span) const { return {text_.data() + span.at, span.size}; }
+
   std::string text_;
-  std::vector<std::pair<std::string, std::string>> entries_;
+  std::vector<std::pair<Span, Span>> entries_;  // names and values, where they are in the text
 };
 
 // 128 random bits.

@@ -9,6 +9,8 @@
 #include <cstring>
 #include <filesystem>
 
+#include "src/os/spread_folders.hpp"
+
 namespace hansa {
 
 namespace fs = std::filesystem;
@@ -36,6 +38,7 @@ Status RunFolders::make_root() const {
   std::error_code ignored;  // make_folder() says what is wrong
   fs::create_directories(fs::path(root_).parent_path(), ignored);
   auto made = make_folder(root_, 0711);
+  if (made) spread_folders_in(root_);
   if (made) made = make_folder(calls(), 0700);
   return made ? make_folder(aside_, 0700) : made;
 }

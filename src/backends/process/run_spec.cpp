@@ -67,7 +67,7 @@ std::string RunSpec::to_text() const {
 static std::vector<CgroupPlan> read_cgroups(const FieldText& in) {
   std::vector<CgroupPlan> plans;
   for (const auto& [name, value] : in.entries()) {
-    if (name == "cgroup") plans.push_back({.folder = value});
+    if (name == "cgroup") plans.push_back({.folder = std::string(value)});
     if (plans.empty()) continue;
     if (name == "cgroup.oom") plans.back().oom_file = value;
     if (name == "cgroup.file") plans.back().settings.emplace_back(value, "");

@@ -20,14 +20,18 @@ std::optional<FieldText> read_users_file(int control_folder, const char* name, s
 }  // namespace
 
 bool share_control_folder(int control_folder, RunSpec spec) {
-  const auto give = [&](const char* name, std::string_view bytes) {
-    return write_file_at(control_folder, name, bytes, 0600) &&
-           ::fchownat(control_folder, name, spec.uid, spec.gid, AT_SYMLINK_NOFOLLOW) == 0;
+  const auto give = [&](const char* name) {
+    return ::fchownat(control_folder, name, spec.uid, spec.gid, AT_SYMLINK_NOFOLLOW) == 0;
+  };
+  const auto make = [&](const char* name, std::string_view bytes) {
+    const Fd file(::openat(control_folder, name, O_WRONLY | O_CREAT | O_CLOEXEC | O_NOFOLLOW, 0600));
+    return file.valid() && write_all(file.get(), bytes) && give(name);
   };
   spec.switch_user = false;
-  // A blank takes the file's room before the run can fill the disk.
-  return ::fchmod(control_folder, 0755) == 0 && give(user_claim_file, " ") && give(user_status_file, " ") &&
-         give("pulse", " ") && give("batch", "") && give(user_spec_file, spec.to_text());
+  // A blank takes the file's room before the run can fill the disk. The spec comes last: it says that all are there.
+  return ::fchmod(control_folder, 0755) == 0 && make(user_claim_file, " ") && make(user_status_file, " ") &&
+         write_file_at(control_folder, "pulse", " ", 0600) && give("pulse") && make("batch", "") &&
+         write_file_at(control_folder, user_spec_file, spec.to_text(), 0600) && give(user_spec_file);
 }
 
 bool grant_claim(int control_folder) {

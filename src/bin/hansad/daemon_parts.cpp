@@ -15,6 +15,7 @@
 #include "src/home/local_accounts.hpp"
 #include "src/identity/secret_file.hpp"
 #include "src/identity/sodium.hpp"
+#include "src/os/spread_folders.hpp"
 #include "src/scheduling/placement/registry.hpp"
 #include "src/store/journal_place.hpp"
 #include "src/telemetry/log.hpp"
@@ -42,6 +43,7 @@ Status Daemon::Parts::open(StoredState& stored) {
   signatures = std::make_unique<SodiumSignatures>(keys);
   std::error_code ignored;
   std::filesystem::create_directories(config.state, ignored);
+  spread_folders_in(config.state);
   // On a full disk the journal can't be opened, and without it only what no job named as a result may be deleted.
   RunDisk(RunFolders(config.state), backend_settings(config, open_files, inbox).disk).make_room();
   auto opened = SqliteStore::open(config.state, make_store_id(keys.identity, ids.draw()));

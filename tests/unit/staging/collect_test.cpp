@@ -237,6 +237,13 @@ TEST_F(Collect, NamesAStreamThatIsTooLongAsItsUserDid) {
   EXPECT_EQ(missing_of(unwanted), Missing{});
 }
 
+TEST_F(Collect, BringsAnEmptyStreamOnlyIfItIsToBeAFile) {
+  place.write("stdout", "");
+  place.write("stderr", "");
+  EXPECT_EQ(paths_of(collect_wanted({.stdout_path = "/dev/null", .stderr_path = "errors"}, {})),
+            Paths{".hansa/stderr"});
+}
+
 TEST_F(Collect, BringsAsManyFilesAsMayTravelAndCountsTheRest) {
   place.write("stdout", "out");
   for (int i = 100; i < 250; ++i) place.write("work/res/a" + std::to_string(i), "a");
