@@ -5,7 +5,8 @@ hansa_library(hansa_run_files SOURCES process/run_files.cpp process/run_signs.cp
   process/user_wrapper.cpp process/shim/run_cgroups.cpp)
 hansa_library(hansa_shim_core
   SOURCES process/shim/job_launch.cpp process/shim/remains.cpp process/shim/run_guard.cpp process/shim/wrapper.cpp
-    process/shim/folder_streams.cpp process/shim/run_socket.cpp process/shim/exec_as.cpp
+    process/shim/folder_streams.cpp process/shim/run_socket.cpp process/shim/exec_as.cpp process/shim/steps.cpp
+    process/shim/batch_script.cpp
   LINKS hansa_run_files)
 
 # The configuration checks with it which devices belong to which pool.

@@ -4,11 +4,14 @@
 #include <cstdio>
 #include <cstdlib>
 
+#include "src/backends/process/shim/batch_script.hpp"
 #include "src/backends/process/shim/exec_as.hpp"
 #include "src/backends/process/shim/wrapper.hpp"
 
 int main(int argc, char** argv) {
   if (argc > 1 && argv[1] == hansa::exec_as_option) return hansa::exec_as(argv + 2);
+  if (argc == 3 && argv[1] == hansa::batch_option)
+    return hansa::run_wrapper(hansa::control_folder_in(argv[2]).c_str(), -1, false);
   if (argc < 2 || argc > 4) {
     std::fputs("hansad starts hansa-shim for each run; don't start it yourself.\n", stderr);
     return 2;

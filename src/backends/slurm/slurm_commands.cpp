@@ -8,6 +8,7 @@
 #include <sstream>
 
 #include "src/backends/process/run_folders.hpp"
+#include "src/backends/process/shim/batch_script.hpp"
 #include "src/backends/slurm/slurm_request.hpp"
 #include "src/backends/slurm/slurm_text.hpp"
 
@@ -237,9 +238,10 @@ Command SlurmCommands::submit(const StartRun& run, const SlurmPool& pool,
     before.insert(before.begin(), settings_.local_shim);
     made.words.insert(made.words.begin(), before.begin(), before.end());
   }
-  // The token is the daemon's: no job may read it.
-  made.input = "#!/bin/sh\nunset SLURM_JWT SLURM_OPEN_MODE\nexec " + shell_quoted(shim) + " " +
-               shell_quoted(script_folder) + "\n";
+  // A token is the daemon's: no job may read it, not even in its wrapper's environment.
+  const bool may_have_token = !settings_.ssh.empty() || std::getenv("SLURM_JWT") != nullptr;
+  made.input = "#!/bin/sh\nunset SLURM_JWT\nexec " + shell_quoted(shim) + " " + shell_quoted(script_folder) + "\n";
+  if (!may_have_token) made.input = batch_script(shim, script_folder).value_or(made.input);
   return made;
 }
 

@@ -46,6 +46,12 @@ class Accounts(ClusterTest):
         self.assertRegex(self.me.shell(f"squeue -h -j {job} -o %B; scancel {job}"), r"^alpha-c\d$")
         self.site.wait_for(job, "CANCELLED")
 
+    def test_what_a_step_leaves_running_ends_with_the_job(self):
+        for then in ("true", 'find "${HANSA_SLURM_STEPS%/*}" -mindepth 1 -delete'):
+            with self.subTest(then=then):
+                pid = self.me.output(f"srun sh -c '(setsid sleep 60 </dev/null >/dev/null 2>&1 & echo $!)'; {then}")
+                self.assertNotIn("sleep", self.me.shell(f"cat /proc/{int(pid)}/cmdline || true"))
+
     def test_srun_outside_a_job_runs_on_the_nodes(self):
         self.assertEqual(self.me.shell("srun -N2 printenv SLURMD_NODENAME | sort").split(), ["alpha-c1", "alpha-c2"])
 

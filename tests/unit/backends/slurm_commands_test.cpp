@@ -36,7 +36,15 @@ TEST_F(SlurmCommandsTest, ASubmissionSaysWhatTheRunNeedsAndWhoseItIs) {
     EXPECT_THAT(made.words, Contains(std::string(word)));
   EXPECT_THAT(made.words, Contains("--job-name=" + slurm_job_name(start.run)));
   EXPECT_THAT(made.words, Contains(HasSubstr("--comment=hansa run=")));
-  EXPECT_EQ(made.input, "#!/bin/sh\nunset SLURM_JWT SLURM_OPEN_MODE\nexec '/runs/shim' '/runs/7/control'\n");
+  EXPECT_EQ(made.input, "#!/runs/shim --batch\n/runs/7/control\n");
+}
+
+TEST_F(SlurmCommandsTest, AShellStartsAWrapperWhosePathFitsNoInterpreterLine) {
+  const SlurmCommands commands(settings, "/state", SiteName{"taihu"});
+  for (const auto& shim : {std::string("/my runs/shim"), "/" + std::string(120, 'x')}) {
+    EXPECT_EQ(commands.submit(start, pool, {}, shim, "/runs/7/control").input,
+              "#!/bin/sh\nunset SLURM_JWT\nexec '" + shim + "' '/runs/7/control'\n");
+  }
 }
 
 // sbatch gives the node the environment that it has itself.
@@ -199,6 +207,7 @@ TEST_F(SlurmCommandsTest, AModelIsSpelledAsTheClusterHasIt) {
 TEST_F(SlurmCommandsTest, EveryCommandHasTheDaemonsToken) {
   ::setenv("SLURM_JWT", "abc", 1);
   EXPECT_THAT(submission().environment, Contains("SLURM_JWT=abc"));
+  EXPECT_THAT(submission().input, HasSubstr("unset SLURM_JWT\n"));
   EXPECT_THAT(SlurmCommands(settings, "/state", SiteName{"taihu"}).jobs().environment, Contains("SLURM_JWT=abc"));
   ::unsetenv("SLURM_JWT");
 }

@@ -16,7 +16,6 @@
 #include <string_view>
 
 #include "src/backends/process/claim.hpp"
-#include "src/backends/process/remnants.hpp"
 #include "src/backends/process/run_files.hpp"
 #include "src/backends/process/run_spec.hpp"
 #include "src/backends/process/search_paths.hpp"
@@ -24,6 +23,7 @@
 #include "src/backends/process/shim/remains.hpp"
 #include "src/backends/process/shim/run_cgroups.hpp"
 #include "src/backends/process/shim/run_guard.hpp"
+#include "src/backends/process/shim/steps.hpp"
 #include "src/backends/process/user_wrapper.hpp"
 
 namespace hansa {
@@ -68,6 +68,7 @@ const char* accelerators_of_batch_job() {
 // What the batch system tells its jobs goes on to ours, with its accelerators under the names that their vendor reads.
 // What the spec sets stands: of two variables with one name, programs differ in which they read.
 void inherit_environment(RunSpec& spec) {
+  ::unsetenv("SLURM_OPEN_MODE");  // of the wrapper's own log
   const auto own = spec.environment;
   for (char** variable = ::environ; *variable != nullptr; ++variable) {
     if (begins_with_one_of(*variable, spec.inherited) && !has_variable(own, *variable))
@@ -95,13 +96,6 @@ std::int64_t number_in_environment(const char* name) {
 std::string place_in(const RunSpec& spec) {
   const char* nodes = std::getenv("SLURM_JOB_NODELIST");
   return nodes == nullptr ? std::string() : spec.where + "[" + nodes + "]";
-}
-
-// Steps of a job under a batch system are no children of ours; what carries the run's mark on this machine is of it.
-// Only the user who submitted a job can start steps in it.
-void kill_steps(const RunSpec& spec, const Claim& claim) {
-  if (spec.switch_user) return;
-  kill_remnants({.run = spec.run, .wrapper = claim.wrapper, .cgroups = {}});
 }
 
 // Nothing when the daemon is gone, and with it the cgroup that it wanted to prepare.
@@ -233,7 +227,7 @@ int run_wrapper(const char* control_path, int notify_fd, bool waits) {
   drop_missing_folders(spec->search_paths, spec->environment);
   run_job(control.get(), *spec, *refused, notify, status);
   if (spec->pulse_us > 0) {
-    kill_steps(*spec, claim);
+    kill_steps(*spec, claim.wrapper);
     status.unsettled = is_unsettled(status);
   }
   remove_cgroups(spec->cgroups);
