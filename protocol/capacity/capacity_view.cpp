@@ -45,9 +45,20 @@ std::uint64_t fitting_at_once(const Pool& pool, const PoolDigest& digest, std::u
 }
 
 // Among pools with dozens of free nodes one more or less does not matter.
-double looseness_of(const Pool& pool, const PoolDigest& digest, std::uint64_t units) {
+double looseness_of_part(const Pool& pool, const PoolDigest& digest, std::uint64_t units) {
   const auto in_used_nodes = less(digest.units_free, std::uint64_t{digest.largest_nodes} * pool.units_per_node());
   return units <= in_used_nodes ? 0 : (digest.largest_nodes + 1.0) / (digest.largest_nodes + 9.0);
+}
+
+// A few long runs on every small pool leave none where a gang could soon start. In a large pool nodes end often enough.
+std::optional<double> looseness_of_nodes(const Pool& pool, const PoolDigest& digest, std::uint64_t taken,
+                                         const Shape& shape, const ResourceRequest& request) {
+  constexpr Duration long_run = std::chrono::hours(2);
+  constexpr std::uint32_t small_pool_nodes = 32;
+  if (request.time_limit < long_run || pool.nodes > small_pool_nodes) return std::nullopt;
+  const auto nodes_taken = taken / std::max(1u, pool.units_per_node()) + shape.nodes;
+  const auto left = static_cast<double>(less(digest.largest_nodes, nodes_taken));
+  return left / (left + 4);
 }
 
 double between(double x, double x0, double y0, double x1, double y1) {
@@ -78,6 +89,13 @@ std::uint64_t* taken_from(CapacityView::Site& site, const std::string& pool) {
 }
 
 }  // namespace
+
+std::uint64_t CapacityView::Site::units_free() const {
+  if (!digest) return 0;
+  std::uint64_t free = 0;
+  for (const auto& pool : digest->pools) free += pool.units_free;
+  return free;
+}
 
 void CapacityView::learn(const SiteRecord& record) {
   auto& site = sites_[record.site];
@@ -142,7 +160,8 @@ Outlook outlook_of(const Pool& pool, const PoolDigest* digest, Duration age, std
   outlook.at_once = ends_in_time ? fitting_at_once(pool, *digest, taken, shape) : 0;
   outlook.start = Duration{0};
   if (outlook.at_once > 0) {
-    if (units < pool.units_per_node()) outlook.looseness = looseness_of(pool, *digest, taken + units);
+    outlook.looseness = units < pool.units_per_node() ? looseness_of_part(pool, *digest, taken + units)
+                                                      : looseness_of_nodes(pool, *digest, taken, shape, request);
     return outlook;
   }
   outlook.start = std::max(soonest, wait_told(pool, *digest, units) - age);

@@ -29,7 +29,7 @@ struct Outlook {
   std::size_t preference = 0;
   std::uint64_t units = 0;    // of one such request
   std::uint64_t at_once = 0;  // how many such requests could start now
-  // For a part of a node that could start now: 0 if it fits into a node in use, else nearer 1 with more free nodes.
+  // For a part of a node or a long run that could start now: 0 if it fills a gap, nearer 1 with more free nodes.
   std::optional<double> looseness = {};
 
   bool operator==(const Outlook&) const = default;
@@ -44,6 +44,7 @@ class CapacityView {
     std::vector<std::uint64_t> taken;  // units by pool of the record, since the digest
 
     bool is_draining() const { return digest && digest->draining; }
+    std::uint64_t units_free() const;  // in all pools, as the digest says
   };
 
   // A newer record replaces an older one; a new StoreId or another set of pools voids the digest.

@@ -100,8 +100,8 @@ void Market::score_candidates(const JobRequest& request, const std::optional<Hom
   survey.candidates = std::move(best);
 }
 
-// Of those worth asking the `count` best. Among near ties a part of a node goes where it fits most tightly, so that
-// some site keeps whole nodes for gangs; else chance decides.
+// Of those worth asking the `count` best. Among near ties a part of a node or a long run goes where it fits most
+// tightly, so that some site keeps whole nodes for gangs; else chance decides.
 void Market::keep_best(Survey& survey, std::size_t count, double total_max) {
   std::vector<std::pair<double, std::size_t>> order;
   for (std::size_t i = 0; i < survey.candidates.size(); ++i) {

@@ -38,8 +38,11 @@ void Market::close(Now now, CallId id, Effects& out) {
   auto bids = standings(now.instant, call, reference);
   if (auto* group = book_.group(call.group)) {
     for (const auto& asked : call.asked) {
-      if (asked.decline || (asked.bid && asked.bid->earliest_start > Duration{0}))
-        group->asked_in_vain[asked.site] = now.instant;
+      if (!asked.decline && !(asked.bid && asked.bid->earliest_start > Duration{0})) continue;
+      auto& in_vain = group->asked_in_vain[asked.site] = {.at = now.instant};
+      const auto* site = capacity_.find(asked.site);
+      if (asked.decline && asked.decline->reason == DeclineReason::policy && site != nullptr)
+        in_vain.refused_with = site->units_free();
     }
     const auto awards = choose(now.instant, call, *group, bids, reference);
     group->explanation = explain(now, call, bids, reference, how_of(now.instant, call, bids));

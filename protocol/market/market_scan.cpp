@@ -70,14 +70,16 @@ void Market::retry_later(Instant now, OrderGroup& group) {
   retries_.emplace(*group.retry_at, group.id);
 }
 
-// A site that had none after all is asked again when it has told something new, or after a long pause.
+// A site that had none after all is asked again when it has told something new, or after a long pause. Units that its
+// policy keeps from guests stay free: only more of them are news.
 bool Market::shows_room(Instant now, const OrderGroup& group, const CapacityView::Site& site) const {
-  const auto has_units = [](const PoolDigest& pool) { return pool.units_free > 0; };
-  if (!site.digest || std::none_of(site.digest->pools.begin(), site.digest->pools.end(), has_units)) return false;
-  const auto asked = group.asked_in_vain.find(site.record.site);
-  if (asked != group.asked_in_vain.end() && asked->second >= site.digest_at &&
-      now < asked->second + options_.compare_again)
-    return false;
+  const auto free = site.units_free();
+  if (free == 0) return false;
+  if (const auto asked = group.asked_in_vain.find(site.record.site); asked != group.asked_in_vain.end()) {
+    const auto& [at, refused_with] = asked->second;
+    const bool has_news = site.digest_at > at && free > refused_with;
+    if (!has_news && now < at + options_.compare_again) return false;
+  }
   const auto outlooks = capacity_.outlooks(site, *group.request, now);
   return std::any_of(outlooks.begin(), outlooks.end(), [](const Outlook& outlook) { return outlook.at_once > 0; });
 }

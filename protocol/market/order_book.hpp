@@ -67,7 +67,11 @@ struct OrderGroup {
   Instant order{};                      // the earliest group asks first for what becomes free
   Instant compare_at = Instant::min();  // when promises are asked for again
   std::uint32_t comparisons = 0;
-  std::map<SiteName, Instant> asked_in_vain;  // though their digests showed room, and when
+  struct InVain {
+    Instant at;
+    std::uint64_t refused_with = 0;  // free units, if it was the site's policy that said no
+  };
+  std::map<SiteName, InVain> asked_in_vain;  // though their digests showed room
 
   std::size_t size() const { return waiting.size() + fresh.size(); }
 };

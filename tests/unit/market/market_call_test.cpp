@@ -59,6 +59,16 @@ TEST_F(MarketTest, APartOfANodeGoesWhereItBreaksNoWholeNodeAndElseWhereFewestAre
   EXPECT_EQ(asked(tick(0)), (std::vector<std::string>{"gap", "one-node-left"}));
 }
 
+TEST_F(MarketTest, ALongRunGoesWhereItLeavesFewestNodesFree) {
+  for (const auto* name : {"a", "b", "c", "d", "e"}) site(name, 8, 64);
+  site("one-node-left", 8, 8);
+  site("two-nodes-left", 8, 16);
+  auto request = gpus(8);
+  request.resources.time_limit = minutes(120);
+  place(1, request, minutes(600));
+  EXPECT_EQ(asked(tick(0)), (std::vector<std::string>{"one-node-left", "two-nodes-left"}));
+}
+
 TEST_F(MarketTest, ChanceDecidesAmongEquals) {
   for (char name = 'a'; name < 'u'; ++name) site(std::string(1, name), 4, 32);
   std::set<std::string> ever;

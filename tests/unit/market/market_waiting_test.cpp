@@ -79,6 +79,17 @@ TEST_F(Waiting, AStreamOfNewsMakesAtMostOneCallAnInterval) {
   EXPECT_LE(calls, 11);
 }
 
+TEST_F(Waiting, UnitsThatAPolicyKeepsFromGuestsAreNoNewsButMoreOfThemAre) {
+  site("a", 4, 0, 7'200);
+  wait_at_home(1, minutes(600));
+  hear("a", Decline{.call = call_in(better_news(5'000, 16)).call, .reason = DeclineReason::policy});
+  for (std::int64_t ms = 10'000; ms < 300'000; ms += 10'000) {
+    EXPECT_TRUE(better_news(ms, 8).empty());
+    EXPECT_TRUE(better_news(ms + 5'000, 16).empty());
+  }
+  EXPECT_EQ(asked(better_news(300'000, 24)), (std::vector<std::string>{"a"}));
+}
+
 TEST_F(Waiting, AFreshJobDoesNotRepeatWhatItsLikeJustHeard) {
   site("a", 4, 32);
   place(1, gpus(8), minutes(60));
