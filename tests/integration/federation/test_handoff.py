@@ -131,5 +131,19 @@ class Handoff(unittest.TestCase):
         self.assertEqual(known(), before)
 
 
+class QueueOrder(unittest.TestCase):
+    def test_why_says_what_the_order_of_its_hosts_queue_does_to_a_job(self):
+        with Federation(home=SMALL, away=LARGE).start() as federation:  # a host that has learned no run times yet
+            home, away = federation.home, federation.away
+            blocker = away.submit("--sites", "away", "--nodes", "4", "--exclusive", "--time", "60", "--wrap", "sleep 600")
+            away.wait_for(blocker, "RUNNING")
+            for minutes, words in (("30", "its site asks for little"), ("180", "short jobs go first"),
+                                   ("2", "expected to run for only")):
+                job = home.submit("--sites", "away", "--time", minutes, "--wrap", "true")
+                wait_until(lambda: words in home.hansa("why", job).stdout, f"why says: {words}")
+            away.hansa("cancel", blocker)
+            self.assertEqual(home.hansa("wait", job).returncode, 0)
+
+
 if __name__ == "__main__":
     unittest.main(verbosity=2)
