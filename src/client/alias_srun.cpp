@@ -36,7 +36,7 @@ Outcome run_slurm_step(Args args) {
       if (name == "jobid" && value == variables["SLURM_JOB_ID"]) value = variables["HANSA_SLURM_JOB_ID"];
     }
     // The job's wrapper looks for what steps left alive only if it finds this file.
-    const Fd sign(::open(variables["HANSA_SLURM_STEPS"].c_str(), O_WRONLY | O_CREAT | O_CLOEXEC | O_NOFOLLOW, 0600));
+    const Fd sign(::open(variables["HANSA_STEPS"].c_str(), O_WRONLY | O_CREAT | O_CLOEXEC | O_NOFOLLOW, 0600));
     args.given.emplace_back("task-prolog", variables["HANSA_SLURM_PROLOG"]);
     variables["SLURM_HANSA_JOB_ID"] = variables["SLURM_JOB_ID"];
     variables["SLURM_JOB_ID"] = variables["SLURM_JOBID"] = variables["HANSA_SLURM_JOB_ID"];

@@ -10,7 +10,6 @@
 #include "protocol/wire/codec.hpp"
 #include "src/backends/process/accelerators.hpp"
 #include "src/backends/process/shim/job_launch.hpp"
-#include "src/backends/process/shim/steps.hpp"
 #include "src/backends/process/slurm_environment.hpp"
 #include "src/backends/process/user_wrapper.hpp"
 #include "src/backends/slurm/slurm_supervisor.hpp"
@@ -60,7 +59,6 @@ void lead_to_srun(const BackendSettings& settings, RunSpec& spec) {
                                                        ? slurm.bin
                                                        : srun->second.substr(0, srun->second.rfind('/'))));
   spec.environment.push_back("HANSA_SLURM_PROLOG=" + settings.commands_folder + "/hansa-task-prolog");
-  spec.environment.push_back(steps_variable(spec));
   spec.environment.push_back("BASH_FUNC_srun%%=() { " + shell_quoted(settings.commands_folder + "/srun") +
                              " \"$@\"\n}");
 }

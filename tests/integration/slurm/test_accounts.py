@@ -47,7 +47,7 @@ class Accounts(ClusterTest):
         self.site.wait_for(job, "CANCELLED")
 
     def test_what_a_step_leaves_running_ends_with_the_job(self):
-        for then in ("true", 'find "${HANSA_SLURM_STEPS%/*}" -mindepth 1 -delete'):
+        for then in ("true", 'find "${HANSA_STEPS%/*}" -mindepth 1 -delete'):
             with self.subTest(then=then):
                 pid = self.me.output(f"srun sh -c '(setsid sleep 60 </dev/null >/dev/null 2>&1 & echo $!)'; {then}")
                 self.assertNotIn("sleep", self.me.shell(f"cat /proc/{int(pid)}/cmdline || true"))
