@@ -20,8 +20,10 @@ function(link_program folder name program component)
   install(FILES ${package_data}/${folder}/${name} DESTINATION ${folder} COMPONENT ${component})
 endfunction()
 
-# The portable archive brings its libraries along (archive.sh); elsewhere this folder is not there.
-set_target_properties(hansad hansa-init hansa-tls hansa-top hansa-simulate PROPERTIES INSTALL_RPATH "$ORIGIN/lib")
+# The portable archive brings its libraries along (archive.sh); elsewhere this folder is not there. In the build folder
+# too: CMake would else keep room for the path with empty entries, which make the loader search the current folder.
+set_target_properties(hansad hansa-init hansa-tls hansa-top hansa-simulate
+  PROPERTIES INSTALL_RPATH "$ORIGIN/lib" BUILD_WITH_INSTALL_RPATH ON)
 
 install(TARGETS hansa hansa-init hansa-tls hansa-top hansa-simulate RUNTIME DESTINATION lib/hansa COMPONENT hansa)
 link_program(bin hansa hansa hansa)

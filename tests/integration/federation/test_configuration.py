@@ -18,6 +18,12 @@ class Configuration(unittest.TestCase):
         return subprocess.run([f"{PROGRAMS}/hansad", verb, self.file], text=True, capture_output=True,
                               timeout=DEADLINE_S, check=False)
 
+    def test_the_daemon_loads_no_library_from_the_current_folder(self):
+        (self.file.parent / "libsqlite3.so.0").write_text("no library")
+        done = subprocess.run([f"{PROGRAMS}/hansad", "--version"], cwd=self.file.parent, text=True, capture_output=True,
+                              timeout=DEADLINE_S, check=False)
+        self.assertEqual(done.returncode, 0, done.stderr)
+
     def test_the_check_finds_what_stops_the_start(self):
         clean = self.file.read_text()
         (self.file.parent / "wrong.toml").write_text("nonsense = 1\n")
