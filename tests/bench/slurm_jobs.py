@@ -20,6 +20,8 @@ USERS = ["nobody", "root"] if os.getuid() == 0 else [getpass.getuser()]
 
 
 class TrivialJobs(cluster.ClusterTest):
+    SLURM_SETTINGS = ""  # the defaults: a site that asks Slurm every second while it is idle slows the reference
+
     def seconds(self, prefix, user):
         line = (f"for i in $(seq {JOBS}); do {prefix}sbatch -Q -t 5 -o /dev/null --wrap true; done; "
                 f'while [ -n "$({prefix}squeue -h)" ]; do sleep 0.1; done')

@@ -13,6 +13,8 @@ POOLS = ["name=cpu,nodes=2,cpus=32,memory_gb=62", "name=a100,model=a100,nodes=2,
 
 
 class ClusterTest(unittest.TestCase):
+    SLURM_SETTINGS = "poll_max_ms = 1000"
+
     @classmethod
     def setUpClass(cls):
         cls.folder = Path(tempfile.mkdtemp(prefix="hansa-scripts-"))
@@ -23,7 +25,7 @@ class ClusterTest(unittest.TestCase):
         (cls.folder / ".hansaignore").write_text("/slurm/\n", encoding="utf-8")
         cls.conf = f"{cls.folder}/slurm/alpha/slurm.conf"
         cls.site = sites.Site(str(cls.folder), "alpha", [], extra=["--backend", "slurm"])
-        cls.site.set("slurm", f'conf = "{cls.conf}"\npoll_max_ms = 1000')
+        cls.site.set("slurm", f'conf = "{cls.conf}"\n{cls.SLURM_SETTINGS}')
         cls.other = sites.Site(str(cls.folder), "beta", POOLS, extra=["--label", "cpu"])
         for site, peer in ((cls.site, cls.other), (cls.other, cls.site)):
             site.know(peer)
