@@ -1,5 +1,6 @@
 #include "actors/controller_actor.hpp"
 
+#include <algorithm>
 #include <utility>
 
 #include "actors/run_log.hpp"
@@ -125,6 +126,8 @@ template <class Step>
 void ControllerActor::dispatch(Step step) {
   Effects effects;
   step(ports_.clock->now(), effects);
+  const auto is_to_peer = [this](const Send& message) { return message.to != ports_.site; };
+  is_awaited_ |= !effects.replies.empty() || std::ranges::any_of(effects.send_durable, is_to_peer);
   outbox_->perform(std::move(effects));
 }
 
@@ -146,6 +149,7 @@ void ControllerActor::hear_own() {
 
 // While nobody waits for the brain it may wait for the disk.
 void ControllerActor::write() {
+  if (!is_awaited_ && ports_.commit_delay > Duration{0}) return write_later();
   while (mailbox().empty()) {
     const auto written = committer_->commit_at_once();
     if (written.outcome != Committer::Outcome::committed) break;
@@ -153,6 +157,14 @@ void ControllerActor::write() {
     hear_own();
   }
   if (committer_->has_waiting()) addresses_->tell(Role::store, CommitWaiting{});
+  is_awaited_ = false;
+}
+
+void ControllerActor::write_later() {
+  const auto now = ports_.clock->now().instant;
+  if (now < delayed_commit_at_ || !committer_->has_waiting()) return;
+  delayed_commit_at_ = now + ports_.commit_delay;
+  if (const auto store = addresses_->get(Role::store)) delayed_anon_send(store, ports_.commit_delay, CommitWaiting{});
 }
 
 void ControllerActor::greet_once_ready() {
@@ -184,6 +196,7 @@ void ControllerActor::ask(UserAsks& message) {
 
 void ControllerActor::stop(const StopSite& message) {
   dispatch([&](Now now, Effects& out) { controller_->stop(now, out); });
+  is_awaited_ = true;
   flush();
   outbox_->when_clear(message.done);
 }

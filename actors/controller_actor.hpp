@@ -45,6 +45,8 @@ class ControllerActor : public caf::event_based_actor {
   Instant armed_ = end_of_time;
   std::uint64_t alarm_ = 0;  // the one that is set for then; earlier ones are not called off, but not heard either
   bool greeted_ = false;
+  bool is_awaited_ = false;  // a user, a peer or a stop waits for what was decided since the last write()
+  Instant delayed_commit_at_{};
 
   // Runs one event through the brain and performs what comes of it.
   template <class Step>
@@ -52,6 +54,7 @@ class ControllerActor : public caf::event_based_actor {
   void flush();
   void hear_own();
   void write();
+  void write_later();
   void greet_once_ready();
   void arm();
   void start();

@@ -96,6 +96,8 @@ void Daemon::Parts::run(StoredState stored, std::function<void(std::string)> on_
                   .failed_invariants = failed_invariants.get(),
                   .disk_free = [folder = config.state] { return free_bytes(folder); },
                   .disk_free_min = config.limits.disk_free_bytes_min,
+                  // A job has up to eight commits, and a batch system takes about a second to start it.
+                  .commit_delay = std::chrono::milliseconds(brain.abilities.has_own_queue ? 20 : 0),
                   .publish = [this](const FederationEvent& event) { publish(event); },
                   .audit = [this](AuditNote note) { audit->note(std::move(note)); }};
   system = std::make_unique<SiteSystem>(std::move(ports), addresses, std::move(on_fatal), restart);
