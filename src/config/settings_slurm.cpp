@@ -76,7 +76,8 @@ std::vector<Setting> slurm_time_settings() {
       duration_setting<std::chrono::milliseconds>(
           {"slurm", "poll_min_ms",
            "The interval between queries to Slurm while jobs change (one squeue and one sinfo for all). A longer "
-           "interval puts less load on slurmctld and shows changes later."},
+           "interval puts less load on slurmctld and shows changes later. It grows to ten times what Slurm takes to "
+           "answer."},
           HANSA_SLURM(poll_min), std::chrono::milliseconds(100), std::chrono::milliseconds(600'000)),
       duration_setting<std::chrono::milliseconds>(
           {"slurm", "poll_max_ms", "The interval between queries to Slurm while nothing changes."},

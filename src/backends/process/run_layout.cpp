@@ -97,6 +97,12 @@ std::string machine_name() {
   return ::gethostname(name, HOST_NAME_MAX) == 0 ? name : "";
 }
 
+Result<JobPayload> payload_of(const StartRun& command) {
+  auto payload = decode<JobPayload>(*command.payload);
+  if (!payload) return corrupt("the job's script and environment can't be read: " + payload.error().text);
+  return payload;
+}
+
 Result<std::string> find_shim(const std::string& configured) {
   std::error_code error;
   const auto path = !configured.empty()
@@ -135,13 +141,11 @@ Result<Account> RunLayout::account_of(const StartRun& command) {
   return mapped_[name] = std::move(*account);
 }
 
-Result<RunSpec> RunLayout::specify(const StartRun& command, bool accelerators) {
-  const auto payload = decode<JobPayload>(*command.payload);
-  if (!payload) return corrupt("the job's script and environment can't be read: " + payload.error().text);
-  if (payload->script.empty() && payload->arguments.empty())
+Result<RunSpec> RunLayout::specify(const StartRun& command, const JobPayload& payload, bool accelerators) {
+  if (payload.script.empty() && payload.arguments.empty())
     return refusal("the job has neither a script nor a command to run");
-  if (!stays_inside(payload->workdir))
-    return refusal("the job's workdir '" + payload->workdir + "' is outside the job's folder; name one inside it");
+  if (!stays_inside(payload.workdir))
+    return refusal("the job's workdir '" + payload.workdir + "' is outside the job's folder; name one inside it");
   if (!stays_inside(command.request->checkpoint))
     return refusal("the job's checkpoint folder '" + command.request->checkpoint +
                    "' is outside the job's folder; name one inside it");
@@ -154,15 +158,14 @@ Result<RunSpec> RunLayout::specify(const StartRun& command, bool accelerators) {
   spec.run = file_name(command.run);
   spec.boot = boot_;
   spec.work_folder = folders_.work_of(command.run);
-  spec.start_folder = payload->workdir.empty() ? spec.work_folder : spec.work_folder + "/" + payload->workdir;
-  spec.users_folder = PassedOptions(payload->passed_through).text("chdir");
+  spec.start_folder = payload.workdir.empty() ? spec.work_folder : spec.work_folder + "/" + payload.workdir;
+  spec.users_folder = PassedOptions(payload.passed_through).text("chdir");
   const bool in_place = command.origin == settings_.site && command.request->home->in_place;
   if (in_place && !reachable)
     return refusal({ReasonCode::folder_not_entered,
                     {{"error", account->name + " can't reach " + folders_.root() + " from there"}}});
-  if (in_place) run_in_place(command, *payload, spec);
-  if (const PassedOptions passed(payload->passed_through); passed.has("umask"))
-    spec.umask = passed.count("umask") & 077;
+  if (in_place) run_in_place(command, payload, spec);
+  if (const PassedOptions passed(payload.passed_through); passed.has("umask")) spec.umask = passed.count("umask") & 077;
   auto preparation = read_preparation(settings_.environment_file);
   if (!preparation) return preparation.error();
   spec.preparation = std::move(*preparation);
@@ -172,9 +175,9 @@ Result<RunSpec> RunLayout::specify(const StartRun& command, bool accelerators) {
   if (reachable) spec.socket = spec.tmp_folder + "/.socket";
   spec.calls_folder = folders_.calls();
   spec.secret = random_name();
-  if (!payload->script.empty()) spec.script = script_path(command, spec, reachable);
-  spec.arguments = payload->arguments;
-  spec.environment = as_strings(job_environment(command, *payload,
+  if (!payload.script.empty()) spec.script = script_path(command, spec, reachable);
+  spec.arguments = payload.arguments;
+  spec.environment = as_strings(job_environment(command, payload,
                                                 {.site = settings_.site,
                                                  .run = spec.run,
                                                  .work_folder = spec.work_folder,
@@ -188,28 +191,28 @@ Result<RunSpec> RunLayout::specify(const StartRun& command, bool accelerators) {
                                                  .submit_folder = spec.submit_folder,
                                                  .socket = spec.socket,
                                                  .commands_folder = reachable ? settings_.commands_folder : ""}));
-  if (command.origin != settings_.site) spec.search_paths = search_paths_in(payload->environment);
+  if (command.origin != settings_.site) spec.search_paths = search_paths_in(payload.environment);
   if (std::find(spec.environment.begin(), spec.environment.end(), "HOME=" + home) != spec.environment.end())
     spec.home_folder = home;
-  spec.join_stderr = payload->stderr_path.empty();
+  spec.join_stderr = payload.stderr_path.empty();
   spec.switch_user = account->switch_user;
   spec.uid = account->uid;
   spec.gid = account->gid;
   spec.groups = account->groups;
   spec.time_limit_us = limit_us(command.request->resources.time_limit);
   spec.grace_us = settings_.grace.count();
-  read_warning(*payload, spec);
+  read_warning(payload, spec);
   spec.under_lease = command.under_lease;
   spec.units = static_cast<std::int64_t>(units_of(command.allocation, settings_.pools));
   spec.where = format_where(command.allocation);
   spec.disk_bytes_max = static_cast<std::int64_t>(settings_.disk.run_bytes_max);
   spec.names_results = true;
-  spec.results = payload->outputs;
+  spec.results = payload.outputs;
   if (!command.request->checkpoint.empty()) spec.results.push_back(command.request->checkpoint);
   return spec;
 }
 
-Status RunLayout::lay_out(const StartRun& command, const RunSpec& spec) const {
+Status RunLayout::lay_out(const StartRun& command, const JobPayload& payload, const RunSpec& spec) const {
   auto made = folders_.make(command.run);
   if (!made) return made;
   if (spec.start_folder != spec.work_folder) {
@@ -231,8 +234,7 @@ Status RunLayout::lay_out(const StartRun& command, const RunSpec& spec) const {
   // of the machine there is none, and the files may not have come to the disk whole.
   const auto before = RunSpec::from_text(read_file_at(control.get(), "spec").value_or(""));
   if (before && before->boot == boot_) return success();
-  const auto payload = decode<JobPayload>(*command.payload);
-  if (!spec.script.empty() && !write_file_at(control.get(), "script", payload->script, 0500))
+  if (!spec.script.empty() && !write_file_at(control.get(), "script", payload.script, 0500))
     return cannot_write("the job's script");
   if (!reserve(control.get(), spec)) return cannot_write("the room for the run's end");
   if (!write_file_at(control.get(), "spec", spec.to_text(), 0600)) return cannot_write("the description of the run");

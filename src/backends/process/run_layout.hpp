@@ -19,13 +19,15 @@ Result<std::string> find_shim(const std::string& configured);
 
 std::string machine_name();
 
+Result<JobPayload> payload_of(const StartRun& command);
+
 class RunLayout {
  public:
   RunLayout(const BackendSettings& settings, Account account, RunFolders folders);
 
   // `accelerators`: the allocation names the very ones that the job is shown; else the batch system does that.
-  Result<RunSpec> specify(const StartRun& command, bool accelerators);
-  Status lay_out(const StartRun& command, const RunSpec& spec) const;
+  Result<RunSpec> specify(const StartRun& command, const JobPayload& payload, bool accelerators);
+  Status lay_out(const StartRun& command, const JobPayload& payload, const RunSpec& spec) const;
 
   // Whether the run is under the account of the person who submitted it.
   bool is_personal(const StartRun& command) const;

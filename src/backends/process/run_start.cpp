@@ -53,7 +53,9 @@ void RunSupervisor::hide_devices(const Allocation& allocation, RunSpec& spec) co
 void RunSupervisor::start_untouched(const StartRun& ordered) {
   auto command = ordered;
   command.allocation = devices_.on_machine(std::move(command.allocation));
-  auto spec = layout_.specify(command, true);
+  const auto payload = payload_of(command);
+  if (!payload) return fail_start(command.run, payload.error().text);
+  auto spec = layout_.specify(command, *payload, true);
   if (!spec) return fail_start(command.run, spec.error().text);
   spec->nice = settings_.nice;
   spec->open_files = static_cast<std::int64_t>(settings_.open_files);
@@ -63,7 +65,7 @@ void RunSupervisor::start_untouched(const StartRun& ordered) {
   if (!settings_.commands_folder.empty()) spec->shown.push_back(settings_.commands_folder);
   spec->scope = cgroups_.scope_of(spec->run);
   spec->cgroups = cgroups_.plan(spec->run, command.allocation);
-  const auto laid_out = layout_.lay_out(command, *spec);
+  const auto laid_out = layout_.lay_out(command, *payload, *spec);
   if (!laid_out) return fail_start(command.run, laid_out.error().text);
   if (has_busy_device(*spec)) {
     // Once its folder is gone it is wanted no more.

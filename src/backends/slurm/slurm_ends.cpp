@@ -134,11 +134,12 @@ bool SlurmSupervisor::stop_stray(const RunKey& run) {
 
 void SlurmSupervisor::run_is_over(const RunKey& key) {
   if (const auto run = runs_.extract(key)) {
-    if (run.mapped().id != 0 && !run.mapped().told_started && see(key).standing == SlurmStanding::host_claimed)
+    if (run.mapped().id != 0 && !run.mapped().told_started && see(key).standing == SlurmStanding::host_claimed) {
       unwanted_.insert({run.mapped().id, key});
+      poll_soon();
+    }
     if (run.mapped().forget) drop_folder(key);
   }
-  if (!unwanted_.empty()) poll_soon();
   stray_is_over(key);
 }
 

@@ -7,7 +7,6 @@
 #include <cstring>
 #include <utility>
 
-#include "protocol/wire/codec.hpp"
 #include "src/backends/process/accelerators.hpp"
 #include "src/backends/process/shim/job_launch.hpp"
 #include "src/backends/process/slurm_environment.hpp"
@@ -169,14 +168,15 @@ Status SlurmSupervisor::hand_to_user(const RunKey& run) const {
 }
 
 Status SlurmSupervisor::prepare(const StartRun& command) {
-  auto spec = layout_.specify(command, false);
+  const auto payload = payload_of(command);
+  if (!payload) return payload.error();
+  auto spec = layout_.specify(command, *payload, false);
   if (!spec) return spec.error();
   const auto* pool = pools_.find(command.allocation.pool);
   if (pool == nullptr) return refusal("Slurm has no partition for the pool " + command.allocation.pool);
   const auto facts = std::find_if(settings_.pools.begin(), settings_.pools.end(),
                                   [&](const Pool& each) { return each.name == command.allocation.pool; });
-  const auto payload = *decode<JobPayload>(*command.payload);
-  const auto& passed = payload.passed_through;
+  const auto& passed = payload->passed_through;
   drop_inherited(PassedOptions(passed), *spec);
   lead_to_srun(settings_, *spec);
   spec->pulse_us = settings_.slurm.pulse.count();
@@ -186,11 +186,11 @@ Status SlurmSupervisor::prepare(const StartRun& command) {
     for (const auto name : accelerator_variables(facts->model)) spec->accelerator_variables.emplace_back(name);
   }
   if (command.allocation.per_node.accelerators == 0) spec->without_accelerators = variables_without_accelerators();
-  const auto laid_out = layout_.lay_out(command, *spec);
+  const auto laid_out = layout_.lay_out(command, *payload, *spec);
   if (!laid_out) return laid_out.error();
   const auto control = folders_.control_of(command.run);
   std::optional<Submitter> by;
-  if (is_submitted_by_its_user(command, payload, *spec)) {
+  if (is_submitted_by_its_user(command, *payload, *spec)) {
     if (auto handed = hand_to_user(command.run); !handed) return handed;
     by = {.user = {spec->uid, spec->gid, spec->groups}, .is_person = layout_.is_personal(command)};
   }
@@ -231,7 +231,7 @@ void SlurmSupervisor::submitted(const RunKey& key, const CommandResult& result) 
     run.unsure = false;
     run.tries = 0;
     remember_submission(key, *id);
-    return poll_soon();
+    return poll_after_change();
   }
   if (!result.ok() && !is_passing_failure(result, !settings_.slurm.ssh.empty())) {
     if (!run.plainer_submission || !run.submission) return fail_start(key, "sbatch refused it: " + result.problem());
@@ -283,7 +283,7 @@ void SlurmSupervisor::look_at_unlaunched(const RunKey& key, SlurmRun& run, const
 void SlurmSupervisor::look_at_missing(const RunKey& key, SlurmRun& run) {
   if (run.submitting || round_.began <= run.said_at || now() < run.not_before) return;
   const bool known_once = run.id != 0 && !run.unsure;
-  if (known_once && (++run.missing < missing_max || now() - run.said_at < settling)) return;
+  if (known_once && (++run.missing < missing_max || now() - run.said_at < settling)) return poll_soon();
   run.missing = 0;
   submit(key);
 }

@@ -27,23 +27,30 @@ void SlurmSupervisor::site_listens() {
 }
 
 void SlurmSupervisor::tell(BackendEvent event) {
-  eventful_ = true;
-  last_change_ = now();
+  poll_after_change();
   ShimBackend::tell(std::move(event));
 }
 
 // --- When Slurm is asked --------------------------------------------------------------------------------------------
 
-void SlurmSupervisor::poll_soon() {
+// Runs' folders show their starts and ends, so nothing waits for this answer. A Slurm that is busy or has a long list
+// of jobs spends about a tenth of the time on it.
+void SlurmSupervisor::poll_after_change() {
+  poll_within(std::max(settings_.slurm.poll_min, 10 * round_took_));
+}
+
+void SlurmSupervisor::poll_within(Duration interval) {
   last_change_ = now();
-  interval_ = settings_.slurm.poll_min;
   glance_soon();
-  if (round_.under_way) {
-    poll_wanted_ = true;
-    return;
-  }
-  const auto rested = now() - round_.began;
-  poll_after(std::max(Duration{0}, settings_.slurm.poll_min - rested));
+  if (interval >= interval_) return;
+  interval_ = interval;
+  if (!round_.under_way) plan_poll();
+}
+
+void SlurmSupervisor::plan_poll() {
+  alarms_.after(std::max(Duration{0}, round_.began + interval_ - now()), [this, number = ++poll_number_] {
+    if (number == poll_number_) poll();
+  });
 }
 
 // A slow file system makes every look slow. A busy machine or a run that starts only some, and then wrappers wait.
@@ -89,17 +96,11 @@ void SlurmSupervisor::glance_soon() {
   });
 }
 
-void SlurmSupervisor::poll_after(Duration delay) {
-  alarms_.after(delay, [this, number = ++poll_number_] {
-    if (number == poll_number_) poll();
-  });
-}
-
 // One question for all jobs and one for all nodes.
 void SlurmSupervisor::poll() {
   if (round_.under_way) return;
   round_ = {.under_way = true, .open = 2, .trouble = {}, .began = now()};
-  poll_wanted_ = eventful_ = false;
+  interval_ = std::min(settings_.slurm.poll_max, interval_ * 7 / 5);
   const auto take = [this](const char* command, const CommandResult& result, auto read) {
     if (result.ok()) {
       read(result.out);
@@ -126,6 +127,7 @@ void SlurmSupervisor::poll() {
 
 void SlurmSupervisor::polled() {
   round_.under_way = false;
+  round_took_ = now() - round_.began;
   if (!round_.trouble.empty()) {
     note_trouble(round_.trouble);
   } else {
@@ -153,9 +155,7 @@ void SlurmSupervisor::polled() {
     ask_outlook();
   }
   glance_soon();
-  const auto slower = std::chrono::duration_cast<Duration>(interval_ * 1.4);
-  interval_ = eventful_ || poll_wanted_ ? settings_.slurm.poll_min : std::min(settings_.slurm.poll_max, slower);
-  poll_after(std::max(Duration{0}, interval_ - (now() - round_.began)));
+  plan_poll();
 }
 
 // Slurm does not answer: nothing is concluded, and nobody is promised anything.
@@ -257,7 +257,7 @@ void SlurmSupervisor::look_at_unsettled(const RunKey& key, SlurmRun& run, const 
 
 // Slurm does not run it (any more, or as far as it remembers). While its pulse goes on it lives, whatever Slurm says.
 void SlurmSupervisor::look_at_orphan(const RunKey& key, SlurmRun& run, const SlurmSight& sight, const Lines& lines) {
-  eventful_ = true;
+  poll_after_change();
   const auto silence = now() - run.beat_at;
   if (run.asking || silence < 3 * settings_.slurm.pulse + std::chrono::seconds(1)) return;
   const auto id = sight.pulse ? static_cast<std::uint64_t>(sight.pulse->batch_job) : run.id;

@@ -72,8 +72,10 @@ class SlurmSupervisor final : public ShimBackend {
 
   // slurm_supervisor.cpp: asking Slurm, and what its answer means for each run
   void poll();
-  void poll_soon();
-  void poll_after(Duration delay);
+  void poll_soon() { poll_within(settings_.slurm.poll_min); }  // something waits for the answer
+  void poll_after_change();
+  void poll_within(Duration interval);
+  void plan_poll();
   void polled();
   void glance();
   void glance_soon();
@@ -106,15 +108,14 @@ class SlurmSupervisor final : public ShimBackend {
     Instant began{};
   };
   Round round_;
+  Duration round_took_{0};  // the last one
   SlurmState state_;
   Instant reservations_due_{};
-  bool poll_wanted_ = false;
   std::uint64_t poll_number_ = 0;      // alarms of earlier plans are void
   Instant next_glance_ = end_of_time;  // alarms for other times are void
   Instant last_change_{};
   Duration glance_took_{0};
-  Duration interval_;
-  bool eventful_ = false;  // something was told since the last round
+  Duration interval_;  // from the beginning of the last round to that of the next
   std::optional<Instant> trouble_since_;
   WallOffset clock_;
   LoadReported load_;

@@ -234,14 +234,15 @@ static Job read_job(const std::vector<std::string_view>& in) {
   job.end_s = parse_utc(in[6]).value_or(0);
   job.nodes = expand_hosts(in[11]);
   if (!job.nodes.empty()) job.node_count = static_cast<std::uint32_t>(job.nodes.size());
+  job.reason = in[12];
+  job.name = in[13];
+  if (job.phase() == JobPhase::over) return job;  // most of the list, and it takes nothing any more
   for (const auto item : split_items(in[8])) {
     if (trim(item).starts_with("mem=")) job.memory_mib = parse_memory_mib(trim(item).substr(4));
   }
   job.accelerators = count_accelerators(in[8]);
   if (job.accelerators == 0) job.accelerators = count_accelerators(in[9]) * std::max(1u, job.node_count);
   if (job.accelerators == 0) job.accelerators = count_accelerators(in[10]);
-  job.reason = in[12];
-  job.name = in[13];
   return job;
 }
 

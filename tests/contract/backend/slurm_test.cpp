@@ -155,6 +155,30 @@ TEST_F(SlurmBackendTest, AJobThatSlurmRefusesFailsToStartWithItsWords) {
   EXPECT_NE(failed->text.find("sbatch refused it"), std::string::npos) << failed->text;
 }
 
+// A slow machine makes the rounds rarer still.
+TEST_F(SlurmBackendTest, ASlurmThatAnswersSlowlyIsAskedLessOftenWhileJobsGoOn) {
+  const auto slow = site.folder.path() + "/bin";
+  const std::string path = std::getenv("PATH");
+  std::filesystem::create_directory(slow);
+  std::ofstream(slow + "/squeue") << "#!/bin/sh\necho >> $0.calls\nsleep 0.3\nPATH='" << path
+                                  << "' exec squeue \"$@\"\n";
+  std::filesystem::permissions(slow + "/squeue", std::filesystem::perms(0755));
+  ::setenv("PATH", (slow + ":" + path).c_str(), 1);
+  site.down();
+  site.settings.slurm.poll_max = std::chrono::seconds(5);
+  site.up();
+  ::setenv("PATH", path.c_str(), 1);
+  const auto began = std::chrono::steady_clock::now();
+  for (std::uint64_t number = 1; number <= 8; ++number) {
+    perform(start_of(run_number(number), {.script = "sleep 0.5"}));
+    ASSERT_TRUE(site.await<RunEnded>(run_number(number)));
+  }
+  const auto seconds = (std::chrono::steady_clock::now() - began) / std::chrono::seconds(1);
+  const auto calls = std::ssize(BackendSite::read(slow + "/squeue.calls"));
+  EXPECT_GT(calls, 0);
+  EXPECT_LE(calls, 12 + seconds / 2) << "the interval grows in steps, from 250 ms to three seconds";
+}
+
 TEST_F(SlurmBackendTest, CommandsRunOverSsh) {
   const auto fake = site.folder.path() + "/bin";  // stands for ssh: its last word is the remote command line
   std::filesystem::create_directory(fake);
