@@ -151,7 +151,7 @@ class Decoder {
       K key;
       V value;
       if (!cursor_.charge(sizeof(K) + sizeof(V)) || !get(key) || !get(value)) return false;
-      values.insert_or_assign(std::move(key), std::move(value));
+      values.insert_or_assign(values.end(), std::move(key), std::move(value));  // they come in order
     }
     return true;
   }

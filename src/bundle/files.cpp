@@ -35,6 +35,7 @@ Result<Fd> open_folder(const std::string& path) {
 }
 
 Result<Fd> make_folder(const std::string& path) {
+  if (auto existing = open_folder(path)) return existing;
   std::string part;
   for (const auto& piece : std::filesystem::path(path)) {
     part = part.empty() ? piece.string() : (std::filesystem::path(part) / piece).string();

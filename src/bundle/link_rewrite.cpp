@@ -58,6 +58,7 @@ std::optional<std::string> relative_target(const std::string& folder, const std:
 }
 
 void make_own_links_relative(const std::string& folder, std::vector<ManifestEntry>& found) {
+  if (std::ranges::none_of(found, [](const auto& entry) { return entry.kind == EntryKind::link; })) return;
   std::error_code error;
   const auto real = std::filesystem::canonical(folder, error).string();
   for (auto& entry : found) {

@@ -151,7 +151,7 @@ class Engine {
 
   // Submission folders (engine_folder.cpp)
   void start(const ReadFolder& command);
-  Result<EncodedPayload> read_folder(const ReadFolder& command);
+  Result<EncodedPayload> read_folder(const ReadFolder& command, std::vector<ContentHash>& chunks);
   void write_to_folder(const Op& op);
   WorkerPool& folder_worker(const std::string& account);
 

@@ -56,14 +56,15 @@ void Engine::start(const ReadFolder& command) {
     });
   };
   folder_worker(command.home->account).submit([this, command, answer] {
-    const auto payload = read_folder(command);
+    std::vector<ContentHash> chunks;
+    const auto payload = read_folder(command, chunks);
     if (!payload) return answer(payload);
-    parts_.sync.sync({.chunks = chunks_of(decode<JobPayload>(**payload)->inputs)},
+    parts_.sync.sync({.chunks = std::move(chunks)},
                      [answer, payload](const Status& synced) { answer(synced ? payload : synced.error()); });
   });
 }
 
-Result<EncodedPayload> Engine::read_folder(const ReadFolder& command) {
+Result<EncodedPayload> Engine::read_folder(const ReadFolder& command, std::vector<ContentHash>& chunks) {
   constexpr std::size_t request_bytes_max = 64u << 10;
   auto payload = decode<JobPayload>(*command.payload);
   if (!payload) return payload.error();
@@ -71,6 +72,7 @@ Result<EncodedPayload> Engine::read_folder(const ReadFolder& command) {
   StoreSink sink(parts_.chunks, reading);
   auto files = seams_.users->read(*command.home, options_.input_limits, sink);
   if (!files) return files.error();
+  chunks = chunks_of(*files);
   payload->inputs = std::move(*files);
   payload->outputs = {"*", ".*"};
   payload->changes_only = true;
