@@ -43,15 +43,15 @@ class Host {
 
   struct Run {
     RunRecord record;
-    bool looked = true;         // the backend has said what became of it; false after a restart
-    bool start_issued = false;  // a wrapper may be under way: only the start claim decides
-    bool inputs_ready = true;
-    bool collecting = false;               // ended; its outputs are being named
-    bool overlap_told = false;             // to this site's operator
+    bool looked : 1 = true;         // the backend has said what became of it; false after a restart
+    bool start_issued : 1 = false;  // a wrapper may be under way: only the start claim decides
+    bool inputs_ready : 1 = true;
+    bool collecting : 1 = false;           // ended; its outputs are being named
+    bool overlap_told : 1 = false;         // to this site's operator
     Claim claim = Claim::none;             // asked for, not answered
     RunState stored = RunState::accepted;  // as it was last persisted
-    std::uint32_t tries = 0;
-    std::uint32_t load_percent = 0;  // of its origin (AwardTask)
+    std::uint16_t tries = 0;
+    std::uint16_t load_percent = 0;  // of its origin (AwardTask)
     Instant since{};                 // of the phase, in this daemon's life
     Instant queued_at{};             // its place in line
     Duration waited{0};              // in other queues before

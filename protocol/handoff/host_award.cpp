@@ -1,4 +1,6 @@
 // Host: how a run comes here. Award, Accepted, Confirm.
+#include <algorithm>
+
 #include "hansa/invariant.hpp"
 #include "protocol/handoff/host.hpp"
 #include "protocol/handoff/rules.hpp"
@@ -49,6 +51,10 @@ bool Host::clear_lower_epochs(Now now, const RunKey& key, Effects& out) {
   return clear;
 }
 
+static std::uint16_t at_most_16_bits(std::uint32_t percent) {
+  return static_cast<std::uint16_t>(std::min<std::uint32_t>(percent, UINT16_MAX));
+}
+
 void Host::fetch_inputs(const Run& run, Effects& out) {
   const auto& record = run.record;
   out.staging.emplace_back(
@@ -64,7 +70,7 @@ void Host::accept(Now now, const SiteName& from, const AwardTask& task, Effects&
   run.since = now.instant;
   run.queued_at = now.instant;
   run.waited = task.waited;
-  run.load_percent = task.load_percent;
+  run.load_percent = at_most_16_bits(task.load_percent);
   run.inputs_ready = task.request->bundle_bytes == 0;
   out.persist.emplace_back(PutRunPayload{task.run, task.payload});
   save(run, out);
@@ -81,7 +87,7 @@ void Host::take_own(Now now, const RunKey& key, const Shared<JobRequest>& reques
   run.since = now.instant;
   run.queued_at = now.instant;
   run.waited = waited;
-  run.load_percent = load_percent;
+  run.load_percent = at_most_16_bits(load_percent);
   run.inputs_ready = !request->has_inputs(true);
   save(run, out);
   if (!run.inputs_ready) fetch_inputs(run, out);

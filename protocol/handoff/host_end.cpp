@@ -202,7 +202,8 @@ bool Host::end_if_forgotten(Now now, Run& run, Effects& out) {
 // Its origin gave it up by a human's word while it could not be reached: if it started, another may have run beside it.
 void Host::report_overlap(Now now, Run& run, Effects& out) const {
   const bool started = run.record.state == RunState::started || run.record.state == RunState::finished;
-  if (!started || std::exchange(run.overlap_told, true)) return;
+  if (!started || run.overlap_told) return;
+  run.overlap_told = true;
   out.events.push_back({.kind = "run_overlap",
                         .at = now.wall,
                         .job = format_job(run.record.origin, run.record.key.job),

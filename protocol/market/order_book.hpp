@@ -80,9 +80,9 @@ class OrderBook {
  public:
   struct Entry {
     GroupId group = 0;
-    OrderNumber number = 0;
-    bool is_fresh = true;
-    bool at_home = false;
+    OrderNumber number : 62 = 0;
+    bool is_fresh : 1 = true;
+    bool at_home : 1 = false;
   };
 
   // Files an order, or files it anew; a job that waits already keeps its place in line.

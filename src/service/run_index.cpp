@@ -61,6 +61,12 @@ void RunIndex::put_fact(const std::string& name) {
   }
 }
 
+RunIndex::SiteNumber RunIndex::number_of(const SiteName& site) {
+  const auto [known, is_new] = site_numbers_.try_emplace(site, static_cast<SiteNumber>(sites_.size()));
+  if (is_new) sites_.push_back(site);
+  return known->second;
+}
+
 void RunIndex::put(const JobCopy& copy) {
   const auto& id = copy.record.id;
   adopted_[id] = {copy.origin, entry_for(copy.record)};
@@ -81,13 +87,13 @@ void RunIndex::put(const JobRecord& record) {
 
 RunIndex::Entry RunIndex::entry_for(const JobRecord& record) {
   auto placed = Entry{.request = record.request, .epoch = record.epoch};
-  if (const auto* awarding = std::get_if<Awarding>(&record.state)) placed.host = name_of(awarding->host);
+  if (const auto* awarding = std::get_if<Awarding>(&record.state)) placed.host = number_of(awarding->host);
   if (const auto* delegated = std::get_if<Delegated>(&record.state)) {
-    placed.host = name_of(delegated->host);
+    placed.host = number_of(delegated->host);
     placed.accepted = true;
   }
   if (const auto* ended = std::get_if<Ended>(&record.state)) {
-    placed.host = name_of(ended->host);
+    placed.host = number_of(ended->host);
     placed.ended = true;
     placed.accepted = true;
     placed.has_outputs = !ended->outcome->outputs.is_zero();
@@ -106,7 +112,7 @@ void RunIndex::put(const RunRecord& record) {
   const bool over = record.state == RunState::finished || record.state == RunState::revoked ||
                     (record.state == RunState::returned && !record.stopping);
   runs_[{known(record.key.job), record.key.epoch.value}] = {
-      .origin = name_of(record.origin),
+      .origin = number_of(record.origin),
       .life = over ? staging::RunLife::ended : staging::RunLife::alive,
       .files_need = files_need_of(record, over)};
 }
@@ -120,7 +126,7 @@ std::optional<RunIndex::Placed> RunIndex::find(const JobId& job) const {
   if (entry == nullptr) return std::nullopt;
   return Placed{.request = entry->request,
                 .epoch = entry->epoch,
-                .host = entry->host == nullptr ? SiteName{} : *entry->host,
+                .host = sites_[entry->host],
                 .accepted = entry->accepted,
                 .ended = entry->ended,
                 .has_outputs = entry->has_outputs};
@@ -171,7 +177,7 @@ bool RunIndex::is_origin(const SiteName& site, const RunKey& run) {
   const std::lock_guard lock(mutex_);
   const auto* here = run_of(run);
   if (here == nullptr) return false;
-  const auto& origin = *here->origin;
+  const auto& origin = sites_[here->origin];
   const bool custodian = site == self_ ? adopted_origins_.contains(origin) : entrusted_.contains({origin, site});
   return origin == site || custodian;
 }
@@ -179,7 +185,7 @@ bool RunIndex::is_origin(const SiteName& site, const RunKey& run) {
 SiteName RunIndex::origin_of(const RunKey& run) const {
   const std::lock_guard lock(mutex_);
   const auto* here = run_of(run);
-  return here == nullptr ? SiteName{} : *here->origin;
+  return here == nullptr ? SiteName{} : sites_[here->origin];
 }
 
 FilesNeed RunIndex::files_need(const RunKey& run) const {

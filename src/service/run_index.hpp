@@ -58,16 +58,17 @@ class RunIndex final : public staging::StagingDirectory {
     auto operator<=>(const ShortJob&) const = default;
   };
   using ShortRun = std::pair<ShortJob, std::uint64_t>;  // with the epoch
+  using SiteNumber = std::uint32_t;                     // its place in sites_
   struct Entry {
     Shared<JobRequest> request;
     Epoch epoch;
-    const SiteName* host = nullptr;
+    SiteNumber host = 0;
     bool accepted = false;
     bool ended = false;
     bool has_outputs = false;
   };
   struct RunHere {
-    const SiteName* origin = nullptr;
+    SiteNumber origin = 0;
     staging::RunLife life = staging::RunLife::alive;
     FilesNeed files_need = FilesNeed::run;
   };
@@ -75,7 +76,8 @@ class RunIndex final : public staging::StagingDirectory {
   const Store& store_;
   mutable std::mutex mutex_;
   StoreId own_store_;
-  std::set<SiteName> sites_;  // each name once
+  std::vector<SiteName> sites_{SiteName{}};  // each name once, after the empty one
+  std::map<SiteName, SiteNumber> site_numbers_;
   std::vector<StoreId> stores_;
   absl::btree_map<ShortJob, Entry> jobs_;
   absl::btree_map<ShortRun, RunHere> runs_;
@@ -89,7 +91,7 @@ class RunIndex final : public staging::StagingDirectory {
   std::set<SiteName> adopted_origins_;
   std::set<std::pair<SiteName, SiteName>> entrusted_;  // origin, custodian
 
-  const SiteName* name_of(const SiteName& site) { return &*sites_.insert(site).first; }
+  SiteNumber number_of(const SiteName& site);
   ShortJob known(const JobId& job);                          // its store is remembered
   std::optional<ShortJob> short_of(const JobId& job) const;  // nothing when its store was never heard of
   const Entry* entry_of(const JobId& job) const;

@@ -90,10 +90,13 @@ std::string job(const std::string& script, const std::string& more = "") {
   return R"({"name":"bench","script":"#!/bin/sh\n)" + script + R"(\n","resources":{"time_limit_s":3600})" + more + "}";
 }
 
+// A job outlives its daemon, but not the benchmark's folder.
+const char* const until_the_end = "while [ -d $PWD ]; do sleep 1; done";
+
 // Fills a site's only core for the whole benchmark.
 void block(const BenchSite& site) {
   HttpClient client(site.socket());
-  const auto answer = client.post("/v1/jobs", job("sleep 3000"));
+  const auto answer = client.post("/v1/jobs", job(until_the_end));
   if (answer.status / 100 == 2) return;
   std::fprintf(stderr, "bench: the daemon refuses a job: %s\n", answer.body.c_str());
   std::exit(1);
@@ -247,7 +250,7 @@ class HandoffClient {
   // Of so many jobs submitted together, from their submission on.
   std::vector<double> times(int together) {
     std::string body, line;
-    for (int i = 0; i < together; ++i) body += job("sleep 3000") + "\n";
+    for (int i = 0; i < together; ++i) body += job(until_the_end) + "\n";
     std::vector<double> times;
     const auto begin = Clock::now();
     client_.post("/v1/jobs", body, "application/x-ndjson");

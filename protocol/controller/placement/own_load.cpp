@@ -27,7 +27,7 @@ std::uint32_t OwnLoad::percent_with(const JobRequest& request) const {
 std::uint32_t OwnLoad::follow(const JobId& id) {
   const auto* job = origin_.find(id);
   const bool counts = job != nullptr && host_of(job->record.state) != nullptr;
-  if (const auto known = parts_.find(id); known != parts_.end()) {
+  if (const auto known = parts_.find({id.number, id.task}); known != parts_.end()) {
     if (counts) return known->second.percent;
     (known->second.of_accelerators ? accelerators_ : cores_) -= known->second.units;
     parts_.erase(known);
@@ -35,7 +35,7 @@ std::uint32_t OwnLoad::follow(const JobId& id) {
   const auto part = counts ? part_of(*job->record.request) : std::nullopt;
   if (!part) return 0;
   (part->of_accelerators ? accelerators_ : cores_) += part->units;
-  parts_.emplace(id, *part);
+  parts_[{id.number, id.task}] = *part;
   return part->percent;
 }
 

@@ -8,6 +8,7 @@
 
 #include <cstdint>
 #include <optional>
+#include <utility>
 
 #include "hansa/planner.hpp"
 #include "protocol/handoff/origin.hpp"
@@ -34,7 +35,7 @@ class OwnLoad {
 
   const Planner& planner_;
   const Origin& origin_;
-  absl::btree_map<JobId, Part> parts_;
+  absl::btree_map<std::pair<std::uint64_t, std::int32_t>, Part> parts_;  // by number and task: all have one store
   std::uint64_t accelerators_ = 0;
   std::uint64_t cores_ = 0;
 };

@@ -118,9 +118,10 @@ void EasyPlanner::protect_late_runs(Instant now) {
     watched_ = {line_.arrivals(), now};
     std::vector<WaitingRun> late;
     std::size_t seen = 0;
-    for (const auto& [latest, run] : line_.by_latest()) {
-      if (latest.order >= table.horizon() || ++seen > 2 * options_.timetable_depth) break;
-      if (table.start_of(*run, line_) > latest.order) late.push_back(*run);
+    for (const auto* run : line_.by_latest()) {
+      const auto latest = run->second.terms.latest;
+      if (latest >= table.horizon() || ++seen > 2 * options_.timetable_depth) break;
+      if (table.start_of(*run, line_) > latest) late.push_back(*run);
     }
     if (late.empty()) return;
     for (auto& [run, waiting] : late) {
@@ -139,7 +140,7 @@ void EasyPlanner::reserve_behind_head(const Group& group) {
   constexpr std::size_t followers_max = 8;
   if (!options_.short_first) return;
   const auto& terms = group.ready.begin()->run->second.terms;
-  const bool is_protected = rank_of(group.ready.begin()->place.order, terms.since) > Rank::within_share;
+  const bool is_protected = rank_of(group.ready.begin()->place().order, terms.since) > Rank::within_share;
   for (const auto& choice : group.key->choices) {
     auto& state = states_[choice.pool];
     if (!is_large(choice, pool_facts_) || !state.open || state.followers.size() >= followers_max) continue;

@@ -56,7 +56,7 @@ class LineWalk {
   // Brings in every group whose front comes before all that are in the walk.
   void admit() {
     while (auto* source = earliest_source()) {
-      if (!strands_.empty() && strands_.top().at->place < source->at->place) return;
+      if (!strands_.empty() && strands_.top().at->place() < source->at->place) return;
       auto& group = *source->at->group;
       const auto place = source->at->place;
       const bool ready = source->ready;
@@ -120,13 +120,13 @@ void Timetable::place(const std::vector<PoolLedger>& ledgers, const Queued& queu
   starts_[queued.run->first] = queued.run->second.has_hold ? built_at_ : start;
   auto& table = pools_[best->pool];
   ++table.placed;
-  table.last = queued.place;
+  table.last = queued.place();
   pools_[key.choices.front().pool].unit_seconds_placed += unit_seconds_of(key);
   if (queued.run->second.has_hold) return;  // its units are taken already
   if (!table.without_line) table.without_line = table.profile;
   table.profile.reserve(booking);
   const auto& terms = queued.run->second.terms;
-  table.bookings.push_back({queued.place.order, terms.order_if_late(), terms.latest - start, std::move(booking)});
+  table.bookings.push_back({queued.place().order, terms.order_if_late(), terms.latest - start, std::move(booking)});
   horizon_ = std::max(horizon_, start);
   table.last_start = std::max(table.last_start, start);
 }

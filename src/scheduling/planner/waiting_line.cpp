@@ -79,9 +79,9 @@ void WaitingLine::put(const RunKey& run, const GroupKey& key, Instant order, boo
 
 void WaitingLine::change_sides(WaitingRun& run) {
   auto& waiting = run.second;
-  change_line(*waiting.group, waiting.ready, [&](auto& line) { line.erase(Queued{waiting.place, nullptr}); });
+  change_line(*waiting.group, waiting.ready, [&](auto& line) { line.erase(Queued{&run}); });
   waiting.ready = !waiting.ready;
-  change_line(*waiting.group, waiting.ready, [&](auto& line) { line.insert(Queued{waiting.place, &run}); });
+  change_line(*waiting.group, waiting.ready, [&](auto& line) { line.insert(Queued{&run}); });
 }
 
 void WaitingLine::insert(const RunKey& run, const GroupKey& key, const Waiting& waiting) {
@@ -89,8 +89,8 @@ void WaitingLine::insert(const RunKey& run, const GroupKey& key, const Waiting& 
   group->second.key = &group->first;
   auto& entry = *runs_.emplace(run, waiting).first;
   entry.second.group = &group->second;
-  if (waiting.terms.latest < end_of_time) by_latest_.insert({{waiting.terms.latest, waiting.place.arrival}, &entry});
-  change_line(group->second, waiting.ready, [&](auto& line) { line.insert(Queued{waiting.place, &entry}); });
+  if (waiting.terms.latest < end_of_time) by_latest_.insert(&entry);
+  change_line(group->second, waiting.ready, [&](auto& line) { line.insert(Queued{&entry}); });
   if (!key.choices.empty()) pools_[key.choices.front().pool].unit_seconds += unit_seconds_of(key);
 }
 
@@ -101,8 +101,8 @@ void WaitingLine::erase(const RunKey& run) {
   auto& group = *waiting.group;
   const auto& key = *group.key;
   if (!key.choices.empty()) pools_[key.choices.front().pool].unit_seconds -= unit_seconds_of(key);
-  change_line(group, waiting.ready, [&](auto& line) { line.erase(Queued{waiting.place, nullptr}); });
-  by_latest_.erase(Queued{{waiting.terms.latest, waiting.place.arrival}, nullptr});
+  change_line(group, waiting.ready, [&](auto& line) { line.erase(Queued{&*found}); });
+  by_latest_.erase(&*found);
   runs_.erase(found);
   if (group.ready.empty() && group.unready.empty()) groups_.erase(groups_.find(key));
 }
@@ -110,9 +110,9 @@ void WaitingLine::erase(const RunKey& run) {
 template <class Change>
 void WaitingLine::change_line(Group& group, bool ready, Change change) {
   auto& line = group.line(ready);
-  const auto before = line.empty() ? Place::before_all() : line.begin()->place;
+  const auto before = line.empty() ? Place::before_all() : line.begin()->place();
   change(line);
-  const auto after = line.empty() ? Place::before_all() : line.begin()->place;
+  const auto after = line.empty() ? Place::before_all() : line.begin()->place();
   if (before == after) return;
   for (const auto& choice : group.key->choices) {
     auto& fronts = ready ? pools_[choice.pool].ready : pools_[choice.pool].unready;

@@ -5,7 +5,7 @@
 // wait in it. Ready runs and those that still stage or wait for their confirmation stand in two lines.
 //
 // Order: the time from which a run counts as waiting, then arrival. A place never changes while a run waits unless it
-// is put with another time. Every operation is O(log n); an entry takes about 190 bytes.
+// is put with another time. Every operation is O(log n); an entry takes about 160 bytes.
 #pragma once
 
 #include <absl/container/btree_set.h>
@@ -78,12 +78,19 @@ struct Waiting {
 
 using WaitingRun = std::pair<const RunKey, Waiting>;
 
+// Lines hold only a pointer for each run. What they are ordered by does not change while it is in them.
 struct Queued {
-  Place place;
   const WaitingRun* run = nullptr;
 
-  auto operator<=>(const Queued& other) const { return place <=> other.place; }
-  bool operator==(const Queued& other) const { return place == other.place; }
+  const Place& place() const { return run->second.place; }
+  bool operator<(const Queued& other) const { return place() < other.place(); }
+};
+
+struct EarlierLatest {
+  bool operator()(const WaitingRun* a, const WaitingRun* b) const {
+    return Place{a->second.terms.latest, a->second.place.arrival} <
+           Place{b->second.terms.latest, b->second.place.arrival};
+  }
 };
 
 struct Group {
@@ -121,7 +128,7 @@ class WaitingLine {
     return ready ? pools_[pool].ready : pools_[pool].unready;
   }
   // Those that others may pass, by their latest start.
-  const Group::Line& by_latest() const { return by_latest_; }
+  const auto& by_latest() const { return by_latest_; }
   std::size_t size() const { return runs_.size(); }
   std::uint64_t arrivals() const { return arrivals_; }
   // What waits for this pool before all others, in units × seconds of time limit.
@@ -144,7 +151,7 @@ class WaitingLine {
 
   absl::node_hash_map<RunKey, Waiting, Hash> runs_;  // looked up only, never walked in its own order
   std::map<GroupKey, Group> groups_;
-  Group::Line by_latest_;
+  absl::btree_set<const WaitingRun*, EarlierLatest> by_latest_;
   std::vector<PoolLine> pools_;
   std::uint64_t arrivals_ = 0;
 };
