@@ -71,6 +71,7 @@ PrivateView::PrivateView(const ViewChoice& choice) : as_root_(::geteuid() == 0) 
     });
     if (!covered && path != "/") covers_.push_back({path, std::filesystem::is_directory(path)});
   }
+  if (covers_.empty()) return;
   for (const auto& path : choice.kept) {
     const auto found = real(path);
     keep(found);

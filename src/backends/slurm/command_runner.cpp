@@ -2,7 +2,7 @@
 
 #include <fcntl.h>
 #include <signal.h>
-#include <spawn.h>
+#include <sys/wait.h>
 #include <unistd.h>
 
 #include <array>
@@ -10,6 +10,7 @@
 #include <cstring>
 
 #include "src/backends/process/process_handle.hpp"
+#include "src/backends/process/shim/job_launch.hpp"
 #include "src/os/words.hpp"
 
 namespace hansa {
@@ -26,27 +27,48 @@ bool make_pipe(Pipe& pipe) {
   return true;
 }
 
+// Made before vfork: between vfork and exec nothing may be allocated.
+struct Child {
+  std::vector<char*> words, environment;
+  std::array<int, 3> streams{};
+  std::uint64_t open_files = 0;
+  volatile int error = 0;
+};
+
 // In a session of its own, with no signal blocked or ignored, and nothing of ours open but its three streams.
-int spawn(pid_t& pid, const Command& command, const Pipe& in, const Pipe& out, const Pipe& err) {
-  posix_spawnattr_t attributes;
-  posix_spawn_file_actions_t files;
-  ::posix_spawnattr_init(&attributes);
-  ::posix_spawn_file_actions_init(&files);
-  sigset_t none, all;
+[[noreturn]] void become_command(Child& child) {
+  ::setsid();
+  for (int number = 0; number < 3; ++number) {
+    ::dup2(child.streams[number], number);
+    ::fcntl(number, F_SETFD, 0);  // it may have had this number already
+  }
+  ::closefrom(3);
+  if (child.open_files > 0) take_limits_of_jobs(child.open_files);
+  for (int number = 1; number < SIGRTMIN; ++number) ::signal(number, SIG_DFL);
+  sigset_t none;
   ::sigemptyset(&none);
-  ::sigfillset(&all);
-  ::posix_spawnattr_setsigmask(&attributes, &none);
-  ::posix_spawnattr_setsigdefault(&attributes, &all);
-  ::posix_spawnattr_setflags(&attributes, POSIX_SPAWN_SETSID | POSIX_SPAWN_SETSIGMASK | POSIX_SPAWN_SETSIGDEF);
-  ::posix_spawn_file_actions_adddup2(&files, in.read.get(), 0);
-  ::posix_spawn_file_actions_adddup2(&files, out.write.get(), 1);
-  ::posix_spawn_file_actions_adddup2(&files, err.write.get(), 2);
-  ::posix_spawn_file_actions_addclosefrom_np(&files, 3);
-  const auto words = c_strings(command.words), environment = c_strings(command.environment);
-  const int error = ::posix_spawnp(&pid, words[0], &files, &attributes, words.data(), environment.data());
-  ::posix_spawn_file_actions_destroy(&files);
-  ::posix_spawnattr_destroy(&attributes);
-  return error;
+  ::sigprocmask(SIG_SETMASK, &none, nullptr);
+  ::execvpe(child.words[0], child.words.data(), child.environment.data());
+  child.error = errno;
+  ::_exit(127);
+}
+
+// Not inlined: the child runs on this frame.
+[[gnu::noinline]] pid_t start_child(Child& child) {
+  const pid_t pid = ::vfork();  // posix_spawn sets no limits
+  if (pid == 0) become_command(child);
+  return pid;
+}
+
+int spawn(pid_t& pid, const Command& command, const Pipe& in, const Pipe& out, const Pipe& err) {
+  Child child{.words = c_strings(command.words),
+              .environment = c_strings(command.environment),
+              .streams = {in.read.get(), out.write.get(), err.write.get()},
+              .open_files = command.open_files};
+  pid = start_child(child);
+  if (pid < 0) return errno;
+  if (child.error != 0) ::waitpid(pid, nullptr, 0);
+  return child.error;
 }
 
 // Takes what is there; false at the end of the stream.

@@ -1,6 +1,6 @@
-// CommandRunner: other programs, started and awaited without ever blocking or forking the daemon.
+// CommandRunner: other programs, started and awaited without ever blocking or copying the daemon.
 //
-// posix_spawn with pipes, watched by the event loop; a command that takes too long is ended with everything it started.
+// vfork with pipes, watched by the event loop; a command that takes too long is ended with everything it started.
 // A few run at once, the others wait in order. A command is over when its process has ended, even if something that it
 // left behind (ssh's shared connection) still holds its streams.
 #pragma once
@@ -23,6 +23,7 @@ struct Command {
   std::vector<std::string> environment;
   std::string input;  // at most what a pipe holds at once, 64 KiB
   Duration time_max = std::chrono::seconds(30);
+  std::uint64_t open_files = 0;  // it has the limits of jobs, with this many files; 0: the daemon's
 };
 
 struct CommandResult {

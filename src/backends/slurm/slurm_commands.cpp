@@ -233,8 +233,10 @@ Command SlurmCommands::submit(const StartRun& run, const SlurmPool& pool,
   auto made = command(std::move(words));
   if (settings_.ssh.empty()) made.environment = environment_for_submissions(std::move(made.environment));
   // sbatch hands its own limits on to the job, and the daemon's are not for jobs.
-  if (settings_.ssh.empty() && (by || settings_.open_files > 0)) {
-    auto before = exec_as_words(settings_.open_files, by ? std::optional(by->user) : std::nullopt);
+  if (settings_.ssh.empty() && !by) made.open_files = settings_.open_files;
+  // By another program: a child that changed its user while it shared our memory would be that user's to stop.
+  if (settings_.ssh.empty() && by) {
+    auto before = exec_as_words(settings_.open_files, by->user);
     before.insert(before.begin(), settings_.local_shim);
     made.words.insert(made.words.begin(), before.begin(), before.end());
   }

@@ -39,6 +39,15 @@ TEST_F(SlurmBackendTest, AJobWithoutAcceleratorsIsShownNone) {
   EXPECT_EQ(site.output_of(run), "/-1\n");
 }
 
+TEST_F(SlurmBackendTest, AJobHasTheLimitsOfJobsAndNotThoseOfTheDaemon) {
+  site.down();
+  site.settings.slurm.open_files = 300;
+  site.up();
+  perform(start_of(run, {.script = "ulimit -S -n; ulimit -S -c"}));
+  ASSERT_TRUE(site.await<RunEnded>(run));
+  EXPECT_EQ(site.output_of(run), "300\n0\n");
+}
+
 // Whose profile may take a minute, or hang; Slurm says to the job when it did.
 TEST_F(SlurmBackendTest, NoLoginShellIsOpenedForAJob) {
   perform(start_of(run, {.script = "echo ${SLURM_GET_USER_ENV:-none}"}));

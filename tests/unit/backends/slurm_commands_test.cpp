@@ -139,10 +139,7 @@ TEST_F(SlurmCommandsTest, WholeNodesAreAskedForWithoutFigures) {
 // It hands its own limits on to the job.
 TEST_F(SlurmCommandsTest, SbatchIsStartedWithTheLimitsOfJobs) {
   settings.open_files = 512;
-  settings.local_shim = "/bin/shim";
-  auto words = submission().words;
-  words.resize(5);
-  EXPECT_THAT(words, ::testing::ElementsAre("/bin/shim", "--exec", "512", "--", "sbatch"));
+  EXPECT_EQ(submission().open_files, 512u);
 }
 
 TEST_F(SlurmCommandsTest, ThePolicyOfAnOriginComesLast) {

@@ -1,7 +1,6 @@
 #include "src/backends/process/shim/exec_as.hpp"
 
 #include <grp.h>
-#include <sys/resource.h>
 #include <unistd.h>
 
 #include <algorithm>
@@ -49,10 +48,7 @@ int exec_as(char** words) {
   constexpr int not_executable = 126, not_found = 127;
   const auto numbers = take_numbers(words);
   if (!numbers) return errno = EINVAL, say_failure("hansa-shim --exec", "understood", 2);
-  if (const auto open_files = numbers->front(); open_files > 0) {
-    set_soft_limit(RLIMIT_NOFILE, open_files);
-    set_soft_limit(RLIMIT_CORE, 0);
-  }
+  if (const auto open_files = numbers->front(); open_files > 0) take_limits_of_jobs(open_files);
   if (numbers->size() > 1) {
     const uid_t uid = (*numbers)[1];
     const gid_t gid = (*numbers)[2];

@@ -95,11 +95,18 @@ void reset_signals() {
 void stand_back(int nice) {
   ask_for_slice(usual_slice_ns);
   if (::getpriority(PRIO_PROCESS, 0) < nice) ::setpriority(PRIO_PROCESS, 0, nice);
-  const int group = ::open("/proc/self/autogroup", O_WRONLY | O_CLOEXEC);
+  const int group = nice > 0 ? ::open("/proc/self/autogroup", O_WRONLY | O_CLOEXEC) : -1;
   if (group < 0) return;
   const char digits[] = {static_cast<char>('0' + nice / 10), static_cast<char>('0' + nice % 10)};
   [[maybe_unused]] const auto written = ::write(group, digits, sizeof digits);  // a wish: refused, it changes nothing
   ::close(group);
+}
+
+void set_soft_limit(int what, rlim_t soft) {
+  rlimit limit{};
+  if (::getrlimit(what, &limit) != 0) return;
+  limit.rlim_cur = std::min(soft, limit.rlim_max);
+  ::setrlimit(what, &limit);
 }
 
 // The daemon opens more files than programs that use select() can, and a service may leave core files of any size. A
@@ -107,8 +114,7 @@ void stand_back(int nice) {
 void take_usual_limits(const RunSpec& spec) {
   constexpr rlim_t usual_stack = 8 << 20;
   if (spec.open_files <= 0) return;
-  set_soft_limit(RLIMIT_NOFILE, static_cast<rlim_t>(spec.open_files));
-  set_soft_limit(RLIMIT_CORE, 0);
+  take_limits_of_jobs(static_cast<std::uint64_t>(spec.open_files));
   rlimit stack{};
   if (::getrlimit(RLIMIT_STACK, &stack) == 0 && stack.rlim_cur < usual_stack) set_soft_limit(RLIMIT_STACK, usual_stack);
 }
@@ -183,11 +189,9 @@ void run_after(const std::string& preparation, std::vector<std::string>& argumen
 
 }  // namespace
 
-void set_soft_limit(int what, rlim_t soft) {
-  rlimit limit{};
-  if (::getrlimit(what, &limit) != 0) return;
-  limit.rlim_cur = std::min(soft, limit.rlim_max);
-  ::setrlimit(what, &limit);
+void take_limits_of_jobs(std::uint64_t open_files) {
+  set_soft_limit(RLIMIT_NOFILE, open_files);
+  set_soft_limit(RLIMIT_CORE, 0);
 }
 
 std::string prepare_folder(int control_folder, const RunSpec& spec, JobFiles& files) {

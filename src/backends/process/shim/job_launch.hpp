@@ -1,9 +1,9 @@
 // From a spec to a running job: its folder made its user's own, its output files, then vfork and exec.
 #pragma once
 
-#include <sys/resource.h>
 #include <sys/types.h>
 
+#include <cstdint>
 #include <string>
 
 #include "src/backends/process/run_files.hpp"
@@ -18,8 +18,8 @@ struct JobFiles {
   Fd error;  // invalid: joined with output
 };
 
-// No higher than the hard one.
-void set_soft_limit(int what, rlim_t soft);
+// Soft limits, no higher than the hard ones: so many open files, and no core files.
+void take_limits_of_jobs(std::uint64_t open_files);
 
 // Gives work, tmp and script to the job's user and opens its output files. Empty when all is well.
 std::string prepare_folder(int control_folder, const RunSpec& spec, JobFiles& files);
