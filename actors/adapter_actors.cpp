@@ -8,9 +8,13 @@ namespace {
 
 // What the brain only names comes from the journal.
 template <class Command>
-void attach_payload(const Store& store, Command& command) {
+void attach_payload(const SitePorts& ports, Command& command) {
   if constexpr (requires { command.payload; }) {
-    if (auto payload = payload_of_run(store, command.run)) command.payload = std::move(*payload);
+    const auto& run = command.run;
+    const auto& store = *ports.store;
+    const bool is_own = ports.directory->origin_of(run) == ports.site;  // then no award brought it one
+    auto payload = is_own ? payload_of_job(store, run.job) : payload_of_run(store, run);
+    if (payload) command.payload = std::move(*payload);
   }
 }
 
@@ -28,7 +32,7 @@ caf::behavior BackendActor::make_behavior() {
 }
 
 void BackendActor::perform(BackendCommand& command) const {
-  std::visit([this](auto& content) { attach_payload(*ports_.store, content); }, command);
+  std::visit([this](auto& content) { attach_payload(ports_, content); }, command);
   ports_.backend->perform(command);
 }
 
@@ -44,7 +48,7 @@ caf::behavior StagingActor::make_behavior() {
 }
 
 void StagingActor::perform(StagingCommand& command) const {
-  std::visit([this](auto& content) { attach_payload(*ports_.store, content); }, command);
+  std::visit([this](auto& content) { attach_payload(ports_, content); }, command);
   ports_.staging->perform(command);
 }
 

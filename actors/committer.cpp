@@ -75,6 +75,7 @@ Result<CommitResult> Committer::write(const std::vector<StoreRecord>& records) {
     const auto took =
         std::min<Duration>(ports_.clock->now().instant - begin, 4 * quick);  // outliers count as slow ones
     usual_ += (took - usual_) / commits_watched;
+    was_slow_ = took > quick;
   } else {
     usual_ = commits_watched * quick;
   }

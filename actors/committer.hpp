@@ -7,6 +7,7 @@
 // (3) what met a full disk goes first once there is room.
 #pragma once
 
+#include <atomic>
 #include <cstddef>
 #include <mutex>
 #include <vector>
@@ -29,6 +30,8 @@ class Committer {
 
   void append(BatchNumber batch, std::vector<StoreRecord> records);
   bool has_waiting() const;
+  // Of the last commit: the machine is busy, or its disk is slow.
+  bool was_slow() const { return was_slow_; }
 
   // One group. A store that failed stays failed.
   Done commit();
@@ -53,6 +56,7 @@ class Committer {
   std::size_t records_waiting_ = 0;
   std::mutex commit_mutex_;                   // before the other, where both are taken
   Duration usual_ = commits_watched * quick;  // a moving mean of how long commits take
+  std::atomic<bool> was_slow_ = false;
   bool failed_ = false;
   enum class Spell { busy, quiet, resting } spell_ = Spell::busy;
 

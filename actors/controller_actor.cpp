@@ -149,7 +149,7 @@ void ControllerActor::hear_own() {
 
 // While nobody waits for the brain it may wait for the disk.
 void ControllerActor::write() {
-  if (!is_awaited_ && ports_.commit_delay > Duration{0}) return write_later();
+  if (!is_awaited_ && ports_.commit_delay > Duration{0} && committer_->was_slow()) return write_later();
   while (mailbox().empty()) {
     const auto written = committer_->commit_at_once();
     if (written.outcome != Committer::Outcome::committed) break;

@@ -69,7 +69,7 @@ struct SitePorts {
   // Bytes free where the state is kept, and how many must stay free for new work to be taken in.
   std::function<std::uint64_t()> disk_free = [] { return ~std::uint64_t{0}; };
   std::uint64_t disk_free_min = 0;
-  // How long records that no user and no peer waits for may wait for others to share their commit.
+  // While commits are slow: how long records that no user and no peer waits for may wait for others to share one.
   Duration commit_delay{0};
   std::function<void(const FederationEvent&)> publish = [](const FederationEvent&) {};
   // The operator's book. Any thread; returns at once.

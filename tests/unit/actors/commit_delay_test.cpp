@@ -1,5 +1,6 @@
 #include <gtest/gtest.h>
 
+#include <atomic>
 #include <caf/scoped_actor.hpp>
 #include <condition_variable>
 #include <future>
@@ -12,6 +13,21 @@
 namespace hansa {
 namespace {
 
+// Whatever lies between two readings takes at least 2 ms.
+class SlowMachineClock final : public Clock {
+ public:
+  Now now() const override {
+    auto now = real_.now();
+    now.instant += std::chrono::milliseconds(2 * ++readings_);
+    return now;
+  }
+  BootId boot() const override { return real_.boot(); }
+
+ private:
+  BootClock real_;
+  mutable std::atomic<std::int64_t> readings_ = 0;
+};
+
 class CommitDelayTest : public ::testing::Test, public test::SiteKit, public test::IdleBackend {
  protected:
   static constexpr auto patience = std::chrono::seconds(30);
@@ -23,7 +39,7 @@ class CommitDelayTest : public ::testing::Test, public test::SiteKit, public tes
   void start_with(Duration commit_delay) {
     pools = {{.name = "cpu", .nodes = 1, .per_node = {.cores = 4}}};
     const SitePorts ports{.site = site,
-                          .clock = &clock,
+                          .clock = &slow_clock_,
                           .store = store.get(),
                           .transport = &transport_,
                           .backend = this,
@@ -65,6 +81,7 @@ class CommitDelayTest : public ::testing::Test, public test::SiteKit, public tes
   std::mutex mutex_;
   std::condition_variable changed_;
   int starts_ = 0;
+  SlowMachineClock slow_clock_;
   test::IdleTransport transport_;
   std::shared_ptr<Addresses> addresses_ = std::make_shared<Addresses>();
   std::unique_ptr<SiteSystem> system_;
