@@ -15,7 +15,7 @@ sys.path.insert(0, str(Path(__file__).resolve().parents[1] / "integration/slurm"
 import cluster  # noqa: E402
 
 JOBS = 200
-TURNS = int(os.environ.get("HANSA_TURNS", "5"))
+TURNS = int(os.environ.get("HANSA_TURNS", "6"))
 USERS = ["nobody", "root"] if os.getuid() == 0 else [getpass.getuser()]
 
 
@@ -31,9 +31,15 @@ class TrivialJobs(cluster.ClusterTest):
         self.shell(line)
         return time.monotonic() - begin
 
+    def turn(self, number, user):
+        """Each goes first in every other turn: Slurm gets slower with each job that it remembers."""
+        order = ["hansa-", ""] if number % 2 else ["", "hansa-"]
+        seconds = {prefix: self.seconds(prefix, user) for prefix in order}
+        return seconds[""], seconds["hansa-"]
+
     def test_all_complete(self):
         for user in USERS:
-            turns = [(self.seconds("", user), self.seconds("hansa-", user)) for _ in range(TURNS)]
+            turns = [self.turn(number, user) for number in range(TURNS)]
             self.assertEqual(self.shell(f"hansa history --limit {JOBS * TURNS}").count("COMPLETED"), JOBS * TURNS)
             print(f"{JOBS} trivial jobs of {user}, sbatch / hansa-sbatch: "
                   + ", ".join(f"{a:.1f} / {b:.1f} s" for a, b in turns)
