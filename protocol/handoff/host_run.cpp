@@ -148,9 +148,11 @@ void Host::ended(Now now, Run& run, const Outcome& outcome, Effects& out) {
   run.collecting = true;
   run.since = now.instant;
   checkpoints_.erase(run.record.key);
-  out.staging.emplace_back(CollectOutputs{.run = run.record.key,
-                                          .payload = {},
-                                          .checkpoint = goes_on_elsewhere(run) ? run.record.request->checkpoint : ""});
+  out.staging.emplace_back(
+      CollectOutputs{.run = run.record.key,
+                     .payload = {},
+                     .checkpoint = goes_on_elsewhere(run) ? run.record.request->checkpoint : "",
+                     .in_place = run.record.origin == self_ && run.record.request->home->in_place});
   arm(now, run);
   touch(run.record.key);
 }

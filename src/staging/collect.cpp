@@ -38,10 +38,6 @@ bool is_dev_null(const std::string& named) {
   return place.ok() && place->empty();
 }
 
-bool is_file(const std::string& named) {
-  return !named.empty() && !is_dev_null(named);
-}
-
 // By size, time and mode, as they were laid out: nothing is read.
 void leave_out_unchanged(const Manifest& inputs, std::vector<ManifestEntry>& found) {
   std::map<std::string_view, const ManifestEntry*> by_path;
@@ -223,11 +219,15 @@ void miss_entry(MissingResults& missing, const std::string& path, const std::str
 
 Result<Collected> collect_outputs(RunFolders& folders, const RunKey& run, const WantedOutputs& wanted,
                                   const BundleLimits& limits, ChunkSink& sink) {
+  const auto needs_file = [&](const std::string& named) {
+    return !wanted.has_stream_files && !named.empty() && !is_dev_null(named);
+  };
   Collection collection(wanted, limits, sink);
   auto added =
-      collection.add_stream(open_stream(folders, run, LogStream::out), stdout_entry, is_file(wanted.stdout_path));
+      collection.add_stream(open_stream(folders, run, LogStream::out), stdout_entry, needs_file(wanted.stdout_path));
   if (added.ok()) {
-    added = collection.add_stream(open_stream(folders, run, LogStream::err), stderr_entry, is_file(wanted.stderr_path));
+    added =
+        collection.add_stream(open_stream(folders, run, LogStream::err), stderr_entry, needs_file(wanted.stderr_path));
   }
   const auto globs = collection.usable_globs();
   const auto folder = globs.empty() ? Result<std::string>(std::string()) : folders.folder_of(run);

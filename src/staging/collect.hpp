@@ -1,9 +1,9 @@
 // A run's outputs: what its globs select in its folder, and its two streams, as one manifest in the chunk store.
 //
 // The streams are the entries ".hansa/stdout" and ".hansa/stderr", which no job can name otherwise; an empty one is
-// left out unless it is to be a file (-o run.log), and an absent stream reads as an empty one. The manifest itself is
-// stored as a chunk and named by its hash, so that its origin can fetch it by that name alone. Without any entry
-// there is nothing to fetch, and the hash is zero.
+// left out unless it is still to become a file (-o run.log), and an absent stream reads as an empty one. The manifest
+// itself is stored as a chunk and named by its hash, so that its origin can fetch it by that name alone. Without any
+// entry there is nothing to fetch, and the hash is zero.
 //
 // As much comes home as can: each result that can't is left out and named with its reason.
 #pragma once
@@ -32,6 +32,7 @@ struct WantedOutputs {
   std::string stdout_path;  // as the user named the streams; empty: not at all
   std::string stderr_path;
   const Manifest* unless_in = nullptr;  // files that are as this list has them are no outputs
+  bool has_stream_files = false;        // the run made them where its user wants them
 };
 
 // `why`: the sentence of a Reason.

@@ -49,6 +49,7 @@ void Engine::run_collect(const Op& op, const CollectOutputs& command) {
 Result<Collected> Engine::collect(Operation& op, const CollectOutputs& command) {
   const auto decoded = decode<JobPayload>(*command.payload);
   auto wanted = decoded.ok() ? wanted_outputs(*decoded) : WantedOutputs{};
+  wanted.has_stream_files = command.in_place;
   if (decoded.ok() && decoded->changes_only) wanted.unless_in = &decoded->inputs;
   op.state = collect_checkpoint(op, command.checkpoint);
   StoreSink sink(parts_.chunks, op);

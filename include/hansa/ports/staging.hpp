@@ -31,6 +31,7 @@ struct CollectOutputs {
   RunKey run;
   EncodedPayload payload;  // attached by the shell: its globs say what counts
   std::string checkpoint;  // the folder that the job's next run goes on from; empty: there is no next run
+  bool in_place = false;   // the run has written its streams to their files in the submission folder
 
   bool operator==(const CollectOutputs&) const = default;
 };

@@ -25,6 +25,13 @@ class Folder(AtHome):
         self.sites.release("live")
         self.assertEqual(self.me.log(job), expected)
 
+    def test_a_silent_job_leaves_an_empty_file_and_at_home_no_copy_of_it(self):
+        for site, is_kept in (("home", False), ("away", True)):
+            with self.subTest(site):
+                job = self.me.sbatch("true", f"-W --sites {site}")
+                self.assertEqual((self.me.read(f"slurm-{job}.out"), self.me.shell(f"hansa logs {job}")), ("", ""))
+                self.assertEqual(f"slurm-{job}.out" in self.me.shell(f"hansa fetch --list {job}"), is_kept)
+
     def test_streams_lie_where_sbatch_puts_them(self):
         for site in ("home", "away"):
             with self.subTest(site):
