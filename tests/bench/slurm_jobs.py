@@ -5,8 +5,10 @@ A user's jobs run in their folder. Those of root run as another account, in a co
 import getpass
 import os
 import shlex
+import shutil
 import statistics
 import sys
+import tempfile
 import time
 import unittest
 from pathlib import Path
@@ -16,14 +18,21 @@ import cluster  # noqa: E402
 
 JOBS = 200
 TURNS = int(os.environ.get("HANSA_TURNS", "6"))
-USERS = ["nobody", "root"] if os.getuid() == 0 else [getpass.getuser()]
+USER = "nobody" if os.getuid() == 0 else getpass.getuser()
+CASES = [(USER, "--wrap true"), (USER, "--wrap 'echo done'")]
+if os.getuid() == 0:
+    CASES.append(("root", "-o /dev/null --wrap true"))
 
 
 class TrivialJobs(cluster.ClusterTest):
     SLURM_SETTINGS = ""  # the defaults: a site that asks Slurm every second while it is idle slows the reference
 
-    def seconds(self, prefix, user):
-        line = (f"for i in $(seq {JOBS}); do {prefix}sbatch -Q -t 5 -o /dev/null --wrap true; done; "
+    def seconds(self, prefix, user, words):
+        folder = Path(tempfile.mkdtemp(dir=self.folder))
+        (folder / "input").write_text("a file that goes with a copy\n")
+        folder.chmod(0o755)
+        shutil.chown(folder, user)
+        line = (f"cd {folder}; for i in $(seq {JOBS}); do {prefix}sbatch -Q -t 5 {words}; done; "
                 f'while [ -n "$({prefix}squeue -h)" ]; do sleep 0.1; done')
         if user != getpass.getuser():
             line = f"runuser -u {user} -- env PATH=\"$PATH\" bash -c {shlex.quote(line)}"
@@ -31,17 +40,17 @@ class TrivialJobs(cluster.ClusterTest):
         self.shell(line)
         return time.monotonic() - begin
 
-    def turn(self, number, user):
+    def turn(self, number, user, words):
         """Each goes first in every other turn: Slurm gets slower with each job that it remembers."""
         order = ["hansa-", ""] if number % 2 else ["", "hansa-"]
-        seconds = {prefix: self.seconds(prefix, user) for prefix in order}
+        seconds = {prefix: self.seconds(prefix, user, words) for prefix in order}
         return seconds[""], seconds["hansa-"]
 
     def test_all_complete(self):
-        for user in USERS:
-            turns = [self.turn(number, user) for number in range(TURNS)]
+        for user, words in CASES:
+            turns = [self.turn(number, user, words) for number in range(TURNS)]
             self.assertEqual(self.shell(f"hansa history --limit {JOBS * TURNS}").count("COMPLETED"), JOBS * TURNS)
-            print(f"{JOBS} trivial jobs of {user}, sbatch / hansa-sbatch: "
+            print(f"{JOBS} jobs of {user} with {words}, sbatch / hansa-sbatch: "
                   + ", ".join(f"{a:.1f} / {b:.1f} s" for a, b in turns)
                   + f"; median {statistics.median(b / a for a, b in turns):.2f} times as long")
 
