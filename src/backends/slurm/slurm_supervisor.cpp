@@ -4,6 +4,9 @@
 
 namespace hansa {
 
+// A Slurm that is busy or has a long list of jobs spends about a tenth of the time on our questions.
+static constexpr int rounds_apart = 10;
+
 SlurmSupervisor::SlurmSupervisor(BackendSettings settings, BackendAbilities abilities, Account account,
                                  RunFolders folders, SlurmPools pools)
     : ShimBackend(std::move(settings), std::move(abilities), std::move(account), std::move(folders)),
@@ -33,10 +36,9 @@ void SlurmSupervisor::tell(BackendEvent event) {
 
 // --- When Slurm is asked --------------------------------------------------------------------------------------------
 
-// Runs' folders show their starts and ends, so nothing waits for this answer. A Slurm that is busy or has a long list
-// of jobs spends about a tenth of the time on it.
+// Runs' folders show their starts and ends, so nothing waits for this answer.
 void SlurmSupervisor::poll_after_change() {
-  poll_within(std::max(settings_.slurm.poll_min, 10 * round_took_));
+  poll_within(std::max(settings_.slurm.poll_min, rounds_apart * round_took_));
 }
 
 void SlurmSupervisor::poll_within(Duration interval) {
@@ -77,7 +79,8 @@ void SlurmSupervisor::glance() {
       poll_soon();
     }
   }
-  glance_took_ = usual_sum(looks);
+  // Of a few looks all may be slow by chance, but not again and again.
+  glance_took_ = std::min(usual_sum(looks), 2 * glance_took_ + std::chrono::milliseconds(1));
   next_glance_ = end_of_time;
   glance_soon();
 }
@@ -100,7 +103,7 @@ void SlurmSupervisor::glance_soon() {
 void SlurmSupervisor::poll() {
   if (round_.under_way) return;
   round_ = {.under_way = true, .open = 2, .trouble = {}, .began = now()};
-  interval_ = std::min(settings_.slurm.poll_max, interval_ * 7 / 5);
+  interval_ = std::min(settings_.slurm.poll_max, std::max(interval_ * 7 / 5, rounds_apart * round_took_));
   const auto take = [this](const char* command, const CommandResult& result, auto read) {
     if (result.ok()) {
       read(result.out);
@@ -127,7 +130,7 @@ void SlurmSupervisor::poll() {
 
 void SlurmSupervisor::polled() {
   round_.under_way = false;
-  round_took_ = now() - round_.began;
+  round_took_ = std::max(now() - round_.began, round_took_ / 2);
   if (!round_.trouble.empty()) {
     note_trouble(round_.trouble);
   } else {

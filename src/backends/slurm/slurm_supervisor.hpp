@@ -108,7 +108,7 @@ class SlurmSupervisor final : public ShimBackend {
     Instant began{};
   };
   Round round_;
-  Duration round_took_{0};  // the last one
+  Duration round_took_{0};  // of late: one quick answer halves it at most
   SlurmState state_;
   Instant reservations_due_{};
   std::uint64_t poll_number_ = 0;      // alarms of earlier plans are void

@@ -185,7 +185,7 @@ TEST_F(SlurmBackendTest, ASlurmThatAnswersSlowlyIsAskedLessOftenWhileJobsGoOn) {
   const auto seconds = (std::chrono::steady_clock::now() - began) / std::chrono::seconds(1);
   const auto calls = std::ssize(BackendSite::read(slow + "/squeue.calls"));
   EXPECT_GT(calls, 0);
-  EXPECT_LE(calls, 12 + seconds / 2) << "the interval grows in steps, from 250 ms to three seconds";
+  EXPECT_LE(calls, 6 + seconds / 2) << "after the first answers they are three seconds apart";
 }
 
 TEST_F(SlurmBackendTest, CommandsRunOverSsh) {
