@@ -154,7 +154,7 @@ const SbatchOption table_of_sbatch[] = {
     {"power", 0, needed, unsupported},
     {"prefer", 0, needed, slurm_only},
     {"priority", 0, needed, unsupported},
-    {"profile", 0, needed, unsupported},
+    {"profile", 0, needed, slurm_only},
     {"propagate", 0, optional, ignored},
     {"qos", 'q', needed, carried},
     {"quiet", 'Q', none, honoured, sbatch_manner<&SubmitManner::quiet>},

@@ -42,6 +42,8 @@ std::uint64_t tasks_of(const SubmitForm& form, std::uint64_t nodes) {
   if (is_given(form.tasks)) return *form.tasks;
   if (is_given(form.tasks_per_node)) return nodes * *form.tasks_per_node;
   if (form.gpus && is_given(form.gpus_per_task)) return divided_up(*form.gpus, *form.gpus_per_task);
+  if (is_given(form.gpus_per_node) && is_given(form.gpus_per_task))
+    return nodes * std::max(1u, *form.gpus_per_node / *form.gpus_per_task);
   if (is_given(form.tasks_per_gpu)) return nodes * *form.tasks_per_gpu;
   return nodes * (form.nodes ? std::max<std::uint64_t>(1, threads_on_node(form)) : 1);
 }

@@ -5,6 +5,7 @@
 
 #include "hansa/types/job_number.hpp"
 #include "src/backends/process/allocation_text.hpp"
+#include "src/backends/process/option_variables.hpp"
 
 namespace hansa {
 
@@ -86,22 +87,6 @@ static void add_memory(const StartRun& start, const PassedOptions& passed, Varia
   if (passed.count("mem-per-cpu") == 0 && per_node > 0) out["SLURM_MEM_PER_NODE"] = std::to_string(per_node);
   if (passed.count("mem-per-cpu") > 0) out["SLURM_MEM_PER_CPU"] = std::to_string(passed.count("mem-per-cpu"));
   if (passed.count("mem-per-gpu") > 0) out["SLURM_MEM_PER_GPU"] = std::to_string(passed.count("mem-per-gpu"));
-}
-
-// SLURM_CPUS_PER_TASK for --cpus-per-task.
-static void repeat_option(const std::string& option, const PassedOptions& passed, Variables& out) {
-  std::string name = "SLURM_";
-  for (const char c : option) name += c == '-' ? '_' : static_cast<char>(std::toupper(static_cast<unsigned char>(c)));
-  add_if(name, passed.text(option), out);
-}
-
-static void repeat_options(const PassedOptions& passed, Variables& out) {
-  if (passed.text("hint") == "nomultithread") out["SLURM_THREADS_PER_CORE"] = "1";
-  for (const auto* option :
-       {"cpus-per-gpu", "cpus-per-task", "distribution", "gpu-bind", "gpu-freq", "hint", "mem-bind", "ntasks-per-core",
-        "ntasks-per-gpu", "ntasks-per-node", "ntasks-per-socket", "threads-per-core"})
-    repeat_option(option, passed, out);
-  for (const auto* option : gpu_options) repeat_option(option, passed, out);
 }
 
 // Scripts count with SLURM_GPUS, and the host's Slurm may have been told a model that the user did not name.

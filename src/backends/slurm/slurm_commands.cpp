@@ -19,12 +19,12 @@ constexpr std::string_view name_mark = "hansa-";
 
 // What a user may add for Slurm alone. The others would change whose job it is, how much it takes, where its output
 // goes, when it starts, or what it runs.
-constexpr std::array<std::string_view, 24> passed_options{
-    "constraint",   "contiguous", "core-spec",        "cores-per-socket", "cpu-freq",
-    "distribution", "exclude",    "exclusive",        "gpu-bind",         "gpu-freq",
-    "gres-flags",   "hint",       "licenses",         "mem-bind",         "nodelist",
-    "prefer",       "network",    "sockets-per-node", "switches",         "threads-per-core",
-    "thread-spec",  "tmp",        "ntasks-per-core",  "ntasks-per-socket"};
+constexpr std::array<std::string_view, 25> passed_options{
+    "constraint",   "contiguous", "core-spec",        "cores-per-socket",  "cpu-freq",
+    "distribution", "exclude",    "exclusive",        "gpu-bind",          "gpu-freq",
+    "gres-flags",   "hint",       "licenses",         "mem-bind",          "nodelist",
+    "prefer",       "network",    "sockets-per-node", "switches",          "threads-per-core",
+    "thread-spec",  "tmp",        "ntasks-per-core",  "ntasks-per-socket", "profile"};
 
 using Words = std::vector<std::string>;
 

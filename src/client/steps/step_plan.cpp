@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include <charconv>
+#include <numeric>
 
 #include "src/bundle/stream_path.hpp"
 #include "src/client/formats.hpp"
@@ -58,6 +59,15 @@ void keep_devices(const std::vector<std::uint32_t>& kept, std::uint32_t of_job, 
     value.clear();
     for (const auto index : kept) value += (value.empty() ? "" : ",") + devices[index % of_job];
   }
+}
+
+// With --exclusive a job has all of a node's, and its steps those that it asked for. Empty: all.
+std::vector<std::uint32_t> gpus_asked_for(std::uint32_t of_job, const StepVariables& job) {
+  const auto asked = job.find("SLURM_GPUS_PER_NODE");
+  const auto count = asked == job.end() ? 0 : count_of_option(asked->second);
+  std::vector<std::uint32_t> gpus(count < of_job ? count : 0);
+  std::iota(gpus.begin(), gpus.end(), 0);
+  return gpus;
 }
 
 }  // namespace
@@ -122,6 +132,7 @@ StepVariables task_variables(const StepPlan& plan, std::size_t task, std::uint64
     const auto first = gpus.begin() + std::ptrdiff_t{local} * plan.gpus_per_task;
     own.assign(first, first + plan.gpus_per_task);
   }
+  if (own.empty()) own = gpus_asked_for(plan.gpus_of_job, job);
   if (!own.empty()) keep_devices(own, plan.gpus_of_job, job);
   return job;
 }

@@ -26,11 +26,14 @@ REQUESTS = [
     "-p a100 --gpus-per-task=1 -n3",
     "-p a100 --gpus=2 --ntasks-per-gpu=2",
     "-p a100 --gpus=16",
+    "-p a100 -N2 --gpus-per-node=2 --gpus-per-task=1",
+    "--hint=multithread --profile=task,energy --cpu-freq=low-high:ondemand",
+    "-n2 --hint=memory_bound --profile=all --mem-bind=local -m plane=2",
     "-n64",
 ]
 # DefMemPerCPU of the test cluster is no part of a request.
-PROBE = ("env | grep -E '^SLURM_(ARRAY_TASK|CPUS|DISTR|GPUS|HINT|JOB_(ACCOUNT|CPUS|NAME|NUM|PART)|MEM|N(NODES|TASKS)|"
-         "TASKS|THREADS)' | grep -vx SLURM_MEM_PER_CPU=100")
+PROBE = ("env | grep -E '^SLURM_(ARRAY_TASK|CPU|DIST|GPUS|HINT|JOB_(ACCOUNT|CPUS|NAME|NUM|PART)|MEM|N(NODES|TASKS)|"
+         "PROFILE|TASKS|THREADS)' | grep -vx SLURM_MEM_PER_CPU=100")
 
 
 class Scripts(ClusterTest):
@@ -49,6 +52,14 @@ class Scripts(ClusterTest):
                 in_slurm, as_process = (set(self.output(job + task).split()) for job in jobs[request])
                 self.assertEqual(in_slurm, plain)
                 self.assertEqual(plain - as_process, set())
+
+    def test_steps_of_a_job_with_whole_nodes_see_the_accelerators_that_it_asked_for(self):
+        self.start_other()
+        self.write("steps.sh", "#!/bin/sh\n#SBATCH -p a100 -n1 --gpus-per-node=2 --exclusive\n"
+                               "echo $SLURM_GPUS_ON_NODE; srun printenv CUDA_VISIBLE_DEVICES\n")
+        self.shell("sbatch -W -o plain-steps steps.sh")
+        self.assertEqual(self.output(self.shell("hansa-sbatch --parsable --sites beta steps.sh")).strip(),
+                         self.shell("cat plain-steps"))
 
     def test_each_task_of_an_array_does_its_own_work(self):
         self.write("array.sh", ARRAY)
