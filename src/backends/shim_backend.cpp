@@ -1,5 +1,6 @@
 #include "src/backends/shim_backend.hpp"
 
+#include <fcntl.h>
 #include <unistd.h>
 
 #include <cerrno>
@@ -40,9 +41,12 @@ void ShimBackend::perform(const BackendCommand& command) {
 }
 
 Result<std::string> ShimBackend::folder_of(const RunKey& run) {
+  // Not for a run that has ended: its folder may be deleted at this moment, and an empty one would pass for its
+  // results.
+  if (::faccessat(control_of(run).get(), "status", F_OK, 0) != 0) {
+    if (const auto made = folders_.make(run); !made) return made.error();
+  }
   if (folders_.lacks_work(run)) return not_found(no_room_to_keep);
-  const auto made = folders_.make(run);
-  if (!made) return made.error();
   return folders_.work_of(run);
 }
 
