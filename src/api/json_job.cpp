@@ -1,6 +1,7 @@
 #include "src/api/json_job.hpp"
 
 #include <algorithm>
+#include <charconv>
 #include <filesystem>
 
 #include "hansa/types/datasets.hpp"
@@ -14,6 +15,7 @@ namespace {
 struct Draft {
   JobForm form;
   const JobFormContext& context;
+  std::int32_t array_step = 1;
 };
 
 Complaint read_memory(const json& value, std::uint64_t& mib) {
@@ -169,12 +171,15 @@ Complaint read_dependencies(const json& value, Draft& draft) {
   });
 }
 
-Complaint read_array(const json& value, ArraySpec& into) {
+// The array's step is the first that is written, as Slurm has it: 1 for "4,6,8".
+Complaint read_array(const json& value, Draft& draft) {
   std::string text;
   if (auto complaint = read_text(value, text, 64u << 10); !complaint.empty()) return complaint;
   auto array = parse_array(text);
   if (!array) return reason_of(array.error());
-  into = std::move(*array);
+  draft.form.array = std::move(*array);
+  if (const auto colon = text.find(':'); colon != std::string::npos)
+    std::from_chars(text.data() + colon + 1, text.data() + text.size(), draft.array_step);
   return {};
 }
 
@@ -292,7 +297,7 @@ const FormField<Draft> job_fields[] = {
     {"checkpoint", read_checkpoint},
     {"dependencies", read_dependencies},
     {"begin_after_s", [](const json& v, Draft& d) { return read_seconds(v, d.form.request.begin_after); }},
-    {"array", [](const json& v, Draft& d) { return read_array(v, d.form.array); }},
+    {"array", read_array},
     {"held", [](const json& v, Draft& d) { return read_flag(v, d.form.held); }},
     {"idempotency_key",
      [](const json& v, Draft& d) { return read_word(v, d.form.idempotency_key, idempotency_key_bytes_max); }},
@@ -309,23 +314,14 @@ const FormField<Draft> job_fields[] = {
     {"passed_through", [](const json& v, Draft& d) { return read_map(v, d.form.payload.passed_through); }},
 };
 
-// The distance between tasks where all have the same, else 1, as Slurm has it.
-std::int32_t step_of(const std::vector<std::int32_t>& tasks) {
-  const auto step = tasks.size() > 1 ? tasks[1] - tasks[0] : 1;
-  for (std::size_t i = 2; i < tasks.size(); ++i) {
-    if (tasks[i] - tasks[i - 1] != step) return 1;
-  }
-  return step;
-}
-
 // A host sees one task of an array at a time, so that what is the same for all of them travels with the job.
-void add_array_variables(const ArraySpec& array, std::map<std::string, std::string>& environment) {
+void add_array_variables(const ArraySpec& array, std::int32_t step, std::map<std::string, std::string>& environment) {
   if (array.empty()) return;
   const auto& tasks = array.tasks;
   environment["SLURM_ARRAY_TASK_COUNT"] = std::to_string(tasks.size());
   environment["SLURM_ARRAY_TASK_MIN"] = std::to_string(tasks.front());
   environment["SLURM_ARRAY_TASK_MAX"] = std::to_string(tasks.back());
-  environment["SLURM_ARRAY_TASK_STEP"] = std::to_string(step_of(tasks));
+  environment["SLURM_ARRAY_TASK_STEP"] = std::to_string(step);
 }
 
 bool names_time_limit(const json& value) {
@@ -359,7 +355,7 @@ Result<JobForm> read_job(const json& value, const JobFormContext& context) {
   if (complaint.empty()) complaint = check(draft.form);
   draft.form.names_time_limit = names_time_limit(value);
   if (!complaint.empty()) return wrong_body(std::move(complaint));
-  add_array_variables(draft.form.array, draft.form.payload.environment);
+  add_array_variables(draft.form.array, draft.array_step, draft.form.payload.environment);
   complete_home(draft.form);
   return std::move(draft.form);
 }

@@ -80,6 +80,13 @@ TEST_F(Alias, AnArraysTasksKnowHowManyTheyAre) {
   EXPECT_EQ(payload_of(api_.submissions().at(0)).stdout_path, "slurm-%A_%a.out");
 }
 
+TEST_F(Alias, AnArraysStepIsTheOneThatIsWritten) {
+  for (const auto& [array, step] : {std::pair{"4,6,8", "1"}, {"3-4:50", "50"}, {"0,1-9:4,20-30:5", "4"}}) {
+    EXPECT_EQ(alias("sbatch", {"-a", array, "--wrap=x"}).code, 0);
+    EXPECT_EQ(payload_of(api_.submissions().back()).environment.at("SLURM_ARRAY_TASK_STEP"), step) << array;
+  }
+}
+
 TEST_F(Alias, SqueueShowsSlurmsColumns) {
   alias("sbatch", {"-J", "train", "-N", "2", "-n", "8", "-t", "2:00:00", "-p", "gpu", "--wrap=x"});
   const auto ran = alias("squeue", {});
