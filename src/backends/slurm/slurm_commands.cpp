@@ -26,6 +26,12 @@ constexpr std::array<std::string_view, 25> passed_options{
     "prefer",       "network",    "sockets-per-node", "switches",          "threads-per-core",
     "thread-spec",  "tmp",        "ntasks-per-core",  "ntasks-per-socket", "profile"};
 
+// sbatch takes a list of nodes with a slash for the name of a file here, and would read it with the daemon's rights.
+bool may_be_passed(const std::string& option, const std::string& value) {
+  if ((option == "nodelist" || option == "exclude") && value.find('/') != std::string::npos) return false;
+  return std::find(passed_options.begin(), passed_options.end(), option) != passed_options.end();
+}
+
 using Words = std::vector<std::string>;
 
 bool begins_with_one_of(std::string_view text, std::initializer_list<std::string_view> words) {
@@ -222,8 +228,7 @@ Command SlurmCommands::submit(const StartRun& run, const SlurmPool& pool,
   const auto features = features_of(run.request->resources, pool);
   if (!features.empty() && !passed_through.contains("constraint")) words.push_back("--constraint=" + features);
   for (const auto& [option, value] : passed_through) {
-    if (std::find(passed_options.begin(), passed_options.end(), option) == passed_options.end()) continue;
-    words.push_back("--" + option + (value.empty() ? "" : "=" + value));
+    if (may_be_passed(option, value)) words.push_back("--" + option + (value.empty() ? "" : "=" + value));
   }
   const bool for_person = by && by->is_person;
   for (const std::string option : {"account", "qos"}) {

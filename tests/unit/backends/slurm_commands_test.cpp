@@ -72,6 +72,11 @@ TEST_F(SlurmCommandsTest, AUserAddsOnlyWhatChangesNothingButTheJobsOwnNeeds) {
   EXPECT_THAT(made.words, Not(Contains(HasSubstr("passwd"))));
 }
 
+TEST_F(SlurmCommandsTest, AUserCannotHaveSbatchReadAFileOfTheHost) {
+  EXPECT_EQ(submission({{"nodelist", "/etc/hosts"}, {"exclude", "./hosts"}}).words, submission().words);
+  EXPECT_THAT(submission({{"exclude", "n[1-2]"}}).words, Contains("--exclude=n[1-2]"));
+}
+
 TEST_F(SlurmCommandsTest, FeaturesAmongTheLabelsChooseTheNodes) {
   pool.features = {"fast", "new"};
   start.request.edit().resources.labels = {"new", "apptainer", "fast"};
