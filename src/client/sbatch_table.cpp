@@ -64,6 +64,12 @@ Status sbatch_mail_type(const std::string& value, SubmitForm& form) {
   return success();
 }
 
+Status sbatch_name(const std::string& value, SubmitForm& form) {
+  form.name = value;
+  form.is_named = true;
+  return success();
+}
+
 Status sbatch_wrap(const std::string& value, SubmitForm& form) {
   form.manner.wrap = value;
   return success();
@@ -98,7 +104,7 @@ const SbatchOption table_of_sbatch[] = {
     {"dependency", 'd', needed, honoured, sbatch_dependency},
     {"distribution", 'm', needed, slurm_only},
     {"error", 'e', needed, honoured, sbatch_text<&SubmitForm::stderr_path>},
-    {"exclude", 'x', needed, slurm_only},
+    {"exclude", 'x', needed, honoured, sbatch_exclude},
     {"exclusive", 0, optional, honoured, sbatch_exclusive},
     {"export", 0, needed, honoured, sbatch_text<&SubmitForm::export_words>},
     {"export-file", 0, needed, unsupported},
@@ -120,7 +126,7 @@ const SbatchOption table_of_sbatch[] = {
     {"hold", 'H', none, honoured, sbatch_flag<&SubmitForm::held>},
     {"ignore-pbs", 0, none, honoured, sbatch_manner<&SubmitManner::ignore_pbs>},
     {"input", 'i', needed, unsupported},
-    {"job-name", 'J', needed, honoured, sbatch_text<&SubmitForm::name>},
+    {"job-name", 'J', needed, honoured, sbatch_name},
     {"kill-on-invalid-dep", 0, needed, unsupported},
     {"licenses", 'L', needed, slurm_only},
     {"mail-type", 0, needed, honoured, sbatch_mail_type},
@@ -136,7 +142,7 @@ const SbatchOption table_of_sbatch[] = {
     {"no-kill", 'k', optional, unsupported},
     {"no-requeue", 0, none, honoured, sbatch_flag<&SubmitForm::requeue, false>},
     {"nodefile", 'F', needed, unsupported},
-    {"nodelist", 'w', needed, slurm_only},
+    {"nodelist", 'w', needed, honoured, sbatch_node_list},
     {"nodes", 'N', needed, honoured, sbatch_nodes},
     {"ntasks", 'n', needed, honoured, sbatch_count<&SubmitForm::tasks>},
     {"ntasks-per-core", 0, needed, slurm_only},
@@ -147,7 +153,7 @@ const SbatchOption table_of_sbatch[] = {
     {"oom-kill-step", 0, optional, unsupported, nullptr, true},
     {"open-mode", 0, needed, carried},
     {"output", 'o', needed, honoured, sbatch_text<&SubmitForm::stdout_path>},
-    {"overcommit", 'O', none, unsupported},
+    {"overcommit", 'O', none, honoured, sbatch_flag<&SubmitForm::overcommit>},
     {"oversubscribe", 's', none, unsupported},
     {"parsable", 0, none, honoured, sbatch_manner<&SubmitManner::parsable>},
     {"partition", 'p', needed, honoured, sbatch_partition},
@@ -181,7 +187,7 @@ const SbatchOption table_of_sbatch[] = {
     {"tres-per-task", 0, needed, unsupported, nullptr, true},
     {"uid", 0, needed, unsupported},
     {"usage", 0, none, ignored},
-    {"use-min-nodes", 0, none, unsupported},
+    {"use-min-nodes", 0, none, ignored},
     {"verbose", 'v', none, ignored},
     {"version", 'V', none, ignored},
     {"wait", 'W', none, honoured, sbatch_manner<&SubmitManner::wait>},

@@ -7,9 +7,11 @@
 #include <ctime>
 #include <filesystem>
 #include <iterator>
+#include <set>
 #include <utility>
 
 #include "src/client/begin_time.hpp"
+#include "src/client/host_list.hpp"
 
 namespace hansa::client {
 namespace {
@@ -26,6 +28,15 @@ Status read_layout(std::string_view name, const std::string& value, std::optiona
   form.*which = *count;
   give_to_slurm(name, value, form);
   return success();
+}
+
+// With a slash the value is the name of a file, which hosts don't have.
+bool pass_node_names(const std::string& name, const std::string& value, SubmitForm& form) {
+  const bool is_file = value.find('/') != std::string::npos;
+  form.passed_through.erase(name);
+  if (is_file) leave_out("--" + name + "=" + value, form);
+  if (!is_file && !value.empty()) give_to_slurm(name, value, form);
+  return !is_file;
 }
 
 struct SignalName {
@@ -77,6 +88,22 @@ Status sbatch_nodes(const std::string& value, SubmitForm& form) {
   if (!most) return most.error();
   if (*most < *fewest) return usage_error("'" + value + "' ends below its beginning: write the fewest nodes first");
   form.nodes_max = *most;
+  return success();
+}
+
+// A list that can't be read is left to the host's Slurm.
+Status sbatch_node_list(const std::string& value, SubmitForm& form) {
+  form.listed_nodes.clear();
+  const auto names = expand_host_list(pass_node_names("nodelist", value, form) ? value : "");
+  if (!names) return success();
+  std::set<std::string_view> seen;
+  std::copy_if(names->begin(), names->end(), std::back_inserter(form.listed_nodes),
+               [&](const auto& name) { return seen.insert(name).second; });
+  return success();
+}
+
+Status sbatch_exclude(const std::string& value, SubmitForm& form) {
+  pass_node_names("exclude", value, form);
   return success();
 }
 

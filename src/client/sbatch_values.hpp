@@ -11,6 +11,8 @@ namespace hansa::client {
 
 Status sbatch_nodes(const std::string& value, SubmitForm& form);
 Status sbatch_node_info(const std::string& value, SubmitForm& form);  // -B sockets:cores:threads
+Status sbatch_node_list(const std::string& value, SubmitForm& form);
+Status sbatch_exclude(const std::string& value, SubmitForm& form);
 Status sbatch_sockets(const std::string& value, SubmitForm& form);
 Status sbatch_cores(const std::string& value, SubmitForm& form);
 Status sbatch_threads(const std::string& value, SubmitForm& form);

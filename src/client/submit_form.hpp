@@ -34,6 +34,7 @@ struct SubmitManner {
 
 struct SubmitForm {
   std::string name;
+  bool is_named = false;  // by --job-name, whose value counts even when it is empty
   std::optional<std::uint32_t> nodes;
   std::optional<std::uint32_t> nodes_max;
   std::optional<std::uint32_t> tasks;
@@ -60,6 +61,8 @@ struct SubmitForm {
   std::vector<std::string> pools;     // preferred ones: Slurm's partitions
   bool home_pools_only = false;       // at this site they are needed
   bool exclusive = false;
+  bool overcommit = false;                // the tasks of a node share the cores of one
+  std::vector<std::string> listed_nodes;  // of --nodelist, each once
   std::optional<std::uint64_t> time_s;
 
   std::string prefer;

@@ -14,6 +14,7 @@
 #include "src/api/json_common.hpp"
 #include "src/bundle/stream_path.hpp"
 #include "src/client/directives.hpp"
+#include "src/client/host_list.hpp"
 #include "src/client/json_read.hpp"
 #include "src/client/quote_table.hpp"
 #include "src/client/sbatch_options.hpp"
@@ -49,6 +50,9 @@ std::map<std::string, std::string> passed_on(const SubmitForm& form, const NodeS
   words.insert(form.as_typed.begin(), form.as_typed.end());
   words["ntasks"] = std::to_string(shape.tasks);
   if (!form.tasks && !form.tasks_per_node && shape.tasks == shape.nodes) words["ntasks-implied"] = "";
+  if (form.overcommit) words["overcommit"] = "";
+  if (const auto& listed = form.listed_nodes; form.tasks == shape.nodes && shape.nodes < listed.size())
+    words["nodelist"] = compact_host_list({listed.begin(), listed.begin() + shape.nodes});  // as sbatch shortens it
   if (form.tasks_per_gpu) words["ntasks-per-gpu"] = std::to_string(*form.tasks_per_gpu);
   if (form.cpus_per_gpu) words["cpus-per-gpu"] = std::to_string(*form.cpus_per_gpu);
   if (form.cpus_min) words["mincpus"] = std::to_string(*form.cpus_min);
@@ -249,7 +253,7 @@ Result<SubmitForm> gather_form(const Work& work, const std::function<Status(Subm
   if (auto applied = apply_sbatch_variables(work.environment, form); !applied) return applied.error();
   if (auto applied = apply_hansa_lines(directives->hansa, work.source, form); !applied) return applied.error();
   if (auto applied = command_line(form); !applied) return applied.error();
-  if (form.name.empty()) form.name = work.default_name;
+  if (form.name.empty() && !form.is_named) form.name = work.default_name;
   return form;
 }
 

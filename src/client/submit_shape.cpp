@@ -21,12 +21,19 @@ bool is_given(std::optional<std::uint32_t> count) {
   return count.value_or(0) > 0;
 }
 
-// Never more nodes than tasks, as in sbatch.
-std::uint64_t nodes_of(const SubmitForm& form) {
-  if (form.nodes) return is_given(form.tasks) ? std::min(*form.nodes, *form.tasks) : *form.nodes;
+std::uint64_t nodes_by_counts(const SubmitForm& form) {
+  if (form.nodes) return *form.nodes;
   if (form.tasks && is_given(form.tasks_per_node)) return divided_up(*form.tasks, *form.tasks_per_node);
   if (form.gpus && is_given(form.gpus_per_node)) return divided_up(*form.gpus, *form.gpus_per_node);
   return 1;
+}
+
+// All that --nodelist names, as far as --nodes allows. Never more nodes than tasks, as in sbatch.
+std::uint64_t nodes_of(const SubmitForm& form) {
+  std::uint64_t listed = form.listed_nodes.size();
+  if (form.nodes) listed = std::min<std::uint64_t>(listed, form.nodes_max.value_or(*form.nodes));
+  const auto nodes = std::max(nodes_by_counts(form), listed);
+  return is_given(form.tasks) && (form.nodes || listed > 0) ? std::min<std::uint64_t>(nodes, *form.tasks) : nodes;
 }
 
 // One for each thread that -B and its like name.
@@ -71,6 +78,17 @@ Result<std::uint64_t> accelerators_on_node(const SubmitForm& form, std::uint64_t
   return *form.gpus / nodes;
 }
 
+// Whole nodes are chosen with a core for each task all the same.
+bool shares_cores(const SubmitForm& form) {
+  return form.overcommit && !form.exclusive;
+}
+
+// Slurm keeps room for as many as --ntasks-per-node allows, unless the job has only one.
+std::uint64_t tasks_with_cores(const SubmitForm& form, std::uint64_t tasks, std::uint64_t tasks_on_node) {
+  if (shares_cores(form) || tasks == 1) return 1;
+  return std::max<std::uint64_t>(tasks_on_node, form.tasks_per_node.value_or(0));
+}
+
 std::uint64_t cores_on_node(const SubmitForm& form, std::uint64_t tasks, std::uint64_t accelerators) {
   auto cores = tasks * std::max(1u, form.cpus_per_task.value_or(1));
   if (form.cpus_per_gpu && !form.cpus_per_task) cores = std::max(cores, accelerators * *form.cpus_per_gpu);
@@ -87,7 +105,7 @@ Spread spread_of(const SubmitForm& form, const NodeShape& shape) {
   const bool is_open = !form.nodes || form.nodes_max.value_or(0) > shape.nodes;
   const bool counts_tasks = is_given(form.tasks) || (form.gpus && is_given(form.tasks_per_gpu));
   const auto parts = counts_tasks ? shape.tasks : form.gpus.value_or(0);
-  if (!is_open || parts <= shape.nodes || form.pflops) return {};
+  if (!is_open || parts <= shape.nodes || form.pflops || shares_cores(form)) return {};
   return {.parts = static_cast<std::uint32_t>(divided_up(parts, shape.nodes) * shape.nodes),
           .nodes_max = form.nodes ? form.nodes_max.value_or(0) : 0,
           .accelerators = !form.gpus_per_node && !form.gpus_per_socket,
@@ -140,7 +158,7 @@ Result<NodeShape> shape_of(const SubmitForm& form) {
   const auto tasks_on_node = std::max<std::uint64_t>(1, divided_up(tasks, nodes));
   const auto accelerators = accelerators_on_node(form, nodes, tasks_on_node);
   if (!accelerators) return accelerators.error();
-  const auto cores = cores_on_node(form, tasks_on_node, *accelerators);
+  const auto cores = cores_on_node(form, tasks_with_cores(form, tasks, tasks_on_node), *accelerators);
   if (cores > count_max) return usage_error("a job can ask for at most 1000000 cores per node");
   NodeShape shape{.nodes = static_cast<std::uint32_t>(nodes),
                   .cores = static_cast<std::uint32_t>(cores),

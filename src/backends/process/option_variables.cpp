@@ -31,6 +31,16 @@ std::string frequency_of(std::string option) {
   return option;
 }
 
+// "block:cyclic,nopack" for "*:*,NoPack".
+std::string distribution_of(const std::string& option) {
+  std::string text;
+  for (const unsigned char c : option) {
+    if (c == '*') text += text.empty() ? "block" : "cyclic";
+    if (c != '*') text += static_cast<char>(std::tolower(c));
+  }
+  return text;
+}
+
 }  // namespace
 
 void repeat_option(const std::string& option, const PassedOptions& passed, std::map<std::string, std::string>& out) {
@@ -46,7 +56,7 @@ void repeat_options(const PassedOptions& passed, std::map<std::string, std::stri
     out["SLURM_THREADS_PER_CORE"] = "1";
   }
   for (const auto* option :
-       {"cpus-per-gpu", "cpus-per-task", "distribution", "gpu-bind", "gpu-freq", "hint", "mem-bind", "ntasks-per-core",
+       {"cpus-per-gpu", "cpus-per-task", "gpu-bind", "gpu-freq", "hint", "mem-bind", "ntasks-per-core",
         "ntasks-per-gpu", "ntasks-per-node", "ntasks-per-socket", "threads-per-core"})
     repeat_option(option, passed, out);
   for (const auto* option : gpu_options) repeat_option(option, passed, out);
@@ -54,10 +64,14 @@ void repeat_options(const PassedOptions& passed, std::map<std::string, std::stri
   if (passed.has("cpu-freq")) out["SLURM_CPU_FREQ_REQ"] = frequency_of(passed.text("cpu-freq"));
   if (passed.has("mem-bind"))
     out["SLURM_MEM_BIND_VERBOSE"] = mentions(passed.text("mem-bind"), "verbose") ? "verbose" : "quiet";
+  if (mentions(passed.text("mem-bind"), "sort")) out["SLURM_MEM_BIND_SORT"] = "sort";
+  if (passed.has("overcommit")) out["SLURM_OVERCOMMIT"] = "1";
   constexpr std::string_view plane = "plane=";
-  if (const auto distribution = passed.text("distribution"); distribution.starts_with(plane)) {
+  if (const auto distribution = distribution_of(passed.text("distribution")); distribution.starts_with(plane)) {
     out["SLURM_DISTRIBUTION"] = "plane";
     out["SLURM_DIST_PLANESIZE"] = distribution.substr(plane.size());
+  } else if (!distribution.empty()) {
+    out["SLURM_DISTRIBUTION"] = distribution;
   }
 }
 

@@ -70,7 +70,8 @@ static void add_nodes(const StartRun& start, const JobPlace& place, Variables& o
   for (const auto* first : {"SLURM_NODEID", "SLURM_PROCID", "SLURM_LOCALID"}) out[first] = "0";
 }
 
-// Without a number of tasks, Slurm counts as many on a node as its cores have room for.
+// Without a number of tasks, Slurm counts as many on a node as its cores have room for. --ntasks-per-node stands as it
+// is given, also where the job has fewer.
 static void add_tasks(const StartRun& start, const PassedOptions& passed, Variables& out) {
   const auto nodes = start.allocation.nodes.size();
   const auto tasks = passed.count("ntasks") > 0 ? passed.count("ntasks") : nodes;
@@ -78,6 +79,9 @@ static void add_tasks(const StartRun& start, const PassedOptions& passed, Variab
   out["SLURM_NTASKS"] = out["SLURM_NPROCS"] = std::to_string(tasks);
   out["SLURM_TASKS_PER_NODE"] = passed.names_tasks() || passed.has("gpus-per-task") ? slurm_tasks_per_node(tasks, nodes)
                                                                                     : slurm_per_node(room, nodes);
+  const bool is_spread = start.request->resources.spread.parts > 0 && nodes > start.request->resources.nodes;
+  if (const auto each = passed.count("ntasks-per-node"); each * nodes >= tasks && !is_spread)
+    out["SLURM_TASKS_PER_NODE"] = slurm_per_node(each, nodes);
 }
 
 static void add_memory(const StartRun& start, const PassedOptions& passed, Variables& out) {
@@ -104,11 +108,15 @@ Variables variables_unknown_to_slurm(const PassedOptions& passed) {
   return out;
 }
 
-static void add_gpus(const Allocation& allocation, Variables& out) {
+static void add_gpus(const StartRun& start, Variables& out) {
+  const auto& allocation = start.allocation;
   const auto each = allocation.per_node.accelerators;
   if (each == 0 || allocation.nodes.empty()) return;
-  out["SLURM_GPUS"] = std::to_string(each * allocation.nodes.size());
-  out["SLURM_GPUS_ON_NODE"] = out["SLURM_GPUS_PER_NODE"] = std::to_string(each);
+  const auto& request = start.request->resources;
+  const auto asked = request.exclusive && request.per_node.accelerators > 0 ? request.per_node.accelerators : each;
+  out["SLURM_GPUS"] = std::to_string(std::min(asked, each) * allocation.nodes.size());
+  out["SLURM_GPUS_PER_NODE"] = std::to_string(std::min(asked, each));
+  out["SLURM_GPUS_ON_NODE"] = std::to_string(each);
   out["SLURM_JOB_GPUS"] = format_indices(allocation.nodes.front().accelerators);
 }
 
@@ -118,7 +126,7 @@ void add_slurm_variables(const StartRun& start, const JobPayload& payload, const
   const PassedOptions passed(payload.passed_through);
   add_tasks(start, passed, out);
   add_memory(start, passed, out);
-  add_gpus(start.allocation, out);
+  add_gpus(start, out);
   repeat_options(passed, out);
   for (const auto& [name, value] : variables_unknown_to_slurm(passed)) out[name] = value;
 }

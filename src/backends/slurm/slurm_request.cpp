@@ -67,13 +67,17 @@ class ResourceOptions {
     add("mem", memory_mib, "M");
   }
 
-  // Returns the most tasks on one node.
+  // Returns for how many tasks Slurm takes cores on one node.
   std::uint64_t add_tasks() {
-    if (rounded_up(tasks_, nodes_) > cores_) tasks_ = nodes_;
+    const bool shares_cores = passed_.has("overcommit");
+    if (shares_cores) words_.emplace_back("--overcommit");
+    if (!shares_cores && rounded_up(tasks_, nodes_) > cores_) tasks_ = nodes_;
     if (passed_.names_tasks()) add("ntasks", tasks_);
+    const bool counts_one = shares_cores || (tasks_ == 1 && passed_.names_tasks());
     const auto each = std::max<std::uint64_t>(1, passed_.count("cpus-per-task"));
-    const bool is_named = repeat("ntasks-per-node", each, cores_);
+    const bool is_named = repeat("ntasks-per-node", each, counts_one ? UINT64_MAX : cores_);
     if (!is_named) repeat("ntasks-per-gpu", gpus_on_node() * nodes_, tasks_);
+    if (counts_one) return 1;
     return std::max(rounded_up(tasks_, nodes_), is_named ? passed_.count("ntasks-per-node") : 0);
   }
 
@@ -126,9 +130,15 @@ class ResourceOptions {
     return words_.size() > before;
   }
 
+  // Whole nodes come with all of theirs, and steps see those that were asked for.
+  std::uint32_t accelerators_to_ask() const {
+    const bool as_asked = request_.exclusive && !pool_.mixed && request_.per_node.accelerators > 0;
+    return as_asked ? std::min(request_.per_node.accelerators, share_.accelerators) : share_.accelerators;
+  }
+
   // One option for the accelerators and for what the user asked for besides: of two, sbatch heeds the last.
   void add_gres(bool with_accelerators) {
-    auto list = with_accelerators && share_.accelerators > 0 ? gres_of(pool_, share_.accelerators) : "";
+    auto list = with_accelerators && accelerators_to_ask() > 0 ? gres_of(pool_, accelerators_to_ask()) : "";
     std::istringstream items(passed_.text("gres"));
     for (std::string item; std::getline(items, item, ',');) {
       if (slurm::count_accelerators(item) == 0 && !item.empty()) list += (list.empty() ? "" : ",") + item;

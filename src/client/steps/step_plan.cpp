@@ -61,13 +61,22 @@ void keep_devices(const std::vector<std::uint32_t>& kept, std::uint32_t of_job, 
   }
 }
 
-// With --exclusive a job has all of a node's, and its steps those that it asked for. Empty: all.
+// With --exclusive a job has all of a node's, and its steps those that it asked for.
 std::vector<std::uint32_t> gpus_asked_for(std::uint32_t of_job, const StepVariables& job) {
   const auto asked = job.find("SLURM_GPUS_PER_NODE");
   const auto count = asked == job.end() ? 0 : count_of_option(asked->second);
-  std::vector<std::uint32_t> gpus(count < of_job ? count : 0);
+  std::vector<std::uint32_t> gpus(count > 0 ? std::min(count, of_job) : of_job);
   std::iota(gpus.begin(), gpus.end(), 0);
   return gpus;
+}
+
+std::vector<std::uint32_t> gpus_of_task(const StepPlan& plan, std::uint32_t local, std::vector<std::uint32_t> of_step) {
+  if (plan.gpus_per_task > 0) {
+    const auto first = of_step.begin() + std::ptrdiff_t{local} * plan.gpus_per_task;
+    return {first, first + plan.gpus_per_task};
+  }
+  if (plan.tasks_per_gpu > 0 && !of_step.empty()) return {of_step[local / plan.tasks_per_gpu % of_step.size()]};
+  return of_step;
 }
 
 }  // namespace
@@ -101,14 +110,18 @@ Result<StepPlan> plan_step(const Args& args, StepVariables job) {
                 .cores_per_task = std::max(1u, count("cpus-per-task", "SRUN_CPUS_PER_TASK")),
                 .cores_of_job = cores_per_node * static_cast<std::uint32_t>(all_nodes->size()),
                 .gpus_per_task = count("gpus-per-task", "SLURM_GPUS_PER_TASK"),
+                .tasks_per_gpu = count("ntasks-per-gpu", "SLURM_NTASKS_PER_GPU"),
                 .gpus_of_job = count_of_option(job["SLURM_GPUS_ON_NODE"])};
-  if (tasks > tasks_max || (most_on_node * plan.cores_per_task > cores_per_node && !args.has("overcommit")))
+  const bool shares_cores = args.has("overcommit") || job.contains("SLURM_OVERCOMMIT");
+  if (tasks > tasks_max || (most_on_node * plan.cores_per_task > cores_per_node && !shares_cores))
     return refusal("Unable to create step for job " + job["SLURM_JOB_ID"] +
                    ": More processors requested than permitted");
   plan.gpus = std::max({count("gres"), count("gpus-per-node"), count("gpus") / node_count,
                         plan.gpus_per_task * static_cast<std::uint32_t>(most_on_node)});
   if (plan.gpus > plan.gpus_of_job)
     return refusal("Unable to create step for job " + job["SLURM_JOB_ID"] + ": it has fewer accelerators");
+  if (args.last("gpu-bind").value_or(job["SLURM_GPU_BIND"]).ends_with("none"))
+    plan.gpus_per_task = plan.tasks_per_gpu = 0;
   const bool in_turns = args.last("distribution").value_or(job["SLURM_DISTRIBUTION"]).starts_with("cyclic");
   plan.tasks = spread_tasks(static_cast<std::uint32_t>(tasks), node_count, in_turns);
   return plan;
@@ -127,12 +140,7 @@ StepVariables task_variables(const StepPlan& plan, std::size_t task, std::uint64
   job["SLURM_TASKS_PER_NODE"] = job["SLURM_STEP_TASKS_PER_NODE"] = tasks_on_nodes(plan.tasks.size(), plan.nodes.size());
   job["SLURM_STEP_NODELIST"] = compact_host_list(plan.nodes);
   job["SLURM_LAUNCH_NODE_IPADDR"] = job["SLURM_SRUN_COMM_HOST"] = "127.0.0.1";
-  auto own = gpus;
-  if (plan.gpus_per_task > 0) {
-    const auto first = gpus.begin() + std::ptrdiff_t{local} * plan.gpus_per_task;
-    own.assign(first, first + plan.gpus_per_task);
-  }
-  if (own.empty()) own = gpus_asked_for(plan.gpus_of_job, job);
+  const auto own = gpus_of_task(plan, local, gpus.empty() ? gpus_asked_for(plan.gpus_of_job, job) : gpus);
   if (!own.empty()) keep_devices(own, plan.gpus_of_job, job);
   return job;
 }

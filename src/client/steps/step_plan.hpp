@@ -24,6 +24,7 @@ struct StepPlan {
   std::uint32_t cores_per_task = 1;
   std::uint32_t cores_of_job = 1;
   std::uint32_t gpus_per_task = 0;  // 0: each task sees all of its step
+  std::uint32_t tasks_per_gpu = 0;  // likewise
   std::uint32_t gpus = 0;           // of the step, on a node; 0: all of the job
   std::uint32_t gpus_of_job = 0;    // on a node
 };

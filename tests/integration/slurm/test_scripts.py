@@ -30,10 +30,24 @@ REQUESTS = [
     "--hint=multithread --profile=task,energy --cpu-freq=low-high:ondemand",
     "-n2 --hint=memory_bound --profile=all --mem-bind=local -m plane=2",
     "-n64",
+    "-N1 -n1 --ntasks-per-node=4 --array=2-3:50",
+    "-N2 -n4 --ntasks-per-node=3 -m *:*,NoPack --mem-bind=sort",
+    "--nodelist=alpha-c[1-2] --ntasks-per-node=2",
+    "--nodelist=alpha-c[1-2] -n1",
+    "--overcommit -n100 -c2 --job-name=",
+]
+STEPS = [
+    "-p a100 -n1 --gpus-per-node=2 --exclusive",
+    "-p a100 --gres=gpu:1 --exclusive",
+    "-p a100 -n2 --gpus=2 --exclusive",
+    "-p a100 --gpus=2 --ntasks-per-gpu=2",
+    "--overcommit -n4",
 ]
 # DefMemPerCPU of the test cluster is no part of a request.
 PROBE = ("env | grep -E '^SLURM_(ARRAY_TASK|CPU|DIST|GPUS|HINT|JOB_(ACCOUNT|CPUS|NAME|NUM|PART)|MEM|N(NODES|TASKS)|"
-         "PROFILE|TASKS|THREADS)' | grep -vx SLURM_MEM_PER_CPU=100")
+         "OVERCOMMIT|PROFILE|TASKS|THREADS)' | grep -vx SLURM_MEM_PER_CPU=100")
+STEP_PROBE = ("echo $SLURM_GPUS_ON_NODE\n"
+              "srun sh -c 'echo $SLURM_PROCID: $(echo $CUDA_VISIBLE_DEVICES | tr , \" \" | wc -w)' | sort")
 
 
 class Scripts(ClusterTest):
@@ -53,13 +67,19 @@ class Scripts(ClusterTest):
                 self.assertEqual(in_slurm, plain)
                 self.assertEqual(plain - as_process, set())
 
-    def test_steps_of_a_job_with_whole_nodes_see_the_accelerators_that_it_asked_for(self):
+    def test_tasks_of_a_step_see_as_many_accelerators_as_after_plain_sbatch(self):
         self.start_other()
-        self.write("steps.sh", "#!/bin/sh\n#SBATCH -p a100 -n1 --gpus-per-node=2 --exclusive\n"
-                               "echo $SLURM_GPUS_ON_NODE; srun printenv CUDA_VISIBLE_DEVICES\n")
-        self.shell("sbatch -W -o plain-steps steps.sh")
-        self.assertEqual(self.output(self.shell("hansa-sbatch --parsable --sites beta steps.sh")).strip(),
-                         self.shell("cat plain-steps"))
+        for request in STEPS:
+            self.write("steps.sh", f"#!/bin/sh\n#SBATCH {request}\n{STEP_PROBE}\n")
+            jobs = [self.shell(f"hansa-sbatch --parsable --sites {host} steps.sh") for host in ("alpha", "beta")]
+            plain = self.shell("sbatch -Q -W -o plain-steps steps.sh; cat plain-steps")
+            with self.subTest(request):
+                self.assertEqual([self.output(job).strip() for job in jobs], [plain, plain])
+
+    def test_tasks_that_are_bound_to_no_accelerator_see_all_of_their_step(self):
+        self.start_other()
+        self.write("free.sh", f"#!/bin/sh\n#SBATCH -p a100 -n2 --gpus-per-task=1 --gpu-bind=none\n{STEP_PROBE}\n")
+        self.assertEqual(self.output(self.shell("hansa-sbatch --parsable --sites beta free.sh")), "2\n0: 2\n1: 2\n")
 
     def test_each_task_of_an_array_does_its_own_work(self):
         self.write("array.sh", ARRAY)

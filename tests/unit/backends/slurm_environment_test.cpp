@@ -70,11 +70,19 @@ TEST(SlurmVariables, TasksAreLaidOutAsTheyWereAskedFor) {
   const auto found = variables(start_of(3), payload);
   EXPECT_EQ(found.at("SLURM_NTASKS"), "8");
   EXPECT_EQ(found.at("SLURM_NPROCS"), "8");
-  EXPECT_EQ(found.at("SLURM_TASKS_PER_NODE"), "3(x2),2");
+  EXPECT_EQ(found.at("SLURM_TASKS_PER_NODE"), "3(x3)") << "Slurm repeats --ntasks-per-node";
   EXPECT_EQ(found.at("SLURM_NTASKS_PER_NODE"), "3");
   EXPECT_EQ(found.at("SLURM_CPUS_PER_TASK"), "4");
   EXPECT_EQ(found.at("SLURM_MEM_PER_CPU"), "2048");
   EXPECT_FALSE(found.contains("SLURM_MEM_PER_NODE"));
+}
+
+TEST(SlurmVariables, AJobThatWasSpreadOverSmallerNodesIsToldTheTasksThatEachHas) {
+  auto start = start_of(3);
+  start.request.edit().resources.spread.parts = 8;
+  JobPayload payload;
+  payload.passed_through = {{"ntasks", "8"}, {"ntasks-per-node", "8"}};
+  EXPECT_EQ(variables(start, payload).at("SLURM_TASKS_PER_NODE"), "3(x2),2");
 }
 
 TEST(SlurmVariables, WhatWasPassedThroughBadlyIsNotBelieved) {

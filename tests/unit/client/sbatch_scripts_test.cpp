@@ -32,6 +32,12 @@ struct Row {
   const char* meaning;  // somewhere among the resources, as the API has them
 };
 
+TEST(SbatchScript, SaysThatNoHostReadsAFileOfNodes) {
+  const auto form = form_of("#SBATCH -w n1 -w ./hosts -x /etc/hosts");
+  EXPECT_TRUE(form.passed_through.empty());
+  EXPECT_EQ(describe_limited_options(form), "no host applies --nodelist=./hosts, --exclude=/etc/hosts");
+}
+
 TEST(SbatchScript, AsksForNodesAndCores) {
   const Row rows[] = {
       {"#SBATCH -n 4", R"("nodes":1,"cores_per_node":4)"},
@@ -42,6 +48,15 @@ TEST(SbatchScript, AsksForNodesAndCores) {
       {"#SBATCH -N 2-4", R"("nodes":2,"cores_per_node":1)"},
       {"#SBATCH -N 4 -n 2", R"("nodes":2,"cores_per_node":1)"},
       {"#SBATCH -n 8 --ntasks-per-node=4", R"("nodes":2,"cores_per_node":4)"},
+      {"#SBATCH -N 2 -n 4 --ntasks-per-node=3", R"("nodes":2,"cores_per_node":3)"},
+      {"#SBATCH -n 1 --ntasks-per-node=4", R"("nodes":1,"cores_per_node":1)"},
+      {"#SBATCH -w n[1-2],n1,m", R"("nodes":3,"cores_per_node":1)"},
+      {"#SBATCH -w n[1-3] -n 2", R"("nodes":2,"cores_per_node":1)"},
+      {"#SBATCH -w n[1-3] -N 1", R"("nodes":1,"cores_per_node":1)"},
+      {"#SBATCH -w n[1-3] -N 1-4", R"("nodes":3,"cores_per_node":1)"},
+      {"#SBATCH -w n[1-3] -w n1", R"("nodes":1,"cores_per_node":1)"},
+      {"#SBATCH -w n1 -n 8 --ntasks-per-node=4", R"("nodes":2,"cores_per_node":4)"},
+      {"#SBATCH -O -n 100 -c 2", R"("nodes":1,"cores_per_node":2)"},
       {"#SBATCH -N 1 --threads-per-core=2", R"("nodes":1,"cores_per_node":2)"},
       {"#SBATCH -B 2:8", R"("nodes":1,"cores_per_node":16)"},
       {"#SBATCH --exclusive", R"("exclusive":true)"},
