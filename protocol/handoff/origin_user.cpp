@@ -66,6 +66,7 @@ std::size_t Origin::for_tasks(const JobId& array, Deed deed) {
 
 Status Origin::cancel(Now now, const JobId& id, Effects& out) {
   auto* job = find_own(id);
+  if (!job) job = take_from_array(now, id, out);
   if (!job) return not_found(ReasonCode::job_forgotten);
   if (id.task == JobId::no_task && is_array(*job)) {
     const auto tasks = for_tasks(id, [&](Job& task) { (void)cancel(now, task.record.id, out); });

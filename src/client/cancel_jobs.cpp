@@ -1,6 +1,7 @@
 #include "src/client/cancel_jobs.hpp"
 
 #include "src/client/aliases.hpp"
+#include "src/client/job_facts.hpp"
 #include "src/client/job_list.hpp"
 #include "src/client/json_read.hpp"
 
@@ -26,7 +27,7 @@ Result<std::vector<Cancellation>> matching(Daemon& daemon, const std::string& jo
   if (!filter.name.empty()) query += "&name=" + escape(filter.name);
   if (!filter.states.empty()) query += "&state=" + filter.states;
   const auto list =
-      job.empty() ? list_jobs(daemon, {.filters = query, .guests = false}) : list_named(daemon, job, query);
+      job.empty() ? list_jobs(daemon, {.filters = query, .guests = false}) : list_job_or_task(daemon, job, query);
   if (!list) return list.error();
   std::vector<Cancellation> found;
   for (const auto& each : *list) {

@@ -192,6 +192,7 @@ Result<nlohmann::json> list_job_or_task(Daemon& daemon, const std::string& id, c
   if (!array) return array;
   if (array->empty() || text_of(array->front(), "array_waiting").empty()) return nlohmann::json::array();
   array->front()["task"] = std::stoi(id.substr(mark + 1));
+  array->front()["id"] = text_of(array->front(), "id") + id.substr(mark);
   return nlohmann::json::array({array->front()});
 }
 

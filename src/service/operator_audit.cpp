@@ -41,12 +41,13 @@ std::string actor_of(const Caller& caller) {
 
 std::optional<AuditNote> note_of_job(const Caller& caller, const ActOnJob& act, const RunIndex& directory) {
   if (!caller.is_operator) return std::nullopt;
-  const auto id = directory.resolve(act.job);
+  auto id = directory.resolve(act.job);
+  if (!id) id = directory.resolve({.site = act.job.site, .number = act.job.number});  // a task that waits in its array
   const auto placed = id ? directory.find(*id) : std::nullopt;
   if (!placed || placed->request->user == caller.user) return std::nullopt;
   return AuditNote{.act = std::string(to_word(act.act)),
                    .actor = actor_of(caller),
-                   .subject = format_job(act.job.site, *id),
+                   .subject = format_job(act.job.site, {.number = act.job.number, .task = act.job.task}),
                    .text = "a job of " + placed->request->user};
 }
 

@@ -5,6 +5,8 @@ namespace hansa {
 ApiReply JobActions::act(Now now, const Caller& caller, const ActOnJob& call, Effects& out) {
   if (call.job.site != self_) return jobs_.act_elsewhere(call);
   const auto id = jobs_.find(call.job);
+  if (!id && call.act == JobAct::cancel && reason_of(id.error()).code == ReasonCode::task_in_array)
+    return cancel_waiting_task(now, caller, call, out);
   if (!id) return id.error();
   if (auto allowed = may_act(caller, *id); !allowed) return allowed.error();
   if (auto allowed = may_use_account(caller, *id, call.act); !allowed) return allowed.error();
@@ -30,6 +32,16 @@ ApiReply JobActions::act(Now now, const Caller& caller, const ActOnJob& call, Ef
     return success();
   };
   const auto done = status();
+  return done ? ApiReply{ApiAnswer{Acknowledged{}}} : ApiReply{done.error()};
+}
+
+// It is no job of its own yet: its array says whose it is, and in which state.
+ApiReply JobActions::cancel_waiting_task(Now now, const Caller& caller, const ActOnJob& call, Effects& out) {
+  const auto array = jobs_.find({.site = self_, .number = call.job.number});
+  if (!array) return array.error();
+  auto done = may_act(caller, *array);
+  if (done && (call.states.empty() || is_one_of(views_.state_of(*origin_.find(*array)), call.states)))
+    done = origin_.cancel(now, {.store = array->store, .number = array->number, .task = call.job.task}, out);
   return done ? ApiReply{ApiAnswer{Acknowledged{}}} : ApiReply{done.error()};
 }
 

@@ -22,6 +22,7 @@ class JobActions {
   ApiReply act(Now now, const Caller& caller, const ActOnJob& call, Effects& out);
 
  private:
+  ApiReply cancel_waiting_task(Now now, const Caller& caller, const ActOnJob& call, Effects& out);
   Status may_act(const Caller& caller, const JobId& id) const;
   Status may_use_account(const Caller& caller, const JobId& id, JobAct act) const;
   Status update(Now now, const JobId& id, JobChange change, Effects& out);
