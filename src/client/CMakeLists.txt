@@ -2,7 +2,7 @@
 hansa_library(hansa_client LIGHT
   SOURCES args.cpp formats.cpp connections.cpp daemon.cpp response_reader.cpp outgoing_text.cpp problem.cpp directives.cpp other_directives.cpp begin_time.cpp submit_options.cpp sbatch_options.cpp
     sbatch_table.cpp sbatch_values.cpp submit_json.cpp submit_job.cpp job_numbers.cpp checkpoint_text.cpp slurm_format.cpp
-    aliases.cpp alias_sbatch.cpp alias_squeue.cpp squeue_columns.cpp alias_scancel.cpp alias_sinfo.cpp
+    aliases.cpp alias_sbatch.cpp alias_squeue.cpp sinfo_columns.cpp squeue_columns.cpp alias_scancel.cpp alias_sinfo.cpp
     submit_shape.cpp table.cpp text_width.cpp times.cpp job_list.cpp cancel_jobs.cpp submit_files.cpp bundle.cpp results.cpp host_files.cpp host_download.cpp fetch_report.cpp quote_table.cpp verbs.cpp verb_submit.cpp verb_jobs.cpp
     verb_wait.cpp missing_report.cpp patience.cpp verb_acts.cpp verb_logs.cpp verb_fetch.cpp verb_sites.cpp verb_status.cpp verb_why.cpp verb_init.cpp verb_trust.cpp verb_check.cpp
     verb_audit.cpp verb_backup.cpp verb_token.cpp verb_policy.cpp script_paths.cpp submit_folder.cpp

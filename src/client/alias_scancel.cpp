@@ -3,6 +3,7 @@
 #include "src/client/cancel_jobs.hpp"
 #include "src/client/formats.hpp"
 #include "src/client/job_list.hpp"
+#include "src/client/times.hpp"
 
 namespace hansa::client {
 namespace {

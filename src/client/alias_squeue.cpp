@@ -2,6 +2,7 @@
 #include <cctype>
 #include <set>
 
+#include "hansa/types/job.hpp"
 #include "src/client/aliases.hpp"
 #include "src/client/formats.hpp"
 #include "src/client/job_facts.hpp"
@@ -27,6 +28,7 @@ std::vector<std::string> listed(const Args& args, std::string_view name, std::st
 
 struct Wanted {
   std::set<std::string> users, names, pools, states, sites;
+  std::set<std::string> accounts, qualities;  // of service; both in capitals, since Slurm takes any case
   std::vector<std::string> jobs;
   bool ended_too = false;
   bool follows_jobs = false;  // a tool looks for its jobs in the cluster and partition that it named, wherever they run
@@ -42,8 +44,12 @@ struct Wanted {
     const auto asked = list_of(object_of(job, "request"), "pools");
     const bool asked_for_pool =
         follows_jobs && std::any_of(asked.begin(), asked.end(), [&](const auto& pool) { return in(pools, pool); });
-    return in(users, text_of(job, "user")) && in(names, text_of(job, "name")) &&
-           (asked_for_pool || in(pools, pool_of(job))) && in(states, text_of(job, "state"));
+    const auto has = [&](const std::set<std::string>& set, const char* fact) {
+      return set.empty() || (!job_fact(fact, job).empty() && set.contains(in_capitals(job_fact(fact, job))));
+    };
+    return has(accounts, "Account") && has(qualities, "QOS") && in(users, text_of(job, "user")) &&
+           in(names, text_of(job, "name")) && (asked_for_pool || in(pools, pool_of(job))) &&
+           in(states, text_of(job, "state"));
   }
 };
 
@@ -53,6 +59,8 @@ Result<Wanted> wanted_of(const Args& args) {
   if (args.has("me")) wanted.users = {user_name()};
   for (const auto& name : listed(args, "name", "")) wanted.names.insert(name);
   for (const auto& pool : listed(args, "partition", "")) wanted.pools.insert(pool);
+  for (const auto& account : listed(args, "account", "")) wanted.accounts.insert(in_capitals(account));
+  for (const auto& quality : listed(args, "qos", "")) wanted.qualities.insert(in_capitals(quality));
   for (const auto& site : listed(args, "clusters", "")) wanted.sites.insert(site);
   if (wanted.sites.contains("all")) wanted.sites.clear();
   wanted.jobs = listed(args, "job", "jobs");
@@ -103,31 +111,40 @@ Result<std::vector<nlohmann::json>> find_jobs(Daemon& daemon, const Wanted& want
   return jobs;
 }
 
-// Numbers by their value: 9 comes before 10.
-bool comes_before(const std::string& a, const std::string& b) {
-  const auto number = [](const std::string& text) {
-    return !text.empty() && text.size() < 18 && text.find_first_not_of("0123456789") == std::string::npos;
-  };
-  return number(a) && number(b) ? std::stoull(a) < std::stoull(b) : a < b;
-}
-
-void sort_jobs(std::vector<nlohmann::json>& jobs, const std::vector<std::string>& keys) {
-  for (auto key = keys.rbegin(); key != keys.rend(); ++key) {
-    const bool down = key->starts_with('-');
-    const char letter = key->back();
-    std::stable_sort(jobs.begin(), jobs.end(), [&](const auto& a, const auto& b) {
-      return down ? comes_before(squeue_value(letter, b), squeue_value(letter, a))
-                  : comes_before(squeue_value(letter, a), squeue_value(letter, b));
-    });
-  }
-}
-
 Result<LineFormat> format_of(const Args& args) {
   if (const auto format = args.last("format")) return parse_format(*format);
-  if (const auto format = args.last("Format")) return parse_long_format(*format, squeue_names());
+  if (const auto format = args.last("Format")) return parse_squeue_fields(*format);
   if (args.has("start")) return parse_format("%.18i %.9P %.8j %.8u %.2t %.19S %.6D %20Y %R");
   if (args.has("long")) return parse_format("%.18i %.9P %.8j %.8u %.8T %.10M %.9l %.6D %R");
   return parse_format("%.18i %.9P %.8j %.8u %.2t %.10M %.6D %R");
+}
+
+void print_job(const Context& context, const Args& args, const LineFormat& format, nlohmann::json job) {
+  const bool converts = !args.has("noconvert");
+  const auto value = context.has_slurms_name ? strict_squeue_value : squeue_value;
+  const auto print_line = [&] {
+    print(format_line(format, [&](char letter) { return value(letter, job, converts); }));
+  };
+  const bool by_task = args.has("array") && text_of(job, "task").empty() && !text_of(job, "array_waiting").empty();
+  const auto waiting = by_task ? parse_array(text_of(job, "array_waiting")) : Result<ArraySpec>(ArraySpec{});
+  if (!waiting || waiting->empty()) return print_line();
+  for (const auto task : waiting->tasks) {
+    job["task"] = task;
+    print_line();
+  }
+}
+
+Status print_queue(Context& context, const Args& args, const Wanted& wanted, const LineFormat& format) {
+  auto jobs = find_jobs(context.daemon, wanted);
+  if (!jobs) return jobs.error();
+  if (args.has("json")) return print(nlohmann::json{{"jobs", *jobs}}.dump() + "\n"), success();
+  const auto order = sorted_lines(jobs->size(), args.last("sort").value_or(context.has_slurms_name ? "P,t" : ""),
+                                  [&](std::size_t line, char letter) { return squeue_value(letter, (*jobs)[line]); });
+  if (context.has_slurms_name && args.has("clusters") && !args.has("noheader"))
+    print("CLUSTER: " + *args.last("clusters") + "\n");
+  if (!args.has("noheader")) print(format_header(format, squeue_names()));
+  for (const auto line : order) print_job(context, args, format, std::move((*jobs)[line]));
+  return success();
 }
 
 }  // namespace
@@ -140,23 +157,10 @@ Outcome alias_squeue(Context& context, const Args& args) {
   if (!wanted) return wanted.error();
   wanted->follows_jobs = context.has_slurms_name;
   if (args.has("start")) wanted->states = {"PENDING"};
-  for (const auto* other : {"account", "licenses", "nodelist", "qos", "reservation"}) {
+  for (const auto* other : {"licenses", "nodelist", "reservation"}) {
     if (args.has(other)) complain("--" + std::string(other) + " has no effect: jobs have none across sites");
   }
-  auto jobs = find_jobs(context.daemon, *wanted);
-  if (!jobs) return jobs.error();
-  if (args.has("json")) return print(nlohmann::json{{"jobs", *jobs}}.dump() + "\n"), 0;
-  sort_jobs(*jobs, split(args.last("sort").value_or(""), ','));
-  if (context.has_slurms_name && args.has("clusters") && !args.has("noheader"))
-    print("CLUSTER: " + *args.last("clusters") + "\n");
-  if (!args.has("noheader")) print(format_header(*format, squeue_names()));
-  const bool converts = !args.has("noconvert");
-  for (const auto& job : *jobs) {
-    print(format_line(*format, [&](char letter) {
-      return context.has_slurms_name ? strict_squeue_value(letter, job, converts) : squeue_value(letter, job, converts);
-    }));
-  }
-  return 0;
+  return iterate(args, [&] { return print_queue(context, args, *wanted, *format); });
 }
 
 }  // namespace hansa::client

@@ -2,6 +2,9 @@
 
 #include <algorithm>
 #include <cctype>
+#include <chrono>
+#include <cstdio>
+#include <thread>
 
 #include "src/client/formats.hpp"
 
@@ -9,17 +12,19 @@ namespace hansa::client {
 namespace {
 
 constexpr Option alias_help{"help", 0, "", "print this help"};
+constexpr Option iterate_option{"iterate", 'i', "SECONDS", "print it again and again, with this pause"};
 
 const Option squeue_options[] = {
-    {"account", 'A', "LIST", "no effect: jobs have no account across sites"},
+    {"account", 'A', "LIST", "only jobs with these accounts"},
     {"all", 'a', "", "no effect"},
-    {"array", 'r', "", "no effect: each placed task always has its own line"},
+    {"array", 'r', "", "one line for each task, also of those that wait in their array"},
     {"array-unique", 0, "", "no effect"},
     {"clusters", 'M', "LIST", "only jobs that are at these sites"},
     {"federation", 0, "", "no effect"},
     {"format", 'o', "FORMAT", "columns as in '%.18i %.9P %j %T %R'"},
     {"Format", 'O', "LIST", "columns by name: JobID:12,Name,State"},
     {"hide", 0, "", "no effect"},
+    iterate_option,
     {"job", 'j', "LIST", "only these jobs"},
     {"jobs", 0, "LIST", "the same as --job"},
     {"json", 0, "", "print the daemon's answer in JSON"},
@@ -31,9 +36,10 @@ const Option squeue_options[] = {
     {"noconvert", 0, "", "print memory in MiB"},
     {"nodelist", 'w', "LIST", "no effect"},
     {"noheader", 'h', "", "print no header"},
+    {"only-job-state", 0, "", "no effect"},
     {"partition", 'p', "LIST", "only jobs in these pools"},
     {"priority", 'P', "", "no effect"},
-    {"qos", 'q', "LIST", "no effect"},
+    {"qos", 'q', "LIST", "only jobs with these qualities of service"},
     {"reservation", 'R', "NAME", "no effect"},
     {"sibling", 0, "", "no effect"},
     {"sort", 'S', "LIST", "sort by these letters of the format; '-' before a letter reverses its order"},
@@ -71,18 +77,24 @@ const Option scancel_options[] = {
 const Option sinfo_options[] = {
     {"all", 'a', "", "no effect"},
     {"clusters", 'M', "LIST", "only these sites"},
+    {"dead", 'd', "", "only nodes of sites that do not answer"},
     {"exact", 'e', "", "no effect"},
     {"federation", 0, "", "no effect"},
     {"Format", 'O', "LIST", "columns by name: Partition,Nodes,StateLong"},
     {"format", 'o', "FORMAT", "columns as in '%9P %.5a %.6D %t %N'"},
+    {"future", 'F', "", "no effect"},
+    iterate_option,
     {"json", 0, "", "print the daemon's answer in JSON"},
     {"hide", 0, "", "no effect"},
+    {"list-reasons", 'R', "", "only nodes that are down or drained, with the reason"},
     {"local", 0, "", "no effect"},
     {"long", 'l', "", "more columns"},
     {"noconvert", 0, "", "no effect"},
     {"Node", 'N', "", "put the nodes in the first column"},
     {"noheader", 'h', "", "print no header"},
     {"partition", 'p', "LIST", "only these pools"},
+    {"responding", 'r', "", "only nodes of sites that answer"},
+    {"sort", 'S', "LIST", "sort by these letters of the format; '-' before a letter reverses its order"},
     {"states", 't', "LIST", "only nodes in these states: idle,mix"},
     {"state", 0, "LIST", "the same as --states"},
     {"summarize", 's', "", "one line for each pool"},
@@ -306,6 +318,18 @@ Result<std::string> full_states(std::string_view list) {
     states.append(states.empty() ? "" : ",").append(state);
   }
   return states.empty() ? Result<std::string>(no_state(list)) : states;
+}
+
+Outcome iterate(const Args& args, const std::function<Status()>& print_once) {
+  const auto pause_s = parse_count(args.last("iterate").value_or("0"));
+  if (!pause_s) return usage_error("--iterate: " + pause_s.error().text);
+  while (true) {
+    if (auto printed = print_once(); !printed) return printed.error();
+    if (*pause_s == 0) return 0;
+    print("\n");
+    if (std::fflush(stdout) != 0) return 1;
+    std::this_thread::sleep_for(std::chrono::seconds(*pause_s));
+  }
 }
 
 Error no_state(std::string_view word) {

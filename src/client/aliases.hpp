@@ -4,6 +4,7 @@
 // 1 for every error. The link may also have Slurm's plain name. docs/sbatch.md says what differs.
 #pragma once
 
+#include <functional>
 #include <span>
 #include <string>
 #include <string_view>
@@ -26,6 +27,9 @@ std::string_view full_state(std::string_view word);
 // "pd,RUNNING" as "PENDING,RUNNING".
 Result<std::string> full_states(std::string_view list);
 Error no_state(std::string_view word);
+
+// Once, or with --iterate until the command is interrupted.
+Outcome iterate(const Args& args, const std::function<Status()>& print_once);
 
 Outcome alias_sbatch(Context&, const Args&);
 Outcome alias_squeue(Context&, const Args&);

@@ -1,6 +1,7 @@
 #include "src/client/slurm_format.hpp"
 
 #include <algorithm>
+#include <numeric>
 #include <utility>
 
 #include "src/client/formats.hpp"
@@ -35,6 +36,14 @@ std::string in_lower_case(std::string_view text) {
   return result;
 }
 
+// Numbers by their value: 9 comes before 10.
+bool comes_before(const std::string& a, const std::string& b) {
+  const auto number = [](const std::string& text) {
+    return !text.empty() && text.size() < 18 && text.find_first_not_of("0123456789") == std::string::npos;
+  };
+  return number(a) && number(b) ? std::stoull(a) < std::stoull(b) : a < b;
+}
+
 }  // namespace
 
 Result<LineFormat> parse_format(std::string_view text) {
@@ -44,6 +53,11 @@ Result<LineFormat> parse_format(std::string_view text) {
     format.behind += text.substr(0, percent);
     if (percent == std::string_view::npos) break;
     text.remove_prefix(percent + 1);
+    if (text.starts_with('%')) {
+      format.behind += '%';
+      text.remove_prefix(1);
+      continue;
+    }
     FormatField field{.before = std::exchange(format.behind, {})};
     field.right = text.starts_with('.');
     if (field.right) text.remove_prefix(1);
@@ -56,7 +70,8 @@ Result<LineFormat> parse_format(std::string_view text) {
   return format;
 }
 
-Result<LineFormat> parse_long_format(std::string_view text, std::span<const FormatName> names) {
+Result<LineFormat> parse_long_format(std::string_view text, std::span<const FormatName> names,
+                                     std::string_view others) {
   constexpr std::size_t width_usual = 20;
   LineFormat format;
   for (const auto& item : split(text, ',')) {
@@ -70,8 +85,13 @@ Result<LineFormat> parse_long_format(std::string_view text, std::span<const Form
     field.before = std::exchange(format.behind, std::string(width));  // what is left stands behind the field
     const auto name = in_lower_case(item.substr(0, colon));
     const auto known = std::find_if(names.begin(), names.end(), [&](const auto& n) { return n.long_name == name; });
-    if (known == names.end()) return usage_error("--Format has no field '" + item.substr(0, colon) + "'");
-    field.letter = known->letter;
+    if (known != names.end()) {
+      field.letter = known->letter;
+    } else if (name.find(' ') == std::string::npos && others.find(" " + name + " ") != std::string_view::npos) {
+      field.header = in_capitals(name);
+    } else {
+      return usage_error("--Format has no field '" + item.substr(0, colon) + "'");
+    }
     format.fields.push_back(std::move(field));
   }
   return format;
@@ -84,10 +104,29 @@ std::string format_line(const LineFormat& format, const std::function<std::strin
 }
 
 std::string format_header(const LineFormat& format, std::span<const FormatName> names) {
-  return format_line(format, [&](char letter) -> std::string {
-    const auto known = std::find_if(names.begin(), names.end(), [&](const auto& n) { return n.letter == letter; });
-    return known == names.end() ? "N/A" : std::string(known->header);
-  });
+  std::string line;
+  for (const auto& field : format.fields) {
+    const auto known =
+        std::find_if(names.begin(), names.end(), [&](const auto& n) { return n.letter == field.letter; });
+    const auto header = known != names.end() ? std::string(known->header) : field.header;
+    line += field.before + fitted(header.empty() ? "N/A" : header, field);
+  }
+  return line + format.behind + "\n";
+}
+
+std::vector<std::size_t> sorted_lines(std::size_t count, std::string_view letters,
+                                      const std::function<std::string(std::size_t line, char letter)>& value_of) {
+  std::vector<std::size_t> order(count);
+  std::iota(order.begin(), order.end(), 0);
+  const auto keys = split(letters, ',');
+  std::vector<std::string> values(keys.empty() ? 0 : count);
+  for (auto key = keys.rbegin(); key != keys.rend(); ++key) {
+    for (std::size_t line = 0; line < count; ++line) values[line] = value_of(line, key->back());
+    std::stable_sort(order.begin(), order.end(), [&, down = key->starts_with('-')](auto a, auto b) {
+      return down ? comes_before(values[b], values[a]) : comes_before(values[a], values[b]);
+    });
+  }
+  return order;
 }
 
 }  // namespace hansa::client

@@ -74,7 +74,22 @@ constexpr FormatName names[] = {
     {'<', "STDERR", "stderr"},
     {'@', "CLUSTER", "cluster"},
     {'#', "EXIT_CODE", "exit_code"},
+    {'^', "RESTART_COUNT", "restartcnt"},
+    {'~', "ELIGIBLE_TIME", "eligibletime"},
+    {'b', "TRES_PER_NODE", "gres"},
+    {'!', "TRES_ALLOC", "tres"},
+    {'h', "OVER_SUBSCRIBE", "shared"},
 };
+
+// The rest of those in squeue(1), of which Hansa keeps no record.
+constexpr std::string_view other_names =
+    " accruetime admin_comment allocnodes allocsid associd batchflag boardspernode burstbuffer burstbufferstate "
+    "clusterfeature container containerid cpufreq cpus-per-task cpus-per-tres cpuspertask cronjob deadline delayboot "
+    "derivedec hetjobid hetjobidset hetjoboffset lastschedeval maxcpus maxnodes mcslabel mem-per-tres mintime network "
+    "nodes ntperboard ntpercore ntpernode ntpersocket numtasks origin originraw pendingtime preempttime prefer profile "
+    "reboot reqswitch requeue resizetime resvport selectjobinfo siblingsactive siblingsactiveraw siblingsviable "
+    "siblingsviableraw sperboard stdin system_comment tres-bind tres-freq tres-per-job tres-per-socket tres-per-task "
+    "wait4switch ";
 
 constexpr std::string_view not_here = "N/A";
 
@@ -170,12 +185,19 @@ std::string end_of(const nlohmann::json& job) {
 
 std::string submitted_with(char letter, const nlohmann::json& job) {
   constexpr std::pair<char, const char*> facts[] = {
-      {'a', "Account"},   {'q', "QOS"},    {'k', "Comment"}, {'o', "Command"}, {'Z', "WorkDir"}, {'E', "Dependency"},
-      {'!', "AllocTRES"}, {'>', "StdOut"}, {'<', "StdErr"},  {'@', "Cluster"}, {'#', "ExitCode"}};
+      {'a', "Account"},    {'q', "QOS"},       {'k', "Comment"}, {'o', "Command"}, {'Z', "WorkDir"},
+      {'E', "Dependency"}, {'!', "AllocTRES"}, {'>', "StdOut"},  {'<', "StdErr"},  {'@', "Cluster"},
+      {'#', "ExitCode"},   {'^', "Restarts"},  {'~', "Eligible"}};
   const auto* known =
       std::find_if(std::begin(facts), std::end(facts), [&](const auto& fact) { return fact.first == letter; });
   const auto text = known == std::end(facts) ? "" : job_fact(known->second, job);
   return text.empty() ? std::string(not_here) : text;
+}
+
+// "7", or of what waits in an array "8-20%4".
+std::string tasks_in_line(const nlohmann::json& job) {
+  const auto tasks = text_of(job, text_of(job, "task").empty() ? "array_waiting" : "task");
+  return tasks.empty() ? std::string(not_here) : tasks;
 }
 
 std::string start_of(const nlohmann::json& job) {
@@ -188,6 +210,10 @@ std::span<const FormatName> squeue_names() {
   return names;
 }
 
+Result<LineFormat> parse_squeue_fields(std::string_view list) {
+  return parse_long_format(list, names, other_names);
+}
+
 std::string squeue_value(char letter, const nlohmann::json& job, bool converts) {
   const auto limit = number_of(job, "time_limit_s");
   switch (letter) {
@@ -198,7 +224,7 @@ std::string squeue_value(char letter, const nlohmann::json& job, bool converts) 
     case 'F':
       return slurm_array_job_id(job);
     case 'K':
-      return text_of(job, "task").empty() ? std::string(not_here) : text_of(job, "task");
+      return tasks_in_line(job);
     case 'P':
       return pool_of(job);
     case 'j':

@@ -10,6 +10,7 @@
 namespace hansa::client {
 
 std::span<const FormatName> squeue_names();
+Result<LineFormat> parse_squeue_fields(std::string_view list);  // of --Format
 
 // "N/A" for a letter that has no meaning here. Memory as "2G", or with `converts` false as "2048M".
 std::string squeue_value(char letter, const nlohmann::json& job, bool converts = true);

@@ -99,6 +99,26 @@ class Commands(AtHome):
         self.assertIn("Nodes=home-cpu-[0-1],away-cpu-[0-1]", self.me.shell("scontrol show partition cpu"))
         self.assertIn("Gres=gpu:a100:4", self.me.shell("scontrol show node away-gpu-0"))
 
+    def test_scancel_takes_single_tasks_out_of_an_array_that_waits(self):
+        job = self.me.sbatch("echo $SLURM_ARRAY_TASK_ID >> ran", "-H -a 1-6%1 --sites home")
+        self.me.shell(f"scancel {job}_2 '{job}_[4-5]'; scancel -t R {job}_1; scancel -t PD {job}_6")
+        self.assertEqual(self.me.shell(f"squeue -h -j {job} -o %K"), "1,3%1")
+        self.me.run(f"scontrol release {job}; hansa wait {job}")
+        self.assertEqual(self.me.read("ran").split(), ["1", "3"])
+        self.assertEqual(self.me.shell(f"sacct -nPX -j {job}_4 -o State").split()[0], "CANCELLED")
+
+    def test_squeue_chooses_by_account_and_sorts_by_partition(self):
+        jobs = [self.me.sbatch("true", f"-H {words}") for words in ("-p gpu -A Lab -q high", "-p cpu -A lab", "-A b")]
+        self.addCleanup(self.me.shell, "scancel " + " ".join(jobs))
+        self.assertEqual(self.me.shell("squeue -h -A lab -o %i").split(), [jobs[1], jobs[0]])
+        self.assertEqual(self.me.shell("squeue -h -q high,low -o %i"), jobs[0])
+        self.assertEqual(self.me.run("squeue -h -A b -o %i -i 1 | head -3").stdout.split(), [jobs[2]] * 2)
+
+    def test_sinfo_has_one_line_for_nodes_that_its_format_cannot_tell_apart(self):
+        self.assertEqual(self.me.shell("sinfo -h -o '%P %D'").splitlines(), ["cpu 4", "gpu 2"])
+        self.assertRegex(self.me.shell("sinfo -h -o %C"), r"^\d+/\d+/0/24$")
+        self.assertIn("'idel' is not a node state", self.me.run("sinfo -t idel").stderr)
+
     def test_mail_comes_from_home_once_for_an_array(self):
         self.me.sbatch("true", "-W --mail-type=fail")
         self.me.sbatch("true", "-W --mail-type=all --mail-user=-oops")

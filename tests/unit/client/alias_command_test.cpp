@@ -128,6 +128,28 @@ TEST_F(Alias, SqueueShowsTheJobsThatThereAre) {
   EXPECT_NE(alias("squeue", {"-h", "-M", "all"}).out, "");
 }
 
+TEST_F(Alias, SqueueShowsTheTasksThatWaitInAnArrayTogetherOrOneByOne) {
+  alias("sbatch", {"-a", "1-3,7%2", "--wrap=x"});
+  EXPECT_EQ(alias("squeue", {"-h", "-o", "%i %K"}).out, "1042_[1-3,7%2] 1-3,7%2\n");
+  EXPECT_EQ(alias("squeue", {"-h", "-r", "-o", "%i %K"}).out, "1042_1 1\n1042_2 2\n1042_3 3\n1042_7 7\n");
+}
+
+TEST_F(Alias, EveryFieldOfSlurmKeepsItsColumn) {
+  alias("sbatch", {"--wrap=x"});
+  EXPECT_EQ(alias("squeue", {"-O", "JobID:6,NumTasks:9,RestartCnt:2"}).out, "JOBID NUMTASKS RE\n1042  N/A      0 \n");
+  EXPECT_EQ(alias("squeue", {"-h", "-o", "%i%%%t"}).out, "1042%PD\n");
+  EXPECT_EQ(alias("sinfo", {"-s", "-M", "taihu", "-O", "NodeAI:11,GresUsed:8"}).out,
+            "NODES(A/I) GRESUSED\n1/1        N/A     \n");
+  EXPECT_EQ(alias("squeue", {"-O", "NumTask"}).code, 1);
+}
+
+TEST_F(Alias, SinfoSortsAndChoosesNodesByWhetherTheyAnswer) {
+  EXPECT_EQ(alias("sinfo", {"-h", "-r", "-S", "V,-t", "-o", "%V %t"}).out,
+            "taihu idle\ntaihu alloc\nwujiang mix\nwujiang idle\n");
+  EXPECT_EQ(alias("sinfo", {"-h", "--dead"}).out, "");
+  EXPECT_EQ(alias("sinfo", {"-R"}).out, "REASON               USER      TIMESTAMP           NODELIST\n");
+}
+
 TEST_F(Alias, ScancelOfAnEndedJobIsNoError) {
   alias("sbatch", {"--wrap=x"});
   EXPECT_EQ(alias("scancel", {"1042"}).code, 0);
