@@ -1,6 +1,7 @@
 #include "src/backends/slurm/slurm_request.hpp"
 
 #include <algorithm>
+#include <cctype>
 #include <sstream>
 
 #include "src/backends/slurm/slurm_text.hpp"
@@ -107,25 +108,38 @@ class ResourceOptions {
   // Slurm's options for GPUs mean no other kind of accelerator.
   std::uint64_t gpus_on_node() const { return pool_.gres.starts_with("gpu") ? share_.accelerators : 0; }
 
+  // "--gpus=a100" asks for one.
+  bool names_model_alone(const std::string& option) const {
+    const auto value = passed_.text(option);
+    return value.find(':') == std::string::npos && value.find_first_not_of("0123456789") != std::string::npos;
+  }
+
   // For the whole job.
   std::uint64_t gpus_asked_by(const std::string& option) const {
-    const auto count = passed_.count(option);
+    const auto count = names_model_alone(option) ? 1 : passed_.count(option);
     if (option == "gpus-per-task") return count * tasks_;
     if (option == "gpus-per-socket") return count * passed_.count("sockets-per-node") * nodes_;
     return option == "gpus" ? count : count * nodes_;
+  }
+
+  // Slurm would read a model alone that begins with a digit ("910b") as a count.
+  std::string gpu_value(const std::string& option, const std::string& model) const {
+    const bool is_alone = names_model_alone(option);
+    if (is_alone && !model.empty() && std::isalpha(static_cast<unsigned char>(model.front())) != 0) return model;
+    return (model.empty() ? "" : model + ":") + std::to_string(is_alone ? 1 : passed_.count(option));
   }
 
   // Whether the user's own options ask for the run's accelerators. The model is spelled as this Slurm has it.
   bool add_gpus() {
     const auto colon = pool_.gres.find(':');
     const bool needs_model = colon != std::string::npos && (pool_.mixed || !request_.models.empty());
-    const auto model = needs_model ? pool_.gres.substr(colon + 1) + ":" : "";
+    const auto model = needs_model ? pool_.gres.substr(colon + 1) : "";
     const auto before = words_.size();
     for (const std::string option : gpu_options) {
       const auto asked = gpus_asked_by(option), given = gpus_on_node() * nodes_;
       if (asked == 0 || asked > given || (asked + nodes_ <= given && !request_.exclusive)) continue;
       if (option == "gpus-per-task" && !passed_.names_tasks()) add("ntasks", tasks_);
-      words_.push_back("--" + option + "=" + model + std::to_string(passed_.count(option)));
+      words_.push_back("--" + option + "=" + gpu_value(option, model));
     }
     return words_.size() > before;
   }

@@ -26,6 +26,7 @@ REQUESTS = [
     "-p a100 --gpus-per-task=1 -n3",
     "-p a100 --gpus=2 --ntasks-per-gpu=2",
     "-p a100 --gpus=16",
+    "-p a100 --gpus=a100",
     "-p a100 -N2 --gpus-per-node=2 --gpus-per-task=1",
     "--hint=multithread --profile=task,energy --cpu-freq=low-high:ondemand",
     "-n2 --hint=memory_bound --profile=all --mem-bind=local -m plane=2",
@@ -41,6 +42,7 @@ STEPS = [
     "-p a100 --gres=gpu:1 --exclusive",
     "-p a100 -n2 --gpus=2 --exclusive",
     "-p a100 --gpus=2 --ntasks-per-gpu=2",
+    "-p a100 --gpus=16",
     "--overcommit -n4",
 ]
 # DefMemPerCPU of the test cluster is no part of a request.
