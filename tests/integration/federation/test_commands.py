@@ -107,6 +107,14 @@ class Commands(AtHome):
         self.assertEqual(self.me.read("ran").split(), ["1", "3"])
         self.assertEqual(self.me.shell(f"sacct -nPX -j {job}_4 -o State").split()[0], "CANCELLED")
 
+    @needs_root
+    def test_the_audit_log_names_a_waiting_task_that_an_operator_cancelled(self):
+        job = self.me.sbatch("true", "-H -a 1-2")
+        self.addCleanup(self.me.shell, f"scancel {job}")
+        self.home.hansa("cancel", f"{job}_2")
+        files = Path(self.home.folder) / "audit"
+        wait_until(lambda: any(f'"home-{job}_2"' in file.read_text() for file in files.iterdir()), "it is in the log")
+
     def test_squeue_chooses_by_account_and_sorts_by_partition(self):
         jobs = [self.me.sbatch("true", f"-H {words}") for words in ("-p gpu -A Lab -q high", "-p cpu -A lab", "-A b")]
         self.addCleanup(self.me.shell, "scancel " + " ".join(jobs))
