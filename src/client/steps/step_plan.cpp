@@ -120,7 +120,8 @@ Result<StepPlan> plan_step(const Args& args, StepVariables job) {
                         plan.gpus_per_task * static_cast<std::uint32_t>(most_on_node)});
   if (plan.gpus > plan.gpus_of_job)
     return refusal("Unable to create step for job " + job["SLURM_JOB_ID"] + ": it has fewer accelerators");
-  if (args.last("gpu-bind").value_or(job["SLURM_GPU_BIND"]).ends_with("none"))
+  const auto binding = args.last("gpu-bind").value_or(job["SLURM_GPU_BIND"]);
+  if (binding.ends_with("none") || binding.ends_with("closest"))  // no device is known to be nearer than another
     plan.gpus_per_task = plan.tasks_per_gpu = 0;
   const bool in_turns = args.last("distribution").value_or(job["SLURM_DISTRIBUTION"]).starts_with("cyclic");
   plan.tasks = spread_tasks(static_cast<std::uint32_t>(tasks), node_count, in_turns);

@@ -43,6 +43,7 @@ STEPS = [
     "-p a100 -n2 --gpus=2 --exclusive",
     "-p a100 --gpus=2 --ntasks-per-gpu=2",
     "-p a100 --gpus=16",
+    "-p a100 -n2 --gpus-per-task=1 --gpu-bind=closest",
     "--overcommit -n4",
 ]
 # DefMemPerCPU of the test cluster is no part of a request.
