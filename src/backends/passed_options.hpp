@@ -28,6 +28,8 @@ class PassedOptions {
 
   // Clients send "ntasks" with every job, also when its user gave no number of tasks.
   bool names_tasks() const { return !has("ntasks-implied"); }
+  // Likewise "cpus-per-task", where it follows from --cpus-per-gpu and --gpus-per-task.
+  bool names_cores_of_task() const { return !has("cpus-per-task-implied"); }
 
  private:
   const std::map<std::string, std::string>& options_;

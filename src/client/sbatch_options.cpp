@@ -88,7 +88,9 @@ class OptionReader {
       flags_ = "-" + word.substr(2);
     } else {
       taken.has_value = true;
-      taken.value = word.substr(word[2] == '=' ? 3 : 2);
+      // To sbatch the "=" of "-J=x" is part of the value. It stays where sbatch would accept that.
+      const bool is_free_text = word[1] == 'J' || word[1] == 'o' || word[1] == 'e';
+      taken.value = word.substr(word[2] == '=' && !is_free_text ? 3 : 2);
     }
     return taken;
   }

@@ -59,6 +59,10 @@ std::map<std::string, std::string> passed_on(const SubmitForm& form, const NodeS
   if (form.memory_bytes_per_gpu) words["mem-per-gpu"] = std::to_string(*form.memory_bytes_per_gpu >> 20) + "M";
   if (form.tasks_per_node) words["ntasks-per-node"] = std::to_string(*form.tasks_per_node);
   if (form.cpus_per_task) words["cpus-per-task"] = std::to_string(*form.cpus_per_task);
+  if (!form.cpus_per_task && form.cpus_per_gpu && form.gpus_per_task) {
+    words["cpus-per-task"] = std::to_string(std::uint64_t{*form.cpus_per_gpu} * *form.gpus_per_task);
+    words["cpus-per-task-implied"] = "";
+  }
   if (form.memory_bytes_per_cpu) words["mem-per-cpu"] = std::to_string(*form.memory_bytes_per_cpu >> 20) + "M";
   return words;
 }

@@ -55,10 +55,10 @@ void repeat_options(const PassedOptions& passed, std::map<std::string, std::stri
   } else if (!hint.empty()) {
     out["SLURM_THREADS_PER_CORE"] = "1";
   }
-  for (const auto* option :
-       {"cpus-per-gpu", "cpus-per-task", "gpu-bind", "gpu-freq", "hint", "mem-bind", "ntasks-per-core",
-        "ntasks-per-gpu", "ntasks-per-node", "ntasks-per-socket", "threads-per-core"})
+  for (const auto* option : {"cpus-per-gpu", "gpu-bind", "gpu-freq", "hint", "mem-bind", "ntasks-per-core",
+                             "ntasks-per-gpu", "ntasks-per-node", "ntasks-per-socket", "threads-per-core"})
     repeat_option(option, passed, out);
+  if (passed.names_cores_of_task()) repeat_option("cpus-per-task", passed, out);
   for (const auto* option : gpu_options) repeat_option(option, passed, out);
   if (passed.has("profile")) out["SLURM_PROFILE"] = profile_of(passed.text("profile"));
   if (passed.has("cpu-freq")) out["SLURM_CPU_FREQ_REQ"] = frequency_of(passed.text("cpu-freq"));

@@ -85,7 +85,7 @@ class ResourceOptions {
   // Whole nodes need no figures, except in a mixed partition: there only the figures lead to the right nodes.
   void add_cores(std::uint64_t tasks_on_node) {
     auto asked = tasks_on_node;
-    if (repeat("cpus-per-task", tasks_on_node, cores_)) {
+    if (passed_.names_cores_of_task() && repeat("cpus-per-task", tasks_on_node, cores_)) {
       asked *= passed_.count("cpus-per-task");
     } else if (repeat("cpus-per-gpu", gpus_on_node(), cores_)) {
       asked = std::max(asked, gpus_on_node() * passed_.count("cpus-per-gpu"));

@@ -27,6 +27,7 @@ REQUESTS = [
     "-p a100 --gpus=2 --ntasks-per-gpu=2",
     "-p a100 --gpus=16",
     "-p a100 --gpus=a100",
+    "-p a100 --ntasks-per-node=2 --gpus-per-task=2 --cpus-per-gpu=3 -J=odd",
     "-p a100 -N2 --gpus-per-node=2 --gpus-per-task=1",
     "--hint=multithread --profile=task,energy --cpu-freq=low-high:ondemand",
     "-n2 --hint=memory_bound --profile=all --mem-bind=local -m plane=2",

@@ -80,6 +80,13 @@ TEST_F(Alias, AnArraysTasksKnowHowManyTheyAre) {
   EXPECT_EQ(payload_of(api_.submissions().at(0)).stdout_path, "slurm-%A_%a.out");
 }
 
+TEST_F(Alias, AHostIsToldTheCoresOfATaskThatFollowFromItsAccelerators) {
+  EXPECT_EQ(alias("sbatch", {"--gpus-per-task=2", "--cpus-per-gpu=3", "--wrap=x"}).code, 0);
+  const auto passed = payload_of(api_.submissions().at(0)).passed_through;
+  EXPECT_EQ(passed.at("cpus-per-task"), "6");
+  EXPECT_TRUE(passed.contains("cpus-per-task-implied"));
+}
+
 TEST_F(Alias, AnArraysStepIsTheOneThatIsWritten) {
   for (const auto& [array, step] : {std::pair{"4,6,8", "1"}, {"3-4:50", "50"}, {"0,1-9:4,20-30:5", "4"}}) {
     EXPECT_EQ(alias("sbatch", {"-a", array, "--wrap=x"}).code, 0);
