@@ -33,6 +33,7 @@ struct QueueEntry {
   Duration waited{0};  // in other queues before
   // What its origin's jobs ask for with it, against the origin's own size. 0: unknown.
   std::uint32_t load_percent = 0;
+  bool may_grow = false;  // to the nodes that its request wants
 
   bool may_use(const std::string& pool) const {
     return pools.empty() || std::find(pools.begin(), pools.end(), pool) != pools.end();

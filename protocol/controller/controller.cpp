@@ -303,7 +303,7 @@ void Controller::settle(Now now, Effects& out) {
   }
   publish_digest(now, out);
   placement_.speeds.follow(now, out.staging);
-  policy_.name_accounts(out);
+  policy_.complete_starts(now, out);
   add_queue_facts(now, out);
   merge_awards(out);
 }

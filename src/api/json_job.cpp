@@ -37,6 +37,7 @@ const FormField<Spread> spread_fields[] = {
     {"nodes_max", [](const json& v, Spread& s) { return read_count(v, s.nodes_max, nodes_most); }},
     {"accelerators", [](const json& v, Spread& s) { return read_flag(v, s.accelerators); }},
     {"memory", [](const json& v, Spread& s) { return read_flag(v, s.memory); }},
+    {"grows", [](const json& v, Spread& s) { return read_flag(v, s.grows); }},
 };
 
 const FormField<ResourceRequest> resource_fields[] = {

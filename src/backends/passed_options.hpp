@@ -31,6 +31,12 @@ class PassedOptions {
   // Likewise "cpus-per-task", where it follows from --cpus-per-gpu and --gpus-per-task.
   bool names_cores_of_task() const { return !has("cpus-per-task-implied"); }
 
+  // Of a job on so many nodes. With a range of nodes, --ntasks-per-node alone leaves their number open.
+  bool counts_tasks_by_node() const { return has("ntasks-by-node"); }
+  std::uint64_t tasks_on(std::uint64_t nodes) const {
+    return counts_tasks_by_node() ? nodes * count("ntasks-per-node") : count("ntasks");
+  }
+
  private:
   const std::map<std::string, std::string>& options_;
 };

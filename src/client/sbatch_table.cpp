@@ -187,7 +187,7 @@ const SbatchOption table_of_sbatch[] = {
     {"tres-per-task", 0, needed, unsupported, nullptr, true},
     {"uid", 0, needed, unsupported},
     {"usage", 0, none, ignored},
-    {"use-min-nodes", 0, none, ignored},
+    {"use-min-nodes", 0, none, honoured, sbatch_flag<&SubmitForm::fewest_nodes>},
     {"verbose", 'v', none, ignored},
     {"version", 'V', none, ignored},
     {"wait", 'W', none, honoured, sbatch_manner<&SubmitManner::wait>},

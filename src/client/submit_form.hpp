@@ -37,6 +37,7 @@ struct SubmitForm {
   bool is_named = false;  // by --job-name, whose value counts even when it is empty
   std::optional<std::uint32_t> nodes;
   std::optional<std::uint32_t> nodes_max;
+  bool fewest_nodes = false;  // of a range, also where more are free
   std::optional<std::uint32_t> tasks;
   std::optional<std::uint32_t> tasks_per_node;
   std::optional<std::uint32_t> tasks_per_gpu;

@@ -50,6 +50,8 @@ std::map<std::string, std::string> passed_on(const SubmitForm& form, const NodeS
   words.insert(form.as_typed.begin(), form.as_typed.end());
   words["ntasks"] = std::to_string(shape.tasks);
   if (!form.tasks && !form.tasks_per_node && shape.tasks == shape.nodes) words["ntasks-implied"] = "";
+  if (shape.spread.grows && form.tasks.value_or(0) == 0 && form.tasks_per_node.value_or(0) > 0)
+    words["ntasks-by-node"] = "";
   if (form.overcommit) words["overcommit"] = "";
   if (const auto& listed = form.listed_nodes; form.tasks == shape.nodes && shape.nodes < listed.size())
     words["nodelist"] = compact_host_list({listed.begin(), listed.begin() + shape.nodes});  // as sbatch shortens it

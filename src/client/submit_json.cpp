@@ -11,6 +11,7 @@ static Json spread_json(const Spread& spread) {
   if (spread.nodes_max > 0) json["nodes_max"] = spread.nodes_max;
   if (spread.accelerators) json["accelerators"] = true;
   if (spread.memory) json["memory"] = true;
+  if (spread.grows) json["grows"] = true;
   return json;
 }
 
@@ -28,7 +29,7 @@ Json resources_json(const SubmitForm& form, const NodeShape& shape) {
   if (!form.pools.empty()) json["pools"] = form.pools;
   if (!form.pools.empty() && form.home_pools_only) json["home_pools_only"] = true;
   if (form.whole_memory) json["whole_memory"] = true;
-  if (shape.spread.parts > 0) json["spread"] = spread_json(shape.spread);
+  if (shape.spread != Spread{}) json["spread"] = spread_json(shape.spread);
   return json;
 }
 

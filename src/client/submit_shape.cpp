@@ -112,6 +112,20 @@ Spread spread_of(const SubmitForm& form, const NodeShape& shape) {
           .memory = !form.memory_bytes};
 }
 
+// Of a range, Slurm gives as many nodes as are free and have a task, unless accelerators are counted for the whole job.
+Spread with_growth(Spread spread, const SubmitForm& form, const NodeShape& shape) {
+  const bool tasks_follow_nodes =
+      !is_given(form.tasks) && (is_given(form.tasks_per_node) || shape.tasks == shape.nodes);
+  const auto most =
+      tasks_follow_nodes ? form.nodes_max.value_or(0) : std::min(form.nodes_max.value_or(0), form.tasks.value_or(0));
+  const bool counts_accelerators =
+      form.gpus || (shape.accelerators > 0 && !form.gpus_per_node && !form.gpus_per_socket);
+  if (most <= shape.nodes || form.fewest_nodes || form.pflops || counts_accelerators) return spread;
+  spread.nodes_max = std::min<std::uint32_t>(most, count_max);
+  spread.grows = true;
+  return spread;
+}
+
 // What is true of this shell alone, or would let a job speak to this daemon in the user's name, stays. The rest of the
 // session (DISPLAY, SSH_AUTH_SOCK) goes along, because it holds for jobs that run at home; other hosts drop it.
 bool stays_here(std::string_view name) {
@@ -167,7 +181,7 @@ Result<NodeShape> shape_of(const SubmitForm& form) {
                   .tasks = static_cast<std::uint32_t>(tasks),
                   .spread = {}};
   shape.memory_bytes = memory_on_node(form, shape);
-  shape.spread = spread_of(form, shape);
+  shape.spread = with_growth(spread_of(form, shape), form, shape);
   return shape;
 }
 

@@ -41,6 +41,25 @@ std::uint64_t parts_within(std::uint64_t have, std::uint64_t need, std::uint64_t
   return need == 0 ? all : std::min(all, have * all / need);
 }
 
+// What each of so many nodes has of a job in parts.
+NodeResources share_on_each(std::uint32_t nodes, const ResourceRequest& request) {
+  const auto& rule = request.spread;
+  auto share = request.per_node;
+  if (rule.parts == 0) return share;
+  const auto asked_parts = divided_up(rule.parts, std::max(1u, request.nodes));
+  const auto parts = divided_up(rule.parts, nodes);
+  share.cores = share_of(share.cores, parts, asked_parts);
+  if (rule.accelerators) share.accelerators = share_of(share.accelerators, parts, asked_parts);
+  if (rule.memory) share.memory_mib = share_of(share.memory_mib, parts, asked_parts);
+  return share;
+}
+
+Shape with_what_is_whole(Shape shape, const Pool& pool, const ResourceRequest& request) {
+  if (request.exclusive) shape.per_node = pool.per_node;
+  if (request.whole_memory) shape.per_node.memory_mib = pool.per_node.memory_mib;
+  return shape;
+}
+
 // The fewest nodes that have room for all parts.
 std::optional<Shape> spread_over_nodes(const Pool& pool, const ResourceRequest& request) {
   const auto& rule = request.spread;
@@ -54,12 +73,8 @@ std::optional<Shape> spread_over_nodes(const Pool& pool, const ResourceRequest& 
   if (parts == 0) return std::nullopt;
   const auto nodes = std::max(fewest, divided_up(rule.parts, parts));
   if (nodes > pool.nodes || (rule.nodes_max > 0 && nodes > rule.nodes_max)) return std::nullopt;
-  parts = divided_up(rule.parts, nodes);
-  Shape shape{.nodes = static_cast<std::uint32_t>(nodes), .per_node = asked};
-  shape.per_node.cores = share_of(asked.cores, parts, asked_parts);
-  if (rule.accelerators) shape.per_node.accelerators = share_of(asked.accelerators, parts, asked_parts);
-  if (rule.memory) shape.per_node.memory_mib = share_of(asked.memory_mib, parts, asked_parts);
-  return shape;
+  const auto count = static_cast<std::uint32_t>(nodes);
+  return Shape{.nodes = count, .per_node = share_on_each(count, request)};
 }
 
 std::size_t place_among_models(const Pool& pool, const ResourceRequest& request) {
@@ -202,9 +217,17 @@ std::optional<Shape> shape_in(const Pool& pool, const ResourceRequest& request) 
   }
   if (!shape || shape->nodes > pool.nodes || !pool.per_node.covers(shape->per_node)) return std::nullopt;
   if (lacks_a_label(pool, request)) return std::nullopt;
-  if (request.exclusive) shape->per_node = pool.per_node;
-  if (request.whole_memory) shape->per_node.memory_mib = pool.per_node.memory_mib;
-  return shape;
+  return with_what_is_whole(*shape, pool, request);
+}
+
+std::uint32_t nodes_wanted(const ResourceRequest& request) {
+  const auto& rule = request.spread;
+  if (!rule.grows || request.pflops > 0) return 0;
+  return rule.parts > 0 ? std::min(rule.parts, rule.nodes_max) : rule.nodes_max;
+}
+
+Shape shape_over(std::uint32_t nodes, const Pool& pool, const ResourceRequest& request) {
+  return with_what_is_whole({.nodes = nodes, .per_node = share_on_each(nodes, request)}, pool, request);
 }
 
 std::vector<std::string> home_pools(const std::vector<Pool>& pools, const ResourceRequest& request) {

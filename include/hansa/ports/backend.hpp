@@ -34,6 +34,7 @@ struct StartRun {
   bool under_lease = false;
   Instant lease_until = end_of_time;  // the run must be dead by then
   std::string account;                // the local user it belongs to; empty: the backend's own choice
+  bool may_grow = false;              // a batch system may give it more nodes than these, as many as its request wants
 
   bool operator==(const StartRun&) const = default;
 };

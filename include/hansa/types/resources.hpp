@@ -59,8 +59,11 @@ struct Spread {
   std::uint32_t nodes_max = 0;  // 0: any number
   bool accelerators = false;    // are shared out with the parts; else each node has as many as the request says
   bool memory = false;
+  bool grows = false;  // takes up to nodes_max that are free at its start; without parts, each with the same share
 
-  HANSA_FIELDS(parts, nodes_max, accelerators, memory)
+  std::size_t unused_last_fields() const { return grows ? 0 : 1; }
+
+  HANSA_FIELDS(parts, nodes_max, accelerators, memory, grows)
   bool operator==(const Spread&) const = default;
 };
 
@@ -100,6 +103,11 @@ struct Shape {
 // How `request` would look in `pool`, or nothing if the pool could never hold it, even when empty.
 // A job without accelerators takes a CPU pool; it enters an accelerator pool only if it names that pool or its model.
 std::optional<Shape> shape_in(const Pool& pool, const ResourceRequest& request);
+
+// The most nodes that a job would take if they were free; 0 for one that takes only what it needs.
+std::uint32_t nodes_wanted(const ResourceRequest& request);
+// The request on `nodes` of a pool that could hold it, which are no fewer than it needs there.
+Shape shape_over(std::uint32_t nodes, const Pool& pool, const ResourceRequest& request);
 
 // Whether a user's word for a model ("a100", "nvidia-a100", the pool's own name) means this pool.
 bool names_model(std::string_view word, const Pool& pool);

@@ -23,7 +23,9 @@ ApiReply JobSubmission::submit(Now now, const Caller& caller, const SubmitJobs& 
   Submitted submitted;
   for (const auto& submission : call.jobs) {
     const auto limit = submission.names_time_limit ? Duration{0} : eligibility_.usual_time_limit(*submission.request);
-    auto id = origin_.submit(now, completed(submission, limit, eligibility_, origin_), out);
+    auto whole = completed(submission, limit, eligibility_, origin_);
+    if (quotas_.keeps_at_fewest(caller, whole.request->resources)) whole.request.edit().resources.spread.grows = false;
+    auto id = origin_.submit(now, whole, out);
     // All or none: a refusal before the first record changes nothing; the checks above leave no other.
     if (!id) return id.error();
     submitted.jobs.push_back(*id);

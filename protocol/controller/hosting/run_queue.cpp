@@ -16,13 +16,15 @@ void RunQueue::follow(Now now, const std::vector<Host::Change>& changes) {
 }
 
 QueueEntry RunQueue::entry_for(Now now, const Host::Run& run) {
-  return {.run = run.record.key,
-          .request = run.record.request,
-          .queued_at = run.queued_at,
-          .ready = host_.is_ready(run, now.instant),
-          .pools = policy_.pools_of(now, run),
-          .waited = run.waited,
-          .load_percent = run.load_percent};
+  QueueEntry entry{.run = run.record.key,
+                   .request = run.record.request,
+                   .queued_at = run.queued_at,
+                   .ready = host_.is_ready(run, now.instant),
+                   .pools = policy_.pools_of(now, run),
+                   .waited = run.waited,
+                   .load_percent = run.load_percent};
+  entry.may_grow = policy_.lets_grow(now, run.record.origin, *entry.request, entry.pools);
+  return entry;
 }
 
 // True when the bid's units went to the run.

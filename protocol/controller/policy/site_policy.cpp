@@ -131,11 +131,29 @@ void SitePolicy::count(const Host::Run& run) {
               {.origin = run.record.origin, .pool = allocation.pool, .units = units_in(allocation.pool, shape)});
 }
 
-void SitePolicy::name_accounts(Effects& out) const {
-  if (!policy_) return;
+bool SitePolicy::lets_grow(Now now, const SiteName& origin, const JobRequest& request, const PoolNames& pools) const {
+  const auto wanted = nodes_wanted(request.resources);
+  if (wanted == 0 || origin == self_ || !policy_) return wanted > 0;
+  const auto region = region_of(origin);
+  const auto& all = planner_.pools();
+  return std::all_of(all.begin(), all.end(), [&](const Pool& pool) {
+    if (!pools.empty() && std::find(pools.begin(), pools.end(), pool.name) == pools.end()) return true;
+    auto largest = request;
+    largest.resources.nodes = std::min(wanted, pool.nodes);
+    const GuestAsk whole_pool{
+        .origin = origin, .region = region, .request = largest, .pool = pool, .units = pool.units(), .at = now.wall};
+    return policy_->on_guest(whole_pool).accepted;
+  });
+}
+
+void SitePolicy::complete_starts(Now now, Effects& out) const {
   for (auto& command : out.backend) {
     auto* start = std::get_if<StartRun>(&command);
-    if (start && start->origin != self_) start->account = policy_->account_of(start->origin, start->request->user);
+    if (start == nullptr) continue;
+    const auto& request = *start->request;
+    start->may_grow = request.resources.spread.grows && !start->under_lease &&
+                      lets_grow(now, start->origin, request, {start->allocation.pool});
+    if (policy_ && start->origin != self_) start->account = policy_->account_of(start->origin, request.user);
   }
 }
 

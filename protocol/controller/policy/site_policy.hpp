@@ -37,8 +37,11 @@ class SitePolicy {
   // --- Guests: on which terms a job is taken in.
   GuestTerms terms_for(Now now, const SiteName& origin, const JobRequest& request) const;
   double guest_price(Now now, const SiteName& origin, const JobRequest& request, const Pool& pool) const;
-  // Starts of guests' runs name the account that policy maps them to.
-  void name_accounts(Effects& out) const;
+  // Whether a run in one of these pools may take the nodes that it wants. A guest's may where policy has no limit or
+  // share that more nodes could pass.
+  bool lets_grow(Now now, const SiteName& origin, const JobRequest& request, const PoolNames& pools) const;
+  // Starts say whether the run may grow, and those of guests name the account that policy maps them to.
+  void complete_starts(Now now, Effects& out) const;
   // For the operator's audit log.
   void note_terms(const SiteName& origin, const JobRequest& request, const GuestTerms& terms, Effects& out) const;
   void note_award(const SiteName& from, const AwardTask& task, bool taken_in, Effects& out) const;

@@ -40,4 +40,9 @@ std::optional<Error> UserQuotas::refuse(Now now, const Caller& caller, const Sub
   return use_.refuse(now.instant, caller.user, more, limits);
 }
 
+bool UserQuotas::keeps_at_fewest(const Caller& caller, const ResourceRequest& resources) const {
+  if (!resources.spread.grows || resources.per_node.accelerators == 0 || !policy_ || caller.is_operator) return false;
+  return policy_->limits_of(caller.user).accelerators.has_value();
+}
+
 }  // namespace hansa

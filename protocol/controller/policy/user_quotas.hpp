@@ -25,6 +25,8 @@ class UserQuotas {
   void count(const JobId& id, const Origin::Job* job);
   // Why the caller may not submit these now; when there is no reason, they count as submitted.
   std::optional<Error> refuse(Now now, const Caller& caller, const SubmitJobs& call);
+  // A range of nodes counts at its fewest, so it stays there where more would pass the caller's limit unseen.
+  bool keeps_at_fewest(const Caller& caller, const ResourceRequest& resources) const;
 
  private:
   const Origin& origin_;

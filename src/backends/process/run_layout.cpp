@@ -37,6 +37,12 @@ std::vector<std::string> as_strings(const std::map<std::string, std::string>& en
   return strings;
 }
 
+// Whether one more node means more units. The cores of a job in parts are only shared out anew.
+bool has_equal_shares(const StartRun& run) {
+  const auto& request = run.request->resources;
+  return request.spread.parts == 0 || request.exclusive || run.allocation.per_node.accelerators > 0;
+}
+
 std::int64_t limit_us(Duration limit) {
   return limit <= Duration(0) || limit >= forever ? 0 : limit.count();
 }
@@ -204,6 +210,8 @@ Result<RunSpec> RunLayout::specify(const StartRun& command, const JobPayload& pa
   read_warning(payload, spec);
   spec.under_lease = command.under_lease;
   spec.units = static_cast<std::int64_t>(units_of(command.allocation, settings_.pools));
+  if (command.may_grow && has_equal_shares(command))
+    spec.units_per_node = spec.units / std::max<std::int64_t>(1, std::ssize(command.allocation.nodes));
   spec.where = format_where(command.allocation);
   spec.disk_bytes_max = static_cast<std::int64_t>(settings_.disk.run_bytes_max);
   spec.names_results = true;

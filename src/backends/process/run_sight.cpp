@@ -1,5 +1,7 @@
 #include "src/backends/process/run_sight.hpp"
 
+#include <algorithm>
+
 #include <string.h>
 
 #include "src/backends/process/disk_use.hpp"
@@ -85,7 +87,8 @@ Outcome outcome_of(const RunStatus& status, const RunSpec& spec) {
   outcome.usage.elapsed = Duration(status.elapsed_us);
   outcome.usage.cpu = Duration(status.cpu_us);
   outcome.usage.memory_peak_mib = static_cast<std::uint64_t>((status.memory_peak_kib + 1023) / 1024);
-  outcome.usage.unit_hours = static_cast<double>(spec.units) * seconds(outcome.usage.elapsed) / 3600.0;
+  const auto grown = static_cast<double>(spec.units_per_node) * static_cast<double>(status.nodes);
+  outcome.usage.unit_hours = std::max(static_cast<double>(spec.units), grown) * seconds(outcome.usage.elapsed) / 3600.0;
   outcome.reason = reason_of(status, spec);
   outcome.started = WallTime{status.started_ms};
   outcome.ended = WallTime{status.ended_ms};

@@ -57,6 +57,7 @@ std::string RunSpec::to_text() const {
   for (const auto& name : accelerator_variables) out.add("accelerator_variable", name);
   for (const auto& variable : without_accelerators) out.add("without_accelerators", variable);
   out.add("units", units);
+  out.add("units_per_node", units_per_node);
   out.add("where", where);
   out.add("disk_bytes_max", disk_bytes_max);
   out.add("names_results", names_results);
@@ -123,6 +124,7 @@ std::optional<RunSpec> RunSpec::from_text(std::string text) {
   spec.accelerator_variables = in->all("accelerator_variable");
   spec.without_accelerators = in->all("without_accelerators");
   spec.units = in->number("units");
+  spec.units_per_node = in->number("units_per_node");
   spec.where = in->find("where");
   spec.disk_bytes_max = in->number("disk_bytes_max");
   spec.names_results = in->number("names_results") != 0;
@@ -147,6 +149,7 @@ std::string RunStatus::to_text() const {
   out.add("ended_ms", ended_ms);
   out.add("reason", reason);
   out.add("where", where);
+  out.add("nodes", nodes);
   out.add("unsettled", unsettled);
   return out.text();
 }
@@ -165,6 +168,7 @@ std::optional<RunStatus> RunStatus::from_text(std::string text) {
   status.ended_ms = in->number("ended_ms");
   status.reason = in->find("reason");
   status.where = in->find("where");
+  status.nodes = in->number("nodes");
   status.unsettled = in->number("unsettled") != 0;
   return status;
 }

@@ -74,6 +74,7 @@ struct RunSpec {
   std::vector<std::string> without_accelerators;
   // Not for the wrapper: what the daemon needs for the outcome, also after a restart.
   std::int64_t units = 0;
+  std::int64_t units_per_node = 0;  // of a run whose units follow the nodes that a batch system gives it
   std::string where;
   std::int64_t disk_bytes_max = 0;   // what it may take on the disk; 0: no limit
   bool names_results = false;        // older specs don't say which they are
@@ -109,7 +110,8 @@ struct RunStatus {
   std::int64_t started_ms = 0;  // wall time
   std::int64_t ended_ms = 0;
   std::string reason;
-  std::string where;  // when the wrapper knows better than the spec
+  std::string where;       // when the wrapper knows better than the spec
+  std::int64_t nodes = 0;  // likewise
   // Under a batch system: only that knows why it ended (a kill from outside), or whether nothing of it is alive (on
   // other nodes). The daemon asks it and writes the status again.
   bool unsettled = false;

@@ -74,7 +74,7 @@ static void add_nodes(const StartRun& start, const JobPlace& place, Variables& o
 // is given, also where the job has fewer.
 static void add_tasks(const StartRun& start, const PassedOptions& passed, Variables& out) {
   const auto nodes = start.allocation.nodes.size();
-  const auto tasks = passed.names_tasks() && passed.count("ntasks") > 0 ? passed.count("ntasks") : nodes;
+  const auto tasks = passed.names_tasks() && passed.tasks_on(nodes) > 0 ? passed.tasks_on(nodes) : nodes;
   const auto room = start.allocation.per_node.cores / std::max<std::uint64_t>(1, passed.count("cpus-per-task"));
   out["SLURM_NTASKS"] = out["SLURM_NPROCS"] = std::to_string(tasks);
   out["SLURM_TASKS_PER_NODE"] = passed.names_tasks() || passed.has("gpus-per-task") ? slurm_tasks_per_node(tasks, nodes)

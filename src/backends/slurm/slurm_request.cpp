@@ -21,14 +21,16 @@ class ResourceOptions {
         pool_(pool),
         passed_(passed),
         nodes_(std::max<std::size_t>(1, run.allocation.nodes.size())),
+        most_(std::max<std::uint64_t>(nodes_, run.may_grow ? nodes_wanted(request_) : 0)),
         cores_(std::max(1u, share_.cores)),
-        tasks_(std::max(passed.count("ntasks"), nodes_)) {}
+        tasks_(std::max(passed.tasks_on(nodes_), nodes_)) {}
 
   std::vector<std::string> all() && {
     if (leaves_nodes_open()) {
+      if (request_.spread.nodes_max > 0) add_nodes();
       add_parts();
     } else {
-      add("nodes", nodes_);
+      add_nodes();
       if (request_.exclusive) words_.emplace_back("--exclusive");
       add_cores(add_tasks());
       add_memory();
@@ -40,6 +42,11 @@ class ResourceOptions {
  private:
   void add(const std::string& option, std::uint64_t count, const char* unit = "") {
     words_.push_back("--" + option + "=" + std::to_string(count) + unit);
+  }
+
+  void add_nodes() {
+    add("nodes", nodes_);
+    if (most_ > nodes_) words_.back() += "-" + std::to_string(most_);
   }
 
   // Repeats the user's option if `times` as much is within `room`.
@@ -73,7 +80,7 @@ class ResourceOptions {
     const bool shares_cores = passed_.has("overcommit");
     if (shares_cores) words_.emplace_back("--overcommit");
     if (!shares_cores && rounded_up(tasks_, nodes_) > cores_) tasks_ = nodes_;
-    if (passed_.names_tasks()) add("ntasks", tasks_);
+    if (passed_.names_tasks() && !(passed_.counts_tasks_by_node() && most_ > nodes_)) add("ntasks", tasks_);
     const bool counts_one = shares_cores || (tasks_ == 1 && passed_.names_tasks());
     const auto each = std::max<std::uint64_t>(1, passed_.count("cpus-per-task"));
     const bool is_named = repeat("ntasks-per-node", each, counts_one ? UINT64_MAX : cores_);
@@ -164,7 +171,7 @@ class ResourceOptions {
   const NodeResources& share_;
   const SlurmPool& pool_;
   const PassedOptions& passed_;
-  std::uint64_t nodes_, cores_, tasks_;
+  std::uint64_t nodes_, most_, cores_, tasks_;
   std::vector<std::string> words_;
 };
 

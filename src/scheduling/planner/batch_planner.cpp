@@ -24,6 +24,12 @@ Shared<JobRequest> until(Instant end, Instant now) {
   return Shared<JobRequest>(std::move(request));
 }
 
+// Whether a run gets more nodes, the batch system decides.
+QueueEntry at_its_fewest(QueueEntry entry) {
+  entry.may_grow = false;
+  return entry;
+}
+
 std::uint32_t wait_in_seconds(Instant at, Instant now) {
   if (at <= now) return 0;
   const auto wait = std::chrono::ceil<std::chrono::seconds>(at - now).count();
@@ -43,7 +49,7 @@ void BatchPlanner::put(const QueueEntry& entry) {
     ready_.erase({known->second.queued_at, entry.run});
   waiting_.insert_or_assign(entry.run, entry);
   if (entry.ready) ready_.insert({entry.queued_at, entry.run});
-  timetable_.put(entry);
+  timetable_.put(at_its_fewest(entry));
 }
 
 void BatchPlanner::remove(const RunKey& run) {
@@ -62,7 +68,7 @@ void BatchPlanner::occupy(const RunKey& run, const Shared<JobRequest>& request, 
 
 void BatchPlanner::hold_becomes(const BidId& bid, const QueueEntry& entry, Instant now, Instant until) {
   put(entry);
-  timetable_.hold_becomes(bid, entry, now, until);
+  timetable_.hold_becomes(bid, at_its_fewest(entry), now, until);
 }
 
 // --- What the batch system says -------------------------------------------------------------------------------------

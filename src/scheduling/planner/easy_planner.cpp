@@ -51,6 +51,8 @@ void EasyPlanner::put(const QueueEntry& entry) {
   if (running_.contains(entry.run)) return;
   const auto key = key_of(entry.request->resources, entry.pools);
   join_line(entry, key);
+  growing_.erase(entry.run);
+  if (entry.may_grow) growing_[entry.run] = entry.request;
   const bool has_hold = held_runs_.contains(entry.run);
   line_.set_hold(entry.run, has_hold);
   if (has_hold && entry.ready) {
@@ -64,6 +66,7 @@ void EasyPlanner::put(const QueueEntry& entry) {
 
 void EasyPlanner::remove(const RunKey& run) {
   line_.erase(run);
+  growing_.erase(run);
   drop_hold_of(run);
   if (const auto found = running_.find(run); found != running_.end()) {
     if (found->second.pool != no_pool) ledgers_[found->second.pool].give(found->second.id);
@@ -100,6 +103,7 @@ std::vector<StartDecision> EasyPlanner::starts(Instant now) {
   if (!out.empty()) timetable_stale_ = true;
   protect_late_runs(now);
   pass(now, &out);
+  for (auto& decision : out) grow(decision, now);
   check_holds(now);
   starts_due_ = false;
   if (!out.empty()) {

@@ -158,6 +158,9 @@ class EasyPlanner final : public Planner {
   void leave_line(const RunKey& run, const Under& under, Instant now);
   Instant corrected(Instant start, Instant now) const;
 
+  // Ranges of nodes (easy_growth.cpp).
+  void grow(StartDecision& decision, Instant now);
+
   // What must hold before anything of a step leaves (easy_invariants.cpp).
   void check_heads(bool after_starts);
   void check_holds(Instant now) const;
@@ -177,6 +180,7 @@ class EasyPlanner final : public Planner {
   std::vector<PoolState> states_;
   WaitingLine line_;
   std::unordered_map<RunKey, Under, RunHash> running_;  // looked up only, never walked
+  std::map<RunKey, Shared<JobRequest>> growing_;        // of those that wait
   std::map<BidId, Hold> holds_;
   std::map<RunKey, BidId> held_runs_;
   std::set<RunKey> held_and_ready_;

@@ -143,5 +143,12 @@ TEST(ProcessFacts, KnowThisProcessAndNoneThatIsNot) {
   EXPECT_FALSE(process_facts(0x7ffffff0));
 }
 
+TEST(Outcome, CountsTheNodesThatABatchSystemGaveToARange) {
+  const RunStatus status{.elapsed_us = 3'600'000'000, .nodes = 3};
+  EXPECT_EQ(outcome_of(*RunStatus::from_text(status.to_text()), {.units = 8, .units_per_node = 8}).usage.unit_hours,
+            24);
+  EXPECT_EQ(outcome_of(status, {.units = 8}).usage.unit_hours, 8);
+}
+
 }  // namespace
 }  // namespace hansa

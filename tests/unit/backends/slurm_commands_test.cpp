@@ -102,6 +102,15 @@ TEST_F(SlurmCommandsTest, AJobThatAskedForTasksLeavesTheNodesToSlurm) {
   EXPECT_THAT(words, Not(Contains(HasSubstr("--nodes="))));
 }
 
+TEST_F(SlurmCommandsTest, ARangeOfNodesIsLeftToSlurmWhereTheRunMayGrow) {
+  start.request.edit().resources.spread = {.nodes_max = 5, .grows = true};
+  const std::map<std::string, std::string> passed{{"ntasks", "4"}, {"ntasks-per-node", "2"}, {"ntasks-by-node", ""}};
+  EXPECT_THAT(submission(passed).words, ::testing::IsSupersetOf({"--nodes=2", "--ntasks=4"}));
+  start.may_grow = true;
+  EXPECT_THAT(submission(passed).words, ::testing::IsSupersetOf({"--nodes=2-5", "--ntasks-per-node=2"}));
+  EXPECT_THAT(submission(passed).words, Not(Contains(HasSubstr("--ntasks="))));
+}
+
 TEST_F(SlurmCommandsTest, TheJobsStepsAreSignalledBySlurm) {
   EXPECT_THAT(submission({{"signal", "10@60"}}).words, Contains("--signal=10@60"));
   for (const auto* other : {"B:10@60", "10@60 --uid=0"})

@@ -80,6 +80,18 @@ TEST(SbatchScript, TakesMoreNodesWhereOneIsTooSmall) {
     EXPECT_EQ(resources_of(fixed).find("spread"), std::string::npos) << fixed;
 }
 
+TEST(SbatchScript, WantsTheMostNodesOfARangeThatHaveATask) {
+  const Row rows[] = {
+      {"#SBATCH -N 2-4", R"("spread":{"parts":0,"nodes_max":4,"grows":true})"},
+      {"#SBATCH -N 2-4 --gres=gpu:1 --ntasks-per-node=2", R"("nodes_max":4,"grows":true)"},
+      {"#SBATCH -N 2-4 -n 3", R"("nodes_max":3,"accelerators":true,"memory":true,"grows":true)"},
+  };
+  for (const auto& row : rows) EXPECT_NE(resources_of(row.lines).find(row.meaning), std::string::npos) << row.lines;
+  for (const auto* fewest : {"#SBATCH -N 2-4 --use-min-nodes", "#SBATCH -N 2-4 -n 2", "#SBATCH -N 2-4 --gpus=4",
+                             "#SBATCH -N 2-4 -n 4 --gpus-per-task=1"})
+    EXPECT_EQ(resources_of(fewest).find("grows"), std::string::npos) << fewest;
+}
+
 TEST(SbatchScript, AsksForAccelerators) {
   const Row rows[] = {
       {"#SBATCH --gpus=2", R"("accelerators_per_node":2)"},

@@ -22,7 +22,8 @@ namespace hansa::test {
 
 class PolicySite {
  public:
-  explicit PolicySite(PolicyRules rules = {}) {
+  explicit PolicySite(PolicyRules rules = {}, const std::vector<Pool>& more_pools = {}) {
+    pools.insert(pools.end(), more_pools.begin(), more_pools.end());
     StoredState stored{.store = store_of(2), .fresh = true};
     ControllerParts parts{.planner = std::make_unique<EasyPlanner>(pools),
                           .score = *find_score(default_score),

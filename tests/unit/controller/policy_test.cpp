@@ -71,6 +71,22 @@ TEST(GuestsUnderPolicy, LeaveRoomForOthersWhenABidIsReleasedOrARunEnds) {
   EXPECT_EQ(offered(site.call(PolicySite::nodes(1))), 1u);
 }
 
+std::size_t nodes_for_range_under(const PolicyRules& rules) {
+  PolicySite site(rules);
+  auto request = PolicySite::nodes(1);
+  request.resources.spread = {.nodes_max = 3, .grows = true};
+  const auto* start = site.start_of(site.take_in(request));
+  EXPECT_EQ(start->may_grow, start->allocation.nodes.size() > 1) << "a batch system is told the same";
+  return start->allocation.nodes.size();
+}
+
+TEST(GuestsUnderPolicy, GetMoreThanTheFewestOfARangeOnlyWhereNoLimitCouldBePassed) {
+  EXPECT_EQ(nodes_for_range_under({}), 3u);
+  EXPECT_EQ(nodes_for_range_under({.accept_otherwise = false, .guests = {{.name = "few", .nodes_max = 3}}}), 3u);
+  EXPECT_EQ(nodes_for_range_under({.accept_otherwise = false, .guests = {{.name = "few", .nodes_max = 2}}}), 1u);
+  EXPECT_EQ(nodes_for_range_under(half_is_kept), 1u);
+}
+
 TEST(GuestsUnderPolicy, OfOneSiteGetNoMoreThanTheirShare) {
   PolicySite site({.share_of_one_site_max = 0.25});
   site.take_in(PolicySite::nodes(1));
@@ -117,6 +133,19 @@ TEST(OwnUsersUnderPolicy, SendNothingUnderABidThatCameBeforeTheRuleChanged) {
   site.pass(seconds(5));
   EXPECT_EQ(site.count_said<Award>(), 0);
   EXPECT_GE(site.count_said<Release>(), 1) << "wujiang need not wait for it";
+}
+
+TEST(OwnUsersUnderPolicy, PassNoLimitOfAcceleratorsByARangeOfNodes) {
+  auto request = PolicySite::nodes(1);
+  request.resources.per_node.accelerators = 2;
+  request.resources.spread = {.nodes_max = 3, .grows = true};
+  for (const std::string user : {"mei", "ann"}) {
+    PolicySite site({.users = {{.users = {"mei"}, .limits = {.accelerators = 2}}}},
+                    {{.name = "gpu", .nodes = 4, .per_node = {.accelerators = 2, .cores = 4}}});
+    request.user = user;
+    ASSERT_TRUE(site.ask<Submitted>({.user = user}, SubmitJobs{{{.request = request}}}));
+    EXPECT_EQ(site.started.at(0).allocation.nodes.size(), user == "mei" ? 1u : 3u);
+  }
 }
 
 TEST(OwnUsersUnderPolicy, AreHeldToTheirLimitsWithEachTaskOfAnArrayCountedAndOperatorsAreNot) {

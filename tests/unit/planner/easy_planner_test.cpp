@@ -164,6 +164,46 @@ TEST(EasyPlanner, ComputeAsSuchIsSpreadOverAPool) {
   EXPECT_EQ(starts[0].allocation.per_node.accelerators, 7u);
 }
 
+QueueEntry in_range(std::uint64_t number, const Ask& fewest, const Spread& spread) {
+  auto entry = ready(number, fewest);
+  entry.request.edit().resources.spread = spread;
+  entry.may_grow = true;
+  return entry;
+}
+
+TEST(EasyPlanner, ARangeTakesAsManyNodesAsAreFree) {
+  for (std::uint32_t taken = 0; taken <= 8; ++taken) {
+    EasyPlanner planner({gpu_pool(10)});
+    for (std::uint32_t i = 0; i < taken; ++i) planner.put(ready(i + 2, {.gpus = 8}));
+    planner.put(in_range(1, {.nodes = 2, .gpus = 8}, {.nodes_max = 7, .grows = true}));
+    const auto starts = planner.starts(at(0));
+    ASSERT_EQ(starts.size(), taken + 1) << "it takes nothing from those that start with it";
+    const auto range = std::find_if(starts.begin(), starts.end(), [](const auto& each) { return each.run == run(1); });
+    const auto nodes = std::min(7u, 10 - taken);
+    EXPECT_EQ(range->allocation.nodes.size(), nodes);
+    EXPECT_EQ(planner.digest(at(0))[0].largest_nodes, 10 - taken - nodes);
+    planner.remove(run(1));
+    EXPECT_EQ(planner.digest(at(0))[0].largest_nodes, 10 - taken);
+  }
+}
+
+TEST(EasyPlanner, ARangeLeavesFreeNodesToOneThatWaitsForThem) {
+  EasyPlanner planner({gpu_pool(4)});
+  planner.put(in_range(1, {.gpus = 8}, {.nodes_max = 4, .grows = true}));
+  planner.put(ready(2, {.nodes = 4, .gpus = 8}, at(3'600)));
+  const auto starts = planner.starts(at(3'600));
+  ASSERT_EQ(numbers(starts), Numbers{1});
+  EXPECT_EQ(starts[0].allocation.nodes.size(), 1u);
+}
+
+TEST(EasyPlanner, TheTasksOfARangeAreSharedOutOverItsNodes) {
+  EasyPlanner planner({cpu_pool(8)});
+  planner.put(in_range(1, {.cores = 12}, {.parts = 6, .nodes_max = 3, .grows = true}));
+  const auto allocation = planner.starts(at(0)).at(0).allocation;
+  EXPECT_EQ(allocation.nodes.size(), 3u);
+  EXPECT_EQ(allocation.per_node.cores, 4u);
+}
+
 TEST(EasyOptions, NameTheValueThatMakesNoSense) {
   EXPECT_TRUE(validate({}).ok());
   EXPECT_NE(validate({.backfill_depth = 0}).error().text.find("backfill_depth"), std::string::npos);

@@ -223,6 +223,7 @@ int run_wrapper(const char* control_path, int notify_fd, bool waits) {
   if (spec->pulse_us > 0) {
     inherit_environment(*spec);
     status.where = place_in(*spec);
+    status.nodes = number_in_environment("SLURM_JOB_NUM_NODES");
   }
   drop_missing_folders(spec->search_paths, spec->environment);
   run_job(control.get(), *spec, *refused, notify, status);
