@@ -1,4 +1,4 @@
-// What users may ask about the files of a run that are still at its host.
+// What users may ask of a run at its host: its files, its steps, and that it gets a signal.
 #pragma once
 
 #include <functional>
@@ -7,6 +7,7 @@
 
 #include "hansa/types/api.hpp"
 #include "hansa/types/run_files.hpp"
+#include "hansa/types/run_steps.hpp"
 
 namespace hansa {
 
@@ -27,11 +28,14 @@ class RunFilesHandler {
  public:
   virtual ~RunFilesHandler() = default;
 
-  // Both may be called from the gateway's thread, return at once and answer once, from any thread.
+  // All may be called from the gateway's thread, return at once and answer once, from any thread.
   virtual void list_run_files(const Caller& caller, const JobName& job, RunFilesQuery query,
                               std::function<void(Result<RunFilesAnswer>)> answer) = 0;
   virtual void read_run_files(const Caller& caller, const JobName& job, std::vector<FileSlice> slices,
                               std::function<void(Result<FileSlices>)> answer) = 0;
+  virtual void list_steps(const Caller& caller, const JobName& job, std::function<void(Result<RunSteps>)> answer) = 0;
+  virtual void signal_job(const Caller& caller, const JobName& job, const RunSignal& signal,
+                          std::function<void(Status)> answer) = 0;
 };
 
 }  // namespace hansa

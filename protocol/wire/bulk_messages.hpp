@@ -1,5 +1,5 @@
-// What travels on the bulk lane: chunks of bundles, pieces of logs, and files of a run's folder. Never read by the
-// brain.
+// What travels on the bulk lane: chunks of bundles, pieces of logs, files of a run's folder, its steps and signals to
+// it. Never read by the brain.
 //
 // A site reads only what belongs to a run it has to do with: a host its run's inputs, an origin its jobs' outputs and
 // logs. Tags are append only, as on the control lane. Contract: docs/protocol/05-staging.md.
@@ -13,6 +13,7 @@
 #include "hansa/types/bundle.hpp"
 #include "hansa/types/ids.hpp"
 #include "hansa/types/run_files.hpp"
+#include "hansa/types/run_steps.hpp"
 
 namespace hansa {
 
@@ -143,7 +144,38 @@ struct ApiData {
   bool operator==(const ApiData&) const = default;
 };
 
+// Answered by StepsData with the same request number.
+struct StepsGet {
+  static constexpr std::uint8_t tag = 12;
+  std::uint64_t request = 0;
+  RunKey run;
+
+  HANSA_FIELDS(request, run)
+  bool operator==(const StepsGet&) const = default;
+};
+
+// Answered by StepsData without steps. It is never sent twice.
+struct SignalSend {
+  static constexpr std::uint8_t tag = 13;
+  std::uint64_t request = 0;
+  RunKey run;
+  RunSignal signal;
+
+  HANSA_FIELDS(request, run, signal)
+  bool operator==(const SignalSend&) const = default;
+};
+
+struct StepsData {
+  static constexpr std::uint8_t tag = 14;
+  std::uint64_t request = 0;
+  RunSteps steps;
+  std::string error;  // not empty: why nothing was done
+
+  HANSA_FIELDS(request, steps, error)
+  bool operator==(const StepsData&) const = default;
+};
+
 using BulkMessage = std::variant<ChunkGet, ChunkData, ChunkMissing, LogGet, LogData, FolderGet, FolderData, FileGet,
-                                 FileData, ApiGet, ApiData>;
+                                 FileData, ApiGet, ApiData, StepsGet, SignalSend, StepsData>;
 
 }  // namespace hansa

@@ -14,6 +14,7 @@
 #include <cstddef>
 
 #include "hansa/types/job.hpp"
+#include "hansa/types/run_steps.hpp"
 #include "hansa/types/site.hpp"
 #include "hansa/types/words.hpp"
 #include "protocol/wire/reflect.hpp"
@@ -60,6 +61,7 @@ static_assert(enumerator_count<RevokeMode> == 2);
 static_assert(enumerator_count<FinalState> == 7);
 static_assert(enumerator_count<Prefer> == 3);
 static_assert(enumerator_count<OnPartition> == 2);
+static_assert(enumerator_count<SignalTarget> == 3);
 
 }  // namespace wire
 }  // namespace hansa

@@ -4,6 +4,7 @@
 #include <unistd.h>
 
 #include <cerrno>
+#include <cstring>
 #include <utility>
 #include <variant>
 
@@ -48,6 +49,14 @@ Result<std::string> ShimBackend::folder_of(const RunKey& run) {
   }
   if (folders_.lacks_work(run)) return not_found(no_room_to_keep);
   return folders_.work_of(run);
+}
+
+Status ShimBackend::leave_signal(const RunKey& run, const RunSignal& signal) const {
+  const auto control = control_of(run);
+  const auto claim = read_claim(control.get());
+  if (!claim || claim->by_host || ::faccessat(control.get(), "status", F_OK, 0) == 0) return does_not_run();
+  if (add_signal(control.get(), signal)) return success();
+  return refusal(std::string("the job's host can't note the signal: ") + std::strerror(errno));
 }
 
 RunEnded ShimBackend::end_of(const RunKey& run, const RunStatus& status) {

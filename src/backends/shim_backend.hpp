@@ -25,6 +25,9 @@
 namespace hansa {
 
 StopRequest request_for(StopReason reason);
+inline Error does_not_run() {
+  return refusal("the job does not run");
+}
 
 class ShimBackend : public Backend {
  public:
@@ -36,6 +39,9 @@ class ShimBackend : public Backend {
 
  protected:
   ShimBackend(BackendSettings settings, BackendAbilities abilities, Account account, RunFolders folders);
+
+  // For the run's wrapper to pass on. Any thread.
+  Status leave_signal(const RunKey& run, const RunSignal& signal) const;
 
   // All that follows is for the loop's thread.
   virtual void tell(BackendEvent event) { settings_.handler->on_event(std::move(event)); }

@@ -25,6 +25,8 @@ const Route routes[] = {
     {"POST", "/v1/jobs/{}/rerun", rerun_job},
     {"POST", "/v1/jobs/{}/requeue", requeue_job},
     {"POST", "/v1/jobs/{}/update", update_job},
+    {"POST", "/v1/jobs/{}/signal", signal_job},
+    {"GET", "/v1/jobs/{}/steps", list_steps},
     {"GET", "/v1/jobs/{}/logs", read_log},
     {"GET", "/v1/jobs/{}/outputs", get_outputs},
     {"GET", "/v1/jobs/{}/chunks/{}", get_chunk},

@@ -87,6 +87,8 @@ void get_outputs(const RouteContext&, HttpRequest, const PathArguments&, Respond
 void get_chunk(const RouteContext&, HttpRequest, const PathArguments&, Respond);
 void list_run_files(const RouteContext&, HttpRequest, const PathArguments&, Respond);
 void read_run_files(const RouteContext&, HttpRequest, const PathArguments&, Respond);
+void list_steps(const RouteContext&, HttpRequest, const PathArguments&, Respond);
+void signal_job(const RouteContext&, HttpRequest, const PathArguments&, Respond);
 void missing_chunks(const RouteContext&, HttpRequest, const PathArguments&, Respond);
 void put_chunk(const RouteContext&, HttpRequest, const PathArguments&, Respond);
 void list_sites(const RouteContext&, HttpRequest, const PathArguments&, Respond);

@@ -49,6 +49,9 @@ class ApiService final : public ApiHandler, public RunFilesHandler {
                       std::function<void(Result<RunFilesAnswer>)> answer) override;
   void read_run_files(const Caller& caller, const JobName& job, std::vector<FileSlice> slices,
                       std::function<void(Result<FileSlices>)> answer) override;
+  void list_steps(const Caller& caller, const JobName& job, std::function<void(Result<RunSteps>)> answer) override;
+  void signal_job(const Caller& caller, const JobName& job, const RunSignal& signal,
+                  std::function<void(Status)> answer) override;
 
  private:
   Parts parts_;

@@ -39,22 +39,24 @@ std::string actor_of(const Caller& caller) {
   return "operator " + caller.user + (caller.token.empty() ? "" : " by token " + caller.token);
 }
 
-std::optional<AuditNote> note_of_job(const Caller& caller, const ActOnJob& act, const RunIndex& directory) {
+}  // namespace
+
+std::optional<AuditNote> note_of_job(const Caller& caller, std::string_view act, const JobName& job,
+                                     const RunIndex& directory) {
   if (!caller.is_operator) return std::nullopt;
-  auto id = directory.resolve(act.job);
-  if (!id) id = directory.resolve({.site = act.job.site, .number = act.job.number});  // a task that waits in its array
+  auto id = directory.resolve(job);
+  if (!id) id = directory.resolve({.site = job.site, .number = job.number});  // a task that waits in its array
   const auto placed = id ? directory.find(*id) : std::nullopt;
   if (!placed || placed->request->user == caller.user) return std::nullopt;
-  return AuditNote{.act = std::string(to_word(act.act)),
+  return AuditNote{.act = std::string(act),
                    .actor = actor_of(caller),
-                   .subject = format_job(act.job.site, {.number = act.job.number, .task = act.job.task}),
+                   .subject = format_job(job.site, {.number = job.number, .task = job.task}),
                    .text = "a job of " + placed->request->user};
 }
 
-}  // namespace
-
 std::optional<AuditNote> note_of(const Caller& caller, const ApiCall& call, const RunIndex& directory) {
-  if (const auto* act = std::get_if<ActOnJob>(&call)) return note_of_job(caller, *act, directory);
+  if (const auto* act = std::get_if<ActOnJob>(&call))
+    return note_of_job(caller, to_word(act->act), act->job, directory);
   std::optional<Act> act;
   if (const auto* on_site = std::get_if<ActOnSite>(&call)) {
     act = Act{to_word(on_site->act).data(), on_site->site.value.empty() ? "this site" : on_site->site.value};

@@ -1,4 +1,4 @@
-// The part of ApiService that shows files of a run at its host.
+// The part of ApiService that reaches a run at its host: for its files, its steps and signals.
 #include <algorithm>
 #include <map>
 #include <memory>
@@ -8,6 +8,7 @@
 #include "src/bundle/glob.hpp"
 #include "src/bundle/paths.hpp"
 #include "src/service/api_service.hpp"
+#include "src/service/operator_audit.hpp"
 
 namespace hansa {
 namespace {
@@ -90,6 +91,27 @@ void ApiService::read_run_files(const Caller& caller, const JobName& job, std::v
   if (!found) return answer(found.error());
   parts_.staging->run_files().read({.job = found->id, .epoch = found->placed.epoch}, found->placed.host, slices,
                                    std::move(answer));
+}
+
+// Who sees a job sees its steps.
+void ApiService::list_steps(const Caller& caller, const JobName& job, std::function<void(Result<RunSteps>)> answer) {
+  auto viewer = caller;
+  viewer.is_operator = caller.is_operator || parts_.shows_all_jobs;
+  const auto found = find(viewer, job);
+  if (!found) return answer(found.error());
+  if (!found->placed.accepted || found->placed.ended) return answer(RunSteps{});
+  parts_.staging->run_files().steps({.job = found->id, .epoch = found->placed.epoch}, found->placed.host,
+                                    std::move(answer));
+}
+
+void ApiService::signal_job(const Caller& caller, const JobName& job, const RunSignal& signal,
+                            std::function<void(Status)> answer) {
+  const auto found = find(caller, job);
+  if (!found) return answer(found.error());
+  if (!found->placed.accepted || found->placed.ended) return answer(refusal("the job does not run"));
+  if (auto note = note_of_job(caller, "signal", job, *parts_.directory)) parts_.audit(std::move(*note));
+  parts_.staging->run_files().signal({.job = found->id, .epoch = found->placed.epoch}, found->placed.host, signal,
+                                     std::move(answer));
 }
 
 }  // namespace hansa

@@ -58,6 +58,21 @@ Result<FileSlices> from_wire(FileData data, std::size_t asked) {
   return FileSlices{.facts = std::move(data.facts), .bytes = std::move(*bytes)};
 }
 
+Result<RunSteps> from_wire(StepsData data) {
+  if (!data.error.empty()) return refusal(std::move(data.error));
+  return std::move(data.steps);
+}
+
+Status send_signal(RunFolders& runs, const RunKey& run, const RunSignal& signal) {
+  if (!signal.is_valid()) return refusal("there is no such signal");
+  const auto steps = signal.step ? runs.steps_of(run) : RunSteps{};
+  if (!steps.ok()) return steps.error();
+  const auto is_meant = [&](const RunStep& step) { return step.number == signal.step; };
+  if (signal.step && std::none_of(steps->begin(), steps->end(), is_meant))
+    return refusal("the job has no step " + std::to_string(*signal.step));
+  return runs.signal(run, signal);
+}
+
 }  // namespace
 
 RunFiles::RunFiles(const RunFilesOptions& options, StagingDirectory& directory, RunFolders& folders, BulkSender& sender)
@@ -113,6 +128,33 @@ void RunFiles::read(const RunKey& run, const SiteName& host, const std::vector<F
   });
 }
 
+void RunFiles::steps(const RunKey& run, const SiteName& host, StepsAnswer answer) {
+  ask_about_steps(host, StepsGet{.request = 0, .run = run}, std::move(answer));
+}
+
+void RunFiles::signal(const RunKey& run, const SiteName& host, const RunSignal& signal,
+                      std::function<void(Status)> answer) {
+  ask_about_steps(host, SignalSend{.request = 0, .run = run, .signal = signal},
+                  [answer = std::move(answer)](const Result<RunSteps>& done) {
+                    answer(done.ok() ? success() : Status(done.error()));
+                  });
+}
+
+template <class Get>
+void RunFiles::ask_about_steps(const SiteName& host, const Get& get, StepsAnswer answer) {
+  if (host == options_.self)
+    return workers_.submit([this, get, answer = std::move(answer)] { answer(from_wire(carry_out(get))); });
+  loop_.post([this, host, get, answer = std::move(answer)] {
+    ask(host, get, options_.list_within, [host, answer](Result<BulkMessage> reply) {
+      auto* data = reply.ok() ? std::get_if<StepsData>(&*reply) : nullptr;
+      if (data != nullptr) return answer(from_wire(std::move(*data)));
+      answer(refusal("site " + host.value +
+                     ", where the job runs, does not answer: it is not connected, busy, or its version of Hansa is too "
+                     "old for steps and signals"));
+    });
+  });
+}
+
 template <class Get>
 void RunFiles::ask(const SiteName& host, Get get, Duration within, Reply reply) {
   const auto under_way =
@@ -130,6 +172,10 @@ void RunFiles::on_data(const SiteName& from, FolderData data) {
 }
 
 void RunFiles::on_data(const SiteName& from, FileData data) {
+  answered(from, std::move(data));
+}
+
+void RunFiles::on_data(const SiteName& from, StepsData data) {
   answered(from, std::move(data));
 }
 
@@ -153,6 +199,25 @@ void RunFiles::on_get(const SiteName& from, const FolderGet& get) {
 
 void RunFiles::on_get(const SiteName& from, const FileGet& get) {
   serve(from, get, [this, get] { return to_wire(get.request, read_slices(folders_, get.run, get.slices)); });
+}
+
+void RunFiles::on_get(const SiteName& from, const StepsGet& get) {
+  serve(from, get, [this, get] { return carry_out(get); });
+}
+
+void RunFiles::on_get(const SiteName& from, const SignalSend& get) {
+  serve(from, get, [this, get] { return carry_out(get); });
+}
+
+StepsData RunFiles::carry_out(const StepsGet& get) {
+  auto steps = folders_.steps_of(get.run);
+  if (!steps.ok()) return {.request = get.request, .steps = {}, .error = steps.error().text};
+  return {.request = get.request, .steps = std::move(*steps), .error = {}};
+}
+
+StepsData RunFiles::carry_out(const SignalSend& get) {
+  const auto sent = send_signal(folders_, get.run, get.signal);
+  return {.request = get.request, .steps = {}, .error = sent.ok() ? "" : sent.error().text};
 }
 
 template <class Get, class Make>

@@ -1,4 +1,5 @@
-// The files of a run while its host keeps them: listed and read by its origin, wherever the run is.
+// The files of a run while its host keeps them: listed and read by its origin, wherever the run is. Its steps
+// and signals to it go the same way.
 //
 // A run of this site is read on a worker, one of another site by a request to it, as with logs (log_reader.hpp). A
 // request that is lost fails after a while, and at once when the connection breaks. An answer that the bulk lane has no
@@ -31,6 +32,7 @@ class RunFiles {
  public:
   using PageAnswer = std::function<void(Result<RunFilePage>)>;
   using SlicesAnswer = std::function<void(Result<FileSlices>)>;
+  using StepsAnswer = std::function<void(Result<RunSteps>)>;
 
   // The seams outlive it.
   RunFiles(const RunFilesOptions& options, StagingDirectory& directory, RunFolders& folders, BulkSender& sender);
@@ -40,17 +42,22 @@ class RunFiles {
   void list(const RunKey& run, const SiteName& host, const std::vector<std::string>& patterns, const std::string& after,
             PageAnswer answer);
   void read(const RunKey& run, const SiteName& host, const std::vector<FileSlice>& slices, SlicesAnswer answer);
+  void steps(const RunKey& run, const SiteName& host, StepsAnswer answer);
+  void signal(const RunKey& run, const SiteName& host, const RunSignal& signal, std::function<void(Status)> answer);
 
   // From peers. Only the origin of a run is answered about it.
   void on_get(const SiteName& from, const FolderGet& get);
   void on_get(const SiteName& from, const FileGet& get);
+  void on_get(const SiteName& from, const StepsGet& get);
+  void on_get(const SiteName& from, const SignalSend& get);
+  void on_data(const SiteName& from, StepsData data);
   void on_data(const SiteName& from, FolderData data);
   void on_data(const SiteName& from, FileData data);
   void on_link(const SiteName& peer, bool up);
   void stop();
 
  private:
-  using Reply = std::function<void(Result<BulkMessage>)>;  // FolderData or FileData
+  using Reply = std::function<void(Result<BulkMessage>)>;  // the request's answer
   struct Asked {
     SiteName host;
     Instant until;
@@ -61,6 +68,11 @@ class RunFiles {
     BulkMessage message;
     Instant until;
   };
+
+  template <class Get>
+  void ask_about_steps(const SiteName& host, const Get& get, StepsAnswer answer);
+  StepsData carry_out(const StepsGet& get);
+  StepsData carry_out(const SignalSend& get);
 
   // All on the loop's thread.
   std::optional<Instant> tick(Instant now);

@@ -39,13 +39,15 @@ class StagingDirectory {
   virtual RunLife life_of(const RunKey& run) = 0;
 };
 
-// Where runs have their files; a Backend has exactly this.
+// Where runs have their files, and what runs in them; a Backend has exactly this.
 class RunFolders {
  public:
   virtual ~RunFolders() = default;
   virtual Result<std::string> folder_of(const RunKey& run) = 0;
   virtual std::string stdout_file(const RunKey& run) const = 0;
   virtual std::string stderr_file(const RunKey& run) const = 0;
+  virtual Result<RunSteps> steps_of(const RunKey&) { return RunSteps{}; }
+  virtual Status signal(const RunKey&, const RunSignal&) { return refusal("nothing runs here"); }
 };
 
 // Submission folders, read and written with the rights of a local account. Both may take long.
@@ -72,6 +74,8 @@ class BackendFolders final : public RunFolders {
   Result<std::string> folder_of(const RunKey& run) override { return backend_.folder_of(run); }
   std::string stdout_file(const RunKey& run) const override { return backend_.stdout_file(run); }
   std::string stderr_file(const RunKey& run) const override { return backend_.stderr_file(run); }
+  Result<RunSteps> steps_of(const RunKey& run) override { return backend_.steps_of(run); }
+  Status signal(const RunKey& run, const RunSignal& signal) override { return backend_.signal(run, signal); }
 
  private:
   Backend& backend_;

@@ -73,6 +73,9 @@ void StagingService::on_bulk_frame(const SiteName& from, BulkMessage message) {
     void operator()(FolderData& data) const { service.run_files_.on_data(from, std::move(data)); }
     void operator()(FileGet& get) const { service.run_files_.on_get(from, get); }
     void operator()(FileData& data) const { service.run_files_.on_data(from, std::move(data)); }
+    void operator()(StepsGet& get) const { service.run_files_.on_get(from, get); }
+    void operator()(SignalSend& get) const { service.run_files_.on_get(from, get); }
+    void operator()(StepsData& data) const { service.run_files_.on_data(from, std::move(data)); }
     void operator()(ApiGet& get) const {
       if (service.calls_ != nullptr) service.calls_->on_get(from, std::move(get));
     }

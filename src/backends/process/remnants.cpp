@@ -47,11 +47,6 @@ std::vector<pid_t> all_processes() {
   return pids;
 }
 
-bool carries_mark(pid_t pid, const std::string& mark) {
-  const std::string environment = '\0' + read_stream("/proc/" + std::to_string(pid) + "/environ");
-  return environment.find(mark) != environment.npos;
-}
-
 bool in_cgroups(pid_t pid, const std::vector<CgroupPlan>& plans) {
   const auto number = std::to_string(pid);
   return std::any_of(plans.begin(), plans.end(), [&](const CgroupPlan& plan) {
@@ -68,49 +63,58 @@ bool session_may_live(const ProcessIdentity& wrapper) {
   return !facts || facts->start_ticks == wrapper.start_ticks;
 }
 
-bool belongs(pid_t pid, const RunMarks& marks, const std::string& mark, bool by_session) {
+bool belongs(pid_t pid, const RunMarks& marks, bool by_session) {
   const auto facts = process_facts(pid);
   if (!facts || facts->state == 'Z' || facts->state == 'X') return false;
   if (by_session && facts->session == marks.wrapper.pid) return true;
   if (by_session && facts->start_ticks < marks.wrapper.start_ticks) return false;  // older than the run
-  return carries_mark(pid, mark) || in_cgroups(pid, marks.cgroups);
+  return (!marks.run.empty() && ProcessEnvironment(pid).value_of(run_mark) == marks.run) ||
+         in_cgroups(pid, marks.cgroups);
 }
 
 // The handle is taken first and what it names judged afterwards, so that a reused number is not killed.
-bool kill_if_it_belongs(pid_t pid, const RunMarks& marks, const std::string& mark, bool by_session) {
-  if (pid == ::getpid() || !belongs(pid, marks, mark, by_session)) return false;
+bool kill_if_it_belongs(pid_t pid, const RunMarks& marks, bool by_session) {
+  if (pid == ::getpid() || !belongs(pid, marks, by_session)) return false;
   const auto handle = open_process(pid);
-  if (!handle.valid() || !belongs(pid, marks, mark, by_session)) return false;
+  if (!handle.valid() || !belongs(pid, marks, by_session)) return false;
   kill_process(handle);
   pollfd wait{.fd = handle.get(), .events = POLLIN};
   ::poll(&wait, 1, -1);
   return true;
 }
 
-std::string mark_of(const RunMarks& marks) {
-  return '\0' + std::string(run_mark) + "=" + marks.run + '\0';
-}
-
 }  // namespace
 
-void signal_below(const RunMarks& marks, pid_t leader, int signal) {
-  const auto mark = mark_of(marks);
+ProcessEnvironment::ProcessEnvironment(pid_t pid)
+    : text_('\0' + read_stream("/proc/" + std::to_string(pid) + "/environ")) {}
+
+std::string_view ProcessEnvironment::value_of(std::string_view name) const {
+  const auto at = text_.find('\0' + std::string(name) + "=");
+  return at == std::string::npos ? "" : &text_[at + name.size() + 2];
+}
+
+std::vector<pid_t> processes_of(const RunMarks& marks) {
   const bool by_session = session_may_live(marks.wrapper);
-  for (const auto pid : all_processes()) {
-    if (pid == leader || pid == ::getpid() || !belongs(pid, marks, mark, by_session)) continue;
+  auto pids = all_processes();
+  std::erase_if(pids, [&](pid_t pid) { return pid == ::getpid() || !belongs(pid, marks, by_session); });
+  return pids;
+}
+
+void signal_some(const RunMarks& marks, int signal, const std::function<bool(pid_t)>& is_wanted) {
+  const bool by_session = session_may_live(marks.wrapper);
+  for (const auto pid : processes_of(marks)) {
     const auto handle = open_process(pid);
-    if (handle.valid() && belongs(pid, marks, mark, by_session)) signal_process(handle, signal);
+    if (handle.valid() && belongs(pid, marks, by_session) && is_wanted(pid)) signal_process(handle, signal);
   }
 }
 
 std::size_t kill_remnants(const RunMarks& marks) {
-  const auto mark = mark_of(marks);
   const bool by_session = session_may_live(marks.wrapper);
   std::size_t killed = 0;
   for (bool found = true; found;) {
     found = false;
     for (const auto pid : all_processes()) {
-      if (!kill_if_it_belongs(pid, marks, mark, by_session)) continue;
+      if (!kill_if_it_belongs(pid, marks, by_session)) continue;
       found = true;
       ++killed;
     }

@@ -3,7 +3,9 @@
 // cgroup.
 #pragma once
 
+#include <functional>
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "src/backends/process/claim.hpp"
@@ -17,8 +19,21 @@ struct RunMarks {
   std::vector<CgroupPlan> cgroups;
 };
 
-// Sends a signal to everything of a run that lives, but its wrapper, which calls this, and its leader.
-void signal_below(const RunMarks& marks, pid_t leader, int signal);
+// That a process was started with; empty when it is gone.
+class ProcessEnvironment {
+ public:
+  explicit ProcessEnvironment(pid_t pid);
+  // Empty when it has no such variable.
+  std::string_view value_of(std::string_view name) const;
+
+ private:
+  std::string text_;
+};
+
+// Those that live now, without the caller.
+std::vector<pid_t> processes_of(const RunMarks& marks);
+// Sends a signal to those of them that are wanted.
+void signal_some(const RunMarks& marks, int signal, const std::function<bool(pid_t)>& is_wanted);
 
 // Kills until nothing is found; returns how many it killed. Removes the cgroups.
 std::size_t kill_remnants(const RunMarks& marks);

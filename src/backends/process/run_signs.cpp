@@ -1,5 +1,11 @@
 #include "src/backends/process/run_signs.hpp"
 
+#include <fcntl.h>
+#include <sys/stat.h>
+#include <unistd.h>
+
+#include <array>
+
 #include "src/backends/process/run_files.hpp"
 
 namespace hansa {
@@ -32,6 +38,31 @@ std::optional<StopRequest> read_stop(int control_folder) {
   const auto in = text ? FieldText::parse(std::move(*text)) : std::nullopt;
   if (!in || in->find("stop").empty()) return std::nullopt;
   return static_cast<StopRequest>(in->number("stop"));
+}
+
+// Number, target, and the step or -1. Of one size, so that a reader knows a whole one.
+using SignalRecord = std::array<std::int64_t, 3>;
+
+bool add_signal(int control_folder, const RunSignal& signal) {
+  const SignalRecord record{signal.number, static_cast<std::int64_t>(signal.target),
+                            signal.step ? std::int64_t{*signal.step} : -1};
+  const Fd file(
+      ::openat(control_folder, "signals", O_WRONLY | O_CREAT | O_APPEND | O_NOFOLLOW | O_NONBLOCK | O_CLOEXEC, 0644));
+  return file.valid() && ::fchmod(file.get(), 0644) == 0 &&
+         ::write(file.get(), record.data(), sizeof record) == sizeof record;
+}
+
+std::vector<RunSignal> read_signals(int control_folder, std::int64_t& bytes_read) {
+  const Fd file(::openat(control_folder, "signals", O_RDONLY | O_NOFOLLOW | O_NONBLOCK | O_CLOEXEC));
+  std::vector<RunSignal> signals;
+  for (SignalRecord record{}; ::pread(file.get(), record.data(), sizeof record, bytes_read) == sizeof record;) {
+    bytes_read += sizeof record;
+    auto& signal = signals.emplace_back();
+    signal.number = static_cast<std::int32_t>(record[0]);
+    signal.target = static_cast<SignalTarget>(record[1]);
+    if (record[2] >= 0) signal.step = static_cast<std::uint32_t>(record[2]);
+  }
+  return signals;
 }
 
 bool write_pulse(int control_folder, const Pulse& pulse) {

@@ -4,6 +4,7 @@
 //   lease  by when the run must be dead. CLOCK_BOOTTIME of the daemon's machine, and the same by the wall clock for a
 //          wrapper on another machine, which reads its own wall clock once and counts on by its own boot time
 //   stop   the daemon's wish that the run ends, and why
+//   signals  those that the run's user has sent, only ever added to. Also used on one machine
 //   pulse  rewritten by the wrapper again and again: a wrapper whose pulse goes on is alive, whatever the batch system
 //          says; it also says since when the job runs, and as which job of the batch system
 #pragma once
@@ -11,7 +12,9 @@
 #include <cstdint>
 #include <optional>
 #include <string>
+#include <vector>
 
+#include "hansa/types/run_steps.hpp"
 #include "src/backends/process/stop_request.hpp"
 
 namespace hansa {
@@ -28,6 +31,11 @@ std::optional<std::int64_t> read_lease(int control_folder, const std::string& bo
 
 bool write_stop(int control_folder, StopRequest request);
 std::optional<StopRequest> read_stop(int control_folder);
+
+// False with errno set.
+bool add_signal(int control_folder, const RunSignal& signal);
+// Those behind the first `bytes_read` of the file, which count on.
+std::vector<RunSignal> read_signals(int control_folder, std::int64_t& bytes_read);
 
 struct Pulse {
   std::int64_t count = 0;

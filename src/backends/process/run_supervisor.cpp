@@ -8,6 +8,7 @@
 
 #include "src/backends/process/accelerators.hpp"
 #include "src/backends/process/process_handle.hpp"
+#include "src/backends/process/run_steps.hpp"
 
 namespace hansa {
 
@@ -24,6 +25,20 @@ RunSupervisor::RunSupervisor(BackendSettings settings, BackendAbilities abilitie
 RunSupervisor::~RunSupervisor() {
   loop_.stop();
   cgroups_.remove_slices();
+}
+
+Result<RunSteps> RunSupervisor::steps_of(const RunKey& run) {
+  const auto sight = see_run(control_of(run).get());
+  if (sight.standing != Standing::running) return RunSteps{};
+  return steps_among({.run = file_name(run), .wrapper = sight.claim.wrapper, .cgroups = {}});
+}
+
+Status RunSupervisor::signal(const RunKey& run, const RunSignal& signal) {
+  const auto sight = see_run(control_of(run).get());
+  if (sight.standing != Standing::running) return does_not_run();
+  auto left = leave_signal(run, signal);
+  if (left) signal_process(sight.wrapper, wake_signal);
+  return left;
 }
 
 void RunSupervisor::keep(const RunKey& run, LiveRun live) {

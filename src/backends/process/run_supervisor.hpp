@@ -30,6 +30,8 @@ class RunSupervisor final : public ShimBackend {
   ~RunSupervisor() override;  // wrappers and their jobs go on
 
   std::string machines_of(const RunKey&) const override { return machine_name(); }
+  Result<RunSteps> steps_of(const RunKey& run) override;
+  Status signal(const RunKey& run, const RunSignal& signal) override;
 
  private:
   // A wrapper that is alive, ours or an earlier daemon's.

@@ -9,6 +9,8 @@
 namespace hansa {
 
 inline constexpr int stop_signal = SIGUSR1;
+// Makes the wrapper look for signals to its run (run_signs.hpp).
+inline constexpr int wake_signal = SIGUSR2;
 
 // 0 is what kill(1) sends.
 enum class StopRequest : int { by_hand = 0, cancelled = 1, lease_out = 2, returned = 3, disk_limit = 4 };

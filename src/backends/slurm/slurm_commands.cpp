@@ -186,6 +186,18 @@ Command SlurmCommands::ask_to_stop(std::uint64_t id) const {
   return command({"scancel", "--signal=USR1", "--batch", std::to_string(id)});
 }
 
+Command SlurmCommands::steps(std::uint64_t id) const {
+  return command({"squeue", "--all", "--local", "--noheader", "--steps", "--jobs=" + std::to_string(id), "-O",
+                  slurm::step_columns()});
+}
+
+Command SlurmCommands::signal(std::uint64_t id, const RunSignal& signal) const {
+  Words words{"scancel", "--signal=" + std::to_string(signal.number)};
+  if (signal.target == SignalTarget::script) words.emplace_back("--batch");
+  words.push_back(std::to_string(id) + (signal.step ? "." + std::to_string(*signal.step) : ""));
+  return command(std::move(words));
+}
+
 std::vector<std::string> SlurmCommands::policy(const SiteName& origin, bool for_person) const {
   std::vector<std::string> words;
   if (!settings_.account.empty() && !for_person) words.push_back("--account=" + settings_.account);

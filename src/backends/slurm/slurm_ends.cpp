@@ -67,15 +67,23 @@ void SlurmSupervisor::say_stop(const RunKey& key, SlurmRun& run) {
   run.stop_said = now();
   const auto sight = see(key);
   if (!sight.pulse || sight.pulse->batch_job <= 0 || sight.standing != SlurmStanding::running) return;
-  const auto id = static_cast<std::uint64_t>(sight.pulse->batch_job);
-  // The job's user may have written any number there.
-  const auto is_this_run = [&](const slurm::Job& job) { return job.id == id && run_of_slurm_job(job.name) == key; };
   const auto patience = settings_.grace + 4 * settings_.slurm.pulse + std::chrono::seconds(10);
   if (now() - run.stop_since > patience) {
-    unwanted_.insert({id, key});  // its wrapper does not hear
-  } else if (id == run.id || std::any_of(state_.jobs.begin(), state_.jobs.end(), is_this_run)) {
-    runner_.run(commands_.ask_to_stop(id), [](const CommandResult&) {});
+    unwanted_.insert({static_cast<std::uint64_t>(sight.pulse->batch_job), key});  // its wrapper does not hear
+  } else if (const auto id = running_job_of(key)) {
+    runner_.run(commands_.ask_to_stop(*id), [](const CommandResult&) {});
   }
+}
+
+// The job's user may have written any number into the pulse.
+std::optional<std::uint64_t> SlurmSupervisor::running_job_of(const RunKey& run) const {
+  const auto sight = see(run);
+  const auto known = runs_.find(run);
+  if (!sight.pulse || sight.pulse->batch_job <= 0 || sight.standing != SlurmStanding::running) return std::nullopt;
+  const auto id = static_cast<std::uint64_t>(sight.pulse->batch_job);
+  const auto is_this_run = [&](const slurm::Job& job) { return job.id == id && run_of_slurm_job(job.name) == run; };
+  const bool is_ours = known != runs_.end() && known->second.id == id;
+  return is_ours || std::any_of(state_.jobs.begin(), state_.jobs.end(), is_this_run) ? std::optional(id) : std::nullopt;
 }
 
 // At once, from the folder alone. Whether a wrapper that holds the claim still lives, the next answers of Slurm decide.

@@ -14,6 +14,7 @@
 // and its pulse has stopped; (4) while Slurm does not answer, nothing is concluded from that.
 #pragma once
 
+#include <functional>
 #include <map>
 #include <set>
 #include <string>
@@ -35,6 +36,8 @@ class SlurmSupervisor final : public ShimBackend {
   ~SlurmSupervisor() override;  // what Slurm has goes on
 
   std::string machines_of(const RunKey& run) const override;
+  Result<RunSteps> steps_of(const RunKey& run) override;
+  Status signal(const RunKey& run, const RunSignal& signal) override;
 
  private:
   using Lines = std::vector<const slurm::Job*>;  // Slurm's jobs of one run
@@ -64,11 +67,15 @@ class SlurmSupervisor final : public ShimBackend {
   bool revoke_start(const RunKey& run) { return claim_for_host(run) == HostClaim::ours; }
   void ask_to_stop(const RunKey& run, StopRequest request);
   void say_stop(const RunKey& key, SlurmRun& run);
-  void run_is_over(const RunKey& run);  // it is looked after no more
+  std::optional<std::uint64_t> running_job_of(const RunKey& run) const;  // Slurm's number
+  void run_is_over(const RunKey& run);                                   // it is looked after no more
   void ask_up_since(const RunKey& key, SlurmRun& run);
   void ask_accounting(const RunKey& key, SlurmRun& run, std::uint64_t id);
   void settle(const RunKey& key, SlurmRun& run, RunStatus status, const Lines& lines);
   SlurmSight see(const RunKey& run) const;
+
+  // slurm_steps.cpp. From another thread: what a command about the run's job in Slurm prints.
+  Result<std::string> ask_about(const RunKey& run, std::function<Command(std::uint64_t id)> command);
 
   // slurm_supervisor.cpp: asking Slurm, and what its answer means for each run
   void poll();

@@ -8,6 +8,8 @@
 #include <ctime>
 #include <map>
 
+#include "hansa/types/utf8.hpp"
+
 namespace hansa::slurm {
 namespace {
 
@@ -256,6 +258,27 @@ std::vector<Job> parse_jobs(std::string_view text) {
     if (job.id > 0) jobs.push_back(std::move(job));
   }
   return jobs;
+}
+
+std::string step_columns() {
+  return "StepID:0|,NumTasks:0|,NumCPUs:0|,StartTime:0|,Nodes:0|,StepName:0|";
+}
+
+RunSteps parse_steps(std::string_view text) {
+  constexpr std::size_t columns = 6;
+  RunSteps steps;
+  for (const auto line : lines_of(text)) {
+    const auto in = split(line, '|');
+    const auto step = in[0].substr(in[0].find('.') + 1);
+    if (in.size() < columns || step.empty() || step.find_first_not_of("0123456789") != step.npos) continue;
+    steps.push_back({.number = number<std::uint32_t>(step),
+                     .name = shown_as_utf8(in[5]),
+                     .nodes = shown_as_utf8(in[4]),
+                     .tasks = number<std::uint32_t>(in[1]),
+                     .cores = number<std::uint32_t>(in[2]),
+                     .started = WallTime{parse_utc(in[3]).value_or(0) * 1'000}});
+  }
+  return steps;
 }
 
 // --- sinfo ----------------------------------------------------------------------------------------------------------

@@ -12,6 +12,8 @@
 #include <string_view>
 #include <vector>
 
+#include "hansa/types/run_steps.hpp"
+
 namespace hansa::slurm {
 
 enum class JobPhase : std::uint8_t {
@@ -80,6 +82,10 @@ struct Reservation {
   bool is_flexible = false;  // its jobs may run on other nodes too
 };
 std::vector<Reservation> parse_reservations(std::string_view text);
+
+// Those of srun, in the answer of "squeue --steps".
+std::string step_columns();
+RunSteps parse_steps(std::string_view text);
 
 // sacct --parsable2 with its line of names: what it says of one job's end.
 struct Accounted {

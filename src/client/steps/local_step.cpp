@@ -192,6 +192,8 @@ Outcome run_local_step(const Args& args) {
     const auto words = args.has("multi-prog") ? program_of_task(args.words, static_cast<std::int32_t>(i)) : args.words;
     if (!words) return words.error();
     TaskStart task{.words = *words, .variables = task_variables(*plan, i, step, gpus, job)};
+    task.variables["HANSA_STEP_NAME"] =
+        args.last("job-name").value_or(words->front().substr(words->front().rfind('/') + 1));
     const auto rank = std::to_string(i);
     if (args.has("label")) task.label = std::string(std::to_string(count - 1).size() - rank.size(), ' ') + rank + ": ";
     if (auto connected = streams.connect(task); !connected) return connected.error();

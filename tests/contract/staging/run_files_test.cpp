@@ -96,6 +96,17 @@ TEST_F(RunFilesOf, AJobAreShownToItsOriginAlone) {
   EXPECT_NE(read.error().text.find("site taihu has no files of this run"), std::string::npos);
 }
 
+using Signals = RunFilesOf;
+
+TEST_F(Signals, ReachARunFromItsOriginAlone) {
+  TestSite stranger(network, "stranger");
+  EXPECT_FALSE(stranger.send_signal(run, host.self, 10).ok());
+  EXPECT_FALSE(origin.send_signal(run, host.self, -1).ok());
+  EXPECT_EQ(host.signals_heard, 0);
+  EXPECT_TRUE(origin.send_signal(run, host.self, 10).ok());
+  EXPECT_EQ(host.signals_heard, 1);
+}
+
 // Asking a backend for the folder of a run makes it.
 TEST_F(RunFilesOf, ARunThatItsHostForgotAreNotLookedFor) {
   const RunKey forgotten{job, {2}};

@@ -155,6 +155,7 @@ class TestSite final : public BulkSender, public StagingDirectory, public RunFol
   }
   std::string stdout_file(const RunKey& run) const override { return runs.path(file_name(run) + "/stdout"); }
   std::string stderr_file(const RunKey& run) const override { return runs.path(file_name(run) + "/stderr"); }
+  Status signal(const RunKey&, const RunSignal&) override { return ++signals_heard, success(); }
   void on_event(StagingEvent event) override {
     {
       const std::lock_guard lock(mutex_);
@@ -245,6 +246,12 @@ class TestSite final : public BulkSender, public StagingDirectory, public RunFol
     service->run_files().read(run, host, slices, [&](Result<FileSlices> read) { answered.set_value(std::move(read)); });
     return answered.get_future().get();
   }
+  Status send_signal(const RunKey& run, const SiteName& host, std::int32_t number) {
+    std::promise<Status> answered;
+    service->run_files().signal(run, host, {.number = number},
+                                [&](Status sent) { answered.set_value(std::move(sent)); });
+    return answered.get_future().get();
+  }
   Result<Manifest> output_manifest(const JobId& job) {
     std::promise<Result<Manifest>> answered;
     service->output_manifest(job, [&](Result<Manifest> manifest) { answered.set_value(std::move(manifest)); });
@@ -257,6 +264,7 @@ class TestSite final : public BulkSender, public StagingDirectory, public RunFol
   }
 
   const SiteName self;
+  std::atomic<int> signals_heard = 0;
   BundleLimits limits;
   std::uint64_t store_bytes_max = 1u << 30;
   Duration answer_within = std::chrono::seconds(20);  // no busy machine is taken for a lossy network

@@ -37,6 +37,17 @@ TEST_F(RunSigns, AStopCarriesItsReason) {
   EXPECT_EQ(read_stop(control.get()), StopRequest::lease_out);
 }
 
+TEST_F(RunSigns, EachSignalIsReadOnceAndInItsTurn) {
+  const RunSignal first{.number = 10, .target = SignalTarget::script, .step = {}};
+  const RunSignal second{.number = 9, .target = SignalTarget::steps, .step = 0};
+  std::int64_t bytes_read = 0;
+  EXPECT_TRUE(read_signals(control.get(), bytes_read).empty());
+  ASSERT_TRUE(add_signal(control.get(), first));
+  EXPECT_EQ(read_signals(control.get(), bytes_read), std::vector{first});
+  ASSERT_TRUE(add_signal(control.get(), second) && add_signal(control.get(), first));
+  EXPECT_EQ(read_signals(control.get(), bytes_read), (std::vector{second, first}));
+}
+
 TEST_F(RunSigns, APulseIsReadAsItWasShown) {
   const Pulse pulse{.count = 7, .started_ms = 1000, .batch_job = 42, .where = "cpu[n1]"};
   ASSERT_TRUE(write_pulse(control.get(), pulse));

@@ -169,6 +169,16 @@ TEST(SlurmText, OnlyNodesThatTakeJobsAreUsable) {
   }
 }
 
+TEST(SlurmText, StepsAreThoseOfSrun) {
+  const auto steps = parse_steps(
+      "15.0|2|3|2026-12-26T15:38:26|n[1-2]|solver|\n15.batch|1|3|2026-12-26T15:38:26|n1|batch|\n15.extern|1|3|N/"
+      "A|n1|extern|\n"
+      "squeue: error\n|||||\n");
+  const WallTime started{*parse_utc("2026-12-26T15:38:26") * 1'000};
+  EXPECT_EQ(steps,
+            (RunSteps{{.number = 0, .name = "solver", .nodes = "n[1-2]", .tasks = 2, .cores = 3, .started = started}}));
+}
+
 // Columns are found by name; later releases may put them elsewhere or call them otherwise.
 TEST(SlurmText, AccountedJobsAreReadByTheNamesOfTheirColumns) {
   const auto recorded = parse_accounted(

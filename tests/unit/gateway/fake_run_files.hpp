@@ -92,6 +92,13 @@ class FakeRunFiles final : public RunFilesHandler {
     answer(std::move(read));
   }
 
+  void list_steps(const Caller&, const JobName&, std::function<void(Result<RunSteps>)> answer) override {
+    answer(RunSteps{{.number = 0, .name = "solver", .nodes = "n[1-2]", .tasks = 4, .cores = 8, .started = {}}});
+  }
+  void signal_job(const Caller&, const JobName&, const RunSignal&, std::function<void(Status)> answer) override {
+    answer(success());
+  }
+
  private:
   struct File {
     RunFile entry;

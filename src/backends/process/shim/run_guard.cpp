@@ -25,7 +25,7 @@ static constexpr std::int64_t kill_again_us = 1'000'000;
 static sigset_t watched_signals() {
   sigset_t signals;
   ::sigemptyset(&signals);
-  for (const int signal : {SIGCHLD, stop_signal, SIGTERM}) ::sigaddset(&signals, signal);
+  for (const int signal : {SIGCHLD, stop_signal, wake_signal, SIGTERM}) ::sigaddset(&signals, signal);
   return signals;
 }
 
@@ -97,16 +97,35 @@ bool RunGuard::leader_died_of_term() const {
          info.si_code != CLD_EXITED && info.si_status == SIGTERM;
 }
 
+void RunGuard::signal_below(int signal, const std::function<bool(pid_t)>& is_wanted) const {
+  const auto facts = process_facts(::getpid());
+  const ProcessIdentity wrapper{.pid = ::getpid(), .start_ticks = facts ? facts->start_ticks : 0, .boot = boot_};
+  signal_some({.run = spec_.run, .wrapper = wrapper, .cgroups = {}}, signal,
+              [&](pid_t pid) { return pid != leader_ && is_wanted(pid); });
+}
+
 void RunGuard::warn() {
   warn_at_ = never;
   if (spec_.warns_script) {
     ::kill(leader_, spec_.warn_signal);
-    return;
+  } else {
+    signal_below(spec_.warn_signal, [](pid_t) { return true; });
   }
-  const auto facts = process_facts(::getpid());
-  const ProcessIdentity wrapper{
-      .pid = ::getpid(), .start_ticks = facts ? facts->start_ticks : 0, .boot = read_boot_id()};
-  signal_below({.run = spec_.run, .wrapper = wrapper, .cgroups = {}}, leader_, spec_.warn_signal);
+}
+
+// Those that came before the job began wait for it.
+void RunGuard::pass_signals_on() {
+  if (leader_ == 0) return;
+  for (const auto& signal : read_signals(control_, signal_bytes_read_)) {
+    if (signal.target != SignalTarget::steps) ::kill(leader_, signal.number);
+    if (signal.target == SignalTarget::script) continue;
+    signal_below(signal.number, [&](pid_t pid) {
+      const std::string step(ProcessEnvironment(pid).value_of("SLURM_STEP_ID"));
+      // A batch system signals its own steps.
+      if (signal.target == SignalTarget::all) return step.empty() || spec_.pulse_us == 0;
+      return signal.step ? step == std::to_string(*signal.step) : !step.empty();
+    });
+  }
 }
 
 void RunGuard::begin_ending(RunEnding why, RunStatus& status) {
@@ -124,6 +143,7 @@ void RunGuard::on_signals(RunStatus& status) {
     const auto bytes = ::read(signals_.get(), batch.data(), sizeof batch);
     if (bytes <= 0) return;
     for (std::size_t i = 0; i < static_cast<std::size_t>(bytes) / sizeof batch[0]; ++i) {
+      if (batch[i].ssi_signo == wake_signal) pass_signals_on();
       if (ending_) continue;
       if (batch[i].ssi_signo == stop_signal && spec_.pulse_us > 0) look_for_stop(status);
       if (ending_) continue;
@@ -144,6 +164,7 @@ void RunGuard::on_time(std::int64_t now, RunStatus& status) {
   if (now >= pulse_at_) {
     show_pulse();
     look_for_stop(status);
+    pass_signals_on();
   }
   if (spec_.under_lease) read_lease();
   if (!ending_ && now >= warn_at_) warn();
@@ -164,6 +185,7 @@ void RunGuard::watch(pid_t leader, std::int64_t started_us, RunSocket& socket, F
   leader_ = leader;
   if (spec_.time_limit_us > 0) limit_at_ = started_us + spec_.time_limit_us;
   if (spec_.time_limit_us > 0 && spec_.warn_signal > 0) warn_at_ = limit_at_ - spec_.warn_before_us;
+  pass_signals_on();
   while (!leader_has_ended()) {
     arm(next_deadline());
     std::array<pollfd, 3> waits{{{.fd = signals_.get(), .events = POLLIN},

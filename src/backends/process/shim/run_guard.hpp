@@ -1,6 +1,6 @@
 // RunGuard: watches a running job until its leader has ended, and ends it when it must.
 //
-// Ahead of the time limit the job may have asked for a signal.
+// Ahead of the time limit the job may have asked for a signal, and its user may send others at any time.
 // There are three reasons to end a job: its time limit, its lease, and the daemon's word. Each means TERM to the
 // group, then KILL after the grace. All time is CLOCK_BOOTTIME. A lease is a promise that the run is dead by then, so
 // that TERM comes a grace and a margin before it; the lease file is read again before anything is done for it, because
@@ -12,6 +12,7 @@
 #include <sys/types.h>
 
 #include <cstdint>
+#include <functional>
 #include <limits>
 #include <string>
 
@@ -48,7 +49,9 @@ class RunGuard {
   std::int64_t next_deadline() const;
   void on_signals(RunStatus& status);
   void on_time(std::int64_t now, RunStatus& status);
+  void signal_below(int signal, const std::function<bool(pid_t)>& is_wanted) const;
   void warn();
+  void pass_signals_on();
   void begin_ending(RunEnding why, RunStatus& status);
   bool leader_has_ended() const;
   bool leader_died_of_term() const;
@@ -67,6 +70,7 @@ class RunGuard {
   std::string boot_;
   Pulse pulse_;
   std::int64_t pulse_at_ = never;
+  std::int64_t signal_bytes_read_ = 0;
 };
 
 }  // namespace hansa

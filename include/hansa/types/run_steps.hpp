@@ -1,0 +1,41 @@
+// The steps that srun has started in a run, and signals that its user sends to it. Both are asked of its host.
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "hansa/types/fields.hpp"
+#include "hansa/types/time.hpp"
+
+namespace hansa {
+
+struct RunStep {
+  std::uint32_t number = 0;
+  std::string name;
+  std::string nodes;  // as a list of Slurm: "node[3-4]"
+  std::uint32_t tasks = 0;
+  std::uint32_t cores = 0;
+  WallTime started;
+
+  HANSA_FIELDS(number, name, nodes, tasks, cores, started)
+  bool operator==(const RunStep&) const = default;
+};
+using RunSteps = std::vector<RunStep>;
+
+enum class SignalTarget : std::uint8_t { steps, script, all };  // all: the script and whatever it has started
+
+struct RunSignal {
+  std::int32_t number = 0;  // as Linux has them
+  SignalTarget target = SignalTarget::steps;
+  std::optional<std::uint32_t> step;  // of the steps only this one
+
+  static constexpr std::int32_t number_max = 64;
+  bool is_valid() const { return number >= 1 && number <= number_max && (!step || target == SignalTarget::steps); }
+
+  HANSA_FIELDS(number, target, step)
+  bool operator==(const RunSignal&) const = default;
+};
+
+}  // namespace hansa

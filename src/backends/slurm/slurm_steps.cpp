@@ -1,0 +1,44 @@
+// The steps of a run under Slurm, and signals to it. Slurm reaches the steps; the script is its wrapper's child.
+#include <future>
+#include <memory>
+
+#include "src/backends/slurm/slurm_supervisor.hpp"
+
+namespace hansa {
+
+Result<RunSteps> SlurmSupervisor::steps_of(const RunKey& run) {
+  const auto answer = ask_about(run, [this](std::uint64_t id) { return commands_.steps(id); });
+  if (!answer) return answer.error();
+  return slurm::parse_steps(*answer);
+}
+
+Status SlurmSupervisor::signal(const RunKey& run, const RunSignal& signal) {
+  const auto send = [&](const RunSignal& each) {
+    const auto answer = ask_about(run, [this, each](std::uint64_t id) { return commands_.signal(id, each); });
+    return answer ? success() : Status(answer.error());
+  };
+  if (signal.target == SignalTarget::steps) return send(signal);
+  if (auto left = leave_signal(run, signal); !left) return left;
+  // The wrapper finds the signal at its next beat; waking it only saves that time.
+  static_cast<void>(send({.number = wake_signal, .target = SignalTarget::script, .step = {}}));
+  if (signal.target == SignalTarget::script) return success();
+  return send({.number = signal.number, .target = SignalTarget::steps, .step = {}});
+}
+
+Result<std::string> SlurmSupervisor::ask_about(const RunKey& run, std::function<Command(std::uint64_t id)> command) {
+  constexpr std::chrono::seconds patience(8);  // the run's origin waits for ten
+  const auto promise = std::make_shared<std::promise<Result<std::string>>>();
+  auto answer = promise->get_future();
+  loop_.post([this, run, promise, command = std::move(command)] {
+    const auto id = running_job_of(run);
+    if (!id) return promise->set_value(does_not_run());
+    runner_.run(command(*id), [promise](const CommandResult& result) {
+      promise->set_value(result.ok() ? Result<std::string>(result.out) : refusal(result.problem()));
+    });
+  });
+  if (answer.wait_for(patience) != std::future_status::ready)
+    return unreachable("the batch system of the job's host does not answer: try again later");
+  return answer.get();
+}
+
+}  // namespace hansa
