@@ -5,6 +5,7 @@
 #include <filesystem>
 
 #include "hansa/types/datasets.hpp"
+#include "hansa/types/utf8.hpp"
 #include "src/api/json_fields.hpp"
 #include "src/api/json_manifest.hpp"
 
@@ -237,6 +238,25 @@ const FormField<ScriptNeeds> need_fields[] = {
     {"pmi", [](const json& v, ScriptNeeds& n) { return read_flag(v, n.pmi); }},
 };
 
+// As JobHome::options has them.
+std::string options_to_repeat(const std::map<std::string, std::string>& passed) {
+  constexpr std::size_t bytes_max = 256;
+  constexpr std::string_view names =
+      " constraint contiguous core-spec cores-per-socket cpus-per-gpu cpus-per-task exclude gpu-bind gpu-freq gpus "
+      "gpus-per-socket gpus-per-task licenses mem-per-cpu mem-per-gpu network nodelist ntasks ntasks-per-core "
+      "ntasks-per-node ntasks-per-socket prefer profile reservation sockets-per-node switches threads-per-core tmp "
+      "wckey ";
+  std::string lines;
+  for (const auto& [name, value] : passed) {
+    const bool is_known = name.find(' ') == std::string::npos && names.find(" " + name + " ") != std::string_view::npos;
+    const bool is_implied = passed.contains(name + "-implied") || passed.contains(name + "-by-node");
+    const auto shown = std::string_view(value).substr(0, std::min(bytes_max, value.find('\n')));
+    if (is_known && !is_implied)
+      lines.append(name).append("=").append(shown.substr(0, utf8_length(shown))).append("\n");
+  }
+  return lines;
+}
+
 // Options of sbatch that the origin acts on or repeats.
 void complete_home(JobForm& form) {
   constexpr std::size_t bytes_max = 1'024;
@@ -251,6 +271,7 @@ void complete_home(JobForm& form) {
   home.comment = option("comment");
   home.billing_account = option("account");
   home.qos = option("qos");
+  home.options = options_to_repeat(passed);
   if (home.has_folder()) {
     const auto start = option("chdir").empty() ? form.payload.workdir : option("chdir");
     home.start_folder = start.empty() ? home.folder : (std::filesystem::path(home.folder) / start).string();

@@ -1,5 +1,7 @@
+#include <algorithm>
 #include <cmath>
 #include <nlohmann/json.hpp>
+#include <sstream>
 
 #include "src/api/json_common.hpp"
 #include "src/api/json_views.hpp"
@@ -16,6 +18,8 @@ Json request_json(const JobRequest& request) {
           {"cores_per_node", resources.per_node.cores},
           {"memory_bytes_per_node", resources.per_node.memory_mib << 20},
           {"models", resources.models},
+          {"labels", resources.labels},
+          {"nodes_max", std::max(resources.nodes, resources.spread.nodes_max)},
           {"pools", resources.pools},
           {"exclusive", resources.exclusive || resources.whole_memory},  // without memory nobody else can use a node
           {"requeue", request.requeue},
@@ -51,6 +55,9 @@ Json submission_json(const JobView& job) {
   add("qos", home.qos);
   add("dependency", dependencies_text(job.request->dependencies));
   if (home.restarts > 0) facts["restarts"] = home.restarts;
+  std::istringstream options(home.options);
+  for (std::string name, value; std::getline(options, name, '=') && std::getline(options, value);)
+    facts["options"][name] = value;
   return facts;
 }
 

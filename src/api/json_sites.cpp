@@ -80,6 +80,16 @@ Json site_json(const SiteView& site) {
   return view;
 }
 
+// The labels that --constraint can ask for. Those with a colon are modules, paths and the title.
+Json features_json(const std::vector<std::string>& labels, const Pool& pool) {
+  auto features = Json::array();
+  for (const auto& label : labels) {
+    const bool is_lacking = std::find(pool.lacks.begin(), pool.lacks.end(), label) != pool.lacks.end();
+    if (label.find(':') == std::string::npos && !is_lacking) features.push_back(label);
+  }
+  return features;
+}
+
 struct ModelSum {
   std::uint64_t sites = 0;
   std::uint64_t units = 0;
@@ -128,7 +138,10 @@ Json capacity_json(const SiteList& list) {
       Json row{{"site", site.record.value.site.value},
                {"state", to_word(site.state)},
                {"draining", site.draining},
-               {"age_s", seconds(site.age)}};
+               {"age_s", seconds(site.age)},
+               {"self", site.self},
+               {"features", features_json(site.record.value.labels, pool)},
+               {"time_limit_usual_s", seconds(pool.time_limit_usual)}};
       row.update(pool_json(pool, digest_of(site, pool.name)));
       pools.push_back(std::move(row));
     }

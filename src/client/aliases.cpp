@@ -4,6 +4,7 @@
 #include <cctype>
 #include <chrono>
 #include <cstdio>
+#include <ctime>
 #include <thread>
 
 #include "src/client/formats.hpp"
@@ -13,69 +14,88 @@ namespace {
 
 constexpr Option alias_help{"help", 0, "", "print this help"};
 constexpr Option iterate_option{"iterate", 'i', "SECONDS", "print it again and again, with this pause"};
+constexpr Option usage_option{"usage", 0, "", "print how it is called"};
+constexpr Option version_option{"version", 'V', "", "print the version"};
+constexpr Option yaml_option{"yaml", 0, "", "the same as --json, which is YAML too", "json"};
+constexpr Option cluster_option{"cluster", 0, "LIST", "the same as --clusters", "clusters"};
+constexpr Option sort_option{"sort", 'S', "LIST",
+                             "sort by these letters of the format; '-' before a letter reverses its order"};
 
 const Option squeue_options[] = {
     {"account", 'A', "LIST", "only jobs with these accounts"},
+    {"accounts", 0, "LIST", "the same as --account", "account"},
     {"all", 'a', "", "no effect"},
     {"array", 'r', "", "one line for each task, also of those that wait in their array"},
     {"array-unique", 0, "", "no effect"},
+    cluster_option,
     {"clusters", 'M', "LIST", "only jobs that are at these sites"},
+    {"expand-patterns", 0, "", "no effect: the names of files are always expanded"},
     {"federation", 0, "", "no effect"},
     {"format", 'o', "FORMAT", "columns as in '%.18i %.9P %j %T %R'"},
     {"Format", 'O', "LIST", "columns by name: JobID:12,Name,State"},
     {"hide", 0, "", "no effect"},
     iterate_option,
-    {"job", 'j', "LIST", "only these jobs"},
-    {"jobs", 0, "LIST", "the same as --job"},
+    {"jobs", 'j', "[LIST]", "only these jobs"},
     {"json", 0, "", "print the daemon's answer in JSON"},
-    {"licenses", 'L', "LIST", "no effect"},
+    {"licenses", 'L', "LIST", "only jobs that ask for one of these licenses"},
     {"local", 0, "", "no effect"},
     {"long", 'l', "", "more columns"},
     {"me", 0, "", "only your own jobs"},
     {"name", 'n', "LIST", "only jobs of these names"},
     {"noconvert", 0, "", "print memory in MiB"},
-    {"nodelist", 'w', "LIST", "no effect"},
+    {"nodelist", 'w', "LIST", "only jobs on one of these nodes"},
+    {"nodes", 0, "LIST", "the same as --nodelist", "nodelist"},
     {"noheader", 'h', "", "print no header"},
+    {"notme", 0, "", "only the jobs of others"},
     {"only-job-state", 0, "", "no effect"},
     {"partition", 'p', "LIST", "only jobs in these pools"},
+    {"partitions", 0, "LIST", "the same as --partition", "partition"},
     {"priority", 'P', "", "no effect"},
     {"qos", 'q', "LIST", "only jobs with these qualities of service"},
-    {"reservation", 'R', "NAME", "no effect"},
+    {"reservation", 'R', "NAME", "only jobs that named this reservation"},
     {"sibling", 0, "", "no effect"},
-    {"sort", 'S', "LIST", "sort by these letters of the format; '-' before a letter reverses its order"},
+    sort_option,
     {"start", 0, "", "show when pending jobs are expected to start"},
-    {"state", 't', "LIST", "only jobs in these states: PENDING or PD; 'all' includes ended jobs"},
-    {"states", 0, "LIST", "the same as --state"},
+    {"states", 't', "LIST", "only jobs in these states: PENDING or PD; 'all' includes ended jobs"},
+    {"steps", 's', "[LIST]", "list the steps of running jobs, or only these: 1042.0"},
+    usage_option,
     {"user", 'u', "LIST", "only these users' jobs"},
-    {"users", 0, "LIST", "the same as --user"},
+    {"users", 0, "LIST", "the same as --user", "user"},
     {"verbose", 'v', "", "no effect"},
+    version_option,
+    yaml_option,
     alias_help,
 };
 const Option scancel_options[] = {
-    {"account", 'A', "ACCOUNT", "not supported: the command refuses it"},
-    {"batch", 'b', "", "no effect"},
-    {"clusters", 'M', "SITE", "no effect on named jobs; else refused"},
+    {"account", 'A', "ACCOUNT", "only jobs with this account"},
+    {"batch", 'b', "", "send the signal to the script alone"},
+    cluster_option,
+    {"clusters", 'M', "LIST", "only jobs that are at these sites; no effect on named jobs"},
     {"ctld", 0, "", "no effect"},
-    {"full", 'f', "", "no effect"},
+    {"full", 'f', "", "send the signal to the script and all that it has started"},
     {"hurry", 'H', "", "no effect"},
-    {"interactive", 'i', "", "not supported: the command refuses it"},
-    {"jobname", 'n', "NAME", "only jobs of this name"},
+    {"interactive", 'i', "", "ask for each job"},
+    {"jobname", 0, "NAME", "the same as --name", "name"},
     {"me", 0, "", "only your own jobs"},
-    {"name", 0, "NAME", "only jobs of this name"},
-    {"nodelist", 'w', "LIST", "not supported: the command refuses it"},
+    {"name", 'n', "NAME", "only jobs of this name"},
+    {"nodelist", 'w', "LIST", "only jobs on one of these nodes"},
     {"partition", 'p', "POOL", "only jobs in this pool"},
-    {"qos", 'q', "QOS", "not supported: the command refuses it"},
+    {"qos", 'q', "QOS", "only jobs with this quality of service"},
     {"quiet", 'Q', "", "print no error for jobs that can't be cancelled"},
-    {"reservation", 'R', "NAME", "not supported: the command refuses it"},
-    {"signal", 's', "NAME", "TERM or KILL, which end the job; other signals are not supported"},
+    {"reservation", 'R', "NAME", "only jobs that named this reservation"},
+    {"sibling", 0, "SITE", "refused: a job is at one site at a time"},
+    {"signal", 's', "NAME", "send this signal to the job's steps; KILL ends the job, in hansa-scancel TERM too"},
     {"state", 't', "STATE[,STATE…]", "only jobs in these states: PENDING, RUNNING"},
+    usage_option,
     {"user", 'u', "USER", "only jobs of this user"},
-    {"verbose", 'v', "", "print the id of each job to cancel"},
-    {"wckey", 0, "KEY", "not supported: the command refuses it"},
+    {"verbose", 'v', "", "print the id of each job"},
+    version_option,
+    {"wckey", 0, "KEY", "only jobs that named this key"},
     alias_help,
 };
 const Option sinfo_options[] = {
     {"all", 'a', "", "no effect"},
+    cluster_option,
     {"clusters", 'M', "LIST", "only these sites"},
     {"dead", 'd', "", "only nodes of sites that do not answer"},
     {"exact", 'e', "", "no effect"},
@@ -83,22 +103,26 @@ const Option sinfo_options[] = {
     {"Format", 'O', "LIST", "columns by name: Partition,Nodes,StateLong"},
     {"format", 'o', "FORMAT", "columns as in '%9P %.5a %.6D %t %N'"},
     {"future", 'F', "", "no effect"},
+    {"hide", 0, "", "no effect"},
     iterate_option,
     {"json", 0, "", "print the daemon's answer in JSON"},
-    {"hide", 0, "", "no effect"},
     {"list-reasons", 'R', "", "only nodes that are down or drained, with the reason"},
     {"local", 0, "", "no effect"},
     {"long", 'l', "", "more columns"},
     {"noconvert", 0, "", "no effect"},
     {"Node", 'N', "", "put the nodes in the first column"},
+    {"nodes", 'n', "LIST", "only these nodes: taihu-a100-[0-3], or all of taihu:a100"},
     {"noheader", 'h', "", "print no header"},
     {"partition", 'p', "LIST", "only these pools"},
+    {"reservation", 'T', "", "list reservations: sites announce none"},
     {"responding", 'r', "", "only nodes of sites that answer"},
-    {"sort", 'S', "LIST", "sort by these letters of the format; '-' before a letter reverses its order"},
+    sort_option,
     {"states", 't', "LIST", "only nodes in these states: idle,mix"},
-    {"state", 0, "LIST", "the same as --states"},
     {"summarize", 's', "", "one line for each pool"},
+    usage_option,
     {"verbose", 'v', "", "no effect"},
+    version_option,
+    yaml_option,
     alias_help,
 };
 
@@ -175,10 +199,11 @@ const Verb table_of_aliases[] = {
      .run = alias_squeue,
      .is_alias = true},
     {.name = "scancel",
-     .summary = "cancel pending and running jobs, as scancel does",
+     .summary = "cancel or signal jobs and their steps, as scancel does",
      .usage = "[options] [ID…]",
-     .examples = "  hansa-scancel 1042 1043_7 '1044_[1-5]'\n  hansa-scancel --me --state=PENDING\n"
-                 "  hansa-scancel --state=PENDING 1042\n",
+     .examples =
+         "  hansa-scancel 1042 1043_7 '1044_[1-5]'\n  hansa-scancel --me --state=PENDING\n"
+         "  hansa-scancel --state=PENDING 1042\n  hansa-scancel --batch --signal=USR1 1042\n  hansa-scancel 1042.0\n",
      .options = scancel_options,
      .run = alias_scancel,
      .further =
@@ -318,6 +343,18 @@ Result<std::string> full_states(std::string_view list) {
     states.append(states.empty() ? "" : ",").append(state);
   }
   return states.empty() ? Result<std::string>(no_state(list)) : states;
+}
+
+void print_head(const Context& context, const Args& args, const std::string& header) {
+  if (args.has("noheader")) return;
+  if (context.has_slurms_name && (args.has("long") || args.has("iterate") || args.has("verbose"))) {
+    const auto now = std::time(nullptr);
+    std::tm time{};
+    char text[64];
+    print({text, std::strftime(text, sizeof text, "%a %b %d %H:%M:%S %Y\n", localtime_r(&now, &time))});
+  }
+  if (context.has_slurms_name && args.has("clusters")) print("CLUSTER: " + *args.last("clusters") + "\n");
+  print(header);
 }
 
 Outcome iterate(const Args& args, const std::function<Status()>& print_once) {

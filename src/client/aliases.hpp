@@ -28,6 +28,12 @@ std::string_view full_state(std::string_view word);
 Result<std::string> full_states(std::string_view list);
 Error no_state(std::string_view word);
 
+// Adds the options that variables such as SQUEUE_FORMAT give, unless the command line has them.
+void add_variables(const Verb& alias, bool has_slurms_name, Args& args);
+
+// What stands above the lines of squeue and sinfo, unless --noheader is given.
+void print_head(const Context& context, const Args& args, const std::string& header);
+
 // Once, or with --iterate until the command is interrupted.
 Outcome iterate(const Args& args, const std::function<Status()>& print_once);
 

@@ -52,8 +52,8 @@ class Parser {
     for (const auto& option : known_) {
       if (option.name == name) return &option;
       if (!shortened_ || name.empty() || !option.name.starts_with(name)) continue;
+      if (begun == nullptr || begun->meaning() != option.meaning()) ++count;
       begun = &option;
-      ++count;
     }
     return count == 1 ? begun : nullptr;
   }
@@ -75,14 +75,16 @@ class Parser {
     return success();
   }
 
-  void keep_flag(const Option& option) { args_.given.emplace_back(option.name, ""); }
+  void keep_flag(const Option& option) { args_.given.emplace_back(option.meaning(), ""); }
 
   Status keep(const Option& option, std::string_view value) {
-    args_.given.emplace_back(option.name, value);
+    args_.given.emplace_back(option.meaning(), value);
     return success();
   }
 
   Status keep_next(const Option& option, const std::string& as_written) {
+    if (option.may_lack_value() && (at_ == arguments_.size() || arguments_[at_].starts_with('-')))
+      return keep(option, no_value);
     if (at_ == arguments_.size())
       return usage_error(as_written + " needs a value: " + as_written + " " + std::string(option.value));
     return keep(option, arguments_[at_++]);

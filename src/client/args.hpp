@@ -18,7 +18,15 @@ struct Option {
   char letter = 0;         // 't', for -t
   std::string_view value;  // "TIME", as help shows it; empty: a flag
   std::string_view help;
+  std::string_view same_as = {};  // the option that it is another name of
+
+  // "[LIST]": only what is joined to the option, or follows it and is no option, is its value.
+  bool may_lack_value() const { return value.starts_with('['); }
+  std::string_view meaning() const { return same_as.empty() ? name : same_as; }
 };
+
+// Stands for the value of an option that was given without one. No argument can be this.
+inline const std::string no_value(1, '\0');
 
 struct Args {
   std::vector<std::pair<std::string, std::string>> given;  // by the option's name, in order

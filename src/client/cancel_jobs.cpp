@@ -10,7 +10,7 @@ namespace hansa::client {
 Result<JobFilter> job_filter(const Args& args) {
   if (auto checked = check_filters(args); !checked) return checked.error();
   JobFilter filter{.user = args.last("user").value_or(""),
-                   .name = args.last("name").value_or(args.last("jobname").value_or("")),
+                   .name = args.last("name").value_or(""),
                    .pool = args.last("partition").value_or("")};
   for (const auto& [name, value] : args.given) {
     if (name != "state") continue;
@@ -32,8 +32,9 @@ Result<std::vector<Cancellation>> matching(Daemon& daemon, const std::string& jo
   std::vector<Cancellation> found;
   for (const auto& each : *list) {
     if (!filter.pool.empty() && pool_of(each) != filter.pool) continue;
+    if (filter.admits && !filter.admits(each)) continue;
     // What waits within an array is listed as the array; its other tasks may be in other pools, and are listed too.
-    const bool is_rest = !filter.pool.empty() && number_of(each, "array_tasks_waiting") > 0;
+    const bool is_rest = (!filter.pool.empty() || filter.admits) && number_of(each, "array_tasks_waiting") > 0;
     found.push_back({text_of(each, "id"), is_rest ? "PENDING" : filter.states.empty() ? live_states : filter.states});
   }
   return found;

@@ -4,6 +4,8 @@
 // says in which states it is meant, and the daemon compares them as it carries it out.
 #pragma once
 
+#include <functional>
+#include <nlohmann/json_fwd.hpp>
 #include <string>
 #include <vector>
 
@@ -17,10 +19,11 @@ namespace hansa::client {
 inline constexpr const char* live_states = "PENDING,CONFIGURING,RUNNING,COMPLETING,UNKNOWN";
 
 struct JobFilter {
-  std::string user, name, pool;  // empty: any
-  std::string states;            // "PENDING,RUNNING"; empty: any
+  std::string user, name, pool;                                // empty: any
+  std::string states;                                          // "PENDING,RUNNING"; empty: any
+  std::function<bool(const nlohmann::json& job)> admits = {};  // of those that meet the rest; none: all
 
-  bool empty() const { return user.empty() && name.empty() && pool.empty() && states.empty(); }
+  bool empty() const { return user.empty() && name.empty() && pool.empty() && states.empty() && !admits; }
 };
 
 // --user, --name and --partition, of each the last one, and all of --state.

@@ -32,7 +32,7 @@ double core_seconds(Job job) {
 
 template <char Letter>
 std::string as_squeue(Job job) {
-  const auto text = strict_squeue_value(Letter, job);
+  const auto text = squeue_value(Letter, job);
   return text == "N/A" ? "Unknown" : text;
 }
 
@@ -163,9 +163,14 @@ std::string job_fact(std::string_view name, const nlohmann::json& job) {
 std::string node_list_of(const nlohmann::json& job) {
   if (auto machines = text_of(job, "machines"); !machines.empty()) return machines;
   if (text_of(job, "state") == "PENDING") return {};
+  const auto nodes = nodes_given(job);
+  return nodes.empty() ? text_of(job, "host") : nodes;
+}
+
+std::string nodes_given(const nlohmann::json& job) {
   const auto where = text_of(job, "where");
   const auto bracket = where.find('[');
-  if (bracket == std::string::npos) return text_of(job, "host");
+  if (bracket == std::string::npos) return {};
   auto nodes = where.substr(bracket + 1, where.size() - bracket - 2);
   if (nodes.find_first_not_of("0123456789,-") != std::string::npos) return nodes;
   const bool is_one = nodes.find_first_of(",-") == std::string::npos;

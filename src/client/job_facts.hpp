@@ -23,6 +23,8 @@ std::string job_fact(std::string_view name, const nlohmann::json& job);
 
 // Host names where they are known, else names made of site and pool: "taihu-a100-[3-4]".
 std::string node_list_of(const nlohmann::json& job);
+// The same by the job's place alone; empty while its nodes are not known.
+std::string nodes_given(const nlohmann::json& job);
 // Slurm has no UNKNOWN, and tools give up a job whose state they don't know.
 std::string slurm_state_of(const nlohmann::json& job);
 // "01:02:03", "1-02:03:04".

@@ -65,8 +65,7 @@ Result<nlohmann::json> list_latest(Daemon& daemon, const JobQuery& query) {
 
 Status check_filters(const Args& args) {
   for (const auto& [name, value] : args.given) {
-    const bool is_filter =
-        name == "user" || name == "name" || name == "jobname" || name == "state" || name == "partition";
+    const bool is_filter = name == "user" || name == "name" || name == "state" || name == "partition";
     if (is_filter && value.empty())
       return usage_error("--" + name + " is empty: give a value, or leave the option out");
   }

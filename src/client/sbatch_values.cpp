@@ -49,7 +49,8 @@ constexpr SignalName signal_names[] = {
     {"tstp", SIGTSTP}, {"ttin", SIGTTIN}, {"ttou", SIGTTOU}, {"xcpu", SIGXCPU},
 };
 
-// "10", "USR1", "SIGUSR1"; 0: none.
+}  // namespace
+
 int signal_number(std::string_view text) {
   int number = 0;
   const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), number);
@@ -61,8 +62,6 @@ int signal_number(std::string_view text) {
   }
   return 0;
 }
-
-}  // namespace
 
 void give_to_slurm(std::string_view name, const std::string& value, SubmitForm& form) {
   form.passed_through[std::string(name)] = value;

@@ -9,6 +9,9 @@
 
 namespace hansa::client {
 
+// "10", "USR1", "SIGUSR1"; less than 1: none.
+int signal_number(std::string_view text);
+
 Status sbatch_nodes(const std::string& value, SubmitForm& form);
 Status sbatch_node_info(const std::string& value, SubmitForm& form);  // -B sockets:cores:threads
 Status sbatch_node_list(const std::string& value, SubmitForm& form);

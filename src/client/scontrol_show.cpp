@@ -7,6 +7,7 @@
 #include "src/client/job_facts.hpp"
 #include "src/client/job_list.hpp"
 #include "src/client/json_read.hpp"
+#include "src/client/sinfo_columns.hpp"
 #include "src/client/squeue_columns.hpp"
 #include "src/client/text_width.hpp"
 #include "src/os/find_program.hpp"
@@ -30,7 +31,7 @@ void print_record(const Record& record, bool one_line) {
 Record job_record(const nlohmann::json& job) {
   const auto fact = [&](const char* name) { return job_fact(name, job); };
   const auto column = [&](char letter) {
-    const auto text = strict_squeue_value(letter, job);
+    const auto text = squeue_value(letter, job);
     return text == "N/A" ? "Unknown" : text;
   };
   RecordLine names{{"JobId", fact("JobIDRaw")}, {"JobName", fact("JobName")}};
@@ -75,9 +76,8 @@ Outcome show_job_records(Daemon& daemon, const std::string& id, bool one_line) {
 }
 
 std::vector<std::string> node_names(const nlohmann::json& pool) {
-  std::vector<std::string> names(static_cast<std::size_t>(number_of(pool, "nodes")),
-                                 text_of(pool, "site") + "-" + text_of(pool, "pool") + "-");
-  for (std::size_t i = 0; i < names.size(); ++i) names[i] += std::to_string(i);
+  std::vector<std::string> names(static_cast<std::size_t>(number_of(pool, "nodes")));
+  for (std::size_t i = 0; i < names.size(); ++i) names[i] = node_name(pool, i);
   return names;
 }
 

@@ -1,20 +1,20 @@
-// What hansa-sinfo shows of pools: sinfo's columns by their letters.
+// What hansa-sinfo shows of pools: the columns of sinfo(1).
 #pragma once
 
 #include <cstdint>
-#include <nlohmann/json.hpp>
-#include <span>
+#include <nlohmann/json_fwd.hpp>
 #include <string>
 #include <string_view>
 #include <vector>
 
-#include "src/client/slurm_format.hpp"
+#include "src/client/slurm_listing.hpp"
 
 namespace hansa::client {
 
-// Nodes of one pool that are in one state.
+// Nodes of one pool that are in one state. Sites tell how many are, not which: the busy ones are counted first.
 struct NodeGroup {
-  nlohmann::json pool;
+  const nlohmann::json* pool = nullptr;
+  std::uint64_t first = 0;
   std::uint64_t nodes = 0;
   std::string_view state;  // in full
 
@@ -24,13 +24,17 @@ struct NodeGroup {
 };
 std::vector<NodeGroup> groups_of(const nlohmann::json& pool);
 
-// Never empty. Its counts are those of all its groups, its other columns those of the first.
-using SinfoLine = std::vector<NodeGroup>;
-inline constexpr std::string_view sinfo_counts = "ACDF";
+// "taihu-a100-3"
+std::string node_name(const nlohmann::json& pool, std::uint64_t node);
 
-std::span<const FormatName> sinfo_names();
-Result<LineFormat> parse_sinfo_fields(std::string_view list);  // of --Format
-// "N/A" for a letter that has no meaning here.
-std::string sinfo_value(char letter, const SinfoLine& line);
+struct SinfoLine {
+  std::vector<NodeGroup> groups;  // never empty. The line's counts and nodes are those of all, the rest the first's
+  bool is_strict = false;         // names of nodes rather than of pools, and the default partition marked
+  std::string default_pool = {};
+};
+// The letters of the columns that add up over groups.
+inline constexpr std::string_view sinfo_sums = "ACDFN";
+
+Listing<SinfoLine>::Columns pool_columns();
 
 }  // namespace hansa::client

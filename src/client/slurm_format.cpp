@@ -1,7 +1,9 @@
 #include "src/client/slurm_format.hpp"
 
 #include <algorithm>
-#include <numeric>
+#include <cmath>
+#include <cstdlib>
+#include <map>
 #include <utility>
 
 #include "src/client/formats.hpp"
@@ -29,19 +31,18 @@ std::string fitted(std::string text, const FormatField& field) {
   return field.right ? blanks + text : text + blanks;
 }
 
-std::string in_lower_case(std::string_view text) {
-  std::string result(text);
-  std::transform(result.begin(), result.end(), result.begin(),
-                 [](unsigned char c) { return static_cast<char>(c >= 'A' && c <= 'Z' ? c + 32 : c); });
-  return result;
-}
-
-// Numbers by their value: 9 comes before 10.
-bool comes_before(const std::string& a, const std::string& b) {
-  const auto number = [](const std::string& text) {
-    return !text.empty() && text.size() < 18 && text.find_first_not_of("0123456789") == std::string::npos;
-  };
-  return number(a) && number(b) ? std::stoull(a) < std::stoull(b) : a < b;
+// Of "12", "2G", "1-02:03:04" and "1042_7"; what is none of these comes behind them.
+std::pair<double, double> amount_of(const std::string& text) {
+  constexpr std::pair<double, double> none{INFINITY, 0};
+  if (text.empty() || text.front() < '0' || text.front() > '9') return none;
+  const auto number = [&](std::size_t at) { return std::strtod(text.c_str() + at, nullptr); };
+  const auto mark = text.find_first_not_of("0123456789");
+  if (mark == std::string::npos) return {number(0), 0};
+  if (text[mark] == '_') return {number(0), number(mark + 1)};
+  if (mark + 1 == text.size() && (text[mark] == 'M' || text[mark] == 'G'))
+    return {number(0) * (text[mark] == 'G' ? 1024 : 1), 0};
+  const auto seconds = text.find(':') != std::string::npos ? parse_time(text) : usage_error("");
+  return seconds ? std::pair{static_cast<double>(*seconds), 0.0} : none;
 }
 
 }  // namespace
@@ -59,6 +60,12 @@ Result<LineFormat> parse_format(std::string_view text) {
       continue;
     }
     FormatField field{.before = std::exchange(format.behind, {})};
+    if (text.starts_with("all")) {
+      field.name = "all";
+      text.remove_prefix(field.name.size());
+      format.fields.push_back(std::move(field));
+      continue;
+    }
     field.right = text.starts_with('.');
     if (field.right) text.remove_prefix(1);
     field.width = take_number(text);
@@ -70,63 +77,41 @@ Result<LineFormat> parse_format(std::string_view text) {
   return format;
 }
 
-Result<LineFormat> parse_long_format(std::string_view text, std::span<const FormatName> names,
-                                     std::string_view others) {
+LineFormat parse_long_format(std::string_view text) {
   constexpr std::size_t width_usual = 20;
   LineFormat format;
   for (const auto& item : split(text, ',')) {
     const auto colon = item.find(':');
     auto width = std::string_view(item).substr(colon == std::string::npos ? item.size() : colon + 1);
-    FormatField field;
+    FormatField field{.before = {}, .name = item.substr(0, colon)};
     field.right = width.starts_with('.');
     if (field.right) width.remove_prefix(1);
     field.width = take_number(width);
     if (colon == std::string::npos) field.width = width_usual;
     field.before = std::exchange(format.behind, std::string(width));  // what is left stands behind the field
-    const auto name = in_lower_case(item.substr(0, colon));
-    const auto known = std::find_if(names.begin(), names.end(), [&](const auto& n) { return n.long_name == name; });
-    if (known != names.end()) {
-      field.letter = known->letter;
-    } else if (name.find(' ') == std::string::npos && others.find(" " + name + " ") != std::string_view::npos) {
-      field.header = in_capitals(name);
-    } else {
-      return usage_error("--Format has no field '" + item.substr(0, colon) + "'");
-    }
     format.fields.push_back(std::move(field));
   }
   return format;
 }
 
-std::string format_line(const LineFormat& format, const std::function<std::string(char letter)>& value_of) {
+std::string format_line(const LineFormat& format, const std::function<std::string(std::size_t field)>& value_of) {
   std::string line;
-  for (const auto& field : format.fields) line += field.before + fitted(value_of(field.letter), field);
+  for (std::size_t i = 0; i < format.fields.size(); ++i)
+    line += format.fields[i].before + fitted(value_of(i), format.fields[i]);
   return line + format.behind + "\n";
 }
 
-std::string format_header(const LineFormat& format, std::span<const FormatName> names) {
-  std::string line;
-  for (const auto& field : format.fields) {
-    const auto known =
-        std::find_if(names.begin(), names.end(), [&](const auto& n) { return n.letter == field.letter; });
-    const auto header = known != names.end() ? std::string(known->header) : field.header;
-    line += field.before + fitted(header.empty() ? "N/A" : header, field);
+void sort_lines(std::vector<std::size_t>& lines, std::string_view key, const std::vector<std::string>& values) {
+  std::map<std::string_view, double> firsts;
+  std::vector<std::pair<std::pair<double, double>, std::string_view>> ranks;
+  ranks.reserve(values.size());
+  for (const auto& value : values) {
+    const auto first = key.starts_with('#') ? firsts.emplace(value, firsts.size()).first->second : 0;
+    ranks.emplace_back(key.starts_with('#') ? std::pair{first, 0.0} : amount_of(value), value);
   }
-  return line + format.behind + "\n";
-}
-
-std::vector<std::size_t> sorted_lines(std::size_t count, std::string_view letters,
-                                      const std::function<std::string(std::size_t line, char letter)>& value_of) {
-  std::vector<std::size_t> order(count);
-  std::iota(order.begin(), order.end(), 0);
-  const auto keys = split(letters, ',');
-  std::vector<std::string> values(keys.empty() ? 0 : count);
-  for (auto key = keys.rbegin(); key != keys.rend(); ++key) {
-    for (std::size_t line = 0; line < count; ++line) values[line] = value_of(line, key->back());
-    std::stable_sort(order.begin(), order.end(), [&, down = key->starts_with('-')](auto a, auto b) {
-      return down ? comes_before(values[b], values[a]) : comes_before(values[a], values[b]);
-    });
-  }
-  return order;
+  std::stable_sort(lines.begin(), lines.end(), [&, down = key.starts_with('-')](auto a, auto b) {
+    return down ? ranks[b] < ranks[a] : ranks[a] < ranks[b];
+  });
 }
 
 }  // namespace hansa::client

@@ -1,11 +1,9 @@
 // squeue's and sinfo's --format: "%.18i %9P %t", and --Format: "JobID:12,State".
 //
-// A field is %[.][SIZE]LETTER: as wide as SIZE, cut to it, to the right with a dot. A letter that has no meaning here
-// gives N/A, so that a line keeps its columns.
+// A field is %[.][SIZE]LETTER: as wide as SIZE, cut to it, to the right with a dot.
 #pragma once
 
 #include <functional>
-#include <span>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -17,9 +15,9 @@ namespace hansa::client {
 struct FormatField {
   std::string before;  // text that stands before it
   char letter = 0;
+  std::string name = {};  // of a field of --Format, as it was typed
   std::size_t width = 0;  // 0: as wide as it is
   bool right = false;
-  std::string header = {};  // of a field that has no letter
 };
 
 struct LineFormat {
@@ -27,23 +25,15 @@ struct LineFormat {
   std::string behind;
 };
 
-struct FormatName {
-  char letter;
-  std::string_view header;     // "NODELIST(REASON)"
-  std::string_view long_name;  // for --Format, in lower case; empty: none
-};
-
 Result<LineFormat> parse_format(std::string_view text);
-// "JobID:12,State:.8|": what follows a width stands behind the field. `others`: Slurm's further names, in lower
-// case and each between blanks; they give N/A.
-Result<LineFormat> parse_long_format(std::string_view text, std::span<const FormatName> names,
-                                     std::string_view others = {});
+// "JobID:12,State:.8|": what follows a width stands behind the field.
+LineFormat parse_long_format(std::string_view text);
 
-std::string format_line(const LineFormat& format, const std::function<std::string(char letter)>& value_of);
-std::string format_header(const LineFormat& format, std::span<const FormatName> names);
+// `value_of` is given the place of a field among the format's.
+std::string format_line(const LineFormat& format, const std::function<std::string(std::size_t field)>& value_of);
 
-// The numbers of `count` lines in the order that --sort asks for: "P,-i".
-std::vector<std::size_t> sorted_lines(std::size_t count, std::string_view letters,
-                                      const std::function<std::string(std::size_t line, char letter)>& value_of);
+// Sorts numbers of lines, and keeps the order of equal ones. Numbers, sizes, times and ids of jobs go by their value.
+// `key` is an item of --sort: with '-' in front downwards, with '#' in the order in which each value comes first.
+void sort_lines(std::vector<std::size_t>& lines, std::string_view key, const std::vector<std::string>& values);
 
 }  // namespace hansa::client

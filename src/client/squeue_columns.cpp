@@ -1,7 +1,6 @@
 #include "src/client/squeue_columns.hpp"
 
 #include <algorithm>
-#include <charconv>
 #include <ctime>
 #include <nlohmann/json.hpp>
 
@@ -12,264 +11,339 @@
 #include "src/client/job_list.hpp"
 #include "src/client/job_numbers.hpp"
 #include "src/client/json_read.hpp"
+#include "src/client/local_users.hpp"
 #include "src/client/times.hpp"
+#include "src/os/find_program.hpp"
 
 namespace hansa::client {
 namespace {
 
-constexpr FormatName names[] = {
-    {'i', "JOBID", "jobarrayid"},
-    {'A', "JOBID", "jobid"},
-    {'F', "ARRAY_JOB_ID", "arrayjobid"},
-    {'K', "ARRAY_TASK_ID", "arraytaskid"},
-    {'P', "PARTITION", "partition"},
-    {'j', "NAME", "name"},
-    {'u', "USER", "username"},
-    {'U', "USER", "userid"},
-    {'a', "ACCOUNT", "account"},
-    {'q', "QOS", "qos"},
-    {'t', "ST", "statecompact"},
-    {'T', "STATE", "state"},
-    {'M', "TIME", "timeused"},
-    {'l', "TIME_LIMIT", "timelimit"},
-    {'L', "TIME_LEFT", "timeleft"},
-    {'D', "NODES", "numnodes"},
-    {'C', "CPUS", "numcpus"},
-    {'c', "MIN_CPUS", "mincpus"},
-    {'m', "MIN_MEMORY", "minmemory"},
-    {'b', "TRES_PER_NODE", "tres-per-node"},
-    {'N', "NODELIST", "nodelist"},
-    {'R', "NODELIST(REASON)", "reasonlist"},
-    {'r', "REASON", "reason"},
-    {'B', "EXEC_HOST", "batchhost"},
-    {'V', "SUBMIT_TIME", "submittime"},
-    {'S', "START_TIME", "starttime"},
-    {'e', "END_TIME", "endtime"},
-    {'h', "OVER_SUBSCRIBE", "oversubscribe"},
-    {'p', "PRIORITY", "priority"},
-    {'Q', "PRIORITY", "prioritylong"},
-    {'E', "DEPENDENCY", "dependency"},
-    {'k', "COMMENT", "comment"},
-    {'o', "COMMAND", "command"},
-    {'Z', "WORK_DIR", "workdir"},
-    {'v', "RESERVATION", "reservation"},
-    {'f', "FEATURES", "feature"},
-    {'g', "GROUP", "groupname"},
-    {'Y', "SCHEDNODES", "schednodes"},
-    {'d', "MIN_TMP_DISK", "mintmpdisk"},
-    {'G', "GROUP", "groupid"},
-    {'H', "SOCKETS_PER_NODE", "sockets"},
-    {'I', "CORES_PER_SOCKET", "cores"},
-    {'J', "THREADS_PER_CORE", "threads"},
-    {'n', "REQ_NODES", "reqnodes"},
-    {'O', "CONTIGUOUS", "contiguous"},
-    {'w', "WCKEY", "wckey"},
-    {'W', "LICENSES", "licenses"},
-    {'x', "EXC_NODES", "excnodes"},
-    {'X', "CORE_SPEC", "corespec"},
-    {'y', "NICE", "nice"},
-    {'z', "S:C:T", "sct"},
-    {'!', "TRES_ALLOC", "tres-alloc"},
-    {'>', "STDOUT", "stdout"},
-    {'<', "STDERR", "stderr"},
-    {'@', "CLUSTER", "cluster"},
-    {'#', "EXIT_CODE", "exit_code"},
-    {'^', "RESTART_COUNT", "restartcnt"},
-    {'~', "ELIGIBLE_TIME", "eligibletime"},
-    {'b', "TRES_PER_NODE", "gres"},
-    {'!', "TRES_ALLOC", "tres"},
-    {'h', "OVER_SUBSCRIBE", "shared"},
-};
+using Shown = const JobRow&;
 
-// The rest of those in squeue(1), of which Hansa keeps no record.
-constexpr std::string_view other_names =
-    " accruetime admin_comment allocnodes allocsid associd batchflag boardspernode burstbuffer burstbufferstate "
-    "clusterfeature container containerid cpufreq cpus-per-task cpus-per-tres cpuspertask cronjob deadline delayboot "
-    "derivedec hetjobid hetjobidset hetjoboffset lastschedeval maxcpus maxnodes mcslabel mem-per-tres mintime network "
-    "nodes ntperboard ntpercore ntpernode ntpersocket numtasks origin originraw pendingtime preempttime prefer profile "
-    "reboot reqswitch requeue resizetime resvport selectjobinfo siblingsactive siblingsactiveraw siblingsviable "
-    "siblingsviableraw sperboard stdin system_comment tres-bind tres-freq tres-per-job tres-per-socket tres-per-task "
-    "wait4switch ";
+// --- Times ----------------------------------------------------------------------------------------------------------
 
-constexpr std::string_view not_here = "N/A";
-
-// "2026-03-01T16:34:56"
-std::string with_t(std::string time) {
-  std::replace(time.begin(), time.end(), ' ', 'T');
-  return time;
+const char* relative_time_format(const std::tm& time) {
+  const auto now = std::time(nullptr);
+  std::tm today{};
+  localtime_r(&now, &today);
+  const auto days = time.tm_year == today.tm_year ? time.tm_yday - today.tm_yday : 400;
+  if (days == 0) return "%H:%M:%S";
+  if (days == -1 || days == 1) return days < 0 ? "Ystday %H:%M" : "Tomorr %H:%M";
+  if (days > 1 && days < 7) return "%a %H:%M";
+  return days > 365 ? "%-d %b %Y" : "%-d %b %H:%M";
 }
 
-std::string slurm_time_text(const std::string& utc) {
-  return with_t(show_time(utc, std::string(not_here)));
+std::string slurm_time_of(double unix_s) {
+  static const auto wanted = from_environment("SLURM_TIME_FORMAT");
+  const auto whole = static_cast<std::time_t>(unix_s);
+  std::tm time{};
+  localtime_r(&whole, &time);
+  const char* format = wanted == "relative"                    ? relative_time_format(time)
+                       : wanted.find('%') != std::string::npos ? wanted.c_str()
+                                                               : "%Y-%m-%dT%H:%M:%S";
+  char text[256];
+  return {text, std::strftime(text, sizeof text, format, &time)};
 }
 
-bool waits(const nlohmann::json& job) {
-  return text_of(job, "state") == "PENDING";
+bool waits(Shown row) {
+  return text_of(*row.job, "state") == "PENDING";
 }
 
-std::string nodes_of_job(const nlohmann::json& job) {
-  const auto host = text_of(job, "host");
-  const auto where = text_of(job, "where");
-  return waits(job) || host.empty() ? "" : host + (where.empty() ? "" : ":" + where);
+std::string submit_time(Shown row) {
+  return slurm_time_text(text_of(*row.job, "submitted"));
 }
 
-std::string reason_of_job(const nlohmann::json& job) {
-  const auto reason = text_of(job, "reason");
-  if (reason.empty()) return "None";
-  return reason == "Held" ? "JobHeldUser" : reason;
-}
-
-// Of "3", "3-5", "node7" or "node[1-3]".
-std::uint64_t nodes_in(std::string_view item) {
-  if (const auto bracket = item.find('['); bracket != std::string_view::npos) {
-    std::uint64_t count = 0;
-    for (const auto& range : split(item.substr(bracket + 1, item.rfind(']') - bracket - 1), ','))
-      count += nodes_in(range);
-    return count;
-  }
-  std::uint64_t first = 0;
-  std::uint64_t last = 0;
-  const auto* const end = item.data() + item.size();
-  const auto from = std::from_chars(item.data(), end, first);
-  if (from.ec != std::errc{} || from.ptr == end || *from.ptr != '-') return 1;
-  const auto to = std::from_chars(from.ptr + 1, end, last);
-  return to.ec == std::errc{} && to.ptr == end && last >= first ? last - first + 1 : 1;
-}
-
-// What the job has, once it has nodes: one that asked for tasks alone may have got several.
-std::uint64_t node_count(const nlohmann::json& job, std::uint64_t asked) {
-  const auto where = text_of(job, "where");
-  const auto bracket = where.find('[');
-  if (waits(job) || bracket == std::string::npos || !where.ends_with(']')) return asked;
-  const auto list = std::string_view(where).substr(bracket + 1, where.size() - bracket - 2);
-  std::uint64_t count = 0;
-  std::size_t begin = 0;
-  int depth = 0;
-  for (std::size_t at = 0; at <= list.size(); ++at) {
-    if (at < list.size() && list[at] == '[') ++depth;
-    if (at < list.size() && list[at] == ']') --depth;
-    if (at < list.size() && (list[at] != ',' || depth > 0)) continue;
-    count += nodes_in(list.substr(begin, at - begin));
-    begin = at + 1;
-  }
-  return count;
-}
-
-std::string memory_text(double bytes, bool converts) {
-  const auto mib = static_cast<std::uint64_t>(bytes / (1 << 20));
-  if (mib == 0) return "0";
-  return converts && mib % 1024 == 0 ? std::to_string(mib / 1024) + "G" : std::to_string(mib) + "M";
-}
-
-// What the job asks for.
-std::string asked(char letter, const nlohmann::json& job, bool converts) {
-  const auto& request = job.contains("request") ? job["request"] : job;
-  const auto nodes = static_cast<std::uint64_t>(number_of(request, "nodes"));
-  const auto cores = static_cast<std::uint64_t>(number_of(request, "cores_per_node"));
-  const auto accelerators = static_cast<std::uint64_t>(number_of(request, "accelerators_per_node"));
-  if (letter == 'D') return std::to_string(node_count(job, nodes));
-  if (letter == 'C') return std::to_string(nodes * cores);
-  if (letter == 'c') return std::to_string(cores);
-  if (letter == 'm') return memory_text(number_of(request, "memory_bytes_per_node"), converts);
-  if (letter == 'h') return flag_of(request, "exclusive") ? "NO" : "OK";
-  return accelerators > 0 ? "gres/gpu:" + std::to_string(accelerators) : std::string(not_here);
+std::string start_time(Shown row) {
+  return slurm_time_text(text_of(*row.job, waits(row) ? "expected_start" : "started"));
 }
 
 // Of a job that runs, when its time limit will end it.
-std::string end_of(const nlohmann::json& job) {
-  const auto ended = text_of(job, "ended");
-  const auto started = parse_utc(text_of(job, "started"));
+std::string end_time(Shown row) {
+  const auto ended = text_of(*row.job, "ended");
+  const auto started = parse_utc(text_of(*row.job, "started"));
   if (!ended.empty() || !started) return slurm_time_text(ended);
-  return with_t(show_time(*started + number_of(job, "time_limit_s")));
+  return slurm_time_of(*started + number_of(*row.job, "time_limit_s"));
 }
 
-std::string submitted_with(char letter, const nlohmann::json& job) {
-  constexpr std::pair<char, const char*> facts[] = {
-      {'a', "Account"},    {'q', "QOS"},       {'k', "Comment"}, {'o', "Command"}, {'Z', "WorkDir"},
-      {'E', "Dependency"}, {'!', "AllocTRES"}, {'>', "StdOut"},  {'<', "StdErr"},  {'@', "Cluster"},
-      {'#', "ExitCode"},   {'^', "Restarts"},  {'~', "Eligible"}};
-  const auto* known =
-      std::find_if(std::begin(facts), std::end(facts), [&](const auto& fact) { return fact.first == letter; });
-  const auto text = known == std::end(facts) ? "" : job_fact(known->second, job);
-  return text.empty() ? std::string(not_here) : text;
+std::string limit_less(double used_s, Shown row) {
+  const auto limit = number_of(*row.job, "time_limit_s");
+  if (row.is_strict && limit >= static_cast<double>(*parse_time("UNLIMITED"))) return "UNLIMITED";
+  return format_elapsed(std::max(0.0, limit - used_s));
+}
+
+std::string pending_seconds(Shown row) {
+  const auto time = [&](const char* field) { return parse_utc(text_of(*row.job, field)); };
+  const auto until = time("started").value_or(time("ended").value_or(static_cast<double>(std::time(nullptr))));
+  return std::to_string(static_cast<std::int64_t>(std::max(0.0, until - time("submitted").value_or(until))));
+}
+
+// --- State and place ------------------------------------------------------------------------------------------------
+
+std::string job_state(Shown row) {
+  return row.is_strict ? slurm_state_of(*row.job) : text_of(*row.job, "state");
+}
+
+// Empty for a job that has not failed.
+std::string failure_word(Shown row) {
+  const auto state = row.is_strict ? text_of(*row.job, "state") : "";
+  if (state == "FAILED") return "NonZeroExitCode";
+  return state == "TIMEOUT" ? "TimeLimit" : state == "OUT_OF_MEMORY" ? "OutOfMemory" : "";
+}
+
+std::string job_reason(Shown row) {
+  if (auto word = failure_word(row); !word.empty()) return word;
+  const auto reason = text_of(*row.job, "reason");
+  return reason.empty() ? "None" : reason == "Held" ? "JobHeldUser" : reason;
+}
+
+bool is_held(Shown row) {
+  return text_of(*row.job, "reason") == "Held";
+}
+
+std::string job_nodes(Shown row) {
+  if (row.is_strict) return node_list_of(*row.job);
+  const auto host = text_of(*row.job, "host");
+  const auto where = text_of(*row.job, "where");
+  return waits(row) || host.empty() ? "" : host + (where.empty() ? "" : ":" + where);
+}
+
+std::string nodes_or_reason(Shown row) {
+  return waits(row) || !failure_word(row).empty() ? "(" + job_reason(row) + ")" : job_nodes(row);
+}
+
+std::string batch_host(Shown row) {
+  const auto host = text_of(*row.job, "host");
+  if (!row.is_strict) return waits(row) || host.empty() ? "N/A" : host + ":" + first_node(*row.job);
+  const auto hosts = expand_host_list(node_list_of(*row.job));
+  return hosts && !hosts->empty() ? hosts->front() : "n/a";
 }
 
 // "7", or of what waits in an array "8-20%4".
-std::string tasks_in_line(const nlohmann::json& job) {
-  const auto tasks = text_of(job, text_of(job, "task").empty() ? "array_waiting" : "task");
-  return tasks.empty() ? std::string(not_here) : tasks;
+std::string tasks_in_line(Shown row) {
+  return text_of(*row.job, text_of(*row.job, "task").empty() ? "array_waiting" : "task");
 }
 
-std::string start_of(const nlohmann::json& job) {
-  return slurm_time_text(text_of(job, waits(job) ? "expected_start" : "started"));
+// --- Resources ------------------------------------------------------------------------------------------------------
+
+std::uint64_t requested(Shown row, const char* field) {
+  const auto& job = *row.job;
+  return static_cast<std::uint64_t>(number_of(job.contains("request") ? job["request"] : job, field));
 }
+
+std::string typed(Shown row, const char* option) {
+  return submitted_option(*row.job, option);
+}
+
+// What the job has, once it has nodes: one that asked for tasks alone, or for a range, may have got more.
+std::uint64_t node_count(Shown row) {
+  const auto nodes = expand_host_list(waits(row) ? "" : nodes_given(*row.job));
+  return nodes && !nodes->empty() ? nodes->size() : requested(row, "nodes");
+}
+
+// Tasks that were named are shared out over any number of nodes.
+std::uint64_t core_count(Shown row) {
+  const bool is_shared_out = !typed(row, "ntasks").empty() || requested(row, "nodes_max") <= requested(row, "nodes");
+  return (is_shared_out ? requested(row, "nodes") : node_count(row)) * requested(row, "cores_per_node");
+}
+
+std::string task_count(Shown row) {
+  if (auto tasks = typed(row, "ntasks"); !tasks.empty()) return tasks;
+  const auto each = parse_count(typed(row, "ntasks-per-node"));
+  return std::to_string(node_count(row) * (each ? *each : 1));
+}
+
+std::string memory_asked(Shown row) {
+  const auto per_core = parse_memory(row.is_strict ? typed(row, "mem-per-cpu") : "");
+  const auto mib = (per_core ? *per_core : requested(row, "memory_bytes_per_node")) >> 20;
+  if (mib == 0) return "0";
+  return row.converts && mib % 1024 == 0 ? std::to_string(mib / 1024) + "G" : std::to_string(mib) + "M";
+}
+
+std::string gpus_per_node(Shown row) {
+  const auto count = requested(row, "accelerators_per_node");
+  return count > 0 ? "gres/gpu:" + std::to_string(count) : "";
+}
+
+std::string typed_behind(std::string_view beginning, Shown row, const char* option) {
+  const auto value = typed(row, option);
+  return value.empty() ? "" : std::string(beginning) + value;
+}
+
+std::string features_asked(Shown row) {
+  auto text = typed(row, "constraint");
+  for (const auto& label : list_of(object_of(*row.job, "request"), "labels")) {
+    if (label.is_string()) text += (text.empty() ? "" : "&") + label.get<std::string>();
+  }
+  return text;
+}
+
+std::string sockets_cores_threads(Shown row) {
+  std::string text;
+  for (const char* option : {"sockets-per-node", "cores-per-socket", "threads-per-core"})
+    text += (text.empty() ? "" : ":") + (typed(row, option).empty() ? "*" : typed(row, option));
+  return text;
+}
+
+std::string flag_text(bool is_set) {
+  return is_set ? "1" : "0";
+}
+
+bool has_typed(Shown row, const char* option) {
+  return object_of(object_of(*row.job, "submission"), "options").contains(option);
+}
+
+std::string exit_code(Shown row) {
+  return row.is_strict ? split(job_fact("ExitCode", *row.job), ':').front() : job_fact("ExitCode", *row.job);
+}
+
+const LocalUser& owner(Shown row) {
+  return local_user(text_of(*row.job, "user"));
+}
+
+constexpr std::string_view null = "(null)";
+
+const Column<JobRow> columns_of_jobs[] = {
+    {'a', "Account", "ACCOUNT", [](Shown row) { return job_fact("Account", *row.job); }, null},
+    {'b', "tres-per-node", "TRES_PER_NODE", gpus_per_node, "N/A"},
+    {'c', "MinCpus", "MIN_CPUS", [](Shown row) { return std::to_string(requested(row, "cores_per_node")); }},
+    {'d', "MinTmpDisk", "MIN_TMP_DISK", [](Shown row) { return typed(row, "tmp"); }, "0"},
+    {'e', "EndTime", "END_TIME", end_time, "N/A"},
+    {'f', "Feature", "FEATURES", features_asked, null},
+    {'g', "GroupName", "GROUP", [](Shown row) { return owner(row).group; }, "N/A"},
+    {'h', "OverSubscribe", "OVER_SUBSCRIBE",
+     [](Shown row) { return std::string(flag_of(object_of(*row.job, "request"), "exclusive") ? "NO" : "OK"); }},
+    {'i', "JobArrayID", "JOBID", [](Shown row) { return slurm_shown_id(*row.job); }},
+    {'j', "Name", "NAME", [](Shown row) { return text_of(*row.job, "name"); }},
+    {'k', "Comment", "COMMENT", [](Shown row) { return job_fact("Comment", *row.job); }, null},
+    {'l', "TimeLimit", "TIME_LIMIT", [](Shown row) { return limit_less(0, row); }},
+    {'m', "MinMemory", "MIN_MEMORY", memory_asked},
+    {'n', "ReqNodes", "REQ_NODES", [](Shown row) { return typed(row, "nodelist"); }},
+    {'o', "Command", "COMMAND", [](Shown row) { return job_fact("Command", *row.job); }, null},
+    {'p', "Priority", "PRIORITY", [](Shown row) { return std::string(is_held(row) ? "0.00000000000000" : ""); },
+     "0.00000000023283"},
+    {'q', "QOS", "QOS", [](Shown row) { return job_fact("QOS", *row.job); }, null},
+    {'r', "Reason", "REASON", job_reason},
+    {'s', "SelectJobInfo", ""},
+    {'t', "StateCompact", "ST", [](Shown row) { return std::string(compact_state(job_state(row))); }},
+    {'u', "UserName", "USER", [](Shown row) { return text_of(*row.job, "user"); }},
+    {'v', "Reservation", "RESERVATION", [](Shown row) { return typed(row, "reservation"); }, null},
+    {'w', "WCKey", "WCKEY", [](Shown row) { return typed(row, "wckey"); }, null},
+    {'x', "ExcNodes", "EXC_NODES", [](Shown row) { return typed(row, "exclude"); }},
+    {'y', "Nice", "NICE", nullptr, "0"},
+    {'z', "SCT", "S:C:T", sockets_cores_threads},
+    {'A', "JobID", "JOBID", [](Shown row) { return slurm_job_id(*row.job); }},
+    {'B', "BatchHost", "EXEC_HOST", batch_host},
+    {'C', "NumCPUs", "CPUS", [](Shown row) { return std::to_string(core_count(row)); }},
+    {'D', "NumNodes", "NODES", [](Shown row) { return std::to_string(node_count(row)); }},
+    {'E', "Dependency", "DEPENDENCY", [](Shown row) { return job_fact("Dependency", *row.job); }, null},
+    {'F', "ArrayJobID", "ARRAY_JOB_ID", [](Shown row) { return slurm_array_job_id(*row.job); }},
+    {'G', "GroupID", "GROUP", [](Shown row) { return owner(row).gid; }, "N/A"},
+    {'H', "Sockets", "SOCKETS_PER_NODE", [](Shown row) { return typed(row, "sockets-per-node"); }, "*"},
+    {'I', "Cores", "CORES_PER_SOCKET", [](Shown row) { return typed(row, "cores-per-socket"); }, "*"},
+    {'J', "Threads", "THREADS_PER_CORE", [](Shown row) { return typed(row, "threads-per-core"); }, "*"},
+    {'K', "ArrayTaskID", "ARRAY_TASK_ID", tasks_in_line, "N/A"},
+    {'L', "TimeLeft", "TIME_LEFT", [](Shown row) { return limit_less(run_seconds(*row.job), row); }},
+    {'M', "TimeUsed", "TIME", [](Shown row) { return format_elapsed(run_seconds(*row.job)); }},
+    {'N', "NodeList", "NODELIST", job_nodes},
+    {'O', "Contiguous", "CONTIGUOUS", [](Shown row) { return flag_text(has_typed(row, "contiguous")); }},
+    {'P', "Partition", "PARTITION", [](Shown row) { return pool_of(*row.job); }},
+    {'Q', "PriorityLong", "PRIORITY", [](Shown row) { return flag_text(!is_held(row)); }},
+    {'R', "ReasonList", "NODELIST(REASON)", nodes_or_reason},
+    {'S', "StartTime", "START_TIME", start_time, "N/A"},
+    {'T', "State", "STATE", job_state},
+    {'U', "UserID", "UID", [](Shown row) { return owner(row).uid; }, "N/A"},
+    {'V', "SubmitTime", "SUBMIT_TIME", submit_time, "N/A"},
+    {'W', "Licenses", "LICENSES", [](Shown row) { return typed(row, "licenses"); }, null},
+    {'X', "CoreSpec", "CORE_SPEC", [](Shown row) { return typed(row, "core-spec"); }, "N/A"},
+    {'Y', "SchedNodes", "SCHEDNODES", nullptr, null},
+    {'Z', "WorkDir", "WORK_DIR", [](Shown row) { return job_fact("WorkDir", *row.job); }, null},
+
+    {0, "AccrueTime", "ACCRUE_TIME", submit_time, "N/A"},
+    {0, "AllocNodes", "ALLOC_NODES", [](Shown row) { return text_of(*row.job, "origin"); }},
+    {0, "Cluster", "CLUSTER", [](Shown row) { return text_of(*row.job, "origin"); }},
+    {0, "cpus-per-task", "CPUS_PER_TASK", [](Shown row) { return typed(row, "cpus-per-task"); }, "1"},
+    {0, "cpus-per-tres", "CPUS_PER_TRES", [](Shown row) { return typed_behind("gres:gpu:", row, "cpus-per-gpu"); },
+     "N/A"},
+    {0, "CPUsPerTask", "CPUS_PER_TASK", [](Shown row) { return typed(row, "cpus-per-task"); }, "1"},
+    {0, "DerivedEC", "DERIVED_EC", exit_code},
+    {0, "EligibleTime", "ELIGIBLE_TIME", submit_time, "N/A"},
+    {0, "exit_code", "EXIT_CODE", exit_code},
+    {0, "Gres", "TRES_PER_NODE", gpus_per_node, "N/A"},
+    {0, "MaxCPUs", "MAX_CPUS", [](Shown row) { return std::to_string(core_count(row)); }},
+    {0, "MaxNodes", "MAX_NODES",
+     [](Shown row) { return std::to_string(std::max(node_count(row), requested(row, "nodes_max"))); }},
+    {0, "mem-per-tres", "MEM_PER_TRES", [](Shown row) { return typed_behind("gres:gpu:", row, "mem-per-gpu"); }, "N/A"},
+    {0, "Network", "NETWORK", [](Shown row) { return typed(row, "network"); }, null},
+    {0, "Nodes", "NODELIST", job_nodes},
+    {0, "NTPerCore", "NTASKS_PER_CORE", [](Shown row) { return typed(row, "ntasks-per-core"); }, "N/A"},
+    {0, "NTPerNode", "NTASKS_PER_NODE", [](Shown row) { return typed(row, "ntasks-per-node"); }, "0"},
+    {0, "NTPerSocket", "NTASKS_PER_SOCKET", [](Shown row) { return typed(row, "ntasks-per-socket"); }, "N/A"},
+    {0, "NumTasks", "TASKS", task_count},
+    {0, "Origin", "ORIGIN", [](Shown row) { return text_of(*row.job, "origin"); }},
+    {0, "PendingTime", "PENDING_TIME", pending_seconds},
+    {0, "Prefer", "PREFER", [](Shown row) { return typed(row, "prefer"); }, null},
+    {0, "Profile", "PROFILE", [](Shown row) { return typed(row, "profile"); }, "NotSet"},
+    {0, "ReqSwitch", "REQ_SWITCH", [](Shown row) { return typed(row, "switches"); }, "0"},
+    {0, "Requeue", "REQUEUE", [](Shown row) { return flag_text(flag_of(object_of(*row.job, "request"), "requeue")); }},
+    {0, "RestartCnt", "RESTART_COUNT", [](Shown row) { return job_fact("Restarts", *row.job); }},
+    {0, "Shared", "OVER_SUBSCRIBE", [](Shown row) { return squeue_value('h', *row.job); }},
+    {0, "SiblingsActive", "ACTIVE_SIBLINGS", [](Shown row) { return text_of(*row.job, "host"); }, "NA"},
+    {0, "StdErr", "STDERR", [](Shown row) { return job_fact("StdErr", *row.job); }, null},
+    {0, "StdOut", "STDOUT", [](Shown row) { return job_fact("StdOut", *row.job); }, null},
+    {0, "tres", "TRES_ALLOC", [](Shown row) { return job_fact("AllocTRES", *row.job); }},
+    {0, "tres-alloc", "TRES_ALLOC", [](Shown row) { return job_fact("AllocTRES", *row.job); }},
+    {0, "tres-bind", "TRES_BIND", [](Shown row) { return typed_behind("gpu:", row, "gpu-bind"); }, "N/A"},
+    {0, "tres-freq", "TRES_FREQ", [](Shown row) { return typed_behind("gpu:", row, "gpu-freq"); }, "N/A"},
+    {0, "tres-per-job", "TRES_PER_JOB", [](Shown row) { return typed_behind("gres:gpu:", row, "gpus"); }, "N/A"},
+    {0, "tres-per-socket", "TRES_PER_SOCKET",
+     [](Shown row) { return typed_behind("gres:gpu:", row, "gpus-per-socket"); }, "N/A"},
+    {0, "tres-per-task", "TRES_PER_TASK", [](Shown row) { return typed_behind("gres:gpu:", row, "gpus-per-task"); },
+     "N/A"},
+
+    // What no job has here, in the words that Slurm has for a job without it.
+    {0, "admin_comment", "ADMIN_COMMENT", nullptr, null},
+    {0, "AllocSID", "ALLOC_SID", nullptr, "0"},
+    {0, "AssocID", "ASSOC_ID", nullptr, "0"},
+    {0, "BatchFlag", "BATCH_FLAG", nullptr, "1"},
+    {0, "BoardsPerNode", "BOARDS_PER_NODE", nullptr, "0"},
+    {0, "BurstBuffer", "BURST_BUFFER", nullptr, null},
+    {0, "BurstBufferState", "BURST_BUFFER_STATE", nullptr, null},
+    {0, "ClusterFeature", "CLUSTER_FEATURES", nullptr, null},
+    {0, "Container", "CONTAINER", nullptr, null},
+    {0, "ContainerID", "CONTAINER_ID", nullptr, null},
+    {0, "CPUFreq", "CPU_FREQ", nullptr, "N/A"},
+    {0, "CronJob", "CRON_JOB", nullptr, "No"},
+    {0, "Deadline", "DEADLINE", nullptr, "N/A"},
+    {0, "DelayBoot", "DELAY_BOOT", nullptr, "0:00"},
+    {0, "HetJobID", "HET_JOB_ID", nullptr, "N/A"},
+    {0, "HetJobIDSet", "HET_JOB_ID_SET", nullptr, "N/A"},
+    {0, "HetJobOffset", "HET_JOB_OFFSET", nullptr, "N/A"},
+    {0, "LastSchedEval", "LAST_SCHED_EVAL", nullptr, "N/A"},
+    {0, "MCSLabel", "MCSLABEL", nullptr, null},
+    {0, "MinTime", "TIME_MIN", nullptr, "0:00"},
+    {0, "NTPerBoard", "NTASKS_PER_BOARD", nullptr, "0"},
+    {0, "OriginRaw", "ORIGIN_RAW", nullptr, "NA"},
+    {0, "PreemptTime", "PREEMPT_TIME", nullptr, "N/A"},
+    {0, "Reboot", "REBOOT", nullptr, "0"},
+    {0, "ResizeTime", "RESIZE_TIME", nullptr, "N/A"},
+    {0, "ResvPort", "RESERVED_PORTS", nullptr, "N/A"},
+    {0, "SiblingsActiveRaw", "ACTIVE_SIBLINGS_RAW", nullptr, "NA"},
+    {0, "SiblingsViable", "VIABLE_SIBLINGS", nullptr, "NA"},
+    {0, "SiblingsViableRaw", "VIABLE_SIBLINGS_RAW", nullptr, "NA"},
+    {0, "SPerBoard", "SOCKETS_PER_BOARD", nullptr, "0"},
+    {0, "StdIn", "STDIN", nullptr, "/dev/null"},
+    {0, "system_comment", "SYSTEM_COMMENT", nullptr, null},
+    {0, "Wait4Switch", "WAIT4SWITCH", nullptr, "0:00"},
+};
 
 }  // namespace
 
-std::span<const FormatName> squeue_names() {
-  return names;
+Listing<JobRow>::Columns job_columns() {
+  return columns_of_jobs;
 }
 
-Result<LineFormat> parse_squeue_fields(std::string_view list) {
-  return parse_long_format(list, names, other_names);
-}
-
-std::string squeue_value(char letter, const nlohmann::json& job, bool converts) {
-  const auto limit = number_of(job, "time_limit_s");
-  switch (letter) {
-    case 'i':
-      return slurm_shown_id(job);
-    case 'A':
-      return slurm_job_id(job);
-    case 'F':
-      return slurm_array_job_id(job);
-    case 'K':
-      return tasks_in_line(job);
-    case 'P':
-      return pool_of(job);
-    case 'j':
-      return text_of(job, "name");
-    case 'u':
-    case 'U':
-      return text_of(job, "user");
-    case 't':
-      return std::string(compact_state(text_of(job, "state")));
-    case 'T':
-      return text_of(job, "state");
-    case 'M':
-      return format_elapsed(run_seconds(job));
-    case 'l':
-      return format_elapsed(limit);
-    case 'L':
-      return format_elapsed(std::max(0.0, limit - run_seconds(job)));
-    case 'D':
-    case 'C':
-    case 'c':
-    case 'm':
-    case 'h':
-    case 'b':
-      return asked(letter, job, converts);
-    case 'N':
-      return nodes_of_job(job);
-    case 'R':
-      return waits(job) ? "(" + reason_of_job(job) + ")" : nodes_of_job(job);
-    case 'r':
-      return reason_of_job(job);
-    case 'B':
-      return waits(job) || text_of(job, "host").empty() ? std::string(not_here)
-                                                        : text_of(job, "host") + ":" + first_node(job);
-    case 'V':
-      return slurm_time_text(text_of(job, "submitted"));
-    case 'S':
-      return start_of(job);
-    case 'e':
-      return end_of(job);
-    case 'p':
-    case 'Q':
-      return "1";
-    default:
-      return submitted_with(letter, job);
-  }
+std::string squeue_value(char letter, const nlohmann::json& job) {
+  return Listing<JobRow>::find(columns_of_jobs, letter)->value({.job = &job});
 }
 
 double run_seconds(const nlohmann::json& job) {
@@ -278,14 +352,13 @@ double run_seconds(const nlohmann::json& job) {
   return started ? std::max(0.0, static_cast<double>(std::time(nullptr)) - *started) : 0;
 }
 
-std::string strict_squeue_value(char letter, const nlohmann::json& job, bool converts) {
-  if (letter == 'N' || (letter == 'R' && !waits(job))) return node_list_of(job);
-  if (letter == 'B') {
-    const auto hosts = expand_host_list(node_list_of(job));
-    return hosts && !hosts->empty() ? hosts->front() : "n/a";
-  }
-  if (letter == 't') return std::string(compact_state(slurm_state_of(job)));
-  return letter == 'T' ? slurm_state_of(job) : squeue_value(letter, job, converts);
+std::string submitted_option(const nlohmann::json& job, const char* name) {
+  return text_of(object_of(object_of(job, "submission"), "options"), name);
+}
+
+std::string slurm_time_text(const std::string& utc) {
+  const auto time = parse_utc(utc);
+  return time ? slurm_time_of(*time) : "";
 }
 
 }  // namespace hansa::client

@@ -1,23 +1,30 @@
-// What hansa-squeue shows of a job: squeue's columns by their letters.
+// What hansa-squeue shows of a job: the columns of squeue(1).
 #pragma once
 
 #include <nlohmann/json_fwd.hpp>
-#include <span>
 #include <string>
 
-#include "src/client/slurm_format.hpp"
+#include "src/client/slurm_listing.hpp"
 
 namespace hansa::client {
 
-std::span<const FormatName> squeue_names();
-Result<LineFormat> parse_squeue_fields(std::string_view list);  // of --Format
+struct JobRow {
+  const nlohmann::json* job = nullptr;
+  bool is_strict = true;  // host names for nodes, and none but Slurm's words for states and limits
+  bool converts = true;   // memory as "2G", else as "2048M"
+};
 
-// "N/A" for a letter that has no meaning here. Memory as "2G", or with `converts` false as "2048M".
-std::string squeue_value(char letter, const nlohmann::json& job, bool converts = true);
+Listing<JobRow>::Columns job_columns();
 
-// The same with host names for nodes, and with none but Slurm's states.
-std::string strict_squeue_value(char letter, const nlohmann::json& job, bool converts = true);
+// One of them, as squeue itself has it.
+std::string squeue_value(char letter, const nlohmann::json& job);
 
 double run_seconds(const nlohmann::json& job);
+
+// An option of sbatch as the job was given it; empty without it.
+std::string submitted_option(const nlohmann::json& job, const char* name);
+
+// One of the API's times as SLURM_TIME_FORMAT wants it, by default "2026-03-01T16:34:56"; empty for none.
+std::string slurm_time_text(const std::string& utc);
 
 }  // namespace hansa::client

@@ -5,9 +5,9 @@
 #include <cstdio>
 #include <cstdlib>
 #include <ctime>
-#include <fstream>
 
 #include "src/client/formats.hpp"
+#include "src/client/local_users.hpp"
 
 namespace hansa::client {
 namespace {
@@ -138,13 +138,7 @@ std::string user_name() {
   const char* of_job = std::getenv("HANSA_JOB_USER");
   if (of_job != nullptr) return of_job;
   const auto mine = std::to_string(geteuid());
-  std::ifstream passwd("/etc/passwd");
-  for (std::string line; std::getline(passwd, line);) {
-    const auto name = line.find(':');
-    const auto secret = line.find(':', name + 1);
-    if (secret == std::string::npos) continue;
-    if (line.compare(secret + 1, mine.size() + 1, mine + ":") == 0) return line.substr(0, name);
-  }
+  if (auto name = name_of_user(mine); name != mine) return name;
   for (const auto* variable : {"USER", "LOGNAME"}) {
     if (const auto* value = std::getenv(variable); value && *value) return value;
   }

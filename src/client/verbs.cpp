@@ -333,12 +333,22 @@ Result<Args> args_of(const Verb& verb, const std::vector<std::string>& arguments
   Args args{.given = {}, .words = arguments};
   const bool asks_help = !arguments.empty() && (arguments.front() == "--help" || arguments.front() == "-h");
   if (asks_help) args.given.emplace_back("help", "");
+  if (verb.is_alias && arguments == std::vector<std::string>{"--usage"}) args.given.emplace_back("usage", "");
   return args;
 }
 
+int print_version(bool has_slurms_name) {
+  return print(has_slurms_name ? "slurm " + std::string(slurm_version) + "\n" : speaker + " " HANSA_VERSION "\n"), 0;
+}
+
 int run_verb(const Verb& verb, std::vector<std::string> arguments, bool has_slurms_name = false) {
-  const auto args = args_of(verb, arguments);
+  auto args = args_of(verb, arguments);
   if (!args) return fail(args.error(), &verb);
+  if (verb.is_alias) {
+    if (args->has("version")) return print_version(has_slurms_name);
+    if (args->has("usage")) return print("Usage: " + speaker + " " + std::string(verb.usage) + "\n"), 0;
+    add_variables(verb, has_slurms_name, *args);
+  }
   if (args->has("json")) set_language(Language::en);
   if (args->has("help")) {
     print(help_of(verb));
@@ -426,8 +436,7 @@ int run_named(std::string_view program, const std::vector<std::string>& argument
     const bool has_slurms_name = !program.ends_with(command_of(*alias));
     speaker = has_slurms_name ? std::string(alias->name) : command_of(*alias);
     const bool asks_version = arguments.size() == 1 && (arguments[0] == "--version" || arguments[0] == "-V");
-    if (!asks_version) return run_verb(*alias, arguments, has_slurms_name);
-    return print(has_slurms_name ? "slurm " + std::string(slurm_version) + "\n" : speaker + " " HANSA_VERSION "\n"), 0;
+    return asks_version ? print_version(has_slurms_name) : run_verb(*alias, arguments, has_slurms_name);
   }
   set_language(language_of_terminal());
   const auto first = arguments.empty() ? std::string("--help") : arguments.front();

@@ -33,12 +33,14 @@ struct JobHome {
   std::string comment;
   std::string billing_account;
   std::string qos;
+  std::string options;  // further ones, a line each: "ntasks=4"
 
+  std::size_t unused_last_fields() const { return options.empty() ? 1 : 0; }
   bool has_folder() const { return !folder.empty(); }
   bool folder_travels() const { return has_folder() && !folder_stays; }
 
   HANSA_FIELDS(account, runs_as_account, confined, folder, start_folder, in_place, folder_stays, mail_types, mail_user,
-               restarts, command, stdout_path, stderr_path, comment, billing_account, qos)
+               restarts, command, stdout_path, stderr_path, comment, billing_account, qos, options)
   bool operator==(const JobHome&) const = default;
 };
 

@@ -123,9 +123,37 @@ class Commands(AtHome):
         self.assertEqual(self.me.run("squeue -h -A b -o %i -i 1 | head -3").stdout.split(), [jobs[2]] * 2)
 
     def test_sinfo_has_one_line_for_nodes_that_its_format_cannot_tell_apart(self):
-        self.assertEqual(self.me.shell("sinfo -h -o '%P %D'").splitlines(), ["cpu 4", "gpu 2"])
+        self.assertEqual(self.me.shell("sinfo -h -o '%P %D'").splitlines(), ["cpu* 4", "gpu 2"])
         self.assertRegex(self.me.shell("sinfo -h -o %C"), r"^\d+/\d+/0/24$")
         self.assertIn("'idel' is not a node state", self.me.run("sinfo -t idel").stderr)
+
+    def test_sinfo_names_nodes_as_squeue_does(self):
+        self.assertEqual(self.me.shell("sinfo -h -p cpu -o %N"), "home-cpu-[0-1],away-cpu-[0-1]")
+        self.assertEqual(self.me.shell("sinfo -h -N -n away-cpu-1,home:gpu -o '%N %R %D'").splitlines(),
+                         ["home-gpu-0 gpu 1", "away-cpu-1 cpu 1"])
+        self.assertEqual(self.me.output("sinfo -h -n $SLURMD_NODENAME -o %D", "--sites away"), "1")
+
+    def test_jobs_are_chosen_by_their_nodes(self):
+        jobs = [self.me.sbatch("sleep 600", words) for words in ("--sites home", "--sites away -p gpu -G1", "-H")]
+        self.addCleanup(self.me.shell, "scancel " + ",".join(jobs))
+        for job in jobs[:2]:
+            self.home.wait_for(job, "RUNNING")
+        for nodes, job in (("localhost", jobs[0]), ("home-cpu-[0-1]", jobs[0]), ("away:gpu", jobs[1])):
+            self.assertEqual(self.me.shell(f"squeue -h -w {nodes} -o %i"), job)
+        self.me.shell("echo away-gpu-0 > nodes; scancel --me -w ./nodes")
+        self.home.wait_for(jobs[1], "CANCELLED")
+        self.assertEqual(self.me.shell("squeue -h --me -S i -o %i").split(), [jobs[0], jobs[2]])
+
+    @needs_root
+    def test_only_its_user_and_operators_signal_a_job(self):
+        job = self.me.sbatch("trap 'exit 7' USR1; touch ready; sleep 600 & wait", "--sites home")
+        wait_until((self.me.folder / "ready").exists, "it runs")
+        self.assertEqual(Person(self.home, "daemon").run(f"scancel -b -s HUP {job}").returncode, 1)
+        Person(self.home, "root").shell(f"scancel -b -s USR1 {job}; scancel 999999")
+        self.assertEqual(self.me.run(f"hansa wait {job}").returncode, 7)
+        self.assertIn("the job does not run", self.me.run(f"scancel -s USR1 {job}").stderr)
+        files = Path(self.home.folder) / "audit"
+        wait_until(lambda: any('"signal"' in file.read_text() for file in files.iterdir()), "it is in the audit log")
 
     def test_mail_comes_from_home_once_for_an_array(self):
         self.me.sbatch("true", "-W --mail-type=fail")

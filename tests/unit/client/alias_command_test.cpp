@@ -142,11 +142,11 @@ TEST_F(Alias, SqueueShowsTheTasksThatWaitInAnArrayTogetherOrOneByOne) {
 }
 
 TEST_F(Alias, EveryFieldOfSlurmKeepsItsColumn) {
-  alias("sbatch", {"--wrap=x"});
-  EXPECT_EQ(alias("squeue", {"-O", "JobID:6,NumTasks:9,RestartCnt:2"}).out, "JOBID NUMTASKS RE\n1042  N/A      0 \n");
+  alias("sbatch", {"-n3", "--wrap=x"});
+  EXPECT_EQ(alias("squeue", {"-O", "JobID:6,NumTasks:9,RestartCnt:2"}).out, "JOBID TASKS    RE\n1042  3        0 \n");
   EXPECT_EQ(alias("squeue", {"-h", "-o", "%i%%%t"}).out, "1042%PD\n");
-  EXPECT_EQ(alias("sinfo", {"-s", "-M", "taihu", "-O", "NodeAI:11,GresUsed:8"}).out,
-            "NODES(A/I) GRESUSED\n1/1        N/A     \n");
+  EXPECT_EQ(alias("sinfo", {"-s", "-M", "taihu", "-O", "NodeAI:11,GresUsed:"}).out,
+            "NODES(A/I) GRES_USED\n1/1        gpu:nvidia-a100:4\n");
   EXPECT_EQ(alias("squeue", {"-O", "NumTask"}).code, 1);
 }
 
@@ -174,7 +174,9 @@ TEST_F(Alias, ScancelTakesTasksInBrackets) {
   EXPECT_EQ(alias("scancel", {"77"}).code, 1);
   EXPECT_EQ(alias("scancel", {}).code, 1);
   EXPECT_EQ(alias("scancel", {"--user", ""}).code, 1) << "a variable that is not set means nobody, not everybody";
-  EXPECT_EQ(alias("scancel", {"-s", "USR1", "1042"}).code, 1);
+  EXPECT_EQ(alias("scancel", {"-s", "LOUD", "1042"}).code, 1);
+  EXPECT_EQ(alias("scancel", {"1042_1,1042_[2,3]"}).code, 0);
+  EXPECT_EQ(api_.acts().size(), 5u);
 }
 
 TEST_F(Alias, AWordThatIsNoJobIsToldBeforeAnythingIsAsked) {
@@ -216,14 +218,82 @@ TEST_F(Alias, ScancelAppliesFiltersToNamedJobsToo) {
   EXPECT_EQ(alias("scancel", {"-t", "PD", "77"}).code, 1);
 }
 
-TEST_F(Alias, ScancelRefusesFiltersThatItCannotApply) {
+TEST_F(Alias, SqueueAndScancelChooseByWhatAJobWasSubmittedWith) {
   alias("sbatch", {"--wrap=x"});
-  for (const auto* filter : {"--account=lab", "--qos=high", "--reservation=r", "--nodelist=n1", "--wckey=k"}) {
-    EXPECT_EQ(alias("scancel", {filter, "1042"}).code, 1) << filter;
-    EXPECT_EQ(alias("scancel", {filter, "--me"}).code, 1) << filter;
+  alias("sbatch", {"-A", "Lab", "-q", "high", "--reservation=r", "--wckey=k", "-L", "ansys:2,abaqus", "--wrap=x"});
+  for (const auto* filter : {"--account=lab", "--qos=high", "--reservation=r", "--licenses=ansys"})
+    EXPECT_EQ(alias("squeue", {"-h", "-o", "%i", filter}).out, "1043\n") << filter;
+  for (const auto* filter : {"--account=lab", "--qos=high", "--reservation=r", "--wckey=k"}) {
+    EXPECT_EQ(alias("scancel", {filter, "1042"}).code, 0) << filter;
+    EXPECT_EQ(alias("scancel", {filter}).code, 0) << filter;
   }
-  EXPECT_EQ(alias("scancel", {"-p", "", "--me"}).code, 1) << "a variable that is not set means nobody, not everybody";
+  ASSERT_EQ(api_.acts().size(), 4u);
+  for (const auto& act : api_.acts()) EXPECT_EQ(act.job.number, 1043u);
+}
+
+TEST_F(Alias, ScancelTakesNeitherAnEmptyFilterNorASiteForAllJobs) {
+  alias("sbatch", {"--wrap=x"});
+  for (const auto* filter :
+       {"--partition=", "--account=", "--qos=", "--nodelist=", "--wckey=", "--clusters=wujiang", ","})
+    EXPECT_EQ(alias("scancel", {filter}).code, 1) << filter;
+  EXPECT_EQ(alias("scancel", {"--sibling=taihu", "1042"}).code, 1);
   EXPECT_TRUE(api_.acts().empty());
+}
+
+TEST_F(Alias, ScancelAsksForEachJobAndTakesSilenceForNo) {
+  for (const auto* name : {"one", "two", "three"}) alias("sbatch", {"-J", name, "--wrap=x"});
+  write("answers", "n\nperhaps\nY\n");
+  const auto ran = alias("scancel", {"-i", "-t", "PENDING"}, path("answers"));
+  EXPECT_EQ(ran.out.find("Cancel job_id=1042 name=one partition=any [y/n]? "), 0u) << ran.out;
+  ASSERT_EQ(api_.acts().size(), 1u);
+  EXPECT_EQ(api_.acts()[0].job.number, 1043u);
+}
+
+TEST_F(Alias, ASignalToAJobThatWaitsIsAnErrorAndEndsNothing) {
+  alias("sbatch", {"--wrap=x"});
+  for (const auto& words : {std::vector<std::string>{"-s", "usr1", "1042"}, {"1042.0"}}) {
+    const auto ran = alias("scancel", words);
+    EXPECT_EQ(ran.code, 1);
+    EXPECT_NE(ran.err.find("the job does not run"), std::string::npos) << ran.err;
+  }
+  EXPECT_EQ(alias("scancel", {"1042.x"}).code, 1);
+  EXPECT_TRUE(api_.acts().empty());
+}
+
+TEST_F(Alias, VariablesGiveOptionsThatTheCommandLineOverrides) {
+  alias("sbatch", {"-J", "one", "--wrap=x"});
+  alias("sbatch", {"-J", "two", "--wrap=x"});
+  environment_.insert(environment_.end(),
+                      {"SQUEUE_FORMAT2=Name:4", "SQUEUE_SORT=-j", "SQUEUE_USERS=", "SCANCEL_NAME=two",
+                       "SCANCEL_INTERACTIVE=false", "SINFO_FORMAT=%V", "SLURM_CLUSTERS=other"});
+  EXPECT_EQ(alias("squeue", {}).out, "NAME\ntwo \none \n");
+  EXPECT_EQ(alias("squeue", {"-h", "-o%i", "-Si"}).out, "1042\n1043\n");
+  EXPECT_NE(alias("squeue", {"-l"}).out.find("TIME_LIMI"), std::string::npos);
+  EXPECT_EQ(alias("sinfo", {"-h", "-t", "mix"}).out, "wujiang\n");
+  EXPECT_EQ(alias("scancel", {"1042", "1043"}).code, 0);
+  ASSERT_EQ(api_.acts().size(), 1u);
+  EXPECT_EQ(api_.acts()[0].job.number, 1043u);
+}
+
+TEST_F(Alias, SqueueShowsTimesAsSlurmTimeFormatSays) {
+  alias("sbatch", {"--wrap=x"});
+  environment_.emplace_back("SLURM_TIME_FORMAT=%Y/%m");
+  EXPECT_EQ(alias("squeue", {"-h", "-o", "%V"}).out, "2026/03\n");
+}
+
+TEST_F(Alias, SqueueTakesItsListOfJobsWhereverSlurmDoes) {
+  alias("sbatch", {"--wrap=x"});
+  alias("sbatch", {"--wrap=x"});
+  EXPECT_EQ(alias("squeue", {"-j", "-h", "-o", "%i"}).out, "1042\n1043\n");
+  EXPECT_EQ(alias("squeue", {"--job", "-h", "-o", "%i", "1043,1043"}).out, "1043\n");
+  EXPECT_EQ(alias("squeue", {"-j", ""}).code, 1) << "a variable that is not set";
+}
+
+TEST_F(Alias, SinfoChoosesNodesByTheirNamesOrByTheirPools) {
+  EXPECT_EQ(alias("sinfo", {"-h", "-n", "taihu-a100-1,wujiang:a100", "-o", "%V %t %D"}).out,
+            "wujiang mix 1\nwujiang idle 1\ntaihu idle 1\n");
+  EXPECT_EQ(alias("sinfo", {"-h", "-n", "nosuch"}).out, "");
+  EXPECT_EQ(alias("sinfo", {"-T"}).out, "No reservations in the system\n");
 }
 
 // The running tasks of an array that asked for one pool may be in others.
@@ -258,6 +328,7 @@ TEST_F(Alias, SinfoShowsPoolsAsPartitions) {
 TEST_F(Alias, EveryOneHasHelpAndAVersion) {
   for (const auto* name : {"sbatch", "squeue", "scancel", "sinfo"}) {
     EXPECT_NE(alias(name, {"--help"}).out.find(std::string("usage: hansa-") + name), std::string::npos);
+    EXPECT_EQ(alias(name, {"--usage"}).out.find(std::string("Usage: hansa-") + name + " [options]"), 0u);
     EXPECT_EQ(alias(name, {"--version"}).out.find(std::string("hansa-") + name + " "), 0u);
   }
 }

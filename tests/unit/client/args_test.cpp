@@ -21,6 +21,12 @@ TEST(Args, AnOptionIsWrittenInAnyUsualWay) {
   }
 }
 
+TEST(Args, TwoNamesOfOneOptionAreNotAmbiguous) {
+  const Option names[] = {{"user", 'u', "NAME", ""}, {"users", 0, "NAME", "", "user"}};
+  for (const auto* word : {"--us=ann", "--users=ann"})
+    EXPECT_EQ(parse_args(names, std::vector<std::string>{word}, Words::anywhere, true)->last("user"), "ann");
+}
+
 TEST(Args, ANameMayBeCutShortWhereSlurmsCommandsAllowIt) {
   const std::vector<std::string> words{"--ti=2h", "--f"};
   EXPECT_FALSE(parse_args(known, words, Words::anywhere).ok());

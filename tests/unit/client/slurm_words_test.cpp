@@ -4,7 +4,7 @@
 
 #include "src/client/aliases.hpp"
 #include "src/client/job_numbers.hpp"
-#include "src/client/slurm_format.hpp"
+#include "src/client/slurm_listing.hpp"
 
 namespace hansa::client {
 namespace {
@@ -37,34 +37,48 @@ TEST(JobNumbers, AreShownAsSqueueShowsThem) {
   EXPECT_EQ(slurm_shown_id(array), "1042_[8-100%10]");
 }
 
-std::string shown(std::string_view format) {
-  return format_line(*parse_format(format), [](char letter) { return std::string(5, letter); });
+const Column<std::string> text_columns[] = {
+    {'i', "JobID", "JOBID", [](const std::string& row) { return row; }},
+    {'T', "State", "STATE", nullptr, "RUNNING"},
+};
+
+Result<Listing<std::string>> listing_of(const Result<LineFormat>& format) {
+  return Listing<std::string>::of(text_columns, format);
 }
 
 TEST(LineFormat, WidthsCutAndFill) {
-  EXPECT_EQ(shown("%i|%.8j|%8u|%.2t"), "iiiii|   jjjjj|uuuuu   |tt\n");
-  EXPECT_EQ(shown("no field"), "no field\n");
+  EXPECT_EQ(listing_of(parse_format("%i|%.8i|%8i|%.2T|%x"))->line("iiiii"), "iiiii|   iiiii|iiiii   |RU|N/A\n");
+  EXPECT_EQ(listing_of(parse_format("no field"))->line(""), "no field\n");
   EXPECT_FALSE(parse_format("%.1").ok());
 }
 
 TEST(LineFormat, CountsCharactersRatherThanBytes) {
-  const auto line = format_line(*parse_format("%.4j|%2j"), [](char) { return std::string("grüß"); });
-  EXPECT_EQ(line, "grüß|gr\n");
+  EXPECT_EQ(listing_of(parse_format("%.4i|%2i"))->line("grüß"), "grüß|gr\n");
 }
 
 TEST(LineFormat, LongNamesAreFieldsOfTwenty) {
-  constexpr FormatName names[] = {{'i', "JOBID", "jobid"}, {'T', "STATE", "state"}};
-  const auto format = parse_long_format("JobID:8,State", names);
-  ASSERT_TRUE(format.ok());
-  EXPECT_EQ(format_header(*format, names), "JOBID   STATE               \n");
-  EXPECT_FALSE(parse_long_format("Nonsense", names).ok());
+  EXPECT_EQ(listing_of(parse_long_format("jobid:8,State"))->header(), "JOBID   STATE               \n");
+  EXPECT_FALSE(listing_of(parse_long_format("Nonsense")).ok());
+  EXPECT_FALSE(listing_of(parse_long_format(":8")).ok());
 }
 
 TEST(LineFormat, LongNamesMayBePartedByMarks) {
-  constexpr FormatName names[] = {{'i', "JOBID", "jobid"}, {'T', "STATE", "state"}};
-  const auto format = parse_long_format("JobID:6|,State:.6 <,JobID:3", names);
-  ASSERT_TRUE(format.ok());
-  EXPECT_EQ(format_header(*format, names), "JOBID | STATE <JOB\n");
+  EXPECT_EQ(listing_of(parse_long_format("JobID:6|,State:.6 <,JobID:3"))->header(), "JOBID | STATE <JOB\n");
+}
+
+TEST(LineFormat, AllMeansEveryColumnThatHasALetter) {
+  EXPECT_EQ(listing_of(parse_format("<%all>"))->line("7"), "<7|RUNNING>\n");
+}
+
+TEST(LineFormat, SortsNumbersSizesTimesAndTasksByTheirValue) {
+  using Places = std::vector<std::size_t>;
+  const auto listing = *listing_of(parse_format("%i"));
+  for (const auto& rows : std::vector<std::vector<std::string>>{
+           {"10", "9", "a"}, {"2G", "500M", "3000M"}, {"1:00:00", "59:00", "1-00:00:00"}, {"9_10", "9_9", "10"}}) {
+    EXPECT_EQ(listing.order(rows, "+i"), (Places{1, 0, 2})) << rows[0];
+    EXPECT_EQ(listing.order(rows, "T,-jobid"), (Places{2, 0, 1})) << rows[0];
+  }
+  EXPECT_EQ(listing.order({"b", "a", "b"}, "#i"), (Places{0, 2, 1}));
 }
 
 TEST(Aliases, AreFoundByTheNameOfTheProgram) {

@@ -1,0 +1,107 @@
+"""squeue, sinfo and scancel beside Slurm's own, with jobs at both kinds of host."""
+import unittest
+
+from cluster import ClusterTest, sites
+from person import Person
+
+HOSTS = ("alpha", "beta")
+# The script and its first step say which signals they get.
+LISTENS = """for signal in USR1 TERM HUP; do trap "echo $who $signal" $signal; done
+echo "$who ready"; touch ready; while :; do sleep 0.1 & wait $!; done 2>/dev/null
+"""
+WITH_STEPS = """#!/bin/bash
+#SBATCH -n2 -J listens --mem-per-cpu=100
+rm -f ready; who=zero srun -u --exact -n1 -J first bash listens.sh 2>/dev/null &
+until [ -e ready ]; do sleep 0.1; done
+srun --exact -n1 sleep 600 2>/dev/null &
+who=script; . ./listens.sh
+"""
+HELD = "-H -J held -t 90 -N2 --ntasks-per-node=3 -c2 --mem=2G -C cpu --comment=why --contiguous -x alpha-g1 --tmp=0"
+FORMATS = [
+    "-o '%j|%a|%b|%f|%g|%h|%k|%l|%m|%n|%p|%q|%r|%t|%u|%v|%w|%x|%y|%z'",
+    "-o '%B|%C|%D|%E|%G|%H|%I|%J|%K|%L|%M|%N|%O|%Q|%R|%S|%T|%U|%W|%X|%Y|%Z'",
+    "-O NumTasks:.7,NTPerNode:17/,cpus-per-task,MaxNodes,BatchFlag,Deadline,exit_code,StdIn,RestartCnt,Profile",
+    "--noconvert --states=pd --nohead -O MinMemory,TimeLimit,Name",
+]
+ANSWERS = [
+    "squeue -h -u 0 -n nothing", "squeue -h -s999.0", "squeue -h -R none", "squeue -h -L none", "squeue -s -n nothing",
+    "squeue -j abc", "squeue -j 999999", "squeue -t asleep", "squeue 7 >&2", "scancel", "scancel -s LOUD 1", "scancel -w n9",
+    "scancel -s USR1 999999", "scancel -t asleep 1", "scancel -A nobodys", "sinfo -T", "sinfo -R", "sinfo -h -p none",
+    "sinfo -h -p cpu -n nosuch", "sinfo -p cpu -t down -s", "sinfo -t asleep", "sinfo -h -p cpu -t 'idle&mix'",
+    "SINFO_PARTITION=910b SINFO_FORMAT='%P %a %l %s %r %h %g %D %T %c %m %z %G' sinfo", "sinfo -h -V | cut -c1-5",
+]
+
+
+class Commands(ClusterTest):
+    def setUp(self):
+        self.me = Person(self.site)
+        self.me.environment["SLURM_CONF"] = self.conf
+        del self.me.environment["SBATCH_TIMELIMIT"]
+        self.addCleanup(self.me.shell, "scancel --me; /usr/bin/scancel --me")
+
+    def both(self, line):
+        """Exit code and output of Slurm's own command, then of Hansa's."""
+        return [(done.returncode, done.stdout) for done in (self.me.run(f"PATH=/usr/bin:/bin; {line}"), self.me.run(line))]
+
+    def test_options_give_slurms_output_and_exit_codes(self):
+        self.start_other()
+        for line in ANSWERS:
+            with self.subTest(line):
+                self.assertEqual(*self.both(line))
+
+    def test_the_columns_of_a_job_are_slurms(self):
+        self.both(f"sbatch {HELD} --wrap true")
+        for words in FORMATS:
+            with self.subTest(words):
+                self.assertEqual(*self.both(f"squeue -n held {words}"))
+        self.assertEqual(*self.both("SQUEUE_NAMES=held SQUEUE_FORMAT='%j %D' squeue"))
+        self.assertEqual(*self.both("squeue -n nothing -o %all | tr '|' '\\n' | grep ."))
+
+    def test_a_range_gives_the_nodes_that_are_free_at_both_kinds_of_host(self):
+        self.start_other()
+        probe = "echo $SLURM_NNODES $SLURM_TASKS_PER_NODE $SLURM_GPUS_ON_NODE; srun printenv SLURM_NODEID | sort"
+        for request in ("-N1-4", "-N1-2 --use-min-nodes", "-N1-2 --ntasks-per-node=2", "-N1-2 -n2", "-N1-2 -n1",
+                        "-N1-2 -p a100 --gres=gpu:2", "-N1-2 -p a100 --gpus=2"):
+            plain = self.me.shell(f"PATH=/usr/bin:/bin; sbatch -Q -W -o plain {request} --wrap '{probe}'; cat plain")
+            with self.subTest(request):
+                self.assertEqual([self.me.output(probe, f"{request} --sites {host}") for host in HOSTS], [plain] * 2)
+
+    def test_steps_are_listed_and_signalled_at_both_kinds_of_host(self):
+        self.start_other()
+        self.me.shell("cat > listens.sh", input=LISTENS)
+        self.me.shell("cat > job.sh", input=WITH_STEPS)
+        for host in HOSTS:
+            with self.subTest(host):
+                self.signal_a_job_at(host)
+
+    def signal_a_job_at(self, host):
+        job = self.me.shell(f"sbatch --parsable --sites {host} job.sh")
+        heard = []
+
+        def hears(command, *lines):
+            self.me.shell(command)
+            heard.extend(lines)
+            sites.wait_until(lambda: sorted(self.heard_by(job)) == sorted(heard), f"{lines} at {host}")
+
+        def steps():
+            return self.me.shell(f"squeue -h -s -j {job} -o '%i %j %A'").replace(job, "").splitlines()
+
+        sites.wait_until(lambda: steps() == [".0 first 1", ".1 sleep 1", ".batch batch 1"], "the steps run")
+        hears("true", "zero ready", "script ready")
+        hears(f"scancel -b -s USR1 {job}", "script USR1")
+        hears(f"scancel -s HUP {job}.0", "zero HUP")
+        self.me.shell(f"scancel {job}.1")
+        sites.wait_until(lambda: steps() == [".0 first 1", ".batch batch 1"], "the step has ended")
+        self.assertEqual(self.me.run(f"scancel {job}.7").returncode, 1)
+        hears("scancel -s TERM -n listens", "zero TERM")
+        self.me.shell(f"scancel -f -s USR1 {job}")
+        sites.wait_until(lambda: self.heard_by(job).count("script USR1") == 2, "the script hears")
+        sites.wait_until(lambda: "zero USR1" in self.heard_by(job), "its step hears")
+        self.assertEqual(self.me.shell(f"squeue -h -j {job} -o %T; scancel {job}"), "RUNNING")
+
+    def heard_by(self, job):
+        return [line for line in self.me.shell(f"hansa logs {job}").splitlines() if line.startswith(("zero", "script"))]
+
+
+if __name__ == "__main__":
+    unittest.main(verbosity=2)
