@@ -19,7 +19,7 @@ Json request_json(const JobRequest& request) {
           {"memory_bytes_per_node", resources.per_node.memory_mib << 20},
           {"models", resources.models},
           {"labels", resources.labels},
-          {"nodes_max", std::max(resources.nodes, resources.spread.nodes_max)},
+          {"nodes_max", std::max(resources.nodes, nodes_wanted(resources))},
           {"pools", resources.pools},
           {"exclusive", resources.exclusive || resources.whole_memory},  // without memory nobody else can use a node
           {"requeue", request.requeue},

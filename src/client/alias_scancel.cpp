@@ -61,7 +61,7 @@ Result<std::vector<Target>> targets_of(const Args& args) {
 }
 
 // PENDING is all that does not run yet, as in Slurm. A site alone names no jobs, and does not narrow named ones.
-Result<JobFilter> filter_of(const Context& context, Args args) {
+Result<JobFilter> filter_of(Context& context, Args args) {
   bool chooses = false;
   for (const std::string option : {"account", "nodelist", "qos", "reservation", "wckey"}) {
     if (args.last(option) == "") return usage_error("--" + option + " is empty: give a value, or leave the option out");
@@ -72,7 +72,7 @@ Result<JobFilter> filter_of(const Context& context, Args args) {
   filter->user = args.has("me") ? user_name() : name_of_user(filter->user);
   if (("," + filter->states + ",").find(",PENDING,") != std::string::npos) filter->states += ",CONFIGURING";
   if (!args.words.empty()) std::erase_if(args.given, [](const auto& each) { return each.first == "clusters"; });
-  const auto choice = JobChoice::of(args, context.has_slurms_name);
+  const auto choice = JobChoice::of(context.daemon, args, false);
   if (!choice) return choice.error();
   if (chooses || (args.has("clusters") && !filter->empty()))
     filter->admits = [choice = *choice](const nlohmann::json& job) { return choice.admits(job); };

@@ -8,6 +8,7 @@
 #include "src/client/host_list.hpp"
 #include "src/client/json_read.hpp"
 #include "src/client/sinfo_columns.hpp"
+#include "src/client/squeue_filter.hpp"
 #include "src/os/find_program.hpp"
 
 namespace hansa::client {
@@ -219,7 +220,10 @@ Outcome alias_sinfo(Context& context, const Args& args) {
   if (!args.words.empty()) return usage_error("unexpected argument '" + args.words.front() + "'");
   const auto listing = PoolListing::of(pool_columns(), format_of_sinfo(context, args));
   if (!listing) return listing.error();
-  if (auto checked = NodeStates(args).check(); !checked && context.has_slurms_name) return checked.error();
+  if (context.has_slurms_name) {
+    if (auto checked = NodeStates(args).check(); !checked) return checked.error();
+    if (const auto sites = sites_named(context.daemon, args); !sites) return sites.error();
+  }
   return iterate(args, [&] { return print_pools(context, args, *listing); });
 }
 

@@ -65,8 +65,8 @@ Status read_jobs(const Args& args, Wanted& wanted) {
   return check_jobs(wanted.jobs);
 }
 
-Result<Wanted> wanted_of(const Context& context, const Args& args) {
-  auto choice = JobChoice::of(args, context.has_slurms_name);
+Result<Wanted> wanted_of(Context& context, const Args& args) {
+  auto choice = JobChoice::of(context.daemon, args, context.has_slurms_name);
   if (!choice) return choice.error();
   Wanted wanted;
   wanted.choice = std::move(*choice);

@@ -58,10 +58,18 @@ void add_variable(const AliasVariable& variable, const Verb& alias, Args& args) 
   if (!is_off) args.given.emplace_back(variable.option, value);
 }
 
+bool names_jobs(const Args& args) {
+  const auto chooses = [](const auto& option) {
+    return option.first == "me" || (!option.second.empty() && option.first != "signal" && option.first != "clusters");
+  };
+  return !args.words.empty() || std::any_of(args.given.begin(), args.given.end(), chooses);
+}
+
 }  // namespace
 
 // The clusters in a login profile are Slurm's and no sites, so only commands under Slurm's own names go by them.
 void add_variables(const Verb& alias, bool has_slurms_name, Args& args) {
+  if (alias.name == "scancel" && !has_slurms_name && !names_jobs(args)) return;  // that has always ended nothing
   for (const auto& variable : alias_variables) {
     if (std::string_view(variable.name).starts_with(in_capitals(alias.name) + "_")) add_variable(variable, alias, args);
   }

@@ -26,8 +26,11 @@ double of_outcome(Job job, const char* field) {
 std::string of_submission(Job job, const char* field) {
   return text_of(object_of(job, "submission"), field);
 }
+double count_in_column(char letter, Job job) {
+  return std::stod(squeue_value(letter, job));
+}
 double core_seconds(Job job) {
-  return std::floor(run_seconds(job)) * of_request(job, "nodes") * of_request(job, "cores_per_node");
+  return std::floor(run_seconds(job)) * count_in_column('C', job);
 }
 
 template <char Letter>
@@ -42,9 +45,12 @@ std::string exit_code_and_signal(Job job) {
 }
 
 std::string trackable_resources(Job job) {
-  const auto nodes = of_request(job, "nodes");
+  const bool is_range = of_request(job, "nodes_max") > of_request(job, "nodes");
+  const auto nodes = is_range ? count_in_column('D', job) : of_request(job, "nodes");
   const auto gpus = nodes * of_request(job, "accelerators_per_node");
-  const auto mib = nodes * of_request(job, "memory_bytes_per_node") / (1 << 20);
+  const bool by_core = is_range && !submitted_option(job, "mem-per-cpu").empty();
+  const auto shares = by_core ? count_in_column('C', job) / std::max(1.0, of_request(job, "cores_per_node")) : nodes;
+  const auto mib = shares * of_request(job, "memory_bytes_per_node") / (1 << 20);
   return "cpu=" + as_squeue<'C'>(job) + (gpus > 0 ? ",gres/gpu=" + whole(gpus) : "") +
          (mib > 0 ? ",mem=" + whole(mib) + "M" : "") + ",node=" + as_squeue<'D'>(job);
 }

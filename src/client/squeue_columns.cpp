@@ -96,8 +96,13 @@ std::string job_reason(Shown row) {
   return reason.empty() ? "None" : reason == "Held" ? "JobHeldUser" : reason;
 }
 
-bool is_held(Shown row) {
-  return text_of(*row.job, "reason") == "Held";
+bool has_no_priority(Shown row) {
+  return row.is_strict && text_of(*row.job, "reason") == "Held";
+}
+
+// All jobs have the priority 1 of 2^32.
+std::string priority_as_share(Shown row) {
+  return !row.is_strict ? "1" : has_no_priority(row) ? "0.00000000000000" : "0.00000000023283";
 }
 
 std::string job_nodes(Shown row) {
@@ -219,8 +224,7 @@ const Column<JobRow> columns_of_jobs[] = {
     {'m', "MinMemory", "MIN_MEMORY", memory_asked},
     {'n', "ReqNodes", "REQ_NODES", [](Shown row) { return typed(row, "nodelist"); }},
     {'o', "Command", "COMMAND", [](Shown row) { return job_fact("Command", *row.job); }, null},
-    {'p', "Priority", "PRIORITY", [](Shown row) { return std::string(is_held(row) ? "0.00000000000000" : ""); },
-     "0.00000000023283"},
+    {'p', "Priority", "PRIORITY", priority_as_share},
     {'q', "QOS", "QOS", [](Shown row) { return job_fact("QOS", *row.job); }, null},
     {'r', "Reason", "REASON", job_reason},
     {'s', "SelectJobInfo", ""},
@@ -247,7 +251,7 @@ const Column<JobRow> columns_of_jobs[] = {
     {'N', "NodeList", "NODELIST", job_nodes},
     {'O', "Contiguous", "CONTIGUOUS", [](Shown row) { return flag_text(has_typed(row, "contiguous")); }},
     {'P', "Partition", "PARTITION", [](Shown row) { return pool_of(*row.job); }},
-    {'Q', "PriorityLong", "PRIORITY", [](Shown row) { return flag_text(!is_held(row)); }},
+    {'Q', "PriorityLong", "PRIORITY", [](Shown row) { return flag_text(!has_no_priority(row)); }},
     {'R', "ReasonList", "NODELIST(REASON)", nodes_or_reason},
     {'S', "StartTime", "START_TIME", start_time, "N/A"},
     {'T', "State", "STATE", job_state},

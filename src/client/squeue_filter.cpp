@@ -52,15 +52,28 @@ std::set<std::string> listed(const Args& args, std::string_view option) {
   return parts.empty() ? std::set<std::string>{""} : std::set<std::string>(parts.begin(), parts.end());
 }
 
-Result<JobChoice> JobChoice::of(const Args& args, bool follows_jobs) {
+Result<std::set<std::string>> sites_named(Daemon& daemon, const Args& args) {
+  const auto sites = listed(args, "clusters");
+  if (sites.empty() || sites.contains("all")) return std::set<std::string>{};
+  const auto known = read_json(daemon, "/v1/sites");
+  if (!known) return known.error();
+  auto unknown = sites;
+  for (const auto& site : list_of(*known, "sites")) unknown.erase(text_of(site, "site"));
+  for (const auto& name : list_of(*known, "not_heard")) unknown.erase(name.is_string() ? name.get<std::string>() : "");
+  if (unknown.empty()) return sites;
+  return not_found("'" + *unknown.begin() + "' in --clusters or SLURM_CLUSTERS is not a site: hansa sites lists them");
+}
+
+Result<JobChoice> JobChoice::of(Daemon& daemon, const Args& args, bool follows_jobs) {
+  auto sites = sites_named(daemon, args);
+  if (!sites) return sites.error();
   JobChoice choice;
   choice.accounts_ = listed_in_capitals(args, "account");
   choice.qualities_ = listed_in_capitals(args, "qos");
   choice.licenses_ = listed(args, "licenses");
   choice.reservations_ = listed(args, "reservation");
   choice.keys_ = listed(args, "wckey");
-  choice.sites_ = listed(args, "clusters");
-  if (choice.sites_.contains("all")) choice.sites_.clear();
+  choice.sites_ = std::move(*sites);
   choice.follows_jobs_ = follows_jobs;
   if (const auto list = args.last("nodelist")) {
     auto nodes = nodes_named_by(*list);

@@ -7,6 +7,7 @@
 #include <string_view>
 
 #include "src/client/args.hpp"
+#include "src/client/daemon.hpp"
 
 namespace hansa::client {
 
@@ -14,11 +15,14 @@ namespace hansa::client {
 // not mean everybody's jobs.
 std::set<std::string> listed(const Args& args, std::string_view option);
 
+// Those of --clusters; none for "all". One that is no site is refused: else its jobs would seem to have ended.
+Result<std::set<std::string>> sites_named(Daemon& daemon, const Args& args);
+
 // --account, --qos, --licenses, --reservation, --wckey, --nodelist and --clusters.
 class JobChoice {
  public:
   // `follows_jobs`: a tool looks for its jobs in the cluster that it named, wherever they run.
-  static Result<JobChoice> of(const Args& args, bool follows_jobs);
+  static Result<JobChoice> of(Daemon& daemon, const Args& args, bool follows_jobs);
 
   bool admits(const nlohmann::json& job) const;
 

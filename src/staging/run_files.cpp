@@ -63,14 +63,20 @@ Result<RunSteps> from_wire(StepsData data) {
   return std::move(data.steps);
 }
 
-Status send_signal(RunFolders& runs, const RunKey& run, const RunSignal& signal) {
+Result<RunSteps> carry_out(const StepsGet& get, RunFolders& runs) {
+  return runs.steps_of(get.run);
+}
+
+Result<RunSteps> carry_out(const SignalSend& get, RunFolders& runs) {
+  const auto& signal = get.signal;
   if (!signal.is_valid()) return refusal("there is no such signal");
-  const auto steps = signal.step ? runs.steps_of(run) : RunSteps{};
+  const auto steps = signal.step ? runs.steps_of(get.run) : RunSteps{};
   if (!steps.ok()) return steps.error();
   const auto is_meant = [&](const RunStep& step) { return step.number == signal.step; };
   if (signal.step && std::none_of(steps->begin(), steps->end(), is_meant))
     return refusal("the job has no step " + std::to_string(*signal.step));
-  return runs.signal(run, signal);
+  const auto sent = runs.signal(get.run, signal);
+  return sent.ok() ? Result<RunSteps>(RunSteps{}) : sent.error();
 }
 
 }  // namespace
@@ -86,6 +92,7 @@ RunFiles::RunFiles(const RunFilesOptions& options, StagingDirectory& directory, 
 void RunFiles::stop() {
   loop_.stop();
   workers_.stop();
+  step_workers_.stop();
 }
 
 // --- For users of this site -----------------------------------------------------------------------------------------
@@ -141,9 +148,18 @@ void RunFiles::signal(const RunKey& run, const SiteName& host, const RunSignal& 
 }
 
 template <class Get>
+std::function<StepsData()> RunFiles::work_for(const Get& get) {
+  return [this, get, until = boot_now() + options_.steps_begin_within] {
+    auto steps = boot_now() <= until ? carry_out(get, folders_) : refusal("the job's host is busy: try again later");
+    if (!steps.ok()) return StepsData{.request = get.request, .steps = {}, .error = steps.error().text};
+    return StepsData{.request = get.request, .steps = std::move(*steps), .error = {}};
+  };
+}
+
+template <class Get>
 void RunFiles::ask_about_steps(const SiteName& host, const Get& get, StepsAnswer answer) {
   if (host == options_.self)
-    return workers_.submit([this, get, answer = std::move(answer)] { answer(from_wire(carry_out(get))); });
+    return step_workers_.submit([work = work_for(get), answer = std::move(answer)] { answer(from_wire(work())); });
   loop_.post([this, host, get, answer = std::move(answer)] {
     ask(host, get, options_.list_within, [host, answer](Result<BulkMessage> reply) {
       auto* data = reply.ok() ? std::get_if<StepsData>(&*reply) : nullptr;
@@ -193,36 +209,25 @@ void RunFiles::answered(const SiteName& from, Data data) {
 // --- For origins of runs here ---------------------------------------------------------------------------------------
 
 void RunFiles::on_get(const SiteName& from, const FolderGet& get) {
-  serve(from, get,
+  serve(from, get, workers_,
         [this, get] { return to_wire(get.request, list_folder(folders_, get.run, get.patterns, get.after)); });
 }
 
 void RunFiles::on_get(const SiteName& from, const FileGet& get) {
-  serve(from, get, [this, get] { return to_wire(get.request, read_slices(folders_, get.run, get.slices)); });
+  serve(from, get, workers_, [this, get] { return to_wire(get.request, read_slices(folders_, get.run, get.slices)); });
 }
 
 void RunFiles::on_get(const SiteName& from, const StepsGet& get) {
-  serve(from, get, [this, get] { return carry_out(get); });
+  serve(from, get, step_workers_, work_for(get));
 }
 
 void RunFiles::on_get(const SiteName& from, const SignalSend& get) {
-  serve(from, get, [this, get] { return carry_out(get); });
-}
-
-StepsData RunFiles::carry_out(const StepsGet& get) {
-  auto steps = folders_.steps_of(get.run);
-  if (!steps.ok()) return {.request = get.request, .steps = {}, .error = steps.error().text};
-  return {.request = get.request, .steps = std::move(*steps), .error = {}};
-}
-
-StepsData RunFiles::carry_out(const SignalSend& get) {
-  const auto sent = send_signal(folders_, get.run, get.signal);
-  return {.request = get.request, .steps = {}, .error = sent.ok() ? "" : sent.error().text};
+  serve(from, get, step_workers_, work_for(get));
 }
 
 template <class Get, class Make>
-void RunFiles::serve(const SiteName& from, const Get& get, Make make) {
-  loop_.offer([this, from, run = get.run, request = get.request, make = std::move(make)] {
+void RunFiles::serve(const SiteName& from, const Get& get, WorkerPool& workers, Make make) {
+  loop_.offer([this, &workers, from, run = get.run, request = get.request, make = std::move(make)] {
     if (!directory_.is_origin(from, run)) {
       decltype(make()) refused{};
       refused.request = request;
@@ -233,7 +238,7 @@ void RunFiles::serve(const SiteName& from, const Get& get, Make make) {
     auto& serving = serving_[from];
     if (serving >= options_.serving_max) return;
     ++serving;
-    workers_.submit([this, from, make] {
+    workers.submit([this, from, make] {
       loop_.post([this, data = Unsent{from, make(), boot_now() + options_.read_within}]() mutable {
         if (!try_to_send(data, boot_now())) unsent_.push_back(std::move(data));
       });

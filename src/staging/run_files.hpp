@@ -26,6 +26,7 @@ struct RunFilesOptions {
   std::size_t asked_max = 16;    // requests of this site to one host
   std::size_t serving_max = 16;  // answers to one origin until they have left; more requests are not answered
   int workers = 2;
+  Duration steps_begin_within = std::chrono::seconds(2);  // later, nobody may wait for the answer any more
 };
 
 class RunFiles {
@@ -71,8 +72,9 @@ class RunFiles {
 
   template <class Get>
   void ask_about_steps(const SiteName& host, const Get& get, StepsAnswer answer);
-  StepsData carry_out(const StepsGet& get);
-  StepsData carry_out(const SignalSend& get);
+  // Work for one of step_workers_.
+  template <class Get>
+  std::function<StepsData()> work_for(const Get& get);
 
   // All on the loop's thread.
   std::optional<Instant> tick(Instant now);
@@ -82,7 +84,7 @@ class RunFiles {
   void answered(const SiteName& from, Data data);
   // Reads on a worker what `make` makes, and sends it.
   template <class Get, class Make>
-  void serve(const SiteName& from, const Get& get, Make make);
+  void serve(const SiteName& from, const Get& get, WorkerPool& workers, Make make);
   bool try_to_send(const Unsent& data, Instant now);
   void served(const SiteName& origin);
   void end_asked(const std::function<bool(const Asked&)>& which, const std::function<Error(const SiteName&)>& why);
@@ -96,7 +98,8 @@ class RunFiles {
   std::list<Unsent> unsent_;
   std::uint64_t requests_ = 0;
   WorkerPool workers_;
-  EventLoop loop_;  // last: its thread uses what is above
+  WorkerPool step_workers_{1};  // may wait for a batch system, which must hold up no files
+  EventLoop loop_;              // last: its thread uses what is above
 };
 
 }  // namespace hansa::staging

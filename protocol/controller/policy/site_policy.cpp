@@ -142,7 +142,8 @@ bool SitePolicy::lets_grow(Now now, const SiteName& origin, const JobRequest& re
     largest.resources.nodes = std::min(wanted, pool.nodes);
     const GuestAsk whole_pool{
         .origin = origin, .region = region, .request = largest, .pool = pool, .units = pool.units(), .at = now.wall};
-    return policy_->on_guest(whole_pool).accepted;
+    const auto ruling = policy_->on_guest(whole_pool);
+    return ruling.accepted && ruling.price_per_unit_hour == guest_price(now, origin, request, pool);
   });
 }
 

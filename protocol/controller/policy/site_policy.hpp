@@ -38,7 +38,7 @@ class SitePolicy {
   GuestTerms terms_for(Now now, const SiteName& origin, const JobRequest& request) const;
   double guest_price(Now now, const SiteName& origin, const JobRequest& request, const Pool& pool) const;
   // Whether a run in one of these pools may take the nodes that it wants. A guest's may where policy has no limit or
-  // share that more nodes could pass.
+  // share that more nodes could pass, and no other price for them.
   bool lets_grow(Now now, const SiteName& origin, const JobRequest& request, const PoolNames& pools) const;
   // Starts say whether the run may grow, and those of guests name the account that policy maps them to.
   void complete_starts(Now now, Effects& out) const;

@@ -93,6 +93,11 @@ std::string_view ProcessEnvironment::value_of(std::string_view name) const {
   return at == std::string::npos ? "" : &text_[at + name.size() + 2];
 }
 
+bool is_srun(pid_t pid) {
+  const auto name = read_stream("/proc/" + std::to_string(pid) + "/comm");
+  return name == "srun\n" || name == "hansa-srun\n";
+}
+
 std::vector<pid_t> processes_of(const RunMarks& marks) {
   const bool by_session = session_may_live(marks.wrapper);
   auto pids = all_processes();

@@ -30,6 +30,8 @@ class ProcessEnvironment {
   std::string text_;
 };
 
+bool is_srun(pid_t pid);
+
 // Those that live now, without the caller.
 std::vector<pid_t> processes_of(const RunMarks& marks);
 // Sends a signal to those of them that are wanted.

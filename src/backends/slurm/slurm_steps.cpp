@@ -1,4 +1,5 @@
 // The steps of a run under Slurm, and signals to it. Slurm reaches the steps; the script is its wrapper's child.
+#include <csignal>
 #include <future>
 #include <memory>
 
@@ -13,16 +14,28 @@ Result<RunSteps> SlurmSupervisor::steps_of(const RunKey& run) {
 }
 
 Status SlurmSupervisor::signal(const RunKey& run, const RunSignal& signal) {
-  const auto send = [&](const RunSignal& each) {
-    const auto answer = ask_about(run, [this, each](std::uint64_t id) { return commands_.signal(id, each); });
-    return answer ? success() : Status(answer.error());
-  };
-  if (signal.target == SignalTarget::steps) return send(signal);
-  if (auto left = leave_signal(run, signal); !left) return left;
-  // The wrapper finds the signal at its next beat; waking it only saves that time.
-  static_cast<void>(send({.number = wake_signal, .target = SignalTarget::script, .step = {}}));
-  if (signal.target == SignalTarget::script) return success();
-  return send({.number = signal.number, .target = SignalTarget::steps, .step = {}});
+  if (signal.target != SignalTarget::steps) {
+    if (auto left = leave_signal(run, signal); !left) return left;
+    // The wrapper finds the signal at its next beat; waking it only saves that time.
+    static_cast<void>(signal_in_slurm(run, {.number = wake_signal, .target = SignalTarget::script, .step = {}}));
+  }
+  const bool ends_all = signal.target == SignalTarget::all && signal.number == SIGKILL;
+  if (signal.target == SignalTarget::script || ends_all) return success();
+  if (signal.step || signal.number != SIGKILL)
+    return signal_in_slurm(run, {.number = signal.number, .target = SignalTarget::steps, .step = signal.step});
+  // KILL to the job's number would cancel the job.
+  const auto steps = steps_of(run);
+  if (!steps) return steps.error();
+  for (const auto& step : *steps) {
+    auto sent = signal_in_slurm(run, {.number = SIGKILL, .target = SignalTarget::steps, .step = step.number});
+    if (!sent) return sent;
+  }
+  return success();
+}
+
+Status SlurmSupervisor::signal_in_slurm(const RunKey& run, const RunSignal& signal) {
+  const auto answer = ask_about(run, [this, signal](std::uint64_t id) { return commands_.signal(id, signal); });
+  return answer ? success() : Status(answer.error());
 }
 
 Result<std::string> SlurmSupervisor::ask_about(const RunKey& run, std::function<Command(std::uint64_t id)> command) {

@@ -76,6 +76,7 @@ class SlurmSupervisor final : public ShimBackend {
 
   // slurm_steps.cpp. From another thread: what a command about the run's job in Slurm prints.
   Result<std::string> ask_about(const RunKey& run, std::function<Command(std::uint64_t id)> command);
+  Status signal_in_slurm(const RunKey& run, const RunSignal& signal);
 
   // slurm_supervisor.cpp: asking Slurm, and what its answer means for each run
   void poll();

@@ -2,7 +2,7 @@
 import unittest
 from pathlib import Path
 
-from person import USER, AtHome, needs_root
+from person import USER, AtHome, Person, needs_root
 from sites import wait_until
 
 
@@ -132,6 +132,15 @@ class Commands(AtHome):
         self.assertEqual(self.me.shell("sinfo -h -N -n away-cpu-1,home:gpu -o '%N %R %D'").splitlines(),
                          ["home-gpu-0 gpu 1", "away-cpu-1 cpu 1"])
         self.assertEqual(self.me.output("sinfo -h -n $SLURMD_NODENAME -o %D", "--sites away"), "1")
+
+    def test_scancel_of_what_waits_in_an_array_spares_the_tasks_that_were_declined(self):
+        job = self.me.sbatch("sleep 600", "-a 1-300 -c4 -p cpu --sites home")
+        self.addCleanup(self.me.shell, f"scancel {job}")
+        wait_until(lambda: self.me.shell(f"squeue -h -j {job} -o %K | grep -e -") == "257-300", "the others are queued")
+        self.me.shell(f"(echo y; yes n) | scancel -i {job}")
+        self.assertEqual(self.me.shell(f"squeue -h -r -j {job} -o %K | sort -n | head -256").split(),
+                         [str(task) for task in range(1, 257)])
+        self.assertEqual(self.me.shell(f"squeue -h -j {job}_300"), "")
 
     def test_jobs_are_chosen_by_their_nodes(self):
         jobs = [self.me.sbatch("sleep 600", words) for words in ("--sites home", "--sites away -p gpu -G1", "-H")]

@@ -1,4 +1,6 @@
 """squeue, sinfo and scancel beside Slurm's own, with jobs at both kinds of host."""
+import http.client
+import socket
 import unittest
 
 from cluster import ClusterTest, sites
@@ -26,7 +28,8 @@ FORMATS = [
 ANSWERS = [
     "squeue -h -u 0 -n nothing", "squeue -h -s999.0", "squeue -h -R none", "squeue -h -L none", "squeue -s -n nothing",
     "squeue -j abc", "squeue -j 999999", "squeue -t asleep", "squeue 7 >&2", "scancel", "scancel -s LOUD 1", "scancel -w n9",
-    "scancel -s USR1 999999", "scancel -t asleep 1", "scancel -A nobodys", "sinfo -T", "sinfo -R", "sinfo -h -p none",
+    "scancel -s USR1 999999", "scancel -t asleep 1", "scancel -A nobodys", "squeue -M nosuch",
+    "sinfo -T", "sinfo -R", "sinfo -h -p none",
     "sinfo -h -p cpu -n nosuch", "sinfo -p cpu -t down -s", "sinfo -t asleep", "sinfo -h -p cpu -t 'idle&mix'",
     "SINFO_PARTITION=910b SINFO_FORMAT='%P %a %l %s %r %h %g %D %T %c %m %z %G' sinfo", "sinfo -h -V | cut -c1-5",
 ]
@@ -66,6 +69,10 @@ class Commands(ClusterTest):
             with self.subTest(request):
                 self.assertEqual([self.me.output(probe, f"{request} --sites {host}") for host in HOSTS], [plain] * 2)
 
+    def test_the_records_of_a_range_count_the_nodes_that_it_got(self):
+        job = self.me.sbatch("true", "-W -N1-2 -p a100 --gres=gpu:2 --mem=1G --sites alpha")
+        self.assertEqual(self.me.shell(f"sacct -nPX -j {job} -o AllocTRES"), "cpu=2,gres/gpu=4,mem=2048M,node=2")
+
     def test_steps_are_listed_and_signalled_at_both_kinds_of_host(self):
         self.start_other()
         self.me.shell("cat > listens.sh", input=LISTENS)
@@ -94,10 +101,19 @@ class Commands(ClusterTest):
         sites.wait_until(lambda: steps() == [".0 first 1", ".batch batch 1"], "the step has ended")
         self.assertEqual(self.me.run(f"scancel {job}.7").returncode, 1)
         hears("scancel -s TERM -n listens", "zero TERM")
-        self.me.shell(f"scancel -f -s USR1 {job}")
-        sites.wait_until(lambda: self.heard_by(job).count("script USR1") == 2, "the script hears")
-        sites.wait_until(lambda: "zero USR1" in self.heard_by(job), "its step hears")
+        hears(f"scancel -f -s USR1 {job}", "script USR1", "zero USR1")
+        self.assertEqual(self.post(f"/v1/jobs/{job}/signal?signal=9"), 200)
+        sites.wait_until(lambda: steps() == [".batch batch 1"], "the steps have ended")
+        hears(f"scancel -s HUP {job}.batch", "script HUP")
         self.assertEqual(self.me.shell(f"squeue -h -j {job} -o %T; scancel {job}"), "RUNNING")
+
+    def post(self, target):
+        connection = http.client.HTTPConnection("localhost")
+        connection.sock = socket.socket(socket.AF_UNIX)
+        connection.sock.connect(f"{self.site.folder}/hansa.sock")
+        connection.request("POST", target)
+        with connection.sock, connection.getresponse() as answer:
+            return answer.status
 
     def heard_by(self, job):
         return [line for line in self.me.shell(f"hansa logs {job}").splitlines() if line.startswith(("zero", "script"))]

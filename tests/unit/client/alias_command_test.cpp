@@ -270,6 +270,8 @@ TEST_F(Alias, VariablesGiveOptionsThatTheCommandLineOverrides) {
   EXPECT_EQ(alias("squeue", {"-h", "-o%i", "-Si"}).out, "1042\n1043\n");
   EXPECT_NE(alias("squeue", {"-l"}).out.find("TIME_LIMI"), std::string::npos);
   EXPECT_EQ(alias("sinfo", {"-h", "-t", "mix"}).out, "wujiang\n");
+  EXPECT_EQ(alias("scancel", {}).code, 1);
+  EXPECT_EQ(alias("squeue", {"-M", "other"}).code, 1) << "its jobs would seem to have ended";
   EXPECT_EQ(alias("scancel", {"1042", "1043"}).code, 0);
   ASSERT_EQ(api_.acts().size(), 1u);
   EXPECT_EQ(api_.acts()[0].job.number, 1043u);

@@ -85,6 +85,7 @@ TEST(GuestsUnderPolicy, GetMoreThanTheFewestOfARangeOnlyWhereNoLimitCouldBePasse
   EXPECT_EQ(nodes_for_range_under({.accept_otherwise = false, .guests = {{.name = "few", .nodes_max = 3}}}), 3u);
   EXPECT_EQ(nodes_for_range_under({.accept_otherwise = false, .guests = {{.name = "few", .nodes_max = 2}}}), 1u);
   EXPECT_EQ(nodes_for_range_under(half_is_kept), 1u);
+  EXPECT_EQ(nodes_for_range_under({.guests = {{.name = "cheap", .nodes_max = 2, .price_factor = 0.5}}}), 1u);
 }
 
 TEST(GuestsUnderPolicy, OfOneSiteGetNoMoreThanTheirShare) {
