@@ -99,8 +99,8 @@ TEST_F(RunFilesOf, AJobAreShownToItsOriginAlone) {
 using Signals = RunFilesOf;
 
 TEST_F(Signals, ReachARunFromItsOriginAlone) {
-  TestSite stranger(network, "stranger");
-  EXPECT_FALSE(stranger.send_signal(run, host.self, 10).ok());
+  TestSite third(network, "third");
+  EXPECT_FALSE(third.send_signal(run, host.self, 10).ok());
   EXPECT_FALSE(origin.send_signal(run, host.self, -1).ok());
   EXPECT_EQ(host.signals_heard, 0);
   EXPECT_TRUE(origin.send_signal(run, host.self, 10).ok());
