@@ -176,6 +176,7 @@ std::string typed_behind(std::string_view beginning, Shown row, const char* opti
 
 std::string features_asked(Shown row) {
   auto text = typed(row, "constraint");
+  if (!text.empty()) return text;
   for (const auto& label : list_of(object_of(*row.job, "request"), "labels")) {
     if (label.is_string()) text += (text.empty() ? "" : "&") + label.get<std::string>();
   }

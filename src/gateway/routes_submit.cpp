@@ -55,6 +55,8 @@ Result<Submission> to_submission(JobForm form, const RouteContext& limits) {
                         .idempotency_key = std::move(form.idempotency_key),
                         .needs = std::move(form.needs)};
   submission.needs.modules = modules_loaded_by(form.payload.script);
+  if (const auto& passed = form.payload.passed_through; passed.contains("constraint"))
+    submission.needs.features = feature_choices_in(passed.at("constraint"));
   submission.payload = EncodedPayload(encode(form.payload));
   submission.request = Shared<JobRequest>(std::move(form.request));
   if (auto checked = check_message(submission); !checked) return checked.error();

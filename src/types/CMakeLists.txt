@@ -1,1 +1,1 @@
-hansa_library(hansa_types SOURCES api.cpp array.cpp closed_port.cpp crypto.cpp datasets.cpp hex.cpp ids.cpp missing_results.cpp reason.cpp reason_sentences.cpp reason_text.cpp reason_text_chinese.cpp records.cpp resources.cpp site.cpp time.cpp utf8.cpp modules.cpp words.cpp)
+hansa_library(hansa_types SOURCES api.cpp array.cpp closed_port.cpp crypto.cpp datasets.cpp feature_choices.cpp hex.cpp ids.cpp missing_results.cpp reason.cpp reason_sentences.cpp reason_text.cpp reason_text_chinese.cpp records.cpp resources.cpp site.cpp time.cpp utf8.cpp modules.cpp words.cpp)

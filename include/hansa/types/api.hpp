@@ -15,6 +15,7 @@
 
 #include "hansa/policy.hpp"
 #include "hansa/types/closed_port.hpp"
+#include "hansa/types/feature_choices.hpp"
 #include "hansa/types/ids.hpp"
 #include "hansa/types/job.hpp"
 #include "hansa/types/maintenance.hpp"
@@ -51,6 +52,7 @@ struct ScriptNeeds {
   bool pmi = false;                // srun starts an MPI program
   std::vector<std::string> paths;  // absolute ones of the home site
   bool home = false;               // no other site will do
+  FeatureChoices features = {};
 };
 
 struct Submission {

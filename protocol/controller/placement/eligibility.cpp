@@ -25,6 +25,18 @@ bool Eligibility::add_label(JobRequest& request, const std::string& label) const
   return false;
 }
 
+// One that this site has, else the first that any has.
+void Eligibility::add_one_label_of(JobRequest& request, const std::vector<std::string>& labels) const {
+  for (const auto& label : labels) {
+    request.resources.labels.push_back(label);
+    if (!why_not_here(request)) return;
+    request.resources.labels.pop_back();
+  }
+  for (const auto& label : labels) {
+    if (add_label(request, label)) return;
+  }
+}
+
 // A site declares a folder that it shares with others by the label "path:/data".
 static bool declares(const std::vector<std::string>& labels, const std::string& path) {
   const auto wanted = "path:" + path + "/";
@@ -48,10 +60,12 @@ std::vector<SiteName> Eligibility::sites_with(const JobRequest& request, const S
 
 Shared<JobRequest> Eligibility::narrowed(Shared<JobRequest> request, const ScriptNeeds& needs) const {
   const bool is_bound = needs.home || !needs.paths.empty();
-  if (needs.modules.empty() && !needs.pmi && !is_bound && !request->home->in_place) return request;
+  const bool wants_labels = !needs.modules.empty() || needs.pmi || !needs.features.empty();
+  if (!wants_labels && !is_bound && !request->home->in_place) return request;
   auto narrower = *request;
   if (auto sites = is_bound ? sites_with(narrower, needs) : std::vector<SiteName>(); !sites.empty())
     narrower.wishes.sites = std::move(sites);
+  for (const auto& choice : needs.features) add_one_label_of(narrower, choice);
   if (needs.pmi) add_label(narrower, "pmi");
   for (const auto& name : needs.modules) {
     for (const auto& label : labels_for_module(name)) {

@@ -35,6 +35,7 @@ class Eligibility {
 
  private:
   bool add_label(JobRequest& request, const std::string& label) const;
+  void add_one_label_of(JobRequest& request, const std::vector<std::string>& labels) const;
   std::vector<SiteName> sites_with(const JobRequest& request, const ScriptNeeds& needs) const;
   std::optional<Reason> why_not_there(const JobRequest& request, const SiteName& site, const SiteRecord& record) const;
   Reason reason_against(const JobRequest& request, const SiteName& site) const;

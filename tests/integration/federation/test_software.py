@@ -19,6 +19,7 @@ class Software(unittest.TestCase):
         cls.preparation = cls.folder / "taihu/job.sh"
         cls.preparation.write_text(PREPARATION)
         cls.federation.taihu.set("backend", f'environment = "job.sh"\nmodule_paths = ["{cls.folder}/modules"]')
+        cls.federation.taihu.set("", 'labels = ["fast"]')
         cls.federation.start()
 
     def output(self, lines, *arguments):
@@ -32,6 +33,10 @@ class Software(unittest.TestCase):
         for name in ("gromacs", "gromacs/2023.1"):
             self.assertEqual(self.output(f'module load {name}\necho "$HANSA_SITE $# $1"', "a  $b", ""),
                              f"loaded {name}\ntaihu 2 a  $b\n")
+
+    def test_a_choice_of_features_leads_to_a_site_that_has_one_of_them(self):
+        for constraint, site in (("old|fast", "taihu"), ("[fast|old]", "taihu"), ("old|older", "wujiang")):
+            self.assertEqual(self.output(f"#SBATCH -C '{constraint}'\necho $HANSA_SITE"), f"{site}\n")
 
     def test_a_module_that_no_site_announces_changes_nothing(self):
         self.assertEqual(self.output("module load lammps 2>/dev/null\necho $HANSA_SITE"), "wujiang\n")

@@ -69,6 +69,9 @@ class Commands(ClusterTest):
             with self.subTest(request):
                 self.assertEqual([self.me.output(probe, f"{request} --sites {host}") for host in HOSTS], [plain] * 2)
 
+    def test_a_choice_of_features_leads_to_a_partition_that_has_one_of_them(self):
+        self.assertEqual(self.me.output("echo $SLURM_JOB_PARTITION", "-G1 -C 'cpu|npu' --sites alpha"), "910b")
+
     def test_the_records_of_a_range_count_the_nodes_that_it_got(self):
         job = self.me.sbatch("true", "-W -N1-2 -p a100 --gres=gpu:2 --mem=1G --sites alpha")
         self.assertEqual(self.me.shell(f"sacct -nPX -j {job} -o AllocTRES"), "cpu=2,gres/gpu=4,mem=2048M,node=2")
