@@ -87,7 +87,7 @@ std::vector<Cell> pool_row(const nlohmann::json& pool) {
           Cell::number(known(pool, "units_free") + "/" + known(pool, "units")),
           Cell::number(amount(pool, "tflops_per_unit")),
           Cell::number(amount(pool, "price_per_unit_hour")),
-          Cell::number(span_or(pool, "wait_small_s", "?")),
+          Cell::number(number_of(pool, "wait_small_s") >= UINT32_MAX ? "?" : span_or(pool, "wait_small_s", "?")),
           Cell::number(format_span(number_of(pool, "age_s")))};
 }
 

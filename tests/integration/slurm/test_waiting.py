@@ -53,6 +53,7 @@ class Waiting(ClusterTest):
         for state, reason in (("down", "PartitionDown"), ("drain", "PartitionInactive")):
             self.control(f"update partition=cpu state={state}", "update partition=cpu state=up")
             self.offers("cpu", 0)
+            self.assertNotRegex(self.shell("hansa capacity"), r"\d{7}\.\dh", "no wait is known")
             job = self.site.submit("--wrap", "true")
             self.waits(self.site, job, reason)
             self.shell("scontrol update partition=cpu state=up")
