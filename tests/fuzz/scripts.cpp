@@ -1,4 +1,5 @@
 // Job scripts with #SBATCH and #HANSA lines, as users of Slurm have them.
+#include "hansa/types/feature_choices.hpp"
 #include "src/client/directives.hpp"
 #include "src/client/host_list.hpp"
 #include "src/client/sbatch_options.hpp"
@@ -16,6 +17,7 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
     const auto again = client::expand_host_list(client::compact_host_list(*hosts));
     fuzz::promise(again && *again == *hosts, "a list of hosts is read as it was written");
   }
+  for (const auto& choice : feature_choices_in(text)) fuzz::promise(!choice.empty(), "a choice has a feature");
   const auto step = client::parse_srun(client::split(text, ' '));
   fuzz::promise(step.ok() || !step.error().text.empty(), "a bad option of srun is named");
   const auto directives = client::read_directives(text, "job.sh");

@@ -20,6 +20,7 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
     }
     case 2:
       (void)slurm::parse_accounted(text);
+      (void)slurm::parse_steps(text);
       break;
     case 3:
       (void)slurm::parse_submitted(text);
