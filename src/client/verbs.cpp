@@ -1,21 +1,9 @@
 #include "src/client/verbs.hpp"
 
-#include <unistd.h>
-
-#include <algorithm>
-#include <cstdio>
-#include <cstdlib>
-
-#include "src/client/aliases.hpp"
-#include "src/client/formats.hpp"
 #include "src/client/helper.hpp"
 #include "src/client/init_options.hpp"
-#include "src/client/language.hpp"
-#include "src/client/problem.hpp"
 #include "src/client/simulate_options.hpp"
 #include "src/client/submit_form.hpp"
-#include "src/client/table.hpp"
-#include "src/client/text_width.hpp"
 
 namespace hansa::client {
 namespace {
@@ -301,164 +289,18 @@ const Verb all_verbs[] = {
     {"key", "replace this site's transport key (operators)", "rotate", "  hansa key rotate\n", plain_options, run_key},
 };
 
-std::span<const Option> options_of(const Verb& verb) {
-  return verb.name == "submit" ? submit_options() : verb.options;
-}
-
-const char* environment(const char* name) {
-  const auto* value = std::getenv(name);
-  return value ? value : "";
-}
-
-bool wants_colour() {
-  return isatty(STDOUT_FILENO) != 0 && *environment("NO_COLOR") == '\0' &&
-         std::string_view(environment("TERM")) != "dumb";
-}
-
-// What complain() begins with.
-std::string speaker = "hansa";
-
-std::string command_of(const Verb& verb) {
-  return (verb.is_alias ? "hansa-" : "hansa ") + std::string(verb.name);
-}
-
-int fail(const Error& error, const Verb* verb = nullptr) {
-  const bool has_help = error.kind == ErrorKind::usage && verb;
-  complain(translated(error.text) + (has_help ? translated("; see " + command_of(*verb) + " --help") : ""));
-  return verb && verb->is_alias ? exit_refused : exit_code_of(error.kind);
-}
-
-Result<Args> args_of(const Verb& verb, const std::vector<std::string>& arguments) {
-  if (verb.words != Words::raw) return parse_args(options_of(verb), arguments, verb.words, verb.is_alias);
-  Args args{.given = {}, .words = arguments};
-  const bool asks_help = !arguments.empty() && (arguments.front() == "--help" || arguments.front() == "-h");
-  if (asks_help) args.given.emplace_back("help", "");
-  if (verb.is_alias && arguments == std::vector<std::string>{"--usage"}) args.given.emplace_back("usage", "");
-  return args;
-}
-
-int print_version(bool has_slurms_name) {
-  return print(has_slurms_name ? "slurm " + std::string(slurm_version) + "\n" : speaker + " " HANSA_VERSION "\n"), 0;
-}
-
-int run_verb(const Verb& verb, std::vector<std::string> arguments, bool has_slurms_name = false) {
-  auto args = args_of(verb, arguments);
-  if (!args) return fail(args.error(), &verb);
-  if (verb.is_alias) {
-    if (args->has("version")) return print_version(has_slurms_name);
-    if (args->has("usage")) return print("Usage: " + speaker + " " + std::string(verb.usage) + "\n"), 0;
-    add_variables(verb, has_slurms_name, *args);
-  }
-  if (args->has("json")) set_language(Language::en);
-  if (args->has("help")) {
-    print(help_of(verb));
-    return 0;
-  }
-  auto address = find_daemon(environment("HANSA_SOCKET"), environment("HANSA_URL"), environment("HANSA_TOKEN"));
-  if (!address) return fail(address.error());
-  Daemon daemon(std::move(*address), &*args);
-  Context context{
-      .daemon = daemon, .coloured = wants_colour(), .all = std::move(arguments), .has_slurms_name = has_slurms_name};
-  const auto outcome = verb.run(context, *args);
-  if (std::fflush(stdout) != 0) return fail(internal_error("the answer could not be written to standard output"));
-  return outcome ? *outcome : fail(outcome.error(), &verb);
-}
-
-const Verb* find_verb(std::string_view name) {
-  const auto* found =
-      std::find_if(std::begin(all_verbs), std::end(all_verbs), [&](const auto& verb) { return verb.name == name; });
-  return found == std::end(all_verbs) ? nullptr : found;
-}
-
-constexpr std::size_t help_column = 30;
-constexpr std::size_t help_width = 100;
-
-// What is said of an option, in lines that end before the screen does. Chinese may break anywhere.
-std::string wrapped(std::string_view help) {
-  auto line = cut_to_width(help, help_width - help_column);
-  if (line.size() == help.size()) return line;
-  const auto space = std::min(help.rfind(' ', line.size()), help.find(' ', line.size()));
-  const bool at_space = space != std::string_view::npos && (help[line.size()] & 0x80) == 0;
-  if (!at_space && (help[line.size()] & 0x80) == 0) return std::string(help);  // one long word
-  if (at_space) line = help.substr(0, space);
-  return line + "\n" + std::string(help_column, ' ') + wrapped(help.substr(line.size() + (at_space ? 1 : 0)));
-}
-
 }  // namespace
 
 std::span<const Verb> verbs() {
   return all_verbs;
 }
 
-void print(std::string_view text) {
-  std::fwrite(text.data(), 1, text.size(), stdout);
+std::span<const Option> options_of(const Verb& verb) {
+  return verb.name == "submit" ? submit_options() : verb.options;
 }
 
-void complain(std::string_view text) {
-  std::fflush(stdout);
-  std::fprintf(stderr, "%s: %s\n", speaker.c_str(), translated(text).c_str());
-}
-
-std::string help_of(const Verb& verb) {
-  const auto command = command_of(verb);
-  std::string text = command + ": " + translated(verb.summary) + "\n\n" + translated("usage: ") + command +
-                     (verb.usage.empty() ? "" : " ") + std::string(verb.usage) + "\n" +
-                     (options_of(verb).empty() ? "" : translated("\noptions:\n"));
-  for (const auto& option : options_of(verb)) {
-    std::string left = option.letter ? "  -" + std::string(1, option.letter) + ", " : "      ";
-    left += "--" + std::string(option.name) + (option.value.empty() ? "" : " " + std::string(option.value));
-    const auto width = shown_width(left);
-    text += left + (width < help_column ? std::string(help_column - width, ' ') : "\n" + std::string(help_column, ' '));
-    text += wrapped(translated(option.help)) + "\n";
-  }
-  if (!verb.further.empty()) text += "\n" + translated(verb.further);
-  return text + translated("\nexamples:\n") + std::string(verb.examples);
-}
-
-std::string help_of_all() {
-  std::string text =
-      translated("hansa: submit jobs to a federation of sites and follow them\n\nusage: hansa VERB [options] …\n\n");
-  for (const auto& verb : all_verbs) {
-    text += "  " + std::string(verb.name) + std::string(12 - verb.name.size(), ' ') + translated(verb.summary) + "\n";
-  }
-  return text +
-         translated(
-             "\nhansa VERB --help shows the options and examples of a verb. A job's id is written as in wujiang-1042;\n"
-             "a number alone means a job of this site. hansa connects to the daemon at $HANSA_SOCKET, else at\n"
-             "$HANSA_URL with $HANSA_TOKEN, else at\n" +
-             std::string(system_socket) + ".\nexample: hansa submit train.sh && hansa queue --me\n");
-}
-
-namespace {
-
-int run_named(std::string_view program, const std::vector<std::string>& arguments) {
-  if (const auto* alias = find_alias(program)) {
-    const bool has_slurms_name = !program.ends_with(command_of(*alias));
-    speaker = has_slurms_name ? std::string(alias->name) : command_of(*alias);
-    const bool asks_version = arguments.size() == 1 && (arguments[0] == "--version" || arguments[0] == "-V");
-    return asks_version ? print_version(has_slurms_name) : run_verb(*alias, arguments, has_slurms_name);
-  }
-  set_language(language_of_terminal());
-  const auto first = arguments.empty() ? std::string("--help") : arguments.front();
-  if (first == "--help" || first == "help") {
-    const auto* about = arguments.size() > 1 ? find_verb(arguments[1]) : nullptr;
-    print(about ? help_of(*about) : help_of_all());
-    return arguments.empty() ? exit_usage : 0;
-  }
-  if (first == "--version") return print("hansa " HANSA_VERSION "\n"), 0;
-  const auto* verb = find_verb(first);
-  if (!verb) return fail(usage_error("unknown verb '" + first + "'; hansa --help lists all verbs"));
-  return run_verb(*verb, {arguments.begin() + 1, arguments.end()});
-}
-
-}  // namespace
-
-int run_command(std::string_view program, const std::vector<std::string>& arguments) {
-  try {
-    return run_named(program, arguments);
-  } catch (const std::exception& failure) {
-    return fail(internal_error(std::string("unexpected error: ") + failure.what()));
-  }
+std::string command_of(const Verb& verb) {
+  return (verb.is_alias ? "hansa-" : "hansa ") + std::string(verb.name);
 }
 
 }  // namespace hansa::client

@@ -39,6 +39,8 @@ struct Verb {
 int run_command(std::string_view program, const std::vector<std::string>& arguments);
 
 std::span<const Verb> verbs();
+std::span<const Option> options_of(const Verb& verb);
+std::string command_of(const Verb& verb);  // "hansa queue", "hansa-squeue"
 std::string help_of(const Verb& verb);
 std::string help_of_all();
 

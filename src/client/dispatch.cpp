@@ -1,0 +1,116 @@
+// From a command line to its verb, and from the verb's outcome to a message and an exit code.
+#include <unistd.h>
+
+#include <algorithm>
+#include <cstdio>
+#include <cstdlib>
+
+#include "src/client/aliases.hpp"
+#include "src/client/language.hpp"
+#include "src/client/problem.hpp"
+#include "src/client/verbs.hpp"
+
+namespace hansa::client {
+namespace {
+
+const char* environment(const char* name) {
+  const auto* value = std::getenv(name);
+  return value ? value : "";
+}
+
+bool wants_colour() {
+  return isatty(STDOUT_FILENO) != 0 && *environment("NO_COLOR") == '\0' &&
+         std::string_view(environment("TERM")) != "dumb";
+}
+
+// What complain() begins with.
+std::string speaker = "hansa";
+
+int fail(const Error& error, const Verb* verb = nullptr) {
+  const bool has_help = error.kind == ErrorKind::usage && verb;
+  complain(translated(error.text) + (has_help ? translated("; see " + command_of(*verb) + " --help") : ""));
+  return verb && verb->is_alias ? exit_refused : exit_code_of(error.kind);
+}
+
+Result<Args> args_of(const Verb& verb, const std::vector<std::string>& arguments) {
+  if (verb.words != Words::raw) return parse_args(options_of(verb), arguments, verb.words, verb.is_alias);
+  Args args{.given = {}, .words = arguments};
+  const bool asks_help = !arguments.empty() && (arguments.front() == "--help" || arguments.front() == "-h");
+  if (asks_help) args.given.emplace_back("help", "");
+  if (verb.is_alias && arguments == std::vector<std::string>{"--usage"}) args.given.emplace_back("usage", "");
+  return args;
+}
+
+int print_version(bool has_slurms_name) {
+  return print(has_slurms_name ? "slurm " + std::string(slurm_version) + "\n" : speaker + " " HANSA_VERSION "\n"), 0;
+}
+
+int run_verb(const Verb& verb, std::vector<std::string> arguments, bool has_slurms_name = false) {
+  auto args = args_of(verb, arguments);
+  if (!args) return fail(args.error(), &verb);
+  if (verb.is_alias) {
+    if (args->has("version")) return print_version(has_slurms_name);
+    if (args->has("usage")) return print("Usage: " + speaker + " " + std::string(verb.usage) + "\n"), 0;
+    add_variables(verb, has_slurms_name, *args);
+  }
+  if (args->has("json")) set_language(Language::en);
+  if (args->has("help")) {
+    print(help_of(verb));
+    return 0;
+  }
+  auto address = find_daemon(environment("HANSA_SOCKET"), environment("HANSA_URL"), environment("HANSA_TOKEN"));
+  if (!address) return fail(address.error());
+  Daemon daemon(std::move(*address), &*args);
+  Context context{
+      .daemon = daemon, .coloured = wants_colour(), .all = std::move(arguments), .has_slurms_name = has_slurms_name};
+  const auto outcome = verb.run(context, *args);
+  if (std::fflush(stdout) != 0) return fail(internal_error("the answer could not be written to standard output"));
+  return outcome ? *outcome : fail(outcome.error(), &verb);
+}
+
+const Verb* find_verb(std::string_view name) {
+  const auto all = verbs();
+  const auto found = std::find_if(all.begin(), all.end(), [&](const auto& verb) { return verb.name == name; });
+  return found == all.end() ? nullptr : &*found;
+}
+
+int run_named(std::string_view program, const std::vector<std::string>& arguments) {
+  if (const auto* alias = find_alias(program)) {
+    const bool has_slurms_name = !program.ends_with(command_of(*alias));
+    speaker = has_slurms_name ? std::string(alias->name) : command_of(*alias);
+    const bool asks_version = arguments.size() == 1 && (arguments[0] == "--version" || arguments[0] == "-V");
+    return asks_version ? print_version(has_slurms_name) : run_verb(*alias, arguments, has_slurms_name);
+  }
+  set_language(language_of_terminal());
+  const auto first = arguments.empty() ? std::string("--help") : arguments.front();
+  if (first == "--help" || first == "help") {
+    const auto* about = arguments.size() > 1 ? find_verb(arguments[1]) : nullptr;
+    print(about ? help_of(*about) : help_of_all());
+    return arguments.empty() ? exit_usage : 0;
+  }
+  if (first == "--version") return print("hansa " HANSA_VERSION "\n"), 0;
+  const auto* verb = find_verb(first);
+  if (!verb) return fail(usage_error("unknown verb '" + first + "'; hansa --help lists all verbs"));
+  return run_verb(*verb, {arguments.begin() + 1, arguments.end()});
+}
+
+}  // namespace
+
+void print(std::string_view text) {
+  std::fwrite(text.data(), 1, text.size(), stdout);
+}
+
+void complain(std::string_view text) {
+  std::fflush(stdout);
+  std::fprintf(stderr, "%s: %s\n", speaker.c_str(), translated(text).c_str());
+}
+
+int run_command(std::string_view program, const std::vector<std::string>& arguments) {
+  try {
+    return run_named(program, arguments);
+  } catch (const std::exception& failure) {
+    return fail(internal_error(std::string("unexpected error: ") + failure.what()));
+  }
+}
+
+}  // namespace hansa::client
