@@ -2,4 +2,5 @@
 find_package(nlohmann_json REQUIRED)
 hansa_library(hansa_api_json
   SOURCES json_common.cpp file_time_text.cpp json_manifest.cpp json_run_files.cpp json_job.cpp json_jobs.cpp json_sites.cpp json_trust.cpp
+    job_completion.cpp
   LINKS hansa_types nlohmann_json::nlohmann_json)

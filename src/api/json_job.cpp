@@ -5,7 +5,7 @@
 #include <filesystem>
 
 #include "hansa/types/datasets.hpp"
-#include "hansa/types/utf8.hpp"
+#include "src/api/job_completion.hpp"
 #include "src/api/json_fields.hpp"
 #include "src/api/json_manifest.hpp"
 
@@ -238,54 +238,6 @@ const FormField<ScriptNeeds> need_fields[] = {
     {"pmi", [](const json& v, ScriptNeeds& n) { return read_flag(v, n.pmi); }},
 };
 
-// As JobHome::options has them.
-std::string options_to_repeat(const std::map<std::string, std::string>& passed) {
-  constexpr std::size_t bytes_max = 256;
-  constexpr std::string_view names =
-      " constraint contiguous core-spec cores-per-socket cpus-per-gpu cpus-per-task exclude gpu-bind gpu-freq gpus "
-      "gpus-per-socket gpus-per-task licenses mem-per-cpu mem-per-gpu network nodelist ntasks ntasks-per-core "
-      "ntasks-per-node ntasks-per-socket prefer profile reservation sockets-per-node switches threads-per-core tmp "
-      "wckey ";
-  std::string lines;
-  for (const auto& [name, value] : passed) {
-    const bool is_known = name.find(' ') == std::string::npos && names.find(" " + name + " ") != std::string_view::npos;
-    const bool is_implied = passed.contains(name + "-implied") || passed.contains(name + "-by-node");
-    const auto shown = std::string_view(value).substr(0, std::min(bytes_max, value.find('\n')));
-    if (is_known && !is_implied)
-      lines.append(name).append("=").append(shown.substr(0, utf8_length(shown))).append("\n");
-  }
-  return lines;
-}
-
-// Options of sbatch that the origin acts on or repeats.
-void complete_home(JobForm& form) {
-  constexpr std::size_t bytes_max = 1'024;
-  auto home = *form.request.home;
-  const auto& passed = form.payload.passed_through;
-  const auto option = [&](const char* name) {
-    return passed.contains(name) ? passed.at(name).substr(0, bytes_max) : "";
-  };
-  home.mail_types = option("mail-type");
-  home.mail_user = option("mail-user");
-  home.command = option("command");
-  home.comment = option("comment");
-  home.billing_account = option("account");
-  home.qos = option("qos");
-  home.options = options_to_repeat(passed);
-  if (home.has_folder()) {
-    const auto start = option("chdir").empty() ? form.payload.workdir : option("chdir");
-    home.start_folder = start.empty() ? home.folder : (std::filesystem::path(home.folder) / start).string();
-    if (form.payload.stdout_path.empty())
-      form.payload.stdout_path = form.array.empty() ? "slurm-%j.out" : "slurm-%A_%a.out";
-    home.stdout_path = form.payload.stdout_path;
-    home.stderr_path = form.payload.stderr_path;
-    form.request.bundle_bytes = std::max<std::uint64_t>(form.request.bundle_bytes, 1);
-  } else {
-    form.request.bundle_bytes = form.payload.inputs.bytes_to_fetch();
-  }
-  if (home != *form.request.home) form.request.home = std::move(home);
-}
-
 struct ChangeDraft {
   JobChange change;
   Draft job;
@@ -336,16 +288,6 @@ const FormField<Draft> job_fields[] = {
     {"passed_through", [](const json& v, Draft& d) { return read_map(v, d.form.payload.passed_through); }},
 };
 
-// A host sees one task of an array at a time, so that what is the same for all of them travels with the job.
-void add_array_variables(const ArraySpec& array, std::int32_t step, std::map<std::string, std::string>& environment) {
-  if (array.empty()) return;
-  const auto& tasks = array.tasks;
-  environment["SLURM_ARRAY_TASK_COUNT"] = std::to_string(tasks.size());
-  environment["SLURM_ARRAY_TASK_MIN"] = std::to_string(tasks.front());
-  environment["SLURM_ARRAY_TASK_MAX"] = std::to_string(tasks.back());
-  environment["SLURM_ARRAY_TASK_STEP"] = std::to_string(step);
-}
-
 bool names_time_limit(const json& value) {
   if (!value.is_object() || !value.contains("resources")) return false;
   const auto& resources = value["resources"];
@@ -377,8 +319,7 @@ Result<JobForm> read_job(const json& value, const JobFormContext& context) {
   if (complaint.empty()) complaint = check(draft.form);
   draft.form.names_time_limit = names_time_limit(value);
   if (!complaint.empty()) return wrong_body(std::move(complaint));
-  add_array_variables(draft.form.array, draft.array_step, draft.form.payload.environment);
-  complete_home(draft.form);
+  complete_job(draft.form, draft.array_step);
   return std::move(draft.form);
 }
 
