@@ -1,7 +1,5 @@
 #include "src/client/squeue_filter.hpp"
 
-#include <unistd.h>
-
 #include <algorithm>
 #include <fstream>
 #include <nlohmann/json.hpp>
@@ -12,6 +10,7 @@
 #include "src/client/job_list.hpp"
 #include "src/client/json_read.hpp"
 #include "src/client/squeue_columns.hpp"
+#include "src/os/machine_name.hpp"
 
 namespace hansa::client {
 namespace {
@@ -23,9 +22,7 @@ std::set<std::string> listed_in_capitals(const Args& args, std::string_view opti
 }
 
 std::string this_machine() {
-  char name[256] = {};
-  ::gethostname(name, sizeof name - 1);
-  return split(std::string(name) + ".localhost", '.').front();
+  return split(machine_name() + ".localhost", '.').front();
 }
 
 // With a slash it is the name of a file that has the list.

@@ -1,6 +1,5 @@
 #include "src/backends/process/run_layout.hpp"
 
-#include <limits.h>
 #include <signal.h>
 #include <unistd.h>
 
@@ -21,6 +20,7 @@
 #include "src/backends/process/run_signs.hpp"
 #include "src/backends/site_software.hpp"
 #include "src/bundle/stream_path.hpp"
+#include "src/os/machine_name.hpp"
 
 namespace hansa {
 
@@ -97,11 +97,6 @@ bool reserve(int control, const RunSpec& spec) {
 }
 
 }  // namespace
-
-std::string machine_name() {
-  char name[HOST_NAME_MAX + 1] = {};
-  return ::gethostname(name, HOST_NAME_MAX) == 0 ? name : "";
-}
 
 Result<JobPayload> payload_of(const StartRun& command) {
   auto payload = decode<JobPayload>(*command.payload);

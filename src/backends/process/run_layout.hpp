@@ -17,8 +17,6 @@ namespace hansa {
 // The shim as configured, or beside the running program.
 Result<std::string> find_shim(const std::string& configured);
 
-std::string machine_name();
-
 Result<JobPayload> payload_of(const StartRun& command);
 
 class RunLayout {

@@ -20,6 +20,7 @@
 #include "src/backends/process/run_sight.hpp"
 #include "src/backends/process/scope_queue.hpp"
 #include "src/backends/shim_backend.hpp"
+#include "src/os/machine_name.hpp"
 
 namespace hansa {
 

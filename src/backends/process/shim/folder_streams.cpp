@@ -4,6 +4,7 @@
 
 #include <cstdlib>
 
+#include "src/os/machine_name.hpp"
 #include "src/os/unix_socket.hpp"
 
 namespace hansa {
@@ -11,10 +12,8 @@ namespace {
 
 // Only the node knows its name.
 std::string with_node(std::string path) {
-  char machine[256] = {};
-  ::gethostname(machine, sizeof machine - 1);
   const char* in_slurm = std::getenv("SLURMD_NODENAME");
-  const std::string node = in_slurm != nullptr ? in_slurm : machine;
+  const std::string node = in_slurm != nullptr ? in_slurm : machine_name();
   for (auto at = path.find('\0'); at != std::string::npos; at = path.find('\0'))
     path.replace(at, 1, node.substr(0, node.find('.')));
   return path;
