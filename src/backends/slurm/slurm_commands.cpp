@@ -181,11 +181,6 @@ Command SlurmCommands::cancel(const std::vector<std::uint64_t>& ids) const {
   return command(std::move(words));
 }
 
-// To the wrapper alone, which is the batch script.
-Command SlurmCommands::ask_to_stop(std::uint64_t id) const {
-  return command({"scancel", "--signal=USR1", "--batch", std::to_string(id)});
-}
-
 Command SlurmCommands::steps(std::uint64_t id) const {
   return command({"squeue", "--all", "--local", "--noheader", "--steps", "--jobs=" + std::to_string(id), "-O",
                   slurm::step_columns()});

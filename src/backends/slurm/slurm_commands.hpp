@@ -47,7 +47,6 @@ class SlurmCommands {
   Command when(const SlurmPool& pool, const Shape& shape) const;
   Command configuration() const;
   Command cancel(const std::vector<std::uint64_t>& ids) const;
-  Command ask_to_stop(std::uint64_t id) const;
   Command steps(std::uint64_t id) const;
   // To the job's steps, or as `script` to its wrapper.
   Command signal(std::uint64_t id, const RunSignal& signal) const;

@@ -71,7 +71,8 @@ void SlurmSupervisor::say_stop(const RunKey& key, SlurmRun& run) {
   if (now() - run.stop_since > patience) {
     unwanted_.insert({static_cast<std::uint64_t>(sight.pulse->batch_job), key});  // its wrapper does not hear
   } else if (const auto id = running_job_of(key)) {
-    runner_.run(commands_.ask_to_stop(*id), [](const CommandResult&) {});
+    const RunSignal to_wrapper{.number = stop_signal, .target = SignalTarget::script, .step = {}};
+    runner_.run(commands_.signal(*id, to_wrapper), [](const CommandResult&) {});
   }
 }
 
