@@ -215,7 +215,7 @@ Result<RunSpec> RunLayout::specify(const StartRun& command, const JobPayload& pa
   return spec;
 }
 
-Status RunLayout::lay_out(const StartRun& command, const JobPayload& payload, const RunSpec& spec) const {
+Status RunLayout::lay_out(const StartRun& command, const JobPayload& payload, RunSpec& spec) const {
   auto made = folders_.make(command.run);
   if (!made) return made;
   if (spec.start_folder != spec.work_folder) {
@@ -235,8 +235,11 @@ Status RunLayout::lay_out(const StartRun& command, const JobPayload& payload, co
   if (spec.under_lease && !write_lease(control.get(), lease)) return cannot_write("the lease");
   // A wrapper of an earlier daemon may be on its way: what it reads is not exchanged under its hands. After a restart
   // of the machine there is none, and the files may not have come to the disk whole.
-  const auto before = RunSpec::from_text(read_file_at(control.get(), "spec").value_or(""));
-  if (before && before->boot == boot_) return success();
+  auto before = RunSpec::from_text(read_file_at(control.get(), "spec").value_or(""));
+  if (before && before->boot == boot_) {
+    spec = std::move(*before);
+    return success();
+  }
   if (!spec.script.empty() && !write_file_at(control.get(), "script", payload.script, 0500))
     return cannot_write("the job's script");
   if (!reserve(control.get(), spec)) return cannot_write("the room for the run's end");

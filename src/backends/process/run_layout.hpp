@@ -25,7 +25,8 @@ class RunLayout {
 
   // `accelerators`: the allocation names the very ones that the job is shown; else the batch system does that.
   Result<RunSpec> specify(const StartRun& command, const JobPayload& payload, bool accelerators);
-  Status lay_out(const StartRun& command, const JobPayload& payload, const RunSpec& spec) const;
+  // Where an earlier daemon has laid the run out, `spec` becomes the one that it wrote.
+  Status lay_out(const StartRun& command, const JobPayload& payload, RunSpec& spec) const;
 
   // Whether the run is under the account of the person who submitted it.
   bool is_personal(const StartRun& command) const;

@@ -155,15 +155,12 @@ bool SlurmSupervisor::is_submitted_by_its_user(const StartRun& command, const Jo
 }
 
 // Once: afterwards the user may change what is in the run's folders.
-Status SlurmSupervisor::hand_to_user(const RunKey& run) const {
+Status SlurmSupervisor::hand_to_user(const RunKey& run, RunSpec spec) const {
   const auto control = control_of(run);
-  const auto spec = RunSpec::from_text(read_file_at(control.get(), "spec").value_or(""));
-  const bool is_prepared = ::faccessat(control.get(), user_spec_file, F_OK, 0) == 0;
-  if (!spec || is_prepared) return success();
+  if (::faccessat(control.get(), user_spec_file, F_OK, 0) == 0) return success();
   JobFiles files;
-  if (const auto problem = prepare_folder(control.get(), *spec, files); !problem.empty())
-    return internal_error(problem);
-  if (share_control_folder(control.get(), *spec)) return success();
+  if (const auto problem = prepare_folder(control.get(), spec, files); !problem.empty()) return internal_error(problem);
+  if (share_control_folder(control.get(), std::move(spec))) return success();
   return internal_error(std::string("the run's files could not be given to its user: ") + std::strerror(errno));
 }
 
@@ -191,8 +188,8 @@ Status SlurmSupervisor::prepare(const StartRun& command) {
   const auto control = folders_.control_of(command.run);
   std::optional<Submitter> by;
   if (is_submitted_by_its_user(command, *payload, *spec)) {
-    if (auto handed = hand_to_user(command.run); !handed) return handed;
     by = {.user = {spec->uid, spec->gid, spec->groups}, .is_person = layout_.is_personal(command)};
+    if (auto handed = hand_to_user(command.run, std::move(*spec)); !handed) return handed;
   }
   auto& run = runs_[command.run];
   run.submission = commands_.submit(command, *pool, passed, settings_.shim_path, control, by);

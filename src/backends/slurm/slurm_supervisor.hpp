@@ -46,7 +46,7 @@ class SlurmSupervisor final : public ShimBackend {
   void on(const StartRun& command) override;
   void start_untouched(const StartRun& command);
   bool is_submitted_by_its_user(const StartRun& command, const JobPayload& payload, const RunSpec& spec) const;
-  Status hand_to_user(const RunKey& run) const;
+  Status hand_to_user(const RunKey& run, RunSpec spec) const;
   Status prepare(const StartRun& command);
   void submit(const RunKey& run);
   void submitted(const RunKey& run, const CommandResult& result);
