@@ -44,6 +44,13 @@ std::uint32_t share(std::uint64_t whole, std::uint32_t parts) {
   return static_cast<std::uint32_t>((whole + parts - 1) / std::max(1u, parts));
 }
 
+// Of each of its nodes.
+NodeResources share_of(const slurm::Job& job) {
+  return {.accelerators = share(job.accelerators, job.node_count),
+          .cores = share(job.cpus, job.node_count),
+          .memory_mib = job.memory_mib / std::max(1u, job.node_count)};
+}
+
 // Builds one report. Which accelerators a job has Slurm does not say in squeue; they are dealt out in the jobs' order.
 class Builder {
  public:
@@ -101,8 +108,15 @@ class Builder {
     for (const auto pool : open) report.pools[pool].closed.clear();
   }
 
-  void add(const slurm::Job& job) {
-    if (job.phase() == slurm::JobPhase::over) return;
+  // sinfo may have counted a job that was over when squeue was asked.
+  void add(const slurm::Job& job, std::int64_t nodes_asked_s) {
+    constexpr std::int64_t clocks_s = 2;
+    const bool is_over = job.phase() == slurm::JobPhase::over;
+    if (is_over && job.end_s + clocks_s < nodes_asked_s) return;
+    if (job.phase() != slurm::JobPhase::waiting) {
+      for (const auto& name : job.nodes) seen_[name] += share_of(job);
+    }
+    if (is_over) return;
     const auto run = run_of_slurm_job(job.name);
     const bool is_ours = run && ours_.contains(*run);
     if (job.phase() == slurm::JobPhase::waiting) {
@@ -215,10 +229,7 @@ class Builder {
   }
 
   void place(const slurm::Job& job, std::optional<RunKey> run) {
-    const NodeResources each{.accelerators = share(job.accelerators, job.node_count),
-                             .cores = share(job.cpus, job.node_count),
-                             .memory_mib = job.memory_mib / std::max(1u, job.node_count)};
-    for (const auto& name : job.nodes) seen_[name] += each;
+    const auto each = share_of(job);
     for (const auto& [pool, nodes] : by_pool(job.nodes)) {
       Allocation allocation{.pool = pools_.pools[pool].name, .per_node = each};
       for (const auto node : nodes) allocation.nodes.push_back(deal(pool, node, each.accelerators));
@@ -267,7 +278,7 @@ LoadReported load_of(const SlurmPools& pools, const SlurmState& state, const Slu
       builder.add_foreign(reservation, i);
     }
   }
-  for (const auto& job : state.jobs) builder.add(job);
+  for (const auto& job : state.jobs) builder.add(job, state.nodes_asked_s);
   builder.add_nodes(state);
   return std::move(builder.report);
 }

@@ -22,12 +22,13 @@ class WallOffset {
   std::int64_t offset_us_ = 0;  // boot − wall
 };
 
-// What Slurm said at one time.
+// What Slurm said in one round: of its nodes, and then of its jobs.
 struct SlurmState {
   std::vector<slurm::Node> nodes;
   std::vector<slurm::Job> jobs;
   std::vector<slurm::Reservation> reservations;
   std::int64_t now_s = 0;  // since 1970
+  std::int64_t nodes_asked_s = 0;
 };
 
 // `ours`: which runs are of this site; all other jobs are foreign.

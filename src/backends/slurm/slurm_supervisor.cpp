@@ -99,19 +99,12 @@ void SlurmSupervisor::glance_soon() {
   });
 }
 
-// One question for all jobs and one for all nodes.
+// One question for all nodes, then one for all jobs: in this order, the second answer has each job that the first
+// counts.
 void SlurmSupervisor::poll() {
   if (round_.under_way) return;
-  round_ = {.under_way = true, .open = 2, .trouble = {}, .began = now()};
+  round_ = {.under_way = true, .open = 0, .trouble = {}, .began = now()};
   interval_ = std::min(settings_.slurm.poll_max, std::max(interval_ * 7 / 5, rounds_apart * round_took_));
-  const auto take = [this](const char* command, const CommandResult& result, auto read) {
-    if (result.ok()) {
-      read(result.out);
-    } else {
-      round_.trouble = std::string(command) + ": " + result.problem();
-    }
-    if (--round_.open == 0) polled();
-  };
   if (now() >= reservations_due_) {
     reservations_due_ = now() + settings_.slurm.poll_max / 2;
     ++round_.open;
@@ -120,11 +113,23 @@ void SlurmSupervisor::poll() {
       if (--round_.open == 0) polled();
     });
   }
-  runner_.run(commands_.jobs(), [this, take](const CommandResult& result) {
-    take("squeue", result, [this](const std::string& text) { state_.jobs = slurm::parse_jobs(text); });
+  state_.nodes_asked_s = wall_ms() / 1'000;
+  ask_in_round("sinfo", commands_.nodes(), [this](const std::string& nodes) {
+    state_.nodes = slurm::parse_nodes(nodes);
+    ask_in_round("squeue", commands_.jobs(),
+                 [this](const std::string& jobs) { state_.jobs = slurm::parse_jobs(jobs); });
   });
-  runner_.run(commands_.nodes(), [this, take](const CommandResult& result) {
-    take("sinfo", result, [this](const std::string& text) { state_.nodes = slurm::parse_nodes(text); });
+}
+
+void SlurmSupervisor::ask_in_round(const char* name, Command command, std::function<void(const std::string&)> read) {
+  ++round_.open;
+  runner_.run(std::move(command), [this, name, read = std::move(read)](const CommandResult& result) {
+    if (result.ok()) {
+      read(result.out);
+    } else {
+      round_.trouble = std::string(name) + ": " + result.problem();
+    }
+    if (--round_.open == 0) polled();
   });
 }
 

@@ -84,6 +84,7 @@ class SlurmSupervisor final : public ShimBackend {
   void poll_after_change();
   void poll_within(Duration interval);
   void plan_poll();
+  void ask_in_round(const char* name, Command command, std::function<void(const std::string&)> read);
   void polled();
   void glance();
   void glance_soon();
@@ -108,7 +109,7 @@ class SlurmSupervisor final : public ShimBackend {
   std::set<JobOfRun> unwanted_;   // to be cancelled with the next answer
   std::set<JobOfRun> cancelled_;  // by us: their end says nothing of their run
 
-  // One round of questions: squeue and sinfo, and now and then scontrol for the reservations.
+  // One round of questions: sinfo and squeue, and now and then scontrol for the reservations.
   struct Round {
     bool under_way = false;
     int open = 0;

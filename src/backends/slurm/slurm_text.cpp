@@ -238,7 +238,6 @@ static Job read_job(const std::vector<std::string_view>& in) {
   if (!job.nodes.empty()) job.node_count = static_cast<std::uint32_t>(job.nodes.size());
   job.reason = in[12];
   job.name = in[13];
-  if (job.phase() == JobPhase::over) return job;  // most of the list, and it takes nothing any more
   for (const auto item : split_items(in[8])) {
     if (trim(item).starts_with("mem=")) job.memory_mib = parse_memory_mib(trim(item).substr(4));
   }

@@ -1,6 +1,7 @@
 // A site on the test Slurm for each test, which finds that Slurm whole and leaves it so.
 #pragma once
 
+#include <fstream>
 #include <thread>
 
 #include "src/backends/process/run_folders.hpp"
@@ -36,6 +37,20 @@ class SlurmBackendTest : public ::testing::Test {
   }
 
   static int shell(const std::string& line) { return run_program({"sh", "-c", line}); }
+  // The site anew, with a stand-in for one of Slurm's commands that runs these lines first. Gives its path.
+  std::string run_before(const std::string& command, const std::string& lines) {
+    const auto folder = site.folder.path() + "/bin";
+    const std::string path = std::getenv("PATH");
+    std::filesystem::create_directory(folder);
+    site.down();
+    auto program = folder + "/" + command;
+    std::ofstream(program) << "#!/bin/sh\nPATH='" << path << "'\n" << lines << "\nexec " << command << " \"$@\"\n";
+    std::filesystem::permissions(program, std::filesystem::perms(0755));
+    ::setenv("PATH", (folder + ":" + path).c_str(), 1);
+    site.up();
+    ::setenv("PATH", path.c_str(), 1);
+    return program;
+  }
   template <class Command>
   void perform(const Command& command) {
     site.backend->perform(command);

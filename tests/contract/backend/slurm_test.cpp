@@ -166,26 +166,36 @@ TEST_F(SlurmBackendTest, AJobThatSlurmRefusesFailsToStartWithItsWords) {
 
 // A slow machine makes the rounds rarer still.
 TEST_F(SlurmBackendTest, ASlurmThatAnswersSlowlyIsAskedLessOftenWhileJobsGoOn) {
-  const auto slow = site.folder.path() + "/bin";
-  const std::string path = std::getenv("PATH");
-  std::filesystem::create_directory(slow);
-  std::ofstream(slow + "/squeue") << "#!/bin/sh\necho >> $0.calls\nsleep 0.3\nPATH='" << path
-                                  << "' exec squeue \"$@\"\n";
-  std::filesystem::permissions(slow + "/squeue", std::filesystem::perms(0755));
-  ::setenv("PATH", (slow + ":" + path).c_str(), 1);
-  site.down();
   site.settings.slurm.poll_max = std::chrono::seconds(5);
-  site.up();
-  ::setenv("PATH", path.c_str(), 1);
+  const auto slow = run_before("squeue", "echo >> $0.calls; sleep 0.3");
   const auto began = std::chrono::steady_clock::now();
   for (std::uint64_t number = 1; number <= 8; ++number) {
     perform(start_of(run_number(number), {.script = "sleep 0.5"}));
     ASSERT_TRUE(site.await<RunEnded>(run_number(number)));
   }
   const auto seconds = (std::chrono::steady_clock::now() - began) / std::chrono::seconds(1);
-  const auto calls = std::ssize(BackendSite::read(slow + "/squeue.calls"));
+  const auto calls = std::ssize(BackendSite::read(slow + ".calls"));
   EXPECT_GT(calls, 0);
   EXPECT_LE(calls, 6 + seconds / 2) << "after the first answers they are three seconds apart";
+}
+
+TEST_F(SlurmBackendTest, AJobThatStartsOrEndsWithinARoundIsNotTakenForAHiddenOne) {
+  const auto once = [](const std::string& change, const std::string& state) {
+    return "if rm $0.go 2>/dev/null; then sleep 0.5; " + change + "; for i in $(seq 100); do squeue -h -n wrap -t " +
+           state + " | grep -q 7:00 && break; sleep 0.1; done; fi";
+  };
+  const auto sinfo = run_before("sinfo", once("sbatch -Q -o /dev/null -t 7 --wrap 'sleep 60'", "running -o %l"));
+  const auto squeue = run_before("squeue", once("scancel -n wrap", "cancelled -o %l"));
+  site.log.clear();
+  perform(StopStrayRuns{});
+  ASSERT_TRUE(load([](const LoadReported& report) { return report.uses.empty(); }));
+  for (const auto& [command, uses] : {std::pair{sinfo, 1u}, {squeue, 0u}}) {
+    std::ofstream(command + ".go").close();
+    EXPECT_TRUE(load([&, wanted = uses](const LoadReported& report) {
+      EXPECT_TRUE(report.pools.empty() || !pool(report, "cpu")->others_wait);
+      return report.problem.empty() && report.uses.size() == wanted;
+    }));
+  }
 }
 
 TEST_F(SlurmBackendTest, CommandsRunOverSsh) {

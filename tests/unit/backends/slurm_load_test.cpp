@@ -197,6 +197,18 @@ TEST_F(SlurmLoad, WhatSqueueDoesNotShowIsTakenAllTheSame) {
   EXPECT_TRUE(report.pools[0].others_wait);
 }
 
+TEST_F(SlurmLoad, AJobThatEndedAfterSinfoCountedItIsNoHiddenOne) {
+  SlurmState state{
+      .nodes = slurm::parse_nodes("g1|gpu|mixed|64|900|gpu:a100:8|(null)|n/a|up|4/60/0/64|300|gpu:a100:3(IDX:0-2)"),
+      .jobs = slurm::parse_jobs("5|COMPLETED|gpu|1|4|1970-01-01T00:00:10|1970-01-01T00:01:40|300M|"
+                                "cpu=4,mem=300M,gres/gpu=3|N/A|N/A|g1|None|theirs|"),
+      .nodes_asked_s = 100};
+  EXPECT_TRUE(load_in(state).uses.empty());
+  EXPECT_FALSE(load_in(state).pools[0].others_wait);
+  state.nodes_asked_s = 110;
+  EXPECT_EQ(load_in(state).uses.size(), 1u) << "one that ended before does not account for what is taken";
+}
+
 TEST(SlurmPools, WhatSlurmKeepsForItselfIsNotOffered) {
   for (const std::string kept : {"CPUEfctv=28", "CoreSpecCount=2", "CPUSpecList=0-2,7"}) {
     auto nodes = four_nodes();
