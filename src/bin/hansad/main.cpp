@@ -133,8 +133,9 @@ int run(const std::string& config_path) {
   const auto open_files = open_files_of_jobs();
   if (!raise_file_limit()) return exit_failed;
   be_frugal_with_memory();
-  hansa::ask_for_slice(hansa::short_slice_ns);
   while (true) {
+    // Slurm's jobs run on other machines. Short turns would only cost switches, in each sbatch too.
+    hansa::ask_for_slice(config->backend.kind == "slurm" ? hansa::usual_slice_ns : hansa::short_slice_ns);
     const auto site = config->site.value;
     auto daemon = hansa::Daemon::start(std::move(*config), open_files, on_fatal, on_restart);
     if (!daemon) {

@@ -2,6 +2,7 @@
 import getpass
 import json
 import unittest
+from pathlib import Path
 
 from cluster import ClusterTest, sites
 
@@ -78,6 +79,13 @@ class Waiting(ClusterTest):
         job = self.shell("sbatch --parsable -p a100 -n3 --gpus-per-task=2 --wrap 'sleep 600'")
         self.addCleanup(self.shell, f"scancel {job}")
         self.offers("a100", 10)
+
+    def test_the_daemon_and_its_commands_take_turns_of_the_usual_length(self):
+        def time_slice(process):
+            return [line for line in Path(f"/proc/{process}/sched").read_text().splitlines() if "se.slice" in line]
+        if not Path("/proc/self/sched").exists() or not time_slice("self"):
+            self.skipTest("this kernel does not tell")
+        self.assertEqual(time_slice(self.site.process.pid), time_slice("self"))
 
     def test_a_site_runs_jobs_in_its_own_reservation_and_in_a_hidden_partition(self):
         self.control("update partition=910b hidden=yes", "update partition=910b hidden=no")
