@@ -98,7 +98,7 @@ class RunFiles {
   std::list<Unsent> unsent_;
   std::uint64_t requests_ = 0;
   WorkerPool workers_;
-  WorkerPool step_workers_{1};  // may wait for a batch system, which must hold up no files
+  WorkerPool step_workers_{4};  // may wait for a batch system, which must hold up no files
   EventLoop loop_;              // last: its thread uses what is above
 };
 

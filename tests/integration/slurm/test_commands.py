@@ -1,7 +1,10 @@
 """squeue, sinfo and scancel beside Slurm's own, with jobs at both kinds of host."""
 import http.client
+import os
 import socket
 import unittest
+from concurrent.futures import ThreadPoolExecutor
+from unittest import mock
 
 from cluster import ClusterTest, sites
 from person import Person
@@ -109,6 +112,40 @@ class Commands(ClusterTest):
         sites.wait_until(lambda: steps() == [".batch batch 1"], "the steps have ended")
         hears(f"scancel -s HUP {job}.batch", "script HUP")
         self.assertEqual(self.me.shell(f"squeue -h -j {job} -o %T; scancel {job}"), "RUNNING")
+
+    def test_a_cluster_stands_for_the_jobs_that_run_there(self):
+        self.start_other()
+        here, there = (self.me.sbatch("sleep 600", f"-J both --sites {host}") for host in HOSTS)
+        for job in (here, there):
+            self.site.wait_for(job, "RUNNING")
+        self.me.shell("scancel -M beta -n both")
+        self.site.wait_for(there, "CANCELLED")
+        self.assertEqual(self.site.state(here), "RUNNING")
+
+    def test_a_slow_slurm_holds_up_neither_the_signals_of_others_nor_files(self):
+        slow = self.folder / "slow"
+        slow.mkdir()
+        self.write("slow/scancel", f"#!/bin/sh\necho >> {slow}/calls\nuntil [ -e {slow}/go ]; do sleep 0.1; done\n"
+                                   'exec /usr/bin/scancel "$@"\n')
+        (slow / "scancel").chmod(0o755)
+        self.restart_with(f"{slow}:{os.environ['PATH']}")
+        self.addCleanup(self.restart_with, os.environ["PATH"])
+        self.addCleanup((slow / "go").touch)
+        jobs = [self.me.sbatch("trap '' USR1; echo ready; sleep 600") for _ in range(3)]
+        for job in jobs:
+            sites.wait_until(lambda job=job: self.me.run(f"hansa logs {job}").stdout == "ready\n", "it runs")
+        with ThreadPoolExecutor(len(jobs)) as people:
+            signals = [people.submit(self.me.run, f"scancel -b -s USR1 {job}") for job in jobs]
+            sites.wait_until(lambda: (slow / "calls").exists() and (slow / "calls").stat().st_size == len(jobs),
+                             "Slurm is asked for all of them")
+            self.assertEqual(self.me.shell(f"hansa logs {jobs[0]}"), "ready")
+            (slow / "go").touch()
+            self.assertEqual([each.result().stderr for each in signals], [""] * len(jobs))
+
+    def restart_with(self, path):
+        self.site.stop()
+        with mock.patch.dict(os.environ, PATH=path):
+            self.site.start()
 
     def post(self, target):
         connection = http.client.HTTPConnection("localhost")
