@@ -4,8 +4,8 @@ add_test(NAME slurm.soak COMMAND ${Python3_EXECUTABLE} ${CMAKE_CURRENT_SOURCE_DI
 set_tests_properties(slurm.soak PROPERTIES LABELS "slurm;integration;long" TIMEOUT 900 RESOURCE_LOCK slurm COST 100
   ENVIRONMENT "HANSA_PROGRAMS=${CMAKE_BINARY_DIR}/bin;PYTHONDONTWRITEBYTECODE=1")
 
-# Scripts as their users wrote them for sbatch, why jobs wait, and Slurm's commands.
-foreach(subject IN ITEMS scripts waiting accounts commands)
+# Scripts as their users wrote them for sbatch, why jobs wait, Slurm's commands, and the limits of its accounting.
+foreach(subject IN ITEMS scripts waiting accounts commands limits)
   add_test(NAME slurm.${subject} COMMAND ${Python3_EXECUTABLE} ${CMAKE_CURRENT_SOURCE_DIR}/test_${subject}.py)
   set_tests_properties(slurm.${subject} PROPERTIES LABELS "slurm;integration;long" TIMEOUT 600 RESOURCE_LOCK slurm COST 100
     ENVIRONMENT "HANSA_PROGRAMS=${CMAKE_BINARY_DIR}/bin;PYTHONDONTWRITEBYTECODE=1")

@@ -14,6 +14,7 @@ POOLS = ["name=cpu,nodes=2,cpus=32,memory_gb=62", "name=a100,model=a100,nodes=2,
 
 class ClusterTest(unittest.TestCase):
     SLURM_SETTINGS = "poll_max_ms = 1000"
+    TESTBED_OPTIONS = ()
 
     @classmethod
     def setUpClass(cls):
@@ -21,7 +22,8 @@ class ClusterTest(unittest.TestCase):
         cls.addClassCleanup(shutil.rmtree, cls.folder, ignore_errors=True)
         cls.folder.chmod(0o755)
         cls.addClassCleanup(subprocess.run, [TESTBED / "down", cls.folder / "slurm"], check=False)
-        subprocess.run([TESTBED / "up", cls.folder / "slurm", "alpha"], check=True, stdout=subprocess.DEVNULL)
+        subprocess.run([TESTBED / "up", cls.folder / "slurm", "alpha", *cls.TESTBED_OPTIONS], check=True,
+                       stdout=subprocess.DEVNULL)
         (cls.folder / ".hansaignore").write_text("/slurm/\n", encoding="utf-8")
         cls.conf = f"{cls.folder}/slurm/alpha/slurm.conf"
         cls.site = sites.Site(str(cls.folder), "alpha", [], extra=["--backend", "slurm"])
