@@ -1,6 +1,7 @@
 """squeue, sinfo and scancel beside Slurm's own, with jobs at both kinds of host."""
 import http.client
 import os
+import signal
 import socket
 import unittest
 from concurrent.futures import ThreadPoolExecutor
@@ -20,6 +21,12 @@ rm -f ready; who=zero srun -u --exact -n1 -J first bash listens.sh 2>/dev/null &
 until [ -e ready ]; do sleep 0.1; done
 srun --exact -n1 sleep 600 2>/dev/null &
 who=script; . ./listens.sh
+"""
+# Hangs on the signal that wakes a wrapper, until it is let go.
+SLOW_TO_WAKE = f"""#!/bin/sh
+cd "$(dirname "$0")"
+if [ "$1" = --signal={signal.SIGUSR2.value} ]; then echo >> calls; until [ -e go ]; do sleep 0.1; done; fi
+exec /usr/bin/scancel "$@"
 """
 HELD = "-H -J held -t 90 -N2 --ntasks-per-node=3 -c2 --mem=2G -C cpu --comment=why --contiguous -x alpha-g1 --tmp=0"
 FORMATS = [
@@ -125,8 +132,7 @@ class Commands(ClusterTest):
     def test_a_slow_slurm_holds_up_neither_the_signals_of_others_nor_files(self):
         slow = self.folder / "slow"
         slow.mkdir()
-        self.write("slow/scancel", f"#!/bin/sh\necho >> {slow}/calls\nuntil [ -e {slow}/go ]; do sleep 0.1; done\n"
-                                   'exec /usr/bin/scancel "$@"\n')
+        self.write("slow/scancel", SLOW_TO_WAKE)
         (slow / "scancel").chmod(0o755)
         self.restart_with(f"{slow}:{os.environ['PATH']}")
         self.addCleanup(self.restart_with, os.environ["PATH"])
