@@ -1,5 +1,5 @@
 // A job as its user writes it in JSON, checked field by field. Unknown fields are refused by name, so that a
-// misspelt wish is never silently dropped. docs/users.md lists the fields; job_fields in json_job.cpp is that list.
+// misspelt wish is never silently dropped. docs/api lists the fields; job_fields in json_job.cpp is that list.
 #pragma once
 
 #include <nlohmann/json_fwd.hpp>

@@ -1,4 +1,4 @@
-// What the API shows, in JSON. Field names are stable: docs/users.md lists them, tests pin them.
+// What the API shows, in JSON. Field names are stable: docs/api lists them, tests pin them.
 //
 // Times are ISO 8601 in UTC or null when unknown, durations seconds, sizes bytes. Every row that speaks of another
 // site says in age_s how old that knowledge is.

@@ -8,7 +8,7 @@
 namespace hansa::client {
 namespace {
 
-constexpr Option json_option{"json", 0, "", "print the daemon's answer in JSON; docs/users.md lists its fields"};
+constexpr Option json_option{"json", 0, "", "print the daemon's answer in JSON; docs/api/README.md describes it"};
 constexpr Option help_option{"help", 0, "", "print this help"};
 constexpr Option noheader_option{"noheader", 'h', "", "print no header"};
 

@@ -201,7 +201,7 @@ class Story {
     });
   }
 
-  // A snapshot that no holder can tell of its marks is outside of what is promised (docs/operators.md).
+  // A snapshot that no holder can tell of its marks is outside of what is promised (docs/operators/backup.md).
   bool silences_the_only_holder(const Twist& twist) {
     if (rolled_back_ == nullptr) return false;
     const bool forgets = twist.kind == TwistKind::lose_disk || twist.kind == TwistKind::restore;

@@ -64,7 +64,8 @@ void expect_golden(ProtocolVersion version, std::string_view name, const std::st
   }
   ASSERT_TRUE(fs::exists(file)) << "no golden for " << name << ": record it with HANSA_REWRITE_GOLDEN=1";
   EXPECT_EQ(contents(file), as_hex(bytes)) << name << " is written otherwise than before: is the change meant? Then "
-                                           << "record it with HANSA_REWRITE_GOLDEN=1, and say so in docs/operators.md";
+                                           << "record it with HANSA_REWRITE_GOLDEN=1, and say so in "
+                                           << "docs/operators/upgrading.md";
 }
 
 TEST(Golden, EveryMessageIsWrittenAsRecorded) {
