@@ -30,14 +30,19 @@ reserved = []  # kept open until this process ends
 
 
 def free_port_pair():
-    """Two neighbouring ports that nobody uses: the control lane's and the bulk lane's. Below those of outgoing connections,
+    """The control lane's port and the bulk lane's."""
+    return free_ports(2)
+
+
+def free_ports(count):
+    """The first of `count` neighbouring ports that nobody uses. Below those of outgoing connections,
     one of which would be in the way of a site that is started again. Other tests leave them alone while a site is down:
     the same ports of UDP, which no site uses, are held for as long."""
     for _ in range(200):
         port = random.randrange(20000, 32000, 2)
-        held = [socket.socket(type=socket.SOCK_DGRAM) for _ in range(2)]
+        held = [socket.socket(type=socket.SOCK_DGRAM) for _ in range(count)]
         try:
-            for each, hold in zip((port, port + 1), held):
+            for each, hold in enumerate(held, port):
                 hold.bind(("127.0.0.1", each))
                 with socket.socket() as probe:
                     probe.bind(("127.0.0.1", each))

@@ -1,4 +1,4 @@
-"""What the README says, done word by word: its federation of two sites, only on other ports and with the built programs."""
+"""What the README and the quickstarts say, done word by word: only on other ports and with the built programs."""
 import os
 import re
 import shutil
@@ -6,17 +6,23 @@ import subprocess
 import sys
 import tempfile
 import unittest
+from pathlib import Path
 
-ROOT = os.path.dirname(os.path.dirname(os.path.dirname(os.path.dirname(os.path.abspath(__file__)))))
-sys.path.insert(0, os.path.join(ROOT, "tests", "integration", "federation"))
-from sites import PROGRAMS, free_port_pair  # noqa: E402
+ROOT = Path(__file__).resolve().parents[3]
+sys.path[:0] = [str(ROOT / "tests" / "integration" / "federation"), str(ROOT / "docs")]
+import generate  # noqa: E402
+from sites import DEADLINE_S, PROGRAMS, free_ports  # noqa: E402
 
 
 def commands(heading):
     """The first block of commands below a heading of the README."""
-    with open(os.path.join(ROOT, "README.md"), encoding="utf-8") as file:
-        below = file.read().split(f"## {heading}\n", 1)[1]
+    below = (ROOT / "README.md").read_text(encoding="utf-8").split(f"## {heading}\n", 1)[1]
     return re.search(r"```\n(.*?)```", below, re.DOTALL).group(1)
+
+
+def steps(page):
+    """All blocks of commands of a page."""
+    return "".join(re.findall(r"```sh\n(.*?)```", (ROOT / page).read_text(encoding="utf-8"), re.DOTALL))
 
 
 class Readme(unittest.TestCase):
@@ -27,26 +33,42 @@ class Readme(unittest.TestCase):
     def tearDown(self):
         shutil.rmtree(self.folder, ignore_errors=True)
 
+    def follow(self, script):
+        """What the commands print. Each must succeed."""
+        script = script.replace("./dev build && export PATH=$PWD/build/bin:$PATH", "")
+        script = script.replace(":7700", f":{free_ports(3)}").replace(":7710", f":{free_ports(3)}")
+        script = f"trap 'kill $(jobs -p) || true; wait' EXIT\nset -e\n{script}"
+        done = subprocess.run(["timeout", str(DEADLINE_S), "bash", "-c", script], cwd=self.folder, text=True,
+                              capture_output=True, env=dict(os.environ, PATH=f"{PROGRAMS}:{os.environ['PATH']}"))
+        self.assertEqual(done.returncode, 0, done.stdout + done.stderr)
+        return done.stdout
+
     def test_two_commands_are_those_of_dev(self):
-        with open(os.path.join(ROOT, "dev"), encoding="utf-8") as file:
-            dev = file.read()
-        self.assertEqual(commands("Two commands").strip(), "./dev demo")
-        for verb in ("demo", "test"):
-            self.assertRegex(dev, rf"\n  {verb}\)[ \n]")
+        verbs = re.findall(r"^\./dev (\w+)", commands("Two commands"), re.MULTILINE)
+        self.assertEqual(verbs, ["demo", "test"])
+        for verb in verbs:
+            self.assertRegex((ROOT / "dev").read_text(encoding="utf-8"), rf"\n  {verb}\)[ \n]")
 
     def test_federation_of_your_own(self):
-        script = commands("A federation of your own")
-        first, second = free_port_pair(), free_port_pair()
-        script = script.replace("./dev build && export PATH=$PWD/build/bin:$PATH", "")
-        script = script.replace(":7700", f":{first}").replace(":7710", f":{second}")
-        script += "hansa wait taihu-1\nhansa why taihu-1\n"
-        done = subprocess.run(["bash", "-c", f"trap 'kill $(jobs -p)' EXIT\nset -e\n{script}"], cwd=self.folder, text=True,
-                              capture_output=True, timeout=120,
-                              env=dict(os.environ, PATH=f"{os.path.abspath(PROGRAMS)}:{os.environ['PATH']}"))
-        self.assertEqual(done.returncode, 0, done.stdout + done.stderr)
-        self.assertIn("Submitted batch job taihu-1", done.stdout)
-        self.assertIn("I run at huqiu", done.stdout)
-        self.assertIn("taihu-1 is COMPLETED at huqiu", done.stdout)
+        printed = self.follow(commands("A federation of your own") + "hansa wait taihu-1\nhansa why taihu-1\n")
+        self.assertIn("Submitted batch job taihu-1", printed)
+        self.assertIn("I run at huqiu", printed)
+        self.assertIn("taihu-1 is COMPLETED at huqiu", printed)
+
+    def test_the_users_quickstart_brings_a_result_home_in_both_ways(self):
+        printed = self.follow(commands("A federation of your own") + steps("docs/quickstart.md"))
+        self.assertEqual(printed.splitlines().count("counting at huqiu"), 2, printed)
+        self.assertEqual(printed.splitlines().count("3 words.txt"), 2, printed)
+
+    def test_the_operators_quickstart_joins_two_sites_and_backs_one_up(self):
+        printed = self.follow(steps("docs/operators/quickstart.md"))
+        self.assertIn("taihu: OK", printed)
+        self.assertIn("short-jobs", printed)
+        self.assertTrue((Path(self.folder) / "taihu.backup").is_file())
+
+    def test_the_configuration_reference_is_current(self):
+        made = generate.configuration_page(*generate.sample_files(Path(PROGRAMS)))
+        self.assertTrue(made == generate.CONFIGURATION_PAGE.read_text(encoding="utf-8"), "out of date: run ./dev docs")
 
 
 if __name__ == "__main__":
