@@ -64,7 +64,7 @@ class Readme(unittest.TestCase):
         printed = self.follow(steps("docs/operators/quickstart.md"))
         self.assertIn("taihu: OK", printed)
         self.assertIn("short-jobs", printed)
-        self.assertTrue((Path(self.folder) / "taihu.backup").is_file())
+        self.assertTrue((Path(self.folder) / "first-sites" / "taihu.backup").is_file())
 
     def test_the_configuration_reference_is_current(self):
         made = generate.configuration_page(*generate.sample_files(Path(PROGRAMS)))
