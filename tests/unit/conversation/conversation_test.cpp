@@ -2,7 +2,8 @@
 //
 // What sites of version N said is said again to a whole site of today, once by the origin of then and once by its host,
 // and both must come to the same end. Where a version has no recording, HANSA_REWRITE_GOLDEN=1 makes one; an existing
-// one is never made anew, since the sites that it was recorded from are still out there.
+// one is never made anew, since the sites that it was recorded from are still out there. Messages gain fields within
+// one version, so vN.1.txt, vN.2.txt, … are earlier recordings.
 #include <gtest/gtest.h>
 
 #include <cstdlib>
@@ -10,6 +11,7 @@
 #include <fstream>
 
 #include "protocol/wire/codec.hpp"
+#include "tests/support/golden_files.hpp"
 #include "tests/unit/conversation/talk.hpp"
 
 namespace hansa::test {
@@ -107,18 +109,24 @@ TEST_P(ConversationOf, IsRecordedWhole) {
 }
 
 TEST_P(ConversationOf, IsUnderstoodByAnOriginOfToday) {
-  Talk talk(origin_name, spoken_versions, recorded(version));
-  talk.run();
-  expect_understood(talk, origin_name);
-  EXPECT_EQ(completed(talk.controller(origin_name)), 2u);
+  for (const auto& [name, text] : with_earlier_recordings(file_of(version))) {
+    SCOPED_TRACE(name);
+    Talk talk(origin_name, spoken_versions, from_text(text));
+    talk.run();
+    expect_understood(talk, origin_name);
+    EXPECT_EQ(completed(talk.controller(origin_name)), 2u);
+  }
 }
 
 TEST_P(ConversationOf, IsUnderstoodByAHostOfToday) {
-  Talk talk(host_name, spoken_versions, recorded(version));
-  talk.run();
-  expect_understood(talk, host_name);
-  EXPECT_EQ(talk.runs_started(), 2u);
-  EXPECT_EQ(acknowledged(talk.controller(host_name)), 2u);
+  for (const auto& [name, text] : with_earlier_recordings(file_of(version))) {
+    SCOPED_TRACE(name);
+    Talk talk(host_name, spoken_versions, from_text(text));
+    talk.run();
+    expect_understood(talk, host_name);
+    EXPECT_EQ(talk.runs_started(), 2u);
+    EXPECT_EQ(acknowledged(talk.controller(host_name)), 2u);
+  }
 }
 
 INSTANTIATE_TEST_SUITE_P(Version, ConversationOf,

@@ -1,19 +1,20 @@
 // The journals of all releases, opened by this build: every record is there, field by field.
 //
 // tests/golden/journal/vN.sql is of schema version N. HANSA_REWRITE_GOLDEN=1 writes that of the newest version, with a
-// record of every kind, unless there is one: journals like it are out there.
+// record of every kind, unless there is one: journals like it are out there. Records gain fields within one schema, so
+// vN.1.sql, vN.2.sql, … are those of earlier releases.
 #include <gtest/gtest.h>
 #include <sqlite3.h>
 
 #include <cstdlib>
 #include <filesystem>
 #include <fstream>
-#include <iterator>
 
 #include "protocol/wire/codec.hpp"
 #include "src/store/schema.hpp"
 #include "src/store/sqlite_store.hpp"
 #include "tests/support/fill.hpp"
+#include "tests/support/golden_files.hpp"
 #include "tests/support/kept_fields.hpp"
 #include "tests/support/store_samples.hpp"
 #include "tests/support/temporary_folder.hpp"
@@ -155,15 +156,7 @@ void expect_kept(const std::vector<std::string>& recorded, const std::vector<Rec
     EXPECT_TRUE(keeps_fields(recorded[at], encode(loaded[at]))) << what << " " << at << " lost or changed a field";
 }
 
-struct ReleasedJournal : ::testing::TestWithParam<int> {};
-
-TEST_P(ReleasedJournal, OpensWithEveryRecord) {
-  const int version = GetParam();
-  if (!fs::exists(recording_of(version)) && std::getenv("HANSA_REWRITE_GOLDEN") != nullptr) record_newest();
-  std::ifstream in(recording_of(version));
-  const std::string sql{std::istreambuf_iterator<char>(in), {}};
-  ASSERT_FALSE(sql.empty()) << "no journal of version " << version << ": record it with HANSA_REWRITE_GOLDEN=1";
-
+void expect_every_record(const std::string& sql) {
   const TemporaryFolder folder;
   Recorded recorded;
   {
@@ -189,6 +182,18 @@ TEST_P(ReleasedJournal, OpensWithEveryRecord) {
   for (const auto& [key, bytes] : recorded.job_payloads) EXPECT_EQ(**(*store)->job_payload(key.job), bytes);
   for (const auto& [key, bytes] : recorded.run_payloads) EXPECT_EQ(**(*store)->run_payload(key), bytes);
   for (const auto& [key, text] : recorded.notes) EXPECT_EQ((*store)->note(key.job), text);
+}
+
+struct ReleasedJournal : ::testing::TestWithParam<int> {};
+
+TEST_P(ReleasedJournal, OpensWithEveryRecord) {
+  const auto newest = recording_of(GetParam());
+  if (!fs::exists(newest) && std::getenv("HANSA_REWRITE_GOLDEN") != nullptr) record_newest();
+  ASSERT_TRUE(fs::exists(newest)) << newest << " is missing: record it with HANSA_REWRITE_GOLDEN=1";
+  for (const auto& [name, sql] : with_earlier_recordings(newest)) {
+    SCOPED_TRACE(name);
+    expect_every_record(sql);
+  }
 }
 
 INSTANTIATE_TEST_SUITE_P(Version, ReleasedJournal, ::testing::Range(1, journal_migrations().back().to + 1),
