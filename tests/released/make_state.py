@@ -55,7 +55,7 @@ def boot_id():
 
 def main(folder):
     os.makedirs(folder, exist_ok=True)
-    world = World(["taihu", "huqiu"])
+    world = World(os.path.dirname(folder), ["taihu", "huqiu"])
     try:
         for site in world.sites.values():  # whose records are not old before the test is
             site.set("limits", "history_s = 315360000\nretention_s = 315360000\noutputs_kept_s = 315360000")

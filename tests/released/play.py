@@ -74,10 +74,12 @@ class World:
     """A few sites; the first is asked unless a command names another's socket.
 
     Their kind: `sites` are freshly made and know each other; `strangers` have no [[peer]] tables of each other; `failing`
-    ones notice soon when one is killed; `stored 0.1.0` ones have the folders that this release left behind, state/0.1.0.
+    ones notice soon when one is killed; `stored` ones have the folders that the release left behind.
+    `release` is the folder of that release's recordings.
     """
 
-    def __init__(self, names, kind="sites"):
+    def __init__(self, release, names, kind="sites"):
+        self.release = os.path.abspath(release)
         self.folder = tempfile.mkdtemp(prefix="hansa-released-")
         os.chmod(self.folder, 0o755)
         self.user = getpass.getuser()
@@ -87,7 +89,7 @@ class World:
             "HOME": self.folder, "LANG": "C.UTF-8", "TZ": "UTC",
             "HANSA_SOCKET": os.path.join(self.folder, names[0], "hansa.sock"),
             "TCP": f"http://127.0.0.1:{self.http_port}", "NOBODY": f"http://127.0.0.1:{self.http_port + 1}",
-            "FILES": os.path.join(HERE, "files"),
+            "FILES": os.path.join(self.release, "files"),
         }
         try:
             self.sites = {name: self.make(name, name == names[0]) for name in names}
@@ -99,8 +101,8 @@ class World:
 
     def prepare(self, kind):
         for site in self.sites.values():
-            if kind.startswith("stored "):
-                self.restore(site, kind.removeprefix("stored "))
+            if kind == "stored":
+                self.restore(site)
             if kind != "failing":  # a busy machine makes nobody suspect
                 site.set("gossip", "protocol_period_ms = 5000")
             for other in self.sites.values():
@@ -136,8 +138,8 @@ class World:
                        f":{site.enrol_port}": f":@{name}-enrol@"}
         return places
 
-    def restore(self, site, release):
-        with open(os.path.join(HERE, "state", release, f"{site.name}.txt"), encoding="utf-8") as file:
+    def restore(self, site):
+        with open(os.path.join(self.release, "state", f"{site.name}.txt"), encoding="utf-8") as file:
             text = archive.replace(file.read(), {place: real for real, place in self.places().items()})
         shutil.rmtree(site.folder)
         os.mkdir(site.folder)

@@ -1,6 +1,7 @@
 #!/usr/bin/env python3
 """replay.py FILE…: asks today's programs what a recording asked those of its release, and fails when a program written
 against that release would miss something in an answer. With --record the blocks that have no answer yet get today's."""
+import os
 import re
 import sys
 
@@ -10,10 +11,11 @@ import recording
 from play import World, ask
 
 
-def world_of(steps):
+def world_of(path, steps):
     """As the first line has it: "# sites: taihu huqiu". Otherwise there is one."""
-    head = re.fullmatch(r"# (sites|strangers|failing|stored \S+): ([a-z ]+)", (steps[0].remarks or [""])[0])
-    return World(head[2].split(), head[1]) if head else World(["taihu"])
+    head = re.fullmatch(r"# (sites|strangers|failing|stored): ([a-z ]+)", (steps[0].remarks or [""])[0])
+    release = os.path.dirname(os.path.dirname(os.path.abspath(path)))
+    return World(release, head[2].split(), head[1]) if head else World(release, ["taihu"])
 
 
 def check(step, result, text, errors):
@@ -40,7 +42,7 @@ def play(path, record=False):
     steps = recording.read(path)
     failures = []
     try:
-        with world_of(steps) as world:
+        with world_of(path, steps) as world:
             for step in (step for step in steps if step.question):
                 if step.is_condition:
                     world.until(step.command)
