@@ -11,6 +11,8 @@ import tempfile
 import time
 
 PROGRAMS = os.path.abspath(os.environ.get("HANSA_PROGRAMS", "build/bin"))  # commands run in folders of their own
+# Those of an earlier release, for the older site of tests that mix versions. Without them today's stand in.
+RELEASED_PROGRAMS = os.path.abspath(os.environ.get("HANSA_RELEASED_PROGRAMS", PROGRAMS))
 # When to give up. Nothing is expected to take so long, but a machine that also compiles may be very slow.
 DEADLINE_S = float(os.environ.get("HANSA_TEST_DEADLINE_S", "180"))
 
@@ -55,18 +57,21 @@ def free_ports(count):
 
 
 class Site:
-    def __init__(self, folder, name, pools, extra=(), address="127.0.0.1", inside=()):
+    programs = PROGRAMS  # of its daemon
+
+    def __init__(self, folder, name, pools, extra=(), address="127.0.0.1", inside=(), programs=PROGRAMS):
         """`inside`: what its daemon is started with, to be in another network than this process."""
         self.name = name
         self.folder = os.path.join(folder, name)
         self.port = free_port_pair()
         self.inside = list(inside)
+        self.programs = programs
         self.process = None
         words = ["init", self.folder, "--site", name, "--region", "cn/east/test",
                  "--listen", f"tcp://{address}:{self.port}", *extra]
         for pool in pools:
             words += ["--pool", pool]
-        subprocess.run([f"{PROGRAMS}/hansa", *words], check=True, capture_output=True)
+        subprocess.run([f"{programs}/hansa", *words], check=True, capture_output=True)
 
     @property
     def config(self):
@@ -111,7 +116,7 @@ class Site:
 
     def launch(self):
         with open(os.path.join(self.folder, "log"), "ab") as log:
-            self.process = subprocess.Popen([*self.inside, f"{PROGRAMS}/hansad", "--config", self.config],
+            self.process = subprocess.Popen([*self.inside, f"{self.programs}/hansad", "--config", self.config],
                                             stdout=log, stderr=log)
         return self
 

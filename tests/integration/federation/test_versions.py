@@ -1,8 +1,10 @@
-"""Two protocol versions side by side: an operator upgrades one site after the other while jobs go both ways."""
+"""Two protocol versions side by side: an operator upgrades one site after the other while jobs go both ways.
+
+The older site is today's daemon, held back by link.protocol_max. HANSA_RELEASED_PROGRAMS makes it a real older one."""
 import re
 import unittest
 
-from sites import DEADLINE_S, Federation, wait_until
+from sites import DEADLINE_S, PROGRAMS, RELEASED_PROGRAMS, Federation, wait_until
 
 POOL = "name=cpu,nodes=2,cpus=4,memory_gb=8"
 
@@ -17,6 +19,7 @@ class Versions(unittest.TestCase):
         self.federation = Federation(old=POOL, new=POOL, other=POOL)
         self.addCleanup(self.federation.close)
         self.old, self.new, self.other = (self.federation.sites[name] for name in ("old", "new", "other"))
+        self.old.programs = RELEASED_PROGRAMS
         self.old.set("link", "protocol_max = 1")
         self.federation.start()
 
@@ -25,7 +28,7 @@ class Versions(unittest.TestCase):
         with open(site.config, encoding="utf-8") as file:
             text = file.read()
         with open(site.config, "w", encoding="utf-8") as file:
-            file.write(text.replace("protocol_max = 1\n", f"protocol_max = {version}\n", 1))
+            file.write(re.sub(r"(?m)^protocol_max = \d+$", f"protocol_max = {version}", text))
 
     def moves(self, origin, host, mark):
         """A job of `origin` runs at `host`, once, and its output is read at home."""
@@ -34,6 +37,29 @@ class Versions(unittest.TestCase):
         self.assertEqual(origin.job(job)["host"], host.name)
         self.assertEqual(origin.hansa("logs", job).stdout.strip(), host.name)
         self.assertEqual(self.federation.starts_of(mark), 1)
+
+    def upgrade(self, version, programs):
+        """The old site starts again with these, while a job of each site runs at the other."""
+        greetings = len(spoken(self.new, self.old))
+        away, guest, upgraded = (f"{word}-{greetings}" for word in ("away", "guest", "upgraded"))
+        meanwhile = self.federation.until_released(upgraded)
+        jobs = {origin: origin.submit("--sites", host.name, "--wrap", self.federation.witnessed(mark, meanwhile))
+                for origin, host, mark in ((self.old, self.new, away), (self.new, self.old, guest))}
+        for origin, job in jobs.items():
+            origin.wait_for(job, "RUNNING")
+        self.old.kill()
+        self.speak_up_to(self.old, version)
+        self.old.programs = programs
+        self.old.start()
+        self.old.sees(self.new, self.other)
+        wait_until(lambda: spoken(self.new, self.old)[greetings:][-1:] == [version], "they agree on the new version")
+        self.assertEqual(spoken(self.old, self.new)[-1], version)
+        self.federation.release(upgraded)
+        for origin, job in jobs.items():
+            origin.wait_for(job, "COMPLETED")
+        self.assertEqual((self.federation.starts_of(away), self.federation.starts_of(guest)), (1, 1))
+        self.moves(self.old, self.new, f"{upgraded}-to-new")
+        self.moves(self.new, self.old, f"new-to-{upgraded}")
 
     def test_old_and_new_hand_jobs_to_each_other_while_one_is_upgraded(self):
         for pair in ((self.old, self.new), (self.new, self.old), (self.old, self.other)):
@@ -45,24 +71,10 @@ class Versions(unittest.TestCase):
         self.moves(self.new, self.old, "new-to-old")
         self.moves(self.new, self.other, "new-to-new")
 
-        # One of them is upgraded while a job of each runs at the other.
-        meanwhile = self.federation.until_released("upgraded")
-        away = self.old.submit("--sites", "new", "--wrap", self.federation.witnessed("away", meanwhile))
-        guest = self.new.submit("--sites", "old", "--wrap", self.federation.witnessed("guest", meanwhile))
-        self.old.wait_for(away, "RUNNING")
-        self.new.wait_for(guest, "RUNNING")
-        self.old.kill()
-        self.speak_up_to(self.old, 2)
-        self.old.start()
-        self.old.sees(self.new, self.other)
-        wait_until(lambda: spoken(self.new, self.old)[-1] == 2, "they agree on the new version")
-        self.assertEqual(spoken(self.old, self.new)[-1], 2)
-        self.federation.release("upgraded")
-        self.old.wait_for(away, "COMPLETED")
-        self.new.wait_for(guest, "COMPLETED")
-        self.assertEqual((self.federation.starts_of("away"), self.federation.starts_of("guest")), (1, 1))
-        self.moves(self.old, self.new, "upgraded-to-new")
-        self.moves(self.new, self.old, "new-to-upgraded")
+        self.upgrade(2, RELEASED_PROGRAMS)  # as release 0.1.0 speaks
+        self.upgrade(3, RELEASED_PROGRAMS)  # as release 0.2.0 speaks
+        if RELEASED_PROGRAMS != PROGRAMS:
+            self.upgrade(3, PROGRAMS)
 
     def test_a_version_that_is_not_known_is_refused_in_words(self):
         self.old.stop()
