@@ -1,7 +1,7 @@
 """A site's folder as one text that people can read and git can compare.
 
 Each entry begins with a line `=== PATH MODE [KIND]`. A file's text follows; `open` text has no newline at
-its end. `base64` is bytes, `sql` a database. A `folder` and a `link TARGET` have nothing below.
+its end. `base64` is bytes, `sql` a database. A `folder`, a `link TARGET` and `zeros SIZE` have nothing below.
 """
 import base64
 import os
@@ -9,9 +9,10 @@ import re
 import shutil
 import sqlite3
 import stat
+import subprocess
 import tempfile
 
-LEFT_OUT = re.compile(r".*\.sock|log|pid|lock|journal\.db-(wal|shm)")
+LEFT_OUT = re.compile(r".*\.sock(et)?|log|pid|lock|journal\.db-(wal|shm)")
 
 
 def tables(path):
@@ -34,19 +35,37 @@ def content(path):
         return " sql", tables(path)
     with open(path, "rb") as file:
         data = file.read()
+    if data and not any(data):
+        return f" zeros {len(data)}", ""
     if not path.endswith((".zst", ".manifest")) and re.fullmatch(rb"[\n\t -~\x80-\xff]*", data):
         return ("", data.decode()) if data.endswith(b"\n") or not data else (" open", data.decode() + "\n")
     return " base64", "\n".join(re.findall(".{1,110}", base64.b64encode(data).decode())) + "\n"
 
 
+def replace_in_record(record, old, new):
+    """In the msgpack strings, of up to 255 bytes, that begin with `old`."""
+    for match in reversed(list(re.finditer(rb"(?:\xd9(.)|([\xa0-\xbf]))" + re.escape(old), record, re.DOTALL))):
+        size = (match[1][0] if match[1] else match[2][0] - 0xA0) + len(new) - len(old)
+        head = bytes([0xA0 + size] if size < 32 else [0xD9, size])
+        record = record[:match.start()] + head + new + record[match.end():]
+    return record
+
+
 def replace(text, places):
-    """With each of these words replaced. A run's specification tells the length of its values, which follows."""
+    """With each of these words replaced. Records and a run's specification tell the length of a value, which follows."""
     words = re.compile("|".join(map(re.escape, places)))
 
     def value(match):
         made = words.sub(lambda word: places[word[0]], match[3])
         return f"{match[1]} {int(match[2]) + len(made) - len(match[3])}\n{made}\n"
 
+    def blob(match):
+        record = bytes.fromhex(match[1])
+        for old, new in places.items():
+            record = replace_in_record(record, old.encode(), new.encode())
+        return f"X'{record.hex().upper()}'"
+
+    text = re.sub(r"X'([0-9A-F]+)'", blob, text)
     text = re.sub(rf"^(\w+) (\d+)\n(.*(?:{words.pattern}).*)\n", value, text, flags=re.MULTILINE)
     return words.sub(lambda word: places[word[0]], text)
 
@@ -71,10 +90,19 @@ def pack(folder):
     return "".join(text for _, text in sorted(entries))
 
 
+def place_of(path):
+    """How a journal knows its own file since release 0.2.0. With the number of another it would count as a copy."""
+    told = subprocess.run(["stat", "--format=%i %.9W", path], env={"LC_ALL": "C"}, check=True, capture_output=True, text=True)
+    inode, seconds, nanoseconds = map(int, re.split("[ .]", told.stdout))
+    return f"{inode} {seconds}.{nanoseconds}" if seconds else f"{inode} "
+
+
 def write_file(path, kind, text):
     if kind == "sql":
         database = sqlite3.connect(path)
         database.executescript(text)
+        with database:
+            database.execute("UPDATE documents SET bytes = ? WHERE name = 'journal/place'", [place_of(path).encode()])
         database.close()
         return
     data = base64.b64decode(text) if kind == "base64" else text.encode()
@@ -93,6 +121,8 @@ def unpack(text, folder):
         elif kind == "link":
             os.symlink(target.strip(), path)
             continue
+        elif kind == "zeros":
+            write_file(path, "", "\0" * int(target))
         else:
             write_file(path, kind, body)
         modes.append((path, int(mode, 8)))

@@ -1,6 +1,8 @@
 #!/usr/bin/env python3
-"""make_state.py FOLDER: runs two sites of the programs in HANSA_PROGRAMS, stops them in the middle of their work, and writes
-their folders to FOLDER as text. recorded/state.txt says what later programs must find there."""
+"""make_state.py RELEASE: runs two sites of the programs in HANSA_PROGRAMS, stops them in the middle of their work, and writes
+their folders to RELEASE/state as text. RELEASE/recorded/state.txt says what later programs must find there.
+
+The work is that of the newest release: each adds what it stores for the first time. Run it as root."""
 import os
 import signal
 import sys
@@ -12,6 +14,7 @@ from play import World
 FIRST = """
 printf '[[guests.rule]]\\nname = "friends"\\ndecide = "accept"\\nsites = ["taihu"]\\n' > huqiu/policy.toml
 hansa token create --user ana > taihu/ana
+hansa token create --user bo --account daemon > taihu/bo
 hansa federation create east-china > said
 hansa submit --name ends --output out/result --export NONE \\
   --wrap 'echo printed; echo wrong >&2; mkdir out; echo hello > out/result'
@@ -36,15 +39,55 @@ until hansa job huqiu-1 --json | field state | grep -q RUNNING; do sleep 0.1; do
 export HANSA_SOCKET=taihu/hansa.sock
 hansa submit --name awaits --sites huqiu --gpus 8 --output result --export NONE --wrap 'echo at last > result'
 until hansa job 9 --json | field host | grep -q huqiu; do sleep 0.1; done
+
+export HANSA_SOCKET=$PWD/taihu/hansa.sock
+mkdir -p users/small users/ours users/theirs
+cd users
+for file in a b c; do echo $file > small/$file; done
+touch -d '2020-02-02 02:02:02' small/*
+hansa submit --name small --hold --sites huqiu --input small --export NONE --wrap 'cat small/*; date -r small/b +%s'
+hansa submit --name lacks --output made --output never --export NONE --wait --wrap 'echo made > made' || test $? = 74
+hansa submit --name resumes --sites huqiu --checkpoint ckpt --export NONE \\
+  --wrap 'test -e ckpt/step && exec cat ckpt/step; echo 41 > ckpt/step; sleep 600'
+until hansa job 12 --json | field copy | grep -q huqiu; do sleep 0.1; done
+cd ours
+echo ours > note
+sbatch -H -J first -N 1-2 -p cpu -t 5 -A physics -q low --comment=kept -o 'out-%j' --export=NONE \\
+  --wrap 'cat note; echo $SLURM_JOB_ACCOUNT $SLURM_JOB_NAME; echo new > made'
+scontrol update JobId=13 JobName=renamed TimeLimit=7
+sbatch -J either -d 'afternotok:1?after:13' --export=NONE --wrap 'echo either'
+sbatch -J begins --begin=now+3650days --export=NONE --wrap true
+sbatch -J pairs -a 1-2 -d aftercorr:7 --export=NONE --wrap 'echo pair $SLURM_ARRAY_TASK_ID'
+cd ../..
+HANSA_SOCKET=huqiu/hansa.sock hansa drain --at 2099-01-01T00:00Z --until 2099-01-02T00:00Z
+
 export HANSA_SOCKET=huqiu/hansa.sock
 hansa submit --name returns --sites taihu --output result --export NONE \\
   --wrap 'until test -e go; do sleep 0.1; done; echo home > result'
 until hansa job huqiu-2 --json | field state | grep -q RUNNING; do sleep 0.1; done
+(cd users/theirs; echo theirs > note; HANSA_SOCKET=../../huqiu/hansa.sock \\
+  sbatch -J folder --sites taihu --export=NONE --wrap 'until test -e go; do sleep 0.1; done; rm go; cat note | tee copy')
+until hansa job huqiu-3 --json | field state | grep -q RUNNING; do sleep 0.1; done
 kill -9 $(cat huqiu/pid)
-for run in taihu/state/runs/*-2-1/work; do touch $run/go; done
+store=$(basename huqiu/state/runs/*-1-1 -1-1)
+for run in taihu/state/runs/$store-[23]-1/work; do touch $run/go; done
 export HANSA_SOCKET=taihu/hansa.sock
-while hansa job huqiu-2 --json | field state | grep -q RUNNING; do sleep 0.1; done
+while (hansa job huqiu-2 --json; hansa job huqiu-3 --json) | grep -q RUNNING; do sleep 0.1; done
 sleep 1
+"""
+# A site of its own, which has no address and so starts anywhere.
+BACKUP = """
+hansa init lone --site lone --pool name=cpu,nodes=1,cpus=1,memory_gb=1
+sed -i '/^#/d; /^$/d; /^.limits.$/a history_s = 315360000\\nretention_s = 315360000' lone/*.toml
+hansad --config $PWD/lone/hansad.toml 2> lone/log &
+export HANSA_SOCKET=lone/hansa.sock
+until hansa status; do kill -0 $!; sleep 0.1; done
+hansa submit --name ended --wait --export NONE --wrap true
+hansa submit --name held --hold --export NONE --wrap 'echo restored'
+hansa token create --user ana
+hansa backup backup lone
+kill $!
+gzip --no-name < backup > users/backup.gz
 """
 
 
@@ -53,31 +96,37 @@ def boot_id():
         return file.read().strip()
 
 
-def main(folder):
-    os.makedirs(folder, exist_ok=True)
-    world = World(os.path.dirname(folder), ["taihu", "huqiu"])
-    try:
-        for site in world.sites.values():  # whose records are not old before the test is
-            site.set("limits", "history_s = 315360000\nretention_s = 315360000\noutputs_kept_s = 315360000")
-        for life in (FIRST, SECOND):
-            for site in world.sites.values():
-                if not site.process:
-                    site.start()
-                    world.note_process(site)
-            code, text, errors = world.run("set -e\n" + life)
-            print(text + errors)
-            assert code == 0, "the state is not as it should be"
-            for site in world.sites.values():
-                site.stop(signal.SIGTERM if life is FIRST else signal.SIGKILL)
-        # Remarks are no part of the state, and its token is good for ever. The machine was started anew since.
-        world.run("sed -i '/^#/d; /^$/d' */*.toml")
-        world.run(r"sed -Ei 's/^(\S+\s\S+\s[0-9]+\s)[0-9]+/\19999999999999/' taihu/tokens")
+def run(world, commands):
+    code, text, errors = world.run("set -e\n" + commands)
+    assert code == 0, f"the state is not as it should be:\n{text}{errors}"
+
+
+def work(world):
+    for site in world.sites.values():  # whose records are not old before the test is
+        site.set("limits", "history_s = 315360000\nretention_s = 315360000\noutputs_kept_s = 315360000")
+        site.set("limits", "checkpoint_every_s = 1")
+    for life in (FIRST, SECOND):
+        for site in world.sites.values():
+            if not site.process:
+                site.start()
+                world.note_process(site)
+        run(world, life)
+        for site in world.sites.values():
+            site.stop(signal.SIGTERM if life is FIRST else signal.SIGKILL)
+    run(world, BACKUP)
+
+
+def main(release):
+    os.makedirs(os.path.join(release, "state"), exist_ok=True)
+    with World(release, ["taihu", "huqiu"]) as world:
+        work(world)
+        # Remarks and this test's gossip are no part of the state, and its tokens are good for ever. The machine was started anew since.
+        run(world, "sed -i '/^#/d; /^$/d; /^protocol_period_ms/d' */*.toml")
+        run(world, r"sed -Ei 's/^(\S+\s\S+\s[0-9]+\s)[0-9]+/\19999999999999/' taihu/tokens")
         places = world.places() | {boot_id(): "b0070000-0000-4000-8000-000000000000"}
-        for name in world.sites:
-            with open(os.path.join(folder, f"{name}.txt"), "w", encoding="utf-8") as file:
+        for name in [*world.sites, "users"]:
+            with open(os.path.join(release, "state", f"{name}.txt"), "w", encoding="utf-8") as file:
                 file.write(archive.replace(archive.pack(os.path.join(world.folder, name)), places))
-    finally:
-        world.close()
 
 
 if __name__ == "__main__":

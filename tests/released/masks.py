@@ -1,21 +1,23 @@
 """Turns an answer into what is recorded of it: what may differ becomes a placeholder, sentences are marked as such."""
 import json
 import re
+import socket
 
 WIDTH = 110
 
 # Figures of the machine and of the moment.
 VARYING = re.compile(r"oldest|newest|age_s|elapsed_s|cpu_s|wait_\w+_s|start_s|clock_\w+|memory_peak_bytes|disk_free_bytes|"
-                     r"unit_hours|promises_\w+|expected_delay_s")
+                     r"unit_hours|promises_\w+|expected_delay_s|modified_ns|changed_ns|inode")
 # Null or a value, as the moment has it.
-PASSING = re.compile(r"expected_start|next|rtt_s|copy_at")
+PASSING = re.compile(r"expected_start|next(_code|_values)?|rtt_s|copy_at")
 
 
 def mask_text(text, world, user=r"\b{}\b"):
-    text = text.replace(world.folder, "<folder>")
+    text = text.replace(world.folder, "<folder>").replace(world.release, "<folder>")
+    text = re.sub(rf"\b{re.escape(socket.gethostname())}\b", "<id>", text)
     text = re.sub(r"(127\.0\.0\.1|localhost):\d+", r"\1:<port>", text)
     text = re.sub(r"\d{4}-\d\d-\d\d[T ]\d\d:\d\d:\d\d(\.\d+)?Z?", "<time>", text)
-    text = re.sub(r"\b[0-9a-f]{8,}\b", "<id>", text)
+    text = re.sub(r"\b(?!\d+\b)[0-9a-f]{8,}\b", "<id>", text)
     return re.sub(user.format(re.escape(world.user)), "<user>", text)
 
 
@@ -33,14 +35,21 @@ def without_estimates(note):
     return "<number>" if isinstance(note, (int, float)) else note
 
 
+def without_uncoded_reasons(value):
+    """A reason that is only `said` may get a code of its own."""
+    names = [name.removesuffix("code") for name, item in value.items() if name.endswith("code") and item == "said"]
+    return value | {name + part: "<any>" for name in names for part in ("code", "values")}
+
+
 def mask_value(value, world, name=""):
+    if PASSING.fullmatch(name):
+        return "<any>"
     if isinstance(value, dict):
+        value = without_uncoded_reasons(value)
         return {key: mask_value(without_estimates(item) if key == "note" else item, world, key)
                 for key, item in value.items()}
     if isinstance(value, list):
         return [mask_value(item, world, name) for item in value]
-    if PASSING.fullmatch(name):
-        return "<any>"
     if isinstance(value, (int, float)) and not isinstance(value, bool) and VARYING.fullmatch(name):
         return "<number>"
     if name in ("version", "client", "token", "line"):
@@ -73,8 +82,8 @@ def json_lines(value, indent="", lead=""):
 
 
 # Whose answers programs read character by character.
-EXACT = re.compile(r"hansa-s(queue|info|cancel|batch)|hansa logs|--parsable|(^|; )(cat|ls|find|for|grep|wc)\b|"
-                   r"\| *(field|grep|head|tail|wc)\b")
+EXACT = re.compile(r"\bs(queue|info|cancel|batch|acct|acctmgr|alloc|control|eff|run|stat)\b|hansa logs|--parsable|"
+                   r"(^|; |&& )(cat|ls|find|for|grep|wc|while)\b|\| *(field|grep|head|tail|wc|cut|sort)\b")
 
 
 def cell_line(cells, world):
@@ -94,7 +103,7 @@ def text_lines(text, command, world):
         elif len(cells) > 5 and re.fullmatch(r"[a-z0-9-]+-\d+(_\d+)?", cells[0]):
             marked.append(cell_line(cells[:5], world))
         else:
-            marked.append("~ " + mask_text(line, world))
+            marked.append(("~ " + mask_text(line, world)).rstrip())
     return marked
 
 

@@ -1,15 +1,15 @@
 #!/usr/bin/env python3
-"""order.py ROOT [LIST]: fields, words and choices in the order in which sites send and store them.
+"""order.py ROOT LIST: fields, words and choices in the order in which sites send and store them.
 
 Their place is what they are to another release, and bytes do not tell when two of one type change places. So the names are
-recorded: LIST holds those of a release, and today's must begin with them. Without LIST, prints today's.
+recorded: LIST holds those of a release, and today's must begin with them.
 """
 import glob
 import os
 import re
 import sys
 
-FIELDS = re.compile(r"struct (\w+)[^;{]*\{(?:(?!\nstruct ).)*?HANSA_FIELDS\(([^)]*)\)", re.DOTALL)
+FIELDS = re.compile(r"struct (\w+)[^;{]*\{((?:(?!\nstruct ).)*?)HANSA_FIELDS\(([^)]*)\)", re.DOTALL)
 WORDS = re.compile(r"enum class (\w+) : std::uint8_t \{([^}]*)\}")
 ALIASES = re.compile(r"using (\w+) =\s+std::variant<([^;]*)>;")
 CHOICES = re.compile(r"std::variant<(?P<items>[^;]*)> (?P<name>\w+);")
@@ -19,27 +19,37 @@ def parted(items):
     return [item.split("=")[0].strip() for item in items.split(",") if item.strip()]
 
 
+def headers(root):
+    """The code of each, wherever a type moves."""
+    texts = []
+    for folder in ("include", "protocol", "src"):
+        for path in sorted(glob.glob(os.path.join(root, folder, "**", "*.hpp"), recursive=True)):
+            with open(path, encoding="utf-8") as file:
+                texts.append(re.sub(r"//.*", "", file.read()))
+    return texts
+
+
 def orders(root):
-    """Each name with its lists: a few names are used twice."""
+    """Each name with its lists: a few names are used twice. Words and choices count where a field holds them."""
+    texts = headers(root)
+    structs = [each for text in texts for each in FIELDS.findall(text)]
+    members = "\n".join(body for _, body, _ in structs)
+    held = {"BulkMessage", *re.findall(r"\w+", members)}
+    lists = [(name, items) for name, _, items in structs]
+    lists += [each for text in texts for kind in (WORDS, ALIASES) for each in kind.findall(text) if each[0] in held]
+    lists += [(each["name"], each["items"]) for each in CHOICES.finditer(members)]
     found = {}
-    headers = [path for folder in ("include", "protocol", "src")  # wherever a type moves
-               for path in glob.glob(os.path.join(root, folder, "**", "*.hpp"), recursive=True)]
-    for path in sorted(headers):
-        with open(path, encoding="utf-8") as file:
-            text = re.sub(r"//.*", "", file.read())
-        lists = [each for kind in (FIELDS, WORDS, ALIASES) for each in kind.findall(text)]
-        lists += [(each["name"], each["items"]) for each in CHOICES.finditer(text)]
-        for name, items in lists:
-            found.setdefault(name, []).append(parted(items))
+    for name, items in lists:
+        found.setdefault(name, []).append(parted(items))
     return found
 
 
-def main(root, recorded=None):
+def listing(root):
+    return "".join(f"{name}: {', '.join(items)}\n" for name, lists in sorted(orders(root).items()) for items in lists)
+
+
+def main(root, recorded):
     today = orders(root)
-    if not recorded:
-        for name, lists in sorted(today.items()):
-            print(*(f"{name}: {', '.join(items)}" for items in lists), sep="\n")
-        return 0
     lost = []
     with open(recorded, encoding="utf-8") as file:
         for name, items in (line.strip().split(":") for line in file):

@@ -1,6 +1,7 @@
 """Sites that a recording is played on, and the questions themselves: shell commands and requests."""
 import base64
 import getpass
+import glob
 import http.client
 import json
 import os
@@ -15,7 +16,7 @@ import time
 
 HERE = os.path.dirname(os.path.abspath(__file__))
 sys.path.insert(0, os.path.join(os.path.dirname(HERE), "integration", "federation"))
-from sites import DEADLINE_S, PROGRAMS, Site, free_port_pair, wait_until  # noqa: E402
+from sites import DEADLINE_S, PROGRAMS, RELEASED_PROGRAMS, Site, free_port_pair, wait_until  # noqa: E402
 import archive  # noqa: E402
 from recording import REQUEST  # noqa: E402
 
@@ -75,39 +76,49 @@ class World:
 
     Their kind: `sites` are freshly made and know each other; `strangers` have no [[peer]] tables of each other; `failing`
     ones notice soon when one is killed; `stored` ones have the folders that the release left behind.
-    `release` is the folder of that release's recordings.
+    `release` is the folder of that release's recordings. `settings` are lines such as `limits.history_s = 60`, for all sites.
     """
 
-    def __init__(self, release, names, kind="sites"):
+    def __init__(self, release, names, kind="sites", settings=()):
         self.release = os.path.abspath(release)
         self.folder = tempfile.mkdtemp(prefix="hansa-released-")
         os.chmod(self.folder, 0o755)
         self.user = getpass.getuser()
         self.http_port = free_port_pair()
         self.environment = {
-            "PATH": ":".join([PROGRAMS, HERE, os.path.dirname(sys.executable), os.environ["PATH"]]),
+            "PATH": ":".join([PROGRAMS, f"{PROGRAMS}/slurm", HERE, os.path.dirname(sys.executable), os.environ["PATH"]]),
             "HOME": self.folder, "LANG": "C.UTF-8", "TZ": "UTC",
             "HANSA_SOCKET": os.path.join(self.folder, names[0], "hansa.sock"),
             "TCP": f"http://127.0.0.1:{self.http_port}", "NOBODY": f"http://127.0.0.1:{self.http_port + 1}",
             "FILES": os.path.join(self.release, "files"),
         }
         try:
+            if os.path.isdir(software := os.path.join(self.release, "files", "software")):
+                shutil.copytree(software, os.path.join(self.folder, "software"))  # where any account can read it
             self.sites = {name: self.make(name, name == names[0]) for name in names}
             self.prepare(kind)
+            for setting in settings:
+                self.set(setting)
             self.start(kind)
         except BaseException:
             self.close()
             raise
 
     def prepare(self, kind):
+        if kind == "stored":
+            self.restore()
         for site in self.sites.values():
-            if kind == "stored":
-                self.restore(site)
             if kind != "failing":  # a busy machine makes nobody suspect
                 site.set("gossip", "protocol_period_ms = 5000")
             for other in self.sites.values():
                 if other is not site and kind in ("sites", "failing"):
                     site.know(other)
+
+    def set(self, setting):
+        name, value = setting.replace("$FOLDER", self.folder).split(" = ", 1)
+        section, _, key = name.rpartition(".")
+        for site in self.sites.values():
+            site.set(section, f"{key} = {value}")
 
     def start(self, kind):
         for site in self.sites.values():
@@ -118,7 +129,8 @@ class World:
         wait_until(lambda: self.request(["GET /readyz"])[0] == 200, "the first site is ready")
 
     def make(self, name, is_asked):
-        site = Site(self.folder, name, [], SITES[name] + (["--http", f"127.0.0.1:{self.http_port}"] if is_asked else []))
+        options = SITES[name] + (["--http", f"127.0.0.1:{self.http_port}"] if is_asked else [])
+        site = Site(self.folder, name, [], options, programs=PROGRAMS if is_asked else RELEASED_PROGRAMS)
         site.show_all_jobs()
         site.enrol_port = free_port_pair()
         site.set("datasets", f'imagenet = "{self.folder}"')
@@ -131,19 +143,22 @@ class World:
     def places(self):
         """What differs from one run of these sites to the next, and what stands for it in their recorded folders."""
         host = socket.gethostname()
-        places = {self.folder: "@FOLDER@", f":{self.http_port}": ":@HTTP@",
+        places = {self.folder: "@FOLDER@", PROGRAMS: "@PROGRAMS@", f":{self.http_port}": ":@HTTP@",
                   f"NODENAME={host}": "NODENAME=@HOST@", f"NODELIST={host}": "NODELIST=@HOST@"}
         for name, site in self.sites.items():
             places |= {f":{site.port}": f":@{name}@", f":{site.port + 1}": f":@{name}-files@",
                        f":{site.enrol_port}": f":@{name}-enrol@"}
         return places
 
-    def restore(self, site):
-        with open(os.path.join(self.release, "state", f"{site.name}.txt"), encoding="utf-8") as file:
-            text = archive.replace(file.read(), {place: real for real, place in self.places().items()})
-        shutil.rmtree(site.folder)
-        os.mkdir(site.folder)
-        archive.unpack(text, site.folder)
+    def restore(self):
+        """Each file of the release's state is a folder: a site's, or one of its users."""
+        for path in glob.glob(os.path.join(glob.escape(self.release), "state", "*.txt")):
+            with open(path, encoding="utf-8") as file:
+                text = archive.replace(file.read(), {place: real for real, place in self.places().items()})
+            folder = os.path.join(self.folder, os.path.basename(path).removesuffix(".txt"))
+            shutil.rmtree(folder, ignore_errors=True)
+            os.mkdir(folder)
+            archive.unpack(text, folder)
 
     @staticmethod
     def note_process(site):
@@ -181,7 +196,7 @@ class World:
         answer = connection.getresponse()
         kind = answer.getheader("Content-Type", "")
         text = first_event(answer) if "event-stream" in kind else answer.read().decode(errors="replace")
-        if "zstd" in kind:
+        if "zstd" in kind or "x-tar" in kind:
             text = ""  # it may be packed otherwise
         if "json" not in kind and "event-stream" not in kind:
             told = [f"{name}: {value}\n" for name, value in answer.getheaders()

@@ -12,10 +12,12 @@ from play import World, ask
 
 
 def world_of(path, steps):
-    """As the first line has it: "# sites: taihu huqiu". Otherwise there is one."""
+    """As the first line has it: "# sites: taihu huqiu". Otherwise there is one. "# set KEY = VALUE" may follow."""
     head = re.fullmatch(r"# (sites|strangers|failing|stored): ([a-z ]+)", (steps[0].remarks or [""])[0])
     release = os.path.dirname(os.path.dirname(os.path.abspath(path)))
-    return World(release, head[2].split(), head[1]) if head else World(release, ["taihu"])
+    kind, names = head.groups() if head else ("sites", "taihu")
+    settings = [line.removeprefix("# set ") for line in steps[0].remarks if line.startswith("# set ")]
+    return World(release, names.split(), kind, settings)
 
 
 def check(step, result, text, errors):
@@ -34,7 +36,7 @@ def take_answer(world, step):
     """Asks, and writes the answer into the step."""
     step.result, text, errors = ask(world, step)
     step.answer = masks.recorded_lines(text, step, world)
-    step.answer += ["~ " + masks.mask_text(line, world) for line in errors.splitlines()]
+    step.answer += [("~ " + masks.mask_text(line, world)).rstrip() for line in errors.splitlines()]
 
 
 def play(path, record=False):

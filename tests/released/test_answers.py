@@ -68,6 +68,12 @@ class Archive(unittest.TestCase):
         text = "name 5\n/long\nother 2\nab\n"
         self.assertEqual(archive.replace(text, {"/long": "@F@"}), "name 3\n@F@\nother 2\nab\n")
 
+    def test_a_path_in_a_record_tells_its_length_too(self):
+        short, long = b"\x92\xa5@F@/a\x01", b"\x92\xd9\x2a" + b"/" * 40 + b"/a\x01"
+        rows = [f"INSERT INTO jobs VALUES(X'{record.hex().upper()}');" for record in (short, long)]
+        self.assertEqual(archive.replace(rows[0], {"@F@": "/" * 40}), rows[1])
+        self.assertEqual(archive.replace(rows[1], {"/" * 40: "@F@"}), rows[0])
+
 
 if __name__ == "__main__":
     unittest.main(verbosity=2)
