@@ -1,0 +1,33 @@
+"""The generated pages say what their sources say. tests/integration/readme compares the configuration with the programs."""
+import json
+import sys
+import unittest
+
+from pages import ROOT
+
+sys.path.insert(0, str(ROOT / "docs"))
+import generate  # noqa: E402
+
+
+class ApiReference(unittest.TestCase):
+    def test_it_is_current(self):
+        made = generate.api_page(json.loads(generate.OPENAPI.read_text(encoding="utf-8")))
+        self.assertTrue(made == generate.API_PAGE.read_text(encoding="utf-8"), "out of date: run ./dev docs")
+
+    def test_fields_within_lists_are_shown_with_their_bounds(self):
+        file = {"type": "object", "required": ["size"], "properties": {"size": {"type": "integer", "maximum": 9}}}
+        schema = {"properties": {"files": {"type": ["array", "null"], "items": file, "description": "as in *.png"}}}
+        self.assertEqual(list(generate.fields(schema)),
+                         [r"- `files` (list of object or null): as in \*.png", "  - `size` (integer; required; at most 9)"])
+
+
+class ConfigurationReference(unittest.TestCase):
+    def test_a_key_gets_its_comment_its_range_and_its_default(self):
+        sample = "# Runs jobs.\n[backend]\n# How nice\n# jobs are. Allowed: 0 to 19.\n#nice = 10\n"
+        self.assertEqual(list(generate.setting_blocks(sample)),
+                         ["## `[backend]`", "Runs jobs.",
+                          "**`nice`**: How nice jobs are.\n\n- Allowed: 0 to 19.\n- Default: `10`."])
+
+
+if __name__ == "__main__":
+    unittest.main()
