@@ -51,6 +51,16 @@ def replace_in_record(record, old, new):
     return record
 
 
+def replace_in_journal(text, places):
+    def blob(match):
+        record = bytes.fromhex(match[1])
+        for old, new in places.items():
+            record = replace_in_record(record, old.encode(), new.encode())
+        return f"X'{record.hex().upper()}'"
+
+    return re.sub(r"X'([0-9A-F]+)'", blob, text)
+
+
 def replace(text, places):
     """With each of these words replaced. Records and a run's specification tell the length of a value, which follows."""
     words = re.compile("|".join(map(re.escape, places)))
@@ -59,13 +69,7 @@ def replace(text, places):
         made = words.sub(lambda word: places[word[0]], match[3])
         return f"{match[1]} {int(match[2]) + len(made) - len(match[3])}\n{made}\n"
 
-    def blob(match):
-        record = bytes.fromhex(match[1])
-        for old, new in places.items():
-            record = replace_in_record(record, old.encode(), new.encode())
-        return f"X'{record.hex().upper()}'"
-
-    text = re.sub(r"X'([0-9A-F]+)'", blob, text)
+    text = replace_in_journal(text, places)
     text = re.sub(rf"^(\w+) (\d+)\n(.*(?:{words.pattern}).*)\n", value, text, flags=re.MULTILINE)
     return words.sub(lambda word: places[word[0]], text)
 

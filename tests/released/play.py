@@ -155,6 +155,7 @@ class World:
         for path in glob.glob(os.path.join(glob.escape(self.release), "state", "*.txt")):
             with open(path, encoding="utf-8") as file:
                 text = archive.replace(file.read(), {place: real for real, place in self.places().items()})
+            text = archive.replace_in_journal(text, {"root": self.user})  # only root can act for root
             folder = os.path.join(self.folder, os.path.basename(path).removesuffix(".txt"))
             shutil.rmtree(folder, ignore_errors=True)
             os.mkdir(folder)
