@@ -6,17 +6,12 @@
 
 #include <algorithm>
 #include <cerrno>
-#include <charconv>
 #include <cstring>
-#include <filesystem>
-#include <fstream>
+
+#include "src/audit/audit_folder.hpp"
 
 namespace hansa::audit {
 namespace {
-
-namespace fs = std::filesystem;
-
-constexpr std::string_view ending = ".jsonl";
 
 Error cannot(const char* what, const std::string& path) {
   return internal_error(std::string("the audit file ") + path + " can't be " + what + ": " + std::strerror(errno));
@@ -30,50 +25,45 @@ std::string tail_of(int fd, std::uint64_t size) {
   return tail;
 }
 
+Status go_on_behind(std::string_view line, const std::string& path, Link& next) {
+  const auto read = read_line(line);
+  if (!read) {
+    return corrupt("the last line of the audit file " + path + " is invalid (" + read.error().text +
+                   "); move the folder away to start a new audit log, and keep the old one");
+  }
+  next = {.number = read->link.number + 1, .before = hash_of(line)};
+  return success();
+}
+
 }  // namespace
 
-std::string file_name(std::uint64_t first_line) {
-  auto digits = std::to_string(first_line);
-  return std::string(12 - std::min<std::size_t>(12, digits.size()), '0') + digits + std::string(ending);
-}
-
-std::vector<std::pair<std::uint64_t, std::string>> files_in(const std::string& folder) {
-  std::vector<std::pair<std::uint64_t, std::string>> files;
-  std::error_code error;
-  for (const auto& entry : fs::directory_iterator(folder, error)) {
-    const auto name = entry.path().filename().string();
-    std::uint64_t first = 0;
-    const auto [end, bad] = std::from_chars(name.data(), name.data() + name.size(), first);
-    if (bad == std::errc{} && std::string_view(end) == ending) files.emplace_back(first, entry.path().string());
-  }
-  std::sort(files.begin(), files.end());
-  return files;
-}
-
+// An empty file of that name is left by logrotate, or by a crash.
 Result<AuditFile> AuditFile::begin(const std::string& folder, std::uint64_t first_line) {
+  if (::mkdir(folder.c_str(), 0700) != 0 && errno != EEXIST) return cannot("created", folder);
   const auto path = folder + "/" + file_name(first_line);
-  Fd fd(::open(path.c_str(), O_RDWR | O_CREAT | O_EXCL | O_APPEND | O_CLOEXEC | O_NOFOLLOW, 0600));
-  if (!fd.valid()) return cannot("created", path);
+  Fd fd(::open(path.c_str(), O_RDWR | O_CREAT | O_APPEND | O_CLOEXEC | O_NOFOLLOW, 0600));
+  struct stat about {};
+  if (!fd.valid() || ::fstat(fd.get(), &about) != 0) return cannot("created", path);
+  errno = EEXIST;
+  if (about.st_size > 0) return cannot("created", path);
   return AuditFile(std::move(fd), path, 0);
 }
 
 Result<AuditFile> AuditFile::open(const std::string& folder, Link& next, std::uint64_t& torn_bytes) {
   torn_bytes = 0;
-  std::error_code ignored;
-  if (::mkdir(folder.c_str(), 0700) != 0 && errno != EEXIST) return cannot("created", folder);
-  auto files = files_in(folder);
-  // Begun and never written to: the book goes on in the one before it.
-  while (files.size() > 1 && fs::file_size(files.back().second, ignored) == 0) {
-    if (::unlink(files.back().second.c_str()) != 0) return cannot("removed", files.back().second);
-    files.pop_back();
-  }
+  const auto files = files_in(folder);
   if (files.empty()) return begin(folder, next.number);
-  const auto& path = files.back().second;
+  const auto& path = files.back().path;
+  if (files.back().is_rotated) {
+    const auto lines = last_lines(folder, 2 * line_bytes_max);
+    if (auto status = go_on_behind(lines.empty() ? "" : lines.front(), path, next); !status) return status.error();
+    return begin(folder, next.number);
+  }
   Fd fd(::open(path.c_str(), O_RDWR | O_APPEND | O_CLOEXEC | O_NOFOLLOW));
   struct stat about {};
   if (!fd.valid() || ::fstat(fd.get(), &about) != 0) return cannot("opened", path);
   AuditFile file(std::move(fd), path, static_cast<std::uint64_t>(about.st_size));
-  next.number = files.back().first;
+  next.number = files.back().first_line;
   if (auto status = file.take_up(next, torn_bytes); !status) return status.error();
   return file;
 }
@@ -91,13 +81,7 @@ Status AuditFile::take_up(Link& next, std::uint64_t& torn_bytes) {
   if (size_ == 0) return success();
   tail.resize(end);
   const auto line = std::string_view(tail).substr(tail.rfind('\n') == std::string::npos ? 0 : tail.rfind('\n') + 1);
-  const auto read = read_line(line);
-  if (!read) {
-    return corrupt("the last line of the audit file " + path_ + " is invalid (" + read.error().text +
-                   "); move the folder away to start a new audit log, and keep the old one");
-  }
-  next = {.number = read->link.number + 1, .before = hash_of(line)};
-  return success();
+  return go_on_behind(line, path_, next);
 }
 
 // After a failed sync the kernel takes the lines for written, and they are lost: they have to be written anew.
@@ -112,20 +96,11 @@ Status AuditFile::append(std::string_view lines) {
   return error;
 }
 
-std::vector<std::string> last_lines(const std::string& folder, std::int64_t bytes) {
-  std::vector<std::string> all;
-  const auto files = files_in(folder);
-  for (auto each = files.rbegin(); each != files.rend() && bytes > 0; ++each) {
-    std::ifstream file(each->second, std::ios::ate);
-    bytes -= file.tellg();
-    file.seekg(std::max<std::int64_t>(0, -bytes));
-    std::string line;
-    if (bytes < 0) std::getline(file, line);
-    std::vector<std::string> lines;
-    while (std::getline(file, line) && !file.eof()) lines.push_back(line);
-    all.insert(all.end(), lines.rbegin(), lines.rend());
-  }
-  return all;
+bool AuditFile::is_in_place() const {
+  struct stat opened {};
+  struct stat named {};
+  return ::fstat(fd_.get(), &opened) == 0 && ::stat(path_.c_str(), &named) == 0 && named.st_dev == opened.st_dev &&
+         named.st_ino == opened.st_ino && static_cast<std::uint64_t>(opened.st_size) >= size_;
 }
 
 }  // namespace hansa::audit

@@ -2,6 +2,9 @@
 
 #include <signal.h>
 
+#include <algorithm>
+
+#include "src/audit/audit_folder.hpp"
 #include "src/audit/seal.hpp"
 
 namespace hansa {
@@ -11,6 +14,8 @@ using audit::AuditFile;
 namespace {
 
 constexpr std::size_t unwritten_bytes_max = 8u << 20;
+// So soon a moved file is noticed, and a failed write tried again, while no lines come.
+constexpr auto look_every = std::chrono::seconds(1);
 
 }  // namespace
 
@@ -25,12 +30,14 @@ Result<std::unique_ptr<AuditLog>> AuditLog::open(AuditOptions options) {
   log->note({.act = "open",
              .actor = "daemon",
              .subject = log->options_.site.value,
-             .text = "the audit log continues" + torn});
+             .text = (next.number == 1 ? "the audit log begins" : "the audit log continues") + std::string(torn)});
   return log;
 }
 
 AuditLog::AuditLog(AuditOptions options, AuditFile file, audit::Link next)
-    : options_(std::move(options)), file_(std::move(file)), next_(next), thread_([this] { work(); }) {}
+    : options_(std::move(options)), file_(std::move(file)), next_(next), first_unwritten_(next.number), thread_([this] {
+        work();
+      }) {}
 
 AuditLog::~AuditLog() {
   {
@@ -51,6 +58,14 @@ void AuditLog::note(AuditNote note) {
   if (waiting_.size() == 1) changed_.notify_all();
 }
 
+std::vector<SiteProblem> AuditLog::problems() {
+  const std::lock_guard lock(mutex_);
+  std::vector<SiteProblem> found;
+  if (failure_) found.push_back(*failure_);
+  if (missing_ && std::chrono::steady_clock::now() < missing_shown_until_) found.push_back(*missing_);
+  return found;
+}
+
 void AuditLog::work() {
   sigset_t all;
   sigfillset(&all);
@@ -59,7 +74,8 @@ void AuditLog::work() {
   for (bool stopping = false; !stopping;) {
     std::unique_lock lock(mutex_);
     const bool has_room = unwritten_.size() < unwritten_bytes_max;
-    changed_.wait_until(lock, minute_ends, [&] { return stopping_ || (has_room && !waiting_.empty()); });
+    const auto wake_at = std::min(minute_ends, std::chrono::steady_clock::now() + look_every);
+    changed_.wait_until(lock, wake_at, [&] { return stopping_ || (has_room && !waiting_.empty()); });
     stopping = stopping_;
     auto notes = has_room ? std::exchange(waiting_, {}) : std::deque<AuditNote>{};
     const auto lost = has_room ? std::exchange(lost_, 0) : 0;
@@ -79,6 +95,7 @@ void AuditLog::work() {
 }
 
 void AuditLog::write(std::deque<AuditNote> notes, bool minute_is_over) {
+  if (!file_.is_in_place()) flush();  // first, so that the last seal covers the line about it
   for (const auto& note : notes) {
     if (note.repeats && repeats_.is_full()) {
       for (const auto& counted : repeats_.take()) add(counted.note, counted.count);
@@ -112,13 +129,60 @@ void AuditLog::add_seal() {
   unsealed_ = 0;
 }
 
-// What the disk does not take now is tried again with the next lines, or when the minute is over.
+// What the disk does not take now is tried again later.
 void AuditLog::flush() {
-  if (unwritten_.empty()) return;
-  const auto status = file_.append(unwritten_);
-  if (status) unwritten_.clear();
-  if (!status && !failing_) options_.complain(status.error().text + "; new lines wait in memory");
+  auto status = file_.is_in_place() ? success() : leave_moved_file();
+  if (status && !unwritten_.empty()) status = file_.append(unwritten_);
+  if (status) {
+    unwritten_.clear();
+    first_unwritten_ = next_.number;
+  }
+  if (failing_ == status.ok()) set_failure(status);
+}
+
+void AuditLog::set_failure(const Status& status) {
   failing_ = !status;
+  std::optional<SiteProblem> failure;
+  if (failing_) {
+    failure = SiteProblem{
+        .what = said(status.error().text + "; new lines wait in memory: check the disk and the folder's rights"),
+        .since = options_.clock()};
+  }
+  {
+    const std::lock_guard lock(mutex_);
+    failure_ = std::move(failure);
+  }
+  if (failing_) options_.complain(status.error().text + "; new lines wait in memory");
+}
+
+Status AuditLog::leave_moved_file() {
+  auto next = AuditFile::begin(options_.folder, first_unwritten_);
+  if (!next) return next.error();
+  const auto moved = std::exchange(file_, std::move(*next));
+  if (moved.size() > 0) warn_of_missing(moved.path());
+  const AuditNote note{.act = "moved",
+                       .actor = "daemon",
+                       .subject = moved.path(),
+                       .text = "another program renamed, removed or truncated this file"};
+  add_line(audit::write_note(next_, options_.clock(), note, 1));
+  ++unsealed_;
+  return success();
+}
+
+// Nothing is missing if the folder still holds the last written line, in a rotated file.
+void AuditLog::warn_of_missing(const std::string& path) {
+  const auto lines = audit::last_lines(options_.folder, 2 * audit::line_bytes_max);
+  const auto last = audit::read_line(lines.empty() ? "" : lines.front());
+  if (last && last->link.number + 1 == first_unwritten_) return;
+  const auto what = said("the audit file " + path + " was removed, truncated or moved away, with lines up to " +
+                         std::to_string(first_unwritten_ - 1) +
+                         "; the log goes on in a new file, and hansa audit verify shows what is left");
+  {
+    const std::lock_guard lock(mutex_);
+    missing_ = SiteProblem{.what = what, .since = options_.clock(), .is_warning = true};
+    missing_shown_until_ = std::chrono::steady_clock::now() + options_.warn_of_missing_for;
+  }
+  options_.complain(to_text(what));
 }
 
 // The full file ends with a seal, so that it stands by itself.

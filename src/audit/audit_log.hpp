@@ -8,6 +8,8 @@
 //
 // note() may be called from any thread and returns at once; a thread of the log's own writes, and brings each batch to
 // the disk. When the disk takes nothing, lines wait, up to a bound; those beyond are counted, and the count is a line.
+//
+// When another program renames, removes or truncates the current file, the chain goes on in a new one.
 #pragma once
 
 #include <condition_variable>
@@ -15,10 +17,13 @@
 #include <functional>
 #include <memory>
 #include <mutex>
+#include <optional>
 #include <string>
 #include <thread>
+#include <vector>
 
 #include "hansa/audit.hpp"
+#include "hansa/types/api.hpp"
 #include "src/audit/audit_files.hpp"
 #include "src/audit/repeats.hpp"
 #include "src/identity/site_keys.hpp"
@@ -33,6 +38,7 @@ struct AuditOptions {
   // What the log itself has to complain about.
   std::function<void(const std::string&)> complain = [](const std::string&) {};
   std::chrono::milliseconds seal_every{60'000};
+  std::chrono::milliseconds warn_of_missing_for = std::chrono::hours(24);
   std::uint64_t lines_per_seal = 1'000;
   std::uint64_t file_bytes_max = 64u << 20;
   std::size_t waiting_max = 65'536;
@@ -45,6 +51,8 @@ class AuditLog {
   ~AuditLog();
 
   void note(AuditNote note);
+  // For hansa status: that lines can't be written, and that lines went missing lately. From any thread.
+  std::vector<SiteProblem> problems();
 
  private:
   AuditLog(AuditOptions options, audit::AuditFile file, audit::Link next);
@@ -56,6 +64,9 @@ class AuditLog {
   void add_seal();
   void flush();
   void begin_next_file();
+  Status leave_moved_file();
+  void warn_of_missing(const std::string& path);
+  void set_failure(const Status& status);
 
   const AuditOptions options_;
   // The writing thread's own.
@@ -63,6 +74,7 @@ class AuditLog {
   audit::Link next_;
   audit::Repeats repeats_;
   std::string unwritten_;  // whole lines that the chain counts already
+  std::uint64_t first_unwritten_;
   std::uint64_t unsealed_ = 0;
   bool failing_ = false;
 
@@ -71,6 +83,9 @@ class AuditLog {
   std::deque<AuditNote> waiting_;
   std::uint64_t lost_ = 0;
   bool stopping_ = false;
+  std::optional<SiteProblem> failure_;
+  std::optional<SiteProblem> missing_;
+  std::chrono::steady_clock::time_point missing_shown_until_;
   std::thread thread_;
 };
 

@@ -1,9 +1,8 @@
 #include "src/audit/audit_verify.hpp"
 
-#include <fstream>
 #include <optional>
 
-#include "src/audit/audit_files.hpp"
+#include "src/audit/audit_folder.hpp"
 #include "src/audit/audit_line.hpp"
 #include "src/audit/seal.hpp"
 
@@ -15,26 +14,21 @@ class Reader {
   Reader(const SiteName& site, const IdentityKey& key) : site_(site), key_(key) {}
 
   Status read_file(const std::string& path, std::uint64_t first_line) {
-    std::ifstream file(path, std::ios::binary);
-    if (!file)
-      return internal_error("can't read the audit file " + path +
-                            ": run this as root, or as the user that runs hansad");
     std::uint64_t row = 0;
-    for (std::string line; std::getline(file, line);) {
+    return read_lines(path, [&](std::string_view line) -> Status {
       ++row;
-      const bool torn = file.eof();  // getline met the end before a line feed
-      const auto why = torn ? std::string("it is incomplete") : what_is_wrong(line, row == 1 ? first_line : 0);
-      if (why.empty()) continue;
+      const auto why = line.ends_with('\n') ? what_is_wrong(line.substr(0, line.size() - 1), row == 1 ? first_line : 0)
+                                            : "it is incomplete";
+      if (why.empty()) return success();
       return corrupt(path + ":" + std::to_string(row) + ": line " + std::to_string(next_.number) +
                      " of the audit log is invalid: " + why);
-    }
-    return success();
+    });
   }
 
   const Verified& verified() const { return verified_; }
 
  private:
-  std::string what_is_wrong(const std::string& text, std::uint64_t first_of_file) {
+  std::string what_is_wrong(std::string_view text, std::uint64_t first_of_file) {
     const auto line = read_line(text);
     if (!line) return line.error().text;
     if (verified_.lines == 0) {  // older files may have been taken away on purpose
@@ -77,10 +71,10 @@ class Reader {
 
 Result<Verified> verify_book(const std::string& folder, const SiteName& site, const IdentityKey& key) {
   const auto files = files_in(folder);
-  if (files.empty()) return not_found("there is no audit file in " + folder);
+  if (files.empty()) return not_found("there is no audit file with any line in " + folder);
   Reader reader(site, key);
-  for (const auto& [first, path] : files) {
-    if (auto status = reader.read_file(path, first); !status) return status.error();
+  for (const auto& file : files) {
+    if (auto status = reader.read_file(file.path, file.first_line); !status) return status.error();
   }
   return reader.verified();
 }

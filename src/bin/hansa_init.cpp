@@ -107,6 +107,7 @@ int verify_audit(const std::vector<std::string>& words) {
   std::printf("the audit log of %s is valid: %llu lines from line %llu on, %llu seals", book->site.value.c_str(),
               count(verified->lines), count(verified->first), count(verified->seals));
   if (verified->unsealed > 0) std::printf("; the last %llu are not sealed yet", count(verified->unsealed));
+  if (verified->first > 1) std::printf("; lines 1 to %llu are not in this folder", count(verified->first - 1));
   std::printf("\n");
   return 0;
 }

@@ -25,6 +25,7 @@ class ApiService final : public ApiHandler, public RunFilesHandler {
     std::function<std::string()> metrics;
     SiteName site;
     std::function<void(AuditNote)> audit = [](AuditNote) {};
+    std::function<std::vector<SiteProblem>()> audit_problems = [] { return std::vector<SiteProblem>(); };
     const Backend* backend = nullptr;
     bool shows_all_jobs = true;
   };

@@ -7,6 +7,7 @@
 #include "hansa/types/store_id.hpp"
 #include "protocol/admission/documents.hpp"
 #include "protocol/wire/codec.hpp"
+#include "src/audit/audit_folder.hpp"
 #include "src/backends/process/run_disk.hpp"
 #include "src/backends/registry.hpp"
 #include "src/backends/site_software.hpp"
@@ -230,6 +231,7 @@ Status Daemon::Parts::open_gateway(const StoredState& stored) {
                                                        .metrics = [this] { return metrics.text(); },
                                                        .site = config.site,
                                                        .audit = note,
+                                                       .audit_problems = [this] { return audit->problems(); },
                                                        .backend = backend.get(),
                                                        .shows_all_jobs = config.show_jobs == "all"});
   auto options = gateway_options(config, stored.store, token);

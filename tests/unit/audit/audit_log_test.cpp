@@ -8,6 +8,7 @@
 #include <future>
 #include <iterator>
 
+#include "src/audit/audit_folder.hpp"
 #include "src/audit/audit_verify.hpp"
 #include "tests/support/failing_sync.hpp"
 #include "tests/support/temporary_folder.hpp"
@@ -35,7 +36,7 @@ class Book : public testing::Test {
   }
   std::vector<std::string> files() {
     std::vector<std::string> paths;
-    for (const auto& [first, path] : audit::files_in(book())) paths.push_back(path);
+    for (const auto& file : audit::files_in(book())) paths.push_back(file.path);
     return paths;
   }
   std::string text(std::size_t file = 0) {
@@ -92,6 +93,49 @@ TEST_F(Book, HoldsLinesThatTheDiskLostAtFirst) {
   }
   ASSERT_EQ(why_not(), "it holds");
   EXPECT_EQ(verify()->lines, 3u) << "open, drain, seal";
+}
+
+TEST_F(Book, LinesThatCannotBeWrittenAreAProblemOfTheSite) {
+  std::promise<std::vector<SiteProblem>> seen;
+  std::promise<AuditLog*> opened;
+  auto wanted = options();
+  wanted.complain = [&](const std::string&) { seen.set_value(opened.get_future().get()->problems()); };
+  test::fail_syncs(1);
+  const auto log = AuditLog::open(std::move(wanted));
+  ASSERT_TRUE(log.ok()) << log.error().text;
+  opened.set_value(log->get());
+  const auto problems = seen.get_future().get();
+  ASSERT_EQ(problems.size(), 1u);
+  EXPECT_THAT(to_text(problems[0].what), HasSubstr("new lines wait in memory"));
+  EXPECT_FALSE(problems[0].is_warning);
+}
+
+TEST_F(Book, GoesOnBehindAFileThatWasRotatedBetweenTwoStarts) {
+  write({act("drain")});
+  const auto first = files().front();
+  std::filesystem::rename(first, first + "-20261227");
+  std::ofstream{first}.close();
+  write({act("resume")});
+  ASSERT_EQ(why_not(), "it holds");
+  EXPECT_EQ(verify()->lines, 6u);
+  EXPECT_EQ(files().back(), book() + "/" + audit::file_name(4));
+  EXPECT_EQ(audit::last_lines(book(), 1 << 20).size(), 6u);
+}
+
+TEST_F(Book, AnEmptyFileIsNoValidLog) {
+  write({act("drain")});
+  put("");
+  EXPECT_THAT(why_not(), HasSubstr("there is no audit file with any line"));
+  write({act("resume")});
+  EXPECT_THAT(text(), HasSubstr("the audit log begins"));
+}
+
+TEST_F(Book, ACopyBesideItsFileIsNotReadTwice) {
+  write({act("drain")});
+  std::filesystem::copy_file(files().front(), files().front() + ".1");
+  write({act("resume")});
+  ASSERT_EQ(why_not(), "it holds");
+  EXPECT_EQ(verify()->lines, 6u);
 }
 
 TEST_F(Book, AnyChangedByteIsFoundAtItsLineOrTheNext) {

@@ -1,0 +1,33 @@
+// Reads the folder of the audit log. Each file is named by the number of its first line: 000000000001.jsonl.
+//
+// A file that logrotate renamed or copied (.jsonl.1, .jsonl-20261227), with or without gzip, still belongs to the log.
+#pragma once
+
+#include <cstdint>
+#include <functional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "hansa/types/result.hpp"
+
+namespace hansa::audit {
+
+struct LogFile {
+  std::uint64_t first_line = 0;
+  std::string path;
+  bool is_rotated = false;  // such a file is never written to
+};
+
+std::string file_name(std::uint64_t first_line);
+
+// The files that are not empty, in order. Of several with the same first line, only the latest.
+std::vector<LogFile> files_in(const std::string& folder);
+
+// Calls `take` with each line and its line feed, which the last one may lack. Stops at the first error of `take`.
+Status read_lines(const std::string& path, const std::function<Status(std::string_view)>& take);
+
+// The whole lines within the last `bytes` of the log, the newest first.
+std::vector<std::string> last_lines(const std::string& folder, std::int64_t bytes);
+
+}  // namespace hansa::audit
