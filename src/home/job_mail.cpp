@@ -4,6 +4,7 @@
 #include <cctype>
 
 #include "src/home/helper_process.hpp"
+#include "src/home/mail_subject.hpp"
 #include "src/os/find_program.hpp"
 #include "src/telemetry/log.hpp"
 
@@ -97,9 +98,11 @@ void JobMail::send(const JobView& job, const std::string& kind) const {
                     mail_line("Reason", job.outcome ? job.outcome->reason : "");
   const bool takes_headers = mailer_.ends_with("/sendmail");
   using Words = std::vector<std::string>;
-  HelperProcess mailer(mailer_, takes_headers ? Words{mailer_, "-i", to} : Words{mailer_, "-s", subject, to});
+  HelperProcess mailer(
+      mailer_, takes_headers ? Words{mailer_, "-i", to} : Words{mailer_, "-s", encode_subject(subject, " "), to});
   const auto headers =
-      mail_line("To", to) + mail_line("Subject", subject) + "Content-Type: text/plain; charset=utf-8\n\n";
+      mail_line("To", to) + "Subject: " + encode_subject(subject, "\n ") +
+      "\nMIME-Version: 1.0\nContent-Type: text/plain; charset=utf-8\nContent-Transfer-Encoding: 8bit\n\n";
   constexpr auto patience = std::chrono::seconds(20);
   Channel{.socket = mailer.socket(), .patience = patience}.send_bytes(takes_headers ? headers + body : body);
   if (!mailer.finish(patience)) fail(mailer_ + " failed or took more than 20 s");

@@ -1,0 +1,13 @@
+// The subject of a mail as a header may hold it: in ASCII (RFC 2047).
+#pragma once
+
+#include <string>
+#include <string_view>
+
+namespace hansa {
+
+// Plain text stays as it is. Any other becomes encoded words with `separator` between them, and control characters
+// become spaces.
+std::string encode_subject(std::string_view text, std::string_view separator);
+
+}  // namespace hansa
