@@ -30,6 +30,13 @@ class WebApi(WebSite):
         for host, status in (("rebound.example", 421), ("127.0.0.1.example:80", 421), ("LOCALHOST:1", 200), ("[::1]:2", 200)):
             self.assertEqual(Client(self.port).ask("/metrics", headers={"Host": host}).status, status, host)
 
+    def test_the_scrape_example_works_with_the_default_http_hosts(self):
+        example = (Path(__file__).resolve().parents[3] / "deploy/monitoring/README.md").read_text()
+        targets = re.findall(r"'([^']+)'", re.search(r"targets: \[(.*)\]", example)[1])
+        self.assertTrue(targets)
+        for target in targets:  # only the header names it: the request goes to this test's site
+            self.assertEqual(Client(self.port).ask("/metrics", headers={"Host": target}).status, 200, target)
+
     def test_the_port_of_hansa_web_lends_nobody_its_users_rights_and_its_code_works_once(self):
         address = self.hansa_web()
         self.assertEqual(Client(address.port).ask("/v1/me").status, 401)
