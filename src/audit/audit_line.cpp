@@ -60,7 +60,10 @@ Result<ReadLine> read_line(std::string_view text) {
   read.link.number = number->get<std::uint64_t>();
   if (!from_hex(text_in(line, "prev"), read.link.before.bytes))
     return corrupt("it has no hash of the line before it (prev)");
-  if (text_in(line, "act") != "seal") return read;
+  if (text_in(line, "act") != "seal") {
+    if (line.contains("signature")) return corrupt("it has a signature, but is no seal");
+    return read;
+  }
   ReadLine::Seal seal{.site = {text_in(line, "site")}, .at = text_in(line, "at"), .signature = {}};
   if (!from_hex(text_in(line, "signature"), seal.signature.bytes)) return corrupt("its seal has no signature");
   read.seal = std::move(seal);

@@ -147,7 +147,7 @@ TEST_F(Book, AnyChangedByteIsFoundAtItsLineOrTheNext) {
     line_of.push_back(line);
     if (c == '\n') ++line;
   }
-  for (std::size_t at = 0; at < sound.size(); at += 7) {
+  for (std::size_t at = 0; at < sound.size(); ++at) {
     auto changed = sound;
     changed[at] = static_cast<char>(changed[at] ^ 1);
     put(changed);
