@@ -4,7 +4,7 @@
 
 #include "protocol/wire/codec.hpp"
 #include "src/service/operator_audit.hpp"
-#include "src/staging/checkpoint_inputs.hpp"
+#include "src/staging/checkpoints/checkpoint_inputs.hpp"
 #include "src/telemetry/log.hpp"
 
 namespace hansa {

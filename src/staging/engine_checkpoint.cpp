@@ -8,7 +8,7 @@
 
 #include "protocol/wire/codec.hpp"
 #include "protocol/wire/limits.hpp"
-#include "src/staging/checkpoint_inputs.hpp"
+#include "src/staging/checkpoints/checkpoint_inputs.hpp"
 #include "src/staging/clock.hpp"
 #include "src/staging/engine_store.hpp"
 

@@ -3,7 +3,7 @@
 // Chunks are asked for in the order in which they are laid out, and each go of laying out ends at the first that is not
 // here. A worker is never held by a chunk that is still to come.
 #include "protocol/wire/codec.hpp"
-#include "src/staging/checkpoint_inputs.hpp"
+#include "src/staging/checkpoints/checkpoint_inputs.hpp"
 #include "src/staging/clock.hpp"
 #include "src/staging/engine_store.hpp"
 

@@ -2,7 +2,7 @@
 #pragma once
 
 #include "src/staging/engine.hpp"
-#include "src/staging/holders.hpp"
+#include "src/staging/store/holders.hpp"
 
 namespace hansa::staging {
 

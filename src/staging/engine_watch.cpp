@@ -6,7 +6,7 @@
 
 #include "protocol/wire/codec.hpp"
 #include "src/bundle/chunk.hpp"
-#include "src/staging/checkpoint_inputs.hpp"
+#include "src/staging/checkpoints/checkpoint_inputs.hpp"
 #include "src/staging/clock.hpp"
 #include "src/staging/engine_store.hpp"
 

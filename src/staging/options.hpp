@@ -9,12 +9,12 @@
 #include "hansa/types/ids.hpp"
 #include "src/bundle/manifest_check.hpp"
 #include "src/bundle/unpack.hpp"
-#include "src/staging/chunk_store.hpp"
-#include "src/staging/disk.hpp"
-#include "src/staging/downloads.hpp"
-#include "src/staging/log_reader.hpp"
-#include "src/staging/run_files.hpp"
+#include "src/staging/run_files/log_reader.hpp"
+#include "src/staging/run_files/run_files.hpp"
 #include "src/staging/seams.hpp"
+#include "src/staging/store/chunk_store.hpp"
+#include "src/staging/store/disk.hpp"
+#include "src/staging/transfer/downloads.hpp"
 
 namespace hansa::staging {
 

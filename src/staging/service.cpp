@@ -7,8 +7,8 @@
 #include <utility>
 
 #include "src/bundle/chunk.hpp"
-#include "src/staging/checkpoint_inputs.hpp"
-#include "src/staging/holders.hpp"
+#include "src/staging/checkpoints/checkpoint_inputs.hpp"
+#include "src/staging/store/holders.hpp"
 
 namespace hansa::staging {
 namespace {

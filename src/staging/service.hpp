@@ -16,9 +16,9 @@
 #include "hansa/types/api.hpp"
 #include "protocol/wire/bulk_messages.hpp"
 #include "src/staging/engine.hpp"
-#include "src/staging/log_reader.hpp"
 #include "src/staging/options.hpp"
-#include "src/staging/run_files.hpp"
+#include "src/staging/run_files/log_reader.hpp"
+#include "src/staging/run_files/run_files.hpp"
 
 namespace hansa::staging {
 

@@ -11,7 +11,7 @@
 #include <set>
 #include <string>
 
-#include "src/staging/disk.hpp"
+#include "src/staging/store/disk.hpp"
 
 namespace hansa::staging {
 

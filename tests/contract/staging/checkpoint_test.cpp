@@ -1,4 +1,4 @@
-#include "src/staging/holders.hpp"
+#include "src/staging/store/holders.hpp"
 #include "tests/contract/staging/two_sites.hpp"
 
 namespace hansa::staging {

@@ -1,10 +1,10 @@
-#include "src/staging/checkpoint_folder.hpp"
+#include "src/staging/checkpoints/checkpoint_folder.hpp"
 
 #include <gtest/gtest.h>
 #include <sys/stat.h>
 
-#include "src/staging/checkpoint_inputs.hpp"
-#include "src/staging/checkpoint_watch.hpp"
+#include "src/staging/checkpoints/checkpoint_inputs.hpp"
+#include "src/staging/checkpoints/checkpoint_watch.hpp"
 #include "tests/unit/staging/temp_folder.hpp"
 
 namespace hansa::staging {

@@ -1,7 +1,7 @@
 #include <gtest/gtest.h>
 
 #include "src/bundle/chunk.hpp"
-#include "src/staging/manifest_book.hpp"
+#include "src/staging/store/manifest_book.hpp"
 #include "tests/unit/staging/temp_folder.hpp"
 
 namespace hansa::staging {

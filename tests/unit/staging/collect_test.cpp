@@ -6,8 +6,8 @@
 #include "protocol/wire/codec.hpp"
 #include "src/bundle/chunk.hpp"
 #include "src/bundle/paths.hpp"
-#include "src/staging/chunk_store.hpp"
-#include "src/staging/collect.hpp"
+#include "src/staging/results/collect.hpp"
+#include "src/staging/store/chunk_store.hpp"
 #include "tests/unit/staging/temp_folder.hpp"
 
 namespace hansa::staging {

@@ -1,7 +1,7 @@
 #include <gtest/gtest.h>
 
 #include "src/bundle/chunk.hpp"
-#include "src/staging/downloads.hpp"
+#include "src/staging/transfer/downloads.hpp"
 
 namespace hansa::staging {
 namespace {

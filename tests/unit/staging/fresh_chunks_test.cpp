@@ -1,4 +1,4 @@
-#include "src/staging/fresh_chunks.hpp"
+#include "src/staging/store/fresh_chunks.hpp"
 
 #include <gtest/gtest.h>
 

@@ -1,4 +1,4 @@
-#include "src/staging/chunk_store.hpp"
+#include "src/staging/store/chunk_store.hpp"
 
 #include <algorithm>
 #include <cstring>

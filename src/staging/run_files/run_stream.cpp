@@ -1,4 +1,4 @@
-#include "src/staging/run_stream.hpp"
+#include "src/staging/run_files/run_stream.hpp"
 
 #include <fcntl.h>
 #include <sys/stat.h>

@@ -13,8 +13,8 @@
 
 #include "hansa/types/api.hpp"
 #include "src/staging/event_loop.hpp"
-#include "src/staging/manifest_book.hpp"
 #include "src/staging/seams.hpp"
+#include "src/staging/store/manifest_book.hpp"
 
 namespace hansa::staging {
 

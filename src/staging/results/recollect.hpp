@@ -9,8 +9,8 @@
 #include <mutex>
 #include <set>
 
-#include "src/staging/manifest_book.hpp"
 #include "src/staging/seams.hpp"
+#include "src/staging/store/manifest_book.hpp"
 
 namespace hansa::staging {
 

@@ -1,4 +1,4 @@
-#include "src/staging/downloads.hpp"
+#include "src/staging/transfer/downloads.hpp"
 
 #include <algorithm>
 #include <utility>

@@ -11,7 +11,7 @@
 #include "src/bundle/files.hpp"
 #include "src/bundle/paths.hpp"
 #include "src/os/sync_folder.hpp"
-#include "src/staging/disk.hpp"
+#include "src/staging/store/disk.hpp"
 
 namespace hansa::staging {
 namespace {

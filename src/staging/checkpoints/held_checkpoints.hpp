@@ -16,7 +16,7 @@
 
 #include "hansa/types/checkpoint.hpp"
 #include "hansa/types/result.hpp"
-#include "src/staging/manifest_book.hpp"
+#include "src/staging/store/manifest_book.hpp"
 
 namespace hansa::staging {
 

@@ -28,8 +28,8 @@
 #include "hansa/types/result.hpp"
 #include "hansa/types/time.hpp"
 #include "src/bundle/chunk.hpp"
-#include "src/staging/disk.hpp"
-#include "src/staging/fresh_chunks.hpp"
+#include "src/staging/store/disk.hpp"
+#include "src/staging/store/fresh_chunks.hpp"
 
 namespace hansa::staging {
 

@@ -1,4 +1,4 @@
-#include "src/staging/log_reader.hpp"
+#include "src/staging/run_files/log_reader.hpp"
 
 #include <sys/stat.h>
 
@@ -10,8 +10,8 @@
 #include "src/bundle/manifest_check.hpp"
 #include "src/bundle/paths.hpp"
 #include "src/staging/clock.hpp"
-#include "src/staging/holders.hpp"
-#include "src/staging/run_stream.hpp"
+#include "src/staging/run_files/run_stream.hpp"
+#include "src/staging/store/holders.hpp"
 
 namespace hansa::staging {
 namespace {

@@ -1,10 +1,10 @@
-#include "src/staging/held_checkpoints.hpp"
+#include "src/staging/checkpoints/held_checkpoints.hpp"
 
 #include <sys/stat.h>
 #include <sys/statvfs.h>
 
-#include "src/staging/checkpoint_inputs.hpp"
-#include "src/staging/holders.hpp"
+#include "src/staging/checkpoints/checkpoint_inputs.hpp"
+#include "src/staging/store/holders.hpp"
 
 namespace hansa::staging {
 namespace {

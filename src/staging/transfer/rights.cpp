@@ -1,9 +1,9 @@
-#include "src/staging/rights.hpp"
+#include "src/staging/transfer/rights.hpp"
 
 #include "protocol/wire/codec.hpp"
 #include "src/bundle/chunk.hpp"
-#include "src/staging/checkpoint_inputs.hpp"
-#include "src/staging/holders.hpp"
+#include "src/staging/checkpoints/checkpoint_inputs.hpp"
+#include "src/staging/store/holders.hpp"
 
 namespace hansa::staging {
 

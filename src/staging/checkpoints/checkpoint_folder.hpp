@@ -19,7 +19,7 @@
 #include "hansa/types/result.hpp"
 #include "hansa/types/time.hpp"
 #include "src/bundle/pack.hpp"
-#include "src/staging/chunk_store.hpp"
+#include "src/staging/store/chunk_store.hpp"
 
 namespace hansa::staging {
 

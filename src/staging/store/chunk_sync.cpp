@@ -7,7 +7,7 @@
 
 #include "src/bundle/files.hpp"
 #include "src/bundle/paths.hpp"
-#include "src/staging/chunk_store.hpp"
+#include "src/staging/store/chunk_store.hpp"
 
 namespace hansa::staging {
 

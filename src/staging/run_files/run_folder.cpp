@@ -1,4 +1,4 @@
-#include "src/staging/run_folder.hpp"
+#include "src/staging/run_files/run_folder.hpp"
 
 #include <fcntl.h>
 #include <sys/stat.h>
@@ -13,7 +13,7 @@
 #include "src/bundle/glob.hpp"
 #include "src/bundle/paths.hpp"
 #include "src/staging/clock.hpp"
-#include "src/staging/run_stream.hpp"
+#include "src/staging/run_files/run_stream.hpp"
 
 namespace hansa::staging {
 namespace {

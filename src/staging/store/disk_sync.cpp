@@ -1,4 +1,4 @@
-#include "src/staging/disk_sync.hpp"
+#include "src/staging/store/disk_sync.hpp"
 
 #include <set>
 #include <utility>

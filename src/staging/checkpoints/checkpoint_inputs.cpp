@@ -1,4 +1,4 @@
-#include "src/staging/checkpoint_inputs.hpp"
+#include "src/staging/checkpoints/checkpoint_inputs.hpp"
 
 #include <algorithm>
 

@@ -1,4 +1,4 @@
-#include "src/staging/collect.hpp"
+#include "src/staging/results/collect.hpp"
 
 #include <fcntl.h>
 #include <sys/stat.h>
@@ -15,7 +15,7 @@
 #include "src/bundle/manifest_size.hpp"
 #include "src/bundle/paths.hpp"
 #include "src/bundle/stream_path.hpp"
-#include "src/staging/run_stream.hpp"
+#include "src/staging/run_files/run_stream.hpp"
 
 namespace hansa::staging {
 namespace {

@@ -1,4 +1,4 @@
-#include "src/staging/checkpoint_folder.hpp"
+#include "src/staging/checkpoints/checkpoint_folder.hpp"
 
 #include <fcntl.h>
 #include <sys/stat.h>
@@ -9,7 +9,7 @@
 
 #include "src/bundle/beneath.hpp"
 #include "src/bundle/link_rewrite.hpp"
-#include "src/staging/checkpoint_inputs.hpp"
+#include "src/staging/checkpoints/checkpoint_inputs.hpp"
 
 namespace hansa::staging {
 namespace {

@@ -16,7 +16,7 @@
 
 #include "hansa/types/bundle.hpp"
 #include "hansa/types/result.hpp"
-#include "src/staging/chunk_store.hpp"
+#include "src/staging/store/chunk_store.hpp"
 
 namespace hansa::staging {
 

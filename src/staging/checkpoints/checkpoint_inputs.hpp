@@ -12,7 +12,7 @@
 #include "hansa/types/result.hpp"
 #include "src/bundle/manifest_check.hpp"
 #include "src/bundle/pack.hpp"
-#include "src/staging/chunk_store.hpp"
+#include "src/staging/store/chunk_store.hpp"
 
 namespace hansa::staging {
 

@@ -1,11 +1,11 @@
-#include "src/staging/run_files.hpp"
+#include "src/staging/run_files/run_files.hpp"
 
 #include <algorithm>
 #include <utility>
 
 #include "src/bundle/chunk.hpp"
 #include "src/staging/clock.hpp"
-#include "src/staging/run_folder.hpp"
+#include "src/staging/run_files/run_folder.hpp"
 
 namespace hansa::staging {
 namespace {

@@ -7,7 +7,7 @@
 #include <utility>
 #include <vector>
 
-#include "src/staging/chunk_store.hpp"
+#include "src/staging/store/chunk_store.hpp"
 
 namespace hansa::staging {
 

@@ -1,4 +1,4 @@
-#include "src/staging/manifest_book.hpp"
+#include "src/staging/store/manifest_book.hpp"
 
 #include "protocol/wire/codec.hpp"
 #include "protocol/wire/limits.hpp"

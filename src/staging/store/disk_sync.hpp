@@ -13,8 +13,8 @@
 #include <vector>
 
 #include "hansa/types/result.hpp"
-#include "src/staging/chunk_store.hpp"
-#include "src/staging/manifest_book.hpp"
+#include "src/staging/store/chunk_store.hpp"
+#include "src/staging/store/manifest_book.hpp"
 
 namespace hansa::staging {
 

@@ -1,10 +1,10 @@
-#include "src/staging/chunk_index.hpp"
+#include "src/staging/store/chunk_index.hpp"
 
 #include <algorithm>
 
 #include "src/bundle/chunk.hpp"
 #include "src/bundle/shared_chunks.hpp"
-#include "src/staging/manifest_book.hpp"
+#include "src/staging/store/manifest_book.hpp"
 
 namespace hansa::staging {
 

@@ -7,9 +7,9 @@
 #include <optional>
 #include <utility>
 
-#include "src/staging/chunk_index.hpp"
-#include "src/staging/manifest_book.hpp"
 #include "src/staging/seams.hpp"
+#include "src/staging/store/chunk_index.hpp"
+#include "src/staging/store/manifest_book.hpp"
 
 namespace hansa::staging {
 

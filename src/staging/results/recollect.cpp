@@ -1,4 +1,4 @@
-#include "src/staging/recollect.hpp"
+#include "src/staging/results/recollect.hpp"
 
 #include <algorithm>
 
@@ -6,8 +6,8 @@
 #include "src/bundle/chunk.hpp"
 #include "src/bundle/pack_inputs.hpp"
 #include "src/bundle/paths.hpp"
-#include "src/staging/holders.hpp"
-#include "src/staging/run_stream.hpp"
+#include "src/staging/run_files/run_stream.hpp"
+#include "src/staging/store/holders.hpp"
 
 namespace hansa::staging {
 namespace {

@@ -10,7 +10,7 @@
 #include <optional>
 
 #include "hansa/types/crypto.hpp"
-#include "src/staging/checkpoint_folder.hpp"
+#include "src/staging/checkpoints/checkpoint_folder.hpp"
 
 namespace hansa::staging {
 
