@@ -217,6 +217,15 @@ void miss_entry(MissingResults& missing, const std::string& path, const std::str
   if (!is_dev_null(named)) missing.add(missing_file(named, why));
 }
 
+void miss_all(const Manifest& outputs, const Error& error, const WantedOutputs& wanted, MissingResults& missing) {
+  const auto why = to_text({ReasonCode::file_not_stored, {{"error", error.text}}});
+  for (const auto& entry : outputs.entries) miss_entry(missing, entry.path, why, wanted);
+}
+
+WantedOutputs wanted_outputs(const JobPayload& payload) {
+  return {.globs = payload.outputs, .stdout_path = payload.stdout_path, .stderr_path = payload.stderr_path};
+}
+
 Result<Collected> collect_outputs(RunFolders& folders, const RunKey& run, const WantedOutputs& wanted,
                                   const BundleLimits& limits, ChunkSink& sink) {
   const auto needs_file = [&](const std::string& named) {

@@ -35,11 +35,15 @@ struct WantedOutputs {
   bool has_stream_files = false;        // the run made them where its user wants them
 };
 
+WantedOutputs wanted_outputs(const JobPayload& payload);
+
 // `why`: the sentence of a Reason.
 MissingResult missing_file(const std::string& path, std::string why);
 // Adds an entry that the manifest names or would name. A stream is called as its user named it, and not missed when
 // that is /dev/null.
 void miss_entry(MissingResults& missing, const std::string& path, const std::string& why, const WantedOutputs& wanted);
+// Adds all entries, because this site's disk goes on refusing their list.
+void miss_all(const Manifest& outputs, const Error& error, const WantedOutputs& wanted, MissingResults& missing);
 
 // An Error when the sink gives one. If that is a refusal, only the file that it concerns is missing.
 Result<Collected> collect_outputs(RunFolders& folders, const RunKey& run, const WantedOutputs& wanted,

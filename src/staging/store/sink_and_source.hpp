@@ -1,12 +1,17 @@
 // The chunk store as the packer's sink and the unpacker's source; both end early when their operation is dropped.
 #pragma once
 
-#include "src/staging/engine.hpp"
-#include "src/staging/store/holders.hpp"
+#include <functional>
+
+#include "hansa/types/reason.hpp"
+#include "src/bundle/pack.hpp"
+#include "src/bundle/unpack.hpp"
+#include "src/staging/operations.hpp"
+#include "src/staging/store/chunk_store.hpp"
 
 namespace hansa::staging {
 
-class Engine::StoreSink final : public ChunkSink {
+class StoreSink final : public ChunkSink {
  public:
   StoreSink(ChunkStore& chunks, const Operation& op) : chunks_(chunks), op_(op) {}
 
@@ -24,7 +29,7 @@ class Engine::StoreSink final : public ChunkSink {
   const Operation& op_;
 };
 
-class Engine::StoreSource final : public ChunkSource {
+class StoreSource final : public ChunkSource {
  public:
   // `read` is told of each chunk that was.
   StoreSource(ChunkStore& chunks, const Operation& op, std::function<void(const ContentHash&)> read)

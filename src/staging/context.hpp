@@ -1,0 +1,30 @@
+// What all parts of the engine work with. Everything in it outlives them.
+#pragma once
+
+#include "src/staging/checkpoints/held_checkpoints.hpp"
+#include "src/staging/options.hpp"
+#include "src/staging/store/chunk_store.hpp"
+#include "src/staging/store/disk_sync.hpp"
+#include "src/staging/store/manifest_book.hpp"
+#include "src/staging/transfer/rights.hpp"
+#include "src/staging/workers.hpp"
+
+namespace hansa::staging {
+
+// What the site keeps, and who may read it. Each may be used from any thread.
+struct Stores {
+  ChunkStore& chunks;
+  ManifestBook& bundles;  // what is held for runs and jobs, by purpose
+  ManifestBook& outputs;  // what came home, by job
+  Rights& rights;
+  DiskSync& sync;
+  HeldCheckpoints& checkpoints;
+};
+
+struct Context : Stores {
+  const StagingOptions& options;
+  StagingSeams seams;
+  Workers& workers;
+};
+
+}  // namespace hansa::staging

@@ -1,0 +1,39 @@
+#include "src/staging/inputs/input_limits.hpp"
+
+#include <limits>
+
+#include "src/staging/checkpoints/checkpoint_inputs.hpp"
+#include "src/staging/store/holders.hpp"
+#include "src/staging/transfer/progress.hpp"
+
+namespace hansa::staging {
+
+BundleLimits limits_of_inputs(BundleLimits limits, const FetchInputs& command) {
+  if (command.checkpoint.empty()) return limits;
+  limits.bytes_max = std::numeric_limits<std::uint64_t>::max();
+  limits.entries_max *= 2;
+  return limits;
+}
+
+Status admit_inputs(const Context& context, const FetchInputs& command, const Manifest& inputs) {
+  const auto& limits = context.options.input_limits;
+  Manifest state;
+  Manifest others;
+  for (const auto& entry : inputs.entries) {
+    const bool is_state = !command.checkpoint.empty() && is_below(command.checkpoint, entry.path);
+    (is_state ? state : others).entries.push_back(entry);
+  }
+  if (auto sound = check_manifest(others, limits, BundleUse::inputs); !sound.ok()) return sound;
+  if (state.empty()) return success();
+  if (state.entries.size() > limits.entries_max) {
+    return refusal("the checkpoint has more than the " + std::to_string(limits.entries_max) +
+                   " files that are allowed here (limits.bundle_files_max)");
+  }
+  if (auto sound = check_manifest(inputs, limits_of_inputs(limits, command), BundleUse::inputs); !sound.ok())
+    return sound;
+  const auto bytes_here = bytes_without(state, context.chunks.missing(chunks_of(state)));
+  return context.checkpoints.make_room(checkpoint_state_holders(command.run)[0], state.size_bytes(),
+                                       state.size_bytes() - bytes_here);
+}
+
+}  // namespace hansa::staging

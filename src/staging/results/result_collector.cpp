@@ -1,0 +1,83 @@
+#include "src/staging/results/result_collector.hpp"
+
+#include "protocol/wire/codec.hpp"
+#include "src/staging/checkpoints/checkpoint_outputs.hpp"
+#include "src/staging/store/holders.hpp"
+#include "src/staging/store/sink_and_source.hpp"
+
+namespace hansa::staging {
+
+ResultCollector::ResultCollector(const Context& context, CheckpointWatcher& watcher, Recollector& recollector)
+    : context_(context),
+      watcher_(watcher),
+      recollector_(recollector),
+      collections_(context.workers, context.options.retry_after, [this](const RunKey& run) { release(run); }) {}
+
+void ResultCollector::start(const CollectOutputs& command) {
+  const auto op = collections_.begin(command.run);
+  if (op == nullptr) return;
+  op->command = command;
+  op->watch = watcher_.end(command.run);
+  if (command.checkpoint.empty()) watcher_.drop_states(command.run);
+  if (!op->watch && !command.checkpoint.empty()) op->watch = watcher_.make_watch(command.run, command.checkpoint);
+  try_to_collect(op);
+}
+
+void ResultCollector::try_to_collect(const Op& op) {
+  collections_.in_background(
+      op, context_.workers.files(), [this, op] { return collect(*op); },
+      [this, op](const Result<Collected>& result) { collected(op, result); });
+}
+
+Result<Collected> ResultCollector::collect(Collection& collection) const {
+  const auto& command = collection.command;
+  const auto decoded = decode<JobPayload>(*command.payload);
+  auto wanted = decoded.ok() ? wanted_outputs(*decoded) : WantedOutputs{};
+  wanted.has_stream_files = command.in_place;
+  if (decoded.ok() && decoded->changes_only) wanted.unless_in = &decoded->inputs;
+  if (!command.checkpoint.empty())
+    collection.checkpoint = watcher_.last_state(command.run, *collection.watch, collection.cancelled);
+  StoreSink sink(context_.chunks, collection);
+  auto found = collect_outputs(context_.seams.folders, command.run, wanted, context_.options.output_limits, sink);
+  if (!found.ok()) return found;
+  if (!decoded.ok()) found->missing.add({"*", to_text({ReasonCode::file_refused, {{"why", decoded.error().text}}})});
+  const auto held = hold(collection, *found);
+  if (held.ok()) return found;
+  if (held.error().kind != ErrorKind::internal || collection.disk_failures < disk_failures_max) return held.error();
+  miss_all(found->manifest, held.error(), wanted, found->missing);
+  found->manifest = {};
+  found->hash = {};
+  found->bytes = 0;
+  return found;
+}
+
+// For the run's origin, until it has them.
+Status ResultCollector::hold(const Collection& collection, Collected& found) const {
+  if (const auto& folder = collection.command.checkpoint; !folder.empty()) {
+    if (auto added = add_to_outputs(context_, folder, collection.checkpoint.files, found); !added.ok()) return added;
+  }
+  if (found.manifest.empty()) return success();
+  auto held = context_.bundles.put(collected_holder(collection.run), found.manifest);
+  if (held.ok()) context_.rights.forget(collection.run);
+  return held;
+}
+
+// A full disk is no reason to lose results: tried again until there is room.
+void ResultCollector::collected(const Op& op, const Result<Collected>& result) {
+  if (!result.ok()) {
+    if (result.error().kind == ErrorKind::internal) ++op->disk_failures;
+    return collections_.retry(op, [this, op] { try_to_collect(op); });
+  }
+  collections_.end(op);
+  context_.seams.handler.on_event(
+      OutputsCollected{op->run, result->hash, result->bytes, result->missing, result->unmatched, op->checkpoint.state});
+}
+
+void ResultCollector::release(const RunKey& run) {
+  context_.bundles.drop(collected_holder(run));
+  watcher_.drop_states(run);
+  context_.rights.forget(run);
+  recollector_.forget(run);
+}
+
+}  // namespace hansa::staging

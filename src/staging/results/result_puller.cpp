@@ -1,0 +1,159 @@
+#include "src/staging/results/result_puller.hpp"
+
+#include <algorithm>
+
+#include "protocol/wire/codec.hpp"
+#include "src/bundle/chunk.hpp"
+#include "src/bundle/paths.hpp"
+#include "src/staging/results/submission_folder.hpp"
+#include "src/staging/store/sink_and_source.hpp"
+
+namespace hansa::staging {
+namespace {
+
+// Without the list of the results, all that the job named counts as missing, and its log.
+MissingResults all_missing(const WantedOutputs& wanted, const std::string& why) {
+  MissingResults missing;
+  for (const auto& glob : wanted.globs) missing.add(missing_file(glob, why));
+  miss_entry(missing, std::string(stdout_entry), why, wanted);
+  return missing;
+}
+
+}  // namespace
+
+void ResultPuller::start(const PullOutputs& command) {
+  if (command.outputs.is_zero()) return context_.seams.handler.on_event(OutputsHome{command.run, {}});
+  const auto op = pulls_.begin(command.run);
+  if (op == nullptr) return;
+  op->host = command.host;
+  op->outputs = command.outputs;
+  op->command = command;
+  ask_for_missing(op);
+}
+
+void ResultPuller::drop(const JobId& job) {
+  for (const auto& run : pulls_.runs_of(job)) give_up(run);
+  context_.outputs.drop(file_name(job));
+}
+
+// --- What is missing ------------------------------------------------------------------------------------------------
+
+Result<ResultPuller::Missing> ResultPuller::plan(ResultPull& pull) {
+  auto encoded = context_.chunks.read(pull.outputs);
+  if (!encoded.ok() && is_here(pull)) {
+    recollector_.recollect(pull.run);
+    encoded = context_.chunks.read(pull.outputs);
+  }
+  if (!encoded.ok()) return Missing{pull.outputs};
+  auto manifest = decode<Manifest>(*encoded);
+  if (!manifest.ok()) return manifest.error();
+  const auto left_out = leave_out_unsound(*manifest, context_.options.output_limits, BundleUse::outputs);
+  const auto wanted = left_out.empty() ? WantedOutputs{} : wanted_by(pull.run.job);
+  pull.missing = {};
+  for (const auto& one : left_out) miss_entry(pull.missing, one.path, one.why, wanted);
+  pull.manifest = std::move(manifest).value();
+  pull.has_manifest = true;
+  if (!is_here(pull)) {  // else its run holds them
+    if (auto held = context_.bundles.put(pull_holder(pull.run), pull.manifest); !held.ok()) return held.error();
+  }
+  auto missing = context_.chunks.missing(chunks_of(pull.manifest));
+  if (missing.empty() || !is_here(pull)) return missing;
+  recollector_.recollect(pull.run);
+  return context_.chunks.missing(missing);
+}
+
+void ResultPuller::refuse(const Op& op, const Error& why) {
+  op->lose(op->outputs, "the list of the results is damaged: " + why.text);
+  op->has_manifest = false;
+  bring_home(op);
+}
+
+// Nothing when the job is of another site, which this one adopted.
+WantedOutputs ResultPuller::wanted_by(const JobId& job) const {
+  const auto encoded = context_.seams.directory.payload_of(job);
+  const auto payload = encoded ? decode<JobPayload>(**encoded) : Result<JobPayload>(JobPayload{});
+  return payload.ok() ? wanted_outputs(*payload) : WantedOutputs{};
+}
+
+// --- When all is here -----------------------------------------------------------------------------------------------
+
+void ResultPuller::bring_home(const Op& op) {
+  const auto keep = [this, op] {
+    leave_out_lost(*op);
+    return context_.outputs.put(file_name(op->run.job), op->manifest);
+  };
+  pulls_.in_background(op, context_.workers.files(), keep, [this, op](const Status& status) { kept(op, status); });
+}
+
+// What can't be had is named and left out, so that what is listed can be read.
+void ResultPuller::leave_out_lost(ResultPull& pull) const {
+  if (pull.lost.empty()) return;
+  const auto wanted = wanted_by(pull.run.job);
+  if (!pull.has_manifest) {
+    const auto why = pull.lost.begin()->second;
+    const bool has_all = take_earlier_outputs(pull);
+    pull.missing = has_all ? MissingResults{} : all_missing(wanted, why);
+  }
+  std::erase_if(pull.manifest.entries, [&](const ManifestEntry& entry) {
+    const auto stored = pull.manifest.stored_chunks(entry);
+    const auto lost =
+        std::find_if(stored.begin(), stored.end(), [&](const ContentHash& hash) { return pull.lost.contains(hash); });
+    if (lost == stored.end()) return false;
+    miss_entry(pull.missing, entry.path, pull.lost.at(*lost), wanted);
+    return true;
+  });
+}
+
+// The host has no list of the outputs any more, but an earlier try may have brought them. False when that one left some
+// out, or there was none: nobody knows any more which there were.
+bool ResultPuller::take_earlier_outputs(ResultPull& pull) const {
+  const auto encoded = context_.outputs.get_encoded(file_name(pull.run.job));
+  auto earlier = encoded.ok() ? decode<Manifest>(*encoded) : Result<Manifest>(encoded.error());
+  pull.manifest = earlier.ok() ? std::move(earlier).value() : Manifest{};
+  pull.has_manifest = true;
+  for (const auto& hash : context_.chunks.missing(chunks_of(pull.manifest))) pull.lose(hash, "it is not here any more");
+  return encoded.ok() && chunk_hash(*encoded) == pull.outputs;
+}
+
+void ResultPuller::kept(const Op& op, const Status& status) {
+  if (status.ok()) {
+    return make_durable(op, {.chunks = chunks_of(op->manifest), .outputs_of = file_name(op->run.job)},
+                        [this, op] { write_to_folder(op); });
+  }
+  if (op->may_pass(status.error())) return pulls_.retry(op, [this, op] { bring_home(op); });
+  miss_all(op->manifest, status.error(), wanted_by(op->run.job), op->missing);
+  finish(op);
+}
+
+void ResultPuller::write_to_folder(const Op& op) {
+  const auto& home = *op->command.request->home;
+  if (!home.has_folder()) return finish(op);
+  const auto write = [this, op, &home]() -> Result<WrittenBack> {
+    auto payload = decode<JobPayload>(*context_.seams.directory.payload_of(op->run.job).value_or(EncodedPayload()));
+    if (!payload) return payload.error();
+    StoreSource source(context_.chunks, *op, [](const ContentHash&) {});
+    return context_.seams.users->write(home, plan_write_back(op->command, std::move(*payload), op->manifest), source);
+  };
+  pulls_.in_background(op, context_.workers.folders_of(home.account), write,
+                       [this, op](const Result<WrittenBack>& result) { written(op, result); });
+}
+
+void ResultPuller::written(const Op& op, const Result<WrittenBack>& result) {
+  if (!result && op->may_pass(result.error())) return pulls_.retry(op, [this, op] { write_to_folder(op); });
+  if (result) {
+    for (const auto& one : result->missing.named) op->missing.add(one);
+    op->missing.count += result->missing.count - result->missing.named.size();
+    op->remark = remark_on(result->conflicts);
+  } else {
+    op->missing.add({"*", to_text({ReasonCode::file_not_written, {{"error", result.error().text}}})});
+  }
+  finish(op);
+}
+
+void ResultPuller::finish(const Op& op) {
+  pulls_.end(op);
+  context_.bundles.drop(pull_holder(op->run));
+  context_.seams.handler.on_event(OutputsHome{op->run, op->missing, op->remark});
+}
+
+}  // namespace hansa::staging

@@ -1,0 +1,48 @@
+// ResultPuller: at the origin, pulls the results of a run home, and writes them to the job's submission folder.
+//
+// As much comes home as can: a result that can't be had is left out and named with its reason.
+//
+// Threading: of the loop alone.
+#pragma once
+
+#include <string>
+
+#include "hansa/ports/staging.hpp"
+#include "src/staging/results/collect.hpp"
+#include "src/staging/results/recollect.hpp"
+#include "src/staging/transfer/puller.hpp"
+
+namespace hansa::staging {
+
+struct ResultPull : Pull {
+  PullOutputs command;
+  MissingResults missing;
+  std::string remark;  // on files that were put beside those of the submission folder
+};
+
+class ResultPuller final : public Puller<ResultPull> {
+ public:
+  ResultPuller(const Context& context, Downloads& downloads, Recollector& recollector)
+      : Puller(context, downloads), recollector_(recollector) {}
+
+  void start(const PullOutputs& command);
+  // Its results may go, those at home and those on their way.
+  void drop(const JobId& job);
+
+ private:
+  Result<Missing> plan(ResultPull& pull) override;
+  void refuse(const Op& op, const Error& why) override;
+  void bring_home(const Op& op) override;
+
+  WantedOutputs wanted_by(const JobId& job) const;
+  void leave_out_lost(ResultPull& pull) const;
+  bool take_earlier_outputs(ResultPull& pull) const;
+  void kept(const Op& op, const Status& status);
+  void write_to_folder(const Op& op);
+  void written(const Op& op, const Result<WrittenBack>& result);
+  void finish(const Op& op);
+
+  Recollector& recollector_;
+};
+
+}  // namespace hansa::staging

@@ -1,0 +1,52 @@
+#include "src/staging/transfer/chunk_server.hpp"
+
+#include "src/staging/operations.hpp"
+
+namespace hansa::staging {
+
+bool ChunkServer::has_room_for(const SiteName& peer) const {
+  const auto found = serving_.find(peer);
+  return (found == serving_.end() ? 0 : found->second) < context_.options.serving_per_peer_max;
+}
+
+void ChunkServer::serve(const SiteName& peer, const ChunkGet& get) {
+  ++serving_[peer];
+  context_.workers.chunks().submit([this, peer, get] {
+    answer(peer, get);
+    context_.workers.post([this, peer] {
+      if (--serving_[peer] == 0) serving_.erase(peer);
+    });
+  });
+}
+
+void ChunkServer::answer(const SiteName& peer, const ChunkGet& get) {
+  auto& sender = context_.seams.sender;
+  const auto place = context_.rights.readable_place(peer, get);
+  if (!place) {
+    sender.send(peer, ChunkMissing{get.request, get.hash, "no file of this run has it"});
+    return;
+  }
+  const bool doubtful = sent_.again(peer, get.hash);
+  auto frame = doubtful || place->is_part() ? frame_at(*place, context_.chunks) : context_.chunks.load(get.hash);
+  const bool is_gone = !frame.ok() && frame.error().kind != ErrorKind::internal;
+  if (is_gone && get.side == BundleSide::outputs) {
+    recollector_.recollect(get.run);  // or another request has just done so
+    frame = frame_at(*place, context_.chunks);
+  }
+  if (frame.ok()) {
+    sender.send(peer, ChunkData{get.request, get.hash, std::move(frame).value()});
+  } else if (frame.error().kind != ErrorKind::internal) {
+    sender.send(peer, ChunkMissing{get.request, get.hash, frame.error().text});
+  } else {
+    context_.workers.post([this, peer, get, why = frame.error().text] { not_read(peer, get, why); });
+  }
+}
+
+// It may be readable later: no answer, so that the peer asks again. A disk that goes on failing is an answer.
+void ChunkServer::not_read(const SiteName& peer, const ChunkGet& get, const std::string& why) {
+  if (++unread_[get.hash] < disk_failures_max) return;
+  unread_.erase(get.hash);
+  context_.seams.sender.send(peer, ChunkMissing{get.request, get.hash, why});
+}
+
+}  // namespace hansa::staging

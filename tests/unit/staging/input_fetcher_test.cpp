@@ -1,0 +1,52 @@
+#include "src/staging/inputs/input_fetcher.hpp"
+
+#include "tests/unit/staging/one_part.hpp"
+
+namespace hansa::staging {
+namespace {
+
+struct FetchingInputs : OnePart {
+  FetchingInputs() { listener = &fetcher; }
+  void fetch(const std::string& checkpoint = "") {
+    fetcher.start({run, peer, EncodedPayload(encode(JobPayload{.inputs = inputs})), checkpoint});
+  }
+
+  const Manifest inputs = at_peer({{"a", "first"}, {"ckpt/b", noise(1'000)}});
+  InputFetcher fetcher{context, downloads};
+};
+
+TEST_F(FetchingInputs, AsksOnlyForWhatIsMissingAndLaysAllOut) {
+  ASSERT_TRUE(chunks->put_bytes(chunk_hash("first"), "first").ok());
+  fetch();
+  next<InputsReady>();
+  EXPECT_EQ(asked.size(), 1u);
+  EXPECT_EQ(work.read("a") + work.read("ckpt/b"), "first" + noise(1'000));
+  EXPECT_EQ(next<InputsProgress>().bytes, 1'005u);
+}
+
+TEST_F(FetchingInputs, FailsWithThePeersReasonAndAsksNoFurther) {
+  peer_lost = {chunk_hash("first")};
+  fetch();
+  EXPECT_THAT(next<InputsFailed>().text, testing::ContainsRegex("site taihu can't provide chunk .*: gone"));
+  EXPECT_FALSE(downloads.has({run, BundleSide::inputs}));
+}
+
+TEST_F(FetchingInputs, DoesNotCountACheckpointAgainstTheLimitOfInputs) {
+  options.input_limits.bytes_max = 100;
+  fetch();
+  next<InputsFailed>();
+  fetch("ckpt");
+  next<InputsReady>();
+  EXPECT_TRUE(work.exists("ckpt/b"));
+}
+
+TEST_F(FetchingInputs, HoldsTheChunksUntilTheRunIsDropped) {
+  fetch();
+  next<InputsReady>();
+  EXPECT_EQ(bundles->holders().size(), 1u);
+  fetcher.drop(run);
+  EXPECT_TRUE(bundles->holders().empty());
+}
+
+}  // namespace
+}  // namespace hansa::staging
