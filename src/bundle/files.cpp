@@ -6,7 +6,6 @@
 #include <unistd.h>
 
 #include <algorithm>
-#include <atomic>
 #include <cerrno>
 #include <cstdio>
 #include <filesystem>
@@ -100,17 +99,6 @@ Result<std::string> read_file(const std::string& path, std::size_t bytes_max) {
   std::string bytes;
   if (!read_at(fd.get(), 0, static_cast<std::size_t>(facts.st_size), bytes)) return read_error(path, errno);
   return bytes;
-}
-
-Status write_file_atomically(int folder, const std::string& name, std::string_view bytes) {
-  static std::atomic<std::uint64_t> count{0};
-  const auto temporary = ".tmp-" + std::to_string(::getpid()) + "-" + std::to_string(count++);
-  const Fd fd(::openat(folder, temporary.c_str(), O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC | O_NOFOLLOW, 0600));
-  if (!fd.valid()) return file_error("create", name, errno);
-  if (write_all(fd.get(), bytes) && ::renameat(folder, temporary.c_str(), folder, name.c_str()) == 0) return success();
-  const int error = errno;
-  ::unlinkat(folder, temporary.c_str(), 0);
-  return file_error("write", name, error);
 }
 
 std::string shown_path(std::string_view path, std::size_t bytes_max) {

@@ -35,9 +35,6 @@ bool read_at(int fd, std::uint64_t offset, std::size_t size, std::string& out);
 // The whole of a small trusted file, at most `bytes_max`. `corrupt` when the disk can't read it.
 Result<std::string> read_file(const std::string& path, std::size_t bytes_max);
 
-// Writes `bytes` to a temporary file and renames it, so that nobody ever sees half of it. Not synced.
-Status write_file_atomically(int folder, const std::string& name, std::string_view bytes);
-
 // For sentences that people read: control characters and bytes that are not UTF-8 become "\x0A". Cut after `bytes_max`.
 std::string shown_path(std::string_view path, std::size_t bytes_max = 300);
 std::string in_quotes(std::string_view path);

@@ -14,7 +14,7 @@
 #include "src/gateway/listen.hpp"
 #include "src/identity/key_text.hpp"
 #include "src/identity/sodium.hpp"
-#include "src/os/sync_folder.hpp"
+#include "src/os/replace_file.hpp"
 
 namespace hansa {
 namespace {
@@ -142,13 +142,7 @@ Status TokenBook::load() {
 Status TokenBook::save(const std::map<std::string, Token>& tokens) const {
   std::string text;
   for (const auto& [id, token] : tokens) text += write_token(token);
-  const auto beside = path_ + ".new";
-  ::unlink(beside.c_str());
-  const Fd file(::open(beside.c_str(), O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC | O_NOFOLLOW, 0600));
-  if (!file.valid()) return cannot_keep(path_);
-  const auto written = ::write(file.get(), text.data(), text.size());
-  const bool whole = written == static_cast<ssize_t>(text.size()) && ::fsync(file.get()) == 0;
-  if (!whole || ::rename(beside.c_str(), path_.c_str()) != 0 || !sync_folder_of(path_)) return cannot_keep(path_);
+  if (!replace_file(path_, text, {.is_synced = true})) return cannot_keep(path_);
   return success();
 }
 

@@ -3,6 +3,9 @@
 #include <cstdio>
 #include <fstream>
 #include <future>
+#include <sstream>
+
+#include "src/os/replace_file.hpp"
 
 namespace hansa {
 namespace {
@@ -66,11 +69,10 @@ void LoadHistory::add(const SiteList& sites, const SiteStatus& status) {
 }
 
 void LoadHistory::save() const {
-  const auto beside = path_ + ".new";
-  std::ofstream file(beside);
+  std::ostringstream text;
   for (const auto& each : samples())
-    file << each.at.unix_ms << ' ' << each.accelerators_busy << ' ' << each.cores_busy << ' ' << each.waiting << '\n';
-  if (file.flush()) std::rename(beside.c_str(), path_.c_str());
+    text << each.at.unix_ms << ' ' << each.accelerators_busy << ' ' << each.cores_busy << ' ' << each.waiting << '\n';
+  replace_file(path_, text.str(), {.mode = 0666});
 }
 
 }  // namespace hansa

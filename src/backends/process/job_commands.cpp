@@ -6,6 +6,7 @@
 
 #include "hansa/types/slurm_commands.hpp"
 #include "src/backends/process/run_files.hpp"
+#include "src/os/replace_file.hpp"
 
 namespace hansa {
 
@@ -24,15 +25,15 @@ std::string place_commands(const RunFolders& folders, const std::string& shim, b
   const files::path folder = folders.root() + "/.commands";
   files::create_directory(folder, error);
   ::chmod(folder.c_str(), 0755);
-  const auto fresh = folder / "hansa.new";
-  files::remove(fresh, error);
+  // In one step: jobs that run go on with the new one.
   if (copies) {
-    if (files::copy_file(program, fresh, error)) ::chmod(fresh.c_str(), 0755);
+    replace_file_by_copy(folder / "hansa", program, {.mode = 0755, .ignores_umask = true});
   } else {
+    const auto fresh = folder / draft_name("hansa", Draft::fresh);
+    files::remove(fresh, error);
     files::create_symlink(program, fresh, error);
+    if (!error) files::rename(fresh, folder / "hansa", error);
   }
-  if (!error) files::rename(fresh, folder / "hansa", error);  // jobs that run go on with the new one
-  files::remove(fresh, error);
   for (const std::string name : slurm_commands) {
     for (const auto& link : {name, "hansa-" + name}) files::create_symlink("hansa", folder / link, error);
   }

@@ -11,6 +11,8 @@
 #include <charconv>
 #include <cstdio>
 
+#include "src/os/replace_file.hpp"
+
 namespace hansa {
 
 bool paused_for_descriptors(int error) {
@@ -41,23 +43,12 @@ std::optional<std::string> read_file_at(int folder, const char* name, std::size_
 }
 
 bool write_file_at(int folder, const char* name, std::string_view bytes, mode_t mode) {
-  // On a full disk its room is what reserve_file_at() took, or the version before the last: written over, not emptied.
-  const std::string fresh = std::string(name) + ".new";
-  Fd file(::openat(folder, fresh.c_str(), O_WRONLY | O_CREAT | O_CLOEXEC | O_NOFOLLOW, mode));
-  const bool in_its_place = !file.valid() && errno == EACCES;
-  if (in_its_place) file = Fd(::openat(folder, name, O_WRONLY | O_CLOEXEC | O_NOFOLLOW));
-  if (file.valid() && (mode & S_IROTH) != 0) ::fchmod(file.get(), mode);  // whatever the umask is
-  if (!file.valid() || !write_all(file.get(), bytes)) return false;
-  const auto size = static_cast<off_t>(bytes.size());
-  if (::lseek(file.get(), 0, SEEK_END) != size && ::ftruncate(file.get(), size) != 0) return false;
-  if (in_its_place) return true;
-  const bool may_be_written_again = (mode & S_IWUSR) != 0;
-  if (may_be_written_again && ::renameat2(folder, fresh.c_str(), folder, name, RENAME_EXCHANGE) == 0) return true;
-  return ::renameat(folder, fresh.c_str(), folder, name) == 0;
+  return replace_file_at(folder, name, bytes,
+                         {.draft = Draft::reserved, .mode = mode, .ignores_umask = (mode & S_IROTH) != 0});
 }
 
 bool reserve_file_at(int folder, const char* name, std::size_t bytes) {
-  const std::string fresh = std::string(name) + ".new";
+  const auto fresh = draft_name(name, Draft::reserved);
   const Fd file(::openat(folder, fresh.c_str(), O_WRONLY | O_CREAT | O_CLOEXEC | O_NOFOLLOW, 0600));
   if (!file.valid()) return false;
   errno = ::posix_fallocate(file.get(), 0, static_cast<off_t>(bytes));

@@ -45,7 +45,7 @@ Fd open_folder(const std::string& path);  // invalid when it is not there
 inline constexpr std::size_t small_file_bytes_max = 64u << 10;
 // No more than its first `bytes_max`.
 std::optional<std::string> read_file_at(int folder, const char* name, std::size_t bytes_max = SIZE_MAX);
-// Under another name first, then renamed; in its place, if the folder is another user's. False with errno set.
+// With a reserved draft (src/os/replace_file.hpp). What others may read ignores the umask. False with errno set.
 bool write_file_at(int folder, const char* name, std::string_view bytes, mode_t mode);
 // So that write_file_at() can write so many bytes under this name when the disk is full. False when it is full already.
 bool reserve_file_at(int folder, const char* name, std::size_t bytes);

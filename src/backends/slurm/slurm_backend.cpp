@@ -2,6 +2,7 @@
 
 #include <sys/stat.h>
 
+#include <cstring>
 #include <filesystem>
 #include <future>
 
@@ -9,6 +10,7 @@
 #include "src/backends/process/run_disk.hpp"
 #include "src/backends/slurm/slurm_supervisor.hpp"
 #include "src/os/find_program.hpp"
+#include "src/os/replace_file.hpp"
 
 namespace hansa {
 namespace {
@@ -38,10 +40,8 @@ Result<std::string> place_shim(const std::string& shim, const RunFolders& folder
   const auto target = folders.root() + "/.shim-" + std::to_string(facts.st_size) + "-" + std::to_string(facts.st_mtime);
   std::error_code error;
   if (std::filesystem::exists(target, error)) return target;
-  std::filesystem::copy_file(shim, target + ".new", std::filesystem::copy_options::overwrite_existing, error);
-  if (!error) std::filesystem::permissions(target + ".new", std::filesystem::perms(0755), error);
-  if (!error) std::filesystem::rename(target + ".new", target, error);
-  if (error) return internal_error("the wrapper could not be copied to " + target + ": " + error.message());
+  if (!replace_file_by_copy(target, shim, {.mode = 0755, .ignores_umask = true}))
+    return internal_error("the wrapper could not be copied to " + target + ": " + std::strerror(errno));
   return target;
 }
 

@@ -10,6 +10,7 @@
 
 #include "src/bundle/files.hpp"
 #include "src/bundle/paths.hpp"
+#include "src/os/replace_file.hpp"
 #include "src/os/sync_folder.hpp"
 #include "src/staging/store/disk.hpp"
 
@@ -66,7 +67,9 @@ class LocalDisk final : public Disk {
     const auto parent = parent_of(path);
     const Fd folder = open_or_make(parent);
     if (!folder.valid()) return file_error("enter the folder", parent, errno);
-    return write_file_atomically(folder.get(), path.substr(parent.size() + 1), bytes);
+    const auto name = path.substr(parent.size() + 1);
+    if (replace_file_at(folder.get(), name.c_str(), bytes, {.draft = Draft::unique})) return success();
+    return file_error("write", name, errno);
   }
 
   void remove(const std::string& path) override { ::unlink(path.c_str()); }

@@ -1,0 +1,2 @@
+hansa_test(replace_file_test SOURCES replace_file_test.cpp ../../support/failing_sync.cpp
+  LINKS hansa_types Threads::Threads LABELS unit)
