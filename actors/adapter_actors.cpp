@@ -20,8 +20,7 @@ void attach_payload(const SitePorts& ports, Command& command) {
 
 }  // namespace
 
-BackendActor::BackendActor(caf::actor_config& config, SitePorts ports)
-    : caf::event_based_actor(config), ports_(std::move(ports)) {
+BackendActor::BackendActor(caf::actor_config& config, SitePorts ports) : Actor(config), ports_(std::move(ports)) {
   set_exception_handler([](const std::exception_ptr& thrown) { return end_with("backend", thrown); });
 }
 
@@ -36,8 +35,7 @@ void BackendActor::perform(BackendCommand& command) const {
   ports_.backend->perform(command);
 }
 
-StagingActor::StagingActor(caf::actor_config& config, SitePorts ports)
-    : caf::event_based_actor(config), ports_(std::move(ports)) {
+StagingActor::StagingActor(caf::actor_config& config, SitePorts ports) : Actor(config), ports_(std::move(ports)) {
   set_exception_handler([](const std::exception_ptr& thrown) { return end_with("staging", thrown); });
 }
 

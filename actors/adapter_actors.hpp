@@ -10,7 +10,7 @@
 
 namespace hansa {
 
-class BackendActor : public caf::event_based_actor {
+class BackendActor : public Actor {
  public:
   BackendActor(caf::actor_config& config, SitePorts ports);
   caf::behavior make_behavior() override;
@@ -20,7 +20,7 @@ class BackendActor : public caf::event_based_actor {
   void perform(BackendCommand& command) const;
 };
 
-class StagingActor : public caf::event_based_actor {
+class StagingActor : public Actor {
  public:
   StagingActor(caf::actor_config& config, SitePorts ports);
   caf::behavior make_behavior() override;

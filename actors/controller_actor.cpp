@@ -11,7 +11,7 @@ namespace hansa {
 ControllerActor::ControllerActor(caf::actor_config& config, std::unique_ptr<Controller> controller, StoredState stored,
                                  SitePorts ports, std::shared_ptr<Addresses> addresses,
                                  std::shared_ptr<Committer> committer, std::shared_ptr<Outbox> outbox)
-    : caf::event_based_actor(config),
+    : Actor(config, messages_in_a_row),
       controller_(std::move(controller)),
       stored_(std::move(stored)),
       ports_(std::move(ports)),
@@ -101,7 +101,7 @@ caf::error ControllerActor::fail(const std::exception_ptr& thrown) const {
   } catch (const std::exception& error) {
     log_event(LogSeverity::critical, "controller_failed", {{"text", error.what()}});
   }
-  return caf::exit_reason::unhandled_exception;
+  return actor_failure();
 }
 
 void ControllerActor::note(const InvariantFailed& failure) const {
@@ -164,7 +164,7 @@ void ControllerActor::write_later() {
   const auto now = ports_.clock->now().instant;
   if (now < delayed_commit_at_ || !committer_->has_waiting()) return;
   delayed_commit_at_ = now + ports_.commit_delay;
-  if (const auto store = addresses_->get(Role::store)) delayed_anon_send(store, ports_.commit_delay, CommitWaiting{});
+  if (const auto store = addresses_->get(Role::store)) tell_later(store, CommitWaiting{}, ports_.commit_delay);
 }
 
 void ControllerActor::greet_once_ready() {
@@ -179,14 +179,7 @@ void ControllerActor::arm() {
   const auto next = controller_->deadline();
   if (!next || *next >= armed_) return;
   armed_ = *next;
-  const TimeToTick alarm{++alarm_};
-  const auto now = ports_.clock->now().instant;
-  if (*next <= now) {
-    caf::event_based_actor::send<caf::message_priority::high>(
-        this, alarm);  // not by way of the clock, whose thread would have to wake
-  } else {
-    delayed_send<caf::message_priority::high>(this, *next - now, alarm);
-  }
+  tell_self<caf::message_priority::high>(TimeToTick{++alarm_}, *next - ports_.clock->now().instant);
 }
 
 void ControllerActor::ask(UserAsks& message) {

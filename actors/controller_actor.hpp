@@ -5,7 +5,6 @@
 // it.
 #pragma once
 
-#include <algorithm>
 #include <exception>
 #include <memory>
 #include <string>
@@ -19,20 +18,16 @@
 
 namespace hansa {
 
-class ControllerActor : public caf::event_based_actor {
+class ControllerActor : public Actor {
  public:
   ControllerActor(caf::actor_config& config, std::unique_ptr<Controller> controller, StoredState stored,
                   SitePorts ports, std::shared_ptr<Addresses> addresses, std::shared_ptr<Committer> committer,
                   std::shared_ptr<Outbox> outbox);
 
   caf::behavior make_behavior() override;
-  // Gives way after a few messages. The link may share this thread, and would else read no probe while users keep the
-  // controller busy.
-  resume_result resume(caf::execution_unit* unit, std::size_t messages_max) override {
-    return caf::event_based_actor::resume(unit, std::min(messages_max, messages_in_a_row));
-  }
 
  private:
+  // Then it gives way: the link may share its thread, and would else read no probe while users keep it busy.
   // A submission of many jobs takes 10 ms, a probe is waited for 400 ms.
   static constexpr std::size_t messages_in_a_row = 8;
 

@@ -1,6 +1,6 @@
 #include "actors/controller_client.hpp"
 
-#include "actors/asking_thread.hpp"
+#include "actors/caf.hpp"
 #include "actors/messages.hpp"
 
 namespace hansa {
@@ -21,7 +21,7 @@ void ControllerClient::operator()(const Caller& caller, ApiCall call, std::funct
   const bool at_once = caller.asks_alone && is_one_job(call);
   UserAsks question{caller, std::move(call), std::move(answer)};
   if (at_once) return AskingThread(controller->home_system()).ask(controller, std::move(question));
-  caf::anon_send(controller, std::move(question));
+  tell_actor(controller, std::move(question));
 }
 
 }  // namespace hansa

@@ -14,7 +14,7 @@ caf::error end_with(std::string_view actor, const std::exception_ptr& thrown) {
   } catch (...) {
     log_event(LogSeverity::error, "exception", {{"actor", std::string(actor)}});
   }
-  return caf::exit_reason::unhandled_exception;
+  return actor_failure();
 }
 
 }  // namespace hansa

@@ -10,7 +10,7 @@
 namespace hansa {
 
 LinkActor::LinkActor(caf::actor_config& config, SitePorts ports, std::shared_ptr<Addresses> addresses)
-    : caf::event_based_actor(config), ports_(std::move(ports)), addresses_(std::move(addresses)) {
+    : Actor(config), ports_(std::move(ports)), addresses_(std::move(addresses)) {
   set_exception_handler([](const std::exception_ptr& thrown) { return end_with("link", thrown); });
 }
 
@@ -61,7 +61,7 @@ void LinkActor::open(const SiteName& peer) {
 
 void LinkActor::keep_repeating() {
   if (unheard_.empty() || std::exchange(repeating_, true)) return;
-  delayed_send(this, repeat_after_, RepeatHello{});
+  tell_self(RepeatHello{}, repeat_after_);
   repeat_after_ = std::min<Duration>(2 * repeat_after_, repeat_last);
 }
 

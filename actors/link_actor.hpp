@@ -19,7 +19,7 @@
 
 namespace hansa {
 
-class LinkActor : public caf::event_based_actor {
+class LinkActor : public Actor {
  public:
   LinkActor(caf::actor_config& config, SitePorts ports, std::shared_ptr<Addresses> addresses);
   caf::behavior make_behavior() override;

@@ -39,12 +39,12 @@ class Addresses {
   }
   template <class T>
   void tell(Role role, T message) const {
-    if (const auto actor = get(role)) caf::anon_send(actor, std::move(message));
+    if (const auto actor = get(role)) tell_actor(actor, std::move(message));
   }
   // Before all that waits, in the order of what was told this way.
   template <class T>
   void tell_first(Role role, T message) const {
-    if (const auto actor = get(role)) caf::anon_send<caf::message_priority::high>(actor, std::move(message));
+    if (const auto actor = get(role)) tell_actor_urgently(actor, std::move(message));
   }
   void clear() {
     const std::lock_guard lock(mutex_);

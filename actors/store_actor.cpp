@@ -6,7 +6,7 @@ namespace hansa {
 
 StoreActor::StoreActor(caf::actor_config& config, SitePorts ports, std::shared_ptr<Addresses> addresses,
                        std::shared_ptr<Committer> committer, std::shared_ptr<Outbox> outbox)
-    : caf::event_based_actor(config),
+    : Actor(config),
       ports_(std::move(ports)),
       addresses_(std::move(addresses)),
       committer_(std::move(committer)),
@@ -30,15 +30,15 @@ void StoreActor::commit() {
     case Committer::Outcome::idle:
       return;
     case Committer::Outcome::failed:
-      return quit(caf::exit_reason::unhandled_exception);
+      return quit(actor_failure());
     case Committer::Outcome::disk_full:
       look_at_disk();
-      return delayed_send(this, std::chrono::seconds(1), TryDiskAgain{});
+      return tell_self(TryDiskAgain{}, std::chrono::seconds(1));
     case Committer::Outcome::committed:
       if (was_stuck) look_at_disk();
       outbox_->persisted(written.through);
       // Everything that waits in the mailbox is in the next group already.
-      if (committer_->has_waiting()) caf::event_based_actor::send(this, CommitWaiting{});
+      if (committer_->has_waiting()) tell_self(CommitWaiting{});
   }
 }
 
@@ -58,7 +58,7 @@ void StoreActor::look_at_disk() {
   if (stuck_) return;
   // What a journal is read by, or thousands of jobs at once leave, is a quarter of the heap.
   if (committer_->rest()) malloc_trim(0);
-  delayed_send(this, std::chrono::seconds(2), LookAtDisk{});
+  tell_self(LookAtDisk{}, std::chrono::seconds(2));
 }
 
 }  // namespace hansa

@@ -17,7 +17,7 @@
 
 namespace hansa {
 
-class StoreActor : public caf::event_based_actor {
+class StoreActor : public Actor {
  public:
   StoreActor(caf::actor_config& config, SitePorts ports, std::shared_ptr<Addresses> addresses,
              std::shared_ptr<Committer> committer, std::shared_ptr<Outbox> outbox);

@@ -39,7 +39,7 @@ std::string_view name_of(Role role) {
 }  // namespace
 }  // namespace hansa
 
-CAF_ALLOW_UNSAFE_MESSAGE_TYPE(hansa::BeginAnew)
+HANSA_ACTOR_MESSAGE(BeginAnew)
 
 namespace hansa {
 
@@ -96,20 +96,18 @@ void Inbox::on_event(StagingEvent event) {
 namespace {
 
 // Watches every shell of the site.
-class Supervisor : public caf::event_based_actor {
+class Supervisor : public Actor {
  public:
   Supervisor(caf::actor_config& config, SitePorts ports, std::shared_ptr<Addresses> addresses,
              std::shared_ptr<Committer> committer, std::shared_ptr<Outbox> outbox,
              std::function<void(std::string)> on_fatal, std::function<void()> begin_anew)
-      : caf::event_based_actor(config),
+      : Actor(config),
         ports_(std::move(ports)),
         addresses_(std::move(addresses)),
         committer_(std::move(committer)),
         outbox_(std::move(outbox)),
         on_fatal_(std::move(on_fatal)),
-        begin_anew_(std::move(begin_anew)) {
-    set_down_handler([this](const caf::down_msg& message) { went_down(message); });
-  }
+        begin_anew_(std::move(begin_anew)) {}
 
   caf::behavior make_behavior() override {
     spawn_role(Role::store);
@@ -120,8 +118,7 @@ class Supervisor : public caf::event_based_actor {
   }
 
   void watch(Role role, const caf::actor& actor) {
-    monitor(actor);
-    watched_[actor.address()] = role;
+    when_ended(actor, [this, role](const caf::error& reason) { went_down(role, reason); });
     addresses_->set(role, actor);
   }
 
@@ -132,7 +129,6 @@ class Supervisor : public caf::event_based_actor {
   std::shared_ptr<Outbox> outbox_;
   std::function<void(std::string)> on_fatal_;
   std::function<void()> begin_anew_;
-  std::map<caf::actor_addr, Role> watched_;
 
   void spawn_role(Role role) {
     switch (role) {
@@ -149,12 +145,8 @@ class Supervisor : public caf::event_based_actor {
     }
   }
 
-  void went_down(const caf::down_msg& message) {
-    const auto found = watched_.find(message.source);
-    if (found == watched_.end()) return;
-    const auto role = found->second;
-    watched_.erase(found);
-    if (message.reason == caf::exit_reason::user_shutdown) return;
+  void went_down(Role role, const caf::error& reason) {
+    if (reason == caf::exit_reason::user_shutdown) return;
     const auto text = "the " + std::string(name_of(role)) + " failed";
     if (role == Role::store || role == Role::controller || !begin_anew_) {
       on_fatal_(text + "; restart the daemon: what it acknowledged is on disk");
@@ -164,17 +156,14 @@ class Supervisor : public caf::event_based_actor {
     log_event(LogSeverity::error, "actor_failed",
               {{"actor", std::string(name_of(role))}, {"restart_in_ms", std::to_string(pause.count())}});
     addresses_->tell(Role::controller, Degraded{.problem = text + ", and the daemon is restarting"});
-    delayed_send(this, pause, BeginAnew{});
+    tell_self(BeginAnew{}, pause);
   }
 };
 
-caf::actor_system_config& configure(caf::actor_system_config& config) {
-  config.set("scheduler.policy", caf::atom("sharing"));
-  // Brain and link share their threads. Each hand-over between threads costs a wake-up: where cores are few, one
-  // thread for both is quicker than two.
-  config.set("scheduler.max-threads", std::size_t{std::thread::hardware_concurrency() > 2 ? 2u : 1u});
-  config.set("logger.verbosity", caf::atom("quiet"));
-  return config;
+// Brain and link share their threads. Each hand-over between threads costs a wake-up: where cores are few, one thread
+// for both is quicker than two.
+std::size_t shared_threads() {
+  return std::thread::hardware_concurrency() > 2 ? 2 : 1;
 }
 
 }  // namespace
@@ -186,7 +175,7 @@ struct SiteSystem::Parts {
         addresses(std::move(shared)),
         on_fatal(std::move(fatal)),
         begin_anew(std::move(anew)),
-        system(configure(config)) {}
+        system(share_threads(config, shared_threads())) {}
 
   SitePorts ports;
   std::shared_ptr<Addresses> addresses;
@@ -217,7 +206,7 @@ void SiteSystem::start(std::unique_ptr<Controller> controller, StoredState store
   const auto brain = p.system.spawn<ControllerActor>(std::move(controller), std::move(stored), p.ports, p.addresses,
                                                      committer, outbox);
   p.addresses->set(Role::controller, brain);
-  caf::anon_send(brain, BeginSite{});
+  tell_actor(brain, BeginSite{});
   brain->attach_functor([fatal = p.on_fatal](const caf::error& reason) {
     if (reason && reason != caf::exit_reason::user_shutdown) {
       fatal("the controller failed; restart the daemon: what it acknowledged is on disk");
@@ -244,7 +233,7 @@ void SiteSystem::stop() {
   auto done = std::make_shared<std::promise<void>>();
   auto finished = done->get_future();
   // A brain that failed drops the message, and the promise with it: nobody waits for that one.
-  caf::anon_send(brain, StopSite{.done = [done = std::move(done)] { done->set_value(); }});
+  tell_actor(brain, StopSite{.done = [done = std::move(done)] { done->set_value(); }});
   finished.wait_for(std::chrono::seconds(5));
   // The supervisor first: it would start again what had just failed, and nobody would end that.
   caf::anon_send_exit(p.supervisor, caf::exit_reason::user_shutdown);
@@ -253,11 +242,11 @@ void SiteSystem::stop() {
   for (const auto role : {Role::controller, Role::link, Role::backend, Role::staging, Role::store}) {
     // In the order of the mailbox: what was said before is still carried out.
     if (const auto actor = p.addresses->get(role)) {
-      caf::anon_send(actor, caf::exit_msg{caf::actor_addr{}, caf::exit_reason::user_shutdown});
+      tell_actor(actor, caf::exit_msg{caf::actor_addr{}, caf::exit_reason::user_shutdown});
     }
   }
   p.addresses->clear();
-  p.system.clock().cancel_all();     // timers hold their actors: nobody waits for them
+  cancel_timers(p.system);
   p.system.await_all_actors_done();  // whoever still carries a command out needs its adapter
 }
 

@@ -50,6 +50,13 @@ sources_of(all_but_actors protocol include src tests)
 list(FILTER all_but_actors EXCLUDE REGEX "/tests/unit/actors/")
 forbid("CAF outside actors/ and its tests" "(include *[<\"]caf/|caf::)" ${all_but_actors})
 
+sources_of(actors actors tests/unit/actors)
+list(FILTER actors EXCLUDE REGEX "/actors/caf\\.hpp$")
+forbid("CAF's headers outside actors/caf.hpp" "include *<caf/" ${actors})
+forbid("a call that CAF 1.x has removed or deprecated, outside actors/caf.hpp"
+       "((anon|delayed|scheduled)_send[(<]|send(<.*>)?\\(this|execution_unit|caf::atom|set_(down|exit|error|default)_handler|monitor\\(|cancel_all|unhandled_exception|CAF_[A-Z])"
+       ${actors})
+
 if(broken)
   message(FATAL_ERROR "purity is broken:\n${broken}")
 endif()

@@ -1,4 +1,4 @@
-#include "actors/asking_thread.hpp"
+#include "actors/caf.hpp"
 
 #include <gtest/gtest.h>
 
@@ -40,10 +40,10 @@ TEST_F(AskingThreadTest, AnIdleActorServesOnIt) {
 
 TEST_F(AskingThreadTest, ABusyActorServesLaterWhereItRuns) {
   std::promise<void> begun, may_end;
-  caf::anon_send(servant, UserAsks{.answer = [&](ApiReply) {
-                   begun.set_value();
-                   may_end.get_future().wait();
-                 }});
+  tell_actor(servant, UserAsks{.answer = [&](ApiReply) {
+               begun.set_value();
+               may_end.get_future().wait();
+             }});
   begun.get_future().wait();
   std::promise<std::thread::id> served;
   AskingThread(system).ask(servant, who_serves(served));

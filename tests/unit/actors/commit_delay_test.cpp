@@ -1,7 +1,6 @@
 #include <gtest/gtest.h>
 
 #include <atomic>
-#include <caf/scoped_actor.hpp>
 #include <condition_variable>
 #include <future>
 #include <mutex>

@@ -2,8 +2,6 @@
 
 #include <gtest/gtest.h>
 
-#include <caf/scoped_actor.hpp>
-
 #include "actors/system.hpp"
 #include "src/clock/boot_clock.hpp"
 #include "tests/support/loopback_transport.hpp"
@@ -52,20 +50,20 @@ struct LinkActorTest : ::testing::Test {
 
 // Or a call for bids sent at once would be lost, and its job would wait for seconds.
 TEST_F(LinkActorTest, APeerThatGreetedBeforeThisSiteCouldSpeakIsUnderstoodFromThenOn) {
-  caf::anon_send(link, LinkChanged{.peer = peer, .up = true});
-  caf::anon_send(link, FrameCame{.from = peer, .frame = frame_of(1, Hello{.protocol = spoken_versions})});
-  caf::anon_send(link, GreetWith{Hello{.protocol = spoken_versions}});
-  caf::anon_send(link, FrameCame{.from = peer, .frame = frame_of(spoken_versions.newest, ProbeNack{7})});
+  tell_actor(link, LinkChanged{.peer = peer, .up = true});
+  tell_actor(link, FrameCame{.from = peer, .frame = frame_of(1, Hello{.protocol = spoken_versions})});
+  tell_actor(link, GreetWith{Hello{.protocol = spoken_versions}});
+  tell_actor(link, FrameCame{.from = peer, .frame = frame_of(spoken_versions.newest, ProbeNack{7})});
   EXPECT_TRUE(hears(ProbeNack{7}));
 }
 
 // The brain speaks to whom it hears of, and a peer drops what comes before our Hello.
 TEST_F(LinkActorTest, TheBrainHearsOfAPeerOnlyOnceThisSiteHasGreetedIt) {
   const SiteName other{"hangzhou"};
-  caf::anon_send(link, LinkChanged{.peer = peer, .up = true});
-  caf::anon_send(link, FrameCame{.from = peer, .frame = frame_of(1, Hello{.protocol = spoken_versions})});
-  caf::anon_send(link, LinkChanged{.peer = other, .up = false});  // told at once: what came before it has been read
-  caf::anon_send(link, GreetWith{Hello{.protocol = spoken_versions}});
+  tell_actor(link, LinkChanged{.peer = peer, .up = true});
+  tell_actor(link, FrameCame{.from = peer, .frame = frame_of(1, Hello{.protocol = spoken_versions})});
+  tell_actor(link, LinkChanged{.peer = other, .up = false});  // told at once: what came before it has been read
+  tell_actor(link, GreetWith{Hello{.protocol = spoken_versions}});
   std::vector<SiteName> heard_of;
   while (heard_of.size() < 2) {
     controller->receive([&](const LinkChanged& message) { heard_of.push_back(message.peer); }, [](const FromPeer&) {});
@@ -74,14 +72,14 @@ TEST_F(LinkActorTest, TheBrainHearsOfAPeerOnlyOnceThisSiteHasGreetedIt) {
 }
 
 TEST_F(LinkActorTest, AfterALossOfTheLinkAPeerHasToGreetAnew) {
-  caf::anon_send(link, GreetWith{Hello{.protocol = spoken_versions}});
-  caf::anon_send(link, LinkChanged{.peer = peer, .up = true});
-  caf::anon_send(link, FrameCame{.from = peer, .frame = frame_of(1, Hello{.protocol = spoken_versions})});
-  caf::anon_send(link, LinkChanged{.peer = peer, .up = false});
-  caf::anon_send(link, LinkChanged{.peer = peer, .up = true});
-  caf::anon_send(link, FrameCame{.from = peer, .frame = frame_of(spoken_versions.newest, ProbeNack{7})});
-  caf::anon_send(link, FrameCame{.from = peer, .frame = frame_of(1, Hello{.protocol = spoken_versions})});
-  caf::anon_send(link, FrameCame{.from = peer, .frame = frame_of(spoken_versions.newest, ProbeNack{8})});
+  tell_actor(link, GreetWith{Hello{.protocol = spoken_versions}});
+  tell_actor(link, LinkChanged{.peer = peer, .up = true});
+  tell_actor(link, FrameCame{.from = peer, .frame = frame_of(1, Hello{.protocol = spoken_versions})});
+  tell_actor(link, LinkChanged{.peer = peer, .up = false});
+  tell_actor(link, LinkChanged{.peer = peer, .up = true});
+  tell_actor(link, FrameCame{.from = peer, .frame = frame_of(spoken_versions.newest, ProbeNack{7})});
+  tell_actor(link, FrameCame{.from = peer, .frame = frame_of(1, Hello{.protocol = spoken_versions})});
+  tell_actor(link, FrameCame{.from = peer, .frame = frame_of(spoken_versions.newest, ProbeNack{8})});
   std::vector<Message> heard;
   while (heard.empty() || heard.back() != Message{ProbeNack{8}}) {
     controller->receive([&](const FromPeer& message) { heard.push_back(message.messages.front()); },
