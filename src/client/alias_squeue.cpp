@@ -1,4 +1,5 @@
 #include <algorithm>
+#include <ctime>
 #include <set>
 
 #include "hansa/types/job.hpp"
@@ -23,6 +24,7 @@ struct Wanted {
   JobChoice choice;
   bool ended_too = false;
   bool follows_jobs = false;  // a tool looks for its jobs in the partition that it named, wherever they run
+  bool forgets_jobs = false;  // a tool polls its job until squeue fails
 
   bool admits(const nlohmann::json& job) const {
     const auto in = [](const std::set<std::string>& set, const std::string& value) {
@@ -70,7 +72,7 @@ Result<Wanted> wanted_of(Context& context, const Args& args) {
   if (!choice) return choice.error();
   Wanted wanted;
   wanted.choice = std::move(*choice);
-  wanted.follows_jobs = context.has_slurms_name;
+  wanted.follows_jobs = wanted.forgets_jobs = context.has_slurms_name;
   for (const auto& user : listed(args, "user")) wanted.users.insert(name_of_user(user));
   if (args.has("me")) wanted.users = {user_name()};
   if (args.has("notme")) wanted.not_user = user_name();
@@ -81,13 +83,27 @@ Result<Wanted> wanted_of(Context& context, const Args& args) {
   return wanted;
 }
 
+// Slurm forgets a job after MinJobAge. An array is over when its last task is.
+Status check_remembered(Daemon& daemon, const std::string& id) {
+  constexpr double min_job_age_s = 300;
+  const auto job = read_json(daemon, "/v1/jobs/" + escape(id));
+  if (!job || object_of(*job, "outcome").empty() || !flag_of(*job, "outputs_home")) return success();
+  const auto ended = parse_utc(text_of(*job, "ended"));
+  if (!ended || static_cast<double>(std::time(nullptr)) - *ended < min_job_age_s) return success();
+  return not_found("job " + id + " ended more than five minutes ago; sacct lists it");
+}
+
 Status add_job(Daemon& daemon, const std::string& id, const Wanted& wanted, std::vector<nlohmann::json>& jobs) {
-  for (const auto* history : {"", "&history=1"}) {
-    if (*history != '\0' && !wanted.ended_too) continue;
-    const auto list = list_job_or_task(daemon, id, history);
-    if (!list) return list.error();
-    jobs.insert(jobs.end(), list->begin(), list->end());
+  const auto live = list_job_or_task(daemon, id, "");
+  if (!live) return live.error();
+  jobs.insert(jobs.end(), live->begin(), live->end());
+  if (live->empty() && wanted.forgets_jobs) {
+    if (auto remembered = check_remembered(daemon, id); !remembered) return remembered;
   }
+  if (!wanted.ended_too) return success();
+  const auto ended = list_job_or_task(daemon, id, "&history=1");
+  if (!ended) return ended.error();
+  jobs.insert(jobs.end(), ended->begin(), ended->end());
   return success();
 }
 

@@ -62,6 +62,21 @@ TEST_F(Alias, SbatchFailsWithOneSentenceAndExitCodeOne) {
   EXPECT_TRUE(api_.submissions().empty());
 }
 
+TEST_F(Alias, SqueueBySlurmsNameForgetsAJobFiveMinutesAfterItsEnd) {
+  for (const auto& [number, seconds_ago] : {std::pair{1042, 301}, {1043, 200}}) {
+    alias("sbatch", {"--wrap=true"});
+    api_.finish(number, 0);
+    api_.date_end(number, {(std::time(nullptr) - seconds_ago) * 1'000});
+  }
+  const std::string squeue = "$(dirname " HANSA_BINARY ")/slurm/squeue -h -o %i >listed 2>said ";
+  EXPECT_EQ(shell(squeue + "-j 1042"), 1);
+  EXPECT_EQ(read_all(path("said")).find("squeue: slurm_load_jobs error: Invalid job id specified"), 0u);
+  EXPECT_EQ(shell(squeue + "-j 1043"), 0);
+  EXPECT_EQ(shell(squeue + "-t all -j 1042,1043"), 0);
+  EXPECT_EQ(read_all(path("listed")), "1043\n");
+  EXPECT_EQ(alias("squeue", {"-h", "-o", "%i", "-t", "all", "-j", "1042"}).out, "1042\n");
+}
+
 TEST_F(Alias, SbatchTestOnlySubmitsNothing) {
   const auto ran = alias("sbatch", {"--test-only", "--wrap=x"});
   EXPECT_EQ(ran.code, 0);

@@ -132,6 +132,11 @@ void FakeApi::finish(std::uint64_t number, std::int32_t exit_code, std::int32_t 
   for (auto& [of, answer] : answered) answer(ApiAnswer(view));
 }
 
+void FakeApi::date_end(std::uint64_t number, WallTime ended) {
+  const std::lock_guard lock(mutex_);
+  jobs_.at({.number = number}).view.ended = ended;
+}
+
 LogPiece FakeApi::piece_from(std::uint64_t offset) const {
   return {.offset = offset, .bytes = offset < log_.size() ? log_.substr(offset) : "", .complete = log_complete_};
 }

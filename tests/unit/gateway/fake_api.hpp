@@ -26,6 +26,7 @@ class FakeApi final : public ApiHandler {
   // --- What tests say ---
   void finish(std::uint64_t number, std::int32_t exit_code, std::int32_t task = JobId::no_task,
               const MissingResults& missing = {});
+  void date_end(std::uint64_t number, WallTime ended);
   // The job is an array, of which this task has been split off.
   void split_off(std::uint64_t number, std::int32_t task, std::uint32_t still_waiting = 0);
   void append_log(const std::string& bytes, bool complete);
