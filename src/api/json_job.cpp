@@ -8,6 +8,7 @@
 #include "src/api/job_completion.hpp"
 #include "src/api/json_fields.hpp"
 #include "src/api/json_manifest.hpp"
+#include "src/api/json_script.hpp"
 
 namespace hansa::gateway {
 namespace {
@@ -276,6 +277,7 @@ const FormField<Draft> job_fields[] = {
     {"idempotency_key",
      [](const json& v, Draft& d) { return read_word(v, d.form.idempotency_key, idempotency_key_bytes_max); }},
     {"script", [](const json& v, Draft& d) { return read_text(v, d.form.payload.script, long_text_bytes_max); }},
+    {"script_base64", [](const json& v, Draft& d) { return read_script_base64(v, d.form.payload.script); }},
     {"arguments", [](const json& v, Draft& d) { return read_texts(v, d.form.payload.arguments, 128u << 10); }},
     {"environment", [](const json& v, Draft& d) { return read_map(v, d.form.payload.environment); }},
     {"inputs", read_inputs},
@@ -286,6 +288,7 @@ const FormField<Draft> job_fields[] = {
     {"stdout_path", [](const json& v, Draft& d) { return read_text(v, d.form.payload.stdout_path); }},
     {"stderr_path", [](const json& v, Draft& d) { return read_text(v, d.form.payload.stderr_path); }},
     {"passed_through", [](const json& v, Draft& d) { return read_map(v, d.form.payload.passed_through); }},
+    {"remarks", [](const json& v, Draft& d) { return read_remarks(v, d.form.remarks.emplace()); }},
 };
 
 bool names_time_limit(const json& value) {

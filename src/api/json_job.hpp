@@ -3,6 +3,7 @@
 #pragma once
 
 #include <nlohmann/json_fwd.hpp>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -10,6 +11,7 @@
 #include "hansa/types/api.hpp"
 #include "hansa/types/job.hpp"
 #include "hansa/types/result.hpp"
+#include "src/api/job_remarks.hpp"
 
 namespace hansa::gateway {
 
@@ -21,6 +23,7 @@ struct JobForm {
   bool names_time_limit = false;  // else the site sets one
   std::string idempotency_key;
   ScriptNeeds needs;
+  std::optional<JobRemarks> remarks;
 };
 
 // What a job's names mean here: "wujiang-1041" in a dependency is a job of this origin.

@@ -3,6 +3,7 @@
 #include <nlohmann/json.hpp>
 #include <sstream>
 
+#include "src/api/job_remarks.hpp"
 #include "src/api/json_common.hpp"
 #include "src/api/json_views.hpp"
 
@@ -56,8 +57,10 @@ Json submission_json(const JobView& job) {
   add("dependency", dependencies_text(job.request->dependencies));
   if (home.restarts > 0) facts["restarts"] = home.restarts;
   std::istringstream options(home.options);
-  for (std::string name, value; std::getline(options, name, '=') && std::getline(options, value);)
-    facts["options"][name] = value;
+  for (std::string name, value; std::getline(options, name, '=') && std::getline(options, value);) {
+    if (!is_remark(name)) facts["options"][name] = value;
+  }
+  if (const auto remarks = remarks_of(*job.request, job.origin); !remarks.empty()) facts["remarks"] = remarks;
   return facts;
 }
 

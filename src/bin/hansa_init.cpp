@@ -18,6 +18,7 @@
 #include "src/config/policy_file.hpp"
 #include "src/config/site_config.hpp"
 #include "src/identity/key_text.hpp"
+#include "src/os/standard_output.hpp"
 
 namespace {
 
@@ -179,7 +180,7 @@ int run(const std::vector<std::string>& arguments) {
 
 int main(int count, char** words) {
   try {
-    return run({words + 1, words + count});
+    return exit_code_after_output("hansa", run({words + 1, words + count}));
   } catch (const std::exception& failure) {
     return fail(internal_error(std::string("unexpected error: ") + failure.what()));
   }

@@ -84,7 +84,7 @@ bool is_confirmed(const nlohmann::json& job, bool ends, const std::string& step)
     print(std::string(ends ? "Cancel " : "Signal ") + (step.empty() ? "job_id=" : "step_id=") + slurm_shown_id(job) +
           (step.empty() ? "" : "." + step) + " name=" + harmless(text_of(job, "name")) + " partition=" + pool_of(job) +
           " [y/n]? ");
-    std::fflush(stdout);
+    flush_output();
     std::string answer;
     if (!std::getline(std::cin, answer) || in_capitals(answer).starts_with('N')) return false;
     if (in_capitals(answer).starts_with('Y')) return true;

@@ -3,7 +3,6 @@
 #include <algorithm>
 #include <cctype>
 #include <chrono>
-#include <cstdio>
 #include <ctime>
 #include <thread>
 
@@ -364,7 +363,7 @@ Outcome iterate(const Args& args, const std::function<Status()>& print_once) {
     if (auto printed = print_once(); !printed) return printed.error();
     if (*pause_s == 0) return 0;
     print("\n");
-    if (std::fflush(stdout) != 0) return 1;
+    if (flush_output() != 0) return 1;
     std::this_thread::sleep_for(std::chrono::seconds(*pause_s));
   }
 }

@@ -2,13 +2,14 @@
 #include <unistd.h>
 
 #include <algorithm>
-#include <cstdio>
 #include <cstdlib>
+#include <cstring>
 
 #include "src/client/aliases.hpp"
 #include "src/client/language.hpp"
 #include "src/client/problem.hpp"
 #include "src/client/verbs.hpp"
+#include "src/os/standard_output.hpp"
 
 namespace hansa::client {
 namespace {
@@ -22,9 +23,6 @@ bool wants_colour() {
   return isatty(STDOUT_FILENO) != 0 && *environment("NO_COLOR") == '\0' &&
          std::string_view(environment("TERM")) != "dumb";
 }
-
-// What complain() begins with.
-std::string speaker = "hansa";
 
 int fail(const Error& error, const Verb* verb = nullptr) {
   const bool has_help = error.kind == ErrorKind::usage && verb;
@@ -42,7 +40,7 @@ Result<Args> args_of(const Verb& verb, const std::vector<std::string>& arguments
 }
 
 int print_version(bool has_slurms_name) {
-  return print(has_slurms_name ? "slurm " + std::string(slurm_version) + "\n" : speaker + " " HANSA_VERSION "\n"), 0;
+  return print(has_slurms_name ? "slurm " + std::string(slurm_version) + "\n" : speaker() + " " HANSA_VERSION "\n"), 0;
 }
 
 int run_verb(const Verb& verb, std::vector<std::string> arguments, bool has_slurms_name = false) {
@@ -50,7 +48,7 @@ int run_verb(const Verb& verb, std::vector<std::string> arguments, bool has_slur
   if (!args) return fail(args.error(), &verb);
   if (verb.is_alias) {
     if (args->has("version")) return print_version(has_slurms_name);
-    if (args->has("usage")) return print("Usage: " + speaker + " " + std::string(verb.usage) + "\n"), 0;
+    if (args->has("usage")) return print("Usage: " + speaker() + " " + std::string(verb.usage) + "\n"), 0;
     add_variables(verb, has_slurms_name, *args);
   }
   if (args->has("json")) set_language(Language::en);
@@ -64,8 +62,10 @@ int run_verb(const Verb& verb, std::vector<std::string> arguments, bool has_slur
   Context context{
       .daemon = daemon, .coloured = wants_colour(), .all = std::move(arguments), .has_slurms_name = has_slurms_name};
   const auto outcome = verb.run(context, *args);
-  if (std::fflush(stdout) != 0) return fail(internal_error("the answer could not be written to standard output"));
-  return outcome ? *outcome : fail(outcome.error(), &verb);
+  if (outcome) return *outcome;
+  const int code = fail(outcome.error(), &verb);
+  forget_output_error();  // one error is enough, and it may be this one
+  return code;
 }
 
 const Verb* find_verb(std::string_view name) {
@@ -77,7 +77,8 @@ const Verb* find_verb(std::string_view name) {
 int run_named(std::string_view program, const std::vector<std::string>& arguments) {
   if (const auto* alias = find_alias(program)) {
     const bool has_slurms_name = !program.ends_with(command_of(*alias));
-    speaker = has_slurms_name ? std::string(alias->name) : command_of(*alias);
+    set_speaker(has_slurms_name ? std::string(alias->name) : command_of(*alias));
+    if (has_slurms_name && isatty(STDERR_FILENO) == 0) withhold_remarks();
     const bool asks_version = arguments.size() == 1 && (arguments[0] == "--version" || arguments[0] == "-V");
     return asks_version ? print_version(has_slurms_name) : run_verb(*alias, arguments, has_slurms_name);
   }
@@ -94,20 +95,19 @@ int run_named(std::string_view program, const std::vector<std::string>& argument
   return run_verb(*verb, {arguments.begin() + 1, arguments.end()});
 }
 
+int after_output(int code) {
+  const int lost = flush_output();
+  if (lost == 0) return code;
+  complain(std::string("the answer could not be written to standard output: ") + std::strerror(lost));
+  return code == 0 ? exit_refused : code;
+}
+
 }  // namespace
 
-void print(std::string_view text) {
-  std::fwrite(text.data(), 1, text.size(), stdout);
-}
-
-void complain(std::string_view text) {
-  std::fflush(stdout);
-  std::fprintf(stderr, "%s: %s\n", speaker.c_str(), translated(text).c_str());
-}
-
 int run_command(std::string_view program, const std::vector<std::string>& arguments) {
+  reserve_standard_streams();
   try {
-    return run_named(program, arguments);
+    return after_output(run_named(program, arguments));
   } catch (const std::exception& failure) {
     return fail(internal_error(std::string("unexpected error: ") + failure.what()));
   }

@@ -1,4 +1,4 @@
-// Text on its way to the daemon is UTF-8, since JSON has no other.
+// Text on its way to the daemon is UTF-8, since JSON has no other. A script alone may be any bytes.
 //
 // Daemon::ask sends everything through here, so verbs need no check of their own. An error names the option, argument
 // or variable that the text came from: it is found by its bytes.

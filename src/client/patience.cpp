@@ -2,14 +2,14 @@
 
 #include <thread>
 
-#include "src/client/verbs.hpp"
+#include "src/client/output.hpp"
 
 namespace hansa::client {
 
 Result<Reply> ask_until_reached(const std::function<Result<Reply>()>& ask, const Pauses& pauses) {
   auto reply = ask();
   if (reply || reply.error().kind != ErrorKind::unreachable) return reply;
-  complain("retrying for up to 60 s: " + reply.error().text);
+  remark("retrying for up to 60 s: " + reply.error().text);
   const auto until = pauses.now() + std::chrono::seconds(60);
   while (!reply && reply.error().kind == ErrorKind::unreachable && pauses.now() < until) {
     pauses.pass();

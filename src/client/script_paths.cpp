@@ -6,6 +6,7 @@
 #include <filesystem>
 
 #include "hansa/types/modules.hpp"
+#include "hansa/types/utf8.hpp"
 #include "src/client/formats.hpp"
 
 namespace hansa::client {
@@ -51,7 +52,8 @@ std::vector<std::string> paths_named_in(std::string_view script, const std::stri
     if (!word.starts_with('/') || word.starts_with("//") || word.size() > path_bytes_max) continue;
     word = std::filesystem::path(word.substr(0, word.find_first_of("$*?{)]\\"))).lexically_normal();
     if (word.ends_with('/')) word.pop_back();
-    if (std::find(paths.begin(), paths.end(), word) == paths.end() && is_path_of_site(word)) paths.push_back(word);
+    const auto shown = shown_as_utf8(word);  // sites compare it with the folders that they declare, which are UTF-8
+    if (std::find(paths.begin(), paths.end(), shown) == paths.end() && is_path_of_site(word)) paths.push_back(shown);
     if (paths.size() == paths_max) break;
   }
   return paths;

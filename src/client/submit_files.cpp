@@ -12,7 +12,7 @@
 #include "src/bundle/paths.hpp"
 #include "src/bundle/shared_chunks.hpp"
 #include "src/client/json_read.hpp"
-#include "src/client/verbs.hpp"
+#include "src/client/output.hpp"
 
 namespace hansa::client {
 namespace {
@@ -71,7 +71,7 @@ void tell(const staging::PackedInputs& packed) {
     text += (text.empty() ? "" : "; ") + count_of(links.size(), "link") + " followed" +
             (links.size() > 1 ? ", for instance " : ": ") + staging::in_quotes(links.front());
   }
-  if (!text.empty()) complain(shown_as_utf8(text));
+  if (!text.empty()) remark(shown_as_utf8(text));
 }
 
 }  // namespace
@@ -121,9 +121,9 @@ Status fit_into_message(Bundle& bundle, std::size_t text_bytes) {
                        " are left for it in a message between sites: pack them into an archive, or leave some out with "
                        ".hansaignore");
   }
-  complain("the list of the " + count +
-           " input files is too long to hold their times: at the host they all are new; pack them into an archive to "
-           "keep their times");
+  remark("the list of the " + count +
+         " input files is too long to hold their times: at the host they all are new; pack them into an archive to "
+         "keep their times");
   return success();
 }
 

@@ -50,7 +50,7 @@ SubmitFolder::SubmitFolder(const Work& work, SubmitForm& form) {
   std::error_code error;
   path_ = std::filesystem::current_path(error);
   if (!is_utf8(path_)) {
-    complain("the job starts without this folder, whose name is not UTF-8: rename it");
+    remark("the job starts without this folder, whose name is not UTF-8: rename it");
     path_.clear();
   }
   if (path_.empty()) return;
@@ -101,36 +101,43 @@ void SubmitFolder::add_to(nlohmann::ordered_json& job) const {
   if (!named_paths_.empty()) job["needs"]["paths"] = named_paths_;
   if (!tool_.empty() || is_asked_to_stay()) job["needs"]["home"] = true;
   if (needs_pmi_) job["needs"]["pmi"] = true;
+  if (!withholds_remarks()) return;
+  auto lines = withheld_remarks();
+  if (!secret_.empty()) lines.push_back(secret_remark());
+  const auto [need, obstacle] = ties();
+  job["remarks"] = {{"lines", lines}, {"need", shown_as_utf8(need)}, {"obstacle", shown_as_utf8(obstacle)}};
+}
+
+gateway::HomeTies SubmitFolder::ties() const {
+  gateway::HomeTies ties{.need = "", .obstacle = why_it_stays_};
+  if (!named_paths_.empty()) ties.need = "names " + staging::in_quotes(named_paths_.front());
+  if (!tool_.empty()) ties.need = "uses " + tool_;
+  if (ties.obstacle.empty() && !largest_.empty()) {
+    ties.obstacle = "is too large to travel (" + format_bytes(static_cast<double>(bytes_)) +
+                    "); name what it does not need in .hansaignore. The largest: " + largest_;
+  }
+  return ties;
+}
+
+std::string SubmitFolder::secret_remark() const {
+  return translated("files with keys never travel to another site, such as " + staging::in_quotes(secret_));
 }
 
 // Programs that ask for the number alone may read both streams as one: they are told only what may cost results or
 // time.
 void SubmitFolder::tell(const nlohmann::json& answer, const SubmitManner& manner) const {
   if (manner.quiet || manner.json) return;
-  for (const auto& note : list_of(answer, "notes")) complain(note.get<std::string>());
+  for (const auto& note : list_of(answer, "notes")) remark(note.get<std::string>());
   const auto folder = object_of(answer, "folder");
   if (folder.empty()) return;
-  const bool is_home = flag_of(folder, "home_only");
-  const bool has_files = is_home && flag_of(folder, "in_place");
-  const auto need = !tool_.empty()          ? "uses " + tool_
-                    : !named_paths_.empty() ? "names " + staging::in_quotes(named_paths_.front())
-                                            : "";
-  if (has_files && (is_asked_to_stay() || (manner.parsable && !need.empty()))) return;
-  const std::string stays = "the job stays at home, at this site: ";
-  if (!flag_of(folder, "travels")) {
-    const auto why = !why_it_stays_.empty() ? why_it_stays_
-                     : largest_.empty()     ? "does not travel"
-                                            : "is too large to travel (" + format_bytes(static_cast<double>(bytes_)) +
-                                              "); name what it does not need in .hansaignore. The largest: " + largest_;
-    complain((has_files ? stays : "the job starts without its files, and only its output comes back: ") +
-             "its folder " + why);
-  } else if (manner.parsable) {
-    return;
-  } else if (!need.empty()) {
-    complain(is_home ? stays + "it " + need : "the job " + need + ": it may run at a site that lacks this");
-  } else if (!secret_.empty() && !has_files) {
-    complain("files with keys never travel to another site, such as " + staging::in_quotes(secret_));
-  }
+  const gateway::FolderVerdict verdict{.travels = flag_of(folder, "travels"),
+                                       .in_place = flag_of(folder, "in_place"),
+                                       .home_only = flag_of(folder, "home_only")};
+  const bool has_files = verdict.home_only && verdict.in_place;
+  if (has_files && (is_asked_to_stay() || (manner.parsable && !ties().need.empty()))) return;
+  if (verdict.travels && manner.parsable) return;
+  if (const auto text = gateway::folder_remark(verdict, ties()); !text.empty()) return remark(text);
+  if (!secret_.empty() && !has_files) remark(secret_remark());
 }
 
 }  // namespace hansa::client

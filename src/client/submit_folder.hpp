@@ -6,6 +6,7 @@
 #include <string>
 #include <vector>
 
+#include "src/api/job_remarks.hpp"
 #include "src/client/submit_job.hpp"
 
 namespace hansa::client {
@@ -15,11 +16,14 @@ class SubmitFolder {
   // Completes the form for a job that is submitted by another one.
   SubmitFolder(const Work& work, SubmitForm& form);
 
+  // With the remarks that were withheld so far, for the job to keep.
   void add_to(nlohmann::ordered_json& job) const;
   // What the site made of it, as far as its user may be surprised.
   void tell(const nlohmann::json& answer, const SubmitManner& manner) const;
 
  private:
+  gateway::HomeTies ties() const;
+  std::string secret_remark() const;
   void look_at_files();
   void take_parents_folder(const std::string& copy, SubmitForm& form);
 

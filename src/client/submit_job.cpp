@@ -2,7 +2,9 @@
 
 #include <unistd.h>
 
+#include <algorithm>
 #include <cerrno>
+#include <csignal>
 #include <cstring>
 #include <filesystem>
 #include <fstream>
@@ -12,6 +14,7 @@
 #include "hansa/types/job.hpp"
 #include "hansa/types/utf8.hpp"
 #include "src/api/json_common.hpp"
+#include "src/api/json_script.hpp"
 #include "src/bundle/stream_path.hpp"
 #include "src/client/directives.hpp"
 #include "src/client/host_list.hpp"
@@ -99,8 +102,8 @@ void tell_what_stays(const SubmitForm& form) {
   const auto names = names_not_exported(form.export_words, environ);
   std::string list;
   for (const auto& name : names) list += (list.empty() ? "" : ", ") + name;
-  if (names.size() == 1) complain("the variable " + list + " does not travel with the job: it is not UTF-8");
-  if (names.size() > 1) complain("the variables " + list + " do not travel with the job: they are not UTF-8");
+  if (names.size() == 1) remark("the variable " + list + " does not travel with the job: it is not UTF-8");
+  if (names.size() > 1) remark("the variables " + list + " do not travel with the job: they are not UTF-8");
 }
 
 Json job_json(const Work& work, const SubmitForm& form, const NodeShape& shape, const Bundle& bundle) {
@@ -114,7 +117,7 @@ Json job_json(const Work& work, const SubmitForm& form, const NodeShape& shape, 
   if (!form.array.empty()) json["array"] = form.array;
   if (form.begin_after_s > 0) json["begin_after_s"] = form.begin_after_s;
   if (form.held) json["held"] = true;
-  if (!work.script.empty()) json["script"] = work.script;
+  if (!work.script.empty()) gateway::add_script(json, work.script);
   if (!work.arguments.empty()) json["arguments"] = work.arguments;
   json["environment"] = environment_to_send(work, form);
   add_files(form, bundle, json);
@@ -132,7 +135,7 @@ void tell_time_limit(const SubmitForm& form, const nlohmann::json& answer) {
   const auto limit = number_of(answer, "time_limit_s");
   const auto& manner = form.manner;
   if (form.time_s || limit <= 0 || manner.json || manner.parsable || manner.quiet) return;
-  complain("the job may run for " + format_elapsed(limit) + ": set another limit with --time");
+  remark("the job may run for " + format_elapsed(limit) + ": set another limit with --time");
 }
 
 Outcome tell_submitted(Context& context, const SubmitForm& form, const Reply& reply) {
@@ -143,28 +146,41 @@ Outcome tell_submitted(Context& context, const SubmitForm& form, const Reply& re
     return internal_error(
         "the daemon's answer can't be read: check with hansa version that hansa and hansad have the same version");
   }
+  const auto on_broken_pipe = std::signal(SIGPIPE, SIG_IGN);
   if (manner.json) {
     print(reply.body + "\n");
   } else if (manner.parsable || !manner.quiet) {
     print((manner.parsable ? "" : "Submitted batch job ") + shown_id(answer, manner.numbers) + "\n");
   }
+  const int lost = flush_output();
+  std::signal(SIGPIPE, on_broken_pipe);
+  if (lost != 0) {
+    return internal_error("job " + id +
+                          " was submitted, but its id could not be written to standard output: " + std::strerror(lost));
+  }
   tell_time_limit(form, answer);
-  if (!manner.wait) return 0;
-  std::fflush(stdout);
-  return wait_for(context.daemon, id);
+  return manner.wait ? wait_for(context.daemon, id) : 0;
 }
 
-// A daemon of release 0.1.0 knows no submission folders, and says so.
+// Older daemons refuse the fields that they don't know: 0.2.0 those of remarks and bytes, 0.1.0 those of folders too.
 Result<Reply> post_job(Daemon& daemon, Json job, const SubmitManner& manner) {
   const Ask ask{.method = "POST",
                 .target = manner.test_only ? "/v1/jobs?test_only=1" : "/v1/jobs",
                 .json = &job,
                 .idempotency_key = manner.idempotency_key.empty() ? random_key() : manner.idempotency_key};
   auto reply = daemon.ask(ask);
-  if (reply || reply.error().kind != ErrorKind::usage || job.erase("folder") + job.erase("needs") == 0) return reply;
-  const auto version = daemon.ask({.target = "/v1/version"});
-  const bool is_older = version && text_of(nlohmann::json::parse(version->body, nullptr, false), "version") == "0.1.0";
-  return is_older ? daemon.ask(ask) : reply;
+  const bool has_newer_fields =
+      job.contains("remarks") || job.contains("script_base64") || job.contains("folder") || job.contains("needs");
+  if (reply || reply.error().kind != ErrorKind::usage || !has_newer_fields) return reply;
+  const auto told = daemon.ask({.target = "/v1/version"});
+  const auto version = told ? text_of(nlohmann::json::parse(told->body, nullptr, false), "version") : "";
+  if (version != "0.1.0" && version != "0.2.0") return reply;
+  if (job.contains("script_base64")) {
+    return refusal("the script is not UTF-8, and this site's daemon (" + version +
+                   ") takes no other: save the script as UTF-8, or ask the operator to upgrade");
+  }
+  const auto dropped = job.erase("remarks") + (version == "0.1.0" ? job.erase("folder") + job.erase("needs") : 0);
+  return dropped > 0 ? daemon.ask(ask) : reply;
 }
 
 // What a script may have at most, and a little more when it has more: a pipe doesn't tell its size beforehand.
@@ -184,6 +200,15 @@ bool ignores_other_lines(const Work& work, const SubmitForm& of_script,
   (void)apply_sbatch_variables(work.environment, later);
   (void)command_line(later);
   return of_script.manner.ignore_pbs || later.manner.ignore_pbs;
+}
+
+// A script's own lines are in its encoding. What they give only for people to read must not keep it from running.
+void show_labels(SubmitForm& form) {
+  form.name = shown_as_utf8(form.name);
+  for (auto* options : {&form.passed_through, &form.as_typed}) {
+    if (const auto comment = options->find("comment"); comment != options->end())
+      comment->second = shown_as_utf8(comment->second);
+  }
 }
 
 // Before files are packed and sent; the daemon checks again. One file for both is one stream, as it is without --error.
@@ -213,6 +238,11 @@ Result<Work> script_of_text(std::string text, Work work) {
   if (text.find('\r') != std::string::npos && text.find('\n') == std::string::npos)
     return usage_error(work.source +
                        " has old Mac line breaks (\\r): convert them to Unix line breaks, for example with mac2unix");
+  if (const auto nul = text.find('\0'); nul != std::string::npos) {
+    const auto line = 1 + std::count(text.begin(), text.begin() + static_cast<std::ptrdiff_t>(nul), '\n');
+    return usage_error(work.source + " has a NUL byte in line " + std::to_string(line) +
+                       ": remove it, or send binary data with --input");
+  }
   work.script = std::move(text);
   return work;
 }
@@ -256,10 +286,12 @@ Result<SubmitForm> gather_form(const Work& work, const std::function<Status(Subm
   if (!ignores_other_lines(work, form, command_line)) {
     if (auto applied = apply_other_lines(*directives, work.source, form); !applied) return applied.error();
   }
+  show_labels(form);
   if (auto applied = apply_sbatch_variables(work.environment, form); !applied) return applied.error();
   if (auto applied = apply_hansa_lines(directives->hansa, work.source, form); !applied) return applied.error();
+  if (!is_utf8(work.script)) show_labels(form);
   if (auto applied = command_line(form); !applied) return applied.error();
-  if (form.name.empty() && !form.is_named) form.name = work.default_name;
+  if (form.name.empty() && !form.is_named) form.name = shown_as_utf8(work.default_name);
   return form;
 }
 
@@ -290,7 +322,7 @@ Result<Reply> send_job(Context& context, const Work& work, SubmitForm form) {
   if (auto checked = check_streams(form); !checked) return checked.error();
   const auto shape = shape_of(form);
   if (!shape) return shape.error();
-  if (const auto warning = describe_limited_options(form); !warning.empty()) complain(warning);
+  if (const auto warning = describe_limited_options(form); !warning.empty()) remark(warning);
   tell_what_stays(form);
   const SubmitFolder folder(work, form);
   auto bundle = pack_bundle(context.daemon, form);

@@ -14,7 +14,7 @@
 namespace hansa::client {
 
 struct Work {
-  std::string script;  // text; empty when a command is run
+  std::string script;  // bytes; empty when a command is run
   std::vector<std::string> arguments;
   std::string default_name;
   std::string source = "the script";         // names it in what is said of its lines

@@ -13,7 +13,7 @@ from pathlib import Path
 LITERAL = r'"(?:[^"\\\n]|\\.)*"'
 LITERALS = rf"(?:{LITERAL}\s*)+"
 TOKEN = re.compile(rf"{LITERALS}|'(?:[^'\\]|\\.)'|.", re.DOTALL)
-CALL = re.compile(r"\b(?:usage_error|refusal|not_found|unreachable|overloaded|internal_error|complain|translated)\(")
+CALL = re.compile(r"\b(?:usage_error|refusal|not_found|unreachable|overloaded|internal_error|complain|remark|translated)\(")
 HELP = [
     rf"\{{{LITERAL},\s*(?:0|'.'),\s*{LITERAL},\s*({LITERALS})\}}",  # an option
     rf'\n    \{{"[a-z]+",\s*({LITERALS}),\s*{LITERALS},',  # a verb

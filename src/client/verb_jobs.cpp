@@ -157,6 +157,9 @@ std::string job_text(const nlohmann::json& job, bool coloured) {
   }
   if (number_of(job, "array_tasks_waiting") > 0) add_line(table, "tasks waiting", text_of(job, "array_tasks_waiting"));
   add_outcome(table, job);
+  for (const auto& line : list_of(object_of(job, "submission"), "remarks")) {
+    if (line.is_string()) add_line(table, "remark", translated(line.get<std::string>()));
+  }
   return table.text(coloured);
 }
 

@@ -1,7 +1,6 @@
 // logs.
 #include <cerrno>
 #include <charconv>
-#include <cstdio>
 #include <cstring>
 
 #include "src/client/job_list.hpp"
@@ -22,12 +21,12 @@ struct Piece {
 // False: the pipe is closed, as whoever read this has enough. Anything else that hinders would cut the log off
 // unnoticed.
 Result<bool> print_now(const std::string& bytes) {
-  errno = 0;
   print(bytes);
-  std::fflush(stdout);
-  if (std::ferror(stdout) == 0) return true;
-  if (errno == EPIPE) return false;
-  return internal_error(std::string("the log is incomplete: can't write to standard output: ") + std::strerror(errno));
+  const int lost = flush_output();
+  if (lost == 0) return true;
+  forget_output_error();
+  if (lost == EPIPE) return false;
+  return internal_error(std::string("the log is incomplete: can't write to standard output: ") + std::strerror(lost));
 }
 
 // Prints what there is from `offset` on.

@@ -118,17 +118,18 @@ Outcome run_web(Context& context, const Args& args) {
   const auto answer = parse_answer(reply->body);
   if (!answer) return answer.error();
   const auto show = [&](const std::string& site) {
-    const auto address = site + (site.ends_with('/') ? "" : "/") + "#code=" + escape(text_of(*answer, "code"));
+    const auto address = site + "/#code=" + escape(text_of(*answer, "code"));
     print(address + "\n");
-    std::fflush(stdout);
+    if (flush_output() != 0) return false;
     if (!args.has("no-open")) open_in_browser(address);
+    return true;
   };
   const auto& socket_path = context.daemon.address().socket_path;
-  if (socket_path.empty()) return show(from_environment("HANSA_URL")), 0;
+  if (socket_path.empty()) return show(context.daemon.address().text()) ? 0 : 1;
   auto port = static_cast<std::uint16_t>(*wanted);
   const auto listener = listen_on_loopback(port);
   if (!listener) return listener.error();
-  show("http://127.0.0.1:" + std::to_string(port));
+  if (!show("http://127.0.0.1:" + std::to_string(port))) return 1;
   complain("this address signs in once; the page works until you press Ctrl-C");
   relay_all(listener->get(), socket_path);
 }

@@ -10,6 +10,7 @@
 #include "hansa/types/result.hpp"
 #include "src/client/args.hpp"
 #include "src/client/daemon.hpp"
+#include "src/client/output.hpp"
 
 namespace hansa::client {
 
@@ -84,8 +85,5 @@ Outcome run_restore(Context&, const Args&);
 // Follows a job to its end, outputs home, and gives its exit code: never 0 for a job that did not complete. Names the
 // results that are missing on standard error; they make the code of a completed job 74.
 Result<int> wait_for(Daemon& daemon, const std::string& job);
-
-void print(std::string_view text);     // to standard output
-void complain(std::string_view text);  // "hansa: …", or an alias's name, to standard error
 
 }  // namespace hansa::client

@@ -1,10 +1,12 @@
 // The files of the web page, and what it reads through PageAccess.
 #include <nlohmann/json.hpp>
 
+#include "hansa/types/utf8.hpp"
 #include "src/api/json_common.hpp"
 #include "src/api/json_fields.hpp"
 #include "src/api/json_job.hpp"
 #include "src/api/json_manifest.hpp"
+#include "src/api/json_script.hpp"
 #include "src/gateway/routes.hpp"
 #include "src/gateway/routes_common.hpp"
 
@@ -15,6 +17,7 @@ constexpr std::size_t audit_lines_max = 1'000;
 
 const FormField<std::string> script_fields[] = {
     {"script", [](const json& v, std::string& script) { return read_text(v, script, long_text_bytes_max); }},
+    {"script_base64", read_script_base64},
 };
 
 const char* type_of_file(std::string_view path) {
@@ -73,12 +76,14 @@ void get_source(const RouteContext& context, HttpRequest request, const PathArgu
   respond_later(context, std::move(respond), [&context, caller = request.caller, name = *job]() -> Result<std::string> {
     const auto source = context.page.source_of(caller, name);
     if (!source) return source.error();
-    return to_text({{"script", source->script},
-                    {"arguments", source->arguments},
-                    {"environment", source->environment},
-                    {"inputs", manifest_json(source->inputs)},
-                    {"workdir", source->workdir},
-                    {"outputs", source->outputs}});
+    nlohmann::ordered_json answer{{"script", shown_as_utf8(source->script)},
+                                  {"arguments", source->arguments},
+                                  {"environment", source->environment},
+                                  {"inputs", manifest_json(source->inputs)},
+                                  {"workdir", source->workdir},
+                                  {"outputs", source->outputs}};
+    add_script(answer, source->script);
+    return to_text(answer);
   });
 }
 

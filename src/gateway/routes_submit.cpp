@@ -80,6 +80,10 @@ Status add_job(const json& value, const Reading& reading, Parsed& parsed) {
     form->request.home.edit().folder.clear();
     form->request.bundle_bytes = 0;
   }
+  if (form->remarks) {
+    form->remarks->lines.insert(form->remarks->lines.end(), parsed.notes.begin(), parsed.notes.end());
+    keep_remarks(*form->remarks, form->request);
+  }
   auto submission = to_submission(std::move(*form), reading.limits);
   if (!submission) return submission.error();
   parsed.jobs.push_back(std::move(*submission));

@@ -13,6 +13,7 @@
 #include "src/client/simulate_options.hpp"
 #include "src/client/text_width.hpp"
 #include "src/client/verbs.hpp"
+#include "src/os/standard_output.hpp"
 #include "src/replay/job_table.hpp"
 #include "src/replay/report.hpp"
 #include "src/replay/scenario.hpp"
@@ -125,7 +126,7 @@ int run_command(const std::vector<std::string>& words) {
     const auto args = client::parse_args(client::simulate_options, words, client::Words::anywhere);
     if (!args) throw BadInput(args.error().text);
     simulate(*args);
-    return std::fflush(stdout) == 0 ? 0 : client::exit_refused;
+    return exit_code_after_output("hansa", 0);
   } catch (const BadInput& problem) {
     client::complain(client::harmless(problem.what()));
     return client::exit_usage;

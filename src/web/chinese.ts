@@ -135,6 +135,7 @@ export const chinese: typeof english = {
   outputs: "需返回的文件",
   onlySites: "仅限这些站点",
   script: "脚本",
+  scriptNotUtf8: "此脚本不是 UTF-8，现按 {0} 显示；未改动的行保持原有字节。",
   scriptHelp: "可粘贴带 #SBATCH 行的脚本，或使用表单生成 #HANSA 行。",
   offers: "在哪里、何时、什么价格",
   atMost: "最高总价",

@@ -134,6 +134,7 @@ export const english = {
   outputs: "Files to bring back",
   onlySites: "Only these sites",
   script: "Script",
+  scriptNotUtf8: "This script is not UTF-8. It is shown as {0}; the lines that you leave as they are keep their bytes.",
   scriptHelp: "Paste a script with #SBATCH lines, or use the form: it writes #HANSA lines.",
   offers: "Where, when and at what price",
   atMost: "At most",

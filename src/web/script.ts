@@ -1,5 +1,6 @@
 // A script as the form edits it. The form owns the #HANSA lines that hold one option; the daemon reads the whole.
 import { post } from "./api";
+import { scriptField, type Original } from "./script_bytes";
 import type { Bid, JobForm } from "./types";
 
 // The comments at its beginning, and its commands.
@@ -38,8 +39,8 @@ export interface Reading {
   inputs: string[];
 }
 
-export function readScript(script: string): Promise<Reading> {
-  return post("scripts", { script });
+export function readScript(script: string, original?: Original): Promise<Reading> {
+  return post("scripts", scriptField(script, original));
 }
 
 // `hours`: of all its tasks, up to their limits.

@@ -20,6 +20,7 @@
 #include "src/clock/time_slice.hpp"
 #include "src/config/advice.hpp"
 #include "src/home/folder_access.hpp"
+#include "src/os/standard_output.hpp"
 #include "src/telemetry/log.hpp"
 
 namespace {
@@ -186,10 +187,11 @@ int print_peer(const std::string& config_path) {
 int main(int argc, char** argv) {
   if (argc > 0 && argv[0] == hansa::folder_helper_name) return hansa::run_folder_helper();
   const std::string_view verb = argc > 1 ? argv[1] : "";
-  if (verb == "--help" || verb == "-h") return std::fputs(help.data(), stdout) < 0;
-  if (verb == "--version") return std::printf("hansad %s\n", hansa::hansa_version) < 0;
-  if (verb == "--check" && argc == 3) return check(argv[2]);
-  if (verb == "--peer" && argc == 3) return print_peer(argv[2]);
+  const auto answered = [](int code) { return hansa::exit_code_after_output("hansad", code); };
+  if (verb == "--help" || verb == "-h") return answered(std::fputs(help.data(), stdout) < 0);
+  if (verb == "--version") return answered(std::printf("hansad %s\n", hansa::hansa_version) < 0);
+  if (verb == "--check" && argc == 3) return answered(check(argv[2]));
+  if (verb == "--peer" && argc == 3) return answered(print_peer(argv[2]));
   if (verb != "--config" || argc != 3) {
     std::fprintf(stderr, "hansad: name the site's configuration: hansad --config DIR/hansad.toml (hansad --help)\n");
     return exit_usage;

@@ -3,6 +3,7 @@ import { useEffect, useMemo, useState } from "preact/hooks";
 import { get, post, report, request, useAnswer } from "../api";
 import { Bids, Choice, Field, Panel, Pending } from "../parts";
 import { offersFor, option, parts, quoted, readScript, withOptions } from "../script";
+import { originalOf, type Original } from "../script_bytes";
 import { place, state } from "../state";
 import { bytes, span, t, word } from "../text";
 import type { Entry, Job } from "../types";
@@ -10,6 +11,7 @@ import { openPools } from "./sites";
 
 interface Draft {
   script: string;
+  original?: Original;
   inputs: { entries: Entry[] };
   arguments?: string[];
   environment?: Record<string, string>;
@@ -30,11 +32,13 @@ async function upload(file: File): Promise<Entry> {
 
 // What its command line had added to its script becomes lines of the script.
 async function draftOf(id: string): Promise<Draft> {
-  const [job, { outputs, ...source }] = await Promise.all([
+  const [job, { outputs, script_base64, ...source }] = await Promise.all([
     get<Job>(`jobs/${id}`),
-    get<Required<Draft> & { outputs: string[] }>(`jobs/${id}/source`),
+    get<Required<Omit<Draft, "original">> & { outputs: string[]; script_base64?: string }>(`jobs/${id}/source`),
   ]);
-  const text = source.script || `#!/bin/bash\n${source.arguments.splice(0).map(quoted).join(" ")}\n`;
+  const original = script_base64 ? originalOf(script_base64) : undefined;
+  const text =
+    original?.text || source.script || `#!/bin/bash\n${source.arguments.splice(0).map(quoted).join(" ")}\n`;
   const own = (await readScript(text)).job.resources;
   const { nodes, cores_per_node, accelerators_per_node, memory_bytes_per_node, models } = job.request;
   const [head, commands] = parts(
@@ -53,7 +57,7 @@ async function draftOf(id: string): Promise<Draft> {
   const results = head.includes("#HANSA --output")
     ? []
     : outputs.map((pattern) => `#HANSA --output ${quoted(pattern)}\n`);
-  return { ...source, script: head + results.join("") + commands };
+  return { ...source, original, script: head + results.join("") + commands };
 }
 
 export function NewJob() {
@@ -99,11 +103,11 @@ export function NewJob() {
   const submit = (event: Event) => {
     event.preventDefault();
     work(async () => {
-      const { job } = await readScript(script);
+      const { job } = await readScript(script, draft.original);
       const environment = { ...draft.environment, ...job.environment };
       const { id } = await post<{ id: string }>(
         "jobs",
-        { outputs: ["*"], ...draft, ...job, environment },
+        { outputs: ["*"], ...draft, script: undefined, original: undefined, ...job, environment },
         { "Idempotency-Key": key },
       );
       sessionStorage.removeItem(kept);
@@ -209,6 +213,7 @@ export function NewJob() {
               onInput={(event) => setScript(event.currentTarget.value)}
             />
           </label>
+          {draft.original && <p>{t("scriptNotUtf8", draft.original.encoding)}</p>}
           <p class="faint">{t("scriptHelp")}</p>
         </section>
       </div>

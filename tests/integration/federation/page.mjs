@@ -150,6 +150,23 @@ const steps = {
     await sees("已完成", "h2");
     await inspect("ended-zh");
   },
+  async "a script in GBK is readable, and keeps its bytes through a change"() {
+    const api = async (path, body) => {
+      const ask = { method: body ? "POST" : "GET", headers: { Authorization: `Bearer ${world.token}` } };
+      return (await fetch(`http://127.0.0.1:${world.port}/v1/${path}`, { ...ask, body: JSON.stringify(body) })).json();
+    };
+    const line = "echo \xd1\xb5\xc1\xb7\n";
+    const { id, number } = await api("jobs", { script_base64: btoa(`#!/bin/sh\n${line}`) });
+    await page.evaluate((job) => (location.hash = `#/jobs/${job}`), id);
+    await press("English");
+    await follow("Again with a change");
+    await sees("It is shown as GBK");
+    assert.equal(await page.getByLabel("What to run").inputValue(), "echo 训练\n");
+    await fill("What to run", "echo 训练\necho more\n");
+    await press("Submit");
+    await sees("more", "pre");
+    assert.ok(atob((await api(`jobs/${number + 1}/source`)).script_base64).endsWith(`${line}echo more\n`));
+  },
   async "an operator comes from hansa web and reads every screen"() {
     await open(world.operator);
     await sees("This site is well");

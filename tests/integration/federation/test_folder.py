@@ -84,8 +84,8 @@ class Folder(AtHome):
         self.assertEqual(self.me.output("find . -type f | sort", AWAY).split(), ["./.hansaignore", "./data"])
 
     def test_a_home_folder_and_a_large_one_keep_the_job_at_home(self):
-        self.assertRegex(self.me.run("cd; sbatch --wrap true").stderr, "stays at home.*is a home folder")
-        self.assertRegex(self.me.run("truncate -s 2M model.bin; sbatch --wrap true").stderr, "stays at home.*'model.bin'")
+        self.assertRegex(self.me.run("cd; hansa-sbatch --wrap true").stderr, "stays at home.*is a home folder")
+        self.assertRegex(self.me.run("truncate -s 2M model.bin; hansa-sbatch --wrap true").stderr, "stays at home.*'model.bin'")
         self.assertEqual(self.me.output("ls; echo ran", AWAY), "ran")
 
     def test_a_script_with_absolute_paths_runs_where_they_are(self):

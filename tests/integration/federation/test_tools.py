@@ -44,7 +44,7 @@ class Tools(AtHome):
         self.assertEqual(self.me.shell(f"squeue --noheader --format='%i %t' --job '{','.join(jobs)}'"), f"{jobs[0]} R")
 
     def test_a_worker_of_dask_stays_where_its_scheduler_is(self):
-        done = self.me.run("sbatch -H --wrap 'python3 -m distributed.cli.dask_worker tcp://127.0.0.1:1'")
+        done = self.me.run("hansa-sbatch -H --wrap 'python3 -m distributed.cli.dask_worker tcp://127.0.0.1:1'")
         self.assertIn("stays at home, at this site: it uses dask", done.stderr)
 
     def test_one_variable_keeps_any_job_at_home(self):

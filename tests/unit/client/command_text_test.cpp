@@ -1,4 +1,4 @@
-// Text that is not UTF-8, wherever a user may give it: refused with the name of the option, and nothing is sent.
+// Text that is not UTF-8, wherever a user may give it but in a script: refused with the name of the option.
 #include <gmock/gmock.h>
 
 #include "tests/unit/client/command_fixture.hpp"
@@ -36,7 +36,6 @@ TEST_F(CommandText, OfAnotherEncodingIsAUsageErrorThatNamesTheOption) {
       {{"policy", "test", "--from", "\xe9"}, "--from: '\\xE9'"},
       {{"policy", "test", "--user", "\xe9"}, "--user: '\\xE9'"},
       {{"init", "site", "--site", "x", "--region", "\xe9"}, "--region: '\\xE9'"},
-      {{"submit", "--wrap", "echo \xe9"}, "--wrap: 'echo \\xE9'"},
       {{"submit", "--label", "a\xe9", "--wrap", "true"}, "--label: 'a\\xE9'"},
       {{"submit", "--pool", "a,b\xe9", "--wrap", "true"}, "--pool: 'b\\xE9'"},
       {{"submit", "--export", "X=\xe9", "--wrap", "true"}, "--export: '\\xE9'"},
@@ -52,12 +51,10 @@ TEST_F(CommandText, OfAnotherEncodingIsAUsageErrorThatNamesTheOption) {
 }
 
 TEST_F(CommandText, SlurmsCommandsSayTheSameWithSlurmsExitCode) {
-  write("caf\xe9.sh", "#!/bin/sh\n");
   const Case cases[] = {
       {{"-J", "\xe9", "--wrap=true"}, "-J: '\\xE9'"},
       {{"--job-name=\xe9", "--wrap=true"}, "--job-name: '\\xE9'"},
       {{"--constraint", "\xe9", "--wrap=true"}, "--constraint: '\\xE9'"},
-      {{"--hold", "caf\xe9.sh"}, "the argument: 'caf\\xE9.sh'"},
   };
   for (const auto& each : cases) {
     const auto ran = alias("sbatch", each.words);
@@ -68,18 +65,21 @@ TEST_F(CommandText, SlurmsCommandsSayTheSameWithSlurmsExitCode) {
 }
 
 TEST_F(CommandText, AFileOfAnotherEncodingIsNamedWithItsLine) {
-  write("job.sh",
-        "#!/bin/sh\n# d\xe9"
-        "but\ntrue\n");
+  write("job.sh", "#!/bin/sh\n#SBATCH -o \xe9t\xe9.log\n");
   write("draft.toml", "[[guest]]\n# 8 \x80 an hour\n");
   const auto submitted = hansa({"submit", "job.sh"});
   EXPECT_EQ(submitted.code, 2);
-  EXPECT_THAT(submitted.err, HasSubstr("the script is not UTF-8 in line 2: '# d\\xE9but': save the file as UTF-8"));
-  write("named.sh", "#!/bin/sh\n#SBATCH -J \xe9t\xe9\n");
-  EXPECT_THAT(hansa({"submit", "named.sh"}).err, HasSubstr("the name '\\xE9t\\xE9' is not UTF-8: save the file"));
+  EXPECT_THAT(submitted.err, AllOf(HasSubstr("hansa: -o '"), HasSubstr("is not UTF-8")));
   const auto tested = hansa({"policy", "test", "--policy", "draft.toml"});
   EXPECT_EQ(tested.code, 2);
   EXPECT_THAT(tested.err, HasSubstr("the policy is not UTF-8 in line 2: '# 8 \\x80 an hour'"));
+}
+
+TEST_F(CommandText, AScriptOfAnotherEncodingNamesADaemonThatIsTooOldForIt) {
+  api_.refuse_next(usage_error("unknown field"));
+  const auto ran = hansa({"submit", "--wrap", "echo \xe9"});
+  EXPECT_EQ(ran.code, 1);
+  EXPECT_THAT(ran.err, HasSubstr("the script is not UTF-8, and this site's daemon (0.1.0) takes no other"));
 }
 
 TEST_F(CommandText, AVariableThatCannotTravelIsNamed) {

@@ -45,11 +45,9 @@ TEST_F(CommandWords, AScriptThatCannotBeReadIsToldWithTheReason) {
 
 TEST_F(CommandWords, WhatIsWrongWithASubmissionIsAUsageError) {
   write("no-interpreter", "echo hi\n");
-  write("bad-bytes.sh", "#!/bin/sh\necho \xff\n");
   const std::vector<std::vector<std::string>> wrong = {{"submit"},
                                                        {"submit", "missing.sh"},
                                                        {"submit", "no-interpreter"},
-                                                       {"submit", "bad-bytes.sh"},
                                                        {"submit", "--time", "never", "--wrap=x"},
                                                        {"submit", "--gpus", "3", "-N2", "--wrap=x"},
                                                        {"submit", "--array", "3-1", "--wrap=x"},

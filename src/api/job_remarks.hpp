@@ -1,0 +1,42 @@
+// What sbatch would have told its user at submission. It keeps quiet for tools, and the job keeps the words instead.
+//
+// They are stored as lines of JobHome::options, which peers of every release copy whole.
+#pragma once
+
+#include <nlohmann/json_fwd.hpp>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "hansa/types/job.hpp"
+#include "hansa/types/reason.hpp"
+
+namespace hansa::gateway {
+
+// Why a job may be bound to its own site. Whether it is, the site decides after the submission.
+struct HomeTies {
+  std::string need;      // what follows "the job": "uses dask"
+  std::string obstacle;  // what follows "its folder", should that not travel: "is a home folder"
+};
+
+struct JobRemarks {
+  std::vector<std::string> lines;
+  HomeTies ties;
+};
+
+// What the site made of a job's folder.
+struct FolderVerdict {
+  bool travels = false;
+  bool in_place = false;
+  bool home_only = false;
+};
+
+// Empty when nothing is surprising.
+std::string folder_remark(const FolderVerdict& verdict, const HomeTies& ties);
+
+Reason read_remarks(const nlohmann::json& value, JobRemarks& into);
+void keep_remarks(const JobRemarks& remarks, JobRequest& request);
+bool is_remark(std::string_view option_name);
+std::vector<std::string> remarks_of(const JobRequest& request, const SiteName& origin);
+
+}  // namespace hansa::gateway

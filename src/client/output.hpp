@@ -1,0 +1,29 @@
+// What the command writes: its answer to standard output, errors and remarks to standard error.
+#pragma once
+
+#include <string>
+#include <string_view>
+#include <vector>
+
+namespace hansa::client {
+
+void print(std::string_view text);
+// 0 when all that was printed so far has arrived, else the errno of the first loss.
+int flush_output();
+// The reader has had enough, and that is no error.
+void forget_output_error();
+
+// What messages begin with: "hansa", or the name of one of Slurm's commands.
+void set_speaker(std::string name);
+const std::string& speaker();
+
+void complain(std::string_view text);
+
+// Advice of which Slurm's commands give none. Tools that call those may read both streams as one: for them remarks
+// are withheld.
+void remark(std::string_view text);
+void withhold_remarks();
+bool withholds_remarks();
+const std::vector<std::string>& withheld_remarks();
+
+}  // namespace hansa::client
