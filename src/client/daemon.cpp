@@ -10,6 +10,7 @@
 #include <cerrno>
 #include <charconv>
 #include <cstring>
+#include <utility>
 
 #include "hansa/types/ids.hpp"
 #include "src/client/connections.hpp"
@@ -24,8 +25,8 @@ constexpr long silence_s_max = 400;  // a long poll is answered after 300 s
 
 Error bad_url(const std::string& url) {
   return usage_error("HANSA_URL '" + url +
-                     "' is not the address of a daemon: write https://HOST:PORT, or http://127.0.0.1:PORT for this "
-                     "machine or a tunnel");
+                     "' is not the address of a daemon: write https://HOST[:PORT][/PATH], or http://127.0.0.1:PORT for "
+                     "this machine or a tunnel");
 }
 
 bool is_host_name(std::string_view host) {
@@ -33,11 +34,40 @@ bool is_host_name(std::string_view host) {
          std::all_of(host.begin(), host.end(), [](unsigned char c) { return std::isalnum(c) || c == '-' || c == '.'; });
 }
 
+// The daemon's own problems are JSON.
+bool is_proxys_failure(const Reply& reply) {
+  return reply.status >= 502 && reply.status <= 504 && !reply.body.starts_with('{');
+}
+
+// As a request line can hold it.
+bool is_url_path(std::string_view path) {
+  return std::all_of(path.begin(), path.end(), [](unsigned char c) { return c > ' ' && c < 0x7f && c != '?'; });
+}
+
+// "taihu.example", "127.0.0.1:7780", "[::1]:7780".
+bool read_authority(DaemonAddress& address) {
+  const auto& text = address.authority;
+  const auto colon = text.ends_with(']') ? std::string::npos : text.rfind(':');
+  address.port = address.tls ? 443 : 80;
+  if (colon != std::string::npos) {
+    const auto [end, error] = std::from_chars(text.data() + colon + 1, text.data() + text.size(), address.port);
+    if (error != std::errc{} || end != text.data() + text.size()) return false;
+  }
+  address.host = text.substr(0, colon);
+  if (address.host.starts_with('[') && address.host.ends_with(']'))
+    address.host = address.host.substr(1, address.host.size() - 2);
+  if (address.host == "localhost" && !address.tls) address.host = "127.0.0.1";
+  in6_addr probe{};
+  const bool numeric =
+      inet_pton(AF_INET, address.host.c_str(), &probe) == 1 || inet_pton(AF_INET6, address.host.c_str(), &probe) == 1;
+  return numeric || (address.tls && is_host_name(address.host));
+}
+
 }  // namespace
 
 std::string DaemonAddress::text() const {
   if (!socket_path.empty()) return socket_path;
-  return (tls ? "https://" : "http://") + host + ":" + std::to_string(port);
+  return (tls ? "https://" : "http://") + authority + path;
 }
 
 Result<DaemonAddress> find_daemon(const std::string& socket, const std::string& url, const std::string& token) {
@@ -49,19 +79,11 @@ Result<DaemonAddress> find_daemon(const std::string& socket, const std::string& 
   address.tls = url.starts_with("https://");
   if (!address.tls && !url.starts_with("http://")) return bad_url(url);
   auto rest = url.substr(url.find("//") + 2);
+  rest.resize(std::min(rest.size(), rest.find('#')));  // of an address that was copied from the browser
   while (rest.ends_with('/')) rest.pop_back();
-  const auto colon = rest.rfind(':');
-  if (colon == std::string::npos) return bad_url(url);
-  const auto [end, error] = std::from_chars(rest.data() + colon + 1, rest.data() + rest.size(), address.port);
-  if (error != std::errc{} || end != rest.data() + rest.size()) return bad_url(url);
-  address.host = rest.substr(0, colon);
-  if (address.host.size() > 2 && address.host.front() == '[')
-    address.host = address.host.substr(1, address.host.size() - 2);
-  if (address.host == "localhost" && !address.tls) address.host = "127.0.0.1";
-  in6_addr probe{};
-  const bool numeric =
-      inet_pton(AF_INET, address.host.c_str(), &probe) == 1 || inet_pton(AF_INET6, address.host.c_str(), &probe) == 1;
-  if (!numeric && !(address.tls && is_host_name(address.host))) return bad_url(url);
+  address.authority = rest.substr(0, rest.find('/'));
+  address.path = rest.substr(address.authority.size());
+  if (!read_authority(address) || !is_url_path(address.path)) return bad_url(url);
   address.token = token;
   return address;
 }
@@ -157,15 +179,22 @@ Result<std::string> Daemon::write(const nlohmann::ordered_json& json) const {
   return write_json(json, command_line_);
 }
 
-Result<Reply> Daemon::exchange(const Ask& what, std::string_view body) {
+std::string Daemon::head_of(const Ask& what, std::size_t body_bytes) const {
+  const bool has_host = names_host_ && !address_.authority.empty();
   std::string head;
   head.reserve(256 + what.target.size());
-  head.append(what.method).append(" ").append(what.target).append(" HTTP/1.1\r\nHost: hansa\r\n");
+  head.append(what.method).append(" ").append(address_.path).append(what.target).append(" HTTP/1.1\r\n");
+  head.append("Host: ").append(has_host ? address_.authority : "hansa").append("\r\n");
   if (!address_.token.empty()) head.append("Authorization: Bearer ").append(address_.token).append("\r\n");
   if (!what.idempotency_key.empty()) head.append("Idempotency-Key: ").append(what.idempotency_key).append("\r\n");
-  if (!body.empty()) head.append("Content-Type: ").append(what.content_type).append("\r\n");
-  if (what.method != "GET") head.append("Content-Length: ").append(std::to_string(body.size())).append("\r\n");
+  if (body_bytes > 0) head.append("Content-Type: ").append(what.content_type).append("\r\n");
+  if (what.method != "GET") head.append("Content-Length: ").append(std::to_string(body_bytes)).append("\r\n");
   head.append("\r\n");
+  return head;
+}
+
+Result<Reply> Daemon::exchange(const Ask& what, std::string_view body) {
+  const auto head = head_of(what, body.size());
   for (int attempt = 0; attempt < 2; ++attempt) {
     if (auto connected = connect(); !connected) return connected.error();
     send_all(head, body);
@@ -175,6 +204,9 @@ Result<Reply> Daemon::exchange(const Ask& what, std::string_view body) {
       continue;
     }
     if (responses_->connection_is_over()) disconnect();
+    // A proxy needs its name. A daemon behind a plain tunnel may not know that name, and always knows "hansa".
+    if (reply.status == 421 && address_.path.empty() && std::exchange(names_host_, false)) return exchange(what, body);
+    if (is_proxys_failure(reply)) return unreachable_now("its proxy answers " + std::to_string(reply.status));
     if (reply.status < 200 || reply.status > 299) return problem_of(reply);
     has_answered_ = true;
     return reply;

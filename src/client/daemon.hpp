@@ -29,6 +29,8 @@ struct DaemonAddress {
   std::uint16_t port = 0;
   bool tls = false;
   std::string token;
+  std::string authority;  // host and port as the URL has them
+  std::string path;       // below which a proxy serves the daemon: "/hansa", or empty
 
   std::string text() const;
 };
@@ -72,6 +74,7 @@ class Daemon {
 
  private:
   Result<Reply> exchange(const Ask& what, std::string_view body);
+  std::string head_of(const Ask& what, std::size_t body_bytes) const;
   Status connect();
   Status hear_of_handshake();
   void disconnect();
@@ -84,6 +87,7 @@ class Daemon {
   int fd_ = -1;
   pid_t helper_ = 0;
   bool has_answered_ = false;
+  bool names_host_ = true;
   const std::unique_ptr<ResponseReader> responses_;
 };
 

@@ -26,9 +26,20 @@ TEST(Address, WithTlsADaemonMayBeElsewhereAndHaveAName) {
   EXPECT_TRUE(find_daemon("", "https://127.0.0.1:1", "").ok());
 }
 
+TEST(Address, MayBeThatOfThePageBehindAProxy) {
+  const auto url = find_daemon("", "https://portal.example/hpc/hansa/#/jobs", "t");
+  ASSERT_TRUE(url.ok());
+  EXPECT_EQ(url->host, "portal.example");
+  EXPECT_EQ(url->port, 443);
+  EXPECT_EQ(url->path, "/hpc/hansa");
+  EXPECT_EQ(url->text(), "https://portal.example/hpc/hansa");
+  EXPECT_EQ(find_daemon("", "http://[::1]/a:b", "")->port, 80);
+}
+
 TEST(Address, AUrlThatIsNotUnderstoodIsSaid) {
-  for (const auto* url : {"https://taihu.example", "https://-o:1", "https://a b:1", "127.0.0.1:1",
-                          "http://example.org:1", "http://127.0.0.1", "http://127.0.0.1:x", "http://127.0.0.1:70000"}) {
+  for (const auto* url :
+       {"https://taihu.example/a b", "https://taihu.example/?a", "https:///hansa", "https://-o:1", "https://a b:1",
+        "127.0.0.1:1", "http://example.org:1", "http://127.0.0.1:", "http://127.0.0.1:x", "http://127.0.0.1:70000"}) {
     EXPECT_FALSE(find_daemon("", url, "").ok()) << url;
   }
 }
