@@ -6,7 +6,7 @@ hansa_library(hansa_client LIGHT
     submit_shape.cpp table.cpp text_width.cpp times.cpp job_list.cpp cancel_jobs.cpp submit_files.cpp bundle.cpp results.cpp host_files.cpp host_download.cpp fetch_report.cpp quote_table.cpp verbs.cpp verb_submit.cpp verb_jobs.cpp
     verb_wait.cpp missing_report.cpp patience.cpp verb_acts.cpp verb_logs.cpp verb_fetch.cpp verb_sites.cpp verb_status.cpp verb_why.cpp verb_init.cpp verb_trust.cpp verb_check.cpp
     verb_audit.cpp verb_backup.cpp verb_token.cpp verb_policy.cpp script_paths.cpp submit_folder.cpp
-    host_list.cpp job_facts.cpp accounting_table.cpp alias_sacct.cpp alias_sacctmgr.cpp alias_seff.cpp scontrol_show.cpp alias_scontrol.cpp
+    job_facts.cpp accounting_table.cpp alias_sacct.cpp alias_sacctmgr.cpp alias_seff.cpp scontrol_show.cpp alias_scontrol.cpp
     alias_srun.cpp steps/srun_options.cpp steps/step_plan.cpp steps/task_group.cpp steps/local_step.cpp steps/step_server.cpp
     alias_variables.cpp local_users.cpp squeue_filter.cpp squeue_steps.cpp
     language.cpp output.cpp top_screen.cpp verb_web.cpp verb_help.cpp dispatch.cpp

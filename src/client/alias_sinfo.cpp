@@ -3,9 +3,9 @@
 #include <map>
 #include <set>
 
+#include "hansa/types/host_list.hpp"
 #include "src/client/aliases.hpp"
 #include "src/client/formats.hpp"
-#include "src/client/host_list.hpp"
 #include "src/client/json_read.hpp"
 #include "src/client/sinfo_columns.hpp"
 #include "src/client/squeue_filter.hpp"

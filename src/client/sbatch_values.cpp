@@ -10,8 +10,8 @@
 #include <set>
 #include <utility>
 
+#include "hansa/types/host_list.hpp"
 #include "src/client/begin_time.hpp"
-#include "src/client/host_list.hpp"
 
 namespace hansa::client {
 namespace {

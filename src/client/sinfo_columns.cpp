@@ -2,8 +2,8 @@
 
 #include <algorithm>
 
+#include "hansa/types/host_list.hpp"
 #include "src/client/aliases.hpp"
-#include "src/client/host_list.hpp"
 #include "src/client/json_read.hpp"
 
 namespace hansa::client {

@@ -4,9 +4,9 @@
 #include <ctime>
 #include <nlohmann/json.hpp>
 
+#include "hansa/types/host_list.hpp"
 #include "src/client/aliases.hpp"
 #include "src/client/formats.hpp"
-#include "src/client/host_list.hpp"
 #include "src/client/job_facts.hpp"
 #include "src/client/job_list.hpp"
 #include "src/client/job_numbers.hpp"

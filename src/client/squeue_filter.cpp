@@ -4,8 +4,8 @@
 #include <fstream>
 #include <nlohmann/json.hpp>
 
+#include "hansa/types/host_list.hpp"
 #include "src/client/formats.hpp"
-#include "src/client/host_list.hpp"
 #include "src/client/job_facts.hpp"
 #include "src/client/job_list.hpp"
 #include "src/client/json_read.hpp"

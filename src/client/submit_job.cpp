@@ -11,13 +11,13 @@
 #include <iostream>
 #include <nlohmann/json.hpp>
 
+#include "hansa/types/host_list.hpp"
 #include "hansa/types/job.hpp"
 #include "hansa/types/utf8.hpp"
 #include "src/api/json_common.hpp"
 #include "src/api/json_script.hpp"
 #include "src/bundle/stream_path.hpp"
 #include "src/client/directives.hpp"
-#include "src/client/host_list.hpp"
 #include "src/client/json_read.hpp"
 #include "src/client/quote_table.hpp"
 #include "src/client/sbatch_options.hpp"

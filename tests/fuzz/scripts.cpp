@@ -1,7 +1,7 @@
 // Job scripts with #SBATCH and #HANSA lines, as users of Slurm have them.
 #include "hansa/types/feature_choices.hpp"
+#include "hansa/types/host_list.hpp"
 #include "src/client/directives.hpp"
-#include "src/client/host_list.hpp"
 #include "src/client/sbatch_options.hpp"
 #include "src/client/script_paths.hpp"
 #include "src/client/steps/srun_options.hpp"
@@ -13,8 +13,8 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
   const auto text = fuzz::text_of(data, size);
   for (const auto& path : client::paths_named_in(text, "/home/ann"))
     fuzz::promise(path.starts_with('/'), "a path is absolute");
-  if (const auto hosts = client::expand_host_list(text)) {
-    const auto again = client::expand_host_list(client::compact_host_list(*hosts));
+  if (const auto hosts = expand_host_list(text)) {
+    const auto again = expand_host_list(compact_host_list(*hosts));
     fuzz::promise(again && *again == *hosts, "a list of hosts is read as it was written");
   }
   for (const auto& choice : feature_choices_in(text)) fuzz::promise(!choice.empty(), "a choice has a feature");

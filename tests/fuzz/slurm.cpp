@@ -27,7 +27,7 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
       (void)slurm::parse_test_only(text);
       break;
     case 4:
-      (void)slurm::expand_hosts(text);
+      (void)slurm::hosts_in(text);
       break;
     default:
       (void)slurm::count_accelerators(text);

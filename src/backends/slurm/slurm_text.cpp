@@ -8,6 +8,7 @@
 #include <ctime>
 #include <map>
 
+#include "hansa/types/host_list.hpp"
 #include "hansa/types/utf8.hpp"
 
 namespace hansa::slurm {
@@ -101,28 +102,6 @@ void read_node_gres(std::string_view text, Node& node) {
 }
 
 // More than any cluster has; what names more is cut.
-constexpr std::size_t hosts_max = 65'536;
-
-void expand_one(std::string_view item, std::size_t& left, std::vector<std::string>& out) {
-  const auto open = item.find('[');
-  if (open == item.npos) return out.emplace_back(item), void();
-  const auto close = item.find(']', open);
-  if (close == item.npos) return;
-  for (const auto range : split(item.substr(open + 1, close - open - 1), ',')) {
-    const auto dash = range.find('-');
-    const auto first = range.substr(0, dash);
-    const auto last = dash == range.npos ? first : range.substr(dash + 1);
-    if (first.size() > 20) continue;  // no number is as long
-    const auto end = number<std::uint64_t>(last);
-    for (auto each = number<std::uint64_t>(first); each <= end && left > 0; ++each) {
-      --left;
-      auto digits = std::to_string(each);
-      digits.insert(0, first.size() > digits.size() ? first.size() - digits.size() : 0, '0');
-      expand_one(std::string(item.substr(0, open)) + digits + std::string(item.substr(close + 1)), left, out);
-    }
-  }
-}
-
 // "1-12:00:00", "1:00:00", "30:00"; 0 for "n/a" and "infinite".
 std::int64_t parse_span_s(std::string_view text) {
   const auto dash = text.find('-');
@@ -145,12 +124,10 @@ std::string_view base_state(std::string_view state) {
   return state.substr(0, state.find_first_of("+ "));
 }
 
-std::vector<std::string> expand_hosts(std::string_view list) {
-  std::vector<std::string> hosts;
-  if (list == "(null)" || list == "N/A") return hosts;
-  auto left = hosts_max;
-  for (const auto item : split_items(list)) expand_one(trim(item), left, hosts);
-  return hosts;
+std::vector<std::string> hosts_in(std::string_view list) {
+  if (list == "(null)" || list == "N/A") return {};
+  auto hosts = expand_host_list(list);
+  return hosts ? std::move(*hosts) : std::vector<std::string>();
 }
 
 std::optional<std::int64_t> parse_utc(std::string_view time) {
@@ -234,7 +211,7 @@ static Job read_job(const std::vector<std::string_view>& in) {
   job.cpus = number<std::uint32_t>(in[4]);
   job.start_s = parse_utc(in[5]).value_or(0);
   job.end_s = parse_utc(in[6]).value_or(0);
-  job.nodes = expand_hosts(in[11]);
+  job.nodes = hosts_in(in[11]);
   if (!job.nodes.empty()) job.node_count = static_cast<std::uint32_t>(job.nodes.size());
   job.reason = in[12];
   job.name = in[13];
@@ -349,7 +326,7 @@ void subtract_specialized(std::string_view text, std::vector<Node>& nodes) {
     const auto list = std::string(value_in(line, "CPUSpecList="));
     // Before 22.05 there is no CPUEfctv.
     const auto kept = list.empty() ? count("CoreSpecCount=") * count("ThreadsPerCore=")
-                                   : static_cast<std::uint32_t>(expand_hosts("[" + list + "]").size());
+                                   : static_cast<std::uint32_t>(hosts_in("[" + list + "]").size());
     node.cpus = count("CPUEfctv=") > 0 ? count("CPUEfctv=") : node.cpus - std::min(kept, node.cpus);
     node.memory_mib -= std::min<std::uint64_t>(count("MemSpecLimit="), node.memory_mib);
   }
@@ -362,7 +339,7 @@ std::vector<Reservation> parse_reservations(std::string_view text) {
     if (!start || !end) continue;
     const auto flags = value_in(line, "Flags=");
     reservations.push_back({.name = std::string(value_in(line, "ReservationName=")),
-                            .nodes = expand_hosts(value_in(line, "Nodes=")),
+                            .nodes = hosts_in(value_in(line, "Nodes=")),
                             .cpus = number<std::uint32_t>(value_in(line, "TRES=cpu=")),
                             .start_s = *start,
                             .end_s = *end,

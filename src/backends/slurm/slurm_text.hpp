@@ -101,8 +101,8 @@ std::optional<std::uint64_t> parse_submitted(std::string_view text);
 // "sbatch: Job 12 to start at 2026-11-23T15:10:31 using …"
 std::optional<std::int64_t> parse_test_only(std::string_view text);
 
-// "n[1-3,07],login" → n1 n2 n3 n07 login
-std::vector<std::string> expand_hosts(std::string_view list);
+// Of a field that holds a host list; none when Slurm has left it unset, or it is malformed.
+std::vector<std::string> hosts_in(std::string_view list);
 std::optional<std::int64_t> parse_utc(std::string_view time);  // "2026-11-23T15:10:31"
 std::uint64_t parse_memory_mib(std::string_view text);         // "16G", "1.50T", "4000M"; without a unit, MiB
 // Accelerators in "cpu=8,mem=16G,gres/gpu=2,gres/gpu:a100=2", "gres:gpu:a100:2" and their like.

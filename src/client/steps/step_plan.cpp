@@ -6,9 +6,9 @@
 #include <charconv>
 #include <numeric>
 
+#include "hansa/types/host_list.hpp"
 #include "src/bundle/stream_path.hpp"
 #include "src/client/formats.hpp"
-#include "src/client/host_list.hpp"
 
 namespace hansa::client {
 namespace {

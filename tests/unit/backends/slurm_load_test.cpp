@@ -15,7 +15,7 @@ std::vector<slurm::Node> four_nodes(const std::string& state_of_c1 = "idle") {
 }
 
 slurm::Job job(std::uint64_t id, const std::string& state, const std::string& partition, const std::string& nodes) {
-  slurm::Job made{.id = id, .state = state, .partition = partition, .nodes = slurm::expand_hosts(nodes)};
+  slurm::Job made{.id = id, .state = state, .partition = partition, .nodes = slurm::hosts_in(nodes)};
   made.node_count = static_cast<std::uint32_t>(made.nodes.size());
   made.cpus = 4 * made.node_count;
   made.reason = "None";

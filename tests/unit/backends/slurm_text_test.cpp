@@ -9,13 +9,13 @@ namespace {
 using Words = std::vector<std::string>;
 
 TEST(SlurmText, AHostListIsExpandedAsSlurmCountsIt) {
-  EXPECT_EQ(expand_hosts("n[1-3,07],login"), (Words{"n1", "n2", "n3", "n07", "login"}));
-  EXPECT_EQ(expand_hosts("n[008-011]"), (Words{"n008", "n009", "n010", "n011"}));
-  EXPECT_EQ(expand_hosts("r[1-2]n[1-2]"), (Words{"r1n1", "r1n2", "r2n1", "r2n2"}));
-  EXPECT_EQ(expand_hosts("(null)"), Words{});
-  EXPECT_EQ(expand_hosts(""), Words{});
-  EXPECT_EQ(expand_hosts("n[1-"), Words{});
-  EXPECT_EQ(expand_hosts("n[1-99999999][1-99999999]").size(), 65'535u) << "what names more than any cluster has is cut";
+  EXPECT_EQ(hosts_in("n[1-3,07],login"), (Words{"n1", "n2", "n3", "n07", "login"}));
+  EXPECT_EQ(hosts_in("n[008-011]"), (Words{"n008", "n009", "n010", "n011"}));
+  EXPECT_EQ(hosts_in("r[1-2]n[1-2]"), (Words{"r1n1", "r1n2", "r2n1", "r2n2"}));
+  EXPECT_EQ(hosts_in("(null)"), Words{});
+  EXPECT_EQ(hosts_in(""), Words{});
+  EXPECT_EQ(hosts_in("n[1-"), Words{});
+  EXPECT_EQ(hosts_in("n[1-99999999][1-99999999]"), Words{}) << "no cluster has so many";
 }
 
 TEST(SlurmText, MemoryIsReadInEveryUnit) {

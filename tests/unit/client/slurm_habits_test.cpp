@@ -1,21 +1,12 @@
 #include <gmock/gmock.h>
 
 #include "hansa/types/job_number.hpp"
-#include "src/client/host_list.hpp"
 #include "src/client/script_paths.hpp"
 #include "src/client/steps/srun_options.hpp"
 #include "src/client/steps/step_plan.hpp"
 
 namespace hansa::client {
 namespace {
-
-TEST(HostList, IsWrittenAsItIsRead) {
-  EXPECT_THAT(*expand_host_list("a,n[08-10],r[1-2]x"), testing::ElementsAre("a", "n08", "n09", "n10", "r1x", "r2x"));
-  for (const auto* list : {"login", "n1", "n[1-2]", "a,n[08-11,14,20-21],b7"})
-    EXPECT_EQ(compact_host_list(*expand_host_list(list)), list);
-  for (const auto* list : {"n[", "n]", "n[]", "n[3-1]", "n[1-999999999]", "n[1-999][1-999]"})
-    EXPECT_FALSE(expand_host_list(list)) << list;
-}
 
 TEST(ScriptPaths, AreThoseThatOtherMachinesMayLack) {
   EXPECT_THAT(paths_named_in("#!/bin/sh\n#SBATCH -o /data/log\nrun --in=\"/data/a/\"*.csv ~/x > /dev/null # /data/old\n"

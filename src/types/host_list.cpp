@@ -1,15 +1,23 @@
-#include "src/client/host_list.hpp"
+#include "hansa/types/host_list.hpp"
 
 #include <algorithm>
 
-#include "src/client/formats.hpp"
-
-namespace hansa::client {
+namespace hansa {
 namespace {
 
 constexpr std::size_t hosts_max = 100'000;
 constexpr std::size_t host_bytes_max = 255;
 constexpr std::string_view decimal_digits = "0123456789";
+
+std::vector<std::string> filled_parts(std::string_view text, char mark) {
+  std::vector<std::string> parts;
+  while (!text.empty()) {
+    const auto part = text.substr(0, text.find(mark));
+    if (!part.empty()) parts.emplace_back(part);
+    text.remove_prefix(std::min(text.size(), part.size() + 1));
+  }
+  return parts;
+}
 
 bool is_host_number(std::string_view text) {
   return !text.empty() && text.size() < 10 && text.find_first_not_of(decimal_digits) == std::string_view::npos;
@@ -27,7 +35,7 @@ bool expand_host(std::string done, std::string_view rest, std::vector<std::strin
   if (done.size() > host_bytes_max || hosts.size() >= hosts_max) return false;
   if (open == std::string_view::npos) return hosts.push_back(done), close == std::string_view::npos;
   if (close == std::string_view::npos || close < open) return false;
-  const auto ranges = split(rest.substr(open + 1, close - open - 1), ',');
+  const auto ranges = filled_parts(rest.substr(open + 1, close - open - 1), ',');
   for (const auto& range : ranges) {
     const auto first = range.substr(0, range.find('-'));
     const auto last = range.substr(range.find('-') + 1);
@@ -49,7 +57,7 @@ Result<std::vector<std::string>> expand_host_list(std::string_view list) {
     if (c == '\n' || (c == ',' && !in_brackets)) c = ' ';
   }
   std::vector<std::string> hosts;
-  for (const auto& word : split(words, ' ')) {
+  for (const auto& word : filled_parts(words, ' ')) {
     if (!expand_host("", word, hosts))
       return usage_error("Invalid hostlist: '" + word.substr(0, 80) +
                          "': write at most 100,000 hosts as in node[01-03,7]");
@@ -77,4 +85,4 @@ std::string compact_host_list(const std::vector<std::string>& hosts) {
   return list;
 }
 
-}  // namespace hansa::client
+}  // namespace hansa

@@ -7,10 +7,10 @@
 
 #include "hansa/types/result.hpp"
 
-namespace hansa::client {
+namespace hansa {
 
 // 100,000 names at most.
 Result<std::vector<std::string>> expand_host_list(std::string_view list);
 std::string compact_host_list(const std::vector<std::string>& hosts);
 
-}  // namespace hansa::client
+}  // namespace hansa
