@@ -10,7 +10,7 @@ void Membership::hear(const Now& now, const SiteName& from, const Gossip& gossip
     if (!hear_record(now, from, record, source, out)) return;  // whoever forges one thing isn't read any further
   }
   for (const auto& digest : gossip.digests) {
-    if (!hear_digest(now.instant, from, digest, source)) return;
+    if (!hear_digest(now, from, digest, source, out)) return;
   }
   for (const auto& claim : gossip.updates) hear_claim(now, from, claim, source, out);
 }
@@ -69,13 +69,17 @@ void Membership::remind_of_later_life(const SiteRecord& said, Effects& out) cons
   out.send.push_back({said.site, GossipPush{.gossip = std::move(reminder)}});
 }
 
-bool Membership::hear_digest(Instant now, const SiteName& from, const SignedDigest& digest, Source source) {
+bool Membership::hear_digest(const Now& now, const SiteName& from, const SignedDigest& digest, Source source,
+                             Effects& out) {
   const auto& site = digest.value.site;
-  if (site == self_) return true;
+  if (site == self_) {
+    hear_own_digest(now, from, digest, out);
+    return true;
+  }
   const auto* member = view_.find(site);
   const bool old_news =
       (member && !member->digest && source == Source::summary) || (source == Source::told_to_all && site == from);
-  const auto heard = view_.learn(now, digest);
+  const auto heard = view_.learn(now.instant, digest);
   if (heard == Heard::forged) note_forgery(from);
   if (heard == Heard::news) {
     if (!old_news) queue_.tell({GossipKind::digest, site, {}}, wire_bytes(digest), from);

@@ -135,7 +135,7 @@ class Membership {
                    Effects& out);
   void remind(const SiteName& site, const SignedRecord& record, Effects& out);
   void remind_of_later_life(const SiteRecord& said, Effects& out) const;
-  bool hear_digest(Instant now, const SiteName& from, const SignedDigest& digest, Source source);
+  bool hear_digest(const Now& now, const SiteName& from, const SignedDigest& digest, Source source, Effects& out);
   void hear_claim(const Now& now, const SiteName& from, const MemberUpdate& claim, Source source, Effects& out);
   void note_forgery(const SiteName& from);
 
@@ -159,12 +159,14 @@ class Membership {
   void accused(const Now& now, const SiteName& by, Effects& out);
   void answer_late_accusation(const Now& now, Effects& out);
   void hear_own_record(const Now& now, const SiteName& from, const SignedRecord& record, Effects& out);
+  void hear_own_digest(const Now& now, const SiteName& from, const SignedDigest& digest, Effects& out);
   void raise(const Now& now, const SiteName& tell, Incarnation above, Effects& out);
   void persist_incarnation(Incarnation incarnation, Effects& out) const;
 
   // push_pull.cpp
   void search_soon(Instant now);
   void exchange_views(Instant now, Effects& out);
+  void return_digests_without_record(Effects& out) const;
   void ask_push_pull(Instant now, const SiteName& peer, Effects& out);
   Entry entry_of(const SiteName& site) const;
   std::vector<ViewSummary> summarize() const;

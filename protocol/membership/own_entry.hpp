@@ -2,7 +2,8 @@
 //
 // Only the site itself raises its incarnation, and the raised one is on disk before anyone hears of it: a crash must
 // not bring the site back under an incarnation that others have seen. `incarnation()` is the one that is spoken.
-// Versions count on for as long as the daemon lives.
+// Versions count on for as long as the daemon lives. They begin at a number taken from the store's id: a site that lost
+// its store counts its incarnations anew, and peers can't tell two statements of equal rank apart.
 #pragma once
 
 #include <algorithm>
@@ -19,6 +20,7 @@ class OwnEntry {
   OwnEntry(const Signatures& signatures, Incarnation first) : signatures_(signatures), incarnation_(first) {}
 
   void set_record(SiteRecord record) {
+    if (!record_) record_version_ = digest_version_.value = first_version(record.store);
     record.incarnation = incarnation_;
     record.version = ++record_version_;
     record_ = signatures_.sign(std::move(record));
@@ -54,6 +56,9 @@ class OwnEntry {
   const SignedDigest* digest() const { return spoken_ && digest_ ? &*digest_ : nullptr; }
 
  private:
+  // Below 2^15, so that a version takes three bytes on the wire.
+  static std::uint64_t first_version(const StoreId& store) { return store.bytes[0] % 128u * 256u + store.bytes[1]; }
+
   const Signatures& signatures_;
   Incarnation incarnation_;
   std::optional<Incarnation> raising_;

@@ -45,6 +45,7 @@ Entry Membership::entry_of(const SiteName& site) const {
 }
 
 void Membership::exchange_views(Instant now, Effects& out) {
+  return_digests_without_record(out);
   const auto unmet = view_.unmet();
   next_push_pull_at_ = now + (unmet.empty() ? options_.push_pull_every : search_every_);
   search_every_ = std::min(search_every_ * 2, options_.push_pull_every);
@@ -53,6 +54,15 @@ void Membership::exchange_views(Instant now, Effects& out) {
   }
   const auto reachable = [](const Member& member) { return member.reachable(); };
   for (const auto& peer : view_.pick(1, rng_, reachable)) ask_push_pull(now, peer, out);
+}
+
+// No summary shows a digest that is above its site's record. If it is of a lost life, it keeps all true ones out until
+// the site hears of it.
+void Membership::return_digests_without_record(Effects& out) const {
+  for (const auto& [site, member] : view_.members()) {
+    if (!member.reachable() || !member.digest || member.digest->value.incarnation <= member.incarnation()) continue;
+    out.send.push_back({site, GossipPush{.gossip = {.digests = {*member.digest}}}});
+  }
 }
 
 // Sites that are configured but unmet are looked for with a back-off that starts anew with every site that turns up:

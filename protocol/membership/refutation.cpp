@@ -34,6 +34,14 @@ void Membership::hear_own_record(const Now& now, const SiteName& from, const Sig
   raise(now, from, value.incarnation, out);
 }
 
+// The same for a digest, which may have spread further than the record of its life.
+void Membership::hear_own_digest(const Now& now, const SiteName& from, const SignedDigest& digest, Effects& out) {
+  const auto* own = own_.digest();
+  const auto rank = [](const CapacityDigest& of) { return std::pair(of.incarnation, of.version); };
+  if (!own || rank(digest.value) <= rank(own->value)) return;
+  if (signatures_.verify(digest, signatures_.identity())) raise(now, from, digest.value.incarnation, out);
+}
+
 void Membership::raise(const Now& now, const SiteName& tell, Incarnation above, Effects& out) {
   accusation_.reset();
   const auto incarnation = own_.raise_above(above);

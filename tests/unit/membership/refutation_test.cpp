@@ -162,6 +162,29 @@ TEST(Restart, DigestsOfANewDaemonReplaceThoseOfTheOldOne) {
   EXPECT_EQ(f.units_free_seen(0, 1), 1u);
 }
 
+TEST(Restart, ADigestOfALostLifeThatOutranksTheTrueOneIsReplacedEverywhere) {
+  for (const std::uint64_t incarnation : {1u, 4u}) {  // the site's own, and one whose record nobody has
+    Accusable f(4);
+    auto lost = f.digest(1, 77);
+    lost.incarnation = Incarnation{incarnation};
+    lost.version = DigestVersion{1'000'000};
+    f.inject(2, 0, GossipPush{.gossip = {.digests = {f.host(1).signatures->sign(lost)}}});
+    f.run_for(seconds(600));
+    for (int by : {0, 2, 3}) EXPECT_EQ(f.units_free_seen(by, 1), 1u) << by << " at incarnation " << incarnation;
+  }
+}
+
+TEST(Restart, TwoStoresOfASiteDoNotSignUnderTheSameRank) {
+  const PaddedSignatures signatures(site(0));
+  const auto first_record = [&](std::uint8_t store) {
+    OwnEntry own(signatures, Incarnation{1});
+    own.set_record({.site = site(0), .store = StoreId{{store}}});
+    own.durable(Incarnation{1});
+    return (*own.record())->value;
+  };
+  EXPECT_NE(first_record(1).version, first_record(2).version);
+}
+
 TEST(Goodbye, ASiteThatLeavesIsSeenAsLeftAtOnceAndNotProbedAnyMore) {
   Accusable f(6);
   f.at(3).leave(f.clock(), f.effects);
