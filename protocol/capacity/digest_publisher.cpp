@@ -4,6 +4,17 @@
 #include <cmath>
 
 namespace hansa {
+namespace {
+
+// A wait counts down by itself, here and at the others: all that is compared is whether there is one.
+PoolDigest without_countdowns(PoolDigest digest) {
+  for (auto* wait : {&digest.wait_small_s, &digest.wait_middle_s, &digest.wait_large_s, &digest.free_for_s}) {
+    *wait = std::min(*wait, 1u);
+  }
+  return digest;
+}
+
+}  // namespace
 
 DigestPublisher::DigestPublisher(std::vector<Pool> pools, PublisherOptions options)
     : pools_(std::move(pools)), options_(std::move(options)) {}
@@ -15,16 +26,17 @@ bool DigestPublisher::wants(Instant now) const {
 Instant DigestPublisher::deadline() const {
   if (!told_at_) return Instant::min();
   const auto in_any_case = due_anyway();
-  return touched_ ? std::min(in_any_case, *looked_at_ + options_.interval_min) : in_any_case;
+  return is_seen_ ? in_any_case : std::min(in_any_case, *looked_at_ + options_.interval_min);
 }
 
 bool DigestPublisher::offer(Instant now, bool draining, const std::vector<PoolDigest>& digest) {
+  if (told_at_ && differs(digest)) is_owed_ = true;
   const bool publish =
       !told_at_ || now >= due_anyway() || (now >= *told_at_ + options_.interval_min && is_news(now, draining, digest));
   looked_at_ = now;
-  touched_ = false;
+  is_seen_ = true;
   if (!publish) return false;
-  is_busy_ = false;
+  is_owed_ = false;
   told_ = digest;
   told_draining_ = draining;
   told_at_ = now;
@@ -48,6 +60,12 @@ bool DigestPublisher::is_news(Instant now, const Pool& pool, const PoolDigest& d
          wait_moved(now, digest.wait_small_s, told.wait_small_s) ||
          wait_moved(now, digest.wait_middle_s, told.wait_middle_s) ||
          wait_moved(now, digest.wait_large_s, told.wait_large_s);
+}
+
+bool DigestPublisher::differs(const std::vector<PoolDigest>& digest) const {
+  return !std::equal(digest.begin(), digest.end(), told_.begin(), told_.end(), [](const auto& now, const auto& told) {
+    return without_countdowns(now) == without_countdowns(told);
+  });
 }
 
 // 0 for nothing, then one for each threshold reached, and one for all of it.

@@ -3,8 +3,10 @@
 // Every digest is carried to every site, so it is told on a meaningful change only: a pool's free units, its wholly
 // free nodes or the most that is free on one node cross a threshold (0 is always one), or an expected wait differs from
 // what the others work with by more than a part of itself. Never more often than a set interval; now and then in any
-// case, so that a lost one does not mislead for long. Making a digest costs something as well: wants() says whether it
-// is worth making one now.
+// case, so that a lost one does not mislead for long.
+//
+// Nobody reports changes to it, so nobody can forget to. After any event it asks for a digest, at most once an
+// interval, and compares that with the one it told. A difference that is no news is told a little later.
 #pragma once
 
 #include <optional>
@@ -33,8 +35,10 @@ class DigestPublisher {
  public:
   DigestPublisher(std::vector<Pool> pools, PublisherOptions options);
 
-  // Something at this site changed that a digest may show.
-  void touch() { touched_ = is_busy_ = true; }
+  // An event was handled, whatever it was.
+  void after_event() { is_seen_ = false; }
+  // A peer may count units as taken until the next digest, so one follows even if it says nothing new.
+  void repeat_soon() { is_owed_ = true; }
   // Whether a digest should be made and offered now.
   bool wants(Instant now) const;
   // Whether this one is to be published; if so it counts as published.
@@ -43,16 +47,17 @@ class DigestPublisher {
   Instant deadline() const;
 
  private:
-  Instant due_anyway() const { return *told_at_ + (is_busy_ ? options_.interval_max : options_.interval_at_rest); }
+  Instant due_anyway() const { return *told_at_ + (is_owed_ ? options_.interval_max : options_.interval_at_rest); }
   bool is_news(Instant now, bool draining, const std::vector<PoolDigest>& digest) const;
   bool is_news(Instant now, const Pool& pool, const PoolDigest& digest, const PoolDigest& told) const;
+  bool differs(const std::vector<PoolDigest>& digest) const;
   int level(std::uint64_t free, std::uint64_t all) const;
   bool wait_moved(Instant now, std::uint32_t wait_s, std::uint32_t told_s) const;
 
   std::vector<Pool> pools_;
   PublisherOptions options_;
-  bool touched_ = true;
-  bool is_busy_ = false;  // touched since the last one was told
+  bool is_seen_ = false;  // a digest was offered since the last event
+  bool is_owed_ = false;  // one is to be told within interval_max
   bool told_draining_ = false;
   std::vector<PoolDigest> told_;
   std::optional<Instant> told_at_;

@@ -51,7 +51,7 @@ Controller::Controller(ControllerOptions options, ControllerParts parts, const S
       job_queries_(options_.site, condition_, membership_, promises_, origin_, host_, shelf_, custodian_, jobs_,
                    *parts_.planner),
       job_actions_(options_.site, jobs_, job_queries_.views(), submission_, origin_),
-      site_actions_(options_.site, condition_, membership_, publisher_, placement_.placer, origin_, host_),
+      site_actions_(options_.site, condition_, membership_, placement_.placer, origin_, host_),
       site_queries_(options_, store_, parts_.abilities.limits,
                     {condition_, links_, membership_, trust_.service, trust_.peers, origin_, host_, queue_,
                      job_queries_, tally_, *parts_.planner}),
@@ -290,7 +290,7 @@ void Controller::settle(Now now, Effects& out) {
     origin_.check_changed(now);
     const auto jobs = origin_.take_changed();
     if (round > 0 && changes.empty() && jobs.empty()) break;
-    if (!changes.empty()) publisher_.touch();
+    if (!changes.empty()) publisher_.repeat_soon();
     queue_.follow(now, changes);
     for (const auto& id : jobs) job_changed(now, id, out);
     if (marks_.is_in_doubt()) continue;
@@ -356,9 +356,9 @@ void Controller::job_changed(Now now, const JobId& id, Effects& out) {
 }
 
 void Controller::publish_digest(Now now, Effects& out) {
-  const bool is_closed = condition_.closed_to_guests().has_value();
-  if (const auto* told = membership_.own_digest(); told && told->value.draining != is_closed) publisher_.touch();
+  publisher_.after_event();
   if (!condition_.ready || !publisher_.wants(now.instant)) return;
+  const bool is_closed = is_closed_to_guests();
   auto digest = parts_.planner->digest(now.instant);
   if (!publisher_.offer(now.instant, is_closed, digest)) return;
   membership_.publish({.site = options_.site, .draining = is_closed, .pools = std::move(digest)}, links_, out);

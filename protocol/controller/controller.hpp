@@ -112,9 +112,11 @@ class Controller final {
 
   // --- Views.
   bool is_ready() const { return condition_.ready; }
+  bool is_closed_to_guests() const { return condition_.closed_to_guests().has_value(); }
   const Origin& origin() const { return origin_; }
   const Host& host() const { return host_; }
   const Membership& membership() const { return membership_; }
+  const CapacityView& capacity() const { return capacity_; }
   const Reputation& reputation() const { return promises_.reputation(); }
   const Copier& copier() const { return copier_; }
   const Shelf& shelf() const { return shelf_; }

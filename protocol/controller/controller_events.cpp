@@ -172,7 +172,7 @@ void Controller::on(Now now, const SiteName& from, const Renew& m, Effects& out)
 }
 
 void Controller::on(Now now, const SiteName& from, const CallForBids& m, Effects& out) {
-  if (m.hold) publisher_.touch();  // who asks in vain waits for the next digest
+  if (m.hold) publisher_.repeat_soon();  // who asks in vain waits for the next digest
   bids_.step(now, from, m, condition_.closed_to(now.wall, m.request->resources.time_limit), out);
 }
 void Controller::on(Now now, const SiteName& from, const Bid& m, Effects& out) {
@@ -211,7 +211,6 @@ void Controller::hear_backend(Now now, const RunFound& event, Effects& out) {
 void Controller::hear_backend(Now now, const LoadReported& load, Effects& out) {
   const bool was_open = condition_.backend_problem.empty();
   condition_.backend_problem = load.problem;
-  publisher_.touch();
   if (!load.problem.empty()) {
     if (load.given_up) return_stuck_guests(now, options_.site, load.problem, host_, *parts_.planner, out);
     return;
@@ -285,8 +284,13 @@ void Controller::heard(Now now, const MemberChanged& event, Effects& out) {
 }
 
 void Controller::heard(Now now, const RecordLearned& event, Effects& out) {
-  const auto& record = membership_.find(event.site)->record->value;
+  const auto& member = *membership_.find(event.site);
+  const auto& record = member.record->value;
   capacity_.learn(record);
+  // A record with other prices voids the digest in the view, and no new digest follows it.
+  if (member.digest && member.digest->value.incarnation == record.incarnation) {
+    capacity_.learn(member.digest_at, member.digest->value);
+  }
   trust_.peers.record_learned(now, event.site, out);
   if (event.store_changed) {
     copier_.store_lost(event.site);

@@ -3,6 +3,37 @@
 #include "src/simulation/event_text.hpp"
 
 namespace hansa::sim {
+namespace {
+
+template <class Said>
+std::string rank_of(const Said& said) {
+  if constexpr (std::is_same_v<Said, SiteRecord>) {
+    return std::to_string(said.incarnation.value) + "." + std::to_string(said.version);
+  } else {
+    return std::to_string(said.incarnation.value) + "." + std::to_string(said.version.value);
+  }
+}
+
+// `pools`: what the planner of `seen` says now, not what it last announced.
+std::string fault_in_view(const Controller& viewer, const Controller& seen, const std::vector<PoolDigest>& pools) {
+  const auto* record = seen.membership().own_record();
+  const auto* told = seen.membership().own_digest();
+  if (!record || !told) return "it has not announced itself";
+  const auto* member = viewer.membership().find(record->value.site);
+  if (!member || member->state != MemberState::alive) return "not alive";
+  if (member->record->value != record->value)
+    return "record " + rank_of(member->record->value) + ", not its own " + rank_of(record->value);
+  if (!member->digest) return "no digest";
+  if (member->digest->value != told->value)
+    return "digest " + rank_of(member->digest->value) + ", not its own " + rank_of(told->value);
+  if (told->value.pools != pools) return "other capacity than it has";
+  if (told->value.draining != seen.is_closed_to_guests()) return "open where it is closed, or the reverse";
+  const auto* placed_by = viewer.capacity().find(record->value.site);
+  if (!placed_by || placed_by->digest != member->digest->value) return "jobs are placed by another digest";
+  return {};
+}
+
+}  // namespace
 
 void CheckedFederation::on_impairment(Impairment impairment, const SimSite& from, const SimSite& to,
                                       const Message& message) {
@@ -45,6 +76,32 @@ std::vector<std::string> CheckedFederation::unrest() const {
   std::vector<std::string> found;
   for (const auto& id : checker_.unfinished()) found.push_back("job " + brief(id) + " has no end");
   for (const auto& site : sites()) leftovers(*site, found);
+  return found;
+}
+
+std::vector<std::string> CheckedFederation::await_true_views() {
+  const auto patience = timeline().now() + std::chrono::minutes(15);
+  auto wrong = wrong_views();
+  while (!wrong.empty() && !is_stopped() && timeline().now() < patience) {
+    run_until(timeline().now() + std::chrono::seconds(1));
+    wrong = wrong_views();
+  }
+  return wrong;
+}
+
+std::vector<std::string> CheckedFederation::wrong_views() const {
+  std::vector<std::string> found;
+  for (const auto& site : sites()) {
+    if (!site->is_up()) return {site->name().value + " is down"};
+  }
+  for (const auto& seen : sites()) {
+    const auto pools = seen->planner().clone()->digest(timeline().now());
+    for (const auto& viewer : sites()) {
+      const auto fault = viewer == seen ? "" : fault_in_view(viewer->controller(), seen->controller(), pools);
+      if (!fault.empty())
+        found.push_back("at rest, " + viewer->name().value + " sees " + seen->name().value + ": " + fault);
+    }
+  }
   return found;
 }
 

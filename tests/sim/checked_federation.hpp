@@ -26,6 +26,9 @@ class CheckedFederation final : public Federation {
 
   // What keeps the federation from being quiet, one sentence each; empty when it is.
   std::vector<std::string> unrest() const;
+  // For a quiet federation: lets time pass until every site's view of every other equals that site's own. Returns the
+  // views that are still wrong after a quarter of an hour, long before the hourly digest would correct them.
+  std::vector<std::string> await_true_views();
 
  private:
   void on_durable(const SiteName& at, const StoreRecord& record) override { checker_.durable(at, record); }
@@ -41,6 +44,7 @@ class CheckedFederation final : public Federation {
   bool is_stopped() const override { return checker_.violation().has_value(); }
 
   void count_crash(const SimSite& site, void (SimSite::*how)(), const Coverage& struck);
+  std::vector<std::string> wrong_views() const;
   void leftovers(const SimSite& site, std::vector<std::string>& found) const;
   void leftover_runs(const SimSite& site, std::vector<std::string>& found) const;
   void leftover_units(const SimSite& site, std::vector<std::string>& found) const;

@@ -119,6 +119,8 @@ class Run {
       if (federation_.unrest().empty()) break;
     }
     rest_s_ = hansa::seconds(federation_.timeline().now() - healed);
+    problems_ = federation_.unrest();
+    if (problems_.empty()) problems_ = federation_.await_true_views();
   }
 
   ScenarioResult result() {
@@ -132,7 +134,7 @@ class Run {
     if (const auto& violation = federation_.checker().violation()) {
       result.problems.push_back(*violation);
     } else {
-      result.problems = federation_.unrest();
+      result.problems = problems_;
     }
     return result;
   }
@@ -144,6 +146,7 @@ class Run {
   Chaos chaos_;
   Restores restores_;
   double rest_s_ = 0;
+  std::vector<std::string> problems_;
 };
 
 }  // namespace

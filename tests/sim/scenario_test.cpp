@@ -19,6 +19,45 @@ TEST(Scenario, OneSeedIsOneRun) {
   EXPECT_NE(run(7).hash, run(8).hash);
 }
 
+// b, c and d bid for what a can't hold.
+struct LostBids : Small {
+  void SetUp() override {
+    found({1, 2, 2, 2});
+    pass(seconds(60));
+  }
+  JobRequest on_two_nodes() const {
+    auto wanted = request();
+    wanted.resources.nodes = 2;
+    wanted.resources.time_limit = std::chrono::hours(8);
+    return wanted;
+  }
+};
+
+TEST_F(LostBids, SitesWhoseHoldsWereReleasedAreKnownToBeFreeAgain) {
+  const auto id = submit(0, on_two_nodes());
+  pass(seconds(20));
+  EXPECT_TRUE(completed(0, id));
+  for (const auto& [name, seen] : site(0).controller().capacity().sites())
+    EXPECT_EQ(seen.units_free(), 8u) << name.value;
+}
+
+TEST_F(LostBids, SitesWhoseHoldsExpiredAreKnownToBeFreeAgain) {
+  ask_for(0, on_two_nodes());
+  const auto someone_bid = [&] {
+    return std::ranges::any_of(federation.sites(),
+                               [](const auto& each) { return each->controller().host().bidder().live_count() > 0; });
+  };
+  for (int ms = 0; ms < 5'000 && !someone_bid(); ++ms) pass(std::chrono::milliseconds(1));
+  ASSERT_TRUE(someone_bid());
+  federation.crash(site(0), &SimSite::crash);
+  pass(seconds(120));
+  for (const std::size_t viewer : {1u, 2u, 3u}) {
+    for (const auto& [name, seen] : site(viewer).controller().capacity().sites()) {
+      EXPECT_EQ(seen.units_free(), name == site(0).name() ? 4u : 8u) << name.value;
+    }
+  }
+}
+
 TEST_F(Small, AJobRunsAtHomeWhenHomeIsFree) {
   found({1, 1});
   const auto id = submit(0, request());

@@ -16,7 +16,6 @@ std::string counted(std::uint64_t count, const char* one, const char* many) {
 void SiteActions::set_draining(bool draining, Effects& out) {
   condition_.draining = draining;
   out.persist.emplace_back(PutFact{"draining", draining ? 1u : 0u});
-  publisher_.touch();
 }
 
 void SiteActions::drain(Now now, Effects& out) {

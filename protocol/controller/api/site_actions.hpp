@@ -4,7 +4,6 @@
 #include <optional>
 
 #include "hansa/types/api.hpp"
-#include "protocol/capacity/digest_publisher.hpp"
 #include "protocol/controller/placement/placer.hpp"
 #include "protocol/controller/site_condition.hpp"
 #include "protocol/effects.hpp"
@@ -21,12 +20,11 @@ inline constexpr const char* maintenance_until_fact = "maintenance_until_ms";
 class SiteActions {
  public:
   // All that is referred to outlives them.
-  SiteActions(SiteName self, SiteCondition& condition, const Membership& membership, DigestPublisher& publisher,
-              Placer& placer, Origin& origin, Host& host)
+  SiteActions(SiteName self, SiteCondition& condition, const Membership& membership, Placer& placer, Origin& origin,
+              Host& host)
       : self_(std::move(self)),
         condition_(condition),
         membership_(membership),
-        publisher_(publisher),
         placer_(placer),
         origin_(origin),
         host_(host) {}
@@ -54,7 +52,6 @@ class SiteActions {
   SiteName self_;
   SiteCondition& condition_;
   const Membership& membership_;
-  DigestPublisher& publisher_;
   Placer& placer_;
   Origin& origin_;
   Host& host_;

@@ -63,8 +63,9 @@ class Story {
       if (lines_now() != end_.lines) at_line();
       if (now() >= rest_asked_ + seconds(1) && is_over()) break;
     }
+    if (now() >= patience) end_.problem = "it does not come to rest: " + unrest();
+    if (end_.problem.empty() && !checker().violation()) check_views();
     if (checker().violation()) end_.problem = *checker().violation();
-    if (end_.problem.empty() && now() >= patience) end_.problem = "it does not come to rest: " + unrest();
     return std::move(end_);
   }
 
@@ -269,6 +270,10 @@ class Story {
     if (is_backup_due_) restore(site(0));
     if (snapshot_ && busy_ == 0) roll_back();
     return busy_ == 0;
+  }
+  void check_views() {
+    const auto wrong = federation_.await_true_views();
+    if (!wrong.empty()) end_.problem = wrong.front();
   }
   std::string unrest() {
     std::string text;

@@ -21,7 +21,7 @@ class Publisher : public testing::Test {
  protected:
   Publisher() : publisher({cpu()}, {}) {}
   bool tell(std::int64_t ms, const std::vector<PoolDigest>& what, bool draining = false) {
-    publisher.touch();
+    publisher.after_event();
     return publisher.wants(at_ms(ms)) && publisher.offer(at_ms(ms), draining, what);
   }
   DigestPublisher publisher;
@@ -50,15 +50,27 @@ TEST_F(Publisher, NeverTellsMoreOftenThanTheInterval) {
   EXPECT_TRUE(tell(500, digest(100))) << "what was too early is told as soon as it may be";
 }
 
-TEST_F(Publisher, TellsSoonAfterAnyChangeAndHourlyAtRest) {
+TEST_F(Publisher, RepeatsItselfSoonWhenAskedToAndHourlyAtRest) {
   tell(0, digest(50));
   EXPECT_EQ(publisher.deadline(), at_ms(3'600'000));
-  publisher.touch();
+  publisher.repeat_soon();
   publisher.offer(at_ms(1'000), false, digest(50));
   EXPECT_EQ(publisher.deadline(), at_ms(30'000));
   EXPECT_FALSE(publisher.wants(at_ms(29'999)));
   EXPECT_TRUE(publisher.wants(at_ms(30'000)));
   EXPECT_TRUE(publisher.offer(at_ms(30'000), false, digest(50)));
+}
+
+TEST_F(Publisher, TellsADifferenceThatIsNoNewsWithinHalfAMinute) {
+  tell(0, digest(60));
+  EXPECT_FALSE(tell(1'000, digest(61)));
+  EXPECT_EQ(publisher.deadline(), at_ms(30'000));
+  EXPECT_TRUE(publisher.offer(at_ms(30'000), false, digest(61)));
+}
+
+TEST_F(Publisher, EventsThatChangeNothingAndWaitsThatCountDownCostNoDigest) {
+  tell(0, digest(0, 1000));
+  for (std::uint32_t s = 1; s < 900; ++s) EXPECT_FALSE(tell(s * 1'000, digest(0, 1000 - s))) << s;
 }
 
 TEST_F(Publisher, AWaitThatJustRunsOutIsNoNews) {

@@ -80,8 +80,7 @@ TEST_F(MaintenancePlannerTest, AHeldRunThatComesTooLateGivesItsUnitsToOthers) {
 }
 
 struct PlannedDrainTest : testing::Test, Bench {
-  DigestPublisher publisher{pools, {}};
-  SiteActions actions{taihu, condition, membership, publisher, placement.placer, origin, host};
+  SiteActions actions{taihu, condition, membership, placement.placer, origin, host};
 
   WallTime in(Duration time) {
     return {Now(now).wall.unix_ms + std::chrono::duration_cast<std::chrono::milliseconds>(time).count()};

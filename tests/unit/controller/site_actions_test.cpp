@@ -6,8 +6,7 @@ namespace hansa::test {
 namespace {
 
 struct SiteActionsTest : testing::Test, Bench {
-  DigestPublisher publisher{pools, {}};
-  SiteActions actions{taihu, condition, membership, publisher, placement.placer, origin, host};
+  SiteActions actions{taihu, condition, membership, placement.placer, origin, host};
 };
 
 TEST_F(SiteActionsTest, ADrainedSiteGivesGuestsBackAndRemembersThatItIsDrained) {
