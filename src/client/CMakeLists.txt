@@ -9,6 +9,7 @@ hansa_library(hansa_client LIGHT
     job_facts.cpp accounting_table.cpp alias_sacct.cpp alias_sacctmgr.cpp alias_seff.cpp scontrol_show.cpp alias_scontrol.cpp
     alias_srun.cpp steps/srun_options.cpp steps/step_plan.cpp steps/task_group.cpp steps/local_step.cpp steps/step_server.cpp
     alias_variables.cpp local_users.cpp squeue_filter.cpp squeue_steps.cpp
+    amounts.cpp describe_script.cpp gather_form.cpp helper.cpp job_states.cpp job_wait.cpp work.cpp
     language.cpp output.cpp top_screen.cpp verb_web.cpp verb_help.cpp dispatch.cpp
   LINKS hansa_types
   PRIVATE_LINKS hansa_api_json hansa_bundle utf8proc)

@@ -4,8 +4,8 @@
 #include <cstdlib>
 
 #include "src/client/formats.hpp"
+#include "src/client/output.hpp"
 #include "src/client/text_width.hpp"
-#include "src/client/verbs.hpp"
 
 namespace hansa::client {
 

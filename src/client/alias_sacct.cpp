@@ -8,7 +8,9 @@
 #include "src/client/formats.hpp"
 #include "src/client/job_facts.hpp"
 #include "src/client/job_list.hpp"
+#include "src/client/job_states.hpp"
 #include "src/client/json_read.hpp"
+#include "src/client/local_users.hpp"
 #include "src/client/times.hpp"
 #include "src/os/find_program.hpp"
 

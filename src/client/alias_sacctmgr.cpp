@@ -6,8 +6,9 @@
 #include "src/client/aliases.hpp"
 #include "src/client/formats.hpp"
 #include "src/client/job_facts.hpp"
+#include "src/client/job_list.hpp"
 #include "src/client/json_read.hpp"
-#include "src/client/times.hpp"
+#include "src/client/local_users.hpp"
 #include "src/os/find_program.hpp"
 
 namespace hansa::client {

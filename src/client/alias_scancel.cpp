@@ -14,7 +14,6 @@
 #include "src/client/sbatch_values.hpp"
 #include "src/client/squeue_filter.hpp"
 #include "src/client/text_width.hpp"
-#include "src/client/times.hpp"
 
 namespace hansa::client {
 namespace {

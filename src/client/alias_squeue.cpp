@@ -7,6 +7,7 @@
 #include "src/client/formats.hpp"
 #include "src/client/job_facts.hpp"
 #include "src/client/job_list.hpp"
+#include "src/client/job_states.hpp"
 #include "src/client/json_read.hpp"
 #include "src/client/local_users.hpp"
 #include "src/client/squeue_columns.hpp"

@@ -5,8 +5,7 @@
 #include <sys/wait.h>
 
 #include "src/client/aliases.hpp"
-#include "src/client/helper.hpp"
-#include "src/client/job_facts.hpp"
+#include "src/client/job_list.hpp"
 #include "src/client/json_read.hpp"
 #include "src/client/patience.hpp"
 #include "src/client/sbatch_options.hpp"
@@ -15,6 +14,7 @@
 #include "src/client/steps/task_group.hpp"
 #include "src/client/submit_job.hpp"
 #include "src/os/find_program.hpp"
+#include "src/os/helper_path.hpp"
 #include "src/os/unix_socket.hpp"
 
 namespace hansa::client {

@@ -10,7 +10,7 @@
 #include <string_view>
 #include <vector>
 
-#include "src/client/verbs.hpp"
+#include "src/client/verb.hpp"
 
 namespace hansa::client {
 
@@ -20,13 +20,6 @@ inline constexpr std::string_view slurm_version = "22.05.8";
 std::span<const Verb> aliases();
 // By the name under which the program was started, with or without a folder; null for hansa itself.
 const Verb* find_alias(std::string_view program);
-
-// "PENDING" as "PD"; a word of either kind, in capitals or not, as "PENDING", or empty.
-std::string_view compact_state(std::string_view state);
-std::string_view full_state(std::string_view word);
-// "pd,RUNNING" as "PENDING,RUNNING".
-Result<std::string> full_states(std::string_view list);
-Error no_state(std::string_view word);
 
 // Adds the options that variables such as SQUEUE_FORMAT give, unless the command line has them.
 void add_variables(const Verb& alias, bool has_slurms_name, Args& args);

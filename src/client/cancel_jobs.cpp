@@ -3,9 +3,8 @@
 #include <set>
 
 #include "hansa/types/job.hpp"
-#include "src/client/aliases.hpp"
-#include "src/client/job_facts.hpp"
 #include "src/client/job_list.hpp"
+#include "src/client/job_states.hpp"
 #include "src/client/json_read.hpp"
 
 namespace hansa::client {

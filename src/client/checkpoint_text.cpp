@@ -2,7 +2,7 @@
 
 #include <nlohmann/json.hpp>
 
-#include "src/client/formats.hpp"
+#include "src/client/amounts.hpp"
 #include "src/client/json_read.hpp"
 #include "src/client/times.hpp"
 

@@ -13,7 +13,7 @@
 #include <filesystem>
 #include <thread>
 
-#include "src/client/helper.hpp"
+#include "src/os/helper_path.hpp"
 #include "src/os/unix_socket.hpp"
 
 extern char** environ;

@@ -1,4 +1,6 @@
 // From a command line to its verb, and from the verb's outcome to a message and an exit code.
+#include "src/client/dispatch.hpp"
+
 #include <unistd.h>
 
 #include <algorithm>
@@ -86,7 +88,7 @@ int run_named(std::string_view program, const std::vector<std::string>& argument
   const auto first = arguments.empty() ? std::string("--help") : arguments.front();
   if (first == "--help" || first == "help") {
     const auto* about = arguments.size() > 1 ? find_verb(arguments[1]) : nullptr;
-    print(about ? help_of(*about) : help_of_all());
+    print(about ? help_of(*about) : help_of_all(verbs()));
     return arguments.empty() ? exit_usage : 0;
   }
   if (first == "--version") return print("hansa " HANSA_VERSION "\n"), 0;

@@ -2,10 +2,10 @@
 
 #include <algorithm>
 
-#include "src/client/formats.hpp"
+#include "src/client/amounts.hpp"
+#include "src/client/output.hpp"
 #include "src/client/table.hpp"
 #include "src/client/text_width.hpp"
-#include "src/client/verbs.hpp"
 
 namespace hansa::client {
 namespace {

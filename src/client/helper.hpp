@@ -5,14 +5,11 @@
 #include <string>
 #include <vector>
 
-#include "src/client/verbs.hpp"
+#include "src/client/verb.hpp"
 
 namespace hansa::client {
 
-// Where a program of this name lies beside this one.
-std::string helper_path(const char* name);
-
-// Becomes that program with these words; returns only when it can't.
+// Becomes the program of this name, with these words; returns only when it can't.
 Outcome run_helper(const std::vector<std::string>& words, const char* name = "hansa-init");
 
 }  // namespace hansa::client

@@ -6,7 +6,7 @@
 #include <string>
 #include <string_view>
 
-#include "src/client/daemon.hpp"
+#include "hansa/types/result.hpp"
 
 namespace hansa::client {
 
@@ -30,12 +30,6 @@ std::string slurm_state_of(const nlohmann::json& job);
 // "01:02:03", "1-02:03:04".
 std::string clock_time(double seconds);
 
-// As list_named(), and also a task that still waits in its array.
-Result<nlohmann::json> list_job_or_task(Daemon& daemon, const std::string& id, const std::string& filters);
-// Whether they wait, run or have ended, each once and by number. An empty id means all that meet the filters.
-Result<nlohmann::json> list_in_any_state(Daemon& daemon, const std::string& id, const std::string& filters = "");
 // With the words that tools look for.
 Error invalid_job(Error error);
-Result<nlohmann::json> read_json(Daemon& daemon, const std::string& target);
-
 }  // namespace hansa::client

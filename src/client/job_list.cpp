@@ -1,9 +1,10 @@
 #include "src/client/job_list.hpp"
 
 #include <algorithm>
+#include <cmath>
 
 #include "hansa/types/ids.hpp"
-#include "src/client/aliases.hpp"
+#include "src/client/job_states.hpp"
 #include "src/client/json_read.hpp"
 
 namespace hansa::client {
@@ -129,6 +130,36 @@ Result<nlohmann::json> list_named(Daemon& daemon, const std::string& id, const s
     if (each == name) jobs.back()["machines"] = text_of(*job, "machines");
   }
   return jobs;
+}
+
+Result<nlohmann::json> list_job_or_task(Daemon& daemon, const std::string& id, const std::string& filters) {
+  auto jobs = list_named(daemon, id, filters);
+  const auto mark = id.rfind('_');
+  if (jobs || jobs.error().kind != ErrorKind::refused || mark == std::string::npos) return jobs;
+  auto array = list_named(daemon, id.substr(0, mark), filters);
+  if (!array) return array;
+  if (array->empty() || text_of(array->front(), "array_waiting").empty()) return nlohmann::json::array();
+  array->front()["task"] = std::stoi(id.substr(mark + 1));
+  array->front()["id"] = text_of(array->front(), "id") + id.substr(mark);
+  return nlohmann::json::array({array->front()});
+}
+
+Result<nlohmann::json> list_in_any_state(Daemon& daemon, const std::string& id, const std::string& filters) {
+  std::map<std::pair<double, double>, nlohmann::json> by_number;
+  for (const auto* history : {"", "&history=1"}) {
+    const auto jobs = id.empty() ? list_jobs(daemon, {.filters = filters + history, .guests = false, .latest = true})
+                                 : list_job_or_task(daemon, id, filters + history);
+    if (!jobs) return jobs.error();
+    for (const auto& job : *jobs) by_number[{number_of(job, "number"), number_of(job, "task", INFINITY)}] = job;
+  }
+  auto all = nlohmann::json::array();
+  for (auto& [number, job] : by_number) all.push_back(std::move(job));
+  return all;
+}
+
+Result<nlohmann::json> read_json(Daemon& daemon, const std::string& target) {
+  const auto reply = daemon.ask({.target = target});
+  return reply ? parse_answer(reply->body) : reply.error();
 }
 
 std::string pool_of(const nlohmann::json& job) {

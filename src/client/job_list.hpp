@@ -21,6 +21,8 @@ Status check_filters(const Args& args);
 // --user, --name and --state as a query: "&user=ann&state=PENDING".
 Result<std::string> filters_of(const Args& args);
 
+Result<nlohmann::json> read_json(Daemon& daemon, const std::string& target);
+
 struct JobQuery {
   std::string filters;
   bool guests = true;
@@ -36,6 +38,11 @@ Result<nlohmann::json> list_jobs(Daemon& daemon, const JobQuery& query);
 
 // One job, or one task, or an array with its tasks, as far as they meet `filters`.
 Result<nlohmann::json> list_named(Daemon& daemon, const std::string& id, const std::string& filters);
+
+// As list_named(), and also a task that still waits in its array.
+Result<nlohmann::json> list_job_or_task(Daemon& daemon, const std::string& id, const std::string& filters);
+// Whether they wait, run or have ended, each once and by number. An empty id means all that meet the filters.
+Result<nlohmann::json> list_in_any_state(Daemon& daemon, const std::string& id, const std::string& filters = "");
 
 // The pool where a job is, or the first that it would like; "any" when it named none.
 std::string pool_of(const nlohmann::json& job);

@@ -1,6 +1,9 @@
 #include "src/client/local_users.hpp"
 
+#include <unistd.h>
+
 #include <array>
+#include <cstdlib>
 #include <fstream>
 #include <map>
 #include <sstream>
@@ -39,6 +42,17 @@ std::string name_of_user(const std::string& name_or_uid) {
   const bool is_number = !name_or_uid.empty() && name_or_uid.find_first_not_of("0123456789") == std::string::npos;
   const auto name = is_number ? line_of_account("/etc/passwd", name_or_uid)[0] : "";
   return name.empty() ? name_or_uid : name;
+}
+
+std::string user_name() {
+  const char* of_job = std::getenv("HANSA_JOB_USER");
+  if (of_job != nullptr) return of_job;
+  const auto mine = std::to_string(geteuid());
+  if (auto name = name_of_user(mine); name != mine) return name;
+  for (const auto* variable : {"USER", "LOGNAME"}) {
+    if (const auto* value = std::getenv(variable); value && *value) return value;
+  }
+  return "uid-" + mine;
 }
 
 }  // namespace hansa::client

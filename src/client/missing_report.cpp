@@ -4,9 +4,9 @@
 #include <nlohmann/json.hpp>
 
 #include "src/client/json_read.hpp"
+#include "src/client/output.hpp"
 #include "src/client/problem.hpp"
 #include "src/client/text_width.hpp"
-#include "src/client/verbs.hpp"
 
 namespace hansa::client {
 namespace {

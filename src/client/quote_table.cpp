@@ -4,11 +4,11 @@
 #include <cstdio>
 #include <ctime>
 
-#include "src/client/formats.hpp"
+#include "src/client/amounts.hpp"
 #include "src/client/json_read.hpp"
+#include "src/client/output.hpp"
 #include "src/client/table.hpp"
 #include "src/client/times.hpp"
-#include "src/client/verbs.hpp"
 
 namespace hansa::client {
 namespace {

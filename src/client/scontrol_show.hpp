@@ -1,7 +1,7 @@
 // scontrol show: records of NAME=VALUE.
 #pragma once
 
-#include "src/client/verbs.hpp"
+#include "src/client/verb.hpp"
 
 namespace hansa::client {
 

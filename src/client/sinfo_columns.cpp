@@ -4,6 +4,7 @@
 
 #include "hansa/types/host_list.hpp"
 #include "src/client/aliases.hpp"
+#include "src/client/amounts.hpp"
 #include "src/client/json_read.hpp"
 
 namespace hansa::client {

@@ -5,11 +5,12 @@
 #include <nlohmann/json.hpp>
 
 #include "hansa/types/host_list.hpp"
-#include "src/client/aliases.hpp"
+#include "src/client/amounts.hpp"
 #include "src/client/formats.hpp"
 #include "src/client/job_facts.hpp"
 #include "src/client/job_list.hpp"
 #include "src/client/job_numbers.hpp"
+#include "src/client/job_states.hpp"
 #include "src/client/json_read.hpp"
 #include "src/client/local_users.hpp"
 #include "src/client/times.hpp"

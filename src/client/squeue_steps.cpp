@@ -3,11 +3,13 @@
 #include <algorithm>
 #include <ctime>
 
+#include "src/client/amounts.hpp"
 #include "src/client/job_facts.hpp"
+#include "src/client/job_list.hpp"
 #include "src/client/job_numbers.hpp"
 #include "src/client/json_read.hpp"
+#include "src/client/output.hpp"
 #include "src/client/times.hpp"
-#include "src/client/verbs.hpp"
 
 namespace hansa::client {
 namespace {

@@ -9,7 +9,9 @@
 #include "src/bundle/files.hpp"
 #include "src/bundle/paths.hpp"
 #include "src/bundle/submission_folder.hpp"
+#include "src/client/amounts.hpp"
 #include "src/client/json_read.hpp"
+#include "src/client/output.hpp"
 #include "src/client/script_paths.hpp"
 #include "src/os/find_program.hpp"
 

@@ -7,7 +7,8 @@
 #include <vector>
 
 #include "src/api/job_remarks.hpp"
-#include "src/client/submit_job.hpp"
+#include "src/client/submit_form.hpp"
+#include "src/client/work.hpp"
 
 namespace hansa::client {
 

@@ -2,11 +2,53 @@
 
 #include <nlohmann/json.hpp>
 
+#include "hansa/types/host_list.hpp"
+#include "src/api/json_script.hpp"
+
 namespace hansa::client {
+namespace {
 
 using Json = nlohmann::ordered_json;
 
-static Json spread_json(const Spread& spread) {
+// How the job's tasks are laid out, its host needs to know: for SLURM_NTASKS, or for sbatch's own options.
+std::map<std::string, std::string> passed_on(const SubmitForm& form, const NodeShape& shape) {
+  auto words = form.passed_through;
+  words.insert(form.as_typed.begin(), form.as_typed.end());
+  words["ntasks"] = std::to_string(shape.tasks);
+  if (!form.tasks && !form.tasks_per_node && shape.tasks == shape.nodes) words["ntasks-implied"] = "";
+  if (shape.spread.grows && form.tasks.value_or(0) == 0 && form.tasks_per_node.value_or(0) > 0)
+    words["ntasks-by-node"] = "";
+  if (form.overcommit) words["overcommit"] = "";
+  if (const auto& listed = form.listed_nodes; form.tasks == shape.nodes && shape.nodes < listed.size())
+    words["nodelist"] = compact_host_list({listed.begin(), listed.begin() + shape.nodes});  // as sbatch shortens it
+  if (form.tasks_per_gpu) words["ntasks-per-gpu"] = std::to_string(*form.tasks_per_gpu);
+  if (form.cpus_per_gpu) words["cpus-per-gpu"] = std::to_string(*form.cpus_per_gpu);
+  if (form.cpus_min) words["mincpus"] = std::to_string(*form.cpus_min);
+  if (form.memory_bytes_per_gpu) words["mem-per-gpu"] = std::to_string(*form.memory_bytes_per_gpu >> 20) + "M";
+  if (form.tasks_per_node) words["ntasks-per-node"] = std::to_string(*form.tasks_per_node);
+  if (form.cpus_per_task) words["cpus-per-task"] = std::to_string(*form.cpus_per_task);
+  if (!form.cpus_per_task && form.cpus_per_gpu && form.gpus_per_task) {
+    words["cpus-per-task"] = std::to_string(std::uint64_t{*form.cpus_per_gpu} * *form.gpus_per_task);
+    words["cpus-per-task-implied"] = "";
+  }
+  if (form.memory_bytes_per_cpu) words["mem-per-cpu"] = std::to_string(*form.memory_bytes_per_cpu >> 20) + "M";
+  return words;
+}
+
+void add_files(const SubmitForm& form, Json& json) {
+  if (!form.chdir.empty()) json["workdir"] = form.chdir;
+  if (!form.outputs.empty()) json["outputs"] = form.outputs;
+  if (!form.stdout_path.empty()) json["stdout_path"] = form.stdout_path;
+  if (!form.stderr_path.empty()) json["stderr_path"] = form.stderr_path;
+}
+
+std::map<std::string, std::string> environment_to_send(const Work& work, const SubmitForm& form) {
+  auto environment = exported(form.export_words, work.environment);
+  if (const auto marker = export_marker(form.export_words); !marker.empty()) environment["HANSA_EXPORT"] = marker;
+  return environment;
+}
+
+Json spread_json(const Spread& spread) {
   Json json{{"parts", spread.parts}};
   if (spread.nodes_max > 0) json["nodes_max"] = spread.nodes_max;
   if (spread.accelerators) json["accelerators"] = true;
@@ -14,6 +56,8 @@ static Json spread_json(const Spread& spread) {
   if (spread.grows) json["grows"] = true;
   return json;
 }
+
+}  // namespace
 
 Json resources_json(const SubmitForm& form, const NodeShape& shape) {
   Json json{{"nodes", shape.nodes}, {"cores_per_node", shape.cores}};
@@ -56,6 +100,25 @@ Json dependencies_json(const SubmitForm& form) {
     list.push_back(std::move(item));
   }
   return list;
+}
+
+Json job_json(const Work& work, const SubmitForm& form, const NodeShape& shape) {
+  Json json{{"name", form.name}, {"resources", resources_json(form, shape)}};
+  if (auto placement = placement_json(form); !placement.empty()) json["placement"] = std::move(placement);
+  if (!form.on_partition.empty()) json["on_partition"] = form.on_partition;
+  if (form.lease_s) json["lease_s"] = *form.lease_s;
+  if (form.requeue) json["requeue"] = true;
+  if (!form.checkpoint.empty()) json["checkpoint"] = form.checkpoint;
+  if (!form.dependencies.empty()) json["dependencies"] = dependencies_json(form);
+  if (!form.array.empty()) json["array"] = form.array;
+  if (form.begin_after_s > 0) json["begin_after_s"] = form.begin_after_s;
+  if (form.held) json["held"] = true;
+  if (!work.script.empty()) gateway::add_script(json, work.script);
+  if (!work.arguments.empty()) json["arguments"] = work.arguments;
+  json["environment"] = environment_to_send(work, form);
+  add_files(form, json);
+  json["passed_through"] = passed_on(form, shape);
+  return json;
 }
 
 }  // namespace hansa::client

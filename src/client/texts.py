@@ -21,7 +21,7 @@ HELP = [
     rf"(?:add_line\(table, |\n  add\((?!.*out\);)|label = )({LITERAL})",  # the label of a line
 ]
 # Slurm's commands speak English in every locale.
-ENGLISH_ONLY = ("alias", "scontrol", "sinfo", "squeue", "slurm_", "job_facts")
+ENGLISH_ONLY = ("alias", "scontrol", "sinfo", "squeue", "slurm_", "job_facts", "job_states")
 
 
 def text_of(literals: str) -> str:

@@ -1,13 +1,10 @@
 #include "src/client/times.hpp"
 
-#include <unistd.h>
-
 #include <cstdio>
 #include <cstdlib>
 #include <ctime>
 
 #include "src/client/formats.hpp"
-#include "src/client/local_users.hpp"
 
 namespace hansa::client {
 namespace {
@@ -132,17 +129,6 @@ Result<std::int64_t> parse_moment(std::string_view text, std::int64_t now_s) {
   if (moment) return *moment;
   return usage_error("'" + std::string(text) +
                      "' is not a time: write 2026-12-20 03:00, 03:00 (the next time) or +2h (from now)");
-}
-
-std::string user_name() {
-  const char* of_job = std::getenv("HANSA_JOB_USER");
-  if (of_job != nullptr) return of_job;
-  const auto mine = std::to_string(geteuid());
-  if (auto name = name_of_user(mine); name != mine) return name;
-  for (const auto* variable : {"USER", "LOGNAME"}) {
-    if (const auto* value = std::getenv(variable); value && *value) return value;
-  }
-  return "uid-" + mine;
 }
 
 }  // namespace hansa::client

@@ -1,4 +1,4 @@
-// The API's times, read and shown; and who the user is.
+// The API's times, read and shown.
 #pragma once
 
 #include <cstdint>
@@ -20,9 +20,5 @@ std::string show_moment(double unix_s);
 // Seconds since 1970 of a time to come, as people write it: "2026-12-20 03:00" or "2026-12-20T03:00" in the user's own
 // time zone, with "Z" or "+08:00" behind it in that one; "03:00" the next time; "+2h" from now.
 Result<std::int64_t> parse_moment(std::string_view text, std::int64_t now_s);
-
-// In a job its user at the origin; else $USER, $LOGNAME, or as /etc/passwd has it. (A static program asks no directory;
-// the daemon knows better anyway.)
-std::string user_name();
 
 }  // namespace hansa::client

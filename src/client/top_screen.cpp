@@ -5,7 +5,6 @@
 #include <algorithm>
 #include <map>
 
-#include "src/client/formats.hpp"
 #include "src/client/helper.hpp"
 #include "src/client/json_read.hpp"
 #include "src/client/text_width.hpp"

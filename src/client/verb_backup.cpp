@@ -3,6 +3,7 @@
 #include <filesystem>
 
 #include "src/client/helper.hpp"
+#include "src/client/verbs.hpp"
 
 namespace hansa::client {
 

@@ -2,8 +2,9 @@
 #include <algorithm>
 
 #include "src/client/language.hpp"
+#include "src/client/submit_form.hpp"
 #include "src/client/text_width.hpp"
-#include "src/client/verbs.hpp"
+#include "src/client/verb.hpp"
 
 namespace hansa::client {
 namespace {
@@ -24,6 +25,14 @@ std::string wrapped(std::string_view help) {
 
 }  // namespace
 
+std::span<const Option> options_of(const Verb& verb) {
+  return verb.name == "submit" ? submit_options() : verb.options;
+}
+
+std::string command_of(const Verb& verb) {
+  return (verb.is_alias ? "hansa-" : "hansa ") + std::string(verb.name);
+}
+
 std::string help_of(const Verb& verb) {
   const auto command = command_of(verb);
   std::string text = command + ": " + translated(verb.summary) + "\n\n" + translated("usage: ") + command +
@@ -40,10 +49,10 @@ std::string help_of(const Verb& verb) {
   return text + translated("\nexamples:\n") + std::string(verb.examples);
 }
 
-std::string help_of_all() {
+std::string help_of_all(std::span<const Verb> verbs) {
   std::string text =
       translated("hansa: submit jobs to a federation of sites and follow them\n\nusage: hansa VERB [options] …\n\n");
-  for (const auto& verb : verbs()) {
+  for (const auto& verb : verbs) {
     text += "  " + std::string(verb.name) + std::string(12 - verb.name.size(), ' ') + translated(verb.summary) + "\n";
   }
   return text +

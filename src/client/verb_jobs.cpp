@@ -6,10 +6,12 @@
 #include <ctime>
 #include <map>
 
+#include "src/client/amounts.hpp"
 #include "src/client/checkpoint_text.hpp"
 #include "src/client/formats.hpp"
 #include "src/client/job_list.hpp"
 #include "src/client/json_read.hpp"
+#include "src/client/local_users.hpp"
 #include "src/client/missing_report.hpp"
 #include "src/client/table.hpp"
 #include "src/client/times.hpp"

@@ -6,7 +6,6 @@
 #include <iterator>
 #include <nlohmann/json.hpp>
 
-#include "src/client/formats.hpp"
 #include "src/client/helper.hpp"
 #include "src/client/json_read.hpp"
 #include "src/client/submit_json.hpp"

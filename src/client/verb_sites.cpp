@@ -3,7 +3,7 @@
 #include <cstdio>
 #include <thread>
 
-#include "src/client/formats.hpp"
+#include "src/client/amounts.hpp"
 #include "src/client/json_read.hpp"
 #include "src/client/table.hpp"
 #include "src/client/times.hpp"

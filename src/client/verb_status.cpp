@@ -1,7 +1,7 @@
 // status: whether this site is well, what is wrong, since when, and what to do, on one screen.
 #include <nlohmann/json.hpp>
 
-#include "src/client/formats.hpp"
+#include "src/client/amounts.hpp"
 #include "src/client/json_read.hpp"
 #include "src/client/table.hpp"
 #include "src/client/times.hpp"

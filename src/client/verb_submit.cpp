@@ -3,6 +3,7 @@
 #include <filesystem>
 
 #include "src/client/submit_job.hpp"
+#include "src/client/verbs.hpp"
 
 namespace hansa::client {
 namespace {

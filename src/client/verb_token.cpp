@@ -4,7 +4,6 @@
 #include "src/client/formats.hpp"
 #include "src/client/json_read.hpp"
 #include "src/client/table.hpp"
-#include "src/client/times.hpp"
 #include "src/client/verbs.hpp"
 
 namespace hansa::client {

@@ -1,8 +1,8 @@
 // why: how the last choice for a job was made, from the note that its origin keeps.
 #include <cstdio>
 
+#include "src/client/amounts.hpp"
 #include "src/client/checkpoint_text.hpp"
-#include "src/client/formats.hpp"
 #include "src/client/job_list.hpp"
 #include "src/client/json_read.hpp"
 #include "src/client/missing_report.hpp"

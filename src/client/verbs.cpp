@@ -3,7 +3,6 @@
 #include "src/client/helper.hpp"
 #include "src/client/init_options.hpp"
 #include "src/client/simulate_options.hpp"
-#include "src/client/submit_form.hpp"
 
 namespace hansa::client {
 namespace {
@@ -293,14 +292,6 @@ const Verb all_verbs[] = {
 
 std::span<const Verb> verbs() {
   return all_verbs;
-}
-
-std::span<const Option> options_of(const Verb& verb) {
-  return verb.name == "submit" ? submit_options() : verb.options;
-}
-
-std::string command_of(const Verb& verb) {
-  return (verb.is_alias ? "hansa-" : "hansa ") + std::string(verb.name);
 }
 
 }  // namespace hansa::client

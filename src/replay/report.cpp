@@ -4,7 +4,7 @@
 #include <algorithm>
 #include <cmath>
 
-#include "src/client/formats.hpp"
+#include "src/client/amounts.hpp"
 #include "src/client/text_width.hpp"
 
 namespace hansa::replay {

@@ -12,7 +12,7 @@
 #include "src/backends/registry.hpp"
 #include "src/backends/site_software.hpp"
 #include "src/bin/hansad/options.hpp"
-#include "src/client/submit_job.hpp"
+#include "src/client/describe_script.hpp"
 #include "src/home/local_accounts.hpp"
 #include "src/identity/secret_file.hpp"
 #include "src/identity/sodium.hpp"

@@ -1,7 +1,7 @@
 // The ways in which srun starts a step where there is no Slurm. Each returns srun's exit code.
 #pragma once
 
-#include "src/client/verbs.hpp"
+#include "src/client/verb.hpp"
 
 namespace hansa::client {
 

@@ -9,7 +9,7 @@
 
 #include <cstring>
 
-#include "src/client/verbs.hpp"
+#include "src/client/output.hpp"
 #include "src/os/words.hpp"
 
 namespace hansa::client {

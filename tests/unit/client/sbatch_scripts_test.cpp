@@ -3,7 +3,7 @@
 
 #include <nlohmann/json.hpp>
 
-#include "src/client/submit_job.hpp"
+#include "src/client/gather_form.hpp"
 #include "src/client/submit_json.hpp"
 
 namespace hansa::client {

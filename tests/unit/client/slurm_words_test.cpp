@@ -4,6 +4,7 @@
 
 #include "src/client/aliases.hpp"
 #include "src/client/job_numbers.hpp"
+#include "src/client/job_states.hpp"
 #include "src/client/slurm_listing.hpp"
 
 namespace hansa::client {

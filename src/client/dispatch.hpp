@@ -1,0 +1,13 @@
+// The command as a whole: hansa with its verbs, and Slurm's commands by their names.
+#pragma once
+
+#include <string>
+#include <string_view>
+#include <vector>
+
+namespace hansa::client {
+
+// Runs the command; writes what there is to say and returns the exit code. `program` is the name it was started by.
+int run_command(std::string_view program, const std::vector<std::string>& arguments);
+
+}  // namespace hansa::client
