@@ -83,7 +83,7 @@ foreach(box IN ITEMS
     src/scheduling/planner src/scheduling/placement src/scheduling/policy src/simulation
     src/clock src/identity src/audit src/config src/enrolment src/store src/backup src/transport src/bundle src/staging src/backends
     src/api src/gateway src/telemetry src/service src/home src/web
-    actors src/client src/replay src/bin)
+    actors src/job_description src/client src/replay src/bin)
   if(EXISTS ${CMAKE_SOURCE_DIR}/${box}/CMakeLists.txt)
     add_subdirectory(${box})
   endif()

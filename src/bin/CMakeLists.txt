@@ -9,7 +9,7 @@ add_executable(hansad hansad/main.cpp hansad/daemon.cpp hansad/daemon_parts.cpp 
   hansad/preflight.cpp)
 hansa_light(hansad)
 target_compile_definitions(hansad PRIVATE HANSA_VERSION="${PROJECT_VERSION}")
-target_link_libraries(hansad PRIVATE hansa_actors hansa_audit hansa_backends hansa_client hansa_clock hansa_config hansa_gateway hansa_home hansa_identity
+target_link_libraries(hansad PRIVATE hansa_actors hansa_audit hansa_backends hansa_job_description hansa_clock hansa_config hansa_gateway hansa_home hansa_identity
   hansa_placement hansa_planner hansa_staging hansa_store hansa_telemetry hansa_transport hansa_web PkgConfig::SYSTEMD)
 set_target_properties(hansad PROPERTIES EXCLUDE_FROM_ALL ${HANSA_SANITIZE})  # no test starts it there
 
@@ -19,7 +19,7 @@ if(NOT HANSA_SANITIZE)
   target_link_options(hansa PRIVATE -static)  # scripts call it in loops: a static program starts three times as fast
 endif()
 add_executable(hansa-init hansa_init.cpp)  # beside hansa, which starts it for `hansa init`, backups and more
-target_link_libraries(hansa-init PRIVATE hansa_audit hansa_backup hansa_client hansa_config)
+target_link_libraries(hansa-init PRIVATE hansa_audit hansa_backup hansa_client_http hansa_config)
 add_executable(hansa-tls hansa_tls.cpp)  # beside hansa, which starts it for an https address
 target_link_libraries(hansa-tls PRIVATE hansa_tls_pipe)
 pkg_check_modules(CURSES REQUIRED IMPORTED_TARGET ncursesw)

@@ -10,14 +10,14 @@
 
 #include "src/audit/audit_verify.hpp"
 #include "src/backup/site_backup.hpp"
-#include "src/client/args.hpp"
-#include "src/client/init_options.hpp"
-#include "src/client/outgoing_text.hpp"
-#include "src/client/problem.hpp"
+#include "src/client/command/init_options.hpp"
+#include "src/client/http/outgoing_text.hpp"
+#include "src/client/http/problem.hpp"
 #include "src/config/init.hpp"
 #include "src/config/policy_file.hpp"
 #include "src/config/site_config.hpp"
 #include "src/identity/key_text.hpp"
+#include "src/job_description/args.hpp"
 #include "src/os/standard_output.hpp"
 
 namespace {

@@ -7,11 +7,11 @@
 #include <cstdlib>
 #include <future>
 
-#include "src/client/daemon.hpp"
-#include "src/client/language.hpp"
-#include "src/client/output.hpp"
-#include "src/client/text_width.hpp"
-#include "src/client/top_screen.hpp"
+#include "src/client/http/daemon.hpp"
+#include "src/client/text/language.hpp"
+#include "src/client/text/output.hpp"
+#include "src/client/text/text_width.hpp"
+#include "src/client/verbs/top_screen.hpp"
 #include "src/os/find_program.hpp"
 
 #define NCURSES_NOMACROS

@@ -7,10 +7,10 @@
 #include <cstdlib>
 #include <cstring>
 
-#include "src/client/aliases.hpp"
-#include "src/client/language.hpp"
-#include "src/client/problem.hpp"
-#include "src/client/verbs.hpp"
+#include "src/client/http/problem.hpp"
+#include "src/client/slurm/commands.hpp"
+#include "src/client/text/language.hpp"
+#include "src/client/verbs/verbs.hpp"
 #include "src/os/standard_output.hpp"
 
 namespace hansa::client {

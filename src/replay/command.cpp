@@ -9,10 +9,10 @@
 #include <future>
 #include <thread>
 
-#include "src/client/output.hpp"
-#include "src/client/problem.hpp"
-#include "src/client/simulate_options.hpp"
-#include "src/client/text_width.hpp"
+#include "src/client/command/simulate_options.hpp"
+#include "src/client/http/problem.hpp"
+#include "src/client/text/output.hpp"
+#include "src/client/text/text_width.hpp"
 #include "src/os/standard_output.hpp"
 #include "src/replay/job_table.hpp"
 #include "src/replay/report.hpp"

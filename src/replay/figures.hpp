@@ -4,7 +4,7 @@
 #include <map>
 #include <nlohmann/json.hpp>
 
-#include "src/client/table.hpp"
+#include "src/client/text/table.hpp"
 #include "src/replay/replay.hpp"
 
 namespace hansa::replay {

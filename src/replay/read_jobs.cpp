@@ -1,9 +1,9 @@
 // Jobs from CSV, from sacct, from SWF and from hansa history.
 #include <algorithm>
 
-#include "src/client/formats.hpp"
-#include "src/client/json_read.hpp"
-#include "src/client/times.hpp"
+#include "src/client/text/json_read.hpp"
+#include "src/client/text/times.hpp"
+#include "src/job_description/formats.hpp"
 #include "src/replay/trace.hpp"
 
 namespace hansa::replay {

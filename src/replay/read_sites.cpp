@@ -2,8 +2,8 @@
 #include <algorithm>
 #include <set>
 
-#include "src/client/formats.hpp"
-#include "src/client/json_read.hpp"
+#include "src/client/text/json_read.hpp"
+#include "src/job_description/formats.hpp"
 #include "src/replay/trace.hpp"
 
 namespace hansa::replay {

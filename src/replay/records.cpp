@@ -9,7 +9,7 @@
 #include <memory>
 
 #include "hansa/types/utf8.hpp"
-#include "src/client/formats.hpp"
+#include "src/job_description/formats.hpp"
 
 namespace hansa::replay {
 static std::string_view without_blanks(std::string_view text) {

@@ -5,7 +5,7 @@
 #include <deque>
 #include <numeric>
 
-#include "src/client/json_read.hpp"
+#include "src/client/text/json_read.hpp"
 #include "src/config/tuning.hpp"
 #include "src/scheduling/placement/registry.hpp"
 #include "src/simulation/fake_signatures.hpp"

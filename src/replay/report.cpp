@@ -4,8 +4,8 @@
 #include <algorithm>
 #include <cmath>
 
-#include "src/client/amounts.hpp"
-#include "src/client/text_width.hpp"
+#include "src/client/text/amounts.hpp"
+#include "src/client/text/text_width.hpp"
 
 namespace hansa::replay {
 namespace {

@@ -7,7 +7,7 @@
 #include <nlohmann/json.hpp>
 
 #include "hansa/types/rng.hpp"
-#include "src/client/daemon.hpp"
+#include "src/client/http/daemon.hpp"
 #include "src/config/policy_file.hpp"
 #include "src/os/find_program.hpp"
 

@@ -1,7 +1,7 @@
 // The trace that the options of `hansa simulate` name, ready to be replayed. Throws BadInput.
 #pragma once
 
-#include "src/client/args.hpp"
+#include "src/job_description/args.hpp"
 #include "src/replay/trace.hpp"
 
 namespace hansa::replay {

@@ -1,10 +1,10 @@
 // Job scripts with #SBATCH and #HANSA lines, as users of Slurm have them.
 #include "hansa/types/feature_choices.hpp"
 #include "hansa/types/host_list.hpp"
-#include "src/client/directives.hpp"
-#include "src/client/sbatch_options.hpp"
-#include "src/client/script_paths.hpp"
-#include "src/client/steps/srun_options.hpp"
+#include "src/client/slurm/steps/srun_options.hpp"
+#include "src/job_description/directives.hpp"
+#include "src/job_description/sbatch_options.hpp"
+#include "src/job_description/script_paths.hpp"
 #include "tests/fuzz/fuzz.hpp"
 
 using namespace hansa;

@@ -1,0 +1,20 @@
+#include "src/client/command/helper.hpp"
+
+#include <unistd.h>
+#include <cerrno>
+#include <cstring>
+
+#include "src/os/helper_path.hpp"
+
+namespace hansa::client {
+
+Outcome run_helper(const std::vector<std::string>& words, const char* name) {
+  const auto helper = helper_path(name);
+  std::vector<char*> all{const_cast<char*>(helper.c_str())};
+  for (const auto& word : words) all.push_back(const_cast<char*>(word.c_str()));
+  all.push_back(nullptr);
+  execv(helper.c_str(), all.data());
+  return internal_error("can't start " + helper + " (" + std::strerror(errno) + "): install it in the folder of hansa");
+}
+
+}  // namespace hansa::client

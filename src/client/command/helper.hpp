@@ -1,0 +1,15 @@
+// The programs beside this one that do what needs libraries which a command that must start fast does without: reading
+// TOML, keys and signatures; TLS.
+#pragma once
+
+#include <string>
+#include <vector>
+
+#include "src/client/command/verb.hpp"
+
+namespace hansa::client {
+
+// Becomes the program of this name, with these words; returns only when it can't.
+Outcome run_helper(const std::vector<std::string>& words, const char* name = "hansa-init");
+
+}  // namespace hansa::client

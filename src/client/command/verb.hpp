@@ -1,0 +1,43 @@
+// What a verb of hansa and one of Slurm's commands have in common: an entry in a table, and what its function is given.
+#pragma once
+
+#include <span>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "hansa/types/result.hpp"
+#include "src/client/http/daemon.hpp"
+#include "src/client/text/output.hpp"
+#include "src/job_description/args.hpp"
+
+namespace hansa::client {
+
+struct Context {
+  Daemon& daemon;
+  bool coloured = false;         // standard output is a terminal that wants it
+  std::vector<std::string> all;  // the verb's arguments as they came
+  bool has_slurms_name = false;  // tools call it so, and parse its answers strictly
+};
+
+// The exit code of the command, or what to say on standard error.
+using Outcome = Result<int>;
+
+struct Verb {
+  std::string_view name;
+  std::string_view summary;
+  std::string_view usage;     // behind "hansa NAME "
+  std::string_view examples;  // lines
+  std::span<const Option> options;
+  Outcome (*run)(Context& context, const Args& args);
+  Words words = Words::anywhere;
+  std::string_view further = {};  // more help
+  bool is_alias = false;          // one of Slurm's commands, hansa-NAME
+};
+
+std::span<const Option> options_of(const Verb& verb);
+std::string command_of(const Verb& verb);  // "hansa queue", "hansa-squeue"
+std::string help_of(const Verb& verb);
+std::string help_of_all(std::span<const Verb> verbs);
+
+}  // namespace hansa::client

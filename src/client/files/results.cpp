@@ -1,0 +1,140 @@
+// Results that are home.
+#include "src/client/files/results.hpp"
+
+#include <algorithm>
+#include <nlohmann/json.hpp>
+
+#include "src/api/json_manifest.hpp"
+#include "src/bundle/chunk.hpp"
+#include "src/bundle/glob.hpp"
+#include "src/bundle/paths.hpp"
+#include "src/bundle/stream_path.hpp"
+#include "src/bundle/unpack.hpp"
+#include "src/client/jobs/job_numbers.hpp"
+#include "src/client/text/json_read.hpp"
+
+namespace hansa::client {
+namespace {
+
+class DaemonChunks final : public staging::ChunkSource {
+ public:
+  DaemonChunks(Daemon& daemon, std::string job) : daemon_(daemon), job_(std::move(job)) {}
+
+  Result<std::string> read(const ContentHash& hash) override {
+    const auto reply = daemon_.ask({.target = "/v1/jobs/" + escape(job_) + "/chunks/" + to_hex(hash)});
+    if (!reply) return reply.error();
+    return staging::open_chunk(hash, reply->body);
+  }
+
+ private:
+  Daemon& daemon_;
+  const std::string job_;
+};
+
+bool lies_below(const std::string& folder, const std::string& path) {
+  return path.starts_with(folder) && path.size() > folder.size() && path[folder.size()] == '/';
+}
+
+bool is_free(const Manifest& manifest, const std::string& place) {
+  return std::none_of(manifest.entries.begin(), manifest.entries.end(), [&](const ManifestEntry& entry) {
+    const bool in_the_way = entry.kind != EntryKind::folder && lies_below(entry.path, place);
+    return entry.path == place || lies_below(place, entry.path) || in_the_way;
+  });
+}
+
+struct NamedStream {
+  std::string_view entry;
+  std::string pattern;  // as the job's user wished
+  std::string otherwise;
+};
+
+// What the job itself left stays under its name. A stream whose place is taken, or that can't have the name which a job
+// was once submitted with, gets the default one, or stays where it was.
+std::string name_stream(Manifest& manifest, const NamedStream& stream, const nlohmann::json& job,
+                        const std::string& folder) {
+  const auto entry = std::find_if(manifest.entries.begin(), manifest.entries.end(),
+                                  [&](const ManifestEntry& e) { return e.path == stream.entry; });
+  if (entry == manifest.entries.end()) return {};
+  const auto& pattern = stream.pattern.empty() ? stream.otherwise : stream.pattern;
+  const auto place = staging::place_of_stream(expand_file_name(pattern, job));
+  if (place && place->empty()) {
+    manifest.entries.erase(entry);
+    return {};
+  }
+  const bool is_taken = place && !folder.empty() && staging::is_taken(folder, *place);
+  if (place && is_free(manifest, *place) && !is_taken) {
+    entry->path = *place;
+  } else if (is_free(manifest, stream.otherwise)) {
+    entry->path = stream.otherwise;
+  }
+  return entry->path;
+}
+
+}  // namespace
+
+StreamNames name_streams(Manifest& manifest, const StreamNames& patterns, const nlohmann::json& job,
+                         const std::string& folder) {
+  StreamNames names;
+  names.out = name_stream(manifest, {staging::stdout_entry, patterns.out, "stdout"}, job, folder);
+  names.err = name_stream(manifest, {staging::stderr_entry, patterns.err, "stderr"}, job, folder);
+  return names;
+}
+
+Status keep_only(Manifest& manifest, const std::vector<std::string>& patterns) {
+  std::vector<staging::Glob> globs;
+  for (const auto& pattern : patterns) {
+    auto glob = staging::Glob::parse(pattern);
+    if (!glob) return usage_error("--only: " + glob.error().text);
+    globs.push_back(std::move(*glob));
+  }
+  if (globs.empty()) return success();
+  std::erase_if(manifest.entries, [&](const ManifestEntry& entry) {
+    return std::none_of(globs.begin(), globs.end(),
+                        [&](const staging::Glob& glob) { return glob.matches(entry.path); });
+  });
+  return success();
+}
+
+std::vector<std::string> unmatched(const Manifest& manifest, const std::vector<std::string>& patterns) {
+  std::vector<std::string> left;
+  for (const auto& pattern : patterns) {
+    const auto glob = staging::Glob::parse(pattern);
+    const bool matches = glob && std::any_of(manifest.entries.begin(), manifest.entries.end(),
+                                             [&](const ManifestEntry& entry) { return glob->matches(entry.path); });
+    if (!matches) left.push_back(pattern);
+  }
+  return left;
+}
+
+Result<ResultFiles> results_at_home(Daemon& daemon, const nlohmann::json& job, const FetchWish& wish) {
+  const auto reply = daemon.ask({.target = "/v1/jobs/" + escape(text_of(job, "id")) + "/outputs"});
+  if (!reply) return reply.error();
+  const auto json = nlohmann::json::parse(reply->body, nullptr, false);
+  auto manifest = gateway::read_manifest(json);
+  if (!manifest) return manifest.error();
+  name_streams(*manifest, {text_of(json, "stdout_path"), text_of(json, "stderr_path")}, job, wish.folder);
+  if (auto kept = keep_only(*manifest, wish.only); !kept) return kept.error();
+  ResultFiles files;
+  files.manifest = std::move(*manifest);
+  return files;
+}
+
+Result<Fetched> bring(Daemon& daemon, const nlohmann::json& job, const ResultFiles& files, const std::string& folder) {
+  const auto id = text_of(job, "id");
+  if (files.at_host) return bring_from_host(daemon, id, files, folder);
+  DaemonChunks chunks(daemon, id);
+  staging::UnpackOptions options;
+  options.use = staging::BundleUse::outputs;
+  options.limits.bytes_max = std::uint64_t{1} << 50;
+  options.limits.entries_max = 65'536;
+  std::vector<staging::Refused> left_out;
+  options.left_out = &left_out;
+  if (auto written = staging::unpack(files.manifest, folder, chunks, options); !written) return written.error();
+  Fetched fetched;
+  for (auto& one : left_out) fetched.left_out.push_back(std::move(one.text));
+  for (const auto& entry : files.manifest.entries) fetched.files += entry.kind == EntryKind::file;
+  fetched.bytes = files.manifest.size_bytes();
+  return fetched;
+}
+
+}  // namespace hansa::client

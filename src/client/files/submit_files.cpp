@@ -1,0 +1,130 @@
+#include "src/client/files/submit_files.hpp"
+
+#include <algorithm>
+#include <filesystem>
+#include <nlohmann/json.hpp>
+#include <system_error>
+
+#include "hansa/types/utf8.hpp"
+#include "protocol/wire/limits.hpp"
+#include "src/bundle/manifest_size.hpp"
+#include "src/bundle/pack_inputs.hpp"
+#include "src/bundle/paths.hpp"
+#include "src/bundle/shared_chunks.hpp"
+#include "src/client/text/json_read.hpp"
+#include "src/client/text/output.hpp"
+
+namespace hansa::client {
+namespace {
+
+namespace fs = std::filesystem;
+
+std::string current_folder() {
+  std::error_code error;
+  return fs::current_path(error).string();
+}
+
+// Where `workdir` is below `base`: "" for base itself. A link in `base` counts as a folder of it.
+std::string below(const std::string& base, const std::string& workdir) {
+  std::error_code error;
+  auto path = (fs::path(base) / workdir).lexically_normal().lexically_relative(base);
+  if (staging::leads_out(path.string())) path = fs::weakly_canonical(workdir, error).lexically_relative(base);
+  auto text = path.string();
+  if (text.ends_with('/')) text.pop_back();
+  return text == "." ? "" : text;
+}
+
+// What the daemon takes. One of release 0.1.0 doesn't say: then what it takes by default, and no shared chunks.
+Result<staging::InputOptions> ask_limits(Daemon& daemon) {
+  staging::BundleLimits limits;
+  const auto reply = daemon.ask({.target = "/v1/version"});
+  if (!reply) return reply.error();
+  const auto answer = nlohmann::json::parse(reply->body, nullptr, false);
+  const auto told = answer.is_object() && answer.contains("limits") ? answer["limits"] : nlohmann::json();
+  const auto either = [&](const char* field, auto otherwise) {
+    return static_cast<decltype(otherwise)>(number_of(told, field, static_cast<double>(otherwise)));
+  };
+  limits.bytes_max = either("bundle_bytes_max", limits.bytes_max);
+  limits.entries_max = either("bundle_files_max", limits.entries_max);
+  return staging::InputOptions{.limits = limits, .may_share = told.is_object()};
+}
+
+staging::LinkPolicy link_policy(const std::string& word) {
+  if (word == "keep") return staging::LinkPolicy::keep;
+  return word == "skip" ? staging::LinkPolicy::skip : staging::LinkPolicy::follow;
+}
+
+std::string count_of(std::size_t count, const std::string& what) {
+  return std::to_string(count) + " " + what + (count == 1 ? "" : "s");
+}
+
+// One line, however many they are.
+void tell(const staging::PackedInputs& packed) {
+  const auto& links = packed.links_followed;
+  const auto& left = packed.left_out;
+  std::string text;
+  if (!left.empty()) {
+    text = "left out: " + count_of(left.size(), "file") + (left.size() > 1 ? ", for instance: " : ": ") +
+           left.front().text;
+  }
+  if (!links.empty()) {
+    text += (text.empty() ? "" : "; ") + count_of(links.size(), "link") + " followed" +
+            (links.size() > 1 ? ", for instance " : ": ") + staging::in_quotes(links.front());
+  }
+  if (!text.empty()) remark(shown_as_utf8(text));
+}
+
+}  // namespace
+
+Result<Bundle> pack_bundle(Daemon& daemon, const SubmitForm& form) {
+  if (form.inputs.empty() && form.workdir.empty()) return Bundle{};
+  const auto here = current_folder();
+  auto inputs = form.inputs;
+  auto start = inputs.empty() || form.workdir.empty() ? std::string() : below(here, form.workdir);
+  if (staging::leads_out(start)) {
+    return usage_error(
+        "--workdir '" + form.workdir +
+        "' is outside the current folder, where the paths of --input begin: change to a folder that holds both");
+  }
+  if (!start.empty()) inputs.push_back(start);
+  const auto allowed = ask_limits(daemon);
+  if (!allowed) return allowed.error();
+  auto options = *allowed;
+  options.links = link_policy(form.links);
+  options.strict = form.strict;
+  staging::NullSink nowhere;
+  const auto& base = inputs.empty() ? form.workdir : here;
+  auto packed = inputs.empty() ? staging::pack_folder(base, options, nowhere)
+                               : staging::pack_inputs(base, inputs, options, nowhere);
+  if (!packed) return packed.error();
+  tell(*packed);
+  return Bundle{.manifest = std::move(packed->manifest),
+                .base = base,
+                .workdir = std::move(start),
+                .followed = std::move(packed->followed)};
+}
+
+Status fit_into_message(Bundle& bundle, std::size_t text_bytes) {
+  constexpr std::size_t other_bytes = 64u << 10;  // placement options, and what the daemon adds
+  constexpr auto all_bytes = limits::control_frame_bytes_max - other_bytes;
+  const auto room = all_bytes - std::min(all_bytes, text_bytes);
+  auto& manifest = bundle.manifest;
+  if (manifest.empty() || staging::encoded_bytes(manifest) <= room) return success();
+  staging::unshare(manifest);  // slower, and loses nothing
+  if (staging::encoded_bytes(manifest) <= room) return success();
+  staging::drop_times(manifest);
+  const auto bytes = staging::encoded_bytes(manifest);
+  const auto count = std::to_string(manifest.entries.size());
+  if (bytes > room) {
+    return usage_error("the list of the " + count + " input files has " + std::to_string(bytes) + " bytes, and " +
+                       std::to_string(room) +
+                       " are left for it in a message between sites: pack them into an archive, or leave some out with "
+                       ".hansaignore");
+  }
+  remark("the list of the " + count +
+         " input files is too long to hold their times: at the host they all are new; pack them into an archive to "
+         "keep their times");
+  return success();
+}
+
+}  // namespace hansa::client

@@ -1,0 +1,7 @@
+hansa_library(hansa_client_http LIGHT
+  SOURCES connections.cpp daemon.cpp outgoing_text.cpp patience.cpp problem.cpp response_reader.cpp
+  LINKS hansa_client_text)
+
+# Linked by hansa-tls alone.
+find_package(OpenSSL REQUIRED)
+hansa_library(hansa_tls_pipe SOURCES tls_pipe.cpp LINKS hansa_types PRIVATE_LINKS OpenSSL::SSL)

@@ -1,0 +1,99 @@
+#include "src/client/http/connections.hpp"
+
+#include <arpa/inet.h>
+#include <netinet/in.h>
+#include <netinet/tcp.h>
+#include <spawn.h>
+#include <sys/socket.h>
+#include <unistd.h>
+
+#include <cerrno>
+#include <chrono>
+#include <cstring>
+#include <filesystem>
+#include <thread>
+
+#include "src/os/helper_path.hpp"
+#include "src/os/unix_socket.hpp"
+
+extern char** environ;
+
+namespace hansa::client {
+namespace {
+
+constexpr auto start_takes_max = std::chrono::seconds(5);
+
+int open_unix_now(const std::string& path) {
+  return unix_socket_at(path, ::connect).release();
+}
+
+// A daemon that was started a moment ago has no socket yet, or is only about to listen at it. Where neither a socket
+// nor a site's configuration lies, none will come.
+bool may_come_soon(const std::string& path, int error) {
+  if (error == ECONNREFUSED) return true;
+  std::error_code ignored;
+  return error == ENOENT &&
+         std::filesystem::exists(std::filesystem::path(path).replace_filename("hansad.toml"), ignored);
+}
+
+}  // namespace
+
+int open_unix(const std::string& path, Patience patience) {
+  constexpr auto pause = std::chrono::milliseconds(20);
+  const auto until = std::chrono::steady_clock::now() + start_takes_max;
+  int fd = open_unix_now(path);
+  while (fd < 0 && patience == Patience::for_a_start && may_come_soon(path, errno) &&
+         std::chrono::steady_clock::now() < until) {
+    std::this_thread::sleep_for(pause);
+    fd = open_unix_now(path);
+  }
+  return fd;
+}
+
+int open_tcp(const std::string& host, std::uint16_t port) {
+  sockaddr_in v4{};
+  sockaddr_in6 v6{};
+  v4.sin_family = AF_INET;
+  v4.sin_port = htons(port);
+  v6.sin6_family = AF_INET6;
+  v6.sin6_port = htons(port);
+  const bool is_v4 = inet_pton(AF_INET, host.c_str(), &v4.sin_addr) == 1;
+  if (!is_v4 && inet_pton(AF_INET6, host.c_str(), &v6.sin6_addr) != 1) {
+    errno = EINVAL;
+    return -1;
+  }
+  const int fd = socket(is_v4 ? AF_INET : AF_INET6, SOCK_STREAM | SOCK_CLOEXEC, 0);
+  const int connected = is_v4 ? connect(fd, reinterpret_cast<sockaddr*>(&v4), sizeof v4)
+                              : connect(fd, reinterpret_cast<sockaddr*>(&v6), sizeof v6);
+  const int yes = 1;
+  if (connected == 0) {
+    setsockopt(fd, IPPROTO_TCP, TCP_NODELAY, &yes, sizeof yes);
+    return fd;
+  }
+  const int why = errno;
+  if (fd >= 0) close(fd);
+  errno = why;
+  return -1;
+}
+
+int open_tls(const std::string& host, std::uint16_t port, pid_t& helper) {
+  int ends[2] = {-1, -1};
+  if (socketpair(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0, ends) != 0) return -1;
+  posix_spawn_file_actions_t actions;
+  posix_spawn_file_actions_init(&actions);
+  posix_spawn_file_actions_adddup2(&actions, ends[1], 0);
+  auto program = helper_path("hansa-tls");
+  auto host_word = host;
+  auto port_word = std::to_string(port);
+  char* const words[] = {program.data(), host_word.data(), port_word.data(), nullptr};
+  const int error = posix_spawn(&helper, program.c_str(), &actions, nullptr, words, environ);
+  posix_spawn_file_actions_destroy(&actions);
+  close(ends[1]);
+  if (error == 0) return ends[0];
+  close(ends[0]);
+  helper = 0;
+  errno = error;
+  return -1;
+}
+
+}  // namespace hansa::client

@@ -1,0 +1,27 @@
+// Following a job through a restart of the daemon.
+//
+// A restart ends no job, so it must not end `hansa wait` or `hansa logs -f` either: a script would think that
+// the job has failed.
+#pragma once
+
+#include <chrono>
+#include <functional>
+
+#include "src/client/http/daemon.hpp"
+
+namespace hansa::client {
+
+// The time, and what lets some of it pass.
+struct Pauses {
+  std::function<std::chrono::steady_clock::time_point()> now;
+  std::function<void()> pass;
+};
+
+// What `ask` answers. While nobody can be reached it is asked again, for a minute at most; standard error is told once.
+Result<Reply> ask_until_reached(const std::function<Result<Reply>()>& ask, const Pauses& pauses);
+
+// As daemon.ask for news of `target`, which may take some seconds to come, with that patience for a daemon that has
+// answered before. So the first question doesn't wait for news: a restart may come sooner.
+Result<Reply> ask_for_news(Daemon& daemon, const std::string& target, const std::string& wait);
+
+}  // namespace hansa::client

@@ -1,0 +1,204 @@
+#include "src/client/slurm/job_facts.hpp"
+
+#include <algorithm>
+#include <cmath>
+
+#include "src/client/jobs/job_list.hpp"
+#include "src/client/jobs/job_numbers.hpp"
+#include "src/client/slurm/squeue_columns.hpp"
+#include "src/client/text/json_read.hpp"
+#include "src/job_description/formats.hpp"
+
+namespace hansa::client {
+namespace {
+
+using Job = const nlohmann::json&;
+
+std::string whole(double number) {
+  return std::to_string(static_cast<std::int64_t>(number));
+}
+double of_request(Job job, const char* field) {
+  return number_of(object_of(job, "request"), field);
+}
+double of_outcome(Job job, const char* field) {
+  return number_of(object_of(job, "outcome"), field);
+}
+std::string of_submission(Job job, const char* field) {
+  return text_of(object_of(job, "submission"), field);
+}
+double count_in_column(char letter, Job job) {
+  return std::stod(squeue_value(letter, job));
+}
+double core_seconds(Job job) {
+  return std::floor(run_seconds(job)) * count_in_column('C', job);
+}
+
+template <char Letter>
+std::string as_squeue(Job job) {
+  const auto text = squeue_value(Letter, job);
+  return text == "N/A" ? "Unknown" : text;
+}
+
+std::string exit_code_and_signal(Job job) {
+  const auto signal = of_outcome(job, "signal");
+  return whole(signal > 0 ? 0 : of_outcome(job, "exit_code")) + ":" + whole(signal);
+}
+
+std::string trackable_resources(Job job) {
+  const bool is_range = of_request(job, "nodes_max") > of_request(job, "nodes");
+  const auto nodes = is_range ? count_in_column('D', job) : of_request(job, "nodes");
+  const auto gpus = nodes * of_request(job, "accelerators_per_node");
+  const bool by_core = is_range && !submitted_option(job, "mem-per-cpu").empty();
+  const auto shares = by_core ? count_in_column('C', job) / std::max(1.0, of_request(job, "cores_per_node")) : nodes;
+  const auto mib = shares * of_request(job, "memory_bytes_per_node") / (1 << 20);
+  return "cpu=" + as_squeue<'C'>(job) + (gpus > 0 ? ",gres/gpu=" + whole(gpus) : "") +
+         (mib > 0 ? ",mem=" + whole(mib) + "M" : "") + ",node=" + as_squeue<'D'>(job);
+}
+
+std::string stream_of(Job job, const char* field) {
+  const auto pattern = of_submission(job, field);
+  const auto name = expand_file_name(pattern.empty() ? of_submission(job, "stdout_path") : pattern, job);
+  return name.empty() || name.starts_with('/') ? name : of_submission(job, "folder") + "/" + name;
+}
+
+std::string peak_memory(Job job) {
+  return has_run(job) ? whole(of_outcome(job, "memory_peak_bytes") / 1024) + "K" : "";
+}
+
+// Accounting knows no CONFIGURING and no COMPLETING.
+std::string accounted_state(Job job) {
+  const auto state = slurm_state_of(job);
+  return state == "CONFIGURING" ? "PENDING" : state == "COMPLETING" ? "RUNNING" : state;
+}
+
+// Of two that begin alike the first is meant.
+const JobFact all_job_facts[] = {
+    {"Account", 10, [](Job job) { return of_submission(job, "account"); }},
+    {"AllocCPUS", 10, as_squeue<'C'>},
+    {"AllocNodes", 10, as_squeue<'D'>},
+    {"AllocTRES", 10, trackable_resources},
+    {"Cluster", 10, [](Job job) { return text_of(job, "origin"); }},
+    {"Comment", 14, [](Job job) { return of_submission(job, "comment"); }},
+    {"Command", 20, [](Job job) { return of_submission(job, "command"); }},
+    {"CPUTime", 10, [](Job job) { return clock_time(core_seconds(job)); }},
+    {"CPUTimeRAW", 10, [](Job job) { return whole(core_seconds(job)); }},
+    {"DerivedExitCode", 15, exit_code_and_signal},
+    {"Dependency", 20, [](Job job) { return of_submission(job, "dependency"); }},
+    {"Elapsed", 10, [](Job job) { return clock_time(run_seconds(job)); }},
+    {"ElapsedRaw", 10, [](Job job) { return whole(run_seconds(job)); }},
+    {"Eligible", 19, as_squeue<'V'>},
+    {"End", 19, [](Job job) { return text_of(job, "ended").empty() ? "Unknown" : as_squeue<'e'>(job); }},
+    {"ExitCode", 8, exit_code_and_signal},
+    {"JobID", -12, slurm_shown_id},
+    {"JobIDRaw", -12, slurm_job_id},
+    {"JobName", 10, [](Job job) { return text_of(job, "name"); }},
+    {"MaxRSS", 10, peak_memory},
+    {"NCPUS", 10, as_squeue<'C'>},
+    {"NNodes", 8, as_squeue<'D'>},
+    {"NodeList", 15, [](Job job) { return node_list_of(job).empty() ? "None assigned" : node_list_of(job); }},
+    {"NTasks", 8, [](Job) { return std::string("1"); }},  // of the batch step
+    {"Partition", 10, pool_of},
+    {"Priority", 10, as_squeue<'Q'>},
+    {"QOS", 10, [](Job job) { return of_submission(job, "qos"); }},
+    {"Reason", 22, as_squeue<'r'>},
+    {"ReqCPUS", 8, as_squeue<'C'>},
+    {"ReqMem", 10, as_squeue<'m'>},
+    {"ReqNodes", 8, as_squeue<'D'>},
+    {"ReqTRES", 10, trackable_resources},
+    {"Restarts", 8, [](Job job) { return whole(number_of(object_of(job, "submission"), "restarts")); }},
+    {"Start", 19, [](Job job) { return text_of(job, "started").empty() ? "Unknown" : as_squeue<'S'>(job); }},
+    {"State", 10, accounted_state},
+    {"StdErr", 20, [](Job job) { return stream_of(job, "stderr_path"); }},
+    {"StdOut", 20, [](Job job) { return stream_of(job, "stdout_path"); }},
+    {"Submit", 19, as_squeue<'V'>},
+    {"Timelimit", 10, [](Job job) { return clock_time(number_of(job, "time_limit_s")); }},
+    {"TimelimitRaw", 10, [](Job job) { return whole(std::ceil(number_of(job, "time_limit_s") / 60)); }},
+    {"TotalCPU", 10, [](Job job) { return clock_time(of_outcome(job, "cpu_s")); }},
+    {"User", 9, as_squeue<'u'>},
+    {"WorkDir", 20, [](Job job) { return of_submission(job, "folder"); }},
+    {"AdminComment", 10, nullptr},
+    {"AveCPU", 10, nullptr},
+    {"AveDiskRead", 10, nullptr},
+    {"AveDiskWrite", 10, nullptr},
+    {"AvePages", 10, nullptr},
+    {"AveRSS", 10, nullptr},
+    {"AveVMSize", 10, nullptr},
+    {"Constraints", 10, nullptr},
+    {"ConsumedEnergy", 10, nullptr},
+    {"Flags", 10, nullptr},
+    {"GID", 10, nullptr},
+    {"Group", 10, nullptr},
+    {"MaxDiskRead", 10, nullptr},
+    {"MaxDiskWrite", 10, nullptr},
+    {"MaxPages", 10, nullptr},
+    {"MaxRSSNode", 10, nullptr},
+    {"MaxRSSTask", 10, nullptr},
+    {"MaxVMSize", 10, nullptr},
+    {"MinCPU", 10, nullptr},
+    {"Planned", 10, nullptr},
+    {"Reservation", 10, nullptr},
+    {"Reserved", 10, nullptr},
+    {"SubmitLine", 10, nullptr},
+    {"Suspended", 10, nullptr},
+    {"SystemCPU", 10, nullptr},
+    {"TRESUsageInAve", 10, nullptr},
+    {"TRESUsageInMax", 10, nullptr},
+    {"TRESUsageInTot", 10, nullptr},
+    {"UID", 10, nullptr},
+    {"UserCPU", 10, nullptr},
+    {"WCKey", 10, nullptr},
+};
+
+}  // namespace
+
+std::span<const JobFact> job_facts() {
+  return all_job_facts;
+}
+
+const JobFact* find_job_fact(std::string_view name) {
+  const auto wanted = in_capitals(name);
+  const auto* found = std::find_if(std::begin(all_job_facts), std::end(all_job_facts),
+                                   [&](const JobFact& fact) { return in_capitals(fact.name).starts_with(wanted); });
+  return name.empty() || found == std::end(all_job_facts) ? nullptr : found;
+}
+
+std::string job_fact(std::string_view name, const nlohmann::json& job) {
+  return find_job_fact(name)->of(job);
+}
+
+std::string node_list_of(const nlohmann::json& job) {
+  if (auto machines = text_of(job, "machines"); !machines.empty()) return machines;
+  if (text_of(job, "state") == "PENDING") return {};
+  const auto nodes = nodes_given(job);
+  return nodes.empty() ? text_of(job, "host") : nodes;
+}
+
+std::string nodes_given(const nlohmann::json& job) {
+  const auto where = text_of(job, "where");
+  const auto bracket = where.find('[');
+  if (bracket == std::string::npos) return {};
+  auto nodes = where.substr(bracket + 1, where.size() - bracket - 2);
+  if (nodes.find_first_not_of("0123456789,-") != std::string::npos) return nodes;
+  const bool is_one = nodes.find_first_of(",-") == std::string::npos;
+  return text_of(job, "host") + "-" + where.substr(0, bracket) + "-" + (is_one ? nodes : "[" + nodes + "]");
+}
+
+std::string slurm_state_of(const nlohmann::json& job) {
+  const auto state = text_of(job, "state");
+  return state != "UNKNOWN" ? state : flag_of(job, "host_is_final") ? "RUNNING" : "PENDING";
+}
+
+std::string clock_time(double seconds) {
+  const auto all = static_cast<std::int64_t>(std::max(0.0, seconds));
+  const auto two = [](std::int64_t number) { return std::to_string(100 + number).substr(1); };
+  return (all >= 86'400 ? std::to_string(all / 86'400) + "-" : "") + two(all / 3'600 % 24) + ":" + two(all / 60 % 60) +
+         ":" + two(all % 60);
+}
+
+Error invalid_job(Error error) {
+  if (error.kind == ErrorKind::not_found)
+    error.text = "slurm_load_jobs error: Invalid job id specified (" + error.text + ")";
+  return error;
+}
+
+}  // namespace hansa::client

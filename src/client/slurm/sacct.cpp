@@ -1,0 +1,173 @@
+// sacct and sstat. A job that has started has one step, its script; what srun starts counts with it.
+#include <algorithm>
+#include <cmath>
+
+#include "src/client/command/local_users.hpp"
+#include "src/client/jobs/job_list.hpp"
+#include "src/client/jobs/job_states.hpp"
+#include "src/client/slurm/accounting_table.hpp"
+#include "src/client/slurm/commands.hpp"
+#include "src/client/slurm/job_facts.hpp"
+#include "src/client/text/json_read.hpp"
+#include "src/client/text/times.hpp"
+#include "src/job_description/begin_time.hpp"
+#include "src/job_description/formats.hpp"
+#include "src/os/find_program.hpp"
+
+namespace hansa::client {
+namespace {
+
+// As --begin reads it, but in the past: "now-2days", "08:00", "12/24".
+Result<std::time_t> parse_past_time(std::string text) {
+  const auto now = std::time(nullptr);
+  const bool counts_back = text.starts_with("now-");
+  if (counts_back) text[3] = '+';
+  if (text == "today" || text == "midnight") text = "00:00";
+  auto time = parse_begin_time(text, now);
+  if (!time) return time;
+  if (counts_back) return 2 * now - *time;
+  if (text.starts_with("now") || text == "tomorrow") return time;
+  for (const std::time_t days : {1, 365}) {
+    if (time && *time > now) time = parse_begin_time(text, now - days * 86'400);
+  }
+  return time;
+}
+
+// Repeated options add up.
+std::string all_given(const Args& args, std::string_view name) {
+  std::string list;
+  for (const auto& [option, value] : args.given) {
+    if (option == name) list += value + ",";
+  }
+  return list;
+}
+
+Result<nlohmann::json> accounted_jobs(Daemon& daemon, const Args& args) {
+  auto ids = split(all_given(args, "jobs"), ',');
+  if (!args.has("jobs")) {
+    const bool only_own = !args.has("allusers") && !args.has("user") && ::geteuid() != 0;
+    return list_in_any_state(daemon, "", only_own ? "&user=" + escape(user_name()) : "");
+  }
+  auto all = nlohmann::json::array();
+  for (auto& id : ids) id = id.substr(0, id.find('.'));
+  if (auto named = check_jobs(ids); !named) return named.error();
+  for (const auto& id : ids) {
+    const auto jobs = list_in_any_state(daemon, id);
+    if (!jobs && jobs.error().kind != ErrorKind::not_found) return jobs.error();
+    if (jobs) all.insert(all.end(), jobs->begin(), jobs->end());
+  }
+  return all;
+}
+
+Result<std::vector<nlohmann::json>> selected_jobs(Daemon& daemon, const Args& args) {
+  const auto from = parse_past_time(args.last("starttime").value_or(args.has("jobs") ? "1971-01-01" : "today"));
+  const auto until = parse_past_time(args.last("endtime").value_or("now+1day"));
+  if (!from || !until) return (from ? until : from).error();
+  const auto states = args.has("state") ? full_states(all_given(args, "state")) : std::string();
+  if (!states) return states.error();
+  const auto jobs = accounted_jobs(daemon, args);
+  if (!jobs) return jobs.error();
+  std::vector<nlohmann::json> selected;
+  std::copy_if(jobs->begin(), jobs->end(), std::back_inserter(selected), [&](const nlohmann::json& job) {
+    const auto meets = [&](const std::string& list, const char* fact) {
+      return list.empty() || ("," + list + ",").find("," + job_fact(fact, job) + ",") != std::string::npos;
+    };
+    return parse_utc(text_of(job, "ended")).value_or(INFINITY) >= static_cast<double>(*from) &&
+           parse_utc(text_of(job, "submitted")).value_or(0) < static_cast<double>(*until + 1) &&
+           meets(*states, "State") && meets(all_given(args, "user"), "User") &&
+           meets(all_given(args, "name"), "JobName") && meets(all_given(args, "partition"), "Partition") &&
+           meets(all_given(args, "accounts"), "Account");
+  });
+  return selected;
+}
+
+Result<std::vector<AccountingColumn>> sacct_columns(const Args& args, const std::string& usual) {
+  auto list = all_given(args, "format") + all_given(args, "fields");
+  if (args.has("brief")) list += "JobID,State,ExitCode";
+  if (args.has("long"))
+    list += ",JobID,JobIDRaw,JobName,Partition,MaxRSS,NTasks,AllocCPUS,Elapsed,State,ExitCode,ReqMem,AllocTRES";
+  if (in_capitals(list) == "ALL,") {
+    list.clear();
+    for (const auto& fact : job_facts()) list.append(fact.name).append(",");
+  }
+  auto columns = parse_accounting_columns(list.empty() ? usual : list);
+  for (auto& column : columns) {
+    const auto* fact = find_job_fact(column.name);
+    if (fact == nullptr) return usage_error("Invalid field requested: \"" + column.name + "\"");
+    column = {std::string(fact->name), column.width != 0 ? column.width : fact->width};
+  }
+  return columns;
+}
+
+// "2048K" as "2.00M".
+std::string in_units(const std::string& size, const std::string& unit) {
+  constexpr std::string_view units = "KMGT";
+  const auto from = size.empty() ? std::string_view::npos : units.find(size.back());
+  const auto to = unit.empty() ? std::string_view::npos : units.find(in_capitals(unit).front());
+  if (from == std::string_view::npos || to == std::string_view::npos || from == to) return size;
+  const auto text =
+      std::to_string(std::stod(size) * std::pow(1024.0, static_cast<double>(from) - static_cast<double>(to)) + 0.005);
+  return text.substr(0, text.find('.') + 3) + units[to];
+}
+
+void print_accounted(const std::vector<AccountingColumn>& columns, const nlohmann::json& job, bool as_step,
+                     const Args& args) {
+  const std::string_view left_empty =
+      as_step ? " Comment Partition Priority QOS Reason ReqMem Timelimit TimelimitRaw User WorkDir "
+              : " MaxRSS NTasks ";
+  std::vector<std::string> cells;
+  for (const auto& column : columns) {
+    const auto& name = column.name;
+    const auto of = find_job_fact(name)->of;
+    auto& cell =
+        cells.emplace_back(of == nullptr || left_empty.find(" " + name + " ") != std::string_view::npos ? "" : of(job));
+    if (as_step && name.starts_with("JobID")) cell += ".batch";
+    if (as_step && name == "JobName") cell = "batch";
+    if (name == "MaxRSS" || name == "ReqMem") cell = in_units(cell, args.last("units").value_or(""));
+  }
+  print_accounting_line(columns, cells, args);
+}
+
+}  // namespace
+
+Outcome alias_sacct(Context& context, const Args& args) {
+  if (!args.words.empty()) return usage_error("unexpected argument '" + args.words.front() + "'");
+  if (args.has("helpformat")) {
+    for (const auto& fact : job_facts()) print(std::string(fact.name) + "\n");
+    return 0;
+  }
+  const auto preferred = from_environment("SACCT_FORMAT");
+  const auto columns =
+      sacct_columns(args, preferred.empty() ? "JobID,JobName,Partition,Account,AllocCPUS,State,ExitCode" : preferred);
+  if (!columns) return columns.error();
+  const auto jobs = selected_jobs(context.daemon, args);
+  if (!jobs) return jobs.error();
+  print_accounting_header(*columns, args);
+  const bool names_steps = all_given(args, "jobs").find('.') != std::string::npos;
+  for (const auto& job : *jobs) {
+    if (!names_steps) print_accounted(*columns, job, false, args);
+    if (!args.has("allocations") && !text_of(job, "started").empty()) print_accounted(*columns, job, true, args);
+  }
+  return 0;
+}
+
+Outcome alias_sstat(Context& context, const Args& given) {
+  auto args = given;
+  for (const auto& word : given.words) args.given.emplace_back("jobs", word);
+  if (!args.has("jobs")) return usage_error("name a running job with -j");
+  const auto columns = sacct_columns(args, "JobID,MaxVMSize,MaxRSS,AveCPU,NTasks");
+  if (!columns) return columns.error();
+  const auto jobs = accounted_jobs(context.daemon, args);
+  if (!jobs) return jobs.error();
+  print_accounting_header(*columns, args);
+  for (const auto& job : *jobs) {
+    if (text_of(job, "state") == "RUNNING") {
+      print_accounted(*columns, job, true, args);
+    } else {
+      complain("error: no steps running for job " + job_fact("JobID", job));
+    }
+  }
+  return 0;
+}
+
+}  // namespace hansa::client

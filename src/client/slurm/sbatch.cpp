@@ -1,0 +1,45 @@
+#include <filesystem>
+
+#include "hansa/types/utf8.hpp"
+#include "src/client/slurm/commands.hpp"
+#include "src/client/submit/submit_job.hpp"
+#include "src/job_description/sbatch_options.hpp"
+
+namespace hansa::client {
+namespace {
+
+Result<Work> work_of_sbatch(const SubmitForm& form, std::span<const std::string> words) {
+  if (!form.manner.wrap.empty()) {
+    if (!words.empty()) return usage_error("give either --wrap or a script, not both");
+    return wrapped_command(form.manner.wrap);
+  }
+  if (!words.empty()) return read_script(words.front(), {words.begin() + 1, words.end()});
+  return read_standard_input("sbatch");
+}
+
+}  // namespace
+
+// The command line is read twice: to find the script behind it, and again over what the script says.
+Outcome alias_sbatch(Context& context, const Args& args) {
+  SubmitForm only_command_line;
+  std::span<const std::string> rest = args.words;
+  if (auto read = apply_sbatch_words(rest, only_command_line); !read) return read.error();
+  const auto work = work_of_sbatch(only_command_line, rest);
+  if (!work) return work.error();
+  auto form = gather_form(*work, [&](SubmitForm& into) {
+    std::span<const std::string> words = args.words;
+    return apply_sbatch_words(words, into);
+  });
+  if (!form) return form.error();
+  form->manner.numbers = true;
+  // Over TCP this folder may be on another machine than the daemon.
+  if (!form->names_files() && !context.daemon.address().socket_path.empty()) form->in_folder = true;
+  std::error_code ignored;
+  if (!rest.empty())
+    form->passed_through["command"] =
+        shown_as_utf8(std::filesystem::absolute(rest.front(), ignored).lexically_normal().string());
+  if (form->stdout_path.empty()) form->stdout_path = form->array.empty() ? "slurm-%j.out" : "slurm-%A_%a.out";
+  return submit_job(context, *work, *form);
+}
+
+}  // namespace hansa::client

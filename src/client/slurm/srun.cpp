@@ -1,0 +1,169 @@
+// srun and salloc: steps in a job, and allocations at this site for steps that are started from outside.
+#include <poll.h>
+#include <signal.h>
+#include <sys/signalfd.h>
+#include <sys/wait.h>
+
+#include "src/client/http/patience.hpp"
+#include "src/client/jobs/job_list.hpp"
+#include "src/client/slurm/commands.hpp"
+#include "src/client/slurm/steps/srun_options.hpp"
+#include "src/client/slurm/steps/steps.hpp"
+#include "src/client/slurm/steps/task_group.hpp"
+#include "src/client/submit/submit_job.hpp"
+#include "src/client/text/json_read.hpp"
+#include "src/job_description/sbatch_options.hpp"
+#include "src/os/find_program.hpp"
+#include "src/os/helper_path.hpp"
+#include "src/os/unix_socket.hpp"
+
+namespace hansa::client {
+namespace {
+
+constexpr const char* serve_option = "--serve-steps";
+
+// It gets Slurm's number of the job; the tasks and their files get the one that the job knows.
+Outcome run_slurm_step(Args args) {
+  auto variables = current_variables();
+  const auto program =
+      find_program("srun", from_environment("HANSA_SLURM_BIN") + ":" + variables["PATH"] + ":/usr/bin");
+  if (program.empty())
+    return not_found("Slurm's own srun is not in PATH: its operator can name the folder as slurm.bin");
+  if (variables.contains("HANSA_SLURM_JOB_ID")) {
+    for (auto& [name, value] : args.given) {
+      if (name == "output" || name == "error" || name == "input") value = expand_step_file(value, variables, "tnNs");
+      if (name == "task-prolog") variables["HANSA_TASK_PROLOG"] = value;
+      if (name == "jobid" && value == variables["SLURM_JOB_ID"]) value = variables["HANSA_SLURM_JOB_ID"];
+    }
+    // The job's wrapper looks for what steps left alive only if it finds this file.
+    const Fd sign(::open(variables["HANSA_STEPS"].c_str(), O_WRONLY | O_CREAT | O_CLOEXEC | O_NOFOLLOW, 0600));
+    args.given.emplace_back("task-prolog", variables["HANSA_SLURM_PROLOG"]);
+    variables["SLURM_HANSA_JOB_ID"] = variables["SLURM_JOB_ID"];
+    variables["SLURM_JOB_ID"] = variables["SLURM_JOBID"] = variables["HANSA_SLURM_JOB_ID"];
+  }
+  auto words = as_words(args);
+  words.insert(words.begin(), program);
+  become_program(words, variables);
+}
+
+// A job that holds resources for a command of this machine, and ends with it.
+class HeldAllocation {
+ public:
+  HeldAllocation(Context& context, bool talks) : context_(context), talks_(talks) {}
+
+  Outcome run(const Args& options, const std::string& name, const std::vector<std::string>& command) {
+    if (auto submitted = submit(options, name); !submitted) return submitted.error();
+    const auto variables = await_start(options.has("immediate"));
+    const Fd owner = unix_socket_at(socket_, ::connect);
+    auto code = variables ? run_command_in(command, *variables) : variables.error();
+    if (variables && talks_) complain("Relinquishing job allocation " + job_);
+    const auto byte = static_cast<char>(code ? *code : 1);
+    if (::send(owner.get(), &byte, 1, MSG_NOSIGNAL) != 1)
+      (void)context_.daemon.ask({.method = "POST", .target = "/v1/jobs/" + job_ + "/cancel"});
+    (void)read_json(context_.daemon, "/v1/jobs/" + job_ + "?wait=2");
+    return code;
+  }
+
+ private:
+  Status submit(const Args& options, const std::string& name) {
+    if (context_.daemon.address().socket_path.empty())
+      return refusal("an allocation needs the socket of a site: log in there");
+    const auto version = read_json(context_.daemon, "/v1/version");
+    if (!version) return version.error();
+    SubmitForm form{.name = name};
+    const auto words = as_words(allocation_options(options));
+    std::span<const std::string> rest = words;
+    if (auto read = apply_sbatch_words(rest, form); !read) return read;
+    form.sites = {text_of(*version, "site")};
+    const auto reply =
+        send_job(context_, {.arguments = {"hansa-srun", serve_option, socket_, std::to_string(::geteuid())}}, form);
+    if (!reply) return reply.error();
+    job_ = text_of(nlohmann::json::parse(reply->body, nullptr, false), "number");
+    return job_.empty() ? usage_error("--test-only is for sbatch") : success();
+  }
+
+  // 0 when none has come that ends a program; -1 for a key of the terminal.
+  int take_signal() const {
+    for (signalfd_siginfo signal{}; ::read(signals_.get(), &signal, sizeof signal) > 0;) {
+      if (signal.ssi_signo != SIGCHLD && signal.ssi_signo != SIGWINCH)
+        return signal.ssi_code == SI_KERNEL && signal.ssi_signo != SIGHUP ? -1 : static_cast<int>(signal.ssi_signo);
+    }
+    return 0;
+  }
+
+  Result<StepVariables> await_start(bool at_once) {
+    auto tell_at = std::chrono::steady_clock::now() + std::chrono::seconds(2);
+    for (std::string log; take_signal() == 0;) {
+      auto reply =
+          ask_for_news(context_.daemon, "/v1/jobs/" + job_ + "/logs?offset=" + std::to_string(log.size()), "&wait=0.5");
+      if (!reply) return reply.error();
+      log += reply->body;
+      const auto told = nlohmann::json::parse(log.substr(log.rfind("\n{") + 1), nullptr, false);
+      if (told.is_object()) return told.get<StepVariables>();
+      if (reply->headers["x-hansa-complete"] == "true")
+        return refusal("job " + job_ + " has ended: hansa job " + job_ + " says why");
+      if (std::chrono::steady_clock::now() < tell_at) continue;
+      if (at_once) return refusal("Unable to allocate resources: Requested nodes are busy");
+      complain("job " + job_ + " queued and waiting for resources");
+      tell_at = std::chrono::steady_clock::time_point::max();
+    }
+    return refusal("Job allocation " + job_ + " has been revoked");
+  }
+
+  // What the terminal sends, the command gets by itself.
+  Outcome run_command_in(const std::vector<std::string>& command, StepVariables variables) const {
+    if (talks_) complain("Granted job allocation " + job_);
+    std::error_code ignored;
+    variables["SLURM_SUBMIT_DIR"] = std::filesystem::current_path(ignored);
+    variables["HANSA_STEP_SOCKET"] = socket_;
+    ::setenv("PATH", (helper_path("slurm") + ":" + from_environment("PATH")).c_str(), 1);
+    variables.merge(current_variables());
+    const pid_t child = ::fork();
+    if (child < 0) return internal_error("can't start " + command[0]);
+    if (child == 0) become_program(command, variables);
+    int status = 0;
+    for (pollfd wait{signals_.get(), POLLIN}; ::waitpid(child, &status, WNOHANG) == 0;) {
+      ::poll(&wait, 1, -1);
+      if (const int signal = take_signal(); signal > 0) ::kill(child, signal);
+    }
+    return shell_code(status);
+  }
+
+  Context& context_;
+  const bool talks_;
+  const Fd signals_ = catch_signals();
+  const std::string socket_ = "@hansa-steps-" + random_key();
+  std::string job_;
+};
+
+}  // namespace
+
+Outcome alias_srun(Context& context, const Args& given) {
+  const auto& words = given.words;
+  if (words.size() == 3 && words[0] == serve_option)
+    return serve_steps(words[1], static_cast<uid_t>(std::stoul(words[2])));
+  const auto args = parse_srun(words);
+  if (!args) return args.error();
+  if (args->words.empty()) return usage_error("No command given to execute");
+  const auto job = from_environment("SLURM_JOB_ID");
+  if (args->last("jobid").value_or(job) != job)
+    return refusal("--jobid: steps can be started only from within their job");
+  if (job.empty()) {
+    auto command = words;
+    command.insert(command.begin(), helper_path("hansa-srun"));
+    return HeldAllocation(context, false).run(*args, std::filesystem::path(args->words[0]).filename(), command);
+  }
+  if (!from_environment("HANSA_SLURM_JOB_ID").empty()) return run_slurm_step(*args);
+  if (const auto socket = from_environment("HANSA_STEP_SOCKET"); !socket.empty()) return run_remote_step(*args, socket);
+  return from_environment("HANSA_RUN").empty() ? run_slurm_step(*args) : run_local_step(*args);
+}
+
+Outcome alias_salloc(Context& context, const Args& given) {
+  const auto args = parse_srun(given.words);
+  if (!args) return args.error();
+  const auto shell = from_environment("SHELL");
+  return HeldAllocation(context, !args->has("quiet"))
+      .run(*args, "interactive", args->words.empty() ? std::vector{shell.empty() ? "/bin/sh" : shell} : args->words);
+}
+
+}  // namespace hansa::client

@@ -1,0 +1,206 @@
+#include <fcntl.h>
+#include <signal.h>
+#include <sys/prctl.h>
+#include <sys/stat.h>
+
+#include <cstring>
+#include <fstream>
+#include <numeric>
+#include <thread>
+
+#include "hansa/types/job.hpp"
+#include "src/client/slurm/steps/srun_options.hpp"
+#include "src/client/slurm/steps/steps.hpp"
+#include "src/client/slurm/steps/task_group.hpp"
+#include "src/job_description/submit_form.hpp"
+#include "src/os/find_program.hpp"
+
+namespace hansa::client {
+namespace {
+
+// What the steps of a job share, in one file: its length counts them, and a lock on a byte is a core or an accelerator.
+class StepLedger {
+ public:
+  std::uint64_t next_step() const {
+    return write_all(file_.get(), ".") ? static_cast<std::uint64_t>(::lseek(file_.get(), 0, SEEK_CUR) - 1) : 0;
+  }
+
+  // Waits until other exclusive steps have left enough. Returns the accelerators.
+  std::vector<std::uint32_t> take(const StepPlan& plan) const {
+    const auto cores = std::min<std::size_t>(plan.tasks.size() * plan.cores_per_task, plan.cores_of_job);
+    lock(F_OFD_SETLKW, F_WRLCK, 0, 1);  // one step at a time gathers its share
+    gather(1, plan.cores_of_job, cores);
+    auto gpus = gather(off_t{1} + plan.cores_of_job, plan.gpus_of_job, plan.gpus);
+    lock(F_OFD_SETLK, F_UNLCK, 0, 1);
+    return gpus;
+  }
+
+ private:
+  // Without locks, nobody waits.
+  bool lock(int command, short type, off_t at, off_t bytes) const {
+    struct flock range {
+      .l_type = type, .l_whence = SEEK_SET, .l_start = at, .l_len = bytes
+    };
+    return ::fcntl(file_.get(), command, &range) == 0 || errno != EAGAIN;
+  }
+
+  std::vector<std::uint32_t> gather(off_t first, std::uint32_t all, std::size_t wanted) const {
+    while (true) {
+      std::vector<std::uint32_t> taken;
+      for (std::uint32_t i = 0; i < all && taken.size() < wanted; ++i) {
+        if (lock(F_OFD_SETLK, F_WRLCK, first + i, 1)) taken.push_back(i);
+      }
+      if (taken.size() == wanted) return taken;
+      lock(F_OFD_SETLK, F_UNLCK, first, all);
+      std::this_thread::sleep_for(std::chrono::milliseconds(50));
+    }
+  }
+
+  const Fd file_{::open(from_environment("HANSA_STEPS").c_str(), O_RDWR | O_CREAT | O_APPEND | O_CLOEXEC, 0600)};
+};
+
+// The files of --output, --error and --input, and copies of srun's own input.
+class StepStreams {
+ public:
+  StepStreams(const Args& args, std::size_t tasks) : args_(args), tasks_(tasks) {}
+
+  Status connect(TaskStart& task) {
+    task.output = output("output", task, 1);
+    task.error = output("error", task, task.output == 1 ? 2 : task.output);
+    task.input = input(task);
+    return problem_.empty() ? success() : refusal(problem_);
+  }
+
+  // A child of its own, which may block: each task gets all that comes through a pipe.
+  void copy_input() {
+    input_.reset();
+    if (!copies_.empty() && ::fork() == 0) {
+      ::prctl(PR_SET_PDEATHSIG, SIGKILL);
+      ::signal(SIGPIPE, SIG_IGN);
+      char piece[16'384];
+      for (ssize_t count = 0; (count = ::read(0, piece, sizeof piece)) > 0;) {
+        for (const auto& copy : copies_) write_all(copy.get(), {piece, static_cast<std::size_t>(count)});
+      }
+      ::_exit(0);
+    }
+    copies_.clear();
+  }
+
+ private:
+  // Empty: srun's own stream.
+  std::string file_of(const char* option, const TaskStart& task) const {
+    const auto pattern = args_.last(option).value_or(args_.has("pty") ? "0" : "all");
+    if (pattern == "all" || pattern == task.variables.at("SLURM_PROCID")) return {};
+    return pattern == "none" || parse_count(pattern) ? "/dev/null" : expand_step_file(pattern, task.variables);
+  }
+
+  Fd open(const std::string& name, int flags) {
+    Fd file(::open(name.c_str(), flags | O_CLOEXEC, 0666));
+    if (!file.valid()) problem_ = "can't open " + name + ": " + std::strerror(errno);
+    return file;
+  }
+
+  int output(const char* option, const TaskStart& task, int otherwise) {
+    const auto name = file_of(option, task);
+    if (name.empty()) return otherwise;
+    const bool appends = args_.last("open-mode").value_or(from_environment("SLURM_OPEN_MODE")).starts_with('a');
+    if (!outputs_.contains(name)) outputs_[name] = open(name, O_WRONLY | O_CREAT | O_APPEND | (appends ? 0 : O_TRUNC));
+    return outputs_[name].get();
+  }
+
+  int input(const TaskStart& task) {
+    if (const auto name = file_of("input", task); !name.empty()) return (input_ = open(name, O_RDONLY)).get();
+    struct stat facts {};
+    int ends[2];
+    if (tasks_ == 1 || ::fstat(0, &facts) != 0 || S_ISCHR(facts.st_mode) || ::pipe2(ends, O_CLOEXEC) != 0) return 0;
+    copies_.emplace_back(ends[1]);
+    return (input_ = Fd(ends[0])).get();
+  }
+
+  const Args& args_;
+  const std::size_t tasks_;
+  std::map<std::string, Fd> outputs_;
+  Fd input_;
+  std::vector<Fd> copies_;
+  std::string problem_;
+};
+
+// Lines of --multi-prog: "0-3 ./worker %t %o".
+Result<std::vector<std::string>> program_of_task(const std::vector<std::string>& words, std::int32_t task) {
+  std::ifstream file(words[0]);
+  for (std::string ranks, line; file >> ranks && std::getline(file, line);) {
+    const auto listed = parse_array(ranks == "*" ? std::to_string(task) : ranks);
+    if (!listed || !std::binary_search(listed->tasks.begin(), listed->tasks.end(), task)) continue;
+    const auto offset = std::lower_bound(listed->tasks.begin(), listed->tasks.end(), task) - listed->tasks.begin();
+    std::erase(line, '\r');
+    for (const auto& [mark, number] : {std::pair{"%t", std::ptrdiff_t{task}}, {"%o", offset}}) {
+      for (auto at = line.find(mark); at != std::string::npos; at = line.find(mark))
+        line.replace(at, 2, std::to_string(number));
+    }
+    std::vector<std::string> program{"/bin/sh", "-c", "exec" + line + " \"$@\""};
+    program.insert(program.end(), words.begin(), words.end());
+    return program;
+  }
+  return refusal("'" + words[0] + "' can't be read, or names no program for task " + std::to_string(task));
+}
+
+StepVariables exported_to_step(const Args& args) {
+  auto variables = current_variables();
+  const auto words = args.last("export").value_or("ALL");
+  if (!in_capitals(words).starts_with("ALL")) {
+    std::erase_if(variables, [](const auto& each) {
+      return !each.first.starts_with("SLURM") && !each.first.starts_with("HANSA_") && !each.first.ends_with("_DEVICES");
+    });
+  }
+  for (const auto& [name, value] : exported(words, ::environ)) variables[name] = value;
+  if (const auto cores = args.last("cpus-per-task")) variables["SLURM_CPUS_PER_TASK"] = *cores;
+  return variables;
+}
+
+Status prepare_local_step(const Args& args) {
+  for (const auto& [name, value] : args.given) {
+    if (!is_srun_option(name)) return usage_error("unknown option --" + name);
+    if (name.ends_with("prolog") || name.ends_with("epilog"))
+      complain("--" + name + " has no effect at a host without Slurm");
+  }
+  if (const auto mpi = args.last("mpi").value_or(from_environment("SLURM_MPI_TYPE")); !mpi.empty() && mpi != "none")
+    return refusal(
+        "this host can't start MPI programs by PMI: use mpirun, or ask for a host with Slurm by #HANSA --label pmi");
+  if (const auto folder = args.last("chdir"); folder && ::chdir(folder->c_str()) != 0)
+    return refusal("can't enter " + *folder + ": " + std::strerror(errno));
+  return success();
+}
+
+}  // namespace
+
+Outcome run_local_step(const Args& args) {
+  if (auto prepared = prepare_local_step(args); !prepared) return prepared.error();
+  const auto limit = args.has("time") ? parse_sbatch_time(*args.last("time")) : std::uint64_t{0};
+  if (!limit) return limit.error();
+  const auto job = exported_to_step(args);
+  const auto plan = plan_step(args, job);
+  if (!plan) return plan.error();
+  const StepLedger ledger;
+  std::vector<std::uint32_t> gpus(plan->gpus);
+  std::iota(gpus.begin(), gpus.end(), 0);
+  if ((args.has("exclusive") || args.has("exact") || plan->gpus > 0) && !args.has("overlap")) gpus = ledger.take(*plan);
+  const auto step = ledger.next_step();
+  const auto count = plan->tasks.size();
+  StepStreams streams(args, count);
+  TaskGroup group;
+  for (std::size_t i = 0; i < count; ++i) {
+    const auto words = args.has("multi-prog") ? program_of_task(args.words, static_cast<std::int32_t>(i)) : args.words;
+    if (!words) return words.error();
+    TaskStart task{.words = *words, .variables = task_variables(*plan, i, step, gpus, job)};
+    task.variables["HANSA_STEP_NAME"] =
+        args.last("job-name").value_or(words->front().substr(words->front().rfind('/') + 1));
+    const auto rank = std::to_string(i);
+    if (args.has("label")) task.label = std::string(std::to_string(count - 1).size() - rank.size(), ' ') + rank + ": ";
+    if (auto connected = streams.connect(task); !connected) return connected.error();
+    if (!group.start(task)) return refusal("can't start task " + rank + ": " + std::strerror(errno));
+  }
+  streams.copy_input();
+  return group.wait(args.last("kill-on-bad-exit").value_or("0") != "0", std::chrono::seconds(*limit));
+}
+
+}  // namespace hansa::client

@@ -1,0 +1,17 @@
+// The ways in which srun starts a step where there is no Slurm. Each returns srun's exit code.
+#pragma once
+
+#include "src/client/command/verb.hpp"
+
+namespace hansa::client {
+
+// In a job at a process host (local_step.cpp).
+Outcome run_local_step(const Args& args);
+
+// From outside, in an allocation of salloc at a process host (step_server.cpp). The allocation is a job that serves a
+// socket: it takes the streams, the folder and the command line of each srun, and runs the step in its place.
+Outcome run_remote_step(const Args& args, const std::string& socket);
+// Ends with its first connection, which sends the exit code. Only `owner` may connect.
+Outcome serve_steps(const std::string& socket, uid_t owner);
+
+}  // namespace hansa::client

@@ -1,0 +1,132 @@
+#include "src/client/submit/submit_job.hpp"
+
+#include <csignal>
+#include <cstring>
+#include <nlohmann/json.hpp>
+
+#include "src/client/files/submit_files.hpp"
+#include "src/client/jobs/job_wait.hpp"
+#include "src/client/submit/quote_table.hpp"
+#include "src/client/submit/submit_folder.hpp"
+#include "src/client/text/amounts.hpp"
+#include "src/client/text/json_read.hpp"
+#include "src/job_description/submit_json.hpp"
+
+namespace hansa::client {
+namespace {
+
+using Json = nlohmann::ordered_json;
+
+// What an award carries beside the list of files.
+std::size_t text_bytes(const Work& work, const SubmitForm& form) {
+  constexpr std::size_t head_bytes = 10;  // of each text
+  auto bytes = work.script.size();
+  for (const auto& argument : work.arguments) bytes += argument.size() + head_bytes;
+  for (const auto& [name, value] : exported(form.export_words, environ))
+    bytes += name.size() + value.size() + head_bytes;
+  return bytes;
+}
+
+// One line, however many there are.
+void tell_what_stays(const SubmitForm& form) {
+  const auto names = names_not_exported(form.export_words, environ);
+  std::string list;
+  for (const auto& name : names) list += (list.empty() ? "" : ", ") + name;
+  if (names.size() == 1) remark("the variable " + list + " does not travel with the job: it is not UTF-8");
+  if (names.size() > 1) remark("the variables " + list + " do not travel with the job: they are not UTF-8");
+}
+
+// "1042" of "wujiang-1042", as Slurm's commands name jobs.
+std::string shown_id(const nlohmann::json& answer, bool as_number) {
+  return as_number ? text_of(answer, "number") : text_of(answer, "id");
+}
+
+// A site sets the limit of a job that names none.
+void tell_time_limit(const SubmitForm& form, const nlohmann::json& answer) {
+  const auto limit = number_of(answer, "time_limit_s");
+  const auto& manner = form.manner;
+  if (form.time_s || limit <= 0 || manner.json || manner.parsable || manner.quiet) return;
+  remark("the job may run for " + format_elapsed(limit) + ": set another limit with --time");
+}
+
+Outcome tell_submitted(Context& context, const SubmitForm& form, const Reply& reply) {
+  const auto& manner = form.manner;
+  const auto answer = nlohmann::json::parse(reply.body, nullptr, false);
+  const auto id = text_of(answer, "id");
+  if (id.empty()) {
+    return internal_error(
+        "the daemon's answer can't be read: check with hansa version that hansa and hansad have the same version");
+  }
+  const auto on_broken_pipe = std::signal(SIGPIPE, SIG_IGN);
+  if (manner.json) {
+    print(reply.body + "\n");
+  } else if (manner.parsable || !manner.quiet) {
+    print((manner.parsable ? "" : "Submitted batch job ") + shown_id(answer, manner.numbers) + "\n");
+  }
+  const int lost = flush_output();
+  std::signal(SIGPIPE, on_broken_pipe);
+  if (lost != 0) {
+    return internal_error("job " + id +
+                          " was submitted, but its id could not be written to standard output: " + std::strerror(lost));
+  }
+  tell_time_limit(form, answer);
+  return manner.wait ? wait_for(context.daemon, {id}) : 0;
+}
+
+// Older daemons refuse the fields that they don't know: 0.2.0 those of remarks and bytes, 0.1.0 those of folders too.
+Result<Reply> post_job(Daemon& daemon, Json job, const SubmitManner& manner) {
+  const Ask ask{.method = "POST",
+                .target = manner.test_only ? "/v1/jobs?test_only=1" : "/v1/jobs",
+                .json = &job,
+                .idempotency_key = manner.idempotency_key.empty() ? random_key() : manner.idempotency_key};
+  auto reply = daemon.ask(ask);
+  const bool has_newer_fields =
+      job.contains("remarks") || job.contains("script_base64") || job.contains("folder") || job.contains("needs");
+  if (reply || reply.error().kind != ErrorKind::usage || !has_newer_fields) return reply;
+  const auto told = daemon.ask({.target = "/v1/version"});
+  const auto version = told ? text_of(nlohmann::json::parse(told->body, nullptr, false), "version") : "";
+  if (version != "0.1.0" && version != "0.2.0") return reply;
+  if (job.contains("script_base64")) {
+    return refusal("the script is not UTF-8, and this site's daemon (" + version +
+                   ") takes no other: save the script as UTF-8, or ask the operator to upgrade");
+  }
+  const auto dropped = job.erase("remarks") + (version == "0.1.0" ? job.erase("folder") + job.erase("needs") : 0);
+  return dropped > 0 ? daemon.ask(ask) : reply;
+}
+
+}  // namespace
+
+Result<Reply> send_job(Context& context, const Work& work, SubmitForm form) {
+  if (form.in_folder && form.names_files())
+    return usage_error("--in-place can't be combined with --input, --workdir, --output or --checkpoint");
+  if (auto checked = check_streams(form); !checked) return checked.error();
+  const auto shape = shape_of(form);
+  if (!shape) return shape.error();
+  if (const auto warning = describe_limited_options(form); !warning.empty()) remark(warning);
+  tell_what_stays(form);
+  const SubmitFolder folder(work, form);
+  auto bundle = pack_bundle(context.daemon, form);
+  if (!bundle) return bundle.error();
+  if (auto fits = fit_into_message(*bundle, text_bytes(work, form)); !fits) return fits.error();
+  auto job = job_json(work, form, *shape);
+  if (!bundle->manifest.empty()) job["inputs"] = bundle->json();
+  if (form.chdir.empty() && !bundle->workdir.empty()) job["workdir"] = bundle->workdir;
+  folder.add_to(job);
+  if (!form.manner.test_only && !bundle->manifest.empty()) {
+    if (const auto body = context.daemon.write(job); !body) return body.error();
+    if (auto sent = upload(context.daemon, *bundle); !sent) return sent.error();
+  }
+  auto reply = post_job(context.daemon, std::move(job), form.manner);
+  if (reply) folder.tell(nlohmann::json::parse(reply->body, nullptr, false), form.manner);
+  return reply;
+}
+
+Outcome submit_job(Context& context, const Work& work, const SubmitForm& form) {
+  const auto reply = send_job(context, work, form);
+  if (!reply) return reply.error();
+  const auto& manner = form.manner;
+  if (!manner.test_only) return tell_submitted(context, form, *reply);
+  return manner.numbers ? say_quote(reply->body) : print_quote(reply->body, manner.json, context.coloured);
+}
+
+}  // namespace hansa::client

@@ -1,0 +1,14 @@
+// From what is to be run and how, to a job at the daemon. `hansa submit` and hansa-sbatch differ only in how their
+// command lines are read and what they print.
+#pragma once
+
+#include "src/client/command/verb.hpp"
+#include "src/job_description/gather_form.hpp"
+
+namespace hansa::client {
+
+// Prints warnings only.
+Result<Reply> send_job(Context& context, const Work& work, SubmitForm form);
+Outcome submit_job(Context& context, const Work& work, const SubmitForm& form);
+
+}  // namespace hansa::client

@@ -1,0 +1,169 @@
+// cancel, hold, release, rerun; drain, resume and site forget.
+#include <ctime>
+
+#include "src/client/jobs/cancel_jobs.hpp"
+#include "src/client/jobs/job_list.hpp"
+#include "src/client/text/json_read.hpp"
+#include "src/client/text/times.hpp"
+#include "src/client/verbs/verbs.hpp"
+
+namespace hansa::client {
+namespace {
+
+Status act_on(Daemon& daemon, const std::string& job, const char* act) {
+  const auto reply = daemon.ask({.method = "POST", .target = "/v1/jobs/" + escape(job) + "/" + act});
+  return reply ? success() : Status(reply.error());
+}
+
+// Each job is tried; the last error decides the exit code, and the others are said as well.
+template <class Job, class Act>
+Outcome on_each(Context& context, const std::vector<Job>& jobs, Act act_on_one) {
+  std::optional<Error> failed;
+  for (const auto& job : jobs) {
+    const auto done = act_on_one(context.daemon, job);
+    if (done) continue;
+    if (done.error().kind == ErrorKind::unreachable) return done.error();
+    if (failed) complain(failed->text);
+    failed = done.error();
+  }
+  if (failed) return *failed;
+  return 0;
+}
+
+template <class Act>
+Outcome on_all(Context& context, const std::vector<std::string>& jobs, const char* act, Act act_on_one) {
+  if (jobs.empty()) return usage_error("name the jobs, as in hansa " + std::string(act) + " wujiang-1042");
+  if (auto named = check_jobs(jobs); !named) return named.error();
+  return on_each(context, jobs, act_on_one);
+}
+
+Outcome act_on_all(Context& context, const std::vector<std::string>& jobs, const char* act) {
+  return on_all(context, jobs, act, [act](Daemon& daemon, const std::string& job) { return act_on(daemon, job, act); });
+}
+
+Status rerun_one(Daemon& daemon, const std::string& job) {
+  const auto reply =
+      daemon.ask({.method = "POST", .target = "/v1/jobs/" + escape(job) + "/rerun", .idempotency_key = random_key()});
+  if (!reply) return reply.error();
+  const auto answer = parse_answer(reply->body);
+  if (!answer) return answer.error();
+  if (const auto made = text_of(*answer, "new_job"); !made.empty()) print("Submitted batch job " + made + "\n");
+  return success();
+}
+
+std::string plural(double count, const char* one, const char* many) {
+  return std::to_string(static_cast<long long>(count)) + " " + (count == 1 ? one : many);
+}
+
+void tell_forgotten(const std::string& site, const nlohmann::json& answer) {
+  const auto alive = number_of(answer, "runs_perhaps_alive");
+  print(site + " is forgotten: " + plural(number_of(answer, "jobs_given_up"), "job was", "jobs were") +
+        " given up there, and " +
+        plural(number_of(answer, "runs_let_go"), "run of its jobs here no longer waits",
+               "runs of its jobs here no longer wait") +
+        " for it\n");
+  if (alive == 0) return;
+  complain(plural(alive, "run", "runs") + " may still be alive at " + site + ", so jobs may run twice; " +
+           (flag_of(answer, "may_return") ? site + " stops them when it answers"
+                                          : "nothing will stop them, because " + site + " is no longer a known peer"));
+}
+
+Outcome forget_site(Context& context, const Args& args) {
+  if (args.words.size() != 2) return usage_error("name one site, as in hansa site forget taihu");
+  const auto& site = args.words[1];
+  const auto reply = context.daemon.ask(
+      {.method = "POST",
+       .target = "/v1/sites/" + escape(site) + "/forget" + (args.has("even-if-alive") ? "?even_if_alive=1" : "")});
+  if (!reply) return reply.error();
+  if (args.has("json")) return print(reply->body + "\n"), 0;
+  const auto answer = parse_answer(reply->body);
+  if (!answer) return answer.error();
+  tell_forgotten(site, *answer);
+  return 0;
+}
+
+Outcome tell_site(Context& context, const std::string& site, const std::string& what) {
+  const auto reply = context.daemon.ask({.method = "POST", .target = "/v1/sites/" + escape(site) + "/" + what});
+  if (!reply) return reply.error();
+  return 0;
+}
+
+Outcome act_on_site(Context& context, const Args& args, const char* act) {
+  if (!args.words.empty()) return usage_error("unexpected argument '" + args.words.front() + "'");
+  const auto reply = context.daemon.ask({.method = "POST", .target = std::string("/v1/site/") + act});
+  if (!reply) return reply.error();
+  return 0;
+}
+
+// A time of the command line, in milliseconds since 1970; 0 when it was not given.
+Result<std::int64_t> moment_of(const Args& args, const char* option, std::int64_t after_s) {
+  const auto given = args.last(option);
+  if (!given) return std::int64_t{0};
+  const auto moment = parse_moment(*given, after_s);
+  if (!moment) return usage_error("--" + std::string(option) + ": " + moment.error().text);
+  if (*moment <= after_s) {
+    return usage_error("--" + std::string(option) + ": " + show_moment(static_cast<double>(*moment)) +
+                       " is not later than " + show_moment(static_cast<double>(after_s)));
+  }
+  return 1000 * *moment;
+}
+
+// "03:00" is the next after the beginning, and "+2h" counts from there.
+Outcome plan_drain(Context& context, const Args& args) {
+  const auto now_s = static_cast<std::int64_t>(std::time(nullptr));
+  const auto at = moment_of(args, "at", now_s);
+  if (!at) return at.error();
+  const auto until = moment_of(args, "until", *at > 0 ? *at / 1000 : now_s);
+  if (!until) return until.error();
+  nlohmann::ordered_json when = nlohmann::ordered_json::object();
+  if (*at > 0) when["at_ms"] = *at;
+  if (*until > 0) when["until_ms"] = *until;
+  const auto reply = context.daemon.ask({.method = "POST", .target = "/v1/site/drain", .json = &when});
+  if (!reply) return reply.error();
+  const auto text_of_ms = [](std::int64_t ms) { return show_moment(static_cast<double>(ms) / 1000); };
+  print("the site is drained " + (*at > 0 ? "from " + text_of_ms(*at) : std::string("now")) +
+        (*until > 0 ? " until " + text_of_ms(*until) : std::string(" until hansa resume")) + "\n");
+  return 0;
+}
+
+}  // namespace
+
+Outcome run_cancel(Context& context, const Args& args) {
+  if (args.given.empty()) return act_on_all(context, args.words, "cancel");
+  if (!args.words.empty()) return usage_error("give either ids of jobs or filters, not both");
+  const auto filter = job_filter(args);
+  if (!filter) return filter.error();
+  const auto found = matching(context.daemon, "", *filter);
+  if (!found) return found.error();
+  if (found->empty()) return refusal("no pending or running job matches");
+  return on_each(context, *found, cancel);
+}
+
+Outcome run_hold(Context& context, const Args& args) {
+  return act_on_all(context, args.words, "hold");
+}
+Outcome run_release(Context& context, const Args& args) {
+  return act_on_all(context, args.words, "release");
+}
+Outcome run_rerun(Context& context, const Args& args) {
+  return on_all(context, args.words, "rerun", rerun_one);
+}
+Outcome run_site(Context& context, const Args& args) {
+  const auto what = args.words.empty() ? std::string() : args.words.front();
+  if (what == "check") return run_site_check(context, args);
+  if (what == "forget") return forget_site(context, args);
+  if (what == "adopt" && args.words.size() == 2) return tell_site(context, args.words[1], "adopt");
+  if (what == "entrust" && args.words.size() == 3) {
+    return tell_site(context, args.words[1], "entrust?custodian=" + escape(args.words[2]));
+  }
+  return usage_error("write check, forget, adopt or entrust, and a site, as in hansa site forget taihu");
+}
+Outcome run_drain(Context& context, const Args& args) {
+  if (args.words.empty() && (args.has("at") || args.has("until"))) return plan_drain(context, args);
+  return act_on_site(context, args, "drain");
+}
+Outcome run_resume(Context& context, const Args& args) {
+  return act_on_site(context, args, "resume");
+}
+
+}  // namespace hansa::client

@@ -1,0 +1,78 @@
+// logs.
+#include <cerrno>
+#include <charconv>
+#include <cstring>
+
+#include "src/client/http/patience.hpp"
+#include "src/client/jobs/job_list.hpp"
+#include "src/client/jobs/missing_report.hpp"
+#include "src/client/text/json_read.hpp"
+#include "src/client/verbs/verbs.hpp"
+
+namespace hansa::client {
+namespace {
+
+struct Piece {
+  std::uint64_t next = 0;  // offset behind its bytes
+  bool complete = false;
+  bool empty = true;
+};
+
+// False: the pipe is closed, as whoever read this has enough. Anything else that hinders would cut the log off
+// unnoticed.
+Result<bool> print_now(const std::string& bytes) {
+  print(bytes);
+  const int lost = flush_output();
+  if (lost == 0) return true;
+  forget_output_error();
+  if (lost == EPIPE) return false;
+  return internal_error(std::string("the log is incomplete: can't write to standard output: ") + std::strerror(lost));
+}
+
+// Prints what there is from `offset` on.
+Result<Piece> print_piece(Daemon& daemon, const std::string& log, std::uint64_t offset, bool wait) {
+  auto reply = ask_for_news(daemon, log + "&offset=" + std::to_string(offset), wait ? "&wait=30" : "");
+  if (!reply) return reply.error();
+  const auto& told = reply->headers["x-hansa-offset"];
+  std::uint64_t at = offset;
+  std::from_chars(told.data(), told.data() + told.size(), at);
+  const auto wants_more = print_now(reply->body);
+  if (!wants_more) return wants_more.error();
+  return Piece{.next = at + reply->body.size(),
+               .complete = !*wants_more || reply->headers["x-hansa-complete"] == "true",
+               .empty = !*wants_more || reply->body.empty()};
+}
+
+// A log that is missing reads as an empty one.
+Status say_if_missing(Daemon& daemon, const std::string& job) {
+  const auto reply = daemon.ask({.target = "/v1/jobs/" + escape(job)});
+  if (!reply) return reply.error();
+  const auto view = parse_answer(reply->body);
+  if (!view) return view.error();
+  MissingReport missing;
+  missing.add(*view);
+  missing.say();
+  return success();
+}
+
+}  // namespace
+
+Outcome run_logs(Context& context, const Args& args) {
+  if (args.words.size() != 1) return usage_error("name one job, as in hansa logs wujiang-1042");
+  if (auto named = check_jobs(args.words); !named) return named.error();
+  const auto log =
+      "/v1/jobs/" + escape(args.words.front()) + "/logs?stream=" + (args.has("stderr") ? "stderr" : "stdout");
+  const bool follow = args.has("follow");
+  std::uint64_t offset = 0;
+  while (true) {
+    const auto piece = print_piece(context.daemon, log, offset, follow);
+    if (!piece) return piece.error();
+    offset = piece->next;
+    if (!piece->empty || (!piece->complete && follow)) continue;
+    if (offset > 0 || !piece->complete) return 0;
+    const auto said = say_if_missing(context.daemon, args.words.front());
+    return said ? Outcome(0) : Outcome(said.error());
+  }
+}
+
+}  // namespace hansa::client

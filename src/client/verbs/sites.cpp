@@ -1,0 +1,172 @@
+// sites, capacity, version.
+#include <chrono>
+#include <cstdio>
+#include <thread>
+
+#include "src/client/text/amounts.hpp"
+#include "src/client/text/json_read.hpp"
+#include "src/client/text/table.hpp"
+#include "src/client/text/times.hpp"
+#include "src/client/verbs/verbs.hpp"
+
+namespace hansa::client {
+namespace {
+
+std::string amount(const nlohmann::json& object, const char* field) {
+  char text[48];
+  std::snprintf(text, sizeof text, "%g", number_of(object, field));
+  return text;
+}
+
+std::string known(const nlohmann::json& object, const char* field) {
+  const auto text = text_of(object, field);
+  return text.empty() ? "?" : text;
+}
+
+std::string span_or(const nlohmann::json& object, const char* field, const char* otherwise) {
+  return object.contains(field) && object[field].is_number() ? format_span(number_of(object, field)) : otherwise;
+}
+
+// "a100 16/48, cpu 3/64": free of all units.
+std::string pools_text(const nlohmann::json& site) {
+  std::string text;
+  for (const auto& pool : list_of(site, "pools")) {
+    text += (text.empty() ? "" : ", ") + text_of(pool, "pool") + " " + known(pool, "units_free") + "/" +
+            known(pool, "units");
+  }
+  return text.empty() ? "-" : text;
+}
+
+// "alive, drained from 2026-12-20 03:00 +0800"
+std::string state_text(const nlohmann::json& site) {
+  const auto state = text_of(site, "state");
+  const auto plan = object_of(site, "maintenance");
+  const auto until = parse_utc(text_of(plan, "until"));
+  if (flag_of(site, "draining")) return state + ", draining" + (until ? " until " + show_moment(*until) : "");
+  const auto from = parse_utc(text_of(plan, "from"));
+  return state + (from ? ", drained from " + show_moment(*from) : "");
+}
+
+Cell link_text(const nlohmann::json& site) {
+  if (!object_of(site, "closed_port").empty()) return Cell("no files", Colour::bad);
+  return flag_of(site, "self") || flag_of(site, "connected") ? "yes" : "no";
+}
+
+// On standard error: the table is for scripts too.
+void complain_of_closed_port(const nlohmann::json& site) {
+  const auto port = object_of(site, "closed_port");
+  if (port.empty()) return;
+  const auto name = text_of(site, "site");
+  const auto endpoint = text_of(port, "endpoint");
+  const auto why = endpoint.empty()
+                       ? "it announces no address for files"
+                       : "the port for files of " + text_of(port, "site") + ", " + endpoint + ", does not answer";
+  complain("no files travel to or from " + name + ": " + why + " (since " + show_time(text_of(port, "since")) +
+           "); hansa site check " + name + " tests it");
+}
+
+std::vector<Cell> site_row(const nlohmann::json& site) {
+  const bool self = flag_of(site, "self");
+  return {Cell(text_of(site, "site") + (self ? " *" : "")),
+          Cell(state_text(site), colour_of_state(text_of(site, "state"))),
+          link_text(site),
+          Cell::number(self ? "-" : span_or(site, "rtt_s", "?")),
+          Cell::number(self ? "-" : format_span(number_of(site, "age_s"))),
+          text_of(site, "region"),
+          pools_text(site)};
+}
+
+std::vector<Cell> pool_row(const nlohmann::json& pool) {
+  const auto model = text_of(pool, "model");
+  const auto state = text_of(pool, "state");
+  return {text_of(pool, "site"),
+          Cell(state, colour_of_state(state)),
+          text_of(pool, "pool"),
+          model.empty() ? "cpu" : model,
+          Cell::number(text_of(pool, "nodes")),
+          Cell::number(known(pool, "units_free") + "/" + known(pool, "units")),
+          Cell::number(amount(pool, "tflops_per_unit")),
+          Cell::number(amount(pool, "price_per_unit_hour")),
+          Cell::number(number_of(pool, "wait_small_s") >= UINT32_MAX ? "?" : span_or(pool, "wait_small_s", "?")),
+          Cell::number(format_span(number_of(pool, "age_s")))};
+}
+
+// A peer that this site knows by name alone, as after its start.
+std::vector<Cell> unheard_row(const nlohmann::json& site) {
+  return {Cell(site.is_string() ? site.get<std::string>() : "?"),
+          Cell("not heard yet"),
+          "no",
+          Cell::number("?"),
+          Cell::number("?"),
+          "?",
+          "?"};
+}
+
+// Right after its start, a daemon hears from its peers within a moment: a table without them would mislead.
+Result<nlohmann::json> ask_settled(Daemon& daemon, const char* target) {
+  constexpr int times_max = 50;  // the daemon itself expects news for two seconds
+  for (int time = 1;; ++time) {
+    const auto reply = daemon.ask({.target = target});
+    if (!reply) return reply.error();
+    auto answer = parse_answer(reply->body);
+    if (!answer || !flag_of(*answer, "expects_news") || time == times_max) return answer;
+    std::this_thread::sleep_for(std::chrono::milliseconds(50));
+  }
+}
+
+struct Listing {
+  const char* target;
+  const char* list;
+  std::vector<std::string> header;
+  std::vector<Cell> (*row)(const nlohmann::json&);
+};
+
+Outcome show(Context& context, const Args& args, const Listing& listing) {
+  if (!args.words.empty()) return usage_error("unexpected argument '" + args.words.front() + "'");
+  if (args.has("json")) {
+    const auto reply = context.daemon.ask({.target = listing.target});
+    return reply ? (print(reply->body + "\n"), Outcome(0)) : Outcome(reply.error());
+  }
+  const auto answer = ask_settled(context.daemon, listing.target);
+  if (!answer) return answer.error();
+  Table table{.header = args.has("noheader") ? std::vector<std::string>{} : listing.header, .rows = {}};
+  for (const auto& item : list_of(*answer, listing.list)) table.rows.push_back(listing.row(item));
+  for (const auto& site : list_of(*answer, "not_heard")) table.rows.push_back(unheard_row(site));
+  print(table.text(context.coloured));
+  for (const auto& item : list_of(*answer, listing.list)) complain_of_closed_port(item);
+  return 0;
+}
+
+}  // namespace
+
+Outcome run_sites(Context& context, const Args& args) {
+  if (args.has("trust")) return run_trust(context, args);
+  return show(context, args,
+              {"/v1/sites", "sites", {"SITE", "STATE", "LINK", "RTT", "AGE", "REGION", "FREE/UNITS"}, site_row});
+}
+
+Outcome run_capacity(Context& context, const Args& args) {
+  return show(context, args,
+              {"/v1/capacity",
+               "pools",
+               {"SITE", "STATE", "POOL", "MODEL", "NODES", "FREE/UNITS", "TFLOPS", "PRICE/H", "WAIT", "AGE"},
+               pool_row});
+}
+
+// The command's own version is worth something even when no daemon answers.
+Outcome run_version(Context& context, const Args& args) {
+  const auto reply = context.daemon.ask({.target = "/v1/version"});
+  const auto answer = reply ? parse_answer(reply->body) : Result<nlohmann::json>(reply.error());
+  if (args.has("json")) {
+    nlohmann::ordered_json both{{"client", HANSA_VERSION}};
+    both["daemon"] = answer ? *answer : nlohmann::json();
+    print(both.dump() + "\n");
+    return 0;
+  }
+  print("hansa " HANSA_VERSION "\n");
+  if (!answer) return answer.error();
+  print("hansad " + text_of(*answer, "version") + " at " + text_of(*answer, "site") + "\n");
+  return 0;
+}
+
+}  // namespace hansa::client

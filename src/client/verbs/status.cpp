@@ -1,0 +1,88 @@
+// status: whether this site is well, what is wrong, since when, and what to do, on one screen.
+#include <nlohmann/json.hpp>
+
+#include "src/client/text/amounts.hpp"
+#include "src/client/text/json_read.hpp"
+#include "src/client/text/table.hpp"
+#include "src/client/text/times.hpp"
+#include "src/client/verbs/verbs.hpp"
+
+namespace hansa::client {
+namespace {
+
+std::string figure(const nlohmann::json& status, const char* field) {
+  return std::to_string(static_cast<long long>(number_of(status, field)));
+}
+
+// "taihu is well", "taihu is not well: 2 problems"
+Table verdict(const nlohmann::json& status) {
+  const bool well = flag_of(status, "well");
+  std::size_t errors = 0;
+  for (const auto& problem : list_of(status, "problems")) errors += flag_of(problem, "warning") ? 0 : 1;
+  const auto site = text_of(status, "site");
+  const auto text = well          ? translated(site + " is well")
+                    : errors == 1 ? translated(site + " is not well: 1 problem")
+                                  : translated(site + " is not well: " + std::to_string(errors) + " problems");
+  return {.header = {}, .rows = {{Cell(text, well ? Colour::good : Colour::bad)}}};
+}
+
+Table problems_of(const nlohmann::json& status) {
+  Table table{.header = {"SINCE", "", "WHAT IS WRONG, AND WHAT TO DO"}, .rows = {}};
+  for (const auto& problem : list_of(status, "problems")) {
+    const bool warning = flag_of(problem, "warning");
+    const auto since = parse_utc(text_of(problem, "since"));
+    table.rows.push_back(
+        {Cell(since ? show_moment(*since) : "?"),
+         Cell(warning ? translated("warning") : translated("error"), warning ? Colour::waiting : Colour::bad),
+         text_of(problem, "text")});
+  }
+  return table;
+}
+
+std::string maintenance_text(const nlohmann::json& status) {
+  const auto plan = object_of(status, "maintenance");
+  const auto from = parse_utc(text_of(plan, "from"));
+  const auto until = parse_utc(text_of(plan, "until"));
+  const auto end = until ? " until " + show_moment(*until) : std::string(" until hansa resume");
+  if (flag_of(status, "draining")) return "drained" + end;
+  return from ? "planned from " + show_moment(*from) + end : "";
+}
+
+Table figures_of(const nlohmann::json& status) {
+  Table table;
+  const auto add = [&](const char* label, const std::string& text) {
+    if (!text.empty()) table.rows.push_back({Cell(translated(label), Colour::faint), Cell(text)});
+  };
+  add("maintenance", maintenance_text(status));
+  add("other sites",
+      translated(figure(status, "sites_connected") + " of " + figure(status, "sites_known") + " connected"));
+  add("jobs from here",
+      translated(figure(status, "jobs_pending") + " pending, " + figure(status, "jobs_running") + " running anywhere"));
+  add("jobs at this site",
+      translated(figure(status, "runs_queued_here") + " waiting, " + figure(status, "runs_here") + " running"));
+  add("disk", translated(format_bytes(number_of(status, "disk_free_bytes")) + " free"));
+  add("version", text_of(status, "version") + ", backend " + text_of(status, "backend"));
+  return table;
+}
+
+}  // namespace
+
+Outcome run_status(Context& context, const Args& args) {
+  if (!args.words.empty()) return usage_error("unexpected argument '" + args.words.front() + "'");
+  const auto reply = context.daemon.ask({.target = "/v1/status"});
+  if (!reply && reply.error().kind == ErrorKind::unreachable) {
+    return unreachable(reply.error().text + "; look at systemctl status hansad and journalctl -u hansad");
+  }
+  if (!reply) return reply.error();
+  const auto status = parse_answer(reply->body);
+  if (!status) return status.error();
+  const int code = flag_of(*status, "well") ? 0 : 1;
+  if (args.has("json")) return print(reply->body + "\n"), code;
+  print(verdict(*status).text(context.coloured) + "\n");
+  const auto problems = problems_of(*status);
+  if (!problems.rows.empty()) print(problems.text(context.coloured) + "\n");
+  print(figures_of(*status).text(context.coloured));
+  return code;
+}
+
+}  // namespace hansa::client

@@ -1,0 +1,264 @@
+#include "src/job_description/formats.hpp"
+
+#include <algorithm>
+#include <cctype>
+#include <charconv>
+#include <cmath>
+#include <cstdio>
+#include <optional>
+
+namespace hansa::client {
+namespace {
+
+std::string quoted(std::string_view text) {
+  return "'" + std::string(text.substr(0, 80)) + "'";
+}
+
+template <class Number>
+std::optional<Number> whole(std::string_view text) {
+  Number number = 0;
+  const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), number);
+  if (error != std::errc{} || end != text.data() + text.size() || text.empty()) return std::nullopt;
+  return number;
+}
+
+// Splits "1.5h" at the end of its number.
+std::optional<std::pair<double, std::string_view>> number_and_unit(std::string_view text) {
+  double number = 0;
+  const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), number, std::chars_format::fixed);
+  if (error != std::errc{} || !(number >= 0)) return std::nullopt;
+  return std::pair{number, text.substr(static_cast<std::size_t>(end - text.data()))};
+}
+
+std::string in_lower_case(std::string_view text) {
+  std::string result(text);
+  std::transform(result.begin(), result.end(), result.begin(),
+                 [](unsigned char c) { return static_cast<char>(std::tolower(c)); });
+  return result;
+}
+
+// " +16G " as "16G": Slurm reads its numbers so.
+std::string_view without_spaces_and_plus(std::string_view text) {
+  constexpr std::string_view spaces = " \t\r\n";
+  text.remove_prefix(std::min(text.find_first_not_of(spaces), text.size()));
+  text = text.substr(0, text.find_last_not_of(spaces) + 1);
+  if (text.starts_with('+')) text.remove_prefix(1);
+  return text;
+}
+
+// "1h30m": numbers with units, one after the other.
+std::optional<double> units_of_time(std::string_view text) {
+  double sum = 0;
+  while (!text.empty()) {
+    const auto part = number_and_unit(text);
+    if (!part || part->second.empty()) return std::nullopt;
+    switch (part->second.front()) {
+      case 'd':
+        sum += part->first * 86'400;
+        break;
+      case 'h':
+        sum += part->first * 3'600;
+        break;
+      case 'm':
+        sum += part->first * 60;
+        break;
+      case 's':
+        sum += part->first;
+        break;
+      default:
+        return std::nullopt;
+    }
+    text = part->second.substr(1);
+  }
+  return sum;
+}
+
+constexpr std::uint64_t year_s = 365ull * 86'400;
+constexpr std::uint64_t ten_years_s = 10 * year_s;
+
+bool is_unlimited(std::string_view text) {
+  const auto word = in_lower_case(text);
+  return word == "unlimited" || word == "infinite";
+}
+
+// Days, then up to three numbers parted by colons, whose meaning depends on how many there are.
+std::optional<std::uint64_t> slurm_time(std::string_view text) {
+  std::uint64_t days = 0;
+  const auto dash = text.find('-');
+  const bool dashed = dash != std::string_view::npos;
+  if (dashed) {
+    const auto number = whole<std::uint64_t>(text.substr(0, dash));
+    if (!number || *number > 100'000) return std::nullopt;
+    days = *number;
+    text = text.substr(dash + 1);
+  }
+  std::vector<std::uint64_t> parts;
+  while (true) {
+    const auto colon = text.find(':');
+    const auto number = whole<std::uint64_t>(text.substr(0, colon));
+    if (!number || *number > ten_years_s) return std::nullopt;
+    parts.push_back(*number);
+    if (colon == std::string_view::npos) break;
+    text = text.substr(colon + 1);
+  }
+  if (parts.size() > 3) return std::nullopt;
+  if (dashed) {
+    parts.resize(3);
+    return days * 86'400 + parts[0] * 3'600 + parts[1] * 60 + parts[2];
+  }
+  if (parts.size() == 1) return parts[0] * 60;
+  if (parts.size() == 2) return parts[0] * 60 + parts[1];
+  return parts[0] * 3'600 + parts[1] * 60 + parts[2];
+}
+
+}  // namespace
+
+Result<std::uint64_t> parse_time(std::string_view text) {
+  if (is_unlimited(text)) return year_s;
+  auto time = slurm_time(text);
+  if (!time) {
+    const auto sum = units_of_time(text);
+    if (sum && *sum <= static_cast<double>(ten_years_s)) time = static_cast<std::uint64_t>(std::ceil(*sum));
+  }
+  if (!time || *time == 0 || *time > ten_years_s) {
+    return usage_error(
+        quoted(text) +
+        " is not a time from 1 s to 10 years: write minutes, HH:MM:SS, D-HH:MM:SS, or units as in 1h30m");
+  }
+  return *time;
+}
+
+Result<std::uint64_t> parse_sbatch_time(std::string_view text) {
+  if (is_unlimited(text) || text == "-1") return year_s;
+  const auto time = slurm_time(text.ends_with('-') ? std::string(text) + "0" : std::string(text));
+  if (!time) return parse_time(text);
+  if (*time == 0) return year_s;
+  return std::min((*time + 59) / 60 * 60, ten_years_s);
+}
+
+Result<std::uint64_t> parse_memory(std::string_view text) {
+  const auto bad = usage_error(quoted(text) + " is not a memory size: write it as in 16G, 512M or 1T");
+  const auto part = number_and_unit(without_spaces_and_plus(text));
+  if (!part) return bad;
+  auto unit = in_lower_case(part->second);
+  if (unit.ends_with("ib")) unit.resize(unit.size() - 2);
+  if (unit.size() > 1 && unit.ends_with('b')) unit.pop_back();
+  double factor = 0;
+  if (unit.empty() || unit == "m") factor = 1ull << 20;
+  if (unit == "k") factor = 1ull << 10;
+  if (unit == "g") factor = 1ull << 30;
+  if (unit == "t") factor = 1ull << 40;
+  const double bytes = part->first * factor;
+  if (factor == 0 || bytes > static_cast<double>(1ull << 50)) return bad;
+  return static_cast<std::uint64_t>(std::ceil(bytes));
+}
+
+Result<double> parse_latency(std::string_view text) {
+  const auto part = number_and_unit(text);
+  double factor = 0;
+  if (part && (part->second.empty() || part->second == "ms")) factor = 1e-3;
+  if (part && part->second == "us") factor = 1e-6;
+  if (part && part->second == "s") factor = 1;
+  if (factor == 0 || part->first == 0 || part->first * factor > 3'600) {
+    return usage_error(quoted(text) + " is not a round-trip time: write it as in 10ms or 0.2s");
+  }
+  return part->first * factor;
+}
+
+Result<std::uint32_t> parse_count(std::string_view text) {
+  const auto number = whole<std::uint32_t>(without_spaces_and_plus(text));
+  if (!number || *number > 1'000'000) return usage_error(quoted(text) + " is not a whole number from 0 to 1000000");
+  return *number;
+}
+
+Result<double> parse_amount(std::string_view text) {
+  const auto part = number_and_unit(text);
+  if (!part || !part->second.empty()) return usage_error(quoted(text) + " is not a number of 0 or more");
+  return part->first;
+}
+
+Result<GpuWord> parse_gpus(std::string_view text) {
+  const auto colon = text.rfind(':');
+  GpuWord word;
+  if (colon != std::string_view::npos) {
+    word.model = text.substr(0, colon);
+    text = text.substr(colon + 1);
+  }
+  auto count = parse_count(text);
+  if (!count || (colon == 0))
+    return usage_error(quoted(text) + " is not a number of accelerators: write it as in 8 or a100:8");
+  word.count = *count;
+  return word;
+}
+
+std::vector<std::string> split(std::string_view text, char mark) {
+  std::vector<std::string> parts;
+  while (!text.empty()) {
+    const auto end = text.find(mark);
+    if (end != 0) parts.emplace_back(text.substr(0, end));
+    text = end == std::string_view::npos ? std::string_view{} : text.substr(end + 1);
+  }
+  return parts;
+}
+
+namespace {
+
+constexpr std::string_view dependency_kinds[] = {"after", "afterok", "afterany", "afternotok", "aftercorr"};
+
+// "1041", "1041_7", "1041_*" for all tasks, "1041+10" for ten minutes after its start, "1041(unfulfilled)" as squeue
+// shows it.
+std::optional<DependencyWord> dependency_on(const std::string& kind, std::string_view job) {
+  DependencyWord word{.kind = kind, .job = {}};
+  job = job.substr(0, job.find('('));
+  if (const auto plus = job.find('+'); plus != std::string_view::npos) {
+    const auto minutes = whole<std::uint32_t>(job.substr(plus + 1));
+    if (kind != "after" || !minutes) return std::nullopt;
+    word.delay_s = std::uint64_t{*minutes} * 60;
+    job = job.substr(0, plus);
+  }
+  if (job.ends_with("_*")) job.remove_suffix(2);
+  word.job = job;
+  return word.job.empty() ? std::nullopt : std::optional(std::move(word));
+}
+
+}  // namespace
+
+Result<std::vector<DependencyWord>> parse_dependencies(std::string_view text) {
+  const auto bad = [&](const std::string& why) {
+    return usage_error("dependency " + quoted(text) + ": " + why +
+                       "; write afterok:1041:1042, afterany:1041, afternotok:1041, after:1041, aftercorr:1041 or "
+                       "singleton, separated by commas, or by '?' where one is enough");
+  };
+  std::string list(text);
+  std::replace(list.begin(), list.end(), '?', ',');
+  std::vector<DependencyWord> words;
+  for (const auto& item : split(list, ',')) {
+    auto parts = split(item, ':');
+    if (parts.size() == 1 && std::isdigit(static_cast<unsigned char>(item.front())) != 0)
+      parts.insert(parts.begin(), "afterany");
+    const auto kind = parts.empty() ? std::string() : in_lower_case(parts.front());
+    if (kind == "singleton" && parts.size() == 1) {
+      words.push_back({.kind = kind, .job = {}});
+      continue;
+    }
+    if (std::find(std::begin(dependency_kinds), std::end(dependency_kinds), kind) == std::end(dependency_kinds))
+      return bad("'" + item.substr(0, 40) + "' has an unknown kind");
+    if (parts.size() < 2) return bad("'" + item + "' names no job");
+    for (std::size_t i = 1; i < parts.size(); ++i) {
+      auto word = dependency_on(kind, parts[i]);
+      if (!word) return bad("'" + parts[i].substr(0, 40) + "' is not a job");
+      words.push_back(std::move(*word));
+    }
+  }
+  if (words.empty()) return bad("it is empty");
+  for (auto& word : words) word.alternative = text.find('?') != std::string_view::npos;
+  return words;
+}
+
+std::string in_capitals(std::string_view text) {
+  std::string capitals(text);
+  for (auto& c : capitals) c = c >= 'a' && c <= 'z' ? static_cast<char>(c - 'a' + 'A') : c;
+  return capitals;
+}
+
+}  // namespace hansa::client

@@ -1,0 +1,74 @@
+#include "src/job_description/gather_form.hpp"
+
+#include "hansa/types/job.hpp"
+#include "hansa/types/utf8.hpp"
+#include "src/bundle/stream_path.hpp"
+#include "src/job_description/directives.hpp"
+#include "src/job_description/sbatch_options.hpp"
+
+namespace hansa::client {
+namespace {
+
+Status apply_hansa_lines(const std::vector<DirectiveLine>& lines, const std::string& script, SubmitForm& form) {
+  for (const auto& line : lines) {
+    const auto read = parse_args(submit_options(), line.words, Words::anywhere);
+    if (!read) return at_line(script, line.number, read.error());
+    if (!read->words.empty())
+      return at_line(script, line.number, usage_error("#HANSA: unexpected argument '" + read->words.front() + "'"));
+    for (const auto& [name, value] : read->given) {
+      if (auto applied = apply_submit_option(name, value, form); !applied)
+        return at_line(script, line.number, applied.error());
+    }
+  }
+  return success();
+}
+
+// --ignore-pbs counts wherever it stands. What else is wrong there is said in its turn.
+bool ignores_other_lines(const Work& work, const SubmitForm& of_script,
+                         const std::function<Status(SubmitForm&)>& command_line) {
+  SubmitForm later;
+  (void)apply_sbatch_variables(work.environment, later);
+  (void)command_line(later);
+  return of_script.manner.ignore_pbs || later.manner.ignore_pbs;
+}
+
+// A script's own lines are in its encoding. What they give only for people to read must not keep it from running.
+void show_labels(SubmitForm& form) {
+  form.name = shown_as_utf8(form.name);
+  for (auto* options : {&form.passed_through, &form.as_typed}) {
+    if (const auto comment = options->find("comment"); comment != options->end())
+      comment->second = shown_as_utf8(comment->second);
+  }
+}
+
+}  // namespace
+
+Result<SubmitForm> gather_form(const Work& work, const std::function<Status(SubmitForm&)>& command_line) {
+  SubmitForm form;
+  const auto directives = read_directives(work.script, work.source);
+  if (!directives) return directives.error();
+  if (auto applied = apply_sbatch_lines(directives->sbatch, work.source, form); !applied) return applied.error();
+  if (!ignores_other_lines(work, form, command_line)) {
+    if (auto applied = apply_other_lines(*directives, work.source, form); !applied) return applied.error();
+  }
+  show_labels(form);
+  if (auto applied = apply_sbatch_variables(work.environment, form); !applied) return applied.error();
+  if (auto applied = apply_hansa_lines(directives->hansa, work.source, form); !applied) return applied.error();
+  if (!is_utf8(work.script)) show_labels(form);
+  if (auto applied = command_line(form); !applied) return applied.error();
+  if (form.name.empty() && !form.is_named) form.name = shown_as_utf8(work.default_name);
+  return form;
+}
+
+Status check_streams(SubmitForm& form) {
+  JobRequest request;
+  JobPayload payload;
+  request.name = form.name;
+  payload.outputs = form.outputs;
+  payload.stdout_path = form.stdout_path;
+  payload.stderr_path = form.stderr_path;
+  if (staging::is_one_stream(request, payload)) form.stderr_path = payload.stderr_path = "";
+  return staging::check_stream_paths(request, payload, {.out = "-o", .err = "-e"});
+}
+
+}  // namespace hansa::client

@@ -1,0 +1,46 @@
+// What each option of sbatch means across sites. One table for #SBATCH lines, SBATCH_ variables and hansa-sbatch;
+// docs/sbatch.md is the same table for people.
+#pragma once
+
+#include <span>
+#include <string>
+#include <string_view>
+
+#include "src/job_description/submit_form.hpp"
+
+namespace hansa::client {
+
+enum class SbatchValue { none, needed, optional };  // optional: only as in --name=value
+
+enum class SbatchFate {
+  honoured,     // means the same everywhere
+  slurm_only,   // a host that runs Slurm applies it, others can't
+  carried,      // the job carries it as it was typed, for the daemon that acts on it
+  unsupported,  // no host applies it
+  ignored,      // changes nothing that matters here
+};
+
+struct SbatchOption {
+  std::string_view name;
+  char letter = 0;
+  SbatchValue value = SbatchValue::needed;
+  SbatchFate fate = SbatchFate::unsupported;
+  Status (*apply)(const std::string& value, SubmitForm& form) = nullptr;  // of those that are honoured
+  bool is_later = false;  // than Slurm 22.05: no other option's beginning becomes ambiguous by it
+};
+
+std::span<const SbatchOption> sbatch_options();
+// By its name, or the beginning of just one; by its letter. Null: not known, or ambiguous.
+const SbatchOption* find_sbatch_option(std::string_view name);
+const SbatchOption* find_sbatch_option(char letter);
+// What an ambiguous beginning may mean: "--mem-per-cpu, --mem-per-gpu". Empty: nothing, or one option.
+std::string possible_sbatch_options(std::string_view beginning);
+
+// The variables that sbatch reads: "SBATCH_TIMELIMIT" for --time.
+struct SbatchVariable {
+  std::string_view variable;
+  std::string_view option;
+};
+std::span<const SbatchVariable> sbatch_variables();
+
+}  // namespace hansa::client

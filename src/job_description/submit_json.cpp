@@ -1,0 +1,124 @@
+#include "src/job_description/submit_json.hpp"
+
+#include <nlohmann/json.hpp>
+
+#include "hansa/types/host_list.hpp"
+#include "src/api/json_script.hpp"
+
+namespace hansa::client {
+namespace {
+
+using Json = nlohmann::ordered_json;
+
+// How the job's tasks are laid out, its host needs to know: for SLURM_NTASKS, or for sbatch's own options.
+std::map<std::string, std::string> passed_on(const SubmitForm& form, const NodeShape& shape) {
+  auto words = form.passed_through;
+  words.insert(form.as_typed.begin(), form.as_typed.end());
+  words["ntasks"] = std::to_string(shape.tasks);
+  if (!form.tasks && !form.tasks_per_node && shape.tasks == shape.nodes) words["ntasks-implied"] = "";
+  if (shape.spread.grows && form.tasks.value_or(0) == 0 && form.tasks_per_node.value_or(0) > 0)
+    words["ntasks-by-node"] = "";
+  if (form.overcommit) words["overcommit"] = "";
+  if (const auto& listed = form.listed_nodes; form.tasks == shape.nodes && shape.nodes < listed.size())
+    words["nodelist"] = compact_host_list({listed.begin(), listed.begin() + shape.nodes});  // as sbatch shortens it
+  if (form.tasks_per_gpu) words["ntasks-per-gpu"] = std::to_string(*form.tasks_per_gpu);
+  if (form.cpus_per_gpu) words["cpus-per-gpu"] = std::to_string(*form.cpus_per_gpu);
+  if (form.cpus_min) words["mincpus"] = std::to_string(*form.cpus_min);
+  if (form.memory_bytes_per_gpu) words["mem-per-gpu"] = std::to_string(*form.memory_bytes_per_gpu >> 20) + "M";
+  if (form.tasks_per_node) words["ntasks-per-node"] = std::to_string(*form.tasks_per_node);
+  if (form.cpus_per_task) words["cpus-per-task"] = std::to_string(*form.cpus_per_task);
+  if (!form.cpus_per_task && form.cpus_per_gpu && form.gpus_per_task) {
+    words["cpus-per-task"] = std::to_string(std::uint64_t{*form.cpus_per_gpu} * *form.gpus_per_task);
+    words["cpus-per-task-implied"] = "";
+  }
+  if (form.memory_bytes_per_cpu) words["mem-per-cpu"] = std::to_string(*form.memory_bytes_per_cpu >> 20) + "M";
+  return words;
+}
+
+void add_files(const SubmitForm& form, Json& json) {
+  if (!form.chdir.empty()) json["workdir"] = form.chdir;
+  if (!form.outputs.empty()) json["outputs"] = form.outputs;
+  if (!form.stdout_path.empty()) json["stdout_path"] = form.stdout_path;
+  if (!form.stderr_path.empty()) json["stderr_path"] = form.stderr_path;
+}
+
+std::map<std::string, std::string> environment_to_send(const Work& work, const SubmitForm& form) {
+  auto environment = exported(form.export_words, work.environment);
+  if (const auto marker = export_marker(form.export_words); !marker.empty()) environment["HANSA_EXPORT"] = marker;
+  return environment;
+}
+
+Json spread_json(const Spread& spread) {
+  Json json{{"parts", spread.parts}};
+  if (spread.nodes_max > 0) json["nodes_max"] = spread.nodes_max;
+  if (spread.accelerators) json["accelerators"] = true;
+  if (spread.memory) json["memory"] = true;
+  if (spread.grows) json["grows"] = true;
+  return json;
+}
+
+}  // namespace
+
+Json resources_json(const SubmitForm& form, const NodeShape& shape) {
+  Json json{{"nodes", shape.nodes}, {"cores_per_node", shape.cores}};
+  if (shape.accelerators > 0) json["accelerators_per_node"] = shape.accelerators;
+  if (shape.memory_bytes > 0) json["memory_bytes_per_node"] = shape.memory_bytes;
+  if (form.pflops) json["pflops"] = *form.pflops;
+  if (!form.models.empty()) json["models"] = form.models;
+  auto labels = form.labels;
+  labels.insert(labels.end(), form.features.begin(), form.features.end());
+  if (!labels.empty()) json["labels"] = labels;
+  if (form.time_s) json["time_limit_s"] = *form.time_s;
+  if (form.exclusive) json["exclusive"] = true;
+  if (!form.pools.empty()) json["pools"] = form.pools;
+  if (!form.pools.empty() && form.home_pools_only) json["home_pools_only"] = true;
+  if (form.whole_memory) json["whole_memory"] = true;
+  if (shape.spread != Spread{}) json["spread"] = spread_json(shape.spread);
+  return json;
+}
+
+Json placement_json(const SubmitForm& form) {
+  Json json = Json::object();
+  if (form.passed_through.contains("chdir")) json["prefer"] = "local";  // where that folder is
+  if (!form.prefer.empty()) json["prefer"] = form.prefer;
+  if (!form.region.empty()) json["region"] = form.region;
+  if (form.within_s) json["within_s"] = *form.within_s;
+  if (!form.sites.empty()) json["sites"] = form.sites;
+  if (!form.excluded.empty()) json["exclude"] = form.excluded;
+  for (const auto& word : form.datasets)
+    json["datasets"].push_back({{"name", word.substr(0, word.find(':'))}, {"required", word.ends_with(":require")}});
+  return json;
+}
+
+Json dependencies_json(const SubmitForm& form) {
+  auto list = Json::array();
+  for (const auto& word : form.dependencies) {
+    Json item{{"kind", word.kind}};
+    if (!word.job.empty()) item["job"] = word.job;
+    if (word.delay_s > 0) item["delay_s"] = word.delay_s;
+    if (word.alternative) item["alternative"] = true;
+    list.push_back(std::move(item));
+  }
+  return list;
+}
+
+Json job_json(const Work& work, const SubmitForm& form, const NodeShape& shape) {
+  Json json{{"name", form.name}, {"resources", resources_json(form, shape)}};
+  if (auto placement = placement_json(form); !placement.empty()) json["placement"] = std::move(placement);
+  if (!form.on_partition.empty()) json["on_partition"] = form.on_partition;
+  if (form.lease_s) json["lease_s"] = *form.lease_s;
+  if (form.requeue) json["requeue"] = true;
+  if (!form.checkpoint.empty()) json["checkpoint"] = form.checkpoint;
+  if (!form.dependencies.empty()) json["dependencies"] = dependencies_json(form);
+  if (!form.array.empty()) json["array"] = form.array;
+  if (form.begin_after_s > 0) json["begin_after_s"] = form.begin_after_s;
+  if (form.held) json["held"] = true;
+  if (!work.script.empty()) gateway::add_script(json, work.script);
+  if (!work.arguments.empty()) json["arguments"] = work.arguments;
+  json["environment"] = environment_to_send(work, form);
+  add_files(form, json);
+  json["passed_through"] = passed_on(form, shape);
+  return json;
+}
+
+}  // namespace hansa::client

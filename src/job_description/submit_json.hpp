@@ -1,0 +1,18 @@
+// What a job asks for, as the API has it.
+#pragma once
+
+#include <nlohmann/json_fwd.hpp>
+
+#include "src/job_description/submit_form.hpp"
+#include "src/job_description/work.hpp"
+
+namespace hansa::client {
+
+nlohmann::ordered_json resources_json(const SubmitForm& form, const NodeShape& shape);
+nlohmann::ordered_json placement_json(const SubmitForm& form);
+nlohmann::ordered_json dependencies_json(const SubmitForm& form);
+
+// The whole job, but for its input files and its folder.
+nlohmann::ordered_json job_json(const Work& work, const SubmitForm& form, const NodeShape& shape);
+
+}  // namespace hansa::client
