@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <sstream>
 
+#include "hansa/types/translation.hpp"
 #include "hansa/types/utf8.hpp"
 #include "src/api/json_fields.hpp"
 
@@ -30,13 +31,13 @@ std::string remark_line(const std::string& name, std::string text) {
 
 std::string folder_remark(const FolderVerdict& verdict, const HomeTies& ties) {
   if (!verdict.travels) {
-    const auto why = ties.obstacle.empty() ? "does not travel" : ties.obstacle;
-    if (verdict.home_only && verdict.in_place) return "the job stays at home, at this site: its folder " + why;
-    return "the job starts without its files, and only its output comes back: its folder " + why;
+    const auto why = ties.obstacle.empty() ? tr("does not travel") : ties.obstacle;
+    if (verdict.home_only && verdict.in_place) return tr("the job stays at home, at this site: its folder {}", why);
+    return tr("the job starts without its files, and only its output comes back: its folder {}", why);
   }
   if (ties.need.empty()) return {};
-  if (verdict.home_only) return "the job stays at home, at this site: it " + ties.need;
-  return "the job " + ties.need + ": it may run at a site that lacks this";
+  if (verdict.home_only) return tr("the job stays at home, at this site: it {}", ties.need);
+  return tr("the job {}: it may run at a site that lacks this", ties.need);
 }
 
 Reason read_remarks(const json& value, JobRemarks& into) {

@@ -7,6 +7,7 @@
 #include <cstdlib>
 #include <cstring>
 
+#include "hansa/types/translation.hpp"
 #include "src/client/http/problem.hpp"
 #include "src/client/slurm/commands.hpp"
 #include "src/client/text/language.hpp"
@@ -28,7 +29,7 @@ bool wants_colour() {
 
 int fail(const Error& error, const Verb* verb = nullptr) {
   const bool has_help = error.kind == ErrorKind::usage && verb;
-  complain(translated(error.text) + (has_help ? translated("; see " + command_of(*verb) + " --help") : ""));
+  complain(error.text + (has_help ? tr("; see {} --help", command_of(*verb)) : ""));
   return verb && verb->is_alias ? exit_refused : exit_code_of(error.kind);
 }
 
@@ -93,14 +94,14 @@ int run_named(std::string_view program, const std::vector<std::string>& argument
   }
   if (first == "--version") return print("hansa " HANSA_VERSION "\n"), 0;
   const auto* verb = find_verb(first);
-  if (!verb) return fail(usage_error("unknown verb '" + first + "'; hansa --help lists all verbs"));
+  if (!verb) return fail(usage_error(tr("unknown verb '{}'; hansa --help lists all verbs", first)));
   return run_verb(*verb, {arguments.begin() + 1, arguments.end()});
 }
 
 int after_output(int code) {
   const int lost = flush_output();
   if (lost == 0) return code;
-  complain(std::string("the answer could not be written to standard output: ") + std::strerror(lost));
+  complain(tr("the answer could not be written to standard output: {}", std::strerror(lost)));
   return code == 0 ? exit_refused : code;
 }
 
@@ -111,7 +112,7 @@ int run_command(std::string_view program, const std::vector<std::string>& argume
   try {
     return after_output(run_named(program, arguments));
   } catch (const std::exception& failure) {
-    return fail(internal_error(std::string("unexpected error: ") + failure.what()));
+    return fail(internal_error(tr("unexpected error: {}", failure.what())));
   }
 }
 

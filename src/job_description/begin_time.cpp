@@ -6,6 +6,8 @@
 #include <optional>
 #include <string>
 
+#include "hansa/types/translation.hpp"
+
 namespace hansa::client {
 namespace {
 
@@ -178,8 +180,8 @@ class Reader {
 
 Result<std::time_t> parse_begin_time(std::string_view text, std::time_t now) {
   if (const auto time = Reader(text, now).run()) return *time;
-  return usage_error("'" + std::string(text.substr(0, 80)) +
-                     "' is not a moment: write it as in now+2hours, 16:00, tomorrow or 2026-12-24T18:00");
+  return usage_error(tr("'{}' is not a moment: write it as in now+2hours, 16:00, tomorrow or 2026-12-24T18:00",
+                        std::string(text.substr(0, 80))));
 }
 
 }  // namespace hansa::client

@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <utility>
 
+#include "hansa/types/translation.hpp"
+
 namespace hansa::client {
 namespace {
 
@@ -18,7 +20,7 @@ class WordReader {
 
   Result<std::vector<std::string>> run() {
     while (at_ < line_.size() && !comment_begins()) take(line_[at_++]);
-    if (quote_ != 0) return usage_error("a closing quote is missing");
+    if (quote_ != 0) return usage_error(tr("a closing quote is missing"));
     end_word();
     return std::move(words_);
   }

@@ -7,6 +7,8 @@
 #include <cstdio>
 #include <optional>
 
+#include "hansa/types/translation.hpp"
+
 namespace hansa::client {
 namespace {
 
@@ -122,8 +124,8 @@ Result<std::uint64_t> parse_time(std::string_view text) {
   }
   if (!time || *time == 0 || *time > ten_years_s) {
     return usage_error(
-        quoted(text) +
-        " is not a time from 1 s to 10 years: write minutes, HH:MM:SS, D-HH:MM:SS, or units as in 1h30m");
+        tr("{} is not a time from 1 s to 10 years: write minutes, HH:MM:SS, D-HH:MM:SS, or units as in 1h30m",
+           quoted(text)));
   }
   return *time;
 }
@@ -137,7 +139,7 @@ Result<std::uint64_t> parse_sbatch_time(std::string_view text) {
 }
 
 Result<std::uint64_t> parse_memory(std::string_view text) {
-  const auto bad = usage_error(quoted(text) + " is not a memory size: write it as in 16G, 512M or 1T");
+  const auto bad = usage_error(tr("{} is not a memory size: write it as in 16G, 512M or 1T", quoted(text)));
   const auto part = number_and_unit(without_spaces_and_plus(text));
   if (!part) return bad;
   auto unit = in_lower_case(part->second);
@@ -160,20 +162,21 @@ Result<double> parse_latency(std::string_view text) {
   if (part && part->second == "us") factor = 1e-6;
   if (part && part->second == "s") factor = 1;
   if (factor == 0 || part->first == 0 || part->first * factor > 3'600) {
-    return usage_error(quoted(text) + " is not a round-trip time: write it as in 10ms or 0.2s");
+    return usage_error(tr("{} is not a round-trip time: write it as in 10ms or 0.2s", quoted(text)));
   }
   return part->first * factor;
 }
 
 Result<std::uint32_t> parse_count(std::string_view text) {
   const auto number = whole<std::uint32_t>(without_spaces_and_plus(text));
-  if (!number || *number > 1'000'000) return usage_error(quoted(text) + " is not a whole number from 0 to 1000000");
+  if (!number || *number > 1'000'000)
+    return usage_error(tr("{} is not a whole number from 0 to 1000000", quoted(text)));
   return *number;
 }
 
 Result<double> parse_amount(std::string_view text) {
   const auto part = number_and_unit(text);
-  if (!part || !part->second.empty()) return usage_error(quoted(text) + " is not a number of 0 or more");
+  if (!part || !part->second.empty()) return usage_error(tr("{} is not a number of 0 or more", quoted(text)));
   return part->first;
 }
 
@@ -186,7 +189,7 @@ Result<GpuWord> parse_gpus(std::string_view text) {
   }
   auto count = parse_count(text);
   if (!count || (colon == 0))
-    return usage_error(quoted(text) + " is not a number of accelerators: write it as in 8 or a100:8");
+    return usage_error(tr("{} is not a number of accelerators: write it as in 8 or a100:8", quoted(text)));
   word.count = *count;
   return word;
 }
@@ -225,9 +228,10 @@ std::optional<DependencyWord> dependency_on(const std::string& kind, std::string
 
 Result<std::vector<DependencyWord>> parse_dependencies(std::string_view text) {
   const auto bad = [&](const std::string& why) {
-    return usage_error("dependency " + quoted(text) + ": " + why +
-                       "; write afterok:1041:1042, afterany:1041, afternotok:1041, after:1041, aftercorr:1041 or "
-                       "singleton, separated by commas, or by '?' where one is enough");
+    return usage_error(
+        tr("dependency {}: {}; write afterok:1041:1042, afterany:1041, afternotok:1041, after:1041, aftercorr:1041 or "
+           "singleton, separated by commas, or by '?' where one is enough",
+           quoted(text), why));
   };
   std::string list(text);
   std::replace(list.begin(), list.end(), '?', ',');

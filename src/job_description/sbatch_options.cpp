@@ -5,6 +5,7 @@
 #include <string_view>
 #include <utility>
 
+#include "hansa/types/translation.hpp"
 #include "src/job_description/other_directives.hpp"
 #include "src/job_description/sbatch_table.hpp"
 #include "src/job_description/sbatch_values.hpp"
@@ -43,15 +44,15 @@ class OptionReader {
   Result<Taken> take() {
     const auto word = flags_.empty() ? next() : std::exchange(flags_, {});
     if (word.size() < 2 || word.front() != '-' || word == "--")
-      return usage_error("'" + word + "' is not an option of sbatch: write --name=value");
+      return usage_error(tr("'{}' is not an option of sbatch: write --name=value", word));
     const bool is_name = word.starts_with("--");
     auto taken = is_name ? read_name(word) : read_letter(word);
     const auto meant = !is_name || taken.option || taken.own ? std::string() : possible_sbatch_options(taken.name);
-    if (!meant.empty()) return usage_error("--" + taken.name + " is ambiguous: it can mean " + meant);
+    if (!meant.empty()) return usage_error(tr("--{} is ambiguous: it can mean {}", taken.name, meant));
     if (taken.has_value && taken.option && taken.option->value == SbatchValue::none)
-      return usage_error("--" + taken.name + " takes no value");
+      return usage_error(tr("--{} takes no value", taken.name));
     if (taken.has_value || !wants_value(taken)) return taken;
-    if (words_.empty()) return usage_error("--" + taken.name + " needs a value");
+    if (words_.empty()) return usage_error(tr("--{} needs a value", taken.name));
     taken.value = next();
     return taken;
   }
@@ -132,7 +133,7 @@ Status apply_known(const SbatchOption& option, const std::string& value, SubmitF
 
 Status apply_directive(const Taken& taken, SubmitForm& form) {
   if (taken.option) return apply_known(*taken.option, taken.value, form);
-  if (taken.own) return usage_error("--" + taken.name + " is not an option of sbatch: write #HANSA --" + taken.name);
+  if (taken.own) return usage_error(tr("--{} is not an option of sbatch: write #HANSA --{}", taken.name, taken.name));
   leave_out("--" + taken.name, form);
   return success();
 }
@@ -189,7 +190,7 @@ Status apply_sbatch_variables(const char* const* environment, SubmitForm& form) 
       const auto& option = *find_sbatch_option(known.option);
       if (option.value == SbatchValue::none && !sets_flag(value)) continue;
       const auto applied = apply_known(option, std::string(value), form);
-      if (!applied) return usage_error("the variable " + std::string(name) + ": " + applied.error().text);
+      if (!applied) return usage_error(tr("the variable {}: {}", name, applied.error().text));
     }
   }
   return success();
@@ -200,7 +201,7 @@ Status apply_sbatch_words(std::span<const std::string>& words, SubmitForm& form)
   while (reader.at_option()) {
     const auto taken = reader.take();
     if (!taken) return taken.error();
-    if (!taken->option && !taken->own) return usage_error("unknown option --" + taken->name);
+    if (!taken->option && !taken->own) return usage_error(tr("unknown option --{}", taken->name));
     const auto applied = taken->option ? apply_known(*taken->option, taken->value, form)
                                        : apply_submit_option(taken->name, taken->value, form);
     if (!applied) return applied;

@@ -2,6 +2,7 @@
 
 #include "hansa/types/datasets.hpp"
 #include "hansa/types/job.hpp"
+#include "hansa/types/translation.hpp"
 #include "src/job_description/submit_form.hpp"
 
 namespace hansa::client {
@@ -85,7 +86,7 @@ Status add_dataset(const std::string& value, SubmitForm& form) {
   const auto colon = value.find(':');
   if (!is_dataset_name(value.substr(0, colon)) ||
       (colon != std::string::npos && value.substr(colon) != ":require" && value.substr(colon) != ":prefer"))
-    return usage_error("'" + value + "' is not a data set: write it as in imagenet or imagenet:require");
+    return usage_error(tr("'{}' is not a data set: write it as in imagenet or imagenet:require", value));
   form.datasets.push_back(value);
   return success();
 }
@@ -93,8 +94,8 @@ Status add_dataset(const std::string& value, SubmitForm& form) {
 // Without --requeue there is no next run to bring it to.
 Status set_checkpoint(const std::string& value, SubmitForm& form) {
   if (value.empty() || value.starts_with('/') || value.find("..") != std::string::npos)
-    return usage_error("'" + value +
-                       "' is not inside the job's folder: write a relative path without '..', as in ckpt");
+    return usage_error(
+        tr("'{}' is not inside the job's folder: write a relative path without '..', as in ckpt", value));
   form.checkpoint = value.ends_with('/') ? value.substr(0, value.size() - 1) : value;
   form.requeue = true;
   return success();
@@ -109,97 +110,101 @@ Status one_of(const std::string& value, std::initializer_list<const char*> known
     }
     words += (words.empty() ? "" : ", ") + std::string(word);
   }
-  return usage_error("'" + value + "' is unknown: choose one of " + words);
+  return usage_error(tr("'{}' is unknown: choose one of {}", value, words));
 }
 
 const SubmitOption settings[] = {
-    {{"name", 'J', "NAME", "the job's name (default: the name of the script or command)"}, set_text<&SubmitForm::name>},
-    {{"gpus", 'G', "N", "accelerators of the whole job, spread evenly over its nodes; or MODEL:N"},
+    {{"name", 'J', "NAME", N_("the job's name (default: the name of the script or command)")},
+     set_text<&SubmitForm::name>},
+    {{"gpus", 'G', "N", N_("accelerators of the whole job, spread evenly over its nodes; or MODEL:N")},
      [](const std::string& v, SubmitForm& f) { return set_gpus(v, &SubmitForm::gpus, f); }},
-    {{"gpu", 0, "MODEL[,MODEL…]", "acceptable models, most preferred first: a100,h800,ascend910b"},
+    {{"gpu", 0, "MODEL[,MODEL…]", N_("acceptable models, most preferred first: a100,h800,ascend910b")},
      set_list<&SubmitForm::models>},
-    {{"pflops", 0, "X", "FP16 compute power in PFLOPS; the speed of the pool decides how many accelerators that takes"},
+    {{"pflops", 0, "X",
+      N_("FP16 compute power in PFLOPS; the speed of the pool decides how many accelerators that takes")},
      set_pflops},
-    {{"nodes", 'N', "N", "nodes (default 1)"}, set_count<&SubmitForm::nodes>},
-    {{"ntasks", 'n', "N", "tasks over all nodes"}, set_count<&SubmitForm::tasks>},
-    {{"cpus", 'c', "N", "cores of each task (default 1)"}, set_count<&SubmitForm::cpus_per_task>},
-    {{"mem", 0, "SIZE", "memory of each node: 16G, 512M"},
+    {{"nodes", 'N', "N", N_("nodes (default 1)")}, set_count<&SubmitForm::nodes>},
+    {{"ntasks", 'n', "N", N_("tasks over all nodes")}, set_count<&SubmitForm::tasks>},
+    {{"cpus", 'c', "N", N_("cores of each task (default 1)")}, set_count<&SubmitForm::cpus_per_task>},
+    {{"mem", 0, "SIZE", N_("memory of each node: 16G, 512M")},
      [](const std::string& v, SubmitForm& f) { return set_memory(v, &SubmitForm::memory_bytes, f); }},
-    {{"exclusive", 0, "", "whole nodes, shared with no other job"},
+    {{"exclusive", 0, "", N_("whole nodes, shared with no other job")},
      [](const std::string&, SubmitForm& f) { return f.exclusive = true, success(); }},
-    {{"pool", 'p', "POOL[,POOL…]", "preferred pools (Slurm's --partition); the job can still run in others"},
+    {{"pool", 'p', "POOL[,POOL…]", N_("preferred pools (Slurm's --partition); the job can still run in others")},
      set_pools},
-    {{"time", 't', "TIME", "time limit: 2h, 90 (minutes), HH:MM:SS, D-HH:MM:SS (default 1h)"},
+    {{"time", 't', "TIME", N_("time limit: 2h, 90 (minutes), HH:MM:SS, D-HH:MM:SS (default 1h)")},
      set_time<&SubmitForm::time_s>},
-    {{"label", 0, "LABEL", "a label that the site must have: apptainer, 'cuda>=12'; repeatable"},
+    {{"label", 0, "LABEL", N_("a label that the site must have: apptainer, 'cuda>=12'; repeatable")},
      add_item<&SubmitForm::labels>},
-    {{"region", 0, "PATH", "only sites in this region: cn/east"}, set_text<&SubmitForm::region>},
-    {{"within", 0, "LATENCY", "only sites within this round trip: 10ms"}, set_within},
-    {{"sites", 0, "SITE[,SITE…]", "only these sites"}, set_list<&SubmitForm::sites>},
-    {{"exclude", 'x', "SITE[,SITE…]", "never these sites"}, set_list<&SubmitForm::excluded>},
+    {{"region", 0, "PATH", N_("only sites in this region: cn/east")}, set_text<&SubmitForm::region>},
+    {{"within", 0, "LATENCY", N_("only sites within this round trip: 10ms")}, set_within},
+    {{"sites", 0, "SITE[,SITE…]", N_("only these sites")}, set_list<&SubmitForm::sites>},
+    {{"exclude", 'x', "SITE[,SITE…]", N_("never these sites")}, set_list<&SubmitForm::excluded>},
     {{"dataset", 0, "NAME[:require]",
-      "prefer, or require, sites that hold this data set; its path there is in HANSA_DATASET_NAME; repeatable"},
+      N_("prefer, or require, sites that hold this data set; its path there is in HANSA_DATASET_NAME; repeatable")},
      add_dataset},
-    {{"prefer", 0, "WISH", "fastest (default), cheapest or local"},
+    {{"prefer", 0, "WISH", N_("fastest (default), cheapest or local")},
      [](const std::string& v, SubmitForm& f) {
        return one_of(v, {"fastest", "cheapest", "local"}, f.prefer);
      }},
     {{"on-partition", 0, "CHOICE",
-      "if the host stops answering: wait (default), or rerun elsewhere when the lease has run out"},
+      N_("if the host stops answering: wait (default), or rerun elsewhere when the lease has run out")},
      [](const std::string& v, SubmitForm& f) {
        return one_of(v, {"wait", "rerun"}, f.on_partition);
      }},
     {{"lease", 0, "TIME",
-      "with --on-partition rerun: how long the job may run without contact to this site (default 40m)"},
+      N_("with --on-partition rerun: how long the job may run without contact to this site (default 40m)")},
      set_time<&SubmitForm::lease_s>},
-    {{"requeue", 0, "", "run the job again, at any site, if its node fails or it is preempted"},
+    {{"requeue", 0, "", N_("run the job again, at any site, if its node fails or it is preempted")},
      [](const std::string&, SubmitForm& f) { return f.requeue = true, success(); }},
     {{"checkpoint", 0, "DIR",
-      "a folder inside the job's folder that the next run gets back; HANSA_CHECKPOINT has its path; implies --requeue"},
+      N_("a folder inside the job's folder that the next run gets back; HANSA_CHECKPOINT has its path; implies "
+         "--requeue")},
      set_checkpoint},
-    {{"input", 0, "PATH", "a file, folder or pattern below the current folder to send with the job; repeatable"},
+    {{"input", 0, "PATH", N_("a file, folder or pattern below the current folder to send with the job; repeatable")},
      add_item<&SubmitForm::inputs>},
     {{"workdir", 0, "DIR",
-      "send this folder with the job, and start the job in it; .hansaignore, as .gitignore, names what stays here"},
+      N_("send this folder with the job, and start the job in it; .hansaignore, as .gitignore, names what stays here")},
      set_text<&SubmitForm::workdir>},
     {{"links", 0, "CHOICE",
-      "links out of the files that are sent: follow (default) sends what they lead to, keep leaves them out, skip "
-      "leaves out all links"},
+      N_("links out of the files that are sent: follow (default) sends what they lead to, keep leaves them out, skip "
+         "leaves out all links")},
      [](const std::string& v, SubmitForm& f) {
        return one_of(v, {"follow", "keep", "skip"}, f.links);
      }},
-    {{"in-place", 0, "", "start in the current folder and leave the results there, as sbatch does"},
+    {{"in-place", 0, "", N_("start in the current folder and leave the results there, as sbatch does")},
      [](const std::string&, SubmitForm& f) { return f.in_folder = true, success(); }},
     {{"strict", 0, "",
-      "refuse the submission if a link would be followed or a file left out, other than by .hansaignore"},
+      N_("refuse the submission if a link would be followed or a file left out, other than by .hansaignore")},
      [](const std::string&, SubmitForm& f) { return f.strict = true, success(); }},
     {{"output", 0, "GLOB",
-      "files to bring back: 'frames/*.png'; repeatable. In #SBATCH lines --output names the stdout "
-      "file instead, as in Slurm"},
+      N_("files to bring back: 'frames/*.png'; repeatable. In #SBATCH lines --output names the stdout "
+         "file instead, as in Slurm")},
      add_item<&SubmitForm::outputs>},
-    {{"stdout", 'o', "FILE", "the file to which hansa fetch writes standard output (Slurm's -o)"},
+    {{"stdout", 'o', "FILE", N_("the file to which hansa fetch writes standard output (Slurm's -o)")},
      [](const std::string& v, SubmitForm& f) { return set_stream(v, &SubmitForm::stdout_path, f); }},
-    {{"stderr", 'e', "FILE", "the file to which hansa fetch writes standard error (Slurm's -e)"},
+    {{"stderr", 'e', "FILE", N_("the file to which hansa fetch writes standard error (Slurm's -e)")},
      [](const std::string& v, SubmitForm& f) { return set_stream(v, &SubmitForm::stderr_path, f); }},
-    {{"array", 'a', "INDICES", "submit many tasks as one job: 1-100, 0,3,7-9, 1-9:2; %10 runs at most ten at once"},
+    {{"array", 'a', "INDICES", N_("submit many tasks as one job: 1-100, 0,3,7-9, 1-9:2; %10 runs at most ten at once")},
      set_array},
-    {{"dependency", 'd', "LIST", "afterok:ID[:ID…], afterany:…, afternotok:…, after:…, aftercorr:…, singleton"},
+    {{"dependency", 'd', "LIST", N_("afterok:ID[:ID…], afterany:…, afternotok:…, after:…, aftercorr:…, singleton")},
      set_dependencies},
-    {{"hold", 'H', "", "hold the job until hansa release"},
+    {{"hold", 'H', "", N_("hold the job until hansa release")},
      [](const std::string&, SubmitForm& f) { return f.held = true, success(); }},
-    {{"export", 0, "WORDS", "the environment to send: ALL (default), NONE, or names and NAME=VALUE"},
+    {{"export", 0, "WORDS", N_("the environment to send: ALL (default), NONE, or names and NAME=VALUE")},
      set_text<&SubmitForm::export_words>},
-    {{"wrap", 0, "COMMAND", "run this shell command instead of a script"},
+    {{"wrap", 0, "COMMAND", N_("run this shell command instead of a script")},
      [](const std::string& v, SubmitForm& f) { return f.manner.wrap = v, success(); }},
-    {{"parsable", 0, "", "print only the job's id"}, set_manner<&SubmitManner::parsable>},
-    {{"wait", 'W', "", "wait until the job has ended, and exit with its exit code"}, set_manner<&SubmitManner::wait>},
-    {{"test-only", 0, "", "submit nothing; print which sites offer to run the job, when and at what price"},
+    {{"parsable", 0, "", N_("print only the job's id")}, set_manner<&SubmitManner::parsable>},
+    {{"wait", 'W', "", N_("wait until the job has ended, and exit with its exit code")},
+     set_manner<&SubmitManner::wait>},
+    {{"test-only", 0, "", N_("submit nothing; print which sites offer to run the job, when and at what price")},
      set_manner<&SubmitManner::test_only>},
     {{"idempotency-key", 0, "KEY",
-      "a repeated submission with the same key creates no second job (default: a random key)"},
+      N_("a repeated submission with the same key creates no second job (default: a random key)")},
      [](const std::string& v, SubmitForm& f) { return f.manner.idempotency_key = v, success(); }},
-    {{"json", 0, "", "print the daemon's answer in JSON"}, set_manner<&SubmitManner::json>},
-    {{"help", 0, "", "print this help"}, nullptr},
+    {{"json", 0, "", N_("print the daemon's answer in JSON")}, set_manner<&SubmitManner::json>},
+    {{"help", 0, "", N_("print this help")}, nullptr},
 };
 
 }  // namespace
@@ -240,7 +245,8 @@ Status set_array(const std::string& value, SubmitForm& form) {
 }
 
 Status set_stream(const std::string& value, std::string SubmitForm::*which, SubmitForm& form) {
-  if (value.empty()) return usage_error("the name is empty: name a file, as in logs/%j.txt, or leave the option out");
+  if (value.empty())
+    return usage_error(tr("the name is empty: name a file, as in logs/%j.txt, or leave the option out"));
   form.*which = value;
   return success();
 }

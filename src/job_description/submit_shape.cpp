@@ -4,6 +4,7 @@
 #include <limits>
 #include <string_view>
 
+#include "hansa/types/translation.hpp"
 #include "hansa/types/utf8.hpp"
 #include "src/job_description/submit_form.hpp"
 
@@ -65,15 +66,15 @@ std::uint64_t accelerators_by_node(const SubmitForm& form, std::uint64_t tasks) 
 
 Result<std::uint64_t> accelerators_on_node(const SubmitForm& form, std::uint64_t nodes, std::uint64_t tasks) {
   const auto per_node = accelerators_by_node(form, tasks);
-  if (per_node > count_max) return usage_error("a job can ask for at most 1000000 accelerators per node");
+  if (per_node > count_max) return usage_error(tr("a job can ask for at most 1000000 accelerators per node"));
   if (!form.gpus) return per_node;
   if (*form.gpus % nodes != 0) {
-    return usage_error("--gpus " + std::to_string(*form.gpus) + " can't be spread evenly over " +
-                       std::to_string(nodes) + " nodes: ask for a multiple of the nodes");
+    return usage_error(tr("--gpus {} can't be spread evenly over {} nodes: ask for a multiple of the nodes",
+                          std::to_string(*form.gpus), std::to_string(nodes)));
   }
   if (form.gpus_per_node && *form.gpus / nodes != per_node) {
-    return usage_error("--gpus " + std::to_string(*form.gpus) + " contradicts --gpus-per-node " +
-                       std::to_string(per_node) + " on " + std::to_string(nodes) + " nodes: leave one of them out");
+    return usage_error(tr("--gpus {} contradicts --gpus-per-node {} on {} nodes: leave one of them out",
+                          std::to_string(*form.gpus), std::to_string(per_node), std::to_string(nodes)));
   }
   return *form.gpus / nodes;
 }
@@ -166,14 +167,14 @@ void copy_one(const std::string& name, const char* const* environment, std::map<
 
 Result<NodeShape> shape_of(const SubmitForm& form) {
   const auto nodes = nodes_of(form);
-  if (nodes == 0) return usage_error("--nodes 0: a job needs at least one node");
+  if (nodes == 0) return usage_error(tr("--nodes 0: a job needs at least one node"));
   const auto tasks = tasks_of(form, nodes);
-  if (tasks > count_max) return usage_error("a job can have at most 1000000 tasks");
+  if (tasks > count_max) return usage_error(tr("a job can have at most 1000000 tasks"));
   const auto tasks_on_node = std::max<std::uint64_t>(1, divided_up(tasks, nodes));
   const auto accelerators = accelerators_on_node(form, nodes, tasks_on_node);
   if (!accelerators) return accelerators.error();
   const auto cores = cores_on_node(form, tasks_with_cores(form, tasks, tasks_on_node), *accelerators);
-  if (cores > count_max) return usage_error("a job can ask for at most 1000000 cores per node");
+  if (cores > count_max) return usage_error(tr("a job can ask for at most 1000000 cores per node"));
   NodeShape shape{.nodes = static_cast<std::uint32_t>(nodes),
                   .cores = static_cast<std::uint32_t>(cores),
                   .accelerators = static_cast<std::uint32_t>(*accelerators),

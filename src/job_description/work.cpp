@@ -7,6 +7,7 @@
 #include <fstream>
 #include <iostream>
 
+#include "hansa/types/translation.hpp"
 #include "hansa/types/utf8.hpp"
 
 namespace hansa::client {
@@ -29,20 +30,20 @@ std::string read_text(std::istream& in) {
 Result<Work> script_of_text(std::string text, Work work) {
   text = text_of_file(std::move(text));
   if (text.size() > script_bytes_max)
-    return usage_error(work.source + " is larger than 2 MiB: send large files with --input");
+    return usage_error(tr("{} is larger than 2 MiB: send large files with --input", work.source));
   if (!text.starts_with("#!"))
-    return usage_error(work.source +
-                       " does not begin with #!: name its interpreter in the first line, as in #!/bin/bash");
+    return usage_error(
+        tr("{} does not begin with #!: name its interpreter in the first line, as in #!/bin/bash", work.source));
   if (text.find("\r\n") != std::string::npos)
-    return usage_error(work.source +
-                       " has DOS line breaks (\\r\\n): convert them to Unix line breaks, for example with dos2unix");
+    return usage_error(tr(
+        "{} has DOS line breaks (\\r\\n): convert them to Unix line breaks, for example with dos2unix", work.source));
   if (text.find('\r') != std::string::npos && text.find('\n') == std::string::npos)
-    return usage_error(work.source +
-                       " has old Mac line breaks (\\r): convert them to Unix line breaks, for example with mac2unix");
+    return usage_error(tr(
+        "{} has old Mac line breaks (\\r): convert them to Unix line breaks, for example with mac2unix", work.source));
   if (const auto nul = text.find('\0'); nul != std::string::npos) {
     const auto line = 1 + std::count(text.begin(), text.begin() + static_cast<std::ptrdiff_t>(nul), '\n');
-    return usage_error(work.source + " has a NUL byte in line " + std::to_string(line) +
-                       ": remove it, or send binary data with --input");
+    return usage_error(tr("{} has a NUL byte in line {}: remove it, or send binary data with --input", work.source,
+                          std::to_string(line)));
   }
   work.script = std::move(text);
   return work;
@@ -57,8 +58,8 @@ Result<Work> read_script(const std::string& path, std::vector<std::string> argum
   std::ifstream file(path, std::ios::binary);
   auto text = read_text(file);
   if (!file.is_open() || file.bad()) {
-    return usage_error("the script '" + path + "' can't be read: " + std::strerror(errno) +
-                       "; to run a command, write hansa submit -- COMMAND");
+    return usage_error(tr("the script '{}' can't be read: {}; to run a command, write hansa submit -- COMMAND", path,
+                          std::strerror(errno)));
   }
   return script_of_text(std::move(text), std::move(work));
 }
@@ -72,7 +73,7 @@ Result<Work> read_standard_input(const std::string& default_name) {
 }
 
 Error nothing_to_run() {
-  return usage_error("there is nothing to run: name a script, or give -- COMMAND or --wrap");
+  return usage_error(tr("there is nothing to run: name a script, or give -- COMMAND or --wrap"));
 }
 
 Work wrapped_command(const std::string& command) {

@@ -1,8 +1,8 @@
 // What --help prints, from the table of verbs.
 #include <algorithm>
 
+#include "hansa/types/translation.hpp"
 #include "src/client/command/verb.hpp"
-#include "src/client/text/language.hpp"
 #include "src/client/text/text_width.hpp"
 #include "src/job_description/submit_form.hpp"
 
@@ -35,32 +35,31 @@ std::string command_of(const Verb& verb) {
 
 std::string help_of(const Verb& verb) {
   const auto command = command_of(verb);
-  std::string text = command + ": " + translated(verb.summary) + "\n\n" + translated("usage: ") + command +
+  std::string text = command + ": " + tr(verb.summary) + "\n\n" + tr("usage: ") + command +
                      (verb.usage.empty() ? "" : " ") + std::string(verb.usage) + "\n" +
-                     (options_of(verb).empty() ? "" : translated("\noptions:\n"));
+                     (options_of(verb).empty() ? "" : tr("\noptions:\n"));
   for (const auto& option : options_of(verb)) {
     std::string left = option.letter ? "  -" + std::string(1, option.letter) + ", " : "      ";
     left += "--" + std::string(option.name) + (option.value.empty() ? "" : " " + std::string(option.value));
     const auto width = shown_width(left);
     text += left + (width < help_column ? std::string(help_column - width, ' ') : "\n" + std::string(help_column, ' '));
-    text += wrapped(translated(option.help)) + "\n";
+    text += wrapped(tr(option.help)) + "\n";
   }
-  if (!verb.further.empty()) text += "\n" + translated(verb.further);
-  return text + translated("\nexamples:\n") + std::string(verb.examples);
+  if (!verb.further.empty()) text += "\n" + tr(verb.further);
+  return text + tr("\nexamples:\n") + std::string(verb.examples);
 }
 
 std::string help_of_all(std::span<const Verb> verbs) {
   std::string text =
-      translated("hansa: submit jobs to a federation of sites and follow them\n\nusage: hansa VERB [options] …\n\n");
+      tr("hansa: submit jobs to a federation of sites and follow them\n\nusage: hansa VERB [options] …\n\n");
   for (const auto& verb : verbs) {
-    text += "  " + std::string(verb.name) + std::string(12 - verb.name.size(), ' ') + translated(verb.summary) + "\n";
+    text += "  " + std::string(verb.name) + std::string(12 - verb.name.size(), ' ') + tr(verb.summary) + "\n";
   }
   return text +
-         translated(
-             "\nhansa VERB --help shows the options and examples of a verb. A job's id is written as in wujiang-1042;\n"
-             "a number alone means a job of this site. hansa connects to the daemon at $HANSA_SOCKET, else at\n"
-             "$HANSA_URL with $HANSA_TOKEN, else at\n" +
-             std::string(system_socket) + ".\nexample: hansa submit train.sh && hansa queue --me\n");
+         tr("\nhansa VERB --help shows the options and examples of a verb. A job's id is written as in wujiang-1042;\n"
+            "a number alone means a job of this site. hansa connects to the daemon at $HANSA_SOCKET, else at\n"
+            "$HANSA_URL with $HANSA_TOKEN, else at\n{}.\nexample: hansa submit train.sh && hansa queue --me\n",
+            system_socket);
 }
 
 }  // namespace hansa::client

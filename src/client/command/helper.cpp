@@ -4,6 +4,7 @@
 #include <cerrno>
 #include <cstring>
 
+#include "hansa/types/translation.hpp"
 #include "src/os/helper_path.hpp"
 
 namespace hansa::client {
@@ -14,7 +15,7 @@ Outcome run_helper(const std::vector<std::string>& words, const char* name) {
   for (const auto& word : words) all.push_back(const_cast<char*>(word.c_str()));
   all.push_back(nullptr);
   execv(helper.c_str(), all.data());
-  return internal_error("can't start " + helper + " (" + std::strerror(errno) + "): install it in the folder of hansa");
+  return internal_error(tr("can't start {} ({}): install it in the folder of hansa", helper, std::strerror(errno)));
 }
 
 }  // namespace hansa::client

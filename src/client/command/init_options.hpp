@@ -1,31 +1,33 @@
 // The options of `hansa init`, which the helper that does it reads as well.
 #pragma once
 
+#include "hansa/types/translation.hpp"
 #include "src/job_description/args.hpp"
 
 namespace hansa::client {
 
 inline constexpr Option init_options[] = {
-    {"site", 0, "NAME", "the site's name, unique in its federation"},
+    {"site", 0, "NAME", N_("the site's name, unique in its federation")},
     {"system", 0, "",
-     "the site of this machine's hansad service: the configuration in /etc/hansa, the state in /var/lib/hansa"},
-    {"title", 0, "TEXT", "what the web page shows beside the name, in any language"},
-    {"region", 0, "PATH", "where it is: cn/east/suzhou"},
+     N_("the site of this machine's hansad service: the configuration in /etc/hansa, the state in /var/lib/hansa")},
+    {"title", 0, "TEXT", N_("what the web page shows beside the name, in any language")},
+    {"region", 0, "PATH", N_("where it is: cn/east/suzhou")},
     {"listen", 0, "ENDPOINT",
-     "the endpoint for other sites: tcp://127.0.0.1:7700; without it, this site only dials out"},
+     N_("the endpoint for other sites: tcp://127.0.0.1:7700; without it, this site only dials out")},
     {"bulk-listen", 0, "ENDPOINT",
-     "the endpoint for files from other sites (default: the port after that of --listen)"},
-    {"advertise", 0, "ENDPOINT", "the endpoint at which other sites reach --listen, if it differs; repeatable"},
+     N_("the endpoint for files from other sites (default: the port after that of --listen)")},
+    {"advertise", 0, "ENDPOINT", N_("the endpoint at which other sites reach --listen, if it differs; repeatable")},
     {"bulk-advertise", 0, "ENDPOINT",
-     "the endpoint at which other sites reach --bulk-listen, if it differs; repeatable"},
-    {"http", 0, "ADDRESS", "serve the API over TCP too, on loopback: 127.0.0.1:7780"},
-    {"backend", 0, "NAME", "the backend that runs jobs (default: process)"},
-    {"run-as", 0, "USER", "one user for all jobs when root starts the daemon (default: local users run as themselves)"},
-    {"label", 0, "LABEL", "a label that jobs can ask for: apptainer, cuda=12.2; repeatable"},
-    {"pool", 0, "POOL", "name=…,model=…,nodes=…,accelerators=…,cpus=…,memory_gb=…,tflops=…,price=…; repeatable"},
+     N_("the endpoint at which other sites reach --bulk-listen, if it differs; repeatable")},
+    {"http", 0, "ADDRESS", N_("serve the API over TCP too, on loopback: 127.0.0.1:7780")},
+    {"backend", 0, "NAME", N_("the backend that runs jobs (default: process)")},
+    {"run-as", 0, "USER",
+     N_("one user for all jobs when root starts the daemon (default: local users run as themselves)")},
+    {"label", 0, "LABEL", N_("a label that jobs can ask for: apptainer, cuda=12.2; repeatable")},
+    {"pool", 0, "POOL", N_("name=…,model=…,nodes=…,accelerators=…,cpus=…,memory_gb=…,tflops=…,price=…; repeatable")},
     {"peer", 0, "PEER",
-     "another site that this one knows, with the keys of a [[peer]] table: name=…,transport_key=…; repeatable"},
-    {"help", 0, "", "print this help"},
+     N_("another site that this one knows, with the keys of a [[peer]] table: name=…,transport_key=…; repeatable")},
+    {"help", 0, "", N_("print this help")},
 };
 
 }  // namespace hansa::client

@@ -1,30 +1,31 @@
 // The options of `hansa simulate`, which the helper that does it reads as well.
 #pragma once
 
+#include "hansa/types/translation.hpp"
 #include "src/job_description/args.hpp"
 
 namespace hansa::client {
 
 inline constexpr Option simulate_options[] = {
     {"jobs", 0, "[SITE=]FILE",
-     "a trace: CSV, SWF, or what sacct --parsable2 or hansa history --json printed; repeatable"},
+     N_("a trace: CSV, SWF, or what sacct --parsable2 or hansa history --json printed; repeatable")},
     {"capacity", 0, "[SITE=]FILE",
-     "the sites: CSV, what sinfo printed, or live for this federation (default); repeatable"},
-    {"rtt", 0, "FILE", "round trips in ms, a row and a column for each site (default: 4 ms)"},
-    {"mode", 0, "MODE", "isolated, federated, central (one queue for all sites) or all (default)"},
-    {"order", 0, "ORDER", "short-first (default) or fifo"},
+     N_("the sites: CSV, what sinfo printed, or live for this federation (default); repeatable")},
+    {"rtt", 0, "FILE", N_("round trips in ms, a row and a column for each site (default: 4 ms)")},
+    {"mode", 0, "MODE", N_("isolated, federated, central (one queue for all sites) or all (default)")},
+    {"order", 0, "ORDER", N_("short-first (default) or fifo")},
     {"limits", 0, "exact|FACTOR",
-     "time limits: the run times, or over-stated by 1 to FACTOR for each user (default: the trace's own)"},
-    {"set", 0, "[SITE:]KEY=VALUE", "a key of hansad.toml: placement.fan_out=4; repeatable"},
-    {"policy", 0, "[SITE=]FILE", "the policy of one site, or of all; repeatable"},
-    {"repeat", 0, "N", "so many runs, with submissions moved by up to 30 s (default: one run, unmoved)"},
-    {"seed", 0, "N", "the same seed gives the same output (default 1)"},
-    {"explain", 0, "JOB", "tell the story of this job of the trace"},
-    {"csv", 0, "FILE", "write what became of each job"},
-    {"compare", 0, "FILE", "compare each job with what --csv wrote in another run"},
-    {"report", 0, "FILE", "run all modes; write an HTML page with plots, and CSV beside it"},
-    {"json", 0, "", "print JSON, with times in seconds"},
-    {"help", 0, "", "print this help"},
+     N_("time limits: the run times, or over-stated by 1 to FACTOR for each user (default: the trace's own)")},
+    {"set", 0, "[SITE:]KEY=VALUE", N_("a key of hansad.toml: placement.fan_out=4; repeatable")},
+    {"policy", 0, "[SITE=]FILE", N_("the policy of one site, or of all; repeatable")},
+    {"repeat", 0, "N", N_("so many runs, with submissions moved by up to 30 s (default: one run, unmoved)")},
+    {"seed", 0, "N", N_("the same seed gives the same output (default 1)")},
+    {"explain", 0, "JOB", N_("tell the story of this job of the trace")},
+    {"csv", 0, "FILE", N_("write what became of each job")},
+    {"compare", 0, "FILE", N_("compare each job with what --csv wrote in another run")},
+    {"report", 0, "FILE", N_("run all modes; write an HTML page with plots, and CSV beside it")},
+    {"json", 0, "", N_("print JSON, with times in seconds")},
+    {"help", 0, "", N_("print this help")},
 };
 
 }  // namespace hansa::client

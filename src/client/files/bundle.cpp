@@ -8,6 +8,7 @@
 #include <system_error>
 #include <thread>
 
+#include "hansa/types/translation.hpp"
 #include "src/api/json_common.hpp"
 #include "src/api/json_manifest.hpp"
 #include "src/bundle/chunk.hpp"
@@ -35,7 +36,7 @@ Result<std::vector<ContentHash>> ask_missing(Daemon& daemon, const std::vector<C
   std::vector<ContentHash> missing;
   if (!json.is_object() || !json.contains("missing"))
     return internal_error(
-        "the daemon's answer can't be read: check with hansa version that hansa and hansad have the same version");
+        tr("the daemon's answer can't be read: check with hansa version that hansa and hansad have the same version"));
   for (const auto& item : json["missing"]) {
     auto hash = parse_hash(item.is_string() ? item.get<std::string>() : "");
     if (!hash) return hash.error();

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "hansa/types/translation.hpp"
 #include "src/client/text/amounts.hpp"
 #include "src/client/text/output.hpp"
 #include "src/client/text/table.hpp"
@@ -27,7 +28,7 @@ std::string count_of(std::size_t count, const char* what) {
 void say_some(const std::vector<std::string>& sentences, const std::string& before) {
   constexpr std::size_t said_max = 10;
   for (std::size_t i = 0; i < std::min(sentences.size(), said_max); ++i) complain(before + harmless(sentences[i]));
-  if (sentences.size() > said_max) complain(before + std::to_string(sentences.size() - said_max) + " more");
+  if (sentences.size() > said_max) complain(tr("{} more", before + std::to_string(sentences.size() - said_max)));
 }
 
 void FetchTotal::add(const std::string& task, const ResultFiles& found, const Fetched& fetched) {
@@ -56,7 +57,7 @@ void LeftTasks::say(const std::string& before) const {
     if (tasks.size() > named_max) names += " and " + std::to_string(tasks.size() - named_max) + " more";
     complain(before + names + ": " + harmless(reason));
   }
-  if (within_array_ > 0) complain(before + count_of(within_array_, "task") + " of the array are still pending");
+  if (within_array_ > 0) complain(tr("{} of the array are still pending", before + count_of(within_array_, "task")));
 }
 
 void ResultTable::add(const std::string& job, const std::string& folder, const ResultFiles& files) {
@@ -70,7 +71,7 @@ void ResultTable::add(const std::string& job, const std::string& folder, const R
 
 std::string ResultTable::text(bool header, bool coloured) const {
   Table table;
-  if (header) table.header = {"SIZE", "KIND", "PATH"};
+  if (header) table.header = {N_("SIZE"), N_("KIND"), N_("PATH")};
   for (const auto& file : files_) {
     const auto size = file.contains("size_bytes") ? format_bytes(file["size_bytes"].get<double>()) : std::string("-");
     const auto target = file.contains("target") ? " -> " + file["target"].get<std::string>() : std::string();

@@ -12,6 +12,7 @@
 #include <deque>
 #include <filesystem>
 
+#include "hansa/types/translation.hpp"
 #include "src/api/json_run_files.hpp"
 #include "src/bundle/beneath.hpp"
 #include "src/bundle/chunk.hpp"
@@ -107,7 +108,7 @@ class LargeFile final : public staging::ChunkSource {
     if (!read) return read.error();
     last_ = read->facts.front();
     has_changed_ = !last_.error.empty() || last_.size != size || last_.inode != first_.inode;
-    if (has_changed_) return refusal("it changed");
+    if (has_changed_) return refusal(tr("it changed"));
     return std::move(read->bytes);
   }
 

@@ -2,6 +2,7 @@
 #include <algorithm>
 #include <nlohmann/json.hpp>
 
+#include "hansa/types/translation.hpp"
 #include "hansa/types/utf8.hpp"
 #include "src/api/json_run_files.hpp"
 #include "src/bundle/files.hpp"
@@ -88,7 +89,7 @@ Result<Listing> read_listing(Daemon& daemon, const nlohmann::json& job, const Fe
     next = add_page(*page, all_inputs, started_s, listing);
     if (next.empty()) return listing;
   }
-  return refusal("the run's folder has too many files to list: select some with --only");
+  return refusal(tr("the run's folder has too many files to list: select some with --only"));
 }
 
 // What is home with the same size was collected. A disk error at home may have left no list of it.

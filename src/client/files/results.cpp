@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <nlohmann/json.hpp>
 
+#include "hansa/types/translation.hpp"
 #include "src/api/json_manifest.hpp"
 #include "src/bundle/chunk.hpp"
 #include "src/bundle/glob.hpp"
@@ -84,7 +85,7 @@ Status keep_only(Manifest& manifest, const std::vector<std::string>& patterns) {
   std::vector<staging::Glob> globs;
   for (const auto& pattern : patterns) {
     auto glob = staging::Glob::parse(pattern);
-    if (!glob) return usage_error("--only: " + glob.error().text);
+    if (!glob) return usage_error(tr("--only: {}", glob.error().text));
     globs.push_back(std::move(*glob));
   }
   if (globs.empty()) return success();

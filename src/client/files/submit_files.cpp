@@ -5,6 +5,7 @@
 #include <nlohmann/json.hpp>
 #include <system_error>
 
+#include "hansa/types/translation.hpp"
 #include "hansa/types/utf8.hpp"
 #include "protocol/wire/limits.hpp"
 #include "src/bundle/manifest_size.hpp"
@@ -83,8 +84,9 @@ Result<Bundle> pack_bundle(Daemon& daemon, const SubmitForm& form) {
   auto start = inputs.empty() || form.workdir.empty() ? std::string() : below(here, form.workdir);
   if (staging::leads_out(start)) {
     return usage_error(
-        "--workdir '" + form.workdir +
-        "' is outside the current folder, where the paths of --input begin: change to a folder that holds both");
+        tr("--workdir '{}' is outside the current folder, where the paths of --input begin: change to a folder that "
+           "holds both",
+           form.workdir));
   }
   if (!start.empty()) inputs.push_back(start);
   const auto allowed = ask_limits(daemon);
@@ -116,14 +118,17 @@ Status fit_into_message(Bundle& bundle, std::size_t text_bytes) {
   const auto bytes = staging::encoded_bytes(manifest);
   const auto count = std::to_string(manifest.entries.size());
   if (bytes > room) {
-    return usage_error("the list of the " + count + " input files has " + std::to_string(bytes) + " bytes, and " +
-                       std::to_string(room) +
-                       " are left for it in a message between sites: pack them into an archive, or leave some out with "
-                       ".hansaignore");
+    return usage_error(
+        tr("the list of the {} input files has {} bytes, and {} are left for it in a message between sites: pack them "
+           "into an archive, or leave some out with "
+           ".hansaignore",
+           count, std::to_string(bytes), std::to_string(room)));
   }
-  remark("the list of the " + count +
-         " input files is too long to hold their times: at the host they all are new; pack them into an archive to "
-         "keep their times");
+  remark(
+      tr("the list of the {} input files is too long to hold their times: at the host they all are new; pack them into "
+         "an archive to "
+         "keep their times",
+         count));
   return success();
 }
 

@@ -13,6 +13,7 @@
 #include <utility>
 
 #include "hansa/types/ids.hpp"
+#include "hansa/types/translation.hpp"
 #include "src/client/http/connections.hpp"
 #include "src/client/http/outgoing_text.hpp"
 #include "src/client/http/problem.hpp"
@@ -24,9 +25,10 @@ namespace {
 constexpr long silence_s_max = 400;  // a long poll is answered after 300 s
 
 Error bad_url(const std::string& url) {
-  return usage_error("HANSA_URL '" + url +
-                     "' is not the address of a daemon: write https://HOST[:PORT][/PATH], or http://127.0.0.1:PORT for "
-                     "this machine or a tunnel");
+  return usage_error(tr(
+      "HANSA_URL '{}' is not the address of a daemon: write https://HOST[:PORT][/PATH], or http://127.0.0.1:PORT for "
+      "this machine or a tunnel",
+      url));
 }
 
 bool is_host_name(std::string_view host) {
@@ -106,9 +108,10 @@ void Daemon::disconnect() {
 }
 
 Error Daemon::unreachable_now(const std::string& why) const {
-  return unreachable("no daemon answers at " + address_.text() + " (" + why +
-                     "): start hansad there, or name another daemon with "
-                     "HANSA_SOCKET, or HANSA_URL and HANSA_TOKEN");
+  return unreachable(
+      tr("no daemon answers at {} ({}): start hansad there, or name another daemon with "
+         "HANSA_SOCKET, or HANSA_URL and HANSA_TOKEN",
+         address_.text(), why));
 }
 
 Status Daemon::connect() {

@@ -4,6 +4,7 @@
 #include <nlohmann/json.hpp>
 
 #include "hansa/types/hex.hpp"
+#include "hansa/types/translation.hpp"
 #include "hansa/types/utf8.hpp"
 #include "src/job_description/sbatch_table.hpp"
 
@@ -91,14 +92,13 @@ Error not_utf8(const BadText& bad, const Args* command_line) {
   const auto wrong = utf8_length(bad.text);
   const auto shown = "'" + shown_around(bad.text, wrong) + "'";
   const auto source = source_of(bad.text, command_line);
-  if (!source.empty()) return usage_error(source + ": " + shown + " is not UTF-8: write it in UTF-8");
+  if (!source.empty()) return usage_error(tr("{}: {} is not UTF-8: write it in UTF-8", source, shown));
   const auto field = "the " + shown_as_utf8(bad.field);
   if (bad.text.find('\n') == std::string::npos) {
-    return usage_error(field + " " + shown + " is not UTF-8: save the file that it comes from as UTF-8");
+    return usage_error(tr("{} {} is not UTF-8: save the file that it comes from as UTF-8", field, shown));
   }
   const auto line = 1 + std::count(bad.text.begin(), bad.text.begin() + static_cast<std::ptrdiff_t>(wrong), '\n');
-  return usage_error(field + " is not UTF-8 in line " + std::to_string(line) + ": " + shown +
-                     ": save the file as UTF-8");
+  return usage_error(tr("{} is not UTF-8 in line {}: {}: save the file as UTF-8", field, std::to_string(line), shown));
 }
 
 }  // namespace

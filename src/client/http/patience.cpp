@@ -2,6 +2,7 @@
 
 #include <thread>
 
+#include "hansa/types/translation.hpp"
 #include "src/client/text/output.hpp"
 
 namespace hansa::client {
@@ -9,7 +10,7 @@ namespace hansa::client {
 Result<Reply> ask_until_reached(const std::function<Result<Reply>()>& ask, const Pauses& pauses) {
   auto reply = ask();
   if (reply || reply.error().kind != ErrorKind::unreachable) return reply;
-  remark("retrying for up to 60 s: " + reply.error().text);
+  remark(tr("retrying for up to 60 s: {}", reply.error().text));
   const auto until = pauses.now() + std::chrono::seconds(60);
   while (!reply && reply.error().kind == ErrorKind::unreachable && pauses.now() < until) {
     pauses.pass();

@@ -4,6 +4,7 @@
 #include <cmath>
 
 #include "hansa/types/ids.hpp"
+#include "hansa/types/translation.hpp"
 #include "src/client/jobs/job_states.hpp"
 #include "src/client/text/json_read.hpp"
 
@@ -68,7 +69,7 @@ Status check_filters(const Args& args) {
   for (const auto& [name, value] : args.given) {
     const bool is_filter = name == "user" || name == "name" || name == "state" || name == "partition";
     if (is_filter && value.empty())
-      return usage_error("--" + name + " is empty: give a value, or leave the option out");
+      return usage_error(tr("--{} is empty: give a value, or leave the option out", name));
   }
   return success();
 }

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <nlohmann/json.hpp>
 
+#include "hansa/types/translation.hpp"
 #include "src/client/http/problem.hpp"
 #include "src/client/text/json_read.hpp"
 #include "src/client/text/output.hpp"
@@ -52,8 +53,8 @@ void MissingReport::say() const {
   for (const auto& line : lines_) complain(line);
   if (unnamed_ > 0) complain(more_text(unnamed_));
   if (to_fetch_.empty()) return;
-  complain("the host keeps what it has of them for 7 days: hansa fetch --from-host " +
-           (to_fetch_.size() == 1 ? to_fetch_.front() : "JOB"));
+  complain(tr("the host keeps what it has of them for 7 days: hansa fetch --from-host {}",
+              (to_fetch_.size() == 1 ? to_fetch_.front() : "JOB")));
 }
 
 int MissingReport::exit_code() const {

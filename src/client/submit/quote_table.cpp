@@ -4,6 +4,7 @@
 #include <cstdio>
 #include <ctime>
 
+#include "hansa/types/translation.hpp"
 #include "src/client/text/amounts.hpp"
 #include "src/client/text/json_read.hpp"
 #include "src/client/text/output.hpp"
@@ -25,7 +26,8 @@ Result<int> print_quote(const std::string& body, bool json, bool coloured) {
   if (json) return print(body + "\n"), 0;
   const auto answer = parse_answer(body);
   if (!answer) return answer.error();
-  Table table{.header = {"SITE", "POOL", "MODEL", "START IN", "PRICE/H", "TFLOPS", ""}, .rows = {}};
+  Table table{.header = {N_("SITE"), N_("POOL"), N_("MODEL"), N_("START IN"), N_("PRICE/H"), N_("TFLOPS"), ""},
+              .rows = {}};
   bool any = false;
   for (const auto& line : list_of(*answer, "quotes")) {
     const bool offers = flag_of(line, "offers");
@@ -45,7 +47,7 @@ Result<int> print_quote(const std::string& body, bool json, bool coloured) {
   }
   print(table.text(coloured));
   if (any) return 0;
-  return refusal("no site offers to run this job now; the last column gives the reasons");
+  return refusal(tr("no site offers to run this job now; the last column gives the reasons"));
 }
 
 Result<int> say_quote(const std::string& body) {
@@ -55,10 +57,10 @@ Result<int> say_quote(const std::string& body) {
     if (!flag_of(line, "chosen")) continue;
     auto start = show_time(static_cast<double>(std::time(nullptr)) + number_of(line, "start_s"));
     std::replace(start.begin(), start.end(), ' ', 'T');
-    complain("Job to start at " + start + " at " + text_of(line, "site") + " in partition " + text_of(line, "pool"));
+    complain(tr("Job to start at {} at {} in partition {}", start, text_of(line, "site"), text_of(line, "pool")));
     return 0;
   }
-  return refusal("allocation failure: Requested node configuration is not available");
+  return refusal(tr("allocation failure: Requested node configuration is not available"));
 }
 
 }  // namespace hansa::client

@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <filesystem>
 
+#include "hansa/types/translation.hpp"
 #include "hansa/types/utf8.hpp"
 #include "src/bundle/files.hpp"
 #include "src/bundle/paths.hpp"
@@ -52,7 +53,7 @@ SubmitFolder::SubmitFolder(const Work& work, SubmitForm& form) {
   std::error_code error;
   path_ = std::filesystem::current_path(error);
   if (!is_utf8(path_)) {
-    remark("the job starts without this folder, whose name is not UTF-8: rename it");
+    remark(tr("the job starts without this folder, whose name is not UTF-8: rename it"));
     path_.clear();
   }
   if (path_.empty()) return;
@@ -112,8 +113,8 @@ void SubmitFolder::add_to(nlohmann::ordered_json& job) const {
 
 gateway::HomeTies SubmitFolder::ties() const {
   gateway::HomeTies ties{.need = "", .obstacle = why_it_stays_};
-  if (!named_paths_.empty()) ties.need = "names " + staging::in_quotes(named_paths_.front());
-  if (!tool_.empty()) ties.need = "uses " + tool_;
+  if (!named_paths_.empty()) ties.need = tr("names {}", staging::in_quotes(named_paths_.front()));
+  if (!tool_.empty()) ties.need = tr("uses {}", tool_);
   if (ties.obstacle.empty() && !largest_.empty()) {
     ties.obstacle = "is too large to travel (" + format_bytes(static_cast<double>(bytes_)) +
                     "); name what it does not need in .hansaignore. The largest: " + largest_;
@@ -122,7 +123,7 @@ gateway::HomeTies SubmitFolder::ties() const {
 }
 
 std::string SubmitFolder::secret_remark() const {
-  return translated("files with keys never travel to another site, such as " + staging::in_quotes(secret_));
+  return tr("files with keys never travel to another site, such as {}", staging::in_quotes(secret_));
 }
 
 // Programs that ask for the number alone may read both streams as one: they are told only what may cost results or

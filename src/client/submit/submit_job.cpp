@@ -4,6 +4,7 @@
 #include <cstring>
 #include <nlohmann/json.hpp>
 
+#include "hansa/types/translation.hpp"
 #include "src/client/files/submit_files.hpp"
 #include "src/client/jobs/job_wait.hpp"
 #include "src/client/submit/quote_table.hpp"
@@ -32,8 +33,8 @@ void tell_what_stays(const SubmitForm& form) {
   const auto names = names_not_exported(form.export_words, environ);
   std::string list;
   for (const auto& name : names) list += (list.empty() ? "" : ", ") + name;
-  if (names.size() == 1) remark("the variable " + list + " does not travel with the job: it is not UTF-8");
-  if (names.size() > 1) remark("the variables " + list + " do not travel with the job: they are not UTF-8");
+  if (names.size() == 1) remark(tr("the variable {} does not travel with the job: it is not UTF-8", list));
+  if (names.size() > 1) remark(tr("the variables {} do not travel with the job: they are not UTF-8", list));
 }
 
 // "1042" of "wujiang-1042", as Slurm's commands name jobs.
@@ -46,7 +47,7 @@ void tell_time_limit(const SubmitForm& form, const nlohmann::json& answer) {
   const auto limit = number_of(answer, "time_limit_s");
   const auto& manner = form.manner;
   if (form.time_s || limit <= 0 || manner.json || manner.parsable || manner.quiet) return;
-  remark("the job may run for " + format_elapsed(limit) + ": set another limit with --time");
+  remark(tr("the job may run for {}: set another limit with --time", format_elapsed(limit)));
 }
 
 Outcome tell_submitted(Context& context, const SubmitForm& form, const Reply& reply) {
@@ -55,7 +56,7 @@ Outcome tell_submitted(Context& context, const SubmitForm& form, const Reply& re
   const auto id = text_of(answer, "id");
   if (id.empty()) {
     return internal_error(
-        "the daemon's answer can't be read: check with hansa version that hansa and hansad have the same version");
+        tr("the daemon's answer can't be read: check with hansa version that hansa and hansad have the same version"));
   }
   const auto on_broken_pipe = std::signal(SIGPIPE, SIG_IGN);
   if (manner.json) {
@@ -66,8 +67,8 @@ Outcome tell_submitted(Context& context, const SubmitForm& form, const Reply& re
   const int lost = flush_output();
   std::signal(SIGPIPE, on_broken_pipe);
   if (lost != 0) {
-    return internal_error("job " + id +
-                          " was submitted, but its id could not be written to standard output: " + std::strerror(lost));
+    return internal_error(
+        tr("job {} was submitted, but its id could not be written to standard output: {}", id, std::strerror(lost)));
   }
   tell_time_limit(form, answer);
   return manner.wait ? wait_for(context.daemon, {id}) : 0;
@@ -87,8 +88,10 @@ Result<Reply> post_job(Daemon& daemon, Json job, const SubmitManner& manner) {
   const auto version = told ? text_of(nlohmann::json::parse(told->body, nullptr, false), "version") : "";
   if (version != "0.1.0" && version != "0.2.0") return reply;
   if (job.contains("script_base64")) {
-    return refusal("the script is not UTF-8, and this site's daemon (" + version +
-                   ") takes no other: save the script as UTF-8, or ask the operator to upgrade");
+    return refusal(
+        tr("the script is not UTF-8, and this site's daemon ({}) takes no other: save the script as UTF-8, or ask the "
+           "operator to upgrade",
+           version));
   }
   const auto dropped = job.erase("remarks") + (version == "0.1.0" ? job.erase("folder") + job.erase("needs") : 0);
   return dropped > 0 ? daemon.ask(ask) : reply;
@@ -98,7 +101,7 @@ Result<Reply> post_job(Daemon& daemon, Json job, const SubmitManner& manner) {
 
 Result<Reply> send_job(Context& context, const Work& work, SubmitForm form) {
   if (form.in_folder && form.names_files())
-    return usage_error("--in-place can't be combined with --input, --workdir, --output or --checkpoint");
+    return usage_error(tr("--in-place can't be combined with --input, --workdir, --output or --checkpoint"));
   if (auto checked = check_streams(form); !checked) return checked.error();
   const auto shape = shape_of(form);
   if (!shape) return shape.error();

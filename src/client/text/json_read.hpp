@@ -5,6 +5,7 @@
 #include <string>
 
 #include "hansa/types/result.hpp"
+#include "hansa/types/translation.hpp"
 #include "src/client/text/language.hpp"
 
 namespace hansa::client {
@@ -41,7 +42,7 @@ inline Result<nlohmann::json> parse_answer(const std::string& body) {
   auto json = nlohmann::json::parse(body, nullptr, false);
   if (!json.is_object())
     return internal_error(
-        "the daemon's answer can't be read: check with hansa version that hansa and hansad have the same version");
+        tr("the daemon's answer can't be read: check with hansa version that hansa and hansad have the same version"));
   translate_reasons(json);
   return json;
 }

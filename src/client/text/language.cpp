@@ -3,9 +3,9 @@
 #include <unistd.h>
 
 #include <cstdlib>
-#include <optional>
 #include <vector>
 
+#include "hansa/types/translation.hpp"
 #include "src/client/text/json_read.hpp"
 
 namespace hansa::client {
@@ -13,47 +13,9 @@ namespace {
 
 Language spoken = Language::en;
 
-// The longest first, so that the most exact pattern is found first.
-constexpr std::pair<std::string_view, std::string_view> catalogue[] = {
+constexpr Translation chinese[] = {
 #include "chinese.inc"
 };
-
-// What stands for each {} of the pattern.
-std::optional<std::vector<std::string_view>> fillings(std::string_view pattern, std::string_view text) {
-  std::vector<std::string_view> found;
-  for (bool is_first = true;; is_first = false) {
-    const auto literal = pattern.substr(0, pattern.find("{}"));
-    const bool is_last = literal.size() == pattern.size();
-    const auto at = is_last ? text.rfind(literal) : text.find(literal);
-    if (at == std::string_view::npos || (is_first && at != 0)) return std::nullopt;
-    if (!is_first) found.push_back(text.substr(0, at));
-    text.remove_prefix(at + literal.size());
-    if (is_last) return text.empty() ? std::optional(found) : std::nullopt;
-    pattern.remove_prefix(literal.size() + 2);
-  }
-}
-
-std::string translate_message(std::string_view text, int depth) {
-  // A single word in a message is a name that somebody gave.
-  if (depth > 4 || (depth > 0 && text.find(' ') == std::string_view::npos)) return std::string(text);
-  for (const auto& [english, other] : catalogue) {
-    const auto parts = fillings(english, text);
-    if (!parts) continue;
-    std::string result;
-    for (std::size_t i = 0; i < other.size(); ++i) {
-      if (other[i] != '{') {
-        result += other[i];
-        continue;
-      }
-      result += translate_message(parts->at(other[i + 1] - '1'), depth + 1);
-      i += 2;
-    }
-    return result;
-  }
-  const auto colon = text.find(": ");  // behind a file, a line or an option
-  if (colon == std::string_view::npos) return std::string(text);
-  return std::string(text.substr(0, colon + 2)) + translate_message(text.substr(colon + 2), depth + 1);
-}
 
 // Its names refer into `object`. Empty for a code of a later release.
 Reason reason_in(const nlohmann::json& object, const std::string& prefix) {
@@ -90,10 +52,7 @@ Language language_of_terminal() {
 
 void set_language(Language language) {
   spoken = language;
-}
-
-std::string translated(std::string_view text) {
-  return spoken == Language::en ? std::string(text) : translate_message(text, 0);
+  use_catalogue(language == Language::zh ? std::span<const Translation>(chinese) : std::span<const Translation>());
 }
 
 void translate_reasons(nlohmann::json& answer) {

@@ -4,7 +4,6 @@
 #include <cstdio>
 
 #include "hansa/types/utf8.hpp"
-#include "src/client/text/language.hpp"
 
 namespace hansa::client {
 namespace {
@@ -53,7 +52,7 @@ const std::string& speaker() {
 
 void complain(std::string_view text) {
   flush_output();
-  std::fprintf(stderr, "%s: %s\n", speaker().c_str(), translated(text).c_str());
+  std::fprintf(stderr, "%s: %s\n", speaker().c_str(), std::string(text).c_str());
 }
 
 void remark(std::string_view text) {

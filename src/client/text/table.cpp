@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "src/client/text/language.hpp"
+#include "hansa/types/translation.hpp"
 #include "src/client/text/text_width.hpp"
 
 namespace hansa::client {
@@ -44,7 +44,7 @@ std::string Table::text(bool coloured) const {
     if (widths.size() <= column) widths.resize(column + 1);
     widths[column] = std::max(widths[column], shown_width(cell));
   };
-  for (std::size_t i = 0; i < header.size(); ++i) measure(i, translated(header[i]));
+  for (std::size_t i = 0; i < header.size(); ++i) measure(i, tr(header[i]));
   for (const auto& row : rows) {
     for (std::size_t i = 0; i < row.size(); ++i) measure(i, row[i].text);
   }
@@ -57,7 +57,7 @@ std::string Table::text(bool coloured) const {
   if (!header.empty()) {
     std::vector<Cell> cells;
     for (std::size_t i = 0; i < header.size(); ++i) {
-      cells.emplace_back(translated(header[i]), Colour::faint);
+      cells.emplace_back(tr(header[i]), Colour::faint);
       cells.back().right = !rows.empty() && i < rows.front().size() && rows.front()[i].right;
     }
     write_row(cells);

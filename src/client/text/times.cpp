@@ -4,6 +4,7 @@
 #include <cstdlib>
 #include <ctime>
 
+#include "hansa/types/translation.hpp"
 #include "src/job_description/formats.hpp"
 
 namespace hansa::client {
@@ -127,8 +128,7 @@ Result<std::int64_t> parse_moment(std::string_view text, std::int64_t now_s) {
   auto moment = read_date_and_time(word);
   if (!moment) moment = read_time_of_day(word, now_s);
   if (moment) return *moment;
-  return usage_error("'" + std::string(text) +
-                     "' is not a time: write 2026-12-20 03:00, 03:00 (the next time) or +2h (from now)");
+  return usage_error(tr("'{}' is not a time: write 2026-12-20 03:00, 03:00 (the next time) or +2h (from now)", text));
 }
 
 }  // namespace hansa::client

@@ -1,6 +1,7 @@
 // cancel, hold, release, rerun; drain, resume and site forget.
 #include <ctime>
 
+#include "hansa/types/translation.hpp"
 #include "src/client/jobs/cancel_jobs.hpp"
 #include "src/client/jobs/job_list.hpp"
 #include "src/client/text/json_read.hpp"
@@ -32,7 +33,7 @@ Outcome on_each(Context& context, const std::vector<Job>& jobs, Act act_on_one) 
 
 template <class Act>
 Outcome on_all(Context& context, const std::vector<std::string>& jobs, const char* act, Act act_on_one) {
-  if (jobs.empty()) return usage_error("name the jobs, as in hansa " + std::string(act) + " wujiang-1042");
+  if (jobs.empty()) return usage_error(tr("name the jobs, as in hansa {} wujiang-1042", act));
   if (auto named = check_jobs(jobs); !named) return named.error();
   return on_each(context, jobs, act_on_one);
 }
@@ -63,13 +64,14 @@ void tell_forgotten(const std::string& site, const nlohmann::json& answer) {
                "runs of its jobs here no longer wait") +
         " for it\n");
   if (alive == 0) return;
-  complain(plural(alive, "run", "runs") + " may still be alive at " + site + ", so jobs may run twice; " +
-           (flag_of(answer, "may_return") ? site + " stops them when it answers"
-                                          : "nothing will stop them, because " + site + " is no longer a known peer"));
+  complain(
+      tr("{} may still be alive at {}, so jobs may run twice; {}", plural(alive, "run", "runs"), site,
+         (flag_of(answer, "may_return") ? site + " stops them when it answers"
+                                        : "nothing will stop them, because " + site + " is no longer a known peer")));
 }
 
 Outcome forget_site(Context& context, const Args& args) {
-  if (args.words.size() != 2) return usage_error("name one site, as in hansa site forget taihu");
+  if (args.words.size() != 2) return usage_error(tr("name one site, as in hansa site forget taihu"));
   const auto& site = args.words[1];
   const auto reply = context.daemon.ask(
       {.method = "POST",
@@ -89,7 +91,7 @@ Outcome tell_site(Context& context, const std::string& site, const std::string& 
 }
 
 Outcome act_on_site(Context& context, const Args& args, const char* act) {
-  if (!args.words.empty()) return usage_error("unexpected argument '" + args.words.front() + "'");
+  if (!args.words.empty()) return usage_error(tr("unexpected argument '{}'", args.words.front()));
   const auto reply = context.daemon.ask({.method = "POST", .target = std::string("/v1/site/") + act});
   if (!reply) return reply.error();
   return 0;
@@ -102,8 +104,8 @@ Result<std::int64_t> moment_of(const Args& args, const char* option, std::int64_
   const auto moment = parse_moment(*given, after_s);
   if (!moment) return usage_error("--" + std::string(option) + ": " + moment.error().text);
   if (*moment <= after_s) {
-    return usage_error("--" + std::string(option) + ": " + show_moment(static_cast<double>(*moment)) +
-                       " is not later than " + show_moment(static_cast<double>(after_s)));
+    return usage_error(tr("--{}: {} is not later than {}", option, show_moment(static_cast<double>(*moment)),
+                          show_moment(static_cast<double>(after_s))));
   }
   return 1000 * *moment;
 }
@@ -130,12 +132,12 @@ Outcome plan_drain(Context& context, const Args& args) {
 
 Outcome run_cancel(Context& context, const Args& args) {
   if (args.given.empty()) return act_on_all(context, args.words, "cancel");
-  if (!args.words.empty()) return usage_error("give either ids of jobs or filters, not both");
+  if (!args.words.empty()) return usage_error(tr("give either ids of jobs or filters, not both"));
   const auto filter = job_filter(args);
   if (!filter) return filter.error();
   const auto found = matching(context.daemon, "", *filter);
   if (!found) return found.error();
-  if (found->empty()) return refusal("no pending or running job matches");
+  if (found->empty()) return refusal(tr("no pending or running job matches"));
   return on_each(context, *found, cancel);
 }
 
@@ -156,7 +158,7 @@ Outcome run_site(Context& context, const Args& args) {
   if (what == "entrust" && args.words.size() == 3) {
     return tell_site(context, args.words[1], "entrust?custodian=" + escape(args.words[2]));
   }
-  return usage_error("write check, forget, adopt or entrust, and a site, as in hansa site forget taihu");
+  return usage_error(tr("write check, forget, adopt or entrust, and a site, as in hansa site forget taihu"));
 }
 Outcome run_drain(Context& context, const Args& args) {
   if (args.words.empty() && (args.has("at") || args.has("until"))) return plan_drain(context, args);

@@ -2,6 +2,7 @@
 #include <cstdlib>
 #include <filesystem>
 
+#include "hansa/types/translation.hpp"
 #include "src/client/command/helper.hpp"
 #include "src/client/verbs/verbs.hpp"
 
@@ -9,13 +10,13 @@ namespace hansa::client {
 
 Outcome run_audit(Context&, const Args& args) {
   if (args.words.empty() || args.words.front() != "verify" || args.words.size() > 2) {
-    return usage_error("write hansa audit verify [DIR]");
+    return usage_error(tr("write hansa audit verify [DIR]"));
   }
-  if (args.has("key") != args.has("site")) return usage_error("give both --key and --site, or neither");
+  if (args.has("key") != args.has("site")) return usage_error(tr("give both --key and --site, or neither"));
   const auto* socket = std::getenv("HANSA_SOCKET");
   std::string folder = args.words.size() == 2 ? args.words.back() : "";
   if (folder.empty() && socket != nullptr) folder = std::filesystem::path(socket).parent_path().string();
-  if (folder.empty()) return usage_error("name the site's folder, as in hansa audit verify /srv/taihu");
+  if (folder.empty()) return usage_error(tr("name the site's folder, as in hansa audit verify /srv/taihu"));
   std::vector<std::string> words{"--verify-audit", folder};
   if (const auto key = args.last("key")) words.insert(words.end(), {*args.last("site"), *key});
   return run_helper(words);

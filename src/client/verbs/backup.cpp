@@ -2,13 +2,14 @@
 #include <cstdlib>
 #include <filesystem>
 
+#include "hansa/types/translation.hpp"
 #include "src/client/command/helper.hpp"
 #include "src/client/verbs/verbs.hpp"
 
 namespace hansa::client {
 
 Outcome run_backup(Context&, const Args& args) {
-  if (args.words.empty() || args.words.size() > 2) return usage_error("write hansa backup FILE [DIR]");
+  if (args.words.empty() || args.words.size() > 2) return usage_error(tr("write hansa backup FILE [DIR]"));
   const auto* socket = std::getenv("HANSA_SOCKET");
   std::string folder = args.words.size() == 2 ? args.words.back() : "";
   if (folder.empty() && socket != nullptr) folder = std::filesystem::path(socket).parent_path().string();
@@ -19,7 +20,7 @@ Outcome run_restore(Context&, const Args& args) {
   const auto moved = args.last("moved");
   if (moved && args.words.empty()) return run_helper({"--moved", *moved});
   if (moved || args.words.size() != 2) {
-    return usage_error("write hansa restore FILE DIR, or hansa restore --moved DIR");
+    return usage_error(tr("write hansa restore FILE DIR, or hansa restore --moved DIR"));
   }
   return run_helper({"--restore", args.words.front(), args.words.back()});
 }

@@ -9,6 +9,7 @@
 #include <iterator>
 #include <nlohmann/json.hpp>
 
+#include "hansa/types/translation.hpp"
 #include "src/client/files/bundle.hpp"
 #include "src/client/files/results.hpp"
 #include "src/client/files/submit_files.hpp"
@@ -133,7 +134,7 @@ Outcome run_canary(Context& context, const std::string& site, const Json& wanted
 }  // namespace
 
 Outcome run_site_check(Context& context, const Args& args) {
-  if (args.words.size() != 2) return usage_error("name a site, as in hansa site check taihu");
+  if (args.words.size() != 2) return usage_error(tr("name a site, as in hansa site check taihu"));
   const auto& site = args.words[1];
   const auto reply = context.daemon.ask({.target = "/v1/sites/" + escape(site) + "/check"});
   if (!reply) return reply.error();

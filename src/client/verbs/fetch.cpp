@@ -5,6 +5,7 @@
 #include <map>
 #include <set>
 
+#include "hansa/types/translation.hpp"
 #include "src/client/files/fetch_report.hpp"
 #include "src/client/files/results.hpp"
 #include "src/client/jobs/job_list.hpp"
@@ -99,7 +100,7 @@ Outcome fetch_array(Daemon& daemon, const nlohmann::json& array, const Tasks& ta
   total.say();
   left.say("not fetched: ");
   missing.say();
-  if (total.tasks == 0) return refusal("no task of " + text_of(array, "id") + " could be fetched");
+  if (total.tasks == 0) return refusal(tr("no task of {} could be fetched", text_of(array, "id")));
   return left.empty() && total.left_out.empty() ? missing.exit_code() : 1;
 }
 
@@ -158,9 +159,9 @@ Result<Wish> read_wish(const Args& args) {
   }
   Manifest nothing;
   if (auto sound = keep_only(nothing, wish.files.only); !sound) return sound.error();
-  if (wish.list && args.words.size() == 2) return usage_error("--list writes no files: leave the folder out");
+  if (wish.list && args.words.size() == 2) return usage_error(tr("--list writes no files: leave the folder out"));
   if (!wish.list && (args.has("json") || args.has("noheader")))
-    return usage_error("--json and --noheader go with --list");
+    return usage_error(tr("--json and --noheader go with --list"));
   return wish;
 }
 
@@ -168,7 +169,7 @@ Result<Wish> read_wish(const Args& args) {
 
 Outcome run_fetch(Context& context, const Args& args) {
   if (args.words.empty() || args.words.size() > 2)
-    return usage_error("name one job and optionally a folder, as in hansa fetch wujiang-1042 results");
+    return usage_error(tr("name one job and optionally a folder, as in hansa fetch wujiang-1042 results"));
   const auto& name = args.words.front();
   if (auto named = check_jobs({name}); !named) return named.error();
   const auto wish = read_wish(args);

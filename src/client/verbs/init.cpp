@@ -1,4 +1,5 @@
 // init: done by the helper, as it writes configuration.
+#include "hansa/types/translation.hpp"
 #include "src/client/command/helper.hpp"
 #include "src/client/verbs/verbs.hpp"
 
@@ -7,8 +8,8 @@ namespace hansa::client {
 Outcome run_init(Context& context, const Args& args) {
   const std::size_t folders = args.has("system") ? 0 : 1;
   if (args.words.size() != folders || !args.has("site")) {
-    return usage_error(
-        "name a folder and the site, as in hansa init /srv/taihu --site taihu; or hansa init --system --site taihu");
+    return usage_error(tr(
+        "name a folder and the site, as in hansa init /srv/taihu --site taihu; or hansa init --system --site taihu"));
   }
   return run_helper(context.all);
 }

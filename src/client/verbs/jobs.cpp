@@ -6,6 +6,7 @@
 #include <ctime>
 #include <map>
 
+#include "hansa/types/translation.hpp"
 #include "src/client/command/local_users.hpp"
 #include "src/client/jobs/checkpoint_text.hpp"
 #include "src/client/jobs/job_list.hpp"
@@ -73,12 +74,12 @@ using Row = std::vector<Cell> (*)(const nlohmann::json& job, double now_s);
 
 Outcome show_list(Context& context, Args args, bool history, std::vector<std::string> header, Row row) {
   if (!args.words.empty())
-    return usage_error("unexpected argument '" + args.words.front() + "': hansa job ID shows one job");
+    return usage_error(tr("unexpected argument '{}': hansa job ID shows one job", args.words.front()));
   if (args.has("me")) args.given.emplace_back("user", user_name());
   JobQuery query;
   if (const auto limit = args.last("limit")) {
     const auto count = parse_count(*limit);
-    if (!count || *count == 0) return usage_error("--limit: must be a number of 1 or more");
+    if (!count || *count == 0) return usage_error(tr("--limit: must be a number of 1 or more"));
     query.most = *count;
   }
   const auto filters = filters_of(args);
@@ -99,13 +100,13 @@ Outcome show_list(Context& context, Args args, bool history, std::vector<std::st
 }
 
 void add_line(Table& table, const char* label, std::string text, Colour colour = Colour::none) {
-  if (!text.empty()) table.rows.push_back({Cell(translated(label), Colour::faint), Cell(std::move(text), colour)});
+  if (!text.empty()) table.rows.push_back({Cell(tr(label), Colour::faint), Cell(std::move(text), colour)});
 }
 
 void add_missing(Table& table, const nlohmann::json& job, const MissingFiles& missing) {
-  const char* label = "missing";
+  const char* label = N_("missing");
   for (const auto& line : missing.lines()) add_line(table, std::exchange(label, ""), line, Colour::bad);
-  if (missing.host_may_have_some) add_line(table, "to get them", "hansa fetch --from-host " + text_of(job, "id"));
+  if (missing.host_may_have_some) add_line(table, N_("to get them"), "hansa fetch --from-host " + text_of(job, "id"));
 }
 
 void add_outcome(Table& table, const nlohmann::json& job) {
@@ -113,16 +114,16 @@ void add_outcome(Table& table, const nlohmann::json& job) {
   const auto& outcome = job["outcome"];
   const MissingFiles missing(job);
   const auto because = text_of(outcome, "reason");
-  if (missing.count == 0 && because != text_of(job, "reason")) add_line(table, "because", because);
+  if (missing.count == 0 && because != text_of(job, "reason")) add_line(table, N_("because"), because);
   add_missing(table, job, missing);
   if (!has_run(job)) return;
-  add_line(table, "exit code",
+  add_line(table, N_("exit code"),
            text_of(outcome, "exit_code") +
                (number_of(outcome, "signal") > 0 ? " (signal " + text_of(outcome, "signal") + ")" : ""));
-  add_line(table, "ran for", format_elapsed(number_of(outcome, "elapsed_s")));
-  add_line(table, "cpu time", format_span(number_of(outcome, "cpu_s")));
-  add_line(table, "peak memory", format_bytes(number_of(outcome, "memory_peak_bytes")));
-  add_line(table, "outputs", format_bytes(number_of(outcome, "output_bytes")));
+  add_line(table, N_("ran for"), format_elapsed(number_of(outcome, "elapsed_s")));
+  add_line(table, N_("cpu time"), format_span(number_of(outcome, "cpu_s")));
+  add_line(table, N_("peak memory"), format_bytes(number_of(outcome, "memory_peak_bytes")));
+  add_line(table, N_("outputs"), format_bytes(number_of(outcome, "output_bytes")));
 }
 
 // "1.2 GiB of 4.0 GiB are there"
@@ -135,32 +136,33 @@ std::string staged_text(const nlohmann::json& job) {
 std::string job_text(const nlohmann::json& job, bool coloured) {
   const auto state = text_of(job, "state");
   Table table;
-  add_line(table, "job", text_of(job, "id"));
-  add_line(table, "name", text_of(job, "name"));
-  add_line(table, "user", text_of(job, "user"));
-  add_line(table, "state", state, colour_of_state(state));
-  add_line(table, "reason", reason_with_progress(job));
-  add_line(table, "since", show_time(text_of(job, "since"), ""));
-  add_line(table, "next", text_of(job, "next"));
-  add_line(table, "submitted at", text_of(job, "origin"));
-  add_line(table, "runs at",
+  add_line(table, N_("job"), text_of(job, "id"));
+  add_line(table, N_("name"), text_of(job, "name"));
+  add_line(table, N_("user"), text_of(job, "user"));
+  add_line(table, N_("state"), state, colour_of_state(state));
+  add_line(table, N_("reason"), reason_with_progress(job));
+  add_line(table, N_("since"), show_time(text_of(job, "since"), ""));
+  add_line(table, N_("next"), text_of(job, "next"));
+  add_line(table, N_("submitted at"), text_of(job, "origin"));
+  add_line(table, N_("runs at"),
            text_of(job, "host") + (text_of(job, "where").empty() ? "" : ", " + text_of(job, "where")));
-  if (number_of(job, "staged_bytes") > 0) add_line(table, "files", staged_text(job));
-  add_line(table, "checkpoint", checkpoint_text(job));
-  add_line(table, "asks for", text_of(job, "resources"));
-  add_line(table, "time limit", format_elapsed(number_of(job, "time_limit_s")));
-  add_line(table, "submitted", show_time(text_of(job, "submitted"), ""));
-  add_line(table, "may start", show_time(text_of(job, "expected_start"), ""));
-  add_line(table, "started", show_time(text_of(job, "started"), ""));
-  add_line(table, "ended", show_time(text_of(job, "ended"), ""));
-  if (number_of(job, "age_s") > 0) add_line(table, "news are", format_span(number_of(job, "age_s")) + " old");
+  if (number_of(job, "staged_bytes") > 0) add_line(table, N_("files"), staged_text(job));
+  add_line(table, N_("checkpoint"), checkpoint_text(job));
+  add_line(table, N_("asks for"), text_of(job, "resources"));
+  add_line(table, N_("time limit"), format_elapsed(number_of(job, "time_limit_s")));
+  add_line(table, N_("submitted"), show_time(text_of(job, "submitted"), ""));
+  add_line(table, N_("may start"), show_time(text_of(job, "expected_start"), ""));
+  add_line(table, N_("started"), show_time(text_of(job, "started"), ""));
+  add_line(table, N_("ended"), show_time(text_of(job, "ended"), ""));
+  if (number_of(job, "age_s") > 0) add_line(table, N_("news are"), format_span(number_of(job, "age_s")) + " old");
   if (const auto at = text_of(job, "copy_at"); !at.empty()) {
-    add_line(table, "told by", at + ", from a copy of what " + text_of(job, "origin") + " last reported");
+    add_line(table, N_("told by"), at + ", from a copy of what " + text_of(job, "origin") + " last reported");
   }
-  if (number_of(job, "array_tasks_waiting") > 0) add_line(table, "tasks waiting", text_of(job, "array_tasks_waiting"));
+  if (number_of(job, "array_tasks_waiting") > 0)
+    add_line(table, N_("tasks waiting"), text_of(job, "array_tasks_waiting"));
   add_outcome(table, job);
   for (const auto& line : list_of(object_of(job, "submission"), "remarks")) {
-    if (line.is_string()) add_line(table, "remark", translated(line.get<std::string>()));
+    if (line.is_string()) add_line(table, N_("remark"), line.get<std::string>());
   }
   return table.text(coloured);
 }
@@ -182,17 +184,20 @@ void as_its_tasks(nlohmann::json& array, const std::map<int, nlohmann::json>& ta
 
 Outcome run_queue(Context& context, const Args& args) {
   return show_list(context, args, false,
-                   {"JOBID", "NAME", "USER", "STATE", "REASON", "SITE", "TIME", "LIMIT", "RESOURCES"}, queue_row);
+                   {N_("JOBID"), N_("NAME"), N_("USER"), N_("STATE"), N_("REASON"), N_("SITE"), N_("TIME"), N_("LIMIT"),
+                    N_("RESOURCES")},
+                   queue_row);
 }
 
 Outcome run_history(Context& context, const Args& args) {
   return show_list(context, args, true,
-                   {"JOBID", "NAME", "USER", "STATE", "EXIT", "SITE", "TIME", "SUBMITTED", "ENDED", "REASON"},
+                   {N_("JOBID"), N_("NAME"), N_("USER"), N_("STATE"), N_("EXIT"), N_("SITE"), N_("TIME"),
+                    N_("SUBMITTED"), N_("ENDED"), N_("REASON")},
                    history_row);
 }
 
 Outcome run_job(Context& context, const Args& args) {
-  if (args.words.size() != 1) return usage_error("name one job, as in hansa job wujiang-1042");
+  if (args.words.size() != 1) return usage_error(tr("name one job, as in hansa job wujiang-1042"));
   if (auto named = check_jobs(args.words); !named) return named.error();
   const auto reply = context.daemon.ask({.target = "/v1/jobs/" + escape(args.words.front())});
   if (!reply) return reply.error();

@@ -3,6 +3,7 @@
 #include <charconv>
 #include <cstring>
 
+#include "hansa/types/translation.hpp"
 #include "src/client/http/patience.hpp"
 #include "src/client/jobs/job_list.hpp"
 #include "src/client/jobs/missing_report.hpp"
@@ -26,7 +27,7 @@ Result<bool> print_now(const std::string& bytes) {
   if (lost == 0) return true;
   forget_output_error();
   if (lost == EPIPE) return false;
-  return internal_error(std::string("the log is incomplete: can't write to standard output: ") + std::strerror(lost));
+  return internal_error(tr("the log is incomplete: can't write to standard output: {}", std::strerror(lost)));
 }
 
 // Prints what there is from `offset` on.
@@ -58,7 +59,7 @@ Status say_if_missing(Daemon& daemon, const std::string& job) {
 }  // namespace
 
 Outcome run_logs(Context& context, const Args& args) {
-  if (args.words.size() != 1) return usage_error("name one job, as in hansa logs wujiang-1042");
+  if (args.words.size() != 1) return usage_error(tr("name one job, as in hansa logs wujiang-1042"));
   if (auto named = check_jobs(args.words); !named) return named.error();
   const auto log =
       "/v1/jobs/" + escape(args.words.front()) + "/logs?stream=" + (args.has("stderr") ? "stderr" : "stdout");

@@ -6,6 +6,7 @@
 #include <iterator>
 #include <nlohmann/json.hpp>
 
+#include "hansa/types/translation.hpp"
 #include "src/client/command/helper.hpp"
 #include "src/client/text/json_read.hpp"
 #include "src/client/text/table.hpp"
@@ -19,7 +20,7 @@ using Json = nlohmann::ordered_json;
 
 Result<std::string> read_file(const std::string& path) {
   std::ifstream file(path, std::ios::binary);
-  if (!file) return usage_error("the policy '" + path + "' can't be read: " + std::strerror(errno));
+  if (!file) return usage_error(tr("the policy '{}' can't be read: {}", path, std::strerror(errno)));
   return std::string{std::istreambuf_iterator<char>(file), {}};
 }
 
@@ -28,7 +29,7 @@ Result<std::int64_t> parse_moment(const std::string& text) {
   std::tm parts{};
   const char* end = ::strptime(text.c_str(), "%Y-%m-%dT%H:%M", &parts);
   if (end == nullptr || (*end != '\0' && std::string_view(end) != "Z")) {
-    return usage_error("--at '" + text + "' is not a date and time: write it in UTC, as in 2026-11-23T22:00");
+    return usage_error(tr("--at '{}' is not a date and time: write it in UTC, as in 2026-11-23T22:00", text));
   }
   return static_cast<std::int64_t>(::timegm(&parts)) * 1000;
 }
@@ -71,7 +72,7 @@ std::string amount(double number) {
 }
 
 Table table_of(const nlohmann::json& answer, bool is_guest) {
-  Table table{.header = {is_guest ? "POOL" : "SITE", "DECISION", "RULE", "HOW"}, .rows = {}};
+  Table table{.header = {is_guest ? N_("POOL") : N_("SITE"), N_("DECISION"), N_("RULE"), N_("HOW")}, .rows = {}};
   if (is_guest) table.header.insert(table.header.begin() + 2, "PRICE/H");
   for (const auto& line : list_of(answer, "lines")) {
     const bool accepted = flag_of(line, "accepted");
@@ -119,7 +120,7 @@ Outcome run_policy(Context& context, const Args& args) {
   if (what == "check" && args.words.size() == 2) return run_helper({"--check-policy", args.words.back()});
   if (what == "test" && args.words.size() == 1) return test_policy(context, args);
   if (what == "show" && args.words.size() == 1) return show_policy(context, args);
-  return usage_error("write policy check FILE, policy test or policy show");
+  return usage_error(tr("write policy check FILE, policy test or policy show"));
 }
 
 }  // namespace hansa::client

@@ -3,6 +3,7 @@
 #include <cstdio>
 #include <thread>
 
+#include "hansa/types/translation.hpp"
 #include "src/client/text/amounts.hpp"
 #include "src/client/text/json_read.hpp"
 #include "src/client/text/table.hpp"
@@ -61,8 +62,8 @@ void complain_of_closed_port(const nlohmann::json& site) {
   const auto why = endpoint.empty()
                        ? "it announces no address for files"
                        : "the port for files of " + text_of(port, "site") + ", " + endpoint + ", does not answer";
-  complain("no files travel to or from " + name + ": " + why + " (since " + show_time(text_of(port, "since")) +
-           "); hansa site check " + name + " tests it");
+  complain(tr("no files travel to or from {}: {} (since {}); hansa site check {} tests it", name, why,
+              show_time(text_of(port, "since")), name));
 }
 
 std::vector<Cell> site_row(const nlohmann::json& site) {
@@ -122,7 +123,7 @@ struct Listing {
 };
 
 Outcome show(Context& context, const Args& args, const Listing& listing) {
-  if (!args.words.empty()) return usage_error("unexpected argument '" + args.words.front() + "'");
+  if (!args.words.empty()) return usage_error(tr("unexpected argument '{}'", args.words.front()));
   if (args.has("json")) {
     const auto reply = context.daemon.ask({.target = listing.target});
     return reply ? (print(reply->body + "\n"), Outcome(0)) : Outcome(reply.error());
@@ -142,14 +143,18 @@ Outcome show(Context& context, const Args& args, const Listing& listing) {
 Outcome run_sites(Context& context, const Args& args) {
   if (args.has("trust")) return run_trust(context, args);
   return show(context, args,
-              {"/v1/sites", "sites", {"SITE", "STATE", "LINK", "RTT", "AGE", "REGION", "FREE/UNITS"}, site_row});
+              {"/v1/sites",
+               "sites",
+               {N_("SITE"), N_("STATE"), N_("LINK"), N_("RTT"), N_("AGE"), N_("REGION"), N_("FREE/UNITS")},
+               site_row});
 }
 
 Outcome run_capacity(Context& context, const Args& args) {
   return show(context, args,
               {"/v1/capacity",
                "pools",
-               {"SITE", "STATE", "POOL", "MODEL", "NODES", "FREE/UNITS", "TFLOPS", "PRICE/H", "WAIT", "AGE"},
+               {N_("SITE"), N_("STATE"), N_("POOL"), N_("MODEL"), N_("NODES"), N_("FREE/UNITS"), N_("TFLOPS"),
+                N_("PRICE/H"), N_("WAIT"), N_("AGE")},
                pool_row});
 }
 

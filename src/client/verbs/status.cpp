@@ -1,6 +1,7 @@
 // status: whether this site is well, what is wrong, since when, and what to do, on one screen.
 #include <nlohmann/json.hpp>
 
+#include "hansa/types/translation.hpp"
 #include "src/client/text/amounts.hpp"
 #include "src/client/text/json_read.hpp"
 #include "src/client/text/table.hpp"
@@ -20,21 +21,20 @@ Table verdict(const nlohmann::json& status) {
   std::size_t errors = 0;
   for (const auto& problem : list_of(status, "problems")) errors += flag_of(problem, "warning") ? 0 : 1;
   const auto site = text_of(status, "site");
-  const auto text = well          ? translated(site + " is well")
-                    : errors == 1 ? translated(site + " is not well: 1 problem")
-                                  : translated(site + " is not well: " + std::to_string(errors) + " problems");
+  const auto text = well          ? tr("{} is well", site)
+                    : errors == 1 ? tr("{} is not well: 1 problem", site)
+                                  : tr("{} is not well: {} problems", site, std::to_string(errors));
   return {.header = {}, .rows = {{Cell(text, well ? Colour::good : Colour::bad)}}};
 }
 
 Table problems_of(const nlohmann::json& status) {
-  Table table{.header = {"SINCE", "", "WHAT IS WRONG, AND WHAT TO DO"}, .rows = {}};
+  Table table{.header = {N_("SINCE"), "", N_("WHAT IS WRONG, AND WHAT TO DO")}, .rows = {}};
   for (const auto& problem : list_of(status, "problems")) {
     const bool warning = flag_of(problem, "warning");
     const auto since = parse_utc(text_of(problem, "since"));
-    table.rows.push_back(
-        {Cell(since ? show_moment(*since) : "?"),
-         Cell(warning ? translated("warning") : translated("error"), warning ? Colour::waiting : Colour::bad),
-         text_of(problem, "text")});
+    table.rows.push_back({Cell(since ? show_moment(*since) : "?"),
+                          Cell(warning ? tr("warning") : tr("error"), warning ? Colour::waiting : Colour::bad),
+                          text_of(problem, "text")});
   }
   return table;
 }
@@ -51,27 +51,26 @@ std::string maintenance_text(const nlohmann::json& status) {
 Table figures_of(const nlohmann::json& status) {
   Table table;
   const auto add = [&](const char* label, const std::string& text) {
-    if (!text.empty()) table.rows.push_back({Cell(translated(label), Colour::faint), Cell(text)});
+    if (!text.empty()) table.rows.push_back({Cell(tr(label), Colour::faint), Cell(text)});
   };
-  add("maintenance", maintenance_text(status));
-  add("other sites",
-      translated(figure(status, "sites_connected") + " of " + figure(status, "sites_known") + " connected"));
-  add("jobs from here",
-      translated(figure(status, "jobs_pending") + " pending, " + figure(status, "jobs_running") + " running anywhere"));
-  add("jobs at this site",
-      translated(figure(status, "runs_queued_here") + " waiting, " + figure(status, "runs_here") + " running"));
-  add("disk", translated(format_bytes(number_of(status, "disk_free_bytes")) + " free"));
-  add("version", text_of(status, "version") + ", backend " + text_of(status, "backend"));
+  add(N_("maintenance"), maintenance_text(status));
+  add(N_("other sites"), tr("{} of {} connected", figure(status, "sites_connected"), figure(status, "sites_known")));
+  add(N_("jobs from here"),
+      tr("{} pending, {} running anywhere", figure(status, "jobs_pending"), figure(status, "jobs_running")));
+  add(N_("jobs at this site"),
+      tr("{} waiting, {} running", figure(status, "runs_queued_here"), figure(status, "runs_here")));
+  add(N_("disk"), tr("{} free", format_bytes(number_of(status, "disk_free_bytes"))));
+  add(N_("version"), text_of(status, "version") + ", backend " + text_of(status, "backend"));
   return table;
 }
 
 }  // namespace
 
 Outcome run_status(Context& context, const Args& args) {
-  if (!args.words.empty()) return usage_error("unexpected argument '" + args.words.front() + "'");
+  if (!args.words.empty()) return usage_error(tr("unexpected argument '{}'", args.words.front()));
   const auto reply = context.daemon.ask({.target = "/v1/status"});
   if (!reply && reply.error().kind == ErrorKind::unreachable) {
-    return unreachable(reply.error().text + "; look at systemctl status hansad and journalctl -u hansad");
+    return unreachable(tr("{}; look at systemctl status hansad and journalctl -u hansad", reply.error().text));
   }
   if (!reply) return reply.error();
   const auto status = parse_answer(reply->body);

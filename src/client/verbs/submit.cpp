@@ -2,6 +2,7 @@
 
 #include <filesystem>
 
+#include "hansa/types/translation.hpp"
 #include "src/client/submit/submit_job.hpp"
 #include "src/client/verbs/verbs.hpp"
 
@@ -10,7 +11,7 @@ namespace {
 
 Result<Work> work_of(const Args& args) {
   if (const auto command = args.last("wrap")) {
-    if (!args.words.empty()) return usage_error("give either --wrap or a script, not both");
+    if (!args.words.empty()) return usage_error(tr("give either --wrap or a script, not both"));
     return wrapped_command(*command);
   }
   if (args.words.empty()) {

@@ -1,6 +1,7 @@
 // token create, list, revoke.
 #include <nlohmann/json.hpp>
 
+#include "hansa/types/translation.hpp"
 #include "src/client/text/json_read.hpp"
 #include "src/client/text/table.hpp"
 #include "src/client/verbs/verbs.hpp"
@@ -14,12 +15,12 @@ Result<std::uint64_t> parse_expiry(const std::string& text) {
   constexpr std::uint64_t day_s = 86'400;
   if (!text.ends_with('d')) return parse_time(text);
   const auto days = parse_count(text.substr(0, text.size() - 1));
-  if (!days) return usage_error("--expires '" + text + "' is not a time: write it as in 12h or 30d");
+  if (!days) return usage_error(tr("--expires '{}' is not a time: write it as in 12h or 30d", text));
   return *days * day_s;
 }
 
 Outcome create_token(Context& context, const Args& args) {
-  if (!args.has("user")) return usage_error("--user NAME is missing: name the user of the token");
+  if (!args.has("user")) return usage_error(tr("--user NAME is missing: name the user of the token"));
   nlohmann::ordered_json wanted{{"user", *args.last("user")}};
   if (const auto role = args.last("role")) wanted["role"] = *role;
   if (const auto account = args.last("account")) wanted["account"] = *account;
@@ -34,8 +35,8 @@ Outcome create_token(Context& context, const Args& args) {
   const auto answer = parse_answer(reply->body);
   if (!answer) return answer.error();
   print(text_of(*answer, "token") + "\n");
-  complain("save this token now: it is printed only once. Until " + text_of(*answer, "expires") +
-           " it is the HANSA_TOKEN of " + text_of(*answer, "user") + ", with the role " + text_of(*answer, "role"));
+  complain(tr("save this token now: it is printed only once. Until {} it is the HANSA_TOKEN of {}, with the role {}",
+              text_of(*answer, "expires"), text_of(*answer, "user"), text_of(*answer, "role")));
   return 0;
 }
 
@@ -45,7 +46,7 @@ Outcome list_tokens(Context& context, const Args& args) {
   if (args.has("json")) return print(reply->body + "\n"), 0;
   const auto answer = parse_answer(reply->body);
   if (!answer) return answer.error();
-  Table table{.header = {"ID", "USER", "ROLE", "CREATED", "EXPIRES"}, .rows = {}};
+  Table table{.header = {N_("ID"), N_("USER"), N_("ROLE"), N_("CREATED"), N_("EXPIRES")}, .rows = {}};
   if (args.has("noheader")) table.header.clear();
   for (const auto& token : list_of(*answer, "tokens")) {
     table.rows.push_back({text_of(token, "id"), text_of(token, "user"), text_of(token, "role"),
@@ -62,7 +63,7 @@ Outcome run_token(Context& context, const Args& args) {
   if (what == "create" && args.words.size() == 1) return create_token(context, args);
   if (what == "list" && args.words.size() == 1) return list_tokens(context, args);
   if (what != "revoke" || args.words.size() != 2) {
-    return usage_error("write token create --user NAME, token list or token revoke ID");
+    return usage_error(tr("write token create --user NAME, token list or token revoke ID"));
   }
   const auto reply = context.daemon.ask({.method = "DELETE", .target = "/v1/tokens/" + escape(args.words.back())});
   if (!reply) return reply.error();

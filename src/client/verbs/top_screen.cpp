@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <map>
 
+#include "hansa/types/translation.hpp"
 #include "src/client/command/helper.hpp"
 #include "src/client/text/json_read.hpp"
 #include "src/client/text/text_width.hpp"
@@ -47,7 +48,7 @@ struct FreeUnits : std::map<std::string, std::pair<std::int64_t, std::int64_t>> 
 Table top_sites(nlohmann::json sites, std::size_t first, std::size_t count) {
   const auto rank = [](const auto& site) { return std::pair(!flag_of(site, "self"), state_in_top(site) == "alive"); };
   std::stable_sort(sites.begin(), sites.end(), [&](const auto& a, const auto& b) { return rank(a) < rank(b); });
-  Table table{.header = {"SITE", "STATE", "FREE"}};
+  Table table{.header = {N_("SITE"), N_("STATE"), N_("FREE")}};
   for (auto at = first; at < std::min(sites.size(), first + count); ++at) {
     const auto state = state_in_top(sites[at]);
     FreeUnits free;
@@ -59,7 +60,7 @@ Table top_sites(nlohmann::json sites, std::size_t first, std::size_t count) {
 }
 
 Table top_jobs(const nlohmann::json& jobs, bool is_narrow) {
-  Table table{.header = {"JOBID", "STATE", "NAME", "USER", "SITE", "REASON"}};
+  Table table{.header = {N_("JOBID"), N_("STATE"), N_("NAME"), N_("USER"), N_("SITE"), N_("REASON")}};
   const auto narrow = [&](auto& row) {
     if (is_narrow) row.erase(row.begin() + 2, row.begin() + 4);
   };
@@ -77,7 +78,7 @@ Table top_jobs(const nlohmann::json& jobs, bool is_narrow) {
 void add_to_screen(Table table, std::size_t column_width_max, TopScreen& screen) {
   auto& rows = table.rows;
   rows.emplace(rows.begin());
-  for (const auto& head : table.header) rows.front().emplace_back(translated(head), Colour::faint);
+  for (const auto& head : table.header) rows.front().emplace_back(tr(head), Colour::faint);
   for (std::size_t column = 0; column + 1 < table.header.size(); ++column) {
     std::size_t width = 0;
     for (auto& row : rows) {
@@ -94,10 +95,10 @@ TopScreen top_summary(const nlohmann::json& status, const nlohmann::json& sites)
   FreeUnits free;
   for (const auto& site : sites) free.add(site);
   TopScreen screen;
-  screen.lines.push_back({Cell(text_of(status, "site") + "  ", flag_of(status, "well") ? Colour::good : Colour::bad),
-                          translated(text_of(status, "jobs_pending") + " pending, " + text_of(status, "jobs_running") +
-                                     " running anywhere")});
-  screen.lines.push_back({Cell(translated("FREE") + "  ", Colour::faint), free.text()});
+  screen.lines.push_back(
+      {Cell(text_of(status, "site") + "  ", flag_of(status, "well") ? Colour::good : Colour::bad),
+       tr("{} pending, {} running anywhere", text_of(status, "jobs_pending"), text_of(status, "jobs_running"))});
+  screen.lines.push_back({Cell(tr("FREE") + "  ", Colour::faint), free.text()});
   if (const auto problems = list_of(status, "problems"); !problems.empty())
     screen.lines.push_back({Cell(text_of(problems[0], "text"), Colour::bad)});
   return screen;
@@ -132,14 +133,14 @@ Result<TopScreen> read_top_screen(Daemon& daemon, const TopView& view) {
 }
 
 Cell top_footer(double age_s) {
-  if (age_s < 3) return {translated("q quit  Tab view  m mine  arrows scroll"), Colour::faint};
-  return {translated("no answer; as of " + std::to_string(static_cast<int>(age_s)) + " s ago; q quits"), Colour::bad};
+  if (age_s < 3) return {tr("q quit  Tab view  m mine  arrows scroll"), Colour::faint};
+  return {tr("no answer; as of {} s ago; q quits", std::to_string(static_cast<int>(age_s))), Colour::bad};
 }
 
 Outcome run_top(Context& context, const Args& args) {
-  if (!args.words.empty()) return usage_error("unexpected argument '" + args.words.front() + "'");
+  if (!args.words.empty()) return usage_error(tr("unexpected argument '{}'", args.words.front()));
   if (isatty(STDIN_FILENO) == 0 || isatty(STDOUT_FILENO) == 0)
-    return usage_error("this needs a terminal: use ssh -t, or hansa queue and hansa sites");
+    return usage_error(tr("this needs a terminal: use ssh -t, or hansa queue and hansa sites"));
   if (const auto status = ask_for_top(context.daemon, "/v1/status"); !status) return status.error();
   return run_helper({}, "hansa-top");
 }

@@ -3,6 +3,7 @@
 #include <cstdio>
 #include <nlohmann/json.hpp>
 
+#include "hansa/types/translation.hpp"
 #include "src/client/text/json_read.hpp"
 #include "src/client/text/table.hpp"
 #include "src/client/text/times.hpp"
@@ -21,7 +22,7 @@ Result<nlohmann::json> post(Context& context, const std::string& target, const J
 }
 
 Result<std::string> only_word(const Args& args, const char* what, const char* example) {
-  if (args.words.size() != 1) return usage_error(std::string("name ") + what + ", as in " + example);
+  if (args.words.size() != 1) return usage_error(tr("name {}, as in {}", what, example));
   return args.words.front();
 }
 
@@ -74,8 +75,8 @@ void show_trust(Context& context, const nlohmann::json& trust, bool header) {
                              : "federation " + text_of(trust, "name") + " (" + federation.substr(0, 16) +
                                    "…), this site: " + text_of(trust, "standing") + "\n");
   }
-  Table table{.header = header ? std::vector<std::string>{"SITE", "STANDING", "VOUCHED BY", "MAY ADMIT", "PROMISES",
-                                                          "KEY", "SINCE", "EXPIRES"}
+  Table table{.header = header ? std::vector<std::string>{N_("SITE"), N_("STANDING"), N_("VOUCHED BY"), N_("MAY ADMIT"),
+                                                          N_("PROMISES"), N_("KEY"), N_("SINCE"), N_("EXPIRES")}
                                : std::vector<std::string>{},
               .rows = {}};
   for (const auto& site : list_of(trust, "sites")) table.rows.push_back(trust_row(site));
@@ -101,7 +102,7 @@ Outcome run_trust(Context& context, const Args& args) {
 
 Outcome run_federation(Context& context, const Args& args) {
   if (args.words.size() != 2 || args.words.front() != "create") {
-    return usage_error("write hansa federation create NAME");
+    return usage_error(tr("write hansa federation create NAME"));
   }
   const auto answer = post(context, "/v1/federation", {{"name", args.words[1]}});
   if (!answer) return answer.error();
@@ -115,29 +116,32 @@ Outcome run_invite(Context& context, const Args& args) {
     const auto answer = post(context, "/v1/federation/invitations/" + escape(*gone) + "/withdraw", Json::object());
     return answer ? Outcome(0) : Outcome(answer.error());
   }
-  if (!args.words.empty()) return usage_error("unexpected argument '" + args.words.front() + "'");
+  if (!args.words.empty()) return usage_error(tr("unexpected argument '{}'", args.words.front()));
   Json body = Json::object();
   if (const auto site = args.last("site")) body["site"] = *site;
   if (const auto region = args.last("region")) body["region"] = *region;
   if (args.has("sponsor")) body["sponsor"] = true;
   if (const auto expires = args.last("expires")) {
     const auto span = parse_time(*expires);
-    if (!span) return usage_error("--expires: " + span.error().text);
-    if (*span > 366u * 86'400u) return usage_error("--expires: at most 366 days");
+    if (!span) return usage_error(tr("--expires: {}", span.error().text));
+    if (*span > 366u * 86'400u) return usage_error(tr("--expires: at most 366 days"));
     body["valid_s"] = *span;
   }
   const auto answer = post(context, "/v1/federation/invitations", body);
   if (!answer) return answer.error();
   print(text_of(*answer, "line") + "\n");
   if (!args.has("quiet")) {
-    complain("the new site's operator runs: hansa join LINE (once, before " + show_time(text_of(*answer, "expires")) +
-             "); anyone who has the line can use it, so send it privately");
+    complain(
+        tr("the new site's operator runs: hansa join LINE (once, before {}); anyone who has the line can use it, so "
+           "send it privately",
+           show_time(text_of(*answer, "expires"))));
   }
   return 0;
 }
 
 Outcome run_join(Context& context, const Args& args) {
-  if (args.words.empty()) return usage_error("paste the line that 'hansa invite' printed: hansa join hansa-join-1.…");
+  if (args.words.empty())
+    return usage_error(tr("paste the line that 'hansa invite' printed: hansa join hansa-join-1.…"));
   std::string line;
   for (const auto& word : args.words) line += word;
   const auto answer = post(context, "/v1/federation/join", {{"line", line}});
@@ -147,7 +151,7 @@ Outcome run_join(Context& context, const Args& args) {
 }
 
 Outcome run_leave(Context& context, const Args& args) {
-  if (!args.words.empty()) return usage_error("unexpected argument '" + args.words.front() + "'");
+  if (!args.words.empty()) return usage_error(tr("unexpected argument '{}'", args.words.front()));
   const auto answer = post(context, "/v1/federation/leave", {{"at_once", args.has("now")}});
   if (!answer) return answer.error();
   print("left the federation; each member closes its connections to this site when it learns of it\n");
@@ -175,7 +179,7 @@ Outcome run_evict(Context& context, const Args& args) {
 }
 
 Outcome run_key(Context& context, const Args& args) {
-  if (args.words.size() != 1 || args.words.front() != "rotate") return usage_error("write hansa key rotate");
+  if (args.words.size() != 1 || args.words.front() != "rotate") return usage_error(tr("write hansa key rotate"));
   const auto answer = post(context, "/v1/site/rotate-key", Json::object());
   if (!answer) return answer.error();
   print("the other sites were told the new transport key; the daemon restarts with it\n");

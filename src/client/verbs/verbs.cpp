@@ -1,5 +1,6 @@
 #include "src/client/verbs/verbs.hpp"
 
+#include "hansa/types/translation.hpp"
 #include "src/client/command/helper.hpp"
 #include "src/client/command/init_options.hpp"
 #include "src/client/command/simulate_options.hpp"
@@ -7,141 +8,142 @@
 namespace hansa::client {
 namespace {
 
-constexpr Option json_option{"json", 0, "", "print the daemon's answer in JSON; docs/api/README.md describes it"};
-constexpr Option help_option{"help", 0, "", "print this help"};
-constexpr Option noheader_option{"noheader", 'h', "", "print no header"};
+constexpr Option json_option{"json", 0, "", N_("print the daemon's answer in JSON; docs/api/README.md describes it")};
+constexpr Option help_option{"help", 0, "", N_("print this help")};
+constexpr Option noheader_option{"noheader", 'h', "", N_("print no header")};
 
 const Option plain_options[] = {help_option};
 const Option json_options[] = {json_option, help_option};
 const Option table_options[] = {json_option, noheader_option, help_option};
 const Option list_options[] = {
-    {"user", 'u', "USER", "only jobs of this user"},
-    {"me", 0, "", "only your own jobs"},
-    {"name", 'n', "NAME", "only jobs of this name"},
-    {"state", 't', "STATE[,STATE…]", "only jobs in these states: PENDING,RUNNING"},
-    {"limit", 0, "N", "only the first N jobs"},
+    {"user", 'u', "USER", N_("only jobs of this user")},
+    {"me", 0, "", N_("only your own jobs")},
+    {"name", 'n', "NAME", N_("only jobs of this name")},
+    {"state", 't', "STATE[,STATE…]", N_("only jobs in these states: PENDING,RUNNING")},
+    {"limit", 0, "N", N_("only the first N jobs")},
     json_option,
     noheader_option,
     help_option,
 };
 const Option history_options[] = {
-    {"user", 'u', "USER", "only jobs of this user"},
-    {"me", 0, "", "only your own jobs"},
-    {"name", 'n', "NAME", "only jobs of this name"},
+    {"user", 'u', "USER", N_("only jobs of this user")},
+    {"me", 0, "", N_("only your own jobs")},
+    {"name", 'n', "NAME", N_("only jobs of this name")},
     {"state", 't', "STATE[,STATE…]",
-     "only jobs that ended in these states: COMPLETED,FAILED,CANCELLED,TIMEOUT,OUT_OF_MEMORY,NODE_FAIL,PREEMPTED"},
-    {"limit", 0, "N", "only the last N jobs"},
+     N_("only jobs that ended in these states: COMPLETED,FAILED,CANCELLED,TIMEOUT,OUT_OF_MEMORY,NODE_FAIL,PREEMPTED")},
+    {"limit", 0, "N", N_("only the last N jobs")},
     json_option,
     noheader_option,
     help_option,
 };
 const Option cancel_options[] = {
-    {"user", 'u', "USER", "all jobs of this user"},
-    {"name", 'n', "NAME", "all jobs of this name"},
-    {"state", 't', "STATE[,STATE…]", "all jobs in these states"},
+    {"user", 'u', "USER", N_("all jobs of this user")},
+    {"name", 'n', "NAME", N_("all jobs of this name")},
+    {"state", 't', "STATE[,STATE…]", N_("all jobs in these states")},
     help_option,
 };
 const Option site_options[] = {
-    {"short", 0, "", "check: test only the connection, without a bid and a test job"},
-    {"even-if-alive", 0, "", "forget: also if the site is alive; you accept that its jobs may run twice"},
+    {"short", 0, "", N_("check: test only the connection, without a bid and a test job")},
+    {"even-if-alive", 0, "", N_("forget: also if the site is alive; you accept that its jobs may run twice")},
     json_option,
     help_option,
 };
 const Option drain_options[] = {
-    {"at", 0, "TIME", "drain the site then: '2026-12-20 03:00', 03:00 or +2h; local time, unless Z or +08:00 follows"},
-    {"until", 0, "TIME", "resume the site by itself then"},
+    {"at", 0, "TIME",
+     N_("drain the site then: '2026-12-20 03:00', 03:00 or +2h; local time, unless Z or +08:00 follows")},
+    {"until", 0, "TIME", N_("resume the site by itself then")},
     help_option,
 };
 const Option logs_options[] = {
-    {"follow", 'f', "", "keep printing until the job has ended"},
-    {"stderr", 'e', "", "print standard error instead of standard output"},
+    {"follow", 'f', "", N_("keep printing until the job has ended")},
+    {"stderr", 'e', "", N_("print standard error instead of standard output")},
     help_option,
 };
 const Option fetch_options[] = {
-    {"list", 0, "", "list the results with their sizes, and fetch nothing"},
-    {"only", 0, "GLOB", "only these files; repeatable"},
-    {"from-host", 0, "", "fetch from the job's host what was not collected; with --only, any file of the job"},
-    {"json", 0, "", "list: print JSON"},
-    {"noheader", 'h', "", "list: print no header"},
+    {"list", 0, "", N_("list the results with their sizes, and fetch nothing")},
+    {"only", 0, "GLOB", N_("only these files; repeatable")},
+    {"from-host", 0, "", N_("fetch from the job's host what was not collected; with --only, any file of the job")},
+    {"json", 0, "", N_("list: print JSON")},
+    {"noheader", 'h', "", N_("list: print no header")},
     help_option,
 };
 
 const Option sites_options[] = {
-    {"trust", 0, "", "show each site's sponsor, key, promises and expiry, and open invitations"},
+    {"trust", 0, "", N_("show each site's sponsor, key, promises and expiry, and open invitations")},
     json_option,
     noheader_option,
     help_option};
 const Option invite_options[] = {
-    {"site", 0, "NAME", "only a site with this name can use the invitation"},
-    {"region", 0, "PATH", "only a site in this region can use the invitation: cn/east"},
-    {"sponsor", 0, "", "the new site may admit other sites within that region"},
-    {"expires", 0, "TIME", "how long the invitation is valid (default: 1 day, at most 366 days)"},
-    {"withdraw", 0, "INVITATION", "withdraw an invitation; hansa sites --trust lists them"},
-    {"quiet", 'q', "", "print only the invitation"},
+    {"site", 0, "NAME", N_("only a site with this name can use the invitation")},
+    {"region", 0, "PATH", N_("only a site in this region can use the invitation: cn/east")},
+    {"sponsor", 0, "", N_("the new site may admit other sites within that region")},
+    {"expires", 0, "TIME", N_("how long the invitation is valid (default: 1 day, at most 366 days)")},
+    {"withdraw", 0, "INVITATION", N_("withdraw an invitation; hansa sites --trust lists them")},
+    {"quiet", 'q', "", N_("print only the invitation")},
     help_option,
 };
-const Option leave_options[] = {{"now", 0, "", "leave even if guests run here or jobs of this site run elsewhere"},
+const Option leave_options[] = {{"now", 0, "", N_("leave even if guests run here or jobs of this site run elsewhere")},
                                 help_option};
-const Option ban_options[] = {{"lift", 0, "", "lift the ban"}, help_option};
+const Option ban_options[] = {{"lift", 0, "", N_("lift the ban")}, help_option};
 const Option evict_options[] = {
-    {"subtree", 0, "", "also evict all sites that joined through it"},
-    {"withdraw", 0, "", "withdraw this site's admission of SITE, without a vote"},
-    {"reason", 0, "TEXT", "the reason to tell the other members"},
+    {"subtree", 0, "", N_("also evict all sites that joined through it")},
+    {"withdraw", 0, "", N_("withdraw this site's admission of SITE, without a vote")},
+    {"reason", 0, "TEXT", N_("the reason to tell the other members")},
     help_option,
 };
 
 const Option policy_options[] = {
-    {"from", 0, "SITE", "test: a job from SITE; without it, whether a job of this site's own user may leave"},
-    {"from-region", 0, "PATH", "test: the region of that site, if this site does not know it"},
-    {"user", 'u', "USER", "test: the user of the job"},
-    {"gpus", 'G', "N", "test: accelerators of the whole job"},
-    {"gpu", 0, "MODEL[,MODEL…]", "test: acceptable models"},
-    {"nodes", 'N', "N", "test: nodes"},
-    {"cpus", 'c', "N", "test: cores"},
-    {"mem", 0, "SIZE", "test: memory of each node"},
-    {"time", 't', "TIME", "test: time limit"},
-    {"name", 'J', "NAME", "test: the job's name"},
-    {"at", 0, "MOMENT", "test: the date and time of the decision, in UTC: 2026-11-23T22:00"},
-    {"policy", 0, "FILE", "test: this draft instead of the policy in force"},
+    {"from", 0, "SITE", N_("test: a job from SITE; without it, whether a job of this site's own user may leave")},
+    {"from-region", 0, "PATH", N_("test: the region of that site, if this site does not know it")},
+    {"user", 'u', "USER", N_("test: the user of the job")},
+    {"gpus", 'G', "N", N_("test: accelerators of the whole job")},
+    {"gpu", 0, "MODEL[,MODEL…]", N_("test: acceptable models")},
+    {"nodes", 'N', "N", N_("test: nodes")},
+    {"cpus", 'c', "N", N_("test: cores")},
+    {"mem", 0, "SIZE", N_("test: memory of each node")},
+    {"time", 't', "TIME", N_("test: time limit")},
+    {"name", 'J', "NAME", N_("test: the job's name")},
+    {"at", 0, "MOMENT", N_("test: the date and time of the decision, in UTC: 2026-11-23T22:00")},
+    {"policy", 0, "FILE", N_("test: this draft instead of the policy in force")},
     json_option,
     help_option,
 };
 
 const Option token_options[] = {
-    {"user", 'u', "NAME", "create: the user of the token"},
-    {"account", 0, "NAME", "create: the local account under which its jobs run at this site (only root)"},
-    {"role", 0, "ROLE", "create: reader, user (default) or operator"},
-    {"expires", 0, "TIME", "create: how long the token is valid: 12h, 30d (default), at most 366d"},
+    {"user", 'u', "NAME", N_("create: the user of the token")},
+    {"account", 0, "NAME", N_("create: the local account under which its jobs run at this site (only root)")},
+    {"role", 0, "ROLE", N_("create: reader, user (default) or operator")},
+    {"expires", 0, "TIME", N_("create: how long the token is valid: 12h, 30d (default), at most 366d")},
     json_option,
     noheader_option,
     help_option,
 };
 
 const Option web_options[] = {
-    {"port", 0, "PORT", "the loopback port of the page (default: any free one)"},
-    {"no-open", 0, "", "only print the address; start no browser"},
+    {"port", 0, "PORT", N_("the loopback port of the page (default: any free one)")},
+    {"no-open", 0, "", N_("only print the address; start no browser")},
     help_option,
 };
 
 const Option restore_options[] = {
-    {"moved", 0, "DIR", "keep the site in DIR as it is: its state folder was moved, and no other copy is in use"},
+    {"moved", 0, "DIR", N_("keep the site in DIR as it is: its state folder was moved, and no other copy is in use")},
     help_option,
 };
 
 const Option audit_options[] = {
-    {"site", 0, "NAME", "the site that wrote the audit log"},
-    {"key", 0, "KEY", "the identity key of that site, to verify a copy of its audit log"},
+    {"site", 0, "NAME", N_("the site that wrote the audit log")},
+    {"key", 0, "KEY", N_("the identity key of that site, to verify a copy of its audit log")},
     help_option,
 };
 
 constexpr std::string_view submit_further =
-    "Options come from #SBATCH lines, SBATCH_ variables, #HANSA lines and the command line. Later ones\n"
-    "override earlier ones.\n"
-    "#HANSA lines take the options above. docs/sbatch.md lists the options of #SBATCH lines; a warning names\n"
-    "those that only a host with Slurm can follow.\n"
-    "Without SCRIPT, hansa reads the script from standard input.\n"
-    "--output GLOB names files to bring back; in #SBATCH lines --output FILE names the stdout file, as in\n"
-    "Slurm.\n";
+    N_("Options come from #SBATCH lines, SBATCH_ variables, #HANSA lines and the command line. Later ones\n"
+       "override earlier ones.\n"
+       "#HANSA lines take the options above. docs/sbatch.md lists the options of #SBATCH lines; a warning names\n"
+       "those that only a host with Slurm can follow.\n"
+       "Without SCRIPT, hansa reads the script from standard input.\n"
+       "--output GLOB names files to bring back; in #SBATCH lines --output FILE names the stdout file, as in\n"
+       "Slurm.\n");
 
 Outcome run_simulate(Context& context, const Args&) {
   return run_helper(context.all, "hansa-simulate");
@@ -149,7 +151,7 @@ Outcome run_simulate(Context& context, const Args&) {
 
 const Verb all_verbs[] = {
     {"submit",
-     "submit a job",
+     N_("submit a job"),
      "[options] [SCRIPT [arguments]]\n       hansa submit [options] -- COMMAND [arguments]",
      "  hansa submit train.sh\n"
      "  hansa submit --gpus 8 --gpu a100,h800,ascend910b --time 2h -- python train.py\n"
@@ -160,22 +162,22 @@ const Verb all_verbs[] = {
      run_submit,
      Words::end_options,
      submit_further},
-    {"queue", "list pending and running jobs", "[options]",
+    {"queue", N_("list pending and running jobs"), "[options]",
      "  hansa queue --me\n  hansa queue --state PENDING --noheader\n", list_options, run_queue},
-    {"history", "list ended jobs, the latest last", "[options]",
+    {"history", N_("list ended jobs, the latest last"), "[options]",
      "  hansa history --me --limit 20\n  hansa history --user ann --state FAILED,TIMEOUT --json\n", history_options,
      run_history},
-    {"job", "show one job in full", "ID", "  hansa job wujiang-1042\n", json_options, run_job},
-    {"why", "show why a job runs at its host, or why it waits: bids, reasons, choice", "ID",
+    {"job", N_("show one job in full"), "ID", "  hansa job wujiang-1042\n", json_options, run_job},
+    {"why", N_("show why a job runs at its host, or why it waits: bids, reasons, choice"), "ID",
      "  hansa why wujiang-1042\n", json_options, run_why},
-    {"logs", "print a job's output, wherever it runs", "ID [-f]", "  hansa logs -f wujiang-1042\n", logs_options,
+    {"logs", N_("print a job's output, wherever it runs"), "ID [-f]", "  hansa logs -f wujiang-1042\n", logs_options,
      run_logs},
-    {"wait", "wait until jobs have ended, and exit with their exit code", "ID…",
+    {"wait", N_("wait until jobs have ended, and exit with their exit code"), "ID…",
      "  hansa wait wujiang-1042 wujiang-1043 && echo both are done\n", plain_options, run_wait, Words::anywhere,
-     "If all jobs completed but results are missing, hansa names these results and exits with 74.\n"},
-    {"cancel", "cancel pending and running jobs", "ID… | --user USER | --name NAME | --state STATE",
+     N_("If all jobs completed but results are missing, hansa names these results and exits with 74.\n")},
+    {"cancel", N_("cancel pending and running jobs"), "ID… | --user USER | --name NAME | --state STATE",
      "  hansa cancel wujiang-1042\n  hansa cancel --name train --state PENDING\n", cancel_options, run_cancel},
-    {"fetch", "write a job's results to a folder, or list them", "[options] ID [DIR]",
+    {"fetch", N_("write a job's results to a folder, or list them"), "[options] ID [DIR]",
      "  hansa fetch wujiang-1042 results\n"
      "  hansa fetch wujiang-1043_7 task7\n"
      "  hansa fetch --list wujiang-1042\n"
@@ -183,109 +185,113 @@ const Verb all_verbs[] = {
      "  hansa fetch --from-host --list wujiang-1042\n"
      "  hansa fetch --from-host --only 'ckpt/step_900.pt' wujiang-1042 results\n",
      fetch_options, run_fetch, Words::anywhere,
-     "The default DIR is the job's id. For an array, hansa writes each ended task to DIR/TASK. If it can't\n"
-     "fetch some tasks, it names them with the reason and exits with 1. If results of a completed job are\n"
-     "missing, it names them and exits with 74.\n"
-     "--list, --only and --from-host also work while the job runs: they then show its files as they are now.\n"
-     "--from-host reads the job's folder at its host, which keeps it for a while after the end. Without --only\n"
-     "it leaves out what is already here and inputs that did not change.\n"},
-    {"hold", "hold pending jobs until hansa release", "ID…", "  hansa hold wujiang-1042\n", plain_options, run_hold},
-    {"release", "release held jobs", "ID…", "  hansa release wujiang-1042\n", plain_options, run_release},
-    {"rerun", "give up a job's run and place the job again, or submit an ended job again", "ID…",
+     N_("The default DIR is the job's id. For an array, hansa writes each ended task to DIR/TASK. If it can't\n"
+        "fetch some tasks, it names them with the reason and exits with 1. If results of a completed job are\n"
+        "missing, it names them and exits with 74.\n"
+        "--list, --only and --from-host also work while the job runs: they then show its files as they are now.\n"
+        "--from-host reads the job's folder at its host, which keeps it for a while after the end. Without --only\n"
+        "it leaves out what is already here and inputs that did not change.\n")},
+    {"hold", N_("hold pending jobs until hansa release"), "ID…", "  hansa hold wujiang-1042\n", plain_options,
+     run_hold},
+    {"release", N_("release held jobs"), "ID…", "  hansa release wujiang-1042\n", plain_options, run_release},
+    {"rerun", N_("give up a job's run and place the job again, or submit an ended job again"), "ID…",
      "  hansa rerun wujiang-1042\n", plain_options, run_rerun, Words::anywhere,
-     "The host stops the old run when it answers. Until then both runs may be alive.\n"
-     "An ended job does not change: hansa submits a new job with the same request and prints its id.\n"},
-    {"status", "show whether this site is well, what is wrong, since when, and what to do", "[--json]",
+     N_("The host stops the old run when it answers. Until then both runs may be alive.\n"
+        "An ended job does not change: hansa submits a new job with the same request and prints its id.\n")},
+    {"status", N_("show whether this site is well, what is wrong, since when, and what to do"), "[--json]",
      "  hansa status\n  hansa status > /dev/null || echo look at this site\n", json_options, run_status,
      Words::anywhere,
-     "The exit code is 0 when the site is well, 1 when it is not, and 69 when its daemon does not answer. Warnings\n"
-     "do not change it: they concern other sites.\n"},
-    {"sites", "list the sites of the federation, as this site sees them", "[options]",
+     N_("The exit code is 0 when the site is well, 1 when it is not, and 69 when its daemon does not answer. Warnings\n"
+        "do not change it: they concern other sites.\n")},
+    {"sites", N_("list the sites of the federation, as this site sees them"), "[options]",
      "  hansa sites\n  hansa sites --trust\n", sites_options, run_sites},
-    {"capacity", "list the pools of all sites, and what is free", "[options]", "  hansa capacity --json\n",
+    {"capacity", N_("list the pools of all sites, and what is free"), "[options]", "  hansa capacity --json\n",
      table_options, run_capacity},
-    {"web", "open the site's web page, signed in as you", "[options]",
+    {"web", N_("open the site's web page, signed in as you"), "[options]",
      "  hansa web\n  hansa web --no-open --port 7781\n", web_options, run_web, Words::anywhere,
-     "The address signs in once, within ten minutes. The page works until you end this command.\n"
-     "From another machine: ssh -t -L 7781:127.0.0.1:7781 HOST hansa web --no-open --port 7781\n"},
-    {"top", "watch sites and jobs in the terminal", "", "  hansa top\n", plain_options, run_top, Words::anywhere,
-     "Keys: q quits, Tab shows only jobs or only sites, m only your own jobs; arrows and Page Down scroll.\n"},
-    {"simulate", "replay a trace of jobs: what would a federation have saved?", "--jobs FILE [options]",
+     N_("The address signs in once, within ten minutes. The page works until you end this command.\n"
+        "From another machine: ssh -t -L 7781:127.0.0.1:7781 HOST hansa web --no-open --port 7781\n")},
+    {"top", N_("watch sites and jobs in the terminal"), "", "  hansa top\n", plain_options, run_top, Words::anywhere,
+     N_("Keys: q quits, Tab shows only jobs or only sites, m only your own jobs; arrows and Page Down scroll.\n")},
+    {"simulate", N_("replay a trace of jobs: what would a federation have saved?"), "--jobs FILE [options]",
      "  hansa simulate --jobs jobs.csv --capacity sites.csv --repeat 5 --report report.html\n"
      "  hansa simulate --jobs ours=sacct.txt --capacity ours=sinfo.txt --capacity live\n",
      simulate_options, run_simulate},
-    {"version", "show the versions of this command and of the daemon", "", "  hansa version\n", json_options,
+    {"version", N_("show the versions of this command and of the daemon"), "", "  hansa version\n", json_options,
      run_version},
-    {"init", "create a site in a folder (operators)",
+    {"init", N_("create a site in a folder (operators)"),
      "DIR --site NAME [options]\n       hansa init --system --site NAME [options]",
      "  hansa init /srv/taihu --site taihu --region cn/east/suzhou --listen tcp://127.0.0.1:7700 \\\n"
      "    --pool name=a100,model=nvidia-a100,nodes=4,accelerators=8,cpus=128,memory_gb=1024,tflops=312,price=6.8\n",
      init_options, run_init},
-    {"backup", "write a backup of a site, which may be running (operators)", "FILE [DIR]",
+    {"backup", N_("write a backup of a site, which may be running (operators)"), "FILE [DIR]",
      "  hansa backup /backups/taihu-monday\n  hansa backup /backups/taihu-monday /srv/taihu\n", plain_options,
      run_backup, Words::anywhere,
-     "DIR is the site's folder (default: that of $HANSA_SOCKET, else /etc/hansa). FILE gets the journal, the\n"
-     "configuration, the policy, the keys and the tokens, but no files of jobs. Only its owner may read it.\n"},
-    {"restore", "restore a site from a backup (operators)", "FILE DIR\n       hansa restore --moved DIR",
+     N_("DIR is the site's folder (default: that of $HANSA_SOCKET, else /etc/hansa). FILE gets the journal, the\n"
+        "configuration, the policy, the keys and the tokens, but no files of jobs. Only its owner may read it.\n")},
+    {"restore", N_("restore a site from a backup (operators)"), "FILE DIR\n       hansa restore --moved DIR",
      "  hansa restore /backups/taihu-monday /srv/taihu\n", restore_options, run_restore, Words::anywhere,
-     "Restored jobs wait until all sites have said whether they ran since the backup. Stop the original site\n"
-     "for good first.\n"},
-    {"policy", "check, test or show the policy (operators)", "check FILE | test [options] | show",
+     N_("Restored jobs wait until all sites have said whether they ran since the backup. Stop the original site\n"
+        "for good first.\n")},
+    {"policy", N_("check, test or show the policy (operators)"), "check FILE | test [options] | show",
      "  hansa policy check policy.toml\n"
      "  hansa policy test --from wujiang --user ana --gpus 8 --time 2h\n"
      "  hansa policy test --user ana --policy draft.toml\n",
      policy_options, run_policy, Words::anywhere,
-     "After a change, reload the policy with kill -HUP. If the file has a mistake, the old policy stays in force.\n"},
-    {"token", "create, list or revoke tokens for the API over TCP (operators)",
+     N_("After a change, reload the policy with kill -HUP. If the file has a mistake, the old policy stays in "
+        "force.\n")},
+    {"token", N_("create, list or revoke tokens for the API over TCP (operators)"),
      "create --user NAME [options] | list | revoke ID",
      "  hansa token create --user ana --expires 30d\n  hansa token create --user screen --role reader\n"
      "  hansa token revoke 3f2a90b1\n",
      token_options, run_token, Words::anywhere,
-     "A token is printed only once; the site stores its hash. Readers can change nothing. Users can submit\n"
-     "jobs and act on their own jobs.\n"},
-    {"audit", "verify the audit log (operators)", "verify [DIR] [--key KEY]",
+     N_("A token is printed only once; the site stores its hash. Readers can change nothing. Users can submit\n"
+        "jobs and act on their own jobs.\n")},
+    {"audit", N_("verify the audit log (operators)"), "verify [DIR] [--key KEY]",
      "  hansa audit verify /srv/taihu\n  hansa audit verify copied-log --site taihu --key 1f9c…\n", audit_options,
      run_audit, Words::anywhere,
-     "DIR is a site's folder (default: that of $HANSA_SOCKET). With --site and --key, DIR is a copy of the\n"
-     "audit log.\n"
-     "If a line is invalid, hansa names the first one and exits with 1.\n"},
-    {"drain", "stop accepting guests and new work at this site, now or at a planned time (operators)", "[options]",
+     N_("DIR is a site's folder (default: that of $HANSA_SOCKET). With --site and --key, DIR is a copy of the\n"
+        "audit log.\n"
+        "If a line is invalid, hansa names the first one and exits with 1.\n")},
+    {"drain", N_("stop accepting guests and new work at this site, now or at a planned time (operators)"), "[options]",
      "  hansa drain\n  hansa drain --at '2026-12-20 03:00' --until '2026-12-20 06:00'\n  hansa drain --at +2h\n",
      drain_options, run_drain, Words::anywhere,
-     "Until a planned time this site goes on, but starts no job whose time limit reaches into it. Jobs that run by\n"
-     "then go on. hansa resume ends a drain and cancels a planned one.\n"},
-    {"site", "test the connection to a site; handle the jobs of a lost site (operators)",
+     N_("Until a planned time this site goes on, but starts no job whose time limit reaches into it. Jobs that run by\n"
+        "then go on. hansa resume ends a drain and cancels a planned one.\n")},
+    {"site", N_("test the connection to a site; handle the jobs of a lost site (operators)"),
      "check SITE [--short]\n       hansa site forget SITE [--even-if-alive]\n       hansa site adopt SITE\n       "
      "hansa "
      "site entrust SITE CUSTODIAN",
      "  hansa site check taihu\n  hansa site forget taihu\n  hansa site adopt wujiang\n  hansa site entrust wujiang "
      "suzhou\n",
      site_options, run_site, Words::anywhere,
-     "check: print one line that names the step that fails: name, route, key, protocol, certificate, clock,\n"
-     "files, bid, job, file.\n"
-     "forget: declare SITE dead. Jobs of this site that SITE has are placed again at once, or end if they were\n"
-     "cancelled. hansa prints how many of these runs may still be alive. Runs of SITE's own jobs here continue\n"
-     "to their end. If SITE comes back, it stops the runs that were given up, and both sites log those that\n"
-     "had started. While SITE is alive, hansa refuses to forget it.\n"
-     "adopt: make this site the custodian of SITE, which is lost. It collects the records and results of\n"
-     "SITE's jobs from the other members. hansa job, fetch and logs then show them here. hansa rerun submits\n"
-     "one of them again as a new job.\n"
-     "entrust: let CUSTODIAN have what this site holds of SITE's jobs, while SITE is absent.\n"},
-    {"resume", "end a drain, or cancel a planned one (operators)", "", "  hansa resume\n", plain_options, run_resume},
-    {"federation", "create a federation (operators)", "create NAME", "  hansa federation create east-china\n",
+     N_("check: print one line that names the step that fails: name, route, key, protocol, certificate, clock,\n"
+        "files, bid, job, file.\n"
+        "forget: declare SITE dead. Jobs of this site that SITE has are placed again at once, or end if they were\n"
+        "cancelled. hansa prints how many of these runs may still be alive. Runs of SITE's own jobs here continue\n"
+        "to their end. If SITE comes back, it stops the runs that were given up, and both sites log those that\n"
+        "had started. While SITE is alive, hansa refuses to forget it.\n"
+        "adopt: make this site the custodian of SITE, which is lost. It collects the records and results of\n"
+        "SITE's jobs from the other members. hansa job, fetch and logs then show them here. hansa rerun submits\n"
+        "one of them again as a new job.\n"
+        "entrust: let CUSTODIAN have what this site holds of SITE's jobs, while SITE is absent.\n")},
+    {"resume", N_("end a drain, or cancel a planned one (operators)"), "", "  hansa resume\n", plain_options,
+     run_resume},
+    {"federation", N_("create a federation (operators)"), "create NAME", "  hansa federation create east-china\n",
      plain_options, run_federation},
-    {"invite", "print an invitation for one new site (operators)", "[options]",
+    {"invite", N_("print an invitation for one new site (operators)"), "[options]",
      "  hansa invite --site changshu --region cn/east/suzhou --expires 24h\n  hansa invite --region cn/west "
      "--sponsor\n",
      invite_options, run_invite},
-    {"join", "join a federation with an invitation (operators)", "LINE", "  hansa join hansa-join-1.…\n", plain_options,
-     run_join},
-    {"leave", "leave the federation (operators)", "[--now]", "  hansa leave\n", leave_options, run_leave},
-    {"ban", "keep a site out, at this site only (operators)", "SITE [--lift]", "  hansa ban taihu\n", ban_options,
+    {"join", N_("join a federation with an invitation (operators)"), "LINE", "  hansa join hansa-join-1.…\n",
+     plain_options, run_join},
+    {"leave", N_("leave the federation (operators)"), "[--now]", "  hansa leave\n", leave_options, run_leave},
+    {"ban", N_("keep a site out, at this site only (operators)"), "SITE [--lift]", "  hansa ban taihu\n", ban_options,
      run_ban},
-    {"evict", "vote to put a site out of the federation (operators)", "SITE [options]",
+    {"evict", N_("vote to put a site out of the federation (operators)"), "SITE [options]",
      "  hansa evict taihu --reason 'bids and never runs'\n", evict_options, run_evict},
-    {"key", "replace this site's transport key (operators)", "rotate", "  hansa key rotate\n", plain_options, run_key},
+    {"key", N_("replace this site's transport key (operators)"), "rotate", "  hansa key rotate\n", plain_options,
+     run_key},
 };
 
 }  // namespace

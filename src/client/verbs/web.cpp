@@ -13,6 +13,7 @@
 #include <cstring>
 #include <thread>
 
+#include "hansa/types/translation.hpp"
 #include "src/client/http/connections.hpp"
 #include "src/client/text/json_read.hpp"
 #include "src/client/verbs/verbs.hpp"
@@ -81,8 +82,8 @@ Result<Fd> listen_on_loopback(std::uint16_t& port) {
   socklen_t size = sizeof address;
   if (::bind(listener.get(), plain, size) != 0 || ::listen(listener.get(), SOMAXCONN) != 0 ||
       ::getsockname(listener.get(), plain, &size) != 0)
-    return refusal("can't listen on port " + std::to_string(port) + " (" + std::strerror(errno) +
-                   "): choose another one with --port");
+    return refusal(
+        tr("can't listen on port {} ({}): choose another one with --port", std::to_string(port), std::strerror(errno)));
   port = ntohs(address.sin_port);
   return listener;
 }
@@ -108,12 +109,12 @@ void open_in_browser(const std::string& address) {
 }  // namespace
 
 Outcome run_web(Context& context, const Args& args) {
-  if (!args.words.empty()) return usage_error("unexpected argument '" + args.words.front() + "'");
+  if (!args.words.empty()) return usage_error(tr("unexpected argument '{}'", args.words.front()));
   const auto wanted = parse_count(args.last("port").value_or("0"));
-  if (!wanted || *wanted > 65'535) return usage_error("--port: must be a number up to 65535");
+  if (!wanted || *wanted > 65'535) return usage_error(tr("--port: must be a number up to 65535"));
   const auto reply = context.daemon.ask({.method = "POST", .target = "/v1/sessions/codes"});
   if (!reply && reply.error().kind == ErrorKind::not_found)
-    return refusal("this site's daemon is too old to have a web page");
+    return refusal(tr("this site's daemon is too old to have a web page"));
   if (!reply) return reply.error();
   const auto answer = parse_answer(reply->body);
   if (!answer) return answer.error();
@@ -130,7 +131,7 @@ Outcome run_web(Context& context, const Args& args) {
   const auto listener = listen_on_loopback(port);
   if (!listener) return listener.error();
   if (!show("http://127.0.0.1:" + std::to_string(port))) return 1;
-  complain("this address signs in once; the page works until you press Ctrl-C");
+  complain(tr("this address signs in once; the page works until you press Ctrl-C"));
   relay_all(listener->get(), socket_path);
 }
 

@@ -1,6 +1,7 @@
 // why: how the last choice for a job was made, from the note that its origin keeps.
 #include <cstdio>
 
+#include "hansa/types/translation.hpp"
 #include "src/client/jobs/checkpoint_text.hpp"
 #include "src/client/jobs/job_list.hpp"
 #include "src/client/jobs/missing_report.hpp"
@@ -45,7 +46,8 @@ bool made_offer(const nlohmann::json& site) {
 
 // Lower scores are better: expected seconds to the job's end, with all considerations as seconds.
 std::string offers_text(const nlohmann::json& sites, bool coloured) {
-  Table table{.header = {"OFFER", "POOL", "MODEL", "START IN", "TRANSFER", "TFLOPS", "PRICE/H", "SCORE", "MADE OF"},
+  Table table{.header = {N_("OFFER"), N_("POOL"), N_("MODEL"), N_("START IN"), N_("TRANSFER"), N_("TFLOPS"),
+                         N_("PRICE/H"), N_("SCORE"), N_("MADE OF")},
               .rows = {}};
   for (const auto& site : sites) {
     if (!made_offer(site)) continue;
@@ -58,11 +60,11 @@ std::string offers_text(const nlohmann::json& sites, bool coloured) {
                           Cell::number(decimal_or_dash(number_of(site, "price_per_hour"))),
                           Cell::number(decimal(number_of(site, "total"))), terms_text(site)});
   }
-  return table.rows.empty() ? translated("no site made a bid\n") : table.text(coloured);
+  return table.rows.empty() ? tr("no site made a bid\n") : table.text(coloured);
 }
 
 std::string others_text(const nlohmann::json& note, bool coloured) {
-  Table table{.header = {"NO OFFER", "PART", "REASON"}, .rows = {}};
+  Table table{.header = {N_("NO OFFER"), N_("PART"), N_("REASON")}, .rows = {}};
   for (const auto& site : list_of(note, "sites")) {
     if (made_offer(site)) continue;
     table.rows.push_back({text_of(site, "site"), text_of(site, "part"), text_of(site, "reason")});
@@ -77,7 +79,7 @@ std::string others_text(const nlohmann::json& note, bool coloured) {
 std::string moment_text(const nlohmann::json& note) {
   const auto at = number_of(note, "at");
   const auto jobs = number_of(note, "jobs");
-  std::string text = translated("the last call for bids") + (at > 0 ? ", " + show_time(at) : "");
+  std::string text = tr("the last call for bids") + (at > 0 ? ", " + show_time(at) : "");
   if (jobs > 1) text += " (for " + decimal(jobs) + " equal jobs at once; estimates are for the first)";
   return text + ":\n";
 }
@@ -85,15 +87,15 @@ std::string moment_text(const nlohmann::json& note) {
 // Nothing is noted of a job for which no other site was asked.
 std::string unasked_text(const nlohmann::json& job) {
   const bool has_started = has_run(job) || !text_of(job, "started").empty();
-  if (!has_started && !text_of(job, "host").empty()) return translated("no other site was asked for bids\n");
-  return has_started ? translated("its own site started it and asked no other site for bids\n")
-                     : translated("no site has been chosen for it yet\n");
+  if (!has_started && !text_of(job, "host").empty()) return tr("no other site was asked for bids\n");
+  return has_started ? tr("its own site started it and asked no other site for bids\n")
+                     : tr("no site has been chosen for it yet\n");
 }
 
 }  // namespace
 
 Outcome run_why(Context& context, const Args& args) {
-  if (args.words.size() != 1) return usage_error("name one job, as in hansa why wujiang-1042");
+  if (args.words.size() != 1) return usage_error(tr("name one job, as in hansa why wujiang-1042"));
   if (auto named = check_jobs(args.words); !named) return named.error();
   const auto reply = context.daemon.ask({.target = "/v1/jobs/" + escape(args.words.front()) + "/why"});
   if (!reply) return reply.error();
@@ -106,12 +108,11 @@ Outcome run_why(Context& context, const Args& args) {
   print(text_of(job, "id") + " is " + text_of(job, "state") +
         (text_of(job, "reason").empty() ? "" : " (" + text_of(job, "reason") + ")") +
         (host.empty() ? "" : " at " + host) + "\n");
-  if (const auto next = text_of(job, "next"); !next.empty()) print(translated("next: ") + next + "\n");
+  if (const auto next = text_of(job, "next"); !next.empty()) print(tr("next: ") + next + "\n");
   if (const auto queue = text_of(*answer, "queue"); !queue.empty())
-    print(translated("may start") + ": " + show_time(text_of(job, "expected_start")) + "; " + queue + "\n");
-  if (const auto checkpoint = checkpoint_text(job); !checkpoint.empty())
-    print(translated("checkpoint: ") + checkpoint + "\n");
-  for (const auto& line : MissingFiles(job).lines()) print(translated("missing: ") + line + "\n");
+    print(tr("may start") + ": " + show_time(text_of(job, "expected_start")) + "; " + queue + "\n");
+  if (const auto checkpoint = checkpoint_text(job); !checkpoint.empty()) print(tr("checkpoint: ") + checkpoint + "\n");
+  for (const auto& line : MissingFiles(job).lines()) print(tr("missing: ") + line + "\n");
   if (note.is_string()) return print(harmless(note.get<std::string>()) + "\n"), 0;
   if (!note.is_object()) return print(unasked_text(job)), 0;
   print("\n" + moment_text(note));

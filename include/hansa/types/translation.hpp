@@ -1,0 +1,32 @@
+// Texts of the command that people read in their language. xgettext finds them by the two marks here, and the build
+// fails while src/client/text/chinese.po lacks one. Reasons have sentences of their own (reason.hpp).
+#pragma once
+
+#include <initializer_list>
+#include <span>
+#include <string>
+#include <string_view>
+
+// Marks a text in a table of constants; tr() translates it when it is shown.
+#define N_(text) text
+
+namespace hansa {
+
+// The values stand for each {} of the English text in turn; a translation places them as {1}, {2}.
+struct Translation {
+  std::string_view english;
+  std::string_view other;
+};
+
+// Of this process, set before it starts threads. Without one, as in the daemon, texts stay English.
+void use_catalogue(std::span<const Translation> catalogue);
+
+std::string translate(std::string_view source, std::initializer_list<std::string_view> values);
+
+// tr("unknown option --{}", name). The values are never translated.
+template <class... Texts>
+std::string tr(std::string_view source, const Texts&... values) {
+  return translate(source, {std::string_view(values)...});
+}
+
+}  // namespace hansa
