@@ -5,10 +5,14 @@
 // references into the value. Invariant: a value's id never changes while it is here.
 //
 // `Traits` says `Id` and `static Id& id(Value&)`. References stay good until their own value is erased.
+//
+// Callers ask for one id several times in a row, and then for the next. So a search begins at the last hit, and two
+// threads must not read one map at the same time.
 #pragma once
 
 #include <cstddef>
 #include <iterator>
+#include <optional>
 #include <set>
 #include <utility>
 
@@ -28,6 +32,19 @@ class ById {
     bool operator()(const Id& a, const Value& b) const { return a < id_of(b); }
   };
   using Set = std::set<Value, Less>;
+
+  // It points into one set, so neither a copy nor a move takes it along.
+  struct LastHit {
+    std::optional<typename Set::const_iterator> at;
+
+    LastHit() = default;
+    LastHit(const LastHit& /*other*/) {}
+    LastHit(LastHit&& other) noexcept { other.at.reset(); }
+    LastHit& operator=(LastHit /*other*/) noexcept {
+      at.reset();
+      return *this;
+    }
+  };
 
   template <class Seen>  // Value or const Value
   class Iterator {
@@ -67,13 +84,13 @@ class ById {
   const_iterator begin() const { return const_iterator(values_.begin()); }
   const_iterator end() const { return const_iterator(values_.end()); }
 
-  iterator find(const Id& id) { return iterator(values_.find(id)); }
-  const_iterator find(const Id& id) const { return const_iterator(values_.find(id)); }
+  iterator find(const Id& id) { return iterator(search(id)); }
+  const_iterator find(const Id& id) const { return const_iterator(search(id)); }
   iterator lower_bound(const Id& id) { return iterator(values_.lower_bound(id)); }
   const_iterator lower_bound(const Id& id) const { return const_iterator(values_.lower_bound(id)); }
   iterator upper_bound(const Id& id) { return iterator(values_.upper_bound(id)); }
   const_iterator upper_bound(const Id& id) const { return const_iterator(values_.upper_bound(id)); }
-  bool contains(const Id& id) const { return values_.contains(id); }
+  bool contains(const Id& id) const { return search(id) != values_.end(); }
   std::size_t size() const { return values_.size(); }
   bool empty() const { return values_.empty(); }
   // The last value whose id comes before this one; null when there is none.
@@ -93,14 +110,27 @@ class ById {
   // Quick for one whose id comes after all others.
   Value& put_last(Value value) { return const_cast<Value&>(*values_.insert(values_.end(), std::move(value))); }
   void erase(const Id& id) {
-    if (const auto found = values_.find(id); found != values_.end()) values_.erase(found);
+    if (const auto found = search(id); found != values_.end()) values_.erase(found);
+    last_hit_.at.reset();
   }
-  void clear() { values_.clear(); }
+  void clear() { *this = {}; }
 
   bool operator==(const ById& other) const { return values_ == other.values_; }
 
  private:
+  typename Set::const_iterator search(const Id& id) const {
+    if (auto& last = last_hit_.at) {
+      if (id_of(**last) == id) return *last;
+      const auto next = std::next(*last);
+      if (next != values_.end() && id_of(*next) == id) return *(last = next);
+    }
+    const auto found = values_.find(id);
+    if (found != values_.end()) last_hit_.at = found;
+    return found;
+  }
+
   Set values_;
+  mutable LastHit last_hit_;
 };
 
 }  // namespace hansa
