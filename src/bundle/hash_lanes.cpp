@@ -1,5 +1,10 @@
 #include "src/bundle/hash_lanes.hpp"
 
+#if defined(__x86_64__)
+#include <cpuid.h>
+#include <immintrin.h>
+#endif
+
 #include <algorithm>
 #include <cstdint>
 #include <cstring>
@@ -118,10 +123,20 @@ template <std::size_t Slant>
   return hashes;
 }
 
+// __builtin_cpu_supports would ask at every start of the command, and a virtual machine takes long to answer.
+[[gnu::target("xsave")]] bool has_avx2() {
+  constexpr unsigned vector_registers = 0b110;  // those that the kernel must save
+  unsigned eax = 0, ebx = 0, ecx = 0, edx = 0;
+  if (__get_cpuid(1, &eax, &ebx, &ecx, &edx) == 0 || (ecx & bit_OSXSAVE) == 0) return false;
+  if ((_xgetbv(0) & vector_registers) != vector_registers) return false;
+  return __get_cpuid_count(7, 0, &eax, &ebx, &ecx, &edx) != 0 && (ebx & bit_AVX2) != 0;
+}
+
 }  // namespace
 
 bool has_hash_lanes() {
-  return __builtin_cpu_supports("avx2") != 0;
+  static const bool has = has_avx2();
+  return has;
 }
 
 std::optional<std::array<ContentHash, hash_lanes>> hash_side_by_side(const Messages& messages) {

@@ -21,6 +21,12 @@ TEST(HashLanes, GiveWhatLibsodiumGivesForEachMessage) {
   }
 }
 
+#if defined(__x86_64__)
+TEST(HashLanes, AreUsedWhereTheCompilerFindsAvx2) {
+  EXPECT_EQ(has_hash_lanes(), __builtin_cpu_supports("avx2") != 0);
+}
+#endif
+
 TEST(HashLanes, TakeNoMessagesThatAreEmptyUnequalOrEndWithinABlock) {
   const std::string one(128, 'x'), two(256, 'x'), odd(130, 'x');
   EXPECT_FALSE(hash_side_by_side({}));
