@@ -1,11 +1,10 @@
 // Figures of real daemons on this machine, each beside a reference taken in the same run: the disk's sync, and for the
-// command /bin/true. Rates are medians of five.
+// command /bin/true. Rates are medians of five, or single measurements with HANSA_BENCH_BRIEF=1.
 //
 //   hansa_bench_federation PROGRAMS SCRATCH [section…]
 #include <signal.h>
 
 #include <algorithm>
-#include <atomic>
 #include <chrono>
 #include <cstdio>
 #include <filesystem>
@@ -18,6 +17,7 @@
 
 #include "src/clock/time_slice.hpp"
 #include "tests/bench/http.hpp"
+#include "tests/bench/rates.hpp"
 #include "tests/bench/raw_link.hpp"
 #include "tests/bench/site.hpp"
 #include "tests/bench/sync_probe.hpp"
@@ -25,41 +25,6 @@
 namespace {
 
 using namespace hansa::bench;
-
-double seconds_since(Clock::time_point begin) {
-  return std::chrono::duration<double>(Clock::now() - begin).count();
-}
-
-double percentile(std::vector<double> values, double part) {
-  if (values.empty()) return 0;
-  std::sort(values.begin(), values.end());
-  return values[std::min(values.size() - 1, static_cast<std::size_t>(part * static_cast<double>(values.size())))];
-}
-
-double median_of_five(const std::function<double()>& measure) {
-  std::vector<double> values;
-  for (int i = 0; i < 5; ++i) values.push_back(measure());
-  return percentile(values, 0.5);
-}
-
-// Rates, and their share of a reference. Both are measured turn by turn: a machine's speed moves from one second to the
-// next.
-struct Beside {
-  double rate = 0;
-  double reference = 0;
-  double share = 0;
-};
-
-Beside turn_by_turn(const std::function<double()>& rate, const std::function<double()>& reference) {
-  constexpr int turns = 9;
-  std::vector<double> rates, references, shares;
-  for (int i = 0; i < turns; ++i) {
-    references.push_back(reference());
-    rates.push_back(rate());
-    shares.push_back(rates.back() / references.back());
-  }
-  return {percentile(rates, 0.5), percentile(references, 0.5), percentile(shares, 0.5)};
-}
 
 struct Bench {
   std::filesystem::path programs;
@@ -77,59 +42,13 @@ struct Bench {
       const auto after = probe.median_seconds();
       std::printf("sync after: %.3f ms\n", after * 1e3);
       std::fflush(stdout);
-      if (std::max(after, sync_s) <= 2 * std::min(after, sync_s)) return;
+      if (is_brief() || std::max(after, sync_s) <= 2 * std::min(after, sync_s)) return;
       std::printf("machine busy: the sync time moved by more than twice; %s\n", tries < 2 ? "again" : "given up");
     }
   }
 };
 
-const char* const small_pool = "name=cpu,nodes=1,cpus=1,memory_gb=16";
 const char* const big_pool = "name=cpu,nodes=20000,cpus=64,memory_gb=256";
-
-std::string job(const std::string& script, const std::string& more = "") {
-  return R"({"name":"bench","script":"#!/bin/sh\n)" + script + R"(\n","resources":{"time_limit_s":3600})" + more + "}";
-}
-
-// A job outlives its daemon, but not the benchmark's folder.
-const char* const until_the_end = "while [ -d $PWD ]; do sleep 1; done";
-
-// Fills a site's only core for the whole benchmark.
-void block(const BenchSite& site) {
-  HttpClient client(site.socket());
-  const auto answer = client.post("/v1/jobs", job(until_the_end));
-  if (answer.status / 100 == 2) return;
-  std::fprintf(stderr, "bench: the daemon refuses a job: %s\n", answer.body.c_str());
-  std::exit(1);
-}
-
-int submit(const BenchSite& site, int count, const std::string& body) {
-  HttpClient client(site.socket());
-  int good = 0;
-  for (int i = 0; i < count; ++i) good += client.post("/v1/jobs", body).status / 100 == 2;
-  return good;
-}
-
-double submissions_per_second(const BenchSite& site, int clients, int each) {
-  const auto body = job("true");
-  std::atomic<int> good{0};
-  const auto begin = Clock::now();
-  std::vector<std::thread> threads;
-  for (int i = 0; i < clients; ++i) threads.emplace_back([&] { good += submit(site, each, body); });
-  for (auto& thread : threads) thread.join();
-  return good / seconds_since(begin);
-}
-
-double bulk_per_second(const BenchSite& site, int lines, int requests) {
-  std::string body;
-  for (int i = 0; i < lines; ++i) body += job("true") + "\n";
-  HttpClient client(site.socket());
-  const auto begin = Clock::now();
-  int good = 0;
-  for (int i = 0; i < requests; ++i) {
-    if (client.post("/v1/jobs", body, "application/x-ndjson").status / 100 == 2) good += lines;
-  }
-  return good / seconds_since(begin);
-}
 
 // The journal appends, so the syncs of a log that grows are its reference.
 void in_sequence(Bench& bench, const BenchSite& site) {
@@ -157,40 +76,17 @@ void command(Bench& bench) {
   BenchSite site(bench.programs, bench.scratch, {.name = "command", .pools = {small_pool}});
   site.start();
   block(site);
-  setenv("HANSA_SOCKET", site.socket().c_str(), 1);
-  const auto rate = [](const std::vector<std::string>& words) {
-    constexpr int runs = 100;
-    const auto begin = Clock::now();
-    for (int i = 0; i < runs; ++i) run_program(words);
-    return runs / seconds_since(begin);
-  };
-  const auto submit = turn_by_turn(
-      [&] {
-        return rate({bench.programs / "hansa", "submit", "--time", "1h", "--wrap", "true"});
-      },
-      [&] { return rate({"/bin/true"}); });
+  const auto submit =
+      turn_by_turn([&] { return commands_per_second(site); }, [&] { return starts_per_second({"/bin/true"}); });
   std::printf("hansa submit in a loop: %.0f/s; /bin/true: %.0f/s; ratio %.2f\n", submit.rate, submit.reference,
               submit.share);
 }
 
 void trivial(Bench& bench) {
-  BenchSite site(bench.programs, bench.scratch,
-                 {.name = "trivial", .pools = {"name=cpu,nodes=8,cpus=64,memory_gb=64"}});
+  BenchSite site(bench.programs, bench.scratch, {.name = "trivial", .pools = {wide_pool}});
   site.start();
-  const auto rate = [&] {
-    constexpr int count = 400;
-    HttpClient events(site.socket());
-    events.open_stream("/v1/events");
-    std::string body;
-    for (int i = 0; i < count; ++i) body += job("true") + "\n";
-    const auto begin = Clock::now();
-    HttpClient(site.socket()).post("/v1/jobs", body, "application/x-ndjson");
-    std::string line;
-    for (int ended = 0; ended < count && events.next_line(line);)
-      ended += line.find("job_finished") != std::string::npos;
-    return count / seconds_since(begin);
-  };
-  std::printf("trivial jobs, submitted to finished, one site: %.0f/s\n", median_of_five(rate));
+  std::printf("trivial jobs, submitted to finished, one site: %.0f/s\n",
+              median_of_five([&] { return trivial_jobs_per_second(site); }));
 }
 
 void wait_for_digest(const BenchSite& site) {
@@ -230,7 +126,8 @@ void start_at_peer(Bench& bench) {
     const auto mark = marks / std::to_string(i);
     const auto begin = Clock::now();
     client.post("/v1/jobs", job(": > " + mark.string()));
-    while (!std::filesystem::exists(mark) && seconds_since(begin) < 5) {
+    while (!std::filesystem::exists(mark)) {
+      if (seconds_since(begin) > patience_s) give_up("a job does not start at the other site");
       std::this_thread::sleep_for(std::chrono::microseconds(200));
     }
     times.push_back(seconds_since(begin));
@@ -254,7 +151,8 @@ class HandoffClient {
     std::vector<double> times;
     const auto begin = Clock::now();
     client_.post("/v1/jobs", body, "application/x-ndjson");
-    while (times.size() < static_cast<std::size_t>(together) && events_.next_line(line)) {
+    while (times.size() < static_cast<std::size_t>(together)) {
+      if (!events_.next_line(line) || seconds_since(begin) > patience_s) give_up("the other site accepts no job");
       if (line.find("job_placed") == std::string::npos || line.find("accepted") == std::string::npos) continue;
       times.push_back(seconds_since(begin));
     }
@@ -323,7 +221,7 @@ void memory(Bench& bench) {
 
 }  // namespace
 
-int main(int argc, char** argv) {
+int main(int argc, char** argv) try {
   if (argc > 1 && std::string(argv[1]) == "--other") be_the_other();
   if (argc < 3) return std::fprintf(stderr, "usage: hansa_bench_federation PROGRAMS SCRATCH [section…]\n"), 2;
   signal(SIGPIPE, SIG_IGN);
@@ -336,6 +234,10 @@ int main(int argc, char** argv) {
       {"handoffs", [&] { handoffs(bench); }},       {"memory", [&] { memory(bench); }},
   };
   const std::set<std::string> wanted(argv + 3, argv + argc);
+  for (const auto& name : wanted) {
+    if (std::ranges::any_of(sections, [&](const auto& section) { return name == section.first; })) continue;
+    give_up("no section is called '" + name + "'; docs/benchmarks.md names them");
+  }
   for (const auto& [name, section] : sections) {
     if (!wanted.empty() && !wanted.contains(name)) continue;
     int round = 0;
@@ -347,4 +249,7 @@ int main(int argc, char** argv) {
       bench.scratch = scratch;
     });
   }
+} catch (const std::exception& problem) {
+  std::fprintf(stderr, "bench: %s\n", problem.what());
+  return 1;
 }

@@ -13,6 +13,8 @@ from pathlib import Path
 sys.path.insert(0, str(Path(__file__).resolve().parents[1] / "integration/federation"))
 from sites import Federation  # noqa: E402
 
+REST_S = 8 if os.environ.get("HANSA_BENCH_BRIEF") else 120
+
 
 def bytes_so_far():
     return int(Path("/proc/net/dev").read_text(encoding="ascii").split("lo:")[1].split()[0])
@@ -40,10 +42,10 @@ def main():
     count = int(sys.argv[1]) if sys.argv[1:] else 32
     with Federation(**{f"s{n}": "name=cpu,nodes=1,cpus=4,memory_gb=1" for n in range(count)}).start() as federation:
         sites, changes, deaths = list(federation.sites.values()), [], []
-        time.sleep(45)
+        time.sleep(REST_S * 3 / 8)
         before = bytes_so_far()
-        time.sleep(120)
-        print(f"{count} sites at rest: {(bytes_so_far() - before) / 120 / count:.0f} bytes a second and site", flush=True)
+        time.sleep(REST_S)
+        print(f"{count} sites at rest: {(bytes_so_far() - before) / REST_S / count:.0f} bytes a second and site", flush=True)
         for site in sites[:7]:
             site.hansa("drain")
             changes.append(until_all(sites, site, "draining", True))

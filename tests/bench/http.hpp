@@ -5,6 +5,9 @@
 
 namespace hansa::bench {
 
+// No benchmark waits longer for anything: a fault ends it with a message.
+constexpr int patience_s = 60;
+
 struct HttpAnswer {
   int status = 0;
   std::string body;

@@ -9,9 +9,9 @@
 #include <unistd.h>
 
 #include <chrono>
-#include <cstdio>
 #include <cstdlib>
 #include <fstream>
+#include <stdexcept>
 #include <thread>
 
 #include "tests/bench/http.hpp"
@@ -20,11 +20,6 @@ extern char** environ;
 
 namespace hansa::bench {
 namespace {
-
-[[noreturn]] void give_up(const std::string& text) {
-  std::fprintf(stderr, "bench: %s\n", text.c_str());
-  std::exit(1);
-}
 
 std::uint16_t free_port() {
   const int fd = ::socket(AF_INET, SOCK_STREAM, 0);
@@ -55,6 +50,10 @@ pid_t spawn(const std::vector<std::string>& words, int out) {
 }
 
 }  // namespace
+
+void give_up(const std::string& text) {
+  throw std::runtime_error(text);
+}
 
 std::string run_program(const std::vector<std::string>& words) {
   int ends[2];

@@ -31,6 +31,7 @@ class BenchSite {
 
   std::string socket() const { return (folder_ / "hansa.sock").string(); }
   const std::filesystem::path& folder() const { return folder_; }
+  const std::filesystem::path& programs() const { return programs_; }
   double resident_mib() const;
 
  private:
@@ -39,7 +40,10 @@ class BenchSite {
   pid_t pid_ = -1;
 };
 
-// Runs a program to its end; exits the benchmark with a sentence when it fails. Returns its output.
+// Ends the benchmark with a sentence. It throws, so that the daemons are stopped on the way out.
+[[noreturn]] void give_up(const std::string& text);
+
+// Runs a program to its end, and gives up when it fails. Returns its output.
 std::string run_program(const std::vector<std::string>& words);
 
 }  // namespace hansa::bench

@@ -16,7 +16,7 @@ from pathlib import Path
 sys.path.insert(0, str(Path(__file__).resolve().parents[1] / "integration/slurm"))
 import cluster  # noqa: E402
 
-JOBS = 200
+JOBS = 10 if os.environ.get("HANSA_BENCH_BRIEF") else 200
 TURNS = int(os.environ.get("HANSA_TURNS", "6"))
 USER = "nobody" if os.getuid() == 0 else getpass.getuser()
 CASES = [(USER, "--wrap true"), (USER, "--wrap 'echo done'")]
