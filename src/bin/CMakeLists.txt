@@ -11,7 +11,6 @@ hansa_light(hansad)
 target_compile_definitions(hansad PRIVATE HANSA_VERSION="${PROJECT_VERSION}")
 target_link_libraries(hansad PRIVATE hansa_actors hansa_audit hansa_backends hansa_job_description hansa_clock hansa_config hansa_gateway hansa_home hansa_identity
   hansa_placement hansa_planner hansa_staging hansa_store hansa_telemetry hansa_transport hansa_web PkgConfig::SYSTEMD)
-set_target_properties(hansad PROPERTIES EXCLUDE_FROM_ALL ${HANSA_SANITIZE})  # no test starts it there
 
 add_executable(hansa hansa.cpp)
 target_link_libraries(hansa PRIVATE hansa_client)

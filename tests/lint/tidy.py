@@ -1,48 +1,61 @@
 #!/usr/bin/env python3
-"""tidy.py BUILD_DIR: clang-tidy for the C++ files that are named on standard input, one a line.
+"""clang-tidy for the C++ files that changed and are not exempt.
 
-BUILD_DIR was configured with clang and has a compile_commands.json. Its sources may be compiled together: clang-tidy then
-reads the whole unit, and reports on the named files in it alone.
+The sources of a build folder may be compiled together: clang-tidy then reads the whole unit, and reports on the chosen
+files in it alone.
 """
+import argparse
 import json
 import os
-import re
 import subprocess
 import sys
 from concurrent.futures import ThreadPoolExecutor
 
-CLANG_TIDY = "clang-tidy-14"
+from selection import changed_files, checked_files, with_includes
+
+# The files of a unit count as headers. Warnings are the compilers' business, and g++ has options that clang lacks.
+CLANG_TIDY = ["clang-tidy-14", "--quiet", "--header-filter=.*", "--extra-arg=-w"]
 
 
-def sources_of(unit: str) -> list[str]:
-    """The files that a generated unit compiles together, or the file itself."""
-    if "/Unity/" not in unit:
-        return [unit]
-    with open(unit, encoding="utf-8") as file:
-        return re.findall(r'#include "(.+)"', file.read())
+def units_of(build: str) -> list[str]:
+    with open(os.path.join(build, "compile_commands.json"), encoding="utf-8") as file:
+        units = {os.path.relpath(os.path.join(entry["directory"], entry["file"])) for entry in json.load(file)}
+    return sorted(unit for unit in units if os.path.exists(unit))
+
+
+def choose_units(files: set[str], builds: list[str]) -> list[tuple[str, str]]:
+    """Build folders and units that together read all the files. Sources come first: they bring most headers along."""
+    candidates = [(build, unit, with_includes(unit) & files) for build in builds for unit in units_of(build)]
+    chosen, unread = [], set(files)
+    for ending in (".cpp", ".hpp"):
+        for build, unit, read in candidates:
+            if any(name.endswith(ending) for name in read & unread):
+                chosen.append((build, unit))
+                unread -= read
+    if unread:
+        raise SystemExit(f"no target compiles {' '.join(sorted(unread))}: add each to a CMakeLists.txt, or delete it")
+    return chosen
 
 
 def main() -> int:
-    build = sys.argv[1]
-    new = {os.path.abspath(line.strip()) for line in sys.stdin if line.strip()}
-    with open(os.path.join(build, "compile_commands.json"), encoding="utf-8") as file:
-        units = sorted({os.path.normpath(os.path.join(entry["directory"], entry["file"])) for entry in json.load(file)})
-    units = [unit for unit in units if os.path.exists(unit) and new.intersection(sources_of(unit))]
-    only = "--line-filter=" + json.dumps([{"name": name} for name in sorted(new)])
+    parser = argparse.ArgumentParser(description=__doc__)
+    parser.add_argument("--all", action="store_true", help="also the files that did not change")
+    parser.add_argument("builds", nargs="+", help="configured build folders")
+    asked = parser.parse_args()
+    files = {name for name in checked_files() if name.endswith((".cpp", ".hpp"))}
+    if not asked.all:
+        files &= changed_files(rules={".clang-tidy"})
+    units = choose_units(files, asked.builds)
+    only = "--line-filter=" + json.dumps([{"name": "/" + name} for name in sorted(files)])
 
-    def check(unit: str) -> tuple[int, str]:
-        # The files of a unit count as headers.
-        command = [CLANG_TIDY, "-p", build, "--quiet", "--header-filter=.*", only, unit]
-        done = subprocess.run(command, capture_output=True, text=True, check=False)
-        return done.returncode, done.stdout
+    def check(build: str, unit: str) -> subprocess.CompletedProcess[str]:
+        return subprocess.run([*CLANG_TIDY, "-p", build, only, unit], capture_output=True, text=True, check=False)
 
-    failed = False
     with ThreadPoolExecutor(os.cpu_count()) as pool:
-        for code, said in pool.map(check, units):
-            if code != 0:
-                failed = True
-                print(said, end="")
-    print(f"clang-tidy: {len(new)} new files in {len(units)} units" + (", with findings" if failed else ""))
+        failed = [done for done in pool.map(lambda chosen: check(*chosen), units) if done.returncode != 0]
+    for done in failed:
+        print(done.stdout or done.stderr, end="")
+    print(f"clang-tidy: {len(files)} files in {len(units)} units" + (", with findings" if failed else ""))
     return 1 if failed else 0
 
 

@@ -15,12 +15,7 @@ add_executable(model_explore
 target_link_libraries(model_explore PRIVATE model_handoff)
 set_target_properties(model_explore PROPERTIES RUNTIME_OUTPUT_DIRECTORY ${CMAKE_BINARY_DIR}/tests)
 
-# Watched, the explorer takes many times as long: a part has to do.
-if(HANSA_SANITIZE)
-  add_test(NAME model.cases COMMAND model_explore --budget 50000)
-else()
-  add_test(NAME model.cases COMMAND model_explore --at-least 1000000)
-endif()
+add_test(NAME model.cases COMMAND model_explore --at-least 1000000)
 add_test(NAME model.planted COMMAND model_explore --planted)
 set_tests_properties(model.cases model.planted PROPERTIES LABELS long TIMEOUT 900 COST 100)
 add_subdirectory(whole)

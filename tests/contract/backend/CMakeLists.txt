@@ -7,8 +7,8 @@ hansa_test(backend_contract_test
 target_compile_definitions(backend_contract_test PRIVATE HANSA_SHIM_PATH="$<TARGET_FILE:hansa-shim>")
 add_dependencies(backend_contract_test hansa-shim)
 
-# What follows is the same tests elsewhere: sanitizers would see nothing new.
-if(HANSA_SANITIZE)
+# What follows is the same tests elsewhere, which need no second build.
+if(NOT HANSA_SANITIZE)
   return()
 endif()
 
@@ -17,22 +17,20 @@ add_executable(without_namespaces without_namespaces.cpp)
 set_target_properties(without_namespaces PROPERTIES RUNTIME_OUTPUT_DIRECTORY ${CMAKE_BINARY_DIR}/tests)
 add_test(NAME backend.without_namespaces COMMAND without_namespaces $<TARGET_FILE:backend_contract_test>
   --gtest_filter=*process*:Process*)
-set_tests_properties(backend.without_namespaces PROPERTIES LABELS contract TIMEOUT 120 SKIP_RETURN_CODE 77)
+set_tests_properties(backend.without_namespaces PROPERTIES LABELS contract TIMEOUT 600 SKIP_RETURN_CODE 77)
 
 # The same against a real Slurm, which it starts itself, without slurmdbd and with one. One Slurm does for many tests, but
 # not behind those that have it lose its state.
-add_executable(slurm_contract_test slurm_site.cpp ${contract_sources} slurm_test.cpp slurm_loss_test.cpp
-  slurm_accounting_test.cpp)
-hansa_build_quickly(slurm_contract_test)
-target_link_libraries(slurm_contract_test PRIVATE hansa_backends hansa_wire GTest::gmock GTest::gtest_main)
+hansa_test_program(slurm_contract_test
+  SOURCES slurm_site.cpp ${contract_sources} slurm_test.cpp slurm_loss_test.cpp slurm_accounting_test.cpp
+  LINKS hansa_backends hansa_wire)
 target_compile_definitions(slurm_contract_test PRIVATE HANSA_SHIM_PATH="$<TARGET_FILE:hansa-shim>"
   HANSA_SLURM_TESTBED="${CMAKE_SOURCE_DIR}/deploy/slurm-testbed")
-set_target_properties(slurm_contract_test PROPERTIES RUNTIME_OUTPUT_DIRECTORY ${CMAKE_BINARY_DIR}/tests)
 add_dependencies(slurm_contract_test hansa-shim)
 set(in_shards ${CMAKE_CURRENT_SOURCE_DIR}/in_shards 3 $<TARGET_FILE:slurm_contract_test>)
 add_test(NAME slurm.backend_contract COMMAND ${in_shards} --gtest_filter=-SlurmLossTest.*)
 add_test(NAME slurm.accounting COMMAND ${in_shards} --gtest_filter=-SlurmLossTest.*)
 add_test(NAME slurm.loss COMMAND ${in_shards} --gtest_filter=SlurmLossTest.*)
 set_tests_properties(slurm.backend_contract slurm.accounting slurm.loss PROPERTIES
-  LABELS "slurm;long" TIMEOUT 400 RESOURCE_LOCK slurm COST 100)
+  LABELS "slurm;long" TIMEOUT 900 RESOURCE_GROUPS slurm:1 COST 100)
 set_tests_properties(slurm.accounting PROPERTIES ENVIRONMENT HANSA_SLURM_ACCOUNTING=1)

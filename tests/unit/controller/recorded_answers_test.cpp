@@ -351,7 +351,7 @@ std::string recorded(const std::filesystem::path& file) {
 TEST(TheAnswersOfTheApi, AreTheRecordedOnesInAScriptedRun) {
   const auto file = std::filesystem::path(HANSA_GOLDEN_DIR) / "answers.txt";
   const bool rewrite = std::getenv("HANSA_REWRITE_GOLDEN") != nullptr;
-  if (!rewrite && !std::filesystem::exists(file)) GTEST_SKIP() << "no recording: HANSA_REWRITE_GOLDEN=1 makes one";
+  ASSERT_TRUE(rewrite || std::filesystem::exists(file)) << "no recording: HANSA_REWRITE_GOLDEN=1 makes one";
   Script script;
   begin(script);
   jobs_in_every_state(script);

@@ -1,5 +1,5 @@
 find_package(nlohmann_json REQUIRED)
-add_library(hansa_fake_api STATIC fake_api.cpp)
+add_library(hansa_fake_api STATIC EXCLUDE_FROM_ALL fake_api.cpp)
 hansa_build_quickly(hansa_fake_api)
 target_link_libraries(hansa_fake_api PUBLIC hansa_types Threads::Threads)
 target_include_directories(hansa_fake_api PUBLIC ${CMAKE_SOURCE_DIR})

@@ -1,0 +1,3 @@
+find_package(Python3 REQUIRED COMPONENTS Interpreter)
+add_test(NAME gate COMMAND ${Python3_EXECUTABLE} ${CMAKE_CURRENT_SOURCE_DIR}/test_gate.py)
+set_tests_properties(gate PROPERTIES LABELS long TIMEOUT 300 ENVIRONMENT PYTHONDONTWRITEBYTECODE=1)

@@ -1,0 +1,34 @@
+#!/usr/bin/env python3
+"""headers.py [--all]: each header that others may include compiles alone.
+
+Without --all it reads the headers that changed, and those that include one of them.
+"""
+import os
+import subprocess
+import sys
+from concurrent.futures import ThreadPoolExecutor
+
+from selection import all_files, changed_files, with_includes
+
+COMPILER = ["clang++-14", "-std=c++20", "-fsyntax-only", "-Wall", "-Wextra", "-Wpedantic", "-Wshadow", "-Werror",
+            "-Wno-missing-field-initializers", "-I.", "-Iinclude", "-xc++", "-"]
+
+
+def compile_alone(header: str) -> subprocess.CompletedProcess[str]:
+    return subprocess.run(COMPILER, input=f'#include "{header}"\n', text=True, capture_output=True, check=False)
+
+
+def main() -> int:
+    changed = all_files() if sys.argv[1:] == ["--all"] else changed_files(rules=set())
+    headers = sorted(name for name in all_files() if name.startswith(("include/", "protocol/")) and name.endswith(".hpp"))
+    chosen = [header for header in headers if with_includes(header) & changed]
+    with ThreadPoolExecutor(os.cpu_count()) as pool:
+        failed = [done for done in pool.map(compile_alone, chosen) if done.returncode != 0]
+    for done in failed:
+        print(done.stderr, end="")
+    print(f"headers: {len(chosen)} of {len(headers)} read" + (f", {len(failed)} do not compile alone" if failed else ""))
+    return 1 if failed else 0
+
+
+if __name__ == "__main__":
+    sys.exit(main())

@@ -1,0 +1,153 @@
+#!/usr/bin/env python3
+"""The checks of ./dev test find what they are there for. Each test has a small repository of its own."""
+import json
+import os
+import shutil
+import subprocess
+import tempfile
+import unittest
+from pathlib import Path
+
+LINT = Path(__file__).resolve().parent
+ROOT = LINT.parents[1]
+FAULTY = "int twice(int a) {\n  if (a > 0);\n  {\n    return a;\n  }\n}\n"
+
+
+class Repository(unittest.TestCase):
+    def setUp(self):
+        self.root = Path(tempfile.mkdtemp(prefix="hansa-gate-")).resolve()
+        self.addCleanup(shutil.rmtree, self.root)
+        self.run_here("git", "init", "-q")
+        shutil.copy(ROOT / ".clang-tidy", self.root)
+        self.write({".gitignore": "/build/\n", ".clang-format": "DisableFormat: true\n", "tests/lint/exempt.txt": ""})
+
+    def write(self, files):
+        for name, text in files.items():
+            (self.root / name).parent.mkdir(parents=True, exist_ok=True)
+            (self.root / name).write_text(text, encoding="utf-8")
+
+    def run_here(self, *words, **variables):
+        return subprocess.run(words, cwd=self.root, env=dict(os.environ, **variables), text=True, check=False,
+                              stdout=subprocess.PIPE, stderr=subprocess.STDOUT)
+
+    def record_as_passed(self):
+        self.run_here("git", "add", ".")
+        self.run_here("git", "-c", "user.name=test", "-c", "user.email=test@localhost", "commit", "-qm", "passed")
+        self.write({"tests/lint/passed.txt": self.run_here("git", "rev-parse", "HEAD").stdout})
+
+    def passes(self, done):
+        self.assertEqual(done.returncode, 0, done.stdout)
+
+    def fails(self, done, naming):
+        self.assertNotEqual(done.returncode, 0, done.stdout)
+        self.assertIn(naming, done.stdout)
+
+
+class ClangTidy(Repository):
+    def tidy(self, *words):
+        self.write({"build/compile_commands.json": json.dumps([
+            {"directory": str(self.root), "file": str(source), "command": f"clang++ -c {source}"}
+            for source in self.root.glob("*.cpp")])})
+        return self.run_here(LINT / "tidy.py", "build", *words)
+
+    def test_a_file_that_did_not_change_is_read_only_on_request(self):
+        self.write({"old.cpp": FAULTY})
+        self.record_as_passed()
+        self.passes(self.tidy())
+        self.fails(self.tidy("--all"), "old.cpp:2")
+
+    def test_a_new_file_is_read_before_it_is_committed(self):
+        self.record_as_passed()
+        self.write({"new.cpp": FAULTY})
+        self.fails(self.tidy(), "new.cpp:2")
+
+    def test_a_changed_header_is_read_through_a_source_that_did_not_change(self):
+        self.write({"old.cpp": '#include "header.hpp"\n', "header.hpp": ""})
+        self.record_as_passed()
+        self.write({"header.hpp": "inline " + FAULTY})
+        self.fails(self.tidy(), "header.hpp:2")
+
+    def test_a_clone_without_the_commit_reads_all_but_the_exempt_files(self):
+        self.write({"old.cpp": FAULTY, "new.cpp": FAULTY, "tests/lint/exempt.txt": "old.cpp\n",
+                    "tests/lint/passed.txt": "1" * 40})
+        done = self.tidy()
+        self.fails(done, "new.cpp:2")
+        self.assertNotIn("old.cpp", done.stdout)
+
+    def test_new_rules_are_applied_to_every_file(self):
+        self.write({"old.cpp": FAULTY})
+        self.record_as_passed()
+        self.write({".clang-tidy": (ROOT / ".clang-tidy").read_text(encoding="utf-8") + "\n"})
+        self.fails(self.tidy(), "old.cpp:2")
+
+
+class OtherChecks(Repository):
+    def test_a_header_is_read_when_one_that_it_includes_changes(self):
+        self.write({"include/a.hpp": "#include <cstddef>\n", "protocol/b.hpp": '#include "a.hpp"\nstd::size_t b();\n'})
+        self.record_as_passed()
+        self.assertIn("0 of 2", self.run_here(LINT / "headers.py").stdout)
+        self.write({"include/a.hpp": ""})
+        self.fails(self.run_here(LINT / "headers.py"), "b.hpp:2")
+
+    def test_scripts_are_linted_unless_they_are_exempt(self):
+        self.write({"tool": "#!/usr/bin/env bash\nrm $1\n", "tests/unused.py": "import os\n"})
+        self.fails(self.run_here(LINT / "quick.py"), "SC2086")
+        self.write({"tests/lint/exempt.txt": "tool\n"})
+        self.fails(self.run_here(LINT / "quick.py"), "F401")
+        self.write({"tests/lint/exempt.txt": "tool\ntests/unused.py\n"})
+        self.passes(self.run_here(LINT / "quick.py"))
+
+    def test_the_list_of_exempt_files_names_none_that_is_gone(self):
+        self.write({"tests/lint/exempt.txt": "moved.cpp\n"})
+        self.fails(self.run_here(LINT / "quick.py"), "moved.cpp")
+
+
+class SkippedTests(Repository):
+    SUITE = 'import unittest\n@unittest.skip("no tmux")\nclass Top(unittest.TestCase):\n    def test_it(self): pass\n'
+
+    def skips(self, command, listed="", ci="true"):
+        self.write({"tests/skipped.txt": listed, "build/CTestTestfile.cmake":
+                    f"add_test(suite {command})\nset_tests_properties(suite PROPERTIES SKIP_RETURN_CODE 77)\n"})
+        self.run_here("ctest", "--test-dir", "build", "--output-junit", "report.xml")
+        return self.run_here(LINT / "skips.py", "build/report.xml", CI=ci)
+
+    def test_a_skipped_python_suite_fails_in_ci_unless_it_is_listed_with_a_reason(self):
+        self.write({"build/suite.py": self.SUITE + "unittest.main(verbosity=2)\n"})
+        self.fails(self.skips("python3 suite.py"), "suite Top.test_it")
+        self.passes(self.skips("python3 suite.py", ci=""))
+        self.passes(self.skips("python3 suite.py", "suite Top.* no tmux here\n"))
+        self.fails(self.skips("python3 suite.py", "suite Top.*\n"), "no reason")
+        self.fails(self.skips("python3 suite.py", "other Top.* no tmux here\n"), "NOT LISTED")
+
+    def test_a_suite_that_only_counts_its_skips_fails_too(self):
+        self.write({"build/suite.py": self.SUITE + "unittest.main()\n"})
+        self.fails(self.skips("python3 suite.py"), "suite (unnamed)")
+
+    def test_a_program_that_skips_itself_as_a_whole_fails(self):
+        self.fails(self.skips('sh -c "exit 77"'), "suite *")
+
+    def test_a_skip_of_googletest_fails(self):
+        self.write({"build/output": "[  SKIPPED ] All/Disk.FillsUp/fake (0 ms)\n[  PASSED  ] 0 tests.\n"})
+        self.fails(self.skips("cat output"), "suite All/Disk.FillsUp/fake")
+
+
+class Packages(Repository):
+    def installed_by(self, *words):
+        """What ./dev asks of apt on a machine that has nothing. The installation fails, which ends it."""
+        shutil.copy(ROOT / "dev", self.root)
+        self.write({"bin/dpkg-query": "#!/bin/sh\nexit 1\n", "bin/sudo": '#!/bin/sh\nexec "$@"\n',
+                    "bin/apt-get": '#!/bin/sh\n[ "$1" = update ] || { echo "$@" >asked; exit 1; }\n'})
+        for program in (self.root / "bin").iterdir():
+            program.chmod(0o755)
+        self.run_here("./dev", *words, PATH=f"{self.root}/bin:{os.environ['PATH']}")
+        return (self.root / "asked").read_text(encoding="utf-8")
+
+    def test_the_demo_installs_neither_slurm_nor_what_tests_need(self):
+        self.assertIn("libcaf-dev", self.installed_by("demo"))
+        self.assertNotRegex(self.installed_by("demo"), "slurm|munge|gtest|gmock|rapidcheck|benchmark|clang|chromium")
+        self.assertIn("slurm-wlm", self.installed_by("demo", "--slurm"))
+        self.assertIn("libgtest-dev", self.installed_by("test"))
+
+
+if __name__ == "__main__":
+    unittest.main(verbosity=2)
