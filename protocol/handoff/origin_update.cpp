@@ -70,4 +70,13 @@ Status Origin::requeue(Now now, const JobId& id, Effects& out) {
   return success();
 }
 
+void Origin::confine(const JobId& id, Effects& out) {
+  auto* job = find_own(id);
+  if (job == nullptr || !job->record.request->home->runs_as_account) return;
+  auto& home = job->record.request.edit().home.edit();
+  home.confined = true;
+  home.runs_as_account = home.in_place = false;
+  save(*job, out);
+}
+
 }  // namespace hansa

@@ -131,7 +131,7 @@ void CallRelay::on_get(const SiteName& from, ApiGet get) {
   lock.unlock();
   reply(from, {get.request, has_room ? "" : silence_of(self_)});
   if (!has_room) return;
-  serve_(caller_of_run(*job->request, from == self_), std::move(get.http),
+  serve_(caller_of_run(get.run.job, *job->request, from == self_), std::move(get.http),
          [this, from, request = get.request](std::string response) {
            reply(from, {request, std::move(response)});
            const std::lock_guard done(mutex_);

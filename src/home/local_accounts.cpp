@@ -53,8 +53,8 @@ std::vector<std::string> LocalAccounts::settle(const Caller& caller, JobRequest&
   return notes;
 }
 
-Caller caller_of_run(const JobRequest& request, bool at_home) {
-  Caller caller{.user = request.user, .account = request.home->account};
+Caller caller_of_run(const JobId& job, const JobRequest& request, bool at_home) {
+  Caller caller{.user = request.user, .account = request.home->account, .job = job};
   if (!at_home || !request.home->runs_as_account) caller.confined_to = request.home;
   return caller;
 }

@@ -21,6 +21,6 @@ struct LocalAccounts {
 };
 
 // Who asks when a run of this job calls its origin.
-Caller caller_of_run(const JobRequest& request, bool at_home);
+Caller caller_of_run(const JobId& job, const JobRequest& request, bool at_home);
 
 }  // namespace hansa

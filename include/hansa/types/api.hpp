@@ -42,6 +42,7 @@ struct Caller {
   std::string account{};    // the caller's local account, by the word of the kernel or of root; empty: none
   // A run that is not under that account asks for its user. Of the account it may use only its own job's folder.
   std::optional<Shared<JobHome>> confined_to{};
+  JobId job{};  // whose run asks; number 0: no run does
 };
 
 // --- Calls ----------------------------------------------------------------------------------------------------------

@@ -14,7 +14,7 @@ struct JobHome {
   // The submitter's local account, by the word of the kernel or of root. It reads and writes the folder. Empty: none.
   std::string account;
   bool runs_as_account = false;  // at home; else the job runs as the site's user for jobs
-  // Submitted by a run that was not under that account. The job gets no more of the account than that run had.
+  // Submitted or requeued by a run that was not under that account. It gets no more of the account than that run had.
   bool confined = false;
 
   std::string folder;         // the submission folder, absolute; empty: the job has none

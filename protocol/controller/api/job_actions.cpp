@@ -2,6 +2,10 @@
 
 namespace hansa {
 
+static bool leads_to_a_run(JobAct act) {
+  return act != JobAct::cancel && act != JobAct::hold;
+}
+
 ApiReply JobActions::act(Now now, const Caller& caller, const ActOnJob& call, Effects& out) {
   if (call.job.site != self_) return jobs_.act_elsewhere(call);
   const auto id = jobs_.find(call.job);
@@ -32,6 +36,8 @@ ApiReply JobActions::act(Now now, const Caller& caller, const ActOnJob& call, Ef
     return success();
   };
   const auto done = status();
+  // Its host has had its folder, and now chooses that it runs again.
+  if (done && caller.confined_to && leads_to_a_run(call.act) && call.act != JobAct::update) origin_.confine(*id, out);
   return done ? ApiReply{ApiAnswer{Acknowledged{}}} : ApiReply{done.error()};
 }
 
@@ -52,9 +58,15 @@ Status JobActions::may_act(const Caller& caller, const JobId& id) const {
                   {{"job", format_job(self_, id)}, {"owner", job->record.request->user}, {"user", caller.user}}});
 }
 
-// A token may bear the name of a local user without being that user.
+// A token may bear the name of a local user without being that user. A run that is not under the account may have
+// changed the files that another job would run under it.
 Status JobActions::may_use_account(const Caller& caller, const JobId& id, JobAct act) const {
   const auto& home = *origin_.find(id)->record.request->home;
+  if (caller.confined_to && home.runs_as_account && leads_to_a_run(act) && id != caller.job) {
+    return refusal("job " + format_job(self_, id) + " runs under the local account " + home.account +
+                   ", and the job that asks does not: " + std::string(to_word(act)) + " it from a login at " +
+                   self_.value + ", or submit it from within this job");
+  }
   const bool uses_it = (act == JobAct::rerun || act == JobAct::update) && (home.runs_as_account || home.has_folder());
   const bool is_within = !caller.confined_to || (*caller.confined_to)->folder == home.folder;
   if (!uses_it || caller.is_operator || (caller.account == home.account && is_within)) return success();
