@@ -2,7 +2,7 @@
 # wrapper starts in a millisecond.
 hansa_library(hansa_run_files SOURCES process/run_files.cpp process/run_signs.cpp process/run_spec.cpp process/claim.cpp
   process/process_handle.cpp process/remnants.cpp process/private_view.cpp process/search_paths.cpp
-  process/user_wrapper.cpp process/shim/run_cgroups.cpp)
+  process/batch_environment.cpp process/user_wrapper.cpp process/shim/run_cgroups.cpp)
 hansa_library(hansa_shim_core
   SOURCES process/shim/job_launch.cpp process/shim/remains.cpp process/shim/run_guard.cpp process/shim/wrapper.cpp
     process/shim/folder_streams.cpp process/shim/run_socket.cpp process/shim/exec_as.cpp process/shim/steps.cpp

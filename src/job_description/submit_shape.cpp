@@ -130,8 +130,8 @@ Spread with_growth(Spread spread, const SubmitForm& form, const NodeShape& shape
 // What is true of this shell alone, or would let a job speak to this daemon in the user's name, stays. The rest of the
 // session (DISPLAY, SSH_AUTH_SOCK) goes along, because it holds for jobs that run at home; other hosts drop it.
 bool stays_here(std::string_view name) {
-  constexpr std::array<std::string_view, 9> names = {"HANSA_TOKEN", "HANSA_SOCKET", "HANSA_URL", "HANSA_CA_FILE", "PWD",
-                                                     "OLDPWD",      "SHLVL",        "_",         "LS_COLORS"};
+  constexpr std::array<std::string_view, 8> names = {"HANSA_TOKEN", "HANSA_SOCKET", "HANSA_URL", "HANSA_CA_FILE",
+                                                     "PWD",         "OLDPWD",       "_",         "LS_COLORS"};
   // What Slurm tells a job from within which another one is submitted is not true of that one.
   constexpr std::array<std::string_view, 3> beginnings = {"SLURM_", "SLURMD_", "SBATCH_"};
   return std::find(names.begin(), names.end(), name) != names.end() ||

@@ -1,8 +1,11 @@
 #include "src/backends/process/job_environment.hpp"
 
+#include <cstdlib>
+
 #include "hansa/types/datasets.hpp"
 #include "hansa/types/slurm_commands.hpp"
 #include "src/backends/process/allocation_text.hpp"
+#include "src/backends/process/batch_environment.hpp"
 #include "src/backends/process/run_spec.hpp"
 #include "src/backends/process/search_paths.hpp"
 #include "src/backends/process/slurm_environment.hpp"
@@ -27,6 +30,12 @@ static void drop_submitters_job(std::map<std::string, std::string>& out) {
            (name.starts_with("BASH_FUNC_") && (variable.second.find("/.commands/") != std::string::npos ||
                                                variable.second.find("$HANSA_SLURM_") != std::string::npos));
   });
+}
+
+// No script is the outermost shell, even if no shell submitted it. At level 1, Debian's ~/.bash_logout clears the
+// console, which fails without one, and under `set -e` a login shell then exits with 1.
+static void nest_in_a_shell(std::map<std::string, std::string>& out) {
+  if (auto& level = out["SHLVL"]; std::strtol(level.c_str(), nullptr, 10) < 1) level = "1";
 }
 
 // "taihu run=1 bytes=7340032 written=1772354096": the site, then what else is known.
@@ -98,6 +107,8 @@ std::map<std::string, std::string> job_environment(const StartRun& start, const 
   auto out = payload.environment;
   if (start.origin != place.site || start.request->home->confined) fit_to_host(place.account, out);
   drop_submitters_job(out);
+  drop_launcher_variables_of_sbatch(out);
+  nest_in_a_shell(out);
   out.emplace("PATH", default_path);
   out.emplace("HOME", place.home_folder);
   if (place.tmp_folder.empty()) {

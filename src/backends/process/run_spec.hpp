@@ -66,7 +66,7 @@ struct RunSpec {
   std::vector<std::string> hidden;  // what the job is not shown, except its own folders
   std::vector<std::string> shown;   // and these, which may lie below
   // Under a batch system: how often the wrapper shows its pulse and looks whether it shall stop (0: not under one), the
-  // beginnings of the names of variables that the job has from there, and the variables that shall hold its
+  // beginnings of the names of variables that the job has only from there, and the variables that shall hold its
   // accelerators; or, for a job without any, the variables that hide them ("NAME=value").
   std::int64_t pulse_us = 0;
   std::vector<std::string> inherited;

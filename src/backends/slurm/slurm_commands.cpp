@@ -7,6 +7,7 @@
 #include <cstring>
 #include <sstream>
 
+#include "src/backends/process/batch_environment.hpp"
 #include "src/backends/process/run_folders.hpp"
 #include "src/backends/process/shim/batch_script.hpp"
 #include "src/backends/slurm/slurm_request.hpp"
@@ -27,8 +28,11 @@ constexpr std::array<std::string_view, 25> passed_options{
     "thread-spec",  "tmp",        "ntasks-per-core",  "ntasks-per-socket", "profile"};
 
 // sbatch takes a list of nodes with a slash for the name of a file here, and would read it with the daemon's rights.
+// Only a flag may be empty: any other option would take the next word for its value, which may be the operator's.
 bool may_be_passed(const std::string& option, const std::string& value) {
   if ((option == "nodelist" || option == "exclude") && value.find('/') != std::string::npos) return false;
+  if (value.empty() && option != "contiguous" && option != "exclusive") return false;
+  if (value.find('\0') != std::string::npos) return false;  // it would cut the remote shell's line
   return std::find(passed_options.begin(), passed_options.end(), option) != passed_options.end();
 }
 
@@ -105,6 +109,12 @@ Words ssh_words(const std::string& state_folder) {
        {std::string("ControlMaster=auto"), std::string("ControlPersist=60"), "ControlPath=" + state_folder + "/ssh-%C"})
     words.insert(words.end(), {"-o", option});
   return words;
+}
+
+// Before a remote command. The wrapper keeps these variables from the job: they are the daemon's account's.
+std::string listing_login_variables() {
+  const std::string names = R"($(awk 'BEGIN { for (name in ENVIRON) printf "%s ", name }'))";
+  return "sh -c " + shell_quoted("exec env \"" + std::string(login_variables) + "=" + names + "\" \"$@\"") + " sh ";
 }
 
 }  // namespace
@@ -233,7 +243,8 @@ Command SlurmCommands::submit(const StartRun& run, const SlurmPool& pool,
   if (signal != passed_through.end() && signal->second.find_first_not_of("0123456789@") == std::string::npos)
     words.push_back("--signal=" + signal->second);
   const auto features = features_of(run.request->resources, pool);
-  if (!features.empty() && !passed_through.contains("constraint")) words.push_back("--constraint=" + features);
+  const bool has_constraint = may_be_passed("constraint", PassedOptions(passed_through).text("constraint"));
+  if (!features.empty() && !has_constraint) words.push_back("--constraint=" + features);
   for (const auto& [option, value] : passed_through) {
     if (may_be_passed(option, value)) words.push_back("--" + option + (value.empty() ? "" : "=" + value));
   }
@@ -243,6 +254,7 @@ Command SlurmCommands::submit(const StartRun& run, const SlurmPool& pool,
   }
   for (auto& word : policy(run.origin, for_person)) words.push_back(std::move(word));
   auto made = command(std::move(words));
+  if (!settings_.ssh.empty()) made.words.back().insert(0, listing_login_variables());
   if (settings_.ssh.empty()) made.environment = environment_for_submissions(std::move(made.environment));
   // sbatch hands its own limits on to the job, and the daemon's are not for jobs.
   if (settings_.ssh.empty() && !by) made.open_files = settings_.open_files;

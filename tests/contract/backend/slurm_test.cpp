@@ -39,6 +39,13 @@ TEST_F(SlurmBackendTest, AJobWithoutAcceleratorsIsShownNone) {
   EXPECT_EQ(site.output_of(run), "/-1\n");
 }
 
+TEST_F(SlurmBackendTest, AJobFindsWhatSbatchAndItsNodeSet) {
+  run_before("sbatch", "export OMPI_MCA_plm_slurm_args=--external-launcher");  // as since Slurm 23.11
+  perform(start_of(run, {.script = "echo $OMPI_MCA_plm_slurm_args/$ENVIRONMENT/${LC_ALL-unset}"}));
+  ASSERT_TRUE(site.await<RunEnded>(run));
+  EXPECT_EQ(site.output_of(run), "--external-launcher/BATCH/unset\n");
+}
+
 TEST_F(SlurmBackendTest, AJobHasTheLimitsOfJobsAndNotThoseOfTheDaemon) {
   site.down();
   site.settings.slurm.open_files = 300;

@@ -18,6 +18,12 @@ class Commands(AtHome):
         job = self.me.shell("sbatch --parsable", input="#!/bin/bash -l\nsrun echo step; squeue -h -j $SLURM_JOB_ID -o %i\n")
         self.assertEqual(self.me.log(job).split()[-2:], ["step", job])
 
+    def test_a_login_shell_ends_with_its_own_exit_code(self):
+        (self.me.home / ".bash_logout").write_text('[ "$SHLVL" != 1 ] || false\n')  # as Debian's without a console
+        for line, level in (("SHLVL=4 sbatch --parsable -W; exit", "5"), ("env -u SHLVL sbatch --parsable -W", "2")):
+            job = self.me.shell(line, input="#!/bin/bash -l\nset -e\necho $SHLVL\nexit 0\n")
+            self.assertEqual(self.me.log(job).split()[-1], level)
+
     def test_a_job_and_a_task_have_one_number_everywhere(self):
         for site in ("home", "away"):
             job = self.me.sbatch("echo $SLURM_JOB_ID; squeue --me -h -j $SLURM_JOB_ID -o %i", f"--sites {site}")

@@ -70,6 +70,11 @@ class OverSsh(unittest.TestCase):
         self.assertEqual(self.site.hansa("fetch", job, str(self.folder / "fetched")).returncode, 0)
         self.assertEqual([path.read_text() for path in (self.folder / "fetched").rglob("answer")], ["42\n"])
 
+    def test_a_job_gets_what_slurm_sets_and_nothing_of_the_login(self):
+        job = self.submit("variables", "echo $ENVIRONMENT ${SSH_CONNECTION-unset}", "--export", "NONE")
+        self.site.wait_for(job, "COMPLETED")
+        self.assertEqual(self.site.hansa("logs", job).stdout, "BATCH unset\n")
+
     def test_a_cut_connection_degrades_the_site_and_loses_nothing(self):
         released = self.witness / "released"
         running = self.submit("running", f"until [ -e {released} ]; do sleep 0.1; done")

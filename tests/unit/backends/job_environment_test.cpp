@@ -88,6 +88,21 @@ TEST(JobEnvironment, TellsNothingOfTheJobThatSubmittedIt) {
   EXPECT_TRUE(found.contains("HANSA_A"));
 }
 
+TEST(JobEnvironment, HasNoLauncherOptionOfTheSbatchThatStartedItsSubmitter) {
+  const auto found = environment_at("taihu", {{"HYDRA_BOOTSTRAP", "slurm"},
+                                              {"HYDRA_LAUNCHER_EXTRA_ARGS", "--external-launcher"},
+                                              {"OMPI_MCA_plm_slurm_args", "--cpu-bind=none"}});
+  EXPECT_FALSE(found.contains("HYDRA_BOOTSTRAP"));
+  EXPECT_FALSE(found.contains("HYDRA_LAUNCHER_EXTRA_ARGS"));
+  EXPECT_TRUE(found.contains("OMPI_MCA_plm_slurm_args"));
+}
+
+TEST(JobEnvironment, AScriptIsNeverTheOutermostShell) {
+  EXPECT_EQ(environment_at("taihu", {}).at("SHLVL"), "1");
+  EXPECT_EQ(environment_at("taihu", {{"SHLVL", "0"}}).at("SHLVL"), "1");
+  EXPECT_EQ(environment_at("taihu", {{"SHLVL", "3"}}).at("SHLVL"), "3");
+}
+
 TEST(SearchPaths, AreLookedAtElsewhereUnlessTheyWereNamed) {
   using Names = std::vector<std::string>;
   const Variables sent{

@@ -77,6 +77,17 @@ TEST_F(SlurmCommandsTest, AUserCannotHaveSbatchReadAFileOfTheHost) {
   EXPECT_THAT(submission({{"exclude", "n[1-2]"}}).words, Contains("--exclude=n[1-2]"));
 }
 
+// sbatch would take the operator's next option for its value.
+TEST_F(SlurmCommandsTest, AnOptionThatLacksItsValueIsLeftOut) {
+  settings.origin_arguments = {"* --account=guests"};
+  pool.features = {"fast"};
+  start.request.edit().resources.labels = {"fast"};
+  for (const auto* option : {"network", "constraint", "licenses", "nodelist", "prefer", "profile", "switches", "tmp"})
+    EXPECT_EQ(submission({{option, ""}}).words, submission().words) << option;
+  EXPECT_EQ(submission({{"network", std::string(1, '\0')}}).words, submission().words);
+  EXPECT_THAT(submission({{"contiguous", ""}}).words, Contains("--contiguous"));
+}
+
 TEST_F(SlurmCommandsTest, FeaturesAmongTheLabelsChooseTheNodes) {
   pool.features = {"fast", "new"};
   start.request.edit().resources.labels = {"new", "apptainer", "fast"};

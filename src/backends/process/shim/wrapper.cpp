@@ -8,13 +8,12 @@
 #include <time.h>
 #include <unistd.h>
 
-#include <algorithm>
 #include <cerrno>
 #include <cstdlib>
 #include <cstring>
 #include <optional>
-#include <string_view>
 
+#include "src/backends/process/batch_environment.hpp"
 #include "src/backends/process/claim.hpp"
 #include "src/backends/process/run_files.hpp"
 #include "src/backends/process/run_spec.hpp"
@@ -47,44 +46,10 @@ Claim claim_of_this_process(const RunSpec& spec) {
   return claim;
 }
 
-bool begins_with_one_of(std::string_view text, const std::vector<std::string>& beginnings) {
-  return std::any_of(beginnings.begin(), beginnings.end(), [&](const auto& each) { return text.starts_with(each); });
-}
-
-// "NAME=value" by its name.
-bool has_variable(const std::vector<std::string>& environment, std::string_view variable) {
-  const auto name = variable.substr(0, variable.find('=') + 1);
-  return std::any_of(environment.begin(), environment.end(), [&](const auto& each) { return each.starts_with(name); });
-}
-
-// By the numbers that Slurm gives to CUDA: where it keeps a job from other devices, it counts from 0 what is left.
-const char* accelerators_of_batch_job() {
-  const char* of_node = std::getenv("SLURM_JOB_GPUS");
-  const char* for_job = std::getenv("CUDA_VISIBLE_DEVICES");
-  if (of_node == nullptr || std::string_view(of_node) == "NoDevFiles") return nullptr;  // older releases say so
-  return for_job != nullptr ? for_job : of_node;
-}
-
-// What the batch system tells its jobs goes on to ours, with its accelerators under the names that their vendor reads.
-// What the spec sets stands: of two variables with one name, programs differ in which they read.
-void inherit_environment(RunSpec& spec) {
-  ::unsetenv("SLURM_OPEN_MODE");  // of the wrapper's own log
-  const auto own = spec.environment;
-  for (char** variable = ::environ; *variable != nullptr; ++variable) {
-    if (begins_with_one_of(*variable, spec.inherited) && !has_variable(own, *variable))
-      spec.environment.push_back(*variable);
-  }
-  if (const char* id = std::getenv("SLURM_JOB_ID")) spec.environment.push_back(std::string("HANSA_SLURM_JOB_ID=") + id);
-  const char* accelerators = accelerators_of_batch_job();
-  if (accelerators == nullptr) {
-    for (const auto& variable : spec.without_accelerators) {
-      if (!has_variable(spec.environment, variable)) spec.environment.push_back(variable);
-    }
-    return;
-  }
-  for (const auto& name : spec.accelerator_variables) {
-    if (std::getenv(name.c_str()) == nullptr) spec.environment.push_back(name + "=" + accelerators);
-  }
+std::vector<std::string> own_environment() {
+  std::vector<std::string> variables;
+  for (char** variable = ::environ; *variable != nullptr; ++variable) variables.emplace_back(*variable);
+  return variables;
 }
 
 std::int64_t number_in_environment(const char* name) {
@@ -221,7 +186,7 @@ int run_wrapper(const char* control_path, int notify_fd, bool waits) {
   RunStatus status;
   status.started_ms = is_users ? wall_ms() : claim.made_at_ms;
   if (spec->pulse_us > 0) {
-    inherit_environment(*spec);
+    spec->environment = batch_environment(*spec, own_environment());
     status.where = place_in(*spec);
     status.nodes = number_in_environment("SLURM_JOB_NUM_NODES");
   }
