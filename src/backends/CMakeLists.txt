@@ -31,7 +31,7 @@ hansa_library(hansa_backends LIGHT
     slurm/slurm_load.cpp slurm/slurm_outlook.cpp slurm/slurm_run.cpp slurm/slurm_starts.cpp
     slurm/slurm_supervisor.cpp slurm/slurm_text.cpp
     fake/fake_backend.cpp fake/fake_commands.cpp fake/fake_machine.cpp fake/fake_run.cpp fake/fake_script.cpp
-    process/job_commands.cpp process/scope_queue.cpp slurm/slurm_request.cpp slurm/slurm_pools.cpp site_software.cpp
+    process/hidden_runs.cpp process/job_commands.cpp process/scope_queue.cpp slurm/slurm_request.cpp slurm/slurm_pools.cpp site_software.cpp
     process/option_variables.cpp process/run_steps.cpp slurm/slurm_steps.cpp
   LINKS hansa_types hansa_run_files hansa_accelerators hansa_cgroups
   PRIVATE_LINKS hansa_bundle hansa_shim_core hansa_wire Threads::Threads)

@@ -29,6 +29,12 @@ Caller Callers::of_unix_socket(int fd) {
   return {.user = name, .is_operator = peer.uid == 0 || peer.uid == geteuid(), .account = has_account ? name : ""};
 }
 
+bool peer_is(const std::function<bool(pid_t, uid_t)>& test, int fd) {
+  ucred peer{};
+  socklen_t size = sizeof peer;
+  return test && getsockopt(fd, SOL_SOCKET, SO_PEERCRED, &peer, &size) == 0 && test(peer.pid, peer.uid);
+}
+
 bool same_token(std::string_view given, std::string_view right) {
   unsigned char difference = given.size() == right.size() ? 0 : 1;
   for (std::size_t i = 0; i < given.size(); ++i) {

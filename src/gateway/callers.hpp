@@ -3,6 +3,7 @@
 
 #include <sys/types.h>
 
+#include <functional>
 #include <map>
 #include <string>
 #include <string_view>
@@ -21,6 +22,9 @@ class Callers {
   const std::string& name_of(uid_t uid);
   std::map<uid_t, std::string> names_;
 };
+
+// Whether the process and the user at the other end of a Unix socket pass the test; false for an empty one.
+bool peer_is(const std::function<bool(pid_t, uid_t)>& test, int fd);
 
 // Takes as long for a wrong token as for the right one.
 bool same_token(std::string_view given, std::string_view right);

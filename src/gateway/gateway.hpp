@@ -64,7 +64,8 @@ struct GatewayOptions {
   std::function<void(AuditNote)> audit = [](AuditNote) {};
   SettleHome settle_home = {};
   PageAccess page = {};
-  std::vector<std::string> http_hosts = {};  // see is_known_host; empty: any
+  std::vector<std::string> http_hosts = {};       // see is_known_host; empty: any
+  std::function<bool(pid_t, uid_t)> is_job = {};  // the socket refuses such a peer; empty: none is
 };
 
 class GatewayServer;

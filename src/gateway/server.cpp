@@ -128,6 +128,9 @@ void GatewayServer::accept(Acceptor& acceptor) {
       error_code ignored;
       socket.set_option(asio::ip::tcp::no_delay(true), ignored);
       let_in_over_tcp(std::move(socket));
+    } else if (gateway::peer_is(options_.is_job, socket.native_handle())) {
+      refuse(Socket(std::move(socket)),
+             gateway::problem(403, "refused", said("this socket is not for jobs: use the one in HANSA_SOCKET")));
     } else {
       auto caller = callers_.of_unix_socket(socket.native_handle());
       admit(Socket(std::move(socket)), std::move(caller), false);
@@ -150,7 +153,9 @@ void GatewayServer::admit(Socket socket, Caller caller, bool needs_token) {
   const bool crowded = !caller.is_operator && mine >= options_.limits.connections_per_user_max;
   if (crowded || sessions_.size() >= options_.limits.connections_max) {
     if (mine == 0) connections_by_user_.erase(caller.user);
-    return refuse(std::move(socket));
+    ++refused_total_;
+    return refuse(std::move(socket),
+                  gateway::problem(503, "overloaded", {ReasonCode::too_many_at_once, {{"what", "connections"}}}));
   }
   ++mine;
   const auto id = ++last_session_;
@@ -183,10 +188,8 @@ Result<Caller> GatewayServer::authenticate(std::string_view authorization, const
 }
 
 // A few bytes into an empty buffer never block.
-void GatewayServer::refuse(Socket socket) {
-  ++refused_total_;
+void GatewayServer::refuse(Socket socket, const gateway::HttpResponse& response) {
   error_code ignored;
-  const auto response = gateway::problem(503, "overloaded", {ReasonCode::too_many_at_once, {{"what", "connections"}}});
   socket.non_blocking(true, ignored);
   socket.write_some(asio::buffer(gateway::response_head(response, false) + response.body), ignored);
 }

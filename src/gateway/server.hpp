@@ -76,7 +76,7 @@ class GatewayServer : public std::enable_shared_from_this<GatewayServer> {
   void accept(Acceptor& acceptor);
   void admit(Socket socket, Caller caller, bool needs_token);
   void let_in_over_tcp(boost::asio::ip::tcp::socket socket);
-  void refuse(Socket socket);
+  static void refuse(Socket socket, const gateway::HttpResponse& response);
   void bring_answers();
   void close_all();
   void each_stream(void (gateway::Session::*tell)());

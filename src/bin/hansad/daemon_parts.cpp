@@ -8,6 +8,7 @@
 #include "protocol/admission/documents.hpp"
 #include "protocol/wire/codec.hpp"
 #include "src/audit/audit_folder.hpp"
+#include "src/backends/process/hidden_runs.hpp"
 #include "src/backends/process/run_disk.hpp"
 #include "src/backends/registry.hpp"
 #include "src/backends/site_software.hpp"
@@ -241,6 +242,7 @@ Status Daemon::Parts::open_gateway(const StoredState& stored) {
   options.tokens = tokens.get();
   options.audit = note;
   options.settle_home = open_home();
+  options.is_job = std::bind_front(&HiddenRuns::may_have, HiddenRuns(RunFolders(config.state)));
   options.page = open_page();
   options.policy = policy.access(config.pools);
   options.run_files = api.get();
