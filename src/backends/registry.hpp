@@ -5,7 +5,7 @@
 #include <string_view>
 #include <vector>
 
-#include "src/backends/settings.hpp"
+#include "src/backends/shared/settings.hpp"
 
 namespace hansa {
 

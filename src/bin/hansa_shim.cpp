@@ -4,9 +4,9 @@
 #include <cstdio>
 #include <cstdlib>
 
-#include "src/backends/process/shim/batch_script.hpp"
-#include "src/backends/process/shim/exec_as.hpp"
-#include "src/backends/process/shim/wrapper.hpp"
+#include "src/backends/wrapper/batch_script.hpp"
+#include "src/backends/wrapper/exec_as.hpp"
+#include "src/backends/wrapper/wrapper.hpp"
 
 int main(int argc, char** argv) {
   if (argc > 1 && argv[1] == hansa::exec_as_option) return hansa::exec_as(argv + 2);

@@ -6,8 +6,8 @@
 #include <sys/inotify.h>
 #include <sys/stat.h>
 
-#include "src/backends/process/run_call.hpp"
-#include "src/backends/process/run_spec.hpp"
+#include "src/backends/shared/run_call.hpp"
+#include "src/backends/shared/run_spec.hpp"
 #include "src/bundle/chunk.hpp"
 #include "src/bundle/files.hpp"
 #include "src/home/local_accounts.hpp"

@@ -12,7 +12,7 @@
 #include <string>
 #include <thread>
 
-#include "src/backends/process/run_folders.hpp"
+#include "src/backends/shared/run_folders.hpp"
 #include "src/os/fd.hpp"
 #include "src/service/run_index.hpp"
 

@@ -6,7 +6,7 @@
 #include <sys/stat.h>
 
 #include "protocol/wire/codec.hpp"
-#include "src/backends/process/account.hpp"
+#include "src/backends/shared/account.hpp"
 #include "src/bundle/pack_inputs.hpp"
 #include "src/bundle/paths.hpp"
 #include "src/bundle/submission_folder.hpp"

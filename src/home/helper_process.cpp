@@ -7,7 +7,7 @@
 #include <sys/socket.h>
 #include <sys/wait.h>
 
-#include "src/backends/process/process_handle.hpp"
+#include "src/backends/shared/process_handle.hpp"
 #include "src/os/words.hpp"
 
 namespace hansa {

@@ -9,7 +9,7 @@
 #include <string>
 #include <vector>
 
-#include "src/backends/process/run_files.hpp"
+#include "src/backends/shared/run_files.hpp"
 
 namespace hansa {
 

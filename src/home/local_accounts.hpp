@@ -5,7 +5,7 @@
 #include <vector>
 
 #include "hansa/types/api.hpp"
-#include "src/backends/process/account.hpp"
+#include "src/backends/shared/account.hpp"
 
 namespace hansa {
 

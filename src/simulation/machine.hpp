@@ -15,7 +15,7 @@
 #include <vector>
 
 #include "hansa/ports/backend.hpp"
-#include "src/backends/stray_runs.hpp"
+#include "src/backends/shared/stray_runs.hpp"
 #include "src/simulation/clock.hpp"
 
 namespace hansa::sim {

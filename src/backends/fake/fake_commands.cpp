@@ -2,8 +2,8 @@
 #include <filesystem>
 
 #include "src/backends/fake/fake_machine.hpp"
-#include "src/backends/process/run_reasons.hpp"
-#include "src/backends/process/run_sight.hpp"
+#include "src/backends/shared/run_reasons.hpp"
+#include "src/backends/shared/run_sight.hpp"
 
 namespace hansa {
 

@@ -4,9 +4,9 @@
 #include <cstdlib>
 
 #include "protocol/wire/codec.hpp"
-#include "src/backends/process/allocation_text.hpp"
-#include "src/backends/process/run_files.hpp"
-#include "src/backends/process/run_sight.hpp"
+#include "src/backends/shared/allocation_text.hpp"
+#include "src/backends/shared/run_files.hpp"
+#include "src/backends/shared/run_sight.hpp"
 
 namespace hansa {
 

@@ -13,9 +13,9 @@
 #include <vector>
 
 #include "src/backends/fake/fake_run.hpp"
-#include "src/backends/process/run_folders.hpp"
-#include "src/backends/settings.hpp"
-#include "src/backends/stray_runs.hpp"
+#include "src/backends/shared/run_folders.hpp"
+#include "src/backends/shared/settings.hpp"
+#include "src/backends/shared/stray_runs.hpp"
 
 namespace hansa {
 

@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <csignal>
 
-#include "src/backends/process/run_reasons.hpp"
+#include "src/backends/shared/run_reasons.hpp"
 
 namespace hansa {
 

@@ -6,8 +6,8 @@
 #include <string>
 
 #include "src/backends/fake/fake_script.hpp"
-#include "src/backends/process/run_spec.hpp"
-#include "src/backends/settings.hpp"
+#include "src/backends/shared/run_spec.hpp"
+#include "src/backends/shared/settings.hpp"
 
 namespace hansa {
 

@@ -13,7 +13,7 @@
 
 #include "hansa/types/resources.hpp"
 #include "hansa/types/result.hpp"
-#include "src/backends/process/accelerators.hpp"
+#include "src/backends/shared/accelerators.hpp"
 
 namespace hansa {
 

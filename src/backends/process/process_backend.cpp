@@ -6,9 +6,9 @@
 #include <algorithm>
 #include <functional>
 
-#include "src/backends/process/job_commands.hpp"
-#include "src/backends/process/private_view.hpp"
 #include "src/backends/process/run_supervisor.hpp"
+#include "src/backends/shared/job_commands.hpp"
+#include "src/backends/wrapper/private_view.hpp"
 
 namespace hansa {
 

@@ -3,10 +3,10 @@
 
 #include <algorithm>
 
-#include "src/backends/process/process_handle.hpp"
-#include "src/backends/process/remnants.hpp"
-#include "src/backends/process/run_reasons.hpp"
 #include "src/backends/process/run_supervisor.hpp"
+#include "src/backends/shared/process_handle.hpp"
+#include "src/backends/shared/run_reasons.hpp"
+#include "src/backends/wrapper/remnants.hpp"
 
 namespace hansa {
 

@@ -3,10 +3,10 @@
 
 #include <algorithm>
 
-#include "src/backends/process/accelerators.hpp"
 #include "src/backends/process/cgroup_way.hpp"
-#include "src/backends/process/process_handle.hpp"
 #include "src/backends/process/run_supervisor.hpp"
+#include "src/backends/shared/accelerators.hpp"
+#include "src/backends/shared/process_handle.hpp"
 
 namespace hansa {
 

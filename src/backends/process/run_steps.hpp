@@ -2,7 +2,7 @@
 #pragma once
 
 #include "hansa/types/run_steps.hpp"
-#include "src/backends/process/remnants.hpp"
+#include "src/backends/wrapper/remnants.hpp"
 
 namespace hansa {
 

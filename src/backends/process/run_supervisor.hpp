@@ -17,9 +17,9 @@
 
 #include "src/backends/process/cgroup_probe.hpp"
 #include "src/backends/process/machine_devices.hpp"
-#include "src/backends/process/run_sight.hpp"
 #include "src/backends/process/scope_queue.hpp"
-#include "src/backends/shim_backend.hpp"
+#include "src/backends/shared/run_sight.hpp"
+#include "src/backends/shared/shim_backend.hpp"
 #include "src/os/machine_name.hpp"
 
 namespace hansa {

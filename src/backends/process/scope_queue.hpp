@@ -7,8 +7,8 @@
 #include <memory>
 #include <string>
 
-#include "src/backends/process/event_loop.hpp"
 #include "src/backends/process/systemd_scope.hpp"
+#include "src/backends/shared/event_loop.hpp"
 
 namespace hansa {
 

@@ -9,8 +9,8 @@
 #include <cerrno>
 #include <cstring>
 
-#include "src/backends/process/process_handle.hpp"
-#include "src/backends/process/shim/job_launch.hpp"
+#include "src/backends/shared/process_handle.hpp"
+#include "src/backends/wrapper/job_launch.hpp"
 #include "src/os/words.hpp"
 
 namespace hansa {

@@ -13,7 +13,7 @@
 #include <vector>
 
 #include "hansa/types/time.hpp"
-#include "src/backends/process/event_loop.hpp"
+#include "src/backends/shared/event_loop.hpp"
 #include "src/backends/slurm/alarms.hpp"
 
 namespace hansa {

@@ -6,8 +6,8 @@
 #include <filesystem>
 #include <future>
 
-#include "src/backends/process/job_commands.hpp"
-#include "src/backends/process/run_disk.hpp"
+#include "src/backends/shared/job_commands.hpp"
+#include "src/backends/shared/run_disk.hpp"
 #include "src/backends/slurm/slurm_supervisor.hpp"
 #include "src/os/find_program.hpp"
 #include "src/os/replace_file.hpp"

@@ -4,7 +4,7 @@
 
 #include <memory>
 
-#include "src/backends/settings.hpp"
+#include "src/backends/shared/settings.hpp"
 
 namespace hansa {
 

@@ -7,11 +7,11 @@
 #include <cstring>
 #include <sstream>
 
-#include "src/backends/process/batch_environment.hpp"
-#include "src/backends/process/run_folders.hpp"
-#include "src/backends/process/shim/batch_script.hpp"
+#include "src/backends/shared/batch_environment.hpp"
+#include "src/backends/shared/run_folders.hpp"
 #include "src/backends/slurm/slurm_request.hpp"
 #include "src/backends/slurm/slurm_text.hpp"
+#include "src/backends/wrapper/batch_script.hpp"
 
 namespace hansa {
 namespace {

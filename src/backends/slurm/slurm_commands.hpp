@@ -8,9 +8,9 @@
 #include <vector>
 
 #include "hansa/ports/backend.hpp"
-#include "src/backends/process/shim/exec_as.hpp"
 #include "src/backends/slurm/command_runner.hpp"
 #include "src/backends/slurm/slurm_settings.hpp"
+#include "src/backends/wrapper/exec_as.hpp"
 
 namespace hansa {
 

@@ -2,8 +2,8 @@
 // and what is told of those that a new daemon asks about.
 #include <algorithm>
 
-#include "src/backends/process/run_reasons.hpp"
-#include "src/backends/process/run_sight.hpp"
+#include "src/backends/shared/run_reasons.hpp"
+#include "src/backends/shared/run_sight.hpp"
 #include "src/backends/slurm/slurm_supervisor.hpp"
 
 namespace hansa {

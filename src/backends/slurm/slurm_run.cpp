@@ -4,7 +4,7 @@
 
 #include <algorithm>
 
-#include "src/backends/process/user_wrapper.hpp"
+#include "src/backends/wrapper/user_wrapper.hpp"
 
 namespace hansa {
 

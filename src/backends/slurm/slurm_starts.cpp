@@ -7,11 +7,11 @@
 #include <cstring>
 #include <utility>
 
-#include "src/backends/process/accelerators.hpp"
-#include "src/backends/process/shim/job_launch.hpp"
-#include "src/backends/process/slurm_environment.hpp"
-#include "src/backends/process/user_wrapper.hpp"
+#include "src/backends/shared/accelerators.hpp"
+#include "src/backends/shared/slurm_environment.hpp"
 #include "src/backends/slurm/slurm_supervisor.hpp"
+#include "src/backends/wrapper/job_launch.hpp"
+#include "src/backends/wrapper/user_wrapper.hpp"
 
 namespace hansa {
 namespace {

@@ -20,7 +20,7 @@
 #include <string>
 #include <vector>
 
-#include "src/backends/shim_backend.hpp"
+#include "src/backends/shared/shim_backend.hpp"
 #include "src/backends/slurm/alarms.hpp"
 #include "src/backends/slurm/command_runner.hpp"
 #include "src/backends/slurm/slurm_commands.hpp"

@@ -3,7 +3,7 @@
 
 #include "protocol/controller/options.hpp"
 #include "protocol/membership/member.hpp"
-#include "src/backends/settings.hpp"
+#include "src/backends/shared/settings.hpp"
 #include "src/config/site_config.hpp"
 #include "src/gateway/gateway.hpp"
 #include "src/identity/site_keys.hpp"

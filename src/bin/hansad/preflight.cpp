@@ -7,8 +7,8 @@
 
 #include <filesystem>
 
-#include "src/backends/process/run_layout.hpp"
-#include "src/backends/site_software.hpp"
+#include "src/backends/shared/run_layout.hpp"
+#include "src/backends/shared/site_software.hpp"
 #include "src/bin/hansad/active_policy.hpp"
 #include "src/config/addresses.hpp"
 #include "src/config/policy_file.hpp"

@@ -15,8 +15,8 @@
 #include <string>
 
 #include "protocol/wire/codec.hpp"
-#include "src/backends/process/run_files.hpp"
-#include "src/backends/settings.hpp"
+#include "src/backends/shared/run_files.hpp"
+#include "src/backends/shared/settings.hpp"
 #include "tests/contract/backend/event_log.hpp"
 
 namespace hansa {

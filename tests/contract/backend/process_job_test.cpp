@@ -3,8 +3,8 @@
 #include <pwd.h>
 #include <unistd.h>
 
-#include "src/backends/process/run_spec.hpp"
 #include "src/backends/registry.hpp"
+#include "src/backends/shared/run_spec.hpp"
 #include "tests/contract/backend/process_site_test.hpp"
 
 namespace hansa {

@@ -5,9 +5,9 @@
 #include <filesystem>
 #include <thread>
 
-#include "src/backends/process/claim.hpp"
-#include "src/backends/process/process_handle.hpp"
-#include "src/backends/process/run_folders.hpp"
+#include "src/backends/shared/process_handle.hpp"
+#include "src/backends/shared/run_folders.hpp"
+#include "src/backends/shared/start_claim.hpp"
 #include "tests/contract/backend/backend_site.hpp"
 
 namespace hansa {

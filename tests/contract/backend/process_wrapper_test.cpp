@@ -3,9 +3,9 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-#include "src/backends/process/run_spec.hpp"
-#include "src/backends/process/shim/wrapper.hpp"
 #include "src/backends/registry.hpp"
+#include "src/backends/shared/run_spec.hpp"
+#include "src/backends/wrapper/wrapper.hpp"
 #include "tests/contract/backend/process_site_test.hpp"
 
 namespace hansa {

@@ -2,8 +2,8 @@
 #include <thread>
 
 #include "src/backends/fake/fake_backend.hpp"
-#include "src/backends/process/run_folders.hpp"
 #include "src/backends/registry.hpp"
+#include "src/backends/shared/run_folders.hpp"
 #include "tests/contract/backend/contract.hpp"
 
 namespace hansa {

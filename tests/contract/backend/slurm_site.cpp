@@ -6,8 +6,8 @@
 #include <random>
 #include <thread>
 
-#include "src/backends/process/run_folders.hpp"
 #include "src/backends/registry.hpp"
+#include "src/backends/shared/run_folders.hpp"
 #include "tests/contract/backend/contract.hpp"
 #include "tests/contract/backend/slurm_site.hpp"
 

@@ -7,7 +7,7 @@
 #include <limits>
 
 #include "hansa/types/ids.hpp"
-#include "src/backends/process/shim/run_cgroups.hpp"
+#include "src/backends/wrapper/run_cgroups.hpp"
 #include "tests/support/temporary_folder.hpp"
 
 namespace hansa {

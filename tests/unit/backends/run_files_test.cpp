@@ -6,11 +6,11 @@
 #include <thread>
 
 #include "hansa/types/reason.hpp"
-#include "src/backends/process/allocation_text.hpp"
-#include "src/backends/process/claim.hpp"
-#include "src/backends/process/job_environment.hpp"
-#include "src/backends/process/run_reasons.hpp"
-#include "src/backends/process/run_sight.hpp"
+#include "src/backends/shared/allocation_text.hpp"
+#include "src/backends/shared/job_environment.hpp"
+#include "src/backends/shared/run_reasons.hpp"
+#include "src/backends/shared/run_sight.hpp"
+#include "src/backends/shared/start_claim.hpp"
 #include "tests/support/temporary_folder.hpp"
 
 namespace hansa {

@@ -1,8 +1,8 @@
-#include "src/backends/process/run_signs.hpp"
+#include "src/backends/shared/run_signs.hpp"
 
 #include <gtest/gtest.h>
 
-#include "src/backends/process/run_files.hpp"
+#include "src/backends/shared/run_files.hpp"
 #include "tests/contract/backend/backend_site.hpp"
 
 namespace hansa {

@@ -1,0 +1,101 @@
+#include "src/backends/shared/account.hpp"
+
+#include <grp.h>
+#include <pwd.h>
+#include <sys/stat.h>
+#include <unistd.h>
+
+#include <algorithm>
+#include <array>
+#include <filesystem>
+
+namespace hansa {
+
+static std::vector<gid_t> groups_of(const char* user, gid_t group) {
+  std::vector<gid_t> groups(64);
+  int count = static_cast<int>(groups.size());
+  if (::getgrouplist(user, group, groups.data(), &count) < 0) {
+    groups.resize(static_cast<std::size_t>(count));
+    ::getgrouplist(user, group, groups.data(), &count);
+  }
+  groups.resize(static_cast<std::size_t>(count));
+  return groups;
+}
+
+// Accounts of services have a shell that only refuses to log in.
+static std::string shell_of(const passwd& entry) {
+  const std::string shell = entry.pw_shell;
+  return shell.empty() || shell.ends_with("/nologin") || shell.ends_with("/false") ? "/bin/sh" : shell;
+}
+
+static Account own_account() {
+  passwd entry{};
+  passwd* found = nullptr;
+  std::array<char, 16384> buffer;
+  ::getpwuid_r(::geteuid(), &entry, buffer.data(), buffer.size(), &found);
+  if (found == nullptr) return {};
+  Account account;
+  account.name = found->pw_name;
+  account.shell = shell_of(*found);
+  return account;
+}
+
+std::optional<Account> find_account(const std::string& name) {
+  passwd entry{};
+  passwd* found = nullptr;
+  std::array<char, 16384> buffer;
+  ::getpwnam_r(name.c_str(), &entry, buffer.data(), buffer.size(), &found);
+  if (found == nullptr) return std::nullopt;
+  return Account{.switch_user = true,
+                 .name = name,
+                 .shell = shell_of(*found),
+                 .uid = found->pw_uid,
+                 .gid = found->pw_gid,
+                 .groups = groups_of(name.c_str(), found->pw_gid),
+                 .home = found->pw_dir};
+}
+
+Result<Account> resolve_account(const std::string& run_as, const std::string& guest_user) {
+  const bool root = ::geteuid() == 0;
+  if (run_as.empty() && !root) return own_account();
+  const std::string name = run_as.empty() ? guest_user : run_as;
+  const auto found = find_account(name);
+  if (!found)
+    return usage_error("there is no user '" + name + "' to run jobs as; create it, or set run_as to another user");
+  if (found->uid == 0) return usage_error("jobs never run as root; set run_as to another user, such as nobody");
+  if (!root) {
+    if (found->uid == ::geteuid()) return own_account();
+    return usage_error("jobs can run as '" + name +
+                       "' only when hansad is started as root; start it as root, or leave run_as empty");
+  }
+  return *found;
+}
+
+// `rights` as those of others: S_IXOTH.
+static bool has_rights(const Account& account, const struct stat& facts, mode_t rights) {
+  const auto& groups = account.groups;
+  const bool member =
+      facts.st_gid == account.gid || std::find(groups.begin(), groups.end(), facts.st_gid) != groups.end();
+  const int shift = facts.st_uid == account.uid ? 6 : member ? 3 : 0;
+  return (facts.st_mode >> shift & rights) == rights;
+}
+
+std::string closed_folder_on_the_way(const Account& account, const std::string& path) {
+  if (!account.switch_user) return {};
+  std::filesystem::path walked;
+  for (const auto& part : std::filesystem::path(path)) {
+    walked /= part;
+    struct stat facts {};
+    if (::stat(walked.c_str(), &facts) == 0 && S_ISDIR(facts.st_mode) && !has_rights(account, facts, S_IXOTH))
+      return walked;
+  }
+  return {};
+}
+
+bool may_write_in(const Account& account, const std::string& folder) {
+  struct stat facts {};
+  return !account.switch_user || (closed_folder_on_the_way(account, folder).empty() &&
+                                  ::stat(folder.c_str(), &facts) == 0 && has_rights(account, facts, S_IRWXO));
+}
+
+}  // namespace hansa

@@ -1,0 +1,44 @@
+#include "src/backends/shared/job_commands.hpp"
+
+#include <sys/stat.h>
+
+#include <filesystem>
+
+#include "hansa/types/slurm_commands.hpp"
+#include "src/backends/shared/run_files.hpp"
+#include "src/os/replace_file.hpp"
+
+namespace hansa {
+
+// Slurm runs it before each task of a step: there the job has its one number again.
+static constexpr std::string_view task_prolog = R"(#!/bin/sh
+echo "export SLURM_JOB_ID=$SLURM_HANSA_JOB_ID"
+echo "export SLURM_JOBID=$SLURM_HANSA_JOB_ID"
+[ -z "$HANSA_TASK_PROLOG" ] || exec "$HANSA_TASK_PROLOG"
+)";
+
+std::string place_commands(const RunFolders& folders, const std::string& shim, bool copies) {
+  namespace files = std::filesystem;
+  std::error_code error;
+  const auto program = files::canonical(files::path(shim).replace_filename("hansa"), error);
+  if (error) return {};
+  const files::path folder = folders.root() + "/.commands";
+  files::create_directory(folder, error);
+  ::chmod(folder.c_str(), 0755);
+  // In one step: jobs that run go on with the new one.
+  if (copies) {
+    replace_file_by_copy(folder / "hansa", program, {.mode = 0755, .ignores_umask = true});
+  } else {
+    const auto fresh = folder / draft_name("hansa", Draft::fresh);
+    files::remove(fresh, error);
+    files::create_symlink(program, fresh, error);
+    if (!error) files::rename(fresh, folder / "hansa", error);
+  }
+  for (const std::string name : slurm_commands) {
+    for (const auto& link : {name, "hansa-" + name}) files::create_symlink("hansa", folder / link, error);
+  }
+  write_file_at(open_folder(folder).get(), "hansa-task-prolog", task_prolog, 0555);
+  return files::exists(folder / "hansa", error) ? folder.string() : std::string();
+}
+
+}  // namespace hansa

@@ -1,0 +1,250 @@
+#include "src/backends/shared/run_layout.hpp"
+
+#include <signal.h>
+#include <unistd.h>
+
+#include <algorithm>
+#include <cerrno>
+#include <charconv>
+#include <cstring>
+#include <filesystem>
+#include <string_view>
+
+#include "hansa/types/reason.hpp"
+#include "protocol/wire/codec.hpp"
+#include "src/backends/shared/allocation_text.hpp"
+#include "src/backends/shared/job_environment.hpp"
+#include "src/backends/shared/passed_options.hpp"
+#include "src/backends/shared/run_files.hpp"
+#include "src/backends/shared/run_signs.hpp"
+#include "src/backends/shared/site_software.hpp"
+#include "src/backends/shared/start_claim.hpp"
+#include "src/bundle/stream_path.hpp"
+#include "src/os/machine_name.hpp"
+
+namespace hansa {
+
+namespace {
+
+bool stays_inside(const std::string& path) {
+  const std::filesystem::path relative(path);
+  return relative.is_relative() && std::find(relative.begin(), relative.end(), "..") == relative.end();
+}
+
+std::vector<std::string> as_strings(const std::map<std::string, std::string>& environment) {
+  std::vector<std::string> strings;
+  for (const auto& [name, value] : environment) strings.push_back(name + "=" + value);
+  return strings;
+}
+
+// Whether one more node means more units. The cores of a job in parts are only shared out anew.
+bool has_equal_shares(const StartRun& run) {
+  const auto& request = run.request->resources;
+  return request.spread.parts == 0 || request.exclusive || run.allocation.per_node.accelerators > 0;
+}
+
+std::int64_t limit_us(Duration limit) {
+  return limit <= Duration(0) || limit >= forever ? 0 : limit.count();
+}
+
+// "B:10@60", as clients write what sbatch calls --signal: B is for the script alone. Anything else warns nobody.
+void read_warning(const JobPayload& payload, RunSpec& spec) {
+  const auto found = payload.passed_through.find("signal");
+  if (found == payload.passed_through.end()) return;
+  std::string_view text = found->second;
+  const bool to_script = text.starts_with("B:");
+  if (to_script) text.remove_prefix(2);
+  int signal = 0;
+  std::uint32_t before_s = 0;
+  const auto* const end = text.data() + text.size();
+  const auto number = std::from_chars(text.data(), end, signal);
+  if (number.ec != std::errc{} || number.ptr == end || *number.ptr != '@') return;
+  const auto span = std::from_chars(number.ptr + 1, end, before_s);
+  if (span.ec != std::errc{} || span.ptr != end || signal < 1 || signal > SIGRTMAX) return;
+  spec.warn_signal = signal;
+  spec.warn_before_us = std::int64_t{before_s} * 1'000'000;
+  spec.warns_script = to_script;
+}
+
+void run_in_place(const StartRun& command, const JobPayload& payload, RunSpec& spec) {
+  const auto& request = *command.request;
+  const auto& start = request.home->start_folder;
+  const auto file = [&](const std::string& pattern) {
+    const auto name =
+        staging::expand_stream_path(pattern, {command.run.job, request.name, request.user, std::string(1, '\0')});
+    return name.empty() || name.starts_with('/') ? name : start + "/" + name;
+  };
+  spec.submit_folder = request.home->folder;
+  spec.users_folder = start;
+  spec.stdout_file = file(payload.stdout_path);
+  spec.stderr_file = file(payload.stderr_path);
+  spec.appends = PassedOptions(payload.passed_through).text("open-mode") == "append";
+}
+
+Error cannot_write(const std::string& what) {
+  const auto text =
+      what + " could not be written: " + std::strerror(errno) + "; free some space on the disk of the state folder";
+  return errno == ENOSPC || errno == EDQUOT ? overloaded(text) : internal_error(text);
+}
+
+// What is written while the run may have filled the disk. The status leaves most of its room to the run's log and the
+// list of its results, which are collected next.
+bool reserve(int control, const RunSpec& spec) {
+  constexpr std::size_t small = 4096, status_and_log = 65'536;
+  if (spec.under_lease && !reserve_file_at(control, "lease", small)) return false;
+  if (spec.pulse_us > 0 && !reserve_file_at(control, "pulse", small)) return false;
+  return reserve_file_at(control, "status", status_and_log);
+}
+
+}  // namespace
+
+Result<JobPayload> payload_of(const StartRun& command) {
+  auto payload = decode<JobPayload>(*command.payload);
+  if (!payload) return corrupt("the job's script and environment can't be read: " + payload.error().text);
+  return payload;
+}
+
+Result<std::string> find_shim(const std::string& configured) {
+  std::error_code error;
+  const auto path = !configured.empty()
+                        ? std::filesystem::path(configured)
+                        : std::filesystem::read_symlink("/proc/self/exe", error).parent_path() / "hansa-shim";
+  if (::access(path.c_str(), X_OK) == 0) return path.string();
+  return not_found("the wrapper program " + path.string() + " is missing or can't be executed; " +
+                   "install it beside hansad or set backend.shim");
+}
+
+RunLayout::RunLayout(const BackendSettings& settings, Account account, RunFolders folders)
+    : settings_(settings), account_(std::move(account)), folders_(std::move(folders)), boot_(read_boot_id()) {}
+
+// Relative where the job's user can't enter a folder on the way.
+std::string RunLayout::script_path(const StartRun& command, const RunSpec& spec, bool reachable) const {
+  const std::filesystem::path control(folders_.control_of(command.run));
+  return (reachable ? control : control.lexically_relative(spec.start_folder)) / "script";
+}
+
+bool RunLayout::is_personal(const StartRun& command) const {
+  return command.origin == settings_.site && command.request->home->runs_as_account && settings_.run_as.empty();
+}
+
+// Looking one up may ask a directory across the network, so that it is asked once a minute.
+Result<Account> RunLayout::account_of(const StartRun& command) {
+  const auto& name = is_personal(command) ? command.request->home->account : command.account;
+  if (name.empty() || name == account_.name) return account_;
+  if (const auto now = boottime_us(); now - mapped_since_us_ > 60'000'000) {
+    mapped_.clear();
+    mapped_since_us_ = now;
+  }
+  if (const auto known = mapped_.find(name); known != mapped_.end()) return known->second;
+  auto account = resolve_account(name, settings_.guest_user);
+  if (!account && is_personal(command)) return account;
+  if (!account) return refusal("policy maps this guest to a local account: " + account.error().text);
+  return mapped_[name] = std::move(*account);
+}
+
+Result<RunSpec> RunLayout::specify(const StartRun& command, const JobPayload& payload, bool accelerators) {
+  if (payload.script.empty() && payload.arguments.empty())
+    return refusal("the job has neither a script nor a command to run");
+  if (!stays_inside(payload.workdir))
+    return refusal("the job's workdir '" + payload.workdir + "' is outside the job's folder; name one inside it");
+  if (!stays_inside(command.request->checkpoint))
+    return refusal("the job's checkpoint folder '" + command.request->checkpoint +
+                   "' is outside the job's folder; name one inside it");
+
+  const auto* pool = pool_of(command.allocation, settings_.pools);
+  const auto account = account_of(command);
+  if (!account) return account.error();
+  const bool reachable = closed_folder_on_the_way(*account, folders_.root()).empty();
+  RunSpec spec;
+  spec.run = file_name(command.run);
+  spec.boot = boot_;
+  spec.work_folder = folders_.work_of(command.run);
+  spec.start_folder = payload.workdir.empty() ? spec.work_folder : spec.work_folder + "/" + payload.workdir;
+  spec.users_folder = PassedOptions(payload.passed_through).text("chdir");
+  const bool in_place = command.origin == settings_.site && command.request->home->in_place;
+  if (in_place && !reachable)
+    return refusal({ReasonCode::folder_not_entered,
+                    {{"error", account->name + " can't reach " + folders_.root() + " from there"}}});
+  if (in_place) run_in_place(command, payload, spec);
+  if (const PassedOptions passed(payload.passed_through); passed.has("umask")) spec.umask = passed.count("umask") & 077;
+  auto preparation = read_preparation(settings_.environment_file);
+  if (!preparation) return preparation.error();
+  spec.preparation = std::move(*preparation);
+  spec.tmp_folder = folders_.tmp_of(command.run);
+  const auto home = reachable ? spec.tmp_folder + "/home" : spec.work_folder;
+  const bool has_own_home = is_personal(command) && !account->home.empty() && account->name != account_.name;
+  if (reachable) spec.socket = spec.tmp_folder + "/.socket";
+  spec.calls_folder = folders_.calls();
+  spec.secret = random_name();
+  if (!payload.script.empty()) spec.script = script_path(command, spec, reachable);
+  spec.arguments = payload.arguments;
+  spec.environment = as_strings(job_environment(command, payload,
+                                                {.site = settings_.site,
+                                                 .run = spec.run,
+                                                 .work_folder = spec.work_folder,
+                                                 .tmp_folder = reachable ? spec.tmp_folder : "",
+                                                 .home_folder = has_own_home ? account->home : home,
+                                                 .model = pool != nullptr ? pool->model : "",
+                                                 .chooses_accelerators = accelerators,
+                                                 .account = {.user = account->name, .shell = account->shell},
+                                                 .machine = machine_name(),
+                                                 .datasets = settings_.datasets,
+                                                 .submit_folder = spec.submit_folder,
+                                                 .socket = spec.socket,
+                                                 .commands_folder = reachable ? settings_.commands_folder : ""}));
+  if (command.origin != settings_.site) spec.search_paths = search_paths_in(payload.environment);
+  if (std::find(spec.environment.begin(), spec.environment.end(), "HOME=" + home) != spec.environment.end())
+    spec.home_folder = home;
+  spec.join_stderr = payload.stderr_path.empty();
+  spec.switch_user = account->switch_user;
+  spec.uid = account->uid;
+  spec.gid = account->gid;
+  spec.groups = account->groups;
+  spec.time_limit_us = limit_us(command.request->resources.time_limit);
+  spec.grace_us = settings_.grace.count();
+  read_warning(payload, spec);
+  spec.under_lease = command.under_lease;
+  spec.units = static_cast<std::int64_t>(units_of(command.allocation, settings_.pools));
+  if (command.may_grow && has_equal_shares(command))
+    spec.units_per_node = spec.units / std::max<std::int64_t>(1, std::ssize(command.allocation.nodes));
+  spec.where = format_where(command.allocation);
+  spec.disk_bytes_max = static_cast<std::int64_t>(settings_.disk.run_bytes_max);
+  spec.names_results = true;
+  spec.results = payload.outputs;
+  if (!command.request->checkpoint.empty()) spec.results.push_back(command.request->checkpoint);
+  return spec;
+}
+
+Status RunLayout::lay_out(const StartRun& command, const JobPayload& payload, RunSpec& spec) const {
+  auto made = folders_.make(command.run);
+  if (!made) return made;
+  if (spec.start_folder != spec.work_folder) {
+    std::error_code error;
+    std::filesystem::create_directories(spec.start_folder, error);
+    if (error) return refusal("the job's workdir can't be created in its folder: " + error.message());
+  }
+  if (const auto& checkpoint = command.request->checkpoint; !checkpoint.empty()) {
+    std::error_code error;
+    std::filesystem::create_directories(spec.work_folder + "/" + checkpoint, error);
+    if (error) return refusal("the job's checkpoint folder can't be created: " + error.message());
+  }
+  const auto control = open_folder(folders_.control_of(command.run));
+  const LeaseFile lease{.until_us = command.lease_until.time_since_epoch().count(),
+                        .boot = boot_,
+                        .skew_us = settings_.slurm.clock_skew.count()};
+  if (spec.under_lease && !write_lease(control.get(), lease)) return cannot_write("the lease");
+  // A wrapper of an earlier daemon may be on its way: what it reads is not exchanged under its hands. After a restart
+  // of the machine there is none, and the files may not have come to the disk whole.
+  auto before = RunSpec::from_text(read_file_at(control.get(), "spec").value_or(""));
+  if (before && before->boot == boot_) {
+    spec = std::move(*before);
+    return success();
+  }
+  if (!spec.script.empty() && !write_file_at(control.get(), "script", payload.script, 0500))
+    return cannot_write("the job's script");
+  if (!reserve(control.get(), spec)) return cannot_write("the room for the run's end");
+  if (!write_file_at(control.get(), "spec", spec.to_text(), 0600)) return cannot_write("the description of the run");
+  return success();
+}
+
+}  // namespace hansa

@@ -1,0 +1,129 @@
+#include "src/backends/shared/shim_backend.hpp"
+
+#include <fcntl.h>
+#include <unistd.h>
+
+#include <cerrno>
+#include <cstring>
+#include <utility>
+#include <variant>
+
+#include "src/backends/shared/run_reasons.hpp"
+#include "src/backends/shared/run_sight.hpp"
+#include "src/backends/shared/run_signs.hpp"
+#include "src/backends/shared/start_claim.hpp"
+
+namespace hansa {
+
+static constexpr const char* no_room_to_keep = "its host had no room to keep it";
+
+StopRequest request_for(StopReason reason) {
+  switch (reason) {
+    case StopReason::cancelled:
+      return StopRequest::cancelled;
+    case StopReason::lease_out:
+      return StopRequest::lease_out;
+    case StopReason::returned:
+      return StopRequest::returned;
+  }
+  return StopRequest::cancelled;
+}
+
+ShimBackend::ShimBackend(BackendSettings settings, BackendAbilities abilities, Account account, RunFolders folders)
+    : settings_(std::move(settings)),
+      folders_(std::move(folders)),
+      layout_(settings_, std::move(account), folders_),
+      abilities_(std::move(abilities)) {
+  for (auto& folder : folders_.left_aside()) sweeper_.sweep(std::move(folder));
+}
+
+void ShimBackend::perform(const BackendCommand& command) {
+  loop_.post([this, command] { std::visit([this](const auto& each) { on(each); }, command); });
+}
+
+Result<std::string> ShimBackend::folder_of(const RunKey& run) {
+  // Not for a run that has ended: its folder may be deleted at this moment, and an empty one would pass for its
+  // results.
+  if (::faccessat(control_of(run).get(), "status", F_OK, 0) != 0) {
+    if (const auto made = folders_.make(run); !made) return made.error();
+  }
+  if (folders_.lacks_work(run)) return not_found(no_room_to_keep);
+  return folders_.work_of(run);
+}
+
+Status ShimBackend::leave_signal(const RunKey& run, const RunSignal& signal) const {
+  const auto control = control_of(run);
+  const auto claim = read_claim(control.get());
+  if (!claim || claim->by_host || ::faccessat(control.get(), "status", F_OK, 0) == 0) return does_not_run();
+  if (add_signal(control.get(), signal)) return success();
+  return refusal(std::string("the job's host can't note the signal: ") + std::strerror(errno));
+}
+
+RunEnded ShimBackend::end_of(const RunKey& run, const RunStatus& status) {
+  if (auto temporary = folders_.set_aside(run, "tmp")) sweeper_.sweep(std::move(*temporary));
+  sweeper_.look_soon();
+  const auto spec = RunSpec::from_text(read_file_at(control_of(run).get(), "spec").value_or(""));
+  return {.run = run, .outcome = outcome_of(status, spec.value_or(RunSpec{})), .by_lease = by_lease(status)};
+}
+
+RunFound ShimBackend::found_ended(const RunKey& run, const RunStatus& status) {
+  auto end = end_of(run, status);
+  return {.run = run, .state = FoundState::ended, .outcome = std::move(end.outcome), .by_lease = end.by_lease};
+}
+
+void ShimBackend::tell_never_started(const RunKey& run) {
+  tell(ClaimDecided{.run = run, .won = true});
+  Outcome outcome{.state = FinalState::cancelled, .reason = run_reasons::stopped_before_start};
+  outcome.ended = WallTime{wall_ms()};
+  tell(RunEnded{.run = run, .outcome = std::move(outcome)});
+}
+
+ShimBackend::HostClaim ShimBackend::claim_for_host(const RunKey& run) {
+  const auto made = folders_.make(run);
+  if (!made) return made.error().kind == ErrorKind::overloaded ? HostClaim::no_room : HostClaim::failed;
+  const auto control = control_of(run);
+  const auto attempt = make_claim(control.get(), {.by_host = true, .made_at_ms = wall_ms()});
+  if (attempt == ClaimAttempt::won) {
+    ::unlinkat(control.get(), "status.new", 0);  // no run will need the room that was reserved for its end
+    return HostClaim::ours;
+  }
+  const int error = errno;
+  const auto claim = read_claim(control.get());
+  if (claim && claim->by_host) return HostClaim::ours;
+  if (claim || attempt == ClaimAttempt::taken) return HostClaim::taken;
+  return error == ENOSPC || error == EDQUOT ? HostClaim::no_room : HostClaim::failed;
+}
+
+void ShimBackend::drop_folder(const RunKey& run) {
+  if (auto folder = folders_.set_aside(run)) sweeper_.sweep(std::move(*folder));
+}
+
+void ShimBackend::look_at_disk() {
+  if (!site_listens_) return;  // nobody would learn which results are gone
+  for (const auto& run : disk_.make_room()) loop_.post([this, run] { tell_results_deleted(run); });
+  for (const auto& run : disk_.too_large()) loop_.post([this, run] { end_run(run, StopRequest::disk_limit); });
+}
+
+// Its end once more, with what has become of the results that did not come home.
+void ShimBackend::tell_results_deleted(const RunKey& run) {
+  const auto status = RunStatus::from_text(read_file_at(control_of(run).get(), "status").value_or(""));
+  auto end = end_of(run, status.value_or(RunStatus{}));
+  end.outcome.missing.add({.path = {}, .why = no_room_to_keep});
+  tell(std::move(end));
+}
+
+void ShimBackend::on(const ExtendLease& command) {
+  const auto control = control_of(command.run);
+  if (!control.valid()) return;
+  // If it can't be written the lease stays as short as it was, which is safe.
+  write_lease(control.get(), {.until_us = command.lease_until.time_since_epoch().count(),
+                              .boot = layout_.boot(),
+                              .skew_us = settings_.slurm.clock_skew.count()});
+}
+
+void ShimBackend::on(const StopStrayRuns& command) {
+  if (!site_listens_.exchange(true)) site_listens();
+  strays_.stop(command, folders_.all(), [this](const RunKey& run) { return stop_stray(run); });
+}
+
+}  // namespace hansa

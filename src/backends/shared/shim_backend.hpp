@@ -1,0 +1,93 @@
+// ShimBackend: what all backends share whose jobs run under hansa-shim: the folders of runs, one thread that carries
+// out commands in order, and what a run's folder alone decides.
+//
+// A backend derives from it, starts the loop last in its constructor, and stops it first in its destructor, because the
+// loop's thread uses the whole object.
+#pragma once
+
+#include <atomic>
+#include <string>
+#include <utility>
+
+#include "hansa/ports/backend.hpp"
+#include "src/backends/shared/account.hpp"
+#include "src/backends/shared/event_loop.hpp"
+#include "src/backends/shared/run_disk.hpp"
+#include "src/backends/shared/run_files.hpp"
+#include "src/backends/shared/run_folders.hpp"
+#include "src/backends/shared/run_layout.hpp"
+#include "src/backends/shared/run_spec.hpp"
+#include "src/backends/shared/settings.hpp"
+#include "src/backends/shared/stop_request.hpp"
+#include "src/backends/shared/stray_runs.hpp"
+#include "src/backends/shared/sweeper.hpp"
+
+namespace hansa {
+
+StopRequest request_for(StopReason reason);
+inline Error does_not_run() {
+  return refusal("the job does not run");
+}
+
+class ShimBackend : public Backend {
+ public:
+  BackendAbilities abilities() const final { return abilities_; }
+  void perform(const BackendCommand& command) final;
+  Result<std::string> folder_of(const RunKey& run) final;
+  std::string stdout_file(const RunKey& run) const final { return folders_.control_of(run) + "/stdout"; }
+  std::string stderr_file(const RunKey& run) const final { return folders_.control_of(run) + "/stderr"; }
+
+ protected:
+  ShimBackend(BackendSettings settings, BackendAbilities abilities, Account account, RunFolders folders);
+
+  // For the run's wrapper to pass on. Any thread.
+  Status leave_signal(const RunKey& run, const RunSignal& signal) const;
+
+  // All that follows is for the loop's thread.
+  virtual void tell(BackendEvent event) { settings_.handler->on_event(std::move(event)); }
+  // Nothing of it is alive: its temporary files go.
+  RunEnded end_of(const RunKey& run, const RunStatus& status);
+  RunFound found_ended(const RunKey& run, const RunStatus& status);
+  void tell_end(const RunKey& run, const RunStatus& status) { tell(end_of(run, status)); }
+  void tell_never_started(const RunKey& run);
+
+  // Of the start claim: the host's now, by this call or an earlier one; a wrapper's; or nobody's, as there is no room
+  // for it on the disk, or for another reason.
+  enum class HostClaim { ours, taken, no_room, failed };
+  HostClaim claim_for_host(const RunKey& run);
+  Fd control_of(const RunKey& run) const { return open_folder(folders_.control_of(run)); }
+  void drop_folder(const RunKey& run);
+  // For every run that has ended: StopStrayRuns may wait for it.
+  void stray_is_over(const RunKey& run) { strays_.ended(run); }
+
+  const BackendSettings settings_;
+  const RunFolders folders_;
+  RunLayout layout_;
+  EventLoop loop_;
+
+ private:
+  virtual void on(const StartRun& command) = 0;
+  virtual void on(const StopRun& command) = 0;
+  virtual void on(const ClaimRun& command) = 0;
+  virtual void on(const LookForRun& command) = 0;
+  virtual void on(const ForgetRun& command) = 0;
+  void on(const ExtendLease& command);
+  void on(const StopStrayRuns& command);
+  // Keeps the run from starting. Where it runs, asks it to stop and returns true.
+  virtual bool stop_stray(const RunKey& run) = 0;
+  // Asks a run to stop that runs and was not asked yet.
+  virtual void end_run(const RunKey& run, StopRequest why) = 0;
+  // The site hears events from now on. What it was told before, it may have missed.
+  virtual void site_listens() {}
+
+  void look_at_disk();  // in the sweeper's thread
+  void tell_results_deleted(const RunKey& run);
+
+  const BackendAbilities abilities_;
+  StrayRuns strays_{[this](StrayRunsStopped answer) { tell(std::move(answer)); }};
+  std::atomic<bool> site_listens_{false};
+  RunDisk disk_{folders_, settings_.disk};
+  Sweeper sweeper_{[this] { look_at_disk(); }};  // last: its thread uses what is above
+};
+
+}  // namespace hansa

@@ -1,0 +1,35 @@
+// From a spec to a running job: its folder made its user's own, its output files, then vfork and exec.
+#pragma once
+
+#include <sys/types.h>
+
+#include <cstdint>
+#include <string>
+
+#include "src/backends/shared/run_files.hpp"
+#include "src/backends/shared/run_spec.hpp"
+#include "src/backends/wrapper/folder_streams.hpp"
+
+namespace hansa {
+
+struct JobFiles {
+  Fd null_input;
+  Fd output;
+  Fd error;  // invalid: joined with output
+};
+
+// Soft limits, no higher than the hard ones: so many open files, and no core files.
+void take_limits_of_jobs(std::uint64_t open_files);
+
+// Gives work, tmp and script to the job's user and opens its output files. Empty when all is well.
+std::string prepare_folder(int control_folder, const RunSpec& spec, JobFiles& files);
+
+struct Launch {
+  pid_t pid = -1;      // the leader of the job's own process group; -1: there is none
+  int exec_error = 0;  // errno of what could not be executed; the process is then gone again
+  std::string failed;  // not empty: what the machine refused
+};
+// The job dies with the caller. It is never root: a spec that says so is refused.
+Launch launch_job(const RunSpec& spec, const JobFiles& files, FolderStreams& streams);
+
+}  // namespace hansa

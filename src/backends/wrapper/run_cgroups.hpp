@@ -1,0 +1,26 @@
+// The cgroups of one run, made before its job starts and removed when nothing of it is left.
+#pragma once
+
+#include <string>
+#include <vector>
+
+#include "src/backends/shared/run_spec.hpp"
+
+namespace hansa {
+
+bool write_cgroup_file(const std::string& path, const std::string& value);
+
+// In a scope that systemd made for this run: moves the calling process out of the way of the job's own cgroup. Empty
+// when all is well, else what went wrong.
+std::string divide_scope(const std::string& scope, const std::vector<CgroupPlan>& plans);
+// Empty when all were made, else what went wrong.
+std::string make_cgroups(const std::vector<CgroupPlan>& plans);
+// Moves the calling process. Called between vfork and exec: nothing but system calls.
+bool enter_cgroups(const std::vector<std::string>& process_files);
+std::vector<std::string> process_files(const std::vector<CgroupPlan>& plans);
+// Whether the kernel killed something in them for want of memory.
+bool out_of_memory_seen(const std::vector<CgroupPlan>& plans);
+void kill_cgroups(const std::vector<CgroupPlan>& plans);
+void remove_cgroups(const std::vector<CgroupPlan>& plans);
+
+}  // namespace hansa

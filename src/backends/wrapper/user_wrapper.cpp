@@ -1,0 +1,72 @@
+#include "src/backends/wrapper/user_wrapper.hpp"
+
+#include <fcntl.h>
+#include <signal.h>
+#include <sys/stat.h>
+
+#include <algorithm>
+
+namespace hansa {
+namespace {
+
+constexpr const char* user_claim_file = "user.claim";
+
+// Nothing until its last field is written.
+std::optional<FieldText> read_users_file(int control_folder, const char* name, std::string_view last_field) {
+  auto fields = FieldText::parse(read_file_at(control_folder, name, small_file_bytes_max).value_or(""));
+  return fields && !fields->find(last_field).empty() ? fields : std::nullopt;
+}
+
+}  // namespace
+
+bool share_control_folder(int control_folder, RunSpec spec) {
+  const auto give = [&](const char* name) {
+    return ::fchownat(control_folder, name, spec.uid, spec.gid, AT_SYMLINK_NOFOLLOW) == 0;
+  };
+  const auto make = [&](const char* name, std::string_view bytes) {
+    const Fd file(::openat(control_folder, name, O_WRONLY | O_CREAT | O_CLOEXEC | O_NOFOLLOW, 0600));
+    return file.valid() && write_all(file.get(), bytes) && give(name);
+  };
+  spec.switch_user = false;
+  // A blank takes the file's room before the run can fill the disk. The spec comes last: it says that all are there.
+  return ::fchmod(control_folder, 0755) == 0 && make(user_claim_file, " ") && make(user_status_file, " ") &&
+         write_file_at(control_folder, "pulse", " ", 0600) && give("pulse") && make("batch", "") &&
+         write_file_at(control_folder, user_spec_file, spec.to_text(), 0600) && give(user_spec_file);
+}
+
+bool grant_claim(int control_folder) {
+  const auto asked = read_users_file(control_folder, user_claim_file, "boot");
+  if (!asked) return false;
+  const Claim claim{.wrapper = {.pid = static_cast<pid_t>(asked->number("pid")),
+                                .start_ticks = static_cast<std::uint64_t>(asked->number("ticks")),
+                                .boot = std::string(asked->find("boot").substr(0, 36))},
+                    .made_at_ms = wall_ms()};
+  return make_claim(control_folder, claim) == ClaimAttempt::won;
+}
+
+bool accept_status(int control_folder) {
+  const auto status = read_users_file(control_folder, user_status_file, "unsettled");
+  return status && write_file_at(control_folder, "status", status->text(), 0600);
+}
+
+ClaimAttempt ask_for_claim(int control_folder, const Claim& claim) {
+  FieldText asked;
+  asked.add("pid", claim.wrapper.pid);
+  asked.add("ticks", static_cast<std::int64_t>(claim.wrapper.start_ticks));
+  asked.add("boot", claim.wrapper.boot);
+  if (!write_file_at(control_folder, user_claim_file, asked.text(), 0600)) return ClaimAttempt::failed;
+  sigset_t ending;
+  ::sigemptyset(&ending);
+  ::sigaddset(&ending, SIGTERM);
+  for (timespec pause{}; ::sigtimedwait(&ending, nullptr, &pause) < 0;
+       pause.tv_nsec = std::min(pause.tv_nsec + 5'000'000, 500'000'000L)) {
+    // Opened anew, so that NFS forgets that there was no claim.
+    const Fd folder(::openat(control_folder, ".", O_RDONLY | O_CLOEXEC));
+    if (const auto made = read_claim(folder.get()))
+      return made->wrapper == claim.wrapper ? ClaimAttempt::won : ClaimAttempt::taken;
+  }
+  write_file_at(control_folder, user_claim_file, " ", 0600);
+  return ClaimAttempt::failed;
+}
+
+}  // namespace hansa

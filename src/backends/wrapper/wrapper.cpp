@@ -1,0 +1,204 @@
+#include "src/backends/wrapper/wrapper.hpp"
+
+#include <fcntl.h>
+#include <signal.h>
+#include <sys/prctl.h>
+#include <sys/resource.h>
+#include <sys/wait.h>
+#include <time.h>
+#include <unistd.h>
+
+#include <cerrno>
+#include <cstdlib>
+#include <cstring>
+#include <optional>
+
+#include "src/backends/shared/batch_environment.hpp"
+#include "src/backends/shared/run_files.hpp"
+#include "src/backends/shared/run_spec.hpp"
+#include "src/backends/shared/search_paths.hpp"
+#include "src/backends/shared/start_claim.hpp"
+#include "src/backends/wrapper/job_launch.hpp"
+#include "src/backends/wrapper/remains.hpp"
+#include "src/backends/wrapper/run_cgroups.hpp"
+#include "src/backends/wrapper/run_guard.hpp"
+#include "src/backends/wrapper/steps.hpp"
+#include "src/backends/wrapper/user_wrapper.hpp"
+
+namespace hansa {
+namespace {
+
+// All of them wait for signalfd; what would end the wrapper must not leave its job without a guard.
+void block_signals() {
+  sigset_t all;
+  ::sigfillset(&all);
+  ::sigprocmask(SIG_SETMASK, &all, nullptr);
+  ::signal(SIGPIPE, SIG_IGN);
+}
+
+Claim claim_of_this_process(const RunSpec& spec) {
+  Claim claim;
+  const auto facts = process_facts(::getpid());
+  // Under a batch system this may be another machine than the one that wrote the spec.
+  const auto boot = spec.pulse_us > 0 ? read_boot_id() : spec.boot;
+  claim.wrapper = {.pid = ::getpid(), .start_ticks = facts ? facts->start_ticks : 0, .boot = boot};
+  claim.made_at_ms = wall_ms();
+  return claim;
+}
+
+std::vector<std::string> own_environment() {
+  std::vector<std::string> variables;
+  for (char** variable = ::environ; *variable != nullptr; ++variable) variables.emplace_back(*variable);
+  return variables;
+}
+
+std::int64_t number_in_environment(const char* name) {
+  const char* text = std::getenv(name);
+  return text != nullptr ? std::strtoll(text, nullptr, 10) : 0;
+}
+
+// "cpu[node7]": the batch system chose the nodes.
+std::string place_in(const RunSpec& spec) {
+  const char* nodes = std::getenv("SLURM_JOB_NODELIST");
+  return nodes == nullptr ? std::string() : spec.where + "[" + nodes + "]";
+}
+
+// Nothing when the daemon is gone, and with it the cgroup that it wanted to prepare.
+std::optional<std::string> line_from_daemon(const Fd& notify) {
+  std::string line;
+  for (char byte = 0; ::read(notify.get(), &byte, 1) == 1; line += byte)
+    if (byte == '\n') return line;
+  return std::nullopt;
+}
+
+void tell_started(Fd& notify, std::int64_t started_ms) {
+  if (notify.valid() && ::write(notify.get(), &started_ms, sizeof started_ms) < 0) {
+    // The daemon is gone; the next one reads the claim.
+  }
+  notify.reset();
+}
+
+void read_exit(pid_t leader, RunStatus& status) {
+  int how = 0;
+  ::waitpid(leader, &how, 0);
+  if (WIFSIGNALED(how)) {
+    status.signal = WTERMSIG(how);
+    status.code = 128 + status.signal;
+  } else {
+    status.code = WEXITSTATUS(how);
+  }
+}
+
+void read_usage(RunStatus& status) {
+  rusage usage{};
+  ::getrusage(RUSAGE_CHILDREN, &usage);
+  const auto us = [](const timeval& time) { return time.tv_sec * std::int64_t{1'000'000} + time.tv_usec; };
+  status.cpu_us = us(usage.ru_utime) + us(usage.ru_stime);
+  status.memory_peak_kib = usage.ru_maxrss;
+}
+
+// A shell whose command was killed may live to say so by its own exit code.
+bool is_deadly(const RunStatus& status, int signal) {
+  return status.signal == signal || status.code == 128 + signal;
+}
+
+bool is_unsettled(const RunStatus& status) {
+  const bool killed = status.ending == RunEnding::exited && (is_deadly(status, SIGKILL) || is_deadly(status, SIGTERM));
+  return killed || status.ending == RunEnding::told_to_end || number_in_environment("SLURM_JOB_NUM_NODES") > 1;
+}
+
+// A disk that is full delays the end, and loses nothing: the result waits here.
+void keep_status(int control_folder, const char* name, RunStatus status) {
+  status.ended_ms = wall_ms();
+  const auto text = status.to_text();
+  while (!write_file_at(control_folder, name, text, 0600)) {
+    if (errno == ENOENT || errno == ESTALE) return;  // the folder was removed: nobody wants to know
+    const timespec second{.tv_sec = 1, .tv_nsec = 0};
+    ::nanosleep(&second, nullptr);
+  }
+}
+
+void cannot_execute(const RunSpec& spec, int error, RunStatus& status) {
+  status.code = error == ENOENT ? 127 : 126;
+  const std::string what = spec.script.empty() ? spec.arguments[0] : "the script, or the program on its #! line,";
+  status.reason = what + " can't be executed: " + std::strerror(error);
+}
+
+// From here on the claim is ours: whatever happens ends in a status.
+void run_job(int control_folder, const RunSpec& spec, const std::string& refused, Fd& notify, RunStatus& status) {
+  RunGuard guard(control_folder, spec);
+  Pulse pulse{.batch_job = number_in_environment("SLURM_JOB_ID"), .where = status.where};
+  if (spec.pulse_us > 0) guard.beat(pulse);
+  if (guard.must_not_start(status)) return;
+  JobFiles files;
+  RunSocket socket(spec);
+  auto problem = refused;
+  if (problem.empty()) problem = prepare_folder(control_folder, spec, files);
+  if (problem.empty()) problem = divide_scope(spec.scope, spec.cgroups);
+  if (problem.empty()) problem = make_cgroups(spec.cgroups);
+  FolderStreams streams(spec, files.output.get(), files.error.get());
+  Launch launch;
+  const auto started_us = boottime_us();
+  if (problem.empty()) {
+    launch = launch_job(spec, files, streams);
+    problem = launch.failed;
+  }
+  if (!problem.empty()) {
+    status.ending = RunEnding::never_ran;
+    status.reason = problem;
+    return;
+  }
+  tell_started(notify, status.started_ms);
+  pulse.started_ms = status.started_ms;
+  if (spec.pulse_us > 0) guard.beat(pulse);
+  if (launch.exec_error != 0) return cannot_execute(spec, launch.exec_error, status);
+  guard.watch(launch.pid, started_us, socket, streams, status);
+  kill_group(launch.pid);
+  read_exit(launch.pid, status);
+  kill_and_reap_all(spec.cgroups);
+  while (streams.copy_some()) continue;
+  read_usage(status);
+  // Whatever the script then made of it, as with Slurm: a program that was killed leaves results that look whole.
+  if (status.ending == RunEnding::exited && out_of_memory_seen(spec.cgroups)) status.ending = RunEnding::out_of_memory;
+}
+
+}  // namespace
+
+int run_wrapper(const char* control_path, int notify_fd, bool waits) {
+  block_signals();
+  Fd notify(notify_fd);
+  auto refused = std::make_optional<std::string>();
+  if (waits) refused = line_from_daemon(notify);
+  if (!refused) return wrapper_unusable;
+  const Fd control = open_folder(control_path);
+  if (!control.valid()) return wrapper_unusable;
+  auto text = read_file_at(control.get(), "spec");
+  const bool is_users = !text && errno == EACCES && ::geteuid() != 0;
+  if (is_users) text = read_file_at(control.get(), user_spec_file);
+  if (!text) return wrapper_unusable;
+  auto spec = RunSpec::from_text(std::move(*text));
+  if (!spec || ::prctl(PR_SET_CHILD_SUBREAPER, 1) != 0) return wrapper_unusable;
+
+  const auto claim = claim_of_this_process(*spec);
+  const auto attempt = is_users ? ask_for_claim(control.get(), claim) : make_claim(control.get(), claim);
+  if (attempt != ClaimAttempt::won) return attempt == ClaimAttempt::taken ? wrapper_claim_lost : wrapper_unusable;
+
+  RunStatus status;
+  status.started_ms = is_users ? wall_ms() : claim.made_at_ms;
+  if (spec->pulse_us > 0) {
+    spec->environment = batch_environment(*spec, own_environment());
+    status.where = place_in(*spec);
+    status.nodes = number_in_environment("SLURM_JOB_NUM_NODES");
+  }
+  drop_missing_folders(spec->search_paths, spec->environment);
+  run_job(control.get(), *spec, *refused, notify, status);
+  if (spec->pulse_us > 0) {
+    kill_steps(*spec, claim.wrapper);
+    status.unsettled = is_unsettled(status);
+  }
+  remove_cgroups(spec->cgroups);
+  keep_status(control.get(), is_users ? user_status_file : "status", status);
+  return spec->pulse_us > 0 ? status.code : wrapper_done;  // a batch system's own records show how the job ended
+}
+
+}  // namespace hansa
