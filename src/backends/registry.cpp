@@ -1,33 +1,30 @@
 #include "src/backends/registry.hpp"
 
-#include <array>
-
 #include "src/backends/fake/fake_backend.hpp"
 #include "src/backends/process/process_backend.hpp"
 #include "src/backends/slurm/slurm_backend.hpp"
 
 namespace hansa {
 
-struct RegisteredBackend {
-  std::string_view name;
-  Result<std::unique_ptr<Backend>> (*make)(const BackendSettings&);
-};
+const std::vector<BackendKind>& backend_kinds() {
+  static const std::vector<BackendKind> kinds{
+      process_backend(),
+      slurm_backend(),
+      fake_backend(),
+  };
+  return kinds;
+}
 
-static constexpr std::array registered_backends{
-    RegisteredBackend{"process", make_process_backend},
-    RegisteredBackend{"slurm", make_slurm_backend},
-    RegisteredBackend{"fake", make_fake_backend},
-};
-
-std::vector<std::string_view> backend_names() {
-  std::vector<std::string_view> names;
-  for (const auto& backend : registered_backends) names.push_back(backend.name);
-  return names;
+BackendTraits backend_traits(std::string_view name, const OwnSettings& own) {
+  for (const auto& backend : backend_kinds()) {
+    if (backend.name == name) return backend.traits(own);
+  }
+  return {};
 }
 
 Result<std::unique_ptr<Backend>> make_backend(std::string_view name, const BackendSettings& settings) {
   std::string known;
-  for (const auto& backend : registered_backends) {
+  for (const auto& backend : backend_kinds()) {
     if (backend.name == name) return backend.make(settings);
     known.append(known.empty() ? "" : ", ").append(backend.name);
   }

@@ -5,11 +5,14 @@
 #include <string_view>
 #include <vector>
 
-#include "src/backends/shared/settings.hpp"
+#include "src/backends/shared/backend_kind.hpp"
 
 namespace hansa {
 
-std::vector<std::string_view> backend_names();  // "process", "fake"
+const std::vector<BackendKind>& backend_kinds();
+
+// The defaults for an unknown name.
+BackendTraits backend_traits(std::string_view name, const OwnSettings& own);
 
 // An unknown name, or settings that this machine can't honour, is an error that says what to do.
 Result<std::unique_ptr<Backend>> make_backend(std::string_view name, const BackendSettings& settings);

@@ -64,9 +64,9 @@ int check_policy_file(const std::string& path) {
   if (std::filesystem::exists(beside)) {
     const auto config = load_config(beside);
     if (!config) return say(config.error());
-    const bool slurm_knows_pools = config->backend.kind == "slurm" && config->pools.empty();
-    whose = "; its pool names were not checked, because Slurm defines the pools";
-    if (!slurm_knows_pools) {
+    const auto pools_from = config->backend.traits().pools_from;
+    whose = "; its pool names were not checked, because " + pools_from + " defines the pools";
+    if (pools_from.empty() || !config->pools.empty()) {
       if (auto fits = check_policy(*rules, config->pools, geteuid() == 0); !fits) return say(fits.error());
       whose = ", and fits " + config->site.value;
     }

@@ -18,7 +18,6 @@ std::vector<std::string> unwise_settings(const SiteConfig& config) {
   const auto warn_if = [&](bool is_unwise, const char* text) {
     if (is_unwise) warnings.emplace_back(text);
   };
-  const bool starts_processes = config.backend.kind == "process";
   const bool has_distant_peer = std::any_of(config.peers.begin(), config.peers.end(), [](const PeerConfig& peer) {
     return reaches_other_machines(peer.address.endpoints);
   });
@@ -26,11 +25,8 @@ std::vector<std::string> unwise_settings(const SiteConfig& config) {
           "advertise is a loopback address, which peers on other machines can't reach: set listen or advertise");
   warn_if(!config.http.empty() && !is_loopback_address(config.http) && config.tls_certificate.empty(),
           "http serves tokens and scripts unencrypted: set tls_certificate and tls_key");
-  warn_if(config.backend.kind == "fake", "backend.kind is fake: jobs here are reported as completed, and nothing runs");
-  warn_if(starts_processes && !config.backend.private_view,
-          "backend.private_view is off: jobs can read each other's files");
-  warn_if(starts_processes && !config.backend.limits,
-          "backend.limits is off: one job can take all memory of this machine");
+  const auto of_backend = config.backend.traits().warnings;
+  warnings.insert(warnings.end(), of_backend.begin(), of_backend.end());
   warn_if(config.link.silence_max < 2 * config.link.heartbeat,
           "link.silence_max_ms is less than twice link.heartbeat_ms: one late heartbeat closes a connection");
   warn_if(config.link.protocol_max < spoken_versions.newest,

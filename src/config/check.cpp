@@ -2,7 +2,6 @@
 
 #include <set>
 
-#include "src/backends/process/machine_devices.hpp"
 #include "src/config/addresses.hpp"
 
 namespace hansa {
@@ -107,7 +106,10 @@ Status check_tables(const SiteConfig& config) {
   for (const auto& pool : config.pools) {
     if (!pools.insert(pool.name).second) return usage_error("pool '" + pool.name + "' is declared twice");
   }
-  if (auto status = MachineDevices::check(config.pools, config.backend.devices); !status) return status;
+  for (const auto& kind : backend_kinds()) {
+    if (kind.check == nullptr) continue;
+    if (auto status = kind.check(config.backend.own, config.pools); !status) return status;
+  }
   std::set<SiteName> names;
   std::set<TransportKey> keys;
   for (const auto& peer : config.peers) {

@@ -52,8 +52,7 @@ Status put_tables(SiteConfig& config, const InitOptions& options) {
     if (!pool) return pool.error();
     config.pools.push_back(*pool);
   }
-  // Under Slurm its partitions are the pools, unless others are declared.
-  const bool sees_its_own = config.backend.kind == "slurm";
+  const bool sees_its_own = !config.backend.traits().pools_from.empty();
   if (config.pools.empty() && !sees_its_own) config.pools.push_back(pool_of_this_machine());
   for (const auto& text : options.peers) {
     auto peer = parse_peer(text);

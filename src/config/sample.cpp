@@ -36,7 +36,10 @@ constexpr std::string_view peer_words =
 
 std::string table_words(const std::string& table) {
   if (table == "backend") return "\n# The backend that runs jobs.\n[backend]\n";
-  if (table == "slurm") return "\n# Used only if backend.kind is \"slurm\".\n[slurm]\n";
+  for (const auto& kind : backend_kinds()) {
+    if (table != kind.name) continue;
+    return std::string("\n# Used only if backend.kind is \"").append(table).append("\".\n[").append(table) + "]\n";
+  }
   if (table == "gossip") return "\n# Gossip: how sites learn of each other and detect failures.\n[gossip]\n";
   if (table == "link") return "\n# Connections to other sites.\n[link]\n";
   if (table == "placement")

@@ -53,11 +53,6 @@ bool is_user(std::string_view text) {
   return text.empty() || (text.size() <= 32 && is_word(text));
 }
 
-bool is_device_list(std::string_view text) {
-  const auto equals = text.find('=');
-  return equals != text.npos && equals > 0 && equals + 1 < text.size() && text.find_first_of(" \t\n") == text.npos;
-}
-
 Setting site_name_setting() {
   return text_setting(
       {"", "site", "This site's name, unique in its federation. Job names begin with it: wujiang-1042."},
@@ -182,15 +177,20 @@ std::vector<Setting> file_settings() {
   };
 }
 
+Setting backend_kind_setting() {
+  std::string meaning = "What runs jobs here.";
+  std::vector<std::pair<std::string, std::string>> words;
+  for (const auto& kind : backend_kinds()) {
+    meaning.append(" ").append(kind.name).append(": ").append(kind.summary).append(".");
+    words.emplace_back(kind.name, kind.name);
+  }
+  return word_setting({"backend", "kind", meaning.c_str()}, HANSA_AT(backend.kind), words);
+}
+
+// Those that every backend has.
 std::vector<Setting> backend_settings() {
-  const std::vector<std::pair<std::string, std::string>> kinds{
-      {"process", "process"}, {"slurm", "slurm"}, {"fake", "fake"}};
   return {
-      word_setting({"backend", "kind",
-                    "What runs jobs here. process: ordinary processes on this machine, in the pools declared below. "
-                    "slurm: the Slurm cluster that this user can submit to; see [slurm]. fake: simulated runs that "
-                    "start nothing, for trying things out."},
-                   HANSA_AT(backend.kind), kinds),
+      backend_kind_setting(),
       text_setting({"backend", "run_as",
                     "The user that runs jobs when root starts the daemon. Empty: this site's own users run as "
                     "themselves, all others as guest_user."},
@@ -201,10 +201,6 @@ std::vector<Setting> backend_settings() {
                     "an account."},
                    HANSA_AT(backend.guest_user), "a user's name other than root",
                    [](std::string_view text) { return is_user(text) && !text.empty() && text != "root"; }),
-      number_setting({"backend", "nice",
-                      "The nice value of jobs. When the machine is full, a lower value gives jobs more CPU time and "
-                      "the daemon less."},
-                     HANSA_AT(backend.nice), 0, 19),
       duration_setting<Seconds>({"backend", "grace_s",
                                  "The time between SIGTERM and SIGKILL when a job is stopped. A longer time lets jobs "
                                  "save more and delays cancelling."},
@@ -213,26 +209,10 @@ std::vector<Setting> backend_settings() {
           {"backend", "shim", "The wrapper program that supervises a run. Empty: hansa-shim in the daemon's folder."},
           HANSA_AT(backend.shim), "an absolute path, or empty",
           [](std::string_view text) { return text.empty() || text.starts_with('/'); }),
-      switch_setting(
-          {"backend", "limits", "Limit each job to its memory and cores with cgroups, where the machine allows it."},
-          HANSA_AT(backend.limits)),
-      number_setting({"backend", "processes_max", "The most processes and threads of one run; 0: no limit."},
-                     HANSA_AT(backend.processes_max), 0, 1'000'000),
       size_setting({"backend", "run_disk_bytes_max",
                     "The most disk space for the files of one run, with its temporary files and its log; 0: no limit. "
                     "The daemon measures it every few seconds and ends a run that uses more."},
                    HANSA_AT(backend.run_disk_bytes_max), 0, 1ull << 50),
-      switch_setting({"backend", "private_view",
-                      "Hide this folder, its keys and other jobs' folders from jobs, where the machine allows it. If "
-                      "an ordinary user starts the daemon, set-uid programs then have no effect in jobs."},
-                     HANSA_AT(backend.private_view)),
-      switch_setting({"backend", "cpu_quota", "Limit a run to its cores even when other cores are idle."},
-                     HANSA_AT(backend.cpu_quota)),
-      list_setting({"backend", "devices",
-                    "The numbers of a pool's accelerators on this machine, as the vendor's tools list them. A device "
-                    "belongs to one pool only. Pools that are not named here have the next free numbers, in their "
-                    "order below."},
-                   HANSA_AT(backend.devices), "a list as in [\"a100=2-3\", \"t4=0,1\"]", is_device_list),
       optional_path_setting(
           {"backend", "environment",
            "A file that bash reads before each job, as the job's user. The job finds what it exports: "
@@ -243,13 +223,6 @@ std::vector<Setting> backend_settings() {
                     "labels, and scripts that load one run at a site that has it."},
                    HANSA_AT(backend.module_paths), "a list of absolute paths",
                    [](std::string_view text) { return text.starts_with('/'); }),
-      text_setting({"backend", "ssh",
-                    "The host where Slurm's commands run, as ssh knows it; it must accept a login without a password. "
-                    "Empty: this machine. The folder of the runs must have the same path there and on the nodes."},
-                   HANSA_AT(backend.ssh), "a host as in \"login1\" or \"me@login1\", or empty",
-                   [](std::string_view text) {
-                     return text.empty() || (text.front() != '-' && text.find_first_of(" \t\n'\"") == text.npos);
-                   }),
   };
 }
 

@@ -1,9 +1,9 @@
 // Everything that an operator may decide about a site, as hansad.toml says it.
 //
-// A key is described once, in settings*.cpp: name, meaning, default, what is allowed. Reading, checking, the messages
-// about mistakes and the commented sample all come from that description. A key that is not known or a value that is
-// not allowed stops the start with one sentence that names file, line and key: a typing error must never leave a
-// default in force that nobody meant.
+// A key is described once, in settings*.cpp or by its backend: name, meaning, default, what is allowed. Reading,
+// checking, the messages about mistakes and the commented sample all come from that description. A key that is not
+// known or a value that is not allowed stops the start with one sentence that names file, line and key: a typing error
+// must never leave a default in force that nobody meant.
 //
 // Paths in the file are relative to its folder; here they are absolute.
 #pragma once
@@ -19,6 +19,7 @@
 #include "hansa/types/result.hpp"
 #include "hansa/types/time.hpp"
 #include "protocol/wire/versions.hpp"
+#include "src/backends/registry.hpp"
 #include "src/identity/site_keys.hpp"
 
 namespace hansa {
@@ -35,40 +36,15 @@ struct BackendConfig {
   std::string kind = "process";
   std::string run_as;  // empty, as root: each local user, and guest_user for others; else the daemon's user
   std::string guest_user = "nobody";
-  int nice = 10;
   Duration grace = std::chrono::seconds(10);
   std::string shim;  // empty: hansa-shim beside the daemon
-  bool limits = true;
-  std::uint32_t processes_max = 0;
-  bool cpu_quota = false;
-  std::vector<std::string> devices;
-  bool private_view = true;
-  std::string ssh;  // Slurm's commands are run there; empty: here
   std::uint64_t run_disk_bytes_max = 0;
   std::string environment;  // a file; empty: none
   std::vector<std::string> module_paths;
+  OwnSettings own;  // of each backend
 
+  BackendTraits traits() const { return backend_traits(kind, own); }
   bool operator==(const BackendConfig&) const = default;
-};
-
-// For backend.kind "slurm".
-struct SlurmConfig {
-  std::string conf;  // SLURM_CONF; empty: as the daemon's environment has it
-  std::string bin;   // folder of Slurm's commands; empty: PATH
-  std::string runs;  // folder that every node sees; empty: the state folder
-  std::vector<std::string> partitions;
-  std::string account, qos, reservation;
-  std::vector<std::string> arguments;
-  std::vector<std::string> origin_arguments;
-  Duration poll_min = std::chrono::seconds(1);
-  Duration poll_max = std::chrono::seconds(10);
-  Duration command_time = std::chrono::seconds(30);
-  Duration pulse = std::chrono::seconds(5);
-  Duration clock_skew = std::chrono::seconds(30);
-  Duration give_up = std::chrono::minutes(2);
-  std::uint32_t ahead_max = 16;
-
-  bool operator==(const SlurmConfig&) const = default;
 };
 
 struct GossipConfig {
@@ -169,7 +145,6 @@ struct SiteConfig {
   LogFormat log_format = LogFormat::text;
 
   BackendConfig backend;
-  SlurmConfig slurm;
   GossipConfig gossip;
   LinkConfig link;
   PlacementConfig placement;

@@ -1,7 +1,6 @@
 // The options of a site's core that follow from its configuration, in a daemon as in a simulation.
 #pragma once
 
-#include "hansa/types/job_number.hpp"
 #include "protocol/controller/options.hpp"
 #include "src/config/site_config.hpp"
 #include "src/scheduling/planner/options.hpp"
@@ -18,7 +17,7 @@ inline ControllerOptions tuned_controller(const SiteConfig& config) {
   options.host.stop_time = config.backend.grace + std::chrono::seconds(2);
   options.host.retention = config.limits.retention;
   options.origin.history = config.limits.history;
-  if (config.backend.kind == "slurm") options.origin.numbers_from = numbers_beside_slurm;
+  options.origin.numbers_from = config.backend.traits().numbers_from;
   options.publisher.interval_min = config.gossip.digest_interval_min;
   options.market.fanout = config.placement.fan_out;
   options.market.answer_by = config.placement.answer_by;

@@ -1,6 +1,6 @@
 // CallRelay: takes the requests of running jobs to the API of their origins.
 //
-// A run's wrapper leaves each request as a file (backends/process/shim/run_socket.hpp), with the run's secret. The host
+// A run's wrapper leaves each request as a file (backends/wrapper/run_socket.hpp), with the run's secret. The host
 // checks the secret and sends the request on. The origin checks that the run is at that host, and answers as it would
 // answer the job's user.
 #pragma once

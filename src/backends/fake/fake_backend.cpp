@@ -78,10 +78,22 @@ class TimedFakeBackend : public Backend {
 
 }  // namespace
 
-Result<std::unique_ptr<Backend>> make_fake_backend(const BackendSettings& settings) {
+static Result<std::unique_ptr<Backend>> make_fake_backend(const BackendSettings& settings) {
   const auto made = RunFolders(settings.state_folder).make_root();
   if (!made) return made.error();
   return std::unique_ptr<Backend>(std::make_unique<TimedFakeBackend>(settings));
+}
+
+static BackendTraits fake_traits(const OwnSettings&) {
+  return {.runs_programs = false,
+          .warnings = {"backend.kind is fake: jobs here are reported as completed, and nothing runs"}};
+}
+
+BackendKind fake_backend() {
+  return {.name = "fake",
+          .summary = "simulated runs that start nothing, for trying things out",
+          .traits = fake_traits,
+          .make = make_fake_backend};
 }
 
 }  // namespace hansa

@@ -10,6 +10,7 @@
 #include <thread>
 
 #include "src/backends/fake/fake_machine.hpp"
+#include "src/backends/shared/backend_kind.hpp"
 
 namespace hansa {
 
@@ -50,6 +51,6 @@ class FakeClock {
 };
 
 // Its runs are kept in the state folder, so that a restart of the daemon finds them.
-Result<std::unique_ptr<Backend>> make_fake_backend(const BackendSettings& settings);
+BackendKind fake_backend();
 
 }  // namespace hansa

@@ -23,13 +23,14 @@ static bool holds_home(const std::string& folder, const Account& account) {
 static void hide_what_is_not_theirs(BackendSettings& settings, const Account& account) {
   std::erase_if(settings.hidden, [&](const auto& path) { return path.empty() || holds_home(path, account); });
   settings.hidden.push_back(settings.state_folder);
-  if (!settings.private_view || !PrivateView::why_not_here().empty()) settings.hidden.clear();
+  if (!settings.own.of<ProcessSettings>().private_view || !PrivateView::why_not_here().empty()) settings.hidden.clear();
 }
 
 // File permissions are all that is left then, and they keep nothing from jobs of the daemon's own user.
 static std::string describe_view(const BackendSettings& settings, const Account& account) {
   if (!settings.hidden.empty()) return "; jobs see neither the site's files nor each other's";
-  const auto why = settings.private_view ? PrivateView::why_not_here() : "backend.private_view is off";
+  const auto why =
+      settings.own.of<ProcessSettings>().private_view ? PrivateView::why_not_here() : "backend.private_view is off";
   const auto how_far = account.switch_user ? " as far as the user " + account.name + " may"
                                            : ", and its keys: they run as the daemon's user";
   return "; jobs can see the site's files and each other's" + how_far + " (" + why + ")";
@@ -47,20 +48,20 @@ static BackendAbilities abilities_of(const BackendSettings& settings, const Acco
   return abilities;
 }
 
-Result<std::unique_ptr<Backend>> make_process_backend(const BackendSettings& settings) {
+static Result<std::unique_ptr<Backend>> make_process_backend(const BackendSettings& settings) {
+  const auto& own = settings.own.of<ProcessSettings>();
   auto resolved = settings;
   auto shim = find_shim(settings.shim_path);
   if (!shim) return shim.error();
   resolved.shim_path = *shim;
   const auto account = resolve_account(settings.run_as, settings.guest_user);
   if (!account) return account.error();
-  auto devices = MachineDevices::assign(settings.pools, settings.devices);
+  auto devices = MachineDevices::assign(settings.pools, own.devices);
   if (!devices) return devices.error();
   const RunFolders folders(settings.state_folder);
   const auto made = folders.make_root();
   if (!made) return made.error();
-  const LimitChoice choice{
-      .enabled = settings.limits, .processes_max = settings.processes_max, .cpu_quota = settings.cpu_quota};
+  const LimitChoice choice{.enabled = own.limits, .processes_max = own.processes_max, .cpu_quota = own.cpu_quota};
   hide_what_is_not_theirs(resolved, *account);
   const auto hides_programs = [&](const std::string& folder) { return shim->starts_with(folder + "/"); };
   const bool out_of_reach = !closed_folder_on_the_way(*account, *shim).empty() ||
@@ -71,6 +72,27 @@ Result<std::unique_ptr<Backend>> make_process_backend(const BackendSettings& set
   const auto abilities = abilities_of(resolved, *account, cgroups, folders);
   return std::unique_ptr<Backend>(
       std::make_unique<RunSupervisor>(resolved, abilities, *account, folders, cgroups, std::move(*devices)));
+}
+
+static BackendTraits process_traits(const OwnSettings& settings) {
+  const auto& own = settings.of<ProcessSettings>();
+  BackendTraits traits;
+  if (!own.private_view) traits.warnings.emplace_back("backend.private_view is off: jobs can read each other's files");
+  if (!own.limits) traits.warnings.emplace_back("backend.limits is off: one job can take all memory of this machine");
+  return traits;
+}
+
+static Status check_devices(const OwnSettings& own, const std::vector<Pool>& pools) {
+  return MachineDevices::check(pools, own.of<ProcessSettings>().devices);
+}
+
+BackendKind process_backend() {
+  return {.name = "process",
+          .summary = "ordinary processes on this machine, in the pools declared below",
+          .keys = process_keys(),
+          .traits = process_traits,
+          .check = check_devices,
+          .make = make_process_backend};
 }
 
 }  // namespace hansa

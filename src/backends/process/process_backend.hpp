@@ -2,12 +2,10 @@
 // outlives the daemon (docs/decisions/0007-process-backend.md).
 #pragma once
 
-#include <memory>
-
-#include "src/backends/shared/settings.hpp"
+#include "src/backends/shared/backend_kind.hpp"
 
 namespace hansa {
 
-Result<std::unique_ptr<Backend>> make_process_backend(const BackendSettings& settings);
+BackendKind process_backend();
 
 }  // namespace hansa

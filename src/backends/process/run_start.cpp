@@ -46,7 +46,7 @@ bool RunSupervisor::has_busy_device(const RunSpec& spec) const {
 // A job without accelerators can't open them either, where jobs have a view of their own.
 void RunSupervisor::hide_devices(const Allocation& allocation, RunSpec& spec) const {
   if (spec.hidden.empty() || allocation.per_node.accelerators > 0) return;
-  const auto nodes = accelerator_nodes(settings_.device_folder);
+  const auto nodes = accelerator_nodes(own_.device_folder);
   spec.hidden.insert(spec.hidden.end(), nodes.begin(), nodes.end());
 }
 
@@ -57,7 +57,7 @@ void RunSupervisor::start_untouched(const StartRun& ordered) {
   if (!payload) return fail_start(command.run, payload.error().text);
   auto spec = layout_.specify(command, *payload, true);
   if (!spec) return fail_start(command.run, spec.error().text);
-  spec->nice = settings_.nice;
+  spec->nice = static_cast<int>(own_.nice);
   spec->open_files = static_cast<std::int64_t>(settings_.open_files);
   spec->hidden = settings_.hidden;
   hide_devices(command.allocation, *spec);

@@ -17,6 +17,7 @@
 
 #include "src/backends/process/cgroup_probe.hpp"
 #include "src/backends/process/machine_devices.hpp"
+#include "src/backends/process/process_settings.hpp"
 #include "src/backends/process/scope_queue.hpp"
 #include "src/backends/shared/run_sight.hpp"
 #include "src/backends/shared/shim_backend.hpp"
@@ -75,6 +76,7 @@ class RunSupervisor final : public ShimBackend {
   RunSight look(const RunKey& run);  // as see_run(), but orphans are buried first
   void bury(const RunKey& run, RunSight& sight);
 
+  const ProcessSettings& own_ = settings_.own.of<ProcessSettings>();
   Cgroups cgroups_;
   MachineDevices devices_;
   Fd root_;  // of all folders

@@ -231,7 +231,7 @@ Status RunLayout::lay_out(const StartRun& command, const JobPayload& payload, Ru
   const auto control = open_folder(folders_.control_of(command.run));
   const LeaseFile lease{.until_us = command.lease_until.time_since_epoch().count(),
                         .boot = boot_,
-                        .skew_us = settings_.slurm.clock_skew.count()};
+                        .skew_us = settings_.clock_skew.count()};
   if (spec.under_lease && !write_lease(control.get(), lease)) return cannot_write("the lease");
   // A wrapper of an earlier daemon may be on its way: what it reads is not exchanged under its hands. After a restart
   // of the machine there is none, and the files may not have come to the disk whole.

@@ -118,7 +118,7 @@ void ShimBackend::on(const ExtendLease& command) {
   // If it can't be written the lease stays as short as it was, which is safe.
   write_lease(control.get(), {.until_us = command.lease_until.time_since_epoch().count(),
                               .boot = layout_.boot(),
-                              .skew_us = settings_.slurm.clock_skew.count()});
+                              .skew_us = settings_.clock_skew.count()});
 }
 
 void ShimBackend::on(const StopStrayRuns& command) {

@@ -6,6 +6,7 @@
 #include <filesystem>
 #include <future>
 
+#include "hansa/types/job_number.hpp"
 #include "src/backends/shared/job_commands.hpp"
 #include "src/backends/shared/run_disk.hpp"
 #include "src/backends/slurm/slurm_supervisor.hpp"
@@ -68,9 +69,12 @@ BackendAbilities abilities_of(const SlurmPools& pools, const DiskRules& disk, co
 
 }  // namespace
 
-Result<std::unique_ptr<Backend>> make_slurm_backend(const BackendSettings& settings) {
+static Result<std::unique_ptr<Backend>> make_slurm_backend(const BackendSettings& settings) {
   auto resolved = settings;
-  if (!settings.slurm.runs.empty()) resolved.state_folder = settings.slurm.runs;
+  auto& own = resolved.own.of<SlurmSettings>();
+  own.open_files = settings.open_files;
+  resolved.clock_skew = own.clock_skew;
+  if (!own.runs.empty()) resolved.state_folder = own.runs;
   const RunFolders folders(resolved.state_folder);
   const auto made = folders.make_root();
   if (!made) return made.error();
@@ -80,26 +84,44 @@ Result<std::unique_ptr<Backend>> make_slurm_backend(const BackendSettings& setti
   if (!placed) return placed.error();
   resolved.shim_path = *placed;
   const auto own_shim = find_shim("");  // the configured one may be for the nodes' processors
-  resolved.slurm.local_shim = own_shim ? *own_shim : *shim;
+  own.local_shim = own_shim ? *own_shim : *shim;
   const auto account = resolve_account(settings.run_as, settings.guest_user);
   if (!account) return account.error();
   resolved.commands_folder = place_commands(folders, *shim, true);
   if (account->switch_user) ::chmod(folders.calls().c_str(), 01733);  // for wrappers that are their job's user
-  find_commands(resolved.slurm);
+  find_commands(own);
 
-  const SlurmCommands commands(resolved.slurm, resolved.state_folder, settings.site);
+  const SlurmCommands commands(own, resolved.state_folder, settings.site);
   // A hidden partition is offered only if the operator declares a pool for it.
   const auto nodes = run_now(commands.nodes(!settings.pools.empty()));
   const auto problem = nodes.ok() ? std::string() : nodes.problem();
   auto known = slurm::parse_nodes(nodes.ok() ? nodes.out : "");
   if (nodes.ok()) slurm::subtract_specialized(run_now(commands.node_details()).out, known);
-  const auto pools = see_pools(settings.pools, known, settings.slurm);
+  const auto pools = see_pools(settings.pools, known, own);
   if (pools.pools.empty())
     return unreachable("no pools are declared, and sinfo lists no nodes" + (problem.empty() ? "" : ": " + problem) +
                        "; declare [[pool]] tables, or make sinfo work here");
   resolved.pools = pools.pools;
   return std::unique_ptr<Backend>(std::make_unique<SlurmSupervisor>(
       resolved, abilities_of(pools, settings.disk, problem), *account, folders, pools));
+}
+
+static BackendTraits slurm_traits(const OwnSettings& settings) {
+  const auto& own = settings.of<SlurmSettings>();
+  return {.runs_on_other_machines = true,
+          .sees_local_folders = own.ssh.empty(),
+          .runs_folder = own.runs,
+          .pools_from = "Slurm",
+          .numbers_from = numbers_beside_slurm,
+          .ahead_max = own.ahead_max};
+}
+
+BackendKind slurm_backend() {
+  return {.name = "slurm",
+          .summary = "the Slurm cluster that this user can submit to; see [slurm]",
+          .keys = slurm_keys(),
+          .traits = slurm_traits,
+          .make = make_slurm_backend};
 }
 
 }  // namespace hansa

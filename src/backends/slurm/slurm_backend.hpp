@@ -2,12 +2,10 @@
 // change to the cluster (docs/decisions/0011-slurm-backend.md).
 #pragma once
 
-#include <memory>
-
-#include "src/backends/shared/settings.hpp"
+#include "src/backends/shared/backend_kind.hpp"
 
 namespace hansa {
 
-Result<std::unique_ptr<Backend>> make_slurm_backend(const BackendSettings& settings);
+BackendKind slurm_backend();
 
 }  // namespace hansa

@@ -67,7 +67,7 @@ void SlurmSupervisor::say_stop(const RunKey& key, SlurmRun& run) {
   run.stop_said = now();
   const auto sight = see(key);
   if (!sight.pulse || sight.pulse->batch_job <= 0 || sight.standing != SlurmStanding::running) return;
-  const auto patience = settings_.grace + 4 * settings_.slurm.pulse + std::chrono::seconds(10);
+  const auto patience = settings_.grace + 4 * own_.pulse + std::chrono::seconds(10);
   if (now() - run.stop_since > patience) {
     unwanted_.insert({static_cast<std::uint64_t>(sight.pulse->batch_job), key});  // its wrapper does not hear
   } else if (const auto id = running_job_of(key)) {
@@ -162,7 +162,7 @@ void SlurmSupervisor::ask_accounting(const RunKey& key, SlurmRun& run, std::uint
     const auto found = runs_.find(key);
     if (found == runs_.end()) return;
     auto& asked = found->second;
-    bool may_know_more = !result.ok() && is_passing_failure(result, !settings_.slurm.ssh.empty());
+    bool may_know_more = !result.ok() && is_passing_failure(result, !own_.ssh.empty());
     for (const auto& job : slurm::parse_accounted(result.ok() ? result.out : "")) {
       if (job.id != id || !is_account_of(job, slurm_job_name(key), see(key).claim.made_at_ms)) continue;
       may_know_more = slurm::Job{.state = job.state}.phase() != slurm::JobPhase::over;
@@ -180,7 +180,7 @@ void SlurmSupervisor::ask_up_since(const RunKey& key, SlurmRun& run) {
     const auto found = runs_.find(key);
     if (found == runs_.end()) return;
     auto& asked = found->second;
-    asked.asked_up_since = result.ok() || !is_passing_failure(result, !settings_.slurm.ssh.empty());
+    asked.asked_up_since = result.ok() || !is_passing_failure(result, !own_.ssh.empty());
     asked.up_since_s = slurm::parse_up_since(result.ok() ? result.out : "");
     asked.asking = false;
     poll_soon();

@@ -31,7 +31,7 @@ std::string first_error(std::string_view problem) {
 
 void SlurmSupervisor::report_load() {
   if (std::all_of(pools_.partitions.begin(), pools_.partitions.end(), [](const auto& p) { return p.nodes.empty(); }))
-    pools_.partitions = see_pools(settings_.pools, state_.nodes, settings_.slurm).partitions;
+    pools_.partitions = see_pools(settings_.pools, state_.nodes, own_).partitions;
   std::set<RunKey> ours;
   for (const auto& [key, run] : runs_) ours.insert(key);
   for (const auto& job : state_.jobs) {  // whose end Slurm is about to notice: the next run may be submitted
@@ -40,7 +40,7 @@ void SlurmSupervisor::report_load() {
   }
   clock_.update(boottime_us(), wall_ms());
   state_.now_s = wall_ms() / 1'000;
-  auto report = load_of(pools_, state_, settings_.slurm, ours, clock_);
+  auto report = load_of(pools_, state_, own_, ours, clock_);
   for (const auto& [key, run] : runs_) {
     if (run.submission && !run.failure.empty())
       report.waits.push_back({.run = key, .reason = first_error(run.failure)});

@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "hansa/types/time.hpp"
+#include "src/backends/shared/backend_key.hpp"
 
 namespace hansa {
 
@@ -18,7 +19,6 @@ struct SlurmSettings {
   std::string runs;                     // folder of the runs, which every node must see; empty: in the state folder
   std::vector<std::string> partitions;  // "pool=partition"; a pool without one is the partition of its name
   std::string account, qos, reservation;
-  std::uint64_t open_files = 0;               // the soft limit that sbatch hands on to jobs; 0: the daemon's own
   std::vector<std::string> arguments;         // of every sbatch
   std::vector<std::string> origin_arguments;  // "wujiang --account=guests": of the jobs of one origin; "*": of guests
   Duration poll_min = std::chrono::seconds(1);
@@ -26,9 +26,17 @@ struct SlurmSettings {
   Duration command_time = std::chrono::seconds(30);  // what takes longer is ended and asked again
   Duration pulse = std::chrono::seconds(5);
   Duration clock_skew = std::chrono::seconds(30);
-  Duration give_up = std::chrono::minutes(2);        // Slurm away for so long: guests that wait go home
+  Duration give_up = std::chrono::minutes(2);  // Slurm away for so long: guests that wait go home
+  std::uint32_t ahead_max = 16;
+
+  // No keys: the backend fills them in.
+  std::uint64_t open_files = 0;                      // the soft limit that sbatch hands on to jobs; 0: the daemon's own
   std::map<std::string, std::string> programs = {};  // where the backend found each command when it started
   std::string local_shim = {};                       // the wrapper for this machine, which starts sbatch
+
+  bool operator==(const SlurmSettings&) const = default;
 };
+
+std::vector<BackendKey> slurm_keys();
 
 }  // namespace hansa

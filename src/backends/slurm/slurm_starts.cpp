@@ -52,7 +52,7 @@ void lead_to_srun(const BackendSettings& settings, RunSpec& spec) {
     });
     return;
   }
-  const auto& slurm = settings.slurm;
+  const auto& slurm = settings.own.of<SlurmSettings>();
   const auto srun = slurm.programs.find("srun");
   spec.environment.push_back("HANSA_SLURM_BIN=" + (srun == slurm.programs.end()
                                                        ? slurm.bin
@@ -144,8 +144,7 @@ void SlurmSupervisor::start_untouched(const StartRun& command) {
 // steps in it. The user must reach the run's folder, and must not get the daemon's token.
 bool SlurmSupervisor::is_submitted_by_its_user(const StartRun& command, const JobPayload& payload,
                                                const RunSpec& spec) const {
-  const bool can =
-      spec.switch_user && !spec.socket.empty() && settings_.slurm.ssh.empty() && std::getenv("SLURM_JWT") == nullptr;
+  const bool can = spec.switch_user && !spec.socket.empty() && own_.ssh.empty() && std::getenv("SLURM_JWT") == nullptr;
   auto text = payload.script;
   for (const auto& word : payload.arguments) text += " " + word;
   const auto calls = [&](const char* program) { return text.find(program) != std::string::npos; };
@@ -176,7 +175,7 @@ Status SlurmSupervisor::prepare(const StartRun& command) {
   const auto& passed = payload->passed_through;
   drop_inherited(PassedOptions(passed), *spec);
   lead_to_srun(settings_, *spec);
-  spec->pulse_us = settings_.slurm.pulse.count();
+  spec->pulse_us = own_.pulse.count();
   spec->where = command.allocation.pool;
   if (!spec->warns_script) spec->warn_signal = 0;  // Slurm signals the job's steps, on all of its nodes
   if (facts != settings_.pools.end() && command.allocation.per_node.accelerators > 0) {
@@ -230,7 +229,7 @@ void SlurmSupervisor::submitted(const RunKey& key, const CommandResult& result) 
     remember_submission(key, *id);
     return poll_after_change();
   }
-  if (!result.ok() && !is_passing_failure(result, !settings_.slurm.ssh.empty())) {
+  if (!result.ok() && !is_passing_failure(result, !own_.ssh.empty())) {
     if (!run.plainer_submission || !run.submission) return fail_start(key, "sbatch refused it: " + result.problem());
     run.submission = std::exchange(run.plainer_submission, std::nullopt);
     return submit(key);

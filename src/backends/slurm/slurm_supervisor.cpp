@@ -10,9 +10,9 @@ static constexpr int rounds_apart = 10;
 SlurmSupervisor::SlurmSupervisor(BackendSettings settings, BackendAbilities abilities, Account account,
                                  RunFolders folders, SlurmPools pools)
     : ShimBackend(std::move(settings), std::move(abilities), std::move(account), std::move(folders)),
-      commands_(settings_.slurm, settings_.state_folder, settings_.site),
+      commands_(own_, settings_.state_folder, settings_.site),
       pools_(std::move(pools)),
-      interval_(settings_.slurm.poll_min) {
+      interval_(own_.poll_min) {
   loop_.start([this](std::uint64_t token) {
     if (token == Alarms::token) return alarms_.on_ready();
     runner_.on_ready(token);
@@ -38,7 +38,7 @@ void SlurmSupervisor::tell(BackendEvent event) {
 
 // Runs' folders show their starts and ends, so nothing waits for this answer.
 void SlurmSupervisor::poll_after_change() {
-  poll_within(std::max(settings_.slurm.poll_min, rounds_apart * round_took_));
+  poll_within(std::max(own_.poll_min, rounds_apart * round_took_));
 }
 
 void SlurmSupervisor::poll_within(Duration interval) {
@@ -89,7 +89,7 @@ void SlurmSupervisor::glance() {
 // system make it rarer: then it takes a twentieth of the time.
 void SlurmSupervisor::glance_soon() {
   constexpr Duration soonest = std::chrono::milliseconds(50), lively_for = std::chrono::seconds(3);
-  const auto latest = settings_.slurm.poll_min;
+  const auto latest = own_.poll_min;
   const auto delay =
       now() - last_change_ < lively_for ? std::min(latest, std::max(soonest, 20 * glance_took_)) : latest;
   if (runs_.empty() || next_glance_ <= now() + delay) return;
@@ -104,9 +104,9 @@ void SlurmSupervisor::glance_soon() {
 void SlurmSupervisor::poll() {
   if (round_.under_way) return;
   round_ = {.under_way = true, .open = 0, .trouble = {}, .began = now()};
-  interval_ = std::min(settings_.slurm.poll_max, std::max(interval_ * 7 / 5, rounds_apart * round_took_));
+  interval_ = std::min(own_.poll_max, std::max(interval_ * 7 / 5, rounds_apart * round_took_));
   if (now() >= reservations_due_) {
-    reservations_due_ = now() + settings_.slurm.poll_max / 2;
+    reservations_due_ = now() + own_.poll_max / 2;
     ++round_.open;
     runner_.run(commands_.reservations(), [this](const CommandResult& result) {
       if (result.ok()) state_.reservations = slurm::parse_reservations(result.out);  // a site may forbid the question
@@ -170,7 +170,7 @@ void SlurmSupervisor::polled() {
 void SlurmSupervisor::note_trouble(const std::string& what) {
   if (!trouble_since_) trouble_since_ = now();
   LoadReported report{.problem = "Slurm does not answer (" + what + ")"};
-  report.given_up = now() - *trouble_since_ >= settings_.slurm.give_up;
+  report.given_up = now() - *trouble_since_ >= own_.give_up;
   if (load_told_ && !load_.problem.empty() && load_.given_up == report.given_up) return;
   load_ = report;
   load_told_ = true;
@@ -267,7 +267,7 @@ void SlurmSupervisor::look_at_unsettled(const RunKey& key, SlurmRun& run, const 
 void SlurmSupervisor::look_at_orphan(const RunKey& key, SlurmRun& run, const SlurmSight& sight, const Lines& lines) {
   poll_after_change();
   const auto silence = now() - run.beat_at;
-  if (run.asking || silence < 3 * settings_.slurm.pulse + std::chrono::seconds(1)) return;
+  if (run.asking || silence < 3 * own_.pulse + std::chrono::seconds(1)) return;
   const auto id = sight.pulse ? static_cast<std::uint64_t>(sight.pulse->batch_job) : run.id;
   if (lines.empty() && id != 0 && !run.asked_accounting) return ask_accounting(key, run, id);
   // A wrapper that lives after all, cut off, ends its job when it can read this.

@@ -80,7 +80,7 @@ class SlurmSupervisor final : public ShimBackend {
 
   // slurm_supervisor.cpp: asking Slurm, and what its answer means for each run
   void poll();
-  void poll_soon() { poll_within(settings_.slurm.poll_min); }  // something waits for the answer
+  void poll_soon() { poll_within(own_.poll_min); }  // something waits for the answer
   void poll_after_change();
   void poll_within(Duration interval);
   void plan_poll();
@@ -101,6 +101,7 @@ class SlurmSupervisor final : public ShimBackend {
   void tell(BackendEvent event) override;
   Instant now() const { return Instant{Duration(boottime_us())}; }
 
+  const SlurmSettings& own_ = settings_.own.of<SlurmSettings>();
   SlurmCommands commands_;
   SlurmPools pools_;
   std::map<RunKey, SlurmRun> runs_;

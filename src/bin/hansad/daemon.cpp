@@ -67,7 +67,8 @@ void Daemon::Parts::publish(const FederationEvent& event) {
 void Daemon::Parts::run(StoredState stored, std::function<void(std::string)> on_fatal) {
   std::unique_ptr<Planner> planner = std::make_unique<EasyPlanner>(config.pools, tuned_planner(config));
   if (backend->abilities().has_own_queue)
-    planner = std::make_unique<BatchPlanner>(config.pools, BatchOptions{.ahead_max = config.slurm.ahead_max});
+    planner =
+        std::make_unique<BatchPlanner>(config.pools, BatchOptions{.ahead_max = config.backend.traits().ahead_max});
   ControllerParts brain{.planner = std::move(planner),
                         .score = score,
                         .signatures = signatures.get(),

@@ -141,9 +141,9 @@ Status Daemon::Parts::open_policy() {
 }
 
 Status Daemon::Parts::open_staging(const StoredState&) {
-  const bool has_slurm = config.backend.kind == "slurm";
-  const RunFolders runs(has_slurm && !config.slurm.runs.empty() ? config.slurm.runs : config.state);
-  calls = std::make_unique<CallRelay>(config.site, runs, has_slurm, *directory, bulk);
+  const auto traits = config.backend.traits();
+  const RunFolders runs(traits.runs_folder.empty() ? config.state : traits.runs_folder);
+  calls = std::make_unique<CallRelay>(config.site, runs, traits.runs_on_other_machines, *directory, bulk);
   auto opened = staging::StagingService::open(staging_options(config), {.directory = *directory,
                                                                         .sender = bulk,
                                                                         .folders = *folders,
@@ -181,11 +181,12 @@ SettleHome Daemon::Parts::open_home() {
   const auto mailer = find_mailer(config.mailer);
   if (!mailer.empty()) mail = std::make_unique<JobMail>(mailer, *directory, ControllerClient(addresses));
   const auto account = resolve_account(config.backend.run_as, config.backend.guest_user);
-  if (!account || config.backend.kind == "fake") return {};
+  const auto traits = config.backend.traits();
+  if (!account || !traits.runs_programs) return {};
   const LocalAccounts accounts{
       .of_jobs = *account,
       .people_run_as_themselves = config.backend.run_as.empty(),
-      .runs_see_folders = config.backend.ssh.empty(),
+      .runs_see_folders = traits.sees_local_folders,
       .folder_bytes_max = std::min(config.limits.folder_bytes_max, config.limits.bundle_bytes_max),
       .has_mailer = !mailer.empty()};
   return std::bind_front(&LocalAccounts::settle, accounts);

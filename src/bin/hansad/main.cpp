@@ -135,8 +135,9 @@ int run(const std::string& config_path) {
   if (!raise_file_limit()) return exit_failed;
   be_frugal_with_memory();
   while (true) {
-    // Slurm's jobs run on other machines. Short turns would only cost switches, in each sbatch too.
-    hansa::ask_for_slice(config->backend.kind == "slurm" ? hansa::usual_slice_ns : hansa::short_slice_ns);
+    // Where jobs run on other machines, short turns would only cost switches, in each sbatch too.
+    hansa::ask_for_slice(config->backend.traits().runs_on_other_machines ? hansa::usual_slice_ns
+                                                                         : hansa::short_slice_ns);
     const auto site = config->site.value;
     auto daemon = hansa::Daemon::start(std::move(*config), open_files, on_fatal, on_restart);
     if (!daemon) {

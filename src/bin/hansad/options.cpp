@@ -51,43 +51,20 @@ BackendSettings backend_settings(const SiteConfig& config, std::uint64_t open_fi
   settings.state_folder = config.state;
   settings.site = config.site;
   settings.pools = config.pools;
-  settings.devices = config.backend.devices;
   for (const auto& dataset : config.datasets) settings.datasets[dataset.name] = dataset.path;
   settings.handler = &handler;
   settings.shim_path = config.backend.shim;
   settings.environment_file = config.backend.environment;
   settings.run_as = config.backend.run_as;
   settings.guest_user = config.backend.guest_user;
-  settings.nice = config.backend.nice;
   settings.grace = config.backend.grace;
-  settings.limits = config.backend.limits;
-  settings.processes_max = config.backend.processes_max;
-  settings.cpu_quota = config.backend.cpu_quota;
-  settings.private_view = config.backend.private_view;
   settings.disk = {.free_bytes_min = config.limits.disk_free_bytes_min,
                    .run_files_free_percent = config.limits.run_files_free_percent,
                    .run_bytes_max = config.backend.run_disk_bytes_max,
                    .need = {}};
   settings.hidden = {config.folder, config.keys.identity, config.keys.transport, config.api_token,
                      config.tokens, config.audit,         config.tls_key,        config.socket};
-  const auto& slurm = config.slurm;
-  settings.slurm = {.ssh = config.backend.ssh,
-                    .conf = slurm.conf,
-                    .bin = slurm.bin,
-                    .runs = slurm.runs,
-                    .partitions = slurm.partitions,
-                    .account = slurm.account,
-                    .qos = slurm.qos,
-                    .reservation = slurm.reservation,
-                    .open_files = open_files,
-                    .arguments = slurm.arguments,
-                    .origin_arguments = slurm.origin_arguments,
-                    .poll_min = slurm.poll_min,
-                    .poll_max = slurm.poll_max,
-                    .command_time = slurm.command_time,
-                    .pulse = slurm.pulse,
-                    .clock_skew = slurm.clock_skew,
-                    .give_up = slurm.give_up};
+  settings.own = config.backend.own;
   return settings;
 }
 

@@ -61,16 +61,17 @@ std::vector<std::string> obstacles_to_start(const SiteConfig& config) {
   note(check_writable("socket", std::filesystem::path(config.socket).parent_path()));
   note(check_own_address("listen", config.listen));
   note(check_own_address("bulk_listen", config.bulk_listen));
-  if (config.backend.kind != "fake") {
+  const auto traits = config.backend.traits();
+  if (traits.runs_programs) {
     note(find_shim(config.backend.shim));
     note(resolve_account(config.backend.run_as, config.backend.guest_user));
   }
   note(read_preparation(config.backend.environment));
   note(module_labels_in(config.backend.module_paths));
-  if (config.backend.kind != "slurm" || !config.pools.empty()) {
+  if (traits.pools_from.empty() || !config.pools.empty()) {
     note(ActivePolicy().load(config));
   } else if (::access(config.policy.c_str(), F_OK) == 0) {
-    note(load_policy(config.policy));  // only Slurm knows the pools that its rules may name
+    note(load_policy(config.policy));  // only the backend knows the pools that its rules may name
   }
   note(TokenBook::open(config.tokens, [] { return WallTime{}; }));
   if (config.http.empty()) return obstacles;

@@ -62,7 +62,7 @@ TEST_F(ProcessDevicesTest, AJobWithoutAcceleratorsCannotOpenThem) {
   const TemporaryFolder devices;
   std::ofstream(devices.path() + "/nvidia0") << "a device";
   std::ofstream(devices.path() + "/null") << "another";
-  site->settings.device_folder = devices.path();
+  site->settings.own.of<ProcessSettings>().device_folder = devices.path();
   begin_with({pool("big", "nvidia-a100")});
   const auto script = "cat " + devices.path() + "/nvidia0 " + devices.path() + "/null";
   EXPECT_EQ(

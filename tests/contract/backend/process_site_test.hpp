@@ -5,6 +5,7 @@
 #include <filesystem>
 #include <thread>
 
+#include "src/backends/process/process_settings.hpp"
 #include "src/backends/shared/process_handle.hpp"
 #include "src/backends/shared/run_folders.hpp"
 #include "src/backends/shared/start_claim.hpp"

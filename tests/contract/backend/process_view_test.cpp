@@ -76,7 +76,7 @@ TEST_F(ProcessViewTest, AFolderThatIsReachedByALinkIsKnownByBothNames) {
 }
 
 TEST_F(ProcessViewTest, WhereItIsNotWantedTheSiteSaysSo) {
-  site->settings.private_view = false;
+  site->settings.own.of<ProcessSettings>().private_view = false;
   begin_with({site_folder_.path()});
   EXPECT_NE(site->backend->abilities().limits.find("jobs can see the site's files and each other's"),
             std::string::npos);

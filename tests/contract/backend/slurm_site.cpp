@@ -61,10 +61,11 @@ bool has_accounting() {
 
 SlurmSite::SlurmSite() {
   settings.shim_path = HANSA_SHIM_PATH;
-  settings.slurm.poll_min = std::chrono::milliseconds(250);
-  settings.slurm.poll_max = std::chrono::seconds(1);
-  settings.slurm.pulse = std::chrono::seconds(1);
-  settings.slurm.partitions = {"mi300=a100"};  // the test Slurm has no such nodes
+  auto& own = settings.own.of<SlurmSettings>();
+  own.poll_min = std::chrono::milliseconds(250);
+  own.poll_max = std::chrono::seconds(1);
+  own.pulse = std::chrono::seconds(1);
+  own.partitions = {"mi300=a100"};  // the test Slurm has no such nodes
 }
 
 SlurmSite::~SlurmSite() {

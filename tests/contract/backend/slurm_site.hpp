@@ -4,6 +4,7 @@
 #include <string>
 #include <vector>
 
+#include "src/backends/slurm/slurm_settings.hpp"
 #include "tests/contract/backend/backend_site.hpp"
 
 namespace hansa {

@@ -48,7 +48,7 @@ TEST_F(SlurmBackendTest, AJobFindsWhatSbatchAndItsNodeSet) {
 
 TEST_F(SlurmBackendTest, AJobHasTheLimitsOfJobsAndNotThoseOfTheDaemon) {
   site.down();
-  site.settings.slurm.open_files = 300;
+  site.settings.open_files = 300;
   site.up();
   perform(start_of(run, {.script = "ulimit -S -n; ulimit -S -c"}));
   ASSERT_TRUE(site.await<RunEnded>(run));
@@ -173,7 +173,7 @@ TEST_F(SlurmBackendTest, AJobThatSlurmRefusesFailsToStartWithItsWords) {
 
 // A slow machine makes the rounds rarer still.
 TEST_F(SlurmBackendTest, ASlurmThatAnswersSlowlyIsAskedLessOftenWhileJobsGoOn) {
-  site.settings.slurm.poll_max = std::chrono::seconds(5);
+  site.settings.own.of<SlurmSettings>().poll_max = std::chrono::seconds(5);
   const auto slow = run_before("squeue", "echo >> $0.calls; sleep 0.3");
   const auto began = std::chrono::steady_clock::now();
   for (std::uint64_t number = 1; number <= 8; ++number) {
@@ -214,8 +214,8 @@ TEST_F(SlurmBackendTest, CommandsRunOverSsh) {
   const std::string path = std::getenv("PATH");
   ::setenv("PATH", (fake + ":" + path).c_str(), 1);
   site.down();
-  site.settings.slurm.ssh = "login1";
-  site.settings.slurm.conf = slurm_folder() + "/alpha/slurm.conf";
+  site.settings.own.of<SlurmSettings>().ssh = "login1";
+  site.settings.own.of<SlurmSettings>().conf = slurm_folder() + "/alpha/slurm.conf";
   site.up();
   perform(start_of(run, {.script = "echo 'far away'"}));
   ASSERT_TRUE(site.await<RunEnded>(run));

@@ -4,6 +4,8 @@
 
 #include <sstream>
 
+#include "src/backends/process/process_settings.hpp"
+#include "src/backends/slurm/slurm_settings.hpp"
 #include "src/config/site_config.hpp"
 #include "tests/unit/config/temp_folder.hpp"
 
@@ -52,14 +54,10 @@ TEST_F(SampleConfig, SaysWhateverWasDecided) {
   config.socket = "/run/hansa/taihu.sock";
   config.state = "/var/lib/hansa";
   config.log_level = LogLevel::debug;
-  config.backend = {.kind = "fake",
-                    .run_as = "jobs",
-                    .nice = 0,
-                    .grace = std::chrono::seconds(3),
-                    .shim = "/opt/shim",
-                    .limits = false,
-                    .processes_max = 500,
-                    .cpu_quota = true};
+  config.backend = {.kind = "fake", .run_as = "jobs", .grace = std::chrono::seconds(3), .shim = "/opt/shim"};
+  config.backend.own.of<ProcessSettings>() = {.nice = 0, .limits = false, .processes_max = 500, .cpu_quota = true};
+  config.backend.own.of<SlurmSettings>() = {
+      .ssh = "login1", .arguments = {"--nice=5"}, .pulse = std::chrono::seconds(2)};
   config.gossip.protocol_period = std::chrono::milliseconds(123);
   config.gossip.suspicion_periods = 3.25;
   config.link.silence_max = std::chrono::seconds(60);

@@ -1,0 +1,33 @@
+#include "src/backends/process/process_settings.hpp"
+
+namespace hansa {
+
+static bool is_device_list(std::string_view text) {
+  const auto equals = text.find('=');
+  return equals != text.npos && equals > 0 && equals + 1 < text.size() && text.find_first_of(" \t\n") == text.npos;
+}
+
+std::vector<BackendKey> process_keys() {
+  using Key = BackendKey;
+  return {
+      {"backend", "nice",
+       "The nice value of jobs. When the machine is full, a lower value gives jobs more CPU time and the daemon less.",
+       Key::Number{&ProcessSettings::nice, 0, 19}},
+      {"backend", "limits", "Limit each job to its memory and cores with cgroups, where the machine allows it.",
+       Key::Switch{&ProcessSettings::limits}},
+      {"backend", "processes_max", "The most processes and threads of one run; 0: no limit.",
+       Key::Number{&ProcessSettings::processes_max, 0, 1'000'000}},
+      {"backend", "private_view",
+       "Hide this folder, its keys and other jobs' folders from jobs, where the machine allows it. If an ordinary user "
+       "starts the daemon, set-uid programs then have no effect in jobs.",
+       Key::Switch{&ProcessSettings::private_view}},
+      {"backend", "cpu_quota", "Limit a run to its cores even when other cores are idle.",
+       Key::Switch{&ProcessSettings::cpu_quota}},
+      {"backend", "devices",
+       "The numbers of a pool's accelerators on this machine, as the vendor's tools list them. A device belongs to one "
+       "pool only. Pools that are not named here have the next free numbers, in their order below.",
+       Key::List{&ProcessSettings::devices, R"(a list as in ["a100=2-3", "t4=0,1"])", is_device_list}},
+  };
+}
+
+}  // namespace hansa

@@ -1,0 +1,61 @@
+// One key of hansad.toml that belongs to one backend. The configuration reads, checks and explains it from this.
+#pragma once
+
+#include <chrono>
+#include <cstdint>
+#include <functional>
+#include <string>
+#include <string_view>
+#include <variant>
+#include <vector>
+
+#include "hansa/types/time.hpp"
+#include "src/backends/shared/own_settings.hpp"
+
+namespace hansa {
+
+struct BackendKey {
+  // Where the value lives: a member of the backend's own struct, as in `&SlurmSettings::conf`.
+  template <class Value>
+  class Field {
+   public:
+    template <class Own>
+    Field(Value Own::*member)  // NOLINT(google-explicit-constructor): tables of keys name the member alone
+        : in_([member](OwnSettings& own) -> Value& { return own.of<Own>().*member; }) {}
+
+    Value& in(OwnSettings& own) const { return in_(own); }
+
+   private:
+    std::function<Value&(OwnSettings&)> in_;
+  };
+
+  struct Switch {
+    Field<bool> field;
+  };
+  struct Number {
+    Field<std::uint32_t> field;
+    std::uint32_t min, max;
+  };
+  template <class Unit>
+  struct Time {
+    Field<Duration> field;
+    typename Unit::rep min, max;
+  };
+  using Seconds = Time<std::chrono::seconds>;
+  using Milliseconds = Time<std::chrono::milliseconds>;
+  template <class Value>
+  struct Words {
+    Field<Value> field;
+    const char* allowed;  // completes "must be …"
+    bool (*is_allowed)(std::string_view);
+  };
+  using Text = Words<std::string>;
+  using List = Words<std::vector<std::string>>;
+
+  const char* table;  // the backend's name, or "backend"
+  const char* key;
+  const char* meaning;
+  std::variant<Switch, Number, Seconds, Milliseconds, Text, List> value;
+};
+
+}  // namespace hansa

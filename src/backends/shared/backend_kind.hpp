@@ -1,0 +1,40 @@
+// A backend's entry in the registry: all that the configuration and the daemon know of it before it runs.
+//
+// Code outside a backend's folder asks for a trait, never for a name. What a backend learns of its machine only when it
+// starts is in BackendAbilities.
+#pragma once
+
+#include <cstdint>
+#include <memory>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "src/backends/shared/backend_key.hpp"
+#include "src/backends/shared/settings.hpp"
+
+namespace hansa {
+
+struct BackendTraits {
+  bool runs_programs = true;               // else it has no wrapper, no accounts and no submission folders
+  bool runs_on_other_machines = false;     // which share the runs' folder with the daemon's
+  bool sees_local_folders = true;          // those that this machine's users submit from
+  std::string runs_folder = {};            // holds the runs in place of the state folder; empty: none
+  std::string pools_from = {};             // what defines the pools where none are declared: "Slurm"; empty: nothing
+  std::uint64_t numbers_from = 0;          // jobs count from above it, clear of a batch system's own numbers
+  std::uint32_t ahead_max = 0;             // runs that may wait in its own queue beside other users' jobs
+  std::vector<std::string> warnings = {};  // of settings that are allowed but unwise
+};
+
+struct BackendKind {
+  std::string_view name;     // the value of backend.kind
+  std::string_view summary;  // follows the name in the description of that key
+  std::vector<BackendKey> keys = {};
+  BackendTraits (*traits)(const OwnSettings&);
+  // The first mistake that no single key shows; null: there can be none.
+  Status (*check)(const OwnSettings&, const std::vector<Pool>&) = nullptr;
+  // Settings that this machine can't honour are an error that says what to do.
+  Result<std::unique_ptr<Backend>> (*make)(const BackendSettings&);
+};
+
+}  // namespace hansa
