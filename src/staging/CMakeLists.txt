@@ -1,7 +1,7 @@
 # Moves files between sites, and keeps them while somebody needs them.
 hansa_library(hansa_staging
   SOURCES
-    service.cpp engine.cpp event_loop.cpp workers.cpp worker_pool.cpp
+    service.cpp engine.cpp workers.cpp worker_pool.cpp
     store/chunk_index.cpp store/chunk_store.cpp store/chunk_sync.cpp store/disk_sync.cpp store/local_disk.cpp
     store/manifest_book.cpp
     transfer/chunk_receiver.cpp transfer/chunk_server.cpp transfer/downloads.cpp transfer/progress.cpp transfer/rights.cpp
@@ -11,5 +11,5 @@ hansa_library(hansa_staging
     checkpoints/checkpoint_folder.cpp checkpoints/checkpoint_inputs.cpp checkpoints/checkpoint_outputs.cpp
     checkpoints/checkpoint_puller.cpp checkpoints/checkpoint_watcher.cpp checkpoints/held_checkpoints.cpp
     run_files/log_reader.cpp run_files/run_files.cpp run_files/run_folder.cpp run_files/run_stream.cpp
-  LINKS hansa_bundle hansa_types
+  LINKS hansa_bundle hansa_event_loop hansa_types
   PRIVATE_LINKS hansa_wire PkgConfig::SODIUM Threads::Threads)

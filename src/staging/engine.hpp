@@ -16,10 +16,10 @@
 
 #include "hansa/ports/staging.hpp"
 #include "protocol/wire/bulk_messages.hpp"
+#include "src/os/event_loop.hpp"
 #include "src/staging/checkpoints/checkpoint_puller.hpp"
 #include "src/staging/checkpoints/checkpoint_watcher.hpp"
 #include "src/staging/context.hpp"
-#include "src/staging/event_loop.hpp"
 #include "src/staging/inputs/input_fetcher.hpp"
 #include "src/staging/inputs/submission_reader.hpp"
 #include "src/staging/results/result_collector.hpp"

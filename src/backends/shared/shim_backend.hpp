@@ -11,7 +11,6 @@
 
 #include "hansa/ports/backend.hpp"
 #include "src/backends/shared/account.hpp"
-#include "src/backends/shared/event_loop.hpp"
 #include "src/backends/shared/run_disk.hpp"
 #include "src/backends/shared/run_files.hpp"
 #include "src/backends/shared/run_folders.hpp"
@@ -21,6 +20,7 @@
 #include "src/backends/shared/stop_request.hpp"
 #include "src/backends/shared/stray_runs.hpp"
 #include "src/backends/shared/sweeper.hpp"
+#include "src/os/event_loop.hpp"
 
 namespace hansa {
 

@@ -5,6 +5,8 @@
 
 #include <algorithm>
 
+#include "src/backends/shared/run_files.hpp"
+
 namespace hansa {
 
 Alarms::Alarms(EventLoop& loop) : timer_(::timerfd_create(CLOCK_BOOTTIME, TFD_CLOEXEC | TFD_NONBLOCK)) {

@@ -6,7 +6,7 @@
 #include <map>
 
 #include "hansa/types/time.hpp"
-#include "src/backends/shared/event_loop.hpp"
+#include "src/os/event_loop.hpp"
 
 namespace hansa {
 

@@ -13,8 +13,8 @@
 #include <vector>
 
 #include "hansa/types/time.hpp"
-#include "src/backends/shared/event_loop.hpp"
 #include "src/backends/slurm/alarms.hpp"
+#include "src/os/event_loop.hpp"
 
 namespace hansa {
 

@@ -12,7 +12,7 @@
 #include <optional>
 
 #include "hansa/types/api.hpp"
-#include "src/staging/event_loop.hpp"
+#include "src/os/event_loop.hpp"
 #include "src/staging/seams.hpp"
 #include "src/staging/store/manifest_book.hpp"
 

@@ -6,6 +6,8 @@
 #include "src/bundle/chunk.hpp"
 #include "src/staging/clock.hpp"
 
+#include "src/bundle/manifest_check.hpp"
+
 namespace hansa::staging {
 
 ChunkSizes chunk_sizes_of(const Manifest& manifest) {

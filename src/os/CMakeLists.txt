@@ -1,0 +1,1 @@
+hansa_library(hansa_event_loop SOURCES event_loop.cpp LINKS hansa_types Threads::Threads)
