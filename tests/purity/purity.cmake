@@ -46,6 +46,10 @@ list(FILTER brain EXCLUDE REGEX "/protocol/wire/")
 forbid("msgpack outside the codec" "include *<msgpack" ${brain})
 forbid("an opinion or an adapter: arrows point inwards" "include *\"(src|actors|tests)/" ${brain})
 
+sources_of(below_actors src)
+list(FILTER below_actors EXCLUDE REGEX "/src/bin/hansad/")
+forbid("actors or tests: only the daemon's program knows the actors" "include *\"(actors|tests)/" ${below_actors})
+
 sources_of(all_but_actors protocol include src tests)
 list(FILTER all_but_actors EXCLUDE REGEX "/tests/unit/actors/")
 forbid("CAF outside actors/ and its tests" "(include *[<\"]caf/|caf::)" ${all_but_actors})
