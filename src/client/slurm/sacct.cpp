@@ -70,7 +70,8 @@ Result<std::vector<nlohmann::json>> selected_jobs(Daemon& daemon, const Args& ar
   std::vector<nlohmann::json> selected;
   std::copy_if(jobs->begin(), jobs->end(), std::back_inserter(selected), [&](const nlohmann::json& job) {
     const auto meets = [&](const std::string& list, const char* fact) {
-      return list.empty() || ("," + list + ",").find("," + job_fact(fact, job) + ",") != std::string::npos;
+      const auto value = job_fact(fact, job);
+      return list.empty() || (!value.empty() && ("," + list + ",").find("," + value + ",") != std::string::npos);
     };
     return parse_utc(text_of(job, "ended")).value_or(INFINITY) >= static_cast<double>(*from) &&
            parse_utc(text_of(job, "submitted")).value_or(0) < static_cast<double>(*until + 1) &&

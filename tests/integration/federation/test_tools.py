@@ -37,6 +37,11 @@ class Tools(AtHome):
         self.assertEqual(self.me.shell(f"sacctmgr -n -s list user {USER} format=account%256"), "lab")
         self.me.shell(f"scancel {job} --clusters=all")
 
+    def test_sacct_lists_no_job_without_an_account_under_one(self):
+        jobs = [self.me.sbatch("true", "-H -A lab"), self.me.sbatch("true", "-H")]
+        self.assertEqual(self.me.shell(f"sacct -nXP -o JobID -A lab,other -j {','.join(jobs)}"), jobs[0])
+        self.me.shell(f"scancel {' '.join(jobs)}")
+
     def test_parsl_reads_the_states_of_a_list_of_jobs(self):
         jobs = [self.running(), self.me.sbatch("true", "-W")]
         self.assertEqual(self.me.shell(f"sacct -X --noheader --format=jobid,state%20 --job '{','.join(jobs)}'").split(),
