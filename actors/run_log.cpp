@@ -31,7 +31,7 @@ void log_end(const Host::Run& run, const Outcome& outcome, bool by_lease) {
              {"state", by_lease ? "LEASE_OVER" : std::string(to_word(outcome.state))},
              {"exit_code", std::to_string(outcome.exit.code)},
              {"elapsed_s", seconds_text(outcome.usage.elapsed)},
-             {"text", outcome.reason}});
+             {"text", outcome.reason.text()}});
 }
 
 void log_one(const Host::Run& run, const RunStarted&) {
@@ -42,7 +42,7 @@ void log_one(const Host::Run& run, const RunStarted&) {
 
 void log_one(const Host::Run& run, const StartFailed& event) {
   if (run.record.state == RunState::started || !is_under_way(run) || event.claim_lost) return;
-  log_event(LogSeverity::warn, "run_start_failed", {{"job", job_of(run)}, {"text", event.text}});
+  log_event(LogSeverity::warn, "run_start_failed", {{"job", job_of(run)}, {"text", to_text(event.why)}});
 }
 
 void log_one(const Host::Run& run, const RunEnded& event) {

@@ -10,16 +10,26 @@ namespace {
 // Tasks of a waiting array that a copy names; there may be tens of thousands.
 constexpr std::size_t tasks_copied_max = 1'024;
 
-// Roughly what it takes on the wire.
+// Roughly what each takes on the wire.
+std::size_t bytes_of(const StatedReason& reason) {
+  return reason.text().size() + pack_reason(*reason.coded).size();
+}
+
+std::size_t bytes_of(const Outcome& outcome) {
+  std::size_t bytes = 128 + bytes_of(outcome.reason);
+  for (const auto& one : outcome.missing.named) bytes += one.path.size() + bytes_of(one.why);
+  return bytes;
+}
+
 std::size_t bytes_of(const JobRecord& record) {
   const auto& request = *record.request;
-  std::size_t bytes = 256 + record.reason->size() + request.name.size() + request.user.size();
+  std::size_t bytes = 256 + bytes_of(record.reason) + request.name.size() + request.user.size();
   bytes += 96 * record.duties.size() + 48 * request.dependencies.size() + 5 * record.array->tasks.size();
   for (const auto& model : request.resources.models) bytes += model.size() + 2;
   for (const auto& label : request.resources.labels) bytes += label.size() + 2;
   for (const auto& site : request.wishes.sites) bytes += site.value.size() + 2;
   for (const auto& site : request.wishes.excluded) bytes += site.value.size() + 2;
-  if (const auto* ended = std::get_if<Ended>(&record.state)) bytes += 128 + ended->outcome->reason.size();
+  if (const auto* ended = std::get_if<Ended>(&record.state)) bytes += bytes_of(*ended->outcome);
   return bytes;
 }
 

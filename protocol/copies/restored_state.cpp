@@ -63,9 +63,9 @@ void rename_store(JobRecord& record, const StoreId& fresh) {
 // Results that were not home are at a host that knows the job by its former store.
 void settle_results(JobRecord& record, Ended& ended, JobFiles files) {
   if (ended.outcome->outputs.is_zero() || (ended.outputs_home && files == JobFiles::kept)) return;
-  miss_all_results(ended.outcome.edit(),
-                   ended.outputs_home ? "is not in the backup, which holds no results"
-                                      : "was still at " + ended.host.value + " when this site's journal was copied");
+  miss_all_results(ended.outcome.edit(), ended.outputs_home
+                                             ? Reason(ReasonCode::file_not_in_backup)
+                                             : Reason(ReasonCode::file_was_away, {{"site", ended.host.value}}));
   ended.outputs_home = true;
   record.reason = ended.outcome->reason;
 }
@@ -77,8 +77,7 @@ void take_back(JobRecord& record, WallTime copied) {
   if (!record.cancel_wished) return;
   drop_waiting_tasks(record);
   record.state = Ended{
-      .host = {},
-      .outcome = Outcome{.state = FinalState::cancelled, .reason = to_text(ReasonCode::cancelled), .ended = copied}};
+      .host = {}, .outcome = Outcome{.state = FinalState::cancelled, .reason = ReasonCode::cancelled, .ended = copied}};
 }
 
 }  // namespace
@@ -88,7 +87,7 @@ WallTime last_time_in(const JobRecord& record) {
   return ended ? std::max(record.submitted, ended->outcome->ended) : record.submitted;
 }
 
-void miss_all_results(Outcome& outcome, const std::string& why) {
+void miss_all_results(Outcome& outcome, const Reason& why) {
   outcome.outputs = {};
   outcome.output_bytes = 0;
   MissingResults missing;

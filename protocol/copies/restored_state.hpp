@@ -45,7 +45,7 @@ PutDocument document_of(const FormerStore& former);
 std::vector<FormerStore> former_stores_in(const std::map<std::string, std::string>& documents);
 
 // Names all results of this outcome as missing.
-void miss_all_results(Outcome& outcome, const std::string& why);
+void miss_all_results(Outcome& outcome, const Reason& why);
 // The latest time that is on record in these jobs: what has them was copied no earlier.
 WallTime last_time_in(const JobRecord& record);
 

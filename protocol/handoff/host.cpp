@@ -162,7 +162,7 @@ void Host::repeat(Now now, const RunKey& key, Effects& out) {
     return;
   }
   if (record.state == RunState::confirmed && waits(*run) && run->looked && !lease_allows_start(*run, now.instant)) {
-    give_back(now, key, ReturnReason::lease_out, "its lease ran out before it could start", out);
+    give_back(now, key, ReturnReason::lease_out, ReasonCode::lease_over_before_start, out);
     return;
   }
   if (run->looked && !record.stopping && !record.answered) {

@@ -93,7 +93,7 @@ class Host {
   // --- What the planner decided.
   void start(Now now, const RunKey& run, const Allocation& allocation, Effects& out);
   // Gives a run back that has not started, or one whose lease is out.
-  void give_back(Now now, const RunKey& run, ReturnReason reason, const std::string& text, Effects& out);
+  void give_back(Now now, const RunKey& run, ReturnReason reason, const Reason& why, Effects& out);
 
   // --- What the backend and staging say.
   void step(Now now, const RunStarted& event, Effects& out);

@@ -52,12 +52,12 @@ void Host::revoke_waiting(Now now, Run& run, Effects& out) {
   touch(run.record.key);
 }
 
-void Host::give_back(Now now, const RunKey& key, ReturnReason reason, const std::string& text, Effects& out) {
+void Host::give_back(Now now, const RunKey& key, ReturnReason reason, const Reason& why, Effects& out) {
   auto* run = find_run(key);
   if (!run || !run->looked || run->claim != Claim::none || run->record.stopping) return;
   if (run->record.state != RunState::accepted && run->record.state != RunState::confirmed) return;
   run->record.return_reason = reason;
-  run->record.text = text;
+  run->record.text = why;
   if (!run->start_issued) return to_returned(now, *run, out);
   run->claim = Claim::for_return;
   out.backend.emplace_back(ClaimRun{key});
@@ -104,7 +104,7 @@ void Host::to_returned(Now now, Run& run, Effects& out) {
 void Host::stop(Now now, Run& run, StopReason reason, Effects& out) {
   run.record.stopping = true;
   run.record.outcome.edit().state = FinalState::cancelled;
-  run.record.text = to_text(reason == StopReason::lease_out ? ReasonCode::lease_over_here : ReasonCode::cancelled);
+  run.record.text = reason == StopReason::lease_out ? ReasonCode::lease_over_here : ReasonCode::cancelled;
   run.since = now.instant;
   save(run, out);
   out.backend.emplace_back(StopRun{.run = run.record.key, .reason = reason});
@@ -122,7 +122,7 @@ void Host::say_end(const Run& run, Effects& out) {
   auto& say = after_disk(Rule::ends_wait_for_disk, out);
   if (record.state == RunState::revoked) say.push_back({record.origin, Revoked{.run = record.key}});
   if (record.state == RunState::returned) {
-    say.push_back({record.origin, Return{.run = record.key, .reason = record.return_reason, .text = *record.text}});
+    say.push_back({record.origin, Return{.run = record.key, .reason = record.return_reason, .text = record.text}});
   }
   if (record.state == RunState::finished) {
     say.push_back({record.origin, Finished{.run = record.key, .outcome = *record.outcome}});

@@ -43,7 +43,7 @@ void Host::command_start(const Run& run, Effects& out) const {
 // A start that an earlier daemon decided is carried out again, as a stop is; whether it was before, nobody knows.
 void Host::resume_start(Now now, Run& run, Effects& out) {
   if (lease_allows_start(run, now.instant)) return command_start(run, out);
-  give_back(now, run.record.key, ReturnReason::lease_out, "its lease ran out before it could start", out);
+  give_back(now, run.record.key, ReturnReason::lease_out, ReasonCode::lease_over_before_start, out);
 }
 
 void Host::to_started(Now now, Run& run, Effects& out) {
@@ -85,7 +85,7 @@ void Host::step(Now now, const StartFailed& event, Effects& out) {
   if (run->record.state != RunState::accepted && run->record.state != RunState::confirmed) return;
   run->start_issued = false;
   run->record.return_reason = event.claim_lost ? ReturnReason::claim_lost : ReturnReason::start_failed;
-  run->record.text = event.text;
+  run->record.text = event.why;
   to_returned(now, *run, out);
 }
 
@@ -93,7 +93,8 @@ void Host::step(Now now, const StartFailed& event, Effects& out) {
 // that is known.
 static bool take_over_why(const MissingResults& told, Outcome& outcome) {
   auto missing = outcome.missing;
-  if (told.named.empty() || missing.named.empty() || missing.named.front().why == told.named.front().why) return false;
+  if (told.named.empty() || missing.named.empty()) return false;
+  if (missing.named.front().why.why() == told.named.front().why.why()) return false;
   for (auto& each : missing.named) each.why = told.named.front().why;
   replace_missing(outcome, missing);
   return true;
@@ -123,7 +124,7 @@ void Host::lease_ended(Now now, Run& run, Effects& out) {
   run.claim = Claim::none;
   run.start_issued = false;
   run.record.return_reason = ReturnReason::lease_out;
-  run.record.text = to_text(ReasonCode::lease_over_here);
+  run.record.text = ReasonCode::lease_over_here;
   to_returned(now, run, out);
 }
 
@@ -141,7 +142,7 @@ void Host::ended(Now now, Run& run, const Outcome& outcome, Effects& out) {
   if (stopped) {
     auto& own = run.record.outcome.edit();
     own.state = FinalState::cancelled;
-    own.reason = *run.record.text;
+    own.reason = run.record.text;
   }
   run.record.state = RunState::started;
   run.start_issued = false;
@@ -166,7 +167,7 @@ void Host::step(Now now, const OutputsCollected& event, Effects& out) {
   outcome.outputs = event.outputs;
   outcome.output_bytes = event.bytes;
   outcome.checkpoint = event.checkpoint;
-  if (!event.unmatched.empty()) outcome.reason += (outcome.reason.empty() ? "" : "; ") + event.unmatched;
+  append_reason(outcome, event.unmatched);
   add_missing(outcome, event.missing);
   record.outputs_kept = true;
   record.stopping = false;
@@ -214,7 +215,7 @@ void Host::step(Now now, const RunFound& event, Effects& out) {
   if (lost) {
     ended(now, *run,
           Outcome{.state = FinalState::node_fail,
-                  .reason = to_text(ReasonCode::result_lost),
+                  .reason = ReasonCode::result_lost,
                   .started = record.outcome->started,
                   .ended = now.wall},
           out);
@@ -234,7 +235,7 @@ void Host::step(Now now, const InputsReady& event, Effects& out) {
 }
 
 void Host::step(Now now, const InputsFailed& event, Effects& out) {
-  give_back(now, event.run, ReturnReason::staging_failed, event.text, out);
+  give_back(now, event.run, ReturnReason::staging_failed, event.why, out);
 }
 
 void Host::step(Now now, const InputsProgress& event, Effects& out) {

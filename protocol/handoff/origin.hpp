@@ -188,8 +188,7 @@ class Origin {
   void host_store_changed(Now now, const SiteName& host, const StoreId& store, Effects& out);
 
   // --- Outputs of a final job are home, but for what is missing.
-  void outputs_home(Now now, const RunKey& run, const MissingResults& missing, Effects& out,
-                    const std::string& remark = {});
+  void outputs_home(Now now, const RunKey& run, const MissingResults& missing, Effects& out, const Reason& remark = {});
   // A state of a run's checkpoint folder is among the job's inputs by now, or never will be.
   void step(Now now, const CheckpointHome& event, Effects& out);
   void step(Now now, const CheckpointProgress& event, Effects& out);
@@ -324,7 +323,7 @@ class Origin {
   void resume_waiting(Now now, const Job& job, Effects& out);
   static void bring_checkpoint(const Job& job, Effects& out);
   static void note_lost_run(Job& job);
-  static void note_unusable(Job& job, const std::string& why);
+  static void note_unusable(Job& job, const Reason& why);
   std::optional<Instant> checkpoint_deadline(const Job& job) const;
   bool checkpoint_is_late(const Job& job, Instant now) const;
   void go_without_checkpoint(Now now, Job& job, Effects& out);
@@ -334,7 +333,7 @@ class Origin {
   static void drop_checkpoint(const Job& job, Effects& out);
   bool is_array(const Job& job) const { return !job.record.array->empty() || has_tasks(job.record.id); }
   const Job& folder_owner(const Job& job) const;
-  void go_without_folder(Now now, Job& job, const std::string& why, Effects& out);
+  void go_without_folder(Now now, Job& job, const Reason& why, Effects& out);
   void update_one(Now now, Job& job, const JobChange& change, Effects& out);
   void hold_one(Now now, Job& job, Effects& out);
   void release_one(Now now, Job& job, Effects& out);

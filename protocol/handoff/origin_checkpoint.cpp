@@ -128,15 +128,15 @@ void Origin::note_lost_run(Job& job) {
   if (!delegated || !delegated->started || job.record.request->checkpoint.empty()) return;
   auto& checkpoint = job.record.checkpoint.edit();
   const bool is_lost = !checkpoint.copy.exists();
-  checkpoint.problem = is_lost ? to_text({ReasonCode::checkpoint_lost, {{"site", delegated->host.value}}}) : "";
+  checkpoint.problem = is_lost ? Reason(ReasonCode::checkpoint_lost, {{"site", delegated->host.value}}) : Reason();
 }
 
-void Origin::note_unusable(Job& job, const std::string& why) {
+void Origin::note_unusable(Job& job, const Reason& why) {
   if (why.empty()) return;
   job.record.checkpoint.edit().problem = why;
-  auto reason = read_reason(*job.record.reason);
-  reason.add({ReasonCode::checkpoint_unusable, {{"why", why}}});
-  job.record.reason = to_text(reason);
+  auto reason = job.record.reason.why();
+  reason.add(quoting(ReasonCode::checkpoint_unusable, "why", why));
+  job.record.reason = reason;
 }
 
 std::optional<Instant> Origin::checkpoint_deadline(const Job& job) const {
@@ -152,7 +152,7 @@ bool Origin::checkpoint_is_late(const Job& job, Instant now) const {
 
 void Origin::go_without_checkpoint(Now now, Job& job, Effects& out) {
   auto& checkpoint = job.record.checkpoint.edit();
-  const auto why = to_text({ReasonCode::checkpoint_lost, {{"site", checkpoint.host.value}}});
+  const Reason why(ReasonCode::checkpoint_lost, {{"site", checkpoint.host.value}});
   job.record.reason = why;
   checkpoint.problem = why;
   checkpoint.stop_waiting();

@@ -258,8 +258,8 @@ void Origin::split(Now now, const JobId& id, Effects& out) {
 // Some of its tasks have become jobs of their own; with the last one the array itself ends.
 void Origin::save_split(Now now, Job& array, Effects& out) {
   if (array.record.array->empty()) {
-    array.record.state = Ended{
-        .host = {}, .outcome = Outcome{.state = FinalState::completed, .reason = to_text(ReasonCode::tasks_split)}};
+    array.record.state =
+        Ended{.host = {}, .outcome = Outcome{.state = FinalState::completed, .reason = ReasonCode::tasks_split}};
     array.since = now.instant;
     ended_changes_others(array);
   }

@@ -56,14 +56,14 @@ void Origin::step(Now now, const FolderRead& event, Effects& out) {
 }
 
 // It stays at home if it can run there without a copy.
-void Origin::go_without_folder(Now now, Job& job, const std::string& why, Effects& out) {
+void Origin::go_without_folder(Now now, Job& job, const Reason& why, Effects& out) {
   auto& record = job.record;
   if (std::holds_alternative<Ended>(record.state)) return;
   if (record.request->home->in_place) {
     record.request.edit().wishes.sites = {self_};
     save(job, out);
   } else if (std::holds_alternative<Pending>(record.state)) {
-    const auto reason = to_text({ReasonCode::folder_not_read, {{"why", why}}});
+    const auto reason = quoting(ReasonCode::folder_not_read, "why", why);
     to_ended(now, job, {.state = FinalState::failed, .reason = reason, .ended = now.wall}, {}, out);
   }
 }

@@ -17,7 +17,11 @@ static Reason why_returned(const Return& message) {
   constexpr std::size_t text_bytes_max = 500;
   Reason why = code_of(message.reason);
   const bool failed = message.reason == ReturnReason::start_failed || message.reason == ReturnReason::staging_failed;
-  if (failed && !message.text.empty()) why.add(said(shown_as_utf8(message.text.substr(0, text_bytes_max))));
+  if (!failed) return why;
+  auto detail = message.text.why();
+  const auto whole = to_text(detail);
+  const auto shown = shown_as_utf8(whole.substr(0, text_bytes_max));
+  why.add(shown == whole ? std::move(detail) : said(shown));
   return why;
 }
 namespace {
@@ -38,7 +42,7 @@ Reason at(ReasonCode code, const SiteName& site) {
 Reason why_again(const Outcome& outcome, const SiteName& from) {
   auto reason = at(outcome.state == FinalState::preempted ? ReasonCode::preempted : ReasonCode::node_failed, from);
   const auto& problem = outcome.checkpoint->problem;
-  if (!problem.empty()) reason.add({ReasonCode::checkpoint_unusable, {{"why", problem}}});
+  if (!problem.empty()) reason.add(quoting(ReasonCode::checkpoint_unusable, "why", problem.why()));
   return reason;
 }
 
@@ -54,6 +58,10 @@ bool outputs_are_wanted(const Origin::Job* job, const RunKey& run, const SiteNam
 
 namespace {
 
+bool is_deleted(const MissingResult& result) {
+  return result.why.coded->code == ReasonCode::file_no_room;
+}
+
 // A host says an end again when it has deleted what it kept of the missing results, with that as the new reason for
 // each. False when it says nothing new.
 bool learn_why_missing(JobRecord& record, const Finished& message, const SiteName& from) {
@@ -63,13 +71,14 @@ bool learn_why_missing(JobRecord& record, const Finished& message, const SiteNam
   const auto& told = message.outcome.missing.named;
   // Those that the host told come first, in its order. Behind them are those that got lost on the way.
   for (std::size_t i = 0; i < std::min(told.size(), missing.named.size()); ++i) {
-    if (missing.named[i].path == told[i].path) missing.named[i].why = told[i].why;
+    auto& known = missing.named[i];
+    if (known.path == told[i].path && is_deleted(told[i]) && !is_deleted(known)) known.why = told[i].why;
   }
   if (missing == ended->outcome->missing) return false;
-  const std::string own(without_missing(ended->outcome->reason, ended->outcome->missing));
   replace_missing(ended->outcome.edit(), missing);
-  record.reason =
-      own + (own.empty() ? "" : "; ") + "its missing results were deleted: " + from.value + " had no room to keep them";
+  auto reason = without_missing(ended->outcome->reason);
+  reason.add(at(ReasonCode::results_deleted, from));
+  record.reason = reason;
   return true;
 }
 
@@ -195,7 +204,7 @@ void Origin::step(Now now, const SiteName& from, const Revoked& message, Effects
   // A host that knows nothing of a run that it had started has lost its store, and the run with it.
   const auto* delegated = std::get_if<Delegated>(&job->record.state);
   if (delegated && delegated->started && !job->record.cancel_wished && !job->record.request->requeue) {
-    const auto reason = to_text(at(ReasonCode::run_lost, from));
+    const auto reason = at(ReasonCode::run_lost, from);
     to_ended(now, *job, Outcome{.state = FinalState::node_fail, .reason = reason, .ended = now.wall}, from, out);
     return;
   }
@@ -205,7 +214,7 @@ void Origin::step(Now now, const SiteName& from, const Revoked& message, Effects
 void Origin::step(Now now, const SiteName& from, const Return& message, Effects& out) {
   auto* job = find_own(message.run.job);
   if (job && standing(job->record, message.run, from) != Standing::other) {
-    const bool needs_copy = from == self_ && read_reason(message.text).code == ReasonCode::folder_not_entered;
+    const bool needs_copy = from == self_ && message.text.why().code == ReasonCode::folder_not_entered;
     if (needs_copy) job->record.request.edit().home.edit().in_place = false;
     back(now, *job, {ReasonCode::returned, {{"site", from.value}, {"why", why_returned(message)}}}, out);
   } else if (job) {
@@ -216,7 +225,7 @@ void Origin::step(Now now, const SiteName& from, const Return& message, Effects&
 }
 
 void Origin::outputs_home(Now now, const RunKey& run, const MissingResults& missing, Effects& out,
-                          const std::string& remark) {
+                          const Reason& remark) {
   auto* job = find_own(run.job);
   if (!job || job->record.epoch != run.epoch) return;
   auto* ended = std::get_if<Ended>(&job->record.state);
@@ -225,14 +234,11 @@ void Origin::outputs_home(Now now, const RunKey& run, const MissingResults& miss
     const bool was_done = is_done(job->record);
     ended->outputs_home = true;
     if (!was_done) ended_changes_others(*job);
-    if (!remark.empty()) {
-      auto& reason = ended->outcome.edit().reason;
-      reason = remark + (reason.empty() ? "" : "; ") + reason;
-      job->record.reason = reason;
-    }
-    if (!missing.empty()) {
-      add_missing(ended->outcome.edit(), missing);
-      job->record.reason = ended->outcome->reason;
+    if (!remark.empty() || !missing.empty()) {
+      auto& outcome = ended->outcome.edit();
+      prepend_reason(outcome, remark);
+      add_missing(outcome, missing);
+      job->record.reason = outcome.reason;
     }
     save(*job, out);
     arm(now, *job);

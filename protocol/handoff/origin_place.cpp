@@ -65,7 +65,7 @@ void Origin::move(Now now, const JobId& id, Effects& out) {
 
 void Origin::set_reason(const JobId& id, const Reason& reason) {
   if (auto* job = find_own(id); job && std::holds_alternative<Pending>(job->record.state)) {
-    job->record.reason = to_text(reason);
+    job->record.reason = reason;
   }
 }
 
@@ -96,7 +96,7 @@ bool Origin::end_duty(Job& job, const RunKey& run, const SiteName& from, Effects
 
 void Origin::to_pending(Now now, Job& job, const Reason& reason, Effects& out) {
   job.record.state = Pending{};
-  job.record.reason = to_text(reason);
+  job.record.reason = reason;
   job.forget_progress();
   job.since = now.instant;
   save(job, out);
@@ -130,8 +130,7 @@ void drop_waiting_tasks(JobRecord& record) {
 
 void Origin::to_cancelled(Now now, Job& job, Effects& out) {
   drop_waiting_tasks(job.record);
-  to_ended(now, job,
-           Outcome{.state = FinalState::cancelled, .reason = to_text(ReasonCode::cancelled), .ended = now.wall}, {},
+  to_ended(now, job, Outcome{.state = FinalState::cancelled, .reason = ReasonCode::cancelled, .ended = now.wall}, {},
            out);
 }
 

@@ -14,6 +14,7 @@
 #include "hansa/types/ids.hpp"
 #include "hansa/types/run_files.hpp"
 #include "hansa/types/run_steps.hpp"
+#include "hansa/types/stated_reason.hpp"
 
 namespace hansa {
 
@@ -45,9 +46,11 @@ struct ChunkMissing {
   static constexpr std::uint8_t tag = 3;
   std::uint64_t request = 0;
   ContentHash hash;
-  std::string reason;
+  StatedReason reason;
 
-  HANSA_FIELDS(request, hash, reason)
+  std::size_t unused_last_fields() const { return reason.has_code() ? 0 : 1; }
+
+  HANSA_FIELDS(request, hash, reason.sentence, reason.coded)
   bool operator==(const ChunkMissing&) const = default;
 };
 

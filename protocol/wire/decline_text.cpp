@@ -2,13 +2,18 @@
 
 namespace hansa {
 
-std::string policy_text(std::string_view rule, const Reason& why) {
-  return std::string(rule) + ": " + to_text(why);
+StatedReason policy_text(std::string_view rule, const Reason& why) {
+  StatedReason stated(ReasonCode::policy, {{"rule", rule}, {"why", why}});
+  stated.sentence = std::string(rule) + ": " + to_text(why);
+  return stated;
 }
 
 Reason reason_of(const Decline& decline) {
-  const std::string word(to_word(decline.reason));
-  return read_reason(decline.text.empty() ? word : word + ": " + decline.text);
+  const auto code = code_of(decline.reason);
+  auto detail = decline.text.why();
+  if (detail.empty()) return code;
+  if (code != ReasonCode::policy) return {code, {{"said", std::move(detail)}}};
+  return detail.code == code ? detail : Reason(code, {{"why", std::move(detail)}});
 }
 
 }  // namespace hansa

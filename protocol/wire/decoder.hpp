@@ -27,6 +27,7 @@
 #include "hansa/types/site.hpp"
 #include "hansa/types/time.hpp"
 #include "protocol/wire/cursor.hpp"
+#include "protocol/wire/old_reasons.hpp"
 #include "protocol/wire/reflect.hpp"
 
 namespace hansa::wire {
@@ -76,6 +77,14 @@ class Decoder {
     if (!name) return cursor_.fail("a site's name is malformed");
     value = std::move(*name);
     return true;
+  }
+  // One that can't be read counts as absent: its sentence stands for it.
+  bool get(Reason& value) {
+    constexpr std::size_t bytes_per_packed_byte = 16;
+    std::string_view read;
+    if (!cursor_.text(read)) return false;
+    value = unpack_reason(read);
+    return value.empty() || cursor_.charge(bytes_per_packed_byte * read.size());
   }
   bool get(Duration& value) {
     std::int64_t read = 0;
@@ -169,11 +178,15 @@ class Decoder {
   bool get(T& value) {
     std::uint32_t count = 0;
     if (!cursor_.array(count)) return false;
-    return value.visit_fields([&](auto&... field) {
+    const bool is_whole = value.visit_fields([&](auto&... field) {
       std::uint32_t taken = 0;
       const bool read = ((taken == count || (++taken, get(field))) && ...);
       return read && skip(count - taken);
     });
+    if constexpr (requires { add_codes(value); }) {
+      if (is_whole) add_codes(value);
+    }
+    return is_whole;
   }
 
   bool skip(std::uint32_t count) {

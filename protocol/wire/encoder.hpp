@@ -70,6 +70,7 @@ class Encoder {
     packer_.pack_str_body(value.data(), static_cast<std::uint32_t>(value.size()));
   }
   void put(const SiteName& value) { put(value.value); }
+  void put(const Reason& value) { put(pack_reason(value)); }
   void put(Duration value) { packer_.pack_int64(std::clamp(value, -forever, forever).count()); }
   void put(Instant value) { put(value.time_since_epoch()); }
   void put(WallTime value) { packer_.pack_int64(value.unix_ms); }
@@ -131,7 +132,7 @@ class Encoder {
   template <HasFields T>
   void put(const T& value) {
     value.visit_fields([this, unused = unused_fields(value)](const auto&... field) {
-      const auto count = fields_in<T>(version_, sizeof...(field)) - unused;
+      const auto count = std::min(fields_in<T>(version_, sizeof...(field)), sizeof...(field) - unused);
       std::size_t said = 0;
       array(count);
       ((said++ < count ? put(field) : void()), ...);

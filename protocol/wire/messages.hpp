@@ -223,11 +223,13 @@ struct Decline {
   static constexpr std::uint8_t tag = 18;
   CallId call;
   DeclineReason reason = DeclineReason::never_fits;
-  std::string text;
+  StatedReason text;        // see decline_text.hpp
   Duration retry_after{0};  // with slow_down: no call before that
 
   static constexpr std::size_t fields_in_version_1 = 3;
-  HANSA_FIELDS(call, reason, text, retry_after)
+  std::size_t unused_last_fields() const { return text.has_code() ? 0 : 1; }
+
+  HANSA_FIELDS(call, reason, text.sentence, retry_after, text.coded)
   bool operator==(const Decline&) const = default;
 };
 
@@ -356,9 +358,11 @@ struct Return {
   static constexpr std::uint8_t tag = 42;
   RunKey run;
   ReturnReason reason = ReturnReason::drained;
-  std::string text;
+  StatedReason text;
 
-  HANSA_FIELDS(run, reason, text)
+  std::size_t unused_last_fields() const { return text.has_code() ? 0 : 1; }
+
+  HANSA_FIELDS(run, reason, text.sentence, text.coded)
   bool operator==(const Return&) const = default;
 };
 

@@ -38,7 +38,7 @@ nlohmann::ordered_json time_json(WallTime time) {
 
 Json reason_values_json(const Reason& reason) {
   auto values = Json::object();
-  for (const auto& value : reason.values) values[std::string(value.name)] = value_json(value);
+  for (const auto& value : reason.values) values[value.name] = value_json(value);
   return values;
 }
 

@@ -71,9 +71,9 @@ Json name_or_null(const SiteName& site) {
 Json missing_json(const MissingResults& missing) {
   auto files = Json::array();
   for (const auto& one : missing.named) {
-    const auto why = read_reason(one.why);
+    const auto why = one.why.why();
     files.push_back({{"path", one.path},
-                     {"why", one.why},
+                     {"why", one.why.text()},
                      {"why_code", to_word(why.code)},
                      {"why_values", reason_values_json(why)}});
   }
@@ -81,11 +81,11 @@ Json missing_json(const MissingResults& missing) {
 }
 
 Json outcome_json(const Outcome& outcome) {
-  const auto reason = read_reason(outcome.reason);
+  const auto reason = outcome.reason.why();
   return {{"state", to_word(outcome.state)},
           {"exit_code", outcome.exit.code},
           {"signal", outcome.exit.signal},
-          {"reason", outcome.reason},
+          {"reason", outcome.reason.text()},
           {"reason_code", to_word(reason.code)},
           {"reason_values", reason_values_json(reason)},
           {"elapsed_s", seconds(outcome.usage.elapsed)},
@@ -110,9 +110,12 @@ Json source_json(const CheckpointSource& source) {
 
 Json checkpoint_json(const Checkpoint& checkpoint) {
   if (checkpoint == Checkpoint{}) return {};
+  const auto problem = checkpoint.problem.why();
   return {{"resumed", source_json(checkpoint.resumed)},
           {"copy", source_json(checkpoint.copy)},
-          {"problem", checkpoint.problem}};
+          {"problem", checkpoint.problem.text()},
+          {"problem_code", to_word(problem.code)},
+          {"problem_values", reason_values_json(problem)}};
 }
 
 void append_id(std::string& text, const SiteName& site, const JobId& job) {

@@ -20,16 +20,24 @@ std::string errno_text(int error) {
   return std::generic_category().message(error);
 }
 
-Error file_error(std::string_view attempted, std::string_view path, int error) {
-  std::string text = "can't " + std::string(attempted) + " " + in_quotes(path) + ": " + errno_text(error);
+Error file_error(ReasonCode failed, std::string_view path, int error) {
+  Reason why(failed, {{"path", shown_path(path)}, {"error", errno_text(error)}});
   const bool full = error == ENOSPC || error == EDQUOT;
-  if (full) text += "; free some space on this disk";
-  return {full ? ErrorKind::overloaded : ErrorKind::internal, std::move(text)};
+  if (full) why.add(ReasonCode::free_some_space);
+  return make_error(full ? ErrorKind::overloaded : ErrorKind::internal, std::move(why));
+}
+
+Reason about_file(std::string_view path, Reason why) {
+  return {ReasonCode::about_file, {{"path", shown_path(path)}, {"why", std::move(why)}}};
+}
+
+Reason without_path(const Reason& reason) {
+  return reason.code == ReasonCode::about_file ? reason.within("why") : reason;
 }
 
 Result<Fd> open_folder(const std::string& path) {
   Fd fd(::open(path.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC));
-  if (!fd.valid()) return file_error("open the folder", path, errno);
+  if (!fd.valid()) return file_error(ReasonCode::folder_not_opened, path, errno);
   return fd;
 }
 
@@ -39,7 +47,7 @@ Result<Fd> make_folder(const std::string& path) {
   for (const auto& piece : std::filesystem::path(path)) {
     part = part.empty() ? piece.string() : (std::filesystem::path(part) / piece).string();
     if (::mkdir(part.c_str(), 0700) != 0 && errno != EEXIST && errno != EROFS && errno != EISDIR) {
-      return file_error("create the folder", part, errno);
+      return file_error(ReasonCode::folder_not_created, part, errno);
     }
   }
   return open_folder(path);
@@ -81,7 +89,7 @@ bool read_at(int fd, std::uint64_t offset, std::size_t size, std::string& out) {
 
 // What a disk can't read today it won't read tomorrow. A lack of descriptors or memory passes.
 static Error read_error(const std::string& path, int error) {
-  auto told = file_error("read", path, error);
+  auto told = file_error(ReasonCode::path_not_read, path, error);
   if (error == EIO) told.kind = ErrorKind::corrupt;
   return told;
 }

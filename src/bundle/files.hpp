@@ -10,6 +10,7 @@
 #include <utility>
 #include <vector>
 
+#include "hansa/types/reason.hpp"
 #include "hansa/types/result.hpp"
 #include "src/os/fd.hpp"
 
@@ -18,8 +19,13 @@ namespace hansa::staging {
 // What errno says, in words.
 std::string errno_text(int error);
 
-// A failed call on a file as one sentence. A full disk is `overloaded`: it may have room later.
-Error file_error(std::string_view attempted, std::string_view path, int error);
+// A failed call on a file; `failed` takes a path and an error. A full disk is `overloaded`: it may have room later.
+Error file_error(ReasonCode failed, std::string_view path, int error);
+
+// "'run/pipe' is a pipe, which a bundle can't hold"
+Reason about_file(std::string_view path, Reason why);
+// The same without the path; any other reason as it is.
+Reason without_path(const Reason& reason);
 
 // Opens a folder by its trusted path: links on the way are followed.
 Result<Fd> open_folder(const std::string& path);

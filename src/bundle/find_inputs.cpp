@@ -59,8 +59,8 @@ class Finder {
     if (!tree.ok()) return usage_error(tree.error().text);
     if (!ignore_.problem().ok()) return ignore_.problem().error();
     for (const auto& refused : tree->refused) {
-      if (refused.path.empty()) return refusal(refused.text + ", or leave some out with " + ignore_file_name);
-      if (refused.unreadable) return refusal(refused.text + ": make it readable, or name it in " + ignore_file_name);
+      if (refused.path.empty()) return refusal({ReasonCode::or_leave_some_out, {{"why", refused.why}}});
+      if (refused.unreadable) return refusal({ReasonCode::make_it_readable, {{"why", refused.why}}});
     }
     if (auto fits = check_bytes(*tree); !fits.ok()) return fits.error();
     take(0, std::move(*tree));
@@ -90,8 +90,7 @@ class Finder {
     std::uint64_t bytes = 0;
     for (const auto& entry : tree.found) bytes += entry.size_bytes;
     if (bytes <= options_.limits.bytes_max) return success();
-    return refusal("the files have " + std::to_string(bytes) + " bytes, and " +
-                   std::to_string(options_.limits.bytes_max) + " are allowed: leave some out with " + ignore_file_name);
+    return refusal({ReasonCode::inputs_too_large, {{"bytes", bytes}, {"most_bytes", options_.limits.bytes_max}}});
   }
 
   void take(std::size_t place, WalkedTree tree) {
@@ -221,7 +220,7 @@ class Finder {
 
   void leave_out(const Link& link, const std::string& why) {
     auto& list = link.selected ? found_.left_out : passed_over_;
-    list.push_back({link.entry.path, in_quotes(link.entry.path) + " " + why});
+    list.push_back({link.entry.path, about_file(link.entry.path, said(why))});
   }
 
   Status check_globs(const std::string& folder) const {
@@ -231,7 +230,7 @@ class Finder {
       for (const auto* list : {&found_.left_out, &passed_over_}) {
         const auto lost = std::find_if(list->begin(), list->end(),
                                        [&](const Refused& refused) { return goes_through(globs_[i], refused.path); });
-        if (lost != list->end()) return refusal(lost->text);
+        if (lost != list->end()) return refusal(lost->why);
       }
       return usage_error("the input " + in_quotes(pattern) + " matches nothing in " + in_quotes(folder) +
                          (ignored_ > 0 ? std::string(" that ") + ignore_file_name + " does not leave out" : ""));
@@ -257,7 +256,8 @@ Result<FoundInputs> find_inputs(const std::string& folder, const std::vector<Glo
                                 const InputOptions& options) {
   std::error_code error;
   const auto real = std::filesystem::canonical(folder, error).string();
-  if (error) return usage_error("can't open the folder " + in_quotes(folder) + ": " + error.message());
+  if (error)
+    return usage_error({ReasonCode::folder_not_opened, {{"path", shown_path(folder)}, {"error", error.message()}}});
   auto exact = options;
   if (options.strict) exact.links = LinkPolicy::keep;
   return Finder(real, globs, exact).run(real);

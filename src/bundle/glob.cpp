@@ -117,8 +117,8 @@ Result<Glob> Glob::parse(std::string_view pattern) {
   while (pattern.size() > 1 && pattern.ends_with('/')) pattern.remove_suffix(1);
   const auto fits = check_path(pattern, pattern_bytes_max);
   if (!fits.ok()) {
-    return usage_error("the pattern " + in_quotes(given) + " can't be used (" + fits.error().text +
-                       "): write it relative to the folder, without '..'");
+    return usage_error(
+        {ReasonCode::pattern_unusable, {{"pattern", shown_path(given)}, {"why", reason_of(fits.error())}}});
   }
   Glob glob;
   glob.pattern_ = std::string(pattern);

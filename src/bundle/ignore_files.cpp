@@ -21,9 +21,11 @@ Result<IgnoreRules> IgnoreFiles::read(const std::string& folder) const {
   if (!file.valid() && (errno == ENOENT || errno == ENOTDIR)) return IgnoreRules{};
   struct stat facts {};
   std::string text;
-  if (!file.valid() || ::fstat(file.get(), &facts) != 0) return usage_error(file_error("read", path, errno).text);
+  if (!file.valid() || ::fstat(file.get(), &facts) != 0)
+    return usage_error(reason_of(file_error(ReasonCode::path_not_read, path, errno)));
   if (S_ISDIR(facts.st_mode)) return IgnoreRules{};
-  if (!read_at(file.get(), 0, bytes_max + 1, text)) return usage_error(file_error("read", path, errno).text);
+  if (!read_at(file.get(), 0, bytes_max + 1, text))
+    return usage_error(reason_of(file_error(ReasonCode::path_not_read, path, errno)));
   if (text.size() > bytes_max) return usage_error(in_quotes(path) + " is longer than 1 MiB: write fewer patterns");
   auto rules = IgnoreRules::parse(text);
   if (!rules.ok()) return usage_error("can't use " + in_quotes(path) + ": " + rules.error().text);

@@ -16,7 +16,7 @@ using EntriesByPath = std::map<std::string, const ManifestEntry*>;
 
 // The checks below say only what is wrong with an entry; this names it.
 Error refused_entry(const ManifestEntry& entry, const Status& checked) {
-  return refusal("the bundle's entry " + in_quotes(entry.path) + " is refused: " + checked.error().text);
+  return refusal({ReasonCode::entry_refused, {{"path", shown_path(entry.path)}, {"why", reason_of(checked.error())}}});
 }
 
 Status check_name(const ManifestEntry& entry, const BundleLimits& limits, BundleUse use) {
@@ -24,7 +24,7 @@ Status check_name(const ManifestEntry& entry, const BundleLimits& limits, Bundle
   if (!plain.ok()) return plain;
   const bool stream = use == BundleUse::outputs && entry.kind == EntryKind::file &&
                       (entry.path == stdout_entry || entry.path == stderr_entry);
-  if (is_reserved(entry.path) && !stream) return refusal("the folder .hansa is reserved");
+  if (is_reserved(entry.path) && !stream) return refusal(ReasonCode::entry_reserved);
   return success();
 }
 
@@ -34,19 +34,19 @@ bool is_known_kind(EntryKind kind) {
 
 Status check_content(const ManifestEntry& entry) {
   if (entry.kind != EntryKind::file && (entry.size_bytes != 0 || !entry.chunks.empty())) {
-    return refusal("only files have a size and chunks");
+    return refusal(ReasonCode::entry_with_content);
   }
   if (entry.kind != EntryKind::link && !entry.target.empty()) {
-    return refusal("only links have a target");
+    return refusal(ReasonCode::entry_with_target);
   }
   if (entry.chunks.size() != chunk_count(entry.size_bytes)) {
-    return refusal("its size does not match its number of chunks");
+    return refusal(ReasonCode::entry_size_wrong);
   }
   return success();
 }
 
 Status check_alone(const ManifestEntry& entry, const BundleLimits& limits, BundleUse use) {
-  if (!is_known_kind(entry.kind)) return refusal("it is of an unknown kind");
+  if (!is_known_kind(entry.kind)) return refusal(ReasonCode::entry_kind_unknown);
   if (auto named = check_name(entry, limits, use); !named.ok()) return named;
   return check_content(entry);
 }
@@ -56,7 +56,7 @@ Status check_parents(const ManifestEntry& entry, const EntriesByPath& entries) {
   for (auto parent = parent_of(entry.path); !parent.empty(); parent = parent_of(parent)) {
     const auto found = entries.find(parent);
     if (found != entries.end() && found->second->kind != EntryKind::folder) {
-      return refusal("it lies below " + in_quotes(parent) + ", which is not a folder");
+      return refusal({ReasonCode::entry_below_file, {{"path", shown_path(parent)}}});
     }
   }
   return success();
@@ -67,7 +67,7 @@ constexpr std::size_t link_steps_max = 1'000'000;
 
 Status check_link(const ManifestEntry& entry, const EntriesByPath& entries, std::size_t& steps) {
   if (entry.kind != EntryKind::link) return success();
-  if (steps > link_steps_max) return refusal("the bundle has too many links to other links");
+  if (steps > link_steps_max) return refusal(ReasonCode::too_many_links);
   const auto lookup = [&](const std::string& path) -> std::optional<std::string> {
     ++steps;
     const auto found = entries.find(path);
@@ -75,17 +75,17 @@ Status check_link(const ManifestEntry& entry, const EntriesByPath& entries, std:
     return found->second->target;
   };
   if (link_stays_inside(entry.path, entry.target, lookup)) return success();
-  return refusal("it is a link to " + in_quotes(entry.target) + ", which leaves the folder");
+  return refusal({ReasonCode::entry_leaves_folder, {{"target", shown_path(entry.target)}}});
 }
 
 Status named_twice() {
-  return refusal("it is named twice");
+  return refusal(ReasonCode::entry_named_twice);
 }
 
 // As MissingResult::why has it.
 Status as_why(const Status& checked) {
   if (checked.ok()) return checked;
-  return refusal(to_text({ReasonCode::file_refused, {{"why", checked.error().text}}}));
+  return refusal(quoting(ReasonCode::file_refused, "why", reason_of(checked.error())));
 }
 
 }  // namespace
@@ -100,15 +100,15 @@ std::uint64_t chunk_size(std::uint64_t size_bytes, std::size_t index) {
 
 Status check_manifest(const Manifest& manifest, const BundleLimits& limits, BundleUse use) {
   if (manifest.entries.size() > limits.entries_max) {
-    return refusal("the bundle has " + std::to_string(manifest.entries.size()) + " entries, and " +
-                   std::to_string(limits.entries_max) + " are allowed: pack them into an archive");
+    return refusal(
+        {ReasonCode::bundle_too_many_entries, {{"count", manifest.entries.size()}, {"most", limits.entries_max}}});
   }
   EntriesByPath entries;
   std::uint64_t room = limits.bytes_max;
   for (const auto& entry : manifest.entries) {
     if (auto sound = check_alone(entry, limits, use); !sound.ok()) return refused_entry(entry, sound);
     if (entry.size_bytes > room) {
-      return refusal("the bundle holds more than the " + std::to_string(limits.bytes_max) + " bytes allowed here");
+      return refusal({ReasonCode::bundle_too_large, {{"most_bytes", limits.bytes_max}}});
     }
     room -= entry.size_bytes;
     if (!entries.emplace(entry.path, &entry).second) return refused_entry(entry, named_twice());
@@ -131,7 +131,7 @@ std::vector<MissingResult> leave_out_unsound(Manifest& manifest, const BundleLim
     return std::erase_if(sound, [&](const ManifestEntry* entry) {
              const Status checked = check(*entry);
              if (checked.ok()) return false;
-             left_out.push_back({entry->path, checked.error().text});
+             left_out.push_back({entry->path, reason_of(checked.error())});
              const auto place = entries.find(entry->path);
              if (place != entries.end() && place->second == entry) entries.erase(place);
              return true;
@@ -140,10 +140,10 @@ std::vector<MissingResult> leave_out_unsound(Manifest& manifest, const BundleLim
   std::uint64_t room = limits.bytes_max;
   sift([&](const ManifestEntry& entry) -> Status {
     if (entries.size() >= limits.entries_max) {
-      return refusal(to_text({ReasonCode::too_many_files, {{"most", limits.entries_max}}}));
+      return refusal({ReasonCode::too_many_files, {{"most", limits.entries_max}}});
     }
     if (entry.size_bytes > room) {
-      return refusal(to_text({ReasonCode::file_too_large, {{"most_bytes", limits.bytes_max}}}));
+      return refusal({ReasonCode::file_too_large, {{"most_bytes", limits.bytes_max}}});
     }
     if (auto alone = check_alone(entry, limits, use); !alone.ok()) return as_why(alone);
     if (!entries.emplace(entry.path, &entry).second) return as_why(named_twice());

@@ -27,7 +27,7 @@ bool unchanged(const struct stat& before, const struct stat& after) {
 }
 
 Error changed_while_read(const std::string& path) {
-  return refusal(in_quotes(path) + " changed while it was being read");
+  return refusal(about_file(path, ReasonCode::file_changed));
 }
 
 // O_NONBLOCK: a pipe that took the file's place since the walk must not hold us up.
@@ -35,11 +35,11 @@ Result<Fd> open_regular(int folder, const std::string& path) {
   Fd file = open_beneath(folder, path, O_RDONLY | O_NONBLOCK | O_NOCTTY);
   struct stat facts {};
   if (!file.valid() || ::fstat(file.get(), &facts) != 0) {
-    return refusal(in_quotes(path) + " can't be read: " + errno_text(errno));
+    return refusal(about_file(path, {ReasonCode::file_unreadable, {{"error", errno_text(errno)}}}));
   }
   if (!S_ISREG(facts.st_mode)) return changed_while_read(path);
   if (is_foreign_hard_link(folder, facts)) {
-    return refusal(in_quotes(path) + " is a hard link to a file of another user");
+    return refusal(about_file(path, ReasonCode::file_of_another_user));
   }
   return file;
 }
@@ -62,7 +62,7 @@ void leave_out_escaping_links(PackedTree& tree) {
   std::erase_if(tree.manifest.entries, [&](const ManifestEntry& entry) {
     if (entry.kind != EntryKind::link || targets.contains(entry.path)) return false;
     tree.refused.push_back(
-        {entry.path, in_quotes(entry.path) + " is a link to " + in_quotes(entry.target) + ", which leaves the folder"});
+        {entry.path, about_file(entry.path, {ReasonCode::link_leaves_folder, {{"target", shown_path(entry.target)}}})});
     return true;
   });
 }
@@ -70,7 +70,8 @@ void leave_out_escaping_links(PackedTree& tree) {
 Status pack_file(int file, ManifestEntry& entry, ChunkSink& sink, bool may_change) {
   struct stat before {
   }, after{};
-  if (::fstat(file, &before) != 0) return refusal(in_quotes(entry.path) + " can't be read: " + errno_text(errno));
+  if (::fstat(file, &before) != 0)
+    return refusal(about_file(entry.path, {ReasonCode::file_unreadable, {{"error", errno_text(errno)}}}));
   entry.size_bytes = 0;
   entry.chunks.clear();
   entry.modified_ns = modified_ns(before);
@@ -80,7 +81,7 @@ Status pack_file(int file, ManifestEntry& entry, ChunkSink& sink, bool may_chang
     // chunk.
     const auto left = static_cast<std::uint64_t>(before.st_size) - entry.size_bytes + (may_change ? 0 : 1);
     if (!read_at(file, entry.size_bytes, std::min<std::uint64_t>(left, chunk_bytes_max), bytes)) {
-      return refusal(in_quotes(entry.path) + " can't be read: " + errno_text(errno));
+      return refusal(about_file(entry.path, {ReasonCode::file_unreadable, {{"error", errno_text(errno)}}}));
     }
     if (bytes.empty()) break;
     entry.chunks.push_back(chunk_hash(bytes));
@@ -103,15 +104,15 @@ Result<PackedTree> pack_found(int folder, WalkedTree tree, const BundleLimits& l
   for (auto& entry : entries) {
     if (entry.kind == EntryKind::file) {
       if (entry.size_bytes > room) {
-        packed.refused.push_back({entry.path, in_quotes(entry.path) + " does not fit into the " +
-                                                  std::to_string(limits.bytes_max) + " bytes that a bundle may hold"});
+        packed.refused.push_back(
+            {entry.path, about_file(entry.path, {ReasonCode::file_too_large, {{"most_bytes", limits.bytes_max}}})});
         continue;
       }
       auto file = open_regular(folder, entry.path);
       auto read = file.ok() ? packer.pack(file->get(), entry) : Status(file.error());
       if (!read.ok() && read.error().kind != ErrorKind::refused) return read.error();
       if (!read.ok()) {
-        packed.refused.push_back({entry.path, read.error().text});
+        packed.refused.push_back({entry.path, reason_of(read.error())});
         continue;
       }
       room -= std::min(room, entry.size_bytes);

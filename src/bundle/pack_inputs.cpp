@@ -29,10 +29,10 @@ Result<Fd> open_input(const std::string& file) {
   if (!fd.valid() && (errno == ENOENT || errno == ENOTDIR)) return not_found(in_quotes(file) + " is gone");
   struct stat facts {};
   if (!fd.valid() || ::fstat(fd.get(), &facts) != 0) {
-    return refusal(in_quotes(file) + " can't be read: " + errno_text(errno) +
-                   "; make it readable, or name it in .hansaignore");
+    return refusal({ReasonCode::make_it_readable,
+                    {{"why", about_file(file, {ReasonCode::file_unreadable, {{"error", errno_text(errno)}}})}}});
   }
-  if (!S_ISREG(facts.st_mode)) return refusal(in_quotes(file) + " changed while it was being read");
+  if (!S_ISREG(facts.st_mode)) return refusal(about_file(file, ReasonCode::file_changed));
   return fd;
 }
 
@@ -74,7 +74,7 @@ Result<PackedInputs> pack(const std::string& base, const std::vector<Glob>& glob
   PackedTree tree{{}, std::move(found->left_out)};
   tree.manifest.entries = std::move(found->entries);
   leave_out_escaping_links(tree);
-  if (options.strict && !tree.refused.empty()) return refusal(tree.refused.front().text);
+  if (options.strict && !tree.refused.empty()) return refusal(tree.refused.front().why);
   FilePacker packer(tree, sink, options.may_share && is_worth_sharing(tree.manifest.entries));
   for (auto& entry : tree.manifest.entries) {
     if (entry.kind != EntryKind::file) continue;
@@ -83,7 +83,7 @@ Result<PackedInputs> pack(const std::string& base, const std::vector<Glob>& glob
       entry.path.clear();
       continue;
     }
-    if (!file.ok()) return refusal(file.error().text);
+    if (!file.ok()) return refusal(reason_of(file.error()));
     if (auto read = packer.pack(file->get(), entry, options.in_use); !read.ok()) return read.error();
   }
   if (auto finished = packer.finish(); !finished.ok()) return finished.error();
@@ -136,10 +136,10 @@ Result<std::string> PackedChunks::read(const ContentHash& hash) const {
   if (place == places_.end()) return read_shared(hash);
   const auto& [name, offset, size] = place->second;
   const auto file = open_input(name);
-  if (!file.ok()) return refusal(file.error().text);
+  if (!file.ok()) return refusal(reason_of(file.error()));
   std::string bytes;
-  if (!read_at(file->get(), offset, size, bytes)) return file_error("read", name, errno);
-  if (chunk_hash(bytes) != hash) return refusal(in_quotes(name) + " changed while it was being read");
+  if (!read_at(file->get(), offset, size, bytes)) return file_error(ReasonCode::path_not_read, name, errno);
+  if (chunk_hash(bytes) != hash) return refusal(about_file(name, ReasonCode::file_changed));
   return bytes;
 }
 

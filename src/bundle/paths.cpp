@@ -3,6 +3,7 @@
 #include <cstdint>
 #include <deque>
 
+#include "hansa/types/reason.hpp"
 #include "hansa/types/utf8.hpp"
 
 namespace hansa::staging {
@@ -20,15 +21,15 @@ bool is_reserved(std::string_view path) {
 }
 
 Status check_path(std::string_view path, std::size_t bytes_max) {
-  if (path.empty()) return usage_error("it is empty");
-  if (path.size() > bytes_max) return usage_error("it is longer than " + std::to_string(bytes_max) + " bytes");
-  if (path.front() == '/') return usage_error("it is absolute");
-  if (path.find('\0') != std::string_view::npos) return usage_error("it holds a NUL byte");
-  if (!is_utf8(path)) return usage_error("it is not UTF-8");
+  if (path.empty()) return usage_error(ReasonCode::name_empty);
+  if (path.size() > bytes_max) return usage_error({ReasonCode::name_too_long, {{"most", bytes_max}}});
+  if (path.front() == '/') return usage_error(ReasonCode::name_absolute);
+  if (path.find('\0') != std::string_view::npos) return usage_error(ReasonCode::name_holds_nul);
+  if (!is_utf8(path)) return usage_error(ReasonCode::name_not_unicode);
   for (const auto& part : split_path(path)) {
-    if (part.empty()) return usage_error("it has an empty part");
-    if (part == "." || part == "..") return usage_error("it has a '" + part + "' part");
-    if (part.size() > name_bytes_max) return usage_error("it has a part longer than 255 bytes");
+    if (part.empty()) return usage_error(ReasonCode::name_part_empty);
+    if (part == "." || part == "..") return usage_error({ReasonCode::name_part_dots, {{"part", part}}});
+    if (part.size() > name_bytes_max) return usage_error({ReasonCode::name_part_too_long, {{"most", name_bytes_max}}});
   }
   return success();
 }

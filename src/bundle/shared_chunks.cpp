@@ -63,7 +63,7 @@ Status FilePacker::finish() {
   bytes_.clear();
   for (auto* entry : std::exchange(members_, {})) {
     entry->shared_chunk = static_cast<std::uint32_t>(chunks.size());
-    if (!stored.ok()) tree_.refused.push_back({entry->path, stored.error().text});
+    if (!stored.ok()) tree_.refused.push_back({entry->path, reason_of(stored.error())});
   }
   return success();
 }

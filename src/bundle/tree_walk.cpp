@@ -17,11 +17,11 @@ namespace {
 
 constexpr std::size_t looked_at_max = 2'000'000;
 
-std::string kind_in_words(mode_t mode) {
-  if (S_ISFIFO(mode)) return "a pipe";
-  if (S_ISSOCK(mode)) return "a socket";
-  if (S_ISCHR(mode) || S_ISBLK(mode)) return "a device";
-  return "neither a file, a folder nor a link";
+ReasonCode kind_of(mode_t mode) {
+  if (S_ISFIFO(mode)) return ReasonCode::kind_pipe;
+  if (S_ISSOCK(mode)) return ReasonCode::kind_socket;
+  if (S_ISCHR(mode) || S_ISBLK(mode)) return ReasonCode::kind_device;
+  return ReasonCode::kind_other;
 }
 
 class Walk {
@@ -40,7 +40,7 @@ class Walk {
   void visit_folder(const std::string& path) {
     Fd folder = open_beneath(root_, within_root(path), O_RDONLY | O_DIRECTORY);
     if (!folder.valid() && errno == ENOENT) return;  // removed since it was listed
-    if (!folder.valid()) return refuse(path, "can't be listed: " + errno_text(errno), true);
+    if (!folder.valid()) return refuse(path, {ReasonCode::folder_unreadable, {{"error", errno_text(errno)}}}, true);
     for (const auto& name : names_in(folder.get())) {
       if (full_) return;
       visit(folder.get(), name, path.empty() ? name : path + '/' + name);
@@ -48,10 +48,11 @@ class Walk {
   }
 
   void visit(int parent, const std::string& name, const std::string& path) {
-    if (++looked_at_ > looked_at_max) return stop("the folder holds more than 2 million files");
+    if (++looked_at_ > looked_at_max) return stop(ReasonCode::folder_too_full);
     struct stat facts {};
     if (::fstatat(parent, name.c_str(), &facts, AT_SYMLINK_NOFOLLOW) != 0) {
-      if (errno != ENOENT && selected(path)) refuse(path, "can't be read: " + errno_text(errno), true);
+      if (errno != ENOENT && selected(path))
+        refuse(path, {ReasonCode::file_unreadable, {{"error", errno_text(errno)}}}, true);
       return;
     }
     if (options_.ignores && options_.ignores(path, S_ISDIR(facts.st_mode))) {
@@ -66,9 +67,9 @@ class Walk {
 
   // False when it is refused, with all that is in it.
   bool add(int parent, const std::string& name, const std::string& path, const struct stat& facts) {
-    if (is_reserved(path)) return refuse(path, "lies in the folder .hansa, which is reserved"), false;
+    if (is_reserved(path)) return refuse(path, ReasonCode::file_name_reserved), false;
     if (const auto plain = check_path(path, limits_.path_bytes_max); !plain.ok()) {
-      return refuse(path, "has a name that a bundle can't hold: " + plain.error().text), false;
+      return refuse(path, quoting(ReasonCode::file_name_refused, "why", reason_of(plain.error()))), false;
     }
     ManifestEntry entry{.path = path, .mode = facts.st_mode & 0777, .modified_ns = modified_ns(facts)};
     if (S_ISREG(facts.st_mode)) {
@@ -80,12 +81,10 @@ class Walk {
       entry.target = target_of(parent, name);
       if (entry.target.empty()) return false;
     } else {
-      return refuse(path, "is " + kind_in_words(facts.st_mode) + ", which a bundle can't hold"), false;
+      return refuse(path, quoting(ReasonCode::file_kind_refused, "kind", kind_of(facts.st_mode))), false;
     }
     if (tree_.found.size() >= limits_.entries_max) {
-      return stop("more than " + std::to_string(limits_.entries_max) +
-                  " files are selected: pack them into an archive"),
-             false;
+      return stop({ReasonCode::too_many_selected, {{"most", limits_.entries_max}}}), false;
     }
     tree_.found.push_back(std::move(entry));
     return true;
@@ -117,12 +116,12 @@ class Walk {
     return std::any_of(globs_.begin(), globs_.end(), [&](const Glob& glob) { return glob.may_match_beneath(path); });
   }
 
-  void refuse(const std::string& path, const std::string& why, bool unreadable = false) {
+  void refuse(const std::string& path, const Reason& why, bool unreadable = false) {
     constexpr std::size_t refused_max = 10'000;
-    if (tree_.refused.size() < refused_max) tree_.refused.push_back({path, in_quotes(path) + " " + why, unreadable});
+    if (tree_.refused.size() < refused_max) tree_.refused.push_back({path, about_file(path, why), unreadable});
   }
 
-  void stop(const std::string& why) {
+  void stop(const Reason& why) {
     if (!full_) tree_.refused.push_back({"", why});
     full_ = true;
   }

@@ -11,6 +11,7 @@
 #include <vector>
 
 #include "hansa/types/bundle.hpp"
+#include "hansa/types/reason.hpp"
 #include "src/bundle/glob.hpp"
 #include "src/bundle/manifest_check.hpp"
 
@@ -18,7 +19,7 @@ namespace hansa::staging {
 
 struct Refused {
   std::string path;
-  std::string text;         // "'run/pipe' is a pipe, which can't travel"
+  Reason why;               // "'run/pipe' is a pipe, which a bundle can't hold"
   bool unreadable = false;  // it could travel, but the file system refuses to read it
 };
 

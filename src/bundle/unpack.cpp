@@ -93,7 +93,7 @@ class Unpacker {
   // A full disk takes no other entry either.
   bool leave_out(const ManifestEntry& entry, const Error& error) {
     if (options_.left_out == nullptr || error.kind == ErrorKind::overloaded) return false;
-    options_.left_out->push_back({entry.path, error.text});
+    options_.left_out->push_back({entry.path, reason_of(error)});
     return true;
   }
 
@@ -104,18 +104,18 @@ class Unpacker {
     const auto name = name_of_entry(entry.path);
     if (entry.kind == EntryKind::file && create(name)) return success();  // mostly nothing is in its place
     if (::unlinkat(folder_.get(), name.c_str(), 0) != 0 && errno != ENOENT) {
-      return file_error("replace", entry.path, errno);
+      return file_error(ReasonCode::path_not_replaced, entry.path, errno);
     }
     return entry.kind == EntryKind::link ? make_link(entry, name) : make_file(entry, name);
   }
 
   Status make_link(const ManifestEntry& entry, const std::string& name) {
     if (::symlinkat(entry.target.c_str(), folder_.get(), name.c_str()) != 0) {
-      return file_error("create the link", entry.path, errno);
+      return file_error(ReasonCode::link_not_created, entry.path, errno);
     }
     if (options_.owner && ::fchownat(folder_.get(), name.c_str(), options_.owner->user, options_.owner->group,
                                      AT_SYMLINK_NOFOLLOW) != 0) {
-      return file_error("change the owner of", entry.path, errno);
+      return file_error(ReasonCode::owner_not_changed, entry.path, errno);
     }
     set_link_modified(folder_.get(), name, entry.modified_ns);
     return success();
@@ -127,7 +127,7 @@ class Unpacker {
   }
 
   Status make_file(const ManifestEntry& entry, const std::string& name) {
-    return create(name) ? success() : Status(file_error("create", entry.path, errno));
+    return create(name) ? success() : Status(file_error(ReasonCode::path_not_created, entry.path, errno));
   }
 
   Status fill_file(const Manifest& manifest, const ManifestEntry& entry) {
@@ -146,7 +146,7 @@ class Unpacker {
     if (bytes->size() != chunk_size(entry.size_bytes, i)) {
       return refusal("the chunk " + to_hex(entry.chunks[i]) + " of " + in_quotes(entry.path) + " has the wrong size");
     }
-    if (!write_all(progress_.file_.get(), *bytes)) return file_error("write", entry.path, errno);
+    if (!write_all(progress_.file_.get(), *bytes)) return file_error(ReasonCode::path_not_written, entry.path, errno);
     return success();
   }
 
@@ -163,15 +163,18 @@ class Unpacker {
     if (auto read = read_shared(manifest, entry); !read.ok()) return read;
     const auto bytes = cut_out(progress_.shared_bytes_, entry.shared_offset, entry.size_bytes, entry.chunks.front());
     if (!bytes.ok()) return bytes.error();
-    return write_all(progress_.file_.get(), *bytes) ? success() : Status(file_error("write", entry.path, errno));
+    return write_all(progress_.file_.get(), *bytes)
+               ? success()
+               : Status(file_error(ReasonCode::path_not_written, entry.path, errno));
   }
 
   // The owner first: giving a file away clears bits, and from then on its owner may change it.
   Status hand_over(int file, const ManifestEntry& entry, mode_t least) {
     if (options_.owner && ::fchown(file, options_.owner->user, options_.owner->group) != 0) {
-      return file_error("change the owner of", entry.path, errno);
+      return file_error(ReasonCode::owner_not_changed, entry.path, errno);
     }
-    if (::fchmod(file, (entry.mode & mode_mask) | least) != 0) return file_error("set the mode of", entry.path, errno);
+    if (::fchmod(file, (entry.mode & mode_mask) | least) != 0)
+      return file_error(ReasonCode::mode_not_set, entry.path, errno);
     set_modified(file, entry.modified_ns);
     return success();
   }
@@ -184,7 +187,7 @@ class Unpacker {
       if (auto parent = enter(parent_of(path)); !parent.ok()) return parent;
       folder = make_folder_here(name_of_entry(path));
     }
-    if (!folder.valid()) return file_error("enter the folder", path, errno);
+    if (!folder.valid()) return file_error(ReasonCode::path_not_entered, path, errno);
     folder_ = std::move(folder);
     current_ = path;
     return success();
@@ -210,7 +213,7 @@ class Unpacker {
     for (const auto* entry : folders) {
       const Fd folder = open_beneath(root_, entry->path, folder_flags);
       if (!folder.valid() && options_.left_out != nullptr) continue;  // named when it could not be made
-      if (!folder.valid()) return file_error("enter the folder", entry->path, errno);
+      if (!folder.valid()) return file_error(ReasonCode::path_not_entered, entry->path, errno);
       if (auto given = hand_over(folder.get(), *entry, 0700); !given.ok()) return given;
     }
     return success();

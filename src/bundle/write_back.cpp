@@ -68,12 +68,11 @@ class FolderWriter {
   WrittenBack run() && {
     for (const auto& entry : plan_.results.entries) {
       if (is_reserved(entry.path) || is_as_sent(entry)) continue;
-      note(entry.path,
-           may_be_result(entry.path) ? write(entry, entry.path, "") : refusal("keys and hooks never travel"));
+      note(entry.path, may_be_result(entry.path) ? write(entry, entry.path, "") : refusal(ReasonCode::file_is_secret));
     }
     write_stream(stderr_entry, plan_.stderr_file, "");
     std::string remarks;
-    for (const auto& conflict : written_.conflicts) remarks += "hansa: " + conflict + "\n";
+    for (const auto& conflict : written_.conflicts) remarks += "hansa: " + to_text(conflict) + "\n";
     write_stream(stdout_entry, plan_.stdout_file, remarks);
     return std::move(written_);
   }
@@ -88,13 +87,13 @@ class FolderWriter {
 
   void note(const std::string& path, const Status& status) {
     if (status) return;
-    written_.missing.add({shown_path(path), to_text({ReasonCode::file_not_written, {{"error", status.error().text}}})});
+    written_.missing.add({shown_path(path), quoting(ReasonCode::file_not_written, "error", reason_of(status.error()))});
   }
 
   void write_stream(std::string_view name, const std::string& file, const std::string& remarks) {
     for (const auto& entry : plan_.results.entries) {
       if (entry.path != name || entry.kind != EntryKind::file || file.empty()) continue;
-      note(file, may_be_result(file) ? write(entry, file, remarks) : refusal("keys and hooks never travel"));
+      note(file, may_be_result(file) ? write(entry, file, remarks) : refusal(ReasonCode::file_is_secret));
     }
   }
 
@@ -178,9 +177,8 @@ class FolderWriter {
         if (errno != EEXIST) return last_error();
         if (const auto other = entry_at(folder, name); !other || !same_content(*other, own)) continue;
       }
-      written_.conflicts.push_back(
-          to_text({ReasonCode::file_conflict,
-                   {{"path", in_quotes(path.string())}, {"copy", in_quotes(path.string() + suffix)}}}));
+      written_.conflicts.push_back({ReasonCode::file_conflict,
+                                    {{"path", in_quotes(path.string())}, {"copy", in_quotes(path.string() + suffix)}}});
       return success();
     }
   }

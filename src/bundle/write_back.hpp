@@ -29,7 +29,7 @@ struct WriteBack {
 
 struct WrittenBack {
   MissingResults missing;
-  std::vector<std::string> conflicts;  // sentences; standard output ends with them too
+  std::vector<Reason> conflicts;  // standard output ends with them too
 };
 
 WrittenBack write_back(const WriteBack& plan, ChunkSource& source);

@@ -1,6 +1,7 @@
 #include "src/home/folder_access.hpp"
 
 #include "protocol/wire/codec.hpp"
+#include "src/backends/shared/run_spec.hpp"
 #include "src/bundle/chunk.hpp"
 
 namespace hansa {
@@ -24,7 +25,7 @@ Result<FieldText> FolderAccess::ask_helper(const JobHome& home, FieldText order,
   order.add("folder_stays", home.folder_stays);
   channel.send(order);
   while (auto message = channel.receive()) {
-    if (const auto error = message->find("error"); !error.empty()) return refusal(std::string(error));
+    if (const auto error = reason_in(*message, "error"); !error.empty()) return refusal(error.why());
     if (message->number("done") != 0) {
       const std::lock_guard lock(mutex_);
       idle_.emplace(home.account, std::move(helper));
@@ -32,7 +33,7 @@ Result<FieldText> FolderAccess::ask_helper(const JobHome& home, FieldText order,
     }
     if (const Status served = serve(*message, channel); !served) return served.error();
   }
-  return internal_error("the process that acts as " + home.account + " ended or hangs");
+  return make_error(ErrorKind::internal, {ReasonCode::helper_lost, {{"user", home.account}}});
 }
 
 Result<Manifest> FolderAccess::read(const JobHome& home, const staging::BundleLimits& limits,
@@ -65,10 +66,12 @@ Result<staging::WrittenBack> FolderAccess::write(const JobHome& home, const stag
     return success();
   });
   if (!result) return result.error();
-  staging::WrittenBack written{.conflicts = result->all("conflict")};
+  staging::WrittenBack written;
+  for (const auto& conflict : result->all("conflict")) written.conflicts.push_back(unpack_reason(conflict));
   const auto paths = result->all("path");
   const auto reasons = result->all("why");
-  for (std::size_t i = 0; i < std::min(paths.size(), reasons.size()); ++i) written.missing.add({paths[i], reasons[i]});
+  for (std::size_t i = 0; i < std::min(paths.size(), reasons.size()); ++i)
+    written.missing.add({paths[i], unpack_reason(reasons[i])});
   written.missing.count = static_cast<std::uint64_t>(result->number("missing"));
   return written;
 }

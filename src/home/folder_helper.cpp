@@ -7,6 +7,7 @@
 
 #include "protocol/wire/codec.hpp"
 #include "src/backends/shared/account.hpp"
+#include "src/backends/shared/run_spec.hpp"
 #include "src/bundle/pack_inputs.hpp"
 #include "src/bundle/paths.hpp"
 #include "src/bundle/submission_folder.hpp"
@@ -76,10 +77,10 @@ Result<FieldText> write_files(const FieldText& order, const std::string& folder,
                                             .streams_replace_before_ns = order.number("replace_before_ns")},
                                            store);
   FieldText result;
-  for (const auto& conflict : written.conflicts) result.add("conflict", conflict);
+  for (const auto& conflict : written.conflicts) result.add("conflict", pack_reason(conflict));
   for (const auto& one : written.missing.named) {
     result.add("path", one.path);
-    result.add("why", one.why);
+    result.add("why", pack_reason(one.why.why()));
   }
   result.add("missing", static_cast<std::int64_t>(written.missing.count));
   return result;
@@ -89,7 +90,7 @@ Result<FieldText> carry_out(const FieldText& order) {
   const std::string name(order.find("account"));
   const std::string folder(order.find("folder"));
   const auto account = find_account(name);
-  if (!account || !become(*account)) return refusal("the daemon can't act as the user " + name);
+  if (!account || !become(*account)) return refusal({ReasonCode::helper_not_user, {{"user", name}}});
   const auto why = staging::why_folder_stays(folder, account->home);
   if (!order.find("results").empty())
     return write_files(order, folder, !why.empty() || order.number("folder_stays") != 0);
@@ -106,7 +107,7 @@ int run_folder_helper() {
     if (!order) return 1;
     const auto result = carry_out(*order);
     auto answer = result ? *result : FieldText();
-    answer.add(result ? "done" : "error", result ? "1" : result.error().text);
+    result ? answer.add("done", "1") : add_reason(answer, "error", reason_of(result.error()));
     if (!to_daemon.send(answer)) return 1;
   } while (idle.wait_for(POLLIN));
   return 0;

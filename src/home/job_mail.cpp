@@ -95,7 +95,7 @@ void JobMail::send(const JobView& job, const std::string& kind) const {
       "Hansa Job_id=" + job.id_text.substr(job.origin.value.size() + 1) + " Name=" + job.name + " " + news;
   const auto body = mail_line("Job", job.id_text) + mail_line("State", job.state) + mail_line("Site", job.host.value) +
                     mail_line("Folder", home.start_folder) +
-                    mail_line("Reason", job.outcome ? job.outcome->reason : "");
+                    mail_line("Reason", job.outcome ? job.outcome->reason.text() : "");
   const bool takes_headers = mailer_.ends_with("/sendmail");
   using Words = std::vector<std::string>;
   HelperProcess mailer(

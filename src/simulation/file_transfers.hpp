@@ -44,7 +44,8 @@ class FileTransfers {
     if (under_way_.contains(travel)) return;
     const bool fails = rng_.unit() < inputs_fail;
     bring(travel, command.origin,
-          fails ? StagingEvent{InputsFailed{command.run, "a chunk is gone"}} : StagingEvent{InputsReady{command.run}});
+          fails ? StagingEvent{InputsFailed{command.run, ReasonCode::chunk_lost_again}}
+                : StagingEvent{InputsReady{command.run}});
   }
   void on(const CollectOutputs& command) {
     OutputsCollected event{.run = command.run};
@@ -69,7 +70,7 @@ class FileTransfers {
     if (under_way_.contains(travel) && (!is_copy || !command.run_is_over)) return;
     copies_.erase(command.run);
     if (!command.run_is_over) copies_.insert(command.run);
-    CheckpointHome home{.run = command.run, .host = command.host, .payload = {}, .state = command.state, .problem = ""};
+    CheckpointHome home{.run = command.run, .host = command.host, .payload = {}, .state = command.state, .problem = {}};
     if (rng_.below(4) != 0) {
       home.payload = command.payload;
       home.bundle_bytes = 1'000;
@@ -94,8 +95,8 @@ class FileTransfers {
 
   // Now and then a run has written no whole state.
   CheckpointState some_state() {
-    if (rng_.below(4) == 0) return {.list = {}, .written = {}, .problem = "a file is a pipe"};
-    CheckpointState state{.list = {{}}, .list_bytes = 10, .bytes = 1'000, .written = {}, .problem = ""};
+    if (rng_.below(4) == 0) return {.list = {}, .written = {}, .problem = ReasonCode::checkpoint_list_malformed};
+    CheckpointState state{.list = {{}}, .list_bytes = 10, .bytes = 1'000, .written = {}, .problem = {}};
     state.list[0].bytes[0] = static_cast<std::uint8_t>(1 + rng_.below(255));
     return state;
   }

@@ -23,7 +23,7 @@ void Machine::on(const StartRun& command) {
     return;
   }
   if (run.stage == Stage::claimed || run.stage == Stage::refused) {
-    return tell_(StartFailed{.run = key, .claim_lost = run.stage == Stage::claimed, .text = "it can't start"});
+    return tell_(StartFailed{.run = key, .claim_lost = run.stage == Stage::claimed, .why = said("it can't start")});
   }
   if (run.started.known()) tell_(RunStarted{.run = key, .at = run.started});
   if (run.stage == Stage::ended) tell_end(key, run);
@@ -42,7 +42,7 @@ bool Machine::finds_no_room(const RunKey& key) {
 void Machine::fail_start(const RunKey& key) {
   if (finds_no_room(key)) return;
   runs_[key].stage = Stage::refused;
-  tell_(StartFailed{.run = key, .text = "there was no room on the disk"});
+  tell_(StartFailed{.run = key, .why = said("there was no room on the disk")});
 }
 
 // The wrapper's part of the start claim.
@@ -53,7 +53,7 @@ void Machine::try_for_marker(const RunKey& key) {
   auto& run = found->second;
   if (run.plan.cannot_start) {
     run.stage = Stage::refused;
-    return tell_(StartFailed{.run = key, .text = "the machine refuses it"});
+    return tell_(StartFailed{.run = key, .why = said("the machine refuses it")});
   }
   if (clock_.now() >= run.lease_until - lease_margin - grace) return end(key, run, FinalState::cancelled, true);
   run.stage = Stage::running;
@@ -118,7 +118,7 @@ bool Machine::claim_for_host(const RunKey& key) {
   auto& run = known->second;
   if (!fresh && run.stage != Stage::starting) return run.stage == Stage::claimed || run.stage == Stage::refused;
   run.stage = Stage::claimed;
-  if (!fresh) tell_(StartFailed{.run = key, .claim_lost = true, .text = "the host has its marker"});
+  if (!fresh) tell_(StartFailed{.run = key, .claim_lost = true, .why = ReasonCode::start_revoked});
   return true;
 }
 
@@ -138,7 +138,7 @@ void Machine::on(const StopRun& command) {
   const auto& key = command.run;
   if (claim_for_host(key)) {
     tell_(ClaimDecided{.run = key, .won = true});
-    Outcome outcome{.state = FinalState::cancelled, .reason = "stopped before it started"};
+    Outcome outcome{.state = FinalState::cancelled, .reason = ReasonCode::stopped_before_start};
     outcome.ended = clock_.both().wall;
     return tell_(RunEnded{.run = key, .outcome = std::move(outcome)});
   }

@@ -8,6 +8,14 @@ namespace {
 constexpr std::size_t named_in_text_max = 10;
 constexpr std::string_view separator = "; ";
 
+void restate(Outcome& outcome, Reason own) {
+  auto sentence = to_text(own);
+  if (!sentence.empty() && !outcome.missing.empty()) sentence += separator;
+  outcome.reason.sentence = sentence + to_text(outcome.missing);
+  mark_missing(own, outcome.missing);
+  outcome.reason.coded = std::move(own);
+}
+
 }  // namespace
 
 std::string to_text(const MissingResults& missing) {
@@ -15,7 +23,7 @@ std::string to_text(const MissingResults& missing) {
   const auto named = std::min(missing.named.size(), named_in_text_max);
   for (std::size_t i = 0; i < named; ++i) {
     if (i > 0) text += separator;
-    text += "'" + missing.named[i].path + "' " + missing.named[i].why;
+    text += "'" + missing.named[i].path + "' " + missing.named[i].why.text();
   }
   if (missing.count > named) text += "; and " + std::to_string(missing.count - named) + " more";
   return text;
@@ -23,26 +31,39 @@ std::string to_text(const MissingResults& missing) {
 
 void add_missing(Outcome& outcome, const MissingResults& further) {
   if (further.empty()) return;
-  std::string reason(without_missing(outcome.reason, outcome.missing));
   auto& missing = outcome.missing;
   for (const auto& one : further.named) missing.add(one);
   missing.count += further.count - std::min<std::uint64_t>(further.count, further.named.size());
-  if (!reason.empty()) reason += separator;
-  outcome.reason = reason + to_text(missing);
+  restate(outcome, without_missing(outcome.reason));
 }
 
 void replace_missing(Outcome& outcome, const MissingResults& missing) {
-  outcome.reason = std::string(without_missing(outcome.reason, outcome.missing));
-  outcome.missing = {};
-  add_missing(outcome, missing);
+  outcome.missing = missing;
+  restate(outcome, without_missing(outcome.reason));
 }
 
-std::string_view without_missing(std::string_view reason, const MissingResults& missing) {
-  const auto text = missing.empty() ? std::string() : to_text(missing);
-  if (text.empty() || !reason.ends_with(text)) return reason;
-  reason.remove_suffix(text.size());
-  if (reason.ends_with(separator)) reason.remove_suffix(separator.size());
-  return reason;
+Reason without_missing(const StatedReason& reason) {
+  const auto is_mark = [](const Reason& each) { return each.code == ReasonCode::results_missing; };
+  auto own = reason.why();
+  if (is_mark(own)) return {};
+  const auto also = std::ranges::find(own.values, Reason::also, &ReasonValue::name);
+  auto* further = also == own.values.end() ? nullptr : std::get_if<std::vector<Reason>>(&also->value);
+  if (further) std::erase_if(*further, is_mark);
+  if (further && further->empty()) own.values.erase(also);
+  return own;
+}
+
+void prepend_reason(Outcome& outcome, Reason further) {
+  if (further.empty()) return;
+  further.add(without_missing(outcome.reason));
+  restate(outcome, std::move(further));
+}
+
+void append_reason(Outcome& outcome, Reason further) {
+  if (further.empty()) return;
+  auto own = without_missing(outcome.reason);
+  own.add(std::move(further));
+  restate(outcome, std::move(own));
 }
 
 void mark_missing(Reason& reason, const MissingResults& missing) {

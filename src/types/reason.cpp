@@ -170,6 +170,128 @@ constexpr ReasonTable words{{
     {ReasonCode::file_not_written, "file_not_written"},
     {ReasonCode::file_conflict, "file_conflict"},
     {ReasonCode::file_lost, "file_lost"},
+    {ReasonCode::disk_limit_of_site, "disk_limit_of_site"},
+    {ReasonCode::ended_by_unnamed_signal, "ended_by_unnamed_signal"},
+    {ReasonCode::script_or_interpreter, "script_or_interpreter"},
+    {ReasonCode::output_unmatched, "output_unmatched"},
+    {ReasonCode::and_more, "and_more"},
+    {ReasonCode::results_deleted, "results_deleted"},
+    {ReasonCode::inputs_not_in_backup, "inputs_not_in_backup"},
+    {ReasonCode::nothing_to_start, "nothing_to_start"},
+    {ReasonCode::payload_unreadable, "payload_unreadable"},
+    {ReasonCode::workdir_outside, "workdir_outside"},
+    {ReasonCode::checkpoint_outside, "checkpoint_outside"},
+    {ReasonCode::workdir_not_created, "workdir_not_created"},
+    {ReasonCode::checkpoint_not_created, "checkpoint_not_created"},
+    {ReasonCode::run_folder_not_created, "run_folder_not_created"},
+    {ReasonCode::run_file_not_written, "run_file_not_written"},
+    {ReasonCode::runs_unreachable, "runs_unreachable"},
+    {ReasonCode::wrapper_missing, "wrapper_missing"},
+    {ReasonCode::guest_not_mapped, "guest_not_mapped"},
+    {ReasonCode::account_unknown, "account_unknown"},
+    {ReasonCode::account_is_root, "account_is_root"},
+    {ReasonCode::account_needs_root, "account_needs_root"},
+    {ReasonCode::no_partition, "no_partition"},
+    {ReasonCode::scope_refused, "scope_refused"},
+    {ReasonCode::cgroup_not_entered, "cgroup_not_entered"},
+    {ReasonCode::cgroup_not_enabled, "cgroup_not_enabled"},
+    {ReasonCode::cgroup_not_created, "cgroup_not_created"},
+    {ReasonCode::cgroup_limit_not_set, "cgroup_limit_not_set"},
+    {ReasonCode::tmp_not_created, "tmp_not_created"},
+    {ReasonCode::home_not_created, "home_not_created"},
+    {ReasonCode::folder_not_given, "folder_not_given"},
+    {ReasonCode::script_not_given, "script_not_given"},
+    {ReasonCode::files_not_given, "files_not_given"},
+    {ReasonCode::streams_not_opened, "streams_not_opened"},
+    {ReasonCode::process_not_created, "process_not_created"},
+    {ReasonCode::group_not_created, "group_not_created"},
+    {ReasonCode::job_cgroup_not_entered, "job_cgroup_not_entered"},
+    {ReasonCode::streams_not_connected, "streams_not_connected"},
+    {ReasonCode::workdir_not_entered, "workdir_not_entered"},
+    {ReasonCode::user_not_switched, "user_not_switched"},
+    {ReasonCode::root_not_dropped, "root_not_dropped"},
+    {ReasonCode::wrapper_not_bound, "wrapper_not_bound"},
+    {ReasonCode::namespace_not_created, "namespace_not_created"},
+    {ReasonCode::user_not_mapped, "user_not_mapped"},
+    {ReasonCode::mounts_not_separated, "mounts_not_separated"},
+    {ReasonCode::own_files_not_opened, "own_files_not_opened"},
+    {ReasonCode::site_files_not_hidden, "site_files_not_hidden"},
+    {ReasonCode::mount_points_not_created, "mount_points_not_created"},
+    {ReasonCode::own_files_not_mounted, "own_files_not_mounted"},
+    {ReasonCode::covers_not_read_only, "covers_not_read_only"},
+    {ReasonCode::path_not_read, "path_not_read"},
+    {ReasonCode::path_not_written, "path_not_written"},
+    {ReasonCode::path_not_created, "path_not_created"},
+    {ReasonCode::path_not_replaced, "path_not_replaced"},
+    {ReasonCode::path_not_synced, "path_not_synced"},
+    {ReasonCode::name_not_synced, "name_not_synced"},
+    {ReasonCode::owner_not_changed, "owner_not_changed"},
+    {ReasonCode::mode_not_set, "mode_not_set"},
+    {ReasonCode::link_not_created, "link_not_created"},
+    {ReasonCode::folder_not_created, "folder_not_created"},
+    {ReasonCode::folder_not_opened, "folder_not_opened"},
+    {ReasonCode::path_not_entered, "path_not_entered"},
+    {ReasonCode::free_some_space, "free_some_space"},
+    {ReasonCode::about_file, "about_file"},
+    {ReasonCode::file_no_room, "file_no_room"},
+    {ReasonCode::file_stayed, "file_stayed"},
+    {ReasonCode::file_not_in_backup, "file_not_in_backup"},
+    {ReasonCode::file_was_away, "file_was_away"},
+    {ReasonCode::file_is_secret, "file_is_secret"},
+    {ReasonCode::file_not_regular, "file_not_regular"},
+    {ReasonCode::file_in_broken_checkpoint, "file_in_broken_checkpoint"},
+    {ReasonCode::kind_pipe, "kind_pipe"},
+    {ReasonCode::kind_socket, "kind_socket"},
+    {ReasonCode::kind_device, "kind_device"},
+    {ReasonCode::kind_other, "kind_other"},
+    {ReasonCode::name_empty, "name_empty"},
+    {ReasonCode::name_too_long, "name_too_long"},
+    {ReasonCode::name_absolute, "name_absolute"},
+    {ReasonCode::name_holds_nul, "name_holds_nul"},
+    {ReasonCode::name_not_unicode, "name_not_unicode"},
+    {ReasonCode::name_part_empty, "name_part_empty"},
+    {ReasonCode::name_part_dots, "name_part_dots"},
+    {ReasonCode::name_part_too_long, "name_part_too_long"},
+    {ReasonCode::pattern_unusable, "pattern_unusable"},
+    {ReasonCode::entry_refused, "entry_refused"},
+    {ReasonCode::entry_reserved, "entry_reserved"},
+    {ReasonCode::entry_with_content, "entry_with_content"},
+    {ReasonCode::entry_with_target, "entry_with_target"},
+    {ReasonCode::entry_size_wrong, "entry_size_wrong"},
+    {ReasonCode::entry_kind_unknown, "entry_kind_unknown"},
+    {ReasonCode::entry_below_file, "entry_below_file"},
+    {ReasonCode::entry_leaves_folder, "entry_leaves_folder"},
+    {ReasonCode::entry_named_twice, "entry_named_twice"},
+    {ReasonCode::too_many_links, "too_many_links"},
+    {ReasonCode::bundle_too_many_entries, "bundle_too_many_entries"},
+    {ReasonCode::bundle_too_large, "bundle_too_large"},
+    {ReasonCode::folder_too_full, "folder_too_full"},
+    {ReasonCode::too_many_selected, "too_many_selected"},
+    {ReasonCode::or_leave_some_out, "or_leave_some_out"},
+    {ReasonCode::make_it_readable, "make_it_readable"},
+    {ReasonCode::inputs_too_large, "inputs_too_large"},
+    {ReasonCode::folder_list_too_long, "folder_list_too_long"},
+    {ReasonCode::helper_lost, "helper_lost"},
+    {ReasonCode::helper_not_user, "helper_not_user"},
+    {ReasonCode::chunk_not_provided, "chunk_not_provided"},
+    {ReasonCode::chunk_not_of_run, "chunk_not_of_run"},
+    {ReasonCode::chunk_damaged, "chunk_damaged"},
+    {ReasonCode::chunk_missing, "chunk_missing"},
+    {ReasonCode::chunk_lost_again, "chunk_lost_again"},
+    {ReasonCode::chunks_missing, "chunks_missing"},
+    {ReasonCode::chunk_store_full, "chunk_store_full"},
+    {ReasonCode::result_list_damaged, "result_list_damaged"},
+    {ReasonCode::part_damaged, "part_damaged"},
+    {ReasonCode::part_gone, "part_gone"},
+    {ReasonCode::checkpoint_empty, "checkpoint_empty"},
+    {ReasonCode::checkpoint_not_entered, "checkpoint_not_entered"},
+    {ReasonCode::checkpoint_changed, "checkpoint_changed"},
+    {ReasonCode::checkpoint_too_full, "checkpoint_too_full"},
+    {ReasonCode::checkpoint_too_many_files, "checkpoint_too_many_files"},
+    {ReasonCode::checkpoint_list_too_long, "checkpoint_list_too_long"},
+    {ReasonCode::checkpoint_list_malformed, "checkpoint_list_malformed"},
+    {ReasonCode::checkpoint_not_written, "checkpoint_not_written"},
+    {ReasonCode::checkpoint_no_room, "checkpoint_no_room"},
     {ReasonCode::queue_by_arrival, "queue_by_arrival"},
     {ReasonCode::queue_short_first, "queue_short_first"},
     {ReasonCode::queue_protected, "queue_protected"},
@@ -329,7 +451,14 @@ std::string_view Reason::text(std::string_view name) const {
   return text ? std::string_view(*text) : std::string_view();
 }
 
+Reason Reason::within(std::string_view name) const {
+  const auto* found = find(name);
+  const auto* reasons = found ? std::get_if<std::vector<Reason>>(&found->value) : nullptr;
+  return reasons && !reasons->empty() ? reasons->front() : Reason();
+}
+
 void Reason::add(Reason further) {
+  if (further.empty()) return;
   if (empty()) {
     *this = std::move(further);
     return;
@@ -343,12 +472,18 @@ Reason said(std::string_view text) {
   return {ReasonCode::said, {{"text", text}}};
 }
 
+Reason quoting(Reason reason, std::string_view name, const Reason& cause) {
+  reason.values.emplace_back(name, to_text(cause));
+  if (cause.code != ReasonCode::said) reason.values.emplace_back(std::string(name) + "_reason", cause);
+  return reason;
+}
+
 Reason in_field(std::string_view name, Reason why) {
   std::string path(name);
   if (why.code == ReasonCode::wrong_field) {
     const auto within = why.text("field");
     path += (within.starts_with('[') ? "" : ".") + std::string(within);
-    why = Reason(std::get<std::vector<Reason>>(why.find("why")->value).front());
+    why = why.within("why");
   }
   return {ReasonCode::wrong_field, {{"field", path}, {"why", std::move(why)}}};
 }
@@ -364,6 +499,11 @@ Reason reason_of(const Error& error) {
 
 std::string_view to_word(ReasonCode code) {
   return words[static_cast<std::size_t>(code)].text;
+}
+
+std::optional<ReasonCode> parse_reason_code(std::string_view word) {
+  const auto found = std::find_if(words.begin(), words.end(), [&](const auto& entry) { return entry.text == word; });
+  return found == words.end() ? std::nullopt : std::optional(found->code);
 }
 
 ReasonCode code_of(DeclineReason reason) {

@@ -91,7 +91,8 @@ export function counts(values: Values): string {
 export function sentence(code = "none", values: Values = {}): string {
   const text = (sentences[code] ?? code).replace(/\{(\??)([\w*]+):?(\w*)\}/g, (_, optional, name, format) => {
     if (name === "*") return counts(values);
-    return name in values ? (optional ? ": " : "") + shown(values[name], format) : "";
+    const value = (language !== "en" && values[`${name}_reason`]) || values[name];
+    return name in values ? (optional ? ": " : "") + shown(value, format) : "";
   });
   return values.also ? `${text}; ${shown(values.also)}` : text;
 }

@@ -191,7 +191,7 @@ void apply(Site& site, const Offer& offer, Outcomes& out) {
       return site.go_home(offer.detail, out);
     case Deed::give_back:
       return command(site, out, [&](Effects& effects) {
-        site.host.give_back(site.host_now(), run(), ReturnReason::operator_order, "", effects);
+        site.host.give_back(site.host_now(), run(), ReturnReason::operator_order, {}, effects);
       });
     case Deed::crash:
       return site.crash(out);

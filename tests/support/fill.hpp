@@ -92,6 +92,13 @@ class Filler {
   requires std::is_enum_v<E>
   void fill(E& value) { value = static_cast<E>(source_.below(wire::enumerator_count<E>)); }
   void fill(std::string& value) { value = source_.text(); }
+  // Counted values have sentences alone, as the recordings of released versions do.
+  void fill(Reason& value) {
+    if (std::is_same_v<Source, CountingSource> || source_.below(2) == 0) return;
+    value = {static_cast<ReasonCode>(1 + source_.below(static_cast<std::uint64_t>(first_local_code) - 1)),
+             {{"text", source_.text().substr(0, 300)}, {"count", source_.below(1'000'000)}}};
+    if (source_.below(2) == 1) value.add(said(source_.text().substr(0, 300)));
+  }
   void fill(SiteName& value) { value.value = "site-" + std::to_string(source_.number()); }
   void fill(Duration& value) {
     const auto size = static_cast<std::int64_t>(source_.number() % static_cast<std::uint64_t>(forever.count() + 1));

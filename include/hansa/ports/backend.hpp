@@ -94,7 +94,7 @@ struct RunStarted {
 struct StartFailed {
   RunKey run;
   bool claim_lost = false;
-  std::string text;
+  Reason why;
 
   bool operator==(const StartFailed&) const = default;
 };

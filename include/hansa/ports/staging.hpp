@@ -106,7 +106,7 @@ struct InputsReady {
 // Will never succeed: the origin has the chunk no more, a path would leave the folder, a limit is crossed.
 struct InputsFailed {
   RunKey run;
-  std::string text;
+  Reason why;
   bool operator==(const InputsFailed&) const = default;
 };
 struct InputsProgress {
@@ -119,14 +119,14 @@ struct OutputsCollected {
   ContentHash outputs;  // of the encoded manifest; zero when there is nothing to fetch
   std::uint64_t bytes = 0;
   MissingResults missing;
-  std::string unmatched;  // patterns that matched nothing, in words
+  Reason unmatched;  // patterns that matched nothing
   CheckpointState checkpoint;
   bool operator==(const OutputsCollected&) const = default;
 };
 struct OutputsHome {
   RunKey run;
   MissingResults missing;  // what the host could not give, or this site not keep
-  std::string remark{};    // files that were put beside those of the submission folder
+  Reason remark{};         // files that were put beside those of the submission folder
   bool operator==(const OutputsHome&) const = default;
 };
 
@@ -137,7 +137,7 @@ struct CheckpointHome {
   std::optional<EncodedPayload> payload;  // with the checkpoint among its inputs; nothing: there was none to bring
   std::uint64_t bundle_bytes = 0;         // of those inputs
   CheckpointState state;                  // as commanded; of a host that names none, with its bytes alone
-  std::string problem;                    // why there was none to bring
+  Reason problem;                         // why there was none to bring
   bool operator==(const CheckpointHome&) const = default;
 };
 struct CheckpointProgress {
@@ -154,7 +154,7 @@ struct CheckpointMade {
 struct FolderRead {
   JobId job;
   EncodedPayload payload;  // with the files among its inputs
-  std::string problem;     // not empty: why there is none
+  Reason problem;          // not empty: why there is none
   bool operator==(const FolderRead&) const = default;
 };
 

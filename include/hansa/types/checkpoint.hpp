@@ -9,6 +9,7 @@
 #include "hansa/types/crypto.hpp"
 #include "hansa/types/fields.hpp"
 #include "hansa/types/ids.hpp"
+#include "hansa/types/stated_reason.hpp"
 #include "hansa/types/time.hpp"
 
 namespace hansa {
@@ -19,11 +20,13 @@ struct CheckpointState {
   std::uint64_t list_bytes = 0;
   std::uint64_t bytes = 0;  // of its files
   WallTime written;
-  std::string problem;  // why there is no whole state, or no newer one
+  StatedReason problem;  // why there is no whole state, or no newer one
 
   bool exists() const { return !list.empty(); }
 
-  HANSA_FIELDS(list, list_bytes, bytes, written, problem)
+  std::size_t unused_last_fields() const { return problem.has_code() ? 0 : 1; }
+
+  HANSA_FIELDS(list, list_bytes, bytes, written, problem.sentence, problem.coded)
   bool operator==(const CheckpointState&) const = default;
 };
 

@@ -18,6 +18,7 @@
 #include "hansa/types/ids.hpp"
 #include "hansa/types/job_home.hpp"
 #include "hansa/types/resources.hpp"
+#include "hansa/types/stated_reason.hpp"
 #include "hansa/types/time.hpp"
 
 namespace hansa {
@@ -163,9 +164,11 @@ struct ExitStatus {
 // A result that its user named and that did not come home whole.
 struct MissingResult {
   std::string path;  // as the user named it, or the file's own
-  std::string why;   // the sentence of a Reason
+  StatedReason why;
 
-  HANSA_FIELDS(path, why)
+  std::size_t unused_last_fields() const { return why.has_code() ? 0 : 1; }
+
+  HANSA_FIELDS(path, why.sentence, why.coded)
   bool operator==(const MissingResult&) const = default;
 };
 
@@ -188,7 +191,7 @@ struct Outcome {
   FinalState state = FinalState::completed;
   ExitStatus exit;
   Usage usage;
-  std::string reason;   // for people, when it is not plain success
+  StatedReason reason;  // when it is not plain success; with what is missing, see missing_results.hpp
   ContentHash outputs;  // of the encoded output manifest; zero when nothing is to be fetched
   std::uint64_t output_bytes = 0;
   WallTime started;
@@ -197,7 +200,10 @@ struct Outcome {
   MissingResults missing;
   Rare<CheckpointState> checkpoint;  // what the next run can go on from
 
-  HANSA_FIELDS(state, exit, usage, reason, outputs, output_bytes, started, ended, where, missing, checkpoint)
+  std::size_t unused_last_fields() const { return reason.has_code() ? 0 : 1; }
+
+  HANSA_FIELDS(state, exit, usage, reason.sentence, outputs, output_bytes, started, ended, where, missing, checkpoint,
+               reason.coded)
   bool operator==(const Outcome&) const = default;
 };
 

@@ -1,10 +1,10 @@
 // Results that are missing, in an outcome.
 //
-// Outcome::missing names them. Outcome::reason says the same at its end: released versions read nothing else.
+// Outcome::missing names them. The code of Outcome::reason counts them, and its sentence names them at its end, since
+// release 0.1.0 reads nothing else.
 #pragma once
 
 #include <string>
-#include <string_view>
 
 #include "hansa/types/job.hpp"
 #include "hansa/types/reason.hpp"
@@ -21,7 +21,11 @@ void add_missing(Outcome& outcome, const MissingResults& further);
 void replace_missing(Outcome& outcome, const MissingResults& missing);
 
 // What a reason says beside the results that are missing.
-std::string_view without_missing(std::string_view reason, const MissingResults& missing);
+Reason without_missing(const StatedReason& reason);
+
+// Says `further` before or after the outcome's reason. What is missing stays at the end.
+void prepend_reason(Outcome& outcome, Reason further);
+void append_reason(Outcome& outcome, Reason further);
 
 // Adds "ResultsMissing(3)" to what a job shows as REASON.
 void mark_missing(Reason& reason, const MissingResults& missing);

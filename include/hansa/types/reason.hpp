@@ -1,11 +1,13 @@
 // Reason: why something is as it is, or what comes next, as a code with values.
 //
 // Code decides by codes and passes reasons on. Sentences are made last, by to_text(), from one table for each language
-// (src/types/reason_text.cpp). The codes' words are an interface of the API: add codes, never rename one.
+// (src/types/reason_text.cpp). The codes' words are an interface of the API, the journal and the wire: add codes,
+// never rename one.
 #pragma once
 
 #include <cstddef>
 #include <cstdint>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <type_traits>
@@ -205,6 +207,140 @@ enum class ReasonCode : std::uint16_t {
   file_conflict,
   file_lost,
 
+  // What is said of an end, beside its cause.
+  disk_limit_of_site,
+  ended_by_unnamed_signal,
+  script_or_interpreter,
+  output_unmatched,
+  and_more,
+  results_deleted,
+  inputs_not_in_backup,
+
+  // Why a run could not start.
+  nothing_to_start,
+  payload_unreadable,
+  workdir_outside,
+  checkpoint_outside,
+  workdir_not_created,
+  checkpoint_not_created,
+  run_folder_not_created,
+  run_file_not_written,
+  runs_unreachable,
+  wrapper_missing,
+  guest_not_mapped,
+  account_unknown,
+  account_is_root,
+  account_needs_root,
+  no_partition,
+  scope_refused,
+  cgroup_not_entered,
+  cgroup_not_enabled,
+  cgroup_not_created,
+  cgroup_limit_not_set,
+  tmp_not_created,
+  home_not_created,
+  folder_not_given,
+  script_not_given,
+  files_not_given,
+  streams_not_opened,
+  process_not_created,
+  group_not_created,
+  job_cgroup_not_entered,
+  streams_not_connected,
+  workdir_not_entered,
+  user_not_switched,
+  root_not_dropped,
+  wrapper_not_bound,
+  namespace_not_created,
+  user_not_mapped,
+  mounts_not_separated,
+  own_files_not_opened,
+  site_files_not_hidden,
+  mount_points_not_created,
+  own_files_not_mounted,
+  covers_not_read_only,
+
+  // What the file system refused.
+  path_not_read,
+  path_not_written,
+  path_not_created,
+  path_not_replaced,
+  path_not_synced,
+  name_not_synced,
+  owner_not_changed,
+  mode_not_set,
+  link_not_created,
+  folder_not_created,
+  folder_not_opened,
+  path_not_entered,
+  free_some_space,
+
+  // What is wrong with a file, its name, or a list of files.
+  about_file,
+  file_no_room,
+  file_stayed,
+  file_not_in_backup,
+  file_was_away,
+  file_is_secret,
+  file_not_regular,
+  file_in_broken_checkpoint,
+  kind_pipe,
+  kind_socket,
+  kind_device,
+  kind_other,
+  name_empty,
+  name_too_long,
+  name_absolute,
+  name_holds_nul,
+  name_not_unicode,
+  name_part_empty,
+  name_part_dots,
+  name_part_too_long,
+  pattern_unusable,
+  entry_refused,
+  entry_reserved,
+  entry_with_content,
+  entry_with_target,
+  entry_size_wrong,
+  entry_kind_unknown,
+  entry_below_file,
+  entry_leaves_folder,
+  entry_named_twice,
+  too_many_links,
+  bundle_too_many_entries,
+  bundle_too_large,
+  folder_too_full,
+  too_many_selected,
+  or_leave_some_out,
+  make_it_readable,
+  inputs_too_large,
+  folder_list_too_long,
+  helper_lost,
+  helper_not_user,
+
+  // Why a chunk of a file can't be had.
+  chunk_not_provided,
+  chunk_not_of_run,
+  chunk_damaged,
+  chunk_missing,
+  chunk_lost_again,
+  chunks_missing,
+  chunk_store_full,
+  result_list_damaged,
+  part_damaged,
+  part_gone,
+
+  // Why a checkpoint can't be used.
+  checkpoint_empty,
+  checkpoint_not_entered,
+  checkpoint_changed,
+  checkpoint_too_full,
+  checkpoint_too_many_files,
+  checkpoint_list_too_long,
+  checkpoint_list_malformed,
+  checkpoint_not_written,
+  checkpoint_no_room,
+
   // What will happen next.
   queue_by_arrival,
   queue_short_first,
@@ -346,8 +482,8 @@ enum class ReasonCode : std::uint16_t {
 
 inline constexpr std::size_t reason_count = static_cast<std::size_t>(ReasonCode::log_unreachable) + 1;
 
-// From here on: why requests to the API fail.
-inline constexpr auto first_problem = ReasonCode::body_too_large;
+// The codes before this one are stored and sent. The others are this site's own answers, and never taken from a peer.
+inline constexpr auto first_local_code = ReasonCode::queue_by_arrival;
 
 struct Reason;
 
@@ -369,7 +505,7 @@ struct ReasonValue {
   ReasonValue& operator=(ReasonValue&& other) noexcept;
   ~ReasonValue();
 
-  std::string_view name;  // refers to a constant
+  std::string name;
   std::variant<std::string, double, std::vector<Reason>> value;
 
   bool operator==(const ReasonValue& other) const;
@@ -389,6 +525,8 @@ struct Reason {
   const ReasonValue* find(std::string_view name) const;
   // The text of that name; empty when there is none.
   std::string_view text(std::string_view name) const;
+  // The first reason of that name; empty when there is none.
+  Reason within(std::string_view name) const;
   // Says `further` after this one, or instead of it when this one is empty.
   void add(Reason further);
 
@@ -397,10 +535,14 @@ struct Reason {
 
 // Words that have no code.
 Reason said(std::string_view text);
+// For values that the API has as texts: `name` is the English sentence of `cause`, and NAME_reason is `cause` itself,
+// from which other languages make theirs.
+Reason quoting(Reason reason, std::string_view name, const Reason& cause);
 // What is wrong with the field of this name, or with a field within it: "resources.nodes".
 Reason in_field(std::string_view name, Reason why);
 
 std::string_view to_word(ReasonCode code);  // "too_busy"
+std::optional<ReasonCode> parse_reason_code(std::string_view word);
 
 ReasonCode code_of(DeclineReason reason);
 ReasonCode code_of(ReturnReason reason);
@@ -412,11 +554,6 @@ std::string_view sentence_of(ReasonCode code, Language language);
 
 // The sentence, or the REASON word of a job: "policy: night: it accepts jobs only 20:00-06:00, and it is 12:00 on mon".
 std::string to_text(const Reason& reason, Language language = Language::en);
-
-// The reason that an English sentence of to_text() says. Records in the journal and messages between sites hold
-// sentences, as released versions read them; nothing else is read back. What is no known sentence is `said`, and
-// to_text() gives each text back as it was.
-Reason read_reason(std::string_view sentence);
 
 // Errors that programs can act on. `text` is the reason's sentence.
 Error make_error(ErrorKind kind, Reason why);

@@ -72,7 +72,7 @@ struct Checkpoint {
   CheckpointSource copy;              // the last whole state that came here; the job's inputs hold it
   std::vector<ContentHash> copied;    // its list
   CheckpointSource resumed;           // what the last run went on from
-  std::string problem;                // why that run's state could not be used, or no newer one
+  StatedReason problem;               // why that run's state could not be used, or no newer one
   std::uint64_t submitted_bytes = 0;  // the request's bundle_bytes as submitted, once a copy changed them
 
   bool awaited() const { return !outputs.is_zero() || state.exists(); }
@@ -81,7 +81,9 @@ struct Checkpoint {
     state = {};
   }
 
-  HANSA_FIELDS(epoch, host, outputs, state, copy, copied, resumed, problem, submitted_bytes)
+  std::size_t unused_last_fields() const { return problem.has_code() ? 0 : 1; }
+
+  HANSA_FIELDS(epoch, host, outputs, state, copy, copied, resumed, problem.sentence, submitted_bytes, problem.coded)
   bool operator==(const Checkpoint&) const = default;
 };
 
@@ -104,7 +106,7 @@ struct JobRecord {
   bool cancel_wished = false;
   bool held = false;
   bool folder_read = false;  // its payload names the files of its submission folder
-  Rare<std::string> reason;  // why it waits, or what became of it; for people
+  StatedReason reason;       // why it waits, or what became of it
   WallTime submitted;
   std::vector<Duty> duties;
   Shared<JobRequest> request;
@@ -112,10 +114,13 @@ struct JobRecord {
   Rare<ArraySpec> array;        // the tasks not yet split off, when this is the record of a waiting array
   Rare<Checkpoint> checkpoint;  // once a run left one
 
-  std::size_t unused_last_fields() const { return folder_read ? 0 : 1; }
+  std::size_t unused_last_fields() const {
+    if (reason.has_code()) return 0;
+    return folder_read ? 1 : 2;
+  }
 
-  HANSA_FIELDS(id, epoch, state, cancel_wished, held, reason, submitted, duties, request, idempotency_key, array,
-               checkpoint, folder_read)
+  HANSA_FIELDS(id, epoch, state, cancel_wished, held, reason.sentence, submitted, duties, request, idempotency_key,
+               array, checkpoint, folder_read, reason.coded)
   bool operator==(const JobRecord&) const = default;
 };
 
@@ -143,13 +148,15 @@ struct RunRecord {
   Shared<JobRequest> request;
   Rare<Allocation> allocation;  // once started
   Rare<Outcome> outcome;        // once finished
-  Rare<std::string> text;       // for people
+  StatedReason text;            // why it is stopped or given back
   WallTime accepted_at;
   Rare<BootId> lease_boot;  // the deadline below counts in this boot only
   Instant lease_until = end_of_time;
 
-  HANSA_FIELDS(key, origin, state, stopping, answered, outputs_kept, request, allocation, outcome, return_reason, text,
-               accepted_at, lease_boot, lease_until, forgotten)
+  std::size_t unused_last_fields() const { return text.has_code() ? 0 : 1; }
+
+  HANSA_FIELDS(key, origin, state, stopping, answered, outputs_kept, request, allocation, outcome, return_reason,
+               text.sentence, accepted_at, lease_boot, lease_until, forgotten, text.coded)
   bool operator==(const RunRecord&) const = default;
 };
 

@@ -47,7 +47,7 @@ class TaskSum {
     mark_missing(view.reason, missing_);
     view.outcome = Outcome{.state = decides_->state,
                            .exit = decides_->exit,
-                           .reason = to_text(view.reason),
+                           .reason = view.reason,
                            .ended = {ended_},
                            .missing = missing_};
   }

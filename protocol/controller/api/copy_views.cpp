@@ -25,7 +25,7 @@ JobView CopyViews::view(Now now, const JobCopy& copy) const {
                .state = std::string(state_of(record)),
                .reason = membership_.is_absent(copy.origin)
                              ? Reason(ReasonCode::awaiting_origin, {{"site", copy.origin.value}})
-                             : read_reason(*record.reason),
+                             : record.reason.why(),
                .origin = copy.origin,
                .resources = describe(request.resources),
                .time_limit = request.resources.time_limit,
@@ -38,7 +38,7 @@ JobView CopyViews::view(Now now, const JobCopy& copy) const {
   if (const auto* host = host_of(record.state)) view.host = *host;
   if (const auto* ended = std::get_if<Ended>(&record.state)) {
     const auto& missing = ended->outcome->missing;
-    view.reason = read_reason(without_missing(ended->outcome->reason, missing));
+    view.reason = without_missing(ended->outcome->reason);
     mark_missing(view.reason, missing);
     view.host = ended->host;
     view.host_is_final = true;

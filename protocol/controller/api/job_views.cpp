@@ -121,7 +121,7 @@ JobView JobViews::view(Now now, const Origin::Job& job) const {
   if (std::holds_alternative<Pending>(record.state)) {
     view.reason = waiting_reason(record);
     if (view.reason.empty() && !record.array->empty()) view.reason = ReasonCode::array_task_limit;
-    if (view.reason.empty()) view.reason = read_reason(*record.reason);
+    if (view.reason.empty()) view.reason = record.reason.why();
     if (view.reason.empty()) view.reason = ReasonCode::bidding;
   } else if (const auto* awarding = std::get_if<Awarding>(&record.state)) {
     view.reason = ReasonCode::bidding;
@@ -130,9 +130,9 @@ JobView JobViews::view(Now now, const Origin::Job& job) const {
     view_delegated(now, job, *delegated, view);
   } else {
     const auto& ended = std::get<Ended>(record.state);
-    const auto& told = record.reason->empty() ? ended.outcome->reason : *record.reason;
+    const auto& told = record.reason.empty() ? ended.outcome->reason : record.reason;
     const auto& missing = ended.outcome->missing;
-    view.reason = ended.outputs_home ? read_reason(without_missing(told, missing)) : ReasonCode::staging_out;
+    view.reason = ended.outputs_home ? without_missing(told) : ReasonCode::staging_out;
     mark_missing(view.reason, missing);
     view.host = ended.host;
     view.host_is_final = true;

@@ -4,6 +4,7 @@
 #include <limits>
 #include <tuple>
 
+#include "hansa/types/missing_results.hpp"
 #include "hansa/types/reason.hpp"
 #include "protocol/admission/documents.hpp"
 
@@ -249,11 +250,9 @@ void RestoredJobs::decide(Now now, const RestoredJob& job, std::set<SiteName>& b
   const bool is_known = traces_.contains(job.id) || do_all_remember(now);
   if (!is_known) return origin_.withhold(job.id, ReasonCode::may_have_run);
   if (!job.lacks_inputs) return origin_.let_go(job.id);
-  origin_.end_withheld(now, job.id,
-                       Outcome{.state = FinalState::failed,
-                               .reason = "its input files are not in the backup; submit it again",
-                               .ended = now.wall},
-                       out);
+  origin_.end_withheld(
+      now, job.id, Outcome{.state = FinalState::failed, .reason = ReasonCode::inputs_not_in_backup, .ended = now.wall},
+      out);
 }
 
 bool RestoredJobs::end(Now now, const JobId& job, const Trace& trace, Effects& out) {
@@ -264,11 +263,8 @@ bool RestoredJobs::end(Now now, const JobId& job, const Trace& trace, Effects& o
   if (!known || (!is_final && runs_again(*trace.outcome, *known->record.request))) return false;
   Outcome outcome = *trace.outcome;
   if (!outcome.ended.known()) outcome.ended = now.wall;
-  if (!trace.host.empty()) {
-    Reason why{ReasonCode::ran_since_copy, {{"site", trace.host.value}}};
-    outcome.reason = to_text(why) + (outcome.reason.empty() ? "" : "; " + outcome.reason);
-  }
-  if (!outcome.outputs.is_zero()) miss_all_results(outcome, "stayed at " + trace.host.value);
+  if (!trace.host.empty()) prepend_reason(outcome, {ReasonCode::ran_since_copy, {{"site", trace.host.value}}});
+  if (!outcome.outputs.is_zero()) miss_all_results(outcome, {ReasonCode::file_stayed, {{"site", trace.host.value}}});
   out.events.push_back({.kind = "job_ran_since_copy",
                         .at = now.wall,
                         .job = format_job(self_, job),

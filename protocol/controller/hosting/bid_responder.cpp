@@ -10,7 +10,7 @@ namespace hansa {
 
 void BidResponder::step(Now now, const SiteName& from, const CallForBids& m, std::optional<DeclineReason> closed,
                         Effects& out) {
-  const auto decline = [&](DeclineReason reason, std::string text) {
+  const auto decline = [&](DeclineReason reason, StatedReason text) {
     out.send.push_back({from, Decline{.call = m.call, .reason = reason, .text = std::move(text)}});
   };
   if (const auto wait = quota_.refuse(now.instant, from)) {
@@ -18,13 +18,13 @@ void BidResponder::step(Now now, const SiteName& from, const CallForBids& m, std
     return;
   }
   if (!closed) closed = why_no_bid(from, m);
-  if (closed) return decline(*closed, std::string(to_word(*closed)));
+  if (closed) return decline(*closed, code_of(*closed));
   const auto terms = policy_.terms_for(now, from, *m.request);
   policy_.note_terms(from, *m.request, terms, out);
   if (!terms.accepted) return decline(DeclineReason::policy, policy_text(terms.rule, terms.why));
   auto bid = m.hold ? held_bid(now, from, m, terms) : std::nullopt;
   if (!bid) bid = later_bid(now, from, m, terms);
-  if (!bid) return decline(DeclineReason::never_fits, std::string(to_word(DeclineReason::never_fits)));
+  if (!bid) return decline(DeclineReason::never_fits, ReasonCode::never_fits);
   bid->call = m.call;
   bid->valid_for = options_.bid_valid;
   bid->store = store_;

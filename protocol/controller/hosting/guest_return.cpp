@@ -9,7 +9,7 @@ void return_waiting_guests(Now now, const SiteName& self, Host& host, Effects& o
   for (const auto& [key, run] : host.runs()) {
     if (run.record.origin != self && !Host::occupies(run)) waiting.push_back(key);
   }
-  for (const auto& key : waiting) host.give_back(now, key, ReturnReason::drained, "the site is drained", out);
+  for (const auto& key : waiting) host.give_back(now, key, ReturnReason::drained, ReasonCode::site_draining, out);
 }
 
 void return_stuck_guests(Now now, const SiteName& self, const std::string& problem, Host& host, Planner& planner,
@@ -22,8 +22,8 @@ void return_stuck_guests(Now now, const SiteName& self, const std::string& probl
     if (problem.empty() && planner.estimate(*run.record.request, now.instant)) continue;
     stuck.push_back(key);
   }
-  const auto& text = problem.empty() ? "no node here can run it any more" : problem;
-  for (const auto& key : stuck) host.give_back(now, key, ReturnReason::drained, text, out);
+  const auto why = problem.empty() ? Reason(ReasonCode::no_pool_fits) : said(problem);
+  for (const auto& key : stuck) host.give_back(now, key, ReturnReason::drained, why, out);
 }
 
 }  // namespace hansa

@@ -17,10 +17,8 @@ Reason policy_against(const Explanation& explanation) {
 
 // Its last host could not start it: that tells its user more than that no other site has room.
 bool failed_at_last_host(const JobRecord& record) {
-  const auto last = read_reason(*record.reason);
-  const auto* why = last.code == ReasonCode::returned ? last.find("why") : nullptr;
-  const auto* reasons = why ? std::get_if<std::vector<Reason>>(&why->value) : nullptr;
-  const auto code = reasons && !reasons->empty() ? reasons->front().code : ReasonCode::none;
+  const auto& last = *record.reason.coded;
+  const auto code = last.code == ReasonCode::returned ? last.within("why").code : ReasonCode::none;
   return code == ReasonCode::start_failed || code == ReasonCode::staging_failed;
 }
 

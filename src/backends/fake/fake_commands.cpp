@@ -2,7 +2,6 @@
 #include <filesystem>
 
 #include "src/backends/fake/fake_machine.hpp"
-#include "src/backends/shared/run_reasons.hpp"
 #include "src/backends/shared/run_sight.hpp"
 
 namespace hansa {
@@ -17,8 +16,8 @@ void FakeMachine::on(const StartRun& command) {
   const auto& run = found->second;
   if (run.stage == FakeStage::host_claimed) {
     const bool lost = run.start_failure.empty();
-    const auto text = lost ? run_reasons::start_revoked : run.start_failure;
-    return tell(StartFailed{.run = key, .claim_lost = lost, .text = text});
+    const auto why = lost ? Reason(ReasonCode::start_revoked) : run.start_failure.why();
+    return tell(StartFailed{.run = key, .claim_lost = lost, .why = why});
   }
   const bool has_started = run.stage == FakeStage::running || run.status.elapsed_us > 0;
   if (has_started) tell(RunStarted{.run = key, .at = WallTime{run.started_ms}});
@@ -30,7 +29,7 @@ bool FakeMachine::claim_for_host(const RunKey& key) {
   auto& run = runs_.try_emplace(key, FakeRun{.stage = FakeStage::host_claimed}).first->second;
   if (run.stage == FakeStage::starting) {
     run.stage = FakeStage::host_claimed;
-    tell(StartFailed{.run = key, .claim_lost = true, .text = run_reasons::start_revoked});
+    tell(StartFailed{.run = key, .claim_lost = true, .why = ReasonCode::start_revoked});
   }
   save(key, run);
   return run.stage == FakeStage::host_claimed;
@@ -45,7 +44,7 @@ void FakeMachine::ask_to_stop(const RunKey& key, FakeRun& run, StopReason reason
   if (run.stop_at) return;
   run.stop_at = now_;
   run.stop_by_lease = reason == StopReason::lease_out;
-  run.stop_words = reason == StopReason::returned ? run_reasons::returned : run_reasons::cancelled;
+  run.stop_words = reason == StopReason::returned ? ReasonCode::returned_to_origin : ReasonCode::cancelled;
   save(key, run);
 }
 
@@ -53,7 +52,7 @@ void FakeMachine::on(const StopRun& command) {
   const auto& key = command.run;
   if (claim_for_host(key)) {
     tell(ClaimDecided{.run = key, .won = true});
-    Outcome outcome{.state = FinalState::cancelled, .reason = run_reasons::stopped_before_start};
+    Outcome outcome{.state = FinalState::cancelled, .reason = ReasonCode::stopped_before_start};
     outcome.ended = WallTime{wall_ms()};
     return tell(RunEnded{.run = key, .outcome = std::move(outcome)});
   }

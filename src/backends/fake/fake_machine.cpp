@@ -92,7 +92,7 @@ void FakeMachine::step(const RunKey& key, FakeRun& run) {
   if (!run.start_failure.empty()) {
     run.stage = FakeStage::host_claimed;  // what failed to start never starts
     save(key, run);
-    return tell(StartFailed{.run = key, .text = run.start_failure});
+    return tell(StartFailed{.run = key, .why = run.start_failure.why()});
   }
   if (run.lease_is_out(now_)) {
     run.give_up_for_lease();
@@ -140,20 +140,20 @@ void FakeMachine::deliver(std::unique_lock<std::mutex>& lock) {
 }
 
 FakeRun FakeMachine::plan(const StartRun& command) const {
-  FakeRun run{.start_at = now_ + faults.start_delay, .grace = settings_.grace, .start_failure = faults.fail_starts};
+  FakeRun run{.start_at = now_ + faults.start_delay, .grace = settings_.grace};
+  if (!faults.fail_starts.empty()) run.start_failure = said(faults.fail_starts);
   const auto payload = decode<JobPayload>(*command.payload);
   if (!payload) {
-    run.start_failure = "the job's script and environment can't be read: " + payload.error().text;
+    run.start_failure = {ReasonCode::payload_unreadable, {{"error", payload.error().text}}};
     return run;
   }
   run.script = read_fake_script(*payload);
   const auto& environment = payload->environment;
   if (const auto asked = environment.find("HANSA_FAKE_FAIL_START"); asked != environment.end())
-    run.start_failure = asked->second;
+    run.start_failure = asked->second.empty() ? Reason() : said(asked->second);
   if (const auto asked = environment.find("HANSA_FAKE_START_DELAY_MS"); asked != environment.end())
     run.start_at += std::chrono::milliseconds(std::strtol(asked->second.c_str(), nullptr, 10));
-  if (payload->script.empty() && payload->arguments.empty())
-    run.start_failure = "the job has neither a script nor a command to run";
+  if (payload->script.empty() && payload->arguments.empty()) run.start_failure = ReasonCode::nothing_to_start;
   const auto limit = command.request->resources.time_limit;
   if (limit > Duration(0)) run.time_limit = std::min(limit, forever);
   if (command.under_lease) run.lease_until = command.lease_until;

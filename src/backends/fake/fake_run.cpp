@@ -3,8 +3,6 @@
 #include <algorithm>
 #include <csignal>
 
-#include "src/backends/shared/run_reasons.hpp"
-
 namespace hansa {
 
 // As a real wrapper's: between the kill and the end of the lease.
@@ -39,7 +37,7 @@ void FakeRun::finish() {
   status.elapsed_us = (how.at - start_at).count();
   status.started_ms = started_ms;
   status.ended_ms = started_ms + status.elapsed_us / 1000;
-  if (how.ending == RunEnding::lease_out) status.reason = run_reasons::lease_over;
+  if (how.ending == RunEnding::lease_out) status.reason = ReasonCode::lease_over_here;
   if (how.ending == RunEnding::stopped) status.reason = stop_words;
   stage = FakeStage::ended;
 }
@@ -50,7 +48,7 @@ bool FakeRun::lease_is_out(Instant now) const {
 
 void FakeRun::give_up_for_lease() {
   status.ending = RunEnding::lease_out;
-  status.reason = run_reasons::lease_over_before_start;
+  status.reason = ReasonCode::lease_over_before_start;
   stage = FakeStage::ended;
 }
 
@@ -68,8 +66,8 @@ std::string FakeRun::to_text() const {
   out.add("lease_until_us", lease_until.time_since_epoch().count());
   if (stop_at) out.add("stop_at_us", stop_at->time_since_epoch().count());
   out.add("stop_by_lease", stop_by_lease);
-  out.add("stop_words", stop_words);
-  out.add("start_failure", start_failure);
+  add_reason(out, "stop_words", stop_words);
+  add_reason(out, "start_failure", start_failure);
   out.add("units", units);
   out.add("where", where);
   if (stage == FakeStage::ended) out.add("status", status.to_text());
@@ -92,8 +90,8 @@ std::optional<FakeRun> FakeRun::from_text(std::string text) {
   run.lease_until = instant("lease_until_us");
   if (!in->find("stop_at_us").empty()) run.stop_at = instant("stop_at_us");
   run.stop_by_lease = in->number("stop_by_lease") != 0;
-  run.stop_words = in->find("stop_words");
-  run.start_failure = in->find("start_failure");
+  run.stop_words = reason_in(*in, "stop_words");
+  run.start_failure = reason_in(*in, "start_failure");
   run.units = in->number("units");
   run.where = in->find("where");
   if (run.stage == FakeStage::ended)

@@ -29,9 +29,9 @@ struct FakeRun {
   Instant lease_until = end_of_time;
   std::optional<Instant> stop_at;
   bool stop_by_lease = false;
-  std::string stop_words;
-  std::string start_failure;  // not empty: the machine refuses it
-  RunStatus status;           // once ended
+  StatedReason stop_words;
+  StatedReason start_failure;  // not empty: the machine refuses it
+  RunStatus status;            // once ended
   std::int64_t units = 0;
   std::string where;
 

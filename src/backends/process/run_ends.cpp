@@ -5,7 +5,6 @@
 
 #include "src/backends/process/run_supervisor.hpp"
 #include "src/backends/shared/process_handle.hpp"
-#include "src/backends/shared/run_reasons.hpp"
 #include "src/backends/wrapper/remnants.hpp"
 
 namespace hansa {
@@ -26,7 +25,7 @@ void RunSupervisor::bury(const RunKey& run, RunSight& sight) {
   const bool same_boot = sight.claim.wrapper.boot == layout_.boot();
   auto& status = sight.status;
   status.ending = same_boot ? RunEnding::wrapper_killed : RunEnding::machine_restarted;
-  status.reason = same_boot ? run_reasons::wrapper_killed : run_reasons::machine_restarted;
+  status.reason = same_boot ? ReasonCode::wrapper_killed : ReasonCode::machine_restarted;
   status.signal = SIGKILL;
   status.code = 128 + SIGKILL;
   status.started_ms = sight.claim.made_at_ms;
@@ -45,12 +44,11 @@ void RunSupervisor::settle(const RunKey& run, int exit_code) {
     case Standing::orphaned:
       return tell_end(run, sight.status);
     case Standing::never_ran:
-      return tell(StartFailed{.run = run, .text = sight.status.reason});
+      return tell(StartFailed{.run = run, .why = sight.status.reason.why()});
     case Standing::host_claimed:
-      return tell(StartFailed{.run = run, .claim_lost = true, .text = run_reasons::start_revoked});
+      return tell(StartFailed{.run = run, .claim_lost = true, .why = ReasonCode::start_revoked});
     case Standing::untouched:
-      return fail_start(
-          run, "its wrapper ended before it could claim the start (exit code " + std::to_string(exit_code) + ")");
+      return fail_start(run, {ReasonCode::start_not_claimed, {{"code", exit_code}}});
     case Standing::running:
       break;  // another wrapper, of an earlier daemon, was faster
   }

@@ -25,13 +25,13 @@ void RunSupervisor::on(const StartRun& command) {
 
 // The claim comes first: what is said to have failed must never start after all. While a full disk refuses it, the
 // same start may be commanded again and succeed.
-void RunSupervisor::fail_start(const RunKey& run, const std::string& why) {
+void RunSupervisor::fail_start(const RunKey& run, const Reason& why) {
   if (claim_for_host(run) == HostClaim::no_room) {
     return loop_.post_later([this, run, why] {
       if (!live_.contains(run) && look(run).standing == Standing::untouched) fail_start(run, why);
     });
   }
-  tell(StartFailed{.run = run, .text = why});
+  tell(StartFailed{.run = run, .why = why});
 }
 
 // A daemon that was started with other pools may have given the device to a run that goes on.
@@ -54,9 +54,9 @@ void RunSupervisor::start_untouched(const StartRun& ordered) {
   auto command = ordered;
   command.allocation = devices_.on_machine(std::move(command.allocation));
   const auto payload = payload_of(command);
-  if (!payload) return fail_start(command.run, payload.error().text);
+  if (!payload) return fail_start(command.run, reason_of(payload.error()));
   auto spec = layout_.specify(command, *payload, true);
-  if (!spec) return fail_start(command.run, spec.error().text);
+  if (!spec) return fail_start(command.run, reason_of(spec.error()));
   spec->nice = static_cast<int>(own_.nice);
   spec->open_files = static_cast<std::int64_t>(settings_.open_files);
   spec->hidden = settings_.hidden;
@@ -66,7 +66,7 @@ void RunSupervisor::start_untouched(const StartRun& ordered) {
   spec->scope = cgroups_.scope_of(spec->run);
   spec->cgroups = cgroups_.plan(spec->run, command.allocation);
   const auto laid_out = layout_.lay_out(command, *payload, *spec);
-  if (!laid_out) return fail_start(command.run, laid_out.error().text);
+  if (!laid_out) return fail_start(command.run, reason_of(laid_out.error()));
   if (has_busy_device(*spec)) {
     // Once its folder is gone it is wanted no more.
     return loop_.post_later([this, ordered] {
@@ -74,7 +74,7 @@ void RunSupervisor::start_untouched(const StartRun& ordered) {
     });
   }
   auto wrapper = start_wrapper(settings_.shim_path, folders_.control_of(command.run), scopes_ != nullptr);
-  if (!wrapper) return fail_start(command.run, wrapper.error().text);
+  if (!wrapper) return fail_start(command.run, reason_of(wrapper.error()));
   if (scopes_) {
     scopes_->add({.process = wrapper->pid,
                   .name = scope_name(spec->run),

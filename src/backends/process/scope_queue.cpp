@@ -31,7 +31,7 @@ void ScopeQueue::attempt(const ScopeOrder& order, const std::shared_ptr<Fd>& not
   if (entered) return release_wrapper(*notify, "");
   if (number < attempts_max)
     return thread_.post_later([this, order, notify, number] { attempt(order, notify, number + 1); });
-  release_wrapper(*notify, "systemd refused to create a scope for the job: " + entered.error().text);
+  release_wrapper(*notify, entered.error().text);
 }
 
 }  // namespace hansa

@@ -9,6 +9,8 @@
 #include <array>
 #include <filesystem>
 
+#include "hansa/types/reason.hpp"
+
 namespace hansa {
 
 static std::vector<gid_t> groups_of(const char* user, gid_t group) {
@@ -60,13 +62,11 @@ Result<Account> resolve_account(const std::string& run_as, const std::string& gu
   if (run_as.empty() && !root) return own_account();
   const std::string name = run_as.empty() ? guest_user : run_as;
   const auto found = find_account(name);
-  if (!found)
-    return usage_error("there is no user '" + name + "' to run jobs as; create it, or set run_as to another user");
-  if (found->uid == 0) return usage_error("jobs never run as root; set run_as to another user, such as nobody");
+  if (!found) return usage_error({ReasonCode::account_unknown, {{"user", name}}});
+  if (found->uid == 0) return usage_error(ReasonCode::account_is_root);
   if (!root) {
     if (found->uid == ::geteuid()) return own_account();
-    return usage_error("jobs can run as '" + name +
-                       "' only when hansad is started as root; start it as root, or leave run_as empty");
+    return usage_error({ReasonCode::account_needs_root, {{"user", name}}});
   }
   return *found;
 }

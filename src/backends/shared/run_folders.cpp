@@ -1,4 +1,5 @@
 #include "src/backends/shared/run_folders.hpp"
+#include "hansa/types/reason.hpp"
 #include "src/backends/shared/run_files.hpp"
 
 #include <sys/stat.h>
@@ -28,9 +29,8 @@ static Status make_folder(const std::string& path, mode_t mode) {
   } else if (errno == EEXIST) {
     return success();
   }
-  const std::string why = std::strerror(errno);
-  const auto text = "can't create the folder " + path + ": " + why + "; free some space, or let hansad write there";
-  return errno == ENOSPC || errno == EDQUOT ? overloaded(text) : internal_error(text);
+  const auto kind = errno == ENOSPC || errno == EDQUOT ? ErrorKind::overloaded : ErrorKind::internal;
+  return make_error(kind, {ReasonCode::run_folder_not_created, {{"path", path}, {"error", std::strerror(errno)}}});
 }
 
 // Others may pass through but not look around.

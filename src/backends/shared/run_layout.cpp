@@ -81,10 +81,9 @@ void run_in_place(const StartRun& command, const JobPayload& payload, RunSpec& s
   spec.appends = PassedOptions(payload.passed_through).text("open-mode") == "append";
 }
 
-Error cannot_write(const std::string& what) {
-  const auto text =
-      what + " could not be written: " + std::strerror(errno) + "; free some space on the disk of the state folder";
-  return errno == ENOSPC || errno == EDQUOT ? overloaded(text) : internal_error(text);
+Error cannot_write(std::string_view file) {
+  const auto kind = errno == ENOSPC || errno == EDQUOT ? ErrorKind::overloaded : ErrorKind::internal;
+  return make_error(kind, {ReasonCode::run_file_not_written, {{"file", file}, {"error", std::strerror(errno)}}});
 }
 
 // What is written while the run may have filled the disk. The status leaves most of its room to the run's log and the
@@ -100,7 +99,8 @@ bool reserve(int control, const RunSpec& spec) {
 
 Result<JobPayload> payload_of(const StartRun& command) {
   auto payload = decode<JobPayload>(*command.payload);
-  if (!payload) return corrupt("the job's script and environment can't be read: " + payload.error().text);
+  if (!payload)
+    return make_error(ErrorKind::corrupt, {ReasonCode::payload_unreadable, {{"error", payload.error().text}}});
   return payload;
 }
 
@@ -110,8 +110,7 @@ Result<std::string> find_shim(const std::string& configured) {
                         ? std::filesystem::path(configured)
                         : std::filesystem::read_symlink("/proc/self/exe", error).parent_path() / "hansa-shim";
   if (::access(path.c_str(), X_OK) == 0) return path.string();
-  return not_found("the wrapper program " + path.string() + " is missing or can't be executed; " +
-                   "install it beside hansad or set backend.shim");
+  return not_found({ReasonCode::wrapper_missing, {{"path", path.string()}}});
 }
 
 RunLayout::RunLayout(const BackendSettings& settings, Account account, RunFolders folders)
@@ -138,18 +137,15 @@ Result<Account> RunLayout::account_of(const StartRun& command) {
   if (const auto known = mapped_.find(name); known != mapped_.end()) return known->second;
   auto account = resolve_account(name, settings_.guest_user);
   if (!account && is_personal(command)) return account;
-  if (!account) return refusal("policy maps this guest to a local account: " + account.error().text);
+  if (!account) return refusal({ReasonCode::guest_not_mapped, {{"why", reason_of(account.error())}}});
   return mapped_[name] = std::move(*account);
 }
 
 Result<RunSpec> RunLayout::specify(const StartRun& command, const JobPayload& payload, bool accelerators) {
-  if (payload.script.empty() && payload.arguments.empty())
-    return refusal("the job has neither a script nor a command to run");
-  if (!stays_inside(payload.workdir))
-    return refusal("the job's workdir '" + payload.workdir + "' is outside the job's folder; name one inside it");
+  if (payload.script.empty() && payload.arguments.empty()) return refusal(ReasonCode::nothing_to_start);
+  if (!stays_inside(payload.workdir)) return refusal({ReasonCode::workdir_outside, {{"path", payload.workdir}}});
   if (!stays_inside(command.request->checkpoint))
-    return refusal("the job's checkpoint folder '" + command.request->checkpoint +
-                   "' is outside the job's folder; name one inside it");
+    return refusal({ReasonCode::checkpoint_outside, {{"path", command.request->checkpoint}}});
 
   const auto* pool = pool_of(command.allocation, settings_.pools);
   const auto account = account_of(command);
@@ -163,8 +159,8 @@ Result<RunSpec> RunLayout::specify(const StartRun& command, const JobPayload& pa
   spec.users_folder = PassedOptions(payload.passed_through).text("chdir");
   const bool in_place = command.origin == settings_.site && command.request->home->in_place;
   if (in_place && !reachable)
-    return refusal({ReasonCode::folder_not_entered,
-                    {{"error", account->name + " can't reach " + folders_.root() + " from there"}}});
+    return refusal(quoting(ReasonCode::folder_not_entered, "error",
+                           {ReasonCode::runs_unreachable, {{"user", account->name}, {"path", folders_.root()}}}));
   if (in_place) run_in_place(command, payload, spec);
   if (const PassedOptions passed(payload.passed_through); passed.has("umask")) spec.umask = passed.count("umask") & 077;
   auto preparation = read_preparation(settings_.environment_file);
@@ -221,18 +217,18 @@ Status RunLayout::lay_out(const StartRun& command, const JobPayload& payload, Ru
   if (spec.start_folder != spec.work_folder) {
     std::error_code error;
     std::filesystem::create_directories(spec.start_folder, error);
-    if (error) return refusal("the job's workdir can't be created in its folder: " + error.message());
+    if (error) return refusal({ReasonCode::workdir_not_created, {{"error", error.message()}}});
   }
   if (const auto& checkpoint = command.request->checkpoint; !checkpoint.empty()) {
     std::error_code error;
     std::filesystem::create_directories(spec.work_folder + "/" + checkpoint, error);
-    if (error) return refusal("the job's checkpoint folder can't be created: " + error.message());
+    if (error) return refusal({ReasonCode::checkpoint_not_created, {{"error", error.message()}}});
   }
   const auto control = open_folder(folders_.control_of(command.run));
   const LeaseFile lease{.until_us = command.lease_until.time_since_epoch().count(),
                         .boot = boot_,
                         .skew_us = settings_.clock_skew.count()};
-  if (spec.under_lease && !write_lease(control.get(), lease)) return cannot_write("the lease");
+  if (spec.under_lease && !write_lease(control.get(), lease)) return cannot_write("lease");
   // A wrapper of an earlier daemon may be on its way: what it reads is not exchanged under its hands. After a restart
   // of the machine there is none, and the files may not have come to the disk whole.
   auto before = RunSpec::from_text(read_file_at(control.get(), "spec").value_or(""));
@@ -241,9 +237,9 @@ Status RunLayout::lay_out(const StartRun& command, const JobPayload& payload, Ru
     return success();
   }
   if (!spec.script.empty() && !write_file_at(control.get(), "script", payload.script, 0500))
-    return cannot_write("the job's script");
-  if (!reserve(control.get(), spec)) return cannot_write("the room for the run's end");
-  if (!write_file_at(control.get(), "spec", spec.to_text(), 0600)) return cannot_write("the description of the run");
+    return cannot_write("script");
+  if (!reserve(control.get(), spec)) return cannot_write("status");
+  if (!write_file_at(control.get(), "spec", spec.to_text(), 0600)) return cannot_write("spec");
   return success();
 }
 

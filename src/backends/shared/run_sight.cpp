@@ -61,19 +61,16 @@ static FinalState state_of(const RunStatus& status) {
   return FinalState::failed;
 }
 
-static std::string reason_of(const RunStatus& status, const RunSpec& spec) {
+static Reason reason_of(const RunStatus& status, const RunSpec& spec) {
   if (status.ending == RunEnding::disk_limit && spec.disk_bytes_max > 0)
-    return "it used more than " + size_text(static_cast<std::uint64_t>(spec.disk_bytes_max)) +
-           " of disk space, the most that one run may use at this site";
-  if (!status.reason.empty()) return status.reason;
-  if (status.ending == RunEnding::time_limit) return "its time limit was reached";
-  if (status.ending == RunEnding::out_of_memory) return "it needed more memory than it asked for";
-  if (status.signal != 0) {
-    const char* name = ::sigabbrev_np(status.signal);
-    return "ended by signal " + std::to_string(status.signal) +
-           (name != nullptr ? " (SIG" + std::string(name) + ")" : "");
-  }
-  return status.code == 0 ? std::string() : "exit code " + std::to_string(status.code);
+    return {ReasonCode::disk_limit_of_site, {{"size", size_text(static_cast<std::uint64_t>(spec.disk_bytes_max))}}};
+  if (!status.reason.empty()) return status.reason.why();
+  if (status.ending == RunEnding::time_limit) return ReasonCode::time_limit;
+  if (status.ending == RunEnding::out_of_memory) return ReasonCode::out_of_memory;
+  if (status.signal == 0) return status.code == 0 ? Reason() : Reason(ReasonCode::exit_code, {{"code", status.code}});
+  const char* name = ::sigabbrev_np(status.signal);
+  if (name == nullptr) return {ReasonCode::ended_by_unnamed_signal, {{"signal", status.signal}}};
+  return {ReasonCode::ended_by_signal, {{"signal", status.signal}, {"name", "SIG" + std::string(name)}}};
 }
 
 bool by_lease(const RunStatus& status) {

@@ -2,6 +2,8 @@
 
 #include <cstdlib>
 
+#include "hansa/types/old_sentences.hpp"
+
 namespace hansa {
 
 static void add_cgroup(FieldText& out, const CgroupPlan& plan) {
@@ -137,6 +139,19 @@ RunEnding ending_for(StopRequest request) {
   return request == StopRequest::disk_limit ? RunEnding::disk_limit : RunEnding::stopped;
 }
 
+void add_reason(FieldText& out, const std::string& name, const StatedReason& reason) {
+  out.add(name, reason.text());
+  if (reason.has_code()) out.add(name + "_code", pack_reason(*reason.coded));
+}
+
+StatedReason reason_in(const FieldText& in, const std::string& name) {
+  StatedReason reason;
+  reason.sentence = std::string(in.find(name));
+  reason.coded = unpack_reason(in.find(name + "_code"));
+  add_code(reason);
+  return reason;
+}
+
 std::string RunStatus::to_text() const {
   FieldText out;
   out.add("ending", static_cast<std::int64_t>(ending));
@@ -147,7 +162,7 @@ std::string RunStatus::to_text() const {
   out.add("memory_peak_kib", memory_peak_kib);
   out.add("started_ms", started_ms);
   out.add("ended_ms", ended_ms);
-  out.add("reason", reason);
+  add_reason(out, "reason", reason);
   out.add("where", where);
   out.add("nodes", nodes);
   out.add("unsettled", unsettled);
@@ -166,7 +181,7 @@ std::optional<RunStatus> RunStatus::from_text(std::string text) {
   status.memory_peak_kib = in->number("memory_peak_kib");
   status.started_ms = in->number("started_ms");
   status.ended_ms = in->number("ended_ms");
-  status.reason = in->find("reason");
+  status.reason = reason_in(*in, "reason");
   status.where = in->find("where");
   status.nodes = in->number("nodes");
   status.unsettled = in->number("unsettled") != 0;

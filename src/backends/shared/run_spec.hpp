@@ -9,6 +9,7 @@
 #include <string_view>
 #include <vector>
 
+#include "hansa/types/stated_reason.hpp"
 #include "src/backends/shared/run_files.hpp"
 #include "src/backends/shared/stop_request.hpp"
 
@@ -100,6 +101,10 @@ enum class RunEnding : std::uint8_t {
 
 RunEnding ending_for(StopRequest request);
 
+// As the fields NAME, its sentence, and NAME_code. Wrappers and daemons of 0.2.0 and before know the first alone.
+void add_reason(FieldText& out, const std::string& name, const StatedReason& reason);
+StatedReason reason_in(const FieldText& in, const std::string& name);
+
 struct RunStatus {
   RunEnding ending = RunEnding::exited;
   int code = 0;  // as shells have it: 128 + signal
@@ -109,7 +114,7 @@ struct RunStatus {
   std::int64_t memory_peak_kib = 0;
   std::int64_t started_ms = 0;  // wall time
   std::int64_t ended_ms = 0;
-  std::string reason;
+  StatedReason reason;
   std::string where;       // when the wrapper knows better than the spec
   std::int64_t nodes = 0;  // likewise
   // Under a batch system: only that knows why it ended (a kill from outside), or whether nothing of it is alive (on

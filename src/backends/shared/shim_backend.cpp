@@ -8,14 +8,11 @@
 #include <utility>
 #include <variant>
 
-#include "src/backends/shared/run_reasons.hpp"
 #include "src/backends/shared/run_sight.hpp"
 #include "src/backends/shared/run_signs.hpp"
 #include "src/backends/shared/start_claim.hpp"
 
 namespace hansa {
-
-static constexpr const char* no_room_to_keep = "its host had no room to keep it";
 
 StopRequest request_for(StopReason reason) {
   switch (reason) {
@@ -47,7 +44,7 @@ Result<std::string> ShimBackend::folder_of(const RunKey& run) {
   if (::faccessat(control_of(run).get(), "status", F_OK, 0) != 0) {
     if (const auto made = folders_.make(run); !made) return made.error();
   }
-  if (folders_.lacks_work(run)) return not_found(no_room_to_keep);
+  if (folders_.lacks_work(run)) return not_found(ReasonCode::file_no_room);
   return folders_.work_of(run);
 }
 
@@ -73,7 +70,7 @@ RunFound ShimBackend::found_ended(const RunKey& run, const RunStatus& status) {
 
 void ShimBackend::tell_never_started(const RunKey& run) {
   tell(ClaimDecided{.run = run, .won = true});
-  Outcome outcome{.state = FinalState::cancelled, .reason = run_reasons::stopped_before_start};
+  Outcome outcome{.state = FinalState::cancelled, .reason = ReasonCode::stopped_before_start};
   outcome.ended = WallTime{wall_ms()};
   tell(RunEnded{.run = run, .outcome = std::move(outcome)});
 }
@@ -108,7 +105,7 @@ void ShimBackend::look_at_disk() {
 void ShimBackend::tell_results_deleted(const RunKey& run) {
   const auto status = RunStatus::from_text(read_file_at(control_of(run).get(), "status").value_or(""));
   auto end = end_of(run, status.value_or(RunStatus{}));
-  end.outcome.missing.add({.path = {}, .why = no_room_to_keep});
+  end.outcome.missing.add({.path = {}, .why = ReasonCode::file_no_room});
   tell(std::move(end));
 }
 

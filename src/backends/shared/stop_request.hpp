@@ -4,7 +4,7 @@
 
 #include <csignal>
 
-#include "src/backends/shared/run_reasons.hpp"
+#include "hansa/types/reason.hpp"
 
 namespace hansa {
 
@@ -15,20 +15,20 @@ inline constexpr int wake_signal = SIGUSR2;
 // 0 is what kill(1) sends.
 enum class StopRequest : int { by_hand = 0, cancelled = 1, lease_out = 2, returned = 3, disk_limit = 4 };
 
-inline const char* words_for(StopRequest request) {
+inline ReasonCode why_stopped(StopRequest request) {
   switch (request) {
     case StopRequest::by_hand:
-      return run_reasons::stopped_by_hand;
+      return ReasonCode::stopped_by_hand;
     case StopRequest::cancelled:
-      return run_reasons::cancelled;
+      return ReasonCode::cancelled;
     case StopRequest::lease_out:
-      return run_reasons::lease_over;
+      return ReasonCode::lease_over_here;
     case StopRequest::returned:
-      return run_reasons::returned;
+      return ReasonCode::returned_to_origin;
     case StopRequest::disk_limit:
-      return run_reasons::disk_limit;
+      return ReasonCode::disk_limit;
   }
-  return "stopped";
+  return ReasonCode::stopped_by_hand;
 }
 
 }  // namespace hansa

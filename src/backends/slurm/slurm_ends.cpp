@@ -2,7 +2,6 @@
 // and what is told of those that a new daemon asks about.
 #include <algorithm>
 
-#include "src/backends/shared/run_reasons.hpp"
 #include "src/backends/shared/run_sight.hpp"
 #include "src/backends/slurm/slurm_supervisor.hpp"
 
@@ -48,7 +47,7 @@ void SlurmSupervisor::on(const ClaimRun& command) {
   tell(ClaimDecided{.run = run, .won = won});
   const auto found = runs_.find(run);
   if (!won || found == runs_.end()) return;
-  tell(StartFailed{.run = run, .claim_lost = true, .text = run_reasons::start_revoked});
+  tell(StartFailed{.run = run, .claim_lost = true, .why = ReasonCode::start_revoked});
   run_is_over(run);
 }
 
@@ -203,7 +202,7 @@ void SlurmSupervisor::settle(const RunKey& key, SlurmRun& run, RunStatus status,
   settle_status(status, verdict);
   if (is_asked && status.ending == RunEnding::wrapper_killed) {
     status.ending = ending_for(run.stop);
-    status.reason = words_for(run.stop);
+    status.reason = why_stopped(run.stop);
   }
   write_file_at(control_of(key).get(), "status", status.to_text(), 0600);
   tell_end(key, status);

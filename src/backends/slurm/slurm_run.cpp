@@ -56,19 +56,19 @@ static bool was_ended_by_slurm(RunStatus& status, const SlurmVerdict& verdict) {
   const auto state = verdict.state;
   if (state == "TIMEOUT" || state == "DEADLINE") {
     status.ending = RunEnding::time_limit;
-    status.reason.clear();
+    status.reason = {};
   } else if (state == "CANCELLED" && verdict.up_since_s && was_cancelled_by_mistake(status, verdict)) {
     status.ending = RunEnding::machine_restarted;
-    status.reason = "cancelled by Slurm when its controller restarted";
+    status.reason = ReasonCode::slurm_restarted;
   } else if (state == "CANCELLED") {
     status.ending = RunEnding::stopped;
-    status.reason = "cancelled in Slurm";
+    status.reason = ReasonCode::slurm_cancelled;
   } else if (state == "PREEMPTED") {
     status.ending = RunEnding::machine_restarted;
-    status.reason = "preempted in Slurm";
+    status.reason = ReasonCode::slurm_preempted;
   } else if (state == "NODE_FAIL" || state == "BOOT_FAIL") {
     status.ending = RunEnding::machine_restarted;
-    status.reason = "its node failed (Slurm state " + std::string(state) + ")";
+    status.reason = {ReasonCode::slurm_node_failed, {{"state", state}}};
   } else {
     return false;
   }
@@ -84,7 +84,7 @@ void settle_status(RunStatus& status, const SlurmVerdict& verdict) {
   const bool failed = status.ending == RunEnding::exited && status.code != 0;
   if (killed && status.ending != RunEnding::time_limit && is_out_of_memory(state, log)) {
     status.ending = RunEnding::out_of_memory;
-    status.reason.clear();
+    status.reason = {};
     return;
   }
   if (!untold && !failed) return;
@@ -92,17 +92,17 @@ void settle_status(RunStatus& status, const SlurmVerdict& verdict) {
   // Slurm's nodes end what its controller does not know; their word for it is in the log alone.
   if (state.empty() && (untold || log.find(" CANCELLED AT ") != log.npos)) {
     status.ending = RunEnding::machine_restarted;
-    status.reason = "Slurm ended it and no longer knows it";
+    status.reason = ReasonCode::slurm_forgot;
     return;
   }
   if (failed) return;
   if (state == "COMPLETED" && status.code == 0 && status.ending == RunEnding::told_to_end) {
     status.ending = RunEnding::exited;  // it was told to as it ended by itself
-    status.reason.clear();
+    status.reason = {};
     return;
   }
   status.ending = RunEnding::wrapper_killed;
-  status.reason = "its wrapper was killed, and the job with it (Slurm state " + std::string(state) + ")";
+  status.reason = {ReasonCode::slurm_killed_wrapper, {{"state", state}}};
 }
 
 bool is_account_of(const slurm::Accounted& job, const std::string& name, std::int64_t claimed_ms) {

@@ -100,9 +100,9 @@ void SlurmSupervisor::on(const StartRun& command) {
     case SlurmStanding::untouched:
       return start_untouched(command);
     case SlurmStanding::host_claimed:
-      return tell(StartFailed{.run = run, .claim_lost = true, .text = run_reasons::start_revoked});
+      return tell(StartFailed{.run = run, .claim_lost = true, .why = ReasonCode::start_revoked});
     case SlurmStanding::never_ran:
-      return tell(StartFailed{.run = run, .text = sight.status.reason});
+      return tell(StartFailed{.run = run, .why = sight.status.reason.why()});
     case SlurmStanding::running:
     case SlurmStanding::unsettled:
       note_started(run, runs_[run], sight);
@@ -114,7 +114,7 @@ void SlurmSupervisor::on(const StartRun& command) {
 }
 
 // The claim comes first: what is said to have failed must never start after all.
-void SlurmSupervisor::fail_start(const RunKey& run, const std::string& why) {
+void SlurmSupervisor::fail_start(const RunKey& run, const Reason& why) {
   const auto claim = claim_for_host(run);
   if (claim == HostClaim::no_room && !runs_.contains(run)) {  // else it is submitted again, and refused again
     return loop_.post_later([this, run, why] {
@@ -122,13 +122,13 @@ void SlurmSupervisor::fail_start(const RunKey& run, const std::string& why) {
     });
   }
   if (claim != HostClaim::ours) return poll_soon();  // a wrapper was faster: it runs
-  tell(StartFailed{.run = run, .text = why});
+  tell(StartFailed{.run = run, .why = why});
   run_is_over(run);
 }
 
 void SlurmSupervisor::start_untouched(const StartRun& command) {
   const bool asked_before = ::faccessat(control_of(command.run).get(), "spec", F_OK, 0) == 0;
-  if (const auto prepared = prepare(command); !prepared) return fail_start(command.run, prepared.error().text);
+  if (const auto prepared = prepare(command); !prepared) return fail_start(command.run, reason_of(prepared.error()));
   auto& run = runs_.at(command.run);
   run.unsure = asked_before;  // by a daemon that is gone: Slurm may have it
   if (!asked_before) return submit(command.run);
@@ -158,9 +158,10 @@ Status SlurmSupervisor::hand_to_user(const RunKey& run, RunSpec spec) const {
   const auto control = control_of(run);
   if (::faccessat(control.get(), user_spec_file, F_OK, 0) == 0) return success();
   JobFiles files;
-  if (const auto problem = prepare_folder(control.get(), spec, files); !problem.empty()) return internal_error(problem);
+  if (const auto problem = prepare_folder(control.get(), spec, files); !problem.empty())
+    return make_error(ErrorKind::internal, problem);
   if (share_control_folder(control.get(), std::move(spec))) return success();
-  return internal_error(std::string("the run's files could not be given to its user: ") + std::strerror(errno));
+  return make_error(ErrorKind::internal, {ReasonCode::files_not_given, {{"error", std::strerror(errno)}}});
 }
 
 Status SlurmSupervisor::prepare(const StartRun& command) {
@@ -169,7 +170,7 @@ Status SlurmSupervisor::prepare(const StartRun& command) {
   auto spec = layout_.specify(command, *payload, false);
   if (!spec) return spec.error();
   const auto* pool = pools_.find(command.allocation.pool);
-  if (pool == nullptr) return refusal("Slurm has no partition for the pool " + command.allocation.pool);
+  if (pool == nullptr) return refusal({ReasonCode::no_partition, {{"pool", command.allocation.pool}}});
   const auto facts = std::find_if(settings_.pools.begin(), settings_.pools.end(),
                                   [&](const Pool& each) { return each.name == command.allocation.pool; });
   const auto& passed = payload->passed_through;
@@ -230,7 +231,8 @@ void SlurmSupervisor::submitted(const RunKey& key, const CommandResult& result) 
     return poll_after_change();
   }
   if (!result.ok() && !is_passing_failure(result, !own_.ssh.empty())) {
-    if (!run.plainer_submission || !run.submission) return fail_start(key, "sbatch refused it: " + result.problem());
+    if (!run.plainer_submission || !run.submission)
+      return fail_start(key, {ReasonCode::sbatch_refused, {{"said", result.problem()}}});
     run.submission = std::exchange(run.plainer_submission, std::nullopt);
     return submit(key);
   }
@@ -266,7 +268,7 @@ void SlurmSupervisor::look_at_unclaimed(const RunKey& key, SlurmRun& run, const 
 void SlurmSupervisor::look_at_unlaunched(const RunKey& key, SlurmRun& run, const slurm::Job& job) {
   if (job.nodes.empty() || ++run.launches >= launches_max) {
     const auto why = job.reason == "None" ? "" : " (" + job.reason + ")";
-    return fail_start(key, "Slurm ended it before it started: " + job.state + why);
+    return fail_start(key, {ReasonCode::slurm_ended_before_start, {{"said", job.state + why}}});
   }
   run.id = 0;  // the next answer that does not know a later one has it submitted again
   run.unsure = false;

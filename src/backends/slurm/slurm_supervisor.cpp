@@ -211,10 +211,10 @@ void SlurmSupervisor::look_at(const RunKey& key, const SlurmSight& sight, const 
     case SlurmStanding::untouched:
       return look_at_unclaimed(key, run, lines);
     case SlurmStanding::host_claimed:
-      if (run.submission) tell(StartFailed{.run = key, .claim_lost = true, .text = run_reasons::start_revoked});
+      if (run.submission) tell(StartFailed{.run = key, .claim_lost = true, .why = ReasonCode::start_revoked});
       return run_is_over(key);
     case SlurmStanding::never_ran:
-      tell(StartFailed{.run = key, .text = sight.status.reason});
+      tell(StartFailed{.run = key, .why = sight.status.reason.why()});
       return run_is_over(key);
     case SlurmStanding::running:
       return look_at_claimed(key, run, sight, lines);

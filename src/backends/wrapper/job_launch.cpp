@@ -24,8 +24,8 @@
 namespace hansa {
 namespace {
 
-std::string problem(const std::string& what) {
-  return what + ": " + std::strerror(errno);
+Reason problem(ReasonCode code) {
+  return {code, {{"error", std::strerror(errno)}}};
 }
 
 // nftw() takes no context.
@@ -66,7 +66,7 @@ struct Child {
   pid_t wrapper;
   volatile int exec_error = 0;
   volatile int setup_error = 0;
-  const char* volatile setup_step = "";
+  volatile ReasonCode setup_step = ReasonCode::none;
 };
 
 // Raw calls: glibc's wrappers would look for other threads.
@@ -119,24 +119,25 @@ void take_usual_limits(const RunSpec& spec) {
   if (::getrlimit(RLIMIT_STACK, &stack) == 0 && stack.rlim_cur < usual_stack) set_soft_limit(RLIMIT_STACK, usual_stack);
 }
 
-const char* set_up(const Child& child) {
-  if (::setpgid(0, 0) != 0) return "creating its process group";
-  if (!enter_cgroups(child.cgroup_files)) return "entering its cgroup";
+// The step that failed, with errno.
+std::optional<ReasonCode> set_up(const Child& child) {
+  if (::setpgid(0, 0) != 0) return ReasonCode::group_not_created;
+  if (!enter_cgroups(child.cgroup_files)) return ReasonCode::job_cgroup_not_entered;
   stand_back(child.spec.nice);
   take_usual_limits(child.spec);
-  if (!connect_streams(child.files)) return "connecting its output files";
+  if (!connect_streams(child.files)) return ReasonCode::streams_not_connected;
   if (!child.view.empty()) {
-    if (const char* step = child.view.enter()) return step;
+    if (const auto step = child.view.enter()) return step;
   }
-  if (::chdir(child.spec.start_folder.c_str()) != 0) return "entering its working folder";
-  if (child.spec.switch_user && !become_user(child.spec)) return "switching to its user";
-  if (::geteuid() == 0) return "dropping root privileges";
-  if (::prctl(PR_SET_PDEATHSIG, SIGKILL) != 0 || ::getppid() != child.wrapper) return "binding it to its wrapper";
+  if (::chdir(child.spec.start_folder.c_str()) != 0) return ReasonCode::workdir_not_entered;
+  if (child.spec.switch_user && !become_user(child.spec)) return ReasonCode::user_not_switched;
+  if (::geteuid() == 0) return ReasonCode::root_not_dropped;
+  if (::prctl(PR_SET_PDEATHSIG, SIGKILL) != 0 || ::getppid() != child.wrapper) return ReasonCode::wrapper_not_bound;
   ::umask(child.spec.umask);
   const auto& folder = child.spec.submit_folder;
-  if (!folder.empty() && ::chdir(folder.c_str()) != 0) return "entering the submission folder";
+  if (!folder.empty() && ::chdir(folder.c_str()) != 0) return ReasonCode::folder_not_entered;
   child.streams.open();
-  return nullptr;
+  return std::nullopt;
 }
 
 // The user's TMPDIR stays where the job's user can write to it.
@@ -165,9 +166,9 @@ void run_after(const std::string& preparation, std::vector<std::string>& argumen
 }
 
 [[noreturn]] void run_child(Child& child) {
-  if (const char* step = set_up(child)) {
+  if (const auto step = set_up(child)) {
     child.setup_error = errno != 0 ? errno : EPERM;
-    child.setup_step = step;
+    child.setup_step = *step;
     ::_exit(126);
   }
   enter_users_folder(child);
@@ -194,22 +195,21 @@ void take_limits_of_jobs(std::uint64_t open_files) {
   set_soft_limit(RLIMIT_CORE, 0);
 }
 
-std::string prepare_folder(int control_folder, const RunSpec& spec, JobFiles& files) {
-  if (::mkdir(spec.tmp_folder.c_str(), 0700) != 0 && errno != EEXIST)
-    return problem("the run's folder for temporary files could not be created");
+Reason prepare_folder(int control_folder, const RunSpec& spec, JobFiles& files) {
+  if (::mkdir(spec.tmp_folder.c_str(), 0700) != 0 && errno != EEXIST) return problem(ReasonCode::tmp_not_created);
   if (!spec.home_folder.empty() && ::mkdir(spec.home_folder.c_str(), 0700) != 0 && errno != EEXIST)
-    return problem("the run's home folder could not be created");
+    return problem(ReasonCode::home_not_created);
   if (spec.switch_user) {
     if (!give_away_tree(spec.work_folder, spec) || !give_away_tree(spec.tmp_folder, spec))
-      return problem("the run's folder could not be given to the job's user");
+      return problem(ReasonCode::folder_not_given);
     if (!spec.script.empty() && ::fchownat(control_folder, "script", spec.uid, spec.gid, AT_SYMLINK_NOFOLLOW) != 0)
-      return problem("the script could not be given to the job's user");
+      return problem(ReasonCode::script_not_given);
   }
   files.null_input = Fd(::open("/dev/null", O_RDONLY | O_CLOEXEC));
   files.output = open_output(control_folder, "stdout", spec);
   if (!spec.join_stderr) files.error = open_output(control_folder, "stderr", spec);
   if (!files.null_input.valid() || !files.output.valid() || files.error.valid() == spec.join_stderr)
-    return problem("the job's output files could not be opened");
+    return problem(ReasonCode::streams_not_opened);
   return {};
 }
 
@@ -224,7 +224,7 @@ static ViewChoice view_of(const RunSpec& spec) {
 Launch launch_job(const RunSpec& spec, const JobFiles& files, FolderStreams& streams) {
   std::vector<std::string> arguments = spec.arguments;
   if (!spec.script.empty()) arguments.insert(arguments.begin(), spec.script);
-  if (arguments.empty()) return {.failed = "there is neither a script nor a command to run"};
+  if (arguments.empty()) return {.failed = ReasonCode::nothing_to_start};
   if (!spec.preparation.empty()) run_after(spec.preparation, arguments);
   const PrivateView view(view_of(spec));
   Child child{
@@ -242,12 +242,12 @@ Launch launch_job(const RunSpec& spec, const JobFiles& files, FolderStreams& str
   const pid_t pid = spawn(child);
   const int spawn_error = errno;
   ::environ = own_environment;
-  if (pid < 0) return {.failed = std::string("can't create a process for the job: ") + std::strerror(spawn_error)};
+  if (pid < 0) return {.failed = {ReasonCode::process_not_created, {{"error", std::strerror(spawn_error)}}}};
   streams.take();
   if (child.setup_error == 0 && child.exec_error == 0) return {.pid = pid};
   ::waitpid(pid, nullptr, 0);
   if (child.setup_error == 0) return {.exec_error = child.exec_error};
-  return {.failed = std::string(child.setup_step) + " failed: " + std::strerror(child.setup_error)};
+  return {.failed = {child.setup_step, {{"error", std::strerror(child.setup_error)}}}};
 }
 
 }  // namespace hansa

@@ -18,7 +18,6 @@ namespace hansa {
 namespace {
 
 constexpr unsigned long tame = MS_NOSUID | MS_NODEV;
-constexpr const char* making_namespaces = "creating a mount namespace";
 
 bool lies_below(const std::string& path, const std::string& folder) {
   return path.size() > folder.size() && path.starts_with(folder) && path[folder.size()] == '/';
@@ -50,11 +49,11 @@ bool write_file(const char* path, const char* text) {
 }
 
 // With namespaces, no space left speaks of a limit and of no disk.
-std::string why_failed(const char* step, int error) {
-  const bool limit = step == making_namespaces && error == ENOSPC;
-  return std::string(step) + " failed: " +
-         (limit ? "the limit user.max_mnt_namespaces or user.max_user_namespaces (sysctl) is reached"
-                : std::strerror(error));
+std::string why_failed(ReasonCode step, int error) {
+  const bool limit = step == ReasonCode::namespace_not_created && error == ENOSPC;
+  const char* why = limit ? "the limit user.max_mnt_namespaces or user.max_user_namespaces (sysctl) is reached"
+                          : std::strerror(error);
+  return to_text({step, {{"error", why}}});
 }
 
 }  // namespace
@@ -92,54 +91,53 @@ void PrivateView::keep(const std::string& path) {
   }
 }
 
-const char* PrivateView::enter_namespaces() const {
-  if (::unshare(as_root_ ? CLONE_NEWNS : CLONE_NEWNS | CLONE_NEWUSER) != 0) return making_namespaces;
+std::optional<ReasonCode> PrivateView::enter_namespaces() const {
+  if (::unshare(as_root_ ? CLONE_NEWNS : CLONE_NEWNS | CLONE_NEWUSER) != 0) return ReasonCode::namespace_not_created;
   if (!as_root_) {
     const bool mapped = write_file("/proc/self/setgroups", "deny") &&
                         write_file("/proc/self/uid_map", uid_map_.c_str()) &&
                         write_file("/proc/self/gid_map", gid_map_.c_str());
-    if (!mapped) return "mapping its user in the user namespace";
+    if (!mapped) return ReasonCode::user_not_mapped;
   }
   // What is mounted here stays here; what the machine mounts later is seen.
-  if (::mount(nullptr, "/", nullptr, MS_REC | MS_SLAVE, nullptr) != 0)
-    return "separating its mounts from the machine's";
-  return nullptr;
+  if (::mount(nullptr, "/", nullptr, MS_REC | MS_SLAVE, nullptr) != 0) return ReasonCode::mounts_not_separated;
+  return std::nullopt;
 }
 
 // Held open, they are found again below what will cover them.
-const char* PrivateView::open_kept(std::vector<int>& files) const {
+std::optional<ReasonCode> PrivateView::open_kept(std::vector<int>& files) const {
   for (std::size_t i = 0; i < kept_.size(); ++i) {
     files[i] = ::open(kept_[i].path.c_str(), O_PATH | O_CLOEXEC);
-    if (files[i] < 0) return "opening the job's own files";
+    if (files[i] < 0) return ReasonCode::own_files_not_opened;
   }
-  return nullptr;
+  return std::nullopt;
 }
 
-const char* PrivateView::enter() const {
+std::optional<ReasonCode> PrivateView::enter() const {
   ::umask(022);
-  if (const char* step = enter_namespaces()) return step;
-  if (const char* step = open_kept(files_)) return step;
+  if (const auto step = enter_namespaces()) return step;
+  if (const auto step = open_kept(files_)) return step;
   for (const auto& [path, folder] : covers_) {
     const int done = folder ? ::mount("none", path.c_str(), "tmpfs", tame, "size=256k,mode=0755")
                             : ::mount("/dev/null", path.c_str(), nullptr, MS_BIND, nullptr);
-    if (done != 0) return "hiding the site's files";
+    if (done != 0) return ReasonCode::site_files_not_hidden;
   }
   for (std::size_t i = 0; i < kept_.size(); ++i) {
     for (const auto& folder : kept_[i].folders) {
-      if (::mkdir(folder.c_str(), 0755) != 0 && errno != EEXIST) return "creating mount points for the job's own files";
+      if (::mkdir(folder.c_str(), 0755) != 0 && errno != EEXIST) return ReasonCode::mount_points_not_created;
     }
     if (!kept_[i].folder) ::close(::open(kept_[i].path.c_str(), O_WRONLY | O_CREAT | O_CLOEXEC, 0600));
     std::array<char, 32> source{};
     std::snprintf(source.data(), source.size(), "/proc/self/fd/%d", files_[i]);
     if (::mount(source.data(), kept_[i].path.c_str(), nullptr, MS_BIND | MS_REC, nullptr) != 0)
-      return "mounting the job's own files";
+      return ReasonCode::own_files_not_mounted;
     ::close(files_[i]);
   }
   for (const auto& [path, folder] : covers_) {
     if (folder && ::mount(nullptr, path.c_str(), nullptr, MS_REMOUNT | MS_BIND | MS_RDONLY | tame, nullptr) != 0)
-      return "making the hidden folders read-only";
+      return ReasonCode::covers_not_read_only;
   }
-  return nullptr;
+  return std::nullopt;
 }
 
 std::string PrivateView::why_not_here() {
@@ -148,8 +146,8 @@ std::string PrivateView::why_not_here() {
   if (::pipe2(told, O_CLOEXEC) != 0) return "can't create a pipe to test it";
   const pid_t child = ::fork();
   if (child == 0) {
-    const char* step = view.enter();
-    const std::string why = step == nullptr ? "" : why_failed(step, errno);
+    const auto step = view.enter();
+    const std::string why = step ? why_failed(*step, errno) : "";
     [[maybe_unused]] const auto written = ::write(told[1], why.data(), why.size());
     ::_exit(0);
   }

@@ -12,8 +12,11 @@
 
 #include <sys/types.h>
 
+#include <optional>
 #include <string>
 #include <vector>
+
+#include "hansa/types/reason.hpp"
 
 namespace hansa {
 
@@ -27,8 +30,8 @@ class PrivateView {
   explicit PrivateView(const ViewChoice& choice);
 
   bool empty() const { return covers_.empty(); }
-  // In the process that will be the job. The step that failed, with errno, or null. Allocates nothing.
-  const char* enter() const;
+  // In the process that will be the job. The step that failed, with errno. Allocates nothing.
+  std::optional<ReasonCode> enter() const;
 
   // Empty when this process may give a job such a view, else why not, found out by trying it in a child.
   static std::string why_not_here();
@@ -44,8 +47,8 @@ class PrivateView {
     std::vector<std::string> folders;  // to be made above it, the outermost first
   };
   void keep(const std::string& path);
-  const char* enter_namespaces() const;
-  const char* open_kept(std::vector<int>& files) const;
+  std::optional<ReasonCode> enter_namespaces() const;
+  std::optional<ReasonCode> open_kept(std::vector<int>& files) const;
 
   std::vector<Cover> covers_;
   std::vector<Kept> kept_;

@@ -16,28 +16,30 @@ bool write_cgroup_file(const std::string& path, const std::string& value) {
 }
 
 // A group that hands controllers down may hold no process.
-std::string divide_scope(const std::string& scope, const std::vector<CgroupPlan>& plans) {
+Reason divide_scope(const std::string& scope, const std::vector<CgroupPlan>& plans) {
   for (const auto& plan : plans) {
     if (scope.empty() || !plan.folder.starts_with(scope + "/")) continue;
     const auto own = scope + "/wrapper";
     if ((::mkdir(own.c_str(), 0755) != 0 && errno != EEXIST) || !write_cgroup_file(own + "/cgroup.procs", "0"))
-      return "the wrapper could not move to its cgroup " + own + ": " + std::strerror(errno);
+      return {ReasonCode::cgroup_not_entered, {{"path", own}, {"error", std::strerror(errno)}}};
     for (const auto& [file, value] : plan.settings) {
       const auto controller = file.substr(0, file.find('.'));  // "memory" of "memory.max"
       if (!write_cgroup_file(scope + "/cgroup.subtree_control", "+" + controller))
-        return "the controller " + controller + " could not be enabled in " + scope + ": " + std::strerror(errno);
+        return {ReasonCode::cgroup_not_enabled,
+                {{"controller", controller}, {"path", scope}, {"error", std::strerror(errno)}}};
     }
   }
   return {};
 }
 
-std::string make_cgroups(const std::vector<CgroupPlan>& plans) {
+Reason make_cgroups(const std::vector<CgroupPlan>& plans) {
   for (const auto& plan : plans) {
     if (::mkdir(plan.folder.c_str(), 0755) != 0 && errno != EEXIST)
-      return "the cgroup " + plan.folder + " could not be created: " + std::strerror(errno);
+      return {ReasonCode::cgroup_not_created, {{"path", plan.folder}, {"error", std::strerror(errno)}}};
     for (const auto& [file, value] : plan.settings) {
       if (!write_cgroup_file(plan.folder + "/" + file, value))
-        return "the limit " + file + "=" + value + " could not be set in " + plan.folder + ": " + std::strerror(errno);
+        return {ReasonCode::cgroup_limit_not_set,
+                {{"limit", file + "=" + value}, {"path", plan.folder}, {"error", std::strerror(errno)}}};
     }
   }
   return {};

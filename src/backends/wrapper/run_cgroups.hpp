@@ -4,6 +4,7 @@
 #include <string>
 #include <vector>
 
+#include "hansa/types/reason.hpp"
 #include "src/backends/shared/run_spec.hpp"
 
 namespace hansa {
@@ -12,9 +13,9 @@ bool write_cgroup_file(const std::string& path, const std::string& value);
 
 // In a scope that systemd made for this run: moves the calling process out of the way of the job's own cgroup. Empty
 // when all is well, else what went wrong.
-std::string divide_scope(const std::string& scope, const std::vector<CgroupPlan>& plans);
+Reason divide_scope(const std::string& scope, const std::vector<CgroupPlan>& plans);
 // Empty when all were made, else what went wrong.
-std::string make_cgroups(const std::vector<CgroupPlan>& plans);
+Reason make_cgroups(const std::vector<CgroupPlan>& plans);
 // Moves the calling process. Called between vfork and exec: nothing but system calls.
 bool enter_cgroups(const std::vector<std::string>& process_files);
 std::vector<std::string> process_files(const std::vector<CgroupPlan>& plans);

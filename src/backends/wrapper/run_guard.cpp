@@ -10,7 +10,6 @@
 #include <algorithm>
 #include <array>
 
-#include "src/backends/shared/run_reasons.hpp"
 #include "src/backends/shared/start_claim.hpp"
 #include "src/backends/shared/stop_request.hpp"
 #include "src/backends/wrapper/remnants.hpp"
@@ -58,7 +57,7 @@ void RunGuard::show_pulse() {
 void RunGuard::look_for_stop(RunStatus& status) {
   const auto request = read_stop(control_);
   if (!request || ending_) return;
-  status.reason = words_for(*request);
+  status.reason = why_stopped(*request);
   begin_ending(ending_for(*request), status);
 }
 
@@ -68,7 +67,7 @@ bool RunGuard::must_not_start(RunStatus& status) {
   if (ending_) return true;
   if (!spec_.under_lease || boottime_us() < lease_kill_at_) return false;
   status.ending = RunEnding::lease_out;
-  status.reason = run_reasons::lease_over_before_start;
+  status.reason = ReasonCode::lease_over_before_start;
   return true;
 }
 
@@ -149,11 +148,11 @@ void RunGuard::on_signals(RunStatus& status) {
       if (ending_) continue;
       if (batch[i].ssi_signo == stop_signal) {
         const auto request = static_cast<StopRequest>(batch[i].ssi_int);
-        status.reason = words_for(request);
+        status.reason = why_stopped(request);
         begin_ending(ending_for(request), status);
       }
       if (batch[i].ssi_signo == SIGTERM) {
-        status.reason = run_reasons::wrapper_terminated;
+        status.reason = ReasonCode::wrapper_terminated;
         begin_ending(spec_.pulse_us > 0 ? RunEnding::told_to_end : RunEnding::machine_restarted, status);
       }
     }
@@ -169,7 +168,7 @@ void RunGuard::on_time(std::int64_t now, RunStatus& status) {
   if (spec_.under_lease) read_lease();
   if (!ending_ && now >= warn_at_) warn();
   if (!ending_ && now >= lease_term_at_) {
-    status.reason = run_reasons::lease_over;
+    status.reason = ReasonCode::lease_over_here;
     begin_ending(RunEnding::lease_out, status);
   } else if (!ending_ && now >= limit_at_) {
     begin_ending(RunEnding::time_limit, status);

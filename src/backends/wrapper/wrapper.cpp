@@ -120,8 +120,10 @@ void keep_status(int control_folder, const char* name, RunStatus status) {
 
 void cannot_execute(const RunSpec& spec, int error, RunStatus& status) {
   status.code = error == ENOENT ? 127 : 126;
-  const std::string what = spec.script.empty() ? spec.arguments[0] : "the script, or the program on its #! line,";
-  status.reason = what + " can't be executed: " + std::strerror(error);
+  const auto what = spec.script.empty() ? said(spec.arguments[0]) : Reason(ReasonCode::script_or_interpreter);
+  auto reason = quoting(ReasonCode::cannot_execute, "what", what);
+  reason.values.emplace_back("error", std::strerror(error));
+  status.reason = reason;
 }
 
 // From here on the claim is ours: whatever happens ends in a status.
@@ -132,7 +134,7 @@ void run_job(int control_folder, const RunSpec& spec, const std::string& refused
   if (guard.must_not_start(status)) return;
   JobFiles files;
   RunSocket socket(spec);
-  auto problem = refused;
+  auto problem = refused.empty() ? Reason() : Reason(ReasonCode::scope_refused, {{"said", refused}});
   if (problem.empty()) problem = prepare_folder(control_folder, spec, files);
   if (problem.empty()) problem = divide_scope(spec.scope, spec.cgroups);
   if (problem.empty()) problem = make_cgroups(spec.cgroups);

@@ -240,7 +240,7 @@ class HostDownload {
     if (::renameat(folder.get(), from.c_str(), folder.get(), to.c_str()) != 0) {
       const int error = errno;
       ::unlinkat(folder.get(), from.c_str(), 0);
-      return staging::file_error("replace", entry.path, error);
+      return staging::file_error(ReasonCode::path_not_replaced, entry.path, error);
     }
     if (source.has_grown()) {
       fetched_.remarks.push_back(in_quotes(entry.path) + " grew while it was being read: its first " +
@@ -253,7 +253,7 @@ class HostDownload {
   Status make_rest(Manifest rest) {
     staging::PackedTree tree{std::move(rest), {}};
     staging::leave_out_escaping_links(tree);
-    for (auto& link : tree.refused) fetched_.left_out.push_back(std::move(link.text));
+    for (const auto& link : tree.refused) fetched_.left_out.push_back(to_text(link.why));
     ReadFiles nothing;
     if (auto made = staging::unpack(tree.manifest, folder_, nothing, unpack_options()); !made) return made;
     for (const auto& entry : tree.manifest.entries) {

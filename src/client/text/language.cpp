@@ -17,15 +17,12 @@ constexpr Translation chinese[] = {
 #include "chinese.inc"
 };
 
-// Its names refer into `object`. Empty for a code of a later release.
+// Empty for a code of a later release.
 Reason reason_in(const nlohmann::json& object, const std::string& prefix) {
   Reason reason;
   const auto values = object.find(prefix + "values");
   if (values == object.end() || !values->is_object()) return reason;
-  const auto word = text_of(object, (prefix + "code").c_str());
-  for (std::size_t i = 0; i < reason_count; ++i) {
-    if (to_word(static_cast<ReasonCode>(i)) == word) reason.code = static_cast<ReasonCode>(i);
-  }
+  reason.code = parse_reason_code(text_of(object, (prefix + "code").c_str())).value_or(ReasonCode::none);
   for (const auto& [name, value] : values->get_ref<const nlohmann::json::object_t&>()) {
     if (value.is_string()) reason.values.emplace_back(name, value.get<std::string>());
     if (value.is_number()) reason.values.emplace_back(name, value.get<double>());

@@ -61,7 +61,8 @@ Result<WholeState> CheckpointFolder::pack(const std::string& run_folder, const s
   const std::lock_guard lock(mutex_);
   auto found = find(run_folder);
   if (!found.ok()) return found.error();
-  if (found->tree.found.empty() && found->tree.refused.empty()) return refusal("the folder " + name_ + " is empty");
+  if (found->tree.found.empty() && found->tree.refused.empty())
+    return refusal({ReasonCode::checkpoint_empty, {{"folder", name_}}});
   Sink sink(chunks_, cancelled);
   return pack_found_files(run_folder, std::move(found).value(), sink);
 }
@@ -72,7 +73,7 @@ Result<CheckpointFolder::Found> CheckpointFolder::find(const std::string& run_fo
   Found found{.folder = open_beneath(root->get(), name_, O_RDONLY | O_DIRECTORY), .tree = {}, .listing = {}};
   struct stat facts {};
   if (!found.folder.valid() || ::fstat(found.folder.get(), &facts) != 0)
-    return refusal("the folder " + name_ + " can't be entered: " + errno_text(errno));
+    return refusal({ReasonCode::checkpoint_not_entered, {{"folder", name_}, {"error", errno_text(errno)}}});
   found.mode = facts.st_mode & 0777;
   BundleLimits limits{.entries_max = files_max_};
   limits.path_bytes_max -= std::min(limits.path_bytes_max, name_.size() + 1);
@@ -110,18 +111,17 @@ Result<WholeState> CheckpointFolder::pack_found_files(const std::string& run_fol
   for (const auto& entry : packed->manifest.entries) {
     if (entry.kind == EntryKind::file) packed_[entry.path] = {listing[entry.path], entry.chunks};
   }
-  if (!packed->refused.empty()) return refusal(packed->refused.front().text);
+  if (!packed->refused.empty()) return refusal(packed->refused.front().why);
   const auto after = find(run_folder);
-  if (!after.ok() || after->listing != listing) return refusal("the folder " + name_ + " changed while it was read");
+  if (!after.ok() || after->listing != listing) return refusal({ReasonCode::checkpoint_changed, {{"folder", name_}}});
   files.entries.insert(files.entries.end(), packed->manifest.entries.begin(), packed->manifest.entries.end());
   return finish(std::move(files), mode, listing, sink);
 }
 
 Error CheckpointFolder::why_not_whole(const Refused& first) const {
   const bool has_too_many = first.path.empty();  // what is refused by itself has a path
-  if (!has_too_many) return refusal(first.text);
-  return refusal("the folder " + name_ + " has more than " + std::to_string(files_max_) +
-                 " files (limits.bundle_files_max)");
+  if (!has_too_many) return refusal(first.why);
+  return refusal({ReasonCode::checkpoint_too_full, {{"folder", name_}, {"most", files_max_}}});
 }
 
 // Takes files out of the tree that need not be read again.

@@ -25,7 +25,7 @@ bool is_below(const std::string& folder, const std::string& path) {
 Result<ManifestEntry> store_list(const Manifest& manifest, ChunkSink& sink) {
   const auto encoded = encode(manifest);
   if (encoded.size() > limits::long_manifest_bytes_max) {
-    return refusal("the list of its " + std::to_string(manifest.entries.size()) + " files is longer than 64 MiB");
+    return refusal({ReasonCode::checkpoint_list_too_long, {{"count", manifest.entries.size()}}});
   }
   ManifestEntry list{.path = std::string(list_entry), .size_bytes = encoded.size()};
   for (std::string_view left(encoded); !left.empty(); left.remove_prefix(std::min(left.size(), chunk_bytes_max))) {
@@ -48,7 +48,7 @@ const ManifestEntry* list_in(const Manifest& manifest) {
 
 Result<Manifest> read_list(const ManifestEntry& list, ChunkStore& chunks) {
   if (list.size_bytes > limits::long_manifest_bytes_max || list.chunks.size() != chunk_count(list.size_bytes)) {
-    return refusal("the list of the checkpoint's files is malformed or longer than 64 MiB");
+    return refusal(ReasonCode::checkpoint_list_malformed);
   }
   std::string encoded;
   for (const auto& hash : list.chunks) {

@@ -34,7 +34,7 @@ Status add_to_outputs(const Context& context, const std::string& folder, const M
                     check_manifest(both, context.options.output_limits, BundleUse::outputs).ok();
   if (fits) return list_outputs(context.chunks, std::move(both), found);
   if (part.empty()) return success();
-  const auto why = to_text({ReasonCode::file_refused, {{"why", "it is part of a checkpoint that is not whole here"}}});
+  const auto why = quoting(ReasonCode::file_refused, "why", ReasonCode::file_in_broken_checkpoint);
   for (const auto& entry : part.entries) found.missing.add(missing_file(entry.path, why));
   return list_outputs(context.chunks, std::move(others), found);
 }

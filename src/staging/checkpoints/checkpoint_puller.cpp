@@ -61,7 +61,8 @@ Result<CheckpointPuller::Missing> CheckpointPuller::plan(CheckpointPull& pull) {
   auto files =
       state.exists() ? read_list(list_of(state), chunks) : state_in_outputs(chunks, pull.command.folder, pull.outputs);
   if (!files.ok()) return files.error();
-  if (!state.exists() && files->empty()) return refusal("the run at " + pull.host.value + " had written none");
+  if (!state.exists() && files->empty())
+    return refusal({ReasonCode::checkpoint_not_written, {{"site", pull.host.value}}});
   const BundleLimits limits{.bytes_max = std::numeric_limits<std::uint64_t>::max(),
                             .entries_max = context_.options.input_limits.entries_max};
   if (auto sound = check_manifest(*files, limits, BundleUse::inputs); !sound.ok()) return sound.error();
@@ -99,7 +100,7 @@ void CheckpointPuller::on_arrived(const RunKey& run, const ContentHash& hash, st
 void CheckpointPuller::bring_home(const Op& op) {
   if (!op->lost.empty()) return fail(op, op->lost.begin()->second);
   const auto keep = [this, op](const Result<NextInputs>& inputs) {
-    if (!inputs.ok()) return fail(op, inputs.error().text);
+    if (!inputs.ok()) return fail(op, reason_of(inputs.error()));
     auto chunks = chunks_of(op->manifest);
     chunks.insert(chunks.end(), op->list.chunks.begin(), op->list.chunks.end());
     make_durable(op, {.chunks = std::move(chunks)}, [this, op, next = *inputs] { finish(op, next); });
@@ -131,7 +132,7 @@ Result<CheckpointPuller::NextInputs> CheckpointPuller::next_inputs(const Checkpo
     }
     limits.entries_max = 0;  // then its list is named instead
   }
-  return refusal("the job's script, environment and list of inputs leave no room for it in a message between sites");
+  return refusal(ReasonCode::checkpoint_no_room);
 }
 
 // Held as an arrival until the commit of the new inputs holds it for the job, and a newer state comes.
@@ -146,7 +147,7 @@ void CheckpointPuller::finish(const Op& op, const NextInputs& inputs) {
   context_.seams.handler.on_event(std::move(home));
 }
 
-void CheckpointPuller::fail(const Op& op, const std::string& problem) {
+void CheckpointPuller::fail(const Op& op, const Reason& problem) {
   pulls_.end(op);
   context_.checkpoints.drop(checkpoint_arrival_holder(op->run.job));
   context_.seams.handler.on_event(

@@ -41,13 +41,13 @@ class CheckpointPuller final : public Puller<CheckpointPull> {
   };
 
   Result<Missing> plan(CheckpointPull& pull) override;
-  void refuse(const Op& op, const Error& why) override { fail(op, why.text); }
+  void refuse(const Op& op, const Error& why) override { fail(op, reason_of(why)); }
   void bring_home(const Op& op) override;
 
   Result<Missing> hold(CheckpointPull& pull) const;
   Result<NextInputs> next_inputs(const CheckpointPull& pull) const;
   void finish(const Op& op, const NextInputs& inputs);
-  void fail(const Op& op, const std::string& problem);
+  void fail(const Op& op, const Reason& problem);
 };
 
 }  // namespace hansa::staging

@@ -108,7 +108,7 @@ LastState CheckpointWatcher::last_state(const RunKey& run, CheckpointWatch& watc
   LastState last{.state = context_.checkpoints.state_of(holder).value_or(CheckpointState{}), .files = {}};
   if (auto files = context_.checkpoints.files_of(holder); last.state.exists() && files.ok())
     last.files = std::move(*files);
-  last.state.problem = kept.error().text;
+  last.state.problem = reason_of(kept.error());
   return last;
 }
 

@@ -47,7 +47,7 @@ void InputFetcher::ask_for_missing(const Op& op) {
   fetches_.in_background(
       op, context_.workers.files(), [this, op] { return plan(*op); },
       [this, op](const Result<Missing>& missing) {
-        missing.ok() ? fetch_or_lay_out(op, *missing) : fail(op, missing.error().text);
+        missing.ok() ? fetch_or_lay_out(op, *missing) : fail(op, reason_of(missing.error()));
       });
 }
 
@@ -80,7 +80,7 @@ void InputFetcher::fetch_or_lay_out(const Op& op, const Missing& missing) {
   const auto& origin = op->command.origin;
   if (origin != context_.options.self)
     return downloads_.want(op->transfer(), origin, missing, chunk_sizes_of(op->manifest));
-  fail(op, std::to_string(missing.size()) + " of the job's chunks are missing: submit the job again");
+  fail(op, {ReasonCode::chunks_missing, {{"count", missing.size()}}});
 }
 
 // --- What becomes of the chunks -------------------------------------------------------------------------------------
@@ -104,15 +104,16 @@ void InputFetcher::on_arrived(const RunKey& run, const ContentHash& hash, std::s
   count_backlog(op);
 }
 
-void InputFetcher::on_lost(const RunKey& run, const ContentHash& hash, const std::string& why) {
+void InputFetcher::on_lost(const RunKey& run, const ContentHash& hash, const Reason& why) {
   downloads_.give_up({run, BundleSide::inputs}, hash);
   if (const auto op = fetches_.find(run))
-    fail(op, "site " + op->command.origin.value + " can't provide chunk " + to_hex(hash).substr(0, 12) + ": " + why);
+    fail(op, {ReasonCode::chunk_not_provided,
+              {{"site", op->command.origin.value}, {"chunk", to_hex(hash).substr(0, 12)}, {"why", why}}});
 }
 
 // Inputs do not wait for room: the job can go to another host.
 void InputFetcher::on_not_stored(const RunKey& run, const ContentHash&, const Error& why) {
-  if (const auto op = fetches_.find(run)) fail(op, why.text);
+  if (const auto op = fetches_.find(run)) fail(op, reason_of(why));
 }
 
 // --- Laying out -----------------------------------------------------------------------------------------------------
@@ -153,8 +154,8 @@ void InputFetcher::count_backlog(const Op& op) {
 
 void InputFetcher::laid_out(const Op& op, const Result<bool>& done) {
   if (op->failure) return fail(op, *op->failure);
-  if (!done.ok() && done.error().kind != ErrorKind::corrupt) return fail(op, done.error().text);
-  if (!done.ok()) return lay_out_again(op, done.error().text);
+  if (!done.ok() && done.error().kind != ErrorKind::corrupt) return fail(op, reason_of(done.error()));
+  if (!done.ok()) return lay_out_again(op, reason_of(done.error()));
   if (*done) {
     downloads_.drop(op->transfer());
     fetches_.end(op);
@@ -162,17 +163,17 @@ void InputFetcher::laid_out(const Op& op, const Result<bool>& done) {
   }
   if (op->arrivals) return lay_out(op);
   count_backlog(op);
-  if (!downloads_.has(op->transfer())) lay_out_again(op, "a chunk was lost after it had arrived");
+  if (!downloads_.has(op->transfer())) lay_out_again(op, ReasonCode::chunk_lost_again);
 }
 
 // A chunk found damaged on our own disk was thrown away, and is fetched again.
-void InputFetcher::lay_out_again(const Op& op, const std::string& problem) {
+void InputFetcher::lay_out_again(const Op& op, const Reason& problem) {
   const auto missing = missing_in_order(op->manifest, context_.chunks);
   if (missing.empty() || ++op->rounds >= rounds_max) return fail(op, problem);
   fetch_or_lay_out(op, missing);
 }
 
-void InputFetcher::fail(const Op& op, const std::string& why) {
+void InputFetcher::fail(const Op& op, const Reason& why) {
   downloads_.drop(op->transfer());
   if (op->working) {
     op->failure = why;

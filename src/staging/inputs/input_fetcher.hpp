@@ -31,7 +31,7 @@ class InputFetcher final : public ChunkListener {
 
   SiteName peer_of(const RunKey& run) const override;
   void on_arrived(const RunKey& run, const ContentHash& hash, std::size_t bytes, bool is_last) override;
-  void on_lost(const RunKey& run, const ContentHash& hash, const std::string& why) override;
+  void on_lost(const RunKey& run, const ContentHash& hash, const Reason& why) override;
   void on_not_stored(const RunKey& run, const ContentHash& hash, const Error& why) override;
 
  private:
@@ -40,12 +40,12 @@ class InputFetcher final : public ChunkListener {
     Manifest manifest;  // once known
     bool has_manifest = false;
     TransferProgress progress;
-    Unpacking layout;                    // how far it is
-    int rounds = 0;                      // how often a chunk went bad between coming and being laid out
-    bool arrivals = false;               // chunks came while a worker laid out those before
-    ChunkSizes unread;                   // chunks that came and are not laid out yet
-    std::set<ContentHash> read;          // those that are; a worker may be faster than the news of their coming
-    std::optional<std::string> failure;  // why it fails as soon as the worker is done
+    Unpacking layout;               // how far it is
+    int rounds = 0;                 // how often a chunk went bad between coming and being laid out
+    bool arrivals = false;          // chunks came while a worker laid out those before
+    ChunkSizes unread;              // chunks that came and are not laid out yet
+    std::set<ContentHash> read;     // those that are; a worker may be faster than the news of their coming
+    std::optional<Reason> failure;  // why it fails as soon as the worker is done
 
     TransferKey transfer() const { return {run, BundleSide::inputs}; }
   };
@@ -59,8 +59,8 @@ class InputFetcher final : public ChunkListener {
   Result<bool> unpack(const Op& op, bool all_came);
   void count_backlog(const Op& op);
   void laid_out(const Op& op, const Result<bool>& done);
-  void lay_out_again(const Op& op, const std::string& problem);
-  void fail(const Op& op, const std::string& why);
+  void lay_out_again(const Op& op, const Reason& problem);
+  void fail(const Op& op, const Reason& why);
 
   const Context& context_;
   Downloads& downloads_;

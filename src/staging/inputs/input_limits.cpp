@@ -26,8 +26,7 @@ Status admit_inputs(const Context& context, const FetchInputs& command, const Ma
   if (auto sound = check_manifest(others, limits, BundleUse::inputs); !sound.ok()) return sound;
   if (state.empty()) return success();
   if (state.entries.size() > limits.entries_max) {
-    return refusal("the checkpoint has more than the " + std::to_string(limits.entries_max) +
-                   " files that are allowed here (limits.bundle_files_max)");
+    return refusal({ReasonCode::checkpoint_too_many_files, {{"most", limits.entries_max}}});
   }
   if (auto sound = check_manifest(inputs, limits_of_inputs(limits, command), BundleUse::inputs); !sound.ok())
     return sound;

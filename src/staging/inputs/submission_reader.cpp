@@ -9,8 +9,8 @@ namespace hansa::staging {
 void SubmissionReader::start(const ReadFolder& command) {
   const auto answer = [this, job = command.run.job](const Result<EncodedPayload>& payload) {
     context_.workers.post([this, job, payload] {
-      context_.seams.handler.on_event(payload ? FolderRead{job, *payload, ""}
-                                              : FolderRead{job, {}, payload.error().text});
+      context_.seams.handler.on_event(payload ? FolderRead{job, *payload, {}}
+                                              : FolderRead{job, {}, reason_of(payload.error())});
     });
   };
   context_.workers.folders_of(command.home->account).submit([this, command, answer] {
@@ -36,7 +36,7 @@ Result<EncodedPayload> SubmissionReader::read(const ReadFolder& command, std::ve
   payload->changes_only = true;
   auto encoded = encode(*payload);
   if (encoded.size() + request_bytes_max > limits::control_frame_bytes_max || !decode<JobPayload>(encoded))
-    return refusal("the list of its files is too long: leave some out with .hansaignore");
+    return refusal(ReasonCode::folder_list_too_long);
   return EncodedPayload(std::move(encoded));
 }
 

@@ -23,12 +23,6 @@ namespace {
 // How many files beyond those that may travel are counted.
 constexpr std::size_t counted_max = 100'000;
 
-// What is said of a path, as MissingResult has it.
-std::string without_path(const std::string& path, const std::string& text) {
-  const auto named = in_quotes(path) + " ";
-  return text.starts_with(named) ? text.substr(named.size()) : text;
-}
-
 bool lies_in(const std::string& folder, const std::string& path) {
   return folder.empty() || (path.starts_with(folder) && path.size() > folder.size() && path[folder.size()] == '/');
 }
@@ -62,12 +56,10 @@ class Collection {
   Result<Collected> finish();
 
  private:
-  void miss(const std::string& path, std::string why) {
+  void miss(const std::string& path, Reason why) {
     collected_.missing.add(missing_file(path.empty() ? "." : path, std::move(why)));
   }
-  void miss(const ManifestEntry& entry, const std::string& why) {
-    miss_entry(collected_.missing, entry.path, why, wanted_);
-  }
+  void miss(const ManifestEntry& entry, const Reason& why) { miss_entry(collected_.missing, entry.path, why, wanted_); }
   void note_unused(int root, const std::vector<Glob>& globs, const WalkedTree& tree);
   void leave_out_surplus(std::vector<ManifestEntry>& found);
   void fit_list();
@@ -81,18 +73,18 @@ class Collection {
 Status Collection::add_stream(const Result<Fd>& file, std::string_view entry_path, bool even_if_empty) {
   ManifestEntry entry{.path = std::string(entry_path), .mode = 0644};
   if (!file.ok()) {
-    if (file.error().kind == ErrorKind::refused) miss(entry, file.error().text);
+    if (file.error().kind == ErrorKind::refused) miss(entry, reason_of(file.error()));
     return success();
   }
   struct stat facts {};
   const auto size = ::fstat(file->get(), &facts) == 0 ? static_cast<std::uint64_t>(facts.st_size) : 0;
   if (size > limits_.bytes_max) {
-    miss(entry, to_text({ReasonCode::file_too_large, {{"most_bytes", limits_.bytes_max}}}));
+    miss(entry, {ReasonCode::file_too_large, {{"most_bytes", limits_.bytes_max}}});
     return success();
   }
   auto packed = pack_file(file->get(), entry, sink_);
   if (!packed.ok() && packed.error().kind != ErrorKind::refused) return packed;
-  if (!packed.ok()) miss(entry, without_path(entry.path, packed.error().text));
+  if (!packed.ok()) miss(entry, without_path(reason_of(packed.error())));
   if (packed.ok() && (entry.size_bytes > 0 || even_if_empty)) collected_.manifest.entries.push_back(std::move(entry));
   return success();
 }
@@ -104,7 +96,7 @@ std::vector<Glob> Collection::usable_globs() {
     if (glob.ok()) {
       globs.push_back(std::move(glob).value());
     } else {
-      miss(pattern, to_text({ReasonCode::file_refused, {{"why", glob.error().text}}}));
+      miss(pattern, quoting(ReasonCode::file_refused, "why", reason_of(glob.error())));
     }
   }
   return globs;
@@ -114,7 +106,7 @@ Status Collection::add_files(const Result<std::string>& folder, const std::vecto
   const auto root = folder.ok() ? open_folder(*folder) : Result<Fd>(folder.error());
   if (!root.ok()) {
     for (const auto& glob : globs) {
-      miss(glob.pattern(), to_text({ReasonCode::file_unreadable, {{"error", root.error().text}}}));
+      miss(glob.pattern(), quoting(ReasonCode::file_unreadable, "error", reason_of(root.error())));
     }
     return success();
   }
@@ -131,7 +123,7 @@ Status Collection::add_files(const Result<std::string>& folder, const std::vecto
   auto packed = pack_found(root->get(), std::move(tree), limits, sink_, true);
   if (!packed.ok()) return packed.error();
   collected_.manifest.shared_chunks = std::move(packed->manifest.shared_chunks);
-  for (const auto& refused : packed->refused) miss(refused.path, without_path(refused.path, refused.text));
+  for (const auto& refused : packed->refused) miss(refused.path, without_path(refused.why));
   for (auto& entry : packed->manifest.entries) collected_.manifest.entries.push_back(std::move(entry));
   return success();
 }
@@ -140,7 +132,7 @@ Status Collection::add_files(const Result<std::string>& folder, const std::vecto
 void Collection::leave_out_surplus(std::vector<ManifestEntry>& found) {
   const auto room = limits_.entries_max - std::min(limits_.entries_max, collected_.manifest.entries.size());
   if (found.size() <= room) return;
-  const auto why = to_text({ReasonCode::too_many_files, {{"most", limits_.entries_max}}});
+  const Reason why(ReasonCode::too_many_files, {{"most", limits_.entries_max}});
   for (auto i = room; i < found.size(); ++i) miss(found[i], why);
   found.resize(room);
 }
@@ -152,15 +144,14 @@ void Collection::note_unused(int root, const std::vector<Glob>& globs, const Wal
     if (tree.glob_used[i]) continue;
     const auto& pattern = globs[i].pattern();
     if (!globs[i].is_plain_path()) {
-      auto& unmatched = collected_.unmatched;
-      unmatched += (unmatched.empty() ? "" : "; ") + ("the output " + in_quotes(pattern) + " names nothing");
+      collected_.unmatched.add({ReasonCode::output_unmatched, {{"pattern", shown_path(pattern)}}});
       continue;
     }
     const bool told = std::any_of(tree.refused.begin(), tree.refused.end(),
                                   [&](const Refused& refused) { return lies_in(refused.path, pattern); });
     if (told) continue;
     const bool behind_link = !open_beneath(root, pattern, O_PATH).valid() && errno == ELOOP;
-    miss(pattern, to_text(behind_link ? ReasonCode::file_behind_link : ReasonCode::file_not_made));
+    miss(pattern, behind_link ? ReasonCode::file_behind_link : ReasonCode::file_not_made);
   }
 }
 
@@ -174,7 +165,7 @@ void Collection::fit_list() {
   std::erase_if(entries, [&](const ManifestEntry& entry) {
     const auto size = encode(Manifest{{entry}}).size();
     if (size > room) {
-      miss(entry, to_text({ReasonCode::file_list_full, {{"most_bytes", chunk_bytes_max}}}));
+      miss(entry, {ReasonCode::file_list_full, {{"most_bytes", chunk_bytes_max}}});
       return true;
     }
     room -= size;
@@ -185,7 +176,7 @@ void Collection::fit_list() {
 Result<Collected> Collection::finish() {
   auto& manifest = collected_.manifest;
   fit_list();
-  for (const auto& one : leave_out_unsound(manifest, limits_, BundleUse::outputs)) miss(one.path, one.why);
+  for (const auto& one : leave_out_unsound(manifest, limits_, BundleUse::outputs)) miss(one.path, one.why.why());
   if (manifest.empty()) return std::move(collected_);
   const auto encoded = encode(manifest);
   const auto hash = chunk_hash(encoded);
@@ -194,7 +185,7 @@ Result<Collected> Collection::finish() {
     collected_.hash = hash;
     collected_.bytes = manifest.size_bytes();
   } else if (stored.error().kind == ErrorKind::refused) {
-    for (const auto& entry : manifest.entries) miss(entry, stored.error().text);
+    for (const auto& entry : manifest.entries) miss(entry, reason_of(stored.error()));
     manifest = {};
   } else {
     return stored.error();
@@ -204,12 +195,12 @@ Result<Collected> Collection::finish() {
 
 }  // namespace
 
-MissingResult missing_file(const std::string& path, std::string why) {
+MissingResult missing_file(const std::string& path, Reason why) {
   constexpr std::size_t shown_bytes_max = 1024;
   return {shown_path(path, shown_bytes_max), std::move(why)};
 }
 
-void miss_entry(MissingResults& missing, const std::string& path, const std::string& why, const WantedOutputs& wanted) {
+void miss_entry(MissingResults& missing, const std::string& path, const Reason& why, const WantedOutputs& wanted) {
   const bool is_out = path == stdout_entry;
   if (!is_out && path != stderr_entry) return missing.add(missing_file(path, why));
   const auto& named = is_out ? wanted.stdout_path : wanted.stderr_path;
@@ -218,7 +209,7 @@ void miss_entry(MissingResults& missing, const std::string& path, const std::str
 }
 
 void miss_all(const Manifest& outputs, const Error& error, const WantedOutputs& wanted, MissingResults& missing) {
-  const auto why = to_text({ReasonCode::file_not_stored, {{"error", error.text}}});
+  const auto why = quoting(ReasonCode::file_not_stored, "error", reason_of(error));
   for (const auto& entry : outputs.entries) miss_entry(missing, entry.path, why, wanted);
 }
 

@@ -24,7 +24,7 @@ struct Collected {
   ContentHash hash;
   std::uint64_t bytes = 0;
   MissingResults missing;
-  std::string unmatched;  // the patterns that matched nothing, in words
+  Reason unmatched;  // the patterns that matched nothing
 };
 
 struct WantedOutputs {
@@ -37,11 +37,10 @@ struct WantedOutputs {
 
 WantedOutputs wanted_outputs(const JobPayload& payload);
 
-// `why`: the sentence of a Reason.
-MissingResult missing_file(const std::string& path, std::string why);
+MissingResult missing_file(const std::string& path, Reason why);
 // Adds an entry that the manifest names or would name. A stream is called as its user named it, and not missed when
 // that is /dev/null.
-void miss_entry(MissingResults& missing, const std::string& path, const std::string& why, const WantedOutputs& wanted);
+void miss_entry(MissingResults& missing, const std::string& path, const Reason& why, const WantedOutputs& wanted);
 // Adds all entries, because this site's disk goes on refusing their list.
 void miss_all(const Manifest& outputs, const Error& error, const WantedOutputs& wanted, MissingResults& missing);
 

@@ -40,7 +40,7 @@ Result<Collected> ResultCollector::collect(Collection& collection) const {
   StoreSink sink(context_.chunks, collection);
   auto found = collect_outputs(context_.seams.folders, command.run, wanted, context_.options.output_limits, sink);
   if (!found.ok()) return found;
-  if (!decoded.ok()) found->missing.add({"*", to_text({ReasonCode::file_refused, {{"why", decoded.error().text}}})});
+  if (!decoded.ok()) found->missing.add({"*", quoting(ReasonCode::file_refused, "why", reason_of(decoded.error()))});
   const auto held = hold(collection, *found);
   if (held.ok()) return found;
   if (held.error().kind != ErrorKind::internal || collection.disk_failures < disk_failures_max) return held.error();

@@ -12,7 +12,7 @@ namespace hansa::staging {
 namespace {
 
 // Without the list of the results, all that the job named counts as missing, and its log.
-MissingResults all_missing(const WantedOutputs& wanted, const std::string& why) {
+MissingResults all_missing(const WantedOutputs& wanted, const Reason& why) {
   MissingResults missing;
   for (const auto& glob : wanted.globs) missing.add(missing_file(glob, why));
   miss_entry(missing, std::string(stdout_entry), why, wanted);
@@ -50,7 +50,7 @@ Result<ResultPuller::Missing> ResultPuller::plan(ResultPull& pull) {
   const auto left_out = leave_out_unsound(*manifest, context_.options.output_limits, BundleUse::outputs);
   const auto wanted = left_out.empty() ? WantedOutputs{} : wanted_by(pull.run.job);
   pull.missing = {};
-  for (const auto& one : left_out) miss_entry(pull.missing, one.path, one.why, wanted);
+  for (const auto& one : left_out) miss_entry(pull.missing, one.path, one.why.why(), wanted);
   pull.manifest = std::move(manifest).value();
   pull.has_manifest = true;
   if (!is_here(pull)) {  // else its run holds them
@@ -63,7 +63,7 @@ Result<ResultPuller::Missing> ResultPuller::plan(ResultPull& pull) {
 }
 
 void ResultPuller::refuse(const Op& op, const Error& why) {
-  op->lose(op->outputs, "the list of the results is damaged: " + why.text);
+  op->lose(op->outputs, {ReasonCode::result_list_damaged, {{"why", reason_of(why)}}});
   op->has_manifest = false;
   bring_home(op);
 }
@@ -111,7 +111,7 @@ bool ResultPuller::take_earlier_outputs(ResultPull& pull) const {
   auto earlier = encoded.ok() ? decode<Manifest>(*encoded) : Result<Manifest>(encoded.error());
   pull.manifest = earlier.ok() ? std::move(earlier).value() : Manifest{};
   pull.has_manifest = true;
-  for (const auto& hash : context_.chunks.missing(chunks_of(pull.manifest))) pull.lose(hash, "it is not here any more");
+  for (const auto& hash : context_.chunks.missing(chunks_of(pull.manifest))) pull.lose(hash, ReasonCode::part_gone);
   return encoded.ok() && chunk_hash(*encoded) == pull.outputs;
 }
 
@@ -145,7 +145,7 @@ void ResultPuller::written(const Op& op, const Result<WrittenBack>& result) {
     op->missing.count += result->missing.count - result->missing.named.size();
     op->remark = remark_on(result->conflicts);
   } else {
-    op->missing.add({"*", to_text({ReasonCode::file_not_written, {{"error", result.error().text}}})});
+    op->missing.add({"*", quoting(ReasonCode::file_not_written, "error", reason_of(result.error()))});
   }
   finish(op);
 }

@@ -17,7 +17,7 @@ namespace hansa::staging {
 struct ResultPull : Pull {
   PullOutputs command;
   MissingResults missing;
-  std::string remark;  // on files that were put beside those of the submission folder
+  Reason remark;  // on files that were put beside those of the submission folder
 };
 
 class ResultPuller final : public Puller<ResultPull> {

@@ -37,12 +37,12 @@ WriteBack plan_write_back(const PullOutputs& command, JobPayload payload, Manife
   return plan;
 }
 
-std::string remark_on(const std::vector<std::string>& conflicts) {
+Reason remark_on(const std::vector<Reason>& conflicts) {
   constexpr std::size_t named_max = 5;
-  std::string text;
-  for (std::size_t i = 0; i < std::min(named_max, conflicts.size()); ++i) text += (i > 0 ? "; " : "") + conflicts[i];
-  return conflicts.size() <= named_max ? text
-                                       : text + "; and " + std::to_string(conflicts.size() - named_max) + " more";
+  Reason remark;
+  for (std::size_t i = 0; i < std::min(named_max, conflicts.size()); ++i) remark.add(conflicts[i]);
+  if (conflicts.size() > named_max) remark.add({ReasonCode::and_more, {{"count", conflicts.size() - named_max}}});
+  return remark;
 }
 
 }  // namespace hansa::staging

@@ -5,6 +5,7 @@
 #include <vector>
 
 #include "hansa/ports/staging.hpp"
+#include "hansa/types/reason.hpp"
 #include "src/bundle/write_back.hpp"
 
 namespace hansa::staging {
@@ -12,6 +13,6 @@ namespace hansa::staging {
 WriteBack plan_write_back(const PullOutputs& command, JobPayload payload, Manifest results);
 
 // Names the first few of the files that were put beside others.
-std::string remark_on(const std::vector<std::string>& conflicts);
+Reason remark_on(const std::vector<Reason>& conflicts);
 
 }  // namespace hansa::staging

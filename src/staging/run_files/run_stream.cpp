@@ -33,9 +33,9 @@ Result<Fd> open_stream(RunFolders& folders, const RunKey& run, LogStream stream)
   const auto folder = folders.folder_of(run);
   Fd fd = open_stream_file(folder.ok() ? *folder : std::string(), file);
   if (!fd.valid() || ::fstat(fd.get(), &facts) != 0)
-    return refusal(to_text({ReasonCode::file_unreadable, {{"error", errno_text(errno)}}}));
+    return refusal({ReasonCode::file_unreadable, {{"error", errno_text(errno)}}});
   if (!S_ISREG(facts.st_mode))
-    return refusal(to_text({ReasonCode::file_unreadable, {{"error", "not a regular file"}}}));
+    return refusal(quoting(ReasonCode::file_unreadable, "error", ReasonCode::file_not_regular));
   return fd;
 }
 

@@ -117,7 +117,7 @@ Result<std::string> ChunkStore::read_frame(const ContentHash& hash) {
 }
 
 Result<std::string> ChunkStore::load(const ContentHash& hash) {
-  if (!has(hash)) return not_found("the chunk " + to_hex(hash) + " is missing");
+  if (!has(hash)) return not_found({ReasonCode::chunk_missing, {{"chunk", to_hex(hash)}}});
   auto frame = disk_.read(path_of(hash), frame_bytes_max);
   const bool gone = !frame.ok() && frame.error().kind != ErrorKind::internal;
   if (gone) discard(hash);
@@ -168,9 +168,8 @@ Status ChunkStore::reserve(std::uint64_t bytes) {
   const auto needed = totals_.bytes + reserved_bytes_ + bytes;
   const auto limit = options_.bytes_max + allowance_;
   if (needed > limit && evict(needed - limit) < needed - limit) {
-    return overloaded("the chunk store " + in_quotes(folder_) + " is full: its limit is " +
-                      std::to_string(options_.bytes_max) +
-                      " bytes (limits.chunk_store_bytes_max), and jobs still need all its chunks");
+    return overloaded(
+        {ReasonCode::chunk_store_full, {{"path", shown_path(folder_)}, {"most_bytes", options_.bytes_max}}});
   }
   reserved_bytes_ += bytes;
   return success();

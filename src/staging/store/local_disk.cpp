@@ -45,7 +45,7 @@ class LocalDisk final : public Disk {
   Status make_folder(const std::string& path) override {
     const auto made = staging::make_folder(path);
     if (!made.ok()) return made.error();
-    return sync_folder_of(path) ? success() : Status(file_error("sync the name of", path, errno));
+    return sync_folder_of(path) ? success() : Status(file_error(ReasonCode::name_not_synced, path, errno));
   }
 
   std::vector<File> files_in(const std::string& folder) override {
@@ -66,10 +66,10 @@ class LocalDisk final : public Disk {
   Status write(const std::string& path, std::string_view bytes) override {
     const auto parent = parent_of(path);
     const Fd folder = open_or_make(parent);
-    if (!folder.valid()) return file_error("enter the folder", parent, errno);
+    if (!folder.valid()) return file_error(ReasonCode::path_not_entered, parent, errno);
     const auto name = path.substr(parent.size() + 1);
     if (replace_file_at(folder.get(), name.c_str(), bytes, {.draft = Draft::unique})) return success();
-    return file_error("write", name, errno);
+    return file_error(ReasonCode::path_not_written, name, errno);
   }
 
   void remove(const std::string& path) override { ::unlink(path.c_str()); }
@@ -82,15 +82,15 @@ class LocalDisk final : public Disk {
   Status sync(const std::string& path) override {
     const Fd fd(::open(path.c_str(), O_RDONLY | O_CLOEXEC | O_NOFOLLOW));
     if (!fd.valid() && errno == ENOENT) return not_found(in_quotes(path) + " does not exist");
-    if (!fd.valid()) return file_error("sync", path, errno);
+    if (!fd.valid()) return file_error(ReasonCode::path_not_synced, path, errno);
     struct stat facts {};
-    if (::fstat(fd.get(), &facts) != 0) return file_error("sync", path, errno);
+    if (::fstat(fd.get(), &facts) != 0) return file_error(ReasonCode::path_not_synced, path, errno);
     const auto begin = file_time();
     if (::fsync(fd.get()) == 0) {
       if (S_ISDIR(facts.st_mode)) note_sync(path, begin);
       return success();
     }
-    const auto error = corrupt(file_error("sync", path, errno).text);
+    const auto error = make_error(ErrorKind::corrupt, reason_of(file_error(ReasonCode::path_not_synced, path, errno)));
     S_ISDIR(facts.st_mode) ? remove_unsynced(fd.get(), path) : remove(path);
     return error;
   }

@@ -21,7 +21,7 @@ class StoreSink final : public ChunkSink {
     const bool fails_for_good =
         !stored.ok() && stored.error().kind == ErrorKind::internal && op_.disk_failures >= disk_failures_max;
     if (!fails_for_good) return stored;
-    return refusal(to_text({ReasonCode::file_not_stored, {{"error", stored.error().text}}}));
+    return refusal(quoting(ReasonCode::file_not_stored, "error", reason_of(stored.error())));
   }
 
  private:

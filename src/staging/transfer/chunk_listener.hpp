@@ -19,7 +19,7 @@ class ChunkListener {
   // It is in the store. `is_last`: no other chunk is awaited.
   virtual void on_arrived(const RunKey& run, const ContentHash& hash, std::size_t bytes, bool is_last) = 0;
   // The peer can't give it. The listener must give it up.
-  virtual void on_lost(const RunKey& run, const ContentHash& hash, const std::string& why) = 0;
+  virtual void on_lost(const RunKey& run, const ContentHash& hash, const Reason& why) = 0;
   // This site's disk did not take it. It is asked for again later, unless the listener gives it up.
   virtual void on_not_stored(const RunKey& run, const ContentHash& hash, const Error& why) = 0;
 };

@@ -34,7 +34,7 @@ void ChunkReceiver::on_data(const SiteName& from, ChunkData data) {
 
 void ChunkReceiver::on_missing(const SiteName& from, const ChunkMissing& missing) {
   const auto transfer = downloads_.answered(from, missing.hash, boot_now());
-  if (transfer) listener_of_(*transfer).on_lost(transfer->run, missing.hash, missing.reason);
+  if (transfer) listener_of_(*transfer).on_lost(transfer->run, missing.hash, missing.reason.why());
 }
 
 void ChunkReceiver::take(const SiteName& from, const std::shared_ptr<ChunkData>& data) {
@@ -94,7 +94,7 @@ void ChunkReceiver::ask_again(const SiteName& from, const ContentHash& hash) {
   if (downloads_.again(hash)) return;
   for (const auto& transfer : downloads_.waiting_for(hash)) {
     auto& listener = listener_of_(transfer);
-    if (listener.peer_of(transfer.run) == from) listener.on_lost(transfer.run, hash, "the chunk arrived damaged");
+    if (listener.peer_of(transfer.run) == from) listener.on_lost(transfer.run, hash, ReasonCode::chunk_damaged);
   }
 }
 

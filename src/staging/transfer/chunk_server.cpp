@@ -23,7 +23,7 @@ void ChunkServer::answer(const SiteName& peer, const ChunkGet& get) {
   auto& sender = context_.seams.sender;
   const auto place = context_.rights.readable_place(peer, get);
   if (!place) {
-    sender.send(peer, ChunkMissing{get.request, get.hash, "no file of this run has it"});
+    sender.send(peer, ChunkMissing{get.request, get.hash, ReasonCode::chunk_not_of_run});
     return;
   }
   const bool doubtful = sent_.again(peer, get.hash);
@@ -36,14 +36,14 @@ void ChunkServer::answer(const SiteName& peer, const ChunkGet& get) {
   if (frame.ok()) {
     sender.send(peer, ChunkData{get.request, get.hash, std::move(frame).value()});
   } else if (frame.error().kind != ErrorKind::internal) {
-    sender.send(peer, ChunkMissing{get.request, get.hash, frame.error().text});
+    sender.send(peer, ChunkMissing{get.request, get.hash, reason_of(frame.error())});
   } else {
-    context_.workers.post([this, peer, get, why = frame.error().text] { not_read(peer, get, why); });
+    context_.workers.post([this, peer, get, why = reason_of(frame.error())] { not_read(peer, get, why); });
   }
 }
 
 // It may be readable later: no answer, so that the peer asks again. A disk that goes on failing is an answer.
-void ChunkServer::not_read(const SiteName& peer, const ChunkGet& get, const std::string& why) {
+void ChunkServer::not_read(const SiteName& peer, const ChunkGet& get, const Reason& why) {
   if (++unread_[get.hash] < disk_failures_max) return;
   unread_.erase(get.hash);
   context_.seams.sender.send(peer, ChunkMissing{get.request, get.hash, why});

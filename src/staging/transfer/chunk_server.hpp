@@ -23,7 +23,7 @@ class ChunkServer {
 
  private:
   void answer(const SiteName& peer, const ChunkGet& get);
-  void not_read(const SiteName& peer, const ChunkGet& get, const std::string& why);
+  void not_read(const SiteName& peer, const ChunkGet& get, const Reason& why);
 
   const Context& context_;
   Recollector& recollector_;

@@ -26,11 +26,11 @@ struct Pull : Operation {
   ContentHash outputs;  // the list of the run's results
   Manifest manifest;    // once known
   bool has_manifest = false;
-  std::map<ContentHash, std::string> lost;  // chunks that can't be had, and why, as MissingResult has it
-  std::map<ContentHash, int> unstored;      // how often this site's disk failed to take a chunk
+  std::map<ContentHash, Reason> lost;   // chunks that can't be had, and why, as MissingResult has it
+  std::map<ContentHash, int> unstored;  // how often this site's disk failed to take a chunk
 
-  void lose(const ContentHash& hash, const std::string& why) {
-    lost.emplace(hash, to_text({ReasonCode::file_lost, {{"site", host.value}, {"why", why}}}));
+  void lose(const ContentHash& hash, const Reason& why) {
+    lost.emplace(hash, quoting({ReasonCode::file_lost, {{"site", host.value}}}, "why", why));
   }
   // Whether to try again: always on a full disk, a few times on one that fails.
   bool may_pass(const Error& error) {
@@ -65,8 +65,8 @@ class Puller : public ChunkListener {
     if (const auto op = pulls_.find(run); op && is_last) all_came(op);
   }
 
-  void on_lost(const RunKey& run, const ContentHash& hash, const std::string& why) override {
-    do_without(run, hash, {ReasonCode::file_lost, {{"site", peer_of(run).value}, {"why", why}}});
+  void on_lost(const RunKey& run, const ContentHash& hash, const Reason& why) override {
+    do_without(run, hash, quoting({ReasonCode::file_lost, {{"site", peer_of(run).value}}}, "why", why));
   }
 
   void on_not_stored(const RunKey& run, const ContentHash& hash, const Error& why) override {
@@ -74,7 +74,7 @@ class Puller : public ChunkListener {
     if (op == nullptr || why.kind != ErrorKind::internal) return;
     op->disk_failures = std::max(op->disk_failures, ++op->unstored[hash]);  // after one chunk no other waits as long
     if (op->disk_failures >= disk_failures_max)
-      do_without(run, hash, {ReasonCode::file_not_stored, {{"error", why.text}}});
+      do_without(run, hash, quoting(ReasonCode::file_not_stored, "error", reason_of(why)));
   }
 
  protected:
@@ -122,7 +122,7 @@ class Puller : public ChunkListener {
     if (!missing.ok()) return refuse(op, missing.error());
     if (!missing->empty() && !is_here(*op))
       return downloads_.want({op->run, BundleSide::outputs}, op->host, *missing, chunk_sizes_of(op->manifest));
-    for (const auto& hash : *missing) op->lose(hash, "a part of it is damaged or gone");
+    for (const auto& hash : *missing) op->lose(hash, ReasonCode::part_damaged);
     bring_home(op);
   }
 
@@ -130,7 +130,7 @@ class Puller : public ChunkListener {
     const auto arrival = downloads_.give_up({run, BundleSide::outputs}, hash);
     const auto op = pulls_.find(run);
     if (op == nullptr) return;
-    op->lost.emplace(hash, to_text(why));
+    op->lost.emplace(hash, why);
     if (arrival.complete) all_came(op);
   }
 

@@ -81,7 +81,7 @@ TEST_P(BackendContract, AStopEndsARunningJobAsCancelled) {
   ASSERT_TRUE(ended);
   EXPECT_EQ(ended->outcome.state, FinalState::cancelled);
   EXPECT_EQ(ended->outcome.exit.signal, 15);
-  EXPECT_EQ(ended->outcome.reason, "cancelled");
+  EXPECT_EQ(ended->outcome.reason.text(), "cancelled");
 }
 
 TEST_P(BackendContract, AStopOfWhatIgnoresTermKillsAfterTheGrace) {

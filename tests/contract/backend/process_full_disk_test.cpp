@@ -185,7 +185,7 @@ TEST_F(ProcessBackendTest, OfResultsThatWaitForPeopleItIsToldWhenTheyAreDeleted)
   ASSERT_TRUE(again);
   EXPECT_EQ(again->outcome.exit, ended->outcome.exit);
   ASSERT_EQ(again->outcome.missing.count, 1u);
-  EXPECT_EQ(again->outcome.missing.named[0].why, "its host had no room to keep it");
+  EXPECT_EQ(again->outcome.missing.named[0].why.text(), "its host had no room to keep it");
   EXPECT_EQ(look()->state, FoundState::ended) << "its claim is still there";
 }
 
@@ -198,7 +198,8 @@ TEST_F(ProcessBackendTest, ARunThatTakesMoreDiskThanItMayIsEndedWithTheReason) {
   const auto ended = run_to_end({.script = "head -c 4000000 /dev/zero > big\nsleep 600"});
   ASSERT_TRUE(ended);
   EXPECT_EQ(ended->outcome.state, FinalState::failed);
-  EXPECT_EQ(ended->outcome.reason, "it used more than 2 MiB of disk space, the most that one run may use at this site");
+  EXPECT_EQ(ended->outcome.reason.text(),
+            "it used more than 2 MiB of disk space, the most that one run may use at this site");
 }
 
 TEST_F(ProcessBackendTest, TemporaryFilesGoWithTheRun) {

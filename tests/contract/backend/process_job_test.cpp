@@ -77,7 +77,7 @@ TEST_F(ProcessBackendTest, AWorkdirThatLeavesTheFolderIsRefused) {
   perform(start_of(run, {.workdir = "../../elsewhere"}));
   const auto failed = site->await<StartFailed>(run);
   ASSERT_TRUE(failed);
-  EXPECT_NE(failed->text.find("../../elsewhere"), std::string::npos);
+  EXPECT_NE(to_text(failed->why).find("../../elsewhere"), std::string::npos);
 }
 
 // Programs keep caches, keys and settings there.
@@ -171,7 +171,7 @@ TEST_F(ProcessBackendTest, AMissingCommandIsTheJobsFailureAsShellsTellIt) {
   ASSERT_TRUE(ended);
   EXPECT_EQ(ended->outcome.state, FinalState::failed);
   EXPECT_EQ(ended->outcome.exit.code, 127);
-  EXPECT_NE(ended->outcome.reason.find("no-such-program-here"), std::string::npos);
+  EXPECT_NE(ended->outcome.reason.text().find("no-such-program-here"), std::string::npos);
 }
 
 TEST_F(ProcessBackendTest, CpuTimeAndPeakMemoryAreMeasured) {

@@ -49,7 +49,7 @@ TEST_F(ProcessBackendTest, AKilledWrapperFailsTheRunAndTakesItsProcessesAlong) {
   const auto ended = site->await<RunEnded>(run);
   ASSERT_TRUE(ended);
   EXPECT_EQ(ended->outcome.state, FinalState::failed);
-  EXPECT_NE(ended->outcome.reason.find("its wrapper was killed"), std::string::npos);
+  EXPECT_NE(ended->outcome.reason.text().find("its wrapper was killed"), std::string::npos);
   EXPECT_FALSE(alive(escaped));
   EXPECT_FALSE(alive(same_group));
 }
@@ -115,7 +115,7 @@ TEST_F(ProcessBackendTest, AWrapperThatCantBeStartedFailsTheStartForGood) {
   (*broken)->perform(start_of(run));
   const auto failed = site->await<StartFailed>(run);
   ASSERT_TRUE(failed);
-  EXPECT_NE(failed->text.find(settings.shim_path), std::string::npos);
+  EXPECT_NE(to_text(failed->why).find(settings.shim_path), std::string::npos);
   EXPECT_EQ(look()->state, FoundState::claimed);
 }
 
@@ -142,7 +142,7 @@ TEST_F(ProcessBackendTest, AWaitingWrapperThatGetsNoScopeEndsItsRunBeforeItStart
   const auto status = RunStatus::from_text(BackendSite::read(control() + "/status"));
   ASSERT_TRUE(status);
   EXPECT_EQ(status->ending, RunEnding::never_ran);
-  EXPECT_EQ(status->reason, "systemd is busy");
+  EXPECT_EQ(status->reason.why(), Reason(ReasonCode::scope_refused, {{"said", "systemd is busy"}}));
 }
 
 TEST_F(ProcessBackendTest, AMissingWrapperProgramStopsTheStartOfTheDaemon) {

@@ -51,7 +51,7 @@ TEST_F(SlurmAccountingTest, AnEndThatTheControllerForgotIsToldAsItWasAccounted) 
   const auto ended = site.await<RunEnded>(run);
   ASSERT_TRUE(ended);
   EXPECT_EQ(ended->outcome.state, FinalState::cancelled);
-  EXPECT_EQ(ended->outcome.reason, "cancelled in Slurm");
+  EXPECT_EQ(ended->outcome.reason.text(), "cancelled in Slurm");
 }
 
 }  // namespace

@@ -114,7 +114,7 @@ TEST_F(SlurmBackendTest, AJobCancelledInSlurmIsToldSo) {
   const auto ended = site.await<RunEnded>(run);
   ASSERT_TRUE(ended);
   EXPECT_EQ(ended->outcome.state, FinalState::cancelled);
-  EXPECT_EQ(ended->outcome.reason, "cancelled in Slurm");
+  EXPECT_EQ(ended->outcome.reason.text(), "cancelled in Slurm");
 }
 
 TEST_F(SlurmBackendTest, TooMuchMemoryIsOutOfMemory) {
@@ -123,7 +123,7 @@ TEST_F(SlurmBackendTest, TooMuchMemoryIsOutOfMemory) {
   perform(start_of(run, options));
   const auto ended = site.await<RunEnded>(run);
   ASSERT_TRUE(ended);
-  EXPECT_EQ(ended->outcome.state, FinalState::out_of_memory) << ended->outcome.reason;
+  EXPECT_EQ(ended->outcome.state, FinalState::out_of_memory) << ended->outcome.reason.text();
 }
 
 TEST_F(SlurmBackendTest, AWrapperThatWasKilledIsNoticedAndTheRunIsOver) {
@@ -168,7 +168,7 @@ TEST_F(SlurmBackendTest, AJobThatSlurmRefusesFailsToStartWithItsWords) {
   perform(start_of(run, options));
   const auto failed = site.await<StartFailed>(run);
   ASSERT_TRUE(failed);
-  EXPECT_NE(failed->text.find("sbatch refused it"), std::string::npos) << failed->text;
+  EXPECT_NE(to_text(failed->why).find("sbatch refused it"), std::string::npos) << to_text(failed->why);
 }
 
 // A slow machine makes the rounds rarer still.

@@ -11,7 +11,7 @@ TEST_P(BackendContract, ATrivialJobStartsThenCompletes) {
   ASSERT_TRUE(ended);
   EXPECT_EQ(ended->outcome.state, FinalState::completed);
   EXPECT_EQ(ended->outcome.exit, ExitStatus{});
-  EXPECT_EQ(ended->outcome.reason, "");
+  EXPECT_EQ(ended->outcome.reason.text(), "");
   EXPECT_FALSE(ended->by_lease);
   EXPECT_EQ(site->log.kinds(run),
             (std::vector<std::size_t>{BackendEvent(RunStarted{}).index(), BackendEvent(RunEnded{}).index()}));
@@ -42,7 +42,7 @@ TEST_P(BackendContract, AnExitCodeOtherThanZeroIsAFailure) {
   ASSERT_TRUE(ended);
   EXPECT_EQ(ended->outcome.state, FinalState::failed);
   EXPECT_EQ(ended->outcome.exit, (ExitStatus{.code = 3}));
-  EXPECT_EQ(ended->outcome.reason, "exit code 3");
+  EXPECT_EQ(ended->outcome.reason.text(), "exit code 3");
 }
 
 TEST_P(BackendContract, ADeadlySignalIsToldAsShellsDo) {
@@ -50,7 +50,7 @@ TEST_P(BackendContract, ADeadlySignalIsToldAsShellsDo) {
   ASSERT_TRUE(ended);
   EXPECT_EQ(ended->outcome.state, FinalState::failed);
   EXPECT_EQ(ended->outcome.exit, (ExitStatus{.code = 137, .signal = 9}));
-  EXPECT_EQ(ended->outcome.reason, "ended by signal 9 (SIGKILL)");
+  EXPECT_EQ(ended->outcome.reason.text(), "ended by signal 9 (SIGKILL)");
 }
 
 TEST_P(BackendContract, ACommandWithoutAScriptRuns) {
@@ -73,7 +73,7 @@ TEST_P(BackendContract, AStartWithNothingToRunFailsWithAReason) {
   const auto failed = site->await<StartFailed>(run);
   ASSERT_TRUE(failed);
   EXPECT_FALSE(failed->claim_lost);
-  EXPECT_NE(failed->text, "");
+  EXPECT_NE(to_text(failed->why), "");
 }
 
 TEST_P(BackendContract, APayloadThatCantBeReadFailsAndNeverStarts) {

@@ -82,7 +82,7 @@ TEST_F(Checkpoint, ThatLostAFileIsNone) {
   const auto lost = chunk_hash(noise(chunk_bytes_max));
   network.set_fault([lost](const SiteName&, const SiteName&, BulkMessage& message) {
     if (auto* data = std::get_if<ChunkData>(&message); data && data->hash == lost)
-      message = ChunkMissing{data->request, data->hash, "gone"};
+      message = ChunkMissing{data->request, data->hash, said("gone")};
     return true;
   });
   EXPECT_FALSE(bring(payload, collected.outputs, "ckpt").payload);
@@ -170,7 +170,7 @@ TEST_F(RunningCheckpoint, IsAtTheOriginBeforeTheRunDies) {
   const auto state = next_state();
   ask_for(payload, state);
   const auto home = next_home();
-  ASSERT_TRUE(home.payload) << home.problem;
+  ASSERT_TRUE(home.payload) << to_text(home.problem);
   EXPECT_EQ(home.state, state);
   const auto source = decode<JobPayload>(**home.payload)->checkpoint.source;
   EXPECT_EQ(source.site, host.self);
@@ -181,7 +181,7 @@ TEST_F(RunningCheckpoint, IsAtTheOriginBeforeTheRunDies) {
   const auto last = collect_with(payload, "ckpt").checkpoint;
   ask_for(payload, last, true);
   const auto rest = next_home();
-  ASSERT_TRUE(rest.payload) << rest.problem;
+  ASSERT_TRUE(rest.payload) << to_text(rest.problem);
   EXPECT_LE(network.sent<ChunkData>(), 2u) << "its list, and the file that changed";
   host.stop();
   EXPECT_EQ(next_run_finds(*rest.payload, "ckpt/step"), "22");
@@ -196,10 +196,10 @@ TEST_F(RunningCheckpoint, ThatIsNotWholeAtTheEndLeavesTheLastWholeOne) {
   write_in_run("work/ckpt/step", "half of the sec");
   const auto last = collect_with(payload, "ckpt").checkpoint;
   EXPECT_EQ(last.list, whole.list);
-  EXPECT_NE(last.problem.find("cache"), std::string::npos) << last.problem;
+  EXPECT_NE(last.problem.text().find("cache"), std::string::npos) << last.problem.text();
   ask_for(payload, last, true);
   const auto home = next_home();
-  ASSERT_TRUE(home.payload) << home.problem;
+  ASSERT_TRUE(home.payload) << to_text(home.problem);
   EXPECT_EQ(next_run_finds(*home.payload, "ckpt/step"), "1");
 }
 
@@ -218,7 +218,7 @@ TEST_F(RunningCheckpoint, TakesThePlaceOfAnOlderOneOnItsWayWhenTheRunIsOver) {
   write_in_run("work/ckpt/new", "2");
   ask_for(payload, collect_with(payload, "ckpt").checkpoint, true);
   const auto home = next_home();
-  ASSERT_TRUE(home.payload) << home.problem;
+  ASSERT_TRUE(home.payload) << to_text(home.problem);
   EXPECT_EQ(paths_of(*home.payload), (std::vector<std::string>{"ckpt", "ckpt/new"}));
 }
 
@@ -246,10 +246,10 @@ TEST_F(RunningCheckpoint, MayBeLargerThanTheChunkStoreAndThanOutputs) {
   const auto payload = origin.submit(job, files);
   write_in_run("work/ckpt/weights", noise(6 * chunk_bytes_max));
   const auto last = collect_with(payload, "ckpt").checkpoint;
-  EXPECT_EQ(last.problem, "");
+  EXPECT_EQ(last.problem.text(), "");
   ask_for(payload, last, true);
   const auto home = next_home();
-  ASSERT_TRUE(home.payload) << home.problem;
+  ASSERT_TRUE(home.payload) << to_text(home.problem);
   EXPECT_EQ(home.state.bytes, 6 * chunk_bytes_max);
 }
 
@@ -260,7 +260,7 @@ TEST_F(RunningCheckpoint, OfMoreFilesThanAPayloadListsIsFetchedByItsList) {
   for (int i = 0; i < count; ++i) write_in_run("work/ckpt/" + long_name + std::to_string(i), std::to_string(i));
   ask_for(payload, collect_with(payload, "ckpt").checkpoint, true);
   const auto home = next_home();
-  ASSERT_TRUE(home.payload) << home.problem;
+  ASSERT_TRUE(home.payload) << to_text(home.problem);
   EXPECT_LT((**home.payload).size(), 4'096u);
   EXPECT_EQ(next_run_finds(*home.payload, "ckpt/" + long_name + "1199"), "1199");
 }
@@ -272,13 +272,13 @@ TEST_F(RunningCheckpoint, ThatLostAFileIsNoneAndSaysSo) {
   const auto lost = chunk_hash(noise(chunk_bytes_max));
   network.set_fault([lost](const SiteName&, const SiteName&, BulkMessage& message) {
     if (auto* data = std::get_if<ChunkData>(&message); data && data->hash == lost)
-      message = ChunkMissing{data->request, data->hash, "gone"};
+      message = ChunkMissing{data->request, data->hash, said("gone")};
     return true;
   });
   ask_for(payload, last, true);
   const auto home = next_home();
   EXPECT_FALSE(home.payload);
-  EXPECT_NE(home.problem, "");
+  EXPECT_NE(to_text(home.problem), "");
 }
 
 }  // namespace

@@ -86,7 +86,7 @@ TEST_F(Inputs, FailWhenNothingButDamageComes) {
   host.service->perform(FetchInputs{run, origin.self, payload});
   const auto failed = host.next<InputsFailed>();
   ASSERT_TRUE(failed);
-  EXPECT_NE(failed->text.find("damaged"), std::string::npos) << failed->text;
+  EXPECT_NE(to_text(failed->why).find("damaged"), std::string::npos) << to_text(failed->why);
 }
 
 TEST_F(Inputs, GoOnWhereTheyWereWhenTheConnectionComesBack) {
@@ -131,7 +131,7 @@ TEST_F(Inputs, ThatFailHalfLaidOutFailOnceWithTheirReason) {
   host.service->perform(FetchInputs{run, origin.self, payload});
   const auto failed = host.next<InputsFailed>();
   ASSERT_TRUE(failed);
-  EXPECT_NE(failed->text.find("damaged"), std::string::npos) << failed->text;
+  EXPECT_NE(to_text(failed->why).find("damaged"), std::string::npos) << to_text(failed->why);
   network.set_fault(nullptr);
   host.service->perform(FetchInputs{run, origin.self, payload});
   ASSERT_TRUE(host.next<InputsReady>()) << "asked for again";
@@ -201,7 +201,7 @@ TEST_F(Inputs, ThatAreGoneAtTheOriginFailWithItsReason) {
   host.service->perform(FetchInputs{run, origin.self, payload});
   const auto failed = host.next<InputsFailed>();
   ASSERT_TRUE(failed);
-  EXPECT_NE(failed->text.find("site wujiang can't provide chunk"), std::string::npos) << failed->text;
+  EXPECT_NE(to_text(failed->why).find("site wujiang can't provide chunk"), std::string::npos) << to_text(failed->why);
 }
 
 TEST_F(Inputs, ThatWentBadOnTheOriginsDiskAreThrownAwayThere) {
@@ -231,7 +231,7 @@ TEST_F(Inputs, ThatDoNotFitTheChunkStoreFail) {
   host.service->perform(FetchInputs{run, origin.self, payload});
   const auto failed = host.next<InputsFailed>();
   ASSERT_TRUE(failed);
-  EXPECT_NE(failed->text.find("full"), std::string::npos) << failed->text;
+  EXPECT_NE(to_text(failed->why).find("full"), std::string::npos) << to_text(failed->why);
 }
 
 TEST_F(Inputs, AreNotGivenToASiteThatIsNotTheHost) {

@@ -59,7 +59,7 @@ class MortalSite final : public BulkSender, public StagingDirectory, public RunF
     if (const auto* one = std::get_if<OutputsCollected>(&event)) collected_[one->run] = *one;
     if (const auto* one = std::get_if<OutputsHome>(&event)) home_[one->run] = *one;
     if (const auto* one = std::get_if<InputsReady>(&event)) inputs_[one->run] = "";
-    if (const auto* one = std::get_if<InputsFailed>(&event)) inputs_[one->run] = one->text;
+    if (const auto* one = std::get_if<InputsFailed>(&event)) inputs_[one->run] = to_text(one->why);
     happened_.notify_all();
   }
   // Returns at the next event, or after a moment, as a death is none.

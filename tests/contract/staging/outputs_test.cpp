@@ -21,7 +21,7 @@ EncodedPayload wanting(std::vector<std::string> globs) {
 using Missing = std::map<std::string, ReasonCode>;
 Missing missing_of(const OutputsHome& home) {
   Missing missing;
-  for (const auto& one : home.missing.named) missing[one.path] = read_reason(one.why).code;
+  for (const auto& one : home.missing.named) missing[one.path] = one.why.why().code;
   return missing;
 }
 
@@ -151,7 +151,7 @@ TEST_F(Outputs, WhoseListTheDiskDoesNotTakeAreMissing) {
   const auto again = collect(wanting({"lost"}));
   EXPECT_TRUE(again.outputs.is_zero());
   ASSERT_EQ(again.missing.count, 1u);
-  EXPECT_EQ(read_reason(again.missing.named[0].why).code, ReasonCode::file_not_stored);
+  EXPECT_EQ(again.missing.named[0].why.why().code, ReasonCode::file_not_stored);
 }
 
 TEST_F(Outputs, AboveTheLimitsAtHomeComeAsFarAsTheyFit) {

@@ -61,7 +61,7 @@ INSTANTIATE_TEST_SUITE_P(Sqlite, StoreContract,
 // Batch n says n in every kind of record, so that half a batch would show.
 std::vector<StoreRecord> numbered_batch(std::uint64_t n) {
   auto run = sample_run(1);
-  run.text = std::to_string(n);
+  run.text = said(std::to_string(n));
   return {PutFact{"n", n},
           PutJob{sample_job(n)},
           PutJobPayload{sample_job_id(n), std::string(10'000, 'x')},
@@ -111,7 +111,7 @@ TEST(SqliteStore, KeepsWholeBatchesAndAllItSaidWhenItsProcessIsKilled) {
     const auto kept = state->facts.at("n");
     EXPECT_GE(kept, said);
     EXPECT_EQ(state->jobs.size(), kept);
-    EXPECT_EQ(state->runs.at(0).text, std::to_string(kept));
+    EXPECT_EQ(state->runs.at(0).text.text(), std::to_string(kept));
     EXPECT_EQ((*store)->note(sample_job_id(1)), std::to_string(kept));
     EXPECT_EQ(**(*store)->run_payload(sample_run_key(kept)), std::to_string(kept));
     for (std::uint64_t n = 1; n <= kept; ++n)

@@ -38,6 +38,14 @@ class Versions(unittest.TestCase):
         self.assertEqual(origin.hansa("logs", job).stdout.strip(), host.name)
         self.assertEqual(self.federation.starts_of(mark), 1)
 
+    def fails(self, origin, host):
+        """The origin knows why its job failed at `host`, whichever of them is older."""
+        job = origin.submit("--sites", host.name, "--wrap", "exit 3")
+        origin.wait_for(job, "FAILED")
+        wait_until(lambda: origin.job(job)["reason"] == "exit code 3", "the origin says why")
+        if origin is self.new:
+            self.assertEqual(origin.job(job)["reason_values"], {"code": 3})
+
     def upgrade(self, version, programs):
         """The old site starts again with these, while a job of each site runs at the other."""
         greetings = len(spoken(self.new, self.old))
@@ -60,6 +68,8 @@ class Versions(unittest.TestCase):
         self.assertEqual((self.federation.starts_of(away), self.federation.starts_of(guest)), (1, 1))
         self.moves(self.old, self.new, f"{upgraded}-to-new")
         self.moves(self.new, self.old, f"new-to-{upgraded}")
+        self.fails(self.old, self.new)
+        self.fails(self.new, self.old)
 
     def test_old_and_new_hand_jobs_to_each_other_while_one_is_upgraded(self):
         for pair in ((self.old, self.new), (self.new, self.old), (self.old, self.other)):

@@ -62,7 +62,7 @@ TEST(Scope, IsDividedBetweenTheWrapperAndItsJob) {
   const auto scope = folder.path().string();
   std::filesystem::create_directory(scope + "/wrapper");
   for (const auto* file : {"/wrapper/cgroup.procs", "/cgroup.subtree_control"}) std::ofstream(scope + file) << "";
-  EXPECT_EQ(divide_scope(scope, {{.folder = scope + "/job", .settings = {{"memory.max", "5"}}}}), "");
+  EXPECT_EQ(to_text(divide_scope(scope, {{.folder = scope + "/job", .settings = {{"memory.max", "5"}}}})), "");
   const auto text_of = [&](const std::string& file) {
     std::string text;
     std::getline(std::ifstream(scope + file), text);
@@ -73,8 +73,9 @@ TEST(Scope, IsDividedBetweenTheWrapperAndItsJob) {
 }
 
 TEST(Scope, OfARunWithoutLimitsStaysWhole) {
-  EXPECT_EQ(divide_scope("/nowhere", {}), "");
-  EXPECT_EQ(divide_scope("/nowhere", {{.folder = "/sys/fs/cgroup/pids/hansa.slice/7"}}), "") << "a group of cgroup v1";
+  EXPECT_EQ(to_text(divide_scope("/nowhere", {})), "");
+  EXPECT_EQ(to_text(divide_scope("/nowhere", {{.folder = "/sys/fs/cgroup/pids/hansa.slice/7"}})), "")
+      << "a group of cgroup v1";
 }
 
 }  // namespace

@@ -56,14 +56,14 @@ TEST_F(FakeMachineTest, WhatIsDueHappensInTheOrderOfTime) {
 TEST_F(FakeMachineTest, AFaultMakesStartsFail) {
   machine.faults.fail_starts = "out of nodes";
   machine.perform(start(1, "true"));
-  EXPECT_EQ(std::get<StartFailed>(recorder.events.at(0)).text, "out of nodes");
+  EXPECT_EQ(to_text(std::get<StartFailed>(recorder.events.at(0)).why), "out of nodes");
 }
 
 TEST_F(FakeMachineTest, AJobMayAskForItsOwnTrouble) {
   machine.perform(start(1, "true", {{"HANSA_FAKE_FAIL_START", "as asked"}}));
   machine.perform(start(2, "true", {{"HANSA_FAKE_START_DELAY_MS", "250"}}));
   ASSERT_EQ(recorder.events.size(), 1u);
-  EXPECT_EQ(std::get<StartFailed>(recorder.events[0]).text, "as asked");
+  EXPECT_EQ(to_text(std::get<StartFailed>(recorder.events[0]).why), "as asked");
   machine.advance(at(250ms));
   EXPECT_EQ(recorder.events.size(), 3u);
 }

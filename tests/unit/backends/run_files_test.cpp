@@ -8,7 +8,6 @@
 #include "hansa/types/reason.hpp"
 #include "src/backends/shared/allocation_text.hpp"
 #include "src/backends/shared/job_environment.hpp"
-#include "src/backends/shared/run_reasons.hpp"
 #include "src/backends/shared/run_sight.hpp"
 #include "src/backends/shared/start_claim.hpp"
 #include "tests/support/temporary_folder.hpp"
@@ -123,17 +122,37 @@ TEST(Outcome, EachEndingHasAStateOfItsOwn) {
 }
 
 ReasonCode code_of(const RunStatus& status) {
-  return read_reason(outcome_of(status, {}).reason).code;
+  return outcome_of(status, {}).reason.why().code;
 }
 
-TEST(Outcome, SaysWhyInASentenceThatHasACode) {
+TEST(Outcome, SaysWhyWithACode) {
   EXPECT_EQ(code_of({.ending = RunEnding::exited, .code = 3}), ReasonCode::exit_code);
   EXPECT_EQ(code_of({.ending = RunEnding::exited, .code = 137, .signal = 9}), ReasonCode::ended_by_signal);
   EXPECT_EQ(code_of({.ending = RunEnding::time_limit}), ReasonCode::time_limit);
   EXPECT_EQ(code_of({.ending = RunEnding::out_of_memory, .code = 137, .signal = 9}), ReasonCode::out_of_memory);
-  for (const auto* sentence : run_reasons::all) {
-    EXPECT_NE(code_of({.ending = RunEnding::stopped, .reason = sentence}), ReasonCode::said) << sentence;
-  }
+}
+
+// What a wrapper of an older release leaves.
+RunStatus status_that_says(std::string_view sentence) {
+  FieldText out;
+  out.add("ending", static_cast<std::int64_t>(RunEnding::stopped));
+  out.add("reason", sentence);
+  return RunStatus::from_text(out.text()).value();
+}
+
+TEST(Outcome, OfAnOlderWrapperHasTheCodeOfItsSentence) {
+  EXPECT_EQ(status_that_says("entering the submission folder failed: Permission denied").reason.why(),
+            Reason(ReasonCode::folder_not_entered, {{"error", "Permission denied"}}));
+  EXPECT_EQ(code_of(status_that_says("its wrapper received SIGTERM")), ReasonCode::wrapper_terminated);
+  EXPECT_EQ(code_of(status_that_says("its wrapper was told to end by SIGTERM")), ReasonCode::wrapper_terminated);
+  EXPECT_EQ(outcome_of(status_that_says("something else"), {}).reason.text(), "something else");
+}
+
+TEST(Outcome, FollowsTheWrappersCodeWhateverItsSentenceSays) {
+  RunStatus status{.ending = RunEnding::stopped, .reason = ReasonCode::stopped_by_hand};
+  EXPECT_EQ(FieldText::parse(status.to_text())->find("reason"), "its wrapper was told to stop it");
+  status.reason.sentence = "its lease ran out";
+  EXPECT_EQ(code_of(RunStatus::from_text(status.to_text()).value()), ReasonCode::stopped_by_hand);
 }
 
 TEST(ProcessFacts, KnowThisProcessAndNoneThatIsNot) {

@@ -8,7 +8,7 @@ namespace hansa {
 namespace {
 
 RunStatus settled(RunEnding ending, const char* state, const char* log = "") {
-  RunStatus status{.ending = ending, .code = 137, .signal = 9, .reason = "as the wrapper saw it"};
+  RunStatus status{.ending = ending, .code = 137, .signal = 9, .reason = said("as the wrapper saw it")};
   settle_status(status, {.state = state, .log = log});
   return status;
 }
@@ -17,13 +17,13 @@ TEST(SlurmEnds, WhatSlurmEndedIsToldByItsReason) {
   EXPECT_EQ(settled(RunEnding::told_to_end, "TIMEOUT").ending, RunEnding::time_limit);
   EXPECT_EQ(settled(RunEnding::told_to_end, "CANCELLED").ending, RunEnding::stopped);
   EXPECT_EQ(settled(RunEnding::wrapper_killed, "NODE_FAIL").ending, RunEnding::machine_restarted);
-  EXPECT_EQ(settled(RunEnding::told_to_end, "PREEMPTED").reason, "preempted in Slurm");
+  EXPECT_EQ(settled(RunEnding::told_to_end, "PREEMPTED").reason.text(), "preempted in Slurm");
   EXPECT_EQ(settled(RunEnding::wrapper_killed, "FAILED").ending, RunEnding::wrapper_killed);
   EXPECT_EQ(settled(RunEnding::wrapper_killed, "OUT_OF_MEMORY").ending, RunEnding::out_of_memory);
 }
 
 TEST(SlurmEnds, WhatSlurmDidHasACodeAndSlurmsStateIsItsValue) {
-  const auto reason = [](const char* state) { return read_reason(settled(RunEnding::wrapper_killed, state).reason); };
+  const auto reason = [](const char* state) { return settled(RunEnding::wrapper_killed, state).reason.why(); };
   EXPECT_EQ(reason("CANCELLED"), ReasonCode::slurm_cancelled);
   EXPECT_EQ(reason("PREEMPTED"), ReasonCode::slurm_preempted);
   EXPECT_EQ(reason("NODE_FAIL"), Reason(ReasonCode::slurm_node_failed, {{"state", "NODE_FAIL"}}));
@@ -39,10 +39,10 @@ TEST(SlurmEnds, AKilledJobIsOutOfMemoryWhenSlurmSaysSo) {
 
 // Slurm signals the job before its wrapper, which then saw a job die of TERM.
 TEST(SlurmEnds, AJobThatFailedAsSlurmEndedItWasEndedBySlurm) {
-  EXPECT_EQ(settled(RunEnding::exited, "CANCELLED").reason, "cancelled in Slurm");
+  EXPECT_EQ(settled(RunEnding::exited, "CANCELLED").reason.text(), "cancelled in Slurm");
   EXPECT_EQ(settled(RunEnding::exited, "TIMEOUT").ending, RunEnding::time_limit);
   EXPECT_EQ(settled(RunEnding::exited, "NODE_FAIL").ending, RunEnding::machine_restarted);
-  EXPECT_EQ(settled(RunEnding::exited, "FAILED").reason, "as the wrapper saw it");
+  EXPECT_EQ(settled(RunEnding::exited, "FAILED").reason.text(), "as the wrapper saw it");
 }
 
 // A run that began at 1000 s and was cancelled 0.2 s later.
@@ -85,10 +85,10 @@ TEST(SlurmEnds, AJobThatSlurmForgotAndEndedWasEndedByTheMachine) {
 }
 
 TEST(SlurmEnds, AJobThatEndedWellIsNotCancelledByASignalThatCameTooLate) {
-  RunStatus status{.ending = RunEnding::told_to_end, .reason = "told to end"};
+  RunStatus status{.ending = RunEnding::told_to_end, .reason = said("told to end")};
   settle_status(status, {.state = "COMPLETED"});
   EXPECT_EQ(status.ending, RunEnding::exited);
-  EXPECT_EQ(status.reason, "");
+  EXPECT_EQ(status.reason.text(), "");
 }
 
 TEST(SlurmEnds, WhatTheWrapperKnowsStands) {

@@ -98,7 +98,7 @@ TEST_F(JobViewsTest, AnArraySumsUpWhatItsTasksLack) {
     const JobId id{.store = job.store, .number = job.number, .task = task};
     delegate_to(suzhou, id);
     Outcome outcome;
-    add_missing(outcome, {.count = 1, .named = {{"model.bin", "was not made by the job"}}});
+    add_missing(outcome, {.count = 1, .named = {{"model.bin", ReasonCode::file_not_made}}});
     origin.step(now, suzhou, Finished{.run = {.job = id, .epoch = {1}}, .outcome = outcome}, out);
     EXPECT_EQ(to_text(view(id).reason), "ResultsMissing(1)");
   }

@@ -47,7 +47,7 @@ TEST_F(PlacementTest, AJobThatNobodyCanHaveWaitsWithAReason) {
   const auto job = submit(nodes(4));
   look_at(job);
   EXPECT_FALSE(place_of(job));
-  EXPECT_EQ(*origin.find(job)->record.reason, "Resources");
+  EXPECT_EQ(origin.find(job)->record.reason.why(), ReasonCode::resources);
 }
 
 TEST_F(PlacementTest, HomeIsPassedOverForAWhileAfterItGaveAJobBack) {

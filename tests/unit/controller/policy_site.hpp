@@ -81,7 +81,7 @@ class PolicySite {
   Message call(const JobRequest& request, std::uint32_t count = 1) {
     said.clear();
     hear(CallForBids{.call = CallId{++calls_}, .request = request, .count = count, .answer_by = seconds(1)});
-    return said.empty() ? Message{Decline{.text = "no answer"}} : said.back();
+    return said.empty() ? Message{Decline{.text = ReasonCode::no_answer}} : said.back();
   }
   RunKey award(const Bid& bid, const JobRequest& request) {
     const auto run = run_of(++jobs_, 1);

@@ -17,7 +17,7 @@ const PolicyRules half_is_kept{.kept_for_own_users = 0.5};
 std::string why_declined(const Message& answer) {
   const auto* decline = std::get_if<Decline>(&answer);
   if (!decline) return "it was not declined";
-  return std::string(to_word(decline->reason)) + ": " + decline->text;
+  return std::string(to_word(decline->reason)) + ": " + decline->text.text();
 }
 Bid bid_in(const Message& answer) {
   const auto* bid = std::get_if<Bid>(&answer);

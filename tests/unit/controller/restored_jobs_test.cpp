@@ -107,7 +107,7 @@ TEST_F(RestoredJobsTest, AJobThatRanSinceEndsAsItsRunDid) {
   all_answer(tells_of(2, true, FinalState::failed));
   ASSERT_NE(end(), nullptr);
   EXPECT_EQ(end()->state, FinalState::failed);
-  EXPECT_THAT(end()->reason, HasSubstr("it ran at wujiang after this site's journal was copied"));
+  EXPECT_THAT(end()->reason.text(), HasSubstr("it ran at wujiang after this site's journal was copied"));
 }
 
 TEST_F(RestoredJobsTest, AJobWhoseRunIsAliveWaitsForItsEnd) {
@@ -181,7 +181,7 @@ TEST_F(RestoredJobsTest, AJobWhoseInputsAreLostFailsAndSaysWhy) {
   all_answer();
   ASSERT_NE(end(), nullptr);
   EXPECT_EQ(end()->state, FinalState::failed);
-  EXPECT_THAT(end()->reason, HasSubstr("input files"));
+  EXPECT_THAT(end()->reason.text(), HasSubstr("input files"));
 }
 
 TEST_F(RestoredJobsTest, OfAnArrayTheTasksThatRanEndAndTheOthersArePlaced) {

@@ -67,7 +67,7 @@ TEST_F(RestoredState, WithoutFilesItSaysWhichResultsAndInputsAreMissing) {
   restore(JobFiles::lost);
   const auto& ended = std::get<Ended>(made.jobs[0].state);
   EXPECT_EQ(ended.outcome->missing.count, 1u);
-  EXPECT_THAT(*made.jobs[0].reason, HasSubstr("is not in the backup"));
+  EXPECT_THAT(made.jobs[0].reason.text(), HasSubstr("is not in the backup"));
   ASSERT_EQ(open_jobs().size(), 1u);
   EXPECT_TRUE(open_jobs()[0].lacks_inputs);
   restore(JobFiles::kept);

@@ -5,7 +5,7 @@ namespace hansa::test {
 namespace {
 
 CheckpointState state_of(std::uint8_t first, std::uint64_t bytes = 1'000) {
-  CheckpointState state{.list = {{}}, .list_bytes = 10, .bytes = bytes, .written = {7}, .problem = ""};
+  CheckpointState state{.list = {{}}, .list_bytes = 10, .bytes = bytes, .written = {7}, .problem = {}};
   state.list[0].bytes[0] = first;
   return state;
 }
@@ -79,12 +79,12 @@ TEST_F(OriginCheckpoint, ThatIsNotWholeLeavesTheLastWholeOneAndTheReasonSaysWhy)
   const auto first = run(id);
   say_state(id, state_of(1));
   bring_home(first, state_of(1));
-  fail(first, {.list = {}, .written = {}, .problem = "'model' is a pipe"});
+  fail(first, {.list = {}, .written = {}, .problem = said("'model' is a pipe")});
   EXPECT_TRUE(origin.is_placeable(id));
-  EXPECT_NE(record(id).reason->find("'model' is a pipe"), std::string::npos) << *record(id).reason;
+  EXPECT_NE(record(id).reason.text().find("'model' is a pipe"), std::string::npos) << record(id).reason.text();
   award(id);
   EXPECT_EQ(checkpoint(id).resumed.epoch, first.epoch);
-  EXPECT_EQ(checkpoint(id).problem, "'model' is a pipe") << "people ask when the job runs again";
+  EXPECT_EQ(checkpoint(id).problem.text(), "'model' is a pipe") << "people ask when the job runs again";
 }
 
 TEST_F(OriginCheckpoint, IsWaitedForAsLongAsItsHostAnswers) {
@@ -114,7 +114,7 @@ TEST_F(OriginCheckpoint, OfASilentHostIsWaitedForAsLongAsBytesComeAndTenMinutesM
   did([&] { origin.host_suspect(now, taihu, out); });
   pass(minutes(11));
   EXPECT_TRUE(origin.is_placeable(id));
-  EXPECT_EQ(checkpoint(id).problem, "its checkpoint could not be fetched from taihu");
+  EXPECT_EQ(checkpoint(id).problem.text(), "its checkpoint could not be fetched from taihu");
 }
 
 TEST_F(OriginCheckpoint, IsNotWaitedForWhenAPersonGivesItsHostUp) {
@@ -200,7 +200,7 @@ TEST_F(HostCheckpoint, IsToldToTheOriginAndAgainWhenThatIsBack) {
 TEST_F(HostCheckpoint, IsPartOfTheOutcome) {
   start(run);
   end(run, {.state = FinalState::node_fail});
-  event(OutputsCollected{.run = run, .outputs = {}, .missing = {}, .unmatched = "", .checkpoint = state_of(4)});
+  event(OutputsCollected{.run = run, .outputs = {}, .missing = {}, .unmatched = {}, .checkpoint = state_of(4)});
   EXPECT_EQ(*expect_send<Finished>(out, wujiang).outcome.checkpoint, state_of(4));
   event(CheckpointMade{.run = run, .state = state_of(5)});
   EXPECT_TRUE(says_nothing(out)) << "the run is over";

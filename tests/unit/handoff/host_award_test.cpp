@@ -162,7 +162,7 @@ TEST_F(HostAward, OfARunThatIsOverIsAnsweredAsItsRecordStands) {
   EXPECT_EQ(expect_send<Revoked>(out, wujiang).run, run_of(1, 1));
 
   confirm(run_of(2, 1));
-  did([&] { host.give_back(now, run_of(2, 1), ReturnReason::drained, "drained", out); });
+  did([&] { host.give_back(now, run_of(2, 1), ReturnReason::drained, ReasonCode::site_draining, out); });
   award(run_of(2, 1), bid());
   EXPECT_EQ(expect_send<Return>(out, wujiang).run, run_of(2, 1));
 

@@ -110,7 +110,7 @@ TEST_F(HostEnd, RevokeOfARunThatIsOverIsAnsweredAsItsRecordStands) {
   EXPECT_TRUE(out.persist.empty());
 
   confirm(run_of(2, 1));
-  did([&] { host.give_back(now, run_of(2, 1), ReturnReason::drained, "drained", out); });
+  did([&] { host.give_back(now, run_of(2, 1), ReturnReason::drained, ReasonCode::site_draining, out); });
   revoke(run_of(2, 1));
   expect_send<Return>(out, wujiang);
 
@@ -138,16 +138,16 @@ TEST_F(HostEnd, RevokeOfARunWhoseOutputsAreCollectedHasNoAnswerYet) {
 
 TEST_F(HostEnd, AWaitingRunIsGivenBackStoredThenSaid) {
   confirm(run);
-  did([&] { host.give_back(now, run, ReturnReason::drained, "drained", out); });
+  did([&] { host.give_back(now, run, ReturnReason::drained, ReasonCode::site_draining, out); });
   EXPECT_EQ(written(out, run)->state, RunState::returned);
   EXPECT_EQ(expect_send<Return>(out, wujiang).reason, ReturnReason::drained);
-  did([&] { host.give_back(now, run, ReturnReason::drained, "drained", out); });
+  did([&] { host.give_back(now, run, ReturnReason::drained, ReasonCode::site_draining, out); });
   EXPECT_TRUE(does_nothing(out)) << "twice changes nothing";
 }
 
 TEST_F(HostEnd, ARunOnItsWayToAStartIsGivenBackByTheClaimOnly) {
   confirm_and_issue_start(run);
-  did([&] { host.give_back(now, run, ReturnReason::drained, "drained", out); });
+  did([&] { host.give_back(now, run, ReturnReason::drained, ReasonCode::site_draining, out); });
   EXPECT_EQ(all_of_type<ClaimRun>(out.backend).size(), 1u);
   EXPECT_TRUE(says_nothing(out));
   event(ClaimDecided{.run = run, .won = true});
@@ -156,17 +156,17 @@ TEST_F(HostEnd, ARunOnItsWayToAStartIsGivenBackByTheClaimOnly) {
 
 TEST_F(HostEnd, AStartedRunIsNotGivenBack) {
   start(run);
-  did([&] { host.give_back(now, run, ReturnReason::drained, "drained", out); });
+  did([&] { host.give_back(now, run, ReturnReason::drained, ReasonCode::site_draining, out); });
   EXPECT_TRUE(does_nothing(out));
 }
 
 TEST_F(HostEnd, AStartThatFailsIsReturnedWithItsReason) {
   confirm_and_issue_start(run);
-  event(StartFailed{.run = run, .text = "no such user"});
+  event(StartFailed{.run = run, .why = said("no such user")});
   const auto back = expect_send<Return>(out, wujiang);
   EXPECT_EQ(back.reason, ReturnReason::start_failed);
-  EXPECT_EQ(back.text, "no such user");
-  event(StartFailed{.run = run, .text = "no such user"});
+  EXPECT_EQ(back.text.text(), "no such user");
+  event(StartFailed{.run = run, .why = said("no such user")});
   EXPECT_TRUE(does_nothing(out)) << "twice changes nothing";
 }
 
@@ -174,13 +174,13 @@ TEST_F(HostEnd, InputsThatNeverComeReturnTheRun) {
   request.bundle_bytes = 10;
   confirm(run);
   EXPECT_FALSE(host.is_ready(*host.find(run), now.instant));
-  event(InputsFailed{.run = run, .text = "a chunk is gone"});
+  event(InputsFailed{.run = run, .why = said("a chunk is gone")});
   EXPECT_EQ(expect_send<Return>(out, wujiang).reason, ReturnReason::staging_failed);
 }
 
 TEST_F(HostEnd, ReturnIsRepeatedUntilAcknowledged) {
   confirm(run);
-  did([&] { host.give_back(now, run, ReturnReason::drained, "drained", out); });
+  did([&] { host.give_back(now, run, ReturnReason::drained, ReasonCode::site_draining, out); });
   pass(seconds(20));
   EXPECT_GE(durable<Return>(out, wujiang).size(), 3u);
   hear(suzhou, ReturnAck{.run = run});
@@ -208,13 +208,15 @@ TEST_F(HostEnd, ARunLivesFromConfirmToFinished) {
   end(run, {.state = FinalState::failed, .exit = {.code = 3}});
   EXPECT_TRUE(durable<Finished>(out, wujiang).empty());
   MissingResults missing;
-  missing.add({"pipe", "is a pipe, which a bundle can't hold"});
-  event(OutputsCollected{.run = run, .bytes = 7, .missing = missing, .unmatched = "the output '*.x' names nothing"});
+  missing.add({"pipe", said("is a pipe, which a bundle can't hold")});
+  event(OutputsCollected{
+      .run = run, .bytes = 7, .missing = missing, .unmatched = said("the output '*.x' names nothing")});
   const auto finished = expect_send<Finished>(out, wujiang);
   EXPECT_EQ(finished.outcome.exit.code, 3);
   EXPECT_EQ(finished.outcome.output_bytes, 7u);
   EXPECT_EQ(finished.outcome.missing, missing);
-  EXPECT_EQ(finished.outcome.reason, "the output '*.x' names nothing; 'pipe' is a pipe, which a bundle can't hold");
+  EXPECT_EQ(finished.outcome.reason.text(),
+            "the output '*.x' names nothing; 'pipe' is a pipe, which a bundle can't hold");
   EXPECT_EQ(written(out, run)->state, RunState::finished);
 }
 
@@ -294,7 +296,7 @@ TEST_F(HostEnd, OutputsAckLetsTheFilesGo) {
 TEST_F(HostEnd, AnUnansweredRecordNeverGoesByTime) {
   finish(run_of(1, 1));
   confirm(run_of(2, 1));
-  did([&] { host.give_back(now, run_of(2, 1), ReturnReason::drained, "", out); });
+  did([&] { host.give_back(now, run_of(2, 1), ReturnReason::drained, ReasonCode::site_draining, out); });
   accept(run_of(3, 1));
   pass(std::chrono::hours(20));
   EXPECT_TRUE(all_of_type<DropRun>(out.persist).empty());

@@ -190,7 +190,7 @@ TEST_F(HostRestart, AStartedRunOfWhichNoTraceIsLeftFailedWithItsNode) {
 TEST_F(HostRestart, WhatWasNotAnsweredIsSaidAgain) {
   finish(run_of(1, 1));
   confirm(run_of(2, 1));
-  did([&] { host.give_back(now, run_of(2, 1), ReturnReason::drained, "", out); });
+  did([&] { host.give_back(now, run_of(2, 1), ReturnReason::drained, ReasonCode::site_draining, out); });
   restart();
   pass(seconds(1));
   expect_send<Finished>(out, wujiang);

@@ -54,7 +54,7 @@ TEST_F(CheckpointAtOrigin, ACheckpointIsAskedForAgainAfterARestartAndNotWaitedFo
   now.instant += std::chrono::minutes(11);
   did([&] { origin.tick(now, out); });
   EXPECT_TRUE(origin.is_placeable(id));
-  EXPECT_NE(written(out, id)->reason->find("could not be fetched from taihu"), std::string::npos);
+  EXPECT_NE(written(out, id)->reason.text().find("could not be fetched from taihu"), std::string::npos);
   did([&] { origin.step(now, CheckpointHome{.run = died, .host = taihu, .payload = EncodedPayload("late")}, out); });
   EXPECT_TRUE(out.persist.empty()) << "what comes too late changes nothing";
   expect_send<OutputsAck>(out, taihu);

@@ -76,7 +76,7 @@ TEST_F(OriginFinish, ARunThatWasPreemptedIsPlacedAgainUnderAHigherEpochIfItsJobA
   const auto before = run(again).epoch;
   hear(taihu, Finished{.run = run(again), .outcome = {.state = FinalState::preempted}});
   EXPECT_TRUE(pending(again));
-  EXPECT_EQ(*written(out, again)->reason, "preempted at taihu");
+  EXPECT_EQ(written(out, again)->reason.text(), "preempted at taihu");
   expect_send<FinishedAck>(out, taihu);
   award(again);
   EXPECT_GT(run(again).epoch, before);
@@ -102,15 +102,15 @@ TEST_F(OriginFinish, WhatIsMissingIsStoredWithTheOutcomeAndItsStateStays) {
   const auto id = delegated();
   Outcome outcome;
   outcome.outputs.bytes[0] = 1;
-  add_missing(outcome, {.count = 1, .named = {{"a", "was not made by the job"}}});
+  add_missing(outcome, {.count = 1, .named = {{"a", said("was not made by the job")}}});
   hear(taihu, Finished{.run = run(id), .outcome = outcome});
-  const MissingResults lost{.count = 1, .named = {{"b", "changed while it was being read"}}};
+  const MissingResults lost{.count = 1, .named = {{"b", said("changed while it was being read")}}};
   did([&] { origin.outputs_home(now, run(id), lost, out); });
   const auto ended = std::get<Ended>(written(out, id)->state);
   EXPECT_TRUE(ended.outputs_home);
   EXPECT_EQ(ended.outcome->state, FinalState::completed);
   EXPECT_EQ(ended.outcome->missing.count, 2u);
-  EXPECT_EQ(written(out, id)->reason, "'a' was not made by the job; 'b' changed while it was being read");
+  EXPECT_EQ(written(out, id)->reason.text(), "'a' was not made by the job; 'b' changed while it was being read");
   did([&] { origin.outputs_home(now, run(id), lost, out); });
   EXPECT_TRUE(out.persist.empty()) << "said again, it is still one";
 }

@@ -2,12 +2,13 @@
 
 #include <gtest/gtest.h>
 
+#include <limits>
+
 namespace hansa {
 namespace {
 
 TEST(Explanation, IsWrittenAsJsonWithTheBreakdownOfEachScore) {
-  Explanation explanation{
-      .at = {1'700'000'000'500}, .jobs = 2, .score = "balanced", .how = read_reason("taihu is \"best\"")};
+  Explanation explanation{.at = {1'700'000'000'500}, .jobs = 2, .score = "balanced", .how = said("taihu is \"best\"")};
   explanation.sites.push_back({.site = {"taihu"},
                                .part = Part::bid,
                                .pool = "a100",
@@ -18,8 +19,7 @@ TEST(Explanation, IsWrittenAsJsonWithTheBreakdownOfEachScore) {
                                .offered = 3,
                                .chosen = 2,
                                .card = {{{"start", 1.5}, {"run", 1800}}}});
-  explanation.sites.push_back(
-      {.site = {"kunshan"}, .part = Part::declined, .reason = read_reason("policy:\nnights only")});
+  explanation.sites.push_back({.site = {"kunshan"}, .part = Part::declined, .reason = said("policy:\nnights only")});
   EXPECT_EQ(
       to_json(explanation),
       R"({"at":1700000000.5,"jobs":2,"score":"balanced","how":"taihu is \"best\"",)"
@@ -44,13 +44,14 @@ TEST(Explanation, TellsProgramsWhatARefusalIsMadeOf) {
 // A note that is no JSON would be shown to users as it is stored.
 TEST(Explanation, IsJsonWhateverBytesAPeerSends) {
   Explanation explanation;
-  explanation.sites.push_back({.site = {"kunshan"}, .part = Part::declined, .reason = read_reason("ferm\xe9 太湖")});
+  explanation.sites.push_back({.site = {"kunshan"}, .part = Part::declined, .reason = said("ferm\xe9 太湖")});
   EXPECT_NE(to_json(explanation).find(R"("reason":"ferm\\xE9 太湖")"), std::string::npos) << to_json(explanation);
 }
 
 TEST(Explanation, IsJsonWhateverNumberAPeerNames) {
   Explanation explanation;
-  const auto reason = read_reason("policy: long: it accepts jobs of at most 1e+304 h, and this one asks for 1 h");
+  const auto reason =
+      Reason(ReasonCode::too_long, {{"most_s", std::numeric_limits<double>::infinity()}, {"asked_s", 3600}});
   explanation.sites.push_back({.site = {"kunshan"}, .part = Part::declined, .reason = reason});
   EXPECT_NE(to_json(explanation).find(R"("most_s":0,"asked_s":3600)"), std::string::npos) << to_json(explanation);
 }

@@ -91,7 +91,7 @@ TEST_F(MarketTest, HardWishesAndHealthRuleSitesOutWithAReason) {
   place(1, request, minutes(60));
   const auto sends = tick(0);
   ASSERT_EQ(asked(sends), (std::vector<std::string>{"good"}));
-  hear("good", Decline{.call = call_in(sends).call, .reason = DeclineReason::policy, .text = "nights only"});
+  hear("good", Decline{.call = call_in(sends).call, .reason = DeclineReason::policy, .text = said("nights only")});
   const auto verdict = only_verdict();
   EXPECT_EQ(verdict.kind, VerdictKind::home);
   std::map<std::string, std::string> reasons;

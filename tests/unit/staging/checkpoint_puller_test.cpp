@@ -18,7 +18,7 @@ struct PullingACheckpoint : OnePart {
 TEST_F(PullingACheckpoint, PutsItAmongTheJobsInputsAndHoldsItUntilTheJobIsDropped) {
   puller.start(command_for("41"));
   const auto home = next<CheckpointHome>();
-  ASSERT_TRUE(home.payload) << home.problem;
+  ASSERT_TRUE(home.payload) << to_text(home.problem);
   EXPECT_THAT(paths_in(decode<JobPayload>(**home.payload)->inputs), testing::Contains("ckpt/step"));
   EXPECT_EQ(next<CheckpointProgress>().bytes, 2u);
   EXPECT_TRUE(checkpoints.has(checkpoint_arrival_holder(run.job)));
@@ -31,7 +31,7 @@ TEST_F(PullingACheckpoint, ThatLostAFileBringsNoneAndSaysWhy) {
   puller.start(command_for("41"));
   const auto home = next<CheckpointHome>();
   EXPECT_FALSE(home.payload);
-  EXPECT_THAT(home.problem, testing::HasSubstr("gone"));
+  EXPECT_THAT(to_text(home.problem), testing::HasSubstr("gone"));
   EXPECT_TRUE(bundles->holders().empty());
 }
 

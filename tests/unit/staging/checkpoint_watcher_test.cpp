@@ -33,7 +33,7 @@ TEST_F(WatchingACheckpoint, EndsWithTheLastWholeStateWhenTheFolderIsGone) {
   const auto last = watcher.last_state(run, *watch, not_cancelled);
   EXPECT_EQ(last.state.list, made.state.list);
   EXPECT_THAT(paths_in(last.files), testing::ElementsAre("ckpt", "ckpt/step"));
-  EXPECT_NE(last.state.problem, "");
+  EXPECT_NE(last.state.problem.text(), "");
 }
 
 }  // namespace

@@ -18,7 +18,7 @@ class StoreAsSink final : public ChunkSink {
   explicit StoreAsSink(ChunkStore& chunks) : chunks_(chunks) {}
   Status put(const ContentHash& hash, std::string_view bytes) override {
     if (before_put) before_put(bytes);
-    if (bytes == failing) return refusal("can't be stored: Input/output error");
+    if (bytes == failing) return refusal({ReasonCode::file_not_stored, {{"error", "Input/output error"}}});
     return chunks_.put_bytes(hash, bytes);
   }
 
@@ -53,7 +53,7 @@ class Collect : public ::testing::Test, public RunFolders {
   using Paths = std::vector<std::string>;
   static std::map<std::string, ReasonCode> missing_of(const Collected& collected) {
     std::map<std::string, ReasonCode> missing;
-    for (const auto& one : collected.missing.named) missing[one.path] = read_reason(one.why).code;
+    for (const auto& one : collected.missing.named) missing[one.path] = one.why.why().code;
     return missing;
   }
   using Missing = std::map<std::string, ReasonCode>;
@@ -109,7 +109,7 @@ TEST_F(Collect, SelectsByGlobAndSaysWhatSelectedNothing) {
     place.write("work/" + std::string(name), name);
   const auto collected = collect({"*.png", "deep", "*.csv", "../x"});
   EXPECT_EQ(paths_of(collected), (Paths{"a.png", "b.png", "deep", "deep/d.png"}));
-  EXPECT_EQ(collected.unmatched, "the output '*.csv' names nothing");
+  EXPECT_EQ(to_text(collected.unmatched), "the output '*.csv' names nothing");
   EXPECT_EQ(missing_of(collected), (Missing{{"../x", ReasonCode::file_refused}}));
 }
 
@@ -120,7 +120,7 @@ TEST_F(Collect, CountsANamedPathThatWasNotMadeAsMissing) {
   EXPECT_EQ(missing_of(collected), (Missing{{"res/model.bin", ReasonCode::file_not_made},
                                             {"log[1", ReasonCode::file_not_made},
                                             {"latest/model", ReasonCode::file_behind_link}}));
-  EXPECT_EQ(collected.unmatched, "the output 'model[0-9]' names nothing");
+  EXPECT_EQ(to_text(collected.unmatched), "the output 'model[0-9]' names nothing");
 }
 
 TEST_F(Collect, LeavesOutWhatCannotTravelAndNamesIt) {
@@ -252,7 +252,7 @@ TEST_F(Collect, BringsAsManyFilesAsMayTravelAndCountsTheRest) {
   EXPECT_EQ(collected.manifest.entries.size(), 100u);
   EXPECT_EQ(collected.missing.count, 54u) << "of the log, 151 files and two folders";
   EXPECT_EQ(collected.missing.named.size(), MissingResults::named_max);
-  EXPECT_EQ(read_reason(collected.missing.named[0].why).code, ReasonCode::too_many_files);
+  EXPECT_EQ(collected.missing.named[0].why.why().code, ReasonCode::too_many_files);
 }
 
 TEST_F(Collect, BringsAsManyFilesAsTheListHolds) {
@@ -262,7 +262,7 @@ TEST_F(Collect, BringsAsManyFilesAsTheListHolds) {
   const auto collected = collect({"*"});
   EXPECT_GT(collected.manifest.entries.size(), 16'000u);
   EXPECT_EQ(collected.manifest.entries.size() + collected.missing.count, 18'001u);
-  EXPECT_EQ(read_reason(collected.missing.named[0].why).code, ReasonCode::file_list_full);
+  EXPECT_EQ(collected.missing.named[0].why.why().code, ReasonCode::file_list_full);
   EXPECT_LE(encode(collected.manifest).size(), chunk_bytes_max);
 }
 

@@ -21,7 +21,7 @@ class FindInputs : public ::testing::Test {
     left_out_.clear();
     std::vector<std::string> names;
     if (!packed.ok()) return names;
-    for (const auto& refused : packed->left_out) left_out_ += refused.text + "\n";
+    for (const auto& refused : packed->left_out) left_out_ += to_text(refused.why) + "\n";
     const PackedChunks again(folder_.path(), packed->manifest, packed->followed);
     for (const auto& entry : packed->manifest.entries) {
       auto name = entry.path;

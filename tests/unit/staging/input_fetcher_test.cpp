@@ -27,7 +27,7 @@ TEST_F(FetchingInputs, AsksOnlyForWhatIsMissingAndLaysAllOut) {
 TEST_F(FetchingInputs, FailsWithThePeersReasonAndAsksNoFurther) {
   peer_lost = {chunk_hash("first")};
   fetch();
-  EXPECT_THAT(next<InputsFailed>().text, testing::ContainsRegex("site taihu can't provide chunk .*: gone"));
+  EXPECT_THAT(to_text(next<InputsFailed>().why), testing::ContainsRegex("site taihu can't provide chunk .*: gone"));
   EXPECT_FALSE(downloads.has({run, BundleSide::inputs}));
 }
 

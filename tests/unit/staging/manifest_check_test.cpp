@@ -157,7 +157,7 @@ TEST(ManifestCheck, LeavesOutOnlyWhatIsNotSound) {
   std::vector<std::string> left_out;
   for (const auto& refused : leave_out_unsound(manifest, limits, BundleUse::outputs)) {
     left_out.push_back(refused.path);
-    EXPECT_NE(refused.why, "") << refused.path;
+    EXPECT_NE(refused.why.text(), "") << refused.path;
   }
   EXPECT_TRUE(check_manifest(manifest, limits, BundleUse::outputs).ok());
   EXPECT_EQ(left_out, (std::vector<std::string>{"large", "a", "../x", "last", "b/below", "out"}));

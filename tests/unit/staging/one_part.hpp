@@ -115,7 +115,8 @@ class OnePart : public testing::Test, BulkSender, StagingDirectory, RunFolders, 
   void answer(const ChunkGet& get) {
     asked.push_back(get);
     const auto bytes = peer_chunks.read(get.hash);
-    if (!bytes.ok() || peer_lost.contains(get.hash)) return receiver.on_missing(peer, {get.request, get.hash, "gone"});
+    if (!bytes.ok() || peer_lost.contains(get.hash))
+      return receiver.on_missing(peer, {get.request, get.hash, said("gone")});
     receiver.on_data(peer, {get.request, get.hash, seal_chunk(*bytes)});
   }
 

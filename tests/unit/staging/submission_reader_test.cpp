@@ -35,7 +35,7 @@ TEST_F(ReadingASubmission, MakesItsFilesTheInputsOnceTheyAreOnDisk) {
 }
 
 TEST_F(ReadingASubmission, NamesAFolderThatIsGone) {
-  EXPECT_THAT(read(work.path("gone")).problem, testing::HasSubstr("gone"));
+  EXPECT_THAT(to_text(read(work.path("gone")).problem), testing::HasSubstr("gone"));
 }
 
 }  // namespace

@@ -7,29 +7,40 @@ namespace {
 
 MissingResults missing(std::initializer_list<std::string> paths, std::uint64_t count) {
   MissingResults results;
-  for (const auto& path : paths) results.add({path, "was not made by the job"});
+  for (const auto& path : paths) results.add({path, ReasonCode::file_not_made});
   results.count = count;
   return results;
 }
 
 TEST(MissingResultsInAnOutcome, AreSaidInItsReasonForReleasedVersions) {
-  Outcome outcome{.reason = "the output '*.csv' names nothing"};
+  const Reason own{ReasonCode::output_unmatched, {{"pattern", "*.csv"}}};
+  Outcome outcome{.reason = own};
   add_missing(outcome, {});
-  EXPECT_EQ(outcome, Outcome{.reason = "the output '*.csv' names nothing"});
+  EXPECT_EQ(outcome, Outcome{.reason = own});
   add_missing(outcome, missing({"a"}, 1));
-  EXPECT_EQ(outcome.reason, "the output '*.csv' names nothing; 'a' was not made by the job");
+  EXPECT_EQ(outcome.reason.text(), "the output '*.csv' names nothing; 'a' was not made by the job");
   add_missing(outcome, missing({"b"}, 7));
-  EXPECT_EQ(outcome.reason,
+  EXPECT_EQ(outcome.reason.text(),
             "the output '*.csv' names nothing; 'a' was not made by the job; 'b' was not made by the job; and 6 more");
   EXPECT_EQ(outcome.missing, missing({"a", "b"}, 8));
-  EXPECT_EQ(without_missing(outcome.reason, outcome.missing), "the output '*.csv' names nothing");
+  EXPECT_EQ(without_missing(outcome.reason), own);
 }
 
 TEST(MissingResultsInAnOutcome, LeaveNothingOfAReasonThatSaysOnlyThem) {
   Outcome outcome;
   add_missing(outcome, missing({"a"}, 1));
-  EXPECT_EQ(without_missing(outcome.reason, outcome.missing), "");
-  EXPECT_EQ(without_missing("cancelled", outcome.missing), "cancelled");
+  EXPECT_EQ(without_missing(outcome.reason), Reason());
+  EXPECT_EQ(without_missing(ReasonCode::cancelled), ReasonCode::cancelled);
+}
+
+TEST(MissingResultsInAnOutcome, StayAtTheEndWhenMoreIsSaid) {
+  Outcome outcome{.reason = ReasonCode::time_limit};
+  add_missing(outcome, missing({"a"}, 1));
+  outcome.reason.sentence = "other words";
+  prepend_reason(outcome, said("first"));
+  append_reason(outcome, said("last"));
+  EXPECT_EQ(outcome.reason.text(), "first; its time limit was reached; last; 'a' was not made by the job");
+  EXPECT_EQ(to_text(outcome.reason.why()), "first; its time limit was reached; last; ResultsMissing(1)");
 }
 
 TEST(MissingResultsInAnOutcome, AreNamedUpToALimitAndAllCounted) {
@@ -37,7 +48,7 @@ TEST(MissingResultsInAnOutcome, AreNamedUpToALimitAndAllCounted) {
   for (int i = 0; i < 30; ++i) add_missing(outcome, missing({std::to_string(i)}, 1));
   EXPECT_EQ(outcome.missing.count, 30u);
   EXPECT_EQ(outcome.missing.named.size(), MissingResults::named_max);
-  EXPECT_TRUE(outcome.reason.ends_with("'9' was not made by the job; and 20 more")) << outcome.reason;
+  EXPECT_TRUE(outcome.reason.text().ends_with("'9' was not made by the job; and 20 more")) << outcome.reason.text();
 }
 
 TEST(MissingResultsInAnOutcome, AreMarkedInTheReasonThatAJobShows) {

@@ -1,4 +1,5 @@
 #include "hansa/types/reason.hpp"
+#include "hansa/types/old_sentences.hpp"
 
 #include <gtest/gtest.h>
 
@@ -65,7 +66,7 @@ TEST(Reasons, AreSaidOneAfterTheOther) {
       "it answers");
 }
 
-// Records and messages hold sentences, and other releases read them.
+// Records and messages of older releases hold sentences alone.
 TEST(Reasons, AreFoundAgainInTheSentencesThatAreStoredAndSent) {
   for (const Reason& reason : std::vector<Reason>{
            ReasonCode::none,
@@ -77,7 +78,6 @@ TEST(Reasons, AreFoundAgainInTheSentencesThatAreStoredAndSent) {
             {{"rule", "small"}, {"why", {ReasonCode::too_many_nodes, {{"most", 4}, {"asked", 9}}}}}},
            {ReasonCode::run_lost, {{"site", "taihu"}}},
            {ReasonCode::never_fits, {{"said", ReasonCode::never_fits}}},
-           {ReasonCode::results_missing, {{"count", 3}}},
            ReasonCode::file_not_made,
            {ReasonCode::file_too_large, {{"most_bytes", 1'048'576}}},
            {ReasonCode::too_many_files, {{"most", 20'000}}},
@@ -98,21 +98,86 @@ TEST(Reasons, AreFoundAgainInTheSentencesThatAreStoredAndSent) {
            {ReasonCode::cannot_execute, {{"what", "/bin/no such"}, {"error", "No such file or directory"}}},
            {ReasonCode::sbatch_refused, {{"said", "Invalid account; ask; somebody"}}},
        }) {
-    EXPECT_EQ(read_reason(to_text(reason)), reason) << to_text(reason);
+    EXPECT_EQ(read_old_sentence(to_text(reason)), reason) << to_text(reason);
+  }
+}
+
+// Release 0.2.0 parses them, and decides by what it finds.
+TEST(Reasons, AreStillSaidInTheSentencesThatReleasedSitesParse) {
+  for (const auto& old : sentences_of_0_2_0()) EXPECT_EQ(sentence_of(old.code, Language::en), old.text);
+}
+
+TEST(Reasons, AreFoundInEverySentenceOfAnOlderRelease) {
+  for (const auto table : {sentences_of_0_2_0(), sentences_of_0_1_0()}) {
+    for (const auto& old : table) {
+      std::string text(old.text);
+      for (const auto& [slot, value] : {std::pair{R"(\{\?.*?\})", ""},
+                                        {R"(\{\w+:hours\})", "2 h"},
+                                        {R"(\{\w+:percent\})", "50%"},
+                                        {R"(\{.*?\})", "7"}}) {
+        text = std::regex_replace(text, std::regex(slot), value);
+      }
+      EXPECT_EQ(read_old_sentence(text).code, old.code) << text;
+    }
+  }
+}
+
+TEST(Reasons, HaveNoEnglishInChineseButNamesOfProgramsAndSettings) {
+  const std::regex other(
+      R"(\{.*?\}|hansad?( \w+)?|Slurm|sbatch|systemd|root|nobody|SIGTERM|NUL|UTF|MiB|\w*[._][\w.]+)");
+  for (std::size_t i = 0; i < static_cast<std::size_t>(first_local_code); ++i) {
+    const std::string sentence(sentence_of(static_cast<ReasonCode>(i), Language::zh));
+    EXPECT_FALSE(std::regex_search(std::regex_replace(sentence, other, ""), std::regex("[A-Za-z]{2}"))) << sentence;
+  }
+}
+
+TEST(Reasons, QuoteACauseAsTextForProgramsAndTranslateIt) {
+  const auto reason = quoting(ReasonCode::file_kind_refused, "kind", ReasonCode::kind_pipe);
+  EXPECT_EQ(reason.text("kind"), "a pipe");
+  EXPECT_EQ(to_text(reason), "is a pipe, which a bundle can't hold");
+  EXPECT_EQ(to_text(reason, Language::zh), "文件包不支持此类型：管道");
+}
+
+// Else reasons within reasons could make a text of any size from a small message.
+TEST(Reasons, ThatPeersSendShowEachValueOnce) {
+  const std::regex twice(R"(\{\??(\w+)[:}].*\{\??\1[:}])");
+  for (std::size_t i = 0; i < static_cast<std::size_t>(first_local_code); ++i) {
+    for (const auto language : {Language::en, Language::zh}) {
+      const std::string sentence(sentence_of(static_cast<ReasonCode>(i), language));
+      EXPECT_FALSE(std::regex_search(sentence, twice)) << sentence;
+    }
+  }
+}
+
+TEST(PackedReasons, HaveAFormThatStays) {
+  Reason reason{ReasonCode::too_long, {{"most_s", 0.5}, {"text", "a)]:b"}}};
+  reason.add(ReasonCode::cancelled);
+  EXPECT_EQ(pack_reason(reason), "too_long(most_s#0.5;text=5:a)]:balso[cancelled()])");
+  EXPECT_EQ(unpack_reason(pack_reason(reason)), reason);
+}
+
+TEST(PackedReasons, AreEmptyWhenMalformedOrAboveTheirLimits) {
+  Reason deep = ReasonCode::cancelled;
+  for (int i = 0; i < 8; ++i) deep = Reason(ReasonCode::returned, {{"why", deep}});
+  for (const auto& packed : std::vector<std::string>{
+           "", "cancelled", "cancelled(", "cancelled()x", "not_known()", "job_ended()", "said(text=9:short)",
+           "said(text=-1:)", "said(a=0:a=0:)", "said(also=1:x)", "exit_code(code#1e300;)", "exit_code(code#nan;)",
+           "said(\"a=0:)", pack_reason(deep), pack_reason(said(std::string(70'000, 'x')))}) {
+    EXPECT_EQ(unpack_reason(packed), Reason()) << packed.substr(0, 40);
   }
 }
 
 TEST(Reasons, AreFoundAlsoWhenMoreIsSaidAfterThem) {
   Reason reason(ReasonCode::time_limit);
-  reason.add(said("the output '*.csv' names nothing; so does '*.txt'"));
-  EXPECT_EQ(to_text(reason), "its time limit was reached; the output '*.csv' names nothing; so does '*.txt'");
-  EXPECT_EQ(read_reason(to_text(reason)), reason);
+  reason.add(said("it was late; so was the other"));
+  EXPECT_EQ(to_text(reason), "its time limit was reached; it was late; so was the other");
+  EXPECT_EQ(read_old_sentence(to_text(reason)), reason);
 }
 
 // Else a user's or a peer's words could pass for an answer of this site.
 TEST(Reasons, OfFailedRequestsAreNeverReadBack) {
   const Reason reason{ReasonCode::job_ended, {{"job", "taihu-7"}, {"state", "FAILED"}}};
-  EXPECT_EQ(read_reason(to_text(reason)), said(to_text(reason)));
+  EXPECT_EQ(read_old_sentence(to_text(reason)), said(to_text(reason)));
 }
 
 TEST(Reasons, OfAFieldWithinAnotherNameItsWholePath) {
@@ -135,9 +200,9 @@ TEST(Reasons, KeepEveryTextAsItWasSaid) {
        {std::string("exit code 3"), std::string("policy: "), std::string("policy: : x"),
         std::string("policy:\nnights only"), std::string("my job refused: too busy"), std::string("cancelled; "),
         std::string("cancelled; ; x"), std::string("{site} is suspect"), std::string("ferm\xe9 \0 x", 9), deep}) {
-    EXPECT_EQ(to_text(read_reason(text)), text);
+    EXPECT_EQ(to_text(read_old_sentence(text)), text);
   }
-  EXPECT_EQ(read_reason("my job refused: too busy").code, ReasonCode::said) << "no site has such a name";
+  EXPECT_EQ(read_old_sentence("my job refused: too busy").code, ReasonCode::said) << "no site has such a name";
 }
 
 TEST(Reasons, SayWhatSitesTellEachOtherInTheSameWords) {

@@ -30,6 +30,12 @@ Session greeted() {
   return session;
 }
 
+Decline decline_that_says(std::string sentence) {
+  Decline decline;
+  decline.text.sentence = std::move(sentence);
+  return decline;
+}
+
 TEST(Session, TwoSitesAgreeOnTheHighestVersionThatBothSpeak) {
   EXPECT_EQ(*negotiate({1, 3}, {2, 5}), 3);
   EXPECT_EQ(*negotiate({2, 5}, {1, 3}), 3);
@@ -162,8 +168,8 @@ TEST(Session, MessagesThatDoNotFitOneFrameGoInSeveralInOrder) {
   auto session = greeted();
   std::vector<Message> messages;
   for (std::uint64_t i = 0; i < 10'000; ++i) messages.push_back(ProbeNack{i});
-  messages.push_back(Decline{.text = std::string(3'000'000, 'x')});
-  messages.push_back(Decline{.text = std::string(3'000'000, 'y')});
+  messages.push_back(decline_that_says(std::string(3'000'000, 'x')));
+  messages.push_back(decline_that_says(std::string(3'000'000, 'y')));
   std::vector<Message> received;
   for (const auto& frame : session.seal(messages)) {
     const auto verdict = session.receive(start, frame);
@@ -194,7 +200,7 @@ TEST(Session, AnAwardWhoseTasksDoNotFitOneFrameGoesInSeveral) {
 
 TEST(Session, AMessageLargerThanAnyFrameIsLeftOutAndCounted) {
   auto session = greeted();
-  const auto frames = session.seal({ProbeNack{1}, Decline{.text = std::string(5'000'000, 'x')}, ProbeNack{2}});
+  const auto frames = session.seal({ProbeNack{1}, decline_that_says(std::string(5'000'000, 'x')), ProbeNack{2}});
   std::vector<Message> received;
   for (const auto& frame : frames) {
     const auto read = decode_frame(frame);

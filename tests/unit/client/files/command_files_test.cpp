@@ -179,7 +179,7 @@ TEST_F(CommandFiles, ResultsThatAreMissingHaveACodeOfTheirOwn) {
   hansa({"submit", "--wrap=x"});
   const auto waiting = spawn({"submit", "--wait", "--wrap=x"});
   until([&] { return api_.submissions().size() == 2; });
-  const auto lost = missing({{"out/\n[31m", "can't be read: Permission denied"}}, 3);
+  const auto lost = missing({{"out/\n[31m", Reason(ReasonCode::file_unreadable, {{"error", "Permission denied"}})}}, 3);
   for (const int number : {1042, 1043}) api_.finish(number, 0, JobId::no_task, lost);
   const std::string said =
       "hansa: wujiang-1042: missing: 'out/?[31m' can't be read: Permission denied\n"
@@ -194,7 +194,7 @@ TEST_F(CommandFiles, ResultsThatAreMissingHaveACodeOfTheirOwn) {
   EXPECT_EQ(waited.code, 74);
   EXPECT_EQ(waited.err.find("hansa: wujiang-1043: missing: "), 0u) << waited.err;
   hansa({"submit", "--wrap=x"});
-  api_.finish(1044, 3, JobId::no_task, missing({{"a", "was not made by the job"}}, 1));
+  api_.finish(1044, 3, JobId::no_task, missing({{"a", ReasonCode::file_not_made}}, 1));
   const auto failed = hansa({"wait", "1044"});
   EXPECT_EQ(failed.code, 3) << "its own code says more";
   EXPECT_EQ(failed.err, "hansa: wujiang-1044: missing: 'a' was not made by the job\n") << "no host has it";
@@ -204,8 +204,7 @@ TEST_F(CommandFiles, ResultsThatAreMissingHaveACodeOfTheirOwn) {
 
 TEST_F(CommandFiles, ResultsThatAreMissingAreShownWithTheirJob) {
   hansa({"submit", "--wrap=x"});
-  api_.finish(1042, 0, JobId::no_task,
-              missing({{"a", "was not made by the job"}, {"b", "changed while it was being read"}}, 3));
+  api_.finish(1042, 0, JobId::no_task, missing({{"a", ReasonCode::file_not_made}, {"b", ReasonCode::file_changed}}, 3));
   EXPECT_NE(hansa({"history"}).out.find("  ResultsMissing(3)\n"), std::string::npos);
   const auto job = hansa({"job", "1042"}).out;
   EXPECT_NE(job.find("\nmissing       'a' was not made by the job\n              'b' changed while it was being read\n"
@@ -224,7 +223,7 @@ TEST_F(CommandFiles, TheTasksOfAnArrayTellWhatTheyLackTogether) {
   hansa({"submit", "--array", "1-30", "--wrap=x"});
   for (int task = 1; task <= 30; ++task) {
     api_.split_off(1042, task);
-    api_.finish(1042, 0, task, missing({{"a", "changed while it was being read"}}, 1));
+    api_.finish(1042, 0, task, missing({{"a", ReasonCode::file_changed}}, 1));
   }
   api_.finish(1042, 0);
   for (const auto& words : std::vector<std::vector<std::string>>{{"wait", "1042"}, {"fetch", "1042", "results"}}) {

@@ -1,0 +1,40 @@
+// StatedReason: a reason as journals, messages and wrappers hold it: code and values, and an English sentence beside.
+//
+// Code decides by why(). The sentence is for releases 0.1.0 and 0.2.0, which read nothing else, and for logs. A struct
+// lists `sentence` where those releases have it, and `coded` among its appended fields.
+#pragma once
+
+#include <string>
+#include <string_view>
+#include <utility>
+#include <vector>
+
+#include "hansa/types/fields.hpp"
+#include "hansa/types/reason.hpp"
+
+namespace hansa {
+
+struct StatedReason {
+  StatedReason() = default;
+  StatedReason(Reason reason) : sentence(to_text(reason)), coded(std::move(reason)) {}
+  StatedReason(ReasonCode code, std::vector<ReasonValue> values = {}) : StatedReason(Reason(code, std::move(values))) {}
+
+  // Pointers: most of 100,000 records have no reason.
+  Rare<std::string> sentence;
+  Rare<Reason> coded;  // empty beside a sentence: an older release wrote words that have no code
+
+  bool empty() const { return !has_code() && sentence->empty(); }
+  bool has_code() const { return !coded->empty(); }
+  const std::string& text() const { return *sentence; }
+  Reason why() const { return has_code() || sentence->empty() ? *coded : said(*sentence); }
+
+  bool operator==(const StatedReason&) const = default;
+};
+
+// Code and values as one string, "exit_code(code#3;)", as docs/protocol/byte-format.md describes it. To a reader that
+// does not know it, it is one field to skip, however deep its reasons nest.
+std::string pack_reason(const Reason& reason);
+// Total. Empty for what is malformed, above the limits, or has a code that this release does not take from outside.
+Reason unpack_reason(std::string_view packed);
+
+}  // namespace hansa
