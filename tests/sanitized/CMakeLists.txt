@@ -10,3 +10,9 @@ function(sanitized_tests labels)
 endfunction()
 sanitized_tests("integration;long" handoff files restart)
 sanitized_tests("integration;long;more" joining tokens policy checkpoint requeue fetch)
+
+# Every sanitized build knows it, so that clang-tidy reads it.
+add_library(caf_ordering OBJECT EXCLUDE_FROM_ALL caf_ordering.cpp)
+if(HANSA_SANITIZE STREQUAL thread)
+  target_link_libraries(hansad PRIVATE caf_ordering)
+endif()
