@@ -144,9 +144,8 @@ void AuditLog::set_failure(const Status& status) {
   failing_ = !status;
   std::optional<SiteProblem> failure;
   if (failing_) {
-    failure = SiteProblem{
-        .what = said(status.error().text + "; new lines wait in memory: check the disk and the folder's rights"),
-        .since = options_.clock()};
+    failure = SiteProblem{.what = {ReasonCode::audit_not_written, {{"why", reason_of(status.error())}}},
+                          .since = options_.clock()};
   }
   {
     const std::lock_guard lock(mutex_);
@@ -174,9 +173,7 @@ void AuditLog::warn_of_missing(const std::string& path) {
   const auto lines = audit::last_lines(options_.folder, 2 * audit::line_bytes_max);
   const auto last = audit::read_line(lines.empty() ? "" : lines.front());
   if (last && last->link.number + 1 == first_unwritten_) return;
-  const auto what = said("the audit file " + path + " was removed, truncated or moved away, with lines up to " +
-                         std::to_string(first_unwritten_ - 1) +
-                         "; the log goes on in a new file, and hansa audit verify shows what is left");
+  const Reason what{ReasonCode::audit_lines_missing, {{"path", path}, {"line", std::to_string(first_unwritten_ - 1)}}};
   {
     const std::lock_guard lock(mutex_);
     missing_ = SiteProblem{.what = what, .since = options_.clock(), .is_warning = true};

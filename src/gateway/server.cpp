@@ -129,8 +129,7 @@ void GatewayServer::accept(Acceptor& acceptor) {
       socket.set_option(asio::ip::tcp::no_delay(true), ignored);
       let_in_over_tcp(std::move(socket));
     } else if (gateway::peer_is(options_.is_job, socket.native_handle())) {
-      refuse(Socket(std::move(socket)),
-             gateway::problem(403, "refused", said("this socket is not for jobs: use the one in HANSA_SOCKET")));
+      refuse(Socket(std::move(socket)), gateway::problem(403, "refused", Reason{ReasonCode::socket_not_for_jobs}));
     } else {
       auto caller = callers_.of_unix_socket(socket.native_handle());
       admit(Socket(std::move(socket)), std::move(caller), false);

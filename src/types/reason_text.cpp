@@ -395,8 +395,13 @@ constexpr ReasonTable english{{
     {ReasonCode::membership_expires,
      "the membership of this site ends at {at}, and no other member has renewed it: check the connections with hansa "
      "sites"},
+    {ReasonCode::audit_not_written, "{why}; new lines wait in memory: check the disk and the folder's rights"},
+    {ReasonCode::audit_lines_missing,
+     "the audit file {path} was removed, truncated or moved away, with lines up to {line}; the log goes on in a new "
+     "file, and hansa audit verify shows what is left"},
     {ReasonCode::body_too_large, "the body is above the {most:count} bytes that this address takes; send it in parts"},
     {ReasonCode::not_json, "this is not JSON"},
+    {ReasonCode::socket_not_for_jobs, "this socket is not for jobs: use the one in HANSA_SOCKET"},
     {ReasonCode::jobs_per_request, "a request takes at most {most:count} jobs; send them in parts"},
     {ReasonCode::in_job, "job {job:count} of the request: {why}"},
     {ReasonCode::wrong_field, "{field}: {why}"},

@@ -353,8 +353,13 @@ constexpr ReasonTable chinese{{
      "无法与 {peer} 传输文件：{site} 的文件端口 {endpoint} 无应答；请开放后执行 hansa site check {peer}"},
     {ReasonCode::no_files_address, "无法与 {peer} 传输文件：双方都未公布文件地址；请设置 bulk_advertise"},
     {ReasonCode::membership_expires, "本站的成员资格将于 {at} 到期，尚无成员为其续期：请用 hansa sites 检查连接"},
+    {ReasonCode::audit_not_written, "{why}；新记录暂存在内存中：请检查磁盘和目录权限"},
+    {ReasonCode::audit_lines_missing,
+     "审计文件 {path} 已被删除、截断或移走，其中的记录截至第 {line} 行；日志已在新文件中继续，可用 hansa audit verify "
+     "查看剩余记录"},
     {ReasonCode::body_too_large, "请求体超过此地址 {most:count} 字节的上限；请分批发送"},
     {ReasonCode::not_json, "这不是 JSON"},
+    {ReasonCode::socket_not_for_jobs, "作业不能使用此套接字：请使用 HANSA_SOCKET 指定的套接字"},
     {ReasonCode::jobs_per_request, "一次请求最多 {most:count} 个作业；请分批发送"},
     {ReasonCode::in_job, "请求中的第 {job:count} 个作业：{why}"},
     {ReasonCode::wrong_field, "{field}：{why}"},

@@ -385,10 +385,13 @@ enum class ReasonCode : std::uint16_t {
   no_files_travel,
   no_files_address,
   membership_expires,
+  audit_not_written,
+  audit_lines_missing,
 
   // Why a request to the API fails: what is wrong with it.
   body_too_large,
   not_json,
+  socket_not_for_jobs,
   jobs_per_request,
   in_job,
   wrong_field,
