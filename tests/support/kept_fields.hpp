@@ -1,8 +1,8 @@
 // Whether a value written today keeps every field of one that an older release wrote.
 //
 // Structs are msgpack arrays that only ever grow at their end: each recorded element must stand where it stood, and
-// more may follow. That two fields of one type changed places does not show here; tests/released/order.txt holds their
-// names.
+// more may follow. That two fields of one type changed places does not show here; the order.txt of a release holds
+// their names.
 #pragma once
 
 #include <msgpack/unpack.hpp>
