@@ -163,6 +163,18 @@ struct DamagedLog : SqliteRefusals {
     return count;
   }
 
+  // Where so many last commits begin. How many frames one takes depends on the size of its records.
+  std::size_t first_frame_of_last(int commits) const {
+    std::ifstream in(log, std::ios::binary);
+    const std::string bytes{std::istreambuf_iterator<char>(in), {}};
+    const auto ends_commit = [&](std::size_t frame) {
+      return bytes.substr(32 + frame * 4120 + 4, 4) != std::string(4, '\0');
+    };
+    auto frame = frames();
+    while (frame > 0 && !(ends_commit(frame - 1) && commits-- == 0)) --frame;
+    return frame;
+  }
+
   // Twice: the first refusal leaves what the second needs to see.
   void expect_refused_as(const std::string& why) {
     for (int i = 0; i < 2; ++i) {
@@ -179,10 +191,12 @@ struct DamagedLog : SqliteRefusals {
   }
 };
 
+// With its salts damaged, the frame that ends the commit before the last looks like a torn part of the last.
 TEST_F(DamagedLog, AnywhereBeforeTheLastCommitIsRefused) {
   ASSERT_GE(frames(), 21u);
-  for (const std::size_t frame : {std::size_t{0}, std::size_t{7}, frames() - 4}) {
+  for (const std::size_t frame : {std::size_t{0}, std::size_t{7}, first_frame_of_last(3)}) {
     for (const std::size_t within : {0u, 9u, 18u, 2000u}) {
+      SCOPED_TRACE(testing::Message() << "byte " << within << " of frame " << frame);
       damage(32 + frame * 4120 + within);
       expect_refused_as("it is damaged");
       fs::copy_file(whole, log, fs::copy_options::overwrite_existing);
