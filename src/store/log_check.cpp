@@ -68,7 +68,9 @@ class FrameWalk {
     expected.add(frame.subspan(frame_header_bytes), header_.big_endian);
     before_ = {word(frame, 16), word(frame, 20)};
     const bool intact = ours && expected == before_;
-    const bool ends_commit = ours && word(frame, 4) != 0;
+    // The sums leave the salts out. A frame whose sums go on from whole ones is ours, with damaged salts.
+    const bool goes_on = !torn_ && expected == before_;
+    const bool ends_commit = (ours || goes_on) && word(frame, 4) != 0;
     if (!intact) torn_ = true;
     if (intact && torn_commit_ended_) damaged_ = true;
     if (ends_commit) (torn_ ? torn_commit_ended_ : has_commits_) = true;

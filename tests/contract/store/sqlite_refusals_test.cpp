@@ -191,10 +191,9 @@ struct DamagedLog : SqliteRefusals {
   }
 };
 
-// With its salts damaged, the frame that ends the commit before the last looks like a torn part of the last.
 TEST_F(DamagedLog, AnywhereBeforeTheLastCommitIsRefused) {
   ASSERT_GE(frames(), 21u);
-  for (const std::size_t frame : {std::size_t{0}, std::size_t{7}, first_frame_of_last(3)}) {
+  for (const std::size_t frame : {std::size_t{0}, std::size_t{7}, first_frame_of_last(3), first_frame_of_last(1) - 1}) {
     for (const std::size_t within : {0u, 9u, 18u, 2000u}) {
       SCOPED_TRACE(testing::Message() << "byte " << within << " of frame " << frame);
       damage(32 + frame * 4120 + within);
