@@ -94,7 +94,7 @@ TEST(Gossip, AForgedRecordChangesNothingAndItsSenderIsReported) {
 TEST(Gossip, AForgedDigestChangesNothingAndEndsTheReadingOfItsMessage) {
   Settled f(4);
   auto forged = *f.at(1).own_digest();
-  forged.value.version = {50};
+  forged.value.version = forged.value.version.next();
   forged.value.pools.at(0).units_free = 999;
   const MemberUpdate claim{site(3), {1}, MemberState::failed, site(2)};
   f.gossip_from(2, 0, {.updates = {claim}, .digests = {forged}});
