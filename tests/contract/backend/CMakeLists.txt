@@ -7,14 +7,16 @@ hansa_test(backend_contract_test
 target_compile_definitions(backend_contract_test PRIVATE HANSA_SHIM_PATH="$<TARGET_FILE:hansa-shim>")
 add_dependencies(backend_contract_test hansa-shim)
 
+# Integration tests use it too.
+add_executable(without_namespaces without_namespaces.cpp)
+set_target_properties(without_namespaces PROPERTIES RUNTIME_OUTPUT_DIRECTORY ${CMAKE_BINARY_DIR}/tests)
+
 # What follows is the same tests elsewhere, which need no second build.
 if(NOT HANSA_SANITIZE)
   return()
 endif()
 
 # The process backend once more, on a machine that lets it make no namespaces.
-add_executable(without_namespaces without_namespaces.cpp)
-set_target_properties(without_namespaces PROPERTIES RUNTIME_OUTPUT_DIRECTORY ${CMAKE_BINARY_DIR}/tests)
 add_test(NAME backend.without_namespaces COMMAND without_namespaces $<TARGET_FILE:backend_contract_test>
   --gtest_filter=*process*:Process*)
 set_tests_properties(backend.without_namespaces PROPERTIES LABELS contract TIMEOUT 600 SKIP_RETURN_CODE 77)

@@ -54,10 +54,10 @@ class WithoutNamespaces(unittest.TestCase):
         self.assertEqual(self.readable_to_a_job(site), {"hansad.toml", "policy.toml", "log"})
 
     def test_a_daemon_whose_user_jobs_share_says_that_its_keys_are_open_to_them(self):
-        site = self.world.make("taihu", inside=AS_NOBODY + WITHOUT)
+        programs = shutil.copytree(PROGRAMS, f"{self.world.folder}/programs", symlinks=True)  # within nobody's reach
+        site = self.world.make("taihu", inside=[*AS_NOBODY, shutil.copy(WITHOUT[0], programs)])
+        site.programs = programs
         subprocess.run(["chown", "-R", "65534:65534", site.folder], check=True)
-        if subprocess.run([*AS_NOBODY, "test", "-x", f"{PROGRAMS}/hansad"], check=False).returncode:
-            self.skipTest("nobody can't reach the programs")
         site.start()
         self.says(site, "jobs can see the site's files and each other's, and its keys: they run as the daemon's user")
         self.assertIn("identity.key", self.readable_to_a_job(site))
