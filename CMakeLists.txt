@@ -22,6 +22,8 @@ set(CMAKE_UNITY_BUILD ${HANSA_UNITY})
 set(CMAKE_UNITY_BUILD_BATCH_SIZE 12)
 
 add_compile_options(-Wall -Wextra -Wpedantic -Wshadow -Werror -Wno-missing-field-initializers)
+# __FILE__ does not name the checkout, so that a second one finds its objects in the compiler cache.
+add_compile_options(-fmacro-prefix-map=${CMAKE_SOURCE_DIR}/=)
 # g++ that looks for garbage less often takes a tenth less time, and 1 GB at most.
 add_compile_options("$<$<CXX_COMPILER_ID:GNU>:SHELL:--param ggc-min-heapsize=512000>")
 if(HANSA_SANITIZE STREQUAL thread)
