@@ -12,7 +12,7 @@ set_target_properties(sim_seeds PROPERTIES RUNTIME_OUTPUT_DIRECTORY ${CMAKE_BINA
 hansa_test(sim_test SOURCES checkpoint_test.cpp clock_test.cpp coverage_test.cpp disk_test.cpp fault_test.cpp hostile_test.cpp invariant_checker_test.cpp machine_test.cpp older_journal_test.cpp restored_site_test.cpp
            cloned_site_test.cpp scenario_test.cpp LINKS sim_checks LABELS unit
            SCALE ClonedSite.* HostileMember* Faults.ALease* Coverage.AStormy*
-           TIMEOUT 2400 SCALE_SOURCES cloned_site_test.cpp hostile_test.cpp fault_test.cpp coverage_test.cpp)
+           SCALE_SOURCES cloned_site_test.cpp hostile_test.cpp fault_test.cpp coverage_test.cpp)
 
 # Fixed seeds, and some that nobody ran before. Under sanitizers, which are many times slower, a few have to do.
 if(HANSA_SANITIZE)

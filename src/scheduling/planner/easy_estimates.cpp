@@ -98,7 +98,9 @@ std::optional<Instant> EasyPlanner::expected_start(const RunKey& run, Instant no
 std::optional<Instant> EasyPlanner::wait_of(std::size_t pool, const Shape& shape, Instant now) {
   const Choice choice{static_cast<std::uint32_t>(pool), shape, units_of(pool_facts_[pool], shape)};
   if (!pool_facts_[pool].per_node.covers(shape.per_node) || shape.nodes > pool_facts_[pool].nodes) return std::nullopt;
-  if (place(choice, now + options_.typical_limit)) return now;
+  // A digest is made twice a second, so nodes are chosen only where a reservation may be in the way.
+  if (ledgers_[pool].has_room(shape) && (!states_[pool].has_head || place(choice, now + options_.typical_limit)))
+    return now;
   const auto& ends = ledgers_[pool].by_end();
   const bool waits_for_all = line_.size() == 0 && choice.units == pool_facts_[pool].units() && !ends.empty();
   const auto start =

@@ -89,6 +89,12 @@ std::optional<Allocation> PoolLedger::place(const Shape& shape, const std::vecto
   return allocation;
 }
 
+bool PoolLedger::has_room(const Shape& shape) const {
+  std::size_t fitting = 0;
+  for (const auto& [free, nodes] : by_free_) fitting += free.covers(shape.per_node) ? nodes.size() : 0;
+  return fitting >= shape.nodes;
+}
+
 NodeShare PoolLedger::share_on(std::uint32_t node, std::uint32_t accelerators) const {
   NodeShare share{.node = node};
   const auto& users = nodes_[node].users;

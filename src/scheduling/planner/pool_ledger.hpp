@@ -47,6 +47,8 @@ class PoolLedger {
   // With an `expected_end`, a part of a node prefers a node that is busy until then anyway.
   std::optional<Allocation> place(const Shape& shape, const std::vector<NodeResources>* within = nullptr,
                                   std::optional<Instant> expected_end = {}) const;
+  // Whether place(shape) would succeed. It looks at each kind of node once, however many nodes the shape has.
+  bool has_room(const Shape& shape) const;
 
   CommitmentId take(Allocation allocation, Instant end);
   // As take(), for what this site gives away itself instead of finding it taken: no node is given more than it has.

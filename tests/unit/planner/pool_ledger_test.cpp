@@ -20,6 +20,17 @@ TEST(PoolLedger, PacksOntoTheFullestNodeThatFits) {
   EXPECT_EQ(ledger.place(gpus(1, 1))->nodes, (std::vector<NodeShare>{{.node = 0, .accelerators = {7}}}));
 }
 
+TEST(PoolLedger, HasRoomExactlyForWhatItCanPlace) {
+  PoolLedger ledger(gpu_pool(4));
+  for (const auto taken : {8u, 5u, 4u, 2u}) {
+    ledger.take(*ledger.place(gpus(1, taken)), at(10));
+    for (std::uint32_t nodes = 1; nodes <= 5; ++nodes) {
+      for (std::uint32_t each = 1; each <= 9; ++each)
+        EXPECT_EQ(ledger.has_room(gpus(nodes, each)), ledger.place(gpus(nodes, each)).has_value());
+    }
+  }
+}
+
 TEST(PoolLedger, GivesAGangDistinctNodes) {
   PoolLedger ledger(gpu_pool(3));
   const auto gang = ledger.place(gpus(2, 2));
