@@ -37,6 +37,8 @@ TEST_F(SlurmLossTest, ARunThatSlurmForgotWhileItRanIsNotStartedAgain) {
 
 // Its nodes hold that number for running and refuse the job, which Slurm then cancels.
 TEST_F(SlurmLossTest, ANumberThatSlurmHandsOutAgainLosesNoRun) {
+  // A trial submission takes a number too, and the site makes three when the forgotten job looks like a hidden one.
+  run_before("sbatch", "case $* in *--test-only*) exit 1;; esac");
   kill_and_forget();
   make_slurm_whole();  // it counts from 1
   perform(start_of(run, {.script = "sleep 2"}));
