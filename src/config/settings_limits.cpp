@@ -32,6 +32,14 @@ std::vector<Setting> limit_settings() {
       size_setting(
           {"limits", "chunk_store_bytes_max", "The most disk space for the cache of compressed chunks of bundles."},
           HANSA_AT(limits.chunk_store_bytes_max), 64 * mib, 1000 * tib),
+      number_setting({"limits", "upload_share_percent",
+                      "How much one user's uploads may take of the room that all else leaves in that cache. With 100, "
+                      "users have no share and operators no reserve."},
+                     HANSA_AT(limits.upload_share_percent), 1, 100),
+      switch_setting({"limits", "chunks_present_for_all",
+                      "A stored chunk counts as present for every user and site. That saves transfers, but anybody who "
+                      "knows a chunk's hash can read it."},
+                     HANSA_AT(limits.chunks_present_for_all)),
       size_setting({"limits", "script_bytes_max",
                     "The most bytes of a job's script and environment together; they travel in one message."},
                    HANSA_AT(limits.script_bytes_max), 1024, 3 * mib),

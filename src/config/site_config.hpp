@@ -86,6 +86,8 @@ struct LimitsConfig {
   std::uint64_t folder_bytes_max = 1ull << 30;
   std::uint64_t output_bytes_max = 16ull << 30;
   std::uint64_t chunk_store_bytes_max = 100ull << 30;
+  std::uint32_t upload_share_percent = 50;
+  bool chunks_present_for_all = false;
   std::uint64_t script_bytes_max = 1ull << 20;
   std::uint64_t submissions_per_request_max = 20'000;
   std::uint64_t array_tasks_max = 100'000;

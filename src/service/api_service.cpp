@@ -4,6 +4,7 @@
 
 #include "protocol/wire/codec.hpp"
 #include "src/service/operator_audit.hpp"
+#include "src/service/uploaders.hpp"
 #include "src/staging/checkpoints/checkpoint_inputs.hpp"
 #include "src/telemetry/log.hpp"
 
@@ -52,7 +53,7 @@ std::function<void(ApiReply)> with_problems(std::vector<SiteProblem> more, std::
 
 void ApiService::call(const Caller& caller, ApiCall call, std::function<void(ApiReply)> answer) {
   if (const auto* submit = std::get_if<SubmitJobs>(&call)) {
-    if (auto checked = check_inputs(*submit); !checked) return answer(checked.error());
+    if (auto checked = check_inputs(caller, *submit); !checked) return answer(checked.error());
   }
   if (!parts_.shows_all_jobs && !caller.is_operator) {
     if (auto* list = std::get_if<ListJobs>(&call)) {
@@ -117,12 +118,13 @@ std::function<void(ApiReply)> ApiService::audited(const Caller& caller, const Ac
 }
 
 // A job on record has its files: what was named must have been brought before the submission.
-Status ApiService::check_inputs(const SubmitJobs& call) const {
+Status ApiService::check_inputs(const Caller& caller, const SubmitJobs& call) const {
   for (const auto& job : call.jobs) {
     if (job.request->bundle_bytes == 0) continue;
     const auto payload = decode<JobPayload>(*job.payload);
     if (!payload) return payload.error();
-    if (auto checked = parts_.staging->check_inputs(payload->inputs); !checked) return checked.error();
+    if (auto checked = parts_.staging->check_inputs(uploader_of(caller), payload->inputs); !checked)
+      return checked.error();
   }
   return success();
 }
@@ -151,8 +153,10 @@ Result<JobPayload> ApiService::source_of(const Caller& caller, const JobName& jo
   const auto encoded = parts_.directory->payload_of(found->id);
   if (!encoded) return not_found({ReasonCode::script_gone, {{"job", text_of(job)}}});
   auto payload = decode<JobPayload>(**encoded);
-  if (payload && !payload->checkpoint.folder.empty()) return staging::as_submitted(*payload);
-  return payload;
+  if (!payload) return payload;
+  auto source = staging::as_submitted(std::move(*payload));
+  parts_.staging->grant_inputs(uploader_of(caller), source.inputs);
+  return source;
 }
 
 void ApiService::read_log(const Caller& caller, const JobName& job, bool stderr_stream, std::uint64_t offset,
@@ -192,14 +196,14 @@ void ApiService::output_manifest(const Caller& caller, const JobName& job,
   parts_.staging->output_manifest(found->id, with_names);
 }
 
-void ApiService::missing_chunks(const Caller&, std::vector<ContentHash> hashes,
+void ApiService::missing_chunks(const Caller& caller, std::vector<ContentHash> hashes,
                                 std::function<void(Result<std::vector<ContentHash>>)> answer) {
-  parts_.staging->missing_chunks(hashes, answer);
+  parts_.staging->missing_chunks(uploader_of(caller), hashes, answer);
 }
 
-void ApiService::put_chunk(const Caller&, const ContentHash& hash, std::string zstd,
+void ApiService::put_chunk(const Caller& caller, const ContentHash& hash, std::string zstd,
                            std::function<void(Status)> answer) {
-  parts_.staging->put_chunk(hash, std::move(zstd), std::move(answer));
+  parts_.staging->put_chunk(uploader_of(caller), hash, std::move(zstd), std::move(answer));
 }
 
 void ApiService::get_output_chunk(const Caller& caller, const JobName& job, const ContentHash& hash,

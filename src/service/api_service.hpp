@@ -64,7 +64,7 @@ class ApiService final : public ApiHandler, public RunFilesHandler {
   };
   Result<Found> find(const Caller& caller, const JobName& name) const;
   Result<Found> find_run(const Caller& caller, const JobName& name) const;  // the job's latest, at its host
-  Status check_inputs(const SubmitJobs& call) const;
+  Status check_inputs(const Caller& caller, const SubmitJobs& call) const;
   std::function<void(ApiReply)> with_machines(const GetJob& call, std::function<void(ApiReply)> answer) const;
   void attach_payload(ActOnJob& call) const;
   static std::function<void(ApiReply)> audited(const Caller& caller, const ActOnSite& call,

@@ -1,6 +1,7 @@
 #include "src/service/run_index.hpp"
 
 #include "protocol/copies/custodian.hpp"
+#include "src/service/uploaders.hpp"
 #include "src/store/payload_lookup.hpp"
 
 namespace hansa {
@@ -113,6 +114,7 @@ void RunIndex::put(const RunRecord& record) {
                     (record.state == RunState::returned && !record.stopping);
   runs_[{known(record.key.job), record.key.epoch.value}] = {
       .origin = number_of(record.origin),
+      .user_hash = static_cast<std::uint32_t>(std::hash<std::string>{}(record.request->user)),
       .life = over ? staging::RunLife::ended : staging::RunLife::alive,
       .files_need = files_need_of(record, over)};
 }
@@ -186,6 +188,19 @@ SiteName RunIndex::origin_of(const RunKey& run) const {
   const std::lock_guard lock(mutex_);
   const auto* here = run_of(run);
   return here == nullptr ? SiteName{} : sites_[here->origin];
+}
+
+std::optional<staging::ChunkOwner> RunIndex::owner_of(const JobId& job) {
+  const std::lock_guard lock(mutex_);
+  const auto* own = entry_of(job);
+  return own == nullptr ? std::nullopt : std::optional(chunk_owner_of(*own->request));
+}
+
+std::string RunIndex::user_of(const RunKey& run) {
+  const std::lock_guard lock(mutex_);
+  if (const auto* own = entry_of(run.job)) return own->request->user;
+  const auto* here = run_of(run);
+  return here == nullptr ? "" : std::to_string(here->user_hash) + " of " + sites_[here->origin].value;
 }
 
 FilesNeed RunIndex::files_need(const RunKey& run) const {

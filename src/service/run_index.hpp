@@ -46,6 +46,8 @@ class RunIndex final : public staging::StagingDirectory {
   bool is_host(const SiteName& site, const RunKey& run) override;
   bool is_origin(const SiteName& site, const RunKey& run) override;
   staging::RunLife life_of(const RunKey& run) override;
+  std::optional<staging::ChunkOwner> owner_of(const JobId& job) override;
+  std::string user_of(const RunKey& run) override;
   // What the files of a run at this host are still needed for.
   FilesNeed files_need(const RunKey& run) const;
 
@@ -69,6 +71,7 @@ class RunIndex final : public staging::StagingDirectory {
   };
   struct RunHere {
     SiteNumber origin = 0;
+    std::uint32_t user_hash = 0;
     staging::RunLife life = staging::RunLife::alive;
     FilesNeed files_need = FilesNeed::run;
   };

@@ -3,13 +3,13 @@ hansa_library(hansa_staging
   SOURCES
     service.cpp engine.cpp workers.cpp worker_pool.cpp
     store/chunk_index.cpp store/chunk_store.cpp store/chunk_sync.cpp store/disk_sync.cpp store/local_disk.cpp
-    store/manifest_book.cpp
+    store/chunk_owners.cpp store/manifest_book.cpp
     transfer/chunk_receiver.cpp transfer/chunk_server.cpp transfer/downloads.cpp transfer/progress.cpp transfer/rights.cpp
-    inputs/input_fetcher.cpp inputs/input_limits.cpp inputs/submission_reader.cpp
+    inputs/input_fetcher.cpp inputs/input_limits.cpp inputs/submission_reader.cpp inputs/uploads.cpp
     results/collect.cpp results/recollect.cpp results/result_collector.cpp results/result_puller.cpp
     results/submission_folder.cpp
     checkpoints/checkpoint_folder.cpp checkpoints/checkpoint_inputs.cpp checkpoints/checkpoint_outputs.cpp
     checkpoints/checkpoint_puller.cpp checkpoints/checkpoint_watcher.cpp checkpoints/held_checkpoints.cpp
     run_files/log_reader.cpp run_files/run_files.cpp run_files/run_folder.cpp run_files/run_stream.cpp
-  LINKS hansa_bundle hansa_event_loop hansa_types
+  LINKS hansa_bundle hansa_event_loop hansa_shares hansa_types
   PRIVATE_LINKS hansa_wire PkgConfig::SODIUM Threads::Threads)

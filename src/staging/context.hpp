@@ -2,6 +2,7 @@
 #pragma once
 
 #include "src/staging/checkpoints/held_checkpoints.hpp"
+#include "src/staging/inputs/uploads.hpp"
 #include "src/staging/options.hpp"
 #include "src/staging/store/chunk_store.hpp"
 #include "src/staging/store/disk_sync.hpp"
@@ -19,12 +20,20 @@ struct Stores {
   Rights& rights;
   DiskSync& sync;
   HeldCheckpoints& checkpoints;
+  ChunkOwners& owners;
+  const Uploads& uploads;
 };
 
 struct Context : Stores {
   const StagingOptions& options;
   StagingSeams seams;
   Workers& workers;
+
+  // Of chunks that `site` names, those that it has to send; sorted.
+  std::vector<ContentHash> missing_for(const SiteName& site, const std::vector<ContentHash>& hashes) const {
+    return site == options.self ? chunks.missing(hashes) : owners.missing(ChunkOwner::site(site), hashes);
+  }
+  UserWorkers::Queue file_workers(const RunKey& run) const { return workers.files().of(seams.directory.user_of(run)); }
 };
 
 }  // namespace hansa::staging

@@ -105,6 +105,11 @@ void Engine::with_chunk(std::function<void()> work) {
   workers_.chunks().submit(std::move(work));
 }
 
+void Engine::with_upload(const std::string& user, std::function<void()> work) {
+  loop_.offer([this] { memory_.use(boot_now()); });
+  workers_.uploads().of(user).submit(std::move(work));
+}
+
 ChunkListener& Engine::listener_of(const TransferKey& transfer) {
   if (transfer.side == BundleSide::inputs) return input_fetcher_;
   if (checkpoint_puller_.pull_of(transfer.run)) return checkpoint_puller_;
@@ -118,10 +123,17 @@ std::optional<Instant> Engine::tick(Instant now) {
   const auto receiver_due = receiver_.tick(now);
   look_at_memory(now);
   if (!garbage_due_ || *garbage_due_ <= now) {
-    if (garbage_due_) workers_.files().submit([this] { context_.chunks.collect_garbage(); });
+    if (garbage_due_) collect_garbage();
     garbage_due_ = now + context_.options.garbage_every;
   }
   return std::min({*garbage_due_, receiver_due, workers_.deadline(), memory_.deadline().value_or(end_of_time)});
+}
+
+void Engine::collect_garbage() {
+  workers_.chunks().submit([this] {
+    context_.chunks.collect_garbage();
+    context_.owners.drop_expired();
+  });
 }
 
 void Engine::look_at_memory(Instant now) {

@@ -43,6 +43,7 @@ class Engine {
 
   // Slow work on one chunk, for the service's callers.
   void with_chunk(std::function<void()> work);
+  void with_upload(const std::string& user, std::function<void()> work);
   void stop();
 
  private:
@@ -59,6 +60,7 @@ class Engine {
 
   ChunkListener& listener_of(const TransferKey& transfer);
   std::optional<Instant> tick(Instant now);
+  void collect_garbage();
   void look_at_memory(Instant now);
 
   Workers workers_;

@@ -20,7 +20,7 @@ namespace hansa::staging {
 
 struct StagingOptions {
   SiteName self;
-  std::string state_folder;  // holds chunks/, bundles/ and outputs/; on a disk that keeps what is synced
+  std::string state_folder;  // holds chunks/, owners/, bundles/ and outputs/; on a disk that keeps what is synced
   BundleLimits input_limits;
   BundleLimits output_limits;
   std::optional<Owner> owner;  // whom laid-out inputs are given to: the user that jobs run as
@@ -29,13 +29,14 @@ struct StagingOptions {
   LogOptions logs;                                    // `self` is filled in
   RunFilesOptions run_files;                          // likewise
   int chunk_workers = 4;                              // storing and serving single chunks
-  int file_workers = 2;                               // packing and unpacking: as many bundles at once
+  int file_workers = 2;                               // packing and unpacking: as many bundles of one user at once
   std::size_t serving_per_peer_max = 64;              // more is not answered; they ask again
-  std::uint64_t uploads_max = 32;                     // whole chunks of clients in memory, or as many bytes
+  std::uint64_t uploads_max = 32;                     // whole chunks of one user in memory, or as many bytes
+  std::uint64_t upload_share_percent = 50;            // of the disk (inputs/uploads.hpp); 100: no share, no reserve
   Duration progress_every = std::chrono::seconds(1);  // InputsProgress of one run
   Duration garbage_every = std::chrono::minutes(1);
   Duration checkpoint_every = std::chrono::seconds(30);  // how often a run's folder is looked at; 0: never
-  std::uint64_t disk_free_min = 1ull << 30;              // what checkpoints leave free on the disk of the state folder
+  std::uint64_t disk_free_min = 1ull << 30;              // what checkpoints and uploads leave free on the disk
   Duration retry_after = std::chrono::seconds(5);        // a full disk, a failed sync
 };
 

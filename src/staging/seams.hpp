@@ -12,6 +12,7 @@
 #include "protocol/wire/bulk_messages.hpp"
 #include "src/bundle/pack.hpp"
 #include "src/bundle/write_back.hpp"
+#include "src/staging/store/chunk_owner.hpp"
 
 namespace hansa::staging {
 
@@ -37,6 +38,10 @@ class StagingDirectory {
   virtual bool is_origin(const SiteName& site, const RunKey& run) = 0;
   // What this host knows of a run. Ended: nothing of it is alive, its streams won't grow.
   virtual RunLife life_of(const RunKey& run) = 0;
+  // Who owns the files of a job of this origin. Nothing for any other job.
+  virtual std::optional<ChunkOwner> owner_of(const JobId& job) = 0;
+  // Whose share of the workers the run takes. No guest has the name of an own user.
+  virtual std::string user_of(const RunKey& run) = 0;
 };
 
 // Where runs have their files, and what runs in them; a Backend has exactly this.

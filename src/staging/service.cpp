@@ -19,6 +19,11 @@ Options with_self(Options options, const SiteName& self) {
   return options;
 }
 
+ShareLimits upload_memory_limits(const StagingOptions& options) {
+  const auto per_user = options.uploads_max * chunk_bytes_max;
+  return {.total = 2 * per_user, .per_user = per_user, .reserve = per_user / 4};
+}
+
 }  // namespace
 
 Result<std::unique_ptr<StagingService>> StagingService::open(StagingOptions options, StagingSeams seams) {
@@ -27,10 +32,11 @@ Result<std::unique_ptr<StagingService>> StagingService::open(StagingOptions opti
   auto chunks = ChunkStore::open(options.state_folder + "/chunks", options.chunks, seams.disk);
   if (!chunks.ok()) return chunks.error();
   opened.chunks = std::move(chunks).value();
-  auto bundles = ManifestBook::open(options.state_folder + "/bundles", *opened.chunks, seams.disk);
+  opened.owners = std::make_unique<ChunkOwners>(options.state_folder + "/owners", *opened.chunks, seams.disk);
+  auto bundles = ManifestBook::open(options.state_folder + "/bundles", *opened.chunks, *opened.owners, seams.disk);
   if (!bundles.ok()) return bundles.error();
   opened.bundles = std::move(bundles).value();
-  auto outputs = ManifestBook::open(options.state_folder + "/outputs", *opened.chunks, seams.disk);
+  auto outputs = ManifestBook::open(options.state_folder + "/outputs", *opened.chunks, *opened.owners, seams.disk);
   if (!outputs.ok()) return outputs.error();
   opened.outputs = std::move(outputs).value();
   opened.checkpoints =
@@ -40,8 +46,10 @@ Result<std::unique_ptr<StagingService>> StagingService::open(StagingOptions opti
 
 StagingService::StagingService(StagingOptions options, StagingSeams seams, Opened opened)
     : options_(std::move(options)),
+      directory_(seams.directory),
       calls_(seams.calls),
       chunks_(std::move(opened.chunks)),
+      owners_(std::move(opened.owners)),
       bundles_(std::move(opened.bundles)),
       outputs_(std::move(opened.outputs)),
       checkpoints_(std::move(opened.checkpoints)),
@@ -50,7 +58,9 @@ StagingService::StagingService(StagingOptions options, StagingSeams seams, Opene
       logs_(with_self(options_.logs, options_.self), {seams.directory, seams.folders, *chunks_, *bundles_, *outputs_},
             seams.sender),
       run_files_(with_self(options_.run_files, options_.self), seams.directory, seams.folders, seams.sender),
-      engine_(options_, seams, {*chunks_, *bundles_, *outputs_, rights_, sync_, *checkpoints_}) {}
+      uploads_(options_, *chunks_, *owners_, *bundles_),
+      upload_memory_(upload_memory_limits(options_)),
+      engine_(options_, seams, {*chunks_, *bundles_, *outputs_, rights_, sync_, *checkpoints_, *owners_, uploads_}) {}
 
 // Threads first, all of them: each posts to others.
 StagingService::~StagingService() {
@@ -92,9 +102,9 @@ void StagingService::on_link(const SiteName& peer, bool up) {
   run_files_.on_link(peer, up);
 }
 
-Status StagingService::check_inputs(const Manifest& inputs) {
+Status StagingService::check_inputs(const Uploader& uploader, const Manifest& inputs) {
   if (auto sound = check_manifest(inputs, options_.input_limits, BundleUse::inputs); !sound.ok()) return sound;
-  const auto missing = chunks_->missing(chunks_of(inputs));
+  const auto missing = uploads_.missing(uploader, chunks_of(inputs));
   if (missing.empty()) return success();
   return usage_error(
       {ReasonCode::inputs_not_uploaded, {{"chunks", missing.size()}, {"first", to_hex(missing.front())}}});
@@ -105,11 +115,16 @@ Status StagingService::keep_inputs(const JobId& job, const Manifest& inputs) {
   if (auto kept = keep_checkpoint(job, inputs); !kept.ok()) return kept;
   // Without the list a later daemon would take the job's chunks for a cache.
   const auto holder = job_inputs_holder(job);
+  set_owner(*bundles_, holder, job);
   for (int attempt = 0; attempt < 2; ++attempt) {
     if (auto put = bundles_->put(holder, inputs); !put.ok()) return put;
     if (bundles_->sync({holder}).empty()) return success();
   }
   return internal_error("the disk failed to keep the list of the job's files");
+}
+
+void StagingService::set_owner(ManifestBook& book, const std::string& holder, const JobId& job) {
+  if (const auto owner = directory_.owner_of(job)) book.set_owner(holder, *owner);
 }
 
 // A list that can't be read is noticed by whoever fetches the inputs.
@@ -128,8 +143,8 @@ void StagingService::keep_only(const std::vector<JobId>& jobs, const std::vector
     for (auto& holder : book->holders()) idle.insert(std::move(holder));
   }
   for (std::size_t i = 0; i < jobs.size() && !idle.empty(); ++i) {
-    idle.erase(job_inputs_holder(jobs[i]));
-    idle.erase(file_name(jobs[i]));
+    if (const auto holder = job_inputs_holder(jobs[i]); idle.erase(holder) > 0) set_owner(*bundles_, holder, jobs[i]);
+    if (const auto holder = file_name(jobs[i]); idle.erase(holder) > 0) set_owner(*outputs_, holder, jobs[i]);
     idle.erase(checkpoint_copy_holder(jobs[i]));
   }
   for (std::size_t i = 0; i < runs.size() && !idle.empty(); ++i) {
@@ -144,25 +159,26 @@ void StagingService::keep_only(const std::vector<JobId>& jobs, const std::vector
   }
 }
 
-void StagingService::missing_chunks(const std::vector<ContentHash>& hashes,
+void StagingService::missing_chunks(const Uploader& uploader, const std::vector<ContentHash>& hashes,
                                     const std::function<void(Result<std::vector<ContentHash>>)>& answer) {
-  if (chunks_->is_synced(hashes)) return answer(chunks_->missing(hashes));
-  sync_.sync({.chunks = hashes}, [this, hashes, answer](const Status& synced) {
+  auto missing = uploads_.missing(uploader, hashes);
+  auto present = without(hashes, missing);
+  if (chunks_->is_synced(present)) return answer(std::move(missing));
+  sync_.sync({.chunks = std::move(present)}, [this, uploader, hashes, answer](const Status& synced) {
     const bool is_known = synced.ok() || synced.error().kind == ErrorKind::corrupt;
-    is_known ? answer(chunks_->missing(hashes)) : answer(synced.error());
+    is_known ? answer(uploads_.missing(uploader, hashes)) : answer(synced.error());
   });
 }
 
-void StagingService::put_chunk(const ContentHash& hash, std::string zstd, std::function<void(Status)> answer) {
-  const auto size = zstd.size();
-  if (upload_bytes_.fetch_add(size) >= options_.uploads_max * chunk_bytes_max) {
-    upload_bytes_ -= size;
-    return answer(overloaded({ReasonCode::too_many_at_once, {{"what", "uploads"}}}));
-  }
-  engine_.with_chunk([this, hash, size, zstd = std::move(zstd), answer = std::move(answer)]() mutable {
-    const auto stored = chunks_->put_frame(hash, zstd);
-    zstd = {};
-    upload_bytes_ -= size;
+void StagingService::put_chunk(const Uploader& uploader, const ContentHash& hash, std::string zstd,
+                               std::function<void(Status)> answer) {
+  const auto user = to_hex(uploader.user.id);
+  auto memory = upload_memory_.take({user, uploader.is_operator}, zstd.size());
+  if (!memory) return answer(overloaded({ReasonCode::too_many_at_once, {{"what", "uploads"}}}));
+  engine_.with_upload(user, [this, uploader, hash, memory = std::move(memory), zstd = std::move(zstd),
+                             answer = std::move(answer)]() mutable {
+    const auto stored = uploads_.put_frame(uploader, hash, std::exchange(zstd, {}));
+    memory.reset();
     if (!stored.ok()) return answer(stored.error());
     sync_.sync({.chunks = {hash}}, [hash, answer = std::move(answer)](const Status& synced) {
       if (synced.ok() || synced.error().kind != ErrorKind::corrupt) return answer(synced);

@@ -1,13 +1,12 @@
 // Staging, whole: what the daemon makes one of, and hands commands, frames and its users' chunks to.
 //
-// State lives in files alone (chunks/, bundles/, outputs/ below the state folder). Open it once the brain has its
-// records again: a peer who asks is answered from the directory, and "no such chunk" is final to him.
+// State lives in files alone (chunks/, owners/, bundles/, outputs/ below the state folder). Open it once the brain has
+// its records again: a peer who asks is answered from the directory, and "no such chunk" is final to him.
 //
 // Threading: every method may be called from any thread and returns at once (keep_inputs writes one small file).
 // Events and answers come from staging's own threads and must only be forwarded.
 #pragma once
 
-#include <atomic>
 #include <functional>
 #include <memory>
 #include <vector>
@@ -34,19 +33,25 @@ class StagingService {
   void on_bulk_frame(const SiteName& from, BulkMessage message);
   void on_link(const SiteName& peer, bool up);
 
-  // Submissions. check_inputs: the manifest is sound and every chunk is here; an Error of kind `usage` or `refused`
-  // says what is wrong. keep_inputs: before the submission is persisted, so that a job on record has its files;
-  // idempotent; ended by DropJobFiles.
-  Status check_inputs(const Manifest& inputs);
+  // Submissions. check_inputs: the manifest is sound and every chunk is here for the uploader; an Error of kind `usage`
+  // or `refused` says what is wrong. keep_inputs: before the submission is persisted, so that a job on record has its
+  // files; idempotent; ended by DropJobFiles.
+  Status check_inputs(const Uploader& uploader, const Manifest& inputs);
   Status keep_inputs(const JobId& job, const Manifest& inputs);
+  // The uploader was shown these inputs of a job on record, and may name them in a new job.
+  void grant_inputs(const Uploader& uploader, const Manifest& inputs) {
+    owners_->grant(uploader.owner(), chunks_of(inputs));
+  }
 
   // After a restart, with everything on record: what is held for others (a drop that a crash swallowed) may go.
+  // The users of these jobs own their files again.
   void keep_only(const std::vector<JobId>& jobs, const std::vector<RunKey>& runs);
 
   // For ApiHandler. put_chunk answers when the chunk is on disk; what missing_chunks does not name is there too.
-  void missing_chunks(const std::vector<ContentHash>& hashes,
+  void missing_chunks(const Uploader& uploader, const std::vector<ContentHash>& hashes,
                       const std::function<void(Result<std::vector<ContentHash>>)>& answer);
-  void put_chunk(const ContentHash& hash, std::string zstd, std::function<void(Status)> answer);
+  void put_chunk(const Uploader& uploader, const ContentHash& hash, std::string zstd,
+                 std::function<void(Status)> answer);
   void output_manifest(const JobId& job, std::function<void(Result<Manifest>)> answer);
   void get_output_chunk(const JobId& job, const ContentHash& hash, std::function<void(Result<std::string>)> answer);
   // `host`: where the run is; empty when nowhere yet. A run that ended without any output has no log to ask for:
@@ -61,16 +66,20 @@ class StagingService {
  private:
   struct Opened {
     std::unique_ptr<ChunkStore> chunks;
+    std::unique_ptr<ChunkOwners> owners;
     std::unique_ptr<ManifestBook> bundles;
     std::unique_ptr<ManifestBook> outputs;
     std::unique_ptr<HeldCheckpoints> checkpoints;
   };
   StagingService(StagingOptions options, StagingSeams seams, Opened opened);
+  void set_owner(ManifestBook& book, const std::string& holder, const JobId& job);
   Status keep_checkpoint(const JobId& job, const Manifest& inputs);
 
   const StagingOptions options_;
+  StagingDirectory& directory_;
   RunCalls* const calls_;
   const std::unique_ptr<ChunkStore> chunks_;
+  const std::unique_ptr<ChunkOwners> owners_;
   const std::unique_ptr<ManifestBook> bundles_;
   const std::unique_ptr<ManifestBook> outputs_;
   const std::unique_ptr<HeldCheckpoints> checkpoints_;
@@ -79,7 +88,8 @@ class StagingService {
   Rights rights_;
   LogReader logs_;
   RunFiles run_files_;
-  std::atomic<std::uint64_t> upload_bytes_{0};
+  const Uploads uploads_;
+  Shares upload_memory_;
   Engine engine_;
 };
 

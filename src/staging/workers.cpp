@@ -7,7 +7,9 @@
 namespace hansa::staging {
 
 Workers::Workers(int chunk_threads, int file_threads, std::function<void(Event)> post)
-    : post_(std::move(post)), chunks_(std::max(1, chunk_threads)), files_(std::max(1, file_threads)) {}
+    : post_(std::move(post)),
+      chunks_(std::max(1, chunk_threads)),
+      files_(16, static_cast<std::uint64_t>(std::max(1, file_threads))) {}
 
 void Workers::after(Duration wait, Event event) {
   delayed_.emplace(boot_now() + wait, std::move(event));
@@ -21,20 +23,10 @@ void Workers::run_due(Instant now) {
   }
 }
 
-WorkerPool& Workers::folders_of(const std::string& account) {
-  auto& worker = folders_[std::hash<std::string>{}(account) % folders_.size()];
-  if (!worker) worker = std::make_unique<WorkerPool>(1);
-  return *worker;
-}
-
-WorkerPool& Workers::checkpoints() {
-  if (!checkpoints_) checkpoints_ = std::make_unique<WorkerPool>(1);
-  return *checkpoints_;
-}
-
 void Workers::stop() {
-  checkpoints_.reset();
-  for (auto& worker : folders_) worker.reset();
+  checkpoints_.stop();
+  folders_.stop();
+  uploads_.stop();
   files_.stop();
   chunks_.stop();
 }

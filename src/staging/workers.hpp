@@ -2,16 +2,15 @@
 //
 // Chunks and whole folders have separate pools, so that a chunk that a peer asks for never waits behind a bundle.
 //
-// Threading: post(), chunks() and files() from any thread; all else from the loop.
+// Threading: post() and the pools from any thread; all else from the loop.
 #pragma once
 
-#include <array>
 #include <functional>
 #include <map>
-#include <memory>
 #include <string>
 
 #include "hansa/types/time.hpp"
+#include "src/staging/user_workers.hpp"
 #include "src/staging/worker_pool.hpp"
 
 namespace hansa::staging {
@@ -20,7 +19,7 @@ class Workers {
  public:
   using Event = std::function<void()>;
 
-  // `post` hands an event to the loop.
+  // `post` hands an event to the loop. `file_threads` are those of one user.
   Workers(int chunk_threads, int file_threads, std::function<void(Event)> post);
 
   void post(Event event) const { post_(std::move(event)); }
@@ -31,12 +30,14 @@ class Workers {
 
   // Checks, stores and reads single chunks.
   WorkerPool& chunks() { return chunks_; }
+  // Checks and stores the chunks that users upload.
+  UserWorkers& uploads() { return uploads_; }
   // Packs and unpacks whole folders.
-  WorkerPool& files() { return files_; }
+  UserWorkers& files() { return files_; }
   // Reads and writes the submission folders of this account, in order: two of its jobs may have changed the same file.
-  WorkerPool& folders_of(const std::string& account);
+  UserWorkers::Queue folders_of(const std::string& account) { return folders_.of(account); }
   // Looks at the checkpoint folders of running jobs.
-  WorkerPool& checkpoints();
+  UserWorkers& checkpoints() { return checkpoints_; }
 
   // Once the loop has stopped.
   void stop();
@@ -45,9 +46,10 @@ class Workers {
   const std::function<void(Event)> post_;
   std::multimap<Instant, Event> delayed_;
   WorkerPool chunks_;
-  WorkerPool files_;
-  std::unique_ptr<WorkerPool> checkpoints_;             // once it has work
-  std::array<std::unique_ptr<WorkerPool>, 8> folders_;  // likewise
+  UserWorkers uploads_{8, 4};
+  UserWorkers files_;
+  UserWorkers checkpoints_{8, 1};
+  UserWorkers folders_{64, 1};  // many: a file system that hangs holds one for each of its users
 };
 
 }  // namespace hansa::staging

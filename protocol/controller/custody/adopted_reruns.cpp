@@ -1,6 +1,7 @@
 #include "protocol/controller/custody/adopted_reruns.hpp"
 
 #include "protocol/controller/reply.hpp"
+#include "protocol/wire/codec.hpp"
 
 namespace hansa {
 namespace {
@@ -52,6 +53,11 @@ ApiReply AdoptedReruns::submit(Now now, const JobCopy& copy, const Request& requ
   }
   if (told.payload->empty()) {
     return refusal({ReasonCode::script_gone, {{"job", format_job(copy.origin, copy.record.id)}}});
+  }
+  // Else its host could fetch any chunk of this site whose hash it knows.
+  if (const auto payload = decode<JobPayload>(*told.payload); payload && !payload->all_inputs().empty()) {
+    return refusal(
+        {ReasonCode::inputs_lost, {{"job", format_job(copy.origin, copy.record.id)}, {"site", copy.origin.value}}});
   }
   Submission again{.request = copy.record.request, .payload = told.payload, .idempotency_key = request.idempotency_key};
   auto& wanted = again.request.edit();

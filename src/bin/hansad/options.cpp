@@ -74,6 +74,8 @@ staging::StagingOptions staging_options(const SiteConfig& config) {
   options.state_folder = config.state;
   options.owner = owner_of_jobs(config);
   options.chunks.bytes_max = config.limits.chunk_store_bytes_max;
+  options.chunks.present_for_all = config.limits.chunks_present_for_all;
+  options.upload_share_percent = config.limits.upload_share_percent;
   options.input_limits.bytes_max = config.limits.bundle_bytes_max;
   options.input_limits.entries_max = config.limits.bundle_files_max;
   options.output_limits.bytes_max = config.limits.output_bytes_max;

@@ -5,6 +5,7 @@
 #include "protocol/wire/codec.hpp"
 #include "protocol/wire/limits.hpp"
 #include "src/bundle/chunk.hpp"
+#include "src/bundle/shared_chunks.hpp"
 
 namespace hansa::staging {
 namespace {
@@ -56,7 +57,9 @@ Result<Manifest> read_list(const ManifestEntry& list, ChunkStore& chunks) {
     if (!bytes.ok()) return bytes.error();
     encoded += *bytes;
   }
-  return decode_long_manifest(encoded);
+  auto files = decode_long_manifest(encoded);
+  if (files.ok()) unshare(*files);
+  return files;
 }
 
 JobPayload as_submitted(JobPayload payload) {

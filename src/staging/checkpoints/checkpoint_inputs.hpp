@@ -26,7 +26,8 @@ Result<ManifestEntry> store_list(const Manifest& manifest, ChunkSink& sink);
 ManifestEntry list_of(const CheckpointState& state);
 // The entry that names a list; null when there is none.
 const ManifestEntry* list_in(const Manifest& manifest);
-// `not_found` while one of its chunks is not here.
+// `not_found` while one of its chunks is not here. Its files share no chunks: among a job's inputs, the number of a
+// shared chunk would name another chunk than the one that was fetched.
 Result<Manifest> read_list(const ManifestEntry& list, ChunkStore& chunks);
 
 // --- Inputs

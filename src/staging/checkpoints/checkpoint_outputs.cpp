@@ -5,6 +5,7 @@
 #include "hansa/types/reason.hpp"
 #include "protocol/wire/codec.hpp"
 #include "src/bundle/chunk.hpp"
+#include "src/bundle/shared_chunks.hpp"
 #include "src/staging/checkpoints/checkpoint_inputs.hpp"
 
 namespace hansa::staging {
@@ -44,6 +45,7 @@ Result<Manifest> state_in_outputs(ChunkStore& chunks, const std::string& folder,
   if (!encoded.ok()) return encoded.error();
   auto files = decode<Manifest>(*encoded);
   if (!files.ok()) return files;
+  unshare(*files);  // as in read_list()
   std::erase_if(files->entries, [&](const ManifestEntry& entry) { return !is_below(folder, entry.path); });
   if (std::ranges::all_of(files->entries, [&](const ManifestEntry& entry) { return entry.path == folder; }))
     return Manifest{};

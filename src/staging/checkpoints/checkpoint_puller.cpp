@@ -56,7 +56,8 @@ Result<CheckpointPuller::Missing> CheckpointPuller::plan(CheckpointPull& pull) {
   if (!pull.lost.empty()) return refusal(pull.lost.begin()->second);
   const auto& state = pull.command.state;
   auto& chunks = context_.chunks;
-  if (auto missing = chunks.missing(state.exists() ? state.list : Missing{pull.outputs}); !missing.empty())
+  if (auto missing = context_.missing_for(pull.host, state.exists() ? state.list : Missing{pull.outputs});
+      !missing.empty())
     return missing;
   auto files =
       state.exists() ? read_list(list_of(state), chunks) : state_in_outputs(chunks, pull.command.folder, pull.outputs);
@@ -76,7 +77,7 @@ Result<CheckpointPuller::Missing> CheckpointPuller::plan(CheckpointPull& pull) {
 
 // Returns the chunks of its files that are missing.
 Result<CheckpointPuller::Missing> CheckpointPuller::hold(CheckpointPull& pull) const {
-  auto missing = context_.chunks.missing(chunks_of(pull.manifest));
+  auto missing = context_.missing_for(pull.host, chunks_of(pull.manifest));
   pull.progress.bytes_here = bytes_without(pull.manifest, missing);
   const auto bytes = pull.manifest.size_bytes();
   const auto holder = checkpoint_arrival_holder(pull.run.job);
@@ -106,7 +107,7 @@ void CheckpointPuller::bring_home(const Op& op) {
     make_durable(op, {.chunks = std::move(chunks)}, [this, op, next = *inputs] { finish(op, next); });
   };
   pulls_.in_background(
-      op, context_.workers.files(), [this, op] { return next_inputs(*op); }, keep);
+      op, context_.file_workers(op->run), [this, op] { return next_inputs(*op); }, keep);
 }
 
 // What the job had for inputs, with the state in the place of an older one.

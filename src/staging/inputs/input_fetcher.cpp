@@ -12,8 +12,8 @@ namespace {
 constexpr int rounds_max = 5;
 
 // Each once, in the order of the manifest.
-std::vector<ContentHash> missing_in_order(const Manifest& manifest, ChunkStore& chunks) {
-  const auto sorted = chunks.missing(chunks_of(manifest));
+std::vector<ContentHash> missing_in_order(const Manifest& manifest, const SiteName& origin, const Context& context) {
+  const auto sorted = context.missing_for(origin, chunks_of(manifest));
   std::set<ContentHash> absent(sorted.begin(), sorted.end());
   std::vector<ContentHash> missing;
   for (const auto& entry : manifest.entries) {
@@ -45,7 +45,7 @@ void InputFetcher::start(const FetchInputs& command) {
 
 void InputFetcher::ask_for_missing(const Op& op) {
   fetches_.in_background(
-      op, context_.workers.files(), [this, op] { return plan(*op); },
+      op, context_.file_workers(op->run), [this, op] { return plan(*op); },
       [this, op](const Result<Missing>& missing) {
         missing.ok() ? fetch_or_lay_out(op, *missing) : fail(op, reason_of(missing.error()));
       });
@@ -58,7 +58,7 @@ Result<InputFetcher::Missing> InputFetcher::plan(Fetch& fetch) const {
   auto& manifest = fetch.manifest;
   manifest = std::move(decoded->inputs);
   if (const auto* list = list_in(manifest)) {  // of a checkpoint: it comes before what it names
-    if (auto absent = context_.chunks.missing(list->chunks); !absent.empty()) return absent;
+    if (auto absent = context_.missing_for(fetch.command.origin, list->chunks); !absent.empty()) return absent;
     const auto files = read_list(*list, context_.chunks);
     if (!files.ok()) return files.error();
     std::erase_if(manifest.entries, [](const ManifestEntry& entry) { return entry.path == list_entry; });
@@ -70,7 +70,7 @@ Result<InputFetcher::Missing> InputFetcher::plan(Fetch& fetch) const {
   if (fetch.command.origin != context_.options.self) {  // else its job holds them
     if (auto held = context_.bundles.put(run_inputs_holder(fetch.run), manifest); !held.ok()) return held.error();
   }
-  auto missing = missing_in_order(manifest, context_.chunks);
+  auto missing = missing_in_order(manifest, fetch.command.origin, context_);
   fetch.progress.bytes_here = bytes_without(manifest, missing);
   return missing;
 }
@@ -84,11 +84,6 @@ void InputFetcher::fetch_or_lay_out(const Op& op, const Missing& missing) {
 }
 
 // --- What becomes of the chunks -------------------------------------------------------------------------------------
-
-SiteName InputFetcher::peer_of(const RunKey& run) const {
-  const auto op = fetches_.find(run);
-  return op ? op->command.origin : SiteName{};
-}
 
 void InputFetcher::on_arrived(const RunKey& run, const ContentHash& hash, std::size_t bytes, bool is_last) {
   const auto op = fetches_.find(run);
@@ -124,7 +119,7 @@ void InputFetcher::lay_out(const Op& op) {
   if (op->working) return;
   const bool all_came = !downloads_.has(op->transfer());
   fetches_.in_background(
-      op, context_.workers.files(), [this, op, all_came] { return unpack(op, all_came); },
+      op, context_.file_workers(op->run), [this, op, all_came] { return unpack(op, all_came); },
       [this, op](const Result<bool>& done) { laid_out(op, done); });
 }
 
@@ -132,7 +127,7 @@ Result<bool> InputFetcher::unpack(const Op& op, bool all_came) {
   const auto folder = context_.seams.folders.folder_of(op->run);
   if (!folder.ok()) return folder.error();
   if (folder->empty()) return all_came;  // a backend that lays files out itself
-  StoreSource source(context_.chunks, *op, [this, op](const ContentHash& hash) {
+  StoreSource source(context_, op->command.origin, *op, [this, op](const ContentHash& hash) {
     context_.workers.post([this, op, hash] {
       op->read.insert(hash);
       if (op->unread.erase(hash) > 0) count_backlog(op);
@@ -168,7 +163,7 @@ void InputFetcher::laid_out(const Op& op, const Result<bool>& done) {
 
 // A chunk found damaged on our own disk was thrown away, and is fetched again.
 void InputFetcher::lay_out_again(const Op& op, const Reason& problem) {
-  const auto missing = missing_in_order(op->manifest, context_.chunks);
+  const auto missing = missing_in_order(op->manifest, op->command.origin, context_);
   if (missing.empty() || ++op->rounds >= rounds_max) return fail(op, problem);
   fetch_or_lay_out(op, missing);
 }

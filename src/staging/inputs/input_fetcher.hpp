@@ -29,7 +29,6 @@ class InputFetcher final : public ChunkListener {
   bool is_idle() const { return fetches_.empty(); }
   void cancel_all() { fetches_.cancel_all(); }
 
-  SiteName peer_of(const RunKey& run) const override;
   void on_arrived(const RunKey& run, const ContentHash& hash, std::size_t bytes, bool is_last) override;
   void on_lost(const RunKey& run, const ContentHash& hash, const Reason& why) override;
   void on_not_stored(const RunKey& run, const ContentHash& hash, const Error& why) override;

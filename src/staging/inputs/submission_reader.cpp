@@ -2,9 +2,29 @@
 
 #include "protocol/wire/codec.hpp"
 #include "protocol/wire/limits.hpp"
-#include "src/staging/store/sink_and_source.hpp"
 
 namespace hansa::staging {
+namespace {
+
+// Counts the bytes itself: a file may have grown since the folder was measured.
+class FolderSink final : public ChunkSink {
+ public:
+  FolderSink(const Context& context, const Uploader& uploader) : context_(context), uploader_(uploader) {}
+
+  Status put(const ContentHash& hash, std::string_view bytes) override {
+    const auto most = context_.options.input_limits.bytes_max;
+    bytes_ += bytes.size();
+    if (bytes_ > most) return refusal({ReasonCode::bundle_too_large, {{"most_bytes", most}}});
+    return context_.uploads.put_bytes(uploader_, hash, bytes);
+  }
+
+ private:
+  const Context& context_;
+  const Uploader uploader_;
+  std::uint64_t bytes_ = 0;
+};
+
+}  // namespace
 
 void SubmissionReader::start(const ReadFolder& command) {
   const auto answer = [this, job = command.run.job](const Result<EncodedPayload>& payload) {
@@ -26,8 +46,9 @@ Result<EncodedPayload> SubmissionReader::read(const ReadFolder& command, std::ve
   constexpr std::size_t request_bytes_max = 64u << 10;
   auto payload = decode<JobPayload>(*command.payload);
   if (!payload) return payload.error();
-  const Operation reading;
-  StoreSink sink(context_.chunks, reading);
+  const auto owner = context_.seams.directory.owner_of(command.run.job);
+  if (!owner) return not_found("the job is no longer on record");
+  FolderSink sink(context_, {.user = *owner, .is_operator = command.home->account == "root"});
   auto files = context_.seams.users->read(*command.home, context_.options.input_limits, sink);
   if (!files) return files.error();
   chunks = chunks_of(*files);

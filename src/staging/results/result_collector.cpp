@@ -25,7 +25,7 @@ void ResultCollector::start(const CollectOutputs& command) {
 
 void ResultCollector::try_to_collect(const Op& op) {
   collections_.in_background(
-      op, context_.workers.files(), [this, op] { return collect(*op); },
+      op, context_.file_workers(op->run), [this, op] { return collect(*op); },
       [this, op](const Result<Collected>& result) { collected(op, result); });
 }
 

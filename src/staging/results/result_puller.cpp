@@ -39,6 +39,7 @@ void ResultPuller::drop(const JobId& job) {
 // --- What is missing ------------------------------------------------------------------------------------------------
 
 Result<ResultPuller::Missing> ResultPuller::plan(ResultPull& pull) {
+  if (!is_here(pull) && !context_.missing_for(pull.host, {pull.outputs}).empty()) return Missing{pull.outputs};
   auto encoded = context_.chunks.read(pull.outputs);
   if (!encoded.ok() && is_here(pull)) {
     recollector_.recollect(pull.run);
@@ -56,7 +57,7 @@ Result<ResultPuller::Missing> ResultPuller::plan(ResultPull& pull) {
   if (!is_here(pull)) {  // else its run holds them
     if (auto held = context_.bundles.put(pull_holder(pull.run), pull.manifest); !held.ok()) return held.error();
   }
-  auto missing = context_.chunks.missing(chunks_of(pull.manifest));
+  auto missing = context_.missing_for(pull.host, chunks_of(pull.manifest));
   if (missing.empty() || !is_here(pull)) return missing;
   recollector_.recollect(pull.run);
   return context_.chunks.missing(missing);
@@ -80,9 +81,12 @@ WantedOutputs ResultPuller::wanted_by(const JobId& job) const {
 void ResultPuller::bring_home(const Op& op) {
   const auto keep = [this, op] {
     leave_out_lost(*op);
-    return context_.outputs.put(file_name(op->run.job), op->manifest);
+    const auto holder = file_name(op->run.job);
+    if (const auto owner = context_.seams.directory.owner_of(op->run.job)) context_.outputs.set_owner(holder, *owner);
+    return context_.outputs.put(holder, op->manifest);
   };
-  pulls_.in_background(op, context_.workers.files(), keep, [this, op](const Status& status) { kept(op, status); });
+  pulls_.in_background(op, context_.file_workers(op->run), keep,
+                       [this, op](const Status& status) { kept(op, status); });
 }
 
 // What can't be had is named and left out, so that what is listed can be read.
@@ -131,7 +135,7 @@ void ResultPuller::write_to_folder(const Op& op) {
   const auto write = [this, op, &home]() -> Result<WrittenBack> {
     auto payload = decode<JobPayload>(*context_.seams.directory.payload_of(op->run.job).value_or(EncodedPayload()));
     if (!payload) return payload.error();
-    StoreSource source(context_.chunks, *op, [](const ContentHash&) {});
+    StoreSource source(context_, context_.options.self, *op, [](const ContentHash&) {});
     return context_.seams.users->write(home, plan_write_back(op->command, std::move(*payload), op->manifest), source);
   };
   pulls_.in_background(op, context_.workers.folders_of(home.account), write,

@@ -111,6 +111,8 @@ Result<LogPiece> LogReader::read_stored(const Manifest& manifest, const LogQuery
   const auto entry = std::find_if(manifest.entries.begin(), manifest.entries.end(),
                                   [&](const ManifestEntry& one) { return one.path == name; });
   if (entry == manifest.entries.end() || query.offset >= entry->size_bytes) return piece;
+  // Streams share no chunks. The host of one that does has not sent the chunk that the entry names.
+  if (manifest.is_shared(*entry)) return corrupt("the host sent a damaged list of the job's results");
   const auto chunk = sources_.chunks.read(entry->chunks.at(query.offset / chunk_bytes_max));
   if (!chunk.ok()) return chunk.error();
   const auto begin = std::min<std::uint64_t>(query.offset % chunk_bytes_max, chunk->size());

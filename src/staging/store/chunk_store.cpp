@@ -78,6 +78,12 @@ std::vector<ContentHash> ChunkStore::missing(const std::vector<ContentHash>& has
   return absent;
 }
 
+std::uint64_t ChunkStore::stored_bytes(const ContentHash& hash) const {
+  const std::lock_guard lock(mutex_);
+  const auto entry = entries_.find(hash);
+  return entry == entries_.end() ? 0 : entry->second.bytes;
+}
+
 Result<std::size_t> ChunkStore::put_frame(const ContentHash& hash, std::string_view zstd) {
   auto bytes = open_chunk(hash, zstd);
   if (!bytes.ok()) return bytes.error();
@@ -178,6 +184,19 @@ Status ChunkStore::reserve(std::uint64_t bytes) {
 void ChunkStore::set_allowance(std::uint64_t bytes) {
   const std::lock_guard lock(mutex_);
   allowance_ = bytes;
+}
+
+std::uint64_t ChunkStore::capacity(std::uint64_t free_min) const {
+  const auto free = disk_.free_bytes(folder_);
+  const std::lock_guard lock(mutex_);
+  const auto limit = options_.bytes_max + allowance_;
+  return free ? std::min(limit, std::max(totals_.bytes + *free, free_min) - free_min) : limit;
+}
+
+bool ChunkStore::shrink_to(std::uint64_t bytes) {
+  const std::lock_guard lock(mutex_);
+  const auto taken = totals_.bytes + reserved_bytes_;
+  return taken <= bytes || evict(taken - bytes) >= taken - bytes;
 }
 
 // The disk is full, whatever the store may take.

@@ -38,6 +38,7 @@ struct ChunkStoreOptions {
   Duration grace = std::chrono::hours(1);  // how long what nothing refers to is kept
   std::function<Instant()> clock;          // CLOCK_BOOTTIME when empty
   std::size_t fresh_max = 16;              // chunks in memory for those who are about to read them
+  bool present_for_all = false;            // a chunk counts as present without a claim (chunk_owners.hpp)
 };
 
 struct ChunkStoreTotals {
@@ -56,6 +57,8 @@ class ChunkStore {
   // Those not here, each once. What is here becomes fresh.
   std::vector<ContentHash> missing(const std::vector<ContentHash>& hashes);
   bool has(const ContentHash& hash) { return missing({hash}).empty(); }
+  // On disk; 0 when it is not here. It does not become fresh.
+  std::uint64_t stored_bytes(const ContentHash& hash) const;
 
   // Takes one zstd frame from outside; its uncompressed size. `corrupt` when it is not what the hash names,
   // `overloaded` when there is no room. A chunk that is here already is a success.
@@ -88,10 +91,16 @@ class ChunkStore {
   // Checkpoints are as large as the disk allows: what they take is added to the limit.
   void set_allowance(std::uint64_t bytes);
 
+  // What the store can hold by its limit, and by its disk if `free_min` stay free there.
+  std::uint64_t capacity(std::uint64_t free_min) const;
+  // Drops from the cache until the store takes so much at most. False when it still takes more.
+  bool shrink_to(std::uint64_t bytes);
+
   // Throws away what is neither held nor touched within the grace time. Returns the bytes freed.
   std::uint64_t collect_garbage();
 
   ChunkStoreTotals totals() const;
+  const ChunkStoreOptions& options() const { return options_; }
 
  private:
   struct Entry {

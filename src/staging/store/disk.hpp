@@ -9,6 +9,7 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -38,6 +39,8 @@ class Disk {
   // `overloaded` when the disk is full.
   virtual Status write(const std::string& path, std::string_view bytes) = 0;
   virtual void remove(const std::string& path) = 0;
+  // On the disk of this folder; nothing when it does not say.
+  virtual std::optional<std::uint64_t> free_bytes(const std::string&) { return std::nullopt; }
   // Begins to write the file's bytes to the disk. Before the syncs of many files it makes them two to three times as
   // quick: the first one then commits for all.
   virtual void start_sync(const std::string&) {}

@@ -1,5 +1,6 @@
 #include <fcntl.h>
 #include <sys/stat.h>
+#include <sys/statvfs.h>
 #include <unistd.h>
 
 #include <cerrno>
@@ -73,6 +74,12 @@ class LocalDisk final : public Disk {
   }
 
   void remove(const std::string& path) override { ::unlink(path.c_str()); }
+
+  std::optional<std::uint64_t> free_bytes(const std::string& folder) override {
+    struct statvfs space {};
+    if (::statvfs(folder.c_str(), &space) != 0) return std::nullopt;
+    return std::uint64_t{space.f_bavail} * space.f_frsize;
+  }
 
   void start_sync(const std::string& path) override {
     const Fd fd(::open(path.c_str(), O_RDONLY | O_CLOEXEC | O_NOFOLLOW));

@@ -28,12 +28,13 @@ std::vector<ContentHash> chunks_of(const Manifest& manifest) {
   return hashes;
 }
 
-ManifestBook::ManifestBook(std::string folder, ChunkStore& chunks, Disk& disk)
-    : folder_(std::move(folder)), chunks_(chunks), disk_(disk) {}
+ManifestBook::ManifestBook(std::string folder, ChunkStore& chunks, ChunkOwners& owners, Disk& disk)
+    : folder_(std::move(folder)), chunks_(chunks), owners_(owners), disk_(disk) {}
 
-Result<std::unique_ptr<ManifestBook>> ManifestBook::open(const std::string& folder, ChunkStore& chunks, Disk& disk) {
+Result<std::unique_ptr<ManifestBook>> ManifestBook::open(const std::string& folder, ChunkStore& chunks,
+                                                         ChunkOwners& owners, Disk& disk) {
   if (auto made = disk.make_folder(folder); !made.ok()) return made.error();
-  std::unique_ptr<ManifestBook> book(new ManifestBook(folder, chunks, disk));
+  std::unique_ptr<ManifestBook> book(new ManifestBook(folder, chunks, owners, disk));
   book->take_up();
   return book;
 }
@@ -75,8 +76,16 @@ Status ManifestBook::put(const std::string& holder, const Manifest& manifest) {
     chunks_.release(held_by(manifest, encoded));
     return written;
   }
-  if (before.ok()) release(*before);
+  if (const auto owner = owner_of_.find(holder); owner != owner_of_.end())
+    owners_.hold(owner->second, chunks_of(manifest));
+  if (before.ok()) release(holder, *before);
   return success();
+}
+
+void ManifestBook::set_owner(const std::string& holder, const ChunkOwner& owner) {
+  const std::lock_guard lock(mutex_);
+  if (!owner_of_.emplace(holder, owner).second) return;
+  if (const auto manifest = get(holder); manifest.ok()) owners_.hold(owner, chunks_of(*manifest));
 }
 
 // Each file, then the folder with their names.
@@ -107,13 +116,17 @@ std::vector<ContentHash> ManifestBook::held(const std::string& holder) const {
 void ManifestBook::drop(const std::string& holder) {
   const std::lock_guard lock(mutex_);
   const auto encoded = get_encoded(holder);
-  if (!encoded.ok() && encoded.error().kind == ErrorKind::not_found) return;
-  disk_.remove(path_of(holder));
-  if (encoded.ok()) release(*encoded);
+  if (encoded.ok() || encoded.error().kind != ErrorKind::not_found) disk_.remove(path_of(holder));
+  if (encoded.ok()) release(holder, *encoded);
+  owner_of_.erase(holder);
 }
 
-void ManifestBook::release(const std::string& encoded) {
-  if (const auto manifest = decode_long_manifest(encoded); manifest.ok()) chunks_.release(held_by(*manifest, encoded));
+void ManifestBook::release(const std::string& holder, const std::string& encoded) {
+  const auto manifest = decode_long_manifest(encoded);
+  if (!manifest.ok()) return;
+  chunks_.release(held_by(*manifest, encoded));
+  if (const auto owner = owner_of_.find(holder); owner != owner_of_.end())
+    owners_.release(owner->second, chunks_of(*manifest));
 }
 
 }  // namespace hansa::staging

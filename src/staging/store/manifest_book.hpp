@@ -7,6 +7,7 @@
 // Threading: every method may be called from any thread.
 #pragma once
 
+#include <map>
 #include <memory>
 #include <mutex>
 #include <set>
@@ -16,7 +17,7 @@
 
 #include "hansa/types/bundle.hpp"
 #include "hansa/types/result.hpp"
-#include "src/staging/store/chunk_store.hpp"
+#include "src/staging/store/chunk_owners.hpp"
 
 namespace hansa::staging {
 
@@ -26,11 +27,13 @@ std::vector<ContentHash> chunks_of(const Manifest& manifest);
 class ManifestBook {
  public:
   // Holds again what its files name. A file that makes no sense is removed: it is a cache of what others know.
-  static Result<std::unique_ptr<ManifestBook>> open(const std::string& folder, ChunkStore& chunks,
+  static Result<std::unique_ptr<ManifestBook>> open(const std::string& folder, ChunkStore& chunks, ChunkOwners& owners,
                                                     Disk& disk = local_disk());
 
   // Replaces what the holder had.
   Status put(const std::string& holder, const Manifest& manifest);
+  // The owner has a claim to the files of the holder, also to those put later, until the holder is dropped.
+  void set_owner(const std::string& holder, const ChunkOwner& owner);
   Result<Manifest> get(const std::string& holder) const;
   // The manifest as its holder's file has it; what chunk_hash of it names.
   Result<std::string> get_encoded(const std::string& holder) const;
@@ -44,14 +47,16 @@ class ManifestBook {
   std::set<std::string> sync(const std::set<std::string>& holders);
 
  private:
-  ManifestBook(std::string folder, ChunkStore& chunks, Disk& disk);
+  ManifestBook(std::string folder, ChunkStore& chunks, ChunkOwners& owners, Disk& disk);
   void take_up();
-  void release(const std::string& encoded);
+  void release(const std::string& holder, const std::string& encoded);
 
   const std::string folder_;
   ChunkStore& chunks_;
+  ChunkOwners& owners_;
   Disk& disk_;
-  std::mutex mutex_;  // changes, one at a time: nothing is released twice
+  std::mutex mutex_;                            // changes, one at a time: nothing is released twice
+  std::map<std::string, ChunkOwner> owner_of_;  // by holder
 };
 
 }  // namespace hansa::staging

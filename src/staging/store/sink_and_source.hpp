@@ -6,6 +6,7 @@
 #include "hansa/types/reason.hpp"
 #include "src/bundle/pack.hpp"
 #include "src/bundle/unpack.hpp"
+#include "src/staging/context.hpp"
 #include "src/staging/operations.hpp"
 #include "src/staging/store/chunk_store.hpp"
 
@@ -31,19 +32,22 @@ class StoreSink final : public ChunkSink {
 
 class StoreSource final : public ChunkSource {
  public:
-  // `read` is told of each chunk that was.
-  StoreSource(ChunkStore& chunks, const Operation& op, std::function<void(const ContentHash&)> read)
-      : chunks_(chunks), op_(op), read_(std::move(read)) {}
+  // Gives only chunks that are present for `site`, which named them. `read` is told of each chunk that was.
+  StoreSource(const Context& context, SiteName site, const Operation& op, std::function<void(const ContentHash&)> read)
+      : context_(context), site_(std::move(site)), op_(op), read_(std::move(read)) {}
 
   Result<std::string> read(const ContentHash& hash) override {
     if (op_.cancelled) return internal_error("the transfer of the run's files was cancelled");
-    auto bytes = chunks_.read(hash);
+    if (!context_.missing_for(site_, {hash}).empty())
+      return not_found({ReasonCode::chunk_missing, {{"chunk", to_hex(hash)}}});
+    auto bytes = context_.chunks.read(hash);
     if (bytes.ok()) read_(hash);
     return bytes;
   }
 
  private:
-  ChunkStore& chunks_;
+  const Context& context_;
+  const SiteName site_;
   const Operation& op_;
   const std::function<void(const ContentHash&)> read_;
 };

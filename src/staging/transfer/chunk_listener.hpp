@@ -14,8 +14,6 @@ class ChunkListener {
  public:
   virtual ~ChunkListener() = default;
 
-  // Whom the run's chunks are asked of; empty when nothing is under way for it.
-  virtual SiteName peer_of(const RunKey& run) const = 0;
   // It is in the store. `is_last`: no other chunk is awaited.
   virtual void on_arrived(const RunKey& run, const ContentHash& hash, std::size_t bytes, bool is_last) = 0;
   // The peer can't give it. The listener must give it up.

@@ -42,7 +42,7 @@ void ChunkReceiver::take(const SiteName& from, const std::shared_ptr<ChunkData>&
     queued_bytes_ -= data->zstd.size();
     return;
   }
-  Fetched chunk{.from = from, .data = data, .readers = readers_of(data->hash)};
+  Fetched chunk{.from = from, .data = data, .readers = readers_of({from, data->hash})};
   if (!opens_quicker_with_others(data->zstd)) return store({std::move(chunk)});
   if (gathered_.empty()) gathered_since_ = boot_now();
   gathered_.push_back(std::move(chunk));
@@ -50,8 +50,8 @@ void ChunkReceiver::take(const SiteName& from, const std::shared_ptr<ChunkData>&
 }
 
 // Those who will lay it out. Outputs are only kept.
-std::size_t ChunkReceiver::readers_of(const ContentHash& hash) const {
-  const auto waiting = downloads_.waiting_for(hash);
+std::size_t ChunkReceiver::readers_of(const PeerChunk& chunk) const {
+  const auto waiting = downloads_.waiting_for(chunk);
   return static_cast<std::size_t>(std::count_if(
       waiting.begin(), waiting.end(), [](const TransferKey& transfer) { return transfer.side == BundleSide::inputs; }));
 }
@@ -76,37 +76,36 @@ void ChunkReceiver::store(std::vector<Fetched> fetched) {
       const auto stored = opened[i].ok()
                               ? context_.chunks.put_opened(sealed[i], std::move(opened[i]).value(), each.readers)
                               : opened[i].error();
+      if (stored.ok()) context_.owners.note_sent(ChunkOwner::site(each.from), each.data->hash, each.data->zstd.size());
       queued_bytes_ -= std::exchange(each.data->zstd, {}).size();
-      context_.workers.post([this, from = each.from, hash = each.data->hash, stored] {
-        if (stored.ok()) return tell_arrived(hash, *stored);
-        stored.error().kind == ErrorKind::corrupt ? ask_again(from, hash) : ask_later(hash, stored.error());
+      context_.workers.post([this, chunk = PeerChunk{each.from, each.data->hash}, stored] {
+        if (stored.ok()) return tell_arrived(chunk, *stored);
+        stored.error().kind == ErrorKind::corrupt ? ask_again(chunk) : ask_later(chunk, stored.error());
       });
     }
   });
 }
 
-void ChunkReceiver::tell_arrived(const ContentHash& hash, std::size_t bytes) {
-  for (const auto& [transfer, is_last] : downloads_.arrived(hash))
-    listener_of_(transfer).on_arrived(transfer.run, hash, bytes, is_last);
+void ChunkReceiver::tell_arrived(const PeerChunk& chunk, std::size_t bytes) {
+  for (const auto& [transfer, is_last] : downloads_.arrived(chunk))
+    listener_of_(transfer).on_arrived(transfer.run, chunk.hash, bytes, is_last);
 }
 
-void ChunkReceiver::ask_again(const SiteName& from, const ContentHash& hash) {
-  if (downloads_.again(hash)) return;
-  for (const auto& transfer : downloads_.waiting_for(hash)) {
-    auto& listener = listener_of_(transfer);
-    if (listener.peer_of(transfer.run) == from) listener.on_lost(transfer.run, hash, ReasonCode::chunk_damaged);
-  }
+void ChunkReceiver::ask_again(const PeerChunk& chunk) {
+  if (downloads_.again(chunk)) return;
+  for (const auto& transfer : downloads_.waiting_for(chunk))
+    listener_of_(transfer).on_lost(transfer.run, chunk.hash, ReasonCode::chunk_damaged);
 }
 
 // A pull that gives the chunk up does so before its peer is paused. Inputs fail after that.
-void ChunkReceiver::ask_later(const ContentHash& hash, const Error& why) {
+void ChunkReceiver::ask_later(const PeerChunk& chunk, const Error& why) {
   const auto tell = [&](BundleSide side) {
-    for (const auto& transfer : downloads_.waiting_for(hash)) {
-      if (transfer.side == side) listener_of_(transfer).on_not_stored(transfer.run, hash, why);
+    for (const auto& transfer : downloads_.waiting_for(chunk)) {
+      if (transfer.side == side) listener_of_(transfer).on_not_stored(transfer.run, chunk.hash, why);
     }
   };
   tell(BundleSide::outputs);
-  downloads_.later(hash, context_.options.retry_after, boot_now());
+  downloads_.later(chunk, context_.options.retry_after, boot_now());
   tell(BundleSide::inputs);
 }
 

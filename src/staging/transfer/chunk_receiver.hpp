@@ -36,12 +36,12 @@ class ChunkReceiver {
   };
 
   void take(const SiteName& from, const std::shared_ptr<ChunkData>& data);
-  std::size_t readers_of(const ContentHash& hash) const;
+  std::size_t readers_of(const PeerChunk& chunk) const;
   Instant store_gathered(Instant now);
   void store(std::vector<Fetched> fetched);
-  void tell_arrived(const ContentHash& hash, std::size_t bytes);
-  void ask_again(const SiteName& from, const ContentHash& hash);
-  void ask_later(const ContentHash& hash, const Error& why);
+  void tell_arrived(const PeerChunk& chunk, std::size_t bytes);
+  void ask_again(const PeerChunk& chunk);
+  void ask_later(const PeerChunk& chunk, const Error& why);
 
   const Context& context_;
   Downloads& downloads_;

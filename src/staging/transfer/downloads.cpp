@@ -10,7 +10,7 @@ void Downloads::want(const TransferKey& key, const SiteName& peer, const std::ve
   auto& transfer = transfers_[key];
   transfer.peer = peer;
   for (const auto& hash : missing) {
-    auto& chunk = chunks_[hash];
+    auto& chunk = chunks_[{peer, hash}];
     if (!chunk.waiting.insert(key).second) continue;
     if (const auto size = sizes.find(hash); size != sizes.end()) chunk.bytes = size->second;
     ++transfer.waiting;
@@ -59,11 +59,11 @@ bool Downloads::has_room_for(const Peer& peer) const {
 void Downloads::link(const SiteName& name, bool up, Instant now) {
   const auto found = peers_.find(name);
   if (found == peers_.end()) return;
-  std::vector<ContentHash> lost;
-  for (const auto& [hash, flight] : in_flight_) {
-    if (flight.peer == name && !flight.storing) lost.push_back(hash);
+  std::vector<PeerChunk> lost;
+  for (const auto& [id, flight] : in_flight_) {
+    if (id.peer == name && !flight.storing) lost.push_back(id);
   }
-  for (const auto& hash : lost) take_back(hash);
+  for (const auto& id : lost) take_back(id);
   auto& peer = found->second;
   if (up) {
     pause(peer, now);
@@ -94,8 +94,8 @@ void Downloads::fill(const SiteName& name, Peer& peer, Instant now, std::vector<
     fruitless = hash ? 0 : fruitless + 1;
     if (!hash) continue;
     const auto request = ++requests_;
-    const auto bytes = chunks_.at(*hash).bytes;
-    in_flight_[*hash] = {.peer = name, .transfer = key, .request = request, .bytes = bytes, .asked = now};
+    const auto bytes = chunks_.at({name, *hash}).bytes;
+    in_flight_[{name, *hash}] = {.transfer = key, .request = request, .bytes = bytes, .asked = now};
     ++peer.in_flight;
     peer.bytes += bytes;
     bytes_ += bytes;
@@ -108,24 +108,25 @@ std::optional<ContentHash> Downloads::next_chunk(const TransferKey& key, Transfe
   for (auto left = transfer.queue.size(); left > 0; --left) {
     const auto hash = transfer.queue.front();
     transfer.queue.pop_front();
-    const auto chunk = chunks_.find(hash);
+    const PeerChunk id{transfer.peer, hash};
+    const auto chunk = chunks_.find(id);
     if (chunk == chunks_.end() || !chunk->second.waiting.contains(key)) continue;
-    if (!in_flight_.contains(hash)) return hash;
+    if (!in_flight_.contains(id)) return hash;
     transfer.queue.push_back(hash);
   }
   return std::nullopt;
 }
 
 void Downloads::not_sent(const Ask& ask, Instant now) {
-  take_back(ask.get.hash);
+  take_back({ask.peer, ask.get.hash});
   if (const auto peer = peers_.find(ask.peer); peer != peers_.end() && !peer->second.paused) {
     back_off(peer->second, now);
   }
 }
 
 std::optional<TransferKey> Downloads::answered(const SiteName& from, const ContentHash& hash, Instant now) {
-  const auto flight = in_flight_.find(hash);
-  if (flight == in_flight_.end() || flight->second.peer != from || flight->second.storing) return std::nullopt;
+  const auto flight = in_flight_.find({from, hash});
+  if (flight == in_flight_.end() || flight->second.storing) return std::nullopt;
   flight->second.storing = true;
   auto& peer = peers_.at(from);
   const auto took = std::max(now - flight->second.asked, Duration{1});
@@ -136,19 +137,19 @@ std::optional<TransferKey> Downloads::answered(const SiteName& from, const Conte
 }
 
 void Downloads::count_overtaken(const SiteName& peer, std::uint64_t request) {
-  std::vector<ContentHash> lost;
+  std::vector<PeerChunk> lost;
   const auto window = std::max(options_.window_per_peer, peers_.at(peer).in_flight);
-  for (auto& [hash, flight] : in_flight_) {
-    if (flight.peer != peer || flight.storing || flight.request > request) continue;
-    if (++flight.overtaken >= 2 * window) lost.push_back(hash);
+  for (auto& [id, flight] : in_flight_) {
+    if (id.peer != peer || flight.storing || flight.request > request) continue;
+    if (++flight.overtaken >= 2 * window) lost.push_back(id);
   }
-  for (const auto& hash : lost) take_back(hash);
+  for (const auto& id : lost) take_back(id);
 }
 
-std::vector<Downloads::Arrival> Downloads::arrived(const ContentHash& hash) {
+std::vector<Downloads::Arrival> Downloads::arrived(const PeerChunk& id) {
   std::vector<Arrival> arrivals;
-  end_flight(hash);
-  const auto chunk = chunks_.find(hash);
+  end_flight(id);
+  const auto chunk = chunks_.find(id);
   if (chunk == chunks_.end()) return arrivals;
   const auto waiting = std::move(chunk->second.waiting);
   chunks_.erase(chunk);
@@ -160,31 +161,33 @@ std::vector<Downloads::Arrival> Downloads::arrived(const ContentHash& hash) {
   return arrivals;
 }
 
-bool Downloads::again(const ContentHash& hash) {
-  const auto chunk = chunks_.find(hash);
+bool Downloads::again(const PeerChunk& id) {
+  const auto chunk = chunks_.find(id);
   if (chunk == chunks_.end()) {
-    end_flight(hash);
+    end_flight(id);
     return true;
   }
   if (++chunk->second.damaged >= options_.damaged_max) return false;
-  take_back(hash);
+  take_back(id);
   return true;
 }
 
-void Downloads::later(const ContentHash& hash, Duration wait, Instant now) {
-  const auto flight = in_flight_.find(hash);
+void Downloads::later(const PeerChunk& id, Duration wait, Instant now) {
+  const auto flight = in_flight_.find(id);
   if (flight == in_flight_.end()) return;
-  pause(peers_.at(flight->second.peer), now + wait);
-  take_back(hash);
+  pause(peers_.at(id.peer), now + wait);
+  take_back(id);
 }
 
 Downloads::Arrival Downloads::give_up(const TransferKey& key, const ContentHash& hash) {
-  if (const auto flight = in_flight_.find(hash); flight != in_flight_.end() && flight->second.transfer == key) {
-    end_flight(hash);
-  }
   const auto transfer = transfers_.find(key);
-  const auto chunk = chunks_.find(hash);
-  if (transfer == transfers_.end() || chunk == chunks_.end()) return {key, false};
+  if (transfer == transfers_.end()) return {key, false};
+  const PeerChunk id{transfer->second.peer, hash};
+  if (const auto flight = in_flight_.find(id); flight != in_flight_.end() && flight->second.transfer == key) {
+    end_flight(id);
+  }
+  const auto chunk = chunks_.find(id);
+  if (chunk == chunks_.end()) return {key, false};
   if (chunk->second.waiting.erase(key) == 0) return {key, false};
   if (chunk->second.waiting.empty()) chunks_.erase(chunk);
   const bool complete = --transfer->second.waiting == 0;
@@ -192,8 +195,8 @@ Downloads::Arrival Downloads::give_up(const TransferKey& key, const ContentHash&
   return {key, complete};
 }
 
-std::vector<TransferKey> Downloads::waiting_for(const ContentHash& hash) const {
-  const auto chunk = chunks_.find(hash);
+std::vector<TransferKey> Downloads::waiting_for(const PeerChunk& id) const {
+  const auto chunk = chunks_.find(id);
   if (chunk == chunks_.end()) return {};
   return {chunk->second.waiting.begin(), chunk->second.waiting.end()};
 }
@@ -204,8 +207,8 @@ bool Downloads::awaits_answers() const {
 
 std::optional<Instant> Downloads::deadline() const {
   auto earliest = end_of_time;
-  for (const auto& [hash, flight] : in_flight_) {
-    if (!flight.storing) earliest = std::min(earliest, flight.asked + answer_within(peers_.at(flight.peer)));
+  for (const auto& [id, flight] : in_flight_) {
+    if (!flight.storing) earliest = std::min(earliest, flight.asked + answer_within(peers_.at(id.peer)));
   }
   for (const auto& [name, peer] : peers_) {
     if (peer.paused && !peer.turns.empty()) earliest = std::min(earliest, peer.resume_at);
@@ -214,24 +217,24 @@ std::optional<Instant> Downloads::deadline() const {
 }
 
 // Back to the front of the queue of whoever asked; everybody else who waits has it in his own queue still.
-void Downloads::take_back(const ContentHash& hash) {
-  const auto flight = in_flight_.find(hash);
+void Downloads::take_back(const PeerChunk& id) {
+  const auto flight = in_flight_.find(id);
   if (flight == in_flight_.end()) return;
   const auto key = flight->second.transfer;
-  end_flight(hash);
+  end_flight(id);
   const auto transfer = transfers_.find(key);
-  if (transfer != transfers_.end()) transfer->second.queue.push_front(hash);
+  if (transfer != transfers_.end()) transfer->second.queue.push_front(id.hash);
 }
 
 void Downloads::take_back_lost(Instant now) {
-  std::vector<ContentHash> lost;
+  std::vector<PeerChunk> lost;
   std::set<SiteName> silent;
-  for (const auto& [hash, flight] : in_flight_) {
-    if (flight.storing || flight.asked + answer_within(peers_.at(flight.peer)) > now) continue;
-    lost.push_back(hash);
-    silent.insert(flight.peer);
+  for (const auto& [id, flight] : in_flight_) {
+    if (flight.storing || flight.asked + answer_within(peers_.at(id.peer)) > now) continue;
+    lost.push_back(id);
+    silent.insert(id.peer);
   }
-  for (const auto& hash : lost) take_back(hash);
+  for (const auto& id : lost) take_back(id);
   for (const auto& name : silent) {
     if (const auto peer = peers_.find(name); peer != peers_.end()) back_off(peer->second, now);
   }
@@ -248,10 +251,10 @@ void Downloads::back_off(Peer& peer, Instant now) {
   pause(peer, now + peer.back_off);
 }
 
-void Downloads::end_flight(const ContentHash& hash) {
-  const auto flight = in_flight_.find(hash);
+void Downloads::end_flight(const PeerChunk& id) {
+  const auto flight = in_flight_.find(id);
   if (flight == in_flight_.end()) return;
-  const auto name = flight->second.peer;
+  const auto name = id.peer;
   auto& peer = peers_.at(name);
   --peer.in_flight;
   peer.bytes -= flight->second.bytes;

@@ -4,13 +4,14 @@
 // same chunk (an array's tasks share their inputs); memory must not grow with any of it.
 // Idea: each transfer (the inputs or outputs of one run) has a queue of chunks; each peer has a window of requests in
 // flight, filled from its transfers in turn, so that a small job does not wait behind a large bundle; a chunk in flight
-// for one transfer is awaited by all. A request counts as lost when its connection went down, when twice a window of
-// later ones were answered before it, or after a time that follows the peer's measured answers; it goes back to the
-// front of its queue. A silent peer is asked again after a back-off that doubles, without end.
+// for one transfer is awaited by all of the same peer (another peer has to show that it has the content). A request
+// counts as lost when its connection went down, when twice a window of later ones were answered before it, or after a
+// time that follows the peer's measured answers; it goes back to the front of its queue. A silent peer is asked again
+// after a back-off that doubles, without end.
 // Windows are in bytes, as many as so many whole chunks have: of small ones more are in flight, or 50,000 files over a
 // long link would wait for 6,000 round trips.
 // Invariants: no more than `window_total` whole chunks' bytes are in flight, being stored, or waiting to be laid out; a
-// chunk is in flight at most once; a transfer is complete exactly once, or dropped.
+// chunk is in flight at most once from each peer; a transfer is complete exactly once, or dropped.
 #pragma once
 
 #include <deque>
@@ -32,6 +33,13 @@ struct TransferKey {
   BundleSide side = BundleSide::inputs;
 
   auto operator<=>(const TransferKey&) const = default;
+};
+
+struct PeerChunk {
+  SiteName peer;
+  ContentHash hash;
+
+  auto operator<=>(const PeerChunk&) const = default;
 };
 
 using ChunkSizes = std::map<ContentHash, std::uint64_t>;  // uncompressed
@@ -81,16 +89,16 @@ class Downloads {
   std::optional<TransferKey> answered(const SiteName& from, const ContentHash& hash, Instant now);
 
   // It is here: whoever waited for it.
-  std::vector<Arrival> arrived(const ContentHash& hash);
+  std::vector<Arrival> arrived(const PeerChunk& id);
   // It came damaged: asked again, unless that has happened too often (false).
-  bool again(const ContentHash& hash);
+  bool again(const PeerChunk& id);
   // There is no room for it now: its peer's transfers pause.
-  void later(const ContentHash& hash, Duration wait, Instant now);
+  void later(const PeerChunk& id, Duration wait, Instant now);
   // This transfer won't get it; others may. Whether the transfer is complete without it.
   Arrival give_up(const TransferKey& transfer, const ContentHash& hash);
 
   // Those who wait for a chunk, for failing them all.
-  std::vector<TransferKey> waiting_for(const ContentHash& hash) const;
+  std::vector<TransferKey> waiting_for(const PeerChunk& id) const;
 
   // When due() should be asked again, if nothing else happens.
   std::optional<Instant> deadline() const;
@@ -112,7 +120,6 @@ class Downloads {
     int damaged = 0;
   };
   struct Flight {
-    SiteName peer;
     TransferKey transfer;  // for whom it was asked
     std::uint64_t request = 0;
     std::uint64_t bytes = 0;
@@ -134,19 +141,19 @@ class Downloads {
   void fill(const SiteName& name, Peer& peer, Instant now, std::vector<Ask>& asks);
   std::optional<ContentHash> next_chunk(const TransferKey& key, Transfer& transfer);
   bool has_room_for(const Peer& peer) const;
-  void take_back(const ContentHash& hash);
+  void take_back(const PeerChunk& id);
   void take_back_lost(Instant now);
   void pause(Peer& peer, Instant until);
   void back_off(Peer& peer, Instant now);
-  void end_flight(const ContentHash& hash);
+  void end_flight(const PeerChunk& id);
   void forget_if_idle(const SiteName& peer);
   void count_overtaken(const SiteName& peer, std::uint64_t request);
   Duration answer_within(const Peer& peer) const;
 
   DownloadOptions options_;
   std::map<TransferKey, Transfer> transfers_;
-  std::map<ContentHash, Chunk> chunks_;
-  std::map<ContentHash, Flight> in_flight_;
+  std::map<PeerChunk, Chunk> chunks_;
+  std::map<PeerChunk, Flight> in_flight_;
   std::map<SiteName, Peer> peers_;
   std::uint64_t bytes_ = 0;  // in flight, of all
   std::size_t backlog_ = 0;

@@ -56,7 +56,7 @@ class Puller : public ChunkListener {
   bool is_idle() const { return pulls_.empty(); }
   void cancel_all() { pulls_.cancel_all(); }
 
-  SiteName peer_of(const RunKey& run) const override {
+  SiteName peer_of(const RunKey& run) const {
     const auto pull = pull_of(run);
     return pull ? pull->host : SiteName{};
   }
@@ -97,7 +97,7 @@ class Puller : public ChunkListener {
 
   void ask_for_missing(const Op& op) {
     pulls_.in_background(
-        op, context_.workers.files(), [this, op] { return plan(*op); },
+        op, context_.file_workers(op->run), [this, op] { return plan(*op); },
         [this, op](const Result<Missing>& missing) { planned(op, missing); });
   }
 

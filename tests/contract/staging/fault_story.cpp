@@ -142,16 +142,18 @@ class Story {
       manifest.entries.push_back({.path = path, .size_bytes = bytes.size(), .chunks = {hashes.back()}});
     }
     auto& site = *origin_.service;
-    const auto missing =
-        origin_.ask<Result<std::vector<ContentHash>>>([&](const auto& answer) { site.missing_chunks(hashes, answer); });
+    const Uploader mei{ChunkOwner::user("mei")};
+    const auto missing = origin_.ask<Result<std::vector<ContentHash>>>(
+        [&](const auto& answer) { site.missing_chunks(mei, hashes, answer); });
     if (!missing || !missing->ok()) return false;
     for (const auto& hash : **missing) {
       const auto stored =
-          origin_.ask<Status>([&](const auto& answer) { site.put_chunk(hash, seal_chunk(chunks[hash]), answer); });
+          origin_.ask<Status>([&](const auto& answer) { site.put_chunk(mei, hash, seal_chunk(chunks[hash]), answer); });
       if (!stored || !stored->ok()) return false;
     }
     client_.payload = EncodedPayload(encode(JobPayload{.inputs = manifest}));
-    return site.check_inputs(manifest).ok() && site.keep_inputs(client_.job, manifest).ok() && !origin_.disk.is_dead();
+    return site.check_inputs(mei, manifest).ok() && site.keep_inputs(client_.job, manifest).ok() &&
+           !origin_.disk.is_dead();
   }
 
   StoryEnd check() {

@@ -211,7 +211,8 @@ TEST_F(Inputs, ThatWentBadOnTheOriginsDiskAreThrownAwayThere) {
   origin.state.write("chunks/" + name.substr(0, 2) + '/' + name + ".zst", seal_chunk("rotten"));
   host.service->perform(FetchInputs{run, origin.self, payload});
   ASSERT_TRUE(host.next<InputsFailed>());
-  origin.service->missing_chunks({chunk_hash("content")}, [](auto missing) { EXPECT_EQ(missing->size(), 1u); });
+  origin.service->missing_chunks(uploader(), {chunk_hash("content")},
+                                 [](auto missing) { EXPECT_EQ(missing->size(), 1u); });
 }
 
 TEST_F(Inputs, WithAPathThatLeavesTheFolderFailBeforeAnythingIsAsked) {

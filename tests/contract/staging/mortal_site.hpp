@@ -46,6 +46,8 @@ class MortalSite final : public BulkSender, public StagingDirectory, public RunF
   std::optional<EncodedPayload> payload_of(const JobId&) override { return std::nullopt; }
   bool is_host(const SiteName&, const RunKey&) override { return true; }
   bool is_origin(const SiteName&, const RunKey&) override { return true; }
+  std::optional<ChunkOwner> owner_of(const JobId&) override { return ChunkOwner::user("mei"); }
+  std::string user_of(const RunKey&) override { return "mei"; }
   RunLife life_of(const RunKey&) override { return RunLife::ended; }
   Result<std::string> folder_of(const RunKey& run) override {
     runs.folder(file_name(run) + "/work");

@@ -250,10 +250,10 @@ TEST(Uploads, ThatTheDiskDidNotKeepAreAskedForAgain) {
     const auto refused = site.put(chunk_hash("x"), seal_chunk("x"));
     ASSERT_FALSE(refused.ok());
     EXPECT_NE(refused.error().text.find("send it again"), std::string::npos) << refused.error().text;
-    EXPECT_FALSE(site.service->check_inputs(manifest).ok());
+    EXPECT_FALSE(site.service->check_inputs(uploader(), manifest).ok());
   }
   EXPECT_TRUE(site.put(chunk_hash("x"), seal_chunk("x")).ok());
-  EXPECT_TRUE(site.service->check_inputs(manifest).ok());
+  EXPECT_TRUE(site.service->check_inputs(uploader(), manifest).ok());
 }
 
 TEST(Uploads, AreCheckedAgainstTheirName) {
@@ -264,18 +264,18 @@ TEST(Uploads, AreCheckedAgainstTheirName) {
   EXPECT_FALSE(site.put(chunk_hash("y"), "not zstd").ok());
   const std::string bomb(chunk_bytes_max + 1, '\0');
   EXPECT_FALSE(site.put(chunk_hash(bomb), seal_chunk(bomb)).ok());
-  site.service->missing_chunks({chunk_hash("x"), chunk_hash("y")}, [](Result<std::vector<ContentHash>> missing) {
-    EXPECT_EQ(*missing, std::vector{chunk_hash("y")});
-  });
+  site.service->missing_chunks(
+      uploader(), {chunk_hash("x"), chunk_hash("y")},
+      [](Result<std::vector<ContentHash>> missing) { EXPECT_EQ(*missing, std::vector{chunk_hash("y")}); });
 }
 
 TEST(Uploads, MustBeHereBeforeAJobThatNamesThemIsTaken) {
   Network network;
   TestSite site(network, "wujiang");
   const Manifest manifest{{{.path = "f", .size_bytes = 1, .chunks = {chunk_hash("x")}}}};
-  EXPECT_FALSE(site.service->check_inputs(manifest).ok());
+  EXPECT_FALSE(site.service->check_inputs(uploader(), manifest).ok());
   EXPECT_TRUE(site.put(chunk_hash("x"), seal_chunk("x")).ok());
-  EXPECT_TRUE(site.service->check_inputs(manifest).ok());
+  EXPECT_TRUE(site.service->check_inputs(uploader(), manifest).ok());
 }
 
 }  // namespace

@@ -26,6 +26,10 @@ namespace hansa::staging {
 
 inline constexpr auto patience = std::chrono::seconds(30);
 
+inline Uploader uploader() {
+  return {ChunkOwner::user("mei")};
+}
+
 class Network {
  public:
   // May change a message on its way; false loses it.
@@ -144,6 +148,8 @@ class TestSite final : public BulkSender, public StagingDirectory, public RunFol
     const std::lock_guard lock(mutex_);
     return origins_.contains({site, run});
   }
+  std::optional<ChunkOwner> owner_of(const JobId&) override { return ChunkOwner::user("mei"); }
+  std::string user_of(const RunKey&) override { return "mei"; }
   RunLife life_of(const RunKey& run) override {
     const std::lock_guard lock(mutex_);
     const auto found = lives_.find(run);
@@ -208,7 +214,7 @@ class TestSite final : public BulkSender, public StagingDirectory, public RunFol
 
   Status put(const ContentHash& hash, const std::string& zstd) {
     std::promise<Status> answered;
-    service->put_chunk(hash, zstd, [&](Status status) { answered.set_value(std::move(status)); });
+    service->put_chunk(uploader(), hash, zstd, [&](Status status) { answered.set_value(std::move(status)); });
     return answered.get_future().get();
   }
 
@@ -219,10 +225,10 @@ class TestSite final : public BulkSender, public StagingDirectory, public RunFol
     EXPECT_TRUE(found.ok()) << found.error().text;
     const auto& manifest = found->manifest;
     const PackedChunks packed(folder.path(), manifest);
-    service->missing_chunks(chunks_of(manifest), [&](Result<std::vector<ContentHash>> missing) {
+    service->missing_chunks(uploader(), chunks_of(manifest), [&](Result<std::vector<ContentHash>> missing) {
       for (const auto& hash : *missing) EXPECT_TRUE(put(hash, seal_chunk(*packed.read(hash))).ok());
     });
-    EXPECT_TRUE(service->check_inputs(manifest).ok());
+    EXPECT_TRUE(service->check_inputs(uploader(), manifest).ok());
     EXPECT_TRUE(service->keep_inputs(job, manifest).ok());
     const EncodedPayload payload(encode(JobPayload{.inputs = manifest, .outputs = std::move(outputs)}));
     const std::lock_guard lock(mutex_);

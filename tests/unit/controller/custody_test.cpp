@@ -4,6 +4,7 @@
 #include "protocol/controller/api/copy_views.hpp"
 #include "protocol/controller/custody/adopted_reruns.hpp"
 #include "protocol/controller/custody/custody_service.hpp"
+#include "protocol/wire/codec.hpp"
 #include "tests/unit/controller/bench.hpp"
 
 namespace hansa::test {
@@ -72,6 +73,9 @@ TEST_F(CustodyTest, AnAdoptedJobRunsAgainAsANewJobWhenItsHostAgrees) {
   EXPECT_THAT(answer_of({.run = run, .agreed = false}), HasSubstr("hansa site entrust suzhou taihu"));
   ASSERT_TRUE(ask(root));
   EXPECT_EQ(answer_of({.run = run, .agreed = true, .payload = std::string("script")}), "a new job");
+  ASSERT_TRUE(ask(root));
+  const JobPayload with_files{.inputs = {{{.path = "f", .size_bytes = 1, .chunks = {ContentHash{}}}}}};
+  EXPECT_THAT(answer_of({.run = run, .agreed = true, .payload = encode(with_files)}), HasSubstr("input files"));
   EXPECT_EQ(origin.jobs().size(), 1u);
   ASSERT_TRUE(ask(root));
   now.instant = *reruns.deadline();

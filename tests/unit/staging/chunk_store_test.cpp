@@ -18,7 +18,8 @@ class Store : public ::testing::Test {
                                    {.bytes_max = bytes_max, .grace = minutes(60), .clock = [this] { return now; }});
     ASSERT_TRUE(opened.ok()) << opened.error().text;
     chunks = std::move(opened).value();
-    book = std::move(ManifestBook::open(folder.path("bundles"), *chunks)).value();
+    owners = std::make_unique<ChunkOwners>(folder.path("owners"), *chunks);
+    book = std::move(ManifestBook::open(folder.path("bundles"), *chunks, *owners)).value();
   }
   ContentHash put(const std::string& bytes) {
     const auto hash = chunk_hash(bytes);
@@ -41,6 +42,7 @@ class Store : public ::testing::Test {
   TempFolder folder;
   Instant now{minutes(1000)};
   std::unique_ptr<ChunkStore> chunks;
+  std::unique_ptr<ChunkOwners> owners;
   std::unique_ptr<ManifestBook> book;
 };
 
@@ -184,7 +186,8 @@ TEST(Book, RemovesAFileThatMakesNoSense) {
   TempFolder folder;
   folder.write("bundles/job-1.manifest", "rubbish");
   const auto chunks = ChunkStore::open(folder.path("chunks"), {});
-  const auto book = ManifestBook::open(folder.path("bundles"), **chunks);
+  ChunkOwners owners(folder.path("owners"), **chunks);
+  const auto book = ManifestBook::open(folder.path("bundles"), **chunks, owners);
   ASSERT_TRUE(book.ok());
   EXPECT_TRUE((*book)->holders().empty());
   EXPECT_FALSE(folder.exists("bundles/job-1.manifest"));

@@ -29,7 +29,7 @@ struct Asking : ::testing::Test {
 
   void answer(const Downloads::Ask& ask) {
     ASSERT_TRUE(downloads.answered(ask.peer, ask.get.hash, now));
-    downloads.arrived(ask.get.hash);
+    downloads.arrived({ask.peer, ask.get.hash});
   }
 };
 
@@ -85,11 +85,21 @@ TEST_F(Asking, FetchesAChunkThatManyWantOnce) {
   const auto asks = downloads.due(now);
   ASSERT_EQ(asks.size(), 2u);
   ASSERT_TRUE(downloads.answered(a, chunk(0), now));
-  EXPECT_EQ(downloads.arrived(chunk(0)).size(), 5u);
+  EXPECT_EQ(downloads.arrived({a, chunk(0)}).size(), 5u);
   ASSERT_TRUE(downloads.answered(a, chunk(1), now));
-  for (const auto& arrival : downloads.arrived(chunk(1))) EXPECT_TRUE(arrival.complete);
+  for (const auto& arrival : downloads.arrived({a, chunk(1)})) EXPECT_TRUE(arrival.complete);
   EXPECT_FALSE(downloads.has(inputs(1)));
   EXPECT_FALSE(downloads.deadline());
+}
+
+TEST_F(Asking, WantsTheSameChunkFromEachPeerThatNamesIt) {
+  downloads.want(inputs(1), a, chunks(0, 1));
+  downloads.want(inputs(2), b, chunks(0, 1));
+  const auto asks = downloads.due(now);
+  ASSERT_EQ(asks.size(), 2u);
+  answer(asks[0]);
+  EXPECT_FALSE(downloads.has(inputs(1)));
+  EXPECT_TRUE(downloads.has(inputs(2)));
 }
 
 TEST_F(Asking, AsksForTheOthersWhenTheOneWhoAskedIsDropped) {
@@ -110,7 +120,7 @@ TEST_F(Asking, AsksNobodyAgainForAChunkThatIsBeingStored) {
   EXPECT_TRUE(downloads.answered(a, both[0], now));
   downloads.drop(inputs(1));
   EXPECT_TRUE(downloads.due(now).empty());
-  EXPECT_EQ(downloads.arrived(both[0]).size(), 1u);
+  EXPECT_EQ(downloads.arrived({a, both[0]}).size(), 1u);
 }
 
 TEST_F(Asking, AsksAgainWhenTheConnectionCameBack) {
@@ -152,7 +162,7 @@ TEST_F(Asking, NoticesALostAnswerWhenLaterOnesOvertakeIt) {
   for (int i = 0; i < 12 && asked_again == 0; ++i) {
     for (int j = 0; j < 50; ++j) {
       const auto hash = chunk(j);
-      if (hash != lost.get.hash && downloads.answered(a, hash, now)) downloads.arrived(hash);
+      if (hash != lost.get.hash && downloads.answered(a, hash, now)) downloads.arrived({a, hash});
     }
     for (const auto& ask : downloads.due(now)) asked_again += ask.get.hash == lost.get.hash;
   }
@@ -184,7 +194,7 @@ TEST_F(Asking, AsksAgainForADamagedChunkButNotForEver) {
   while (true) {
     asked += static_cast<int>(downloads.due(now).size());
     ASSERT_TRUE(downloads.answered(a, chunk(0), now));
-    if (!downloads.again(chunk(0))) break;
+    if (!downloads.again({a, chunk(0)})) break;
   }
   EXPECT_EQ(asked, 5);
   EXPECT_TRUE(downloads.give_up(inputs(1), chunk(0)).complete);
@@ -207,7 +217,7 @@ TEST_F(Asking, PausesAPeerWhenThereIsNoRoom) {
   downloads.want(inputs(1), a, chunks(0, 1));
   (void)downloads.due(now);
   ASSERT_TRUE(downloads.answered(a, chunk(0), now));
-  downloads.later(chunk(0), seconds(5), now);
+  downloads.later({a, chunk(0)}, seconds(5), now);
   EXPECT_TRUE(downloads.due(now).empty());
   EXPECT_EQ(*downloads.deadline(), now + seconds(5));
   now += seconds(5);

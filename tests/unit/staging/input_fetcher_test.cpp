@@ -1,5 +1,8 @@
 #include "src/staging/inputs/input_fetcher.hpp"
 
+#include <future>
+
+#include "src/staging/store/sink_and_source.hpp"
 #include "tests/unit/staging/one_part.hpp"
 
 namespace hansa::staging {
@@ -17,11 +20,31 @@ struct FetchingInputs : OnePart {
 
 TEST_F(FetchingInputs, AsksOnlyForWhatIsMissingAndLaysAllOut) {
   ASSERT_TRUE(chunks->put_bytes(chunk_hash("first"), "first").ok());
+  owners.grant(ChunkOwner::site(peer), {chunk_hash("first")});
   fetch();
   next<InputsReady>();
   EXPECT_EQ(asked.size(), 1u);
   EXPECT_EQ(work.read("a") + work.read("ckpt/b"), "first" + noise(1'000));
   EXPECT_EQ(next<InputsProgress>().bytes, 1'005u);
+}
+
+TEST_F(FetchingInputs, LaysOutNoStoredChunkThatThePeerHasNotSent) {
+  ASSERT_TRUE(chunks->put_bytes(chunk_hash("first"), "first").ok());
+  const Operation reading;
+  StoreSource source(context, peer, reading, [](const ContentHash&) {});
+  EXPECT_FALSE(source.read(chunk_hash("first")).ok());
+  fetch();
+  next<InputsReady>();
+  EXPECT_EQ(asked.size(), 2u);
+}
+
+TEST_F(FetchingInputs, WaitsForNoFilesOfAnotherUser) {
+  std::promise<void> release;
+  const auto released = release.get_future().share();
+  for (int job = 0; job < 100; ++job) workers.files().of("bob").submit([released] { released.wait(); });
+  fetch();
+  next<InputsReady>();
+  EXPECT_EQ(work.read("a"), "first");
 }
 
 TEST_F(FetchingInputs, FailsWithThePeersReasonAndAsksNoFurther) {

@@ -91,16 +91,21 @@ class OnePart : public testing::Test, BulkSender, StagingDirectory, RunFolders, 
   StagingOptions options{.self = {"wujiang"},
                          .progress_every = Duration{0},
                          .checkpoint_every = std::chrono::milliseconds(1),
+                         .disk_free_min = 0,
                          .retry_after = std::chrono::milliseconds(1)};
   std::unique_ptr<ChunkStore> chunks = ChunkStore::open(state.path("chunks"), {}).value();
-  std::unique_ptr<ManifestBook> bundles = ManifestBook::open(state.path("bundles"), *chunks).value();
-  std::unique_ptr<ManifestBook> outputs = ManifestBook::open(state.path("outputs"), *chunks).value();
+  ChunkOwners owners{state.path("owners"), *chunks};
+  std::unique_ptr<ManifestBook> bundles = ManifestBook::open(state.path("bundles"), *chunks, owners).value();
+  std::unique_ptr<ManifestBook> outputs = ManifestBook::open(state.path("outputs"), *chunks, owners).value();
   HeldCheckpoints checkpoints{*bundles, *chunks, state.path(), 0};
+  Uploads uploads{options, *chunks, owners, *bundles};
   Rights rights{*this, *bundles};
   DiskSync sync{*chunks, *outputs};
   Workers workers{1, 1, [this](Workers::Event event) { post(std::move(event)); }};
-  const Context context{
-      {*chunks, *bundles, *outputs, rights, sync, checkpoints}, options, {*this, *this, *this, *this}, workers};
+  const Context context{{*chunks, *bundles, *outputs, rights, sync, checkpoints, owners, uploads},
+                        options,
+                        {*this, *this, *this, *this},
+                        workers};
   Downloads downloads{{}};
   Recollector recollector{*this, *bundles, *chunks};
   ChunkReceiver receiver{context, downloads, [this](const TransferKey&) -> ChunkListener& { return *listener; }};
@@ -130,6 +135,8 @@ class OnePart : public testing::Test, BulkSender, StagingDirectory, RunFolders, 
   std::optional<EncodedPayload> payload_of(const JobId&) override { return payload; }
   bool is_host(const SiteName& site, const RunKey&) override { return site == peer; }
   bool is_origin(const SiteName& site, const RunKey&) override { return site == peer; }
+  std::optional<ChunkOwner> owner_of(const JobId&) override { return ChunkOwner::user("mei"); }
+  std::string user_of(const RunKey&) override { return "mei"; }
   RunLife life_of(const RunKey&) override { return RunLife::ended; }
   Result<std::string> folder_of(const RunKey&) override { return work.path(); }
   std::string stdout_file(const RunKey&) const override { return state.path("stdout"); }

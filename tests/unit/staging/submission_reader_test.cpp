@@ -1,22 +1,35 @@
 #include "src/staging/inputs/submission_reader.hpp"
 
+#include <future>
+
 #include "tests/unit/staging/one_part.hpp"
 
 namespace hansa::staging {
 namespace {
 
 struct OwnFolders : UserFolders {
-  Result<Manifest> read(const JobHome& home, const BundleLimits& limits, ChunkSink& sink) override {
-    return pack_all(home.folder, limits, sink);
+  Result<Manifest> read(const JobHome& home, const BundleLimits&, ChunkSink& sink) override {
+    if (home.account != "mei" && home.account != "root") released.wait();
+    return pack_all(home.folder, {}, sink);  // without limits, as if files grew after they were measured
   }
   Result<WrittenBack> write(const JobHome&, const WriteBack&, ChunkSource&) override { return refusal("read only"); }
   void stop() override {}
+
+  std::promise<void> release;
+  std::shared_future<void> released = release.get_future();
 };
 
 struct ReadingASubmission : OnePart {
   ReadingASubmission() { with_users.seams.users = &users; }
-  FolderRead read(const std::string& folder) {
-    reader.start({run, Shared<JobHome>(JobHome{.account = "mei", .folder = folder}), payload});
+  void TearDown() override {
+    users.release.set_value();
+    OnePart::TearDown();
+  }
+  void start(const std::string& folder, const std::string& account) {
+    reader.start({run, Shared<JobHome>(JobHome{.account = account, .folder = folder}), payload});
+  }
+  FolderRead read(const std::string& folder, const std::string& account = "mei") {
+    start(folder, account);
     return next<FolderRead>();
   }
 
@@ -32,6 +45,20 @@ TEST_F(ReadingASubmission, MakesItsFilesTheInputsOnceTheyAreOnDisk) {
   EXPECT_TRUE(job.changes_only);
   EXPECT_TRUE(chunks->missing(chunks_of(job.inputs)).empty());
   EXPECT_TRUE(chunks->is_synced(chunks_of(job.inputs)));
+}
+
+TEST_F(ReadingASubmission, WaitsForNoFolderOfAnotherAccount) {
+  for (int job = 0; job < 200; ++job) start(work.path(), "slow" + std::to_string(job % 40));
+  EXPECT_TRUE(read(work.path()).problem.empty());
+  for (int user = 40; user < 100; ++user) start(work.path(), "slow" + std::to_string(user));
+  EXPECT_TRUE(read(work.path(), "root").problem.empty()) << "though all threads of users are taken";
+}
+
+TEST_F(ReadingASubmission, StopsAtTheLimitInASparseFileThatHasGrown) {
+  options.input_limits.bytes_max = chunk_bytes_max;
+  work.write("sparse", "");
+  std::filesystem::resize_file(work.path("sparse"), 4 * chunk_bytes_max);
+  EXPECT_EQ(read(work.path()).problem.code, ReasonCode::bundle_too_large);
 }
 
 TEST_F(ReadingASubmission, NamesAFolderThatIsGone) {

@@ -1,0 +1,58 @@
+#include "src/staging/inputs/uploads.hpp"
+
+#include <algorithm>
+
+#include "src/staging/store/holders.hpp"
+
+namespace hansa::staging {
+
+std::vector<ContentHash> Uploads::missing(const Uploader& uploader, const std::vector<ContentHash>& hashes) const {
+  if (!uploader.job) return owners_.missing(uploader.user, hashes);
+  const auto& job = *uploader.job;
+  auto inputs = bundles_.get(job_inputs_holder(job));
+  if (!inputs) inputs = bundles_.get(job_inputs_holder({.store = job.store, .number = job.number}));  // its array's
+  if (inputs) owners_.grant(uploader.owner(), chunks_of(*inputs));
+  auto absent = owners_.missing(uploader.owner(), hashes);
+  owners_.grant(uploader.user, without(hashes, absent));  // what the run keeps here stays in its user's share
+  return absent;
+}
+
+Status Uploads::put_frame(const Uploader& uploader, const ContentHash& hash, std::string_view zstd) const {
+  if (auto admitted = admit(uploader, hash, zstd.size()); !admitted) return admitted;
+  if (auto stored = chunks_.put_frame(hash, zstd); !stored) return stored.error();
+  note_sent(uploader, hash, zstd.size());
+  return success();
+}
+
+Status Uploads::put_bytes(const Uploader& uploader, const ContentHash& hash, std::string_view bytes) const {
+  if (auto admitted = admit(uploader, hash, bytes.size()); !admitted) return admitted;
+  if (auto stored = chunks_.put_bytes(hash, bytes); !stored) return stored;
+  note_sent(uploader, hash, chunks_.stored_bytes(hash));
+  return success();
+}
+
+Status Uploads::admit(const Uploader& uploader, const ContentHash& hash, std::uint64_t bytes) const {
+  constexpr std::uint64_t reserve_divisor = 16;
+  const auto percent = options_.upload_share_percent;
+  if (uploader.is_operator || percent >= 100 || owners_.has(uploader.owner(), hash)) return success();
+  const auto own = owners_.bytes_sent_by(uploader.user);
+  const auto capacity = chunks_.capacity(options_.disk_free_min);
+  const auto left_for_others = (own + bytes) * (100 - percent) / percent;
+  const auto wanted = bytes + left_for_others + capacity / reserve_divisor;
+  if (wanted <= capacity && chunks_.shrink_to(capacity - wanted)) return success();
+  return overloaded("your uploads take " + std::to_string(own) +
+                    " bytes, and your share of this site's free disk space allows no more "
+                    "(limits.upload_share_percent): send fewer files, or ask an operator for room");
+}
+
+void Uploads::note_sent(const Uploader& uploader, const ContentHash& hash, std::uint64_t bytes) const {
+  owners_.note_sent(uploader.user, hash, bytes);
+  if (uploader.job) owners_.note_sent(uploader.owner(), hash, bytes);
+}
+
+std::vector<ContentHash> without(std::vector<ContentHash> hashes, const std::vector<ContentHash>& sorted) {
+  std::erase_if(hashes, [&](const auto& hash) { return std::binary_search(sorted.begin(), sorted.end(), hash); });
+  return hashes;
+}
+
+}  // namespace hansa::staging
