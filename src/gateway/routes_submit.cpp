@@ -75,7 +75,9 @@ Status add_job(const json& value, const Reading& reading, Parsed& parsed) {
   if (!form) return form.error();
   form->idempotency_key = key_of(form->idempotency_key, reading.request, parsed.many, parsed.jobs.size());
   if (reading.limits.settle_home) {
-    parsed.notes = reading.limits.settle_home(reading.request.caller, form->request, form->needs);
+    auto notes = reading.limits.settle_home(reading.request.caller, form->request, form->needs);
+    if (!notes) return notes.error();
+    parsed.notes = std::move(*notes);
   } else if (form->request.home->has_folder()) {
     form->request.home.edit().folder.clear();
     form->request.bundle_bytes = 0;

@@ -3,23 +3,40 @@
 #include "protocol/wire/codec.hpp"
 #include "src/backends/shared/run_spec.hpp"
 #include "src/bundle/chunk.hpp"
+#include "src/bundle/paths.hpp"
 
 namespace hansa {
+namespace {
+
+constexpr auto look_patience = std::chrono::seconds(5);  // a submission waits for it
+
+Error helper_lost(const std::string& account) {
+  return make_error(ErrorKind::internal, {ReasonCode::helper_lost, {{"user", account}}});
+}
+
+}  // namespace
 
 // Starting one costs more than most orders. It serves for seconds only, since the account's groups may change.
-FolderAccess::Helper FolderAccess::helper_for(const std::string& account) {
+Result<FolderAccess::Helper> FolderAccess::helper_for(const Purpose& purpose) {
   const auto now = std::chrono::steady_clock::now();
   const std::lock_guard lock(mutex_);
   std::erase_if(idle_, [&](const auto& idle) { return now - idle.second.started > std::chrono::seconds(10); });
-  if (auto idle = idle_.extract(account)) return std::move(idle.mapped());
-  return {std::make_unique<HelperProcess>("/proc/self/exe", std::vector{std::string(folder_helper_name)}), now};
+  if (auto idle = idle_.extract(purpose)) return std::move(idle.mapped());
+  auto share = processes_.take({purpose.first, purpose.first == "root"});
+  if (!share) return helper_lost(purpose.first);
+  return Helper{
+      std::make_unique<HelperProcess>("/proc/self/exe", std::vector{std::string(folder_helper_name)}, std::move(share)),
+      now};
 }
 
 // Gives the order, and serves the helper until it sends its result.
 template <class Serve>
 Result<FieldText> FolderAccess::ask_helper(const JobHome& home, FieldText order, Serve serve) {
-  auto helper = helper_for(home.account);
-  const Channel channel{.socket = helper.process->socket(), .stopping = &stopping_};
+  const Purpose purpose{home.account, !order.find("writer").empty()};
+  auto helper = helper_for(purpose);
+  if (!helper) return helper.error();
+  Channel channel{.socket = helper->process->socket(), .stopping = &stopping_};
+  if (purpose.second) channel.patience = look_patience;
   order.add("account", home.account);
   order.add("folder", home.folder);
   order.add("folder_stays", home.folder_stays);
@@ -28,12 +45,21 @@ Result<FieldText> FolderAccess::ask_helper(const JobHome& home, FieldText order,
     if (const auto error = reason_in(*message, "error"); !error.empty()) return refusal(error.why());
     if (message->number("done") != 0) {
       const std::lock_guard lock(mutex_);
-      idle_.emplace(home.account, std::move(helper));
+      idle_.emplace(purpose, std::move(*helper));
       return std::move(*message);
     }
     if (const Status served = serve(*message, channel); !served) return served.error();
   }
-  return make_error(ErrorKind::internal, {ReasonCode::helper_lost, {{"user", home.account}}});
+  return helper_lost(home.account);
+}
+
+Result<bool> FolderAccess::is_writable_by(const std::string& writer, const JobHome& home) {
+  FieldText order;
+  order.add("writer", writer);
+  const auto result = ask_helper(home, order, [](const FieldText&, const Channel&) { return success(); });
+  if (result) return result->number("writable") != 0;
+  return refusal("the file system of " + staging::in_quotes(home.folder) +
+                 " does not answer: try again later, or submit from another folder");
 }
 
 Result<Manifest> FolderAccess::read(const JobHome& home, const staging::BundleLimits& limits,

@@ -1,7 +1,8 @@
 // Submission folders are entered only by a process that has become their user.
 //
 // The daemon starts its own program under another name. That process takes the account, and reads or writes the folder.
-// Chunks pass through a socket, so it needs no rights to the site's state.
+// Chunks pass through a socket, so it needs no rights to the site's state. No thread of the daemon touches a folder:
+// one whose file system hangs would keep that thread for ever.
 #pragma once
 
 #include <atomic>
@@ -24,18 +25,23 @@ class FolderAccess final : public staging::UserFolders {
   Result<staging::WrittenBack> write(const JobHome& home, const staging::WriteBack& plan,
                                      staging::ChunkSource& source) override;
   void stop() override { stopping_ = true; }
+  // Whether the account `writer` may write in the folder. An error when its file system is silent for some seconds.
+  Result<bool> is_writable_by(const std::string& writer, const JobHome& home);
 
  private:
   struct Helper {
     std::unique_ptr<HelperProcess> process;
     std::chrono::steady_clock::time_point started;
   };
-  Helper helper_for(const std::string& account);
+  // An account, and whether the helper only looks at permissions. Such a one keeps the daemon's user.
+  using Purpose = std::pair<std::string, bool>;
+  Result<Helper> helper_for(const Purpose& purpose);
   template <class Serve>
   Result<FieldText> ask_helper(const JobHome& home, FieldText order, Serve serve);
 
   std::mutex mutex_;
-  std::map<std::string, Helper> idle_;  // by account
+  std::map<Purpose, Helper> idle_;
+  Shares processes_{{.total = 1024, .per_user = 8, .reserve = 8}};  // with those that hang and can't be killed
   std::atomic<bool> stopping_{false};
 };
 

@@ -86,9 +86,18 @@ Result<FieldText> write_files(const FieldText& order, const std::string& folder,
   return result;
 }
 
+FieldText look_at_permissions(const std::string& writer, const std::string& folder) {
+  ::prctl(PR_SET_PDEATHSIG, SIGKILL);
+  const auto account = find_account(writer);
+  FieldText result;
+  result.add("writable", account && may_write_in(*account, folder));
+  return result;
+}
+
 Result<FieldText> carry_out(const FieldText& order) {
   const std::string name(order.find("account"));
   const std::string folder(order.find("folder"));
+  if (const std::string writer(order.find("writer")); !writer.empty()) return look_at_permissions(writer, folder);
   const auto account = find_account(name);
   if (!account || !become(*account)) return refusal({ReasonCode::helper_not_user, {{"user", name}}});
   const auto why = staging::why_folder_stays(folder, account->home);

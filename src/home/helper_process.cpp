@@ -7,6 +7,8 @@
 #include <sys/socket.h>
 #include <sys/wait.h>
 
+#include <thread>
+
 #include "src/backends/shared/process_handle.hpp"
 #include "src/os/words.hpp"
 
@@ -53,7 +55,8 @@ std::optional<FieldText> Channel::receive() const {
   return receive_bytes(text.data(), size) ? FieldText::parse(std::move(text)) : std::nullopt;
 }
 
-HelperProcess::HelperProcess(const std::string& program, std::vector<std::string> words) {
+HelperProcess::HelperProcess(const std::string& program, std::vector<std::string> words, Share share)
+    : share_(std::move(share)) {
   int ends[2];
   if (::socketpair(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0, ends) != 0) return;
   socket_ = Fd(ends[0]);
@@ -78,7 +81,10 @@ HelperProcess::HelperProcess(const std::string& program, std::vector<std::string
 HelperProcess::~HelperProcess() {
   if (pid_ == 0) return;
   ::kill(pid_, SIGKILL);
-  ::waitpid(pid_, nullptr, 0);
+  const Fd process = open_process(pid_);
+  const auto reap = [pid = pid_, share = share_] { ::waitpid(pid, nullptr, 0); };
+  const bool has_ended = Channel{.socket = process.get(), .patience = std::chrono::seconds(1)}.wait_for(POLLIN);
+  has_ended ? reap() : std::thread(reap).detach();
 }
 
 bool HelperProcess::finish(std::chrono::seconds patience) {

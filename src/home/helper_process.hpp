@@ -10,6 +10,7 @@
 #include <vector>
 
 #include "src/backends/shared/run_files.hpp"
+#include "src/os/shares.hpp"
 
 namespace hansa {
 
@@ -29,7 +30,8 @@ struct Channel {
 // Its standard input is a socket. It is killed when this goes.
 class HelperProcess {
  public:
-  HelperProcess(const std::string& program, std::vector<std::string> words);
+  // `share` stays taken until the process is gone, which a file system that hangs can put off without end.
+  HelperProcess(const std::string& program, std::vector<std::string> words, Share share = {});
   HelperProcess(const HelperProcess&) = delete;
   HelperProcess& operator=(const HelperProcess&) = delete;
   ~HelperProcess();
@@ -39,6 +41,7 @@ class HelperProcess {
   bool finish(std::chrono::seconds patience);
 
  private:
+  Share share_;
   Fd socket_;
   pid_t pid_ = 0;
 };

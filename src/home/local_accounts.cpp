@@ -19,7 +19,8 @@ std::string why_no_folder(const Caller& caller, const JobHome& home) {
 
 }  // namespace
 
-std::vector<std::string> LocalAccounts::settle(const Caller& caller, JobRequest& request, ScriptNeeds& needs) const {
+Result<std::vector<std::string>> LocalAccounts::settle(const Caller& caller, JobRequest& request,
+                                                       ScriptNeeds& needs) const {
   std::vector<std::string> notes;
   auto home = *request.home;
   const auto account = account_for(caller, request.user);
@@ -41,7 +42,10 @@ std::vector<std::string> LocalAccounts::settle(const Caller& caller, JobRequest&
     request.bundle_bytes = 0;
   }
   if (home.has_folder()) {
-    home.in_place = runs_see_folders && (home.runs_as_account || may_write_in(of_jobs, home.folder));
+    const bool needs_look = runs_see_folders && !home.runs_as_account && of_jobs.switch_user;
+    const auto in_place = needs_look ? folders.is_writable_by(of_jobs.name, home) : Result<bool>(runs_see_folders);
+    if (!in_place) return in_place.error();
+    home.in_place = *in_place;
     if (request.bundle_bytes > folder_bytes_max || (home.confined && (*caller.confined_to)->folder_stays))
       home.folder_stays = true;
     if (home.folder_stays) request.bundle_bytes = 0;

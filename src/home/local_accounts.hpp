@@ -6,6 +6,7 @@
 
 #include "hansa/types/api.hpp"
 #include "src/backends/shared/account.hpp"
+#include "src/home/folder_access.hpp"
 
 namespace hansa {
 
@@ -15,9 +16,10 @@ struct LocalAccounts {
   bool runs_see_folders;          // false when they are on a cluster behind ssh
   std::uint64_t folder_bytes_max;
   bool has_mailer;
+  FolderAccess& folders;
 
   // Completes the request's JobHome from who asks. Returns what its user should know, in sentences.
-  std::vector<std::string> settle(const Caller& caller, JobRequest& request, ScriptNeeds& needs) const;
+  Result<std::vector<std::string>> settle(const Caller& caller, JobRequest& request, ScriptNeeds& needs) const;
 };
 
 // Who asks when a run of this job calls its origin.

@@ -188,7 +188,8 @@ SettleHome Daemon::Parts::open_home() {
       .people_run_as_themselves = config.backend.run_as.empty(),
       .runs_see_folders = traits.sees_local_folders,
       .folder_bytes_max = std::min(config.limits.folder_bytes_max, config.limits.bundle_bytes_max),
-      .has_mailer = !mailer.empty()};
+      .has_mailer = !mailer.empty(),
+      .folders = user_folders};
   return std::bind_front(&LocalAccounts::settle, accounts);
 }
 
