@@ -10,8 +10,10 @@
 #include "hansa/types/reason.hpp"
 #include "src/bundle/beneath.hpp"
 #include "src/bundle/file_time.hpp"
+#include "src/bundle/git_settings.hpp"
 #include "src/bundle/pack.hpp"
 #include "src/bundle/paths.hpp"
+#include "src/bundle/self_running_files.hpp"
 #include "src/bundle/shared_chunks.hpp"
 #include "src/bundle/submission_folder.hpp"
 
@@ -48,12 +50,6 @@ bool take_free_name(int folder, const std::string& from, const std::string& to) 
   return errno != EEXIST && ::linkat(folder, from.c_str(), folder, to.c_str(), 0) == 0;
 }
 
-bool may_be_result(const std::string& path) {
-  const auto framed = "/" + path + "/";
-  const auto has = [&](std::string_view part) { return framed.find(part) != std::string::npos; };
-  return !holds_secrets(path) && !has(partial_prefix) && !(has("/.git/") && (has("/hooks/") || has("/config/")));
-}
-
 Error last_error() {
   return internal_error(errno_text(errno));
 }
@@ -63,12 +59,14 @@ class FolderWriter {
   FolderWriter(const WriteBack& plan, ChunkSource& source)
       : plan_(plan), source_(source), partial_(std::string(partial_prefix) + plan.job) {
     for (const auto& entry : plan.sent.entries) sent_[entry.path] = &entry;
+    for (const auto& entry : plan.results.entries) self_running_.expect(entry.path);
+    for (const auto& file : {plan.stdout_file, plan.stderr_file}) self_running_.expect(file);
   }
 
   WrittenBack run() && {
     for (const auto& entry : plan_.results.entries) {
       if (is_reserved(entry.path) || is_as_sent(entry)) continue;
-      note(entry.path, may_be_result(entry.path) ? write(entry, entry.path, "") : refusal(ReasonCode::file_is_secret));
+      note(entry.path, write_if_harmless(entry, entry.path, ""));
     }
     write_stream(stderr_entry, plan_.stderr_file, "");
     std::string remarks;
@@ -93,8 +91,45 @@ class FolderWriter {
   void write_stream(std::string_view name, const std::string& file, const std::string& remarks) {
     for (const auto& entry : plan_.results.entries) {
       if (entry.path != name || entry.kind != EntryKind::file || file.empty()) continue;
-      note(file, may_be_result(file) ? write(entry, file, remarks) : refusal(ReasonCode::file_is_secret));
+      note(file, write_if_harmless(entry, file, remarks));
     }
+  }
+
+  Status write_if_harmless(const ManifestEntry& entry, const std::string& path, const std::string& appended) {
+    if (holds_secrets(path) || path.find(partial_prefix) != path.npos) return refusal(ReasonCode::file_is_secret);
+    const auto risk = self_running_.risk_of(path, entry.kind);
+    if (risk == ResultRisk::none) return write(entry, path, appended);
+    const auto sent = sent_.find(entry.path);
+    if (sent != sent_.end() && same_content(*sent->second, entry)) return success();  // only touched
+    const bool is_new_result = sent == sent_.end() && !is_reserved(entry.path);
+    if (risk == ResultRisk::runs || !is_new_result || entry.size_bytes > git_settings_bytes_max)
+      return refusal(ReasonCode::file_runs_by_itself);
+    const auto text = read_whole(entry);
+    if (!text) return text.error();
+    if (risk == ResultRisk::git_settings) return write_settings(entry, harmless_git_settings(*text));
+    return points_inside(path, *text) ? write(entry, path, "") : refusal(ReasonCode::file_runs_by_itself);
+  }
+
+  Status write_settings(const ManifestEntry& entry, const GitSettings& settings) {
+    if (settings.lines_left_out > 0) {
+      written_.conflicts.push_back(
+          {ReasonCode::git_settings_left_out, {{"path", in_quotes(entry.path)}, {"count", settings.lines_left_out}}});
+    }
+    ManifestEntry empty;
+    empty.path = entry.path;
+    empty.mode = entry.mode;
+    empty.modified_ns = entry.modified_ns;
+    return write(empty, entry.path, settings.text);
+  }
+
+  Result<std::string> read_whole(const ManifestEntry& entry) {
+    std::string text;
+    for (const auto& hash : plan_.results.stored_chunks(entry)) {
+      const auto bytes = read(entry, hash);
+      if (!bytes) return bytes.error();
+      text += *bytes;
+    }
+    return text;
   }
 
   // With the folders that are missing. Invalid with errno set.
@@ -187,6 +222,7 @@ class FolderWriter {
   ChunkSource& source_;
   const std::string partial_;
   std::map<std::string_view, const ManifestEntry*> sent_;
+  SelfRunningFiles self_running_{plan_.folder, plan_.is_strict};
   ContentHash last_hash_;
   std::string last_chunk_;
   WrittenBack written_;

@@ -161,6 +161,10 @@ std::vector<Setting> file_settings() {
                    HANSA_AT(keys.identity)),
       path_setting({"", "transport_key", "The private key of this site's connections to other sites."},
                    HANSA_AT(keys.transport)),
+      switch_setting({"", "write_back_start_files",
+                      "Let jobs at other sites write files that run by themselves, such as .envrc, into submission "
+                      "folders. The hooks and harmful settings in a .git folder are refused either way."},
+                     HANSA_AT(write_back_start_files)),
       text_setting(
           {"", "mailer",
            "The program that sends mail for --mail-type, called as mail is. Empty: mail or sendmail, if installed."},

@@ -138,7 +138,8 @@ struct SiteConfig {
 
   std::string state;
   KeyFiles keys;
-  std::string mailer;     // a program; empty: found by its name
+  std::string mailer;  // a program; empty: found by its name
+  bool write_back_start_files = false;
   std::string api_token;  // a file
   std::string tokens;     // a file
   std::string audit;      // a folder

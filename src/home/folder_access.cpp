@@ -83,6 +83,7 @@ Result<staging::WrittenBack> FolderAccess::write(const JobHome& home, const stag
   order.add("stdout", plan.stdout_file);
   order.add("stderr", plan.stderr_file);
   order.add("replace_before_ns", plan.streams_replace_before_ns);
+  order.add("strict", is_strict_);
   const auto result = ask_helper(home, order, [&](const FieldText& message, const Channel& channel) {
     const auto hash = parse_hash(message.find("hash"));
     const auto bytes = hash ? source.read(*hash) : hash.error();

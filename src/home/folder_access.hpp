@@ -21,6 +21,9 @@ inline constexpr std::string_view folder_helper_name = "hansa-folder";
 // The daemon's side.
 class FolderAccess final : public staging::UserFolders {
  public:
+  // Before the first write(): see WriteBack::is_strict.
+  void allow_start_files() { is_strict_ = false; }
+
   Result<Manifest> read(const JobHome& home, const staging::BundleLimits& limits, staging::ChunkSink& sink) override;
   Result<staging::WrittenBack> write(const JobHome& home, const staging::WriteBack& plan,
                                      staging::ChunkSource& source) override;
@@ -39,6 +42,7 @@ class FolderAccess final : public staging::UserFolders {
   template <class Serve>
   Result<FieldText> ask_helper(const JobHome& home, FieldText order, Serve serve);
 
+  bool is_strict_ = true;
   std::mutex mutex_;
   std::map<Purpose, Helper> idle_;
   Shares processes_{{.total = 1024, .per_user = 8, .reserve = 8}};  // with those that hang and can't be killed

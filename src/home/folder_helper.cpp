@@ -74,7 +74,8 @@ Result<FieldText> write_files(const FieldText& order, const std::string& folder,
                                             .results = std::move(*results),
                                             .stdout_file = std::string(order.find("stdout")),
                                             .stderr_file = std::string(order.find("stderr")),
-                                            .streams_replace_before_ns = order.number("replace_before_ns")},
+                                            .streams_replace_before_ns = order.number("replace_before_ns"),
+                                            .is_strict = order.number("strict") != 0},
                                            store);
   FieldText result;
   for (const auto& conflict : written.conflicts) result.add("conflict", pack_reason(conflict));

@@ -9,6 +9,8 @@
 
 #include "hansa/types/translation.hpp"
 
+#include "hansa/types/letter_case.hpp"
+
 namespace hansa::client {
 namespace {
 
@@ -30,13 +32,6 @@ std::optional<std::pair<double, std::string_view>> number_and_unit(std::string_v
   const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), number, std::chars_format::fixed);
   if (error != std::errc{} || !(number >= 0)) return std::nullopt;
   return std::pair{number, text.substr(static_cast<std::size_t>(end - text.data()))};
-}
-
-std::string in_lower_case(std::string_view text) {
-  std::string result(text);
-  std::transform(result.begin(), result.end(), result.begin(),
-                 [](unsigned char c) { return static_cast<char>(std::tolower(c)); });
-  return result;
 }
 
 // " +16G " as "16G": Slurm reads its numbers so.

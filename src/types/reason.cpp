@@ -238,6 +238,8 @@ constexpr ReasonTable words{{
     {ReasonCode::file_not_in_backup, "file_not_in_backup"},
     {ReasonCode::file_was_away, "file_was_away"},
     {ReasonCode::file_is_secret, "file_is_secret"},
+    {ReasonCode::file_runs_by_itself, "file_runs_by_itself"},
+    {ReasonCode::git_settings_left_out, "git_settings_left_out"},
     {ReasonCode::file_not_regular, "file_not_regular"},
     {ReasonCode::file_in_broken_checkpoint, "file_in_broken_checkpoint"},
     {ReasonCode::kind_pipe, "kind_pipe"},

@@ -241,6 +241,8 @@ constexpr ReasonTable chinese{{
     {ReasonCode::file_not_in_backup, "不在备份中，备份不含结果"},
     {ReasonCode::file_was_away, "复制本站日志时它仍在 {site}"},
     {ReasonCode::file_is_secret, "密钥和钩子从不传输"},
+    {ReasonCode::file_runs_by_itself, "此类文件会自动执行：请取回到其他文件夹并先行检查"},
+    {ReasonCode::git_settings_left_out, "{path} 传回时去掉了 {count} 行：只保留版本库中无害的设置"},
     {ReasonCode::file_not_regular, "不是普通文件"},
     {ReasonCode::file_in_broken_checkpoint, "它属于一个在此处不完整的检查点"},
     {ReasonCode::kind_pipe, "管道"},

@@ -282,6 +282,8 @@ enum class ReasonCode : std::uint16_t {
   file_not_in_backup,
   file_was_away,
   file_is_secret,
+  file_runs_by_itself,
+  git_settings_left_out,
   file_not_regular,
   file_in_broken_checkpoint,
   kind_pipe,

@@ -6,6 +6,8 @@
 
 #include "src/backends/shared/allocation_text.hpp"
 
+#include "hansa/types/letter_case.hpp"
+
 namespace hansa {
 namespace {
 
@@ -46,12 +48,6 @@ constexpr std::array vendors{
     AcceleratorVendor{"Iluvatar", {"iluvatar"}, "", {{{"CUDA_VISIBLE_DEVICES", device_numbers, ""}}}},
     AcceleratorVendor{"MetaX", {"metax"}, "", {{{"CUDA_VISIBLE_DEVICES", device_numbers, ""}}}},
 };
-
-std::string in_lower_case(std::string_view text) {
-  std::string lower(text);
-  std::transform(lower.begin(), lower.end(), lower.begin(), [](unsigned char c) { return std::tolower(c); });
-  return lower;
-}
 
 template <class Visit>
 void each_variable(Visit visit) {

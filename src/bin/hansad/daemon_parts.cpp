@@ -141,6 +141,7 @@ Status Daemon::Parts::open_policy() {
 }
 
 Status Daemon::Parts::open_staging(const StoredState&) {
+  if (config.write_back_start_files) user_folders.allow_start_files();
   const auto traits = config.backend.traits();
   const RunFolders runs(traits.runs_folder.empty() ? config.state : traits.runs_folder);
   calls = std::make_unique<CallRelay>(config.site, runs, traits.runs_on_other_machines, *directory, bulk);

@@ -6,18 +6,13 @@
 #include <string_view>
 #include <utility>
 
+#include "hansa/types/letter_case.hpp"
+
 namespace hansa::client {
 namespace {
 
 constexpr std::size_t head_bytes_max = 64U << 10U;
 constexpr std::size_t line_bytes_max = 8U << 10U;
-
-std::string lower(std::string_view text) {
-  std::string out(text);
-  std::transform(out.begin(), out.end(), out.begin(),
-                 [](unsigned char c) { return static_cast<char>(std::tolower(c)); });
-  return out;
-}
 
 std::string_view trimmed(std::string_view text) {
   const auto begin = text.find_first_not_of(" \t");
@@ -40,14 +35,15 @@ bool parse_head(std::string_view head, Reply& reply) {
     head.remove_prefix(line_end + 2);
     const auto line = head.substr(0, head.find("\r\n"));
     const auto colon = line.find(':');
-    if (colon != std::string_view::npos) reply.headers[lower(line.substr(0, colon))] = trimmed(line.substr(colon + 1));
+    if (colon != std::string_view::npos)
+      reply.headers[in_lower_case(line.substr(0, colon))] = trimmed(line.substr(colon + 1));
   }
   return true;
 }
 
 std::string header(const Reply& reply, const std::string& name) {
   const auto found = reply.headers.find(name);
-  return found == reply.headers.end() ? "" : lower(found->second);
+  return found == reply.headers.end() ? "" : in_lower_case(found->second);
 }
 
 }  // namespace

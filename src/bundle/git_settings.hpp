@@ -1,0 +1,21 @@
+// The part of a repository's `config` that starts no program and names no other file.
+#pragma once
+
+#include <cstddef>
+#include <string>
+#include <string_view>
+
+namespace hansa::staging {
+
+inline constexpr std::size_t git_settings_bytes_max = 1u << 20;
+
+struct GitSettings {
+  std::string text;
+  std::size_t lines_left_out = 0;
+};
+
+// Keeps known settings in their plainest spelling, without quotes or escapes. So git can't read the result otherwise
+// than this function did.
+GitSettings harmless_git_settings(std::string_view config);
+
+}  // namespace hansa::staging
