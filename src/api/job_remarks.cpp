@@ -27,6 +27,25 @@ std::string remark_line(const std::string& name, std::string text) {
   return text.empty() ? "" : name + "=" + text + "\n";
 }
 
+std::string remark_called(const std::string& wanted, const JobHome& home) {
+  if (home.options.find(wanted) == std::string::npos) return {};
+  std::istringstream options(home.options);
+  for (std::string name, value; std::getline(options, name, '=') && std::getline(options, value);) {
+    if (name == wanted) return value;
+  }
+  return {};
+}
+
+std::string list_of_names(const std::vector<std::string>& names) {
+  std::string list;
+  for (const auto& name : names) list += (list.empty() ? "" : ", ") + name;
+  return list;
+}
+
+bool is_home_only(const JobRequest& request, const SiteName& origin) {
+  return request.wishes.sites.size() == 1 && request.wishes.sites.front() == origin;
+}
+
 }  // namespace
 
 std::string folder_remark(const FolderVerdict& verdict, const HomeTies& ties) {
@@ -56,16 +75,35 @@ void keep_remarks(const JobRemarks& remarks, JobRequest& request) {
   if (!lines.empty()) request.home.edit().options += lines;
 }
 
+void remark_on_secrets_sent(const std::vector<std::string>& names, JobRequest& request) {
+  request.home.edit().options += remark_line("remark-secrets-sent", list_of_names(names));
+}
+
+void remark_on_secret_named(const std::string& name, JobRequest& request) {
+  request.home.edit().options += remark_line("remark-secret-named", name);
+}
+
+std::string secrets_warning(const JobRequest& request, const SiteName& origin) {
+  const bool stays = is_home_only(request, origin);
+  if (const auto name = remark_called("remark-secret-named", *request.home); !name.empty()) {
+    if (stays)
+      return tr("the job stays at home, because it names the secret {}: --export=ALL,{} lets both travel", name, name);
+    return tr("the job names the secret {}, which no other site gets: --export=ALL,{} sends it", name, name);
+  }
+  const auto sent = remark_called("remark-secrets-sent", *request.home);
+  if (sent.empty() || stays) return {};
+  return tr("any site that runs the job can read {}: unset what is secret before you submit", sent);
+}
+
 bool is_remark(std::string_view option_name) {
   return option_name.starts_with("remark");
 }
 
 std::vector<std::string> remarks_of(const JobRequest& request, const SiteName& origin) {
   const auto& home = *request.home;
-  if (home.options.find("remark") == std::string::npos) return {};
-  const FolderVerdict verdict{.travels = home.folder_travels(),
-                              .in_place = home.in_place,
-                              .home_only = request.wishes.sites.size() == 1 && request.wishes.sites.front() == origin};
+  if (home.options.find("remark") == std::string::npos && home.withheld.empty()) return {};
+  const FolderVerdict verdict{
+      .travels = home.folder_travels(), .in_place = home.in_place, .home_only = is_home_only(request, origin)};
   std::vector<std::string> remarks;
   std::istringstream options(home.options);
   for (std::string name, value; std::getline(options, name, '=') && std::getline(options, value);) {
@@ -73,6 +111,9 @@ std::vector<std::string> remarks_of(const JobRequest& request, const SiteName& o
     if (name == "remark-need") remarks.push_back(folder_remark(verdict, {.need = value, .obstacle = ""}));
     if (name == "remark-obstacle") remarks.push_back(folder_remark(verdict, {.need = "", .obstacle = value}));
   }
+  if (auto warning = secrets_warning(request, origin); !warning.empty()) remarks.push_back(std::move(warning));
+  if (!home.withheld.empty())
+    remarks.push_back(tr("secret variables that stay at this site: {}", list_of_names(home.withheld)));
   return remarks;
 }
 

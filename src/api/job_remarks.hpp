@@ -36,6 +36,10 @@ std::string folder_remark(const FolderVerdict& verdict, const HomeTies& ties);
 
 Reason read_remarks(const nlohmann::json& value, JobRemarks& into);
 void keep_remarks(const JobRemarks& remarks, JobRequest& request);
+void remark_on_secrets_sent(const std::vector<std::string>& names, JobRequest& request);
+void remark_on_secret_named(const std::string& name, JobRequest& request);
+// The sentence for either of these two; empty when there is nothing to say.
+std::string secrets_warning(const JobRequest& request, const SiteName& origin);
 bool is_remark(std::string_view option_name);
 std::vector<std::string> remarks_of(const JobRequest& request, const SiteName& origin);
 

@@ -87,6 +87,7 @@ Result<SiteConfig> config_of(const InitOptions& options) {
   config.http = options.http;
   config.title = options.title;
   // Stricter than the defaults, which sites of release 0.1.0 rely on.
+  config.withhold_secrets = true;
   config.http_hosts = {"localhost"};
   config.show_jobs = "own";
   config.labels = options.labels;

@@ -161,6 +161,15 @@ std::vector<Setting> file_settings() {
                    HANSA_AT(keys.identity)),
       path_setting({"", "transport_key", "The private key of this site's connections to other sites."},
                    HANSA_AT(keys.transport)),
+      switch_setting(
+          {"", "withhold_secrets",
+           "Keep variables such as HF_TOKEN from other sites, unless --export names them. hansa init turns it on."},
+          HANSA_AT(withhold_secrets)),
+      switch_setting(
+          {"", "keep_guest_environments",
+           "Keep the variables of a guest's run in the journal after its end. A site that adopts the jobs of "
+           "a lost one can then run an ended job again with them."},
+          HANSA_AT(keep_guest_environments)),
       switch_setting({"", "write_back_start_files",
                       "Let jobs at other sites write files that run by themselves, such as .envrc, into submission "
                       "folders. The hooks and harmful settings in a .git folder are refused either way."},

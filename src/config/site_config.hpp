@@ -139,6 +139,8 @@ struct SiteConfig {
   std::string state;
   KeyFiles keys;
   std::string mailer;  // a program; empty: found by its name
+  bool withhold_secrets = false;
+  bool keep_guest_environments = false;
   bool write_back_start_files = false;
   std::string api_token;  // a file
   std::string tokens;     // a file

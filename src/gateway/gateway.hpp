@@ -63,6 +63,7 @@ struct GatewayOptions {
   TokenBook* tokens = nullptr;           // outlives the gateway; null: the token above is the only one
   std::function<void(AuditNote)> audit = [](AuditNote) {};
   SettleHome settle_home = {};
+  bool withholds_secrets = false;
   PageAccess page = {};
   std::vector<std::string> http_hosts = {};       // see is_known_host; empty: any
   std::function<bool(pid_t, uid_t)> is_job = {};  // the socket refuses such a peer; empty: none is

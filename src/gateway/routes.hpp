@@ -37,6 +37,7 @@ struct RouteContext {
   TokenBook* tokens = nullptr;  // null: this daemon keeps none
   std::function<void(AuditNote)> audit = [](AuditNote) {};
   SettleHome settle_home = {};
+  bool withholds_secrets = false;
   PageAccess page = {};
   SignIns* sign_ins = nullptr;
   // For what would hold up the gateway's thread. The context outlives the work.

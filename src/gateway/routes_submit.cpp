@@ -6,6 +6,7 @@
 #include "src/api/json_common.hpp"
 #include "src/api/json_job.hpp"
 #include "src/api/json_views.hpp"
+#include "src/api/secret_variables.hpp"
 #include "src/bundle/glob.hpp"
 #include "src/bundle/stream_path.hpp"
 #include "src/gateway/routes.hpp"
@@ -82,6 +83,7 @@ Status add_job(const json& value, const Reading& reading, Parsed& parsed) {
     form->request.home.edit().folder.clear();
     form->request.bundle_bytes = 0;
   }
+  settle_secrets(reading.limits.withholds_secrets, form->payload, form->request, form->needs);
   if (form->remarks) {
     form->remarks->lines.insert(form->remarks->lines.end(), parsed.notes.begin(), parsed.notes.end());
     keep_remarks(*form->remarks, form->request);
@@ -146,9 +148,11 @@ Result<Parsed> parse_body(const Reading& reading) {
 std::string with_home(const std::string& text, const SiteName& site, const JobRequest& request,
                       const std::vector<std::string>& notes) {
   const auto& home = *request.home;
-  if (notes.empty() && !home.has_folder()) return text;
+  const auto secrets = secrets_warning(request, site);
+  if (notes.empty() && secrets.empty() && !home.has_folder()) return text;
   auto answer = nlohmann::ordered_json::parse(text);
   if (!notes.empty()) answer["notes"] = notes;
+  if (!secrets.empty()) answer["secrets"] = secrets;
   if (home.has_folder()) {
     answer["folder"] = {{"in_place", home.in_place},
                         {"travels", home.folder_travels()},

@@ -46,6 +46,7 @@ GatewayServer::GatewayServer(GatewayOptions options, ApiHandler& handler)
                .tokens = options_.tokens,
                .audit = options_.audit,
                .settle_home = options_.settle_home,
+               .withholds_secrets = options_.withholds_secrets,
                .page = options_.page,
                .sign_ins = &sign_ins_,
                .in_background = [this](std::function<void()> work) { asio::post(background_, std::move(work)); }},

@@ -62,6 +62,17 @@ bool first_commit_was_cut_off(const std::filesystem::path& file) {
          std::all_of(header.begin() + pages_before, header.end(), [](auto byte) { return byte == 0; });
 }
 
+bool write_zeros(const Fd& file, std::uint64_t offset, std::uint64_t end) {
+  const std::vector<char> zeros(1u << 16);
+  while (offset < end) {
+    const auto written = pwrite(file.get(), zeros.data(), std::min<std::uint64_t>(zeros.size(), end - offset),
+                                static_cast<off_t>(offset));
+    if (written <= 0) return false;
+    offset += static_cast<std::uint64_t>(written);
+  }
+  return true;
+}
+
 }  // namespace
 
 bool has_log(const std::filesystem::path& file) {
@@ -90,21 +101,19 @@ Status extend_log(const std::filesystem::path& file, std::uint64_t bytes) {
   struct stat status {};
   if (!log.valid() || fstat(log.get(), &status) != 0)
     return internal_error("cannot open the journal's log " + file.string() + ": " + std::strerror(errno));
-  const std::vector<char> zeros(1u << 16);
-  auto offset = static_cast<std::uint64_t>(status.st_size);
-  while (offset < bytes) {
-    const auto written = pwrite(log.get(), zeros.data(), std::min<std::uint64_t>(zeros.size(), bytes - offset),
-                                static_cast<off_t>(offset));
-    // Without room for it the log just stays shorter: slower, not wrong.
-    if (written <= 0) break;
-    offset += static_cast<std::uint64_t>(written);
-  }
+  // Without room for it the log just stays shorter: slower, not wrong.
+  write_zeros(log, static_cast<std::uint64_t>(status.st_size), bytes);
   if (fdatasync(log.get()) == 0 && sync_folder_of(file.string())) return success();
   const int error = errno;
   // It is not known how much of it is on disk. Short again, it is written anew at the next start.
   [[maybe_unused]] const int cut = ftruncate(log.get(), status.st_size);
   return internal_error("cannot sync the journal's log " + file.string() + ": " + std::strerror(error) +
                         "; check the disk, and start the daemon again");
+}
+
+bool blank_log(const std::filesystem::path& file, std::uint64_t from, std::uint64_t to) {
+  const Fd log(open(file.c_str(), O_WRONLY | O_CLOEXEC));
+  return log.valid() && write_zeros(log, from, to) && fdatasync(log.get()) == 0;
 }
 
 }  // namespace hansa

@@ -30,4 +30,7 @@ Status create_journal_file(const std::filesystem::path& file);
 // takes half as long as one that makes a file longer; SQLite takes zeros for an empty log.
 Status extend_log(const std::filesystem::path& file, std::uint64_t bytes);
 
+// Writes zeros over a part of the log that holds no commit any more.
+bool blank_log(const std::filesystem::path& file, std::uint64_t from, std::uint64_t to);
+
 }  // namespace hansa

@@ -5,6 +5,7 @@
 #include <optional>
 
 #include "hansa/ports/store.hpp"
+#include "protocol/wire/codec.hpp"
 #include "protocol/wire/messages.hpp"
 
 namespace hansa {
@@ -20,15 +21,25 @@ inline std::optional<EncodedPayload> payload_of_run(const Store& store, const Ru
   return payload_of_job(store, run.job);
 }
 
+// As another site gets it. One that can't be read is not sent at all.
+inline EncodedPayload without_secrets(EncodedPayload whole, const JobHome& home) {
+  if (home.withheld.empty()) return whole;
+  auto payload = decode<JobPayload>(*whole);
+  if (!payload) return {};
+  for (const auto& name : home.withheld) payload->environment.erase(name);
+  return EncodedPayload(encode(*payload));
+}
+
 // The brain names a job; what it is made of comes from the journal, where it has been since its submission or award.
 inline void attach_payloads(const Store& store, Message& message) {
   if (auto* award = std::get_if<Award>(&message)) {
     for (auto& task : award->tasks) {
-      if (auto payload = payload_of_job(store, task.run.job)) task.payload = std::move(*payload);
+      if (auto payload = payload_of_job(store, task.run.job))
+        task.payload = without_secrets(std::move(*payload), *task.request->home);
     }
   }
   if (auto* told = std::get_if<PayloadTold>(&message); told && told->agreed) {
-    if (auto payload = payload_of_run(store, told->run)) told->payload = std::move(*payload);
+    if (auto payload = store.run_payload(told->run)) told->payload = std::move(*payload);
   }
 }
 

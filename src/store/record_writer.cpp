@@ -8,6 +8,7 @@
 namespace hansa {
 
 int RecordWriter::prepare(sqlite::Database& database) {
+  database_ = &database;
   const std::pair<sqlite::Statement*, std::string_view> statements[] = {
       {&put_job_, "REPLACE INTO jobs VALUES (?,?,?,?)"},
       {&put_job_payload_, "REPLACE INTO job_payloads VALUES (?,?,?,?)"},
@@ -16,6 +17,7 @@ int RecordWriter::prepare(sqlite::Database& database) {
       {&drop_note_, "DELETE FROM notes WHERE store = ? AND number = ? AND task = ?"},
       {&put_run_, "REPLACE INTO runs VALUES (?,?,?,?,?)"},
       {&put_run_payload_, "REPLACE INTO run_payloads VALUES (?,?,?,?,?)"},
+      {&get_run_payload_, "SELECT payload FROM run_payloads WHERE store = ? AND number = ? AND task = ? AND epoch = ?"},
       {&drop_run_, "DELETE FROM runs WHERE store = ? AND number = ? AND task = ? AND epoch = ?"},
       {&drop_run_payload_, "DELETE FROM run_payloads WHERE store = ? AND number = ? AND task = ? AND epoch = ?"},
       {&put_note_, "REPLACE INTO notes VALUES (?,?,?,?)"},
@@ -49,7 +51,20 @@ int RecordWriter::write_one(const DropJob& drop) {
 }
 
 int RecordWriter::write_one(const PutRun& put) {
-  return put_run_.run(put.record.key, std::string_view(encode(put.record)));
+  if (const int code = put_run_.run(put.record.key, std::string_view(encode(put.record)))) return code;
+  return put.record.answered && erases_environments_ ? erase_environment(put.record.key) : 0;
+}
+
+// Only a guest's run has a payload of its own. The pages that it frees are overwritten.
+int RecordWriter::erase_environment(const RunKey& run) {
+  Result<JobPayload> payload = JobPayload{};
+  for (get_run_payload_.query(run); get_run_payload_.next();) payload = decode<JobPayload>(get_run_payload_.bytes(0));
+  if (!payload || payload->environment.empty()) return get_run_payload_.code();
+  payload->environment.clear();
+  ++erased_;
+  if (const int code = database_->execute("PRAGMA secure_delete = ON")) return code;
+  if (const int code = put_run_payload_.run(run, std::string_view(encode(*payload)))) return code;
+  return database_->execute("PRAGMA secure_delete = FAST");
 }
 
 int RecordWriter::write_one(const PutRunPayload& put) {

@@ -14,6 +14,11 @@ class RecordWriter {
   // Within the caller's transaction; SQLITE_OK, or what went wrong.
   int write(const StoreRecord& record);
 
+  // From now on, the record of a run whose end was acknowledged erases the environment from the run's payload.
+  void erase_environments() { erases_environments_ = true; }
+  // How many were erased so far.
+  std::uint64_t erased() const { return erased_; }
+
  private:
   int write_one(const PutJob& put);
   int write_one(const PutJobPayload& put);
@@ -26,10 +31,14 @@ class RecordWriter {
   int write_one(const PutCopy& put);
   int write_one(const DropCopy& drop);
   int write_one(const PutDocument& put);
+  int erase_environment(const RunKey& run);
 
   sqlite::Statement put_job_, put_job_payload_, drop_job_, drop_job_payload_, drop_note_;
-  sqlite::Statement put_run_, put_run_payload_, drop_run_, drop_run_payload_;
+  sqlite::Statement put_run_, put_run_payload_, get_run_payload_, drop_run_, drop_run_payload_;
   sqlite::Statement put_note_, put_fact_, put_copy_, drop_copy_, put_document_, drop_document_;
+  sqlite::Database* database_ = nullptr;
+  bool erases_environments_ = false;
+  std::uint64_t erased_ = 0;
 };
 
 }  // namespace hansa

@@ -21,7 +21,10 @@ namespace hansa {
 namespace {
 
 constexpr int log_pages = 1000;
-constexpr std::uint64_t log_bytes = 32 + std::uint64_t{log_pages + 100} * (4096 + 24);
+constexpr std::uint64_t log_bytes_of(std::int64_t pages, std::int64_t page_bytes) {
+  return static_cast<std::uint64_t>(32 + pages * (page_bytes + 24));
+}
+constexpr std::uint64_t log_bytes = log_bytes_of(log_pages + 100, 4096);
 
 // secure_delete: Debian's default writes zeros over every page of a dropped job; FAST does so where it costs no I/O.
 constexpr const char* writer_settings =
@@ -71,8 +74,9 @@ struct SqliteStore::Parts {
   PayloadReaders readers{file};
   RecordWriter writer{};
   int pages_in_log = 0;
-  bool log_is_new = false;       // and has no mark yet
-  std::uint64_t log_length = 0;  // in bytes, when it was last looked at
+  bool log_is_new = false;            // and has no mark yet
+  std::uint64_t log_length = 0;       // in bytes, when it was last looked at
+  std::uint64_t erased_from_log = 0;  // of writer.erased()
   std::optional<Error> failed{};
 
   // The log has its length before anything is committed into it: less than the mark says is a log that was cut short.
@@ -126,6 +130,15 @@ struct SqliteStore::Parts {
     log_length = length_of_log();
     const bool may_pass = code == SQLITE_OK || (code & 0xff) == SQLITE_BUSY || database.no_room(code);
     if (!may_pass) failed = cannot_write(code);
+  }
+
+  // After a checkpoint the log begins anew with the mark's page, unless a reader was in the way. The rest is stale.
+  void erase_from_log() {
+    pages_in_log = 0;
+    shorten_log();
+    const auto page_bytes = database.number("PRAGMA page_size");
+    if (failed || pages_in_log != 1 || page_bytes <= 0) return;
+    if (blank_log(file.string() + "-wal", log_bytes_of(1, page_bytes), log_length)) erased_from_log = writer.erased();
   }
 
   Error cannot_write(int code) const {
@@ -222,7 +235,12 @@ Status SqliteStore::become_restored(const StoreId& fresh, JobFiles files) {
   return error;
 }
 
+void SqliteStore::forget_environments() {
+  parts_->writer.erase_environments();
+}
+
 void SqliteStore::rest() {
+  if (!parts_->failed && parts_->erased_from_log != parts_->writer.erased()) parts_->erase_from_log();
   sqlite3_db_release_memory(parts_->database.handle());
 }
 

@@ -42,6 +42,10 @@ class SqliteStore final : public Store {
   // was is kept beside it, in journal-before-restore.db. All or nothing; to be followed by load().
   Status become_restored(const StoreId& fresh, JobFiles files);
 
+  // From now on a guest's environment is erased once its origin has acknowledged the run's end. Its older copies in the
+  // log are overwritten at the next rest(), or by the commits of a site that never rests.
+  void forget_environments();
+
   // After any failure but disk_full the store refuses every further commit: what is on the disk is then known only
   // after a restart has read it.
   Result<CommitResult> commit(std::span<const StoreRecord> records) override;

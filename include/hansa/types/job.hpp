@@ -108,6 +108,9 @@ struct JobRequest {
   bool operator==(const JobRequest&) const = default;
 };
 
+// The client writes the words of --export into this variable, without values; jobs don't see it.
+inline constexpr const char* export_variable = "HANSA_EXPORT";
+
 struct JobPayload {
   std::string script;                  // whole text, with its #! line; empty when argv alone is run
   std::vector<std::string> arguments;  // of the script, or the command itself

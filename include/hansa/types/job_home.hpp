@@ -5,6 +5,7 @@
 
 #include <cstdint>
 #include <string>
+#include <vector>
 
 #include "hansa/types/fields.hpp"
 
@@ -35,12 +36,14 @@ struct JobHome {
   std::string qos;
   std::string options;  // further ones, a line each: "ntasks=4"
 
-  std::size_t unused_last_fields() const { return options.empty() ? 1 : 0; }
+  std::vector<std::string> withheld;  // variables that no other site gets
+
+  std::size_t unused_last_fields() const { return !withheld.empty() ? 0 : options.empty() ? 2 : 1; }
   bool has_folder() const { return !folder.empty(); }
   bool folder_travels() const { return has_folder() && !folder_stays; }
 
   HANSA_FIELDS(account, runs_as_account, confined, folder, start_folder, in_place, folder_stays, mail_types, mail_user,
-               restarts, command, stdout_path, stderr_path, comment, billing_account, qos, options)
+               restarts, command, stdout_path, stderr_path, comment, billing_account, qos, options, withheld)
   bool operator==(const JobHome&) const = default;
 };
 

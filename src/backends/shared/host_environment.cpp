@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <array>
 
+#include "hansa/types/job.hpp"
+
 namespace hansa {
 namespace {
 

@@ -11,9 +11,6 @@
 
 namespace hansa {
 
-// The client writes the words of --export into this variable, without values; jobs don't see it.
-inline constexpr std::string_view export_variable = "HANSA_EXPORT";
-
 struct HostAccount {
   std::string user;
   std::string shell;

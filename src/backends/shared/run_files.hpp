@@ -29,6 +29,9 @@
 
 namespace hansa {
 
+// The copy of `spec` for a wrapper that runs as the job's user.
+inline constexpr const char* user_spec_file = "user.spec";
+
 // Whether a call failed because there are no descriptors left; if so, after a pause. What can't be looked at must never
 // count as not there: a wrapper would be taken for dead, and its job killed.
 bool paused_for_descriptors(int error);

@@ -56,11 +56,25 @@ Status ShimBackend::leave_signal(const RunKey& run, const RunSignal& signal) con
   return refusal(std::string("the job's host can't note the signal: ") + std::strerror(errno));
 }
 
+void ShimBackend::tell(BackendEvent event) {
+  if (const auto* failed = std::get_if<StartFailed>(&event)) forget_environment(failed->run);
+  settings_.handler->on_event(std::move(event));
+}
+
+RunSpec ShimBackend::forget_environment(const RunKey& run) const {
+  const auto control = control_of(run);
+  auto spec = RunSpec::from_text(read_file_at(control.get(), "spec").value_or("")).value_or(RunSpec{});
+  if (spec.environment.empty()) return spec;
+  spec.environment.clear();
+  ::unlinkat(control.get(), user_spec_file, 0);
+  write_file_at(control.get(), "spec", spec.to_text(), 0600);
+  return spec;
+}
+
 RunEnded ShimBackend::end_of(const RunKey& run, const RunStatus& status) {
   if (auto temporary = folders_.set_aside(run, "tmp")) sweeper_.sweep(std::move(*temporary));
   sweeper_.look_soon();
-  const auto spec = RunSpec::from_text(read_file_at(control_of(run).get(), "spec").value_or(""));
-  return {.run = run, .outcome = outcome_of(status, spec.value_or(RunSpec{})), .by_lease = by_lease(status)};
+  return {.run = run, .outcome = outcome_of(status, forget_environment(run)), .by_lease = by_lease(status)};
 }
 
 RunFound ShimBackend::found_ended(const RunKey& run, const RunStatus& status) {
@@ -82,6 +96,7 @@ ShimBackend::HostClaim ShimBackend::claim_for_host(const RunKey& run) {
   const auto attempt = make_claim(control.get(), {.by_host = true, .made_at_ms = wall_ms()});
   if (attempt == ClaimAttempt::won) {
     ::unlinkat(control.get(), "status.new", 0);  // no run will need the room that was reserved for its end
+    forget_environment(run);
     return HostClaim::ours;
   }
   const int error = errno;

@@ -44,7 +44,7 @@ class ShimBackend : public Backend {
   Status leave_signal(const RunKey& run, const RunSignal& signal) const;
 
   // All that follows is for the loop's thread.
-  virtual void tell(BackendEvent event) { settings_.handler->on_event(std::move(event)); }
+  virtual void tell(BackendEvent event);
   // Nothing of it is alive: its temporary files go.
   RunEnded end_of(const RunKey& run, const RunStatus& status);
   RunFound found_ended(const RunKey& run, const RunStatus& status);
@@ -80,6 +80,8 @@ class ShimBackend : public Backend {
   // The site hears events from now on. What it was told before, it may have missed.
   virtual void site_listens() {}
 
+  // Of a run that is over or will never start. Returns the rest of its spec.
+  RunSpec forget_environment(const RunKey& run) const;
   void look_at_disk();  // in the sweeper's thread
   void tell_results_deleted(const RunKey& run);
 

@@ -15,7 +15,6 @@
 
 namespace hansa {
 
-inline constexpr const char* user_spec_file = "user.spec";
 inline constexpr const char* user_status_file = "user.status";
 
 // --- In the daemon.

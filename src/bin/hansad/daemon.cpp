@@ -86,6 +86,12 @@ void Daemon::Parts::run(StoredState stored, std::function<void(std::string)> on_
   log_event(LogSeverity::info, "policy",
             {{"path", config.policy},
              {"text", brain.policy ? "its rules are in force" : "no policy file: every guest is accepted"}});
+  if (!config.withhold_secrets) {
+    log_event(
+        LogSeverity::info, "secrets",
+        {{"text",
+          "variables such as HF_TOKEN travel to other sites with jobs; withhold_secrets = true keeps them here"}});
+  }
   SitePorts ports{.site = config.site,
                   .protocol = spoken_by(config),
                   .clock = &clock,

@@ -50,6 +50,7 @@ Status Daemon::Parts::open(StoredState& stored) {
   RunDisk(RunFolders(config.state), backend_settings(config, open_files, inbox).disk).make_room();
   auto opened = SqliteStore::open(config.state, make_store_id(keys.identity, ids.draw()));
   if (!opened) return opened.error();
+  if (!config.keep_guest_environments) (*opened)->forget_environments();
   store = std::move(*opened);
   auto state = store->load();
   if (!state) return state.error();

@@ -107,6 +107,7 @@ GatewayOptions gateway_options(const SiteConfig& config, const StoreId& store, c
   options.http_address = config.http;
   options.token = token;
   options.http_hosts = config.http_hosts;
+  options.withholds_secrets = config.withhold_secrets;
   options.tls_certificate = config.tls_certificate;
   options.tls_key = config.tls_key;
   options.serve_http_without_tls = config.serve_http_without_tls;

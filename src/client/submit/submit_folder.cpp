@@ -131,6 +131,7 @@ std::string SubmitFolder::secret_remark() const {
 void SubmitFolder::tell(const nlohmann::json& answer, const SubmitManner& manner) const {
   if (manner.quiet || manner.json) return;
   for (const auto& note : list_of(answer, "notes")) remark(note.get<std::string>());
+  if (const auto text = text_of(answer, "secrets"); !text.empty() && !manner.parsable) remark(text);
   const auto folder = object_of(answer, "folder");
   if (folder.empty()) return;
   const gateway::FolderVerdict verdict{.travels = flag_of(folder, "travels"),
