@@ -12,6 +12,7 @@
 #include <string_view>
 #include <vector>
 
+#include "hansa/types/guest_network.hpp"
 #include "hansa/types/ids.hpp"
 #include "hansa/types/job.hpp"
 #include "hansa/types/reason.hpp"
@@ -74,6 +75,7 @@ class Policy {
   virtual UserLimits limits_of(std::string_view) const { return {}; }
   // The local account that a guest's run belongs to; empty: that of all other jobs.
   virtual std::string account_of(const SiteName&, std::string_view) const { return {}; }
+  virtual GuestNetwork network_of(const SiteName&, std::string_view) const { return GuestNetwork::host; }
   // What a unit of this pool costs per hour when no rule says otherwise.
   virtual double price_of(const Pool& pool) const { return pool.price_per_unit_hour; }
 };

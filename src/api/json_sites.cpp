@@ -161,6 +161,13 @@ Json problems_json(const SiteStatus& status) {
   return problems;
 }
 
+Json not_enforced_json(const SiteStatus& status) {
+  auto gaps = Json::array();
+  for (const auto& gap : status.not_enforced)
+    gaps.push_back({{"text", to_text(gap)}, {"code", to_word(gap.code)}, {"values", reason_values_json(gap)}});
+  return gaps;
+}
+
 Json status_json(const SiteStatus& status) {
   return {{"site", status.site.value},
           {"region", status.region},
@@ -168,6 +175,7 @@ Json status_json(const SiteStatus& status) {
           {"version", status.version},
           {"backend", status.backend},
           {"limits", status.limits},
+          {"not_enforced", not_enforced_json(status)},
           {"well", status.is_well()},
           {"problems", problems_json(status)},
           {"ready", status.ready},

@@ -93,6 +93,9 @@ Result<SiteConfig> config_of(const InitOptions& options) {
   config.labels = options.labels;
   if (!options.backend.empty()) config.backend.kind = options.backend;
   config.backend.run_as = options.run_as;
+  for (const auto& kind : backend_kinds()) {
+    if (kind.name == config.backend.kind && kind.set_up_new_site != nullptr) kind.set_up_new_site(config.backend.own);
+  }
   if (options.is_system) place_in_system(config);
   if (auto status = put_tables(config, options); !status) return status.error();
   const LeftOut left_out{.bulk_listen = options.bulk_listen.empty(),

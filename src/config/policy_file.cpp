@@ -30,8 +30,9 @@ class PolicyReader {
       const auto name = std::string(word.str());
       const auto* table = node.as_table();
       if (!known(name)) {
-        return keys::mistake(file_, node,
-                             "unknown key '" + name + "'; known are [guests], [send], [prices], [accounts], [users]");
+        return keys::mistake(
+            file_, node,
+            "unknown key '" + name + "'; known are [guests], [send], [prices], [accounts], [users], [network]");
       }
       if (table == nullptr) return keys::mistake(file_, node, "'" + name + "' must be a table: write [" + name + "]");
       if (auto status = read_table(name, *table); !status) return status.error();
@@ -41,13 +42,15 @@ class PolicyReader {
 
  private:
   static bool known(const std::string& name) {
-    return name == "guests" || name == "send" || name == "prices" || name == "accounts" || name == "users";
+    return name == "guests" || name == "send" || name == "prices" || name == "accounts" || name == "users" ||
+           name == "network";
   }
 
   Status read_table(const std::string& name, const toml::table& table) {
     if (name == "guests") return read_guests(table);
     if (name == "send") return read_send(table);
     if (name == "users") return read_users(table);
+    if (name == "network") return read_networks(table);
     return name == "prices" ? read_prices(table) : read_accounts(table);
   }
 
@@ -173,24 +176,43 @@ class PolicyReader {
     return success();
   }
 
-  // In the order of the file, which a table by itself forgets.
+  // A table by itself forgets it.
+  static std::vector<std::pair<std::string, const toml::node*>> in_order_of_file(const toml::table& table) {
+    std::vector<std::pair<std::string, const toml::node*>> entries;
+    for (const auto& [key, node] : table) entries.emplace_back(key.str(), &node);
+    std::stable_sort(entries.begin(), entries.end(), [](const auto& a, const auto& b) {
+      return a.second->source().begin.line < b.second->source().begin.line;
+    });
+    return entries;
+  }
+
   Status read_accounts(const toml::table& table) {
-    std::vector<std::pair<std::uint32_t, AccountRule>> found;
-    for (const auto& [guest, node] : table) {
-      const auto account = node.value_exact<std::string>();
-      const auto pattern = std::string(guest.str());
-      if (!account || !keys::is_account(*account)) {
-        return keys::mistake(file_, node,
-                             "'" + pattern + "' in [accounts] must be a local user's name other than root");
-      }
-      if (pattern == "otherwise") {
+    for (const auto& [guest, node] : in_order_of_file(table)) {
+      const auto account = node->value_exact<std::string>();
+      if (!account || !keys::is_account(*account))
+        return keys::mistake(file_, *node, "'" + guest + "' in [accounts] must be a local user's name other than root");
+      if (guest == "otherwise") {
         rules_.account_otherwise = *account;
       } else {
-        found.push_back({node.source().begin.line, {pattern, *account}});
+        rules_.accounts.push_back({guest, *account});
       }
     }
-    std::stable_sort(found.begin(), found.end(), [](const auto& a, const auto& b) { return a.first < b.first; });
-    for (auto& [line, rule] : found) rules_.accounts.push_back(std::move(rule));
+    return success();
+  }
+
+  Status read_networks(const toml::table& table) {
+    const std::map<std::string, GuestNetwork> networks{
+        {"host", GuestNetwork::host}, {"outbound", GuestNetwork::outbound}, {"none", GuestNetwork::none}};
+    for (const auto& [guest, node] : in_order_of_file(table)) {
+      const auto network = networks.find(node->value_exact<std::string>().value_or(""));
+      if (network == networks.end())
+        return keys::mistake(file_, *node, "'" + guest + R"(' in [network] must be "host", "outbound" or "none")");
+      if (guest == "otherwise") {
+        rules_.network_otherwise = network->second;
+      } else {
+        rules_.networks.push_back({guest, network->second});
+      }
+    }
     return success();
   }
 

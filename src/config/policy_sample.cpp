@@ -45,6 +45,12 @@ std::string_view sample_policy() {
 #"*@taihu" = "taihu-guests"
 #otherwise = "guests"
 
+# The network of a guest's job: "host" is this machine's, "outbound" reaches all but this machine's loopback, and
+# "none" reaches nothing. The first match counts. A guest is declined if this machine can't give it its network.
+#[network]
+#"*@taihu" = "none"
+#otherwise = "host"
+
 # Which jobs of this site's users may leave, and for which sites.
 #[send]
 #otherwise = "allow"            # or "keep"

@@ -240,6 +240,9 @@ constexpr ReasonTable english{{
     {ReasonCode::site_files_not_hidden, "hiding the site's files failed: {error:words}"},
     {ReasonCode::mount_points_not_created, "creating mount points for the job's own files failed: {error:words}"},
     {ReasonCode::own_files_not_mounted, "mounting the job's own files failed: {error:words}"},
+    {ReasonCode::isolation_failed, "isolating the job failed: {error:words}"},
+    {ReasonCode::network_not_available,
+     "the host's policy restricts this guest's network, and its machine can't do that"},
     {ReasonCode::covers_not_read_only, "making the hidden folders read-only failed: {error:words}"},
     {ReasonCode::path_not_read, "can't read '{path:words}': {error:words}"},
     {ReasonCode::path_not_written, "can't write '{path:words}': {error:words}"},
@@ -388,6 +391,26 @@ constexpr ReasonTable english{{
      "it can start at {site} when Slurm answers there again; hansa status tells more"},
     {ReasonCode::no_site_reached,
      "this site reaches no other site: check its network and its firewall, then hansa site check SITE"},
+    {ReasonCode::gap_view,
+     "jobs share the machine's files, processes, /tmp and network, and can reach their account's systemd and home "
+     "({why:words})"},
+    {ReasonCode::gap_processes, "guests have no PID namespace, and see the machine's processes ({why:words})"},
+    {ReasonCode::gap_ipc, "jobs share the machine's /dev/shm and IPC namespace ({why:words})"},
+    {ReasonCode::gap_cgroups, "jobs can change the limits of their cgroups ({why:words})"},
+    {ReasonCode::gap_sockets,
+     "guests in the host's network reach its abstract sockets: use Linux 6.12 with Landlock, or [network] in the "
+     "policy"},
+    {ReasonCode::gap_network,
+     "guests can't have a network of their own, and are declined if the policy gives them one ({why:words})"},
+    {ReasonCode::gap_outbound,
+     "the network 'outbound' needs slirp4netns and access to /dev/net/tun: guests are declined if the policy gives it "
+     "to them"},
+    {ReasonCode::gap_logout,
+     "a logout deletes the files of that user's jobs in /dev/shm: set RemoveIPC=no in logind.conf, or give jobs their "
+     "own with backend.private_ipc"},
+    {ReasonCode::gap_slurm,
+     "under Slurm, Hansa gives jobs no processes, /tmp, /dev/shm or network of their own, and hides no home: use "
+     "job_container/tmpfs and RemoveIPC=no on the nodes"},
     {ReasonCode::member_failed,
      "{site} does not answer, and jobs there wait for it; if it will not come back: hansa site forget {site}"},
     {ReasonCode::no_files_travel,

@@ -9,13 +9,16 @@
 // the host. Whoever made it decides: a start that comes second ends at once.
 #pragma once
 
+#include <algorithm>
 #include <cstdint>
 #include <string>
 #include <variant>
 #include <vector>
 
+#include "hansa/types/guest_network.hpp"
 #include "hansa/types/ids.hpp"
 #include "hansa/types/job.hpp"
+#include "hansa/types/reason.hpp"
 #include "hansa/types/resources.hpp"
 #include "hansa/types/result.hpp"
 #include "hansa/types/run_steps.hpp"
@@ -36,6 +39,7 @@ struct StartRun {
   Instant lease_until = end_of_time;  // the run must be dead by then
   std::string account;                // the local user it belongs to; empty: the backend's own choice
   bool may_grow = false;              // a batch system may give it more nodes than these, as many as its request wants
+  GuestNetwork network = GuestNetwork::host;
 
   bool operator==(const StartRun&) const = default;
 };
@@ -193,7 +197,12 @@ struct BackendAbilities {
   std::vector<Pool> pools;              // as the batch system has them; empty: as the configuration says
   std::vector<std::string> labels;      // what it says of its nodes beside what the configuration says
   std::string limits;  // how resource limits are enforced here, said at start: "cgroup v2: memory, cpu, pids"
+  std::vector<GuestNetwork> networks = {};  // that it can give to guests, beside the host's
+  std::vector<Reason> not_enforced = {};    // of the isolation of jobs
 
+  bool offers(GuestNetwork network) const {
+    return network == GuestNetwork::host || std::find(networks.begin(), networks.end(), network) != networks.end();
+  }
   bool operator==(const BackendAbilities&) const = default;
 };
 

@@ -314,7 +314,8 @@ struct SiteStatus {
   StoreId store;
   std::string version;
   std::string backend;
-  std::string limits;  // how resources are limited here
+  std::string limits;                     // how resources are limited here
+  std::vector<Reason> not_enforced = {};  // of the isolation of jobs
   bool ready = false;
   bool degraded = false;
   std::string problem;  // what is degraded and why

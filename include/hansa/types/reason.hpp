@@ -258,6 +258,8 @@ enum class ReasonCode : std::uint16_t {
   site_files_not_hidden,
   mount_points_not_created,
   own_files_not_mounted,
+  isolation_failed,
+  network_not_available,
   covers_not_read_only,
 
   // What the file system refused.
@@ -383,6 +385,15 @@ enum class ReasonCode : std::uint16_t {
 
   // What is wrong with a site, as hansa status says it.
   no_site_reached,
+  gap_view,
+  gap_processes,
+  gap_ipc,
+  gap_cgroups,
+  gap_sockets,
+  gap_network,
+  gap_outbound,
+  gap_logout,
+  gap_slurm,
   member_failed,
   no_files_travel,
   no_files_address,

@@ -32,9 +32,9 @@ class SiteQueries {
     const Tally& tally;
     Planner& planner;
   };
-  // `limits`: how the backend limits resources, for people.
-  SiteQueries(const ControllerOptions& options, const StoreId& store, std::string limits, const Sources& sources)
-      : options_(options), store_(store), limits_(std::move(limits)), of_(sources) {}
+  SiteQueries(const ControllerOptions& options, const StoreId& store, const BackendAbilities& abilities,
+              const Sources& sources)
+      : options_(options), store_(store), abilities_(abilities), of_(sources) {}
 
   SiteList list(Now now) const;
   SiteStatus status() const;
@@ -43,7 +43,7 @@ class SiteQueries {
  private:
   const ControllerOptions& options_;
   StoreId store_;
-  std::string limits_;
+  const BackendAbilities& abilities_;
   Sources of_;
 
   void count_runs(Now now, SiteFigures& figures) const;

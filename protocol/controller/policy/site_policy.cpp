@@ -17,11 +17,12 @@ AuditNote guest_note(const SiteName& origin, const JobRequest& request, const Gu
 }  // namespace
 
 SitePolicy::SitePolicy(SiteName self, std::string region, const Planner& planner, const Membership& membership,
-                       std::shared_ptr<const Policy> policy)
+                       const BackendAbilities& abilities, std::shared_ptr<const Policy> policy)
     : self_(std::move(self)),
       region_(std::move(region)),
       planner_(planner),
       membership_(membership),
+      abilities_(abilities),
       policy_(std::move(policy)) {}
 
 void SitePolicy::exchange(std::shared_ptr<const Policy> policy) {
@@ -41,17 +42,24 @@ std::string SitePolicy::region_of(const SiteName& site) const {
   return member ? member->record->value.region : std::string();
 }
 
+// A guest never gets more of the network than policy gives it.
+GuestRuling SitePolicy::ruling_by(const Policy& policy, const GuestAsk& ask) const {
+  auto ruling = policy.on_guest(ask);
+  if (!ruling.accepted || abilities_.offers(policy.network_of(ask.origin, ask.request.user))) return ruling;
+  return {.accepted = false, .rule = "network", .why = ReasonCode::network_not_available};
+}
+
 GuestRuling SitePolicy::ruling_on(Now now, const SiteName& origin, const JobRequest& request, const Pool& pool,
                                   std::uint64_t units) const {
   const auto region = region_of(origin);
-  return policy_->on_guest({.origin = origin,
-                            .region = region,
-                            .request = request,
-                            .pool = pool,
-                            .units = units,
-                            .at = now.wall,
-                            .units_of_guests = guests_.of_pool(pool.name),
-                            .units_of_origin = guests_.of_origin(pool.name, origin)});
+  return ruling_by(*policy_, {.origin = origin,
+                              .region = region,
+                              .request = request,
+                              .pool = pool,
+                              .units = units,
+                              .at = now.wall,
+                              .units_of_guests = guests_.of_pool(pool.name),
+                              .units_of_origin = guests_.of_origin(pool.name, origin)});
 }
 
 double SitePolicy::guest_price(Now now, const SiteName& origin, const JobRequest& request, const Pool& pool) const {
@@ -154,7 +162,9 @@ void SitePolicy::complete_starts(Now now, Effects& out) const {
     const auto& request = *start->request;
     start->may_grow = request.resources.spread.grows && !start->under_lease &&
                       lets_grow(now, start->origin, request, {start->allocation.pool});
-    if (policy_ && start->origin != self_) start->account = policy_->account_of(start->origin, request.user);
+    if (!policy_ || start->origin == self_) continue;
+    start->account = policy_->account_of(start->origin, request.user);
+    start->network = policy_->network_of(start->origin, request.user);
   }
 }
 
@@ -196,14 +206,14 @@ std::vector<PolicyLine> SitePolicy::guest_lines(const Policy& policy, Now at, co
       continue;
     }
     const auto units = shape->units(pool);
-    const auto ruling = policy.on_guest({.origin = call.origin,
-                                         .region = region,
-                                         .request = *call.request,
-                                         .pool = pool,
-                                         .units = units,
-                                         .at = at.wall,
-                                         .units_of_guests = guests_.of_pool(pool.name),
-                                         .units_of_origin = guests_.of_origin(pool.name, call.origin)});
+    const auto ruling = ruling_by(policy, {.origin = call.origin,
+                                           .region = region,
+                                           .request = *call.request,
+                                           .pool = pool,
+                                           .units = units,
+                                           .at = at.wall,
+                                           .units_of_guests = guests_.of_pool(pool.name),
+                                           .units_of_origin = guests_.of_origin(pool.name, call.origin)});
     lines.push_back({.place = pool.name,
                      .accepted = ruling.accepted,
                      .rule = ruling.rule,

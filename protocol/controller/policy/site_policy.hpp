@@ -26,7 +26,7 @@ class SitePolicy {
  public:
   // `policy` is null where there is none. All that is referred to outlives it.
   SitePolicy(SiteName self, std::string region, const Planner& planner, const Membership& membership,
-             std::shared_ptr<const Policy> policy);
+             const BackendAbilities& abilities, std::shared_ptr<const Policy> policy);
 
   bool in_force() const { return policy_ != nullptr; }
   // Another policy, or none. What guests have is to be counted anew.
@@ -40,7 +40,7 @@ class SitePolicy {
   // Whether a run in one of these pools may take the nodes that it wants. A guest's may where policy has no limit or
   // share that more nodes could pass, and no other price for them.
   bool lets_grow(Now now, const SiteName& origin, const JobRequest& request, const PoolNames& pools) const;
-  // Starts say whether the run may grow, and those of guests name the account that policy maps them to.
+  // Starts say whether the run may grow, and those of guests name the account and network that policy gives them.
   void complete_starts(Now now, Effects& out) const;
   // For the operator's audit log.
   void note_terms(const SiteName& origin, const JobRequest& request, const GuestTerms& terms, Effects& out) const;
@@ -62,6 +62,7 @@ class SitePolicy {
 
  private:
   std::string region_of(const SiteName& site) const;
+  GuestRuling ruling_by(const Policy& policy, const GuestAsk& ask) const;
   GuestRuling ruling_on(Now now, const SiteName& origin, const JobRequest& request, const Pool& pool,
                         std::uint64_t units) const;
   std::uint64_t units_in(const std::string& pool, const Shape& shape) const;
@@ -73,6 +74,7 @@ class SitePolicy {
   std::string region_;
   const Planner& planner_;
   const Membership& membership_;
+  const BackendAbilities& abilities_;
   std::shared_ptr<const Policy> policy_;
   GuestUse guests_;  // kept while there is a policy
 };

@@ -69,15 +69,20 @@ static Result<std::unique_ptr<Backend>> make_process_backend(const BackendSettin
   resolved.commands_folder = place_commands(folders, *shim, out_of_reach);
   const auto cgroups =
       Cgroups::probe(choice, std::to_string(std::hash<std::string>{}(folders.root())), resolved.shim_path);
-  const auto abilities = abilities_of(resolved, *account, cgroups, folders);
-  return std::unique_ptr<Backend>(
-      std::make_unique<RunSupervisor>(resolved, abilities, *account, folders, cgroups, std::move(*devices)));
+  JobIsolation isolation(resolved);
+  auto abilities = abilities_of(resolved, *account, cgroups, folders);
+  abilities.networks = isolation.networks();
+  abilities.not_enforced = isolation.gaps();
+  return std::unique_ptr<Backend>(std::make_unique<RunSupervisor>(resolved, abilities, *account, folders, cgroups,
+                                                                  std::move(*devices), std::move(isolation)));
 }
 
 static BackendTraits process_traits(const OwnSettings& settings) {
   const auto& own = settings.of<ProcessSettings>();
   BackendTraits traits;
   if (!own.private_view) traits.warnings.emplace_back("backend.private_view is off: jobs can read each other's files");
+  if (!own.isolate_guests) traits.warnings.emplace_back("backend.isolate_guests is off: guests can act for each other");
+  if (!own.hide_session) traits.warnings.emplace_back("backend.hide_session is off: jobs can leave their limits");
   if (!own.limits) traits.warnings.emplace_back("backend.limits is off: one job can take all memory of this machine");
   return traits;
 }
@@ -86,12 +91,19 @@ static Status check_devices(const OwnSettings& own, const std::vector<Pool>& poo
   return MachineDevices::check(pools, own.of<ProcessSettings>().devices);
 }
 
+static std::vector<Reason> logout_warning(const OwnSettings& own) {
+  if (!logout_breaks_jobs(own.of<ProcessSettings>())) return {};
+  return {Reason(ReasonCode::gap_logout)};
+}
+
 BackendKind process_backend() {
   return {.name = "process",
           .summary = "ordinary processes on this machine, in the pools declared below",
           .keys = process_keys(),
           .traits = process_traits,
           .check = check_devices,
+          .set_up_new_site = [](OwnSettings& own) { own.of<ProcessSettings>().private_ipc = true; },
+          .machine_warnings = logout_warning,
           .make = make_process_backend};
 }
 

@@ -21,6 +21,22 @@ std::vector<BackendKey> process_keys() {
        "Hide this folder, its keys and other jobs' folders from jobs, where the machine allows it. If an ordinary user "
        "starts the daemon, set-uid programs then have no effect in jobs.",
        Key::Switch{&ProcessSettings::private_view}},
+      {"backend", "isolate_guests",
+       "Give each job of another site its own processes and /tmp, and hide the home and the agents of its account. A "
+       "run's socket answers only that run's processes.",
+       Key::Switch{&ProcessSettings::isolate_guests}},
+      {"backend", "guest_folders",
+       "Folders that guests see although they lie in /tmp or in the home of their account. Data sets and module_paths "
+       "need no entry.",
+       Key::List{&ProcessSettings::guest_folders, "a list of absolute paths",
+                 [](std::string_view text) { return text.starts_with('/'); }}},
+      {"backend", "hide_session",
+       "Keep all jobs from the systemd and the session bus of their account, and from changing their cgroups.",
+       Key::Switch{&ProcessSettings::hide_session}},
+      {"backend", "private_ipc",
+       "Give each job its own IPC namespace and /dev/shm, which counts as its memory and survives a logout. It is off "
+       "if this key is left out.",
+       Key::Switch{&ProcessSettings::private_ipc}},
       {"backend", "cpu_quota", "Limit a run to its cores even when other cores are idle.",
        Key::Switch{&ProcessSettings::cpu_quota}},
       {"backend", "devices",

@@ -18,6 +18,12 @@ struct ProcessSettings {
   std::vector<std::string> devices;  // which devices of this machine the pools have (machine_devices.hpp)
   std::string device_folder = "/dev";
 
+  // Of the private view (job_isolation.hpp).
+  bool isolate_guests = true;
+  std::vector<std::string> guest_folders;
+  bool hide_session = true;
+  bool private_ipc = false;
+
   bool operator==(const ProcessSettings&) const = default;
 };
 

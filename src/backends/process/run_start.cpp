@@ -51,6 +51,7 @@ void RunSupervisor::hide_devices(const Allocation& allocation, RunSpec& spec) co
 }
 
 void RunSupervisor::start_untouched(const StartRun& ordered) {
+  if (!abilities().offers(ordered.network)) return fail_start(ordered.run, ReasonCode::network_not_available);
   auto command = ordered;
   command.allocation = devices_.on_machine(std::move(command.allocation));
   const auto payload = payload_of(command);
@@ -59,10 +60,8 @@ void RunSupervisor::start_untouched(const StartRun& ordered) {
   if (!spec) return fail_start(command.run, reason_of(spec.error()));
   spec->nice = static_cast<int>(own_.nice);
   spec->open_files = static_cast<std::int64_t>(settings_.open_files);
-  spec->hidden = settings_.hidden;
+  isolation_.apply(command, *spec);
   hide_devices(command.allocation, *spec);
-  for (const auto& [name, path] : settings_.datasets) spec->shown.push_back(path);
-  if (!settings_.commands_folder.empty()) spec->shown.push_back(settings_.commands_folder);
   spec->scope = cgroups_.scope_of(spec->run);
   spec->cgroups = cgroups_.plan(spec->run, command.allocation);
   const auto laid_out = layout_.lay_out(command, *payload, *spec);

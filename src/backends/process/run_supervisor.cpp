@@ -13,10 +13,11 @@
 namespace hansa {
 
 RunSupervisor::RunSupervisor(BackendSettings settings, BackendAbilities abilities, Account account, RunFolders folders,
-                             Cgroups cgroups, MachineDevices devices)
+                             Cgroups cgroups, MachineDevices devices, JobIsolation isolation)
     : ShimBackend(std::move(settings), std::move(abilities), std::move(account), std::move(folders)),
       cgroups_(std::move(cgroups)),
       devices_(std::move(devices)),
+      isolation_(std::move(isolation)),
       root_(open_folder(folders_.root())) {
   if (!cgroups_.scope_manager().empty()) scopes_ = std::make_unique<ScopeQueue>(cgroups_.scope_manager());
   loop_.start([this](std::uint64_t token) { on_ready(token); });

@@ -16,6 +16,7 @@
 #include <vector>
 
 #include "src/backends/process/cgroup_probe.hpp"
+#include "src/backends/process/job_isolation.hpp"
 #include "src/backends/process/machine_devices.hpp"
 #include "src/backends/process/process_settings.hpp"
 #include "src/backends/process/scope_queue.hpp"
@@ -28,7 +29,7 @@ namespace hansa {
 class RunSupervisor final : public ShimBackend {
  public:
   RunSupervisor(BackendSettings settings, BackendAbilities abilities, Account account, RunFolders folders,
-                Cgroups cgroups, MachineDevices devices);
+                Cgroups cgroups, MachineDevices devices, JobIsolation isolation);
   ~RunSupervisor() override;  // wrappers and their jobs go on
 
   std::string machines_of(const RunKey&) const override { return machine_name(); }
@@ -79,6 +80,7 @@ class RunSupervisor final : public ShimBackend {
   const ProcessSettings& own_ = settings_.own.of<ProcessSettings>();
   Cgroups cgroups_;
   MachineDevices devices_;
+  JobIsolation isolation_;
   Fd root_;  // of all folders
   LiveRuns live_;
   std::unordered_map<std::uint64_t, RunKey> by_token_;

@@ -1,7 +1,7 @@
 # What the daemon and the wrapper share. It knows only reasons of Hansa, so that the wrapper starts in a millisecond.
 hansa_library(hansa_run_files
   SOURCES batch_environment.cpp process_handle.cpp run_files.cpp run_signs.cpp run_spec.cpp search_paths.cpp
-    start_claim.cpp
+    isolation.cpp process_origin.cpp start_claim.cpp
   LINKS hansa_reasons)
 
 # What the backends share.

@@ -39,6 +39,7 @@ static Account own_account() {
   Account account;
   account.name = found->pw_name;
   account.shell = shell_of(*found);
+  account.home = found->pw_dir;
   return account;
 }
 

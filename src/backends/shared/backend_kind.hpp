@@ -33,6 +33,10 @@ struct BackendKind {
   BackendTraits (*traits)(const OwnSettings&);
   // The first mistake that no single key shows; null: there can be none.
   Status (*check)(const OwnSettings&, const std::vector<Pool>&) = nullptr;
+  // Sets what a new site has beyond the defaults, which older sites rely on; null: nothing.
+  void (*set_up_new_site)(OwnSettings&) = nullptr;
+  // What on this machine would harm its jobs, for `hansad --check`; null: it can't know.
+  std::vector<Reason> (*machine_warnings)(const OwnSettings&) = nullptr;
   // Settings that this machine can't honour are an error that says what to do.
   Result<std::unique_ptr<Backend>> (*make)(const BackendSettings&);
 };

@@ -1,14 +1,14 @@
 #include "src/backends/shared/hidden_runs.hpp"
 
-#include <signal.h>
 #include <sys/stat.h>
 #include <unistd.h>
 
-#include <cerrno>
+#include <algorithm>
 #include <filesystem>
 #include <fstream>
 
-#include "src/backends/shared/start_claim.hpp"
+#include "src/backends/shared/process_origin.hpp"
+#include "src/backends/shared/run_spec.hpp"
 
 namespace hansa {
 namespace {
@@ -35,6 +35,11 @@ std::string as_in_mountinfo(const std::string& path) {
   return text;
 }
 
+bool is_run_of_guest(const std::string& control_folder) {
+  const auto spec = RunSpec::from_text(read_file_at(open_folder(control_folder).get(), "spec").value_or(""));
+  return !spec || spec->isolation.is_guest;
+}
+
 }  // namespace
 
 HiddenRuns::HiddenRuns(const RunFolders& folders)
@@ -44,35 +49,27 @@ HiddenRuns::HiddenRuns(const RunFolders& folders)
 // two other signs can be shed alone: the wrapper by killing it, the mounts by chroot in a user namespace.
 bool HiddenRuns::may_have(pid_t pid, uid_t uid) const {
   const bool is_user_of_runs = ::geteuid() == 0 ? uid != 0 : uid == ::geteuid();
-  if (!is_user_of_runs || pid <= 0 || own_mounts_ == 0 || mount_namespace_of(pid) == own_mounts_) return false;
-  return may_have_view_of_run(pid) || may_be_below_wrapper(pid);
+  if (!is_user_of_runs || pid <= 0 || own_mounts_ == 0) return false;
+  const bool has_view = mount_namespace_of(pid) != own_mounts_;
+  const auto ancestors = ancestors_of(pid);
+  if (!ancestors || (has_view && may_have_view_of_run(pid))) return true;
+  const auto hides_it = [&](pid_t ancestor) {
+    const auto control = control_folder_of(ancestor);
+    return !control.empty() && (has_view || is_run_of_guest(control));
+  };
+  return std::any_of(ancestors->begin(), ancestors->end(), hides_it) ||
+         is_slurm_guest(root_, slurm_job_of(pid, *ancestors));
 }
 
-// Its words are "hansa-shim" and its run's control folder.
-bool HiddenRuns::is_wrapper(pid_t pid) const {
-  std::ifstream words(proc_file(pid, "cmdline"));
-  std::string program, control_folder;
-  std::getline(words, program, '\0');
-  std::getline(words, control_folder, '\0');
-  if (program != "hansa-shim") return false;
+// A wrapper's words are "hansa-shim" and its run's control folder.
+std::string HiddenRuns::control_folder_of(pid_t pid) const {
+  const auto words = read_process_file(pid, "cmdline");
+  const auto program = std::string("hansa-shim") + '\0';
+  if (!words.starts_with(program)) return {};
   struct stat owner {};  // another user's words lead nowhere: a path of theirs might hang
-  const bool is_ours = ::stat(proc_file(pid, "cmdline").c_str(), &owner) == 0 && owner.st_uid == ::geteuid();
-  return is_ours && resolved_path(control_folder).starts_with(root_ + "/");
-}
-
-// A wrapper adopts its job's orphans. Where an ancestor ends during the walk, the process has a new one.
-bool HiddenRuns::may_be_below_wrapper(pid_t pid) const {
-  constexpr int steps_max = 1'000;
-  auto at = pid;
-  for (int step = 0; step < steps_max; ++step) {
-    const auto facts = process_facts(at);
-    const pid_t parent = facts ? facts->parent : -1;
-    if (parent < 0 && at == pid) return true;
-    if (parent == 0 || (parent < 0 && ::kill(at, 0) != 0 && errno == EPERM)) return false;  // hidepid: not ours
-    if (parent > 0 && is_wrapper(parent)) return true;
-    at = parent < 0 ? pid : parent;
-  }
-  return true;
+  if (::stat(proc_file(pid, "").c_str(), &owner) != 0 || owner.st_uid != ::geteuid()) return {};
+  const auto folder = resolved_path(&words[program.size()]);
+  return folder.starts_with(root_ + "/") ? folder : "";
 }
 
 // A view mounts the run's folders where they were.

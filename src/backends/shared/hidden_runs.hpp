@@ -1,8 +1,7 @@
-// HiddenRuns: knows the processes of a site's runs that have a view of their own (private_view.hpp).
+// HiddenRuns: knows the processes that the daemon's socket refuses: those of guests, and of runs with a private view.
 //
-// Such a view covers the daemon's socket. But a cover goes with the file that it lies on, and each daemon makes its
-// socket anew. So the socket itself refuses these processes. Only /proc is asked: that holds from a daemon's first
-// moment, and for the runs of earlier releases.
+// Such a view covers the socket. But a cover goes with the file that it lies on, and each daemon makes its socket anew.
+// Only /proc and the runs' folders are asked, so the answer holds from a daemon's first moment.
 #pragma once
 
 #include <sys/types.h>
@@ -22,8 +21,7 @@ class HiddenRuns {
   bool may_have(pid_t pid, uid_t uid) const;
 
  private:
-  bool is_wrapper(pid_t pid) const;
-  bool may_be_below_wrapper(pid_t pid) const;
+  std::string control_folder_of(pid_t pid) const;  // empty: it is no wrapper of this site
   bool may_have_view_of_run(pid_t pid) const;
 
   std::string root_;  // of the runs, as the kernel has it

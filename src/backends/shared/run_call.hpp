@@ -13,10 +13,15 @@ inline constexpr std::size_t call_bytes_max = (4u << 20) + (32u << 10);  // a ch
 inline constexpr std::chrono::seconds call_patience{330};                // a long poll lasts 300 s
 
 // An HTTP response that says so. The text needs no escapes.
+inline std::string call_problem(const std::string& status, const std::string& kind, const std::string& text) {
+  const auto body = R"({"status":)" + status.substr(0, 3) + R"(,"kind":")" + kind + R"(","detail":")" + text + "\"}";
+  return "HTTP/1.1 " + status +
+         "\r\nContent-Type: application/problem+json\r\nContent-Length: " + std::to_string(body.size()) + "\r\n\r\n" +
+         body;
+}
+
 inline std::string failed_call(const std::string& text) {
-  const auto body = R"({"status":503,"kind":"unreachable","detail":")" + text + "\"}";
-  return "HTTP/1.1 503 Service Unavailable\r\nContent-Type: application/problem+json\r\nContent-Length: " +
-         std::to_string(body.size()) + "\r\n\r\n" + body;
+  return call_problem("503 Service Unavailable", "unreachable", text);
 }
 
 }  // namespace hansa

@@ -196,6 +196,7 @@ Result<RunSpec> RunLayout::specify(const StartRun& command, const JobPayload& pa
   spec.uid = account->uid;
   spec.gid = account->gid;
   spec.groups = account->groups;
+  spec.account_home = account->home;
   spec.time_limit_us = limit_us(command.request->resources.time_limit);
   spec.grace_us = settings_.grace.count();
   read_warning(payload, spec);

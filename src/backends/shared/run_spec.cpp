@@ -64,6 +64,8 @@ std::string RunSpec::to_text() const {
   out.add("disk_bytes_max", disk_bytes_max);
   out.add("names_results", names_results);
   for (const auto& pattern : results) out.add("result", pattern);
+  out.add("account_home", account_home);
+  isolation.add_to(out);
   return out.text();
 }
 
@@ -131,6 +133,8 @@ std::optional<RunSpec> RunSpec::from_text(std::string text) {
   spec.disk_bytes_max = in->number("disk_bytes_max");
   spec.names_results = in->number("names_results") != 0;
   spec.results = in->all("result");
+  spec.account_home = in->find("account_home");
+  spec.isolation = RunIsolation::from(*in);
   return spec;
 }
 

@@ -10,6 +10,7 @@
 #include <vector>
 
 #include "hansa/types/stated_reason.hpp"
+#include "src/backends/shared/isolation.hpp"
 #include "src/backends/shared/run_files.hpp"
 #include "src/backends/shared/stop_request.hpp"
 
@@ -66,6 +67,8 @@ struct RunSpec {
   std::vector<CgroupPlan> cgroups;
   std::vector<std::string> hidden;  // what the job is not shown, except its own folders
   std::vector<std::string> shown;   // and these, which may lie below
+  std::string account_home;         // of the job's user
+  RunIsolation isolation;
   // Under a batch system: how often the wrapper shows its pulse and looks whether it shall stop (0: not under one), the
   // beginnings of the names of variables that the job has only from there, and the variables that shall hold its
   // accelerators; or, for a job without any, the variables that hide them ("NAME=value").

@@ -30,7 +30,8 @@ struct BackendSettings {
   Duration grace = std::chrono::seconds(10);  // from TERM to KILL; longer delays cancelling and eats into leases
   // How far the clock of a machine that runs a wrapper may differ from this one's. Leases end that much earlier there.
   Duration clock_skew = std::chrono::seconds(30);
-  std::vector<std::string> hidden;  // from jobs, beside the state folder: the site's own, with its keys
+  std::vector<std::string> hidden;        // from jobs, beside the state folder: the site's own, with its keys
+  std::vector<std::string> module_paths;  // guests see them wherever they lie
   DiskRules disk;
   OwnSettings own;
 };

@@ -8,6 +8,7 @@
 
 #include "hansa/types/job_number.hpp"
 #include "src/backends/shared/job_commands.hpp"
+#include "src/backends/shared/process_origin.hpp"
 #include "src/backends/shared/run_disk.hpp"
 #include "src/backends/slurm/slurm_supervisor.hpp"
 #include "src/os/find_program.hpp"
@@ -64,7 +65,8 @@ BackendAbilities abilities_of(const SlurmPools& pools, const DiskRules& disk, co
           .pools = pools.pools,
           .labels = labels,
           .limits = (problem.empty() ? "set by Slurm" : "set by Slurm, which does not answer yet (" + problem + ")") +
-                    describe_disk_limit(disk)};
+                    describe_disk_limit(disk),
+          .not_enforced = {Reason(ReasonCode::gap_slurm)}};
 }
 
 }  // namespace
@@ -78,6 +80,7 @@ static Result<std::unique_ptr<Backend>> make_slurm_backend(const BackendSettings
   const RunFolders folders(resolved.state_folder);
   const auto made = folders.make_root();
   if (!made) return made.error();
+  remove_stale_guest_marks(folders.root());
   const auto shim = find_shim(settings.shim_path);
   if (!shim) return shim.error();
   const auto placed = place_shim(*shim, folders);

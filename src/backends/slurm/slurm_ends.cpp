@@ -2,6 +2,7 @@
 // and what is told of those that a new daemon asks about.
 #include <algorithm>
 
+#include "src/backends/shared/process_origin.hpp"
 #include "src/backends/shared/run_sight.hpp"
 #include "src/backends/slurm/slurm_supervisor.hpp"
 
@@ -142,6 +143,7 @@ bool SlurmSupervisor::stop_stray(const RunKey& run) {
 
 void SlurmSupervisor::run_is_over(const RunKey& key) {
   if (const auto run = runs_.extract(key)) {
+    unmark_slurm_guest(folders_.root(), run.mapped().id, file_name(key));
     if (run.mapped().id != 0 && !run.mapped().told_started && see(key).standing == SlurmStanding::host_claimed) {
       unwanted_.insert({run.mapped().id, key});
       poll_soon();

@@ -63,6 +63,7 @@ struct SlurmRun {
   StopRequest stop = StopRequest::by_hand;  // asked of it; by_hand: nothing was
   Instant stop_since{}, stop_said{};
   bool forget = false;
+  bool is_guest = false;  // the daemon's socket refuses the processes of its jobs
 };
 
 // What Slurm says of a job that ended.

@@ -63,6 +63,9 @@ std::vector<BackendKey> slurm_policy_keys() {
        "They come last and override the others.",
        BackendKey::List{&SlurmSettings::origin_arguments, "a list as in [\"* --qos=low\", \"taihu --account=friends\"]",
                         is_origin_line}},
+      {"slurm", "guard_sockets",
+       "The daemon's socket refuses the processes of guests, and a run's socket answers only that run's processes.",
+       BackendKey::Switch{&SlurmSettings::guard_sockets}},
       {"slurm", "ahead_max",
        "The most Hansa jobs in Slurm's queue while jobs of Slurm's own users wait there. With more, "
        "Hansa jobs start sooner; with 0, none waits there. Eight times as many may wait there while "

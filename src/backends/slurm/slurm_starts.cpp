@@ -8,6 +8,7 @@
 #include <utility>
 
 #include "src/backends/shared/accelerators.hpp"
+#include "src/backends/shared/process_origin.hpp"
 #include "src/backends/shared/slurm_environment.hpp"
 #include "src/backends/slurm/slurm_supervisor.hpp"
 #include "src/backends/wrapper/job_launch.hpp"
@@ -165,6 +166,7 @@ Status SlurmSupervisor::hand_to_user(const RunKey& run, RunSpec spec) const {
 }
 
 Status SlurmSupervisor::prepare(const StartRun& command) {
+  if (command.network != GuestNetwork::host) return refusal(ReasonCode::network_not_available);
   const auto payload = payload_of(command);
   if (!payload) return payload.error();
   auto spec = layout_.specify(command, *payload, false);
@@ -176,6 +178,8 @@ Status SlurmSupervisor::prepare(const StartRun& command) {
   const auto& passed = payload->passed_through;
   drop_inherited(PassedOptions(passed), *spec);
   lead_to_srun(settings_, *spec);
+  const bool is_guest = own_.guard_sockets && command.origin != settings_.site;
+  spec->isolation = {.is_guest = is_guest, .shares_socket = !own_.guard_sockets};
   spec->pulse_us = own_.pulse.count();
   spec->where = command.allocation.pool;
   if (!spec->warns_script) spec->warn_signal = 0;  // Slurm signals the job's steps, on all of its nodes
@@ -192,6 +196,7 @@ Status SlurmSupervisor::prepare(const StartRun& command) {
     if (auto handed = hand_to_user(command.run, std::move(*spec)); !handed) return handed;
   }
   auto& run = runs_[command.run];
+  run.is_guest = is_guest;
   run.submission = commands_.submit(command, *pool, passed, settings_.shim_path, control, by);
   if (const auto fewer = plainer(passed); fewer != passed)
     run.plainer_submission = commands_.submit(command, *pool, fewer, settings_.shim_path, control, by);
@@ -225,6 +230,7 @@ void SlurmSupervisor::submitted(const RunKey& key, const CommandResult& result) 
   run.failure = id ? "" : result.problem();
   if (id) {
     run.id = *id;
+    if (run.is_guest) mark_slurm_guest(folders_.root(), run.id, file_name(key));
     run.unsure = false;
     run.tries = 0;
     remember_submission(key, *id);
@@ -251,6 +257,7 @@ void SlurmSupervisor::look_at_unclaimed(const RunKey& key, SlurmRun& run, const 
     if (first == nullptr) first = job;
   }
   if (first != nullptr) {
+    if (run.is_guest && run.id != first->id) mark_slurm_guest(folders_.root(), first->id, file_name(key));
     run.id = first->id;
     run.failure.clear();
     run.missing = 0;

@@ -61,12 +61,13 @@ void FolderStreams::open() {
   ::dup2(output, 1);
   ::dup2(spec_.join_stderr ? output : error, 2);
   for (const int file : {output, error}) send_descriptor(job_end_.get(), file);
+  for (const auto& stream : streams_) ::send(job_end_.get(), &stream.copied, sizeof stream.copied, MSG_NOSIGNAL);
 }
 
 void FolderStreams::take() {
-  for (auto& stream : streams_) {
-    if (wrapper_end_.valid()) stream.file = receive_descriptor(wrapper_end_.get());
-  }
+  if (!wrapper_end_.valid()) return;
+  for (auto& stream : streams_) stream.file = receive_descriptor(wrapper_end_.get());
+  for (auto& stream : streams_) ::recv(wrapper_end_.get(), &stream.copied, sizeof stream.copied, 0);
 }
 
 bool FolderStreams::copy_some() {

@@ -3,6 +3,7 @@
 #include <fcntl.h>
 #include <ftw.h>
 #include <grp.h>
+#include <sched.h>
 #include <signal.h>
 #include <sys/prctl.h>
 #include <sys/resource.h>
@@ -16,9 +17,11 @@
 #include <cstring>
 #include <string_view>
 
-#include "src/backends/wrapper/private_view.hpp"
+#include "src/backends/wrapper/job_view.hpp"
+#include "src/backends/wrapper/namespaces.hpp"
 #include "src/backends/wrapper/run_cgroups.hpp"
 #include "src/clock/time_slice.hpp"
+#include "src/os/shared_with_children.hpp"
 #include "src/os/words.hpp"
 
 namespace hansa {
@@ -31,16 +34,19 @@ Reason problem(ReasonCode code) {
 // nftw() takes no context.
 uid_t new_owner;
 gid_t new_group;
+int first_level;
 
 // A file with another name elsewhere is not the run's alone, and stays whose it is.
-int give_away(const char* path, const struct stat* facts, int kind, FTW*) {
+int give_away(const char* path, const struct stat* facts, int kind, FTW* place) {
+  if (place->level < first_level) return 0;
   if (S_ISREG(facts->st_mode) && facts->st_nlink > 1) return 0;
   if (kind != FTW_NS && facts->st_uid == new_owner && facts->st_gid == new_group) return 0;
   return ::lchown(path, new_owner, new_group);
 }
 
 // Folders last, so that nobody can exchange what lies in them on the way.
-bool give_away_tree(const std::string& folder, const RunSpec& spec) {
+bool give_away_tree(const std::string& folder, const RunSpec& spec, bool with_top = true) {
+  first_level = with_top ? 0 : 1;
   new_owner = spec.uid;
   new_group = spec.gid;
   return ::nftw(folder.c_str(), give_away, 16, FTW_PHYS | FTW_DEPTH) == 0;
@@ -51,6 +57,13 @@ Fd open_output(int control_folder, const char* name, const RunSpec& spec) {
   if (file.valid() && spec.switch_user && ::fchown(file.get(), spec.uid, spec.gid) != 0) return {};
   return file;
 }
+
+struct ChildReport {
+  pid_t leader = -1;  // of a job that joins an init
+  int exec_error = 0;
+  int setup_error = 0;
+  ReasonCode setup_step = ReasonCode::none;
+};
 
 // What the child needs, made before vfork: between vfork and exec nothing may be allocated.
 struct Child {
@@ -63,10 +76,9 @@ struct Child {
   std::vector<char*> environment;
   std::string own_tmp;
   std::string folder_warning;
-  pid_t wrapper;
-  volatile int exec_error = 0;
-  volatile int setup_error = 0;
-  volatile ReasonCode setup_step = ReasonCode::none;
+  pid_t wrapper;  // as the job sees it
+  const GuestInit& init;
+  ChildReport& report;
 };
 
 // Raw calls: glibc's wrappers would look for other threads.
@@ -119,6 +131,19 @@ void take_usual_limits(const RunSpec& spec) {
   if (::getrlimit(RLIMIT_STACK, &stack) == 0 && stack.rlim_cur < usual_stack) set_soft_limit(RLIMIT_STACK, usual_stack);
 }
 
+// Root mounts parts of the temporary folder, so the job's user gets that folder only afterwards.
+std::optional<ReasonCode> isolate(const Child& child) {
+  const auto& spec = child.spec;
+  if (const auto step = child.init.exists() ? std::nullopt : enter_user_namespace()) return step;
+  if (const auto step = child.view.enter()) return step;
+  if ((spec.isolation.locks_cgroups && !forbid_cgroup_namespaces()) ||
+      (spec.isolation.own_sockets && !forbid_foreign_sockets()))
+    return ReasonCode::isolation_failed;
+  if (spec.switch_user && ::lchown(spec.tmp_folder.c_str(), spec.uid, spec.gid) != 0)
+    return ReasonCode::folder_not_given;
+  return std::nullopt;
+}
+
 // The step that failed, with errno.
 std::optional<ReasonCode> set_up(const Child& child) {
   if (::setpgid(0, 0) != 0) return ReasonCode::group_not_created;
@@ -127,7 +152,7 @@ std::optional<ReasonCode> set_up(const Child& child) {
   take_usual_limits(child.spec);
   if (!connect_streams(child.files)) return ReasonCode::streams_not_connected;
   if (!child.view.empty()) {
-    if (const auto step = child.view.enter()) return step;
+    if (const auto step = isolate(child)) return step;
   }
   if (::chdir(child.spec.start_folder.c_str()) != 0) return ReasonCode::workdir_not_entered;
   if (child.spec.switch_user && !become_user(child.spec)) return ReasonCode::user_not_switched;
@@ -165,18 +190,31 @@ void run_after(const std::string& preparation, std::vector<std::string>& argumen
   arguments.insert(arguments.begin(), {"/bin/bash", "--norc", "-c", line, "backend.environment", preparation});
 }
 
+[[noreturn]] void fail_setup(ReasonCode step, ChildReport& report) {
+  report.setup_error = errno != 0 ? errno : EPERM;
+  report.setup_step = step;
+  ::_exit(126);
+}
+
+// Only a new process can enter a PID namespace. It becomes the wrapper's child, and this one ends after its exec.
+void go_on_beside_init(const Child& child) {
+  if (!child.init.join()) fail_setup(ReasonCode::isolation_failed, child.report);
+  const pid_t leader = fork_with(CLONE_PARENT | CLONE_VFORK);
+  if (leader == 0) return;
+  if (leader < 0) fail_setup(ReasonCode::process_not_created, child.report);
+  child.report.leader = leader;
+  ::_exit(0);
+}
+
 [[noreturn]] void run_child(Child& child) {
-  if (const auto step = set_up(child)) {
-    child.setup_error = errno != 0 ? errno : EPERM;
-    child.setup_step = *step;
-    ::_exit(126);
-  }
+  if (child.init.exists()) go_on_beside_init(child);
+  if (const auto step = set_up(child)) fail_setup(*step, child.report);
   enter_users_folder(child);
   choose_tmp(child);
   reset_signals();
   ::environ = child.environment.data();  // also where execvp finds the job's own PATH
   ::execvp(child.arguments[0], child.arguments.data());
-  child.exec_error = errno;
+  child.report.exec_error = errno;
   ::_exit(127);
 }
 
@@ -185,7 +223,9 @@ void run_after(const std::string& preparation, std::vector<std::string>& argumen
   errno = 0;
   const pid_t pid = ::vfork();
   if (pid == 0) run_child(child);
-  return pid;
+  if (pid < 0 || !child.init.exists()) return pid;
+  ::waitpid(pid, nullptr, 0);
+  return child.report.leader;
 }
 
 }  // namespace
@@ -199,8 +239,9 @@ Reason prepare_folder(int control_folder, const RunSpec& spec, JobFiles& files) 
   if (::mkdir(spec.tmp_folder.c_str(), 0700) != 0 && errno != EEXIST) return problem(ReasonCode::tmp_not_created);
   if (!spec.home_folder.empty() && ::mkdir(spec.home_folder.c_str(), 0700) != 0 && errno != EEXIST)
     return problem(ReasonCode::home_not_created);
+  if (!make_replacements(spec)) return problem(ReasonCode::tmp_not_created);
   if (spec.switch_user) {
-    if (!give_away_tree(spec.work_folder, spec) || !give_away_tree(spec.tmp_folder, spec))
+    if (!give_away_tree(spec.work_folder, spec) || !give_away_tree(spec.tmp_folder, spec, spec.hidden.empty()))
       return problem(ReasonCode::folder_not_given);
     if (!spec.script.empty() && ::fchownat(control_folder, "script", spec.uid, spec.gid, AT_SYMLINK_NOFOLLOW) != 0)
       return problem(ReasonCode::script_not_given);
@@ -213,20 +254,14 @@ Reason prepare_folder(int control_folder, const RunSpec& spec, JobFiles& files) 
   return {};
 }
 
-static ViewChoice view_of(const RunSpec& spec) {
-  ViewChoice choice{.hidden = spec.hidden, .kept = {spec.work_folder, spec.tmp_folder}};
-  if (!spec.script.empty())
-    choice.kept.push_back(spec.script.front() == '/' ? spec.script : spec.start_folder + "/" + spec.script);
-  choice.kept.insert(choice.kept.end(), spec.shown.begin(), spec.shown.end());
-  return choice;
-}
-
-Launch launch_job(const RunSpec& spec, const JobFiles& files, FolderStreams& streams) {
+Launch launch_job(const RunSpec& spec, const JobFiles& files, FolderStreams& streams, const GuestInit& init) {
   std::vector<std::string> arguments = spec.arguments;
   if (!spec.script.empty()) arguments.insert(arguments.begin(), spec.script);
   if (arguments.empty()) return {.failed = ReasonCode::nothing_to_start};
   if (!spec.preparation.empty()) run_after(spec.preparation, arguments);
   const PrivateView view(view_of(spec));
+  const auto report = share_with_children<ChildReport>();
+  if (!report) return {.failed = problem(ReasonCode::process_not_created)};
   Child child{
       .spec = spec,
       .files = files,
@@ -237,17 +272,18 @@ Launch launch_job(const RunSpec& spec, const JobFiles& files, FolderStreams& str
       .environment = c_strings(spec.environment),
       .own_tmp = "TMPDIR=" + spec.tmp_folder,
       .folder_warning = "hansa: can't enter " + spec.users_folder + " at this host: the job starts in its own folder\n",
-      .wrapper = ::getpid()};
+      .wrapper = spec.isolation.own_processes ? 0 : ::getpid(),
+      .init = init,
+      .report = *report};
   char** const own_environment = ::environ;
   const pid_t pid = spawn(child);
   const int spawn_error = errno;
   ::environ = own_environment;
+  if (report->setup_error != 0)
+    return {.failed = {report->setup_step, {{"error", std::strerror(report->setup_error)}}}};
   if (pid < 0) return {.failed = {ReasonCode::process_not_created, {{"error", std::strerror(spawn_error)}}}};
   streams.take();
-  if (child.setup_error == 0 && child.exec_error == 0) return {.pid = pid};
-  ::waitpid(pid, nullptr, 0);
-  if (child.setup_error == 0) return {.exec_error = child.exec_error};
-  return {.failed = {child.setup_step, {{"error", std::strerror(child.setup_error)}}}};
+  return {.pid = report->exec_error == 0 ? pid : -1, .exec_error = report->exec_error};
 }
 
 }  // namespace hansa

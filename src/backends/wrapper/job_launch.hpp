@@ -9,6 +9,7 @@
 #include "src/backends/shared/run_files.hpp"
 #include "src/backends/shared/run_spec.hpp"
 #include "src/backends/wrapper/folder_streams.hpp"
+#include "src/backends/wrapper/guest_init.hpp"
 
 namespace hansa {
 
@@ -26,10 +27,10 @@ Reason prepare_folder(int control_folder, const RunSpec& spec, JobFiles& files);
 
 struct Launch {
   pid_t pid = -1;      // the leader of the job's own process group; -1: there is none
-  int exec_error = 0;  // errno of what could not be executed; the process is then gone again
+  int exec_error = 0;  // errno of what could not be executed
   Reason failed;       // not empty: what the machine refused
 };
-// The job dies with the caller. It is never root: a spec that says so is refused.
-Launch launch_job(const RunSpec& spec, const JobFiles& files, FolderStreams& streams);
+// The job dies with the caller, which also reaps a failed one. It is never root: a spec that says so is refused.
+Launch launch_job(const RunSpec& spec, const JobFiles& files, FolderStreams& streams, const GuestInit& init);
 
 }  // namespace hansa

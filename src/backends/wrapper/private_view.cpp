@@ -4,23 +4,25 @@
 #include <sched.h>
 #include <sys/mount.h>
 #include <sys/stat.h>
-#include <sys/wait.h>
+#include <sys/statvfs.h>
 #include <unistd.h>
 
 #include <algorithm>
 #include <array>
 #include <cerrno>
 #include <cstdio>
-#include <cstring>
 #include <filesystem>
+#include <tuple>
+
+#include "src/backends/wrapper/namespaces.hpp"
 
 namespace hansa {
 namespace {
 
 constexpr unsigned long tame = MS_NOSUID | MS_NODEV;
 
-bool lies_below(const std::string& path, const std::string& folder) {
-  return path.size() > folder.size() && path.starts_with(folder) && path[folder.size()] == '/';
+bool lies_within(const std::string& path, const std::string& folder) {
+  return path.starts_with(folder) && (path.size() == folder.size() || path[folder.size()] == '/');
 }
 
 // Without a trailing slash and without "..", symlinks followed: as the kernel has it. Empty when it is not there.
@@ -39,124 +41,127 @@ std::vector<std::string> folders_between(const std::string& cover, const std::st
   return between;
 }
 
-bool write_file(const char* path, const char* text) {
-  const int file = ::open(path, O_WRONLY | O_CLOEXEC);
-  if (file < 0) return false;
-  const auto size = static_cast<ssize_t>(::strlen(text));
-  const bool written = ::write(file, text, static_cast<std::size_t>(size)) == size;
-  ::close(file);
-  return written;
+bool is_cover(const ViewLayer& layer) {
+  return layer.kind < ViewLayer::shown;
 }
 
-// With namespaces, no space left speaks of a limit and of no disk.
-std::string why_failed(ReasonCode step, int error) {
-  const bool limit = step == ReasonCode::namespace_not_created && error == ENOSPC;
-  const char* why = limit ? "the limit user.max_mnt_namespaces or user.max_user_namespaces (sysctl) is reached"
-                          : std::strerror(error);
-  return to_text({step, {{"error", why}}});
+// In a user namespace, the kernel refuses to drop the flags that a mount came with.
+bool make_read_only(const std::string& path) {
+  struct statvfs facts {};
+  if (::statvfs(path.c_str(), &facts) != 0) return false;
+  const auto flags = facts.f_flag & (ST_NOSUID | ST_NODEV | ST_NOEXEC);
+  return ::mount(nullptr, path.c_str(), nullptr, MS_REMOUNT | MS_BIND | MS_RDONLY | flags, nullptr) == 0;
+}
+
+bool bind_path(const char* source, const std::string& path) {
+  return ::mount(source, path.c_str(), nullptr, MS_BIND | MS_REC, nullptr) == 0;
+}
+
+bool bind_descriptor(int source, const std::string& path) {
+  std::array<char, 32> name{};
+  std::snprintf(name.data(), name.size(), "/proc/self/fd/%d", source);
+  return bind_path(name.data(), path);
+}
+
+bool mount_tmpfs(const std::string& path, const char* options) {
+  return ::mount("none", path.c_str(), "tmpfs", tame, options) == 0;
+}
+
+// The machine's /dev/mqueue would go on showing the machine's queues.
+bool enter_own_ipc() {
+  return ::unshare(CLONE_NEWIPC) == 0 &&
+         (::mount("mqueue", "/dev/mqueue", "mqueue", tame, nullptr) == 0 || errno == ENOENT);
 }
 
 }  // namespace
 
-PrivateView::PrivateView(const ViewChoice& choice) : as_root_(::geteuid() == 0) {
-  std::vector<std::string> hidden;
-  for (const auto& path : choice.hidden) {
-    if (const auto found = real(path); !found.empty()) hidden.push_back(found);
+PrivateView::PrivateView(ViewChoice choice) : choice_(std::move(choice)) {
+  std::vector<Mount> wanted;
+  for (const auto& layer : choice_.layers) {
+    const auto path = layer.kind == ViewLayer::users_entry ? layer.path : real(layer.path);
+    if (path.empty() || path == "/") continue;
+    std::error_code error;
+    const bool is_folder = std::filesystem::is_directory(path, error);
+    wanted.push_back({{layer.kind, path, is_cover(layer) ? layer.source : path}, is_folder});
+    // A symlink on the way may be covered, and jobs know the path as it was written.
+    const std::string written = std::filesystem::path(layer.path).lexically_normal();
+    if (!is_cover(layer) && written != path && written != path + "/")
+      wanted.push_back({{ViewLayer::shown, written, path}, is_folder, true});
   }
-  std::sort(hidden.begin(), hidden.end());
-  for (const auto& path : hidden) {
-    const bool covered = std::any_of(covers_.begin(), covers_.end(), [&](const Cover& cover) {
-      return path == cover.path || lies_below(path, cover.path);
-    });
-    if (!covered && path != "/") covers_.push_back({path, std::filesystem::is_directory(path)});
-  }
-  if (covers_.empty()) return;
-  for (const auto& path : choice.kept) {
-    const auto found = real(path);
-    keep(found);
-    if (path != found) keep(path);  // a symlink on the way may be covered, and jobs know the path as it was written
-  }
-  files_.resize(kept_.size(), -1);
-  const auto one_to_one = [](auto id) { return std::to_string(id) + " " + std::to_string(id) + " 1"; };
-  uid_map_ = one_to_one(::geteuid());
-  gid_map_ = one_to_one(::getegid());
+  std::sort(wanted.begin(), wanted.end(), [](const Mount& one, const Mount& other) {
+    return std::tie(one.is_alias, one.path, one.kind) < std::tie(other.is_alias, other.path, other.kind);
+  });
+  const auto have_one_path = [](const Mount& one, const Mount& other) { return one.path == other.path; };
+  wanted.erase(std::unique(wanted.begin(), wanted.end(), have_one_path), wanted.end());
+  for (auto& mount : wanted) add(std::move(mount));
 }
 
-void PrivateView::keep(const std::string& path) {
-  std::error_code error;
-  if (!std::filesystem::exists(path, error)) return;
-  const bool folder = std::filesystem::is_directory(path, error);
-  for (const auto& cover : covers_) {
-    if (lies_below(path, cover.path)) kept_.push_back({path, folder, folders_between(cover.path, path, folder)});
-  }
+const PrivateView::Mount* PrivateView::around(const std::string& path) const {
+  const auto found =
+      std::find_if(mounts_.rbegin(), mounts_.rend(), [&](const Mount& each) { return lies_within(path, each.path); });
+  return found == mounts_.rend() ? nullptr : &*found;
 }
 
-std::optional<ReasonCode> PrivateView::enter_namespaces() const {
-  if (::unshare(as_root_ ? CLONE_NEWNS : CLONE_NEWNS | CLONE_NEWUSER) != 0) return ReasonCode::namespace_not_created;
-  if (!as_root_) {
-    const bool mapped = write_file("/proc/self/setgroups", "deny") &&
-                        write_file("/proc/self/uid_map", uid_map_.c_str()) &&
-                        write_file("/proc/self/gid_map", gid_map_.c_str());
-    if (!mapped) return ReasonCode::user_not_mapped;
+// Leaves out what would change nothing.
+void PrivateView::add(Mount mount) {
+  const auto* outer = around(mount.path);
+  if (outer != nullptr && is_cover(*outer)) {
+    if (mount.kind == ViewLayer::hidden && (outer->kind == ViewLayer::hidden || !mount.is_folder)) return;
+    mount.folders = folders_between(outer->path, mount.path, mount.is_folder);
+  } else if (mount.kind == ViewLayer::shown) {
+    if (mount.is_alias || outer == nullptr || outer->kind != ViewLayer::read_only) return;
   }
-  // What is mounted here stays here; what the machine mounts later is seen.
-  if (::mount(nullptr, "/", nullptr, MS_REC | MS_SLAVE, nullptr) != 0) return ReasonCode::mounts_not_separated;
-  return std::nullopt;
+  mounts_.push_back(std::move(mount));
 }
 
-// Held open, they are found again below what will cover them.
-std::optional<ReasonCode> PrivateView::open_kept(std::vector<int>& files) const {
-  for (std::size_t i = 0; i < kept_.size(); ++i) {
-    files[i] = ::open(kept_[i].path.c_str(), O_PATH | O_CLOEXEC);
-    if (files[i] < 0) return ReasonCode::own_files_not_opened;
+bool PrivateView::hold_source(const Mount& mount) {
+  if (mount.kind < ViewLayer::replaced || mount.is_alias) return true;
+  mount.held = ::open(mount.source.c_str(), O_PATH | O_NOFOLLOW | O_CLOEXEC);
+  return mount.held >= 0 || mount.kind == ViewLayer::users_entry;
+}
+
+std::optional<ReasonCode> PrivateView::apply(const Mount& mount) {
+  const auto& path = mount.path;
+  const auto unless = [](bool done, ReasonCode step) { return done ? std::nullopt : std::optional(step); };
+  for (const auto& folder : mount.folders) {
+    if (::mkdir(folder.c_str(), 0755) != 0 && errno != EEXIST) return ReasonCode::mount_points_not_created;
   }
-  return std::nullopt;
+  if (mount.kind == ViewLayer::hidden) {
+    const bool done = mount.is_folder ? mount_tmpfs(path, "size=256k,mode=0755") : bind_path("/dev/null", path);
+    return unless(done, ReasonCode::site_files_not_hidden);
+  }
+  if (mount.kind == ViewLayer::in_memory)
+    return unless(mount_tmpfs(path, mount.source.c_str()), ReasonCode::isolation_failed);
+  if (!mount.is_folder) ::mknod(path.c_str(), S_IFREG | 0600, 0);
+  const bool bound = mount.is_alias ? bind_path(mount.source.c_str(), path) : bind_descriptor(mount.held, path);
+  if (!bound && mount.kind != ViewLayer::users_entry) return ReasonCode::own_files_not_mounted;
+  return unless(mount.kind != ViewLayer::read_only || make_read_only(path), ReasonCode::isolation_failed);
 }
 
 std::optional<ReasonCode> PrivateView::enter() const {
   ::umask(022);
-  if (const auto step = enter_namespaces()) return step;
-  if (const auto step = open_kept(files_)) return step;
-  for (const auto& [path, folder] : covers_) {
-    const int done = folder ? ::mount("none", path.c_str(), "tmpfs", tame, "size=256k,mode=0755")
-                            : ::mount("/dev/null", path.c_str(), nullptr, MS_BIND, nullptr);
-    if (done != 0) return ReasonCode::site_files_not_hidden;
+  if (::unshare(CLONE_NEWNS) != 0) return ReasonCode::namespace_not_created;
+  // What is mounted here stays here; what the machine mounts later is seen.
+  if (::mount(nullptr, "/", nullptr, MS_REC | MS_SLAVE, nullptr) != 0) return ReasonCode::mounts_not_separated;
+  const auto& locked = choice_.read_only_mounts;
+  if (!std::all_of(locked.begin(), locked.end(), make_read_only) || (choice_.own_ipc && !enter_own_ipc()) ||
+      (choice_.own_proc && ::mount("proc", "/proc", "proc", tame | MS_NOEXEC, nullptr) != 0))
+    return ReasonCode::isolation_failed;
+  if (!std::all_of(mounts_.begin(), mounts_.end(), hold_source)) return ReasonCode::own_files_not_opened;
+  for (const auto& mount : mounts_) {
+    if (const auto step = apply(mount)) return step;
   }
-  for (std::size_t i = 0; i < kept_.size(); ++i) {
-    for (const auto& folder : kept_[i].folders) {
-      if (::mkdir(folder.c_str(), 0755) != 0 && errno != EEXIST) return ReasonCode::mount_points_not_created;
-    }
-    if (!kept_[i].folder) ::close(::open(kept_[i].path.c_str(), O_WRONLY | O_CREAT | O_CLOEXEC, 0600));
-    std::array<char, 32> source{};
-    std::snprintf(source.data(), source.size(), "/proc/self/fd/%d", files_[i]);
-    if (::mount(source.data(), kept_[i].path.c_str(), nullptr, MS_BIND | MS_REC, nullptr) != 0)
-      return ReasonCode::own_files_not_mounted;
-    ::close(files_[i]);
-  }
-  for (const auto& [path, folder] : covers_) {
-    if (folder && ::mount(nullptr, path.c_str(), nullptr, MS_REMOUNT | MS_BIND | MS_RDONLY | tame, nullptr) != 0)
+  for (const auto& mount : mounts_) {
+    if (mount.kind == ViewLayer::hidden && mount.is_folder && !make_read_only(mount.path))
       return ReasonCode::covers_not_read_only;
   }
   return std::nullopt;
 }
 
 std::string PrivateView::why_not_here() {
-  const PrivateView view({.hidden = {"/proc"}, .kept = {}});
-  int told[2] = {-1, -1};
-  if (::pipe2(told, O_CLOEXEC) != 0) return "can't create a pipe to test it";
-  const pid_t child = ::fork();
-  if (child == 0) {
-    const auto step = view.enter();
-    const std::string why = step ? why_failed(*step, errno) : "";
-    [[maybe_unused]] const auto written = ::write(told[1], why.data(), why.size());
-    ::_exit(0);
-  }
-  ::close(told[1]);
-  char text[256] = {};
-  const auto size = child > 0 ? ::read(told[0], text, sizeof text - 1) : -1;
-  ::close(told[0]);
-  if (child > 0) ::waitpid(child, nullptr, 0);
-  return size < 0 ? "can't create a process to test it" : std::string(text, static_cast<std::size_t>(size));
+  const PrivateView view({.layers = {{ViewLayer::hidden, "/proc"}}});
+  const auto why = try_in_namespaces(0, [&] { return view.enter(); });
+  return why.empty() ? "" : to_text(why);
 }
 
 }  // namespace hansa

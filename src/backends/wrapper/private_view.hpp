@@ -1,16 +1,12 @@
-// What a job is not shown: the site's folders with its keys, its journal and all other jobs' files.
+// PrivateView: the files that a job sees, in a mount namespace of its own.
 //
 // Problem: jobs of one site share a user, so that file permissions keep none of them from another's files; and where
-// the daemon is no root, they share its user too and could read its keys. Idea: a mount namespace of the job's own, in
-// which each of those folders is covered by an empty one that holds only what is the job's. An ordinary user may make
-// one within a user namespace, where the machine lets it; files of others then look as nobody's to the job, and set-uid
-// programs give it nothing.
+// the daemon is no root, they share its user too and could read its keys. Idea: layers of mounts, the outermost folder
+// first. A layer covers a folder, or shows something below a cover again, so the innermost layer of a path decides.
 //
 // Invariants: (1) nothing is allocated between vfork and exec: all paths are put together before; (2) what is mounted
-// is gone with the job's last process; (3) whoever runs the wrapper keeps seeing everything.
+// is gone with the job's last process; (3) the wrapper keeps seeing everything.
 #pragma once
-
-#include <sys/types.h>
 
 #include <optional>
 #include <string>
@@ -20,42 +16,53 @@
 
 namespace hansa {
 
+struct ViewLayer {
+  // Of two layers with one path, the one that is first here counts.
+  enum Kind {
+    hidden,     // empty and read-only
+    in_memory,  // a new tmpfs, with `source` as its options
+    replaced,   // by the folder or file `source`
+    shown,
+    read_only,
+    users_entry,  // shown if possible. Its user may exchange it at any time, so a link is not followed
+  };
+  Kind kind = hidden;
+  std::string path;
+  std::string source = {};
+};
+
 struct ViewChoice {
-  std::vector<std::string> hidden;  // folders and files; those that are not there are left out
-  std::vector<std::string> kept;    // folders and files below them that the job sees all the same
+  std::vector<ViewLayer> layers = {};              // those whose path does not exist are left out
+  std::vector<std::string> read_only_mounts = {};  // of the machine
+  bool own_ipc = false;
+  bool own_proc = false;  // for a job in a PID namespace
 };
 
 class PrivateView {
  public:
-  explicit PrivateView(const ViewChoice& choice);
+  explicit PrivateView(ViewChoice choice);
 
-  bool empty() const { return covers_.empty(); }
-  // In the process that will be the job. The step that failed, with errno. Allocates nothing.
+  bool empty() const { return mounts_.empty(); }
+  // In the process that will be the job, as root or in its user namespace. The step that failed, with errno.
   std::optional<ReasonCode> enter() const;
 
   // Empty when this process may give a job such a view, else why not, found out by trying it in a child.
   static std::string why_not_here();
 
  private:
-  struct Cover {
-    std::string path;
-    bool folder = true;
+  struct Mount : ViewLayer {
+    bool is_folder = true;
+    bool is_alias = false;                  // a second name for `source` as the view has it
+    std::vector<std::string> folders = {};  // to be made for it, the outermost first
+    mutable int held = -1;                  // its source, opened before anything covers it
   };
-  struct Kept {
-    std::string path;
-    bool folder = true;
-    std::vector<std::string> folders;  // to be made above it, the outermost first
-  };
-  void keep(const std::string& path);
-  std::optional<ReasonCode> enter_namespaces() const;
-  std::optional<ReasonCode> open_kept(std::vector<int>& files) const;
+  const Mount* around(const std::string& path) const;
+  void add(Mount mount);
+  static bool hold_source(const Mount& mount);
+  static std::optional<ReasonCode> apply(const Mount& mount);
 
-  std::vector<Cover> covers_;
-  std::vector<Kept> kept_;
-  bool as_root_ = false;
-  std::string uid_map_;
-  std::string gid_map_;
-  mutable std::vector<int> files_;  // as many as kept_
+  ViewChoice choice_;
+  std::vector<Mount> mounts_;
 };
 
 }  // namespace hansa

@@ -9,6 +9,7 @@
 #include <algorithm>
 #include <cstdio>
 
+#include "src/backends/shared/process_origin.hpp"
 #include "src/backends/shared/run_call.hpp"
 #include "src/os/unix_socket.hpp"
 
@@ -52,7 +53,27 @@ std::string pass_on(int connection, const RunSpec& spec, std::string_view reques
   return response;
 }
 
+// All of a run lies below its wrapper, but for the steps that Slurm starts.
+bool is_from_this_run(int connection) {
+  ucred peer{};
+  socklen_t size = sizeof peer;
+  if (::getsockopt(connection, SOL_SOCKET, SO_PEERCRED, &peer, &size) != 0) return false;
+  const auto ancestors = ancestors_of(peer.pid);
+  if (!ancestors) return false;
+  if (std::find(ancestors->begin(), ancestors->end(), ::getppid()) != ancestors->end()) return true;
+  const char* job = std::getenv("SLURM_JOB_ID");
+  return job != nullptr && std::to_string(slurm_job_of(peer.pid, *ancestors)) == job;
+}
+
+// It waits a moment for the request, or the client could not send it and would miss the answer.
+void refuse_connection(int connection) {
+  pollfd request{.fd = connection, .events = POLLIN};
+  ::poll(&request, 1, 1'000);
+  write_all(connection, call_problem("403 Forbidden", "refused", "this socket answers only the processes of its job"));
+}
+
 void serve_connection(int connection, const RunSpec& spec) {
+  if (!spec.isolation.shares_socket && !is_from_this_run(connection)) return refuse_connection(connection);
   std::string bytes;
   char piece[65'536];
   for (ssize_t count = 0; (count = ::read(connection, piece, sizeof piece)) > 0;) {

@@ -1,7 +1,7 @@
 // RunSocket: the socket by which a job's commands reach the API of its origin, as $HANSA_SOCKET.
 //
 // It is the wrapper's, so it outlives a daemon and works on any node. A child of the wrapper serves each connection and
-// passes its requests on (run_call.hpp).
+// passes its requests on (run_call.hpp). Only the run's own processes are served: others may have the same user.
 #pragma once
 
 #include <vector>

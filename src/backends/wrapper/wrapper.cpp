@@ -14,6 +14,7 @@
 #include <optional>
 
 #include "src/backends/shared/batch_environment.hpp"
+#include "src/backends/shared/process_origin.hpp"
 #include "src/backends/shared/run_files.hpp"
 #include "src/backends/shared/run_spec.hpp"
 #include "src/backends/shared/search_paths.hpp"
@@ -61,6 +62,12 @@ std::int64_t number_in_environment(const char* name) {
 std::string place_in(const RunSpec& spec) {
   const char* nodes = std::getenv("SLURM_JOB_NODELIST");
   return nodes == nullptr ? std::string() : spec.where + "[" + nodes + "]";
+}
+
+// The daemon does so too, but may hear from sbatch only after the job has started.
+void mark_as_guest(const RunSpec& spec) {
+  const auto runs = spec.calls_folder.substr(0, spec.calls_folder.rfind('/'));
+  mark_slurm_guest(runs, static_cast<std::uint64_t>(number_in_environment("SLURM_JOB_ID")), spec.run);
 }
 
 // Nothing when the daemon is gone, and with it the cgroup that it wanted to prepare.
@@ -139,12 +146,15 @@ void run_job(int control_folder, const RunSpec& spec, const std::string& refused
   if (problem.empty()) problem = divide_scope(spec.scope, spec.cgroups);
   if (problem.empty()) problem = make_cgroups(spec.cgroups);
   FolderStreams streams(spec, files.output.get(), files.error.get());
+  GuestInit init;
+  if (problem.empty()) problem = init.start(spec);
   Launch launch;
   const auto started_us = boottime_us();
   if (problem.empty()) {
-    launch = launch_job(spec, files, streams);
+    launch = launch_job(spec, files, streams, init);
     problem = launch.failed;
   }
+  if (launch.pid < 0) kill_and_reap_all(spec.cgroups);
   if (!problem.empty()) {
     status.ending = RunEnding::never_ran;
     status.reason = problem;
@@ -157,6 +167,7 @@ void run_job(int control_folder, const RunSpec& spec, const std::string& refused
   guard.watch(launch.pid, started_us, socket, streams, status);
   kill_group(launch.pid);
   read_exit(launch.pid, status);
+  init.end();
   kill_and_reap_all(spec.cgroups);
   while (streams.copy_some()) continue;
   read_usage(status);
@@ -189,6 +200,7 @@ int run_wrapper(const char* control_path, int notify_fd, bool waits) {
   status.started_ms = is_users ? wall_ms() : claim.made_at_ms;
   if (spec->pulse_us > 0) {
     spec->environment = batch_environment(*spec, own_environment());
+    if (spec->isolation.is_guest) mark_as_guest(*spec);
     status.where = place_in(*spec);
     status.nodes = number_in_environment("SLURM_JOB_NUM_NODES");
   }

@@ -246,7 +246,9 @@ Status Daemon::Parts::open_gateway(const StoredState& stored) {
   options.tokens = tokens.get();
   options.audit = note;
   options.settle_home = open_home();
-  options.is_job = std::bind_front(&HiddenRuns::may_have, HiddenRuns(RunFolders(config.state)));
+  const auto shared_runs = config.backend.traits().runs_folder;
+  options.is_job =
+      std::bind_front(&HiddenRuns::may_have, HiddenRuns(RunFolders(shared_runs.empty() ? config.state : shared_runs)));
   options.page = open_page();
   options.policy = policy.access(config.pools);
   options.run_files = api.get();

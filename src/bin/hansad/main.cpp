@@ -168,7 +168,9 @@ int check(const std::string& config_path) {
   const auto obstacles = config ? hansa::obstacles_to_start(*config) : std::vector{config.error().text};
   for (const auto& text : obstacles) std::fprintf(stderr, "hansad: %s\n", text.c_str());
   if (!config) return exit_config;
-  for (const auto& text : hansa::unwise_settings(*config)) std::fprintf(stderr, "hansad: warning: %s\n", text.c_str());
+  auto warnings = hansa::unwise_settings(*config);
+  for (const auto& reason : hansa::machine_warnings(*config)) warnings.push_back(to_text(reason));
+  for (const auto& text : warnings) std::fprintf(stderr, "hansad: warning: %s\n", text.c_str());
   return obstacles.empty() && raise_file_limit() ? 0 : exit_config;
 }
 

@@ -55,6 +55,7 @@ BackendSettings backend_settings(const SiteConfig& config, std::uint64_t open_fi
   settings.handler = &handler;
   settings.shim_path = config.backend.shim;
   settings.environment_file = config.backend.environment;
+  settings.module_paths = config.backend.module_paths;
   settings.run_as = config.backend.run_as;
   settings.guest_user = config.backend.guest_user;
   settings.grace = config.backend.grace;

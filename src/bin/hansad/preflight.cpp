@@ -49,6 +49,14 @@ Status check_writable(const std::string& key, std::filesystem::path folder) {
 
 }  // namespace
 
+std::vector<Reason> machine_warnings(const SiteConfig& config) {
+  for (const auto& kind : backend_kinds()) {
+    if (kind.name == config.backend.kind && kind.machine_warnings != nullptr)
+      return kind.machine_warnings(config.backend.own);
+  }
+  return {};
+}
+
 std::vector<std::string> obstacles_to_start(const SiteConfig& config) {
   std::vector<std::string> obstacles;
   const auto note = [&](const auto& result) {

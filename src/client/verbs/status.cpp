@@ -61,6 +61,7 @@ Table figures_of(const nlohmann::json& status) {
       tr("{} waiting, {} running", figure(status, "runs_queued_here"), figure(status, "runs_here")));
   add(N_("disk"), tr("{} free", format_bytes(number_of(status, "disk_free_bytes"))));
   add(N_("version"), text_of(status, "version") + ", backend " + text_of(status, "backend"));
+  for (const auto& gap : list_of(status, "not_enforced")) add(N_("not enforced"), text_of(gap, "text"));
   return table;
 }
 

@@ -151,6 +151,13 @@ std::string RulePolicy::account_of(const SiteName& origin, std::string_view user
   return rules_.account_otherwise;
 }
 
+GuestNetwork RulePolicy::network_of(const SiteName& origin, std::string_view user) const {
+  for (const auto& rule : rules_.networks) {
+    if (is_user_meant({rule.guest}, user, origin.value)) return rule.network;
+  }
+  return rules_.network_otherwise;
+}
+
 double RulePolicy::price_of(const Pool& pool) const {
   const auto price = rules_.prices.find(pool.name);
   return price == rules_.prices.end() ? pool.price_per_unit_hour : price->second;

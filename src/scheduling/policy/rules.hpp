@@ -69,6 +69,13 @@ struct AccountRule {
   bool operator==(const AccountRule&) const = default;
 };
 
+struct NetworkRule {
+  std::string guest;  // a pattern of "ana@wujiang"
+  GuestNetwork network = GuestNetwork::host;
+
+  bool operator==(const NetworkRule&) const = default;
+};
+
 struct PolicyRules {
   bool accept_otherwise = true;
   bool send_otherwise = true;
@@ -81,6 +88,8 @@ struct PolicyRules {
   std::map<std::string, double> prices;  // by pool
   std::vector<AccountRule> accounts;     // the first that matches
   std::string account_otherwise;
+  std::vector<NetworkRule> networks;  // the first that matches
+  GuestNetwork network_otherwise = GuestNetwork::host;
   std::vector<UserRule> users;  // the first that matches
   UserLimits users_otherwise;
 

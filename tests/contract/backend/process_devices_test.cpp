@@ -39,8 +39,9 @@ TEST_F(ProcessDevicesTest, EachAcceleratorOfEachPoolIsAnotherDevice) {
 }
 
 TEST_F(ProcessDevicesTest, ADeviceIsNotGivenAwayWhileARunOfAnEarlierDaemonHasIt) {
-  begin_with({pool("big", "nvidia-a100"), pool("small", "nvidia-t4")});
   const TemporaryFolder outside;
+  site->settings.own.of<ProcessSettings>().guest_folders = {outside.path()};
+  begin_with({pool("big", "nvidia-a100"), pool("small", "nvidia-t4")});
   const auto gate = outside.path() + "/gate";
   perform(start_of(run, on("big", 0, "echo $CUDA_VISIBLE_DEVICES; until [ -e " + gate + " ]; do sleep 0.01; done")));
   ASSERT_TRUE(site->await<RunStarted>(run));
@@ -63,6 +64,7 @@ TEST_F(ProcessDevicesTest, AJobWithoutAcceleratorsCannotOpenThem) {
   std::ofstream(devices.path() + "/nvidia0") << "a device";
   std::ofstream(devices.path() + "/null") << "another";
   site->settings.own.of<ProcessSettings>().device_folder = devices.path();
+  site->settings.own.of<ProcessSettings>().guest_folders = {devices.path()};
   begin_with({pool("big", "nvidia-a100")});
   const auto script = "cat " + devices.path() + "/nvidia0 " + devices.path() + "/null";
   EXPECT_EQ(

@@ -52,6 +52,7 @@ TEST_F(ProcessViewTest, NothingCanBeUncoveredOrWrittenOver) {
 }
 
 TEST_F(ProcessViewTest, ASecretThatLiesElsewhereIsEmptyForAJob) {
+  site->settings.own.of<ProcessSettings>().guest_folders = {site_folder_.path()};
   begin_with({site_folder_.path() + "/identity.key"});
   std::filesystem::permissions(site_folder_.path() + "/identity.key", std::filesystem::perms(0644));
   EXPECT_EQ(output_of({.script = "ls " + site_folder_.path() + "; cat " + site_folder_.path() + "/identity.key"}),

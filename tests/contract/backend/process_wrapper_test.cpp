@@ -5,6 +5,7 @@
 
 #include "src/backends/registry.hpp"
 #include "src/backends/shared/run_spec.hpp"
+#include "src/backends/wrapper/remnants.hpp"
 #include "src/backends/wrapper/wrapper.hpp"
 #include "tests/contract/backend/process_site_test.hpp"
 
@@ -23,8 +24,39 @@ std::pair<pid_t, pid_t> two_pids(const std::string& line) {
   return pids;
 }
 
+// A guest would name its processes by the numbers of its own namespace.
+StartRun local_start_of(const RunKey& run, const StartOptions& options) {
+  auto start = start_of(run, options);
+  start.origin = SiteName{"taihu"};
+  return start;
+}
+
+std::size_t count_processes_of(const RunKey& run) {
+  return processes_of({.run = file_name(run), .wrapper = {}, .cgroups = {}}).size();
+}
+
+TEST_F(ProcessBackendTest, NothingOfAGuestOutlivesItsStop) {
+  perform(start_of(run, {.script = std::string(leaves_others_behind) + "wait"}));
+  first_line();
+  ASSERT_GT(count_processes_of(run), 0u);
+  perform(StopRun{run});
+  ASSERT_TRUE(site->await<RunEnded>(run));
+  EXPECT_EQ(count_processes_of(run), 0u);
+}
+
+TEST_F(ProcessBackendTest, NothingOfAGuestOutlivesItsWrapper) {
+  perform(start_of(run, {.script = "setsid sh -c 'echo left; sleep 600; true' & wait"}));
+  first_line();
+  ASSERT_GT(count_processes_of(run), 1u);
+  ASSERT_EQ(::kill(claim().wrapper.pid, SIGKILL), 0);
+  ASSERT_TRUE(site->await<RunEnded>(run));
+  EXPECT_EQ(count_processes_of(run), 0u);
+}
+
 TEST_F(ProcessBackendTest, WhatAJobLeavesBehindDiesWithIt) {
-  const auto [escaped, same_group] = two_pids(output_of({.script = leaves_others_behind}));
+  perform(local_start_of(run, {.script = leaves_others_behind}));
+  ASSERT_TRUE(site->await<RunEnded>(run));
+  const auto [escaped, same_group] = two_pids(site->output_of(run));
   ASSERT_GT(escaped, 0);
   EXPECT_EQ(site->log.find<RunEnded>(run)->outcome.state, FinalState::completed);
   EXPECT_FALSE(alive(escaped));
@@ -32,7 +64,7 @@ TEST_F(ProcessBackendTest, WhatAJobLeavesBehindDiesWithIt) {
 }
 
 TEST_F(ProcessBackendTest, AStopReachesWhatHasLeftTheGroup) {
-  perform(start_of(run, {.script = std::string(leaves_others_behind) + "wait"}));
+  perform(local_start_of(run, {.script = std::string(leaves_others_behind) + "wait"}));
   const auto [escaped, same_group] = two_pids(first_line());
   ASSERT_GT(escaped, 0);
   perform(StopRun{run});
@@ -42,7 +74,7 @@ TEST_F(ProcessBackendTest, AStopReachesWhatHasLeftTheGroup) {
 }
 
 TEST_F(ProcessBackendTest, AKilledWrapperFailsTheRunAndTakesItsProcessesAlong) {
-  perform(start_of(run, {.script = std::string(leaves_others_behind) + "wait"}));
+  perform(local_start_of(run, {.script = std::string(leaves_others_behind) + "wait"}));
   const auto [escaped, same_group] = two_pids(first_line());
   ASSERT_GT(escaped, 0);
   ASSERT_EQ(::kill(claim().wrapper.pid, SIGKILL), 0);
@@ -55,7 +87,7 @@ TEST_F(ProcessBackendTest, AKilledWrapperFailsTheRunAndTakesItsProcessesAlong) {
 }
 
 TEST_F(ProcessBackendTest, AWrapperKilledWhileTheDaemonIsDownIsFoundOut) {
-  perform(start_of(run, {.script = std::string(leaves_others_behind) + "wait"}));
+  perform(local_start_of(run, {.script = std::string(leaves_others_behind) + "wait"}));
   const auto [escaped, same_group] = two_pids(first_line());
   site->down();
   const auto wrapper = open_process(claim().wrapper);
@@ -154,7 +186,7 @@ TEST_F(ProcessBackendTest, AMissingWrapperProgramStopsTheStartOfTheDaemon) {
 }
 
 TEST_F(ProcessBackendTest, ForgettingARunThatRunsEndsIt) {
-  perform(start_of(run, {.script = "echo $$\nsleep 600"}));
+  perform(local_start_of(run, {.script = "echo $$\nsleep 600"}));
   const auto pid = static_cast<pid_t>(std::stol(first_line()));
   const auto wrapper = claim().wrapper;
   perform(ForgetRun{run});

@@ -182,8 +182,11 @@ class ChaosSite(Site):
                 with open(f"/proc/{pid}/cmdline", "rb") as file:
                     words = file.read().decode(errors="replace").split("\0")
                 with open(f"/proc/{pid}/stat", "rb") as file:
-                    parents[int(pid)] = int(file.read().rpartition(b")")[2].split()[1])
+                    name, _, facts = file.read().rpartition(b")")
+                    parents[int(pid)] = int(facts.split()[1])
             except OSError:
+                continue
+            if name.endswith(b"(hansa-guest"):  # the init of a guest has its wrapper's command line
                 continue
             if len(words) > 1 and words[0].endswith("hansa-shim") and words[1].startswith(self.state + "/"):
                 found.append((int(pid), words[1].split("/")[-2]))

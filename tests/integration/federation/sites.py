@@ -1,4 +1,5 @@
 """Real daemons on loopback, each in a folder of its own: started, asked, killed and started again by tests."""
+import glob
 import json
 import os
 import random
@@ -59,8 +60,9 @@ def free_ports(count):
 class Site:
     programs = PROGRAMS  # of its daemon
 
-    def __init__(self, folder, name, pools, extra=(), address="127.0.0.1", inside=(), programs=PROGRAMS):
-        """`inside`: what its daemon is started with, to be in another network than this process."""
+    def __init__(self, folder, name, pools, extra=(), address="127.0.0.1", inside=(), programs=PROGRAMS, shown=None):
+        """`inside`: what its daemon is started with, to be in another network than this process.
+        `shown`: the folder through which a test speaks with guests, who have their own /tmp; by default `folder`."""
         self.name = name
         self.folder = os.path.join(folder, name)
         self.port = free_port_pair()
@@ -72,6 +74,8 @@ class Site:
         for pool in pools:
             words += ["--pool", pool]
         subprocess.run([f"{programs}/hansa", *words], check=True, capture_output=True)
+        if programs == PROGRAMS:
+            self.set("backend", f"guest_folders = ['{shown or folder}']")
 
     @property
     def config(self):
@@ -97,6 +101,12 @@ class Site:
             text = file.read()
         with open(self.config, "w", encoding="utf-8") as file:
             file.write(text.replace('\nshow_jobs = "own"', ""))
+
+    def drop_keys(self, *keys):
+        with open(self.config, encoding="utf-8") as file:
+            lines = [line for line in file if line.split(" = ")[0] not in keys]
+        with open(self.config, "w", encoding="utf-8") as file:
+            file.writelines(lines)
 
     def keep_state_in(self, folder):
         with open(self.config, encoding="utf-8") as file:
@@ -134,6 +144,11 @@ class Site:
 
     def kill(self):
         self.stop(signal.SIGKILL)
+
+    def kill_wrapper(self):
+        """Of its only run. The job ends with it."""
+        claim, = glob.glob(f"{self.folder}/state/runs/*/control/claim")
+        os.kill(int(os.readlink(claim).split()[1]), signal.SIGKILL)
 
     def log(self):
         with open(os.path.join(self.folder, "log"), encoding="utf-8", errors="replace") as file:

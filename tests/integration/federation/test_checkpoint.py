@@ -1,7 +1,5 @@
 """A job goes on from the last whole state of its checkpoint folder, also when its host is gone for good."""
-import contextlib
 import os
-import signal
 import tempfile
 import unittest
 
@@ -15,7 +13,7 @@ if [ -e latest/step ]; then
   exit 0
 fi
 mkdir step-41 && echo 41 > step-41/step && ln -s "$HANSA_CHECKPOINT/step-41" latest
-echo "$PPID $$ $HANSA_SITE" > "$1.new"
+echo "$HANSA_SITE" > "$1.new"
 mv "$1.new" "$1"
 until [ -e "$1.go" ]; do sleep 0.1; done
 mkdir step-42 && mkfifo step-42/step && rm latest && ln -s step-42 latest
@@ -54,12 +52,10 @@ class HostIsLost(unittest.TestCase):
     def kill_host(self):
         """Its daemon, the run's wrapper and the run itself end at once, and none of them comes back."""
         with open(self.note, encoding="utf-8") as file:
-            wrapper, run, name = file.read().split()
+            name = file.read().strip()
         host = next(site for site in self.sites if site.name == name)
         host.kill()
-        for process in (wrapper, run):
-            with contextlib.suppress(ProcessLookupError):  # a run may end with its wrapper
-                os.kill(int(process), signal.SIGKILL)
+        host.kill_wrapper()
         return name
 
     def test_the_job_goes_on_elsewhere_from_the_last_whole_state(self):

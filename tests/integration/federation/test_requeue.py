@@ -1,6 +1,5 @@
 """A job whose node fails is placed again elsewhere, and goes on from its checkpoint."""
 import os
-import signal
 import tempfile
 import unittest
 
@@ -13,7 +12,7 @@ if [ -e "$HANSA_CHECKPOINT/step" ]; then
   exit 0
 fi
 echo 41 > "$HANSA_CHECKPOINT/step"
-echo "$PPID $HANSA_SITE" > "$1.new"
+echo "$HANSA_SITE" > "$1.new"
 mv "$1.new" "$1"
 exec sleep 300
 """
@@ -53,11 +52,11 @@ class Requeue(unittest.TestCase):
         """The machine of the run's host restarts; gives that site, which takes no more guests."""
         wait_until(lambda: os.path.exists(self.note), "the job runs")
         with open(self.note, encoding="utf-8") as file:
-            wrapper, name = file.read().split()
+            name = file.read().strip()
         host = next(site for site in sites if site.name == name)
         self.assertEqual(host.hansa("drain").returncode, 0)
         host.kill()
-        os.kill(int(wrapper), signal.SIGKILL)
+        host.kill_wrapper()
         self.make_it_another_boot(host)
         return host.start()
 

@@ -20,6 +20,9 @@ class Versions(unittest.TestCase):
         self.addCleanup(self.federation.close)
         self.old, self.new, self.other = (self.federation.sites[name] for name in ("old", "new", "other"))
         self.old.programs = RELEASED_PROGRAMS
+        if RELEASED_PROGRAMS != PROGRAMS:  # they refuse these keys
+            self.old.drop_keys("guest_folders", "private_ipc", "withhold_secrets")
+            self.old.set("datasets", f'witness = "{self.federation.witness}"')
         self.old.set("link", "protocol_max = 1")
         self.federation.start()
 

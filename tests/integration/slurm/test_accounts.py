@@ -59,6 +59,23 @@ class Accounts(ClusterTest):
         self.start_other()
         self.assertEqual(Person(self.other).output("srun --mpi=pmi2 printenv HANSA_SITE", "-n2").split(), ["alpha"] * 2)
 
+    @needs_root
+    def test_the_daemons_socket_refuses_a_guest_and_its_steps_but_not_its_account(self):
+        self.start_other()
+        ask = f"env -i HANSA_SOCKET={self.site.folder}/hansa.sock {self.folder}/programs/hansa queue > /dev/null 2>&1; echo $?"
+        self.assertEqual(Person(self.site, "nobody").shell(ask), "0")
+        guest = Person(self.other)
+        plain, with_steps = (guest.sbatch(body, "--sites alpha") for body in (ask, f"{ask}; srun {ask}"))
+        self.assertEqual(self.me.output(ask, "--sites alpha"), "0")
+        self.assertEqual([code != "0" for job in (plain, with_steps) for code in guest.log(job).split()], [True] * 3)
+
+    @needs_root
+    def test_a_runs_socket_answers_its_steps_and_no_other_job(self):
+        job = self.me.sbatch("srun hansa queue > /dev/null && echo $HANSA_SOCKET > socket; sleep 600")
+        self.addCleanup(self.me.shell, f"scancel {job}")
+        path = sites.wait_until(lambda: self.me.run("cat socket").stdout.strip(), "a step is answered")
+        self.assertIn("answers only the processes of its job", self.me.output(f"HANSA_SOCKET={path} srun hansa queue"))
+
     def test_a_daemon_never_calls_the_stand_ins(self):
         self.site.stop()
         with mock.patch.dict(os.environ, PATH=self.me.environment["PATH"]):

@@ -86,6 +86,17 @@ TEST(PolicyFile, AMistakeWithinARuleIsNamedToo) {
   EXPECT_THAT(why("[[users.rule]]\njobs_max = 1\n"), HasSubstr("has no 'users' key"));
 }
 
+TEST(PolicyFile, TheFirstMatchGivesAGuestItsNetwork) {
+  const auto rules =
+      parse_policy("[network]\notherwise = 'outbound'\nana = 'host'\n'*@taihu' = 'none'\n", "policy.toml");
+  ASSERT_TRUE(rules.ok());
+  const auto policy = make_policy(*rules);
+  EXPECT_EQ(policy->network_of({"taihu"}, "ana"), GuestNetwork::host);
+  EXPECT_EQ(policy->network_of({"taihu"}, "bo"), GuestNetwork::none);
+  EXPECT_EQ(policy->network_of({"wujiang"}, "bo"), GuestNetwork::outbound);
+  EXPECT_THAT(why("[network]\nana = false\n"), HasSubstr("'ana' in [network] must be \"host\""));
+}
+
 TEST(PolicyFile, NobodyIsMappedToRoot) {
   EXPECT_THAT(why("[accounts]\n'*' = 'root'\n"), HasSubstr("other than root"));
   const auto rules = parse_policy("[accounts]\notherwise = 'no-such-user-here'\n", "policy.toml");

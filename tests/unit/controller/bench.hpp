@@ -110,7 +110,8 @@ struct Bench {
                .wind_down = [this](Now, bool, Effects&) { return may_leave ? success() : Status(refusal("busy")); },
                .open_again = [this](Effects&) { ++left; },
                .version_of = [](const SiteName&) { return spoken_versions.newest; }}};
-  SitePolicy policy{taihu, "cn/taihu", planner, membership, nullptr};
+  BackendAbilities of_machine;
+  SitePolicy policy{taihu, "cn/taihu", planner, membership, of_machine, nullptr};
   UserQuotas quotas{origin, nullptr};
   Placement placement{options, condition, links,    membership, trust.peers, policy, **find_score(default_score),
                       Rng{1},  planner,   capacity, promises,   origin,      host};

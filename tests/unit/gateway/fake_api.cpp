@@ -301,6 +301,7 @@ ApiReply FakeApi::reply(const Caller& caller, const ApiCall& asked) {
     if (!ready_) {
       status.problems.push_back({.what = {ReasonCode::site_not_ready, {{"site", here.value}}}, .since = {1}});
     }
+    status.not_enforced.emplace_back(ReasonCode::gap_logout);
     status.problems.push_back({.what = {ReasonCode::member_failed, {{"site", "suzhou"}}}, .is_warning = true});
     return ApiAnswer(std::move(status));
   }

@@ -1,0 +1,121 @@
+#include "src/backends/process/job_isolation.hpp"
+
+#include <sched.h>
+
+#include <filesystem>
+
+#include "src/backends/process/logind.hpp"
+#include "src/backends/shared/search_paths.hpp"
+#include "src/backends/wrapper/job_view.hpp"
+#include "src/backends/wrapper/namespaces.hpp"
+#include "src/os/find_program.hpp"
+
+namespace hansa {
+namespace {
+
+Reason try_isolation(int namespaces, ViewChoice choice, bool (*step)() = nullptr) {
+  const PrivateView view(std::move(choice));
+  return try_in_namespaces(namespaces, [&] {
+    return step == nullptr || step() ? view.enter() : std::optional(ReasonCode::isolation_failed);
+  });
+}
+
+bool has_own_ipc(const ProcessSettings& own) {
+  return own.private_view && own.private_ipc && try_isolation(0, {.own_ipc = true}).empty();
+}
+
+// Of the daemon's session bus: "/run/bus" for the key "path=" in "unix:path=/run/bus,guid=1f".
+std::string session_bus_part(std::string_view key) {
+  const auto address = from_environment("DBUS_SESSION_BUS_ADDRESS");
+  const auto at = address.find(key);
+  if (at == address.npos) return {};
+  const auto rest = address.substr(at + key.size());
+  return rest.substr(0, rest.find_first_of(",;"));
+}
+
+}  // namespace
+
+bool logout_breaks_jobs(const ProcessSettings& own) {
+  return logind_removes_ipc("/", ::geteuid()) && !has_own_ipc(own);
+}
+
+JobIsolation::JobIsolation(const BackendSettings& settings)
+    : site_(settings.site), own_(settings.own.of<ProcessSettings>()), hidden_(settings.hidden) {
+  of_all_.shares_socket = !own_.isolate_guests;
+  if (logout_breaks_jobs(own_)) gaps_.emplace_back(ReasonCode::gap_logout);
+  if (hidden_.empty()) {
+    allows(ReasonCode::gap_view,
+           said(own_.private_view ? PrivateView::why_not_here() : "backend.private_view = false"));
+    return;
+  }
+  for (const auto& [name, path] : settings.datasets) shown_.push_back(path);
+  of_all_.read_only = {settings.commands_folder};
+  of_all_.own_ipc = allows(ReasonCode::gap_ipc, own_.private_ipc ? try_isolation(0, {.own_ipc = true})
+                                                                 : said("backend.private_ipc = false"));
+  if (own_.hide_session) probe_session();
+  probe_networks();
+  of_guests_ = of_all_;
+  if (own_.isolate_guests) probe_guests(settings);
+}
+
+bool JobIsolation::allows(ReasonCode gap, const Reason& why_not) {
+  if (!why_not.empty()) gaps_.push_back(quoting(gap, "why", why_not));
+  return why_not.empty();
+}
+
+// Under root, cgroups and the daemon's session belong to no job's user.
+void JobIsolation::probe_session() {
+  of_all_.hides_session = true;
+  if (::geteuid() == 0) return;
+  of_all_.locks_cgroups = allows(ReasonCode::gap_cgroups,
+                                 try_isolation(0, {.read_only_mounts = cgroup_mounts()}, forbid_cgroup_namespaces));
+  hidden_.push_back(session_bus_part("path="));
+  if (const auto folder = from_environment("XDG_RUNTIME_DIR"); !folder.empty())
+    hidden_.insert(hidden_.end(), {folder + "/bus", folder + "/systemd"});
+  of_all_.own_sockets = !session_bus_part("abstract=").empty() && try_isolation(0, {}, forbid_foreign_sockets).empty();
+}
+
+void JobIsolation::probe_guests(const BackendSettings& settings) {
+  of_guests_.hides_account = true;
+  of_guests_.own_processes = allows(ReasonCode::gap_processes, try_isolation(CLONE_NEWPID, {.own_proc = true}));
+  of_guests_.own_sockets = try_isolation(0, {}, forbid_foreign_sockets).empty();
+  if (!of_guests_.own_sockets) gaps_.emplace_back(ReasonCode::gap_sockets);
+  for (const auto* name : {"HOME", "XDG_RUNTIME_DIR", "XDG_CONFIG_HOME", "SSH_AUTH_SOCK", "GNUPGHOME", "TMUX_TMPDIR"}) {
+    if (const auto path = from_environment(name); !path.empty()) of_guests_.of_account.push_back(path);
+  }
+  auto& read_only = of_guests_.read_only;
+  read_only.insert(read_only.end(), settings.module_paths.begin(), settings.module_paths.end());
+  read_only.push_back(std::filesystem::path(settings.shim_path).parent_path());
+  // Also by itself, since its folder may be a hidden one.
+  read_only.push_back(std::filesystem::path(settings.shim_path).replace_filename("hansa"));
+}
+
+void JobIsolation::probe_networks() {
+  if (!allows(ReasonCode::gap_network, try_isolation(CLONE_NEWNET, {}, bring_up_loopback))) return;
+  networks_.push_back(GuestNetwork::none);
+  of_all_.network_helper = find_program("slirp4netns", from_environment("PATH") + ":" + std::string(default_path));
+  if (!of_all_.network_helper.empty() && ::access("/dev/net/tun", R_OK | W_OK) == 0) {
+    networks_.push_back(GuestNetwork::outbound);
+  } else {
+    gaps_.emplace_back(ReasonCode::gap_outbound);
+  }
+}
+
+void JobIsolation::isolate_guest(RunSpec& spec) const {
+  spec.isolation = of_guests_;
+  spec.isolation.is_guest = true;
+  if (!spec.account_home.empty()) spec.isolation.of_account.push_back(spec.account_home);
+  spec.shown.insert(spec.shown.end(), own_.guest_folders.begin(), own_.guest_folders.end());
+}
+
+// A job that another site submitted for a user of this one must not get the daemon's account either.
+void JobIsolation::apply(const StartRun& command, RunSpec& spec) const {
+  const bool is_guest = command.origin != site_ || (command.request->home->confined && !spec.switch_user);
+  spec.hidden = hidden_;
+  spec.shown = shown_;
+  spec.isolation = of_all_;
+  if (is_guest && own_.isolate_guests) isolate_guest(spec);
+  spec.isolation.network = command.network;
+}
+
+}  // namespace hansa

@@ -1,0 +1,45 @@
+// JobIsolation: what the operator wants of isolation and this machine allows, found out by trying at the start.
+#pragma once
+
+#include <string>
+#include <vector>
+
+#include "hansa/ports/backend.hpp"
+#include "src/backends/process/process_settings.hpp"
+#include "src/backends/shared/run_spec.hpp"
+#include "src/backends/shared/settings.hpp"
+
+namespace hansa {
+
+class JobIsolation {
+ public:
+  // `settings.hidden` is empty where jobs have no private view.
+  explicit JobIsolation(const BackendSettings& settings);
+
+  const std::vector<Reason>& gaps() const { return gaps_; }
+  // That guests can have beside the host's.
+  const std::vector<GuestNetwork>& networks() const { return networks_; }
+
+  void apply(const StartRun& command, RunSpec& spec) const;
+
+ private:
+  bool allows(ReasonCode gap, const Reason& why_not);
+  void probe_session();
+  void probe_guests(const BackendSettings& settings);
+  void probe_networks();
+  void isolate_guest(RunSpec& spec) const;
+
+  SiteName site_;
+  ProcessSettings own_;
+  RunIsolation of_all_;
+  RunIsolation of_guests_;
+  std::vector<std::string> hidden_;
+  std::vector<std::string> shown_;
+  std::vector<GuestNetwork> networks_;
+  std::vector<Reason> gaps_;
+};
+
+// Whether a logout would delete the shared memory of jobs here.
+bool logout_breaks_jobs(const ProcessSettings& own);
+
+}  // namespace hansa

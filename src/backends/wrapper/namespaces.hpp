@@ -1,0 +1,31 @@
+// The kernel's means of isolation, one call each. None of them allocates, and each fails with errno set.
+#pragma once
+
+#include <sys/types.h>
+
+#include <functional>
+#include <optional>
+
+#include "hansa/types/reason.hpp"
+
+namespace hansa {
+
+// Like fork(), with further flags of clone(2).
+pid_t fork_with(int flags);
+
+// An ordinary user may make other namespaces only within a user namespace. Files of others then look like nobody's, and
+// set-uid programs give nothing. Does nothing for root.
+std::optional<ReasonCode> enter_user_namespace();
+// In a new user namespace: the caller has the ids that it had outside.
+bool map_user(uid_t uid, gid_t gid);
+
+// In a user namespace. With a cgroup namespace, a job could mount its cgroup again and write to it.
+bool forbid_cgroup_namespaces();
+// Abstract sockets are in no folder that could be hidden. Needs Landlock of Linux 6.12.
+bool forbid_foreign_sockets();
+bool bring_up_loopback();
+
+// Runs `steps` in a child that has these new namespaces. Empty when the machine allows all of it, else why not.
+Reason try_in_namespaces(int flags, const std::function<std::optional<ReasonCode>()>& steps);
+
+}  // namespace hansa
