@@ -28,6 +28,11 @@ std::size_t request_size(const std::string& bytes) {
                             : std::min<std::size_t>(std::strtoul(length + name.size(), nullptr, 10), call_bytes_max));
 }
 
+bool asks_to_close(const std::string& request) {
+  const auto head = request.substr(0, request.find("\r\n\r\n"));
+  return ::strcasestr(head.c_str(), "\r\nconnection: close") != nullptr;
+}
+
 std::string await_response(int connection, int folder, const std::string& name) {
   const auto until = std::chrono::steady_clock::now() + call_patience;
   pollfd closed{.fd = connection, .events = 0};
@@ -82,6 +87,7 @@ void serve_connection(int connection, const RunSpec& spec) {
       return void(write_all(connection, failed_call("a job's request may have 4 MiB")));
     for (auto size = request_size(bytes); size <= bytes.size(); size = request_size(bytes)) {
       if (!write_all(connection, pass_on(connection, spec, std::string_view(bytes).substr(0, size)))) return;
+      if (asks_to_close(bytes)) return;
       bytes.erase(0, size);
     }
   }
