@@ -71,8 +71,9 @@ std::string expand_stream_path(const std::string& pattern, const std::function<s
     return plain;
   }
   constexpr std::size_t width_max = 10;
+  constexpr std::size_t bytes_max = 16u << 10;  // longer than any path; each %x repeats the job's name
   std::string path;
-  for (std::size_t at = 0; at < pattern.size(); ++at) {
+  for (std::size_t at = 0; at < pattern.size() && path.size() < bytes_max; ++at) {
     if (pattern[at] != '%') {
       path += pattern[at];
       continue;

@@ -47,6 +47,14 @@ std::vector<Setting> limit_settings() {
                      HANSA_AT(limits.submissions_per_request_max), 1, 100'000),
       number_setting({"limits", "array_tasks_max", "The most tasks of one job array."},
                      HANSA_AT(limits.array_tasks_max), 1, 1'000'000),
+      size_setting({"limits", "request_memory_bytes",
+                    "Reading a request may take this much memory, plus twenty times its size. The API reads a script "
+                    "whose directives have up to 1/1024 of it."},
+                   HANSA_AT(limits.request_memory_bytes), 32 * mib, tib),
+      number_setting({"limits", "user_share_percent",
+                      "How much one user may hold of the event streams, and of the memory for uploads and downloads, "
+                      "that the other users leave free."},
+                     HANSA_AT(limits.user_share_percent), 25, 100),
       number_setting({"limits", "queue_length_max",
                       "The most unfinished jobs submitted here. Each takes about 1 KB of memory. The site refuses "
                       "submissions beyond this."},

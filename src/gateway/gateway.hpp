@@ -1,9 +1,9 @@
 // The gateway: HTTP/1.1 for users, over a Unix socket and, when configured, over TCP, with TLS unless on loopback.
 //
-// It owns one thread and talks to the daemon only through ApiHandler, whose answers may come from any thread, late,
-// or after the gateway has stopped. Whoever connects to the Unix socket is who the kernel says (root and the daemon's
-// own user are operators); over TCP whoever holds the site's token is an operator, and who holds another is whom that
-// was made for (tokens.hpp).
+// It owns one thread, and workers for long requests (route_runner.hpp). It talks to the daemon only through ApiHandler,
+// whose answers may come from any thread, late, or after the gateway has stopped. Whoever connects to the Unix socket
+// is who the kernel says (root and the daemon's own user are operators); over TCP whoever holds the site's token is an
+// operator, and who holds another is whom that was made for (tokens.hpp).
 //
 // Everything is bounded: connections in all and by user, header and body sizes, memory held by bodies, the time a slow
 // reader or writer may take, event streams and how many events are kept for them.
@@ -24,15 +24,19 @@
 
 namespace hansa {
 
+// Connections, streams and memory are what all users may hold together; operators have an eighth more (os/shares.hpp).
 struct GatewayLimits {
+  std::size_t user_share_percent = 50;  // of what the other users leave
   std::size_t connections_max = 8'192;
-  std::size_t connections_per_user_max = 7'168;  // operators are not counted
-  std::size_t streams_max = 2'048;               // of events
-  std::size_t prompt_streams_max = 16;           // with more of them, events are sent once a second
-  std::size_t stream_bytes_max = 64u << 10;      // about so much is written to a reader at a time
-  std::size_t events_kept_max = 4'096;           // for readers that are slow or come back
+  std::size_t anonymous_max = 1'024;         // further connections, over TCP, that have shown no token
+  std::size_t streams_max = 2'048;           // of events
+  std::size_t prompt_streams_max = 16;       // with more of them, events are sent once a second
+  std::size_t stream_bytes_max = 64u << 10;  // about so much is written to a reader at a time
+  std::size_t events_kept_max = 4'096;       // for readers that are slow or come back
   std::size_t header_bytes_max = 16u << 10;
   std::size_t body_bytes_total_max = 256u << 20;  // of all requests being read or answered
+  std::size_t answer_bytes_total_max = 1u << 30;  // of large answers being written
+  std::size_t request_memory_bytes = 32u << 20;   // see ReadingBudget
   std::chrono::milliseconds idle_max{75'000};     // between requests
   std::chrono::milliseconds header_max{10'000};   // from a request's first byte to its last header
   std::chrono::milliseconds body_max{20'000};     // to read or write a body, beside the time its size takes at

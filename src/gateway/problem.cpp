@@ -66,4 +66,8 @@ HttpResponse problem(const Error& error) {
   return problem(status_of(error.kind), kind_word(error.kind), reason_of(error));
 }
 
+HttpResponse too_many_at_once(unsigned status, std::string_view what) {
+  return problem(status, "overloaded", {ReasonCode::too_many_at_once, {{"what", what}}});
+}
+
 }  // namespace hansa::gateway

@@ -15,5 +15,7 @@ HttpResponse problem(unsigned status, std::string_view kind, const Reason& why);
 HttpResponse problem(const Error& error);
 
 std::string_view kind_word(ErrorKind kind);  // "not_found"
+// A share is used up. `what` is a plural: "uploads".
+HttpResponse too_many_at_once(unsigned status, std::string_view what);
 
 }  // namespace hansa::gateway

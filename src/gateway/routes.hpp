@@ -1,7 +1,8 @@
 // Which request goes where: one table of method, path and function, and how large a body each takes.
 //
 // A route's function reads the request, asks the ApiHandler, and responds from whichever thread the answer comes. It
-// runs on the gateway's thread and never blocks. To add a route: its function in routes_*.cpp, one line in routes.cpp.
+// runs on the gateway's thread and never blocks, unless route_runner.cpp lists it.
+// To add a route: its function in routes_*.cpp, one line in routes.cpp.
 #pragma once
 
 #include <span>
@@ -40,8 +41,7 @@ struct RouteContext {
   bool withholds_secrets = false;
   PageAccess page = {};
   SignIns* sign_ins = nullptr;
-  // For what would hold up the gateway's thread. The context outlives the work.
-  std::function<void(std::function<void()>)> in_background = [](const auto& work) { work(); };
+  std::size_t request_memory_bytes = 32u << 20;  // see ReadingBudget
 };
 
 // What stood for the {} of a route's path.

@@ -26,18 +26,6 @@ const char* type_of_file(std::string_view path) {
   return path.ends_with(".svg") ? "image/svg+xml" : "text/html; charset=utf-8";
 }
 
-// `work` gives the body.
-void respond_later(const RouteContext& context, Respond respond, std::function<Result<std::string>()> work) {
-  context.in_background([respond = std::move(respond), work = std::move(work)] {
-    try {
-      auto body = work();
-      respond(body ? HttpResponse{.body = std::move(*body)} : problem(body.error()));
-    } catch (const std::exception& failure) {
-      respond(problem(internal_error(std::string("unexpected error: ") + failure.what())));
-    }
-  });
-}
-
 }  // namespace
 
 void get_page(const RouteContext& context, HttpRequest request, const PathArguments&, Respond respond) {
@@ -59,13 +47,12 @@ void get_reasons(const RouteContext&, HttpRequest request, const PathArguments&,
 }
 
 void read_script(const RouteContext& context, HttpRequest request, const PathArguments&, Respond respond) {
-  respond_later(context, std::move(respond), [&context, body = std::move(request.body)]() -> Result<std::string> {
-    const auto value = json::parse(body, nullptr, false);
-    std::string script;
-    auto complaint = value.is_discarded() ? Complaint(ReasonCode::not_json) : read_form(value, script, script_fields);
-    if (!complaint.empty()) return wrong_body(std::move(complaint));
-    return context.page.read_script(std::move(script));
-  });
+  const auto value = json::parse(request.body, nullptr, false);
+  std::string script;
+  auto complaint = value.is_discarded() ? Complaint(ReasonCode::not_json) : read_form(value, script, script_fields);
+  if (!complaint.empty()) return respond(problem(wrong_body(std::move(complaint))));
+  auto described = context.page.read_script(std::move(script));
+  respond(described ? HttpResponse{.body = std::move(*described)} : problem(described.error()));
 }
 
 void get_source(const RouteContext& context, HttpRequest request, const PathArguments& arguments, Respond respond) {
@@ -73,44 +60,35 @@ void get_source(const RouteContext& context, HttpRequest request, const PathArgu
   if (!job) return respond(problem(job.error()));
   // An environment may hold secrets that give more than reading.
   if (request.caller.reads_only) return respond(problem(403, "refused", ReasonCode::token_reads_only));
-  respond_later(context, std::move(respond), [&context, caller = request.caller, name = *job]() -> Result<std::string> {
-    const auto source = context.page.source_of(caller, name);
-    if (!source) return source.error();
-    nlohmann::ordered_json answer{{"script", shown_as_utf8(source->script)},
-                                  {"arguments", source->arguments},
-                                  {"environment", source->environment},
-                                  {"inputs", manifest_json(source->inputs)},
-                                  {"workdir", source->workdir},
-                                  {"outputs", source->outputs}};
-    add_script(answer, source->script);
-    return to_text(answer);
-  });
+  const auto source = context.page.source_of(request.caller, *job);
+  if (!source) return respond(problem(source.error()));
+  nlohmann::ordered_json answer{
+      {"script", shown_as_utf8(source->script)}, {"arguments", source->arguments}, {"environment", source->environment},
+      {"inputs", manifest_json(source->inputs)}, {"workdir", source->workdir},     {"outputs", source->outputs}};
+  add_script(answer, source->script);
+  respond({.body = to_text(answer)});
 }
 
 void get_history(const RouteContext& context, HttpRequest, const PathArguments&, Respond respond) {
-  respond_later(context, std::move(respond), [&context] {
-    auto samples = nlohmann::ordered_json::array();
-    for (const auto& each : context.page.load()) {
-      samples.push_back({{"at", time_json(each.at)},
-                         {"accelerators_busy", each.accelerators_busy},
-                         {"cores_busy", each.cores_busy},
-                         {"waiting", each.waiting}});
-    }
-    return to_text({{"samples", std::move(samples)}});
-  });
+  auto samples = nlohmann::ordered_json::array();
+  for (const auto& each : context.page.load()) {
+    samples.push_back({{"at", time_json(each.at)},
+                       {"accelerators_busy", each.accelerators_busy},
+                       {"cores_busy", each.cores_busy},
+                       {"waiting", each.waiting}});
+  }
+  respond({.body = to_text({{"samples", std::move(samples)}})});
 }
 
 void get_audit(const RouteContext& context, HttpRequest request, const PathArguments&, Respond respond) {
   if (!request.caller.is_operator) return respond(for_operators("read the audit log"));
-  respond_later(context, std::move(respond), [&context] {
-    auto lines = json::array();
-    for (const auto& text : context.page.audit_lines()) {
-      auto line = json::parse(text, nullptr, false);
-      if (line.contains("actor")) lines.push_back(std::move(line));  // a seal has none
-      if (lines.size() == audit_lines_max) break;
-    }
-    return json{{"lines", std::move(lines)}}.dump();
-  });
+  auto lines = json::array();
+  for (const auto& text : context.page.audit_lines()) {
+    auto line = json::parse(text, nullptr, false);
+    if (line.contains("actor")) lines.push_back(std::move(line));  // a seal has none
+    if (lines.size() == audit_lines_max) break;
+  }
+  respond({.body = json{{"lines", std::move(lines)}}.dump()});
 }
 
 }  // namespace hansa::gateway

@@ -101,9 +101,7 @@ void store_file(ApiHandler& handler, const HttpRequest& request, const Respond& 
 }  // namespace
 
 void upload_file(const RouteContext& context, HttpRequest request, const PathArguments&, Respond respond) {
-  context.in_background([&context, request = std::move(request), respond = std::move(respond)] {
-    store_file(context.handler, request, respond);
-  });
+  store_file(context.handler, request, respond);
 }
 
 void download_results(const RouteContext& context, HttpRequest request, const PathArguments& arguments,

@@ -5,6 +5,7 @@
 #include "src/api/json_common.hpp"
 #include "src/api/json_fields.hpp"
 #include "src/api/json_job.hpp"
+#include "src/gateway/reading_budget.hpp"
 #include "src/gateway/routes.hpp"
 #include "src/gateway/routes_common.hpp"
 
@@ -25,8 +26,7 @@ const FormField<TestForm> test_fields[] = {
     {"at_ms", [](const json& v, TestForm& f) { return read_moment(v, f.at_ms); }},
     {"policy", [](const json& v, TestForm& f) { return read_text(v, f.policy, 1u << 20); }},
     {"job",
-     [](const json& v, TestForm& f) -> Complaint {
-       f.job = v;
+     [](const json& v, TestForm&) -> Complaint {
        return v.is_object() ? ReasonCode::none : ReasonCode::must_be_object;
      }},
 };
@@ -43,6 +43,8 @@ Result<TestPolicy> to_question(TestForm form, const RouteContext& context, const
                       .request = Shared<JobRequest>(std::move(job->request)),
                       .at = {form.at_ms}};
   if (form.policy.empty()) return question;
+  ReadingBudget budget(form.policy.size(), context.request_memory_bytes);
+  if (auto fits = budget.admit_toml(form.policy); !fits) return fits.error();
   auto draft = context.policy.read(form.policy);
   if (!draft) return draft.error();
   question.draft = *draft ? *draft : std::make_shared<const Policy>();
@@ -75,10 +77,11 @@ HttpResponse for_operators_only(const RouteContext& context) {
 
 void test_policy(const RouteContext& context, HttpRequest request, const PathArguments&, Respond respond) {
   if (!request.caller.is_operator) return respond(for_operators_only(context));
-  const auto value = json::parse(request.body, nullptr, false);
+  auto value = json::parse(request.body, nullptr, false);
   TestForm form;
   auto complaint = value.is_discarded() ? Complaint(ReasonCode::not_json) : read_form(value, form, test_fields);
   if (!complaint.empty()) return respond(problem(wrong_body(std::move(complaint))));
+  form.job = std::move(value["job"]);
   auto question = to_question(std::move(form), context, request.caller);
   if (!question) return respond(problem(question.error()));
   context.handler.call(request.caller, std::move(*question), answering<PolicyAnswer>(std::move(respond), answer_text));

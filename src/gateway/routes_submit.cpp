@@ -9,6 +9,7 @@
 #include "src/api/secret_variables.hpp"
 #include "src/bundle/glob.hpp"
 #include "src/bundle/stream_path.hpp"
+#include "src/gateway/reading_budget.hpp"
 #include "src/gateway/routes.hpp"
 #include "src/gateway/routes_common.hpp"
 #include "src/gateway/submission_size.hpp"
@@ -58,7 +59,9 @@ Result<Submission> to_submission(JobForm form, const RouteContext& limits) {
   submission.needs.modules = modules_loaded_by(form.payload.script);
   if (const auto& passed = form.payload.passed_through; passed.contains("constraint"))
     submission.needs.features = feature_choices_in(passed.at("constraint"));
-  submission.payload = EncodedPayload(encode(form.payload));
+  auto payload = encode(form.payload);
+  payload.shrink_to_fit();  // the encoder's spare room is more than a small job
+  submission.payload = EncodedPayload(std::move(payload));
   submission.request = Shared<JobRequest>(std::move(form.request));
   if (auto checked = check_message(submission); !checked) return checked.error();
   return submission;
@@ -69,7 +72,14 @@ struct Reading {
   const HttpRequest& request;
   JobFormContext context;
   const RouteContext& limits;
+  ReadingBudget& budget;
 };
+
+Status parse_within(ReadingBudget& budget, std::string_view text, json& into) {
+  if (auto fits = budget.admit_json(text); !fits) return fits;
+  into = json::parse(text, nullptr, false);
+  return into.is_discarded() ? Status(usage_error(ReasonCode::not_json)) : success();
+}
 
 Status add_job(const json& value, const Reading& reading, Parsed& parsed) {
   auto form = read_job(value, reading.context);
@@ -90,6 +100,7 @@ Status add_job(const json& value, const Reading& reading, Parsed& parsed) {
   }
   auto submission = to_submission(std::move(*form), reading.limits);
   if (!submission) return submission.error();
+  if (auto kept = reading.budget.keep(*submission); !kept) return kept;
   parsed.jobs.push_back(std::move(*submission));
   return success();
 }
@@ -111,9 +122,9 @@ Result<Parsed> parse_lines(const Reading& reading) {
     rest = end == std::string_view::npos ? std::string_view{} : rest.substr(end + 1);
     if (line.find_first_not_of(" \t\r") == std::string_view::npos) continue;
     if (parsed.jobs.size() == reading.limits.submissions_per_request_max) return too_many(reading);
-    const auto value = json::parse(line, nullptr, false);
-    const auto added =
-        value.is_discarded() ? Status(usage_error(ReasonCode::not_json)) : add_job(value, reading, parsed);
+    json value;
+    auto added = parse_within(reading.budget, line, value);
+    if (added) added = add_job(value, reading, parsed);
     if (!added) return at_job(parsed.jobs.size() + 1, added.error());
   }
   if (parsed.jobs.empty()) return usage_error("the request holds no job");
@@ -133,8 +144,8 @@ Result<Parsed> parse_list(const json& list, const Reading& reading) {
 
 Result<Parsed> parse_body(const Reading& reading) {
   if (reading.request.content_type.starts_with("application/x-ndjson")) return parse_lines(reading);
-  const auto value = json::parse(reading.request.body, nullptr, false);
-  if (value.is_discarded()) return usage_error(ReasonCode::not_json);
+  json value;
+  if (auto read = parse_within(reading.budget, reading.request.body, value); !read) return read.error();
   if (value.is_object() && value.contains("jobs")) {
     if (value.size() != 1) return usage_error("beside jobs nothing else is read");
     return parse_list(value["jobs"], reading);
@@ -176,9 +187,11 @@ void submit_jobs(const RouteContext& context, HttpRequest request, const PathArg
     return respond(
         bad_parameter("Idempotency-Key", {ReasonCode::must_be_shorter, {{"most", idempotency_key_bytes_max}}}));
   }
+  ReadingBudget budget(request.body.size(), context.request_memory_bytes);
   auto parsed = parse_body({.request = request,
                             .context = {.site = context.site, .store = context.store, .caller = request.caller},
-                            .limits = context});
+                            .limits = context,
+                            .budget = budget});
   if (!parsed) return respond(problem(parsed.error()));
   if (is_set(request, "test_only")) return quote(context, request.caller, std::move(*parsed), std::move(respond));
   const auto render = [site = context.site, many = parsed->many, notes = parsed->notes](const Submitted& answer) {

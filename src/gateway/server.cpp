@@ -27,6 +27,20 @@ static WallTime system_time() {
   return {duration_cast<milliseconds>(system_clock::now().time_since_epoch()).count()};
 }
 
+// A workflow of one user may wait for thousands of jobs, each on a connection of its own.
+static ShareLimits connection_shares(const GatewayLimits& limits) {
+  return shared_by_users(limits.connections_max, std::max<std::size_t>(88, limits.user_share_percent));
+}
+
+// Of IPv6 the first 64 bits: one machine may have all addresses behind them.
+static std::string network_of(const asio::ip::tcp::socket& socket) {
+  error_code ignored;
+  const auto address = socket.remote_endpoint(ignored).address();
+  if (address.is_v4() || address.to_v6().is_v4_mapped()) return address.to_string();
+  const auto bytes = address.to_v6().to_bytes();
+  return {bytes.begin(), bytes.begin() + 8};
+}
+
 GatewayServer::GatewayServer(GatewayOptions options, ApiHandler& handler)
     : options_(std::move(options)),
       sign_ins_((options_.page.session_key.empty() ? random_token() : options_.page.session_key) + options_.token,
@@ -49,7 +63,11 @@ GatewayServer::GatewayServer(GatewayOptions options, ApiHandler& handler)
                .withholds_secrets = options_.withholds_secrets,
                .page = options_.page,
                .sign_ins = &sign_ins_,
-               .in_background = [this](std::function<void()> work) { asio::post(background_, std::move(work)); }},
+               .request_memory_bytes = options_.limits.request_memory_bytes},
+      connections_(connection_shares(options_.limits), options_.limits.anonymous_max),
+      bodies_(shared_by_users(options_.limits.body_bytes_total_max, options_.limits.user_share_percent)),
+      large_answers_(shared_by_users(options_.limits.answer_bytes_total_max, options_.limits.user_share_percent)),
+      stream_shares_(shared_by_users(options_.limits.streams_max, options_.limits.user_share_percent)),
       events_(options_.limits.events_kept_max, std::random_device{}()) {}
 
 GatewayServer::~GatewayServer() {
@@ -97,7 +115,7 @@ void GatewayServer::stop() {
   if (!thread_.joinable()) return;
   asio::post(loop_, [this] { close_all(); });
   thread_.join();
-  background_.join();
+  routes_.stop();
 }
 
 void GatewayServer::close_all() {
@@ -133,7 +151,8 @@ void GatewayServer::accept(Acceptor& acceptor) {
       refuse(Socket(std::move(socket)), gateway::problem(403, "refused", Reason{ReasonCode::socket_not_for_jobs}));
     } else {
       auto caller = callers_.of_unix_socket(socket.native_handle());
-      admit(Socket(std::move(socket)), std::move(caller), false);
+      const auto slot = connections_.open(gateway::holder_of(caller));
+      admit(Socket(std::move(socket)), std::move(caller), false, slot);
     }
     accept(acceptor);
   });
@@ -141,25 +160,26 @@ void GatewayServer::accept(Acceptor& acceptor) {
 
 void GatewayServer::let_in_over_tcp(asio::ip::tcp::socket socket) {
   const Caller nobody_yet{.user = "somebody over TCP"};
-  if (!tls_) return admit(Socket(std::move(socket)), nobody_yet, true);
-  tls_->take(std::move(socket), [this, nobody_yet](gateway::TlsTerminator::Inner inner) {
-    if (!stopping_) admit(Socket(std::move(inner)), nobody_yet, true);
+  constexpr std::uint64_t tls_weight = 4;  // three descriptors, and buffers
+  const auto slot = connections_.open_anonymous(network_of(socket), tls_ ? tls_weight : 1);
+  if (!tls_) return admit(Socket(std::move(socket)), nobody_yet, true, slot);
+  tls_->take(std::move(socket), slot, [this, nobody_yet, slot](gateway::TlsTerminator::Inner inner) {
+    if (!stopping_) admit(Socket(std::move(inner)), nobody_yet, true, slot);
   });
 }
 
-void GatewayServer::admit(Socket socket, Caller caller, bool needs_token) {
+void GatewayServer::admit(Socket socket, Caller caller, bool needs_token, const gateway::ConnectionSlot& slot) {
   ++connections_total_;
-  auto& mine = connections_by_user_[caller.user];
-  const bool crowded = !caller.is_operator && mine >= options_.limits.connections_per_user_max;
-  if (crowded || sessions_.size() >= options_.limits.connections_max) {
-    if (mine == 0) connections_by_user_.erase(caller.user);
+  if (!slot) {
     ++refused_total_;
-    return refuse(std::move(socket),
-                  gateway::problem(503, "overloaded", {ReasonCode::too_many_at_once, {{"what", "connections"}}}));
+    return refuse(std::move(socket), gateway::too_many_at_once(503, "connections"));
   }
-  ++mine;
   const auto id = ++last_session_;
-  auto session = Session::make(*this, id, std::move(socket), std::move(caller), needs_token);
+  auto session = Session::make(*this, id, std::move(socket), std::move(caller), needs_token, slot);
+  slot->close = [close_tls = std::exchange(slot->close, {}), weak = std::weak_ptr(session)] {
+    if (close_tls) close_tls();
+    if (const auto living = weak.lock()) living->close();
+  };
   sessions_.emplace(id, session);
   session->start();
 }
@@ -195,11 +215,7 @@ void GatewayServer::refuse(Socket socket, const gateway::HttpResponse& response)
 }
 
 void GatewayServer::forget(SessionId id) {
-  const auto found = sessions_.find(id);
-  if (found == sessions_.end()) return;
-  const auto mine = connections_by_user_.find(found->second->owner().user);
-  if (mine != connections_by_user_.end() && --mine->second == 0) connections_by_user_.erase(mine);
-  sessions_.erase(found);
+  sessions_.erase(id);
 }
 
 // One commit answers many: the loop is told once for all that it has not taken yet.
@@ -234,7 +250,11 @@ void GatewayServer::serve_request(Caller caller, std::string text, std::function
       return answer(
           gateway::problem(413, "usage", {ReasonCode::body_too_large, {{"most", match.route->body_bytes_max}}}));
     request->caller = caller;
-    match.route->run(context_, std::move(*request), match.arguments, answer);
+    const auto memory =
+        request->body.empty() ? nullptr : reserve_body(gateway::holder_of(caller), request->body.size());
+    if (!memory && !request->body.empty()) return answer(gateway::too_many_at_once(429, "uploads"));
+    routes_.run(match, std::move(*request), memory,
+                [answer, memory](const HttpResponse& response) { answer(response); });
   });
 }
 
@@ -252,15 +272,10 @@ void GatewayServer::bring_answers() {
   }
 }
 
-bool GatewayServer::reserve_body(std::size_t bytes) {
-  if (body_bytes_ + bytes > options_.limits.body_bytes_total_max) return false;
-  body_bytes_ += bytes;
-  return true;
-}
-
-bool GatewayServer::join_stream(SessionId session) {
-  if (streaming_.size() >= options_.limits.streams_max) return false;
-  streaming_.insert(session);
+bool GatewayServer::join_stream(SessionId session, const ShareHolder& holder) {
+  auto share = stream_shares_.take(holder);
+  if (!share) return false;
+  streaming_.emplace(session, std::move(share));
   streams_ = streaming_.size();
   return true;
 }
@@ -273,7 +288,7 @@ void GatewayServer::leave_stream(SessionId session) {
 // One that breaks off leaves while it is told, hence the copy.
 void GatewayServer::each_stream(void (Session::*tell)()) {
   const auto listening = streaming_;
-  for (const auto id : listening) {
+  for (const auto& [id, share] : listening) {
     if (const auto found = sessions_.find(id); found != sessions_.end()) {
       const auto session = found->second;
       (session.get()->*tell)();

@@ -14,20 +14,20 @@
 #include <boost/asio/ip/tcp.hpp>
 #include <boost/asio/local/stream_protocol.hpp>
 #include <boost/asio/steady_timer.hpp>
-#include <boost/asio/thread_pool.hpp>
 #include <map>
 #include <memory>
 #include <mutex>
-#include <set>
 #include <thread>
 #include <unordered_map>
 #include <vector>
 
 #include "src/gateway/callers.hpp"
+#include "src/gateway/connections.hpp"
 #include "src/gateway/event_ring.hpp"
 #include "src/gateway/gateway.hpp"
 #include "src/gateway/http.hpp"
 #include "src/gateway/listen.hpp"
+#include "src/gateway/route_runner.hpp"
 #include "src/gateway/routes.hpp"
 #include "src/gateway/tls_terminator.hpp"
 
@@ -54,15 +54,15 @@ class GatewayServer : public std::enable_shared_from_this<GatewayServer> {
 
   // --- For sessions, on the loop ---
   const GatewayOptions& options() const { return options_; }
-  const gateway::RouteContext& context() const { return context_; }
+  gateway::RouteRunner& routes() { return routes_; }
   // What a route answers with: finds the session again from any thread.
   gateway::Respond responder(SessionId session);
   void forget(SessionId session);
   Result<Caller> authenticate(std::string_view authorization, const gateway::Route& route);
-  // Memory for a body; false when the sum of all is reached.
-  bool reserve_body(std::size_t bytes);
-  void release_body(std::size_t bytes) { body_bytes_ -= bytes; }
-  bool join_stream(SessionId session);
+  // Null, or false, when the holder's share is used up.
+  Share reserve_body(const ShareHolder& holder, std::size_t bytes) { return bodies_.take(holder, bytes); }
+  Share reserve_answer(const ShareHolder& holder, std::size_t bytes) { return large_answers_.take(holder, bytes); }
+  bool join_stream(SessionId session, const ShareHolder& holder);
   void leave_stream(SessionId session);
   // Whether the last request was this session's too.
   bool asks_again(SessionId session) { return std::exchange(last_asking_, session) == session; }
@@ -74,7 +74,7 @@ class GatewayServer : public std::enable_shared_from_this<GatewayServer> {
  private:
   template <class Acceptor>
   void accept(Acceptor& acceptor);
-  void admit(Socket socket, Caller caller, bool needs_token);
+  void admit(Socket socket, Caller caller, bool needs_token, const gateway::ConnectionSlot& slot);
   void let_in_over_tcp(boost::asio::ip::tcp::socket socket);
   static void refuse(Socket socket, const gateway::HttpResponse& response);
   void bring_answers();
@@ -87,6 +87,10 @@ class GatewayServer : public std::enable_shared_from_this<GatewayServer> {
   const GatewayOptions options_;
   gateway::SignIns sign_ins_;
   gateway::RouteContext context_;
+  gateway::Connections connections_;  // before the loop, whose handlers hold slots
+  Shares bodies_;
+  Shares large_answers_;
+  Shares stream_shares_;
   boost::asio::io_context loop_{1};
   boost::asio::local::stream_protocol::acceptor unix_acceptor_{loop_};
   boost::asio::ip::tcp::acceptor tcp_acceptor_{loop_};
@@ -96,15 +100,13 @@ class GatewayServer : public std::enable_shared_from_this<GatewayServer> {
   std::chrono::steady_clock::time_point next_heartbeat_{};
   gateway::Callers callers_;
   std::unordered_map<SessionId, std::shared_ptr<gateway::Session>> sessions_;
-  std::set<SessionId> streaming_;
-  std::map<std::string, std::size_t> connections_by_user_;
+  std::map<SessionId, Share> streaming_;
   SessionId last_session_ = 0;
   SessionId last_asking_ = 0;
-  std::size_t body_bytes_ = 0;
   std::uint16_t tcp_port_ = 0;
   bool stopping_ = false;
   std::thread thread_;
-  boost::asio::thread_pool background_{1};
+  gateway::RouteRunner routes_{context_};
 
   std::mutex answers_mutex_;
   std::vector<std::pair<SessionId, gateway::HttpResponse>> answers_;  // that the loop has not taken yet

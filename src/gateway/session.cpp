@@ -32,8 +32,13 @@ constexpr std::string_view stream_head =
 class HttpSession final : public Session {
  public:
   HttpSession(GatewayServer& server, GatewayServer::SessionId id, GatewayServer::Socket socket, Caller caller,
-              bool needs_token)
-      : server_(server), id_(id), socket_(std::move(socket)), caller_(std::move(caller)), needs_token_(needs_token) {}
+              bool needs_token, ConnectionSlot slot)
+      : server_(server),
+        id_(id),
+        socket_(std::move(socket)),
+        slot_(std::move(slot)),
+        caller_(std::move(caller)),
+        needs_token_(needs_token) {}
 
   void start() override { read_header(); }
   void answer(HttpResponse response) override;
@@ -41,7 +46,6 @@ class HttpSession final : public Session {
   void beat() override;
   void close() override;
   void sweep(Time now) override;
-  const Caller& owner() const override { return caller_; }
 
  private:
   enum class Phase { idle, header, body, answering, writing, streaming, lingering, closed };
@@ -55,6 +59,8 @@ class HttpSession final : public Session {
   std::string_view header_value(http::field name) const { return view(parser_->get()[name]); }
   std::optional<HttpResponse> check_access();
   void choose_route();
+  std::optional<HttpResponse> take_shares(std::size_t body_bytes);
+  bool reserve_for(const HttpResponse& response);
   void continue_then_read_body();
   void read_body();
   void on_body(error_code error);
@@ -74,17 +80,20 @@ class HttpSession final : public Session {
   GatewayServer& server_;
   const GatewayServer::SessionId id_;
   GatewayServer::Socket socket_;
+  const ConnectionSlot slot_;
   const Caller caller_;
   bool needs_token_;
   bool is_relayed_ = false;  // by hansa web: whoever reaches its port speaks here
   Phase phase_ = Phase::idle;
   Time deadline_{};
 
-  boost::beast::flat_buffer buffer_;
+  boost::beast::flat_buffer buffer_{2 * buffer_bytes_kept};  // the parser sets no limit to the header of a chunk
   std::optional<http::request_parser<http::string_body>> parser_;
   RouteMatch match_;
   HttpRequest request_;
+  ShareHolder holder_;  // of the request
   std::size_t reserved_bytes_ = 0;
+  Share memory_;  // of the body, or of a large answer
   bool keep_ = true;
   bool head_only_ = false;
 
@@ -130,8 +139,7 @@ void HttpSession::close() {
   if (phase_ == Phase::closed) return;
   if (phase_ == Phase::streaming) server_.leave_stream(id_);
   phase_ = Phase::closed;
-  server_.release_body(reserved_bytes_);
-  reserved_bytes_ = 0;
+  memory_.reset();
   error_code ignored;
   socket_.close(ignored);
   server_.forget(id_);
@@ -200,10 +208,7 @@ void HttpSession::choose_route() {
   if (length > match_.route->body_bytes_max) {
     return refuse(problem(413, "usage", {ReasonCode::body_too_large, {{"most", match_.route->body_bytes_max}}}));
   }
-  if (!server_.reserve_body(length)) {
-    return refuse(problem(429, "overloaded", {ReasonCode::too_many_at_once, {{"what", "uploads"}}}));
-  }
-  reserved_bytes_ = length;
+  if (auto refused = take_shares(length)) return refuse(std::move(*refused));
   parser_->body_limit(match_.route->body_bytes_max);
   request_.content_type = view(header[http::field::content_type]);
   request_.idempotency_key = view(header["Idempotency-Key"]);
@@ -211,6 +216,19 @@ void HttpSession::choose_route() {
   const bool waits = boost::beast::iequals(header[http::field::expect], "100-continue");
   if (waits && !parser_->is_done()) return continue_then_read_body();
   read_body();
+}
+
+// Nothing when the caller has room for this connection and this body.
+std::optional<HttpResponse> HttpSession::take_shares(std::size_t body_bytes) {
+  holder_ = holder_of(request_.caller);
+  if (!match_.route->open && !slot_->charge_to(holder_)) {
+    keep_ = false;
+    return too_many_at_once(503, "connections");
+  }
+  reserved_bytes_ = body_bytes;
+  if (body_bytes == 0) return std::nullopt;
+  memory_ = server_.reserve_body(holder_, body_bytes);
+  return memory_ ? std::nullopt : std::optional(too_many_at_once(429, "uploads"));
 }
 
 void HttpSession::continue_then_read_body() {
@@ -243,7 +261,7 @@ void HttpSession::dispatch() {
   if (match_.route->run == begin_relay) needs_token_ = is_relayed_ = true;
   enter(Phase::answering, server_.options().limits.answer_max);
   request_.caller.asks_alone = server_.asks_again(id_);
-  match_.route->run(server_.context(), std::move(request_), match_.arguments, server_.responder(id_));
+  server_.routes().run(match_, std::move(request_), memory_, server_.responder(id_));
 }
 
 void HttpSession::on_malformed(error_code error) {
@@ -280,9 +298,18 @@ void HttpSession::answer(HttpResponse response) {
   }
   if (match_.route->method == "GET")
     fit_for_browser(response, header_value(http::field::accept_encoding), header_value(http::field::if_none_match));
+  if (!reserve_for(response)) return write(too_many_at_once(429, "downloads"));
   further_bytes_ = head_only_ ? 0 : response.further_bytes;
   more_ = std::exchange(response.more, {});
   write(std::move(response));
+}
+
+// A slow reader keeps its answer in memory, and of a long body one chunk. Only a GET can be refused this late.
+bool HttpSession::reserve_for(const HttpResponse& response) {
+  const auto bytes = response.body.size() + std::min<std::uint64_t>(response.further_bytes, chunk_bytes_max);
+  if (bytes <= small_body_bytes_max || match_.route->method != "GET" || match_.route->open) return true;
+  memory_ = server_.reserve_answer(holder_, bytes);
+  return memory_ != nullptr;
 }
 
 void HttpSession::write(HttpResponse response) {
@@ -300,8 +327,6 @@ void HttpSession::send(std::string head, std::string body) {
 
 void HttpSession::on_written(error_code error) {
   if (phase_ == Phase::closed) return;
-  server_.release_body(reserved_bytes_);
-  reserved_bytes_ = 0;
   std::string().swap(body_);
   if (error) return close();
   if (further_bytes_ > 0) {
@@ -309,6 +334,8 @@ void HttpSession::on_written(error_code error) {
     return more_(server_.responder(id_));
   }
   more_ = {};
+  memory_.reset();
+  std::string().swap(parser_->get().body());
   keep_ ? read_header() : linger();
 }
 
@@ -351,9 +378,7 @@ void HttpSession::begin_stream() {
     keep_ = false;
     return send(std::string(stream_head), {});
   }
-  if (!server_.join_stream(id_)) {
-    return write(problem(503, "overloaded", {ReasonCode::too_many_at_once, {{"what", "event streams"}}}));
-  }
+  if (!server_.join_stream(id_, holder_)) return write(too_many_at_once(503, "event streams"));
   place_ = *place;
   phase_ = Phase::streaming;
   write_stream(std::string(stream_head) + ":\n\n");
@@ -400,8 +425,8 @@ void HttpSession::watch_for_hangup() {
 }  // namespace
 
 std::shared_ptr<Session> Session::make(GatewayServer& server, GatewayServer::SessionId id, GatewayServer::Socket socket,
-                                       Caller caller, bool needs_token) {
-  return std::make_shared<HttpSession>(server, id, std::move(socket), std::move(caller), needs_token);
+                                       Caller caller, bool needs_token, ConnectionSlot slot) {
+  return std::make_shared<HttpSession>(server, id, std::move(socket), std::move(caller), needs_token, std::move(slot));
 }
 
 std::optional<HttpRequest> parse_request(std::string_view text) {

@@ -20,7 +20,7 @@ class Session : public std::enable_shared_from_this<Session> {
   using Time = std::chrono::steady_clock::time_point;
 
   static std::shared_ptr<Session> make(GatewayServer& server, GatewayServer::SessionId id, GatewayServer::Socket socket,
-                                       Caller caller, bool needs_token);
+                                       Caller caller, bool needs_token, ConnectionSlot slot);
   virtual ~Session() = default;
 
   virtual void start() = 0;
@@ -32,7 +32,6 @@ class Session : public std::enable_shared_from_this<Session> {
   virtual void close() = 0;
   // Closes or answers what has waited beyond its deadline.
   virtual void sweep(Time now) = 0;
-  virtual const Caller& owner() const = 0;
 };
 
 // Of a request that is there as a whole; without its caller.

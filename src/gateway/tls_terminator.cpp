@@ -22,7 +22,6 @@ using boost::asio::ip::tcp;
 using boost::system::error_code;
 using Inner = TlsTerminator::Inner;
 
-constexpr std::size_t connections_max = 2'048;
 constexpr auto handshake_max = std::chrono::seconds(10);
 
 // One connection: two directions, each a read followed by a write, until either side is done.
@@ -133,11 +132,13 @@ class Terminator final : public TlsTerminator {
     return success();
   }
 
-  void take(tcp::socket socket, std::function<void(Inner)> admit) override {
-    if (pumps_.size() >= connections_max) return;
+  void take(tcp::socket socket, const ConnectionSlot& slot, std::function<void(Inner)> admit) override {
     const auto id = ++last_;
-    auto pump = std::make_shared<Pump>(loop_, std::move(socket), context_, [this, id] { pumps_.erase(id); });
+    auto pump = std::make_shared<Pump>(loop_, std::move(socket), context_, [this, id, slot] { pumps_.erase(id); });
     pumps_.emplace(id, pump);
+    slot->close = [weak = std::weak_ptr(pump)] {
+      if (const auto living = weak.lock()) living->close();
+    };
     pump->start(std::move(admit));
   }
 

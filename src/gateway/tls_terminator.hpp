@@ -2,7 +2,7 @@
 //
 // Problem: sessions speak plain HTTP, and compiling them a second time for another kind of stream doubles the largest
 // source there is. Idea: TLS ends before the sessions, which see an ordinary socket with their own deadlines. The
-// terminator adds a deadline for the handshake and bounds the number of connections. Lives on the gateway's loop.
+// terminator adds a deadline for the handshake. Lives on the gateway's loop.
 #pragma once
 
 #include <utility>
@@ -16,6 +16,7 @@
 #include <string>
 
 #include "hansa/types/result.hpp"
+#include "src/gateway/connections.hpp"
 
 namespace hansa::gateway {
 
@@ -29,7 +30,9 @@ class TlsTerminator {
   virtual ~TlsTerminator() = default;
 
   // `admit` gets the plain end once the handshake is done; a connection that does not shake hands is dropped.
-  virtual void take(boost::asio::ip::tcp::socket socket, std::function<void(Inner)> admit) = 0;
+  // The slot is held until the socket is closed, which may be after its session has ended.
+  virtual void take(boost::asio::ip::tcp::socket socket, const ConnectionSlot& slot,
+                    std::function<void(Inner)> admit) = 0;
   virtual void close_all() = 0;
   // When the certificate ends, in seconds since 1970.
   virtual std::int64_t expires_s() = 0;

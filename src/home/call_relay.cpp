@@ -16,7 +16,6 @@
 namespace hansa {
 namespace {
 
-constexpr std::size_t calls_max = 512;
 // An origin of release 0.1.0 never answers.
 constexpr auto arrival_patience = std::chrono::seconds(20);
 
@@ -24,6 +23,17 @@ void write_response(const Fd& file, const std::string& response) {
   FieldText text;
   text.add("response", response);
   if (::ftruncate(file.get(), 0) == 0) write_all(file.get(), text.text());
+}
+
+// Under a batch system every user may put anything into the folder. Invalid unless it is a plain file with one name.
+Fd open_call(const Fd& folder, const std::string& name, struct stat& facts) {
+  Fd file(::openat(folder.get(), name.c_str(), O_RDWR | O_NOFOLLOW | O_NONBLOCK | O_CLOEXEC));
+  if (::fstat(file.get(), &facts) != 0 || !S_ISREG(facts.st_mode) || facts.st_nlink != 1) file.reset();
+  return file;
+}
+
+std::string too_many_calls() {
+  return failed_call("your jobs make too many calls at once: try again later");
 }
 
 std::string silence_of(const SiteName& origin) {
@@ -54,24 +64,38 @@ void CallRelay::watch(const std::stop_token& stop) {
   }
 }
 
-// Under a batch system every user may put anything there.
 void CallRelay::look() {
   const Fd folder = open_folder(folders_.calls());
-  const auto before = std::exchange(seen_, {});
-  for (const auto& name : staging::names_in(folder.get())) {
-    seen_.insert(name);
-    Fd file(::openat(folder.get(), name.c_str(), O_RDWR | O_NOFOLLOW | O_NONBLOCK | O_CLOEXEC));
+  if (!folder.valid()) return;
+  const auto names = staging::names_in(folder.get());
+  const auto before = std::exchange(seen_, std::set<std::string>(names.begin(), names.end()));
+  drop_abandoned_calls();
+  for (const auto& name : names) {
     struct stat facts {};
-    const bool is_file = ::fstat(file.get(), &facts) == 0 && S_ISREG(facts.st_mode) && facts.st_nlink == 1;
-    if (is_file && wall_ms() / 1000 - facts.st_ctime > 2 * call_patience.count()) {
+    const Fd file = open_call(folder, name, facts);
+    if (!file.valid()) continue;
+    if (wall_ms() / 1000 - facts.st_ctime > 2 * call_patience.count()) {
       ::unlinkat(folder.get(), name.c_str(), 0);
-    } else if (is_file && name.ends_with(".call") && !before.contains(name)) {
-      take(std::move(file));
+    } else if (name.ends_with(".call") && !before.contains(name)) {
+      take(file, name, facts.st_uid);
     }
   }
 }
 
-void CallRelay::take(Fd file) {
+// The wrapper removes the file when its client has gone.
+void CallRelay::drop_abandoned_calls() {
+  const std::lock_guard lock(mutex_);
+  std::erase_if(calls_, [this](const auto& each) { return !seen_.contains(each.second.file); });
+}
+
+// Another user may have made a file of that name since.
+void CallRelay::answer(const Call& call, const std::string& response) const {
+  struct stat facts {};
+  const Fd file = open_call(open_folder(folders_.calls()), call.file, facts);
+  if (file.valid() && facts.st_uid == call.owner) write_response(file, response);
+}
+
+void CallRelay::take(const Fd& file, const std::string& name, uid_t owner) {
   std::string bytes;
   const auto call =
       staging::read_at(file.get(), 0, call_bytes_max + 1024, bytes) ? FieldText::parse(bytes) : std::nullopt;
@@ -86,9 +110,9 @@ void CallRelay::take(Fd file) {
   fill_random(reinterpret_cast<std::uint8_t*>(&get.request), sizeof get.request);
   {
     const std::lock_guard lock(mutex_);
-    if (calls_.size() >= calls_max)
-      return write_response(file, failed_call("too many jobs call at once: try again later"));
-    calls_[get.request] = {std::move(file), origin, std::chrono::steady_clock::now() + arrival_patience};
+    auto share = as_host_.take(origin, runs_.user_of(*run), get.http);
+    if (!share) return write_response(file, too_many_calls());
+    calls_[get.request] = {name, owner, std::move(share), origin, std::chrono::steady_clock::now() + arrival_patience};
   }
   if (origin == self_) return on_get(self_, std::move(get));
   if (!sender_.send(origin, get)) on_data(origin, {get.request, silence_of(origin)});
@@ -96,9 +120,9 @@ void CallRelay::take(Fd file) {
 
 void CallRelay::give_up_late_calls() {
   const std::lock_guard lock(mutex_);
-  std::erase_if(calls_, [](const auto& each) {
+  std::erase_if(calls_, [this](const auto& each) {
     if (std::chrono::steady_clock::now() < each.second.until) return false;
-    write_response(each.second.file, silence_of(each.second.origin));
+    answer(each.second, silence_of(each.second.origin));
     return true;
   });
 }
@@ -109,7 +133,7 @@ void CallRelay::on_data(const SiteName& from, ApiData data) {
   if (call == calls_.end() || call->second.origin != from) return;
   call->second.until = std::chrono::steady_clock::now() + call_patience;
   if (data.http.empty()) return;
-  write_response(call->second.file, data.http);
+  answer(call->second, data.http);
   calls_.erase(call);
 }
 
@@ -126,16 +150,14 @@ void CallRelay::on_get(const SiteName& from, ApiGet get) {
       job && runs_.is_own(get.run.job) && job->accepted && !job->ended && runs_.is_host(from, get.run);
   if (!is_there) return reply(from, {get.request, failed_call("this run is over")});
   std::unique_lock lock(mutex_);
-  const bool has_room = serve_ && serving_[from] < calls_max;
-  if (has_room) ++serving_[from];
+  const bool is_serving = serve_ != nullptr;
+  const auto share = as_origin_.take(from, job->request->user, get.http);
   lock.unlock();
-  reply(from, {get.request, has_room ? "" : silence_of(self_)});
-  if (!has_room) return;
+  if (!is_serving || !share) return reply(from, {get.request, is_serving ? too_many_calls() : silence_of(self_)});
+  reply(from, {get.request, ""});
   serve_(caller_of_run(get.run.job, *job->request, from == self_), std::move(get.http),
-         [this, from, request = get.request](std::string response) {
+         [this, from, share, request = get.request](std::string response) {
            reply(from, {request, std::move(response)});
-           const std::lock_guard done(mutex_);
-           --serving_[from];
          });
 }
 

@@ -13,6 +13,7 @@
 #include <thread>
 
 #include "src/backends/shared/run_folders.hpp"
+#include "src/home/call_shares.hpp"
 #include "src/os/fd.hpp"
 #include "src/service/run_index.hpp"
 
@@ -38,14 +39,19 @@ class CallRelay final : public staging::RunCalls {
   void on_data(const SiteName& from, ApiData data) override;
 
  private:
+  // It keeps no descriptor, which all users share.
   struct Call {
-    Fd file;
+    std::string file;
+    uid_t owner = 0;
+    Share share;
     SiteName origin;
     std::chrono::steady_clock::time_point until;
   };
   void watch(const std::stop_token& stop);
   void look();
-  void take(Fd file);
+  void take(const Fd& file, const std::string& name, uid_t owner);
+  void answer(const Call& call, const std::string& response) const;
+  void drop_abandoned_calls();
   void give_up_late_calls();
   void reply(const SiteName& to, ApiData data);
 
@@ -59,7 +65,8 @@ class CallRelay final : public staging::RunCalls {
   std::mutex mutex_;
   Serve serve_;
   std::map<std::uint64_t, Call> calls_;
-  std::map<SiteName, std::size_t> serving_;
+  CallShares as_host_;
+  CallShares as_origin_;
   std::jthread thread_;
 };
 

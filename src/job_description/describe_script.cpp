@@ -1,35 +1,50 @@
 #include "src/job_description/describe_script.hpp"
 
-#include <algorithm>
 #include <nlohmann/json.hpp>
 
 #include "hansa/types/job.hpp"
 #include "src/api/json_common.hpp"
+#include "src/job_description/directives.hpp"
 #include "src/job_description/gather_form.hpp"
 #include "src/job_description/script_paths.hpp"
 #include "src/job_description/submit_json.hpp"
 
 namespace hansa::client {
 
-Result<std::string> describe_script(std::string text) {
+// Two bytes of a list of dependencies become several hundred, beside what a host list and an array take.
+static Status check_directive_bytes(std::string_view script, std::size_t memory_bytes) {
+  const auto bytes = directive_bytes(script);
+  const auto bytes_max = memory_bytes / 1'024;
+  if (bytes <= bytes_max) return success();
+  return usage_error("script: its directives have " + std::to_string(bytes) + " bytes, and this site reads at most " +
+                     std::to_string(bytes_max) + " (limits.request_memory_bytes); shorten them, or use sbatch");
+}
+
+static Result<std::size_t> count_tasks(const SubmitForm& form) {
+  if (form.array.empty()) return std::size_t{1};
+  const auto array = parse_array(form.array);
+  if (!array) return array.error();
+  return array->tasks.size();
+}
+
+Result<std::string> describe_script(std::size_t memory_bytes, std::string text) {
   const char* const no_variables[] = {nullptr};
   const auto work = script_of_text(std::move(text), {.default_name = "script", .environment = no_variables});
   if (!work) return work.error();
+  if (auto checked = check_directive_bytes(work->script, memory_bytes); !checked) return checked.error();
   auto form = gather_form(*work, [](SubmitForm&) { return success(); });
   if (!form) return form.error();
   if (auto checked = check_streams(*form); !checked) return checked.error();
   const auto shape = shape_of(*form);
   if (!shape) return shape.error();
-  const auto array = form->array.empty() ? Result<ArraySpec>(ArraySpec{}) : parse_array(form->array);
-  if (!array) return array.error();
+  const auto tasks = count_tasks(*form);
+  if (!tasks) return tasks.error();
   auto job = job_json(*work, *form, *shape);
   if (needs_pmi(work->script)) job["needs"]["pmi"] = true;
   auto warnings = nlohmann::ordered_json::array();
   if (const auto warning = describe_limited_options(*form); !warning.empty()) warnings.push_back(warning);
-  return gateway::to_text({{"job", job},
-                           {"tasks", std::max<std::size_t>(1, array->tasks.size())},
-                           {"warnings", warnings},
-                           {"inputs", form->inputs}});
+  return gateway::to_text(
+      {{"job", std::move(job)}, {"tasks", *tasks}, {"warnings", warnings}, {"inputs", form->inputs}});
 }
 
 }  // namespace hansa::client

@@ -7,6 +7,7 @@
 
 namespace hansa::client {
 
-Result<std::string> describe_script(std::string text);
+// Refuses a script whose directives could take more than `memory_bytes`.
+Result<std::string> describe_script(std::size_t memory_bytes, std::string text);
 
 }  // namespace hansa::client

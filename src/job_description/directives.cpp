@@ -102,6 +102,27 @@ bool is_command(std::string_view line) {
   return first != line.end() && *first != '#';
 }
 
+// Calls `visit(mark, number, line)` for each directive, until one fails.
+template <class Visit>
+Status each_directive(std::string_view text, Visit visit) {
+  constexpr std::size_t lines_of_script_max = 100;  // among which sbatch looks for #PBS and #BSUB
+  std::size_t number = 0;
+  std::size_t lines_of_script = 0;
+  bool has_begun = false;
+  while (!text.empty() && lines_of_script <= lines_of_script_max) {
+    const auto end = text.find('\n');
+    const auto line = text.substr(0, end);
+    text = end == std::string_view::npos ? std::string_view{} : text.substr(end + 1);
+    ++number;
+    if (!line.starts_with('#')) ++lines_of_script;
+    has_begun = has_begun || is_command(line);
+    const auto* mark = mark_of(line);
+    if (mark == nullptr || (has_begun && !mark->anywhere)) continue;
+    if (auto visited = visit(*mark, number, line); !visited) return visited;
+  }
+  return success();
+}
+
 }  // namespace
 
 Result<std::vector<std::string>> split_words(std::string_view line) {
@@ -117,25 +138,24 @@ Error at_line(const std::string& script, std::size_t number, const Error& error)
 }
 
 Result<Directives> read_directives(std::string_view text, const std::string& script) {
-  constexpr std::size_t lines_of_script_max = 100;  // among which sbatch looks for #PBS and #BSUB
   Directives directives;
-  std::size_t number = 0;
-  std::size_t lines_of_script = 0;
-  bool has_begun = false;
-  while (!text.empty() && lines_of_script <= lines_of_script_max) {
-    const auto end = text.find('\n');
-    const auto line = text.substr(0, end);
-    text = end == std::string_view::npos ? std::string_view{} : text.substr(end + 1);
-    ++number;
-    if (!line.starts_with('#')) ++lines_of_script;
-    has_begun = has_begun || is_command(line);
-    const auto* mark = mark_of(line);
-    if (mark == nullptr || (has_begun && !mark->anywhere)) continue;
-    auto words = WordReader(line.substr(mark->word.size()), mark->quoting).run();
+  const auto read = each_directive(text, [&](const Mark& mark, std::size_t number, std::string_view line) -> Status {
+    auto words = WordReader(line.substr(mark.word.size()), mark.quoting).run();
     if (!words) return at_line(script, number, words.error());
-    (directives.*(mark->lines)).push_back({number, std::move(*words)});
-  }
+    (directives.*(mark.lines)).push_back({number, std::move(*words)});
+    return success();
+  });
+  if (!read) return read.error();
   return directives;
+}
+
+std::size_t directive_bytes(std::string_view text) {
+  std::size_t bytes = 0;
+  (void)each_directive(text, [&](const Mark&, std::size_t, std::string_view line) {
+    bytes += line.size();
+    return success();
+  });
+  return bytes;
 }
 
 }  // namespace hansa::client

@@ -29,6 +29,9 @@ struct Directives {
 // `script` names it in what is said of a bad line: "train.sh, line 4: …".
 Result<Directives> read_directives(std::string_view text, const std::string& script);
 
+// Of the lines that read_directives reads.
+std::size_t directive_bytes(std::string_view text);
+
 // What is wrong, with the place where it stands.
 Error at_line(const std::string& script, std::size_t number, const Error& error);
 

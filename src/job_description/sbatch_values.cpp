@@ -32,12 +32,11 @@ Status read_layout(std::string_view name, const std::string& value, std::optiona
 }
 
 // With a slash the value is the name of a file, which hosts don't have.
-bool pass_node_names(const std::string& name, const std::string& value, SubmitForm& form) {
+void pass_node_names(const std::string& name, const std::string& value, SubmitForm& form) {
   const bool is_file = value.find('/') != std::string::npos;
   form.passed_through.erase(name);
   if (is_file) leave_out("--" + name + "=" + value, form);
   if (!is_file && !value.empty()) give_to_slurm(name, value, form);
-  return !is_file;
 }
 
 struct SignalName {
@@ -91,15 +90,22 @@ Status sbatch_nodes(const std::string& value, SubmitForm& form) {
   return success();
 }
 
-// A list that can't be read is left to the host's Slurm.
 Status sbatch_node_list(const std::string& value, SubmitForm& form) {
-  form.listed_nodes.clear();
-  const auto names = expand_host_list(pass_node_names("nodelist", value, form) ? value : "");
-  if (!names) return success();
-  std::set<std::string_view> seen;
-  std::copy_if(names->begin(), names->end(), std::back_inserter(form.listed_nodes),
-               [&](const auto& name) { return seen.insert(name).second; });
+  pass_node_names("nodelist", value, form);
   return success();
+}
+
+std::vector<std::string> listed_nodes(const SubmitForm& form) {
+  const auto list = form.passed_through.find("nodelist");
+  auto names = expand_host_list(list == form.passed_through.end() ? "" : list->second);
+  if (!names) return {};
+  std::vector<std::string> nodes;
+  nodes.reserve(names->size());  // so that the views stay valid
+  std::set<std::string_view> seen;
+  for (auto& name : *names) {
+    if (!seen.insert(nodes.emplace_back(std::move(name))).second) nodes.pop_back();
+  }
+  return nodes;
 }
 
 Status sbatch_exclude(const std::string& value, SubmitForm& form) {

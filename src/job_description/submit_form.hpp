@@ -62,8 +62,7 @@ struct SubmitForm {
   std::vector<std::string> pools;     // preferred ones: Slurm's partitions
   bool home_pools_only = false;       // at this site they are needed
   bool exclusive = false;
-  bool overcommit = false;                // the tasks of a node share the cores of one
-  std::vector<std::string> listed_nodes;  // of --nodelist, each once
+  bool overcommit = false;  // the tasks of a node share the cores of one
   std::optional<std::uint64_t> time_s;
 
   std::string prefer;
@@ -115,6 +114,9 @@ Status set_memory(const std::string& value, std::optional<std::uint64_t> SubmitF
 Status set_array(const std::string& value, SubmitForm& form);
 // Refuses an empty name, as of a script's variable that is not set.
 Status set_stream(const std::string& value, std::string SubmitForm::*which, SubmitForm& form);
+
+// Those of the last --nodelist, each once. None for a list that can't be read: that is left to the host's Slurm.
+std::vector<std::string> listed_nodes(const SubmitForm& form);
 
 // What each of the job's nodes must have.
 struct NodeShape {

@@ -19,8 +19,11 @@ std::map<std::string, std::string> passed_on(const SubmitForm& form, const NodeS
   if (shape.spread.grows && form.tasks.value_or(0) == 0 && form.tasks_per_node.value_or(0) > 0)
     words["ntasks-by-node"] = "";
   if (form.overcommit) words["overcommit"] = "";
-  if (const auto& listed = form.listed_nodes; form.tasks == shape.nodes && shape.nodes < listed.size())
-    words["nodelist"] = compact_host_list({listed.begin(), listed.begin() + shape.nodes});  // as sbatch shortens it
+  if (auto listed = form.tasks == shape.nodes ? listed_nodes(form) : std::vector<std::string>();
+      shape.nodes < listed.size()) {
+    listed.resize(shape.nodes);  // as sbatch shortens it
+    words["nodelist"] = compact_host_list(listed);
+  }
   if (form.tasks_per_gpu) words["ntasks-per-gpu"] = std::to_string(*form.tasks_per_gpu);
   if (form.cpus_per_gpu) words["cpus-per-gpu"] = std::to_string(*form.cpus_per_gpu);
   if (form.cpus_min) words["mincpus"] = std::to_string(*form.cpus_min);

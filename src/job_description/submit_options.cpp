@@ -1,7 +1,7 @@
 #include <algorithm>
 
+#include "hansa/types/array_text.hpp"
 #include "hansa/types/datasets.hpp"
-#include "hansa/types/job.hpp"
 #include "hansa/types/translation.hpp"
 #include "src/job_description/submit_form.hpp"
 
@@ -239,7 +239,7 @@ Status set_gpus(const std::string& value, std::optional<std::uint32_t> SubmitFor
 }
 
 Status set_array(const std::string& value, SubmitForm& form) {
-  if (auto array = parse_array(value); !array) return array.error();
+  if (auto checked = check_array_text(value); !checked) return checked;
   form.array = value;
   return success();
 }

@@ -31,7 +31,7 @@ std::uint64_t nodes_by_counts(const SubmitForm& form) {
 
 // All that --nodelist names, as far as --nodes allows. Never more nodes than tasks, as in sbatch.
 std::uint64_t nodes_of(const SubmitForm& form) {
-  std::uint64_t listed = form.listed_nodes.size();
+  std::uint64_t listed = listed_nodes(form).size();
   if (form.nodes) listed = std::min<std::uint64_t>(listed, form.nodes_max.value_or(*form.nodes));
   const auto nodes = std::max(nodes_by_counts(form), listed);
   return is_given(form.tasks) && (form.nodes || listed > 0) ? std::min<std::uint64_t>(nodes, *form.tasks) : nodes;

@@ -172,8 +172,10 @@ void ApiService::read_log(const Caller& caller, const JobName& job, bool stderr_
                                 .stream = stderr_stream ? LogStream::err : LogStream::out,
                                 .offset = offset,
                                 .wait = found->placed.accepted ? wait : std::min(wait, placing)};
+  auto admitted = limit_.follow_log(caller, answer);
+  if (!admitted) return answer(admitted.error());
   // A host that an award is still on its way to knows nothing of the run yet.
-  parts_.staging->read_log(query, found->placed.accepted ? found->placed.host : SiteName{}, std::move(answer));
+  parts_.staging->read_log(query, found->placed.accepted ? found->placed.host : SiteName{}, std::move(*admitted));
 }
 
 void ApiService::output_manifest(const Caller& caller, const JobName& job,

@@ -1,6 +1,7 @@
 #include <algorithm>
 #include <charconv>
 
+#include "hansa/types/array_text.hpp"
 #include "hansa/types/job.hpp"
 
 namespace hansa {
@@ -27,8 +28,17 @@ std::string_view cut(std::string_view& text, char mark) {
   return head;
 }
 
+struct TaskRanges {
+  struct Range {
+    std::int32_t first, last, step;
+  };
+  std::vector<Range> ranges;
+  std::size_t count = 0;  // a task that is named twice counts twice
+  std::uint32_t parallel_max = 0;
+};
+
 // "7", "7-9" or "1-9:2". False when it is none of them, or too many.
-bool add_range(std::string_view item, std::vector<std::int32_t>& tasks) {
+bool add_range(std::string_view item, TaskRanges& array) {
   std::int32_t first = 0;
   std::int32_t step = 1;
   const bool ranged = item.find('-') != std::string_view::npos;
@@ -39,17 +49,13 @@ bool add_range(std::string_view item, std::vector<std::int32_t>& tasks) {
     if (!parse_index(cut(item, ':'), last) || last < first) return false;
     if (stepped && (!parse_index(item, step) || step == 0)) return false;
   }
-  for (auto task = first; task <= last; task += step) {
-    if (tasks.size() > array_tasks_max) return false;
-    tasks.push_back(task);
-  }
-  return true;
+  array.ranges.push_back({first, last, step});
+  array.count += static_cast<std::size_t>((last - first) / step) + 1;
+  return array.count <= array_tasks_max + 1;
 }
 
-}  // namespace
-
-Result<ArraySpec> parse_array(std::string_view text) {
-  ArraySpec array;
+Result<TaskRanges> read_task_ranges(std::string_view text) {
+  TaskRanges array;
   auto rest = text;
   auto ranges = cut(rest, '%');
   if (text.find('%') != std::string_view::npos) {
@@ -60,14 +66,34 @@ Result<ArraySpec> parse_array(std::string_view text) {
   if (ranges.empty() || ranges.back() == ',') return bad_array(text, "an index is missing");
   while (!ranges.empty()) {
     const auto item = cut(ranges, ',');
-    if (!add_range(item, array.tasks)) {
+    if (!add_range(item, array)) {
       return bad_array(text, "'" + std::string(item.substr(0, 40)) +
                                  "' is no index or range of 0 to 4000000, or has more than 1000000 tasks");
     }
   }
-  std::sort(array.tasks.begin(), array.tasks.end());
-  array.tasks.erase(std::unique(array.tasks.begin(), array.tasks.end()), array.tasks.end());
-  if (array.tasks.size() > array_tasks_max) return bad_array(text, "it has more than 1000000 tasks");
+  if (array.count > array_tasks_max) return bad_array(text, "it has more than 1000000 tasks");
+  return array;
+}
+
+}  // namespace
+
+Status check_array_text(std::string_view text) {
+  const auto read = read_task_ranges(text);
+  return read ? success() : Status(read.error());
+}
+
+Result<ArraySpec> parse_array(std::string_view text) {
+  const auto read = read_task_ranges(text);
+  if (!read) return read.error();
+  ArraySpec array{.tasks = {}, .parallel_max = read->parallel_max};
+  auto& tasks = array.tasks;
+  tasks.reserve(read->count);
+  for (const auto& range : read->ranges) {
+    for (auto task = range.first; task <= range.last; task += range.step) tasks.push_back(task);
+  }
+  if (read->ranges.size() == 1) return array;
+  std::sort(tasks.begin(), tasks.end());
+  tasks.erase(std::unique(tasks.begin(), tasks.end()), tasks.end());
   return array;
 }
 

@@ -7,6 +7,7 @@ namespace {
 
 constexpr std::size_t hosts_max = 100'000;
 constexpr std::size_t host_bytes_max = 255;
+constexpr std::size_t expanded_bytes_max = 6u << 20;
 constexpr std::string_view decimal_digits = "0123456789";
 
 std::vector<std::string> filled_parts(std::string_view text, char mark) {
@@ -28,7 +29,10 @@ std::string with_zeros(unsigned long number, std::size_t width) {
   return std::string(width - std::min(width, text.size()), '0') + text;
 }
 
-bool expand_host(std::string done, std::string_view rest, std::vector<std::string>& hosts) {
+// `bytes_left` bounds time and memory: brackets behind others are read again for each of their numbers.
+bool expand_host(std::string done, std::string_view rest, std::vector<std::string>& hosts, std::size_t& bytes_left) {
+  if (done.size() + rest.size() > bytes_left) return false;
+  bytes_left -= done.size() + rest.size();
   const auto open = rest.find('[');
   const auto close = rest.find(']');
   done += rest.substr(0, open);
@@ -41,7 +45,8 @@ bool expand_host(std::string done, std::string_view rest, std::vector<std::strin
     const auto last = range.substr(range.find('-') + 1);
     if (!is_host_number(first) || !is_host_number(last) || std::stoul(first) > std::stoul(last)) return false;
     for (auto number = std::stoul(first); number <= std::stoul(last); ++number) {
-      if (!expand_host(done + with_zeros(number, first.size()), rest.substr(close + 1), hosts)) return false;
+      if (!expand_host(done + with_zeros(number, first.size()), rest.substr(close + 1), hosts, bytes_left))
+        return false;
     }
   }
   return !ranges.empty();
@@ -57,8 +62,9 @@ Result<std::vector<std::string>> expand_host_list(std::string_view list) {
     if (c == '\n' || (c == ',' && !in_brackets)) c = ' ';
   }
   std::vector<std::string> hosts;
+  auto bytes_left = expanded_bytes_max;
   for (const auto& word : filled_parts(words, ' ')) {
-    if (!expand_host("", word, hosts))
+    if (!expand_host("", word, hosts, bytes_left))
       return usage_error("Invalid hostlist: '" + word.substr(0, 80) +
                          "': write at most 100,000 hosts as in node[01-03,7]");
   }

@@ -203,7 +203,7 @@ PageAccess Daemon::Parts::open_page() {
           .title = config.title,
           .shows_all_jobs = config.show_jobs == "all",
           .session_key = to_hex(content_hash("sessions " + std::string(secret.begin(), secret.end()))),
-          .read_script = client::describe_script,
+          .read_script = std::bind_front(client::describe_script, config.limits.request_memory_bytes),
           .source_of = std::bind_front(&ApiService::source_of, api.get()),
           .load = [this] { return load->samples(); },
           .audit_lines = [this] { return audit::last_lines(config.audit, 1 << 20); }};

@@ -1,6 +1,7 @@
 #include "src/bin/hansad/options.hpp"
 
 #include <pwd.h>
+#include <sys/resource.h>
 #include <unistd.h>
 
 #include "src/config/addresses.hpp"
@@ -8,6 +9,17 @@
 
 namespace hansa {
 namespace {
+
+// Connections must leave descriptors for operators, runs and the journal.
+GatewayLimits gateway_limits(const LimitsConfig& config) {
+  GatewayLimits limits{.user_share_percent = config.user_share_percent,
+                       .request_memory_bytes = config.request_memory_bytes};
+  if (rlimit files{}; getrlimit(RLIMIT_NOFILE, &files) == 0) {
+    limits.connections_max = std::min<std::size_t>(limits.connections_max, files.rlim_cur / 2);
+    limits.anonymous_max = std::min<std::size_t>(limits.anonymous_max, files.rlim_cur / 16);
+  }
+  return limits;
+}
 
 // Whom a run's files belong to: the user that jobs run as.
 std::optional<staging::Owner> owner_of_jobs(const SiteConfig& config) {
@@ -112,6 +124,7 @@ GatewayOptions gateway_options(const SiteConfig& config, const StoreId& store, c
   options.tls_certificate = config.tls_certificate;
   options.tls_key = config.tls_key;
   options.serve_http_without_tls = config.serve_http_without_tls;
+  options.limits = gateway_limits(config.limits);
   options.script_bytes_max = config.limits.script_bytes_max;
   options.submissions_per_request_max = config.limits.submissions_per_request_max;
   options.array_tasks_max = config.limits.array_tasks_max;

@@ -32,8 +32,8 @@ struct LogOptions {
   Duration look_every = std::chrono::milliseconds(50);  // at the files of those who wait
   Duration wait_max = std::chrono::seconds(30);
   Duration answer_slack = std::chrono::seconds(10);  // beyond its wait, before a host counts as silent
-  std::size_t waiters_max = 512;
-  std::uint32_t bytes_max = 1u << 20;  // of one piece
+  std::size_t waiters_max = 1'536;                   // as many as RequestLimit lets in
+  std::uint32_t bytes_max = 1u << 20;                // of one piece
 };
 
 // What it reads from. Outlives the reader.

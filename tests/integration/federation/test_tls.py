@@ -1,7 +1,9 @@
 """The command over TLS to a real daemon, on an address that is not loopback's alone; and what a job sees of its site."""
 import os
 import re
+import resource
 import shutil
+import socket
 import subprocess
 import unittest
 
@@ -54,6 +56,13 @@ class OverTls(unittest.TestCase):
         self.assertEqual(self.over_tls("wait", job, **trusted).returncode, 0)
         self.assertEqual(self.over_tls("logs", job, **trusted).stdout, "hello\n")
         self.assertEqual(self.site.job(job)["user"], "ana")
+
+    def test_connections_that_never_shake_hands_keep_no_user_out(self):
+        resource.setrlimit(resource.RLIMIT_NOFILE, (resource.getrlimit(resource.RLIMIT_NOFILE)[1],) * 2)
+        for _ in range(2100):
+            self.enterContext(socket.create_connection(("127.0.0.1", self.http)))
+        listed = self.over_tls("sites", HANSA_CA_FILE=self.pem)
+        self.assertEqual(listed.returncode, 0, listed.stderr)
 
     def test_nothing_is_sent_to_whom_nobody_vouches_for(self):
         refused = self.over_tls("sites")

@@ -138,6 +138,13 @@ TEST_F(Bounds, HeadersAreBounded) {
   EXPECT_EQ(probe().ask("GET", "/healthz", "", "X: " + std::string(2'000, 'x') + "\r\n").status, 200);
 }
 
+TEST_F(Bounds, TheHeaderOfAChunkIsBounded) {
+  start();
+  auto one = tcp_probe();
+  one.send("GET /healthz HTTP/1.1\r\nHost: h\r\nTransfer-Encoding: chunked\r\n\r\n1;" + std::string(1u << 20, 'x'));
+  EXPECT_EQ(one.response().status, 400);
+}
+
 TEST_F(Bounds, GarbageIsAnsweredOrDroppedAndNothingElseHappens) {
   start();
   std::mt19937 random(7);
@@ -207,7 +214,7 @@ TEST_F(Bounds, ADaemonThatDoesNotAnswerIsSaidToBeSilent) {
 TEST_F(Bounds, ConnectionsAreBounded) {
   start({.connections_max = 8});
   std::vector<HttpProbe> open;
-  for (int i = 0; i < 8; ++i) {
+  for (int i = 0; i < 9; ++i) {  // with the reserve for operators
     open.push_back(probe());
     ASSERT_EQ(open.back().ask("GET", "/healthz").status, 200);
   }

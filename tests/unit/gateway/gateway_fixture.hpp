@@ -52,6 +52,7 @@ class GatewayTest : public testing::Test {
   void start(GatewayLimits limits = {}) {
     auto options = options_in(folder_.path());
     options.limits = limits;
+    if (read_script_) options.page.read_script = read_script_;
     options.tls_certificate = certificate_.chain;
     options.tls_key = certificate_.key;
     auto book = TokenBook::open(folder_.path() + "/tokens", [this] { return clock_; });
@@ -79,6 +80,7 @@ class GatewayTest : public testing::Test {
   struct {
     std::string chain, key;  // files; empty: plain HTTP
   } certificate_;
+  decltype(PageAccess::read_script) read_script_;
   FakeApi api_;
   FakeRunFiles run_files_;
   WallTime clock_{1'795'435'200'000};

@@ -13,7 +13,7 @@ const Caller chief{.user = "root", .is_operator = true};
 const Caller daemon_itself{.user = "", .is_operator = true};
 
 struct RequestLimitTest : ::testing::Test {
-  RequestLimit gate{{.jobs_max = 10, .questions_max = 3}};
+  RequestLimit gate{{.jobs_max = 10, .questions_max = 3, .followed_logs_max = 1}};
   std::vector<RequestLimit::Answer> waiting;
   int answered = 0;
 
@@ -31,11 +31,21 @@ struct RequestLimitTest : ::testing::Test {
 
 TEST_F(RequestLimitTest, TakesSoManyJobsUntilTheyAreAnswered) {
   EXPECT_TRUE(enters(user, submission(6)));
-  EXPECT_FALSE(enters(other, submission(5)));
-  EXPECT_TRUE(enters(other, submission(4)));
+  EXPECT_FALSE(enters(user, submission(5)));
+  EXPECT_TRUE(enters(user, submission(4)));
   waiting.front()(ApiReply{ApiAnswer{Acknowledged{}}});
   EXPECT_EQ(answered, 1);
+  EXPECT_TRUE(enters(user, submission(5)));
+}
+
+TEST_F(RequestLimitTest, AUserWhoTakesAllLeavesRoomForAnother) {
+  EXPECT_TRUE(enters(user, submission(50)));
+  while (enters(user, ListJobs{})) continue;
+  const auto followed = gate.follow_log(user, {});
+  EXPECT_FALSE(gate.follow_log(user, {}));
   EXPECT_TRUE(enters(other, submission(5)));
+  EXPECT_TRUE(enters(other, ListJobs{}));
+  EXPECT_TRUE(gate.follow_log(other, {}));
 }
 
 TEST_F(RequestLimitTest, TakesARequestOfAnySizeWhenNoneWaits) {

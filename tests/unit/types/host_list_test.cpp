@@ -13,5 +13,11 @@ TEST(HostList, IsWrittenAsItIsRead) {
     EXPECT_FALSE(expand_host_list(list)) << list;
 }
 
+TEST(HostList, AShortTextTakesNeitherMuchMemoryNorMuchTime) {
+  EXPECT_EQ(expand_host_list("node[000001-100000].cluster.example.org")->size(), 100'000u);
+  EXPECT_FALSE(expand_host_list(std::string(240, 'n') + "[1-99999]"));
+  EXPECT_FALSE(expand_host_list("n[1-99999][1" + std::string(30'000, ',') + "]"));
+}
+
 }  // namespace
 }  // namespace hansa

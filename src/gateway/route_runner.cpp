@@ -1,0 +1,60 @@
+#include "src/gateway/route_runner.hpp"
+
+#include <algorithm>
+
+#include "src/gateway/problem.hpp"
+#include "src/gateway/reading_budget.hpp"
+
+namespace hansa::gateway {
+namespace {
+
+struct LongRoute {
+  RouteFunction run;
+  bool checks_json = false;  // its body is checked here before the route parses it
+};
+
+// These routes use only what is safe on any thread. Submissions keep their budget themselves.
+constexpr LongRoute long_routes[] = {
+    {submit_jobs}, {missing_chunks, true}, {read_script, true}, {test_policy, true},
+    {upload_file}, {get_source},           {get_history},       {get_audit},
+};
+
+// Reading one small job takes less than waking a thread, unless it has an array, or a folder whose file system may
+// hang. An escape could spell such a name.
+bool is_one_small_job(const HttpRequest& request) {
+  constexpr std::size_t bytes_max = 16u << 10;
+  const auto has = [&](std::string_view text) { return request.body.find(text) != std::string::npos; };
+  return request.body.size() <= bytes_max && !request.content_type.starts_with("application/x-ndjson") &&
+         !has("jobs\"") && !has("array\"") && !has("folder\"") && !has("\\u00");
+}
+
+void run_long(const LongRoute& route, const RouteContext& context, HttpRequest request, const PathArguments& arguments,
+              const Respond& respond) {
+  ReadingBudget budget(request.body.size(), context.request_memory_bytes);
+  if (auto fits = route.checks_json ? budget.admit_json(request.body) : success(); !fits)
+    return respond(problem(fits.error()));
+  request.caller.asks_alone = false;
+  try {
+    route.run(context, std::move(request), arguments, respond);
+  } catch (const std::exception& failure) {
+    respond(problem(internal_error(std::string("unexpected error: ") + failure.what())));
+  }
+}
+
+}  // namespace
+
+void RouteRunner::run(const RouteMatch& match, HttpRequest request, Share memory, Respond respond) {
+  const auto* route = std::find_if(std::begin(long_routes), std::end(long_routes),
+                                   [&](const LongRoute& each) { return each.run == match.route->run; });
+  if (route == std::end(long_routes) || (route->run == submit_jobs && is_one_small_job(request)))
+    return match.route->run(context_, std::move(request), match.arguments, std::move(respond));
+  const auto holder = holder_of(request.caller);
+  auto task = [this, route, request = std::move(request), arguments = match.arguments, memory = std::move(memory),
+               respond]() mutable {
+    memory.reset();
+    run_long(*route, context_, std::move(request), arguments, respond);
+  };
+  if (!workers_.post(holder, std::move(task))) respond(too_many_at_once(429, "requests"));
+}
+
+}  // namespace hansa::gateway

@@ -1,0 +1,31 @@
+// RouteRunner: runs a route on the gateway's thread if it is quick, else on a worker of its caller.
+//
+// Scripts, large bodies and reads from the disk take long. A user has one worker at a time, so such requests delay only
+// that user's other long requests.
+#pragma once
+
+#include "src/gateway/routes.hpp"
+#include "src/os/fair_workers.hpp"
+
+namespace hansa::gateway {
+
+inline ShareHolder holder_of(const Caller& caller) {
+  return {caller.user, caller.is_operator};
+}
+
+class RouteRunner {
+ public:
+  // The context outlives it.
+  explicit RouteRunner(const RouteContext& context) : context_(context) {}
+
+  // `memory` is that of the body. It stays taken while the request waits for a worker.
+  void run(const RouteMatch& match, HttpRequest request, Share memory, Respond respond);
+  // Waits for the routes that run, and drops those that wait.
+  void stop() { workers_.stop(); }
+
+ private:
+  const RouteContext& context_;
+  FairWorkers workers_{{.total = 5, .per_user = 1, .reserve = 1}, 8'192};
+};
+
+}  // namespace hansa::gateway
