@@ -1,4 +1,5 @@
 // Controller: whom each call of a user concerns.
+#include "hansa/types/job_rights.hpp"
 #include "protocol/controller/controller.hpp"
 #include "protocol/controller/reply.hpp"
 
@@ -21,17 +22,17 @@ void Controller::call(Now now, Ticket ticket, const Caller& caller, const ApiCal
 void Controller::ask(Now now, Ticket ticket, const Caller& caller, const SubmitJobs& call, Effects& out) {
   reply(out, ticket, submission_.submit(now, caller, call, out));
 }
-void Controller::ask(Now now, Ticket ticket, const Caller&, const GetJob& call, Effects& out) {
-  job_queries_.get(now, ticket, call, out);
+void Controller::ask(Now now, Ticket ticket, const Caller& caller, const GetJob& call, Effects& out) {
+  job_queries_.get(now, ticket, caller, call, out);
 }
-void Controller::ask(Now now, Ticket ticket, const Caller&, const WhyJob& call, Effects& out) {
-  reply(out, ticket, job_queries_.why(now, call));
+void Controller::ask(Now now, Ticket ticket, const Caller& caller, const WhyJob& call, Effects& out) {
+  reply(out, ticket, job_queries_.why(now, caller, call));
 }
-void Controller::ask(Now now, Ticket ticket, const Caller&, const ListJobs& call, Effects& out) {
-  reply(out, ticket, job_queries_.list(now, call));
+void Controller::ask(Now now, Ticket ticket, const Caller& caller, const ListJobs& call, Effects& out) {
+  reply(out, ticket, job_queries_.list(now, caller, call));
 }
 void Controller::ask(Now now, Ticket ticket, const Caller& caller, const ActOnJob& call, Effects& out) {
-  const bool adopted = call.act == JobAct::rerun && custodian_.has_adopted(call.job.site);
+  const bool adopted = call.act == JobAct::rerun && custodian_.has_adopted(call.job.site) && sees_every_job(caller);
   if (adopted) return reruns_.ask(now, ticket, caller, call, out);
   reply(out, ticket, job_actions_.act(now, caller, call, out));
 }
@@ -49,8 +50,8 @@ void Controller::ask(Now now, Ticket ticket, const Caller&, const GetFigures&, E
   reply(out, ticket, ApiAnswer{std::move(figures)});
 }
 
-void Controller::ask(Now now, Ticket ticket, const Caller&, const QuoteJob& call, Effects& out) {
-  if (auto error = submission_.refuse(now, *call.request)) return reply(out, ticket, std::move(*error));
+void Controller::ask(Now now, Ticket ticket, const Caller& caller, const QuoteJob& call, Effects& out) {
+  if (auto error = submission_.refuse(now, caller, *call.request)) return reply(out, ticket, std::move(*error));
   placement_.quotes.ask(now, ticket, placement_.eligibility.narrowed(call.request, call.needs), out);
 }
 

@@ -58,6 +58,8 @@ struct ControllerOptions {
   Duration keep_reputation_every = std::chrono::minutes(1);
   // Jobs of this origin that are not final. A submission past it is refused.
   std::size_t jobs_max = 1'000'000;
+  // A new job that is made of an ended one is not held to its user's limits.
+  bool reruns_pass_limits = false;
   // A job that no known site fits is refused once every configured peer was heard, or the last one was added so long
   // ago; at the start all are added.
   Duration know_peers_within = std::chrono::seconds(15);

@@ -274,7 +274,8 @@ void Origin::announce(Now now, const Job& job, std::string kind, std::string tex
                                 : ended ? ended->host
                                         : SiteName{},
                         .text = std::move(text),
-                        .user = job.record.request->user});
+                        .user = job.record.request->user,
+                        .home = job.record.request->home});
 }
 
 }  // namespace hansa

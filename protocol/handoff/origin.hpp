@@ -129,8 +129,8 @@ class Origin {
   Status rerun(Now now, const JobId& id, Effects& out);
   // Stops its run, and places the job again once the host has said that the run is over.
   Status requeue(Now now, const JobId& id, Effects& out);
-  // Its later runs are not under its user's account, and in a copy of its folder. Not while it runs at home.
-  void confine(const JobId& id, Effects& out);
+  // Changes what the later runs of a job may do at home; of an array, also those of its tasks that have not ended.
+  void confine(const JobId& id, const std::function<void(JobHome&)>& narrow, Effects& out);
   // Of an array, all tasks that have not started.
   Status update(Now now, const JobId& id, const JobChange& change, Effects& out);
   // A job that has ended, or an array whose tasks all have, stays so: this makes a new one of its request.

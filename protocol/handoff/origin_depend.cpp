@@ -25,7 +25,7 @@ std::uint64_t name_hash(const JobRequest& request) {
     for (const char c : *text) hash = (hash ^ static_cast<std::uint8_t>(c)) * 0x100000001b3;
     hash = (hash ^ '\n') * 0x100000001b3;
   }
-  return hash;
+  return request.home->by_namesake ? ~hash : hash;
 }
 
 bool has_singleton(const JobRequest& request) {

@@ -70,12 +70,16 @@ Status Origin::requeue(Now now, const JobId& id, Effects& out) {
   return success();
 }
 
-void Origin::confine(const JobId& id, Effects& out) {
+void Origin::confine(const JobId& id, const std::function<void(JobHome&)>& narrow, Effects& out) {
+  if (id.task == JobId::no_task) {
+    for (const auto task : tasks_of(id)) confine({.store = id.store, .number = id.number, .task = task}, narrow, out);
+  }
   auto* job = find_own(id);
-  if (job == nullptr || !job->record.request->home->runs_as_account) return;
-  auto& home = job->record.request.edit().home.edit();
-  home.confined = true;
-  home.runs_as_account = home.in_place = false;
+  if (job == nullptr || std::holds_alternative<Ended>(job->record.state)) return;
+  auto home = *job->record.request->home;
+  narrow(home);
+  if (home == *job->record.request->home) return;
+  job->record.request.edit().home = std::move(home);
   save(*job, out);
 }
 

@@ -33,6 +33,10 @@ bool is_word(std::string_view text) {
   return !text.empty() && text.size() <= 63 && text.find_first_not_of(allowed) == std::string_view::npos;
 }
 
+bool is_site_or_all(std::string_view text) {
+  return text == "*" || parse_site_name(text).ok();
+}
+
 bool is_region_or_empty(std::string_view text) {
   return text.empty() || is_region(text);
 }
@@ -148,6 +152,15 @@ std::vector<Setting> address_settings() {
       word_setting({"", "show_jobs", "Whose jobs users and readers see: their own, or all. Operators see all."},
                    HANSA_AT(show_jobs),
                    std::vector<std::pair<std::string, std::string>>{{"own", "own"}, {"all", "all"}}),
+      list_setting({"", "trusted_hosts",
+                    "The sites at which a job of this site speaks for all jobs of its user. At other sites it reaches "
+                    "only itself, its array and what it submitted."},
+                   HANSA_AT(trusted_hosts), "a list of names of sites, or [\"*\"] for all", is_site_or_all),
+      switch_setting({"", "tokens_are_local_users",
+                      "A token owns the jobs of the local user who has its name, also without that user's account."},
+                     HANSA_AT(tokens_are_local_users)),
+      switch_setting({"", "reruns_pass_limits", "Users may rerun ended jobs beyond their limits in the policy."},
+                     HANSA_AT(reruns_pass_limits)),
       path_setting({"", "socket", "The Unix socket on which local users reach the API (HANSA_SOCKET)."},
                    HANSA_AT(socket)),
   };

@@ -137,6 +137,9 @@ struct SiteConfig {
   std::vector<std::string> http_hosts;  // empty: any
   std::string socket;
   std::string show_jobs = "all";
+  std::vector<std::string> trusted_hosts;
+  bool tokens_are_local_users = false;
+  bool reruns_pass_limits = false;
 
   std::string state;
   KeyFiles keys;

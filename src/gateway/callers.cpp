@@ -6,6 +6,9 @@
 #include <unistd.h>
 
 #include <array>
+#include <cerrno>
+
+#include "src/gateway/tokens.hpp"
 
 namespace hansa::gateway {
 
@@ -27,6 +30,30 @@ Caller Callers::of_unix_socket(int fd) {
   const auto& name = name_of(peer.uid);
   const bool has_account = name != "uid-" + std::to_string(peer.uid);
   return {.user = name, .is_operator = peer.uid == 0 || peer.uid == geteuid(), .account = has_account ? name : ""};
+}
+
+// A directory that fails may know the name. The site's own token and numbers without an account have names too.
+bool Callers::is_local_name(const std::string& name) {
+  if (name == "operator" || name.starts_with("uid-")) return true;
+  const auto now = std::chrono::steady_clock::now();
+  auto& known = token_users_[name];
+  if (now < known.valid_until) return known.is_local;
+  std::array<char, 16'384> buffer{};
+  passwd entry{};
+  passwd* found = nullptr;
+  const int error = getpwnam_r(name.c_str(), &entry, buffer.data(), buffer.size(), &found);
+  known = {found != nullptr || (error != 0 && error != ENOENT), now + std::chrono::minutes(1)};
+  return known.is_local;
+}
+
+void Callers::complete(const CallerRules& rules, Caller& caller) {
+  caller.sees_others = rules.show_all_jobs;
+  const bool lacks_account = !caller.token.empty() && caller.token != site_token_id && caller.account != caller.user;
+  if (rules.tokens_are_local_users) {
+    caller.kind = UserKind::by_name;
+  } else if (lacks_account || caller.kind == UserKind::token) {
+    caller.kind = is_local_name(caller.user) ? UserKind::namesake : UserKind::token;
+  }
 }
 
 bool peer_is(const std::function<bool(pid_t, uid_t)>& test, int fd) {

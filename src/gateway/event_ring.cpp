@@ -5,6 +5,7 @@
 #include <cstdio>
 #include <nlohmann/json.hpp>
 
+#include "hansa/types/job_rights.hpp"
 #include "src/api/json_common.hpp"
 #include "src/api/json_views.hpp"
 
@@ -52,7 +53,7 @@ std::optional<EventPlace> EventRing::place_of(std::string_view id) const {
   return EventPlace{.number = *number};
 }
 
-EventRing::Piece EventRing::after(const EventPlace& place, std::size_t bytes_max, std::string_view only_user) const {
+EventRing::Piece EventRing::after(const EventPlace& place, std::size_t bytes_max, const Caller& reader) const {
   const std::lock_guard lock(mutex_);
   const auto lost = gone();
   Piece piece{.next = {.number = place.of_another_life ? lost : std::max(lost, place.number)}};
@@ -62,7 +63,8 @@ EventRing::Piece EventRing::after(const EventPlace& place, std::size_t bytes_max
   }
   while (piece.next.number < last_ && piece.text.size() < bytes_max) {
     const auto& event = kept(++piece.next.number).event;
-    if (only_user.empty() || event.job.empty() || event.user == only_user) piece.text += text_of(piece.next.number);
+    if (sees_every_job(reader) || event.job.empty() || is_user_of(reader, event.user, *event.home))
+      piece.text += text_of(piece.next.number);
   }
   return piece;
 }

@@ -45,8 +45,8 @@ class EventRing {
     EventPlace next;
   };
   // What follows a place: at least one event, if there is any, and about `bytes_max` at most.
-  // With `only_user`, without the events of other users' jobs.
-  Piece after(const EventPlace& place, std::size_t bytes_max, std::string_view only_user = {}) const;
+  // Without the events of jobs that the reader does not see.
+  Piece after(const EventPlace& place, std::size_t bytes_max, const Caller& reader) const;
 
  private:
   std::string id_of(std::uint64_t number) const;

@@ -17,6 +17,7 @@
 #include "hansa/audit.hpp"
 #include "hansa/run_files_handler.hpp"
 #include "hansa/types/api.hpp"
+#include "src/gateway/callers.hpp"
 #include "src/gateway/home_access.hpp"
 #include "src/gateway/page_access.hpp"
 #include "src/gateway/policy_access.hpp"
@@ -69,6 +70,7 @@ struct GatewayOptions {
   SettleHome settle_home = {};
   bool withholds_secrets = false;
   PageAccess page = {};
+  gateway::CallerRules callers = {};
   std::vector<std::string> http_hosts = {};       // see is_known_host; empty: any
   std::function<bool(pid_t, uid_t)> is_job = {};  // the socket refuses such a peer; empty: none is
 };

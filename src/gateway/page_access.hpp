@@ -14,7 +14,6 @@ namespace hansa {
 struct PageAccess {
   std::map<std::string_view, std::string_view> files;  // by path: "/", "/app.js"
   std::string title;
-  bool shows_all_jobs = true;
   std::string session_key;  // a secret that outlasts the daemon; empty: sessions end with it
   std::function<Result<std::string>(std::string script)> read_script;  // gives JSON
   std::function<Result<JobPayload>(const Caller&, const JobName&)> source_of;

@@ -2,7 +2,7 @@
 //
 // A route's function reads the request, asks the ApiHandler, and responds from whichever thread the answer comes. It
 // runs on the gateway's thread and never blocks, unless route_runner.cpp lists it.
-// To add a route: its function in routes_*.cpp, one line in routes.cpp.
+// To add a route: its function in routes_*.cpp, one line in routes.cpp, and one in rights.cpp.
 #pragma once
 
 #include <span>
@@ -57,10 +57,7 @@ struct Route {
   std::string_view path;  // "/v1/jobs/{}/why"
   RouteFunction run;
   std::size_t body_bytes_max = small_body_bytes_max;
-  bool open = false;         // needs no token over TCP
-  bool streams = false;      // /v1/events: the connection becomes an event stream; `run` is not called
-  bool for_readers = false;  // though it is no GET
-  bool for_jobs = true;      // also served at the socket of a run
+  bool streams = false;  // /v1/events: the connection becomes an event stream; `run` is not called
 };
 
 // Either a route, or what to answer instead.

@@ -54,13 +54,6 @@ inline Reason must_be_count(std::uint64_t least, std::uint64_t most) {
   return {ReasonCode::must_be_count, {{"least", least}, {"most", most}}};
 }
 
-// `act` completes "only an operator may …".
-inline HttpResponse for_operators(std::string_view act) {
-  Reason why{ReasonCode::operators_only, {{"act", act}}};
-  why.add(ReasonCode::operators_are);
-  return problem(403, "refused", why);
-}
-
 // The handler's answer as the one that the call is answered with.
 template <class Answer, class Render>
 auto answering(Respond respond, Render render) {

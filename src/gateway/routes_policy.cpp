@@ -69,14 +69,9 @@ HttpResponse answer_text(const PolicyAnswer& answer) {
   return {.body = to_text({{"accepted", answer.accepted}, {"account", answer.account}, {"lines", lines}})};
 }
 
-HttpResponse for_operators_only(const RouteContext& context) {
-  return for_operators("see the policy of " + context.site.value);
-}
-
 }  // namespace
 
 void test_policy(const RouteContext& context, HttpRequest request, const PathArguments&, Respond respond) {
-  if (!request.caller.is_operator) return respond(for_operators_only(context));
   auto value = json::parse(request.body, nullptr, false);
   TestForm form;
   auto complaint = value.is_discarded() ? Complaint(ReasonCode::not_json) : read_form(value, form, test_fields);
@@ -87,8 +82,7 @@ void test_policy(const RouteContext& context, HttpRequest request, const PathArg
   context.handler.call(request.caller, std::move(*question), answering<PolicyAnswer>(std::move(respond), answer_text));
 }
 
-void show_policy(const RouteContext& context, HttpRequest request, const PathArguments&, Respond respond) {
-  if (!request.caller.is_operator) return respond(for_operators_only(context));
+void show_policy(const RouteContext& context, HttpRequest, const PathArguments&, Respond respond) {
   const auto shown = context.policy.show();
   respond({.body = to_text({{"path", shown.path}, {"text", shown.text}})});
 }

@@ -1,6 +1,7 @@
 // Who am I, and signing in and out of the web page.
 #include <nlohmann/json.hpp>
 
+#include "hansa/types/job_rights.hpp"
 #include "src/api/json_common.hpp"
 #include "src/gateway/routes.hpp"
 #include "src/gateway/routes_common.hpp"
@@ -22,7 +23,7 @@ void get_me(const RouteContext& context, HttpRequest request, const PathArgument
                             {"role", to_word(role)},
                             {"site", context.site.value},
                             {"title", context.page.title},
-                            {"sees", caller.is_operator || context.page.shows_all_jobs ? "all" : "own"}})});
+                            {"sees", sees_every_job(caller) ? "all" : "own"}})});
 }
 
 void make_code(const RouteContext& context, HttpRequest request, const PathArguments&, Respond respond) {

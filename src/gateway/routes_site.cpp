@@ -32,9 +32,6 @@ Result<Maintenance> read_drain(const std::string& body) {
 }
 
 void act(const RouteContext& context, const HttpRequest& request, const Result<ActOnSite>& call, Respond respond) {
-  if (!request.caller.is_operator) {
-    return respond(for_operators("drain or resume " + context.site.value));
-  }
   if (!call) return respond(problem(call.error()));
   context.handler.call(request.caller, *call, answering<Acknowledged>(std::move(respond), show_acknowledged));
 }

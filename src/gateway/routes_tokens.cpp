@@ -52,13 +52,8 @@ Result<TokenBook::Created> create(const RouteContext& context, const HttpRequest
   return context.tokens->create(form.user, *role, form.valid_for, form.account);
 }
 
-// Nothing when the caller may.
-std::optional<HttpResponse> keep_out(const RouteContext& context, const HttpRequest& request) {
-  if (!request.caller.is_operator) {
-    return for_operators("make, list or revoke tokens of " + context.site.value);
-  }
-  if (context.tokens == nullptr) return problem(503, "unreachable", said("tokens are not available in this daemon"));
-  return std::nullopt;
+HttpResponse no_tokens_here() {
+  return problem(503, "unreachable", said("tokens are not available in this daemon"));
 }
 
 void note(const RouteContext& context, const HttpRequest& request, const char* act, const std::string& id,
@@ -69,7 +64,7 @@ void note(const RouteContext& context, const HttpRequest& request, const char* a
 }  // namespace
 
 void create_token(const RouteContext& context, HttpRequest request, const PathArguments&, Respond respond) {
-  if (auto refused = keep_out(context, request)) return respond(std::move(*refused));
+  if (context.tokens == nullptr) return respond(no_tokens_here());
   const auto created = create(context, request);
   if (!created) return respond(problem(created.error()));
   const auto& token = created->token;
@@ -81,15 +76,15 @@ void create_token(const RouteContext& context, HttpRequest request, const PathAr
   respond({.status = 201, .body = to_text(body)});
 }
 
-void list_tokens(const RouteContext& context, HttpRequest request, const PathArguments&, Respond respond) {
-  if (auto refused = keep_out(context, request)) return respond(std::move(*refused));
+void list_tokens(const RouteContext& context, HttpRequest, const PathArguments&, Respond respond) {
+  if (context.tokens == nullptr) return respond(no_tokens_here());
   auto list = json::array();
   for (const auto& token : context.tokens->list()) list.push_back(token_json(token));
   respond({.body = to_text({{"tokens", list}})});
 }
 
 void revoke_token(const RouteContext& context, HttpRequest request, const PathArguments& arguments, Respond respond) {
-  if (auto refused = keep_out(context, request)) return respond(std::move(*refused));
+  if (context.tokens == nullptr) return respond(no_tokens_here());
   const auto done = context.tokens->revoke(arguments.front());
   if (!done) return respond(problem(done.error()));
   note(context, request, "token-revoke", arguments.front(), "");

@@ -9,12 +9,6 @@
 namespace hansa::gateway {
 namespace {
 
-bool may_change(const RouteContext& context, const HttpRequest& request, const Respond& respond) {
-  if (request.caller.is_operator) return true;
-  respond(for_operators("change whom " + context.site.value + " trusts"));
-  return false;
-}
-
 HttpResponse show_trust(const TrustView& view) {
   return {.body = to_text(trust_json(view))};
 }
@@ -22,7 +16,6 @@ HttpResponse show_trust(const TrustView& view) {
 // A call that was read, or what was wrong with it; answered by the federation as it is afterwards.
 template <class Call>
 void change(const RouteContext& context, const HttpRequest& request, Result<Call> call, Respond respond) {
-  if (!may_change(context, request, respond)) return;
   if (!call) return respond(problem(call.error()));
   context.handler.call(request.caller, TrustCall{std::move(*call)},
                        answering<TrustView>(std::move(respond), show_trust));
@@ -56,7 +49,6 @@ void leave_federation(const RouteContext& context, HttpRequest request, const Pa
 }
 
 void invite_site(const RouteContext& context, HttpRequest request, const PathArguments&, Respond respond) {
-  if (!may_change(context, request, respond)) return;
   auto call = read_invite(request.body);
   if (!call) return respond(problem(call.error()));
   const auto render = [](const InvitationMade& made) {
@@ -89,7 +81,6 @@ void evict_site(const RouteContext& context, HttpRequest request, const PathArgu
 }
 
 void rotate_key(const RouteContext& context, HttpRequest request, const PathArguments&, Respond respond) {
-  if (!may_change(context, request, respond)) return;
   const auto render = [](const Acknowledged&) { return HttpResponse{.body = R"({"acknowledged":true})"}; };
   context.handler.call(request.caller, TrustCall{RotateTransportKey{}},
                        answering<Acknowledged>(std::move(respond), render));

@@ -10,6 +10,7 @@
 #include <random>
 
 #include "src/gateway/problem.hpp"
+#include "src/gateway/rights.hpp"
 #include "src/gateway/session.hpp"
 #include "src/identity/key_text.hpp"
 #include "src/identity/sodium.hpp"
@@ -207,6 +208,11 @@ Result<Caller> GatewayServer::authenticate(std::string_view authorization, const
   return caller_of(*token);
 }
 
+std::optional<gateway::HttpResponse> GatewayServer::authorize(Caller& caller, const gateway::RouteMatch& match) {
+  callers_.complete(options_.callers, caller);
+  return gateway::check_rights(context_, caller, match);
+}
+
 // A few bytes into an empty buffer never block.
 void GatewayServer::refuse(Socket socket, const gateway::HttpResponse& response) {
   error_code ignored;
@@ -244,14 +250,13 @@ void GatewayServer::serve_request(Caller caller, std::string text, std::function
     if (!request) return answer(gateway::problem(usage_error("this is no HTTP/1.1 request")));
     const auto match = gateway::find_route(request->method, request->path);
     if (match.route == nullptr) return answer(match.otherwise);
-    if (!match.route->for_jobs)
-      return answer(gateway::problem(refusal("a job's socket does not serve " + request->path)));
+    request->caller = caller;
+    if (const auto refused = authorize(request->caller, match)) return answer(*refused);
     if (request->body.size() > match.route->body_bytes_max)
       return answer(
           gateway::problem(413, "usage", {ReasonCode::body_too_large, {{"most", match.route->body_bytes_max}}}));
-    request->caller = caller;
     const auto memory =
-        request->body.empty() ? nullptr : reserve_body(gateway::holder_of(caller), request->body.size());
+        request->body.empty() ? nullptr : reserve_body(gateway::holder_of(request->caller), request->body.size());
     if (!memory && !request->body.empty()) return answer(gateway::too_many_at_once(429, "uploads"));
     routes_.run(match, std::move(*request), memory,
                 [answer, memory](const HttpResponse& response) { answer(response); });

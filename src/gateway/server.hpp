@@ -59,6 +59,8 @@ class GatewayServer : public std::enable_shared_from_this<GatewayServer> {
   gateway::Respond responder(SessionId session);
   void forget(SessionId session);
   Result<Caller> authenticate(std::string_view authorization, const gateway::Route& route);
+  // Completes the caller by this site's rules. Nothing when it may make the request.
+  std::optional<gateway::HttpResponse> authorize(Caller& caller, const gateway::RouteMatch& match);
   // Null, or false, when the holder's share is used up.
   Share reserve_body(const ShareHolder& holder, std::size_t bytes) { return bodies_.take(holder, bytes); }
   Share reserve_answer(const ShareHolder& holder, std::size_t bytes) { return large_answers_.take(holder, bytes); }

@@ -9,6 +9,7 @@
 
 #include "src/gateway/browsers.hpp"
 #include "src/gateway/problem.hpp"
+#include "src/gateway/rights.hpp"
 
 namespace hansa::gateway {
 namespace {
@@ -181,23 +182,21 @@ void HttpSession::on_header(error_code error) {
 
 // Nothing when the request may go on; its caller is known then.
 std::optional<HttpResponse> HttpSession::check_access() {
-  if (!needs_token_) return std::nullopt;
+  if (!needs_token_) return server_.authorize(request_.caller, match_);
   const auto& route = *match_.route;
   const auto& options = server_.options();
   // A foreign page has no token, and no certificate for its name.
   const bool checks_host =
-      is_relayed_ || (route.open && options.tls_certificate.empty() && !options.http_hosts.empty());
+      is_relayed_ || (is_public(route) && options.tls_certificate.empty() && !options.http_hosts.empty());
   if (const auto host = header_value(http::field::host); checks_host && !is_known_host(host, options.http_hosts))
     return problem(421, "refused", {ReasonCode::host_unknown, {{"host", host.substr(0, host.find(':'))}}});
-  if (route.open) return std::nullopt;
+  if (is_public(route)) return std::nullopt;
   const auto authorization = header_value(http::field::authorization);
   auto caller = server_.authenticate(authorization, route);
   if (!caller) return problem(401, "refused", reason_of(caller.error()));
-  if (caller->reads_only && route.method != "GET" && !route.for_readers)
-    return problem(403, "refused", ReasonCode::token_reads_only);
   request_.caller = std::move(*caller);
   if (const auto token = bearer_token(authorization); SignIns::is_session(token)) request_.session = token;
-  return std::nullopt;
+  return server_.authorize(request_.caller, match_);
 }
 
 void HttpSession::choose_route() {
@@ -221,7 +220,7 @@ void HttpSession::choose_route() {
 // Nothing when the caller has room for this connection and this body.
 std::optional<HttpResponse> HttpSession::take_shares(std::size_t body_bytes) {
   holder_ = holder_of(request_.caller);
-  if (!match_.route->open && !slot_->charge_to(holder_)) {
+  if (!is_public(*match_.route) && !slot_->charge_to(holder_)) {
     keep_ = false;
     return too_many_at_once(503, "connections");
   }
@@ -307,7 +306,7 @@ void HttpSession::answer(HttpResponse response) {
 // A slow reader keeps its answer in memory, and of a long body one chunk. Only a GET can be refused this late.
 bool HttpSession::reserve_for(const HttpResponse& response) {
   const auto bytes = response.body.size() + std::min<std::uint64_t>(response.further_bytes, chunk_bytes_max);
-  if (bytes <= small_body_bytes_max || match_.route->method != "GET" || match_.route->open) return true;
+  if (bytes <= small_body_bytes_max || match_.route->method != "GET" || is_public(*match_.route)) return true;
   memory_ = server_.reserve_answer(holder_, bytes);
   return memory_ != nullptr;
 }
@@ -389,8 +388,7 @@ void HttpSession::begin_stream() {
 void HttpSession::tell_news() {
   if (phase_ != Phase::streaming || writing_events_) return;
   const auto& options = server_.options();
-  const bool sees_all = options.page.shows_all_jobs || request_.caller.is_operator;
-  auto piece = server_.events().after(place_, options.limits.stream_bytes_max, sees_all ? "" : request_.caller.user);
+  auto piece = server_.events().after(place_, options.limits.stream_bytes_max, request_.caller);
   place_ = piece.next;
   server_.count_lost(piece.lost);
   if (!piece.text.empty()) write_stream(std::move(piece.text));

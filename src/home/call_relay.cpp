@@ -10,7 +10,6 @@
 #include "src/backends/shared/run_spec.hpp"
 #include "src/bundle/chunk.hpp"
 #include "src/bundle/files.hpp"
-#include "src/home/local_accounts.hpp"
 #include "src/identity/sodium.hpp"
 
 namespace hansa {
@@ -42,9 +41,10 @@ std::string silence_of(const SiteName& origin) {
 
 }  // namespace
 
-void CallRelay::start(Serve serve) {
+void CallRelay::start(Serve serve, const std::vector<std::string>& trusted_hosts) {
   const std::lock_guard lock(mutex_);
   serve_ = std::move(serve);
+  trusted_hosts_ = {trusted_hosts.begin(), trusted_hosts.end()};
   thread_ = std::jthread([this](const std::stop_token& stop) { watch(stop); });
 }
 
@@ -137,6 +137,12 @@ void CallRelay::on_data(const SiteName& from, ApiData data) {
   calls_.erase(call);
 }
 
+CallFrom CallRelay::place_of(const SiteName& host) const {
+  if (host == self_) return CallFrom::home;
+  const bool is_trusted = trusted_hosts_.contains(host.value) || trusted_hosts_.contains("*");
+  return is_trusted ? CallFrom::trusted_host : CallFrom::other_host;
+}
+
 void CallRelay::reply(const SiteName& to, ApiData data) {
   if (to == self_) return on_data(self_, std::move(data));
   if (data.http.size() > call_bytes_max)
@@ -155,7 +161,7 @@ void CallRelay::on_get(const SiteName& from, ApiGet get) {
   lock.unlock();
   if (!is_serving || !share) return reply(from, {get.request, is_serving ? too_many_calls() : silence_of(self_)});
   reply(from, {get.request, ""});
-  serve_(caller_of_run(get.run.job, *job->request, from == self_), std::move(get.http),
+  serve_(caller_of_run(get.run.job, *job->request, place_of(from)), std::move(get.http),
          [this, from, share, request = get.request](std::string response) {
            reply(from, {request, std::move(response)});
          });

@@ -1,8 +1,8 @@
 // CallRelay: takes the requests of running jobs to the API of their origins.
 //
 // A run's wrapper leaves each request as a file (backends/wrapper/run_socket.hpp), with the run's secret. The host
-// checks the secret and sends the request on. The origin checks that the run is at that host, and answers as it would
-// answer the job's user.
+// checks the secret and sends the request on. The origin checks that the run is at that host, and answers with the
+// rights of a job (src/gateway/rights.hpp).
 #pragma once
 
 #include <functional>
@@ -14,6 +14,7 @@
 
 #include "src/backends/shared/run_folders.hpp"
 #include "src/home/call_shares.hpp"
+#include "src/home/local_accounts.hpp"
 #include "src/os/fd.hpp"
 #include "src/service/run_index.hpp"
 
@@ -32,7 +33,8 @@ class CallRelay final : public staging::RunCalls {
         runs_(runs),
         sender_(sender) {}
 
-  void start(Serve serve);
+  // Jobs at `trusted_hosts` speak for all jobs of their users; "*" stands for every site.
+  void start(Serve serve, const std::vector<std::string>& trusted_hosts);
   void stop() { thread_ = {}; }
 
   void on_get(const SiteName& from, ApiGet get) override;
@@ -53,6 +55,7 @@ class CallRelay final : public staging::RunCalls {
   void answer(const Call& call, const std::string& response) const;
   void drop_abandoned_calls();
   void give_up_late_calls();
+  CallFrom place_of(const SiteName& host) const;
   void reply(const SiteName& to, ApiData data);
 
   const SiteName self_;
@@ -64,6 +67,7 @@ class CallRelay final : public staging::RunCalls {
 
   std::mutex mutex_;
   Serve serve_;
+  std::set<std::string> trusted_hosts_;
   std::map<std::uint64_t, Call> calls_;
   CallShares as_host_;
   CallShares as_origin_;

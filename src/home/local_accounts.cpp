@@ -57,9 +57,11 @@ Result<std::vector<std::string>> LocalAccounts::settle(const Caller& caller, Job
   return notes;
 }
 
-Caller caller_of_run(const JobId& job, const JobRequest& request, bool at_home) {
+Caller caller_of_run(const JobId& job, const JobRequest& request, CallFrom place) {
   Caller caller{.user = request.user, .account = request.home->account, .job = job};
-  if (!at_home || !request.home->runs_as_account) caller.confined_to = request.home;
+  if (request.home->by_token) caller.kind = UserKind::token;
+  caller.family_only = place == CallFrom::other_host || request.home->family_only;
+  if (place != CallFrom::home || !request.home->runs_as_account) caller.confined_to = request.home;
   return caller;
 }
 

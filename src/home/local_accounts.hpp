@@ -22,7 +22,9 @@ struct LocalAccounts {
   Result<std::vector<std::string>> settle(const Caller& caller, JobRequest& request, ScriptNeeds& needs) const;
 };
 
+enum class CallFrom : std::uint8_t { home, trusted_host, other_host };
+
 // Who asks when a run of this job calls its origin.
-Caller caller_of_run(const JobId& job, const JobRequest& request, bool at_home);
+Caller caller_of_run(const JobId& job, const JobRequest& request, CallFrom place);
 
 }  // namespace hansa

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "hansa/types/job_rights.hpp"
 #include "protocol/wire/codec.hpp"
 #include "src/service/operator_audit.hpp"
 #include "src/service/uploaders.hpp"
@@ -16,25 +17,18 @@ std::string text_of(const JobName& name) {
          (name.task == JobId::no_task ? "" : "_" + std::to_string(name.task));
 }
 
-Error no_such_job(const JobName& name) {
-  return not_found({ReasonCode::job_not_found, {{"job", text_of(name)}}});
-}
-
-// For a user who sees no jobs of others, these do not exist.
-void hide_others_jobs(const std::string& user, ApiCall& call, std::function<void(ApiReply)>& answer) {
-  const auto guard = [&](const JobName& name) {
-    answer = [user, name, pass = std::move(answer)](ApiReply reply) {
-      if (!reply)
-        return pass(reason_of(reply.error()).code == ReasonCode::not_your_job ? no_such_job(name) : reply.error());
-      const auto* why = std::get_if<Why>(&*reply);
-      const auto* job = why != nullptr ? &why->job : std::get_if<JobView>(&*reply);
-      if (job != nullptr && job->user != user) return pass(no_such_job(name));
-      pass(std::move(reply));
-    };
+// A repeated key answers with its job. So callers who share a user's name, but not all its jobs, have keys of their
+// own.
+void keep_keys_apart(const Caller& caller, ApiCall& call) {
+  if (!caller.family_only && caller.kind != UserKind::namesake) return;
+  const auto prefix = (caller.family_only ? std::to_string(caller.job.number) : "token") + '\n';
+  const auto mark = [&](std::string& key) {
+    if (!key.empty()) key.insert(0, prefix);
   };
-  if (const auto* get = std::get_if<GetJob>(&call)) guard(get->job);
-  if (const auto* why = std::get_if<WhyJob>(&call)) guard(why->job);
-  if (const auto* act = std::get_if<ActOnJob>(&call)) guard(act->job);
+  if (auto* act = std::get_if<ActOnJob>(&call)) mark(act->idempotency_key);
+  if (auto* submit = std::get_if<SubmitJobs>(&call)) {
+    for (auto& job : submit->jobs) mark(job.idempotency_key);
+  }
 }
 
 // For problems that the controller knows nothing of.
@@ -55,13 +49,7 @@ void ApiService::call(const Caller& caller, ApiCall call, std::function<void(Api
   if (const auto* submit = std::get_if<SubmitJobs>(&call)) {
     if (auto checked = check_inputs(caller, *submit); !checked) return answer(checked.error());
   }
-  if (!parts_.shows_all_jobs && !caller.is_operator) {
-    if (auto* list = std::get_if<ListJobs>(&call)) {
-      if (!list->user.empty() && list->user != caller.user) return answer(ApiAnswer{JobList{}});
-      list->user = caller.user;
-    }
-    hide_others_jobs(caller.user, call, answer);
-  }
+  keep_keys_apart(caller, call);
   if (auto note = note_of(caller, call, *parts_.directory))
     answer = noted(std::move(*note), parts_.audit, std::move(answer));
   if (auto* act = std::get_if<ActOnJob>(&call); act && act->act == JobAct::rerun) attach_payload(*act);
@@ -132,18 +120,13 @@ Status ApiService::check_inputs(const Caller& caller, const SubmitJobs& call) co
 Result<ApiService::Found> ApiService::find(const Caller& caller, const JobName& name) const {
   const auto id = parts_.directory->resolve(name);
   const auto placed = id ? parts_.directory->find(*id) : std::nullopt;
-  if (!placed) {
-    return not_found({ReasonCode::files_elsewhere, {{"job", text_of(name)}}});
-  }
   // Who is called mei at a lost site is not who is called mei here.
   const bool own = name.site == parts_.site;
+  if (!placed || !(own ? sees_job(caller, *id, *placed->request) : sees_every_job(caller)))
+    return not_found(with_family_hint(caller, {ReasonCode::files_elsewhere, {{"job", text_of(name)}}}));
   if (!caller.is_operator && !own)
     return refusal({ReasonCode::operators_only, {{"act", "read files of jobs that this site adopted"}}});
-  if (!caller.is_operator && placed->request->user != caller.user) {
-    if (!parts_.shows_all_jobs) return no_such_job(name);
-    return refusal(
-        {ReasonCode::not_your_job, {{"job", text_of(name)}, {"owner", placed->request->user}, {"user", caller.user}}});
-  }
+  if (!speaks_for(caller, *id, *placed->request)) return not_your_job(caller, text_of(name), *placed->request);
   return Found{*id, *placed};
 }
 

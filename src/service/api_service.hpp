@@ -27,7 +27,6 @@ class ApiService final : public ApiHandler, public RunFilesHandler {
     std::function<void(AuditNote)> audit = [](AuditNote) {};
     std::function<std::vector<SiteProblem>()> audit_problems = [] { return std::vector<SiteProblem>(); };
     const Backend* backend = nullptr;
-    bool shows_all_jobs = true;
   };
   explicit ApiService(Parts parts) : parts_(std::move(parts)) {}
 

@@ -4,6 +4,7 @@
 #include <memory>
 #include <utility>
 
+#include "hansa/types/job_rights.hpp"
 #include "protocol/wire/codec.hpp"
 #include "src/bundle/glob.hpp"
 #include "src/bundle/paths.hpp"
@@ -96,7 +97,7 @@ void ApiService::read_run_files(const Caller& caller, const JobName& job, std::v
 // Who sees a job sees its steps.
 void ApiService::list_steps(const Caller& caller, const JobName& job, std::function<void(Result<RunSteps>)> answer) {
   auto viewer = caller;
-  viewer.is_operator = caller.is_operator || parts_.shows_all_jobs;
+  viewer.is_operator = sees_every_job(caller);
   const auto found = find(viewer, job);
   if (!found) return answer(found.error());
   if (!found->placed.accepted || found->placed.ended) return answer(RunSteps{});

@@ -12,11 +12,11 @@ inline staging::ChunkOwner chunk_owner(const std::string& user, bool is_token) {
 }
 
 inline staging::ChunkOwner chunk_owner_of(const JobRequest& request) {
-  return chunk_owner(request.user, false);
+  return chunk_owner(request.user, request.home->by_token);
 }
 
 inline staging::Uploader uploader_of(const Caller& caller) {
-  return {.user = chunk_owner(caller.user, !caller.token.empty() && caller.account != caller.user),
+  return {.user = chunk_owner(caller.user, caller.kind == UserKind::token || caller.kind == UserKind::namesake),
           .is_operator = caller.is_operator,
           .job = caller.confined_to ? std::optional(caller.job) : std::nullopt};
 }

@@ -384,6 +384,7 @@ constexpr ReasonTable words{{
     {ReasonCode::operators_only, "operators_only"},
     {ReasonCode::operators_are, "operators_are"},
     {ReasonCode::not_your_job, "not_your_job"},
+    {ReasonCode::family_only, "family_only"},
     {ReasonCode::job_not_found, "job_not_found"},
     {ReasonCode::job_of_unknown_site, "job_of_unknown_site"},
     {ReasonCode::job_elsewhere, "job_elsewhere"},

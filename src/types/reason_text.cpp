@@ -470,6 +470,9 @@ constexpr ReasonTable english{{
     {ReasonCode::operators_only, "only an operator may {act}"},
     {ReasonCode::operators_are, "operators are root and the daemon's own user, or have an operator's token"},
     {ReasonCode::not_your_job, "job {job} belongs to {owner}, not to {user}"},
+    {ReasonCode::family_only,
+     "a job that runs at another site, or was submitted from one, reaches only itself, its array and the jobs that it "
+     "submitted"},
     {ReasonCode::job_not_found, "there is no job {job}; hansa queue and hansa history list all jobs"},
     {ReasonCode::job_of_unknown_site, "there is no job {job}: no site called {site} is known here"},
     {ReasonCode::job_elsewhere, "job {job} was submitted at {site}; {next}"},

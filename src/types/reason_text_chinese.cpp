@@ -416,6 +416,7 @@ constexpr ReasonTable chinese{{
     {ReasonCode::operators_only, "此操作仅限管理员（{act}）"},
     {ReasonCode::operators_are, "管理员是 root、守护进程的用户或持有管理员令牌的人"},
     {ReasonCode::not_your_job, "作业 {job} 属于 {owner}，不属于 {user}"},
+    {ReasonCode::family_only, "在其他站点运行或从其他站点提交的作业只能访问自身、所属的作业数组及其提交的作业"},
     {ReasonCode::job_not_found, "没有作业 {job}；hansa queue 和 hansa history 可列出作业"},
     {ReasonCode::job_of_unknown_site, "没有作业 {job}：本站不知道名为 {site} 的站点"},
     {ReasonCode::job_elsewhere, "作业 {job} 是在 {site} 提交的；{next}"},

@@ -32,6 +32,14 @@ namespace hansa {
 
 using Ticket = Counter<struct TicketTag>;
 
+// A token's user and a local user may have the same name and be two people.
+enum class UserKind : std::uint8_t {
+  local,     // by the word of the kernel, or a token that root gave the account of its name
+  token,     // any other token, while no local account has its name
+  namesake,  // any other token, while one has
+  by_name,   // the operator says that one name is one person here
+};
+
 // Who asks. Operators may act on everybody's jobs; readers only look.
 struct Caller {
   std::string user;
@@ -43,6 +51,9 @@ struct Caller {
   // A run that is not under that account asks for its user. Of the account it may use only its own job's folder.
   std::optional<Shared<JobHome>> confined_to{};
   JobId job{};  // whose run asks; number 0: no run does
+  UserKind kind = UserKind::local;
+  bool family_only = false;  // that run speaks for itself, its array and what it submitted
+  bool sees_others = true;   // jobs that are not its own
 };
 
 // --- Calls ----------------------------------------------------------------------------------------------------------
@@ -439,7 +450,8 @@ struct FederationEvent {
   std::string job;  // "wujiang-1042"
   SiteName site;    // whom it concerns: the host, the member
   std::string text;
-  std::string user{};  // of a job of this site
+  std::string user{};      // of a job of this site
+  Shared<JobHome> home{};  // likewise
 };
 
 // --- Files and logs -------------------------------------------------------------------------------------------------

@@ -38,12 +38,23 @@ struct JobHome {
 
   std::vector<std::string> withheld;  // variables that no other site gets
 
-  std::size_t unused_last_fields() const { return !withheld.empty() ? 0 : options.empty() ? 2 : 1; }
+  // Whose job it is, beside its user's name (job_rights.hpp).
+  std::uint64_t parent = 0;  // the number of the job that submitted it; 0: a person did
+  bool family_only = false;  // another site had a say in it: wherever it runs, it speaks for its family only
+  bool by_token = false;     // of a token that lacks the local account of its name
+  bool by_namesake = false;  // and such an account existed
+
+  std::size_t unused_last_fields() const {
+    if (parent != 0 || family_only || by_token || by_namesake) return 0;
+    if (!withheld.empty()) return 4;
+    return options.empty() ? 6 : 5;
+  }
   bool has_folder() const { return !folder.empty(); }
   bool folder_travels() const { return has_folder() && !folder_stays; }
 
   HANSA_FIELDS(account, runs_as_account, confined, folder, start_folder, in_place, folder_stays, mail_types, mail_user,
-               restarts, command, stdout_path, stderr_path, comment, billing_account, qos, options, withheld)
+               restarts, command, stdout_path, stderr_path, comment, billing_account, qos, options, withheld, parent,
+               family_only, by_token, by_namesake)
   bool operator==(const JobHome&) const = default;
 };
 

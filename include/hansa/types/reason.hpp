@@ -440,6 +440,7 @@ enum class ReasonCode : std::uint16_t {
   operators_only,
   operators_are,
   not_your_job,
+  family_only,
 
   // No such thing, or not here.
   job_not_found,

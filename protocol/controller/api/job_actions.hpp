@@ -23,10 +23,10 @@ class JobActions {
 
  private:
   ApiReply cancel_waiting_task(Now now, const Caller& caller, const ActOnJob& call, Effects& out);
-  Status may_act(const Caller& caller, const JobId& id) const;
-  Status may_use_account(const Caller& caller, const JobId& id, JobAct act) const;
-  Status update(Now now, const JobId& id, JobChange change, Effects& out);
-  ApiReply run_again(Now now, const JobId& id, const ActOnJob& call, Effects& out);
+  Status may_act(const Caller& caller, const JobId& id, JobAct act) const;
+  Status carry_out(Now now, const Caller& caller, const JobId& id, const ActOnJob& call, Effects& out);
+  Status update(Now now, const Caller& caller, const JobId& id, JobChange change, Effects& out);
+  ApiReply run_again(Now now, const Caller& caller, const JobId& id, const ActOnJob& call, Effects& out);
 
   SiteName self_;
   const JobLookup& jobs_;

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "hansa/types/job_rights.hpp"
 #include "protocol/controller/api/array_views.hpp"
 #include "protocol/copies/holders.hpp"
 
@@ -23,14 +24,20 @@ std::string text_of(const JobName& name) {
   return format_job(name.site, {.store = {}, .number = name.number, .task = name.task});
 }
 
-Result<JobId> JobLookup::find(const JobName& name) const {
+std::optional<JobId> resolve_for(const Caller& caller, const Origin& origin, std::uint64_t number, std::int32_t task) {
+  const auto id = origin.resolve(number, task);
+  return id && sees_job(caller, *id, *origin.find(*id)->record.request) ? id : std::nullopt;
+}
+
+Result<JobId> JobLookup::find(const Caller& caller, const JobName& name) const {
   if (name.site != self_) return is_elsewhere(name, "ask there");
-  if (auto id = origin_.resolve(name.number, name.task)) return *id;
+  if (auto id = resolve_for(caller, origin_, name.number, name.task)) return *id;
   if (name.task != JobId::no_task) {
-    if (const auto array = origin_.resolve(name.number, JobId::no_task)) return why_no_task(*array, name.task);
+    if (const auto array = resolve_for(caller, origin_, name.number, JobId::no_task))
+      return why_no_task(*array, name.task);
   }
   const auto what = format_job(name.site, {.number = name.number, .task = name.task});
-  return not_found({ReasonCode::job_not_found, {{"job", what}}});
+  return not_found(with_family_hint(caller, {ReasonCode::job_not_found, {{"job", what}}}));
 }
 
 // Of a job that is known here, and a task of it that is no job: it was not split off yet, or there never was one.

@@ -17,7 +17,8 @@ class JobLookup {
             const PeerDirectory& peers)
       : self_(std::move(self)), holders_(holders), origin_(origin), membership_(membership), peers_(peers) {}
 
-  Result<JobId> find(const JobName& name) const;
+  // Among the jobs that the caller sees.
+  Result<JobId> find(const Caller& caller, const JobName& name) const;
   // Of a job of another site that is not known here: who may know it.
   Error ask_elsewhere(const JobName& name) const;
   Error act_elsewhere(const ActOnJob& call) const;
@@ -32,6 +33,9 @@ class JobLookup {
   const Membership& membership_;
   const PeerDirectory& peers_;
 };
+
+// As Origin::resolve, among the jobs that the caller sees.
+std::optional<JobId> resolve_for(const Caller& caller, const Origin& origin, std::uint64_t number, std::int32_t task);
 
 // "wujiang-1042_7"
 std::string text_of(const JobName& name);

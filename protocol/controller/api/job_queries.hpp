@@ -34,10 +34,10 @@ class JobQueries {
   JobQueries(const JobQueries&) = delete;
   JobQueries& operator=(const JobQueries&) = delete;
 
-  ApiReply list(Now now, const ListJobs& call) const;
-  ApiReply why(Now now, const WhyJob& call) const;
+  ApiReply list(Now now, const Caller& caller, const ListJobs& call) const;
+  ApiReply why(Now now, const Caller& caller, const WhyJob& call) const;
   // Answered now, or when the job is over if the caller waits for that.
-  void get(Now now, Ticket ticket, const GetJob& call, Effects& out);
+  void get(Now now, Ticket ticket, const Caller& caller, const GetJob& call, Effects& out);
   // By state as users see it. Looks at every job once, without making views: there may be a hundred thousand.
   SiteFigures::Counts count_by_state() const;
   // Of those that wait for a site: not held, and with nothing to wait for before.
@@ -49,7 +49,7 @@ class JobQueries {
   const JobWaits& waits() const { return waits_; }
 
  private:
-  ApiReply from_elsewhere(Now now, const GetJob& call) const;
+  ApiReply from_elsewhere(Now now, const Caller& caller, const GetJob& call) const;
 
   SiteName self_;
   const Origin& origin_;

@@ -1,5 +1,9 @@
 #include "protocol/controller/api/job_submission.hpp"
 
+#include "hansa/types/job_rights.hpp"
+#include "protocol/controller/api/confinement.hpp"
+#include "protocol/controller/api/job_lookup.hpp"
+
 namespace hansa {
 
 // With what the user left to the site. `limit` is 0 for a job that names its own.
@@ -16,15 +20,30 @@ static Submission completed(Submission submission, Duration limit, const Eligibi
 }
 
 ApiReply JobSubmission::submit(Now now, const Caller& caller, const SubmitJobs& call, Effects& out) {
+  return take_in(now, caller, call, Source::user, out);
+}
+
+ApiReply JobSubmission::submit_again(Now now, const Caller& caller, const Submission& submission, Effects& out) {
+  return take_in(now, caller, SubmitJobs{{submission}}, Source::ended_job, out);
+}
+
+ApiReply JobSubmission::take_in(Now now, const Caller& caller, const SubmitJobs& call, Source source, Effects& out) {
+  const bool is_new = source == Source::user;
   for (const auto& submission : call.jobs) {
-    if (auto error = refuse(now, submission)) return std::move(*error);
+    // Asked again because the answer got lost: the job is there, whatever would be said of a new one.
+    if (origin_.submitted_before(submission)) continue;
+    const auto& request = *submission.request;
+    if (auto error = is_new ? refuse(now, caller, request) : refuse_for_site(now, request)) return std::move(*error);
   }
-  if (auto error = quotas_.refuse(now, caller, call)) return std::move(*error);
+  if (is_new || !options_.reruns_pass_limits) {
+    if (auto error = quotas_.refuse(now, caller, call)) return std::move(*error);
+  }
   Submitted submitted;
   for (const auto& submission : call.jobs) {
     const auto limit = submission.names_time_limit ? Duration{0} : eligibility_.usual_time_limit(*submission.request);
     auto whole = completed(submission, limit, eligibility_, origin_);
     if (quotas_.keeps_at_fewest(caller, whole.request->resources)) whole.request.edit().resources.spread.grows = false;
+    mark_new_job(caller, whole.request);
     auto id = origin_.submit(now, whole, out);
     // All or none: a refusal before the first record changes nothing; the checks above leave no other.
     if (!id) return id.error();
@@ -35,27 +54,30 @@ ApiReply JobSubmission::submit(Now now, const Caller& caller, const SubmitJobs& 
   return ApiAnswer{std::move(submitted)};
 }
 
-ApiReply JobSubmission::submit_again(Now now, const Submission& submission, Effects& out) {
-  if (auto error = refuse(now, submission)) return std::move(*error);
-  const auto job = origin_.submit(now, submission, out);
-  if (!job) return job.error();
-  return ApiAnswer{Submitted{.jobs = {*job}}};
+std::optional<Error> JobSubmission::refuse(Now now, const Caller& caller, const JobRequest& request) const {
+  if (auto error = refuse_dependencies(caller, request)) return error;
+  return refuse_for_site(now, request);
 }
 
-std::optional<Error> JobSubmission::refuse(Now now, const Submission& submission) const {
-  // Asked again because the answer got lost: the job is there, whatever would be said of a new one.
-  if (origin_.submitted_before(submission)) return std::nullopt;
-  return refuse(now, *submission.request);
+// A dependency tells that a job exists, and when and how it ends.
+std::optional<Error> JobSubmission::refuse_dependencies(const Caller& caller, const JobRequest& request) const {
+  for (const auto& each : request.dependencies) {
+    if (each.kind == DependencyKind::singleton || resolve_for(caller, origin_, each.job.number, each.job.task))
+      continue;
+    const auto& site = options_.site;
+    const Reason why{ReasonCode::dependency_not_found, {{"job", format_job(site, each.job)}, {"site", site.value}}};
+    return refusal(with_family_hint(caller, why));
+  }
+  return std::nullopt;
 }
 
-std::optional<Error> JobSubmission::refuse(Now now, const JobRequest& request) const {
+std::optional<Error> JobSubmission::refuse_for_site(Now now, const JobRequest& request) const {
   if (condition_.disk_full) {
     return overloaded({ReasonCode::site_disk_full, {{"site", options_.site.value}}});
   }
   if (origin_.active_count() >= options_.jobs_max) {
     return overloaded({ReasonCode::site_jobs_limit, {{"site", options_.site.value}, {"jobs", origin_.active_count()}}});
   }
-  if (auto checked = origin_.check_dependencies(request); !checked) return checked.error();
   return eligibility_.refuse(now, request);
 }
 

@@ -65,7 +65,7 @@ ApiReply AdoptedReruns::submit(Now now, const JobCopy& copy, const Request& requ
   wanted.dependencies.clear();
   wanted.home = {};  // accounts and folders of another site mean nothing here
   if (copy.record.id.task != JobId::no_task) again.array.tasks = {copy.record.id.task};
-  return submission_.submit_again(now, again, out);
+  return submission_.submit_again(now, {.user = request.user, .is_operator = true}, again, out);
 }
 
 void AdoptedReruns::tick(Now now, Effects& out) {

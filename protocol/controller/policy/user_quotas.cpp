@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include "hansa/types/job_rights.hpp"
+
 namespace hansa {
 namespace {
 
@@ -20,7 +22,7 @@ void UserQuotas::count(const JobId& id, const Origin::Job* job) {
   const bool active = job && !std::holds_alternative<Ended>(job->record.state);
   if (!active) return use_.erase(id);
   const auto jobs = jobs_in(*job->record.array);
-  use_.put(id, {.user = job->record.request->user,
+  use_.put(id, {.user = person_of(*job->record.request),
                 .jobs = jobs,
                 .accelerators = jobs * accelerators_of(job->record.request->resources)});
 }
@@ -37,7 +39,7 @@ std::optional<Error> UserQuotas::refuse(Now now, const Caller& caller, const Sub
     more.accelerators += jobs * accelerators_of(submission.request->resources);
   }
   if (more.jobs == 0) return std::nullopt;
-  return use_.refuse(now.instant, caller.user, more, limits);
+  return use_.refuse(now.instant, person_of(caller), more, limits);
 }
 
 bool UserQuotas::keeps_at_fewest(const Caller& caller, const ResourceRequest& resources) const {

@@ -111,7 +111,7 @@ void Daemon::Parts::run(StoredState stored, std::function<void(std::string)> on_
   auto controller = std::make_unique<Controller>(controller_options(config, keys), std::move(brain), stored);
   system->start(std::move(controller), std::move(stored));
   system->set_peers(known_sites(config.peers));
-  calls->start(std::bind_front(&Gateway::serve_request, gateway.get()));
+  calls->start(std::bind_front(&Gateway::serve_request, gateway.get()), config.trusted_hosts);
   gateway->serve();  // who asked earlier is answered now, by a site that knows its peers
 }
 

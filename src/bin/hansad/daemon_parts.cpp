@@ -201,7 +201,6 @@ PageAccess Daemon::Parts::open_page() {
   const auto& secret = keys.identity_secret.bytes;
   return {.files = page_files(),
           .title = config.title,
-          .shows_all_jobs = config.show_jobs == "all",
           .session_key = to_hex(content_hash("sessions " + std::string(secret.begin(), secret.end()))),
           .read_script = std::bind_front(client::describe_script, config.limits.request_memory_bytes),
           .source_of = std::bind_front(&ApiService::source_of, api.get()),
@@ -237,8 +236,7 @@ Status Daemon::Parts::open_gateway(const StoredState& stored) {
                                                        .site = config.site,
                                                        .audit = note,
                                                        .audit_problems = [this] { return audit->problems(); },
-                                                       .backend = backend.get(),
-                                                       .shows_all_jobs = config.show_jobs == "all"});
+                                                       .backend = backend.get()});
   auto options = gateway_options(config, stored.store, token);
   auto book = TokenBook::open(config.tokens, [this] { return clock.now().wall; });
   if (!book) return book.error();

@@ -54,6 +54,7 @@ ControllerOptions controller_options(const SiteConfig& config, const SiteKeys& k
   options.bulk_endpoints = or_else(config.bulk_advertise, config.bulk_listen);
   options.transport_key = keys.transport;
   options.protocol = spoken_by(config);
+  options.reruns_pass_limits = config.reruns_pass_limits;
   return options;
 }
 
@@ -119,6 +120,8 @@ GatewayOptions gateway_options(const SiteConfig& config, const StoreId& store, c
   options.socket_path = config.socket;
   options.http_address = config.http;
   options.token = token;
+  options.callers = {.show_all_jobs = config.show_jobs == "all",
+                     .tokens_are_local_users = config.tokens_are_local_users};
   options.http_hosts = config.http_hosts;
   options.withholds_secrets = config.withhold_secrets;
   options.tls_certificate = config.tls_certificate;

@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include "hansa/types/job_rights.hpp"
+
 namespace hansa {
 namespace {
 
@@ -17,7 +19,7 @@ constexpr double part_min = 0.05;
 std::string RunTimes::kind_of(const JobRequest& request) {
   auto name = request.name.substr(0, 64);
   std::erase_if(name, [](char c) { return c >= '0' && c <= '9'; });
-  return request.user + '\n' + name;
+  return person_of(request) + '\n' + name;
 }
 
 void RunTimes::learn(const JobRequest& request, Duration elapsed) {
@@ -25,7 +27,7 @@ void RunTimes::learn(const JobRequest& request, Duration elapsed) {
   if (uses_.size() >= kinds_max)
     std::erase_if(uses_, [&](const auto& use) { return use.second.last_run + kinds_max / 4 < runs_; });
   ++runs_;
-  for (const auto& key : {kind_of(request), request.user}) {
+  for (const auto& key : {kind_of(request), person_of(request)}) {
     auto& use = uses_[key];
     use.runs = std::min(use.runs + 1, runs_believed);
     use.elapsed_s = fading * use.elapsed_s + seconds(elapsed);
@@ -37,7 +39,7 @@ void RunTimes::learn(const JobRequest& request, Duration elapsed) {
 
 Duration RunTimes::expected(const JobRequest& request) const {
   const auto limit = std::clamp(request.resources.time_limit, Duration{1}, forever);
-  for (const auto& key : {kind_of(request), request.user}) {
+  for (const auto& key : {kind_of(request), person_of(request)}) {
     const auto use = uses_.find(key);
     if (use == uses_.end() || use->second.runs < runs_believed) continue;
     const auto part = std::max(caution * use->second.elapsed_s / use->second.limits_s, part_min);

@@ -13,6 +13,12 @@ AS_NOBODY = ["setpriv", "--reuid=65534", "--regid=65534", "--clear-groups"]
 
 @needs_root
 class TheAccountAtHome(AtHome):
+    """Not even at a trusted host, where a job reaches all jobs of its user."""
+
+    @classmethod
+    def configure(cls):
+        cls.home.set("", 'trusted_hosts = ["*"]')
+
     def test_a_job_elsewhere_starts_no_other_job_that_would_run_under_it(self):
         ended = self.me.sbatch("true", "-W --sites home")
         held = self.me.sbatch("true", "-H --sites home")

@@ -24,7 +24,7 @@ struct JobViewsTest : testing::Test, Bench {
 
   static JobName name_of(const JobId& job) { return {.site = taihu, .number = job.number, .task = job.task}; }
   ApiReply get(const JobId& job, Duration wait = Duration{0}) {
-    did([&] { queries.get(now, Ticket{1}, {.job = name_of(job), .wait = wait}, out); });
+    did([&] { queries.get(now, Ticket{1}, mei, {.job = name_of(job), .wait = wait}, out); });
     return out.replies.empty() ? ApiReply(internal_error("no answer yet")) : out.replies.front().reply;
   }
   JobView view(const JobId& job) {
@@ -109,8 +109,8 @@ TEST_F(JobViewsTest, AnArraySumsUpWhatItsTasksLack) {
 }
 
 TEST_F(JobViewsTest, ANameThatMeansNoJobHereSaysWhereToAsk) {
-  EXPECT_THAT(lookup.find({.site = taihu, .number = 9}).error().text, StartsWith("there is no job taihu-9"));
-  EXPECT_EQ(lookup.find({.site = wujiang, .number = 9}).error().text,
+  EXPECT_THAT(lookup.find(mei, {.site = taihu, .number = 9}).error().text, StartsWith("there is no job taihu-9"));
+  EXPECT_EQ(lookup.find(mei, {.site = wujiang, .number = 9}).error().text,
             "job wujiang-9 was submitted at wujiang; ask there");
 }
 

@@ -22,7 +22,8 @@ namespace hansa::test {
 
 class PolicySite {
  public:
-  explicit PolicySite(PolicyRules rules = {}, const std::vector<Pool>& more_pools = {}) {
+  explicit PolicySite(PolicyRules rules = {}, const std::vector<Pool>& more_pools = {},
+                      const ControllerOptions& options = {.site = taihu}) {
     pools.insert(pools.end(), more_pools.begin(), more_pools.end());
     StoredState stored{.store = store_of(2), .fresh = true};
     ControllerParts parts{.planner = std::make_unique<EasyPlanner>(pools),
@@ -34,7 +35,7 @@ class PolicySite {
                           .abilities = {.holds_leases = true},
                           .seed = 1,
                           .policy = std::make_shared<RulePolicy>(std::move(rules))};
-    brain = std::make_unique<Controller>(ControllerOptions{.site = taihu}, std::move(parts), stored);
+    brain = std::make_unique<Controller>(options, std::move(parts), stored);
     run([&](Effects& out) { brain->start(now, std::move(stored), out); });
     meet_wujiang();
   }

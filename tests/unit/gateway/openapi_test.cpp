@@ -6,6 +6,7 @@
 #include "hansa/types/reason.hpp"
 #include "src/api/json_job.hpp"
 #include "src/bundle/chunk.hpp"
+#include "src/gateway/rights.hpp"
 #include "src/gateway/routes.hpp"
 #include "tests/unit/gateway/gateway_fixture.hpp"
 
@@ -121,7 +122,8 @@ TEST_F(OpenApi, EveryRouteIsInTheFileAndNoOther) {
   std::set<std::string> served;
   std::set<std::string> described;
   for (const auto& route : gateway::all_routes()) {
-    served.insert(std::string(route.method) + " " + std::string(route.path) + (route.open ? " open" : ""));
+    served.insert(std::string(route.method) + " " + std::string(route.path) +
+                  (gateway::is_public(route) ? " open" : ""));
   }
   for (const auto& [path, item] : file_.at("paths").items()) {
     for (const auto& [key, operation] : item.items()) {

@@ -1,0 +1,52 @@
+#include "protocol/controller/api/confinement.hpp"
+
+namespace hansa {
+
+bool leads_to_a_run(JobAct act) {
+  return act != JobAct::cancel && act != JobAct::hold;
+}
+
+// A run that is not under the account may have changed the files that another job would run under it. Two tokens of
+// one user may have different accounts.
+Status may_use_account(const Caller& caller, JobAct act, const SiteName& site, const JobId& id, const JobHome& home) {
+  if (caller.is_operator || (!home.runs_as_account && !home.has_folder())) return success();
+  if (caller.confined_to && home.runs_as_account && id != caller.job) {
+    return refusal("job " + format_job(site, id) + " runs under the local account " + home.account +
+                   ", and the job that asks does not: " + std::string(to_word(act)) + " it from a login at " +
+                   site.value + ", or submit it from within this job");
+  }
+  const bool is_token = !caller.token.empty() && caller.kind != UserKind::by_name;
+  const bool needs_account = is_token || act == JobAct::rerun || act == JobAct::update;
+  const bool is_within = !caller.confined_to || (*caller.confined_to)->folder == home.folder;
+  if (!needs_account || (caller.account == home.account && is_within)) return success();
+  return refusal("job " + format_job(site, id) + " uses the local account " + home.account +
+                 ": log in as that user to " + std::string(to_word(act)) + " it");
+}
+
+// A child of a job at another site is bound like its parent. Else it could read at home for its parent's host.
+static void pass_on_bounds(const Caller& caller, JobHome& home) {
+  home.family_only = home.family_only || caller.family_only;
+  if (caller.confined_to && home.runs_as_account) home.runs_as_account = home.in_place = false;
+}
+
+void mark_new_job(const Caller& caller, Shared<JobRequest>& request) {
+  const bool is_token = caller.kind == UserKind::token || caller.kind == UserKind::namesake;
+  if (!is_token && caller.job.number == 0 && request->home->parent == 0) return;
+  auto& home = request.edit().home.edit();
+  if (is_token && request->user == caller.user) {
+    home.by_token = true;
+    home.by_namesake = caller.kind == UserKind::namesake;
+  }
+  home.parent = caller.job.number;
+  home.confined = home.confined || caller.family_only;
+  pass_on_bounds(caller, home);
+}
+
+// The streams of a confined job stay in its folder. An update moves them only if it could choose their names (%x).
+void confine_after(const Caller& caller, const ActOnJob& call, JobHome& home) {
+  const bool renames = call.change->name && (caller.family_only || home.runs_as_account);
+  home.confined = home.confined || (call.act == JobAct::update ? renames : home.runs_as_account);
+  pass_on_bounds(caller, home);
+}
+
+}  // namespace hansa

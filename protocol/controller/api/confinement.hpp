@@ -1,0 +1,23 @@
+// Confinement: a job gets no more of a local account, and no more rights, than the caller who makes it run.
+//
+// Submit, rerun, requeue, release and update all pass here. The account of a new submission is chosen before, where
+// the machine's accounts are known (src/home/local_accounts.hpp).
+#pragma once
+
+#include "hansa/types/api.hpp"
+
+namespace hansa {
+
+// All but cancel and hold.
+bool leads_to_a_run(JobAct act);
+
+// Whether the caller may have this job use its account or folder.
+Status may_use_account(const Caller& caller, JobAct act, const SiteName& site, const JobId& id, const JobHome& home);
+
+// Records who made a new job, by submit or rerun.
+void mark_new_job(const Caller& caller, Shared<JobRequest>& request);
+
+// For a job that exists, after a confined run has acted on it.
+void confine_after(const Caller& caller, const ActOnJob& call, JobHome& home);
+
+}  // namespace hansa

@@ -1,0 +1,159 @@
+#include "src/gateway/rights.hpp"
+
+#include <algorithm>
+
+#include "src/gateway/problem.hpp"
+
+namespace hansa::gateway {
+namespace {
+namespace who {
+
+using Kinds = unsigned;  // of callers, a bit each
+constexpr Kinds operators = 1U << 0;
+constexpr Kinds user = 1U << 1;  // at the socket
+constexpr Kinds token_with_account = 1U << 2;
+constexpr Kinds token_without_account = 1U << 3;
+constexpr Kinds reader = 1U << 4;
+constexpr Kinds job_at_home = 1U << 5;    // or at a trusted host
+constexpr Kinds job_elsewhere = 1U << 6;  // or submitted from there
+constexpr Kinds without_token = 1U << 7;  // over TCP
+
+constexpr Kinds submitters = operators | user | token_with_account | token_without_account;
+constexpr Kinds people = submitters | reader;
+constexpr Kinds jobs = job_at_home | job_elsewhere;
+constexpr Kinds anybody = people | jobs | without_token;
+
+// An audited refusal has the status 409, as released.
+enum class Refusal : std::uint8_t { plain, audited };
+
+struct Right {
+  std::string_view method;
+  std::string_view path;
+  Kinds allowed;
+  std::string_view act = {};  // completes "only an operator may …"
+  Refusal refusal = Refusal::plain;
+};
+
+constexpr Right table[] = {
+    {"GET", "/", anybody},
+    {"GET", "/app.js", anybody},
+    {"GET", "/app.css", anybody},
+    {"GET", "/icon.svg", anybody},
+    {"GET", "/v1/reasons", anybody},
+    {"GET", "/v1/version", anybody},
+    {"GET", "/v1/openapi.json", anybody},
+    {"GET", "/healthz", anybody},
+    {"GET", "/readyz", anybody},
+
+    {"GET", "/metrics", anybody & ~job_elsewhere},
+
+    {"GET", "/v1/me", people | jobs},
+    {"GET", "/v1/sites", people | jobs},
+    {"GET", "/v1/capacity", people | jobs},
+    {"GET", "/v1/jobs", people | jobs},
+    {"GET", "/v1/jobs/{}", people | jobs},
+    {"GET", "/v1/jobs/{}/why", people | jobs},
+    {"GET", "/v1/jobs/{}/steps", people | jobs},
+    {"GET", "/v1/jobs/{}/logs", people | jobs},
+    {"GET", "/v1/jobs/{}/outputs", people | jobs},
+    {"GET", "/v1/jobs/{}/chunks/{}", people | jobs},
+    {"GET", "/v1/jobs/{}/files", people | jobs},
+    {"GET", "/v1/jobs/{}/files/content", people | jobs},
+
+    {"POST", "/v1/jobs", submitters | jobs},
+    {"POST", "/v1/jobs/actions", submitters | jobs},
+    {"POST", "/v1/jobs/{}/cancel", submitters | jobs},
+    {"POST", "/v1/jobs/{}/hold", submitters | jobs},
+    {"POST", "/v1/jobs/{}/release", submitters | jobs},
+    {"POST", "/v1/jobs/{}/rerun", submitters | jobs},
+    {"POST", "/v1/jobs/{}/requeue", submitters | jobs},
+    {"POST", "/v1/jobs/{}/update", submitters | jobs},
+    {"POST", "/v1/jobs/{}/signal", submitters | jobs},
+    {"POST", "/v1/chunks/missing", submitters | jobs},
+    {"PUT", "/v1/chunks/{}", submitters | jobs},
+    {"POST", "/v1/files", submitters | jobs},
+    {"POST", "/v1/scripts", submitters | jobs},
+
+    {"GET", "/v1/status", people | job_at_home},
+    {"GET", "/v1/history", people | job_at_home},
+    {"GET", "/v1/federation", people | job_at_home},
+    {"GET", "/v1/sites/{}/check", people | job_at_home},
+
+    {"GET", "/v1/jobs/{}/source", submitters},  // an environment may hold secrets that give more than reading
+
+    {"GET", "/v1/jobs/{}/download", people},
+    {"GET", "/v1/events", people},
+    {"POST", "/v1/sessions", people},
+    {"DELETE", "/v1/sessions/current", people},
+    {"POST", "/v1/sessions/codes", people},
+    {"POST", "/v1/sessions/relay", people},
+
+    {"GET", "/v1/audit", operators, "read the audit log"},
+    {"GET", "/v1/policy", operators, "see the policy"},
+    {"POST", "/v1/policy/test", operators, "test the policy"},
+    {"GET", "/v1/tokens", operators, "list tokens"},
+    {"POST", "/v1/tokens", operators, "make tokens"},
+    {"DELETE", "/v1/tokens/{}", operators, "revoke tokens"},
+    {"POST", "/v1/site/drain", operators, "drain this site"},
+    {"POST", "/v1/site/resume", operators, "resume this site"},
+    {"POST", "/v1/site/rotate-key", operators, "rotate this site's key"},
+    {"POST", "/v1/federation", operators, "create a federation"},
+    {"POST", "/v1/federation/join", operators, "join a federation"},
+    {"POST", "/v1/federation/leave", operators, "leave the federation"},
+    {"POST", "/v1/federation/invitations", operators, "invite a site"},
+    {"POST", "/v1/federation/invitations/{}/withdraw", operators, "withdraw an invitation"},
+    {"POST", "/v1/sites/{}/ban", operators, "ban a site"},
+    {"POST", "/v1/sites/{}/evict", operators, "evict a site"},
+    {"POST", "/v1/sites/{}/forget", operators, "forget a site", Refusal::audited},
+    {"POST", "/v1/sites/{}/adopt", operators, "adopt a site", Refusal::audited},
+    {"POST", "/v1/sites/{}/entrust", operators, "entrust a site", Refusal::audited},
+};
+
+Kinds is(const Caller& caller) {
+  if (caller.job.number != 0) return caller.family_only ? job_elsewhere : job_at_home;
+  if (caller.reads_only) return reader;
+  if (caller.is_operator) return operators;
+  if (caller.token.empty()) return user;
+  return caller.account.empty() ? token_without_account : token_with_account;
+}
+
+}  // namespace who
+
+const who::Right* right_to(const Route& route) {
+  const auto is_meant = [&](const who::Right& each) { return each.path == route.path && each.method == route.method; };
+  const auto* right = std::find_if(std::begin(who::table), std::end(who::table), is_meant);
+  return right == std::end(who::table) ? nullptr : right;
+}
+
+HttpResponse refusal_of(const who::Right& right, const Caller& caller) {
+  const bool for_operators = right.allowed == who::operators;
+  if (caller.reads_only && (right.method != "GET" || !for_operators))
+    return problem(403, "refused", ReasonCode::token_reads_only);
+  if (!for_operators) return problem(refusal("this job's socket does not serve " + std::string(right.path)));
+  Reason why{ReasonCode::operators_only, {{"act", right.act}}};
+  why.add(ReasonCode::operators_are);
+  return problem(right.refusal == who::Refusal::audited ? 409 : 403, "refused", why);
+}
+
+}  // namespace
+
+bool is_public(const Route& route) {
+  const auto* right = right_to(route);
+  return right != nullptr && (right->allowed & who::without_token) != 0;
+}
+
+std::optional<HttpResponse> check_rights(const RouteContext& context, const Caller& caller, const RouteMatch& match) {
+  const auto* right = right_to(*match.route);
+  if (right == nullptr) return problem(403, "refused", said("no caller has the right to this request"));
+  if ((right->allowed & who::is(caller)) != 0) return std::nullopt;
+  if (right->refusal == who::Refusal::audited && parse_site_name(match.arguments.front())) {
+    context.audit({.act = std::string(right->path.substr(right->path.rfind('/') + 1)),
+                   .actor = caller.user,
+                   .subject = match.arguments.front(),
+                   .allowed = false,
+                   .text = "only an operator may " + std::string(right->act)});
+  }
+  return refusal_of(*right, caller);
+}
+
+}  // namespace hansa::gateway

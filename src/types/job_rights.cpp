@@ -1,0 +1,61 @@
+#include "hansa/types/job_rights.hpp"
+
+namespace hansa {
+
+static std::string person_called(const std::string& user, bool is_token) {
+  return is_token ? user + " (token)" : user;
+}
+
+bool is_user_of(const Caller& caller, const std::string& user, const JobHome& home) {
+  if (caller.user != user) return false;
+  switch (caller.kind) {
+    case UserKind::local:
+      return !home.by_token;
+    case UserKind::namesake:
+      return home.by_token;
+    case UserKind::token:  // jobs of earlier releases, and those that an operator submitted for it, have no mark
+      return home.by_token || home.account != user;
+    case UserKind::by_name:
+      break;
+  }
+  return true;
+}
+
+bool speaks_for(const Caller& caller, const JobId& id, const JobRequest& request) {
+  if (caller.is_operator) return true;
+  if (!is_user_of(caller, request.user, *request.home)) return false;
+  return !caller.family_only || id.number == caller.job.number || request.home->parent == caller.job.number;
+}
+
+bool sees_every_job(const Caller& caller) {
+  return caller.is_operator || (caller.sees_others && !caller.family_only);
+}
+
+bool sees_job(const Caller& caller, const JobId& id, const JobRequest& request) {
+  return sees_every_job(caller) || speaks_for(caller, id, request);
+}
+
+bool sees_guest(const Caller& caller, const SiteName& origin, const JobRequest& request) {
+  if (sees_every_job(caller)) return true;
+  return caller.kind == UserKind::by_name && !caller.family_only && caller.user == request.user + "@" + origin.value;
+}
+
+Error not_your_job(const Caller& caller, const std::string& job, const JobRequest& request) {
+  const auto owner = person_called(request.user, request.user == caller.user && request.home->by_token);
+  return refusal({ReasonCode::not_your_job, {{"job", job}, {"owner", owner}, {"user", person_of(caller)}}});
+}
+
+Reason with_family_hint(const Caller& caller, Reason why) {
+  if (caller.family_only) why.add(ReasonCode::family_only);
+  return why;
+}
+
+std::string person_of(const Caller& caller) {
+  return person_called(caller.user, caller.kind == UserKind::namesake);
+}
+
+std::string person_of(const JobRequest& request) {
+  return person_called(request.user, request.home->by_namesake);
+}
+
+}  // namespace hansa
