@@ -38,13 +38,14 @@ class Commands(AtHome):
             wait_until(lambda: self.me.run(f"cat {site}").stdout == "x\n" * 3, f"the chain ends at {site}")
 
     @needs_root
-    def test_a_run_can_do_what_its_user_may_and_no_more(self):
+    def test_a_run_can_do_what_its_user_may_at_home_and_less_elsewhere(self):
         other = self.home.submit("--hold", "--wrap", "true")
-        for site in ("home", "away"):
+        for site, exit_for_own in (("home", "0"), ("away", "1")):
             own = self.me.sbatch("true", "-H")
+            self.addCleanup(self.me.run, f"scancel {own}")
             said = self.me.output(f"exec 2>&-; scancel {own}; echo $?; scancel {other}; echo $?; hansa drain; echo $?",
                                   f"--sites {site}")
-            self.assertEqual(said.split(), ["0", "1", "1"])
+            self.assertEqual(said.split(), [exit_for_own, "1", "1"])
         self.assertEqual(self.home.hansa("submit", "--wait", "--", "hansa", "drain").returncode, 1, "of root too")
 
     def test_srun_starts_the_tasks_on_the_nodes(self):

@@ -117,7 +117,7 @@ class Folder(AtHome):
             token = json.loads(self.home.hansa("token", "create", "--json", "--user", USER, *words).stdout)["token"]
             job = self.me.shell(f"HANSA_SOCKET= HANSA_URL=http://{self.http} HANSA_TOKEN={token} "
                                 "hansa submit --parsable --wait -- id -un")
-            self.assertEqual(self.me.shell(f"hansa logs {job}"), account)
+            self.assertEqual(self.home.hansa("logs", job).stdout.strip(), account)
 
     @needs_root
     def test_a_run_at_another_site_gets_neither_the_account_nor_another_folder(self):
