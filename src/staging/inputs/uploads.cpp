@@ -7,14 +7,20 @@
 namespace hansa::staging {
 
 std::vector<ContentHash> Uploads::missing(const Uploader& uploader, const std::vector<ContentHash>& hashes) const {
-  if (!uploader.job) return owners_.missing(uploader.user, hashes);
-  const auto& job = *uploader.job;
-  auto inputs = bundles_.get(job_inputs_holder(job));
-  if (!inputs) inputs = bundles_.get(job_inputs_holder({.store = job.store, .number = job.number}));  // its array's
-  if (inputs) owners_.grant(uploader.owner(), chunks_of(*inputs));
   auto absent = owners_.missing(uploader.owner(), hashes);
+  if (!uploader.job) return absent;
+  if (!absent.empty()) {
+    owners_.grant(uploader.owner(), inputs_of(*uploader.job));
+    absent = owners_.missing(uploader.owner(), absent);
+  }
   owners_.grant(uploader.user, without(hashes, absent));  // what the run keeps here stays in its user's share
   return absent;
+}
+
+std::vector<ContentHash> Uploads::inputs_of(const JobId& job) const {
+  auto inputs = bundles_.get(job_inputs_holder(job));
+  if (!inputs) inputs = bundles_.get(job_inputs_holder({.store = job.store, .number = job.number}));  // its array's
+  return inputs ? chunks_of(*inputs) : std::vector<ContentHash>();
 }
 
 Status Uploads::put_frame(const Uploader& uploader, const ContentHash& hash, std::string_view zstd) const {

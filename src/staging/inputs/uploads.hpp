@@ -28,6 +28,7 @@ class Uploads {
   Status put_bytes(const Uploader& uploader, const ContentHash& hash, std::string_view bytes) const;
 
  private:
+  std::vector<ContentHash> inputs_of(const JobId& job) const;
   Status admit(const Uploader& uploader, const ContentHash& hash, std::uint64_t bytes) const;
   void note_sent(const Uploader& uploader, const ContentHash& hash, std::uint64_t bytes) const;
 

@@ -86,11 +86,14 @@ std::vector<Downloads::Ask> Downloads::due(Instant now) {
 
 void Downloads::fill(const SiteName& name, Peer& peer, Instant now, std::vector<Ask>& asks) {
   std::size_t fruitless = 0;
-  while (fruitless < peer.turns.size() && has_room_for(peer)) {
+  // A backlog behind one huge file can last long. Transfers without a backlog then go on, a chunk at a time.
+  const auto is_stalled = [&] { return peer.in_flight == 0 && bytes_ < options_.window_total * chunk_bytes_max; };
+  while (fruitless < peer.turns.size() && (has_room_for(peer) || is_stalled())) {
     const auto key = peer.turns.front();
     peer.turns.pop_front();
     peer.turns.push_back(key);
-    const auto hash = next_chunk(key, transfers_.at(key));
+    auto& transfer = transfers_.at(key);
+    const auto hash = has_room_for(peer) || transfer.backlog == 0 ? next_chunk(key, transfer) : std::nullopt;
     fruitless = hash ? 0 : fruitless + 1;
     if (!hash) continue;
     const auto request = ++requests_;

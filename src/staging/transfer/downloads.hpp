@@ -10,8 +10,8 @@
 // after a back-off that doubles, without end.
 // Windows are in bytes, as many as so many whole chunks have: of small ones more are in flight, or 50,000 files over a
 // long link would wait for 6,000 round trips.
-// Invariants: no more than `window_total` whole chunks' bytes are in flight, being stored, or waiting to be laid out; a
-// chunk is in flight at most once from each peer; a transfer is complete exactly once, or dropped.
+// Invariants: no more than `window_total` whole chunks' bytes are in flight or being stored; a chunk is in flight at
+// most once from each peer; a transfer is complete exactly once, or dropped.
 #pragma once
 
 #include <deque>

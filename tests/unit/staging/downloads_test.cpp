@@ -80,6 +80,16 @@ TEST_F(Asking, KeepsRoomForWhatCameAndIsNotLaidOutYet) {
   EXPECT_EQ(downloads.due(now).size(), 4u) << "whoever is dropped waits for nothing";
 }
 
+TEST_F(Asking, GoesOnForOthersWhileOneBacklogFillsTheWindows) {
+  downloads.want(inputs(1), a, chunks(0, 20));
+  downloads.set_backlog(inputs(1), 6);
+  EXPECT_TRUE(downloads.due(now).empty());
+  downloads.want(inputs(2), a, chunks(20, 40));
+  const auto asks = downloads.due(now);
+  ASSERT_EQ(asks.size(), 1u);
+  EXPECT_EQ(asks[0].get.run, inputs(2).run);
+}
+
 TEST_F(Asking, FetchesAChunkThatManyWantOnce) {
   for (std::uint64_t job = 1; job <= 5; ++job) downloads.want(inputs(job), a, chunks(0, 2));
   const auto asks = downloads.due(now);
