@@ -31,12 +31,12 @@ Result<FolderAccess::Helper> FolderAccess::helper_for(const Purpose& purpose) {
 
 // Gives the order, and serves the helper until it sends its result.
 template <class Serve>
-Result<FieldText> FolderAccess::ask_helper(const JobHome& home, FieldText order, Serve serve) {
-  const Purpose purpose{home.account, !order.find("writer").empty()};
+Result<FieldText> FolderAccess::ask_helper(const JobHome& home, FieldText order, Serve serve, bool only_looks) {
+  const Purpose purpose{home.account, only_looks};
   auto helper = helper_for(purpose);
   if (!helper) return helper.error();
   Channel channel{.socket = helper->process->socket(), .stopping = &stopping_};
-  if (purpose.second) channel.patience = look_patience;
+  if (only_looks) channel.patience = look_patience;
   order.add("account", home.account);
   order.add("folder", home.folder);
   order.add("folder_stays", home.folder_stays);
@@ -56,7 +56,8 @@ Result<FieldText> FolderAccess::ask_helper(const JobHome& home, FieldText order,
 Result<bool> FolderAccess::is_writable_by(const std::string& writer, const JobHome& home) {
   FieldText order;
   order.add("writer", writer);
-  const auto result = ask_helper(home, order, [](const FieldText&, const Channel&) { return success(); });
+  const auto serve_nothing = [](const FieldText&, const Channel&) { return success(); };
+  const auto result = ask_helper(home, order, serve_nothing, /*only_looks=*/true);
   if (result) return result->number("writable") != 0;
   return refusal("the file system of " + staging::in_quotes(home.folder) +
                  " does not answer: try again later, or submit from another folder");

@@ -40,7 +40,7 @@ class FolderAccess final : public staging::UserFolders {
   using Purpose = std::pair<std::string, bool>;
   Result<Helper> helper_for(const Purpose& purpose);
   template <class Serve>
-  Result<FieldText> ask_helper(const JobHome& home, FieldText order, Serve serve);
+  Result<FieldText> ask_helper(const JobHome& home, FieldText order, Serve serve, bool only_looks = false);
 
   bool is_strict_ = true;
   std::mutex mutex_;
