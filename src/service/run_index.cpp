@@ -1,5 +1,6 @@
 #include "src/service/run_index.hpp"
 
+#include "hansa/types/job_rights.hpp"
 #include "protocol/copies/custodian.hpp"
 #include "src/service/uploaders.hpp"
 #include "src/store/payload_lookup.hpp"
@@ -198,7 +199,7 @@ std::optional<staging::ChunkOwner> RunIndex::owner_of(const JobId& job) {
 
 std::string RunIndex::user_of(const RunKey& run) {
   const std::lock_guard lock(mutex_);
-  if (const auto* own = entry_of(run.job)) return own->request->user;
+  if (const auto* own = entry_of(run.job)) return person_of(*own->request);
   const auto* here = run_of(run);
   return here == nullptr ? "" : std::to_string(here->user_hash) + " of " + sites_[here->origin].value;
 }

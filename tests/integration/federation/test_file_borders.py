@@ -1,12 +1,15 @@
 """What one user's files mean to the others: a hash gives nothing, and no file or folder holds them up."""
 import hashlib
+import http.client
 import json
+import select
 import shutil
 import unittest
 from pathlib import Path
 
+from hanging_folder import with_hanging_folder
 from person import USER, AtHome, Person, needs_root
-from sites import free_port_pair, wait_until
+from sites import DEADLINE_S, free_port_pair, wait_until
 from web_site import Client
 
 OTHER = "man"  # an account that every Debian has
@@ -55,6 +58,12 @@ class KnowingAHash(WithTokens):
         for text in ("input", "result"):
             self.assertEqual([self.has(each, text) for each in (owner, *others)], [True, False, False])
 
+    def test_results_of_a_token_are_not_those_of_the_local_user_of_its_name(self):
+        namesake = self.token(USER)
+        self.home.hansa("wait", namesake.submit("printf theirs"))
+        self.assertFalse(self.has(self.token(USER, "--account", USER), "theirs"))
+        self.assertTrue(self.has(namesake, "theirs"))
+
     def test_a_job_at_another_site_has_its_own_inputs_and_no_others_of_its_user(self):
         self.me.shell("printf kept > a; hansa submit -H --input a --wrap true; printf sent > a")
         question = json.dumps({"hashes": [hash_of("kept"), hash_of("sent")]})
@@ -96,6 +105,35 @@ class SharesOfFiles(WithTokens):
     def test_an_operator_can_let_chunks_count_for_all(self):
         self.token("ann").json("/v1/files", b"common")
         self.assertEqual(self.token("bob").ask("/v1/jobs", naming("common")).status, 201)
+
+
+@needs_root
+class AFolderThatHangs(WithTokens):
+    """In the daemon's own mount namespace it is a FUSE file system that nobody serves."""
+
+    @classmethod
+    def configure(cls):
+        super().configure()
+        cls.home.set("backend", 'run_as = "nobody"')
+        cls.hanging = f"{cls.sites.folder}/hanging"
+        cls.home.inside = with_hanging_folder(cls.hanging)
+        if not cls.home.inside:
+            raise unittest.SkipTest("this machine mounts no FUSE file system")
+
+    def test_its_submissions_are_refused_and_the_api_serves_others_meanwhile(self):
+        user = self.token(OTHER, "--account", OTHER)
+        job = json.dumps({"script": "#!/bin/sh\n", "folder": {"path": f"{self.hanging}/project"}})
+        # Together they wait longer than any deadline of this test.
+        waiting = [http.client.HTTPConnection("127.0.0.1", self.port, timeout=DEADLINE_S) for _ in range(50)]
+        for connection in waiting:
+            self.addCleanup(connection.close)
+            connection.request("POST", "/v1/jobs", job, {"Authorization": f"Bearer {user.token}"})
+        self.assertEqual(self.me.output("id -un", "--sites home"), "nobody")
+        self.assertIn("home", self.home.hansa("status").stdout)
+        answered = select.select([each.sock for each in waiting], [], [], DEADLINE_S)[0]
+        self.assertLess(len(answered), len(waiting))
+        first = next(each for each in waiting if each.sock in answered)
+        self.assertIn(b"does not answer", first.getresponse().read())
 
 
 if __name__ == "__main__":
