@@ -24,7 +24,8 @@ std::string seconds_text(Duration time) {
 }
 
 void log_end(const Host::Run& run, const Outcome& outcome, bool by_lease) {
-  const bool is_fault = outcome.state == FinalState::node_fail || by_lease;
+  const bool is_fault =
+      outcome.state == FinalState::node_fail || by_lease || outcome.reason.coded->code == ReasonCode::memory_shortage;
   log_event(is_fault ? LogSeverity::warn : LogSeverity::info, "run_ended",
             {{"job", job_of(run)},
              {"user", run.record.request->user},

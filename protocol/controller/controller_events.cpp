@@ -185,6 +185,7 @@ void Controller::on(Now now, const SiteName& from, const Decline& m, Effects& ou
 
 void Controller::step(Now now, const BackendEvent& event, Effects& out) {
   if (is_read_only()) return;
+  health_.hear(event);
   if (marks_.is_in_doubt() && !std::holds_alternative<StrayRunsStopped>(event)) {
     postponed_.emplace_back([this, event](Now then, Effects& later) {
       std::visit([&](const auto& content) { hear_backend(then, content, later); }, event);

@@ -76,6 +76,8 @@ constexpr ReasonTable english{{
     {ReasonCode::ended_by_signal, "ended by signal {signal:count} ({name})"},
     {ReasonCode::time_limit, "its time limit was reached"},
     {ReasonCode::out_of_memory, "it needed more memory than it asked for"},
+    {ReasonCode::memory_shortage,
+     "the host ran short of memory and killed a program of the job, which was within its own limit; run it again"},
     {ReasonCode::lease_over_here, "its lease ran out"},
     {ReasonCode::lease_over_before_start, "its lease ran out before it could start"},
     {ReasonCode::stopped_before_start, "stopped before it started"},
@@ -413,6 +415,9 @@ constexpr ReasonTable english{{
      "job_container/tmpfs and RemoveIPC=no on the nodes"},
     {ReasonCode::member_failed,
      "{site} does not answer, and jobs there wait for it; if it will not come back: hansa site forget {site}"},
+    {ReasonCode::jobs_lack_memory,
+     "a job within its own limit was killed for lack of memory: the pools offer more than the machine or hansa.slice "
+     "has free; lower their memory_gb, or raise MemoryMax"},
     {ReasonCode::no_files_travel,
      "no files travel to or from {peer}: the port for files of {site}, {endpoint}, does not answer; open it, then "
      "hansa site check {peer}"},

@@ -70,6 +70,7 @@ constexpr ReasonTable chinese{{
     {ReasonCode::ended_by_signal, "被信号 {signal:count}（{name}）终止"},
     {ReasonCode::time_limit, "已到时限"},
     {ReasonCode::out_of_memory, "所需内存超过申请量"},
+    {ReasonCode::memory_shortage, "执行站点内存不足，终止了作业中的程序，作业本身并未超限；请重新运行"},
     {ReasonCode::lease_over_here, "租约已到期"},
     {ReasonCode::lease_over_before_start, "租约在启动前已到期"},
     {ReasonCode::stopped_before_start, "启动前已停止"},
@@ -368,6 +369,9 @@ constexpr ReasonTable chinese{{
      "在 Slurm 下，Hansa 不为作业提供独立的进程、/tmp、/dev/shm 或网络，也不隐藏主目录：请在节点上使用 "
      "job_container/tmpfs 和 RemoveIPC=no"},
     {ReasonCode::member_failed, "{site} 无应答，那里的作业正在等待；若它不再恢复：hansa site forget {site}"},
+    {ReasonCode::jobs_lack_memory,
+     "有作业未超限却因内存不足被终止：资源池提供的内存超过本机或 hansa.slice 的可用量；请调低 memory_gb 或调高 "
+     "MemoryMax"},
     {ReasonCode::no_files_travel,
      "无法与 {peer} 传输文件：{site} 的文件端口 {endpoint} 无应答；请开放后执行 hansa site check {peer}"},
     {ReasonCode::no_files_address, "无法与 {peer} 传输文件：双方都未公布文件地址；请设置 bulk_advertise"},

@@ -20,11 +20,24 @@ Reason without_files(const SiteName& peer, const ClosedPort& port) {
   return {ReasonCode::no_files_travel, {{"peer", peer.value}, {"site", port.site.value}, {"endpoint", port.endpoint}}};
 }
 
+const Outcome* outcome_in(const BackendEvent& event) {
+  if (const auto* ended = std::get_if<RunEnded>(&event)) return &ended->outcome;
+  const auto* found = std::get_if<RunFound>(&event);
+  return found != nullptr ? &found->outcome : nullptr;
+}
+
 }  // namespace
+
+void SiteHealth::hear(const BackendEvent& event) {
+  const auto* outcome = outcome_in(event);
+  if (outcome != nullptr && outcome->reason.coded->code == ReasonCode::memory_shortage)
+    last_memory_shortage_ = std::max(last_memory_shortage_, outcome->ended);
+}
 
 std::vector<SiteProblem> SiteHealth::look(Now now) {
   Problems found;
   look_at_site(found);
+  look_at_memory(now, found);
   look_at_federation(now, found);
   look_at_members(now, found);
   decltype(since_) still;
@@ -49,6 +62,13 @@ void SiteHealth::look_at_site(Problems& found) const {
   if (condition_.disk_full) found.push_back({.what = {ReasonCode::site_disk_full, {{"site", site}}}});
   if (!condition_.degraded.empty()) found.push_back({.what = said(condition_.degraded)});
   if (!condition_.backend_problem.empty()) found.push_back({.what = said(condition_.backend_problem)});
+}
+
+// Nothing says when a shortage is over, so the warning stays for a day.
+void SiteHealth::look_at_memory(Now now, Problems& found) const {
+  const std::chrono::milliseconds age(now.wall.unix_ms - last_memory_shortage_.unix_ms);
+  if (last_memory_shortage_.known() && age < std::chrono::hours(24))
+    found.push_back({.what = ReasonCode::jobs_lack_memory, .since = last_memory_shortage_, .is_warning = true});
 }
 
 void SiteHealth::look_at_federation(Now now, Problems& found) const {

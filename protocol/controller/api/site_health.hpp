@@ -9,6 +9,7 @@
 #include <utility>
 #include <vector>
 
+#include "hansa/ports/backend.hpp"
 #include "hansa/types/api.hpp"
 #include "protocol/controller/options.hpp"
 #include "protocol/controller/site_condition.hpp"
@@ -24,6 +25,8 @@ class SiteHealth {
              const TrustService& trust)
       : options_(options), condition_(condition), membership_(membership), trust_(trust) {}
 
+  // The end of a run can show what the machine lacks.
+  void hear(const BackendEvent& event);
   // The worst first.
   std::vector<SiteProblem> look(Now now);
 
@@ -31,6 +34,7 @@ class SiteHealth {
   using Problems = std::vector<SiteProblem>;
 
   void look_at_site(Problems& found) const;
+  void look_at_memory(Now now, Problems& found) const;
   void look_at_federation(Now now, Problems& found) const;
   void look_at_members(Now now, Problems& found) const;
 
@@ -39,6 +43,7 @@ class SiteHealth {
   const Membership& membership_;
   const TrustService& trust_;
   std::map<std::pair<ReasonCode, std::string>, WallTime> since_;
+  WallTime last_memory_shortage_;
 };
 
 }  // namespace hansa

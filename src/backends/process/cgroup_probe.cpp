@@ -79,6 +79,14 @@ void remove_slice(const CgroupSlice& slice) {
   if (!slice.divided.empty()) join_again(slice.divided);
 }
 
+// Without the CPU controller the files are missing, and the nice value of each process counts instead.
+void weigh_slice(const CgroupSlice& slice, std::uint64_t weight) {
+  const auto common = slice.folder.substr(0, slice.folder.rfind('/'));
+  const auto value = std::to_string(slice.unified ? weight : weight * 1024 / 100);
+  for (const auto& group : {common, slice.folder})
+    write_cgroup_file(group + (slice.unified ? "/cpu.weight" : "/cpu.shares"), value);
+}
+
 std::uint64_t memory_bytes(const Allocation& allocation) {
   return (allocation.per_node.memory_mib * allocation.nodes.size()) << 20;
 }
@@ -118,9 +126,10 @@ CgroupSlice Cgroups::probe_unified(const std::string& mount, const std::string& 
 CgroupSlice Cgroups::probe_scopes(const std::string& mount, const std::string& manager, const std::string& shim) {
   auto wrapper = start_wrapper(shim, "/", true);
   if (!wrapper) return {};  // each start of a job will say why
-  const auto entered = enter_new_scope(manager, {.process = wrapper->pid,
-                                                 .name = scope_name("trial-" + std::to_string(wrapper->pid)),
-                                                 .description = "Hansa finds out which limits jobs can have"});
+  const auto entered =
+      enter_new_scope_patiently(manager, {.process = wrapper->pid,
+                                          .name = scope_name("trial-" + std::to_string(wrapper->pid)),
+                                          .description = "Hansa finds out which limits jobs can have"});
   CgroupSlice slice{.in_scopes = true, .unified = true};
   if (entered) {
     const auto scope = mount + *entered;
@@ -131,6 +140,8 @@ CgroupSlice Cgroups::probe_scopes(const std::string& mount, const std::string& m
     slice.cpu = choice_.cpu_quota && has("cpu");
     scope_manager_ = manager;
     scopes_folder_ = scope.substr(0, scope.rfind('/'));
+    if (const auto set = weigh_jobs_slice(manager, cpu_weight_of(choice_.nice)); !set)
+      why_not_weighted_ = set.error().text;
   } else {
     why_not_ = "systemd creates no scopes for hansad: " + entered.error().text;
   }
@@ -177,6 +188,8 @@ Cgroups Cgroups::probe(const LimitChoice& choice, const std::string& site_mark, 
   own(true, unified.memory, "memory", "memory.limit_in_bytes", "1073741824", &CgroupSlice::memory);
   own(choice.processes_max > 0, unified.processes, "pids", "pids.max", "max", &CgroupSlice::processes);
   own(choice.cpu_quota, unified.cpu, "cpu", "cpu.cfs_quota_us", "-1", &CgroupSlice::cpu);
+  for (const auto& slice : found.slices_)
+    if (!slice.in_scopes) weigh_slice(slice, cpu_weight_of(choice.nice));
   return found;
 }
 
@@ -198,6 +211,7 @@ std::string Cgroups::describe() const {
     if (list.empty()) continue;
     text.append(text.empty() ? "" : "; ").append(unified ? "cgroup v2: " : "cgroup v1: ").append(list);
   }
+  if (!why_not_weighted_.empty()) text += "; jobs have no lower priority than other services: " + why_not_weighted_;
   return text;
 }
 

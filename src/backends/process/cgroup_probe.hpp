@@ -17,6 +17,7 @@ struct LimitChoice {
   bool enabled = true;
   std::uint32_t processes_max = 0;
   bool cpu_quota = false;
+  std::uint32_t nice = 0;
 };
 
 // One hierarchy in which this site has a slice.
@@ -56,7 +57,8 @@ class Cgroups {
   std::vector<CgroupSlice> slices_;
   std::string scope_manager_;
   std::string scopes_folder_;
-  std::string why_not_;  // v2 lets us set none
+  std::string why_not_weighted_;  // systemd refused the CPU weight of the jobs
+  std::string why_not_;           // v2 lets us set none
 };
 
 }  // namespace hansa

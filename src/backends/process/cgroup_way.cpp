@@ -1,5 +1,7 @@
 #include "src/backends/process/cgroup_way.hpp"
 
+#include <cmath>
+
 namespace hansa {
 
 // A user's systemd may end with the last logout, and its scopes with it. It gets the jobs only if it has the daemon
@@ -19,7 +21,13 @@ CgroupWay choose_cgroup_way(const DaemonPlace& place) {
   // A part of this process that was here before may have moved it down already.
   const auto moved = std::string("/") + daemon_group;
   if (!place.group.ends_with(moved)) return {.group = place.group};
+  if (place.group == moved) return {.group = "/"};  // the top of a container
   return {.group = place.group.substr(0, place.group.size() - moved.size())};
+}
+
+// The kernel's scale: nice 0 weighs 100, and each step divides by 1.25.
+std::uint64_t cpu_weight_of(std::uint32_t nice) {
+  return static_cast<std::uint64_t>(std::lround(100 / std::pow(1.25, nice)));
 }
 
 std::string scope_name(const std::string& run) {

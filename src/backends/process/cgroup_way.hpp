@@ -8,6 +8,7 @@
 
 #include <sys/types.h>
 
+#include <cstdint>
 #include <string>
 
 namespace hansa {
@@ -31,6 +32,9 @@ CgroupWay choose_cgroup_way(const DaemonPlace& place);
 // All scopes are in this slice, so that an operator can limit all jobs together.
 inline constexpr const char* jobs_slice = "hansa.slice";
 std::string scope_name(const std::string& run);
+
+// A nice value counts only among the processes of one group. Between groups, this weight has the same effect.
+std::uint64_t cpu_weight_of(std::uint32_t nice);
 
 // In a group that the daemon divides: where the daemon itself is, since such a group may hold no process.
 inline constexpr const char* daemon_group = "hansad-process";

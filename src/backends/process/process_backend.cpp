@@ -61,7 +61,8 @@ static Result<std::unique_ptr<Backend>> make_process_backend(const BackendSettin
   const RunFolders folders(settings.state_folder);
   const auto made = folders.make_root();
   if (!made) return made.error();
-  const LimitChoice choice{.enabled = own.limits, .processes_max = own.processes_max, .cpu_quota = own.cpu_quota};
+  const LimitChoice choice{
+      .enabled = own.limits, .processes_max = own.processes_max, .cpu_quota = own.cpu_quota, .nice = own.nice};
   hide_what_is_not_theirs(resolved, *account);
   const auto hides_programs = [&](const std::string& folder) { return shim->starts_with(folder + "/"); };
   const bool out_of_reach = !closed_folder_on_the_way(*account, *shim).empty() ||

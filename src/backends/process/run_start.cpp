@@ -77,7 +77,8 @@ void RunSupervisor::start_untouched(const StartRun& ordered) {
   if (scopes_) {
     scopes_->add({.process = wrapper->pid,
                   .name = scope_name(spec->run),
-                  .description = "Hansa job " + command.job_name + " at " + settings_.site.value},
+                  .description = "Hansa job " + command.job_name + " at " + settings_.site.value,
+                  .cpu_weight = cpu_weight_of(own_.nice)},
                  open_patiently([&] { return ::fcntl(wrapper->notify.get(), F_DUPFD_CLOEXEC, 0); }));
   }
   keep(command.run, {.wrapper = std::move(wrapper->handle),

@@ -3,6 +3,7 @@
 
 #include <sys/types.h>
 
+#include <cstdint>
 #include <string>
 
 #include "hansa/types/result.hpp"
@@ -12,11 +13,18 @@ namespace hansa {
 struct ScopeOrder {
   pid_t process = 0;  // goes into the new scope
   std::string name;
-  std::string description;  // what `systemctl status` shows
+  std::string description;         // what `systemctl status` shows
+  std::uint64_t cpu_weight = 100;  // beside the jobs of other sites on this machine
 };
 
 // Asks the systemd that listens on `manager` for a scope whose cgroup is ours to divide. Returns that cgroup, as in
-// /proc/PID/cgroup, once the process is in it. Takes milliseconds, or seconds while systemd is busy.
+// /proc/PID/cgroup, once the process is in it. Takes milliseconds, or seconds while systemd is busy. The error is
+// `overloaded` when systemd is late: the same order can then be given again.
 Result<std::string> enter_new_scope(const std::string& manager, const ScopeOrder& order);
+// The same, but it asks again while systemd is late, as at the machine's start: for half a minute at most.
+Result<std::string> enter_new_scope_patiently(const std::string& manager, const ScopeOrder& order);
+
+// Sets the CPU weight of all jobs together until the next boot. A weight that the operator has set stays.
+Status weigh_jobs_slice(const std::string& manager, std::uint64_t weight);
 
 }  // namespace hansa

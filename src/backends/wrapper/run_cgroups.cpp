@@ -4,6 +4,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include <algorithm>
 #include <cerrno>
 #include <cstdlib>
 #include <cstring>
@@ -62,17 +63,33 @@ bool enter_cgroups(const std::vector<std::string>& files) {
   return true;
 }
 
-// Both memory.oom_control (v1) and memory.events (v2) have a line "oom_kill N". The files of cgroups have no size.
-bool out_of_memory_seen(const std::vector<CgroupPlan>& plans) {
+// The number after `label` at the start of a line; 0 without one. The files of cgroups have no size.
+static std::int64_t cgroup_number(const std::string& path, const std::string& label = "") {
+  const Fd file(::open(path.c_str(), O_RDONLY | O_CLOEXEC));
+  char text[512] = "\n";
+  if (!file.valid() || ::read(file.get(), text + 1, sizeof text - 2) <= 0) return 0;
+  const char* line = std::strstr(text, ("\n" + label).c_str());
+  return line == nullptr ? 0 : std::strtoll(line + 1 + label.size(), nullptr, 10);
+}
+
+// v2 counts how often the group's own limit refused memory. v1 has only the peak, without and with swap.
+static bool reached_own_limit(const CgroupPlan& plan) {
+  if (plan.oom_file == "memory.events") return cgroup_number(plan.folder + "/memory.events", "oom ") > 0;
+  constexpr std::int64_t refused_bytes_max = 1 << 20;  // the peak lacks the pages that were refused
+  const auto peak = std::max(cgroup_number(plan.folder + "/memory.max_usage_in_bytes"),
+                             cgroup_number(plan.folder + "/memory.memsw.max_usage_in_bytes"));
+  return peak + refused_bytes_max >= cgroup_number(plan.folder + "/memory.limit_in_bytes");
+}
+
+// "oom_kill" counts kills for any cause, also for the limit of a group above or of the machine.
+Reason why_killed_for_memory(const std::string& scope, const std::vector<CgroupPlan>& plans) {
   for (const auto& plan : plans) {
-    if (plan.oom_file.empty()) continue;
-    const Fd file(::open((plan.folder + "/" + plan.oom_file).c_str(), O_RDONLY | O_CLOEXEC));
-    char text[512] = {};
-    if (!file.valid() || ::read(file.get(), text, sizeof text - 1) <= 0) continue;
-    const char* line = std::strstr(text, "oom_kill ");
-    if (line != nullptr && std::strtol(line + 9, nullptr, 10) > 0) return true;
+    if (plan.oom_file.empty() || cgroup_number(plan.folder + "/" + plan.oom_file, "oom_kill ") == 0) continue;
+    return reached_own_limit(plan) ? ReasonCode::out_of_memory : ReasonCode::memory_shortage;
   }
-  return false;
+  // A job that asked for no memory has no limit of its own.
+  if (!scope.empty() && cgroup_number(scope + "/memory.events", "oom_kill ") > 0) return ReasonCode::memory_shortage;
+  return {};
 }
 
 void kill_cgroups(const std::vector<CgroupPlan>& plans) {

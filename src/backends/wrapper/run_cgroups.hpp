@@ -19,8 +19,9 @@ Reason make_cgroups(const std::vector<CgroupPlan>& plans);
 // Moves the calling process. Called between vfork and exec: nothing but system calls.
 bool enter_cgroups(const std::vector<std::string>& process_files);
 std::vector<std::string> process_files(const std::vector<CgroupPlan>& plans);
-// Whether the kernel killed something in them for want of memory.
-bool out_of_memory_seen(const std::vector<CgroupPlan>& plans);
+// Why the kernel killed a process of the run: for the run's own limit, or for a shortage outside. Empty: it killed
+// none.
+Reason why_killed_for_memory(const std::string& scope, const std::vector<CgroupPlan>& plans);
 void kill_cgroups(const std::vector<CgroupPlan>& plans);
 void remove_cgroups(const std::vector<CgroupPlan>& plans);
 

@@ -104,6 +104,14 @@ void read_usage(RunStatus& status) {
   status.memory_peak_kib = usage.ru_maxrss;
 }
 
+// Whatever the script then made of it, as with Slurm: a program that was killed leaves results that look whole.
+void read_memory_kills(const RunSpec& spec, RunStatus& status) {
+  const auto why = why_killed_for_memory(spec.scope, spec.cgroups);
+  if (why.empty()) return;
+  status.ending = RunEnding::out_of_memory;
+  status.reason = why;
+}
+
 // A shell whose command was killed may live to say so by its own exit code.
 bool is_deadly(const RunStatus& status, int signal) {
   return status.signal == signal || status.code == 128 + signal;
@@ -171,8 +179,7 @@ void run_job(int control_folder, const RunSpec& spec, const std::string& refused
   kill_and_reap_all(spec.cgroups);
   while (streams.copy_some()) continue;
   read_usage(status);
-  // Whatever the script then made of it, as with Slurm: a program that was killed leaves results that look whole.
-  if (status.ending == RunEnding::exited && out_of_memory_seen(spec.cgroups)) status.ending = RunEnding::out_of_memory;
+  if (status.ending == RunEnding::exited) read_memory_kills(spec, status);
 }
 
 }  // namespace

@@ -70,6 +70,15 @@ bool raise_file_limit() {
   return false;
 }
 
+// Jobs inherit the limit, and RDMA needs locked memory. A service keeps what its unit says.
+void raise_locked_memory_limit() {
+  rlimit locked{.rlim_cur = RLIM_INFINITY, .rlim_max = RLIM_INFINITY};
+  if (getenv("NOTIFY_SOCKET") != nullptr || setrlimit(RLIMIT_MEMLOCK, &locked) == 0) return;
+  getrlimit(RLIMIT_MEMLOCK, &locked);
+  locked.rlim_cur = locked.rlim_max;
+  setrlimit(RLIMIT_MEMLOCK, &locked);
+}
+
 // Jobs are parsed in one thread and kept by another: more arenas are more half-empty ones. Large passing buffers, as of
 // a request with 10,000 jobs, go back to the system when they are done with.
 void be_frugal_with_memory() {
@@ -133,6 +142,7 @@ int run(const std::string& config_path) {
   signal(SIGPIPE, SIG_IGN);
   const auto open_files = open_files_of_jobs();
   if (!raise_file_limit()) return exit_failed;
+  raise_locked_memory_limit();
   be_frugal_with_memory();
   while (true) {
     // Where jobs run on other machines, short turns would only cost switches, in each sbatch too.

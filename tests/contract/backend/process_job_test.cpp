@@ -3,6 +3,8 @@
 #include <pwd.h>
 #include <unistd.h>
 
+#include <fstream>
+
 #include "src/backends/registry.hpp"
 #include "src/backends/shared/run_spec.hpp"
 #include "tests/contract/backend/process_site_test.hpp"
@@ -189,7 +191,26 @@ TEST_F(ProcessBackendTest, AJobThatNeedsMoreMemoryThanItAskedForEndsOutOfMemory)
   const auto ended = run_to_end(options);
   ASSERT_TRUE(ended);
   EXPECT_EQ(ended->outcome.state, FinalState::out_of_memory);
+  EXPECT_EQ(ended->outcome.reason.why().code, ReasonCode::out_of_memory);
   EXPECT_EQ(ended->outcome.exit.signal, 9);
+}
+
+TEST_F(ProcessBackendTest, AJobThatALimitAboveItsOwnKillsIsNotBlamed) {
+  StartOptions options{.script = "echo ready; until [ -e go ]; do sleep 0.01; done; exec tail /dev/zero"};
+  options.allocation.per_node.memory_mib = 900;
+  if (site->backend->abilities().limits.find("memory") == std::string::npos)
+    GTEST_SKIP() << "no memory limits here: " << site->backend->abilities().limits;
+  perform(start_of(run, options));
+  ASSERT_EQ(first_line(), "ready");
+  const auto spec = RunSpec::from_text(BackendSite::read(control() + "/spec")).value_or(RunSpec{});
+  // The group above is this site's own, or the run's scope.
+  for (const auto& [file, value] : spec.cgroups.at(0).settings)
+    std::ofstream(spec.cgroups[0].folder + "/../" + file) << (value == "0" ? "0" : "32M");
+  std::ofstream(spec.work_folder + "/go") << "";
+  const auto ended = site->await<RunEnded>(run);
+  ASSERT_TRUE(ended);
+  EXPECT_EQ(ended->outcome.state, FinalState::out_of_memory);
+  EXPECT_EQ(ended->outcome.reason.why().code, ReasonCode::memory_shortage);
 }
 
 TEST_F(ProcessBackendTest, AScriptThatGoesOnAfterOneOfItsProgramsWasKilledForMemoryEndsOutOfMemoryToo) {

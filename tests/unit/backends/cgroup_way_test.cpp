@@ -44,6 +44,17 @@ TEST(CgroupWay, WithoutSystemdADaemonDividesItsOwnGroupAlsoWhenItHasMovedDown) {
   EXPECT_EQ(choose_cgroup_way({.group = std::string("/openrc.hansad/") + daemon_group}).group, "/openrc.hansad");
 }
 
+TEST(CgroupWay, TheTopOfAContainerIsDividedAlsoAfterARestartInsideTheProcess) {
+  EXPECT_EQ(choose_cgroup_way({.group = "/"}).group, "/");
+  EXPECT_EQ(choose_cgroup_way({.group = std::string("/") + daemon_group}).group, "/");
+}
+
+TEST(CpuWeight, IsTheKernelsForTheSameNiceValue) {
+  EXPECT_EQ(cpu_weight_of(0), 100u);
+  EXPECT_EQ(cpu_weight_of(10), 11u);
+  EXPECT_EQ(cpu_weight_of(19), 1u);
+}
+
 TEST(CgroupWay, TheRootGroupIsNeverDivided) {
   const auto way = choose_cgroup_way({.group = "/", .in_root_group = true});
   EXPECT_EQ(way.manager + way.group, "");
@@ -76,6 +87,39 @@ TEST(Scope, OfARunWithoutLimitsStaysWhole) {
   EXPECT_EQ(to_text(divide_scope("/nowhere", {})), "");
   EXPECT_EQ(to_text(divide_scope("/nowhere", {{.folder = "/sys/fs/cgroup/pids/hansa.slice/7"}})), "")
       << "a group of cgroup v1";
+}
+
+class MemoryKill : public ::testing::Test {
+ protected:
+  void write(const std::string& file, const std::string& text) const { std::ofstream(folder / file) << text; }
+  ReasonCode cause(const std::string& oom_file) const {
+    return why_killed_for_memory("", {{.folder = folder.path().string(), .oom_file = oom_file}}).code;
+  }
+
+  const test::TemporaryFolder folder;
+};
+
+TEST_F(MemoryKill, IsTheJobsFaultOnlyWhenItsOwnLimitRefusedMemory) {
+  write("memory.events", "low 0\nhigh 0\nmax 40\noom 1\noom_kill 0\noom_group_kill 0\n");
+  EXPECT_EQ(cause("memory.events"), ReasonCode::none);
+  write("memory.events", "low 0\nhigh 0\nmax 40\noom 1\noom_kill 1\noom_group_kill 0\n");
+  EXPECT_EQ(cause("memory.events"), ReasonCode::out_of_memory);
+  write("memory.events", "low 0\nhigh 0\nmax 40\noom 0\noom_kill 1\noom_group_kill 0\n");
+  EXPECT_EQ(cause("memory.events"), ReasonCode::memory_shortage);
+}
+
+TEST_F(MemoryKill, IsJudgedByThePeakWithCgroupV1) {
+  write("memory.oom_control", "oom_kill_disable 0\nunder_oom 0\noom_kill 1\n");
+  write("memory.limit_in_bytes", "943718400\n");
+  write("memory.max_usage_in_bytes", "104857600\n");
+  EXPECT_EQ(cause("memory.oom_control"), ReasonCode::memory_shortage);
+  write("memory.memsw.max_usage_in_bytes", "943714304\n");
+  EXPECT_EQ(cause("memory.oom_control"), ReasonCode::out_of_memory);
+}
+
+TEST_F(MemoryKill, OfAJobWithoutALimitIsAShortage) {
+  write("memory.events", "oom 0\noom_kill 1\n");
+  EXPECT_EQ(why_killed_for_memory(folder.path().string(), {}).code, ReasonCode::memory_shortage);
 }
 
 }  // namespace

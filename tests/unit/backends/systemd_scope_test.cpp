@@ -19,21 +19,23 @@
 namespace hansa {
 namespace {
 
-// Answers on a socket as systemd does, and notes what it is asked for.
+// Answers on a socket as systemd does, and notes what it is asked for. Its first scopes get these errors.
 class FakeSystemd {
  public:
-  explicit FakeSystemd(const std::string& path, std::string refusal = "")
-      : refusal_(std::move(refusal)), listener_(::socket(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0)) {
+  explicit FakeSystemd(const std::string& path, std::vector<std::string> errors = {})
+      : errors_(std::move(errors)), listener_(::socket(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0)) {
     sockaddr_un address{};
     address.sun_family = AF_UNIX;
     std::strncpy(address.sun_path, path.c_str(), sizeof address.sun_path - 1);
     EXPECT_EQ(::bind(listener_.get(), reinterpret_cast<const sockaddr*>(&address), sizeof address), 0);
     EXPECT_EQ(::listen(listener_.get(), 1), 0);
-    thread_ = std::thread([this] { serve(); });
+    thread_ = std::thread([this] {
+      while (serve()) continue;
+    });
   }
   ~FakeSystemd() { stop(); }
 
-  // Serves one connection to its end.
+  // Serves the open connection to its end.
   void stop() {
     if (!thread_.joinable()) return;
     ::shutdown(listener_.get(), SHUT_RDWR);
@@ -45,9 +47,9 @@ class FakeSystemd {
   std::map<std::string, std::string> properties;
 
  private:
-  void serve() {
+  bool serve() {
     const int connection = ::accept4(listener_.get(), nullptr, nullptr, SOCK_CLOEXEC | SOCK_NONBLOCK);
-    if (connection < 0) return;
+    if (connection < 0) return false;
     sd_bus* bus = nullptr;
     sd_id128_t id{};
     sd_id128_randomize(&id);
@@ -61,6 +63,7 @@ class FakeSystemd {
       if (done == 0) done = sd_bus_wait(bus, 100'000);
     }
     sd_bus_close_unref(bus);
+    return true;
   }
 
   static int on_call(sd_bus_message* message, void* self, sd_bus_error*) {
@@ -71,9 +74,10 @@ class FakeSystemd {
     methods.emplace_back(sd_bus_message_get_member(message));
     if (methods.back() != "StartTransientUnit") return sd_bus_reply_method_return(message, "");
     read_order(message);
-    if (!refusal_.empty())
-      return sd_bus_reply_method_errorf(message, SD_BUS_ERROR_ACCESS_DENIED, "%s", refusal_.c_str());
-    return sd_bus_reply_method_return(message, "o", "/org/freedesktop/systemd1/job/7");
+    if (errors_.empty()) return sd_bus_reply_method_return(message, "o", "/org/freedesktop/systemd1/job/7");
+    const auto error = errors_.front();
+    errors_.erase(errors_.begin());
+    return sd_bus_reply_method_errorf(message, error.c_str(), "No scope now.");
   }
 
   void read_order(sd_bus_message* message) {
@@ -103,7 +107,7 @@ class FakeSystemd {
     return "of type " + type;
   }
 
-  const std::string refusal_;
+  std::vector<std::string> errors_;
   Fd listener_;
   std::thread thread_;
 };
@@ -125,6 +129,7 @@ TEST(SystemdScope, IsOneThatItsProcessMayDivideInTheSliceOfAllJobs) {
   EXPECT_EQ(systemd.name, order.name);
   EXPECT_EQ(systemd.properties["PIDs"], std::to_string(::getpid()));
   EXPECT_EQ(systemd.properties["Delegate"], "yes");
+  EXPECT_EQ(systemd.properties["CPUWeight"], "100");
   EXPECT_EQ(systemd.properties["Slice"], "hansa.slice");
   EXPECT_EQ(systemd.properties["TasksMax"], "18446744073709551615");
   EXPECT_EQ(systemd.properties["Description"], "Hansa job wujiang-7");
@@ -141,10 +146,34 @@ TEST(SystemdScope, IsAbandonedOnceItsProcessIsThere) {
 
 TEST(SystemdScope, ThatIsRefusedFailsWithSystemdsOwnWords) {
   const test::TemporaryFolder folder;
-  FakeSystemd systemd(folder / "private", "Unit hansa-7.scope was already loaded.");
+  FakeSystemd systemd(folder / "private", {SD_BUS_ERROR_ACCESS_DENIED});
   const auto entered = enter_new_scope(folder / "private", order_for_this_process());
   ASSERT_FALSE(entered.ok());
-  EXPECT_EQ(entered.error().text, "Unit hansa-7.scope was already loaded.");
+  EXPECT_EQ(entered.error().text, "No scope now.");
+}
+
+constexpr const char* unit_exists = "org.freedesktop.systemd1.UnitExists";
+
+TEST(SystemdScope, WhoseAnswerCameTooLateIsEnteredAtTheNextAttempt) {
+  const test::TemporaryFolder folder;
+  FakeSystemd systemd(folder / "private", {SD_BUS_ERROR_TIMEOUT, unit_exists});
+  EXPECT_FALSE(enter_new_scope(folder / "private", order_for_this_process()).ok());
+  EXPECT_TRUE(enter_new_scope(folder / "private", order_for_this_process()).ok());
+  systemd.stop();
+  EXPECT_EQ(systemd.methods.back(), "AbandonScope");
+}
+
+TEST(SystemdScope, ThatExistsWithoutItsProcessIsNotEntered) {
+  const test::TemporaryFolder folder;
+  FakeSystemd systemd(folder / "private", {unit_exists});
+  EXPECT_FALSE(enter_new_scope(folder / "private", {.process = ::getpid(), .name = "hansa-7.scope"}).ok());
+}
+
+TEST(SystemdScope, OfTheTrialAtTheStartWaitsForALateSystemdButNotForOneThatRefuses) {
+  const test::TemporaryFolder folder;
+  FakeSystemd systemd(folder / "private", {SD_BUS_ERROR_ACCESS_DENIED, SD_BUS_ERROR_TIMEOUT, unit_exists});
+  EXPECT_FALSE(enter_new_scope_patiently(folder / "private", order_for_this_process()).ok());
+  EXPECT_TRUE(enter_new_scope_patiently(folder / "private", order_for_this_process()).ok());
 }
 
 TEST(SystemdScope, FailsWhereNoSystemdListens) {

@@ -41,6 +41,20 @@ TEST_F(SiteHealthTest, EachTroubleIsNamedAndErrorsComeFirst) {
   EXPECT_EQ(health.look(now).back().since, WallTime{7});
 }
 
+TEST_F(SiteHealthTest, AShortageOfMemoryIsAWarningForADayAndAJobsOwnLimitIsNone) {
+  Outcome outcome{.state = FinalState::out_of_memory, .reason = ReasonCode::out_of_memory};
+  outcome.ended = Now(now).wall;
+  health.hear(RunEnded{.outcome = outcome});
+  EXPECT_TRUE(codes().empty());
+  outcome.reason = ReasonCode::memory_shortage;
+  health.hear(RunFound{.state = FoundState::ended, .outcome = outcome});
+  now.instant += std::chrono::hours(23);
+  EXPECT_EQ(codes(), std::vector{ReasonCode::jobs_lack_memory});
+  EXPECT_TRUE(health.look(now).at(0).is_warning);
+  now.instant += std::chrono::hours(2);
+  EXPECT_TRUE(codes().empty());
+}
+
 TEST_F(SiteHealthTest, ASiteWhoseMembershipIsNotRenewedSaysSoInTime) {
   ASSERT_TRUE(trust.service.call(now, CreateFederation{.name = "east"}, out));
   EXPECT_TRUE(codes().empty());
