@@ -7,6 +7,7 @@ stage=$(mktemp -d)
 trap 'rm -rf "$stage"' EXIT
 root=$stage/$name
 cmake --install "$build" --prefix "$root" --strip >/dev/null
+install -m 0755 "$(dirname "$0")/install" "$root/install"
 mkdir "$root/lib/hansa/lib"
 for program in hansad hansa-init hansa-tls hansa-top hansa-simulate; do ldd "$root/lib/hansa/$program"; done |
   awk '$2 == "=>" && $3 ~ /^\// { print $3 }' | sort -u |
