@@ -68,6 +68,7 @@ RunSpec ShimBackend::forget_environment(const RunKey& run) const {
   spec.environment.clear();
   ::unlinkat(control.get(), user_spec_file, 0);
   write_file_at(control.get(), "spec", spec.to_text(), 0600);
+  ::unlinkat(control.get(), "spec.new", 0);  // the draft has changed places with the older spec
   return spec;
 }
 
