@@ -93,7 +93,9 @@ Status add_job(const json& value, const Reading& reading, Parsed& parsed) {
     form->request.home.edit().folder.clear();
     form->request.bundle_bytes = 0;
   }
-  settle_secrets(reading.limits.withholds_secrets, form->payload, form->request, form->needs);
+  // What a job at another site passes on has left home already.
+  if (!reading.request.caller.family_only)
+    settle_secrets(reading.limits.withholds_secrets, form->payload, form->request, form->needs);
   if (form->remarks) {
     form->remarks->lines.insert(form->remarks->lines.end(), parsed.notes.begin(), parsed.notes.end());
     keep_remarks(*form->remarks, form->request);

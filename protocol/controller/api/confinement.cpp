@@ -26,7 +26,7 @@ Status may_use_account(const Caller& caller, JobAct act, const SiteName& site, c
 // A child of a job at another site is bound like its parent. Else it could read at home for its parent's host.
 static void pass_on_bounds(const Caller& caller, JobHome& home) {
   home.family_only = home.family_only || caller.family_only;
-  if (caller.confined_to && home.runs_as_account) home.runs_as_account = home.in_place = false;
+  if (caller.family_only || (caller.confined_to && home.runs_as_account)) home.runs_as_account = home.in_place = false;
 }
 
 void mark_new_job(const Caller& caller, Shared<JobRequest>& request) {

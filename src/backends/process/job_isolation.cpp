@@ -108,9 +108,9 @@ void JobIsolation::isolate_guest(RunSpec& spec) const {
   spec.shown.insert(spec.shown.end(), own_.guest_folders.begin(), own_.guest_folders.end());
 }
 
-// A job that another site submitted for a user of this one must not get the daemon's account either.
+// A job that another site submitted for a user of this one is a guest too.
 void JobIsolation::apply(const StartRun& command, RunSpec& spec) const {
-  const bool is_guest = command.origin != site_ || (command.request->home->confined && !spec.switch_user);
+  const bool is_guest = command.origin != site_ || command.request->home->family_only;
   spec.hidden = hidden_;
   spec.shown = shown_;
   spec.isolation = of_all_;

@@ -105,6 +105,10 @@ static void keep_commands_through_login(std::string_view script, std::map<std::s
 std::map<std::string, std::string> job_environment(const StartRun& start, const JobPayload& payload,
                                                    const JobPlace& place) {
   auto out = payload.environment;
+  // Another site may have changed what this run executes.
+  if (start.request->home->family_only) {
+    for (const auto& name : start.request->home->withheld) out.erase(name);
+  }
   if (start.origin != place.site || start.request->home->confined) fit_to_host(place.account, out);
   drop_submitters_job(out);
   drop_launcher_variables_of_sbatch(out);

@@ -178,7 +178,7 @@ Status SlurmSupervisor::prepare(const StartRun& command) {
   const auto& passed = payload->passed_through;
   drop_inherited(PassedOptions(passed), *spec);
   lead_to_srun(settings_, *spec);
-  const bool is_guest = own_.guard_sockets && command.origin != settings_.site;
+  const bool is_guest = own_.guard_sockets && (command.origin != settings_.site || command.request->home->family_only);
   spec->isolation = {.is_guest = is_guest, .shares_socket = !own_.guard_sockets};
   spec->pulse_us = own_.pulse.count();
   spec->where = command.allocation.pool;

@@ -54,6 +54,24 @@ class ANewSite(WithSecrets):
         self.assertRegex(said, "^HTTP/1.1 ")
         self.assertNotIn("marker-PGPASSWORD", said)
 
+    def test_a_job_that_its_host_requeued_comes_home_without_them(self):
+        blocker = self.me.sbatch("sleep 600", "--gpus=4 --sites home")
+        self.home.wait_for(blocker, "RUNNING")
+        self.me.environment["WITNESS"] = self.sites.witness  # a script that names the path would stay at home
+        job = self.me.sbatch(f'if [ "$SLURM_RESTART_COUNT" ]; then echo $HANSA_SITE $({NAMES}); exit; fi\n'
+                             "until [ -e $WITNESS/requeue.released ]; do sleep 0.1; done\n"
+                             "verb=requeue; scontrol $verb $SLURM_JOB_ID; exec sleep 600", "--gpus=4")
+        self.home.wait_for(job, "RUNNING")
+        self.me.run(f"scancel {blocker}; hansa wait {blocker}")
+        self.sites.release("requeue")
+        self.assertCountEqual(self.me.log(job).splitlines()[-1].split(), ["home"] + PLAIN)
+
+    def test_a_child_of_a_job_elsewhere_gets_a_copy_of_the_folder_at_home(self):
+        self.me.shell("chmod 777 . ..; echo key > .netrc")
+        child = self.me.output("sbatch --parsable --sites home --wrap 'echo > .envrc; ls -A'", "--sites away")
+        self.assertNotIn(".netrc", self.me.log(child))
+        self.assertFalse((self.me.folder / ".envrc").exists())
+
     def test_a_job_at_home_has_them_all(self):
         self.assertCountEqual(self.me.output(NAMES, "--sites home").split(), SECRET + PLAIN)
 
