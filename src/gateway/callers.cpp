@@ -42,7 +42,9 @@ bool Callers::is_local_name(const std::string& name) {
   passwd entry{};
   passwd* found = nullptr;
   const int error = getpwnam_r(name.c_str(), &entry, buffer.data(), buffer.size(), &found);
-  known = {found != nullptr || (error != 0 && error != ENOENT), now + std::chrono::minutes(1)};
+  const bool has_failed = error != 0 && error != ENOENT;
+  const bool is_first = known.valid_until == std::chrono::steady_clock::time_point();
+  known = {has_failed ? is_first || known.is_local : found != nullptr, now + std::chrono::minutes(1)};
   return known.is_local;
 }
 

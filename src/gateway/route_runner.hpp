@@ -4,13 +4,14 @@
 // that user's other long requests.
 #pragma once
 
+#include "hansa/types/job_rights.hpp"
 #include "src/gateway/routes.hpp"
 #include "src/os/fair_workers.hpp"
 
 namespace hansa::gateway {
 
 inline ShareHolder holder_of(const Caller& caller) {
-  return {caller.user, caller.is_operator};
+  return {person_of(caller), caller.is_operator};
 }
 
 class RouteRunner {

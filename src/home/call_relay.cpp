@@ -6,6 +6,7 @@
 #include <sys/inotify.h>
 #include <sys/stat.h>
 
+#include "hansa/types/job_rights.hpp"
 #include "src/backends/shared/run_call.hpp"
 #include "src/backends/shared/run_spec.hpp"
 #include "src/bundle/chunk.hpp"
@@ -157,7 +158,7 @@ void CallRelay::on_get(const SiteName& from, ApiGet get) {
   if (!is_there) return reply(from, {get.request, failed_call("this run is over")});
   std::unique_lock lock(mutex_);
   const bool is_serving = serve_ != nullptr;
-  const auto share = as_origin_.take(from, job->request->user, get.http);
+  const auto share = as_origin_.take(from, person_of(*job->request), get.http);
   lock.unlock();
   if (!is_serving || !share) return reply(from, {get.request, is_serving ? too_many_calls() : silence_of(self_)});
   reply(from, {get.request, ""});

@@ -1,9 +1,9 @@
 // ChunkOwners: who has a claim to which chunk. The store keeps each content once, but a chunk counts as present only
 // for those with a claim. So a hash gives no bytes, and does not tell whether somebody else has that content here.
 //
-//   a user    what the user sent, until it is unused for the grace time; inputs and results of the user's jobs on
-//   record a job     what its run sent, until it is unused for the grace time a site    what it sent here or fetched
-//   from here, while the chunk is stored
+// - A user: what the user sent, until it is unused for the grace time. Inputs and results of the user's jobs.
+// - A job: what its run sent, until it is unused for the grace time.
+// - A site: what it sent here or fetched from here, while the chunk is stored.
 //
 // A claim by sending is an empty file in state/owners/. It is not synced: without it the sender sends the chunk again.
 // Claims by jobs are rebuilt from their manifests at each start.
