@@ -1,5 +1,6 @@
 // status: whether this site is well, what is wrong, since when, and what to do, on one screen.
 #include <nlohmann/json.hpp>
+#include <thread>
 
 #include "hansa/types/translation.hpp"
 #include "src/client/text/amounts.hpp"
@@ -65,11 +66,22 @@ Table figures_of(const nlohmann::json& status) {
   return table;
 }
 
+// A daemon answers a moment before it is ready. That is no news to somebody who has just started it.
+auto ask_once_ready(Context& context) {
+  constexpr int tries_max = 20;
+  for (int tries = 1;; ++tries) {
+    auto reply = context.daemon.ask({.target = "/v1/status"});
+    if (!reply || tries == tries_max) return reply;
+    if (const auto status = parse_answer(reply->body); !status || flag_of(*status, "ready")) return reply;
+    std::this_thread::sleep_for(std::chrono::milliseconds(100));
+  }
+}
+
 }  // namespace
 
 Outcome run_status(Context& context, const Args& args) {
   if (!args.words.empty()) return usage_error(tr("unexpected argument '{}'", args.words.front()));
-  const auto reply = context.daemon.ask({.target = "/v1/status"});
+  const auto reply = ask_once_ready(context);
   if (!reply && reply.error().kind == ErrorKind::unreachable) {
     return unreachable(tr("{}; look at systemctl status hansad and journalctl -u hansad", reply.error().text));
   }
