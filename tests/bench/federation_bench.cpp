@@ -108,6 +108,7 @@ struct Pair {
         idle(bench.programs, bench.scratch, {.name = name + "-idle", .pools = {big_pool}, .backend = backend}) {
     full.add_peer(idle);
     idle.add_peer(full);
+    idle.show_guests(bench.scratch);
     full.start();
     idle.start();
     block(full);

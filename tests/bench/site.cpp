@@ -92,6 +92,11 @@ void BenchSite::add_peer(const BenchSite& other) {
   std::ofstream(folder_ / "hansad.toml", std::ios::app) << '\n' << table;
 }
 
+void BenchSite::show_guests(const std::filesystem::path& folder) {
+  run_program(
+      {"/bin/sed", "-i", "/^\\[backend\\]/a guest_folders = ['" + folder.string() + "']", folder_ / "hansad.toml"});
+}
+
 double BenchSite::start() {
   const auto begin = std::chrono::steady_clock::now();
   const auto log = folder_ / "log";

@@ -25,6 +25,7 @@ class BenchSite {
   BenchSite& operator=(const BenchSite&) = delete;
 
   void add_peer(const BenchSite& other);
+  void show_guests(const std::filesystem::path& folder);
   // Returns once the daemon answers; how long that took, in seconds.
   double start();
   void stop(int signal);
