@@ -32,6 +32,7 @@ struct GuestAsk {
   // Units of the pool that guests run on, wait for or were offered, before this one.
   std::uint64_t units_of_guests = 0;
   std::uint64_t units_of_origin = 0;
+  Duration starts_in{0};  // prices by hour are averaged from this start to the time limit
 };
 
 struct GuestRuling {
@@ -78,6 +79,12 @@ class Policy {
   virtual GuestNetwork network_of(const SiteName&, std::string_view) const { return GuestNetwork::host; }
   // What a unit of this pool costs per hour when no rule says otherwise.
   virtual double price_of(const Pool& pool) const { return pool.price_per_unit_hour; }
+  // What this site's own users pay for a unit and hour, averaged over a run's start and length.
+  virtual double own_price(const Pool& pool, WallTime, Duration) const { return price_of(pool); }
+  // The most that an origin may owe this site, in millionths of this site's currency; nothing: no limit.
+  virtual std::optional<std::int64_t> credit_limit(const SiteName&) const { return std::nullopt; }
+  // The most that all jobs submitted inside one job may cost together, likewise.
+  virtual std::optional<std::int64_t> descendants_cost_max() const { return std::nullopt; }
 };
 
 }  // namespace hansa

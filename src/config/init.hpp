@@ -17,6 +17,8 @@ struct InitOptions {
   bool is_system = false;
   std::string site;
   std::string title;
+  std::string currency;
+  std::string legal_name;
   std::string region;
   std::string listen;       // empty: dials out only
   std::string bulk_listen;  // empty: the port after it

@@ -80,6 +80,16 @@ struct PlacementConfig {
   bool operator==(const PlacementConfig&) const = default;
 };
 
+struct BillingConfig {
+  std::string currency;  // empty: unnamed
+  std::string legal_name;
+  std::int32_t utc_offset_minutes = 0;
+  bool require_budget = false;
+  std::uint32_t warn_percent = 10;
+
+  bool operator==(const BillingConfig&) const = default;
+};
+
 struct LimitsConfig {
   std::uint64_t bundle_bytes_max = 10ull << 30;
   std::uint64_t bundle_files_max = 20'000;
@@ -158,6 +168,7 @@ struct SiteConfig {
   GossipConfig gossip;
   LinkConfig link;
   PlacementConfig placement;
+  BillingConfig billing;
   LimitsConfig limits;
   std::vector<Pool> pools;
   std::vector<DatasetConfig> datasets;
