@@ -10,6 +10,19 @@ BidId Bidder::mint(IdSource& ids, const SiteName& caller, const Shared<JobReques
   return bid;
 }
 
+void Bidder::choose_variant(const BidId& bid, const Shared<JobRequest>& variant) {
+  auto& live = live_.at(bid);
+  if (!variant.same_object(live.request)) live.variant = variant;
+}
+
+Shared<JobRequest> Bidder::with_variant(const BidId& bid, const Shared<JobRequest>& awarded) const {
+  const auto found = live_.find(bid);
+  auto variant = found == live_.end() ? std::nullopt : found->second.variant;
+  if (!variant) return awarded;
+  variant->edit().home = awarded->home;
+  return *variant;
+}
+
 bool Bidder::is_live(const BidId& bid, const SiteName& caller) const {
   const auto found = live_.find(bid);
   return found != live_.end() && found->second.caller == caller;

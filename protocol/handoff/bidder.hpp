@@ -23,10 +23,14 @@ class Bidder {
   struct LiveBid {
     SiteName caller;
     Shared<JobRequest> request;
+    std::optional<Shared<JobRequest>> variant = {};
     bool operator==(const LiveBid&) const = default;
   };
 
   BidId mint(IdSource& ids, const SiteName& caller, const Shared<JobRequest>& request, Instant valid_until);
+  // A run under this live bid gets the resources and volumes of `variant` (hansa/types/variants.hpp).
+  void choose_variant(const BidId& bid, const Shared<JobRequest>& variant);
+  Shared<JobRequest> with_variant(const BidId& bid, const Shared<JobRequest>& awarded) const;
 
   bool is_live(const BidId& bid, const SiteName& caller) const;
   // Whether a live bid was made for exactly this.

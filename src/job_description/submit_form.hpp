@@ -32,6 +32,14 @@ struct SubmitManner {
   std::string idempotency_key;
 };
 
+// What --variant says of one model.
+struct VariantForm {
+  std::string model;
+  std::string image = {};
+  std::string script = {};  // a file
+  std::map<std::string, std::string> environment = {};
+};
+
 struct SubmitForm {
   std::string name;
   bool is_named = false;  // by --job-name, whose value counts even when it is empty
@@ -57,6 +65,8 @@ struct SubmitForm {
   bool whole_memory = false;  // all that each node has
   std::optional<double> pflops;
   std::vector<std::string> models;
+  std::vector<VariantForm> variants;
+  std::optional<std::vector<std::string>> architectures;  // empty: any; not given: those of the job's programs
   std::vector<std::string> labels;
   std::vector<std::string> features;  // further labels, of --constraint
   std::vector<std::string> pools;     // preferred ones: Slurm's partitions
@@ -65,6 +75,7 @@ struct SubmitForm {
   bool overcommit = false;  // the tasks of a node share the cores of one
   std::optional<std::uint64_t> time_s;
 
+  std::string travel;  // always, never or auto; empty: not said
   std::string prefer;
   std::string region;
   std::optional<double> within_s;

@@ -6,6 +6,8 @@
 #include <cmath>
 #include <map>
 
+#include "hansa/types/architecture.hpp"
+
 namespace hansa {
 namespace {
 
@@ -155,6 +157,17 @@ bool lacks_a_label(const Pool& pool, const ResourceRequest& request) {
                                             [&](const auto& label) { return labels_meet(pool.lacks, {label}); });
 }
 
+bool runs_on(const Pool& pool, const std::vector<std::string>& architectures) {
+  return architectures.empty() || std::ranges::find(architectures, architecture_of(pool)) != architectures.end();
+}
+
+// The variant for CPUs of a job that asks for accelerators elsewhere.
+ResourceRequest without_accelerators(ResourceRequest request) {
+  request.per_node.accelerators = 0;
+  request.per_node.cores = std::max(1u, request.per_node.cores);
+  return request;
+}
+
 template <class Number>
 bool parse_number(const std::string& text, Number& number) {
   const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), number);
@@ -204,7 +217,20 @@ std::size_t preference_of(const Pool& pool, const ResourceRequest& request) {
   return place_among_models(pool, request) + place_among_pools(pool, request);
 }
 
+const Variant* variant_for(const Pool& pool, const ResourceRequest& request) {
+  for (const auto& variant : request.variants) {
+    if (names_model(variant.model, pool) && runs_on(pool, variant.architectures)) return &variant;
+  }
+  return nullptr;
+}
+
 std::optional<Shape> shape_in(const Pool& pool, const ResourceRequest& request) {
+  if (!runs_on(pool, request.architectures)) return std::nullopt;
+  if (!request.variants.empty()) {
+    if (variant_for(pool, request) == nullptr) return std::nullopt;
+    if (!pool.has_accelerators() && request.per_node.accelerators > 0)
+      return shape_in(pool, without_accelerators(request));
+  }
   const bool model_named = place_among_models(pool, request) < request.models.size();
   if (!request.models.empty() && !model_named) return std::nullopt;
   const bool named = model_named || place_among_pools(pool, request) < request.pools.size();
@@ -256,6 +282,9 @@ Result<Pool> parse_pool(std::string_view text) {
       pool.name = value;
     } else if (key == "model") {
       pool.model = value == "none" ? "" : value;
+    } else if (key == "architecture") {
+      pool.architecture = architecture_named(value);
+      good = !pool.architecture.empty();
     } else if (key == "nodes") {
       good = parse_number(value, pool.nodes);
     } else if (key == "accelerators") {
@@ -270,7 +299,7 @@ Result<Pool> parse_pool(std::string_view text) {
       good = parse_number(value, pool.price_per_unit_hour) && pool.price_per_unit_hour >= 0;
     } else {
       return usage_error("pool: unknown key '" + key +
-                         "'; known are name, model, nodes, accelerators, cpus, memory_gb, tflops, price");
+                         "'; known are name, model, nodes, accelerators, cpus, memory_gb, tflops, price, architecture");
     }
     if (!good) return usage_error("pool: '" + value + "' is no value for " + key);
   }

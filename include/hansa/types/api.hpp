@@ -58,6 +58,9 @@ struct Caller {
 
 // --- Calls ----------------------------------------------------------------------------------------------------------
 
+// Whether a job may leave its own site. automatic: unless something speaks against it.
+enum class Travel : std::uint8_t { automatic, always, never };
+
 // What a script seems to need of its host. Each narrows the choice of sites only while one is left that fits the job.
 struct ScriptNeeds {
   std::vector<std::string> modules;
@@ -65,6 +68,12 @@ struct ScriptNeeds {
   std::vector<std::string> paths;  // absolute ones of the home site
   bool home = false;               // no other site will do
   FeatureChoices features = {};
+  Travel travel = Travel::automatic;            // as its user said
+  bool same_path = false;                       // it relies on the absolute path of its folder
+  std::vector<std::string> architectures = {};  // of its programs; empty: any
+  std::string glibc = {};                       // the oldest version that runs them: "2.34"
+  std::string finding = {};                     // what ties it to its home, as words that follow "the job": "uses dask"
+  bool strict = false;                          // refuse the job if no site that fits it has what `finding` names
 };
 
 struct Submission {
@@ -284,6 +293,7 @@ struct JobView {
   std::string machines{};                                  // host names, of a single job that runs at its home
   std::map<std::string_view, std::size_t> array_counts{};  // tasks by state, of an array as a whole
   Reason queue{};                                          // what the order of its host's queue does with it
+  bool host_cannot_merge = false;                          // its folder is at a host of an older release
 };
 struct JobList {
   std::vector<JobView> jobs;

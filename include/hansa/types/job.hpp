@@ -45,8 +45,11 @@ struct PlacementWishes {
   std::vector<SiteName> sites;     // only these
   std::vector<SiteName> excluded;  // never these
   std::vector<DatasetWish> datasets;
+  std::vector<std::string> host_labels = {};  // what every site but the job's own must announce: "hansa:merge"
 
-  HANSA_FIELDS(prefer, region, within, sites, excluded, datasets)
+  std::size_t unused_last_fields() const { return host_labels.empty() ? 1 : 0; }
+
+  HANSA_FIELDS(prefer, region, within, sites, excluded, datasets, host_labels)
   bool operator==(const PlacementWishes&) const = default;
 };
 
@@ -111,6 +114,16 @@ struct JobRequest {
 // The client writes the words of --export into this variable, without values; jobs don't see it.
 inline constexpr const char* export_variable = "HANSA_EXPORT";
 
+// What a job runs instead on one kind of machine.
+struct VariantPayload {
+  std::string model;
+  std::string script = {};                              // empty: the job's
+  std::map<std::string, std::string> environment = {};  // beside the job's
+
+  HANSA_FIELDS(model, script, environment)
+  bool operator==(const VariantPayload&) const = default;
+};
+
 struct JobPayload {
   std::string script;                  // whole text, with its #! line; empty when argv alone is run
   std::vector<std::string> arguments;  // of the script, or the command itself
@@ -123,8 +136,12 @@ struct JobPayload {
   std::map<std::string, std::string> passed_through;  // directives only some batch systems know
   CheckpointInput checkpoint;                         // what the run goes on from
   bool changes_only = false;                          // an input that is as it was is no output
+  std::vector<VariantPayload> variants = {};
 
-  std::size_t unused_last_fields() const { return changes_only ? 0 : 1; }
+  std::size_t unused_last_fields() const {
+    if (!variants.empty()) return 0;
+    return changes_only ? 1 : 2;
+  }
 
   // With those whose place a checkpoint took: they are needed when the job is submitted again.
   Manifest all_inputs() const {
@@ -134,7 +151,7 @@ struct JobPayload {
   }
 
   HANSA_FIELDS(script, arguments, environment, inputs, workdir, outputs, stdout_path, stderr_path, passed_through,
-               checkpoint, changes_only)
+               checkpoint, changes_only, variants)
   bool operator==(const JobPayload&) const = default;
 };
 

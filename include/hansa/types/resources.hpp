@@ -42,13 +42,16 @@ struct Pool {
   std::string partition = {};           // of the batch system, if that has another name; it may have several pools
   std::vector<std::string> lacks = {};  // labels of the site that no node of this pool has
   Duration time_limit_usual{0};         // of jobs that name none; 0: the site's
+  std::string architecture = {};        // "aarch64"; empty: x86_64
 
   bool has_accelerators() const { return per_node.accelerators > 0; }
   std::uint32_t units_per_node() const { return has_accelerators() ? per_node.accelerators : per_node.cores; }
   std::uint64_t units() const { return std::uint64_t{nodes} * units_per_node(); }
   bool is_called(std::string_view word) const { return word == name || (!partition.empty() && word == partition); }
+  std::size_t unused_last_fields() const { return architecture.empty() ? 1 : 0; }
 
-  HANSA_FIELDS(name, model, nodes, per_node, tflops_per_unit, price_per_unit_hour, partition, lacks, time_limit_usual)
+  HANSA_FIELDS(name, model, nodes, per_node, tflops_per_unit, price_per_unit_hour, partition, lacks, time_limit_usual,
+               architecture)
   bool operator==(const Pool&) const = default;
 };
 
@@ -67,6 +70,15 @@ struct Spread {
   bool operator==(const Spread&) const = default;
 };
 
+// A kind of machine for which a job has its own image, script or variables (variants.hpp).
+struct Variant {
+  std::string model;  // "a100"; "cpu": a pool without accelerators, where the job then asks for none
+  std::vector<std::string> architectures = {};  // that it can run on; empty: any
+
+  HANSA_FIELDS(model, architectures)
+  bool operator==(const Variant&) const = default;
+};
+
 // What a job asks for. Either nodes × per_node, or compute as such (pflops > 0): then accelerators (or cores) are
 // counted from the pool's own speed.
 struct ResourceRequest {
@@ -79,11 +91,15 @@ struct ResourceRequest {
   bool exclusive = false;          // whole nodes: what else they have is taken as well
   std::vector<std::string> pools;  // preferred ones, by name, rather than needed; most preferred first
   Spread spread = {};
-  bool whole_memory = false;     // all that each node has
-  bool home_pools_only = false;  // at the job's own site `pools` are needed, as far as it has them
+  bool whole_memory = false;                    // all that each node has
+  bool home_pools_only = false;                 // at the job's own site `pools` are needed, as far as it has them
+  std::vector<std::string> architectures = {};  // that the job can run on; empty: any
+  std::vector<Variant> variants = {};           // none, or one for each of `models`
+
+  std::size_t unused_last_fields() const { return architectures.empty() && variants.empty() ? 2 : 0; }
 
   HANSA_FIELDS(nodes, per_node, pflops, models, labels, time_limit, exclusive, pools, spread, whole_memory,
-               home_pools_only)
+               home_pools_only, architectures, variants)
   bool operator==(const ResourceRequest&) const = default;
 };
 
@@ -111,6 +127,9 @@ Shape shape_over(std::uint32_t nodes, const Pool& pool, const ResourceRequest& r
 
 // Whether a user's word for a model ("a100", "nvidia-a100", the pool's own name) means this pool.
 bool names_model(std::string_view word, const Pool& pool);
+
+// The first of the request's variants that can run in the pool; null: none.
+const Variant* variant_for(const Pool& pool, const ResourceRequest& request);
 
 // 0 for the most preferred model, and so on; models.size() for a pool that is acceptable without being named. Beyond
 // that, one more for each step down the list of preferred pools.

@@ -32,8 +32,16 @@ class Eligibility {
   Duration usual_time_limit(const JobRequest& request) const;
   // A request that no site could ever meet is refused, once this site can know.
   std::optional<Error> refuse(Now now, const JobRequest& request) const;
+  // The same for what the job needs: the architecture of its programs, and its home where the submitter is strict.
+  std::optional<Error> refuse_needs(Now now, const Shared<JobRequest>& request, const ScriptNeeds& needs) const;
+  // The request of a run in this pool of the own site.
+  Shared<JobRequest> as_run_here(const Shared<JobRequest>& request, const std::string& pool_name) const;
 
  private:
+  bool fits_elsewhere(const JobRequest& request) const;
+  void keep_to_architectures(JobRequest& request, const ScriptNeeds& needs) const;
+  bool keep_to_able_hosts(JobRequest& request, ScriptNeeds& needs) const;
+  bool keep_near_files(JobRequest& request, ScriptNeeds needs) const;
   bool add_label(JobRequest& request, const std::string& label) const;
   void add_one_label_of(JobRequest& request, const std::vector<std::string>& labels) const;
   std::vector<SiteName> sites_with(const JobRequest& request, const ScriptNeeds& needs) const;

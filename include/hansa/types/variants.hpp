@@ -1,0 +1,15 @@
+// One request for several kinds of machine. A host chooses the variant when it takes the run, by the pool that it
+// offered. The run then keeps to pools of that kind, so only one image is fetched.
+#pragma once
+
+#include "hansa/types/job.hpp"
+
+namespace hansa {
+
+// The request with only the variant and the volumes for this pool. The same object when there is no choice.
+Shared<JobRequest> as_run_in(const Shared<JobRequest>& request, const Pool& pool);
+
+// Gives the payload the script and the variables of the variant that as_run_in() left in `request`.
+void apply_variant(const JobRequest& request, JobPayload& payload);
+
+}  // namespace hansa
