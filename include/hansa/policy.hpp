@@ -73,6 +73,8 @@ class Policy {
     return {.price_per_unit_hour = ask.pool.price_per_unit_hour};
   }
   virtual SendRuling on_send(const SendAsk&) const { return {}; }
+  // Why this site does not run a job of its own user in the job's image. on_guest() covers the images of guests.
+  virtual std::optional<Reason> against_own_image(const JobRequest&) const { return std::nullopt; }
   virtual UserLimits limits_of(std::string_view) const { return {}; }
   // The local account that a guest's run belongs to; empty: that of all other jobs.
   virtual std::string account_of(const SiteName&, std::string_view) const { return {}; }

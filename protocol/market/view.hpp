@@ -37,6 +37,8 @@ class MarketView {
   virtual Duration expected_delay(const SiteName&, Instant) const { return Duration{0}; }
   // Why this site's operator keeps the job from leaving for there; nothing when it may.
   virtual std::optional<Reason> why_not_sent(const JobRequest&, const SiteName&) const { return std::nullopt; }
+  // What the policy has against running the job here in its image.
+  virtual std::optional<Reason> against_own_image(const JobRequest&) const { return std::nullopt; }
 };
 
 }  // namespace hansa

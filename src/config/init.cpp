@@ -91,6 +91,7 @@ Result<SiteConfig> config_of(const InitOptions& options) {
   config.http_hosts = {"localhost"};
   config.show_jobs = "own";
   config.labels = options.labels;
+  config.images.enabled = true;
   if (!options.backend.empty()) config.backend.kind = options.backend;
   config.backend.run_as = options.run_as;
   for (const auto& kind : backend_kinds()) {

@@ -36,6 +36,7 @@ struct Setting {
 const std::vector<Setting>& all_settings();
 std::vector<Setting> site_settings();
 std::vector<Setting> settings_of_backends();
+std::vector<Setting> image_settings();
 std::vector<Setting> tuning_settings();
 std::vector<Setting> limit_settings();
 

@@ -114,6 +114,15 @@ struct LimitsConfig {
   bool operator==(const LimitsConfig&) const = default;
 };
 
+struct ImagesConfig {
+  bool enabled = false;
+  std::uint64_t unpacked_bytes_max = 100ull << 30;
+  std::uint64_t files_max = 2'000'000;
+  std::string auth_file;  // empty: no logins
+
+  bool operator==(const ImagesConfig&) const = default;
+};
+
 // A data set that lies at this site; others learn its name alone.
 struct DatasetConfig {
   std::string name;
@@ -166,6 +175,7 @@ struct SiteConfig {
   LogFormat log_format = LogFormat::text;
 
   BackendConfig backend;
+  ImagesConfig images;
   GossipConfig gossip;
   LinkConfig link;
   PlacementConfig placement;

@@ -25,6 +25,8 @@
 
 namespace hansa {
 
+class ImageAccess;
+
 // Connections, streams and memory are what all users may hold together; operators have an eighth more (os/shares.hpp).
 struct GatewayLimits {
   std::size_t user_share_percent = 50;  // of what the other users leave
@@ -69,6 +71,7 @@ struct GatewayOptions {
   std::function<void(AuditNote)> audit = [](AuditNote) {};
   SettleHome settle_home = {};
   bool withholds_secrets = false;
+  ImageAccess* images = nullptr;  // null: this daemon fetches none
   PageAccess page = {};
   gateway::CallerRules callers = {};
   std::vector<std::string> http_hosts = {};       // see is_known_host; empty: any

@@ -20,6 +20,10 @@
 #include "src/gateway/sign_ins.hpp"
 #include "src/gateway/tokens.hpp"
 
+namespace hansa {
+class ImageAccess;
+}
+
 namespace hansa::gateway {
 
 struct RouteContext {
@@ -39,6 +43,7 @@ struct RouteContext {
   std::function<void(AuditNote)> audit = [](AuditNote) {};
   SettleHome settle_home = {};
   bool withholds_secrets = false;
+  ImageAccess* images = nullptr;  // null: this daemon fetches none
   PageAccess page = {};
   SignIns* sign_ins = nullptr;
   std::size_t request_memory_bytes = 32u << 20;  // see ReadingBudget

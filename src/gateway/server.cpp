@@ -62,6 +62,7 @@ GatewayServer::GatewayServer(GatewayOptions options, ApiHandler& handler)
                .audit = options_.audit,
                .settle_home = options_.settle_home,
                .withholds_secrets = options_.withholds_secrets,
+               .images = options_.images,
                .page = options_.page,
                .sign_ins = &sign_ins_,
                .request_memory_bytes = options_.limits.request_memory_bytes},

@@ -82,6 +82,7 @@ struct SubmitForm {
   std::vector<std::string> sites;
   std::vector<std::string> excluded;
   std::vector<std::string> datasets;  // "imagenet", "imagenet:require"
+  std::string image;                  // as it was typed
   std::string on_partition;
   std::optional<std::uint64_t> lease_s;
   bool requeue = false;

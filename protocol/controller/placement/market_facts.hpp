@@ -33,6 +33,9 @@ class MarketFacts final : public MarketView {
   LinkFacts link(const SiteName& site) const override;
   bool isolated() const override { return membership_.isolated(); }
   std::optional<Instant> home_start(const JobId& job, Instant now) override;
+  std::optional<Reason> against_own_image(const JobRequest& request) const override {
+    return policy_.against_own_image(request);
+  }
   std::optional<Reason> why_not_sent(const JobRequest& request, const SiteName& site) const override;
   std::uint32_t moves_of(const JobId& job) const override { return promises_.moves_of(job); }
   std::uint32_t load_with(const JobRequest& request) const override { return load_.percent_with(request); }

@@ -58,6 +58,10 @@ class SitePolicy {
   // Why a job of this site's own user may not leave for there; nothing when it may.
   std::optional<Reason> why_not_sent(const JobRequest& request, const SiteName& site) const;
 
+  std::optional<Reason> against_own_image(const JobRequest& request) const {
+    return policy_ ? policy_->against_own_image(request) : std::nullopt;
+  }
+
   PolicyAnswer test(Now now, const TestPolicy& call, const CapacityView& capacity) const;
 
  private:

@@ -137,6 +137,10 @@ SendRuling RulePolicy::on_send(const SendAsk& ask) const {
                                        : Reason(ReasonCode::no_rule_lets_leave, {{"site", ask.site.value}})};
 }
 
+std::optional<Reason> RulePolicy::against_own_image(const JobRequest&) const {
+  return std::nullopt;
+}
+
 UserLimits RulePolicy::limits_of(std::string_view user) const {
   for (const auto& rule : rules_.users) {
     if (is_meant(rule.users, user)) return rule.limits;

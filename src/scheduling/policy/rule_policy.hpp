@@ -18,6 +18,7 @@ class RulePolicy final : public Policy {
 
   GuestRuling on_guest(const GuestAsk& ask) const override;
   SendRuling on_send(const SendAsk& ask) const override;
+  std::optional<Reason> against_own_image(const JobRequest& request) const override;
   UserLimits limits_of(std::string_view user) const override;
   std::string account_of(const SiteName& origin, std::string_view user) const override;
   GuestNetwork network_of(const SiteName& origin, std::string_view user) const override;

@@ -76,6 +76,16 @@ struct NetworkRule {
   bool operator==(const NetworkRule&) const = default;
 };
 
+struct ImageRules {
+  std::vector<std::string> repositories;  // patterns of "docker.io/library/python"; empty: all
+  std::vector<std::string> origins;       // whose guests may bring images; empty: all
+  std::optional<std::uint64_t> bytes_max;
+  std::vector<std::string> registries;         // from which the daemon itself fetches; empty: none
+  std::map<std::string, std::string> mirrors;  // by the registry that they stand in for
+
+  bool operator==(const ImageRules&) const = default;
+};
+
 struct PolicyRules {
   bool accept_otherwise = true;
   bool send_otherwise = true;
@@ -85,6 +95,7 @@ struct PolicyRules {
   std::int32_t utc_offset_minutes = 0;  // of the hours and days
   std::vector<GuestRule> guests;
   std::vector<SendRule> send;
+  ImageRules images;
   std::map<std::string, double> prices;  // by pool
   std::vector<AccountRule> accounts;     // the first that matches
   std::string account_otherwise;
