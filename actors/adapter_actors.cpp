@@ -32,6 +32,8 @@ caf::behavior BackendActor::make_behavior() {
 
 void BackendActor::perform(BackendCommand& command) const {
   std::visit([this](auto& content) { attach_payload(ports_, content); }, command);
+  if (auto* start = std::get_if<StartRun>(&command); start != nullptr && !start->request->volumes.empty())
+    start->volumes = ports_.staging->volumes()->staged(start->origin, start->request->volumes);
   ports_.backend->perform(command);
 }
 

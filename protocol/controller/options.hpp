@@ -32,6 +32,7 @@ struct ControllerOptions {
   std::vector<std::string> bulk_endpoints;
   TransportKey transport_key;
   ProtocolRange protocol = spoken_versions;
+  const VolumeEstimator* volumes = nullptr;  // null: this site has no cache
 
   MembershipOptions membership;
   AdmissionOptions admission;

@@ -196,7 +196,7 @@ class Host {
   void command_start(const Run& run, Effects& out) const;
   void resume_start(Now now, Run& run, Effects& out);
   void to_started(Now now, Run& run, Effects& out);
-  static void fetch_inputs(const Run& run, Effects& out);
+  void fetch_inputs(const Run& run, Effects& out);
   static void watch_checkpoint(const Run& run, Effects& out);
   void ended(Now now, Run& run, const Outcome& outcome, Effects& out);
   void lease_ended(Now now, Run& run, Effects& out);

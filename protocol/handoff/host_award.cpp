@@ -57,8 +57,12 @@ static std::uint16_t at_most_16_bits(std::uint32_t percent) {
 
 void Host::fetch_inputs(const Run& run, Effects& out) {
   const auto& record = run.record;
-  out.staging.emplace_back(
-      FetchInputs{.run = record.key, .origin = record.origin, .payload = {}, .checkpoint = record.request->checkpoint});
+  out.staging.emplace_back(FetchInputs{.run = record.key,
+                                       .origin = record.origin,
+                                       .payload = {},
+                                       .checkpoint = record.request->checkpoint,
+                                       .volumes = record.request->volumes,
+                                       .has_bundle = record.request->has_bundle(record.origin == self_)});
 }
 
 void Host::accept(Now now, const SiteName& from, const AwardTask& task, Effects& out) {
@@ -71,7 +75,7 @@ void Host::accept(Now now, const SiteName& from, const AwardTask& task, Effects&
   run.queued_at = now.instant;
   run.waited = task.waited;
   run.load_percent = at_most_16_bits(task.load_percent);
-  run.inputs_ready = task.request->bundle_bytes == 0;
+  run.inputs_ready = !run.record.request->has_inputs(false);
   out.persist.emplace_back(PutRunPayload{task.run, task.payload});
   save(run, out);
   if (!run.inputs_ready) fetch_inputs(run, out);

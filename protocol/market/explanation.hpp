@@ -5,6 +5,7 @@
 
 #include <cstdint>
 #include <memory>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -33,9 +34,10 @@ struct ExplainedSite {
   Duration transfer{0};
   double tflops = 0;
   double price_per_hour = 0;
-  std::uint32_t offered = 0;  // jobs it offered to take
-  std::uint32_t chosen = 0;   // jobs that it got
-  ScoreCard card;             // empty when there was nothing to score
+  std::uint32_t offered = 0;                     // jobs it offered to take
+  std::uint32_t chosen = 0;                      // jobs that it got
+  ScoreCard card;                                // empty when there was nothing to score
+  std::optional<std::uint64_t> missing_bytes{};  // of a job with volumes
 };
 
 struct Explanation {

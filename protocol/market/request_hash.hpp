@@ -9,6 +9,7 @@
 #include <type_traits>
 #include <vector>
 
+#include "hansa/types/crypto.hpp"
 #include "hansa/types/fields.hpp"
 #include "hansa/types/ids.hpp"
 
@@ -31,6 +32,9 @@ class FieldHash {
   requires(std::is_integral_v<T> || std::is_enum_v<T>) void add(T number) { add(static_cast<std::uint64_t>(number)); }
   void add(std::chrono::microseconds duration) { add(static_cast<std::uint64_t>(duration.count())); }
   void add(const SiteName& site) { add(site.value); }
+  void add(const ContentHash& hash) {
+    for (const auto byte : hash.bytes) add(std::uint64_t{byte});
+  }
   template <class Tag>
   void add(const Key128<Tag>& key) {
     for (const auto byte : key.bytes) add(std::uint64_t{byte});

@@ -15,6 +15,7 @@
 #include "hansa/types/run_files.hpp"
 #include "hansa/types/run_steps.hpp"
 #include "hansa/types/stated_reason.hpp"
+#include "hansa/types/volume.hpp"
 
 namespace hansa {
 
@@ -178,7 +179,43 @@ struct StepsData {
   bool operator==(const StepsData&) const = default;
 };
 
-using BulkMessage = std::variant<ChunkGet, ChunkData, ChunkMissing, LogGet, LogData, FolderGet, FolderData, FileGet,
-                                 FileData, ApiGet, ApiData, StepsGet, SignalSend, StepsData>;
+// A chunk of a volume. Answered by ChunkData or ChunkMissing with the same request number.
+struct VolumeGet {
+  static constexpr std::uint8_t tag = 15;
+  std::uint64_t request = 0;
+  RunKey run;  // that names the volume; empty: the volume was offered
+  ContentHash volume;
+  ContentHash hash;
+
+  HANSA_FIELDS(request, run, volume, hash)
+  bool operator==(const VolumeGet&) const = default;
+};
+
+// Asks a site to fetch a data set into its cache. Each repetition is answered by a VolumeState.
+struct VolumeOffer {
+  static constexpr std::uint8_t tag = 16;
+  std::string user;
+  Volume volume;
+
+  HANSA_FIELDS(user, volume)
+  bool operator==(const VolumeOffer&) const = default;
+};
+
+struct VolumeState {
+  static constexpr std::uint8_t tag = 17;
+  ContentHash volume;
+  std::uint64_t bytes = 0;  // that are there
+  bool is_whole = false;
+  StatedReason problem{};  // not empty: why it is not fetched
+
+  std::size_t unused_last_fields() const { return problem.has_code() ? 0 : 1; }
+
+  HANSA_FIELDS(volume, bytes, is_whole, problem.sentence, problem.coded)
+  bool operator==(const VolumeState&) const = default;
+};
+
+using BulkMessage =
+    std::variant<ChunkGet, ChunkData, ChunkMissing, LogGet, LogData, FolderGet, FolderData, FileGet, FileData, ApiGet,
+                 ApiData, StepsGet, SignalSend, StepsData, VolumeGet, VolumeOffer, VolumeState>;
 
 }  // namespace hansa

@@ -213,9 +213,14 @@ struct Bid {
   double tflops = 0;          // of the whole shape there; 0 for unknown
   double price_per_hour = 0;  // of the whole shape there
   Duration valid_for{0};
-  StoreId store;  // that the bidder answers under; what the origin knows of it may be older
+  StoreId store;                       // that the bidder answers under; what the origin knows of it may be older
+  std::uint64_t missing_bytes = 0;     // of the job's volumes
+  std::uint64_t bytes_per_second = 0;  // at which volumes came from the caller; 0: unknown
 
-  HANSA_FIELDS(call, bids, earliest_start, pool, model, tflops, price_per_hour, valid_for, store)
+  std::size_t unused_last_fields() const { return missing_bytes == 0 && bytes_per_second == 0 ? 2 : 0; }
+
+  HANSA_FIELDS(call, bids, earliest_start, pool, model, tflops, price_per_hour, valid_for, store, missing_bytes,
+               bytes_per_second)
   bool operator==(const Bid&) const = default;
 };
 

@@ -9,6 +9,7 @@
 #include "src/api/json_fields.hpp"
 #include "src/api/json_manifest.hpp"
 #include "src/api/json_script.hpp"
+#include "src/api/json_volume.hpp"
 
 namespace hansa::gateway {
 namespace {
@@ -281,6 +282,7 @@ const FormField<Draft> job_fields[] = {
     {"arguments", [](const json& v, Draft& d) { return read_texts(v, d.form.payload.arguments, 128u << 10); }},
     {"environment", [](const json& v, Draft& d) { return read_map(v, d.form.payload.environment); }},
     {"inputs", read_inputs},
+    {"volumes", [](const json& v, Draft& d) { return read_volumes(v, d.form.request.volumes); }},
     {"folder", [](const json& v, Draft& d) { return read_form(v, d, folder_fields); }},
     {"needs", [](const json& v, Draft& d) { return read_form(v, d.form.needs, need_fields); }},
     {"workdir", [](const json& v, Draft& d) { return read_text(v, d.form.payload.workdir); }},

@@ -20,6 +20,7 @@
 #include "hansa/types/time.hpp"
 #include "protocol/wire/versions.hpp"
 #include "src/backends/registry.hpp"
+#include "src/config/volumes_config.hpp"
 #include "src/identity/site_keys.hpp"
 
 namespace hansa {
@@ -181,6 +182,7 @@ struct SiteConfig {
   PlacementConfig placement;
   BillingConfig billing;
   LimitsConfig limits;
+  VolumesConfig volumes;
   std::vector<Pool> pools;
   std::vector<DatasetConfig> datasets;
   std::vector<PeerConfig> peers;

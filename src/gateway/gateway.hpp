@@ -25,6 +25,8 @@
 
 namespace hansa {
 
+class VolumeHandler;
+
 class ImageAccess;
 
 // Connections, streams and memory are what all users may hold together; operators have an eighth more (os/shares.hpp).
@@ -67,6 +69,7 @@ struct GatewayOptions {
   GatewayLimits limits;
   PolicyAccess policy = {};
   RunFilesHandler* run_files = nullptr;  // outlives the gateway; null: files at hosts can't be read here
+  VolumeHandler* volumes = nullptr;      // outlives the gateway; null: this daemon keeps none
   TokenBook* tokens = nullptr;           // outlives the gateway; null: the token above is the only one
   std::function<void(AuditNote)> audit = [](AuditNote) {};
   SettleHome settle_home = {};

@@ -24,6 +24,10 @@ namespace hansa {
 class ImageAccess;
 }
 
+namespace hansa {
+class VolumeHandler;
+}
+
 namespace hansa::gateway {
 
 struct RouteContext {
@@ -39,6 +43,7 @@ struct RouteContext {
   std::uint64_t bundle_files_max = 0;
   PolicyAccess policy = {};
   RunFilesHandler* run_files = nullptr;
+  VolumeHandler* volumes = nullptr;
   TokenBook* tokens = nullptr;  // null: this daemon keeps none
   std::function<void(AuditNote)> audit = [](AuditNote) {};
   SettleHome settle_home = {};

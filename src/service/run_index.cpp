@@ -167,6 +167,16 @@ std::vector<RunKey> RunIndex::runs() const {
   return all;
 }
 
+std::vector<Shared<JobRequest>> RunIndex::requests_with_volumes() const {
+  const std::lock_guard lock(mutex_);
+  std::vector<Shared<JobRequest>> requests;
+  for (const auto& [id, job] : jobs_) {
+    if (job.ended || job.request->volumes.empty()) continue;
+    if (requests.empty() || !requests.back().same_object(job.request)) requests.push_back(job.request);
+  }
+  return requests;
+}
+
 std::optional<EncodedPayload> RunIndex::payload_of(const JobId& job) {
   return payload_of_job(store_, job);
 }

@@ -41,6 +41,8 @@ class RunIndex final : public staging::StagingDirectory {
   // Every job and run on record, for cleaning up after a restart.
   std::vector<JobId> jobs() const;
   std::vector<RunKey> runs() const;
+  // Of this origin's jobs that have not ended.
+  std::vector<Shared<JobRequest>> requests_with_volumes() const;
 
   std::optional<EncodedPayload> payload_of(const JobId& job) override;
   bool is_host(const SiteName& site, const RunKey& run) override;

@@ -72,6 +72,7 @@ bool Engine::postpone_while_a_pull_ends(const RunKey& run, const StagingCommand&
 void Engine::start(const DropRunFiles& command) {
   checkpoint_watcher_.end(command.run);
   input_fetcher_.drop(command.run);
+  if (context_.seams.volumes != nullptr) context_.seams.volumes->give_up(command.run);
   result_collector_.drop(command.run);
 }
 

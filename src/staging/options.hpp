@@ -47,8 +47,9 @@ struct StagingSeams {
   RunFolders& folders;
   StagingHandler& handler;
   Disk& disk = local_disk();
-  UserFolders* users = nullptr;  // null: no job has a submission folder
-  RunCalls* calls = nullptr;     // null: runs can't call their origin
+  UserFolders* users = nullptr;   // null: no job has a submission folder
+  RunCalls* calls = nullptr;      // null: runs can't call their origin
+  RunVolumes* volumes = nullptr;  // null: no job has volumes
 };
 
 }  // namespace hansa::staging

@@ -2,10 +2,12 @@
 #pragma once
 
 #include <cstdint>
+#include <functional>
 #include <optional>
 #include <string>
 
 #include "hansa/ports/backend.hpp"
+#include "hansa/ports/staging.hpp"
 #include "hansa/types/ids.hpp"
 #include "hansa/types/job.hpp"
 #include "hansa/types/result.hpp"
@@ -71,6 +73,22 @@ class RunCalls {
   virtual ~RunCalls() = default;
   virtual void on_get(const SiteName& from, ApiGet get) = 0;
   virtual void on_data(const SiteName& from, ApiData data) = 0;
+};
+
+// The site's volumes (volumes/volumes.hpp). All return at once, but for stop().
+class RunVolumes {
+ public:
+  using Done = std::function<void(std::optional<InputsFailed>)>;
+
+  virtual ~RunVolumes() = default;
+  // Calls `done` once, also after give_up().
+  virtual void stage(const FetchInputs& command, Done done) = 0;
+  virtual void give_up(const RunKey& run) = 0;
+  virtual std::vector<StagedVolume> staged(const SiteName& origin, const std::vector<Volume>& volumes) = 0;
+  // False, and the message is untouched, when it is not about volumes.
+  virtual bool take(const SiteName& from, BulkMessage& message) = 0;
+  virtual void on_link(const SiteName& peer, bool up) = 0;
+  virtual void stop() = 0;
 };
 
 class BackendFolders final : public RunFolders {

@@ -48,6 +48,7 @@ StagingService::StagingService(StagingOptions options, StagingSeams seams, Opene
     : options_(std::move(options)),
       directory_(seams.directory),
       calls_(seams.calls),
+      volumes_(seams.volumes),
       chunks_(std::move(opened.chunks)),
       owners_(std::move(opened.owners)),
       bundles_(std::move(opened.bundles)),
@@ -68,9 +69,11 @@ StagingService::~StagingService() {
   logs_.stop();
   run_files_.stop();
   engine_.stop();
+  if (volumes_ != nullptr) volumes_->stop();
 }
 
 void StagingService::on_bulk_frame(const SiteName& from, BulkMessage message) {
+  if (volumes_ != nullptr && volumes_->take(from, message)) return;
   struct Forward {
     StagingService& service;
     const SiteName& from;
@@ -86,6 +89,9 @@ void StagingService::on_bulk_frame(const SiteName& from, BulkMessage message) {
     void operator()(StepsGet& get) const { service.run_files_.on_get(from, get); }
     void operator()(SignalSend& get) const { service.run_files_.on_get(from, get); }
     void operator()(StepsData& data) const { service.run_files_.on_data(from, std::move(data)); }
+    void operator()(VolumeGet&) const {}
+    void operator()(VolumeOffer&) const {}
+    void operator()(VolumeState&) const {}
     void operator()(ApiGet& get) const {
       if (service.calls_ != nullptr) service.calls_->on_get(from, std::move(get));
     }
@@ -98,6 +104,7 @@ void StagingService::on_bulk_frame(const SiteName& from, BulkMessage message) {
 
 void StagingService::on_link(const SiteName& peer, bool up) {
   engine_.on_link(peer, up);
+  if (volumes_ != nullptr) volumes_->on_link(peer, up);
   logs_.on_link(peer, up);
   run_files_.on_link(peer, up);
 }

@@ -61,6 +61,8 @@ class StagingService {
   // The files of a run where it is or was, while `host` keeps them.
   RunFiles& run_files() { return run_files_; }
 
+  RunVolumes* volumes() const { return volumes_; }
+
   ChunkStoreTotals totals() const { return chunks_->totals(); }
 
  private:
@@ -78,6 +80,7 @@ class StagingService {
   const StagingOptions options_;
   StagingDirectory& directory_;
   RunCalls* const calls_;
+  RunVolumes* const volumes_;
   const std::unique_ptr<ChunkStore> chunks_;
   const std::unique_ptr<ChunkOwners> owners_;
   const std::unique_ptr<ManifestBook> bundles_;

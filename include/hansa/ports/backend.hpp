@@ -40,6 +40,7 @@ struct StartRun {
   std::string account;                // the local user it belongs to; empty: the backend's own choice
   bool may_grow = false;              // a batch system may give it more nodes than these, as many as its request wants
   GuestNetwork network = GuestNetwork::host;
+  std::vector<StagedVolume> volumes{};  // attached by the shell
 
   bool operator==(const StartRun&) const = default;
 };

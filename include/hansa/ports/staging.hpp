@@ -21,8 +21,10 @@ namespace hansa {
 struct FetchInputs {
   RunKey run;
   SiteName origin;
-  EncodedPayload payload;    // attached by the shell: its manifest says what to fetch
-  std::string checkpoint{};  // the job's folder for it, which has limits of its own; empty: none
+  EncodedPayload payload;         // attached by the shell: its manifest says what to fetch
+  std::string checkpoint{};       // the job's folder for it, which has limits of its own; empty: none
+  std::vector<Volume> volumes{};  // brought into the cache first
+  bool has_bundle = true;
 
   bool operator==(const FetchInputs&) const = default;
 };
@@ -107,6 +109,7 @@ struct InputsReady {
 struct InputsFailed {
   RunKey run;
   Reason why;
+  bool fails_job = false;  // another host would do no better: its image is bad
   bool operator==(const InputsFailed&) const = default;
 };
 struct InputsProgress {

@@ -20,6 +20,7 @@
 #include "hansa/types/resources.hpp"
 #include "hansa/types/stated_reason.hpp"
 #include "hansa/types/time.hpp"
+#include "hansa/types/volume.hpp"
 
 namespace hansa {
 
@@ -101,13 +102,18 @@ struct JobRequest {
   std::string checkpoint;   // a folder that goes along from a run that died to the next one; empty: none
   Duration begin_after{0};  // not placed before so long after its submission
   Shared<JobHome> home;
+  std::vector<Volume> volumes{};
 
   // Whether a host has to lay files out before the start.
-  bool has_inputs(bool at_home) const { return bundle_bytes > 0 && !(at_home && home->in_place); }
-  std::size_t unused_last_fields() const { return home == Shared<JobHome>() ? 1 : 0; }
+  bool has_bundle(bool at_home) const { return bundle_bytes > 0 && !(at_home && home->in_place); }
+  bool has_inputs(bool at_home) const { return has_bundle(at_home) || !volumes.empty(); }
+  std::size_t unused_last_fields() const {
+    if (!volumes.empty()) return 0;
+    return home == Shared<JobHome>() ? 2 : 1;
+  }
 
   HANSA_FIELDS(name, user, resources, wishes, on_partition, lease, requeue, bundle_bytes, dependencies, checkpoint,
-               begin_after, home)
+               begin_after, home, volumes)
   bool operator==(const JobRequest&) const = default;
 };
 

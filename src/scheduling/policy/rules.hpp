@@ -86,6 +86,15 @@ struct ImageRules {
   bool operator==(const ImageRules&) const = default;
 };
 
+// Which of guests' data sets, or environments, this site takes into its cache.
+struct VolumeRule {
+  bool accept = true;
+  std::vector<std::string> sites;  // origins
+  std::optional<std::uint64_t> bytes_max;
+
+  bool operator==(const VolumeRule&) const = default;
+};
+
 struct PolicyRules {
   bool accept_otherwise = true;
   bool send_otherwise = true;
@@ -95,6 +104,8 @@ struct PolicyRules {
   std::int32_t utc_offset_minutes = 0;  // of the hours and days
   std::vector<GuestRule> guests;
   std::vector<SendRule> send;
+  VolumeRule datasets;
+  VolumeRule environments;
   ImageRules images;
   std::map<std::string, double> prices;  // by pool
   std::vector<AccountRule> accounts;     // the first that matches

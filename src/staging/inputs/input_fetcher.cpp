@@ -38,7 +38,15 @@ void InputFetcher::start(const FetchInputs& command) {
   const auto op = fetches_.begin(command.run);
   if (op == nullptr) return;
   op->command = command;
-  ask_for_missing(op);
+  auto* volumes = context_.seams.volumes;
+  if (command.volumes.empty() || volumes == nullptr) return ask_for_missing(op);
+  volumes->stage(command, fetches_.hand_over(op, std::bind_front(&InputFetcher::volumes_staged, this, op)));
+}
+
+void InputFetcher::volumes_staged(const Op& op, const std::optional<InputsFailed>& failure) {
+  if (!failure && op->command.has_bundle) return ask_for_missing(op);
+  fetches_.end(op);
+  context_.seams.handler.on_event(failure ? StagingEvent(*failure) : InputsReady{op->run});
 }
 
 // --- What is missing ------------------------------------------------------------------------------------------------
@@ -71,7 +79,7 @@ Result<InputFetcher::Missing> InputFetcher::plan(Fetch& fetch) const {
     if (auto held = context_.bundles.put(run_inputs_holder(fetch.run), manifest); !held.ok()) return held.error();
   }
   auto missing = missing_in_order(manifest, fetch.command.origin, context_);
-  fetch.progress.bytes_here = bytes_without(manifest, missing);
+  fetch.progress.bytes_here = total_bytes(fetch.command.volumes) + bytes_without(manifest, missing);
   return missing;
 }
 

@@ -51,6 +51,7 @@ class InputFetcher final : public ChunkListener {
   using Op = std::shared_ptr<Fetch>;
   using Missing = std::vector<ContentHash>;
 
+  void volumes_staged(const Op& op, const std::optional<InputsFailed>& failure);
   void ask_for_missing(const Op& op);
   Result<Missing> plan(Fetch& fetch) const;
   void fetch_or_lay_out(const Op& op, const Missing& missing);

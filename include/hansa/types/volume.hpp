@@ -1,0 +1,72 @@
+// Volumes: large read-only sets of files that jobs name by a hash. Contract: docs/protocol/volumes.md.
+#pragma once
+
+#include <cstdint>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "hansa/types/crypto.hpp"
+#include "hansa/types/fields.hpp"
+#include "hansa/types/ids.hpp"
+
+namespace hansa {
+
+inline constexpr const char* volumes_label = "hansa:volumes";  // of sites that stage volumes
+inline constexpr std::size_t volumes_per_job_max = 128;
+
+enum class VolumeKind : std::uint8_t { image, environment, dataset };
+
+constexpr std::string_view to_word(VolumeKind kind) {
+  constexpr std::string_view words[] = {"image", "environment", "dataset"};
+  return words[static_cast<std::size_t>(kind)];
+}
+
+struct Volume {
+  VolumeKind kind = VolumeKind::dataset;
+  ContentHash hash{};
+  std::string name{};          // an image's reference, or a data set's name
+  std::string mount{};         // an environment's absolute path
+  std::string model{};         // the variant that it belongs to; empty: all
+  std::string architecture{};  // empty: any
+
+  // The origin fills these in at the submission.
+  std::uint32_t version = 0;  // of a data set
+  std::uint64_t bytes = 0;
+  std::uint64_t files = 0;
+  // The first 8 bytes of the hashes of evenly spaced chunks. A host estimates from them how much of the volume it has.
+  std::vector<std::uint64_t> samples{};
+
+  HANSA_FIELDS(kind, hash, name, mount, model, architecture, version, bytes, files, samples)
+  bool operator==(const Volume&) const = default;
+};
+
+inline std::uint64_t total_bytes(const std::vector<Volume>& volumes) {
+  std::uint64_t sum = 0;
+  for (const auto& volume : volumes) sum += volume.bytes;
+  return sum;
+}
+
+// A volume in this site's cache.
+struct StagedVolume {
+  Volume volume;
+  std::string folder;  // holds its files, or an unpacked image; empty: it is gone, and the run must not start
+
+  bool operator==(const StagedVolume&) const = default;
+};
+
+// What a host's cache would have to fetch from an origin.
+struct VolumeEstimate {
+  std::uint64_t missing_bytes = 0;
+  std::uint64_t bytes_per_second = 0;  // measured; 0: not yet
+};
+
+// What bids ask of the cache. It answers from memory.
+class VolumeEstimator {
+ public:
+  virtual ~VolumeEstimator() = default;
+  // An Error when the volumes are beyond this site's limits.
+  virtual Result<VolumeEstimate> estimate(const SiteName& origin, const std::vector<Volume>& volumes) const = 0;
+};
+
+}  // namespace hansa
