@@ -248,7 +248,7 @@ void Controller::step(Now now, const StagingEvent& event, Effects& out) {
 void Controller::hear_staging(Now now, const StagingEvent& event, Effects& out) {
   placement_.speeds.hear(now, event);
   if (const auto* home = std::get_if<OutputsHome>(&event)) {
-    origin_.outputs_home(now, home->run, home->missing, out, home->remark);
+    origin_.step(now, *home, out);
     custody_.result_home(now, *home, out);
   } else if (const auto* checkpoint = std::get_if<CheckpointHome>(&event)) {
     origin_.step(now, *checkpoint, out);

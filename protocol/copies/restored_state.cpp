@@ -73,6 +73,11 @@ void settle_results(JobRecord& record, Ended& ended, JobFiles files) {
 void take_back(JobRecord& record, WallTime copied) {
   record.reason = {};
   if (auto* checkpoint = record.checkpoint.if_set()) checkpoint->stop_waiting();
+  if (auto* earlier = record.earlier.if_set()) {
+    if (earlier->awaited()) earlier->missing.add({"*", {ReasonCode::file_was_away, {{"site", earlier->host.value}}}});
+    earlier->outputs = {};
+    earlier->requeue_wished = false;
+  }
   record.state = Pending{};
   if (!record.cancel_wished) return;
   drop_waiting_tasks(record);

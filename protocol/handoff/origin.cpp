@@ -36,7 +36,7 @@ void Origin::restore(Now now, std::vector<JobRecord> records, std::uint64_t numb
     if (rule(Rule::restart_counts_as_grant) && host && *host != self_) job.dealings.edit().last_grant = now.instant;
     index(job);
     await_begin(now, job);
-    if (job.record.checkpoint->awaited()) resume_waiting(now, job, out);
+    resume_waiting(now, job, out);
     arm(now, job);
     touch(id);
     if (const auto* ended = std::get_if<Ended>(&job.record.state); ended && !ended->outputs_home) {
@@ -226,18 +226,6 @@ void Origin::send_duties(const Job& job, Effects& out) {
         {duty.host,
          Revoke{.run = {.job = job.record.id, .epoch = duty.epoch}, .bid = duty.bid, .by_word = duty.by_word}});
   }
-}
-
-void Origin::pull_outputs(const Job& job, Effects& out) {
-  const auto& ended = std::get<Ended>(job.record.state);
-  PullOutputs pull{
-      .run = {.job = job.record.id, .epoch = job.record.epoch}, .host = ended.host, .outputs = ended.outcome->outputs};
-  const auto& home = *job.record.request->home;
-  if (home.has_folder() && !(home.in_place && ended.host == self_)) {
-    pull.request = job.record.request;
-    pull.submitted = job.record.submitted;
-  }
-  out.staging.emplace_back(std::move(pull));
 }
 
 // A final job is kept for the history time, with its outputs home and its duties done.

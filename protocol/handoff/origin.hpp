@@ -187,8 +187,8 @@ class Origin {
   void host_reachable(Now now, const SiteName& host);
   void host_store_changed(Now now, const SiteName& host, const StoreId& store, Effects& out);
 
-  // --- Outputs of a final job are home, but for what is missing.
-  void outputs_home(Now now, const RunKey& run, const MissingResults& missing, Effects& out, const Reason& remark = {});
+  // --- Outputs of a run are home, but for what is missing.
+  void step(Now now, const OutputsHome& event, Effects& out);
   // A state of a run's checkpoint folder is among the job's inputs by now, or never will be.
   void step(Now now, const CheckpointHome& event, Effects& out);
   void step(Now now, const CheckpointProgress& event, Effects& out);
@@ -207,6 +207,8 @@ class Origin {
   bool is_placeable(const JobId& id) const;
   // Why a pending job is not placeable; ReasonCode::none when it is.
   ReasonCode waiting_reason(const JobId& id) const;
+  // A job that this one waits for by afterok, whose results are missing or in conflict.
+  std::optional<JobId> lacking_results_for(const JobId& id) const;
   // How much of the checkpoint that a job waits for has come.
   std::uint64_t checkpoint_bytes_here(const JobId& id) const {
     const auto arrival = arrivals_.find(id);
@@ -252,7 +254,7 @@ class Origin {
   std::size_t active_ = 0;
   std::size_t running_ = 0;
   std::set<JobId> changed_;
-  // Of the checkpoints that jobs wait for.
+  // Of the checkpoints and files that jobs wait for.
   struct Arrival {
     std::uint64_t bytes = 0;  // that have come
     Instant sign{};           // the last one of life from its host
@@ -262,6 +264,7 @@ class Origin {
   std::map<JobId, Arrival> arrivals_;
   std::map<JobId, ReasonCode> withheld_;
   std::map<JobId, std::set<JobId>> folder_waits_;  // by the job whose payload gets the files
+  std::set<JobId> stale_reads_;                    // of those, the ones that began before a run changed the folder
 
   Job* find_own(const JobId& id);
   void skip_numbers(Now now, const SiteName& from, const JobId& seen, Effects& out);
@@ -306,16 +309,26 @@ class Origin {
   void expire(Now now, const JobId& id, Effects& out);
   void announce(Now now, const Job& job, std::string kind, std::string text, Effects& out) const;
 
-  enum class DependencyState : std::uint8_t { met, waiting, never };
+  enum class DependencyState : std::uint8_t { met, lacks_results, waiting, never };
   DependencyState dependency_state(const Job& job) const;
   bool is_first_of_its_name(const JobRecord& record) const;
   DependencyState state_of(const JobRecord& record, const Dependency& dependency) const;
   DependencyState state_of_same_task(const JobRecord& record, const Dependency& dependency) const;
+  static DependencyState state_after(const JobRecord& record, const JobRecord& other);
   void await_begin(Now now, const Job& job);
   void begin_not_before(Now now, const JobId& id, Instant at);
   void begin_if_due(Now now, const JobId& id);
   void start_changes_others(Now now, const Job& job);
   void ended_changes_others(const Job& job);
+
+  void run_again(Now now, Job& job, const Finished& message, const SiteName& host, Effects& out);
+  bool await_files(Now now, Job& job, const Outcome& outcome, const SiteName& host, Effects& out);
+  void earlier_files_home(Now now, Job& job, const OutputsHome& event, Effects& out);
+  void last_files_home(Now now, Job& job, const OutputsHome& event, Effects& out);
+  static void stop_awaiting_files(Job& job, Effects& out);
+  static void go_without_files(Job& job, Effects& out);
+  static void add_earlier_runs(Job& job, Ended& ended, Effects& out);
+  void outdate_folder(Job& job);
 
   static void copy_state(const Job& job, const SiteName& host, const CheckpointState& state, Effects& out);
   static void take_copy(Job& job, const CheckpointHome& home, Effects& out);
@@ -358,6 +371,9 @@ JobRequest changed(JobRequest request, const JobChange& change);
 bool has_begun(const JobRecord& record);
 // Whether the job waits for what this run left at this host.
 bool awaits_checkpoint_of(const JobRecord& record, const RunKey& run, const SiteName& host);
+bool awaits_files_of(const JobRecord& record, const RunKey& run, const SiteName& host);
+// The host whose files or checkpoint the job waits for; null when there is none.
+const SiteName* awaited_host(const JobRecord& record);
 // Whether this host must keep what the run left.
 bool outputs_are_wanted(const Origin::Job* job, const RunKey& run, const SiteName& from);
 

@@ -17,6 +17,11 @@ bool awaits_checkpoint_of(const JobRecord& record, const RunKey& run, const Site
   return checkpoint.awaited() && checkpoint.epoch == run.epoch && checkpoint.host == host;
 }
 
+const SiteName* awaited_host(const JobRecord& record) {
+  if (record.earlier->awaited()) return &record.earlier->host;
+  return record.checkpoint->awaited() ? &record.checkpoint->host : nullptr;
+}
+
 // --- While the run goes on ------------------------------------------------------------------------------------------
 
 static bool runs_at(const JobRecord& record, const RunKey& run, const SiteName& host) {
@@ -66,7 +71,9 @@ bool Origin::await_checkpoint(Now now, Job& job, const Outcome& outcome, const S
   return true;
 }
 
+// A run has one pull at a time: its files for the submission folder come first.
 void Origin::bring_checkpoint(const Job& job, Effects& out) {
+  if (job.record.earlier->awaited()) return;
   const auto& checkpoint = *job.record.checkpoint;
   out.staging.emplace_back(BringCheckpoint{.run = {.job = job.record.id, .epoch = checkpoint.epoch},
                                            .host = checkpoint.host,
@@ -77,11 +84,18 @@ void Origin::bring_checkpoint(const Job& job, Effects& out) {
                                            .run_is_over = true});
 }
 
-// Its host is not heard of yet; this site itself always is.
+// After a restart. The host is not heard of yet; this site itself always is.
 void Origin::resume_waiting(Now now, const Job& job, Effects& out) {
-  const auto& checkpoint = *job.record.checkpoint;
-  arrivals_[job.record.id] = {.sign = now.instant, .reachable = checkpoint.host == self_};
-  bring_checkpoint(job, out);
+  const auto& record = job.record;
+  if (std::holds_alternative<Ended>(record.state)) return;
+  if (record.earlier->awaited()) {
+    pull_outputs(job, out);
+  } else if (!record.earlier->host.empty()) {
+    out.staging.emplace_back(DropJobFiles{.job = record.id, .outputs_only = true});
+  }
+  if (const auto* host = awaited_host(record))
+    arrivals_[record.id] = {.sign = now.instant, .reachable = *host == self_};
+  if (record.checkpoint->awaited()) bring_checkpoint(job, out);
 }
 
 void Origin::step(Now now, const CheckpointProgress& event, Effects&) {
@@ -99,7 +113,7 @@ void Origin::step(Now now, const CheckpointHome& event, Effects& out) {
   auto* job = find_own(event.run.job);
   const bool running = job && runs_at(job->record, event.run, event.host);
   const bool awaited = job && awaits_checkpoint_of(job->record, event.run, event.host) &&
-                       std::holds_alternative<Pending>(job->record.state);
+                       std::holds_alternative<Pending>(job->record.state) && !job->record.earlier->awaited();
   const bool is_last = awaited && job->record.checkpoint->state.list == event.state.list;
   if (!running && (is_last || !outputs_are_wanted(job, event.run, event.host))) {
     out.send_durable.push_back({event.host, OutputsAck{.run = event.run}});
@@ -142,6 +156,8 @@ void Origin::note_unusable(Job& job, const Reason& why) {
 std::optional<Instant> Origin::checkpoint_deadline(const Job& job) const {
   const auto arrival = arrivals_.find(job.record.id);
   if (arrival == arrivals_.end() || arrival->second.reachable) return std::nullopt;
+  const auto& request = *job.record.request;
+  if (request.checkpoint.empty() && request.on_partition == OnPartition::wait) return std::nullopt;
   return arrival->second.sign + options_.checkpoint_patience;
 }
 
@@ -151,11 +167,14 @@ bool Origin::checkpoint_is_late(const Job& job, Instant now) const {
 }
 
 void Origin::go_without_checkpoint(Now now, Job& job, Effects& out) {
-  auto& checkpoint = job.record.checkpoint.edit();
-  const Reason why(ReasonCode::checkpoint_lost, {{"site", checkpoint.host.value}});
-  job.record.reason = why;
-  checkpoint.problem = why;
-  checkpoint.stop_waiting();
+  go_without_files(job, out);
+  if (job.record.checkpoint->awaited()) {
+    auto& checkpoint = job.record.checkpoint.edit();
+    const Reason why(ReasonCode::checkpoint_lost, {{"site", checkpoint.host.value}});
+    job.record.reason = why;
+    checkpoint.problem = why;
+    checkpoint.stop_waiting();
+  }
   arrivals_.erase(job.record.id);
   save(job, out);
   arm(now, job);
@@ -166,7 +185,7 @@ void Origin::go_without_checkpoint(Now now, Job& job, Effects& out) {
 void Origin::checkpoint_host_heard(Now now, const SiteName& host, bool reachable) {
   for (auto& [id, arrival] : arrivals_) {
     auto& job = *find_own(id);
-    if (job.record.checkpoint->host != host || arrival.reachable == reachable) continue;
+    if (*awaited_host(job.record) != host || arrival.reachable == reachable) continue;
     arrival.reachable = reachable;
     arrival.sign = now.instant;
     arm(now, job);
@@ -176,7 +195,7 @@ void Origin::checkpoint_host_heard(Now now, const SiteName& host, bool reachable
 void Origin::forget_checkpoints_of(Now now, const SiteName& host, Effects& out) {
   std::vector<JobId> awaited;
   for (const auto& [id, arrival] : arrivals_) {
-    if (find(id)->record.checkpoint->host == host) awaited.push_back(id);
+    if (*awaited_host(find(id)->record) == host) awaited.push_back(id);
   }
   for (const auto& id : awaited) go_without_checkpoint(now, *find_own(id), out);
 }
@@ -190,9 +209,9 @@ void Origin::end_checkpoint(Job& job, Effects& out) {
   if (record.checkpoint->awaited()) {
     auto& checkpoint = record.checkpoint.edit();
     const RunKey run{.job = record.id, .epoch = checkpoint.epoch};
-    out.send_durable.push_back({checkpoint.host, OutputsAck{.run = run}});
     checkpoint.stop_waiting();
-    arrivals_.erase(record.id);
+    if (!outputs_are_wanted(&job, run, checkpoint.host))
+      out.send_durable.push_back({checkpoint.host, OutputsAck{.run = run}});
   }
   drop_checkpoint(job, out);
 }

@@ -4,6 +4,7 @@
 // ahead of their start than a window, and no more at once than the array allows (%10).
 #include <algorithm>
 
+#include "hansa/types/missing_results.hpp"
 #include "protocol/handoff/origin.hpp"
 
 namespace hansa {
@@ -112,6 +113,29 @@ bool Origin::is_depended_on(const JobId& id) const {
   return waits_for(id) || (id.task != JobId::no_task && waits_for(array_of(id)));
 }
 
+// For afterok. The results of a job without a submission folder are not part of is_done().
+Origin::DependencyState Origin::state_after(const JobRecord& record, const JobRecord& other) {
+  if (!is_done(other)) return DependencyState::waiting;
+  if (!ended_well(other)) return DependencyState::never;
+  const auto& ended = std::get<Ended>(other.state);
+  if (!ended.outputs_home) return DependencyState::waiting;
+  return record.accepts_results || !lacks_results(*ended.outcome) ? DependencyState::met
+                                                                  : DependencyState::lacks_results;
+}
+
+std::optional<JobId> Origin::lacking_results_for(const JobId& id) const {
+  const auto& record = find(id)->record;
+  for (const auto& dependency : record.request->dependencies) {
+    if (state_of(record, dependency) != DependencyState::lacks_results) continue;
+    auto first = dependency.job;
+    if (dependency.same_task && find({first.store, first.number, id.task})) first.task = id.task;
+    for (auto other = jobs_.lower_bound(first); other != jobs_.end(); ++other) {
+      if (state_after(record, other->second.record) == DependencyState::lacks_results) return other->first;
+    }
+  }
+  return std::nullopt;
+}
+
 Origin::DependencyState Origin::state_of(const JobRecord& record, const Dependency& dependency) const {
   if (dependency.kind == DependencyKind::singleton) {
     return is_first_of_its_name(record) ? DependencyState::met : DependencyState::waiting;
@@ -122,19 +146,19 @@ Origin::DependencyState Origin::state_of(const JobRecord& record, const Dependen
   }
   // An array stands for all its tasks; a job that is gone from history counts as neither well nor badly ended.
   bool waits = false;
-  bool all_well = true;
+  auto after_ok = DependencyState::met;
   const bool gone = !jobs_.contains(dependency.job);
   for (auto other = jobs_.lower_bound(dependency.job); other != jobs_.end(); ++other) {
     const bool is_it = other->first == dependency.job;
     const bool is_task = dependency.job.task == JobId::no_task && other->first.number == dependency.job.number;
     if (!is_it && !is_task) break;
     waits = waits || !(dependency.from_start ? has_begun(other->second.record) : is_done(other->second.record));
-    all_well = all_well && ended_well(other->second.record);
+    after_ok = std::max(after_ok, state_after(record, other->second.record));
   }
   if (waits) return DependencyState::waiting;
-  const bool met =
-      dependency.kind == DependencyKind::after_any || gone || (dependency.kind == DependencyKind::after_ok) == all_well;
-  return met ? DependencyState::met : DependencyState::never;
+  if (dependency.kind == DependencyKind::after_any || gone) return DependencyState::met;
+  if (dependency.kind == DependencyKind::after_ok) return after_ok;
+  return after_ok == DependencyState::never ? DependencyState::met : DependencyState::never;
 }
 
 // An array that has no such task any more has ended, and counts as a whole.
@@ -143,9 +167,7 @@ Origin::DependencyState Origin::state_of_same_task(const JobRecord& record, cons
   same.task = record.id.task;
   const auto* other = find(same);
   if (!other) other = find(dependency.job);
-  if (!other) return DependencyState::met;
-  if (!is_done(other->record)) return DependencyState::waiting;
-  return ended_well(other->record) ? DependencyState::met : DependencyState::never;
+  return other ? state_after(record, other->record) : DependencyState::met;
 }
 
 Origin::DependencyState Origin::dependency_state(const Job& job) const {
@@ -161,7 +183,7 @@ Origin::DependencyState Origin::dependency_state(const Job& job) const {
 
 bool Origin::is_placeable(const JobId& id) const {
   const auto* job = find(id);
-  if (!job || job->record.held || !job->record.array->empty() || job->record.checkpoint->awaited()) return false;
+  if (!job || job->record.held || !job->record.array->empty() || awaited_host(job->record)) return false;
   if (is_withheld(id) || begins_.contains(id)) return false;
   return std::holds_alternative<Pending>(job->record.state) && dependency_state(*job) == DependencyState::met;
 }
@@ -171,11 +193,14 @@ ReasonCode Origin::waiting_reason(const JobId& id) const {
   if (!job) return ReasonCode::none;
   if (job->record.held) return ReasonCode::held;
   if (const auto withheld = withheld_.find(id); withheld != withheld_.end()) return withheld->second;
+  if (job->record.earlier->awaited()) return ReasonCode::staging_out;
   if (job->record.checkpoint->awaited()) return ReasonCode::checkpoint;
   if (begins_.contains(id)) return ReasonCode::begin_time;
   switch (dependency_state(*job)) {
     case DependencyState::waiting:
       return ReasonCode::dependency;
+    case DependencyState::lacks_results:
+      return ReasonCode::dependency_results;
     case DependencyState::never:
       return ReasonCode::dependency_never_satisfied;
     case DependencyState::met:
@@ -191,6 +216,7 @@ void Origin::wake(const JobId& id) {
 }
 
 void Origin::wake_dependents(const JobId& id) {
+  if (id.task != JobId::no_task) wake_dependents(array_of(id));
   const auto found = dependents_.find(id);
   if (found == dependents_.end()) return;
   for (const auto& dependent : found->second) wake(dependent);
@@ -217,7 +243,6 @@ void Origin::ended_changes_others(const Job& job) {
   wake_namesakes(job);
   if (id.task == JobId::no_task) return;
   const auto array = array_of(id);
-  wake_dependents(array);
   if (const auto active = array_active_.find(array); active != array_active_.end() && active->second > 0)
     --active->second;
   if (const auto* whole = find(array); whole && !whole->record.array->empty()) arrays_.insert(array);
@@ -243,7 +268,10 @@ void Origin::split(Now now, const JobId& id, Effects& out) {
   for (std::size_t i = 0; i < count; ++i) {
     const JobId task_id{.store = id.store, .number = id.number, .task = spec.tasks[i]};
     auto& task = jobs_[task_id];
-    task.record = {.id = task_id, .submitted = job->record.submitted, .request = job->record.request};
+    task.record = {.id = task_id,
+                   .accepts_results = job->record.accepts_results,
+                   .submitted = job->record.submitted,
+                   .request = job->record.request};
     task.since = now.instant;
     save(task, out);
     index_namesake(task);

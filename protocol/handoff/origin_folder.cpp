@@ -3,7 +3,7 @@
 // A job that runs in the folder itself needs no copy. So the folder is read only when the job is about to be placed
 // otherwise. By then the jobs that it waited for have written their results there.
 //
-// Invariant: a payload gets the folder's files once. Results are compared with them, and hosts fetch them.
+// Invariant: a payload gets the folder's files only between runs. Results are compared with them, and hosts fetch them.
 #include <algorithm>
 
 #include "protocol/handoff/origin.hpp"
@@ -15,11 +15,21 @@ bool is_done(const JobRecord& record) {
   return ended != nullptr && (ended->outputs_home || !record.request->home->has_folder());
 }
 
-// The tasks of an array share one copy, unless each waits for another task.
+// The tasks of an array share one copy, unless each waits for another task, or one has run before.
 const Origin::Job& Origin::folder_owner(const Job& job) const {
   const auto* array = find({.store = job.record.id.store, .number = job.record.id.number});
   const bool waits_by_task = std::ranges::any_of(job.record.request->dependencies, &Dependency::same_task);
-  return array == nullptr || waits_by_task || array->record.array->parallel_max == 1 ? job : *array;
+  return array == nullptr || waits_by_task || job.record.earlier->own_copy || array->record.array->parallel_max == 1
+             ? job
+             : *array;
+}
+
+// A run is over that has changed the folder, or whose files are about to.
+void Origin::outdate_folder(Job& job) {
+  if (!job.record.request->home->folder_travels()) return;
+  job.record.earlier.edit().own_copy = true;
+  job.record.folder_read = false;
+  if (folder_waits_.contains(job.record.id)) stale_reads_.insert(job.record.id);
 }
 
 bool Origin::folder_is_unread(const JobId& id) const {
@@ -33,15 +43,20 @@ bool Origin::awaits_folder(const JobId& id) const {
 }
 
 void Origin::read_folder(const JobId& id, Effects& out) {
+  if (awaited_host(find(id)->record)) return;
   const auto& owner = folder_owner(*find(id)).record;
   auto& waiting = folder_waits_[owner.id];
-  if (waiting.empty()) out.staging.emplace_back(ReadFolder{.run = {.job = owner.id}, .home = owner.request->home});
+  if (waiting.empty()) {
+    out.staging.emplace_back(ReadFolder{
+        .run = {.job = owner.id}, .home = owner.request->home, .keeps_checkpoint = owner.checkpoint->copy.exists()});
+  }
   waiting.insert(id);
 }
 
 void Origin::step(Now now, const FolderRead& event, Effects& out) {
   const auto waiting = folder_waits_.extract(event.job);
   auto* owner = find_own(event.job);
+  if (stale_reads_.erase(event.job) > 0) return touch(event.job);
   if (!waiting || owner == nullptr) return;
   if (event.problem.empty()) {
     owner->record.folder_read = true;

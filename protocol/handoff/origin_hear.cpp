@@ -39,6 +39,12 @@ Reason at(ReasonCode code, const SiteName& site) {
   return {code, {{"site", site.value}}};
 }
 
+// A job that asks for its requeue may exit before its host hears of that.
+bool is_placed_again(const JobRecord& record, const Outcome& outcome) {
+  const bool undone = outcome.state == FinalState::cancelled && std::get<Delegated>(record.state).wish == Wish::revoke;
+  return !record.cancel_wished && (undone || record.earlier->requeue_wished || runs_again(outcome, *record.request));
+}
+
 Reason why_again(const Outcome& outcome, const SiteName& from) {
   auto reason = at(outcome.state == FinalState::preempted ? ReasonCode::preempted : ReasonCode::node_failed, from);
   const auto& problem = outcome.checkpoint->problem;
@@ -48,10 +54,10 @@ Reason why_again(const Outcome& outcome, const SiteName& from) {
 
 }  // namespace
 
-// The outputs of a run that does not count are wanted by nobody; those of a final job, and those that hold the
-// checkpoint for the next run, until they are home.
+// The outputs of a run that does not count are wanted by nobody; those of a final job, and those that the
+// next run goes on from, until they are home.
 bool outputs_are_wanted(const Origin::Job* job, const RunKey& run, const SiteName& from) {
-  if (job && awaits_checkpoint_of(job->record, run, from)) return true;
+  if (job && (awaits_checkpoint_of(job->record, run, from) || awaits_files_of(job->record, run, from))) return true;
   const auto* ended = job ? std::get_if<Ended>(&job->record.state) : nullptr;
   return ended && !ended->outputs_home && ended->host == from && job->record.epoch == run.epoch;
 }
@@ -174,14 +180,8 @@ void Origin::step(Now now, const SiteName& from, const Finished& message, Effect
     }
     return;
   }
-  const auto wish = std::get<Delegated>(job->record.state).wish;
-  const bool undone =
-      message.outcome.state == FinalState::cancelled && wish == Wish::revoke && !job->record.cancel_wished;
-  const bool again = runs_again(message.outcome, *job->record.request) && !job->record.cancel_wished;
-  if (undone || again) {
-    const bool awaits = again && await_checkpoint(now, *job, message.outcome, from, out);
-    to_pending(now, *job, undone ? at(ReasonCode::taken_back, from) : why_again(message.outcome, from), out);
-    if (!awaits) out.send_durable.push_back({from, OutputsAck{.run = message.run}});
+  if (is_placed_again(job->record, message.outcome)) {
+    run_again(now, *job, message, from, out);
   } else {
     to_ended(now, *job, message.outcome, from, out);
     if (message.outcome.outputs.is_zero()) {
@@ -191,6 +191,18 @@ void Origin::step(Now now, const SiteName& from, const Finished& message, Effect
     }
   }
   after_disk(Rule::finished_ack_waits_for_disk, out).push_back({from, FinishedAck{.run = message.run}});
+}
+
+void Origin::run_again(Now now, Job& job, const Finished& message, const SiteName& host, Effects& out) {
+  auto& record = job.record;
+  const bool died = runs_again(message.outcome, *record.request);
+  if (died && record.request->home->has_folder() && !record.earlier->requeue_wished)
+    ++record.request.edit().home.edit().restarts;
+  outdate_folder(job);
+  const bool awaits_files = await_files(now, job, message.outcome, host, out);
+  const bool awaits_state = died && await_checkpoint(now, job, message.outcome, host, out);
+  to_pending(now, job, died ? why_again(message.outcome, host) : at(ReasonCode::taken_back, host), out);
+  if (!awaits_files && !awaits_state) out.send_durable.push_back({host, OutputsAck{.run = message.run}});
 }
 
 void Origin::step(Now now, const SiteName& from, const Revoked& message, Effects& out) {
@@ -222,30 +234,6 @@ void Origin::step(Now now, const SiteName& from, const Return& message, Effects&
     arm(now, *job);
   }
   after_disk(Rule::return_ack_waits_for_disk, out).push_back({from, ReturnAck{.run = message.run}});
-}
-
-void Origin::outputs_home(Now now, const RunKey& run, const MissingResults& missing, Effects& out,
-                          const Reason& remark) {
-  auto* job = find_own(run.job);
-  if (!job || job->record.epoch != run.epoch) return;
-  auto* ended = std::get_if<Ended>(&job->record.state);
-  if (!ended) return;
-  if (!ended->outputs_home) {
-    const bool was_done = is_done(job->record);
-    ended->outputs_home = true;
-    if (!was_done) ended_changes_others(*job);
-    if (!remark.empty() || !missing.empty()) {
-      auto& outcome = ended->outcome.edit();
-      prepend_reason(outcome, remark);
-      add_missing(outcome, missing);
-      job->record.reason = outcome.reason;
-    }
-    save(*job, out);
-    arm(now, *job);
-    touch(run.job);
-  }
-  // What did not arrive whole stays at its host, for people to fetch.
-  if (missing.empty()) out.send_durable.push_back({ended->host, OutputsAck{.run = run}});
 }
 
 }  // namespace hansa

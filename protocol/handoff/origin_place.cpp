@@ -96,6 +96,7 @@ bool Origin::end_duty(Job& job, const RunKey& run, const SiteName& from, Effects
 
 void Origin::to_pending(Now now, Job& job, const Reason& reason, Effects& out) {
   job.record.state = Pending{};
+  if (auto* earlier = job.record.earlier.if_set()) earlier->requeue_wished = false;
   job.record.reason = reason;
   job.forget_progress();
   job.since = now.instant;
@@ -107,11 +108,15 @@ void Origin::to_pending(Now now, Job& job, const Reason& reason, Effects& out) {
 void Origin::to_ended(Now now, Job& job, Outcome outcome, const SiteName& host, Effects& out) {
   check_end(job, host);
   const bool outputs_home = outcome.outputs.is_zero();
-  job.record.reason = outcome.reason;
-  job.record.state = Ended{.host = host, .outcome = std::move(outcome), .outputs_home = outputs_home};
+  outcome.conflicts = 0;  // not for a host to say
+  Ended ended{.host = host, .outcome = std::move(outcome), .outputs_home = outputs_home};
+  add_earlier_runs(job, ended, out);
+  job.record.reason = ended.outcome->reason;
+  job.record.state = std::move(ended);
   job.forget_progress();
   job.since = now.instant;
   end_checkpoint(job, out);
+  arrivals_.erase(job.record.id);
   withheld_.erase(job.record.id);
   begins_.erase(job.record.id);
   save(job, out);
@@ -136,6 +141,7 @@ void Origin::to_cancelled(Now now, Job& job, Effects& out) {
 
 void Origin::back(Now now, Job& job, const Reason& reason, Effects& out) {
   note_lost_run(job);
+  if (has_begun(job.record)) outdate_folder(job);
   if (job.record.cancel_wished) {
     to_cancelled(now, job, out);
   } else {

@@ -39,6 +39,7 @@ void Origin::update_one(Now now, Job& job, const JobChange& change, Effects& out
   auto& record = job.record;
   wake_namesakes(job);
   record.request = changed(*record.request, change);
+  if (change.dependencies) record.accepts_results = false;
   if (change.begin_in) {
     const Duration waited = std::chrono::milliseconds(now.wall.unix_ms - record.submitted.unix_ms);
     record.request.edit().begin_after = waited + *change.begin_in;
@@ -53,7 +54,7 @@ void Origin::update_one(Now now, Job& job, const JobChange& change, Effects& out
   wake(record.id);
 }
 
-// A run that ends by itself before its host hears of this ends the job.
+// As in Slurm, the job runs again even if its run ends by itself before its host hears of this.
 Status Origin::requeue(Now now, const JobId& id, Effects& out) {
   auto* job = find_own(id);
   if (job == nullptr) return not_found(ReasonCode::job_forgotten);
@@ -61,6 +62,7 @@ Status Origin::requeue(Now now, const JobId& id, Effects& out) {
   if (delegated == nullptr) return refusal({ReasonCode::job_has_no_run, {{"job", format_job(self_, id)}}});
   if (std::exchange(delegated->wish, Wish::revoke) == Wish::revoke) return success();
   ++job->record.request.edit().home.edit().restarts;
+  job->record.earlier.edit().requeue_wished = true;
   job->first_try();
   save(*job, out);
   send_revoke(*job, out);

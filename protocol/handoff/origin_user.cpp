@@ -149,8 +149,12 @@ Status Origin::release(Now now, const JobId& id, Effects& out) {
   return success();
 }
 
+// One thing at a time: a user who lifts a hold may not know of the results.
 void Origin::release_one(Now now, Job& job, Effects& out) {
-  if (!std::exchange(job.record.held, false)) return;
+  if (!std::exchange(job.record.held, false)) {
+    if (dependency_state(job) != DependencyState::lacks_results) return;
+    job.record.accepts_results = true;
+  }
   save(job, out);
   arm(now, job);
   touch(job.record.id);
@@ -163,7 +167,7 @@ Status Origin::rerun(Now now, const JobId& id, Effects& out) {
   const auto give_up_run = [&](Job& each) {
     if (is_withheld(each.record.id)) {
       let_go(each.record.id);
-    } else if (each.record.checkpoint->awaited()) {
+    } else if (awaited_host(each.record)) {
       go_without_checkpoint(now, each, out);
     } else if (std::holds_alternative<Delegated>(each.record.state)) {
       give_up_by_word(now, each, ReasonCode::run_again, out);
@@ -217,6 +221,9 @@ Submission Origin::submission_again(const JobId& id, EncodedPayload payload, std
   if (std::any_of(dependencies.begin(), dependencies.end(), is_gone)) {
     std::erase_if(again.request.edit().dependencies, is_gone);
   }
+  // It goes on from the files of the job that it repeats.
+  const bool files_are_away = !is_done(record) || active_tasks(id) > 0;
+  if (files_are_away) again.request.edit().dependencies = {{.kind = DependencyKind::after_any, .job = id}};
   return again;
 }
 

@@ -78,6 +78,7 @@ void Engine::start(const DropRunFiles& command) {
 
 void Engine::start(const DropJobFiles& command) {
   result_puller_.drop(command.job);
+  if (command.outputs_only) return;
   checkpoint_puller_.drop(command.job);
   context_.bundles.drop(job_inputs_holder(command.job));
 }

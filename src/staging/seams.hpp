@@ -51,6 +51,7 @@ class RunFolders {
  public:
   virtual ~RunFolders() = default;
   virtual Result<std::string> folder_of(const RunKey& run) = 0;
+  virtual std::string home_of(const RunKey&) const { return {}; }
   virtual std::string stdout_file(const RunKey& run) const = 0;
   virtual std::string stderr_file(const RunKey& run) const = 0;
   virtual Result<RunSteps> steps_of(const RunKey&) { return RunSteps{}; }
@@ -95,6 +96,7 @@ class BackendFolders final : public RunFolders {
  public:
   explicit BackendFolders(Backend& backend) : backend_(backend) {}
   Result<std::string> folder_of(const RunKey& run) override { return backend_.folder_of(run); }
+  std::string home_of(const RunKey& run) const override { return backend_.home_of(run); }
   std::string stdout_file(const RunKey& run) const override { return backend_.stdout_file(run); }
   std::string stderr_file(const RunKey& run) const override { return backend_.stderr_file(run); }
   Result<RunSteps> steps_of(const RunKey& run) override { return backend_.steps_of(run); }

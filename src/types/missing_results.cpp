@@ -31,9 +31,7 @@ std::string to_text(const MissingResults& missing) {
 
 void add_missing(Outcome& outcome, const MissingResults& further) {
   if (further.empty()) return;
-  auto& missing = outcome.missing;
-  for (const auto& one : further.named) missing.add(one);
-  missing.count += further.count - std::min<std::uint64_t>(further.count, further.named.size());
+  outcome.missing.add_all(further);
   restate(outcome, without_missing(outcome.reason));
 }
 
@@ -68,6 +66,23 @@ void append_reason(Outcome& outcome, Reason further) {
 
 void mark_missing(Reason& reason, const MissingResults& missing) {
   if (!missing.empty()) reason.add({ReasonCode::results_missing, {{"count", missing.count}}});
+}
+
+void mark_conflicts(Reason& reason, std::uint64_t count) {
+  if (count == 0) return;
+  Reason marked(ReasonCode::results_in_conflict, {{"count", count}});
+  marked.add(std::move(reason));
+  reason = std::move(marked);
+}
+
+bool lacks_results(const Outcome& outcome) {
+  const auto stayed_away = [](const MissingResult& one) {
+    const auto code = one.why.coded->code;
+    return code != ReasonCode::file_not_made && code != ReasonCode::file_not_in_backup;
+  };
+  const auto& missing = outcome.missing;
+  return outcome.conflicts > 0 || missing.count > missing.named.size() ||
+         std::ranges::any_of(missing.named, stayed_away);
 }
 
 }  // namespace hansa

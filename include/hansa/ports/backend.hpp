@@ -217,6 +217,8 @@ class Backend {
   // The run's folder with its files, where inputs are laid out before a start and outputs are found afterwards; made
   // when it does not exist. Empty for a backend that lays files out itself.
   virtual Result<std::string> folder_of(const RunKey& run) = 0;
+  // What a run that has ended left in its temporary home. There may be no such folder, or a link in its place.
+  virtual std::string home_of(const RunKey&) const { return {}; }
   // Where the run's output streams are written.
   virtual std::string stdout_file(const RunKey& run) const = 0;
   virtual std::string stderr_file(const RunKey& run) const = 0;

@@ -44,6 +44,10 @@ struct PullOutputs {
   ContentHash outputs;
   Shared<JobRequest> request{};  // if it has a submission folder, the outputs are written there too
   WallTime submitted{};
+  // For the lines that Hansa adds to the log in that folder.
+  bool failed = false;
+  MissingResults missing{};  // as known before the pull
+  Reason earlier_remark{};   // on the results of the job's earlier runs
 
   bool operator==(const PullOutputs&) const = default;
 };
@@ -69,6 +73,7 @@ struct DropRunFiles {
 // Origin: the job's history is over; its bundle and outputs may go.
 struct DropJobFiles {
   JobId job;
+  bool outputs_only = false;  // the job runs again: only what its earlier runs left may go
 
   bool operator==(const DropJobFiles&) const = default;
 };
@@ -93,7 +98,8 @@ struct DropCheckpoint {
 struct ReadFolder {
   RunKey run;
   Shared<JobHome> home;
-  EncodedPayload payload;  // attached by the shell
+  EncodedPayload payload;         // attached by the shell
+  bool keeps_checkpoint = false;  // the payload's copy of the checkpoint folder is newer than the folder's
 
   bool operator==(const ReadFolder&) const = default;
 };
@@ -130,6 +136,7 @@ struct OutputsHome {
   RunKey run;
   MissingResults missing;  // what the host could not give, or this site not keep
   Reason remark{};         // files that were put beside those of the submission folder
+  std::uint64_t conflicts = 0;
   bool operator==(const OutputsHome&) const = default;
 };
 

@@ -130,6 +130,10 @@ struct VariantPayload {
   bool operator==(const VariantPayload&) const = default;
 };
 
+// In JobPayload::passed_through: the origin takes what the job leaves in its temporary home. Older ones would refuse
+// it.
+inline constexpr const char* returns_home_key = "return-home";
+
 struct JobPayload {
   std::string script;                  // whole text, with its #! line; empty when argv alone is run
   std::vector<std::string> arguments;  // of the script, or the command itself
@@ -207,6 +211,10 @@ struct MissingResults {
   void add(MissingResult one) {
     if (++count <= named_max) named.push_back(std::move(one));
   }
+  void add_all(const MissingResults& others) {
+    for (const auto& one : others.named) add(one);
+    if (others.count > others.named.size()) count += others.count - others.named.size();
+  }
 
   HANSA_FIELDS(count, named)
   bool operator==(const MissingResults&) const = default;
@@ -225,11 +233,16 @@ struct Outcome {
   std::string where;  // "a100[3]": pool and nodes
   MissingResults missing;
   Rare<CheckpointState> checkpoint;  // what the next run can go on from
+  std::uint64_t conflicts =
+      0;  // results that lie beside another version in the submission folder; the origin counts them
 
-  std::size_t unused_last_fields() const { return reason.has_code() ? 0 : 1; }
+  std::size_t unused_last_fields() const {
+    if (conflicts > 0) return 0;
+    return reason.has_code() ? 1 : 2;
+  }
 
   HANSA_FIELDS(state, exit, usage, reason.sentence, outputs, output_bytes, started, ended, where, missing, checkpoint,
-               reason.coded)
+               reason.coded, conflicts)
   bool operator==(const Outcome&) const = default;
 };
 

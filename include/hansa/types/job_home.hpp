@@ -25,7 +25,7 @@ struct JobHome {
 
   std::string mail_types;  // "BEGIN,END"
   std::string mail_user;
-  std::uint32_t restarts = 0;  // by its user
+  std::uint32_t restarts = 0;  // by its user, or after a run of a job with a folder died
 
   // What Slurm's commands repeat of a submission.
   std::string command;

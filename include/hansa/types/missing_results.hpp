@@ -29,5 +29,10 @@ void append_reason(Outcome& outcome, Reason further);
 
 // Adds "ResultsMissing(3)" to what a job shows as REASON.
 void mark_missing(Reason& reason, const MissingResults& missing);
+// Puts "ResultsInConflict(2)" first, where a narrow column shows it.
+void mark_conflicts(Reason& reason, std::uint64_t count);
+
+// Whether results that the job made did not come home, or are in conflict.
+bool lacks_results(const Outcome& outcome);
 
 }  // namespace hansa

@@ -87,6 +87,24 @@ struct Checkpoint {
   bool operator==(const Checkpoint&) const = default;
 };
 
+// What runs left after which their job was placed again. While files are awaited, the job is not placed.
+struct EarlierRuns {
+  bool requeue_wished = false;  // the current run becomes one of them, however it ends
+  bool own_copy = false;        // one may have changed the folder: a task no longer shares its array's copy
+  Epoch epoch;                  // of the last one that left files
+  SiteName host;
+  ContentHash outputs;               // awaited
+  bool replaces_checkpoint = false;  // those files are newer than the copy of the job's checkpoint folder
+  MissingResults missing;
+  std::uint64_t conflicts = 0;
+  Rare<Reason> remark;
+
+  bool awaited() const { return !outputs.is_zero(); }
+
+  HANSA_FIELDS(requeue_wished, own_copy, epoch, host, outputs, replaces_checkpoint, missing, conflicts, remark)
+  bool operator==(const EarlierRuns&) const = default;
+};
+
 // An epoch that was given up, whose host must still say that it does not run there.
 struct Duty {
   Epoch epoch;
@@ -105,22 +123,25 @@ struct JobRecord {
   JobState state;
   bool cancel_wished = false;
   bool held = false;
-  bool folder_read = false;  // its payload names the files of its submission folder
-  StatedReason reason;       // why it waits, or what became of it
+  bool folder_read = false;      // its payload names the files of its submission folder
+  bool accepts_results = false;  // released, though results that it waited for are missing or in conflict
+  StatedReason reason;           // why it waits, or what became of it
   WallTime submitted;
   std::vector<Duty> duties;
   Shared<JobRequest> request;
   Rare<std::string> idempotency_key;
   Rare<ArraySpec> array;        // the tasks not yet split off, when this is the record of a waiting array
   Rare<Checkpoint> checkpoint;  // once a run left one
+  Rare<EarlierRuns> earlier{};
 
   std::size_t unused_last_fields() const {
-    if (reason.has_code()) return 0;
-    return folder_read ? 1 : 2;
+    if (accepts_results || *earlier != EarlierRuns{}) return 0;
+    if (reason.has_code()) return 2;
+    return folder_read ? 3 : 4;
   }
 
   HANSA_FIELDS(id, epoch, state, cancel_wished, held, reason.sentence, submitted, duties, request, idempotency_key,
-               array, checkpoint, folder_read, reason.coded)
+               array, checkpoint, folder_read, reason.coded, accepts_results, earlier)
   bool operator==(const JobRecord&) const = default;
 };
 

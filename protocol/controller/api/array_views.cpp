@@ -23,6 +23,7 @@ class TaskSum {
     const auto& outcome = *ended.outcome;
     add(to_word(outcome.state));
     add_missing(task, outcome.missing);
+    conflicts_ += outcome.conflicts;
     // The worst of them stands for all: one that failed before any that completed, then the highest exit code.
     const auto rank = [](const Outcome& o) { return std::pair(o.state != FinalState::completed, o.exit.code); };
     if (!decides_ || rank(outcome) > rank(*decides_)) decides_ = &outcome;
@@ -45,11 +46,13 @@ class TaskSum {
     view.state = to_word(decides_->state);
     view.ended = {ended_};
     mark_missing(view.reason, missing_);
+    if (conflicts_ > 0) view.reason.add({ReasonCode::results_in_conflict, {{"count", conflicts_}}});
     view.outcome = Outcome{.state = decides_->state,
                            .exit = decides_->exit,
                            .reason = view.reason,
                            .ended = {ended_},
-                           .missing = missing_};
+                           .missing = missing_,
+                           .conflicts = conflicts_};
   }
 
  private:
@@ -64,6 +67,7 @@ class TaskSum {
   const Outcome* decides_ = nullptr;
   std::int64_t ended_ = 0;
   MissingResults missing_;
+  std::uint64_t conflicts_ = 0;
 };
 
 }  // namespace

@@ -32,7 +32,8 @@ void JobOutlook::fill(Now now, const Origin::Job& job, JobView& view) const {
     view.next = of_pending(now, job);
   }
   if (delegated && delegated->host == self_) explain_maintenance(now, job, view);
-  explain_files(view.reason.code == ReasonCode::checkpoint ? job.record.checkpoint->host : view.host, view);
+  const auto* awaited = awaited_host(job.record);
+  explain_files(awaited ? *awaited : view.host, view);
   for (const auto& duty : job.record.duties) {  // earlier runs that were given up though they may be alive
     if (!duty.by_word) continue;
     view.next.add({ReasonCode::next_run_given_up, {{"epoch", duty.epoch.value}, {"site", duty.host.value}}});
@@ -99,9 +100,13 @@ Reason JobOutlook::of_pending(Now now, const Origin::Job& job) const {
     const auto next = reason == ReasonCode::restored ? ReasonCode::next_restored : ReasonCode::next_may_have_run;
     return {next, {{"job", format_job(self_, job.record.id)}}};
   }
-  if (reason == ReasonCode::checkpoint) {
-    return {ReasonCode::next_checkpoint,
-            {{"site", job.record.checkpoint->host.value}, {"job", format_job(self_, job.record.id)}}};
+  if (const auto* host = awaited_host(job.record)) {
+    return {reason == ReasonCode::checkpoint ? ReasonCode::next_checkpoint : ReasonCode::next_files_home,
+            {{"site", host->value}, {"job", format_job(self_, job.record.id)}}};
+  }
+  if (reason == ReasonCode::dependency_results) {
+    const auto other = origin_.lacking_results_for(job.record.id).value_or(job.record.id);
+    return {ReasonCode::next_results, {{"other", format_job(self_, other)}, {"job", format_job(self_, job.record.id)}}};
   }
   if (reason == ReasonCode::dependency) return ReasonCode::next_dependency;
   if (reason == ReasonCode::dependency_never_satisfied) return ReasonCode::next_never;

@@ -134,6 +134,7 @@ JobView JobViews::view(Now now, const Origin::Job& job) const {
     const auto& missing = ended.outcome->missing;
     view.reason = ended.outputs_home ? without_missing(told) : ReasonCode::staging_out;
     mark_missing(view.reason, missing);
+    if (ended.outputs_home) mark_conflicts(view.reason, ended.outcome->conflicts);
     view.host = ended.host;
     view.host_is_final = true;
     view.where = ended.outcome->where;

@@ -7,6 +7,7 @@
 
 #include <algorithm>
 #include <cerrno>
+#include <cstdio>
 #include <cstring>
 #include <filesystem>
 
@@ -75,6 +76,11 @@ std::optional<std::string> RunFolders::set_aside(const RunKey& run, const std::s
   }
   if (error) return std::nullopt;
   return target;
+}
+
+void RunFolders::keep_home(const RunKey& run) const {
+  const auto home = tmp_of(run) + "/home";
+  if (::rmdir(home.c_str()) != 0 && errno == ENOTEMPTY) ::rename(home.c_str(), kept_home_of(run).c_str());
 }
 
 bool RunFolders::lacks_work(const RunKey& run) const {

@@ -27,6 +27,9 @@ class RunFolders {
   std::string calls() const { return root_ + "/.calls"; }  // of runs to their origins (run_call.hpp)
   std::string control_of(const RunKey& run) const { return of(run) + "/control"; }
   std::string tmp_of(const RunKey& run) const { return of(run) + "/tmp"; }
+  std::string kept_home_of(const RunKey& run) const { return of(run) + "/home"; }
+  // When the run has ended: takes its temporary home out of `tmp`, unless it is empty.
+  void keep_home(const RunKey& run) const;
 
   std::vector<RunKey> all() const;
 

@@ -34,6 +34,7 @@ class ShimBackend : public Backend {
   BackendAbilities abilities() const final { return abilities_; }
   void perform(const BackendCommand& command) final;
   Result<std::string> folder_of(const RunKey& run) final;
+  std::string home_of(const RunKey& run) const final { return folders_.kept_home_of(run); }
   std::string stdout_file(const RunKey& run) const final { return folders_.control_of(run) + "/stdout"; }
   std::string stderr_file(const RunKey& run) const final { return folders_.control_of(run) + "/stderr"; }
 

@@ -32,7 +32,9 @@ TEST_F(MissingAtOrigin, OutputsThatDidNotArriveWholeStayAtTheirHost) {
   Outcome outcome;
   outcome.outputs.bytes[0] = 1;
   hear(taihu, Finished{.run = run(id), .outcome = outcome});
-  did([&] { origin.outputs_home(now, run(id), {.count = 1, .named = {{"model", said("a chunk was lost")}}}, out); });
+  did([&] {
+    origin.step(now, OutputsHome{run(id), {.count = 1, .named = {{"model", said("a chunk was lost")}}}}, out);
+  });
   EXPECT_TRUE(std::get<Ended>(written(out, id)->state).outputs_home);
   EXPECT_TRUE(says_nothing(out));
 }
@@ -42,7 +44,9 @@ TEST_F(MissingAtOrigin, AnEndThatIsSaidAgainDoesNotLetGoOfOutputsThatDidNotArriv
   Outcome outcome;
   outcome.outputs.bytes[0] = 1;
   hear(taihu, Finished{.run = run(id), .outcome = outcome});
-  did([&] { origin.outputs_home(now, run(id), {.count = 1, .named = {{"model", said("a chunk was lost")}}}, out); });
+  did([&] {
+    origin.step(now, OutputsHome{run(id), {.count = 1, .named = {{"model", said("a chunk was lost")}}}}, out);
+  });
   hear(taihu, Finished{.run = run(id), .outcome = outcome});
   expect_send<FinishedAck>(out, taihu);
   EXPECT_TRUE(durable<OutputsAck>(out, taihu).empty());

@@ -28,10 +28,10 @@ TEST_F(OriginFinish, OutputsArePulledThenAcknowledged) {
   EXPECT_TRUE(durable<OutputsAck>(out, taihu).empty()) << "the host must keep them until they are home";
   restart();
   EXPECT_EQ(all_of_type<PullOutputs>(out.staging).size(), 1u) << "pulled again after a restart";
-  did([&] { origin.outputs_home(now, run(id), {}, out); });
+  did([&] { origin.step(now, OutputsHome{run(id), {}}, out); });
   EXPECT_TRUE(std::get<Ended>(written(out, id)->state).outputs_home);
   expect_send<OutputsAck>(out, taihu);
-  did([&] { origin.outputs_home(now, run(id), {}, out); });
+  did([&] { origin.step(now, OutputsHome{run(id), {}}, out); });
   EXPECT_TRUE(out.persist.empty());
 }
 
@@ -105,13 +105,13 @@ TEST_F(OriginFinish, WhatIsMissingIsStoredWithTheOutcomeAndItsStateStays) {
   add_missing(outcome, {.count = 1, .named = {{"a", said("was not made by the job")}}});
   hear(taihu, Finished{.run = run(id), .outcome = outcome});
   const MissingResults lost{.count = 1, .named = {{"b", said("changed while it was being read")}}};
-  did([&] { origin.outputs_home(now, run(id), lost, out); });
+  did([&] { origin.step(now, OutputsHome{run(id), lost}, out); });
   const auto ended = std::get<Ended>(written(out, id)->state);
   EXPECT_TRUE(ended.outputs_home);
   EXPECT_EQ(ended.outcome->state, FinalState::completed);
   EXPECT_EQ(ended.outcome->missing.count, 2u);
   EXPECT_EQ(written(out, id)->reason.text(), "'a' was not made by the job; 'b' changed while it was being read");
-  did([&] { origin.outputs_home(now, run(id), lost, out); });
+  did([&] { origin.step(now, OutputsHome{run(id), lost}, out); });
   EXPECT_TRUE(out.persist.empty()) << "said again, it is still one";
 }
 

@@ -1,0 +1,136 @@
+// Origin: the files that runs leave, on their way home.
+//
+// The last run's files come when the job has ended. A job that runs again is Pending until the files of the run before
+// are in its submission folder. That folder is then read anew, so the next run finds what it would find at home.
+//
+// Invariants: (1) no run is placed while the files of the one before are awaited; (2) OutputsAck leaves only when they
+// are home or given up; (3) the job's outcome tells what any of its runs left missing or in conflict.
+#include "hansa/types/missing_results.hpp"
+#include "protocol/handoff/origin.hpp"
+
+namespace hansa {
+
+static bool writes_back(const JobHome& home, bool ran_at_home) {
+  return home.has_folder() && !(home.in_place && ran_at_home);
+}
+
+bool awaits_files_of(const JobRecord& record, const RunKey& run, const SiteName& host) {
+  const auto& earlier = *record.earlier;
+  return earlier.awaited() && earlier.epoch == run.epoch && earlier.host == host;
+}
+
+void Origin::pull_outputs(const Job& job, Effects& out) {
+  const auto& record = job.record;
+  const auto& earlier = *record.earlier;
+  const auto* ended = std::get_if<Ended>(&record.state);
+  PullOutputs pull{.run = {.job = record.id, .epoch = ended ? record.epoch : earlier.epoch},
+                   .host = ended ? ended->host : earlier.host,
+                   .outputs = ended ? ended->outcome->outputs : earlier.outputs};
+  if (writes_back(*record.request->home, pull.host == self_)) {
+    pull.request = record.request;
+    pull.submitted = record.submitted;
+    pull.failed = ended != nullptr && ended->outcome->state == FinalState::failed;
+    pull.missing = ended ? ended->outcome->missing : earlier.missing;
+    pull.earlier_remark = *earlier.remark;
+  }
+  out.staging.emplace_back(std::move(pull));
+}
+
+void Origin::step(Now now, const OutputsHome& event, Effects& out) {
+  auto* job = find_own(event.run.job);
+  if (!job) return;
+  if (job->record.earlier->awaited() && job->record.earlier->epoch == event.run.epoch)
+    return earlier_files_home(now, *job, event, out);
+  auto* ended = std::get_if<Ended>(&job->record.state);
+  if (!ended || job->record.epoch != event.run.epoch) return;
+  if (!ended->outputs_home) last_files_home(now, *job, event, out);
+  // What did not arrive whole stays at its host, for people to fetch.
+  if (event.missing.empty() && !ended->host.empty())
+    out.send_durable.push_back({ended->host, OutputsAck{.run = event.run}});
+}
+
+void Origin::last_files_home(Now now, Job& job, const OutputsHome& event, Effects& out) {
+  auto& ended = std::get<Ended>(job.record.state);
+  const bool was_done = is_done(job.record);
+  ended.outputs_home = true;
+  was_done ? wake_dependents(job.record.id) : ended_changes_others(job);
+  if (!event.remark.empty() || !event.missing.empty() || event.conflicts > 0) {
+    auto& outcome = ended.outcome.edit();
+    outcome.conflicts += event.conflicts;
+    prepend_reason(outcome, event.remark);
+    add_missing(outcome, event.missing);
+    job.record.reason = outcome.reason;
+  }
+  save(job, out);
+  arm(now, job);
+  touch(job.record.id);
+}
+
+// --- Of a job that runs again ---------------------------------------------------------------------------------------
+
+// Before the job becomes Pending, in one commit with it. False: there is nothing to wait for.
+bool Origin::await_files(Now now, Job& job, const Outcome& outcome, const SiteName& host, Effects& out) {
+  if (!writes_back(*job.record.request->home, host == self_)) return false;
+  auto& earlier = job.record.earlier.edit();
+  earlier.missing.add_all(outcome.missing);
+  if (outcome.outputs.is_zero()) return false;
+  earlier.epoch = job.record.epoch;
+  earlier.host = host;
+  earlier.outputs = outcome.outputs;
+  earlier.replaces_checkpoint = outcome.missing.empty() && !runs_again(outcome, *job.record.request);
+  arrivals_[job.record.id] = {.sign = now.instant, .reachable = true};
+  pull_outputs(job, out);
+  return true;
+}
+
+void Origin::earlier_files_home(Now now, Job& job, const OutputsHome& event, Effects& out) {
+  auto& earlier = job.record.earlier.edit();
+  earlier.missing.add_all(event.missing);
+  // One remark for any number of runs: the last of a conflict, else the last.
+  if (event.conflicts > 0 || (earlier.conflicts == 0 && !event.remark.empty())) earlier.remark = event.remark;
+  earlier.conflicts += event.conflicts;
+  stop_awaiting_files(job, out);
+  if (job.record.checkpoint->awaited()) {
+    bring_checkpoint(job, out);
+  } else {
+    arrivals_.erase(job.record.id);
+    if (event.missing.empty()) out.send_durable.push_back({earlier.host, OutputsAck{.run = event.run}});
+  }
+  const bool folder_is_newer =
+      earlier.replaces_checkpoint && event.missing.empty() && job.record.request->home->folder_travels();
+  if (folder_is_newer) job.record.checkpoint = {};
+  save(job, out);
+  arm(now, job);
+  touch(job.record.id);
+}
+
+// The stored outputs go, or they would pass for those of the next run. A pull that is under way ends.
+void Origin::stop_awaiting_files(Job& job, Effects& out) {
+  job.record.earlier.edit().outputs = {};
+  out.staging.emplace_back(DropJobFiles{.job = job.record.id, .outputs_only = true});
+}
+
+void Origin::go_without_files(Job& job, Effects& out) {
+  if (!job.record.earlier->awaited()) return;
+  auto& earlier = job.record.earlier.edit();
+  earlier.missing.add({"*", {ReasonCode::file_of_run_given_up, {{"site", earlier.host.value}}}});
+  stop_awaiting_files(job, out);
+}
+
+// Files that are still awaited become the outputs of the job, and their pull goes on.
+void Origin::add_earlier_runs(Job& job, Ended& ended, Effects& out) {
+  auto* earlier = job.record.earlier.if_set();
+  if (!earlier) return;
+  if (earlier->epoch != job.record.epoch) go_without_files(job, out);
+  auto& outcome = ended.outcome.edit();
+  if (earlier->awaited()) {
+    ended.host = earlier->host;
+    ended.outputs_home = false;
+    outcome.outputs = std::exchange(earlier->outputs, {});
+  }
+  outcome.conflicts = earlier->conflicts;
+  append_reason(outcome, *earlier->remark);
+  add_missing(outcome, std::exchange(earlier->missing, {}));
+}
+
+}  // namespace hansa
