@@ -29,6 +29,7 @@ struct FolderVerdict {
   bool travels = false;
   bool in_place = false;
   bool home_only = false;
+  bool needs_met = false;  // at every site where it may run
 };
 
 // Empty when nothing is surprising.

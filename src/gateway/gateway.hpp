@@ -74,7 +74,8 @@ struct GatewayOptions {
   std::function<void(AuditNote)> audit = [](AuditNote) {};
   SettleHome settle_home = {};
   bool withholds_secrets = false;
-  ImageAccess* images = nullptr;  // null: this daemon fetches none
+  bool travel_on_request = false;  // only jobs leave whose users ask for it
+  ImageAccess* images = nullptr;   // null: this daemon fetches none
   PageAccess page = {};
   gateway::CallerRules callers = {};
   std::vector<std::string> http_hosts = {};       // see is_known_host; empty: any

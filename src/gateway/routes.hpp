@@ -48,7 +48,8 @@ struct RouteContext {
   std::function<void(AuditNote)> audit = [](AuditNote) {};
   SettleHome settle_home = {};
   bool withholds_secrets = false;
-  ImageAccess* images = nullptr;  // null: this daemon fetches none
+  bool travel_on_request = false;  // only jobs leave whose users ask for it
+  ImageAccess* images = nullptr;   // null: this daemon fetches none
   PageAccess page = {};
   SignIns* sign_ins = nullptr;
   std::size_t request_memory_bytes = 32u << 20;  // see ReadingBudget

@@ -17,8 +17,6 @@ struct LocalAccounts {
   std::uint64_t folder_bytes_max;
   bool has_mailer;
   FolderAccess& folders;
-  SiteName site = {};
-  bool travel_on_request = false;  // only jobs leave whose users ask for it
 
   // Completes the request's JobHome from who asks. Returns what its user should know, in sentences.
   Result<std::vector<std::string>> settle(const Caller& caller, JobRequest& request, ScriptNeeds& needs) const;

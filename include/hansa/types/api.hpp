@@ -59,7 +59,7 @@ struct Caller {
 // --- Calls ----------------------------------------------------------------------------------------------------------
 
 // Whether a job may leave its own site. automatic: unless something speaks against it.
-enum class Travel : std::uint8_t { automatic, always, never };
+enum class TravelWish : std::uint8_t { automatic, always, never };
 
 // What a script seems to need of its host. Each narrows the choice of sites only while one is left that fits the job.
 struct ScriptNeeds {
@@ -68,10 +68,9 @@ struct ScriptNeeds {
   std::vector<std::string> paths;  // absolute ones of the home site
   bool home = false;               // no other site will do
   FeatureChoices features = {};
-  Travel travel = Travel::automatic;            // as its user said
-  bool same_path = false;                       // it relies on the absolute path of its folder
+  TravelWish travel = TravelWish::automatic;    // as its user said
+  std::vector<std::string> host_labels = {};    // of any other site (site_abilities.hpp)
   std::vector<std::string> architectures = {};  // of its programs; empty: any
-  std::string glibc = {};                       // the oldest version that runs them: "2.34"
   std::string finding = {};                     // what ties it to its home, as words that follow "the job": "uses dask"
   bool strict = false;                          // refuse the job if no site that fits it has what `finding` names
 };

@@ -40,7 +40,8 @@ class Eligibility {
  private:
   bool fits_elsewhere(const JobRequest& request) const;
   void keep_to_architectures(JobRequest& request, const ScriptNeeds& needs) const;
-  bool keep_to_able_hosts(JobRequest& request, ScriptNeeds& needs) const;
+  bool keep_to_able_hosts(JobRequest& request, const ScriptNeeds& needs) const;
+  void prefer_shared_environment(JobRequest& request, ScriptNeeds& needs) const;
   bool keep_near_files(JobRequest& request, ScriptNeeds needs) const;
   bool add_label(JobRequest& request, const std::string& label) const;
   void add_one_label_of(JobRequest& request, const std::vector<std::string>& labels) const;
