@@ -347,6 +347,8 @@ class Origin {
   bool is_array(const Job& job) const { return !job.record.array->empty() || has_tasks(job.record.id); }
   const Job& folder_owner(const Job& job) const;
   void go_without_folder(Now now, Job& job, const Reason& why, Effects& out);
+  bool waits_with_copy(const Job& job) const;
+  void check_folder(const Job& job, Effects& out) const;
   void update_one(Now now, Job& job, const JobChange& change, Effects& out);
   void hold_one(Now now, Job& job, Effects& out);
   void release_one(Now now, Job& job, Effects& out);

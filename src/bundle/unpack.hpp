@@ -46,6 +46,7 @@ struct UnpackOptions {
   // When set, an entry whose place is taken, by a folder where a file belongs for instance, is named here and all
   // others are written. Else it is an error.
   std::vector<Refused>* left_out = nullptr;
+  bool exact_modes = false;  // in the copy of a submission folder, where every change of a mode must show
 };
 
 class Unpacking {

@@ -11,10 +11,20 @@
 #include <string>
 #include <vector>
 
+#include <cstdint>
+#include <functional>
+#include <map>
+#include <utility>
 #include "hansa/types/job.hpp"
 #include "src/bundle/unpack.hpp"
 
 namespace hansa::staging {
+
+using FileId = std::pair<std::uint64_t, std::uint64_t>;  // device and inode
+
+// How processes of this machine have a file open.
+enum class Writing : std::uint8_t { none, at_end, anywhere };
+using OpenFiles = std::map<FileId, Writing>;
 
 struct WriteBack {
   std::string folder;
@@ -27,11 +37,21 @@ struct WriteBack {
   // A stream replaces a file that is older than this, as in Slurm.
   std::int64_t streams_replace_before_ns = 0;
   bool is_strict = true;  // else only git's hooks and settings count as running by themselves
+  bool appends_streams = false;
+  std::string log_lines{};    // follow the standard output
+  std::string home_folder{};  // takes the results below .hansa/home; a path like stdout_file
+  std::uint32_t umask = 022;
+  std::int64_t group = -1;  // of new files, if their user is a member
+  // A step that must not be repeated is noted first. An attempt gets the notes of the earlier ones.
+  std::vector<std::string> notes{};
+  std::function<Status(const std::string&)> keep_note = [](const std::string&) { return success(); };
+  std::function<OpenFiles()> list_open_files{};  // null: those that this process can see
 };
 
 struct WrittenBack {
   MissingResults missing;
-  std::vector<Reason> conflicts;  // and settings that were left out; standard output ends with them too
+  std::vector<Reason> conflicts;  // one for each file or group
+  std::vector<Reason> remarks;
 };
 
 WrittenBack write_back(const WriteBack& plan, ChunkSource& source);

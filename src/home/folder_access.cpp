@@ -63,6 +63,10 @@ Result<bool> FolderAccess::is_writable_by(const std::string& writer, const JobHo
                  " does not answer: try again later, or submit from another folder");
 }
 
+bool FolderAccess::is_gone(const JobHome& home) {
+  return UserFolders::is_gone(home);
+}
+
 Result<Manifest> FolderAccess::read(const JobHome& home, const staging::BundleLimits& limits,
                                     staging::ChunkSink& sink) {
   FieldText order;

@@ -28,6 +28,9 @@ class FolderAccess final : public staging::UserFolders {
   Result<staging::WrittenBack> write(const JobHome& home, const staging::WriteBack& plan,
                                      staging::ChunkSource& source) override;
   void stop() override { stopping_ = true; }
+  bool is_gone(const JobHome& home) override;
+  // For JobHome::folder_id. An error when the folder is gone, or its file system is silent for some seconds.
+  Result<std::string> identify(const JobHome& home);
   // Whether the account `writer` may write in the folder. An error when its file system is silent for some seconds.
   Result<bool> is_writable_by(const std::string& writer, const JobHome& home);
 

@@ -35,9 +35,10 @@ struct StagingOptions {
   std::uint64_t upload_share_percent = 50;            // of the disk (inputs/uploads.hpp); 100: no share, no reserve
   Duration progress_every = std::chrono::seconds(1);  // InputsProgress of one run
   Duration garbage_every = std::chrono::minutes(1);
-  Duration checkpoint_every = std::chrono::seconds(30);  // how often a run's folder is looked at; 0: never
-  std::uint64_t disk_free_min = 1ull << 30;              // what checkpoints and uploads leave free on the disk
-  Duration retry_after = std::chrono::seconds(5);        // a full disk, a failed sync
+  Duration deleted_kept_for = std::chrono::hours(24 * 7);  // files that jobs deleted in submission folders
+  Duration checkpoint_every = std::chrono::seconds(30);    // how often a run's folder is looked at; 0: never
+  std::uint64_t disk_free_min = 1ull << 30;                // what checkpoints and uploads leave free on the disk
+  Duration retry_after = std::chrono::seconds(5);          // a full disk, a failed sync
 };
 
 // All outlive the service.

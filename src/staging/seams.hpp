@@ -64,6 +64,8 @@ class UserFolders {
   virtual ~UserFolders() = default;
   virtual Result<Manifest> read(const JobHome& home, const BundleLimits& limits, ChunkSink& sink) = 0;
   virtual Result<WrittenBack> write(const JobHome& home, const WriteBack& plan, ChunkSource& source) = 0;
+  // Whether its path leads to no folder any more, or to another.
+  virtual bool is_gone(const JobHome&) { return false; }
   // What is under way fails soon.
   virtual void stop() = 0;
 };

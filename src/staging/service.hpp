@@ -53,6 +53,8 @@ class StagingService {
   void put_chunk(const Uploader& uploader, const ContentHash& hash, std::string zstd,
                  std::function<void(Status)> answer);
   void output_manifest(const JobId& job, std::function<void(Result<Manifest>)> answer);
+  // What the job deleted in its submission folder, while it is kept. Reads the disk.
+  Manifest deleted_files(const JobId& job) const;
   void get_output_chunk(const JobId& job, const ContentHash& hash, std::function<void(Result<std::string>)> answer);
   // `host`: where the run is; empty when nowhere yet. A run that ended without any output has no log to ask for:
   // the caller answers that from its Outcome.

@@ -100,6 +100,7 @@ struct ReadFolder {
   Shared<JobHome> home;
   EncodedPayload payload;         // attached by the shell
   bool keeps_checkpoint = false;  // the payload's copy of the checkpoint folder is newer than the folder's
+  bool only_checks = false;       // reads nothing, and answers only if the folder is gone from its path
 
   bool operator==(const ReadFolder&) const = default;
 };

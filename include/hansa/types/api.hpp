@@ -470,6 +470,7 @@ struct JobOutputs {
   Manifest manifest;
   std::string stdout_path;  // as in JobPayload
   std::string stderr_path;
+  Manifest deleted{};  // files of its submission folder, while they are kept
 };
 
 struct LogPiece {

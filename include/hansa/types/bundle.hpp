@@ -11,6 +11,7 @@
 #include <string>
 #include <vector>
 
+#include <map>
 #include "hansa/types/crypto.hpp"
 #include "hansa/types/fields.hpp"
 
@@ -33,17 +34,37 @@ struct ManifestEntry {
   // file begins in it. Release 0.1.0 skips these and asks for the file's own chunk, which is then cut out for it.
   std::uint32_t shared_chunk = 0;
   std::uint32_t shared_offset = 0;
+  // Of a submission folder's files. Entries with the same number are hard links to one file; 0: it has one name.
+  std::uint32_t link_group = 0;
+  bool has_holes = false;
 
   // Not encoded, so that a list holds as many files as it did without these fields.
-  std::size_t unused_last_fields() const { return shared_chunk == 0 && shared_offset == 0 ? 2 : 0; }
+  std::size_t unused_last_fields() const {
+    if (link_group != 0 || has_holes) return 0;
+    return shared_chunk == 0 && shared_offset == 0 ? 4 : 2;
+  }
 
-  HANSA_FIELDS(path, kind, mode, size_bytes, target, chunks, modified_ns, shared_chunk, shared_offset)
+  HANSA_FIELDS(path, kind, mode, size_bytes, target, chunks, modified_ns, shared_chunk, shared_offset, link_group,
+               has_holes)
   bool operator==(const ManifestEntry&) const = default;
+};
+
+// What a run did to its copy of a submission folder, beside the files that it made or changed.
+struct FolderChanges {
+  bool is_listed = false;  // not by hosts of release 0.2.0 and earlier
+  std::vector<std::string> deleted;
+  std::vector<std::string> left_out;  // results that the manifest lacks; an empty path stands for any
+  // Of results that the run changed, renamed or linked, and did not make anew: the path at which each was sent.
+  std::map<std::string, std::string> sent_as;
+
+  HANSA_FIELDS(is_listed, deleted, left_out, sent_as)
+  bool operator==(const FolderChanges&) const = default;
 };
 
 struct Manifest {
   std::vector<ManifestEntry> entries;
   std::vector<ContentHash> shared_chunks = {};
+  FolderChanges changes = {};
 
   bool is_shared(const ManifestEntry& entry) const {
     return entry.chunks.size() == 1 && entry.shared_chunk >= 1 && entry.shared_chunk <= shared_chunks.size();
@@ -61,7 +82,9 @@ struct Manifest {
   // For JobRequest::bundle_bytes, where 0 means that nothing travels: empty files, folders and links count as 1 byte.
   std::uint64_t bytes_to_fetch() const { return empty() ? 0 : std::max<std::uint64_t>(size_bytes(), 1); }
 
-  HANSA_FIELDS(entries, shared_chunks)
+  std::size_t unused_last_fields() const { return changes == FolderChanges{} ? 1 : 0; }
+
+  HANSA_FIELDS(entries, shared_chunks, changes)
   bool operator==(const Manifest&) const = default;
 };
 

@@ -209,6 +209,14 @@ enum class ReasonCode : std::uint16_t {
   file_not_stored,
   file_not_written,
   file_conflict,
+  conflict_deleted_at_home,
+  conflict_open,
+  conflict_not_replaced,
+  conflict_not_deleted,
+  deletion_withheld,
+  group_incomplete,
+  file_not_deleted,
+  folder_gone,
   file_lost,
 
   // What is said of an end, beside its cause.

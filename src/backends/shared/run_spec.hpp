@@ -33,6 +33,7 @@ struct RunSpec {
   std::string start_folder;  // where the job starts: the work folder or below it
   // The job runs there instead, or not at all. Its streams are files, with a NUL for the name of the node.
   std::string submit_folder;
+  std::string submit_folder_id;
   std::string stdout_file;
   std::string stderr_file;
   bool appends = false;

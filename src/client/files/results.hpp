@@ -34,6 +34,7 @@ struct FetchWish {
   std::vector<std::string> only;
   std::string folder;  // where they go: a stream whose name is taken there gets another. Empty: nowhere
   bool from_host = false;
+  bool deleted = false;  // what the job deleted in its submission folder, in place of its results
 };
 
 // Of a job, given as the API shows it. Streams are called as the job's user wished (sbatch's --output and --error); a

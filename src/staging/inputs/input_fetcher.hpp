@@ -38,6 +38,7 @@ class InputFetcher final : public ChunkListener {
     FetchInputs command;
     Manifest manifest;  // once known
     bool has_manifest = false;
+    bool is_folder_copy = false;
     TransferProgress progress;
     Unpacking layout;               // how far it is
     int rounds = 0;                 // how often a chunk went bad between coming and being laid out

@@ -32,6 +32,7 @@ struct WantedOutputs {
   std::string stdout_path;  // as the user named the streams; empty: not at all
   std::string stderr_path;
   const Manifest* unless_in = nullptr;  // files that are as this list has them are no outputs
+  std::string layout{};                 // which file each of those became (folder_changes.hpp)
   bool has_stream_files = false;        // the run made them where its user wants them
 };
 

@@ -21,6 +21,9 @@ MissingResults all_missing(const WantedOutputs& wanted, const Reason& why) {
 
 }  // namespace
 
+ResultPuller::ResultPuller(const Context& context, Downloads& downloads, Recollector& recollector)
+    : Puller(context, downloads), recollector_(recollector) {}
+
 void ResultPuller::start(const PullOutputs& command) {
   if (command.outputs.is_zero()) return context_.seams.handler.on_event(OutputsHome{command.run, {}});
   const auto op = pulls_.begin(command.run);

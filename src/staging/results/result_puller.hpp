@@ -7,6 +7,7 @@
 
 #include <string>
 
+#include <set>
 #include "hansa/ports/staging.hpp"
 #include "src/staging/results/collect.hpp"
 #include "src/staging/results/recollect.hpp"
@@ -22,8 +23,7 @@ struct ResultPull : Pull {
 
 class ResultPuller final : public Puller<ResultPull> {
  public:
-  ResultPuller(const Context& context, Downloads& downloads, Recollector& recollector)
-      : Puller(context, downloads), recollector_(recollector) {}
+  ResultPuller(const Context& context, Downloads& downloads, Recollector& recollector);
 
   void start(const PullOutputs& command);
   // Its results may go, those at home and those on their way.
@@ -39,10 +39,12 @@ class ResultPuller final : public Puller<ResultPull> {
   bool take_earlier_outputs(ResultPull& pull) const;
   void kept(const Op& op, const Status& status);
   void write_to_folder(const Op& op);
+  bool awaits_interrupted(const ResultPull& pull);
   void written(const Op& op, const Result<WrittenBack>& result);
   void finish(const Op& op);
 
   Recollector& recollector_;
+  std::set<RunKey> interrupted_;  // whose write-back an earlier daemon began
 };
 
 }  // namespace hansa::staging
