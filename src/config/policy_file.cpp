@@ -10,6 +10,7 @@
 #include <sstream>
 
 #include "hansa/types/utf8.hpp"
+#include "src/config/policy_images.hpp"
 #include "src/config/policy_keys.hpp"
 #include "src/scheduling/policy/matching.hpp"
 #include "src/scheduling/policy/rule_policy.hpp"
@@ -30,9 +31,9 @@ class PolicyReader {
       const auto name = std::string(word.str());
       const auto* table = node.as_table();
       if (!known(name)) {
-        return keys::mistake(
-            file_, node,
-            "unknown key '" + name + "'; known are [guests], [send], [prices], [accounts], [users], [network]");
+        return keys::mistake(file_, node,
+                             "unknown key '" + name +
+                                 "'; known are [guests], [send], [prices], [accounts], [users], [network], [images]");
       }
       if (table == nullptr) return keys::mistake(file_, node, "'" + name + "' must be a table: write [" + name + "]");
       if (auto status = read_table(name, *table); !status) return status.error();
@@ -42,12 +43,13 @@ class PolicyReader {
 
  private:
   static bool known(const std::string& name) {
-    return name == "guests" || name == "send" || name == "prices" || name == "accounts" || name == "users" ||
-           name == "network";
+    return name == "guests" || name == "send" || name == "images" || name == "prices" || name == "accounts" ||
+           name == "users" || name == "network";
   }
 
   Status read_table(const std::string& name, const toml::table& table) {
     if (name == "guests") return read_guests(table);
+    if (name == "images") return keys::read_images(table, file_, rules_.images);
     if (name == "send") return read_send(table);
     if (name == "users") return read_users(table);
     if (name == "network") return read_networks(table);

@@ -146,6 +146,12 @@ Key choice_key(const char* name, bool& value, const char* allowed, std::string_v
           }};
 }
 
+Key texts_key(const char* name, const char* allowed, std::vector<std::string>& values,
+              bool (*is_allowed)(std::string_view)) {
+  return {name, allowed,
+          [&values, is_allowed](const toml::node& node) { return take_texts(node, values, is_allowed); }};
+}
+
 Key patterns_key(const char* name, std::vector<std::string>& values) {
   return {name, "a name or a list of names; '*' matches any characters",
           [&values](const toml::node& node) { return take_texts(node, values, is_pattern); }};

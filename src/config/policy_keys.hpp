@@ -28,6 +28,8 @@ Error mistake(const std::string& file, const toml::node& node, const std::string
 Key name_key(std::string& value);
 // `yes` or `no`, in these words.
 Key choice_key(const char* name, bool& value, const char* allowed, std::string_view yes, std::string_view no);
+Key texts_key(const char* name, const char* allowed, std::vector<std::string>& values,
+              bool (*is_allowed)(std::string_view));
 Key patterns_key(const char* name, std::vector<std::string>& values);
 Key regions_key(const char* name, std::vector<std::string>& values);
 Key count_key(const char* name, std::optional<std::uint64_t>& value);

@@ -51,6 +51,14 @@ std::string_view sample_policy() {
 #"*@taihu" = "none"
 #otherwise = "host"
 
+# Which container images run here, if images.enabled is on in hansad.toml.
+#[images]
+#repositories = ["docker.io/library/*", "nvcr.io/nvidia/*"]   # "archive/*" means users' files
+#origins = ["wujiang", "tai*"]  # the sites whose guests may bring images
+#size_max = "30GiB"             # of an image's layers as they travel
+#registries = ["docker.io"]     # from which hansad fetches for the API and the page; without it, from none
+#mirrors = { "docker.io" = "mirror.example/hub" }
+
 # Which jobs of this site's users may leave, and for which sites.
 #[send]
 #otherwise = "allow"            # or "keep"

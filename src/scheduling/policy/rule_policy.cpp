@@ -5,6 +5,7 @@
 #include <cstdio>
 
 #include "hansa/types/site.hpp"
+#include "src/scheduling/policy/image_rules.hpp"
 #include "src/scheduling/policy/matching.hpp"
 
 namespace hansa {
@@ -60,6 +61,8 @@ std::uint64_t part_of(std::uint64_t units, double share) {
 }  // namespace
 
 GuestRuling RulePolicy::on_guest(const GuestAsk& ask) const {
+  if (auto why = against_images(rules_.images, ask.request.volumes, &ask.origin))
+    return {.accepted = false, .rule = "images", .why = std::move(*why)};
   const GuestRule* closest = nullptr;
   Reason failed;
   for (const auto& rule : rules_.guests) {
@@ -137,8 +140,8 @@ SendRuling RulePolicy::on_send(const SendAsk& ask) const {
                                        : Reason(ReasonCode::no_rule_lets_leave, {{"site", ask.site.value}})};
 }
 
-std::optional<Reason> RulePolicy::against_own_image(const JobRequest&) const {
-  return std::nullopt;
+std::optional<Reason> RulePolicy::against_own_image(const JobRequest& request) const {
+  return against_images(rules_.images, request.volumes, nullptr);
 }
 
 UserLimits RulePolicy::limits_of(std::string_view user) const {

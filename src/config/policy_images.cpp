@@ -1,0 +1,50 @@
+#include "src/config/policy_images.hpp"
+
+#include "src/config/units.hpp"
+
+namespace hansa::policy_keys {
+namespace {
+
+// It has no tag and no scheme.
+bool is_repository_pattern(std::string_view text) {
+  return !text.empty() && text.size() <= 255 && !text.ends_with('/') && text.find("//") == std::string_view::npos &&
+         text.find(':', text.find('/')) == std::string_view::npos &&
+         text.find_first_not_of("abcdefghijklmnopqrstuvwxyz0123456789._-/:*") == std::string_view::npos;
+}
+
+// A first part that is no address would mean Docker Hub.
+bool is_registry_prefix(std::string_view text) {
+  const auto host = text.substr(0, text.find('/'));
+  return is_repository_pattern(text) && text.find('*') == std::string_view::npos &&
+         (host == "localhost" || host.find_first_of(".:") != std::string_view::npos);
+}
+
+bool take_mirrors(const toml::node& node, ImageRules& rules) {
+  if (!node.is_table()) return false;
+  for (const auto& [registry, value] : *node.as_table()) {
+    const auto mirror = value.value_exact<std::string>().value_or("");
+    if (!is_registry_prefix(registry.str()) || !is_registry_prefix(mirror)) return false;
+    rules.mirrors[std::string(registry.str())] = mirror;
+  }
+  return true;
+}
+
+}  // namespace
+
+Status read_images(const toml::table& table, const std::string& file, ImageRules& rules) {
+  return read_keys(table, file, "[images]",
+                   {texts_key("repositories", R"(a list of repositories without tags, as in ["docker.io/library/*"])",
+                              rules.repositories, is_repository_pattern),
+                    patterns_key("origins", rules.origins),
+                    Key{"size_max", R"(a size, as in "30GiB")",
+                        [&](const toml::node& node) {
+                          rules.bytes_max = parse_size(node.value_or(std::to_string(node.value_or(std::int64_t{-1}))));
+                          return rules.bytes_max.has_value();
+                        }},
+                    texts_key("registries", R"(a list of registries, as in ["docker.io", "hub.example:5000/team"])",
+                              rules.registries, is_registry_prefix),
+                    Key{"mirrors", R"(a mirror for each registry, as in { "docker.io" = "mirror.example/hub" })",
+                        [&](const toml::node& node) { return take_mirrors(node, rules); }}});
+}
+
+}  // namespace hansa::policy_keys

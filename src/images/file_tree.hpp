@@ -1,0 +1,26 @@
+// The files that a tool has written below a folder. No link is followed.
+#pragma once
+
+#include <cstdint>
+#include <string>
+
+#include "hansa/types/result.hpp"
+
+namespace hansa::images {
+
+struct TreeSize {
+  std::uint64_t bytes = 0;  // on the disk
+  std::uint64_t files = 0;  // with folders and links
+};
+
+// Folders that their owner can't list are opened to the owner, so that nothing hides in them.
+Result<TreeSize> measure_tree(const std::string& folder);
+
+// Gives everything to this process's user, readable by all and writable by no other. Drops setuid, setgid and sticky
+// bits, and removes devices, pipes and sockets. Nothing else may write there meanwhile.
+Result<TreeSize> seal_tree(const std::string& folder);
+
+// Whatever its modes and its depth.
+void remove_tree(const std::string& folder);
+
+}  // namespace hansa::images

@@ -1,0 +1,36 @@
+// The name of an image, as Docker, skopeo and Pyxis spell it.
+#pragma once
+
+#include <string>
+#include <string_view>
+
+#include "hansa/types/result.hpp"
+
+namespace hansa::images {
+
+struct Reference {
+  std::string transport = "docker";  // or "oci-archive", "docker-archive"
+  std::string registry;              // "docker.io"; empty for an archive
+  std::string path;                  // "library/python", or the archive's file
+  std::string tag;                   // in an archive: which of its images
+  std::string digest;                // "sha256:…"; it wins over the tag
+
+  bool is_archive() const { return registry.empty(); }
+  bool is_on_loopback() const;
+  // What policies match: "docker.io/library/python", or "archive/" and the file's name.
+  std::string repository() const;
+  // For people and policies: the repository, then the tag and digest that it has.
+  std::string name() const;
+  // For skopeo.
+  std::string source() const;
+
+  bool operator==(const Reference&) const = default;
+};
+
+// "python:3.12", "docker://nvcr.io/nvidia/pytorch@sha256:…", "nvcr.io#nvidia/pytorch:24.01", "oci-archive:FILE[:TAG]".
+Result<Reference> parse_reference(std::string_view text);
+
+bool is_digest(std::string_view text);
+std::string digest_of(std::string_view bytes);
+
+}  // namespace hansa::images
