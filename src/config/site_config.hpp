@@ -87,6 +87,7 @@ struct BillingConfig {
   std::int32_t utc_offset_minutes = 0;
   bool require_budget = false;
   std::uint32_t warn_percent = 10;
+  bool in_metrics = true;
 
   bool operator==(const BillingConfig&) const = default;
 };

@@ -17,6 +17,7 @@
 #include "hansa/audit.hpp"
 #include "hansa/run_files_handler.hpp"
 #include "hansa/types/api.hpp"
+#include "src/gateway/billing_access.hpp"
 #include "src/gateway/callers.hpp"
 #include "src/gateway/home_access.hpp"
 #include "src/gateway/page_access.hpp"
@@ -77,6 +78,7 @@ struct GatewayOptions {
   bool travel_on_request = false;  // only jobs leave whose users ask for it
   ImageAccess* images = nullptr;   // null: this daemon fetches none
   PageAccess page = {};
+  BillingAccess billing = {};
   gateway::CallerRules callers = {};
   std::vector<std::string> http_hosts = {};       // see is_known_host; empty: any
   std::function<bool(pid_t, uid_t)> is_job = {};  // the socket refuses such a peer; empty: none is

@@ -13,6 +13,7 @@
 #include "hansa/audit.hpp"
 #include "hansa/run_files_handler.hpp"
 #include "hansa/types/api.hpp"
+#include "src/gateway/billing_access.hpp"
 #include "src/gateway/home_access.hpp"
 #include "src/gateway/http.hpp"
 #include "src/gateway/page_access.hpp"
@@ -51,6 +52,7 @@ struct RouteContext {
   bool travel_on_request = false;  // only jobs leave whose users ask for it
   ImageAccess* images = nullptr;   // null: this daemon fetches none
   PageAccess page = {};
+  BillingAccess billing = {};
   SignIns* sign_ins = nullptr;
   std::size_t request_memory_bytes = 32u << 20;  // see ReadingBudget
 };

@@ -39,7 +39,8 @@ struct Args {
 
 // Whether options go on behind the first word: not for submit, whose script has arguments of its own.
 // raw: the verb reads them itself, options and all.
-enum class Words { anywhere, end_options, raw };
+// amounts: anywhere, and "-5" is a word.
+enum class Words { anywhere, end_options, raw, amounts };
 
 // "--name value", "--name=value", "-n value", "-nvalue", "-n=value"; flags may be joined as in "-fh". With `shortened`,
 // a name may end early while only one option begins so, as Slurm's commands allow.

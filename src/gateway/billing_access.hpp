@@ -1,0 +1,18 @@
+// What the routes about money need of a daemon beyond ApiHandler.
+#pragma once
+
+#include <cstdint>
+#include <string>
+
+namespace hansa {
+
+class ChargeReader;
+
+struct BillingAccess {
+  const ChargeReader* charges = nullptr;  // outlives the gateway; null: this daemon keeps none
+  std::string legal_name;
+  std::int32_t utc_offset_minutes = 0;
+  bool in_metrics = false;
+};
+
+}  // namespace hansa
