@@ -33,6 +33,14 @@ def free_ports(count):
     raise DemoError("no free ports between 20000 and 32000 on 127.0.0.1")
 
 
+def without_sight_of(folder: Path):
+    """What to start a daemon with, so that it and its jobs find this folder empty. Nothing where mounting is refused."""
+    folder.mkdir(exist_ok=True)
+    words = ["unshare", "--mount", "sh", "-c", 'mount -nt tmpfs none "$0" && exec "$@"', str(folder)]
+    works = shutil.which("unshare") and subprocess.run([*words, "true"], capture_output=True, check=False).returncode == 0
+    return words if works else []
+
+
 class Site:
     def __init__(self, plan, folder: Path, programs: Path):
         self.plan, self.name, self.folder, self.programs = plan, plan.name, folder, programs
@@ -65,8 +73,9 @@ class Site:
         return done.out.strip()
 
     def start(self):
+        blind = without_sight_of(self.folder.parent / "users")
         with open(self.folder / "log", "ab") as log:
-            self.process = subprocess.Popen([self.programs / "hansad", "--config", self.config], stdout=log,
+            self.process = subprocess.Popen([*blind, self.programs / "hansad", "--config", self.config], stdout=log,
                                             stderr=log, stdin=subprocess.DEVNULL, start_new_session=True)
 
     def is_ready(self):

@@ -62,7 +62,7 @@ def two_sites(folder, wan=None):
 
 
 def start_after_release(origin, folder, words, name, size=0):
-    mark = os.path.join(folder, "marks", f"started-{name}")
+    mark = os.path.join(folder, "witness", f"started-{name}")
     job = origin.submit("--hold", "--sites", "taihu", "-c", "2", *words, "--", "sh", "-c", f"date +%s.%N > {mark}", cwd=folder)
     use_memory(folder, size)
     begin = time.time()

@@ -8,6 +8,7 @@ import tempfile
 import unittest
 from pathlib import Path
 
+from homes import homes_of
 from sites import DEADLINE_S, PROGRAMS, Federation
 
 IS_ROOT = os.geteuid() == 0
@@ -22,7 +23,7 @@ class Person:
         if not programs.exists():
             shutil.copytree(PROGRAMS, programs, symlinks=True, ignore=shutil.ignore_patterns("hansad", "*-init"))
         self.account = pwd.getpwnam(name)
-        self.home = Path(tempfile.mkdtemp(dir=base))
+        self.home = Path(tempfile.mkdtemp(dir=homes_of(base, site.name)))
         self.folder = self.home / "project"
         self.folder.mkdir()
         for folder in (self.home, self.folder):

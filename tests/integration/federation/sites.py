@@ -11,6 +11,8 @@ import subprocess
 import tempfile
 import time
 
+from homes import at_site
+
 PROGRAMS = os.path.abspath(os.environ.get("HANSA_PROGRAMS", "build/bin"))  # commands run in folders of their own
 # Those of an earlier release, for the older site of tests that mix versions. Without them today's stand in.
 RELEASED_PROGRAMS = os.path.abspath(os.environ.get("HANSA_RELEASED_PROGRAMS", PROGRAMS))
@@ -62,7 +64,8 @@ class Site:
 
     def __init__(self, folder, name, pools, extra=(), address="127.0.0.1", inside=(), programs=PROGRAMS, shown=None):
         """`inside`: what its daemon is started with, to be in another network than this process.
-        `shown`: the folder through which a test speaks with guests, who have their own /tmp; by default `folder`."""
+        `shown`: the folder through which a test speaks with guests, who have their own /tmp; by default
+        `folder`/witness."""
         self.name = name
         self.folder = os.path.join(folder, name)
         self.port = free_port_pair()
@@ -75,7 +78,7 @@ class Site:
             words += ["--pool", pool]
         subprocess.run([f"{programs}/hansa", *words], check=True, capture_output=True)
         if programs == PROGRAMS:
-            self.set("backend", f"guest_folders = ['{shown or folder}']")
+            self.set("backend", f"guest_folders = ['{shown or os.path.join(folder, 'witness')}']")
 
     @property
     def config(self):
@@ -124,10 +127,13 @@ class Site:
         with open(self.config, "a", encoding="utf-8") as file:
             file.write("\n" + table)
 
+    def daemon_command(self):
+        return [*at_site(os.path.dirname(self.folder), self.name), *self.inside,
+                f"{self.programs}/hansad", "--config", self.config]
+
     def launch(self):
         with open(os.path.join(self.folder, "log"), "ab") as log:
-            self.process = subprocess.Popen([*self.inside, f"{self.programs}/hansad", "--config", self.config],
-                                            stdout=log, stderr=log)
+            self.process = subprocess.Popen(self.daemon_command(), stdout=log, stderr=log)
         return self
 
     def start(self):

@@ -22,9 +22,9 @@ class ClusterTest(unittest.TestCase):
         cls.addClassCleanup(shutil.rmtree, cls.folder, ignore_errors=True)
         cls.folder.chmod(0o755)
         cls.addClassCleanup(subprocess.run, [TESTBED / "down", cls.folder / "slurm"], check=False)
-        subprocess.run([TESTBED / "up", cls.folder / "slurm", "alpha", *cls.TESTBED_OPTIONS], check=True,
-                       stdout=subprocess.DEVNULL)
-        (cls.folder / ".hansaignore").write_text("/slurm/\n", encoding="utf-8")
+        subprocess.run([*sites.at_site(cls.folder, "alpha"), TESTBED / "up", cls.folder / "slurm", "alpha",
+                        *cls.TESTBED_OPTIONS], check=True, stdout=subprocess.DEVNULL)
+        (cls.folder / ".hansaignore").write_text("/slurm/\n/homes/\n", encoding="utf-8")
         cls.conf = f"{cls.folder}/slurm/alpha/slurm.conf"
         cls.site = sites.Site(str(cls.folder), "alpha", [], extra=["--backend", "slurm"])
         cls.site.set("slurm", f'conf = "{cls.conf}"\n{cls.SLURM_SETTINGS}')
