@@ -17,6 +17,7 @@ bool awaits_checkpoint_of(const JobRecord& record, const RunKey& run, const Site
   return checkpoint.awaited() && checkpoint.epoch == run.epoch && checkpoint.host == host;
 }
 
+// A job has a submission folder or a checkpoint folder, never both. It waits for either in the same way.
 const SiteName* awaited_host(const JobRecord& record) {
   if (record.earlier->awaited()) return &record.earlier->host;
   return record.checkpoint->awaited() ? &record.checkpoint->host : nullptr;
@@ -71,9 +72,7 @@ bool Origin::await_checkpoint(Now now, Job& job, const Outcome& outcome, const S
   return true;
 }
 
-// A run has one pull at a time: its files for the submission folder come first.
 void Origin::bring_checkpoint(const Job& job, Effects& out) {
-  if (job.record.earlier->awaited()) return;
   const auto& checkpoint = *job.record.checkpoint;
   out.staging.emplace_back(BringCheckpoint{.run = {.job = job.record.id, .epoch = checkpoint.epoch},
                                            .host = checkpoint.host,
@@ -113,7 +112,7 @@ void Origin::step(Now now, const CheckpointHome& event, Effects& out) {
   auto* job = find_own(event.run.job);
   const bool running = job && runs_at(job->record, event.run, event.host);
   const bool awaited = job && awaits_checkpoint_of(job->record, event.run, event.host) &&
-                       std::holds_alternative<Pending>(job->record.state) && !job->record.earlier->awaited();
+                       std::holds_alternative<Pending>(job->record.state);
   const bool is_last = awaited && job->record.checkpoint->state.list == event.state.list;
   if (!running && (is_last || !outputs_are_wanted(job, event.run, event.host))) {
     out.send_durable.push_back({event.host, OutputsAck{.run = event.run}});
@@ -210,8 +209,7 @@ void Origin::end_checkpoint(Job& job, Effects& out) {
     auto& checkpoint = record.checkpoint.edit();
     const RunKey run{.job = record.id, .epoch = checkpoint.epoch};
     checkpoint.stop_waiting();
-    if (!outputs_are_wanted(&job, run, checkpoint.host))
-      out.send_durable.push_back({checkpoint.host, OutputsAck{.run = run}});
+    out.send_durable.push_back({checkpoint.host, OutputsAck{.run = run}});
   }
   drop_checkpoint(job, out);
 }

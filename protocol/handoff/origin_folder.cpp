@@ -47,8 +47,7 @@ void Origin::read_folder(const JobId& id, Effects& out) {
   const auto& owner = folder_owner(*find(id)).record;
   auto& waiting = folder_waits_[owner.id];
   if (waiting.empty()) {
-    out.staging.emplace_back(ReadFolder{
-        .run = {.job = owner.id}, .home = owner.request->home, .keeps_checkpoint = owner.checkpoint->copy.exists()});
+    out.staging.emplace_back(ReadFolder{.run = {.job = owner.id}, .home = owner.request->home});
   }
   waiting.insert(id);
 }

@@ -199,10 +199,10 @@ void Origin::run_again(Now now, Job& job, const Finished& message, const SiteNam
   if (died && record.request->home->has_folder() && !record.earlier->requeue_wished)
     ++record.request.edit().home.edit().restarts;
   outdate_folder(job);
-  const bool awaits_files = await_files(now, job, message.outcome, host, out);
-  const bool awaits_state = died && await_checkpoint(now, job, message.outcome, host, out);
+  const bool awaits = await_files(now, job, message.outcome, host, out) ||
+                      (died && await_checkpoint(now, job, message.outcome, host, out));
   to_pending(now, job, died ? why_again(message.outcome, host) : at(ReasonCode::taken_back, host), out);
-  if (!awaits_files && !awaits_state) out.send_durable.push_back({host, OutputsAck{.run = message.run}});
+  if (!awaits) out.send_durable.push_back({host, OutputsAck{.run = message.run}});
 }
 
 void Origin::step(Now now, const SiteName& from, const Revoked& message, Effects& out) {

@@ -77,7 +77,6 @@ bool Origin::await_files(Now now, Job& job, const Outcome& outcome, const SiteNa
   earlier.epoch = job.record.epoch;
   earlier.host = host;
   earlier.outputs = outcome.outputs;
-  earlier.replaces_checkpoint = outcome.missing.empty() && !runs_again(outcome, *job.record.request);
   arrivals_[job.record.id] = {.sign = now.instant, .reachable = true};
   pull_outputs(job, out);
   return true;
@@ -90,15 +89,8 @@ void Origin::earlier_files_home(Now now, Job& job, const OutputsHome& event, Eff
   if (event.conflicts > 0 || (earlier.conflicts == 0 && !event.remark.empty())) earlier.remark = event.remark;
   earlier.conflicts += event.conflicts;
   stop_awaiting_files(job, out);
-  if (job.record.checkpoint->awaited()) {
-    bring_checkpoint(job, out);
-  } else {
-    arrivals_.erase(job.record.id);
-    if (event.missing.empty()) out.send_durable.push_back({earlier.host, OutputsAck{.run = event.run}});
-  }
-  const bool folder_is_newer =
-      earlier.replaces_checkpoint && event.missing.empty() && job.record.request->home->folder_travels();
-  if (folder_is_newer) job.record.checkpoint = {};
+  arrivals_.erase(job.record.id);
+  if (event.missing.empty()) out.send_durable.push_back({earlier.host, OutputsAck{.run = event.run}});
   save(job, out);
   arm(now, job);
   touch(job.record.id);

@@ -16,6 +16,8 @@ namespace hansa::staging {
 inline constexpr std::string_view reserved_folder = ".hansa";
 inline constexpr std::string_view stdout_entry = ".hansa/stdout";
 inline constexpr std::string_view stderr_entry = ".hansa/stderr";
+// What a run left in its temporary home lies below this.
+inline constexpr std::string_view home_entries = ".hansa/home/";
 
 bool is_reserved(std::string_view path);
 

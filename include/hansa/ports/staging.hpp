@@ -98,9 +98,8 @@ struct DropCheckpoint {
 struct ReadFolder {
   RunKey run;
   Shared<JobHome> home;
-  EncodedPayload payload;         // attached by the shell
-  bool keeps_checkpoint = false;  // the payload's copy of the checkpoint folder is newer than the folder's
-  bool only_checks = false;       // reads nothing, and answers only if the folder is gone from its path
+  EncodedPayload payload;    // attached by the shell
+  bool only_checks = false;  // reads nothing, and answers only if the folder is gone from its path
 
   bool operator==(const ReadFolder&) const = default;
 };

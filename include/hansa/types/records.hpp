@@ -93,15 +93,14 @@ struct EarlierRuns {
   bool own_copy = false;        // one may have changed the folder: a task no longer shares its array's copy
   Epoch epoch;                  // of the last one that left files
   SiteName host;
-  ContentHash outputs;               // awaited
-  bool replaces_checkpoint = false;  // those files are newer than the copy of the job's checkpoint folder
+  ContentHash outputs;  // awaited
   MissingResults missing;
   std::uint64_t conflicts = 0;
   Rare<Reason> remark;
 
   bool awaited() const { return !outputs.is_zero(); }
 
-  HANSA_FIELDS(requeue_wished, own_copy, epoch, host, outputs, replaces_checkpoint, missing, conflicts, remark)
+  HANSA_FIELDS(requeue_wished, own_copy, epoch, host, outputs, missing, conflicts, remark)
   bool operator==(const EarlierRuns&) const = default;
 };
 

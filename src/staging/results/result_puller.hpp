@@ -18,6 +18,7 @@ namespace hansa::staging {
 struct ResultPull : Pull {
   PullOutputs command;
   MissingResults missing;
+  std::uint64_t conflicts = 0;
   Reason remark;  // on files that were put beside those of the submission folder
 };
 

@@ -22,6 +22,7 @@ class Person:
         programs = base / "programs"  # the build may be out of the account's reach
         if not programs.exists():
             shutil.copytree(PROGRAMS, programs, symlinks=True, ignore=shutil.ignore_patterns("hansad", "*-init"))
+        assert (programs / "slurm/sbatch").exists(), f"{PROGRAMS} is incomplete: Slurm's own commands would run"
         self.account = pwd.getpwnam(name)
         self.home = Path(tempfile.mkdtemp(dir=homes_of(base, site.name)))
         self.folder = self.home / "project"
