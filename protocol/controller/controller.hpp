@@ -215,6 +215,9 @@ class Controller final {
   void on(Now now, const SiteName& from, const CustodyReport& m, Effects& out);
   void on(Now now, const SiteName& from, const AskPayload& m, Effects& out);
   void on(Now now, const SiteName& from, const PayloadTold& m, Effects& out);
+  void on(Now now, const SiteName& from, const Charges& m, Effects& out);
+  void on(Now now, const SiteName& from, const AskCharges& m, Effects& out);
+  void on(Now now, const SiteName& from, const ChargesAck& m, Effects& out);
   void store_believed(Now now, const SiteName& site, const StoreId& store, Effects& out);
   void hear_of_own_jobs(Now now, const SiteName& from, const CustodyReport& m, Effects& out);
   void open_to_peers(Now now, Effects& out);
@@ -258,6 +261,7 @@ class Controller final {
   void ask(Now now, Ticket ticket, const Caller& caller, const GetFigures& call, Effects& out);
   void ask(Now now, Ticket ticket, const Caller& caller, const TestPolicy& call, Effects& out);
   void ask(Now now, Ticket ticket, const Caller& caller, const TrustCall& call, Effects& out);
+  void ask(Now now, Ticket ticket, const Caller& caller, const BillingCall& call, Effects& out);
 
   TrustService::Site for_trust();
 

@@ -7,6 +7,7 @@
 
 #include "hansa/types/site.hpp"
 #include "protocol/admission/options.hpp"
+#include "protocol/billing/options.hpp"
 #include "protocol/capacity/digest_publisher.hpp"
 #include "protocol/copies/copier.hpp"
 #include "protocol/copies/custodian.hpp"
@@ -45,6 +46,7 @@ struct ControllerOptions {
   CopierOptions copier;
   ShelfOptions shelf;
   CustodianOptions custodian;
+  BillingOptions billing;
 
   // How long units that can start now are held for a bid: as long as a decision and an award take. Raising it keeps
   // units idle for callers that vanish; at least three round trips.

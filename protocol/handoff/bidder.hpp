@@ -13,6 +13,7 @@
 #include "hansa/ports/ids.hpp"
 #include "hansa/types/ids.hpp"
 #include "hansa/types/job.hpp"
+#include "hansa/types/money.hpp"
 #include "hansa/types/time.hpp"
 #include "protocol/handoff/timers.hpp"
 
@@ -23,6 +24,7 @@ class Bidder {
   struct LiveBid {
     SiteName caller;
     Shared<JobRequest> request;
+    Shared<Terms> terms{};
     std::optional<Shared<JobRequest>> variant = {};
     bool operator==(const LiveBid&) const = default;
   };
@@ -31,6 +33,9 @@ class Bidder {
   // A run under this live bid gets the resources and volumes of `variant` (hansa/types/variants.hpp).
   void choose_variant(const BidId& bid, const Shared<JobRequest>& variant);
   Shared<JobRequest> with_variant(const BidId& bid, const Shared<JobRequest>& awarded) const;
+  // Both are for live bids only.
+  void set_terms(const BidId& bid, const Shared<Terms>& terms) { live_.at(bid).terms = terms; }
+  const Terms& terms_of(const BidId& bid) const { return *live_.at(bid).terms; }
 
   bool is_live(const BidId& bid, const SiteName& caller) const;
   // Whether a live bid was made for exactly this.

@@ -88,7 +88,7 @@ class Host {
 
   // --- The own origin's run: its record goes into the same commit as Delegated(self).
   void take_own(Now now, const RunKey& run, const Shared<JobRequest>& request, Effects& out, Duration waited = {},
-                std::uint32_t load_percent = 0);
+                std::uint32_t load_percent = 0, const Shared<Agreement>& agreement = {});
 
   // --- What the planner decided.
   void start(Now now, const RunKey& run, const Allocation& allocation, Effects& out);

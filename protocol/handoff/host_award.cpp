@@ -69,8 +69,12 @@ void Host::accept(Now now, const SiteName& from, const AwardTask& task, Effects&
   const bool was_live = bidder_.use_up(task.bid, from);
   invariant(was_live, "a bid dies at its first use (3)", task.run.job);
   auto& run = runs_[task.run];
-  run.record = {
-      .key = task.run, .origin = from, .state = RunState::accepted, .request = task.request, .accepted_at = now.wall};
+  run.record = {.key = task.run,
+                .origin = from,
+                .state = RunState::accepted,
+                .request = task.request,
+                .accepted_at = now.wall,
+                .agreement = task.agreement};
   run.since = now.instant;
   run.queued_at = now.instant;
   run.waited = task.waited;
@@ -85,9 +89,14 @@ void Host::accept(Now now, const SiteName& from, const AwardTask& task, Effects&
 }
 
 void Host::take_own(Now now, const RunKey& key, const Shared<JobRequest>& request, Effects& out, Duration waited,
-                    std::uint32_t load_percent) {
+                    std::uint32_t load_percent, const Shared<Agreement>& agreement) {
   auto& run = runs_[key];
-  run.record = {.key = key, .origin = self_, .state = RunState::confirmed, .request = request, .accepted_at = now.wall};
+  run.record = {.key = key,
+                .origin = self_,
+                .state = RunState::confirmed,
+                .request = request,
+                .accepted_at = now.wall,
+                .agreement = agreement};
   run.since = now.instant;
   run.queued_at = now.instant;
   run.waited = waited;

@@ -11,6 +11,7 @@
 
 #include "hansa/score.hpp"
 #include "hansa/types/ids.hpp"
+#include "hansa/types/money.hpp"
 #include "hansa/types/reason.hpp"
 #include "hansa/types/time.hpp"
 
@@ -34,9 +35,10 @@ struct ExplainedSite {
   Duration transfer{0};
   double tflops = 0;
   double price_per_hour = 0;
-  std::uint32_t offered = 0;                     // jobs it offered to take
-  std::uint32_t chosen = 0;                      // jobs that it got
-  ScoreCard card;                                // empty when there was nothing to score
+  std::uint32_t offered = 0;  // jobs it offered to take
+  std::uint32_t chosen = 0;   // jobs that it got
+  ScoreCard card;             // empty when there was nothing to score
+  Shared<Terms> terms{};
   std::optional<std::uint64_t> missing_bytes{};  // of a job with volumes
 };
 

@@ -16,6 +16,7 @@
 
 #include "hansa/types/ids.hpp"
 #include "hansa/types/job.hpp"
+#include "hansa/types/money.hpp"
 #include "hansa/types/time.hpp"
 #include "protocol/market/explanation.hpp"
 
@@ -30,7 +31,8 @@ struct HomeOffer {
   double tflops = 0;  // of the whole shape; 0: unknown
   double price_per_hour = 0;
   std::size_t preference = 0;
-  Instant order{};  // in the line of this site
+  Instant order{};        // in the line of this site
+  Shared<Terms> terms{};  // none in a bid without terms
 
   // Then no other site is asked.
   bool is_good_enough(Instant now, const JobRequest& request) const {

@@ -19,6 +19,7 @@
 #include "hansa/types/site.hpp"
 #include "hansa/types/trust.hpp"
 #include "hansa/types/words.hpp"
+#include "protocol/wire/billing_messages.hpp"
 
 namespace hansa {
 
@@ -216,11 +217,15 @@ struct Bid {
   StoreId store;                       // that the bidder answers under; what the origin knows of it may be older
   std::uint64_t missing_bytes = 0;     // of the job's volumes
   std::uint64_t bytes_per_second = 0;  // at which volumes came from the caller; 0: unknown
+  Shared<Terms> terms{};               // where money is involved; the bidder then shares its charges
 
-  std::size_t unused_last_fields() const { return missing_bytes == 0 && bytes_per_second == 0 ? 2 : 0; }
+  std::size_t unused_last_fields() const {
+    if (*terms != Terms{}) return 0;
+    return missing_bytes == 0 && bytes_per_second == 0 ? 3 : 1;
+  }
 
   HANSA_FIELDS(call, bids, earliest_start, pool, model, tflops, price_per_hour, valid_for, store, missing_bytes,
-               bytes_per_second)
+               bytes_per_second, terms)
   bool operator==(const Bid&) const = default;
 };
 
@@ -255,10 +260,14 @@ struct AwardTask {
   EncodedPayload payload;          // attached by the shell on its way out; empty within the brain
   Duration waited{0};              // in other queues: it keeps its place in line
   std::uint32_t load_percent = 0;  // as in CallForBids
+  Shared<Agreement> agreement{};   // if the bid had terms
 
-  std::size_t unused_last_fields() const { return load_percent == 0 ? 1 : 0; }
+  std::size_t unused_last_fields() const {
+    if (*agreement != Agreement{}) return 0;
+    return load_percent == 0 ? 2 : 1;
+  }
 
-  HANSA_FIELDS(bid, run, request, payload, waited, load_percent)
+  HANSA_FIELDS(bid, run, request, payload, waited, load_percent, agreement)
   bool operator==(const AwardTask&) const = default;
 };
 
@@ -498,7 +507,7 @@ struct PayloadTold {
   Hello, Probe, ProbeAck, IndirectProbe, ProbeNack, PushPull, PushPullAnswer, GossipPush, TrustSummary, TrustNews, \
       AskRenewal, Inquiry, InquiryAnswer, CallForBids, Bid, Decline, Release, Award, Accepted, Refused, Confirm,   \
       Progress, Finished, FinishedAck, OutputsAck, Revoke, Revoked, Return, ReturnAck, Renew, Renewed, KeepCopies, \
-      CopiesKept, AskCustody, CustodyReport, AskPayload, PayloadTold
+      CopiesKept, AskCustody, CustodyReport, AskPayload, PayloadTold, Charges, AskCharges, ChargesAck
 
 using Message = OneOf<HANSA_MESSAGES>;
 

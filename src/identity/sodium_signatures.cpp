@@ -19,7 +19,7 @@ std::string what_is_signed(std::string_view kind, std::string_view bytes) {
   return text.append(kind).append(bytes);
 }
 
-const unsigned char* unsigned_bytes(const std::string& text) {
+const unsigned char* unsigned_bytes(std::string_view text) {
   return reinterpret_cast<const unsigned char*>(text.data());
 }
 
@@ -33,10 +33,14 @@ bool verify_bytes(std::string_view kind, std::string_view bytes, const Signature
 SodiumSignatures::SodiumSignatures(const SiteKeys& keys) {
   ensure_sodium();
   crypto_sign_seed_keypair(identity_.bytes.data(), secret_.data(), keys.identity_secret.bytes.data());
+  crypto_kdf_derive_from_key(seal_key_.data(), seal_key_.size(), 1, "hansasea", keys.identity_secret.bytes.data());
+  crypto_kdf_derive_from_key(nonce_key_.data(), nonce_key_.size(), 2, "hansasea", keys.identity_secret.bytes.data());
 }
 
 SodiumSignatures::~SodiumSignatures() {
   sodium_memzero(secret_.data(), secret_.size());
+  sodium_memzero(seal_key_.data(), seal_key_.size());
+  sodium_memzero(nonce_key_.data(), nonce_key_.size());
 }
 
 template <class T>
@@ -59,6 +63,27 @@ bool SodiumSignatures::verify(std::string_view kind, std::string_view bytes, con
 }
 ContentHash SodiumSignatures::hash(std::string_view bytes) const {
   return content_hash(bytes);
+}
+
+// The nonce comes first. It is a keyed hash of the bytes, so that sealing needs no randomness.
+std::string SodiumSignatures::seal(std::string_view bytes) const {
+  std::string sealed(crypto_secretbox_NONCEBYTES + crypto_secretbox_MACBYTES + bytes.size(), '\0');
+  auto* nonce = reinterpret_cast<unsigned char*>(sealed.data());
+  crypto_generichash(nonce, crypto_secretbox_NONCEBYTES, unsigned_bytes(bytes), bytes.size(), nonce_key_.data(),
+                     nonce_key_.size());
+  crypto_secretbox_easy(nonce + crypto_secretbox_NONCEBYTES, unsigned_bytes(bytes), bytes.size(), nonce,
+                        seal_key_.data());
+  return sealed;
+}
+
+std::optional<std::string> SodiumSignatures::unseal(std::string_view sealed) const {
+  if (sealed.size() < crypto_secretbox_NONCEBYTES + crypto_secretbox_MACBYTES) return std::nullopt;
+  const auto box = sealed.substr(crypto_secretbox_NONCEBYTES);
+  std::string bytes(box.size() - crypto_secretbox_MACBYTES, '\0');
+  const int code = crypto_secretbox_open_easy(reinterpret_cast<unsigned char*>(bytes.data()), unsigned_bytes(box),
+                                              box.size(), unsigned_bytes(sealed), seal_key_.data());
+  if (code != 0) return std::nullopt;
+  return bytes;
 }
 
 SignedRecord SodiumSignatures::sign(SiteRecord record) const {

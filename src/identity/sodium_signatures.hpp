@@ -29,6 +29,8 @@ class SodiumSignatures final : public Signatures {
   bool verify(std::string_view kind, std::string_view bytes, const Signature& signature,
               const IdentityKey& by) const override;
   ContentHash hash(std::string_view bytes) const override;
+  std::string seal(std::string_view bytes) const override;
+  std::optional<std::string> unseal(std::string_view sealed) const override;
 
  private:
   template <class T>
@@ -36,6 +38,8 @@ class SodiumSignatures final : public Signatures {
 
   IdentityKey identity_;
   std::array<unsigned char, 64> secret_{};  // as libsodium expands it from the seed
+  std::array<unsigned char, 32> seal_key_{};
+  std::array<unsigned char, 32> nonce_key_{};
 };
 
 }  // namespace hansa

@@ -91,6 +91,9 @@ std::string words(const PutCopy&) {
 std::string words(const DropCopy&) {
   return "";
 }
+std::string words(const PutCharge&) {
+  return "charge";
+}
 std::string words(const PutDocument& put) {
   return "document " + put.name + " of " + std::to_string(put.bytes.size()) + " bytes";
 }

@@ -42,6 +42,16 @@ class FakeSignatures : public Signatures {
     return signature == made_by(by, kind, bytes);
   }
 
+  std::string seal(std::string_view bytes) const override {
+    return to_hex(identity_).append(bytes.rbegin(), bytes.rend());
+  }
+  std::optional<std::string> unseal(std::string_view sealed) const override {
+    const auto key = to_hex(identity_);
+    if (!sealed.starts_with(key)) return std::nullopt;
+    sealed.remove_prefix(key.size());
+    return std::string(sealed.rbegin(), sealed.rend());
+  }
+
   SignedRecord sign(SiteRecord record) const override { return sign_value("r", std::move(record)); }
   SignedDigest sign(CapacityDigest digest) const override { return sign_value("d", std::move(digest)); }
   bool verify(const SignedRecord& record) const override {

@@ -14,29 +14,35 @@ constexpr const char* reader_settings = "PRAGMA cache_size = -256; PRAGMA query_
 }  // namespace
 
 std::optional<std::string> PayloadReaders::job_payload(const JobId& job) {
-  return read(&Reader::job_payload, job);
+  return read("SELECT payload FROM job_payloads WHERE store = ? AND number = ? AND task = ?", job);
 }
 std::optional<std::string> PayloadReaders::run_payload(const RunKey& run) {
-  return read(&Reader::run_payload, run);
+  return read("SELECT payload FROM run_payloads WHERE store = ? AND number = ? AND task = ? AND epoch = ?", run);
 }
 std::optional<std::string> PayloadReaders::note(const JobId& job) {
-  return read(&Reader::note, job);
+  return read("SELECT text FROM notes WHERE store = ? AND number = ? AND task = ?", job);
 }
 
 template <class Key>
-std::optional<std::string> PayloadReaders::read(sqlite::Statement Reader::*statement, const Key& key) {
-  auto reader = borrow();
-  if (!reader) return std::nullopt;
-  auto& rows = (*reader).*statement;
+std::optional<std::string> PayloadReaders::read(const std::string& sql, const Key& key) {
   std::optional<std::string> found;
-  rows.query(key);
-  while (rows.next()) found.emplace(rows.bytes(0));
-  if (rows.code() != SQLITE_OK) {
-    fail(rows.code(), reader->database.message());
-    return std::nullopt;
-  }
-  give_back(std::move(reader));
+  select(sql, [&](sqlite::Statement& rows) {
+    for (rows.query(key); rows.next();) found.emplace(rows.bytes(0));
+    return true;
+  });
   return found;
+}
+
+void PayloadReaders::select(const std::string& sql, const std::function<bool(sqlite::Statement&)>& read_rows) {
+  auto reader = borrow();
+  if (!reader) return;
+  const auto [kept, fresh] = reader->statements.try_emplace(sql);
+  auto& rows = kept->second;
+  if (const int code = fresh ? reader->database.prepare(sql, rows) : SQLITE_OK)
+    return fail(code, reader->database.message());
+  if (!read_rows(rows)) return fail(SQLITE_CORRUPT, "a record is not readable");
+  if (rows.code() != SQLITE_OK) return fail(rows.code(), reader->database.message());
+  give_back(std::move(reader));
 }
 
 std::unique_ptr<PayloadReaders::Reader> PayloadReaders::borrow() {
@@ -59,15 +65,7 @@ std::unique_ptr<PayloadReaders::Reader> PayloadReaders::open() {
   }
   auto reader = std::make_unique<Reader>(Reader{.database = std::move(*database)});
   auto& opened = reader->database;
-  int code = opened.execute(reader_settings);
-  if (code == SQLITE_OK)
-    code = opened.prepare("SELECT payload FROM job_payloads WHERE store = ? AND number = ? AND task = ?",
-                          reader->job_payload);
-  if (code == SQLITE_OK)
-    code = opened.prepare("SELECT payload FROM run_payloads WHERE store = ? AND number = ? AND task = ? AND epoch = ?",
-                          reader->run_payload);
-  if (code == SQLITE_OK)
-    code = opened.prepare("SELECT text FROM notes WHERE store = ? AND number = ? AND task = ?", reader->note);
+  const int code = opened.execute(reader_settings);
   if (code == SQLITE_OK) return reader;
   fail(code, opened.message());
   return nullptr;

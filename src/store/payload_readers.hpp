@@ -1,4 +1,4 @@
-// Reading beside the writer: payloads and notes, from any thread.
+// Reading beside the writer: payloads, notes and charges, from any thread.
 //
 // Each reading thread borrows a read connection and gives it back; there are never more of them than threads that read
 // at once. WAL lets them read while the writer commits, and each sees all that was committed before it began.
@@ -8,6 +8,8 @@
 #pragma once
 
 #include <filesystem>
+#include <functional>
+#include <map>
 #include <memory>
 #include <mutex>
 #include <optional>
@@ -27,17 +29,19 @@ class PayloadReaders {
   std::optional<std::string> job_payload(const JobId& job);
   std::optional<std::string> run_payload(const RunKey& run);
   std::optional<std::string> note(const JobId& job);
+  // `read_rows` runs the statement to its end, or returns false for a row that makes no sense. Statements are kept.
+  void select(const std::string& sql, const std::function<bool(sqlite::Statement&)>& read_rows);
 
   std::optional<Error> failure() const;
 
  private:
   struct Reader {
     sqlite::Database database;
-    sqlite::Statement job_payload, run_payload, note;
+    std::map<std::string, sqlite::Statement> statements;
   };
 
   template <class Key>
-  std::optional<std::string> read(sqlite::Statement Reader::*statement, const Key& key);
+  std::optional<std::string> read(const std::string& sql, const Key& key);
   std::unique_ptr<Reader> borrow();
   std::unique_ptr<Reader> open();
   void give_back(std::unique_ptr<Reader> reader);

@@ -29,7 +29,7 @@ int RecordWriter::prepare(sqlite::Database& database) {
   };
   for (const auto& [statement, sql] : statements)
     if (const int code = database.prepare(sql, *statement)) return code;
-  return 0;
+  return charges_.prepare(database);
 }
 
 int RecordWriter::write(const StoreRecord& record) {

@@ -2,6 +2,7 @@
 #pragma once
 
 #include "hansa/types/records.hpp"
+#include "src/store/charge_writer.hpp"
 #include "src/store/sqlite.hpp"
 
 namespace hansa {
@@ -31,11 +32,13 @@ class RecordWriter {
   int write_one(const PutCopy& put);
   int write_one(const DropCopy& drop);
   int write_one(const PutDocument& put);
+  int write_one(const PutCharge& put) { return charges_.write(*put.row); }
   int erase_environment(const RunKey& run);
 
   sqlite::Statement put_job_, put_job_payload_, drop_job_, drop_job_payload_, drop_note_;
   sqlite::Statement put_run_, put_run_payload_, get_run_payload_, drop_run_, drop_run_payload_;
   sqlite::Statement put_note_, put_fact_, put_copy_, drop_copy_, put_document_, drop_document_;
+  ChargeWriter charges_;
   sqlite::Database* database_ = nullptr;
   bool erases_environments_ = false;
   std::uint64_t erased_ = 0;

@@ -37,6 +37,7 @@ class InternHash {
   void add_other(const std::string& text) { mix(std::hash<std::string>{}(text)); }
   void add_other(const Duration& duration) { add(duration.count()); }
   void add_other(const SiteName& site) { add(site.value); }
+  void add_other(const ContentHash& hash) { add(to_hex(hash)); }
   void add_other(const Shared<JobHome>& home) { add(*home); }
   template <class Tag>
   void add_other(const Key128<Tag>& key) {

@@ -47,11 +47,22 @@ constexpr const char* documents_table = R"sql(
 CREATE TABLE documents (name TEXT PRIMARY KEY, bytes BLOB NOT NULL) WITHOUT ROWID;
 )sql";
 
+// Charges are only ever appended. Each names its row of sums, which holds all that people filter and group by.
+constexpr const char* charges_tables = R"sql(
+CREATE TABLE charges (id INTEGER PRIMARY KEY, list BLOB NOT NULL, number INTEGER NOT NULL, origin TEXT NOT NULL,
+                      job INTEGER NOT NULL, task INTEGER NOT NULL, sums INTEGER NOT NULL, written INTEGER NOT NULL,
+                      record BLOB NOT NULL, UNIQUE (list, number));
+CREATE INDEX charges_by_job ON charges (origin, job, task);
+CREATE TABLE charge_sums (id INTEGER PRIMARY KEY, month INTEGER, host TEXT, origin TEXT, user TEXT, budget TEXT,
+                          pool TEXT, currency TEXT, booked INTEGER, runs INTEGER, billed_seconds REAL,
+                          billed_unit_hours REAL, unit_hours REAL,
+                          UNIQUE (month, host, origin, user, budget, pool, currency));
+)sql";
+
 constexpr std::array migrations_so_far{
-    Migration{.to = 1, .sql = first_tables},
-    Migration{.to = 2, .sql = log_mark},
-    Migration{.to = 3, .sql = copies_table},
-    Migration{.to = 4, .sql = documents_table},
+    Migration{.to = 1, .sql = first_tables},   Migration{.to = 2, .sql = log_mark},
+    Migration{.to = 3, .sql = copies_table},   Migration{.to = 4, .sql = documents_table},
+    Migration{.to = 5, .sql = charges_tables},
 };
 
 std::string set_pragma(const char* name, std::int64_t value) {

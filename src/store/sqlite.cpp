@@ -57,6 +57,10 @@ std::int64_t Statement::integer(int column) const {
   return sqlite3_column_int64(statement_.get(), column);
 }
 
+double Statement::real(int column) const {
+  return sqlite3_column_double(statement_.get(), column);
+}
+
 std::string_view Statement::bytes(int column) const {
   const auto* data = static_cast<const char*>(sqlite3_column_blob(statement_.get(), column));
   const int size = sqlite3_column_bytes(statement_.get(), column);
@@ -86,6 +90,14 @@ void Statement::bind(int& column, Text text) {
 
 void Statement::bind(int& column, const StoreId& id) {
   sqlite3_bind_blob64(statement_.get(), ++column, id.bytes.data(), id.bytes.size(), SQLITE_STATIC);
+}
+
+void Statement::bind(int& column, const ListId& id) {
+  sqlite3_bind_blob64(statement_.get(), ++column, id.bytes.data(), id.bytes.size(), SQLITE_STATIC);
+}
+
+void Statement::bind(int& column, double value) {
+  sqlite3_bind_double(statement_.get(), ++column, value);
 }
 
 void Statement::bind(int& column, const JobId& job) {

@@ -46,6 +46,7 @@ class Statement {
   int code() const { return code_; }
 
   std::int64_t integer(int column) const;
+  double real(int column) const;
   std::string_view bytes(int column) const;  // valid until next()
   StoreId store_id(int column) const;
 
@@ -64,6 +65,8 @@ class Statement {
   void bind(int& column, std::string_view blob);
   void bind(int& column, Text text);
   void bind(int& column, const StoreId& id);
+  void bind(int& column, const ListId& id);
+  void bind(int& column, double value);
   void bind(int& column, const JobId& job);   // three columns: store, number, task
   void bind(int& column, const RunKey& run);  // four: those and the epoch
   int finish();

@@ -5,6 +5,7 @@
 #include <string>
 #include <utility>
 
+#include "src/store/charge_queries.hpp"
 #include "src/store/folder_lock.hpp"
 #include "src/store/journal_copy.hpp"
 #include "src/store/journal_file.hpp"
@@ -72,6 +73,7 @@ struct SqliteStore::Parts {
   std::filesystem::path file;
   sqlite::Database database;
   PayloadReaders readers{file};
+  ChargeQueries charges{readers};
   RecordWriter writer{};
   int pages_in_log = 0;
   bool log_is_new = false;            // and has no mark yet
@@ -275,6 +277,10 @@ std::optional<EncodedPayload> SqliteStore::run_payload(const RunKey& run) const 
 
 std::optional<std::string> SqliteStore::note(const JobId& job) const {
   return parts_->readers.note(job);
+}
+
+const ChargeReader* SqliteStore::charges() const {
+  return &parts_->charges;
 }
 
 }  // namespace hansa

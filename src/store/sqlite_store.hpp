@@ -54,6 +54,7 @@ class SqliteStore final : public Store {
   std::optional<EncodedPayload> job_payload(const JobId& job) const override;
   std::optional<EncodedPayload> run_payload(const RunKey& run) const override;
   std::optional<std::string> note(const JobId& job) const override;
+  const ChargeReader* charges() const override;
 
  private:
   struct Parts;

@@ -93,6 +93,8 @@ class StateLoader {
       if (!record) return damage("the record of run " + job_number(row) + " is not readable: " + record.error().text);
       if (record->key != run_key(row)) return damage("the record of run " + job_number(row) + " is another run's");
       record->request = interned_(record->request);
+      const bool repeats = !state_.runs.empty() && state_.runs.back().agreement == record->agreement;
+      if (repeats) record->agreement = state_.runs.back().agreement;
       state_.runs.push_back(std::move(*record));
       return success();
     });

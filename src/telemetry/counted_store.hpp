@@ -21,6 +21,7 @@ class CountedStore final : public Store {
   std::optional<EncodedPayload> job_payload(const JobId& job) const override { return store_.job_payload(job); }
   std::optional<EncodedPayload> run_payload(const RunKey& run) const override { return store_.run_payload(run); }
   std::optional<std::string> note(const JobId& job) const override { return store_.note(job); }
+  const ChargeReader* charges() const override { return store_.charges(); }
 
  private:
   Store& store_;

@@ -3,6 +3,8 @@
 // Pure functions of their arguments; may be called from any thread.
 #pragma once
 
+#include <optional>
+#include <string>
 #include <string_view>
 
 #include "hansa/types/crypto.hpp"
@@ -21,6 +23,10 @@ class Signatures {
   virtual Signature sign(std::string_view kind, std::string_view bytes) const = 0;
   virtual bool verify(std::string_view kind, std::string_view bytes, const Signature& signature,
                       const IdentityKey& by) const = 0;
+
+  // Encrypts for this site itself. unseal() gives nothing for bytes that another key sealed, or that were changed.
+  virtual std::string seal(std::string_view bytes) const = 0;
+  virtual std::optional<std::string> unseal(std::string_view sealed) const = 0;
 
   virtual SignedRecord sign(SiteRecord record) const = 0;
   virtual SignedDigest sign(CapacityDigest digest) const = 0;

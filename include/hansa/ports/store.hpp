@@ -18,6 +18,8 @@
 
 namespace hansa {
 
+class ChargeReader;  // charge_reader.hpp
+
 // Everything the brain starts from.
 struct StoredState {
   StoreId store;
@@ -44,6 +46,8 @@ class Store {
   virtual std::optional<EncodedPayload> job_payload(const JobId& job) const = 0;
   virtual std::optional<EncodedPayload> run_payload(const RunKey& run) const = 0;
   virtual std::optional<std::string> note(const JobId& job) const = 0;
+  // Lives as long as the store. Null for a store that keeps no charges.
+  virtual const ChargeReader* charges() const { return nullptr; }
 };
 
 }  // namespace hansa

@@ -19,6 +19,7 @@
 #include "hansa/types/ids.hpp"
 #include "hansa/types/job.hpp"
 #include "hansa/types/maintenance.hpp"
+#include "hansa/types/money.hpp"
 #include "hansa/types/one_of.hpp"
 #include "hansa/types/reason.hpp"
 #include "hansa/types/records.hpp"
@@ -230,9 +231,19 @@ struct TestPolicy {
   WallTime at;  // 0: now
 };
 
+// Budgets and bills: billing_api.hpp.
+struct BillingRequest;
+struct BillingReport;
+struct BillingCall {
+  std::shared_ptr<const BillingRequest> request;
+};
+struct BillingAnswer {
+  std::shared_ptr<const BillingReport> report;
+};
+
 #define HANSA_API_CALLS                                                                                             \
   SubmitJobs, QuoteJob, ListJobs, GetJob, WhyJob, ActOnJob, ListSites, GetStatus, ActOnSite, GetFigures, TrustCall, \
-      TestPolicy
+      TestPolicy, BillingCall
 
 using ApiCall = OneOf<HANSA_API_CALLS>;
 
@@ -242,6 +253,7 @@ struct Submitted {
   std::vector<JobId> jobs;
   Duration time_limit{0};        // of the last of them, if it named none
   Shared<JobRequest> request{};  // of the last of them, as it was accepted
+  std::vector<Reason> budget_warnings{};
 };
 
 struct QuoteLine {
@@ -254,9 +266,13 @@ struct QuoteLine {
   double price_per_hour = 0;
   double tflops = 0;
   bool chosen = false;
+  Terms terms{};
+  std::optional<Duration> time_covered{};  // the longest time limit that the budget covers there
 };
 struct Quote {
   std::vector<QuoteLine> lines;
+  std::string budget{};  // that would pay; empty: none
+  Money available{};     // of that budget
 };
 
 // One row of `hansa queue`, and the whole of `hansa job`. State and reason show as Slurm's words (docs/job-states.md).
@@ -292,6 +308,7 @@ struct JobView {
   std::string machines{};                                  // host names, of a single job that runs at its home
   std::map<std::string_view, std::size_t> array_counts{};  // tasks by state, of an array as a whole
   Reason queue{};                                          // what the order of its host's queue does with it
+  Rare<JobCost> cost{};                                    // none where no money is involved
   bool host_cannot_merge = false;                          // its folder is at a host of an older release
 };
 struct JobList {
@@ -442,7 +459,7 @@ struct PolicyAnswer {
 
 #define HANSA_API_ANSWERS                                                                                              \
   Submitted, Quote, JobList, JobView, Why, SiteList, SiteStatus, Acknowledged, SiteFigures, Forgotten, InvitationMade, \
-      TrustView, Enrolled, SiteCheck, PolicyAnswer
+      TrustView, Enrolled, SiteCheck, PolicyAnswer, BillingAnswer
 
 using ApiAnswer = OneOf<HANSA_API_ANSWERS>;
 using ApiReply = Result<ApiAnswer>;
@@ -452,7 +469,7 @@ using ApiReply = Result<ApiAnswer>;
 // One thing that happened, as /v1/events streams it. `kind` is one of: job_submitted, job_placed, job_started,
 // job_finished, job_moved, job_given_up, run_accepted, run_ended, run_overlap, site_alive, site_suspect, site_failed,
 // site_left, site_removed, site_forgotten, maintenance_began, maintenance_ended, files_port_closed,
-// files_port_open.
+// budget_low, charge_objected, charges_forked, bill_changed, files_port_open.
 struct FederationEvent {
   std::string kind;
   WallTime at;

@@ -48,6 +48,8 @@ using StoreId = Key128<struct StoreIdTag>;
 using BidId = Key128<struct BidIdTag>;
 // Drawn anew at each start of a daemon.
 using DaemonId = Key128<struct DaemonIdTag>;
+// Of a list of charges: the beginning of the hash of its head.
+using ListId = Key128<struct ListIdTag>;
 // The kernel's boot: CLOCK_BOOTTIME instants are comparable within one.
 using BootId = Key128<struct BootIdTag>;
 

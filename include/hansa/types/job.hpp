@@ -177,8 +177,12 @@ struct Usage {
   Duration cpu{0};  // user + system
   std::uint64_t memory_peak_mib = 0;
   double unit_hours = 0;
+  std::uint32_t batch_job = 0;    // its number in the host's batch system; 0: none
+  std::uint32_t batch_nodes = 0;  // that the batch system gave it; 0: as allocated
 
-  HANSA_FIELDS(elapsed, cpu, memory_peak_mib, unit_hours)
+  std::size_t unused_last_fields() const { return batch_job == 0 && batch_nodes == 0 ? 2 : 0; }
+
+  HANSA_FIELDS(elapsed, cpu, memory_peak_mib, unit_hours, batch_job, batch_nodes)
   bool operator==(const Usage&) const = default;
 };
 

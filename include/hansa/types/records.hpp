@@ -6,6 +6,7 @@
 #pragma once
 
 #include <cstdint>
+#include <memory>
 #include <optional>
 #include <string>
 #include <variant>
@@ -13,6 +14,7 @@
 
 #include "hansa/types/ids.hpp"
 #include "hansa/types/job.hpp"
+#include "hansa/types/money.hpp"
 #include "hansa/types/one_of.hpp"
 #include "hansa/types/site.hpp"
 #include "hansa/types/words.hpp"
@@ -172,11 +174,15 @@ struct RunRecord {
   WallTime accepted_at;
   Rare<BootId> lease_boot;  // the deadline below counts in this boot only
   Instant lease_until = end_of_time;
+  Shared<Agreement> agreement;
 
-  std::size_t unused_last_fields() const { return text.has_code() ? 0 : 1; }
+  std::size_t unused_last_fields() const {
+    if (*agreement != Agreement{}) return 0;
+    return text.has_code() ? 1 : 2;
+  }
 
   HANSA_FIELDS(key, origin, state, stopping, answered, outputs_kept, request, allocation, outcome, return_reason,
-               text.sentence, accepted_at, lease_boot, lease_until, forgotten, text.coded)
+               text.sentence, accepted_at, lease_boot, lease_until, forgotten, text.coded, agreement)
   bool operator==(const RunRecord&) const = default;
 };
 
@@ -249,8 +255,16 @@ struct PutDocument {
   bool operator==(const PutDocument&) const = default;
 };
 
-#define HANSA_STORE_RECORDS \
-  PutJob, PutJobPayload, DropJob, PutRun, PutRunPayload, DropRun, PutNote, PutFact, PutCopy, DropCopy, PutDocument
+struct ChargeRow;  // charges.hpp
+// Never changed or dropped.
+struct PutCharge {
+  std::shared_ptr<const ChargeRow> row;
+  bool operator==(const PutCharge&) const = default;
+};
+
+#define HANSA_STORE_RECORDS                                                                                         \
+  PutJob, PutJobPayload, DropJob, PutRun, PutRunPayload, DropRun, PutNote, PutFact, PutCopy, DropCopy, PutDocument, \
+      PutCharge
 
 using StoreRecord = OneOf<HANSA_STORE_RECORDS>;
 

@@ -188,6 +188,10 @@ std::string text_of(const SiteCheck& check) {
       .end();
 }
 
+std::string text_of(const BillingAnswer&) {
+  return Line("billing").end();
+}
+
 std::string text_of(const PolicyAnswer& answer) {
   std::string text = Line("policy").add("accepted", answer.accepted).add("account", answer.account).end();
   for (const auto& line : answer.lines) {

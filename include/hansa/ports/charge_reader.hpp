@@ -1,0 +1,85 @@
+// Port: the charges in the journal. They are read by query and never loaded at the start.
+//
+// May be called from any thread, and sees everything that was committed. A journal that can't be read gives fewer rows
+// and stops the site at its next commit.
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "hansa/types/charges.hpp"
+
+namespace hansa {
+
+// By key, and quick: what the controller asks.
+class ChargeLookup {
+ public:
+  virtual ~ChargeLookup() = default;
+
+  // Up to `count` charges of one list, in order.
+  virtual std::vector<ChargeRow> range(const ChargeRef& first, std::size_t count) const = 0;
+  // Of every store that the job's origin has had, in the order of their arrival.
+  virtual std::vector<ChargeRow> of_job(const JobName& job) const = 0;
+};
+
+// Empty fields don't filter.
+struct ChargeFilter {
+  std::string user;
+  std::string budget;
+  SiteName host;
+  SiteName origin;
+  std::string pool;
+  Month first_month = 0;
+  Month last_month = 0;
+};
+
+struct ChargeQuery {
+  ChargeFilter filter;
+  std::optional<JobName> job;  // without a task: all tasks
+  WallTime from;               // of Charge::written
+  WallTime until;              // exclusive
+  bool newest_first = false;
+  std::uint64_t cursor = 0;  // ChargePage::next of the page before
+  std::size_t limit = 1000;
+};
+
+struct ChargePage {
+  std::vector<ChargeRow> rows;
+  std::uint64_t next = 0;  // 0: this page is the last
+};
+
+// Sums are always apart by currency.
+struct UsageGroups {
+  bool month = false;
+  bool host = false;
+  bool origin = false;
+  bool user = false;
+  bool budget = false;
+  bool pool = false;
+};
+
+// What is not grouped by is empty.
+struct UsageSum {
+  Month month = 0;
+  SiteName host;
+  SiteName origin;
+  std::string user;
+  std::string budget;
+  std::string pool;
+  Money booked;
+  std::uint64_t runs = 0;
+  double billed_seconds = 0;
+  double billed_unit_hours = 0;
+  double unit_hours = 0;  // as measured
+};
+
+// What people ask. It may read the whole table: never call it on the controller's thread.
+class ChargeReader : public ChargeLookup {
+ public:
+  virtual ChargePage find(const ChargeQuery& query) const = 0;
+  virtual std::vector<UsageSum> usage(const ChargeFilter& filter, const UsageGroups& groups) const = 0;
+};
+
+}  // namespace hansa

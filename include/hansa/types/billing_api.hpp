@@ -1,0 +1,177 @@
+// What users may ask about budgets and bills, and what they are told. All but ListBudgets are for operators; readers
+// may also list bills.
+#pragma once
+
+#include <cstdint>
+#include <memory>
+#include <optional>
+#include <string>
+#include <variant>
+#include <vector>
+
+#include "hansa/types/api.hpp"
+#include "hansa/types/charges.hpp"
+
+namespace hansa {
+
+// --- Budgets. Each call is answered by BillingReport::budgets. ------------------------------------------------------
+
+struct Budget {
+  std::string name;
+  std::string currency;
+  std::vector<std::string> members;
+  std::vector<std::string> accounts;  // further names that select it with -A
+  Amount monthly;                     // what a month leaves of it lapses
+  Amount overdraft;
+  bool is_default = false;  // for its members; else a user's oldest budget is
+  bool closed = false;
+  WallTime created;
+  WallTime changed;
+
+  HANSA_FIELDS(name, currency, members, accounts, monthly, overdraft, is_default, closed, created, changed)
+  bool operator==(const Budget&) const = default;
+};
+
+// A top-up, or a deduction.
+struct BudgetEntry {
+  std::string budget;
+  std::string reference;
+  Amount amount;
+  std::string user;
+  WallTime at;
+
+  HANSA_FIELDS(budget, reference, amount, user, at)
+  bool operator==(const BudgetEntry&) const = default;
+};
+
+struct SetBudget {
+  std::string name;
+  bool create = false;  // else it must exist, and keeps what is not given
+  std::optional<std::vector<std::string>> members;
+  std::optional<std::vector<std::string>> accounts;
+  std::optional<Amount> monthly;
+  std::optional<Amount> overdraft;
+  std::optional<bool> is_default;
+  std::optional<bool> closed;
+};
+// The same reference counts once; with another amount it is refused.
+struct AddToBudget {
+  std::string name;
+  Amount amount;
+  std::string reference;
+};
+// Releases what is set aside for runs that were given up, and whose host has not answered.
+struct WriteOff {
+  std::string name;
+  std::optional<JobName> job;  // else all such runs
+};
+struct ListBudgets {
+  std::string name;  // empty: all that the caller may see, without entries and runs
+};
+
+struct SetAsideView {
+  RunKey run;
+  SiteName host;
+  std::string user;
+  Amount amount;
+  bool given_up = false;  // can be written off
+};
+struct BudgetView {
+  Budget budget;
+  Month month = 0;
+  Amount added;    // all entries
+  Amount charged;  // ever
+  Amount charged_this_month;
+  Amount set_aside;
+  Amount balance;    // allowance + entries − charges
+  Amount available;  // balance + overdraft − set aside
+  bool low = false;
+  std::uint64_t jobs_waiting = 0;
+  std::vector<BudgetEntry> entries;
+  std::vector<SetAsideView> runs;  // the first 1,000
+};
+
+// --- Bills. Each call is answered by BillingReport::bills. ----------------------------------------------------------
+
+// Closes what has no bill yet in the lists that this site writes: one bill for each list and month.
+struct CloseBills {
+  SiteName peer;    // empty: all
+  Month month = 0;  // up to its end; 0: the last month
+  WallTime until;   // instead of a month; a time to come means now
+  std::string contract;
+};
+struct SignBill {
+  std::string bill;
+};
+// At the origin, before it signs.
+struct ObjectToCharge {
+  std::string bill;
+  std::uint64_t charge = 0;
+  std::string text;
+};
+// Adds a line for the next bill. The run's sum must stay between zero and the most that it could cost.
+struct CorrectCharge {
+  std::string bill;
+  std::uint64_t charge = 0;
+  Amount difference;
+  std::string text;
+};
+// At the site that closed the bill. The same reference counts once.
+struct RecordPayment {
+  std::string bill;
+  std::optional<Amount> amount;  // else all that is open
+  std::string reference;
+};
+// Answered with BillingReport::lists too.
+struct ListBills {
+  std::string bill;  // empty: all
+};
+
+struct BillView {
+  std::string name;  // "taihu-wujiang-2026-03-1f2e3d"
+  ListId list;
+  Bill bill;
+};
+struct ListView {
+  ListId id;
+  ChargeList list;
+  std::uint64_t count = 0;
+  std::uint64_t acknowledged = 0;  // by the other site
+  Amount sum;
+  Amount booked;
+  Amount unbilled;
+  Amount paid;
+  bool differs = false;  // the other site has not acknowledged all of it, or it forked within the last week
+  bool forked = false;
+};
+// Of an origin at this host.
+struct CreditView {
+  SiteName origin;
+  Amount unpaid;
+  Amount live;  // the most that its runs here can still cost
+  std::optional<Amount> limit;
+};
+
+struct BillingRequest {
+  std::variant<SetBudget, AddToBudget, WriteOff, ListBudgets, CloseBills, SignBill, ObjectToCharge, CorrectCharge,
+               RecordPayment, ListBills>
+      call;
+};
+
+struct BillingReport {
+  std::string currency;  // of this site
+  std::int32_t utc_offset_minutes = 0;
+  bool repeated = false;  // the reference or the signature was known: nothing changed
+  Amount written_off;
+  std::vector<BudgetView> budgets;
+  std::vector<BillView> bills;
+  std::vector<ListView> lists;
+  std::vector<CreditView> credits;
+};
+
+template <class Call>
+ApiCall billing_call(Call call) {
+  return BillingCall{std::make_shared<const BillingRequest>(BillingRequest{std::move(call)})};
+}
+
+}  // namespace hansa

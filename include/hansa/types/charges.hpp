@@ -1,0 +1,158 @@
+// Charges and bills, as sites sign them. Contract: docs/protocol/08-billing.md.
+#pragma once
+
+#include <cstdint>
+#include <string>
+#include <vector>
+
+#include "hansa/types/ids.hpp"
+#include "hansa/types/job.hpp"
+#include "hansa/types/money.hpp"
+#include "hansa/types/site.hpp"
+
+namespace hansa {
+
+enum class ListKind : std::uint8_t {
+  shared,       // the host writes it, and both sites keep it
+  host_only,    // runs at home, without money, or for an older origin
+  origin_only,  // the origin writes it from outcomes: runs without money, or at an older host
+  sealed,       // encrypted copies that `host` writes and `origin` keeps for it; never shown
+};
+
+// The head of a numbered list of charges. Its hash is the list's id.
+struct ChargeList {
+  ListKind kind = ListKind::shared;
+  SiteName host;
+  SiteName origin;
+  IdentityKey host_key;
+  IdentityKey origin_key;
+  StoreId store;  // of its writer
+  std::string currency;
+  WallTime opened;
+
+  const IdentityKey& writer() const { return kind == ListKind::origin_only ? origin_key : host_key; }
+  bool is_at_both_sites() const { return kind == ListKind::shared || kind == ListKind::sealed; }
+
+  HANSA_FIELDS(kind, host, origin, host_key, origin_key, store, currency, opened)
+  bool operator==(const ChargeList&) const = default;
+};
+
+// Why a run ended, as far as that decides which time is billed. The last two are lines without a run of their own.
+enum class ChargeCause : std::uint8_t {
+  exit,
+  time_limit,
+  memory,
+  cancelled,
+  lease_over,
+  wrapper_killed,
+  node_failure,
+  preempted,
+  cancelled_at_host,
+  correction,
+  sealed,
+};
+
+struct ChargeRef {
+  ListId list;
+  std::uint64_t number = 0;  // the first is 1
+
+  HANSA_FIELDS(list, number)
+  auto operator<=>(const ChargeRef&) const = default;
+};
+
+struct Charge {
+  ChargeRef id;
+  ContentHash previous;  // of the bytes of the charge before it
+  WallTime written;      // never earlier than the charge before it; decides its month and its bill
+  RunKey run;
+  std::string job_name;
+  std::string user;
+  Agreement agreement;
+  std::uint32_t nodes = 0;
+  MicroUnits billed_units = 0;
+  Duration billed_time{0};
+  Amount amount;  // of a correction: the difference
+  ChargeCause cause = ChargeCause::exit;
+  FinalState state = FinalState::completed;
+  WallTime started;
+  WallTime ended;
+  Usage usage;  // as measured, with Slurm's job number
+  ChargeRef corrects;
+  std::string text;  // why it corrects
+
+  bool is_of_a_run() const { return cause < ChargeCause::correction; }
+
+  HANSA_FIELDS(id, previous, written, run, job_name, user, agreement, nodes, billed_units, billed_time, amount, cause,
+               state, started, ended, usage, corrects, text)
+  bool operator==(const Charge&) const = default;
+};
+using SignedCharge = Signed<Charge>;
+
+// Why an origin booked less than a charge asks for.
+enum class ChargeFault : std::uint8_t { none, beyond_terms, not_awarded, charged_twice };
+
+// A charge as one site keeps it.
+struct ChargeRow {
+  SignedCharge charge;
+  ListKind kind = ListKind::shared;
+  SiteName host;
+  SiteName origin;
+  Month month = 0;  // of `written`, by this site's offset
+  // What this site accepts of it. A host that lies may name another user, budget or amount in `charge`.
+  std::string user;
+  std::string budget;
+  Money booked;  // in this site's currency where the list names none
+  ChargeFault fault = ChargeFault::none;
+
+  HANSA_FIELDS(charge, kind, host, origin, month, user, budget, booked, fault)
+  bool operator==(const ChargeRow&) const = default;
+};
+
+// A range of one list, closed by the list's writer.
+struct BillText {
+  ChargeList list;
+  Month month = 0;
+  std::int32_t utc_offset_minutes = 0;
+  WallTime from;
+  WallTime until;  // exclusive
+  WallTime closed;
+  std::uint64_t first = 0;
+  std::uint64_t last = 0;
+  ContentHash last_hash;
+  Amount sum;
+  std::string host_legal_name;
+  std::string origin_legal_name;  // as far as the writer knows; the origin's signature has its own word
+  std::string contract;
+
+  HANSA_FIELDS(list, month, utc_offset_minutes, from, until, closed, first, last, last_hash, sum, host_legal_name,
+               origin_legal_name, contract)
+  bool operator==(const BillText&) const = default;
+};
+
+enum class BillActKind : std::uint8_t { signature, objection, payment };
+
+// What one of the two sites adds to a bill.
+struct BillAct {
+  ContentHash bill;  // of the bytes of its text
+  BillActKind kind = BillActKind::signature;
+  bool by_host = false;
+  WallTime at;
+  std::string user;          // the operator; empty for an objection that the daemon made
+  std::string text;          // the owner's legal name, the reason of an objection, or the reference of a payment
+  std::uint64_t charge = 0;  // that is objected to; 0: several
+  Amount amount;             // objected to, or paid
+  std::vector<ContentHash> objections;  // that the origin's signature depends on
+
+  HANSA_FIELDS(bill, kind, by_host, at, user, text, charge, amount, objections)
+  bool operator==(const BillAct&) const = default;
+};
+
+struct Bill {
+  Signed<BillText> text;
+  std::vector<Signed<BillAct>> acts;  // by time
+
+  HANSA_FIELDS(text, acts)
+  bool operator==(const Bill&) const = default;
+};
+
+}  // namespace hansa

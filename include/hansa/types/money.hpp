@@ -1,0 +1,115 @@
+// Money: whole millionths of a currency, and the terms on which a run is paid for.
+// Contract: docs/protocol/08-billing.md.
+#pragma once
+
+#include <compare>
+#include <cstdint>
+#include <string>
+#include <string_view>
+
+#include "hansa/types/crypto.hpp"
+#include "hansa/types/fields.hpp"
+#include "hansa/types/result.hpp"
+#include "hansa/types/time.hpp"
+
+namespace hansa {
+
+inline constexpr std::int64_t one_million = 1'000'000;
+
+// Millionths of the currency that its record names. Sums saturate, so no number from a peer can overflow them.
+struct Amount {
+  std::int64_t millionths = 0;
+
+  bool is_zero() const { return millionths == 0; }
+  Amount& operator+=(Amount other);
+  Amount& operator-=(Amount other);
+  friend Amount operator+(Amount a, Amount b) { return a += b; }
+  friend Amount operator-(Amount a, Amount b) { return a -= b; }
+
+  HANSA_FIELDS(millionths)
+  auto operator<=>(const Amount&) const = default;
+};
+
+// The largest price, charge, entry or payment: a million million units.
+inline constexpr Amount amount_max{one_million * one_million * one_million};
+
+struct Money {
+  Amount amount;
+  std::string currency;  // "CNY", or a credit such as "PFLOPS-h"; empty: not named
+
+  HANSA_FIELDS(amount, currency)
+  bool operator==(const Money&) const = default;
+};
+
+// "12", "-0.5", "1200.000001"
+Result<Amount> parse_amount(std::string_view text);
+// Exact, with two to six decimals: "12.00", "0.003125".
+std::string format_amount(Amount amount);
+// "12.00 CNY"
+std::string format_money(const Money& money);
+// The nearest millionth of a price, from 0 to amount_max.
+Amount amount_of(double price);
+// Halves go away from zero.
+Amount rounded_to_cents(Amount amount);
+// A currency without a name matches every other.
+bool currencies_match(std::string_view a, std::string_view b);
+
+// Billed units are accelerators, or cores in a pool without any. They count in millionths: a job may take a part.
+using MicroUnits = std::int64_t;
+
+// Rounded once, and at most amount_max.
+Amount cost_of(Amount per_unit_hour, MicroUnits units, Duration time);
+
+// What a bid promises about money.
+struct Terms {
+  Money price;           // of a billed unit for an hour
+  MicroUnits units = 0;  // of the whole run, on as many nodes as it may take
+  Duration time_limit{0};
+  std::string pool;
+  std::string model;
+
+  bool exists() const { return !pool.empty(); }
+  bool involves_money() const { return !price.amount.is_zero() || !price.currency.empty(); }
+  Amount most() const { return cost_of(price.amount, units, time_limit); }
+
+  HANSA_FIELDS(price, units, time_limit, pool, model)
+  bool operator==(const Terms&) const = default;
+};
+
+// Year × 12 + month − 1.
+using Month = std::int32_t;
+
+Month month_of(WallTime time, std::int32_t utc_offset_minutes);
+WallTime start_of_month(Month month, std::int32_t utc_offset_minutes);
+// "2026-03"
+std::string format_month(Month month);
+
+// The terms of an award, and who pays. The host repeats it in the run's charge.
+struct Agreement {
+  Terms terms;
+  std::string budget;
+  Month month = 0;           // of the award
+  std::uint64_t family = 0;  // as in JobHome
+  Signature signature;       // the origin's; zero at home, and where the two sites share no list
+
+  std::size_t unused_last_fields() const { return signature.is_zero() ? 1 : 0; }
+
+  HANSA_FIELDS(terms, budget, month, family, signature)
+  bool operator==(const Agreement&) const = default;
+};
+
+// What a job has cost so far, over all its runs.
+struct JobCost {
+  Terms terms;  // of its last run; none before its first award
+  std::string currency;
+  MicroUnits billed_units = 0;  // of its last run
+  Amount charged;
+  Amount running;  // an estimate for the run that has no charge yet
+  Amount set_aside;
+  std::uint32_t runs_charged = 0;
+  Duration billed_time{0};  // of those
+
+  bool operator==(const JobCost&) const = default;
+};
+
+}  // namespace hansa

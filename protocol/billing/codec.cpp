@@ -1,0 +1,33 @@
+#include "protocol/billing/codec.hpp"
+
+#include "hansa/types/charges.hpp"
+#include "protocol/wire/decoder.hpp"
+#include "protocol/wire/encoder.hpp"
+
+namespace hansa::billing {
+
+template <class T>
+std::string to_bytes(const T& value) {
+  wire::Encoder encoder(512);
+  encoder.put(value);
+  return std::move(encoder).take();
+}
+
+template <class T>
+Result<T> from_bytes(std::string_view bytes) {
+  return wire::decode_value<T>(bytes, wire::peer_bounds, "a record of billing");
+}
+
+#define HANSA_BILLING_CODEC(...)                     \
+  template std::string to_bytes(const __VA_ARGS__&); \
+  template Result<__VA_ARGS__> from_bytes(std::string_view)
+
+HANSA_BILLING_CODEC(ChargeList);
+HANSA_BILLING_CODEC(Charge);
+HANSA_BILLING_CODEC(SignedCharge);
+HANSA_BILLING_CODEC(ChargeRow);
+HANSA_BILLING_CODEC(BillText);
+HANSA_BILLING_CODEC(BillAct);
+HANSA_BILLING_CODEC(Bill);
+
+}  // namespace hansa::billing

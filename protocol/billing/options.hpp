@@ -1,0 +1,21 @@
+// What a site's operator says about money.
+#pragma once
+
+#include <cstdint>
+#include <string>
+#include <string_view>
+
+namespace hansa {
+
+// The label of sites that answer AskCharges. A restored origin waits only for these.
+inline constexpr std::string_view charges_label = "hansa:charges";
+
+struct BillingOptions {
+  std::string currency;                 // empty: not named
+  std::int32_t utc_offset_minutes = 0;  // decides where a month ends
+  std::string legal_name;               // of the site's owner, for bills
+  bool budget_required = false;         // a job without a budget is refused
+  std::uint32_t warn_percent = 10;      // members are warned when less of a budget is left
+};
+
+}  // namespace hansa

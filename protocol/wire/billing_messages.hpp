@@ -1,0 +1,69 @@
+// The messages that keep two sites' lists of charges equal. Contract: docs/protocol/08-billing.md.
+#pragma once
+
+#include <cstdint>
+#include <string>
+#include <vector>
+
+#include "hansa/types/ids.hpp"
+#include "hansa/types/money.hpp"
+
+namespace hansa {
+
+// How much the sender has of one list.
+struct ListHead {
+  ListId list;
+  std::uint64_t count = 0;
+  ContentHash last;   // of its last charge
+  ContentHash bills;  // of all its bills
+  bool forked = false;
+
+  HANSA_FIELDS(list, count, last, bills, forked)
+  bool operator==(const ListHead&) const = default;
+};
+
+// A run that has no charge yet.
+struct OpenRun {
+  RunKey run;
+  std::string user;
+  Shared<Agreement> agreement;
+
+  HANSA_FIELDS(run, user, agreement)
+  bool operator==(const OpenRun&) const = default;
+};
+
+// A part of one list. Its values (hansa/types/charges.hpp) travel encoded, as they are hashed and kept.
+struct Charges {
+  static constexpr std::uint8_t tag = 64;
+  Shared<std::string> list;
+  std::vector<Shared<std::string>> charges;
+  std::vector<Shared<std::string>> bills;
+
+  HANSA_FIELDS(list, charges, bills)
+  bool operator==(const Charges&) const = default;
+};
+
+// Please send what these lists lack, and say what you have.
+struct AskCharges {
+  static constexpr std::uint8_t tag = 65;
+  std::vector<ListHead> heads;
+  std::vector<RunKey> runs;  // the sender still has money set aside for these
+  StoreId restored;          // the sender's new store: it asks for the open runs of its former ones
+
+  HANSA_FIELDS(heads, runs, restored)
+  bool operator==(const AskCharges&) const = default;
+};
+
+struct ChargesAck {
+  static constexpr std::uint8_t tag = 66;
+  std::vector<ListHead> heads;
+  std::vector<RunKey> over;  // of the runs that were asked about: no charge beyond `heads` will name these
+  StoreId restored;          // as asked, if `open` is complete
+  std::vector<OpenRun> open;
+  std::string legal_name;  // of the sender's owner
+
+  HANSA_FIELDS(heads, over, restored, open, legal_name)
+  bool operator==(const ChargesAck&) const = default;
+};
+
+}  // namespace hansa
