@@ -136,7 +136,7 @@ Call& Market::open_call(Now now, Call call, Survey survey, Effects& out) {
   for (const auto& candidate : survey.candidates) patience = std::max(patience, 3 * candidate.option.rtt);
   const auto load_percent = view_.load_with(*call.request);
   auto request = call.request;
-  if (request->unused_last_fields() == 0) request.edit().home = {};  // no bidder needs its user's folder or address
+  if (request->home != Shared<JobHome>()) request.edit().home = {};  // no bidder needs its user's folder or address
   for (const auto& candidate : survey.candidates) {
     call.asked.push_back(ask(candidate, call.quote ? 0 : count));
     out.send.push_back({candidate.option.site, CallForBids{.call = call.id,

@@ -198,7 +198,7 @@ JobView JobViews::guest_view(Now now, const Host::Run& run) const {
                .epoch = run.record.key.epoch.value,
                .submitted = run.record.accepted_at,
                .request = run.record.request};
-  if (request.unused_last_fields() == 0) view.request.edit().home = {};  // of no concern to people here
+  if (request.home != Shared<JobHome>()) view.request.edit().home = {};  // of no concern to people here
   view.state = state_of(run);
   view.reason = fill_from_run(now, run, view);
   outlook_.explain_files(run.record.origin, view);
