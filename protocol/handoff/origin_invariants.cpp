@@ -24,6 +24,8 @@ void Origin::check(const Job& job) const {
   invariant(record.epoch.value >= job.stored_epoch, "a job's epoch never decreases (2)", record.id);
   const bool placed = host_of(record.state) && stored_as(place_of_state<Pending>());
   invariant(!placed || record.epoch.value > job.stored_epoch, "each run has an epoch of its own (2)", record.id);
+  invariant(!record.earlier->awaited() || std::holds_alternative<Pending>(record.state),
+            "no run is placed before the files of the last are home", record.id);
   for (const auto& duty : record.duties) {
     invariant(duty.epoch <= record.epoch, "a duty names an epoch that was used (2)", record.id);
   }

@@ -97,7 +97,8 @@ Json outcome_json(const Outcome& outcome) {
           {"started", time_json(outcome.started)},
           {"ended", time_json(outcome.ended)},
           {"where", outcome.where},
-          {"missing", missing_json(outcome.missing)}};
+          {"missing", missing_json(outcome.missing)},
+          {"conflicts", outcome.conflicts}};
 }
 
 Json source_json(const CheckpointSource& source) {

@@ -19,9 +19,16 @@ Error refused_entry(const ManifestEntry& entry, const Status& checked) {
   return refusal({ReasonCode::entry_refused, {{"path", shown_path(entry.path)}, {"why", reason_of(checked.error())}}});
 }
 
+// These get another place than their paths say. A link that only descends stays inside wherever that is.
+Status check_home_entry(const ManifestEntry& entry, const BundleLimits& limits) {
+  if (entry.kind != EntryKind::link || check_path(entry.target, limits.path_bytes_max).ok()) return success();
+  return refusal({ReasonCode::entry_leaves_folder, {{"target", shown_path(entry.target)}}});
+}
+
 Status check_name(const ManifestEntry& entry, const BundleLimits& limits, BundleUse use) {
   const auto plain = check_path(entry.path, limits.path_bytes_max);
   if (!plain.ok()) return plain;
+  if (use == BundleUse::outputs && entry.path.starts_with(home_entries)) return check_home_entry(entry, limits);
   const bool stream = use == BundleUse::outputs && entry.kind == EntryKind::file &&
                       (entry.path == stdout_entry || entry.path == stderr_entry);
   if (is_reserved(entry.path) && !stream) return refusal(ReasonCode::entry_reserved);

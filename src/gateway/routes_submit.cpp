@@ -59,6 +59,7 @@ Result<Submission> to_submission(JobForm form, const RouteContext& limits) {
   submission.needs.modules = modules_loaded_by(form.payload.script);
   if (const auto& passed = form.payload.passed_through; passed.contains("constraint"))
     submission.needs.features = feature_choices_in(passed.at("constraint"));
+  if (form.request.home->has_folder()) form.payload.passed_through[returns_home_key] = "1";
   auto payload = encode(form.payload);
   payload.shrink_to_fit();  // the encoder's spare room is more than a small job
   submission.payload = EncodedPayload(std::move(payload));

@@ -111,6 +111,7 @@ export const chinese: typeof english = {
   results: "结果",
   resultsLater: "作业结束后将列出结果。",
   resultsIn: "其文件位于 {0}。",
+  conflicts: "{0} 项结果冲突。作业的版本保存在您目录中原文件的旁边。",
   missing: "缺失：{0} {1}",
   file: "文件",
   size: "大小",

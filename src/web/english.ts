@@ -110,6 +110,7 @@ export const english = {
   results: "Results",
   resultsLater: "Results are listed when the job has ended.",
   resultsIn: "Its files are in {0}.",
+  conflicts: "Results in conflict: {0}. The job's version of each lies beside the one in your folder.",
   missing: "Missing: {0} {1}",
   file: "File",
   size: "Size",

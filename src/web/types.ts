@@ -48,6 +48,7 @@ export interface Job extends Reasoned {
     elapsed_s: number;
     memory_peak_bytes: number;
     unit_hours: number;
+    conflicts?: number;
     missing: { files: { path: string; why_code: string; why_values: Values }[] };
   } | null;
 }

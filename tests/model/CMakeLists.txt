@@ -2,7 +2,7 @@
 add_library(model_handoff STATIC)
 foreach(source IN ITEMS
     bidder host host_award host_end host_invariants host_lease host_run
-    origin origin_begin origin_checkpoint origin_depend origin_folder origin_forget origin_hear origin_invariants origin_older origin_place origin_restored origin_silence origin_update origin_user)
+    origin origin_begin origin_checkpoint origin_depend origin_folder origin_forget origin_hear origin_invariants origin_older origin_place origin_restored origin_results origin_silence origin_update origin_user)
   target_sources(model_handoff PRIVATE ${CMAKE_SOURCE_DIR}/protocol/handoff/${source}.cpp)
 endforeach()
 target_compile_definitions(model_handoff PUBLIC HANSA_PLANTED_FAULTS)

@@ -92,6 +92,7 @@ void put(Bytes& to, const JobRecord& record) {
   std::visit([&](const auto& state) { put(to, state); }, record.state);
   to.add(record.cancel_wished, record.held, record.duties.size());
   const auto& checkpoint = *record.checkpoint;
+  to.add(record.earlier->awaited(), record.earlier->epoch, record.earlier->host);
   to.add(checkpoint.awaited(), checkpoint.epoch, checkpoint.host, record.request->bundle_bytes);
   for (const auto& duty : record.duties) to.add(duty.epoch, duty.host, duty.host_store, duty.bid);
 }

@@ -72,6 +72,7 @@ struct Case {
   bool own_queue = false;  // the origin is a host as well
   bool outputs = false;    // runs leave files that are pulled home
   bool requeue = false;    // jobs are placed again when their node fails, with what the run left
+  bool folder = false;     // and that is in their submission folder, not a checkpoint
   bool is_long = false;    // for a long run only
   std::vector<Budget> faults;
   LeaseTimes times;

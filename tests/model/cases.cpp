@@ -95,6 +95,12 @@ std::vector<Case> make_cases() {
             .outputs = true,
             .requeue = true,
             .faults = {{node_failure}, {origin_crash}}});
+  add_long({.name = "requeue-folder",
+            .about = "a node fails, the run's files come home first, the origin crashes",
+            .outputs = true,
+            .requeue = true,
+            .folder = true,
+            .faults = {{node_failure}, {origin_crash}}});
   add_long({.name = "requeue-lossy",
             .about = "a node fails, both daemons crash, all in transit is lost",
             .outputs = true,

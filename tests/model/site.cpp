@@ -267,7 +267,7 @@ void Site::take_event(Outcomes& out) {
     } else if constexpr (std::is_same_v<std::decay_t<decltype(content)>, LoadReported>) {
       // The explorer's machine has no queue of its own.
     } else if constexpr (std::is_same_v<std::decay_t<decltype(content)>, OutputsHome>) {
-      origin.step(origin_now(), OutputsHome{content.run, content.missing}, effects);
+      origin.step(origin_now(), content, effects);
     } else if constexpr (requires { origin.step(origin_now(), content, effects); }) {
       origin.step(origin_now(), content, effects);
     } else {

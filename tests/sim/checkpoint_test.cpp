@@ -45,5 +45,31 @@ TEST(CheckpointFaults, AJobWhoseHostLosesPowerRunsAgainWithWhateverStateCameHome
   EXPECT_GT(with_state, 0u);
 }
 
+struct RequeuedFolder : Small {};
+
+TEST_F(RequeuedFolder, GoesOnWheneverOriginOrHostLosesPower) {
+  plan.duration = seconds(20);
+  found({1, 1});
+  auto wanted = request();
+  wanted.requeue = true;
+  wanted.wishes.sites = {site(1).name()};
+  wanted.home = JobHome{.account = "mei", .folder = "/work"};
+  std::size_t with_files = 0;
+  for (std::size_t round = 0; round < 24; ++round) {
+    const auto id = submit(0, wanted);
+    pass(seconds(10));
+    site(0).call({.user = "mei"},
+                 ActOnJob{.act = JobAct::requeue, .job = {.site = site(0).name(), .number = id.number}},
+                 [](const ApiReply&) {});
+    pass(std::chrono::milliseconds(1 << (round / 2)));
+    federation.crash(site(round % 2), &SimSite::lose_power);
+    federation.start(site(round % 2));
+    pass(seconds(120));
+    EXPECT_TRUE(completed(0, id)) << "round " << round;
+    with_files += job(0, id).earlier->host.empty() ? 0 : 1;
+  }
+  EXPECT_GT(with_files, 0u);
+}
+
 }  // namespace
 }  // namespace hansa::sim

@@ -128,8 +128,8 @@ void Workload::wind_up() {
     std::vector<std::pair<JobAct, JobId>> deeds;
     for (const auto& [id, job] : origin.jobs()) {
       if (std::holds_alternative<Ended>(job.record.state)) continue;
-      if (job.record.held) deeds.emplace_back(JobAct::release, id);
       const auto why = origin.waiting_reason(id);
+      if (job.record.held || why == ReasonCode::dependency_results) deeds.emplace_back(JobAct::release, id);
       const bool is_stuck = why == ReasonCode::dependency_never_satisfied || why == ReasonCode::may_have_run;
       if (is_stuck) deeds.emplace_back(JobAct::cancel, id);
     }

@@ -107,7 +107,9 @@ void RunDisk::delete_largest(const std::vector<Ended>& runs) {
   if (now - *full_since_ < rules_.full_patience) return;
   std::pair<std::uint64_t, const Ended*> largest{0, nullptr};
   for (const auto& each : runs) {
-    if (each.need == FilesNeed::run) largest = std::max(largest, {bytes_used(folders_.work_of(each.run)), &each});
+    if (each.need == FilesNeed::run)
+      largest = std::max(largest,
+                         {bytes_used(folders_.work_of(each.run)) + bytes_used(folders_.kept_home_of(each.run)), &each});
   }
   if (largest.second == nullptr) return;
   delete_work(largest.second->run);
@@ -116,6 +118,7 @@ void RunDisk::delete_largest(const std::vector<Ended>& runs) {
 
 // Out of sight in one step first: nobody takes half of it for all.
 void RunDisk::delete_work(const RunKey& run) const {
+  if (const auto home = folders_.set_aside(run, "home")) delete_folder(*home);
   delete_folder(folders_.set_aside(run, "work").value_or(folders_.work_of(run)));
 }
 

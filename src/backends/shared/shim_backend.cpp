@@ -73,6 +73,7 @@ RunSpec ShimBackend::forget_environment(const RunKey& run) const {
 }
 
 RunEnded ShimBackend::end_of(const RunKey& run, const RunStatus& status) {
+  folders_.keep_home(run);
   if (auto temporary = folders_.set_aside(run, "tmp")) sweeper_.sweep(std::move(*temporary));
   sweeper_.look_soon();
   return {.run = run, .outcome = outcome_of(status, forget_environment(run)), .by_lease = by_lease(status)};

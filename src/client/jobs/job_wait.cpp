@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "src/client/http/patience.hpp"
+#include "src/client/http/problem.hpp"
 #include "src/client/jobs/job_list.hpp"
 #include "src/client/jobs/missing_report.hpp"
 #include "src/client/text/json_read.hpp"
@@ -36,10 +37,12 @@ class Ends {
     }
   }
 
-  // The worst exit code of a job; when all are 0, whether results are missing.
+  // The worst exit code of a job; when all are 0, whether results are missing or in conflict.
   int tell() const {
     missing_.say();
-    return worst_ != 0 ? worst_ : missing_.exit_code();
+    conflicts_.say();
+    if (worst_ != 0) return worst_;
+    return conflicts_.empty() ? missing_.exit_code() : exit_results_missing;
   }
 
  private:
@@ -60,12 +63,14 @@ class Ends {
   Status add(const nlohmann::json& job) {
     worst_ = std::max(worst_, exit_code_of_job(job));
     missing_.add(job);
+    conflicts_.add(job);
     return success();
   }
 
   Daemon& daemon_;
   int worst_ = 0;
   MissingReport missing_;
+  ConflictReport conflicts_;
 };
 
 }  // namespace

@@ -38,6 +38,20 @@ std::vector<std::string> MissingFiles::lines() const {
   return all;
 }
 
+bool has_conflicts(const nlohmann::json& job) {
+  return number_of(object_of(job, "outcome"), "conflicts") > 0;
+}
+
+void ConflictReport::add(const nlohmann::json& job) {
+  if (has_conflicts(job) && ++jobs_ <= lines_max)
+    lines_.push_back(harmless(text_of(job, "id") + ": " + text_of(job, "reason")));
+}
+
+void ConflictReport::say() const {
+  for (const auto& line : lines_) complain(line);
+  if (jobs_ > lines_.size()) complain(more_text(jobs_ - lines_.size()));
+}
+
 void MissingReport::add(const nlohmann::json& job) {
   const MissingFiles missing(job);
   if (missing.count == 0) return;

@@ -1,4 +1,4 @@
-// Results of ended jobs that are missing: lines for people, and an exit code of their own.
+// Results of ended jobs that are missing or in conflict: lines for people, and an exit code of their own.
 #pragma once
 
 #include <cstddef>
@@ -18,6 +18,21 @@ struct MissingFiles {
 
   // Those that are named, and how many are not.
   std::vector<std::string> lines() const;
+};
+
+bool has_conflicts(const nlohmann::json& job);
+
+// Of jobs whose results lie beside other versions in their submission folders.
+class ConflictReport {
+ public:
+  void add(const nlohmann::json& job);
+  // On standard error: one line a job.
+  void say() const;
+  bool empty() const { return jobs_ == 0; }
+
+ private:
+  std::vector<std::string> lines_;
+  std::size_t jobs_ = 0;
 };
 
 // Of all jobs that a command waited for or fetched.

@@ -5,6 +5,7 @@
 #include "src/client/command/local_users.hpp"
 #include "src/client/jobs/job_list.hpp"
 #include "src/client/jobs/job_states.hpp"
+#include "src/client/jobs/missing_report.hpp"
 #include "src/client/slurm/accounting_table.hpp"
 #include "src/client/slurm/commands.hpp"
 #include "src/client/slurm/job_facts.hpp"
@@ -145,10 +146,14 @@ Outcome alias_sacct(Context& context, const Args& args) {
   if (!jobs) return jobs.error();
   print_accounting_header(*columns, args);
   const bool names_steps = all_given(args, "jobs").find('.') != std::string::npos;
+  ConflictReport conflicts;
   for (const auto& job : *jobs) {
+    conflicts.add(job);
     if (!names_steps) print_accounted(*columns, job, false, args);
     if (!args.has("allocations") && !text_of(job, "started").empty()) print_accounted(*columns, job, true, args);
   }
+  // Programs may read both streams as one.
+  if (!args.has("noheader") && !args.has("parsable") && !args.has("parsable2")) conflicts.say();
   return 0;
 }
 

@@ -92,7 +92,8 @@ std::string failure_word(Shown row) {
 }
 
 std::string job_reason(Shown row) {
-  if (auto word = failure_word(row); !word.empty()) return word;
+  const bool in_conflict = text_of(*row.job, "reason_code") == "results_in_conflict";
+  if (auto word = failure_word(row); !word.empty() && !in_conflict) return word;
   const auto reason = text_of(*row.job, "reason");
   return reason.empty() ? "None" : reason == "Held" ? "JobHeldUser" : reason;
 }

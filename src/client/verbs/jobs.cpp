@@ -114,7 +114,8 @@ void add_outcome(Table& table, const nlohmann::json& job) {
   const auto& outcome = job["outcome"];
   const MissingFiles missing(job);
   const auto because = text_of(outcome, "reason");
-  if (missing.count == 0 && because != text_of(job, "reason")) add_line(table, N_("because"), because);
+  if (missing.count == 0 && !has_conflicts(job) && because != text_of(job, "reason"))
+    add_line(table, N_("because"), because);
   add_missing(table, job, missing);
   if (!has_run(job)) return;
   add_line(table, N_("exit code"),
@@ -175,7 +176,7 @@ void as_its_tasks(nlohmann::json& array, const std::map<int, nlohmann::json>& ta
   for (const auto& [state, count] : counts)
     states += (states.empty() ? "" : ", ") + std::to_string(count) + " " + state;
   array["state"] = states;
-  array["reason"] = "";
+  if (!has_conflicts(array)) array["reason"] = "";
   const auto outcome = array.value("outcome", nlohmann::json());
   if (outcome.is_object()) array["outcome"] = {{"missing", outcome.value("missing", nlohmann::json())}};
 }

@@ -174,7 +174,7 @@ const Verb all_verbs[] = {
      run_logs},
     {"wait", N_("wait until jobs have ended, and exit with their exit code"), "ID…",
      "  hansa wait wujiang-1042 wujiang-1043 && echo both are done\n", plain_options, run_wait, Words::anywhere,
-     N_("If all jobs completed but results are missing, hansa names these results and exits with 74.\n")},
+     N_("If all jobs completed but results are missing or in conflict, hansa names them and exits with 74.\n")},
     {"cancel", N_("cancel pending and running jobs"), "ID… | --user USER | --name NAME | --state STATE",
      "  hansa cancel wujiang-1042\n  hansa cancel --name train --state PENDING\n", cancel_options, run_cancel},
     {"fetch", N_("write a job's results to a folder, or list them"), "[options] ID [DIR]",
@@ -193,7 +193,8 @@ const Verb all_verbs[] = {
         "it leaves out what is already here and inputs that did not change.\n")},
     {"hold", N_("hold pending jobs until hansa release"), "ID…", "  hansa hold wujiang-1042\n", plain_options,
      run_hold},
-    {"release", N_("release held jobs"), "ID…", "  hansa release wujiang-1042\n", plain_options, run_release},
+    {"release", N_("release jobs that are held, or wait for missing or conflicting results"), "ID…",
+     "  hansa release wujiang-1042\n", plain_options, run_release},
     {"rerun", N_("give up a job's run and place the job again, or submit an ended job again"), "ID…",
      "  hansa rerun wujiang-1042\n", plain_options, run_rerun, Words::anywhere,
      N_("The host stops the old run when it answers. Until then both runs may be alive.\n"

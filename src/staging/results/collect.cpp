@@ -15,6 +15,7 @@
 #include "src/bundle/manifest_size.hpp"
 #include "src/bundle/paths.hpp"
 #include "src/bundle/stream_path.hpp"
+#include "src/staging/results/temporary_home.hpp"
 #include "src/staging/run_files/run_stream.hpp"
 
 namespace hansa::staging {
@@ -52,6 +53,9 @@ class Collection {
 
   Status add_stream(const Result<Fd>& file, std::string_view entry_path, bool even_if_empty);
   Status add_files(const Result<std::string>& folder, const std::vector<Glob>& globs);
+  Status add_home(const std::string& home) {
+    return collect_home(home, limits_, sink_, collected_.manifest, collected_.missing);
+  }
   std::vector<Glob> usable_globs();
   Result<Collected> finish();
 
@@ -233,6 +237,7 @@ Result<Collected> collect_outputs(RunFolders& folders, const RunKey& run, const 
   const auto folder = globs.empty() ? Result<std::string>(std::string()) : folders.folder_of(run);
   const bool keeps_files = !folder.ok() || !folder->empty();  // simulated machines have none
   if (added.ok() && !globs.empty() && keeps_files) added = collection.add_files(folder, globs);
+  if (added.ok() && wanted.with_home) added = collection.add_home(folders.home_of(run));
   if (!added.ok()) return added.error();
   return collection.finish();
 }

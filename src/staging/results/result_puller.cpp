@@ -5,6 +5,7 @@
 #include "protocol/wire/codec.hpp"
 #include "src/bundle/chunk.hpp"
 #include "src/bundle/paths.hpp"
+#include "src/staging/results/log_lines.hpp"
 #include "src/staging/results/submission_folder.hpp"
 #include "src/staging/store/sink_and_source.hpp"
 
@@ -139,7 +140,10 @@ void ResultPuller::write_to_folder(const Op& op) {
     auto payload = decode<JobPayload>(*context_.seams.directory.payload_of(op->run.job).value_or(EncodedPayload()));
     if (!payload) return payload.error();
     StoreSource source(context_, context_.options.self, *op, [](const ContentHash&) {});
-    return context_.seams.users->write(home, plan_write_back(op->command, std::move(*payload), op->manifest), source);
+    auto plan = plan_write_back(op->command, std::move(*payload), op->manifest);
+    plan.log_lines = log_lines_of(context_.options.self, op->command, plan, op->missing);
+    op->remark = remark_on_home(op->host, plan);
+    return context_.seams.users->write(home, plan, source);
   };
   pulls_.in_background(op, context_.workers.folders_of(home.account), write,
                        [this, op](const Result<WrittenBack>& result) { written(op, result); });
@@ -148,10 +152,12 @@ void ResultPuller::write_to_folder(const Op& op) {
 void ResultPuller::written(const Op& op, const Result<WrittenBack>& result) {
   if (!result && op->may_pass(result.error())) return pulls_.retry(op, [this, op] { write_to_folder(op); });
   if (result) {
-    for (const auto& one : result->missing.named) op->missing.add(one);
-    op->missing.count += result->missing.count - result->missing.named.size();
-    op->remark = remark_on(result->conflicts);
+    op->missing.add_all(result->missing);
+    op->conflicts = result->conflicts.size();
+    op->remark.add(remark_on(result->conflicts));
+    op->remark.add(remark_on(result->remarks));
   } else {
+    op->remark = {};
     op->missing.add({"*", quoting(ReasonCode::file_not_written, "error", reason_of(result.error()))});
   }
   finish(op);
@@ -160,7 +166,7 @@ void ResultPuller::written(const Op& op, const Result<WrittenBack>& result) {
 void ResultPuller::finish(const Op& op) {
   pulls_.end(op);
   context_.bundles.drop(pull_holder(op->run));
-  context_.seams.handler.on_event(OutputsHome{op->run, op->missing, op->remark});
+  context_.seams.handler.on_event(OutputsHome{op->run, op->missing, op->remark, op->conflicts});
 }
 
 }  // namespace hansa::staging

@@ -1,6 +1,7 @@
 #include "src/staging/results/submission_folder.hpp"
 
 #include <algorithm>
+#include <cstdint>
 #include <filesystem>
 
 #include "src/bundle/stream_path.hpp"
@@ -8,16 +9,49 @@
 namespace hansa::staging {
 namespace {
 
-// A confined job's streams stay within its folder.
+bool uses_letter(const std::string& pattern, std::string_view letters) {
+  bool uses = false;
+  expand_stream_path(pattern, [&](char letter) {
+    uses = uses || letters.find(letter) != std::string_view::npos;
+    return std::string("1");
+  });
+  return uses;
+}
+
+// Whether a run may have chosen the names of the streams. One that only requeued itself keeps those of its user.
+bool streams_are_confined(const JobHome& home) {
+  const bool has_job_name = uses_letter(home.stdout_path, "x") || uses_letter(home.stderr_path, "x");
+  return home.confined && (home.parent != 0 || !home.family_only || has_job_name);
+}
+
+// Confined streams stay within the folder.
 std::string stream_file(const std::string& pattern, const JobHome& home, const StreamFacts& facts) {
   const auto file = (std::filesystem::path(home.start_folder) / expand_stream_path(pattern, facts)).lexically_normal();
   if (pattern.empty() || file == "/dev/null") return {};
-  if (!home.confined) return file;
-  // Not ".profile" in a home folder.
-  if (home.folder_stays)
-    return expand_stream_path(pattern == home.stdout_path ? "slurm-%j.out" : "slurm-%j.err", facts);
+  if (!streams_are_confined(home)) return file;
   const auto place = place_of_stream(file.lexically_relative(home.folder));
-  return place ? *place : std::string();
+  if (place && !home.folder_stays) return *place;  // not ".profile" in a home folder
+  return expand_stream_path(pattern == home.stdout_path ? "slurm-%j.out" : "slurm-%j.err", facts);
+}
+
+// Beside the log. Each run of a job that ran again has its own.
+std::string folder_for_home(const PullOutputs& command, const WriteBack& plan) {
+  auto name = "slurm-" + plan.job + ".home";
+  if (command.request->home->restarts > 0) name += "." + std::to_string(command.run.epoch.value);
+  return std::filesystem::path(plan.stdout_file.empty() ? plan.stderr_file : plan.stdout_file).replace_filename(name);
+}
+
+// Confined streams change only a file that their host had anyway, or one with the job's number in its name.
+bool may_change_logs(const JobHome& home, const WriteBack& plan, const StreamFacts& facts) {
+  const auto may_change = [&](const std::string& file) {
+    const std::string name = std::filesystem::path(file).filename();
+    const auto has = [&](const char* number) {
+      return name.find(expand_stream_path(number, facts)) != std::string::npos;
+    };
+    return file.empty() || has("%j") || has("%A") ||
+           std::ranges::count(plan.sent.entries, file, &ManifestEntry::path) > 0;
+  };
+  return !streams_are_confined(home) || (may_change(plan.stdout_file) && may_change(plan.stderr_file));
 }
 
 }  // namespace
@@ -26,13 +60,19 @@ WriteBack plan_write_back(const PullOutputs& command, JobPayload payload, Manife
   const auto& job = command.run.job;
   const auto& home = *command.request->home;
   const StreamFacts facts{job, command.request->name, command.request->user, command.host.value};
-  const bool replaces = payload.passed_through["open-mode"] != "append" && !home.confined;
+  const bool appends = payload.passed_through["open-mode"] == "append";
   WriteBack plan{.folder = home.folder,
                  .job = std::to_string(job.number) + (job.task == JobId::no_task ? "" : "_" + std::to_string(job.task)),
                  .sent = std::move(payload.inputs),
                  .stdout_file = stream_file(payload.stdout_path, home, facts),
-                 .stderr_file = stream_file(payload.stderr_path, home, facts),
-                 .streams_replace_before_ns = replaces ? command.submitted.unix_ms * 1'000'000 : 0};
+                 .stderr_file = stream_file(payload.stderr_path, home, facts)};
+  if (may_change_logs(home, plan, facts)) {
+    plan.appends_streams = appends;
+    // A later run replaces the log of the one before.
+    if (!appends)
+      plan.streams_replace_before_ns = home.restarts > 0 ? INT64_MAX : command.submitted.unix_ms * 1'000'000;
+  }
+  plan.home_folder = folder_for_home(command, plan);
   plan.results = std::move(results);
   return plan;
 }

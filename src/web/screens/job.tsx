@@ -42,6 +42,7 @@ function Results({ job, entries }: { job: Job; entries?: Entry[] }) {
   return (
     <Panel title="results">
       {job.submission.folder && <p>{t("resultsIn", job.submission.folder)}</p>}
+      {!!job.outcome?.conflicts && <p class="problem">{t("conflicts", job.outcome.conflicts)}</p>}
       {job.outcome?.missing.files.map((file) => (
         <p class="problem">{t("missing", file.path, sentence(file.why_code, file.why_values))}</p>
       ))}

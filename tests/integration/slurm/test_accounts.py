@@ -87,7 +87,7 @@ class Accounts(ClusterTest):
         pairs = {}
         for seed in range(int(os.environ.get("HANSA_SCRIPTS", "6"))):
             origin, host = (self.site, "beta") if seed % 2 else (self.other, "alpha")
-            plain, away = Person(origin), Person(origin)
+            plain, away = Person(self.site), Person(origin)
             for person, command in ((plain, f"SLURM_CONF={self.conf} /usr/bin/sbatch"), (away, f"sbatch --sites {host}")):
                 job = person.shell("cat > job.sh; mkdir data; echo in > data/input; echo 'cat $1' > tool; chmod +x tool; "
                                    f"{command} --parsable job.sh", input=script(seed))

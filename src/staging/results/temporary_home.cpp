@@ -1,0 +1,68 @@
+#include "src/staging/results/temporary_home.hpp"
+
+#include <fcntl.h>
+
+#include <algorithm>
+#include <array>
+#include <string_view>
+#include <utility>
+
+#include "src/bundle/beneath.hpp"
+#include "src/bundle/paths.hpp"
+#include "src/staging/results/collect.hpp"
+
+namespace hansa::staging {
+namespace {
+
+// Programs make these again when they are gone.
+constexpr auto caches_in_home = std::to_array<std::string_view>(
+    {".apptainer/cache", ".cache", ".cargo/registry", ".ccache", ".conda/pkgs", ".cupy/kernel_cache", ".fontconfig",
+     ".gradle/caches", ".julia/compiled", ".lmod.d/.cache", ".m2/repository", ".npm", ".nv", ".parallel/tmp",
+     ".singularity/cache", ".triton", ".wget-hsts"});
+
+// CACHEDIR.TAG is how a program marks its cache for tar and backup tools.
+bool is_cache_in(int home, const std::string& path, bool is_folder) {
+  if (std::ranges::find(caches_in_home, path) != caches_in_home.end()) return true;
+  return is_folder && (path.ends_with("__pycache__") || open_beneath(home, path + "/CACHEDIR.TAG", O_PATH).valid());
+}
+
+BundleLimits room_beside(const Manifest& results, BundleLimits limits) {
+  limits.bytes_max -= std::min(limits.bytes_max, results.size_bytes());
+  limits.entries_max -= std::min(limits.entries_max, results.entries.size());
+  return limits;
+}
+
+void add_home_entries(Manifest home, Manifest& results) {
+  for (auto& entry : home.entries) {
+    if (entry.kind == EntryKind::folder) continue;
+    entry.path.insert(0, home_entries);
+    entry.link_group = 0;
+    if (entry.shared_chunk != 0) entry.shared_chunk += static_cast<std::uint32_t>(results.shared_chunks.size());
+    results.entries.push_back(std::move(entry));
+  }
+  results.shared_chunks.insert(results.shared_chunks.end(), home.shared_chunks.begin(), home.shared_chunks.end());
+}
+
+}  // namespace
+
+Status collect_home(const std::string& home, const BundleLimits& limits, ChunkSink& sink, Manifest& results,
+                    MissingResults& missing) {
+  const Fd root(::open(home.c_str(), O_PATH | O_DIRECTORY | O_NOFOLLOW | O_CLOEXEC));
+  if (!root.valid()) return success();
+  const auto room = room_beside(results, limits);
+  const auto is_cache = [&](const std::string& path, bool is_folder) {
+    return is_cache_in(root.get(), path, is_folder);
+  };
+  auto tree = walk_tree(root.get(), {}, room, {.below = "", .ignores = is_cache});
+  auto packed = pack_found(root.get(), std::move(tree), room, sink, true);
+  if (!packed.ok()) return packed.error();
+  for (const auto& refused : packed->refused) {
+    auto why = without_path(refused.why);
+    const bool holds_data = why.code != ReasonCode::file_kind_refused;  // a socket or a pipe does not
+    if (holds_data) missing.add(missing_file("~/" + refused.path, std::move(why)));
+  }
+  add_home_entries(std::move(packed->manifest), results);
+  return success();
+}
+
+}  // namespace hansa::staging

@@ -1,0 +1,28 @@
+"""What holds for a job with a folder at any kind of host."""
+
+# As Lightning and submitit do: save the state, ask for a requeue, and then exit or wait for the end.
+TRAINING = """epoch=$(cat state$SLURM_ARRAY_TASK_ID 2>/dev/null || echo 0)
+echo "$epoch/${{SLURM_RESTART_COUNT:-0}}"; echo $((epoch + 1)) > state$SLURM_ARRAY_TASK_ID
+[ "${{SLURM_RESTART_COUNT:-0}}" = 2 ] && exit 0
+scontrol requeue $SLURM_JOB_ID; {then}"""
+
+
+class GuestRuns:
+    """For a TestCase with a Person `me`, and the option `away` that sends a job to the host."""
+
+    def test_the_host_sees_nothing_of_the_home(self):
+        self.me.shell("chmod 755 ~; touch ~/tool")
+        self.assertEqual(self.me.output(f"test -e {self.me.home}/tool; echo $?", self.away), "1")
+
+    def test_each_run_goes_on_from_the_files_of_the_last_and_its_log_grows(self):
+        self.me.shell("echo before > log")
+        self.me.sbatch(TRAINING.format(then="exec sleep 600"), f"-W {self.away} --open-mode=append -o log")
+        self.assertEqual(self.me.shell("cat log state; ls").split(), ["before", "0/0", "1/1", "2/2", "3", "log", "state"])
+
+    def test_files_of_the_temporary_home_lie_beside_the_log_without_caches(self):
+        job = self.me.sbatch("cd; mkdir .cache models; touch .cache/x; echo 42 > models/7; ln -s 7 models/last; "
+                             "echo x > .bashrc; mkfifo pipe", f"-W {self.away} -o logs/out")
+        folder = f"logs/slurm-{job}.home"
+        self.assertEqual(self.me.shell(f"ls -A {folder}; cat {folder}/models/last").split(), [".bashrc", "models", "42"])
+        for told in (self.me.read("logs/out"), self.me.shell(f"hansa job {job}")):
+            self.assertRegex(told, f"temporary home.*{folder}")
