@@ -1,7 +1,9 @@
 #include "src/api/job_completion.hpp"
 
 #include <algorithm>
+#include <charconv>
 #include <filesystem>
+#include <optional>
 
 #include "hansa/types/utf8.hpp"
 
@@ -27,6 +29,12 @@ std::string options_to_repeat(const std::map<std::string, std::string>& passed) 
   return lines;
 }
 
+std::optional<std::uint32_t> passed_number(const std::string& text) {
+  std::uint32_t number = 0;
+  const auto read = std::from_chars(text.data(), text.data() + text.size(), number);
+  return read.ec == std::errc() && read.ptr == text.data() + text.size() ? std::optional(number) : std::nullopt;
+}
+
 // Options of sbatch that the origin acts on or repeats.
 void complete_home(JobForm& form) {
   constexpr std::size_t bytes_max = 1'024;
@@ -42,6 +50,8 @@ void complete_home(JobForm& form) {
   home.billing_account = option("account");
   home.qos = option("qos");
   home.options = options_to_repeat(passed);
+  if (const auto mask = passed_number(option("umask"))) home.umask = *mask & 077;
+  if (const auto group = passed_number(option("group"))) home.group = *group;
   if (home.has_folder()) {
     const auto start = option("chdir").empty() ? form.payload.workdir : option("chdir");
     home.start_folder = start.empty() ? home.folder : (std::filesystem::path(home.folder) / start).string();

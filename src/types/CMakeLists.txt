@@ -1,6 +1,6 @@
 # By themselves, because the wrapper of a run links these and no other types.
 hansa_library(hansa_reasons
-  SOURCES old_sentence_table.cpp old_sentences.cpp reason.cpp reason_sentences.cpp reason_slots.cpp reason_text.cpp
+  SOURCES mount_path.cpp old_sentence_table.cpp old_sentences.cpp reason.cpp reason_sentences.cpp reason_slots.cpp reason_text.cpp
     reason_text_chinese.cpp stated_reason.cpp)
 
 hansa_library(hansa_types SOURCES api.cpp architecture.cpp array.cpp closed_port.cpp crypto.cpp datasets.cpp feature_choices.cpp hex.cpp host_list.cpp ids.cpp job_rights.cpp missing_results.cpp money.cpp records.cpp resources.cpp site.cpp time.cpp translation.cpp utf8.cpp modules.cpp words.cpp

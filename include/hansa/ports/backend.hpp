@@ -200,6 +200,9 @@ struct BackendAbilities {
   std::string limits;  // how resource limits are enforced here, said at start: "cgroup v2: memory, cpu, pids"
   std::vector<GuestNetwork> networks = {};  // that it can give to guests, beside the host's
   std::vector<Reason> not_enforced = {};    // of the isolation of jobs
+  // No folder that a job brings is mounted over any of these, or within the first (mount_path.hpp).
+  std::vector<std::string> site_folders = {};
+  std::vector<std::string> shared_folders = {};
 
   bool offers(GuestNetwork network) const {
     return network == GuestNetwork::host || std::find(networks.begin(), networks.end(), network) != networks.end();

@@ -72,6 +72,12 @@ Result<Account> resolve_account(const std::string& run_as, const std::string& gu
   return *found;
 }
 
+Account with_group(Account account, std::int64_t group) {
+  const auto found = std::find(account.groups.begin(), account.groups.end(), group);
+  if (found != account.groups.end()) account.gid = *found;
+  return account;
+}
+
 // `rights` as those of others: S_IXOTH.
 static bool has_rights(const Account& account, const struct stat& facts, mode_t rights) {
   const auto& groups = account.groups;

@@ -3,6 +3,7 @@
 
 #include <sys/types.h>
 
+#include <cstdint>
 #include <optional>
 #include <string>
 #include <vector>
@@ -27,6 +28,9 @@ std::optional<Account> find_account(const std::string& name);
 // `run_as` empty: `guest_user` when started as root. Root itself is refused, and so is any other user unless started as
 // root.
 Result<Account> resolve_account(const std::string& run_as, const std::string& guest_user);
+
+// With `group` as its primary group, if it is a member.
+Account with_group(Account account, std::int64_t group);
 
 // The first folder on the way to `path` that the account can't pass through; empty when it can reach it.
 std::string closed_folder_on_the_way(const Account& account, const std::string& path);

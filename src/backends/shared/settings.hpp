@@ -32,6 +32,8 @@ struct BackendSettings {
   Duration clock_skew = std::chrono::seconds(30);
   std::vector<std::string> hidden;        // from jobs, beside the state folder: the site's own, with its keys
   std::vector<std::string> module_paths;  // guests see them wherever they lie
+  std::vector<std::string> shared_paths;  // that the site declares to have in common with others
+  bool takes_images = false;              // the operator allows them, and the site can unpack them
   DiskRules disk;
   OwnSettings own;
 };

@@ -1,0 +1,26 @@
+// Where a host may show a folder that a job brings: at the path that it has at its origin, but never over a folder of
+// the system or the site. Paths are compared as text; the wrapper asks again once it has followed the links.
+#pragma once
+
+#include <string>
+#include <string_view>
+#include <vector>
+
+namespace hansa {
+
+// A site announces what it can mount.
+inline constexpr const char* mounts_folder_label = "hansa:same-path";
+inline constexpr const char* mounts_environments_label = "hansa:environments";
+inline constexpr const char* mounts_images_label = "hansa:images";
+
+// Also true for the folder itself.
+bool path_is_within(std::string_view path, std::string_view folder);
+
+// No host mounts there. That includes any text but an absolute path in its shortest form.
+bool is_system_path(std::string_view path);
+
+// `site_folders` are neither covered nor mounted in. `shared_folders` are not covered.
+bool may_mount_at(std::string_view path, const std::vector<std::string>& site_folders,
+                  const std::vector<std::string>& shared_folders);
+
+}  // namespace hansa

@@ -1,0 +1,51 @@
+#include "hansa/types/mount_path.hpp"
+
+#include <algorithm>
+#include <array>
+
+namespace hansa {
+namespace {
+
+constexpr std::array system_trees{"/bin",     "/boot",     "/dev",     "/etc",     "/lib",      "/lib32", "/lib64",
+                                  "/libx32",  "/proc",     "/run",     "/sbin",    "/sys",      "/usr",   "/var/cache",
+                                  "/var/lib", "/var/lock", "/var/log", "/var/run", "/var/spool"};
+// People keep their own folders within these.
+constexpr std::array system_parents{"/home", "/media", "/mnt", "/opt", "/root", "/srv", "/tmp", "/var/tmp"};
+
+bool is_shortest_absolute(std::string_view path) {
+  constexpr std::size_t bytes_max = 2'048;  // leaves room for what the wrapper puts before it
+  if (!path.starts_with('/') || path.size() > bytes_max || path.find('\0') != std::string_view::npos) return false;
+  const auto closed = std::string(path) + "/";
+  const auto has = [&](const char* part) { return closed.find(part) != std::string::npos; };
+  return !has("//") && !has("/./") && !has("/../");
+}
+
+template <class Folders>
+bool covers_any(std::string_view path, const Folders& folders) {
+  return std::any_of(folders.begin(), folders.end(), [&](std::string_view each) { return path_is_within(each, path); });
+}
+
+template <class Folders>
+bool overlaps_any(std::string_view path, const Folders& folders) {
+  return covers_any(path, folders) ||
+         std::any_of(folders.begin(), folders.end(), [&](std::string_view each) { return path_is_within(path, each); });
+}
+
+}  // namespace
+
+bool path_is_within(std::string_view path, std::string_view folder) {
+  if (folder.empty()) return false;
+  if (folder.ends_with('/')) folder.remove_suffix(1);
+  return path.starts_with(folder) && (path.size() == folder.size() || path[folder.size()] == '/');
+}
+
+bool is_system_path(std::string_view path) {
+  return !is_shortest_absolute(path) || overlaps_any(path, system_trees) || covers_any(path, system_parents);
+}
+
+bool may_mount_at(std::string_view path, const std::vector<std::string>& site_folders,
+                  const std::vector<std::string>& shared_folders) {
+  return !is_system_path(path) && !overlaps_any(path, site_folders) && !covers_any(path, shared_folders);
+}
+
+}  // namespace hansa
