@@ -51,7 +51,8 @@ void Controller::ask(Now now, Ticket ticket, const Caller&, const GetFigures&, E
 }
 
 void Controller::ask(Now now, Ticket ticket, const Caller& caller, const QuoteJob& call, Effects& out) {
-  if (auto error = submission_.refuse(now, caller, *call.request)) return reply(out, ticket, std::move(*error));
+  if (auto error = submission_.refuse(now, caller, *call.request, call.needs))
+    return reply(out, ticket, std::move(*error));
   placement_.quotes.ask(now, ticket, placement_.eligibility.narrowed(call.request, call.needs), out);
 }
 

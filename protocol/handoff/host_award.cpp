@@ -66,13 +66,14 @@ void Host::fetch_inputs(const Run& run, Effects& out) {
 }
 
 void Host::accept(Now now, const SiteName& from, const AwardTask& task, Effects& out) {
+  const auto request = bidder_.with_variant(task.bid, task.request);
   const bool was_live = bidder_.use_up(task.bid, from);
   invariant(was_live, "a bid dies at its first use (3)", task.run.job);
   auto& run = runs_[task.run];
   run.record = {.key = task.run,
                 .origin = from,
                 .state = RunState::accepted,
-                .request = task.request,
+                .request = request,
                 .accepted_at = now.wall,
                 .agreement = task.agreement};
   run.since = now.instant;

@@ -2,7 +2,10 @@
 
 #include <algorithm>
 
+#include "hansa/types/architecture.hpp"
 #include "hansa/types/datasets.hpp"
+#include "hansa/types/mount_path.hpp"
+#include "hansa/types/site_abilities.hpp"
 
 namespace hansa {
 namespace {
@@ -25,9 +28,23 @@ std::string missing_label(const SiteFacts& facts, const std::vector<std::string>
   return {};
 }
 
+Reason lacking_ability(const std::string& label) {
+  if (label == merges_label) return ReasonCode::host_cannot_merge;
+  if (label == mounts_folder_label || label == mounts_environments_label) return ReasonCode::host_cannot_mount;
+  if (!label.starts_with(glibc_label) && !label.starts_with(interpreter_prefix))
+    return {ReasonCode::label_missing, {{"label", label}}};
+  return {ReasonCode::host_lacks_software, {{"software", label.substr(label.rfind(':') + 1)}}};
+}
+
 // A job without accelerators enters a pool that has them only by name: whoever did not know that can still name it.
 Reason no_pool(const std::vector<Pool>& pools, const ResourceRequest& resources) {
+  auto anywhere = resources;
+  anywhere.architectures.clear();
+  for (auto& variant : anywhere.variants) variant.architectures.clear();
   for (const auto& pool : pools) {
+    if (shape_in(pool, anywhere) && !shape_in(pool, resources))
+      return {ReasonCode::other_architecture,
+              {{"pool", pool.name}, {"architecture", std::string(architecture_of(pool))}}};
     if (!pool.has_accelerators()) continue;
     auto by_name = resources;
     by_name.pools = {pool.name};
@@ -60,6 +77,8 @@ std::optional<Reason> why_not(const JobRequest& request, const SiteFacts& facts)
     return may_use && shape_in(pool, resources).has_value();
   });
   if (!fits) return no_pool(facts.pools, resources);
+  if (!facts.is_self && !labels_meet(facts.labels, wishes.host_labels))
+    return lacking_ability(missing_label(facts, wishes.host_labels));
   return std::nullopt;
 }
 

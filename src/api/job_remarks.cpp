@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <sstream>
 
+#include "hansa/types/site_abilities.hpp"
 #include "hansa/types/translation.hpp"
 #include "hansa/types/utf8.hpp"
 #include "src/api/json_fields.hpp"
@@ -48,14 +49,29 @@ bool is_home_only(const JobRequest& request, const SiteName& origin) {
 
 }  // namespace
 
+FolderVerdict verdict_on(const JobRequest& request, const SiteName& origin) {
+  const auto& home = *request.home;
+  return {.travels = home.folder_travels() || !home.has_folder(),
+          .in_place = home.in_place,
+          .home_only = is_home_only(request, origin),
+          .needs_met = home.options.find(needs_met_option) != std::string::npos};
+}
+
 std::string folder_remark(const FolderVerdict& verdict, const HomeTies& ties) {
   if (!verdict.travels) {
     const auto why = ties.obstacle.empty() ? tr("does not travel") : ties.obstacle;
-    if (verdict.home_only && verdict.in_place) return tr("the job stays at home, at this site: its folder {}", why);
+    if (verdict.home_only && verdict.in_place)
+      return tr("the job stays at home, at this site: its folder {}", why) +
+             tr("; to let it travel, add the line {}", "#HANSA --input FILE");
     return tr("the job starts without its files, and only its output comes back: its folder {}", why);
   }
   if (ties.need.empty()) return {};
-  if (verdict.home_only) return tr("the job stays at home, at this site: it {}", ties.need);
+  if (verdict.home_only)
+    return tr("the job stays at home, at this site: it {}", ties.need) +
+           tr("; to let it travel, add the line {}", "#HANSA --travel always");
+  if (verdict.needs_met)
+    return tr("the job {}: it runs only at sites that can provide this", ties.need) +
+           tr("; to let it go to any site, add the line {}", "#HANSA --travel always");
   return tr("the job {}: it may run at a site that lacks this", ties.need);
 }
 
@@ -67,9 +83,9 @@ void keep_remarks(const JobRemarks& remarks, JobRequest& request) {
   std::string lines;
   for (std::size_t i = 0; i < std::min(remarks.lines.size(), remarks_max); ++i)
     lines += remark_line("remark", remarks.lines[i]);
-  if (request.home->folder_travels()) {
+  if (request.home->folder_travels() || !request.home->has_folder()) {
     lines += remark_line("remark-need", remarks.ties.need);
-  } else if (request.home->has_folder()) {
+  } else {
     lines += remark_line("remark-obstacle", remarks.ties.obstacle);
   }
   if (!lines.empty()) request.home.edit().options += lines;
@@ -83,9 +99,13 @@ void remark_on_secret_named(const std::string& name, JobRequest& request) {
   request.home.edit().options += remark_line("remark-secret-named", name);
 }
 
+std::string secret_named_by(const JobHome& home) {
+  return remark_called("remark-secret-named", home);
+}
+
 std::string secrets_warning(const JobRequest& request, const SiteName& origin) {
   const bool stays = is_home_only(request, origin);
-  if (const auto name = remark_called("remark-secret-named", *request.home); !name.empty()) {
+  if (const auto name = secret_named_by(*request.home); !name.empty()) {
     if (stays)
       return tr("the job stays at home, because it names the secret {}: --export=ALL,{} lets both travel", name, name);
     return tr("the job names the secret {}, which no other site gets: --export=ALL,{} sends it", name, name);
@@ -102,8 +122,7 @@ bool is_remark(std::string_view option_name) {
 std::vector<std::string> remarks_of(const JobRequest& request, const SiteName& origin) {
   const auto& home = *request.home;
   if (home.options.find("remark") == std::string::npos && home.withheld.empty()) return {};
-  const FolderVerdict verdict{
-      .travels = home.folder_travels(), .in_place = home.in_place, .home_only = is_home_only(request, origin)};
+  const auto verdict = verdict_on(request, origin);
   std::vector<std::string> remarks;
   std::istringstream options(home.options);
   for (std::string name, value; std::getline(options, name, '=') && std::getline(options, value);) {

@@ -26,11 +26,13 @@ struct JobRemarks {
 
 // What the site made of a job's folder.
 struct FolderVerdict {
-  bool travels = false;
+  bool travels = false;  // or the job has none
   bool in_place = false;
   bool home_only = false;
   bool needs_met = false;  // at every site where it may run
 };
+
+FolderVerdict verdict_on(const JobRequest& request, const SiteName& origin);
 
 // Empty when nothing is surprising.
 std::string folder_remark(const FolderVerdict& verdict, const HomeTies& ties);
@@ -39,6 +41,7 @@ Reason read_remarks(const nlohmann::json& value, JobRemarks& into);
 void keep_remarks(const JobRemarks& remarks, JobRequest& request);
 void remark_on_secrets_sent(const std::vector<std::string>& names, JobRequest& request);
 void remark_on_secret_named(const std::string& name, JobRequest& request);
+std::string secret_named_by(const JobHome& home);
 // The sentence for either of these two; empty when there is nothing to say.
 std::string secrets_warning(const JobRequest& request, const SiteName& origin);
 bool is_remark(std::string_view option_name);

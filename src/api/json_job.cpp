@@ -9,6 +9,7 @@
 #include "src/api/json_fields.hpp"
 #include "src/api/json_manifest.hpp"
 #include "src/api/json_script.hpp"
+#include "src/api/json_variants.hpp"
 #include "src/api/json_volume.hpp"
 
 namespace hansa::gateway {
@@ -51,6 +52,7 @@ const FormField<ResourceRequest> resource_fields[] = {
     {"memory_bytes_per_node", [](const json& v, ResourceRequest& r) { return read_memory(v, r.per_node.memory_mib); }},
     {"pflops", [](const json& v, ResourceRequest& r) { return read_amount(v, r.pflops, 1e6); }},
     {"models", [](const json& v, ResourceRequest& r) { return read_texts(v, r.models, 256); }},
+    {"architectures", [](const json& v, ResourceRequest& r) { return read_architectures(v, r.architectures); }},
     {"labels", [](const json& v, ResourceRequest& r) { return read_texts(v, r.labels, 256); }},
     {"time_limit_s", [](const json& v, ResourceRequest& r) { return read_time_limit(v, r.time_limit); }},
     {"exclusive", [](const json& v, ResourceRequest& r) { return read_flag(v, r.exclusive); }},
@@ -234,10 +236,20 @@ const FormField<Draft> folder_fields[] = {
     {"stays", [](const json& v, Draft& d) { return read_flag(v, home_of(d).folder_stays); }},
 };
 
+Complaint read_travel(const json& value, ScriptNeeds& needs) {
+  needs.travel = value == "always" ? TravelWish::always : value == "never" ? TravelWish::never : TravelWish::automatic;
+  if (needs.travel != TravelWish::automatic || value == "auto") return {};
+  return {ReasonCode::must_be_one_of, {{"words", "always, never, auto"}}};
+}
+
 const FormField<ScriptNeeds> need_fields[] = {
     {"paths", [](const json& v, ScriptNeeds& n) { return read_texts(v, n.paths); }},
     {"home", [](const json& v, ScriptNeeds& n) { return read_flag(v, n.home); }},
     {"pmi", [](const json& v, ScriptNeeds& n) { return read_flag(v, n.pmi); }},
+    {"travel", read_travel},
+    {"strict", [](const json& v, ScriptNeeds& n) { return read_flag(v, n.strict); }},
+    {"host_labels", [](const json& v, ScriptNeeds& n) { return read_texts(v, n.host_labels, 256); }},
+    {"architectures", [](const json& v, ScriptNeeds& n) { return read_architectures(v, n.architectures); }},
 };
 
 struct ChangeDraft {
@@ -281,6 +293,7 @@ const FormField<Draft> job_fields[] = {
     {"script_base64", [](const json& v, Draft& d) { return read_script_base64(v, d.form.payload.script); }},
     {"arguments", [](const json& v, Draft& d) { return read_texts(v, d.form.payload.arguments, 128u << 10); }},
     {"environment", [](const json& v, Draft& d) { return read_map(v, d.form.payload.environment); }},
+    {"variants", [](const json& v, Draft& d) { return read_variants(v, d.form); }},
     {"inputs", read_inputs},
     {"volumes", [](const json& v, Draft& d) { return read_volumes(v, d.form.request.volumes); }},
     {"folder", [](const json& v, Draft& d) { return read_form(v, d, folder_fields); }},
@@ -322,6 +335,7 @@ Result<JobForm> read_job(const json& value, const JobFormContext& context) {
   draft.form.request.user = context.caller.user;
   auto complaint = read_form(value, draft, job_fields);
   if (complaint.empty()) complaint = check(draft.form);
+  if (complaint.empty()) complaint = complete_variants(draft.form);
   draft.form.names_time_limit = names_time_limit(value);
   if (!complaint.empty()) return wrong_body(std::move(complaint));
   complete_job(draft.form, draft.array_step);

@@ -61,6 +61,11 @@ Json submission_json(const JobView& job) {
     if (!is_remark(name)) facts["options"][name] = value;
   }
   if (const auto remarks = remarks_of(*job.request, job.origin); !remarks.empty()) facts["remarks"] = remarks;
+  if (job.host_cannot_merge) {
+    facts["remarks"].push_back("warning: " + job.host.value +
+                               " runs an older release, which can't merge: files that the job deletes stay in its "
+                               "folder, and that can damage a database or a git repository");
+  }
   return facts;
 }
 

@@ -2,6 +2,8 @@
 #include <map>
 #include <nlohmann/json.hpp>
 
+#include "hansa/types/architecture.hpp"
+#include "hansa/types/site_abilities.hpp"
 #include "src/api/json_common.hpp"
 #include "src/api/json_views.hpp"
 
@@ -25,6 +27,7 @@ Json known(const PoolDigest* digest, Number PoolDigest::*field) {
 Json pool_json(const Pool& pool, const PoolDigest* digest) {
   return {{"pool", pool.name},
           {"model", pool.model},
+          {"architecture", architecture_of(pool)},
           {"nodes", pool.nodes},
           {"accelerators_per_node", pool.per_node.accelerators},
           {"cores_per_node", pool.per_node.cores},
@@ -71,7 +74,7 @@ Json site_json(const SiteView& site) {
   for (const auto& label : record.labels) {
     if (label.starts_with(title_label)) {
       view["title"] = label.substr(title_label.size());
-    } else {
+    } else if (!label.starts_with(ability_prefix)) {
       view["labels"].push_back(label);
     }
   }

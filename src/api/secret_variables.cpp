@@ -48,6 +48,7 @@ std::string one_named_by(const JobPayload& payload, const VariableNames& names) 
     if (found.empty() && names.contains(word)) found = word;
   };
   for_each_word(payload.script, is_of_name, note);
+  for (const auto& variant : payload.variants) for_each_word(variant.script, is_of_name, note);
   for (const auto& argument : payload.arguments) for_each_word(argument, is_of_name, note);
   return found;
 }

@@ -5,7 +5,7 @@ if(NOT HANSA_SANITIZE)
   target_link_options(hansa-shim PRIVATE -static)  # one per job: a static program starts more than twice as fast
 endif()
 
-add_executable(hansad hansad/main.cpp hansad/daemon.cpp hansad/daemon_parts.cpp hansad/options.cpp hansad/active_policy.cpp
+add_executable(hansad hansad/main.cpp hansad/daemon.cpp hansad/daemon_parts.cpp hansad/machine_facts.cpp hansad/options.cpp hansad/active_policy.cpp
   hansad/preflight.cpp)
 hansa_light(hansad)
 target_compile_definitions(hansad PRIVATE HANSA_VERSION="${PROJECT_VERSION}")

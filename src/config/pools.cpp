@@ -43,6 +43,7 @@ std::variant<Pool, TableMistake> read_pool(const toml::table& table) {
 std::string write_pool(const Pool& pool) {
   std::string text = "[[pool]]\nname = " + toml_text(pool.name) + '\n';
   if (!pool.model.empty()) text += "model = " + toml_text(pool.model) + '\n';
+  if (!pool.architecture.empty()) text += "architecture = " + toml_text(pool.architecture) + '\n';
   text += "nodes = " + std::to_string(pool.nodes) + '\n';
   if (pool.has_accelerators()) text += "accelerators = " + std::to_string(pool.per_node.accelerators) + '\n';
   text += "cpus = " + std::to_string(pool.per_node.cores) + '\n';

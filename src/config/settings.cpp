@@ -178,6 +178,11 @@ std::vector<Setting> file_settings() {
           {"", "withhold_secrets",
            "Keep variables such as HF_TOKEN from other sites, unless --export names them. hansa init turns it on."},
           HANSA_AT(withhold_secrets)),
+      word_setting(
+          {"", "travel",
+           "Which jobs may leave this site: all that need nothing of it, or only those whose users ask for it."},
+          HANSA_AT(travel),
+          std::vector<std::pair<std::string, std::string>>{{"auto", "auto"}, {"on_request", "on_request"}}),
       switch_setting(
           {"", "keep_guest_environments",
            "Keep the variables of a guest's run in the journal after its end. A site that adopts the jobs of "

@@ -7,6 +7,7 @@
 #include "src/api/json_job.hpp"
 #include "src/api/json_views.hpp"
 #include "src/api/secret_variables.hpp"
+#include "src/api/travel_wish.hpp"
 #include "src/bundle/glob.hpp"
 #include "src/bundle/stream_path.hpp"
 #include "src/gateway/reading_budget.hpp"
@@ -97,6 +98,7 @@ Status add_job(const json& value, const Reading& reading, Parsed& parsed) {
   // What a job at another site passes on has left home already.
   if (!reading.request.caller.family_only)
     settle_secrets(reading.limits.withholds_secrets, form->payload, form->request, form->needs);
+  settle_travel(reading.context.site, reading.limits.travel_on_request, *form);
   if (form->remarks) {
     form->remarks->lines.insert(form->remarks->lines.end(), parsed.notes.begin(), parsed.notes.end());
     keep_remarks(*form->remarks, form->request);
@@ -163,14 +165,15 @@ std::string with_home(const std::string& text, const SiteName& site, const JobRe
                       const std::vector<std::string>& notes) {
   const auto& home = *request.home;
   const auto secrets = secrets_warning(request, site);
-  if (notes.empty() && secrets.empty() && !home.has_folder()) return text;
+  const auto verdict = verdict_on(request, site);
+  if (notes.empty() && secrets.empty() && !home.has_folder() && !verdict.needs_met) return text;
   auto answer = nlohmann::ordered_json::parse(text);
   if (!notes.empty()) answer["notes"] = notes;
   if (!secrets.empty()) answer["secrets"] = secrets;
+  if (verdict.needs_met) answer["needs_met"] = verdict.home_only ? "at_home" : "everywhere";
   if (home.has_folder()) {
-    answer["folder"] = {{"in_place", home.in_place},
-                        {"travels", home.folder_travels()},
-                        {"home_only", request.wishes.sites == std::vector{site}}};
+    answer["folder"] = {
+        {"in_place", home.in_place}, {"travels", home.folder_travels()}, {"home_only", verdict.home_only}};
   }
   return to_text(answer);
 }

@@ -63,6 +63,7 @@ GatewayServer::GatewayServer(GatewayOptions options, ApiHandler& handler)
                .audit = options_.audit,
                .settle_home = options_.settle_home,
                .withholds_secrets = options_.withholds_secrets,
+               .travel_on_request = options_.travel_on_request,
                .images = options_.images,
                .page = options_.page,
                .sign_ins = &sign_ins_,

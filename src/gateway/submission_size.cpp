@@ -21,6 +21,10 @@ Status check_script(const JobPayload& payload, std::size_t bytes_max) {
   std::size_t bytes = payload.script.size();
   for (const auto& argument : payload.arguments) bytes += argument.size();
   for (const auto& [name, value] : payload.environment) bytes += name.size() + value.size();
+  for (const auto& variant : payload.variants) {
+    bytes += variant.script.size();
+    for (const auto& [name, value] : variant.environment) bytes += name.size() + value.size();
+  }
   if (bytes <= bytes_max) return success();
   return usage_error({ReasonCode::script_too_large, {{"bytes", bytes}, {"most", bytes_max}}});
 }

@@ -59,8 +59,9 @@ int RecordWriter::write_one(const PutRun& put) {
 int RecordWriter::erase_environment(const RunKey& run) {
   Result<JobPayload> payload = JobPayload{};
   for (get_run_payload_.query(run); get_run_payload_.next();) payload = decode<JobPayload>(get_run_payload_.bytes(0));
-  if (!payload || payload->environment.empty()) return get_run_payload_.code();
+  if (!payload || (payload->environment.empty() && payload->variants.empty())) return get_run_payload_.code();
   payload->environment.clear();
+  for (auto& variant : payload->variants) variant.environment.clear();
   ++erased_;
   if (const int code = database_->execute("PRAGMA secure_delete = ON")) return code;
   if (const int code = put_run_payload_.run(run, std::string_view(encode(*payload)))) return code;

@@ -109,6 +109,16 @@ constexpr ReasonTable english{{
     {ReasonCode::too_far, "its round trip is {round_trip_s:ms}, and the job wants one within {within_s:ms}"},
     {ReasonCode::distance_unknown, "its round trip is not measured yet, and the job wants one within {within_s:ms}"},
     {ReasonCode::label_missing, "lacks the label {label:words}"},
+    {ReasonCode::host_cannot_merge,
+     "runs an older release, which brings no deletions home: name it with --sites to use it all the same"},
+    {ReasonCode::host_cannot_mount, "can't show the job's folder and environment at their own paths"},
+    {ReasonCode::host_lacks_software, "lacks {software:words}, which the job's programs need"},
+    {ReasonCode::other_architecture,
+     "pool {pool:words} has the architecture {architecture:words}, for which the job's software was not built (see "
+     "--arch)"},
+    {ReasonCode::needs_its_home,
+     "the job {finding:words}, so it needs this site, which can't run it ({resources:words}): {why:reason}; to let it "
+     "travel all the same, add the line #HANSA --travel always"},
     {ReasonCode::dataset_missing, "does not hold the data set {dataset:words}"},
     {ReasonCode::pool_only_by_name,
      "its pool {pool:words} has accelerators: a job that asks for none runs there only if it names that pool"},

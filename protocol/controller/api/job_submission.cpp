@@ -33,7 +33,8 @@ ApiReply JobSubmission::take_in(Now now, const Caller& caller, const SubmitJobs&
     // Asked again because the answer got lost: the job is there, whatever would be said of a new one.
     if (origin_.submitted_before(submission)) continue;
     const auto& request = *submission.request;
-    if (auto error = is_new ? refuse(now, caller, request) : refuse_for_site(now, request)) return std::move(*error);
+    auto error = is_new ? refuse(now, caller, request, submission.needs) : refuse_for_site(now, request, {});
+    if (error) return std::move(*error);
   }
   if (is_new || !options_.reruns_pass_limits) {
     if (auto error = quotas_.refuse(now, caller, call)) return std::move(*error);
@@ -54,9 +55,10 @@ ApiReply JobSubmission::take_in(Now now, const Caller& caller, const SubmitJobs&
   return ApiAnswer{std::move(submitted)};
 }
 
-std::optional<Error> JobSubmission::refuse(Now now, const Caller& caller, const JobRequest& request) const {
+std::optional<Error> JobSubmission::refuse(Now now, const Caller& caller, const JobRequest& request,
+                                           const ScriptNeeds& needs) const {
   if (auto error = refuse_dependencies(caller, request)) return error;
-  return refuse_for_site(now, request);
+  return refuse_for_site(now, request, needs);
 }
 
 // A dependency tells that a job exists, and when and how it ends.
@@ -71,14 +73,15 @@ std::optional<Error> JobSubmission::refuse_dependencies(const Caller& caller, co
   return std::nullopt;
 }
 
-std::optional<Error> JobSubmission::refuse_for_site(Now now, const JobRequest& request) const {
+std::optional<Error> JobSubmission::refuse_for_site(Now now, const JobRequest& request,
+                                                    const ScriptNeeds& needs) const {
   if (condition_.disk_full) {
     return overloaded({ReasonCode::site_disk_full, {{"site", options_.site.value}}});
   }
   if (origin_.active_count() >= options_.jobs_max) {
     return overloaded({ReasonCode::site_jobs_limit, {{"site", options_.site.value}, {"jobs", origin_.active_count()}}});
   }
-  return eligibility_.refuse(now, request);
+  return eligibility_.refuse_needs(now, request, needs);
 }
 
 }  // namespace hansa

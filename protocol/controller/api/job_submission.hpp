@@ -25,13 +25,14 @@ class JobSubmission {
   // A new job made of one that there was.
   ApiReply submit_again(Now now, const Caller& caller, const Submission& submission, Effects& out);
   // Why such a job is not taken in now; a quote and an update are refused for the same reasons.
-  std::optional<Error> refuse(Now now, const Caller& caller, const JobRequest& request) const;
+  std::optional<Error> refuse(Now now, const Caller& caller, const JobRequest& request,
+                              const ScriptNeeds& needs = {}) const;
 
  private:
   enum class Source : std::uint8_t { user, ended_job };
   ApiReply take_in(Now now, const Caller& caller, const SubmitJobs& call, Source source, Effects& out);
   std::optional<Error> refuse_dependencies(const Caller& caller, const JobRequest& request) const;
-  std::optional<Error> refuse_for_site(Now now, const JobRequest& request) const;
+  std::optional<Error> refuse_for_site(Now now, const JobRequest& request, const ScriptNeeds& needs) const;
 
   const ControllerOptions& options_;
   const SiteCondition& condition_;

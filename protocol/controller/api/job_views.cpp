@@ -1,6 +1,7 @@
 #include "protocol/controller/api/job_views.hpp"
 
 #include "hansa/types/missing_results.hpp"
+#include "hansa/types/site_abilities.hpp"
 
 namespace hansa {
 namespace {
@@ -144,6 +145,8 @@ JobView JobViews::view(Now now, const Origin::Job& job) const {
     if (auto* checkpoint = view.checkpoint.if_set()) checkpoint->copy = {};  // went with the job's end
     view.outcome = *ended.outcome;
   }
+  if (const auto* host = request.home->folder_travels() && view.host != self_ ? membership_.find(view.host) : nullptr)
+    view.host_cannot_merge = !labels_meet(host->record->value.labels, {merges_label});
   outlook_.fill(now, job, view);
   outlook_.explain_batch_system(planner_.pools(), view);
   return view;

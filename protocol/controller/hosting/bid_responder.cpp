@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "hansa/types/datasets.hpp"
+#include "hansa/types/variants.hpp"
 #include "protocol/wire/decline_text.hpp"
 #include "protocol/wire/limits.hpp"
 
@@ -25,6 +26,8 @@ void BidResponder::step(Now now, const SiteName& from, const CallForBids& m, std
   auto bid = m.hold ? held_bid(now, from, m, terms) : std::nullopt;
   if (!bid) bid = later_bid(now, from, m, terms);
   if (!bid) return decline(DeclineReason::never_fits, ReasonCode::never_fits);
+  const auto variant = as_run_in(m.request, *std::ranges::find(planner_.pools(), bid->pool, &Pool::name));
+  for (const auto& id : bid->bids) bidder_.choose_variant(id, variant);
   bid->call = m.call;
   bid->valid_for = options_.bid_valid;
   bid->store = store_;
@@ -34,6 +37,7 @@ void BidResponder::step(Now now, const SiteName& from, const CallForBids& m, std
 std::optional<DeclineReason> BidResponder::why_no_bid(const SiteName& from, const CallForBids& m) const {
   const auto& request = *m.request;
   if (!labels_meet(options_.labels, request.resources.labels)) return DeclineReason::labels;
+  if (!labels_meet(options_.labels, request.wishes.host_labels)) return DeclineReason::labels;
   if (!missing_dataset(options_.datasets, request.wishes).empty()) return DeclineReason::dataset;
   const auto& pools = planner_.pools();
   if (std::none_of(pools.begin(), pools.end(), [&](const Pool& p) { return shape_in(p, request.resources); })) {

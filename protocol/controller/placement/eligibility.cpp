@@ -3,7 +3,6 @@
 #include <algorithm>
 
 #include "hansa/types/job.hpp"
-#include "hansa/types/modules.hpp"
 #include "protocol/market/admission.hpp"
 
 namespace hansa {
@@ -38,45 +37,6 @@ void Eligibility::add_one_label_of(JobRequest& request, const std::vector<std::s
   }
 }
 
-// A site declares a folder that it shares with others by the label "path:/data".
-static bool declares(const std::vector<std::string>& labels, const std::string& path) {
-  const auto wanted = "path:" + path + "/";
-  return std::any_of(labels.begin(), labels.end(), [&](const std::string& label) {
-    return wanted.starts_with(label.ends_with('/') ? label : label + "/");
-  });
-}
-
-std::vector<SiteName> Eligibility::sites_with(const JobRequest& request, const ScriptNeeds& needs) const {
-  std::vector<SiteName> sites;
-  if (!why_not_here(request)) sites.push_back(options_.site);
-  if (needs.home) return sites;
-  for (const auto& [site, other] : capacity_.sites()) {
-    const auto& record = other.record;
-    const auto is_there = [&](const std::string& path) { return declares(record.labels, path); };
-    if (std::all_of(needs.paths.begin(), needs.paths.end(), is_there) && !why_not_there(request, site, record))
-      sites.push_back(site);
-  }
-  return sites;
-}
-
-Shared<JobRequest> Eligibility::narrowed(Shared<JobRequest> request, const ScriptNeeds& needs) const {
-  const bool is_bound = needs.home || !needs.paths.empty();
-  const bool wants_labels = !needs.modules.empty() || needs.pmi || !needs.features.empty();
-  if (!wants_labels && !is_bound && !request->home->in_place) return request;
-  auto narrower = *request;
-  if (auto sites = is_bound ? sites_with(narrower, needs) : std::vector<SiteName>(); !sites.empty())
-    narrower.wishes.sites = std::move(sites);
-  for (const auto& choice : needs.features) add_one_label_of(narrower, choice);
-  if (needs.pmi) add_label(narrower, "pmi");
-  for (const auto& name : needs.modules) {
-    for (const auto& label : labels_for_module(name)) {
-      if (add_label(narrower, label)) break;
-    }
-  }
-  if (narrower.home->in_place && why_not_here(narrower)) narrower.home.edit().in_place = false;
-  return narrower == *request ? request : Shared<JobRequest>(std::move(narrower));
-}
-
 Duration Eligibility::usual_time_limit(const JobRequest& request) const {
   const auto& resources = request.resources;
   const auto limit_in = [&](const Pool& pool) {
@@ -106,7 +66,10 @@ std::optional<Reason> Eligibility::why_not_there(const JobRequest& request, cons
 }
 
 bool Eligibility::fits_somewhere(const JobRequest& request) const {
-  if (!why_not_here(request)) return true;
+  return !why_not_here(request) || fits_elsewhere(request);
+}
+
+bool Eligibility::fits_elsewhere(const JobRequest& request) const {
   const auto& others = capacity_.sites();
   return std::any_of(others.begin(), others.end(),
                      [&](const auto& other) { return !why_not_there(request, other.first, other.second.record); });
@@ -123,7 +86,7 @@ Reason Eligibility::reason_against(const JobRequest& request, const SiteName& si
   return {peers_.knows(site) ? ReasonCode::pools_unknown : ReasonCode::site_unknown, {{"site", site.value}}};
 }
 
-// Of the sites that the job names; of this one, for all, when it names none.
+// Of the sites that the job names; of this one, for all, when it names none, and of one that lacks only an ability.
 std::vector<Reason> Eligibility::reasons_against(const JobRequest& request) const {
   const auto& named = request.wishes.sites;
   if (named.empty()) {
@@ -131,7 +94,14 @@ std::vector<Reason> Eligibility::reasons_against(const JobRequest& request) cons
     const auto missing = heard < peers_.size() ? peers_.size() - heard : 0;
     const auto others = missing > 0 ? Reason(ReasonCode::no_other_site_yet, {{"known", heard}, {"missing", missing}})
                                     : Reason(ReasonCode::no_other_site, {{"known", heard}});
-    return {reason_against(request, options_.site), others};
+    std::vector reasons{reason_against(request, options_.site), others};
+    auto plain = request;
+    plain.wishes.host_labels.clear();
+    for (const auto& [site, other] : capacity_.sites()) {
+      if (reasons.size() == 2 && !why_not_there(plain, site, other.record))
+        reasons.push_back(reason_against(request, site));
+    }
+    return reasons;
   }
   std::vector<Reason> reasons;
   for (const auto& site : named) reasons.push_back(reason_against(request, site));

@@ -24,8 +24,7 @@ class Eligibility {
 
   std::optional<Reason> why_not_here(const JobRequest& request) const;
   bool fits_somewhere(const JobRequest& request) const;
-  // The request, kept to the sites that have what its script needs. No job is refused for that: the needs are guessed,
-  // and a site need not announce all that it has.
+  // The request, kept to the sites that have what its script needs. A need that no fitting site meets is passed over.
   Shared<JobRequest> narrowed(Shared<JobRequest> request, const ScriptNeeds& needs) const;
   // Of a job that names none: that of the first of its pools that this site has, else of the first pool that it fits,
   // else the request's own.
@@ -33,7 +32,7 @@ class Eligibility {
   // A request that no site could ever meet is refused, once this site can know.
   std::optional<Error> refuse(Now now, const JobRequest& request) const;
   // The same for what the job needs: the architecture of its programs, and its home where the submitter is strict.
-  std::optional<Error> refuse_needs(Now now, const Shared<JobRequest>& request, const ScriptNeeds& needs) const;
+  std::optional<Error> refuse_needs(Now now, const JobRequest& request, const ScriptNeeds& needs) const;
   // The request of a run in this pool of the own site.
   Shared<JobRequest> as_run_here(const Shared<JobRequest>& request, const std::string& pool_name) const;
 

@@ -90,8 +90,10 @@ void Placer::go_home(Now now, const JobId& id, Effects& out) {
   if (host_.has_business_with(id) || home_.is_passed_over(now, id)) return;
   const auto* job = origin_.find(id);
   if (!job) return;
-  const auto request = job->record.request;
+  auto request = job->record.request;
   if (!request->home->in_place && origin_.folder_is_unread(id)) return origin_.read_folder(id, out);
+  if (!request->resources.variants.empty() || !request->volumes.empty())
+    request = eligibility_.as_run_here(request, home_.offer(now, *request).value_or(HomeOffer()).pool);
   if (const auto run = origin_.delegate_to_self(now, id, out))
     host_.take_own(now, *run, request, out, promises_.waited(now.instant, id), load_.follow(id));
 }

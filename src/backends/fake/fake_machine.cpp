@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <cstdlib>
 
+#include "hansa/types/variants.hpp"
 #include "protocol/wire/codec.hpp"
 #include "src/backends/shared/allocation_text.hpp"
 #include "src/backends/shared/run_files.hpp"
@@ -142,11 +143,12 @@ void FakeMachine::deliver(std::unique_lock<std::mutex>& lock) {
 FakeRun FakeMachine::plan(const StartRun& command) const {
   FakeRun run{.start_at = now_ + faults.start_delay, .grace = settings_.grace};
   if (!faults.fail_starts.empty()) run.start_failure = said(faults.fail_starts);
-  const auto payload = decode<JobPayload>(*command.payload);
+  auto payload = decode<JobPayload>(*command.payload);
   if (!payload) {
     run.start_failure = {ReasonCode::payload_unreadable, {{"error", payload.error().text}}};
     return run;
   }
+  apply_variant(*command.request, *payload);
   run.script = read_fake_script(*payload);
   const auto& environment = payload->environment;
   if (const auto asked = environment.find("HANSA_FAKE_FAIL_START"); asked != environment.end())

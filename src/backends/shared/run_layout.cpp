@@ -11,6 +11,7 @@
 #include <string_view>
 
 #include "hansa/types/reason.hpp"
+#include "hansa/types/variants.hpp"
 #include "protocol/wire/codec.hpp"
 #include "src/backends/shared/allocation_text.hpp"
 #include "src/backends/shared/job_environment.hpp"
@@ -101,6 +102,7 @@ Result<JobPayload> payload_of(const StartRun& command) {
   auto payload = decode<JobPayload>(*command.payload);
   if (!payload)
     return make_error(ErrorKind::corrupt, {ReasonCode::payload_unreadable, {{"error", payload.error().text}}});
+  apply_variant(*command.request, *payload);
   return payload;
 }
 

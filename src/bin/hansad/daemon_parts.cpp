@@ -12,6 +12,7 @@
 #include "src/backends/shared/hidden_runs.hpp"
 #include "src/backends/shared/run_disk.hpp"
 #include "src/backends/shared/site_software.hpp"
+#include "src/bin/hansad/machine_facts.hpp"
 #include "src/bin/hansad/options.hpp"
 #include "src/home/local_accounts.hpp"
 #include "src/identity/secret_file.hpp"
@@ -126,6 +127,7 @@ Status Daemon::Parts::open_backend() {
   // A batch system knows its nodes better than the file.
   const auto abilities = backend->abilities();
   if (!abilities.pools.empty()) config.pools = abilities.pools;
+  add_machine_facts(config.pools, config.labels);
   for (const auto& label : abilities.labels) {
     if (std::find(config.labels.begin(), config.labels.end(), label) == config.labels.end())
       config.labels.push_back(label);

@@ -124,6 +124,7 @@ GatewayOptions gateway_options(const SiteConfig& config, const StoreId& store, c
                      .tokens_are_local_users = config.tokens_are_local_users};
   options.http_hosts = config.http_hosts;
   options.withholds_secrets = config.withhold_secrets;
+  options.travel_on_request = config.travel == "on_request";
   options.tls_certificate = config.tls_certificate;
   options.tls_key = config.tls_key;
   options.serve_http_without_tls = config.serve_http_without_tls;

@@ -1,0 +1,28 @@
+// Labels by which a daemon announces what it can do. Older releases lack them, and so never get a job that needs one.
+#pragma once
+
+#include <string>
+#include <string_view>
+
+namespace hansa {
+
+inline constexpr std::string_view ability_prefix = "hansa:";
+inline constexpr const char* merges_label = "hansa:merge";  // lists what a job deleted, for the write-back
+inline constexpr const char* variants_label = "hansa:variants";
+inline constexpr const char* glibc_label = "hansa:glibc";  // with "=2.36"
+inline constexpr std::string_view interpreter_prefix = "hansa:interpreter:";
+
+// A line of JobHome::options: every site where the job may run has what it needs.
+inline constexpr const char* needs_met_option = "remark-needs-met=1\n";
+
+// "python", "python3", "python3.11"
+inline bool is_python_name(std::string_view name) {
+  return name.starts_with("python") && name.find_first_not_of("0123456789.", 6) == name.npos;
+}
+
+// A program of the system, and the name of the file that it leads to: "hansa:interpreter:/usr/bin/python3=python3.11".
+inline std::string interpreter_label(std::string_view path, std::string_view real_name) {
+  return std::string(interpreter_prefix).append(path).append("=").append(real_name);
+}
+
+}  // namespace hansa

@@ -1,0 +1,146 @@
+// Eligibility: keeps a job to the sites that have what it needs, and refuses it where none has.
+#include <algorithm>
+
+#include "hansa/types/modules.hpp"
+#include "hansa/types/mount_path.hpp"
+#include "hansa/types/site_abilities.hpp"
+#include "hansa/types/variants.hpp"
+#include "protocol/controller/placement/eligibility.hpp"
+
+namespace hansa {
+namespace {
+
+// A site declares a folder that it shares with others by the label "path:/data".
+bool declares_path(const std::vector<std::string>& labels, const std::string& path) {
+  return std::ranges::any_of(labels, [&](const auto& label) { return path_is_within("path:" + path, label); });
+}
+
+bool is_sent_away(const PlacementWishes& wishes, const SiteName& home) {
+  return std::ranges::count(wishes.excluded, home) > 0 ||
+         (!wishes.sites.empty() && std::ranges::count(wishes.sites, home) == 0);
+}
+
+bool is_tied(const ScriptNeeds& needs) {
+  return needs.home || !needs.paths.empty() || !needs.host_labels.empty();
+}
+
+JobRequest without_environment(JobRequest request) {
+  std::erase_if(request.volumes, [](const Volume& volume) { return volume.kind == VolumeKind::environment; });
+  if (request.volumes.empty()) std::erase(request.wishes.host_labels, volumes_label);
+  return request;
+}
+
+}  // namespace
+
+std::vector<SiteName> Eligibility::sites_with(const JobRequest& request, const ScriptNeeds& needs) const {
+  std::vector<SiteName> sites;
+  if (!why_not_here(request)) sites.push_back(options_.site);
+  if (needs.home) return sites;
+  for (const auto& [site, other] : capacity_.sites()) {
+    const auto& record = other.record;
+    const auto is_there = [&](const std::string& path) { return declares_path(record.labels, path); };
+    if (std::ranges::all_of(needs.paths, is_there) && !why_not_there(request, site, record)) sites.push_back(site);
+  }
+  return sites;
+}
+
+// A job that fits only a pool of another architecture at its own site runs there, as under Slurm: it may compile first.
+void Eligibility::keep_to_architectures(JobRequest& request, const ScriptNeeds& needs) const {
+  if (needs.architectures.empty()) return;
+  auto kept = request;
+  auto& allowed = kept.resources.architectures;
+  if (allowed.empty()) allowed = needs.architectures;
+  std::erase_if(allowed, [&](const auto& name) { return std::ranges::count(needs.architectures, name) == 0; });
+  if (allowed.empty()) return;  // its image or its user decides
+  if (!fits_somewhere(kept) && !why_not_here(request) && !request.resources.pools.empty()) {
+    request.wishes.sites = {options_.site};
+  } else {
+    request = std::move(kept);
+  }
+}
+
+// A site that declares the environment's folders has it already, and would not mount a copy over it.
+void Eligibility::prefer_shared_environment(JobRequest& request, ScriptNeeds& needs) const {
+  auto shared = needs;
+  for (const auto& volume : request.volumes) {
+    if (volume.kind != VolumeKind::environment) continue;
+    if (path_is_within(volume.mount, request.home->folder)) return;  // the folder's copy would cover it
+    shared.paths.push_back(volume.mount);
+  }
+  if (shared.paths.size() == needs.paths.size()) return;
+  auto lighter = without_environment(request);
+  if (const auto sites = sites_with(lighter, shared); sites.empty() || sites.back() == options_.site) return;
+  std::erase(shared.host_labels, mounts_environments_label);
+  request = std::move(lighter);
+  needs = std::move(shared);
+}
+
+// False when the job has to do without these labels, and without its environment.
+bool Eligibility::keep_to_able_hosts(JobRequest& request, const ScriptNeeds& needs) const {
+  if (needs.host_labels.empty()) return true;
+  auto kept = request;
+  std::ranges::copy(needs.host_labels, std::back_inserter(kept.wishes.host_labels));
+  auto lighter = without_environment(request);
+  const bool can_stay = needs.travel != TravelWish::always && !why_not_here(kept);
+  const bool is_kept = can_stay || fits_elsewhere(kept) || !fits_elsewhere(lighter);
+  request = std::move(is_kept ? kept : lighter);
+  return is_kept;
+}
+
+// False when no site that fits the job has all that it needs.
+bool Eligibility::keep_near_files(JobRequest& request, ScriptNeeds needs) const {
+  prefer_shared_environment(request, needs);
+  const bool has_able_hosts = keep_to_able_hosts(request, needs);
+  if (!needs.home && needs.paths.empty()) return has_able_hosts;
+  auto sites = sites_with(request, needs);
+  if (sites.empty()) return false;
+  request.wishes.sites = std::move(sites);
+  return has_able_hosts;
+}
+
+Shared<JobRequest> Eligibility::narrowed(Shared<JobRequest> request, const ScriptNeeds& needs) const {
+  const bool wants_labels = !needs.modules.empty() || needs.pmi || !needs.features.empty();
+  if (!wants_labels && !is_tied(needs) && needs.architectures.empty() && !request->home->in_place) return request;
+  auto narrower = *request;
+  keep_to_architectures(narrower, needs);
+  if (is_tied(needs) && keep_near_files(narrower, needs)) narrower.home.edit().options += needs_met_option;
+  for (const auto& choice : needs.features) add_one_label_of(narrower, choice);
+  if (needs.pmi) add_label(narrower, "pmi");
+  for (const auto& name : needs.modules) {
+    for (const auto& label : labels_for_module(name)) {
+      if (add_label(narrower, label)) break;
+    }
+  }
+  if (narrower.home->in_place && why_not_here(narrower)) narrower.home.edit().in_place = false;
+  return narrower == *request ? request : Shared<JobRequest>(std::move(narrower));
+}
+
+std::optional<Error> Eligibility::refuse_needs(Now now, const JobRequest& request, const ScriptNeeds& needs) const {
+  if (!is_tied(needs) && needs.architectures.empty()) return refuse(now, request);
+  auto narrower = request;
+  keep_to_architectures(narrower, needs);
+  const bool is_met = keep_near_files(narrower, needs);
+  if (auto error = refuse(now, narrower)) return error;
+  const bool is_overruled = needs.travel == TravelWish::always || is_sent_away(request.wishes, options_.site);
+  if (is_met || !needs.strict || is_overruled) return std::nullopt;
+  return refusal({ReasonCode::needs_its_home,
+                  {{"finding", needs.finding},
+                   {"resources", describe(request.resources)},
+                   {"why", why_not_here(narrower).value_or(Reason())}}});
+}
+
+// A run that sees its user's files uses the environment where it is.
+Shared<JobRequest> Eligibility::as_run_here(const Shared<JobRequest>& request, const std::string& pool_name) const {
+  const auto& pools = planner_.pools();
+  auto pool = std::ranges::find(pools, pool_name, &Pool::name);
+  if (pool == pools.end())
+    pool =
+        std::ranges::find_if(pools, [&](const Pool& each) { return shape_in(each, request->resources).has_value(); });
+  auto chosen = pool == pools.end() ? request : as_run_in(request, *pool);
+  const auto& home = *request->home;
+  const bool sees_files = home.has_folder() ? home.in_place : home.runs_as_account;
+  if (sees_files || !labels_meet(options_.labels, {mounts_environments_label})) return without_environment(*chosen);
+  return chosen;
+}
+
+}  // namespace hansa

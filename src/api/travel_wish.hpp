@@ -1,0 +1,12 @@
+// Whether a job may leave its own site, as its user and the operator want it.
+#pragma once
+
+#include "src/api/json_job.hpp"
+
+namespace hansa::gateway {
+
+// Completes the form's needs once its folder and its secrets are settled. `on_request`: only jobs leave whose users
+// ask.
+void settle_travel(const SiteName& site, bool on_request, JobForm& form);
+
+}  // namespace hansa::gateway

@@ -1,0 +1,38 @@
+#include "src/bin/hansad/machine_facts.hpp"
+
+#include <gnu/libc-version.h>
+#include <sys/utsname.h>
+
+#include <filesystem>
+#include <set>
+
+#include "hansa/types/architecture.hpp"
+#include "hansa/types/site_abilities.hpp"
+
+namespace hansa {
+
+static std::set<std::string> labels_of_this_machine() {
+  std::set<std::string> labels{merges_label, variants_label, std::string(glibc_label) + "=" + gnu_get_libc_version()};
+  for (const auto* folder : {"/bin", "/usr/bin", "/usr/local/bin"}) {
+    std::error_code error;
+    for (const auto& entry : std::filesystem::directory_iterator(folder, error)) {
+      if (!is_python_name(entry.path().filename().native())) continue;
+      const auto real = std::filesystem::canonical(entry.path(), error);
+      if (!error) labels.insert(interpreter_label(entry.path().native(), real.filename().native()));
+    }
+  }
+  return labels;
+}
+
+void add_machine_facts(std::vector<Pool>& pools, std::vector<std::string>& labels) {
+  utsname machine{};
+  ::uname(&machine);
+  for (auto& pool : pools) {
+    if (pool.architecture.empty() && machine.machine != usual_architecture) pool.architecture = machine.machine;
+  }
+  for (const auto& label : labels_of_this_machine()) {
+    if (!labels_meet(labels, {label.substr(0, label.find('='))})) labels.push_back(label);
+  }
+}
+
+}  // namespace hansa
