@@ -153,6 +153,8 @@ void Host::step(Now now, const SiteName& from, const Confirm& message, Effects& 
   arm(now, *run);
   say_progress(now, *run, out);
   touch(message.run);
+  if (run->record.return_reason == ReturnReason::staging_failed && !run->inputs_ready)
+    step(now, InputsFailed{message.run, run->record.text.why(), true}, out);
 }
 
 }  // namespace hansa

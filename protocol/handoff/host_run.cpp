@@ -235,6 +235,17 @@ void Host::step(Now now, const InputsReady& event, Effects& out) {
 }
 
 void Host::step(Now now, const InputsFailed& event, Effects& out) {
+  auto* run = event.fails_job ? find_run(event.run) : nullptr;
+  if (run && run->looked && waits(*run)) {
+    if (run->record.state == RunState::accepted) {  // only a confirmed run can end; Confirm takes this up
+      run->record.return_reason = ReturnReason::staging_failed;
+      run->record.text = event.why;
+      return;
+    }
+    const Outcome outcome{
+        .state = FinalState::failed, .exit = {.code = 1}, .reason = event.why, .started = now.wall, .ended = now.wall};
+    return ended(now, *run, outcome, out);
+  }
   give_back(now, event.run, ReturnReason::staging_failed, event.why, out);
 }
 

@@ -108,6 +108,7 @@ void write_offer(const ExplainedSite& site, std::string& out) {
   writer.text("model", site.model);
   writer.number("start", seconds(site.start));
   writer.number("transfer", seconds(site.transfer));
+  if (site.missing_bytes) out += ",\"missing_bytes\":" + std::to_string(*site.missing_bytes);
   writer.number("tflops", site.tflops);
   writer.number("price_per_hour", site.price_per_hour);
   write_terms(site.card, out);

@@ -36,6 +36,13 @@ void Market::picture_improved(Instant now) {
   groups_to_visit_ = book_.group_count();
 }
 
+// The bidder measured the direction in which volumes travel; this site only that of results.
+static Duration time_for_volumes(const Bid& bid, const LinkFacts& link, const MarketOptions& options) {
+  const auto measured = bid.bytes_per_second > 0 ? static_cast<double>(bid.bytes_per_second) : link.bytes_per_second;
+  const auto moving = static_cast<double>(bid.missing_bytes) / (measured > 0 ? measured : options.bandwidth_unknown);
+  return Duration{static_cast<std::int64_t>(std::min(moving, 1e8) * 1e6)};
+}
+
 void Market::step(Now now, const SiteName& from, const Bid& bid, Effects& out) {
   const auto found = calls_.find(bid.call);
   auto* asked = found == calls_.end() ? nullptr : found->second.find(from);
@@ -46,6 +53,7 @@ void Market::step(Now now, const SiteName& from, const Bid& bid, Effects& out) {
   }
   asked->bid = sane(bid);
   asked->received = now.instant;
+  if (bid.missing_bytes > 0) asked->transfer += time_for_volumes(bid, view_.link(from), options_);
   if (found->second.is_settled(options_)) close(now, bid.call, out);
 }
 

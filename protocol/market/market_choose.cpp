@@ -245,7 +245,10 @@ SharedExplanation Market::explain(Now now, const Call& call, const std::vector<S
                           .how = std::move(how)};
   if (call.home) explanation.sites.push_back(explain_home(now.instant, call, reference_tflops));
   const bool closed_early = now.instant < call.deadline;
-  for (const auto& asked : call.asked) explanation.sites.push_back(explain_asked(asked, standings, closed_early));
+  for (const auto& asked : call.asked) {
+    explanation.sites.push_back(explain_asked(asked, standings, closed_early));
+    if (asked.bid && !call.request->volumes.empty()) explanation.sites.back().missing_bytes = asked.bid->missing_bytes;
+  }
   explanation.sites.insert(explanation.sites.end(), call.not_asked.begin(), call.not_asked.end());
   explanation.sites_left_out = call.left_out;
   return std::make_shared<const Explanation>(std::move(explanation));

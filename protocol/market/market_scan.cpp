@@ -117,9 +117,11 @@ void Market::ask_for(Now now, OrderGroup& group, Effects& out) {
   call.jobs = who_could_gain(now.instant, group, found, total_max);
   if (call.jobs.empty()) return stay(now, group, std::move(call), std::move(found));
   const bool compares_again = group.can_stay && group.fresh.empty() && !wants_room;
-  keep_best(found, compares_again ? std::min<std::size_t>(options_.fanout, 4) : options_.fanout, total_max);
+  const auto fanout = compares_again ? std::min<std::size_t>(options_.fanout, 4) : options_.fanout;
+  const bool has_volumes = !group.request->volumes.empty();  // only a bid tells which site has them
+  keep_best(found, has_volumes ? std::max(fanout, options_.quote_fanout) : fanout, total_max);
   // Only a bid tells a guest's price. A job without a home has nowhere to wait if the few decline.
-  if (group.can_stay && group.request->wishes.prefer != Prefer::cheapest)
+  if (group.can_stay && !has_volumes && group.request->wishes.prefer != Prefer::cheapest)
     keep_enough(found, call.jobs.size(), group.pause > options_.call_interval ? options_.fanout : wants_room ? 0 : 1);
   const std::set<JobId> asked_for(call.jobs.begin(), call.jobs.end());
   const bool full = call.jobs.size() >= limits::bids_per_call_max && book_.find(call.jobs.back())->is_fresh;

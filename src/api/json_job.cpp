@@ -4,7 +4,7 @@
 #include <charconv>
 #include <filesystem>
 
-#include "hansa/types/datasets.hpp"
+#include "hansa/types/dataset_choice.hpp"
 #include "src/api/job_completion.hpp"
 #include "src/api/json_fields.hpp"
 #include "src/api/json_manifest.hpp"
@@ -90,7 +90,7 @@ const FormField<DatasetWish> dataset_fields[] = {
     {"name",
      [](const json& v, DatasetWish& d) {
        auto complaint = read_word(v, d.name);
-       if (!complaint.empty() || is_dataset_name(d.name)) return complaint;
+       if (!complaint.empty() || parse_dataset_choice(d.name)) return complaint;
        return said("must be 1 to 63 of a-z, 0-9, '-', '_' and '.'");
      }},
     {"required", [](const json& v, DatasetWish& d) { return read_flag(v, d.required); }},

@@ -6,6 +6,7 @@
 #include "src/api/job_remarks.hpp"
 #include "src/api/json_common.hpp"
 #include "src/api/json_views.hpp"
+#include "src/api/json_volume.hpp"
 
 namespace hansa::gateway {
 namespace {
@@ -14,17 +15,19 @@ using Json = nlohmann::ordered_json;
 
 Json request_json(const JobRequest& request) {
   const auto& resources = request.resources;
-  return {{"nodes", resources.nodes},
-          {"accelerators_per_node", resources.per_node.accelerators},
-          {"cores_per_node", resources.per_node.cores},
-          {"memory_bytes_per_node", resources.per_node.memory_mib << 20},
-          {"models", resources.models},
-          {"labels", resources.labels},
-          {"nodes_max", std::max(resources.nodes, nodes_wanted(resources))},
-          {"pools", resources.pools},
-          {"exclusive", resources.exclusive || resources.whole_memory},  // without memory nobody else can use a node
-          {"requeue", request.requeue},
-          {"bundle_bytes", request.bundle_bytes}};
+  Json out{{"nodes", resources.nodes},
+           {"accelerators_per_node", resources.per_node.accelerators},
+           {"cores_per_node", resources.per_node.cores},
+           {"memory_bytes_per_node", resources.per_node.memory_mib << 20},
+           {"models", resources.models},
+           {"labels", resources.labels},
+           {"nodes_max", std::max(resources.nodes, nodes_wanted(resources))},
+           {"pools", resources.pools},
+           {"exclusive", resources.exclusive || resources.whole_memory},  // without memory nobody else can use a node
+           {"requeue", request.requeue},
+           {"bundle_bytes", request.bundle_bytes}};
+  for (const auto& volume : request.volumes) out["volumes"].push_back(volume_json(volume));
+  return out;
 }
 
 // As sbatch writes them: "afterok:7,singleton".

@@ -12,6 +12,7 @@
 #include "hansa/types/utf8.hpp"
 #include "src/config/policy_images.hpp"
 #include "src/config/policy_keys.hpp"
+#include "src/config/policy_volumes.hpp"
 #include "src/scheduling/policy/matching.hpp"
 #include "src/scheduling/policy/rule_policy.hpp"
 
@@ -33,7 +34,8 @@ class PolicyReader {
       if (!known(name)) {
         return keys::mistake(file_, node,
                              "unknown key '" + name +
-                                 "'; known are [guests], [send], [prices], [accounts], [users], [network], [images]");
+                                 "'; known are [guests], [send], [prices], [accounts], [users], [network], [images], "
+                                 "[datasets], [environments]");
       }
       if (table == nullptr) return keys::mistake(file_, node, "'" + name + "' must be a table: write [" + name + "]");
       if (auto status = read_table(name, *table); !status) return status.error();
@@ -43,14 +45,16 @@ class PolicyReader {
 
  private:
   static bool known(const std::string& name) {
-    return name == "guests" || name == "send" || name == "images" || name == "prices" || name == "accounts" ||
-           name == "users" || name == "network";
+    return name == "guests" || name == "send" || name == "images" || name == "datasets" || name == "environments" ||
+           name == "prices" || name == "accounts" || name == "users" || name == "network";
   }
 
   Status read_table(const std::string& name, const toml::table& table) {
     if (name == "guests") return read_guests(table);
     if (name == "images") return keys::read_images(table, file_, rules_.images);
     if (name == "send") return read_send(table);
+    if (name == "datasets") return keys::read_volume_rule(table, file_, name, rules_.datasets);
+    if (name == "environments") return keys::read_volume_rule(table, file_, name, rules_.environments);
     if (name == "users") return read_users(table);
     if (name == "network") return read_networks(table);
     return name == "prices" ? read_prices(table) : read_accounts(table);

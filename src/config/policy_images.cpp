@@ -1,6 +1,6 @@
 #include "src/config/policy_images.hpp"
 
-#include "src/config/units.hpp"
+#include "src/config/policy_volumes.hpp"
 
 namespace hansa::policy_keys {
 namespace {
@@ -35,12 +35,7 @@ Status read_images(const toml::table& table, const std::string& file, ImageRules
   return read_keys(table, file, "[images]",
                    {texts_key("repositories", R"(a list of repositories without tags, as in ["docker.io/library/*"])",
                               rules.repositories, is_repository_pattern),
-                    patterns_key("origins", rules.origins),
-                    Key{"size_max", R"(a size, as in "30GiB")",
-                        [&](const toml::node& node) {
-                          rules.bytes_max = parse_size(node.value_or(std::to_string(node.value_or(std::int64_t{-1}))));
-                          return rules.bytes_max.has_value();
-                        }},
+                    patterns_key("origins", rules.origins), size_key(rules.bytes_max),
                     texts_key("registries", R"(a list of registries, as in ["docker.io", "hub.example:5000/team"])",
                               rules.registries, is_registry_prefix),
                     Key{"mirrors", R"(a mirror for each registry, as in { "docker.io" = "mirror.example/hub" })",

@@ -51,6 +51,15 @@ std::string_view sample_policy() {
 #"*@taihu" = "none"
 #otherwise = "host"
 
+# Which data sets and environments guests may bring into this site's cache.
+#[datasets]
+#decide = "accept"              # or "decline"
+#origins = ["wujiang", "tai*"]
+#size_max = "200GiB"
+
+#[environments]
+#size_max = "20GiB"             # and the other keys of [datasets]
+
 # Which container images run here, if images.enabled is on in hansad.toml.
 #[images]
 #repositories = ["docker.io/library/*", "nvcr.io/nvidia/*"]   # "archive/*" means users' files

@@ -42,6 +42,7 @@ std::string table_words(const std::string& table) {
     return std::string("\n# Used only if backend.kind is \"").append(table).append("\".\n[").append(table) + "]\n";
   }
   if (table == "images") return "\n# Container images. The policy says which of them this site takes.\n[images]\n";
+  if (table == "volumes") return "\n# Volumes: the images, environments and data sets that jobs bring.\n[volumes]\n";
   if (table == "gossip") return "\n# Gossip: how sites learn of each other and detect failures.\n[gossip]\n";
   if (table == "link") return "\n# Connections to other sites.\n[link]\n";
   if (table == "placement")

@@ -19,6 +19,21 @@ constexpr Seconds ten_years{315'360'000};
 
 std::vector<Setting> limit_settings() {
   return {
+      size_setting({"volumes", "bytes_max", "The most bytes of one image, environment or version of a data set."},
+                   HANSA_AT(volumes.bytes_max), mib, 100 * tib),
+      number_setting({"volumes", "files_max", "The most files, folders and links in one environment or data set."},
+                     HANSA_AT(volumes.files_max), 1, 100'000'000),
+      size_setting(
+          {"volumes", "quota_bytes", "The most disk space for all volumes that one user of this site has uploaded."},
+          HANSA_AT(volumes.quota_bytes), mib, 100 * tib),
+      size_setting({"volumes", "cache_bytes_max",
+                    "The most disk space for the volumes that jobs read here. The least recently used go first."},
+                   HANSA_AT(volumes.cache_bytes_max), mib, 100 * tib),
+      list_setting({"volumes", "public",
+                    "Cached volumes that count as present for all sites, not only for the one that sent them."},
+                   HANSA_AT(volumes.public_names),
+                   "a list of hashes and of images' names, as in [\"docker.io/library/*\"]",
+                   [](std::string_view text) { return !text.empty(); }),
       size_setting({"limits", "bundle_bytes_max", "The most bytes of one job's input files."},
                    HANSA_AT(limits.bundle_bytes_max), mib, 100 * tib),
       size_setting(

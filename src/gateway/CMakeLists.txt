@@ -12,7 +12,7 @@ hansa_library(hansa_gateway
           routes.cpp routes_submit.cpp submission_size.cpp routes_jobs.cpp routes_files.cpp routes_run_files.cpp routes_site.cpp routes_trust.cpp routes_policy.cpp
           rights.cpp routes_tokens.cpp routes_steps.cpp tls_terminator.cpp tokens.cpp figures_text.cpp
           browsers.cpp sign_ins.cpp routes_sessions.cpp routes_page.cpp routes_plain_files.cpp
-          connections.cpp reading_budget.cpp route_runner.cpp
+          connections.cpp reading_budget.cpp route_runner.cpp routes_volumes.cpp
           ${CMAKE_CURRENT_BINARY_DIR}/openapi_text.cpp
   LINKS hansa_types hansa_shares
   PRIVATE_LINKS hansa_api_json hansa_bundle hansa_identity hansa_telemetry hansa_wire Boost::headers OpenSSL::SSL Threads::Threads ZLIB::ZLIB)

@@ -73,6 +73,17 @@ constexpr Right table[] = {
     {"PUT", "/v1/chunks/{}", submitters | jobs},
     {"POST", "/v1/files", submitters | jobs},
     {"POST", "/v1/scripts", submitters | jobs},
+    {"GET", "/v1/volumes", submitters | jobs},
+    {"POST", "/v1/volumes/chunks/missing", submitters | jobs},
+    {"GET", "/v1/volumes/{}", submitters | jobs},
+    {"PUT", "/v1/volumes/{}", submitters | jobs},
+
+    {"PUT", "/v1/volumes/chunks/{}", submitters | job_at_home},
+    {"GET", "/v1/datasets", submitters | job_at_home},
+    {"POST", "/v1/datasets", submitters | job_at_home},
+    {"DELETE", "/v1/datasets/{}", submitters | job_at_home},
+    {"PUT", "/v1/datasets/{}/files", submitters | job_at_home},
+    {"POST", "/v1/datasets/{}/copy", submitters | job_at_home},
 
     {"GET", "/v1/status", people | job_at_home},
     {"GET", "/v1/history", people | job_at_home},

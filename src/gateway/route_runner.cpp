@@ -4,6 +4,7 @@
 
 #include "src/gateway/problem.hpp"
 #include "src/gateway/reading_budget.hpp"
+#include "src/gateway/routes_volumes.hpp"
 
 namespace hansa::gateway {
 namespace {
@@ -19,13 +20,14 @@ constexpr LongRoute long_routes[] = {
     {upload_file}, {get_source},           {get_history},       {get_audit},
 };
 
-// Reading one small job takes less than waking a thread, unless it has an array, or a folder whose file system may
-// hang. An escape could spell such a name.
+// Reading one small job takes less than waking a thread, unless it has an array, volumes, or a folder whose file system
+// may hang. An escape could spell such a name.
 bool is_one_small_job(const HttpRequest& request) {
   constexpr std::size_t bytes_max = 16u << 10;
   const auto has = [&](std::string_view text) { return request.body.find(text) != std::string::npos; };
   return request.body.size() <= bytes_max && !request.content_type.starts_with("application/x-ndjson") &&
-         !has("jobs\"") && !has("array\"") && !has("folder\"") && !has("\\u00");
+         !has("jobs\"") && !has("array\"") && !has("folder\"") && !has("volumes\"") && !has("datasets\"") &&
+         !has("\\u00");
 }
 
 void run_long(const LongRoute& route, const RouteContext& context, HttpRequest request, const PathArguments& arguments,
@@ -43,7 +45,17 @@ void run_long(const LongRoute& route, const RouteContext& context, HttpRequest r
 
 }  // namespace
 
+void RouteRunner::run_on_volumes(const RouteMatch& match, HttpRequest request, Share memory, const Respond& respond) {
+  if (context_.volumes == nullptr) return respond(problem(not_found("this daemon keeps no volumes")));
+  const auto holder = holder_of(request.caller);
+  auto task = [this, match, request = std::move(request), memory = std::move(memory), respond]() mutable {
+    run_long({match.route->run, match.route->method == "POST"}, context_, std::move(request), match.arguments, respond);
+  };
+  if (!volume_workers_.post(holder, std::move(task))) respond(too_many_at_once(429, "requests"));
+}
+
 void RouteRunner::run(const RouteMatch& match, HttpRequest request, Share memory, Respond respond) {
+  if (is_about_volumes(*match.route)) return run_on_volumes(match, std::move(request), std::move(memory), respond);
   const auto* route = std::find_if(std::begin(long_routes), std::end(long_routes),
                                    [&](const LongRoute& each) { return each.run == match.route->run; });
   if (route == std::end(long_routes) || (route->run == submit_jobs && is_one_small_job(request)))

@@ -22,11 +22,17 @@ class RouteRunner {
   // `memory` is that of the body. It stays taken while the request waits for a worker.
   void run(const RouteMatch& match, HttpRequest request, Share memory, Respond respond);
   // Waits for the routes that run, and drops those that wait.
-  void stop() { workers_.stop(); }
+  void stop() {
+    workers_.stop();
+    volume_workers_.stop();
+  }
 
  private:
+  void run_on_volumes(const RouteMatch& match, HttpRequest request, Share memory, const Respond& respond);
+
   const RouteContext& context_;
   FairWorkers workers_{{.total = 5, .per_user = 1, .reserve = 1}, 8'192};
+  FairWorkers volume_workers_{{.total = 12, .per_user = 3, .reserve = 1}, 1'024};
 };
 
 }  // namespace hansa::gateway

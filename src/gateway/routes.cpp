@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "src/gateway/problem.hpp"
+#include "src/gateway/routes_volumes.hpp"
 
 namespace hansa::gateway {
 namespace {
@@ -35,6 +36,16 @@ const Route routes[] = {
     {"POST", "/v1/chunks/missing", missing_chunks, hashes_body_bytes_max},
     {"PUT", "/v1/chunks/{}", put_chunk, chunk_body_bytes_max},
     {"POST", "/v1/files", upload_file, bulk_body_bytes_max},
+    {"GET", "/v1/volumes", get_volume_quota},
+    {"POST", "/v1/volumes/chunks/missing", missing_volume_chunks},
+    {"PUT", "/v1/volumes/chunks/{}", put_volume_chunk, chunk_body_bytes_max},
+    {"GET", "/v1/volumes/{}", get_or_put_volume},
+    {"PUT", "/v1/volumes/{}", get_or_put_volume},
+    {"GET", "/v1/datasets", list_datasets},
+    {"POST", "/v1/datasets", add_dataset},
+    {"DELETE", "/v1/datasets/{}", remove_dataset},
+    {"PUT", "/v1/datasets/{}/files", put_dataset_file, bulk_body_bytes_max},
+    {"POST", "/v1/datasets/{}/copy", copy_dataset},
     {"POST", "/v1/scripts", read_script, chunk_body_bytes_max},
     {"GET", "/v1/history", get_history},
     {"GET", "/v1/audit", get_audit},

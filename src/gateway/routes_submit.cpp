@@ -2,6 +2,7 @@
 #include <nlohmann/json.hpp>
 
 #include "hansa/types/modules.hpp"
+#include "hansa/volume_handler.hpp"
 #include "protocol/wire/codec.hpp"
 #include "src/api/json_common.hpp"
 #include "src/api/json_job.hpp"
@@ -94,6 +95,11 @@ Status add_job(const json& value, const Reading& reading, Parsed& parsed) {
   } else if (form->request.home->has_folder()) {
     form->request.home.edit().folder.clear();
     form->request.bundle_bytes = 0;
+  }
+  if (auto* volumes = reading.limits.volumes) {
+    const auto notes = volumes->settle(reading.request.caller, form->request, is_set(reading.request, "test_only"));
+    if (!notes) return notes.error();
+    parsed.notes.insert(parsed.notes.end(), notes->begin(), notes->end());
   }
   // What a job at another site passes on has left home already.
   if (!reading.request.caller.family_only)

@@ -1,7 +1,7 @@
 #include <algorithm>
 
 #include "hansa/types/array_text.hpp"
-#include "hansa/types/datasets.hpp"
+#include "hansa/types/dataset_choice.hpp"
 #include "hansa/types/translation.hpp"
 #include "src/job_description/submit_form.hpp"
 
@@ -84,7 +84,7 @@ Status set_dependencies(const std::string& value, SubmitForm& form) {
 
 Status add_dataset(const std::string& value, SubmitForm& form) {
   const auto colon = value.find(':');
-  if (!is_dataset_name(value.substr(0, colon)) ||
+  if (!parse_dataset_choice(value.substr(0, colon)) ||
       (colon != std::string::npos && value.substr(colon) != ":require" && value.substr(colon) != ":prefer"))
     return usage_error(tr("'{}' is not a data set: write it as in imagenet or imagenet:require", value));
   form.datasets.push_back(value);
@@ -141,7 +141,8 @@ const SubmitOption settings[] = {
     {{"sites", 0, "SITE[,SITE…]", N_("only these sites")}, set_list<&SubmitForm::sites>},
     {{"exclude", 'x', "SITE[,SITE…]", N_("never these sites")}, set_list<&SubmitForm::excluded>},
     {{"dataset", 0, "NAME[:require]",
-      N_("prefer, or require, sites that hold this data set; its path there is in HANSA_DATASET_NAME; repeatable")},
+      N_("bring your data set, or prefer or require sites that hold one; its path is in HANSA_DATASET_NAME; "
+         "repeatable")},
      add_dataset},
     {{"prefer", 0, "WISH", N_("fastest (default), cheapest or local")},
      [](const std::string& v, SubmitForm& f) {

@@ -22,7 +22,7 @@ std::optional<Error> AdoptedReruns::why_not(const Caller& caller, const JobCopy&
   if (!membership_.is_absent(copy.origin)) return refusal({ReasonCode::site_is_back, {{"site", copy.origin.value}}});
   const std::vector<ReasonValue> which{{"job", name}, {"site", copy.origin.value}};
   if (!host_of(copy)) return refusal({ReasonCode::script_lost, which});
-  if (copy.record.request->bundle_bytes > 0) return refusal({ReasonCode::inputs_lost, which});
+  if (copy.record.request->has_inputs(false)) return refusal({ReasonCode::inputs_lost, which});
   return std::nullopt;
 }
 

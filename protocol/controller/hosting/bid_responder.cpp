@@ -28,6 +28,14 @@ void BidResponder::step(Now now, const SiteName& from, const CallForBids& m, std
   if (!bid) return decline(DeclineReason::never_fits, ReasonCode::never_fits);
   const auto variant = as_run_in(m.request, *std::ranges::find(planner_.pools(), bid->pool, &Pool::name));
   for (const auto& id : bid->bids) bidder_.choose_variant(id, variant);
+  const bool has_volumes = options_.volumes != nullptr && !variant->volumes.empty();
+  const auto lacking = has_volumes ? options_.volumes->estimate(from, variant->volumes) : VolumeEstimate{};
+  if (!lacking) {
+    for (const auto& id : bid->bids) bidder_.use_up(id, from);
+    return decline(DeclineReason::policy, policy_text("volumes", reason_of(lacking.error())));
+  }
+  bid->missing_bytes = lacking->missing_bytes;
+  bid->bytes_per_second = lacking->bytes_per_second;
   bid->call = m.call;
   bid->valid_for = options_.bid_valid;
   bid->store = store_;

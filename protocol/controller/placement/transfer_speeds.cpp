@@ -4,7 +4,8 @@ namespace hansa {
 
 void TransferSpeeds::follow(Now now, const std::vector<StagingCommand>& commands) {
   for (const auto& command : commands) {
-    if (const auto* fetch = std::get_if<FetchInputs>(&command); fetch && fetch->origin != self_) {
+    if (const auto* fetch = std::get_if<FetchInputs>(&command);
+        fetch && fetch->origin != self_ && fetch->volumes.empty()) {
       fetching_.try_emplace(fetch->run, now.instant);
     }
     if (const auto* pull = std::get_if<PullOutputs>(&command); pull && pull->host != self_) {

@@ -108,7 +108,9 @@ void Daemon::Parts::run(StoredState stored, std::function<void(std::string)> on_
                   .publish = [this](const FederationEvent& event) { publish(event); },
                   .audit = [this](AuditNote note) { audit->note(std::move(note)); }};
   system = std::make_unique<SiteSystem>(std::move(ports), addresses, std::move(on_fatal), restart);
-  auto controller = std::make_unique<Controller>(controller_options(config, keys), std::move(brain), stored);
+  auto options = controller_options(config, keys);
+  options.volumes = &volume_service->volumes().cache();
+  auto controller = std::make_unique<Controller>(std::move(options), std::move(brain), stored);
   system->start(std::move(controller), std::move(stored));
   system->set_peers(known_sites(config.peers));
   calls->start(std::bind_front(&Gateway::serve_request, gateway.get()), config.trusted_hosts);

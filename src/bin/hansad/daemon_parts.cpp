@@ -143,7 +143,20 @@ Status Daemon::Parts::open_policy() {
   return success();
 }
 
-Status Daemon::Parts::open_staging(const StoredState&) {
+Status Daemon::Parts::open_volumes(const StoredState& stored) {
+  config.labels.emplace_back(volumes_label);
+  volume_service = std::make_unique<VolumeService>(volume_options(config, clock.boot()),
+                                                   VolumeService::Parts{.controller = ControllerClient(addresses),
+                                                                        .directory = *directory,
+                                                                        .sender = bulk,
+                                                                        .handler = inbox,
+                                                                        .clock = [this] { return clock.now().wall; },
+                                                                        .pools = config.pools});
+  return volume_service->restore(stored.runs);
+}
+
+Status Daemon::Parts::open_staging(const StoredState& stored) {
+  if (auto restored = open_volumes(stored); !restored) return restored;
   if (config.write_back_start_files) user_folders.allow_start_files();
   const auto traits = config.backend.traits();
   const RunFolders runs(traits.runs_folder.empty() ? config.state : traits.runs_folder);
@@ -153,7 +166,8 @@ Status Daemon::Parts::open_staging(const StoredState&) {
                                                                         .folders = *folders,
                                                                         .handler = inbox,
                                                                         .users = &user_folders,
-                                                                        .calls = calls.get()});
+                                                                        .calls = calls.get(),
+                                                                        .volumes = &volume_service->volumes()});
   if (!opened) return opened.error();
   staging = std::move(*opened);
   staging->keep_only(directory->jobs(), directory->runs());
@@ -244,6 +258,7 @@ Status Daemon::Parts::open_gateway(const StoredState& stored) {
   if (!book) return book.error();
   tokens = std::move(*book);
   options.tokens = tokens.get();
+  options.volumes = volume_service.get();
   options.audit = note;
   options.settle_home = open_home();
   const auto shared_runs = config.backend.traits().runs_folder;

@@ -26,6 +26,7 @@
 #include "src/service/failed_invariants.hpp"
 #include "src/service/load_history.hpp"
 #include "src/service/run_index.hpp"
+#include "src/service/volume_service.hpp"
 #include "src/store/sqlite_store.hpp"
 #include "src/telemetry/counted_store.hpp"
 #include "src/telemetry/log.hpp"
@@ -77,6 +78,7 @@ struct Daemon::Parts {
   FolderAccess user_folders;
   std::unique_ptr<CallRelay> calls;
   std::unique_ptr<JobMail> mail;  // null: no mailer
+  std::unique_ptr<VolumeService> volume_service;
   std::unique_ptr<staging::StagingService> staging;
   std::unique_ptr<FederationService> trust;
   std::unique_ptr<ApiService> api;
@@ -93,6 +95,7 @@ struct Daemon::Parts {
   Status open_audit();
   Status open_backend();
   Status open_policy();
+  Status open_volumes(const StoredState& stored);
   Status open_staging(const StoredState& stored);
   Status open_transport();
   SettleHome open_home();

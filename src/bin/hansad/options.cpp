@@ -6,6 +6,7 @@
 
 #include "src/config/addresses.hpp"
 #include "src/config/tuning.hpp"
+#include "src/images/unpack.hpp"
 
 namespace hansa {
 namespace {
@@ -80,6 +81,26 @@ BackendSettings backend_settings(const SiteConfig& config, std::uint64_t open_fi
                      config.tokens, config.audit,         config.tls_key,        config.socket};
   settings.own = config.backend.own;
   return settings;
+}
+
+// The cache lies where the machines that run jobs see it.
+staging::VolumeOptions volume_options(const SiteConfig& config, const BootId& boot) {
+  const auto shared = config.backend.traits().runs_folder;
+  const images::UnpackLimits unpacked{std::min(config.images.unpacked_bytes_max, config.volumes.cache_bytes_max),
+                                      config.images.files_max, config.limits.disk_free_bytes_min};
+  return {.self = config.site,
+          .boot = to_hex(boot),
+          .store_folder = config.state + "/volumes",
+          .cache_folder = (shared.empty() ? config.state : shared) + "/cache",
+          .limits = {config.volumes.bytes_max, config.volumes.files_max},
+          .quota_bytes = config.volumes.quota_bytes,
+          .cache_bytes_max = config.volumes.cache_bytes_max,
+          .disk_free_min = config.limits.disk_free_bytes_min,
+          .public_names = config.volumes.public_names,
+          .retention = config.limits.retention,
+          .unpack_image = [unpacked](const auto& layout, const auto& target, const auto& stop) {
+            return images::unpack(layout, target, unpacked, stop);
+          }};
 }
 
 staging::StagingOptions staging_options(const SiteConfig& config) {

@@ -8,6 +8,7 @@
 #include "src/gateway/gateway.hpp"
 #include "src/identity/site_keys.hpp"
 #include "src/staging/options.hpp"
+#include "src/staging/volumes/options.hpp"
 #include "src/telemetry/log.hpp"
 #include "src/transport/zmq_transport.hpp"
 
@@ -18,6 +19,7 @@ ProtocolRange spoken_by(const SiteConfig& config);
 ControllerOptions controller_options(const SiteConfig& config, const SiteKeys& keys);
 // `open_files`: the soft limit of jobs.
 BackendSettings backend_settings(const SiteConfig& config, std::uint64_t open_files, BackendHandler& handler);
+staging::VolumeOptions volume_options(const SiteConfig& config, const BootId& boot);
 staging::StagingOptions staging_options(const SiteConfig& config);
 ZmqTransportOptions transport_options(const SiteConfig& config, const SiteKeys& keys);
 GatewayOptions gateway_options(const SiteConfig& config, const StoreId& store, const std::string& token);

@@ -130,8 +130,23 @@ void add_outcome(Table& table, const nlohmann::json& job) {
 // "1.2 GiB of 4.0 GiB are there"
 std::string staged_text(const nlohmann::json& job) {
   const auto& request = job.contains("request") ? job["request"] : job;
-  return format_bytes(number_of(job, "staged_bytes")) + " of " + format_bytes(number_of(request, "bundle_bytes")) +
-         " are at the host";
+  auto bytes = number_of(request, "bundle_bytes");
+  double image_bytes = 0;  // a host takes one image of several
+  for (const auto& volume : list_of(request, "volumes")) {
+    if (text_of(volume, "kind") == "image") {
+      image_bytes = std::max(image_bytes, number_of(volume, "bytes"));
+    } else {
+      bytes += number_of(volume, "bytes");
+    }
+  }
+  return format_bytes(number_of(job, "staged_bytes")) + " of " + format_bytes(bytes + image_bytes) + " are at the host";
+}
+
+// "dataset scans@2 (4.0 GiB)"
+std::string brought_text(const nlohmann::json& volume) {
+  const auto name = text_of(volume, volume.contains("mount") ? "mount" : "name");
+  const auto version = volume.contains("version") ? "@" + text_of(volume, "version") : "";
+  return text_of(volume, "kind") + " " + name + version + " (" + format_bytes(number_of(volume, "bytes")) + ")";
 }
 
 std::string job_text(const nlohmann::json& job, bool coloured) {
@@ -148,6 +163,8 @@ std::string job_text(const nlohmann::json& job, bool coloured) {
   add_line(table, N_("runs at"),
            text_of(job, "host") + (text_of(job, "where").empty() ? "" : ", " + text_of(job, "where")));
   if (number_of(job, "staged_bytes") > 0) add_line(table, N_("files"), staged_text(job));
+  for (const auto& volume : list_of(object_of(job, "request"), "volumes"))
+    add_line(table, N_("brings"), brought_text(volume));
   add_line(table, N_("checkpoint"), checkpoint_text(job));
   add_line(table, N_("asks for"), text_of(job, "resources"));
   add_line(table, N_("time limit"), format_elapsed(number_of(job, "time_limit_s")));

@@ -119,6 +119,14 @@ const Option token_options[] = {
     help_option,
 };
 
+const Option dataset_options[] = {
+    {"sites", 0, "LIST", N_("add: the only other sites that it may go to, or * for all (default: as before, or all)")},
+    {"user", 'u', "NAME", N_("remove: the owner of the data set (operators)")},
+    json_option,
+    noheader_option,
+    help_option,
+};
+
 const Option web_options[] = {
     {"port", 0, "PORT", N_("the loopback port of the page (default: any free one)")},
     {"no-open", 0, "", N_("only print the address; start no browser")},
@@ -204,6 +212,12 @@ const Verb all_verbs[] = {
      Words::anywhere,
      N_("The exit code is 0 when the site is well, 1 when it is not, and 69 when its daemon does not answer. Warnings\n"
         "do not change it: they concern other sites.\n")},
+    {"dataset", N_("add, list, remove or copy data sets that travel with jobs"),
+     "add NAME FOLDER [--sites LIST] | list | remove NAME | copy NAME SITE",
+     "  hansa dataset add scans ~/scans --sites taihu\n  hansa dataset copy scans taihu\n"
+     "  hansa dataset remove scans@1\n",
+     dataset_options, run_dataset, Words::anywhere,
+     N_("Adding a name again makes a new version. NAME@2 names one version.\n")},
     {"sites", N_("list the sites of the federation, as this site sees them"), "[options]",
      "  hansa sites\n  hansa sites --trust\n", sites_options, run_sites},
     {"capacity", N_("list the pools of all sites, and what is free"), "[options]", "  hansa capacity --json\n",

@@ -14,6 +14,7 @@ Outcome run_submit(Context&, const Args&);
 Outcome run_queue(Context&, const Args&);
 Outcome run_history(Context&, const Args&);
 Outcome run_job(Context&, const Args&);
+Outcome run_dataset(Context&, const Args&);
 Outcome run_why(Context&, const Args&);
 Outcome run_wait(Context&, const Args&);
 Outcome run_cancel(Context&, const Args&);

@@ -63,6 +63,17 @@ std::string offers_text(const nlohmann::json& sites, bool coloured) {
   return table.rows.empty() ? tr("no site made a bid\n") : table.text(coloured);
 }
 
+std::string lacking_text(const nlohmann::json& sites) {
+  std::string text;
+  for (const auto& site : sites) {
+    const auto bytes = number_of(site, "missing_bytes", -1);
+    if (bytes > 0)
+      text += tr("{} lacks {} of the job's software and data\n", text_of(site, "site"), format_bytes(bytes));
+    if (bytes == 0) text += tr("{} has the job's software and data\n", text_of(site, "site"));
+  }
+  return text;
+}
+
 std::string others_text(const nlohmann::json& note, bool coloured) {
   Table table{.header = {N_("NO OFFER"), N_("PART"), N_("REASON")}, .rows = {}};
   for (const auto& site : list_of(note, "sites")) {
@@ -117,7 +128,8 @@ Outcome run_why(Context& context, const Args& args) {
   if (!note.is_object()) return print(unasked_text(job)), 0;
   print("\n" + moment_text(note));
   if (const auto how = text_of(note, "how"); !how.empty()) print(harmless(how) + "\n");
-  print("\n" + offers_text(list_of(note, "sites"), context.coloured) + others_text(note, context.coloured));
+  print("\n" + offers_text(list_of(note, "sites"), context.coloured) + lacking_text(list_of(note, "sites")) +
+        others_text(note, context.coloured));
   return 0;
 }
 

@@ -54,6 +54,16 @@ Reason what_fails(const GuestRule& rule, const GuestAsk& ask, std::int32_t utc_o
   return {};
 }
 
+Reason against_volume(const PolicyRules& rules, const Volume& volume, const SiteName& origin) {
+  if (volume.kind == VolumeKind::image) return {};
+  const auto& rule = volume.kind == VolumeKind::dataset ? rules.datasets : rules.environments;
+  const auto kind = to_word(volume.kind);
+  if (!rule.accept || !is_meant(rule.sites, origin.value))
+    return {ReasonCode::volume_not_taken, {{"kind", kind}, {"site", origin.value}}};
+  if (!rule.bytes_max || volume.bytes <= *rule.bytes_max) return {};
+  return {ReasonCode::volume_above_policy, {{"kind", kind}, {"bytes", volume.bytes}, {"most_bytes", *rule.bytes_max}}};
+}
+
 std::uint64_t part_of(std::uint64_t units, double share) {
   return static_cast<std::uint64_t>(std::floor(static_cast<double>(units) * share + 1e-9));
 }
@@ -63,6 +73,10 @@ std::uint64_t part_of(std::uint64_t units, double share) {
 GuestRuling RulePolicy::on_guest(const GuestAsk& ask) const {
   if (auto why = against_images(rules_.images, ask.request.volumes, &ask.origin))
     return {.accepted = false, .rule = "images", .why = std::move(*why)};
+  for (const auto& volume : ask.request.volumes) {
+    if (auto why = against_volume(rules_, volume, ask.origin); !why.empty())
+      return {.accepted = false, .rule = std::string(to_word(volume.kind)) + "s", .why = std::move(why)};
+  }
   const GuestRule* closest = nullptr;
   Reason failed;
   for (const auto& rule : rules_.guests) {
@@ -124,7 +138,7 @@ void RulePolicy::hold_to_shares(const GuestAsk& ask, const GuestRule* rule, Gues
 
 SendRuling RulePolicy::on_send(const SendAsk& ask) const {
   for (const auto& rule : rules_.send) {
-    const bool has_files = ask.request.bundle_bytes > 0;
+    const bool has_files = ask.request.has_inputs(false);
     const bool holds = is_meant(rule.users, ask.request.user) && is_meant(rule.names, ask.request.name) &&
                        is_meant(rule.sites, ask.site.value) && lies_in(rule.regions, ask.region) &&
                        (!rule.with_files || *rule.with_files == has_files);

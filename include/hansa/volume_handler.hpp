@@ -1,0 +1,72 @@
+// What the gateway may ask about a caller's volumes and data sets. From any thread; every call may block.
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "hansa/types/api.hpp"
+#include "hansa/types/volume.hpp"
+
+namespace hansa {
+
+struct DatasetVersion {
+  std::uint32_t number = 0;
+  ContentHash hash;
+  std::uint64_t bytes = 0;
+  std::uint64_t files = 0;
+  WallTime added;
+};
+
+struct Dataset {
+  std::string name;
+  std::string owner;
+  std::vector<SiteName> sites;           // that it may go to, beside its own; empty: all
+  std::vector<DatasetVersion> versions;  // the oldest first
+  std::uint32_t last_number = 0;         // that of a removed version is not used again
+};
+
+struct NewDataset {
+  std::string name;
+  std::optional<ContentHash> volume;           // nothing: the files that were uploaded one by one
+  std::optional<std::vector<SiteName>> sites;  // nothing: as before
+};
+
+struct DatasetCopy {
+  DatasetVersion version;
+  std::uint64_t bytes_there = 0;
+  bool is_whole = false;
+};
+
+struct VolumeQuota {
+  std::uint64_t bytes_max = 0;  // of one volume
+  std::uint64_t files_max = 0;
+  std::uint64_t quota_bytes = 0;
+  std::uint64_t used_bytes = 0;
+};
+
+class VolumeHandler {
+ public:
+  virtual ~VolumeHandler() = default;
+
+  virtual VolumeQuota quota(const Caller& caller) = 0;
+  virtual std::vector<ContentHash> missing_chunks(const Caller& caller, std::vector<ContentHash> hashes) = 0;
+  virtual Status put_chunk(const Caller& caller, const ContentHash& hash, std::string_view zstd) = 0;
+  virtual Result<Volume> commit(const Caller& caller, const ContentHash& hash) = 0;
+  virtual Result<Volume> find(const Caller& caller, const ContentHash& hash) = 0;
+  // Checks that a new job's volumes are the caller's, and turns its wishes for the caller's data sets into volumes.
+  // Returns notes for the user.
+  virtual Result<std::vector<std::string>> settle(const Caller& caller, JobRequest& request, bool is_quote) = 0;
+
+  // `which` is NAME or NAME@VERSION. Operators list the data sets of all users, and may name an `owner`.
+  virtual Status put_file(const Caller& caller, const std::string& name, const std::string& path, std::uint64_t offset,
+                          std::string_view bytes) = 0;
+  virtual Result<Dataset> add_dataset(const Caller& caller, const NewDataset& added) = 0;
+  virtual std::vector<Dataset> list_datasets(const Caller& caller) = 0;
+  virtual Status remove_dataset(const Caller& caller, const std::string& which, const std::string& owner) = 0;
+  virtual Result<DatasetCopy> copy_dataset(const Caller& caller, const std::string& which, const SiteName& site) = 0;
+};
+
+}  // namespace hansa

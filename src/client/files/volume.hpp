@@ -1,0 +1,17 @@
+// Uploads a folder as a volume.
+#pragma once
+
+#include "hansa/types/volume.hpp"
+#include "src/bundle/volume_pack.hpp"
+#include "src/client/http/daemon.hpp"
+
+namespace hansa::client {
+
+// Sends the chunks that the daemon lacks. Files that are as they were at the last upload are not read again: their
+// hashes are kept in ~/.cache/hansa/volumes. Sets kind, hash, bytes and files.
+Result<Volume> send_volume(Daemon& daemon, const staging::VolumeSource& source);
+
+// `not_found` unless the daemon holds it for this user. Sets hash, bytes and files.
+Result<Volume> find_volume(Daemon& daemon, const ContentHash& hash);
+
+}  // namespace hansa::client

@@ -1,0 +1,125 @@
+#include "src/service/dataset_catalogue.hpp"
+
+#include <fstream>
+#include <iomanip>
+#include <sstream>
+
+#include "src/bundle/files.hpp"
+#include "src/os/replace_file.hpp"
+#include "src/os/sync_folder.hpp"
+#include "src/staging/volumes/disk_space.hpp"
+
+namespace hansa {
+namespace {
+
+constexpr const char* dataset_suffix = ".dataset";
+
+std::string dataset_text(const Dataset& dataset) {
+  std::ostringstream text;
+  text << dataset.name << ' ' << std::quoted(dataset.owner) << ' ' << dataset.last_number << '\n';
+  for (const auto& site : dataset.sites) text << "site " << site.value << '\n';
+  for (const auto& each : dataset.versions) {
+    text << "version " << each.number << ' ' << to_hex(each.hash) << ' ' << each.bytes << ' ' << each.files << ' '
+         << each.added.unix_ms << '\n';
+  }
+  return text.str() + "end\n";
+}
+
+std::optional<Dataset> read_dataset_file(const std::string& path) {
+  std::ifstream file(path);
+  Dataset dataset;
+  file >> dataset.name >> std::quoted(dataset.owner) >> dataset.last_number;
+  std::string word;
+  while (file >> word && word == "site") file >> dataset.sites.emplace_back().value;
+  for (; file && word == "version"; file >> word) {
+    auto& version = dataset.versions.emplace_back();
+    file >> version.number >> word >> version.bytes >> version.files >> version.added.unix_ms;
+    const auto hash = parse_hash(word);
+    if (!hash) return std::nullopt;
+    version.hash = *hash;
+  }
+  return word == "end" && !dataset.versions.empty() ? std::optional(dataset) : std::nullopt;
+}
+
+}  // namespace
+
+Status DatasetCatalogue::load() {
+  const std::lock_guard lock(mutex_);
+  std::string damaged;
+  staging::for_each_name(folder_, [&](const std::string& hex) {
+    const auto user = parse_hash(hex);
+    staging::for_each_name(folder_ + "/" + hex, [&](const std::string& name) {
+      if (!user || !name.ends_with(dataset_suffix)) return;
+      const auto path = folder_ + "/" + hex + "/" + name;
+      if (const auto dataset = read_dataset_file(path)) {
+        by_user_[*user][dataset->name] = *dataset;
+      } else {
+        damaged = path;
+      }
+    });
+  });
+  if (damaged.empty()) return success();
+  return corrupt(damaged + " can't be read: restore it, or remove it to give up that data set");
+}
+
+std::optional<Dataset> DatasetCatalogue::find(const ContentHash& user, const DatasetChoice& choice) const {
+  const std::lock_guard lock(mutex_);
+  const auto own = by_user_.find(user);
+  if (own == by_user_.end() || !own->second.contains(choice.name)) return std::nullopt;
+  auto dataset = own->second.at(choice.name);
+  if (choice.version != 0)
+    std::erase_if(dataset.versions, [&](const auto& each) { return each.number != choice.version; });
+  return dataset.versions.empty() ? std::nullopt : std::optional(dataset);
+}
+
+std::vector<Dataset> DatasetCatalogue::list(const std::optional<ContentHash>& user) const {
+  const std::lock_guard lock(mutex_);
+  std::vector<Dataset> all;
+  for (const auto& [owner, datasets] : by_user_) {
+    if (user && owner != *user) continue;
+    for (const auto& named : datasets) all.push_back(named.second);
+  }
+  return all;
+}
+
+Result<Dataset> DatasetCatalogue::add(const ContentHash& user, const std::string& owner, const NewDataset& added,
+                                      DatasetVersion version) {
+  constexpr std::size_t versions_per_user_max = 10'000;
+  const std::lock_guard lock(mutex_);
+  const auto& own = by_user_[user];
+  std::size_t versions = 0;
+  for (const auto& named : own) versions += named.second.versions.size();
+  if (versions >= versions_per_user_max)
+    return refusal({ReasonCode::datasets_limit, {{"most", versions_per_user_max}}});
+  auto dataset = own.contains(added.name) ? own.at(added.name) : Dataset{.name = added.name, .owner = owner};
+  if (added.sites) dataset.sites = *added.sites;
+  if (dataset.versions.empty() || dataset.versions.back().hash != version.hash) {
+    version.number = ++dataset.last_number;
+    dataset.versions.push_back(version);
+  }
+  if (auto saved = save(user, dataset); !saved) return saved.error();
+  return dataset;
+}
+
+Result<std::vector<DatasetVersion>> DatasetCatalogue::remove(const ContentHash& user, const DatasetChoice& choice) {
+  const std::lock_guard lock(mutex_);
+  std::vector<DatasetVersion> removed;
+  if (!by_user_[user].contains(choice.name)) return removed;
+  auto dataset = by_user_[user].at(choice.name);
+  for (const auto& each : std::exchange(dataset.versions, {}))
+    (choice.version == 0 || each.number == choice.version ? removed : dataset.versions).push_back(each);
+  if (auto saved = save(user, dataset); !saved) return saved.error();
+  return removed;
+}
+
+Status DatasetCatalogue::save(const ContentHash& user, const Dataset& dataset) {
+  const auto path = folder_ + "/" + to_hex(user) + "/" + dataset.name + dataset_suffix;
+  const bool is_saved = dataset.versions.empty() ? ::unlink(path.c_str()) == 0 && sync_folder_of(path)
+                                                 : replace_file(path, dataset_text(dataset), {.is_synced = true});
+  if (!is_saved) return staging::file_error(ReasonCode::path_not_written, path, errno);
+  by_user_[user].erase(dataset.name);
+  if (!dataset.versions.empty()) by_user_[user].emplace(dataset.name, dataset);
+  return success();
+}
+
+}  // namespace hansa

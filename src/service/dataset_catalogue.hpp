@@ -1,0 +1,41 @@
+// DatasetCatalogue: the names and versions of users' data sets. Any thread.
+//
+// Each data set is a text file beside its owner's volumes, so a copy of that folder is complete.
+#pragma once
+
+#include <map>
+#include <mutex>
+#include <optional>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "hansa/types/dataset_choice.hpp"
+#include "hansa/volume_handler.hpp"
+
+namespace hansa {
+
+class DatasetCatalogue {
+ public:
+  explicit DatasetCatalogue(std::string folder) : folder_(std::move(folder)) {}
+  // Fails for a file that can't be read: its volumes would be taken for garbage.
+  Status load();
+
+  // `user` is ChunkOwner::id. The last version of the answer is the chosen one.
+  std::optional<Dataset> find(const ContentHash& user, const DatasetChoice& choice) const;
+  std::vector<Dataset> list(const std::optional<ContentHash>& user) const;
+  // The same files as in the newest version make no new one.
+  Result<Dataset> add(const ContentHash& user, const std::string& owner, const NewDataset& added,
+                      DatasetVersion version);
+  // Returns the versions that went.
+  Result<std::vector<DatasetVersion>> remove(const ContentHash& user, const DatasetChoice& choice);
+
+ private:
+  Status save(const ContentHash& user, const Dataset& dataset);
+
+  const std::string folder_;
+  mutable std::mutex mutex_;
+  std::map<ContentHash, std::map<std::string, Dataset>> by_user_;
+};
+
+}  // namespace hansa

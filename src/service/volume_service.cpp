@@ -1,0 +1,129 @@
+#include "src/service/volume_service.hpp"
+
+#include <algorithm>
+#include <future>
+
+#include "src/service/uploaders.hpp"
+
+namespace hansa {
+namespace {
+
+class UserVolumesSink final : public staging::ChunkSink {
+ public:
+  explicit UserVolumesSink(staging::UserVolumes& store) : store_(store) {}
+  Status put(const ContentHash& hash, std::string_view bytes) override {
+    return store_.missing({hash}).empty() ? success() : store_.put(hash, staging::seal_chunk(bytes));
+  }
+
+ private:
+  staging::UserVolumes& store_;
+};
+
+bool names_volume(const JobRequest& request, const ContentHash& hash) {
+  return std::any_of(request.volumes.begin(), request.volumes.end(),
+                     [&](const auto& each) { return each.hash == hash; });
+}
+
+}  // namespace
+
+VolumeService::VolumeService(staging::VolumeOptions options, Parts parts)
+    : parts_(std::move(parts)),
+      catalogue_(options.store_folder),
+      volumes_(std::move(options),
+               {.directory = parts_.directory,
+                .sender = parts_.sender,
+                .handler = parts_.handler,
+                .needed = std::bind_front(&VolumeService::needed_by, this),
+                .job_names = [this](const JobId& job,
+                                    const ContentHash& hash) { return names_volume(*request_of(job), hash); },
+                .admits = std::bind_front(&VolumeService::admits, this)}) {}
+
+Status VolumeService::restore(const std::vector<RunRecord>& runs) {
+  for (const auto& run : runs) volumes_.cache().pin(run.key, run.request->volumes);
+  return catalogue_.load();
+}
+
+staging::UserVolumes& VolumeService::store_of(const Caller& caller) {
+  return volumes_.store().of(uploader_of(caller).user.id);
+}
+
+// Of this site's own jobs: the copy of another site's job may name any hash.
+Shared<JobRequest> VolumeService::request_of(const JobId& job) const {
+  const auto placed = parts_.directory.owner_of(job) ? parts_.directory.find(job) : std::nullopt;
+  return placed ? placed->request : Shared<JobRequest>();
+}
+
+// The jobs of all users count, because an operator may submit one for another user.
+std::set<ContentHash> VolumeService::needed_by(const ContentHash& user) const {
+  std::set<ContentHash> needed;
+  for (const auto& request : parts_.directory.requests_with_volumes()) {
+    for (const auto& volume : request->volumes) needed.insert(volume.hash);
+  }
+  for (const auto& dataset : catalogue_.list(user)) {
+    for (const auto& version : dataset.versions) needed.insert(version.hash);
+  }
+  return needed;
+}
+
+ApiReply VolumeService::ask(ApiCall call) const {
+  const auto answered = std::make_shared<std::promise<ApiReply>>();
+  auto answer = answered->get_future();
+  parts_.controller({.user = "", .is_operator = true}, std::move(call),
+                    [answered](ApiReply reply) { answered->set_value(std::move(reply)); });
+  if (answer.wait_for(std::chrono::seconds(10)) == std::future_status::ready) return answer.get();
+  return unreachable({ReasonCode::site_not_ready, {{"site", self().value}}});
+}
+
+VolumeQuota VolumeService::quota(const Caller& caller) {
+  const auto& options = volumes_.options();
+  return {options.limits.bytes_max, options.limits.files_max, options.quota_bytes,
+          caller.family_only ? 0 : store_of(caller).used_bytes()};
+}
+
+std::vector<ContentHash> VolumeService::missing_chunks(const Caller& caller, std::vector<ContentHash> hashes) {
+  return caller.family_only ? std::vector<ContentHash>() : store_of(caller).missing(std::move(hashes));
+}
+
+Status VolumeService::put_chunk(const Caller& caller, const ContentHash& hash, std::string_view zstd) {
+  return store_of(caller).put(hash, zstd);
+}
+
+Result<Volume> VolumeService::commit(const Caller& caller, const ContentHash& hash) {
+  return caller.family_only ? find(caller, hash) : store_of(caller).commit(hash);
+}
+
+// Not a job's data set: named by its hash, it would lose its list of sites.
+Result<Volume> VolumeService::find(const Caller& caller, const ContentHash& hash) {
+  const auto parent = request_of(caller.job);
+  for (const auto& volume : parent->volumes) {
+    if (volume.hash == hash && volume.kind != VolumeKind::dataset) return volume;
+  }
+  return caller.family_only ? not_found(ReasonCode::volume_not_of_job) : store_of(caller).find(hash);
+}
+
+Result<Volume> VolumeService::add_folder(const Caller& caller, const staging::VolumeSource& source) {
+  UserVolumesSink own(store_of(caller));
+  staging::NullSink none;
+  staging::KnownChunks known;
+  auto& sink = caller.family_only ? static_cast<staging::ChunkSink&>(none) : own;
+  const auto hash = staging::pack_volume(source, volumes_.options().limits, sink, known);
+  auto volume = hash ? commit(caller, *hash) : hash.error();
+  if (volume) volume->kind = source.kind;
+  return volume;
+}
+
+Result<std::vector<std::string>> VolumeService::settle(const Caller& caller, JobRequest& request, bool is_quote) {
+  for (auto& volume : request.volumes) {
+    auto stored = find(caller, volume.hash);
+    if (!stored && is_quote) continue;
+    if (!stored) return usage_error(reason_of(stored.error()));
+    volume.bytes = stored->bytes;
+    volume.files = stored->files;
+    volume.samples = std::move(stored->samples);
+  }
+  auto notes = settle_datasets(caller, request);
+  if (!request.volumes.empty()) request.wishes.host_labels.emplace_back(volumes_label);
+  return notes;
+}
+
+}  // namespace hansa

@@ -1,0 +1,34 @@
+// What an operator may set about volumes, and what they are given to work with.
+#pragma once
+
+#include <atomic>
+#include <chrono>
+#include <functional>
+#include <string>
+#include <vector>
+
+#include "hansa/types/ids.hpp"
+#include "hansa/types/time.hpp"
+#include "src/bundle/volume_list.hpp"
+
+namespace hansa::staging {
+
+// Makes the empty folder `target` hold the image whose files lie in `layout`. Returns the bytes that it takes.
+using UnpackImage = std::function<Result<std::uint64_t>(const std::string& layout, const std::string& target,
+                                                        const std::atomic<bool>& stop)>;
+
+struct VolumeOptions {
+  SiteName self;
+  std::string boot;          // differs after each start of the machine; one word
+  std::string store_folder;  // what this site's users uploaded
+  std::string cache_folder;  // what jobs read
+  VolumeLimits limits{};
+  std::uint64_t quota_bytes = 1ull << 40;
+  std::uint64_t cache_bytes_max = 500ull << 30;
+  std::uint64_t disk_free_min = 0;
+  std::vector<std::string> public_names{};          // hashes, and patterns of images' names
+  Duration retention = std::chrono::hours(24 * 7);  // of an upload that nothing needs
+  UnpackImage unpack_image{};
+};
+
+}  // namespace hansa::staging

@@ -1,0 +1,83 @@
+// UserVolumes: what one user has uploaded to this site. Users share nothing, so a hash gives nothing away.
+//
+//   chunks/HASH     every chunk, synced
+//   VOLUME/HASH     a hard link for each chunk of a volume: the file system counts the references
+//   VOLUME/about    written last: the volume is whole
+//   drafts/NAME/    the files of a data set that is being uploaded one by one
+//
+// Threading: any thread; every method may wait for the disk.
+#pragma once
+
+#include <functional>
+#include <mutex>
+#include <optional>
+#include <set>
+#include <string>
+#include <string_view>
+#include <utility>
+#include <vector>
+
+#include "hansa/types/volume.hpp"
+#include "src/staging/volumes/options.hpp"
+
+namespace hansa::staging {
+
+// The volumes that jobs or data sets need.
+using NeededVolumes = std::function<std::set<ContentHash>()>;
+
+class UserVolumes {
+ public:
+  UserVolumes(const VolumeOptions& options, std::string folder, NeededVolumes needed)
+      : options_(options), folder_(std::move(folder)), needed_(std::move(needed)) {}
+
+  std::vector<ContentHash> missing(std::vector<ContentHash> hashes) const;
+  Status put(const ContentHash& hash, std::string_view zstd);
+  // Checks the volume's list and keeps all that it names. `not_found`: a chunk was not uploaded.
+  Result<Volume> commit(const ContentHash& hash);
+  // Counts as a use.
+  Result<Volume> find(const ContentHash& hash);
+  bool has(const ContentHash& volume) const;
+
+  struct StoredChunk {
+    std::string zstd;
+    std::string bytes;
+  };
+  // A damaged chunk is removed, so that the next upload brings it again.
+  Result<StoredChunk> read(const ContentHash& volume, const ContentHash& hash) const;
+
+  // A piece at offset 0 begins the file anew.
+  Status write_draft(const std::string& name, const std::string& path, std::uint64_t offset, std::string_view bytes);
+  std::string draft_folder(const std::string& name) const { return folder_ + "/drafts/" + name + ".d"; }
+  void drop_draft(const std::string& name);
+
+  // It goes as soon as nothing needs it.
+  void release(const ContentHash& volume);
+  void collect_garbage();
+  std::uint64_t used_bytes();
+
+ private:
+  std::string chunks_folder() const { return folder_ + "/chunks"; }
+  std::string chunk_path(const ContentHash& hash) const { return chunks_folder() + "/" + to_hex(hash); }
+  std::string folder_of(const ContentHash& volume) const { return folder_ + "/" + to_hex(volume); }
+  Status link_chunk(const ContentHash& volume, const ContentHash& hash) const;
+  Result<Volume> link_chunks(const ContentHash& hash) const;
+  Error over_quota() const;
+  Status reserve(std::uint64_t bytes, bool is_draft);
+  void count();
+  void drop_unused(Duration unused_for);
+  void drop_if_loose(const std::string& chunk);
+  void drop_loose_chunks();
+
+  const VolumeOptions& options_;
+  const std::string folder_;
+  const NeededVolumes needed_;
+  std::mutex mutex_;
+  bool is_counted_ = false;
+  std::uint64_t chunk_bytes_ = 0;
+  std::uint64_t draft_bytes_ = 0;
+  bool may_have_loose_chunks_ = true;
+};
+
+Error volume_gone(const ContentHash& volume);
+
+}  // namespace hansa::staging

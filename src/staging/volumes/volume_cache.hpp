@@ -1,0 +1,99 @@
+// VolumeCache: the volumes that jobs read at this site, within a limit of bytes.
+//
+// Each lies in a folder with a random name, which only the daemon may enter (os/open_volume.hpp):
+//
+//   about     which volume it is, who sent it, and whether it is whole
+//   files/    what jobs see
+//   chunks/   as they came: a transfer resumes from them, and the next version or image links those that it shares
+//
+// A volume counts as present only for the origin that sent it, unless the operator made it public. The least recently
+// used goes first, and none goes that a run needs.
+//
+// Threading: any thread. estimate() never waits for the disk.
+#pragma once
+
+#include <functional>
+#include <map>
+#include <memory>
+#include <mutex>
+#include <string>
+#include <unordered_set>
+#include <vector>
+
+#include "hansa/types/volume.hpp"
+#include "src/staging/volumes/options.hpp"
+
+namespace hansa::staging {
+
+class VolumeCache final : public VolumeEstimator {
+ public:
+  struct Entry {
+    std::string folder;
+    std::string origin;
+    ContentHash hash;
+    bool is_image = false;
+    std::string name;
+
+    // Under the cache's lock.
+    std::string whole_in = "-";  // "-": unfinished; "always": synced; else the boot in which it was written
+    bool is_filling = false;
+    std::uint64_t file_bytes = 0;
+    std::uint64_t chunk_bytes = 0;
+    std::int64_t used_ns = 0;
+    std::unordered_set<std::uint64_t> chunks;  // by sample_of()
+
+    bool is_whole() const { return whole_in != "-"; }
+    std::string files_folder() const { return folder + "/files"; }
+    std::string chunks_folder() const { return folder + "/chunks"; }
+    std::string chunk_path(const ContentHash& chunk) const { return chunks_folder() + "/" + to_hex(chunk); }
+  };
+  using Slot = std::shared_ptr<Entry>;
+
+  // Takes up what an earlier daemon left.
+  VolumeCache(const VolumeOptions& options, std::function<bool(const RunKey&)> is_alive);
+
+  // They stay as long as the run is alive.
+  void pin(const RunKey& run, const std::vector<Volume>& volumes);
+  // Empty when it is not here whole. Counts as a use.
+  std::string folder_of(const SiteName& origin, const Volume& volume);
+  Result<VolumeEstimate> estimate(const SiteName& origin, const std::vector<Volume>& volumes) const override;
+  void note_speed(const SiteName& origin, double bytes_per_second);
+
+  // --- Filling. begin() takes up an unfinished entry or makes one; complete() or abandon() gives it back.
+  Result<Slot> begin(const SiteName& origin, const Volume& volume);
+  // Makes room for the entry to take so much, of which `unwritten` is not on the disk yet.
+  Status reserve(Entry& entry, std::uint64_t file_bytes, std::uint64_t chunk_bytes, std::uint64_t unwritten);
+  bool has_spare_room(std::uint64_t bytes) const;
+  // True when the entry has the chunk now, from an earlier attempt or from another volume.
+  bool take_chunk(Entry& entry, const ContentHash& hash);
+  void note_chunk(Entry& entry, const ContentHash& hash);
+  Status complete(Entry& entry, std::uint64_t file_bytes);
+  void abandon(Entry& entry);
+
+  // Syncs what is new, and keeps to the limit.
+  void tidy();
+
+ private:
+  void take_up(const std::string& folder);
+  bool counts_for(const Entry& entry, const std::string& origin) const;
+  Slot find_whole(const SiteName& origin, const Volume& volume) const;
+  std::uint64_t missing_bytes(const SiteName& origin, const Volume& volume) const;
+  std::uint64_t used_bytes() const;
+  Error no_room() const;
+  void forget_ended_runs();
+  std::string take_victim();
+  bool make_room(std::uint64_t bytes, std::uint64_t unwritten);
+
+  const VolumeOptions& options_;
+  const std::function<bool(const RunKey&)> is_alive_;
+  std::mutex room_mutex_;  // one thread makes room at a time; taken first
+  mutable std::mutex mutex_;
+  std::vector<Slot> entries_;
+  std::map<RunKey, std::vector<ContentHash>> pins_;
+  std::map<SiteName, double> speeds_;
+};
+
+// What a volume takes on a disk, roughly, once its files are written.
+std::uint64_t laid_out_bytes(const Volume& volume);
+
+}  // namespace hansa::staging

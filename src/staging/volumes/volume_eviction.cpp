@@ -1,0 +1,89 @@
+// VolumeCache: what goes when room is needed.
+#include <unistd.h>
+
+#include <set>
+
+#include "hansa/types/reason.hpp"
+#include "src/staging/volumes/disk_space.hpp"
+#include "src/staging/volumes/volume_cache.hpp"
+
+namespace hansa::staging {
+
+std::uint64_t VolumeCache::used_bytes() const {
+  std::uint64_t bytes = 0;
+  for (const auto& entry : entries_) bytes += entry->file_bytes + entry->chunk_bytes;
+  return bytes;
+}
+
+Error VolumeCache::no_room() const {
+  return overloaded({ReasonCode::volume_cache_full, {{"most_bytes", options_.cache_bytes_max}}});
+}
+
+bool VolumeCache::has_spare_room(std::uint64_t bytes) const {
+  if (free_disk_bytes(options_.cache_folder) < options_.disk_free_min + bytes) return false;
+  const std::lock_guard lock(mutex_);
+  return used_bytes() + bytes <= options_.cache_bytes_max;
+}
+
+void VolumeCache::forget_ended_runs() {
+  std::erase_if(pins_, [this](const auto& pin) { return !is_alive_(pin.first); });
+}
+
+// The folder to remove next; empty when all is needed. First go the chunks of data sets and environments, which double
+// their size. Then go the volumes that no run needs, and last the layers of images in use.
+std::string VolumeCache::take_victim() {
+  forget_ended_runs();
+  std::set<ContentHash> pinned;
+  for (const auto& pin : pins_) pinned.insert(pin.second.begin(), pin.second.end());
+  const auto oldest = [this](const auto& is_meant) {
+    Slot found;
+    for (const auto& entry : entries_) {
+      if (!entry->is_filling && is_meant(*entry) && (!found || entry->used_ns < found->used_ns)) found = entry;
+    }
+    return found;
+  };
+  auto spare = oldest([](const Entry& each) { return each.is_whole() && !each.is_image && each.chunk_bytes > 0; });
+  const auto idle = oldest([&](const Entry& each) { return !each.is_whole() || !pinned.contains(each.hash); });
+  if (!spare && idle) {
+    std::erase(entries_, idle);
+    return idle->folder;
+  }
+  if (!spare) spare = oldest([](const Entry& each) { return each.chunk_bytes > 0; });
+  if (!spare) return {};
+  spare->chunks.clear();
+  spare->chunk_bytes = 0;
+  return spare->chunks_folder();
+}
+
+bool VolumeCache::make_room(std::uint64_t bytes, std::uint64_t unwritten) {
+  constexpr std::size_t entries_max = 4'096;
+  while (true) {
+    const auto free = free_disk_bytes(options_.cache_folder);
+    const auto wanted = options_.disk_free_min + unwritten;
+    std::unique_lock lock(mutex_);
+    if (used_bytes() + bytes <= options_.cache_bytes_max && free >= wanted && entries_.size() <= entries_max)
+      return true;
+    const bool is_hopeless = bytes > options_.cache_bytes_max || (free < wanted && free + used_bytes() < wanted);
+    const auto victim = is_hopeless ? "" : take_victim();
+    if (victim.empty()) return false;
+    lock.unlock();
+    ::unlink((victim + "/about").c_str());  // first: after a crash the rest must not count as whole
+    remove_volume_tree(victim);
+  }
+}
+
+Status VolumeCache::reserve(Entry& entry, std::uint64_t file_bytes, std::uint64_t chunk_bytes,
+                            std::uint64_t unwritten) {
+  const std::lock_guard room(room_mutex_);
+  const auto count_as = [&](std::uint64_t files, std::uint64_t chunks) {
+    const std::lock_guard lock(mutex_);
+    entry.file_bytes = files;
+    entry.chunk_bytes = chunks;
+  };
+  count_as(0, 0);
+  if (!make_room(file_bytes + chunk_bytes, unwritten)) return no_room();
+  count_as(file_bytes, chunk_bytes);
+  return success();
+}
+
+}  // namespace hansa::staging

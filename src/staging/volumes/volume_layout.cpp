@@ -1,0 +1,78 @@
+#include "src/staging/volumes/volume_layout.hpp"
+
+#include <fcntl.h>
+#include <sys/stat.h>
+
+#include "src/bundle/file_time.hpp"
+#include "src/bundle/files.hpp"
+#include "src/bundle/paths.hpp"
+
+namespace hansa::staging {
+
+VolumeLayout::VolumeLayout(Fd folder, VolumeKind kind, ReadChunk read)
+    : is_image_(kind == VolumeKind::image), read_(std::move(read)) {
+  open_.push_back({"", std::move(folder)});
+}
+
+VolumeLayout::~VolumeLayout() {
+  while (!open_.empty()) close_folder();
+}
+
+void VolumeLayout::close_folder() {
+  ::fchmod(open_.back().fd.get(), is_image_ ? 0755 : 0555);
+  open_.pop_back();
+}
+
+Status VolumeLayout::add(const VolumePart& part) {
+  next_ = part.chunks.begin();
+  for (const auto& entry : part.entries) {
+    const auto parent = parent_of(entry.path);
+    while (open_.size() > 1 && open_.back().path != parent) close_folder();
+    if (open_.back().path != parent || (is_image_ && entry.kind == EntryKind::link)) return invalid_volume();
+    if (auto created = create(entry); !created) return created;
+  }
+  return success();
+}
+
+Status VolumeLayout::create(const VolumeEntry& entry) {
+  const int parent = open_.back().fd.get();
+  const char* name = entry.path.c_str() + (entry.path.rfind('/') + 1);
+  const auto failed = [&] {
+    return errno == EEXIST ? invalid_volume() : file_error(ReasonCode::path_not_created, entry.path, errno);
+  };
+  if (entry.kind == EntryKind::link) return ::symlinkat(entry.target.c_str(), parent, name) == 0 ? success() : failed();
+  const bool is_folder = entry.kind == EntryKind::folder;
+  if (is_folder && ::mkdirat(parent, name, 0700) != 0) return failed();
+  const int flags = is_folder ? O_RDONLY | O_DIRECTORY : O_WRONLY | O_CREAT | O_EXCL;
+  Fd made(::openat(parent, name, flags | O_NOFOLLOW | O_CLOEXEC, 0600));
+  if (!made.valid()) return failed();
+  if (is_folder) {
+    open_.push_back({entry.path, std::move(made)});
+    return success();
+  }
+  if (auto written = write_content(made.get(), entry); !written) return written;
+  set_modified(made.get(), entry.modified_ns);
+  return ::fchmod(made.get(), entry.is_executable ? 0555 : 0444) == 0 && ::close(made.release()) == 0 ? success()
+                                                                                                      : failed();
+}
+
+// decode_part() has checked that the chunks are exactly as long as the files.
+Status VolumeLayout::write_content(int file, const VolumeEntry& entry) {
+  for (auto left = entry.bytes; left > 0;) {
+    if (written_ == chunk_.size()) {
+      auto bytes = read_(next_->hash);
+      if (!bytes) return bytes.error();
+      if (bytes->size() != next_->bytes) return invalid_volume();
+      ++next_;
+      chunk_ = std::move(*bytes);
+      written_ = 0;
+    }
+    const auto piece = std::string_view(chunk_).substr(written_, left);
+    if (!write_all(file, piece)) return file_error(ReasonCode::path_not_written, entry.path, errno);
+    written_ += piece.size();
+    left -= piece.size();
+  }
+  return success();
+}
+
+}  // namespace hansa::staging

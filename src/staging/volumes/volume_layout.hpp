@@ -1,0 +1,41 @@
+// VolumeLayout: writes the files of a volume into an empty folder, part by part, readable by all and writable by none.
+//
+// A link may lead anywhere, because only jobs follow it. Each entry is created anew, by its last name, in a folder that
+// this layout has made and still holds open. So no list can write through a link.
+#pragma once
+
+#include <string>
+#include <vector>
+
+#include "hansa/types/volume.hpp"
+#include "src/bundle/volume_list.hpp"
+#include "src/os/fd.hpp"
+
+namespace hansa::staging {
+
+class VolumeLayout {
+ public:
+  // The daemon itself reads an image's files, and removes them: they have no links, and their folders stay writable.
+  VolumeLayout(Fd folder, VolumeKind kind, ReadChunk read);
+  ~VolumeLayout();
+
+  Status add(const VolumePart& part);
+
+ private:
+  struct OpenFolder {
+    std::string path;
+    Fd fd;
+  };
+  void close_folder();
+  Status create(const VolumeEntry& entry);
+  Status write_content(int file, const VolumeEntry& entry);
+
+  const bool is_image_;
+  const ReadChunk read_;
+  std::vector<OpenFolder> open_;  // from the top down
+  std::vector<SizedChunk>::const_iterator next_;
+  std::string chunk_;
+  std::size_t written_ = 0;  // of that chunk
+};
+
+}  // namespace hansa::staging

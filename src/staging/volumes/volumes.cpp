@@ -1,0 +1,186 @@
+#include "src/staging/volumes/volumes.hpp"
+
+#include <algorithm>
+
+#include "src/staging/clock.hpp"
+
+namespace hansa::staging {
+
+Volumes::Volumes(VolumeOptions options, VolumeSeams seams)
+    : options_(std::move(options)),
+      seams_(std::move(seams)),
+      store_(options_, seams_.needed),
+      cache_(options_, [this](const RunKey& run) { return seams_.directory.life_of(run) == RunLife::alive; }),
+      stager_(options_, store_, cache_, seams_.sender),
+      timer_([this](Instant now) { return tidy(now); }) {
+  timer_.post([] {});
+}
+
+void Volumes::stop() {
+  {
+    const std::lock_guard lock(mutex_);
+    is_stopping_ = true;
+  }
+  changed_.notify_all();
+  timer_.stop();
+  servers_.stop();
+  stager_.stop();
+}
+
+// Not at the start: the runs on record are pinned first.
+Instant Volumes::tidy(Instant now) {
+  if (now < tidy_due_) return tidy_due_;
+  store_.collect_garbage();
+  cache_.tidy();
+  const std::lock_guard lock(mutex_);
+  std::erase_if(grants_, [&](const auto& grant) { return grant.second.used + grant.second.lasts < now; });
+  std::erase_if(copies_, [](const auto& copy) { return !copy.second.problem.empty(); });
+  return tidy_due_ = boot_now() + tidy_every;
+}
+
+// A full queue drops a request, and the peer repeats it.
+bool Volumes::take(const SiteName& from, BulkMessage& message) {
+  auto* data = std::get_if<ChunkData>(&message);
+  const auto* missing = std::get_if<ChunkMissing>(&message);
+  if (data != nullptr || missing != nullptr) {
+    const auto request = data != nullptr ? data->request : missing->request;
+    if ((request & volume_request_bit) == 0) return false;
+    if (const auto download = stager_.download_for(from, request))
+      data != nullptr ? download->on_data(std::move(*data)) : download->on_missing(*missing);
+  } else if (const auto* get = std::get_if<VolumeGet>(&message)) {
+    (void)servers_.post({from.value}, [this, from, copy = *get] { serve(from, copy); });
+  } else if (const auto* offered = std::get_if<VolumeOffer>(&message)) {
+    const auto& volume = offered->volume;
+    const VolumeOffer bounded{
+        offered->user.substr(0, 256),
+        {.hash = volume.hash, .name = volume.name.substr(0, 64), .bytes = volume.bytes, .files = volume.files}};
+    (void)servers_.post({from.value}, [this, from, bounded] { seams_.sender.send(from, answer_offer(from, bounded)); });
+  } else if (const auto* state = std::get_if<VolumeState>(&message)) {
+    hear(from, *state);
+  } else {
+    return false;
+  }
+  return true;
+}
+
+// --- As a host ------------------------------------------------------------------------------------------------------
+
+void Volumes::stage(const FetchInputs& command, Done done) {
+  const auto run = command.run;
+  auto on_end = [run, tell = std::move(done)](const Status& status) {
+    if (status) return tell(std::nullopt);
+    const auto kind = status.error().kind;
+    const auto why = reason_of(status.error());
+    tell(InputsFailed{
+        run, why,
+        kind == ErrorKind::refused || kind == ErrorKind::corrupt || why.code == ReasonCode::volume_not_stored});
+  };
+  cache_.pin(run, command.volumes);
+  stager_.stage({.run = run,
+                 .origin = command.origin,
+                 .user = seams_.directory.user_of(run),
+                 .volumes = command.volumes,
+                 .on_progress =
+                     [this, run](std::uint64_t bytes) {
+                       seams_.handler.on_event(InputsProgress{run, bytes});
+                     },
+                 .on_end = std::move(on_end)});
+}
+
+std::vector<StagedVolume> Volumes::staged(const SiteName& origin, const std::vector<Volume>& volumes) {
+  std::vector<StagedVolume> all;
+  all.reserve(volumes.size());
+  for (const auto& volume : volumes) all.push_back({volume, cache_.folder_of(origin, volume)});
+  return all;
+}
+
+VolumeState Volumes::answer_offer(const SiteName& from, const VolumeOffer& message) {
+  const auto& volume = message.volume;
+  std::unique_lock lock(mutex_);
+  if (const auto known = copies_.find({from, volume.hash}); known != copies_.end())
+    return known->second.problem.empty() ? known->second : copies_.extract(known).mapped();
+  lock.unlock();
+  if (!cache_.folder_of(from, volume).empty()) return {.volume = volume.hash, .bytes = volume.bytes, .is_whole = true};
+  const auto begun = begin_copy(from, message);
+  return {.volume = volume.hash, .problem = begun ? StatedReason() : StatedReason(reason_of(begun.error()))};
+}
+
+Status Volumes::begin_copy(const SiteName& from, const VolumeOffer& message) {
+  constexpr std::ptrdiff_t copies_per_origin_max = 16;
+  if (auto admitted = from == options_.self ? success() : seams_.admits(from, message); !admitted) return admitted;
+  const SiteVolume key{from, message.volume.hash};
+  {
+    const std::lock_guard lock(mutex_);
+    const auto count =
+        std::count_if(copies_.begin(), copies_.end(), [&](const auto& copy) { return copy.first.first == from; });
+    if (count >= copies_per_origin_max) return overloaded({ReasonCode::too_many_at_once, {{"what", "copies"}}});
+    if (!copies_.emplace(key, VolumeState{.volume = key.second}).second) return success();
+  }
+  const auto on_progress = [this, key](std::uint64_t bytes) {
+    const std::lock_guard lock(mutex_);
+    if (const auto copy = copies_.find(key); copy != copies_.end()) copy->second.bytes = bytes;
+  };
+  const auto on_end = [this, key](const Status& status) {
+    const std::lock_guard lock(mutex_);
+    copies_.erase(key);
+    if (!status) copies_[key] = {.volume = key.second, .problem = reason_of(status.error())};
+  };
+  stager_.stage({{}, from, message.user, {message.volume}, on_progress, on_end});
+  return success();
+}
+
+// --- As an origin ---------------------------------------------------------------------------------------------------
+
+// The grant outlasts the run that earned it, because other tasks may wait for the same transfer.
+Result<const UserVolumes*> Volumes::holder_for(const SiteName& from, const VolumeGet& get) {
+  const bool is_host = seams_.directory.is_host(from, get.run) && seams_.job_names(get.run.job, get.volume);
+  const std::lock_guard lock(mutex_);
+  if (!is_host && !grants_.contains({from, get.volume})) return not_found(ReasonCode::chunk_not_of_run);
+  auto& grant = grants_[{from, get.volume}];
+  grant.used = boot_now();
+  if (grant.holder == nullptr || !grant.holder->has(get.volume)) grant.holder = store_.holder_of(get.volume);
+  if (grant.holder == nullptr) return volume_gone(get.volume);
+  return grant.holder;
+}
+
+// A chunk that finds the lane full is offered again for a while: the host would ask again only much later.
+void Volumes::serve(const SiteName& from, const VolumeGet& get) {
+  const auto holder = holder_for(from, get);
+  const auto chunk = holder ? (*holder)->read(get.volume, get.hash) : holder.error();
+  if (!chunk) {
+    seams_.sender.send(from, ChunkMissing{get.request, get.hash, reason_of(chunk.error())});
+    return;
+  }
+  for (auto pause = std::chrono::milliseconds(10);
+       !seams_.sender.send(from, ChunkData{get.request, get.hash, chunk->zstd}); pause *= 2) {
+    std::unique_lock lock(mutex_);
+    if (pause > std::chrono::seconds(1) || changed_.wait_for(lock, pause, [this] { return is_stopping_; })) return;
+  }
+}
+
+Result<VolumeState> Volumes::offer(const SiteName& site, const VolumeOffer& message) {
+  if (site == options_.self) return answer_offer(site, message);
+  std::unique_lock lock(mutex_);
+  auto& grant = grants_[{site, message.volume.hash}];
+  grant.used = boot_now();
+  grant.lasts = std::chrono::hours(24);  // the copy may wait behind others
+  const auto before = grant.answers;
+  for (int tries = 0; tries < 5 && !is_stopping_; ++tries) {
+    lock.unlock();
+    seams_.sender.send(site, message);
+    lock.lock();
+    if (changed_.wait_for(lock, std::chrono::seconds(1), [&] { return grant.answers != before; })) return grant.state;
+  }
+  return unreachable({ReasonCode::dataset_copy_silent, {{"site", site.value}}});
+}
+
+void Volumes::hear(const SiteName& from, const VolumeState& state) {
+  const std::lock_guard lock(mutex_);
+  const auto grant = grants_.find({from, state.volume});
+  if (grant == grants_.end()) return;
+  grant->second.state = state;
+  ++grant->second.answers;
+  changed_.notify_all();
+}
+
+}  // namespace hansa::staging

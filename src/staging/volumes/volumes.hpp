@@ -1,0 +1,80 @@
+// Volumes: what the daemon makes one of. As an origin it stores and serves volumes; as a host it stages them.
+//
+// Threading: any thread. Contract: docs/protocol/volumes.md.
+#pragma once
+
+#include <condition_variable>
+#include <functional>
+#include <map>
+#include <mutex>
+#include <utility>
+
+#include "src/os/event_loop.hpp"
+#include "src/staging/clock.hpp"
+#include "src/staging/volumes/volume_stager.hpp"
+
+namespace hansa::staging {
+
+// All outlive Volumes.
+struct VolumeSeams {
+  StagingDirectory& directory;
+  BulkSender& sender;
+  StagingHandler& handler;
+  VolumeStore::NeededBy needed;
+  std::function<bool(const JobId& job, const ContentHash& volume)> job_names;
+  // What this site's policy says. It may block.
+  std::function<Status(const SiteName& from, const VolumeOffer& offer)> admits;
+};
+
+class Volumes final : public RunVolumes {
+ public:
+  Volumes(VolumeOptions options, VolumeSeams seams);
+  ~Volumes() override { stop(); }
+
+  const VolumeOptions& options() const { return options_; }
+  VolumeStore& store() { return store_; }
+  VolumeCache& cache() { return cache_; }
+  // Asks a site to fetch the volume, and waits a few seconds to hear how far it is.
+  Result<VolumeState> offer(const SiteName& site, const VolumeOffer& message);
+
+  void stage(const FetchInputs& command, Done done) override;
+  void give_up(const RunKey& run) override { stager_.give_up(run); }
+  std::vector<StagedVolume> staged(const SiteName& origin, const std::vector<Volume>& volumes) override;
+  bool take(const SiteName& from, BulkMessage& message) override;
+  void on_link(const SiteName& peer, bool up) override { stager_.on_link(peer, up); }
+  void stop() override;
+
+ private:
+  using SiteVolume = std::pair<SiteName, ContentHash>;
+  // A site may read a volume for a while after it last did.
+  struct Grant {
+    Instant used;
+    Duration lasts = std::chrono::minutes(10);
+    const UserVolumes* holder = nullptr;
+    VolumeState state{};  // its last answer to an offer
+    std::uint64_t answers = 0;
+  };
+  Result<const UserVolumes*> holder_for(const SiteName& from, const VolumeGet& get);
+  void serve(const SiteName& from, const VolumeGet& get);
+  void hear(const SiteName& from, const VolumeState& state);
+  VolumeState answer_offer(const SiteName& from, const VolumeOffer& message);
+  Status begin_copy(const SiteName& from, const VolumeOffer& message);
+  Instant tidy(Instant now);
+
+  const VolumeOptions options_;
+  const VolumeSeams seams_;
+  VolumeStore store_;
+  VolumeCache cache_;
+  VolumeStager stager_;
+  std::mutex mutex_;
+  std::condition_variable changed_;
+  std::map<SiteVolume, Grant> grants_;        // as an origin
+  std::map<SiteVolume, VolumeState> copies_;  // as a host: under way, or failed and not yet reported
+  bool is_stopping_ = false;
+  FairWorkers servers_{{.total = 6, .per_user = 2}, 128};
+  static constexpr auto tidy_every = std::chrono::minutes(1);
+  Instant tidy_due_ = boot_now() + tidy_every;
+  EventLoop timer_;  // last: its thread uses what is above
+};
+
+}  // namespace hansa::staging
