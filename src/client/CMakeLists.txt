@@ -7,10 +7,10 @@ hansa_library(hansa_client LIGHT
   SOURCES command/help.cpp command/helper.cpp command/local_users.cpp
     jobs/cancel_jobs.cpp jobs/checkpoint_text.cpp jobs/job_list.cpp jobs/job_numbers.cpp jobs/job_states.cpp
     jobs/job_wait.cpp jobs/missing_report.cpp
-    files/bundle.cpp files/fetch_report.cpp files/host_download.cpp files/host_files.cpp files/results.cpp
+    files/bundle.cpp files/fetch_report.cpp files/host_download.cpp files/host_files.cpp files/image.cpp files/results.cpp
     files/submit_files.cpp
     submit/quote_table.cpp submit/submit_folder.cpp submit/submit_job.cpp
-    slurm/steps/local_step.cpp slurm/steps/srun_options.cpp slurm/steps/step_plan.cpp slurm/steps/step_server.cpp
+    slurm/steps/local_step.cpp slurm/steps/srun_options.cpp slurm/steps/step_image.cpp slurm/steps/step_plan.cpp slurm/steps/step_server.cpp
     slurm/steps/task_group.cpp
     slurm/accounting_table.cpp slurm/commands.cpp slurm/format.cpp slurm/job_facts.cpp slurm/sacct.cpp
     slurm/sacctmgr.cpp slurm/sbatch.cpp slurm/scancel.cpp slurm/scontrol.cpp slurm/scontrol_show.cpp
@@ -22,5 +22,5 @@ hansa_library(hansa_client LIGHT
     files/volume.cpp verbs/dataset.cpp
     dispatch.cpp
   LINKS hansa_client_http
-  PRIVATE_LINKS hansa_api_json hansa_bundle)
+  PRIVATE_LINKS hansa_api_json hansa_bundle hansa_images)
 target_compile_definitions(hansa_client PRIVATE HANSA_VERSION="${PROJECT_VERSION}")

@@ -27,7 +27,12 @@ bool is_one_small_job(const HttpRequest& request) {
   const auto has = [&](std::string_view text) { return request.body.find(text) != std::string::npos; };
   return request.body.size() <= bytes_max && !request.content_type.starts_with("application/x-ndjson") &&
          !has("jobs\"") && !has("array\"") && !has("folder\"") && !has("volumes\"") && !has("datasets\"") &&
-         !has("\\u00");
+         !has("image\"") && !has("\\u00");
+}
+
+// The field, not the value "image" of a volume's kind.
+bool names_image(std::string_view body) {
+  return body.find("\"image\":") != std::string_view::npos || body.find("\"image\" :") != std::string_view::npos;
 }
 
 void run_long(const LongRoute& route, const RouteContext& context, HttpRequest request, const PathArguments& arguments,
@@ -61,12 +66,13 @@ void RouteRunner::run(const RouteMatch& match, HttpRequest request, Share memory
   if (route == std::end(long_routes) || (route->run == submit_jobs && is_one_small_job(request)))
     return match.route->run(context_, std::move(request), match.arguments, std::move(respond));
   const auto holder = holder_of(request.caller);
+  auto& workers = route->run == submit_jobs && names_image(request.body) ? image_workers_ : workers_;
   auto task = [this, route, request = std::move(request), arguments = match.arguments, memory = std::move(memory),
                respond]() mutable {
     memory.reset();
     run_long(*route, context_, std::move(request), arguments, respond);
   };
-  if (!workers_.post(holder, std::move(task))) respond(too_many_at_once(429, "requests"));
+  if (!workers.post(holder, std::move(task))) respond(too_many_at_once(429, "requests"));
 }
 
 }  // namespace hansa::gateway

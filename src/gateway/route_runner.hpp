@@ -25,6 +25,7 @@ class RouteRunner {
   void stop() {
     workers_.stop();
     volume_workers_.stop();
+    image_workers_.stop();
   }
 
  private:
@@ -33,6 +34,7 @@ class RouteRunner {
   const RouteContext& context_;
   FairWorkers workers_{{.total = 5, .per_user = 1, .reserve = 1}, 8'192};
   FairWorkers volume_workers_{{.total = 12, .per_user = 3, .reserve = 1}, 1'024};
+  FairWorkers image_workers_{{.total = 16, .per_user = 2, .reserve = 1}, 256};  // they wait for registries
 };
 
 }  // namespace hansa::gateway

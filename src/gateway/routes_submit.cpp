@@ -3,14 +3,17 @@
 
 #include "hansa/types/modules.hpp"
 #include "hansa/volume_handler.hpp"
+#include "hansa/types/mount_path.hpp"
 #include "protocol/wire/codec.hpp"
 #include "src/api/json_common.hpp"
+#include "src/api/json_image.hpp"
 #include "src/api/json_job.hpp"
 #include "src/api/json_views.hpp"
 #include "src/api/secret_variables.hpp"
 #include "src/api/travel_wish.hpp"
 #include "src/bundle/glob.hpp"
 #include "src/bundle/stream_path.hpp"
+#include "src/gateway/image_access.hpp"
 #include "src/gateway/reading_budget.hpp"
 #include "src/gateway/routes.hpp"
 #include "src/gateway/routes_common.hpp"
@@ -24,7 +27,8 @@ using nlohmann::json;
 struct Parsed {
   std::vector<Submission> jobs;
   bool many = false;
-  std::vector<std::string> notes;  // of the last job
+  std::vector<std::string> notes;                     // of the last job
+  std::map<std::string, std::vector<Volume>> images;  // a tag means the same for all jobs
 };
 
 // What the key of the request makes of the key of its `index`th job: its own, or one derived.
@@ -84,9 +88,29 @@ Status parse_within(ReadingBudget& budget, std::string_view text, json& into) {
   return into.is_discarded() ? Status(usage_error(ReasonCode::not_json)) : success();
 }
 
-Status add_job(const json& value, const Reading& reading, Parsed& parsed) {
+Status fetch_images(json& job, const Reading& reading, Parsed& parsed) {
+  if (reading.limits.images == nullptr) return success();
+  return replace_images(job, [&](const std::string& reference) -> Result<std::vector<Volume>> {
+    if (parsed.images.contains(reference)) return parsed.images[reference];
+    auto fetched =
+        reading.limits.images->fetch(reading.request.caller, reference, is_set(reading.request, "test_only"));
+    if (fetched) parsed.images[reference] = *fetched;
+    return fetched;
+  });
+}
+
+// A site that knows no images would run the job without one.
+void require_image_hosts(JobRequest& request) {
+  const auto is_image = [](const Volume& volume) { return volume.kind == VolumeKind::image; };
+  if (std::any_of(request.volumes.begin(), request.volumes.end(), is_image))
+    request.resources.labels.emplace_back(mounts_images_label);
+}
+
+Status add_job(json& value, const Reading& reading, Parsed& parsed) {
+  if (auto fetched = fetch_images(value, reading, parsed); !fetched) return fetched;
   auto form = read_job(value, reading.context);
   if (!form) return form.error();
+  require_image_hosts(form->request);
   form->idempotency_key = key_of(form->idempotency_key, reading.request, parsed.many, parsed.jobs.size());
   if (reading.limits.settle_home) {
     auto notes = reading.limits.settle_home(reading.request.caller, form->request, form->needs);
@@ -142,12 +166,12 @@ Result<Parsed> parse_lines(const Reading& reading) {
   return parsed;
 }
 
-Result<Parsed> parse_list(const json& list, const Reading& reading) {
+Result<Parsed> parse_list(json& list, const Reading& reading) {
   Parsed parsed{.many = true};
   if (!list.is_array() || list.empty())
     return usage_error(in_field("jobs", said("must be a list of at least one job")));
   if (list.size() > reading.limits.submissions_per_request_max) return too_many(reading);
-  for (const auto& value : list) {
+  for (auto& value : list) {
     if (auto added = add_job(value, reading, parsed); !added) return at_job(parsed.jobs.size() + 1, added.error());
   }
   return parsed;

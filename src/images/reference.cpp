@@ -103,6 +103,10 @@ std::string Reference::name() const {
   return repository() + (tag.empty() || is_archive() ? "" : ":" + tag) + (digest.empty() ? "" : "@" + digest);
 }
 
+bool Reference::means(std::string_view fetched) const {
+  return digest.empty() ? fetched.starts_with(name() + "@") : fetched.ends_with("@" + digest);
+}
+
 std::string Reference::source() const {
   if (is_archive()) return transport + ":" + path + (tag.empty() ? "" : ":" + tag);
   return "docker://" + repository() + (digest.empty() ? ":" + tag : "@" + digest);

@@ -21,6 +21,8 @@ struct Reference {
   std::string repository() const;
   // For people and policies: the repository, then the tag and digest that it has.
   std::string name() const;
+  // Whether a fetch of this may have given the image of that name().
+  bool means(std::string_view fetched) const;
   // For skopeo.
   std::string source() const;
 

@@ -1,8 +1,8 @@
 # A job's description as people write it: #SBATCH and #HANSA lines, variables and options. It prints nothing and asks no daemon.
 find_package(nlohmann_json REQUIRED)
 hansa_library(hansa_job_description LIGHT
-  SOURCES args.cpp begin_time.cpp describe_script.cpp directives.cpp formats.cpp gather_form.cpp other_directives.cpp
+  SOURCES args.cpp begin_time.cpp describe_script.cpp directives.cpp formats.cpp gather_form.cpp image_option.cpp other_directives.cpp
     sbatch_options.cpp sbatch_table.cpp sbatch_values.cpp script_paths.cpp submit_json.cpp submit_options.cpp
     submit_shape.cpp work.cpp
   LINKS hansa_types nlohmann_json::nlohmann_json
-  PRIVATE_LINKS hansa_api_json hansa_bundle)
+  PRIVATE_LINKS hansa_api_json hansa_bundle hansa_images)

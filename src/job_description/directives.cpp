@@ -27,7 +27,12 @@ class WordReader {
 
  private:
   bool comment_begins() const {
-    return quote_ == 0 && line_[at_] == '#' && (!in_word_ || quoting_ == Quoting::as_sbatch);
+    return quote_ == 0 && line_[at_] == '#' && (!in_word_ || (quoting_ == Quoting::as_sbatch && !names_image()));
+  }
+
+  // Pyxis writes REGISTRY#NAME. Cut at the '#', that would name another image.
+  bool names_image() const {
+    return word_.starts_with("--container-image=") || (!words_.empty() && words_.back() == "--container-image");
   }
 
   void take(char c) {

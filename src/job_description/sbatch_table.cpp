@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "src/job_description/image_option.hpp"
 #include "src/job_description/sbatch_values.hpp"
 
 namespace hansa::client {
@@ -91,7 +92,12 @@ const SbatchOption table_of_sbatch[] = {
     {"consolidate-segments", 0, none, unsupported, nullptr, true},
     {"constraint", 'C', needed, honoured, sbatch_constraint},
     {"container", 0, needed, unsupported},
+    {"container-env", 0, needed, unsupported, nullptr, true},
     {"container-id", 0, needed, unsupported, nullptr, true},
+    {"container-image", 0, needed, honoured, set_image, true},
+    {"container-mounts", 0, needed, unsupported, nullptr, true},
+    {"container-name", 0, needed, unsupported, nullptr, true},
+    {"container-workdir", 0, needed, unsupported, nullptr, true},
     {"context", 0, needed, unsupported},
     {"contiguous", 0, none, slurm_only},
     {"core-spec", 'S', needed, slurm_only},

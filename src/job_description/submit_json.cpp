@@ -108,6 +108,7 @@ Json dependencies_json(const SubmitForm& form) {
 Json job_json(const Work& work, const SubmitForm& form, const NodeShape& shape) {
   Json json{{"name", form.name}, {"resources", resources_json(form, shape)}};
   if (auto placement = placement_json(form); !placement.empty()) json["placement"] = std::move(placement);
+  if (!form.image.empty()) json["image"] = form.image;
   if (!form.on_partition.empty()) json["on_partition"] = form.on_partition;
   if (form.lease_s) json["lease_s"] = *form.lease_s;
   if (form.requeue) json["requeue"] = true;

@@ -3,6 +3,7 @@
 #include "hansa/types/array_text.hpp"
 #include "hansa/types/dataset_choice.hpp"
 #include "hansa/types/translation.hpp"
+#include "src/job_description/image_option.hpp"
 #include "src/job_description/submit_form.hpp"
 
 namespace hansa::client {
@@ -134,6 +135,10 @@ const SubmitOption settings[] = {
      set_pools},
     {{"time", 't', "TIME", N_("time limit: 2h, 90 (minutes), HH:MM:SS, D-HH:MM:SS (default 1h)")},
      set_time<&SubmitForm::time_s>},
+    {{"image", 0, "REF",
+      N_("run in this container image: python:3.12, REGISTRY/NAME:TAG, oci-archive:FILE or docker-archive:FILE")},
+     set_image},
+    {{"container-image", 0, "REF", N_("the same, as Pyxis spells it")}, set_image},
     {{"label", 0, "LABEL", N_("a label that the site must have: apptainer, 'cuda>=12'; repeatable")},
      add_item<&SubmitForm::labels>},
     {{"region", 0, "PATH", N_("only sites in this region: cn/east")}, set_text<&SubmitForm::region>},

@@ -147,6 +147,7 @@ Daemon::~Daemon() = default;
 Daemon::Parts::~Parts() {
   if (calls) calls->stop();
   if (mail) mail->stop();
+  if (image_fetcher) image_fetcher->stop();
   if (gateway) gateway->stop();
   load.reset();
   if (system) system->stop();  // says goodbye over the transport

@@ -267,6 +267,8 @@ Status Daemon::Parts::open_gateway(const StoredState& stored) {
   options.page = open_page();
   options.policy = policy.access(config.pools);
   options.run_files = api.get();
+  image_fetcher = std::make_unique<ImageFetcher>(config, policy, *api, *volume_service);
+  options.images = image_fetcher.get();
   auto started = Gateway::listen(std::move(options), *api);
   if (!started) return started.error();
   gateway = std::move(*started);

@@ -15,6 +15,7 @@
 #include "src/audit/audit_log.hpp"
 #include "src/bin/hansad/active_policy.hpp"
 #include "src/bin/hansad/daemon.hpp"
+#include "src/bin/hansad/image_fetcher.hpp"
 #include "src/clock/boot_clock.hpp"
 #include "src/gateway/gateway.hpp"
 #include "src/gateway/tokens.hpp"
@@ -83,6 +84,7 @@ struct Daemon::Parts {
   std::unique_ptr<FederationService> trust;
   std::unique_ptr<ApiService> api;
   std::unique_ptr<LoadHistory> load;
+  std::unique_ptr<ImageFetcher> image_fetcher;
   std::unique_ptr<Gateway> gateway;
   std::unique_ptr<SiteSystem> system;
 

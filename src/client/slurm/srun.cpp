@@ -8,6 +8,7 @@
 #include "src/client/jobs/job_list.hpp"
 #include "src/client/slurm/commands.hpp"
 #include "src/client/slurm/steps/srun_options.hpp"
+#include "src/client/slurm/steps/step_image.hpp"
 #include "src/client/slurm/steps/steps.hpp"
 #include "src/client/slurm/steps/task_group.hpp"
 #include "src/client/submit/submit_job.hpp"
@@ -142,7 +143,7 @@ Outcome alias_srun(Context& context, const Args& given) {
   const auto& words = given.words;
   if (words.size() == 3 && words[0] == serve_option)
     return serve_steps(words[1], static_cast<uid_t>(std::stoul(words[2])));
-  const auto args = parse_srun(words);
+  auto args = parse_srun(words);
   if (!args) return args.error();
   if (args->words.empty()) return usage_error("No command given to execute");
   const auto job = from_environment("SLURM_JOB_ID");
@@ -153,6 +154,8 @@ Outcome alias_srun(Context& context, const Args& given) {
     command.insert(command.begin(), helper_path("hansa-srun"));
     return HeldAllocation(context, false).run(*args, std::filesystem::path(args->words[0]).filename(), command);
   }
+  const bool has_slurm = !from_environment("HANSA_SLURM_JOB_ID").empty() || from_environment("HANSA_RUN").empty();
+  if (auto settled = settle_step_image(*args, has_slurm); !settled) return settled.error();
   if (!from_environment("HANSA_SLURM_JOB_ID").empty()) return run_slurm_step(*args);
   if (const auto socket = from_environment("HANSA_STEP_SOCKET"); !socket.empty()) return run_remote_step(*args, socket);
   return from_environment("HANSA_RUN").empty() ? run_slurm_step(*args) : run_local_step(*args);

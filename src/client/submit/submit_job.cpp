@@ -5,12 +5,14 @@
 #include <nlohmann/json.hpp>
 
 #include "hansa/types/translation.hpp"
+#include "src/client/files/image.hpp"
 #include "src/client/files/submit_files.hpp"
 #include "src/client/jobs/job_wait.hpp"
 #include "src/client/submit/quote_table.hpp"
 #include "src/client/submit/submit_folder.hpp"
 #include "src/client/text/amounts.hpp"
 #include "src/client/text/json_read.hpp"
+#include "src/job_description/image_option.hpp"
 #include "src/job_description/submit_json.hpp"
 
 namespace hansa::client {
@@ -35,6 +37,14 @@ void tell_what_stays(const SubmitForm& form) {
   for (const auto& name : names) list += (list.empty() ? "" : ", ") + name;
   if (names.size() == 1) remark(tr("the variable {} does not travel with the job: it is not UTF-8", list));
   if (names.size() > 1) remark(tr("the variables {} do not travel with the job: they are not UTF-8", list));
+}
+
+// Where no site runs images, such steps are left to a Slurm that has Pyxis.
+void adopt_image_of_steps(Daemon& daemon, const Work& work, SubmitForm& form) {
+  const auto image = form.image.empty() ? image_of_steps(work.script) : "";
+  if (image.empty() || !runs_images(daemon)) return;
+  form.image = image;
+  remark(tr("the whole script runs in the image {}, which its srun lines name", image));
 }
 
 // "1042" of "wujiang-1042", as Slurm's commands name jobs.
@@ -106,6 +116,7 @@ Result<Reply> send_job(Context& context, const Work& work, SubmitForm form) {
   const auto shape = shape_of(form);
   if (!shape) return shape.error();
   if (const auto warning = describe_limited_options(form); !warning.empty()) remark(warning);
+  adopt_image_of_steps(context.daemon, work, form);
   tell_what_stays(form);
   const SubmitFolder folder(work, form);
   auto bundle = pack_bundle(context.daemon, form);
@@ -119,6 +130,7 @@ Result<Reply> send_job(Context& context, const Work& work, SubmitForm form) {
     if (const auto body = context.daemon.write(job); !body) return body.error();
     if (auto sent = upload(context.daemon, *bundle); !sent) return sent.error();
   }
+  if (auto sent = send_images(context.daemon, job, form.manner.test_only); !sent) return sent.error();
   auto reply = post_job(context.daemon, std::move(job), form.manner);
   if (reply) folder.tell(nlohmann::json::parse(reply->body, nullptr, false), form.manner);
   return reply;

@@ -118,6 +118,7 @@ Args allocation_options(const Args& args) {
   Args options{.given = args.given};
   std::erase_if(options.given, [](const auto& given) {
     return given.first == "chdir" ||
+           (given.first.find("container-") != std::string::npos && given.first != "container-image") ||
            find_step_option([&](const auto& option) { return option.name == given.first; }) != nullptr;
   });
   return options;

@@ -1,0 +1,120 @@
+#include "src/bin/hansad/image_fetcher.hpp"
+
+#include <filesystem>
+
+#include "hansa/types/architecture.hpp"
+#include "hansa/types/job_rights.hpp"
+#include "src/bundle/files.hpp"
+#include "src/scheduling/policy/image_rules.hpp"
+#include "src/scheduling/policy/rule_policy.hpp"
+
+namespace hansa {
+namespace {
+
+// Less long than the gateway waits for an answer.
+template <class Future>
+bool is_ready_in_time(const Future& future, const std::atomic<bool>& stopping) {
+  const auto until = std::chrono::steady_clock::now() + std::chrono::minutes(4);
+  while (future.valid() && !stopping && std::chrono::steady_clock::now() < until) {
+    if (future.wait_for(std::chrono::milliseconds(100)) == std::future_status::ready) return true;
+  }
+  return false;
+}
+
+std::set<std::string> architectures_in(const Result<ApiAnswer>& answer) {
+  std::set<std::string> architectures;
+  if (const auto* list = answer ? std::get_if<SiteList>(&*answer) : nullptr) {
+    for (const auto& site : list->sites) {
+      for (const auto& pool : site.record.value.pools) architectures.emplace(architecture_of(pool));
+    }
+  }
+  return architectures;
+}
+
+// The logins of the daemon's own user are not for the site's users.
+std::vector<std::string> environment_without_logins(const std::string& home) {
+  std::vector<std::string> variables{"HOME=" + home, "XDG_RUNTIME_DIR=" + home};
+  for (const char* name : {"PATH", "SSL_CERT_FILE", "SSL_CERT_DIR", "HTTP_PROXY", "HTTPS_PROXY", "NO_PROXY",
+                           "http_proxy", "https_proxy", "no_proxy"}) {
+    if (const char* value = std::getenv(name)) variables.push_back(std::string(name) + "=" + value);
+  }
+  return variables;
+}
+
+}  // namespace
+
+Result<images::FetchOptions> ImageFetcher::options_for(const Caller& caller, const ImageRules& rules) {
+  const auto told = std::make_shared<std::promise<std::set<std::string>>>();
+  auto architectures = told->get_future();
+  api_.call(caller, ListSites{},
+            [told](const Result<ApiAnswer>& answer) { told->set_value(architectures_in(answer)); });
+  if (!is_ready_in_time(architectures, stopping_)) return overloaded(ReasonCode::image_interrupted);
+  const auto folder = config_.state + "/images";
+  if (auto made = staging::make_folder(folder); !made) return made.error();
+  const auto may_go_on = [this, folder](std::uint64_t, std::uint64_t) -> Status {
+    if (stopping_) return overloaded(ReasonCode::image_interrupted);
+    std::error_code unknown;
+    if (std::filesystem::space(folder, unknown).available >= config_.limits.disk_free_bytes_min) return success();
+    return staging::file_error(ReasonCode::path_not_written, folder, ENOSPC);
+  };
+  const auto& logins = config_.images.auth_file;
+  return images::FetchOptions{.cache = folder,
+                              .environment = environment_without_logins(folder),
+                              .login_option = logins.empty() ? "no-creds" : "authfile=" + logins,
+                              .architectures = architectures.get(),
+                              .bytes_max = rules.bytes_max.value_or(config_.images.unpacked_bytes_max),
+                              .progress = may_go_on};
+}
+
+ImageFetcher::Fetched ImageFetcher::fetch_now(const Caller& caller, images::Reference image, bool for_quote) {
+  const auto policy = std::dynamic_pointer_cast<const RulePolicy>(policy_.policy());
+  const auto repository = image.repository();
+  const auto source =
+      policy && !image.is_archive() ? repository_to_fetch(policy->rules().images, repository) : std::nullopt;
+  if (!source) return refusal({ReasonCode::image_registry_not_listed, {{"repository", repository}}});
+  image.registry = source->substr(0, source->find('/'));
+  image.path = source->substr(source->find('/') + 1);
+  const auto options = options_for(caller, policy->rules().images);
+  if (!options) return options.error();
+  const images::VolumeSink sink{.find = [&](const ContentHash& hash) { return volumes_.find(caller, hash); },
+                                .add =
+                                    [&](const std::string& layout) {
+                                      return volumes_.add_folder(caller, {VolumeKind::image, layout});
+                                    }};
+  auto fetched = for_quote ? images::describe_image(image, *options) : images::fetch_image(image, *options, sink);
+  if (!fetched) return fetched;
+  for (auto& volume : *fetched) volume.name.replace(0, image.repository().size(), repository);  // not the mirror's
+  return fetched;
+}
+
+std::shared_future<ImageFetcher::Fetched> ImageFetcher::start_or_join(const Caller& caller,
+                                                                      const images::Reference& image) {
+  const auto key = person_of(caller) + " " + image.name();
+  const std::lock_guard lock(mutex_);
+  std::erase_if(running_,
+                [](const auto& each) { return each.second.wait_for(Duration(0)) == std::future_status::ready; });
+  if (const auto known = running_.find(key); known != running_.end()) return known->second;
+  const auto task = std::make_shared<std::packaged_task<Fetched()>>(
+      [this, caller, image] { return fetch_now(caller, image, false); });
+  const auto fetched = task->get_future().share();
+  if (!workers_.post({person_of(caller), caller.is_operator}, [task] { (*task)(); })) return {};
+  return running_[key] = fetched;
+}
+
+ImageFetcher::Fetched ImageFetcher::fetch(const Caller& caller, const std::string& reference, bool for_quote) {
+  const auto image = images::parse_reference(reference);
+  if (!image) return image.error();
+  if (caller.family_only)  // another site's machine must not use this site's logins
+    return refusal({ReasonCode::image_registry_not_listed, {{"repository", image->repository()}}});
+  if (for_quote) return fetch_now(caller, *image, true);
+  const auto fetched = start_or_join(caller, *image);
+  if (is_ready_in_time(fetched, stopping_)) return fetched.get();
+  return overloaded({ReasonCode::image_being_fetched, {{"image", image->name()}}});
+}
+
+void ImageFetcher::stop() {
+  stopping_ = true;
+  workers_.stop();
+}
+
+}  // namespace hansa

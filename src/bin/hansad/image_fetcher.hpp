@@ -1,0 +1,46 @@
+// ImageFetcher: fetches images for users of the API and the page, from the registries that the policy lists.
+#pragma once
+
+#include <atomic>
+#include <future>
+#include <map>
+#include <mutex>
+
+#include "src/bin/hansad/active_policy.hpp"
+#include "src/gateway/image_access.hpp"
+#include "src/images/fetch.hpp"
+#include "src/os/fair_workers.hpp"
+#include "src/scheduling/policy/rules.hpp"
+#include "src/service/volume_service.hpp"
+
+namespace hansa {
+
+class ImageFetcher final : public ImageAccess {
+ public:
+  // All that is referred to outlives it.
+  ImageFetcher(const SiteConfig& config, const ActivePolicy& policy, ApiHandler& api, VolumeService& volumes)
+      : config_(config), policy_(policy), api_(api), volumes_(volumes) {}
+
+  Result<std::vector<Volume>> fetch(const Caller& caller, const std::string& reference, bool for_quote) override;
+  // Ends all fetches, and all waiting for them.
+  void stop();
+
+ private:
+  using Fetched = Result<std::vector<Volume>>;
+
+  Fetched fetch_now(const Caller& caller, images::Reference image, bool for_quote);
+  Result<images::FetchOptions> options_for(const Caller& caller, const ImageRules& rules);
+  // Invalid when the caller has too many.
+  std::shared_future<Fetched> start_or_join(const Caller& caller, const images::Reference& image);
+
+  const SiteConfig& config_;
+  const ActivePolicy& policy_;
+  ApiHandler& api_;
+  VolumeService& volumes_;
+  std::atomic<bool> stopping_ = false;
+  std::mutex mutex_;
+  std::map<std::string, std::shared_future<Fetched>> running_;  // by user and image
+  FairWorkers workers_{{.total = 4, .per_user = 1, .reserve = 1}, 8};
+};
+
+}  // namespace hansa

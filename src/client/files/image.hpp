@@ -1,0 +1,16 @@
+// The images of a submission: fetched as the user, with their logins, and uploaded to the daemon.
+#pragma once
+
+#include <nlohmann/json_fwd.hpp>
+
+#include "src/client/http/daemon.hpp"
+
+namespace hansa::client {
+
+// Replaces the fields "image" of a job by volumes. For a quote no layer is fetched.
+Status send_images(Daemon& daemon, nlohmann::ordered_json& job, bool for_quote);
+
+// Whether any site of the federation runs jobs in images.
+bool runs_images(Daemon& daemon);
+
+}  // namespace hansa::client
