@@ -35,7 +35,7 @@ class SocketConnection(http.client.HTTPConnection):
 def user_environment(socket_path: Path):
     """What a user's shell would have: little, so that jobs carry nothing of this machine's with them."""
     return {"PATH": "/usr/local/bin:/usr/bin:/bin", "HOME": os.environ.get("HOME", "/"), "LANG": "C.UTF-8",
-            "HANSA_SOCKET": str(socket_path)}
+            "HANSA_SOCKET": str(socket_path), "XDG_CACHE_HOME": str(socket_path.with_name("user-cache"))}
 
 
 def hansa(program: Path, socket_path: Path, *arguments, cwd=None) -> Answer:

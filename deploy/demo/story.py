@@ -4,6 +4,7 @@ import time
 
 from checks import CheckFailed
 from command import DemoError
+from image_job import genome_job, missing_tools
 from jobs import Jobs
 
 RUN_S = 600  # when to give up: jobs that compute take long on a busy machine
@@ -33,6 +34,7 @@ class Story:
         services = self.fill_sites()
         render = self.bring_work()
         self.open_gcl(self.moving)
+        self.bring_image()
         self.refuse_the_impossible()
         self.join_film(render)
         self.wait_for_all([job for job in self.jobs if job not in services])
@@ -82,6 +84,18 @@ class Story:
         self.watch.say(f"gcl joins by an invitation while jobs run; {moving.id} waits for 16 accelerators that nobody has free")
         self.federation.open(["gcl"], self.wait)
         self.wait(RUN_S, lambda: self.state(moving) in FINAL | {"RUNNING", "COMPLETING"}, f"{moving.id} to start")
+
+    def bring_image(self):
+        if missing := missing_tools():
+            self.watch.say(f"no job runs in an image: this machine lacks {', '.join(missing)}")
+            return
+        self.watch.say("kunshan lacks a program, so a job brings it along in an image")
+        try:
+            self.submit(genome_job(self.desk / "genome", "sjtu", "kunshan"))
+        except DemoError as error:
+            if "runs no images" not in str(error):
+                raise
+            self.watch.say("no job runs in an image: this machine allows no containers")
 
     def refuse_the_impossible(self):
         answer = self.federation.sites["kunshan"].hansa("submit", "--gpu", "a100", "--gpus", "512", "--nodes", "64",

@@ -67,6 +67,7 @@ std::optional<Reason> why_not(const JobRequest& request, const SiteFacts& facts)
   if (auto reason = too_far(wishes.within, facts)) return reason;
   const auto& resources = request.resources;
   if (!labels_meet(facts.labels, resources.labels)) {
+    if (missing_label(facts, resources.labels) == mounts_images_label) return ReasonCode::images_not_run;
     return Reason(ReasonCode::label_missing, {{"label", missing_label(facts, resources.labels)}});
   }
   if (const auto dataset = missing_dataset(facts.datasets, wishes); !dataset.empty())

@@ -253,6 +253,7 @@ constexpr ReasonTable words{{
     {ReasonCode::folder_not_opened, "folder_not_opened"},
     {ReasonCode::path_not_entered, "path_not_entered"},
     {ReasonCode::free_some_space, "free_some_space"},
+    {ReasonCode::images_not_run, "images_not_run"},
     {ReasonCode::image_origin_declined, "image_origin_declined"},
     {ReasonCode::image_repository_declined, "image_repository_declined"},
     {ReasonCode::image_too_large, "image_too_large"},

@@ -287,6 +287,8 @@ constexpr ReasonTable english{{
     {ReasonCode::folder_not_opened, "can't open the folder '{path:words}': {error:words}"},
     {ReasonCode::path_not_entered, "can't enter the folder '{path:words}': {error:words}"},
     {ReasonCode::free_some_space, "free some space on this disk"},
+    {ReasonCode::images_not_run,
+     "it runs no images: its operator has not set images.enabled, or its machine or release can't"},
     {ReasonCode::image_origin_declined, "it takes no images from {site}"},
     {ReasonCode::image_repository_declined, "it takes no images of the repository {repository}"},
     {ReasonCode::image_too_large, "the image has {bytes:count} bytes, and the site takes {most_bytes:count}"},

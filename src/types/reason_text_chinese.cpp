@@ -261,6 +261,7 @@ constexpr ReasonTable chinese{{
     {ReasonCode::folder_not_opened, "无法打开目录“{path:words}”：{error:words}"},
     {ReasonCode::path_not_entered, "无法进入目录“{path:words}”：{error:words}"},
     {ReasonCode::free_some_space, "请释放此磁盘的空间"},
+    {ReasonCode::images_not_run, "不运行镜像：管理员未设置 images.enabled，或其机器或版本不支持"},
     {ReasonCode::image_origin_declined, "不接受来自 {site} 的镜像"},
     {ReasonCode::image_repository_declined, "不接受仓库 {repository} 的镜像"},
     {ReasonCode::image_too_large, "镜像有 {bytes:count} 字节，站点最多接受 {most_bytes:count} 字节"},

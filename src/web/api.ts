@@ -3,10 +3,12 @@ import { useEffect, useState } from "preact/hooks";
 import { changes, redraw, setToken, state, tell } from "./state";
 import { sentence, t } from "./text";
 
+const usualMs = 20_000;
+
 export async function request(path: string, options: RequestInit = {}): Promise<Response> {
   const token = state.token;
   const headers = { Authorization: `Bearer ${token}`, ...options.headers };
-  const response = await fetch(`v1/${path}`, { signal: AbortSignal.timeout(20_000), ...options, headers }).catch(
+  const response = await fetch(`v1/${path}`, { signal: AbortSignal.timeout(usualMs), ...options, headers }).catch(
     () => null,
   );
   options.signal?.throwIfAborted();
@@ -26,8 +28,17 @@ export async function get<T>(path: string): Promise<T> {
   return (await request(path)).json();
 }
 
-export async function post<T>(path: string, body: unknown, headers: Record<string, string> = {}): Promise<T> {
-  return (await request(path, { method: "POST", body: JSON.stringify(body), headers })).json();
+// How long the site may take for a job whose image it fetches first.
+export const fetchingMs = 300_000;
+
+export async function post<T>(
+  path: string,
+  body: unknown,
+  headers: Record<string, string> = {},
+  timeoutMs = usualMs,
+): Promise<T> {
+  const signal = AbortSignal.timeout(timeoutMs);
+  return (await request(path, { method: "POST", body: JSON.stringify(body), headers, signal })).json();
 }
 
 export function report(error: Error): void {

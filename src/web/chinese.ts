@@ -49,6 +49,7 @@ export const chinese: typeof english = {
   thisSite: "本站点",
   draining: "排空中",
   findSite: "查找站点或区域",
+  image: "镜像",
   model: "型号",
   cores: "CPU 核心",
   units: "空闲 / 总数",

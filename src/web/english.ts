@@ -48,6 +48,7 @@ export const english = {
   thisSite: "this site",
   draining: "draining",
   findSite: "Find a site or region",
+  image: "Image",
   model: "Model",
   cores: "CPU cores",
   units: "Free of all",

@@ -1,7 +1,7 @@
 // A script as the form edits it. The form owns the #HANSA lines that hold one option; the daemon reads the whole.
-import { post } from "./api";
+import { fetchingMs, post } from "./api";
 import { scriptField, type Original } from "./script_bytes";
-import type { Bid, JobForm } from "./types";
+import type { Bid, Job, JobForm } from "./types";
 
 // The comments at its beginning, and its commands.
 export function parts(script: string): [string, string] {
@@ -32,6 +32,11 @@ export function withOptions(script: string, options: Record<string, string>): st
   return Object.entries(options).reduce(change, head) + commands;
 }
 
+// With its digest; empty for a job without one.
+export function imageOf(job: Job): string {
+  return job.volumes?.find((volume) => volume.kind === "image" && !volume.model)?.name ?? "";
+}
+
 export interface Reading {
   job: JobForm;
   tasks: number;
@@ -46,6 +51,6 @@ export function readScript(script: string, original?: Original): Promise<Reading
 // `hours`: of all its tasks, up to their limits.
 export async function offersFor(script: string): Promise<Reading & { quotes: Bid[]; hours: number }> {
   const reading = await readScript(script);
-  const { quotes } = await post<{ quotes: Bid[] }>("jobs?test_only=1", reading.job);
+  const { quotes } = await post<{ quotes: Bid[] }>("jobs?test_only=1", reading.job, {}, fetchingMs);
   return { ...reading, quotes, hours: (reading.tasks * (reading.job.resources.time_limit_s ?? 3600)) / 3600 };
 }

@@ -42,6 +42,7 @@ export interface Job extends Reasoned {
     memory_bytes_per_node: number;
     models: string[];
   };
+  volumes?: { kind: string; name?: string; model?: string }[];
   submission: { folder?: string };
   outcome: {
     exit_code: number;

@@ -297,6 +297,7 @@ enum class ReasonCode : std::uint16_t {
   free_some_space,
 
   // What is wrong with a file, its name, or a list of files.
+  images_not_run,
   image_origin_declined,
   image_repository_declined,
   image_too_large,

@@ -2,6 +2,7 @@
 
 #include <sys/stat.h>
 
+#include <algorithm>
 #include <cstdlib>
 
 #include "hansa/types/architecture.hpp"
@@ -135,7 +136,11 @@ bool runs_images(Daemon& daemon) {
   job["arguments"].push_back("true");
   job["resources"]["labels"].push_back(mounts_images_label);
   const auto quote = daemon.ask({.method = "POST", .target = "/v1/jobs?test_only=1", .json = &job});
-  return quote || quote.error().kind != ErrorKind::refused;
+  if (!quote) return quote.error().kind != ErrorKind::refused;
+  const auto lines = list_of(nlohmann::json::parse(quote->body, nullptr, false), "quotes");
+  return std::any_of(lines.begin(), lines.end(), [](const nlohmann::json& line) {
+    return text_of(line, "reason_code") != to_word(ReasonCode::images_not_run);
+  });
 }
 
 }  // namespace hansa::client

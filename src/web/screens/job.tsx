@@ -1,6 +1,7 @@
 // One job: why it waits and until when, where it runs, and what it has made.
 import { download, get, report, useAnswer } from "../api";
 import { Bids, Panel, Pending, State, Table } from "../parts";
+import { imageOf } from "../script";
 import { state } from "../state";
 import { bytes, moment, sentence, siteName, span, t, type Text } from "../text";
 import type { Entry, Job, Why } from "../types";
@@ -87,6 +88,7 @@ export function JobScreen({ id }: { id: string }) {
         {!job.array_counts && <Phases job={job} />}
         <p class="faint">
           {t("asks", request.nodes, request.cores_per_node, request.accelerators_per_node, span(job.time_limit_s))}
+          {imageOf(job) && ` · ${t("image")} ${imageOf(job).replace(/(@sha256:.{12}).*/, "$1")}`}
           {job.age_s > 30 && ` · ${t("asOf", span(job.age_s))}`}
         </p>
         {isMine(job) && (

@@ -1,8 +1,8 @@
 // A new job: form and script side by side, and the offers for it, renewed at each pause in typing.
 import { useEffect, useMemo, useState } from "preact/hooks";
-import { get, post, report, request, useAnswer } from "../api";
+import { fetchingMs, get, post, report, request, useAnswer } from "../api";
 import { Bids, Choice, Field, Panel, Pending } from "../parts";
-import { offersFor, option, parts, quoted, readScript, withOptions } from "../script";
+import { imageOf, offersFor, option, parts, quoted, readScript, withOptions } from "../script";
 import { originalOf, type Original } from "../script_bytes";
 import { place, state } from "../state";
 import { bytes, span, t, word } from "../text";
@@ -46,6 +46,7 @@ async function draftOf(id: string): Promise<Draft> {
       name: job.name,
       time: job.time_limit_s % 60 ? `${job.time_limit_s}s` : `${job.time_limit_s / 60}m`,
       gpu: models.join(","),
+      image: imageOf(job),
       ...(own.nodes !== nodes && { nodes: String(nodes) }),
       ...(own.cores_per_node !== cores_per_node && { cpus: String(cores_per_node) }),
       ...((own.accelerators_per_node ?? 0) !== accelerators_per_node && {
@@ -109,6 +110,7 @@ export function NewJob() {
         "jobs",
         { outputs: ["*"], ...draft, script: undefined, original: undefined, ...job, environment },
         { "Idempotency-Key": key },
+        fetchingMs,
       );
       sessionStorage.removeItem(kept);
       location.hash = `#/jobs/${id}`;
@@ -172,6 +174,7 @@ export function NewJob() {
               options={[["", t("anyModel")], ...models.map((model) => [model, model])]}
               {...of("gpu")}
             />
+            <Field label="image" placeholder="python:3.12" {...of("image")} />
             <Field label="limit" placeholder={read?.time_limit_s ? span(read.time_limit_s) : ""} {...of("time")} />
             <Choice
               label="prefer"
