@@ -13,11 +13,11 @@ busybox awk '!/^>/ { all += length; gc += gsub(/[GC]/, "") } END { print ENVIRON
 """
 
 
-def missing_tools():
+def missing_tools() -> list[str]:
     return [tool for tool in TOOLS if not shutil.which(tool)]
 
 
-def build_image(folder: Path):
+def build_image(folder: Path) -> None:
     programs = folder / "root/bin"
     programs.mkdir(parents=True)
     shutil.copy(str(shutil.which("busybox")), programs)
@@ -32,13 +32,13 @@ def build_image(folder: Path):
             raise DemoError(f"{line} failed: {done.stderr}")
 
 
-def check(results):
+def check(results: Path) -> str:
     printed = found(results, "stdout", 1)[0].read_text().strip()
     need(printed == "gc-content: 2000 of 7000", f"it printed '{printed}'")
     return "a program of its own image counted 2000 of 7000 bases"
 
 
-def genome_job(folder: Path, origin, host):
+def genome_job(folder: Path, origin: str, host: str) -> Job:
     build_image(folder)
     (folder / "sample.fasta").write_text(">sample\n" + "GATTACA\n" * 1000)
     return Job("BioBay: a tool in an image", origin,

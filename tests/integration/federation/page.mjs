@@ -104,6 +104,9 @@ const steps = {
     await page
       .getByLabel("Add files")
       .setInputFiles({ name: "data.txt", mimeType: "text/plain", buffer: Buffer.from("silk") });
+    await fill("Image", "127.0.0.1:1/app");
+    await sees("this site does not fetch 127.0.0.1:1/app");
+    await fill("Image", "");
     await page.getByLabel("Accelerators").fill("8");
     await sees(/taihu 太湖.*54\.40/, "tr");
     await inspect("form");
