@@ -41,15 +41,15 @@ std::string folder_for_home(const PullOutputs& command, const WriteBack& plan) {
   return std::filesystem::path(plan.stdout_file.empty() ? plan.stderr_file : plan.stdout_file).replace_filename(name);
 }
 
-// Confined streams change only a file that their host had anyway, or one with the job's number in its name.
+// Confined streams change only a file that their host had anyway, or the numbered log of a person's own job.
 bool may_change_logs(const JobHome& home, const WriteBack& plan, const StreamFacts& facts) {
   const auto may_change = [&](const std::string& file) {
     const std::string name = std::filesystem::path(file).filename();
     const auto has = [&](const char* number) {
       return name.find(expand_stream_path(number, facts)) != std::string::npos;
     };
-    return file.empty() || has("%j") || has("%A") ||
-           std::ranges::count(plan.sent.entries, file, &ManifestEntry::path) > 0;
+    const bool is_own = home.parent == 0 && (has("%j") || has("%A"));
+    return file.empty() || is_own || std::ranges::count(plan.sent.entries, file, &ManifestEntry::path) > 0;
   };
   return !streams_are_confined(home) || (may_change(plan.stdout_file) && may_change(plan.stderr_file));
 }
