@@ -3,6 +3,7 @@
 
 #include "hansa/types/datasets.hpp"
 
+#include "hansa/types/mount_path.hpp"
 #include "protocol/market/admission.hpp"
 #include "protocol/market/market.hpp"
 
@@ -137,6 +138,10 @@ Call& Market::open_call(Now now, Call call, Survey survey, Effects& out) {
   const auto load_percent = view_.load_with(*call.request);
   auto request = call.request;
   if (request->home != Shared<JobHome>()) request.edit().home = {};  // no bidder needs its user's folder or address
+  // But for a job that depends on its folder's path, which the bidder may be using itself.
+  if (const auto& labels = call.request->wishes.host_labels;
+      std::count(labels.begin(), labels.end(), mounts_folder_label) > 0)
+    request.edit().home.edit().folder = call.request->home->folder;
   for (const auto& candidate : survey.candidates) {
     call.asked.push_back(ask(candidate, call.quote ? 0 : count));
     out.send.push_back({candidate.option.site, CallForBids{.call = call.id,

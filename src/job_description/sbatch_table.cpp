@@ -4,6 +4,7 @@
 
 #include "src/job_description/image_option.hpp"
 #include "src/job_description/sbatch_values.hpp"
+#include "src/job_description/submitter.hpp"
 
 namespace hansa::client {
 namespace {
@@ -167,7 +168,7 @@ const SbatchOption table_of_sbatch[] = {
     {"prefer", 0, needed, slurm_only},
     {"priority", 0, needed, unsupported},
     {"profile", 0, needed, slurm_only},
-    {"propagate", 0, optional, ignored},
+    {"propagate", 0, optional, honoured, sbatch_propagate},
     {"qos", 'q', needed, carried},
     {"quiet", 'Q', none, honoured, sbatch_manner<&SubmitManner::quiet>},
     {"reboot", 0, none, unsupported},

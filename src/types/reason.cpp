@@ -237,6 +237,8 @@ constexpr ReasonTable words{{
     {ReasonCode::site_files_not_hidden, "site_files_not_hidden"},
     {ReasonCode::mount_points_not_created, "mount_points_not_created"},
     {ReasonCode::own_files_not_mounted, "own_files_not_mounted"},
+    {ReasonCode::mount_refused, "mount_refused"},
+    {ReasonCode::image_not_entered, "image_not_entered"},
     {ReasonCode::isolation_failed, "isolation_failed"},
     {ReasonCode::network_not_available, "network_not_available"},
     {ReasonCode::covers_not_read_only, "covers_not_read_only"},

@@ -270,6 +270,10 @@ constexpr ReasonTable english{{
     {ReasonCode::site_files_not_hidden, "hiding the site's files failed: {error:words}"},
     {ReasonCode::mount_points_not_created, "creating mount points for the job's own files failed: {error:words}"},
     {ReasonCode::own_files_not_mounted, "mounting the job's own files failed: {error:words}"},
+    {ReasonCode::mount_refused,
+     "this host can't mount {path:words}: that needs a private view, and a path outside the folders of its system and "
+     "its site"},
+    {ReasonCode::image_not_entered, "starting the job's image failed: {error:words}"},
     {ReasonCode::isolation_failed, "isolating the job failed: {error:words}"},
     {ReasonCode::network_not_available,
      "the host's policy restricts this guest's network, and its machine can't do that"},

@@ -245,6 +245,8 @@ constexpr ReasonTable chinese{{
     {ReasonCode::site_files_not_hidden, "无法隐藏站点的文件：{error:words}"},
     {ReasonCode::mount_points_not_created, "无法为作业自己的文件创建挂载点：{error:words}"},
     {ReasonCode::own_files_not_mounted, "无法挂载作业自己的文件：{error:words}"},
+    {ReasonCode::mount_refused, "该承接站点无法挂载 {path:words}：需要私有视图，且路径须在其系统和站点目录之外"},
+    {ReasonCode::image_not_entered, "无法启动作业的镜像：{error:words}"},
     {ReasonCode::isolation_failed, "无法隔离作业：{error:words}"},
     {ReasonCode::network_not_available, "承接站点的策略限制此外来作业的网络，但其机器无法实施"},
     {ReasonCode::covers_not_read_only, "无法将隐藏的目录设为只读：{error:words}"},

@@ -1,5 +1,6 @@
-// The operator's files: hansad.toml and the policy. A policy that is read decides without trouble, whoever asks. The
-// first byte says which.
+// The operator's files: hansad.toml, CDI specifications and the policy. A policy that is read decides without trouble,
+// whoever asks. The first byte says which.
+#include "src/backends/wrapper/cdi_spec.hpp"
 #include "src/config/policy_file.hpp"
 #include "src/config/site_config.hpp"
 #include "src/scheduling/policy/rule_policy.hpp"
@@ -43,6 +44,8 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
     if (rules) ask(*rules);
   } else {
     (void)parse_config(text, "/srv/taihu/hansad.toml");
+    for (const auto& each : parse_cdi(text).common.binds)
+      fuzz::promise(each.path.starts_with('/'), "paths are absolute");
   }
   return 0;
 }

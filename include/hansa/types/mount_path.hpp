@@ -13,6 +13,10 @@ inline constexpr const char* mounts_folder_label = "hansa:same-path";
 inline constexpr const char* mounts_environments_label = "hansa:environments";
 inline constexpr const char* mounts_images_label = "hansa:images";
 
+// The temporary home has links to what was brought from the user's home. Their targets begin so, and they are no
+// results.
+inline constexpr std::string_view home_link_mark = "/./";
+
 // Also true for the folder itself.
 bool path_is_within(std::string_view path, std::string_view folder);
 

@@ -277,6 +277,8 @@ enum class ReasonCode : std::uint16_t {
   site_files_not_hidden,
   mount_points_not_created,
   own_files_not_mounted,
+  mount_refused,
+  image_not_entered,
   isolation_failed,
   network_not_available,
   covers_not_read_only,

@@ -4,6 +4,7 @@
 
 #include "hansa/types/datasets.hpp"
 #include "hansa/types/variants.hpp"
+#include "protocol/controller/hosting/mount_check.hpp"
 #include "protocol/wire/decline_text.hpp"
 #include "protocol/wire/limits.hpp"
 
@@ -20,6 +21,7 @@ void BidResponder::step(Now now, const SiteName& from, const CallForBids& m, std
   }
   if (!closed) closed = why_no_bid(from, m);
   if (closed) return decline(*closed, code_of(*closed));
+  if (const auto why = why_not_mounted(*m.request, abilities_)) return decline(DeclineReason::policy, *why);
   const auto terms = policy_.terms_for(now, from, *m.request);
   policy_.note_terms(from, *m.request, terms, out);
   if (!terms.accepted) return decline(DeclineReason::policy, policy_text(terms.rule, terms.why));

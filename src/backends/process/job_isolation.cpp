@@ -116,6 +116,7 @@ void JobIsolation::apply(const StartRun& command, RunSpec& spec) const {
   spec.isolation = of_all_;
   if (is_guest && own_.isolate_guests) isolate_guest(spec);
   spec.isolation.network = command.network;
+  for (const auto& staged : command.volumes) spec.isolation.read_only.push_back(staged.folder);
 }
 
 }  // namespace hansa

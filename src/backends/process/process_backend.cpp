@@ -1,6 +1,9 @@
 #include "src/backends/process/process_backend.hpp"
 
+#include <fcntl.h>
 #include <pwd.h>
+#include <spawn.h>
+#include <sys/wait.h>
 #include <unistd.h>
 
 #include <algorithm>
@@ -8,7 +11,10 @@
 
 #include "src/backends/process/run_supervisor.hpp"
 #include "src/backends/shared/job_commands.hpp"
+#include "src/backends/shared/mount_settings.hpp"
+#include "src/backends/wrapper/new_root.hpp"
 #include "src/backends/wrapper/private_view.hpp"
+#include "src/os/words.hpp"
 
 namespace hansa {
 
@@ -48,6 +54,32 @@ static BackendAbilities abilities_of(const BackendSettings& settings, const Acco
   return abilities;
 }
 
+static std::string printed_by(const std::vector<std::string>& words) {
+  int ends[2];
+  if (::pipe2(ends, O_CLOEXEC | O_NONBLOCK) != 0) return {};
+  const Fd reading(ends[0]), writing(ends[1]);
+  posix_spawn_file_actions_t actions;
+  ::posix_spawn_file_actions_init(&actions);
+  ::posix_spawn_file_actions_adddup2(&actions, writing.get(), 1);
+  if (pid_t child = 0;
+      ::posix_spawn(&child, words[0].c_str(), &actions, nullptr, c_strings(words).data(), ::environ) == 0) {
+    while (::waitpid(child, nullptr, 0) < 0 && errno == EINTR) continue;
+  }
+  ::posix_spawn_file_actions_destroy(&actions);
+  char text[8'192];
+  return {text, static_cast<std::size_t>(std::max<ssize_t>(::read(reading.get(), text, sizeof text), 0))};
+}
+
+// Without a private view, other jobs would see what a job brings.
+static void probe_mounts(BackendSettings& settings, const Account& account, BackendAbilities& abilities) {
+  auto& own = settings.own.of<MountSettings>();
+  own.guest_folders = settings.own.of<ProcessSettings>().guest_folders;
+  own.has_private_view = !settings.hidden.empty();
+  own.mounts_folders = own.has_private_view && can_enter_mounts();
+  const bool tries_images = own.has_private_view && settings.takes_images;
+  announce_mounts(tries_images ? printed_by(mount_trial_words(settings, account)) : "", account, settings, abilities);
+}
+
 static Result<std::unique_ptr<Backend>> make_process_backend(const BackendSettings& settings) {
   const auto& own = settings.own.of<ProcessSettings>();
   auto resolved = settings;
@@ -74,6 +106,7 @@ static Result<std::unique_ptr<Backend>> make_process_backend(const BackendSettin
   auto abilities = abilities_of(resolved, *account, cgroups, folders);
   abilities.networks = isolation.networks();
   abilities.not_enforced = isolation.gaps();
+  probe_mounts(resolved, *account, abilities);
   return std::unique_ptr<Backend>(std::make_unique<RunSupervisor>(resolved, abilities, *account, folders, cgroups,
                                                                   std::move(*devices), std::move(isolation)));
 }
@@ -98,9 +131,11 @@ static std::vector<Reason> logout_warning(const OwnSettings& own) {
 }
 
 BackendKind process_backend() {
+  auto keys = process_keys();
+  for (auto& key : mount_keys()) keys.push_back(std::move(key));  // Slurm sites read them too
   return {.name = "process",
           .summary = "ordinary processes on this machine, in the pools declared below",
-          .keys = process_keys(),
+          .keys = std::move(keys),
           .traits = process_traits,
           .check = check_devices,
           .set_up_new_site = [](OwnSettings& own) { own.of<ProcessSettings>().private_ipc = true; },

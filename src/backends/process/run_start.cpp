@@ -7,6 +7,7 @@
 #include "src/backends/process/run_supervisor.hpp"
 #include "src/backends/shared/accelerators.hpp"
 #include "src/backends/shared/process_handle.hpp"
+#include "src/os/process_limits.hpp"
 
 namespace hansa {
 
@@ -60,6 +61,9 @@ void RunSupervisor::start_untouched(const StartRun& ordered) {
   if (!spec) return fail_start(command.run, reason_of(spec.error()));
   spec->nice = static_cast<int>(own_.nice);
   spec->open_files = static_cast<std::int64_t>(settings_.open_files);
+  // Without MEMLOCK: a login may lock a few MiB, and RDMA needs more.
+  if (!payload->passed_through.contains("propagate"))
+    spec->limits = limits_among(spec->limits, "AS,CORE,CPU,DATA,FSIZE,NOFILE,NPROC,RSS,STACK");
   isolation_.apply(command, *spec);
   hide_devices(command.allocation, *spec);
   spec->scope = cgroups_.scope_of(spec->run);

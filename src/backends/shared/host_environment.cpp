@@ -98,6 +98,14 @@ void fit_to_host(const HostAccount& account, Environment& environment) {
   });
 }
 
+void fit_to_image(const Environment& of_image, Environment& environment) {
+  if (of_image.empty()) return;
+  const auto words = words_of_export(environment);
+  for (const auto& [name, value] : of_image) {
+    if (!environment.contains(name) || (!words.empty() && !contains(words, name))) environment[name] = value;
+  }
+}
+
 std::vector<std::string> search_paths_in(const Environment& environment) {
   const auto words = words_of_export(environment);
   std::vector<std::string> names;

@@ -25,8 +25,8 @@ static void drop_submitters_job(std::map<std::string, std::string>& out) {
   std::erase_if(out, [](const auto& variable) {
     const auto& name = variable.first;
     return name == export_variable || name == "HANSA_ARRAY_TASK_ID" || name == "HANSA_CHECKPOINT" ||
-           name.starts_with("HANSA_DATASET_") || name.starts_with("HANSA_SLURM_") || name.starts_with("HANSA_FOLDER") ||
-           name.starts_with("HANSA_STEP") ||
+           name == "HANSA_IMAGE" || name.starts_with("HANSA_DATASET_") || name.starts_with("HANSA_SLURM_") ||
+           name.starts_with("HANSA_FOLDER") || name.starts_with("HANSA_STEP") ||
            (name.starts_with("BASH_FUNC_") && (variable.second.find("/.commands/") != std::string::npos ||
                                                variable.second.find("$HANSA_SLURM_") != std::string::npos));
   });
@@ -73,8 +73,12 @@ static void add_allocation(const Allocation& allocation, std::map<std::string, s
   out["HANSA_GPUS"] = std::to_string(allocation.per_node.accelerators);
 }
 
-static void add_datasets(const JobRequest& request, const JobPlace& place, std::map<std::string, std::string>& out) {
-  for (const auto& wish : request.wishes.datasets) {
+static void add_volumes(const StartRun& start, const JobPlace& place, std::map<std::string, std::string>& out) {
+  for (const auto& [volume, folder] : start.volumes) {
+    if (volume.kind == VolumeKind::image) out["HANSA_IMAGE"] = volume.name;
+    if (volume.kind == VolumeKind::dataset && is_dataset_name(volume.name)) out[dataset_variable(volume.name)] = folder;
+  }
+  for (const auto& wish : start.request->wishes.datasets) {
     const auto held = place.datasets.find(wish.name);
     if (held != place.datasets.end()) out[dataset_variable(wish.name)] = held->second;
   }
@@ -110,6 +114,7 @@ std::map<std::string, std::string> job_environment(const StartRun& start, const 
     for (const auto& name : start.request->home->withheld) out.erase(name);
   }
   if (start.origin != place.site || start.request->home->confined) fit_to_host(place.account, out);
+  fit_to_image(place.of_image, out);
   drop_submitters_job(out);
   drop_launcher_variables_of_sbatch(out);
   nest_in_a_shell(out);
@@ -130,7 +135,7 @@ std::map<std::string, std::string> job_environment(const StartRun& start, const 
   add_checkpoint(start, payload, place, out);
   add_allocation(start.allocation, out);
   add_accelerators(start, place, out);
-  add_datasets(*start.request, place, out);
+  add_volumes(start, place, out);
   add_slurm_variables(start, payload, place, out);
   if (!place.commands_folder.empty()) keep_commands_through_login(payload.script, out);
   return out;

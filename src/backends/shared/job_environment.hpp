@@ -13,8 +13,8 @@ namespace hansa {
 
 struct JobPlace {
   SiteName site;
-  std::string run;  // the run folder's name: the mark by which a run's processes are known again
-  std::string work_folder;
+  std::string run;                   // the run folder's name: the mark by which a run's processes are known again
+  std::string work_folder;           // as the job sees it
   std::string tmp_folder;            // empty when the job's user can't reach it by its path
   std::string home_folder;           // for a job that brings no home folder that exists here
   std::string model;                 // of the pool's accelerators
@@ -25,6 +25,7 @@ struct JobPlace {
   std::string submit_folder = {};               // where the job runs instead of its work folder
   std::string socket = {};
   std::string commands_folder = {};
+  EnvironmentMap of_image = {};  // its variables; empty: the job has no image
 };
 
 std::map<std::string, std::string> job_environment(const StartRun& start, const JobPayload& payload,

@@ -15,6 +15,7 @@
 #include "protocol/wire/codec.hpp"
 #include "src/backends/shared/allocation_text.hpp"
 #include "src/backends/shared/job_environment.hpp"
+#include "src/backends/shared/job_mounts.hpp"
 #include "src/backends/shared/passed_options.hpp"
 #include "src/backends/shared/run_files.hpp"
 #include "src/backends/shared/run_signs.hpp"
@@ -80,6 +81,25 @@ void run_in_place(const StartRun& command, const JobPayload& payload, RunSpec& s
   spec.stdout_file = file(payload.stdout_path);
   spec.stderr_file = file(payload.stderr_path);
   spec.appends = PassedOptions(payload.passed_through).text("open-mode") == "append";
+}
+
+void run_as(const Account& account, const JobPayload& payload, RunSpec& spec) {
+  spec.switch_user = account.switch_user;
+  spec.uid = account.uid;
+  spec.gid = account.gid;
+  spec.groups = account.groups;
+  spec.account_home = account.home;
+  const PassedOptions passed(payload.passed_through);
+  if (passed.has("umask")) spec.umask = passed.count("umask") & 077;
+  spec.limits = passed.text("limits");
+}
+
+void set_environment(const StartRun& command, const JobPayload& payload, const JobPlace& place, RunSpec& spec) {
+  spec.environment = as_strings(job_environment(command, payload, place));
+  if (!spec.submit_folder.empty()) spec.set_variable("PWD", spec.users_folder);
+  if (!spec.mounts.empty() && spec.users_folder.empty()) spec.set_variable("PWD", spec.mounts.start);
+  if (command.origin != place.site || !place.of_image.empty()) spec.search_paths = search_paths_in(payload.environment);
+  std::erase_if(spec.search_paths, [&](const std::string& name) { return place.of_image.contains(name); });
 }
 
 Error cannot_write(std::string_view file) {
@@ -164,7 +184,7 @@ Result<RunSpec> RunLayout::specify(const StartRun& command, const JobPayload& pa
     return refusal(quoting(ReasonCode::folder_not_entered, "error",
                            {ReasonCode::runs_unreachable, {{"user", account->name}, {"path", folders_.root()}}}));
   if (in_place) run_in_place(command, payload, spec);
-  if (const PassedOptions passed(payload.passed_through); passed.has("umask")) spec.umask = passed.count("umask") & 077;
+  run_as(is_personal(command) ? with_group(*account, command.request->home->group) : *account, payload, spec);
   auto preparation = read_preparation(settings_.environment_file);
   if (!preparation) return preparation.error();
   spec.preparation = std::move(*preparation);
@@ -176,29 +196,23 @@ Result<RunSpec> RunLayout::specify(const StartRun& command, const JobPayload& pa
   spec.secret = random_name();
   if (!payload.script.empty()) spec.script = script_path(command, spec, reachable);
   spec.arguments = payload.arguments;
-  spec.environment = as_strings(job_environment(command, payload,
-                                                {.site = settings_.site,
-                                                 .run = spec.run,
-                                                 .work_folder = spec.work_folder,
-                                                 .tmp_folder = reachable ? spec.tmp_folder : "",
-                                                 .home_folder = has_own_home ? account->home : home,
-                                                 .model = pool != nullptr ? pool->model : "",
-                                                 .chooses_accelerators = accelerators,
-                                                 .account = {.user = account->name, .shell = account->shell},
-                                                 .machine = machine_name(),
-                                                 .datasets = settings_.datasets,
-                                                 .submit_folder = spec.submit_folder,
-                                                 .socket = spec.socket,
-                                                 .commands_folder = reachable ? settings_.commands_folder : ""}));
-  if (command.origin != settings_.site) spec.search_paths = search_paths_in(payload.environment);
-  if (std::find(spec.environment.begin(), spec.environment.end(), "HOME=" + home) != spec.environment.end())
-    spec.home_folder = home;
+  JobPlace place{.site = settings_.site,
+                 .run = spec.run,
+                 .work_folder = spec.work_folder,
+                 .tmp_folder = reachable ? spec.tmp_folder : "",
+                 .home_folder = has_own_home ? account->home : home,
+                 .model = pool != nullptr ? pool->model : "",
+                 .chooses_accelerators = accelerators,
+                 .account = {.user = account->name, .shell = account->shell},
+                 .machine = machine_name(),
+                 .datasets = settings_.datasets,
+                 .submit_folder = spec.submit_folder,
+                 .socket = spec.socket,
+                 .commands_folder = reachable ? settings_.commands_folder : ""};
+  if (auto chosen = choose_mounts(settings_, command, payload, spec, place); !chosen) return chosen.error();
+  set_environment(command, payload, place, spec);
+  if (spec.variable("HOME") == home) spec.home_folder = home;
   spec.join_stderr = payload.stderr_path.empty();
-  spec.switch_user = account->switch_user;
-  spec.uid = account->uid;
-  spec.gid = account->gid;
-  spec.groups = account->groups;
-  spec.account_home = account->home;
   spec.time_limit_us = limit_us(command.request->resources.time_limit);
   spec.grace_us = settings_.grace.count();
   read_warning(payload, spec);

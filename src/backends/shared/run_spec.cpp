@@ -15,6 +15,20 @@ static void add_cgroup(FieldText& out, const CgroupPlan& plan) {
   }
 }
 
+std::string RunSpec::variable(const std::string& name) const {
+  const auto begin = name + "=";
+  for (const auto& each : environment) {
+    if (each.starts_with(begin)) return each.substr(begin.size());
+  }
+  return {};
+}
+
+void RunSpec::set_variable(const std::string& name, const std::string& value) {
+  const auto begin = name + "=";
+  std::erase_if(environment, [&](const std::string& each) { return each.starts_with(begin); });
+  environment.push_back(begin + value);
+}
+
 std::string RunSpec::to_text() const {
   FieldText out;
   out.add("run", run);
@@ -29,13 +43,14 @@ std::string RunSpec::to_text() const {
   out.add("secret", secret);
   out.add("appends", appends);
   out.add("umask", static_cast<std::int64_t>(umask));
+  out.add("limits", limits);
   out.add("users_folder", users_folder);
   out.add("preparation", preparation);
   out.add("tmp", tmp_folder);
   out.add("home", home_folder);
   out.add("script", script);
   for (const auto& argument : arguments) out.add("argument", argument);
-  for (const auto& variable : environment) out.add("environment", variable);
+  for (const auto& each : environment) out.add("environment", each);
   for (const auto& name : search_paths) out.add("search_path", name);
   out.add("join_stderr", join_stderr);
   out.add("switch_user", switch_user);
@@ -57,7 +72,7 @@ std::string RunSpec::to_text() const {
   out.add("pulse_us", pulse_us);
   for (const auto& name : inherited) out.add("inherited", name);
   for (const auto& name : accelerator_variables) out.add("accelerator_variable", name);
-  for (const auto& variable : without_accelerators) out.add("without_accelerators", variable);
+  for (const auto& each : without_accelerators) out.add("without_accelerators", each);
   out.add("units", units);
   out.add("units_per_node", units_per_node);
   out.add("where", where);
@@ -66,6 +81,7 @@ std::string RunSpec::to_text() const {
   for (const auto& pattern : results) out.add("result", pattern);
   out.add("account_home", account_home);
   isolation.add_to(out);
+  mounts.add_to(out);
   return out.text();
 }
 
@@ -97,6 +113,7 @@ std::optional<RunSpec> RunSpec::from_text(std::string text) {
   spec.secret = in->find("secret");
   spec.appends = in->number("appends") != 0;
   if (!in->find("umask").empty()) spec.umask = static_cast<mode_t>(in->number("umask"));
+  spec.limits = in->find("limits");
   spec.users_folder = in->find("users_folder");
   spec.preparation = in->find("preparation");
   spec.tmp_folder = in->find("tmp");
@@ -135,6 +152,7 @@ std::optional<RunSpec> RunSpec::from_text(std::string text) {
   spec.results = in->all("result");
   spec.account_home = in->find("account_home");
   spec.isolation = RunIsolation::from(*in);
+  spec.mounts = RunMounts::from(*in);
   return spec;
 }
 

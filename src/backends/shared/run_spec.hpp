@@ -12,6 +12,7 @@
 #include "hansa/types/stated_reason.hpp"
 #include "src/backends/shared/isolation.hpp"
 #include "src/backends/shared/run_files.hpp"
+#include "src/backends/shared/run_mounts.hpp"
 #include "src/backends/shared/stop_request.hpp"
 
 namespace hansa {
@@ -38,6 +39,7 @@ struct RunSpec {
   std::string stderr_file;
   bool appends = false;
   mode_t umask = 022;
+  std::string limits;  // the submitter's (src/os/process_limits.hpp)
   // By which the job calls its origin (run_call.hpp); empty: it can't.
   std::string socket;
   std::string calls_folder;
@@ -70,6 +72,7 @@ struct RunSpec {
   std::vector<std::string> shown;   // and these, which may lie below
   std::string account_home;         // of the job's user
   RunIsolation isolation;
+  RunMounts mounts;
   // Under a batch system: how often the wrapper shows its pulse and looks whether it shall stop (0: not under one), the
   // beginnings of the names of variables that the job has only from there, and the variables that shall hold its
   // accelerators; or, for a job without any, the variables that hide them ("NAME=value").
@@ -84,6 +87,10 @@ struct RunSpec {
   std::int64_t disk_bytes_max = 0;   // what it may take on the disk; 0: no limit
   bool names_results = false;        // older specs don't say which they are
   std::vector<std::string> results;  // patterns: all that must stay when the disk runs short
+
+  // Of `environment`; empty when it is not set.
+  std::string variable(const std::string& name) const;
+  void set_variable(const std::string& name, const std::string& value);
 
   std::string to_text() const;
   static std::optional<RunSpec> from_text(std::string text);

@@ -8,8 +8,10 @@
 
 #include "hansa/types/job_number.hpp"
 #include "src/backends/shared/job_commands.hpp"
+#include "src/backends/shared/mount_settings.hpp"
 #include "src/backends/shared/process_origin.hpp"
 #include "src/backends/shared/run_disk.hpp"
+#include "src/backends/slurm/slurm_limits.hpp"
 #include "src/backends/slurm/slurm_supervisor.hpp"
 #include "src/os/find_program.hpp"
 #include "src/os/replace_file.hpp"
@@ -105,8 +107,13 @@ static Result<std::unique_ptr<Backend>> make_slurm_backend(const BackendSettings
     return unreachable("no pools are declared, and sinfo lists no nodes" + (problem.empty() ? "" : ": " + problem) +
                        "; declare [[pool]] tables, or make sinfo work here");
   resolved.pools = pools.pools;
-  return std::unique_ptr<Backend>(std::make_unique<SlurmSupervisor>(
-      resolved, abilities_of(pools, settings.disk, problem), *account, folders, pools));
+  auto abilities = abilities_of(pools, settings.disk, problem);
+  if (nodes.ok()) own.propagated = propagated_limits(run_now(commands.configuration()).out);
+  auto trial = mount_trial_words(resolved, *account);
+  if (own.ssh.empty()) trial.front() = own.local_shim;
+  announce_mounts(own.ssh.empty() || nodes.ok() ? run_now(commands.command(trial)).out : "", *account, resolved,
+                  abilities);
+  return std::unique_ptr<Backend>(std::make_unique<SlurmSupervisor>(resolved, abilities, *account, folders, pools));
 }
 
 static BackendTraits slurm_traits(const OwnSettings& settings) {

@@ -143,7 +143,7 @@ SlurmCommands::SlurmCommands(SlurmSettings settings, std::string state_folder, S
 Command SlurmCommands::command(std::vector<std::string> words) const {
   if (const auto found = settings_.programs.find(words.front()); found != settings_.programs.end()) {
     words.front() = found->second;
-  } else if (!settings_.bin.empty()) {
+  } else if (!settings_.bin.empty() && !words.front().starts_with('/')) {
     words.front() = settings_.bin + "/" + words.front();
   }
   Command made{.words = std::move(words), .environment = environment_, .input = {}, .time_max = settings_.command_time};

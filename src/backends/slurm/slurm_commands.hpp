@@ -50,9 +50,10 @@ class SlurmCommands {
   Command steps(std::uint64_t id) const;
   // To the job's steps, or as `script` to its wrapper.
   Command signal(std::uint64_t id, const RunSignal& signal) const;
+  // Any program, where Slurm's commands run.
+  Command command(std::vector<std::string> words) const;
 
  private:
-  Command command(std::vector<std::string> words) const;
   std::vector<std::string> policy(const SiteName& origin, bool for_person = false) const;
 
   SlurmSettings settings_;

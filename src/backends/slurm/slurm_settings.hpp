@@ -34,6 +34,7 @@ struct SlurmSettings {
   std::uint64_t open_files = 0;                      // the soft limit that sbatch hands on to jobs; 0: the daemon's own
   std::map<std::string, std::string> programs = {};  // where the backend found each command when it started
   std::string local_shim = {};                       // the wrapper for this machine, which starts sbatch
+  std::string propagated = "ALL";                    // the limits that jobs of this cluster inherit without --propagate
 
   bool operator==(const SlurmSettings&) const = default;
 };

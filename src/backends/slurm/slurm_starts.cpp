@@ -10,9 +10,11 @@
 #include "src/backends/shared/accelerators.hpp"
 #include "src/backends/shared/process_origin.hpp"
 #include "src/backends/shared/slurm_environment.hpp"
+#include "src/backends/slurm/slurm_limits.hpp"
 #include "src/backends/slurm/slurm_supervisor.hpp"
 #include "src/backends/wrapper/job_launch.hpp"
 #include "src/backends/wrapper/user_wrapper.hpp"
+#include "src/os/process_limits.hpp"
 
 namespace hansa {
 namespace {
@@ -61,6 +63,10 @@ void lead_to_srun(const BackendSettings& settings, RunSpec& spec) {
   spec.environment.push_back("HANSA_SLURM_PROLOG=" + settings.commands_folder + "/hansa-task-prolog");
   spec.environment.push_back("BASH_FUNC_srun%%=() { " + shell_quoted(settings.commands_folder + "/srun") +
                              " \"$@\"\n}");
+  if (spec.mounts.empty()) return;
+  spec.set_variable("HANSA_SLURM_SHIM", settings.shim_path);
+  spec.set_variable("HANSA_SLURM_RUN_FOLDER", spec.work_folder.substr(0, spec.work_folder.rfind('/')));
+  if (!spec.mounts.image.empty()) spec.set_variable("HANSA_STEP_SERVER", spec.tmp_folder + "/.step-server");
 }
 
 // Without select/cons_tres Slurm refuses the options for GPUs other than --gres. The layout of another cluster's
@@ -178,6 +184,7 @@ Status SlurmSupervisor::prepare(const StartRun& command) {
   const auto& passed = payload->passed_through;
   drop_inherited(PassedOptions(passed), *spec);
   lead_to_srun(settings_, *spec);
+  if (!passed.contains("propagate")) spec->limits = limits_among(spec->limits, own_.propagated);
   const bool is_guest = own_.guard_sockets && (command.origin != settings_.site || command.request->home->family_only);
   spec->isolation = {.is_guest = is_guest, .shares_socket = !own_.guard_sockets};
   spec->pulse_us = own_.pulse.count();

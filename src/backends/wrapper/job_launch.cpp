@@ -1,7 +1,6 @@
 #include "src/backends/wrapper/job_launch.hpp"
 
 #include <fcntl.h>
-#include <ftw.h>
 #include <grp.h>
 #include <sched.h>
 #include <signal.h>
@@ -17,10 +16,14 @@
 #include <cstring>
 #include <string_view>
 
+#include "src/backends/shared/search_paths.hpp"
+#include "src/backends/wrapper/job_root.hpp"
 #include "src/backends/wrapper/job_view.hpp"
+#include "src/backends/wrapper/mounted_steps.hpp"
 #include "src/backends/wrapper/namespaces.hpp"
 #include "src/backends/wrapper/run_cgroups.hpp"
 #include "src/clock/time_slice.hpp"
+#include "src/os/process_limits.hpp"
 #include "src/os/shared_with_children.hpp"
 #include "src/os/words.hpp"
 
@@ -31,41 +34,16 @@ Reason problem(ReasonCode code) {
   return {code, {{"error", std::strerror(errno)}}};
 }
 
-// nftw() takes no context.
-uid_t new_owner;
-gid_t new_group;
-int first_level;
-
-// A file with another name elsewhere is not the run's alone, and stays whose it is.
-int give_away(const char* path, const struct stat* facts, int kind, FTW* place) {
-  if (place->level < first_level) return 0;
-  if (S_ISREG(facts->st_mode) && facts->st_nlink > 1) return 0;
-  if (kind != FTW_NS && facts->st_uid == new_owner && facts->st_gid == new_group) return 0;
-  return ::lchown(path, new_owner, new_group);
-}
-
-// Folders last, so that nobody can exchange what lies in them on the way.
-bool give_away_tree(const std::string& folder, const RunSpec& spec, bool with_top = true) {
-  first_level = with_top ? 0 : 1;
-  new_owner = spec.uid;
-  new_group = spec.gid;
-  return ::nftw(folder.c_str(), give_away, 16, FTW_PHYS | FTW_DEPTH) == 0;
-}
-
-Fd open_output(int control_folder, const char* name, const RunSpec& spec) {
-  Fd file(::openat(control_folder, name, O_WRONLY | O_CREAT | O_TRUNC | O_APPEND | O_CLOEXEC | O_NOFOLLOW, 0600));
-  if (file.valid() && spec.switch_user && ::fchown(file.get(), spec.uid, spec.gid) != 0) return {};
-  return file;
-}
-
 struct ChildReport {
   pid_t leader = -1;  // of a job that joins an init
   int exec_error = 0;
   int setup_error = 0;
   ReasonCode setup_step = ReasonCode::none;
+  char setup_text[512] = {};  // says more than setup_error
 };
 
-// What the child needs, made before vfork: between vfork and exec nothing may be allocated.
+// What the child needs, made before vfork: between vfork and exec nothing may be allocated. Only a job with
+// mounts has memory of its own there.
 struct Child {
   const RunSpec& spec;
   const JobFiles& files;
@@ -79,6 +57,7 @@ struct Child {
   pid_t wrapper;  // as the job sees it
   const GuestInit& init;
   ChildReport& report;
+  std::vector<std::string> variables = {};  // of a job with mounts
 };
 
 // Raw calls: glibc's wrappers would look for other threads.
@@ -114,13 +93,6 @@ void stand_back(int nice) {
   ::close(group);
 }
 
-void set_soft_limit(int what, rlim_t soft) {
-  rlimit limit{};
-  if (::getrlimit(what, &limit) != 0) return;
-  limit.rlim_cur = std::min(soft, limit.rlim_max);
-  ::setrlimit(what, &limit);
-}
-
 // The daemon opens more files than programs that use select() can, and a service may leave core files of any size. A
 // job can raise its limits again (ulimit).
 void take_usual_limits(const RunSpec& spec) {
@@ -144,8 +116,32 @@ std::optional<ReasonCode> isolate(const Child& child) {
   return std::nullopt;
 }
 
+bool goes_well(const std::string& complaint, ChildReport& report) {
+  return complaint.copy(report.setup_text, sizeof report.setup_text - 1) == 0;
+}
+
+std::optional<ReasonCode> mount_on_host(const Child& child) {
+  if (child.spec.mounts.empty() || !child.spec.mounts.image.empty()) return std::nullopt;
+  if (const auto step = child.view.empty() ? enter_user_namespace() : std::nullopt) return step;
+  if (!goes_well(enter_host_root(child.spec), child.report)) return ReasonCode::own_files_not_mounted;
+  return std::nullopt;
+}
+
+// As the job's user, whose streams are open by now: they may lie where an image does not reach.
+std::optional<ReasonCode> start_in_mounts(Child& child) {
+  const auto& spec = child.spec;
+  if (!start_step_server(spec)) return ReasonCode::process_not_created;
+  if (!spec.mounts.image.empty() && !goes_well(enter_image(spec), child.report)) return ReasonCode::image_not_entered;
+  if (::chdir(spec.mounts.start.c_str()) != 0) return ReasonCode::workdir_not_entered;
+  link_into_home(spec);
+  child.variables = spec.environment;
+  drop_missing_folders(spec.search_paths, child.variables);
+  child.environment = c_strings(child.variables);
+  return std::nullopt;
+}
+
 // The step that failed, with errno.
-std::optional<ReasonCode> set_up(const Child& child) {
+std::optional<ReasonCode> set_up(Child& child) {
   if (::setpgid(0, 0) != 0) return ReasonCode::group_not_created;
   if (!enter_cgroups(child.cgroup_files)) return ReasonCode::job_cgroup_not_entered;
   stand_back(child.spec.nice);
@@ -154,6 +150,7 @@ std::optional<ReasonCode> set_up(const Child& child) {
   if (!child.view.empty()) {
     if (const auto step = isolate(child)) return step;
   }
+  if (const auto step = mount_on_host(child)) return step;
   if (::chdir(child.spec.start_folder.c_str()) != 0) return ReasonCode::workdir_not_entered;
   if (child.spec.switch_user && !become_user(child.spec)) return ReasonCode::user_not_switched;
   if (::geteuid() == 0) return ReasonCode::root_not_dropped;
@@ -162,7 +159,7 @@ std::optional<ReasonCode> set_up(const Child& child) {
   const auto& folder = child.spec.submit_folder;
   if (!folder.empty() && ::chdir(folder.c_str()) != 0) return ReasonCode::folder_not_entered;
   child.streams.open();
-  return std::nullopt;
+  return child.spec.mounts.empty() ? std::nullopt : start_in_mounts(child);
 }
 
 // The user's TMPDIR stays where the job's user can write to it.
@@ -212,6 +209,7 @@ void go_on_beside_init(const Child& child) {
   enter_users_folder(child);
   choose_tmp(child);
   reset_signals();
+  set_soft_limits(child.spec.limits);
   ::environ = child.environment.data();  // also where execvp finds the job's own PATH
   ::execvp(child.arguments[0], child.arguments.data());
   child.report.exec_error = errno;
@@ -221,7 +219,7 @@ void go_on_beside_init(const Child& child) {
 // Not inlined: the child runs on this frame's copy of nothing but `child`.
 [[gnu::noinline]] pid_t spawn(Child& child) {
   errno = 0;
-  const pid_t pid = ::vfork();
+  const pid_t pid = child.spec.mounts.empty() || child.init.exists() ? ::vfork() : fork_with(CLONE_VFORK);
   if (pid == 0) run_child(child);
   if (pid < 0 || !child.init.exists()) return pid;
   ::waitpid(pid, nullptr, 0);
@@ -233,25 +231,6 @@ void go_on_beside_init(const Child& child) {
 void take_limits_of_jobs(std::uint64_t open_files) {
   set_soft_limit(RLIMIT_NOFILE, open_files);
   set_soft_limit(RLIMIT_CORE, 0);
-}
-
-Reason prepare_folder(int control_folder, const RunSpec& spec, JobFiles& files) {
-  if (::mkdir(spec.tmp_folder.c_str(), 0700) != 0 && errno != EEXIST) return problem(ReasonCode::tmp_not_created);
-  if (!spec.home_folder.empty() && ::mkdir(spec.home_folder.c_str(), 0700) != 0 && errno != EEXIST)
-    return problem(ReasonCode::home_not_created);
-  if (!make_replacements(spec)) return problem(ReasonCode::tmp_not_created);
-  if (spec.switch_user) {
-    if (!give_away_tree(spec.work_folder, spec) || !give_away_tree(spec.tmp_folder, spec, spec.hidden.empty()))
-      return problem(ReasonCode::folder_not_given);
-    if (!spec.script.empty() && ::fchownat(control_folder, "script", spec.uid, spec.gid, AT_SYMLINK_NOFOLLOW) != 0)
-      return problem(ReasonCode::script_not_given);
-  }
-  files.null_input = Fd(::open("/dev/null", O_RDONLY | O_CLOEXEC));
-  files.output = open_output(control_folder, "stdout", spec);
-  if (!spec.join_stderr) files.error = open_output(control_folder, "stderr", spec);
-  if (!files.null_input.valid() || !files.output.valid() || files.error.valid() == spec.join_stderr)
-    return problem(ReasonCode::streams_not_opened);
-  return {};
 }
 
 Launch launch_job(const RunSpec& spec, const JobFiles& files, FolderStreams& streams, const GuestInit& init) {
@@ -279,8 +258,10 @@ Launch launch_job(const RunSpec& spec, const JobFiles& files, FolderStreams& str
   const pid_t pid = spawn(child);
   const int spawn_error = errno;
   ::environ = own_environment;
-  if (report->setup_error != 0)
-    return {.failed = {report->setup_step, {{"error", std::strerror(report->setup_error)}}}};
+  if (report->setup_error != 0) {
+    const char* text = report->setup_text[0] != '\0' ? report->setup_text : std::strerror(report->setup_error);
+    return {.failed = {report->setup_step, {{"error", text}}}};
+  }
   if (pid < 0) return {.failed = {ReasonCode::process_not_created, {{"error", std::strerror(spawn_error)}}}};
   streams.take();
   return {.pid = report->exec_error == 0 ? pid : -1, .exec_error = report->exec_error};

@@ -129,6 +129,9 @@ ViewChoice view_of(const RunSpec& spec) {
   if (!spec.script.empty()) add(ViewLayer::shown, {(std::filesystem::path(spec.start_folder) / spec.script).string()});
   add(ViewLayer::shown, spec.shown);
   add(ViewLayer::read_only, isolation.read_only);
+  for (const auto& each : spec.mounts.drivers) {
+    if (each.kind != Bind::link) add(ViewLayer::shown, {each.source});
+  }
   if (isolation.hides_account && !is_among_hidden(spec, spec.submit_folder))
     add(ViewLayer::shown, {spec.submit_folder});
   // A job that was submitted in /dev/shm needs the machine's.

@@ -6,7 +6,9 @@
 #include <sched.h>
 #include <signal.h>
 #include <sys/ioctl.h>
+#include <sys/mount.h>
 #include <sys/socket.h>
+#include <sys/statvfs.h>
 #include <sys/syscall.h>
 #include <sys/wait.h>
 
@@ -92,6 +94,14 @@ bool bring_up_loopback() {
   std::memcpy(request.ifr_name, "lo:1", sizeof "lo:1");
   std::memcpy(&request.ifr_addr, &second, sizeof second);
   return ::ioctl(socket.get(), SIOCSIFADDR, &request) == 0;
+}
+
+// In a user namespace, the kernel refuses to drop the flags that a mount came with.
+bool make_read_only(const char* path, unsigned long flags) {
+  struct statvfs facts {};
+  if (::statvfs(path, &facts) != 0) return false;
+  flags |= facts.f_flag & (ST_NOSUID | ST_NODEV | ST_NOEXEC);
+  return ::mount(nullptr, path, nullptr, MS_REMOUNT | MS_BIND | MS_RDONLY | flags, nullptr) == 0;
 }
 
 Reason try_in_namespaces(int flags, const std::function<std::optional<ReasonCode>()>& steps) {

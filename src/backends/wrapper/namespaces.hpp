@@ -25,6 +25,9 @@ bool forbid_cgroup_namespaces();
 bool forbid_foreign_sockets();
 bool bring_up_loopback();
 
+// Of one mount, with further flags of mount(2).
+bool make_read_only(const char* path, unsigned long flags = 0);
+
 // Runs `steps` in a child that has these new namespaces. Empty when the machine allows all of it, else why not.
 Reason try_in_namespaces(int flags, const std::function<std::optional<ReasonCode>()>& steps);
 

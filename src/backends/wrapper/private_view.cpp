@@ -4,7 +4,6 @@
 #include <sched.h>
 #include <sys/mount.h>
 #include <sys/stat.h>
-#include <sys/statvfs.h>
 #include <unistd.h>
 
 #include <algorithm>
@@ -14,16 +13,13 @@
 #include <filesystem>
 #include <tuple>
 
+#include "hansa/types/mount_path.hpp"
 #include "src/backends/wrapper/namespaces.hpp"
 
 namespace hansa {
 namespace {
 
 constexpr unsigned long tame = MS_NOSUID | MS_NODEV;
-
-bool lies_within(const std::string& path, const std::string& folder) {
-  return path.starts_with(folder) && (path.size() == folder.size() || path[folder.size()] == '/');
-}
 
 // Without a trailing slash and without "..", symlinks followed: as the kernel has it. Empty when it is not there.
 std::string real(const std::string& path) {
@@ -43,14 +39,6 @@ std::vector<std::string> folders_between(const std::string& cover, const std::st
 
 bool is_cover(const ViewLayer& layer) {
   return layer.kind < ViewLayer::shown;
-}
-
-// In a user namespace, the kernel refuses to drop the flags that a mount came with.
-bool make_read_only(const std::string& path) {
-  struct statvfs facts {};
-  if (::statvfs(path.c_str(), &facts) != 0) return false;
-  const auto flags = facts.f_flag & (ST_NOSUID | ST_NODEV | ST_NOEXEC);
-  return ::mount(nullptr, path.c_str(), nullptr, MS_REMOUNT | MS_BIND | MS_RDONLY | flags, nullptr) == 0;
 }
 
 bool bind_path(const char* source, const std::string& path) {
@@ -97,8 +85,8 @@ PrivateView::PrivateView(ViewChoice choice) : choice_(std::move(choice)) {
 }
 
 const PrivateView::Mount* PrivateView::around(const std::string& path) const {
-  const auto found =
-      std::find_if(mounts_.rbegin(), mounts_.rend(), [&](const Mount& each) { return lies_within(path, each.path); });
+  const auto found = std::find_if(mounts_.rbegin(), mounts_.rend(),
+                                  [&](const Mount& each) { return path_is_within(path, each.path); });
   return found == mounts_.rend() ? nullptr : &*found;
 }
 
@@ -135,7 +123,7 @@ std::optional<ReasonCode> PrivateView::apply(const Mount& mount) {
   if (!mount.is_folder) ::mknod(path.c_str(), S_IFREG | 0600, 0);
   const bool bound = mount.is_alias ? bind_path(mount.source.c_str(), path) : bind_descriptor(mount.held, path);
   if (!bound && mount.kind != ViewLayer::users_entry) return ReasonCode::own_files_not_mounted;
-  return unless(mount.kind != ViewLayer::read_only || make_read_only(path), ReasonCode::isolation_failed);
+  return unless(mount.kind != ViewLayer::read_only || make_read_only(path.c_str()), ReasonCode::isolation_failed);
 }
 
 std::optional<ReasonCode> PrivateView::enter() const {
@@ -144,7 +132,8 @@ std::optional<ReasonCode> PrivateView::enter() const {
   // What is mounted here stays here; what the machine mounts later is seen.
   if (::mount(nullptr, "/", nullptr, MS_REC | MS_SLAVE, nullptr) != 0) return ReasonCode::mounts_not_separated;
   const auto& locked = choice_.read_only_mounts;
-  if (!std::all_of(locked.begin(), locked.end(), make_read_only) || (choice_.own_ipc && !enter_own_ipc()) ||
+  const auto lock = [](const std::string& path) { return make_read_only(path.c_str()); };
+  if (!std::all_of(locked.begin(), locked.end(), lock) || (choice_.own_ipc && !enter_own_ipc()) ||
       (choice_.own_proc && ::mount("proc", "/proc", "proc", tame | MS_NOEXEC, nullptr) != 0))
     return ReasonCode::isolation_failed;
   if (!std::all_of(mounts_.begin(), mounts_.end(), hold_source)) return ReasonCode::own_files_not_opened;
@@ -152,7 +141,7 @@ std::optional<ReasonCode> PrivateView::enter() const {
     if (const auto step = apply(mount)) return step;
   }
   for (const auto& mount : mounts_) {
-    if (mount.kind == ViewLayer::hidden && mount.is_folder && !make_read_only(mount.path))
+    if (mount.kind == ViewLayer::hidden && mount.is_folder && !make_read_only(mount.path.c_str()))
       return ReasonCode::covers_not_read_only;
   }
   return std::nullopt;

@@ -3,20 +3,11 @@
 #include <unistd.h>
 
 #include <string>
-#include <string_view>
 
 #include "src/backends/wrapper/remnants.hpp"
 
 namespace hansa {
 namespace {
-
-// Empty when the job has no such variable.
-std::string value_of(std::string_view name_and_sign, const RunSpec& spec) {
-  for (const auto& variable : spec.environment) {
-    if (variable.starts_with(name_and_sign)) return variable.substr(name_and_sign.size());
-  }
-  return {};
-}
 
 bool exists(const std::string& path) {
   return ::access(path.c_str(), F_OK) == 0;
@@ -25,8 +16,8 @@ bool exists(const std::string& path) {
 // Only the user who submitted a job can start steps in it. A job that emptied its $TMPDIR removed the socket too.
 bool may_have_steps(const RunSpec& spec) {
   if (spec.switch_user) return false;
-  const bool has_stand_in = !value_of("HANSA_SLURM_PROLOG=", spec).empty();
-  return !has_stand_in || exists(value_of("HANSA_STEPS=", spec)) || !exists(spec.socket);
+  const bool has_stand_in = !spec.variable("HANSA_SLURM_PROLOG").empty();
+  return !has_stand_in || exists(spec.variable("HANSA_STEPS")) || !exists(spec.socket);
 }
 
 }  // namespace

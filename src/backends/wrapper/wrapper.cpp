@@ -19,6 +19,7 @@
 #include "src/backends/shared/run_spec.hpp"
 #include "src/backends/shared/search_paths.hpp"
 #include "src/backends/shared/start_claim.hpp"
+#include "src/backends/wrapper/cdi_devices.hpp"
 #include "src/backends/wrapper/job_launch.hpp"
 #include "src/backends/wrapper/remains.hpp"
 #include "src/backends/wrapper/run_cgroups.hpp"
@@ -141,8 +142,13 @@ void cannot_execute(const RunSpec& spec, int error, RunStatus& status) {
   status.reason = reason;
 }
 
+Reason add_devices(RunSpec& spec) {
+  const auto wrong = add_cdi_devices(spec.variable("SLURM_JOB_GPUS"), spec);
+  return wrong.empty() ? Reason() : Reason(ReasonCode::image_not_entered, {{"error", wrong}});
+}
+
 // From here on the claim is ours: whatever happens ends in a status.
-void run_job(int control_folder, const RunSpec& spec, const std::string& refused, Fd& notify, RunStatus& status) {
+void run_job(int control_folder, RunSpec& spec, const std::string& refused, Fd& notify, RunStatus& status) {
   RunGuard guard(control_folder, spec);
   Pulse pulse{.batch_job = number_in_environment("SLURM_JOB_ID"), .where = status.where};
   if (spec.pulse_us > 0) guard.beat(pulse);
@@ -150,6 +156,7 @@ void run_job(int control_folder, const RunSpec& spec, const std::string& refused
   JobFiles files;
   RunSocket socket(spec);
   auto problem = refused.empty() ? Reason() : Reason(ReasonCode::scope_refused, {{"said", refused}});
+  if (problem.empty()) problem = add_devices(spec);
   if (problem.empty()) problem = prepare_folder(control_folder, spec, files);
   if (problem.empty()) problem = divide_scope(spec.scope, spec.cgroups);
   if (problem.empty()) problem = make_cgroups(spec.cgroups);
@@ -211,7 +218,7 @@ int run_wrapper(const char* control_path, int notify_fd, bool waits) {
     status.where = place_in(*spec);
     status.nodes = number_in_environment("SLURM_JOB_NUM_NODES");
   }
-  drop_missing_folders(spec->search_paths, spec->environment);
+  if (spec->mounts.empty()) drop_missing_folders(spec->search_paths, spec->environment);
   run_job(control.get(), *spec, *refused, notify, status);
   if (spec->pulse_us > 0) {
     kill_steps(*spec, claim.wrapper);

@@ -7,6 +7,7 @@
 #include "src/config/addresses.hpp"
 #include "src/config/tuning.hpp"
 #include "src/images/unpack.hpp"
+#include "src/os/find_program.hpp"
 
 namespace hansa {
 namespace {
@@ -70,6 +71,10 @@ BackendSettings backend_settings(const SiteConfig& config, std::uint64_t open_fi
   settings.shim_path = config.backend.shim;
   settings.environment_file = config.backend.environment;
   settings.module_paths = config.backend.module_paths;
+  for (const auto& label : config.labels) {
+    if (label.starts_with("path:/")) settings.shared_paths.push_back(label.substr(label.find('/')));
+  }
+  settings.takes_images = config.images.enabled && !find_program("umoci", from_environment("PATH")).empty();
   settings.run_as = config.backend.run_as;
   settings.guest_user = config.backend.guest_user;
   settings.grace = config.backend.grace;

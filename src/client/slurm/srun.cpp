@@ -47,6 +47,14 @@ Outcome run_slurm_step(Args args) {
   become_program(words, variables);
 }
 
+Outcome run_step_of_slurm_job(Args args) {
+  if (const auto folder = from_environment("HANSA_SLURM_RUN_FOLDER"); !folder.empty()) {
+    if (auto led = lead_tasks_into_mounts(args, folder); !led) return led.error();
+  }
+  const auto server = from_environment("HANSA_STEP_SERVER");
+  return server.empty() ? run_slurm_step(std::move(args)) : run_remote_step(args, server, std::to_string(::geteuid()));
+}
+
 // A job that holds resources for a command of this machine, and ends with it.
 class HeldAllocation {
  public:
@@ -143,6 +151,7 @@ Outcome alias_srun(Context& context, const Args& given) {
   const auto& words = given.words;
   if (words.size() == 3 && words[0] == serve_option)
     return serve_steps(words[1], static_cast<uid_t>(std::stoul(words[2])));
+  if (words.size() == 1 && words[0] == "--serve-image-steps") return serve_image_steps();
   auto args = parse_srun(words);
   if (!args) return args.error();
   if (args->words.empty()) return usage_error("No command given to execute");
@@ -156,8 +165,9 @@ Outcome alias_srun(Context& context, const Args& given) {
   }
   const bool has_slurm = !from_environment("HANSA_SLURM_JOB_ID").empty() || from_environment("HANSA_RUN").empty();
   if (auto settled = settle_step_image(*args, has_slurm); !settled) return settled.error();
-  if (!from_environment("HANSA_SLURM_JOB_ID").empty()) return run_slurm_step(*args);
-  if (const auto socket = from_environment("HANSA_STEP_SOCKET"); !socket.empty()) return run_remote_step(*args, socket);
+  if (!from_environment("HANSA_SLURM_JOB_ID").empty()) return run_step_of_slurm_job(*args);
+  if (const auto socket = from_environment("HANSA_STEP_SOCKET"); !socket.empty())
+    return run_remote_step(*args, socket, from_environment("HANSA_STEP_UID"));
   return from_environment("HANSA_RUN").empty() ? run_slurm_step(*args) : run_local_step(*args);
 }
 

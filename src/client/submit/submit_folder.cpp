@@ -1,7 +1,5 @@
 #include "src/client/submit/submit_folder.hpp"
 
-#include <sys/stat.h>
-
 #include <algorithm>
 #include <filesystem>
 
@@ -42,9 +40,6 @@ SubmitFolder::SubmitFolder(const Work& work, SubmitForm& form) {
   for (const auto& argument : work.arguments) text += argument + " ";
   needs_pmi_ = needs_pmi(text);
   if (!form.in_folder) return;
-  const auto mask = ::umask(0);
-  ::umask(mask);
-  form.passed_through["umask"] = std::to_string(mask);
   tool_ = tool_that_needs_home(text);
   if (const auto copy = from_environment("HANSA_FOLDER_COPY"); !copy.empty()) {
     take_parents_folder(copy, form);

@@ -14,6 +14,7 @@
 #include "src/client/text/json_read.hpp"
 #include "src/job_description/image_option.hpp"
 #include "src/job_description/submit_json.hpp"
+#include "src/job_description/submitter.hpp"
 
 namespace hansa::client {
 namespace {
@@ -113,6 +114,7 @@ Result<Reply> send_job(Context& context, const Work& work, SubmitForm form) {
   if (form.in_folder && form.names_files())
     return usage_error(tr("--in-place can't be combined with --input, --workdir, --output or --checkpoint"));
   if (auto checked = check_streams(form); !checked) return checked.error();
+  inherit_from_this_process(form);
   const auto shape = shape_of(form);
   if (!shape) return shape.error();
   if (const auto warning = describe_limited_options(form); !warning.empty()) remark(warning);

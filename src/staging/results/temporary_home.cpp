@@ -7,6 +7,7 @@
 #include <string_view>
 #include <utility>
 
+#include "hansa/types/mount_path.hpp"
 #include "src/bundle/beneath.hpp"
 #include "src/bundle/paths.hpp"
 #include "src/staging/results/collect.hpp"
@@ -24,6 +25,11 @@ constexpr auto caches_in_home = std::to_array<std::string_view>(
 bool is_cache_in(int home, const std::string& path, bool is_folder) {
   if (std::ranges::find(caches_in_home, path) != caches_in_home.end()) return true;
   return is_folder && (path.ends_with("__pycache__") || open_beneath(home, path + "/CACHEDIR.TAG", O_PATH).valid());
+}
+
+bool is_link_of_host(int home, const std::string& path) {
+  std::array<char, home_link_mark.size()> begin{};
+  return ::readlinkat(home, path.c_str(), begin.data(), begin.size()) > 0 && std::ranges::equal(begin, home_link_mark);
 }
 
 BundleLimits room_beside(const Manifest& results, BundleLimits limits) {
@@ -51,7 +57,7 @@ Status collect_home(const std::string& home, const BundleLimits& limits, ChunkSi
   if (!root.valid()) return success();
   const auto room = room_beside(results, limits);
   const auto is_cache = [&](const std::string& path, bool is_folder) {
-    return is_cache_in(root.get(), path, is_folder);
+    return is_cache_in(root.get(), path, is_folder) || is_link_of_host(root.get(), path);
   };
   auto tree = walk_tree(root.get(), {}, room, {.below = "", .ignores = is_cache});
   auto packed = pack_found(root.get(), std::move(tree), room, sink, true);

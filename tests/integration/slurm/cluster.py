@@ -17,6 +17,10 @@ class ClusterTest(unittest.TestCase):
     TESTBED_OPTIONS = ()
 
     @classmethod
+    def configure(cls):
+        pass
+
+    @classmethod
     def setUpClass(cls):
         cls.folder = Path(tempfile.mkdtemp(prefix="hansa-scripts-"))
         cls.addClassCleanup(shutil.rmtree, cls.folder, ignore_errors=True)
@@ -32,6 +36,7 @@ class ClusterTest(unittest.TestCase):
         for site, peer in ((cls.site, cls.other), (cls.other, cls.site)):
             site.know(peer)
             cls.addClassCleanup(site.kill)
+        cls.configure()
         cls.site.start()
 
     def start_other(self):

@@ -147,10 +147,10 @@ void print_allocation() {
 
 }  // namespace
 
-Outcome run_remote_step(const Args& args, const std::string& socket) {
+Outcome run_remote_step(const Args& args, const std::string& socket, const std::string& server_uid) {
   const Fd connection = unix_socket_at(socket, ::connect);
   // Any user can take the name once the job has ended.
-  if (std::to_string(peer_uid(connection.get())) != from_environment("HANSA_STEP_UID"))
+  if (std::to_string(peer_uid(connection.get())) != server_uid)
     return refusal("the allocation of job " + from_environment("SLURM_JOB_ID") + " has ended");
   std::unique_ptr<StepTerminal> terminal;
   if (args.has("pty") && ::isatty(0) != 0) terminal = std::make_unique<StepTerminal>();
@@ -161,6 +161,17 @@ Outcome run_remote_step(const Args& args, const std::string& socket) {
   send_words(connection.get(), words);
   send_words(connection.get(), as_environment(current_variables()));
   return follow_step(connection.get(), terminal.get());
+}
+
+Outcome serve_image_steps() {
+  ::signal(SIGCHLD, SIG_IGN);
+  while (true) {
+    const Fd connection(::accept4(0, nullptr, nullptr, SOCK_CLOEXEC));
+    if (!connection.valid() && errno != EINTR && errno != ECONNABORTED) return internal_error(std::strerror(errno));
+    if (peer_uid(connection.get()) != ::geteuid() || ::fork() != 0) continue;
+    serve_step(connection.get());
+    ::_exit(0);
+  }
 }
 
 Outcome serve_steps(const std::string& socket, uid_t owner) {

@@ -9,7 +9,7 @@ for target in remote-fs nss-user-lookup; do
 done
 logged 'event=limits text="cgroup v2: memory' || fail "the daemon names no limits"
 job=$(submit --mem 128M --output result \
-  --wrap 'ulimit -S -n; ulimit -S -c; until [ -e /srv/signs/enough ]; do sleep 1; done; echo done >result')
+  --propagate=NONE --wrap 'ulimit -S -n; ulimit -S -c; until [ -e /srv/signs/enough ]; do sleep 1; done; echo done >result')
 until_true runs "$job"
 until_true printed "$job" 0
 job_process=$(first_process)

@@ -31,7 +31,7 @@ TEST_F(Alias, SbatchReadsTheScriptAndItsOwnOptionsWin) {
   EXPECT_EQ(payload.arguments, (std::vector<std::string>{"--epochs", "3"}));
   EXPECT_EQ(payload.stdout_path, "slurm-%j.out");
   auto passed = payload.passed_through;
-  EXPECT_EQ(passed.erase("command") + passed.erase("umask"), 2u);
+  EXPECT_EQ(passed.erase("command") + passed.erase("umask") + passed.erase("group") + passed.erase("limits"), 4u);
   EXPECT_EQ(passed, (std::map<std::string, std::string>{
                         {"account", "lab"}, {"cpus-per-task", "2"}, {"ntasks", "8"}, {"ntasks-per-node", "4"}}));
 }

@@ -1,0 +1,28 @@
+// Whether this site could show what a guest brings at the paths that it needs.
+#pragma once
+
+#include <algorithm>
+#include <optional>
+
+#include "hansa/ports/backend.hpp"
+#include "hansa/types/mount_path.hpp"
+#include "hansa/types/utf8.hpp"
+
+namespace hansa {
+
+inline std::optional<Reason> why_not_mounted(const JobRequest& request, const BackendAbilities& abilities) {
+  std::vector<std::string> paths;
+  const auto& labels = request.wishes.host_labels;
+  if (request.home->folder_travels() && std::count(labels.begin(), labels.end(), mounts_folder_label) > 0)
+    paths.push_back(request.home->folder);
+  for (const auto& volume : request.volumes) {
+    if (volume.kind == VolumeKind::environment) paths.push_back(volume.mount);
+  }
+  for (const auto& path : paths) {
+    if (!may_mount_at(path, abilities.site_folders, abilities.shared_folders))
+      return Reason(ReasonCode::mount_refused, {{"path", shown_as_utf8(path.substr(0, 256))}});
+  }
+  return std::nullopt;
+}
+
+}  // namespace hansa

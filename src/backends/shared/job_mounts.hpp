@@ -1,0 +1,17 @@
+// From what a job brings to what its wrapper mounts: its folder, its environments, its data sets and its image.
+#pragma once
+
+#include <string>
+
+#include "src/backends/shared/job_environment.hpp"
+#include "src/backends/shared/run_spec.hpp"
+#include "src/backends/shared/settings.hpp"
+
+namespace hansa {
+
+// Once `spec` has its folders and its user. Fills in its mounts, and changes `place` to what the job sees. An error
+// when the job brings something that this host can't mount.
+Status choose_mounts(const BackendSettings& settings, const StartRun& command, const JobPayload& payload, RunSpec& spec,
+                     JobPlace& place);
+
+}  // namespace hansa

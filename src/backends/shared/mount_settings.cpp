@@ -1,0 +1,110 @@
+#include "src/backends/shared/mount_settings.hpp"
+
+#include <filesystem>
+
+#include "hansa/types/mount_path.hpp"
+#include "src/backends/shared/run_files.hpp"
+
+namespace hansa {
+namespace {
+
+// Empty if it is not of the form "pool=value".
+std::string_view value_after_pool(std::string_view text) {
+  const auto equals = text.find('=');
+  return equals == std::string_view::npos || equals == 0 ? "" : text.substr(equals + 1);
+}
+
+// Each as it was written and as the kernel has it.
+std::vector<std::string> in_both_spellings(const std::vector<std::string>& paths) {
+  std::vector<std::string> spellings;
+  for (const auto& path : paths) {
+    if (path.empty()) continue;
+    std::error_code error;
+    spellings.push_back(std::filesystem::absolute(path, error).lexically_normal());
+    const std::string real = std::filesystem::canonical(path, error);
+    if (!error && real != spellings.back()) spellings.push_back(real);
+  }
+  return spellings;
+}
+
+void reserve_folders(const BackendSettings& settings, MountSettings& own) {
+  auto of_site = settings.hidden;
+  of_site.push_back(settings.state_folder);
+  of_site.insert(of_site.end(), settings.module_paths.begin(), settings.module_paths.end());
+  for (const auto& [name, path] : settings.datasets) of_site.push_back(path);
+  own.site_folders = in_both_spellings(of_site);
+  auto shared = settings.shared_paths;
+  shared.insert(shared.end(), own.guest_folders.begin(), own.guest_folders.end());
+  shared.push_back(settings.shim_path);
+  own.shared_folders = in_both_spellings(shared);
+}
+
+}  // namespace
+
+std::vector<BackendKey> mount_keys() {
+  using Key = BackendKey;
+  return {
+      {"backend", "image_runtime",
+       "The program that mounts images: bwrap, apptainer, or the path of either. Empty: the first that works here.",
+       Key::Text{&MountSettings::image_runtime, "bwrap, apptainer, an absolute path, or empty",
+                 [](std::string_view text) {
+                   return text.empty() || text == "bwrap" || text == "apptainer" || text.starts_with('/');
+                 }}},
+      {"backend", "image_paths",
+       "Files and folders of the host that a pool's jobs see read-only in their images, such as a driver. The pool * "
+       "means all pools.",
+       Key::List{
+           &MountSettings::image_paths, R"(a list as in ["ascend=/usr/local/Ascend/driver"])",
+           [](std::string_view text) { return value_after_pool(text).starts_with('/') && !text.ends_with("=/"); }}},
+      {"backend", "cdi_folders",
+       "The folders with specifications of the Container Device Interface. A later folder overrides an earlier one.",
+       Key::List{&MountSettings::cdi_folders, "a list of absolute paths",
+                 [](std::string_view text) { return text.starts_with('/'); }}},
+      {"backend", "cdi_kinds",
+       "The CDI kind of each pool's accelerators. A pool that is not named takes the kind of its model's vendor, or "
+       "the "
+       "only kind of the machine.",
+       Key::List{&MountSettings::cdi_kinds, R"(a list as in ["a100=nvidia.com/gpu"])",
+                 [](std::string_view text) { return value_after_pool(text).find('/') != std::string_view::npos; }}},
+  };
+}
+
+std::vector<std::string> values_for_pool(const std::vector<std::string>& list, const std::string& pool) {
+  std::vector<std::string> values;
+  for (const auto& each : list) {
+    if (each.starts_with(pool + "=") || each.starts_with("*=")) values.emplace_back(value_after_pool(each));
+  }
+  return values;
+}
+
+std::vector<std::string> mount_trial_words(const BackendSettings& settings, const Account& account) {
+  std::vector<std::string> words{settings.shim_path, "--try-mounts", std::to_string(account.uid),
+                                 std::to_string(account.gid)};
+  if (!settings.takes_images) return words;
+  if (const auto& named = settings.own.of<MountSettings>().image_runtime; !named.empty()) {
+    words.push_back(named);
+  } else {
+    words.insert(words.end(), {"bwrap", "apptainer"});
+  }
+  return words;
+}
+
+void announce_mounts(const std::string& trial, const Account& account, BackendSettings& settings,
+                     BackendAbilities& abilities) {
+  auto& own = settings.own.of<MountSettings>();
+  const auto found = FieldText::parse(trial).value_or(FieldText());
+  const auto closed = closed_folder_on_the_way(account, settings.state_folder);
+  own.mounts_folders = closed.empty() && (own.mounts_folders || found.number("folders") != 0);
+  if (closed.empty()) own.runtime_found = found.find("runtime");
+  reserve_folders(settings, own);
+  abilities.site_folders = own.site_folders;
+  abilities.shared_folders = own.shared_folders;
+  auto& labels = abilities.labels;
+  if (own.mounts_folders) labels.insert(labels.end(), {mounts_folder_label, mounts_environments_label});
+  if (!own.runtime_found.empty()) labels.emplace_back(mounts_images_label);
+  if (!settings.takes_images || !own.runtime_found.empty()) return;
+  const auto why = closed.empty() ? std::string(found.find("problem")) : account.name + " can't enter " + closed;
+  abilities.limits += "; no images run here (" + (why.empty() ? "jobs can't have a private view" : why) + ")";
+}
+
+}  // namespace hansa

@@ -1,0 +1,149 @@
+#include "src/backends/wrapper/job_root.hpp"
+
+#include <fcntl.h>
+#include <sys/fsuid.h>
+#include <sys/stat.h>
+#include <sys/syscall.h>
+
+#include <algorithm>
+#include <cstring>
+#include <filesystem>
+#include <map>
+
+#include "hansa/types/mount_path.hpp"
+#include "src/backends/wrapper/mount_tree.hpp"
+#include "src/backends/wrapper/new_root.hpp"
+#include "src/os/machine_name.hpp"
+
+namespace hansa {
+namespace {
+
+// Empty when it is not there.
+std::string real_source(const std::string& path) {
+  std::error_code error;
+  return std::filesystem::canonical(path, error);
+}
+
+class JobRoot {
+ public:
+  explicit JobRoot(const RunSpec& spec) : spec_(spec), scratch_(spec.tmp_folder + "/.mounts/" + random_name()) {
+    std::error_code ignored;  // building the tree then fails
+    std::filesystem::create_directories(scratch_, ignored);
+  }
+
+  std::string enter() {
+    const auto& mounts = spec_.mounts;
+    const bool has_image = !mounts.image.empty();
+    if (has_image && real_source(mounts.image).empty()) return mounts.image + ": " + std::strerror(errno);
+    if (has_image) want_system_and_run();
+    for (const auto& each : mounts.of_host) want_if_there(each);
+    want_in_place(Bind::read_only, spec_.tmp_folder + "/.mounts");  // a job may empty its $TMPDIR
+    for (const auto& each : mounts.drivers) need(each, followed(each.path));
+    for (const auto& each : mounts.brought) need(each, each.path);
+    for (const auto& [path, each] : wanted_) {
+      if (!tree_.add(each)) return path + ": " + std::strerror(EEXIST);
+    }
+    if (!missing_.empty()) return missing_;
+    const auto built = tree_.build(scratch_);
+    if (built && has_image) return enter_container(mounts.runtime, *built, scratch_);
+    return built && enter_mounts(*built) ? "" : std::strerror(errno);
+  }
+
+ private:
+  // An image may have /lib as a link to /usr/lib.
+  std::string followed(const std::string& path) const {
+    auto plain = std::filesystem::path(path).lexically_normal();
+    if (!plain.has_filename()) plain = plain.parent_path();
+    return tree_.resolved(plain.parent_path()) + "/" + plain.filename().string();
+  }
+
+  bool want(const Bind& each, const std::string& path) {
+    const auto source =
+        each.kind == Bind::link ? each.source : real_source(each.kind == Bind::empty ? path : each.source);
+    if (!source.empty() && path != "/") wanted_[path] = {each.kind, source, path};
+    return !source.empty();
+  }
+  void want_if_there(const Bind& each) { want(each, followed(each.path)); }
+  void want_in_place(Bind::Kind kind, const std::string& path) { want_if_there({kind, path, path}); }
+  void need(const Bind& each, const std::string& path) {
+    if (!want(each, path)) missing_ = each.source + ": " + std::strerror(errno);
+  }
+
+  void want_system_and_run() {
+    for (const auto* path : {"/dev", "/proc", "/sys"}) want_in_place(Bind::writable, path);
+    for (const auto* path : {"/etc/hosts", "/etc/resolv.conf"}) want_in_place(Bind::read_only, path);
+    want_own_folder("/tmp", "/.tmp-");
+    want_own_folder("/var/tmp", "/.var-tmp-");
+    want_account();
+    for (const auto& path : {spec_.work_folder, spec_.tmp_folder}) want_in_place(Bind::writable, path);
+    want_in_place(Bind::read_only, spec_.script);
+    if (const auto& commands = spec_.mounts.commands; !commands.empty()) {
+      for (const auto& path : {commands, commands + "/hansa"}) want_in_place(Bind::read_only, path);
+    }
+  }
+
+  // The tasks on one node share it.
+  void want_own_folder(const char* path, const char* name) {
+    const auto folder = spec_.tmp_folder + name + machine_name();
+    ::mkdir(folder.c_str(), 0700);
+    want_if_there({Bind::writable, folder, path});
+  }
+
+  // Programs such as PyTorch and ssh fail for a user without a name.
+  void want_account() {
+    const auto name = spec_.mounts.user.empty() ? "hansa" : spec_.mounts.user;
+    const auto group = std::to_string(::getegid());
+    const auto& home = spec_.home_folder.empty() ? spec_.account_home : spec_.home_folder;
+    want_with_line("passwd", name + ":x:" + std::to_string(::geteuid()) + ":" + group + "::" + home + ":/bin/sh\n");
+    want_with_line("group", name + ":x:" + group + ":\n");
+  }
+
+  void want_with_line(const std::string& name, std::string text) {
+    const auto source = tree_.source_of(tree_.resolved("/etc/" + name));
+    if (std::error_code error; std::filesystem::is_regular_file(std::filesystem::symlink_status(source, error)))
+      text += read_file_at(AT_FDCWD, source.c_str(), small_file_bytes_max).value_or("");
+    if (write_file_at(open_folder(scratch_).get(), name.c_str(), text, 0644))
+      want_if_there({Bind::read_only, scratch_ + "/" + name, "/etc/" + name});
+  }
+
+  const RunSpec& spec_;
+  const std::string scratch_;
+  MountTree tree_{spec_.mounts.image.empty() ? "/" : real_source(spec_.mounts.image),
+                  {real_source(spec_.work_folder), real_source(spec_.tmp_folder), spec_.tmp_folder + "/.tmp",
+                   spec_.tmp_folder + "/.var-tmp"}};
+  std::map<std::string, Bind> wanted_;  // by path, so a folder comes before what lies in it
+  std::string missing_;
+};
+
+// Root keeps its right to mount, and loses its rights to files.
+bool use_files_as_user(const RunSpec& spec) {
+  if (::syscall(SYS_setgroups, spec.groups.size(), spec.groups.data()) != 0) return false;
+  ::setfsgid(spec.gid);
+  ::setfsuid(spec.uid);
+  return static_cast<uid_t>(::setfsuid(spec.uid)) == spec.uid;
+}
+
+}  // namespace
+
+std::string enter_host_root(const RunSpec& spec) {
+  if (::geteuid() == 0 && !use_files_as_user(spec)) return std::strerror(EPERM);
+  return JobRoot(spec).enter();
+}
+
+std::string enter_image(const RunSpec& spec) {
+  return JobRoot(spec).enter();
+}
+
+// The outermost first: what lies within it is then there already.
+void link_into_home(const RunSpec& spec) {
+  if (spec.home_folder.empty()) return;
+  std::map<std::filesystem::path, std::string> links;
+  for (const auto& each : spec.mounts.home_links) links[spec.home_folder + "/" + each.path] = each.source;
+  std::error_code ignored;
+  for (const auto& [path, target] : links) {
+    std::filesystem::create_directories(path.parent_path(), ignored);
+    std::filesystem::create_symlink(target, path, ignored);
+  }
+}
+
+}  // namespace hansa

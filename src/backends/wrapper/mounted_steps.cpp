@@ -1,0 +1,92 @@
+#include "src/backends/wrapper/mounted_steps.hpp"
+
+#include <sys/stat.h>
+#include <sys/wait.h>
+
+#include <cstdio>
+#include <cstring>
+
+#include "src/backends/wrapper/cdi_devices.hpp"
+#include "src/backends/wrapper/job_root.hpp"
+#include "src/backends/wrapper/namespaces.hpp"
+#include "src/os/process_limits.hpp"
+#include "src/os/unix_socket.hpp"
+#include "src/os/words.hpp"
+
+namespace hansa {
+namespace {
+
+// It keeps the wrapper's blocked signals. Its empty variables override those of the steps, which are outside already.
+[[noreturn]] void become_step_server(const RunSpec& spec, int listener) {
+  const std::vector<std::string> words{spec.mounts.commands + "/hansa-srun", "--serve-image-steps"};
+  const std::vector<std::string> environment{"PATH=" + spec.mounts.commands, std::string(run_mark) + "=" + spec.run,
+                                             "HANSA_STEP_SERVER=", "HANSA_SLURM_RUN_FOLDER="};
+  ::dup2(listener, 0);
+  ::setpgid(0, 0);
+  ::execve(words[0].c_str(), c_strings(words).data(), c_strings(environment).data());
+  ::_exit(127);
+}
+
+// The task's variables are Slurm's, but for those that the stand-in and the server changed.
+void take_environment_of_task(RunSpec& spec) {
+  const auto job = spec;
+  spec.environment.clear();
+  for (char** variable = ::environ; *variable != nullptr; ++variable) spec.environment.emplace_back(*variable);
+  for (const auto* name : {"SLURM_JOB_NAME", "HANSA_STEP_SERVER", "HANSA_SLURM_RUN_FOLDER"})
+    spec.set_variable(name, job.variable(name));
+  if (spec.variable("PATH").empty()) spec.set_variable("PATH", job.variable("PATH"));
+}
+
+std::string enter_root_of_task(RunSpec& spec) {
+  if (spec.mounts.image.empty()) return enter_user_namespace() ? std::strerror(errno) : enter_host_root(spec);
+  const auto sockets = spec.variable("PMIX_SERVER_TMPDIR");
+  spec.mounts.of_host.push_back({Bind::writable, sockets, sockets});
+  const auto problem = add_cdi_devices(spec.variable("SLURM_STEP_GPUS"), spec);
+  return problem.empty() ? enter_image(spec) : problem;
+}
+
+int fail_task(const std::string& what, const std::string& why, int code) {
+  std::fprintf(stderr, "hansa: %s: %s\n", what.c_str(), why.c_str());
+  return code;
+}
+
+}  // namespace
+
+bool start_step_server(const RunSpec& spec) {
+  const auto socket = spec.variable("HANSA_STEP_SERVER");
+  if (socket.empty()) return true;
+  const Fd listener = unix_socket_at(socket, ::bind);
+  const pid_t child = listener.valid() && ::listen(listener.get(), SOMAXCONN) == 0 ? ::fork() : -1;
+  if (child != 0) return child > 0 && ::waitpid(child, nullptr, 0) == child;
+  if (::fork() == 0) become_step_server(spec, listener.get());
+  ::_exit(0);
+}
+
+int become_task(char** words) {
+  const char *control = words[0], *folder = words[1], *mask = words[2], *limits = words[3];
+  char** command = words + 4;
+  auto text = read_file_at(open_folder(control).get(), user_spec_file);
+  if (!text) text = read_file_at(open_folder(control).get(), "spec");
+  auto spec = RunSpec::from_text(text.value_or(""));
+  if (!spec) return fail_task(control, "this node can't read the run's folder", 1);
+  take_environment_of_task(*spec);
+  ::umask(022);
+  if (const auto problem = enter_root_of_task(*spec); !problem.empty())
+    return fail_task("mounting the job's files on this node failed", problem, 1);
+  if (::chdir(folder) != 0) {
+    std::fprintf(stderr, "hansa: can't enter %s: the step starts in the job's own folder\n", folder);
+    folder = spec->mounts.start.c_str();
+    if (::chdir(folder) != 0) return fail_task(folder, std::strerror(errno), 1);
+  }
+  spec->set_variable("PWD", folder);
+  auto environment = c_strings(spec->environment);
+  ::environ = environment.data();
+  ::umask(static_cast<mode_t>(std::strtoul(mask, nullptr, 10)));
+  set_soft_limits(limits);
+  ::execvp(*command, command);
+  if (errno == ENOENT) ::execv(*command, command);  // srun looks in the folder too
+  const int error = errno;
+  ::_exit(fail_task(*command, std::strerror(error), error));
+}
+
+}  // namespace hansa

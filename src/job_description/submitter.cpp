@@ -1,0 +1,38 @@
+#include "src/job_description/submitter.hpp"
+
+#include <sys/stat.h>
+#include <unistd.h>
+
+#include <cctype>
+
+#include "hansa/types/translation.hpp"
+#include "src/os/process_limits.hpp"
+
+namespace hansa::client {
+
+// Slurm takes any letter case, and RLIMIT_STACK for STACK.
+Status sbatch_propagate(const std::string& value, SubmitForm& form) {
+  constexpr std::string_view prefix = "RLIMIT_";
+  std::string names = value.empty() ? "ALL" : value;
+  for (auto& letter : names) letter = static_cast<char>(std::toupper(static_cast<unsigned char>(letter)));
+  for (auto at = names.find(prefix); at != std::string::npos; at = names.find(prefix)) names.erase(at, prefix.size());
+  bool are_known = names.find('=') == std::string::npos;
+  for_each_limit(names,
+                 [&](auto name, auto) { are_known = are_known && (name == "NONE" || !soft_limits(name).empty()); });
+  if (!are_known)
+    return usage_error(
+        tr("use ALL, NONE, or a list of AS, CORE, CPU, DATA, FSIZE, MEMLOCK, NOFILE, NPROC, RSS and STACK"));
+  form.passed_through["propagate"] = names;
+  return success();
+}
+
+void inherit_from_this_process(SubmitForm& form) {
+  auto& passed = form.passed_through;
+  const auto mask = ::umask(0);
+  ::umask(mask);
+  passed["umask"] = std::to_string(mask);
+  passed["group"] = std::to_string(::getegid());
+  passed["limits"] = soft_limits(passed.contains("propagate") ? passed.at("propagate") : "ALL");
+}
+
+}  // namespace hansa::client

@@ -1,0 +1,40 @@
+"""Folders, environments, data sets and images at a real Slurm. HANSA_IMAGE_RUNTIME names another one than bubblewrap."""
+import os
+import unittest
+
+from cluster import ClusterTest
+from images import needs_image_tools
+from mounted_runs import FolderRuns, ImageRuns, give_driver, hand_to_ordinary_user
+from person import Person, needs_root
+
+
+@needs_root
+@needs_image_tools
+class UnderRoot(FolderRuns, ImageRuns, ClusterTest):
+    away = "--sites alpha"
+
+    @classmethod
+    def configure(cls):
+        cls.driver = give_driver(cls.site, "a100")
+        cls.site.set("backend", f"image_runtime = '{os.environ.get('HANSA_IMAGE_RUNTIME', 'bwrap')}'")
+        cls.other.start()
+
+    def setUp(self):
+        self.other.sees(self.site)
+        self.me = Person(self.other)
+
+    def test_each_program_of_a_step_runs_in_the_image(self):
+        self.me.shell("printf '# ranks\\n0 greet\\n1 echo rank%%t\\n' > tasks")
+        job = self.in_image("srun --multi-prog tasks | sort", "-n2 -p cpu")
+        self.assertEqual(self.me.log(job).split(), ["hello", "rank1"])
+
+
+class UnderOrdinaryUser(UnderRoot):
+    @classmethod
+    def configure(cls):
+        super().configure()
+        hand_to_ordinary_user(cls.site)
+
+
+if __name__ == "__main__":
+    unittest.main(verbosity=2)
