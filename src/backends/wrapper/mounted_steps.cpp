@@ -27,6 +27,14 @@ namespace {
   ::_exit(127);
 }
 
+// A step that was started outside its allocation lacks the image's variables.
+void add_variables_of_job(const RunSpec& job, RunSpec& task) {
+  for (const auto& variable : job.environment) {
+    const auto name = variable.substr(0, variable.find('='));
+    if (!name.starts_with("SLURM") && !name.ends_with("_DEVICES")) task.set_variable(name, job.variable(name));
+  }
+}
+
 // The task's variables are Slurm's, but for those that the stand-in and the server changed.
 void take_environment_of_task(RunSpec& spec) {
   const auto job = spec;
@@ -34,6 +42,7 @@ void take_environment_of_task(RunSpec& spec) {
   for (char** variable = ::environ; *variable != nullptr; ++variable) spec.environment.emplace_back(*variable);
   for (const auto* name : {"SLURM_JOB_NAME", "HANSA_STEP_SERVER", "HANSA_SLURM_RUN_FOLDER"})
     spec.set_variable(name, job.variable(name));
+  if (!job.mounts.image.empty() && !spec.variable("HANSA_STEP_SOCKET").empty()) add_variables_of_job(job, spec);
   if (spec.variable("PATH").empty()) spec.set_variable("PATH", job.variable("PATH"));
 }
 

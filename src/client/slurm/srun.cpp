@@ -70,6 +70,7 @@ class HeldAllocation {
     if (::send(owner.get(), &byte, 1, MSG_NOSIGNAL) != 1)
       (void)context_.daemon.ask({.method = "POST", .target = "/v1/jobs/" + job_ + "/cancel"});
     (void)read_json(context_.daemon, "/v1/jobs/" + job_ + "?wait=2");
+    if (!log_.empty()) ::unlink(log_.c_str());
     return code;
   }
 
@@ -84,6 +85,10 @@ class HeldAllocation {
     std::span<const std::string> rest = words;
     if (auto read = apply_sbatch_words(rest, form); !read) return read;
     form.sites = {text_of(*version, "site")};
+    if (!form.image.empty() && ::access(".", W_OK) == 0) {  // an image shows the folder only to a job that runs in it
+      form.in_folder = true;
+      form.stdout_path = log_ = ".hansa-allocation-" + random_key();
+    }
     const auto reply =
         send_job(context_, {.arguments = {"hansa-srun", serve_option, socket_, std::to_string(::geteuid())}}, form);
     if (!reply) return reply.error();
@@ -143,6 +148,7 @@ class HeldAllocation {
   const Fd signals_ = catch_signals();
   const std::string socket_ = "@hansa-steps-" + random_key();
   std::string job_;
+  std::string log_;  // in the current folder; empty: the site keeps it
 };
 
 }  // namespace

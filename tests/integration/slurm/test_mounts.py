@@ -3,7 +3,7 @@ import os
 import unittest
 
 from cluster import ClusterTest
-from images import needs_image_tools
+from images import Image, needs_image_tools
 from mounted_runs import FolderRuns, ImageRuns, give_driver, hand_to_ordinary_user
 from person import Person, needs_root
 
@@ -22,6 +22,11 @@ class UnderRoot(FolderRuns, ImageRuns, ClusterTest):
     def setUp(self):
         self.other.sees(self.site)
         self.me = Person(self.other)
+
+    def test_srun_outside_a_job_runs_in_the_image_that_it_names(self):
+        me = Person(self.site)
+        image = Image({"opt/greet": "#!/bin/sh\necho hello"}, env={"PATH": "/opt:/bin"}).archive(me.home / "image.tar")
+        self.assertEqual(me.shell(f"srun -p cpu -t 5 --container-image={image} greet"), "hello")
 
     def test_each_program_of_a_step_runs_in_the_image(self):
         self.me.shell("printf '# ranks\\n0 greet\\n1 echo rank%%t\\n' > tasks")

@@ -96,8 +96,11 @@ Outcome follow_step(int connection, const StepTerminal* terminal) {
   for (const auto& each : environment)
     variables.emplace(each.substr(0, each.find('=')), each.substr(each.find('=') + 1));
   variables.erase("HANSA_STEP_SOCKET");
+  const bool is_in_image = !from_environment("HANSA_IMAGE").empty();  // whose variables the client lacks
   for (const auto& [name, value] : current_variables()) {
-    if (name.starts_with("HANSA_") || name.ends_with("_DEVICES") || name == "ZE_AFFINITY_MASK") variables[name] = value;
+    if (name.starts_with("HANSA_") || name.ends_with("_DEVICES") || name == "ZE_AFFINITY_MASK" ||
+        (is_in_image && !name.starts_with("SLURM_")))
+      variables[name] = value;
   }
   ::setsid();
   ::ioctl(0, TIOCSCTTY, 0);
@@ -140,7 +143,7 @@ void print_allocation() {
   variables["HANSA_STEP_UID"] = std::to_string(::geteuid());
   std::erase_if(variables, [](const auto& each) {
     return !each.first.starts_with("SLURM_") && !each.first.starts_with("HANSA_SLURM_") &&
-           each.first != "HANSA_STEP_UID";
+           each.first != "HANSA_STEP_UID" && each.first != "HANSA_IMAGE";
   });
   write_all(1, "\n" + nlohmann::json(variables).dump() + "\n");
 }
