@@ -92,8 +92,7 @@ BackendSettings backend_settings(const SiteConfig& config, std::uint64_t open_fi
 staging::VolumeOptions volume_options(const SiteConfig& config, const BootId& boot) {
   const auto shared = config.backend.traits().runs_folder;
   const images::UnpackLimits unpacked{std::min(config.images.unpacked_bytes_max, config.volumes.cache_bytes_max),
-                                      config.images.files_max, config.limits.disk_free_bytes_min,
-                                      config.limits.disk_free_bytes_min};
+                                      config.images.files_max, config.limits.disk_free_bytes_min};
   return {.self = config.site,
           .boot = to_hex(boot),
           .store_folder = config.state + "/volumes",
