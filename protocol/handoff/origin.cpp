@@ -153,6 +153,7 @@ void Origin::arm(Now now, Job& job) {
   std::optional<Instant> at;
   const auto sooner = [&at](Instant instant) { at = at ? std::min(*at, instant) : instant; };
   if (!record.duties.empty()) sooner(again);
+  if (waits_with_copy(job)) sooner(now.instant + std::chrono::seconds(3));
   if (const auto begin = begins_.find(record.id); begin != begins_.end()) sooner(begin->second);
   if (const auto deadline = checkpoint_deadline(job)) sooner(*deadline);
   if (std::holds_alternative<Awarding>(record.state)) {
@@ -176,6 +177,7 @@ void Origin::arm(Now now, Job& job) {
 void Origin::repeat(Now now, Job& job, Effects& out) {
   const auto id = job.record.id;
   begin_if_due(now, id);
+  if (waits_with_copy(job)) check_folder(job, out);
   if (checkpoint_is_late(job, now.instant)) go_without_checkpoint(now, job, out);
   if (lease_is_out(job, now)) {
     add_duty(job);

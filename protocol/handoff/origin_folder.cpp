@@ -52,10 +52,29 @@ void Origin::read_folder(const JobId& id, Effects& out) {
   waiting.insert(id);
 }
 
+// Its start would not notice that the folder is gone.
+bool Origin::waits_with_copy(const Job& job) const {
+  const auto& home = *job.record.request->home;
+  const auto* delegated = std::get_if<Delegated>(&job.record.state);
+  return !home.folder_id.empty() && delegated != nullptr && !delegated->started && delegated->host != self_;
+}
+
+void Origin::check_folder(const Job& job, Effects& out) const {
+  const auto& home = job.record.request->home;
+  if (!home->folder_id.empty())
+    out.staging.emplace_back(ReadFolder{.run = {.job = job.record.id}, .home = home, .only_checks = true});
+}
+
 void Origin::step(Now now, const FolderRead& event, Effects& out) {
   const auto waiting = folder_waits_.extract(event.job);
   auto* owner = find_own(event.job);
   if (stale_reads_.erase(event.job) > 0) return touch(event.job);
+  if (!waiting && owner != nullptr && event.problem.code == ReasonCode::folder_gone && host_of(owner->record.state) &&
+      !is_final(*owner) && *host_of(owner->record.state) != self_) {
+    add_duty(*owner);
+    send_duties(*owner, out);
+    return to_ended(now, *owner, {.state = FinalState::failed, .reason = event.problem, .ended = now.wall}, {}, out);
+  }
   if (!waiting || owner == nullptr) return;
   if (event.problem.empty()) {
     owner->record.folder_read = true;
@@ -73,7 +92,8 @@ void Origin::step(Now now, const FolderRead& event, Effects& out) {
 void Origin::go_without_folder(Now now, Job& job, const Reason& why, Effects& out) {
   auto& record = job.record;
   if (std::holds_alternative<Ended>(record.state)) return;
-  if (record.request->home->in_place) {
+  const bool fails_now = why.code == ReasonCode::folder_gone && std::holds_alternative<Pending>(record.state);
+  if (record.request->home->in_place && !fails_now) {
     record.request.edit().wishes.sites = {self_};
     save(job, out);
   } else if (std::holds_alternative<Pending>(record.state)) {

@@ -17,6 +17,7 @@ void Origin::award(Now now, const JobId& id, const AwardTarget& target, Effects&
   job->since = now.instant;
   job->first_try();
   job->forget_progress();
+  check_folder(*job, out);
   save(*job, out);
   send_award(*job, out);
   arm(now, *job);

@@ -7,6 +7,7 @@
 
 #include "hansa/types/reason.hpp"
 #include "src/bundle/files.hpp"
+#include "src/bundle/folder_changes.hpp"
 #include "src/bundle/paths.hpp"
 
 namespace hansa::staging {
@@ -139,6 +140,7 @@ std::vector<MissingResult> leave_out_unsound(Manifest& manifest, const BundleLim
              const Status checked = check(*entry);
              if (checked.ok()) return false;
              left_out.push_back({entry->path, reason_of(checked.error())});
+             note_left_out(manifest.changes, entry->path);
              const auto place = entries.find(entry->path);
              if (place != entries.end() && place->second == entry) entries.erase(place);
              return true;
@@ -163,7 +165,7 @@ std::vector<MissingResult> leave_out_unsound(Manifest& manifest, const BundleLim
   while (sift([&](const ManifestEntry& entry) { return as_why(check_link(entry, entries, steps)); })) {
   }
   if (left_out.empty()) return left_out;
-  Manifest rest{.shared_chunks = std::move(manifest.shared_chunks)};
+  Manifest rest{.shared_chunks = std::move(manifest.shared_chunks), .changes = std::move(manifest.changes)};
   for (auto* entry : sound) rest.entries.push_back(std::move(*entry));
   manifest = std::move(rest);
   return left_out;

@@ -27,6 +27,15 @@ void unshare(Manifest& manifest) {
   for (auto& entry : manifest.entries) entry.shared_chunk = entry.shared_offset = 0;
 }
 
+void append_entries(const Manifest& further, Manifest& manifest) {
+  auto& shared = manifest.shared_chunks;
+  for (auto entry : further.entries) {
+    entry.shared_chunk = further.is_shared(entry) ? entry.shared_chunk + static_cast<std::uint32_t>(shared.size()) : 0;
+    manifest.entries.push_back(std::move(entry));
+  }
+  shared.insert(shared.end(), further.shared_chunks.begin(), further.shared_chunks.end());
+}
+
 Result<std::string_view> cut_out(std::string_view shared, std::uint64_t offset, std::uint64_t size,
                                  const ContentHash& hash) {
   const bool fits = shared.size() <= shared_chunk_bytes + small_file_bytes && offset <= shared.size() &&

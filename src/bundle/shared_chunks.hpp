@@ -18,6 +18,9 @@ bool is_worth_sharing(const std::vector<ManifestEntry>& found);
 // Every file is stored by its own chunks again.
 void unshare(Manifest& manifest);
 
+// With the shared chunks that they lie in.
+void append_entries(const Manifest& further, Manifest& manifest);
+
 // The bytes of a file in its shared chunk, checked against the file's own hash.
 Result<std::string_view> cut_out(std::string_view shared, std::uint64_t offset, std::uint64_t size,
                                  const ContentHash& hash);

@@ -14,13 +14,14 @@
 #include "src/bundle/chunk.hpp"
 #include "src/bundle/file_time.hpp"
 #include "src/bundle/files.hpp"
+#include "src/bundle/folder_changes.hpp"
+#include "src/bundle/links_and_holes.hpp"
 #include "src/bundle/paths.hpp"
 #include "src/bundle/shared_chunks.hpp"
 
 namespace hansa::staging {
 namespace {
 
-constexpr mode_t mode_mask = 0775;
 constexpr int folder_flags = O_RDONLY | O_DIRECTORY;
 
 std::string name_of_entry(const std::string& path) {
@@ -42,6 +43,7 @@ class Unpacker {
       const bool are_many = end - progress_.entry_ >= worth_a_thread && !progress_.file_.valid();
       if (auto done = are_many ? lay_out_in_halves(manifest, end) : lay_out(manifest, end); !done.ok()) return done;
     }
+    join_links(root_, manifest.entries);
     return finish_folders(manifest);
   }
 
@@ -137,7 +139,7 @@ class Unpacker {
     }
     const Fd file = std::exchange(progress_.file_, Fd());
     progress_.chunk_ = 0;
-    return hand_over(file.get(), entry, (entry.mode & 0400) != 0 ? 0 : 0600);
+    return hand_over(file.get(), entry);
   }
 
   Status fill_chunk(const ManifestEntry& entry, std::size_t i) {
@@ -146,8 +148,13 @@ class Unpacker {
     if (bytes->size() != chunk_size(entry.size_bytes, i)) {
       return refusal("the chunk " + to_hex(entry.chunks[i]) + " of " + in_quotes(entry.path) + " has the wrong size");
     }
-    if (!write_all(progress_.file_.get(), *bytes)) return file_error(ReasonCode::path_not_written, entry.path, errno);
-    return success();
+    return write(entry, *bytes);
+  }
+
+  Status write(const ManifestEntry& entry, std::string_view bytes) const {
+    const int file = progress_.file_.get();
+    if (entry.has_holes ? write_with_holes(file, bytes) : write_all(file, bytes)) return success();
+    return file_error(ReasonCode::path_not_written, entry.path, errno);
   }
 
   Status read_shared(const Manifest& manifest, const ManifestEntry& entry) {
@@ -163,17 +170,15 @@ class Unpacker {
     if (auto read = read_shared(manifest, entry); !read.ok()) return read;
     const auto bytes = cut_out(progress_.shared_bytes_, entry.shared_offset, entry.size_bytes, entry.chunks.front());
     if (!bytes.ok()) return bytes.error();
-    return write_all(progress_.file_.get(), *bytes)
-               ? success()
-               : Status(file_error(ReasonCode::path_not_written, entry.path, errno));
+    return write(entry, *bytes);
   }
 
   // The owner first: giving a file away clears bits, and from then on its owner may change it.
-  Status hand_over(int file, const ManifestEntry& entry, mode_t least) {
+  Status hand_over(int file, const ManifestEntry& entry) {
     if (options_.owner && ::fchown(file, options_.owner->user, options_.owner->group) != 0) {
       return file_error(ReasonCode::owner_not_changed, entry.path, errno);
     }
-    if (::fchmod(file, (entry.mode & mode_mask) | least) != 0)
+    if (::fchmod(file, mode_laid_out(entry, options_.exact_modes)) != 0)
       return file_error(ReasonCode::mode_not_set, entry.path, errno);
     set_modified(file, entry.modified_ns);
     return success();
@@ -214,7 +219,7 @@ class Unpacker {
       const Fd folder = open_beneath(root_, entry->path, folder_flags);
       if (!folder.valid() && options_.left_out != nullptr) continue;  // named when it could not be made
       if (!folder.valid()) return file_error(ReasonCode::path_not_entered, entry->path, errno);
-      if (auto given = hand_over(folder.get(), *entry, 0700); !given.ok()) return given;
+      if (auto given = hand_over(folder.get(), *entry); !given.ok()) return given;
     }
     return success();
   }

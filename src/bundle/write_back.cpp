@@ -1,237 +1,165 @@
 #include "src/bundle/write_back.hpp"
 
 #include <fcntl.h>
-#include <sys/stat.h>
 
-#include <cstdio>
+#include <algorithm>
 #include <filesystem>
-#include <map>
 
-#include "hansa/types/reason.hpp"
-#include "src/bundle/beneath.hpp"
+#include "hansa/types/missing_results.hpp"
 #include "src/bundle/file_time.hpp"
-#include "src/bundle/git_settings.hpp"
-#include "src/bundle/pack.hpp"
+#include "src/bundle/merge.hpp"
 #include "src/bundle/paths.hpp"
-#include "src/bundle/self_running_files.hpp"
-#include "src/bundle/shared_chunks.hpp"
-#include "src/bundle/submission_folder.hpp"
 
 namespace hansa::staging {
 namespace {
 
-// The file or link of this name, with its content. Nothing for anything else, and for a file that is being written.
-std::optional<ManifestEntry> entry_at(int folder, const std::string& name) {
-  ManifestEntry entry;
-  char target[4096];
-  if (const auto size = ::readlinkat(folder, name.c_str(), target, sizeof target); size > 0) {
-    entry.kind = EntryKind::link;
-    entry.target.assign(target, static_cast<std::size_t>(size));
-    return entry;
-  }
-  const Fd file = open_beneath(folder, name, O_RDONLY | O_NONBLOCK | O_NOCTTY);
-  struct stat opened {};
-  struct stat named {};
-  NullSink nowhere;
-  if (::fstat(file.get(), &opened) != 0 || !S_ISREG(opened.st_mode) || !pack_file(file.get(), entry, nowhere))
-    return {};
-  if (::fstatat(folder, name.c_str(), &named, AT_SYMLINK_NOFOLLOW) != 0 || named.st_ino != opened.st_ino) return {};
-  entry.mode = opened.st_mode & 0777;
-  return entry;
+void merge_listed(Merge& merge) {
+  auto groups = form_groups(merge);
+  write_drafts(merge, groups);
+  commit(merge, groups);
+  if (const auto synced = merge.home.sync(); !synced) merge.miss("*", synced.error());
 }
 
-bool same_content(const ManifestEntry& a, const ManifestEntry& b) {
-  return a.kind == b.kind && a.chunks == b.chunks && a.target == b.target;
-}
-
-// Fails with EEXIST when the name is taken. NFS has no such rename, but links.
-bool take_free_name(int folder, const std::string& from, const std::string& to) {
-  if (::renameat2(folder, from.c_str(), folder, to.c_str(), RENAME_NOREPLACE) == 0) return true;
-  return errno != EEXIST && ::linkat(folder, from.c_str(), folder, to.c_str(), 0) == 0;
-}
-
-Error last_error() {
-  return internal_error(errno_text(errno));
-}
-
-class FolderWriter {
+// Writes what belongs beside the folder's own files: the job's streams, and what it left in its temporary home.
+class LogWriter {
  public:
-  FolderWriter(const WriteBack& plan, ChunkSource& source)
-      : plan_(plan), source_(source), partial_(std::string(partial_prefix) + plan.job) {
-    for (const auto& entry : plan.sent.entries) sent_[entry.path] = &entry;
-    for (const auto& entry : plan.results.entries) self_running_.expect(entry.path);
-    for (const auto& file : {plan.stdout_file, plan.stderr_file}) self_running_.expect(file);
+  LogWriter(Merge& folder, ChunkSource& source) : folder_(folder), source_(source) {}
+
+  void write_stream(std::string_view name, const std::string& file, const std::string& lines) {
+    const auto& results = folder_.plan.results.entries;
+    const auto stream = std::ranges::find(results, name, &ManifestEntry::path);
+    if (file.empty() || (stream == results.end() && lines.empty())) return;
+    auto plan = plan_for(file);
+    auto& entry = plan.results.entries.emplace_back(stream == results.end() ? ManifestEntry{} : *stream);
+    entry.path = name_in_plan(file);
+    entry.mode = 0666 & ~plan.umask;
+    carry_out(plan, file, [&](Merge& merge) {
+      const auto whole = merge.reader.with_lines(entry, lines);
+      return whole ? put_stream(merge, name, *whole) : whole.error();
+    });
   }
 
-  WrittenBack run() && {
-    for (const auto& entry : plan_.results.entries) {
-      if (is_reserved(entry.path) || is_as_sent(entry)) continue;
-      note(entry.path, write_if_harmless(entry, entry.path, ""));
-    }
-    write_stream(stderr_entry, plan_.stderr_file, "");
-    std::string remarks;
-    for (const auto& conflict : written_.conflicts) remarks += "hansa: " + to_text(conflict) + "\n";
-    write_stream(stdout_entry, plan_.stdout_file, remarks);
-    return std::move(written_);
+  void write_temporary_home() {
+    const auto& place = folder_.plan.home_folder;
+    if (place.empty()) return;
+    auto plan = plan_for(place);
+    plan.results.entries = entries_of_home(name_in_plan(place));
+    if (plan.results.empty()) return;
+    carry_out(plan, place, [&](Merge& merge) {
+      list_changes(merge);
+      // Programs leave keys and start files in any home. They are named, but fail no job.
+      const auto refused = std::exchange(merge.written.missing, {});
+      for (const auto& one : refused.named) merge.written.remarks.push_back(about_file(one.path, one.why.why()));
+      return merge_listed(merge), success();
+    });
   }
 
  private:
-  // A host of release 0.1.0 sends back all files.
-  bool is_as_sent(const ManifestEntry& entry) const {
-    const auto sent = sent_.find(entry.path);
-    if (sent == sent_.end() || !same_content(*sent->second, entry)) return false;
-    return entry.kind != EntryKind::file || !entry.modified_ns;
+  static std::string name_in_plan(const std::filesystem::path& file) {
+    return file.is_absolute() ? file.filename() : file;
   }
 
-  void note(const std::string& path, const Status& status) {
-    if (status) return;
-    written_.missing.add({shown_path(path), quoting(ReasonCode::file_not_written, "error", reason_of(status.error()))});
+  WriteBack plan_for(const std::filesystem::path& file) const {
+    const auto& whole = folder_.plan;
+    WriteBack plan{.folder = file.is_absolute() ? file.parent_path().string() : whole.folder,
+                   .job = whole.job,
+                   .is_strict = whole.is_strict,
+                   .umask = whole.umask,
+                   .group = whole.group,
+                   .notes = whole.notes,
+                   .keep_note = whole.keep_note,
+                   .list_open_files = whole.list_open_files};
+    plan.results.shared_chunks = whole.results.shared_chunks;
+    return plan;
   }
 
-  void write_stream(std::string_view name, const std::string& file, const std::string& remarks) {
-    for (const auto& entry : plan_.results.entries) {
-      if (entry.path != name || entry.kind != EntryKind::file || file.empty()) continue;
-      note(file, write_if_harmless(entry, file, remarks));
+  std::vector<ManifestEntry> entries_of_home(const std::string& place) const {
+    std::vector<ManifestEntry> entries;
+    for (const auto& entry : folder_.plan.results.entries) {
+      if (entry.path.starts_with(home_entries))
+        entries.emplace_back(entry).path.replace(0, home_entries.size(), place + "/");
     }
+    return entries;
   }
 
-  Status write_if_harmless(const ManifestEntry& entry, const std::string& path, const std::string& appended) {
-    if (holds_secrets(path) || path.find(partial_prefix) != path.npos) return refusal(ReasonCode::file_is_secret);
-    const auto risk = self_running_.risk_of(path, entry.kind);
-    if (risk == ResultRisk::none) return write(entry, path, appended);
-    const auto sent = sent_.find(entry.path);
-    if (sent != sent_.end() && same_content(*sent->second, entry)) return success();  // only touched
-    const bool is_new_result = sent == sent_.end() && !is_reserved(entry.path);
-    if (risk == ResultRisk::runs || !is_new_result || entry.size_bytes > git_settings_bytes_max)
-      return refusal(ReasonCode::file_runs_by_itself);
-    const auto text = read_whole(entry);
-    if (!text) return text.error();
-    if (risk == ResultRisk::git_settings) return write_settings(entry, harmless_git_settings(*text));
-    return points_inside(path, *text) ? write(entry, path, "") : refusal(ReasonCode::file_runs_by_itself);
-  }
-
-  Status write_settings(const ManifestEntry& entry, const GitSettings& settings) {
-    if (settings.lines_left_out > 0) {
-      written_.conflicts.push_back(
-          {ReasonCode::git_settings_left_out, {{"path", in_quotes(entry.path)}, {"count", settings.lines_left_out}}});
-    }
-    ManifestEntry empty;
-    empty.path = entry.path;
-    empty.mode = entry.mode;
-    empty.modified_ns = entry.modified_ns;
-    return write(empty, entry.path, settings.text);
-  }
-
-  Result<std::string> read_whole(const ManifestEntry& entry) {
-    std::string text;
-    for (const auto& hash : plan_.results.stored_chunks(entry)) {
-      const auto bytes = read(entry, hash);
-      if (!bytes) return bytes.error();
-      text += *bytes;
-    }
-    return text;
-  }
-
-  // With the folders that are missing. Invalid with errno set.
-  Fd enter(const std::filesystem::path& path, mode_t mode = 0755) const {
+  // The user named an absolute path, so its links are followed. The job may have made one of them.
+  Result<Fd> open_place(const WriteBack& plan, const std::filesystem::path& file) const {
     std::error_code ignored;
-    if (path.is_absolute()) std::filesystem::create_directories(path, ignored);
-    constexpr int flags = O_RDONLY | O_DIRECTORY | O_CLOEXEC;
-    if (path.is_absolute() || path.empty())
-      return Fd(::open(path.empty() ? plan_.folder.c_str() : path.c_str(), flags));
-    const Fd parent = enter(path.parent_path());
-    if (!parent.valid()) return {};
-    const bool is_new = ::mkdirat(parent.get(), path.filename().c_str(), mode) == 0;
-    if (is_new ? ::fsync(parent.get()) != 0 : errno != EEXIST) return {};
-    return open_beneath(parent.get(), path.filename(), flags);
+    const auto real =
+        file.is_absolute() ? std::filesystem::weakly_canonical(plan.folder, ignored) / file.filename() : file;
+    if (auto harmless = check_harmless(folder_, real, EntryKind::file); !harmless) return harmless.error();
+    if (file.is_absolute()) std::filesystem::create_directories(plan.folder, ignored);
+    return open_folder(plan.folder);
   }
 
-  Status write(const ManifestEntry& entry, const std::filesystem::path& path, const std::string& appended) {
-    if (entry.kind == EntryKind::folder)
-      return enter(path, (entry.mode & 0775) | 0700).valid() ? success() : last_error();
-    const Fd folder = enter(path.parent_path());
-    if (!folder.valid()) return last_error();
-    ::unlinkat(folder.get(), partial_.c_str(), 0);
-    auto done = write_partial(folder.get(), entry, appended);
-    if (done) done = give_name(folder.get(), entry, path);
-    ::unlinkat(folder.get(), partial_.c_str(), 0);
-    return done && ::fsync(folder.get()) != 0 && errno != EINVAL ? last_error() : done;
+  // A log that lies beside another is no conflict of results.
+  void carry_out(const WriteBack& plan, const std::string& file, const std::function<Status(Merge&)>& write) {
+    auto root = open_place(plan, file);
+    if (!root) return folder_.miss(file, root.error());
+    Merge merge(plan, std::move(*root), source_);
+    if (const auto done = write(merge); !done) folder_.miss(file, done.error());
+    auto& all = folder_.written;
+    for (const auto* list : {&merge.written.conflicts, &merge.written.remarks})
+      all.remarks.insert(all.remarks.end(), list->begin(), list->end());
+    all.missing.add_all(merge.written.missing);
   }
 
-  Status write_partial(int folder, const ManifestEntry& entry, const std::string& appended) {
-    if (entry.kind == EntryKind::link) {
-      return ::symlinkat(entry.target.c_str(), folder, partial_.c_str()) == 0 ? success() : last_error();
-    }
-    const Fd file = open_beneath(folder, partial_, O_WRONLY | O_CREAT | O_EXCL, (entry.mode & 0775) | 0400);
-    if (!file.valid()) return last_error();
-    for (const auto& hash : plan_.results.stored_chunks(entry)) {
-      const auto bytes = read(entry, hash);
-      if (!bytes) return bytes.error();
-      if (!write_all(file.get(), *bytes)) return last_error();
-    }
-    if (!write_all(file.get(), appended)) return last_error();
-    set_modified(file.get(), entry.modified_ns);
-    return ::fsync(file.get()) == 0 ? success() : last_error();
+  Status put_stream(Merge& merge, std::string_view name, const ManifestEntry& stream) const {
+    if (folder_.plan.appends_streams && append_stream(merge, name, stream)) return merge.home.sync();
+    const auto& found = merge.home.look(stream.path);
+    auto old = found.entry;
+    old.path = stream.path;
+    old.mode = stream.mode;
+    PathChange change{.path = stream.path, .result = stream};
+    // As if it had been sent, so that it is replaced. It is never read: the job's copy does not count as the same file.
+    if (found.is_file() && modified_ns(found.facts) < folder_.plan.streams_replace_before_ns)
+      change.sent = merge.sent[stream.path] = &old;
+    merge.changes.emplace(stream.path, std::move(change));
+    return merge_listed(merge), success();
   }
 
-  Result<std::string_view> read(const ManifestEntry& entry, const ContentHash& hash) {
-    if (hash != last_hash_) {
-      auto bytes = source_.read(hash);
-      if (!bytes) return bytes.error();
-      last_chunk_ = std::move(*bytes);
-      last_hash_ = hash;
-    }
-    if (!plan_.results.is_shared(entry)) return std::string_view(last_chunk_);
-    return cut_out(last_chunk_, entry.shared_offset, entry.size_bytes, entry.chunks.front());
+  // A new log is appended to an empty file, so that one note covers both cases.
+  static bool append_stream(Merge& merge, std::string_view name, const ManifestEntry& stream) {
+    auto& home = merge.home;
+    const ManifestEntry empty{.mode = stream.mode};
+    if (home.make_folder(parent_of(stream.path))) (void)home.make_file(stream.path, empty, merge.reader.blocks(empty));
+    FoundFile found;
+    found.facts = home.facts_of(stream.path);
+    if (!found.is_file() || !home.may_write(stream.path) || !check_other_names(merge, found) ||
+        !check_writers(merge, stream.path, Writing::at_end))
+      return false;
+    const Fd file = home.open_to_edit(stream.path, O_APPEND);
+    return file.valid() && merge.edits.append(file.get(), std::string(name), stream, 0);
   }
 
-  bool may_replace(const ManifestEntry& found, const ManifestEntry& entry) const {
-    if (is_reserved(entry.path)) return found.modified_ns && *found.modified_ns < plan_.streams_replace_before_ns;
-    const auto sent = sent_.find(entry.path);
-    return sent != sent_.end() && same_content(*sent->second, found);
-  }
-
-  Status give_name(int folder, const ManifestEntry& entry, const std::filesystem::path& path) {
-    const std::string name = path.filename();
-    if (take_free_name(folder, partial_, name)) return success();
-    const auto own = errno == EEXIST ? entry_at(folder, partial_) : std::nullopt;
-    if (!own) return last_error();
-    const auto found = entry_at(folder, name);
-    if (found && may_replace(*found, entry)) {
-      return ::renameat(folder, partial_.c_str(), folder, name.c_str()) == 0 ? success() : last_error();
-    }
-    const bool only_touched = !is_reserved(entry.path) && may_replace(*own, entry);
-    return only_touched || (found && same_content(*found, *own)) ? success() : put_beside(folder, *own, path);
-  }
-
-  Status put_beside(int folder, const ManifestEntry& own, const std::filesystem::path& path) {
-    for (int attempt = 1;; ++attempt) {
-      const auto suffix = "." + plan_.job + (attempt == 1 ? "" : "." + std::to_string(attempt));
-      const auto name = path.filename().string() + suffix;
-      if (!take_free_name(folder, partial_, name)) {
-        if (errno != EEXIST) return last_error();
-        if (const auto other = entry_at(folder, name); !other || !same_content(*other, own)) continue;
-      }
-      written_.conflicts.push_back({ReasonCode::file_conflict,
-                                    {{"path", in_quotes(path.string())}, {"copy", in_quotes(path.string() + suffix)}}});
-      return success();
-    }
-  }
-
-  const WriteBack& plan_;
+  Merge& folder_;
   ChunkSource& source_;
-  const std::string partial_;
-  std::map<std::string_view, const ManifestEntry*> sent_;
-  SelfRunningFiles self_running_{plan_.folder, plan_.is_strict};
-  ContentHash last_hash_;
-  std::string last_chunk_;
-  WrittenBack written_;
 };
+
+std::string lines_about(const WrittenBack& written) {
+  std::string lines;
+  for (const auto* list : {&written.remarks, &written.conflicts}) {
+    for (const auto& reason : *list) lines += "hansa: " + to_text(reason) + "\n";
+  }
+  return written.missing.empty() ? lines : lines + "hansa: missing: " + to_text(written.missing) + "\n";
+}
 
 }  // namespace
 
 WrittenBack write_back(const WriteBack& plan, ChunkSource& source) {
-  return FolderWriter(plan, source).run();
+  auto root = open_folder(plan.folder);
+  Merge merge(plan, root ? std::move(*root) : Fd(), source);
+  list_changes(merge);
+  if (root) {
+    merge_listed(merge);
+  } else if (!merge.changes.empty()) {
+    merge.miss("*", root.error());
+  }
+  LogWriter logs(merge, source);
+  logs.write_temporary_home();
+  logs.write_stream(stderr_entry, plan.stderr_file, "");
+  logs.write_stream(stdout_entry, plan.stdout_file, plan.log_lines + lines_about(merge.written));
+  return std::move(merge.written);
 }
 
 }  // namespace hansa::staging

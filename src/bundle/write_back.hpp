@@ -1,8 +1,8 @@
 // Writing a job's results into its submission folder, where its user may have gone on working.
 //
-// Each file is written under another name, synced and renamed. It replaces only a file that is still as it was sent.
-// Beside any other, the job's copy gets the job's number: "table.csv.1042". Nothing is deleted. A file that has the
-// job's content already counts as written, so the whole may be repeated after a crash.
+// It is a merge of three states: the folder as it was sent, as the job left it, and as it is now (docs/write-back.md).
+// What can't be merged stays as it is, and the job's version gets the job's number: "table.csv.1042". After a crash the
+// whole is repeated, with the notes of the earlier attempt.
 //
 // The results come from another site: no link is followed on their way, and none becomes a key or a file that runs by
 // itself (self_running_files.hpp).

@@ -83,10 +83,10 @@ std::vector<Setting> limit_settings() {
            "With less free space than this share of the disk, the files of ended runs are deleted as soon as "
            "their results are home, the oldest first."},
           HANSA_AT(limits.run_files_free_percent), 0, 100),
-      duration_setting<Seconds>(
-          {"limits", "retention_s",
-           "How long a finished guest's record is kept after its origin has acknowledged the result."},
-          HANSA_AT(limits.retention), Seconds(60), ten_years),
+      duration_setting<Seconds>({"limits", "retention_s",
+                                 "How long a finished guest's record is kept after its origin has acknowledged the "
+                                 "result. Files that jobs deleted in submission folders are kept as long."},
+                                HANSA_AT(limits.retention), Seconds(60), ten_years),
       duration_setting<Seconds>({"limits", "history_s", "How long a finished job of this site stays in the history."},
                                 HANSA_AT(limits.history), Seconds(60), ten_years),
       duration_setting<Seconds>(

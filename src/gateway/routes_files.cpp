@@ -45,6 +45,7 @@ nlohmann::ordered_json outputs_json(const JobOutputs& outputs) {
   auto json = manifest_json(outputs.manifest);
   json["stdout_path"] = outputs.stdout_path;
   json["stderr_path"] = outputs.stderr_path;
+  if (!outputs.deleted.empty()) json["deleted"] = manifest_json(outputs.deleted);
   return json;
 }
 

@@ -4,6 +4,8 @@
 #include "src/backends/shared/run_spec.hpp"
 #include "src/bundle/chunk.hpp"
 #include "src/bundle/paths.hpp"
+#include "src/home/write_order.hpp"
+#include "src/staging/results/folder_records.hpp"
 
 namespace hansa {
 namespace {
@@ -12,6 +14,25 @@ constexpr auto look_patience = std::chrono::seconds(5);  // a submission waits f
 
 Error helper_lost(const std::string& account) {
   return make_error(ErrorKind::internal, {ReasonCode::helper_lost, {{"user", account}}});
+}
+
+Error silent_file_system(const JobHome& home) {
+  return refusal("the file system of " + staging::in_quotes(home.folder) +
+                 " does not answer: try again later, or submit from another folder");
+}
+
+Status serve_nothing(const FieldText&, const Channel&) {
+  return success();
+}
+
+// A chunk that is lost costs its file. Trouble that may pass ends the attempt.
+Result<FieldText> serve_chunk(std::string_view name, staging::ChunkSource& source) {
+  const auto hash = parse_hash(name);
+  const auto bytes = hash ? source.read(*hash) : hash.error();
+  if (!bytes && bytes.error().kind == ErrorKind::internal) return bytes.error();
+  FieldText answer;
+  answer.add(bytes ? "chunk" : "error", bytes ? *bytes : bytes.error().text);
+  return answer;
 }
 
 }  // namespace
@@ -36,9 +57,10 @@ Result<FieldText> FolderAccess::ask_helper(const JobHome& home, FieldText order,
   auto helper = helper_for(purpose);
   if (!helper) return helper.error();
   Channel channel{.socket = helper->process->socket(), .stopping = &stopping_};
-  if (only_looks) channel.patience = look_patience;
+  if (!order.find("writer").empty() || order.number("identify") != 0) channel.patience = look_patience;
   order.add("account", home.account);
   order.add("folder", home.folder);
+  order.add("folder_id", home.folder_id);
   order.add("folder_stays", home.folder_stays);
   channel.send(order);
   while (auto message = channel.receive()) {
@@ -56,15 +78,22 @@ Result<FieldText> FolderAccess::ask_helper(const JobHome& home, FieldText order,
 Result<bool> FolderAccess::is_writable_by(const std::string& writer, const JobHome& home) {
   FieldText order;
   order.add("writer", writer);
-  const auto serve_nothing = [](const FieldText&, const Channel&) { return success(); };
   const auto result = ask_helper(home, order, serve_nothing, /*only_looks=*/true);
-  if (result) return result->number("writable") != 0;
-  return refusal("the file system of " + staging::in_quotes(home.folder) +
-                 " does not answer: try again later, or submit from another folder");
+  return result ? Result<bool>(result->number("writable") != 0) : silent_file_system(home);
+}
+
+Result<std::string> FolderAccess::identify(const JobHome& home) {
+  FieldText order;
+  order.add("identify", "1");
+  const auto result = ask_helper(home, order, serve_nothing);
+  if (result) return std::string(result->find("folder_id"));
+  if (reason_of(result.error()).code == ReasonCode::helper_not_user) return std::string();
+  return result.error().kind == ErrorKind::internal ? silent_file_system(home) : result.error();
 }
 
 bool FolderAccess::is_gone(const JobHome& home) {
-  return UserFolders::is_gone(home);
+  const auto identity = identify(home);
+  return !identity && reason_of(identity.error()).code == ReasonCode::folder_gone;
 }
 
 Result<Manifest> FolderAccess::read(const JobHome& home, const staging::BundleLimits& limits,
@@ -81,31 +110,25 @@ Result<Manifest> FolderAccess::read(const JobHome& home, const staging::BundleLi
 
 Result<staging::WrittenBack> FolderAccess::write(const JobHome& home, const staging::WriteBack& plan,
                                                  staging::ChunkSource& source) {
-  FieldText order;
-  order.add("job", plan.job);
-  order.add("sent", encode(plan.sent));
-  order.add("results", encode(plan.results));
-  order.add("stdout", plan.stdout_file);
-  order.add("stderr", plan.stderr_file);
-  order.add("replace_before_ns", plan.streams_replace_before_ns);
+  auto order = write_order(plan);
   order.add("strict", is_strict_);
-  const auto result = ask_helper(home, order, [&](const FieldText& message, const Channel& channel) {
-    const auto hash = parse_hash(message.find("hash"));
-    const auto bytes = hash ? source.read(*hash) : hash.error();
-    FieldText answer;
-    answer.add(bytes ? "chunk" : "error", bytes ? *bytes : bytes.error().text);
-    channel.send(answer);
-    return success();
+  const auto answer_to = [&](const FieldText& message) -> Result<FieldText> {
+    if (!message.find("hash").empty()) return serve_chunk(message.find("hash"), source);
+    if (!message.find("note").empty()) {
+      const auto kept = plan.keep_note(std::string(message.find("note")));
+      return kept ? Result<FieldText>(message) : kept.error();
+    }
+    FieldText listing;  // the user's own process would not see the writers of other users
+    listing.add("list_open_files", "1");
+    return ask_helper(home, listing, serve_nothing, /*only_looks=*/true);
+  };
+  const auto result = ask_helper(home, order, [&](const FieldText& message, const Channel& channel) -> Status {
+    const auto answer = answer_to(message);
+    if (!answer) return answer.error();
+    return channel.send(*answer), success();
   });
   if (!result) return result.error();
-  staging::WrittenBack written;
-  for (const auto& conflict : result->all("conflict")) written.conflicts.push_back(unpack_reason(conflict));
-  const auto paths = result->all("path");
-  const auto reasons = result->all("why");
-  for (std::size_t i = 0; i < std::min(paths.size(), reasons.size()); ++i)
-    written.missing.add({paths[i], unpack_reason(reasons[i])});
-  written.missing.count = static_cast<std::uint64_t>(result->number("missing"));
-  return written;
+  return staging::unpack_written(result->all("written"));
 }
 
 }  // namespace hansa

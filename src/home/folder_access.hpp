@@ -39,7 +39,7 @@ class FolderAccess final : public staging::UserFolders {
     std::unique_ptr<HelperProcess> process;
     std::chrono::steady_clock::time_point started;
   };
-  // An account, and whether the helper only looks at permissions. Such a one keeps the daemon's user.
+  // An account, and whether the helper only looks at permissions and processes. Such a one keeps the daemon's user.
   using Purpose = std::pair<std::string, bool>;
   Result<Helper> helper_for(const Purpose& purpose);
   template <class Serve>

@@ -8,16 +8,29 @@
 #include "protocol/wire/codec.hpp"
 #include "src/backends/shared/account.hpp"
 #include "src/backends/shared/run_spec.hpp"
+#include "src/bundle/links_and_holes.hpp"
+#include "src/bundle/open_files.hpp"
 #include "src/bundle/pack_inputs.hpp"
 #include "src/bundle/paths.hpp"
 #include "src/bundle/submission_folder.hpp"
 #include "src/home/folder_access.hpp"
 #include "src/home/helper_process.hpp"
+#include "src/home/write_order.hpp"
+#include "src/os/file_identity.hpp"
+#include "src/staging/results/folder_records.hpp"
 
 namespace hansa {
 namespace {
 
 const Channel to_daemon{.socket = 0};
+
+FieldText ask_daemon(std::string_view name, std::string_view value) {
+  FieldText question;
+  question.add(name, value);
+  auto answer = to_daemon.send(question) ? to_daemon.receive() : std::nullopt;
+  if (!answer) ::_exit(1);
+  return std::move(*answer);
+}
 
 class DaemonStore final : public staging::ChunkSink, public staging::ChunkSource {
  public:
@@ -29,12 +42,9 @@ class DaemonStore final : public staging::ChunkSink, public staging::ChunkSource
   }
 
   Result<std::string> read(const ContentHash& hash) override {
-    FieldText question;
-    question.add("hash", to_hex(hash));
-    const auto answer = to_daemon.send(question) ? to_daemon.receive() : std::nullopt;
-    if (!answer) ::_exit(1);
-    if (!answer->find("error").empty()) return corrupt(std::string(answer->find("error")));
-    return std::string(answer->find("chunk"));
+    const auto answer = ask_daemon("hash", to_hex(hash));
+    if (!answer.find("error").empty()) return corrupt(std::string(answer.find("error")));
+    return std::string(answer.find("chunk"));
   }
 };
 
@@ -44,7 +54,6 @@ bool become(const Account& account) {
   const bool has_account =
       ::geteuid() == account.uid || (::setgroups(account.groups.size(), account.groups.data()) == 0 &&
                                      ::setgid(account.gid) == 0 && ::setuid(account.uid) == 0);
-  ::umask(002);
   return has_account && ::prctl(PR_SET_DUMPABLE, 0) == 0 && ::prctl(PR_SET_PDEATHSIG, SIGKILL) == 0 &&
          ::getppid() == daemon;
 }
@@ -54,36 +63,34 @@ Result<FieldText> read_files(const FieldText& order, const std::string& folder) 
       staging::travel_options(folder, {.bytes_max = static_cast<std::uint64_t>(order.number("bytes_max")),
                                        .entries_max = static_cast<std::size_t>(order.number("entries_max"))});
   DaemonStore store;
-  const auto packed = staging::pack_folder(folder, options, store);
+  auto packed = staging::pack_folder(folder, options, store);
   if (!packed) return packed.error();
+  if (const auto root = staging::open_folder(folder))
+    staging::find_links_and_holes(root->get(), packed->manifest.entries);
   FieldText result;
   result.add("files", encode(packed->manifest));
   return result;
 }
 
-Result<FieldText> write_files(const FieldText& order, const std::string& folder, bool streams_only) {
-  auto sent = decode_long_manifest(order.find("sent"));
-  auto results = decode_long_manifest(order.find("results"));
-  if (!sent || !results) return (sent ? results : sent).error();
-  if (streams_only)
-    std::erase_if(results->entries, [](const auto& entry) { return !staging::is_reserved(entry.path); });
-  DaemonStore store;
-  const auto written = staging::write_back({.folder = folder,
-                                            .job = std::string(order.find("job")),
-                                            .sent = std::move(*sent),
-                                            .results = std::move(*results),
-                                            .stdout_file = std::string(order.find("stdout")),
-                                            .stderr_file = std::string(order.find("stderr")),
-                                            .streams_replace_before_ns = order.number("replace_before_ns"),
-                                            .is_strict = order.number("strict") != 0},
-                                           store);
-  FieldText result;
-  for (const auto& conflict : written.conflicts) result.add("conflict", pack_reason(conflict));
-  for (const auto& one : written.missing.named) {
-    result.add("path", one.path);
-    result.add("why", pack_reason(one.why.why()));
+Result<FieldText> write_files(const FieldText& order, bool streams_only) {
+  auto plan = read_write_order(order);
+  if (!plan) return plan.error();
+  if (streams_only) {
+    std::erase_if(plan->results.entries, [](const auto& entry) { return !staging::is_reserved(entry.path); });
+    plan->results.changes = {};
   }
-  result.add("missing", static_cast<std::int64_t>(written.missing.count));
+  plan->keep_note = [](const std::string& note) { return ask_daemon("note", note), success(); };
+  plan->list_open_files = [] { return read_open_files(ask_daemon("list_open_files", "1")); };
+  ::umask(plan->umask);
+  DaemonStore store;
+  FieldText result;
+  for (const auto& record : staging::pack_written(staging::write_back(*plan, store))) result.add("written", record);
+  return result;
+}
+
+FieldText identify_folder(const std::string& folder) {
+  FieldText result;
+  result.add("folder_id", lasting_folder_identity(folder));
   return result;
 }
 
@@ -99,11 +106,14 @@ Result<FieldText> carry_out(const FieldText& order) {
   const std::string name(order.find("account"));
   const std::string folder(order.find("folder"));
   if (const std::string writer(order.find("writer")); !writer.empty()) return look_at_permissions(writer, folder);
+  if (order.number("list_open_files") != 0) return open_files_text(staging::list_open_files());
   const auto account = find_account(name);
   if (!account || !become(*account)) return refusal({ReasonCode::helper_not_user, {{"user", name}}});
+  if (folder_is_gone(folder, order.find("folder_id")))
+    return refusal({ReasonCode::folder_gone, {{"path", staging::in_quotes(folder)}}});
+  if (order.number("identify") != 0) return identify_folder(folder);
   const auto why = staging::why_folder_stays(folder, account->home);
-  if (!order.find("results").empty())
-    return write_files(order, folder, !why.empty() || order.number("folder_stays") != 0);
+  if (!order.find("results").empty()) return write_files(order, !why.empty() || order.number("folder_stays") != 0);
   if (!why.empty()) return refusal(staging::in_quotes(folder) + " " + why);
   return read_files(order, folder);
 }

@@ -42,6 +42,10 @@ Result<std::vector<std::string>> LocalAccounts::settle(const Caller& caller, Job
     request.bundle_bytes = 0;
   }
   if (home.has_folder()) {
+    if (caller.confined_to) home.folder_id = (*caller.confined_to)->folder_id;
+    const auto identity = folders.identify(home);
+    if (!identity) return identity.error();
+    home.folder_id = *identity;
     const bool needs_look = runs_see_folders && !home.runs_as_account && of_jobs.switch_user;
     const auto in_place = needs_look ? folders.is_writable_by(of_jobs.name, home) : Result<bool>(runs_see_folders);
     if (!in_place) return in_place.error();

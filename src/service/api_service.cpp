@@ -166,11 +166,11 @@ void ApiService::output_manifest(const Caller& caller, const JobName& job,
   const auto found = find(caller, job);
   if (!found) return answer(found.error());
   if (!found->placed.ended) return answer(refusal({ReasonCode::job_not_ended, {{"job", text_of(job)}}}));
-  if (!found->placed.has_outputs) return answer(JobOutputs{});
-  const auto with_names = [directory = parts_.directory, id = found->id,
+  if (!found->placed.has_outputs) return answer(JobOutputs{.deleted = parts_.staging->deleted_files(found->id)});
+  const auto with_names = [files = parts_.staging, directory = parts_.directory, id = found->id,
                            answer = std::move(answer)](Result<Manifest> manifest) {
     if (!manifest) return answer(manifest.error());
-    JobOutputs outputs{.manifest = std::move(*manifest), .stdout_path = {}, .stderr_path = {}};
+    JobOutputs outputs{.manifest = std::move(*manifest), .deleted = files->deleted_files(id)};
     const auto encoded = directory->payload_of(id);
     if (const auto payload = encoded ? decode<JobPayload>(**encoded) : Result<JobPayload>(JobPayload{})) {
       outputs.stdout_path = payload->stdout_path;

@@ -7,7 +7,10 @@
 #include <utility>
 
 #include "src/bundle/chunk.hpp"
+#include "src/bundle/shared_chunks.hpp"
 #include "src/staging/checkpoints/checkpoint_inputs.hpp"
+#include "src/staging/results/deleted_files.hpp"
+#include "src/staging/results/folder_records.hpp"
 #include "src/staging/store/holders.hpp"
 
 namespace hansa::staging {
@@ -152,6 +155,7 @@ void StagingService::keep_only(const std::vector<JobId>& jobs, const std::vector
   for (std::size_t i = 0; i < jobs.size() && !idle.empty(); ++i) {
     if (const auto holder = job_inputs_holder(jobs[i]); idle.erase(holder) > 0) set_owner(*bundles_, holder, jobs[i]);
     if (const auto holder = file_name(jobs[i]); idle.erase(holder) > 0) set_owner(*outputs_, holder, jobs[i]);
+    if (const auto holder = deleted_holder(jobs[i]); idle.erase(holder) > 0) set_owner(*outputs_, holder, jobs[i]);
     idle.erase(checkpoint_copy_holder(jobs[i]));
   }
   for (std::size_t i = 0; i < runs.size() && !idle.empty(); ++i) {
@@ -159,6 +163,7 @@ void StagingService::keep_only(const std::vector<JobId>& jobs, const std::vector
     idle.erase(collected_holder(runs[i]));
     for (const auto& holder : checkpoint_state_holders(runs[i])) idle.erase(holder);
   }
+  keep_only_records_of(options_, jobs, runs);
   for (const auto& holder : idle) {
     checkpoints_->drop(holder);
     bundles_->drop(holder);
@@ -204,12 +209,18 @@ void StagingService::output_manifest(const JobId& job, std::function<void(Result
   });
 }
 
+Manifest StagingService::deleted_files(const JobId& job) const {
+  auto files = outputs_->get(deleted_holder(job));
+  return files ? std::move(*files) : Manifest{};
+}
+
 void StagingService::get_output_chunk(const JobId& job, const ContentHash& hash,
                                       std::function<void(Result<std::string>)> answer) {
   engine_.with_chunk([this, job, hash, answer = std::move(answer)] {
     const auto place = fetched_.find(job, hash, [&] {
-      const auto manifest = outputs_->get(file_name(job));
-      return manifest.ok() ? std::optional(ChunkIndex(*manifest)) : std::nullopt;
+      auto files = deleted_files(job);
+      if (const auto results = outputs_->get(file_name(job))) append_entries(*results, files);
+      return files.empty() ? std::nullopt : std::optional(ChunkIndex(files));
     });
     if (!place) return answer(not_found("no output of this job has the chunk " + to_hex(hash)));
     answer(frame_at(*place, *chunks_));

@@ -4,6 +4,8 @@
 #include <cstdint>
 #include <cstdlib>
 
+#include <string>
+#include "src/bundle/git_index.hpp"
 #include "src/bundle/self_running_files.hpp"
 
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
@@ -13,5 +15,7 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
   const auto again = harmless_git_settings(kept.text);
   if (again.text != kept.text || again.lines_left_out != 0) std::abort();
   points_inside("a/.git", text);
+  const auto index = std::string("DIRC\0\0\0\2\0\0\0", 11).append(text);
+  stage_the_same(index, index);
   return 0;
 }

@@ -77,6 +77,7 @@ void run_in_place(const StartRun& command, const JobPayload& payload, RunSpec& s
     return name.empty() || name.starts_with('/') ? name : start + "/" + name;
   };
   spec.submit_folder = request.home->folder;
+  spec.submit_folder_id = request.home->folder_id;
   spec.users_folder = start;
   spec.stdout_file = file(payload.stdout_path);
   spec.stderr_file = file(payload.stderr_path);

@@ -36,6 +36,7 @@ std::string RunSpec::to_text() const {
   out.add("work", work_folder);
   out.add("start", start_folder);
   out.add("submit_folder", submit_folder);
+  out.add("submit_folder_id", submit_folder_id);
   out.add("stdout_file", stdout_file);
   out.add("stderr_file", stderr_file);
   out.add("socket", socket);
@@ -106,6 +107,7 @@ std::optional<RunSpec> RunSpec::from_text(std::string text) {
   spec.work_folder = in->find("work");
   spec.start_folder = in->find("start");
   spec.submit_folder = in->find("submit_folder");
+  spec.submit_folder_id = in->find("submit_folder_id");
   spec.stdout_file = in->find("stdout_file");
   spec.stderr_file = in->find("stderr_file");
   spec.socket = in->find("socket");

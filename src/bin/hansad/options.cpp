@@ -116,6 +116,7 @@ staging::StagingOptions staging_options(const SiteConfig& config) {
   options.chunks.bytes_max = config.limits.chunk_store_bytes_max;
   options.chunks.present_for_all = config.limits.chunks_present_for_all;
   options.upload_share_percent = config.limits.upload_share_percent;
+  options.deleted_kept_for = config.limits.retention;
   options.input_limits.bytes_max = config.limits.bundle_bytes_max;
   options.input_limits.entries_max = config.limits.bundle_files_max;
   options.output_limits.bytes_max = config.limits.output_bytes_max;

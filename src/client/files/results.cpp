@@ -111,7 +111,9 @@ Result<ResultFiles> results_at_home(Daemon& daemon, const nlohmann::json& job, c
   const auto reply = daemon.ask({.target = "/v1/jobs/" + escape(text_of(job, "id")) + "/outputs"});
   if (!reply) return reply.error();
   const auto json = nlohmann::json::parse(reply->body, nullptr, false);
-  auto manifest = gateway::read_manifest(json);
+  if (wish.deleted && !json.contains("deleted"))
+    return ResultFiles{.remarks = {tr("the job deleted no files, or they are no longer kept")}};
+  auto manifest = gateway::read_manifest(wish.deleted ? json["deleted"] : json);
   if (!manifest) return manifest.error();
   name_streams(*manifest, {text_of(json, "stdout_path"), text_of(json, "stderr_path")}, job, wish.folder);
   if (auto kept = keep_only(*manifest, wish.only); !kept) return kept.error();

@@ -4,6 +4,7 @@
 #include <cstring>
 #include <nlohmann/json.hpp>
 
+#include <filesystem>
 #include "hansa/types/translation.hpp"
 #include "src/client/files/image.hpp"
 #include "src/client/files/submit_files.hpp"
@@ -113,6 +114,8 @@ Result<Reply> post_job(Daemon& daemon, Json job, const SubmitManner& manner) {
 Result<Reply> send_job(Context& context, const Work& work, SubmitForm form) {
   if (form.in_folder && form.names_files())
     return usage_error(tr("--in-place can't be combined with --input, --workdir, --output or --checkpoint"));
+  if (std::error_code gone; form.in_folder && std::filesystem::current_path(gone).empty())
+    return refusal(tr("the current folder was deleted: change to one that exists, and submit again"));
   if (auto checked = check_streams(form); !checked) return checked.error();
   inherit_from_this_process(form);
   const auto shape = shape_of(form);

@@ -24,9 +24,9 @@ struct Wish {
   std::string folder;
 
   // Only these take what there is of a job that has not ended.
-  bool takes_part() const { return list || files.from_host || !files.only.empty(); }
+  bool takes_part() const { return list || files.from_host || files.deleted || !files.only.empty(); }
   bool reads_host(const nlohmann::json& job) const {
-    return files.from_host || (takes_part() && !flag_of(job, "outputs_home"));
+    return files.from_host || (takes_part() && !files.deleted && !flag_of(job, "outputs_home"));
   }
 };
 
@@ -151,7 +151,7 @@ Outcome list_array(Context& context, const Args& args, const Tasks& tasks, const
 }
 
 Result<Wish> read_wish(const Args& args) {
-  Wish wish{.files = {.only = {}, .from_host = args.has("from-host")},
+  Wish wish{.files = {.only = {}, .from_host = args.has("from-host"), .deleted = args.has("deleted")},
             .list = args.has("list"),
             .folder = args.words.size() == 2 ? args.words[1] : args.words.front()};
   for (const auto& [name, value] : args.given) {
@@ -159,6 +159,8 @@ Result<Wish> read_wish(const Args& args) {
   }
   Manifest nothing;
   if (auto sound = keep_only(nothing, wish.files.only); !sound) return sound.error();
+  if (wish.files.deleted && wish.files.from_host)
+    return usage_error(tr("--deleted can't be combined with --from-host"));
   if (wish.list && args.words.size() == 2) return usage_error(tr("--list writes no files: leave the folder out"));
   if (!wish.list && (args.has("json") || args.has("noheader")))
     return usage_error(tr("--json and --noheader go with --list"));

@@ -3,6 +3,7 @@
 #include "protocol/wire/codec.hpp"
 #include "src/staging/checkpoints/checkpoint_inputs.hpp"
 #include "src/staging/inputs/input_limits.hpp"
+#include "src/staging/results/folder_records.hpp"
 #include "src/staging/store/holders.hpp"
 #include "src/staging/store/sink_and_source.hpp"
 
@@ -65,6 +66,7 @@ Result<InputFetcher::Missing> InputFetcher::plan(Fetch& fetch) const {
   if (!decoded.ok()) return decoded.error();
   auto& manifest = fetch.manifest;
   manifest = std::move(decoded->inputs);
+  fetch.is_folder_copy = decoded->changes_only;
   if (const auto* list = list_in(manifest)) {  // of a checkpoint: it comes before what it names
     if (auto absent = context_.missing_for(fetch.command.origin, list->chunks); !absent.empty()) return absent;
     const auto files = read_list(*list, context_.chunks);
@@ -142,8 +144,12 @@ Result<bool> InputFetcher::unpack(const Op& op, bool all_came) {
     });
   });
   const auto limits = limits_of_inputs(context_.options.input_limits, op->command);
-  return op->layout.go_on(op->manifest, *folder, source,
-                          {.limits = limits, .use = BundleUse::inputs, .owner = context_.options.owner});
+  auto done = op->layout.go_on(
+      op->manifest, *folder, source,
+      {.limits = limits, .use = BundleUse::inputs, .owner = context_.options.owner, .exact_modes = op->is_folder_copy});
+  if (!done || !*done || !op->is_folder_copy) return done;
+  const auto kept = keep_layout(context_.options, op->run, *folder, op->manifest);
+  return kept ? done : kept.error();
 }
 
 // What waits for a worker that is at it holds back what else is asked for. What waits for a chunk before it does not:

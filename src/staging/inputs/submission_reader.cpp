@@ -2,6 +2,7 @@
 
 #include "protocol/wire/codec.hpp"
 #include "protocol/wire/limits.hpp"
+#include "src/staging/clock.hpp"
 
 namespace hansa::staging {
 namespace {
@@ -24,9 +25,20 @@ class FolderSink final : public ChunkSink {
   std::uint64_t bytes_ = 0;
 };
 
+// A check that had to wait is dropped: its job may have run for long by now.
+void check_submission_folder(const Context& context, const ReadFolder& command) {
+  context.workers.folders_of(command.home->account)
+      .submit([&context, job = command.run.job, home = command.home, asked = boot_now()] {
+        if (boot_now() - asked > std::chrono::seconds(1) || !context.seams.users->is_gone(*home)) return;
+        const FolderRead gone{job, {}, {ReasonCode::folder_gone, {{"path", in_quotes(home->folder)}}}};
+        context.workers.post([&context, gone] { context.seams.handler.on_event(gone); });
+      });
+}
+
 }  // namespace
 
 void SubmissionReader::start(const ReadFolder& command) {
+  if (command.only_checks) return check_submission_folder(context_, command);
   const auto answer = [this, job = command.run.job](const Result<EncodedPayload>& payload) {
     context_.workers.post([this, job, payload] {
       context_.seams.handler.on_event(payload ? FolderRead{job, *payload, {}}

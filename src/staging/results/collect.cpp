@@ -5,12 +5,12 @@
 
 #include <algorithm>
 #include <cerrno>
-#include <map>
 
 #include "hansa/types/reason.hpp"
 #include "protocol/wire/codec.hpp"
 #include "src/bundle/beneath.hpp"
 #include "src/bundle/chunk.hpp"
+#include "src/bundle/folder_changes.hpp"
 #include "src/bundle/link_rewrite.hpp"
 #include "src/bundle/manifest_size.hpp"
 #include "src/bundle/paths.hpp"
@@ -33,19 +33,6 @@ bool is_dev_null(const std::string& named) {
   return place.ok() && place->empty();
 }
 
-// By size, time and mode, as they were laid out: nothing is read.
-void leave_out_unchanged(const Manifest& inputs, std::vector<ManifestEntry>& found) {
-  std::map<std::string_view, const ManifestEntry*> by_path;
-  for (const auto& entry : inputs.entries) by_path[entry.path] = &entry;
-  std::erase_if(found, [&](const ManifestEntry& now) {
-    const auto known = by_path.find(now.path);
-    if (known == by_path.end() || known->second->kind != now.kind) return false;
-    const auto& was = *known->second;
-    if (now.kind != EntryKind::file) return was.target == now.target;
-    return was.size_bytes == now.size_bytes && was.modified_ns == now.modified_ns && (was.mode & 0775) == now.mode;
-  });
-}
-
 class Collection {
  public:
   Collection(const WantedOutputs& wanted, const BundleLimits& limits, ChunkSink& sink)
@@ -63,7 +50,10 @@ class Collection {
   void miss(const std::string& path, Reason why) {
     collected_.missing.add(missing_file(path.empty() ? "." : path, std::move(why)));
   }
-  void miss(const ManifestEntry& entry, const Reason& why) { miss_entry(collected_.missing, entry.path, why, wanted_); }
+  void miss(const ManifestEntry& entry, const Reason& why) {
+    note_left_out(collected_.manifest.changes, entry.path);
+    miss_entry(collected_.missing, entry.path, why, wanted_);
+  }
   void note_unused(int root, const std::vector<Glob>& globs, const WalkedTree& tree);
   void leave_out_surplus(std::vector<ManifestEntry>& found);
   void fit_list();
@@ -120,14 +110,19 @@ Status Collection::add_files(const Result<std::string>& folder, const std::vecto
   make_own_links_relative(*folder, tree.found);
   if (wanted_.unless_in == nullptr) {
     note_unused(root->get(), globs, tree);
-  } else {
-    leave_out_unchanged(*wanted_.unless_in, tree.found);
+  } else if (!wanted_.has_stream_files) {  // else the run had no copy
+    collected_.manifest.changes = find_changes(root->get(), *wanted_.unless_in, wanted_.layout, tree.found);
   }
   leave_out_surplus(tree.found);
   auto packed = pack_found(root->get(), std::move(tree), limits, sink_, true);
   if (!packed.ok()) return packed.error();
   collected_.manifest.shared_chunks = std::move(packed->manifest.shared_chunks);
-  for (const auto& refused : packed->refused) miss(refused.path, without_path(refused.why));
+  for (const auto& refused : packed->refused) {
+    auto why = without_path(refused.why);
+    const bool holds_data = why.code != ReasonCode::file_kind_refused && why.code != ReasonCode::link_leaves_folder;
+    if (holds_data) note_left_out(collected_.manifest.changes, refused.path);
+    miss(refused.path, std::move(why));
+  }
   for (auto& entry : packed->manifest.entries) collected_.manifest.entries.push_back(std::move(entry));
   return success();
 }
@@ -162,10 +157,17 @@ void Collection::note_unused(int root, const std::vector<Glob>& globs, const Wal
 // The list travels as one chunk.
 void Collection::fit_list() {
   auto& entries = collected_.manifest.entries;
-  if (encoded_bytes(collected_.manifest) <= chunk_bytes_max) return;
+  auto& changes = collected_.manifest.changes;
+  const auto fits = [&] { return encode(collected_.manifest).size() <= chunk_bytes_max; };
+  if (fits()) return;
   drop_times(collected_.manifest);  // results matter more
-  if (encode(collected_.manifest).size() <= chunk_bytes_max) return;
-  std::uint64_t room = chunk_bytes_max - 16 - encoded_bytes({.shared_chunks = collected_.manifest.shared_chunks});
+  if (fits()) return;
+  if (changes.is_listed) {
+    miss(".", {ReasonCode::file_list_full, {{"most_bytes", chunk_bytes_max}}});
+    changes = {.is_listed = true, .left_out = {""}};
+  }
+  const std::uint64_t reserve = changes.is_listed ? 65'536 : 16;  // for the names of what is left out
+  auto room = chunk_bytes_max - reserve - encoded_bytes({.shared_chunks = collected_.manifest.shared_chunks});
   std::erase_if(entries, [&](const ManifestEntry& entry) {
     const auto size = encode(Manifest{{entry}}).size();
     if (size > room) {
@@ -179,6 +181,9 @@ void Collection::fit_list() {
 
 Result<Collected> Collection::finish() {
   auto& manifest = collected_.manifest;
+  // A manifest without entries is not sent.
+  if (manifest.empty() && !manifest.changes.deleted.empty())
+    manifest.entries.push_back({.path = std::string(stdout_entry)});
   fit_list();
   for (const auto& one : leave_out_unsound(manifest, limits_, BundleUse::outputs)) miss(one.path, one.why.why());
   if (manifest.empty()) return std::move(collected_);

@@ -2,6 +2,7 @@
 
 #include "protocol/wire/codec.hpp"
 #include "src/staging/checkpoints/checkpoint_outputs.hpp"
+#include "src/staging/results/folder_records.hpp"
 #include "src/staging/store/holders.hpp"
 #include "src/staging/store/sink_and_source.hpp"
 
@@ -36,6 +37,7 @@ Result<Collected> ResultCollector::collect(Collection& collection) const {
   wanted.with_home = !command.in_place && decoded.ok() && decoded->passed_through.contains(returns_home_key);
   wanted.has_stream_files = command.in_place;
   if (decoded.ok() && decoded->changes_only) wanted.unless_in = &decoded->inputs;
+  if (wanted.unless_in != nullptr) wanted.layout = layout_of(context_.options, command.run);
   if (!command.checkpoint.empty())
     collection.checkpoint = watcher_.last_state(command.run, *collection.watch, collection.cancelled);
   StoreSink sink(context_.chunks, collection);
@@ -79,6 +81,7 @@ void ResultCollector::release(const RunKey& run) {
   watcher_.drop_states(run);
   context_.rights.forget(run);
   recollector_.forget(run);
+  drop_layout(context_.options, run);
 }
 
 }  // namespace hansa::staging

@@ -4,7 +4,10 @@
 
 #include "protocol/wire/codec.hpp"
 #include "src/bundle/chunk.hpp"
+#include "src/bundle/folder_changes.hpp"
 #include "src/bundle/paths.hpp"
+#include "src/staging/results/deleted_files.hpp"
+#include "src/staging/results/folder_records.hpp"
 #include "src/staging/results/log_lines.hpp"
 #include "src/staging/results/submission_folder.hpp"
 #include "src/staging/store/sink_and_source.hpp"
@@ -20,10 +23,26 @@ MissingResults all_missing(const WantedOutputs& wanted, const Reason& why) {
   return missing;
 }
 
+Result<WrittenBack> write_back_once(const Context& context, const RunKey& run, const JobHome& home, WriteBack plan,
+                                    ChunkSource& source) {
+  MergeJournal journal(context.options, run);
+  if (const auto& earlier = journal.result()) return *earlier;
+  if (auto kept = keep_deleted(context, run.job, plan); !kept) return kept.error();
+  plan.umask = home.umask;
+  plan.group = home.group;
+  plan.notes = journal.notes();
+  plan.keep_note = [&](const std::string& note) { return journal.add(note); };
+  auto written = context.seams.users->write(home, plan, source);
+  if (written) journal.finish(*written);
+  return written;
+}
+
 }  // namespace
 
 ResultPuller::ResultPuller(const Context& context, Downloads& downloads, Recollector& recollector)
-    : Puller(context, downloads), recollector_(recollector) {}
+    : Puller(context, downloads), recollector_(recollector) {
+  expire_all_deleted(context);
+}
 
 void ResultPuller::start(const PullOutputs& command) {
   if (command.outputs.is_zero()) return context_.seams.handler.on_event(OutputsHome{command.run, {}});
@@ -32,12 +51,16 @@ void ResultPuller::start(const PullOutputs& command) {
   op->host = command.host;
   op->outputs = command.outputs;
   op->command = command;
+  if (command.request->home->has_folder() && MergeJournal(context_.options, command.run).is_interrupted())
+    interrupted_.insert(command.run);
   ask_for_missing(op);
 }
 
 void ResultPuller::drop(const JobId& job) {
   for (const auto& run : pulls_.runs_of(job)) give_up(run);
   context_.outputs.drop(file_name(job));
+  context_.outputs.drop(deleted_holder(job));
+  drop_merge_journal(context_.options, job);
 }
 
 // --- What is missing ------------------------------------------------------------------------------------------------
@@ -108,6 +131,7 @@ void ResultPuller::leave_out_lost(ResultPull& pull) const {
         std::find_if(stored.begin(), stored.end(), [&](const ContentHash& hash) { return pull.lost.contains(hash); });
     if (lost == stored.end()) return false;
     miss_entry(pull.missing, entry.path, pull.lost.at(*lost), wanted);
+    note_left_out(pull.manifest.changes, entry.path);
     return true;
   });
 }
@@ -133,9 +157,18 @@ void ResultPuller::kept(const Op& op, const Status& status) {
   finish(op);
 }
 
+// An interrupted write-back knows its own lines only while no other job has added the same.
+bool ResultPuller::awaits_interrupted(const ResultPull& pull) {
+  std::erase_if(interrupted_, [&](const RunKey& run) { return pulls_.find(run) == nullptr; });
+  return !interrupted_.contains(pull.run) && std::ranges::any_of(interrupted_, [&](const RunKey& run) {
+    return pulls_.find(run)->command.request->home->folder == pull.command.request->home->folder;
+  });
+}
+
 void ResultPuller::write_to_folder(const Op& op) {
   const auto& home = *op->command.request->home;
   if (!home.has_folder()) return finish(op);
+  if (awaits_interrupted(*op)) return pulls_.retry(op, [this, op] { write_to_folder(op); });
   const auto write = [this, op, &home]() -> Result<WrittenBack> {
     auto payload = decode<JobPayload>(*context_.seams.directory.payload_of(op->run.job).value_or(EncodedPayload()));
     if (!payload) return payload.error();
@@ -143,7 +176,7 @@ void ResultPuller::write_to_folder(const Op& op) {
     auto plan = plan_write_back(op->command, std::move(*payload), op->manifest);
     plan.log_lines = log_lines_of(context_.options.self, op->command, plan, op->missing);
     op->remark = remark_on_home(op->host, plan);
-    return context_.seams.users->write(home, plan, source);
+    return write_back_once(context_, op->run, home, std::move(plan), source);
   };
   pulls_.in_background(op, context_.workers.folders_of(home.account), write,
                        [this, op](const Result<WrittenBack>& result) { written(op, result); });

@@ -39,11 +39,11 @@ class Folder(AtHome):
                 job = self.me.sbatch("echo out; echo err >&2", f"-W --sites {site} -D {site} -o out -e ~/%x.%j -J name")
                 self.assertEqual((self.me.read(f"{site}/out"), self.me.read(f"../name.{job}")), ("out", "err"))
 
-    def test_elsewhere_new_and_changed_files_come_back_and_deletions_do_not(self):
+    def test_elsewhere_new_and_changed_files_and_deletions_come_back(self):
         self.me.shell("echo 1 | tee kept changed deleted")
         inode = (self.me.folder / "kept").stat().st_ino
         self.me.output("echo 2 >> changed; rm deleted; mkdir -p out/empty; cp kept out/.new; ln -s out latest", AWAY)
-        self.assertEqual(self.me.shell("cat changed deleted latest/.new; ls out").split(), ["1", "2", "1", "1", "empty"])
+        self.assertEqual(self.me.shell("cat changed deleted latest/.new; ls out").split(), ["1", "2", "1", "empty"])
         self.assertEqual(self.me.shell(f"find . ! -user {USER}"), "")
         self.assertEqual((self.me.folder / "kept").stat().st_ino, inode)
 

@@ -93,7 +93,7 @@ TEST_F(SelfRunning, GitRunsNothingOfARepositoryInAnyForm) {
     ASSERT_TRUE(succeeds_in(host, "mkdir " + name + " && cd " + name + " && " + line)) << name;
     EXPECT_TRUE(git_runs_it(host, name)) << name;
   }
-  EXPECT_EQ(come_home(host).conflicts.size(), 4u) << "the user hears of each file that lost settings";
+  EXPECT_EQ(come_home(host).remarks.size(), 4u) << "the user hears of each file that lost settings";
   for (const auto& [name, line] : forms) EXPECT_FALSE(git_runs_it(home, name)) << name;
 }
 

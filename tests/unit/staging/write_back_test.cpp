@@ -1,39 +1,21 @@
 #include "src/bundle/write_back.hpp"
 
-#include <signal.h>
-#include <sys/ptrace.h>
-#include <sys/wait.h>
-
 #include "hansa/types/rng.hpp"
-#include "tests/unit/staging/memory_chunks.hpp"
-#include "tests/unit/staging/temp_folder.hpp"
+#include "tests/unit/staging/returning_job.hpp"
 
 namespace hansa::staging {
 namespace {
 
-struct Returning {
-  TempFolder home, host;
-  MemoryChunks chunks;
-  WriteBack plan{.folder = home.path(), .job = "7"};
-
+// From a host that lists no deletions.
+struct Returning : ReturningJob {
   void send() { plan.sent = *pack_all(home.path(), {}, chunks); }
   void end() { plan.results = *pack_all(host.path(), {}, chunks); }
-
-  // In a child that is killed when it enters or leaves a system call for the `stops`th time. False if it ended before.
-  bool write_until_killed(std::uint64_t stops) {
-    const pid_t child = ::fork();
-    if (child == 0) {
-      if (::ptrace(PTRACE_TRACEME, 0, nullptr, nullptr) == 0) ::raise(SIGSTOP);
-      write_back(plan, chunks);
-      ::_exit(0);
-    }
-    int status = 0;
-    while (::waitpid(child, &status, 0) == child && WIFSTOPPED(status)) {
-      stops-- == 0 ? ::kill(child, SIGKILL) : ::ptrace(PTRACE_SYSCALL, child, nullptr, nullptr);
-    }
-    return WIFSIGNALED(status);
-  }
 };
+
+std::uint64_t folder_seeds() {
+  const char* wanted = std::getenv("HANSA_FOLDER_SEEDS");
+  return wanted != nullptr ? std::strtoull(wanted, nullptr, 10) : 50;
+}
 
 TEST(WriteBack, WritesNoKeysNoHooksAndNothingThroughALink) {
   Returning job;
@@ -60,8 +42,7 @@ TEST(WriteBack, TheNameOfTheJobsCopyMayBeTakenToo) {
 
 // The user edits files between the crashes. HANSA_FOLDER_SEEDS says how many stories are played.
 TEST(WriteBack, KilledAtAnyMomentItLosesAndOverwritesNothing) {
-  const char* wanted = std::getenv("HANSA_FOLDER_SEEDS");
-  const auto seeds = wanted != nullptr ? std::strtoull(wanted, nullptr, 10) : 50;
+  const auto seeds = folder_seeds();
   const std::vector<std::string> names{"a", "b", "d/a", "d/e/b"};
   std::size_t crashes = 0;
   for (std::uint64_t seed = 1; seed <= seeds; ++seed) {
@@ -79,7 +60,7 @@ TEST(WriteBack, KilledAtAnyMomentItLosesAndOverwritesNothing) {
     for (bool killed = true; killed; crashes += killed ? 1 : 0) {
       const auto& chosen = names[rng.below(names.size())];
       if (rng.below(2) == 0) job.home.write(chosen, edited[chosen] = noise(100, rng.next()));
-      killed = job.write_until_killed(rng.below(4) == 0 ? 10'000 : rng.below(250));
+      killed = job.write_until_killed(rng.below(4) == 0 ? 10'000 : rng.below(1000));
       for (const auto& name : names) {
         const auto found = job.home.read(name);
         const bool is_result = job.host.exists(name) && found == job.host.read(name);
@@ -87,10 +68,38 @@ TEST(WriteBack, KilledAtAnyMomentItLosesAndOverwritesNothing) {
         ASSERT_TRUE(killed || is_result || job.home.read(name + ".7") == job.host.read(name)) << name;
       }
     }
-    for (const std::string folder : {"", "d/", "d/e/"}) ASSERT_FALSE(job.home.exists(folder + ".hansa-part-7"));
+    ASSERT_EQ(job.shell(job.home, "find . -name '.hansa*'"), "");
   }
   if (crashes == 0) GTEST_SKIP() << "this machine allows no ptrace";
   EXPECT_GT(crashes, seeds / 2);
+}
+
+TEST(WriteBack, KilledAtAnyMomentItEndsAsIfTheJobHadRunInTheFolder) {
+  const std::string before =
+      "mkdir d .git; for f in table a b db db-wal d/x f linked gone .git/old; do echo $f >$f; done; ln linked l2";
+  const std::string meanwhile = "echo line >>table";
+  const std::vector<std::string> steps{"echo line >>table",
+                                       "mv a t; mv b a; mv t b; chmod 600 a",
+                                       "echo SQLite format 3 >db; rm db-wal",
+                                       "mv d/x x; rmdir d; echo 1 >d",
+                                       "rm f; mkdir f; echo 1 >f/x",
+                                       "echo new >linked; ln l2 l3",
+                                       "mv gone moved",
+                                       "rm .git/old; echo 1 >.git/new",
+                                       "echo 1 >n; ln n n2"};
+  for (std::uint64_t seed = 1; seed <= folder_seeds(); ++seed) {
+    Rng rng{seed};
+    const auto first = rng.below(steps.size());
+    const auto program = steps[first] + "; " + steps[(first + 1 + rng.below(steps.size() - 1)) % steps.size()];
+    SCOPED_TRACE("seed " + std::to_string(seed) + ": " + program);
+    ReturningJob job;
+    job.run(before, program);
+    for (const auto* folder : {&job.home, &job.host}) job.shell(*folder, meanwhile);
+    for (auto stops = rng.below(400); job.write_until_killed(stops);) stops += rng.below(200);
+    const auto written = job.come_home();
+    ASSERT_TRUE(written.conflicts.empty() && written.missing.empty());
+    ASSERT_EQ(job.listing(job.home), job.listing(job.host));
+  }
 }
 
 }  // namespace
