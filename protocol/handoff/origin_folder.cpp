@@ -70,7 +70,7 @@ void Origin::step(Now now, const FolderRead& event, Effects& out) {
   auto* owner = find_own(event.job);
   if (stale_reads_.erase(event.job) > 0) return touch(event.job);
   if (!waiting && owner != nullptr && event.problem.code == ReasonCode::folder_gone && host_of(owner->record.state) &&
-      !is_final(*owner) && *host_of(owner->record.state) != self_) {
+      !std::holds_alternative<Ended>(owner->record.state) && *host_of(owner->record.state) != self_) {
     add_duty(*owner);
     send_duties(*owner, out);
     return to_ended(now, *owner, {.state = FinalState::failed, .reason = event.problem, .ended = now.wall}, {}, out);

@@ -3,8 +3,8 @@
 
 #include <cstdint>
 #include <cstdlib>
-
 #include <string>
+
 #include "src/bundle/git_index.hpp"
 #include "src/bundle/self_running_files.hpp"
 

@@ -5,6 +5,7 @@
 
 #include <cstring>
 
+#include <map>
 #include "src/backends/wrapper/job_launch.hpp"
 #include "src/backends/wrapper/job_view.hpp"
 
@@ -19,11 +20,13 @@ Reason not_prepared(ReasonCode code) {
 uid_t new_owner;
 gid_t new_group;
 int first_level;
+std::map<std::pair<dev_t, ino_t>, nlink_t> names_seen;
 
 // A file with another name elsewhere is not the run's alone, and stays whose it is.
 int give_away(const char* path, const struct stat* facts, int kind, FTW* place) {
   if (place->level < first_level) return 0;
-  if (S_ISREG(facts->st_mode) && facts->st_nlink > 1) return 0;
+  if (S_ISREG(facts->st_mode) && facts->st_nlink > 1 && ++names_seen[{facts->st_dev, facts->st_ino}] < facts->st_nlink)
+    return 0;
   if (kind != FTW_NS && facts->st_uid == new_owner && facts->st_gid == new_group) return 0;
   return ::lchown(path, new_owner, new_group);
 }
@@ -31,6 +34,7 @@ int give_away(const char* path, const struct stat* facts, int kind, FTW* place) 
 // Folders last, so that nobody can exchange what lies in them on the way.
 bool give_away_tree(const std::string& folder, const RunSpec& spec, bool with_top = true) {
   first_level = with_top ? 0 : 1;
+  names_seen.clear();
   new_owner = spec.uid;
   new_group = spec.gid;
   return ::nftw(folder.c_str(), give_away, 16, FTW_PHYS | FTW_DEPTH) == 0;

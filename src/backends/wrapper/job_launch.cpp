@@ -23,6 +23,7 @@
 #include "src/backends/wrapper/namespaces.hpp"
 #include "src/backends/wrapper/run_cgroups.hpp"
 #include "src/clock/time_slice.hpp"
+#include "src/os/file_identity.hpp"
 #include "src/os/process_limits.hpp"
 #include "src/os/shared_with_children.hpp"
 #include "src/os/words.hpp"
@@ -158,6 +159,8 @@ std::optional<ReasonCode> set_up(Child& child) {
   ::umask(child.spec.umask);
   const auto& folder = child.spec.submit_folder;
   if (!folder.empty() && ::chdir(folder.c_str()) != 0) return ReasonCode::folder_not_entered;
+  if (!folder.empty() && folder_is_gone(".", child.spec.submit_folder_id))
+    return errno = ENOENT, ReasonCode::folder_not_entered;
   child.streams.open();
   return child.spec.mounts.empty() ? std::nullopt : start_in_mounts(child);
 }

@@ -2,9 +2,9 @@
 
 #include <csignal>
 #include <cstring>
+#include <filesystem>
 #include <nlohmann/json.hpp>
 
-#include <filesystem>
 #include "hansa/types/translation.hpp"
 #include "src/client/files/image.hpp"
 #include "src/client/files/submit_files.hpp"
