@@ -3,6 +3,7 @@
 #include <nlohmann/json.hpp>
 #include <sstream>
 
+#include "hansa/types/mount_path.hpp"
 #include "src/api/job_remarks.hpp"
 #include "src/api/json_common.hpp"
 #include "src/api/json_views.hpp"
@@ -15,12 +16,14 @@ using Json = nlohmann::ordered_json;
 
 Json request_json(const JobRequest& request) {
   const auto& resources = request.resources;
+  auto labels = resources.labels;
+  std::erase(labels, mounts_images_label);  // not the user's wish
   Json out{{"nodes", resources.nodes},
            {"accelerators_per_node", resources.per_node.accelerators},
            {"cores_per_node", resources.per_node.cores},
            {"memory_bytes_per_node", resources.per_node.memory_mib << 20},
            {"models", resources.models},
-           {"labels", resources.labels},
+           {"labels", labels},
            {"nodes_max", std::max(resources.nodes, nodes_wanted(resources))},
            {"pools", resources.pools},
            {"exclusive", resources.exclusive || resources.whole_memory},  // without memory nobody else can use a node

@@ -69,7 +69,8 @@ std::optional<Reference> in_registry(std::string_view text) {
   read.digest = digest.value_or("");
   read.tag = tag.value_or(digest ? "" : "latest");
   read.path = (read.registry == "docker.io" && text.find('/') == nowhere ? "library/" : "") + std::string(text);
-  const bool has_address = is_word(read.registry, ".:-[]") && is_allowed(read.registry.front(), "[");
+  const bool has_address =
+      is_word(read.registry, ".:-[]") && is_allowed(read.registry.front(), "[") && !read.registry.ends_with(':');
   if (!has_address || !is_repository_path(read.path) || read.repository().size() > 255) return std::nullopt;
   return read;
 }

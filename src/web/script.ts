@@ -34,7 +34,7 @@ export function withOptions(script: string, options: Record<string, string>): st
 
 // With its digest; empty for a job without one.
 export function imageOf(job: Job): string {
-  return job.volumes?.find((volume) => volume.kind === "image" && !volume.model)?.name ?? "";
+  return job.request.volumes?.find((volume) => volume.kind === "image" && !volume.model)?.name ?? "";
 }
 
 export interface Reading {

@@ -41,8 +41,8 @@ export interface Job extends Reasoned {
     accelerators_per_node: number;
     memory_bytes_per_node: number;
     models: string[];
+    volumes?: { kind: string; name?: string; model?: string }[];
   };
-  volumes?: { kind: string; name?: string; model?: string }[];
   submission: { folder?: string };
   outcome: {
     exit_code: number;

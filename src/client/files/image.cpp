@@ -95,7 +95,7 @@ std::vector<Volume> image_of_this_job(Daemon& daemon, const images::Reference& i
   if (!job) return {};
   std::vector<Volume> volumes;
   std::set<ContentHash> seen;
-  for (const auto& each : list_of(*job, "volumes")) {
+  for (const auto& each : list_of(object_of(*job, "request"), "volumes")) {
     const auto hash = parse_hash(text_of(each, "hash"));
     if (!hash || !image.means(text_of(each, "name")) || !seen.insert(*hash).second) continue;
     volumes.push_back({.kind = VolumeKind::image,

@@ -1,5 +1,4 @@
 """What a site does about images: its policy, unpacking, and fetching for the API."""
-import os
 import stat
 import tarfile
 import unittest
@@ -7,6 +6,8 @@ from pathlib import Path
 
 from image_sites import WithRegistry
 from images import Image, entry
+from mounted_runs import hand_to_ordinary_user
+from person import needs_root
 from sites import Federation, free_ports, wait_until
 from web_site import Client
 
@@ -16,18 +17,11 @@ class ImageHosts(WithRegistry):
     def configure(cls):
         super().configure()
         cls.image = cls.registry.push(Image({"mark": "plain"}), "team/app:1")
-        cls.away.set("images", 'unpacked_bytes_max = "8MiB"\nfiles_max = 500')
         cls.port = free_ports(1)
         cls.home.set("", f'http = "127.0.0.1:{cls.port}"')
         cls.locked = cls.new_registry(password=True)
         Path(cls.home.folder, "logins.json").write_text(cls.locked.docker_config())
         cls.home.set("images", 'auth_file = "logins.json"')
-
-    def failure(self, *layers):
-        job = self.submit(self.archive(Image(layers=layers)), "true")
-        self.me.run(f"hansa wait {job}")
-        self.assertEqual(self.home.state(job), "FAILED")
-        return self.me.shell(f"hansa job {job}")
 
     def api(self):
         return Client(self.port, self.home.hansa("token", "create", "--user", "ana").stdout.strip())
@@ -61,33 +55,6 @@ class ImageHosts(WithRegistry):
             self.assertIn("runs no images", self.refusal(self.image))
             self.me.sbatch(f"srun --container-image={self.image} true", "--hold")  # left to a Slurm with Pyxis
 
-    def test_no_device_and_no_special_bit_is_unpacked(self):
-        layer = [entry("odd/setuid", mode=0o6777), entry("odd/device", type=tarfile.CHRTYPE, devmajor=1, devminor=3),
-                 entry("odd/pipe", type=tarfile.FIFOTYPE), entry("odd/closed", type=tarfile.DIRTYPE, mode=0),
-                 entry("odd/closed/file", "read", mode=0o600, uid=1234), entry("odd/gone")]
-        image = self.archive(Image(layers=[layer, layer, [entry("odd/.wh.gone")]]))
-        self.assertEqual(self.output(image, "cat /odd/closed/file; test ! -e /odd/gone"), "read")
-        folder, = self.unpacked("odd")
-        for file in map(Path.lstat, folder.rglob("*")):
-            self.assertIn(stat.filemode(file.st_mode), ("drwxr-xr-x", "-rwxr-xr-x", "-rw-r--r--"))
-            self.assertEqual(file.st_uid, os.geteuid())
-
-    def test_no_name_and_no_link_leads_out_of_the_folder(self):
-        outside = Path(self.sites.witness)
-        (outside / "kept").write_text("kept")
-        up = "../" * 20 + str(outside)
-        layer = [entry(f"{up}/by-name"), entry("out", type=tarfile.SYMTYPE, linkname=str(outside)), entry("out/by-link")]
-        self.output(self.archive(Image(layers=[layer, [entry("out/.wh.kept")]])), "true")
-        self.assertIn("can't be unpacked", self.failure([entry("hard", type=tarfile.LNKTYPE, linkname=f"{up}/kept")]))
-        self.assertIn("image", self.failure([entry(".wh.."), entry(".", type=tarfile.SYMTYPE, linkname=str(outside))]))
-        self.assertEqual([(file.name, file.stat().st_nlink) for file in outside.iterdir()], [("kept", 1)])
-
-    def test_an_image_beyond_the_limits_fails_and_leaves_nothing(self):
-        self.assertIn("images.unpacked_bytes_max", self.failure([entry("beyond", bytes(40 << 20))]))
-        self.assertIn("images.files_max", self.failure([entry(f"beyond/{number}") for number in range(500)]))
-        self.assertIn("levels deep", self.failure([entry("beyond/" + "d/" * 200 + "file")]))
-        self.assertEqual(list(Path(self.away.folder).rglob("beyond")), [])
-
     def test_the_daemon_fetches_only_from_what_its_operator_lists(self):
         api = self.api()
         for rules in ("", f'registries = ["{self.registry.address}/team"]'):
@@ -111,6 +78,54 @@ class ImageHosts(WithRegistry):
         quotes = api.json("/v1/jobs?test_only=1", api.json("/v1/scripts", {"script": script})["job"])["quotes"]
         self.assertTrue(any(quote["offers"] for quote in quotes))
         self.assertEqual(self.registry.downloads("quoted"), 1)  # its config
+
+
+class Unpacking(WithRegistry):
+    @classmethod
+    def configure(cls):
+        super().configure()
+        cls.away.set("images", 'unpacked_bytes_max = "8MiB"\nfiles_max = 500')
+
+    def failure(self, *layers):
+        job = self.submit(self.archive(Image(layers=layers)), "true")
+        self.me.run(f"hansa wait {job}")
+        self.assertEqual(self.home.state(job), "FAILED")
+        return self.me.shell(f"hansa job {job}")
+
+    def test_no_device_and_no_special_bit_is_unpacked(self):
+        layer = [entry("odd/setuid", mode=0o6777), entry("odd/device", type=tarfile.CHRTYPE, devmajor=1, devminor=3),
+                 entry("odd/pipe", type=tarfile.FIFOTYPE), entry("odd/closed", type=tarfile.DIRTYPE, mode=0),
+                 entry("odd/closed/file", "read", mode=0o600, uid=1234), entry("odd/gone")]
+        image = self.archive(Image(layers=[layer, layer, [entry("odd/.wh.gone")]]))
+        self.assertEqual(self.output(image, "cat /odd/closed/file; test ! -e /odd/gone"), "read")
+        folder, = self.unpacked("odd")
+        for file in map(Path.lstat, folder.rglob("*")):
+            self.assertIn(stat.filemode(file.st_mode), ("drwxr-xr-x", "-rwxr-xr-x", "-rw-r--r--"))
+            self.assertEqual(file.st_uid, Path(self.away.config).stat().st_uid)
+
+    def test_no_name_and_no_link_leads_out_of_the_folder(self):
+        outside = Path(self.sites.witness)
+        (outside / "kept").write_text("kept")
+        up = "../" * 20 + str(outside)
+        layer = [entry(f"{up}/by-name"), entry("out", type=tarfile.SYMTYPE, linkname=str(outside)), entry("out/by-link")]
+        self.output(self.archive(Image(layers=[layer, [entry("out/.wh.kept")]])), "true")
+        self.assertIn("can't be unpacked", self.failure([entry("hard", type=tarfile.LNKTYPE, linkname=f"{up}/kept")]))
+        self.assertIn("image", self.failure([entry(".wh.."), entry(".", type=tarfile.SYMTYPE, linkname=str(outside))]))
+        self.assertEqual([(file.name, file.stat().st_nlink) for file in outside.iterdir()], [("kept", 1)])
+
+    def test_an_image_beyond_the_limits_fails_and_leaves_nothing(self):
+        self.assertIn("images.unpacked_bytes_max", self.failure([entry("beyond", bytes(40 << 20))]))
+        self.assertIn("images.files_max", self.failure([entry(f"beyond/{number}") for number in range(500)]))
+        self.assertIn("levels deep", self.failure([entry("beyond/" + "d/" * 200 + "file")]))
+        self.assertEqual(list(Path(self.away.folder).rglob("beyond")), [])
+
+
+@needs_root
+class UnpackingAsOrdinaryUser(Unpacking):
+    @classmethod
+    def configure(cls):
+        super().configure()
+        hand_to_ordinary_user(cls.away)
 
 
 if __name__ == "__main__":

@@ -70,7 +70,7 @@ class Images(WithRegistry):
             self.assertEqual(self.output(image, "say"), "ours")
         self.assertEqual(self.registry.downloads("both"), 3)  # a config and two layers
         self.assertIn("linux/s390x", self.refusal(self.archive(Index(other))))
-        self.assertIn("s390x", self.refusal(self.archive(other)))
+        self.assertIn("architecture x86_64", self.refusal(self.archive(other)))
 
     def test_a_hundred_tasks_and_later_submissions_fetch_once(self):
         image = self.registry.push(Image({"hundred": ""}), "hundred")
@@ -84,8 +84,8 @@ class Images(WithRegistry):
         stored = []
         for word in ("a", "b"):
             self.assertEqual(self.output(self.registry.push(saying(word, layers=common), f"shared:{word}"), "say"), word)
-            files = (file for file in Path(self.away.folder, "state").rglob("*") if "chunks" in str(file))
-            stored.append(sum(file.stat().st_size for file in files))
+            files = Path(self.away.folder).glob("state/cache/*/chunks/*")
+            stored.append(sum({file.st_ino: file.st_size for file in map(Path.stat, files)}.values()))
         self.assertEqual(self.registry.downloads("shared"), 4 + 2)
         self.assertGreater(stored[0], 3 << 20)
         self.assertLess(stored[1] - stored[0], 1 << 20)
@@ -102,14 +102,10 @@ class Images(WithRegistry):
         self.me.run(f"hansa wait {job}")
         self.assertEqual(self.home.state(job), "TIMEOUT")
 
-    def test_a_requeued_job_goes_on_from_its_checkpoint(self):
-        body = "cat $HANSA_CHECKPOINT/state && exit; mkdir -p ckpt; say >ckpt/state; scontrol requeue $SLURM_JOB_ID; sleep 600"
-        self.assertIn("hello", self.output(self.image, body, "--checkpoint ckpt"))
-
     def test_slurms_commands_work_inside_and_submit_the_same_image_again(self):
-        body = f"squeue -h -j $SLURM_JOB_ID -o %j; srun say; sbatch --parsable --container-image={self.image} --wrap say"
+        body = f"squeue -h -j $SLURM_JOB_ID -o %j,%f; srun say; sbatch --parsable --container-image={self.image} --wrap say"
         *said, child = self.output(self.image, body, "--name parent -N2 -n2").splitlines()
-        self.assertEqual(said, ["parent", "hello", "hello"])
+        self.assertEqual(said, ["parent,(null)", "hello", "hello"])
         self.assertEqual(self.result(child), "hello")
 
     def test_a_wrong_name_fails_at_the_submission_in_the_registrys_words(self):
@@ -145,13 +141,25 @@ class Images(WithRegistry):
     @needs_root
     def test_knowing_its_digest_and_hash_gives_no_other_user_a_private_image(self):
         _, job = self.private_job()
-        volume, = self.home.job(job)["volumes"]
+        volume, = self.home.job(job)["request"]["volumes"]
         owner, self.me = self.me, Person(self.home, "man")
         subprocess.run(f"cp -r {owner.home}/.cache . && chown -R man .cache", shell=True, cwd=self.me.home, check=True)
         self.assertIn("authentication required", self.refusal(volume["name"]))
         post = "curl -s --unix-socket $HANSA_SOCKET -d @- -o /dev/null -w %{http_code} http://localhost/v1/jobs"
         body = json.dumps({"arguments": ["say"], "volumes": [volume]})
         self.assertEqual([person.shell(post, input=body)[0] for person in (owner, self.me)], ["2", "4"])
+
+
+class Failures(WithRegistry):
+    def test_a_job_outlives_its_daemons_and_goes_on_from_its_checkpoint_when_its_node_fails(self):
+        body = "cat ckpt/state && exec say; say >$HANSA_CHECKPOINT/state; echo saved; sleep 600"
+        job = self.submit(self.archive(saying("hello")), body, "--checkpoint ckpt")
+        wait_until(lambda: "saved" in self.me.run(f"hansa logs {job}").stdout, "it has saved its state")
+        for site in (self.home, self.away):
+            site.stop()
+            site.start()
+        self.away.kill_wrapper()
+        self.assertEqual(self.result(job), "hello\nhello")
 
 
 if __name__ == "__main__":
