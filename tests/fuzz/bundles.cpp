@@ -5,6 +5,7 @@
 #include "protocol/wire/codec.hpp"
 #include "src/bundle/chunk.hpp"
 #include "src/bundle/manifest_check.hpp"
+#include "src/bundle/volume_list.hpp"
 #include "tests/fuzz/fuzz.hpp"
 
 using namespace hansa;
@@ -23,11 +24,26 @@ void read_manifest(std::string_view bytes, staging::BundleUse use) {
   }
 }
 
+void read_volume_list(std::string_view bytes) {
+  if (const auto index = staging::decode_index(bytes))
+    fuzz::promise(staging::encode_index(*index) == bytes, "an index has one form");
+  const auto part = staging::decode_part(bytes);
+  if (!part) return;
+  std::uint64_t left = 0;
+  for (const auto& chunk : part->chunks) left += chunk.bytes;
+  for (const auto& entry : part->entries) {
+    fuzz::promise(("/" + entry.path + "/").find("/../") == std::string::npos, "no path leaves its volume");
+    left -= entry.bytes;
+  }
+  fuzz::promise(left == 0, "a part's chunks are as long as its files");
+}
+
 }  // namespace
 
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
   if (size == 0) return 0;
   const auto bytes = fuzz::text_of(data + 1, size - 1);
+  read_volume_list(bytes);
   switch (data[0] % 4) {
     case 0:
       read_manifest(bytes, staging::BundleUse::inputs);

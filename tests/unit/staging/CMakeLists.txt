@@ -12,3 +12,4 @@ hansa_test(staging_test
     result_puller_test.cpp checkpoint_watcher_test.cpp checkpoint_puller_test.cpp uploads_test.cpp
   LINKS hansa_staging hansa_wire
   LABELS unit)
+hansa_test(volumes_test SOURCES volumes_test.cpp LINKS hansa_staging LABELS unit)
