@@ -42,6 +42,7 @@ Status VolumeDownload::receive(const std::string& folder) {
   if (news.refusal) return make_error(ErrorKind::internal, *news.refusal);
   auto stored = store(folder, news.chunks);
   if (news.link) downloads_.link(origin_, *news.link, boot_now());
+  was_interrupted_ = was_interrupted_ || news.link.has_value();
   return stored;
 }
 

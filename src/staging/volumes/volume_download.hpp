@@ -30,6 +30,7 @@ class VolumeDownload {
   // From the folder, or else from the origin. Other chunks that arrive meanwhile are stored there too.
   Result<std::string> read(const std::string& folder, const ContentHash& hash);
   std::uint64_t bytes_fetched() const { return bytes_fetched_; }
+  bool was_interrupted() const { return was_interrupted_; }
 
   void on_data(ChunkData data);
   void on_missing(const ChunkMissing& missing);
@@ -54,6 +55,7 @@ class VolumeDownload {
   Downloads downloads_{{.window_per_peer = 4, .requests_per_peer = 16}};
   std::map<ContentHash, std::string> fresh_;  // what arrived last, uncompressed
   std::uint64_t bytes_fetched_ = 0;
+  bool was_interrupted_ = false;
 
   std::mutex mutex_;
   std::condition_variable changed_;

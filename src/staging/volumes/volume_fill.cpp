@@ -77,7 +77,7 @@ class CacheFiller : private VolumeFill {
   // A small transfer measures the round trip, and one that found most of its chunks here measures the disk.
   void note_speed(Duration elapsed) {
     const auto bytes = download.bytes_fetched();
-    if (bytes >= (1u << 20) && bytes >= volume.bytes / 2 && elapsed > Duration{0})
+    if (bytes >= (1u << 20) && bytes >= volume.bytes / 2 && elapsed > Duration{0} && !download.was_interrupted())
       cache.note_speed(origin, static_cast<double>(bytes) / seconds(elapsed));
   }
 
