@@ -251,6 +251,7 @@ class Federation:
         for site in self.sites.values():
             site.kill()
         subprocess.run(["pkill", "-KILL", "-f", f"hansa-shim.*{self.folder}"], check=False)
+        subprocess.run(["chmod", "-fR", "u+w", self.folder], check=False)  # cached volumes are read-only
         for _ in range(20):
             shutil.rmtree(self.folder, ignore_errors=True)
             if not os.path.exists(self.folder):
