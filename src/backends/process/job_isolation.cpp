@@ -111,7 +111,7 @@ void JobIsolation::isolate_guest(RunSpec& spec) const {
 // A job that another site submitted for a user of this one is a guest too.
 void JobIsolation::apply(const StartRun& command, RunSpec& spec) const {
   const bool is_guest = command.origin != site_ || command.request->home->family_only;
-  spec.hidden = hidden_;
+  spec.hidden.insert(spec.hidden.end(), hidden_.begin(), hidden_.end());
   spec.shown = shown_;
   spec.isolation = of_all_;
   if (is_guest && own_.isolate_guests) isolate_guest(spec);

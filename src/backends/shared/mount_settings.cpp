@@ -4,6 +4,7 @@
 
 #include "hansa/types/mount_path.hpp"
 #include "src/backends/shared/run_files.hpp"
+#include "src/os/find_program.hpp"
 
 namespace hansa {
 namespace {
@@ -37,6 +38,12 @@ void reserve_folders(const BackendSettings& settings, MountSettings& own) {
   shared.insert(shared.end(), own.guest_folders.begin(), own.guest_folders.end());
   shared.push_back(settings.shim_path);
   own.shared_folders = in_both_spellings(shared);
+}
+
+std::string why_no_images(const FieldText& trial) {
+  if (find_program("umoci", from_environment("PATH")).empty()) return "umoci is not installed";
+  if (!trial.find("runtime").empty()) return {};
+  return trial.find("problem").empty() ? "jobs can't have a private view" : std::string(trial.find("problem"));
 }
 
 }  // namespace
@@ -93,18 +100,20 @@ void announce_mounts(const std::string& trial, const Account& account, BackendSe
                      BackendAbilities& abilities) {
   auto& own = settings.own.of<MountSettings>();
   const auto found = FieldText::parse(trial).value_or(FieldText());
-  const auto closed = closed_folder_on_the_way(account, settings.state_folder);
+  const auto closed = own.has_private_view ? "" : closed_folder_on_the_way(account, settings.state_folder);
   own.mounts_folders = closed.empty() && (own.mounts_folders || found.number("folders") != 0);
-  if (closed.empty()) own.runtime_found = found.find("runtime");
   reserve_folders(settings, own);
   abilities.site_folders = own.site_folders;
   abilities.shared_folders = own.shared_folders;
   auto& labels = abilities.labels;
   if (own.mounts_folders) labels.insert(labels.end(), {mounts_folder_label, mounts_environments_label});
-  if (!own.runtime_found.empty()) labels.emplace_back(mounts_images_label);
-  if (!settings.takes_images || !own.runtime_found.empty()) return;
-  const auto why = closed.empty() ? std::string(found.find("problem")) : account.name + " can't enter " + closed;
-  abilities.limits += "; no images run here (" + (why.empty() ? "jobs can't have a private view" : why) + ")";
+  if (!settings.takes_images) return;
+  if (const auto why = closed.empty() ? why_no_images(found) : account.name + " can't enter " + closed; !why.empty()) {
+    abilities.limits += "; no images run here (" + why + ")";
+    return;
+  }
+  own.runtime_found = found.find("runtime");
+  labels.emplace_back(mounts_images_label);
 }
 
 }  // namespace hansa

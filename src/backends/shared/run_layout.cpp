@@ -16,6 +16,7 @@
 #include "src/backends/shared/allocation_text.hpp"
 #include "src/backends/shared/job_environment.hpp"
 #include "src/backends/shared/job_mounts.hpp"
+#include "src/backends/shared/mount_settings.hpp"
 #include "src/backends/shared/passed_options.hpp"
 #include "src/backends/shared/run_files.hpp"
 #include "src/backends/shared/run_signs.hpp"
@@ -82,6 +83,16 @@ void run_in_place(const StartRun& command, const JobPayload& payload, RunSpec& s
   spec.stdout_file = file(payload.stdout_path);
   spec.stderr_file = file(payload.stderr_path);
   spec.appends = PassedOptions(payload.passed_through).text("open-mode") == "append";
+}
+
+// Mounts need the run's folder by its path. A private view can cover a folder on the way that is `closed` to the job.
+bool clear_the_way(const BackendSettings& settings, const StartRun& command, const std::string& closed, RunSpec& spec) {
+  if (closed.empty()) return true;
+  const auto& home = *command.request->home;
+  const bool has_copy = home.folder_travels() && (command.origin != settings.site || !home.in_place);
+  if (!settings.own.of<MountSettings>().has_private_view || (command.volumes.empty() && !has_copy)) return false;
+  spec.hidden.push_back(closed);
+  return true;
 }
 
 void run_as(const Account& account, const JobPayload& payload, RunSpec& spec) {
@@ -173,8 +184,8 @@ Result<RunSpec> RunLayout::specify(const StartRun& command, const JobPayload& pa
   const auto* pool = pool_of(command.allocation, settings_.pools);
   const auto account = account_of(command);
   if (!account) return account.error();
-  const bool reachable = closed_folder_on_the_way(*account, folders_.root()).empty();
   RunSpec spec;
+  const bool reachable = clear_the_way(settings_, command, closed_folder_on_the_way(*account, folders_.root()), spec);
   spec.run = file_name(command.run);
   spec.boot = boot_;
   spec.work_folder = folders_.work_of(command.run);

@@ -33,7 +33,7 @@ struct BackendSettings {
   std::vector<std::string> hidden;        // from jobs, beside the state folder: the site's own, with its keys
   std::vector<std::string> module_paths;  // guests see them wherever they lie
   std::vector<std::string> shared_paths;  // that the site declares to have in common with others
-  bool takes_images = false;              // the operator allows them, and the site can unpack them
+  bool takes_images = false;              // the operator allows them
   DiskRules disk;
   OwnSettings own;
 };

@@ -111,8 +111,9 @@ static Result<std::unique_ptr<Backend>> make_slurm_backend(const BackendSettings
   if (nodes.ok()) own.propagated = propagated_limits(run_now(commands.configuration()).out);
   auto trial = mount_trial_words(resolved, *account);
   if (own.ssh.empty()) trial.front() = own.local_shim;
-  announce_mounts(own.ssh.empty() || nodes.ok() ? run_now(commands.command(trial)).out : "", *account, resolved,
-                  abilities);
+  constexpr int ssh_failed = 255;
+  const bool is_in_reach = own.ssh.empty() || (!nodes.timed_out && nodes.code != ssh_failed);
+  announce_mounts(is_in_reach ? run_now(commands.command(trial)).out : "", *account, resolved, abilities);
   return std::unique_ptr<Backend>(std::make_unique<SlurmSupervisor>(resolved, abilities, *account, folders, pools));
 }
 

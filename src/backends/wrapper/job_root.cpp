@@ -29,6 +29,9 @@ class JobRoot {
   explicit JobRoot(const RunSpec& spec) : spec_(spec), scratch_(spec.tmp_folder + "/.mounts/" + random_name()) {
     std::error_code ignored;  // building the tree then fails
     std::filesystem::create_directories(scratch_, ignored);
+    for (const auto& paths : {spec.shown, spec.isolation.read_only, {spec.tmp_folder, real_source(spec.tmp_folder)}}) {
+      for (const auto& path : paths) tree_.keep(path);
+    }
   }
 
   std::string enter() {

@@ -95,16 +95,30 @@ std::string MountTree::alias_of(const Node& folder) {
   return is_of_image ? top + folder.source.substr(root_.size()) : top;
 }
 
+std::vector<std::filesystem::directory_entry> MountTree::entries_of(const std::string& source) const {
+  std::vector<std::filesystem::directory_entry> entries;
+  std::error_code error;
+  for (std::filesystem::directory_iterator entry(source, error), end; entry != end; entry.increment(error))
+    entries.push_back(*entry);
+  if (!error) return entries;
+  for (const auto& path : kept_) {
+    const auto entry = path.substr(0, path.find('/', source.size() + 1));
+    if (path.size() > source.size() + 1 && path_is_within(path, source) && type_at(entry) != 0)
+      entries.emplace_back(entry, error);
+  }
+  return entries;
+}
+
 // /dev always gets links: /dev/ptmx does not work as a mount of its own.
 void MountTree::rebuild(const std::string& folder) {
   const Node before{around(folder)->second.kind, source_of(folder)};
   if (before.source.empty()) return;
   std::vector<std::string> names;
-  std::error_code error, unused;
-  for (std::filesystem::directory_iterator entry(before.source, error), end; entry != end; entry.increment(error)) {
-    auto name = "/" + entry->path().filename().string();
-    if (entry->is_symlink(unused)) {
-      nodes_.try_emplace(folder + name, Node{Bind::link, std::filesystem::read_symlink(*entry, unused)});
+  std::error_code unused;
+  for (const auto& entry : entries_of(before.source)) {
+    auto name = "/" + entry.path().filename().string();
+    if (entry.is_symlink(unused)) {
+      nodes_.try_emplace(folder + name, Node{Bind::link, std::filesystem::read_symlink(entry, unused)});
     } else {
       names.push_back(std::move(name));
     }

@@ -7,6 +7,7 @@
 // The caller has the rights of the job's user, so the tree shows nothing that the job could not reach anyway.
 #pragma once
 
+#include <filesystem>
 #include <map>
 #include <optional>
 #include <string>
@@ -20,6 +21,9 @@ class MountTree {
  public:
   // `own`: the job's folders, where mount points are simply made. Any root but "/" is read-only.
   MountTree(const std::string& root, std::vector<std::string> own);
+
+  // The way to this path stays, even through a rebuilt folder that the job may enter but not list.
+  void keep(const std::string& path) { kept_.push_back(path); }
 
   // A path comes before those within it. A link on the way becomes a folder, so the path is the real one and covers
   // nothing that has another name. False if the job's own files are in the way.
@@ -46,12 +50,14 @@ class MountTree {
   bool is_own(const std::string& folder) const;
   bool make_room(const std::string& path);
   bool make_folder(const std::string& path);
+  std::vector<std::filesystem::directory_entry> entries_of(const std::string& source) const;
   void rebuild(const std::string& folder);
   std::string alias_of(const Node& folder);
   bool has_nodes_within(const std::string& folder) const;
 
   std::string root_;
   std::vector<std::string> own_;
+  std::vector<std::string> kept_;
   Nodes nodes_;
 };
 

@@ -25,13 +25,14 @@ namespace {
 constexpr const char* assembly_folder = "/proc/sys";
 constexpr int runtime_patience_ms = 60'000;
 
-// An entry of a rebuilt folder may have gone meanwhile, or be another user's mount.
+// An entry of a rebuilt folder may have gone meanwhile, or be a mount that is stale or another user's.
 bool mount_in_assembly(const Bind& each) {
   char path[PATH_MAX];
   errno = ENAMETOOLONG;
   if (std::snprintf(path, sizeof path, "%s%s", assembly_folder, each.path.c_str()) >= PATH_MAX) return false;
   if (::mount(each.source.c_str(), path, nullptr, MS_BIND | MS_REC, nullptr) != 0)
-    return each.source == each.path && each.kind == Bind::writable && (errno == ENOENT || errno == EACCES);
+    return each.source == each.path && each.kind == Bind::writable && each.path != "/" && errno != ENOSPC &&
+           errno != ENOMEM;
   return each.kind != Bind::read_only || make_read_only(path, MS_NOSUID | MS_NODEV);
 }
 

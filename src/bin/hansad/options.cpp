@@ -7,7 +7,6 @@
 #include "src/config/addresses.hpp"
 #include "src/config/tuning.hpp"
 #include "src/images/unpack.hpp"
-#include "src/os/find_program.hpp"
 
 namespace hansa {
 namespace {
@@ -74,7 +73,7 @@ BackendSettings backend_settings(const SiteConfig& config, std::uint64_t open_fi
   for (const auto& label : config.labels) {
     if (label.starts_with("path:/")) settings.shared_paths.push_back(label.substr(label.find('/')));
   }
-  settings.takes_images = config.images.enabled && !find_program("umoci", from_environment("PATH")).empty();
+  settings.takes_images = config.images.enabled;
   settings.run_as = config.backend.run_as;
   settings.guest_user = config.backend.guest_user;
   settings.grace = config.backend.grace;

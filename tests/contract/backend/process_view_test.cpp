@@ -23,6 +23,14 @@ class ProcessViewTest : public ProcessBackendTest {
     site->up();
   }
 
+  std::string output_in(const std::string& folder, const std::string& script) {
+    auto start = start_of(run, {.script = script});
+    start.request.edit().home.edit().folder = folder;
+    perform(start);
+    EXPECT_TRUE(site->await<RunEnded>(run));
+    return site->output_of(run);
+  }
+
   TemporaryFolder site_folder_;
 };
 
@@ -41,6 +49,37 @@ TEST_F(ProcessViewTest, AJobSeesItsOwnFolderAloneAmongAllRuns) {
   const auto output = output_of({.script = "echo mine > result; ls " + folders.root() + "; cat " + others + "/result"});
   EXPECT_EQ(output, file_name(run) + "\n");
   EXPECT_EQ(BackendSite::read(folders.work_of(run) + "/result"), "mine\n");
+}
+
+TEST_F(ProcessViewTest, AFolderHasItsPathThoughTheHostHasNoPartOfIt) {
+  const auto top = "/" + random_name();
+  EXPECT_EQ(output_in(top + "/my project", "pwd -P; echo 1 > result; touch ../x || ls -A " + site_folder_.path()),
+            top + "/my project\n");
+  EXPECT_EQ(BackendSite::read(*site->backend->folder_of(run) + "/result"), "1\n");
+  EXPECT_FALSE(std::filesystem::exists(top));
+}
+
+TEST_F(ProcessViewTest, AFolderWithinAClosedOneOfTheHostShowsNothingOfThat) {
+  const TemporaryFolder homes;
+  for (const auto* path : {"/ana/private", "/tools"}) std::filesystem::create_directories(homes.path() + path);
+  std::filesystem::permissions(homes.path() + "/ana", std::filesystem::perms(0700));
+  site->settings.own.of<ProcessSettings>().guest_folders = {homes.path()};
+  begin_with({});
+  EXPECT_EQ(output_in(homes.path() + "/ana/p", "ls ../..; ls .."),
+            ::geteuid() == 0 ? "ana\ntools\np\n" : "ana\ntools\np\nprivate\n");
+}
+
+TEST_F(ProcessViewTest, DeclaredDataStaysInAFolderThatCannotBeListed) {
+  const TemporaryFolder homes;
+  std::ofstream(homes.path() + "/data") << "seen";
+  std::filesystem::permissions(homes.path(), std::filesystem::perms(0711));
+  site->settings.own.of<ProcessSettings>().guest_folders = {homes.path(), homes.path() + "/data"};
+  begin_with({});
+  EXPECT_EQ(output_in(homes.path() + "/p", "cat ../data"), "seen");
+}
+
+TEST_F(ProcessViewTest, AFolderNeverCoversOneOfTheSystem) {
+  EXPECT_EQ(output_in("/etc", "ls /etc/passwd; basename $PWD"), "/etc/passwd\nwork\n");
 }
 
 TEST_F(ProcessViewTest, NothingCanBeUncoveredOrWrittenOver) {

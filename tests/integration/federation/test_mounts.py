@@ -5,8 +5,10 @@ from pathlib import Path
 
 from images import needs_image_tools
 from mounted_runs import IMAGE, FolderRuns, ImageRuns, give_driver, hand_to_ordinary_user
-from person import AtHome, needs_root
+from person import USER, AtHome, needs_root
 from sites import wait_until
+
+PROJECT = 59001  # a group
 
 
 @needs_root
@@ -21,6 +23,14 @@ class Host(AtHome):
 
 
 class UnderRoot(FolderRuns, ImageRuns, Host):
+    @classmethod
+    def configure(cls):
+        super().configure()
+        groups = Path(cls.sites.folder) / "group"
+        groups.write_text(f"{Path('/etc/group').read_text()}project:x:{PROJECT}:{USER},nobody\n")
+        for site in (cls.home, cls.sites.away):
+            site.inside = ["unshare", "--mount", "sh", "-c", 'mount -n --bind "$0" /etc/group && exec "$@"', groups]
+
     def test_propagate_chooses_the_limits(self):
         line = "ulimit -s 4000 -n 300; sbatch --parsable --wrap 'ulimit -s; ulimit -n' --propagate"
         stack, files = self.me.log(self.me.shell(f"{line}=stack")).split()
@@ -28,10 +38,11 @@ class UnderRoot(FolderRuns, ImageRuns, Host):
         self.assertNotIn("4000", self.me.log(self.me.shell(f"{line}=NONE")).split())
         self.assertIn("NOFILE", self.me.run(f"{line}=FILES").stderr)
 
-    def test_a_group_counts_only_for_its_members(self):
-        own = self.me.account.pw_gid
-        self.me.account = type(self.me.account)([*self.me.account[:3], 0, *self.me.account[4:]])
-        self.assertEqual(self.me.output("id -G", "--sites home"), str(own))
+    def test_a_group_counts_only_at_home_and_for_its_members(self):
+        account = self.me.account
+        for group, site, counts in ((PROJECT, "home", True), (PROJECT, "away", False), (PROJECT + 1, "home", False)):
+            self.me.account = type(account)([*account[:3], group, *account[4:]])
+            self.assertEqual(self.me.output("id -g", f"--sites {site}") == str(group), counts, (group, site))
 
     def test_a_folder_never_covers_one_of_the_site(self):
         self.me.folder = Path(self.sites.away.folder) / "project"
@@ -62,6 +73,17 @@ class UnderRoot(FolderRuns, ImageRuns, Host):
         self.assertEqual(self.home.hansa("logs", job).stdout, "hello\n")
 
 
+class InAClosedFolder(ImageRuns, Host):
+    """As a site in root's home."""
+
+    @classmethod
+    def configure(cls):
+        super().configure()
+        closed = Path(cls.sites.folder) / "closed"
+        closed.mkdir(mode=0o700)
+        cls.sites.away.keep_state_in(closed / "state")
+
+
 class UnderOrdinaryUser(FolderRuns, ImageRuns, Host):
     @classmethod
     def configure(cls):
@@ -76,7 +98,7 @@ class UnderOrdinaryUser(FolderRuns, ImageRuns, Host):
         self.assertTrue(os.listdir(f"{site.folder}/state/cache"))
 
     def test_a_site_whose_runtime_fails_says_so_and_its_jobs_run_elsewhere(self):
-        self.assertRegex(self.me.shell("hansa status"), "no images run here.*/nonexistent/bwrap")
+        self.assertRegex(self.home.log(), "no images run here.*/nonexistent/bwrap")
         self.away = ""
         self.assertEqual(self.me.log(self.in_image("echo $HANSA_SITE")), "away")
 

@@ -24,7 +24,7 @@ class UnderRoot(FolderRuns, ImageRuns, ClusterTest):
         self.me = Person(self.other)
 
     def test_srun_outside_a_job_runs_in_the_image_that_it_names(self):
-        me = Person(self.site)
+        me = Person(self.site, "news")  # Slurm lets only the owner of a job start steps in it
         image = Image({"opt/greet": "#!/bin/sh\necho hello"}, env={"PATH": "/opt:/bin"}).archive(me.home / "image.tar")
         self.assertEqual(me.shell(f"srun -p cpu -t 5 --container-image={image} greet"), "hello")
 
