@@ -148,6 +148,8 @@ void Origin::step(Now now, const SiteName& from, const Progress& message, Effect
   const bool alive = message.phase >= RunPhase::running;
   const bool first = alive && !delegated.started;
   const bool drop_wish = alive && delegated.wish == Wish::move;
+  // The folder was checked at the award, and may have gone while the run was queued.
+  if (first && from != self_ && now.instant > job->since + std::chrono::seconds(1)) check_folder(*job, out);
   if (first || drop_wish) {
     delegated.started = true;
     if (drop_wish) delegated.wish = Wish::none;

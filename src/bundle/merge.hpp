@@ -27,7 +27,7 @@ struct PathChange {
   std::string draft{};    // what takes the path waits here
   std::string old{};      // what had the path waits here
   bool is_final = false;  // mode and time need no further step
-  bool lost_source = false;
+  std::string lost{};     // a sent file or folder that this change builds on, and that is not there any more
 
   const ManifestEntry* left() const { return result ? &*result : nullptr; }
   bool changes_content() const { return sent == nullptr || !result || !same_content(*sent, *result); }
@@ -90,6 +90,8 @@ bool is_in_group(const MergeGroup& group, const std::string& path);
 std::set<std::string> paths_at_home(Merge& merge, const MergeGroup& group);
 // Those that were sent, or that the job made.
 std::set<std::string> paths_of_job(const Merge& merge, const MergeGroup& group);
+// Whether the folder holds something that would have been sent, had it been there.
+bool has_new_names(const Merge& merge, const std::string& folder);
 
 // --- merge_decision.cpp ---
 
@@ -113,7 +115,7 @@ void commit(Merge& merge, std::vector<MergeGroup>& groups);
 
 // Of a group that did not change: puts the job's version beside it, and tells of it.
 void report_unmerged(Merge& merge, const MergeGroup& group);
-// Of one that did change: tells of new names that do not lead to the file at home.
-void report_lost_sources(Merge& merge, const MergeGroup& group);
+// Of one that did change: tells where the outcome is one that the job could not have had at home.
+void report_merged(Merge& merge, const MergeGroup& group);
 
 }  // namespace hansa::staging

@@ -66,8 +66,8 @@ class GroupCommit {
     if (group_.kind == GroupKind::single) return success();
     const auto known = paths_of_job(merge_, group_);
     for (const auto& path : paths_at_home(merge_, group_)) {
-      if (!known.contains(path) || !home_.is_unchanged(path, home_.look(path)))
-        return refusal(ReasonCode::file_conflict);
+      const bool is_new = !known.contains(path) && home_.look(path).entry.kind != EntryKind::link;
+      if (is_new || !home_.is_unchanged(path, home_.look(path))) return refusal(ReasonCode::file_conflict);
     }
     return success();
   }
@@ -176,7 +176,7 @@ void commit(Merge& merge, std::vector<MergeGroup>& groups) {
       if (group.status && change->result && change->result->kind != EntryKind::link && !change->is_final)
         unfinished.emplace(change->path, change);
     }
-    group.status ? report_lost_sources(merge, group) : report_unmerged(merge, group);
+    group.status ? report_merged(merge, group) : report_unmerged(merge, group);
   }
   for (const auto& [path, change] : unfinished) set_mode_and_time(merge, *change);
 }

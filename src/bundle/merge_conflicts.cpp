@@ -59,13 +59,16 @@ Result<std::string> put_beside(Merge& merge, const MergeGroup& group, const Jobs
 
 }  // namespace
 
-void report_lost_sources(Merge& merge, const MergeGroup& group) {
+void report_merged(Merge& merge, const MergeGroup& group) {
+  auto& conflicts = merge.written.conflicts;
   for (const auto* change : group.changes) {
-    if (!change->lost_source) continue;
-    const auto& source = change->source->path;
+    if (change->action == MergeAction::remove && change->sent->kind == EntryKind::folder &&
+        has_new_names(merge, change->path))
+      conflicts.push_back({ReasonCode::conflict_not_deleted, {{"path", in_quotes(change->path)}}});
+    if (change->lost.empty()) continue;
     const auto code =
-        merge.home.look(source).exists() ? ReasonCode::file_conflict : ReasonCode::conflict_deleted_at_home;
-    merge.written.conflicts.push_back({code, {{"path", in_quotes(source)}, {"copy", in_quotes(change->path)}}});
+        merge.home.look(change->lost).exists() ? ReasonCode::file_conflict : ReasonCode::conflict_deleted_at_home;
+    conflicts.push_back({code, {{"path", in_quotes(change->lost)}, {"copy", in_quotes(change->path)}}});
   }
 }
 

@@ -98,6 +98,15 @@ Decision for_same_content(Merge& merge, const PathChange& change, GroupKind kind
   return if_allowed(merge, change, MergeAction::put);
 }
 
+// An earlier attempt gave this new name to a file whose edit is still to come.
+bool is_linked_already(Merge& merge, const PathChange& change, const FoundFile& found) {
+  if (!change.result || change.result->link_group == 0 || change.keeps_file() || found.facts.st_nlink < 2) return false;
+  return std::ranges::any_of(merge.changes, [&](const auto& other) {
+    return other.second.source == change.source && other.second.keeps_file() && other.second.changes_content() &&
+           merge.home.look(other.first).id() == found.id();
+  });
+}
+
 Decision action_for(Merge& merge, const PathChange& change, GroupKind kind) {
   const auto& found = merge.home.look(change.path);
   if (!change.changes_content()) return for_same_content(merge, change, kind);
@@ -108,6 +117,7 @@ Decision action_for(Merge& merge, const PathChange& change, GroupKind kind) {
     return MergeAction::none;
   const bool is_folder = change.result && change.result->kind == EntryKind::folder;
   if (!is_ours_to_change(merge, change)) {
+    if (is_linked_already(merge, change, found)) return MergeAction::none;
     if (is_folder && kind == GroupKind::single) return refusal(errno_text(ENOTDIR));
     return refusal(found.exists() ? ReasonCode::file_conflict : ReasonCode::conflict_deleted_at_home);
   }
@@ -132,6 +142,7 @@ Status check_other_members(Merge& merge, const MergeGroup& group) {
     const auto change = merge.changes.find(path);
     if (change != merge.changes.end() && change->second.changes_content()) continue;
     if (auto closed = found.is_file() ? check_writers(merge, path) : success(); !closed) return closed;
+    if (found.entry.kind == EntryKind::link && !merge.sent.contains(path)) continue;  // not every link travels
     if (!is_as_sent(merge, path)) return refusal(ReasonCode::file_conflict);
   }
   return success();

@@ -41,12 +41,13 @@ class Drafts {
     const auto name = home_.draft_name(lasting_folder_above(change.path), change.path);
     const auto& found = home_.look(change.path);
     if (found.exists() && !found.is_folder()) change.old = name + old_ending;
+    if (const auto parent = parent_of(change.path); is_newly_lost(parent)) change.lost = parent;
     if (change.action != MergeAction::put) return success();
     change.draft = name;
     change.is_final = link_other_name(change);
     if (!change.is_final && !link_source(change)) {
       if (auto made = write_anew(change); !made) return made;
-      change.lost_source = has_lost_source(change);
+      if (has_lost_source(change)) change.lost = change.source->path;
       change.is_final = true;
     }
     note_name(*change.result, name);
@@ -85,6 +86,13 @@ class Drafts {
            check_writers(merge_, source->path) && link_beneath(home_.root(), source->path, change.draft);
   }
 
+  // A folder that was removed at home is made again for the job's files.
+  bool is_newly_lost(const std::string& folder) {
+    const auto* sent = merge_.sent_at(folder);
+    return sent != nullptr && sent->kind == EntryKind::folder && !home_.look(folder).exists() &&
+           lost_folders_.insert(folder).second;
+  }
+
   // The job renamed a file that is gone at home, or linked to one that has changed there.
   bool has_lost_source(const PathChange& change) const {
     if (change.source == nullptr || change.keeps_file()) return false;
@@ -106,6 +114,7 @@ class Drafts {
   Merge& merge_;
   TargetFolder& home_;
   std::set<FileId> edited_;
+  std::set<std::string> lost_folders_;
   std::map<std::pair<std::uint32_t, std::vector<ContentHash>>, std::string> names_;  // one of each link group
 };
 

@@ -63,14 +63,22 @@ class Grouping {
 };
 
 // Without what is never sent: that says nothing about changes at home.
+std::vector<std::string> paths_within(const TargetFolder& home, const std::string& folder, IgnoreFiles& ignore) {
+  auto paths = names_in(home.open_to_read(folder).get());
+  for (auto& path : paths) path.insert(0, folder + "/");
+  std::erase_if(paths, [&](const std::string& path) {
+    const auto mode = home.facts_of(path).st_mode;
+    return S_ISSOCK(mode) || S_ISFIFO(mode) || path.find(partial_prefix) != path.npos || holds_secrets(path) ||
+           ignore.ignores(path, S_ISDIR(mode));
+  });
+  return paths;
+}
+
 void add_paths_below(const TargetFolder& home, const std::string& folder, IgnoreFiles& ignore,
                      std::set<std::string>& paths) {
-  for (const auto& name : names_in(home.open_to_read(folder).get())) {
-    const auto path = std::string(folder).append("/").append(name);
-    const bool is_folder = S_ISDIR(home.facts_of(path).st_mode);
-    if (name.starts_with(partial_prefix) || holds_secrets(path) || ignore.ignores(path, is_folder)) continue;
+  for (const auto& path : paths_within(home, folder, ignore)) {
     paths.insert(path);
-    if (is_folder) add_paths_below(home, path, ignore, paths);
+    if (S_ISDIR(home.facts_of(path).st_mode)) add_paths_below(home, path, ignore, paths);
   }
 }
 
@@ -110,6 +118,12 @@ std::set<std::string> paths_at_home(Merge& merge, const MergeGroup& group) {
     add_paths_below(merge.home, group.root, ignore, paths);
   }
   return paths;
+}
+
+bool has_new_names(const Merge& merge, const std::string& folder) {
+  IgnoreFiles ignore(merge.plan.folder);
+  return std::ranges::any_of(paths_within(merge.home, folder, ignore),
+                             [&](const std::string& path) { return !merge.sent.contains(path); });
 }
 
 std::set<std::string> paths_of_job(const Merge& merge, const MergeGroup& group) {

@@ -109,22 +109,25 @@ class Trial:
         self.write(self.programs.tasks(2))
         away, code, told = self.submit("away", "-a 0-1")
         self.test.assertEqual(code, 74 if told else 0, told)
-        if told:
-            self.check_whole(contents(away))
-            return "parallel, told and whole"
         # In the folder itself either task may reach a file first.
-        found, orders = described(away), [described(self.in_order(order)) for order in ("01", "10")]
+        in_folder = [self.in_order(order) for order in ("01", "10")]
+        if told:
+            self.check_whole(contents(away), [contents(each) for each in in_folder])
+            return "parallel, told and whole"
+        found, orders = described(away), [described(each) for each in in_folder]
         for name in {*found, *orders[0], *orders[1]}:
             self.test.assertIn(found.get(name), [order.get(name) for order in orders], name)
         return "parallel, equal"
 
-    def check_whole(self, found):
+    def check_whole(self, found, orders):
         sent, tasks = contents(self.me.folder), [contents(self.in_order(task)) for task in "01"]
         versions = collections.defaultdict(list)
         for name, content in found.items():
             versions[re.sub(r"\.\d+_\d", "", name)].append(content)
         for left in tasks:
             for name, content in left.items():
+                if content in sent.values() and name in found and found[name] in [each.get(name) for each in orders]:
+                    continue  # a hard link shows what the other task wrote under another name
                 if content != sent.get(name):
                     is_whole = any(is_within(content, each, sent.get(name)) for each in versions[name])
                     self.test.assertTrue(is_whole, f"{name}: {content} is not in {versions[name]}")

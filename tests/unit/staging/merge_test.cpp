@@ -21,7 +21,9 @@ TEST_F(Merging, AFileIsDeletedOnlyIfItWasSentAndIsUnchanged) {
   run("mkdir d; echo 1 | tee same changed d/sent", "rm -r same changed d");
   shell(home, "echo 2 | tee changed d/new unsent");
   plan.results.changes.deleted.insert(plan.results.changes.deleted.end(), {"unsent", "../x", ""});
-  EXPECT_EQ(told(), "the job deleted 'changed', but it was changed or is in use at home, and stays\n");
+  EXPECT_EQ(told(),
+            "the job deleted 'd', but it was changed or is in use at home, and stays\n"
+            "the job deleted 'changed', but it was changed or is in use at home, and stays\n");
   EXPECT_EQ(files(), "changed:2 d/new:2 unsent:2");
 }
 
@@ -88,6 +90,19 @@ TEST_F(Merging, AFileThatBothSidesRenamedIsToldOf) {
   run("echo 1 >todo", "mv todo by-job");
   shell(home, "mv todo by-user");
   EXPECT_EQ(told(), "'todo' was deleted at home meanwhile: the job's copy is 'by-job'\n");
+}
+
+TEST_F(Merging, AFolderThatWasRemovedAtHomeIsMadeAgainAndToldOf) {
+  run("mkdir out", "echo 1 | tee out/a out/b");
+  shell(home, "rmdir out");
+  EXPECT_EQ(come_home().conflicts.size(), 1u);
+  EXPECT_EQ(files(), "out/a:1 out/b:1");
+}
+
+TEST_F(Merging, WhatNeverTravelsIsNoChangeOfARepository) {
+  run(repository + "; echo '*.sample' >.hansaignore; ln -s /bin/true .git/hooks/pre-push; mkfifo .git/pipe",
+      "git commit --allow-empty -qm job");
+  EXPECT_EQ(told(), "");
 }
 
 TEST_F(Merging, CommitsOnBothSidesLeaveTwoSoundRepositories) {
