@@ -52,12 +52,13 @@ Result<FolderAccess::Helper> FolderAccess::helper_for(const Purpose& purpose) {
 
 // Gives the order, and serves the helper until it sends its result.
 template <class Serve>
-Result<FieldText> FolderAccess::ask_helper(const JobHome& home, FieldText order, Serve serve, bool only_looks) {
+Result<FieldText> FolderAccess::ask_helper(const JobHome& home, FieldText order, Serve serve, bool only_looks,
+                                           bool is_urgent) {
   const Purpose purpose{home.account, only_looks};
   auto helper = helper_for(purpose);
   if (!helper) return helper.error();
   Channel channel{.socket = helper->process->socket(), .stopping = &stopping_};
-  if (!order.find("writer").empty() || order.number("identify") != 0) channel.patience = look_patience;
+  if (is_urgent) channel.patience = look_patience;
   order.add("account", home.account);
   order.add("folder", home.folder);
   order.add("folder_id", home.folder_id);
@@ -78,14 +79,14 @@ Result<FieldText> FolderAccess::ask_helper(const JobHome& home, FieldText order,
 Result<bool> FolderAccess::is_writable_by(const std::string& writer, const JobHome& home) {
   FieldText order;
   order.add("writer", writer);
-  const auto result = ask_helper(home, order, serve_nothing, /*only_looks=*/true);
+  const auto result = ask_helper(home, order, serve_nothing, /*only_looks=*/true, /*is_urgent=*/true);
   return result ? Result<bool>(result->number("writable") != 0) : silent_file_system(home);
 }
 
 Result<std::string> FolderAccess::identify(const JobHome& home) {
   FieldText order;
   order.add("identify", "1");
-  const auto result = ask_helper(home, order, serve_nothing);
+  const auto result = ask_helper(home, order, serve_nothing, /*only_looks=*/false, /*is_urgent=*/true);
   if (result) return std::string(result->find("folder_id"));
   if (reason_of(result.error()).code == ReasonCode::helper_not_user) return std::string();
   return result.error().kind == ErrorKind::internal ? silent_file_system(home) : result.error();

@@ -43,7 +43,8 @@ class FolderAccess final : public staging::UserFolders {
   using Purpose = std::pair<std::string, bool>;
   Result<Helper> helper_for(const Purpose& purpose);
   template <class Serve>
-  Result<FieldText> ask_helper(const JobHome& home, FieldText order, Serve serve, bool only_looks = false);
+  Result<FieldText> ask_helper(const JobHome& home, FieldText order, Serve serve, bool only_looks = false,
+                               bool is_urgent = false);
 
   bool is_strict_ = true;
   std::mutex mutex_;

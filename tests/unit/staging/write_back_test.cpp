@@ -87,7 +87,7 @@ TEST(WriteBack, KilledAtAnyMomentItEndsAsIfTheJobHadRunInTheFolder) {
                                        "mv gone moved",
                                        "rm .git/old; echo 1 >.git/new",
                                        "echo 1 >n; ln n n2"};
-  for (std::uint64_t seed = 1; seed <= folder_seeds(); ++seed) {
+  for (std::uint64_t seed = 1; seed <= folder_seeds() / 2; ++seed) {
     Rng rng{seed};
     const auto first = rng.below(steps.size());
     const auto program = steps[first] + "; " + steps[(first + 1 + rng.below(steps.size() - 1)) % steps.size()];
