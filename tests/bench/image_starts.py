@@ -66,7 +66,8 @@ def later_starts(image, small_image, host, repeat):
         podman = ("podman --root $PWD/podman --runroot $PWD/run --tmpdir $PWD/tmp --storage-driver vfs "
                   "--cgroup-manager cgroupfs --events-backend none")
         seconds(f"{podman} pull -q --tls-verify=false {small_image}")
-        lines["by podman run"] = f"{podman} run --rm --network host {small_image} true"
+        limits = "--ulimit nofile=1024:1024 --ulimit nproc=1024:1024"  # its defaults may be above what we have
+        lines["by podman run"] = f"{podman} run --rm {limits} --network host {small_image} true"
     rounds = [[seconds(line) for line in lines.values()] for _ in range(repeat)]
     for name, times in zip(lines, zip(*rounds)):
         print(f"a start {name}: {statistics.median(times):.3f} s")

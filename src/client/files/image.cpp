@@ -106,9 +106,16 @@ std::vector<Volume> image_of_this_job(Daemon& daemon, const images::Reference& i
   return volumes;
 }
 
+bool is_older_than_images(Daemon& daemon) {
+  const auto told = read_json(daemon, "/v1/version");
+  return told && (text_of(*told, "version") == "0.1.0" || text_of(*told, "version") == "0.2.0");
+}
+
 Result<std::vector<Volume>> send_image(Daemon& daemon, const std::string& reference, bool for_quote) {
   auto image = images::parse_reference(reference);
   if (!image) return image.error();
+  if (is_older_than_images(daemon))
+    return refusal(tr("this site's daemon is too old for images: ask the operator to upgrade"));
   if (auto own = image_of_this_job(daemon, *image); !own.empty()) return own;
   if (image->path.starts_with("~/")) image->path.replace(0, 1, from_environment("HOME"));  // no shell does it there
   const auto options = fetch_options(daemon, *image);
@@ -132,6 +139,7 @@ Status send_images(Daemon& daemon, nlohmann::ordered_json& job, bool for_quote) 
 }
 
 bool runs_images(Daemon& daemon) {
+  if (is_older_than_images(daemon)) return false;
   nlohmann::ordered_json job;
   job["arguments"].push_back("true");
   job["resources"]["labels"].push_back(mounts_images_label);

@@ -150,15 +150,21 @@ class Images(WithRegistry):
         self.assertEqual([person.shell(post, input=body)[0] for person in (owner, self.me)], ["2", "4"])
 
 
-class Failures(WithRegistry):
-    def test_a_job_outlives_its_daemons_and_goes_on_from_its_checkpoint_when_its_node_fails(self):
-        body = "cat ckpt/state && exec say; say >$HANSA_CHECKPOINT/state; echo saved; sleep 600"
+class Restarts(WithRegistry):
+    @classmethod
+    def configure(cls):
+        cls.away = cls.sites.away
+        cls.away.set("limits", "checkpoint_every_s = 1")
+
+    def test_a_job_outlives_its_daemons_and_goes_on_from_its_checkpoint(self):
+        body = "cat ckpt/state && exec say; say >$HANSA_CHECKPOINT/state; sleep 600"
         job = self.submit(self.archive(saying("hello")), body, "--checkpoint ckpt")
-        wait_until(lambda: "saved" in self.me.run(f"hansa logs {job}").stdout, "it has saved its state")
+        wait_until(lambda: (self.home.job(job)["checkpoint"] or {}).get("copy"), "its state is copied")
         for site in (self.home, self.away):
             site.stop()
             site.start()
-        self.away.kill_wrapper()
+        self.assertEqual(self.home.state(job), "RUNNING")
+        self.me.shell(f"scontrol requeue {job}")
         self.assertEqual(self.result(job), "hello\nhello")
 
 
