@@ -68,6 +68,10 @@ def later_starts(image, small_image, host, repeat):
         seconds(f"{podman} pull -q --tls-verify=false {small_image}")
         limits = "--ulimit nofile=1024:1024 --ulimit nproc=1024:1024"  # its defaults may be above what we have
         lines["by podman run"] = f"{podman} run --rm {limits} --network host {small_image} true"
+        trial = subprocess.run(lines["by podman run"], shell=True, text=True, capture_output=True, check=False)
+        if trial.returncode != 0:
+            print(f"podman run fails here: {trial.stderr.strip()}")
+            del lines["by podman run"]
     rounds = [[seconds(line) for line in lines.values()] for _ in range(repeat)]
     for name, times in zip(lines, zip(*rounds)):
         print(f"a start {name}: {statistics.median(times):.3f} s")

@@ -163,7 +163,7 @@ class Restarts(WithRegistry):
         for site in (self.home, self.away):
             site.stop()
             site.start()
-        self.assertEqual(self.home.state(job), "RUNNING")
+        self.home.wait_for(job, "RUNNING")
         self.me.shell(f"scontrol requeue {job}")
         self.assertEqual(self.result(job), "hello\nhello")
 
