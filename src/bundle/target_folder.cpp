@@ -9,6 +9,7 @@
 
 #include "src/bundle/chunk.hpp"
 #include "src/bundle/file_time.hpp"
+#include "src/bundle/link_rewrite.hpp"
 #include "src/bundle/names_beneath.hpp"
 #include "src/bundle/pack.hpp"
 #include "src/bundle/paths.hpp"
@@ -63,6 +64,8 @@ const FoundFile& TargetFolder::look(const std::string& path) {
     found.entry.kind = EntryKind::link;
     found.is_read = size > 0;
     if (found.is_read) found.entry.target.assign(target, static_cast<std::size_t>(size));
+    // As it would be sent.
+    found.entry.target = relative_target(plan_.folder, path, found.entry.target).value_or(found.entry.target);
   } else if (found.is_folder()) {
     found.entry.kind = EntryKind::folder;
     found.is_read = true;

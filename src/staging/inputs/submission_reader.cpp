@@ -2,6 +2,7 @@
 
 #include "protocol/wire/codec.hpp"
 #include "protocol/wire/limits.hpp"
+#include "src/bundle/folder_changes.hpp"
 #include "src/staging/clock.hpp"
 
 namespace hansa::staging {
@@ -67,6 +68,7 @@ Result<EncodedPayload> SubmissionReader::read(const ReadFolder& command, std::ve
   payload->inputs = std::move(*files);
   payload->outputs = {"*", ".*"};
   payload->changes_only = true;
+  payload->passed_through[sent_from_key] = command.home->folder;
   auto encoded = encode(*payload);
   if (encoded.size() + request_bytes_max > limits::control_frame_bytes_max || !decode<JobPayload>(encoded))
     return refusal(ReasonCode::folder_list_too_long);

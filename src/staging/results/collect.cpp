@@ -108,6 +108,10 @@ Status Collection::add_files(const Result<std::string>& folder, const std::vecto
   limits.entries_max += counted_max;
   auto tree = walk_tree(root->get(), globs, limits);
   make_own_links_relative(*folder, tree.found);
+  for (auto& entry : tree.found) {
+    if (!wanted_.sent_from.empty())
+      entry.target = relative_target(wanted_.sent_from, entry.path, entry.target).value_or(entry.target);
+  }
   if (wanted_.unless_in == nullptr) {
     note_unused(root->get(), globs, tree);
   } else if (!wanted_.has_stream_files) {  // else the run had no copy
@@ -223,7 +227,11 @@ void miss_all(const Manifest& outputs, const Error& error, const WantedOutputs& 
 }
 
 WantedOutputs wanted_outputs(const JobPayload& payload) {
-  return {.globs = payload.outputs, .stdout_path = payload.stdout_path, .stderr_path = payload.stderr_path};
+  const auto folder = payload.passed_through.find(sent_from_key);
+  return {.globs = payload.outputs,
+          .stdout_path = payload.stdout_path,
+          .stderr_path = payload.stderr_path,
+          .sent_from = folder == payload.passed_through.end() ? "" : folder->second};
 }
 
 Result<Collected> collect_outputs(RunFolders& folders, const RunKey& run, const WantedOutputs& wanted,

@@ -33,6 +33,7 @@ struct WantedOutputs {
   std::string stderr_path;
   const Manifest* unless_in = nullptr;  // files that are as this list has them are no outputs
   std::string layout{};                 // which file each of those became (folder_changes.hpp)
+  std::string sent_from{};              // their folder at home
   bool has_stream_files = false;        // the run made them where its user wants them
   bool with_home = false;               // also what it left in its temporary home
 };

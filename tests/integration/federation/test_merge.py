@@ -50,7 +50,8 @@ class Merge(AtHome):
         self.assertEqual(self.me.shell("grep -hc done t/* log | uniq; ls -A").split(), ["4", "log", "t"])
 
     def test_a_link_by_the_folders_absolute_path_comes_home(self):
-        job = self.me.sbatch("echo 1 >step; ln -s $PWD/step latest", AWAY)
+        self.me.shell("touch old; ln -s $PWD/old latest")
+        job = self.me.sbatch("echo 1 >step; ln -sf $PWD/step latest", AWAY)
         self.assertEqual((self.wait(job), self.me.read("latest")), (0, "1"))
 
     def test_modes_and_acls_come_out_as_at_home(self):
