@@ -61,7 +61,8 @@ class Merge(AtHome):
             seen = [self.me.shell(
                 f"mkdir {site}{mask}; cd {site}{mask}; umask {mask}; mkdir shared; echo 1 | tee a b c;"
                 "setfacl -m u:daemon:rw a b c; setfacl -dm u:daemon:rwx shared;"
-                f"sbatch -QW --sites {site} -o log --wrap 'mkdir d shared/d; echo 2 | tee a d/f shared/d/f >>b; mv c e';"
+                f"sbatch -QW --sites {site} -o log --wrap 'mkdir d shared/d; echo 2 | tee a d/f shared/d/f >>b;"
+                "mv c e';"
                 "find . | sort | xargs getfacl") for site in ("home", "away")]
             self.assertEqual(*seen)
 
@@ -94,7 +95,8 @@ class Merge(AtHome):
         self.me.shell(f"cd; mv project old; mkdir project; hansa release {' '.join(held)}")
         for job in (queued, *held):
             self.assertIn("was deleted, moved or replaced", self.home.wait_for(job, "FAILED", "COMPLETED")["reason"])
-        self.assertEqual((self.sites.starts_of("never"), self.me.shell("ls -A"), self.home.state(busy)), (0, "", "RUNNING"))
+        self.assertEqual((self.sites.starts_of("never"), self.me.shell("ls -A"), self.home.state(busy)),
+                         (0, "", "RUNNING"))
 
     def test_a_deleted_folder_is_refused_at_submission(self):
         done = self.me.run("mkdir d; cd d; rmdir ../d; sbatch --wrap true")
@@ -109,7 +111,8 @@ class Merge(AtHome):
         wait_until(lambda: self.home.hansa("site", "forget", "away").returncode == 0, "away is given up")
         self.sites.away.start().sees(self.home)
         self.wait(job)
-        self.assertEqual((self.sites.starts_of("lost"), self.me.shell("ls -A").split()), (2, ["data", f"slurm-{job}.out"]))
+        self.assertEqual((self.sites.starts_of("lost"), self.me.shell("ls -A").split()),
+                         (2, ["data", f"slurm-{job}.out"]))
 
 
 if __name__ == "__main__":
