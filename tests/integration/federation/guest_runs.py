@@ -23,6 +23,8 @@ class GuestRuns:
         job = self.me.sbatch("cd; mkdir .cache models; touch .cache/x; echo 42 > models/7; ln -s 7 models/last; "
                              "echo x > .bashrc; mkfifo pipe", f"-W {self.away} -o logs/out")
         folder = f"logs/slurm-{job}.home"
-        self.assertEqual(self.me.shell(f"ls -A {folder}; cat {folder}/models/last").split(), [".bashrc", "models", "42"])
+        self.assertEqual(self.me.shell(f"ls -A {folder}; cat {folder}/models/last").split(), ["models", "42"])
         for told in (self.me.read("logs/out"), self.me.shell(f"hansa job {job}")):
             self.assertRegex(told, f"temporary home.*{folder}")
+            self.assertIn(".bashrc", told, "a file that runs by itself is only named")
+        self.assertEqual(self.me.shell(f"hansa fetch {job} ~/all > /dev/null; cat ~/all/.hansa/home/.bashrc"), "x")
