@@ -28,6 +28,7 @@ void Host::step(Now now, const SiteName& from, const Revoke& message, Effects& o
       break;
     case RunState::started:
       if (message.mode == RevokeMode::always) {
+        if (message.requeues) run->record.text = ReasonCode::requeued;
         stop(now, *run, StopReason::cancelled, out);
       } else {
         say_progress(now, *run, out);
@@ -104,7 +105,8 @@ void Host::to_returned(Now now, Run& run, Effects& out) {
 void Host::stop(Now now, Run& run, StopReason reason, Effects& out) {
   run.record.stopping = true;
   run.record.outcome.edit().state = FinalState::cancelled;
-  run.record.text = reason == StopReason::lease_out ? ReasonCode::lease_over_here : ReasonCode::cancelled;
+  if (run.record.text.coded->code != ReasonCode::requeued)
+    run.record.text = reason == StopReason::lease_out ? ReasonCode::lease_over_here : ReasonCode::cancelled;
   run.since = now.instant;
   save(run, out);
   out.backend.emplace_back(StopRun{.run = run.record.key, .reason = reason});

@@ -130,7 +130,7 @@ void Host::lease_ended(Now now, Run& run, Effects& out) {
 
 // Whether its origin will place it again, to go on where it was.
 static bool goes_on_elsewhere(const Host::Run& run) {
-  return runs_again(*run.record.outcome, *run.record.request);
+  return run.record.text.coded->code == ReasonCode::requeued || runs_again(*run.record.outcome, *run.record.request);
 }
 
 // Nothing of it is alive. What it leaves is collected before anything is said; a crash until then finds it ended again.

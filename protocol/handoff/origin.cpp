@@ -218,8 +218,10 @@ void Origin::send_revoke(const Job& job, Effects& out) {
   const auto& delegated = std::get<Delegated>(job.record.state);
   const auto mode = delegated.wish == Wish::move ? RevokeMode::if_not_started : RevokeMode::always;
   out.send_durable.push_back(
-      {delegated.host,
-       Revoke{.run = {.job = job.record.id, .epoch = job.record.epoch}, .bid = delegated.bid, .mode = mode}});
+      {delegated.host, Revoke{.run = {.job = job.record.id, .epoch = job.record.epoch},
+                              .bid = delegated.bid,
+                              .mode = mode,
+                              .requeues = job.record.earlier->requeue_wished && !job.record.cancel_wished}});
 }
 
 void Origin::send_duties(const Job& job, Effects& out) {

@@ -353,10 +353,13 @@ struct Revoke {
   RunKey run;
   BidId bid;
   RevokeMode mode = RevokeMode::always;
-  bool by_word = false;  // the run was given up by a human's word: had it started, its operator should know
+  bool by_word = false;   // the run was given up by a human's word: had it started, its operator should know
+  bool requeues = false;  // the job runs again, from the last state of this run's checkpoint folder
 
   static constexpr std::size_t fields_in_version_1 = 3;
-  HANSA_FIELDS(run, bid, mode, by_word)
+  std::size_t unused_last_fields() const { return requeues ? 0 : 1; }
+
+  HANSA_FIELDS(run, bid, mode, by_word, requeues)
   bool operator==(const Revoke&) const = default;
 };
 

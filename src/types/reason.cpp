@@ -80,6 +80,7 @@ constexpr ReasonTable words{{
     {ReasonCode::lease_over_here, "lease_over_here"},
     {ReasonCode::lease_over_before_start, "lease_over_before_start"},
     {ReasonCode::stopped_before_start, "stopped_before_start"},
+    {ReasonCode::requeued, "requeued"},
     {ReasonCode::stopped_by_hand, "stopped_by_hand"},
     {ReasonCode::disk_limit, "disk_limit"},
     {ReasonCode::returned_to_origin, "returned_to_origin"},

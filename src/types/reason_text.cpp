@@ -83,6 +83,7 @@ constexpr ReasonTable english{{
     {ReasonCode::lease_over_here, "its lease ran out"},
     {ReasonCode::lease_over_before_start, "its lease ran out before it could start"},
     {ReasonCode::stopped_before_start, "stopped before it started"},
+    {ReasonCode::requeued, "stopped to be requeued"},
     {ReasonCode::stopped_by_hand, "its wrapper was told to stop it"},
     {ReasonCode::disk_limit, "it used more disk space than one run may use"},
     {ReasonCode::returned_to_origin, "returned to its origin"},

@@ -76,6 +76,7 @@ constexpr ReasonTable chinese{{
     {ReasonCode::lease_over_here, "租约已到期"},
     {ReasonCode::lease_over_before_start, "租约在启动前已到期"},
     {ReasonCode::stopped_before_start, "启动前已停止"},
+    {ReasonCode::requeued, "为重新排队而停止"},
     {ReasonCode::stopped_by_hand, "监护进程收到停止指令"},
     {ReasonCode::disk_limit, "磁盘用量超过单次运行的上限"},
     {ReasonCode::returned_to_origin, "已退回提交站点"},

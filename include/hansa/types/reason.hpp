@@ -104,6 +104,7 @@ enum class ReasonCode : std::uint16_t {
   lease_over_here,
   lease_over_before_start,
   stopped_before_start,
+  requeued,
   stopped_by_hand,
   disk_limit,
   returned_to_origin,

@@ -36,6 +36,11 @@ class Results(GuestRuns, AtHome):
                       "trap \"echo saved > state; scontrol requeue $SLURM_JOB_ID; exit 1\" TERM; sleep 600 & wait'")
         self.assertEqual(self.me.read("result"), "saved")
 
+    def test_a_requeued_run_hands_on_its_last_checkpoint(self):
+        job = self.me.shell(f"hansa submit --parsable --wait --checkpoint ckpt {self.away} --wrap 'cat ckpt/state || "
+                            "{ echo saved > ckpt/state; scontrol requeue $SLURM_JOB_ID; exec sleep 600; }'")
+        self.assertEqual(self.me.shell(f"hansa logs {job}"), "saved")
+
     def test_a_requeued_run_comes_home_after_a_crash_of_both_sites(self):
         job = self.me.sbatch(f"[ -e state ] && exec cat state; trap '{self.sites.until_released('saved')}; exit' TERM\n"
                              "echo second > state; echo first; sleep 600 & wait", f"{self.away} --open-mode=append")
