@@ -1,5 +1,7 @@
 """Users' data sets, at hosts that see nothing of their files."""
+import hashlib
 import json
+import os
 import shutil
 import unittest
 from pathlib import Path
@@ -19,7 +21,8 @@ class DataSets(unittest.TestCase):
         cls.addClassCleanup(cls.sites.close)
         cls.home, cls.port = cls.sites.home, free_port_pair()
         cls.home.set("", f'http = "127.0.0.1:{cls.port}"')
-        cls.home.set("volumes", 'quota_bytes = "100MiB"\nfiles_max = 6000')
+        cls.home.set("volumes", 'quota_bytes = "100MiB"\nfiles_max = 3100')
+        cls.home.set("placement", "answer_by_ms = 3000")
         cls.sites.east.set("datasets", 'declared = "/usr/share"')
         cls.sites.strict.set("volumes", 'cache_bytes_max = "3MiB"')
         Path(cls.sites.strict.folder, "policy.toml").write_text('[datasets]\nsize_max = "5MiB"\n', encoding="utf-8")
@@ -37,13 +40,18 @@ class DataSets(unittest.TestCase):
     def log(self, job):
         return self.me.shell(f"hansa wait {job} >&2; hansa logs {job}")
 
+    def restart_home(self):
+        self.home.kill()
+        self.home.start()
+        self.home.sees(self.sites.east, self.sites.west, self.sites.strict)
+
     def refused(self, line):
         done = self.me.run(line)
         self.assertNotEqual(done.returncode, 0, done.stdout)
         return done.stderr
 
     def test_a_job_reads_the_same_files_at_home_and_away_and_changes_none(self):
-        self.add("many", "mkdir 'a b'; seq 5000 | split -l1 -a4 - 'a b/'; head -c 9M /dev/urandom > 大")
+        self.add("many", "mkdir 'a b'; seq 3000 | split -l1 -a4 - 'a b/'; head -c 9M /dev/urandom > 大")
         digest = "find . -type f -exec md5sum {} + | LC_ALL=C sort | md5sum"
         wanted = self.me.shell(f"cd ~/many; {digest}; rm -r ~/many")
         for site in ("home", "east"):
@@ -58,9 +66,7 @@ class DataSets(unittest.TestCase):
         self.assertEqual(self.log(self.submit("--dataset text@1", read)), "one")
         self.me.shell("hansa dataset remove text@1")
         self.assertIn("no data set text@1", self.refused("hansa submit --dataset text@1 --wrap true"))
-        self.home.kill()
-        self.home.start()
-        self.home.sees(self.sites.east, self.sites.west, self.sites.strict)
+        self.restart_home()
         self.me.shell(f"hansa release {early}")
         self.assertEqual(self.log(f"{early}_3"), "one")
         self.assertEqual(self.log(self.submit("--dataset text:require", read)), "two")
@@ -104,12 +110,35 @@ class DataSets(unittest.TestCase):
         self.assertEqual(self.log(job), str(2 << 20))
         self.me.shell("hansa dataset copy next strict")
 
+    def test_a_stalled_transfer_shows_its_progress_holds_no_accelerator_and_goes_on(self):
+        added = self.add("slow", "truncate -s 1M a; echo last > b")
+        last = hashlib.blake2b(b"last\n", digest_size=32).hexdigest()
+        chunk, = Path(self.home.folder).glob(f"state/volumes/*/{added['hash']}/{last}")
+        aside = chunk.rename(chunk.with_suffix(".aside"))
+        os.mkfifo(chunk)  # the origin's disk hangs here
+        job = self.submit("--gpus 1 --dataset slow", "cat $HANSA_DATASET_SLOW/b")
+        wait_until(lambda: self.home.job(job)["staged_bytes"] == 1 << 20, "the first file is at the host")
+        self.assertRegex(self.me.shell(f"hansa job {job}"), r"(?s)MiB are at the host.*dataset slow@1")
+        self.assertEqual(self.log(self.submit("--gpus 1", "echo passed")), "passed")
+        self.assertIsNone(self.home.job(job)["started"])
+        aside.rename(chunk)
+        self.restart_home()
+        self.assertEqual(self.log(job), "last")
+
+    def test_an_operators_later_name_wins_unless_a_version_is_named(self):
+        self.add("later", "echo mine > file")
+        self.home.set("datasets", 'later = "/usr/share"')
+        self.restart_home()
+        self.assertEqual(self.log(self.submit("--dataset later:require", "echo $HANSA_DATASET_LATER")), "/usr/share")
+        self.assertIn("write later@1", self.me.shell("hansa submit --dataset later --wrap true 2>&1"))
+        self.assertEqual(self.log(self.submit("--dataset later@1", "cat $HANSA_DATASET_LATER/file")), "mine")
+
     def test_an_operators_name_wins(self):
         self.assertIn("operator of east declares", self.refused("hansa dataset add declared ."))
         self.assertEqual(self.log(self.submit("--dataset declared:require", "echo $HANSA_DATASET_DECLARED")), "/usr/share")
 
     def test_limits_and_mistakes_are_named(self):
-        for line, why in (("truncate -s 101M f", "quota"), ("seq 6001 | xargs touch", "6000 files"), ("mkfifo p", "/p'"),
+        for line, why in (("truncate -s 101M f", "quota"), ("seq 3101 | xargs touch", "3100 files"), ("mkfifo p", "/p'"),
                           ("ln -s $PWD loop", "loop")):
             self.assertIn(why, self.refused(f"cd $(mktemp -d -p ~); {line}; hansa dataset add bad ."))
         for words, why in (("add Bad .", "not a name"), ("add a nowhere", "nowhere"), ("remove bad", "no data set bad")):

@@ -38,6 +38,27 @@ TEST_F(MarketTest, OfCallsThatWereOfferedTheSameLaterStartOnlyOneTakesIt) {
   EXPECT_EQ(only_verdict().kind, VerdictKind::award) << "a later call is answered with the first job in line";
 }
 
+TEST_F(MarketTest, MissingBytesCountAtTheSpeedThatTheBidderMeasured) {
+  for (const auto* name : {"fast", "holds", "slow"}) site(name, 4, 32);
+  auto request = gpus(8);
+  request.volumes = {{.bytes = 1'000'000}};
+  place(1, request, minutes(600));
+  const auto sends = tick(0);
+  ASSERT_EQ(asked(sends).size(), 3u);
+  const auto lacking = [&](std::uint64_t id, std::uint64_t bytes, std::uint64_t speed) {
+    auto offer = bid(call_in(sends).call, {id});
+    offer.missing_bytes = bytes;
+    offer.bytes_per_second = speed;
+    return offer;
+  };
+  hear("slow", lacking(1, 500'000, 1'000));
+  hear("fast", lacking(2, 1'000'000, 10'000));
+  hear("holds", bid(call_in(sends).call, {3}, minutes(5)));
+  const auto verdict = only_verdict();
+  EXPECT_EQ(verdict.site.value, "fast");
+  EXPECT_EQ(verdict.promise.start, at(100'001));
+}
+
 TEST_F(MarketTest, AsksTheBestByTheirDigests) {
   site("a-busy", 4, 0, 10'000);
   for (const auto* name : {"b", "c", "d", "e"}) site(name, 4, 0, 100);

@@ -136,8 +136,9 @@ TEST_F(VolumeSites, FilesThatWereNotSyncedAreWrittenAgainFromTheirChunksAfterARe
   host_options_.boot = "next";
   restart();
   EXPECT_EQ(cached(volume), "");
-  is_connected_ = false;
+  sent_bytes_ = 0;
   EXPECT_EQ(stage(volume), ReasonCode::none);
+  EXPECT_LT(sent_bytes_, 1'000u);
   host_->cache().tidy();
   host_options_.boot = "third";
   restart();
