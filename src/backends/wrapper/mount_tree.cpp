@@ -149,11 +149,17 @@ bool MountTree::make_folder(const std::string& path) {
   return true;
 }
 
+bool MountTree::has(const Bind& wanted) const {
+  if (wanted.kind == Bind::link) return link_at(wanted.path) == wanted.source;
+  return around(wanted.path)->second.kind == wanted.kind && source_of(wanted.path) == wanted.source;
+}
+
 bool MountTree::add(const Bind& wanted) {
   const auto& path = wanted.path;
   for (auto slash = path.find('/', 1); slash != std::string::npos; slash = path.find('/', slash + 1)) {
     if (!make_folder(path.substr(0, slash))) return false;
   }
+  if (has(wanted)) return true;
   const auto there = type_at(source_of(path));
   const bool is_folder = wanted.kind == Bind::empty || type_at(wanted.source) == S_IFDIR;
   const bool fits = wanted.kind != Bind::link && there != 0 && there != S_IFLNK && (there == S_IFDIR) == is_folder;

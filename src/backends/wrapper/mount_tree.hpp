@@ -47,6 +47,7 @@ class MountTree {
 
   Nodes::const_iterator around(std::string path) const;
   std::string link_at(const std::string& path) const;
+  bool has(const Bind& wanted) const;
   bool is_own(const std::string& folder) const;
   bool make_room(const std::string& path);
   bool make_folder(const std::string& path);

@@ -13,6 +13,7 @@
 #include <cstdio>
 #include <cstring>
 
+#include "hansa/types/mount_path.hpp"
 #include "src/backends/shared/search_paths.hpp"
 #include "src/backends/wrapper/namespaces.hpp"
 #include "src/os/unix_socket.hpp"
@@ -36,6 +37,15 @@ bool mount_in_assembly(const Bind& each) {
   return each.kind != Bind::read_only || make_read_only(path, MS_NOSUID | MS_NODEV);
 }
 
+bool is_bubblewrap(const std::string& runtime) {
+  return runtime.find("bwrap", runtime.rfind('/')) != std::string::npos;
+}
+
+// Apptainer would leave it out with only a warning.
+bool renames_device(const Bind& each) {
+  return path_is_within(each.source, "/dev") && !path_is_within(each.source, "/dev/shm") && each.source != each.path;
+}
+
 std::vector<std::string> bubblewrap_words(const std::vector<Bind>& mounts) {
   std::vector<std::string> words{"--unshare-user", "--die-with-parent", "--chdir", "/"};
   for (const auto& each : mounts)
@@ -54,6 +64,7 @@ std::vector<std::string> apptainer_words(const std::vector<Bind>& mounts) {
   std::vector<std::string> words{"--silent",   "exec",    "--userns",
                                  "--underlay", "--pwd=/", "--no-mount=home,cwd,tmp,hostfs,bind-paths"};
   for (auto each = mounts.begin() + 1; each != mounts.end(); ++each) {
+    if (each->path == "/dev") continue;  // it mounts that itself, and all others with nodev
     words.push_back("--mount=type=bind," + csv_field("source=" + each->source) + "," +
                     csv_field("destination=" + each->path) + (each->kind == Bind::read_only ? ",ro" : ""));
   }
@@ -65,7 +76,7 @@ std::vector<std::string> apptainer_words(const std::vector<Bind>& mounts) {
 [[noreturn]] void become_runtime(const std::string& runtime, const std::vector<Bind>& mounts,
                                  const std::string& scratch) {
   const auto slash = runtime.rfind('/');
-  auto words = runtime.find("bwrap", slash) != std::string::npos ? bubblewrap_words(mounts) : apptainer_words(mounts);
+  auto words = is_bubblewrap(runtime) ? bubblewrap_words(mounts) : apptainer_words(mounts);
   ::closefrom(3);
   words.insert(words.begin(), runtime);
   words.push_back("/proc/self/fd/" + std::to_string(::open("/proc/self/exe", O_PATH)));
@@ -107,6 +118,8 @@ bool can_enter_mounts() {
 }
 
 std::string enter_container(const std::string& runtime, const std::vector<Bind>& mounts, const std::string& scratch) {
+  if (!is_bubblewrap(runtime) && std::any_of(mounts.begin(), mounts.end(), renames_device))
+    return "Apptainer shows a device only at its path on the host: change the CDI specification, or use bubblewrap";
   int ends[2];
   const Fd output(::memfd_create("runtime", MFD_CLOEXEC));
   if (!output.valid() || ::socketpair(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0, ends) != 0) return std::strerror(errno);

@@ -1,5 +1,6 @@
 """What a job finds at any kind of host: its folder's path, its limits, its environment, its data sets and its image."""
 import json
+import os
 import pwd
 import shutil
 import subprocess
@@ -8,6 +9,7 @@ from pathlib import Path
 from images import Image
 from sites import PROGRAMS, wait_until
 
+RUNTIME = os.environ.get("HANSA_IMAGE_RUNTIME", "bwrap")
 IMAGE = Image(files={"opt/tool/bin/greet": '#!/bin/sh\necho "$GREETING"\n', "etc/passwd": "chef:x:77:77::/:/bin/sh\n"},
               env={"PATH": "/opt/tool/bin:/bin", "GREETING": "hello", "LEVEL": "1"})
 SPECIFICATION = """cdiVersion: 0.6.0
@@ -21,6 +23,11 @@ devices: {devices}
 """
 
 
+def node(number):
+    """Apptainer can't rename a device."""
+    return f"/dev/made{number}" if RUNTIME == "bwrap" else "/dev/zero"
+
+
 def give_driver(site, pool):
     """A made-up one, for eight devices."""
     driver = Path(site.folder).parent / "driver"
@@ -28,7 +35,8 @@ def give_driver(site, pool):
     for name in ("libmade.so.550.1", "smi", "version"):
         (driver / name).write_text(f"{name}\n")
     (driver / "libmade.so.1").symlink_to("libmade.so.550.1")
-    devices = [{"name": str(n), "containerEdits": {"deviceNodes": [{"path": f"/dev/made{n}", "hostPath": "/dev/zero"}]}}
+    devices = [{"name": str(n), "containerEdits": {"env": [f"MADE{n}={node(n)}"],
+                                                   "deviceNodes": [{"path": node(n), "hostPath": "/dev/zero"}]}}
                for n in range(8)]
     (driver / "cdi/made.yaml").write_text(SPECIFICATION.format(driver=driver, devices=json.dumps(devices)))
     site.set("backend", f'cdi_folders = ["{driver}/cdi"]\nimage_paths = ["{pool}={driver}/version"]')
@@ -97,7 +105,8 @@ class ImageRuns:
         self.assertRegex(self.me.log(job), r"(?s)^ready\nwarned\n.*saved")
 
     def test_a_job_has_its_devices_and_their_driver(self):
-        look = f"echo /dev/made* $DRIVER; cat /usr/lib/libmade.so.1 /bin/smi {self.driver}/version; head -c 2 /dev/made0 | wc -c"
+        look = f"echo $MADE0 $MADE1 $MADE2 $DRIVER; cat /usr/lib/libmade.so.1 /bin/smi {self.driver}/version"
+        look += "; head -c 2 $MADE1 | wc -c"
         job = self.in_image(f"{look}; srun sh -c '{look}'", "--gres gpu:a100:2")
         self.assertEqual(self.me.log(job).split(),
-                         ["/dev/made0", "/dev/made1", "550", "libmade.so.550.1", "smi", "version", "2"] * 2)
+                         [node(0), node(1), "550", "libmade.so.550.1", "smi", "version", "2"] * 2)

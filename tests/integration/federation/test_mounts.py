@@ -4,7 +4,7 @@ import unittest
 from pathlib import Path
 
 from images import needs_image_tools
-from mounted_runs import IMAGE, FolderRuns, ImageRuns, give_driver, hand_to_ordinary_user
+from mounted_runs import IMAGE, RUNTIME, FolderRuns, ImageRuns, give_driver, hand_to_ordinary_user
 from person import USER, AtHome, needs_root
 from sites import wait_until
 
@@ -19,7 +19,7 @@ class Host(AtHome):
     @classmethod
     def configure(cls):
         cls.driver = give_driver(cls.sites.away, "gpu")
-        cls.sites.away.set("backend", f"image_runtime = '{os.environ.get('HANSA_IMAGE_RUNTIME', 'bwrap')}'")
+        cls.sites.away.set("backend", f"image_runtime = '{RUNTIME}'")
 
 
 class UnderRoot(FolderRuns, ImageRuns, Host):

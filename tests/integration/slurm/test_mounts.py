@@ -1,10 +1,9 @@
 """Folders, environments, data sets and images at a real Slurm. HANSA_IMAGE_RUNTIME names another one than bubblewrap."""
-import os
 import unittest
 
 from cluster import ClusterTest
 from images import Image, needs_image_tools
-from mounted_runs import FolderRuns, ImageRuns, give_driver, hand_to_ordinary_user
+from mounted_runs import RUNTIME, FolderRuns, ImageRuns, give_driver, hand_to_ordinary_user
 from person import Person, needs_root
 
 
@@ -16,7 +15,7 @@ class UnderRoot(FolderRuns, ImageRuns, ClusterTest):
     @classmethod
     def configure(cls):
         cls.driver = give_driver(cls.site, "a100")
-        cls.site.set("backend", f"image_runtime = '{os.environ.get('HANSA_IMAGE_RUNTIME', 'bwrap')}'")
+        cls.site.set("backend", f"image_runtime = '{RUNTIME}'")
         cls.other.start()
 
     def setUp(self):
