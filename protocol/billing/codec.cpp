@@ -1,6 +1,6 @@
 #include "protocol/billing/codec.hpp"
 
-#include "hansa/types/charges.hpp"
+#include "protocol/billing/records.hpp"
 #include "protocol/wire/decoder.hpp"
 #include "protocol/wire/encoder.hpp"
 
@@ -29,5 +29,14 @@ HANSA_BILLING_CODEC(ChargeRow);
 HANSA_BILLING_CODEC(BillText);
 HANSA_BILLING_CODEC(BillAct);
 HANSA_BILLING_CODEC(Bill);
+HANSA_BILLING_CODEC(ListRecord);
+HANSA_BILLING_CODEC(BudgetRecord);
+HANSA_BILLING_CODEC(BudgetEntry);
+HANSA_BILLING_CODEC(Reservation);
+HANSA_BILLING_CODEC(FamilyRecord);
+HANSA_BILLING_CODEC(RunMarks);
+HANSA_BILLING_CODEC(RecoveryRecord);
+HANSA_BILLING_CODEC(AwardText);
+HANSA_BILLING_CODEC(OwnRecord);
 
 }  // namespace hansa::billing

@@ -11,4 +11,4 @@ hansa_library(hansa_controller
     placement/placer.cpp placement/promise_tracker.cpp placement/quotes.cpp placement/transfer_speeds.cpp
     policy/guest_use.cpp policy/site_policy.cpp policy/user_quotas.cpp policy/user_use.cpp
     trust/peer_directory.cpp trust/site_checks.cpp trust/trust_service.cpp
-  LINKS hansa_admission hansa_copies hansa_handoff hansa_market hansa_membership)
+  LINKS hansa_admission hansa_billing hansa_copies hansa_handoff hansa_market hansa_membership)

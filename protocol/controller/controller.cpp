@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "protocol/billing/billing.hpp"
 #include "protocol/controller/hosting/guest_return.hpp"
 
 namespace hansa {
@@ -40,14 +41,16 @@ Controller::Controller(ControllerOptions options, ControllerParts parts, const S
       trust_(options_, *parts_.signatures, parts_.admits_sites, Rng{parts_.seed + 1}, links_, promises_.reputation(),
              *parts_.ids, membership_, for_trust()),
       marks_(stored, parts_.daemon, *parts_.signatures),
+      billing_(make_billing()),
       policy_(options_.site, options_.region, *parts_.planner, membership_, parts_.abilities, parts_.policy),
       quotas_(origin_, parts_.policy),
       queue_(options_.site, store_, options_.bid_hold, *parts_.planner, host_, origin_, policy_),
-      bids_(options_, parts_.abilities, store_, *parts_.planner, host_.bidder(), policy_, *parts_.ids),
+      bids_(options_, parts_.abilities, store_, *parts_.planner, host_.bidder(), policy_, *parts_.ids, *billing_),
       placement_(options_, condition_, links_, membership_, trust_.peers, policy_, *parts_.score,
-                 Rng{parts_.seed ^ 0x9e3779b97f4a7c15}, *parts_.planner, capacity_, promises_, origin_, host_),
+                 Rng{parts_.seed ^ 0x9e3779b97f4a7c15}, *parts_.planner, capacity_, promises_, origin_, host_,
+                 *billing_),
       jobs_(options_.site, options_.copier.holders, origin_, membership_, trust_.peers),
-      submission_(options_, condition_, placement_.eligibility, quotas_, origin_),
+      submission_(options_, condition_, placement_.eligibility, quotas_, origin_, *billing_),
       job_queries_(options_.site, condition_, membership_, promises_, origin_, host_, shelf_, custodian_, jobs_,
                    *parts_.planner),
       job_actions_(options_.site, jobs_, job_queries_.views(), submission_, origin_),
@@ -95,6 +98,7 @@ void Controller::restore(Now now, StoredState stored, Effects& out) {
   }
   promises_.restore(now, stored.documents);
   stores_.restore(stored.documents);
+  billing_->restore(stored.documents, out);
 }
 
 SiteRecord Controller::own_record() const {
@@ -190,6 +194,7 @@ void Controller::set_policy(Now now, std::shared_ptr<const Policy> policy, Effec
   if (is_read_only()) return;
   const Tally::Watch watch(tally_, out);
   policy_.exchange(policy);
+  billing_->site.policy = policy;
   quotas_.exchange(std::move(policy));
   host_.bidder().expire(end_of_time);
   count_under_policy(now);
@@ -242,6 +247,7 @@ void Controller::tick_work(Now now, Effects& out) {
     custody_.tick(now, out);
     reruns_.tick(now, out);
     restored_.tick(now, out);
+    billing_->sync.tick(now, out);
   }
   for (const auto& id : placement_.home.take_due(now.instant)) origin_.look_again(id);
   if (marks_.deadline().value_or(end_of_time) <= now.instant) mark_journal(now, out);
@@ -270,6 +276,8 @@ std::optional<Instant> Controller::deadline() const {
   if (condition_.ready) sooner(custody_.deadline());
   if (condition_.ready) sooner(reruns_.deadline());
   if (condition_.ready) sooner(restored_.deadline());
+  if (condition_.ready) sooner(billing_->sync.deadline());
+  sooner(billing_->funding.deadline());
   sooner(site_actions_.deadline());
   sooner(placement_.market.deadline());
   sooner(promises_.deadline());
@@ -287,6 +295,8 @@ void Controller::settle(Now now, Effects& out) {
   for (int round = 0; round < rounds_max; ++round) {
     hear_membership(now, out);
     const auto changes = host_.take_changed();
+    for (const auto& change : changes) billing_->metering.follow(now, change.run, planner_.pools(), out);
+    wake_funded_jobs(now, out);
     origin_.check_changed(now);
     const auto jobs = origin_.take_changed();
     if (round > 0 && changes.empty() && jobs.empty()) break;
@@ -299,12 +309,13 @@ void Controller::settle(Now now, Effects& out) {
     if (!changes.empty()) placement_.placer.call_home(now, out);
     placement_.market.ask_for_fresh(now, out);
     placement_.placer.hear_market(now, out);
-    placement_.quotes.hear_market(out);
+    placement_.quotes.hear_market(now, out);
   }
   publish_digest(now, out);
   placement_.speeds.follow(now, out.staging);
   policy_.complete_starts(now, out);
   add_queue_facts(now, out);
+  billing_->complete(now, out);
   merge_awards(out);
 }
 
@@ -343,6 +354,7 @@ void Controller::follow_maintenance(Now now) {
 void Controller::job_changed(Now now, const JobId& id, Effects& out) {
   copier_.changed(now, id);
   restored_.job_changed(id, out);
+  billing_->job_changed(now, id, out);
   const auto* job = origin_.find(id);
   quotas_.count(id, job);
   promises_.follow(now, id, job);

@@ -58,6 +58,8 @@
 
 namespace hansa {
 
+class ChargeLookup;
+
 // What the brain is given of the outside world: pure things that only answer. They outlive it.
 struct ControllerParts {
   std::unique_ptr<Planner> planner;
@@ -75,11 +77,13 @@ struct ControllerParts {
   std::function<std::optional<EncodedPayload>(const RunKey& run)> payload_of_run = [](const RunKey&) {
     return std::optional<EncodedPayload>();
   };
+  const ChargeLookup* charges = nullptr;  // of the journal; null: they stay in memory
 };
 
 class Controller final {
  public:
   Controller(ControllerOptions options, ControllerParts parts, const StoredState& stored);
+  ~Controller();
 
   // Takes up what is on disk. First of all calls.
   void start(Now now, StoredState stored, Effects& out);
@@ -120,6 +124,7 @@ class Controller final {
   const Reputation& reputation() const { return promises_.reputation(); }
   const Copier& copier() const { return copier_; }
   const Shelf& shelf() const { return shelf_; }
+  const Billing& books() const { return *billing_; }
   // Bids of others that are held while a waiting job is taken back.
   std::size_t moves_held() const { return placement_.placer.moves_held(); }
   std::size_t calls_open() const { return placement_.market.open_calls(); }
@@ -157,6 +162,8 @@ class Controller final {
   JournalGuard journal_{options_.site, store_, stores_, shelf_, marks_, origin_, host_, parts_.payload_of_run};
   RestoredJobs restored_{options_.site, store_, trust_.peers, origin_,
                          std::min(options_.host.retention, options_.origin.history)};
+
+  std::unique_ptr<Billing> billing_;  // by pointer, so that few files include it
 
   // What runs here, and where this site's jobs go.
   SitePolicy policy_;
@@ -264,6 +271,10 @@ class Controller final {
   void ask(Now now, Ticket ticket, const Caller& caller, const BillingCall& call, Effects& out);
 
   TrustService::Site for_trust();
+
+  std::unique_ptr<Billing> make_billing();
+  void take_award(Now now, const SiteName& from, AwardTask task, Effects& out);
+  void wake_funded_jobs(Now now, Effects& out);
 
   bool is_read_only() const { return !condition_.read_only.empty(); }
   void call_read_only(Now now, Ticket ticket, const Caller& caller, const ApiCall& call, Effects& out);

@@ -1,15 +1,65 @@
 // Controller: what concerns billing.
+#include "protocol/billing/calls.hpp"
 #include "protocol/controller/controller.hpp"
 #include "protocol/controller/reply.hpp"
 
 namespace hansa {
 
-void Controller::on(Now, const SiteName&, const Charges&, Effects&) {}
-void Controller::on(Now, const SiteName&, const AskCharges&, Effects&) {}
-void Controller::on(Now, const SiteName&, const ChargesAck&, Effects&) {}
+Controller::~Controller() = default;
 
-void Controller::ask(Now, Ticket ticket, const Caller&, const BillingCall&, Effects& out) {
-  reply(out, ticket, refusal("this site keeps no budgets or bills"));
+std::unique_ptr<Billing> Controller::make_billing() {
+  billing::Context site{options_.site, store_, options_.billing, *parts_.signatures, parts_.charges, parts_.policy};
+  site.peers.identity_of = [this](const SiteName& peer) {
+    const auto* identity = trust_.peers.identity_of(peer);
+    return identity ? *identity : IdentityKey{};
+  };
+  site.peers.store_of = [this](const SiteName& peer) { return stores_.of(peer).value_or(StoreId{}); };
+  site.peers.record_of = [this](const SiteName& peer) {
+    const auto* member = membership_.find(peer);
+    return member ? &member->record->value : nullptr;
+  };
+  site.peers.is_connected = [this](const SiteName& peer) { return condition_.ready && links_.contains(peer); };
+  site.peers.all = [this]() -> std::optional<std::vector<SiteName>> {
+    if (!trust_.peers.is_configured()) return std::nullopt;
+    std::vector<SiteName> peers;
+    for (const auto& peer : trust_.peers.known()) {
+      if (peer.site != options_.site) peers.push_back(peer.site);
+    }
+    return peers;
+  };
+  site.peers.holders = [this] { return copier_.holders(); };
+  return std::make_unique<Billing>(std::move(site), origin_, host_);
+}
+
+void Controller::on(Now now, const SiteName& from, const Charges& m, Effects& out) {
+  billing_->sync.step(now, from, m, out);
+}
+void Controller::on(Now now, const SiteName& from, const AskCharges& m, Effects& out) {
+  billing_->sync.step(now, from, m, out);
+}
+void Controller::on(Now now, const SiteName& from, const ChargesAck& m, Effects& out) {
+  billing_->sync.step(now, from, m, out);
+}
+
+void Controller::ask(Now now, Ticket ticket, const Caller& caller, const BillingCall& call, Effects& out) {
+  const auto answer = [this, ticket, caller, call](Now then, Effects& effects) {
+    reply(effects, ticket, billing::answer(then, *billing_, caller, *call.request, effects));
+  };
+  billing::only_reads(*call.request) ? answer(now, out) : when_sure(now, out, answer);
+}
+
+// Each run counts against the credit limit before the next task of the same award is looked at.
+void Controller::take_award(Now now, const SiteName& from, AwardTask task, Effects& out) {
+  auto refusal = condition_.closed_to_guests();
+  if (!billing_->admit(from, task) && !refusal) refusal = DeclineReason::policy;
+  host_.step(now, from, task, refusal, out);
+  billing_->metering.follow(now, task.run, planner_.pools(), out);
+}
+
+void Controller::wake_funded_jobs(Now now, Effects& out) {
+  const auto woken = billing_->take_woken(now, out);
+  for (const auto& id : woken) origin_.look_again(id);
+  if (!woken.empty()) placement_.market.picture_improved(now.instant);
 }
 
 }  // namespace hansa

@@ -1,5 +1,8 @@
 // Controller: whom each call of a user concerns.
 #include "hansa/types/job_rights.hpp"
+#include "protocol/billing/calls.hpp"
+#include "protocol/billing/job_costs.hpp"
+#include "protocol/controller/api/confinement.hpp"
 #include "protocol/controller/controller.hpp"
 #include "protocol/controller/reply.hpp"
 
@@ -42,18 +45,25 @@ void Controller::ask(Now now, Ticket ticket, const Caller&, const ListSites&, Ef
 void Controller::ask(Now now, Ticket ticket, const Caller&, const GetStatus&, Effects& out) {
   auto status = site_queries_.status();
   status.problems = health_.look(now);
+  billing::add_problems(now, *billing_, status.problems);
   reply(out, ticket, ApiAnswer{std::move(status)});
 }
 void Controller::ask(Now now, Ticket ticket, const Caller&, const GetFigures&, Effects& out) {
   auto figures = site_queries_.figures(now);
   figures.status.problems = health_.look(now);
+  billing::add_problems(now, *billing_, figures.status.problems);
   reply(out, ticket, ApiAnswer{std::move(figures)});
 }
 
 void Controller::ask(Now now, Ticket ticket, const Caller& caller, const QuoteJob& call, Effects& out) {
   if (auto error = submission_.refuse(now, caller, *call.request, call.needs))
     return reply(out, ticket, std::move(*error));
-  placement_.quotes.ask(now, ticket, placement_.eligibility.narrowed(call.request, call.needs), out);
+  auto request = placement_.eligibility.narrowed(call.request, call.needs);
+  mark_new_job(caller, request);
+  if (auto paid = billing::choose_budget(now, *billing_, caller, request); !paid)
+    return reply(out, ticket, paid.error());
+  if (caller.family_only) request.edit().home.edit().budget.clear();  // another site is not told what is left
+  placement_.quotes.ask(now, ticket, request, out);
 }
 
 void Controller::ask(Now now, Ticket ticket, const Caller&, const TestPolicy& call, Effects& out) {
@@ -100,6 +110,7 @@ void Controller::ask(Now now, Ticket ticket, const Caller& caller, const ActOnSi
       case SiteAct::forget: {
         auto forgotten = site_actions_.forget(now, caller, call, out);
         if (forgotten) restored_.excuse(call.site, out);
+        if (forgotten) billing_->recovery.heard(call.site, out);
         return forgotten;
       }
       case SiteAct::adopt:

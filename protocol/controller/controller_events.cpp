@@ -1,4 +1,5 @@
 // Controller: whom each event concerns.
+#include "protocol/billing/billing.hpp"
 #include "protocol/controller/controller.hpp"
 #include "protocol/controller/hosting/guest_return.hpp"
 
@@ -27,6 +28,7 @@ void Controller::on(Now now, const SiteName& from, const Hello& m, Effects& out)
   if (stores_.said(from, store, out)) store_believed(now, from, store, out);
   journal_.ask(from, out);
   restored_.greeted(from);
+  billing_->sync.greeted(now, from);
 }
 void Controller::on(Now now, const SiteName& from, const Probe& m, Effects& out) {
   membership_.step(now, from, m, out);
@@ -111,7 +113,7 @@ void Controller::on(Now now, const SiteName& from, const Award& m, Effects& out)
   for (const auto& task : m.tasks) {
     if (!store || task.run.job.store != *store || journal_.refuse_used_epoch(from, task, out)) continue;
     const bool known = host_.find(task.run) != nullptr;
-    host_.step(now, from, task, condition_.closed_to_guests(), out);
+    take_award(now, from, task, out);
     if (!known) policy_.note_award(from, task, host_.find(task.run) != nullptr, out);
   }
 }
@@ -143,6 +145,7 @@ void Controller::on(Now now, const SiteName& from, const Accepted& m, Effects& o
   origin_.step(now, from, m, out);
 }
 void Controller::on(Now now, const SiteName& from, const Refused& m, Effects& out) {
+  billing_->hear_revoked(from, m.run, out);
   promises_.hear(now, from, m);
   placement_.placer.not_kept(now, from, m.run);
   origin_.step(now, from, m, out);
@@ -154,14 +157,17 @@ void Controller::on(Now now, const SiteName& from, const Progress& m, Effects& o
   origin_.step(now, from, m, out);
 }
 void Controller::on(Now now, const SiteName& from, const Finished& m, Effects& out) {
+  billing_->hear(now, from, m, out);
   origin_.run_seen(now, from, m.run, out);
   promises_.hear(now, from, m);
   origin_.step(now, from, m, out);
 }
 void Controller::on(Now now, const SiteName& from, const Revoked& m, Effects& out) {
+  billing_->hear_revoked(from, m.run, out);
   origin_.step(now, from, m, out);
 }
 void Controller::on(Now now, const SiteName& from, const Return& m, Effects& out) {
+  billing_->hear(now, from, m, out);
   // A drained site says so in its digest; nothing is held against it.
   promises_.hear(now, from, m);
   if (m.reason != ReturnReason::drained) placement_.placer.not_kept(now, from, m.run);
@@ -247,6 +253,8 @@ void Controller::step(Now now, const StagingEvent& event, Effects& out) {
 
 void Controller::hear_staging(Now now, const StagingEvent& event, Effects& out) {
   placement_.speeds.hear(now, event);
+  if (const auto* made = std::get_if<CheckpointMade>(&event); made && made->state.exists())
+    billing_->metering.checkpoint_made(now, made->run, out);
   if (const auto* home = std::get_if<OutputsHome>(&event)) {
     origin_.step(now, *home, out);
     custody_.result_home(now, *home, out);

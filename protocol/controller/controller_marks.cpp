@@ -8,7 +8,8 @@ bool Controller::postpone(const SiteName& from, const Message& message) {
   constexpr std::size_t postponed_messages_max = 10'000;
   const auto tag = std::visit([](const auto& content) { return content.tag; }, message);
   const bool moves_work = tag >= CallForBids::tag && tag <= Renewed::tag;
-  if (!moves_work) return false;
+  const bool moves_money = tag >= Charges::tag && tag <= ChargesAck::tag;
+  if (!moves_work && !moves_money) return false;
   if (++postponed_messages_ > postponed_messages_max) return true;
   postponed_.emplace_back([this, from, message, store = stores_.of(from)](Now now, Effects& out) {
     if (stores_.of(from) == store) std::visit([&](const auto& content) { on(now, from, content, out); }, message);

@@ -2,6 +2,7 @@
 //
 // It shows what is on disk and changes nothing. Peers repeat what they want until it is answered, and runs go on
 // without a daemon, so nothing is lost or started twice meanwhile.
+#include "protocol/billing/calls.hpp"
 #include "protocol/controller/controller.hpp"
 #include "protocol/controller/reply.hpp"
 
@@ -9,6 +10,7 @@ namespace hansa {
 namespace {
 
 bool is_read(const ApiCall& call) {
+  if (const auto* money = std::get_if<BillingCall>(&call)) return billing::only_reads(*money->request);
   if (const auto* trust = std::get_if<TrustCall>(&call)) return std::holds_alternative<ShowTrust>(*trust);
   return std::holds_alternative<ListJobs>(call) || std::holds_alternative<GetJob>(call) ||
          std::holds_alternative<WhyJob>(call) || std::holds_alternative<ListSites>(call) ||
@@ -31,6 +33,7 @@ void Controller::call_read_only(Now now, Ticket ticket, const Caller& caller, co
   }
   Effects effects;
   std::visit([&](const auto& content) { ask(now, ticket, caller, content, effects); }, call);
+  billing_->complete(now, effects);
   out.replies = std::move(effects.replies);
 }
 

@@ -115,7 +115,10 @@ void Host::step(Now now, const RunEnded& event, Effects& out) {
   }
   if (run->record.state == RunState::revoked || run->collecting) return;
   run->looked = true;
-  if (event.by_lease) return lease_ended(now, *run, out);
+  if (event.by_lease) {
+    run->record.outcome = event.outcome;
+    return lease_ended(now, *run, out);
+  }
   ended(now, *run, event.outcome, out);
 }
 
@@ -189,7 +192,10 @@ void Host::step(Now now, const RunFound& event, Effects& out) {
   const bool waiting = record.state == RunState::accepted || record.state == RunState::confirmed;
   switch (event.state) {
     case FoundState::ended:
-      if (event.by_lease) return lease_ended(now, *run, out);
+      if (event.by_lease) {
+        run->record.outcome = event.outcome;
+        return lease_ended(now, *run, out);
+      }
       return ended(now, *run, event.outcome, out);
     case FoundState::running:
       if (event.started.known()) record.outcome.edit().started = event.started;

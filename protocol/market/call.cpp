@@ -22,7 +22,7 @@ bool Call::is_settled(const MarketOptions& options) const {
   if (quote || request->wishes.prefer != Prefer::fastest) return false;
   std::size_t at_once = 0;
   for (const auto& site : asked) {
-    if (!site.bid || site.bid->earliest_start > Duration{0} || site.bid->missing_bytes > 0) continue;
+    if (!site.bid || site.not_paid || site.bid->earliest_start > Duration{0} || site.bid->missing_bytes > 0) continue;
     if (site.transfer > options.early_transfer_max || preference_of(*site.bid, *request) + site.data_steps > 0)
       continue;
     at_once += site.bid->bids.size();

@@ -29,6 +29,7 @@ struct AskedSite {
   std::optional<Bid> bid;
   Instant received;  // the bid
   std::optional<Decline> decline;
+  std::optional<Reason> not_paid;  // why its bid is passed over
 
   bool has_answered() const { return bid || decline; }
 };

@@ -53,6 +53,7 @@ void Market::step(Now now, const SiteName& from, const Bid& bid, Effects& out) {
   }
   asked->bid = sane(bid);
   asked->received = now.instant;
+  asked->not_paid = view_.why_not_paid(now, found->second, from, *asked->bid);
   if (bid.missing_bytes > 0) asked->transfer += time_for_volumes(bid, view_.link(from), options_);
   if (found->second.is_settled(options_)) close(now, bid.call, out);
 }

@@ -38,11 +38,11 @@ void Market::close(Now now, CallId id, Effects& out) {
   auto bids = standings(now.instant, call, reference);
   if (auto* group = book_.group(call.group)) {
     for (const auto& asked : call.asked) {
-      if (!asked.decline && !(asked.bid && asked.bid->earliest_start > Duration{0})) continue;
+      if (!asked.decline && !asked.not_paid && !(asked.bid && asked.bid->earliest_start > Duration{0})) continue;
       auto& in_vain = group->asked_in_vain[asked.site] = {.at = now.instant};
       const auto* site = capacity_.find(asked.site);
-      if (asked.decline && asked.decline->reason == DeclineReason::policy && site != nullptr)
-        in_vain.refused_with = site->units_free();
+      const bool by_rule = asked.not_paid || (asked.decline && asked.decline->reason == DeclineReason::policy);
+      if (by_rule && site != nullptr) in_vain.refused_with = site->units_free();
     }
     const auto awards = choose(now.instant, call, *group, bids, reference);
     group->explanation = explain(now, call, bids, reference, how_of(now.instant, call, bids));
@@ -86,13 +86,15 @@ HomeOffer Market::promise_of(Instant now, const Standing& standing) {
           .model = bid.model,
           .tflops = bid.tflops,
           .price_per_hour = bid.price_per_hour,
-          .preference = standing.option.preference};
+          .preference = standing.option.preference,
+          .terms = bid.terms};
 }
 
 void Market::decide(Instant now, const Call& call, OrderGroup& group, const std::vector<Taken>& awards) {
   const auto explanation = group.explanation;
   const bool can_stay = group.can_stay;
   const auto order = group.order;
+  const auto home = group.home.value_or(HomeOffer{});
   for (const auto& award : awards) {  // the group may be gone with its last job
     const auto& asked = *award.of->asked;
     const auto& store = asked.bid->store;
@@ -111,8 +113,10 @@ void Market::decide(Instant now, const Call& call, OrderGroup& group, const std:
   for (const auto& job : call.jobs) {
     const auto* entry = book_.find(job);
     if (entry == nullptr || !entry->is_fresh || entry->group != call.group) continue;
-    verdicts_.push_back(
-        {.job = job, .kind = can_stay ? VerdictKind::home : VerdictKind::nothing, .explanation = explanation});
+    verdicts_.push_back({.job = job,
+                         .kind = can_stay ? VerdictKind::home : VerdictKind::nothing,
+                         .promise = home,
+                         .explanation = explanation});
     book_.settle(job);
   }
 }
@@ -154,7 +158,7 @@ std::vector<Market::Standing> Market::standings(Instant now, const Call& call, d
   for (const auto& site : call.asked) {
     if (!site.bid || (!call.quote && (site.bid->bids.empty() || !is_alive(site, options_, now)))) continue;
     if (!call.quote && view_.link(site.site).state != MemberState::alive) continue;
-    if (is_overtaken(call, site)) continue;
+    if (site.not_paid || is_overtaken(call, site)) continue;
     asked.push_back(&site);
     options.push_back(option_of(site, *call.request, now));
     options.back().reference_tflops = reference_tflops;
@@ -205,7 +209,8 @@ ExplainedSite Market::explain_home(Instant now, const Call& call, double referen
           .start = option.start,
           .tflops = home.tflops,
           .price_per_hour = home.price_per_hour,
-          .card = score_.card(option, *call.request)};
+          .card = score_.card(option, *call.request),
+          .terms = home.terms};
 }
 
 ExplainedSite Market::explain_asked(const AskedSite& asked, const std::vector<Standing>& standings,
@@ -217,6 +222,8 @@ ExplainedSite Market::explain_asked(const AskedSite& asked, const std::vector<St
     line.reason = reason_of(*asked.decline);
   }
   if (!asked.bid) return line;
+  if (asked.not_paid) return {.site = asked.site, .part = Part::declined, .reason = *asked.not_paid};
+  line.terms = asked.bid->terms;
   line.part = Part::bid;
   line.reason = {};
   line.pool = asked.bid->pool;

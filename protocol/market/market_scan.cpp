@@ -204,7 +204,8 @@ void Market::settle_fresh(OrderGroup& group, const SharedExplanation& explanatio
   }
   const auto kind = group.can_stay ? VerdictKind::home : VerdictKind::nothing;
   for (const auto& job : settled) {
-    verdicts_.push_back({.job = job, .kind = kind, .explanation = explanation});
+    verdicts_.push_back(
+        {.job = job, .kind = kind, .promise = group.home.value_or(HomeOffer{}), .explanation = explanation});
     book_.settle(job);
   }
 }

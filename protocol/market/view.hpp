@@ -11,6 +11,9 @@
 
 namespace hansa {
 
+struct Bid;
+struct Call;
+
 struct LinkFacts {
   MemberState state = MemberState::failed;
   bool connected = false;       // a message sent now would leave
@@ -35,6 +38,8 @@ class MarketView {
   virtual std::uint32_t load_with(const JobRequest&) const { return 0; }
   // What promises of this peer cost this site on average (reputation.hpp).
   virtual Duration expected_delay(const SiteName&, Instant) const { return Duration{0}; }
+  // Why none of the call's jobs can pay for this bid; nothing when one can.
+  virtual std::optional<Reason> why_not_paid(Now, const Call&, const SiteName&, const Bid&) { return std::nullopt; }
   // Why this site's operator keeps the job from leaving for there; nothing when it may.
   virtual std::optional<Reason> why_not_sent(const JobRequest&, const SiteName&) const { return std::nullopt; }
   // What the policy has against running the job here in its image.

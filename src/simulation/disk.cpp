@@ -65,25 +65,27 @@ void Disk::wipe(StoreId fresh) {
   jobs_.clear();
   runs_.clear();
   copies_.clear();
+  charges_ = {};
   id_ = fresh;
 }
 
-void Disk::put_back(const StoredState& copy) {
+void Disk::put_back(const DiskImage& copy) {
   wipe(copy.store);
   facts_ = copy.facts;
   documents_ = copy.documents;
+  charges_ = copy.charges;
   for (const auto& job : copy.jobs) jobs_[job.id] = job;
   for (const auto& run : copy.runs) runs_[run.key] = run;
   for (const auto& kept : copy.copies) copies_[kept.record.id] = kept;
 }
 
-StoredState Disk::load() const {
+DiskImage Disk::load() const {
   StoredState state{.store = id_, .facts = facts_, .documents = documents_};
   for (const auto& [id, job] : jobs_) state.jobs.push_back(job);
   for (const auto& [key, run] : runs_) state.runs.push_back(run);
   for (const auto& [id, copy] : copies_) state.copies.push_back(copy);
   state.fresh = state.facts.empty() && state.jobs.empty() && state.runs.empty();
-  return state;
+  return {std::move(state), charges_};
 }
 
 void Disk::apply(const std::vector<StoreRecord>& records) {
@@ -99,6 +101,7 @@ void Disk::put(const StoreRecord& record) {
   if (const auto* fact = std::get_if<PutFact>(&record)) facts_[fact->name] = fact->value;
   if (const auto* copy = std::get_if<PutCopy>(&record)) copies_[copy->copy.record.id] = copy->copy;
   if (const auto* copy = std::get_if<DropCopy>(&record)) copies_.erase(copy->job);
+  if (const auto* charge = std::get_if<PutCharge>(&record)) charges_.put(charge->row);
   if (const auto* document = std::get_if<PutDocument>(&record)) {
     documents_.erase(document->name);
     if (!document->bytes.empty()) documents_.emplace(document->name, document->bytes);

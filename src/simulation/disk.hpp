@@ -17,10 +17,16 @@
 
 #include "hansa/ports/store.hpp"
 #include "protocol/perform.hpp"
+#include "src/simulation/charge_table.hpp"
 #include "src/simulation/timeline.hpp"
 #include "src/store/commit_queue.hpp"
 
 namespace hansa::sim {
+
+// All that a copy of a journal holds.
+struct DiskImage : StoredState {
+  ChargeTable charges;
+};
 
 class Disk {
  public:
@@ -52,11 +58,13 @@ class Disk {
   // All is lost; a new store is made in its place.
   void wipe(StoreId fresh);
   // An older copy of this disk, as load() gave it, in the place of what is there.
-  void put_back(const StoredState& copy);
+  void put_back(const DiskImage& copy);
 
-  StoredState load() const;
+  DiskImage load() const;
   const std::map<JobId, JobRecord>& jobs() const { return jobs_; }
   const std::map<RunKey, RunRecord>& runs() const { return runs_; }
+  const std::map<std::string, std::string>& documents() const { return documents_; }
+  const ChargeTable& charges() const { return charges_; }
   const StoreId& id() const { return id_; }
 
  private:
@@ -77,6 +85,7 @@ class Disk {
   std::map<JobId, JobRecord> jobs_;
   std::map<RunKey, RunRecord> runs_;
   std::map<JobId, JobCopy> copies_;
+  ChargeTable charges_;
   CommitQueue queue_;
   std::optional<CommitQueue::Commit> writing_;
   std::optional<CommitQueue::Commit> stuck_;  // met a full disk

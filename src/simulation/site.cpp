@@ -119,7 +119,8 @@ void SimSite::start(const std::vector<KnownSite>& peers) {
                         .daemon = DaemonId{ids_.draw()},
                         .boot = boot_,
                         .abilities = {.holds_leases = true},
-                        .seed = rng_.next()};
+                        .seed = rng_.next(),
+                        .charges = &disk_.charges()};
   options_.equip(parts);
   auto stored = disk_.load();
   controller_ = std::make_unique<Controller>(options_.controller, std::move(parts), stored);
@@ -167,7 +168,7 @@ void SimSite::lose_disk() {
   disk_.wipe(draw_store());
 }
 
-StoredState SimSite::back_up() const {
+DiskImage SimSite::back_up() const {
   auto backup = disk_.load();
   backup.documents[documents::copied_at] = std::to_string(clock_.both().wall.unix_ms);
   return backup;

@@ -95,11 +95,13 @@ class SimSite {
   void fail_store();       // a commit ended in an error: the daemon ends itself
   void become_restored();  // its journal proved to be from the past
   // While it is down: an older copy of its disk is put back.
-  void put_back(const StoredState& copy) { disk_.put_back(copy); }
+  void put_back(const DiskImage& copy) { disk_.put_back(copy); }
   // What is durable, as `hansa backup` writes it.
-  StoredState back_up() const;
+  DiskImage back_up() const;
   // While it is down: its disk is lost, and it is restored from a backup.
-  void restore(const StoredState& backup) { disk_.put_back(as_restored(backup, draw_store(), JobFiles::kept)); }
+  void restore(const DiskImage& backup) {
+    disk_.put_back({as_restored(backup, draw_store(), JobFiles::kept), backup.charges});
+  }
   // Something that happens in the midst of the next commit.
   void in_next_write(std::function<void()> what) { in_next_write_ = std::move(what); }
   // Something that happens right after the first event of which `sign` says so; it is asked after each.

@@ -81,6 +81,9 @@ struct Charge {
   std::string text;  // why it corrects
 
   bool is_of_a_run() const { return cause < ChargeCause::correction; }
+  bool says_the_same_as(const Charge& other) const {
+    return run == other.run && (is_of_a_run() ? other.is_of_a_run() : amount == other.amount && text == other.text);
+  }
 
   HANSA_FIELDS(id, previous, written, run, job_name, user, agreement, nodes, billed_units, billed_time, amount, cause,
                state, started, ended, usage, corrects, text)
@@ -103,8 +106,12 @@ struct ChargeRow {
   std::string budget;
   Money booked;  // in this site's currency where the list names none
   ChargeFault fault = ChargeFault::none;
+  Month award_month = 0;  // to which a refund returns
+  // Of its list up to here, so that a bill reads only its last charge.
+  Amount list_sum;
+  Amount list_booked;
 
-  HANSA_FIELDS(charge, kind, host, origin, month, user, budget, booked, fault)
+  HANSA_FIELDS(charge, kind, host, origin, month, user, budget, booked, fault, award_month, list_sum, list_booked)
   bool operator==(const ChargeRow&) const = default;
 };
 

@@ -1,6 +1,7 @@
 #include "protocol/controller/api/job_submission.hpp"
 
 #include "hansa/types/job_rights.hpp"
+#include "protocol/billing/job_costs.hpp"
 #include "protocol/controller/api/confinement.hpp"
 #include "protocol/controller/api/job_lookup.hpp"
 
@@ -45,6 +46,8 @@ ApiReply JobSubmission::take_in(Now now, const Caller& caller, const SubmitJobs&
     auto whole = completed(submission, limit, eligibility_, origin_);
     if (quotas_.keeps_at_fewest(caller, whole.request->resources)) whole.request.edit().resources.spread.grows = false;
     mark_new_job(caller, whole.request);
+    if (auto warnings = billing::choose_budget(now, billing_, caller, whole.request))
+      submitted.budget_warnings = std::move(*warnings);
     auto id = origin_.submit(now, whole, out);
     // All or none: a refusal before the first record changes nothing; the checks above leave no other.
     if (!id) return id.error();

@@ -13,12 +13,19 @@
 
 namespace hansa {
 
+struct Billing;
+
 class JobSubmission {
  public:
   // All that is referred to outlives it.
   JobSubmission(const ControllerOptions& options, const SiteCondition& condition, const Eligibility& eligibility,
-                UserQuotas& quotas, Origin& origin)
-      : options_(options), condition_(condition), eligibility_(eligibility), quotas_(quotas), origin_(origin) {}
+                UserQuotas& quotas, Origin& origin, Billing& billing)
+      : options_(options),
+        condition_(condition),
+        eligibility_(eligibility),
+        quotas_(quotas),
+        origin_(origin),
+        billing_(billing) {}
 
   // All or none.
   ApiReply submit(Now now, const Caller& caller, const SubmitJobs& call, Effects& out);
@@ -39,6 +46,7 @@ class JobSubmission {
   const Eligibility& eligibility_;
   UserQuotas& quotas_;
   Origin& origin_;
+  Billing& billing_;
 };
 
 }  // namespace hansa

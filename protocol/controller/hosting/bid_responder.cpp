@@ -4,6 +4,8 @@
 
 #include "hansa/types/datasets.hpp"
 #include "hansa/types/variants.hpp"
+#include "protocol/billing/billing.hpp"
+#include "protocol/billing/pricing.hpp"
 #include "protocol/controller/hosting/mount_check.hpp"
 #include "protocol/wire/decline_text.hpp"
 #include "protocol/wire/limits.hpp"
@@ -38,6 +40,8 @@ void BidResponder::step(Now now, const SiteName& from, const CallForBids& m, std
   }
   bid->missing_bytes = lacking->missing_bytes;
   bid->bytes_per_second = lacking->bytes_per_second;
+  if (const auto why = keep_within_credit(from, *bid))
+    return decline(DeclineReason::policy, policy_text("credit", *why));
   bid->call = m.call;
   bid->valid_for = options_.bid_valid;
   bid->store = store_;
@@ -58,6 +62,20 @@ std::optional<DeclineReason> BidResponder::why_no_bid(const SiteName& from, cons
     return DeclineReason::overloaded;
   }
   return std::nullopt;
+}
+
+// Withdraws the tasks that the caller's credit does not cover, and fixes the terms of the others.
+std::optional<Reason> BidResponder::keep_within_credit(const SiteName& from, Bid& bid) {
+  Amount sum;
+  for (const auto& id : std::exchange(bid.bids, {})) {
+    if (billing_.credit.refuse(from, sum += bid.terms->most())) {
+      bidder_.use_up(id, from);
+    } else {
+      bidder_.set_terms(id, bid.terms);
+      bid.bids.push_back(id);
+    }
+  }
+  return billing_.credit.refuse(from, bid.terms->most());
 }
 
 // Compute as such, and a job that is spread, may come to any number of nodes.
@@ -110,12 +128,16 @@ Bid BidResponder::offer(Now now, const SiteName& from, const JobRequest& request
   const auto& pools = planner_.pools();
   const auto pool = std::find_if(pools.begin(), pools.end(), [&](const Pool& p) { return p.name == estimate.pool; });
   const auto units = static_cast<double>(estimate.shape.units(*pool));
-  const auto price = policy_.guest_price(now, from, request, *pool);
-  return Bid{.earliest_start = std::max(Duration{0}, estimate.start - now.instant),
+  const auto starts_in = std::max(Duration{0}, estimate.start - now.instant);
+  const auto price = policy_.guest_price(now, from, request, *pool, starts_in);
+  const auto terms =
+      billing::terms_in(*pool, estimate.shape, request.resources, {amount_of(price), options_.billing.currency});
+  return Bid{.earliest_start = starts_in,
              .pool = pool->name,
              .model = pool->model,
              .tflops = units * pool->tflops_per_unit,
-             .price_per_hour = units * price};
+             .price_per_hour = billing::price_per_hour(*pool, estimate.shape, price),
+             .terms = terms.involves_money() ? Shared(terms) : Shared<Terms>()};
 }
 
 }  // namespace hansa

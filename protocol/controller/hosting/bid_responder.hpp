@@ -17,18 +17,21 @@
 
 namespace hansa {
 
+struct Billing;
+
 class BidResponder {
  public:
   // All that is referred to outlives it. `store` is this site's own.
   BidResponder(const ControllerOptions& options, const BackendAbilities& abilities, const StoreId& store,
-               Planner& planner, Bidder& bidder, SitePolicy& policy, IdSource& ids)
+               Planner& planner, Bidder& bidder, SitePolicy& policy, IdSource& ids, Billing& billing)
       : options_(options),
         abilities_(abilities),
         store_(store),
         planner_(planner),
         bidder_(bidder),
         policy_(policy),
-        ids_(ids) {}
+        ids_(ids),
+        billing_(billing) {}
 
   // `closed`: why nothing new is taken in now, if so.
   void step(Now now, const SiteName& from, const CallForBids& m, std::optional<DeclineReason> closed, Effects& out);
@@ -36,6 +39,7 @@ class BidResponder {
  private:
   std::optional<DeclineReason> why_no_bid(const SiteName& from, const CallForBids& m) const;
   bool can_hold_lease(const JobRequest& request) const;
+  std::optional<Reason> keep_within_credit(const SiteName& from, Bid& bid);
   std::optional<Bid> held_bid(Now now, const SiteName& from, const CallForBids& m, GuestTerms terms);
   std::optional<Bid> later_bid(Now now, const SiteName& from, const CallForBids& m, const GuestTerms& terms);
   Bid offer(Now now, const SiteName& from, const JobRequest& request, const Estimate& estimate) const;
@@ -47,6 +51,7 @@ class BidResponder {
   Bidder& bidder_;
   SitePolicy& policy_;
   IdSource& ids_;
+  Billing& billing_;
   CallQuota quota_{options_.calls};
 };
 

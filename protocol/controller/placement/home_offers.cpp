@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "hansa/types/datasets.hpp"
+#include "protocol/billing/pricing.hpp"
 
 namespace hansa {
 
@@ -15,15 +16,17 @@ std::optional<HomeOffer> HomeOffers::offer(Now now, const JobRequest& request) {
   const auto& pools = planner_.pools();
   const auto pool = std::find_if(pools.begin(), pools.end(), [&](const Pool& p) { return p.name == estimate->pool; });
   const auto units = static_cast<double>(estimate->shape.units(*pool));
-  const auto price = policy_.price_of(*pool);
+  const auto price = policy_.own_price(now, request, *pool, std::max(Duration{0}, estimate->start - now.instant));
   return HomeOffer{
       .start = estimate->start,
       .pool = pool->name,
       .model = pool->model,
       .tflops = units * pool->tflops_per_unit,
-      .price_per_hour = units * price,
+      .price_per_hour = billing::price_per_hour(*pool, estimate->shape, price),
       .preference = preference_of(*pool, request.resources) + dataset_steps(options_.datasets, request.wishes),
-      .order = estimate->order};
+      .order = estimate->order,
+      .terms =
+          billing::terms_in(*pool, estimate->shape, request.resources, {amount_of(price), options_.billing.currency})};
 }
 
 void HomeOffers::pass_over(Now now, const JobId& id) {

@@ -1,5 +1,8 @@
 #include "protocol/controller/placement/market_facts.hpp"
 
+#include "protocol/billing/billing.hpp"
+#include "protocol/market/call.hpp"
+
 namespace hansa {
 
 LinkFacts MarketFacts::link(const SiteName& site) const {
@@ -18,6 +21,12 @@ Duration MarketFacts::expected_delay(const SiteName& site, Instant now) const {
 
 std::optional<Reason> MarketFacts::why_not_sent(const JobRequest& request, const SiteName& site) const {
   return policy_.why_not_sent(request, site);
+}
+
+std::optional<Reason> MarketFacts::why_not_paid(Now now, const Call& call, const SiteName& site, const Bid& bid) {
+  return billing_.funding.why_not_taken(
+      now, *call.request, call.jobs,
+      {.site = site, .pool = bid.pool, .price_per_hour = bid.price_per_hour, .terms = bid.terms});
 }
 
 std::optional<Instant> MarketFacts::home_start(const JobId& id, Instant now) {

@@ -14,12 +14,14 @@
 
 namespace hansa {
 
+struct Billing;
+
 class MarketFacts final : public MarketView {
  public:
   // `links`: who is connected now. All outlive the facts.
   MarketFacts(const Membership& membership, const std::set<SiteName>& links, const TransferSpeeds& speeds,
               const OwnLoad& load, const PromiseTracker& promises, const SitePolicy& policy, const Origin& origin,
-              const Host& host, Planner& planner)
+              const Host& host, Planner& planner, Billing& billing)
       : membership_(membership),
         links_(links),
         speeds_(speeds),
@@ -28,7 +30,8 @@ class MarketFacts final : public MarketView {
         policy_(policy),
         origin_(origin),
         host_(host),
-        planner_(planner) {}
+        planner_(planner),
+        billing_(billing) {}
 
   LinkFacts link(const SiteName& site) const override;
   bool isolated() const override { return membership_.isolated(); }
@@ -37,6 +40,7 @@ class MarketFacts final : public MarketView {
     return policy_.against_own_image(request);
   }
   std::optional<Reason> why_not_sent(const JobRequest& request, const SiteName& site) const override;
+  std::optional<Reason> why_not_paid(Now now, const Call& call, const SiteName& site, const Bid& bid) override;
   std::uint32_t moves_of(const JobId& job) const override { return promises_.moves_of(job); }
   std::uint32_t load_with(const JobRequest& request) const override { return load_.percent_with(request); }
   Duration expected_delay(const SiteName& site, Instant now) const override;
@@ -51,6 +55,7 @@ class MarketFacts final : public MarketView {
   const Origin& origin_;
   const Host& host_;
   Planner& planner_;
+  Billing& billing_;
 };
 
 }  // namespace hansa

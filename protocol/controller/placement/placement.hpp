@@ -19,15 +19,16 @@ struct Placement {
   // `links`: who is connected now. All that is referred to outlives the machines.
   Placement(const ControllerOptions& options, const SiteCondition& condition, const std::set<SiteName>& links,
             const Membership& membership, const PeerDirectory& peers, const SitePolicy& policy, const Score& score,
-            Rng rng, Planner& planner, CapacityView& capacity, PromiseTracker& promises, Origin& origin, Host& host)
+            Rng rng, Planner& planner, CapacityView& capacity, PromiseTracker& promises, Origin& origin, Host& host,
+            Billing& billing)
       : speeds(options.site, host, origin),
         load(planner, origin),
-        facts(membership, links, speeds, load, promises, policy, origin, host, planner),
+        facts(membership, links, speeds, load, promises, policy, origin, host, planner, billing),
         market(options.site, options.market, score, capacity, facts, rng),
         eligibility(options, planner, capacity, facts, peers),
         home(options, condition, eligibility, policy, load, planner),
-        placer(options, membership, eligibility, policy, home, load, promises, market, origin, host),
-        quotes(market, home) {}
+        placer(options, membership, eligibility, policy, home, load, promises, market, origin, host, billing),
+        quotes(market, home, billing) {}
   Placement(const Placement&) = delete;
   Placement& operator=(const Placement&) = delete;
 

@@ -1,5 +1,7 @@
 #include "protocol/controller/placement/placer.hpp"
 
+#include "protocol/billing/billing.hpp"
+
 namespace hansa {
 namespace {
 
@@ -68,24 +70,24 @@ void Placer::delegated_changed(Now now, const Origin::Job& job, const Delegated&
 }
 
 void Placer::place(Now now, const JobId& id, Effects& out) {
-  if (const auto move = moves_.find(id); move != moves_.end() && now.instant < move->second.until) {
-    const auto target = move->second.target;
-    promises_.made(now.instant, id, move->second.promise);
-    moves_.erase(move);
-    origin_.award(now, id, target, out);
-    return;
+  if (const auto move = moves_.find(id); move != moves_.end() && now.instant < move->second.until &&
+                                         billing_.funding.covers(now, id, move->second.promise)) {
+    const auto held = moves_.extract(move);
+    return award(now, id, held.mapped().target, held.mapped().promise, out);
   }
   drop_move(id, out);  // the bid is too old by now
+  if (!billing_.funding.may_ask(now, id)) return market_.remove(id);
   const auto request = origin_.find(id)->record.request;
-  const auto home = home_.is_passed_over(now, id) ? std::nullopt : home_.offer(now, *request);
+  auto home = home_.is_passed_over(now, id) ? std::nullopt : home_.offer(now, *request);
   if (!home && !eligibility_.why_not_here(*request)) without_home_offer_.insert(id);
-  if (home && home->is_good_enough(now.instant, *request)) return go_home(now, id, out);
-  if (membership_.isolated() && home) return go_home(now, id, out);
+  if (home && !billing_.funding.covers(now, id, *home)) home.reset();
+  if (home && home->is_good_enough(now.instant, *request)) return go_home(now, id, *home, out);
+  if (membership_.isolated() && home) return go_home(now, id, *home, out);
   market_.place(now, {.job = id, .request = request, .home = home, .waits_at_home = false});
 }
 
 // Into the own queue: Delegated(self) and its run's record in one commit.
-void Placer::go_home(Now now, const JobId& id, Effects& out) {
+void Placer::go_home(Now now, const JobId& id, const HomeOffer& offer, Effects& out) {
   // Something of an earlier run may still be alive here: it is stopped first, and then this is looked at again.
   if (host_.has_business_with(id) || home_.is_passed_over(now, id)) return;
   const auto* job = origin_.find(id);
@@ -94,8 +96,18 @@ void Placer::go_home(Now now, const JobId& id, Effects& out) {
   if (!request->home->in_place && origin_.folder_is_unread(id)) return origin_.read_folder(id, out);
   if (!request->resources.variants.empty() || !request->volumes.empty())
     request = eligibility_.as_run_here(request, home_.offer(now, *request).value_or(HomeOffer()).pool);
+  if (!billing_.funding.covers(now, id, offer)) return origin_.look_again(id);
   if (const auto run = origin_.delegate_to_self(now, id, out))
-    host_.take_own(now, *run, request, out, promises_.waited(now.instant, id), load_.follow(id));
+    host_.take_own(now, *run, request, out, promises_.waited(now.instant, id), load_.follow(id),
+                   billing_.funding.award(now, id, offer, out));
+}
+
+// The money is set aside in the award's commit.
+void Placer::award(Now now, const JobId& id, const AwardTarget& target, const HomeOffer& promise, Effects& out) {
+  const bool is_awarded = origin_.is_placeable(id);
+  promises_.made(now.instant, id, promise);
+  origin_.award(now, id, target, out);
+  if (is_awarded) billing_.funding.award(now, id, promise, out);
 }
 
 void Placer::hear_market(Now now, Effects& out) {
@@ -107,20 +119,19 @@ void Placer::carry_out(Now now, const Verdict& verdict, Effects& out) {
   switch (verdict.kind) {
     case VerdictKind::award:
       note(verdict, out);
-      if (may_not_leave(verdict, out)) break;
+      if (may_not_leave(now, verdict, out)) break;
       if (origin_.folder_is_unread(verdict.job)) {
         origin_.read_folder(verdict.job, out);
         postponed_.insert_or_assign(verdict.job, std::pair(verdict, now.instant + options_.bid_hold));
       } else if (verdict.was_at_home) {
         start_move(now, verdict.job, target, verdict.promise, out);
       } else {
-        promises_.made(now.instant, verdict.job, verdict.promise);
-        origin_.award(now, verdict.job, target, out);
+        award(now, verdict.job, target, verdict.promise, out);
       }
       break;
     case VerdictKind::home:
       note(verdict, out);
-      go_home(now, verdict.job, out);
+      go_home(now, verdict.job, verdict.promise, out);
       break;
     case VerdictKind::nothing: {
       note(verdict, out);
@@ -162,10 +173,12 @@ void Placer::not_kept(Now now, const SiteName& from, const RunKey& run) {
   }
 }
 
-// The policy is another one than when the call left: its bid is given back, and the job is looked at anew.
-bool Placer::may_not_leave(const Verdict& verdict, Effects& out) {
+// The policy or the budget has changed since the call left: its bid is given back, and the job is looked at anew.
+bool Placer::may_not_leave(Now now, const Verdict& verdict, Effects& out) {
   const auto* job = origin_.find(verdict.job);
-  if (!job || !policy_.why_not_sent(*job->record.request, verdict.site)) return false;
+  if (!job) return false;
+  const bool is_allowed = !policy_.why_not_sent(*job->record.request, verdict.site);
+  if (is_allowed && billing_.funding.covers(now, verdict.job, verdict.promise)) return false;
   out.send.push_back({verdict.site, Release{.bids = {verdict.bid}}});
   origin_.look_again(verdict.job);
   return true;
@@ -180,7 +193,8 @@ void Placer::start_move(Now now, const JobId& id, const AwardTarget& target, con
   if (job) promises_.moved(id, job->since);
   origin_.move(now, id, out);
   const auto* delegated = job ? std::get_if<Delegated>(&job->record.state) : nullptr;
-  if (!delegated || delegated->wish != Wish::move) drop_move(id, out);
+  if (!delegated || delegated->wish != Wish::move) return drop_move(id, out);
+  billing_.funding.move(now, id, promise, out);
 }
 
 // One at a time: nothing is held for it meanwhile.
@@ -196,6 +210,8 @@ void Placer::call_home(Now now, Effects& out) {
     if (away->start < now.instant + 2 * options_.market.margin || !membership_.hears_of(away->site)) continue;
     const auto home = home_.offer(now, *job->record.request);
     if (!home || !home->is_good_enough(now.instant, *job->record.request) || home->tflops < away->tflops) continue;
+    if (!billing_.funding.covers(now, id, *home)) continue;
+    billing_.funding.move(now, id, *home, out);
     called_home_ = id;
     called_home_until_ = now.instant + options_.bid_hold;
     promises_.moved(id, job->since);

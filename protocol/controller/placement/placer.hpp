@@ -21,12 +21,14 @@
 
 namespace hansa {
 
+struct Billing;
+
 class Placer {
  public:
   // All that is referred to outlives it.
   Placer(const ControllerOptions& options, const Membership& membership, const Eligibility& eligibility,
          const SitePolicy& policy, HomeOffers& home, OwnLoad& load, PromiseTracker& promises, Market& market,
-         Origin& origin, Host& host)
+         Origin& origin, Host& host, Billing& billing)
       : options_(options),
         membership_(membership),
         eligibility_(eligibility),
@@ -36,7 +38,8 @@ class Placer {
         promises_(promises),
         market_(market),
         origin_(origin),
-        host_(host) {}
+        host_(host),
+        billing_(billing) {}
 
   // The job is another than it was, or is to be looked at again; null when it is gone.
   void job_changed(Now now, const JobId& id, const Origin::Job* job, Effects& out);
@@ -64,10 +67,11 @@ class Placer {
 
   void delegated_changed(Now now, const Origin::Job& job, const Delegated& delegated, Effects& out);
   void place(Now now, const JobId& id, Effects& out);
-  void go_home(Now now, const JobId& id, Effects& out);
+  void go_home(Now now, const JobId& id, const HomeOffer& offer, Effects& out);
+  void award(Now now, const JobId& id, const AwardTarget& target, const HomeOffer& promise, Effects& out);
   void carry_out(Now now, const Verdict& verdict, Effects& out);
   bool follow_folder(Now now, const JobId& id, Effects& out);
-  bool may_not_leave(const Verdict& verdict, Effects& out);
+  bool may_not_leave(Now now, const Verdict& verdict, Effects& out);
   void start_move(Now now, const JobId& id, const AwardTarget& target, const HomeOffer& promise, Effects& out);
   void drop_move(const JobId& id, Effects& out);
   void note(const Verdict& verdict, Effects& out);
@@ -82,6 +86,7 @@ class Placer {
   Market& market_;
   Origin& origin_;
   Host& host_;
+  Billing& billing_;
   std::map<JobId, std::pair<Verdict, Instant>> postponed_;  // awards that wait for a folder, and until when they hold
   std::set<JobId> without_home_offer_;                      // though they fit here
   std::set<JobId> could_come_home_;                         // they wait elsewhere

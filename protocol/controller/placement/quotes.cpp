@@ -1,5 +1,6 @@
 #include "protocol/controller/placement/quotes.hpp"
 
+#include "protocol/billing/job_costs.hpp"
 #include "protocol/controller/reply.hpp"
 
 namespace hansa {
@@ -19,7 +20,8 @@ Quote quote_of(const Explanation& explanation) {
                            .start = site.start + site.transfer,
                            .price_per_hour = site.price_per_hour,
                            .tflops = site.tflops,
-                           .chosen = site.chosen > 0});
+                           .chosen = site.chosen > 0,
+                           .terms = *site.terms});
   }
   return quote;
 }
@@ -28,14 +30,18 @@ Quote quote_of(const Explanation& explanation) {
 
 void Quotes::ask(Now now, Ticket ticket, const Shared<JobRequest>& request, Effects& out) {
   const QuoteId id{ticket.value};
-  asked_.emplace(id, ticket);
+  asked_.emplace(id, std::pair(ticket, request));
   market_.quote(now, id, request, home_.offer(now, *request), out);
 }
 
-void Quotes::hear_market(Effects& out) {
+void Quotes::hear_market(Now now, Effects& out) {
   for (const auto& verdict : market_.take_quotes()) {
     const auto asked = asked_.extract(verdict.quote);
-    if (asked) reply(out, asked.mapped(), ApiAnswer{quote_of(*verdict.explanation)});
+    if (!asked) continue;
+    const auto& [ticket, request] = asked.mapped();
+    auto quote = quote_of(*verdict.explanation);
+    billing::add_costs(now, billing_, *request, quote);
+    reply(out, ticket, ApiAnswer{std::move(quote)});
   }
 }
 

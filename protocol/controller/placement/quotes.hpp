@@ -10,19 +10,22 @@
 
 namespace hansa {
 
+struct Billing;
+
 class Quotes {
  public:
-  // Both outlive the quotes.
-  Quotes(Market& market, HomeOffers& home) : market_(market), home_(home) {}
+  // All outlive the quotes.
+  Quotes(Market& market, HomeOffers& home, Billing& billing) : market_(market), home_(home), billing_(billing) {}
 
   void ask(Now now, Ticket ticket, const Shared<JobRequest>& request, Effects& out);
   // Answers those that the market has finished.
-  void hear_market(Effects& out);
+  void hear_market(Now now, Effects& out);
 
  private:
   Market& market_;
   HomeOffers& home_;
-  std::map<QuoteId, Ticket> asked_;
+  Billing& billing_;
+  std::map<QuoteId, std::pair<Ticket, Shared<JobRequest>>> asked_;
 };
 
 }  // namespace hansa

@@ -34,6 +34,11 @@ double SitePolicy::price_of(const Pool& pool) const {
   return policy_ ? policy_->price_of(pool) : pool.price_per_unit_hour;
 }
 
+double SitePolicy::own_price(Now now, const JobRequest& request, const Pool& pool, Duration starts_in) const {
+  const WallTime start{now.wall.unix_ms + starts_in / std::chrono::milliseconds(1)};
+  return policy_ ? policy_->own_price(pool, start, request.resources.time_limit) : pool.price_per_unit_hour;
+}
+
 // --- Guests ---------------------------------------------------------------------------------------------------------
 
 std::string SitePolicy::region_of(const SiteName& site) const {
@@ -50,7 +55,7 @@ GuestRuling SitePolicy::ruling_by(const Policy& policy, const GuestAsk& ask) con
 }
 
 GuestRuling SitePolicy::ruling_on(Now now, const SiteName& origin, const JobRequest& request, const Pool& pool,
-                                  std::uint64_t units) const {
+                                  std::uint64_t units, Duration starts_in) const {
   const auto region = region_of(origin);
   return ruling_by(*policy_, {.origin = origin,
                               .region = region,
@@ -59,11 +64,13 @@ GuestRuling SitePolicy::ruling_on(Now now, const SiteName& origin, const JobRequ
                               .units = units,
                               .at = now.wall,
                               .units_of_guests = guests_.of_pool(pool.name),
-                              .units_of_origin = guests_.of_origin(pool.name, origin)});
+                              .units_of_origin = guests_.of_origin(pool.name, origin),
+                              .starts_in = starts_in});
 }
 
-double SitePolicy::guest_price(Now now, const SiteName& origin, const JobRequest& request, const Pool& pool) const {
-  return policy_ ? ruling_on(now, origin, request, pool, 0).price_per_unit_hour : pool.price_per_unit_hour;
+double SitePolicy::guest_price(Now now, const SiteName& origin, const JobRequest& request, const Pool& pool,
+                               Duration starts_in) const {
+  return policy_ ? ruling_on(now, origin, request, pool, 0, starts_in).price_per_unit_hour : pool.price_per_unit_hour;
 }
 
 GuestTerms SitePolicy::terms_for(Now now, const SiteName& origin, const JobRequest& request) const {

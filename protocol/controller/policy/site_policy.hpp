@@ -31,12 +31,14 @@ class SitePolicy {
   bool in_force() const { return policy_ != nullptr; }
   // Another policy, or none. What guests have is to be counted anew.
   void exchange(std::shared_ptr<const Policy> policy);
-  // Of a unit's hour, for this site's own users.
+  // Of a unit's hour: the list price, and what this site's own users pay for a run.
   double price_of(const Pool& pool) const;
+  double own_price(Now now, const JobRequest& request, const Pool& pool, Duration starts_in) const;
 
   // --- Guests: on which terms a job is taken in.
   GuestTerms terms_for(Now now, const SiteName& origin, const JobRequest& request) const;
-  double guest_price(Now now, const SiteName& origin, const JobRequest& request, const Pool& pool) const;
+  double guest_price(Now now, const SiteName& origin, const JobRequest& request, const Pool& pool,
+                     Duration starts_in = {}) const;
   // Whether a run in one of these pools may take the nodes that it wants. A guest's may where policy has no limit or
   // share that more nodes could pass, and no other price for them.
   bool lets_grow(Now now, const SiteName& origin, const JobRequest& request, const PoolNames& pools) const;
@@ -68,7 +70,7 @@ class SitePolicy {
   std::string region_of(const SiteName& site) const;
   GuestRuling ruling_by(const Policy& policy, const GuestAsk& ask) const;
   GuestRuling ruling_on(Now now, const SiteName& origin, const JobRequest& request, const Pool& pool,
-                        std::uint64_t units) const;
+                        std::uint64_t units, Duration starts_in = {}) const;
   std::uint64_t units_in(const std::string& pool, const Shape& shape) const;
   std::vector<PolicyLine> guest_lines(const Policy& policy, Now at, const TestPolicy& call) const;
   std::vector<PolicyLine> sending_lines(const Policy& policy, const JobRequest& request,

@@ -6,6 +6,7 @@
 #include <optional>
 #include <string_view>
 
+#include "hansa/ports/charge_reader.hpp"
 #include "src/bin/hansad/daemon_parts.hpp"
 #include "src/bin/hansad/options.hpp"
 #include "src/config/advice.hpp"
@@ -80,7 +81,8 @@ void Daemon::Parts::run(StoredState stored, std::function<void(std::string)> on_
                         .abilities = backend->abilities(),
                         .seed = 0,
                         .policy = policy.policy(),
-                        .payload_of_run = [this](const RunKey& run) { return store->run_payload(run); }};
+                        .payload_of_run = [this](const RunKey& run) { return store->run_payload(run); },
+                        .charges = store->charges()};
   fill_random(reinterpret_cast<std::uint8_t*>(&brain.seed), sizeof brain.seed);
   log_event(LogSeverity::info, "limits", {{"text", brain.abilities.limits}});
   log_event(LogSeverity::info, "policy",

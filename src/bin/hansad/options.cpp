@@ -49,6 +49,7 @@ ControllerOptions controller_options(const SiteConfig& config, const SiteKeys& k
   options.version = hansa_version;
   options.backend = config.backend.kind;
   options.labels = config.labels;
+  options.labels.emplace_back(charges_label);
   if (!config.title.empty()) options.labels.push_back(std::string(title_label) + config.title);
   for (const auto& dataset : config.datasets) options.datasets.push_back(dataset.name);
   options.endpoints = or_else(config.advertise, config.listen);

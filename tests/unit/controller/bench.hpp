@@ -6,6 +6,7 @@
 #include <set>
 #include <vector>
 
+#include "protocol/billing/billing.hpp"
 #include "protocol/controller/placement/placement.hpp"
 #include "protocol/controller/policy/user_quotas.hpp"
 #include "protocol/controller/site_condition.hpp"
@@ -113,8 +114,9 @@ struct Bench {
   BackendAbilities of_machine;
   SitePolicy policy{taihu, "cn/taihu", planner, membership, of_machine, nullptr};
   UserQuotas quotas{origin, nullptr};
+  Billing books{{.self = taihu, .store = store_of(2), .crypto = ours}, origin, host};
   Placement placement{options, condition, links,    membership, trust.peers, policy, **find_score(default_score),
-                      Rng{1},  planner,   capacity, promises,   origin,      host};
+                      Rng{1},  planner,   capacity, promises,   origin,      host,   books};
 };
 
 }  // namespace hansa::test

@@ -17,7 +17,7 @@ struct CustodyTest : testing::Test, Bench {
   Custodian custodian{{}};
   CustodyService custody{taihu, store_of(2), membership, host, shelf, custodian};
   JobLookup lookup{taihu, 2, origin, membership, trust.peers};
-  JobSubmission submission{options, condition, placement.eligibility, quotas, origin};
+  JobSubmission submission{options, condition, placement.eligibility, quotas, origin, books};
   AdoptedReruns reruns{taihu, membership, shelf, lookup, submission};
 
   ApiReply adopt(const SiteName& site) { return custody.adopt(now, root, {.act = SiteAct::adopt, .site = site}, out); }

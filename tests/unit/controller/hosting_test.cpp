@@ -8,8 +8,8 @@ namespace hansa::test {
 namespace {
 
 struct HostingTest : testing::Test, Bench {
-  BidResponder bids{options, {.holds_leases = true, .lease_nodes_max = 1}, store_of(2), planner, host.bidder(), policy,
-                    ids};
+  BidResponder bids{
+      options, {.holds_leases = true, .lease_nodes_max = 1}, store_of(2), planner, host.bidder(), policy, ids, books};
   RunQueue queue{taihu, store_of(2), seconds(2), planner, host, origin, policy};
 
   Message answer(const JobRequest& request, std::optional<DeclineReason> closed = {}) {

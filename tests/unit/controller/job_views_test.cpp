@@ -19,7 +19,7 @@ struct JobViewsTest : testing::Test, Bench {
   Custodian custodian{{}};
   JobLookup lookup{taihu, 2, origin, membership, trust.peers};
   JobQueries queries{taihu, condition, membership, promises, origin, host, shelf, custodian, lookup, planner};
-  JobSubmission submission{options, condition, placement.eligibility, quotas, origin};
+  JobSubmission submission{options, condition, placement.eligibility, quotas, origin, books};
   JobActions actions{taihu, lookup, queries.views(), submission, origin};
 
   static JobName name_of(const JobId& job) { return {.site = taihu, .number = job.number, .task = job.task}; }

@@ -1,0 +1,111 @@
+#include "protocol/billing/billing.hpp"
+
+#include <algorithm>
+#include <cmath>
+
+#include "protocol/billing/job_costs.hpp"
+#include "protocol/billing/pricing.hpp"
+
+namespace hansa {
+
+void Billing::restore(const billing::Documents& documents, Effects& out) {
+  const auto families = [this] {
+    std::set<std::uint64_t> alive;
+    for (const auto& [id, job] : origin.jobs()) alive.insert({id.number, job.record.request->home->family});
+    return alive;
+  };
+  lists.restore(documents);
+  budgets.restore(documents, families, out);
+  recovery.restore(documents);
+  reservations.restore(documents, out);
+  metering.restore(documents, out);
+  bills.restore(documents);
+}
+
+void Billing::job_changed(Now now, const JobId& id, Effects& out) {
+  funding.follow(id);
+  for (const auto& peer : reservations.follow(id, out)) sync.watch(now, peer);
+}
+
+void Billing::hear(Now now, const SiteName& from, const Finished& message, Effects& out) {
+  const auto* reserved = reservations.find(message.run);
+  if (!reserved || reserved->host != from || from == site.self || reserved->is_shared()) return;
+  charge_for_host(now, *reserved, message.outcome, billing::cause_of(message.outcome), out);
+}
+
+// Only a run whose lease ended may have started. A host without a shared list does not say for how long.
+void Billing::hear(Now now, const SiteName& from, const Return& message, Effects& out) {
+  if (message.text.why().code != ReasonCode::lease_over_here) return hear_revoked(from, message.run, out);
+  const auto* reserved = reservations.find(message.run);
+  if (!reserved || reserved->host != from || from == site.self || reserved->is_shared()) return;
+  charge_for_host(now, *reserved, {.state = FinalState::cancelled, .ended = now.wall}, ChargeCause::lease_over, out);
+}
+
+// A host also says Revoked of a run that it no longer knows, and whose charge may be on its way. So only a move takes
+// its word at once; in all other cases ListSync asks.
+void Billing::hear_revoked(const SiteName& from, const RunKey& run, Effects& out) {
+  const auto* reserved = reservations.find(run);
+  if (!reserved || reserved->host != from || from == site.self) return;
+  if (reserved->is_shared()) {
+    if (reservations.is_given_up(*reserved) || site.peers.store_of(from) != reserved->host_store) return;
+    const auto* delegated = std::get_if<Delegated>(&origin.find(run.job)->record.state);
+    if (delegated == nullptr || delegated->wish != Wish::move) return;
+  }
+  reservations.release_unused(run, out);
+}
+
+void Billing::charge_for_host(Now now, const billing::Reservation& reserved, const Outcome& outcome, ChargeCause cause,
+                              Effects& out) {
+  const auto& terms = reserved.agreement.terms;
+  Charge line{.run = reserved.run,
+              .user = reserved.user,
+              .agreement = reserved.agreement,
+              .billed_units = terms.units,
+              .cause = cause};
+  if (const auto* job = origin.find(reserved.run.job)) {
+    const auto& request = *job->record.request;
+    line.job_name = request.name;
+    line.nodes = request.resources.nodes;
+    if (request.resources.spread.grows && outcome.usage.elapsed > Duration{0}) {
+      const auto taken = outcome.usage.unit_hours * 3600 / seconds(outcome.usage.elapsed);
+      line.billed_units = std::llround(std::clamp(taken, 0.0, 1e9)) * one_million;
+    }
+  }
+  billing::measure(line, outcome, {}, {});
+  booking.write(now,
+                {.kind = ListKind::origin_only,
+                 .host = reserved.host,
+                 .origin = site.self,
+                 .host_key = reserved.host_key,
+                 .origin_key = site.crypto.identity(),
+                 .currency = terms.price.currency},
+                line, out);
+}
+
+// An older origin sends no agreement. The host then charges by the terms of its bid, in a list of its own.
+bool Billing::admit(const SiteName& from, AwardTask& task) const {
+  constexpr std::size_t budget_bytes_max = 64;
+  if (!host.bidder().is_live(task.bid, from)) return true;  // Host refuses it
+  const auto& terms = host.bidder().terms_of(task.bid);
+  if (task.agreement->signature.is_zero() || !terms.exists())
+    task.agreement = terms.exists() ? Shared(Agreement{.terms = terms}) : Shared<Agreement>();
+  return task.agreement->terms == terms && task.agreement->budget.size() <= budget_bytes_max &&
+         !credit.refuse(from, terms.most());
+}
+
+void Billing::complete(Now now, Effects& out) {
+  for (auto& send : out.send_durable) {
+    auto* award = std::get_if<Award>(&send.message);
+    if (award == nullptr) continue;
+    for (auto& task : award->tasks) {
+      const auto* reserved = reservations.find(task.run);
+      if (reserved && reserved->is_shared()) task.agreement = reserved->agreement;
+    }
+  }
+  for (auto& each : out.replies) {
+    if (each.reply) billing::add_costs(now, *this, *each.reply);
+  }
+  sync.send_news(now, out);
+}
+
+}  // namespace hansa

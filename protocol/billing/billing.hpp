@@ -1,0 +1,62 @@
+// Billing: budgets, charges and bills, without a master.
+//
+// Problem: sites of different owners must agree on what each owes, and no user may spend more than a budget has. Idea:
+// the origin decides every award, so it alone keeps its budgets, and sets the most that a run can cost aside in the
+// award's commit. The host writes each run's charge into a numbered, signed list, which both sites keep.
+//
+// It reads Origin and Host and changes neither. Contract and invariants: docs/protocol/08-billing.md.
+#pragma once
+
+#include <optional>
+#include <vector>
+
+#include "protocol/billing/credit.hpp"
+#include "protocol/billing/funding.hpp"
+#include "protocol/billing/list_sync.hpp"
+
+namespace hansa {
+
+struct Billing {
+  // Both sides of the handoff outlive it.
+  Billing(billing::Context context, const Origin& own_jobs, const Host& runs_here)
+      : site(std::move(context)), origin(own_jobs), host(runs_here) {}
+  Billing(const Billing&) = delete;
+  Billing& operator=(const Billing&) = delete;
+
+  // After Origin and Host.
+  void restore(const billing::Documents& documents, Effects& out);
+
+  // --- The origin's side. What a host says is heard before Origin hears it.
+  void job_changed(Now now, const JobId& id, Effects& out);
+  void hear(Now now, const SiteName& from, const Finished& message, Effects& out);
+  void hear(Now now, const SiteName& from, const Return& message, Effects& out);
+  void hear_revoked(const SiteName& from, const RunKey& run, Effects& out);
+  // Jobs that may have their money now.
+  std::vector<JobId> take_woken(Now now, Effects& out) { return funding.take_woken(now, recovery.completes(out)); }
+
+  // --- The host's side. Gives a new award the terms of its bid; false when it must be refused.
+  bool admit(const SiteName& from, AwardTask& task) const;
+
+  // Last in each step: awards get their agreements, answers their costs, and peers the new charges.
+  void complete(Now now, Effects& out);
+
+  billing::Context site;
+  const Origin& origin;
+  const Host& host;
+  billing::ChargeLists lists{site};
+  billing::Budgets budgets{site};
+  billing::Recovery recovery{site};
+  billing::Reservations reservations{site, origin, budgets};
+  billing::Booking booking{site, lists, budgets, reservations};
+  billing::Funding funding{site, origin, budgets, reservations, booking, recovery};
+  billing::Metering metering{site, host, lists, reservations, booking};
+  billing::Bills bills{site, lists};
+  billing::Credit credit{site, lists, bills, metering, recovery};
+  billing::ListSync sync{site, lists, bills, reservations, booking, metering, recovery};
+
+ private:
+  void charge_for_host(Now now, const billing::Reservation& reserved, const Outcome& outcome, ChargeCause cause,
+                       Effects& out);
+};
+
+}  // namespace hansa

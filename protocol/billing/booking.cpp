@@ -1,0 +1,167 @@
+#include "protocol/billing/booking.hpp"
+
+#include <algorithm>
+
+#include "protocol/billing/pricing.hpp"
+#include "protocol/billing/proof.hpp"
+#include "protocol/billing/rules.hpp"
+
+namespace hansa::billing {
+
+static constexpr std::string_view award_kind = "hansa/award/1:";
+
+Signature Booking::sign_award(const Reservation& reservation) const {
+  return site_.crypto.sign(
+      award_kind, to_bytes(AwardText{reservation.run, reservation.host_key, reservation.user, reservation.agreement}));
+}
+
+// Of the current store only reservations count: a host must not charge for an award that it refused.
+bool Booking::is_former_award(AwardText award) const {
+  const auto signature = std::exchange(award.agreement.signature, {});
+  return award.run.job.store != site_.store &&
+         site_.crypto.verify(award_kind, to_bytes(award), signature, site_.crypto.identity());
+}
+
+void Booking::reopen(const SiteName& host, const OpenRun& open, Effects& out) {
+  const auto key = site_.peers.identity_of(host);
+  if (reservations_.find(open.run) || !is_former_award({open.run, key, open.user, *open.agreement})) return;
+  if (!lists_.of_run(site_.self, open.run).empty()) return;
+  reservations_.put({.run = open.run,
+                     .host = host,
+                     .host_key = key,
+                     .user = open.user,
+                     .agreement = *open.agreement,
+                     .amount = open.agreement->terms.most()},
+                    out);
+  reservations_.follow(open.run.job, out);
+}
+
+// A guest's budget is its origin's, and must not count for one of that name here.
+ChargeRow Booking::as_written(const ChargeList& list, const SignedCharge& charge) const {
+  const auto& line = charge.value;
+  if (list.origin == site_.self) return {.charge = charge, .user = line.user, .budget = line.agreement.budget};
+  return {.charge = charge, .user = line.user + "@" + list.origin.value, .booked = {.amount = line.amount}};
+}
+
+void Booking::write(Now now, const ChargeList& list, const Charge& charge, Effects& out) {
+  const auto row = lists_.write(now, lists_.current(now, list), as_written(list, {.value = charge}), out);
+  if (list.origin != site_.self) return;
+  reservations_.release(charge.run, out);
+  budgets_.charge(now, charge.agreement, charge.amount, out);
+  if (!row.budget.empty() && !charge.amount.is_zero()) seal(now, {row}, out);
+}
+
+void Booking::receive(Now now, const SignedCharge& charge, Effects& out) {
+  const auto& list = lists_.at(charge.value.id.list).list;
+  if (lists_.is_own(list) || list.kind == ListKind::sealed) {
+    lists_.keep(as_written(list, charge), out);
+    if (lists_.is_own(list) && list.kind == ListKind::sealed) recover(now, charge.value, out);
+    return;
+  }
+  ChargeRow row{.charge = charge, .fault = ChargeFault::not_awarded};
+  const auto payer = charge.value.is_of_a_run() ? judge_run(list, row, out) : judge_correction(now, list, row);
+  row.budget = payer.budget;
+  row.award_month = payer.month;
+  budgets_.charge(now, payer, row.booked.amount, out);
+  if (row.fault != ChargeFault::none) {
+    out.events.push_back({.kind = "charge_objected",
+                          .at = now.wall,
+                          .job = format_job(site_.self, charge.value.run.job),
+                          .site = list.host,
+                          .text = std::string(word_of(row.fault))});
+  }
+  lists_.keep(std::move(row), out);
+}
+
+Agreement Booking::judge_run(const ChargeList& list, ChargeRow& row, Effects& out) {
+  const auto& charge = row.charge.value;
+  const auto* reserved = reservations_.find(charge.run);
+  if (reserved && (reserved->host_key != list.host_key || !reserved->is_shared())) return {};
+  if (!reserved && !lists_.of_run(site_.self, charge.run).empty()) {
+    row.fault = ChargeFault::charged_twice;
+    return {};
+  }
+  if (!reserved && !is_former_award({charge.run, list.host_key, charge.user, charge.agreement})) return {};
+  auto agreed = reserved ? reserved->agreement : charge.agreement;
+  if (agreed.terms.price.currency != list.currency) return {};
+  row.user = reserved ? reserved->user : charge.user;
+  const auto allowed = keeps(MoneyRule::terms_bound_the_charge) ? allowed_for(charge, agreed.terms) : amount_max;
+  row.booked.amount = std::clamp(charge.amount, Amount{}, allowed);
+  const bool as_agreed = row.booked.amount == charge.amount && charge.agreement == agreed;
+  row.fault = as_agreed ? ChargeFault::none : ChargeFault::beyond_terms;
+  reservations_.release(charge.run, out);
+  return agreed;
+}
+
+// Nothing is set aside for an increase, so it is booked only as far as the budget still covers it.
+Agreement Booking::judge_correction(Now now, const ChargeList& list, ChargeRow& row) const {
+  const auto& correction = row.charge.value;
+  const auto lines = lists_.of_run(site_.self, correction.run);
+  if (lines.empty() || lines.front().charge.value.id != correction.corrects) return {};
+  const auto& first = lines.front();
+  const auto& its_list = lists_.at(correction.corrects.list).list;
+  if (its_list.writer() != list.host_key || its_list.currency != list.currency) return {};
+  Amount asked = correction.amount, booked;
+  for (const auto& line : lines) {
+    asked += line.charge.value.amount;
+    booked += line.booked.amount;
+  }
+  const bool as_agreed = first.fault == ChargeFault::none;
+  const auto& agreed = first.charge.value.agreement;
+  const auto covered = std::max(budgets_.available(now, first.budget).value_or(amount_max), Amount{});
+  const auto most = std::min(as_agreed ? agreed.terms.most() : first.booked.amount, booked + covered);
+  row.user = first.user;
+  row.booked.amount = std::clamp(asked, Amount{}, most) - booked;
+  row.fault = booked + row.booked.amount == asked ? ChargeFault::none : ChargeFault::beyond_terms;
+  const auto month = row.booked.amount > Amount{} ? site_.month_at(now.wall) : first.award_month;
+  return {.budget = first.budget, .month = month, .family = as_agreed ? agreed.family : 0};
+}
+
+// While no holder is reachable, an earlier one gets the copy later.
+std::vector<SiteName> Booking::holders() const {
+  auto sites = site_.peers.holders();
+  std::erase_if(sites, [this](const SiteName& site) { return !site_.keeps_charges(site); });
+  if (!sites.empty()) return sites;
+  for (const auto& [id, record] : lists_.all()) {
+    const auto& list = record.list;
+    if (list.kind == ListKind::sealed && list.origin_key == site_.peers.identity_of(list.origin) && lists_.is_own(list))
+      return {list.origin};
+  }
+  return {};
+}
+
+void Booking::seal(Now now, const OwnRecord& record, Effects& out) {
+  for (const auto& holder : holders()) {
+    const ChargeList list{.kind = ListKind::sealed,
+                          .host = site_.self,
+                          .origin = holder,
+                          .host_key = site_.crypto.identity(),
+                          .origin_key = site_.peers.identity_of(holder)};
+    const Charge line{.cause = ChargeCause::sealed, .text = site_.crypto.seal(to_bytes(record))};
+    lists_.write(now, lists_.current(now, list), {.charge = {.value = line}}, out);
+  }
+}
+
+// Each holder may have a part, and two may have the same. So a charge gets a new number, in the list of this store.
+void Booking::recover(Now now, const Charge& sealed, Effects& out) {
+  const auto record = from_bytes<OwnRecord>(site_.crypto.unseal(sealed.text).value_or(""));
+  if (!record) return;
+  if (const auto* budget = std::get_if<Budget>(&record->content)) budgets_.put(now, *budget, out);
+  if (const auto* entry = std::get_if<BudgetEntry>(&record->content)) budgets_.put(now, *entry, out);
+  const auto* row = std::get_if<ChargeRow>(&record->content);
+  if (row == nullptr) return;
+  const auto& charge = row->charge.value;
+  for (const auto& known : lists_.of_run(site_.self, charge.run)) {
+    if (known.charge.value.says_the_same_as(charge)) return;
+  }
+  const auto own_key = site_.crypto.identity();
+  const ChargeList list{.kind = row->kind,
+                        .host = row->host,
+                        .origin = site_.self,
+                        .host_key = row->kind == ListKind::host_only ? own_key : site_.peers.identity_of(row->host),
+                        .origin_key = own_key,
+                        .currency = row->booked.currency};
+  write({now.instant, charge.written}, list, charge, out);
+}
+
+}  // namespace hansa::billing

@@ -1,0 +1,45 @@
+// Booking: what an origin accepts of each charge, and takes from the budget.
+//
+// A charge is kept as it came. No more is booked than the terms of its award allow, and a run is booked once.
+// What has no second party (budgets, entries, one-sided charges) goes sealed to the holders, and returns after a
+// restore.
+#pragma once
+
+#include "protocol/billing/charge_lists.hpp"
+#include "protocol/billing/reservations.hpp"
+
+namespace hansa::billing {
+
+class Booking {
+ public:
+  // All that is referred to outlives it.
+  Booking(const Context& site, ChargeLists& lists, Budgets& budgets, Reservations& reservations)
+      : site_(site), lists_(lists), budgets_(budgets), reservations_(reservations) {}
+
+  Signature sign_award(const Reservation& reservation) const;
+  // A host names a run of a former store of this site: money is set aside for it again.
+  void reopen(const SiteName& host, const OpenRun& open, Effects& out);
+
+  // The next charge of a list, from the other site that keeps it.
+  void receive(Now now, const SignedCharge& charge, Effects& out);
+  // A charge that this site writes, for a guest or for its own user.
+  void write(Now now, const ChargeList& list, const Charge& charge, Effects& out);
+  // Sends it to the holders.
+  void seal(Now now, const OwnRecord& record, Effects& out);
+
+ private:
+  bool is_former_award(AwardText award) const;
+  ChargeRow as_written(const ChargeList& list, const SignedCharge& charge) const;
+  // Both fill in what is accepted, and return who pays.
+  Agreement judge_run(const ChargeList& list, ChargeRow& row, Effects& out);
+  Agreement judge_correction(Now now, const ChargeList& list, ChargeRow& row) const;
+  std::vector<SiteName> holders() const;
+  void recover(Now now, const Charge& sealed, Effects& out);
+
+  const Context& site_;
+  ChargeLists& lists_;
+  Budgets& budgets_;
+  Reservations& reservations_;
+};
+
+}  // namespace hansa::billing

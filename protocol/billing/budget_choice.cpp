@@ -1,0 +1,62 @@
+// Which budget pays for a new job.
+#include "protocol/billing/job_costs.hpp"
+
+#include "hansa/types/job_rights.hpp"
+
+namespace hansa::billing {
+
+namespace {
+
+// A host can submit in the name of a job that it runs, so such a job has no choice.
+Result<const Budget*> inherited_budget(const Budgets& budgets, const JobHome& parent, const JobHome& home) {
+  const auto* named = budgets.selected_by(home.billing_account);
+  if (named && named->name != parent.budget)
+    return refusal({ReasonCode::budget_is_inherited, {{"budget", named->name}}});
+  return budgets.find(parent.budget);
+}
+
+// A job that runs again keeps its budget.
+Result<const Budget*> named_budget(const Budgets& budgets, const JobRequest& request) {
+  const auto& home = *request.home;
+  const auto person = person_of(request);
+  const auto* named = budgets.selected_by(home.budget.empty() ? home.billing_account : home.budget);
+  if (named == nullptr) return budgets.default_of(person);
+  if (is_member(*named, person)) return named;
+  return refusal({ReasonCode::budget_not_yours, {{"budget", named->name}, {"user", person}}});
+}
+
+std::uint64_t family_of_children(const Context& site, const Origin::Job* parent) {
+  if (parent == nullptr || !site.policy || !site.policy->descendants_cost_max()) return 0;
+  const auto family = parent->record.request->home->family;
+  return family != 0 ? family : parent->record.id.number;
+}
+
+}  // namespace
+
+Result<std::vector<Reason>> choose_budget(Now now, const Billing& books, const Caller& caller,
+                                          Shared<JobRequest>& request) {
+  const auto& budgets = books.budgets;
+  const auto* parent = caller.job.number == 0 ? nullptr : books.origin.find(caller.job);
+  const auto chosen = parent ? inherited_budget(budgets, *parent->record.request->home, *request->home)
+                             : named_budget(budgets, *request);
+  if (!chosen) return chosen.error();
+  const auto* budget = *chosen;
+  if (!budget && books.site.options.budget_required)
+    return refusal({ReasonCode::budget_required, {{"user", person_of(*request)}}});
+  if (budget && budget->closed) return refusal({ReasonCode::budget_closed, {{"budget", budget->name}}});
+  const auto name = budget ? budget->name : "";
+  if (const auto family = family_of_children(books.site, parent);
+      request->home->budget != name || request->home->family != family) {
+    auto& home = request.edit().home.edit();
+    home.budget = name;
+    home.family = family;
+  }
+  std::vector<Reason> warnings;
+  if (!budget) return warnings;
+  if (const auto& account = request->home->billing_account; !account.empty() && !budgets.selected_by(account))
+    warnings.push_back({ReasonCode::account_not_a_budget, {{"account", account}, {"budget", name}}});
+  if (const auto view = budgets.view(now, name); view.low && !caller.family_only) warnings.push_back(low_warning(view));
+  return warnings;
+}
+
+}  // namespace hansa::billing

@@ -1,0 +1,74 @@
+// Budgets: what this site's users may spend, what is set aside of it, and what was charged.
+//
+// A run counts in the month of its award. It takes from that month's allowance first, and then from the entries.
+// The jobs that one job submitted are a family; policy may cap what a family costs.
+#pragma once
+
+#include <map>
+#include <optional>
+#include <set>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "protocol/billing/context.hpp"
+#include "protocol/billing/records.hpp"
+
+namespace hansa::billing {
+
+class Budgets {
+ public:
+  explicit Budgets(const Context& site) : site_(site) {}
+  // Families that are not among `families` have no job any more, and are dropped.
+  void restore(const Documents& documents, const std::function<std::set<std::uint64_t>()>& families, Effects& out);
+
+  // --- Both are idempotent: the later settings win, and a reference counts once. False when nothing changed.
+  bool put(Now now, const Budget& budget, Effects& out);
+  bool put(Now now, const BudgetEntry& entry, Effects& out);
+
+  // Fixes the allowance of the agreement's month, before something is set aside in it.
+  void open_month(const Agreement& agreement, Effects& out);
+  // A negative amount releases. It is not persisted: reservations are.
+  void set_aside(const Agreement& agreement, Amount amount);
+  void charge(Now now, const Agreement& agreement, Amount amount, Effects& out);
+
+  // What a new run may set aside if `freed` is released first; nothing where there is no limit.
+  std::optional<Amount> available(Now now, const std::string& name,
+                                  const std::vector<const Reservation*>& freed = {}) const;
+  std::optional<Amount> available_to_family(std::uint64_t family, const std::vector<const Reservation*>& freed) const;
+  // Budgets that have more available than at the last call; the empty name stands for jobs without one.
+  std::set<std::string> take_raised() { return std::exchange(raised_, {}); }
+
+  const std::map<std::string, BudgetRecord>& all() const { return records_; }
+  const Budget* find(const std::string& name) const;
+  // By its name, or by one of its accounts.
+  const Budget* selected_by(const std::string& account) const;
+  const Budget* default_of(const std::string& person) const;
+  const std::map<std::string, BudgetEntry>& entries_of(const std::string& name) const;
+  // Without entries, runs and waiting jobs.
+  BudgetView view(Now now, const std::string& name) const;
+
+ private:
+  using ByMonth = std::map<Month, Amount>;
+
+  BudgetRecord& record_of(const std::string& name);
+  ByMonth set_aside_in(const std::string& name) const;
+  Amount left(Now now, const BudgetRecord& record, ByMonth used) const;
+  void save(Now now, BudgetRecord& record, Effects& out) const;
+
+  const Context& site_;
+  std::map<std::string, BudgetRecord> records_;
+  std::map<std::string, std::map<std::string, BudgetEntry>> entries_;  // by budget and reference
+  std::map<std::string, ByMonth> set_aside_;
+  struct Family {
+    Amount charged;
+    Amount set_aside;
+  };
+  std::map<std::uint64_t, Family> families_;
+  std::set<std::string> raised_;
+};
+
+bool is_member(const Budget& budget, const std::string& person);
+Reason low_warning(const BudgetView& view);
+
+}  // namespace hansa::billing

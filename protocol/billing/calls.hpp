@@ -1,0 +1,47 @@
+// What people ask about budgets and bills.
+#pragma once
+
+#include "protocol/billing/billing.hpp"
+
+namespace hansa::billing {
+
+bool only_reads(const BillingRequest& request);
+ApiReply answer(Now now, Billing& books, const Caller& caller, const BillingRequest& request, Effects& out);
+// Forked lists, and peers that a restored site waits for.
+void add_problems(Now now, const Billing& books, std::vector<SiteProblem>& problems);
+
+// One call, whose caller may make it. A call that fails changes nothing.
+struct CallHandler {
+  Now now;
+  Billing& books;
+  const Caller& caller;
+  Effects& out;
+  BillingReport report{};
+
+  // calls_budgets.cpp
+  Status operator()(const SetBudget& call);
+  Status operator()(const AddToBudget& call);
+  Status operator()(const WriteOff& call);
+  Status operator()(const ListBudgets& call);
+
+  // calls_bills.cpp
+  Status operator()(const CloseBills& call);
+  Status operator()(const SignBill& call);
+  Status operator()(const ObjectToCharge& call);
+  Status operator()(const CorrectCharge& call);
+  Status operator()(const RecordPayment& call);
+  Status operator()(const ListBills& call);
+
+ private:
+  Result<const Bill*> bill_to_change(const std::string& name) const;
+  Result<Charge> charge_in(const Bill& bill, std::uint64_t number) const;
+  Status add(const Bill& bill, BillAct act);
+  Status show(const Bill& bill);
+  Status show_repeated(const Bill& bill);
+};
+
+// One line of 1 to 256 bytes.
+Status check_text(std::string_view field, const std::string& text);
+Status check_amount(std::string_view field, Amount amount, Amount least, Amount most);
+
+}  // namespace hansa::billing

@@ -1,0 +1,44 @@
+#include "protocol/billing/credit.hpp"
+
+#include "protocol/billing/rules.hpp"
+
+namespace hansa::billing {
+
+std::optional<Amount> Credit::limit_of(const SiteName& origin) const {
+  const auto limit = site_.policy ? site_.policy->credit_limit(origin) : std::nullopt;
+  return limit ? std::optional(Amount{*limit}) : std::nullopt;
+}
+
+CreditView Credit::view(const SiteName& origin) const {
+  CreditView credit{.origin = origin, .limit = limit_of(origin)};
+  for (const auto& id : lists_.with(site_.peers.identity_of(origin))) {
+    const auto& record = lists_.at(id);
+    if (lists_.is_host(record.list) && currencies_match(record.list.currency, site_.options.currency))
+      credit.unpaid += record.sum - bills_.totals(id).paid;
+  }
+  const auto live = metering_.live().find(origin);
+  if (live != metering_.live().end() && keeps(MoneyRule::credit_counts_live_runs)) credit.live = live->second;
+  return credit;
+}
+
+// A restored host knows what it is owed only when the origin has sent its lists back.
+std::optional<Reason> Credit::refuse(const SiteName& origin, Amount more) const {
+  const auto limit = limit_of(origin);
+  if (!limit || more.is_zero()) return std::nullopt;
+  const auto credit = view(origin);
+  const auto left = recovery_.awaits(origin) ? Amount{} : std::max(Amount{}, *limit - credit.unpaid - credit.live);
+  if (more <= left) return std::nullopt;
+  const auto text = [this](Amount amount) { return format_money({amount, site_.options.currency}); };
+  return Reason(ReasonCode::credit_limit, {{"most", text(more)}, {"left", text(left)}, {"limit", text(*limit)}});
+}
+
+std::vector<CreditView> Credit::views() const {
+  std::vector<CreditView> credits;
+  for (const auto& origin : site_.peers.all().value_or(std::vector<SiteName>())) {
+    auto credit = view(origin);
+    if (credit.limit || !credit.unpaid.is_zero() || !credit.live.is_zero()) credits.push_back(std::move(credit));
+  }
+  return credits;
+}
+
+}  // namespace hansa::billing

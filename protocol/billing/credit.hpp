@@ -1,0 +1,35 @@
+// Credit: what an origin owes this host, and whether it may owe more.
+#pragma once
+
+#include <optional>
+#include <vector>
+
+#include "protocol/billing/bills.hpp"
+#include "protocol/billing/metering.hpp"
+#include "protocol/billing/recovery.hpp"
+
+namespace hansa::billing {
+
+class Credit {
+ public:
+  // All that is referred to outlives it.
+  Credit(const Context& site, const ChargeLists& lists, const Bills& bills, const Metering& metering,
+         const Recovery& recovery)
+      : site_(site), lists_(lists), bills_(bills), metering_(metering), recovery_(recovery) {}
+
+  // Why the origin's limit leaves no room for so much more; nothing when it does.
+  std::optional<Reason> refuse(const SiteName& origin, Amount more) const;
+  std::vector<CreditView> views() const;
+
+ private:
+  std::optional<Amount> limit_of(const SiteName& origin) const;
+  CreditView view(const SiteName& origin) const;
+
+  const Context& site_;
+  const ChargeLists& lists_;
+  const Bills& bills_;
+  const Metering& metering_;
+  const Recovery& recovery_;
+};
+
+}  // namespace hansa::billing

@@ -1,0 +1,120 @@
+#include "protocol/billing/funding.hpp"
+
+#include <algorithm>
+
+#include "hansa/types/job_rights.hpp"
+#include "protocol/billing/pricing.hpp"
+
+namespace hansa::billing {
+
+static bool is_limited(const JobRequest& request) {
+  return !request.home->budget.empty() || request.home->family != 0;
+}
+
+Terms Funding::terms_of(const JobRequest& request, const HomeOffer& offer) const {
+  constexpr std::size_t name_bytes_max = 256;
+  if (offer.terms->exists()) return *offer.terms;
+  const auto* record = site_.peers.record_of(offer.site);
+  const auto* pool = record ? pool_named(record->pools, offer.pool) : nullptr;
+  const auto shape = pool ? shape_in(*pool, request.resources) : std::nullopt;
+  if (const auto units = shape ? price_per_hour(*pool, *shape, 1) : 0; units > 0)
+    return terms_in(*pool, *shape, request.resources,
+                    {amount_of(offer.price_per_hour / units), site_.options.currency});
+  return {.price = {amount_of(offer.price_per_hour), site_.options.currency},
+          .units = one_million,
+          .time_limit = request.resources.time_limit,
+          .pool = offer.pool.substr(0, name_bytes_max)};
+}
+
+std::optional<Reason> Funding::why_not_taken(Now now, const JobRequest& request, const std::vector<JobId>& jobs,
+                                             const HomeOffer& bid) {
+  const auto& terms = *bid.terms;
+  if (terms != Terms{} && (!terms.exists() || !are_sound(terms, request.resources, bid.price_per_hour)))
+    return ReasonCode::terms_unsound;
+  if (const auto& own = site_.options.currency; !currencies_match(terms.price.currency, own))
+    return Reason(ReasonCode::other_currency, {{"theirs", terms.price.currency}, {"ours", own}});
+  if (!is_limited(request) || jobs.empty()) return std::nullopt;
+  if (std::any_of(jobs.begin(), jobs.end(), [&](const JobId& id) { return covers(now, id, bid); })) return std::nullopt;
+  return Reason(ReasonCode::bid_not_covered,
+                {{"most", format_money({terms_of(request, bid).most(), site_.options.currency})}});
+}
+
+// A budget keeps its currency when the site changes to another.
+bool Funding::is_blocked(const std::string& budget) const {
+  if (budget.empty()) return false;
+  const auto* found = budgets_.find(budget);
+  return !recovery_.is_complete() || found == nullptr || found->closed ||
+         !currencies_match(found->currency, site_.options.currency);
+}
+
+Amount Funding::available_to(Now now, const JobRecord& job) const {
+  const auto& home = *job.request->home;
+  const auto freed = reservations_.passed_on_by(job);
+  return std::min(budgets_.available(now, home.budget, freed).value_or(amount_max),
+                  budgets_.available_to_family(home.family, freed).value_or(amount_max));
+}
+
+bool Funding::may_ask(Now now, const JobId& id) {
+  const auto& job = origin_.find(id)->record;
+  if (!is_blocked(job.request->home->budget)) return true;
+  wait(now, job, {}, {});
+  return false;
+}
+
+bool Funding::covers(Now now, const JobId& id, const HomeOffer& offer) {
+  const auto* job = origin_.find(id);
+  if (job == nullptr || !is_limited(*job->record.request)) return job != nullptr;
+  if (!may_ask(now, id)) return false;
+  const auto terms = terms_of(*job->record.request, offer);
+  const bool is_covered = terms.most() <= std::max(available_to(now, job->record), Amount{});
+  is_covered ? end_wait(id) : wait(now, job->record, offer.site, terms);
+  return is_covered;
+}
+
+Agreement Funding::agreement_on(Now now, const JobRequest& request, const HomeOffer& offer) const {
+  return {.terms = terms_of(request, offer),
+          .budget = request.home->budget,
+          .month = site_.month_at(now.wall),
+          .family = request.home->family};
+}
+
+// A run at home has its terms in its own record, so without a limit it needs no reservation.
+Shared<Agreement> Funding::award(Now now, const JobId& id, const HomeOffer& offer, Effects& out) {
+  const auto& job = origin_.find(id)->record;
+  const auto* away = std::get_if<Awarding>(&job.state);
+  const bool is_reserved = away != nullptr || is_limited(*job.request);
+  if (!is_reserved && !offer.terms->involves_money()) return {};
+  if (auto agreement = agreement_on(now, *job.request, offer); agreement != *last_) last_ = std::move(agreement);
+  if (!is_reserved) return last_;
+  Reservation reservation{.run = {id, job.epoch},
+                          .host = site_.self,
+                          .user = person_of(*job.request),
+                          .agreement = *last_,
+                          .amount = last_->terms.most()};
+  if (away != nullptr) {
+    reservation.host = away->host;
+    reservation.host_key = site_.peers.identity_of(away->host);
+    reservation.host_store = away->host_store;
+    if (offer.terms->exists()) reservation.agreement.signature = booking_.sign_award(reservation);
+  }
+  reservations_.awarded(reservation, out);
+  return last_;
+}
+
+void Funding::move(Now now, const JobId& id, const HomeOffer& offer, Effects& out) {
+  const auto& job = origin_.find(id)->record;
+  if (!is_limited(*job.request)) return;
+  const auto agreement = agreement_on(now, *job.request, offer);
+  // What the waiting run has counts only as far as its release would make it available.
+  const auto* waiting = reservations_.find({id, job.epoch});
+  auto passed_on = waiting ? waiting->amount : Amount{};
+  if (const auto without = budgets_.available(now, agreement.budget); without && waiting)
+    passed_on = *budgets_.available(now, agreement.budget, {waiting}) - *without;
+  reservations_.put({.run = {id, job.epoch.next()},
+                     .user = person_of(*job.request),
+                     .agreement = agreement,
+                     .amount = std::max(agreement.terms.most() - passed_on, Amount{})},
+                    out);
+}
+
+}  // namespace hansa::billing

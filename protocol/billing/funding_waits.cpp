@@ -1,0 +1,112 @@
+// Funding: jobs that wait for money.
+#include "protocol/billing/funding.hpp"
+
+#include <algorithm>
+
+#include "protocol/billing/pricing.hpp"
+
+namespace hansa::billing {
+
+namespace {
+
+// A month may begin, or a job that was woken may leave the money to the next.
+constexpr Duration look_at_waits_every = std::chrono::seconds(10);
+// Prices change by the hour.
+constexpr Duration price_again_every = std::chrono::minutes(15);
+
+// As --time reads it.
+std::string time_option(Duration time) {
+  const auto all = time / std::chrono::seconds(1);
+  const auto two_digits = [](std::int64_t part) { return std::to_string(100 + part).substr(1); };
+  return std::to_string(all / 3600) + ":" + two_digits(all / 60 % 60) + ":" + two_digits(all % 60);
+}
+
+}  // namespace
+
+void Funding::wait(Now now, const JobRecord& job, const SiteName& site, const Terms& terms) {
+  if (!origin_.is_placeable(job.id)) return;
+  if (waits_.empty()) {
+    look_at_ = now.instant + look_at_waits_every;
+    price_again_at_ = now.instant + price_again_every;
+  }
+  if (const auto known = waits_.find(job.id); known != waits_.end()) {
+    const auto& cheapest = known->second;
+    if (cheapest.terms.exists() && cheapest.site != site && cheapest.terms.most() <= terms.most()) return;
+  }
+  end_wait(job.id);
+  const auto& budget = job.request->home->budget;
+  waits_[job.id] = {budget, site, terms};
+  lines_[budget].emplace(terms.most(), job.id);
+}
+
+void Funding::end_wait(const JobId& id) {
+  if (const auto over = waits_.extract(id)) lines_[over.mapped().budget].erase({over.mapped().terms.most(), id});
+}
+
+void Funding::follow(const JobId& id) {
+  if (waits_.contains(id) && !origin_.is_placeable(id)) end_wait(id);
+}
+
+// Only as many as the money covers: each end of a job would else wake a hundred thousand.
+void Funding::wake_covered(Now now, const std::string& budget, std::vector<JobId>& woken) const {
+  const auto line = lines_.find(budget);
+  if (line == lines_.end() || is_blocked(budget)) return;
+  auto left = std::max(budgets_.available(now, budget).value_or(amount_max), Amount{});
+  for (const auto& [most, id] : line->second) {
+    if (most > left) return;
+    const auto* job = origin_.find(id);
+    if (job != nullptr && most > std::max(available_to(now, job->record), Amount{})) continue;
+    left -= most;
+    woken.push_back(id);
+  }
+}
+
+std::vector<JobId> Funding::take_woken(Now now, bool all) {
+  auto raised = budgets_.take_raised();
+  std::vector<JobId> woken;
+  if (waits_.empty()) return woken;
+  if (now.instant >= look_at_) {
+    look_at_ = now.instant + look_at_waits_every;
+    for (const auto& [budget, line] : lines_) raised.insert(budget);
+  }
+  for (const auto& budget : raised) wake_covered(now, budget, woken);
+  for (const auto& id : woken) end_wait(id);
+  if (!all && now.instant < price_again_at_) return woken;
+  price_again_at_ = now.instant + price_again_every;
+  for (const auto& [id, waiting] : waits_) woken.push_back(id);
+  return woken;
+}
+
+void Funding::explain(Now now, JobView& view) const {
+  const auto found = waits_.find(view.id);
+  const auto* job = origin_.find(view.id);
+  if (found == waits_.end() || job == nullptr) return;
+  const auto& [budget, site, terms] = found->second;
+  const auto available = available_to(now, job->record);
+  if (!is_blocked(budget) && terms.most() <= available) return;
+  view.reason = {ReasonCode::budget, {{"budget", budget}}};
+  if (is_blocked(budget)) {
+    const auto awaited = recovery_.awaited();
+    view.next = awaited.empty() ? Reason(ReasonCode::budget_closed, {{"budget", budget}})
+                                : Reason(ReasonCode::charges_awaited, {{"site", awaited.front().value}});
+    return;
+  }
+  const auto& currency = site_.or_own(terms.price.currency);
+  const auto missing = terms.most() - available;
+  const bool is_capped = available < budgets_.available(now, budget).value_or(amount_max);
+  if (is_capped) view.reason = ReasonCode::descendants_cost;
+  view.reason.values.emplace_back("missing", format_amount(missing));
+  view.next = {is_capped ? ReasonCode::next_descendants_cost : ReasonCode::next_budget,
+               {{"budget", budget},
+                {"most", format_money({terms.most(), currency})},
+                {"missing", format_money({missing, currency})}}};
+  if (const auto time = time_covered(terms, available); time > Duration{0})
+    view.next.add({ReasonCode::next_shorter_time, {{"time", time_option(time)}}});
+}
+
+std::size_t Funding::waiting_for(const std::string& budget) const {
+  const auto line = lines_.find(budget);
+  return line == lines_.end() ? 0 : line->second.size();
+}
+
+}  // namespace hansa::billing

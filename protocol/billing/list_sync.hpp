@@ -1,0 +1,91 @@
+// ListSync: keeps the lists and bills of two sites equal.
+//
+// Each side names the ends of its lists, and the side that has more sends it. That is the same in both directions, so
+// it also restores either side. A site repeats its question until it knows that nothing differs.
+// Invariants: (1) nothing is sent or acknowledged before it is on disk; (2) a charge counts only with its writer's
+// signature.
+#pragma once
+
+#include <map>
+#include <optional>
+#include <vector>
+
+#include "protocol/billing/bills.hpp"
+#include "protocol/billing/metering.hpp"
+#include "protocol/billing/recovery.hpp"
+#include "protocol/handoff/timers.hpp"
+
+namespace hansa::billing {
+
+class ListSync {
+ public:
+  // All that is referred to outlives it.
+  ListSync(const Context& site, ChargeLists& lists, Bills& bills, Reservations& reservations, Booking& booking,
+           const Metering& metering, Recovery& recovery)
+      : site_(site),
+        lists_(lists),
+        bills_(bills),
+        reservations_(reservations),
+        booking_(booking),
+        metering_(metering),
+        recovery_(recovery) {}
+
+  void step(Now now, const SiteName& from, const Charges& message, Effects& out);
+  void step(Now now, const SiteName& from, const AskCharges& message, Effects& out);
+  void step(Now now, const SiteName& from, const ChargesAck& message, Effects& out);
+  // A new connection: the peer may have been restored.
+  void greeted(Now now, const SiteName& peer);
+  // Asks the peer soon, unless nothing is open with it.
+  void watch(Now now, const SiteName& peer);
+  // Sends what this site has written in this step.
+  void send_news(Now now, Effects& out);
+
+  void tick(Now now, Effects& out);
+  std::optional<Instant> deadline() const { return timers_.next(); }
+
+  // Empty until the peer has said it.
+  std::string legal_name_of(const SiteName& peer) const;
+
+ private:
+  struct Copy {
+    ListHead head;           // as the peer last named it
+    std::uint64_t sent = 0;  // charges up to this one are there, or on their way
+    bool bills_sent = false;
+  };
+  struct Peer {
+    std::map<ListId, Copy> copies;
+    bool has_more = false;
+    bool asked = false;  // its next answer shows what was lost
+    std::uint32_t tries = 0;
+    std::string legal_name;
+  };
+
+  std::vector<ListHead> heads_for(const SiteName& peer) const;
+  bool is_settled(const SiteName& peer);
+  bool is_reachable(const ChargeList& list) const;
+  void compare(Now now, const SiteName& from, const std::vector<ListHead>& heads, bool resend, Effects& out);
+  bool contradicts(const ListHead& theirs) const;
+  void send_charges(const SiteName& to, const ListId& id, Copy& copy, Effects& out) const;
+  static void send_bill(const SiteName& to, const Bill& bill, Effects& out);
+
+  // list_sync_intake.cpp
+  bool is_between_us(const SiteName& from, const ChargeList& list) const;
+  bool take(Now now, const ListId& id, const ChargeList& list, const std::string& bytes, Effects& out);
+  bool must_wait(const ChargeList& list, const Charge& charge) const;
+
+  const Context& site_;
+  ChargeLists& lists_;
+  Bills& bills_;
+  Reservations& reservations_;
+  Booking& booking_;
+  const Metering& metering_;
+  Recovery& recovery_;
+  std::map<SiteName, Peer> peers_;
+  Timers<SiteName> timers_;
+};
+
+// In one message.
+inline constexpr std::size_t charges_max = 128;
+inline constexpr std::size_t open_runs_max = 8'192;
+
+}  // namespace hansa::billing

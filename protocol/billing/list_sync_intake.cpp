@@ -1,0 +1,118 @@
+// ListSync: what a peer says.
+#include "protocol/billing/list_sync.hpp"
+
+#include <algorithm>
+
+#include "protocol/billing/proof.hpp"
+
+namespace hansa::billing {
+
+bool ListSync::is_between_us(const SiteName& from, const ChargeList& list) const {
+  constexpr std::size_t currency_bytes_max = 64;
+  const auto own = std::pair(site_.self, site_.crypto.identity());
+  const auto peer = std::pair(from, site_.peers.identity_of(from));
+  const auto host = std::pair(list.host, list.host_key);
+  const auto origin = std::pair(list.origin, list.origin_key);
+  if (!list.is_at_both_sites() || peer.second.is_zero() || list.currency.size() > currency_bytes_max) return false;
+  return (host == own && origin == peer) || (host == peer && origin == own);
+}
+
+// Only news is acknowledged, so no answer leads to another for ever. A lost answer is asked for.
+void ListSync::step(Now now, const SiteName& from, const Charges& message, Effects& out) {
+  const auto list = from_bytes<ChargeList>(*message.list);
+  if (!list || !is_between_us(from, *list) || message.charges.size() > charges_max || message.bills.size() > 1) return;
+  const auto id = id_of(*list, site_.crypto);
+  const auto before = heads_for(from);
+  for (const auto& bytes : message.charges) {
+    if (!take(now, id, *list, *bytes, out)) break;
+  }
+  for (const auto& bytes : message.bills) {
+    const auto bill = from_bytes<Bill>(*bytes);
+    if (bill && list->kind == ListKind::shared && lists_.all().contains(id)) bills_.merge(now, id, *bill, out);
+  }
+  if (auto heads = heads_for(from); heads != before) {
+    auto& peer = peers_[from];
+    auto& theirs = peer.copies[id].head;
+    const auto& record = lists_.at(id);
+    if (!message.charges.empty() && theirs.count < record.count) theirs = {id, record.count, record.last, theirs.bills};
+    peer.tries = 0;
+    out.send_durable.push_back({from, ChargesAck{.heads = std::move(heads), .legal_name = site_.options.legal_name}});
+  }
+  watch(now, from);
+}
+
+// False when the charges behind it can't follow either.
+bool ListSync::take(Now now, const ListId& id, const ChargeList& list, const std::string& bytes, Effects& out) {
+  const bool is_sealed = list.kind == ListKind::sealed;
+  if (bytes.size() > (is_sealed ? 256u << 10 : 8u << 10)) return false;
+  const auto line = from_bytes<SignedCharge>(bytes);
+  if (!line || !site_.crypto.verify(charge_kind, line->bytes, line->signature, list.writer())) return false;
+  const auto& charge = line->value;
+  if (charge.id.list != id || is_sealed != (charge.cause == ChargeCause::sealed) || !lists_.admit(id, list))
+    return false;
+  const auto& record = lists_.at(id);
+  if (charge.id.number > record.count + 1) return false;
+  const bool is_next = charge.id.number == record.count + 1;
+  if (is_next ? charge.previous != record.last : contradicts({id, charge.id.number, site_.crypto.hash(line->bytes)})) {
+    lists_.report_fork(now, id, out);
+    return false;
+  }
+  if (is_next && must_wait(list, charge)) return false;
+  if (is_next) booking_.receive(now, *line, out);
+  return true;
+}
+
+// A correction waits for its charge, which may be in another list. And a peer may fill only so much of this disk.
+bool ListSync::must_wait(const ChargeList& list, const Charge& charge) const {
+  constexpr std::uint64_t unasked_bytes_max = 1u << 30;
+  if (charge.cause == ChargeCause::correction && !lists_.find(charge.corrects)) {
+    const auto other = lists_.all().find(charge.corrects.list);
+    if (other == lists_.all().end() || !other->second.forked.known()) return true;
+  }
+  std::uint64_t unasked = 0;
+  for (const auto& id : lists_.with(list.writer())) {
+    if (lists_.at(id).list.kind == list.kind) unasked += lists_.at(id).unasked_bytes;
+  }
+  return unasked > unasked_bytes_max;
+}
+
+void ListSync::step(Now now, const SiteName& from, const AskCharges& message, Effects& out) {
+  compare(now, from, message.heads, true, out);
+  ChargesAck answer{.heads = heads_for(from), .legal_name = site_.options.legal_name};
+  for (const auto& run : message.runs) {
+    if (!metering_.is_open(run) && answer.over.size() < open_runs_max) answer.over.push_back(run);
+  }
+  // Once this site believes the new store, it accepts no award of a former one.
+  if (!message.restored.is_zero() && site_.peers.store_of(from) == message.restored) {
+    answer.open = metering_.open_of_former_stores(from, message.restored);
+    if (answer.open.size() <= open_runs_max) answer.restored = message.restored;
+    answer.open.resize(std::min(answer.open.size(), open_runs_max));
+  }
+  out.send_durable.push_back({from, std::move(answer)});
+  watch(now, from);
+}
+
+void ListSync::step(Now now, const SiteName& from, const ChargesAck& message, Effects& out) {
+  if (message.open.size() > open_runs_max) return;
+  auto& peer = peers_[from];
+  if (message.legal_name.size() <= 4 * Bills::text_bytes_max) peer.legal_name = message.legal_name;
+  compare(now, from, message.heads, std::exchange(peer.asked, false), out);
+  if (recovery_.awaits(from)) {
+    for (const auto& open : message.open) booking_.reopen(from, open, out);
+  }
+  if (!peer.has_more) {
+    const auto asked = reservations_.given_up_at(from);
+    for (const auto& run : message.over) {
+      if (std::binary_search(asked.begin(), asked.end(), run)) reservations_.release_unused(run, out);
+    }
+    const auto heads = heads_for(from);
+    const auto has_bills = [&](const ListHead& own) {
+      return own.forked || peer.copies[own.list].head.bills == own.bills;
+    };
+    if (message.restored == site_.store && std::all_of(heads.begin(), heads.end(), has_bills))
+      recovery_.heard(from, out);
+  }
+  watch(now, from);
+}
+
+}  // namespace hansa::billing

@@ -1,0 +1,123 @@
+#include "protocol/billing/pricing.hpp"
+
+#include <algorithm>
+#include <cmath>
+
+#include "protocol/billing/rules.hpp"
+
+namespace hansa::billing {
+
+namespace {
+
+constexpr Duration one_hour = std::chrono::hours(1);
+
+double share_of(std::uint64_t taken, std::uint64_t all) {
+  return all == 0 ? 0 : static_cast<double>(std::min(taken, all)) / static_cast<double>(all);
+}
+
+Duration time_billed(ChargeCause cause, const Outcome& outcome, WallTime stopped, WallTime checkpoint) {
+  const auto until = [&](WallTime end) {
+    return std::min<Duration>(outcome.usage.elapsed, std::chrono::milliseconds(end.unix_ms - outcome.started.unix_ms));
+  };
+  const bool by_host =
+      cause == ChargeCause::node_failure || cause == ChargeCause::preempted || cause == ChargeCause::cancelled_at_host;
+  if (by_host) return checkpoint.known() ? until(checkpoint) : Duration{0};
+  return stopped.known() ? until(stopped) : outcome.usage.elapsed;
+}
+
+}  // namespace
+
+MicroUnits billed_units(const Pool& pool, const Shape& shape) {
+  const auto& taken = shape.per_node;
+  const auto& node = pool.per_node;
+  const auto share = std::max({share_of(taken.accelerators, node.accelerators), share_of(taken.cores, node.cores),
+                               share_of(taken.memory_mib, node.memory_mib)});
+  return std::llround(std::min(share * pool.units_per_node() * shape.nodes * 1e6, 1e18));
+}
+
+double price_per_hour(const Pool& pool, const Shape& shape, double price_per_unit_hour) {
+  return static_cast<double>(billed_units(pool, shape)) / 1e6 * price_per_unit_hour;
+}
+
+Terms terms_in(const Pool& pool, const Shape& shape, const ResourceRequest& request, const Money& price) {
+  auto units = billed_units(pool, shape);
+  const auto most_nodes = std::min(nodes_wanted(request), pool.nodes);
+  if (most_nodes > shape.nodes) units = std::max(units, billed_units(pool, shape_over(most_nodes, pool, request)));
+  return {.price = price, .units = units, .time_limit = request.time_limit, .pool = pool.name, .model = pool.model};
+}
+
+bool are_sound(const Terms& terms, const ResourceRequest& request, double bid_per_hour) {
+  constexpr std::size_t names_bytes_max = 512;
+  if (terms.pool.size() + terms.model.size() + terms.price.currency.size() > names_bytes_max) return false;
+  if (terms.time_limit != request.time_limit || terms.units < 0 || terms.price.amount < Amount{}) return false;
+  const auto growth = std::max(1.0, static_cast<double>(nodes_wanted(request)) / std::max(1u, request.nodes));
+  const Amount rounding{std::min(terms.units / one_million, one_million) + 1};
+  return cost_of(terms.price.amount, terms.units, one_hour) <= amount_of(bid_per_hour * growth * 1.0001) + rounding;
+}
+
+Duration time_covered(const Terms& terms, Amount available) {
+  std::chrono::seconds covered{0};
+  std::chrono::seconds too_long = std::chrono::days(365) + std::chrono::seconds(1);
+  while (too_long - covered > std::chrono::seconds(1)) {
+    const auto middle = (covered + too_long) / 2;
+    (cost_of(terms.price.amount, terms.units, middle) <= std::max(available, Amount{}) ? covered : too_long) = middle;
+  }
+  if (covered < std::chrono::minutes(1)) return covered;
+  return std::chrono::floor<std::chrono::minutes>(covered);
+}
+
+const Pool* pool_named(const std::vector<Pool>& pools, const std::string& name) {
+  const auto found = std::find_if(pools.begin(), pools.end(), [&](const Pool& pool) { return pool.name == name; });
+  return found == pools.end() ? nullptr : &*found;
+}
+
+std::vector<std::string> pools_for(const Agreement& agreement, const std::vector<Pool>& pools,
+                                   std::vector<std::string> allowed) {
+  const auto& terms = agreement.terms;
+  const bool is_paid = !terms.price.currency.empty() || !agreement.budget.empty();
+  if (is_paid && pool_named(pools, terms.pool) != nullptr) return {terms.pool};
+  return allowed;
+}
+
+ChargeCause cause_of(const Outcome& outcome) {
+  const auto code = outcome.reason.coded->code;
+  if (code == ReasonCode::wrapper_killed || code == ReasonCode::slurm_killed_wrapper)
+    return ChargeCause::wrapper_killed;
+  switch (outcome.state) {
+    case FinalState::cancelled:
+      return code == ReasonCode::slurm_cancelled || code == ReasonCode::stopped_by_hand ? ChargeCause::cancelled_at_host
+                                                                                        : ChargeCause::cancelled;
+    case FinalState::timeout:
+      return ChargeCause::time_limit;
+    case FinalState::out_of_memory:
+      return ChargeCause::memory;
+    case FinalState::node_fail:
+      return ChargeCause::node_failure;
+    case FinalState::preempted:
+      return ChargeCause::preempted;
+    case FinalState::completed:
+    case FinalState::failed:
+      break;
+  }
+  return ChargeCause::exit;
+}
+
+void measure(Charge& charge, const Outcome& outcome, WallTime stopped, WallTime checkpoint) {
+  const auto& terms = charge.agreement.terms;
+  charge.state = outcome.state;
+  charge.started = outcome.started;
+  charge.ended = outcome.ended;
+  charge.usage = outcome.usage;
+  const auto time =
+      keeps(MoneyRule::measured_time_is_billed) ? time_billed(charge.cause, outcome, stopped, checkpoint) : forever;
+  charge.billed_time = std::max(Duration{0}, std::min(time, terms.time_limit));
+  charge.billed_units = std::min(charge.billed_units, terms.units);
+  charge.amount = allowed_for(charge, terms);
+}
+
+Amount allowed_for(const Charge& charge, const Terms& terms) {
+  return cost_of(terms.price.amount, std::min(charge.billed_units, terms.units),
+                 std::min(charge.billed_time, terms.time_limit));
+}
+
+}  // namespace hansa::billing

@@ -1,0 +1,141 @@
+// What billing keeps beside the charges: documents of the journal, all loaded at the start.
+#pragma once
+
+#include <map>
+#include <string>
+#include <variant>
+#include <vector>
+
+#include "hansa/invariant.hpp"
+#include "hansa/types/billing_api.hpp"
+#include "protocol/billing/codec.hpp"
+#include "protocol/effects.hpp"
+
+namespace hansa::billing {
+
+struct ListRecord {
+  ChargeList list;
+  std::uint64_t count = 0;
+  ContentHash last;
+  WallTime last_written;
+  Amount sum;
+  Amount booked;
+  std::uint64_t acknowledged = 0;
+  std::uint64_t unasked_bytes = 0;  // of lines that answer no award
+  WallTime forked;                  // when that was noticed
+
+  HANSA_FIELDS(list, count, last, last_written, sum, booked, acknowledged, unasked_bytes, forked)
+};
+
+struct BudgetMonth {
+  Amount allowance;
+  Amount charged;
+
+  HANSA_FIELDS(allowance, charged)
+};
+
+// After a restore, charges may name a budget before its settings are back: it then has only its name.
+struct BudgetRecord {
+  Budget budget;
+  Amount added;
+  std::map<Month, BudgetMonth> months;
+  Amount full;       // the balance after the last top-up
+  Month warned = 0;  // in which its members were told that it is low
+
+  bool exists() const { return budget.created.known(); }
+
+  HANSA_FIELDS(budget, added, months, full, warned)
+};
+
+// An awarded run that has no charge yet. One without a host keeps money for the next run of a job that moves.
+struct Reservation {
+  RunKey run;
+  SiteName host;
+  IdentityKey host_key;
+  StoreId host_store;
+  std::string user;
+  Agreement agreement;
+  Amount amount;  // set aside; zero once written off
+
+  bool is_shared() const { return !agreement.signature.is_zero(); }
+
+  HANSA_FIELDS(run, host, host_key, host_store, user, agreement, amount)
+};
+
+struct FamilyRecord {
+  std::uint64_t family = 0;
+  Amount charged;
+
+  HANSA_FIELDS(family, charged)
+};
+
+// What the charge of a run here needs beside the run's record.
+struct RunMarks {
+  RunKey run;
+  IdentityKey origin_key;
+  WallTime stopped;
+  WallTime checkpoint;  // its last whole one
+
+  HANSA_FIELDS(run, origin_key, stopped, checkpoint)
+};
+
+struct RecoveryRecord {
+  StoreId store;
+  std::vector<SiteName> heard;
+  bool complete = false;
+
+  HANSA_FIELDS(store, heard, complete)
+};
+
+// What an origin signs with an award. After a restore it knows its own awards by this.
+struct AwardText {
+  RunKey run;
+  IdentityKey host_key;
+  std::string user;
+  Agreement agreement;  // without the signature
+
+  HANSA_FIELDS(run, host_key, user, agreement)
+};
+
+// What no second site has, and holders therefore keep sealed.
+struct OwnRecord {
+  std::variant<Budget, BudgetEntry, ChargeRow> content;
+
+  HANSA_FIELDS(content)
+};
+
+using Documents = std::map<std::string, std::string>;
+
+// The documents of one type.
+template <class T>
+struct Table {
+  std::string_view prefix;
+
+  void put(const std::string& key, const T& value, Effects& out) const {
+    out.persist.emplace_back(PutDocument{std::string(prefix) + key, to_bytes(value)});
+  }
+  void drop(const std::string& key, Effects& out) const {
+    out.persist.emplace_back(PutDocument{std::string(prefix) + key, {}});
+  }
+  std::vector<T> load(const Documents& documents) const {
+    std::vector<T> values;
+    for (auto at = documents.lower_bound(std::string(prefix)); at != documents.end() && at->first.starts_with(prefix);
+         ++at) {
+      auto value = from_bytes<T>(at->second);
+      invariant(value.ok(), "the records of billing are readable", JobId{});
+      values.push_back(std::move(*value));
+    }
+    return values;
+  }
+};
+
+inline constexpr Table<ListRecord> list_table{"billing/list/"};
+inline constexpr Table<BudgetRecord> budget_table{"billing/budget/"};
+inline constexpr Table<BudgetEntry> entry_table{"billing/entry/"};
+inline constexpr Table<Reservation> reservation_table{"billing/reservation/"};
+inline constexpr Table<FamilyRecord> family_table{"billing/family/"};
+inline constexpr Table<RunMarks> marks_table{"billing/run/"};
+inline constexpr Table<Bill> bill_table{"billing/bill/"};
+inline constexpr Table<RecoveryRecord> recovery_table{"billing/recovery"};
+
+}  // namespace hansa::billing

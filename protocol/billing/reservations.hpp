@@ -1,0 +1,54 @@
+// Reservations: the terms of each awarded run, and the money that is set aside for it, until its charge comes.
+//
+// Invariants: (1) a reservation is in the commit of its award; (2) it ends only with the run's charge, or when none can
+// come any more; (3) what a moving job releases stays aside for its next run.
+#pragma once
+
+#include <map>
+#include <set>
+#include <vector>
+
+#include "protocol/billing/budgets.hpp"
+#include "protocol/handoff/origin.hpp"
+
+namespace hansa::billing {
+
+class Reservations {
+ public:
+  // All that is referred to outlives it.
+  Reservations(const Context& site, const Origin& origin, Budgets& budgets)
+      : site_(site), origin_(origin), budgets_(budgets) {}
+  // After the origin has its jobs again.
+  void restore(const Documents& documents, Effects& out);
+
+  // Replaces what was kept for that run.
+  void put(const Reservation& reservation, Effects& out);
+  void awarded(const Reservation& reservation, Effects& out);
+  void release(const RunKey& run, Effects& out);
+  // The run never started: a job that moves keeps the money.
+  void release_unused(const RunKey& run, Effects& out);
+  // Releases what the job's state shows to be free. Returns the hosts that must be asked about the rest.
+  std::vector<SiteName> follow(const JobId& id, Effects& out);
+
+  const std::map<RunKey, Reservation>& all() const { return all_; }
+  const Reservation* find(const RunKey& run) const;
+  std::vector<const Reservation*> of_job(const JobId& id) const;
+  // What the job's next run takes over: that of a run which waits in a queue, and that of a move.
+  std::vector<const Reservation*> passed_on_by(const JobRecord& job) const;
+  // The job has left this run behind, or a restore has renamed the job.
+  bool is_given_up(const Reservation& reservation) const;
+  // Those of shared lists, up to 4,096.
+  std::vector<RunKey> given_up_at(const SiteName& host) const;
+
+ private:
+  bool is_free(const Reservation& reservation, const Origin::Job* job) const;
+
+  const Context& site_;
+  const Origin& origin_;
+  Budgets& budgets_;
+  std::map<RunKey, Reservation> all_;
+  std::set<RunKey> unconfirmed_;
+  std::set<RunKey> given_up_;
+};
+
+}  // namespace hansa::billing
