@@ -12,6 +12,7 @@ import socket
 import subprocess
 import tempfile
 import time
+import tomllib
 from pathlib import Path
 
 from command import DemoError, get, hansa
@@ -57,6 +58,7 @@ class Site:
     def make(self, ports):
         options = ["--site", self.name, "--region", self.plan.region, "--listen", f"tcp://127.0.0.1:{ports[0]}",
                    "--bulk-listen", f"tcp://127.0.0.1:{ports[1]}", "--backend", self.plan.backend, "--title", self.plan.title]
+        options += ["--currency", "CNY", "--legal-name", self.plan.owner]
         for pool in self.plan.pool_options():
             options += ["--pool", pool]
         made = self.hansa("init", self.folder, *options)
@@ -71,6 +73,10 @@ class Site:
         if done.code != 0:
             raise DemoError(f"hansa {arguments[0]} at {self.name} failed: {done.err}")
         return done.out.strip()
+
+    def identity_key(self):
+        table = subprocess.check_output([self.programs / "hansad", "--peer", self.config], text=True)
+        return tomllib.loads(table)["peer"][0]["identity_key"]
 
     def start(self):
         blind = without_sight_of(self.folder.parent / "users")

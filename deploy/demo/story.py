@@ -6,6 +6,7 @@ from checks import CheckFailed
 from command import DemoError
 from image_job import genome_job, missing_tools
 from jobs import Jobs
+from money import Money
 
 RUN_S = 600  # when to give up: jobs that compute take long on a busy machine
 PACE_S = 0.2
@@ -26,6 +27,7 @@ class Story:
         self.failed = ""
         self.moving = None  # the job that waits for GCL
         self.stopping = threading.Event()
+        self.money = Money(self)
 
     # --- The chapters ---------------------------------------------------------------------------------------------
 
@@ -39,7 +41,9 @@ class Story:
         self.join_film(render)
         self.wait_for_all([job for job in self.jobs if job not in services])
         self.cancel_services(services)
+        self.money.run_on_a_voucher()
         self.bring_home()
+        self.money.settle()
 
     def open_sites(self):
         self.watch.say("eight sites open and join by one line each; a ninth, gcl, is a stranger to them yet")

@@ -76,6 +76,38 @@ groups:
           summary: "The TLS certificate of {{ $labels.instance }} ends in {{ $value | humanizeDuration }}."
           action: Replace the file that tls_certificate names, and restart the daemon. Running jobs go on.
 
+      - alert: HansaBudgetLow
+        expr: hansa_budget_low == 1 or hansa_budget_jobs_waiting > 0
+        for: 30m
+        labels: {severity: ticket}
+        annotations:
+          summary: "The budget {{ $labels.budget }} at {{ $labels.instance }} runs low, or jobs wait for it."
+          action: Look at it with hansa budget show, and top it up with hansa budget add.
+
+      - alert: HansaCreditNearlyUsed
+        expr: hansa_credit_used > 0.9 * hansa_credit_limit
+        for: 30m
+        labels: {severity: ticket}
+        annotations:
+          summary: "{{ $labels.origin }} has used over 90 % of its credit at {{ $labels.instance }}."
+          action: Close a bill and record its payment with hansa bill paid, or raise the limit in policy.toml.
+
+      - alert: HansaChargeListsDiffer
+        expr: hansa_charge_lists_differing > 0
+        for: 1h
+        labels: {severity: ticket}
+        annotations:
+          summary: "{{ $labels.instance }} and another site have kept different lists of charges for an hour."
+          action: hansa bill list names the site. Test the connection with hansa site check.
+
+      - alert: HansaChargeListForked
+        expr: hansa_charge_lists_forked > 0
+        for: 1m
+        labels: {severity: page}
+        annotations:
+          summary: "{{ $labels.instance }} has seen two different charges with one number."
+          action: hansa bill list names the host. A copy of its state may be running; ask its operator before you sign a bill.
+
       - alert: HansaDiskLow
         expr: hansa_disk_free_bytes < 3 * hansa_disk_free_min_bytes or hansa_disk_free_bytes < 0.05 * hansa_disk_size_bytes
         for: 10m

@@ -46,6 +46,11 @@ tests:
       - {series: 'hansa_queue_oldest_seconds{instance="taihu"}', values: '90000x180'}
       - {series: 'hansa_membership_expiry_timestamp_seconds{instance="taihu"}', values: '864000x180'}
       - {series: 'hansa_tls_certificate_expiry_timestamp_seconds{instance="taihu"}', values: '864000x180'}
+      - {series: 'hansa_budget_low{instance="taihu"}', values: '1x180'}
+      - {series: 'hansa_credit_used{instance="taihu"}', values: '95x180'}
+      - {series: 'hansa_credit_limit{instance="taihu"}', values: '100x180'}
+      - {series: 'hansa_charge_lists_differing{instance="taihu"}', values: '1x180'}
+      - {series: 'hansa_charge_lists_forked{instance="taihu"}', values: '1x180'}
       - {series: 'hansa_disk_free_bytes{instance="taihu"}', values: '2e9x180'}
       - {series: 'hansa_disk_free_min_bytes{instance="taihu"}', values: '1e9x180'}
       - {series: 'hansa_disk_size_bytes{instance="taihu"}', values: '1e12x180'}
@@ -65,6 +70,10 @@ tests:
           - {labels: '{alertname="HansaQueueOld"}', value: 1}
           - {labels: '{alertname="HansaMembershipExpires"}', value: 1}
           - {labels: '{alertname="HansaTlsCertificateExpires"}', value: 1}
+          - {labels: '{alertname="HansaBudgetLow"}', value: 1}
+          - {labels: '{alertname="HansaCreditNearlyUsed"}', value: 1}
+          - {labels: '{alertname="HansaChargeListsDiffer"}', value: 1}
+          - {labels: '{alertname="HansaChargeListForked"}', value: 1}
           - {labels: '{alertname="HansaDiskLow"}', value: 1}
           - {labels: '{alertname="HansaMemoryLow"}', value: 1}
           - {labels: '{alertname="HansaJournalFails"}', value: 1}

@@ -6,6 +6,7 @@
 #include "hansa/types/mount_path.hpp"
 #include "src/api/job_remarks.hpp"
 #include "src/api/json_common.hpp"
+#include "src/api/json_cost.hpp"
 #include "src/api/json_views.hpp"
 #include "src/api/json_volume.hpp"
 
@@ -172,6 +173,7 @@ Json job_json(const JobView& job) {
   view["submission"] = submission_json(job);
   auto& counts = view["array_counts"];
   for (const auto& [state, count] : job.array_counts) counts[std::string(state)] = count;
+  view["cost"] = cost_json(job);
   view["machines"] = job.machines;
   view["checkpoint"] = checkpoint_json(*job.checkpoint);
   return view;
@@ -208,7 +210,7 @@ Json quote_json(const Quote& quote) {
                      {"tflops", line.tflops},
                      {"chosen", line.chosen}});
   }
-  return {{"quotes", std::move(lines)}};
+  return with_costs({{"quotes", std::move(lines)}}, quote);
 }
 
 std::string submitted_text(const SiteName& site, const Submitted& submitted, bool many) {

@@ -18,7 +18,7 @@ if(NOT HANSA_SANITIZE)
   target_link_options(hansa PRIVATE -static)  # scripts call it in loops: a static program starts three times as fast
 endif()
 add_executable(hansa-init hansa_init.cpp)  # beside hansa, which starts it for `hansa init`, backups and more
-target_link_libraries(hansa-init PRIVATE hansa_audit hansa_backup hansa_client_http hansa_config)
+target_link_libraries(hansa-init PRIVATE hansa_audit hansa_backup hansa_billing_json hansa_client_http hansa_config)
 add_executable(hansa-tls hansa_tls.cpp)  # beside hansa, which starts it for an https address
 target_link_libraries(hansa-tls PRIVATE hansa_tls_pipe)
 pkg_check_modules(CURSES REQUIRED IMPORTED_TARGET ncursesw)

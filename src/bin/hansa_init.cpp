@@ -5,14 +5,18 @@
 #include <chrono>
 #include <cstdio>
 #include <filesystem>
+#include <fstream>
 #include <string>
 #include <vector>
 
 #include "src/audit/audit_verify.hpp"
 #include "src/backup/site_backup.hpp"
+#include "src/billing/bill_file.hpp"
 #include "src/client/command/init_options.hpp"
 #include "src/client/http/outgoing_text.hpp"
 #include "src/client/http/problem.hpp"
+#include "src/client/text/language.hpp"
+#include "src/client/text/text_width.hpp"
 #include "src/config/init.hpp"
 #include "src/config/policy_file.hpp"
 #include "src/config/site_config.hpp"
@@ -38,6 +42,8 @@ InitOptions options_from(const client::Args& args) {
           .is_system = args.has("system"),
           .site = last("site"),
           .title = last("title"),
+          .currency = last("currency"),
+          .legal_name = last("legal-name"),
           .region = last("region"),
           .listen = last("listen"),
           .bulk_listen = last("bulk-listen"),
@@ -118,6 +124,17 @@ int fail(const Error& error) {
   return client::exit_code_of(error.kind);
 }
 
+int verify_bill(const std::string& path, const std::vector<std::string>& keys) {
+  client::set_language(client::language_of_terminal());
+  std::ifstream file(path == "-" ? "/dev/stdin" : path, std::ios::binary);
+  if (!file || std::filesystem::is_directory(path))
+    return fail(not_found(tr("can't read {}: name a file that hansa bill export wrote", path)));
+  const auto lines = billing::verify_bill(file, keys);
+  if (!lines) return fail({lines.error().kind, client::harmless(lines.error().text)});
+  for (const auto& line : *lines) std::printf("%s\n", client::harmless(line).c_str());
+  return 0;
+}
+
 // FILE and the folder of the site; none: that of the hansad service.
 int back_up(const std::string& file, const std::string& folder) {
   const auto now =
@@ -152,6 +169,8 @@ int run(const std::vector<std::string>& arguments) {
   if (arguments.size() > 1 && arguments[0] == "--verify-audit") {
     return verify_audit({arguments.begin() + 1, arguments.end()});
   }
+  if (arguments.size() > 1 && arguments[0] == "--verify-bill")
+    return verify_bill(arguments[1], {arguments.begin() + 2, arguments.end()});
   if (arguments.size() == 3 && arguments[0] == "--back-up") return back_up(arguments[1], arguments[2]);
   if (arguments.size() == 3 && arguments[0] == "--restore") return restore(arguments[1], arguments[2]);
   if (arguments.size() == 2 && arguments[0] == "--moved") return accept_moved(arguments[1]);

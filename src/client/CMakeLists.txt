@@ -5,6 +5,8 @@ add_subdirectory(http)
 # The command. No HTTP library, no configuration, threads for large uploads alone: it must start fast.
 hansa_library(hansa_client LIGHT
   SOURCES command/help.cpp command/helper.cpp command/local_users.cpp
+    billing/bill.cpp billing/bill_page.cpp billing/bill_tables.cpp billing/billing_words.cpp billing/budget.cpp
+    billing/charges.cpp billing/export_text.cpp billing/focus.cpp billing/usage_records.cpp
     jobs/cancel_jobs.cpp jobs/checkpoint_text.cpp jobs/job_list.cpp jobs/job_numbers.cpp jobs/job_states.cpp
     jobs/job_wait.cpp jobs/missing_report.cpp
     files/bundle.cpp files/fetch_report.cpp files/host_download.cpp files/host_files.cpp files/image.cpp files/results.cpp

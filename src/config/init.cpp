@@ -86,6 +86,8 @@ Result<SiteConfig> config_of(const InitOptions& options) {
   config.bulk_advertise = options.bulk_advertise;
   config.http = options.http;
   config.title = options.title;
+  config.billing.currency = options.currency;
+  config.billing.legal_name = options.legal_name;
   // Stricter than the defaults, which sites of release 0.1.0 rely on.
   config.withhold_secrets = true;
   config.http_hosts = {"localhost"};

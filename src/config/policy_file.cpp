@@ -12,6 +12,7 @@
 #include "hansa/types/utf8.hpp"
 #include "src/config/policy_images.hpp"
 #include "src/config/policy_keys.hpp"
+#include "src/config/policy_money.hpp"
 #include "src/config/policy_volumes.hpp"
 #include "src/scheduling/policy/matching.hpp"
 #include "src/scheduling/policy/rule_policy.hpp"
@@ -25,7 +26,9 @@ constexpr std::size_t policy_bytes_max = 1u << 20;
 
 class PolicyReader {
  public:
-  explicit PolicyReader(const std::string& file) : file_(file) {}
+  PolicyReader(const std::string& file, std::int32_t utc_offset_minutes) : file_(file) {
+    rules_.utc_offset_minutes = utc_offset_minutes;
+  }
 
   Result<PolicyRules> read(const toml::table& root) {
     for (const auto& [word, node] : root) {
@@ -35,7 +38,7 @@ class PolicyReader {
         return keys::mistake(file_, node,
                              "unknown key '" + name +
                                  "'; known are [guests], [send], [prices], [accounts], [users], [network], [images], "
-                                 "[datasets], [environments]");
+                                 "[datasets], [environments], [credit]");
       }
       if (table == nullptr) return keys::mistake(file_, node, "'" + name + "' must be a table: write [" + name + "]");
       if (auto status = read_table(name, *table); !status) return status.error();
@@ -46,7 +49,7 @@ class PolicyReader {
  private:
   static bool known(const std::string& name) {
     return name == "guests" || name == "send" || name == "images" || name == "datasets" || name == "environments" ||
-           name == "prices" || name == "accounts" || name == "users" || name == "network";
+           name == "prices" || name == "accounts" || name == "users" || name == "network" || name == "credit";
   }
 
   Status read_table(const std::string& name, const toml::table& table) {
@@ -57,7 +60,8 @@ class PolicyReader {
     if (name == "environments") return keys::read_volume_rule(table, file_, name, rules_.environments);
     if (name == "users") return read_users(table);
     if (name == "network") return read_networks(table);
-    return name == "prices" ? read_prices(table) : read_accounts(table);
+    if (name == "credit") return keys::read_credit(table, file_, rules_);
+    return name == "prices" ? keys::read_prices(table, file_, rules_) : read_accounts(table);
   }
 
   // The rules of a table, [[guests.rule]] and the like, each read by `read_one`.
@@ -160,6 +164,8 @@ class PolicyReader {
   Status read_users(const toml::table& table) {
     auto known = limit_keys(rules_.users_otherwise);
     known.push_back(rules_key(rules_.users, &PolicyReader::read_user_rule));
+    known.push_back(
+        keys::amount_key("descendants_cost_max", [this](std::int64_t most) { rules_.descendants_cost_max = most; }));
     return read_with_rules(table, "[users]", known);
   }
 
@@ -173,27 +179,8 @@ class PolicyReader {
                : success();
   }
 
-  Status read_prices(const toml::table& table) {
-    for (const auto& [pool, node] : table) {
-      const auto name = std::string(pool.str());
-      auto key = keys::price_key(name.c_str(), [&](double price) { rules_.prices[name] = price; });
-      if (!key.take(node)) return keys::mistake(file_, node, "'" + name + "' in [prices] must be " + key.allowed);
-    }
-    return success();
-  }
-
-  // A table by itself forgets it.
-  static std::vector<std::pair<std::string, const toml::node*>> in_order_of_file(const toml::table& table) {
-    std::vector<std::pair<std::string, const toml::node*>> entries;
-    for (const auto& [key, node] : table) entries.emplace_back(key.str(), &node);
-    std::stable_sort(entries.begin(), entries.end(), [](const auto& a, const auto& b) {
-      return a.second->source().begin.line < b.second->source().begin.line;
-    });
-    return entries;
-  }
-
   Status read_accounts(const toml::table& table) {
-    for (const auto& [guest, node] : in_order_of_file(table)) {
+    for (const auto& [guest, node] : keys::in_order_of_file(table)) {
       const auto account = node->value_exact<std::string>();
       if (!account || !keys::is_account(*account))
         return keys::mistake(file_, *node, "'" + guest + "' in [accounts] must be a local user's name other than root");
@@ -209,7 +196,7 @@ class PolicyReader {
   Status read_networks(const toml::table& table) {
     const std::map<std::string, GuestNetwork> networks{
         {"host", GuestNetwork::host}, {"outbound", GuestNetwork::outbound}, {"none", GuestNetwork::none}};
-    for (const auto& [guest, node] : in_order_of_file(table)) {
+    for (const auto& [guest, node] : keys::in_order_of_file(table)) {
       const auto network = networks.find(node->value_exact<std::string>().value_or(""));
       if (network == networks.end())
         return keys::mistake(file_, *node, "'" + guest + R"(' in [network] must be "host", "outbound" or "none")");
@@ -255,10 +242,10 @@ Status check_account(const std::string& name, bool started_as_root) {
 
 }  // namespace
 
-Result<PolicyRules> parse_policy(std::string_view text, const std::string& name) {
+Result<PolicyRules> parse_policy(std::string_view text, const std::string& name, std::int32_t utc_offset_minutes) {
   if (text.size() > policy_bytes_max) return usage_error(name + " is larger than 1 MiB, the limit for a policy file");
   try {
-    return PolicyReader(name).read(toml::parse(text));
+    return PolicyReader(name, utc_offset_minutes).read(toml::parse(text));
   } catch (const toml::parse_error& problem) {
     return usage_error(name + ':' + std::to_string(problem.source().begin.line) + ": " +
                        std::string(problem.description()));
@@ -281,6 +268,10 @@ Status check_policy(const PolicyRules& rules, const std::vector<Pool>& pools, bo
     for (const auto& pool : rule.pools) named.emplace_back(pool, "rule '" + rule.name + "'");
   }
   for (const auto& [pool, price] : rules.prices) named.emplace_back(pool, "[prices]");
+  for (const auto& [pool, price] : rules.own_prices) named.emplace_back(pool, "[prices.own]");
+  for (const auto& rule : rules.price_rules) {
+    for (const auto& pool : rule.pools) named.emplace_back(pool, "[[prices.rule]]");
+  }
   for (const auto& [pool, share] : rules.kept_by_pool) named.emplace_back(pool, "kept_by_pool");
   for (const auto& [pattern, where] : named) {
     if (auto status = check_pool(pattern, where, pools); !status) return status;
@@ -292,7 +283,7 @@ Status check_policy(const PolicyRules& rules, const std::vector<Pool>& pools, bo
 }
 
 std::shared_ptr<const Policy> make_policy(PolicyRules rules) {
-  if (rules == PolicyRules{}) return nullptr;
+  if (rules == PolicyRules{.utc_offset_minutes = rules.utc_offset_minutes}) return nullptr;
   return std::make_shared<const RulePolicy>(std::move(rules));
 }
 

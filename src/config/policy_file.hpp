@@ -14,8 +14,9 @@
 
 namespace hansa {
 
-// Any text gives rules or one mistake. `name` is what messages call it.
-Result<PolicyRules> parse_policy(std::string_view text, const std::string& name);
+// Any text gives rules or one mistake. `name` is what messages call it. The site's offset holds unless the text
+// names another.
+Result<PolicyRules> parse_policy(std::string_view text, const std::string& name, std::int32_t utc_offset_minutes = 0);
 Result<PolicyRules> load_policy(const std::string& path);
 
 // What is wrong with it at this site: pools that there are none of, accounts that don't exist or are root.

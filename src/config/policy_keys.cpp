@@ -128,6 +128,15 @@ Status read_keys(const toml::table& table, const std::string& file, const std::s
   return success();
 }
 
+std::vector<std::pair<std::string, const toml::node*>> in_order_of_file(const toml::table& table) {
+  std::vector<std::pair<std::string, const toml::node*>> entries;
+  for (const auto& [key, node] : table) entries.emplace_back(key.str(), &node);
+  std::stable_sort(entries.begin(), entries.end(), [](const auto& a, const auto& b) {
+    return a.second->source().begin.line < b.second->source().begin.line;
+  });
+  return entries;
+}
+
 Key name_key(std::string& value) {
   return {"name", "a word of letters, digits, '-', '_' and '.'", [&value](const toml::node& node) {
             const auto text = node.value_exact<std::string>();

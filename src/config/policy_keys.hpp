@@ -24,6 +24,8 @@ struct Key {
 Status read_keys(const toml::table& table, const std::string& file, const std::string& where,
                  const std::vector<Key>& keys);
 Error mistake(const std::string& file, const toml::node& node, const std::string& text);
+// A table by itself forgets that order.
+std::vector<std::pair<std::string, const toml::node*>> in_order_of_file(const toml::table& table);
 
 Key name_key(std::string& value);
 // `yes` or `no`, in these words.

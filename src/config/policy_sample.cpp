@@ -18,7 +18,7 @@ std::string_view sample_policy() {
 #kept_for_own_users = 0.25      # the share of each pool that guests never get
 #kept_by_pool = { cpu = 0.5 }   # the same share for single pools
 #share_of_one_site_max = 0.5    # the most of each pool for the guests of one site
-#utc_offset = "+08:00"          # the time zone of hours and days below
+#utc_offset = "+08:00"          # the time zone of hours and days below, if not that of hansad.toml
 
 #[[guests.rule]]
 #name = "neighbours-at-night"
@@ -38,6 +38,25 @@ std::string_view sample_policy() {
 # The price per unit and hour of each pool. It overrides the price in hansad.toml.
 #[prices]
 #a100 = 6.8
+
+# What this site's own users pay, at all hours. Without it they pay as guests do.
+#[prices.own]
+#a100 = 3.0
+
+# Prices by hour and origin. A bid averages them from the run's expected start to its time limit.
+#[[prices.rule]]
+#pools = ["a100"]
+#sites = ["wujiang"]
+#hours = ["22:00-06:00"]
+#days = ["sat", "sun"]
+#from = 2027-01-01              # the first day
+#until = 2027-03-31             # the last day
+#price = 4.0                    # or price_factor = 0.6
+
+# The most that an origin may owe: unpaid charges, and the most that its runs here can cost. The first match counts.
+#[credit]
+#wujiang = 50000
+#otherwise = 1000
 
 # The local account that runs a guest's job. The first match counts; root is refused.
 #[accounts]
@@ -86,6 +105,7 @@ std::string_view sample_policy() {
 #jobs_max = 10000
 #accelerators_max = 256
 #submissions_per_minute_max = 600
+#descendants_cost_max = 500     # what all jobs that are submitted inside one job may cost together
 
 #[[users.rule]]
 #users = ["student-*"]

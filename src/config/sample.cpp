@@ -36,6 +36,8 @@ constexpr std::string_view peer_words =
     "# 'hansad --peer' with this file prints the table of this site for other operators.\n";
 
 std::string table_words(const std::string& table) {
+  if (table == "billing")
+    return "\n# Budgets, charges and bills. Prices and credit limits are in the policy.\n[billing]\n";
   if (table == "backend") return "\n# The backend that runs jobs.\n[backend]\n";
   for (const auto& kind : backend_kinds()) {
     if (table != kind.name) continue;

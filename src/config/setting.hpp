@@ -39,6 +39,7 @@ std::vector<Setting> settings_of_backends();
 std::vector<Setting> image_settings();
 std::vector<Setting> tuning_settings();
 std::vector<Setting> limit_settings();
+std::vector<Setting> billing_settings();
 
 // Where a setting stands and what it means; `allowed` and the rest come from its kind.
 struct About {

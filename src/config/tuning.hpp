@@ -25,6 +25,11 @@ inline ControllerOptions tuned_controller(const SiteConfig& config) {
   options.market.call_interval = config.placement.call_again;
   options.bid_hold = config.placement.bid_hold;
   options.bid_valid = config.placement.bid_valid;
+  options.billing = {.currency = config.billing.currency,
+                     .utc_offset_minutes = config.billing.utc_offset_minutes,
+                     .legal_name = config.billing.legal_name,
+                     .budget_required = config.billing.require_budget,
+                     .warn_percent = config.billing.warn_percent};
   options.jobs_max = config.limits.queue_length_max;
   return options;
 }

@@ -11,8 +11,9 @@ hansa_library(hansa_gateway
   SOURCES gateway.cpp server.cpp session.cpp event_ring.cpp listen.cpp callers.cpp http.cpp problem.cpp
           routes.cpp routes_submit.cpp submission_size.cpp routes_jobs.cpp routes_files.cpp routes_run_files.cpp routes_site.cpp routes_trust.cpp routes_policy.cpp
           rights.cpp routes_tokens.cpp routes_steps.cpp tls_terminator.cpp tokens.cpp figures_text.cpp
+          routes_budgets.cpp routes_bills.cpp routes_charges.cpp billing_figures.cpp
           browsers.cpp sign_ins.cpp routes_sessions.cpp routes_page.cpp routes_plain_files.cpp
           connections.cpp reading_budget.cpp route_runner.cpp routes_volumes.cpp
           ${CMAKE_CURRENT_BINARY_DIR}/openapi_text.cpp
   LINKS hansa_types hansa_shares
-  PRIVATE_LINKS hansa_api_json hansa_bundle hansa_identity hansa_telemetry hansa_wire Boost::headers OpenSSL::SSL Threads::Threads ZLIB::ZLIB)
+  PRIVATE_LINKS hansa_api_json hansa_billing_json hansa_bundle hansa_identity hansa_telemetry hansa_wire Boost::headers OpenSSL::SSL Threads::Threads ZLIB::ZLIB)

@@ -29,6 +29,12 @@ std::optional<std::uint64_t> number_in(std::string_view text) {
 
 EventRing::EventRing(std::size_t events_max, std::uint32_t life) : life_(hex_of(life)), events_(events_max) {}
 
+static bool sees_event(const Caller& reader, const FederationEvent& event) {
+  if (event.kind == "budget_low") return reader.is_operator || person_of(reader) == event.user;
+  if (event.kind.starts_with("charge") || event.kind == "bill_changed") return reader.is_operator;
+  return sees_every_job(reader) || event.job.empty() || is_user_of(reader, event.user, *event.home);
+}
+
 void EventRing::add(const FederationEvent& event) {
   const std::lock_guard lock(mutex_);
   kept(++last_) = {.event = event};
@@ -63,8 +69,7 @@ EventRing::Piece EventRing::after(const EventPlace& place, std::size_t bytes_max
   }
   while (piece.next.number < last_ && piece.text.size() < bytes_max) {
     const auto& event = kept(++piece.next.number).event;
-    if (sees_every_job(reader) || event.job.empty() || is_user_of(reader, event.user, *event.home))
-      piece.text += text_of(piece.next.number);
+    if (sees_event(reader, event)) piece.text += text_of(piece.next.number);
   }
   return piece;
 }

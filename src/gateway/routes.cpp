@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "src/gateway/problem.hpp"
+#include "src/gateway/routes_billing.hpp"
 #include "src/gateway/routes_volumes.hpp"
 
 namespace hansa::gateway {
@@ -69,6 +70,22 @@ const Route routes[] = {
     {"GET", "/v1/sites/{}/check", check_site},
     {"POST", "/v1/policy/test", test_policy, policy_body_bytes_max},
     {"GET", "/v1/policy", show_policy},
+    {"GET", "/v1/budgets", list_budgets},
+    {"POST", "/v1/budgets", set_budget},
+    {"GET", "/v1/budgets/{}", get_budget},
+    {"POST", "/v1/budgets/{}/update", set_budget},
+    {"POST", "/v1/budgets/{}/entries", add_to_budget},
+    {"POST", "/v1/budgets/{}/write-off", write_off},
+    {"GET", "/v1/charges", list_charges},
+    {"GET", "/v1/usage", get_usage},
+    {"GET", "/v1/bills", list_bills},
+    {"POST", "/v1/bills", close_bills},
+    {"GET", "/v1/bills/{}", get_bill},
+    {"GET", "/v1/bills/{}/charges", list_charges_of_bill},
+    {"POST", "/v1/bills/{}/sign", sign_bill},
+    {"POST", "/v1/bills/{}/objections", object_to_charge},
+    {"POST", "/v1/bills/{}/corrections", correct_charge},
+    {"POST", "/v1/bills/{}/payments", record_payment},
     {"POST", "/v1/tokens", create_token},
     {"GET", "/v1/tokens", list_tokens},
     {"DELETE", "/v1/tokens/{}", revoke_token},

@@ -2,10 +2,11 @@
 #include <nlohmann/json.hpp>
 
 #include "hansa/types/modules.hpp"
-#include "hansa/volume_handler.hpp"
 #include "hansa/types/mount_path.hpp"
+#include "hansa/volume_handler.hpp"
 #include "protocol/wire/codec.hpp"
 #include "src/api/json_common.hpp"
+#include "src/api/json_cost.hpp"
 #include "src/api/json_image.hpp"
 #include "src/api/json_job.hpp"
 #include "src/api/json_views.hpp"
@@ -232,7 +233,8 @@ void submit_jobs(const RouteContext& context, HttpRequest request, const PathArg
   if (is_set(request, "test_only")) return quote(context, request.caller, std::move(*parsed), std::move(respond));
   const auto render = [site = context.site, many = parsed->many, notes = parsed->notes](const Submitted& answer) {
     const auto text = submitted_text(site, answer, many);
-    return HttpResponse{.status = 201, .body = many ? text : with_home(text, site, *answer.request, notes)};
+    return HttpResponse{.status = 201,
+                        .body = many ? text : with_home(with_budget(text, answer), site, *answer.request, notes)};
   };
   context.handler.call(request.caller, SubmitJobs{std::move(parsed->jobs)},
                        answering<Submitted>(std::move(respond), render));

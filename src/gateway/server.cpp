@@ -66,6 +66,7 @@ GatewayServer::GatewayServer(GatewayOptions options, ApiHandler& handler)
                .travel_on_request = options_.travel_on_request,
                .images = options_.images,
                .page = options_.page,
+               .billing = options_.billing,
                .sign_ins = &sign_ins_,
                .request_memory_bytes = options_.limits.request_memory_bytes},
       connections_(connection_shares(options_.limits), options_.limits.anonymous_max),

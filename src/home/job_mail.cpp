@@ -54,6 +54,9 @@ std::string find_mailer(const std::string& configured) {
 }
 
 void JobMail::hear(const FederationEvent& event) {
+  if (event.kind == "budget_low")
+    worker_.submit(
+        [this, event] { deliver(event.user, "Hansa: your budget runs low", mail_line("Warning", event.text), ""); });
   if (event.kind != "job_started" && event.kind != "job_finished" && event.kind != "job_requeued") return;
   auto name = parse_job_name(event.job);
   const auto id = name ? jobs_.resolve(*name) : std::nullopt;
@@ -87,15 +90,20 @@ void JobMail::send(const JobView& job, const std::string& kind) const {
   const auto news = news_of(job, kind);
   if (news.empty()) return;
   const auto& to = home.mail_user.empty() ? job.user : home.mail_user;
-  const auto fail = [&](const std::string& text) {
-    log_event(LogSeverity::warn, "mail_failed", {{"job", job.id_text}, {"text", text}});
-  };
-  if (!is_address_list(to)) return fail("'" + to + "' is no mail address");
   const auto subject =
       "Hansa Job_id=" + job.id_text.substr(job.origin.value.size() + 1) + " Name=" + job.name + " " + news;
   const auto body = mail_line("Job", job.id_text) + mail_line("State", job.state) + mail_line("Site", job.host.value) +
                     mail_line("Folder", home.start_folder) +
                     mail_line("Reason", job.outcome ? job.outcome->reason.text() : "");
+  deliver(to, subject, body, job.id_text);
+}
+
+void JobMail::deliver(const std::string& to, const std::string& subject, const std::string& body,
+                      const std::string& job) const {
+  const auto fail = [&](const std::string& text) {
+    log_event(LogSeverity::warn, "mail_failed", {{"job", job}, {"text", text}});
+  };
+  if (!is_address_list(to)) return fail("'" + to + "' is no mail address");
   const bool takes_headers = mailer_.ends_with("/sendmail");
   using Words = std::vector<std::string>;
   HelperProcess mailer(

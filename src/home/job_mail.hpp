@@ -1,5 +1,5 @@
-// Mail about a site's own jobs, as sbatch's --mail-type asks for it. It is sent once at most: a daemon that ends
-// forgets what it has not sent.
+// Mail about a site's own jobs, as sbatch's --mail-type asks for it, and about budgets that run low. It is sent once at
+// most: a daemon that ends forgets what it has not sent.
 #pragma once
 
 #include <mutex>
@@ -28,6 +28,8 @@ class JobMail {
  private:
   void ask(const JobName& name, const std::string& kind);
   void send(const JobView& job, const std::string& kind) const;
+  void deliver(const std::string& to, const std::string& subject, const std::string& body,
+               const std::string& job) const;
 
   const std::string mailer_;
   const RunIndex& jobs_;

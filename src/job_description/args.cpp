@@ -15,12 +15,13 @@ class Parser {
   Result<Args> run(Words policy) {
     while (at_ < arguments_.size()) {
       const std::string_view word = arguments_[at_++];
+      const bool is_amount = policy == Words::amounts && word.find_first_of("0123456789") == 1;
       if (word == "--") {
         args_.after_dashes = args_.words.empty();
         take_rest();
       } else if (word.starts_with("--")) {
         if (auto read = read_long(word.substr(2)); !read) return read.error();
-      } else if (word.size() > 1 && word.front() == '-') {
+      } else if (word.size() > 1 && word.front() == '-' && !is_amount) {
         if (auto read = read_letters(word.substr(1)); !read) return read.error();
       } else {
         args_.words.emplace_back(word);

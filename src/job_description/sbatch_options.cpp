@@ -221,11 +221,8 @@ std::string describe_limited_options(const SubmitForm& form) {
   auto some = joined("only hosts that run Slurm apply", names);
   if (const auto folder = form.passed_through.find("chdir"); folder != form.passed_through.end() && !form.in_folder)
     some += std::string(some.empty() ? "" : "; ") + "only hosts that have the folder apply --chdir=" + folder->second;
-  names.clear();
-  for (const std::string name : {"account", "qos"}) {
-    if (form.passed_through.contains(name) && !form.manner.parsable) names.push_back("--" + name);
-  }
-  if (!names.empty()) some += (some.empty() ? "" : "; ") + joined("only this site's own Slurm applies", names);
+  if (form.passed_through.contains("qos") && !form.manner.parsable)
+    some += std::string(some.empty() ? "" : "; ") + "only this site's own Slurm applies --qos";
   const auto none = joined("no host applies", form.left_out);
   return some + (some.empty() || none.empty() ? "" : "; ") + none;
 }

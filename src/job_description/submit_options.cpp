@@ -117,6 +117,8 @@ Status one_of(const std::string& value, std::initializer_list<const char*> known
 const SubmitOption settings[] = {
     {{"name", 'J', "NAME", N_("the job's name (default: the name of the script or command)")},
      set_text<&SubmitForm::name>},
+    {{"account", 'A', "NAME", N_("the budget that pays for the job (default: your default budget)")},
+     [](const std::string& v, SubmitForm& f) { return f.passed_through["account"] = v, success(); }},
     {{"gpus", 'G', "N", N_("accelerators of the whole job, spread evenly over its nodes; or MODEL:N")},
      [](const std::string& v, SubmitForm& f) { return set_gpus(v, &SubmitForm::gpus, f); }},
     {{"gpu", 0, "MODEL[,MODEL…]", N_("acceptable models, most preferred first: a100,h800,ascend910b")},

@@ -2,6 +2,8 @@
 
 #include <utility>
 
+#include "src/service/billing_audit.hpp"
+
 namespace hansa {
 namespace {
 
@@ -57,6 +59,11 @@ std::optional<AuditNote> note_of_job(const Caller& caller, std::string_view act,
 std::optional<AuditNote> note_of(const Caller& caller, const ApiCall& call, const RunIndex& directory) {
   if (const auto* act = std::get_if<ActOnJob>(&call))
     return note_of_job(caller, to_word(act->act), act->job, directory);
+  if (const auto* billing = std::get_if<BillingCall>(&call)) {
+    auto note = note_of_billing(*billing);
+    if (note) note->actor = actor_of(caller);
+    return note;
+  }
   std::optional<Act> act;
   if (const auto* on_site = std::get_if<ActOnSite>(&call)) {
     act = Act{to_word(on_site->act).data(), on_site->site.value.empty() ? "this site" : on_site->site.value};

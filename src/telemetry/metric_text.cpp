@@ -14,12 +14,11 @@ struct MetricText::Families {
   void begin(const std::string& name, const std::string& help, prometheus::MetricType type) {
     list.push_back({.name = name, .help = help, .type = type, .metric = {}});
   }
-  void add(std::vector<prometheus::ClientMetric::Label> labels, std::uint64_t value) {
+  void add(std::vector<prometheus::ClientMetric::Label> labels, double value) {
     auto& family = list.back();
     auto& metric = family.metric.emplace_back();
     metric.label = std::move(labels);
-    (family.type == prometheus::MetricType::Counter ? metric.counter.value : metric.gauge.value) =
-        static_cast<double>(value);
+    (family.type == prometheus::MetricType::Counter ? metric.counter.value : metric.gauge.value) = value;
   }
 };
 
@@ -35,11 +34,18 @@ void MetricText::gauge(const std::string& name, const std::string& help) {
 }
 
 void MetricText::sample(std::uint64_t value) {
-  families_->add({}, value);
+  families_->add({}, static_cast<double>(value));
 }
 
 void MetricText::sample(const std::string& label, const std::string& word, std::uint64_t value) {
-  families_->add({{label, word}}, value);
+  families_->add({{label, word}}, static_cast<double>(value));
+}
+
+void MetricText::sample(const std::map<std::string, std::string>& labels, double value) {
+  std::vector<prometheus::ClientMetric::Label> list;
+  list.reserve(labels.size());
+  for (const auto& [label, word] : labels) list.push_back({label, word});
+  families_->add(std::move(list), value);
 }
 
 void MetricText::samples(const std::string& label, const Counts& counts, std::initializer_list<const char*> always) {

@@ -24,6 +24,7 @@ class MetricText {
   void gauge(const std::string& name, const std::string& help);
   void sample(std::uint64_t value);
   void sample(const std::string& label, const std::string& word, std::uint64_t value);
+  void sample(const std::map<std::string, std::string>& labels, double value);
   // One sample a key; those of `always` even when nothing was counted, so that a rate has a zero to start from.
   void samples(const std::string& label, const Counts& counts, std::initializer_list<const char*> always = {});
 

@@ -424,6 +424,8 @@ constexpr ReasonTable words{{
     {ReasonCode::must_be_flag, "must_be_flag"},
     {ReasonCode::must_be_count, "must_be_count"},
     {ReasonCode::must_be_amount, "must_be_amount"},
+    {ReasonCode::must_be_money, "must_be_money"},
+    {ReasonCode::must_be_month, "must_be_month"},
     {ReasonCode::must_be_positive, "must_be_positive"},
     {ReasonCode::must_be_list, "must_be_list"},
     {ReasonCode::must_have_fewer, "must_have_fewer"},

@@ -542,6 +542,8 @@ constexpr ReasonTable english{{
     {ReasonCode::must_be_flag, "must be true or false"},
     {ReasonCode::must_be_count, "must be a whole number from {least:count} to {most:count}"},
     {ReasonCode::must_be_amount, "must be a number from 0 to {most:count}"},
+    {ReasonCode::must_be_money, "must be a decimal string such as 1200.50, with at most 6 decimals"},
+    {ReasonCode::must_be_month, "must be a month such as 2026-03"},
     {ReasonCode::must_be_positive, "must be above 0"},
     {ReasonCode::must_be_list, "must be a list"},
     {ReasonCode::must_have_fewer, "must have at most {most:count} items"},

@@ -468,6 +468,8 @@ constexpr ReasonTable chinese{{
     {ReasonCode::must_be_flag, "必须是 true 或 false"},
     {ReasonCode::must_be_count, "必须是 {least:count} 到 {most:count} 的整数"},
     {ReasonCode::must_be_amount, "必须是 0 到 {most:count} 的数"},
+    {ReasonCode::must_be_money, "必须是形如 1200.50 的十进制字符串，最多 6 位小数"},
+    {ReasonCode::must_be_month, "必须是形如 2026-03 的月份"},
     {ReasonCode::must_be_positive, "必须大于 0"},
     {ReasonCode::must_be_list, "必须是列表"},
     {ReasonCode::must_have_fewer, "最多 {most:count} 项"},

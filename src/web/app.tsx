@@ -8,6 +8,7 @@ import { Field, Pending } from "./parts";
 import { Audit } from "./screens/audit";
 import { JobScreen } from "./screens/job";
 import { Jobs, MyJobs } from "./screens/jobs";
+import { Money } from "./screens/money";
 import { NewJob } from "./screens/new_job";
 import { Overview } from "./screens/overview";
 import { Platform } from "./screens/platform";
@@ -25,6 +26,7 @@ const screens: { path: string; title: Text; View: FunctionComponent; roles: stri
   { path: "new", title: "newJob", View: NewJob, roles: "operator user" },
   { path: "sites", title: "sites", View: Sites, roles: "operator user reader" },
   { path: "platform", title: "platform", View: Platform, roles: "operator user" },
+  { path: "money", title: "money", View: Money, roles: "operator user" },
   { path: "trust", title: "trust", View: TrustScreen, roles: "operator" },
   { path: "audit", title: "audit", View: Audit, roles: "operator" },
 ];

@@ -1,6 +1,6 @@
 // The site's events. A browser opens six connections to a host, so one tab reads the stream for all tabs of its user.
 import { pause, request } from "./api";
-import { refresh, state } from "./state";
+import { refresh, state, tell } from "./state";
 import { t, word } from "./text";
 import type { Me, News } from "./types";
 
@@ -43,6 +43,7 @@ export function followNews(me: Me): () => void {
   let seconds = 0;
   const hear = (news: News) => {
     if (news.kind !== "lost") state.events = [news, ...state.events.slice(0, 9)];
+    if (news.kind === "budget_low" && news.user === me.user) tell(t("budget_low"));
     if (!news.job || news.user === me.user || me.role === "operator") due = 2;
   };
   const timer = setInterval(() => {

@@ -129,7 +129,7 @@ export function Bids({ bids, hours }: { bids: Bid[]; hours: number }) {
     bid.model || t("cores"),
     wait(bid.start_s!),
     money(bid.price_per_hour!),
-    money(bid.price_per_hour! * hours),
+    `${money(bid.price_per_hour! * hours)} ${bid.currency ?? ""}`,
   ];
   return (
     <Table

@@ -36,6 +36,11 @@ export function money(value: number): string {
   return value.toLocaleString(language, { minimumFractionDigits: 2, maximumFractionDigits: 2 });
 }
 
+// An amount of the API. One below 1 keeps its digits, so that a short run does not look free.
+export function cost(sum: string, currency: string): string {
+  return `${Math.abs(Number(sum)) < 1 ? sum : money(Number(sum))} ${currency}`.trim();
+}
+
 export function span(seconds: number): string {
   const [unit, size] =
     seconds < 120

@@ -44,11 +44,11 @@ export interface Job extends Reasoned {
     volumes?: { kind: string; name?: string; model?: string }[];
   };
   submission: { folder?: string };
+  cost: { amount: string; currency: string; budget: string; set_aside: string } | null;
   outcome: {
     exit_code: number;
     elapsed_s: number;
     memory_peak_bytes: number;
-    unit_hours: number;
     conflicts?: number;
     missing: { files: { path: string; why_code: string; why_values: Values }[] };
   } | null;
@@ -62,8 +62,45 @@ export interface Bid extends Reasoned {
   model?: string;
   start_s?: number;
   price_per_hour?: number;
+  currency?: string;
   offers: boolean;
   chosen: boolean | number;
+}
+export interface Budget {
+  name: string;
+  currency: string;
+  balance: string;
+  set_aside: string;
+  available: string;
+  charged: string;
+  members: string[];
+  low: boolean;
+  closed: boolean;
+}
+export interface Charge {
+  job: string;
+  user: string;
+  budget: string;
+  host: string;
+  booked: string;
+  currency: string;
+  ended: string | null;
+  billed_s: number;
+}
+export interface Usage {
+  this_month: string;
+  usage: { month: string; origin: string; host: string; runs: number; amount: string; currency: string }[];
+}
+export interface Bill {
+  id: string;
+  host: string;
+  origin: string;
+  total: string;
+  objected: string;
+  paid: string;
+  currency: string;
+  host_owner: { signed_at: string | null };
+  origin_owner: { signed_at: string | null };
 }
 export interface Why {
   queue_code?: string;

@@ -1,9 +1,12 @@
-// What users send: addresses, jobs in JSON, manifests, and job names. The first byte says which.
+// What users send: addresses, jobs in JSON, manifests, bills, amounts, and job names. The first byte says which.
 #include <nlohmann/json.hpp>
+#include <sstream>
 
 #include "src/api/json_job.hpp"
 #include "src/api/json_manifest.hpp"
+#include "src/billing/bill_file.hpp"
 #include "src/gateway/http.hpp"
+#include "src/gateway/routes_billing.hpp"
 #include "tests/fuzz/fuzz.hpp"
 
 using namespace hansa;
@@ -23,10 +26,16 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
   } else if (data[0] % 4 == 2) {
     const auto value = nlohmann::json::parse(text, nullptr, false);
     if (!value.is_discarded()) (void)gateway::read_manifest(value);
+    std::istringstream file{std::string(text)};
+    (void)billing::verify_bill(file, {});
   } else {
     (void)gateway::read_job_name(text, context.site);
     (void)parse_array(text);
     (void)parse_pool(text);
+    Month month = 0;
+    (void)gateway::read_month(std::string(text), month);
+    if (const auto amount = parse_amount(text))
+      fuzz::promise(*parse_amount(format_amount(*amount)) == *amount, "an amount reads back as it is written");
   }
   return 0;
 }

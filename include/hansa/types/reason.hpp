@@ -478,6 +478,8 @@ enum class ReasonCode : std::uint16_t {
   must_be_flag,
   must_be_count,
   must_be_amount,
+  must_be_money,
+  must_be_month,
   must_be_positive,
   must_be_list,
   must_have_fewer,

@@ -12,10 +12,10 @@ namespace hansa {
 namespace {
 
 Result<std::shared_ptr<const Policy>> read_for(const std::string& text, const std::string& name,
-                                               const std::vector<Pool>& pools) {
-  auto rules = parse_policy(text, name);
+                                               const SiteConfig& config) {
+  auto rules = parse_policy(text, name, config.billing.utc_offset_minutes);
   if (!rules) return rules.error();
-  if (auto fits = check_policy(*rules, pools, geteuid() == 0); !fits) {
+  if (auto fits = check_policy(*rules, config.pools, geteuid() == 0); !fits) {
     return Error{fits.error().kind, name + ": " + fits.error().text};
   }
   return make_policy(std::move(*rules));
@@ -37,7 +37,7 @@ Result<LoadedPolicy> ActivePolicy::load(const SiteConfig& config) const {
   loaded.shown.text = std::string{std::istreambuf_iterator<char>(file), {}};
   if (!file)
     return internal_error("can't read the policy file " + config.policy + ": give hansad permission to read it");
-  auto policy = read_for(loaded.shown.text, config.policy, config.pools);
+  auto policy = read_for(loaded.shown.text, config.policy, config);
   if (!policy) return policy.error();
   loaded.policy = std::move(*policy);
   return loaded;
@@ -53,8 +53,8 @@ std::shared_ptr<const Policy> ActivePolicy::policy() const {
   return in_force_.policy;
 }
 
-PolicyAccess ActivePolicy::access(std::vector<Pool> pools) const {
-  return {.read = [pools = std::move(pools)](const std::string& text) { return read_for(text, "the draft", pools); },
+PolicyAccess ActivePolicy::access(const SiteConfig& config) const {
+  return {.read = [config](const std::string& text) { return read_for(text, "the draft", config); },
           .show =
               [this] {
                 const std::lock_guard lock(mutex_);

@@ -27,7 +27,7 @@ class ActivePolicy {
   void take_up(LoadedPolicy loaded);
 
   std::shared_ptr<const Policy> policy() const;
-  PolicyAccess access(std::vector<Pool> pools) const;
+  PolicyAccess access(const SiteConfig& config) const;
 
  private:
   mutable std::mutex mutex_;

@@ -43,6 +43,8 @@ constexpr LoggedEvent logged_events[] = {
     {"files_port_open", LogSeverity::info},    {"maintenance_began", LogSeverity::info},
     {"maintenance_ended", LogSeverity::info},  {"site_runs_twice", LogSeverity::warn},
     {"job_ran_since_copy", LogSeverity::warn}, {"journal_is_outdated", LogSeverity::warn},
+    {"charge_objected", LogSeverity::warn},    {"charges_forked", LogSeverity::warn},
+    {"budget_low", LogSeverity::info},         {"bill_changed", LogSeverity::info},
     {"isolation_began", LogSeverity::warn},    {"isolation_ended", LogSeverity::info},
 };
 
@@ -176,6 +178,7 @@ Status Daemon::take_up(const std::string& config_path) {
   for (const auto& key : keys_awaiting_restart(parts_->as_written, *config))
     waiting += (waiting.empty() ? "" : ",") + key;
   config->pools = parts_->config.pools;  // what the rules are for: those that this daemon began with
+  config->billing = parts_->config.billing;
   auto policy = parts_->policy.load(*config);
   if (!policy) return policy.error();
   parts_->system->set_peers(known_sites(config->peers));

@@ -265,7 +265,11 @@ Status Daemon::Parts::open_gateway(const StoredState& stored) {
   options.is_job =
       std::bind_front(&HiddenRuns::may_have, HiddenRuns(RunFolders(shared_runs.empty() ? config.state : shared_runs)));
   options.page = open_page();
-  options.policy = policy.access(config.pools);
+  options.billing = {.charges = store->charges(),
+                     .legal_name = config.billing.legal_name,
+                     .utc_offset_minutes = config.billing.utc_offset_minutes,
+                     .in_metrics = config.billing.in_metrics};
+  options.policy = policy.access(config);
   options.run_files = api.get();
   image_fetcher = std::make_unique<ImageFetcher>(config, policy, *api, *volume_service);
   options.images = image_fetcher.get();

@@ -26,7 +26,7 @@ std::string wrapped(std::string_view help) {
 }  // namespace
 
 std::span<const Option> options_of(const Verb& verb) {
-  return verb.name == "submit" ? submit_options() : verb.options;
+  return verb.name == "submit" || verb.name == "quote" ? submit_options() : verb.options;
 }
 
 std::string command_of(const Verb& verb) {

@@ -11,6 +11,8 @@ inline constexpr Option init_options[] = {
     {"system", 0, "",
      N_("the site of this machine's hansad service: the configuration in /etc/hansa, the state in /var/lib/hansa")},
     {"title", 0, "TEXT", N_("what the web page shows beside the name, in any language")},
+    {"currency", 0, "CODE", N_("the currency of this site's prices, budgets and bills: CNY")},
+    {"legal-name", 0, "TEXT", N_("the name of this site's owner on bills")},
     {"region", 0, "PATH", N_("where it is: cn/east/suzhou")},
     {"listen", 0, "ENDPOINT",
      N_("the endpoint for other sites: tcp://127.0.0.1:7700; without it, this site only dials out")},

@@ -71,9 +71,14 @@ std::string accounted_state(Job job) {
   return state == "CONFIGURING" ? "PENDING" : state == "COMPLETING" ? "RUNNING" : state;
 }
 
+std::string of_cost(Job job, const char* field) {
+  return text_of(object_of(job, "cost"), field);
+}
+
 // Of two that begin alike the first is meant.
 const JobFact all_job_facts[] = {
-    {"Account", 10, [](Job job) { return of_submission(job, "account"); }},
+    {"Account", 10,
+     [](Job job) { return of_cost(job, "budget").empty() ? of_submission(job, "account") : of_cost(job, "budget"); }},
     {"AllocCPUS", 10, as_squeue<'C'>},
     {"AllocNodes", 10, as_squeue<'D'>},
     {"AllocTRES", 10, trackable_resources},
@@ -147,6 +152,9 @@ const JobFact all_job_facts[] = {
     {"UID", 10, nullptr},
     {"UserCPU", 10, nullptr},
     {"WCKey", 10, nullptr},
+    // Not Slurm's, so they come last.
+    {"Cost", 14, [](Job job) { return of_cost(job, "amount"); }},
+    {"Currency", 8, [](Job job) { return of_cost(job, "currency"); }},
 };
 
 }  // namespace

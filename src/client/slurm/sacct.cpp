@@ -115,7 +115,7 @@ std::string in_units(const std::string& size, const std::string& unit) {
 void print_accounted(const std::vector<AccountingColumn>& columns, const nlohmann::json& job, bool as_step,
                      const Args& args) {
   const std::string_view left_empty =
-      as_step ? " Comment Partition Priority QOS Reason ReqMem Timelimit TimelimitRaw User WorkDir "
+      as_step ? " Comment Cost Currency Partition Priority QOS Reason ReqMem Timelimit TimelimitRaw User WorkDir "
               : " MaxRSS NTasks ";
   std::vector<std::string> cells;
   for (const auto& column : columns) {

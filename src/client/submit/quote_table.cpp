@@ -20,6 +20,28 @@ std::string decimal(double number, const char* format) {
   return text;
 }
 
+Cell cost_remark(const nlohmann::json& line) {
+  if (text_of(line, "left").starts_with('-'))
+    return {tr("the budget covers --time {}", format_elapsed(number_of(line, "time_covered_s"))), Colour::bad};
+  if (!flag_of(line, "offers")) return {text_of(line, "reason"), Colour::faint};
+  return {flag_of(line, "chosen") ? tr("<- would run here") : "", Colour::good};
+}
+
+std::vector<Cell> cost_row(const nlohmann::json& line) {
+  const auto known = [&](const char* field, const std::string& text) {
+    return Cell::number(line.contains(field) ? text : "-");
+  };
+  const auto start_s = number_of(line, "start_s");
+  return {text_of(line, "site"),
+          text_of(line, "pool"),
+          text_of(line, "model"),
+          known("at_most", start_s > 0 ? format_span(start_s) : "now"),
+          known("at_most", decimal(number_of(line, "price_per_hour"), "%.2f")),
+          known("at_most", money_of(line, "at_most")),
+          known("left", text_of(line, "left")),
+          cost_remark(line)};
+}
+
 }  // namespace
 
 Result<int> print_quote(const std::string& body, bool json, bool coloured) {
@@ -46,6 +68,24 @@ Result<int> print_quote(const std::string& body, bool json, bool coloured) {
                           Cell(flag_of(line, "chosen") ? "<- would run here" : "", Colour::good)});
   }
   print(table.text(coloured));
+  if (any) return 0;
+  return refusal(tr("no site offers to run this job now; the last column gives the reasons"));
+}
+
+Result<int> print_costs(const std::string& body, bool coloured) {
+  const auto answer = parse_answer(body);
+  if (!answer) return answer.error();
+  Table table{.header = {N_("SITE"), N_("POOL"), N_("MODEL"), N_("START IN"), N_("PRICE/H"), N_("AT MOST"),
+                         N_("THEN LEFT"), ""},
+              .rows = {}};
+  bool any = false;
+  for (const auto& line : list_of(*answer, "quotes")) {
+    any = any || flag_of(line, "offers") || line.contains("left");
+    table.rows.push_back(cost_row(line));
+  }
+  print(table.text(coloured));
+  if (const auto budget = object_of(*answer, "budget"); !budget.empty())
+    print("\n" + tr("the budget {} has {} left", text_of(budget, "name"), money_of(budget, "available")) + "\n");
   if (any) return 0;
   return refusal(tr("no site offers to run this job now; the last column gives the reasons"));
 }

@@ -11,5 +11,7 @@ Result<int> print_quote(const std::string& body, bool json, bool coloured);
 
 // The choice alone, on standard error, as sbatch --test-only says it.
 Result<int> say_quote(const std::string& body);
+// For `hansa quote`: the most that the job can cost at each site, and what its budget then has left.
+Result<int> print_costs(const std::string& body, bool coloured);
 
 }  // namespace hansa::client

@@ -62,6 +62,16 @@ void tell_time_limit(const SubmitForm& form, const nlohmann::json& answer) {
   remark(tr("the job may run for {}: set another limit with --time", format_elapsed(limit)));
 }
 
+void tell_budget(const SubmitForm& form, const nlohmann::json& answer) {
+  if (form.manner.json || form.manner.quiet) return;
+  auto warnings = list_of(answer, "budget_warnings");
+  translate_reasons(warnings);
+  for (const auto& warning : warnings) remark(text_of(warning, "text"));
+  if (warnings.empty() && form.passed_through.contains("account") && !answer.contains("budget") &&
+      !form.manner.parsable)
+    remark(tr("no budget pays for this job: only this site's own Slurm applies --account"));
+}
+
 Outcome tell_submitted(Context& context, const SubmitForm& form, const Reply& reply) {
   const auto& manner = form.manner;
   const auto answer = nlohmann::json::parse(reply.body, nullptr, false);
@@ -83,6 +93,7 @@ Outcome tell_submitted(Context& context, const SubmitForm& form, const Reply& re
         tr("job {} was submitted, but its id could not be written to standard output: {}", id, std::strerror(lost)));
   }
   tell_time_limit(form, answer);
+  tell_budget(form, answer);
   return manner.wait ? wait_for(context.daemon, {id}) : 0;
 }
 

@@ -17,6 +17,12 @@ inline std::string text_of(const nlohmann::json& object, const char* field) {
   return found->is_string() ? found->get<std::string>() : found->dump();
 }
 
+// "12.00 CNY": an amount, with the object's currency if it names one.
+inline std::string money_of(const nlohmann::json& object, const char* field) {
+  const auto currency = text_of(object, "currency");
+  return text_of(object, field) + (currency.empty() ? "" : " " + currency);
+}
+
 inline double number_of(const nlohmann::json& object, const char* field, double otherwise = 0) {
   if (!object.is_object()) return otherwise;
   const auto found = object.find(field);

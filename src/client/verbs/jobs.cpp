@@ -70,6 +70,16 @@ std::vector<Cell> history_row(const nlohmann::json& job, double now_s) {
           text_of(job, "reason").empty() ? "-" : text_of(job, "reason")};
 }
 
+// A site without prices has no such column.
+void add_cost_column(Table& table, const nlohmann::json& jobs) {
+  if (std::all_of(jobs.begin(), jobs.end(), [](const auto& job) { return object_of(job, "cost").empty(); })) return;
+  if (!table.header.empty()) table.header.emplace_back(N_("COST"));
+  for (std::size_t i = 0; i < jobs.size(); ++i) {
+    const auto cost = object_of(jobs[i], "cost");
+    table.rows[i].push_back(Cell::number(cost.empty() ? "-" : money_of(cost, "amount")));
+  }
+}
+
 using Row = std::vector<Cell> (*)(const nlohmann::json& job, double now_s);
 
 Outcome show_list(Context& context, Args args, bool history, std::vector<std::string> header, Row row) {
@@ -95,6 +105,7 @@ Outcome show_list(Context& context, Args args, bool history, std::vector<std::st
   Table table{.header = args.has("noheader") ? std::vector<std::string>{} : std::move(header), .rows = {}};
   const auto now_s = static_cast<double>(std::time(nullptr));
   for (const auto& job : *jobs) table.rows.push_back(row(job, now_s));
+  if (history) add_cost_column(table, *jobs);
   print(table.text(context.coloured));
   return 0;
 }
@@ -125,6 +136,18 @@ void add_outcome(Table& table, const nlohmann::json& job) {
   add_line(table, N_("cpu time"), format_span(number_of(outcome, "cpu_s")));
   add_line(table, N_("peak memory"), format_bytes(number_of(outcome, "memory_peak_bytes")));
   add_line(table, N_("outputs"), format_bytes(number_of(outcome, "output_bytes")));
+}
+
+void add_cost(Table& table, const nlohmann::json& cost) {
+  const auto has = [&](const char* field) { return text_of(cost, field).find_first_not_of("0.") != std::string::npos; };
+  add_line(table, N_("budget"), text_of(cost, "budget"));
+  if (has("unit_price"))
+    add_line(table, N_("price"),
+             tr("{} a unit-hour for {} units, at most {} a run", money_of(cost, "unit_price"),
+                text_of(cost, "billed_units"), money_of(cost, "at_most")));
+  add_line(table, N_("cost"), has("running") ? tr("{} so far", money_of(cost, "amount")) : money_of(cost, "amount"));
+  if (has("set_aside")) add_line(table, N_("set aside"), money_of(cost, "set_aside"));
+  if (number_of(cost, "runs_charged") > 1) add_line(table, N_("runs charged"), text_of(cost, "runs_charged"));
 }
 
 // "1.2 GiB of 4.0 GiB are there"
@@ -179,6 +202,7 @@ std::string job_text(const nlohmann::json& job, bool coloured) {
   if (number_of(job, "array_tasks_waiting") > 0)
     add_line(table, N_("tasks waiting"), text_of(job, "array_tasks_waiting"));
   add_outcome(table, job);
+  add_cost(table, object_of(job, "cost"));
   for (const auto& line : list_of(object_of(job, "submission"), "remarks")) {
     if (line.is_string()) add_line(table, N_("remark"), line.get<std::string>());
   }

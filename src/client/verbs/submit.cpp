@@ -3,6 +3,7 @@
 #include <filesystem>
 
 #include "hansa/types/translation.hpp"
+#include "src/client/submit/quote_table.hpp"
 #include "src/client/submit/submit_job.hpp"
 #include "src/client/verbs/verbs.hpp"
 
@@ -23,19 +24,34 @@ Result<Work> work_of(const Args& args) {
   return Work{.script = "", .arguments = args.words, .default_name = std::filesystem::path(first).filename().string()};
 }
 
-}  // namespace
-
-Outcome run_submit(Context& context, const Args& args) {
-  const auto work = work_of(args);
-  if (!work) return work.error();
-  const auto form = gather_form(*work, [&](SubmitForm& into) -> Status {
+Result<SubmitForm> form_of(const Work& work, const Args& args) {
+  return gather_form(work, [&](SubmitForm& into) -> Status {
     for (const auto& [name, value] : args.given) {
       if (auto applied = apply_submit_option(name, value, into); !applied) return applied;
     }
     return success();
   });
+}
+
+}  // namespace
+
+Outcome run_submit(Context& context, const Args& args) {
+  const auto work = work_of(args);
+  if (!work) return work.error();
+  const auto form = form_of(*work, args);
   if (!form) return form.error();
   return submit_job(context, *work, *form);
+}
+
+Outcome run_quote(Context& context, const Args& args) {
+  const auto work = args.words.empty() && !args.has("wrap") ? Result<Work>(wrapped_command("true")) : work_of(args);
+  if (!work) return work.error();
+  auto form = form_of(*work, args);
+  if (!form) return form.error();
+  form->manner.test_only = true;
+  const auto reply = send_job(context, *work, *form);
+  if (!reply) return reply.error();
+  return form->manner.json ? print_quote(reply->body, true, false) : print_costs(reply->body, context.coloured);
 }
 
 }  // namespace hansa::client

@@ -1,6 +1,7 @@
 #include "src/client/verbs/verbs.hpp"
 
 #include "hansa/types/translation.hpp"
+#include "src/client/billing/billing_verbs.hpp"
 #include "src/client/command/helper.hpp"
 #include "src/client/command/init_options.hpp"
 #include "src/client/command/simulate_options.hpp"
@@ -208,6 +209,19 @@ const Verb all_verbs[] = {
      "  hansa rerun wujiang-1042\n", plain_options, run_rerun, Words::anywhere,
      N_("The host stops the old run when it answers. Until then both runs may be alive.\n"
         "An ended job does not change: hansa submits a new job with the same request and prints its id.\n")},
+    {"quote",
+     N_("show what a job would cost at each site, and what its budget has left"),
+     "[options] [SCRIPT]",
+     "  hansa quote --gpus 8 --time 2h\n  hansa quote -A vision train.sh\n",
+     {},
+     run_quote,
+     Words::end_options,
+     N_("The options are those of hansa submit. Nothing is submitted or set aside. An array is priced for one "
+        "task.\n")},
+    budget_verb,
+    charges_verb,
+    usage_verb,
+    bill_verb,
     {"status", N_("show whether this site is well, what is wrong, since when, and what to do"), "[--json]",
      "  hansa status\n  hansa status > /dev/null || echo look at this site\n", json_options, run_status,
      Words::anywhere,

@@ -11,6 +11,7 @@ namespace hansa::client {
 std::span<const Verb> verbs();
 
 Outcome run_submit(Context&, const Args&);
+Outcome run_quote(Context&, const Args&);
 Outcome run_queue(Context&, const Args&);
 Outcome run_history(Context&, const Args&);
 Outcome run_job(Context&, const Args&);

@@ -7,6 +7,7 @@
 #include "hansa/types/site.hpp"
 #include "src/scheduling/policy/image_rules.hpp"
 #include "src/scheduling/policy/matching.hpp"
+#include "src/scheduling/policy/prices.hpp"
 
 namespace hansa {
 namespace {
@@ -96,7 +97,7 @@ GuestRuling RulePolicy::on_guest(const GuestAsk& ask) const {
 }
 
 GuestRuling RulePolicy::ruling_of(const GuestRule& rule, const GuestAsk& ask) const {
-  const auto usual = price_of(ask.pool);
+  const auto usual = usual_price(ask);
   GuestRuling ruling{.accepted = rule.accept,
                      .rule = rule.name,
                      .why = rule.accept ? ReasonCode::accepted_by_rule : ReasonCode::declined_by_rule,
@@ -109,7 +110,7 @@ GuestRuling RulePolicy::without_rule(const GuestAsk& ask) const {
   GuestRuling ruling{.accepted = rules_.accept_otherwise,
                      .rule = "otherwise",
                      .why = rules_.accept_otherwise ? ReasonCode::guests_accepted : ReasonCode::guests_declined,
-                     .price_per_unit_hour = price_of(ask.pool)};
+                     .price_per_unit_hour = usual_price(ask)};
   if (ruling.accepted) hold_to_shares(ask, nullptr, ruling);
   return ruling;
 }
@@ -182,6 +183,24 @@ GuestNetwork RulePolicy::network_of(const SiteName& origin, std::string_view use
 double RulePolicy::price_of(const Pool& pool) const {
   const auto price = rules_.prices.find(pool.name);
   return price == rules_.prices.end() ? pool.price_per_unit_hour : price->second;
+}
+
+double RulePolicy::usual_price(const GuestAsk& ask) const {
+  const WallTime start{ask.at.unix_ms + ask.starts_in.count() / 1000};
+  return average_price(rules_,
+                       {ask.pool.name, ask.origin.value, price_of(ask.pool), start, ask.request.resources.time_limit});
+}
+
+double RulePolicy::own_price(const Pool& pool, WallTime start, Duration length) const {
+  if (const auto own = rules_.own_prices.find(pool.name); own != rules_.own_prices.end()) return own->second;
+  return average_price(rules_, {pool.name, "", price_of(pool), start, length});
+}
+
+std::optional<std::int64_t> RulePolicy::credit_limit(const SiteName& origin) const {
+  for (const auto& rule : rules_.credit) {
+    if (is_meant(rule.origin, origin.value)) return rule.limit;
+  }
+  return rules_.credit_otherwise;
 }
 
 }  // namespace hansa

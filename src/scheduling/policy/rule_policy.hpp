@@ -23,10 +23,14 @@ class RulePolicy final : public Policy {
   std::string account_of(const SiteName& origin, std::string_view user) const override;
   GuestNetwork network_of(const SiteName& origin, std::string_view user) const override;
   double price_of(const Pool& pool) const override;
+  double own_price(const Pool& pool, WallTime start, Duration length) const override;
+  std::optional<std::int64_t> credit_limit(const SiteName& origin) const override;
+  std::optional<std::int64_t> descendants_cost_max() const override { return rules_.descendants_cost_max; }
 
   const PolicyRules& rules() const { return rules_; }
 
  private:
+  double usual_price(const GuestAsk& ask) const;
   GuestRuling ruling_of(const GuestRule& rule, const GuestAsk& ask) const;
   GuestRuling without_rule(const GuestAsk& ask) const;
   void hold_to_shares(const GuestAsk& ask, const GuestRule* rule, GuestRuling& ruling) const;

@@ -43,6 +43,26 @@ struct GuestRule {
   bool operator==(const GuestRule&) const = default;
 };
 
+struct PriceRule {
+  std::vector<std::string> pools;
+  std::vector<std::string> sites;  // origins
+  std::vector<HoursOfDay> hours;
+  std::vector<std::uint32_t> days;
+  std::optional<std::int64_t> first_day;  // since 1970, in local time
+  std::optional<std::int64_t> last_day;
+  std::optional<double> price;
+  std::optional<double> price_factor;  // of the pool's
+
+  bool operator==(const PriceRule&) const = default;
+};
+
+struct CreditRule {
+  std::string origin;      // a pattern
+  std::int64_t limit = 0;  // millionths
+
+  bool operator==(const CreditRule&) const = default;
+};
+
 struct SendRule {
   std::string name;
   bool allow = true;
@@ -108,7 +128,12 @@ struct PolicyRules {
   VolumeRule environments;
   ImageRules images;
   std::map<std::string, double> prices;  // by pool
-  std::vector<AccountRule> accounts;     // the first that matches
+  std::map<std::string, double> own_prices;
+  std::vector<PriceRule> price_rules;  // the first that holds
+  std::vector<CreditRule> credit;      // the first that matches
+  std::optional<std::int64_t> credit_otherwise;
+  std::optional<std::int64_t> descendants_cost_max;
+  std::vector<AccountRule> accounts;  // the first that matches
   std::string account_otherwise;
   std::vector<NetworkRule> networks;  // the first that matches
   GuestNetwork network_otherwise = GuestNetwork::host;

@@ -3,7 +3,7 @@ import { download, get, report, useAnswer } from "../api";
 import { Bids, Panel, Pending, State, Table } from "../parts";
 import { imageOf } from "../script";
 import { state } from "../state";
-import { bytes, moment, sentence, siteName, span, t, type Text } from "../text";
+import { bytes, cost, moment, sentence, siteName, span, t, type Text } from "../text";
 import type { Entry, Job, Why } from "../types";
 import { Actions, isMine } from "./actions";
 import { JobTable, Notify, whyOf } from "./jobs";
@@ -28,6 +28,18 @@ function Phases({ job }: { job: Job }) {
         </li>
       ))}
     </ol>
+  );
+}
+
+function Cost({ job }: { job: Job }) {
+  if (!job.cost) return null;
+  const { amount, currency, budget, set_aside } = job.cost;
+  return (
+    <p>
+      {t(job.outcome ? "cost" : "costSoFar")}: <strong>{cost(amount, currency)}</strong>
+      {Number(set_aside) > 0 && ` · ${t("setAside")}: ${cost(set_aside, currency)}`}
+      {budget && ` · ${t("budget")}: ${budget}`}
+    </p>
   );
 }
 
@@ -85,6 +97,7 @@ export function JobScreen({ id }: { id: string }) {
             <p>{t("used", outcome.exit_code, span(outcome.elapsed_s), bytes(outcome.memory_peak_bytes))}</p>
           )}
         </div>
+        <Cost job={job} />
         {!job.array_counts && <Phases job={job} />}
         <p class="faint">
           {t("asks", request.nodes, request.cores_per_node, request.accelerators_per_node, span(job.time_limit_s))}

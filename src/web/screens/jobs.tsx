@@ -4,7 +4,7 @@ import { useState } from "preact/hooks";
 import { useAnswer } from "../api";
 import { Choice, Field, pageSize, Pages, Pending, State, Table } from "../parts";
 import { place, redraw, state } from "../state";
-import { counts, moment, sentence, siteName, t, word } from "../text";
+import { cost, counts, moment, sentence, siteName, t, word } from "../text";
 import type { Job, JobList } from "../types";
 import { Actions, isMine } from "./actions";
 import { Capacity } from "./sites";
@@ -61,6 +61,7 @@ export function JobTable({ filters, below }: { filters: Record<string, string | 
     whyOf(job),
     siteName(job.host),
     moment(job.submitted),
+    job.cost ? cost(job.cost.amount, job.cost.currency) : "",
   ];
   return (
     <>
@@ -78,7 +79,7 @@ export function JobTable({ filters, below }: { filters: Record<string, string | 
           <span class="faint">{t("selected", chosen.length)}</span>
         </div>
         <Table
-          heads={["job", "name", "user", "state", "why", "site", "submitted"]}
+          heads={["job", "name", "user", "state", "why", "site", "submitted", "cost"]}
           rows={jobs}
           id={(job) => job.id}
           cells={cells}

@@ -200,6 +200,7 @@ export function NewJob() {
               <Field label="array" {...of("array")} />
               <Field label="region" {...of("region")} />
               <Field label="onlySites" {...of("sites")} />
+              <Field label="budget" {...of("account")} />
             </div>
           </details>
           <button class="primary" disabled={busy}>

@@ -1,12 +1,13 @@
 // A city's public platform: kinds of work with their price and wait, three offers, and what one has spent.
 import { useState } from "preact/hooks";
 import { get, useAnswer } from "../api";
-import { Field, Figure, Pending } from "../parts";
+import { Figure, Panel, Pending } from "../parts";
 import { offersFor, withOptions } from "../script";
 import { state } from "../state";
-import { amount, money, siteName, span, t, type Text, wait } from "../text";
-import type { Bid, Job, JobList } from "../types";
-import { jobsPath, JobTable } from "./jobs";
+import { amount, cost, money, siteName, span, t, type Text, wait } from "../text";
+import type { Bid, Budget, Usage } from "../types";
+import { JobTable } from "./jobs";
+import { Budgets } from "./money";
 import { openPools, pflops, sum } from "./sites";
 
 const kinds: [Text, Record<string, string>][] = [
@@ -23,34 +24,20 @@ const measures: [Text, (bid: Bid) => number][] = [
   ["nearest", (bid) => (bid.site === state.me!.site ? 0 : (state.sites.get(bid.site)?.rtt_s ?? 1))],
 ];
 
-function costOf(job: Job): number {
-  const pool = state.sites.get(job.host ?? "")?.pools.find((each) => each.pool === job.where.split("[")[0]);
-  return (job.outcome?.unit_hours ?? 0) * (pool?.price_per_unit_hour ?? 0);
-}
-
 function readPlatform() {
-  const today = new Date();
-  const month = jobsPath({
-    user: state.me!.user,
-    arrays: "",
-    order: "newest",
-    limit: 1000,
-    from_ms: new Date(today.getFullYear(), today.getMonth()).getTime(),
-  });
   const offers = kinds.map(([, options]) => offersFor(withOptions("#!/bin/sh\n", options)).catch(() => null));
-  return Promise.all([get<JobList>(month), Promise.all(offers)]);
+  return Promise.all([get<Usage>("usage?me=1&by=month"), get<{ budgets: Budget[] }>("budgets"), Promise.all(offers)]);
 }
 
 export function Platform() {
   const [chosen, choose] = useState(0);
-  const [budget, setBudget] = useState(localStorage.getItem("budget") ?? "");
   const answer = useAnswer("", readPlatform);
   if (!answer.value) return <Pending answer={answer} />;
-  const [{ jobs, total }, offers] = answer.value;
+  const [{ usage, this_month }, { budgets }, offers] = answer.value;
   const best = (kind: number, measure: (bid: Bid) => number) =>
     offers[kind]?.quotes.filter((bid) => bid.offers).sort((a, b) => measure(a) - measure(b))[0];
   const summary = (bid?: Bid) => (bid ? t("offer", wait(bid.start_s!), money(bid.price_per_hour!)) : t("noOffer"));
-  const spent = sum(jobs, costOf);
+  const spent = usage.filter((each) => each.month === this_month);
   return (
     <>
       <p class="band">
@@ -87,7 +74,7 @@ export function Platform() {
               {bid && (
                 <p class="row">
                   <strong>
-                    {t("atMost")}: {money(bid.price_per_hour! * offers[chosen]!.hours)}
+                    {t("atMost")}: {money(bid.price_per_hour! * offers[chosen]!.hours)} {bid.currency}
                   </strong>
                   <a
                     class="button primary"
@@ -103,25 +90,12 @@ export function Platform() {
       </div>
       <h2>{t("month")}</h2>
       <dl class="cards">
-        <Figure label="jobs">{amount(total)}</Figure>
-        <Figure label="spent">
-          {money(spent)}
-          {total > jobs.length && <small>{t("latestOnly", jobs.length)}</small>}
-        </Figure>
-        <Figure label="remaining">{budget ? money(Number(budget) - spent) : "–"}</Figure>
+        <Figure label="runs">{amount(sum(spent, (each) => each.runs))}</Figure>
+        <Figure label="spent">{spent.map((each) => cost(each.amount, each.currency)).join(" + ") || money(0)}</Figure>
       </dl>
-      <div class="row">
-        <Field
-          label="budget"
-          type="number"
-          min={0}
-          value={budget}
-          set={(value) => {
-            setBudget(value);
-            localStorage.setItem("budget", value);
-          }}
-        />
-      </div>
+      <Panel title="budgets">
+        <Budgets budgets={budgets.filter((each) => each.members.includes(state.me!.user))} />
+      </Panel>
       <h2>{t("myJobs")}</h2>
       <JobTable filters={{ user: state.me!.user, order: "newest" }} />
     </>

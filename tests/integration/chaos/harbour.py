@@ -14,6 +14,8 @@ import subprocess
 import sys
 import time
 
+from charges import PRICE
+
 sys.path.insert(0, os.path.join(os.path.dirname(os.path.abspath(__file__)), "..", "federation"))
 from sites import PROGRAMS, Site, wait_until  # noqa: E402,F401  pylint: disable=wrong-import-position,unused-import
 
@@ -22,6 +24,7 @@ GRACE_S = 1
 SETTINGS = (("gossip", "protocol_period_ms = 200"),
             ("link", "handshake_ms = 1500\nheartbeat_ms = 300\nsilence_max_ms = 1500"),
             ("placement", "margin_ms = 500\ncall_again_ms = 500"),
+            ("billing", 'currency = "CNY"'),
             ("backend", f"grace_s = {GRACE_S}"),
             ("limits", 'disk_free_bytes_min = "1MiB"\nchunk_store_bytes_max = "64MiB"'))
 
@@ -39,7 +42,7 @@ class UnixConnection(http.client.HTTPConnection):
 
 class ChaosSite(Site):
     def __init__(self, folder, name, network):
-        super().__init__(folder, name, ["name=cpu,nodes=2,cpus=4,memory_gb=8"], address=network.address(name),
+        super().__init__(folder, name, [f"name=cpu,nodes=2,cpus=4,memory_gb=8,price={PRICE}"], address=network.address(name),
                          inside=network.inside(name))
         for section, line in SETTINGS:
             self.set(section, line)

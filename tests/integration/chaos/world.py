@@ -10,6 +10,7 @@ import threading
 import time
 
 import namespaces
+from charges import open_budget, wrong_money
 from faults import RARE, Faults
 from harbour import ChaosSite
 from judge import Judge
@@ -136,6 +137,8 @@ class World:
         for site in self.sites:
             site.up()
         self.wait(lambda: all(site.ready() for site in self.sites), 120, "every site answers")
+        for site in self.sites:
+            open_budget(site)
         for each in (*self.users, self.watch):
             each.start()
         self.strike_until(time.monotonic() + self.shape["faults_s"])
@@ -217,6 +220,8 @@ class World:
         if all(jobs is not None for jobs in shown.values()):
             self.judge.judge(shown)
             self.leaks()
+            for each in self.wait_for_none(lambda: wrong_money(self), 60)[:10]:
+                self.fail(each)
         for state, number in self.judge.finals.items():
             self.count(f"ended as {state}", number)
         self.count("runs that started", sum(map(len, self.judge.runs.values())))

@@ -115,6 +115,7 @@ const steps = {
     await press("Submit");
     await sees("Running", "h2");
     await sees("taihu", ".phases");
+    await sees("Cost so far");
     await sees(markup, "pre");
     await inspect("running");
   },

@@ -72,7 +72,7 @@ TEST(Sbatch, OthersAreNamedInOneWarningWithThoseWhoApplyThem) {
   EXPECT_EQ(form.passed_through, expected);
   EXPECT_EQ(describe_limited_options(form),
             "only hosts that run Slurm apply --constraint=a|b, --gres=shard:2; only hosts that have the folder apply "
-            "--chdir=/home/ann; only this site's own Slurm applies --account, --qos; "
+            "--chdir=/home/ann; only this site's own Slurm applies --qos; "
             "no host applies --new-thing, --newer");
   EXPECT_EQ(describe_limited_options(SubmitForm{}), "");
 }

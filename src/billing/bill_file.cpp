@@ -1,0 +1,164 @@
+#include "src/billing/bill_file.hpp"
+
+#include <nlohmann/json.hpp>
+#include <optional>
+#include <set>
+#include <stdexcept>
+
+#include "hansa/types/translation.hpp"
+#include "hansa/types/utf8.hpp"
+#include "protocol/billing/codec.hpp"
+#include "protocol/billing/proof.hpp"
+#include "src/api/json_common.hpp"
+#include "src/billing/json_billing.hpp"
+#include "src/identity/key_text.hpp"
+#include "src/identity/sodium_signatures.hpp"
+
+namespace hansa::billing {
+namespace {
+
+using nlohmann::json;
+
+// Only an exception stops the parser from its callback.
+struct InvalidBill : std::runtime_error {
+  using std::runtime_error::runtime_error;
+};
+
+InvalidBill not_a_bill() {
+  return InvalidBill(tr("the file is not a whole bill: write one with hansa bill export BILL"));
+}
+
+template <class T>
+Signed<T> signed_part_of(const json& shown) {
+  const auto hex = shown.at("signed").get<std::string>();
+  std::string bytes(hex.size() / 2, '\0');
+  if (!from_hex(hex, reinterpret_cast<std::uint8_t*>(bytes.data()), bytes.size())) throw not_a_bill();
+  auto value = from_bytes<T>(bytes);
+  if (!value) throw not_a_bill();
+  return {std::move(*value), std::move(bytes), {}};
+}
+
+void expect_as_signed(const json& shown, const nlohmann::ordered_json& as_signed, const std::string& what) {
+  const auto changes = json::diff(json::parse(gateway::to_text(as_signed)), shown);
+  if (changes.empty()) return;
+  const auto field = changes.front().at("path").get<std::string>().substr(1, 60);
+  throw InvalidBill(tr("the bill is not valid: '{}' of {} differs from what was signed", field, what));
+}
+
+class BillReader {
+ public:
+  explicit BillReader(const Signatures& crypto) : crypto_(crypto) {}
+
+  Bill read(std::istream& file) {
+    const auto hear = [this](int depth, json::parse_event_t event, json& value) { return keeps(depth, event, value); };
+    const bool is_utf16 = file.peek() >= 0xFE;  // as PowerShell saves a command's output
+    const auto rest = is_utf16 ? json::parse(text_of_file(wide_text(file)), hear) : json::parse(file, hear);
+    if (!check_ || rest.size() != 2 || rest.at("charges") != json::array()) throw not_a_bill();
+    if (!check_->is_complete())
+      throw InvalidBill(tr("the bill is not valid: its charges do not give its hash and its sum"));
+    return bill_;
+  }
+
+ private:
+  static std::string wide_text(std::istream& file) {
+    constexpr std::size_t bytes_max = std::size_t{64} << 20;
+    std::string bytes;
+    for (char byte = 0; bytes.size() <= bytes_max && file.get(byte);) bytes += byte;
+    if (bytes.size() > bytes_max) throw InvalidBill(tr("the file is UTF-16 and larger than 64 MiB: save it as UTF-8"));
+    return bytes;
+  }
+
+  bool keeps(int depth, json::parse_event_t event, const json& value) {
+    using Event = json::parse_event_t;
+    constexpr int depth_max = 4;
+    constexpr std::size_t values_max = 1'000'000;  // of the bill, or of one charge
+    if (depth > depth_max || ++values_ > values_max) throw not_a_bill();
+    if (event == Event::object_start) names_.emplace_back();
+    // Of a field that stands twice, a person may read the other one.
+    if (event == Event::key && !names_.back().insert(value.get<std::string>()).second) throw not_a_bill();
+    if (event == Event::key && depth == 1) part_ = value.get<std::string>();
+    if (event != Event::object_end) return true;
+    names_.pop_back();
+    if (depth == 1 && part_ == "bill") take_bill(value);
+    if (depth != 2 || part_ != "charges") return true;
+    take_charge(value);
+    return false;
+  }
+
+  void take_bill(const json& shown) {
+    bill_ = signed_part_of<Bill>(shown).value;
+    if (!is_authentic(bill_, crypto_)) throw InvalidBill(tr("the bill is not valid: a signature does not match"));
+    expect_as_signed(shown, signed_bill_json(name_of(bill_, crypto_), bill_), tr("the bill"));
+    check_.emplace(bill_.text.value, crypto_);
+  }
+
+  void take_charge(const json& shown) {
+    if (!check_) throw not_a_bill();
+    const auto charge = signed_part_of<Charge>(shown);
+    const auto what = tr("charge {}", std::to_string(charge.value.id.number));
+    if (!check_->add(charge))
+      throw InvalidBill(tr("the bill is not valid: {} does not follow the charge before it", what));
+    expect_as_signed(shown, signed_charge_json(charge, bill_.text.value.list), what);
+    values_ = 0;
+  }
+
+  const Signatures& crypto_;
+  std::string part_;
+  std::vector<std::set<std::string>> names_;  // of each object that is open
+  std::size_t values_ = 0;
+  Bill bill_;
+  std::optional<BillCheck> check_;
+};
+
+// Anybody can write a bill that names a key. Only a signature ties the key's owner to it.
+Status check_signer(const Bill& bill, const std::string& text) {
+  const auto key = parse_key<IdentityKey>(text);
+  if (!key) return usage_error("--key: " + key.error().text);
+  const auto& list = bill.text.value.list;
+  const bool is_host = *key == list.host_key;
+  if (!is_host && *key != list.origin_key)
+    return refusal(tr("the bill is not valid for the key {}: its host and its origin have other keys", key_text(*key)));
+  if (signature_of(bill, is_host) != nullptr) return success();
+  return refusal(tr("the owner of {} has not signed this bill: export it again after hansa bill sign there",
+                    (is_host ? list.host : list.origin).value));
+}
+
+std::string signature_line(const Bill& bill, bool of_host) {
+  const auto& list = bill.text.value.list;
+  const auto& site = (of_host ? list.host : list.origin).value;
+  const auto* act = signature_of(bill, of_host);
+  if (act == nullptr) return tr("{} has not signed it", site);
+  return tr("{} signed it at {} with the key {}", act->text.empty() ? site : site + " (" + act->text + ")",
+            format_utc_seconds(act->at), key_text(of_host ? list.host_key : list.origin_key));
+}
+
+std::vector<std::string> verdict_of(const Bill& bill, const Signatures& crypto) {
+  const auto& text = bill.text.value;
+  const auto money = [&](Amount amount) { return format_money({amount, text.list.currency}); };
+  return {tr("the bill {} is valid: charges {} to {}, total {}, objected to {}, paid {}", name_of(bill, crypto),
+             std::to_string(text.first), std::to_string(text.last), money(rounded_to_cents(text.sum)),
+             money(sum_of(bill, BillActKind::objection)), money(sum_of(bill, BillActKind::payment))),
+          signature_line(bill, true), signature_line(bill, false)};
+}
+
+}  // namespace
+
+Result<std::vector<std::string>> verify_bill(std::istream& file, const std::vector<std::string>& keys) {
+  const SodiumSignatures crypto(generate_keys());  // it signs nothing
+  try {
+    const auto bill = BillReader(crypto).read(file);
+    for (const auto& key : keys) {
+      if (auto has_signed = check_signer(bill, key); !has_signed) return has_signed.error();
+    }
+    auto lines = verdict_of(bill, crypto);
+    if (keys.empty())
+      lines.push_back(tr("these keys come from the file: to know who signed, give each site's key with --key"));
+    return lines;
+  } catch (const InvalidBill& invalid) {
+    return refusal(std::string(invalid.what()));
+  } catch (const json::exception&) {
+    return refusal(std::string(not_a_bill().what()));
+  }
+}
+
+}  // namespace hansa::billing

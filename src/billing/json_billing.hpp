@@ -1,0 +1,26 @@
+// Budgets, charges and bills as the API shows them. Amounts are decimal strings, so that no reader rounds them.
+#pragma once
+
+#include <nlohmann/json_fwd.hpp>
+#include <string>
+
+#include "hansa/ports/charge_reader.hpp"
+#include "hansa/types/billing_api.hpp"
+
+namespace hansa::billing {
+
+nlohmann::ordered_json budget_json(const BudgetView& view);
+// With its entries, and the runs that money is set aside for.
+nlohmann::ordered_json full_budget_json(const BudgetView& view, const SiteName& site);
+nlohmann::ordered_json usage_json(const UsageSum& sum, const UsageGroups& groups);
+
+// As this site booked it.
+nlohmann::ordered_json charge_json(const ChargeRow& row);
+nlohmann::ordered_json bills_json(const BillingReport& report);
+
+// The two parts of a bill's file. Every field follows from the bytes in "signed", and bill_file.hpp checks that: a
+// change here makes the files that owners keep invalid.
+nlohmann::ordered_json signed_bill_json(const std::string& name, const Bill& bill);
+nlohmann::ordered_json signed_charge_json(const SignedCharge& charge, const ChargeList& list);
+
+}  // namespace hansa::billing

@@ -1,0 +1,70 @@
+#include <nlohmann/json.hpp>
+
+#include "src/api/json_common.hpp"
+#include "src/billing/json_billing.hpp"
+
+namespace hansa::billing {
+
+using nlohmann::ordered_json;
+
+ordered_json budget_json(const BudgetView& view) {
+  const auto& budget = view.budget;
+  return {{"name", budget.name},
+          {"currency", budget.currency},
+          {"balance", format_amount(view.balance)},
+          {"set_aside", format_amount(view.set_aside)},
+          {"available", format_amount(view.available)},
+          {"charged", format_amount(view.charged)},
+          {"month", format_month(view.month)},
+          {"charged_this_month", format_amount(view.charged_this_month)},
+          {"added", format_amount(view.added)},
+          {"monthly", format_amount(budget.monthly)},
+          {"overdraft", format_amount(budget.overdraft)},
+          {"members", budget.members},
+          {"accounts", budget.accounts},
+          {"default", budget.is_default},
+          {"closed", budget.closed},
+          {"low", view.low},
+          {"jobs_waiting", view.jobs_waiting},
+          {"created", gateway::time_json(budget.created)}};
+}
+
+ordered_json full_budget_json(const BudgetView& view, const SiteName& site) {
+  auto budget = budget_json(view);
+  budget["entries"] = ordered_json::array();
+  for (const auto& entry : view.entries) {
+    budget["entries"].push_back({{"at", gateway::time_json(entry.at)},
+                                 {"amount", format_amount(entry.amount)},
+                                 {"reference", entry.reference},
+                                 {"user", entry.user}});
+  }
+  budget["runs"] = ordered_json::array();
+  for (const auto& run : view.runs) {
+    budget["runs"].push_back({{"job", format_job(site, run.run.job)},
+                              {"epoch", run.run.epoch.value},
+                              {"host", run.host.value},
+                              {"user", run.user},
+                              {"set_aside", format_amount(run.amount)},
+                              {"given_up", run.given_up}});
+  }
+  return budget;
+}
+
+ordered_json usage_json(const UsageSum& sum, const UsageGroups& groups) {
+  ordered_json row;
+  if (groups.month) row["month"] = format_month(sum.month);
+  if (groups.user) row["user"] = sum.user;
+  if (groups.budget) row["budget"] = sum.budget;
+  if (groups.origin) row["origin"] = sum.origin.value;
+  if (groups.host) row["host"] = sum.host.value;
+  if (groups.pool) row["pool"] = sum.pool;
+  row["runs"] = sum.runs;
+  row["billed_s"] = sum.billed_seconds;
+  row["billed_unit_hours"] = sum.billed_unit_hours;
+  row["unit_hours"] = sum.unit_hours;
+  row["amount"] = format_amount(sum.booked.amount);
+  row["currency"] = sum.booked.currency;
+  return row;
+}
+
+}  // namespace hansa::billing

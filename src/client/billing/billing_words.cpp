@@ -1,0 +1,80 @@
+#include "src/client/billing/billing_words.hpp"
+
+#include <algorithm>
+
+#include "src/client/text/json_read.hpp"
+#include "src/job_description/formats.hpp"
+
+namespace hansa::client {
+namespace {
+
+bool fits_form(const Args& args, std::string_view form) {
+  std::size_t least = 0;
+  std::size_t most = 0;
+  std::vector<std::string> options{"json", "noheader"};
+  for (auto part : split(form, ' ')) {
+    const bool is_needed = !part.starts_with('[');
+    if (!is_needed) part = part.substr(1, part.size() - 2);
+    if (part.starts_with("--")) {
+      options.push_back(part.substr(2, part.find('=') - 2));
+      if (is_needed && args.last(options.back()).value_or("").empty()) return false;
+    } else {
+      ++most;
+      least += is_needed ? 1 : 0;
+    }
+  }
+  const auto is_known = [&](const auto& given) { return std::count(options.begin(), options.end(), given.first) > 0; };
+  const auto& words = args.words;
+  return words.size() >= least && words.size() <= most && std::count(words.begin(), words.end(), "") == 0 &&
+         std::all_of(args.given.begin(), args.given.end(), is_known);
+}
+
+}  // namespace
+
+Outcome run_subcommand(Context& context, const Args& args, std::string_view verb, std::span<const Subcommand> known) {
+  std::string words;
+  for (const auto& [form, run] : known) {
+    const auto word = form.substr(0, form.find(' '));
+    if (word == args.words.front())
+      return fits_form(args, form) ? run(context, args) : usage_error(tr("write hansa {} {}", verb, form));
+    words.append(words.empty() ? "" : ", ").append(word);
+  }
+  return usage_error(tr("'{}' is unknown: choose one of {}", args.words.front(), words));
+}
+
+Result<nlohmann::json> post_json(Daemon& daemon, const std::string& target, const nlohmann::ordered_json& body) {
+  const auto reply = daemon.ask({.method = "POST", .target = target, .json = &body});
+  return reply ? parse_answer(reply->body) : reply.error();
+}
+
+Status put_amount(nlohmann::ordered_json& body, const char* field, const std::string& text) {
+  const auto parts = split(text, ' ');
+  const auto amount = hansa::parse_amount(parts.size() == 1 ? parts.front() : text);
+  if (!amount)
+    return usage_error(
+        tr("'{}' is not an amount: write it as in 1200.50, without commas or a currency, with at most 12 digits before "
+           "the point and 6 after it",
+           text));
+  body[field] = format_amount(*amount);
+  return success();
+}
+
+Amount amount_in(const nlohmann::json& object, const char* field) {
+  const auto amount = hansa::parse_amount(text_of(object, field));
+  return amount ? *amount : Amount{};
+}
+
+Cell number_cell(const nlohmann::json& object, const char* field) {
+  const auto text = text_of(object, field);
+  return Cell::number(text.empty() ? "-" : text);
+}
+
+void add_fact(Table& table, const char* label, const std::string& text) {
+  if (!text.empty()) table.rows.push_back({Cell(tr(label), Colour::faint), text});
+}
+
+void print_section(const Table& table, bool coloured) {
+  if (!table.rows.empty()) print("\n" + table.text(coloured));
+}
+
+}  // namespace hansa::client

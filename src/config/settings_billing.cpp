@@ -1,0 +1,69 @@
+// The keys of [billing].
+#include <algorithm>
+#include <cctype>
+#include <cstdio>
+
+#include "src/config/policy_keys.hpp"
+#include "src/config/setting.hpp"
+
+#define HANSA_AT(field)       \
+  [](auto& config) -> auto& { \
+    return config.field;      \
+  }
+
+namespace hansa {
+namespace {
+
+// Sites compare currencies letter by letter, so "cny" would be another one than "CNY".
+bool is_currency_or_empty(std::string_view text) {
+  const auto code = text.substr(0, 3);
+  return text.empty() ||
+         (text.size() >= 3 && text.size() <= 16 &&
+          std::all_of(code.begin(), code.end(),
+                      [&](unsigned char c) { return (text.size() == 3 ? std::isupper(c) : std::isalpha(c)) != 0; }) &&
+          std::all_of(text.begin(), text.end(), [](unsigned char c) { return std::isalnum(c) != 0 || c == '-'; }));
+}
+
+bool is_legal_name(std::string_view text) {
+  return text.size() <= 256 && std::none_of(text.begin(), text.end(), [](unsigned char c) { return c < ' '; });
+}
+
+std::string utc_offset_text(const SiteConfig& config) {
+  const auto minutes = config.billing.utc_offset_minutes;
+  char text[32];
+  std::snprintf(text, sizeof text, "%c%02d:%02d", minutes < 0 ? '-' : '+', std::abs(minutes) / 60,
+                std::abs(minutes) % 60);
+  return toml_text(text);
+}
+
+bool read_utc_offset(const toml::node& node, SiteConfig& config) {
+  return policy_keys::offset_key(config.billing.utc_offset_minutes).take(node);
+}
+
+}  // namespace
+
+std::vector<Setting> billing_settings() {
+  return {
+      text_setting({"billing", "currency",
+                    "The currency of this site's prices, budgets and bills. Its jobs take no bid in another one."},
+                   HANSA_AT(billing.currency), R"(a code in capitals as in "CNY", a credit as in "PFLOPS-h", or empty)",
+                   is_currency_or_empty),
+      text_setting({"billing", "legal_name", "The name of this site's owner on bills, in any language."},
+                   HANSA_AT(billing.legal_name), "one line of at most 256 bytes", is_legal_name),
+      {.table = "billing",
+       .key = "utc_offset",
+       .allowed = "an offset from UTC, as in \"+08:00\"",
+       .meaning = "The time zone of the months of budgets and bills, and of the policy's hours.",
+       .read = read_utc_offset,
+       .write = utc_offset_text},
+      switch_setting({"billing", "require_budget", "Refuse every job that no budget pays for."},
+                     HANSA_AT(billing.require_budget)),
+      number_setting({"billing", "warn_percent", "Warn a budget's members when less than this share of it is left."},
+                     HANSA_AT(billing.warn_percent), 0, 100),
+      switch_setting(
+          {"billing", "in_metrics", "Show balances, credit and lists of charges in /metrics, which needs no token."},
+          HANSA_AT(billing.in_metrics)),
+  };
+}
+
+}  // namespace hansa

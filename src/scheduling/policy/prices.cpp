@@ -1,0 +1,65 @@
+#include "src/scheduling/policy/prices.hpp"
+
+#include <algorithm>
+#include <cmath>
+
+#include "src/scheduling/policy/matching.hpp"
+
+namespace hansa {
+namespace {
+
+constexpr std::int64_t minute_ms = 60'000;
+constexpr std::int64_t day_ms = minute_ms * 60 * 24;
+
+using PriceRules = std::vector<const PriceRule*>;
+
+PriceRules rules_about(const PolicyRules& rules, const PricedRun& run) {
+  PriceRules about;
+  for (const auto& rule : rules.price_rules) {
+    const bool names_origin = run.origin.empty() ? rule.sites.empty() : is_meant(rule.sites, run.origin);
+    if (names_origin && is_meant(rule.pools, run.pool)) about.push_back(&rule);
+  }
+  return about;
+}
+
+double price_at(const PriceRules& rules, double list_price, std::int64_t local_ms) {
+  const auto day = local_ms / day_ms;
+  for (const auto* rule : rules) {
+    if (day < rule->first_day.value_or(day) || day > rule->last_day.value_or(day)) continue;
+    if (is_open(rule->hours, rule->days, local_time({local_ms}, 0)))
+      return rule->price.value_or(list_price * rule->price_factor.value_or(1));
+  }
+  return list_price;
+}
+
+// A price changes only at midnight, and where the hours of a rule begin or end.
+std::int64_t next_change(const PriceRules& rules, std::int64_t local_ms) {
+  const auto midnight = local_ms - local_ms % day_ms;
+  auto next = midnight + day_ms;
+  for (const auto* rule : rules) {
+    for (const auto& hours : rule->hours) {
+      for (const auto edge : {midnight + hours.from * minute_ms, midnight + hours.to * minute_ms}) {
+        if (edge > local_ms) next = std::min(next, edge);
+      }
+    }
+  }
+  return next;
+}
+
+}  // namespace
+
+double average_price(const PolicyRules& rules, const PricedRun& run) {
+  const auto about = rules_about(rules, run);
+  if (about.empty()) return run.list_price;
+  const auto length_ms = std::clamp<std::int64_t>(run.length.count() / 1000, 1, 366 * day_ms);  // a peer names it
+  const auto start = std::max<std::int64_t>(0, run.start.unix_ms + rules.utc_offset_minutes * minute_ms);
+  double sum = 0;
+  for (auto at = start; at < start + length_ms;) {
+    const auto next = std::min(next_change(about, at), start + length_ms);
+    sum += price_at(about, run.list_price, at) * static_cast<double>(next - at);
+    at = next;
+  }
+  return std::round(sum / static_cast<double>(length_ms) * 1e6) / 1e6;
+}
+
+}  // namespace hansa

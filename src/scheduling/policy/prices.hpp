@@ -1,0 +1,21 @@
+// Prices that depend on the hour, the day and the origin.
+#pragma once
+
+#include <string_view>
+
+#include "src/scheduling/policy/rules.hpp"
+
+namespace hansa {
+
+struct PricedRun {
+  std::string_view pool;
+  std::string_view origin;  // empty: this site, for which rules that name sites never hold
+  double list_price = 0;
+  WallTime start;
+  Duration length{0};
+};
+
+// The price of a unit and hour, averaged over the run. At each moment the first rule that holds sets it.
+double average_price(const PolicyRules& rules, const PricedRun& run);
+
+}  // namespace hansa

@@ -1,0 +1,70 @@
+#include "src/service/billing_audit.hpp"
+
+#include "hansa/types/billing_api.hpp"
+
+namespace hansa {
+namespace {
+
+std::string budget_changes(const SetBudget& call) {
+  std::string text;
+  const auto add = [&](const std::string& change) { text += (text.empty() ? "" : "; ") + change; };
+  const auto add_names = [&](std::string label, const std::vector<std::string>& names) {
+    for (const auto& name : names) label += " " + name;
+    add(label);
+  };
+  if (call.members) add_names("members", *call.members);
+  if (call.accounts) add_names("accounts", *call.accounts);
+  if (call.monthly) add("monthly " + format_amount(*call.monthly));
+  if (call.overdraft) add("overdraft " + format_amount(*call.overdraft));
+  if (call.is_default) add(*call.is_default ? "default" : "not default");
+  if (call.closed) add(*call.closed ? "closed" : "open");
+  return text;
+}
+
+struct BillingActs {
+  using Note = std::optional<AuditNote>;
+
+  static Note note(const char* act, const std::string& subject, const std::string& text) {
+    return AuditNote{.act = act, .subject = subject, .text = text};
+  }
+
+  Note operator()(const SetBudget& call) const {
+    return note(call.create ? "budget-create" : "budget-change", call.name, budget_changes(call));
+  }
+  Note operator()(const AddToBudget& call) const {
+    return note("budget-add", call.name, format_amount(call.amount) + ", reference " + call.reference);
+  }
+  Note operator()(const WriteOff& call) const {
+    const auto& job = call.job;
+    return note(
+        "budget-write-off", call.name,
+        job ? format_job(job->site, {.number = job->number, .task = job->task}) : "all runs that were given up");
+  }
+  Note operator()(const CloseBills& call) const {
+    const auto month = call.month == 0 ? "the last month" : format_month(call.month);
+    return note("bill-close", call.peer.empty() ? "all sites" : call.peer.value,
+                call.until.known() ? "until " + format_utc_seconds(call.until) : month);
+  }
+  Note operator()(const SignBill& call) const { return note("bill-sign", call.bill, ""); }
+  Note operator()(const ObjectToCharge& call) const {
+    return note("bill-object", call.bill, "charge " + std::to_string(call.charge) + ": " + call.text);
+  }
+  Note operator()(const CorrectCharge& call) const {
+    return note("bill-correct", call.bill,
+                "charge " + std::to_string(call.charge) + " by " + format_amount(call.difference) + ": " + call.text);
+  }
+  Note operator()(const RecordPayment& call) const {
+    return note("bill-paid", call.bill,
+                (call.amount ? format_amount(*call.amount) : "all that is open") + ", reference " + call.reference);
+  }
+  Note operator()(const ListBudgets&) const { return std::nullopt; }
+  Note operator()(const ListBills&) const { return std::nullopt; }
+};
+
+}  // namespace
+
+std::optional<AuditNote> note_of_billing(const BillingCall& call) {
+  return std::visit(BillingActs{}, call.request->call);
+}
+
+}  // namespace hansa

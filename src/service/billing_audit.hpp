@@ -1,0 +1,14 @@
+// What operators do with budgets and bills, as lines of the audit log.
+#pragma once
+
+#include <optional>
+
+#include "hansa/audit.hpp"
+#include "hansa/types/api.hpp"
+
+namespace hansa {
+
+// Without its actor. Nothing for a call that only reads.
+std::optional<AuditNote> note_of_billing(const BillingCall& call);
+
+}  // namespace hansa
