@@ -61,6 +61,12 @@ bool holds_secrets(std::string_view path) {
                      [&](auto name) { return framed.find(name) != std::string::npos; });
 }
 
+bool is_python_environment(const std::string& folder) {
+  std::error_code ignored;
+  return std::filesystem::exists(folder + "/pyvenv.cfg", ignored) ||
+         std::filesystem::exists(folder + "/conda-meta", ignored);
+}
+
 std::string why_folder_stays(const std::string& folder, const std::string& users_home) {
   std::error_code ignored;
   const auto real = std::filesystem::weakly_canonical(folder, ignored);
@@ -74,7 +80,7 @@ std::string why_folder_stays(const std::string& folder, const std::string& users
 InputOptions travel_options(const std::string& folder, const BundleLimits& limits) {
   const auto stays = [folder](const std::string& path, bool is_folder) {
     return holds_secrets(path) || path.find(partial_prefix) != std::string::npos ||
-           (is_folder && is_folder_of_site(folder + "/" + path));
+           (is_folder && (is_folder_of_site(folder + "/" + path) || is_python_environment(folder + "/" + path)));
   };
   return {.limits = limits, .links = LinkPolicy::keep, .may_share = true, .in_use = true, .stays = stays};
 }

@@ -11,8 +11,9 @@ hansa_library(hansa_client LIGHT
     jobs/job_wait.cpp jobs/missing_report.cpp
     files/bundle.cpp files/fetch_report.cpp files/host_download.cpp files/host_files.cpp files/image.cpp files/results.cpp
     files/submit_files.cpp
-    submit/quote_table.cpp submit/submit_folder.cpp submit/submit_job.cpp
     slurm/steps/local_step.cpp slurm/steps/srun_options.cpp slurm/steps/step_image.cpp slurm/steps/step_plan.cpp slurm/steps/step_server.cpp
+    submit/quote_table.cpp submit/submit_environment.cpp submit/submit_folder.cpp submit/submit_job.cpp
+    submit/submit_needs.cpp submit/travel_option.cpp
     slurm/steps/mounted_step.cpp slurm/steps/task_group.cpp
     slurm/accounting_table.cpp slurm/commands.cpp slurm/format.cpp slurm/job_facts.cpp slurm/sacct.cpp
     slurm/sacctmgr.cpp slurm/sbatch.cpp slurm/scancel.cpp slurm/scontrol.cpp slurm/scontrol_show.cpp

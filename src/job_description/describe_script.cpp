@@ -35,6 +35,11 @@ Result<std::string> describe_script(std::size_t memory_bytes, std::string text) 
   auto form = gather_form(*work, [](SubmitForm&) { return success(); });
   if (!form) return form.error();
   if (auto checked = check_streams(*form); !checked) return checked.error();
+  for (const auto& variant : form->variants) {
+    if (!variant.script.empty())
+      return usage_error("--variant: the site can't read the file " + variant.script +
+                         ": submit with the command, or choose by $HANSA_VARIANT in the script");
+  }
   const auto shape = shape_of(*form);
   if (!shape) return shape.error();
   const auto tasks = count_tasks(*form);

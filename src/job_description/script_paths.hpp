@@ -3,12 +3,8 @@
 
 #include <string>
 #include <string_view>
-#include <vector>
 
 namespace hansa::client {
-
-// The first 64 absolute paths, without those that every machine has. `~/` and `$HOME/` count as `home`.
-std::vector<std::string> paths_named_in(std::string_view script, const std::string& home);
 
 // A tool that calls back to this machine or waits for files of other jobs: "dask". Empty: none.
 std::string tool_that_needs_home(std::string_view script);

@@ -4,6 +4,7 @@
 
 #include "hansa/types/host_list.hpp"
 #include "src/api/json_script.hpp"
+#include "src/job_description/variant_options.hpp"
 
 namespace hansa::client {
 namespace {
@@ -68,6 +69,7 @@ Json resources_json(const SubmitForm& form, const NodeShape& shape) {
   if (shape.memory_bytes > 0) json["memory_bytes_per_node"] = shape.memory_bytes;
   if (form.pflops) json["pflops"] = *form.pflops;
   if (!form.models.empty()) json["models"] = form.models;
+  if (form.architectures) json["architectures"] = *form.architectures;
   auto labels = form.labels;
   labels.insert(labels.end(), form.features.begin(), form.features.end());
   if (!labels.empty()) json["labels"] = labels;
@@ -120,6 +122,8 @@ Json job_json(const Work& work, const SubmitForm& form, const NodeShape& shape) 
   if (!work.script.empty()) gateway::add_script(json, work.script);
   if (!work.arguments.empty()) json["arguments"] = work.arguments;
   json["environment"] = environment_to_send(work, form);
+  if (!form.variants.empty()) json["variants"] = variants_json(form);
+  if (form.travel == "always" || form.travel == "never") json["needs"]["travel"] = form.travel;
   add_files(form, json);
   json["passed_through"] = passed_on(form, shape);
   return json;

@@ -5,6 +5,7 @@
 #include "hansa/types/translation.hpp"
 #include "src/job_description/image_option.hpp"
 #include "src/job_description/submit_form.hpp"
+#include "src/job_description/variant_options.hpp"
 
 namespace hansa::client {
 namespace {
@@ -123,6 +124,11 @@ const SubmitOption settings[] = {
      [](const std::string& v, SubmitForm& f) { return set_gpus(v, &SubmitForm::gpus, f); }},
     {{"gpu", 0, "MODEL[,MODEL…]", N_("acceptable models, most preferred first: a100,h800,ascend910b")},
      set_list<&SubmitForm::models>},
+    {{"variant", 0, "MODEL:SETTING", N_("for one model, or cpu: image=REF, script=FILE or env=NAME=VALUE; repeatable")},
+     add_variant},
+    {{"arch", 0, "ARCH[,ARCH…]",
+      N_("only pools of these architectures: x86_64, aarch64, any (default: those of the job's programs)")},
+     set_architectures},
     {{"pflops", 0, "X",
       N_("FP16 compute power in PFLOPS; the speed of the pool decides how many accelerators that takes")},
      set_pflops},
@@ -146,6 +152,11 @@ const SubmitOption settings[] = {
     {{"region", 0, "PATH", N_("only sites in this region: cn/east")}, set_text<&SubmitForm::region>},
     {{"within", 0, "LATENCY", N_("only sites within this round trip: 10ms")}, set_within},
     {{"sites", 0, "SITE[,SITE…]", N_("only these sites")}, set_list<&SubmitForm::sites>},
+    {{"travel", 0, "CHOICE",
+      N_("whether the job may leave this site: always, never, or auto (default): if it needs nothing here")},
+     [](const std::string& v, SubmitForm& f) {
+       return one_of(v, {"always", "never", "auto"}, f.travel);
+     }},
     {{"exclude", 'x', "SITE[,SITE…]", N_("never these sites")}, set_list<&SubmitForm::excluded>},
     {{"dataset", 0, "NAME[:require]",
       N_("bring your data set, or prefer or require sites that hold one; its path is in HANSA_DATASET_NAME; "

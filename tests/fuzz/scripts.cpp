@@ -1,4 +1,6 @@
 // Job scripts with #SBATCH and #HANSA lines, as users of Slurm have them.
+#include <sys/mman.h>
+
 #include "hansa/types/feature_choices.hpp"
 #include "hansa/types/host_list.hpp"
 #include "src/client/slurm/steps/srun_options.hpp"
@@ -6,8 +8,10 @@
 #include "src/images/reference.hpp"
 #include "src/job_description/directives.hpp"
 #include "src/job_description/image_option.hpp"
+#include "src/job_description/elf_file.hpp"
+#include "src/job_description/job_needs.hpp"
 #include "src/job_description/sbatch_options.hpp"
-#include "src/job_description/script_paths.hpp"
+#include "src/os/fd.hpp"
 #include "tests/fuzz/fuzz.hpp"
 
 using namespace hansa;
@@ -23,10 +27,22 @@ static void read_as_image(std::string_view text) {
   client::image_of_steps(text);
 }
 
+// The text is what follows the first fields of a program for x86-64.
+static void read_as_program(std::string_view text) {
+  const Fd file(::memfd_create("program", MFD_CLOEXEC));
+  if (!write_all(file.get(), std::string("\177ELF\2\1\1\0\0\0\0\0\0\0\0\0\2\0>\0", 20).append(text))) return;
+  const auto elf = client::read_elf("/proc/self/fd/" + std::to_string(file.get()));
+  fuzz::promise(elf && elf->architecture == "x86_64", "a damaged program still has its architecture");
+}
+
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
   const auto text = fuzz::text_of(data, size);
-  for (const auto& path : client::paths_named_in(text, "/home/ann"))
-    fuzz::promise(path.starts_with('/'), "a path is absolute");
+  for (const std::string first_line : {"", "#!/usr/bin/python3\n"}) {
+    const auto needs = client::find_needs({.script = first_line + std::string(text)},
+                                          {.folder = "/nonexistent/project", .home = "/nonexistent"});
+    for (const auto& finding : needs.findings) fuzz::promise(!finding.text.empty(), "a finding is named");
+  }
+  read_as_program(text);
   if (const auto hosts = expand_host_list(text)) {
     const auto again = expand_host_list(compact_host_list(*hosts));
     fuzz::promise(again && *again == *hosts, "a list of hosts is read as it was written");

@@ -5,13 +5,14 @@
 
 #include "hansa/types/translation.hpp"
 #include "hansa/types/utf8.hpp"
+#include "src/api/job_remarks.hpp"
 #include "src/bundle/files.hpp"
 #include "src/bundle/paths.hpp"
 #include "src/bundle/submission_folder.hpp"
+#include "src/client/submit/travel_option.hpp"
 #include "src/client/text/amounts.hpp"
 #include "src/client/text/json_read.hpp"
 #include "src/client/text/output.hpp"
-#include "src/job_description/script_paths.hpp"
 #include "src/os/find_program.hpp"
 
 namespace hansa::client {
@@ -28,19 +29,10 @@ std::string largest_of(std::vector<ManifestEntry> entries) {
   return text;
 }
 
-bool is_asked_to_stay() {
-  const auto value = from_environment("HANSA_STAY_HOME");
-  return !value.empty() && value != "0";
-}
-
 }  // namespace
 
-SubmitFolder::SubmitFolder(const Work& work, SubmitForm& form) {
-  auto text = work.script + "\n";
-  for (const auto& argument : work.arguments) text += argument + " ";
-  needs_pmi_ = needs_pmi(text);
+SubmitFolder::SubmitFolder(SubmitForm& form) {
   if (!form.in_folder) return;
-  tool_ = tool_that_needs_home(text);
   if (const auto copy = from_environment("HANSA_FOLDER_COPY"); !copy.empty()) {
     take_parents_folder(copy, form);
     return;
@@ -51,14 +43,12 @@ SubmitFolder::SubmitFolder(const Work& work, SubmitForm& form) {
     remark(tr("the job starts without this folder, whose name is not UTF-8: rename it"));
     path_.clear();
   }
-  if (path_.empty()) return;
-  named_paths_ = paths_named_in(text, from_environment("HOME"));
-  if (form.passed_through.contains("chdir")) named_paths_.push_back(form.passed_through["chdir"]);
-  look_at_files();
+  if (!path_.empty()) look_at_files();
 }
 
 // What the submitting job has written is in its copy until it has ended.
 void SubmitFolder::take_parents_folder(const std::string& copy, SubmitForm& form) {
+  is_of_parent_ = true;
   path_ = from_environment("HANSA_FOLDER");
   if (path_.empty()) return;
   std::error_code error;
@@ -83,38 +73,29 @@ void SubmitFolder::look_at_files() {
     return;
   }
   for (const auto& entry : found->entries) bytes_ += entry.size_bytes;
-  largest_ = largest_of(std::move(found->entries));
+  files_ = std::move(found->entries);
   // A link that leads outside is missing in a copy, whatever the host has.
   const auto link = std::find_if(found->left_out.begin(), found->left_out.end(), [&](const staging::Refused& one) {
     std::error_code error;
     return std::filesystem::is_symlink(path_ + "/" + one.path, error) &&
            std::filesystem::exists(path_ + "/" + one.path, error);
   });
-  if (link != found->left_out.end() && tool_.empty())
-    tool_ = "the link " + staging::in_quotes(link->path) + ", which leaves the folder";
+  if (link != found->left_out.end()) link_outside_ = link->path;
 }
 
-void SubmitFolder::add_to(nlohmann::ordered_json& job) const {
-  if (!path_.empty()) job["folder"] = {{"path", path_}, {"bytes", bytes_}, {"stays", !why_it_stays_.empty()}};
-  if (!named_paths_.empty()) job["needs"]["paths"] = named_paths_;
-  if (!tool_.empty() || is_asked_to_stay()) job["needs"]["home"] = true;
-  if (needs_pmi_) job["needs"]["pmi"] = true;
-  if (!withholds_remarks()) return;
+void SubmitFolder::add_to(nlohmann::ordered_json& job, const std::string& need) const {
+  if (!path_.empty()) job["folder"] = {{"path", path_}, {"bytes", bytes_}, {"stays", stays()}};
+  if (!withholds_remarks() && path_.empty() && need.empty()) return;
   auto lines = withheld_remarks();
-  if (!secret_.empty()) lines.push_back(secret_remark());
-  const auto [need, obstacle] = ties();
-  job["remarks"] = {{"lines", lines}, {"need", shown_as_utf8(need)}, {"obstacle", shown_as_utf8(obstacle)}};
+  if (withholds_remarks() && !secret_.empty()) lines.push_back(secret_remark());
+  job["remarks"] = {{"lines", lines}, {"need", shown_as_utf8(need)}, {"obstacle", shown_as_utf8(obstacle())}};
 }
 
-gateway::HomeTies SubmitFolder::ties() const {
-  gateway::HomeTies ties{.need = "", .obstacle = why_it_stays_};
-  if (!named_paths_.empty()) ties.need = tr("names {}", staging::in_quotes(named_paths_.front()));
-  if (!tool_.empty()) ties.need = tr("uses {}", tool_);
-  if (ties.obstacle.empty() && !largest_.empty()) {
-    ties.obstacle = "is too large to travel (" + format_bytes(static_cast<double>(bytes_)) +
-                    "); name what it does not need in .hansaignore. The largest: " + largest_;
-  }
-  return ties;
+// Only the site knows how large a folder may be.
+std::string SubmitFolder::obstacle() const {
+  if (stays() || bytes_ == 0) return why_it_stays_;
+  return "is too large to travel (" + format_bytes(static_cast<double>(bytes_)) +
+         "); name what it does not need in .hansaignore. The largest: " + largest_of(files_);
 }
 
 std::string SubmitFolder::secret_remark() const {
@@ -123,19 +104,23 @@ std::string SubmitFolder::secret_remark() const {
 
 // Programs that ask for the number alone may read both streams as one: they are told only what may cost results or
 // time.
-void SubmitFolder::tell(const nlohmann::json& answer, const SubmitManner& manner) const {
+void SubmitFolder::tell(const nlohmann::json& answer, const SubmitForm& form, const std::string& need) const {
+  const auto& manner = form.manner;
   if (manner.quiet || manner.json) return;
   for (const auto& note : list_of(answer, "notes")) remark(note.get<std::string>());
   if (const auto text = text_of(answer, "secrets"); !text.empty() && !manner.parsable) remark(text);
   const auto folder = object_of(answer, "folder");
-  if (folder.empty()) return;
-  const gateway::FolderVerdict verdict{.travels = flag_of(folder, "travels"),
+  const auto met = text_of(answer, "needs_met");
+  const gateway::FolderVerdict verdict{.travels = folder.empty() || flag_of(folder, "travels"),
                                        .in_place = flag_of(folder, "in_place"),
-                                       .home_only = flag_of(folder, "home_only")};
-  const bool has_files = verdict.home_only && verdict.in_place;
-  if (has_files && (is_asked_to_stay() || (manner.parsable && !ties().need.empty()))) return;
-  if (verdict.travels && manner.parsable) return;
-  if (const auto text = gateway::folder_remark(verdict, ties()); !text.empty()) return remark(text);
+                                       .home_only = flag_of(folder, "home_only") || met == "at_home"};
+  const bool has_files = verdict.home_only && (verdict.in_place || verdict.travels);
+  if (has_files && (is_asked_to_stay(form) || (manner.parsable && verdict.travels))) return;
+  // A user who named the sites, or whose job has all that it needs at each, has nothing to learn.
+  const bool is_expected = met == "everywhere" || (!form.sites.empty() && (has_files || folder.empty()));
+  const auto text = gateway::folder_remark(verdict, {.need = is_expected ? "" : need, .obstacle = obstacle()});
+  if (verdict.travels && manner.parsable && (text.empty() || !form.sites.empty())) return;
+  if (!text.empty()) return remark(text);
   if (!secret_.empty() && !has_files) remark(secret_remark());
 }
 

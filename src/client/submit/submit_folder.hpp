@@ -6,36 +6,40 @@
 #include <string>
 #include <vector>
 
-#include "src/api/job_remarks.hpp"
+#include "hansa/types/bundle.hpp"
 #include "src/job_description/submit_form.hpp"
-#include "src/job_description/work.hpp"
 
 namespace hansa::client {
 
 class SubmitFolder {
  public:
   // Completes the form for a job that is submitted by another one.
-  SubmitFolder(const Work& work, SubmitForm& form);
+  explicit SubmitFolder(SubmitForm& form);
 
-  // With the remarks that were withheld so far, for the job to keep.
-  void add_to(nlohmann::ordered_json& job) const;
+  const std::string& path() const { return path_; }
+  bool stays() const { return !why_it_stays_.empty(); }
+  bool is_of_parent() const { return is_of_parent_; }
+  const std::vector<ManifestEntry>& files() const { return files_; }  // that would travel
+  const std::string& link_outside() const { return link_outside_; }   // the first; a copy lacks it
+
+  // With the remarks for the job to keep. `need` is what ties the job to its home, if anything.
+  void add_to(nlohmann::ordered_json& job, const std::string& need) const;
   // What the site made of it, as far as its user may be surprised.
-  void tell(const nlohmann::json& answer, const SubmitManner& manner) const;
+  void tell(const nlohmann::json& answer, const SubmitForm& form, const std::string& need) const;
 
  private:
-  gateway::HomeTies ties() const;
+  std::string obstacle() const;
   std::string secret_remark() const;
   void look_at_files();
   void take_parents_folder(const std::string& copy, SubmitForm& form);
 
   std::string path_;  // empty: the job has no folder
+  bool is_of_parent_ = false;
+  std::vector<ManifestEntry> files_;
   std::uint64_t bytes_ = 0;
   std::string why_it_stays_;
-  std::string largest_;
   std::string secret_;  // the first that is left out
-  std::vector<std::string> named_paths_;
-  std::string tool_;
-  bool needs_pmi_ = false;
+  std::string link_outside_;
 };
 
 }  // namespace hansa::client

@@ -5,12 +5,15 @@
 #include <filesystem>
 #include <nlohmann/json.hpp>
 
+#include "hansa/types/mount_path.hpp"
 #include "hansa/types/translation.hpp"
 #include "src/client/files/image.hpp"
 #include "src/client/files/submit_files.hpp"
 #include "src/client/jobs/job_wait.hpp"
 #include "src/client/submit/quote_table.hpp"
 #include "src/client/submit/submit_folder.hpp"
+#include "src/client/submit/submit_needs.hpp"
+#include "src/client/submit/travel_option.hpp"
 #include "src/client/text/amounts.hpp"
 #include "src/client/text/json_read.hpp"
 #include "src/job_description/image_option.hpp"
@@ -97,6 +100,14 @@ Outcome tell_submitted(Context& context, const SubmitForm& form, const Reply& re
   return manner.wait ? wait_for(context.daemon, {id}) : 0;
 }
 
+// Returns how many fields went. Release 0.2.0 can't choose hosts by what they can do, so such a job stays at home.
+std::size_t drop_newer_needs(Json& job) {
+  if (!job.contains("needs")) return 0;
+  auto& needs = job["needs"];
+  if (needs.value("host_labels", Json()).dump().find(mounts_folder_label) != std::string::npos) needs["home"] = true;
+  return needs.erase("travel") + needs.erase("strict") + needs.erase("host_labels") + needs.erase("architectures");
+}
+
 // Older daemons refuse the fields that they don't know: 0.2.0 those of remarks and bytes, 0.1.0 those of folders too.
 Result<Reply> post_job(Daemon& daemon, Json job, const SubmitManner& manner) {
   const Ask ask{.method = "POST",
@@ -116,7 +127,8 @@ Result<Reply> post_job(Daemon& daemon, Json job, const SubmitManner& manner) {
            "operator to upgrade",
            version));
   }
-  const auto dropped = job.erase("remarks") + (version == "0.1.0" ? job.erase("folder") + job.erase("needs") : 0);
+  const auto dropped =
+      job.erase("remarks") + (version == "0.1.0" ? job.erase("folder") + job.erase("needs") : drop_newer_needs(job));
   return dropped > 0 ? daemon.ask(ask) : reply;
 }
 
@@ -134,21 +146,24 @@ Result<Reply> send_job(Context& context, const Work& work, SubmitForm form) {
   if (const auto warning = describe_limited_options(form); !warning.empty()) remark(warning);
   adopt_image_of_steps(context.daemon, work, form);
   tell_what_stays(form);
-  const SubmitFolder folder(work, form);
+  if (auto settled = settle_travel_wish(form); !settled) return settled.error();
+  const SubmitFolder folder(form);
   auto bundle = pack_bundle(context.daemon, form);
   if (!bundle) return bundle.error();
   if (auto fits = fit_into_message(*bundle, text_bytes(work, form)); !fits) return fits.error();
   auto job = job_json(work, form, *shape);
   if (!bundle->manifest.empty()) job["inputs"] = bundle->json();
   if (form.chdir.empty() && !bundle->workdir.empty()) job["workdir"] = bundle->workdir;
-  folder.add_to(job);
+  const auto need = add_needs(context, {work, form, folder, *bundle}, job);
+  if (!need) return need.error();
+  folder.add_to(job, *need);
   if (!form.manner.test_only && !bundle->manifest.empty()) {
     if (const auto body = context.daemon.write(job); !body) return body.error();
     if (auto sent = upload(context.daemon, *bundle); !sent) return sent.error();
   }
   if (auto sent = send_images(context.daemon, job, form.manner.test_only); !sent) return sent.error();
   auto reply = post_job(context.daemon, std::move(job), form.manner);
-  if (reply) folder.tell(nlohmann::json::parse(reply->body, nullptr, false), form.manner);
+  if (reply) folder.tell(nlohmann::json::parse(reply->body, nullptr, false), form, *need);
   return reply;
 }
 

@@ -124,6 +124,9 @@ Outcome run_why(Context& context, const Args& args) {
     print(tr("may start") + ": " + show_time(text_of(job, "expected_start")) + "; " + queue + "\n");
   if (const auto checkpoint = checkpoint_text(job); !checkpoint.empty()) print(tr("checkpoint: ") + checkpoint + "\n");
   for (const auto& line : MissingFiles(job).lines()) print(tr("missing: ") + line + "\n");
+  for (const auto& line : list_of(object_of(job, "submission"), "remarks")) {
+    if (line.is_string()) print(tr("remark") + ": " + harmless(line.get<std::string>()) + "\n");
+  }
   if (note.is_string()) return print(harmless(note.get<std::string>()) + "\n"), 0;
   if (!note.is_object()) return print(unasked_text(job)), 0;
   print("\n" + moment_text(note));

@@ -8,13 +8,6 @@
 namespace hansa::client {
 namespace {
 
-TEST(ScriptPaths, AreThoseThatOtherMachinesMayLack) {
-  EXPECT_THAT(paths_named_in("#!/bin/sh\n#SBATCH -o /data/log\nrun --in=\"/data/a/\"*.csv ~/x > /dev/null # /data/old\n"
-                             "awk '/total/' $TMPDIR/work $(pwd)/data https://data/x; cd /scratch/$USER\n",
-                             "/home/ann"),
-              testing::ElementsAre("/data/a", "/home/ann/x", "/scratch"));
-}
-
 TEST(ScriptPaths, OnlySrunWithMpiNeedsPmi) {
   EXPECT_TRUE(needs_pmi("module load openmpi/4\nsrun ./a.out\n"));
   EXPECT_FALSE(needs_pmi("module load openmpi/4\nmpirun ./a.out\n# srun ./a.out\n"));

@@ -1,0 +1,19 @@
+// Uploads a Python environment for a job that may run at another site.
+#pragma once
+
+#include <nlohmann/json_fwd.hpp>
+
+#include "src/client/http/daemon.hpp"
+#include "src/job_description/python_environment.hpp"
+#include "src/job_description/submit_form.hpp"
+
+namespace hansa::client {
+
+// False when the job is sure to run at its own site, so that an upload would be in vain.
+bool may_leave(Daemon& daemon, const SubmitForm& form, const std::vector<Finding>& findings);
+
+// Adds a volume to the job for each part: all or none. For a quote nothing is uploaded.
+Status send_environment(Daemon& daemon, const PythonEnvironment& environment, const std::string& job_folder,
+                        bool for_quote, nlohmann::ordered_json& job);
+
+}  // namespace hansa::client

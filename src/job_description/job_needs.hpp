@@ -1,0 +1,56 @@
+// What a job needs beside its folder: read from its script, its arguments, the files that it starts and its variables.
+// Nothing is run. docs/sbatch.md lists what counts.
+#pragma once
+
+#include <cstdint>
+#include <map>
+#include <set>
+#include <string>
+#include <vector>
+
+#include "src/job_description/work.hpp"
+
+namespace hansa::client {
+
+using JobVariables = std::map<std::string, std::string>;
+
+// Where a job is submitted.
+struct Surroundings {
+  std::string folder;
+  std::string start_folder;  // as --chdir names it; empty: the folder itself
+  std::string home;
+  JobVariables variables = {};            // that the job gets
+  std::set<std::string> sent_files = {};  // relative to the folder
+};
+
+enum class NeedKind : std::uint8_t {
+  path,      // an absolute one outside the folder
+  parent,    // one that leaves the folder by ".."
+  home,      // one below ~ or $HOME
+  software,  // a program, library or module that a search path finds outside the system's folders
+  site,      // anything else that only the own site has
+};
+
+struct Finding {
+  NeedKind kind = NeedKind::site;
+  std::string text;       // follows "the job": "names '../data' in train.py"
+  std::string path = {};  // absolute; empty: no other site can declare it
+};
+
+struct JobNeeds {
+  std::vector<Finding> findings;
+  bool same_path = false;               // it names its own folder by an absolute path
+  bool installs_packages = false;       // into its Python environment
+  std::set<std::string> environments;   // of Python, inside the folder, that it uses
+  std::set<std::string> architectures;  // of the compiled programs in the folder that it calls
+  unsigned glibc_minor = 0;             // that these need
+};
+
+JobNeeds find_needs(const Work& work, const Surroundings& around);
+
+// Paths as text, all absolute.
+std::string plain_path(const std::string& path);  // without ".", ".." and a last slash
+bool is_on_every_machine(const std::string& path);
+bool path_exists(const std::string& path);
+
+}  // namespace hansa::client

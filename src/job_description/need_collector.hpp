@@ -1,0 +1,95 @@
+// Judges the paths, programs and addresses that the readers of a job's texts come across, and keeps the findings.
+#pragma once
+
+#include <optional>
+#include <string>
+#include <string_view>
+
+#include "src/job_description/callback_address.hpp"
+#include "src/job_description/job_needs.hpp"
+
+namespace hansa::client {
+
+// A path begins with one of these when it was made from the job's folder or from its home folder. The job would come
+// to another path at another site.
+inline constexpr char from_folder = '\1';
+inline constexpr char from_home = '\2';
+// Stands for text that is known only when the job runs.
+inline constexpr const char* unknown_text = "*";
+
+// The process that would read a text.
+struct TextScope {
+  std::string folder;  // its current one
+  JobVariables variables;
+  std::string file = {};  // that holds the text; empty: the job's script
+  int depth = 0;          // of texts within texts
+
+  TextScope for_file(const std::string& path) const;
+  void set_arguments(const std::vector<std::string>& arguments);
+  std::string variable(const std::string& name) const;
+  // The absolute path that a word means, with its mark.
+  std::string resolve(const std::string& word) const;
+  // The path of the file in the first of the folders that has it; empty: none has.
+  std::string search(const std::vector<std::string>& folders, const std::string& name) const;
+};
+
+std::string without_marks(std::string text);
+
+enum class PathUse : std::uint8_t {
+  read,
+  written,
+  mentioned,  // in data or prose: it counts only if it exists
+};
+
+class NeedCollector {
+ public:
+  explicit NeedCollector(const Surroundings& around) : around_(around) {}
+
+  // Each returns the absolute path of the file if that is sent with the job, else nothing.
+  std::string note_path(const std::string& word, const TextScope& scope, PathUse use);
+  std::string note_software(const std::string& path, const std::string& name, const TextScope& scope);
+
+  void note_address(std::string_view line, const TextScope& scope);
+  // False for a file that is not compiled.
+  bool note_compiled(const std::string& file, const TextScope& scope);
+  void add(Finding finding, const TextScope& scope);
+
+  // As split_at_any(), but the path of the job's folder stays whole, whatever its name holds.
+  std::vector<std::string> split_paths(std::string_view text, std::string_view marks) const;
+  // The beginning of a text file. Nothing the second time, and once the limits for one job are reached.
+  std::optional<std::string> read_once(const std::string& file, std::size_t bytes_max);
+  // Counts text that was read or expanded. False once the limit for one job is reached.
+  bool spend(std::size_t bytes);
+
+  JobNeeds needs;
+  std::set<std::string> variables_used;
+  bool starts_servers = false;  // it may: it runs something in the background
+
+ private:
+  std::string note_inside(const std::string& path, const TextScope& scope, PathUse use);
+  void note_outside(const std::string& word, const std::string& marked, const TextScope& scope, PathUse use);
+
+  const Surroundings& around_;
+  CallbackFinder callbacks_;
+  std::set<std::pair<std::string, std::size_t>> read_;
+  std::size_t bytes_spent_ = 0;
+};
+
+// The readers. They call each other for the files and the commands that a text names.
+std::string read_shell(std::string_view text, TextScope& scope, NeedCollector& found);  // returns what it prints
+void read_command(const std::vector<std::string>& words, TextScope& scope, NeedCollector& found);
+void read_source(std::string_view text, const TextScope& scope, NeedCollector& found);
+void read_python_module(const std::string& name, const TextScope& scope, NeedCollector& found);
+// By its #! line; without one as a shell script.
+void read_program_text(const std::string& text, TextScope& scope, NeedCollector& found);
+// By its name and its first line: as a program, as settings or as data.
+void read_named_file(const std::string& file, const TextScope& scope, NeedCollector& found);
+// Text in which paths may stand among other words.
+void read_words(const std::string& text, const TextScope& scope, PathUse use, NeedCollector& found);
+// Replaces ~, variables and commands in $( ).
+std::string expand_word(std::string_view word, const TextScope& scope, NeedCollector& found);
+
+inline constexpr std::size_t program_text_bytes_max = 512u << 10;
+inline constexpr int text_depth_max = 24;
+
+}  // namespace hansa::client

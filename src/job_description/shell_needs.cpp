@@ -1,0 +1,291 @@
+// Follows a shell script from top to bottom, with its variables and its current folder. Every branch is taken once.
+#include <algorithm>
+#include <filesystem>
+#include <span>
+
+#include "hansa/types/slurm_commands.hpp"
+#include "hansa/types/translation.hpp"
+#include "src/bundle/files.hpp"
+#include "src/bundle/paths.hpp"
+#include "src/job_description/need_collector.hpp"
+#include "src/job_description/shell_words.hpp"
+
+namespace hansa::client {
+namespace {
+
+using CommandWords = std::span<const std::string>;
+
+constexpr std::string_view shell_keywords = " if then else elif do while until ! { export local declare readonly ";
+constexpr std::string_view shell_builtins =
+    " : [ [[ } case done echo esac exit false fi kill printf pwd read set test time trap true wait module ml ";
+constexpr std::string_view launchers =
+    " srun mpirun mpiexec env exec command time timeout nohup nice stdbuf taskset numactl xargs parallel setsid ";
+constexpr std::string_view shell_names = " sh bash dash zsh ksh csh tcsh ";
+
+std::string last_name_of(const std::string& path) {
+  return path.substr(path.rfind('/') + 1);
+}
+
+std::string as_one_line(CommandWords words) {
+  std::string line;
+  for (const auto& word : words) line.append(line.empty() ? "" : " ").append(word);
+  return line;
+}
+
+// Empty when the option is not there.
+std::string value_after(std::string_view options, CommandWords words) {
+  const auto option = std::ranges::find_if(words, [&](const auto& word) { return is_among(word, options); });
+  return words.end() - option > 1 ? option[1] : "";
+}
+
+bool is_assignment(const std::string& word) {
+  const auto length = name_length(word);
+  return length > 0 && (word[length] == '=' || word.compare(length, 2, "+=") == 0);
+}
+
+bool is_interpreter(const std::string& name) {
+  return name.starts_with("python") || is_among(name, " perl ruby node julia Rscript R ");
+}
+
+// Every job finds them.
+bool is_hansas_own(const std::string& name) {
+  return name == "hansa" || name.starts_with("hansa-") ||
+         std::ranges::find(slurm_commands, name) != slurm_commands.end();
+}
+
+class CommandReader {
+ public:
+  CommandReader(TextScope& scope, NeedCollector& found) : scope_(scope), found_(found) {}
+
+  // Returns what the command prints.
+  std::string read(const ShellCommand& command) {
+    found_.starts_servers = found_.starts_servers || command.in_background;
+    for (const auto& word : command.written) found_.note_path(expanded(word), scope_, PathUse::written);
+    for (const auto& word : command.read) read_words(expanded(word), scope_, PathUse::read, found_);
+    std::vector<std::string> words;
+    for (const auto& word : command.words) {
+      if (words.empty() && is_among(word, shell_keywords)) continue;
+      if (words.empty() && is_assignment(word)) {
+        assign(word);
+      } else if (word.starts_with('$') && (words.empty() || word == "$@")) {
+        std::ranges::move(found_.split_paths(expanded(word), " "), std::back_inserter(words));
+      } else {
+        words.push_back(expanded(word));
+      }
+    }
+    if (words.empty() || change_folder(words)) return unknown_text;
+    if (!command.document.empty()) read_document(command.document, words);
+    if (auto path = printed_path(words); !path.empty()) return path;
+    run(words);
+    return unknown_text;
+  }
+
+  void run(CommandWords words) {
+    found_.note_address(as_one_line(words), scope_);
+    if (words[0] == "for" && words.size() > 3) scope_.variables[words[1]] = words[3];
+    auto command = words;
+    while (!command.empty() && is_among(last_name_of(command[0]), launchers)) {
+      locate(command[0]);
+      command = launched(command.subspan(1));
+    }
+    const auto code = command.empty() ? "" : start(command);
+    if (!command.empty() && is_among(command[0], " awk sed grep egrep tr ")) return read_patterns(words.subspan(1));
+    for (const auto& word : words.subspan(1)) {
+      if (word != code) read_words(word, scope_, PathUse::read, found_);
+    }
+  }
+
+ private:
+  std::string expanded(const std::string& word) { return expand_word(word, scope_, found_); }
+
+  void assign(const std::string& word) {
+    const auto name = word.substr(0, name_length(word));
+    auto value = expanded(word.substr(word.find('=') + 1));
+    read_words(value, scope_, PathUse::read, found_);
+    found_.note_address(name + "=" + value, scope_);
+    if (const auto old = value.find(unknown_text); name == "PATH" && old != value.npos)
+      value.replace(old, 1, scope_.variable(name));
+    scope_.variables[name] = std::move(value);
+  }
+
+  bool change_folder(CommandWords words) {
+    constexpr std::size_t folder_bytes_max = 4'096;
+    const auto& name = words[0];
+    if (name == "(" || name == "pushd") folders_.push_back(scope_.folder);
+    if ((name == ")" || name == "popd") && !folders_.empty()) {
+      scope_.folder = folders_.back();
+      folders_.pop_back();
+    }
+    if (name != "cd" && name != "pushd") return is_among(name, " ( ) popd ");
+    const auto named = std::ranges::find_if(words.subspan(1), [](const auto& w) { return !is_among(w, " -- -P -L "); });
+    const auto target = named == words.end() ? scope_.variable("HOME")
+                        : *named == "-"      ? scope_.variable("OLDPWD")
+                                             : *named;
+    found_.note_path(target, scope_, PathUse::written);
+    scope_.variables["OLDPWD"] = scope_.folder;
+    scope_.folder = scope_.resolve(target).substr(0, folder_bytes_max);
+    return true;
+  }
+
+  // Of the commands with which scripts find their folders; else empty.
+  std::string printed_path(CommandWords words) const {
+    if (words[0] == "pwd") return scope_.folder;
+    if (words[0] == "dirname") return words.back() + "/..";
+    return is_among(words[0], " realpath readlink ") ? scope_.resolve(words.back()) : "";
+  }
+
+  // The words from the first program on.
+  CommandWords launched(CommandWords words) const {
+    const auto is_program = [&](const std::string& word) {
+      const auto path = word.find('/') == word.npos ? in_search_path(word) : scope_.search({"."}, word);
+      return word.starts_with('/') || word.starts_with(from_folder) ? is_runnable(word) : is_runnable(path);
+    };
+    return {std::ranges::find_if(words, is_program), words.end()};
+  }
+
+  static bool is_runnable(const std::string& marked) {
+    const auto path = without_marks(marked);
+    std::error_code error;
+    return ::access(path.c_str(), X_OK) == 0 && std::filesystem::is_regular_file(path, error);
+  }
+
+  std::string in_search_path(const std::string& name) const {
+    const auto folders = scope_.variable("PATH");
+    return found_.spend(folders.size()) ? scope_.search(split_at_any(folders, ":"), name) : "";
+  }
+
+  // The program's file, if it is one of the folder.
+  std::string locate(const std::string& word) {
+    if (word.find('/') != word.npos) return found_.note_path(word, scope_, PathUse::read);
+    if (is_among(word, shell_builtins) || is_hansas_own(word)) return {};
+    read_code(scope_.variable("BASH_FUNC_" + word + "%%"), word);
+    return found_.note_software(in_search_path(word), word, scope_);
+  }
+
+  // Returns the argument that was read as code.
+  std::string start(CommandWords words) {
+    const auto name = last_name_of(words[0]);
+    const auto arguments = words.subspan(1);
+    note_habits(name, arguments);
+    if (is_among(name, " source . ") && !arguments.empty()) return include(arguments[0]), "";
+    if (const auto file = locate(words[0]); !file.empty() && !found_.note_compiled(file, scope_))
+      run_script(file, arguments);
+    if (is_interpreter(name) || name == "torchrun") {
+      read_python_module(value_after(" -m ", arguments), scope_, found_);
+      auto code = value_after(" -c -e ", arguments);
+      if (code.find_first_of(" (") == code.npos) return {};
+      read_source(code, scope_, found_);
+      return code;
+    }
+    if (name == "eval") read_code(as_one_line(arguments));
+    return is_among(name, shell_names) ? start_shell(arguments) : "";
+  }
+
+  std::string start_shell(CommandWords arguments) {
+    const auto first = std::ranges::find_if(arguments, [](const auto& word) { return !word.starts_with('-'); });
+    if (first == arguments.end()) return {};
+    if (first != arguments.begin() && first[-1].ends_with('c')) {
+      read_code(*first);
+    } else {
+      run_script(found_.note_path(*first, scope_, PathUse::read), {first + 1, arguments.end()});
+    }
+    return *first;
+  }
+
+  // What well-known commands use without naming it.
+  void note_habits(const std::string& name, CommandWords arguments) {
+    const auto line = as_one_line(arguments);
+    const bool is_conda = is_among(name, " conda mamba micromamba ");
+    if (((is_conda || name == "source") && line.starts_with("activate")) || name == "workon")
+      found_.add({.kind = NeedKind::software, .text = tr("uses {}", staging::in_quotes(name + " " + line))}, scope_);
+    if (((is_conda || name.starts_with("pip")) && line.starts_with("install")) || line.find("pip install") != line.npos)
+      found_.needs.installs_packages = name != "echo" || found_.needs.installs_packages;
+    if (name == "make")
+      read_words(scope_.resolve(value_after(" -C ", arguments)) + "/Makefile", scope_, PathUse::read, found_);
+    if (!is_among(name, " curl wget nc ") || found_.starts_servers) return;
+    for (const auto* address : {"localhost", "127.0.0.1"}) {
+      if (line.find(address) != line.npos) found_.add({.text = tr("calls the address {}", address)}, scope_);
+    }
+  }
+
+  // A function is not followed into itself.
+  void read_code(const std::string& code, const std::string& function = {}) {
+    if (code.empty()) return;
+    auto child = scope_;
+    ++child.depth;
+    child.variables.erase("BASH_FUNC_" + function + "%%");
+    read_shell(code, child, found_);
+  }
+
+  void run_script(const std::string& file, CommandWords arguments) {
+    const auto text = found_.read_once(file, program_text_bytes_max);
+    if (!text) return;
+    auto child = scope_.for_file(file);
+    child.set_arguments({arguments.begin(), arguments.end()});
+    read_program_text(*text, child, found_);
+  }
+
+  void include(const std::string& word) {
+    if (word.ends_with("/bin/activate"))
+      scope_.variables["PATH"] = staging::parent_of(scope_.resolve(word)) + ":" + scope_.variable("PATH");
+    const auto file = found_.note_path(word, scope_, PathUse::read);
+    const auto text = found_.read_once(file, program_text_bytes_max);
+    if (!text) return;
+    auto inside = scope_.for_file(file);
+    read_shell(*text, inside, found_);
+    inside.variables["0"] = scope_.variable("0");
+    scope_.variables = std::move(inside.variables);
+    scope_.folder = std::move(inside.folder);
+  }
+
+  void read_document(const std::string& text, CommandWords words) {
+    if (std::ranges::any_of(words, [](const auto& word) { return is_interpreter(last_name_of(word)); }))
+      return read_source(expanded(text), scope_, found_);
+    if (is_among(words[0], shell_names) || words[0] == "sbatch") return read_code(text);
+    for (const auto& line : split_at_any(text, "\n")) read_words(expanded(line), scope_, PathUse::read, found_);
+  }
+
+  // The first argument is a pattern or a program, in which "..", "~" and "/data/" mean something else.
+  void read_patterns(CommandWords words) {
+    bool is_first = true;
+    for (const auto& word : words) {
+      const bool is_pattern = !word.starts_with('-') && std::exchange(is_first, false);
+      read_words(word, scope_, is_pattern ? PathUse::mentioned : PathUse::read, found_);
+    }
+  }
+
+  TextScope& scope_;
+  NeedCollector& found_;
+  std::vector<std::string> folders_;  // to return to
+};
+
+}  // namespace
+
+std::string read_shell(std::string_view text, TextScope& scope, NeedCollector& found) {
+  std::string printed = unknown_text;
+  if (scope.depth > text_depth_max || !found.spend(text.size())) return printed;
+  CommandReader reader(scope, found);
+  for (const auto& command : shell_commands(text)) {
+    if (!found.spend(scope.folder.size())) break;
+    printed = reader.read(command);
+  }
+  return printed;
+}
+
+void read_command(const std::vector<std::string>& words, TextScope& scope, NeedCollector& found) {
+  if (!words.empty() && scope.depth <= text_depth_max) CommandReader(scope, found).run(words);
+}
+
+void read_program_text(const std::string& text, TextScope& scope, NeedCollector& found) {
+  const auto first_line = text.starts_with("#!") ? text.substr(2, text.find('\n') - 2) : "";
+  const auto words = split_at_any(first_line, " \t\r");
+  read_command(words, scope, found);
+  const auto is_shell = [](const std::string& word) { return is_among(last_name_of(word), shell_names); };
+  if (words.empty() || std::ranges::any_of(words, is_shell)) {
+    read_shell(text, scope, found);
+  } else {
+    read_source(text, scope, found);
+  }
+}
+
+}  // namespace hansa::client

@@ -1,0 +1,31 @@
+// A shell script as commands and words, well enough to see which files it names. Any bytes give an answer.
+#pragma once
+
+#include <string>
+#include <string_view>
+#include <vector>
+
+namespace hansa::client {
+
+// Words are without their quotes, and not expanded. `a` is written as $(a).
+struct ShellCommand {
+  std::vector<std::string> words;    // "(" or ")" alone: a subshell begins or ends
+  std::vector<std::string> read;     // after <
+  std::vector<std::string> written;  // after >
+  std::string document;              // after <<
+  bool in_background = false;
+};
+
+std::vector<ShellCommand> shell_commands(std::string_view script);
+
+// Where the bracket at `open` is closed; the text's size if it never is.
+std::size_t closing_bracket(std::string_view text, std::size_t open);
+
+// Whether `word` is one of `words`, which stand between spaces: " cd ls ".
+bool is_among(std::string_view word, std::string_view words);
+// The parts between any of the `marks`, without empty ones.
+std::vector<std::string> split_at_any(std::string_view text, std::string_view marks);
+// Of the variable's name at the beginning of `text`.
+std::size_t name_length(std::string_view text);
+
+}  // namespace hansa::client

@@ -1,0 +1,196 @@
+// Reads programs in Python, R, Julia and similar languages: the texts in quotes, and the modules that Python imports.
+#include <algorithm>
+
+#include "src/bundle/paths.hpp"
+#include "src/job_description/need_collector.hpp"
+#include "src/job_description/python_environment.hpp"
+#include "src/job_description/shell_words.hpp"
+
+namespace hansa::client {
+namespace {
+
+struct QuotedText {
+  std::string text;
+  bool is_appended = false;  // to something else, by +
+};
+
+struct SourceLine {
+  std::string code;  // without comments, and with "" for each text
+  std::vector<QuotedText> texts;
+};
+
+bool has_any_of(std::string_view text, std::initializer_list<std::string_view> parts) {
+  return std::ranges::any_of(parts, [&](auto part) { return text.find(part) != text.npos; });
+}
+
+std::size_t count_of(std::string_view part, std::string_view text) {
+  std::size_t count = 0;
+  for (auto at = text.find(part); at != text.npos; at = text.find(part, at + part.size())) ++count;
+  return count;
+}
+
+// `rest` begins with the quote.
+void take_quoted_text(std::string_view& rest, SourceLine& line) {
+  const std::string triple(3, rest.front());
+  const auto quote = rest.starts_with(triple) ? triple : triple.substr(2);
+  auto end = quote.size();
+  while (end < rest.size() && !rest.substr(end).starts_with(quote) && (quote == triple || rest[end] != '\n'))
+    end += rest[end] == '\\' ? 2 : 1;
+  const auto before = line.code.find_last_not_of(" \tfr");
+  const bool is_documentation = (quote == triple && before == line.code.npos) || line.code.ends_with("help=");
+  if (!is_documentation) {
+    line.texts.push_back({.text = std::string(rest.substr(quote.size(), end - quote.size())),
+                          .is_appended = before != line.code.npos && line.code[before] == '+'});
+  }
+  line.code += "\"\"";
+  rest.remove_prefix(std::min(rest.size(), end + quote.size()));
+}
+
+// It goes on after an opening bracket or a comma.
+SourceLine take_source_line(std::string_view& rest) {
+  constexpr std::size_t code_bytes_max = 1'024;
+  SourceLine line;
+  while (!rest.empty() && line.code.size() < code_bytes_max) {
+    const char c = rest.front();
+    const auto last = c == '\n' || c == '%' || c == '/' ? line.code.find_last_not_of(" \t\r") : 0;
+    if (c == '"' || c == '\'') {
+      take_quoted_text(rest, line);
+    } else if (c == '#' || (last == rest.npos && (c == '%' || rest.starts_with("//")))) {
+      rest.remove_prefix(std::min(rest.size(), rest.find('\n')));
+    } else {
+      rest.remove_prefix(1);
+      if (c == ';' || (c == '\n' && (last == rest.npos || !has_any_of(line.code.substr(last), {"(", "[", ","})))) break;
+      line.code += c == '\n' ? ' ' : c;
+    }
+  }
+  return line;
+}
+
+class SourceReader {
+ public:
+  SourceReader(std::string_view text, const TextScope& scope, NeedCollector& found)
+      : scope_(scope),
+        found_(found),
+        knows_own_place_(!scope.file.empty() && has_any_of(text, {"__file__", "__dir", "__DIR__"})) {}
+
+  void read(const SourceLine& line) {
+    read_imports(split_at_any(line.code, " \t\r,()"));
+    read_folder_calls(line.code);
+    std::vector<std::string> texts;
+    auto whole = line.code;
+    for (const auto& quoted : line.texts) {
+      texts.push_back(meaning_of(quoted, line.code));
+      whole.append(" ").append(texts.back());
+    }
+    if (texts.empty()) return;
+    found_.note_address(whole, scope_);
+    if (has_any_of(line.code,
+                   {"system(", "system2(", "subprocess.", "popen(", "Popen(", "check_call(", "check_output("}))
+      return read_commands(texts);
+    if (has_any_of(line.code, {"route(", "split(", "replace(", "swith(", " re."}) &&
+        !has_any_of(line.code, {"open(", "path"}))
+      return;
+    const bool is_message = has_any_of(line.code, {"print(\"", "print(f\"", "Error(", "info(", "warn"});
+    read_paths(texts, line.code, is_message);
+  }
+
+ private:
+  // The value of a variable for its name, and the home folder for its signs.
+  std::string meaning_of(const QuotedText& quoted, const std::string& code) {
+    const auto& text = quoted.text;
+    if (!text.empty() && name_length(text) == text.size() && has_any_of(code, {"environ", "getenv", "ENV"}))
+      return expand_word("$" + text, scope_, found_);
+    if (text == "~" && !has_any_of(code, {"expand", "Path(", "setwd", "path"})) return {};
+    if (const auto brace = text.find('{');
+        brace != text.npos && has_any_of(text, {"environ", "getenv", ".home()", "expanduser"})) {
+      auto inner = scope_;  // code within a formatted text
+      ++inner.depth;
+      read_source(text.substr(brace + 1), inner, found_);
+    }
+    return (quoted.is_appended && text.starts_with('/') ? "." : "") + expand_word(text, scope_, found_);
+  }
+
+  void read_paths(const std::vector<std::string>& texts, const std::string& code, bool is_message) {
+    std::string up;  // join(here, "..", "..")
+    for (const auto& text : texts) {
+      if (is_message && &text == &texts.front()) continue;
+      const bool is_prose = text.find(' ') != text.npos && !text.starts_with('/') && !text.starts_with("../");
+      const bool goes_up = text.starts_with("..") || text.starts_with("./..");
+      const bool is_beside_file = goes_up && knows_own_place_ && !has_any_of(code, {"open(\""});
+      const auto path = is_beside_file ? own_folder().append("/").append(up).append(text) : up + text;
+      read_words(path, scope_, is_prose ? PathUse::mentioned : PathUse::read, found_);
+      up = text == ".." ? up + "../" : "";
+    }
+    if (code.find("chdir(\"\")") != code.npos || code.find("setwd(\"\")") != code.npos)
+      scope_.folder = plain_path(scope_.resolve(texts.front())).substr(0, 4'096);
+    if (code.find("sys.path") != code.npos) scope_.variables["PYTHONPATH"] += ":" + texts.back();
+  }
+
+  void read_commands(const std::vector<std::string>& texts) {
+    auto child = scope_;
+    ++child.depth;
+    if (texts.size() > 1) read_command(texts, child, found_);
+    read_shell(texts.front(), child, found_);
+  }
+
+  // Folders that a program finds without a text.
+  void read_folder_calls(const std::string& code) {
+    if (has_any_of(code, {".home()", "homedir()", "Dir.home", "ENV{HOME}", "env.HOME"}))
+      found_.note_path(scope_.variable("HOME"), scope_, PathUse::read);
+    const bool of_file = code.find("__file__") != code.npos && knows_own_place_;
+    if (!of_file && !has_any_of(code, {"cwd()", "pardir"})) return;
+    auto steps = count_of(".parent", code) + count_of("dirname(", code) + count_of("pardir", code);
+    for (std::size_t more = 1; more < 10; ++more) steps += more * count_of("parents[" + std::to_string(more), code);
+    auto path = of_file ? from_folder + scope_.file : scope_.folder;
+    for (steps /= std::max<std::size_t>(1, count_of("__file__", code)); steps > 0; --steps) path += "/..";
+    found_.note_path(path, scope_, PathUse::written);
+  }
+
+  void read_imports(const std::vector<std::string>& words) {
+    if (words.size() < 2 || !is_among(words[0], " import from ")) return;
+    const auto package = words[0] == "import" ? "" : words[1] + (words[1].ends_with('.') ? "" : ".");
+    for (std::size_t i = package.empty() ? 1 : 3; i < words.size(); ++i) {
+      if (words[i] != "as" && words[i - 1] != "as") read_python_module(package + words[i], scope_, found_);
+    }
+  }
+
+  std::string own_folder() const { return from_folder + staging::parent_of(scope_.file); }
+
+  TextScope scope_;
+  NeedCollector& found_;
+  bool knows_own_place_;
+};
+
+// Where Python looks before it looks into its own installation.
+std::vector<std::string> module_folders(std::size_t dots, const TextScope& scope) {
+  auto own = scope.file.empty() ? scope.folder : from_folder + staging::parent_of(scope.file);
+  for (auto up = dots; up > 1; --up) own += "/..";
+  if (dots > 0) return {own};
+  std::vector folders{own, scope.folder, scope.folder + "/src"};
+  std::ranges::move(split_at_any(scope.variable("PYTHONPATH"), ":"), std::back_inserter(folders));
+  if (scope.variable("VIRTUAL_ENV").empty() && scope.variable("PYTHONNOUSERSITE").empty())
+    std::ranges::move(package_folders(without_marks(scope.variable("HOME")) + "/.local"), std::back_inserter(folders));
+  return folders;
+}
+
+}  // namespace
+
+void read_source(std::string_view text, const TextScope& scope, NeedCollector& found) {
+  if (scope.depth > text_depth_max) return;
+  SourceReader reader(text, scope, found);
+  while (!text.empty() && found.spend(1)) reader.read(take_source_line(text));
+}
+
+void read_python_module(const std::string& name, const TextScope& scope, NeedCollector& found) {
+  if (name.empty() || !found.spend(name.size() * name.size() + scope.variable("PYTHONPATH").size())) return;
+  const auto folders = module_folders(std::min(name.size(), name.find_first_not_of('.')), scope);
+  std::string path;
+  for (const auto& part : split_at_any(name, ".")) {
+    path += part;
+    for (const auto* ending : {".py", "/__init__.py", "/__main__.py"})
+      read_named_file(found.note_software(scope.search(folders, path + ending), part, scope), scope, found);
+    path += '/';
+  }
+}
+
+}  // namespace hansa::client

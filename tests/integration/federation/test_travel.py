@@ -1,0 +1,93 @@
+"""Which jobs leave a busy site, and to which kind of machine."""
+import json
+import platform
+import socket
+import unittest
+
+from person import Person
+from sites import Federation
+
+CPU = "name=cpu,nodes=2,cpus=4,memory_gb=8"
+FOREIGN = "aarch64" if platform.machine() == "x86_64" else "x86_64"
+
+
+def pool_of(model):
+    return f"name=cards,model={model},nodes=1,accelerators=4,cpus=4,memory_gb=8"
+
+
+class Travel(unittest.TestCase):
+    @classmethod
+    def setUpClass(cls):
+        cls.sites = Federation(home=CPU, away=[CPU, pool_of("nvidia-a100")],
+                               other=f"{pool_of('huawei-ascend910b')},architecture={FOREIGN}")
+        cls.addClassCleanup(cls.sites.close)
+        cls.home = cls.sites.home
+        cls.sites.away.set("", 'travel = "on_request"')
+        cls.sites.start()
+
+    def setUp(self):
+        self.me = Person(self.home)
+        self.home.hansa("drain")
+
+    def test_a_job_that_needs_its_home_waits_there_and_why_names_the_finding(self):
+        self.me.shell("mkdir ~/bin; echo 42 > ~/in; echo 'echo 42' > ~/bin/solver; chmod +x ~/bin/solver;"
+                      "echo 'cat ~/in' > step.sh")
+        self.me.environment.update(DATA=f"{self.me.home}/in", PATH=f"{self.me.home}/bin:{self.me.environment['PATH']}")
+        findings = {"cat ../in": "'../in'", "sh step.sh": "in step.sh", "cat $DATA": "$DATA", "solver": "bin/solver"}
+        with socket.create_server(("127.0.0.1", 0)) as server:
+            address = f"localhost:{server.getsockname()[1]}"
+            findings[f"true --report-to {address}; echo 42"] = address
+            jobs = {self.me.sbatch(body): finding for body, finding in findings.items()}
+        self.assertEqual(self.me.output("mkdir a; cd a; wc -l < ../step.sh; echo $HANSA_SITE"), "1\naway")
+        for job, finding in jobs.items():
+            for part in ("PENDING", "stays at home", finding, "#HANSA --travel always"):
+                self.assertIn(part, self.me.shell(f"hansa why {job}"))
+        self.home.hansa("resume")
+        self.assertEqual({self.me.log(job) for job in jobs}, {"42"})
+
+    def test_a_user_overrules_this_for_a_job_or_a_folder(self):
+        body = "true ../x; echo $HANSA_SITE"
+        self.assertEqual(self.me.output(f"#HANSA --travel always\n{body}"), "away")
+        self.assertEqual(self.me.output(body, "--sites away"), "away")
+        self.me.shell(r"printf '\xef\xbb\xbfAlways\r\n' > .hansa-travel")
+        self.assertEqual(self.me.output(body), "away")
+        self.assertIn('"home_only":true', self.me.shell("sbatch -H --json --travel never --wrap true"))
+        self.assertIn("must hold one word", self.me.run("echo maybe > .hansa-travel; sbatch --wrap true").stderr)
+
+    def test_sbatch_refuses_a_job_that_needs_a_home_which_cannot_run_it_and_the_others_warn(self):
+        refused = self.me.run("sbatch -G 1 --wrap 'cat ../in'")
+        self.assertEqual(refused.returncode, 1)
+        self.assertRegex(refused.stderr, "names '../in', so it needs this site.*--travel always")
+        for command in ("hansa-sbatch --parsable", "hansa submit --in-place"):
+            warned = self.me.run(f"{command} -H -G 1 --wrap 'cat ../in'")
+            self.assertEqual(warned.returncode, 0)
+            self.assertIn("may run at a site that lacks this", warned.stderr)
+
+    def test_an_operator_lets_only_jobs_travel_whose_users_ask(self):
+        person = Person(self.sites.away)
+        self.assertIn("does not ask to travel", person.shell(f"hansa why {person.sbatch('true', '-H')}"))
+        self.assertIn("--travel always", person.run("hansa submit -G ascend910b:1 -- true").stderr)
+        self.assertEqual(person.output("echo $HANSA_SITE", "-G ascend910b:1 --travel always"), "other")
+
+    def test_the_place_chooses_the_script_and_the_variables(self):
+        self.me.shell(r"printf '#!/bin/sh\necho npu $KIT\n' > npu.sh")
+        body = ("#SBATCH --gpus 1\n#HANSA --variant a100:env=KIT=cuda --variant ascend910b:script=npu.sh\n"
+                "#HANSA --variant ascend910b:env=KIT=cann --variant cpu\necho $HANSA_VARIANT $HANSA_GPUS $KIT")
+        self.home.hansa("resume")
+        for options, output in (("", "a100 1 cuda"), ("--sites other", "npu cann"), ("--sites home", "cpu 0"),
+                                ("--sites away --gpu cpu", "cpu 0")):
+            self.assertEqual(self.me.output(body, options), output)
+        self.assertIn("is not a variant", self.me.run("sbatch --variant a100:colour=red --wrap true").stderr)
+
+    def test_compiled_programs_go_only_to_their_architecture(self):
+        pools = json.loads(self.me.shell("hansa capacity --json"))["pools"]
+        self.assertEqual({pool["site"] for pool in pools if pool["architecture"] == FOREIGN}, {"other"})
+        self.me.shell("cp /bin/echo program")
+        self.assertEqual(self.me.output("./program $HANSA_SITE", "-G 1 --gpu ascend910b,a100"), "away")
+        for line in ("sbatch", "hansa submit --input program"):
+            self.assertIn(f"has the architecture {FOREIGN}", self.me.run(f"{line} -G 1 --sites other --wrap ./program").stderr)
+        self.assertEqual(self.me.output("echo $HANSA_SITE", "-G ascend910b:1 --arch any"), "other")
+
+
+if __name__ == "__main__":
+    unittest.main()

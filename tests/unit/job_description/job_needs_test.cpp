@@ -1,0 +1,192 @@
+#include "src/job_description/job_needs.hpp"
+
+#include <gmock/gmock.h>
+
+#include <fstream>
+
+#include "src/job_description/elf_file.hpp"
+#include "src/job_description/python_environment.hpp"
+#include "tests/support/temporary_folder.hpp"
+
+namespace hansa::client {
+namespace {
+
+struct JobNeedsTest : testing::Test {
+  JobNeedsTest() {
+    for (const auto* name : {"data/in", "tools/solver", "tools/srun", "lib/shared.py", "my project/.env"})
+      put(name, "");
+    put_in_folder("data/in", "1\n");
+  }
+
+  void put(const std::string& name, const std::string& text) const {
+    std::filesystem::create_directories((base / name).parent_path());
+    std::ofstream(base / name) << text;
+    std::filesystem::permissions(base / name, std::filesystem::perms::owner_all);
+  }
+  void put_in_folder(const std::string& name, const std::string& text) {
+    put("my project/" + name, text);
+    around.sent_files.insert(name);
+  }
+  JobNeeds needs_of(const std::string& body) const { return find_needs({.script = "#!/bin/bash\n" + body}, around); }
+  std::string finding_in(const std::string& body) const {
+    const auto found = needs_of(body).findings;
+    return found.empty() ? "" : found.front().text;
+  }
+  std::string finding_in_python(const std::string& code) {
+    put_in_folder("src/train.py", code);
+    return finding_in("srun -n 2 python3 src/train.py");
+  }
+
+  test::TemporaryFolder base;
+  std::string home = base.path();
+  Surroundings around{.folder = home + "/my project",
+                      .home = home,
+                      .variables = {{"PATH", home + "/tools:/usr/bin:/bin"},
+                                    {"DATA", home + "/data"},
+                                    {"PYTHONPATH", home + "/lib"},
+                                    {"TMPDIR", home},
+                                    {"EPOCHS", "3"}}};
+};
+
+TEST_F(JobNeedsTest, AScriptThatReachesOutOfItsFolderHasAFinding) {
+  for (const auto* body : {"cat ../data/in",
+                           "echo 1 >../new",
+                           "cd \"$SLURM_SUBMIT_DIR/..\" && ls",
+                           "cd ..",
+                           "cd",
+                           "ls ~",
+                           "run --in=~/x",
+                           "ls \"${HOME}\"",
+                           "ls ~ann/x",
+                           "cat $DATA/in",
+                           "ls ${UNSET:-../x}",
+                           "solver",
+                           "X=1 srun -n 2 time solver",
+                           "x=$(solver)",
+                           "if true; then solver; fi",
+                           "P=solver; $P",
+                           "(cd data; ls); cat ../x",
+                           "cc -I../include a.c",
+                           "ls $(dirname $PWD)",
+                           "sh -c 'cat ../x'",
+                           "python3 -c 'open(\"../x\")'",
+                           "python3 - <<E\nimport shared\nE",
+                           "cat <<E >x\nin: ../x\nE",
+                           "source .env",
+                           "conda activate ml",
+                           "curl http://localhost:1/done",
+                           "worker --to tcp://10.1.2.3:8786",
+                           "ssh $SLURM_SUBMIT_HOST true",
+                           "for f in ../*.csv; do :; done",
+                           "grep x ../data/in",
+                           "dask worker"})
+    EXPECT_NE(finding_in(body), "") << body;
+}
+
+TEST_F(JobNeedsTest, AScriptThatOnlyLooksLikeItHasNone) {
+  put_in_folder("README.md", "copy ~/data and ../data/in\n");
+  put_in_folder("unused.sh", "cat ~/x\n");
+  put_in_folder("bin/run", "#!/bin/sh\nHERE=$(cd \"$(dirname \"$0\")\" && pwd)\ncat \"$HERE/../data/in\"\n");
+  for (const auto* body : {"  # cat ../x ~/y\ntrue # $HOME",
+                           "for i in {1..5}; do echo \"wait... ~5 min ..\"; done",
+                           "git log HEAD~1 a..b",
+                           "[[ $x =~ ^a ]]",
+                           "awk '$1 ~ /data/' data/in",
+                           "sed 's/../x/' data/in",
+                           "mkdir build; cd build; cmake ..; cd ..",
+                           "for d in a b; do cd $d; cat ../data/in; cd ..; done",
+                           "cat data/../data/in",
+                           "cd \"$SLURM_SUBMIT_DIR\"; ls $PWD/data",
+                           "echo $EPOCHS $PATH $HOMEWORK solver",
+                           "cp x $TMPDIR/y; cd $TMPDIR",
+                           "srun hostname >/dev/null 2>&1",
+                           "wc README.md",
+                           "bin/run",
+                           "export HOME=$PWD; ls ~/x",
+                           "export MASTER_ADDR=localhost",
+                           "serve & curl localhost:1",
+                           "wget https://example.org/data/x",
+                           "echo $((6 /2)) 10.1.2.3",
+                           "scontrol requeue $SLURM_JOB_ID"}) {
+    EXPECT_EQ(finding_in(body), "") << body;
+    EXPECT_FALSE(needs_of(body).same_path) << body;
+  }
+}
+
+TEST_F(JobNeedsTest, PathsAreThoseThatOtherMachinesMayLack) {
+  std::vector<std::string> paths;
+  const auto needs = needs_of("#SBATCH -o /data/log\nrun --in=\"/data/a/\"*.csv ~/x >/dev/null\ncd /scratch/$USER\n");
+  for (const auto& finding : needs.findings) paths.push_back(finding.path);
+  EXPECT_THAT(paths, testing::ElementsAre("/data/a", home + "/x", "/scratch"));
+}
+
+TEST_F(JobNeedsTest, ProgramsInPythonAreReadByTheirTexts) {
+  for (const auto* code :
+       {"open('../x')", "os.path.expanduser('~')", "p = Path.home() / 'x'", "os.environ['DATA']",
+        "f\"{os.environ['HOME']}/x\"", "os.path.join(\n  '..', 'x')", "Path(__file__).parents[2]", "import os, shared",
+        "os.system('solver -v')", "subprocess.run(['solver', 'x'])", "print(open('/data/x').read())"})
+    EXPECT_NE(finding_in_python(code), "") << code;
+  for (const auto* code : {"x = a[..., ~mask] # ~/x", "\"\"\"Usage:\n train ../data/in\n\"\"\"", "from ..a import b",
+                           "print('..', end='')", "os.path.join(os.path.dirname(__file__), '..', 'data')",
+                           "Path(__file__).parent.parent", "open(out + '/data/x')", "'/'.join(x)", "DATA = 1"})
+    EXPECT_EQ(finding_in_python(code), "") << code;
+}
+
+TEST_F(JobNeedsTest, FilesAreFollowedHoweverTheyWereSaved) {
+  put_in_folder("step", "python3 -m model.train\n. step\n");
+  put_in_folder("model/train.py",
+                "\xEF\xBB\xBF"
+                "from . import reader\r\n");
+  put_in_folder("model/reader.py", "load('run.yaml')\r\n");
+  put_in_folder("run.yaml", "seed: ~\r\nout: ../results\r\n");
+  EXPECT_EQ(finding_in("bash -e step"), "names '../results' in run.yaml");
+}
+
+TEST_F(JobNeedsTest, ArgumentsCountAndAVariableIsNamed) {
+  EXPECT_EQ(find_needs({.script = "#!/bin/sh\n", .arguments = {"--in=../x"}}, around).findings.size(), 1u);
+  EXPECT_EQ(find_needs({.arguments = {"solver"}}, around).findings.size(), 1u);
+  EXPECT_EQ(finding_in("ls $DATA"), "names '" + home + "/data' (by $DATA)");
+}
+
+TEST_F(JobNeedsTest, TheFoldersOwnPathAsksOnlyForTheSamePath) {
+  put_in_folder("list.txt", around.folder + "/data/in\n");
+  for (const auto& body :
+       {"cat '" + around.folder + "/data/in'", std::string("cd ~/my\\ project"), std::string("run list.txt")}) {
+    EXPECT_EQ(finding_in(body), "") << body;
+    EXPECT_TRUE(needs_of(body).same_path) << body;
+  }
+}
+
+TEST_F(JobNeedsTest, AScriptThatGrowsOrNestsWithoutEndIsReadWithinLimits) {
+  std::string body = "cat ../x; A=ab\n";
+  for (int i = 0; i < 100; ++i) body += "A=$A$A\n";
+  for (int i = 0; i < 10'000; ++i) body += "$(";
+  EXPECT_EQ(finding_in(body), "names '../x'");
+}
+
+TEST_F(JobNeedsTest, ACompiledProgramTellsItsLibraries) {
+  const auto shell = read_elf("/bin/sh").value_or(ElfFile());
+  EXPECT_THAT(shell.libraries, testing::Contains("libc.so.6"));
+  EXPECT_GE(shell.glibc_minor, 17u);
+  EXPECT_FALSE(read_elf(around.folder + "/data/in"));
+}
+
+TEST_F(JobNeedsTest, AnEnvironmentHasItsBaseAndItsEditableInstallsAsParts) {
+  put("python/bin/python3", "");
+  put("venv/pyvenv.cfg", "home = " + home + "/python/bin\n");
+  put("venv/lib/python3.11/site-packages/a.pth", "import os\n" + home + "/lib\n" + around.folder + "\n");
+  put("venv/lib/python3.11/site-packages/__editable___b_finder.py", "MAPPING = {'b': '" + home + "/tools'}\n");
+  std::filesystem::create_symlink(home + "/python/bin/python3", home + "/venv/python");
+  std::filesystem::create_symlink(home + "/data/in", home + "/venv/weights");
+  const auto environment = inspect_environments({home + "/venv"}, around);
+  std::vector<std::string> parts;
+  for (const auto& part : environment.parts) parts.push_back(part.folder.substr(home.size()));
+  EXPECT_THAT(parts, testing::ElementsAre("/venv", "/python", "/tools", "/lib"));
+  ASSERT_EQ(environment.findings.size(), 1u);
+  EXPECT_EQ(environment.findings[0].path, home + "/data/in");
+  EXPECT_TRUE(filter_of(environment.parts.back(), around.folder)(".env", false));
+  EXPECT_FALSE(filter_of(environment.parts.front(), around.folder)("certifi/cacert.pem", false));
+}
+
+}  // namespace
+}  // namespace hansa::client
