@@ -498,7 +498,7 @@ constexpr ReasonTable english{{
      "both; new charges go to a new list"},
     {ReasonCode::charges_awaited,
      "this site was restored, and its budgets and bills wait for the charges that {site} has; if that site is lost, "
-     "forget it with hansa forget"},
+     "forget it with hansa site forget {site}"},
     {ReasonCode::budget_low, "the budget {budget} has only {balance:words} left: ask an operator to add to it"},
     {ReasonCode::account_not_a_budget, "the account {account:words} names no budget: the budget {budget} pays"},
     {ReasonCode::jobs_lack_memory,

@@ -432,7 +432,7 @@ constexpr ReasonTable chinese{{
     {ReasonCode::charges_forked,
      "{host} 向 {origin} 收取的费用在两个站点不一致，可能发生过克隆：请在两边比较 hansa charges；新费用记入新清单"},
     {ReasonCode::charges_awaited,
-     "本站点已从备份恢复，预算和账单正在等待 {site} 保存的费用；若该站点已丢失，请执行 hansa forget"},
+     "本站点已从备份恢复，预算和账单正在等待 {site} 保存的费用；若该站点已丢失，请执行 hansa site forget {site}"},
     {ReasonCode::budget_low, "预算 {budget} 只剩 {balance:words}：请联系管理员充值"},
     {ReasonCode::account_not_a_budget, "账户 {account:words} 不对应任何预算：由预算 {budget} 支付"},
     {ReasonCode::jobs_lack_memory,

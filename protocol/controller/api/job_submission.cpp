@@ -36,6 +36,9 @@ ApiReply JobSubmission::take_in(Now now, const Caller& caller, const SubmitJobs&
     const auto& request = *submission.request;
     auto error = is_new ? refuse(now, caller, request, submission.needs) : refuse_for_site(now, request, {});
     if (error) return std::move(*error);
+    auto marked = submission.request;
+    mark_new_job(caller, marked);
+    if (auto paid = billing::choose_budget(now, billing_, caller, marked); !paid) return paid.error();
   }
   if (is_new || !options_.reruns_pass_limits) {
     if (auto error = quotas_.refuse(now, caller, call)) return std::move(*error);

@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include "protocol/billing/pricing.hpp"
+
 namespace hansa {
 namespace {
 
@@ -225,7 +227,7 @@ std::vector<PolicyLine> SitePolicy::guest_lines(const Policy& policy, Now at, co
                      .accepted = ruling.accepted,
                      .rule = ruling.rule,
                      .why = ruling.why,
-                     .price_per_hour = static_cast<double>(units) * ruling.price_per_unit_hour,
+                     .price_per_hour = billing::price_per_hour(pool, *shape, ruling.price_per_unit_hour),
                      .units = units,
                      .units_of_guests = guests_.of_pool(pool.name)});
   }
