@@ -12,6 +12,7 @@ namespace {
 struct QuotedText {
   std::string text;
   bool is_appended = false;  // to something else, by +
+  bool may_be_path = true;
 };
 
 struct SourceLine {
@@ -29,6 +30,13 @@ std::size_t count_of(std::string_view part, std::string_view text) {
   return count;
 }
 
+// What follows is a message, a pattern or a separator.
+bool ends_with_call_for_text(std::string_view code) {
+  constexpr std::string_view calls[] = {"print(", "Error(", "info(",       "warn(",   "warning(",  "route(",
+                                        "split(", "swith(", "re.compile(", "re.sub(", "re.match(", "re.search("};
+  return std::ranges::any_of(calls, [&](auto call) { return code.ends_with(call); });
+}
+
 // `rest` begins with the quote.
 void take_quoted_text(std::string_view& rest, SourceLine& line) {
   const std::string triple(3, rest.front());
@@ -40,7 +48,8 @@ void take_quoted_text(std::string_view& rest, SourceLine& line) {
   const bool is_documentation = (quote == triple && before == line.code.npos) || line.code.ends_with("help=");
   if (!is_documentation) {
     line.texts.push_back({.text = std::string(rest.substr(quote.size(), end - quote.size())),
-                          .is_appended = before != line.code.npos && line.code[before] == '+'});
+                          .is_appended = before != line.code.npos && line.code[before] == '+',
+                          .may_be_path = !ends_with_call_for_text(line.code.substr(0, before + 1))});
   }
   line.code += "\"\"";
   rest.remove_prefix(std::min(rest.size(), end + quote.size()));
@@ -87,11 +96,7 @@ class SourceReader {
     if (has_any_of(line.code,
                    {"system(", "system2(", "subprocess.", "popen(", "Popen(", "check_call(", "check_output("}))
       return read_commands(texts);
-    if (has_any_of(line.code, {"route(", "split(", "replace(", "swith(", " re."}) &&
-        !has_any_of(line.code, {"open(", "path"}))
-      return;
-    const bool is_message = has_any_of(line.code, {"print(\"", "print(f\"", "Error(", "info(", "warn"});
-    read_paths(texts, line.code, is_message);
+    read_paths(texts, line);
   }
 
  private:
@@ -110,15 +115,18 @@ class SourceReader {
     return (quoted.is_appended && text.starts_with('/') ? "." : "") + expand_word(text, scope_, found_);
   }
 
-  void read_paths(const std::vector<std::string>& texts, const std::string& code, bool is_message) {
+  void read_paths(const std::vector<std::string>& texts, const SourceLine& line) {
+    const auto& code = line.code;
     std::string up;  // join(here, "..", "..")
     for (const auto& text : texts) {
-      if (is_message && &text == &texts.front()) continue;
+      if (!line.texts[&text - texts.data()].may_be_path) continue;
       const bool is_prose = text.find(' ') != text.npos && !text.starts_with('/') && !text.starts_with("../");
-      const bool goes_up = text.starts_with("..") || text.starts_with("./..");
+      const bool goes_up = !up.empty() || text.starts_with("..") || text.starts_with("./..");
       const bool is_beside_file = goes_up && knows_own_place_ && !has_any_of(code, {"open(\""});
       const auto path = is_beside_file ? own_folder().append("/").append(up).append(text) : up + text;
       read_words(path, scope_, is_prose ? PathUse::mentioned : PathUse::read, found_);
+      if (is_beside_file && !has_any_of(code, {"join", "__", "/", "+"}))
+        found_.note_path(text, scope_, PathUse::mentioned);
       up = text == ".." ? up + "../" : "";
     }
     if (code.find("chdir(\"\")") != code.npos || code.find("setwd(\"\")") != code.npos)

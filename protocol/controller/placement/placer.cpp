@@ -95,7 +95,7 @@ void Placer::go_home(Now now, const JobId& id, const HomeOffer& offer, Effects& 
   auto request = job->record.request;
   if (!request->home->in_place && origin_.folder_is_unread(id)) return origin_.read_folder(id, out);
   if (!request->resources.variants.empty() || !request->volumes.empty())
-    request = eligibility_.as_run_here(request, home_.offer(now, *request).value_or(HomeOffer()).pool);
+    request = eligibility_.as_run_here(request, offer.pool);
   if (!billing_.funding.covers(now, id, offer)) return origin_.look_again(id);
   if (const auto run = origin_.delegate_to_self(now, id, out))
     host_.take_own(now, *run, request, out, promises_.waited(now.instant, id), load_.follow(id),

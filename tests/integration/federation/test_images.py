@@ -29,6 +29,11 @@ class Images(WithRegistry):
             said = self.output(self.image, "say; echo $FLAVOUR $MINE; test ! -e /usr/bin/dpkg", site=site)
             self.assertEqual(said, "hello\nof the image mine")
 
+    def test_the_image_of_a_variant_takes_the_place_of_the_jobs(self):
+        lines = f"#HANSA --image {self.image} --variant h800 --variant cpu:image={self.archive(saying('plain'))}\nsay"
+        for site in ("away", "home"):
+            self.assertEqual(self.me.output(lines, f"--sites {site}"), "plain")
+
     def test_every_spelling_names_the_image_and_results_reach_the_folder(self):
         pyxis = self.image.replace("/", "#", 1)
         for lines in (f"#HANSA --image {self.image}\nsay", f"#SBATCH --container-image={pyxis}\nsrun say",

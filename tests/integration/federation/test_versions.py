@@ -4,6 +4,7 @@ The older site is today's daemon, held back by link.protocol_max. HANSA_RELEASED
 import re
 import unittest
 
+from person import Person
 from sites import DEADLINE_S, PROGRAMS, RELEASED_PROGRAMS, Federation, wait_until
 
 POOL = "name=cpu,nodes=2,cpus=4,memory_gb=8"
@@ -73,6 +74,13 @@ class Versions(unittest.TestCase):
         self.moves(self.new, self.old, f"new-to-{upgraded}")
         self.fails(self.old, self.new)
         self.fails(self.new, self.old)
+
+    def test_a_folder_goes_to_an_older_release_only_by_name_and_with_a_warning(self):
+        person = Person(self.new)
+        is_older = self.old.programs != PROGRAMS
+        self.assertEqual("name it with --sites" in person.run("hansa submit -H --in-place -x new,other -- true").stderr, is_older)
+        job = person.sbatch("true", "--wait --sites old")
+        self.assertEqual("warning: old runs an older release" in person.shell(f"hansa job {job}"), is_older)
 
     def test_old_and_new_hand_jobs_to_each_other_while_one_is_upgraded(self):
         for pair in ((self.old, self.new), (self.new, self.old), (self.old, self.other)):

@@ -1,6 +1,8 @@
 // Where jobs of this site go, and what is remembered of those who had them.
 #include <gmock/gmock.h>
 
+#include "hansa/types/site_abilities.hpp"
+#include "protocol/market/admission.hpp"
 #include "tests/unit/controller/bench.hpp"
 
 namespace hansa::test {
@@ -40,6 +42,19 @@ TEST_F(PlacementTest, TheLoadOfASiteCountsItsJobsWhereverTheyWaitUntilTheyEnd) {
   origin.step(now, wujiang, Finished{.run = run}, out);
   placement.load.follow(away);
   EXPECT_EQ(placement.facts.load_with(nodes(1)), 100u);
+}
+
+TEST_F(PlacementTest, OnlyOtherSitesNeedTheLabelsForHosts) {
+  auto request = nodes(1);
+  request.wishes.host_labels = {merges_label};
+  const auto at_site_with = [&](const std::vector<std::string>& labels) {
+    return why_not(
+        request,
+        {.site = wujiang, .region = options.region, .labels = labels, .pools = pools, .datasets = options.datasets});
+  };
+  EXPECT_FALSE(placement.eligibility.why_not_here(request));
+  EXPECT_EQ(at_site_with({}), Reason(ReasonCode::host_cannot_merge));
+  EXPECT_FALSE(at_site_with({merges_label}));
 }
 
 TEST_F(PlacementTest, AJobThatNobodyCanHaveWaitsWithAReason) {

@@ -122,9 +122,10 @@ TEST_F(JobNeedsTest, PathsAreThoseThatOtherMachinesMayLack) {
 
 TEST_F(JobNeedsTest, ProgramsInPythonAreReadByTheirTexts) {
   for (const auto* code :
-       {"open('../x')", "os.path.expanduser('~')", "p = Path.home() / 'x'", "os.environ['DATA']",
-        "f\"{os.environ['HOME']}/x\"", "os.path.join(\n  '..', 'x')", "Path(__file__).parents[2]", "import os, shared",
-        "os.system('solver -v')", "subprocess.run(['solver', 'x'])", "print(open('/data/x').read())"})
+       {"open('../x')", "log(__file__)\nread_csv('../data/in').split(',')", "os.path.expanduser('~')",
+        "p = Path.home() / 'x'", "os.environ['DATA']", "f\"{os.environ['HOME']}/x\"", "os.path.join(\n  '..', 'x')",
+        "Path(__file__).parents[2]", "import os, shared", "os.system('solver -v')", "subprocess.run(['solver', 'x'])",
+        "print(open('/data/x').read())"})
     EXPECT_NE(finding_in_python(code), "") << code;
   for (const auto* code : {"x = a[..., ~mask] # ~/x", "\"\"\"Usage:\n train ../data/in\n\"\"\"", "from ..a import b",
                            "print('..', end='')", "os.path.join(os.path.dirname(__file__), '..', 'data')",
