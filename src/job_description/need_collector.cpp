@@ -115,7 +115,7 @@ void NeedCollector::note_outside(const std::string& word, const std::string& mar
                     : marked.front() == from_folder ? NeedKind::parent
                                                     : NeedKind::path;
   if (kind == NeedKind::path && !is_path_of_site(path)) return;
-  auto shown = staging::in_quotes(kind == NeedKind::parent ? without_marks(word) : path);
+  auto shown = staging::in_quotes(kind == NeedKind::parent && marked != word ? without_marks(word) : path);
   if (kind == NeedKind::home) shown = tr("{} (by ~ or $HOME)", shown);
   for (const auto& [name, value] : around_.variables) {
     if (kind != NeedKind::path || value.size() < 2 || !path_is_within(word, value) || !variables_used.contains(name))

@@ -37,6 +37,7 @@ std::string without_marks(std::string text);
 
 enum class PathUse : std::uint8_t {
   read,
+  handled,  // its content means nothing to the job
   written,
   mentioned,  // in data or prose: it counts only if it exists
 };

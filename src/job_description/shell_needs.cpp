@@ -90,8 +90,9 @@ class CommandReader {
     }
     const auto code = command.empty() ? "" : start(command);
     if (!command.empty() && is_among(command[0], " awk sed grep egrep tr ")) return read_patterns(words.subspan(1));
+    const bool ignores_content = is_among(words[0], " chmod du ls md5sum mkdir rm sha256sum touch wc ");
     for (const auto& word : words.subspan(1)) {
-      if (word != code) read_words(word, scope_, PathUse::read, found_);
+      if (word != code) read_words(word, scope_, ignores_content ? PathUse::handled : PathUse::read, found_);
     }
   }
 

@@ -38,7 +38,7 @@ class Travel(unittest.TestCase):
             address = f"localhost:{server.getsockname()[1]}"
             findings[f"true --report-to {address}; echo 42"] = address
             jobs = {self.me.sbatch(body): finding for body, finding in findings.items()}
-        self.assertEqual(self.me.output("mkdir a; cd a; wc -l < ../step.sh; echo $HANSA_SITE"), "1\naway")
+        self.assertEqual(self.me.output("mkdir a; cd a; wc -l ../step.sh; echo $HANSA_SITE"), "1 ../step.sh\naway")
         for job, finding in jobs.items():
             for part in ("PENDING", "stays at home", finding, "#HANSA --travel always"):
                 self.assertIn(part, self.me.shell(f"hansa why {job}"))
