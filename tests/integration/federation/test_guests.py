@@ -43,10 +43,9 @@ class TheAccountAtHome(AtHome):
     def test_a_job_that_requeued_itself_elsewhere_comes_home_without_it(self):
         blocker = self.me.sbatch("sleep 600", "--gpus=4 --sites home")
         self.home.wait_for(blocker, "RUNNING")
-        # A script that plainly requeues itself would stay at home.
         job = self.me.sbatch('[ "$SLURM_RESTART_COUNT" ] && exec echo $HANSA_SITE $(id -un)\n'
                              f"while squeue -h -j {blocker} | grep -q .; do sleep 0.1; done\n"
-                             "verb=requeue; scontrol $verb $SLURM_JOB_ID; exec sleep 600", "--gpus=4")
+                             "scontrol requeue $SLURM_JOB_ID; exec sleep 600", "--gpus=4")
         self.home.wait_for(job, "RUNNING")
         self.me.shell(f"scancel {blocker}")
         self.assertEqual(self.me.log(job).splitlines()[-1], "home nobody")

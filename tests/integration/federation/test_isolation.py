@@ -126,8 +126,9 @@ class UnderRoot(Host):
 
     def test_a_guest_finds_nothing_of_another(self):
         path = self.hold("touch /tmp/mine /dev/shm/mine && echo $HANSA_SOCKET")
-        self.assertEqual(self.possible({"socket": f"ls /proc/*/root{path} | grep -q .", "tmp": "ls /proc/*/root/tmp/mine",
-                                        "shm": "ls /proc/*/root/dev/shm/mine"}), [])
+        self.assertEqual(self.possible({"socket": f"ls /proc/*/root{path} | grep -q .",
+                                        "tmp": "ls /proc/*/root/tmp/mine | grep -q .",
+                                        "shm": "ls /proc/*/root/dev/shm/mine | grep -q ."}), [])
 
     def test_a_runs_socket_answers_only_its_own_processes(self):
         path = self.hold("setsid -f sh -c 'hansa queue > /dev/null && echo $HANSA_SOCKET'")

@@ -10,7 +10,7 @@ from sites import DEADLINE_S, PROGRAMS
 REMARKS = {
     "cd; sbatch --wrap true": "stays at home, at this site: its folder is a home folder",
     "sbatch --wrap 'ls /data/own'": "stays at home, at this site: it names '/data/own'",
-    "sbatch -A physics --wrap true": "--account",
+    "sbatch --qos high --wrap true": "--qos",
     "sbatch --mail-type END --wrap true": "this site has no mailer",
     "AUTHOR=$'Ren\\xe9' sbatch --wrap true": "the variable AUTHOR does not travel",
 }
@@ -32,8 +32,8 @@ class Output(AtHome):
         screen, terminal = pty.openpty()
         self.addCleanup(os.close, screen)
         self.addCleanup(os.close, terminal)
-        self.me.shell(f"sbatch -H -A physics --wrap true 2>&{terminal}; echo end >&{terminal}", pass_fds=[terminal])
-        self.assertIn(b"--account", os.read(screen, 4096))
+        self.me.shell(f"sbatch -H --qos high --wrap true 2>&{terminal}; echo end >&{terminal}", pass_fds=[terminal])
+        self.assertIn(b"--qos", os.read(screen, 4096))
 
     def test_an_id_that_cannot_be_written_goes_to_standard_error(self):
         for line in ("hansa submit --wrap true >/dev/full", "sbatch -H -W --wrap true >/dev/full",

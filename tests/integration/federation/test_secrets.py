@@ -57,10 +57,10 @@ class ANewSite(WithSecrets):
     def test_a_job_that_its_host_requeued_comes_home_without_them(self):
         blocker = self.me.sbatch("sleep 600", "--gpus=4 --sites home")
         self.home.wait_for(blocker, "RUNNING")
-        self.me.environment["WITNESS"] = self.sites.witness  # a script that names the path would stay at home
+        self.me.environment["HANSA_TRAVEL"] = "always"  # the script names a path outside
         job = self.me.sbatch(f'if [ "$SLURM_RESTART_COUNT" ]; then echo $HANSA_SITE $({NAMES}); exit; fi\n'
-                             "until [ -e $WITNESS/requeue.released ]; do sleep 0.1; done\n"
-                             "verb=requeue; scontrol $verb $SLURM_JOB_ID; exec sleep 600", "--gpus=4")
+                             f"{self.sites.until_released('requeue')}\n"
+                             "scontrol requeue $SLURM_JOB_ID; exec sleep 600", "--gpus=4")
         self.home.wait_for(job, "RUNNING")
         self.me.run(f"scancel {blocker}; hansa wait {blocker}")
         self.sites.release("requeue")
