@@ -35,8 +35,11 @@ class MountChoice {
     for (const auto& staged : command_.volumes) {
       if (auto added = add_volume(staged); !added) return added;
     }
+    const auto& folder = command_.request->home->folder;
+    if (depends_on_path() && command_.origin != settings_.site && !(can_mount() && is_free(folder)))
+      return refusal({ReasonCode::mount_refused, {{"path", folder}}});
     if (takes_own_path()) {
-      place_.work_folder = command_.request->home->folder;
+      place_.work_folder = folder;
       bring({Bind::writable, spec_.work_folder, place_.work_folder});
     }
     if (!has_mounts()) return success();
@@ -61,15 +64,20 @@ class MountChoice {
     return guards_datasets || !mounts_.image.empty() || !mounts_.brought.empty();
   }
 
+  bool depends_on_path() const {
+    const auto& labels = command_.request->wishes.host_labels;
+    return command_.request->home->folder_travels() &&
+           std::count(labels.begin(), labels.end(), mounts_folder_label) > 0;
+  }
+
   // In a path that the sites share, the folder itself is there, with the files that did not travel.
   bool takes_own_path() const {
     const auto& home = *command_.request->home;
-    const auto& labels = command_.request->wishes.host_labels;
     const auto holds_folder = [&](const std::string& path) { return path_is_within(home.folder, path); };
     if (!spec_.submit_folder.empty() || !home.folder_travels() || !can_mount() || !is_free(home.folder) ||
         std::any_of(settings_.shared_paths.begin(), settings_.shared_paths.end(), holds_folder))
       return false;
-    return own_.has_private_view || has_mounts() || std::count(labels.begin(), labels.end(), mounts_folder_label) > 0;
+    return own_.has_private_view || has_mounts() || depends_on_path();
   }
 
   std::string users_home() const {

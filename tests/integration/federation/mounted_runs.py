@@ -99,6 +99,7 @@ class ImageRuns:
     def test_the_script_gets_signals_and_time_to_end(self):
         job = self.in_image("trap 'echo warned' USR1; trap 'sleep 0.2; echo saved; exit' TERM; echo ready\n"
                             "while :; do sleep 600 & wait; done")
+        wait_until(lambda: self.me.shell(f"squeue -h -j {job} -o %T") == "RUNNING", "the job runs")
         for word, command in (("ready", "scancel -b -s USR1"), ("warned", "scancel")):
             wait_until(lambda: word in self.me.run(f"hansa logs {job}").stdout, f"the job says {word}")
             self.me.shell(f"{command} {job}")
