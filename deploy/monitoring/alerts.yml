@@ -102,8 +102,7 @@ groups:
 
       - alert: HansaChargeListForked
         expr: hansa_charge_lists_forked > 0
-        for: 1m
-        labels: {severity: page}
+        labels: {severity: ticket}
         annotations:
           summary: "{{ $labels.instance }} has seen two different charges with one number."
           action: hansa bill list names the host. A copy of its state may be running; ask its operator before you sign a bill.

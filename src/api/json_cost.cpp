@@ -39,7 +39,7 @@ nlohmann::ordered_json with_costs(nlohmann::ordered_json answer, const Quote& qu
     const auto& terms = quote.lines[i].terms;
     if (!terms.exists()) continue;
     auto& line = answer["quotes"][i];
-    line["currency"] = terms.price.currency.empty() ? available.currency : terms.price.currency;
+    line["currency"] = terms.price.currency;
     line["unit_price"] = format_amount(terms.price.amount);
     line["billed_units"] = whole_units(terms.units);
     line["at_most"] = format_amount(terms.most());

@@ -1,7 +1,5 @@
 #include "src/gateway/billing_figures.hpp"
 
-#include <algorithm>
-
 #include "hansa/types/billing_api.hpp"
 #include "src/gateway/routes_common.hpp"
 #include "src/telemetry/metric_text.hpp"
@@ -44,14 +42,17 @@ void put_credits(const BillingReport& report, MetricText& out) {
 }
 
 void put_credits_and_lists(const BillingReport& report, MetricText& out) {
-  const auto count = [&](bool ListView::*flag) {
-    return static_cast<std::uint64_t>(std::count_if(report.lists.begin(), report.lists.end(), std::mem_fn(flag)));
-  };
+  std::uint64_t differing = 0;
+  std::uint64_t forked = 0;
+  for (const auto& list : report.lists) {
+    differing += list.differs ? 1 : 0;
+    forked += list.differs && list.forked ? 1 : 0;
+  }
   put_credits(report, out);
   out.gauge("hansa_charge_lists_differing", "Lists of charges that differ between this site and the other.");
-  out.sample(count(&ListView::differs));
-  out.gauge("hansa_charge_lists_forked", "Lists in which one number came with two different charges.");
-  out.sample(count(&ListView::forked));
+  out.sample(differing);
+  out.gauge("hansa_charge_lists_forked", "Lists in which one number came with two different charges, within a week.");
+  out.sample(forked);
 }
 
 // A site that can't answer yet has no figures.

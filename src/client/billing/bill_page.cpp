@@ -5,7 +5,6 @@
 #include "hansa/types/time.hpp"
 #include "src/client/billing/charge_export.hpp"
 #include "src/client/billing/export_text.hpp"
-#include "src/client/text/amounts.hpp"
 #include "src/client/text/json_read.hpp"
 #include "src/client/text/times.hpp"
 
@@ -52,7 +51,7 @@ class BillPage {
            owner(tr("Customer"), "origin") + "</div>\n" + sums() + acts("payments", tr("Payments"), tr("Reference")) +
            acts("objections", tr("Objections"), tr("Reason")) + html_tag("h2", tr("Charges")) +
            "<table class=\"charges\"><thead>" +
-           html_row({tr("No."), tr("Job"), tr("Pool"), tr("Date"), tr("Time"), tr("Units"), tr("Per unit-hour"),
+           html_row({tr("No."), tr("Job"), tr("Pool"), tr("Date"), tr("Seconds"), tr("Units"), tr("Per unit-hour"),
                      tr("Amount")},
                     "th") +
            "</thead>\n";
@@ -66,7 +65,7 @@ class BillPage {
                        moment(charge, "written"), "", "", "", text("amount")});
     }
     return html_row({text("number"), text("job") + " · " + text("name") + " · " + text("user"), text("pool"),
-                     moment(charge, "ended"), format_elapsed(number_of(charge, "billed_s")),
+                     moment(charge, "ended"), plain_decimal(number_of(charge, "billed_s")),
                      plain_decimal(number_of(charge, "billed_units")), text("unit_price"), text("amount")});
   }
 

@@ -91,12 +91,13 @@ Outcome post_budget(Context& context, const Args& args, const std::string& targe
   return 0;
 }
 
-// Also "ana, mei", and with the commas of a Chinese keyboard.
+// Also "ana, mei", and with the commas of a Chinese keyboard. "ana (token)" is one name.
 std::vector<std::string> typed_names(std::string text) {
   for (const std::string_view mark : {"，", "、", " ", "\r", "\n"}) {
     for (auto at = text.find(mark); at != std::string::npos; at = text.find(mark, at))
       text.replace(at, mark.size(), ",");
   }
+  for (auto at = text.find(",(token)"); at != std::string::npos; at = text.find(",(token)")) text[at] = ' ';
   return split(text, ',');
 }
 

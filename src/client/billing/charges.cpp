@@ -1,5 +1,4 @@
 // charges and usage: the same filters and formats, for single charges and for their sums.
-#include <map>
 #include <set>
 #include <utility>
 
@@ -46,6 +45,7 @@ std::string csv_rows(const nlohmann::json& rows, const std::vector<std::string>&
   std::string text;
   for (const auto& row : rows) {
     std::vector<std::string> fields;
+    fields.reserve(columns.size());
     for (const auto& column : columns) {
       const auto value = text_of(row, column.c_str());
       const bool is_real = row.contains(column) && row[column].is_number_float();

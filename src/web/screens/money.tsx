@@ -44,7 +44,8 @@ function useForm() {
 
 function NewBudget() {
   const { field, send, typed } = useForm();
-  const body = { name: typed("name"), members: typed("members")?.match(/[^\s,，、]+/g), monthly: typed("monthly") };
+  const members = typed("members")?.match(/[^\s,，、]+( \(token\))?/g);
+  const body = { name: typed("name"), members, monthly: typed("monthly") };
   return (
     <form class="row filters" onSubmit={send("budgets", body)}>
       <Field required {...field("name")} />

@@ -6,6 +6,7 @@ import tempfile
 import types
 import unittest
 
+from charges import unequal_lists, wrong_charges
 from judge import Judge
 from witness import Witness
 from workload import Job
@@ -129,6 +130,22 @@ class WhatIsWrong(Case):
         self.submit(state="RUNNING")
         self.world.users = []
         self.assertEqual(len(Judge(self.world).at_rest(self.shown)), 1)
+
+
+class Charges(unittest.TestCase):
+    RUN = types.SimpleNamespace(name="run", site="away", first_s=100, last_s=113)
+    RIGHT = {"run": "run", "host": "away", "origin": "home", "list": "a", "number": 1, "one_sided": False, "cause": "exit",
+             "billed_s": 13, "billed_units": 1, "amount": "13.00", "booked": "13.00"}
+
+    def test_a_charge_that_is_missing_double_or_wrong_is_found(self):
+        right = self.RIGHT
+        for kept, count in (([right], 0), ([], 1), ([right, right], 1), ([{**right, "billed_s": 54, "amount": "54"}], 1),
+                            ([{**right, "amount": "130"}], 1), ([{**right, "cause": "node_failure"}], 1)):
+            self.assertEqual(len(list(wrong_charges([self.RUN], {"away": kept}, set()))), count, kept)
+
+    def test_a_charge_that_one_site_lacks_is_found(self):
+        self.assertFalse(unequal_lists({"away": [self.RIGHT], "home": [self.RIGHT]}))
+        self.assertTrue(unequal_lists({"away": [self.RIGHT], "home": []}))
 
 
 if __name__ == "__main__":

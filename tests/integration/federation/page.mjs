@@ -182,6 +182,17 @@ const steps = {
     await press("Try a guest's job");
     await sees("allowed", "td");
   },
+  async "the operator creates a budget, tops it up, and sees what the user's job cost"() {
+    await follow("Money");
+    await sees(/wujiang-1mei.*taihu/, "tr");
+    await fill("Name", "vision");
+    await fill("Members", "ana，li");
+    await press("Create a budget");
+    await fill("Amount", "1200.5");
+    await fill("Reference", "PO-7");
+    await press("Top up");
+    await sees(/vision.*1,200\.50.*ana, li/, "tr");
+  },
   async "a thousand sites are shown page by page, and found by name"() {
     await page.route("**/v1/sites", async (route) => {
       const { sites } = await (await route.fetch()).json();

@@ -107,7 +107,7 @@ class Site:
 
     def drop_keys(self, *keys):
         with open(self.config, encoding="utf-8") as file:
-            lines = [line for line in file if line.split(" = ")[0] not in keys]
+            lines = [line for line in file if line.split(" = ")[0].strip() not in keys]
         with open(self.config, "w", encoding="utf-8") as file:
             file.writelines(lines)
 

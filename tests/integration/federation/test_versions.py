@@ -4,10 +4,11 @@ The older site is today's daemon, held back by link.protocol_max. HANSA_RELEASED
 import re
 import unittest
 
+from paying_sites import ME, answer, charge_of, must
 from person import Person
 from sites import DEADLINE_S, PROGRAMS, RELEASED_PROGRAMS, Federation, wait_until
 
-POOL = "name=cpu,nodes=2,cpus=4,memory_gb=8"
+POOL = "name=cpu,nodes=2,cpus=4,memory_gb=8,price=3600"
 
 
 def spoken(site, peer):
@@ -22,9 +23,10 @@ class Versions(unittest.TestCase):
         self.old, self.new, self.other = (self.federation.sites[name] for name in ("old", "new", "other"))
         self.old.programs = RELEASED_PROGRAMS
         if RELEASED_PROGRAMS != PROGRAMS:  # they refuse these keys
-            self.old.drop_keys("guest_folders", "private_ipc", "withhold_secrets")
+            self.old.drop_keys("guest_folders", "private_ipc", "withhold_secrets", "[billing]")
             self.old.set("datasets", f'witness = "{self.federation.witness}"')
         self.old.set("link", "protocol_max = 1")
+        self.new.set("billing", 'currency = "CNY"')
         self.federation.start()
 
     @staticmethod
@@ -96,6 +98,22 @@ class Versions(unittest.TestCase):
         self.upgrade(3, RELEASED_PROGRAMS)  # as release 0.2.0 speaks
         if RELEASED_PROGRAMS != PROGRAMS:
             self.upgrade(3, PROGRAMS)
+
+    def test_runs_at_and_for_an_older_site_are_charged_and_billed(self):
+        must(self.new, "budget", "create", "lab", "--members", ME, "--monthly", "1000")
+        for origin, host in ((self.old, self.new), (self.new, self.old)):
+            job = origin.submit("--sites", host.name, "--wrap", "sleep 0.1")
+            elapsed_s = origin.wait_for(job, "COMPLETED")["outcome"]["elapsed_s"]
+            charge = charge_of(self.new, job)
+            self.assertAlmostEqual(float(charge["amount"]), elapsed_s, places=5)
+            self.assertEqual(charge["currency"], "CNY")
+        budget = answer(self.new, "budget", "show", "lab")
+        self.assertEqual((budget["charged"], budget["set_aside"]), (charge["amount"], "0.00"))
+        bills = answer(self.new, "bill", "--until", "now")["bills"]
+        self.assertEqual([bill["one_sided"] for bill in bills], [False] if RELEASED_PROGRAMS == PROGRAMS else [True, True])
+        for bill in bills:
+            must(self.new, "bill", "sign", bill["id"])
+            must(self.new, "bill", "verify", "-", input=must(self.new, "bill", "export", bill["id"]))
 
     def test_a_version_that_is_not_known_is_refused_in_words(self):
         self.old.stop()
