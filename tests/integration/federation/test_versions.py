@@ -23,7 +23,7 @@ class Versions(unittest.TestCase):
         self.old, self.new, self.other = (self.federation.sites[name] for name in ("old", "new", "other"))
         self.old.programs = RELEASED_PROGRAMS
         if RELEASED_PROGRAMS != PROGRAMS:  # they refuse these keys
-            self.old.drop_keys("guest_folders", "private_ipc", "withhold_secrets", "[billing]")
+            self.old.drop_keys("guest_folders", "private_ipc", "withhold_secrets", "enabled", "[billing]", "[images]", "[volumes]")
             self.old.set("datasets", f'witness = "{self.federation.witness}"')
         self.old.set("link", "protocol_max = 1")
         self.new.set("billing", 'currency = "CNY"')
