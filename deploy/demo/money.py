@@ -4,8 +4,13 @@ import os
 import pwd
 from collections import defaultdict
 from decimal import Decimal
+from typing import TYPE_CHECKING
 
 from command import DemoError
+from federation import Site
+
+if TYPE_CHECKING:
+    from story import Story
 
 WAIT_S = 300
 BUDGET = "start-up"
@@ -13,18 +18,18 @@ VOUCHER = "100"
 
 
 class Money:
-    def __init__(self, story):
+    def __init__(self, story: "Story") -> None:
         self.story, self.sites = story, story.federation.sites
         self.waited = ""
-        self.bills = []
+        self.bills: list[dict] = []
 
-    def run_on_a_voucher(self):
+    def run_on_a_voucher(self) -> None:
         story, site = self.story, self.sites["changshu"]
         story.watch.say("a start-up with 5 CNY asks for 8 accelerators")
         site.must("budget", "create", BUDGET, "--members", pwd.getpwuid(os.geteuid()).pw_name, "--monthly", "5")
         job = story.submit(story.make.train("pilot", site.name, "--gpus", "8", "--account", BUDGET))
 
-        def reason():
+        def reason() -> str:
             return json.loads(site.must("job", job.id, "--json"))["reason"]
         story.wait(WAIT_S, lambda: reason().startswith(f"Budget({BUDGET})"), f"{job.id} to wait for its budget")
         waited = reason()
@@ -35,10 +40,10 @@ class Money:
         self.waited = (f"{job.id} waited as {waited}.\nAfter a top-up of {VOUCHER} CNY it ran at {story.rows(job)[0]['host']} "
                        f"for {self.budget()['charged']} CNY; {self.budget()['balance']} CNY are left.")
 
-    def budget(self):
+    def budget(self) -> dict:
         return json.loads(self.sites["changshu"].must("budget", "show", BUDGET, "--json"))
 
-    def settle(self):
+    def settle(self) -> None:
         self.story.watch.say("each host closes its bills, and both owners sign them")
         bills = [bill for site in self.sites.values() for bill in json.loads(site.must("bill", "--until", "now", "--json"))["bills"]]
         if not bills:
@@ -47,7 +52,7 @@ class Money:
             self.sign_and_verify(bill["id"], self.sites[bill["host"]], self.sites[bill["origin"]])
         self.bills = bills
 
-    def sign_and_verify(self, bill, host, origin):
+    def sign_and_verify(self, bill: str, host: Site, origin: Site) -> None:
         host.must("bill", "sign", bill)
         self.story.wait(WAIT_S, lambda: (origin.get(f"/v1/bills/{bill}") or {}).get("host_owner", {}).get("signed_at"),
                         f"{bill} to reach {origin.name}")
@@ -56,10 +61,11 @@ class Money:
         file.write_text(origin.must("bill", "export", bill), encoding="utf-8")
         origin.must("bill", "verify", file, "--key", host.identity_key(), "--key", origin.identity_key())
 
-    def print(self):
+    def print(self) -> None:
         if not self.bills:
             return
-        earned, owes = defaultdict(Decimal), defaultdict(Decimal)
+        earned: dict[str, Decimal] = defaultdict(Decimal)
+        owes: dict[str, Decimal] = defaultdict(Decimal)
         for bill in self.bills:
             earned[bill["host"]] += Decimal(bill["total"])
             owes[bill["origin"]] += Decimal(bill["total"])

@@ -1,4 +1,5 @@
 """Two owners close, dispute, sign, pay, export and verify a bill."""
+import contextlib
 import csv
 import html
 import json
@@ -11,7 +12,7 @@ from xml.etree import ElementTree
 
 from paying_sites import OWNERS, PayingSites, answer, charge_of, charges, must, set_policy, total
 from sites import PROGRAMS, wait_until
-from test_metrics import values
+from test_metrics import OverSocket, values
 
 NAME = '=1+1,"<script>训练'
 GOLDEN = Path(__file__).resolve().parents[2] / "golden/bills"
@@ -91,6 +92,28 @@ class Bills(PayingSites):
             bill, = answer(self.away, "bill", "paid", self.name, "--reference", "T-1")["bills"]
             self.assertEqual((bill["paid"], bill["open"]), (self.bill["total"], "0.00"))
         self.home.wait_for(job, "COMPLETED")
+
+    def get(self, target):
+        with contextlib.closing(OverSocket(f"{self.home.folder}/hansa.sock")) as connection:
+            connection.request("GET", f"/v1/{target}")
+            return json.load(connection.getresponse())
+
+    def test_the_api_pages_charges_and_describes_each_field(self):
+        for target in ("charges", f"bills/{self.name}/charges"):
+            first = self.get(f"{target}?limit=1")
+            rest = self.get(f"{target}?cursor={first['next']}")
+            self.assertEqual((first["charges"] + rest["charges"], rest["next"]), (self.charges, None))
+        schemas = self.get("openapi.json")["components"]["schemas"]
+
+        def check(value, name):
+            for item in value if isinstance(value, list) else [value]:
+                for field in item if isinstance(item, dict) else []:
+                    schema = schemas[name]["properties"][field]
+                    check(item[field], schema.get("items", schema).get("$ref", "").split("/")[-1])
+        for target, name in (("budgets", "Budgets"), ("budgets/lab", "Budget"), ("charges", "Charges"), ("usage", "Usage"),
+                             ("bills", "Bills"), (f"bills/{self.name}", "Bill")):
+            check(self.get(target), name)
+        check(self.get("jobs/1")["cost"], "Cost")
 
     def test_every_format_has_the_same_sum_and_keeps_text_as_text(self):
         self.sign()
