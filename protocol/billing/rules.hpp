@@ -1,5 +1,5 @@
 // The rules that billing's invariants rest on. The explorer takes each out in turn, and must then find a violation
-// (tests/model/money). In every other build they are constants.
+// (tests/model/whole). In every other build they are constants.
 #pragma once
 
 #include <cstdint>

@@ -1,7 +1,8 @@
 # Simulated users and faults, and the invariants that must hold under both.
 hansa_library(sim_checks
   SOURCES chaos.cpp checked_federation.cpp clone.cpp coverage.cpp coverage_counting.cpp coverage_gaps.cpp coverage_table.cpp
-          invariant_checker.cpp invariant_checker_messages.cpp restores.cpp scenario.cpp workload.cpp
+          invariant_checker.cpp invariant_checker_messages.cpp money_checker.cpp money_checker_rest.cpp owners.cpp
+          restores.cpp scenario.cpp workload.cpp
   LINKS hansa_simulation)
 
 # Seeded runs of a whole federation in one thread. A failing seed prints the command that repeats it.
@@ -10,7 +11,7 @@ target_link_libraries(sim_seeds PRIVATE sim_checks)
 set_target_properties(sim_seeds PROPERTIES RUNTIME_OUTPUT_DIRECTORY ${CMAKE_BINARY_DIR}/tests)
 
 hansa_test(sim_test SOURCES checkpoint_test.cpp clock_test.cpp coverage_test.cpp disk_test.cpp fault_test.cpp hostile_test.cpp invariant_checker_test.cpp machine_test.cpp older_journal_test.cpp restored_site_test.cpp
-           cloned_site_test.cpp scenario_test.cpp LINKS sim_checks LABELS unit
+           cloned_site_test.cpp false_charges_test.cpp scenario_test.cpp LINKS sim_checks LABELS unit
            SCALE ClonedSite.* HostileMember* Faults.ALease* Coverage.AStormy*
            SCALE_SOURCES cloned_site_test.cpp hostile_test.cpp fault_test.cpp coverage_test.cpp)
 
@@ -22,7 +23,8 @@ if(HANSA_SANITIZE)
 else()
   add_test(NAME sim.seeds COMMAND sim_seeds --seeds 2000 --from 1)
   add_test(NAME sim.restores COMMAND sim_seeds --seeds 500 --from 1 --restores)
-  set_tests_properties(sim.restores PROPERTIES LABELS unit TIMEOUT 600 COST 90)
+  add_test(NAME sim.money COMMAND sim_seeds --seeds 300 --from 1 --restores --money)
+  set_tests_properties(sim.restores sim.money PROPERTIES LABELS unit TIMEOUT 600 COST 90)
   add_test(NAME sim.fresh COMMAND sim_seeds --seeds 300 --fresh)
   # Seeds that once broke a promise: a record of a site's earlier life outranked what it said of its store itself, or made
   # its true store pass for an old one.

@@ -35,6 +35,31 @@ std::string fault_in_view(const Controller& viewer, const Controller& seen, cons
 
 }  // namespace
 
+MoneyChecker& CheckedFederation::check_money() {
+  if (!money_) money_ = std::make_unique<MoneyChecker>(*this, checker_);
+  return *money_;
+}
+
+void CheckedFederation::on_durable(const SiteName& at, const StoreRecord& record) {
+  checker_.durable(at, record);
+  if (money_) money_->durable(at, record);
+}
+
+void CheckedFederation::on_send(const SiteName& from, const Send& send) {
+  checker_.leaves(from, send);
+  if (money_) money_->leaves(send);
+}
+
+void CheckedFederation::on_run_started(const SimSite& at, const StartRun& command) {
+  checker_.started(at.name(), command, at.pools());
+  if (money_) money_->started(command.run);
+}
+
+void CheckedFederation::on_run_ended(const SiteName& at, const RunKey& run) {
+  checker_.ended(at, run);
+  if (money_) money_->ended(run);
+}
+
 void CheckedFederation::on_impairment(Impairment impairment, const SimSite& from, const SimSite& to,
                                       const Message& message) {
   constexpr Fault faults[] = {Fault::lost, Fault::repeated, Fault::late};
@@ -47,16 +72,27 @@ void CheckedFederation::crash(SimSite& site, void (SimSite::*how)()) {
   const auto store = site.disk().id();
   Federation::crash(site, how);
   count_crash(site, how, struck);
+  if (money_ && how == &SimSite::lose_disk) money_->disk_lost(site.name(), DiskLoss::wiped);
   if (how != &SimSite::become_restored) return;
   const auto lost = rolled_back_.extract(site.name());
   if (!lost) return checker_.broken(site.name().value + " took its own journal for a copy");
   checker_.restored(site.name(), lost.mapped(), store, site.disk().load().jobs);
 }
 
-void CheckedFederation::roll_back(SimSite& site, const StoredState& snapshot) {
+void CheckedFederation::restore(SimSite& site, const DiskImage& backup) {
+  const auto lost = site.disk().id();
+  if (site.is_up()) count(Fault::lost_disk, site);
+  site.is_up() ? Federation::crash(site, &SimSite::lose_disk) : site.lose_disk();
+  site.restore(backup);
+  checker_.restored(site.name(), lost, backup.store, site.disk().load().jobs);
+  if (money_) money_->disk_lost(site.name(), DiskLoss::restored);
+}
+
+void CheckedFederation::roll_back(SimSite& site, const DiskImage& snapshot) {
   rolled_back_[site.name()] = site.disk().id();
   crash(site, &SimSite::lose_power);
   site.put_back(snapshot);
+  if (money_) money_->disk_lost(site.name(), DiskLoss::rolled_back);
 }
 
 // What a write came to is known only now.
@@ -76,7 +112,7 @@ std::vector<std::string> CheckedFederation::unrest() const {
   std::vector<std::string> found;
   for (const auto& id : checker_.unfinished()) found.push_back("job " + brief(id) + " has no end");
   for (const auto& site : sites()) leftovers(*site, found);
-  return found;
+  return found.empty() && money_ ? money_->unrest() : found;
 }
 
 std::vector<std::string> CheckedFederation::await_true_views() {

@@ -1,12 +1,14 @@
 // CheckedFederation: a simulated federation whose invariants are checked at every event, and whose faults are counted.
 #pragma once
 
+#include <memory>
 #include <string>
 #include <vector>
 
 #include "src/simulation/federation.hpp"
 #include "tests/sim/coverage_counting.hpp"
 #include "tests/sim/invariant_checker.hpp"
+#include "tests/sim/money_checker.hpp"
 
 namespace hansa::sim {
 
@@ -15,13 +17,17 @@ class CheckedFederation final : public Federation {
   using Federation::Federation;
 
   void crash(SimSite& site, void (SimSite::*how)()) override;
+  // It loses its disk, is restored from the backup, and is off.
+  void restore(SimSite& site, const DiskImage& backup);
   // Its machine goes back to a snapshot, and is off.
-  void roll_back(SimSite& site, const StoredState& snapshot);
+  void roll_back(SimSite& site, const DiskImage& snapshot);
   // Counts what such a fault of this site, or of the connection between two, strikes now.
   void count(Fault fault, const SimSite& site) { count_site(coverage_, fault, sites(), site); }
   void count(Fault fault, const SimSite& a, const SimSite& b) { count_pair(coverage_, fault, a, b); }
 
   InvariantChecker& checker() { return checker_; }
+  // From the first call on, the invariants of billing are checked too.
+  MoneyChecker& check_money();
   const Coverage& coverage() const { return coverage_; }
 
   // What keeps the federation from being quiet, one sentence each; empty when it is.
@@ -31,12 +37,10 @@ class CheckedFederation final : public Federation {
   std::vector<std::string> await_true_views();
 
  private:
-  void on_durable(const SiteName& at, const StoreRecord& record) override { checker_.durable(at, record); }
-  void on_send(const SiteName& from, const Send& send) override { checker_.leaves(from, send); }
-  void on_run_started(const SimSite& at, const StartRun& command) override {
-    checker_.started(at.name(), command, at.pools());
-  }
-  void on_run_ended(const SiteName& at, const RunKey& run) override { checker_.ended(at, run); }
+  void on_durable(const SiteName& at, const StoreRecord& record) override;
+  void on_send(const SiteName& from, const Send& send) override;
+  void on_run_started(const SimSite& at, const StartRun& command) override;
+  void on_run_ended(const SiteName& at, const RunKey& run) override;
   void on_impairment(Impairment impairment, const SimSite& from, const SimSite& to, const Message& message) override;
   void on_invariant_failed(const SiteName& at, const InvariantFailed& failure) override {
     checker_.failed(at, failure);
@@ -50,6 +54,7 @@ class CheckedFederation final : public Federation {
   void leftover_units(const SimSite& site, std::vector<std::string>& found) const;
 
   InvariantChecker checker_;
+  std::unique_ptr<MoneyChecker> money_;
   Coverage coverage_;
   std::map<SiteName, StoreId> rolled_back_;  // and the store that each had until then
 };

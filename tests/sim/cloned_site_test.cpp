@@ -29,7 +29,7 @@ class CloneStory {
 
   // What went wrong; empty when nothing did.
   std::string play(Copy kind) {
-    std::vector<StoredState> copies;
+    std::vector<DiskImage> copies;
     for (int step = 0; step < 8; ++step) {
       work();
       copies.push_back(original().disk().load());
@@ -74,14 +74,14 @@ class CloneStory {
     return count;
   }
 
-  void roll_back(const StoredState& copy) {
+  void roll_back(const DiskImage& copy) {
     federation_.roll_back(original(), copy);
     federation_.start(original());
     work();
     work();
   }
 
-  void run_beside(const StoredState& copy, Copy kind) {
+  void run_beside(const DiskImage& copy, Copy kind) {
     clone_.emplace(federation_, options_of(name_));
     kind == Copy::folder ? clone_->site().restore(copy) : clone_->site().put_back(copy);
     clone_->start();

@@ -18,7 +18,7 @@ struct OlderJournal : Small {
     wanted.wishes.sites = {SiteName{"b"}};
     return wanted;
   }
-  void put_back(const StoredState& copy) {
+  void put_back(const DiskImage& copy) {
     federation.crash(site(0), &SimSite::crash);
     site(0).put_back(copy);
     federation.checker().put_back(copy.store);

@@ -10,7 +10,7 @@ using std::chrono::minutes;
 using std::chrono::seconds;
 
 struct RestoredSite : Small {
-  StoredState backup;
+  DiskImage backup;
 
   void restore() {
     const auto lost = site(0).disk().id();

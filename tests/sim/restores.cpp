@@ -29,11 +29,7 @@ void Restores::strike() {
     auto& site = *federation_.sites()[rng_.below(federation_.sites().size())];
     const auto& backups = backups_[site.name()];
     if (!backups.empty()) {
-      const auto& backup = backups[rng_.below(backups.size())];
-      const auto lost = site.disk().id();
-      site.is_up() ? federation_.crash(site, &SimSite::lose_disk) : site.lose_disk();
-      site.restore(backup);
-      federation_.checker().restored(site.name(), lost, backup.store, site.disk().load().jobs);
+      federation_.restore(site, backups[rng_.below(backups.size())]);
       const auto away = some_time(milliseconds(100), seconds(40));
       federation_.timeline().after(away, [this, &site] { federation_.start(site); });
     }

@@ -23,7 +23,7 @@ class Restores {
   CheckedFederation& federation_;
   Rng rng_;
   Instant until_{};
-  std::map<SiteName, std::vector<StoredState>> backups_;
+  std::map<SiteName, std::vector<DiskImage>> backups_;
 };
 
 }  // namespace hansa::sim

@@ -2,6 +2,7 @@
 
 #include "tests/sim/chaos.hpp"
 #include "tests/sim/checked_federation.hpp"
+#include "tests/sim/owners.hpp"
 #include "tests/sim/restores.hpp"
 #include "tests/sim/workload.hpp"
 
@@ -79,10 +80,18 @@ class Run {
         federation_({.seed = rng_.next(),
                      .trace = options.trace,
                      .signatures = options.signatures,
-                     .plan = [seed = rng_.next()](const RunKey& run) { return plan_of(seed, run); }}),
+                     .plan = [seed = rng_.next()](const RunKey& run) { return plan_of(seed, run); },
+                     .tamper =
+                         [this](const SiteName& from, const SiteName& to, Message message) {
+                           owners_.tamper(from, to, message);
+                           std::vector<Message> said;
+                           said.push_back(std::move(message));
+                           return said;
+                         }}),
         workload_(federation_, Rng{rng_.next()}),
         chaos_(federation_, Rng{rng_.next()}),
-        restores_(federation_, Rng{options.seed ^ 0x4e57}) {}
+        restores_(federation_, Rng{options.seed ^ 0x4e57}),
+        owners_(federation_, Rng{options.seed ^ 0xb111}) {}
 
   ScenarioResult run() {
     // Small ones are soon run and strike everything; now and then a large one shows that size changes nothing.
@@ -90,17 +99,20 @@ class Run {
     const auto sites = large ? 10 + rng_.below(21) : 3 + rng_.below(4);
     const auto jobs = large ? 100 + rng_.below(301) : 20 + rng_.below(41);
     for (std::size_t i = 0; i < sites; ++i) {
-      federation_.add({.controller = draw_options(i, rng_),
-                       .pools = draw_pools(i, rng_),
-                       .seed = rng_.next(),
-                       .backend_delay = draw_backend_delay(rng_),
-                       .nameless_stores = (options_.seed + i) % 4 == 0});
+      SimSiteOptions site{.controller = draw_options(i, rng_),
+                          .pools = draw_pools(i, rng_),
+                          .seed = rng_.next(),
+                          .backend_delay = draw_backend_delay(rng_),
+                          .nameless_stores = (options_.seed + i) % 4 == 0};
+      if (options_.money) owners_.equip(site, owners_.draw_finances());
+      federation_.add(std::move(site));
     }
     for (auto& site : federation_.sites()) federation_.start(*site);
     const auto trouble = seconds(90 + static_cast<std::int64_t>(rng_.below(150)));
     workload_.plan(jobs, trouble * 3 / 4);
     if (options_.faults) chaos_.reign(Instant{trouble});
     if (options_.restores) restores_.reign(Instant{trouble});
+    if (options_.money) owners_.act_until(Instant{trouble});
     federation_.run_until(Instant{trouble});
     come_to_rest();
     return result();
@@ -116,6 +128,7 @@ class Run {
     while (!federation_.checker().violation() && federation_.timeline().now() < patience) {
       federation_.run_until(federation_.timeline().now() + seconds(5));
       workload_.wind_up();
+      if (options_.money) owners_.wind_up();
       if (federation_.unrest().empty()) break;
     }
     rest_s_ = hansa::seconds(federation_.timeline().now() - healed);
@@ -131,6 +144,7 @@ class Run {
                           .seen = federation_.checker().seen(),
                           .jobs = federation_.checker().promised(),
                           .rest_s = rest_s_};
+    if (options_.money) result.seen.merge(std::map(federation_.check_money().seen()));
     if (const auto& violation = federation_.checker().violation()) {
       result.problems.push_back(*violation);
     } else {
@@ -145,6 +159,7 @@ class Run {
   Workload workload_;
   Chaos chaos_;
   Restores restores_;
+  Owners owners_;
   double rest_s_ = 0;
   std::vector<std::string> problems_;
 };

@@ -21,6 +21,7 @@ struct ScenarioOptions {
   std::uint64_t seed = 0;
   bool faults = true;
   bool restores = false;  // besides, sites lose their disks and are restored from backups of any earlier moment
+  bool money = false;     // besides, sites have budgets, credit limits and bills, and some hosts lie
   bool trace = false;
   std::function<std::unique_ptr<Signatures>(const SiteName& site)> signatures;
 };

@@ -21,6 +21,7 @@ struct Asked {
   bool trace = false;
   bool calm = false;
   bool restores = false;
+  bool money = false;
   bool fresh = false;
   bool coverage = false;
   bool no_gaps = false;
@@ -32,6 +33,7 @@ sim::ScenarioResult run(const Asked& asked, std::uint64_t seed, bool trace) {
       {.seed = seed,
        .faults = !asked.calm,
        .restores = asked.restores,
+       .money = asked.money,
        .trace = trace,
        .signatures = [](const SiteName& site) { return std::make_unique<sim::FakeSignatures>(site.value); }});
 }
@@ -46,9 +48,9 @@ void check_repeats(const Asked& asked, sim::ScenarioResult& result) {
 void tell(const Asked& asked, const sim::ScenarioResult& result) {
   std::printf("seed %llu FAILED\n", static_cast<unsigned long long>(result.seed));
   for (const auto& problem : result.problems) std::printf("  %s\n", problem.c_str());
-  std::printf("  to see it again: build/tests/sim_seeds --seeds 1 --from %llu --trace%s%s\n",
+  std::printf("  to see it again: build/tests/sim_seeds --seeds 1 --from %llu --trace%s%s%s\n",
               static_cast<unsigned long long>(result.seed), asked.calm ? " --calm" : "",
-              asked.restores ? " --restores" : "");
+              asked.restores ? " --restores" : "", asked.money ? " --money" : "");
 }
 
 // Seeds that nobody ran before, as far as a clock can promise that.
@@ -105,6 +107,7 @@ int main(int argc, char** argv) {
   app.add_flag("--trace", asked.trace, "prints all that happens");
   app.add_flag("--calm", asked.calm, "without faults");
   app.add_flag("--restores", asked.restores, "with sites that are restored from a backup of any earlier moment");
+  app.add_flag("--money", asked.money, "with budgets, credit limits, bills and hosts that lie about prices");
   app.add_flag("--fresh", asked.fresh, "begins at a seed that nobody ran before");
   app.add_flag("--coverage", asked.coverage, "prints how often each fault struck each state");
   app.add_flag("--no-gaps", asked.no_gaps, "fails when a fault never struck a state, unless a reason is known");

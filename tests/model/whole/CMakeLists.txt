@@ -1,10 +1,18 @@
+# Billing, compiled a second time with rules that can be taken out. The linker takes these objects before the library's.
+get_target_property(billing_sources hansa_billing SOURCES)
+list(TRANSFORM billing_sources PREPEND ${CMAKE_SOURCE_DIR}/protocol/billing/)
+add_library(model_billing OBJECT ${billing_sources})
+target_compile_definitions(model_billing PUBLIC HANSA_PLANTED_MONEY_FAULTS)
+target_link_libraries(model_billing PUBLIC hansa_charges hansa_copies hansa_handoff)
+
 # Two whole controllers through every run with a bounded number of twists.
 add_executable(model_whole model_whole.cpp scene.cpp story.cpp)
-target_link_libraries(model_whole PRIVATE sim_checks)
+target_link_libraries(model_whole PRIVATE model_billing sim_checks)
 set_target_properties(model_whole PROPERTIES RUNTIME_OUTPUT_DIRECTORY ${CMAKE_BINARY_DIR}/tests)
 
 add_test(NAME model.whole COMMAND model_whole --twists 1)
-set_tests_properties(model.whole PROPERTIES LABELS long TIMEOUT 900)
+add_test(NAME model.planted_money COMMAND model_whole --planted)
+set_tests_properties(model.whole model.planted_money PROPERTIES LABELS long TIMEOUT 900)
 
 # Stories of two twists that once broke a promise.
 add_test(NAME model.a_site_with_room_again_says_so COMMAND model_whole --scene lease --with power-cut:1:5 --with fill-disk:1:47)

@@ -2,6 +2,7 @@
 //
 //   model_whole [--scene NAME] [--twists N] [--every K]
 //   model_whole --scene NAME --with kill:1:17 --with lose:0:3 [--trace]
+//   model_whole --planted
 //
 // A run goes on to its end whatever its twists, so the bound is on what goes otherwise and not on how far it goes.
 #include <CLI/CLI.hpp>
@@ -9,6 +10,7 @@
 #include <cstdio>
 #include <unordered_set>
 
+#include "tests/model/whole/money_faults.hpp"
 #include "tests/model/whole/story.hpp"
 
 using namespace hansa::model;
@@ -21,10 +23,12 @@ struct Options {
   unsigned twists = 1;
   std::uint64_t every = 1;
   bool trace = false;
+  bool planted = false;
 };
 
 // Kinds whose site matters, and which: the disk of an origin is outside of what is promised to its users.
-std::vector<std::uint8_t> sites_of(TwistKind kind) {
+std::vector<std::uint8_t> sites_of(TwistKind kind, const Scene& scene) {
+  if (!scene.finances.empty() && (kind == TwistKind::back_up || kind == TwistKind::restore)) return {0, 1};
   switch (kind) {
     case TwistKind::lose_disk:
       return {1};
@@ -59,15 +63,24 @@ class Search {
     return failed_ == 0;
   }
 
+  // The first run whose problem contains these words, with its twists; empty when there is none.
+  std::string find(const std::string& words) {
+    sought_ = words;
+    go_on({}, options_.twists);
+    return found_;
+  }
+
  private:
   const Scene& scene_;
   const Options& options_;
   std::unordered_set<std::uint64_t> pictures_;
   std::uint64_t runs_ = 0, events_ = 0, failed_ = 0, pairs_ = 0;
   std::uint32_t lines_max_ = 0;
+  std::string sought_, found_;
 
   // Twists come in the order of the story: one is added at or after the last.
   void go_on(std::vector<Twist> twists, unsigned more) {
+    if (!found_.empty()) return;
     const auto end = tell(scene_, twists);
     note(twists, end);
     if (more == 0 || !end.problem.empty()) return;
@@ -75,7 +88,7 @@ class Search {
     const auto from = twists.empty() ? 0u : line_of(twists.back(), end);
     twists.emplace_back();
     for (std::size_t kind = 0; kind < twist_kinds; ++kind) {
-      for (const auto site : sites_of(static_cast<TwistKind>(kind))) {
+      for (const auto site : sites_of(static_cast<TwistKind>(kind), scene_)) {
         twists.back() = {.kind = static_cast<TwistKind>(kind), .site = site};
         add_one(twists, end, from, more - 1);
       }
@@ -103,12 +116,16 @@ class Search {
     lines_max_ = std::max(lines_max_, end.lines);
     pictures_.insert(end.pictures.begin(), end.pictures.end());
     if (end.problem.empty()) return;
+    auto run = "--scene " + scene_.name;
+    for (const auto& twist : twists) run += " --with " + to_text(twist);
+    if (!sought_.empty()) {
+      if (end.problem.find(sought_) != std::string::npos) found_ = end.problem + " (" + run + ")";
+      return;
+    }
     constexpr std::uint64_t shown_max = 10;
     if (++failed_ > shown_max) return;
-    std::printf("BROKEN: %s\n  to see it again: build/tests/model_whole --trace --scene %s", end.problem.c_str(),
-                scene_.name.c_str());
-    for (const auto& twist : twists) std::printf(" --with %s", to_text(twist).c_str());
-    std::printf("\n");
+    std::printf("BROKEN: %s\n  to see it again: build/tests/model_whole --trace %s\n", end.problem.c_str(),
+                run.c_str());
   }
 };
 
@@ -125,6 +142,20 @@ int show(const Scene& scene, const Options& options) {
   const auto end = tell(scene, twists, options.trace);
   std::printf("%u lines: %s\n", end.lines, end.problem.empty() ? "every promise was kept" : end.problem.c_str());
   return end.problem.empty() ? 0 : 1;
+}
+
+int find_planted_faults(const Options& options) {
+  bool all_found = true;
+  for (const auto& fault : money_faults) {
+    hansa::billing::money_rule_taken_out = fault.rule;
+    std::string found;
+    for (const auto& scene : all_scenes()) {
+      if (scene.name == fault.scene) found = Search(scene, options).find("money " + std::to_string(fault.invariant));
+    }
+    std::printf("without %-30s %s\n", fault.name, found.empty() ? "NOT FOUND" : found.c_str());
+    all_found = all_found && !found.empty();
+  }
+  return all_found ? 0 : 1;
 }
 
 int run(const Options& options) {
@@ -154,6 +185,7 @@ int main(int count, char** words) {
   app.add_option("--every", options.every, "of runs with more than one twist only every so-manieth");
   app.add_option("--with", options.with, "one run with these twists");
   app.add_flag("--trace", options.trace, "print all that happens in it");
+  app.add_flag("--planted", options.planted, "take out each rule of billing, and expect a broken invariant");
   CLI11_PARSE(app, count, words);
-  return run(options);
+  return options.planted ? find_planted_faults(options) : run(options);
 }

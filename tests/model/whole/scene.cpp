@@ -23,6 +23,11 @@ Submission with_files(Submission submission) {
   return submission;
 }
 
+Submission only_at(const std::string& site, Submission submission) {
+  submission.request.edit().wishes.sites = {SiteName{site}};
+  return submission;
+}
+
 Submission array_of(std::int32_t tasks, std::uint32_t parallel, Submission submission) {
   for (std::int32_t task = 0; task < tasks; ++task) submission.array.tasks.push_back(task);
   submission.array.parallel_max = parallel;
@@ -74,6 +79,40 @@ const std::vector<Scene>& all_scenes() {
        .about = "a job under a lease that fits at the other site only",
        .cores = {1, 4},
        .story = {job(4, seconds(20))}},
+      // A core costs 0.01 a second, so a run on four can cost 2.40.
+      {.name = "budget",
+       .about = "a job at each site, and money for one at a time",
+       .cores = {4, 4},
+       .story = {only_at("a", job(4)), only_at("b", job(4))},
+       .finances = {{.budget = 3}, {}}},
+      {.name = "forgotten",
+       .about = "a job at the other site, and after a restore another that wants its money",
+       .cores = {4, 4},
+       .story = {only_at("b", job(4))},
+       .finances = {{.budget = 3}, {}},
+       .after_restore = job(4)},
+      {.name = "credit",
+       .about = "two jobs at the other site, and credit for one at a time",
+       .cores = {1, 8},
+       .story = {job(4), job(4)},
+       .finances = {{}, {.credit_limit = 3}}},
+      {.name = "paid-lease",
+       .about = "a job with a budget that runs for longer than its lease",
+       .cores = {1, 4},
+       .story = {job(4, seconds(20))},
+       .run_times = {seconds(25)},
+       .finances = {{.budget = 5}, {}}},
+      {.name = "move",
+       .about = "a job with a budget that waits at home, and moves when the other site has room",
+       .cores = {4, 4},
+       .story = {only_at("a", job(4)), only_at("b", job(4)), job(4)},
+       .run_times = {seconds(20)},
+       .finances = {{.budget = 7.3}, {}}},
+      {.name = "liar",
+       .about = "a job at a host that charges twice the price of its bid",
+       .cores = {1, 4},
+       .story = {job(4)},
+       .finances = {{.budget = 3}, {.lies = true}}},
   };
   return scenes;
 }

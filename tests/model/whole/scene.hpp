@@ -11,7 +11,7 @@
 #include <string_view>
 #include <vector>
 
-#include "tests/sim/checked_federation.hpp"
+#include "tests/sim/owners.hpp"
 
 namespace hansa::model {
 
@@ -64,8 +64,11 @@ std::optional<Twist> twist_from(std::string_view text);
 struct Scene {
   std::string name;
   std::string about;
-  std::vector<std::uint32_t> cores;  // of a node, by site
-  std::vector<Submission> story;     // all at the first site
+  std::vector<std::uint32_t> cores;         // of a node, by site
+  std::vector<Submission> story;            // all at the first site
+  std::vector<Duration> run_times;          // by job; else 5 s
+  std::vector<sim::Finances> finances;      // by site; empty: nothing has a price
+  std::optional<Submission> after_restore;  // as soon as the first site is back
 };
 
 const std::vector<Scene>& all_scenes();

@@ -26,6 +26,12 @@ ControllerOptions options_of(std::size_t index) {
   return options;
 }
 
+sim::RunPlan plan_in(const Scene& scene, const RunKey& run) {
+  const auto job = run.job.number - 1;
+  return {.wrapper_delay = milliseconds(50),
+          .duration = job < scene.run_times.size() ? scene.run_times[job] : seconds(5)};
+}
+
 class Hash {
  public:
   void add(std::string_view text) {
@@ -47,10 +53,10 @@ class Story {
             {.seed = 1,
              .trace = trace,
              .signatures = [](const SiteName& site) { return std::make_unique<sim::FakeSignatures>(site.value); },
-             .plan =
-                 [](const RunKey&) { return sim::RunPlan{.wrapper_delay = milliseconds(50), .duration = seconds(5)}; },
+             .plan = [&scene](const RunKey& run) { return plan_in(scene, run); },
              .tamper =
-                 [this](const SiteName& from, const SiteName& to, const Message& message) {
+                 [this](const SiteName& from, const SiteName& to, Message message) {
+                   owners_.tamper(from, to, message);
                    return clone_ ? clone_->route(from, to, message) : std::vector{message};
                  }}) {}
 
@@ -73,6 +79,7 @@ class Story {
   const Scene& scene_;
   std::span<const Twist> twists_;
   sim::CheckedFederation federation_;
+  sim::Owners owners_{federation_, Rng{1}};
   std::vector<JobId> jobs_;
   StoryEnd end_;
   std::uint64_t first_line_ = 0;
@@ -80,9 +87,9 @@ class Story {
   std::size_t done_ = 0;  // twists of a moment that came
   int busy_ = 0;          // twists that have not passed
   Instant rest_asked_{};
-  StoredState backup_;
-  bool is_backup_due_ = false;  // nobody has needed it yet
-  std::optional<std::pair<SimSite*, StoredState>> snapshot_;
+  std::map<SiteName, sim::DiskImage> backups_;
+  SimSite* backed_up_ = nullptr;  // and not restored since
+  std::optional<std::pair<SimSite*, sim::DiskImage>> snapshot_;
   const SimSite* rolled_back_ = nullptr;
   std::optional<sim::Clone> clone_;
   bool has_clone_waited_ = false;
@@ -92,17 +99,25 @@ class Story {
   std::uint32_t lines_now() { return static_cast<std::uint32_t>(federation_.log().lines() - first_line_); }
   SimSite& site(std::size_t index) { return *federation_.sites()[index]; }
 
+  sim::SimSiteOptions site_options(std::size_t index) {
+    sim::SimSiteOptions options{.controller = options_of(index),
+                                .pools = {{.name = "cpu", .nodes = 1, .per_node = {.cores = scene_.cores[index]}}},
+                                .seed = 10 + index};
+    if (scene_.finances.empty()) return options;
+    options.pools.front().price_per_unit_hour = 36;
+    owners_.equip(options, scene_.finances[index]);
+    return options;
+  }
+
   // Both sites know each other before the story begins.
   void open() {
-    for (std::size_t i = 0; i < scene_.cores.size(); ++i) {
-      federation_.add({.controller = options_of(i),
-                       .pools = {{.name = "cpu", .nodes = 1, .per_node = {.cores = scene_.cores[i]}}},
-                       .seed = 10 + i});
-    }
+    for (std::size_t i = 0; i < scene_.cores.size(); ++i) federation_.add(site_options(i));
     for (auto& each : federation_.sites()) federation_.start(*each);
+    federation_.run_until(Instant{} + seconds(3));
+    owners_.make_budgets();
     federation_.run_until(Instant{} + seconds(6));
     federation_.network().set_fate([this](const auto&, const auto&, const Message& m) { return fate_of(m); });
-    backup_ = site(0).back_up();
+    for (auto& each : federation_.sites()) backups_[each->name()] = each->back_up();
     first_line_ = federation_.log().lines();
     for (std::size_t i = 0; i < scene_.story.size(); ++i) submit(i);
     rest_asked_ = now();
@@ -110,7 +125,7 @@ class Story {
 
   // A client asks again, under the same key, until it is answered.
   void submit(std::size_t which) {
-    auto submission = scene_.story[which];
+    auto submission = which < scene_.story.size() ? scene_.story[which] : *scene_.after_restore;
     submission.idempotency_key = "key-" + std::to_string(which);
     const auto answered = std::make_shared<bool>(false);
     ++busy_;
@@ -173,19 +188,19 @@ class Story {
   }
 
   void restore(SimSite& at) {
-    is_backup_due_ = false;
-    const auto lost = at.disk().id();
-    at.is_up() ? federation_.crash(at, &SimSite::lose_disk) : at.lose_disk();
-    at.restore(backup_);
-    checker().restored(at.name(), lost, backup_.store, at.disk().load().jobs);
+    if (backed_up_ == &at) backed_up_ = nullptr;
+    federation_.restore(at, backups_[at.name()]);
     passes(seconds(1), [this, &at] { federation_.start(at); });
+    if (scene_.after_restore && &at == &site(0)) passes(milliseconds(1'010), [this] { submit(scene_.story.size()); });
   }
 
-  void start_clone(std::size_t index, const StoredState& copy) {
+  void start_clone(std::size_t index, const sim::DiskImage& copy) {
     if (!std::exchange(has_clone_waited_, busy_ == 0) || busy_ > 0)
       return passes(seconds(6), [this, index, copy] { start_clone(index, copy); });
     if (site(index).disk().load().facts == copy.facts) return;  // no copy of the past: as good as its original
-    clone_.emplace(federation_, sim::SimSiteOptions{.controller = options_of(index), .pools = site(index).pools()});
+    auto options = site_options(index);
+    options.seed = 0;
+    clone_.emplace(federation_, options);
     clone_->site().put_back(copy);
     clone_->start();
     for (const int after : {0, 2}) passes(seconds(after), [this, index] { clone_->take(site(1 - index).name()); });
@@ -234,8 +249,8 @@ class Story {
         at.call(an_operator, ActOnSite{SiteAct::drain}, [](const ApiReply&) {});
         return resume(at);
       case TwistKind::back_up:
-        backup_ = at.back_up();
-        is_backup_due_ = true;
+        backups_[at.name()] = at.back_up();
+        backed_up_ = &at;
         return;
       case TwistKind::restore:
         return restore(at);
@@ -266,8 +281,9 @@ class Story {
 
   bool is_over() {
     rest_asked_ = now();
+    if (now() > Instant{} + std::chrono::minutes(3)) owners_.wind_up();
     if (busy_ > 0 || !federation_.unrest().empty()) return false;
-    if (is_backup_due_) restore(site(0));
+    if (backed_up_) restore(*backed_up_);
     if (snapshot_ && busy_ == 0) roll_back();
     return busy_ == 0;
   }
