@@ -24,7 +24,7 @@ void Billing::restore(const billing::Documents& documents, Effects& out) {
 
 void Billing::job_changed(Now now, const JobId& id, Effects& out) {
   funding.follow(id);
-  for (const auto& peer : reservations.follow(id, out)) sync.watch(now, peer);
+  for (const auto& peer : reservations.follow(id, out)) sync.ask_now(now, peer);
 }
 
 void Billing::hear(Now now, const SiteName& from, const Finished& message, Effects& out) {

@@ -35,8 +35,7 @@ class ListSync {
   void step(Now now, const SiteName& from, const ChargesAck& message, Effects& out);
   // A new connection: the peer may have been restored.
   void greeted(Now now, const SiteName& peer);
-  // Asks the peer soon, unless nothing is open with it.
-  void watch(Now now, const SiteName& peer);
+  void ask_now(Now now, const SiteName& peer) { timers_.set(peer, now.instant); }
   // Sends what this site has written in this step.
   void send_news(Now now, Effects& out);
 
@@ -61,6 +60,8 @@ class ListSync {
   };
 
   std::vector<ListHead> heads_for(const SiteName& peer) const;
+  // Asks the peer soon, unless nothing is open with it.
+  void watch(Now now, const SiteName& peer);
   bool is_settled(const SiteName& peer);
   bool is_reachable(const ChargeList& list) const;
   void compare(Now now, const SiteName& from, const std::vector<ListHead>& heads, bool resend, Effects& out);

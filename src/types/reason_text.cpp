@@ -654,7 +654,7 @@ constexpr ReasonTable english{{
     {ReasonCode::amount_out_of_range, "{field} must be from {least} to {most}"},
     {ReasonCode::billing_text_invalid, "{field} must be one line of UTF-8 text, of 1 to {bytes:count} bytes"},
     {ReasonCode::billing_limit, "{what:words}: at most {most:count} are allowed"},
-    {ReasonCode::bill_not_found, "there is no bill {bill:words}: hansa bill lists them"},
+    {ReasonCode::bill_not_found, "there is no bill {bill:words}: hansa bill list shows them"},
     {ReasonCode::bill_other_side, "only {site} can do that with this bill: ask its operator"},
     {ReasonCode::bill_signed,
      "this site has signed the bill {bill} and can't object any more: ask its host for a correction"},

@@ -553,7 +553,7 @@ constexpr ReasonTable chinese{{
     {ReasonCode::amount_out_of_range, "{field} 必须在 {least} 到 {most} 之间"},
     {ReasonCode::billing_text_invalid, "{field} 必须是一行 1 到 {bytes:count} 字节的 UTF-8 文本"},
     {ReasonCode::billing_limit, "{what:words}：最多允许 {most:count} 个"},
-    {ReasonCode::bill_not_found, "没有账单 {bill:words}：hansa bill 可列出账单"},
+    {ReasonCode::bill_not_found, "没有账单 {bill:words}：hansa bill list 可列出账单"},
     {ReasonCode::bill_other_side, "只有 {site} 可以对此账单执行该操作：请联系其管理员"},
     {ReasonCode::bill_signed, "本站点已签署账单 {bill}，不能再提出异议：请联系承接站点更正"},
     {ReasonCode::charge_not_in_bill, "此账单包含第 {first:count} 至 {last:count} 笔费用：请指定其中一笔"},

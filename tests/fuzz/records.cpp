@@ -1,6 +1,9 @@
 // What sites sign, what the journal holds, and what admits a site. The first byte says which.
 #include <iterator>
 
+#include "hansa/types/charges.hpp"
+#include "protocol/billing/codec.hpp"
+#include "protocol/billing/pricing.hpp"
 #include "protocol/wire/codec.hpp"
 #include "tests/fuzz/fuzz.hpp"
 
@@ -16,11 +19,29 @@ void read(std::string_view bytes) {
   fuzz::promise(again.ok() && *again == *value, "a value can be written and read again");
 }
 
+template <class T>
+void read_billing(std::string_view bytes) {
+  const auto value = billing::from_bytes<T>(bytes);
+  if (!value) return;
+  const auto again = billing::from_bytes<T>(billing::to_bytes(*value));
+  fuzz::promise(again.ok() && *again == *value, "a value can be written and read again");
+  if constexpr (std::is_same_v<T, Charge>) {
+    const auto& terms = value->agreement.terms;
+    fuzz::promise(billing::allowed_for(*value, terms) <= terms.most(), "no charge is allowed more than its terms");
+  }
+}
+
+void read_amount(std::string_view text) {
+  const auto amount = parse_amount(text);
+  fuzz::promise(!amount || *parse_amount(format_amount(*amount)) == *amount, "an amount is written exactly");
+}
+
 // Their places are in tests/fuzz/run and in the corpus: append only.
 constexpr void (*readers[])(std::string_view) = {
-    read<SiteRecord>, read<CapacityDigest>,   read<JobPayload>, read<Manifest>,   read<JobRecord>,
-    read<RunRecord>,  read<JobCopy>,          read<Charter>,    read<Statement>,  read<SignedStatement>,
-    read<Invitation>, read<EnrolmentRequest>, read<Enrolled>,   read<KeptAddress>};
+    read<SiteRecord>,     read<CapacityDigest>,   read<JobPayload>, read<Manifest>,    read<JobRecord>,
+    read<RunRecord>,      read<JobCopy>,          read<Charter>,    read<Statement>,   read<SignedStatement>,
+    read<Invitation>,     read<EnrolmentRequest>, read<Enrolled>,   read<KeptAddress>, read_billing<ChargeList>,
+    read_billing<Charge>, read_billing<Bill>,     read_amount};
 
 }  // namespace
 

@@ -5,6 +5,7 @@
 
 #include "src/backends/process/run_supervisor.hpp"
 #include "src/backends/shared/process_handle.hpp"
+#include "src/backends/shared/sign_of_life.hpp"
 #include "src/backends/wrapper/remnants.hpp"
 
 namespace hansa {
@@ -29,9 +30,8 @@ void RunSupervisor::bury(const RunKey& run, RunSight& sight) {
   status.signal = SIGKILL;
   status.code = 128 + SIGKILL;
   status.started_ms = sight.claim.made_at_ms;
-  status.ended_ms = wall_ms();
-  // Until when it ran before a restart is not known.
-  if (same_boot) status.elapsed_us = std::max<std::int64_t>(0, status.ended_ms - status.started_ms) * 1'000;
+  status.ended_ms = last_sign_of_life_ms(control.get(), status.started_ms, wall_ms());
+  status.elapsed_us = (status.ended_ms - status.started_ms) * 1'000;
   write_file_at(control.get(), "status", status.to_text(), 0600);
   sight.standing = Standing::ended;
 }

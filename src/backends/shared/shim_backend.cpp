@@ -76,7 +76,12 @@ RunEnded ShimBackend::end_of(const RunKey& run, const RunStatus& status) {
   folders_.keep_home(run);
   if (auto temporary = folders_.set_aside(run, "tmp")) sweeper_.sweep(std::move(*temporary));
   sweeper_.look_soon();
-  return {.run = run, .outcome = outcome_of(status, forget_environment(run)), .by_lease = by_lease(status)};
+  auto outcome = outcome_of(status, forget_environment(run));
+  if (const auto pulse = read_pulse(control_of(run).get())) {
+    outcome.usage.batch_job = static_cast<std::uint32_t>(pulse->batch_job);
+    outcome.usage.batch_nodes = static_cast<std::uint32_t>(status.nodes);
+  }
+  return {.run = run, .outcome = std::move(outcome), .by_lease = by_lease(status)};
 }
 
 RunFound ShimBackend::found_ended(const RunKey& run, const RunStatus& status) {

@@ -1,4 +1,5 @@
 #include "src/backends/slurm/slurm_supervisor.hpp"
+#include "src/backends/shared/sign_of_life.hpp"
 
 #include <algorithm>
 
@@ -275,8 +276,9 @@ void SlurmSupervisor::look_at_orphan(const RunKey& key, SlurmRun& run, const Slu
   RunStatus status{.ending = RunEnding::wrapper_killed, .code = 137, .signal = 9};
   status.started_ms = sight.claim.made_at_ms;
   status.ended_ms = wall_ms();
-  const auto lived_us = (status.ended_ms - status.started_ms) * 1'000 - silence.count();
-  status.elapsed_us = std::max<std::int64_t>(1, lived_us);
+  const auto last_ms =
+      last_sign_of_life_ms(control_of(key).get(), status.started_ms, status.ended_ms - silence.count() / 1'000);
+  status.elapsed_us = (last_ms - status.started_ms) * 1'000;
   status.where = sight.pulse ? sight.pulse->where : "";
   settle(key, run, status, lines);
 }

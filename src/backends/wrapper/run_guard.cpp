@@ -10,6 +10,7 @@
 #include <algorithm>
 #include <array>
 
+#include "src/backends/shared/sign_of_life.hpp"
 #include "src/backends/shared/start_claim.hpp"
 #include "src/backends/shared/stop_request.hpp"
 #include "src/backends/wrapper/remnants.hpp"
@@ -191,7 +192,11 @@ void RunGuard::watch(pid_t leader, std::int64_t started_us, RunSocket& socket, F
                                  {.fd = timer_.get(), .events = POLLIN},
                                  {.fd = socket.listener(), .events = POLLIN}}};
     constexpr int copy_every_ms = 250;
-    ::poll(waits.data(), waits.size(), streams.empty() ? -1 : streams.copy_some() ? 0 : copy_every_ms);
+    ::poll(waits.data(), waits.size(),
+           streams.empty()       ? sign_of_life_every_ms
+           : streams.copy_some() ? 0
+                                 : copy_every_ms);
+    if (spec_.pulse_us == 0) give_sign_of_life(control_);
     if (waits[2].revents != 0) socket.accept();
     on_signals(status);
     const auto now = boottime_us();

@@ -102,6 +102,21 @@ TEST_F(ProcessBackendTest, AWrapperKilledWhileTheDaemonIsDownIsFoundOut) {
   EXPECT_FALSE(alive(same_group));
 }
 
+TEST_F(ProcessBackendTest, AKilledWrapperHasRunUntilItsLastSignOfLife) {
+  perform(local_start_of(run, {.script = "sleep 1.5; echo alive; sleep 100"}));
+  first_line();
+  site->down();
+  const auto wrapper = open_process(claim().wrapper);
+  kill_process(wrapper);
+  reap_process(wrapper);
+  const std::chrono::milliseconds lived(wall_ms() - claim().made_at_ms);
+  site->restart();
+  const auto found = look();
+  ASSERT_TRUE(found);
+  EXPECT_GE(found->outcome.usage.elapsed, std::chrono::milliseconds(900));
+  EXPECT_LE(found->outcome.usage.elapsed, lived);
+}
+
 TEST_F(ProcessBackendTest, ARunFromBeforeARestartOfTheMachineEndedWithIt) {
   ASSERT_TRUE(site->backend->folder_of(run).ok());
   const auto control_folder = open_folder(control());

@@ -10,6 +10,8 @@
 #include <filesystem>
 #include <fstream>
 
+#include "hansa/ports/charge_reader.hpp"
+#include "protocol/billing/records.hpp"
 #include "protocol/wire/codec.hpp"
 #include "src/store/schema.hpp"
 #include "src/store/sqlite_store.hpp"
@@ -59,6 +61,44 @@ std::vector<StoreRecord> every_job_and_run() {
   return records;
 }
 
+template <class Visit>
+void for_each_billing_table(Visit visit) {
+  using namespace billing;
+  std::apply([&](const auto&... table) { (visit(table), ...); },
+             std::tuple(list_table, budget_table, entry_table, reservation_table, family_table, marks_table, bill_table,
+                        recovery_table));
+}
+
+template <class T>
+Signed<T> counted_and_signed() {
+  return {counted<T>(), billing::to_bytes(counted<T>()), counted<Signature>()};
+}
+
+std::vector<StoreRecord> every_billing_record() {
+  Effects out;
+  for_each_billing_table([&]<class T>(const billing::Table<T>& table) {
+    if constexpr (std::is_same_v<T, Bill>) {
+      table.put("1", {counted_and_signed<BillText>(), {counted_and_signed<BillAct>()}}, out);
+    } else {
+      table.put("1", counted<T>(), out);
+    }
+  });
+  const ChargeRow row{counted_and_signed<Charge>(),
+                      ListKind::host_only,
+                      {"host"},
+                      {"origin"},
+                      2,
+                      "user",
+                      "budget",
+                      {{3}, "CNY"},
+                      ChargeFault::beyond_terms,
+                      4,
+                      {5},
+                      {6}};
+  out.persist.emplace_back(PutCharge{std::make_shared<const ChargeRow>(row)});
+  return out.persist;
+}
+
 std::vector<StoreRecord> every_record() {
   auto records = every_job_and_run();
   auto copy = counted<JobCopy>();
@@ -70,6 +110,7 @@ std::vector<StoreRecord> every_record() {
                                         PutCopy{copy},
                                         PutDocument{"trust", "any bytes"}};
   records.insert(records.end(), others.begin(), others.end());
+  for (const auto& record : every_billing_record()) records.push_back(record);
   return records;
 }
 
@@ -94,6 +135,8 @@ std::string as_sql(sqlite::Database& database) {
     for (const auto& row : rows(database, "SELECT " + values.front() + " FROM " + table))
       text += "INSERT INTO " + table + " VALUES(" + row + ");\n";
   }
+  for (const auto& index : rows(database, "SELECT sql FROM sqlite_master WHERE type = 'index' AND sql NOT NULL"))
+    text += index + ";\n";
   return text + "COMMIT;\n";
 }
 
@@ -134,7 +177,7 @@ std::vector<Blob> blobs(sqlite::Database& database, const std::string& columns, 
 }
 
 struct Recorded {
-  std::vector<std::string> jobs, runs, copies, documents, facts;
+  std::vector<std::string> jobs, runs, copies, documents, facts, charges;
   std::vector<Blob> job_payloads, run_payloads, notes;
 };
 
@@ -144,6 +187,7 @@ Recorded read_all(sqlite::Database& database) {
           .copies = rows(database, "SELECT copy FROM copies ORDER BY store, number, task"),
           .documents = rows(database, "SELECT name || '=' || bytes FROM documents"),
           .facts = rows(database, "SELECT name || '=' || value FROM facts"),
+          .charges = rows(database, "SELECT record FROM charges ORDER BY id"),
           .job_payloads = blobs(database, "0, payload", "job_payloads"),
           .run_payloads = blobs(database, "epoch, payload", "run_payloads"),
           .notes = blobs(database, "0, text", "notes")};
@@ -154,6 +198,20 @@ void expect_kept(const std::vector<std::string>& recorded, const std::vector<Rec
   ASSERT_EQ(loaded.size(), recorded.size()) << what;
   for (std::size_t at = 0; at < recorded.size(); ++at)
     EXPECT_TRUE(keeps_fields(recorded[at], encode(loaded[at]))) << what << " " << at << " lost or changed a field";
+}
+
+void expect_billing_kept(const Recorded& recorded, const Store& store, const StoredState& state) {
+  const auto charges = store.charges()->find({}).rows;
+  ASSERT_EQ(charges.size(), recorded.charges.size());
+  for (std::size_t at = 0; at < charges.size(); ++at) {
+    EXPECT_TRUE(keeps_fields(recorded.charges[at], billing::to_bytes(charges[at])));
+    EXPECT_TRUE(keeps_fields(charges[at].charge.bytes, billing::to_bytes(charges[at].charge.value)));
+  }
+  for_each_billing_table([&](const auto& table) {
+    for (const auto& value : table.load(state.documents))
+      EXPECT_TRUE(keeps_fields(state.documents.at(std::string(table.prefix) + "1"), billing::to_bytes(value)))
+          << table.prefix;
+  });
 }
 
 void expect_every_record(const std::string& sql) {
@@ -171,6 +229,7 @@ void expect_every_record(const std::string& sql) {
   expect_kept(recorded.jobs, state->jobs, "job");
   expect_kept(recorded.runs, state->runs, "run");
   expect_kept(recorded.copies, state->copies, "copy");
+  expect_billing_kept(recorded, **store, *state);
   for (const auto& document : recorded.documents) {
     const auto name = document.substr(0, document.find('='));
     EXPECT_EQ(name + "=" + state->documents.at(name), document);

@@ -1,0 +1,99 @@
+// What each run is charged, also beside sites that keep no lists.
+#include "tests/unit/billing/paying_sites.hpp"
+
+namespace hansa::test {
+namespace {
+
+using RunCharges = PayingSites;
+
+TEST_F(RunCharges, EachRunOfARequeuedJobIsChargedWithoutItsGraceTime) {
+  start();
+  plan = {.duration = 30s, .ignores_term = true};
+  const auto id = run(job_at("away"));
+  act(JobAct::requeue, id);
+  pass(60s);
+  const auto rows = charges(home(), id);
+  ASSERT_EQ(rows.size(), 2u);
+  EXPECT_NEAR(seconds(rows[0].charge.value.billed_time), 15, 0.5);
+  EXPECT_NEAR(seconds(rows[0].charge.value.usage.elapsed), 17, 0.5);
+  EXPECT_EQ(view(id).cost->charged, rows[0].booked.amount + yuan(30));
+  EXPECT_TRUE(charges(away(), id).at(1).charge == rows[1].charge);
+}
+
+TEST_F(RunCharges, ARunThatLostItsLeaseIsCharged) {
+  start();
+  plan.duration = 90s;
+  auto leased = job_at("away");
+  leased.on_partition = OnPartition::rerun;
+  leased.lease = 40s;
+  const auto id = run(leased);
+  federation.network().cut(home().name(), away().name());
+  pass(70s);
+  EXPECT_EQ(lab().set_aside, yuan(100));
+  federation.network().heal_all();
+  pass(5s);
+  EXPECT_EQ(charges(home(), id).at(0).charge.value.cause, ChargeCause::lease_over);
+  EXPECT_GT(lab().charged, yuan(40));
+}
+
+TEST_F(RunCharges, ARunThatNeverStartedHasNoChargeAndReleasesItsMoney) {
+  start();
+  plan.wrapper_delay = 60s;
+  const auto id = run(job_at("away"));
+  EXPECT_EQ(lab().set_aside, yuan(100));
+  act(JobAct::cancel, id);
+  EXPECT_EQ(lab().available, yuan(1000));
+  EXPECT_TRUE(charges(away(), id).empty());
+}
+
+TEST_F(RunCharges, ARangeOfNodesIsQuotedForTheMostAndChargedForWhatItTook) {
+  start(10'000);
+  auto range = job_at("away");
+  range.resources.per_node.cores = 4;
+  submit(range);
+  range.resources.spread = {.nodes_max = 4, .grows = true};
+  EXPECT_EQ(as<Quote>(ask(home(), mei, QuoteJob{range})).lines.at(0).terms.most(), yuan(1600));
+  EXPECT_EQ(view(run(range)).cost->charged, yuan(3 * 4 * 10));
+}
+
+TEST_F(RunCharges, ABidInAnotherCurrencyIsPassedOver) {
+  away_options.controller.billing.currency = "EUR";
+  start();
+  EXPECT_EQ(as<Quote>(ask(home(), mei, QuoteJob{job_at("away")})).lines.at(0).reason.code, ReasonCode::other_currency);
+  EXPECT_EQ(view(run(job_at("away"))).epoch, 0u);
+}
+
+TEST_F(RunCharges, ABidWhoseTermsAskMoreThanItsPriceIsPassedOver) {
+  start();
+  on_the_way = [](Message& message) {
+    if (auto* bid = std::get_if<Bid>(&message)) bid->price_per_hour /= 2;
+    return true;
+  };
+  EXPECT_EQ(view(run(job_at("away"))).epoch, 0u);
+}
+
+TEST_F(RunCharges, WithoutSharedTermsEachSideKeepsAndBillsAListOfItsOwn) {
+  start();
+  on_the_way = [](Message& message) {  // as an older site sends and reads it
+    if (auto* bid = std::get_if<Bid>(&message)) bid->terms = {};
+    return true;
+  };
+  const auto id = run(job_at("away"));
+  EXPECT_EQ(charges(home(), id).at(0).kind, ListKind::origin_only);
+  EXPECT_EQ(charges(away(), id).at(0).kind, ListKind::host_only);
+  EXPECT_EQ(lab().available, yuan(990));
+  for (auto* site : {&home(), &away()}) EXPECT_EQ(close_bill(*site).bill.text.value.sum, yuan(10));
+}
+
+TEST_F(RunCharges, ALongListReturnsToARestoredHost) {
+  start(100'000);
+  const auto backup = away().back_up();
+  plan.duration = 1s;
+  as<Submitted>(ask(home(), mei, SubmitJobs{{{.request = job_at("away"), .array = *parse_array("1-300")}}}));
+  pass(120s);
+  restore(away(), backup);
+  EXPECT_EQ(close_bill(away()).bill.text.value.sum, yuan(300));
+}
+
+}  // namespace
+}  // namespace hansa::test
