@@ -75,19 +75,17 @@ Status CallHandler::operator()(const CloseBills& call) {
   const auto month_end =
       start_of_month(call.month == 0 ? books.site.month_at(now.wall) : call.month + 1, options.utc_offset_minutes);
   const auto until = std::min(call.until.known() ? call.until : month_end, WallTime{now.wall.unix_ms + 1});
-  std::vector<ListId> chosen;
+  for (const auto& peer : books.recovery.awaited()) {
+    if (call.peer.empty() || peer == call.peer)
+      return overloaded({ReasonCode::charges_awaited, {{"site", peer.value}}});
+  }
   for (const auto& [id, record] : books.lists.all()) {
     const auto& peer = books.lists.peer_of(record.list);
     if (!is_billed(record) || !books.lists.is_own(record.list) || (!call.peer.empty() && peer != call.peer)) continue;
-    if (books.recovery.awaits(peer)) return overloaded({ReasonCode::charges_awaited, {{"site", peer.value}}});
-    chosen.push_back(id);
-  }
-  for (const auto& id : chosen) {
-    const auto& list = books.lists.at(id).list;
     BillText text{.host_legal_name = options.legal_name,
-                  .origin_legal_name = books.sync.legal_name_of(books.lists.peer_of(list)),
+                  .origin_legal_name = books.sync.legal_name_of(peer),
                   .contract = call.contract};
-    if (!books.lists.is_host(list)) std::swap(text.host_legal_name, text.origin_legal_name);
+    if (!books.lists.is_host(record.list)) std::swap(text.host_legal_name, text.origin_legal_name);
     while (const auto* bill = books.bills.close(now, id, until, text, out)) (void)show(*bill);
   }
   return success();

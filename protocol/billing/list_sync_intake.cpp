@@ -77,6 +77,7 @@ bool ListSync::must_wait(const ChargeList& list, const Charge& charge) const {
 }
 
 void ListSync::step(Now now, const SiteName& from, const AskCharges& message, Effects& out) {
+  if (recovery_.awaits(from)) peers_[from].tries = 0;  // it listens to this restored site now
   compare(now, from, message.heads, true, out);
   ChargesAck answer{.heads = heads_for(from), .legal_name = site_.options.legal_name};
   for (const auto& run : message.runs) {

@@ -32,6 +32,7 @@ std::unique_ptr<Billing> Controller::make_billing() {
 }
 
 void Controller::on(Now now, const SiteName& from, const Charges& m, Effects& out) {
+  if (!m.bills.empty()) placement_.market.picture_improved(now.instant);  // a payment frees credit
   billing_->sync.step(now, from, m, out);
 }
 void Controller::on(Now now, const SiteName& from, const AskCharges& m, Effects& out) {
@@ -57,9 +58,10 @@ void Controller::take_award(Now now, const SiteName& from, AwardTask task, Effec
 }
 
 void Controller::wake_funded_jobs(Now now, Effects& out) {
-  const auto woken = billing_->take_woken(now, out);
-  for (const auto& id : woken) origin_.look_again(id);
-  if (!woken.empty()) placement_.market.picture_improved(now.instant);
+  for (const auto& id : billing_->take_woken(now, out)) {
+    placement_.market.end_pause(id);
+    origin_.look_again(id);
+  }
 }
 
 }  // namespace hansa

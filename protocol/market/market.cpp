@@ -24,6 +24,14 @@ void Market::place(Now now, const PlaceOrder& order) {
   if (!look_again_at_) look_again_at_ = now.instant + options_.look_again;
 }
 
+void Market::end_pause(const JobId& job) {
+  const auto* entry = book_.find(job);
+  if (entry == nullptr) return;
+  auto& group = *book_.group(entry->group);
+  group.asked_at = Instant::min();
+  group.pause = {};
+}
+
 void Market::forget(const JobId& job) {
   book_.erase(job);
   passing_over_.forget(job);

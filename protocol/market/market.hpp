@@ -68,6 +68,8 @@ class Market {
              Effects& out);
   // It wants no place now (started, held, cancelled); what is known of its moves stays.
   void remove(const JobId& job) { book_.erase(job); }
+  // It can pay now: the pause after calls in vain is over.
+  void end_pause(const JobId& job);
   // It is final.
   void forget(const JobId& job);
 

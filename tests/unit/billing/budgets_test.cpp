@@ -145,6 +145,7 @@ TEST_F(BudgetRules, ARestoredOriginWaitsForItsPeersAndGetsEverythingBack) {
   plan.duration = 1s;
   const auto id = run(job_at("home"));
   EXPECT_EQ(view(id).next.code, ReasonCode::charges_awaited);
+  EXPECT_EQ(refusal_of(home(), CloseBills{}), "charges_awaited");
   federation.network().heal_all();
   pass(15s);
   EXPECT_EQ(lab().set_aside, yuan(100));

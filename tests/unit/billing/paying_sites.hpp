@@ -70,7 +70,7 @@ struct PayingSites : testing::Test {
     federation.crash(site, &sim::SimSite::crash);
     site.restore(backup);
     federation.start(site);
-    pass(20s);
+    pass(DaemonWatch::silence + 5s);
   }
 
   ApiReply ask(sim::SimSite& site, const Caller& caller, const ApiCall& call) {
