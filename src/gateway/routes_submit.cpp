@@ -121,15 +121,16 @@ Status add_job(json& value, const Reading& reading, Parsed& parsed) {
     form->request.home.edit().folder.clear();
     form->request.bundle_bytes = 0;
   }
+  // What a job at another site passes on has left home already.
+  if (!reading.request.caller.family_only)
+    settle_secrets(reading.limits.withholds_secrets, form->payload, form->request, form->needs);
+  settle_travel(reading.context.site, reading.limits.travel_on_request, *form);
+  // Only now: the sites that a data set may go to are no wish of the job to travel.
   if (auto* volumes = reading.limits.volumes) {
     const auto notes = volumes->settle(reading.request.caller, form->request, is_set(reading.request, "test_only"));
     if (!notes) return notes.error();
     parsed.notes.insert(parsed.notes.end(), notes->begin(), notes->end());
   }
-  // What a job at another site passes on has left home already.
-  if (!reading.request.caller.family_only)
-    settle_secrets(reading.limits.withholds_secrets, form->payload, form->request, form->needs);
-  settle_travel(reading.context.site, reading.limits.travel_on_request, *form);
   if (form->remarks) {
     form->remarks->lines.insert(form->remarks->lines.end(), parsed.notes.begin(), parsed.notes.end());
     keep_remarks(*form->remarks, form->request);

@@ -5,6 +5,7 @@
 
 #include "hansa/types/architecture.hpp"
 #include "src/bundle/files.hpp"
+#include "src/images/archive.hpp"
 #include "src/images/fetch_cache.hpp"
 #include "src/images/skopeo.hpp"
 
@@ -38,6 +39,7 @@ class ImageFetch {
   Result<std::vector<Volume>> run() {
     if (auto opened = open_cache(); !opened) return opened.error();
     if (auto held = still_held(); !held.empty()) return held;
+    if (image_.is_archive()) image_ = opened_archive(image_, cache_.work());
     if (auto resolved = resolve(cache_.work()); !resolved) return resolved.error();
     const auto manifest = parse_manifest(manifest_text_);
     if (!manifest) return manifest.error();

@@ -9,7 +9,7 @@
 namespace hansa::images {
 
 struct Reference {
-  std::string transport = "docker";  // or "oci-archive", "docker-archive"
+  std::string transport = "docker";  // or "oci-archive", "docker-archive", and "oci" for an unpacked archive
   std::string registry;              // "docker.io"; empty for an archive
   std::string path;                  // "library/python", or the archive's file
   std::string tag;                   // in an archive: which of its images

@@ -245,6 +245,7 @@ constexpr ReasonTable words{{
     {ReasonCode::own_files_not_mounted, "own_files_not_mounted"},
     {ReasonCode::mount_refused, "mount_refused"},
     {ReasonCode::image_not_entered, "image_not_entered"},
+    {ReasonCode::image_lacks_program, "image_lacks_program"},
     {ReasonCode::isolation_failed, "isolation_failed"},
     {ReasonCode::credit_limit, "credit_limit"},
     {ReasonCode::network_not_available, "network_not_available"},

@@ -280,6 +280,8 @@ constexpr ReasonTable english{{
      "this host can't mount {path:words}: that needs a private view, and a path outside the folders of its system and "
      "its site"},
     {ReasonCode::image_not_entered, "starting the job's image failed: {error:words}"},
+    {ReasonCode::image_lacks_program,
+     "the job's image lacks {program:words}, or what starts it: use a program of the image, or another image"},
     {ReasonCode::isolation_failed, "isolating the job failed: {error:words}"},
     {ReasonCode::credit_limit,
      "the job can cost {most:words}, and its site has {left:words} left of a credit limit of {limit:words}"},

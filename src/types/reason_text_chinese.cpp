@@ -253,6 +253,8 @@ constexpr ReasonTable chinese{{
     {ReasonCode::own_files_not_mounted, "无法挂载作业自己的文件：{error:words}"},
     {ReasonCode::mount_refused, "该承接站点无法挂载 {path:words}：需要私有视图，且路径须在其系统和站点目录之外"},
     {ReasonCode::image_not_entered, "无法启动作业的镜像：{error:words}"},
+    {ReasonCode::image_lacks_program,
+     "作业的镜像中没有 {program:words} 或启动它所需的程序：请改用镜像中的程序，或换一个镜像"},
     {ReasonCode::isolation_failed, "无法隔离作业：{error:words}"},
     {ReasonCode::credit_limit, "作业最多花费 {most:words}，而其站点的信用额度 {limit:words} 只剩 {left:words}"},
     {ReasonCode::network_not_available, "承接站点的策略限制此外来作业的网络，但其机器无法实施"},

@@ -285,6 +285,7 @@ enum class ReasonCode : std::uint16_t {
   own_files_not_mounted,
   mount_refused,
   image_not_entered,
+  image_lacks_program,
   isolation_failed,
   credit_limit,
   network_not_available,

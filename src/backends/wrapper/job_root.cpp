@@ -24,6 +24,11 @@ std::string real_source(const std::string& path) {
   return std::filesystem::canonical(path, error);
 }
 
+std::filesystem::path shortest_spelling(const std::string& path) {
+  const auto plain = std::filesystem::path(path).lexically_normal();
+  return plain.has_filename() ? plain : plain.parent_path();
+}
+
 class JobRoot {
  public:
   explicit JobRoot(const RunSpec& spec) : spec_(spec), scratch_(spec.tmp_folder + "/.mounts/" + random_name()) {
@@ -55,8 +60,7 @@ class JobRoot {
  private:
   // An image may have /lib as a link to /usr/lib.
   std::string followed(const std::string& path) const {
-    auto plain = std::filesystem::path(path).lexically_normal();
-    if (!plain.has_filename()) plain = plain.parent_path();
+    const auto plain = shortest_spelling(path);
     return tree_.resolved(plain.parent_path()) + "/" + plain.filename().string();
   }
 
@@ -66,7 +70,10 @@ class JobRoot {
     if (!source.empty() && path != "/") wanted_[path] = {each.kind, source, path};
     return !source.empty();
   }
-  void want_if_there(const Bind& each) { want(each, followed(each.path)); }
+  // An image's links, such as /home or /tmp, may give way to other mounts, so nothing is put where they lead.
+  void want_if_there(const Bind& each) {
+    want(each, spec_.mounts.image.empty() ? followed(each.path) : shortest_spelling(each.path).string());
+  }
   void want_in_place(Bind::Kind kind, const std::string& path) { want_if_there({kind, path, path}); }
   void need(const Bind& each, const std::string& path) {
     if (!want(each, path)) missing_ = each.source + ": " + std::strerror(errno);

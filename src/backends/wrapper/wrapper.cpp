@@ -134,12 +134,21 @@ void keep_status(int control_folder, const char* name, RunStatus status) {
   }
 }
 
+// The command, or the interpreter of the script.
+std::string first_program(const RunSpec& spec) {
+  if (spec.script.empty()) return spec.arguments[0];
+  auto line = read_file_at(AT_FDCWD, spec.script.c_str(), 256).value_or("");
+  line.erase(0, line.find_first_not_of("#! \t"));
+  return line.substr(0, line.find_first_of(" \t\n"));
+}
+
 void cannot_execute(const RunSpec& spec, int error, RunStatus& status) {
   status.code = error == ENOENT ? 127 : 126;
   const auto what = spec.script.empty() ? said(spec.arguments[0]) : Reason(ReasonCode::script_or_interpreter);
   auto reason = quoting(ReasonCode::cannot_execute, "what", what);
   reason.values.emplace_back("error", std::strerror(error));
-  status.reason = reason;
+  const bool image_lacks_it = error == ENOENT && !spec.mounts.image.empty();
+  status.reason = image_lacks_it ? Reason(ReasonCode::image_lacks_program, {{"program", first_program(spec)}}) : reason;
 }
 
 Reason add_devices(RunSpec& spec) {

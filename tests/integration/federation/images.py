@@ -58,13 +58,13 @@ def add_blob(blobs, kind, content):
 
 
 class Archivable:
-    def archive(self, path):
+    def archive(self, path, folders=("blobs", "blobs/sha256")):
         """Writes it to a file, and returns what --image takes."""
         blobs = {}
         index = {"schemaVersion": 2, "manifests": [self.add_to(blobs)]}
         Path(path).write_bytes(tar_of([
             entry("oci-layout", '{"imageLayoutVersion":"1.0.0"}'), entry("index.json", json.dumps(index)),
-            entry("blobs", type=tarfile.DIRTYPE), entry("blobs/sha256", type=tarfile.DIRTYPE),
+            *(entry(folder, type=tarfile.DIRTYPE) for folder in folders),
             *(entry("blobs/" + digest.replace(":", "/"), content) for digest, content in blobs.items())]))
         return f"oci-archive:{path}"
 

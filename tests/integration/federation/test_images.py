@@ -2,8 +2,10 @@
 import base64
 import json
 import random
+import shutil
 import socket
 import subprocess
+import tarfile
 import unittest
 from pathlib import Path
 
@@ -55,6 +57,25 @@ class Images(WithRegistry):
             self.assertEqual(self.output(self.archive(saying(word)), "say"), word)
         self.me.shell("skopeo copy -q oci-archive:../image.tar docker-archive:saved.tar")
         self.assertEqual(self.output("docker-archive:saved.tar", "say"), "two")
+
+    def test_an_archive_may_be_compressed_or_lack_entries_for_its_folders(self):
+        self.assertEqual(self.output(saying("bare").archive(self.me.home / "bare.tar", folders=()), "say"), "bare")
+        self.me.shell(f"skopeo copy -q {self.archive(saying('small'))} docker-archive:saved.tar:a:b; gzip saved.tar ../image.tar")
+        for image in ("docker-archive:saved.tar.gz:a:b", "oci-archive:../image.tar.gz"):
+            self.assertEqual(self.output(image, "say"), "small")
+
+    def test_the_folders_of_the_job_are_there_although_the_image_has_links_on_their_way(self):
+        links = [entry(name, type=tarfile.SYMTYPE, linkname="elsewhere") for name in (self.me.home.parts[1], "etc")]
+        image = self.archive(Image({"elsewhere/mark": "found"}, layers=[links]))
+        for site in ("home", "away"):
+            self.assertEqual(self.output(image, "touch $TMPDIR/a /tmp/b && whoami >c && cat /etc/mark", site=site), "found")
+
+    def test_an_image_needs_no_shell_and_a_script_is_told_which_one_it_lacks(self):
+        image = self.archive(Image({"bin/echo": Path(shutil.which("busybox")).read_bytes()}, base=None))
+        self.assertEqual(self.result(self.me.shell(f"hansa submit --parsable --image {image} -- echo alone")), "alone")
+        job = self.submit(image, "true")
+        self.assertEqual(self.me.run(f"hansa wait {job}").returncode, 127)
+        self.assertIn("image lacks /bin/sh,", self.me.shell(f"hansa why {job}"))
 
     def test_the_format_of_docker_and_layers_in_zstd_run(self):
         for word, option in (("docker", "--format=v2s2"), ("zstd", "--dest-compress-format=zstd")):

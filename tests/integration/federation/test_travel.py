@@ -69,6 +69,11 @@ class Travel(unittest.TestCase):
         self.assertIn("--travel always", person.run("hansa submit -G ascend910b:1 -- true").stderr)
         self.assertEqual(person.output("echo $HANSA_SITE", "-G ascend910b:1 --travel always"), "other")
 
+    def test_the_sites_of_a_data_set_are_no_request_to_travel(self):
+        person = Person(self.sites.away)
+        person.shell("hansa dataset add scans . --sites other")
+        self.assertIn("does not ask to travel", person.shell(f"hansa why {person.sbatch('true', '-H --dataset scans')}"))
+
     def test_the_place_chooses_the_script_and_the_variables(self):
         self.me.shell(r"printf '#!/bin/sh\necho npu $KIT\n' > npu.sh")
         body = ("#SBATCH --gpus 1\n#HANSA --variant a100:env=KIT=cuda --variant ascend910b:script=npu.sh\n"
