@@ -63,6 +63,8 @@ class VolumeCache final : public VolumeEstimator {
   Result<Slot> begin(const SiteName& origin, const Volume& volume);
   // Makes room for the entry to take so much, of which `unwritten` is not on the disk yet.
   Status reserve(Entry& entry, std::uint64_t file_bytes, std::uint64_t chunk_bytes, std::uint64_t unwritten);
+  // Drops what no run needs, until the disk has so much to spare. False if nothing went.
+  bool free_disk(std::uint64_t bytes);
   bool has_spare_room(std::uint64_t bytes) const;
   // True when the entry has the chunk now, from an earlier attempt or from another volume.
   bool take_chunk(Entry& entry, const ContentHash& hash);

@@ -9,6 +9,11 @@
 
 namespace hansa::staging {
 
+static void remove_victim(const std::string& folder) {
+  ::unlink((folder + "/about").c_str());  // first: after a crash the rest must not count as whole
+  remove_volume_tree(folder);
+}
+
 std::uint64_t VolumeCache::used_bytes() const {
   std::uint64_t bytes = 0;
   for (const auto& entry : entries_) bytes += entry->file_bytes + entry->chunk_bytes;
@@ -67,9 +72,22 @@ bool VolumeCache::make_room(std::uint64_t bytes, std::uint64_t unwritten) {
     const auto victim = is_hopeless ? "" : take_victim();
     if (victim.empty()) return false;
     lock.unlock();
-    ::unlink((victim + "/about").c_str());  // first: after a crash the rest must not count as whole
-    remove_volume_tree(victim);
+    remove_victim(victim);
   }
+}
+
+bool VolumeCache::free_disk(std::uint64_t bytes) {
+  const std::lock_guard room(room_mutex_);
+  bool has_freed = false;
+  while (free_disk_bytes(options_.cache_folder) < options_.disk_free_min + bytes) {
+    std::unique_lock lock(mutex_);
+    const auto victim = take_victim();
+    if (victim.empty()) break;
+    lock.unlock();
+    remove_victim(victim);
+    has_freed = true;
+  }
+  return has_freed;
 }
 
 Status VolumeCache::reserve(Entry& entry, std::uint64_t file_bytes, std::uint64_t chunk_bytes,

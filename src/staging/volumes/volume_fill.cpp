@@ -5,6 +5,7 @@
 
 #include "src/staging/clock.hpp"
 #include "src/staging/transfer/progress.hpp"
+#include "src/staging/volumes/disk_space.hpp"
 #include "src/staging/volumes/volume_layout.hpp"
 
 namespace hansa::staging {
@@ -24,15 +25,17 @@ class CacheFiller : private VolumeFill {
     // Limits and policy were asked about the request's figures.
     if (index->bytes != volume.bytes || index->files != volume.files) return invalid_volume();
     if (auto reserved = reserve(); !reserved) return reserved;
-    const auto folder = entry_.is_image ? entry_.folder + "/layout" : entry_.files_folder();
+    const auto folder = entry_.is_image ? layout_folder() : entry_.files_folder();
     const auto began = boot_now();
     if (auto written = lay_out(*index, folder); !written) return written;
     note_speed(boot_now() - began);
-    const auto bytes = entry_.is_image ? unpack_image(folder) : laid_out_bytes(volume);
+    const auto bytes = entry_.is_image ? unpack_with_room(*index) : laid_out_bytes(volume);
     return bytes ? cache.complete(entry_, *bytes) : bytes.error();
   }
 
  private:
+  std::string layout_folder() const { return entry_.folder + "/layout"; }
+
   // An image's layers may push other volumes out. Other chunks are kept only where there is room anyway.
   Status reserve() {
     const auto files = laid_out_bytes(volume);
@@ -79,6 +82,19 @@ class CacheFiller : private VolumeFill {
     const auto bytes = download.bytes_fetched();
     if (bytes >= (1u << 20) && bytes >= volume.bytes / 2 && elapsed > Duration{0} && !download.was_interrupted())
       cache.note_speed(origin, static_cast<double>(bytes) / seconds(elapsed));
+  }
+
+  // An image does not tell its unpacked size. If the disk runs full, it gets twice the room and another try.
+  Result<std::uint64_t> unpack_with_room(const VolumeIndex& index) {
+    constexpr std::uint64_t usual_growth = 3;
+    cache.free_disk(usual_growth * volume.bytes);
+    while (true) {
+      auto bytes = unpack_image(layout_folder());
+      if (bytes || bytes.error().kind != ErrorKind::overloaded || download.is_stopped()) return bytes;
+      if (!cache.free_disk(2 * free_disk_bytes(entry_.folder))) return bytes;
+      progress_ = {};
+      if (auto written = lay_out(index, layout_folder()); !written) return written.error();
+    }
   }
 
   Result<std::uint64_t> unpack_image(const std::string& layout) {

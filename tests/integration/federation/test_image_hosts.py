@@ -4,6 +4,7 @@ import tarfile
 import unittest
 from pathlib import Path
 
+from homes import may_mount
 from image_sites import WithRegistry
 from images import Image, entry
 from mounted_runs import hand_to_ordinary_user
@@ -126,6 +127,20 @@ class UnpackingAsOrdinaryUser(Unpacking):
     def configure(cls):
         super().configure()
         hand_to_ordinary_user(cls.away)
+
+
+@unittest.skipUnless(may_mount(), "needs a file system of its own")
+class SmallDisk(WithRegistry):
+    @classmethod
+    def configure(cls):
+        super().configure()
+        cls.away.set("limits", 'disk_free_bytes_min = "1MiB"')
+        cls.away.inside = ["sh", "-c", 'mkdir -p "$0" && mount -nt tmpfs -o size=48m none "$0" && exec "$@"',
+                           f"{cls.away.folder}/state/cache"]
+
+    def test_an_unused_image_makes_room_for_one_that_unpacks_to_much(self):
+        for name in ("first", "second"):
+            self.output(self.archive(Image({name: bytes(28 << 20)})), f"test -s /{name}")
 
 
 if __name__ == "__main__":
