@@ -60,7 +60,8 @@ class Images(WithRegistry):
 
     def test_an_archive_may_be_compressed_or_lack_entries_for_its_folders(self):
         self.assertEqual(self.output(saying("bare").archive(self.me.home / "bare.tar", folders=()), "say"), "bare")
-        self.me.shell(f"skopeo copy -q {self.archive(saying('small'))} docker-archive:saved.tar:a:b; gzip saved.tar ../image.tar")
+        self.me.shell(f"skopeo copy -q {self.archive(saying('small'))} docker-archive:saved.tar:a:b")
+        self.me.shell("gzip saved.tar ../image.tar")
         for image in ("docker-archive:saved.tar.gz:a:b", "oci-archive:../image.tar.gz"):
             self.assertEqual(self.output(image, "say"), "small")
 
