@@ -14,7 +14,8 @@ constexpr std::size_t data_bytes_max = 32u << 10;
 
 constexpr std::string_view source_endings = " .py .R .r .jl .pl .rb .js .m .lua .do .tcl .c .cc .cpp .cu .f90 ";
 constexpr std::string_view shell_endings = " .sh .bash .slurm .sbatch ";
-constexpr std::string_view settings_endings = " .yaml .yml .toml .ini .cfg .conf .config .nml .mk Makefile ";
+constexpr std::string_view settings_endings =
+    " .yaml .yml .toml .ini .cfg .conf .config .nml .mk Makefile makefile GNUmakefile ";
 constexpr std::string_view prose_endings = " .md .rst .html .log .out .err ";
 
 // Programs call these addresses without being told to.
@@ -62,7 +63,9 @@ void read_words(const std::string& text, const TextScope& scope, PathUse use, Ne
     if (part == ".." && text.find(' ') != text.npos) continue;
     if (part.size() > 2 && part[0] == '-' && part[1] != '-') part.erase(0, 2);  // -I../include
     const auto file = found.note_path(part, scope, use);
-    if (use == PathUse::read) read_named_file(file, scope, found);
+    if (use != PathUse::read) continue;
+    read_named_file(file, scope, found);
+    for (const auto& each : found.files_matching(part, scope)) read_named_file(each, scope, found);
   }
 }
 

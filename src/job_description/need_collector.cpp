@@ -9,7 +9,6 @@
 #include "hansa/types/utf8.hpp"
 #include "src/bundle/files.hpp"
 #include "src/bundle/paths.hpp"
-#include "src/bundle/submission_folder.hpp"
 #include "src/job_description/elf_file.hpp"
 #include "src/job_description/shell_words.hpp"
 
@@ -89,22 +88,6 @@ std::string NeedCollector::note_path(const std::string& word, const TextScope& s
   if (!marked.starts_with(root) || staging::leads_out(plain_path("." + marked.substr(root.size()))))
     needs.same_path = true;
   return note_inside(path, scope, use);
-}
-
-std::string NeedCollector::note_inside(const std::string& path, const TextScope& scope, PathUse use) {
-  if (path == around_.folder || use == PathUse::written) return {};
-  const auto relative = path.substr(around_.folder.size() + 1);
-  if (around_.sent_files.contains(relative)) return path;
-  std::error_code error;
-  if (use == PathUse::mentioned || !std::filesystem::is_regular_file(path, error)) return {};
-  for (auto above = staging::parent_of(path); above.size() > around_.folder.size(); above = staging::parent_of(above)) {
-    if (!staging::is_python_environment(above)) continue;
-    needs.environments.insert(above);
-    return {};
-  }
-  if (around_.sent_files.contains(std::filesystem::relative(path, around_.folder, error))) return path;  // by a link
-  add({.text = tr("names the unsent file {}", staging::in_quotes(relative))}, scope);
-  return {};
 }
 
 void NeedCollector::note_outside(const std::string& word, const std::string& marked, const TextScope& scope,

@@ -50,6 +50,10 @@ class NeedCollector {
   std::string note_path(const std::string& word, const TextScope& scope, PathUse use);
   std::string note_software(const std::string& path, const std::string& name, const TextScope& scope);
 
+  // The first sent files that match a word with a pattern or unknown text in it.
+  std::vector<std::string> files_matching(const std::string& word, const TextScope& scope);
+
+  void note_repository(const TextScope& scope);
   void note_address(std::string_view line, const TextScope& scope);
   // False for a file that is not compiled.
   bool note_compiled(const std::string& file, const TextScope& scope);
@@ -64,21 +68,25 @@ class NeedCollector {
 
   JobNeeds needs;
   std::set<std::string> variables_used;
-  bool starts_servers = false;  // it may: it runs something in the background
+  std::set<std::string> made_folders;  // by the job, for its results
+  bool starts_servers = false;         // it may: it runs something in the background
 
  private:
   std::string note_inside(const std::string& path, const TextScope& scope, PathUse use);
+  std::string unsent_file_of(const std::string& relative);
   void note_outside(const std::string& word, const std::string& marked, const TextScope& scope, PathUse use);
 
   const Surroundings& around_;
   CallbackFinder callbacks_;
   std::set<std::pair<std::string, std::size_t>> read_;
+  std::set<std::string> settled_;  // paths in the folder that were judged, or that the job writes first
   std::size_t bytes_spent_ = 0;
 };
 
 // The readers. They call each other for the files and the commands that a text names.
 std::string read_shell(std::string_view text, TextScope& scope, NeedCollector& found);  // returns what it prints
 void read_command(const std::vector<std::string>& words, TextScope& scope, NeedCollector& found);
+void note_habits(const std::string& name, const std::string& arguments, const TextScope& scope, NeedCollector& found);
 void read_source(std::string_view text, const TextScope& scope, NeedCollector& found);
 void read_python_module(const std::string& name, const TextScope& scope, NeedCollector& found);
 // By its #! line; without one as a shell script.

@@ -4,8 +4,6 @@
 #include <span>
 
 #include "hansa/types/slurm_commands.hpp"
-#include "hansa/types/translation.hpp"
-#include "src/bundle/files.hpp"
 #include "src/bundle/paths.hpp"
 #include "src/job_description/need_collector.hpp"
 #include "src/job_description/shell_words.hpp"
@@ -122,7 +120,7 @@ class CommandReader {
     const auto target = named == words.end() ? scope_.variable("HOME")
                         : *named == "-"      ? scope_.variable("OLDPWD")
                                              : *named;
-    found_.note_path(target, scope_, PathUse::written);
+    found_.note_path(target, scope_, PathUse::handled);
     scope_.variables["OLDPWD"] = scope_.folder;
     scope_.folder = scope_.resolve(target).substr(0, folder_bytes_max);
     return true;
@@ -167,10 +165,11 @@ class CommandReader {
   std::string start(CommandWords words) {
     const auto name = last_name_of(words[0]);
     const auto arguments = words.subspan(1);
-    note_habits(name, arguments);
+    note_habits(name, as_one_line(arguments), scope_, found_);
     if (is_among(name, " source . ") && !arguments.empty()) return include(arguments[0]), "";
     if (const auto file = locate(words[0]); !file.empty() && !found_.note_compiled(file, scope_))
       run_script(file, arguments);
+    for (const auto& file : found_.files_matching(words[0], scope_)) read_named_file(file, scope_, found_);
     if (is_interpreter(name) || name == "torchrun") {
       read_python_module(value_after(" -m ", arguments), scope_, found_);
       auto code = value_after(" -c -e ", arguments);
@@ -178,6 +177,7 @@ class CommandReader {
       read_source(code, scope_, found_);
       return code;
     }
+    if (name == "trap" && !arguments.empty()) read_code(arguments[0]);
     if (name == "eval") read_code(as_one_line(arguments));
     return is_among(name, shell_names) ? start_shell(arguments) : "";
   }
@@ -188,25 +188,10 @@ class CommandReader {
     if (first != arguments.begin() && first[-1].ends_with('c')) {
       read_code(*first);
     } else {
+      for (const auto& file : found_.files_matching(*first, scope_)) run_script(file, {first + 1, arguments.end()});
       run_script(found_.note_path(*first, scope_, PathUse::read), {first + 1, arguments.end()});
     }
     return *first;
-  }
-
-  // What well-known commands use without naming it.
-  void note_habits(const std::string& name, CommandWords arguments) {
-    const auto line = as_one_line(arguments);
-    const bool is_conda = is_among(name, " conda mamba micromamba ");
-    if (((is_conda || name == "source") && line.starts_with("activate")) || name == "workon")
-      found_.add({.kind = NeedKind::software, .text = tr("uses {}", staging::in_quotes(name + " " + line))}, scope_);
-    if (((is_conda || name.starts_with("pip")) && line.starts_with("install")) || line.find("pip install") != line.npos)
-      found_.needs.installs_packages = name != "echo" || found_.needs.installs_packages;
-    if (name == "make")
-      read_words(scope_.resolve(value_after(" -C ", arguments)) + "/Makefile", scope_, PathUse::read, found_);
-    if (!is_among(name, " curl wget nc ") || found_.starts_servers) return;
-    for (const auto* address : {"localhost", "127.0.0.1"}) {
-      if (line.find(address) != line.npos) found_.add({.text = tr("calls the address {}", address)}, scope_);
-    }
   }
 
   // A function is not followed into itself.

@@ -34,7 +34,8 @@ class Images(WithRegistry):
     def test_the_image_of_a_variant_takes_the_place_of_the_jobs(self):
         lines = f"#HANSA --image {self.image} --variant h800 --variant cpu:image={self.archive(saying('plain'))}\nsay"
         for site in ("away", "home"):
-            self.assertEqual(self.me.output(lines, f"--sites {site}"), "plain")
+            job = self.me.shell(f"sbatch --parsable --sites {site}", input=f"#!/bin/sh\n{lines}\n")
+            self.assertEqual(self.me.log(job), "plain")
 
     def test_every_spelling_names_the_image_and_results_reach_the_folder(self):
         pyxis = self.image.replace("/", "#", 1)

@@ -143,6 +143,26 @@ TEST_F(JobNeedsTest, FilesAreFollowedHoweverTheyWereSaved) {
   EXPECT_EQ(finding_in("bash -e step"), "names '../results' in run.yaml");
 }
 
+TEST_F(JobNeedsTest, UnsentFilesCountByTheirFolderAndByPatternsUnlessTheJobMakesThem) {
+  put("my project/big/a.csv", "");
+  for (const auto* body : {"train --data big", "wc big/*.csv", "cd big", "cat */a.csv"})
+    EXPECT_EQ(finding_in(body), "names the unsent file 'big/a.csv'") << body;
+  for (const auto* body :
+       {"mkdir -p big; train --out big", "wc big/*.txt data/* $UNSET", "date >big/a.csv; cat big/a.csv"})
+    EXPECT_EQ(finding_in(body), "") << body;
+}
+
+TEST_F(JobNeedsTest, PatternsRecipesTrapsAndGitAreFollowed) {
+  put_in_folder("run_1.sh", "solver\n");
+  put_in_folder("makefile", "all:\n\t@solver $(FLAGS)\n");
+  put(".git/HEAD", "");
+  for (const auto* body : {"bash run_$SLURM_ARRAY_TASK_ID.sh", "for s in *.sh; do ./$s; done", "make",
+                           "trap solver EXIT", "git rev-parse HEAD"})
+    EXPECT_NE(finding_in(body), "") << body;
+  put_in_folder(".git/HEAD", "");
+  EXPECT_EQ(finding_in("git commit -am $UNSET"), "");
+}
+
 TEST_F(JobNeedsTest, ArgumentsCountAndAVariableIsNamed) {
   EXPECT_EQ(find_needs({.script = "#!/bin/sh\n", .arguments = {"--in=../x"}}, around).findings.size(), 1u);
   EXPECT_EQ(find_needs({.arguments = {"solver"}}, around).findings.size(), 1u);

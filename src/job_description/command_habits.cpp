@@ -1,0 +1,63 @@
+// What well-known commands use without naming it.
+#include "hansa/types/translation.hpp"
+#include "src/bundle/files.hpp"
+#include "src/job_description/need_collector.hpp"
+#include "src/job_description/shell_words.hpp"
+
+namespace hansa::client {
+namespace {
+
+// Variables are written $(NAME) there, and each line of a recipe has a shell of its own.
+void read_makefile(const std::string& word, const TextScope& scope, NeedCollector& found) {
+  const auto file = found.note_path(word, scope, PathUse::read);
+  read_named_file(file, scope, found);
+  for (auto line : split_at_any(found.read_once(file, program_text_bytes_max).value_or(""), "\r\n")) {
+    if (!line.starts_with('\t')) continue;
+    for (auto at = line.find("$("); at != line.npos; at = line.find("$(", at + 2)) {
+      const auto end = at + 2 + name_length(std::string_view(line).substr(at + 2));
+      if (line[end] == ')') line.replace(end, 1, "}").replace(at, 2, "${");
+    }
+    auto recipe = scope.for_file(file);
+    read_shell(line.erase(0, line.find_first_not_of("\t@-+")), recipe, found);
+  }
+}
+
+void note_make(const std::vector<std::string>& words, TextScope scope, NeedCollector& found) {
+  std::vector<std::string> names{"GNUmakefile", "makefile", "Makefile"};
+  for (std::size_t i = 1; i < words.size(); ++i) {
+    if (words[i - 1] == "-C") scope.folder = scope.resolve(words[i]);
+    if (words[i - 1] == "-f") names = {words[i]};
+  }
+  for (const auto& name : names) read_makefile(name, scope, found);
+}
+
+// The write-back refuses worktrees, whose files name paths of the host.
+void note_git(const std::string& verb, const TextScope& scope, NeedCollector& found) {
+  if (verb == "worktree") found.add({.text = tr("uses {}", "git worktree")}, scope);
+  if (!is_among(verb, " clone init --version ")) found.note_repository(scope);
+}
+
+}  // namespace
+
+void note_habits(const std::string& name, const std::string& arguments, const TextScope& scope, NeedCollector& found) {
+  const auto words = found.split_paths(arguments, " ");
+  const auto verb = words.empty() ? "" : words.front();
+  const bool is_conda = is_among(name, " conda mamba micromamba ");
+  if (((is_conda || name == "source") && verb == "activate") || name == "workon")
+    found.add(
+        {.kind = NeedKind::software, .text = tr("uses {}", staging::in_quotes(without_marks(name + " " + arguments)))},
+        scope);
+  const bool calls_pip = name != "echo" && arguments.find("pip install") != arguments.npos;
+  if (calls_pip || ((is_conda || name.starts_with("pip")) && verb == "install")) found.needs.installs_packages = true;
+  if (name == "make") note_make(words, scope, found);
+  if (name == "git") note_git(verb, scope, found);
+  if (name == "mkdir") {
+    for (const auto& word : words) found.made_folders.insert(plain_path(without_marks(scope.resolve(word))));
+  }
+  if (!is_among(name, " curl wget nc ") || found.starts_servers) return;
+  for (const auto* address : {"localhost", "127.0.0.1"}) {
+    if (arguments.find(address) != arguments.npos) found.add({.text = tr("calls the address {}", address)}, scope);
+  }
+}
+
+}  // namespace hansa::client
