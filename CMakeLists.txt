@@ -20,6 +20,9 @@ option(HANSA_TESTS "Build the tests" ON)
 option(HANSA_UNITY "Compile the sources of a target together" ON)
 set(CMAKE_UNITY_BUILD ${HANSA_UNITY})
 set(CMAKE_UNITY_BUILD_BATCH_SIZE 12)
+if(HANSA_SANITIZE)
+  set(CMAKE_UNITY_BUILD_BATCH_SIZE 32)  # without optimisation, the headers' share is larger still
+endif()
 
 add_compile_options(-Wall -Wextra -Wpedantic -Wshadow -Werror -Wno-missing-field-initializers)
 # __FILE__ does not name the checkout, so that a second one finds its objects in the compiler cache.
