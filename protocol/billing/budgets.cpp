@@ -1,6 +1,7 @@
 #include "protocol/billing/budgets.hpp"
 
 #include <algorithm>
+#include <tuple>
 
 #include "protocol/billing/rules.hpp"
 
@@ -139,12 +140,13 @@ const Budget* Budgets::selected_by(const std::string& account) const {
   return nullptr;
 }
 
+// A closed one counts last, but it counts: its members would else spend without a limit.
 const Budget* Budgets::default_of(const std::string& person) const {
-  const auto rank = [](const Budget& budget) { return std::pair(!budget.is_default, budget.created); };
+  const auto rank = [](const Budget& budget) { return std::tuple(budget.closed, !budget.is_default, budget.created); };
   const Budget* best = nullptr;
   for (const auto& [name, record] : records_) {
     const auto& budget = record.budget;
-    if (!budget.closed && is_member(budget, person) && (best == nullptr || rank(budget) < rank(*best))) best = &budget;
+    if (is_member(budget, person) && (best == nullptr || rank(budget) < rank(*best))) best = &budget;
   }
   return best;
 }

@@ -168,6 +168,7 @@ Status CallHandler::operator()(const RecordPayment& call) {
   const auto paid = sum_of(bill, BillActKind::payment);
   const auto due = rounded_to_cents(bill.text.value.sum);
   const auto amount = call.amount.value_or(due - paid);
+  if (amount.is_zero() && !paid.is_zero()) return show_repeated(bill);
   const auto [least, most] = std::minmax({Amount{}, due, bill.text.value.sum});
   if (auto valid = check_amount("amount", amount, least - paid, most - paid); !valid) return valid;
   return add(bill, {.kind = BillActKind::payment, .text = call.reference, .amount = amount});

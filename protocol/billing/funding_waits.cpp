@@ -78,6 +78,15 @@ std::vector<JobId> Funding::take_woken(Now now, bool all) {
 }
 
 void Funding::explain(Now now, JobView& view) const {
+  if (!view.array_counts.empty()) {  // an array tells what its first waiting task lacks
+    const auto first = waits_.upper_bound(view.id);
+    if (first == waits_.end() || first->first.number != view.id.number || !view.next.empty()) return;
+    JobView task;
+    task.id = first->first;
+    explain(now, task);
+    view.next = task.next;
+    return;
+  }
   const auto found = waits_.find(view.id);
   const auto* job = origin_.find(view.id);
   if (found == waits_.end() || job == nullptr) return;

@@ -1,6 +1,7 @@
 #include "protocol/billing/job_costs.hpp"
 
 #include <algorithm>
+#include <utility>
 
 #include "protocol/billing/pricing.hpp"
 
@@ -70,7 +71,23 @@ void add_cost(Now now, const Billing& books, JobView& view) {
           cost_of(terms->price.amount, terms->units, std::chrono::milliseconds(static_cast<std::int64_t>(ms)));
   }
   cost.currency = books.site.or_own(cost.terms.price.currency);
-  if (cost.terms.involves_money() || !cost.charged.is_zero()) view.cost = std::move(cost);
+  if (cost.terms.involves_money() || !cost.charged.is_zero() || !view.request->home->budget.empty())
+    view.cost = std::move(cost);
+}
+
+// An award passes over offers that the budget does not cover. The estimate is then the earliest of the others.
+void choose_covered(Quote& quote) {
+  const auto is_covered = [&](const QuoteLine& line) {
+    return line.offers && line.terms.most() <= std::max(quote.available.amount, Amount{});
+  };
+  auto& lines = quote.lines;
+  const auto chosen = std::find_if(lines.begin(), lines.end(), [](const QuoteLine& line) { return line.chosen; });
+  if (chosen == lines.end() || is_covered(*chosen)) return;
+  chosen->chosen = false;
+  const auto rank = [&](const QuoteLine& line) { return std::pair(!is_covered(line), line.start); };
+  auto& next =
+      *std::min_element(lines.begin(), lines.end(), [&](const auto& a, const auto& b) { return rank(a) < rank(b); });
+  next.chosen = is_covered(next);
 }
 
 }  // namespace
@@ -94,6 +111,7 @@ void add_costs(Now now, const Billing& books, const JobRequest& request, Quote& 
     line.terms.price.currency = books.site.or_own(line.terms.price.currency);
     if (available) line.time_covered = time_covered(line.terms, *available);
   }
+  if (available) choose_covered(quote);
 }
 
 }  // namespace hansa::billing

@@ -53,7 +53,8 @@ class BillReader {
     const auto hear = [this](int depth, json::parse_event_t event, json& value) { return keeps(depth, event, value); };
     const bool is_utf16 = file.peek() >= 0xFE;  // as PowerShell saves a command's output
     const auto rest = is_utf16 ? json::parse(text_of_file(wide_text(file)), hear) : json::parse(file, hear);
-    if (!check_ || rest.size() != 2 || rest.at("charges") != json::array()) throw not_a_bill();
+    if (!check_ || rest.size() != 2 || !rest.at("charges").is_array()) throw not_a_bill();
+    for (const auto& charge : rest.at("charges")) take_charge(charge);  // they stood before the bill
     if (!check_->is_complete())
       throw InvalidBill(tr("the bill is not valid: its charges do not give its hash and its sum"));
     return bill_;
@@ -80,7 +81,7 @@ class BillReader {
     if (event != Event::object_end) return true;
     names_.pop_back();
     if (depth == 1 && part_ == "bill") take_bill(value);
-    if (depth != 2 || part_ != "charges") return true;
+    if (depth != 2 || part_ != "charges" || !check_) return true;
     take_charge(value);
     return false;
   }

@@ -30,6 +30,8 @@ void record_payment(const RouteContext&, HttpRequest, const PathArguments&, Resp
 
 // A decimal string or a whole number. A fraction in JSON may have been rounded already.
 Complaint read_money(const json& value, Amount& into);
+// Without the blanks that are pasted with it, which would make it count twice.
+Complaint read_reference(const json& value, std::string& into);
 // "2026-03"
 Complaint read_month(const json& value, Month& into);
 Complaint read_site(const json& value, SiteName& into);

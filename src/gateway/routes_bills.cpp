@@ -25,7 +25,7 @@ const FormField<CorrectCharge> correction_fields[] = {
 
 const FormField<RecordPayment> payment_fields[] = {
     {"amount", [](const json& v, RecordPayment& f) { return read_money(v, f.amount.emplace()); }},
-    {"reference", [](const json& v, RecordPayment& f) { return read_word(v, f.reference); }},
+    {"reference", [](const json& v, RecordPayment& f) { return read_reference(v, f.reference); }},
 };
 
 }  // namespace

@@ -25,7 +25,7 @@ const FormField<SetBudget> budget_fields[] = {
 
 const FormField<AddToBudget> top_up_fields[] = {
     {"amount", [](const json& v, AddToBudget& f) { return read_money(v, f.amount); }},
-    {"reference", [](const json& v, AddToBudget& f) { return read_word(v, f.reference); }},
+    {"reference", [](const json& v, AddToBudget& f) { return read_reference(v, f.reference); }},
 };
 
 const FormField<std::optional<std::string>> write_off_fields[] = {
@@ -59,6 +59,19 @@ Complaint read_money(const json& value, Amount& into) {
   if (!amount) return ReasonCode::must_be_money;
   into = *amount;
   return {};
+}
+
+Complaint read_reference(const json& value, std::string& into) {
+  if (!value.is_string()) return read_word(value, into);
+  std::string_view text = value.get_ref<const std::string&>();
+  for (std::size_t before = 0; before != text.size();) {
+    before = text.size();
+    for (const std::string_view blank : {" ", "\t", "\r", "\n", "\u00A0", "\u3000", "\uFEFF"}) {
+      if (text.starts_with(blank)) text.remove_prefix(blank.size());
+      if (text.ends_with(blank)) text.remove_suffix(blank.size());
+    }
+  }
+  return read_word(std::string(text), into);
 }
 
 void ask_billing(const RouteContext& context, const Caller& caller, ApiCall call, Respond respond, ShowReport show) {

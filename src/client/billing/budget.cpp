@@ -87,7 +87,10 @@ Outcome post_budget(Context& context, const Args& args, const std::string& targe
   if (args.has("json")) return print(budget->dump() + "\n"), 0;
   print(budgets_table(nlohmann::json::array({*budget}), args).text(context.coloured));
   if (flag_of(*budget, "repeated")) complain(tr("this was recorded before: nothing changed"));
-  if (args.words[0] == "write-off") complain(tr("written off: {}", money_of(*budget, "written_off")));
+  if (args.words[0] != "write-off") return 0;
+  complain(tr("written off: {}", money_of(*budget, "written_off")));
+  if (amount_in(*budget, "written_off").is_zero())
+    complain(tr("only what is set aside for given-up runs is written off: to forgive a debt, use hansa budget add"));
   return 0;
 }
 
@@ -101,10 +104,17 @@ std::vector<std::string> typed_names(std::string text) {
   return split(text, ',');
 }
 
+void add_names(nlohmann::ordered_json& list, const std::string& text) {
+  if (list.is_null()) list = nlohmann::ordered_json::array();
+  for (const auto& name : typed_names(text)) {
+    if (std::find(list.begin(), list.end(), nlohmann::ordered_json(name)) == list.end()) list.push_back(name);
+  }
+}
+
 Outcome set_budget(Context& context, const Args& args) {
   auto body = nlohmann::ordered_json::object();
   for (const auto& [name, value] : args.given) {
-    if (name == "members" || name == "accounts") body[name] = typed_names(value);
+    if (name == "members" || name == "accounts") add_names(body[name], value);
     if (name == "default" || name == "no-default") body["default"] = name == "default";
     if (name != "monthly" && name != "overdraft") continue;
     if (auto read = put_amount(body, name.c_str(), value); !read) return read.error();

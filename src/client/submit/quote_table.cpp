@@ -4,6 +4,7 @@
 #include <cstdio>
 #include <ctime>
 
+#include "hansa/types/money.hpp"
 #include "hansa/types/translation.hpp"
 #include "src/client/text/amounts.hpp"
 #include "src/client/text/json_read.hpp"
@@ -20,8 +21,25 @@ std::string decimal(double number, const char* format) {
   return text;
 }
 
+bool lacks_money(const nlohmann::json& line) {
+  return text_of(line, "left").starts_with('-') && text_of(line, "at_most") != "0.00";
+}
+
+// Each task may go to the dearest site.
+std::string array_remark(const nlohmann::json& lines, std::size_t tasks) {
+  Money dearest;
+  for (const auto& line : lines) {
+    const auto most = hansa::parse_amount(text_of(line, "at_most"));
+    if (most && *most >= dearest.amount) dearest = {*most, text_of(line, "currency")};
+  }
+  Money all{{}, dearest.currency};
+  for (std::size_t task = 0; task < tasks; ++task) all.amount += dearest.amount;
+  return tr("the table is for one task: at these prices all {} cost at most {}", std::to_string(tasks),
+            format_money(all));
+}
+
 Cell cost_remark(const nlohmann::json& line) {
-  if (text_of(line, "left").starts_with('-'))
+  if (lacks_money(line))
     return {tr("the budget covers --time {}", format_elapsed(number_of(line, "time_covered_s"))), Colour::bad};
   if (!flag_of(line, "offers")) return {text_of(line, "reason"), Colour::faint};
   return {flag_of(line, "chosen") ? tr("<- would run here") : "", Colour::good};
@@ -31,12 +49,13 @@ std::vector<Cell> cost_row(const nlohmann::json& line) {
   const auto known = [&](const char* field, const std::string& text) {
     return Cell::number(line.contains(field) ? text : "-");
   };
+  const auto offered = [&](const std::string& text) { return Cell::number(flag_of(line, "offers") ? text : "-"); };
   const auto start_s = number_of(line, "start_s");
   return {text_of(line, "site"),
           text_of(line, "pool"),
           text_of(line, "model"),
-          known("at_most", start_s > 0 ? format_span(start_s) : "now"),
-          known("at_most", decimal(number_of(line, "price_per_hour"), "%.2f")),
+          offered(start_s > 0 ? format_span(start_s) : "now"),
+          offered(decimal(number_of(line, "price_per_hour"), "%.2f")),
           known("at_most", money_of(line, "at_most")),
           known("left", text_of(line, "left")),
           cost_remark(line)};
@@ -64,15 +83,14 @@ Result<int> print_quote(const std::string& body, bool json, bool coloured) {
     table.rows.push_back({text_of(line, "site"), text_of(line, "pool"), model.empty() ? "cpu" : model,
                           Cell::number(start_s > 0 ? format_span(start_s) : "now"),
                           Cell::number(decimal(number_of(line, "price_per_hour"), "%.2f")),
-                          Cell::number(decimal(number_of(line, "tflops"), "%.0f")),
-                          Cell(flag_of(line, "chosen") ? "<- would run here" : "", Colour::good)});
+                          Cell::number(decimal(number_of(line, "tflops"), "%.0f")), cost_remark(line)});
   }
   print(table.text(coloured));
   if (any) return 0;
   return refusal(tr("no site offers to run this job now; the last column gives the reasons"));
 }
 
-Result<int> print_costs(const std::string& body, bool coloured) {
+Result<int> print_costs(const std::string& body, std::size_t tasks, bool coloured) {
   const auto answer = parse_answer(body);
   if (!answer) return answer.error();
   Table table{.header = {N_("SITE"), N_("POOL"), N_("MODEL"), N_("START IN"), N_("PRICE/H"), N_("AT MOST"),
@@ -84,6 +102,7 @@ Result<int> print_costs(const std::string& body, bool coloured) {
     table.rows.push_back(cost_row(line));
   }
   print(table.text(coloured));
+  if (any && tasks > 1) print("\n" + array_remark(list_of(*answer, "quotes"), tasks) + "\n");
   if (const auto budget = object_of(*answer, "budget"); !budget.empty())
     print("\n" + tr("the budget {} has {} left", text_of(budget, "name"), money_of(budget, "available")) + "\n");
   if (any) return 0;
@@ -100,6 +119,8 @@ Result<int> say_quote(const std::string& body) {
     complain(tr("Job to start at {} at {} in partition {}", start, text_of(line, "site"), text_of(line, "pool")));
     return 0;
   }
+  if (const auto lines = list_of(*answer, "quotes"); std::any_of(lines.begin(), lines.end(), lacks_money))
+    return refusal(tr("the job would wait for its budget: hansa quote shows which --time it covers"));
   return refusal(tr("allocation failure: Requested node configuration is not available"));
 }
 

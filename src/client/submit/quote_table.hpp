@@ -1,6 +1,7 @@
 // What `submit --test-only` shows: which sites would take the job, when and at what price.
 #pragma once
 
+#include <cstddef>
 #include <string>
 
 #include "hansa/types/result.hpp"
@@ -12,6 +13,6 @@ Result<int> print_quote(const std::string& body, bool json, bool coloured);
 // The choice alone, on standard error, as sbatch --test-only says it.
 Result<int> say_quote(const std::string& body);
 // For `hansa quote`: the most that the job can cost at each site, and what its budget then has left.
-Result<int> print_costs(const std::string& body, bool coloured);
+Result<int> print_costs(const std::string& body, std::size_t tasks, bool coloured);
 
 }  // namespace hansa::client

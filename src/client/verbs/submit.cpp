@@ -2,6 +2,7 @@
 
 #include <filesystem>
 
+#include "hansa/types/job.hpp"
 #include "hansa/types/translation.hpp"
 #include "src/client/submit/quote_table.hpp"
 #include "src/client/submit/submit_job.hpp"
@@ -51,7 +52,9 @@ Outcome run_quote(Context& context, const Args& args) {
   form->manner.test_only = true;
   const auto reply = send_job(context, *work, *form);
   if (!reply) return reply.error();
-  return form->manner.json ? print_quote(reply->body, true, false) : print_costs(reply->body, context.coloured);
+  if (form->manner.json) return print_quote(reply->body, true, false);
+  const auto array = parse_array(form->array);
+  return print_costs(reply->body, array ? array->tasks.size() : 1, context.coloured);
 }
 
 }  // namespace hansa::client

@@ -48,6 +48,18 @@ std::int64_t next_change(const PriceRules& rules, std::int64_t local_ms) {
 
 }  // namespace
 
+std::optional<double> price_in(const std::map<std::string, double>& prices, const std::string& pool) {
+  std::optional<double> found;
+  std::size_t longest = 0;
+  for (const auto& [pattern, price] : prices) {
+    if (pattern == pool) return price;
+    if (pattern.size() <= longest || !is_meant(pattern, pool)) continue;
+    longest = pattern.size();
+    found = price;
+  }
+  return found;
+}
+
 double average_price(const PolicyRules& rules, const PricedRun& run) {
   const auto about = rules_about(rules, run);
   if (about.empty()) return run.list_price;

@@ -1,6 +1,9 @@
 // Prices that depend on the hour, the day and the origin.
 #pragma once
 
+#include <map>
+#include <optional>
+#include <string>
 #include <string_view>
 
 #include "src/scheduling/policy/rules.hpp"
@@ -14,6 +17,9 @@ struct PricedRun {
   WallTime start;
   Duration length{0};
 };
+
+// By the pool's name, else by the longest pattern that means it.
+std::optional<double> price_in(const std::map<std::string, double>& prices, const std::string& pool);
 
 // The price of a unit and hour, averaged over the run. At each moment the first rule that holds sets it.
 double average_price(const PolicyRules& rules, const PricedRun& run);

@@ -181,8 +181,7 @@ GuestNetwork RulePolicy::network_of(const SiteName& origin, std::string_view use
 }
 
 double RulePolicy::price_of(const Pool& pool) const {
-  const auto price = rules_.prices.find(pool.name);
-  return price == rules_.prices.end() ? pool.price_per_unit_hour : price->second;
+  return price_in(rules_.prices, pool.name).value_or(pool.price_per_unit_hour);
 }
 
 double RulePolicy::usual_price(const GuestAsk& ask) const {
@@ -192,7 +191,7 @@ double RulePolicy::usual_price(const GuestAsk& ask) const {
 }
 
 double RulePolicy::own_price(const Pool& pool, WallTime start, Duration length) const {
-  if (const auto own = rules_.own_prices.find(pool.name); own != rules_.own_prices.end()) return own->second;
+  if (const auto own = price_in(rules_.own_prices, pool.name)) return *own;
   return average_price(rules_, {pool.name, "", price_of(pool), start, length});
 }
 

@@ -60,6 +60,8 @@ class Bills(PayingSites):
         self.assertEqual(self.verify(text, "ab" * 32).returncode, 1)
         whole = json.loads(text)
         first, second = whole["charges"]
+        for lines, code in (([first, second], 0), ([first, {**second, "amount": "0.01"}], 1)):
+            self.assertEqual(self.verify(json.dumps({"charges": lines, "bill": whole["bill"]}), *keys).returncode, code)
         changed = [json.dumps({**whole, "charges": lines}) for lines in ([first], [second], [second, first], [first, second, second],
                                                                          [{**first, "amount": "0.01"}, second], [first, second, 5])]
         changed += [text.replace("SZ-7", "SZ-8"), text.replace('"total"', '"total": "1.00", "total"'), text[:-9], "", "[" * 100_000]
@@ -88,9 +90,9 @@ class Bills(PayingSites):
         job = self.send()
         wait_until(lambda: "credit" in must(self.home, "why", job), "the host declines for its credit limit")
         self.assertEqual(self.home.hansa("bill", "paid", self.name, "--reference", "T-1").returncode, 1)
-        for _ in range(2):
-            bill, = answer(self.away, "bill", "paid", self.name, "--reference", "T-1")["bills"]
-            self.assertEqual((bill["paid"], bill["open"]), (self.bill["total"], "0.00"))
+        for reference in ("T-1", "T-1", "T-2"):
+            bill, = answer(self.away, "bill", "paid", self.name, "--reference", reference)["bills"]
+            self.assertEqual((bill["paid"], bill["open"], len(bill["payments"])), (self.bill["total"], "0.00", 1))
         self.home.wait_for(job, "COMPLETED")
 
     def get(self, target):

@@ -96,6 +96,37 @@ class Budgets(PayingSites):
         must(self.home, "budget", "reopen", "lab")
         self.assertEqual(charge_of(self.home, self.home.submit("--wrap", "true"))["budget"], "lab")
 
+    def test_closing_a_budget_does_not_free_its_members_from_every_limit(self):
+        self.open_budget(1000)
+        must(self.home, "budget", "close", "lab")
+        for words in ([], ["-A", "unknown"]):
+            self.refused(self.home, ["submit", "--wrap", "true", *words], "lab is closed")
+        self.open_budget(1000, "next")
+        self.assertEqual(self.home.job(self.send("--hold"))["cost"]["budget"], "next")
+
+    def test_an_array_tells_what_all_tasks_can_cost_and_what_a_waiting_one_lacks(self):
+        self.open_budget(120)
+        wait_until(lambda: "all 3 cost at most 900.00 CNY" in must(self.home, "quote", "-t", "5m", "-a", "1-3"), "both sites offer")
+        array = self.send("--array", "1-3")
+        self.waits_for_money(f"{array}_1")
+        self.assertRegex(must(self.home, "job", array), r"(?s)180\.00 CNY.*--time.*cost +0\.00 CNY")
+
+    def test_a_quote_chooses_only_a_site_that_the_budget_covers(self):
+        self.open_budget(100, members=f"{ME},{USER}")
+        set_policy(self.home, '[prices.own]\n"*" = 1\n"c*" = 7200\n')
+        set_policy(self.away, '[prices]\n"cpu*" = 1\ncpu = 3000\n')
+        lines = wait_until(lambda: [line for line in answer(self.home, "quote", "-t", "1m")["quotes"] if line["chosen"]], "away offers")
+        self.assertEqual([(line["site"], line["at_most"]) for line in lines], [("away", "50.00")])
+        self.assertIn("would wait for its budget", Person(self.home).run("sbatch --test-only --wrap true").stderr)
+
+    def test_a_pasted_reference_and_a_repeated_member_count_once(self):
+        made = answer(self.home, "budget", "create", "lab", "--members", "ana", "--members", "mei,ana")
+        self.assertEqual(made["members"], ["ana", "mei"])
+        for reference in ("PO 7", " PO 7", "PO 7\r", "\ufeffPO 7\u3000 "):
+            must(self.home, "budget", "add", "lab", "5", "--reference", reference)
+        self.assertIn("hansa budget add", self.home.hansa("budget", "write-off", "lab", "5").stderr)
+        self.assertEqual(self.budget("balance"), 5)
+
     def test_a_mistyped_command_names_its_mistake_and_moves_no_money(self):
         self.open_budget(10)
         for amount in ("1,000", "1e3", "¥5", "0.0000001", "9" * 30, "nan"):
