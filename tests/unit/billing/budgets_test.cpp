@@ -87,7 +87,8 @@ TEST_F(BudgetRules, OnlyMembersUseABudgetAndOtherAccountsFallToTheDefault) {
   EXPECT_EQ(submitted.budget_warnings.at(0).code, ReasonCode::account_not_a_budget);
   must(home(), SetBudget{.name = "lab", .closed = true});
   EXPECT_EQ(refusal_in(try_submit(mei, job_at("home", "lab"))), "budget_closed");
-  EXPECT_EQ(refusal_in(try_submit(mei, job_at("home"))), "budget_required");
+  EXPECT_EQ(refusal_in(try_submit(mei, job_at("home"))), "budget_closed");
+  EXPECT_EQ(refusal_in(try_submit({.user = "mei", .kind = UserKind::namesake}, job_at("home"))), "budget_required");
   pass(15s);
   EXPECT_EQ(view(submitted.jobs.at(0)).state, "COMPLETED");
 }
