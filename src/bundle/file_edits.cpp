@@ -15,7 +15,7 @@ std::uint64_t current_size(int file) {
 
 }  // namespace
 
-// A note is "OFFSET append KEY" or "0 rewrite KEY".
+// A note is "OFFSET STEP KEY". Only the step "append" has an offset other than 0.
 FileEdits::FileEdits(const WriteBack& plan, EntryReader& reader) : plan_(plan), reader_(reader) {
   for (const auto& text : plan.notes)
     offsets_[text.substr(text.find(' ') + 1)] = std::strtoull(text.c_str(), nullptr, 10);

@@ -30,6 +30,10 @@ class FileEdits {
   // Whether the file holds nothing but what an earlier attempt wrote of the entry.
   bool is_partly_rewritten(int file, const std::string& key, const ManifestEntry& entry);
 
+  // For a read-only folder that is made writable for a while.
+  Status note_unlock(const std::string& folder) { return note("unlock " + folder, 0); }
+  bool was_unlocked(const std::string& folder) const { return offsets_.contains("unlock " + folder); }
+
  private:
   Status note(const std::string& edit, std::uint64_t offset);
 

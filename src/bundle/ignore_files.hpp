@@ -11,6 +11,7 @@
 namespace hansa::staging {
 
 inline constexpr const char* ignore_file_name = ".hansaignore";
+inline constexpr const char* travel_file_name = ".hansa-travel";
 
 class IgnoreFiles {
  public:

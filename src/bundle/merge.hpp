@@ -97,7 +97,8 @@ bool has_new_names(const Merge& merge, const std::string& folder);
 
 // Sets the actions, and changes nothing at home.
 Status decide(Merge& merge, MergeGroup& group);
-bool is_sqlite_file(const Merge& merge, const std::string& path);
+// Two equal transactions or additions give equal bytes, and one of them would be lost. `file` holds the result.
+bool counts_each_change(const Merge& merge, const PathChange& change, const std::string& file);
 Status check_writers(Merge& merge, const std::string& path, Writing allowed = Writing::none);
 
 // --- merge_drafts.cpp ---
@@ -110,6 +111,7 @@ mode_t merged_mode(const Merge& merge, const ManifestEntry& sent, const Manifest
 // --- merge_commit.cpp ---
 
 void commit(Merge& merge, std::vector<MergeGroup>& groups);
+void set_modes_and_times(Merge& merge, const std::vector<MergeGroup>& groups);
 
 // --- merge_conflicts.cpp ---
 

@@ -1,7 +1,10 @@
 // What the job changed, by the word of its host, without what no host may change.
+#include <strings.h>
+
 #include <filesystem>
 
 #include "src/bundle/git_settings.hpp"
+#include "src/bundle/ignore_files.hpp"
 #include "src/bundle/merge.hpp"
 #include "src/bundle/paths.hpp"
 #include "src/bundle/submission_folder.hpp"
@@ -13,11 +16,27 @@ bool is_secret_name(const std::string& path) {
   return holds_secrets(path) || path.find(partial_prefix) != path.npos;
 }
 
+// By these a host could make the next run bring it what the user keeps at home. A folder that the job made holds
+// nothing of that.
+bool rules_what_is_sent(const Merge& merge, const std::string& path) {
+  const auto* name = path.c_str() + (path.rfind('/') + 1);
+  if (::strcasecmp(name, ignore_file_name) != 0 && ::strcasecmp(name, travel_file_name) != 0) return false;
+  return merge.plan.is_strict && (name == path.c_str() || merge.sent.contains(parent_of(path)));
+}
+
+// Any account of this machine could put a hook there.
+bool opens_repository(const Merge& merge, const PathChange& change, const ManifestEntry& result) {
+  const auto allowed = ~merge.plan.umask | (change.sent != nullptr && !change.changes_kind() ? change.sent->mode : 0);
+  return result.kind != EntryKind::link && (result.mode & ~allowed & S_IWOTH) != 0 &&
+         ("/" + change.path + "/").find("/.git/") != std::string::npos;
+}
+
 // What may be written of a new file with a guarded name. It is never linked to another.
 Result<ManifestEntry> harmless_part(Merge& merge, ManifestEntry entry) {
   if (is_secret_name(entry.path)) return refusal(ReasonCode::file_is_secret);
   const auto risk = merge.self_running.risk_of(entry.path, entry.kind);
-  if (risk == ResultRisk::runs || merge.sent.contains(entry.path) || entry.size_bytes > git_settings_bytes_max)
+  if (risk == ResultRisk::runs || rules_what_is_sent(merge, entry.path) || merge.sent.contains(entry.path) ||
+      entry.size_bytes > git_settings_bytes_max)
     return refusal(ReasonCode::file_runs_by_itself);
   const auto text = merge.reader.whole(entry);
   if (!text) return text.error();
@@ -59,6 +78,7 @@ void add_result(Merge& merge, const ManifestEntry& entry) {
     if (source != nullptr) merge.undeletable.insert(source->path);
     return merge.miss(entry.path, part.error());
   }
+  if (opens_repository(merge, change, entry)) change.result->mode &= 0775;
   merge.changes.emplace(entry.path, std::move(change));
 }
 
@@ -135,7 +155,8 @@ void Merge::miss_deletion(const std::string& path, const Error& why) {
 
 Status check_harmless(Merge& merge, const std::string& path, EntryKind kind) {
   if (is_secret_name(path)) return refusal(ReasonCode::file_is_secret);
-  if (merge.self_running.risk_of(path, kind) != ResultRisk::none) return refusal(ReasonCode::file_runs_by_itself);
+  if (merge.self_running.risk_of(path, kind) != ResultRisk::none || rules_what_is_sent(merge, path))
+    return refusal(ReasonCode::file_runs_by_itself);
   return success();
 }
 

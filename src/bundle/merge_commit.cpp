@@ -166,17 +166,24 @@ void set_mode_and_time(Merge& merge, const PathChange& change) {
 void commit(Merge& merge, std::vector<MergeGroup>& groups) {
   std::erase_if(groups, [](const MergeGroup& group) { return group.changes.empty(); });
   sort_for_commit(merge, groups, [](const MergeGroup& group) { return group.changes.front(); });
-  std::map<std::string_view, const PathChange*, std::greater<>> unfinished;  // a folder may become read-only
   for (auto& group : groups) {
     if (group.status) group.status = GroupCommit(merge, group).run();
     for (const auto* change : group.changes) {
       for (const auto& name : {change->draft, change->old}) {
         if (!name.empty()) unlink_beneath(merge.home.root(), name);
       }
+    }
+    group.status ? report_merged(merge, group) : report_unmerged(merge, group);
+  }
+}
+
+void set_modes_and_times(Merge& merge, const std::vector<MergeGroup>& groups) {
+  std::map<std::string_view, const PathChange*, std::greater<>> unfinished;  // a folder may become read-only
+  for (const auto& group : groups) {
+    for (const auto* change : group.changes) {
       if (group.status && change->result && change->result->kind != EntryKind::link && !change->is_final)
         unfinished.emplace(change->path, change);
     }
-    group.status ? report_merged(merge, group) : report_unmerged(merge, group);
   }
   for (const auto& [path, change] : unfinished) set_mode_and_time(merge, *change);
 }

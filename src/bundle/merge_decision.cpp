@@ -112,8 +112,8 @@ Decision action_for(Merge& merge, const PathChange& change, GroupKind kind) {
   if (!change.changes_content()) return for_same_content(merge, change, kind);
   if (change.result && kind == GroupKind::single && both_only_added_lines(merge, change, found))
     return if_allowed(merge, change, MergeAction::append);
-  // Two equal transactions give equal bytes, and one of them would be lost.
-  if (found.holds(change.left()) && (!is_sqlite_file(merge, change.path) || was_written_by_us(merge, change)))
+  if (found.holds(change.left()) &&
+      (!counts_each_change(merge, change, change.path) || was_written_by_us(merge, change)))
     return MergeAction::none;
   const bool is_folder = change.result && change.result->kind == EntryKind::folder;
   if (!is_ours_to_change(merge, change)) {
@@ -155,10 +155,13 @@ Status check_writers(Merge& merge, const std::string& path, Writing allowed) {
                                                                           : refusal(ReasonCode::conflict_open);
 }
 
-bool is_sqlite_file(const Merge& merge, const std::string& path) {
+bool counts_each_change(const Merge& merge, const PathChange& change, const std::string& file) {
+  if (!change.result || change.result->size_bytes == 0) return false;
+  if (std::ranges::binary_search(merge.plan.appended_names, change.path.substr(change.path.rfind('/') + 1)))
+    return true;
   constexpr std::string_view magic = "SQLite format 3";
   std::string head;
-  return read_at(merge.home.open_to_read(path).get(), 0, magic.size(), head) && head == magic;
+  return read_at(merge.home.open_to_read(file).get(), 0, magic.size(), head) && head == magic;
 }
 
 Status decide(Merge& merge, MergeGroup& group) {

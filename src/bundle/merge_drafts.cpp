@@ -51,7 +51,7 @@ class Drafts {
       change.is_final = true;
     }
     note_name(*change.result, name);
-    return is_sqlite_file(merge_, name) ? merge_.edits.note_rewrite(change.edit_key()) : success();
+    return counts_each_change(merge_, change, name) ? merge_.edits.note_rewrite(change.edit_key()) : success();
   }
 
  private:

@@ -193,6 +193,10 @@ class Unpacker {
       folder = make_folder_here(name_of_entry(path));
     }
     if (!folder.valid()) return file_error(ReasonCode::path_not_entered, path, errno);
+    // An attempt before a restart may have finished it as read-only.
+    if (struct stat facts{};
+        options_.exact_modes && ::fstat(folder.get(), &facts) == 0 && (facts.st_mode & S_IWUSR) == 0)
+      ::fchmod(folder.get(), S_IRWXU);
     folder_ = std::move(folder);
     current_ = path;
     return success();

@@ -9,14 +9,19 @@
 #include "src/bundle/file_time.hpp"
 #include "src/bundle/merge.hpp"
 #include "src/bundle/paths.hpp"
+#include "src/bundle/unlocked_folders.hpp"
 
 namespace hansa::staging {
 namespace {
 
 void merge_listed(Merge& merge) {
   auto groups = form_groups(merge);
-  write_drafts(merge, groups);
-  commit(merge, groups);
+  {
+    const UnlockedFolders unlocked(merge);
+    write_drafts(merge, groups);
+    commit(merge, groups);
+  }
+  set_modes_and_times(merge, groups);
   if (const auto synced = merge.home.sync(); !synced) merge.miss("*", synced.error());
 }
 

@@ -8,13 +8,13 @@
 // itself (self_running_files.hpp).
 #pragma once
 
-#include <string>
-#include <vector>
-
 #include <cstdint>
 #include <functional>
 #include <map>
+#include <string>
 #include <utility>
+#include <vector>
+
 #include "hansa/types/job.hpp"
 #include "src/bundle/unpack.hpp"
 
@@ -41,7 +41,8 @@ struct WriteBack {
   std::string log_lines{};    // follow the standard output
   std::string home_folder{};  // takes the results below .hansa/home; a path like stdout_file
   std::uint32_t umask = 022;
-  std::int64_t group = -1;  // of new files, if their user is a member
+  std::int64_t group = -1;                    // of new files, if their user is a member
+  std::vector<std::string> appended_names{};  // of files to which the job only adds; sorted
   // A step that must not be repeated is noted first. An attempt gets the notes of the earlier ones.
   std::vector<std::string> notes{};
   std::function<Status(const std::string&)> keep_note = [](const std::string&) { return success(); };

@@ -19,6 +19,7 @@ FieldText write_order(const staging::WriteBack& plan) {
   order.add("home_folder", plan.home_folder);
   order.add("umask", std::int64_t{plan.umask});
   order.add("group", plan.group);
+  for (const auto& name : plan.appended_names) order.add("appended_name", name);
   for (const auto& note : plan.notes) order.add("note", note);
   return order;
 }
@@ -40,6 +41,7 @@ Result<staging::WriteBack> read_write_order(const FieldText& order) {
                             .home_folder = std::string(order.find("home_folder")),
                             .umask = static_cast<std::uint32_t>(order.number("umask") & 077),
                             .group = order.number("group"),
+                            .appended_names = order.all("appended_name"),
                             .notes = order.all("note")};
 }
 

@@ -1,4 +1,5 @@
 #include "src/client/submit/travel_option.hpp"
+#include "src/bundle/ignore_files.hpp"
 
 #include <filesystem>
 
@@ -12,7 +13,6 @@
 namespace hansa::client {
 namespace {
 
-constexpr const char* travel_file_name = ".hansa-travel";
 // HANSA_STAY_HOME is weaker than "never": a job that fits no pool here leaves with a warning.
 constexpr const char* asked_by_variable = "stay";
 

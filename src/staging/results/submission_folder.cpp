@@ -5,6 +5,7 @@
 #include <filesystem>
 
 #include "src/bundle/stream_path.hpp"
+#include "src/staging/results/appended_names.hpp"
 
 namespace hansa::staging {
 namespace {
@@ -73,6 +74,7 @@ WriteBack plan_write_back(const PullOutputs& command, JobPayload payload, Manife
       plan.streams_replace_before_ns = home.restarts > 0 ? INT64_MAX : command.submitted.unix_ms * 1'000'000;
   }
   plan.home_folder = folder_for_home(command, plan);
+  plan.appended_names = appended_names(payload.script);
   plan.results = std::move(results);
   return plan;
 }

@@ -49,6 +49,19 @@ class Merge(AtHome):
         self.assertEqual(self.wait(job), 0)
         self.assertEqual(self.me.shell("grep -hc done t/* log | uniq; ls -A").split(), ["4", "log", "t"])
 
+    def test_tasks_that_add_the_same_line_to_a_new_file_lose_none(self):
+        job = self.me.shell(f"sbatch --parsable {AWAY} -a 1-2 --wrap 'echo done >>progress'")
+        self.wait(job)
+        self.assertEqual(self.me.shell("cat progress*"), "done\ndone")
+
+    def test_a_read_only_folder_changes_only_if_the_job_unlocks_it(self):
+        self.addCleanup(self.me.shell, "chmod -R u+w .")
+        self.me.shell("for d in kept gone opened closed; do mkdir $d; touch $d/a; chmod 555 $d; done")
+        self.me.sbatch("rm -f kept/a; chmod u+w gone opened closed; rm -r gone; mv opened/a closed/b; chmod u-w closed",
+                       f"-W {AWAY} -o /dev/null")
+        self.assertEqual(self.me.shell("stat -c %n:%a *; echo */*").split(),
+                         ["closed:555", "kept:555", "opened:755", "closed/a", "closed/b", "kept/a"])
+
     def test_a_link_by_the_folders_absolute_path_comes_home(self):
         self.me.shell("touch old; ln -s $PWD/old latest")
         job = self.me.sbatch("echo 1 >step; ln -sf $PWD/step latest", AWAY)

@@ -1,4 +1,5 @@
 #include "hansa/types/missing_results.hpp"
+#include "src/staging/results/appended_names.hpp"
 #include "tests/unit/staging/returning_job.hpp"
 
 namespace hansa::staging {
@@ -172,6 +173,37 @@ TEST_F(Merging, AKeyThatWasNotSentIsNotChangedByAnotherName) {
   run("echo 1 >.env; ln .env x", "echo 2 >x");
   come_home();
   EXPECT_EQ(files(), ".env:1 x.7:2 x:1");
+}
+
+TEST_F(Merging, AHostHasNoSayInWhatIsSentNext) {
+  run("mkdir d; echo private >.hansaignore",
+      "mkdir new; cp .hansaignore new; rm .hansaignore; echo '!private' >d/.hansaignore; echo always >.hansa-travel");
+  EXPECT_EQ(come_home().missing.count, 3u);
+  EXPECT_EQ(files(), ".hansaignore:private new/.hansaignore:private");
+}
+
+TEST_F(Merging, AHostOpensNoRepositoryToAllAccounts) {
+  run(repository, "git init -q new; chmod o+w a .git .git/hooks new/.git/config");
+  come_home();
+  EXPECT_EQ(shell(home, "find . -perm -o+w"), "./a\n");
+}
+
+TEST_F(Merging, AFolderThatACrashLeftWritableIsReadOnlyAgain) {
+  run("mkdir -m 555 d", "chmod u+w d; echo 1 >d/a; chmod u-w d");
+  for (int again = 0; again < 2; ++again) {
+    EXPECT_EQ(told(), "");
+    EXPECT_EQ(shell(home, "stat -c %a d; cat d/a; chmod u+w d " + host.path("d")), "555\n1\n");
+  }
+}
+
+TEST_F(Merging, AnEqualAdditionToANewFileIsAConflictButNotWithItself) {
+  const std::string job = "echo 1 >>\"$PWD/a\"; echo 1 | tee -a b; echo 1 > anew; echo 2 >> anew; : >>empty";
+  plan.appended_names = appended_names(job);
+  run("true", job);
+  for (int again = 0; again < 2; ++again) EXPECT_EQ(told(), "");
+  shell(state, "rm notes");  // as for another task
+  EXPECT_EQ(come_home().conflicts.size(), 2u);
+  EXPECT_EQ(files(), "a.7:1 a:1 anew:1 anew:2 b.7:1 b:1");
 }
 
 TEST_F(Merging, AWholeRepositoryMayBeDeleted) {
