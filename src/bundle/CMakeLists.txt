@@ -8,7 +8,7 @@ hansa_library(hansa_bundle
     submission_folder.cpp write_back.cpp self_running_files.cpp git_settings.cpp buffer.cpp hash_lanes.cpp
     file_blocks.cpp file_edits.cpp folder_changes.cpp git_index.cpp links_and_holes.cpp open_files.cpp target_folder.cpp
     merge_changes.cpp merge_commit.cpp merge_conflicts.cpp merge_decision.cpp merge_drafts.cpp merge_groups.cpp
-    unlocked_folders.cpp
+    appended_names.cpp unlocked_folders.cpp
     volume_list.cpp volume_pack.cpp volume_walk.cpp
   LINKS hansa_types
   PRIVATE_LINKS ${ZSTD_LIBRARIES} ${SODIUM_LIBRARIES} Threads::Threads)

@@ -109,6 +109,12 @@ class LogWriter {
     all.missing.add_all(merge.written.missing);
   }
 
+  // A start that failed at home leaves an empty one.
+  bool is_old_log(const FoundFile& found) const {
+    const auto before = folder_.plan.streams_replace_before_ns;
+    return found.is_file() && (modified_ns(found.facts) < before || (before > 0 && found.facts.st_size == 0));
+  }
+
   Status put_stream(Merge& merge, std::string_view name, const ManifestEntry& stream) const {
     if (folder_.plan.appends_streams && append_stream(merge, name, stream)) return merge.home.sync();
     const auto& found = merge.home.look(stream.path);
@@ -117,8 +123,7 @@ class LogWriter {
     old.mode = stream.mode;
     PathChange change{.path = stream.path, .result = stream};
     // As if it had been sent, so that it is replaced. It is never read: the job's copy does not count as the same file.
-    if (found.is_file() && modified_ns(found.facts) < folder_.plan.streams_replace_before_ns)
-      change.sent = merge.sent[stream.path] = &old;
+    if (is_old_log(found)) change.sent = merge.sent[stream.path] = &old;
     merge.changes.emplace(stream.path, std::move(change));
     return merge_listed(merge), success();
   }
@@ -162,8 +167,9 @@ WrittenBack write_back(const WriteBack& plan, ChunkSource& source) {
   }
   LogWriter logs(merge, source);
   logs.write_temporary_home();
-  logs.write_stream(stderr_entry, plan.stderr_file, "");
-  logs.write_stream(stdout_entry, plan.stdout_file, plan.log_lines + lines_about(merge.written));
+  const auto lines = [&] { return plan.log_lines + lines_about(merge.written); };
+  logs.write_stream(stderr_entry, plan.stderr_file, plan.stdout_file.empty() ? lines() : "");
+  logs.write_stream(stdout_entry, plan.stdout_file, lines());
   return std::move(merge.written);
 }
 

@@ -3,12 +3,13 @@
 
 #include "hansa/types/feature_choices.hpp"
 #include "hansa/types/host_list.hpp"
+#include "src/bundle/appended_names.hpp"
 #include "src/client/slurm/steps/srun_options.hpp"
 #include "src/images/oci.hpp"
 #include "src/images/reference.hpp"
 #include "src/job_description/directives.hpp"
-#include "src/job_description/image_option.hpp"
 #include "src/job_description/elf_file.hpp"
+#include "src/job_description/image_option.hpp"
 #include "src/job_description/job_needs.hpp"
 #include "src/job_description/sbatch_options.hpp"
 #include "src/os/fd.hpp"
@@ -42,6 +43,7 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
                                           {.folder = "/nonexistent/project", .home = "/nonexistent"});
     for (const auto& finding : needs.findings) fuzz::promise(!finding.text.empty(), "a finding is named");
   }
+  (void)staging::appended_names(text);
   read_as_program(text);
   if (const auto hosts = expand_host_list(text)) {
     const auto again = expand_host_list(compact_host_list(*hosts));

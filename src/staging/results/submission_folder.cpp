@@ -4,8 +4,8 @@
 #include <cstdint>
 #include <filesystem>
 
+#include "src/bundle/appended_names.hpp"
 #include "src/bundle/stream_path.hpp"
-#include "src/staging/results/appended_names.hpp"
 
 namespace hansa::staging {
 namespace {

@@ -60,8 +60,8 @@ class Folder(AtHome):
         self.assertEqual((self.me.read("table"), self.me.read(f"table.{job}")), ("mine", "job"))
 
     def test_a_result_that_cannot_be_written_is_told_and_can_be_fetched(self):
-        self.me.shell("mkdir closed; chmod 555 closed")
-        job = self.me.sbatch("echo 1 > closed/result", AWAY)
+        self.me.shell("mkdir -m 555 closed; echo closed > .hansaignore")
+        job = self.me.sbatch("mkdir closed; echo 1 > closed/result", AWAY)
         self.assertEqual(self.me.run(f"hansa wait {job}").returncode, 74)
         self.me.run(f"hansa fetch {job} copy")
         self.assertEqual(self.me.read("copy/closed/result"), "1")

@@ -62,6 +62,13 @@ class Merge(AtHome):
         self.assertEqual(self.me.shell("stat -c %n:%a *; echo */*").split(),
                          ["closed:555", "kept:555", "opened:755", "closed/a", "closed/b", "kept/a"])
 
+    def test_the_only_log_replaces_an_empty_file_and_gets_the_remarks(self):
+        job = self.running("logs", "echo 1 >~/kept", f"{AWAY} -o /dev/null -e errors")
+        self.me.shell("touch errors")
+        self.sites.release("logs")
+        self.assertEqual(self.wait(job), 0)
+        self.assertIn("'~/kept'", self.me.read("errors"))
+
     def test_a_link_by_the_folders_absolute_path_comes_home(self):
         self.me.shell("touch old; ln -s $PWD/old latest")
         job = self.me.sbatch("echo 1 >step; ln -sf $PWD/step latest", AWAY)

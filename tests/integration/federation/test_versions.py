@@ -84,6 +84,16 @@ class Versions(unittest.TestCase):
         job = person.sbatch("true", "--wait --sites old")
         self.assertEqual("warning: old runs an older release" in person.shell(f"hansa job {job}"), is_older)
 
+    def test_results_come_home_whichever_side_is_older(self):
+        for origin, host in ((self.new, self.old), (self.old, self.new)):
+            person = Person(origin)
+            person.shell("echo 1 | tee same changed deleted; chmod 666 same")
+            script = "echo 2 >>changed; rm deleted; echo 3 >made; ln made linked; echo 4 >~/kept"
+            person.sbatch(script, f"--wait --sites {host.name}")
+            self.assertEqual(person.shell("cat changed made linked; stat -c %a same").split(),
+                             ["1", "2", "3", "3", "666"])
+            self.assertEqual((person.folder / "deleted").exists(), self.old.programs != PROGRAMS)
+
     def test_old_and_new_hand_jobs_to_each_other_while_one_is_upgraded(self):
         for pair in ((self.old, self.new), (self.new, self.old), (self.old, self.other)):
             wait_until(lambda: spoken(*pair), "they greet")

@@ -1,4 +1,4 @@
-#include "src/staging/results/appended_names.hpp"
+#include "src/bundle/appended_names.hpp"
 
 #include <algorithm>
 #include <iterator>
