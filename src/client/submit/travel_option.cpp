@@ -31,7 +31,7 @@ Status settle_travel_wish(SubmitForm& form) {
   if (const auto word = from_environment("HANSA_TRAVEL"); !word.empty())
     return set_travel_from("HANSA_TRAVEL", word, form);
   std::error_code error;
-  const auto file = std::filesystem::current_path(error) / travel_file_name;
+  const auto file = std::filesystem::current_path(error) / staging::travel_file_name;
   if (!std::filesystem::is_regular_file(file, error)) return success();
   const auto text = staging::read_file(file, 1'024);
   return set_travel_from(staging::shown_path(file.native()), text ? *text : "", form);
