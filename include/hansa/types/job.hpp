@@ -130,8 +130,7 @@ struct VariantPayload {
   bool operator==(const VariantPayload&) const = default;
 };
 
-// In JobPayload::passed_through: the origin takes what the job leaves in its temporary home. Older ones would refuse
-// it.
+// In JobPayload::passed_through: the origin takes what the job leaves in its temporary home. Older ones refuse it.
 inline constexpr const char* returns_home_key = "return-home";
 
 struct JobPayload {
@@ -237,8 +236,8 @@ struct Outcome {
   std::string where;  // "a100[3]": pool and nodes
   MissingResults missing;
   Rare<CheckpointState> checkpoint;  // what the next run can go on from
-  std::uint64_t conflicts =
-      0;  // results that lie beside another version in the submission folder; the origin counts them
+  // Results that lie beside another version in the submission folder. The origin counts them.
+  std::uint64_t conflicts = 0;
 
   std::size_t unused_last_fields() const {
     if (conflicts > 0) return 0;
