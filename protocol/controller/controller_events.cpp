@@ -306,6 +306,7 @@ void Controller::heard(Now now, const RecordLearned& event, Effects& out) {
     copier_.set_live(now, membership_.reachable_members(), origin_);
   }
   if (stores_.recorded(event.site, record.store, out)) store_believed(now, event.site, record.store, out);
+  billing_->sync.greeted(now, event.site);  // its Hello may not have been heard
 }
 
 // Also when it did not change in this daemon's life: it may have while this daemon was away.

@@ -47,7 +47,7 @@ void CheckedFederation::on_durable(const SiteName& at, const StoreRecord& record
 
 void CheckedFederation::on_send(const SiteName& from, const Send& send) {
   checker_.leaves(from, send);
-  if (money_) money_->leaves(send);
+  if (money_) money_->leaves(from, send);
 }
 
 void CheckedFederation::on_run_started(const SimSite& at, const StartRun& command) {

@@ -113,7 +113,8 @@ void MoneyChecker::started(const RunKey& key) {
   expect(left >= Amount{} || origin.was_wiped, 1, key, "starts, and the runs of its budget may cost more than it has");
 }
 
-void MoneyChecker::leaves(const Send& send) {
+void MoneyChecker::leaves(const SiteName& from, const Send& send) {
+  if (const auto* charges = std::get_if<Charges>(&send.message)) check_sent(from, *charges);
   const auto* award = std::get_if<Award>(&send.message);
   if (award == nullptr) return;
   for (const auto& task : award->tasks)
@@ -176,6 +177,12 @@ void MoneyChecker::on(const SiteName& at, const ChargeRow& row) {
   if (!run.cost) run.cost = charge.amount;
   check_time(charge, run);
   if (at == run.origin) check_booked(row, run);
+}
+
+void MoneyChecker::check_sent(const SiteName& from, const Charges& message) {
+  if (message.charges.empty()) return;
+  const auto last = billing::from_bytes<SignedCharge>(*message.charges.back())->value;
+  expect(!disk_of(from).charges().range(last.id, 1).empty(), 6, last.run, "has a charge sent that a crash can change");
 }
 
 void MoneyChecker::check_time(const Charge& charge, const RunFacts& run) {

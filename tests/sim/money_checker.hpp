@@ -26,7 +26,7 @@ class MoneyChecker {
   void disk_lost(const SiteName& site, DiskLoss how);
 
   void durable(const SiteName& at, const StoreRecord& record);
-  void leaves(const Send& send);
+  void leaves(const SiteName& from, const Send& send);
   void started(const RunKey& key);
   void ended(const RunKey& key) { runs_[key].ended = federation_.timeline().now(); }
 
@@ -65,6 +65,7 @@ class MoneyChecker {
   void check_budget(const SiteName& origin, const RunKey& awarded);
   void check_credit(const SiteName& host, const RunRecord& accepted);
   void check_moves(const SiteName& origin, const std::string& released);
+  void check_sent(const SiteName& from, const Charges& message);
   void check_time(const Charge& charge, const RunFacts& run);
   void check_booked(const ChargeRow& row, const RunFacts& run);
 

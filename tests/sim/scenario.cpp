@@ -95,7 +95,7 @@ class Run {
 
   ScenarioResult run() {
     // Small ones are soon run and strike everything; now and then a large one shows that size changes nothing.
-    const bool large = rng_.below(40) == 0;
+    const bool large = rng_.below(options_.money ? 400 : 40) == 0;
     const auto sites = large ? 10 + rng_.below(21) : 3 + rng_.below(4);
     const auto jobs = large ? 100 + rng_.below(301) : 20 + rng_.below(41);
     for (std::size_t i = 0; i < sites; ++i) {
