@@ -312,6 +312,7 @@ void Controller::heard(Now now, const RecordLearned& event, Effects& out) {
 // Also when it did not change in this daemon's life: it may have while this daemon was away.
 void Controller::store_believed(Now now, const SiteName& site, const StoreId& store, Effects& out) {
   when_sure(now, out, [this, site, store](Now then, Effects& effects) {
+    if (stores_.of(site) != store) return;  // outdated while it was postponed
     origin_.host_store_changed(then, site, store, effects);
     host_.origin_store_changed(then, site, store, effects);
   });
