@@ -7,12 +7,14 @@
 
 namespace hansa::billing {
 
+// The journal may forget its former stores before every peer has answered, so the wait has a record of its own.
 void Recovery::restore(const Documents& documents) {
-  if (former_stores_in(documents).empty() || !keeps(MoneyRule::restore_awaits_hosts)) return;
-  record_ = {.store = site_.store};
   for (const auto& kept : recovery_table.load(documents)) {
     if (kept.store == site_.store) record_ = kept;
   }
+  if (record_.store == site_.store || former_stores_in(documents).empty()) return;
+  record_ = {.store = site_.store, .complete = !keeps(MoneyRule::restore_awaits_hosts)};
+  is_saved_ = false;
 }
 
 void Recovery::heard(const SiteName& peer, Effects& out) {
@@ -21,7 +23,7 @@ void Recovery::heard(const SiteName& peer, Effects& out) {
   recovery_table.put("", record_, out);
 }
 
-// The end is saved with the next commit: a crash before that only makes the site look again.
+// The beginning and the end are saved with the next commit: a crash before that only makes the site look again.
 bool Recovery::completes(Effects& out) {
   const bool ends = !record_.complete && site_.peers.all() && awaited().empty();
   if (ends) {

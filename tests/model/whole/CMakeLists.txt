@@ -23,3 +23,4 @@ add_test(NAME model.a_holder_with_a_new_disk_gets_a_mark COMMAND model_whole --s
 add_test(NAME model.a_replaced_journal_runs_nothing_again COMMAND model_whole --scene array --with snapshot:0:9 --with restore:0:17)
 add_test(NAME model.a_clone_of_an_unmarked_journal_waits COMMAND model_whole --scene away --with lose-disk:1:11 --with clone:1:46)
 add_test(NAME model.a_clone_hears_its_mark_from_a_restored_site COMMAND model_whole --scene overflow --with restore:0:24 --with clone:1:27)
+add_test(NAME model.a_restored_site_awaits_charges_across_a_restart COMMAND model_whole --scene forgotten --with restore:0:19 --with kill:0:45)

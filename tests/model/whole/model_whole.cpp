@@ -6,6 +6,7 @@
 //
 // A run goes on to its end whatever its twists, so the bound is on what goes otherwise and not on how far it goes.
 #include <CLI/CLI.hpp>
+#include <algorithm>
 #include <chrono>
 #include <cstdio>
 #include <unordered_set>
@@ -100,9 +101,22 @@ class Search {
     const auto count = is_of_message(last.kind) ? static_cast<std::uint32_t>(end.said_at.size()) : end.lines;
     for (last.at = 0; last.at < count; ++last.at) {
       if (line_of(last, end) < from) continue;
-      if (twists.size() > 1 && ++pairs_ % options_.every != 0) continue;
+      if (twists.size() > 1 && !is_tried(twists)) continue;
       go_on(twists, more);
     }
+  }
+
+  // Stories with money have millions of pairs. Their restored sites have waiting jobs, and no mark at a peer yet by
+  // which a copy could be noticed.
+  bool is_tried(const std::vector<Twist>& twists) {
+    if (scene_.finances.empty()) return ++pairs_ % options_.every == 0;
+    const auto has = [&](TwistKind kind) {
+      return std::any_of(twists.begin(), twists.end(), [kind](const Twist& each) { return each.kind == kind; });
+    };
+    const bool is_restored = has(TwistKind::restore) || has(TwistKind::back_up);
+    if (is_restored && (has(TwistKind::clone) || has(TwistKind::snapshot))) return false;
+    constexpr std::uint64_t money_every = 499;
+    return ++pairs_ % (options_.every > 1 ? options_.every : money_every) == 0;
   }
 
   static std::uint32_t line_of(const Twist& twist, const StoryEnd& end) {
