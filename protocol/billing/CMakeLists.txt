@@ -1,6 +1,7 @@
 # By themselves, because the store and the command need no more.
 hansa_library(hansa_charges SOURCES codec.cpp proof.cpp LINKS hansa_wire)
 target_include_directories(hansa_charges PRIVATE ${MSGPACK_INCLUDE_DIR})
+target_compile_options(hansa_charges PRIVATE $<$<CXX_COMPILER_ID:GNU>:-Wno-maybe-uninitialized>)  # GCC 12 mistrusts a variant that it inlined
 
 hansa_library(hansa_billing
   SOURCES billing.cpp bills.cpp booking.cpp budget_choice.cpp budgets.cpp calls.cpp calls_bills.cpp
