@@ -81,8 +81,8 @@ Outcome alias_sacctmgr(Context& context, const Args& args) {
   }
   const auto version = read_json(context.daemon, "/v1/version");
   if (!version) return version.error();
-  const auto rows = kind == "CLU" ? std::vector<Association>{{text_of(*version, "site"), user_name()}}
-                                  : associations_of(context.daemon, kind, user);
+  const std::vector<Association> cluster{{text_of(*version, "site"), user_name()}};
+  const auto rows = kind == "CLU" ? cluster : associations_of(context.daemon, kind, user);
   if (!rows) return rows.error();
   auto columns = parse_accounting_columns(format);
   for (auto& column : columns) column.width = column.width != 0 ? column.width : 10;
