@@ -82,7 +82,7 @@ struct Mark {
   bool anywhere = false;            // also behind the first command
 };
 
-constexpr Mark marks[] = {
+constexpr Mark directive_marks[] = {
     {.word = "#SBATCH", .lines = &Directives::sbatch},
     {.word = "#SLURM", .lines = &Directives::sbatch, .takes_options_only = true},
     {.word = "#HANSA", .lines = &Directives::hansa, .quoting = Quoting::as_shell},
@@ -92,9 +92,9 @@ constexpr Mark marks[] = {
 
 // Behind the word comes a blank or an option: "#SBATCHED" is a comment like any other.
 const Mark* mark_of(std::string_view line) {
-  const auto* mark =
-      std::find_if(std::begin(marks), std::end(marks), [&](const auto& each) { return line.starts_with(each.word); });
-  if (mark == std::end(marks)) return nullptr;
+  const auto* mark = std::find_if(std::begin(directive_marks), std::end(directive_marks),
+                                  [&](const auto& each) { return line.starts_with(each.word); });
+  if (mark == std::end(directive_marks)) return nullptr;
   const auto rest = line.substr(mark->word.size());
   const auto first = std::find_if_not(rest.begin(), rest.end(), is_blank);
   const bool has_option = first != rest.end() && *first == '-';

@@ -203,7 +203,7 @@ const SbatchOption table_of_sbatch[] = {
     {"wrap", 0, needed, honoured, sbatch_wrap},
 };
 
-constexpr SbatchVariable variables[] = {
+constexpr SbatchVariable variable_table[] = {
     {"SBATCH_ACCOUNT", "account"},
     {"SBATCH_ACCTG_FREQ", "acctg-freq"},
     {"SBATCH_ARRAY_INX", "array"},
@@ -297,7 +297,7 @@ const SbatchOption* find_sbatch_option(char letter) {
 }
 
 std::span<const SbatchVariable> sbatch_variables() {
-  return variables;
+  return variable_table;
 }
 
 }  // namespace hansa::client

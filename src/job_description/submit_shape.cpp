@@ -4,6 +4,7 @@
 #include <limits>
 #include <string_view>
 
+#include "hansa/types/letter_case.hpp"
 #include "hansa/types/translation.hpp"
 #include "hansa/types/utf8.hpp"
 #include "src/job_description/submit_form.hpp"
@@ -149,11 +150,6 @@ void copy_all(const char* const* environment, std::map<std::string, std::string>
   }
 }
 
-bool is_word(std::string_view text, std::string_view capitals) {
-  return std::equal(text.begin(), text.end(), capitals.begin(), capitals.end(),
-                    [](unsigned char letter, char capital) { return std::toupper(letter) == capital; });
-}
-
 void copy_one(const std::string& name, const char* const* environment, std::map<std::string, std::string>& into) {
   for (; *environment; ++environment) {
     const std::string_view entry = *environment;
@@ -214,9 +210,9 @@ std::map<std::string, std::string> exported(const std::string& words, const char
   std::map<std::string, std::string> result;
   for (const auto& word : export_items(words)) {
     const auto equals = word.find('=');
-    if (is_word(word, "ALL")) {
+    if (in_lower_case(word) == "all") {
       copy_all(environment, result);
-    } else if (is_word(word, "NONE") || is_word(word, "NIL")) {
+    } else if (in_lower_case(word) == "none" || in_lower_case(word) == "nil") {
       continue;
     } else if (equals != std::string::npos && equals > 0) {
       result[word.substr(0, equals)] = word.substr(equals + 1);
@@ -230,8 +226,8 @@ std::map<std::string, std::string> exported(const std::string& words, const char
 std::string export_marker(const std::string& words) {
   std::string marker;
   for (const auto& word : export_items(words)) {
-    if (is_word(word, "NONE") || is_word(word, "NIL")) continue;
-    marker += (marker.empty() ? "" : ",") + (is_word(word, "ALL") ? "ALL" : word.substr(0, word.find('=')));
+    if (in_lower_case(word) == "none" || in_lower_case(word) == "nil") continue;
+    marker += (marker.empty() ? "" : ",") + (in_lower_case(word) == "all" ? "ALL" : word.substr(0, word.find('=')));
   }
   return marker;
 }
@@ -239,7 +235,8 @@ std::string export_marker(const std::string& words) {
 std::vector<std::string> names_not_exported(const std::string& words, const char* const* environment) {
   std::vector<std::string> names;
   const auto wanted = export_items(words);
-  if (std::none_of(wanted.begin(), wanted.end(), [](const auto& word) { return is_word(word, "ALL"); })) return names;
+  if (std::none_of(wanted.begin(), wanted.end(), [](const auto& word) { return in_lower_case(word) == "all"; }))
+    return names;
   for (; *environment; ++environment) {
     const std::string_view entry = *environment;
     const auto name = entry.substr(0, entry.find('='));
