@@ -135,7 +135,11 @@ mode_t merged_mode(const Merge& merge, const ManifestEntry& sent, const Manifest
   const auto at_host = mode_laid_out(sent, merge.plan.results.changes.is_listed);
   if (result.mode == at_host) return at_home & 0777;
   const auto changed = result.mode ^ sent.mode;
-  return ((at_home & ~changed) | (result.mode & changed)) & 0777;
+  const mode_t merged = ((at_home & ~changed) | (result.mode & changed)) & 0777;
+  // A mix of two changes of access could let a group write what one side made private.
+  constexpr mode_t read_write = 0666;
+  const bool both_changed_access = (changed & read_write) != 0 && ((at_home ^ sent.mode) & read_write) != 0;
+  return both_changed_access ? merged & (~read_write | (at_home & result.mode)) : merged;
 }
 
 void write_drafts(Merge& merge, std::vector<MergeGroup>& groups) {

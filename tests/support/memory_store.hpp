@@ -70,7 +70,7 @@ class MemoryDisk {
   void apply(const PutFact& put) { facts_.insert_or_assign(put.name, put.value); }
   void apply(const PutCopy& put) { copies_.insert_or_assign(put.copy.record.id, put.copy); }
   void apply(const DropCopy& drop) { copies_.erase(drop.job); }
-  static void apply(const PutCharge&) {}
+  void apply(const PutCharge&) {}
   void apply(const PutDocument& put) {
     documents_.erase(put.name);
     if (!put.bytes.empty()) documents_.emplace(put.name, put.bytes);

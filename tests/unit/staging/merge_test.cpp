@@ -162,6 +162,13 @@ TEST_F(Merging, AModeThatWasSetAtHomeMeanwhileStays) {
   EXPECT_EQ(shell(home, "stat -c %a a b"), "700\n664\n");
 }
 
+TEST_F(Merging, AFileThatOneSideMadePrivateStaysSoWhenTheOtherOpensIt) {
+  run("echo 1 | tee a b; chmod 644 a b", "chmod 664 a; chmod 600 b");
+  shell(home, "chmod 600 a; chmod 664 b");
+  EXPECT_EQ(told(), "");
+  EXPECT_EQ(shell(home, "stat -c %a a b"), "600\n600\n");
+}
+
 TEST_F(Merging, WhatRunsByItselfIsNotDeletedNorChangedByAnotherName) {
   run("mkdir -p .git/hooks; echo 1 | tee .envrc .git/config .git/hooks/h; ln .envrc x",
       "rm -r .git/*; echo 2 >x; ln x y");
