@@ -291,7 +291,9 @@ TEST_F(OpenApi, TheFieldsOfAJobAreThoseThatAreRead) {
     const auto answer = post("/v1/jobs?test_only=1", job.dump());
     return answer.body.find("unknown_field") == std::string::npos;
   };
-  const auto& schemas = file_["components"]["schemas"];
+  auto schemas = file_["components"]["schemas"];
+  // The daemon's image fetcher replaces it by volumes before the job is read.
+  EXPECT_EQ(schemas["JobForm"]["properties"].erase("image"), 1u);
   for (const auto& [name, schema] : schemas["JobForm"]["properties"].items()) {
     EXPECT_TRUE(is_read({{name, json::array({1})}})) << name;
   }

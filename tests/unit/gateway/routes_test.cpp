@@ -139,7 +139,8 @@ TEST_F(Routes, AJobIsShownWithItsStableFields) {
         "checkpoint"}) {
     EXPECT_TRUE(job.contains(field)) << field;
   }
-  EXPECT_EQ(job.size(), 36u);
+  EXPECT_EQ(job.size(), 37u);
+  EXPECT_TRUE(job.contains("cost"));
   EXPECT_EQ(job["reason"], "Resources");
   EXPECT_EQ(job["reason_code"], "resources");
   EXPECT_EQ(job["reason_values"].dump(), "{}");
