@@ -9,7 +9,7 @@ Engine::Engine(Reactor& reactor, TransportQueue& queue)
       queue_(queue),
       peers_(reactor, queue, listeners_),
       authenticator_(
-          reactor, [this](std::string_view key) { return peers_.admits(key); },
+          reactor, [this](std::string_view key) { return admits(key); },
           [this](std::string_view key) { return peers_.is_stranger(key); }) {
   reactor_.poller.add(queue_.fd(), queue_, Lane::control);
 }
@@ -46,9 +46,19 @@ void Engine::say_goodbye() {
   reactor_.ending = true;
 }
 
-void Engine::turn() {
+// A peer that was named since this turn began may be connecting already.
+bool Engine::admits(std::string_view key) {
+  take_commands();
+  return peers_.admits(key);
+}
+
+void Engine::take_commands() {
   reactor_.now = Clock::now();
   for (auto& command : queue_.commands()) carry_out(command);
+}
+
+void Engine::turn() {
+  take_commands();
   collect_announced();
   busy_ = flush(Lane::control);
   busy_ = flush(Lane::bulk) || busy_;

@@ -36,6 +36,8 @@ class Engine : public ListenerEvents {
  private:
   void turn();
   void say_goodbye();
+  bool admits(std::string_view key);
+  void take_commands();
   void carry_out(Command& command);
   void collect_announced();
   bool flush(Lane lane);

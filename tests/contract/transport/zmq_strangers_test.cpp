@@ -129,6 +129,15 @@ TEST_F(ZmqTransportTest, ARoutingIdIsNoName) {
   EXPECT_THAT(heard_.frames({"b"}), IsEmpty());
 }
 
+TEST_F(ZmqTransportTest, APeerIsAdmittedFromTheMomentThatItIsNamed) {
+  start_site();
+  for (int i = 0; i < 100; ++i) {
+    b_keys_ = make_transport_keys();
+    set_peers({{.site = {"b"}, .key = b_keys_.public_key}});
+    ASSERT_TRUE(raw_b().greet()) << i;
+  }
+}
+
 TEST_F(ZmqTransportTest, AFrameBeforeTheGreetingIsRefused) {
   start_site();
   RawPeer b = raw_b();
