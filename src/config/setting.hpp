@@ -15,6 +15,12 @@
 #include "src/config/site_config.hpp"
 #include "src/config/units.hpp"
 
+// Where a setting lies in the configuration.
+#define HANSA_AT(field)       \
+  [](auto& config) -> auto& { \
+    return config.field;      \
+  }
+
 namespace hansa {
 
 struct Setting {

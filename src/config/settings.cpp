@@ -3,11 +3,6 @@
 
 #include "src/config/setting.hpp"
 
-#define HANSA_AT(field)       \
-  [](auto& config) -> auto& { \
-    return config.field;      \
-  }
-
 namespace hansa {
 namespace {
 

@@ -6,11 +6,6 @@
 #include "src/config/policy_keys.hpp"
 #include "src/config/setting.hpp"
 
-#define HANSA_AT(field)       \
-  [](auto& config) -> auto& { \
-    return config.field;      \
-  }
-
 namespace hansa {
 namespace {
 

@@ -1,11 +1,6 @@
 // The keys of [images]. Which images a site takes is a matter of its policy.
 #include "src/config/setting.hpp"
 
-#define HANSA_AT(field)       \
-  [](auto& config) -> auto& { \
-    return config.field;      \
-  }
-
 namespace hansa {
 
 std::vector<Setting> image_settings() {

@@ -1,11 +1,6 @@
 // The keys that bound what a site takes on, and say how long it keeps what is over.
 #include "src/config/setting.hpp"
 
-#define HANSA_AT(field)       \
-  [](auto& config) -> auto& { \
-    return config.field;      \
-  }
-
 namespace hansa {
 namespace {
 

@@ -2,11 +2,6 @@
 #include "src/config/setting.hpp"
 #include "src/scheduling/placement/registry.hpp"
 
-#define HANSA_AT(field)       \
-  [](auto& config) -> auto& { \
-    return config.field;      \
-  }
-
 namespace hansa {
 namespace {
 

@@ -53,7 +53,7 @@ TEST_F(RunCharges, ARangeOfNodesIsQuotedForTheMostAndChargedForWhatItTook) {
   submit(range);
   range.resources.spread = {.nodes_max = 4, .grows = true};
   EXPECT_EQ(as<Quote>(ask(home(), mei, QuoteJob{range})).lines.at(0).terms.most(), yuan(1600));
-  EXPECT_EQ(view(run(range)).cost->charged, yuan(3 * 4 * 10));
+  EXPECT_EQ(view(run(range)).cost->charged, yuan(3L * 4 * 10));
 }
 
 TEST_F(RunCharges, ABidInAnotherCurrencyIsPassedOver) {
