@@ -181,7 +181,10 @@ void Controller::on(Now now, const SiteName& from, const CallForBids& m, Effects
   if (m.hold) publisher_.repeat_soon();  // who asks in vain waits for the next digest
   bids_.step(now, from, m, condition_.closed_to(now.wall, m.request->resources.time_limit), out);
 }
+// A bid may be the first word of a host's new store. Unless the former one is noted as gone, an old record could bring
+// it back after a restart, and the runs that this bid leads to would be revoked.
 void Controller::on(Now now, const SiteName& from, const Bid& m, Effects& out) {
+  if (!stores_.has_had(from, m.store) && stores_.said(from, m.store, out)) store_believed(now, from, m.store, out);
   placement_.market.step(now, from, m, out);
 }
 
