@@ -353,7 +353,7 @@ struct Revoke {
   RunKey run;
   BidId bid;
   RevokeMode mode = RevokeMode::always;
-  bool by_word = false;   // the run was given up by a human's word: had it started, its operator should know
+  bool by_word = false;   // a person gave the run up: if it has started, the host tells its operator
   bool requeues = false;  // the job runs again, from the last state of this run's checkpoint folder
 
   static constexpr std::size_t fields_in_version_1 = 3;

@@ -1,5 +1,5 @@
-// The operator's files: hansad.toml, CDI specifications and the policy. A policy that is read decides without trouble,
-// whoever asks. The first byte says which.
+// The operator's files: hansad.toml, CDI specifications and the policy. A policy that is read decides without trouble
+// for any caller. The first byte says which.
 #include "src/backends/wrapper/cdi_spec.hpp"
 #include "src/config/policy_file.hpp"
 #include "src/config/site_config.hpp"
