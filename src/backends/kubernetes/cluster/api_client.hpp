@@ -1,0 +1,48 @@
+// ApiClient: requests to the API server of one cluster, with the login of a kubeconfig or of a service account.
+//
+// Threading: any thread; calls block. It keeps connections open, renews its login after 401, and after 429 holds all
+// requests back for as long as the server asks.
+#pragma once
+
+#include <memory>
+#include <nlohmann/json.hpp>
+#include <string>
+
+#include "hansa/types/result.hpp"
+#include "src/backends/kubernetes/cluster/kubernetes_settings.hpp"
+
+namespace hansa::kubernetes {
+
+using Json = nlohmann::json;
+
+struct ApiReply {
+  int status = 0;  // 0: no answer came, and the request may have been carried out
+  Json body;
+  std::string problem;  // unless ok(): the server's own message, or why it did not answer
+
+  bool ok() const { return status >= 200 && status < 300; }
+};
+
+class ApiClient {
+ public:
+  // Reads the kubeconfig, and asks nobody yet.
+  static Result<std::unique_ptr<ApiClient>> open(const KubernetesSettings& settings);
+  ~ApiClient();
+
+  // A PATCH is a JSON merge patch.
+  ApiReply call(const std::string& method, const std::string& target, const Json& body = nullptr);
+  // "/api/v1/namespaces/NAMESPACE/pods" of "pods".
+  std::string path_of(const std::string& resource) const;
+  // This machine's IP address on the way to the API server; empty: there is no such way.
+  std::string local_address() const;
+  // Ends the calls that are under way, and all later ones.
+  void stop();
+
+ private:
+  struct Parts;
+  explicit ApiClient(std::unique_ptr<Parts> parts);
+
+  std::unique_ptr<Parts> parts_;
+};
+
+}  // namespace hansa::kubernetes

@@ -1,0 +1,37 @@
+// ClusterView: what the cluster holds, kept up to date by one list and watch for each kind of object that may be read.
+#pragma once
+
+#include <functional>
+#include <map>
+#include <memory>
+#include <string>
+#include <vector>
+
+#include "hansa/ports/backend.hpp"
+#include "src/backends/kubernetes/cluster/pod_pools.hpp"
+
+namespace hansa::kubernetes {
+
+class ClusterView {
+ public:
+  // Called from the view's threads, those about pods in order. They must only forward.
+  struct Listener {
+    // All pods of this site by name: at the start, and whenever a watch could not be taken up again.
+    std::function<void(std::map<std::string, Json> pods)> on_pods;
+    std::function<void(Json pod, bool deleted)> on_pod;
+    std::function<void()> on_load_changed;
+  };
+
+  ClusterView(ApiClient& client, const SiteName& site, std::vector<PodPool> pools, Listener listener);
+  ~ClusterView();  // nothing is told afterwards
+
+  // Any thread. Others' pods, closed nodes and the quota as foreign uses; this site's pods as uses of their runs,
+  // without an end; `problem` while the API server does not answer. It has no waits.
+  LoadReported load() const;
+
+ private:
+  struct Parts;
+  std::unique_ptr<Parts> parts_;
+};
+
+}  // namespace hansa::kubernetes
