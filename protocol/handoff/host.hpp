@@ -130,6 +130,9 @@ class Host {
   bool is_ready(const Run& run, Instant now) const;
   // Why it waits in the batch system's own queue; empty when it does not.
   std::string batch_reason(const Run& run) const;
+  // That, or what is wrong with a run that has started.
+  std::string backend_remark(const Run& run) const { return batch_reason(run) + trouble_of(run); }
+  std::string trouble_of(const Run& run) const;
   // In either queue: it can still be taken back.
   bool is_queued(const Run& run) const { return waits(run) || !batch_reason(run).empty(); }
   // Holds its units: started and not over, or being stopped.
@@ -169,6 +172,7 @@ class Host {
   std::map<RunKey, std::optional<BidId>> changed_;
   std::map<RunKey, CheckpointState> checkpoints_;  // the newest of each run that is under way
   std::map<RunKey, std::string> batch_reasons_;    // as last reported; for people only
+  std::map<RunKey, std::string> troubles_;         // likewise
 
   Run* find_run(const RunKey& key);
   Run* find_of(const SiteName& origin, const RunKey& key);

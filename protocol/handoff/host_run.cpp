@@ -270,6 +270,16 @@ void Host::step(Now now, const LoadReported& event, Effects& out) {
     const auto* run = find(key);
     if (run && phase_of(*run) == RunPhase::starting && batch_reason(*run) != reason) say_progress(now, *run, out);
   }
+  auto earlier = std::exchange(troubles_, event.troubles);
+  for (const auto& [key, trouble] : troubles_) earlier.try_emplace(key);
+  for (const auto& [key, trouble] : earlier) {
+    if (const auto* run = find(key); run && trouble_of(*run) != trouble) say_progress(now, *run, out);
+  }
+}
+
+std::string Host::trouble_of(const Run& run) const {
+  const auto found = troubles_.find(run.record.key);
+  return found != troubles_.end() ? found->second : "";
 }
 
 std::string Host::batch_reason(const Run& run) const {
@@ -295,7 +305,7 @@ void Host::say_progress(Now now, const Run& run, Effects& out) const {
                                .where = std::move(where),
                                .staged_bytes = run.staged_bytes,
                                .checkpoint = checkpoint == checkpoints_.end() ? CheckpointState{} : checkpoint->second,
-                               .batch_reason = batch_reason(run)}});
+                               .batch_reason = backend_remark(run)}});
 }
 
 }  // namespace hansa

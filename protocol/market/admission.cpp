@@ -5,6 +5,7 @@
 #include "hansa/types/architecture.hpp"
 #include "hansa/types/datasets.hpp"
 #include "hansa/types/mount_path.hpp"
+#include "hansa/types/pod_images.hpp"
 #include "hansa/types/site_abilities.hpp"
 
 namespace hansa {
@@ -78,6 +79,7 @@ std::optional<Reason> why_not(const JobRequest& request, const SiteFacts& facts)
     return may_use && shape_in(pool, resources).has_value();
   });
   if (!fits) return no_pool(facts.pools, resources);
+  if (auto reason = against_pod_images(request, facts.labels, facts.pools)) return reason;
   if (!facts.is_self && !labels_meet(facts.labels, wishes.host_labels))
     return lacking_ability(missing_label(facts, wishes.host_labels));
   return std::nullopt;

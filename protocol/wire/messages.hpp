@@ -316,7 +316,7 @@ struct Progress {
   std::string where;           // "a100[3]"
   std::uint64_t staged_bytes = 0;
   Rare<CheckpointState> checkpoint;  // the newest whole state that the run has written
-  std::string batch_reason = {};     // while starting: why it waits in the host's batch system; empty: it does not
+  std::string batch_reason = {};     // why it waits in the host's batch system, or what is wrong since its start
   QueueFacts queue = {};             // while queued
 
   HANSA_FIELDS(run, phase, since, expected_start, where, staged_bytes, checkpoint, batch_reason, queue)

@@ -264,6 +264,8 @@ constexpr ReasonTable words{{
     {ReasonCode::path_not_entered, "path_not_entered"},
     {ReasonCode::free_some_space, "free_some_space"},
     {ReasonCode::images_not_run, "images_not_run"},
+    {ReasonCode::pool_needs_image, "pool_needs_image"},
+    {ReasonCode::image_needs_registry, "image_needs_registry"},
     {ReasonCode::image_origin_declined, "image_origin_declined"},
     {ReasonCode::image_repository_declined, "image_repository_declined"},
     {ReasonCode::image_too_large, "image_too_large"},

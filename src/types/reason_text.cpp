@@ -303,6 +303,9 @@ constexpr ReasonTable english{{
     {ReasonCode::free_some_space, "free some space on this disk"},
     {ReasonCode::images_not_run,
      "it runs no images: its operator has not set images.enabled, or its machine or release can't"},
+    {ReasonCode::pool_needs_image, "its pool {pool} runs pods and has no default image: name one with --image"},
+    {ReasonCode::image_needs_registry,
+     "its cluster pulls images from registries, and its operator has named none for archives: push the image to one"},
     {ReasonCode::image_origin_declined, "it takes no images from {site}"},
     {ReasonCode::image_repository_declined, "it takes no images of the repository {repository}"},
     {ReasonCode::image_too_large, "the image has {bytes:count} bytes, and the site takes {most_bytes:count}"},
@@ -466,7 +469,8 @@ constexpr ReasonTable english{{
      "its files travel when {site} announces an address for files: set bulk_advertise there, or bulk_endpoints in its "
      "[[peer]] table"},
     {ReasonCode::next_batch_system,
-     "Slurm at {site} decides when it starts, and gives the reason {reason:words}; man squeue explains it"},
+     "the batch system at {site} decides when it starts, and gives the reason {reason:words}; for Slurm, man squeue "
+     "explains it"},
     {ReasonCode::next_pool_opens,
      "Slurm starts no jobs in the pool {pool} at {site} now; ask its operator, or allow other pools and sites"},
     {ReasonCode::next_backend_answers,

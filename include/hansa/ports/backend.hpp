@@ -11,6 +11,7 @@
 
 #include <algorithm>
 #include <cstdint>
+#include <map>
 #include <string>
 #include <variant>
 #include <vector>
@@ -177,6 +178,7 @@ struct LoadReported {
   std::vector<Wait> waits;
   std::vector<Outlook> pools;
   std::vector<Reserved> reserved_later;
+  std::map<RunKey, std::string> troubles = {};  // of runs that have started: what a person should know
 
   bool operator==(const LoadReported&) const = default;
 };

@@ -308,6 +308,8 @@ enum class ReasonCode : std::uint16_t {
 
   // What is wrong with a file, its name, or a list of files.
   images_not_run,
+  pool_needs_image,
+  image_needs_registry,
   image_origin_declined,
   image_repository_declined,
   image_too_large,

@@ -72,7 +72,7 @@ bool JobOutlook::waits_for_this_site(const JobView& view) const {
 }
 
 void JobOutlook::explain_batch_system(const std::vector<Pool>& pools, JobView& view) const {
-  if (view.reason.code == ReasonCode::batch_system)
+  if (view.reason.code == ReasonCode::batch_system && view.state == "PENDING")
     view.next.add({ReasonCode::next_batch_system, {{"site", view.host.value}, {"reason", view.reason.text("reason")}}});
   const bool is_starting_here = view.host == self_ && view.state == "CONFIGURING" && view.reason.empty();
   if (!condition_.backend_problem.empty() && (is_starting_here || waits_for_this_site(view))) {

@@ -24,8 +24,7 @@ std::string_view state_word(RunPhase phase, const std::string& batch_reason) {
 }
 
 Reason reason_for(RunPhase phase, const std::string& batch_reason) {
-  if (phase == RunPhase::starting && !batch_reason.empty())
-    return {ReasonCode::batch_system, {{"reason", batch_reason}}};
+  if (!batch_reason.empty()) return {ReasonCode::batch_system, {{"reason", batch_reason}}};
   switch (phase) {
     case RunPhase::queued:
       return ReasonCode::resources;
@@ -184,7 +183,7 @@ Reason JobViews::fill_from_run(Now now, const Host::Run& run, JobView& view) con
       view.expected_start = {now.wall.unix_ms + ahead.count()};
     }
   }
-  return run.looked ? reason_for(phase_of(run), host_.batch_reason(run)) : ReasonCode::awaiting_backend;
+  return run.looked ? reason_for(phase_of(run), host_.backend_remark(run)) : ReasonCode::awaiting_backend;
 }
 
 JobView JobViews::guest_view(Now now, const Host::Run& run) const {

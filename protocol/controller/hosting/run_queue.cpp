@@ -85,7 +85,8 @@ void RunQueue::recall_run_times() {
 static constexpr Duration estimate_looked_at_every = std::chrono::minutes(1);
 
 void RunQueue::add_estimate(Now now, Progress& progress) {
-  if (progress.phase != RunPhase::queued && progress.batch_reason.empty()) return;
+  if (progress.phase != RunPhase::queued && (progress.phase != RunPhase::starting || progress.batch_reason.empty()))
+    return;
   const auto start = planner_.expected_start(progress.run, now.instant);
   if (!start) return;
   progress.expected_start = std::clamp(*start - now.instant, Duration{0}, forever);

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "hansa/types/pod_images.hpp"
 #include "protocol/billing/pricing.hpp"
 
 namespace hansa {
@@ -14,6 +15,18 @@ AuditNote guest_note(const SiteName& origin, const JobRequest& request, const Gu
           .allowed = terms.accepted,
           .text = to_text(terms.why),
           .repeats = true};
+}
+
+// Of `names`, or of all pools, those in which the job has an image to run in.
+PoolNames with_image(PoolNames names, const std::vector<Pool>& pools, const JobRequest& request,
+                     const std::vector<std::string>& labels) {
+  const auto lacks_one = [&](const Pool& pool) { return lacks_image_in(pool, request, labels); };
+  if (std::ranges::none_of(pools, lacks_one)) return names;
+  PoolNames kept;
+  for (const auto& pool : pools) {
+    if (!lacks_one(pool) && (names.empty() || std::ranges::count(names, pool.name) > 0)) kept.push_back(pool.name);
+  }
+  return kept.empty() ? names : kept;
 }
 
 }  // namespace
@@ -77,11 +90,20 @@ double SitePolicy::guest_price(Now now, const SiteName& origin, const JobRequest
 
 GuestTerms SitePolicy::terms_for(Now now, const SiteName& origin, const JobRequest& request) const {
   GuestTerms terms;
-  if (!policy_) return terms;
+  if (auto why = against_pod_images(request, abilities_.labels, planner_.pools())) {
+    terms.accepted = false;
+    terms.rule = "images";
+    terms.why = std::move(*why);
+    return terms;
+  }
+  if (!policy_) {
+    terms.pools = with_image({}, planner_.pools(), request, abilities_.labels);
+    return terms;
+  }
   terms.accepted = false;
   for (const auto& pool : planner_.pools()) {
     const auto shape = shape_in(pool, request.resources);
-    if (!shape) continue;
+    if (!shape || lacks_image_in(pool, request, abilities_.labels)) continue;
     const auto ruling = ruling_on(now, origin, request, pool, shape->units(pool));
     const bool first = !terms.accepted && (ruling.accepted || terms.why.empty());
     if (first) {
@@ -122,8 +144,10 @@ std::uint64_t SitePolicy::units_in(const std::string& pool_name, const Shape& sh
 
 PoolNames SitePolicy::pools_of(Now now, const Host::Run& run) {
   const auto& key = run.record.key;
-  if (run.record.origin == self_) return home_pools(planner_.pools(), run.record.request->resources);
-  if (!policy_) return {};
+  if (const auto& request = *run.record.request; run.record.origin == self_ || !policy_) {
+    auto named = run.record.origin == self_ ? home_pools(planner_.pools(), request.resources) : PoolNames();
+    return with_image(std::move(named), planner_.pools(), request, abilities_.labels);
+  }
   if (const auto* part = guests_.find(key)) return {part->pool};
   auto terms = terms_for(now, run.record.origin, *run.record.request);
   // Taken in is taken in: what policy says now is for those who ask now.

@@ -2,6 +2,8 @@
 
 #include <gtest/gtest.h>
 
+#include "hansa/types/pod_images.hpp"
+
 namespace hansa {
 namespace {
 
@@ -70,6 +72,18 @@ TEST(Admission, SaysThatAPoolOfAcceleratorsTakesAJobWithoutAnyOnlyByName) {
   EXPECT_EQ(why_not(job({}), site.facts()), Reason(ReasonCode::pool_only_by_name, {{"pool", "a100"}}));
   EXPECT_TRUE(admits(job({}, {.pools = {"a100"}}), site.facts()));
   EXPECT_EQ(why_not(job({}, {.per_node = {.cores = 65}}), site.facts()), Reason(ReasonCode::no_pool_fits));
+}
+
+TEST(Admission, ASiteOfPodsTakesOnlyJobsWhoseImageItsNodesCanPull) {
+  Site site{.labels = {needs_image_label("cpu"), pulls_images_label}};
+  JobRequest request;
+  EXPECT_EQ(why_not(request, site.facts()).value_or(Reason()).code, ReasonCode::pool_needs_image);
+  request.volumes = {{.kind = VolumeKind::image, .name = "archive/app.tar"}};
+  EXPECT_EQ(why_not(request, site.facts()).value_or(Reason()).code, ReasonCode::image_needs_registry);
+  request.volumes[0].name = "hub.example/app:1";
+  EXPECT_TRUE(admits(request, site.facts()));
+  site.pools.push_back({.name = "with-default", .nodes = 1, .per_node = {.cores = 8}});
+  EXPECT_TRUE(admits({}, site.facts()));
 }
 
 TEST(Admission, AnUnmeasuredRoundTripIsNotWithinAnything) {
