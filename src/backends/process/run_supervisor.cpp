@@ -6,9 +6,9 @@
 
 #include <cerrno>
 
-#include "src/backends/process/run_steps.hpp"
 #include "src/backends/shared/accelerators.hpp"
 #include "src/backends/shared/process_handle.hpp"
+#include "src/backends/wrapper/run_steps.hpp"
 
 namespace hansa {
 

@@ -1,4 +1,4 @@
-#include "src/backends/process/run_steps.hpp"
+#include "src/backends/wrapper/run_steps.hpp"
 
 #include <unistd.h>
 
