@@ -77,8 +77,9 @@ void refuse_connection(int connection) {
   write_all(connection, call_problem("403 Forbidden", "refused", "this socket answers only the processes of its job"));
 }
 
-void serve_connection(int connection, const RunSpec& spec) {
-  if (!spec.isolation.shares_socket && !is_from_this_run(connection)) return refuse_connection(connection);
+}  // namespace
+
+void pass_calls_on(int connection, const RunSpec& spec) {
   std::string bytes;
   char piece[65'536];
   for (ssize_t count = 0; (count = ::read(connection, piece, sizeof piece)) > 0;) {
@@ -92,8 +93,6 @@ void serve_connection(int connection, const RunSpec& spec) {
     }
   }
 }
-
-}  // namespace
 
 RunSocket::RunSocket(const RunSpec& spec) : spec_(spec) {
   if (spec.socket.empty()) return;
@@ -115,7 +114,11 @@ void RunSocket::accept() {
   if (child > 0) children_.push_back(child);
   if (child != 0) return;
   ::prctl(PR_SET_PDEATHSIG, SIGKILL);
-  serve_connection(connection.get(), spec_);
+  if (spec_.isolation.shares_socket || is_from_this_run(connection.get())) {
+    pass_calls_on(connection.get(), spec_);
+  } else {
+    refuse_connection(connection.get());
+  }
   ::_exit(0);
 }
 

@@ -10,6 +10,9 @@
 
 namespace hansa {
 
+// Serves one connection of the run until it ends.
+void pass_calls_on(int connection, const RunSpec& spec);
+
 class RunSocket {
  public:
   // Before the run's folder is given to its user. A job runs also without a socket.

@@ -1,0 +1,107 @@
+#include "src/backends/kubernetes/link/messages.hpp"
+
+#include <algorithm>
+
+#include "hansa/types/utf8.hpp"
+
+namespace hansa::kubernetes {
+namespace {
+
+// A pod's words are its job's.
+std::string short_text(std::string_view text) {
+  return shown_as_utf8(text.substr(0, 512));
+}
+
+}  // namespace
+
+std::string Hello::to_text() const {
+  FieldText out;
+  out.add("purpose", static_cast<std::int64_t>(purpose));
+  out.add("instance", instance);
+  return out.text();
+}
+
+std::optional<Hello> Hello::from(const FieldText& in) {
+  const auto purpose = in.number("purpose");
+  if (purpose < 0 || purpose > static_cast<int>(Purpose::call) || in.find("instance").empty()) return std::nullopt;
+  return Hello{static_cast<Purpose>(purpose), short_text(in.find("instance"))};
+}
+
+std::string Report::to_text(std::int64_t clock_us) const {
+  FieldText out;
+  out.add("clock_us", clock_us);
+  out.add("stage", static_cast<std::int64_t>(stage));
+  out.add("node", node);
+  out.add("address", address);
+  out.add("problem", problem);
+  out.add("started_ms", started_ms);
+  out.add("terminating", is_terminating);
+  out.add("status", status);
+  add_steps(steps, out);
+  return out.text();
+}
+
+Report Report::from(const FieldText& in) {
+  const auto stage = std::clamp<std::int64_t>(in.number("stage"), 0, static_cast<int>(PodStage::ended));
+  return {.stage = static_cast<PodStage>(stage),
+          .node = short_text(in.find("node")),
+          .address = short_text(in.find("address")),
+          .problem = short_text(in.find("problem")),
+          .started_ms = in.number("started_ms"),
+          .is_terminating = in.number("terminating") != 0,
+          .status = std::string(in.find("status").substr(0, small_file_bytes_max)),
+          .steps = steps_in(in)};
+}
+
+std::string Orders::to_text() const {
+  FieldText out;
+  out.add("granted", granted);
+  for (const auto& address : addresses) out.add("address", address);
+  out.add("lease_until_us", lease_until_us);
+  if (stop) out.add("stop", static_cast<std::int64_t>(*stop));
+  out.add("signals", signals);
+  out.add("wants_results", wants_results);
+  out.add("dismissed", dismissed);
+  return out.text();
+}
+
+Orders Orders::from(const FieldText& in) {
+  Orders orders{.granted = std::string(in.find("granted")),
+                .addresses = in.all("address"),
+                .lease_until_us = in.number("lease_until_us"),
+                .signals = std::string(in.find("signals")),
+                .wants_results = in.number("wants_results") != 0,
+                .dismissed = in.number("dismissed") != 0};
+  if (!in.find("stop").empty()) orders.stop = static_cast<StopRequest>(in.number("stop"));
+  return orders;
+}
+
+void add_steps(const RunSteps& steps, FieldText& out) {
+  for (const auto& step : steps) {
+    FieldText one;
+    one.add("number", step.number);
+    one.add("name", step.name);
+    one.add("nodes", step.nodes);
+    one.add("tasks", step.tasks);
+    one.add("cores", step.cores);
+    one.add("started_ms", step.started.unix_ms);
+    out.add("step", one.text());
+  }
+}
+
+RunSteps steps_in(const FieldText& in) {
+  RunSteps steps;
+  for (auto& text : in.all("step")) {
+    const auto one = FieldText::parse(std::move(text)).value_or(FieldText());
+    const auto count = [&](const char* name) { return static_cast<std::uint32_t>(one.number(name)); };
+    steps.push_back({.number = count("number"),
+                     .name = short_text(one.find("name")),
+                     .nodes = short_text(one.find("nodes")),
+                     .tasks = count("tasks"),
+                     .cores = count("cores"),
+                     .started = WallTime{one.number("started_ms")}});
+  }
+  return steps;
+}
+
+}  // namespace hansa::kubernetes

@@ -1,0 +1,120 @@
+// What the agent carries between its pod and the daemon: inputs, logs, checkpoints, results, and the job's calls.
+#include <fcntl.h>
+#include <poll.h>
+
+#include <thread>
+
+#include "src/backends/kubernetes/link/file_sync.hpp"
+#include "src/backends/kubernetes/pod/agent.hpp"
+#include "src/backends/kubernetes/pod/pod_programs.hpp"
+#include "src/backends/shared/run_call.hpp"
+#include "src/bundle/files.hpp"
+
+namespace hansa::kubernetes {
+namespace {
+
+constexpr auto look_at_logs_every = std::chrono::milliseconds(100);
+constexpr auto look_at_checkpoint_every = std::chrono::milliseconds(1'000);
+
+// Each frame begins with the stream's number.
+bool send_log(Channel& channel, int control, char stream, std::int64_t& offset) {
+  const Fd file(::openat(control, stream == 1 ? "stdout" : "stderr", O_RDONLY | O_NONBLOCK | O_CLOEXEC));
+  for (std::string piece; staging::read_at(file.get(), offset, Channel::piece_bytes, piece) && !piece.empty();) {
+    if (!channel.send(stream + piece)) return false;
+    offset += std::ssize(piece);
+  }
+  return true;
+}
+
+bool has_hung_up(const Channel& channel) {
+  pollfd wait{channel.socket(), POLLIN};
+  return ::poll(&wait, 1, 0) > 0;
+}
+
+}  // namespace
+
+bool Agent::pull_inputs(Channel& channel) {
+  constexpr PullOptions keeps_mount_points{.only_newer = true};
+  auto pulled = pull_folder(channel, "control", in_pod::control, keeps_mount_points);
+  if (pulled) pulled = pull_folder(channel, "work", in_pod::work, keeps_mount_points);
+  for (int i = 0; pulled && i < std::stoi(from_environment("HANSA_POD_VOLUMES")); ++i)
+    pulled = pull_folder(channel, std::to_string(i), in_pod::volumes + ("/" + std::to_string(i)));
+  if (!pulled) {
+    change([&](Report& report) { report.problem = "its files do not reach the pod: " + pulled.error().text; });
+    return false;
+  }
+  spec_ = RunSpec::from_text(read_file_at(control_.get(), user_spec_file).value_or("")).value_or(RunSpec{});
+  if (const auto folder = from_environment("HANSA_POD_CHECKPOINT"); is_first_ && !folder.empty()) {
+    checkpoint_ = in_pod::work + ("/" + folder);
+    first_stamp_ = stamp_of_folder(checkpoint_);
+  }
+  laid_out_at_ = file_clock_now();
+  return end_pulling(channel);
+}
+
+bool Agent::send_logs(Channel& channel) {
+  const auto sizes = channel.receive_fields();
+  if (!sizes) return false;
+  std::int64_t output = sizes->number("stdout"), error = sizes->number("stderr");
+  set_patience(channel.socket(), 0);
+  for (bool has_ended = false; !has_ended;) {
+    has_ended = has_ended_within(look_at_logs_every);
+    if (has_hung_up(channel) || !send_log(channel, control_.get(), 1, output) ||
+        !send_log(channel, control_.get(), 2, error))
+      return false;
+  }
+  return channel.send({}) && channel.receive();
+}
+
+// A state is finished when two looks find it the same. Looking and sending take half of the time at most.
+void Agent::keep_checkpoints() {
+  if (checkpoint_.empty()) return;
+  auto seen = first_stamp_, sent = first_stamp_;
+  for (auto pause = look_at_checkpoint_every; !has_ended_within(pause);) {
+    const auto begun = std::chrono::steady_clock::now();
+    const auto stamp = stamp_of_folder(checkpoint_);
+    auto channel = std::exchange(seen, stamp) == stamp && stamp != sent ? dial(Purpose::checkpoint) : std::nullopt;
+    if (channel && send_checkpoint(*channel, stamp)) sent = stamp;
+    const auto took = std::chrono::ceil<std::chrono::milliseconds>(std::chrono::steady_clock::now() - begun);
+    pause = std::max(look_at_checkpoint_every, took);
+  }
+  persist(Purpose::checkpoint, [&](Channel& channel) {
+    const auto stamp = stamp_of_folder(checkpoint_);
+    return stamp == sent || send_checkpoint(channel, stamp);
+  });
+}
+
+bool Agent::send_checkpoint(Channel& channel, const std::string& stamp) const {
+  set_patience(channel.socket(), 120);
+  return serve_files(channel, [&](const std::string&) { return ServedFolder{checkpoint_}; }) &&
+         stamp_of_folder(checkpoint_) == stamp && channel.send({}) && channel.receive();
+}
+
+bool Agent::send_results(Channel& channel) const {
+  return serve_files(channel, [this](const std::string& root) {
+    if (root == "home") return ServedFolder{in_pod::home};
+    return ServedFolder{in_pod::work, spec_.results, is_first_ ? 0 : unfetched_since(), laid_out_at_};
+  });
+}
+
+// A call waits for a daemon that restarts.
+void Agent::serve_calls(const Fd& listener) const {
+  while (true) {
+    Fd accepted(::accept4(listener.get(), nullptr, nullptr, SOCK_CLOEXEC));
+    if (!accepted.valid()) {
+      paused_for_descriptors(errno);
+      continue;
+    }
+    std::thread([this, connection = std::move(accepted)] {
+      const auto until = std::chrono::steady_clock::now() + call_patience;
+      pollfd closed{.fd = connection.get(), .events = 0};
+      do {
+        if (auto channel = dial(Purpose::call); channel && channel->receive())
+          return tunnel(connection.get(), *channel);
+      } while (std::chrono::steady_clock::now() < until && ::poll(&closed, 1, 500) == 0);
+      write_all(connection.get(), failed_call("the daemon of this job's host does not answer"));
+    }).detach();
+  }
+}
+
+}  // namespace hansa::kubernetes
