@@ -14,7 +14,7 @@ hansa_library(hansa_client LIGHT
     slurm/steps/local_step.cpp slurm/steps/srun_options.cpp slurm/steps/step_image.cpp slurm/steps/step_plan.cpp slurm/steps/step_server.cpp
     submit/quote_table.cpp submit/submit_environment.cpp submit/submit_folder.cpp submit/submit_job.cpp
     submit/submit_needs.cpp submit/travel_option.cpp
-    slurm/steps/mounted_step.cpp slurm/steps/task_group.cpp
+    slurm/steps/mounted_step.cpp slurm/steps/pod_step.cpp slurm/steps/task_group.cpp
     slurm/accounting_table.cpp slurm/commands.cpp slurm/format.cpp slurm/job_facts.cpp slurm/sacct.cpp
     slurm/sacctmgr.cpp slurm/sbatch.cpp slurm/scancel.cpp slurm/scontrol.cpp slurm/scontrol_show.cpp
     slurm/seff.cpp slurm/sinfo.cpp slurm/sinfo_columns.cpp slurm/squeue.cpp slurm/squeue_columns.cpp

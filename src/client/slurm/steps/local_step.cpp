@@ -9,6 +9,7 @@
 #include <thread>
 
 #include "hansa/types/job.hpp"
+#include "src/client/slurm/steps/pod_step.hpp"
 #include "src/client/slurm/steps/srun_options.hpp"
 #include "src/client/slurm/steps/steps.hpp"
 #include "src/client/slurm/steps/task_group.hpp"
@@ -186,6 +187,8 @@ Outcome run_local_step(const Args& args) {
   if ((args.has("exclusive") || args.has("exact") || plan->gpus > 0) && !args.has("overlap")) gpus = ledger.take(*plan);
   const auto step = ledger.next_step();
   const auto count = plan->tasks.size();
+  PodStep pods;
+  if (!pods.lend_folder(plan->nodes)) return 1;
   StepStreams streams(args, count);
   TaskGroup group;
   for (std::size_t i = 0; i < count; ++i) {
@@ -196,11 +199,13 @@ Outcome run_local_step(const Args& args) {
         args.last("job-name").value_or(words->front().substr(words->front().rfind('/') + 1));
     const auto rank = std::to_string(i);
     if (args.has("label")) task.label = std::string(std::to_string(count - 1).size() - rank.size(), ' ') + rank + ": ";
+    pods.lead_to_its_pod(task);
     if (auto connected = streams.connect(task); !connected) return connected.error();
     if (!group.start(task)) return refusal("can't start task " + rank + ": " + std::strerror(errno));
   }
   streams.copy_input();
-  return group.wait(args.last("kill-on-bad-exit").value_or("0") != "0", std::chrono::seconds(*limit));
+  const int code = group.wait(args.last("kill-on-bad-exit").value_or("0") != "0", std::chrono::seconds(*limit));
+  return pods.take_folder_back() ? code : std::max(code, 1);
 }
 
 }  // namespace hansa::client
