@@ -10,6 +10,7 @@
 namespace hansa {
 
 const std::vector<BackendKind>& backend_kinds();
+const BackendKind* find_backend(std::string_view name);  // null: there is none
 
 // The defaults for an unknown name.
 BackendTraits backend_traits(std::string_view name, const OwnSettings& own);

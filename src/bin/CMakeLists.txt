@@ -5,6 +5,17 @@ if(NOT HANSA_SANITIZE)
   target_link_options(hansa-shim PRIVATE -static)  # one per job: a static program starts more than twice as fast
 endif()
 
+# They run in any image, so they bring all that they need.
+add_executable(hansa-pod hansa_pod.cpp)
+target_link_libraries(hansa-pod PRIVATE hansa_pod_core)
+add_executable(hansa-loader hansa_loader.cpp)
+target_include_directories(hansa-loader PRIVATE ${CMAKE_SOURCE_DIR})
+target_link_libraries(hansa-loader PRIVATE sodium)
+if(NOT HANSA_SANITIZE)
+  target_link_options(hansa-pod PRIVATE -static)
+  target_link_options(hansa-loader PRIVATE -static -s -Wl,--gc-sections)
+endif()
+
 add_executable(hansad hansad/main.cpp hansad/daemon.cpp hansad/daemon_parts.cpp hansad/machine_facts.cpp hansad/options.cpp hansad/active_policy.cpp
   hansad/preflight.cpp hansad/image_fetcher.cpp)
 hansa_light(hansad)
@@ -34,4 +45,4 @@ foreach(name IN LISTS slurm_commands)  # Slurm's commands: the same program by o
     COMMAND ${CMAKE_COMMAND} -E create_symlink ../hansa $<TARGET_FILE_DIR:hansa>/slurm/${name})
 endforeach()
 
-add_custom_target(programs DEPENDS hansad hansa hansa-init hansa-tls hansa-shim)
+add_custom_target(programs DEPENDS hansad hansa hansa-init hansa-tls hansa-shim hansa-pod hansa-loader)

@@ -4,6 +4,7 @@
 // starts is in BackendAbilities.
 #pragma once
 
+#include <atomic>
 #include <cstdint>
 #include <memory>
 #include <string>
@@ -19,6 +20,7 @@ struct BackendTraits {
   bool runs_programs = true;               // else it has no wrapper, no accounts and no submission folders
   bool runs_on_other_machines = false;     // which share the runs' folder with the daemon's
   bool sees_local_folders = true;          // those that this machine's users submit from
+  bool has_local_software = true;          // jobs find the programs and libraries of this machine
   std::string runs_folder = {};            // holds the runs in place of the state folder; empty: none
   std::string pools_from = {};             // what defines the pools where none are declared: "Slurm"; empty: nothing
   std::uint64_t numbers_from = 0;          // jobs count from above it, clear of a batch system's own numbers
@@ -37,6 +39,11 @@ struct BackendKind {
   void (*set_up_new_site)(OwnSettings&) = nullptr;
   // What on this machine would harm its jobs, for `hansad --check`; null: it can't know.
   std::vector<Reason> (*machine_warnings)(const OwnSettings&) = nullptr;
+  // What its batch system has against the site or its jobs, for `hansad --check`; null: it is not asked.
+  std::vector<std::string> (*obstacles)(const BackendSettings&) = nullptr;
+  // Turns the OCI layout of an image into what its runs need, in the folder `target`; null: the image is unpacked.
+  Status (*prepare_image)(const OwnSettings&, const std::string& layout, const std::string& target,
+                          const std::atomic<bool>& stop) = nullptr;
   // Settings that this machine can't honour are an error that says what to do.
   Result<std::unique_ptr<Backend>> (*make)(const BackendSettings&);
 };

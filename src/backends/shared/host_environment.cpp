@@ -100,10 +100,19 @@ void fit_to_host(const HostAccount& account, Environment& environment) {
 
 void fit_to_image(const Environment& of_image, Environment& environment) {
   if (of_image.empty()) return;
-  const auto words = words_of_export(environment);
+  const auto named = named_variables(environment);
   for (const auto& [name, value] : of_image) {
-    if (!environment.contains(name) || (!words.empty() && !contains(words, name))) environment[name] = value;
+    if (!contains(named, name)) environment[name] = value;
   }
+}
+
+std::vector<std::string> named_variables(const Environment& environment) {
+  const auto words = words_of_export(environment);
+  std::vector<std::string> names;
+  for (const auto& [name, value] : environment) {
+    if (words.empty() || contains(words, name)) names.push_back(name);
+  }
+  return names;
 }
 
 std::vector<std::string> search_paths_in(const Environment& environment) {

@@ -23,6 +23,9 @@ void fit_to_host(const HostAccount& account, std::map<std::string, std::string>&
 // An image's variables override those that the user did not give by name.
 void fit_to_image(const std::map<std::string, std::string>& of_image, std::map<std::string, std::string>& environment);
 
+// The variables that win over an image's: those that the user gave by name.
+std::vector<std::string> named_variables(const std::map<std::string, std::string>& environment);
+
 // Variables of the environment with lists of folders that may not exist here (search_paths.hpp).
 std::vector<std::string> search_paths_in(const std::map<std::string, std::string>& environment);
 

@@ -26,7 +26,7 @@ static void drop_submitters_job(std::map<std::string, std::string>& out) {
     const auto& name = variable.first;
     return name == export_variable || name == "HANSA_ARRAY_TASK_ID" || name == "HANSA_CHECKPOINT" ||
            name == "HANSA_IMAGE" || name.starts_with("HANSA_DATASET_") || name.starts_with("HANSA_SLURM_") ||
-           name.starts_with("HANSA_FOLDER") || name.starts_with("HANSA_STEP") ||
+           name.starts_with("HANSA_FOLDER") || name.starts_with("HANSA_STEP") || name.starts_with("HANSA_POD_") ||
            (name.starts_with("BASH_FUNC_") && (variable.second.find("/.commands/") != std::string::npos ||
                                                variable.second.find("$HANSA_SLURM_") != std::string::npos));
   });

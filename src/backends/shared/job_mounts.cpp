@@ -86,10 +86,7 @@ class MountChoice {
 
   void bring(const Bind& folder) {
     mounts_.brought.push_back(folder);
-    const auto home = users_home();
-    if (home.size() > 1 && folder.path != home && path_is_within(folder.path, home))
-      mounts_.home_links.push_back(
-          {Bind::link, std::string(home_link_mark) + folder.path.substr(1), folder.path.substr(home.size())});
+    if (auto link = link_from_home(users_home(), folder.path)) mounts_.home_links.push_back(std::move(*link));
   }
 
   void show(Bind::Kind kind, const std::string& path) {
@@ -161,6 +158,11 @@ class MountChoice {
 };
 
 }  // namespace
+
+std::optional<Bind> link_from_home(const std::string& home, const std::string& path) {
+  if (home.size() <= 1 || path == home || !path_is_within(path, home)) return std::nullopt;
+  return Bind{Bind::link, std::string(home_link_mark) + path.substr(1), path.substr(home.size())};
+}
 
 Status choose_mounts(const BackendSettings& settings, const StartRun& command, const JobPayload& payload, RunSpec& spec,
                      JobPlace& place) {

@@ -52,6 +52,8 @@ static FinalState state_of(const RunStatus& status) {
       return FinalState::out_of_memory;
     case RunEnding::machine_restarted:
       return FinalState::node_fail;
+    case RunEnding::preempted:
+      return FinalState::preempted;
     case RunEnding::wrapper_killed:
     case RunEnding::never_ran:
     case RunEnding::told_to_end:

@@ -108,6 +108,7 @@ enum class RunEnding : std::uint8_t {
   never_ran = 7,    // the claim is made but the machine refused: it never starts
   told_to_end = 8,  // by the batch system, which alone knows why
   disk_limit = 9,
+  preempted = 10,
 };
 
 RunEnding ending_for(StopRequest request);

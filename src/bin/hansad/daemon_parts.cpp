@@ -48,7 +48,7 @@ Status Daemon::Parts::open(StoredState& stored) {
   std::filesystem::create_directories(config.state, ignored);
   spread_folders_in(config.state);
   // On a full disk the journal can't be opened, and without it only what no job named as a result may be deleted.
-  RunDisk(RunFolders(config.state), backend_settings(config, open_files, inbox).disk).make_room();
+  RunDisk(RunFolders(config.state), backend_settings(config, open_files, &inbox).disk).make_room();
   auto opened = SqliteStore::open(config.state, make_store_id(keys.identity, ids.draw()));
   if (!opened) return opened.error();
   if (!config.keep_guest_environments) (*opened)->forget_environments();
@@ -118,7 +118,7 @@ Status Daemon::Parts::open_backend() {
   const auto modules = module_labels_in(config.backend.module_paths);
   if (!modules) return modules.error();
   config.labels.insert(config.labels.end(), modules->begin(), modules->end());
-  auto settings = backend_settings(config, open_files, inbox);
+  auto settings = backend_settings(config, open_files, &inbox);
   settings.disk.need = [this](const RunKey& run) { return directory->files_need(run); };
   auto made = make_backend(config.backend.kind, settings);
   if (!made) return made.error();
@@ -127,7 +127,7 @@ Status Daemon::Parts::open_backend() {
   // A batch system knows its nodes better than the file.
   const auto abilities = backend->abilities();
   if (!abilities.pools.empty()) config.pools = abilities.pools;
-  add_machine_facts(config.pools, config.labels);
+  add_machine_facts(config.pools, config.labels, config.backend.traits().has_local_software);
   for (const auto& label : abilities.labels) {
     if (std::find(config.labels.begin(), config.labels.end(), label) == config.labels.end())
       config.labels.push_back(label);

@@ -12,7 +12,7 @@
 namespace hansa {
 
 static std::set<std::string> labels_of_this_machine() {
-  std::set<std::string> labels{merges_label, variants_label, std::string(glibc_label) + "=" + gnu_get_libc_version()};
+  std::set<std::string> labels{std::string(glibc_label) + "=" + gnu_get_libc_version()};
   for (const auto* folder : {"/bin", "/usr/bin", "/usr/local/bin"}) {
     std::error_code error;
     for (const auto& entry : std::filesystem::directory_iterator(folder, error)) {
@@ -24,14 +24,17 @@ static std::set<std::string> labels_of_this_machine() {
   return labels;
 }
 
-void add_machine_facts(std::vector<Pool>& pools, std::vector<std::string>& labels) {
+void add_machine_facts(std::vector<Pool>& pools, std::vector<std::string>& labels, bool runs_jobs_here) {
+  auto found = runs_jobs_here ? labels_of_this_machine() : std::set<std::string>();
+  found.insert({merges_label, variants_label});
+  for (const auto& label : found) {
+    if (!labels_meet(labels, {label.substr(0, label.find('='))})) labels.push_back(label);
+  }
+  if (!runs_jobs_here) return;
   utsname machine{};
   ::uname(&machine);
   for (auto& pool : pools) {
     if (pool.architecture.empty() && machine.machine != usual_architecture) pool.architecture = machine.machine;
-  }
-  for (const auto& label : labels_of_this_machine()) {
-    if (!labels_meet(labels, {label.substr(0, label.find('='))})) labels.push_back(label);
   }
 }
 

@@ -9,6 +9,6 @@
 namespace hansa {
 
 // Adds the architecture to the pools, and labels for this release, the C library and the system's Python.
-void add_machine_facts(std::vector<Pool>& pools, std::vector<std::string>& labels);
+void add_machine_facts(std::vector<Pool>& pools, std::vector<std::string>& labels, bool runs_jobs_here);
 
 }  // namespace hansa

@@ -60,14 +60,14 @@ ControllerOptions controller_options(const SiteConfig& config, const SiteKeys& k
   return options;
 }
 
-BackendSettings backend_settings(const SiteConfig& config, std::uint64_t open_files, BackendHandler& handler) {
+BackendSettings backend_settings(const SiteConfig& config, std::uint64_t open_files, BackendHandler* handler) {
   BackendSettings settings;
   settings.open_files = open_files;
   settings.state_folder = config.state;
   settings.site = config.site;
   settings.pools = config.pools;
   for (const auto& dataset : config.datasets) settings.datasets[dataset.name] = dataset.path;
-  settings.handler = &handler;
+  settings.handler = handler;
   settings.shim_path = config.backend.shim;
   settings.environment_file = config.backend.environment;
   settings.module_paths = config.backend.module_paths;
@@ -93,6 +93,8 @@ staging::VolumeOptions volume_options(const SiteConfig& config, const BootId& bo
   const auto shared = config.backend.traits().runs_folder;
   const images::UnpackLimits unpacked{std::min(config.images.unpacked_bytes_max, config.volumes.cache_bytes_max),
                                       config.images.files_max, config.limits.disk_free_bytes_min};
+  const auto* kind = find_backend(config.backend.kind);
+  const auto prepare = kind != nullptr ? kind->prepare_image : nullptr;
   return {.self = config.site,
           .boot = to_hex(boot),
           .store_folder = config.state + "/volumes",
@@ -103,8 +105,11 @@ staging::VolumeOptions volume_options(const SiteConfig& config, const BootId& bo
           .disk_free_min = config.limits.disk_free_bytes_min,
           .public_names = config.volumes.public_names,
           .retention = config.limits.retention,
-          .unpack_image = [unpacked](const auto& layout, const auto& target, const auto& stop) {
-            return images::unpack(layout, target, unpacked, stop);
+          .unpack_image = [unpacked, prepare, own = config.backend.own](const auto& layout, const auto& target,
+                                                                        const auto& stop) -> Result<std::uint64_t> {
+            if (prepare == nullptr) return images::unpack(layout, target, unpacked, stop);
+            const auto prepared = prepare(own, layout, target, stop);
+            return prepared ? Result<std::uint64_t>(0) : prepared.error();
           }};
 }
 

@@ -18,7 +18,7 @@ namespace hansa {
 ProtocolRange spoken_by(const SiteConfig& config);
 ControllerOptions controller_options(const SiteConfig& config, const SiteKeys& keys);
 // `open_files`: the soft limit of jobs.
-BackendSettings backend_settings(const SiteConfig& config, std::uint64_t open_files, BackendHandler& handler);
+BackendSettings backend_settings(const SiteConfig& config, std::uint64_t open_files, BackendHandler* handler);
 staging::VolumeOptions volume_options(const SiteConfig& config, const BootId& boot);
 staging::StagingOptions staging_options(const SiteConfig& config);
 ZmqTransportOptions transport_options(const SiteConfig& config, const SiteKeys& keys);

@@ -10,6 +10,7 @@
 #include "src/backends/shared/run_layout.hpp"
 #include "src/backends/shared/site_software.hpp"
 #include "src/bin/hansad/active_policy.hpp"
+#include "src/bin/hansad/options.hpp"
 #include "src/config/addresses.hpp"
 #include "src/config/policy_file.hpp"
 #include "src/gateway/tls_terminator.hpp"
@@ -50,11 +51,9 @@ Status check_writable(const std::string& key, std::filesystem::path folder) {
 }  // namespace
 
 std::vector<Reason> machine_warnings(const SiteConfig& config) {
-  for (const auto& kind : backend_kinds()) {
-    if (kind.name == config.backend.kind && kind.machine_warnings != nullptr)
-      return kind.machine_warnings(config.backend.own);
-  }
-  return {};
+  const auto* kind = find_backend(config.backend.kind);
+  if (kind == nullptr || kind->machine_warnings == nullptr) return {};
+  return kind->machine_warnings(config.backend.own);
 }
 
 std::vector<std::string> obstacles_to_start(const SiteConfig& config) {
@@ -73,6 +72,9 @@ std::vector<std::string> obstacles_to_start(const SiteConfig& config) {
   if (traits.runs_programs) {
     note(find_shim(config.backend.shim));
     note(resolve_account(config.backend.run_as, config.backend.guest_user));
+  }
+  if (const auto* kind = find_backend(config.backend.kind); kind != nullptr && kind->obstacles != nullptr) {
+    for (auto& text : kind->obstacles(backend_settings(config, 0, nullptr))) obstacles.push_back(std::move(text));
   }
   note(read_preparation(config.backend.environment));
   note(module_labels_in(config.backend.module_paths));

@@ -11,6 +11,15 @@ add_dependencies(backend_contract_test hansa-shim)
 add_executable(without_namespaces without_namespaces.cpp)
 set_target_properties(without_namespaces PROPERTIES RUNTIME_OUTPUT_DIRECTORY ${CMAKE_BINARY_DIR}/tests)
 
+# The same against a real Kubernetes. Pods need static programs, which the build with sanitizers lacks.
+if(NOT HANSA_SANITIZE)
+  hansa_test_program(kubernetes_contract_test
+    SOURCES kubernetes_site.cpp ${contract_sources}
+    LINKS hansa_backends hansa_wire)
+  target_compile_definitions(kubernetes_contract_test PRIVATE HANSA_SHIM_PATH="$<TARGET_FILE:hansa-shim>")
+  add_dependencies(kubernetes_contract_test hansa-shim hansa-pod hansa-loader hansa)
+endif()
+
 # What follows is the same tests elsewhere, which need no second build.
 if(NOT HANSA_SANITIZE)
   return()

@@ -74,6 +74,7 @@ class BackendSite {
   // A batch system puts a run on nodes of its own choice, and takes its time to start it.
   virtual bool chooses_nodes() const { return false; }
   virtual Duration start_time_max() const { return Duration{0}; }
+  virtual std::string folder_as_job_sees_it(const RunKey& run) const { return *backend->folder_of(run); }
 
   template <class Event>
   std::optional<Event> await(const RunKey& run) {

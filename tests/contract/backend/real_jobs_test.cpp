@@ -36,7 +36,7 @@ TEST_P(RealBackendContract, ATaskKnowsItsIndexAndItsArray) {
 TEST_P(RealBackendContract, AJobKnowsTheNameAndTheFolderOfItsSubmission) {
   EXPECT_EQ(
       output_of(start_of(run, {.script = "env | grep -e ^SLURM_JOB_NAME= -e ^SLURM_SUBMIT_ | sort"})),
-      "SLURM_JOB_NAME=test\nSLURM_SUBMIT_DIR=" + *site->backend->folder_of(run) + "\nSLURM_SUBMIT_HOST=wujiang\n");
+      "SLURM_JOB_NAME=test\nSLURM_SUBMIT_DIR=" + site->folder_as_job_sees_it(run) + "\nSLURM_SUBMIT_HOST=wujiang\n");
 }
 
 TEST_P(RealBackendContract, AScriptCallsTheShellFunctionsThatItsUserExported) {

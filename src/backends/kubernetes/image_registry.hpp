@@ -1,0 +1,20 @@
+// How a job's image reaches the nodes: through the registry that the operator names, or else by its own name.
+#pragma once
+
+#include <atomic>
+#include <string>
+
+#include "hansa/types/result.hpp"
+#include "hansa/types/volume.hpp"
+#include "src/backends/shared/own_settings.hpp"
+
+namespace hansa::kubernetes {
+
+// Pushes the image, if there is a registry, and notes its name there in `target`.
+Status prepare_image_for_pods(const OwnSettings& settings, const std::string& layout, const std::string& target,
+                              const std::atomic<bool>& stop);
+
+// Empty: it was not pushed.
+std::string pushed_name_of(const StagedVolume& image);
+
+}  // namespace hansa::kubernetes

@@ -1,0 +1,179 @@
+#include "src/backends/kubernetes/kubernetes_backend.hpp"
+
+#include <cstring>
+#include <thread>
+
+#include "hansa/types/architecture.hpp"
+#include "hansa/types/mount_path.hpp"
+#include "hansa/types/pod_images.hpp"
+#include "src/backends/kubernetes/cluster/pod_marks.hpp"
+#include "src/backends/kubernetes/cluster/rights.hpp"
+#include "src/backends/kubernetes/image_registry.hpp"
+#include "src/backends/kubernetes/link/pod_layout.hpp"
+#include "src/backends/kubernetes/pod_supervisor.hpp"
+#include "src/backends/kubernetes/site_file.hpp"
+#include "src/backends/shared/mount_settings.hpp"
+
+namespace hansa::kubernetes {
+namespace {
+
+Result<Cluster> reach_cluster(const BackendSettings& settings) {
+  const auto& own = settings.own.of<KubernetesSettings>();
+  auto client = ApiClient::open(own);
+  if (!client) return client.error();
+  auto pools = find_pools(**client, own, settings.pools, settings.state_folder);
+  if (!pools) return pools.error();
+  const auto shim = find_shim(settings.shim_path);
+  if (!shim) return shim.error();
+  Cluster cluster{.client = std::move(*client), .pools = std::move(*pools)};
+  for (const auto& each : cluster.pools) {
+    const std::string architecture(architecture_of(each.pool));
+    if (cluster.programs.contains(architecture)) continue;
+    auto programs = open_programs(own.programs, *shim, architecture);
+    if (!programs) return usage_error("pool " + each.pool.name + ": " + programs.error().text);
+    cluster.programs.emplace(architecture, std::move(*programs));
+  }
+  return cluster;
+}
+
+// A site with a new state folder must not announce itself while jobs of its old one run: their origins would start
+// them again.
+Status end_earlier_pods(ApiClient& client, const BackendSettings& settings) {
+  const auto target = client.path_of("pods") + "?labelSelector=" + site_label + "%3D" + settings.site.value;
+  const auto until = std::chrono::steady_clock::now() + settings.grace + 2 * results_grace;
+  for (;; std::this_thread::sleep_for(std::chrono::seconds(1))) {
+    auto listed = client.call("GET", target);
+    if (!listed.ok()) return unreachable("the first start of a site needs its cluster: " + listed.problem);
+    const auto& pods = listed.body["items"];
+    if (pods.empty()) return success();
+    for (const auto& pod : pods) client.call("DELETE", client.path_of("pods") + "/" + pod_name(pod));
+    if (std::chrono::steady_clock::now() < until) continue;
+    return refusal("the pod " + pod_name(pods.front()) + " of this site's earlier state folder does not end: make " +
+                   "sure that it is dead, and delete it by force");
+  }
+}
+
+// On the port of last time if it can, so that pods need not be told.
+Result<Fd> listen_for_pods(const KubernetesSettings& own, SiteFile& site) {
+  auto address = parse_tcp_address(own.listen);
+  if (!address) return usage_error("kubernetes.listen: '" + own.listen + "' is not an IP address with a port");
+  auto as_before = *address;
+  if (address->port() == 0) as_before.set_port(site.port);
+  Fd listener = listen_tcp(as_before);
+  if (!listener.valid()) listener = listen_tcp(*address);
+  socklen_t size = address->size();
+  if (!listener.valid() || ::getsockname(listener.get(), &address->any, &size) != 0)
+    return refusal("kubernetes.listen: can't listen on " + own.listen + ": " + std::strerror(errno));
+  site.port = address->port();
+  return listener;
+}
+
+Result<std::string> address_for_pods(const KubernetesSettings& own, const ApiClient& client, std::uint16_t port) {
+  if (parse_tcp_address(own.advertise)) return own.advertise;
+  auto host = own.advertise.empty() ? own.listen.substr(0, own.listen.rfind(':')) : own.advertise;
+  if (host == "0.0.0.0" || host == "[::]") host = client.local_address();
+  if (host.find(':') != host.npos && !host.starts_with('[')) host = "[" + host + "]";
+  const auto address = host + ":" + std::to_string(port);
+  if (parse_tcp_address(address) && !host.starts_with("127.") && host != "[::1]") return address;
+  return usage_error("pods can't dial this daemon at '" + host +
+                     "': set kubernetes.advertise to an IP address of this machine that they reach");
+}
+
+BackendAbilities abilities_in(const Cluster& cluster, const BackendSettings& settings) {
+  BackendAbilities abilities{.holds_leases = true,
+                             .has_own_queue = true,
+                             .labels = {mounts_folder_label, mounts_environments_label},
+                             .limits = "set by Kubernetes",
+                             .site_folders = {in_pod::root},
+                             .shared_folders = settings.shared_paths};
+  for (const auto& [name, path] : settings.datasets) abilities.site_folders.push_back(path);
+  if (settings.takes_images) abilities.labels.emplace_back(mounts_images_label);
+  if (settings.own.of<KubernetesSettings>().registry.empty()) abilities.labels.emplace_back(pulls_images_label);
+  for (const auto& each : cluster.pools) {
+    abilities.pools.push_back(each.pool);
+    if (each.default_image.empty()) abilities.labels.push_back(needs_image_label(each.pool.name));
+  }
+  return abilities;
+}
+
+Status open_site(const BackendSettings& settings, const RunFolders& folders, Cluster& cluster) {
+  const auto& own = settings.own.of<KubernetesSettings>();
+  if (auto made = folders.make_root(); !made) return made;
+  auto site = SiteFile::read(folders.root());
+  if (site.key.empty()) {
+    if (auto ended = end_earlier_pods(*cluster.client, settings); !ended) return ended;
+    site.key = random_name() + random_name();
+  }
+  auto listener = listen_for_pods(own, site);
+  if (!listener) return listener.error();
+  auto address = address_for_pods(own, *cluster.client, site.port);
+  if (!address) return address.error();
+  cluster.listener = std::move(*listener);
+  cluster.daemon_address = std::move(*address);
+  cluster.key = site.key;
+  return site.write(folders.root());
+}
+
+Result<std::unique_ptr<Backend>> make_kubernetes_backend(const BackendSettings& settings) {
+  auto cluster = reach_cluster(settings);
+  if (!cluster) return cluster.error();
+  const RunFolders folders(settings.state_folder);
+  if (auto opened = open_site(settings, folders, *cluster); !opened) return opened.error();
+  auto resolved = settings;
+  auto abilities = abilities_in(*cluster, settings);
+  resolved.pools = abilities.pools;
+  resolved.environment_file.clear();
+  resolved.own.of<MountSettings>().site_folders = abilities.site_folders;
+  resolved.own.of<MountSettings>().shared_folders = abilities.shared_folders;
+  return std::unique_ptr<Backend>(std::make_unique<PodSupervisor>(resolved, abilities, folders, std::move(*cluster)));
+}
+
+// The cluster looks at the pod as at a real one, and stores nothing. A full quota passes.
+std::string why_pod_is_refused(const Cluster& cluster, const PodPool& pool, const BackendSettings& settings) {
+  const PodPlan plan{.image = pool.default_image.empty() ? "image.invalid/trial" : pool.default_image,
+                     .per_node = {.accelerators = pool.pool.has_accelerators() ? 1u : 0u, .cores = 1}};
+  const auto pod = pod_manifest(plan, pool, {.site = settings.site, .name = "hansa-trial-" + random_name()},
+                                cluster.programs_of(pool));
+  const auto reply = cluster.client->call("POST", cluster.client->path_of("pods") + "?dryRun=All", pod);
+  if (reply.ok() || is_over_quota(reply)) return {};
+  return "the cluster would refuse the pods of the pool " + pool.pool.name + ": " + reply.problem;
+}
+
+std::vector<std::string> obstacles_in_cluster(const BackendSettings& settings) {
+  const auto& own = settings.own.of<KubernetesSettings>();
+  const auto client = ApiClient::open(own);
+  if (!client) return {client.error().text};
+  auto obstacles = missing_rights(**client);
+  if (!obstacles.empty()) return obstacles;
+  if (const auto address = address_for_pods(own, **client, 1); !address) obstacles.push_back(address.error().text);
+  const auto cluster = reach_cluster(settings);
+  if (!cluster) return {cluster.error().text};
+  for (const auto& pool : cluster->pools) {
+    if (auto why = why_pod_is_refused(*cluster, pool, settings); !why.empty()) obstacles.push_back(std::move(why));
+  }
+  return obstacles;
+}
+
+BackendTraits kubernetes_traits(const OwnSettings& settings) {
+  BackendTraits traits{.sees_local_folders = false, .has_local_software = false, .pools_from = "Kubernetes"};
+  if (settings.of<KubernetesSettings>().default_images.empty())
+    traits.warnings.emplace_back("kubernetes.default_images is empty: jobs without an image are declined");
+  return traits;
+}
+
+}  // namespace
+}  // namespace hansa::kubernetes
+
+namespace hansa {
+
+BackendKind kubernetes_backend() {
+  return {.name = "kubernetes",
+          .summary = "pods in one namespace of a Kubernetes cluster; see [kubernetes]",
+          .keys = kubernetes_keys(),
+          .traits = kubernetes::kubernetes_traits,
+          .obstacles = kubernetes::obstacles_in_cluster,
+          .prepare_image = kubernetes::prepare_image_for_pods,
+          .make = kubernetes::make_kubernetes_backend};
+}
+
+}  // namespace hansa

@@ -1,0 +1,156 @@
+#include "src/backends/kubernetes/pod_link.hpp"
+
+#include <fcntl.h>
+#include <poll.h>
+
+#include <filesystem>
+#include <thread>
+
+#include "src/backends/kubernetes/link/file_sync.hpp"
+#include "src/backends/shared/run_signs.hpp"
+#include "src/backends/shared/start_claim.hpp"
+#include "src/backends/wrapper/run_socket.hpp"
+#include "src/bundle/beneath.hpp"
+
+namespace hansa::kubernetes {
+
+void PodLink::give(Orders orders) {
+  const std::lock_guard lock(mutex_);
+  if (orders.to_text() != orders_.to_text()) wake();
+  orders_ = std::move(orders);
+}
+
+Orders PodLink::orders() const {
+  const std::lock_guard lock(mutex_);
+  return orders_;
+}
+
+void PodLink::close() {
+  give({.dismissed = true});
+  const std::scoped_lock writers_are_gone(writes_logs_, writes_files_);
+}
+
+// Before the grant, any agent with the pod's secret may get ready. After it, only the one that has it is heard.
+void PodLink::serve(Channel& channel, const Hello& hello) {
+  if (hello.purpose == Purpose::control) return exchange(channel, hello.instance);
+  std::unique_lock<std::mutex> writes;
+  if (hello.purpose == Purpose::logs) writes = std::unique_lock(writes_logs_);
+  if (hello.purpose == Purpose::checkpoint || hello.purpose == Purpose::results)
+    writes = std::unique_lock(writes_files_);
+  const auto given = orders();
+  if (given.dismissed || given.granted != (hello.purpose == Purpose::inputs ? "" : hello.instance)) return;
+  set_patience(channel.socket(), 120);
+  if (hello.purpose == Purpose::inputs) send_inputs(channel);
+  if (hello.purpose == Purpose::logs) take_logs(channel);
+  if (hello.purpose == Purpose::checkpoint) take_checkpoint(channel);
+  if (hello.purpose == Purpose::results && given.wants_results) listener_.on_results(take_results(channel));
+  if (hello.purpose == Purpose::call) take_call(channel);
+}
+
+void PodLink::exchange(Channel& channel, const std::string& instance) {
+  constexpr int silence_max_ms = 10'000;
+  std::optional<std::int64_t> pod_clock_us;
+  pollfd waits[] = {{channel.socket(), POLLIN}, {wake_.get(), POLLIN}};
+  while (::poll(waits, 2, silence_max_ms) > 0) {
+    eventfd_t count = 0;
+    ::eventfd_read(wake_.get(), &count);
+    if (waits[0].revents != 0) {
+      const auto report = channel.receive_fields();
+      if (!report) return;
+      pod_clock_us = std::clamp<std::int64_t>(Report::clock_in(*report), 0, INT64_MAX / 4);
+      listener_.on_report(instance, Report::from(*report));
+    }
+    if (!pod_clock_us) continue;
+    const auto given = orders_for(instance, *pod_clock_us);
+    if (!channel.send(given.to_text()) || given.dismissed) return;
+  }
+}
+
+// The pod read its clock before now, so a delay only shortens the lease.
+Orders PodLink::orders_for(const std::string& instance, std::int64_t pod_clock_us) const {
+  auto given = orders();
+  if (!given.granted.empty() && given.granted != instance) return {.dismissed = true};
+  const Fd control = open_folder(folder("control"));
+  if (const auto lease = read_lease(control.get(), read_boot_id())) {
+    const auto left_us = std::min(*lease - boottime_us(), INT64_MAX / 4);
+    given.lease_until_us = std::max<std::int64_t>(1, pod_clock_us + left_us);
+  }
+  if (place_.is_first) given.signals = read_file_at(control.get(), "signals", Channel::piece_bytes).value_or("");
+  return given;
+}
+
+void PodLink::send_inputs(Channel& channel) const {
+  serve_files(channel, [this](const std::string& root) {
+    if (root == "control") return ServedFolder{folder("control"), std::vector<std::string>{user_spec_file, "script"}};
+    if (root == "work") return ServedFolder{folder("work")};
+    const auto number = std::strtoul(root.c_str(), nullptr, 10);
+    return ServedFolder{number < place_.volumes.size() ? place_.volumes[number] : ""};
+  });
+}
+
+// The streams of the other pods' tasks go through srun.
+void PodLink::take_logs(Channel& channel) const {
+  const Fd control = open_folder(folder("control"));
+  const auto open_log = [&](const char* name, int flags) {
+    return Fd(::openat(control.get(), name, O_WRONLY | O_APPEND | O_CLOEXEC | flags, 0600));
+  };
+  FieldText sizes;
+  for (const char* name : {"stdout", "stderr"})
+    sizes.add(name, std::max<off_t>(0, ::lseek(open_log(name, 0).get(), 0, SEEK_END)));
+  if (!channel.send(sizes.text())) return;
+  set_patience(channel.socket(), 0);
+  auto frame = channel.receive();
+  for (; frame && !frame->empty(); frame = channel.receive()) {
+    if (!place_.is_first) continue;
+    const Fd log = open_log(frame->front() == 1 ? "stdout" : "stderr", O_CREAT);
+    if (!has_room(log.get(), place_.free_bytes_min) || !write_all(log.get(), frame->substr(1))) return;
+  }
+  if (frame) channel.send({});
+}
+
+// Staging takes whatever lies still in the checkpoint's folder for a whole state. So a state arrives beside it, and the
+// two change places. The older one is what the next is compared with.
+void PodLink::take_checkpoint(Channel& channel) const {
+  const auto arriving = folder("tmp/checkpoint"), older = folder("tmp/older");
+  const auto path = std::filesystem::path(place_.checkpoint + "/").lexically_normal().parent_path();
+  if (!place_.is_first || place_.checkpoint.empty() ||
+      !pull_folder(channel, "checkpoint", arriving, {.free_bytes_min = place_.free_bytes_min}) ||
+      !end_pulling(channel) || !channel.receive())
+    return;
+  Fd parent = open_folder(folder("work"));
+  if (path.has_parent_path()) parent = staging::open_beneath(parent.get(), path.parent_path(), O_RDONLY | O_DIRECTORY);
+  const std::string name = path.filename();
+  if (struct stat facts{};
+      ::fstatat(parent.get(), name.c_str(), &facts, AT_SYMLINK_NOFOLLOW) == 0 && S_ISDIR(facts.st_mode)) {
+    ::chmod(arriving.c_str(), facts.st_mode & 0777);
+    const bool is_exchanged = ::renameat2(AT_FDCWD, arriving.c_str(), parent.get(), name.c_str(), RENAME_EXCHANGE) == 0;
+    if (!is_exchanged && ::renameat(parent.get(), name.c_str(), AT_FDCWD, older.c_str()) == 0) {  // NFS can't exchange
+      ::renameat(AT_FDCWD, arriving.c_str(), parent.get(), name.c_str());
+      ::rename(older.c_str(), arriving.c_str());
+    }
+  }
+  channel.send({});
+}
+
+Status PodLink::take_results(Channel& channel) const {
+  const PullOptions options{.only_newer = !place_.is_first, .is_synced = true, .free_bytes_min = place_.free_bytes_min};
+  auto pulled = pull_folder(channel, "work", folder("work"), options);
+  if (pulled && place_.is_first) pulled = pull_folder(channel, "home", folder("tmp/home"), options);
+  if (pulled) end_pulling(channel);
+  return pulled;
+}
+
+void PodLink::take_call(Channel& channel) const {
+  const auto spec = RunSpec::from_text(read_file_at(open_folder(folder("control")).get(), "spec").value_or(""));
+  int ends[2];
+  if (!spec || ::socketpair(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0, ends) != 0) return;
+  const Fd near(ends[0]), far(ends[1]);
+  if (!channel.send({})) return;
+  const std::jthread relay([&] {
+    pass_calls_on(far.get(), *spec);
+    ::shutdown(far.get(), SHUT_RDWR);
+  });
+  tunnel(near.get(), channel);
+}
+
+}  // namespace hansa::kubernetes

@@ -1,0 +1,61 @@
+// PodLink: all that the connections of one pod may touch. The supervisor's thread gives the orders.
+#pragma once
+
+#include <sys/eventfd.h>
+
+#include <functional>
+#include <mutex>
+#include <string>
+#include <vector>
+
+#include "hansa/types/result.hpp"
+#include "src/backends/kubernetes/link/channel.hpp"
+#include "src/backends/kubernetes/link/messages.hpp"
+
+namespace hansa::kubernetes {
+
+class PodLink {
+ public:
+  struct Place {
+    std::string run_folder;  // with control, work and tmp
+    bool is_first = true;
+    std::vector<std::string> volumes;
+    std::string checkpoint;  // within work; empty: none
+    std::uint64_t free_bytes_min = 0;
+  };
+  // Called from the threads of connections.
+  struct Listener {
+    std::function<void(std::string instance, Report report)> on_report;
+    std::function<void(Status fetched)> on_results;
+  };
+
+  PodLink(Place place, Listener listener) : place_(std::move(place)), listener_(std::move(listener)) {}
+
+  // Without the lease and the signals, which are read from the run's folder.
+  void give(Orders orders);
+  void wake() const { ::eventfd_write(wake_.get(), 1); }
+  // Until the connection ends.
+  void serve(Channel& channel, const Hello& hello);
+  // Once its connections are shut down. Nothing writes to the run's folder afterwards.
+  void close();
+
+ private:
+  Orders orders() const;
+  void exchange(Channel& channel, const std::string& instance);
+  Orders orders_for(const std::string& instance, std::int64_t pod_clock_us) const;
+  void send_inputs(Channel& channel) const;
+  void take_logs(Channel& channel) const;
+  void take_checkpoint(Channel& channel) const;
+  Status take_results(Channel& channel) const;
+  void take_call(Channel& channel) const;
+  std::string folder(const char* part) const { return place_.run_folder + "/" + part; }
+
+  const Place place_;
+  const Listener listener_;
+  const Fd wake_{::eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK)};
+  mutable std::mutex mutex_;
+  Orders orders_;
+  std::mutex writes_logs_, writes_files_;
+};
+
+}  // namespace hansa::kubernetes

@@ -1,0 +1,127 @@
+// From a command to pods, and from pods that are ready to the start claim.
+#include <fcntl.h>
+
+#include <cstring>
+
+#include "src/backends/kubernetes/pod_supervisor.hpp"
+#include "src/backends/shared/start_claim.hpp"
+#include "src/os/replace_file.hpp"
+#include "src/os/sync_folder.hpp"
+
+namespace hansa::kubernetes {
+
+void PodSupervisor::on(const StartRun& command) {
+  const auto& key = command.run;
+  if (is_granted(key)) runs_.at(key).told_started = false;
+  if (runs_.contains(key)) return look_at(key);
+  if (const auto status = status_on_disk(key)) return tell_status(key, *status);
+  if (read_claim(control_of(key).get()))
+    return tell(StartFailed{.run = key, .claim_lost = true, .why = ReasonCode::start_revoked});
+  if (const auto prepared = prepare(command); !prepared) return fail_start(key, reason_of(prepared.error()));
+  look_at(key);
+}
+
+Status PodSupervisor::prepare(const StartRun& command) {
+  const auto payload = payload_of(command);
+  if (!payload) return payload.error();
+  const auto* pool = pool_called(command.allocation.pool);
+  if (pool == nullptr || command.allocation.nodes.empty()) return refusal(ReasonCode::no_pool_fits);
+  const auto local = without_mounts(command);
+  auto spec = layout_.specify(local, *payload, false);
+  if (!spec) return spec.error();
+  if (auto laid = layout_.lay_out(local, *payload, *spec); !laid) return laid;
+  const auto plan = plan_pods(command, *payload, *pool, settings_, *spec);
+  if (!plan) return plan.error();
+  const auto control = control_of(command.run);
+  if (!replace_file_at(control.get(), user_spec_file, spec->to_text(), {}) ||
+      !replace_file_at(control.get(), "stdout", "", {}) ||
+      (!spec->join_stderr && !replace_file_at(control.get(), "stderr", "", {})))
+    return overloaded({ReasonCode::run_file_not_written, {{"file", "spec"}, {"error", std::strerror(errno)}}});
+  PodRun run{pool->pool.name, plan->image, plan->checkpoint, Duration(spec->time_limit_us), settings_.grace};
+  const auto prefix = new_pod_prefix(command.job_name);
+  for (std::size_t i = 0; i < plan->pods; ++i) {
+    const auto name = prefix + "-" + std::to_string(i);
+    const PodIdentity identity{settings_.site, name, i, server_.secret_of(name), cluster_.daemon_address};
+    run.pods.push_back({.name = name, .manifest = pod_manifest(*plan, *pool, identity, cluster_.programs_of(*pool))});
+  }
+  keep(command.run, std::move(run), plan->volumes);
+  return success();
+}
+
+// Two runs that each hold some of their nodes could wait for each other for ever.
+bool PodSupervisor::may_be_placed(const PodRun& run) const {
+  return run.pods.size() == 1 || std::ranges::none_of(runs_, [](const auto& other) {
+           return other.second.pods.size() > 1 && !other.second.granted && other.second.placed_since < end_of_time;
+         });
+}
+
+void PodSupervisor::look_at_unclaimed(const RunKey& key, PodRun& run) {
+  if (run.placed_since == end_of_time && !may_be_placed(run)) return;
+  run.placed_since = std::min(run.placed_since, now());
+  const auto hindrance = hindrance_of(run, now());
+  if (hindrance.kind == Hindrance::none) return grant(key, run);
+  run.hindered_since = hindrance.kind == Hindrance::obstacle ? std::min(run.hindered_since, now()) : end_of_time;
+  const bool takes_files = std::ranges::none_of(run.pods, [](const RunPod& pod) { return pod.instance.empty(); });
+  const bool is_late = (run.hindered_since < end_of_time && now() - run.hindered_since > own_.start_timeout) ||
+                       (!takes_files && now() - run.placed_since > own_.pull_timeout);
+  if (hindrance.kind == Hindrance::failure || is_late)
+    return fail_start(key, said(hindrance.text.empty() ? "the pod did not come up in time" : hindrance.text));
+  for (auto& pod : run.pods) ask_for_pod(pod);
+}
+
+// Only events say why a container is not created: a volume that can't be mounted, a network that is not set up.
+void PodSupervisor::ask_for_pod(RunPod& pod) {
+  const auto& name = pod.name;
+  if (!pod.manifest.is_null() && now() >= pod.create_at)
+    return calls_.create(pod.manifest, [this, name](const ApiReply& reply) { on_created(name, reply); });
+  if (!pod.instance.empty() || now() < pod.ask_warnings_at) return;
+  pod.ask_warnings_at = now() + std::chrono::minutes(2) + pod_silence;  // the kubelet tries again within two
+  calls_.ask_warnings(name, [this, name](const ApiReply& reply) {
+    learn(name, [&](PodRun&, RunPod& asked) {
+      // A warning that has not come again is over, and the node may be pulling a large image by now.
+      const auto events = reply.ok() ? reply.body.value("items", Json()).dump() : "";
+      asked.refusal = std::exchange(asked.events, events) == events ? "" : latest_warning(reply.body);
+    });
+  });
+}
+
+void PodSupervisor::on_created(const std::string& name, const ApiReply& reply) {
+  const bool may_pass = reply.status == 0 || reply.status == 401 || reply.status == 409 || reply.status == 429 ||
+                        reply.status >= 500 || is_over_quota(reply);
+  if (!reply.ok() && !may_pass && known_.contains(name) && !is_granted(known_.at(name).run))
+    return fail_start(RunKey(known_.at(name).run), said(reply.problem));
+  learn(name, [&](PodRun&, RunPod& pod) {
+    pod.refusal = reply.problem;
+    pod.create_at = now() + std::chrono::seconds(3);
+    if (!reply.ok()) return;
+    pod.manifest = nullptr;
+    pod.ask_warnings_at = now() + pod_silence;
+  });
+}
+
+// The pods outlive a power cut of the daemon's machine, so all that the next daemon needs of them is synced.
+void PodSupervisor::grant(const RunKey& key, PodRun& run) {
+  const auto control = control_of(key);
+  const auto folder = folders_.control_of(key);
+  const Fd spec(::openat(control.get(), "spec", O_RDONLY | O_CLOEXEC));
+  const bool is_written = ::fsync(spec.get()) == 0 &&
+                          replace_file(folder + "/pods", run.to_text(), {.is_synced = true}) &&
+                          sync_folder_of(folder) && sync_folder_of(folders_.of(key));
+  const Claim claim{.wrapper = {.boot = "pods"}, .made_at_ms = wall_ms()};
+  if (!is_written || make_claim(control.get(), claim) != ClaimAttempt::won || ::fsync(control.get()) != 0) {
+    const Reason why{ReasonCode::run_file_not_written, {{"file", "claim"}, {"error", std::strerror(errno)}}};
+    ::unlinkat(control.get(), "claim", 0);
+    return fail_start(key, why);
+  }
+  run.granted = now();
+  look_at_granted(key, run);
+}
+
+// With a full disk there is no claim, but no pod of the run can get one either.
+void PodSupervisor::fail_start(const RunKey& key, const Reason& why) {
+  drop(key);
+  claim_for_host(key);
+  tell(StartFailed{.run = key, .why = why});
+}
+
+}  // namespace hansa::kubernetes

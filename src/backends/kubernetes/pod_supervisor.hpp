@@ -1,0 +1,125 @@
+// PodSupervisor: sees to it that a run starts in its pods once, and that its end and its results are known.
+//
+// Problem: Kubernetes may start a pod twice, lets a deleted pod run on, and shares no file with the daemon. Idea: a pod
+// does nothing by itself. Its agent fetches the run's files and reports that it is ready. When all pods of the run are,
+// the daemon makes the start claim in its own run folder, naming these very agents, and only they are told to start.
+// The run folder stays a mirror of the first pod's, so staging works as at any host.
+//
+// Invariants: (1) all of this happens in the loop's one thread, which never waits for the network; (2) the claim is on
+// disk before an agent hears of it; (3) a run without a claim may lose its pods at any time, and a restart drops them;
+// (4) RunEnded is told only on proof that all pods are dead (pod_run.hpp), and after the results are on disk; (5) a pod
+// of this site that belongs to no run is deleted.
+#pragma once
+
+#include <atomic>
+#include <map>
+#include <memory>
+#include <mutex>
+#include <string>
+
+#include "hansa/types/architecture.hpp"
+#include "src/backends/kubernetes/cluster/cluster_view.hpp"
+#include "src/backends/kubernetes/pod_calls.hpp"
+#include "src/backends/kubernetes/pod_manifest.hpp"
+#include "src/backends/kubernetes/pod_run.hpp"
+#include "src/backends/kubernetes/pod_server.hpp"
+#include "src/backends/shared/shim_backend.hpp"
+
+namespace hansa::kubernetes {
+
+struct Cluster {
+  std::unique_ptr<ApiClient> client;
+  std::vector<PodPool> pools;
+  std::map<std::string, PodPrograms> programs = {};  // by architecture
+  Fd listener = {};
+  std::string daemon_address = {};
+  std::string key = {};
+
+  const PodPrograms& programs_of(const PodPool& pool) const {
+    return programs.at(std::string(architecture_of(pool.pool)));
+  }
+};
+
+class PodSupervisor final : public ShimBackend {
+ public:
+  PodSupervisor(BackendSettings settings, BackendAbilities abilities, RunFolders folders, Cluster cluster);
+  ~PodSupervisor() override;  // pods and their jobs go on
+
+  std::string machines_of(const RunKey& run) const override;
+  Result<RunSteps> steps_of(const RunKey& run) override;
+  Status signal(const RunKey& run, const RunSignal& signal) override;
+
+ private:
+  struct KnownPod {
+    RunKey run;
+    std::size_t index = 0;
+    std::shared_ptr<PodLink> link;
+  };
+  struct SeenPod {
+    PodState state;
+    Instant unwanted_since = end_of_time;
+    Instant change_at = {};  // when it may be deleted or patched again
+  };
+
+  // pod_starts.cpp
+  void on(const StartRun& command) override;
+  Status prepare(const StartRun& command);
+  void look_at_unclaimed(const RunKey& key, PodRun& run);
+  bool may_be_placed(const PodRun& run) const;
+  void ask_for_pod(RunPod& pod);
+  void on_created(const std::string& name, const ApiReply& reply);
+  void grant(const RunKey& key, PodRun& run);
+  void fail_start(const RunKey& key, const Reason& why);
+
+  // pod_ends.cpp
+  void on(const StopRun& command) override;
+  void on(const ClaimRun& command) override;
+  void on(const LookForRun& command) override;
+  void on(const ForgetRun& command) override;
+  bool stop_stray(const RunKey& run) override;
+  void end_run(const RunKey& run, StopRequest why) override;
+  void look_at_granted(const RunKey& key, PodRun& run);
+  void look_for_witness(const PodRun& run, RunPod& pod);
+  bool conclude(const RunKey& key, PodRun& run);
+  void tell_status(const RunKey& key, const RunStatus& status);
+  std::optional<RunStatus> status_on_disk(const RunKey& key) const;
+  WallTime start_of(const RunKey& key) const;
+
+  // pod_supervisor.cpp
+  void site_listens() override;
+  void take_up_granted_runs();
+  void keep(const RunKey& key, PodRun run, const std::vector<std::string>& volumes);
+  void drop(const RunKey& key);
+  // Changes what is known of a pod, if it is still of a run, and looks at that run.
+  void learn(const std::string& name, const std::function<void(PodRun&, RunPod&)>& change);
+  void on_report(const std::string& name, const std::string& instance, const Report& report);
+  void on_pods(const std::map<std::string, Json>& pods);
+  void on_pod(const std::string& name, const Json& pod, bool is_gone);
+  void tick();
+  void look_at(const RunKey& key);
+  void tend(const std::string& name, SeenPod& pod);
+  void report_load();
+  const PodPool* pool_called(const std::string& name) const;
+  bool is_granted(const RunKey& key) const { return runs_.contains(key) && runs_.at(key).granted; }
+  static Instant now() { return Instant{Duration(boottime_us())}; }
+
+  const KubernetesSettings& own_ = settings_.own.of<KubernetesSettings>();
+  Cluster cluster_;
+  std::map<RunKey, PodRun> runs_;
+  std::map<std::string, KnownPod> known_;  // the pods of those
+  std::map<std::string, SeenPod> seen_;    // all that the API server has of this site
+  std::optional<LoadReported> load_;       // as last told; nothing: the site does not listen yet
+  std::atomic<bool> load_has_changed_ = true;
+  LoadReported cluster_load_;
+  Instant ask_load_at_{};
+  Fd timer_;
+
+  std::mutex steps_mutex_;
+  std::map<RunKey, RunSteps> steps_;
+
+  PodServer server_{std::move(cluster_.listener), cluster_.key, cluster_.programs};
+  PodCalls calls_{*cluster_.client, settings_.site, cluster_.programs, loop_};
+  std::unique_ptr<ClusterView> view_;
+};
+
+}  // namespace hansa::kubernetes

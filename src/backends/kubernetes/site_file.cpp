@@ -1,0 +1,28 @@
+#include "src/backends/kubernetes/site_file.hpp"
+
+#include "src/backends/shared/run_files.hpp"
+#include "src/bundle/files.hpp"
+#include "src/os/replace_file.hpp"
+
+namespace hansa::kubernetes {
+
+static constexpr const char* site_file_name = ".kubernetes";
+
+SiteFile SiteFile::read(const std::string& runs_folder) {
+  const auto text = read_file_at(open_folder(runs_folder).get(), site_file_name);
+  const auto in = FieldText::parse(text.value_or("")).value_or(FieldText());
+  return {std::string(in.find("key")), static_cast<std::uint16_t>(in.number("port"))};
+}
+
+// A site whose disk is full starts all the same.
+Status SiteFile::write(const std::string& runs_folder) const {
+  if (const auto before = read(runs_folder); before.key == key && before.port == port) return success();
+  FieldText out;
+  out.add("key", key);
+  out.add("port", port);
+  const auto path = runs_folder + "/" + site_file_name;
+  if (replace_file(path, out.text(), {.is_synced = true})) return success();
+  return staging::file_error(ReasonCode::path_not_written, path, errno);
+}
+
+}  // namespace hansa::kubernetes

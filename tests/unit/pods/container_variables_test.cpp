@@ -1,0 +1,37 @@
+#include "src/backends/kubernetes/pod/container_variables.hpp"
+
+#include <gtest/gtest.h>
+
+#include "src/os/words.hpp"
+
+namespace hansa::kubernetes {
+namespace {
+
+RunSpec in_container(RunSpec spec) {
+  const std::vector<std::string> container{
+      "PATH=/opt/conda/bin", "LANG=C", "MODE=image", "HOME=/root", "NVIDIA_VISIBLE_DEVICES=GPU-7",
+      "KUBERNETES_PORT=443"};
+  spec.environment.insert(spec.environment.end(), {"PATH=/hansa/bin:/venv/bin", "LANG=zh_CN", "MODE=user", "HOME=/h",
+                                                   "NVIDIA_VISIBLE_DEVICES=all"});
+  add_container_variables(c_strings(container).data(), spec);
+  return spec;
+}
+
+TEST(ContainerVariables, AJobsOwnImageWinsOverAllThatItsUserDidNotName) {
+  const auto spec = in_container({.environment = {"HANSA_IMAGE=app"}, .inherited = {"MODE", "NVIDIA_VISIBLE_DEVICES"}});
+  EXPECT_EQ(spec.variable("PATH"), "/hansa/bin:/opt/conda/bin");
+  EXPECT_EQ(spec.variable("LANG"), "C");
+  EXPECT_EQ(spec.variable("MODE"), "user");
+  EXPECT_EQ(spec.variable("HOME"), "/h");
+  EXPECT_EQ(spec.variable("NVIDIA_VISIBLE_DEVICES"), "GPU-7");
+  EXPECT_EQ(spec.variable("KUBERNETES_PORT"), "");
+}
+
+TEST(ContainerVariables, ADefaultImageOnlyAddsToTheUsers) {
+  const auto spec = in_container({});
+  EXPECT_EQ(spec.variable("PATH"), "/hansa/bin:/venv/bin:/opt/conda/bin");
+  EXPECT_EQ(spec.variable("LANG"), "zh_CN");
+}
+
+}  // namespace
+}  // namespace hansa::kubernetes
