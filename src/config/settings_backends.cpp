@@ -30,12 +30,39 @@ Setting own_setting(const About& about, const BackendKey::Time<Unit>& key) {
   return duration_setting(about, OwnField<Duration>{key.field}, Unit(key.min), Unit(key.max));
 }
 
+template <class Value>
+void change_paths(const BackendKey::Words<Value>& key, SiteConfig& config, const BackendKey::PathChange& change) {
+  auto& value = key.field.in(config.backend.own);
+  if constexpr (std::is_same_v<Value, std::string>) {
+    value = key.with_paths(value, change);
+  } else {
+    for (auto& each : value) each = key.with_paths(each, change);
+  }
+}
+
+// As path_setting() treats them.
+template <class Value>
+Setting with_relative_paths(Setting setting, const BackendKey::Words<Value>& key) {
+  if (key.with_paths == nullptr) return setting;
+  setting.read = [key, read = std::move(setting.read)](const toml::node& node, SiteConfig& config) {
+    if (!read(node, config)) return false;
+    change_paths(key, config, [&](const std::string& path) { return resolve_path(config.folder, path); });
+    return true;
+  };
+  setting.write = [key, write = std::move(setting.write)](SiteConfig config) {
+    change_paths(key, config, [&](const std::string& path) { return shorten_path(config.folder, path); });
+    return write(config);
+  };
+  return setting;
+}
+
 Setting own_setting(const About& about, const BackendKey::Text& key) {
-  return text_setting(about, OwnField<std::string>{key.field}, key.allowed, key.is_allowed);
+  return with_relative_paths(text_setting(about, OwnField<std::string>{key.field}, key.allowed, key.is_allowed), key);
 }
 
 Setting own_setting(const About& about, const BackendKey::List& key) {
-  return list_setting(about, OwnField<std::vector<std::string>>{key.field}, key.allowed, key.is_allowed);
+  return with_relative_paths(
+      list_setting(about, OwnField<std::vector<std::string>>{key.field}, key.allowed, key.is_allowed), key);
 }
 
 }  // namespace

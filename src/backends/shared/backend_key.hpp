@@ -43,11 +43,14 @@ struct BackendKey {
   };
   using Seconds = Time<std::chrono::seconds>;
   using Milliseconds = Time<std::chrono::milliseconds>;
+  using PathChange = std::function<std::string(const std::string&)>;
   template <class Value>
   struct Words {
     Field<Value> field;
     const char* allowed;  // completes "must be …"
     bool (*is_allowed)(std::string_view);
+    // The text with each path in it changed, so that the file may have them relative to its folder; null: it has none.
+    std::string (*with_paths)(std::string_view, const PathChange&) = nullptr;
   };
   using Text = Words<std::string>;
   using List = Words<std::vector<std::string>>;

@@ -4,6 +4,7 @@
 // requests back for as long as the server asks.
 #pragma once
 
+#include <functional>
 #include <memory>
 #include <nlohmann/json.hpp>
 #include <string>
@@ -14,6 +15,7 @@
 namespace hansa::kubernetes {
 
 using Json = nlohmann::json;
+class StopFlag;
 
 struct ApiReply {
   int status = 0;  // 0: no answer came, and the request may have been carried out
@@ -31,6 +33,13 @@ class ApiClient {
 
   // A PATCH is a JSON merge patch.
   ApiReply call(const std::string& method, const std::string& target, const Json& body = nullptr);
+  // A GET that `stop` ends too.
+  ApiReply get(const std::string& target, const StopFlag& stop);
+  // Hands over each event of a watch, until the server ends it (200), it breaks (0) or `on_event` says false. The first
+  // event is null: the server has accepted the watch.
+  ApiReply watch(const std::string& target, Duration time_max, const StopFlag& stop,
+                 const std::function<bool(Json event)>& on_event);
+  const std::string& namespace_name() const;
   // "/api/v1/namespaces/NAMESPACE/pods" of "pods".
   std::string path_of(const std::string& resource) const;
   // This machine's IP address on the way to the API server; empty: there is no such way.

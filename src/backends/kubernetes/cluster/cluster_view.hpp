@@ -22,11 +22,17 @@ class ClusterView {
     std::function<void()> on_load_changed;
   };
 
-  ClusterView(ApiClient& client, const SiteName& site, std::vector<PodPool> pools, Listener listener);
+  // How long the API server may be silent before load() has a `problem`, and before it is `given_up`.
+  struct Patience {
+    Duration problem, give_up;
+  };
+
+  ClusterView(ApiClient& client, const SiteName& site, std::vector<PodPool> pools, Listener listener,
+              Patience patience = {std::chrono::seconds(5), std::chrono::minutes(5)});
   ~ClusterView();  // nothing is told afterwards
 
   // Any thread. Others' pods, closed nodes and the quota as foreign uses; this site's pods as uses of their runs,
-  // without an end; `problem` while the API server does not answer. It has no waits.
+  // without an end; `problem` while the API server does not answer, or has not yet. It has no waits.
   LoadReported load() const;
 
  private:

@@ -34,5 +34,6 @@ struct KubernetesSettings {
 };
 
 std::vector<BackendKey> kubernetes_keys();
+bool is_namespace_name(std::string_view text);
 
 }  // namespace hansa

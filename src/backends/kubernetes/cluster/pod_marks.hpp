@@ -7,6 +7,8 @@ namespace hansa::kubernetes {
 
 inline constexpr const char* site_label = "hansa/site";
 inline constexpr const char* run_annotation = "hansa/run";  // file_name() of the run
+// "a100:3": the pool, and the node in it that the planner gave this pod. It counts there until it is on a known node.
+inline constexpr const char* place_annotation = "hansa/place";
 
 // The container beside the job's. Its requests are taken out of the job's, so that a pod requests what its job asked
 // for; its limits come on top.

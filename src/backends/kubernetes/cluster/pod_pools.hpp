@@ -16,6 +16,7 @@ struct PodPool {
   Json tolerations = Json::array();    // spec.tolerations
   Json pod_template = Json::object();  // the operator's: `metadata` and `spec`
   std::string default_image = {};      // empty: its jobs must bring one
+  std::string node_size = {};          // size_of_node(), if the pool was made of nodes; empty: any
 };
 
 // The declared pools, or else those of the nodes, or else of the namespace's quota. While the API server does not

@@ -1,0 +1,221 @@
+#include "src/backends/kubernetes/cluster/api_client.hpp"
+
+#include <charconv>
+
+#include "src/backends/kubernetes/cluster/http_response.hpp"
+#include "src/backends/kubernetes/cluster/login.hpp"
+#include "src/backends/kubernetes/cluster/proxy.hpp"
+
+namespace hansa::kubernetes {
+namespace {
+
+constexpr auto call_time_max = std::chrono::seconds(30), connect_time_max = std::chrono::seconds(10);
+// Load balancers drop idle connections without a word.
+constexpr auto idle_time_max = std::chrono::seconds(30);
+constexpr std::size_t idle_connections_max = 8, reply_bytes_max = 128u << 20;
+constexpr int unauthorized = 401, too_many_requests = 429;
+
+struct ApiRequest {
+  std::string method, target, body;
+  WaitLimit limit;
+  const std::function<bool(Json)>* on_event = nullptr;  // of a watch
+};
+
+std::string request_bytes(const ApiRequest& request, const Login& login) {
+  const auto& server = login.access.server;
+  auto head = request.method + " " + server.path + request.target + " HTTP/1.1\r\nHost: " + server.authority() +
+              "\r\nUser-Agent: hansad\r\nAccept: application/json\r\n";
+  if (!login.credentials.authorization.empty()) head += "Authorization: " + login.credentials.authorization + "\r\n";
+  for (const auto& line : login.access.impersonation) head += line + "\r\n";
+  if (!request.body.empty())
+    head += request.method == "PATCH" ? "Content-Type: application/merge-patch+json\r\n"
+                                      : "Content-Type: application/json\r\n";
+  if (request.method != "GET") head += "Content-Length: " + std::to_string(request.body.size()) + "\r\n";
+  return head + "\r\n" + request.body;
+}
+
+Result<Connection> connect_with(const Login& login, const WaitLimit& limit) {
+  const auto& access = login.access;
+  auto connection =
+      access.proxy ? dial_through(*access.proxy, access.server, limit) : Connection::dial(access.server, limit);
+  if (!connection || access.server.scheme != "https") return connection;
+  const auto started =
+      connection->start_tls(login.tls, access.tls_name.empty() ? access.server.host : access.tls_name, limit);
+  if (!started) return started.error();
+  return connection;
+}
+
+// Takes the whole lines out of `body`. False when the listener has had enough.
+Result<bool> hand_over_events(std::string& body, const std::function<bool(Json)>& on_event) {
+  std::size_t begin = 0;
+  for (auto end = body.find('\n'); end != std::string::npos; begin = end + 1, end = body.find('\n', begin)) {
+    auto event = Json::parse(std::string_view(body).substr(begin, end - begin), nullptr, false);
+    if (!event.is_object()) return corrupt("an event of a watch is not JSON");
+    if (!on_event(std::move(event))) return false;
+  }
+  body.erase(0, begin);
+  return true;
+}
+
+Status exchange_on(Connection& connection, const ApiRequest& request, const Login& login, HttpResponse& response) {
+  const auto head_limit = request.limit.at_most(call_time_max);
+  if (auto sent = connection.send(request_bytes(request, login), head_limit); !sent) return sent;
+  while (!response.is_whole()) {
+    const bool had_head = response.status != 0;
+    const auto bytes = connection.receive(had_head ? request.limit : head_limit);
+    if (auto read = bytes ? response.add(*bytes) : bytes.error(); !read) return read;
+    if (response.body.size() > reply_bytes_max) return corrupt("its answer is larger than 128 MiB");
+    if (request.on_event == nullptr || response.status != 200) continue;
+    if (!had_head) (*request.on_event)(nullptr);
+    const auto goes_on = hand_over_events(response.body, *request.on_event);
+    if (!goes_on || !*goes_on) return goes_on ? success() : goes_on.error();
+  }
+  return success();
+}
+
+ApiReply reply_of(const HttpResponse& response, bool is_watch) {
+  ApiReply reply{.status = response.status, .body = Json::parse(response.body, nullptr, false)};
+  if (reply.body.is_discarded()) reply.body = nullptr;
+  if (reply.ok() && reply.body.is_null() && !response.body.empty() && !is_watch)
+    return {.problem = "the API server's answer is not JSON; check server in the kubeconfig"};
+  if (reply.ok()) return reply;
+  reply.problem = string_at(reply.body, {"message"});
+  if (reply.problem.empty()) reply.problem = "the API server answered with status " + std::to_string(reply.status);
+  if (reply.status == unauthorized) reply.problem += ": the login is refused; renew its token or certificate";
+  return reply;
+}
+
+}  // namespace
+
+struct ApiClient::Parts {
+  struct Idle {
+    Connection connection;
+    SharedLogin login;
+    SteadyClock::time_point since;
+  };
+
+  Parts(const std::string& kubeconfig, const ClusterAccess& access, std::string name)
+      : namespace_name(std::move(name)), first_hop(access.proxy.value_or(access.server)), logins(kubeconfig, access) {}
+
+  WaitLimit limit_of(Duration time, const StopFlag* other = nullptr) const {
+    return {SteadyClock::now() + time, {&stop, other != nullptr ? other : &stop}};
+  }
+
+  ApiReply perform(const ApiRequest& request) {
+    SharedLogin refused;
+    ApiReply reply;
+    while (wait_for_turn(request.limit)) {
+      const auto login = logins.current(request.limit.at_most(call_time_max), refused);
+      if (!login) return {.status = reply.status, .problem = login.error().text};
+      if (*login == refused && reply.status == unauthorized) return reply;
+      reply = attempt(request, *login);
+      if (reply.status == unauthorized && !refused) {
+        refused = *login;
+      } else if (reply.status != too_many_requests) {
+        return reply;
+      }
+    }
+    if (const auto open = request.limit.check(); !open && reply.status == 0) return {.problem = open.error().text};
+    if (reply.status != 0) return reply;
+    return {.status = too_many_requests, .problem = "the API server asks for fewer requests"};
+  }
+
+  // False if the server wants no request within the limit.
+  bool wait_for_turn(const WaitLimit& limit) {
+    std::unique_lock lock(mutex);
+    const auto end = held_until;
+    lock.unlock();
+    return end < limit.deadline && limit.sleep_until(end);
+  }
+
+  ApiReply attempt(const ApiRequest& request, const SharedLogin& login) {
+    for (auto kept = take_idle(login);; kept.reset()) {
+      auto connection = kept ? std::move(*kept) : connect_with(*login, request.limit.at_most(connect_time_max));
+      HttpResponse response;
+      const auto done = connection ? exchange_on(*connection, request, *login, response) : connection.error();
+      // The server may have closed a kept connection just now.
+      if (!done && kept && response.status == 0 && request.method == "GET" && request.limit.check()) continue;
+      if (!done) return {.problem = "the API server " + login->access.server.authority() + ": " + done.error().text};
+      const std::lock_guard lock(mutex);
+      note_pace(response);
+      if (response.keeps_connection() && idle.size() < idle_connections_max)
+        idle.push_back({std::move(*connection), login, SteadyClock::now()});
+      return reply_of(response, request.on_event != nullptr);
+    }
+  }
+
+  std::optional<Connection> take_idle(const SharedLogin& login) {
+    const std::lock_guard lock(mutex);
+    std::erase_if(idle, [&](const Idle& each) {
+      return each.login != login || SteadyClock::now() - each.since > idle_time_max || !each.connection.is_quiet();
+    });
+    if (idle.empty()) return {};
+    auto connection = std::move(idle.back().connection);
+    idle.pop_back();
+    return connection;
+  }
+
+  // The pause is what the server asks for, up to ten minutes, or more when it says 429 again and again.
+  void note_pace(const HttpResponse& response) {
+    refusals = response.status == too_many_requests ? std::min(refusals + 1, 7) : 0;
+    if (refusals == 0) return;
+    int asked_s = 0;
+    std::from_chars(response.retry_after.data(), response.retry_after.data() + response.retry_after.size(), asked_s);
+    const std::chrono::milliseconds pause(std::max(std::clamp(asked_s, 0, 600) * 1'000, 125 << refusals));
+    held_until = std::max(held_until, SteadyClock::now() + pause);
+  }
+
+  const std::string namespace_name;
+  const Url first_hop;
+  LoginSource logins;
+  StopFlag stop;
+
+  std::mutex mutex;  // of the rest
+  std::vector<Idle> idle;
+  SteadyClock::time_point held_until;
+  int refusals = 0;
+};
+
+Result<std::unique_ptr<ApiClient>> ApiClient::open(const KubernetesSettings& settings) {
+  const auto access = read_access(settings.kubeconfig, settings.context);
+  if (!access) return access.error();
+  if (const auto tls = make_tls_context(*access, access->credentials); !tls) return tls.error();
+  auto name = settings.namespace_name.empty() ? access->namespace_name : settings.namespace_name;
+  if (name.empty()) name = "default";
+  if (!is_namespace_name(name)) return usage_error("'" + name + "' is no name of a namespace");
+  return std::unique_ptr<ApiClient>(new ApiClient(std::make_unique<Parts>(settings.kubeconfig, *access, name)));
+}
+
+ApiClient::ApiClient(std::unique_ptr<Parts> parts) : parts_(std::move(parts)) {}
+ApiClient::~ApiClient() = default;
+
+ApiReply ApiClient::call(const std::string& method, const std::string& target, const Json& body) {
+  return parts_->perform({method, target, body.is_null() ? "" : dumped(body), parts_->limit_of(call_time_max)});
+}
+
+ApiReply ApiClient::get(const std::string& target, const StopFlag& stop) {
+  return parts_->perform({"GET", target, "", parts_->limit_of(call_time_max, &stop)});
+}
+
+ApiReply ApiClient::watch(const std::string& target, Duration time_max, const StopFlag& stop,
+                          const std::function<bool(Json)>& on_event) {
+  return parts_->perform({"GET", target, "", parts_->limit_of(time_max, &stop), &on_event});
+}
+
+const std::string& ApiClient::namespace_name() const {
+  return parts_->namespace_name;
+}
+
+std::string ApiClient::path_of(const std::string& resource) const {
+  return "/api/v1/namespaces/" + parts_->namespace_name + "/" + resource;
+}
+
+std::string ApiClient::local_address() const {
+  return address_towards(parts_->first_hop, parts_->limit_of(connect_time_max));
+}
+
+void ApiClient::stop() {
+  parts_->stop.raise();
+}
+
+}  // namespace hansa::kubernetes

@@ -1,0 +1,83 @@
+// The little that a site keeps of the cluster's pods, nodes and quotas.
+#pragma once
+
+#include <cstdint>
+#include <map>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "hansa/types/ids.hpp"
+#include "hansa/types/resources.hpp"
+#include "src/backends/kubernetes/cluster/json_fields.hpp"
+
+namespace hansa::kubernetes {
+
+// Thousandths of each resource, by its name: "cpu", "memory", "pods", "nvidia.com/gpu".
+using Amounts = std::map<std::string, double>;
+inline constexpr double one_unit = 1'000, one_mib = one_unit * 1'048'576;
+
+// The thousandths of "100m", "4Gi" or "1e3"; 0 for what is no quantity.
+double thousandths_of(std::string_view quantity);
+double amount_of(const Amounts& amounts, const std::string& name);
+void add_amounts(Amounts& sum, const Amounts& more, double factor = 1);
+// Rounded down, and not below 0.
+NodeResources whole_resources(const Amounts& amounts, const std::string& accelerator);
+
+struct PodFacts {
+  // A pod of this site that is not being deleted.
+  struct Own {
+    RunKey run;
+    std::string pool;  // and `node`: where the planner put it
+    std::uint32_t node = 0;
+
+    bool operator==(const Own&) const = default;
+  };
+  std::string node;  // empty: not scheduled
+  Amounts requests;  // as the scheduler counts them
+  Amounts limits;    // only in the site's namespace
+  bool in_namespace = false;
+  bool is_resident = false;  // of a DaemonSet, or static: it stays as long as its node
+  std::optional<Own> own;
+
+  bool operator==(const PodFacts&) const = default;
+};
+
+struct Taint {
+  std::string key, value, effect;
+
+  bool operator==(const Taint&) const = default;
+};
+
+struct NodeFacts {
+  std::map<std::string, std::string> labels;
+  Amounts capacity, allocatable;
+  std::vector<Taint> taints;  // that keep pods away
+  bool is_cordoned = false, is_ready = true;
+
+  std::string label(const std::string& name) const;
+  bool operator==(const NodeFacts&) const = default;
+};
+
+struct QuotaFacts {
+  Amounts hard, used;           // "cpu" and "memory" as "requests.…", "count/pods" as "pods"
+  Json scopes = Json::array();  // as the expressions of a scopeSelector
+
+  bool operator==(const QuotaFacts&) const = default;
+};
+
+// Each by name; pods by "namespace/name".
+struct ClusterFacts {
+  std::map<std::string, PodFacts> pods;
+  std::optional<std::map<std::string, NodeFacts>> nodes;  // nothing: they may not be read
+  std::map<std::string, QuotaFacts> quotas;
+};
+
+bool is_pod_of_site(const Json& pod, const std::string& namespace_name, const std::string& site);
+// Nothing for a pod that takes no room: it has ended, or waits in another namespace.
+std::optional<PodFacts> pod_facts(const Json& pod, const std::string& namespace_name, const std::string& site);
+NodeFacts node_facts(const Json& node);
+QuotaFacts quota_facts(const Json& quota);
+
+}  // namespace hansa::kubernetes

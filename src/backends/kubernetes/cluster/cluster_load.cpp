@@ -1,0 +1,188 @@
+#include "src/backends/kubernetes/cluster/cluster_load.hpp"
+
+#include <algorithm>
+#include <cmath>
+#include <set>
+
+#include "src/backends/kubernetes/cluster/node_match.hpp"
+#include "src/backends/kubernetes/cluster/pod_marks.hpp"
+#include "src/backends/kubernetes/cluster/quota_room.hpp"
+
+namespace hansa::kubernetes {
+namespace {
+
+// What the pods on one node request.
+struct NodeUse {
+  Amounts all, of_others;
+};
+using NodeUses = std::map<std::string, NodeUse>;
+
+NodeUses uses_by_node(const ClusterFacts& facts) {
+  NodeUses uses;
+  for (const auto& [name, pod] : facts.pods) {
+    if (!facts.nodes || pod.node.empty()) continue;
+    add_amounts(uses[pod.node].all, pod.requests);
+    if (!pod.own) add_amounts(uses[pod.node].of_others, pod.requests);
+  }
+  return uses;
+}
+
+NodeResources lesser(const NodeResources& a, const NodeResources& b) {
+  return {std::min(a.accelerators, b.accelerators), std::min(a.cores, b.cores), std::min(a.memory_mib, b.memory_mib)};
+}
+
+// A node as the planner counts it.
+struct PoolNode {
+  std::string name;       // empty: not known
+  std::string closed;     // why it takes no pod
+  NodeResources offered;  // if the site had no pod on it
+  NodeResources free;
+  NodeResources own;
+};
+
+class PoolLoad {
+ public:
+  PoolLoad(const PodPool& pool, std::size_t number, Instant guessed_end)
+      : pool_(pool), size_(pool.pool.per_node), number_(number), guessed_end_(guessed_end) {}
+
+  void add(const ClusterFacts& facts, NodeUses& uses, LoadReported& report) {
+    if (facts.nodes) find_nodes(*facts.nodes, uses);
+    const PoolNode missing{.closed = "node(s) didn't match Pod's node affinity/selector"};
+    nodes_.resize(pool_.pool.nodes, facts.nodes ? missing : PoolNode{.offered = size_, .free = size_});
+    add_runs(facts, report);
+    const auto room = quota_room(facts, pool_);
+    const bool is_idle = !room.is_used && std::ranges::all_of(nodes_, [&](const PoolNode& node) {
+      return !node.closed.empty() || node.free == size_;
+    });
+    keep_within_quota(room, pool_, free_in_order());
+    for (std::uint32_t node = 0; node < nodes_.size(); ++node) add_foreign(node, is_idle, report);
+    report.pools.push_back(outlook(room));
+  }
+
+ private:
+  NodeResources left_on(const NodeFacts& node, const Amounts& used) const {
+    auto left = node.allocatable;
+    add_amounts(left, used, -1);
+    const bool is_full = (node.allocatable.contains("pods") && amount_of(left, "pods") < one_unit) ||
+                         amount_of(left, "memory") < least_request_mib * one_mib;
+    return is_full ? NodeResources{} : lesser(size_, whole_resources(left, pool_.resource));
+  }
+
+  // Of more nodes than the pool has, the emptiest count. The site's own pods do not change that choice.
+  void find_nodes(const std::map<std::string, NodeFacts>& all, NodeUses& uses) {
+    for (const auto& [name, node] : all) {
+      if (!is_node_of(pool_, node)) continue;
+      auto& added = nodes_.emplace_back(PoolNode{.name = name, .closed = why_closed(node, pool_)});
+      if (!added.closed.empty()) continue;
+      added.offered = left_on(node, uses[name].of_others);
+      added.free = left_on(node, uses[name].all);
+    }
+    std::ranges::stable_sort(nodes_, [](const PoolNode& a, const PoolNode& b) {
+      return std::pair(a.closed.empty(), a.offered) > std::pair(b.closed.empty(), b.offered);
+    });
+    nodes_.resize(std::min<std::size_t>(nodes_.size(), pool_.pool.nodes));
+    std::ranges::sort(nodes_, {}, &PoolNode::name);
+  }
+
+  NodeResources share_of(const PodFacts& pod) const {
+    auto rounded_up = pod.requests;
+    add_amounts(rounded_up, {{"cpu", one_unit - 1}, {"memory", one_mib - 1}});
+    return lesser(size_, whole_resources(rounded_up, pool_.resource));
+  }
+
+  // Where the pods are, or else where the planner put them. Two pods of a run may share a node: the second then counts
+  // as a foreign use there.
+  void add_runs(const ClusterFacts& facts, LoadReported& report) {
+    std::map<std::string, std::uint32_t> numbers;
+    for (std::uint32_t node = 0; node < nodes_.size(); ++node) numbers[nodes_[node].name] = node;
+    std::map<RunKey, std::pair<NodeResources, std::set<std::uint32_t>>> runs;
+    for (const auto& [name, pod] : facts.pods) {
+      if (!pod.own || pod.own->pool != pool_.pool.name) continue;
+      const bool is_there = !pod.node.empty() && numbers.contains(pod.node);
+      const auto node = is_there ? numbers[pod.node] : pod.own->node;
+      if (node >= nodes_.size()) continue;
+      auto& [share, nodes] = runs[pod.own->run];
+      share = share_of(pod);
+      nodes.insert(node);
+      if (!is_there) nodes_[node].free -= share;
+    }
+    for (const auto& [run, taken] : runs) {
+      Allocation allocation{.pool = pool_.pool.name, .per_node = taken.first};
+      for (const auto node : taken.second) {
+        allocation.nodes.push_back(share_on(node, nodes_[node].own.accelerators, taken.first.accelerators));
+        nodes_[node].own += taken.first;
+      }
+      report.uses.push_back({.run = run, .allocation = std::move(allocation)});
+    }
+  }
+
+  NodeShare share_on(std::uint32_t node, std::uint32_t first, std::uint32_t count) const {
+    NodeShare share{.node = node};
+    for (std::uint32_t i = 0; i < count; ++i) share.accelerators.push_back((first + i) % size_.accelerators);
+    return share;
+  }
+
+  NodeResources beside_own(const PoolNode& node) const {
+    auto rest = size_;
+    return rest -= node.own;
+  }
+
+  // The order does not depend on the site's own pods: runs that are handed over but have no pod yet keep their room.
+  std::vector<NodeResources*> free_in_order() {
+    std::vector<PoolNode*> order;
+    for (auto& node : nodes_) order.push_back(&node);
+    std::ranges::stable_sort(order, std::greater{}, &PoolNode::offered);
+    std::vector<NodeResources*> free;
+    for (auto* node : order) {
+      node->free = lesser(node->free, beside_own(*node));
+      free.push_back(&node->free);
+    }
+    return free;
+  }
+
+  // What is out of reach while nobody uses the pool or the quota stays so.
+  void add_foreign(std::uint32_t number, bool is_idle, LoadReported& report) const {
+    const auto& node = nodes_[number];
+    auto taken = beside_own(node);
+    taken -= node.free;
+    if (taken == NodeResources{}) return;
+    const RunKey key{.job = {.store = {}, .number = std::uint64_t{number_ + 1} << 32 | number}, .epoch = {1}};
+    report.uses.push_back(
+        {.run = key,
+         .foreign = true,
+         .allocation = {.pool = pool_.pool.name,
+                        .per_node = taken,
+                        .nodes = {share_on(number, size_.accelerators - taken.accelerators, taken.accelerators)}},
+         .end = is_idle || !node.closed.empty() ? end_of_time : guessed_end_});
+  }
+
+  // A quota that the site's own runs fill closes nothing: jobs wait for those as at any site.
+  LoadReported::Outlook outlook(const QuotaRoom& room) const {
+    const auto usable = std::ranges::count(nodes_, "", &PoolNode::closed);
+    LoadReported::Outlook told{.pool = pool_.pool.name, .nodes_usable = static_cast<std::uint32_t>(usable)};
+    if (std::ranges::all_of(nodes_, [](const PoolNode& node) { return node.own == NodeResources{}; }))
+      told.closed = room.full;
+    if (usable == 0 && !nodes_.empty()) told.closed = nodes_.front().closed;
+    return told;
+  }
+
+  const PodPool& pool_;
+  const NodeResources size_;
+  const std::size_t number_;
+  const Instant guessed_end_;
+  std::vector<PoolNode> nodes_;
+};
+
+}  // namespace
+
+LoadReported cluster_load(const std::vector<PodPool>& pools, const ClusterFacts& facts, Instant now) {
+  constexpr Duration step = std::chrono::minutes(10);  // so that the report stays the same for a while
+  const Instant guessed_end = Instant{now.time_since_epoch() / step * step} + std::chrono::hours(1);
+  auto uses = uses_by_node(facts);
+  LoadReported report;
+  for (std::size_t pool = 0; pool < pools.size(); ++pool)
+    PoolLoad(pools[pool], pool, guessed_end).add(facts, uses, report);
+  return report;
+}
+
+}  // namespace hansa::kubernetes

@@ -1,0 +1,39 @@
+// One list of a kind of object, and then its watch, for as long as the site runs.
+//
+// A watch that breaks is taken up again at its last version. After 410 the objects are listed again. Attempts that
+// follow each other quickly are spaced out.
+#pragma once
+
+#include <functional>
+#include <string>
+#include <vector>
+
+#include "src/backends/kubernetes/cluster/api_client.hpp"
+#include "src/backends/kubernetes/cluster/wait_limit.hpp"
+
+namespace hansa::kubernetes {
+
+inline constexpr int status_forbidden = 403;
+
+// Page by page. The reply is that of the last page.
+ApiReply list_objects(ApiClient& client, const std::string& path, const StopFlag& stop,
+                      const std::function<void(Json object)>& on_object);
+
+class WatchedKind {
+ public:
+  virtual ~WatchedKind() = default;
+
+  virtual void begin_list() = 0;  // the last one may have failed halfway
+  virtual void add_listed(Json object) = 0;
+  virtual void end_list() = 0;
+  virtual void change(Json object, bool deleted) = 0;
+  // No path may be read. False if the site can't do without.
+  virtual bool do_without() = 0;
+  // Empty: the server answers.
+  virtual void set_problem(const std::string& problem) = 0;
+};
+
+// Follows the first of `paths` that may be read. Returns when `stop` is raised.
+void list_and_watch(ApiClient& client, const std::vector<std::string>& paths, WatchedKind& kind, const StopFlag& stop);
+
+}  // namespace hansa::kubernetes

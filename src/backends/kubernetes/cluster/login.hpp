@@ -1,0 +1,45 @@
+// LoginSource: the current login to the cluster. It reads the kubeconfig again each minute and after a refusal, and
+// runs the exec plugin when its credentials expire. Any thread.
+//
+// Context and namespace stay those of the start: `kubectl config use-context` must not move a running site.
+#pragma once
+
+#include <memory>
+#include <mutex>
+#include <optional>
+
+#include "src/backends/kubernetes/cluster/exec_plugin.hpp"
+#include "src/backends/kubernetes/cluster/kubernetes_settings.hpp"
+#include "src/backends/kubernetes/cluster/tls_context.hpp"
+
+namespace hansa::kubernetes {
+
+struct Login {
+  ClusterAccess access;
+  Credentials credentials;  // the kubeconfig's, or its plugin's
+  TlsContext tls;
+};
+using SharedLogin = std::shared_ptr<const Login>;
+
+Result<ClusterAccess> read_access(const std::string& kubeconfig, const std::string& context);
+
+class LoginSource {
+ public:
+  LoginSource(std::string kubeconfig, ClusterAccess access);
+
+  // The same object for as long as nothing changed. `refused`: one that the server answered with 401.
+  Result<SharedLogin> current(const WaitLimit& limit, const SharedLogin& refused = nullptr);
+
+ private:
+  Status reread();
+  Result<Credentials> credentials(const WaitLimit& limit);
+
+  const std::string kubeconfig_;
+  std::mutex mutex_;
+  ClusterAccess access_;
+  SteadyClock::time_point read_at_ = SteadyClock::now();
+  std::optional<IssuedCredentials> issued_;
+  SharedLogin login_;
+};
+
+}  // namespace hansa::kubernetes

@@ -1,0 +1,62 @@
+#include "src/backends/kubernetes/cluster/node_match.hpp"
+
+#include <algorithm>
+#include <cmath>
+
+namespace hansa::kubernetes {
+namespace {
+
+bool meets_expression(const NodeFacts& node, const Json& expression) {
+  const auto key = string_at(expression, {"key"}), relation = string_at(expression, {"operator"});
+  const auto& values = array_at(expression, {"values"});
+  const bool has = node.labels.contains(key), is_in = has && std::ranges::count(values, Json(node.label(key))) > 0;
+  if (relation == "In" || relation == "NotIn") return is_in == (relation == "In");
+  if (relation == "Exists" || relation == "DoesNotExist") return has == (relation == "Exists");
+  if (!has || values.empty()) return false;
+  const auto own = thousandths_of(node.label(key)), bound = thousandths_of(string_at(values[0], {}));
+  return relation == "Gt" ? own > bound : own < bound;
+}
+
+bool meets_affinity(const NodeFacts& node, const Json& pod_template) {
+  const auto& terms = array_at(pod_template, {"spec", "affinity", "nodeAffinity",
+                                              "requiredDuringSchedulingIgnoredDuringExecution", "nodeSelectorTerms"});
+  return terms.empty() || std::ranges::any_of(terms, [&](const Json& term) {
+           return std::ranges::all_of(array_at(term, {"matchExpressions"}),
+                                      [&](const Json& each) { return meets_expression(node, each); });
+         });
+}
+
+}  // namespace
+
+std::string size_of_node(const NodeFacts& node, const std::string& resource) {
+  const auto size = whole_resources(node.capacity, resource);
+  const auto memory_step = std::lround(4 * std::log2(static_cast<double>(size.memory_mib + 1)));
+  return std::to_string(size.accelerators) + "/" + std::to_string(size.cores) + "/" + std::to_string(memory_step);
+}
+
+bool is_node_of(const PodPool& pool, const NodeFacts& node) {
+  for (const auto& [name, value] : object_at(pool.selector, {})) {
+    if (!node.labels.contains(name) || value != node.label(name)) return false;
+  }
+  if (!meets_affinity(node, pool.pod_template)) return false;
+  if (!pool.node_size.empty()) return pool.node_size == size_of_node(node, pool.resource);
+  return pool.resource.empty() || amount_of(node.capacity, pool.resource) > 0;
+}
+
+bool is_tolerated(const Taint& taint, const PodPool& pool) {
+  return std::ranges::any_of(array_at(pool.tolerations, {}), [&](const Json& each) {
+    const auto key = string_at(each, {"key"}), effect = string_at(each, {"effect"});
+    return (key.empty() || key == taint.key) && (effect.empty() || effect == taint.effect) &&
+           (string_at(each, {"operator"}) == "Exists" || string_at(each, {"value"}) == taint.value);
+  });
+}
+
+std::string why_closed(const NodeFacts& node, const PodPool& pool) {
+  if (node.is_cordoned) return "node(s) were unschedulable";
+  for (const auto& taint : node.taints) {
+    if (!is_tolerated(taint, pool)) return "node(s) had untolerated taint {" + taint.key + ": " + taint.value + "}";
+  }
+  return node.is_ready ? "" : "node(s) were not ready";
+}
+
+}  // namespace hansa::kubernetes

@@ -1,0 +1,20 @@
+// Which nodes belong to a pool, and which of them take its pods.
+#pragma once
+
+#include <string>
+
+#include "src/backends/kubernetes/cluster/cluster_facts.hpp"
+#include "src/backends/kubernetes/cluster/pod_pools.hpp"
+
+namespace hansa::kubernetes {
+
+inline constexpr const char* architecture_label = "kubernetes.io/arch";
+
+// The same for nodes of one size. Memory counts in steps of a fifth, since like machines differ by some MiB.
+std::string size_of_node(const NodeFacts& node, const std::string& resource);
+bool is_node_of(const PodPool& pool, const NodeFacts& node);
+bool is_tolerated(const Taint& taint, const PodPool& pool);
+// Why it takes no pod of the pool now, in the scheduler's words; empty if it does.
+std::string why_closed(const NodeFacts& node, const PodPool& pool);
+
+}  // namespace hansa::kubernetes

@@ -1,0 +1,29 @@
+// Pools for a site whose operator declares none: from the cluster's nodes, or from the namespace's quota.
+#pragma once
+
+#include <functional>
+#include <string>
+#include <vector>
+
+#include "src/backends/kubernetes/cluster/cluster_facts.hpp"
+#include "src/backends/kubernetes/cluster/pod_pools.hpp"
+
+namespace hansa::kubernetes {
+
+// The extended resource that the model's vendor uses; empty: not known.
+std::string usual_resource(const std::string& model);
+// The value of the label kubernetes.io/arch.
+std::string cluster_architecture(const Pool& pool);
+
+// Adds what the operator set for a pool of that name.
+using ApplySettings = std::function<Status(PodPool&)>;
+
+// One pool for each kind of node: its accelerators and their product, its size and its architecture. If all nodes have
+// accelerators, jobs without any get pools on the same nodes. `named`: kubernetes.resources.
+Result<std::vector<PodPool>> pools_of_nodes(const ClusterFacts& facts, const std::vector<std::string>& named,
+                                            const ApplySettings& apply);
+// One pool for each kind of accelerator in the quota, and one without. The size of their nodes is a guess.
+Result<std::vector<PodPool>> pools_of_quota(const ClusterFacts& facts, const std::vector<std::string>& named,
+                                            const ApplySettings& apply);
+
+}  // namespace hansa::kubernetes

@@ -1,0 +1,14 @@
+// Whether the site's login may do what the backend needs.
+#pragma once
+
+#include <string>
+#include <vector>
+
+#include "src/backends/kubernetes/cluster/api_client.hpp"
+
+namespace hansa::kubernetes {
+
+// One sentence for each right that is missing; or one that says why the API server could not be asked.
+std::vector<std::string> missing_rights(ApiClient& client);
+
+}  // namespace hansa::kubernetes

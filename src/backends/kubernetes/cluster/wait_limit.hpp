@@ -1,0 +1,46 @@
+// How long a blocking call may wait: until a deadline, or until another thread ends it.
+#pragma once
+
+#include <poll.h>
+
+#include <atomic>
+#include <chrono>
+#include <span>
+#include <vector>
+
+#include "hansa/types/result.hpp"
+#include "src/os/fd.hpp"
+
+namespace hansa::kubernetes {
+
+using SteadyClock = std::chrono::steady_clock;
+
+// Any thread. Once raised, it stays raised.
+class StopFlag {
+ public:
+  StopFlag();
+
+  void raise();
+  bool is_raised() const { return is_raised_; }
+  int fd() const { return event_.get(); }  // readable once raised
+
+ private:
+  Fd event_;
+  std::atomic<bool> is_raised_ = false;
+};
+
+struct WaitLimit {
+  SteadyClock::time_point deadline;
+  std::vector<const StopFlag*> stops = {};
+
+  // An error once the limit is reached.
+  Status check() const;
+  // Until one of them has its events. Sets their `revents`.
+  Status wait_for(std::span<pollfd> watched) const;
+  Status wait_for(int fd, short events) const;
+  // False if the limit came first.
+  bool sleep_until(SteadyClock::time_point end) const;
+  WaitLimit at_most(SteadyClock::duration time) const;
+};
+
+}  // namespace hansa::kubernetes
