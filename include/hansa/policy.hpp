@@ -83,6 +83,8 @@ class Policy {
   virtual double price_of(const Pool& pool) const { return pool.price_per_unit_hour; }
   // What this site's own users pay for a unit and hour, averaged over a run's start and length.
   virtual double own_price(const Pool& pool, WallTime, Duration) const { return price_of(pool); }
+  // The moments between these two at which a price may change, ascending.
+  virtual std::vector<WallTime> price_changes(WallTime, WallTime) const { return {}; }
   // The most that an origin may owe this site, in millionths of this site's currency; nothing: no limit.
   virtual std::optional<std::int64_t> credit_limit(const SiteName&) const { return std::nullopt; }
   // The most that all jobs submitted inside one job may cost together, likewise.

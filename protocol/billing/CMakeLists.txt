@@ -5,6 +5,6 @@ target_compile_options(hansa_charges PRIVATE $<$<CXX_COMPILER_ID:GNU>:-Wno-maybe
 
 hansa_library(hansa_billing
   SOURCES billing.cpp bills.cpp booking.cpp budget_choice.cpp budgets.cpp calls.cpp calls_bills.cpp
-    calls_budgets.cpp charge_lists.cpp credit.cpp funding.cpp funding_waits.cpp job_costs.cpp list_sync.cpp
+    calls_budgets.cpp carbon.cpp cost_caps.cpp charge_lists.cpp credit.cpp funding.cpp funding_waits.cpp job_costs.cpp list_sync.cpp
     list_sync_intake.cpp metering.cpp pricing.cpp recovery.cpp reservations.cpp
   LINKS hansa_charges hansa_copies hansa_handoff)

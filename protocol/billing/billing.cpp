@@ -11,7 +11,10 @@ namespace hansa {
 void Billing::restore(const billing::Documents& documents, Effects& out) {
   const auto families = [this] {
     std::set<std::uint64_t> alive;
-    for (const auto& [id, job] : origin.jobs()) alive.insert({id.number, job.record.request->home->family});
+    for (const auto& [id, job] : origin.jobs()) {
+      alive.insert({id.number, job.record.request->home->family});
+      for (const auto& cap : job.record.request->home->cost_caps) alive.insert(cap.job);
+    }
     return alive;
   };
   lists.restore(documents);
@@ -90,7 +93,7 @@ bool Billing::admit(const SiteName& from, AwardTask& task) const {
   if (task.agreement->signature.is_zero() || !terms.exists())
     task.agreement = terms.exists() ? Shared(Agreement{.terms = terms}) : Shared<Agreement>();
   return task.agreement->terms == terms && task.agreement->budget.size() <= budget_bytes_max &&
-         !credit.refuse(from, terms.most());
+         task.agreement->cost_caps.size() <= cost_caps_max && !credit.refuse(from, terms.most());
 }
 
 void Billing::complete(Now now, Effects& out) {

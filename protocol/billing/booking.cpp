@@ -48,7 +48,8 @@ void Booking::write(Now now, const ChargeList& list, const Charge& charge, Effec
   if (list.origin != site_.self) return;
   reservations_.release(charge.run, out);
   budgets_.charge(now, charge.agreement, charge.amount, out);
-  if (!row.budget.empty() && !charge.amount.is_zero()) seal(now, {row}, out);
+  const bool is_limited = !row.budget.empty() || !charge.agreement.cost_caps.empty();
+  if (is_limited && !charge.amount.is_zero()) seal(now, {row}, out);
 }
 
 void Booking::receive(Now now, const SignedCharge& charge, Effects& out) {
@@ -93,7 +94,7 @@ Agreement Booking::judge_run(const ChargeList& list, ChargeRow& row, Effects& ou
   return agreed;
 }
 
-// Nothing is set aside for an increase, so it is booked only as far as the budget still covers it.
+// Nothing is set aside for an increase, so it is booked only as far as the budget and --max-cost still cover it.
 Agreement Booking::judge_correction(Now now, const ChargeList& list, ChargeRow& row) const {
   const auto& correction = row.charge.value;
   const auto lines = lists_.of_run(site_.self, correction.run);
@@ -108,13 +109,16 @@ Agreement Booking::judge_correction(Now now, const ChargeList& list, ChargeRow& 
   }
   const bool as_agreed = first.fault == ChargeFault::none;
   const auto& agreed = first.charge.value.agreement;
-  const auto covered = std::max(budgets_.available(now, first.budget).value_or(amount_max), Amount{});
+  const auto caps = as_agreed ? agreed.cost_caps : std::vector<CostCap>();
+  const auto covered = std::max(std::min(budgets_.available(now, first.budget).value_or(amount_max),
+                                         budgets_.caps().available(caps).value_or(amount_max)),
+                                Amount{});
   const auto most = std::min(as_agreed ? agreed.terms.most() : first.booked.amount, booked + covered);
   row.user = first.user;
   row.booked.amount = std::clamp(asked, Amount{}, most) - booked;
   row.fault = booked + row.booked.amount == asked ? ChargeFault::none : ChargeFault::beyond_terms;
   const auto month = row.booked.amount > Amount{} ? site_.month_at(now.wall) : first.award_month;
-  return {.budget = first.budget, .month = month, .family = as_agreed ? agreed.family : 0};
+  return {.budget = first.budget, .month = month, .family = as_agreed ? agreed.family : 0, .cost_caps = caps};
 }
 
 // While no holder is reachable, an earlier one gets the copy later.

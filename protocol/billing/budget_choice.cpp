@@ -45,11 +45,14 @@ Result<std::vector<Reason>> choose_budget(Now now, const Billing& books, const C
     return refusal({ReasonCode::budget_required, {{"user", person_of(*request)}}});
   if (budget && budget->closed) return refusal({ReasonCode::budget_closed, {{"budget", budget->name}}});
   const auto name = budget ? budget->name : "";
+  const auto caps = inherit_caps(parent ? &parent->record : nullptr, request->home->cost_caps);
+  if (!caps) return caps.error();
   if (const auto family = family_of_children(books.site, parent);
-      request->home->budget != name || request->home->family != family) {
+      request->home->budget != name || request->home->family != family || request->home->cost_caps != *caps) {
     auto& home = request.edit().home.edit();
     home.budget = name;
     home.family = family;
+    home.cost_caps = *caps;
   }
   std::vector<Reason> warnings;
   if (!budget) return warnings;

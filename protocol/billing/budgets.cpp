@@ -11,6 +11,7 @@ void Budgets::restore(const Documents& documents, const std::function<std::set<s
                       Effects& out) {
   for (const auto& record : budget_table.load(documents)) records_[record.budget.name] = record;
   for (const auto& entry : entry_table.load(documents)) entries_[entry.budget][entry.reference] = entry;
+  caps_.restore(documents, families, out);
   const auto kept = family_table.load(documents);
   if (kept.empty()) return;
   const auto alive = families();
@@ -68,6 +69,7 @@ void Budgets::set_aside(const Agreement& agreement, Amount amount) {
 void Budgets::charge(Now now, const Agreement& agreement, Amount amount, Effects& out) {
   if (amount.is_zero()) return;
   if (amount < Amount{}) raised_.insert(agreement.budget);
+  caps_.charge(agreement, amount, out);
   if (const auto family = agreement.family; family != 0)
     family_table.put(std::to_string(family), {family, families_[family].charged += amount}, out);
   if (agreement.budget.empty()) return;

@@ -12,6 +12,7 @@
 #include <vector>
 
 #include "protocol/billing/context.hpp"
+#include "protocol/billing/cost_caps.hpp"
 #include "protocol/billing/records.hpp"
 
 namespace hansa::billing {
@@ -39,6 +40,8 @@ class Budgets {
   // Budgets that have more available than at the last call; the empty name stands for jobs without one.
   std::set<std::string> take_raised() { return std::exchange(raised_, {}); }
 
+  CostCaps& caps() { return caps_; }
+  const CostCaps& caps() const { return caps_; }
   const std::map<std::string, BudgetRecord>& all() const { return records_; }
   const Budget* find(const std::string& name) const;
   // By its name, or by one of its accounts.
@@ -65,6 +68,7 @@ class Budgets {
     Amount set_aside;
   };
   std::map<std::uint64_t, Family> families_;
+  CostCaps caps_;
   std::set<std::string> raised_;
 };
 

@@ -146,8 +146,11 @@ Status CallHandler::operator()(const CorrectCharge& call) {
     if (row.charge.value.says_the_same_as(line)) return show_repeated(**found);
     sum += row.charge.value.amount;
   }
-  if (auto valid = check_amount("amount", line.amount, Amount{} - sum, line.agreement.terms.most() - sum); !valid)
-    return valid;
+  auto most = line.agreement.terms.most() - sum;
+  if (const auto left = books.budgets.caps().available(line.agreement.cost_caps);
+      left && list.origin == books.site.self)
+    most = std::min(most, std::max(*left, Amount{}));
+  if (auto valid = check_amount("amount", line.amount, Amount{} - sum, most); !valid) return valid;
   books.booking.write(now, list, line, out);
   return show(**found);
 }

@@ -8,7 +8,7 @@
 namespace hansa::billing {
 
 static bool is_limited(const JobRequest& request) {
-  return !request.home->budget.empty() || request.home->family != 0;
+  return !request.home->budget.empty() || request.home->family != 0 || !request.home->cost_caps.empty();
 }
 
 Terms Funding::terms_of(const JobRequest& request, const HomeOffer& offer) const {
@@ -35,8 +35,12 @@ std::optional<Reason> Funding::why_not_taken(Now now, const JobRequest& request,
     return Reason(ReasonCode::other_currency, {{"theirs", terms.price.currency}, {"ours", own}});
   if (!is_limited(request) || jobs.empty()) return std::nullopt;
   if (std::any_of(jobs.begin(), jobs.end(), [&](const JobId& id) { return covers(now, id, bid); })) return std::nullopt;
-  return Reason(ReasonCode::bid_not_covered,
-                {{"most", format_money({terms_of(request, bid).most(), site_.options.currency})}});
+  const auto most = terms_of(request, bid).most();
+  const auto shown = [&](Amount amount) { return format_money({std::max(amount, Amount{}), site_.options.currency}); };
+  const auto* first = origin_.find(jobs.front());
+  if (const auto left = first ? left_by_caps(first->record) : std::nullopt; left && *left < most)
+    return Reason(ReasonCode::bid_above_max_cost, {{"most", shown(most)}, {"left", shown(*left)}});
+  return Reason(ReasonCode::bid_not_covered, {{"most", shown(most)}});
 }
 
 // A budget keeps its currency when the site changes to another.
@@ -47,16 +51,26 @@ bool Funding::is_blocked(const std::string& budget) const {
          !currencies_match(found->currency, site_.options.currency);
 }
 
+// After a restore, what a job has spent is known only when all hosts have answered.
+bool Funding::is_blocked(const JobHome& home) const {
+  return is_blocked(home.budget) || (!home.cost_caps.empty() && !recovery_.is_complete());
+}
+
+std::optional<Amount> Funding::left_by_caps(const JobRecord& job) const {
+  return budgets_.caps().available(caps_of(job), reservations_.passed_on_by(job));
+}
+
 Amount Funding::available_to(Now now, const JobRecord& job) const {
   const auto& home = *job.request->home;
   const auto freed = reservations_.passed_on_by(job);
-  return std::min(budgets_.available(now, home.budget, freed).value_or(amount_max),
-                  budgets_.available_to_family(home.family, freed).value_or(amount_max));
+  return std::min({budgets_.available(now, home.budget, freed).value_or(amount_max),
+                   budgets_.available_to_family(home.family, freed).value_or(amount_max),
+                   left_by_caps(job).value_or(amount_max)});
 }
 
 bool Funding::may_ask(Now now, const JobId& id) {
   const auto& job = origin_.find(id)->record;
-  if (!is_blocked(job.request->home->budget)) return true;
+  if (!is_blocked(*job.request->home)) return true;
   wait(now, job, {}, {});
   return false;
 }
@@ -71,11 +85,13 @@ bool Funding::covers(Now now, const JobId& id, const HomeOffer& offer) {
   return is_covered;
 }
 
-Agreement Funding::agreement_on(Now now, const JobRequest& request, const HomeOffer& offer) const {
+Agreement Funding::agreement_on(Now now, const JobRecord& job, const HomeOffer& offer) const {
+  const auto& request = *job.request;
   return {.terms = terms_of(request, offer),
           .budget = request.home->budget,
           .month = site_.month_at(now.wall),
-          .family = request.home->family};
+          .family = request.home->family,
+          .cost_caps = caps_of(job)};
 }
 
 // A run at home has its terms in its own record, so without a limit it needs no reservation.
@@ -83,8 +99,8 @@ Shared<Agreement> Funding::award(Now now, const JobId& id, const HomeOffer& offe
   const auto& job = origin_.find(id)->record;
   const auto* away = std::get_if<Awarding>(&job.state);
   const bool is_reserved = away != nullptr || is_limited(*job.request);
-  if (!is_reserved && !offer.terms->involves_money()) return {};
-  if (auto agreement = agreement_on(now, *job.request, offer); agreement != *last_) last_ = std::move(agreement);
+  if (!is_reserved && !offer.terms->involves_money() && !job.request->wishes.tells_pools_apart()) return {};
+  if (auto agreement = agreement_on(now, job, offer); agreement != *last_) last_ = std::move(agreement);
   if (!is_reserved) return last_;
   Reservation reservation{.run = {id, job.epoch},
                           .host = site_.self,
@@ -104,7 +120,7 @@ Shared<Agreement> Funding::award(Now now, const JobId& id, const HomeOffer& offe
 void Funding::move(Now now, const JobId& id, const HomeOffer& offer, Effects& out) {
   const auto& job = origin_.find(id)->record;
   if (!is_limited(*job.request)) return;
-  const auto agreement = agreement_on(now, *job.request, offer);
+  const auto agreement = agreement_on(now, job, offer);
   // What the waiting run has counts only as far as its release would make it available.
   const auto* waiting = reservations_.find({id, job.epoch});
   auto passed_on = waiting ? waiting->amount : Amount{};

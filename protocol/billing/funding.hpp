@@ -1,5 +1,5 @@
-// Funding: whether a job's budget covers an offer, the money that is set aside for it, and the jobs that wait for
-// money.
+// Funding: whether a job's budget and its --max-cost cover an offer, the money that is set aside for it, and the jobs
+// that wait for money.
 //
 // Invariant: after each award, charged + set aside ≤ allowance + entries + overdraft.
 #pragma once
@@ -62,8 +62,10 @@ class Funding {
   };
 
   bool is_blocked(const std::string& budget) const;
+  bool is_blocked(const JobHome& home) const;
+  std::optional<Amount> left_by_caps(const JobRecord& job) const;
   Amount available_to(Now now, const JobRecord& job) const;
-  Agreement agreement_on(Now now, const JobRequest& request, const HomeOffer& offer) const;
+  Agreement agreement_on(Now now, const JobRecord& job, const HomeOffer& offer) const;
   void wait(Now now, const JobRecord& job, const SiteName& site, const Terms& terms);
   void end_wait(const JobId& id);
   void wake_covered(Now now, const std::string& budget, std::vector<JobId>& woken) const;

@@ -55,6 +55,7 @@ void Funding::wake_covered(Now now, const std::string& budget, std::vector<JobId
   for (const auto& [most, id] : line->second) {
     if (most > left) return;
     const auto* job = origin_.find(id);
+    if (job != nullptr && is_blocked(*job->record.request->home)) continue;
     if (job != nullptr && most > std::max(available_to(now, job->record), Amount{})) continue;
     left -= most;
     woken.push_back(id);
@@ -92,9 +93,11 @@ void Funding::explain(Now now, JobView& view) const {
   if (found == waits_.end() || job == nullptr) return;
   const auto& [budget, site, terms] = found->second;
   const auto available = available_to(now, job->record);
-  if (!is_blocked(budget) && terms.most() <= available) return;
+  const bool blocked = is_blocked(*job->record.request->home);
+  if (!blocked && terms.most() <= available) return;
   view.reason = {ReasonCode::budget, {{"budget", budget}}};
-  if (is_blocked(budget)) {
+  if (blocked) {
+    if (budget.empty()) view.reason = ReasonCode::max_cost;
     const auto awaited = recovery_.awaited();
     view.next = awaited.empty() ? Reason(ReasonCode::budget_closed, {{"budget", budget}})
                                 : Reason(ReasonCode::charges_awaited, {{"site", awaited.front().value}});
@@ -103,9 +106,11 @@ void Funding::explain(Now now, JobView& view) const {
   const auto& currency = site_.or_own(terms.price.currency);
   const auto missing = terms.most() - available;
   const bool is_capped = available < budgets_.available(now, budget).value_or(amount_max);
-  if (is_capped) view.reason = ReasonCode::descendants_cost;
+  const bool by_max_cost = left_by_caps(job->record) == available;
+  if (is_capped) view.reason = by_max_cost ? ReasonCode::max_cost : ReasonCode::descendants_cost;
+  const auto next_if_capped = by_max_cost ? ReasonCode::next_max_cost : ReasonCode::next_descendants_cost;
   view.reason.values.emplace_back("missing", format_amount(missing));
-  view.next = {is_capped ? ReasonCode::next_descendants_cost : ReasonCode::next_budget,
+  view.next = {is_capped ? next_if_capped : ReasonCode::next_budget,
                {{"budget", budget},
                 {"most", format_money({terms.most(), currency})},
                 {"missing", format_money({missing, currency})}}};

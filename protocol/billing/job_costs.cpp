@@ -28,7 +28,7 @@ void add_charges(const Billing& books, const JobView& view, const JobId& id, Job
 
 void add_set_aside(const Billing& books, const JobId& id, JobCost& cost) {
   for (const auto* each : books.reservations.of_job(id)) {
-    if (!each->agreement.budget.empty()) cost.set_aside += each->amount;
+    if (!each->agreement.budget.empty() || !each->agreement.cost_caps.empty()) cost.set_aside += each->amount;
     if (!cost.terms.exists()) cost.terms = each->agreement.terms;
   }
 }
@@ -75,16 +75,16 @@ void add_cost(Now now, const Billing& books, JobView& view) {
     view.cost = std::move(cost);
 }
 
-// An award passes over offers that the budget does not cover. The estimate is then the earliest of the others.
-void choose_covered(Quote& quote) {
+// An award passes over offers that the budget or --max-cost does not cover, and takes the best of the others.
+void choose_covered(Quote& quote, Amount available) {
   const auto is_covered = [&](const QuoteLine& line) {
-    return line.offers && line.terms.most() <= std::max(quote.available.amount, Amount{});
+    return line.offers && line.terms.most() <= std::max(available, Amount{});
   };
   auto& lines = quote.lines;
   const auto chosen = std::find_if(lines.begin(), lines.end(), [](const QuoteLine& line) { return line.chosen; });
   if (chosen == lines.end() || is_covered(*chosen)) return;
   chosen->chosen = false;
-  const auto rank = [&](const QuoteLine& line) { return std::pair(!is_covered(line), line.start); };
+  const auto rank = [&](const QuoteLine& line) { return std::pair(!is_covered(line), line.rank); };
   auto& next =
       *std::min_element(lines.begin(), lines.end(), [&](const auto& a, const auto& b) { return rank(a) < rank(b); });
   next.chosen = is_covered(next);
@@ -102,8 +102,10 @@ void add_costs(Now now, const Billing& books, ApiAnswer& answer) {
 
 void add_costs(Now now, const Billing& books, const JobRequest& request, Quote& quote) {
   quote.budget = request.home->budget;
-  const auto available = books.budgets.available(now, quote.budget);
+  auto available = books.budgets.available(now, quote.budget);
   quote.available = {available.value_or(Amount{}), books.site.options.currency};
+  quote.max_cost = books.budgets.caps().available(request.home->cost_caps);
+  if (quote.max_cost) available = std::min(*quote.max_cost, available.value_or(amount_max));
   for (auto& line : quote.lines) {
     if (!line.offers) continue;
     line.terms = books.funding.terms_of(
@@ -111,7 +113,7 @@ void add_costs(Now now, const Billing& books, const JobRequest& request, Quote& 
     line.terms.price.currency = books.site.or_own(line.terms.price.currency);
     if (available) line.time_covered = time_covered(line.terms, *available);
   }
-  if (available) choose_covered(quote);
+  if (available) choose_covered(quote, *available);
 }
 
 }  // namespace hansa::billing

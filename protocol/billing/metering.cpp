@@ -1,6 +1,7 @@
 #include "protocol/billing/metering.hpp"
 
 #include "hansa/types/job_rights.hpp"
+#include "protocol/billing/carbon.hpp"
 #include "protocol/billing/pricing.hpp"
 #include "protocol/billing/rules.hpp"
 
@@ -96,6 +97,9 @@ void Metering::charge(Now now, const RunRecord& run, const RunMarks& marks, cons
   // A free run may use any pool, and one from an older journal has no terms.
   if (pool && !is_shared && !line.agreement.terms.involves_money())
     line.agreement.terms = terms_in(*pool, shape, run.request->resources, {});
+  if (const auto time = outcome.usage.elapsed; pool != nullptr && time > Duration{0})
+    line.energy =
+        energy_per_hour(site_.options, *pool, line.billed_units, outcome.started, time).times(seconds(time) / 3600);
   measure(line, outcome, marks.stopped, marks.checkpoint);
   booking_.write(now,
                  {.kind = is_shared ? ListKind::shared : ListKind::host_only,

@@ -4,6 +4,7 @@
 #include <cstdint>
 #include <string>
 #include <string_view>
+#include <vector>
 
 namespace hansa {
 
@@ -16,6 +17,8 @@ struct BillingOptions {
   std::string legal_name;               // of the site's owner, for bills
   bool budget_required = false;         // a job without a budget is refused
   std::uint32_t warn_percent = 10;      // members are warned when less of a budget is left
+  // Grams of CO2 for a kWh: one value, or one for each hour of the local day. Empty: unknown.
+  std::vector<double> carbon_by_hour = {};
 };
 
 }  // namespace hansa

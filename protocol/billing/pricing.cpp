@@ -71,11 +71,15 @@ const Pool* pool_named(const std::vector<Pool>& pools, const std::string& name) 
   return found == pools.end() ? nullptr : &*found;
 }
 
-std::vector<std::string> pools_for(const Agreement& agreement, const std::vector<Pool>& pools,
-                                   std::vector<std::string> allowed) {
+bool stays_in_pool(const JobRequest& request, const std::string& currency) {
+  const auto& home = *request.home;
+  return !currency.empty() || !home.budget.empty() || !home.cost_caps.empty() || request.wishes.tells_pools_apart();
+}
+
+std::vector<std::string> pools_for(const JobRequest& request, const Agreement& agreement,
+                                   const std::vector<Pool>& pools, std::vector<std::string> allowed) {
   const auto& terms = agreement.terms;
-  const bool is_paid = !terms.price.currency.empty() || !agreement.budget.empty();
-  if (is_paid && pool_named(pools, terms.pool) != nullptr) return {terms.pool};
+  if (stays_in_pool(request, terms.price.currency) && pool_named(pools, terms.pool) != nullptr) return {terms.pool};
   return allowed;
 }
 

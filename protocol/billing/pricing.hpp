@@ -22,9 +22,11 @@ Duration time_covered(const Terms& terms, Amount available);
 
 // Null when there is none.
 const Pool* pool_named(const std::vector<Pool>& pools, const std::string& name);
-// A price is for one pool, so a run that is paid in a currency or from a budget stays there. Others may use `allowed`.
-std::vector<std::string> pools_for(const Agreement& agreement, const std::vector<Pool>& pools,
-                                   std::vector<std::string> allowed);
+// A price is for one pool, so a run that is paid in a currency or from a budget stays there. So does one that chose it.
+bool stays_in_pool(const JobRequest& request, const std::string& currency);
+// `allowed` for a run that does not.
+std::vector<std::string> pools_for(const JobRequest& request, const Agreement& agreement,
+                                   const std::vector<Pool>& pools, std::vector<std::string> allowed);
 
 ChargeCause cause_of(const Outcome& outcome);
 // Fills in what the outcome says, the billed time and the amount, from the charge's agreement, cause and units.

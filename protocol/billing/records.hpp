@@ -62,6 +62,7 @@ struct Reservation {
   HANSA_FIELDS(run, host, host_key, host_store, user, agreement, amount)
 };
 
+// What the descendants of a job were charged; under a --max-cost, the job itself too.
 struct FamilyRecord {
   std::uint64_t family = 0;
   Amount charged;
@@ -134,6 +135,7 @@ inline constexpr Table<BudgetRecord> budget_table{"billing/budget/"};
 inline constexpr Table<BudgetEntry> entry_table{"billing/entry/"};
 inline constexpr Table<Reservation> reservation_table{"billing/reservation/"};
 inline constexpr Table<FamilyRecord> family_table{"billing/family/"};
+inline constexpr Table<FamilyRecord> cap_table{"billing/cap/"};
 inline constexpr Table<RunMarks> marks_table{"billing/run/"};
 inline constexpr Table<Bill> bill_table{"billing/bill/"};
 inline constexpr Table<RecoveryRecord> recovery_table{"billing/recovery"};

@@ -11,6 +11,7 @@ void Reservations::restore(const Documents& documents, Effects& out) {
   for (const auto& each : kept) {
     all_[each.run] = each;
     budgets_.set_aside(each.agreement, each.amount);
+    budgets_.caps().hold(each);
     const auto* job = origin_.find(each.run.job);
     if (job && job->record.epoch == each.run.epoch && std::holds_alternative<Awarding>(job->record.state))
       unconfirmed_.insert(each.run);
@@ -21,7 +22,9 @@ void Reservations::restore(const Documents& documents, Effects& out) {
 void Reservations::put(const Reservation& reservation, Effects& out) {
   auto& kept = all_[reservation.run];
   budgets_.set_aside(kept.agreement, Amount{} - kept.amount);
+  budgets_.caps().release(kept);
   kept = reservation;
+  budgets_.caps().hold(kept);
   budgets_.open_month(kept.agreement, out);
   budgets_.set_aside(kept.agreement, kept.amount);
   if (keeps(MoneyRule::award_is_recorded)) reservation_table.put(file_name(kept.run), kept, out);
@@ -36,6 +39,7 @@ void Reservations::release(const RunKey& run, Effects& out) {
   const auto gone = all_.extract(run);
   if (!gone) return;
   budgets_.set_aside(gone.mapped().agreement, Amount{} - gone.mapped().amount);
+  budgets_.caps().release(gone.mapped());
   unconfirmed_.erase(run);
   given_up_.erase(run);
   reservation_table.drop(file_name(run), out);

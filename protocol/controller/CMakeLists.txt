@@ -5,9 +5,10 @@ hansa_library(hansa_controller
     api/array_views.cpp api/confinement.cpp api/copy_views.cpp api/job_actions.cpp api/job_lookup.cpp api/job_outlook.cpp api/job_queries.cpp api/job_selection.cpp api/job_submission.cpp api/job_views.cpp api/job_waits.cpp api/site_actions.cpp api/site_health.cpp api/site_queries.cpp
     custody/adopted_reruns.cpp custody/custody_service.cpp custody/daemon_watch.cpp custody/journal_guard.cpp
     custody/journal_marks.cpp custody/restored_jobs.cpp
-    hosting/bid_responder.cpp hosting/guest_return.cpp hosting/maintenance_planner.cpp hosting/run_queue.cpp
-    placement/eligibility.cpp placement/eligibility_needs.cpp
-    placement/home_offers.cpp placement/market_facts.cpp placement/own_load.cpp
+    hosting/bid_responder.cpp hosting/guest_return.cpp hosting/maintenance_planner.cpp hosting/pool_offers.cpp
+    hosting/run_queue.cpp
+    placement/deadlines.cpp placement/eligibility.cpp placement/eligibility_needs.cpp
+    placement/home_offers.cpp placement/market_facts.cpp placement/model_speeds.cpp placement/own_load.cpp
     placement/placer.cpp placement/promise_tracker.cpp placement/quotes.cpp placement/transfer_speeds.cpp
     policy/guest_use.cpp policy/site_policy.cpp policy/user_quotas.cpp policy/user_use.cpp
     trust/peer_directory.cpp trust/site_checks.cpp trust/trust_service.cpp

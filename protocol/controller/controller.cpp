@@ -85,6 +85,10 @@ void Controller::restore(Now now, StoredState stored, Effects& out) {
     const auto* job = origin_.find(run.key.job);
     if (job && job->record.request == run.request) run.request = job->record.request;
   }
+  for (const auto& [id, job] : origin_.jobs()) {
+    if (const auto* ended = std::get_if<Ended>(&job.record.state))
+      placement_.models.learn(*job.record.request, ended->host, *ended->outcome);
+  }
   host_.restore(now, std::move(stored.runs), out);
   queue_.recall_run_times();
   restored_.restore(stored.documents);
@@ -250,6 +254,7 @@ void Controller::tick_work(Now now, Effects& out) {
     billing_->sync.tick(now, out);
   }
   for (const auto& id : placement_.home.take_due(now.instant)) origin_.look_again(id);
+  for (const auto& id : placement_.deadlines.take_due(now.instant)) origin_.look_again(id);
   if (marks_.deadline().value_or(end_of_time) <= now.instant) mark_journal(now, out);
 }
 
@@ -282,6 +287,7 @@ std::optional<Instant> Controller::deadline() const {
   sooner(placement_.market.deadline());
   sooner(promises_.deadline());
   sooner(placement_.home.deadline());
+  sooner(placement_.deadlines.deadline());
   if (condition_.ready) sooner(publisher_.deadline());
   return first;
 }
@@ -339,13 +345,10 @@ void Controller::follow_maintenance(Now now) {
   const auto& when = condition_.maintenance;
   if (when == planned_for_) return;
   planned_for_ = when;
-  const auto instant_of = [&](WallTime at) {
-    return now.instant + std::chrono::milliseconds(at.unix_ms - now.wall.unix_ms);
-  };
   std::optional<MaintenanceWindow> window;
   if (when.planned()) {
-    const auto from = instant_of(when.from);
-    window = {.from = from, .until = when.until.known() ? instant_of(when.until) : from + unknown_length};
+    const auto from = instant_of(now, when.from);
+    window = {.from = from, .until = when.until.known() ? instant_of(now, when.until) : from + unknown_length};
   }
   planner_.set_window(window);
   queue_.put_waiting(now);

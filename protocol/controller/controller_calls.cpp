@@ -23,7 +23,15 @@ void Controller::call(Now now, Ticket ticket, const Caller& caller, const ApiCal
 }
 
 void Controller::ask(Now now, Ticket ticket, const Caller& caller, const SubmitJobs& call, Effects& out) {
-  reply(out, ticket, submission_.submit(now, caller, call, out));
+  auto answer = submission_.submit(now, caller, call, out);
+  auto* submitted = answer ? &std::get<Submitted>(*answer) : nullptr;
+  if (submitted && submitted->request->wishes.deadline.known()) {
+    const auto& request = *submitted->request;
+    if (const auto start = placement_.market.late_start(now, request, placement_.home.offers(now, request)))
+      submitted->deadline_warning = {ReasonCode::deadline_at_risk,
+                                     {{"deadline", format_utc_seconds(request.wishes.deadline)}, {"start_s", *start}}};
+  }
+  reply(out, ticket, std::move(answer));
 }
 void Controller::ask(Now now, Ticket ticket, const Caller& caller, const GetJob& call, Effects& out) {
   job_queries_.get(now, ticket, caller, call, out);
@@ -57,6 +65,8 @@ void Controller::ask(Now now, Ticket ticket, const Caller&, const GetFigures&, E
 
 void Controller::ask(Now now, Ticket ticket, const Caller& caller, const QuoteJob& call, Effects& out) {
   if (auto error = submission_.refuse(now, caller, *call.request, call.needs))
+    return reply(out, ticket, std::move(*error));
+  if (auto error = refuse_deadline(now, *call.request, call.request->resources.time_limit))
     return reply(out, ticket, std::move(*error));
   auto request = placement_.eligibility.narrowed(call.request, call.needs);
   mark_new_job(caller, request);

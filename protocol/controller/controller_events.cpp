@@ -157,6 +157,10 @@ void Controller::on(Now now, const SiteName& from, const Progress& m, Effects& o
   origin_.step(now, from, m, out);
 }
 void Controller::on(Now now, const SiteName& from, const Finished& m, Effects& out) {
+  const auto* job = origin_.find(m.run.job);
+  const auto* host = job ? host_of(job->record.state) : nullptr;
+  if (host && *host == from && job->record.epoch == m.run.epoch)
+    placement_.models.learn(*job->record.request, from, m.outcome);
   billing_->hear(now, from, m, out);
   origin_.run_seen(now, from, m.run, out);
   promises_.hear(now, from, m);

@@ -136,8 +136,10 @@ void drop_waiting_tasks(JobRecord& record) {
 
 void Origin::to_cancelled(Now now, Job& job, Effects& out) {
   drop_waiting_tasks(job.record);
-  to_ended(now, job, Outcome{.state = FinalState::cancelled, .reason = ReasonCode::cancelled, .ended = now.wall}, {},
-           out);
+  const auto start_by = job.record.request->wishes.start_by;
+  const bool is_overdue = start_by.known() && now.wall >= start_by && !job.record.cancel_wished;
+  const auto why = is_overdue ? ReasonCode::deadline_missed : ReasonCode::cancelled;
+  to_ended(now, job, Outcome{.state = FinalState::cancelled, .reason = why, .ended = now.wall}, {}, out);
 }
 
 void Origin::back(Now now, Job& job, const Reason& reason, Effects& out) {

@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <cmath>
 
+#include "protocol/wire/limits.hpp"
+
 namespace hansa {
 namespace {
 
@@ -17,11 +19,41 @@ AskedSite* Call::find(const SiteName& site) {
   return found == asked.end() ? nullptr : &*found;
 }
 
+bool Call::has_bid(const SiteName& site, const Bid& bid) const {
+  return std::ranges::any_of(asked, [&](const AskedSite& each) {
+    if (each.site != site || !each.bid || each.bid->bids != bid.bids) return false;
+    return !bid.bids.empty() || (each.bid->pool == bid.pool && each.bid->deferred == bid.deferred);
+  });
+}
+
+AskedSite* Call::place_for(const SiteName& site, const Bid& bid) {
+  auto* first = find(site);
+  if (first == nullptr || !first->has_answered()) return first;
+  if (has_answered(*first) || has_bid(site, bid)) return nullptr;
+  auto further = *first;
+  further.expected_units = 0;
+  asked.push_back(std::move(further));
+  return &asked.back();
+}
+
+bool Call::has_answered(const AskedSite& site) const {
+  if (!site.bid) return site.decline.has_value();
+  return site.bid->siblings == 0 || std::ranges::count(asked, site.site, &AskedSite::site) > site.bid->siblings;
+}
+
+bool Call::starts_at_once(const SiteName& site) const {
+  return std::ranges::any_of(asked, [&](const AskedSite& each) {
+    return each.site == site && each.bid && !each.not_paid && each.bid->earliest_start == Duration{0};
+  });
+}
+
 bool Call::is_settled(const MarketOptions& options) const {
-  if (std::all_of(asked.begin(), asked.end(), [](const AskedSite& a) { return a.has_answered(); })) return true;
-  if (quote || request->wishes.prefer != Prefer::fastest) return false;
+  if (std::all_of(asked.begin(), asked.end(), [this](const AskedSite& a) { return has_answered(a); })) return true;
+  if (quote || request->wishes.prefer != Prefer::fastest || request->wishes.ranks_by_figure() || !aims.speeds.empty())
+    return false;
   std::size_t at_once = 0;
   for (const auto& site : asked) {
+    if (!has_answered(site)) continue;
     if (!site.bid || site.not_paid || site.bid->earliest_start > Duration{0} || site.bid->missing_bytes > 0) continue;
     if (site.transfer > options.early_transfer_max || preference_of(*site.bid, *request) + site.data_steps > 0)
       continue;
@@ -35,6 +67,8 @@ Bid sane(Bid bid) {
   bid.valid_for = std::clamp(bid.valid_for, Duration{0}, Duration{std::chrono::hours(1)});
   bid.tflops = sane_number(bid.tflops);
   bid.price_per_hour = sane_number(bid.price_per_hour);
+  bid.energy_per_hour = bid.energy_per_hour.sane();
+  bid.siblings = std::min(bid.siblings, limits::offers_per_site_max - 1);
   return bid;
 }
 
@@ -42,17 +76,21 @@ std::size_t preference_of(const Bid& bid, const JobRequest& request) {
   return preference_of(Pool{.name = bid.pool, .model = bid.model}, request.resources);
 }
 
-Option option_of(const AskedSite& asked, const JobRequest& request, Instant now) {
+Option option_of(const AskedSite& asked, const Call& call, Instant now) {
   const auto& bid = *asked.bid;
-  return {.site = asked.site,
-          .start = std::max(Duration{0}, bid.earliest_start - (now - asked.received)),
-          .transfer = asked.transfer,
-          .tflops = bid.tflops,
-          .price_per_hour = bid.price_per_hour,
-          .preference = preference_of(bid, request) + asked.data_steps,
-          .rtt = asked.rtt,
-          .region = asked.region,
-          .expected_delay = asked.expected_delay};
+  const auto& request = *call.request;
+  const Option option{.site = asked.site,
+                      .start = std::max(Duration{0}, bid.earliest_start - (now - asked.received)),
+                      .transfer = asked.transfer,
+                      .tflops = bid.tflops,
+                      .price_per_hour = bid.price_per_hour,
+                      .preference = preference_of(bid, request) + asked.data_steps,
+                      .rtt = asked.rtt,
+                      .region = asked.region,
+                      .expected_delay = asked.expected_delay,
+                      .energy_per_hour = bid.energy_per_hour,
+                      .deferred = bid.deferred};
+  return call.aims.applied(option, now, request, bid.pool, bid.model);
 }
 
 }  // namespace hansa

@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "hansa/score.hpp"
+#include "protocol/market/aims.hpp"
 #include "protocol/market/explanation.hpp"
 #include "protocol/market/options.hpp"
 #include "protocol/market/order_book.hpp"
@@ -16,6 +17,7 @@ namespace hansa {
 // Names a question that awards nothing (submit --test-only).
 using QuoteId = Counter<struct QuoteIdTag>;
 
+// A site that sends several bids has one of these for each.
 struct AskedSite {
   SiteName site;
   Duration transfer{0};  // of the job's files to there
@@ -26,6 +28,7 @@ struct AskedSite {
   std::string expected_pool;   // counted as taken there until the call is closed
   std::uint64_t expected_units = 0;
   std::uint64_t units_each = 0;  // of one of the jobs
+  double share = 0;              // of the bid's pool that one of the jobs takes
   std::optional<Bid> bid;
   Instant received;  // the bid
   std::optional<Decline> decline;
@@ -45,8 +48,18 @@ struct Call {
   std::vector<AskedSite> asked;
   std::vector<ExplainedSite> not_asked;
   std::size_t left_out = 0;
+  Aims aims{};
+  std::vector<HomeOffer> own{};  // what this site offers beside `home`
+  // Its jobs rank by a figure and are in no queue yet. `home` is then among `own`, and competes like any bid.
+  bool compares_all = false;
 
   AskedSite* find(const SiteName& site);
+  // Where a bid of that site goes; null for one that is repeated, one too many, or not asked for.
+  AskedSite* place_for(const SiteName& site, const Bid& bid);
+  bool has_bid(const SiteName& site, const Bid& bid) const;
+  // With all the bids that it announced.
+  bool has_answered(const AskedSite& site) const;
+  bool starts_at_once(const SiteName& site) const;
   // Everybody answered, or enough jobs can start at once on the most wanted model.
   bool is_settled(const MarketOptions& options) const;
 };
@@ -58,6 +71,6 @@ Bid sane(Bid bid);
 std::size_t preference_of(const Bid& bid, const JobRequest& request);
 
 // The bid as it stands at `now`: what it promised from its sending on has come nearer since.
-Option option_of(const AskedSite& asked, const JobRequest& request, Instant now);
+Option option_of(const AskedSite& asked, const Call& call, Instant now);
 
 }  // namespace hansa

@@ -25,6 +25,11 @@ class Writer {
     const double rounded = std::round(value * 1e6) / 1e6;  // infinite for the largest numbers, which JSON lacks
     out_.append(digits, std::to_chars(digits, std::end(digits), std::isfinite(rounded) ? rounded : 0.0).ptr);
   }
+  void flag(std::string_view name, bool is_set) {
+    if (!is_set) return;
+    key(name);
+    out_ += "true";
+  }
   void key(std::string_view name) {
     if (out_.back() != '{' && out_.back() != '[') out_ += ',';
     quoted(name);
@@ -102,6 +107,18 @@ void write_terms(const ScoreCard& card, std::string& out) {
   writer.number("total", card.total());
 }
 
+// Only those that say something.
+void write_figures(const OfferFigures& figures, std::string& out) {
+  Writer writer(out);
+  if (!figures.cost.is_zero()) writer.text("cost", format_amount(figures.cost));
+  if (figures.speed != 1) writer.number("speed", figures.speed);
+  if (figures.energy.kwh > 0) writer.number("estimated_kwh", figures.energy.kwh);
+  if (figures.energy.knows_co2) writer.number("estimated_co2_kg", figures.energy.co2_kg);
+  writer.flag("deferred", figures.deferred);
+  writer.flag("late", figures.late);
+  writer.flag("unreliable", figures.unreliable);
+}
+
 void write_offer(const ExplainedSite& site, std::string& out) {
   Writer writer(out);
   writer.text("pool", site.pool);
@@ -111,6 +128,7 @@ void write_offer(const ExplainedSite& site, std::string& out) {
   if (site.missing_bytes) out += ",\"missing_bytes\":" + std::to_string(*site.missing_bytes);
   writer.number("tflops", site.tflops);
   writer.number("price_per_hour", site.price_per_hour);
+  write_figures(site.figures, out);
   write_terms(site.card, out);
 }
 

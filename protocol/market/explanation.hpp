@@ -40,6 +40,7 @@ struct ExplainedSite {
   ScoreCard card;             // empty when there was nothing to score
   Shared<Terms> terms{};
   std::optional<std::uint64_t> missing_bytes{};  // of a job with volumes
+  OfferFigures figures{};
 };
 
 struct Explanation {

@@ -18,6 +18,7 @@ Market::Market(SiteName self, MarketOptions options, const Score& score, Capacit
       last_call_{rng_.next() >> 1} {}
 
 void Market::place(Now now, const PlaceOrder& order) {
+  drop_plan(order.job);
   auto& group = book_.put(order);
   if (order.waits_at_home)
     group.compare_at = now.instant + (order.just_compared ? options_.compare_again : Duration{0});
@@ -36,6 +37,7 @@ void Market::forget(const JobId& job) {
   book_.erase(job);
   passing_over_.forget(job);
   awards_.erase(job);
+  drop_plan(job);
 }
 
 void Market::picture_improved(Instant now) {
@@ -51,15 +53,28 @@ static Duration time_for_volumes(const Bid& bid, const LinkFacts& link, const Ma
   return Duration{static_cast<std::int64_t>(std::min(moving, 1e8) * 1e6)};
 }
 
+// By the site's record, which may be older than its bid.
+static void measure_in_pool(const CapacityView::Site* site, const JobRequest& request, AskedSite& asked) {
+  if (site == nullptr) return;
+  const auto pool = std::ranges::find(site->record.pools, asked.bid->pool, &Pool::name);
+  const auto shape = pool == site->record.pools.end() ? std::nullopt : shape_in(*pool, request.resources);
+  if (!shape) return;
+  asked.units_each = shape->units(*pool);
+  asked.share = share_of_pool(*pool, *shape);
+}
+
 void Market::step(Now now, const SiteName& from, const Bid& bid, Effects& out) {
   const auto found = calls_.find(bid.call);
-  auto* asked = found == calls_.end() ? nullptr : found->second.find(from);
-  if (asked == nullptr || asked->has_answered()) {  // late, repeated or never asked for
-    const bool repeated = asked != nullptr && asked->bid && asked->bid->bids == bid.bids;
+  auto* asked = found == calls_.end() ? nullptr : found->second.place_for(from, bid);
+  if (asked == nullptr) {  // late, repeated or never asked for
+    const bool repeated = found != calls_.end() && found->second.has_bid(from, bid);
     if (!bid.bids.empty() && !repeated) out.send.push_back({from, Release{.bids = bid.bids}});
     return;
   }
+  const auto& request = *found->second.request;
+  if (asked->bid) asked->transfer = transfer_time(request, view_.link(from));  // without the volumes of its first bid
   asked->bid = sane(bid);
+  measure_in_pool(capacity_.find(from), request, *asked);
   asked->received = now.instant;
   asked->not_paid = view_.why_not_paid(now, found->second, from, *asked->bid);
   if (bid.missing_bytes > 0) asked->transfer += time_for_volumes(bid, view_.link(from), options_);

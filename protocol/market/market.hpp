@@ -5,14 +5,15 @@
 // released at once, also when it comes late. Equal jobs ask together. Jobs that wait at home are asked for again when
 // gossip tells of something better, at a limited rate, and move only for a gain that doubles with every move.
 //
-// Jobs come by place() and get one verdict each while they are fresh: an award, home, or nothing now. Those that were
-// not awarded stay filed and may get an award later, until remove() or forget().
+// Jobs come by place() and get one verdict each while they are fresh: an award, home, a later hour, or nothing now.
+// Those that wait at home or for nothing stay filed and may get an award later, until remove() or forget().
 //
 // Invariants: (1) every bid id that arrives is awarded once or released once; (2) a bid is never awarded after its life
 // or to a suspect site; (3) one open call a group of equal jobs; (4) a tick's work is bounded, whatever waits; (5) same
 // events and seed, same effects. Contract: docs/protocol/04-handoff.md, "Where a job waits".
 #pragma once
 
+#include <limits>
 #include <map>
 #include <optional>
 #include <set>
@@ -33,7 +34,8 @@ namespace hansa {
 
 enum class VerdictKind : std::uint8_t {
   award,    // to `site`, whose bid `bid` is held: the caller awards it, or releases it
-  home,     // into this site's own queue; it stays filed here as waiting there
+  home,     // into this site's own queue; it stays filed here as waiting there, unless it ranks by a figure
+  later,    // it waits for the hour of `promise`, and is not filed meanwhile
   nothing,  // nobody has it now; it is asked for again
 };
 
@@ -64,8 +66,8 @@ class Market {
   // All of this step are placed: a verdict that needs nobody's answer comes in the same step, and so in one commit.
   void ask_for_fresh(Now now, Effects& out);
   // What would be offered for it; nothing is held. The answer comes with take_quotes().
-  void quote(Now now, QuoteId id, const Shared<JobRequest>& request, const std::optional<HomeOffer>& home,
-             Effects& out);
+  void quote(Now now, QuoteId id, const Shared<JobRequest>& request, const std::optional<HomeOffer>& home, Effects& out,
+             std::vector<HomeOffer> others = {});
   // It wants no place now (started, held, cancelled); what is known of its moves stays.
   void remove(const JobId& job) { book_.erase(job); }
   // It can pay now: the pause after calls in vain is over.
@@ -89,6 +91,13 @@ class Market {
   std::vector<Verdict> take_verdicts() { return std::exchange(verdicts_, {}); }
   std::vector<QuoteVerdict> take_quotes() { return std::exchange(quotes_, {}); }
 
+  // --- How offers compare.
+  Aims aims_of(Now now, const JobRequest& request) const;
+  Option home_option(Instant now, const JobRequest& request, const HomeOffer& home, const Aims& aims) const;
+  OfferRank total_at_home(Instant now, const JobRequest& request, const HomeOffer& home, const Aims& aims) const;
+  // The earliest start of the job, if by all digests and `own` it may miss its deadline.
+  std::optional<Duration> late_start(Now now, const JobRequest& request, const std::vector<HomeOffer>& own) const;
+
   // How the last choice for a job that is filed here was made; null when there was none yet.
   SharedExplanation explanation(const JobId& job);
   bool is_filed(const JobId& job) const { return book_.find(job) != nullptr; }
@@ -96,29 +105,32 @@ class Market {
   std::size_t open_calls() const { return calls_.size(); }
 
  private:
+  static constexpr OfferRank worst_rank{.drawback = Drawback::late, .figure = std::numeric_limits<double>::infinity()};
+  static constexpr OfferRank best_rank{.figure = -std::numeric_limits<double>::infinity()};
+
   // A site that could be asked, as its digest has it.
   struct Candidate {
     Option option;
     Outlook outlook;
     ScoreCard card;
-    double total = 0;
+    OfferRank total;
     std::size_t data_steps = 0;
+    std::size_t pools = 1;  // that fit
   };
   struct Survey {
     std::vector<Candidate> candidates;  // by site
     std::vector<ExplainedSite> not_asked;
     std::size_t left_out = 0;
-    double reference_tflops = 0;
+    Aims aims;
   };
 
   // market_ask.cpp: whom to ask.
-  Survey survey(Instant now, const JobRequest& request, const std::optional<HomeOffer>& home,
-                const JobId* sole_job) const;
+  Survey survey(Now now, const JobRequest& request, const std::optional<HomeOffer>& home, const JobId* sole_job) const;
   std::optional<Reason> why_not_asked(Instant now, const CapacityView::Site& site, const JobRequest& request,
                                       const JobId* sole_job) const;
-  void score_candidates(const JobRequest& request, const std::optional<HomeOffer>& home, Survey& survey) const;
+  void score_candidates(Instant now, const JobRequest& request, Survey& survey) const;
   void leave_out(Survey& survey, ExplainedSite site) const;
-  void keep_best(Survey& survey, std::size_t count, double total_max);
+  void keep_best(Survey& survey, std::size_t count, const OfferRank& total_max);
   Call& open_call(Now now, Call call, Survey survey, Effects& out);
   AskedSite ask(const Candidate& candidate, std::uint64_t count);
   Duration transfer_time(const JobRequest& request, const LinkFacts& link) const;
@@ -131,46 +143,62 @@ class Market {
   void keep_enough(Survey& survey, std::size_t jobs, std::size_t spare) const;
   void ask_for(Now now, OrderGroup& group, Effects& out);
   void stay(Now now, OrderGroup& group, Call call, Survey found);
-  std::vector<JobId> who_could_gain(Instant now, const OrderGroup& group, const Survey& survey, double& total_max);
+  std::vector<JobId> who_could_gain(Instant now, const OrderGroup& group, const Survey& survey, OfferRank& total_max);
   OrderLine::const_iterator first_to_gain(Instant now, const OrderGroup& group, const Survey& survey,
-                                          double best_total);
+                                          const OfferRank& best_total);
   void retry_later(Instant now, OrderGroup& group);
   OrderGroup* next_to_look_at(Instant now);
   void settle_fresh(OrderGroup& group, const SharedExplanation& explanation, const std::set<JobId>& but);
   double margin_seconds(const JobId& job) const;
-  std::optional<double> home_total(Instant now, const OrderGroup& group, const JobId& job, double reference_tflops);
-  Option home_option(Instant now, const HomeOffer& home, double reference_tflops) const;
-  double total_at_home(Instant now, const JobRequest& request, const HomeOffer& home, double reference_tflops) const;
+  std::optional<OfferRank> home_total(Instant now, const OrderGroup& group, const JobId& job, const Aims& aims);
 
   // market_choose.cpp: whose bid to take.
   struct Standing {
-    const AskedSite* asked = nullptr;
+    const AskedSite* asked = nullptr;  // null: this site offers `own`
+    const HomeOffer* own = nullptr;
     Option option;
     ScoreCard card;
-    double total = 0;
-    std::size_t used = 0;  // of its bid ids
+    OfferRank total;
+    std::size_t used = 0;      // jobs that took it
+    bool passed_over = false;  // by a job that its site has failed
+
+    const std::string& pool() const { return asked ? asked->bid->pool : own->pool; }
+    double share() const { return asked ? asked->share : own->share; }
   };
   struct Taken {
     JobId job;
     const Standing* of = nullptr;
     BidId bid;
+    Duration behind{0};  // the jobs that took the same offer before it
   };
   void close(Now now, CallId id, Effects& out);
+  void note_calls_in_vain(Instant now, const Call& call, OrderGroup& group) const;
   bool is_overtaken(const Call& call, const AskedSite& asked) const;
-  std::vector<Standing> standings(Instant now, const Call& call, double reference_tflops) const;
+  std::vector<Standing> standings(Instant now, const Call& call) const;
   Standing* best_for(Instant now, const JobId& job, bool only_at_once, std::vector<Standing>& standings) const;
-  std::vector<Taken> choose(Instant now, const Call& call, const OrderGroup& group, std::vector<Standing>& bids,
-                            double reference_tflops);
-  static HomeOffer promise_of(Instant now, const Standing& standing);
+  std::vector<Taken> choose(Instant now, const Call& call, const OrderGroup& group, std::vector<Standing>& bids);
+  static HomeOffer promise_of(Instant now, const Taken& taken);
+  Verdict verdict_on(Instant now, const Taken& taken, const OrderGroup& group);
   void decide(Instant now, const Call& call, OrderGroup& group, const std::vector<Taken>& awards);
   void release_unused(const Call& call, const std::vector<Standing>& standings, Effects& out);
-  double reference_of(const Call& call) const;
   void finish_quote(Now now, const Call& call);
+
+  // market_compare.cpp: jobs that rank by cost or CO2, and are in no queue yet.
+  static void compare_all(Call& call);
+  void ask_everybody(Now now, OrderGroup& group, Call call, Survey found, Effects& out);
+  std::vector<Taken> choose_by_figure(Instant now, const Call& call, std::vector<Standing>& offers);
+  std::optional<Taken> take_best(Instant now, const Call& call, const JobId& job, std::vector<Standing>& offers);
+  std::optional<OfferRank> rank_after(Duration behind, const Call& call, const JobId& job, const Standing& offer) const;
+  void plan(const Taken& taken, const JobRequest& request);
+  void drop_plan(const JobId& job);
+
+  // market_explain.cpp: how a choice was made.
   Reason how_of(Instant now, const Call& call, const std::vector<Standing>& bids) const;
-  SharedExplanation explain(Now now, const Call& call, const std::vector<Standing>& standings, double reference_tflops,
-                            Reason how) const;
-  ExplainedSite explain_home(Instant now, const Call& call, double reference_tflops) const;
-  ExplainedSite explain_asked(const AskedSite& asked, const std::vector<Standing>& standings, bool closed_early) const;
+  static Reason how_by_figure(const Call& call, const Standing& best);
+  SharedExplanation explain(Now now, const Call& call, const std::vector<Standing>& standings, Reason how) const;
+  ExplainedSite explain_home(Instant now, const Call& call, const HomeOffer& home) const;
+  static ExplainedSite explain_asked(const Call& call, const AskedSite& asked, const std::vector<Standing>& standings,
+                                     bool closed_early);
 
   SiteName self_;
   MarketOptions options_;
@@ -191,6 +219,9 @@ class Market {
   std::set<std::pair<Instant, GroupId>> retries_;  // after calls that left somebody waiting
   Instant scan_next_ = Instant::min();
   std::optional<Instant> look_again_at_;
+  using SitePool = std::pair<SiteName, std::string>;
+  std::map<JobId, std::pair<SitePool, Duration>> plans_;  // jobs that wait for a later hour, and their work there
+  std::map<SitePool, Duration> planned_;                  // how long that work keeps the whole pool busy
   std::vector<Verdict> verdicts_;
   std::vector<QuoteVerdict> quotes_;
 };

@@ -44,9 +44,16 @@ void Market::leave_out(Survey& survey, ExplainedSite site) const {
   }
 }
 
-Market::Survey Market::survey(Instant now, const JobRequest& request, const std::optional<HomeOffer>& home,
+Aims Market::aims_of(Now now, const JobRequest& request) const {
+  const auto deadline = request.wishes.deadline;
+  return {.ends_by = deadline.known() ? instant_of(now, deadline) : end_of_time, .speeds = view_.speeds_of(request)};
+}
+
+Market::Survey Market::survey(Now moment, const JobRequest& request, const std::optional<HomeOffer>& home,
                               const JobId* sole_job) const {
+  const auto now = moment.instant;
   Survey survey;
+  survey.aims = aims_of(moment, request);
   if (view_.isolated()) return survey;
   for (const auto& [name, site] : capacity_.sites()) {
     if (name == self_) continue;
@@ -71,45 +78,40 @@ Market::Survey Market::survey(Instant now, const JobRequest& request, const std:
                     .region = site.record.region,
                     .expected_delay = delay};
       const auto data_steps = dataset_steps(site.record.datasets, request.wishes);
-      survey.candidates.push_back({std::move(option), std::move(outlook), {}, 0, data_steps});
+      survey.candidates.push_back({std::move(option), std::move(outlook), {}, {}, data_steps});
     }
   }
-  score_candidates(request, home, survey);
+  score_candidates(now, request, survey);
   return survey;
 }
 
-// The best pool of each site; speeds against home's, or against the slowest when home has none to compare with.
-void Market::score_candidates(const JobRequest& request, const std::optional<HomeOffer>& home, Survey& survey) const {
-  auto& reference = survey.reference_tflops;
-  if (home) reference = home->tflops;
-  const bool from_home = reference > 0;
-  for (const auto& candidate : survey.candidates) {
-    const auto tflops = candidate.outlook.tflops;
-    if (!from_home && tflops > 0 && (reference <= 0 || tflops < reference)) reference = tflops;
-  }
+// Keeps the best pool of each site.
+void Market::score_candidates(Instant now, const JobRequest& request, Survey& survey) const {
   std::vector<Candidate> best;
   for (auto& candidate : survey.candidates) {
-    candidate.option.reference_tflops = reference;
+    const auto& outlook = candidate.outlook;
+    candidate.option = survey.aims.applied(std::move(candidate.option), now, request, outlook.pool, outlook.model);
     candidate.card = score_.card(candidate.option, request);
-    candidate.total = candidate.card.total();
+    candidate.total = candidate.card.rank();
     if (best.empty() || best.back().option.site != candidate.option.site) {
       best.push_back(std::move(candidate));
-    } else if (candidate.total < best.back().total) {
-      best.back() = std::move(candidate);
+      continue;
     }
+    candidate.pools = ++best.back().pools;
+    if (candidate.total < best.back().total) best.back() = std::move(candidate);
   }
   survey.candidates = std::move(best);
 }
 
 // Of those worth asking the `count` best. Among near ties a part of a node or a long run goes where it fits most
 // tightly, so that some site keeps whole nodes for gangs; else chance decides.
-void Market::keep_best(Survey& survey, std::size_t count, double total_max) {
-  std::vector<std::pair<double, std::size_t>> order;
+void Market::keep_best(Survey& survey, std::size_t count, const OfferRank& total_max) {
+  std::vector<std::pair<OfferRank, std::size_t>> order;
   for (std::size_t i = 0; i < survey.candidates.size(); ++i) {
     const auto& candidate = survey.candidates[i];
     const auto chance = rng_.unit();
     const auto tie = 0.9 * candidate.outlook.looseness.value_or(chance) + 0.1 * chance;
-    order.emplace_back(candidate.total + tie * seconds(options_.near_tie), i);
+    order.emplace_back(candidate.total.plus(tie * seconds(options_.near_tie)), i);
   }
   std::sort(order.begin(), order.end());
   std::vector<Candidate> kept;
@@ -133,9 +135,10 @@ Call& Market::open_call(Now now, Call call, Survey survey, Effects& out) {
   last_call_ = last_call_.next();
   call.id = last_call_;
   const auto count = static_cast<std::uint32_t>(std::max<std::size_t>(1, call.jobs.size()));
-  auto patience = options_.answer_by;
+  auto patience = call.compares_all ? std::max(options_.answer_by, options_.compare_answer_by) : options_.answer_by;
   for (const auto& candidate : survey.candidates) patience = std::max(patience, 3 * candidate.option.rtt);
   const auto load_percent = view_.load_with(*call.request);
+  const auto to_spare = call.compares_all ? time_to_spare(now, *call.request) : Duration{0};
   auto request = call.request;
   if (request->home != Shared<JobHome>()) request.edit().home = {};  // no bidder needs its user's folder or address
   // But for a job that depends on its folder's path, which the bidder may be using itself.
@@ -144,12 +147,16 @@ Call& Market::open_call(Now now, Call call, Survey survey, Effects& out) {
     request.edit().home.edit().folder = call.request->home->folder;
   for (const auto& candidate : survey.candidates) {
     call.asked.push_back(ask(candidate, call.quote ? 0 : count));
+    const auto defer_max = to_spare - candidate.option.transfer - candidate.option.expected_delay;
     out.send.push_back({candidate.option.site, CallForBids{.call = call.id,
                                                            .request = request,
                                                            .count = count,
                                                            .answer_by = patience - candidate.option.rtt,
                                                            .hold = !call.quote,
-                                                           .load_percent = load_percent}});
+                                                           .load_percent = load_percent,
+                                                           .each_pool = candidate.pools > 1,
+                                                           .each_task = call.compares_all && count > 1,
+                                                           .defer_max = std::max(Duration{0}, defer_max)}});
   }
   call.not_asked = std::move(survey.not_asked);
   call.left_out = survey.left_out;

@@ -1,16 +1,10 @@
 // Market: when to ask, and for which jobs. Fresh ones at once; those that wait when gossip crosses their need.
 #include <algorithm>
-#include <limits>
 
 #include "protocol/market/market.hpp"
 #include "protocol/wire/limits.hpp"
 
 namespace hansa {
-namespace {
-
-constexpr double no_limit = std::numeric_limits<double>::infinity();
-
-}  // namespace
 
 bool Market::may_ask(Instant now, const OrderGroup& group) const {
   if (group.call) return false;
@@ -107,13 +101,17 @@ void Market::ask_for(Now now, OrderGroup& group, Effects& out) {
   const bool wants_room = group.can_stay && group.fresh.empty() && now.instant < group.compare_at;
   const auto has_room = [&](const auto& site) { return shows_room(now.instant, group, site.second); };
   if (wants_room && std::none_of(capacity_.sites().begin(), capacity_.sites().end(), has_room)) return;
-  if (!wants_room) group.compare_at = now.instant + options_.compare_again * (1 << std::min(group.comparisons++, 4u));
+  const auto doublings_max = group.request->wishes.is_patient() ? 0u : 4u;  // its queue may slip past its deadline
+  if (!wants_room)
+    group.compare_at = now.instant + options_.compare_again * (1 << std::min(group.comparisons++, doublings_max));
   const auto* sole_job =
       group.size() > 1 ? nullptr : &(group.fresh.empty() ? group.waiting : group.fresh).begin()->second;
-  auto found = survey(now.instant, *group.request, group.home, sole_job);
+  auto found = survey(now, *group.request, group.home, sole_job);
   if (wants_room) keep_those_with_room(now.instant, group, found);
-  double total_max = no_limit;
-  Call call{.group = group.id, .request = group.request, .home = group.home};
+  auto total_max = worst_rank;
+  Call call{.group = group.id, .request = group.request, .home = group.home, .aims = found.aims, .own = group.others};
+  if (group.compares_all() && (group.home || !group.others.empty() || !found.candidates.empty()))
+    return ask_everybody(now, group, std::move(call), std::move(found), out);
   call.jobs = who_could_gain(now.instant, group, found, total_max);
   if (call.jobs.empty()) return stay(now, group, std::move(call), std::move(found));
   const bool compares_again = group.can_stay && group.fresh.empty() && !wants_room;
@@ -121,7 +119,7 @@ void Market::ask_for(Now now, OrderGroup& group, Effects& out) {
   const bool has_volumes = !group.request->volumes.empty();  // only a bid tells which site has them
   keep_best(found, has_volumes ? std::max(fanout, options_.quote_fanout) : fanout, total_max);
   // Only a bid tells a guest's price. A job without a home has nowhere to wait if the few decline.
-  if (group.can_stay && !has_volumes && group.request->wishes.prefer != Prefer::cheapest)
+  if (group.can_stay && !has_volumes && !group.request->wishes.ranks_by_figure())
     keep_enough(found, call.jobs.size(), group.pause > options_.call_interval ? options_.fanout : wants_room ? 0 : 1);
   const std::set<JobId> asked_for(call.jobs.begin(), call.jobs.end());
   const bool full = call.jobs.size() >= limits::bids_per_call_max && book_.find(call.jobs.back())->is_fresh;
@@ -131,7 +129,7 @@ void Market::ask_for(Now now, OrderGroup& group, Effects& out) {
   const bool others = std::any_of(group.fresh.begin(), group.fresh.end(),
                                   [&](const auto& fresh) { return !asked_for.contains(fresh.second); });
   if (full || !others) return;  // when it is full, the other fresh ones come next
-  settle_fresh(group, explain(now, {.request = group.request, .home = group.home}, {}, 0, ReasonCode::starts_here_soon),
+  settle_fresh(group, explain(now, {.request = group.request, .home = group.home}, {}, ReasonCode::starts_here_soon),
                asked_for);
 }
 
@@ -139,30 +137,30 @@ void Market::ask_for(Now now, OrderGroup& group, Effects& out) {
 void Market::stay(Now now, OrderGroup& group, Call call, Survey found) {
   const bool isolated = view_.isolated();
   const bool nobody = found.candidates.empty();
-  keep_best(found, 0, -no_limit);
+  keep_best(found, 0, best_rank);
   call.not_asked = std::move(found.not_asked);
   call.left_out = found.left_out;
   const auto how = isolated ? ReasonCode::asks_nobody : nobody ? ReasonCode::nobody_to_ask : ReasonCode::nobody_better;
-  group.explanation = explain(now, call, {}, found.reference_tflops, how);
+  group.explanation = explain(now, call, {}, how);
   settle_fresh(group, group.explanation, {});
 }
 
 // Those who wait first, then the fresh, in the order of placing. `total_max` is the most that a place may count and
 // still be a gain to one of them.
 std::vector<JobId> Market::who_could_gain(Instant now, const OrderGroup& group, const Survey& survey,
-                                          double& total_max) {
+                                          OfferRank& total_max) {
   std::vector<JobId> jobs;
   if (survey.candidates.empty()) return jobs;
-  double best = no_limit;
+  auto best = worst_rank;
   for (const auto& candidate : survey.candidates) best = std::min(best, candidate.total);
   const bool has_room = std::any_of(survey.candidates.begin(), survey.candidates.end(),
                                     [](const Candidate& each) { return each.outlook.at_once > 0; });
-  double worst_at_home = -no_limit;
+  auto worst_at_home = best_rank;
   const auto consider = [&](const JobId& job) {
     if (book_.find(job)->at_home && view_.moves_of(job) + (has_room ? 0 : 1) >= options_.moves_max) return;
-    const auto home = group.can_stay ? home_total(now, group, job, survey.reference_tflops) : no_limit;
-    if (!home || *home - margin_seconds(job) <= best) return;
-    worst_at_home = std::max(worst_at_home, *home - margin_seconds(job));
+    const auto home = group.can_stay ? home_total(now, group, job, survey.aims) : worst_rank;
+    if (!home || home->plus(-margin_seconds(job)) <= best) return;
+    worst_at_home = std::max(worst_at_home, home->plus(-margin_seconds(job)));
     jobs.push_back(job);
   };
   for (auto at = first_to_gain(now, group, survey, best);
@@ -178,7 +176,7 @@ std::vector<JobId> Market::who_could_gain(Instant now, const OrderGroup& group, 
 
 // Who stands further back waits longer, so the first who could gain is found by halving.
 OrderLine::const_iterator Market::first_to_gain(Instant now, const OrderGroup& group, const Survey& survey,
-                                                double best_total) {
+                                                const OfferRank& best_total) {
   const auto& waiting = group.waiting;
   if (waiting.empty() || !group.can_stay) return waiting.begin();
   auto low = waiting.begin()->first;
@@ -186,9 +184,8 @@ OrderLine::const_iterator Market::first_to_gain(Instant now, const OrderGroup& g
   while (low < high) {
     const auto middle = low + (high - low) / 2;
     const auto at = waiting.lower_bound(middle);
-    const auto home = at == waiting.end() ? std::optional<double>(no_limit)
-                                          : home_total(now, group, at->second, survey.reference_tflops);
-    if (home && *home - seconds(options_.margin) > best_total) {
+    const auto home = at == waiting.end() ? std::optional(worst_rank) : home_total(now, group, at->second, survey.aims);
+    if (home && home->plus(-seconds(options_.margin)) > best_total) {
       high = middle;
     } else {
       low = middle + 1;
@@ -217,32 +214,35 @@ double Market::margin_seconds(const JobId& job) const {
 }
 
 // What staying counts for one job; nothing when it is under way already.
-std::optional<double> Market::home_total(Instant now, const OrderGroup& group, const JobId& job,
-                                         double reference_tflops) {
+std::optional<OfferRank> Market::home_total(Instant now, const OrderGroup& group, const JobId& job, const Aims& aims) {
   auto home = group.home.value_or(HomeOffer{});
   if (book_.find(job)->at_home) {  // its place in the own queue has moved since
     const auto start = view_.home_start(job, now);
     if (!start) return std::nullopt;
     home.start = *start;
   }
-  return total_at_home(now, *group.request, home, reference_tflops);
+  return total_at_home(now, *group.request, home, aims);
 }
 
-Option Market::home_option(Instant now, const HomeOffer& home, double reference_tflops) const {
+Option Market::home_option(Instant now, const JobRequest& request, const HomeOffer& home, const Aims& aims) const {
   const bool is_self = home.site.value.empty();
-  return {.site = is_self ? self_ : home.site,
-          .is_self = is_self,
-          .start = std::max(Duration{0}, home.start - now),
-          .tflops = home.tflops,
-          .reference_tflops = reference_tflops,
-          .price_per_hour = home.price_per_hour,
-          .preference = home.preference,
-          .expected_delay = is_self ? Duration{0} : view_.expected_delay(home.site, now)};
+  const Option option{.site = is_self ? self_ : home.site,
+                      .is_self = is_self,
+                      .start = std::max(Duration{0}, home.start - now),
+                      .tflops = home.tflops,
+                      .price_per_hour = home.price_per_hour,
+                      .preference = home.preference,
+                      .expected_delay = is_self ? Duration{0} : view_.expected_delay(home.site, now),
+                      .energy_per_hour = home.energy_per_hour,
+                      .deferred = home.deferred};
+  return aims.applied(option, now, request, home.pool, home.model);
 }
 
-double Market::total_at_home(Instant now, const JobRequest& request, const HomeOffer& home,
-                             double reference_tflops) const {
-  return score_.card(home_option(now, home, reference_tflops), request).total();
+// After a restart the terms of a queue are unknown. Its jobs then move only for their deadline or a broken promise.
+OfferRank Market::total_at_home(Instant now, const JobRequest& request, const HomeOffer& home, const Aims& aims) const {
+  auto total = score_.card(home_option(now, request, home, aims), request).rank();
+  if (home.pool.empty() && total.drawback == Drawback::co2_unknown) total.drawback = Drawback::none;
+  return total;
 }
 
 }  // namespace hansa

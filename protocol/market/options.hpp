@@ -16,6 +16,8 @@ struct MarketOptions {
   std::size_t fanout = 4;
   // Sites asked for a question without an award (submit --test-only). Sane: 4–64.
   std::size_t quote_fanout = 16;
+  // Sites asked for a job that ranks by cost or CO2: only a bid tells those. Sane: 16–256.
+  std::size_t compare_fanout = 64;
   // Candidates expected to end this close to each other are as good as equal: chance decides among them, so that many
   // origins do not all ask the same. Raising it spreads more and places worse. Sane: 0–60 s.
   Duration near_tie = std::chrono::seconds(5);
@@ -27,6 +29,8 @@ struct MarketOptions {
   // A bidder that is silent for longer is left out; never less than three times the slowest round trip asked.
   // Raising it waits for slower sites, and holds others' units longer. Sane: 50 ms–5 s.
   Duration answer_by = std::chrono::milliseconds(200);
+  // The same for a job that ranks by cost or CO2, which loses more by a missing bid. Below the time of a hold.
+  Duration compare_answer_by = std::chrono::seconds(1);
   // A call that found a start at once on the most wanted model closes early if the files take no longer than this.
   Duration early_transfer_max = std::chrono::seconds(1);
   // A bid is not taken up in the last part of its life: the award has to arrive within it.

@@ -6,12 +6,18 @@ namespace hansa {
 namespace {
 
 // Whether they can stay, and where, is part of what equal jobs share.
-std::uint64_t hash_of(const JobRequest& request, bool can_stay, const SiteName& home) {
+std::uint64_t hash_of(const JobRequest& request, bool can_stay, const SiteName& home, const std::string& queue_terms) {
   FieldHash hash;
   hash.add(request);
   hash.add(can_stay);
   hash.add(home.value);
+  hash.add(queue_terms);
   return hash.value();
+}
+
+std::string queue_terms_of(const PlaceOrder& order) {
+  if (!order.waits_at_home || !order.request->wishes.ranks_by_figure()) return {};
+  return order.home ? order.home->pool + ' ' + format_amount(amount_of(order.home->price_per_hour)) : " ";
 }
 
 }  // namespace
@@ -32,6 +38,7 @@ OrderGroup& OrderBook::put(const PlaceOrder& order) {
   (order.waits_at_home ? group.waiting : group.fresh)[number] = order.job;
   entries_[order.job] = {group.id, number, !order.waits_at_home, order.waits_at_home};
   if (order.home) group.home = order.home;
+  if (!order.waits_at_home) group.others = order.others;
   refresh(group);
   return group;
 }
@@ -39,11 +46,14 @@ OrderGroup& OrderBook::put(const PlaceOrder& order) {
 OrderGroup& OrderBook::group_for(const PlaceOrder& order) {
   const bool can_stay = order.home.has_value() || order.waits_at_home;
   const auto home = order.home ? order.home->site : SiteName{};
-  const auto hash = hash_of(*order.request, can_stay, home);
+  const auto queue_terms = queue_terms_of(order);
+  const auto hash = hash_of(*order.request, can_stay, home, queue_terms);
   const auto [first, last] = by_hash_.equal_range(hash);
   for (auto at = first; at != last; ++at) {
     auto& known = groups_.at(at->second);
-    if (known.can_stay == can_stay && known.home_site == home && known.request == order.request) return known;
+    if (known.can_stay == can_stay && known.home_site == home && known.queue_terms == queue_terms &&
+        known.request == order.request)
+      return known;
   }
   const auto id = ++last_group_;
   auto& group = groups_[id];
@@ -51,6 +61,7 @@ OrderGroup& OrderBook::group_for(const PlaceOrder& order) {
   group.request = order.request;
   group.can_stay = can_stay;
   group.home_site = home;
+  group.queue_terms = queue_terms;
   if (order.home) group.order = order.home->order;
   turns_.emplace(group.order, id);
   by_hash_.emplace(hash, id);
@@ -71,7 +82,7 @@ void OrderBook::erase(const JobId& job) {
 // Forgets a group that nobody is in; a call that is open for it finds nobody.
 void OrderBook::drop_if_empty(OrderGroup& group) {
   if (group.size() > 0) return refresh(group);
-  const auto hash = hash_of(*group.request, group.can_stay, group.home_site);
+  const auto hash = hash_of(*group.request, group.can_stay, group.home_site, group.queue_terms);
   const auto [first, last] = by_hash_.equal_range(hash);
   for (auto at = first; at != last; ++at) {
     if (at->second != group.id) continue;

@@ -33,19 +33,23 @@ struct HomeOffer {
   std::size_t preference = 0;
   Instant order{};        // in the line of this site
   Shared<Terms> terms{};  // none in a bid without terms
+  Energy energy_per_hour{};
+  double share = 0;       // of its pool that the job takes
+  bool deferred = false;  // `start` is a later hour: the job waits outside every queue
 
   // Then no other site is asked.
   bool is_good_enough(Instant now, const JobRequest& request) const {
-    return start <= now && preference == 0 && request.wishes.prefer != Prefer::cheapest;
+    return start <= now && preference == 0 && !request.wishes.tells_pools_apart();
   }
 };
 
 struct PlaceOrder {
   JobId job;
   Shared<JobRequest> request;
-  std::optional<HomeOffer> home;  // nothing: this site can't or may not run it
-  bool waits_at_home = false;     // it is in the queue there already
-  bool just_compared = false;     // and that was the best promise a moment ago
+  std::optional<HomeOffer> home;    // nothing: this site can't or may not run it
+  bool waits_at_home = false;       // it is in the queue there already
+  bool just_compared = false;       // and that was the best promise a moment ago
+  std::vector<HomeOffer> others{};  // of this site: its other pools, and later hours
 };
 
 using GroupId = std::uint64_t;
@@ -58,6 +62,8 @@ struct OrderGroup {
   bool can_stay = false;                // this site could run them
   SiteName home_site;                   // where they could stay; empty: this site
   std::optional<HomeOffer> home;        // as last told; `start` of a waiting job is asked for anew
+  std::vector<HomeOffer> others;        // as last told
+  std::string queue_terms;              // jobs that rank by a figure and wait in a queue: its pool and their price
   OrderLine waiting;                    // at home, or nowhere because nobody has them yet
   OrderLine fresh;                      // want a verdict now
   std::optional<CallId> call;           // the one that is open for them
@@ -75,6 +81,8 @@ struct OrderGroup {
   };
   std::map<SiteName, InVain> asked_in_vain;  // though their digests showed room
 
+  // Its jobs rank by a figure and are in no queue yet.
+  bool compares_all() const { return request->wishes.ranks_by_figure() && queue_terms.empty(); }
   std::size_t size() const { return waiting.size() + fresh.size(); }
 };
 

@@ -12,6 +12,7 @@
 #include "hansa/types/crypto.hpp"
 #include "hansa/types/fields.hpp"
 #include "hansa/types/ids.hpp"
+#include "hansa/types/time.hpp"
 
 namespace hansa {
 
@@ -31,6 +32,7 @@ class FieldHash {
   template <class T>
   requires(std::is_integral_v<T> || std::is_enum_v<T>) void add(T number) { add(static_cast<std::uint64_t>(number)); }
   void add(std::chrono::microseconds duration) { add(static_cast<std::uint64_t>(duration.count())); }
+  void add(WallTime time) { add(time.unix_ms); }
   void add(const SiteName& site) { add(site.value); }
   void add(const ContentHash& hash) {
     for (const auto byte : hash.bytes) add(std::uint64_t{byte});

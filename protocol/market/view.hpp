@@ -2,6 +2,7 @@
 #pragma once
 
 #include <optional>
+#include <vector>
 
 #include "hansa/types/ids.hpp"
 #include "hansa/types/job.hpp"
@@ -38,6 +39,10 @@ class MarketView {
   virtual std::uint32_t load_with(const JobRequest&) const { return 0; }
   // What promises of this peer cost this site on average (reputation.hpp).
   virtual Duration expected_delay(const SiteName&, Instant) const { return Duration{0}; }
+  // How fast the job runs on which model.
+  virtual std::vector<ModelSpeed> speeds_of(const JobRequest& request) const { return request.wishes.speeds; }
+  // How many further tasks of its array will take this one's turn, one after the other.
+  virtual double tasks_behind(const JobId&) const { return 0; }
   // Why none of the call's jobs can pay for this bid; nothing when one can.
   virtual std::optional<Reason> why_not_paid(Now, const Call&, const SiteName&, const Bid&) { return std::nullopt; }
   // Why this site's operator keeps the job from leaving for there; nothing when it may.

@@ -18,5 +18,6 @@ inline constexpr std::size_t decoded_bytes_max = 64u << 20;
 inline constexpr std::size_t long_manifest_bytes_max = 64u << 20;
 inline constexpr std::size_t long_manifest_decoded_max = 512u << 20;
 inline constexpr std::uint32_t bids_per_call_max = 1'024;
+inline constexpr std::uint32_t offers_per_site_max = 96;  // Bid messages that answer one call
 
 }  // namespace hansa::limits

@@ -11,6 +11,7 @@
 #include <vector>
 
 #include "hansa/types/bundle.hpp"
+#include "hansa/types/energy.hpp"
 #include "hansa/types/ids.hpp"
 #include "hansa/types/job.hpp"
 #include "hansa/types/one_of.hpp"
@@ -197,10 +198,17 @@ struct CallForBids {
   bool hold = true;         // false: a question only (--test-only); nothing is reserved and no bid id is minted
   // What the origin's jobs would ask for with this one, against the origin's own size. 0: it does not say.
   std::uint32_t load_percent = 0;
+  // A caller that sets one of these three takes several bids for an answer.
+  bool each_pool = false;  // a bid for each pool that fits
+  bool each_task = false;  // a place in the queue for each task that can't start now, not only for one
+  Duration defer_max{0};   // also the best hour at which the job could start within this time
 
-  std::size_t unused_last_fields() const { return load_percent == 0 ? 1 : 0; }
+  std::size_t unused_last_fields() const {
+    if (each_pool || each_task || defer_max != Duration{0}) return 0;
+    return load_percent == 0 ? 4 : 3;
+  }
 
-  HANSA_FIELDS(call, request, count, answer_by, hold, load_percent)
+  HANSA_FIELDS(call, request, count, answer_by, hold, load_percent, each_pool, each_task, defer_max)
   bool operator==(const CallForBids&) const = default;
 };
 
@@ -218,14 +226,18 @@ struct Bid {
   std::uint64_t missing_bytes = 0;     // of the job's volumes
   std::uint64_t bytes_per_second = 0;  // at which volumes came from the caller; 0: unknown
   Shared<Terms> terms{};               // where money is involved; the bidder then shares its charges
+  Energy energy_per_hour{};            // of the whole shape there
+  bool deferred = false;               // what a start at `earliest_start` would cost; it binds nobody, and has no ids
+  std::uint32_t siblings = 0;          // further bids that answer this call
 
   std::size_t unused_last_fields() const {
-    if (*terms != Terms{}) return 0;
-    return missing_bytes == 0 && bytes_per_second == 0 ? 3 : 1;
+    if (energy_per_hour != Energy{} || deferred || siblings > 0) return 0;
+    if (*terms != Terms{}) return 3;
+    return missing_bytes == 0 && bytes_per_second == 0 ? 6 : 4;
   }
 
   HANSA_FIELDS(call, bids, earliest_start, pool, model, tflops, price_per_hour, valid_for, store, missing_bytes,
-               bytes_per_second, terms)
+               bytes_per_second, terms, energy_per_hour, deferred, siblings)
   bool operator==(const Bid&) const = default;
 };
 

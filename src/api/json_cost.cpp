@@ -3,6 +3,7 @@
 #include <nlohmann/json.hpp>
 
 #include "src/api/json_common.hpp"
+#include "src/api/json_wishes.hpp"
 
 namespace hansa::gateway {
 
@@ -30,12 +31,26 @@ nlohmann::ordered_json cost_json(const JobView& job) {
           {"runs_charged", cost.runs_charged}};
 }
 
+static void add_figures(const QuoteLine& offer, nlohmann::ordered_json& line) {
+  const auto& figures = offer.figures;
+  line["rank"] = offer.rank;
+  line["cost"] = format_amount(figures.cost);
+  line["speed"] = figures.speed;
+  add_energy(figures.energy, line);
+  line["deferred"] = figures.deferred;
+  line["late"] = figures.late;
+  line["unreliable"] = figures.unreliable;
+}
+
 nlohmann::ordered_json with_costs(nlohmann::ordered_json answer, const Quote& quote) {
   const auto& available = quote.available;
   if (!quote.budget.empty())
     answer["budget"] = {
         {"name", quote.budget}, {"available", format_amount(available.amount)}, {"currency", available.currency}};
+  answer["ranked_by"] = quote.ranked_by;
+  if (quote.max_cost) answer["max_cost"] = format_amount(*quote.max_cost);
   for (std::size_t i = 0; i < quote.lines.size(); ++i) {
+    if (quote.lines[i].offers) add_figures(quote.lines[i], answer["quotes"][i]);
     const auto& terms = quote.lines[i].terms;
     if (!terms.exists()) continue;
     auto& line = answer["quotes"][i];
@@ -44,6 +59,7 @@ nlohmann::ordered_json with_costs(nlohmann::ordered_json answer, const Quote& qu
     line["billed_units"] = whole_units(terms.units);
     line["at_most"] = format_amount(terms.most());
     if (!quote.budget.empty()) line["left"] = format_amount(available.amount - terms.most());
+    if (quote.max_cost) line["above_max_cost"] = terms.most() > std::max(*quote.max_cost, Amount{});
     if (const auto covered = quote.lines[i].time_covered) line["time_covered_s"] = seconds(*covered);
   }
   return answer;
@@ -51,13 +67,15 @@ nlohmann::ordered_json with_costs(nlohmann::ordered_json answer, const Quote& qu
 
 std::string with_budget(std::string answer, const Submitted& submitted) {
   const auto& budget = submitted.request->home->budget;
-  if (budget.empty() && submitted.budget_warnings.empty()) return answer;
+  if (budget.empty() && submitted.budget_warnings.empty() && submitted.deadline_warning.empty()) return answer;
   auto whole = nlohmann::ordered_json::parse(answer);
   if (!budget.empty()) whole["budget"] = budget;
-  for (const auto& warning : submitted.budget_warnings) {
-    whole["budget_warnings"].push_back(
+  const auto add = [&](const char* list, const Reason& warning) {
+    whole[list].push_back(
         {{"text", to_text(warning)}, {"code", to_word(warning.code)}, {"values", reason_values_json(warning)}});
-  }
+  };
+  for (const auto& warning : submitted.budget_warnings) add("budget_warnings", warning);
+  if (!submitted.deadline_warning.empty()) add("deadline_warnings", submitted.deadline_warning);
   return to_text(whole);
 }
 

@@ -11,6 +11,7 @@
 #include "src/api/json_script.hpp"
 #include "src/api/json_variants.hpp"
 #include "src/api/json_volume.hpp"
+#include "src/api/json_wishes.hpp"
 
 namespace hansa::gateway {
 namespace {
@@ -20,6 +21,7 @@ struct Draft {
   JobForm form;
   const JobFormContext& context;
   std::int32_t array_step = 1;
+  bool cancels_at_deadline = false;
 };
 
 Complaint read_memory(const json& value, std::uint64_t& mib) {
@@ -107,10 +109,10 @@ Complaint read_datasets(const json& value, std::vector<DatasetWish>& into) {
 }
 
 const FormField<PlacementWishes> wish_fields[] = {
-    {"prefer",
-     [](const json& v, PlacementWishes& w) {
-       return read_choice(v, w.prefer, {Prefer::fastest, Prefer::cheapest, Prefer::local});
-     }},
+    {"prefer", read_prefer},
+    {"speeds", read_speeds},
+    {"deadline_ms", read_deadline_ms},
+    {"deadline_in_s", read_deadline_in},
     {"region", [](const json& v, PlacementWishes& w) { return read_word(v, w.region); }},
     {"within_s", [](const json& v, PlacementWishes& w) { return read_seconds(v, w.within); }},
     {"sites", [](const json& v, PlacementWishes& w) { return read_sites(v, w.sites); }},
@@ -276,6 +278,8 @@ const FormField<Draft> job_fields[] = {
     {"user", read_user},
     {"resources", [](const json& v, Draft& d) { return read_form(v, d.form.request.resources, resource_fields); }},
     {"placement", [](const json& v, Draft& d) { return read_form(v, d.form.request.wishes, wish_fields); }},
+    {"cancel_at_deadline", [](const json& v, Draft& d) { return read_flag(v, d.cancels_at_deadline); }},
+    {"max_cost", [](const json& v, Draft& d) { return read_max_cost(v, d.form.request); }},
     {"on_partition",
      [](const json& v, Draft& d) {
        return read_choice(v, d.form.request.on_partition, {OnPartition::wait, OnPartition::rerun});
@@ -337,6 +341,8 @@ Result<JobForm> read_job(const json& value, const JobFormContext& context) {
   if (complaint.empty()) complaint = check(draft.form);
   if (complaint.empty()) complaint = complete_variants(draft.form);
   draft.form.names_time_limit = names_time_limit(value);
+  if (complaint.empty() && draft.cancels_at_deadline)
+    complaint = cancel_at_deadline(draft.form.request, draft.form.names_time_limit);
   if (!complaint.empty()) return wrong_body(std::move(complaint));
   complete_job(draft.form, draft.array_step);
   return std::move(draft.form);

@@ -9,6 +9,7 @@
 #include "src/api/json_cost.hpp"
 #include "src/api/json_views.hpp"
 #include "src/api/json_volume.hpp"
+#include "src/api/json_wishes.hpp"
 
 namespace hansa::gateway {
 namespace {
@@ -30,6 +31,7 @@ Json request_json(const JobRequest& request) {
            {"exclusive", resources.exclusive || resources.whole_memory},  // without memory nobody else can use a node
            {"requeue", request.requeue},
            {"bundle_bytes", request.bundle_bytes}};
+  add_wishes(request, out);
   for (const auto& volume : request.volumes) out["volumes"].push_back(volume_json(volume));
   return out;
 }

@@ -34,6 +34,7 @@ Json pool_json(const Pool& pool, const PoolDigest* digest) {
           {"memory_bytes_per_node", pool.per_node.memory_mib << 20},
           {"tflops_per_unit", pool.tflops_per_unit},
           {"price_per_unit_hour", pool.price_per_unit_hour},
+          {"watts_per_unit", pool.watts_per_unit},
           {"units", pool.units()},
           {"units_free", known(digest, &PoolDigest::units_free)},
           {"nodes_free", known(digest, &PoolDigest::largest_nodes)},

@@ -3,6 +3,7 @@
 #include "protocol/billing/codec.hpp"
 #include "protocol/billing/proof.hpp"
 #include "src/api/json_common.hpp"
+#include "src/api/json_wishes.hpp"
 #include "src/billing/json_billing.hpp"
 
 namespace hansa::billing {
@@ -23,35 +24,37 @@ ordered_json number_or_null(std::uint64_t number) {
 
 ordered_json charge_as_written(const Charge& charge, const SiteName& host, const SiteName& origin) {
   const auto& terms = charge.agreement.terms;
-  return {{"job", format_job(origin, charge.run.job)},
-          {"host", host.value},
-          {"origin", origin.value},
-          {"amount", format_amount(charge.amount)},
-          {"currency", terms.price.currency},
-          {"list", to_hex(charge.id.list)},
-          {"number", charge.id.number},
-          {"run", file_name(charge.run)},
-          {"epoch", charge.run.epoch.value},
-          {"name", charge.job_name},
-          {"user", charge.user},
-          {"budget", charge.agreement.budget},
-          {"pool", terms.pool},
-          {"model", terms.model},
-          {"unit_price", format_amount(terms.price.amount)},
-          {"at_most", format_amount(terms.most())},
-          {"nodes", charge.nodes},
-          {"billed_units", static_cast<double>(charge.billed_units) / one_million},
-          {"billed_s", seconds(charge.billed_time)},
-          {"elapsed_s", seconds(charge.usage.elapsed)},
-          {"cpu_s", seconds(charge.usage.cpu)},
-          {"cause", word_of(charge.cause)},
-          {"state", to_word(charge.state)},
-          {"started", time_json(charge.started)},
-          {"ended", time_json(charge.ended)},
-          {"written", time_json(charge.written)},
-          {"slurm_job", number_or_null(charge.usage.batch_job)},
-          {"corrects", number_or_null(charge.corrects.number)},
-          {"text", charge.text}};
+  nlohmann::ordered_json line{{"job", format_job(origin, charge.run.job)},
+                              {"host", host.value},
+                              {"origin", origin.value},
+                              {"amount", format_amount(charge.amount)},
+                              {"currency", terms.price.currency},
+                              {"list", to_hex(charge.id.list)},
+                              {"number", charge.id.number},
+                              {"run", file_name(charge.run)},
+                              {"epoch", charge.run.epoch.value},
+                              {"name", charge.job_name},
+                              {"user", charge.user},
+                              {"budget", charge.agreement.budget},
+                              {"pool", terms.pool},
+                              {"model", terms.model},
+                              {"unit_price", format_amount(terms.price.amount)},
+                              {"at_most", format_amount(terms.most())},
+                              {"nodes", charge.nodes},
+                              {"billed_units", static_cast<double>(charge.billed_units) / one_million},
+                              {"billed_s", seconds(charge.billed_time)},
+                              {"elapsed_s", seconds(charge.usage.elapsed)},
+                              {"cpu_s", seconds(charge.usage.cpu)},
+                              {"cause", word_of(charge.cause)},
+                              {"state", to_word(charge.state)},
+                              {"started", time_json(charge.started)},
+                              {"ended", time_json(charge.ended)},
+                              {"written", time_json(charge.written)},
+                              {"slurm_job", number_or_null(charge.usage.batch_job)},
+                              {"corrects", number_or_null(charge.corrects.number)},
+                              {"text", charge.text}};
+  add_energy(charge.energy, line);
+  return line;
 }
 
 // An owner's signature has the last word on its legal name.

@@ -1,6 +1,7 @@
 #include <nlohmann/json.hpp>
 
 #include "src/api/json_common.hpp"
+#include "src/api/json_wishes.hpp"
 #include "src/billing/json_billing.hpp"
 
 namespace hansa::billing {
@@ -62,6 +63,7 @@ ordered_json usage_json(const UsageSum& sum, const UsageGroups& groups) {
   row["billed_s"] = sum.billed_seconds;
   row["billed_unit_hours"] = sum.billed_unit_hours;
   row["unit_hours"] = sum.unit_hours;
+  add_energy({sum.kwh, sum.co2_kg, sum.co2_kg > 0}, row);
   row["amount"] = format_amount(sum.booked.amount);
   row["currency"] = sum.booked.currency;
   return row;

@@ -35,6 +35,25 @@ bool read_utc_offset(const toml::node& node, SiteConfig& config) {
   return policy_keys::offset_key(config.billing.utc_offset_minutes).take(node);
 }
 
+bool read_carbon(const toml::node& node, SiteConfig& config) {
+  std::vector<double> hours;
+  const auto take = [&](const toml::node& item) {
+    hours.push_back(item.is_number() ? item.value_or(-1.0) : -1);
+    return hours.back() >= 0 && hours.back() <= 10'000;
+  };
+  const auto* list = node.as_array();
+  if (list ? !std::all_of(list->begin(), list->end(), take) : !take(node)) return false;
+  if (hours.size() > 1 && hours.size() != 24) return false;
+  config.billing.carbon_by_hour = std::move(hours);
+  return true;
+}
+
+std::string carbon_text(const SiteConfig& config) {
+  std::string text;
+  for (const auto grams : config.billing.carbon_by_hour) text += (text.empty() ? "" : ", ") + format_real(grams);
+  return config.billing.carbon_by_hour.size() == 1 ? text : "[" + text + "]";
+}
+
 }  // namespace
 
 std::vector<Setting> billing_settings() {
@@ -51,6 +70,13 @@ std::vector<Setting> billing_settings() {
        .meaning = "The time zone of the months of budgets and bills, and of the policy's hours.",
        .read = read_utc_offset,
        .write = utc_offset_text},
+      {.table = "billing",
+       .key = "carbon_g_per_kwh",
+       .allowed = "a number from 0 to 10000, a list of 24 for the hours from midnight on, or [] for unknown",
+       .meaning = "Grams of CO2 for a kWh of this site's power. With the watts of a pool it gives the estimates in "
+                  "quotes and charges.",
+       .read = read_carbon,
+       .write = carbon_text},
       switch_setting({"billing", "require_budget", "Refuse every job that no budget pays for."},
                      HANSA_AT(billing.require_budget)),
       number_setting({"billing", "warn_percent", "Warn a budget's members when less than this share of it is left."},

@@ -88,6 +88,7 @@ struct BillingConfig {
   bool require_budget = false;
   std::uint32_t warn_percent = 10;
   bool in_metrics = true;
+  std::vector<double> carbon_by_hour;  // as in BillingOptions
 
   bool operator==(const BillingConfig&) const = default;
 };

@@ -29,7 +29,8 @@ inline ControllerOptions tuned_controller(const SiteConfig& config) {
                      .utc_offset_minutes = config.billing.utc_offset_minutes,
                      .legal_name = config.billing.legal_name,
                      .budget_required = config.billing.require_budget,
-                     .warn_percent = config.billing.warn_percent};
+                     .warn_percent = config.billing.warn_percent,
+                     .carbon_by_hour = config.billing.carbon_by_hour};
   options.jobs_max = config.limits.queue_length_max;
   return options;
 }

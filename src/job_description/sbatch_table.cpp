@@ -5,6 +5,7 @@
 #include "src/job_description/image_option.hpp"
 #include "src/job_description/sbatch_values.hpp"
 #include "src/job_description/submitter.hpp"
+#include "src/job_description/wish_options.hpp"
 
 namespace hansa::client {
 namespace {
@@ -106,7 +107,7 @@ const SbatchOption table_of_sbatch[] = {
     {"cpu-freq", 0, needed, slurm_only},
     {"cpus-per-gpu", 0, needed, honoured, sbatch_count<&SubmitForm::cpus_per_gpu>},
     {"cpus-per-task", 'c', needed, honoured, sbatch_count<&SubmitForm::cpus_per_task>},
-    {"deadline", 0, needed, unsupported},
+    {"deadline", 0, needed, honoured, sbatch_deadline},
     {"delay-boot", 0, needed, unsupported},
     {"dependency", 'd', needed, honoured, sbatch_dependency},
     {"distribution", 'm', needed, slurm_only},

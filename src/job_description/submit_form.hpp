@@ -77,6 +77,10 @@ struct SubmitForm {
 
   std::string travel;  // always, never or auto; empty: not said
   std::string prefer;
+  std::map<std::string, double> speeds;  // by model
+  std::int64_t deadline_s = 0;           // since 1970; 0: none
+  bool cancel_at_deadline = false;       // Slurm's meaning
+  std::string max_cost;
   std::string region;
   std::optional<double> within_s;
   std::vector<std::string> sites;

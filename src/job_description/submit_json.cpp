@@ -86,6 +86,8 @@ Json placement_json(const SubmitForm& form) {
   Json json = Json::object();
   if (form.passed_through.contains("chdir")) json["prefer"] = "local";  // where that folder is
   if (!form.prefer.empty()) json["prefer"] = form.prefer;
+  if (!form.speeds.empty()) json["speeds"] = form.speeds;
+  if (form.deadline_s > 0) json["deadline_ms"] = form.deadline_s * 1000;
   if (!form.region.empty()) json["region"] = form.region;
   if (form.within_s) json["within_s"] = *form.within_s;
   if (!form.sites.empty()) json["sites"] = form.sites;
@@ -110,6 +112,8 @@ Json dependencies_json(const SubmitForm& form) {
 Json job_json(const Work& work, const SubmitForm& form, const NodeShape& shape) {
   Json json{{"name", form.name}, {"resources", resources_json(form, shape)}};
   if (auto placement = placement_json(form); !placement.empty()) json["placement"] = std::move(placement);
+  if (form.cancel_at_deadline) json["cancel_at_deadline"] = true;
+  if (!form.max_cost.empty()) json["max_cost"] = form.max_cost;
   if (!form.image.empty()) json["image"] = form.image;
   if (!form.on_partition.empty()) json["on_partition"] = form.on_partition;
   if (form.lease_s) json["lease_s"] = *form.lease_s;

@@ -6,6 +6,7 @@
 #include "src/job_description/image_option.hpp"
 #include "src/job_description/submit_form.hpp"
 #include "src/job_description/variant_options.hpp"
+#include "src/job_description/wish_options.hpp"
 
 namespace hansa::client {
 namespace {
@@ -162,10 +163,18 @@ const SubmitOption settings[] = {
       N_("bring your data set, or prefer or require sites that hold one; its path is in HANSA_DATASET_NAME; "
          "repeatable")},
      add_dataset},
-    {{"prefer", 0, "WISH", N_("fastest (default), cheapest or local")},
+    {{"prefer", 0, "WISH", N_("fastest (default), cheapest, greenest or local")},
      [](const std::string& v, SubmitForm& f) {
-       return one_of(v, {"fastest", "cheapest", "local"}, f.prefer);
+       return one_of(v, {"fastest", "cheapest", "local", "greenest"}, f.prefer);
      }},
+    {{"deadline", 0, "TIME",
+      N_("take the cheapest place and hour that ends the job by then: 8h, 07:00, 2026-12-24T18:00")},
+     set_deadline},
+    {{"max-cost", 0, "AMOUNT", N_("the most that all runs, tasks and descendants of the job may cost together")},
+     set_max_cost},
+    {{"speed", 0, "MODEL=FACTOR",
+      N_("how much faster the job runs on a model than on the others: h800=2.5; repeatable")},
+     add_speeds},
     {{"on-partition", 0, "CHOICE",
       N_("if the host stops answering: wait (default), or rerun elsewhere when the lease has run out")},
      [](const std::string& v, SubmitForm& f) {

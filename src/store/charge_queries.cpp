@@ -75,7 +75,8 @@ ChargePage ChargeQueries::find(const ChargeQuery& query) const {
 // Added up here: SQL's sum() fails where an Amount saturates.
 std::vector<UsageSum> ChargeQueries::usage(const ChargeFilter& filter, const UsageGroups& groups) const {
   const std::string columns =
-      "month, host, origin, user, budget, pool, currency, booked, runs, billed_seconds, billed_unit_hours, unit_hours";
+      "month, host, origin, user, budget, pool, currency, booked, runs, billed_seconds, billed_unit_hours, unit_hours, "
+      "kwh, co2_kg";
   std::map<std::tuple<Month, SiteName, SiteName, std::string, std::string, std::string, std::string>, UsageSum> sums;
   readers_.select("SELECT " + columns + filtered_sums, [&](sqlite::Statement& rows) {
     const auto text = [&](bool grouped, int column) { return std::string(grouped ? rows.bytes(column) : ""); };
@@ -88,6 +89,8 @@ std::vector<UsageSum> ChargeQueries::usage(const ChargeFilter& filter, const Usa
       sum.billed_seconds += rows.real(9);
       sum.billed_unit_hours += rows.real(10);
       sum.unit_hours += rows.real(11);
+      sum.kwh += rows.real(12);
+      sum.co2_kg += rows.real(13);
     }
     return true;
   });

@@ -11,10 +11,11 @@ int ChargeWriter::prepare(sqlite::Database& database) {
       {&find_sums_,
        "SELECT id, booked FROM charge_sums WHERE (month, host, origin, user, budget, pool, currency) = "
        "(?,?,?,?,?,?,?)"},
-      {&new_sums_, "INSERT INTO charge_sums VALUES (NULL,?,?,?,?,?,?,?,0,0,0,0,0) RETURNING id, booked"},
+      {&new_sums_, "INSERT INTO charge_sums VALUES (NULL,?,?,?,?,?,?,?,0,0,0,0,0,0,0) RETURNING id, booked"},
       {&add_,
        "UPDATE charge_sums SET booked = ?, runs = runs + ?, billed_seconds = billed_seconds + ?, "
-       "billed_unit_hours = billed_unit_hours + ?, unit_hours = unit_hours + ? WHERE id = ?"},
+       "billed_unit_hours = billed_unit_hours + ?, unit_hours = unit_hours + ?, kwh = kwh + ?, co2_kg = co2_kg + ? "
+       "WHERE id = ?"},
   };
   for (const auto& [statement, sql] : statements)
     if (const int code = database.prepare(sql, *statement)) return code;
@@ -46,10 +47,12 @@ int ChargeWriter::add_to_sums(const ChargeRow& row, std::int64_t& sums) {
     if (sums != 0) break;
   }
   if (!charge.is_of_a_run() || row.fault != ChargeFault::none)
-    return add_.run(booked.millionths, std::int64_t{0}, 0.0, 0.0, 0.0, sums);
+    return add_.run(booked.millionths, std::int64_t{0}, 0.0, 0.0, 0.0, 0.0, 0.0, sums);
   const auto time = seconds(charge.billed_time);
   const auto units = static_cast<double>(charge.billed_units) / 1e6;
-  return add_.run(booked.millionths, std::int64_t{1}, time, units * time / 3600, charge.usage.unit_hours, sums);
+  const auto energy = charge.energy.sane();
+  return add_.run(booked.millionths, std::int64_t{1}, time, units * time / 3600, charge.usage.unit_hours, energy.kwh,
+                  energy.co2_kg, sums);
 }
 
 }  // namespace hansa

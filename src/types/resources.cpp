@@ -246,6 +246,15 @@ std::optional<Shape> shape_in(const Pool& pool, const ResourceRequest& request) 
   return with_what_is_whole(*shape, pool, request);
 }
 
+double share_of_pool(const Pool& pool, const Shape& shape) {
+  const auto times = [](std::uint64_t have, std::uint64_t need) { return need == 0 ? UINT32_MAX : have / need; };
+  const auto& [accelerators, cores, memory_mib] = pool.per_node;
+  const auto on_node = std::min({times(accelerators, shape.per_node.accelerators), times(cores, shape.per_node.cores),
+                                 times(memory_mib, shape.per_node.memory_mib)});
+  const auto at_once = on_node * pool.nodes / std::max(1u, shape.nodes);
+  return 1 / static_cast<double>(std::max<std::uint64_t>(1, at_once));
+}
+
 std::uint32_t nodes_wanted(const ResourceRequest& request) {
   const auto& rule = request.spread;
   if (!rule.grows || request.pflops > 0) return 0;
@@ -297,9 +306,12 @@ Result<Pool> parse_pool(std::string_view text) {
       good = parse_number(value, pool.tflops_per_unit) && pool.tflops_per_unit >= 0;
     } else if (key == "price") {
       good = parse_number(value, pool.price_per_unit_hour) && pool.price_per_unit_hour >= 0;
+    } else if (key == "watts") {
+      good = parse_number(value, pool.watts_per_unit) && pool.watts_per_unit >= 0 && pool.watts_per_unit <= 1e6;
     } else {
       return usage_error("pool: unknown key '" + key +
-                         "'; known are name, model, nodes, accelerators, cpus, memory_gb, tflops, price, architecture");
+                         "'; known are name, model, nodes, accelerators, cpus, memory_gb, tflops, price, watts, "
+                         "architecture");
     }
     if (!good) return usage_error("pool: '" + value + "' is no value for " + key);
   }

@@ -15,6 +15,11 @@ hansa_test(sim_test SOURCES checkpoint_test.cpp clock_test.cpp coverage_test.cpp
            SCALE ClonedSite.* HostileMember* Faults.ALease* Coverage.AStormy*
            SCALE_SOURCES cloned_site_test.cpp hostile_test.cpp fault_test.cpp coverage_test.cpp)
 
+find_package(nlohmann_json REQUIRED)
+hansa_test(wishes_test SOURCES max_cost_test.cpp wish_seeds_test.cpp wishes_test.cpp
+           LINKS hansa_simulation hansa_policy nlohmann_json::nlohmann_json LABELS unit
+           SCALE WishSeeds.* SCALE_SOURCES wish_seeds_test.cpp)
+
 # Fixed seeds, and some that nobody ran before. Under sanitizers, which are many times slower, a few have to do.
 if(HANSA_SANITIZE)
   add_test(NAME sim.seeds COMMAND sim_seeds --seeds 10 --from 1)

@@ -73,6 +73,8 @@ struct UsageSum {
   double billed_seconds = 0;
   double billed_unit_hours = 0;
   double unit_hours = 0;  // as measured
+  double kwh = 0;         // of the runs that have an estimate
+  double co2_kg = 0;
 };
 
 // What people ask. It may read the whole table: never call it on the controller's thread.

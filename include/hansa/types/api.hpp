@@ -20,6 +20,7 @@
 #include "hansa/types/job.hpp"
 #include "hansa/types/maintenance.hpp"
 #include "hansa/types/money.hpp"
+#include "hansa/types/offer_figures.hpp"
 #include "hansa/types/one_of.hpp"
 #include "hansa/types/reason.hpp"
 #include "hansa/types/records.hpp"
@@ -254,6 +255,7 @@ struct Submitted {
   Duration time_limit{0};        // of the last of them, if it named none
   Shared<JobRequest> request{};  // of the last of them, as it was accepted
   std::vector<Reason> budget_warnings{};
+  Reason deadline_warning{};
 };
 
 struct QuoteLine {
@@ -267,12 +269,16 @@ struct QuoteLine {
   double tflops = 0;
   bool chosen = false;
   Terms terms{};
-  std::optional<Duration> time_covered{};  // the longest time limit that the budget covers there
+  std::optional<Duration> time_covered{};  // the longest time limit that the budget and --max-cost cover there
+  OfferFigures figures{};
+  std::uint32_t rank = 0;  // 1: placement takes it first; 0: no offer
 };
 struct Quote {
   std::vector<QuoteLine> lines;
-  std::string budget{};  // that would pay; empty: none
-  Money available{};     // of that budget
+  std::string budget{};                 // that would pay; empty: none
+  Money available{};                    // of that budget
+  std::optional<Amount> max_cost{};     // what the job's --max-cost, and those of its ancestors, leave it
+  std::string_view ranked_by = "time";  // or "cost", or "co2"
 };
 
 // One row of `hansa queue`, and the whole of `hansa job`. State and reason show as Slurm's words (docs/job-states.md).

@@ -5,6 +5,7 @@
 #include <string>
 #include <vector>
 
+#include "hansa/types/energy.hpp"
 #include "hansa/types/ids.hpp"
 #include "hansa/types/job.hpp"
 #include "hansa/types/money.hpp"
@@ -79,14 +80,16 @@ struct Charge {
   Usage usage;  // as measured, with Slurm's job number
   ChargeRef corrects;
   std::string text;  // why it corrects
+  Energy energy{};   // the host's estimate, for all the time that the run took
 
+  std::size_t unused_last_fields() const { return energy == Energy{} ? 1 : 0; }
   bool is_of_a_run() const { return cause < ChargeCause::correction; }
   bool says_the_same_as(const Charge& other) const {
     return run == other.run && (is_of_a_run() ? other.is_of_a_run() : amount == other.amount && text == other.text);
   }
 
   HANSA_FIELDS(id, previous, written, run, job_name, user, agreement, nodes, billed_units, billed_time, amount, cause,
-               state, started, ended, usage, corrects, text)
+               state, started, ended, usage, corrects, text, energy)
   bool operator==(const Charge&) const = default;
 };
 using SignedCharge = Signed<Charge>;

@@ -38,6 +38,17 @@ struct DatasetWish {
   bool operator==(const DatasetWish&) const = default;
 };
 
+// How fast a job runs on one model, against its other models. A model without a factor has 1.
+struct ModelSpeed {
+  std::string model;
+  double factor = 1;
+
+  HANSA_FIELDS(model, factor)
+  bool operator==(const ModelSpeed&) const = default;
+};
+
+inline constexpr double speed_factor_max = 100;
+
 // Where the user wants, or refuses, to have the job run. Empty means no wish.
 struct PlacementWishes {
   Prefer prefer = Prefer::fastest;
@@ -47,10 +58,25 @@ struct PlacementWishes {
   std::vector<SiteName> excluded;  // never these
   std::vector<DatasetWish> datasets;
   std::vector<std::string> host_labels = {};  // what every site but the job's own must announce: "hansa:merge"
+  bool greenest = false;                      // instead of `prefer`
+  std::vector<ModelSpeed> speeds = {};
+  WallTime deadline = {};  // for the job's end, by its origin's clock
+  // Slurm's meaning of a deadline: the job waits for no price, and is removed if it has not started by then.
+  WallTime start_by = {};
 
-  std::size_t unused_last_fields() const { return host_labels.empty() ? 1 : 0; }
+  // It may wait for a cheaper or greener hour.
+  bool is_patient() const { return deadline.known() && !start_by.known() && prefer != Prefer::local; }
+  // Offers rank by their cost or their CO2, and only then by time.
+  bool ranks_by_figure() const { return greenest || prefer == Prefer::cheapest || is_patient(); }
+  // Pools that are free differ for this job, so it compares them and stays in the one that it chose.
+  bool tells_pools_apart() const { return ranks_by_figure() || !speeds.empty(); }
 
-  HANSA_FIELDS(prefer, region, within, sites, excluded, datasets, host_labels)
+  std::size_t unused_last_fields() const {
+    if (greenest || !speeds.empty() || deadline.known() || start_by.known()) return 0;
+    return host_labels.empty() ? 5 : 4;
+  }
+
+  HANSA_FIELDS(prefer, region, within, sites, excluded, datasets, host_labels, greenest, speeds, deadline, start_by)
   bool operator==(const PlacementWishes&) const = default;
 };
 

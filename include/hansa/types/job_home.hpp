@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "hansa/types/fields.hpp"
+#include "hansa/types/money.hpp"
 
 namespace hansa {
 
@@ -44,8 +45,9 @@ struct JobHome {
   bool by_token = false;     // of a token that lacks the local account of its name
   bool by_namesake = false;  // and such an account existed
 
-  std::string budget;        // that pays; empty: none
-  std::uint64_t family = 0;  // the number of its first ancestor, where policy caps what descendants cost
+  std::string budget;                // that pays; empty: none
+  std::uint64_t family = 0;          // the number of its first ancestor, where policy caps what descendants cost
+  std::vector<CostCap> cost_caps{};  // those of its ancestors, then its own
 
   // Of the submitting process, by its own word: the group counts only if the account is a member.
   std::uint32_t umask = 022;
@@ -54,19 +56,20 @@ struct JobHome {
   std::string folder_id{};  // tells the folder from a later one at its path; empty: unknown
 
   std::size_t unused_last_fields() const {
-    if (!budget.empty() || family != 0) return 0;
-    if (!folder_id.empty()) return 2;
-    if (umask != 022 || group != -1) return 3;
-    if (parent != 0 || family_only || by_token || by_namesake) return 5;
-    if (!withheld.empty()) return 9;
-    return options.empty() ? 11 : 10;
+    if (!cost_caps.empty()) return 0;
+    if (!budget.empty() || family != 0) return 1;
+    if (!folder_id.empty()) return 3;
+    if (umask != 022 || group != -1) return 4;
+    if (parent != 0 || family_only || by_token || by_namesake) return 6;
+    if (!withheld.empty()) return 10;
+    return options.empty() ? 12 : 11;
   }
   bool has_folder() const { return !folder.empty(); }
   bool folder_travels() const { return has_folder() && !folder_stays; }
 
   HANSA_FIELDS(account, runs_as_account, confined, folder, start_folder, in_place, folder_stays, mail_types, mail_user,
                restarts, command, stdout_path, stderr_path, comment, billing_account, qos, options, withheld, parent,
-               family_only, by_token, by_namesake, umask, group, folder_id, budget, family)
+               family_only, by_token, by_namesake, umask, group, folder_id, budget, family, cost_caps)
   bool operator==(const JobHome&) const = default;
 };
 

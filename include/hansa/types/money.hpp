@@ -6,6 +6,7 @@
 #include <cstdint>
 #include <string>
 #include <string_view>
+#include <vector>
 
 #include "hansa/types/crypto.hpp"
 #include "hansa/types/fields.hpp"
@@ -84,17 +85,33 @@ WallTime start_of_month(Month month, std::int32_t utc_offset_minutes);
 // "2026-03"
 std::string format_month(Month month);
 
+// The most that a job may cost with all its runs, tasks and descendants (--max-cost).
+struct CostCap {
+  std::uint64_t job = 0;  // its number; 0: the job whose request holds the cap
+  Amount amount;
+
+  HANSA_FIELDS(job, amount)
+  bool operator==(const CostCap&) const = default;
+};
+
+// Of one job: its own, and those of its ancestors.
+inline constexpr std::size_t cost_caps_max = 16;
+
 // The terms of an award, and who pays. The host repeats it in the run's charge.
 struct Agreement {
   Terms terms;
   std::string budget;
-  Month month = 0;           // of the award
-  std::uint64_t family = 0;  // as in JobHome
-  Signature signature;       // the origin's; zero at home, and where the two sites share no list
+  Month month = 0;                      // of the award
+  std::uint64_t family = 0;             // as in JobHome
+  Signature signature;                  // the origin's; zero at home, and where the two sites share no list
+  std::vector<CostCap> cost_caps = {};  // that the run counts against, each with its job's number
 
-  std::size_t unused_last_fields() const { return signature.is_zero() ? 1 : 0; }
+  std::size_t unused_last_fields() const {
+    if (!cost_caps.empty()) return 0;
+    return signature.is_zero() ? 2 : 1;
+  }
 
-  HANSA_FIELDS(terms, budget, month, family, signature)
+  HANSA_FIELDS(terms, budget, month, family, signature, cost_caps)
   bool operator==(const Agreement&) const = default;
 };
 

@@ -43,15 +43,19 @@ struct Pool {
   std::vector<std::string> lacks = {};  // labels of the site that no node of this pool has
   Duration time_limit_usual{0};         // of jobs that name none; 0: the site's
   std::string architecture = {};        // "aarch64"; empty: x86_64
+  double watts_per_unit = 0;            // under load, with its share of the node and of cooling; 0: unknown
 
   bool has_accelerators() const { return per_node.accelerators > 0; }
   std::uint32_t units_per_node() const { return has_accelerators() ? per_node.accelerators : per_node.cores; }
   std::uint64_t units() const { return std::uint64_t{nodes} * units_per_node(); }
   bool is_called(std::string_view word) const { return word == name || (!partition.empty() && word == partition); }
-  std::size_t unused_last_fields() const { return architecture.empty() ? 1 : 0; }
+  std::size_t unused_last_fields() const {
+    if (watts_per_unit != 0) return 0;
+    return architecture.empty() ? 2 : 1;
+  }
 
   HANSA_FIELDS(name, model, nodes, per_node, tflops_per_unit, price_per_unit_hour, partition, lacks, time_limit_usual,
-               architecture)
+               architecture, watts_per_unit)
   bool operator==(const Pool&) const = default;
 };
 
@@ -119,6 +123,9 @@ struct Shape {
 // How `request` would look in `pool`, or nothing if the pool could never hold it, even when empty.
 // A job without accelerators takes a CPU pool; it enters an accelerator pool only if it names that pool or its model.
 std::optional<Shape> shape_in(const Pool& pool, const ResourceRequest& request);
+
+// One in how many such jobs the empty pool can run at once: from 0 to 1.
+double share_of_pool(const Pool& pool, const Shape& shape);
 
 // The most nodes that a job would take if they were free; 0 for one that takes only what it needs.
 std::uint32_t nodes_wanted(const ResourceRequest& request);

@@ -111,6 +111,8 @@ Reason JobOutlook::of_pending(Now now, const Origin::Job& job) const {
   if (reason == ReasonCode::dependency) return ReasonCode::next_dependency;
   if (reason == ReasonCode::dependency_never_satisfied) return ReasonCode::next_never;
   if (reason == ReasonCode::begin_time) return ReasonCode::next_begin;
+  if (const auto& waits = *job.record.reason.coded; waits.code == ReasonCode::better_hour)
+    return {ReasonCode::next_better_hour, waits.values};
   Reason next = job.record.array->empty() ? ReasonCode::next_soonest : ReasonCode::next_tasks;
   const auto limit = job.record.request->resources.time_limit;
   if (condition_.maintenance.collides(now.wall, limit)) next.add(planned(condition_.maintenance));

@@ -4,6 +4,7 @@
 #include "protocol/billing/job_costs.hpp"
 #include "protocol/controller/api/confinement.hpp"
 #include "protocol/controller/api/job_lookup.hpp"
+#include "protocol/controller/placement/deadlines.hpp"
 
 namespace hansa {
 
@@ -25,7 +26,13 @@ ApiReply JobSubmission::submit(Now now, const Caller& caller, const SubmitJobs& 
 }
 
 ApiReply JobSubmission::submit_again(Now now, const Caller& caller, const Submission& submission, Effects& out) {
-  return take_in(now, caller, SubmitJobs{{submission}}, Source::ended_job, out);
+  auto again = submission;
+  if (refuse_deadline(now, *again.request, again.request->resources.time_limit)) {  // it was for the first job
+    auto& wishes = again.request.edit().wishes;
+    if (wishes.is_patient()) wishes.prefer = Prefer::cheapest;
+    wishes.deadline = wishes.start_by = {};
+  }
+  return take_in(now, caller, SubmitJobs{{again}}, Source::ended_job, out);
 }
 
 ApiReply JobSubmission::take_in(Now now, const Caller& caller, const SubmitJobs& call, Source source, Effects& out) {
@@ -35,6 +42,10 @@ ApiReply JobSubmission::take_in(Now now, const Caller& caller, const SubmitJobs&
     if (origin_.submitted_before(submission)) continue;
     const auto& request = *submission.request;
     auto error = is_new ? refuse(now, caller, request, submission.needs) : refuse_for_site(now, request, {});
+    if (!error && request.wishes.deadline.known())
+      error = refuse_deadline(
+          now, request,
+          submission.names_time_limit ? request.resources.time_limit : eligibility_.usual_time_limit(request));
     if (error) return std::move(*error);
     auto marked = submission.request;
     mark_new_job(caller, marked);

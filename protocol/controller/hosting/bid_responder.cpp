@@ -27,25 +27,50 @@ void BidResponder::step(Now now, const SiteName& from, const CallForBids& m, std
   const auto terms = policy_.terms_for(now, from, *m.request);
   policy_.note_terms(from, *m.request, terms, out);
   if (!terms.accepted) return decline(DeclineReason::policy, policy_text(terms.rule, terms.why));
-  auto bid = m.hold ? held_bid(now, from, m, terms) : std::nullopt;
-  if (!bid) bid = later_bid(now, from, m, terms);
-  if (!bid) return decline(DeclineReason::never_fits, ReasonCode::never_fits);
-  const auto variant = as_run_in(m.request, *std::ranges::find(planner_.pools(), bid->pool, &Pool::name));
-  for (const auto& id : bid->bids) bidder_.choose_variant(id, variant);
+  const PoolOffers offers{options_.billing, policy_, planner_.pools(), now, from, *m.request};
+  std::vector<Bid> bids;
+  if (m.each_pool) {
+    for (const auto& pool : offers.fitting(terms.pools)) {
+      if (bids.size() + 3 <= limits::offers_per_site_max) add_bids(offers, m, {pool}, bids);
+    }
+  } else {
+    add_bids(offers, m, terms.pools, bids);
+  }
+  if (bids.empty()) return decline(DeclineReason::never_fits, ReasonCode::never_fits);
+  std::vector<Bid> kept;
+  std::optional<StatedReason> against;
+  for (auto& bid : bids) {
+    auto why = complete(from, m, bid);
+    if (why) {
+      against = std::move(why);
+    } else {
+      kept.push_back(std::move(bid));
+    }
+  }
+  if (kept.empty() && against) return decline(DeclineReason::policy, *against);
+  for (auto& bid : kept) {
+    bid.siblings = static_cast<std::uint32_t>(kept.size() - 1);
+    out.send.push_back({from, std::move(bid)});
+  }
+}
+
+// Or withdraws the bid, and says why.
+std::optional<StatedReason> BidResponder::complete(const SiteName& from, const CallForBids& m, Bid& bid) {
+  const auto variant = as_run_in(m.request, *billing::pool_named(planner_.pools(), bid.pool));
+  for (const auto& id : bid.bids) bidder_.choose_variant(id, variant);
   const bool has_volumes = options_.volumes != nullptr && !variant->volumes.empty();
   const auto lacking = has_volumes ? options_.volumes->estimate(from, variant->volumes) : VolumeEstimate{};
   if (!lacking) {
-    for (const auto& id : bid->bids) bidder_.use_up(id, from);
-    return decline(DeclineReason::policy, policy_text("volumes", reason_of(lacking.error())));
+    for (const auto& id : bid.bids) bidder_.use_up(id, from);
+    return policy_text("volumes", reason_of(lacking.error()));
   }
-  bid->missing_bytes = lacking->missing_bytes;
-  bid->bytes_per_second = lacking->bytes_per_second;
-  if (const auto why = keep_within_credit(from, *bid))
-    return decline(DeclineReason::policy, policy_text("credit", *why));
-  bid->call = m.call;
-  bid->valid_for = options_.bid_valid;
-  bid->store = store_;
-  out.send.push_back({from, std::move(*bid)});
+  bid.missing_bytes = lacking->missing_bytes;
+  bid.bytes_per_second = lacking->bytes_per_second;
+  if (const auto why = keep_within_credit(from, bid)) return policy_text("credit", *why);
+  bid.call = m.call;
+  bid.valid_for = options_.bid_valid;
+  bid.store = store_;
+  return std::nullopt;
 }
 
 std::optional<DeclineReason> BidResponder::why_no_bid(const SiteName& from, const CallForBids& m) const {
@@ -88,56 +113,75 @@ bool BidResponder::can_hold_lease(const JobRequest& request) const {
          });
 }
 
-// As many tasks as can start now, each held under a bid of its own.
-std::optional<Bid> BidResponder::held_bid(Now now, const SiteName& from, const CallForBids& m, GuestTerms terms) {
+// With terms the run gets a charge that both sites keep, which also carries its energy.
+static Bid bid_of(const PoolOffer& offer, const JobRequest& request, std::vector<BidId> ids) {
+  const bool has_terms =
+      offer.terms.involves_money() || offer.energy_per_hour.kwh > 0 || request.wishes.tells_pools_apart();
+  return {.bids = std::move(ids),
+          .earliest_start = offer.starts_in,
+          .pool = offer.pool->name,
+          .model = offer.pool->model,
+          .tflops = offer.tflops,
+          .price_per_hour = offer.price_per_hour,
+          .terms = has_terms ? Shared(offer.terms) : Shared<Terms>(),
+          .energy_per_hour = offer.energy_per_hour};
+}
+
+// Up to three: for the tasks that start now, for those that would wait in the queue, and for a better hour.
+void BidResponder::add_bids(const PoolOffers& offers, const CallForBids& m, const PoolNames& only,
+                            std::vector<Bid>& bids) {
+  std::vector<BidId> held;
+  auto first = m.hold ? hold(offers, m, only, held) : std::nullopt;
+  const auto wanted = m.each_task ? std::clamp(m.count, 1u, limits::bids_per_call_max) : 1u;
+  const auto left = wanted - std::min<std::size_t>(wanted, held.size());
+  if (first) bids.push_back(bid_of(offers.at(*first), *m.request, std::move(held)));
+  const auto later = left > 0 ? planner_.estimate(*m.request, offers.now.instant, only, m.load_percent) : std::nullopt;
+  if (later && (!first || takes_more(offers, later->pool)))
+    bids.push_back(bid_of(offers.at(*later), *m.request, queue(offers, m, *later, m.hold ? left : 0)));
+  if (!first) first = later;
+  if (const auto best = first ? offers.at_best_hour(*first, m.defer_max) : std::nullopt) {
+    bids.push_back(bid_of(*best, *m.request, {}));
+    bids.back().deferred = true;
+  }
+}
+
+// Under a policy each bid counts against the shares of guests.
+bool BidResponder::takes_more(const PoolOffers& offers, const std::string& pool) const {
+  if (!policy_.in_force()) return true;
+  const auto left = policy_.terms_for(offers.now, offers.origin, offers.request).pools;
+  return std::ranges::find(left, pool) != left.end();
+}
+
+// As many tasks as can start now in one pool, each held under a bid of its own.
+std::optional<Estimate> BidResponder::hold(const PoolOffers& offers, const CallForBids& m, const PoolNames& only,
+                                           std::vector<BidId>& ids) {
   const auto count = std::clamp(m.count, 1u, limits::bids_per_call_max);
-  std::vector<BidId> bids;
+  const auto now = offers.now.instant;
   std::optional<Estimate> first;
-  while (bids.size() < count && terms.accepted) {
-    const auto id = bidder_.mint(ids_, from, m.request, now.instant + options_.bid_valid);
-    const auto held = planner_.hold(id, m.request, now.instant, now.instant + options_.bid_hold, terms.pools);
+  while (ids.size() < count && (!first || takes_more(offers, first->pool))) {
+    const auto id = bidder_.mint(ids_, offers.origin, m.request, now + options_.bid_valid);
+    const auto held = planner_.hold(id, m.request, now, now + options_.bid_hold, only);
     if (!held || (first && held->pool != first->pool)) {
       if (held) planner_.release(id);
-      bidder_.use_up(id, from);
+      bidder_.use_up(id, offers.origin);
       break;
     }
     if (!first) first = held;
-    bids.push_back(id);
-    if (!policy_.in_force()) continue;
-    policy_.offered(id, from, *held);
-    terms = policy_.terms_for(now, from, *m.request);  // of what is left
+    ids.push_back(id);
+    policy_.offered(id, offers.origin, *held);
   }
-  if (!first) return std::nullopt;
-  auto bid = offer(now, from, *m.request, *first);
-  bid.bids = std::move(bids);
-  return bid;
+  return first;
 }
 
-std::optional<Bid> BidResponder::later_bid(Now now, const SiteName& from, const CallForBids& m,
-                                           const GuestTerms& terms) {
-  const auto estimate = planner_.estimate(*m.request, now.instant, terms.pools, m.load_percent);
-  if (!estimate) return std::nullopt;
-  auto bid = offer(now, from, *m.request, *estimate);
-  if (!m.hold) return bid;
-  bid.bids = {bidder_.mint(ids_, from, m.request, now.instant + options_.bid_valid)};
-  policy_.offered(bid.bids.front(), from, *estimate);
-  return bid;
-}
-
-Bid BidResponder::offer(Now now, const SiteName& from, const JobRequest& request, const Estimate& estimate) const {
-  const auto& pools = planner_.pools();
-  const auto pool = std::find_if(pools.begin(), pools.end(), [&](const Pool& p) { return p.name == estimate.pool; });
-  const auto units = static_cast<double>(estimate.shape.units(*pool));
-  const auto starts_in = std::max(Duration{0}, estimate.start - now.instant);
-  const auto price = policy_.guest_price(now, from, request, *pool, starts_in);
-  const auto terms =
-      billing::terms_in(*pool, estimate.shape, request.resources, {amount_of(price), options_.billing.currency});
-  return Bid{.earliest_start = starts_in,
-             .pool = pool->name,
-             .model = pool->model,
-             .tflops = units * pool->tflops_per_unit,
-             .price_per_hour = billing::price_per_hour(*pool, estimate.shape, price),
-             .terms = terms.involves_money() ? Shared(terms) : Shared<Terms>()};
+// Nothing is held for these.
+std::vector<BidId> BidResponder::queue(const PoolOffers& offers, const CallForBids& m, const Estimate& estimate,
+                                       std::size_t count) {
+  std::vector<BidId> ids;
+  while (ids.size() < count && (ids.empty() || takes_more(offers, estimate.pool))) {
+    ids.push_back(bidder_.mint(ids_, offers.origin, m.request, offers.now.instant + options_.bid_valid));
+    policy_.offered(ids.back(), offers.origin, estimate);
+  }
+  return ids;
 }
 
 }  // namespace hansa

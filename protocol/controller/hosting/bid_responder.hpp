@@ -1,7 +1,7 @@
 // BidResponder: what this site offers when another calls for bids.
 //
 // Units that can start now are held for the caller, hard and briefly; when all are held or taken, the later start is
-// bid instead of declining: the caller decides.
+// bid instead of declining: the caller decides. A caller may ask for a bid of each pool, and for its best later hour.
 #pragma once
 
 #include <optional>
@@ -9,6 +9,7 @@
 #include "hansa/planner.hpp"
 #include "hansa/ports/backend.hpp"
 #include "hansa/ports/ids.hpp"
+#include "protocol/controller/hosting/pool_offers.hpp"
 #include "protocol/controller/options.hpp"
 #include "protocol/controller/policy/site_policy.hpp"
 #include "protocol/effects.hpp"
@@ -40,9 +41,12 @@ class BidResponder {
   std::optional<DeclineReason> why_no_bid(const SiteName& from, const CallForBids& m) const;
   bool can_hold_lease(const JobRequest& request) const;
   std::optional<Reason> keep_within_credit(const SiteName& from, Bid& bid);
-  std::optional<Bid> held_bid(Now now, const SiteName& from, const CallForBids& m, GuestTerms terms);
-  std::optional<Bid> later_bid(Now now, const SiteName& from, const CallForBids& m, const GuestTerms& terms);
-  Bid offer(Now now, const SiteName& from, const JobRequest& request, const Estimate& estimate) const;
+  std::optional<StatedReason> complete(const SiteName& from, const CallForBids& m, Bid& bid);
+  void add_bids(const PoolOffers& offers, const CallForBids& m, const PoolNames& only, std::vector<Bid>& bids);
+  std::optional<Estimate> hold(const PoolOffers& offers, const CallForBids& m, const PoolNames& only,
+                               std::vector<BidId>& ids);
+  std::vector<BidId> queue(const PoolOffers& offers, const CallForBids& m, const Estimate& estimate, std::size_t count);
+  bool takes_more(const PoolOffers& offers, const std::string& pool) const;
 
   const ControllerOptions& options_;
   BackendAbilities abilities_;

@@ -21,7 +21,8 @@ QueueEntry RunQueue::entry_for(Now now, const Host::Run& run) {
                    .request = run.record.request,
                    .queued_at = run.queued_at,
                    .ready = host_.is_ready(run, now.instant),
-                   .pools = billing::pools_for(*run.record.agreement, planner_.pools(), policy_.pools_of(now, run)),
+                   .pools = billing::pools_for(*run.record.request, *run.record.agreement, planner_.pools(),
+                                               policy_.pools_of(now, run)),
                    .waited = run.waited,
                    .load_percent = run.load_percent};
   entry.may_grow = policy_.lets_grow(now, run.record.origin, *entry.request, entry.pools);

@@ -7,26 +7,77 @@
 
 namespace hansa {
 
+PoolOffers HomeOffers::offers_for(Now now, const JobRequest& request) const {
+  static const SiteName this_site;
+  return {options_.billing, policy_, planner_.pools(), now, this_site, request};
+}
+
+HomeOffer HomeOffers::home_offer(const PoolOffers& offers, const PoolOffer& offer, const Estimate& estimate) const {
+  const auto& pool = *offer.pool;
+  const auto& request = offers.request;
+  return {.start = offers.now.instant + offer.starts_in,
+          .pool = pool.name,
+          .model = pool.model,
+          .tflops = offer.tflops,
+          .price_per_hour = offer.price_per_hour,
+          .preference = preference_of(pool, request.resources) + dataset_steps(options_.datasets, request.wishes),
+          .order = estimate.order,
+          .terms = offer.terms,
+          .energy_per_hour = offer.energy_per_hour,
+          .share = share_of_pool(pool, estimate.shape)};
+}
+
 std::optional<HomeOffer> HomeOffers::offer(Now now, const JobRequest& request) {
-  if (condition_.draining || !condition_.backend_problem.empty() || eligibility_.why_not_here(request))
-    return std::nullopt;
-  const auto estimate = planner_.estimate(request, now.instant, home_pools(planner_.pools(), request.resources),
-                                          load_.percent_with(request));
-  if (!estimate) return std::nullopt;
-  const auto& pools = planner_.pools();
-  const auto pool = std::find_if(pools.begin(), pools.end(), [&](const Pool& p) { return p.name == estimate->pool; });
-  const auto units = static_cast<double>(estimate->shape.units(*pool));
-  const auto price = policy_.own_price(now, request, *pool, std::max(Duration{0}, estimate->start - now.instant));
-  return HomeOffer{
-      .start = estimate->start,
-      .pool = pool->name,
-      .model = pool->model,
-      .tflops = units * pool->tflops_per_unit,
-      .price_per_hour = billing::price_per_hour(*pool, estimate->shape, price),
-      .preference = preference_of(*pool, request.resources) + dataset_steps(options_.datasets, request.wishes),
-      .order = estimate->order,
-      .terms =
-          billing::terms_in(*pool, estimate->shape, request.resources, {amount_of(price), options_.billing.currency})};
+  auto all = offers(now, request);
+  return take_first(all);
+}
+
+std::vector<HomeOffer> HomeOffers::offers(Now now, const JobRequest& request, bool all) {
+  if (condition_.draining || !condition_.backend_problem.empty() || eligibility_.why_not_here(request)) return {};
+  const auto pricing = offers_for(now, request);
+  std::vector<HomeOffer> found;
+  const auto add = [&](const PoolNames& only) {
+    const auto estimate = planner_.estimate(request, now.instant, only, load_.percent_with(request));
+    if (!estimate) return;
+    found.push_back(home_offer(pricing, pricing.at(*estimate), *estimate));
+    if (const auto later = pricing.at_best_hour(*estimate, time_to_spare(now, request)))
+      found.emplace_back(home_offer(pricing, *later, *estimate)).deferred = true;
+  };
+  const auto allowed = home_pools(planner_.pools(), request.resources);
+  add(allowed);
+  const bool chooses = billing::stays_in_pool(request, options_.billing.currency);
+  if (found.empty() || (!all && !chooses)) return found;
+  for (const auto& pool : pricing.fitting(allowed)) {
+    if (pool != found.front().pool) add({pool});
+  }
+  if (!chooses || found.size() == 1) return found;
+  const auto aims = market_.aims_of(now, request);
+  std::ranges::stable_sort(found, {}, [&](const HomeOffer& each) {
+    return std::pair(each.deferred, market_.total_at_home(now.instant, request, each, aims));
+  });
+  return found;
+}
+
+std::optional<HomeOffer> HomeOffers::offer_of(Now now, const RunRecord& run) {
+  const auto& request = *run.request;
+  const auto& terms = run.agreement->terms;
+  const auto* pool = billing::pool_named(planner_.pools(), terms.pool);
+  const auto shape = pool ? shape_in(*pool, request.resources) : std::nullopt;
+  if (!shape) return offer(now, request);
+  const Estimate estimate{planner_.expected_start(run.key, now.instant).value_or(now.instant), pool->name, *shape};
+  const auto pricing = offers_for(now, request);
+  auto agreed = pricing.at(estimate);
+  agreed.price_per_hour =
+      billing::price_per_hour(*pool, *shape, static_cast<double>(terms.price.amount.millionths) / one_million);
+  agreed.terms = terms;
+  return home_offer(pricing, agreed, estimate);
+}
+
+std::optional<HomeOffer> take_first(std::vector<HomeOffer>& offers) {
+  if (offers.empty() || offers.front().deferred) return std::nullopt;
+  auto first = std::move(offers.front());
+  offers.erase(offers.begin());
+  return first;
 }
 
 void HomeOffers::pass_over(Now now, const JobId& id) {

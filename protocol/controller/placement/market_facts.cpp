@@ -1,6 +1,7 @@
 #include "protocol/controller/placement/market_facts.hpp"
 
 #include "protocol/billing/billing.hpp"
+#include "protocol/billing/pricing.hpp"
 #include "protocol/market/call.hpp"
 
 namespace hansa {
@@ -27,6 +28,27 @@ std::optional<Reason> MarketFacts::why_not_paid(Now now, const Call& call, const
   return billing_.funding.why_not_taken(
       now, *call.request, call.jobs,
       {.site = site, .pool = bid.pool, .price_per_hour = bid.price_per_hour, .terms = bid.terms});
+}
+
+std::vector<ModelSpeed> MarketFacts::speeds_of(const JobRequest& request) const {
+  if (!request.wishes.speeds.empty()) return request.wishes.speeds;
+  return models_.of(request, [this](const SiteName& site, const std::string& name) {
+    const auto* member = membership_.find(site);
+    const Pool* pool = nullptr;
+    if (site == self_) {
+      pool = billing::pool_named(planner_.pools(), name);
+    } else if (member != nullptr) {
+      pool = billing::pool_named(member->record->value.pools, name);
+    }
+    return pool != nullptr ? pool->model : std::string();
+  });
+}
+
+double MarketFacts::tasks_behind(const JobId& job) const {
+  const auto* array = job.task == JobId::no_task ? nullptr : origin_.find({.store = job.store, .number = job.number});
+  if (array == nullptr) return 0;
+  const auto active = std::max<std::size_t>(1, origin_.active_tasks(array->record.id));
+  return static_cast<double>(array->record.array->tasks.size()) / static_cast<double>(active);
 }
 
 std::optional<Instant> MarketFacts::home_start(const JobId& id, Instant now) {

@@ -5,6 +5,7 @@
 #include <set>
 
 #include "hansa/planner.hpp"
+#include "protocol/controller/placement/model_speeds.hpp"
 #include "protocol/controller/placement/own_load.hpp"
 #include "protocol/controller/placement/promise_tracker.hpp"
 #include "protocol/controller/placement/transfer_speeds.hpp"
@@ -19,10 +20,13 @@ struct Billing;
 class MarketFacts final : public MarketView {
  public:
   // `links`: who is connected now. All outlive the facts.
-  MarketFacts(const Membership& membership, const std::set<SiteName>& links, const TransferSpeeds& speeds,
-              const OwnLoad& load, const PromiseTracker& promises, const SitePolicy& policy, const Origin& origin,
-              const Host& host, Planner& planner, Billing& billing)
-      : membership_(membership),
+  MarketFacts(const SiteName& self, const ModelSpeeds& models, const Membership& membership,
+              const std::set<SiteName>& links, const TransferSpeeds& speeds, const OwnLoad& load,
+              const PromiseTracker& promises, const SitePolicy& policy, const Origin& origin, const Host& host,
+              Planner& planner, Billing& billing)
+      : self_(self),
+        models_(models),
+        membership_(membership),
         links_(links),
         speeds_(speeds),
         load_(load),
@@ -44,8 +48,12 @@ class MarketFacts final : public MarketView {
   std::uint32_t moves_of(const JobId& job) const override { return promises_.moves_of(job); }
   std::uint32_t load_with(const JobRequest& request) const override { return load_.percent_with(request); }
   Duration expected_delay(const SiteName& site, Instant now) const override;
+  std::vector<ModelSpeed> speeds_of(const JobRequest& request) const override;
+  double tasks_behind(const JobId& job) const override;
 
  private:
+  const SiteName& self_;
+  const ModelSpeeds& models_;
   const Membership& membership_;
   const std::set<SiteName>& links_;
   const TransferSpeeds& speeds_;

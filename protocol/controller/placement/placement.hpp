@@ -4,6 +4,7 @@
 #include <set>
 
 #include "hansa/score.hpp"
+#include "protocol/controller/placement/deadlines.hpp"
 #include "protocol/controller/placement/eligibility.hpp"
 #include "protocol/controller/placement/home_offers.hpp"
 #include "protocol/controller/placement/market_facts.hpp"
@@ -23,21 +24,25 @@ struct Placement {
             Billing& billing)
       : speeds(options.site, host, origin),
         load(planner, origin),
-        facts(membership, links, speeds, load, promises, policy, origin, host, planner, billing),
+        facts(options.site, models, membership, links, speeds, load, promises, policy, origin, host, planner, billing),
         market(options.site, options.market, score, capacity, facts, rng),
         eligibility(options, planner, capacity, facts, peers),
-        home(options, condition, eligibility, policy, load, planner),
-        placer(options, membership, eligibility, policy, home, load, promises, market, origin, host, billing),
+        home(options, condition, eligibility, policy, load, market, planner),
+        deadlines(options, condition, origin),
+        placer(options, membership, eligibility, policy, home, deadlines, load, promises, market, origin, host,
+               billing),
         quotes(market, home, billing) {}
   Placement(const Placement&) = delete;
   Placement& operator=(const Placement&) = delete;
 
   TransferSpeeds speeds;
+  ModelSpeeds models;
   OwnLoad load;
   MarketFacts facts;
   Market market;
   Eligibility eligibility;
   HomeOffers home;
+  Deadlines deadlines;
   Placer placer;
   Quotes quotes;
 };

@@ -29,6 +29,7 @@ bool failed_at_last_host(const JobRecord& record) {
 void Placer::job_changed(Now now, const JobId& id, const Origin::Job* job, Effects& out) {
   without_home_offer_.erase(id);
   could_come_home_.erase(id);
+  deadlines_.follow(now, id, job, out);
   if (follow_folder(now, id, out)) return;
   if (!job || std::holds_alternative<Ended>(job->record.state)) {
     drop_move(id, out);
@@ -50,15 +51,23 @@ void Placer::delegated_changed(Now now, const Origin::Job& job, const Delegated&
   const auto* run = delegated.host == options_.site ? host_.find({.job = id, .epoch = job.record.epoch}) : nullptr;
   if (delegated.wish == Wish::move) return;
   if (run && host_.is_queued(*run) && delegated.wish == Wish::none) {
-    if (market_.is_filed(id)) return;
-    const auto home = home_.offer(now, *job.record.request);
-    market_.place(now, {.job = id, .request = job.record.request, .home = home, .waits_at_home = true});
+    const auto request = job.record.request;
+    const bool by_figure = request->wishes.ranks_by_figure();
+    if (market_.is_filed(id) && !request->wishes.is_patient()) return;
+    const auto home = by_figure ? home_.offer_of(now, run->record) : home_.offer(now, *request);
+    if (market_.is_filed(id) && home && take_back(now, job, *home, out)) return;
+    market_.place(now, {.job = id,
+                        .request = request,
+                        .home = home,
+                        .waits_at_home = true,
+                        .just_compared = by_figure && !market_.is_filed(id)});
     return;
   }
   const auto away = promises_.waiting(now.instant, id);
   if (away && delegated.wish == Wish::none && !delegated.started && membership_.hears_of(delegated.host)) {
     const auto& request = job.record.request;
-    if (request->wishes.prefer != Prefer::cheapest && !eligibility_.why_not_here(*request)) could_come_home_.insert(id);
+    if (!eligibility_.why_not_here(*request)) could_come_home_.insert(id);
+    if (request->wishes.is_patient() && market_.is_filed(id) && take_back(now, job, *away, out)) return;
     const bool is_overdue = promises_.overdue(now.instant, id).has_value();
     if (market_.is_filed(id) && !is_overdue) return;
     market_.place(now,
@@ -76,14 +85,24 @@ void Placer::place(Now now, const JobId& id, Effects& out) {
     return award(now, id, held.mapped().target, held.mapped().promise, out);
   }
   drop_move(id, out);  // the bid is too old by now
-  if (!billing_.funding.may_ask(now, id)) return market_.remove(id);
+  if (deadlines_.is_deferred(now, *origin_.find(id)) || !billing_.funding.may_ask(now, id)) return market_.remove(id);
   const auto request = origin_.find(id)->record.request;
-  auto home = home_.is_passed_over(now, id) ? std::nullopt : home_.offer(now, *request);
-  if (!home && !eligibility_.why_not_here(*request)) without_home_offer_.insert(id);
-  if (home && !billing_.funding.covers(now, id, *home)) home.reset();
+  auto offers = home_.is_passed_over(now, id) ? std::vector<HomeOffer>() : home_.offers(now, *request);
+  if (offers.empty() && !eligibility_.why_not_here(*request)) without_home_offer_.insert(id);
+  std::erase_if(offers, [&](const HomeOffer& offer) { return !billing_.funding.covers(now, id, offer); });
+  const auto home = take_first(offers);
   if (home && home->is_good_enough(now.instant, *request)) return go_home(now, id, *home, out);
-  if (membership_.isolated() && home) return go_home(now, id, *home, out);
-  market_.place(now, {.job = id, .request = request, .home = home, .waits_at_home = false});
+  if (membership_.isolated() && home && !request->wishes.ranks_by_figure()) return go_home(now, id, *home, out);
+  market_.place(now, {.job = id, .request = request, .home = home, .others = std::move(offers)});
+}
+
+// Another offer that the job could not pay for has left it among those that wait for money.
+void Placer::defer(Now now, const Verdict& verdict) {
+  if (!origin_.is_placeable(verdict.job)) return;
+  const auto& request = *origin_.find(verdict.job)->record.request;
+  (void)billing_.funding.covers(now, verdict.job, verdict.promise);
+  const auto option = market_.home_option(now.instant, request, verdict.promise, market_.aims_of(now, request));
+  deadlines_.defer(now, verdict, {figures_of(option, request).cost, options_.billing.currency});
 }
 
 // Into the own queue: Delegated(self) and its run's record in one commit.
@@ -132,6 +151,10 @@ void Placer::carry_out(Now now, const Verdict& verdict, Effects& out) {
     case VerdictKind::home:
       note(verdict, out);
       go_home(now, verdict.job, verdict.promise, out);
+      break;
+    case VerdictKind::later:
+      note(verdict, out);
+      defer(now, verdict);
       break;
     case VerdictKind::nothing: {
       note(verdict, out);
@@ -206,18 +229,34 @@ void Placer::call_home(Now now, Effects& out) {
     if (++looks > looks_max) return;
     const auto* job = origin_.find(id);
     const auto away = promises_.waiting(now.instant, id);
-    if (!job || !away || promises_.moves_of(id) >= options_.market.moves_max || home_.is_passed_over(now, id)) continue;
-    if (away->start < now.instant + 2 * options_.market.margin || !membership_.hears_of(away->site)) continue;
-    const auto home = home_.offer(now, *job->record.request);
-    if (!home || !home->is_good_enough(now.instant, *job->record.request) || home->tflops < away->tflops) continue;
-    if (!billing_.funding.covers(now, id, *home)) continue;
-    billing_.funding.move(now, id, *home, out);
-    called_home_ = id;
-    called_home_until_ = now.instant + options_.bid_hold;
-    promises_.moved(id, job->since);
-    market_.remove(id);
-    return origin_.move(now, id, out);
+    if (job && away && membership_.hears_of(away->site) && take_back(now, *job, *away, out)) return;
   }
+}
+
+// Out of the queue in which it waits, if this site would start it now and that is better.
+bool Placer::take_back(Now now, const Origin::Job& job, const HomeOffer& queue, Effects& out) {
+  const auto id = job.record.id;
+  const auto& request = *job.record.request;
+  if (now.instant < called_home_until_ && promises_.moves_of(called_home_) > 0) return false;
+  if (promises_.moves_of(id) >= options_.market.moves_max || home_.is_passed_over(now, id)) return false;
+  if (queue.start < now.instant + 2 * options_.market.margin) return false;
+  const auto home = home_.offer(now, request);
+  if (!home || home->start > now.instant) return false;
+  const auto aims = market_.aims_of(now, request);
+  const auto speed = [&](const HomeOffer& offer) {
+    return market_.home_option(now.instant, request, offer, aims).speed;
+  };
+  const auto total = [&](const HomeOffer& offer) { return market_.total_at_home(now.instant, request, offer, aims); };
+  const bool is_better = request.wishes.tells_pools_apart() ? total(*home) < total(queue)
+                                                            : home->preference == 0 && speed(*home) >= speed(queue);
+  if (!is_better || !billing_.funding.covers(now, id, *home)) return false;
+  billing_.funding.move(now, id, *home, out);
+  called_home_ = id;
+  called_home_until_ = now.instant + options_.bid_hold;
+  promises_.moved(id, job.since);
+  market_.remove(id);
+  origin_.move(now, id, out);
+  return true;
 }
 
 void Placer::drop_move(const JobId& id, Effects& out) {
@@ -250,6 +289,7 @@ void Placer::load_changed(Now now) {
 }
 
 void Placer::look_again_at_all() {
+  deadlines_.end_deferrals();
   for (const auto& [id, job] : origin_.jobs()) {
     if (origin_.is_placeable(id)) origin_.look_again(id);
   }

@@ -9,6 +9,7 @@
 #include <string>
 
 #include "protocol/controller/options.hpp"
+#include "protocol/controller/placement/deadlines.hpp"
 #include "protocol/controller/placement/eligibility.hpp"
 #include "protocol/controller/placement/home_offers.hpp"
 #include "protocol/controller/placement/own_load.hpp"
@@ -27,13 +28,14 @@ class Placer {
  public:
   // All that is referred to outlives it.
   Placer(const ControllerOptions& options, const Membership& membership, const Eligibility& eligibility,
-         const SitePolicy& policy, HomeOffers& home, OwnLoad& load, PromiseTracker& promises, Market& market,
-         Origin& origin, Host& host, Billing& billing)
+         const SitePolicy& policy, HomeOffers& home, Deadlines& deadlines, OwnLoad& load, PromiseTracker& promises,
+         Market& market, Origin& origin, Host& host, Billing& billing)
       : options_(options),
         membership_(membership),
         eligibility_(eligibility),
         policy_(policy),
         home_(home),
+        deadlines_(deadlines),
         load_(load),
         promises_(promises),
         market_(market),
@@ -73,6 +75,8 @@ class Placer {
   bool follow_folder(Now now, const JobId& id, Effects& out);
   bool may_not_leave(Now now, const Verdict& verdict, Effects& out);
   void start_move(Now now, const JobId& id, const AwardTarget& target, const HomeOffer& promise, Effects& out);
+  void defer(Now now, const Verdict& verdict);
+  bool take_back(Now now, const Origin::Job& job, const HomeOffer& queue, Effects& out);
   void drop_move(const JobId& id, Effects& out);
   void note(const Verdict& verdict, Effects& out);
 
@@ -81,6 +85,7 @@ class Placer {
   const Eligibility& eligibility_;
   const SitePolicy& policy_;
   HomeOffers& home_;
+  Deadlines& deadlines_;
   OwnLoad& load_;
   PromiseTracker& promises_;
   Market& market_;

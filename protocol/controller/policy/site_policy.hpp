@@ -33,6 +33,9 @@ class SitePolicy {
   void exchange(std::shared_ptr<const Policy> policy);
   // Of a unit's hour: the list price, and what this site's own users pay for a run.
   double price_of(const Pool& pool) const;
+  std::vector<WallTime> price_changes(WallTime from, WallTime until) const {
+    return policy_ ? policy_->price_changes(from, until) : std::vector<WallTime>();
+  }
   double own_price(Now now, const JobRequest& request, const Pool& pool, Duration starts_in) const;
 
   // --- Guests: on which terms a job is taken in.

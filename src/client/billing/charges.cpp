@@ -9,6 +9,7 @@
 #include "src/client/jobs/job_list.hpp"
 #include "src/client/text/amounts.hpp"
 #include "src/client/text/json_read.hpp"
+#include "src/client/text/offer_text.hpp"
 #include "src/client/text/times.hpp"
 #include "src/job_description/formats.hpp"
 
@@ -17,7 +18,7 @@ namespace {
 
 constexpr std::string_view charge_columns =
     "job,name,user,budget,origin,host,pool,model,month,started,ended,cause,nodes,billed_units,billed_s,unit_price,"
-    "amount,booked,currency,fault,slurm_job,list,number,corrects,text";
+    "amount,booked,currency,fault,slurm_job,list,number,corrects,text,estimated_kwh,estimated_co2_kg";
 
 constexpr std::pair<const char*, const char*> usage_groups[] = {{"month", N_("MONTH")},   {"user", N_("USER")},
                                                                 {"budget", N_("BUDGET")}, {"origin", N_("ORIGIN")},
@@ -113,7 +114,8 @@ std::string usage_csv(const nlohmann::json& sums, const Args& args) {
   for (const auto& group : usage_groups) {
     if (is_summed_by(args, group.first)) columns.emplace_back(group.first);
   }
-  columns.insert(columns.end(), {"runs", "billed_s", "billed_unit_hours", "unit_hours", "amount", "currency"});
+  columns.insert(columns.end(), {"runs", "billed_s", "billed_unit_hours", "unit_hours", "amount", "currency",
+                                 "estimated_kwh", "estimated_co2_kg"});
   return (args.has("noheader") ? "" : csv_line(columns)) + csv_rows(sums, columns);
 }
 
@@ -131,6 +133,7 @@ Table usage_table(const nlohmann::json& sums, const Args& args) {
   add_column(N_("UNIT-HOURS"),
              [](const auto& sum) { return Cell::number(plain_decimal(number_of(sum, "billed_unit_hours"), 4)); });
   add_column(N_("AMOUNT"), [](const auto& sum) { return Cell::number(money_of(sum, "amount")); });
+  if (has_energy(sums)) add_energy_columns(table, sums, 0);
   return table;
 }
 
@@ -171,12 +174,15 @@ Status read_charges(Daemon& daemon, const std::string& target,
 }
 
 Status print_charges_table(Context& context, const std::string& target, bool with_header) {
+  bool with_energy = false;
   return read_charges(context.daemon, target, [&](const nlohmann::json& page) {
     Table table{.header = {N_("JOBID"), N_("USER"), N_("BUDGET"), N_("HOST"), N_("CHARGE"), N_("POOL"), N_("ENDED"),
                            N_("BILLED"), N_("UNITS"), N_("UNIT PRICE"), N_("AMOUNT"), N_("REASON")},
                 .rows = {}};
     if (!std::exchange(with_header, false)) table.header.clear();
     for (const auto& charge : page) table.rows.push_back(charge_row(charge));
+    with_energy = with_energy || has_energy(page);
+    if (with_energy) add_energy_columns(table, page, 1);
     print(table.text(context.coloured));
     return success();
   });

@@ -193,6 +193,7 @@ std::string nodes_given(const nlohmann::json& job) {
 
 std::string slurm_state_of(const nlohmann::json& job) {
   const auto state = text_of(job, "state");
+  if (text_of(job, "reason_code") == "deadline_missed") return "DEADLINE";
   return state != "UNKNOWN" ? state : flag_of(job, "host_is_final") ? "RUNNING" : "PENDING";
 }
 

@@ -37,6 +37,7 @@ Record job_record(const nlohmann::json& job) {
   RecordLine names{{"JobId", fact("JobIDRaw")}, {"JobName", fact("JobName")}};
   if (const auto tasks = text_of(job, text_of(job, "task").empty() ? "array_waiting" : "task"); !tasks.empty())
     names.insert(names.begin() + 1, {{"ArrayJobId", text_of(job, "number")}, {"ArrayTaskId", tasks}});
+  const auto deadline = slurm_time_text(text_of(object_of(job, "request"), "deadline"));
   auto reason = fact("Reason");
   std::replace(reason.begin(), reason.end(), ' ', '_');
   return {names,
@@ -52,7 +53,7 @@ Record job_record(const nlohmann::json& job) {
            {"ExitCode", fact("ExitCode")}},
           {{"RunTime", fact("Elapsed")}, {"TimeLimit", fact("Timelimit")}, {"TimeMin", "N/A"}},
           {{"SubmitTime", fact("Submit")}, {"EligibleTime", fact("Eligible")}},
-          {{"StartTime", column('S')}, {"EndTime", column('e')}, {"Deadline", "N/A"}},
+          {{"StartTime", column('S')}, {"EndTime", column('e')}, {"Deadline", deadline.empty() ? "N/A" : deadline}},
           {{"Partition", fact("Partition")}, {"Site", text_of(job, "host")}},
           {{"NodeList", column('N')}},
           {{"BatchHost", column('B')}},

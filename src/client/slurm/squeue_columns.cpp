@@ -54,6 +54,10 @@ std::string submit_time(Shown row) {
   return slurm_time_text(text_of(*row.job, "submitted"));
 }
 
+std::string deadline_time(Shown row) {
+  return slurm_time_text(text_of(object_of(*row.job, "request"), "deadline"));
+}
+
 std::string start_time(Shown row) {
   return slurm_time_text(text_of(*row.job, waits(row) ? "expected_start" : "started"));
 }
@@ -320,7 +324,7 @@ const Column<JobRow> columns_of_jobs[] = {
     {0, "ContainerID", "CONTAINER_ID", nullptr, null},
     {0, "CPUFreq", "CPU_FREQ", nullptr, "N/A"},
     {0, "CronJob", "CRON_JOB", nullptr, "No"},
-    {0, "Deadline", "DEADLINE", nullptr, "N/A"},
+    {0, "Deadline", "DEADLINE", deadline_time, "N/A"},
     {0, "DelayBoot", "DELAY_BOOT", nullptr, "0:00"},
     {0, "HetJobID", "HET_JOB_ID", nullptr, "N/A"},
     {0, "HetJobIDSet", "HET_JOB_ID_SET", nullptr, "N/A"},

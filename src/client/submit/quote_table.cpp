@@ -8,6 +8,7 @@
 #include "hansa/types/translation.hpp"
 #include "src/client/text/amounts.hpp"
 #include "src/client/text/json_read.hpp"
+#include "src/client/text/offer_text.hpp"
 #include "src/client/text/output.hpp"
 #include "src/client/text/table.hpp"
 #include "src/client/text/times.hpp"
@@ -38,11 +39,31 @@ std::string array_remark(const nlohmann::json& lines, std::size_t tasks) {
             format_money(all));
 }
 
+bool is_above_max_cost(const nlohmann::json& line) {
+  return flag_of(line, "above_max_cost");
+}
+
 Cell cost_remark(const nlohmann::json& line) {
+  if (is_above_max_cost(line))
+    return {tr("--max-cost covers --time {}", format_elapsed(number_of(line, "time_covered_s"))), Colour::bad};
   if (lacks_money(line))
     return {tr("the budget covers --time {}", format_elapsed(number_of(line, "time_covered_s"))), Colour::bad};
   if (!flag_of(line, "offers")) return {text_of(line, "reason"), Colour::faint};
-  return {flag_of(line, "chosen") ? tr("<- would run here") : "", Colour::good};
+  const auto remark = offer_remark(line);
+  if (!flag_of(line, "chosen")) return {remark, Colour::faint};
+  return {tr("<- would run here") + (remark.empty() ? "" : ": " + remark), Colour::good};
+}
+
+// Before the remark. `always`: also where placement does not rank by the cost.
+void add_figures(Table& table, const nlohmann::json& answer, bool always) {
+  const auto lines = list_of(answer, "quotes");
+  const auto ranked_by = text_of(answer, "ranked_by");
+  if (ranked_by.empty() || (ranked_by == "time" && !always)) return;
+  table.header.insert(table.header.end() - 1, N_("COST"));
+  for (std::size_t i = 0; i < lines.size(); ++i)
+    table.rows[i].insert(table.rows[i].end() - 1,
+                         Cell::number(lines[i].contains("cost") ? money_of(lines[i], "cost") : "-"));
+  if (has_energy(lines)) add_energy_columns(table, lines, 1);
 }
 
 std::vector<Cell> cost_row(const nlohmann::json& line) {
@@ -85,6 +106,7 @@ Result<int> print_quote(const std::string& body, bool json, bool coloured) {
                           Cell::number(decimal(number_of(line, "price_per_hour"), "%.2f")),
                           Cell::number(decimal(number_of(line, "tflops"), "%.0f")), cost_remark(line)});
   }
+  add_figures(table, *answer, false);
   print(table.text(coloured));
   if (any) return 0;
   return refusal(tr("no site offers to run this job now; the last column gives the reasons"));
@@ -101,6 +123,7 @@ Result<int> print_costs(const std::string& body, std::size_t tasks, bool coloure
     any = any || flag_of(line, "offers") || line.contains("left");
     table.rows.push_back(cost_row(line));
   }
+  add_figures(table, *answer, true);
   print(table.text(coloured));
   if (any && tasks > 1) print("\n" + array_remark(list_of(*answer, "quotes"), tasks) + "\n");
   if (const auto budget = object_of(*answer, "budget"); !budget.empty())
@@ -119,7 +142,10 @@ Result<int> say_quote(const std::string& body) {
     complain(tr("Job to start at {} at {} in partition {}", start, text_of(line, "site"), text_of(line, "pool")));
     return 0;
   }
-  if (const auto lines = list_of(*answer, "quotes"); std::any_of(lines.begin(), lines.end(), lacks_money))
+  const auto lines = list_of(*answer, "quotes");
+  if (std::any_of(lines.begin(), lines.end(), is_above_max_cost))
+    return refusal(tr("every offer is above --max-cost: hansa quote shows which --time it covers"));
+  if (std::any_of(lines.begin(), lines.end(), lacks_money))
     return refusal(tr("the job would wait for its budget: hansa quote shows which --time it covers"));
   return refusal(tr("allocation failure: Requested node configuration is not available"));
 }

@@ -67,9 +67,11 @@ void tell_time_limit(const SubmitForm& form, const nlohmann::json& answer) {
 
 void tell_budget(const SubmitForm& form, const nlohmann::json& answer) {
   if (form.manner.json || form.manner.quiet) return;
-  auto warnings = list_of(answer, "budget_warnings");
-  translate_reasons(warnings);
-  for (const auto& warning : warnings) remark(text_of(warning, "text"));
+  const auto warnings = list_of(answer, "budget_warnings");
+  auto all = warnings;
+  for (const auto& warning : list_of(answer, "deadline_warnings")) all.push_back(warning);
+  translate_reasons(all);
+  for (const auto& warning : all) remark(text_of(warning, "text"));
   if (warnings.empty() && form.passed_through.contains("account") && !answer.contains("budget") &&
       !form.manner.parsable)
     remark(tr("no budget pays for this job: only this site's own Slurm applies --account"));

@@ -1,4 +1,5 @@
 // why: how the last choice for a job was made, from the note that its origin keeps.
+#include <algorithm>
 #include <cstdio>
 
 #include "hansa/types/translation.hpp"
@@ -7,6 +8,7 @@
 #include "src/client/jobs/missing_report.hpp"
 #include "src/client/text/amounts.hpp"
 #include "src/client/text/json_read.hpp"
+#include "src/client/text/offer_text.hpp"
 #include "src/client/text/table.hpp"
 #include "src/client/text/text_width.hpp"
 #include "src/client/text/times.hpp"
@@ -44,13 +46,29 @@ bool made_offer(const nlohmann::json& site) {
   return site.is_object() && site.contains("terms");
 }
 
+// Each only where an offer has it.
+void add_offer_figures(Table& table, const nlohmann::json& offers) {
+  const auto add_column = [&](const char* head, const auto& text_in) {
+    if (std::all_of(offers.begin(), offers.end(), [&](const auto& offer) { return text_in(offer).empty(); })) return;
+    table.header.emplace_back(head);
+    for (std::size_t i = 0; i < offers.size(); ++i) table.rows[i].emplace_back(text_in(offers[i]));
+  };
+  add_column(N_("COST"), [](const nlohmann::json& offer) { return text_of(offer, "cost"); });
+  if (has_energy(offers)) add_energy_columns(table, offers, 0);
+  add_column("", [](const nlohmann::json& offer) {
+    return text_of(offer, "reason").empty() ? offer_remark(offer) : text_of(offer, "reason");
+  });
+}
+
 // Lower scores are better: expected seconds to the job's end, with all considerations as seconds.
 std::string offers_text(const nlohmann::json& sites, bool coloured) {
   Table table{.header = {N_("OFFER"), N_("POOL"), N_("MODEL"), N_("START IN"), N_("TRANSFER"), N_("TFLOPS"),
                          N_("PRICE/H"), N_("SCORE"), N_("MADE OF")},
               .rows = {}};
+  auto offers = nlohmann::json::array();
   for (const auto& site : sites) {
     if (!made_offer(site)) continue;
+    offers.push_back(site);
     const bool won = number_of(site, "chosen") > 0;
     table.rows.push_back({Cell(text_of(site, "site") + (won ? " <-" : ""), won ? Colour::good : Colour::none),
                           text_of(site, "pool"), text_of(site, "model").empty() ? "cpu" : text_of(site, "model"),
@@ -60,6 +78,7 @@ std::string offers_text(const nlohmann::json& sites, bool coloured) {
                           Cell::number(decimal_or_dash(number_of(site, "price_per_hour"))),
                           Cell::number(decimal(number_of(site, "total"))), terms_text(site)});
   }
+  add_offer_figures(table, offers);
   return table.rows.empty() ? tr("no site made a bid\n") : table.text(coloured);
 }
 

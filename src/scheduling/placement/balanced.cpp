@@ -1,7 +1,6 @@
 // balanced: when the job would be done, with a mild eye on the price and on the order of the user's list of models.
 //
-// The user's --prefer shifts it: `cheapest` makes money weigh much more than time, `local` keeps the job at home unless
-// another site ends it sooner by an hour, and then near by.
+// --prefer local keeps the job at home unless another site ends it sooner by an hour, and then near by.
 #include "src/scheduling/placement/scores.hpp"
 #include "src/scheduling/placement/terms.hpp"
 
@@ -9,8 +8,7 @@ namespace hansa {
 namespace {
 
 // Seconds that one unit of money is worth. Raising it sends jobs to cheaper sites that start later.
-constexpr double money_seconds_mild = 1;
-constexpr double money_seconds_cheapest = 120;
+constexpr double money_seconds = 1;
 // What one step down the user's list of models counts. Raising it waits longer for the wanted model.
 constexpr double preference_step_seconds = 60;
 // What leaving home counts for --prefer local, and each millisecond of round trip beyond.
@@ -25,12 +23,11 @@ class Balanced final : public Score {
   }
 
   ScoreCard card(const Option& option, const JobRequest& request) const override {
-    const auto prefer = request.wishes.prefer;
-    const auto money = prefer == Prefer::cheapest ? money_seconds_cheapest : money_seconds_mild;
+    if (request.wishes.ranks_by_figure()) return card_by_figure(option, request);
     ScoreCard card{{start_term(option), reputation_term(option), transfer_term(option), run_term(option, request)}};
-    card.terms.push_back({"price", money * expected_cost(option, request)});
+    card.terms.push_back({"price", money_seconds * expected_cost(option, request)});
     card.terms.push_back({"preference", preference_step_seconds * static_cast<double>(option.preference)});
-    if (prefer == Prefer::local) card.terms.push_back({"distance", distance(option)});
+    if (request.wishes.prefer == Prefer::local) card.terms.push_back({"distance", distance(option)});
     return card;
   }
 

@@ -13,6 +13,7 @@ class Fastest final : public Score {
   std::string_view summary() const override { return "the earliest expected end, whatever it costs"; }
 
   ScoreCard card(const Option& option, const JobRequest& request) const override {
+    if (request.wishes.ranks_by_figure()) return card_by_figure(option, request);
     const auto tie = static_cast<double>(option.preference) + expected_cost(option, request);
     return {{start_term(option),
              reputation_term(option),

@@ -1,6 +1,7 @@
 #include "src/scheduling/placement/terms.hpp"
 
 #include <algorithm>
+#include <cmath>
 
 namespace hansa {
 namespace {
@@ -14,16 +15,11 @@ double bounded_seconds(Duration duration) {
 }  // namespace
 
 double run_seconds(const Option& option, const JobRequest& request) {
-  const auto expected = expected_use_of_limit * bounded_seconds(request.resources.time_limit);
-  if (option.tflops <= 0 || option.reference_tflops <= 0) return expected;
-  const auto ratio = option.reference_tflops / option.tflops;
-  if (!(ratio >= 0)) return expected;  // what peers claim may be beyond what can be divided
-  return expected * std::clamp(ratio, 1 / speed_ratio_max, speed_ratio_max);
+  return expected_use_of_limit * seconds(longest_run(option, request));
 }
 
 double expected_cost(const Option& option, const JobRequest& request) {
-  constexpr double price_max = 1e12;
-  return std::clamp(option.price_per_hour, 0.0, price_max) * run_seconds(option, request) / 3600;
+  return expected_use_of_limit * static_cast<double>(figures_of(option, request).cost.millionths) / one_million;
 }
 
 ScoreTerm start_term(const Option& option) {
@@ -37,6 +33,26 @@ ScoreTerm transfer_term(const Option& option) {
 }
 ScoreTerm run_term(const Option& option, const JobRequest& request) {
   return {"run", run_seconds(option, request)};
+}
+
+ScoreCard card_by_figure(const Option& option, const JobRequest& request) {
+  constexpr double preference_tie_seconds = 1e-3;
+  ScoreCard card{{start_term(option), reputation_term(option), transfer_term(option), run_term(option, request)}};
+  if (option.preference > 0)
+    card.terms.push_back({"preference", preference_tie_seconds * static_cast<double>(option.preference)});
+  const auto figures = figures_of(option, request);
+  const auto cost = static_cast<double>(figures.cost.millionths);
+  const bool by_co2 = request.wishes.greenest;
+  auto& rank = card.before_terms;
+  if (figures.late) {
+    rank = {.drawback = Drawback::late};  // of those that miss the deadline, the one that misses it least
+  } else if (by_co2 && figures.energy.knows_co2) {
+    rank = {.figure = std::round(figures.energy.co2_kg * 1e6), .tie = cost};
+  } else {
+    rank = {.drawback = by_co2 ? Drawback::co2_unknown : Drawback::none, .figure = cost};
+  }
+  if (figures.unreliable) rank.drawback = std::max(rank.drawback, Drawback::unreliable);
+  return card;
 }
 
 }  // namespace hansa

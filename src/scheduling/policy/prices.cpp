@@ -74,4 +74,16 @@ double average_price(const PolicyRules& rules, const PricedRun& run) {
   return std::round(sum / static_cast<double>(length_ms) * 1e6) / 1e6;
 }
 
+std::vector<WallTime> edges_of_prices(const PolicyRules& rules, WallTime from, WallTime until) {
+  std::vector<WallTime> edges;
+  if (rules.price_rules.empty()) return edges;
+  PriceRules all;
+  for (const auto& rule : rules.price_rules) all.push_back(&rule);
+  const auto offset_ms = rules.utc_offset_minutes * minute_ms;
+  for (auto at = next_change(all, std::max<std::int64_t>(0, from.unix_ms + offset_ms)); at - offset_ms < until.unix_ms;
+       at = next_change(all, at))
+    edges.push_back({at - offset_ms});
+  return edges;
+}
+
 }  // namespace hansa

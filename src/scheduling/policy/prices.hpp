@@ -5,6 +5,7 @@
 #include <optional>
 #include <string>
 #include <string_view>
+#include <vector>
 
 #include "src/scheduling/policy/rules.hpp"
 
@@ -23,5 +24,8 @@ std::optional<double> price_in(const std::map<std::string, double>& prices, cons
 
 // The price of a unit and hour, averaged over the run. At each moment the first rule that holds sets it.
 double average_price(const PolicyRules& rules, const PricedRun& run);
+
+// The moments between these two at which a rule may begin or end to hold, ascending.
+std::vector<WallTime> edges_of_prices(const PolicyRules& rules, WallTime from, WallTime until);
 
 }  // namespace hansa

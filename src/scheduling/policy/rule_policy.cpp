@@ -195,6 +195,10 @@ double RulePolicy::own_price(const Pool& pool, WallTime start, Duration length) 
   return average_price(rules_, {pool.name, "", price_of(pool), start, length});
 }
 
+std::vector<WallTime> RulePolicy::price_changes(WallTime from, WallTime until) const {
+  return edges_of_prices(rules_, from, until);
+}
+
 std::optional<std::int64_t> RulePolicy::credit_limit(const SiteName& origin) const {
   for (const auto& rule : rules_.credit) {
     if (is_meant(rule.origin, origin.value)) return rule.limit;

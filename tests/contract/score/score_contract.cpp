@@ -18,7 +18,7 @@ Option some_option() {
           .start = std::chrono::seconds(*rc::gen::inRange(0, 100'000)),
           .transfer = std::chrono::milliseconds(*rc::gen::inRange(0, 1'000'000)),
           .tflops = maybe(*rc::gen::inRange(1, 5'000)),
-          .reference_tflops = maybe(312),
+          .speed = 1 + maybe(3),
           .price_per_hour = maybe(*rc::gen::inRange(1, 1'000)),
           .preference = *rc::gen::inRange<std::size_t>(0, 4),
           .rtt = std::chrono::microseconds(*rc::gen::inRange(0, 300'000)),
@@ -53,7 +53,7 @@ TEST_P(ScoreContract, TermsAreFiniteAndNamedOnceEach) {
     auto option = some_option();
     if (*rc::gen::arbitrary<bool>()) option.start = forever;
     if (*rc::gen::arbitrary<bool>()) {  // as a member may claim that means harm
-      option.tflops = option.reference_tflops = std::numeric_limits<double>::infinity();
+      option.tflops = option.speed = std::numeric_limits<double>::infinity();
       option.price_per_hour = std::numeric_limits<double>::infinity();
     }
     const auto card = score().card(option, some_request());

@@ -231,7 +231,7 @@ TEST_F(MarketTest, WhoPrefersTheCheapestHearsAll) {
   site("b", 4, 32);
   auto request = gpus(8);
   request.wishes.prefer = Prefer::cheapest;
-  place(1, request, minutes(60));
+  place(1, request, std::nullopt);
   const auto call = call_in(tick(0)).call;
   auto dear = bid(call, {1});
   dear.price_per_hour = 50;

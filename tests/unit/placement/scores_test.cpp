@@ -31,21 +31,13 @@ void expect_order(std::string_view name, const std::vector<Case>& cases) {
 }
 
 TEST(Balanced, LooksAtTheExpectedEnd) {
-  expect_order("balanced",
-               {{"an earlier start", {.start = minutes(1)}, {.start = minutes(9)}},
-                {"transfer counts as waiting", {.start = minutes(2)}, {.start = minutes(1), .transfer = minutes(2)}},
-                {"a faster pool is worth waiting for",
-                 {.start = minutes(20), .tflops = 624, .reference_tflops = 312},
-                 {.start = minutes(0), .tflops = 312, .reference_tflops = 312}},
-                {"not for longer than it saves",
-                 {.start = minutes(0), .tflops = 312, .reference_tflops = 312},
-                 {.start = minutes(40), .tflops = 624, .reference_tflops = 312}},
-                {"peak speed is believed up to a point",
-                 {.start = minutes(0), .tflops = 1248, .reference_tflops = 312},
-                 {.start = minutes(1), .tflops = 50'000, .reference_tflops = 312}},
-                {"an unknown speed counts as that which the limit was thought for",
-                 {.start = minutes(0)},
-                 {.start = minutes(1), .tflops = 312, .reference_tflops = 312}}});
+  expect_order(
+      "balanced",
+      {{"an earlier start", {.start = minutes(1)}, {.start = minutes(9)}},
+       {"transfer counts as waiting", {.start = minutes(2)}, {.start = minutes(1), .transfer = minutes(2)}},
+       {"a faster pool is worth waiting for", {.start = minutes(20), .speed = 2}, {.start = minutes(0)}},
+       {"not for longer than it saves", {.start = minutes(0)}, {.start = minutes(40), .speed = 2}},
+       {"peak speed promises nothing", {.start = minutes(0), .tflops = 312}, {.start = minutes(1), .tflops = 50'000}}});
 }
 
 TEST(Balanced, MindsPriceAndTheUsersListMildly) {
@@ -82,9 +74,32 @@ TEST(Cheapest, MindsThePriceFirst) {
   expect_order("cheapest",
                {{"cheaper though hours later", {.start = hours(5), .price_per_hour = 5}, {.price_per_hour = 6}},
                 {"the sooner of equals", {.price_per_hour = 5}, {.start = minutes(1), .price_per_hour = 5}},
-                {"a slow pool costs longer",
-                 {.tflops = 312, .reference_tflops = 312, .price_per_hour = 8},
-                 {.tflops = 156, .reference_tflops = 312, .price_per_hour = 6}}});
+                {"a slow pool costs longer", {.speed = 2, .price_per_hour = 8}, {.price_per_hour = 6}}});
+}
+
+TEST(EveryScore, TakesTheCheapestForAJobThatPrefersIt) {
+  for (const auto* score : scores()) {
+    expect_order(score->name(), {{"a cent outweighs a week",
+                                  {.start = hours(168), .price_per_hour = 9.99},
+                                  {.tflops = 990, .price_per_hour = 10},
+                                  Prefer::cheapest},
+                                 {"equal costs go by the end",
+                                  {.start = minutes(10), .speed = 2, .price_per_hour = 20},
+                                  {.price_per_hour = 10},
+                                  Prefer::cheapest},
+                                 {"a site that is minutes late stays the cheapest",
+                                  {.price_per_hour = 9, .expected_delay = minutes(30)},
+                                  {.price_per_hour = 10},
+                                  Prefer::cheapest},
+                                 {"one that is later than the job is long does not",
+                                  {.price_per_hour = 10},
+                                  {.price_per_hour = 1, .expected_delay = hours(3)},
+                                  Prefer::cheapest},
+                                 {"an end in time comes first",
+                                  {.price_per_hour = 10, .time_left = hours(3)},
+                                  {.start = hours(1), .price_per_hour = 1, .time_left = hours(3)},
+                                  Prefer::cheapest}});
+  }
 }
 
 TEST(Registry, NamesWhatThereIsWhenAskedForAnythingElse) {

@@ -25,7 +25,8 @@ struct StoredCharges : ::testing::Test {
                         .written = {static_cast<std::int64_t>(number)},
                         .run = sample_run_key(number),
                         .billed_units = 2 * one_million,
-                        .billed_time = std::chrono::hours(1)};
+                        .billed_time = std::chrono::hours(1),
+                        .energy = {.kwh = 1.5, .co2_kg = 0.25, .knows_co2 = true}};
     return {.charge = {charge, billing::to_bytes(charge)},
             .host = {"host" + std::to_string(number % 7)},
             .origin = {"home"},
@@ -75,6 +76,8 @@ TEST_F(StoredCharges, SumsKeepCurrenciesApartAndLeaveSealedCopiesOut) {
   ASSERT_EQ(sums.size(), 2u);
   EXPECT_EQ(format_money(sums[0].booked), "0.000006 CNY");
   EXPECT_EQ(sums[0].billed_unit_hours, 4);
+  EXPECT_EQ(sums[0].kwh, 3);
+  EXPECT_EQ(sums[0].co2_kg, 0.5);
   EXPECT_EQ(all_pages({}).size(), 3u);
 }
 

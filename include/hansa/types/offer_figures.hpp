@@ -1,0 +1,20 @@
+// OfferFigures: what placement ranks an offer by, as quotes and `hansa why` show it.
+#pragma once
+
+#include "hansa/types/energy.hpp"
+#include "hansa/types/money.hpp"
+
+namespace hansa {
+
+struct OfferFigures {
+  Amount cost;              // of a run that takes its time limit, divided by `speed`
+  Energy energy;            // of that run
+  double speed = 1;         // how many times faster the job runs there than on its slowest model
+  bool deferred = false;    // the price of a later hour: the job waits at its origin, and asks again then
+  bool late = false;        // it may end after the job's deadline
+  bool unreliable = false;  // its site's broken promises cost more time than the job takes
+
+  bool operator==(const OfferFigures&) const = default;
+};
+
+}  // namespace hansa

@@ -1,0 +1,83 @@
+#include "protocol/controller/hosting/pool_offers.hpp"
+
+#include <algorithm>
+#include <cmath>
+#include <set>
+
+#include "protocol/billing/carbon.hpp"
+#include "protocol/billing/pricing.hpp"
+
+namespace hansa {
+namespace {
+
+// A peer names both times, and each hour that is tried costs a pass over the rules.
+constexpr Duration deferral_max = std::chrono::days(14);
+constexpr std::size_t hours_tried_max = 512;
+
+WallTime wall_after(WallTime time, Duration span) {
+  return {time.unix_ms + span / std::chrono::milliseconds(1)};
+}
+
+std::pair<double, Amount> figures_by_wish(const PoolOffer& offer, const JobRequest& request) {
+  return {request.wishes.greenest ? std::round(offer.energy_per_hour.co2_kg * 1e6) : 0, offer.terms.price.amount};
+}
+
+}  // namespace
+
+PoolNames PoolOffers::fitting(const PoolNames& only) const {
+  PoolNames names;
+  for (const auto& pool : pools) {
+    const bool may_use = only.empty() || std::ranges::find(only, pool.name) != only.end();
+    if (may_use && shape_in(pool, request.resources)) names.push_back(pool.name);
+  }
+  return names;
+}
+
+PoolOffer PoolOffers::at(const Estimate& estimate) const {
+  const auto& pool = *billing::pool_named(pools, estimate.pool);
+  const auto& shape = estimate.shape;
+  const auto starts_in = std::max(Duration{0}, estimate.start - now.instant);
+  const auto price = origin.empty() ? policy.own_price(now, request, pool, starts_in)
+                                    : policy.guest_price(now, origin, request, pool, starts_in);
+  return {.pool = &pool,
+          .starts_in = starts_in,
+          .tflops = static_cast<double>(shape.units(pool)) * pool.tflops_per_unit,
+          .price_per_hour = billing::price_per_hour(pool, shape, price),
+          .energy_per_hour = billing::energy_per_hour(site, pool, billing::billed_units(pool, shape),
+                                                      wall_after(now.wall, starts_in), request.resources.time_limit),
+          .terms = billing::terms_in(pool, shape, request.resources, {amount_of(price), site.currency})};
+}
+
+// An average over the run is lowest where the run begins or ends at a change, or at the last possible start. The queue
+// may be as long then as it is now, so its wait is kept in reserve.
+std::optional<PoolOffer> PoolOffers::at_best_hour(const Estimate& estimate, Duration defer_max) const {
+  const auto limit = request.resources.time_limit;
+  const auto wait = std::max(Duration{0}, estimate.start - now.instant);
+  if (defer_max <= Duration{0} || limit <= Duration{0} || limit > deferral_max) return std::nullopt;
+  const auto latest = std::min(defer_max - wait, deferral_max);
+  if (latest <= wait) return std::nullopt;
+  std::set<Duration> starts{latest};
+  const auto add = [&](const std::vector<WallTime>& changes, Duration before) {
+    for (const auto change : changes)
+      starts.insert(std::chrono::milliseconds(change.unix_ms - now.wall.unix_ms) - before);
+  };
+  for (const auto before : {Duration{0}, limit}) {
+    const auto from = wall_after(now.wall, wait + before);
+    add(policy.price_changes(from, wall_after(now.wall, latest + before)), before);
+    if (request.wishes.greenest) add(billing::carbon_changes(site, from), before);
+  }
+  std::optional<PoolOffer> best;
+  auto lowest = figures_by_wish(at(estimate), request);
+  auto later = estimate;
+  std::size_t tried = 0;
+  for (auto start = starts.begin(); start != starts.end() && *start <= latest && tried++ < hours_tried_max; ++start) {
+    later.start = now.instant + *start;
+    auto offer = at(later);
+    if (figures_by_wish(offer, request) >= lowest) continue;
+    lowest = figures_by_wish(offer, request);
+    best = std::move(offer);
+  }
+  return best;
+}
+
+}  // namespace hansa

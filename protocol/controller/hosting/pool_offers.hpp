@@ -1,0 +1,38 @@
+// PoolOffers: what a job would cost and emit in a pool of this site, at the start that the planner expects or at a
+// better hour. Bids for guests and offers to this site's own users are both made of it.
+#pragma once
+
+#include <optional>
+
+#include "hansa/planner.hpp"
+#include "protocol/billing/options.hpp"
+#include "protocol/controller/policy/site_policy.hpp"
+
+namespace hansa {
+
+struct PoolOffer {
+  const Pool* pool = nullptr;
+  Duration starts_in{0};
+  double tflops = 0;  // this and the next two: of the whole shape
+  double price_per_hour = 0;
+  Energy energy_per_hour;
+  Terms terms;
+};
+
+// For one job in one step: all that is referred to outlives it.
+struct PoolOffers {
+  const BillingOptions& site;
+  const SitePolicy& policy;
+  const std::vector<Pool>& pools;
+  Now now;
+  const SiteName& origin;  // empty: this site
+  const JobRequest& request;
+
+  // The names of those among `only` that could hold the job.
+  PoolNames fitting(const PoolNames& only) const;
+  PoolOffer at(const Estimate& estimate) const;
+  // The earliest start within `defer_max` that is the cheapest, or the greenest; nothing when `estimate` is as good.
+  std::optional<PoolOffer> at_best_hour(const Estimate& estimate, Duration defer_max) const;
+};
+
+}  // namespace hansa

@@ -1,0 +1,113 @@
+// Market: how a choice was made, for `hansa why` and for quotes.
+#include <algorithm>
+
+#include "protocol/market/market.hpp"
+#include "protocol/wire/decline_text.hpp"
+
+namespace hansa {
+
+Reason Market::how_by_figure(const Call& call, const Standing& best) {
+  const auto figures = figures_of(best.option, *call.request);
+  const ReasonValue site("site", best.option.site.value);
+  if (figures.late) return {ReasonCode::earliest_offer, {site}};
+  const auto& terms = best.asked ? *best.asked->bid->terms : *best.own->terms;
+  const ReasonValue cost("cost", format_money({figures.cost, terms.price.currency}));
+  if (!call.request->wishes.greenest) return {ReasonCode::cheapest_offer, {site, cost, {"pool", best.pool()}}};
+  if (!figures.energy.knows_co2) return {ReasonCode::co2_unknown, {site, cost}};
+  return {ReasonCode::greenest_offer, {site, {"co2_g", figures.energy.co2_kg * 1000}, {"pool", best.pool()}}};
+}
+
+// What was decided.
+Reason Market::how_of(Instant now, const Call& call, const std::vector<Standing>& bids) const {
+  if (bids.empty()) return ReasonCode::no_usable_bid;
+  if (call.request->wishes.ranks_by_figure()) {
+    const auto taken = std::ranges::find_if(bids, [](const Standing& each) { return each.used > 0; });
+    if (taken != bids.end()) return how_by_figure(call, *taken);
+    if (call.compares_all) return ReasonCode::no_usable_bid;
+  }
+  const auto& best = bids.front();
+  Reason how(ReasonCode::starts_there,
+             {{"site", best.asked->site.value}, {"start_s", best.option.start + best.option.transfer}});
+  if (!call.home) return how;
+  const auto& waits_at = call.home->site.value;
+  const bool is_self = waits_at.empty();
+  if (best.used > 0) {
+    how.code = is_self ? ReasonCode::sooner_than_here : ReasonCode::sooner_than_there;
+  } else {
+    how.code = is_self ? ReasonCode::gains_little_here : ReasonCode::gains_little_there;
+  }
+  if (!is_self) how.values.emplace_back("host", waits_at);
+  how.values.emplace_back("here_s", std::max(Duration{0}, call.home->start - now));
+  return how;
+}
+
+ExplainedSite Market::explain_home(Instant now, const Call& call, const HomeOffer& home) const {
+  const Option option = home_option(now, *call.request, home, call.aims);
+  return {.site = option.site,
+          .part = Part::home,
+          .pool = home.pool,
+          .model = home.model,
+          .start = option.start,
+          .tflops = home.tflops,
+          .price_per_hour = home.price_per_hour,
+          .card = score_.card(option, *call.request),
+          .terms = home.terms,
+          .figures = figures_of(option, *call.request)};
+}
+
+ExplainedSite Market::explain_asked(const Call& call, const AskedSite& asked, const std::vector<Standing>& standings,
+                                    bool closed_early) {
+  ExplainedSite line{.site = asked.site, .part = Part::asked, .reason = ReasonCode::no_answer};
+  if (closed_early) line.reason = ReasonCode::closed_early;
+  if (asked.decline) {
+    line.part = Part::declined;
+    line.reason = reason_of(*asked.decline);
+  }
+  if (!asked.bid) return line;
+  if (asked.not_paid)
+    return {.site = asked.site, .part = Part::declined, .reason = *asked.not_paid, .pool = asked.bid->pool};
+  line.terms = asked.bid->terms;
+  line.part = Part::bid;
+  line.reason = {};
+  line.pool = asked.bid->pool;
+  line.model = asked.bid->model;
+  line.offered = static_cast<std::uint32_t>(asked.bid->bids.size());
+  const auto standing =
+      std::find_if(standings.begin(), standings.end(), [&](const auto& s) { return s.asked == &asked; });
+  if (standing == standings.end()) {
+    line.reason = ReasonCode::bid_expired;
+    return line;
+  }
+  line.start = standing->option.start;
+  line.transfer = standing->option.transfer;
+  line.tflops = standing->option.tflops;
+  line.price_per_hour = standing->option.price_per_hour;
+  line.chosen = static_cast<std::uint32_t>(standing->used);
+  line.card = standing->card;
+  line.figures = figures_of(standing->option, *call.request);
+  if (standing->passed_over) line.reason = ReasonCode::failed_this_job;
+  return line;
+}
+
+SharedExplanation Market::explain(Now now, const Call& call, const std::vector<Standing>& standings, Reason how) const {
+  Explanation explanation{.at = now.wall,
+                          .jobs = static_cast<std::uint32_t>(std::max<std::size_t>(1, call.jobs.size())),
+                          .score = std::string(score_.name()),
+                          .how = std::move(how)};
+  if (call.home) explanation.sites.push_back(explain_home(now.instant, call, *call.home));
+  for (const auto& own : call.own) {
+    auto& line = explanation.sites.emplace_back(explain_home(now.instant, call, own));
+    const auto standing = std::ranges::find(standings, &own, &Standing::own);
+    if (standing != standings.end()) line.chosen = static_cast<std::uint32_t>(standing->used);
+  }
+  const bool closed_early = now.instant < call.deadline;
+  for (const auto& asked : call.asked) {
+    explanation.sites.push_back(explain_asked(call, asked, standings, closed_early));
+    if (asked.bid && !call.request->volumes.empty()) explanation.sites.back().missing_bytes = asked.bid->missing_bytes;
+  }
+  explanation.sites.insert(explanation.sites.end(), call.not_asked.begin(), call.not_asked.end());
+  explanation.sites_left_out = call.left_out;
+  return std::make_shared<const Explanation>(std::move(explanation));
+}
+
+}  // namespace hansa

@@ -1,0 +1,38 @@
+#include <algorithm>
+
+#include "hansa/score.hpp"
+
+namespace hansa {
+namespace {
+
+// A site that can't say when counts as a year away: bad, but still comparable.
+Duration within_a_year(Duration duration) {
+  return std::clamp<Duration>(duration, Duration{0}, std::chrono::days(365));
+}
+
+// A start in a queue may slip by a quarter before it counts as a broken promise.
+Duration latest_end(const Option& option, Duration run) {
+  const auto start = within_a_year(option.start);
+  return start + (option.deferred ? Duration{0} : start / 4) + within_a_year(option.transfer) +
+         within_a_year(option.expected_delay) + run;
+}
+
+}  // namespace
+
+Duration longest_run(const Option& option, const JobRequest& request) {
+  return std::chrono::ceil<Duration>(within_a_year(request.resources.time_limit) / std::max(1.0, option.speed));
+}
+
+OfferFigures figures_of(const Option& option, const JobRequest& request) {
+  constexpr Duration delay_tolerated = std::chrono::hours(1);
+  const auto run = longest_run(option, request);
+  const auto hours = seconds(run) / 3600;
+  return {.cost = amount_of(option.price_per_hour * hours),
+          .energy = option.energy_per_hour.sane().times(hours),
+          .speed = option.speed,
+          .deferred = option.deferred,
+          .late = latest_end(option, run) > option.time_left,
+          .unreliable = option.expected_delay > std::max(delay_tolerated, request.resources.time_limit)};
+}
+
+}  // namespace hansa

@@ -1,0 +1,108 @@
+// --max-cost. Each run can cost 100 CNY, and costs 10 unless the test says otherwise.
+#include "tests/sim/wishing_sites.hpp"
+
+namespace hansa::test {
+namespace {
+
+struct MaxCost : WishingSites {
+  const PlacementWishes at_away{.sites = {SiteName{"away"}}};
+};
+
+TEST_F(MaxCost, AJobThatNoOfferKeepsWithinItWaitsAndSaysWhichTimeWouldDo) {
+  start();
+  const auto id = put(capped(job(), 50));
+  pass(5s);
+  EXPECT_EQ(reason_of_job(id), "max_cost");
+  EXPECT_TRUE(to_text(view(id).next).ends_with("--time 0:00:50 would do")) << to_text(view(id).next);
+  EXPECT_FALSE(best(capped(job(), 50)).chosen);
+}
+
+TEST_F(MaxCost, AnOfferWithinItWinsOverASoonerOne) {
+  away_options.pools[0].price_per_unit_hour = 1800;
+  start();
+  EXPECT_EQ(best(capped(job(), 50)).site.value, "away");
+  EXPECT_EQ(place_of(put(capped(job(), 50))), "away:cpu");
+}
+
+TEST_F(MaxCost, TasksShareItAlsoAcrossARestart) {
+  start();
+  const auto ids = tasks(put(capped(job(), 125), "1-9"), 9);
+  pass(15s);
+  federation.fall(home(), &sim::SimSite::crash);
+  pass(3min);
+  EXPECT_EQ(booked(ids), yuan(30));
+  EXPECT_EQ(reason_of_job(ids.back()), "max_cost");
+}
+
+TEST_F(MaxCost, EveryRunCounts) {
+  plan.duration = 90s;
+  start();
+  const auto id = put(capped(job(at_away), 130));
+  for (int run = 0; run < 2; ++run) {
+    pass(20s);
+    act(JobAct::requeue, id);
+  }
+  pass(30s);
+  EXPECT_EQ(charges(home(), id).size(), 2u);
+  EXPECT_EQ(reason_of_job(id), "max_cost");
+}
+
+TEST_F(MaxCost, DescendantsShareItAndCannotRaiseIt) {
+  plan.duration = 90s;
+  start();
+  const auto parent = put(capped(job(), 250));
+  const auto child = put(capped(job(), 1000), "", parent);
+  const auto grandchild = put(job(), "", child);
+  pass(5s);
+  EXPECT_EQ(view(child).state, "RUNNING");
+  EXPECT_EQ(reason_of_job(grandchild), "max_cost");
+}
+
+TEST_F(MaxCost, AChildsOwnBindsItsDescendantsAlone) {
+  plan.duration = 90s;
+  start();
+  const auto parent = put(capped(job(), 1000));
+  const auto grandchild = put(job(), "", put(capped(job(), 150), "", parent));
+  const auto sibling = put(job(), "", parent);
+  pass(5s);
+  EXPECT_EQ(reason_of_job(grandchild), "max_cost");
+  EXPECT_EQ(view(sibling).state, "RUNNING");
+}
+
+TEST_F(MaxCost, AnOlderHostThatReportsMoreTimeThanTheLimitCannotPassIt) {
+  on_the_way = [](Message& message) {
+    as_an_older_host(message);
+    if (auto* finished = std::get_if<Finished>(&message)) finished->outcome.usage.elapsed = 24h;
+    return true;
+  };
+  start();
+  const auto ids = tasks(put(capped(job(at_away), 250), "1-4"), 4);
+  pass(2min);
+  EXPECT_EQ(booked(ids), yuan(200));
+}
+
+TEST_F(MaxCost, AHostsCorrectionIsBookedOnlyWithinIt) {
+  start();
+  const auto ids = tasks(put(capped(job(at_away), 115), "1-2"), 2);
+  pass(1min);
+  const auto bill = close_bill(away()).name;
+  for (const std::uint64_t charge : {1u, 2u}) must(away(), CorrectCharge{bill, charge, yuan(90), "more"});
+  pass(5s);
+  EXPECT_EQ(booked(ids), yuan(115));
+}
+
+TEST_F(MaxCost, WhatWasSpentSinceABackupStillCountsAfterARestore) {
+  start();
+  const auto array = put(capped(job(at_away), 125), "1-9");
+  pass(2s);
+  const auto backup = home().back_up();
+  pass(2min);
+  restore(home(), backup);
+  for (const auto& task : tasks(array, 9))
+    (void)ask(home(), root, ActOnJob{.act = JobAct::release, .job = {home().name(), task.number, task.task}});
+  pass(5min);
+  EXPECT_EQ(booked(tasks(array, 9)), yuan(30));
+}
+
+}  // namespace
+}  // namespace hansa::test
