@@ -53,7 +53,7 @@ ordered_json charge_as_written(const Charge& charge, const SiteName& host, const
                               {"slurm_job", number_or_null(charge.usage.batch_job)},
                               {"corrects", number_or_null(charge.corrects.number)},
                               {"text", charge.text}};
-  add_energy(charge.energy, line);
+  gateway::add_energy(charge.energy, line);
   return line;
 }
 

@@ -63,7 +63,7 @@ ordered_json usage_json(const UsageSum& sum, const UsageGroups& groups) {
   row["billed_s"] = sum.billed_seconds;
   row["billed_unit_hours"] = sum.billed_unit_hours;
   row["unit_hours"] = sum.unit_hours;
-  add_energy({sum.kwh, sum.co2_kg, sum.co2_kg > 0}, row);
+  gateway::add_energy({sum.kwh, sum.co2_kg, sum.co2_kg > 0}, row);
   row["amount"] = format_amount(sum.booked.amount);
   row["currency"] = sum.booked.currency;
   return row;

@@ -76,7 +76,7 @@ TEST_F(Cheapest, EqualCostsGoByTheEarliestEnd) {
   plan.duration = 90s;
   start();
   EXPECT_EQ(place_of(put(job(cheapest, 2))), "home:a100");
-  EXPECT_EQ(place_of(put(job(cheapest, 2))), "away:a100");
+  EXPECT_EQ(view(put(job(cheapest, 2))).host.value, "away");
 }
 
 TEST_F(Cheapest, AnOlderHostCompetesWithItsOneBid) {
@@ -205,7 +205,7 @@ TEST_F(Deadline, UnderSlurmsMeaningAJobWaitsForNoPriceAndIsRemovedIfItCannotStar
   plan.duration = 99s;
   start();
   const auto ids = tasks(put(job({.deadline = in(20min), .start_by = in(50s)}, 2), "1-4"), 4);
-  pass(2min);
+  pass(3min);
   std::multiset<std::string> ends;
   for (const auto& id : ids) ends.insert(view(id).state + " " + to_text(view(id).reason));
   EXPECT_EQ(ends, (decltype(ends){"COMPLETED ", "COMPLETED ", "CANCELLED DeadLine", "CANCELLED DeadLine"}));

@@ -251,6 +251,8 @@ bool Placer::take_back(Now now, const Origin::Job& job, const HomeOffer& queue, 
                                                             : home->preference == 0 && speed(*home) >= speed(queue);
   if (!is_better || !billing_.funding.covers(now, id, *home)) return false;
   billing_.funding.move(now, id, *home, out);
+  // It asks everybody again, and that site may promise once more what it has not kept.
+  if (!queue.site.empty() && total(queue).drawback >= Drawback::unreliable) market_.failed(now.instant, id, queue.site);
   called_home_ = id;
   called_home_until_ = now.instant + options_.bid_hold;
   promises_.moved(id, job.since);

@@ -125,6 +125,12 @@ class Versions(unittest.TestCase):
             must(self.new, "bill", "sign", bill["id"])
             must(self.new, "bill", "verify", "-", input=must(self.new, "bill", "export", bill["id"]))
 
+    def test_an_older_host_takes_jobs_with_wishes_and_keeps_within_their_max_cost(self):
+        wishes = ("--sites", "old", "--prefer", "greenest", "--deadline", "1h", "--speed", "h800=2", "--max-cost", "300.05")
+        job = self.new.submit(*wishes, "--array", "1-2", "--wrap", "sleep 0.1")
+        self.assertLess(float(charge_of(self.new, job)["booked"]), 300)
+        wait_until(lambda: self.new.job(f"{job}_2")["reason_code"] == "max_cost", "the second task waits")
+
     def test_a_version_that_is_not_known_is_refused_in_words(self):
         self.old.stop()
         self.speak_up_to(self.old, 9)
