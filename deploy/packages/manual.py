@@ -12,7 +12,8 @@ from pathlib import Path
 OPTION = re.compile(
     r"^  (?:-(?P<letter>\w), |    )--(?P<name>[\w-]+)(?:\[?[ =](?P<value>\S.*?))?(?:  +(?P<text>\S.*))?$"
 )
-ALIASES = ("sbatch", "squeue", "scancel", "sinfo", "srun", "salloc", "sacct", "scontrol", "seff", "sacctmgr", "sstat")
+ALIASES = ("sbatch", "squeue", "scancel", "sinfo", "srun", "salloc", "sacct", "scontrol", "seff", "sacctmgr", "sstat",
+           "sshare", "sprio")
 
 
 @dataclass

@@ -16,6 +16,7 @@
 #include "hansa/types/job.hpp"
 #include "hansa/types/queue_facts.hpp"
 #include "hansa/types/resources.hpp"
+#include "hansa/types/shares.hpp"
 #include "hansa/types/site.hpp"
 #include "hansa/types/time.hpp"
 
@@ -23,6 +24,13 @@ namespace hansa {
 
 // Pools by name; empty: any that could hold the request. What policy leaves a guest.
 using PoolNames = std::vector<std::string>;
+
+class ShareOrder {
+ public:
+  virtual ~ShareOrder() = default;
+  // Whether the first has clearly used less than the second, for their weights.
+  virtual bool goes_before(ShareId first, ShareId second, Instant now) const = 0;
+};
 
 struct QueueEntry {
   RunKey run;
@@ -34,6 +42,7 @@ struct QueueEntry {
   // What its origin's jobs ask for with it, against the origin's own size. 0: unknown.
   std::uint32_t load_percent = 0;
   bool may_grow = false;  // to the nodes that its request wants
+  ShareId owner = 0;
 
   bool may_use(const std::string& pool) const {
     return pools.empty() || std::find(pools.begin(), pools.end(), pool) != pools.end();
@@ -56,6 +65,9 @@ struct Estimate {
 class Planner {
  public:
   virtual ~Planner() = default;
+
+  // From here on the queue follows fair shares. `shares` outlives the planner.
+  virtual void follow_shares(const ShareOrder& shares) = 0;
 
   // Puts a run into the queue, or updates one that waits there. Idempotent.
   virtual void put(const QueueEntry& entry) = 0;
@@ -82,9 +94,9 @@ class Planner {
   // What starts now, in order. Everything returned counts as occupied from here on.
   virtual std::vector<StartDecision> starts(Instant now) = 0;
   // Earliest start of a request that would join the queue now; nothing if no pool could ever hold it.
-  // `load_percent`: as in QueueEntry.
+  // `load_percent` and `owner`: as in QueueEntry.
   virtual std::optional<Estimate> estimate(const JobRequest& request, Instant now, const PoolNames& only = {},
-                                           std::uint32_t load_percent = 0) = 0;
+                                           std::uint32_t load_percent = 0, ShareId owner = 0) = 0;
   // Expected start of a run that waits here.
   virtual std::optional<Instant> expected_start(const RunKey& run, Instant now) = 0;
   virtual QueueFacts facts_of(const RunKey& /*run*/) const { return {}; }
@@ -95,6 +107,8 @@ class Planner {
   virtual std::vector<PoolDigest> digest(Instant now) = 0;
   virtual const std::vector<Pool>& pools() const = 0;
   virtual std::size_t queue_length() const = 0;
+  // No node has a core free: nothing can start now.
+  virtual bool is_full() const = 0;
 
   virtual std::unique_ptr<Planner> clone() const = 0;
 };

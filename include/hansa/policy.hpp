@@ -17,6 +17,7 @@
 #include "hansa/types/job.hpp"
 #include "hansa/types/reason.hpp"
 #include "hansa/types/resources.hpp"
+#include "hansa/types/shares.hpp"
 #include "hansa/types/time.hpp"
 
 namespace hansa {
@@ -76,6 +77,8 @@ class Policy {
   // Why this site does not run a job of its own user in the job's image. on_guest() covers the images of guests.
   virtual std::optional<Reason> against_own_image(const JobRequest&) const { return std::nullopt; }
   virtual UserLimits limits_of(std::string_view) const { return {}; }
+  // For fair shares: of an origin at this host, or of one of this site's budgets and users.
+  virtual double weight_of(ShareKind, std::string_view) const { return 1; }
   // The local account that a guest's run belongs to; empty: that of all other jobs.
   virtual std::string account_of(const SiteName&, std::string_view) const { return {}; }
   virtual GuestNetwork network_of(const SiteName&, std::string_view) const { return GuestNetwork::host; }

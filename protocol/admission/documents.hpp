@@ -15,6 +15,7 @@ inline constexpr std::string_view bans = "trust/ban/";
 inline constexpr std::string_view addresses = "trust/address/";
 inline constexpr std::string_view reputations = "trust/reputation/";
 inline constexpr std::string_view stores = "stores/known/";
+inline constexpr const char* shares = "shares/usage";
 inline constexpr std::string_view marks = "stores/mark/";
 
 // Of a journal that is used in the place of another: which stores it had before, and when each was copied; its jobs

@@ -97,6 +97,15 @@ std::uint64_t CapacityView::Site::units_free() const {
   return free;
 }
 
+bool CapacityView::Site::has_room() const {
+  if (units_free() == 0) return false;
+  for (std::size_t i = 0; i < record.pools.size(); ++i) {
+    const auto* pool = digest_of(*this, record.pools[i].name);
+    if (pool != nullptr && pool->units_free > taken[i]) return true;
+  }
+  return false;
+}
+
 void CapacityView::learn(const SiteRecord& record) {
   auto& site = sites_[record.site];
   const auto newer = std::pair(record.incarnation, record.version);

@@ -45,6 +45,7 @@ class CapacityView {
 
     bool is_draining() const { return digest && digest->draining; }
     std::uint64_t units_free() const;  // in all pools, as the digest says
+    bool has_room() const;             // some of them are not taken since
   };
 
   // A newer record replaces an older one; a new StoreId or another set of pools voids the digest.

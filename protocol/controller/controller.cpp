@@ -63,6 +63,8 @@ Controller::Controller(ControllerOptions options, ControllerParts parts, const S
       reruns_(options_.site, membership_, shelf_, jobs_, submission_),
       tally_(options_.site) {
   if (parts_.watches_files_links) trust_.checks.set_closed_ports(condition_.closed_ports);
+  if (options_.fair_shares) planner_.follow_shares(policy_.shares());
+  policy_.shares().set_enabled(options_.fair_shares);
 }
 
 void Controller::start(Now now, StoredState stored, Effects& out) {
@@ -91,6 +93,7 @@ void Controller::restore(Now now, StoredState stored, Effects& out) {
   }
   host_.restore(now, std::move(stored.runs), out);
   queue_.recall_run_times();
+  policy_.shares().restore(now, stored.documents);
   restored_.restore(stored.documents);
   shelf_.restore(std::move(stored.copies));
   custodian_.restore(stored.facts);
@@ -218,6 +221,7 @@ void Controller::stop(Now now, Effects& out) {
   if (is_read_only() || marks_.is_in_doubt()) return;
   const Tally::Watch watch(tally_, out);
   return_waiting_guests(now, options_.site, host_, out);
+  policy_.shares().keep(now, out);
   if (marks_.deadline()) mark_journal(now, out);
   if (condition_.ready) membership_.leave(now, out);
   settle(now, out);
@@ -321,6 +325,7 @@ void Controller::settle(Now now, Effects& out) {
   placement_.speeds.follow(now, out.staging);
   policy_.complete_starts(now, out);
   add_queue_facts(now, out);
+  policy_.shares().keep_if_due(now, out);
   billing_->complete(now, out);
   merge_awards(out);
 }
@@ -334,6 +339,7 @@ void Controller::add_queue_facts(Now now, Effects& out) {
       for (auto& task : award->tasks) {
         task.waited = promises_.waited(now.instant, task.run.job);
         task.load_percent = placement_.load.follow(task.run.job);
+        task.share = placement_.facts.claim_for(now.instant, *task.request);
       }
     }
   }
@@ -362,6 +368,7 @@ void Controller::job_changed(Now now, const JobId& id, Effects& out) {
   quotas_.count(id, job);
   promises_.follow(now, id, job);
   placement_.load.follow(id);
+  policy_.shares().follow(now.instant, id, job);
   if (marks_.is_in_doubt()) {
     postponed_.emplace_back([this, id](Now, Effects&) { origin_.look_again(id); });
   } else {

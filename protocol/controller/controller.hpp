@@ -269,6 +269,7 @@ class Controller final {
   void ask(Now now, Ticket ticket, const Caller& caller, const TestPolicy& call, Effects& out);
   void ask(Now now, Ticket ticket, const Caller& caller, const TrustCall& call, Effects& out);
   void ask(Now now, Ticket ticket, const Caller& caller, const BillingCall& call, Effects& out);
+  void ask(Now now, Ticket ticket, const Caller& caller, const GetShares& call, Effects& out);
 
   TrustService::Site for_trust();
 

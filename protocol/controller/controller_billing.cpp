@@ -59,6 +59,7 @@ void Controller::take_award(Now now, const SiteName& from, AwardTask task, Effec
   auto refusal = condition_.closed_to_guests();
   if (!billing_->admit(from, task) && !refusal) refusal = DeclineReason::policy;
   host_.step(now, from, task, refusal, out);
+  if (host_.find(task.run) != nullptr) policy_.shares().hear(now.instant, from, *task.request, *task.share);
   billing_->metering.follow(now, task.run, planner_.pools(), out);
 }
 

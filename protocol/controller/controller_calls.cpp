@@ -80,6 +80,10 @@ void Controller::ask(Now now, Ticket ticket, const Caller&, const TestPolicy& ca
   reply(out, ticket, ApiAnswer{policy_.test(now, call, capacity_)});
 }
 
+void Controller::ask(Now now, Ticket ticket, const Caller& caller, const GetShares&, Effects& out) {
+  reply(out, ticket, ApiAnswer{policy_.shares().list(now.instant, caller)});
+}
+
 void Controller::ask(Now now, Ticket ticket, const Caller& caller, const TrustCall& call, Effects& out) {
   if (auto error = trust_.service.refuse(caller, call)) return reply(out, ticket, std::move(*error));
   if (const auto* check = std::get_if<CheckSite>(&call)) return trust_.checks.begin(now, ticket, *check, out);

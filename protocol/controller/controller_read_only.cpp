@@ -14,7 +14,8 @@ bool is_read(const ApiCall& call) {
   if (const auto* trust = std::get_if<TrustCall>(&call)) return std::holds_alternative<ShowTrust>(*trust);
   return std::holds_alternative<ListJobs>(call) || std::holds_alternative<GetJob>(call) ||
          std::holds_alternative<WhyJob>(call) || std::holds_alternative<ListSites>(call) ||
-         std::holds_alternative<GetStatus>(call) || std::holds_alternative<GetFigures>(call);
+         std::holds_alternative<GetStatus>(call) || std::holds_alternative<GetFigures>(call) ||
+         std::holds_alternative<GetShares>(call);
 }
 
 }  // namespace

@@ -59,6 +59,8 @@ struct ControllerOptions {
   std::size_t bids_max = 16'384;
   // How often what changed of peers' reputations is written down: as much is forgotten in a crash.
   Duration keep_reputation_every = std::chrono::minutes(1);
+  // Whether queues follow fair shares. Usage is counted either way.
+  bool fair_shares = true;
   // Jobs of this origin that are not final. A submission past it is refused.
   std::size_t jobs_max = 1'000'000;
   // A new job that is made of an ended one is not held to its user's limits.

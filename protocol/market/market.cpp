@@ -21,7 +21,8 @@ void Market::place(Now now, const PlaceOrder& order) {
   drop_plan(order.job);
   auto& group = book_.put(order);
   if (order.waits_at_home)
-    group.compare_at = now.instant + (order.just_compared ? options_.compare_again : Duration{0});
+    book_.set_compare_at(group, now.instant + (order.just_compared ? options_.compare_again : Duration{0}));
+  if (!group.can_stay && !group.owner) book_.set_unqueued(group, view_.owner_of(*group.request));
   if (!look_again_at_) look_again_at_ = now.instant + options_.look_again;
 }
 
@@ -42,6 +43,7 @@ void Market::forget(const JobId& job) {
 
 void Market::picture_improved(Instant now) {
   ++news_;
+  if (book_.group_count() == 0 || !is_scan_of_use(now)) return;
   if (groups_to_visit_ == 0) scan_next_ = std::max(scan_next_, now);
   groups_to_visit_ = book_.group_count();
 }

@@ -137,6 +137,9 @@ class Market {
 
   // market_scan.cpp: when to ask, and for which of the waiting jobs.
   void scan_waiting(Now now, Effects& out);
+  bool is_scan_of_use(Instant now) const;
+  std::vector<const CapacityView::Site*> sites_with_room() const;
+  void ask_for_lighter(Now now, const OrderGroup& group, Effects& out);
   bool may_ask(Instant now, const OrderGroup& group) const;
   bool shows_room(Instant now, const OrderGroup& group, const CapacityView::Site& site) const;
   void keep_those_with_room(Instant now, const OrderGroup& group, Survey& survey) const;
@@ -147,7 +150,7 @@ class Market {
   OrderLine::const_iterator first_to_gain(Instant now, const OrderGroup& group, const Survey& survey,
                                           const OfferRank& best_total);
   void retry_later(Instant now, OrderGroup& group);
-  OrderGroup* next_to_look_at(Instant now);
+  OrderGroup* next_to_look_at(Instant now, bool visits_all);
   void settle_fresh(OrderGroup& group, const SharedExplanation& explanation, const std::set<JobId>& but);
   double margin_seconds(const JobId& job) const;
   std::optional<OfferRank> home_total(Instant now, const OrderGroup& group, const JobId& job, const Aims& aims);

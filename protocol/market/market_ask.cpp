@@ -139,6 +139,7 @@ Call& Market::open_call(Now now, Call call, Survey survey, Effects& out) {
   for (const auto& candidate : survey.candidates) patience = std::max(patience, 3 * candidate.option.rtt);
   const auto load_percent = view_.load_with(*call.request);
   const auto to_spare = call.compares_all ? time_to_spare(now, *call.request) : Duration{0};
+  const auto share = view_.claim_for(now.instant, *call.request);
   auto request = call.request;
   if (request->home != Shared<JobHome>()) request.edit().home = {};  // no bidder needs its user's folder or address
   // But for a job that depends on its folder's path, which the bidder may be using itself.
@@ -156,7 +157,8 @@ Call& Market::open_call(Now now, Call call, Survey survey, Effects& out) {
                                                            .load_percent = load_percent,
                                                            .each_pool = candidate.pools > 1,
                                                            .each_task = call.compares_all && count > 1,
-                                                           .defer_max = std::max(Duration{0}, defer_max)}});
+                                                           .defer_max = std::max(Duration{0}, defer_max),
+                                                           .share = share}});
   }
   call.not_asked = std::move(survey.not_asked);
   call.left_out = survey.left_out;

@@ -5,12 +5,50 @@
 #include "protocol/wire/limits.hpp"
 
 namespace hansa {
+namespace {
+
+bool wants_only_room(Instant now, const OrderGroup& group) {
+  return group.can_stay && group.fresh.empty() && now < group.compare_at;
+}
+
+}  // namespace
 
 bool Market::may_ask(Instant now, const OrderGroup& group) const {
   if (group.call) return false;
   if (group.asked_at == Instant::min()) return true;
   if (now < group.asked_at + options_.call_interval) return false;
   return group.news_seen < news_ || now >= group.asked_at + group.pause;
+}
+
+std::vector<const CapacityView::Site*> Market::sites_with_room() const {
+  std::vector<const CapacityView::Site*> sites;
+  for (const auto& [name, site] : capacity_.sites()) {
+    if (site.has_room()) sites.push_back(&site);
+  }
+  return sites;
+}
+
+// Jobs in a queue ask only for free units until it is their time to compare.
+bool Market::is_scan_of_use(Instant now) const {
+  return !book_.unqueued().empty() || book_.has_to_compare(now) || !sites_with_room().empty();
+}
+
+// Where no queue takes them, fair shares decide here: hosts give what is free to the call that comes first.
+void Market::ask_for_lighter(Now now, const OrderGroup& group, Effects& out) {
+  constexpr std::size_t lighter_max = 4;
+  std::vector<OrderGroup*> lighter;
+  for (const auto& [owner, groups] : book_.unqueued()) {
+    auto* first = book_.group(*groups.begin());
+    const bool may = !first->call && first->size() > 0 && now.instant >= first->asked_at + options_.call_interval;
+    if (may && view_.goes_before(owner, *group.owner, now.instant)) lighter.push_back(first);
+  }
+  for (std::size_t i = 0; i < lighter_max && !lighter.empty() && calls_.size() + 1 < options_.calls_open_max; ++i) {
+    const auto next = std::ranges::min_element(lighter, [&](const OrderGroup* one, const OrderGroup* other) {
+      return view_.goes_before(*one->owner, *other->owner, now.instant);
+    });
+    ask_for(now, **next, out);
+    lighter.erase(next);
+  }
 }
 
 void Market::ask_for_fresh(Now now, Effects& out) {
@@ -20,6 +58,7 @@ void Market::ask_for_fresh(Now now, Effects& out) {
     if (!may_ask(now.instant, group)) {
       settle_fresh(group, group.explanation, {});
     } else {
+      if (group.owner) ask_for_lighter(now, group, out);
       ask_for(now, group, out);
     }
   }
@@ -31,16 +70,23 @@ void Market::scan_waiting(Now now, Effects& out) {
   if ((groups_to_visit_ == 0 && !retry) || now.instant < scan_next_) return;
   const auto sites = std::max<std::size_t>(1, capacity_.sites().size());
   const auto visits = std::clamp<std::size_t>(options_.scan_sites_max / sites, 1, options_.scan_groups_max);
+  auto with_room = sites_with_room();
   for (std::size_t i = 0; i < visits && calls_.size() < options_.calls_open_max; ++i) {
-    auto* group = next_to_look_at(now.instant);
+    auto* group = next_to_look_at(now.instant, !with_room.empty() || !book_.unqueued().empty());
     if (group == nullptr) break;
-    if (!group->waiting.empty() && may_ask(now.instant, *group)) ask_for(now, *group, out);
+    if (group->waiting.empty() || !may_ask(now.instant, *group)) continue;
+    const auto has_room = [&](const auto* site) { return shows_room(now.instant, *group, *site); };
+    if (wants_only_room(now.instant, *group) && std::ranges::none_of(with_room, has_room)) continue;
+    if (group->owner) ask_for_lighter(now, *group, out);
+    ask_for(now, *group, out);
+    std::erase_if(with_room, [](const auto* site) { return !site->has_room(); });
   }
   scan_next_ = now.instant + options_.scan_pace;
 }
 
-// Those whose pause is over, then the others in a circle.
-OrderGroup* Market::next_to_look_at(Instant now) {
+// Those whose pause is over, then the others in a circle. While nothing is free, only those whose time to compare has
+// come: the rest would find nothing, however many they are.
+OrderGroup* Market::next_to_look_at(Instant now, bool visits_all) {
   while (!retries_.empty() && retries_.begin()->first <= now) {
     auto* group = book_.group(retries_.begin()->second);
     retries_.erase(retries_.begin());
@@ -49,6 +95,13 @@ OrderGroup* Market::next_to_look_at(Instant now) {
     return group;
   }
   if (groups_to_visit_ == 0) return nullptr;
+  if (!visits_all) {
+    auto* due = book_.take_to_compare(now);
+    if (due != nullptr && !may_ask(now, *due)) book_.set_compare_at(*due, now + options_.call_interval);
+    if (due == nullptr) groups_to_visit_ = 0;
+    scan_at_ = {Instant::min(), 0};
+    return due;
+  }
   --groups_to_visit_;
   auto* group = book_.group_after(scan_at_);
   scan_at_ = group != nullptr && groups_to_visit_ > 0 ? OrderBook::Turn{group->order, group->id}
@@ -98,12 +151,11 @@ void Market::keep_enough(Survey& survey, std::size_t jobs, std::size_t spare) co
 
 // Opens a call for those of the group who could gain by it; the fresh ones who could not get their verdict.
 void Market::ask_for(Now now, OrderGroup& group, Effects& out) {
-  const bool wants_room = group.can_stay && group.fresh.empty() && now.instant < group.compare_at;
-  const auto has_room = [&](const auto& site) { return shows_room(now.instant, group, site.second); };
-  if (wants_room && std::none_of(capacity_.sites().begin(), capacity_.sites().end(), has_room)) return;
-  const auto doublings_max = group.request->wishes.is_patient() ? 0u : 4u;  // its queue may slip past its deadline
+  const bool wants_room = wants_only_room(now.instant, group);
+  const auto doublings_max = group.request->wishes.is_patient() ? 0u : 6u;  // its queue may slip past its deadline
   if (!wants_room)
-    group.compare_at = now.instant + options_.compare_again * (1 << std::min(group.comparisons++, doublings_max));
+    book_.set_compare_at(group,
+                         now.instant + options_.compare_again * (1 << std::min(group.comparisons++, doublings_max)));
   const auto* sole_job =
       group.size() > 1 ? nullptr : &(group.fresh.empty() ? group.waiting : group.fresh).begin()->second;
   auto found = survey(now, *group.request, group.home, sole_job);

@@ -55,7 +55,7 @@ struct MarketOptions {
   // Jobs that wait are looked at again after this even if gossip told nothing. Sane: 5 s–10 min.
   Duration look_again = std::chrono::seconds(30);
   // Jobs that wait in a queue ask only for free units, but after this pause for promises too. It doubles each time, up
-  // to 16 times this. Sane: 1–30 min.
+  // to 64 times this. Sane: 1–30 min.
   Duration compare_again = std::chrono::minutes(10);
 
   // --- Work within one tick.

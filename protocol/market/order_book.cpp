@@ -64,6 +64,7 @@ OrderGroup& OrderBook::group_for(const PlaceOrder& order) {
   group.queue_terms = queue_terms;
   if (order.home) group.order = order.home->order;
   turns_.emplace(group.order, id);
+  comparisons_.emplace(group.compare_at, id);
   by_hash_.emplace(hash, id);
   return group;
 }
@@ -91,6 +92,11 @@ void OrderBook::drop_if_empty(OrderGroup& group) {
   }
   unasked_.erase(group.id);
   turns_.erase({group.order, group.id});
+  comparisons_.erase({group.compare_at, group.id});
+  if (group.owner) {
+    unqueued_[*group.owner].erase(group.id);
+    if (unqueued_[*group.owner].empty()) unqueued_.erase(*group.owner);
+  }
   groups_.erase(group.id);
 }
 
@@ -111,6 +117,22 @@ void OrderBook::refresh(OrderGroup& group) {
   } else {
     unasked_.insert(group.id);
   }
+}
+
+void OrderBook::set_unqueued(OrderGroup& group, ShareId owner) {
+  group.owner = owner;
+  unqueued_[owner].insert(group.id);
+}
+
+void OrderBook::set_compare_at(OrderGroup& group, Instant at) {
+  comparisons_.erase({group.compare_at, group.id});
+  group.compare_at = at;
+  comparisons_.emplace(at, group.id);
+}
+
+OrderGroup* OrderBook::take_to_compare(Instant now) {
+  if (!has_to_compare(now)) return nullptr;
+  return group(comparisons_.extract(comparisons_.begin()).value().second);
 }
 
 void OrderBook::note_call(OrderGroup& group, std::optional<CallId> call) {

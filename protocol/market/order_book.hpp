@@ -17,6 +17,7 @@
 #include "hansa/types/ids.hpp"
 #include "hansa/types/job.hpp"
 #include "hansa/types/money.hpp"
+#include "hansa/types/shares.hpp"
 #include "hansa/types/time.hpp"
 #include "protocol/market/explanation.hpp"
 
@@ -75,6 +76,7 @@ struct OrderGroup {
   Instant order{};                      // the earliest group asks first for what becomes free
   Instant compare_at = Instant::min();  // when promises are asked for again
   std::uint32_t comparisons = 0;
+  std::optional<ShareId> owner;  // once its jobs wait in no queue
   struct InVain {
     Instant at;
     std::uint64_t refused_with = 0;  // free units, if it was the site's policy that said no
@@ -110,6 +112,13 @@ class OrderBook {
   std::size_t job_count() const { return entries_.size(); }
   // Groups with fresh jobs and no open call.
   const std::set<GroupId>& unasked() const { return unasked_; }
+  // Groups that no queue holds, by their owner, the oldest first.
+  const std::map<ShareId, std::set<GroupId>>& unqueued() const { return unqueued_; }
+  void set_unqueued(OrderGroup& group, ShareId owner);
+  void set_compare_at(OrderGroup& group, Instant at);
+  bool has_to_compare(Instant now) const { return !comparisons_.empty() && comparisons_.begin()->first <= now; }
+  // The first group whose time to compare has come. It is given once.
+  OrderGroup* take_to_compare(Instant now);
   // The open call of a group changed.
   void note_call(OrderGroup& group, std::optional<CallId> call);
 
@@ -123,6 +132,8 @@ class OrderBook {
   std::unordered_multimap<std::uint64_t, GroupId> by_hash_;  // looked up only, never walked
   std::set<GroupId> unasked_;
   std::set<Turn> turns_;
+  std::set<Turn> comparisons_;
+  std::map<ShareId, std::set<GroupId>> unqueued_;
   GroupId last_group_ = 0;
   OrderNumber last_number_ = 0;
 };

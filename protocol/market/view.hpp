@@ -7,6 +7,7 @@
 #include "hansa/types/ids.hpp"
 #include "hansa/types/job.hpp"
 #include "hansa/types/reason.hpp"
+#include "hansa/types/shares.hpp"
 #include "hansa/types/time.hpp"
 #include "hansa/types/words.hpp"
 
@@ -37,6 +38,10 @@ class MarketView {
   virtual std::uint32_t moves_of(const JobId&) const { return 0; }
   // What this site's jobs would ask for with this one, in percent of the site's own size; 0: unknown.
   virtual std::uint32_t load_with(const JobRequest&) const { return 0; }
+  // For fair shares: what hosts are told of the job's owner, and whether an owner has clearly used less than another.
+  virtual Shared<ShareClaim> claim_for(Instant, const JobRequest&) const { return {}; }
+  virtual ShareId owner_of(const JobRequest&) const { return 0; }
+  virtual bool goes_before(ShareId, ShareId, Instant) const { return false; }
   // What promises of this peer cost this site on average (reputation.hpp).
   virtual Duration expected_delay(const SiteName&, Instant) const { return Duration{0}; }
   // How fast the job runs on which model.

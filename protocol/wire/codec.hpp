@@ -57,6 +57,7 @@ std::string encode(const SignedEnrolment& value);
 std::string encode(const Enrolled& value);
 std::string encode(const KeptAddress& value);
 std::string encode(const KeptReputation& value);
+std::string encode(const KeptShares& value);
 
 template <class T>
 Result<T> decode(std::string_view bytes);
@@ -94,6 +95,8 @@ template <>
 Result<KeptAddress> decode<KeptAddress>(std::string_view bytes);
 template <>
 Result<KeptReputation> decode<KeptReputation>(std::string_view bytes);
+template <>
+Result<KeptShares> decode<KeptShares>(std::string_view bytes);
 
 // Within the bounds of a checkpoint's list instead of a frame's.
 Result<Manifest> decode_long_manifest(std::string_view bytes);

@@ -17,6 +17,7 @@
 #include "hansa/types/one_of.hpp"
 #include "hansa/types/queue_facts.hpp"
 #include "hansa/types/records.hpp"
+#include "hansa/types/shares.hpp"
 #include "hansa/types/site.hpp"
 #include "hansa/types/trust.hpp"
 #include "hansa/types/words.hpp"
@@ -202,13 +203,15 @@ struct CallForBids {
   bool each_pool = false;  // a bid for each pool that fits
   bool each_task = false;  // a place in the queue for each task that can't start now, not only for one
   Duration defer_max{0};   // also the best hour at which the job could start within this time
+  Shared<ShareClaim> share{};
 
   std::size_t unused_last_fields() const {
-    if (each_pool || each_task || defer_max != Duration{0}) return 0;
-    return load_percent == 0 ? 4 : 3;
+    if (*share != ShareClaim{}) return 0;
+    if (each_pool || each_task || defer_max != Duration{0}) return 1;
+    return load_percent == 0 ? 5 : 4;
   }
 
-  HANSA_FIELDS(call, request, count, answer_by, hold, load_percent, each_pool, each_task, defer_max)
+  HANSA_FIELDS(call, request, count, answer_by, hold, load_percent, each_pool, each_task, defer_max, share)
   bool operator==(const CallForBids&) const = default;
 };
 
@@ -273,13 +276,15 @@ struct AwardTask {
   Duration waited{0};              // in other queues: it keeps its place in line
   std::uint32_t load_percent = 0;  // as in CallForBids
   Shared<Agreement> agreement{};   // if the bid had terms
+  Shared<ShareClaim> share{};
 
   std::size_t unused_last_fields() const {
-    if (*agreement != Agreement{}) return 0;
-    return load_percent == 0 ? 2 : 1;
+    if (*share != ShareClaim{}) return 0;
+    if (*agreement != Agreement{}) return 1;
+    return load_percent == 0 ? 3 : 2;
   }
 
-  HANSA_FIELDS(bid, run, request, payload, waited, load_percent, agreement)
+  HANSA_FIELDS(bid, run, request, payload, waited, load_percent, agreement, share)
   bool operator==(const AwardTask&) const = default;
 };
 

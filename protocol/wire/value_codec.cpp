@@ -47,6 +47,9 @@ std::string encode(const JobRecord& value) {
 std::string encode(const RunRecord& value) {
   return encode_value(value, 384);
 }
+std::string encode(const KeptShares& value) {
+  return encode_value(value, 128 * value.shares.size());
+}
 std::string encode(const JobCopy& value) {
   return encode_value(value, 448);
 }
@@ -83,6 +86,10 @@ Result<RunRecord> decode<RunRecord>(std::string_view bytes) {
   return from_journal<RunRecord>(bytes);
 }
 
+template <>
+Result<KeptShares> decode<KeptShares>(std::string_view bytes) {
+  return from_journal<KeptShares>(bytes);
+}
 template <>
 Result<JobCopy> decode<JobCopy>(std::string_view bytes) {
   return from_journal<JobCopy>(bytes);

@@ -176,6 +176,7 @@ Json job_json(const JobView& job) {
   auto& counts = view["array_counts"];
   for (const auto& [state, count] : job.array_counts) counts[std::string(state)] = count;
   view["cost"] = cost_json(job);
+  view["queue_code"] = to_word(job.queue.code);
   view["machines"] = job.machines;
   view["checkpoint"] = checkpoint_json(*job.checkpoint);
   return view;

@@ -16,7 +16,7 @@ hansa_library(hansa_client LIGHT
     submit/submit_needs.cpp submit/travel_option.cpp
     slurm/steps/mounted_step.cpp slurm/steps/pod_step.cpp slurm/steps/task_group.cpp
     slurm/accounting_table.cpp slurm/commands.cpp slurm/format.cpp slurm/job_facts.cpp slurm/sacct.cpp
-    slurm/sacctmgr.cpp slurm/sbatch.cpp slurm/scancel.cpp slurm/scontrol.cpp slurm/scontrol_show.cpp
+    slurm/sshare.cpp slurm/sacctmgr.cpp slurm/sbatch.cpp slurm/scancel.cpp slurm/scontrol.cpp slurm/scontrol_show.cpp
     slurm/seff.cpp slurm/sinfo.cpp slurm/sinfo_columns.cpp slurm/squeue.cpp slurm/squeue_columns.cpp
     slurm/squeue_filter.cpp slurm/squeue_steps.cpp slurm/srun.cpp slurm/variables.cpp
     verbs/acts.cpp verbs/audit.cpp verbs/backup.cpp verbs/check.cpp verbs/fetch.cpp verbs/init.cpp verbs/jobs.cpp

@@ -14,6 +14,7 @@
 #include "src/config/policy_keys.hpp"
 #include "src/config/policy_money.hpp"
 #include "src/config/policy_volumes.hpp"
+#include "src/config/policy_weights.hpp"
 #include "src/scheduling/policy/matching.hpp"
 #include "src/scheduling/policy/rule_policy.hpp"
 
@@ -38,7 +39,7 @@ class PolicyReader {
         return keys::mistake(file_, node,
                              "unknown key '" + name +
                                  "'; known are [guests], [send], [prices], [accounts], [users], [network], [images], "
-                                 "[datasets], [environments], [credit]");
+                                 "[datasets], [environments], [credit], [weights]");
       }
       if (table == nullptr) return keys::mistake(file_, node, "'" + name + "' must be a table: write [" + name + "]");
       if (auto status = read_table(name, *table); !status) return status.error();
@@ -49,7 +50,8 @@ class PolicyReader {
  private:
   static bool known(const std::string& name) {
     return name == "guests" || name == "send" || name == "images" || name == "datasets" || name == "environments" ||
-           name == "prices" || name == "accounts" || name == "users" || name == "network" || name == "credit";
+           name == "prices" || name == "accounts" || name == "users" || name == "network" || name == "credit" ||
+           name == "weights";
   }
 
   Status read_table(const std::string& name, const toml::table& table) {
@@ -60,6 +62,7 @@ class PolicyReader {
     if (name == "environments") return keys::read_volume_rule(table, file_, name, rules_.environments);
     if (name == "users") return read_users(table);
     if (name == "network") return read_networks(table);
+    if (name == "weights") return keys::read_weights(table, file_, rules_.weights);
     if (name == "credit") return keys::read_credit(table, file_, rules_);
     return name == "prices" ? keys::read_prices(table, file_, rules_) : read_accounts(table);
   }

@@ -58,6 +58,14 @@ std::string_view sample_policy() {
 #wujiang = 50000
 #otherwise = 1000
 
+# Fair shares: who gets how much while jobs wait. The usual weight is 1. The first match counts.
+#[weights.sites]
+#wujiang = 4
+#[weights.budgets]
+#vision-lab = 2
+#[weights.users]
+#"student-*" = 0.5
+
 # The local account that runs a guest's job. The first match counts; root is refused.
 #[accounts]
 #"ana@wujiang" = "ana"

@@ -58,6 +58,10 @@ std::vector<Setting> tuning_settings() {
            "bound. fifo: by arrival. Under Slurm, Slurm's order holds."},
           HANSA_AT(placement.order), "one of short-first, fifo",
           [](std::string_view text) { return text == "short-first" || text == "fifo"; }),
+      switch_setting({"placement", "fair_shares",
+                      "Let the jobs of users, budgets and sites that have used less go first, also in what is handed "
+                      "to Slurm. The policy file has the weights. No effect with the order fifo."},
+                     HANSA_AT(placement.fair_shares)),
       text_setting({"placement", "score", "How bids are compared; hansa simulate shows the effect of each score."},
                    HANSA_AT(placement.score), known_scores(), is_score),
       duration_setting<Milliseconds>(

@@ -71,6 +71,7 @@ struct LinkConfig {
 struct PlacementConfig {
   std::string score = "balanced";
   std::string order = "short-first";
+  bool fair_shares = true;
   Duration margin = std::chrono::seconds(5);
   std::uint32_t fan_out = 8;
   Duration answer_by = std::chrono::milliseconds(200);

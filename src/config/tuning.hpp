@@ -31,6 +31,7 @@ inline ControllerOptions tuned_controller(const SiteConfig& config) {
                      .budget_required = config.billing.require_budget,
                      .warn_percent = config.billing.warn_percent,
                      .carbon_by_hour = config.billing.carbon_by_hour};
+  options.fair_shares = config.placement.fair_shares && config.placement.order != "fifo";
   options.jobs_max = config.limits.queue_length_max;
   return options;
 }

@@ -87,6 +87,7 @@ constexpr Right table[] = {
 
     {"GET", "/v1/status", people | job_at_home},
     {"GET", "/v1/history", people | job_at_home},
+    {"GET", "/v1/shares", people | job_at_home},
     {"GET", "/v1/budgets", people | job_at_home},
     {"GET", "/v1/budgets/{}", people | job_at_home},
     {"GET", "/v1/charges", people | job_at_home},

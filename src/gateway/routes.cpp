@@ -70,6 +70,7 @@ const Route routes[] = {
     {"GET", "/v1/sites/{}/check", check_site},
     {"POST", "/v1/policy/test", test_policy, policy_body_bytes_max},
     {"GET", "/v1/policy", show_policy},
+    {"GET", "/v1/shares", list_shares},
     {"GET", "/v1/budgets", list_budgets},
     {"POST", "/v1/budgets", set_budget},
     {"GET", "/v1/budgets/{}", get_budget},

@@ -120,6 +120,7 @@ void ban_site(const RouteContext&, HttpRequest, const PathArguments&, Respond);
 void evict_site(const RouteContext&, HttpRequest, const PathArguments&, Respond);
 void check_site(const RouteContext&, HttpRequest, const PathArguments&, Respond);
 void rotate_key(const RouteContext&, HttpRequest, const PathArguments&, Respond);
+void list_shares(const RouteContext&, HttpRequest, const PathArguments&, Respond);
 void test_policy(const RouteContext&, HttpRequest, const PathArguments&, Respond);
 void show_policy(const RouteContext&, HttpRequest, const PathArguments&, Respond);
 void create_token(const RouteContext&, HttpRequest, const PathArguments&, Respond);

@@ -359,6 +359,8 @@ constexpr ReasonTable words{{
     {ReasonCode::queue_protected, "queue_protected"},
     {ReasonCode::queue_brief, "queue_brief"},
     {ReasonCode::queue_within_share, "queue_within_share"},
+    {ReasonCode::queue_has_turn, "queue_has_turn"},
+    {ReasonCode::queue_gives_way, "queue_gives_way"},
     {ReasonCode::estimate_by_limits, "estimate_by_limits"},
     {ReasonCode::estimate_by_history, "estimate_by_history"},
     {ReasonCode::next_queued, "next_queued"},

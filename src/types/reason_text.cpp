@@ -419,6 +419,10 @@ constexpr ReasonTable english{{
     {ReasonCode::queue_within_share,
      "it goes before most jobs, because it is small and its site asks for little; it is expected to run for "
      "{run_s:span}, so shorter ones of such sites may pass it for {yields_s:span}"},
+    {ReasonCode::queue_has_turn,
+     "fair shares moved it to the front: its user, budget or site has used less than others that wait"},
+    {ReasonCode::queue_gives_way,
+     "fair shares let another job go first: its user, budget or site has used less than this job's"},
     {ReasonCode::estimate_by_limits, "its expected start rests on time limits"},
     {ReasonCode::estimate_by_history, "its expected start rests on how long earlier jobs ran"},
     {ReasonCode::next_queued, "queued at {site} if that site accepts it; otherwise placed again"},

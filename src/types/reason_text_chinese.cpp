@@ -376,6 +376,8 @@ constexpr ReasonTable chinese{{
     {ReasonCode::queue_within_share,
      "作业较小且其站点的需求不大，因此排在多数作业之前；预计运行 {run_s:span}，其后 {yields_s:span} "
      "内此类站点的更短作业可能排到它前面"},
+    {ReasonCode::queue_has_turn, "按公平份额已移到队首：其用户、预算或站点的用量少于其他等待者"},
+    {ReasonCode::queue_gives_way, "按公平份额让另一作业先行：其用户、预算或站点的用量少于本作业的"},
     {ReasonCode::estimate_by_limits, "预计开始时间依据各作业的时限"},
     {ReasonCode::estimate_by_history, "预计开始时间依据以往作业的实际运行时长"},
     {ReasonCode::next_queued, "{site} 接受后在那里排队，否则重新调度"},

@@ -191,20 +191,6 @@ Result<std::map<std::string, std::string>> split_pairs(std::string_view text) {
 
 }  // namespace
 
-NodeResources& NodeResources::operator+=(const NodeResources& other) {
-  accelerators += other.accelerators;
-  cores += other.cores;
-  memory_mib += other.memory_mib;
-  return *this;
-}
-
-NodeResources& NodeResources::operator-=(const NodeResources& other) {
-  accelerators -= std::min(accelerators, other.accelerators);
-  cores -= std::min(cores, other.cores);
-  memory_mib -= std::min(memory_mib, other.memory_mib);
-  return *this;
-}
-
 bool names_model(std::string_view word, const Pool& pool) {
   if (word == pool.name) return true;
   if (pool.model.empty()) return is_same_word(word, "none") || is_same_word(word, "cpu");

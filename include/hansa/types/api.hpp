@@ -26,6 +26,7 @@
 #include "hansa/types/records.hpp"
 #include "hansa/types/reputation.hpp"
 #include "hansa/types/result.hpp"
+#include "hansa/types/shares.hpp"
 #include "hansa/types/site.hpp"
 #include "hansa/types/time.hpp"
 #include "hansa/types/trust.hpp"
@@ -244,7 +245,7 @@ struct BillingAnswer {
 
 #define HANSA_API_CALLS                                                                                             \
   SubmitJobs, QuoteJob, ListJobs, GetJob, WhyJob, ActOnJob, ListSites, GetStatus, ActOnSite, GetFigures, TrustCall, \
-      TestPolicy, BillingCall
+      TestPolicy, BillingCall, GetShares
 
 using ApiCall = OneOf<HANSA_API_CALLS>;
 
@@ -465,7 +466,7 @@ struct PolicyAnswer {
 
 #define HANSA_API_ANSWERS                                                                                              \
   Submitted, Quote, JobList, JobView, Why, SiteList, SiteStatus, Acknowledged, SiteFigures, Forgotten, InvitationMade, \
-      TrustView, Enrolled, SiteCheck, PolicyAnswer, BillingAnswer
+      TrustView, Enrolled, SiteCheck, PolicyAnswer, BillingAnswer, ShareList
 
 using ApiAnswer = OneOf<HANSA_API_ANSWERS>;
 using ApiReply = Result<ApiAnswer>;

@@ -15,8 +15,12 @@ struct QueueFacts {
   bool is_protected = false;  // none passes it any more
   bool by_history = false;    // estimates use learned run times, not limits alone
   bool within_share = false;  // it stands before the jobs of sites that ask for much, for their size
+  bool has_turn = false;      // fair shares moved it to the front
+  bool gives_way = false;     // they moved a run before it, whose owner has used less
 
-  HANSA_FIELDS(expected_run, yields_for, is_protected, by_history, within_share)
+  std::size_t unused_last_fields() const { return has_turn || gives_way ? 0 : 2; }
+
+  HANSA_FIELDS(expected_run, yields_for, is_protected, by_history, within_share, has_turn, gives_way)
   bool operator==(const QueueFacts&) const = default;
 };
 

@@ -409,6 +409,8 @@ enum class ReasonCode : std::uint16_t {
   queue_protected,
   queue_brief,
   queue_within_share,
+  queue_has_turn,
+  queue_gives_way,
   estimate_by_limits,
   estimate_by_history,
   next_queued,

@@ -4,6 +4,7 @@
 // node's share within one node. Sizes: memory in MiB, speed in FP16 TFLOPS per unit, price per unit-hour.
 #pragma once
 
+#include <algorithm>
 #include <cstdint>
 #include <optional>
 #include <string>
@@ -25,8 +26,18 @@ struct NodeResources {
   bool covers(const NodeResources& need) const {
     return accelerators >= need.accelerators && cores >= need.cores && memory_mib >= need.memory_mib;
   }
-  NodeResources& operator+=(const NodeResources& other);
-  NodeResources& operator-=(const NodeResources& other);
+  NodeResources& operator+=(const NodeResources& other) {
+    accelerators += other.accelerators;
+    cores += other.cores;
+    memory_mib += other.memory_mib;
+    return *this;
+  }
+  NodeResources& operator-=(const NodeResources& other) {
+    accelerators -= std::min(accelerators, other.accelerators);
+    cores -= std::min(cores, other.cores);
+    memory_mib -= std::min(memory_mib, other.memory_mib);
+    return *this;
+  }
 
   HANSA_FIELDS(accelerators, cores, memory_mib)
   auto operator<=>(const NodeResources&) const = default;

@@ -5,7 +5,7 @@
 
 namespace hansa {
 
-inline constexpr std::array slurm_commands{"sbatch", "squeue",   "scancel", "sinfo",    "srun", "salloc",
-                                           "sacct",  "scontrol", "seff",    "sacctmgr", "sstat"};
+inline constexpr std::array slurm_commands{"sbatch",   "squeue", "scancel",  "sinfo", "srun",   "salloc", "sacct",
+                                           "scontrol", "seff",   "sacctmgr", "sstat", "sshare", "sprio"};
 
 }  // namespace hansa

@@ -42,13 +42,15 @@ Reason reason_for(RunPhase phase, const std::string& batch_reason) {
 }
 
 Reason reason_of(const QueueFacts& facts) {
-  if (facts.expected_run <= Duration{0}) return {};
+  if (facts.has_turn) return ReasonCode::queue_has_turn;
+  if (facts.expected_run <= Duration{0}) return facts.gives_way ? ReasonCode::queue_gives_way : ReasonCode::none;
   Reason reason = facts.is_protected ? ReasonCode::queue_protected : ReasonCode::queue_by_arrival;
   if (facts.is_protected && facts.expected_run <= brief_run_max)
     reason = {ReasonCode::queue_brief, {{"run_s", facts.expected_run}}};
   if (facts.yields_for > Duration{0})
     reason = {facts.within_share ? ReasonCode::queue_within_share : ReasonCode::queue_short_first,
               {{"run_s", facts.expected_run}, {"yields_s", facts.yields_for}}};
+  if (facts.gives_way) reason = ReasonCode::queue_gives_way;
   reason.add(facts.by_history ? ReasonCode::estimate_by_history : ReasonCode::estimate_by_limits);
   return reason;
 }

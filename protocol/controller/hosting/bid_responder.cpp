@@ -135,7 +135,9 @@ void BidResponder::add_bids(const PoolOffers& offers, const CallForBids& m, cons
   const auto wanted = m.each_task ? std::clamp(m.count, 1u, limits::bids_per_call_max) : 1u;
   const auto left = wanted - std::min<std::size_t>(wanted, held.size());
   if (first) bids.push_back(bid_of(offers.at(*first), *m.request, std::move(held)));
-  const auto later = left > 0 ? planner_.estimate(*m.request, offers.now.instant, only, m.load_percent) : std::nullopt;
+  const auto owner = policy_.shares().hear(offers.now.instant, offers.origin, *m.request, *m.share);
+  const auto later =
+      left > 0 ? planner_.estimate(*m.request, offers.now.instant, only, m.load_percent, owner) : std::nullopt;
   if (later && (!first || takes_more(offers, later->pool)))
     bids.push_back(bid_of(offers.at(*later), *m.request, queue(offers, m, *later, m.hold ? left : 0)));
   if (!first) first = later;

@@ -101,8 +101,8 @@ void MaintenancePlanner::hold_becomes(const BidId& bid, const QueueEntry& entry,
 }
 
 std::optional<Estimate> MaintenancePlanner::estimate(const JobRequest& request, Instant now, const PoolNames& only,
-                                                     std::uint32_t load_percent) {
-  auto estimated = planner_->estimate(request, now, only, load_percent);
+                                                     std::uint32_t load_percent, ShareId owner) {
+  auto estimated = planner_->estimate(request, now, only, load_percent, owner);
   if (window_ && estimated && window_->collides(estimated->start, limit_of(request))) estimated->start = window_->until;
   return estimated;
 }

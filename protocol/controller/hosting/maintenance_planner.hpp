@@ -36,6 +36,7 @@ class MaintenancePlanner final : public Planner {
   // Another window, or none. Every run that waits must be put again after this.
   void set_window(std::optional<MaintenanceWindow> window);
 
+  void follow_shares(const ShareOrder& shares) override { planner_->follow_shares(shares); }
   void put(const QueueEntry& entry) override;
   void remove(const RunKey& run) override;
   void occupy(const RunKey& run, const Shared<JobRequest>& request, const Allocation& allocation,
@@ -51,12 +52,13 @@ class MaintenancePlanner final : public Planner {
   QueueFacts facts_of(const RunKey& run) const override { return planner_->facts_of(run); }
   std::vector<StartDecision> starts(Instant now) override;
   std::optional<Estimate> estimate(const JobRequest& request, Instant now, const PoolNames& only = {},
-                                   std::uint32_t load_percent = 0) override;
+                                   std::uint32_t load_percent = 0, ShareId owner = 0) override;
   std::optional<Instant> expected_start(const RunKey& run, Instant now) override;
   std::optional<Instant> deadline() const override { return planner_->deadline(); }
   std::vector<PoolDigest> digest(Instant now) override { return planner_->digest(now); }
   const std::vector<Pool>& pools() const override { return planner_->pools(); }
   std::size_t queue_length() const override { return planner_->queue_length(); }
+  bool is_full() const override { return planner_->is_full(); }
   std::unique_ptr<Planner> clone() const override { return std::make_unique<MaintenancePlanner>(*this); }
 
  private:

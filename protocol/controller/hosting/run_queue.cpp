@@ -25,6 +25,7 @@ QueueEntry RunQueue::entry_for(Now now, const Host::Run& run) {
                                                policy_.pools_of(now, run)),
                    .waited = run.waited,
                    .load_percent = run.load_percent};
+  entry.owner = policy_.shares().owner_of(run.record.origin, *entry.request);
   entry.may_grow = policy_.lets_grow(now, run.record.origin, *entry.request, entry.pools);
   return entry;
 }
@@ -32,6 +33,7 @@ QueueEntry RunQueue::entry_for(Now now, const Host::Run& run) {
 // True when the bid's units went to the run.
 bool RunQueue::follow(Now now, const Host::Change& change) {
   const auto* run = host_.find(change.run);
+  policy_.shares().follow(now.instant, change.run, run);
   if (run && Host::waits(*run)) {
     if (change.bid) policy_.taken_up(*change.bid, change.run);
     const auto entry = entry_for(now, *run);
@@ -85,6 +87,12 @@ void RunQueue::recall_run_times() {
 
 static constexpr Duration estimate_looked_at_every = std::chrono::minutes(1);
 
+// A start that is far off is looked at less often. Looks fall on whole minutes, so that one tick serves many.
+static Instant next_look(Instant now, Instant start) {
+  const auto pause = std::clamp<Duration>((start - now) / 16, estimate_looked_at_every, std::chrono::hours(1));
+  return std::chrono::floor<std::chrono::minutes>(now + pause);
+}
+
 void RunQueue::add_estimate(Now now, Progress& progress) {
   if (progress.phase != RunPhase::queued && (progress.phase != RunPhase::starting || progress.batch_reason.empty()))
     return;
@@ -93,7 +101,7 @@ void RunQueue::add_estimate(Now now, Progress& progress) {
   progress.expected_start = std::clamp(*start - now.instant, Duration{0}, forever);
   progress.queue = planner_.facts_of(progress.run);
   told_starts_[progress.run] = *start;
-  looks_.set(progress.run, now.instant + estimate_looked_at_every);
+  looks_.set(progress.run, next_look(now.instant, *start));
 }
 
 void RunQueue::tick(Now now, Effects& out) {
@@ -104,7 +112,7 @@ void RunQueue::tick(Now now, Effects& out) {
       told_starts_.erase(key);
       continue;
     }
-    looks_.set(key, now.instant + estimate_looked_at_every);
+    looks_.set(key, next_look(now.instant, *start));
     const auto drift = std::chrono::abs(*start - told_starts_[key]);
     if (drift > estimate_looked_at_every + (*start - now.instant) / 4) host_.say_progress(now, *run, out);
   }

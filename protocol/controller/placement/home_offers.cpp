@@ -37,7 +37,8 @@ std::vector<HomeOffer> HomeOffers::offers(Now now, const JobRequest& request, bo
   const auto pricing = offers_for(now, request);
   std::vector<HomeOffer> found;
   const auto add = [&](const PoolNames& only) {
-    const auto estimate = planner_.estimate(request, now.instant, only, load_.percent_with(request));
+    const auto estimate =
+        planner_.estimate(request, now.instant, only, load_.percent_with(request), policy_.shares().own(request));
     if (!estimate) return;
     found.push_back(home_offer(pricing, pricing.at(*estimate), *estimate));
     if (const auto later = pricing.at_best_hour(*estimate, time_to_spare(now, request)))

@@ -40,6 +40,7 @@ class HomeOffers {
   std::vector<HomeOffer> offers(Now now, const JobRequest& request, bool all = false);
   // What a run that waits here has agreed to, and when it is expected to start.
   std::optional<HomeOffer> offer_of(Now now, const RunRecord& run);
+  bool is_full() const { return planner_.is_full(); }
 
   void pass_over(Now now, const JobId& job);
   bool is_passed_over(Now now, const JobId& job) const;

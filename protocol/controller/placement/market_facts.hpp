@@ -47,6 +47,13 @@ class MarketFacts final : public MarketView {
   std::optional<Reason> why_not_paid(Now now, const Call& call, const SiteName& site, const Bid& bid) override;
   std::uint32_t moves_of(const JobId& job) const override { return promises_.moves_of(job); }
   std::uint32_t load_with(const JobRequest& request) const override { return load_.percent_with(request); }
+  Shared<ShareClaim> claim_for(Instant now, const JobRequest& request) const override {
+    return policy_.shares().claim_for(now, request);
+  }
+  ShareId owner_of(const JobRequest& request) const override { return policy_.shares().own(request); }
+  bool goes_before(ShareId first, ShareId second, Instant now) const override {
+    return policy_.shares().goes_before(first, second, now);
+  }
   Duration expected_delay(const SiteName& site, Instant now) const override;
   std::vector<ModelSpeed> speeds_of(const JobRequest& request) const override;
   double tasks_behind(const JobId& job) const override;

@@ -224,6 +224,7 @@ void Placer::start_move(Now now, const JobId& id, const AwardTarget& target, con
 void Placer::call_home(Now now, Effects& out) {
   constexpr std::size_t looks_max = 64;
   if (now.instant < called_home_until_ && promises_.moves_of(called_home_) > 0) return;
+  if (could_come_home_.empty() || home_.is_full()) return;
   std::size_t looks = 0;
   for (const auto& id : could_come_home_) {
     if (++looks > looks_max) return;

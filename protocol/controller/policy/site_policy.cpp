@@ -43,6 +43,7 @@ SitePolicy::SitePolicy(SiteName self, std::string region, const Planner& planner
 void SitePolicy::exchange(std::shared_ptr<const Policy> policy) {
   policy_ = std::move(policy);
   guests_ = {};
+  shares_.set_policy(policy_);
 }
 
 double SitePolicy::price_of(const Pool& pool) const {

@@ -16,6 +16,7 @@
 #include "protocol/capacity/capacity_view.hpp"
 #include "protocol/controller/policy/guest_terms.hpp"
 #include "protocol/controller/policy/guest_use.hpp"
+#include "protocol/controller/shares/fair_shares.hpp"
 #include "protocol/effects.hpp"
 #include "protocol/handoff/host.hpp"
 #include "protocol/membership/membership.hpp"
@@ -67,6 +68,9 @@ class SitePolicy {
     return policy_ ? policy_->against_own_image(request) : std::nullopt;
   }
 
+  // With the weights of this policy. Asking for a new owner opens an account, so they are never const.
+  FairShares& shares() const { return shares_; }
+
   PolicyAnswer test(Now now, const TestPolicy& call, const CapacityView& capacity) const;
 
  private:
@@ -85,6 +89,7 @@ class SitePolicy {
   const Membership& membership_;
   const BackendAbilities& abilities_;
   std::shared_ptr<const Policy> policy_;
+  mutable FairShares shares_{self_, policy_};
   GuestUse guests_;  // kept while there is a policy
 };
 

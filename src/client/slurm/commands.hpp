@@ -41,5 +41,7 @@ Outcome alias_scontrol(Context&, const Args&);
 Outcome alias_seff(Context&, const Args&);
 Outcome alias_sacctmgr(Context&, const Args&);
 Outcome alias_sstat(Context&, const Args&);
+Outcome alias_sshare(Context&, const Args&);
+Outcome alias_sprio(Context&, const Args&);
 
 }  // namespace hansa::client

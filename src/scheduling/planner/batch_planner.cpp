@@ -45,15 +45,12 @@ BatchPlanner::BatchPlanner(std::vector<Pool> pools, BatchOptions options)
 
 void BatchPlanner::put(const QueueEntry& entry) {
   if (handed_.contains(entry.run)) remove(entry.run);  // it was handed over and came back
-  if (const auto known = waiting_.find(entry.run); known != waiting_.end())
-    ready_.erase({known->second.queued_at, entry.run});
   waiting_.insert_or_assign(entry.run, entry);
-  if (entry.ready) ready_.insert({entry.queued_at, entry.run});
   timetable_.put(at_its_fewest(entry));
 }
 
 void BatchPlanner::remove(const RunKey& run) {
-  if (const auto waiting = waiting_.extract(run)) ready_.erase({waiting.mapped().queued_at, run});
+  waiting_.erase(run);
   handed_.erase(run);
   timetable_.remove(run);
 }
@@ -129,6 +126,7 @@ void BatchPlanner::stand_in_line(const RunKey& run, Handed& handed) {
   timetable_.remove(run);
   auto entry = handed.entry;
   entry.ready = false;
+  entry.owner = 0;  // its order is the batch system's now
   timetable_.put(entry);
 }
 
@@ -172,7 +170,6 @@ std::vector<StartDecision> BatchPlanner::starts(Instant now) {
 
 BatchPlanner::Handed& BatchPlanner::hand_over(const RunKey& run, Instant now) {
   auto entry = std::move(waiting_.extract(run).mapped());
-  ready_.erase({entry.queued_at, run});
   const bool is_brief = brief_kinds_.contains(RunTimes::kind_of(*entry.request));
   return handed_[run] = {.entry = std::move(entry), .at = now, .is_brief = is_brief};
 }
@@ -203,24 +200,23 @@ std::size_t BatchPlanner::room_ahead(bool others_wait, Instant now) const {
   return most - std::min(most, in_line);
 }
 
-// The first of those that wait here.
-std::vector<RunKey> BatchPlanner::choose_ahead(Instant now) const {
-  const bool others_wait = std::any_of(outlooks_.begin(), outlooks_.end(), [](auto& pool) { return pool.others_wait; });
-  const auto room = ready_.empty() ? 0 : room_ahead(others_wait, now);
-  std::vector<RunKey> chosen;
-  for (const auto& [order, run] : ready_) {
-    if (chosen.size() >= room) break;
-    if (!others_wait || others_wait_everywhere(waiting_.at(run))) chosen.push_back(run);
-  }
-  return chosen;
-}
-
-// The batch system will choose their nodes.
+// The first of those that wait here. The batch system will choose their nodes.
 void BatchPlanner::hand_ahead(Instant now, std::vector<StartDecision>& out) {
-  for (const auto& run : choose_ahead(now)) {
+  const bool others_wait = std::any_of(outlooks_.begin(), outlooks_.end(), [](auto& pool) { return pool.others_wait; });
+  std::set<RunKey> hopeless;
+  const auto may_go = [&](const RunKey& run) {
+    return !hopeless.contains(run) && (!others_wait || others_wait_everywhere(waiting_.at(run)));
+  };
+  for (auto room = waiting_.empty() ? 0 : room_ahead(others_wait, now); room > 0; --room) {
+    const auto next = timetable_.first_in_line(now, may_go);
+    if (!next) return;
+    const auto run = *next;
     const auto& entry = waiting_.at(run);
     const auto estimate = timetable_.estimate(*entry.request, now, entry.pools);
-    if (!estimate || estimate->start >= end_of_time) continue;
+    if (!estimate || estimate->start >= end_of_time) {
+      hopeless.insert(run);
+      continue;
+    }
     Allocation allocation{.pool = estimate->pool, .per_node = estimate->shape.per_node};
     for (std::uint32_t node = 0; node < estimate->shape.nodes; ++node) allocation.nodes.push_back({.node = node});
     stand_in_line(run, hand_over(run, now));
@@ -267,13 +263,13 @@ std::optional<Estimate> BatchPlanner::hold(const BidId& bid, const Shared<JobReq
 }
 
 std::optional<Estimate> BatchPlanner::estimate(const JobRequest& request, Instant now, const PoolNames& only,
-                                               std::uint32_t /*load_percent*/) {
-  auto estimated = timetable_.estimate(request, now, only);
+                                               std::uint32_t /*load_percent*/, ShareId owner) {
+  auto estimated = timetable_.estimate(request, now, only, 0, owner);
   for (std::size_t counted = 0; estimated && estimated->start < end_of_time;) {
     const auto end = end_after(estimated->start, request.resources.time_limit);
     if (reservations_before(end) <= counted) break;
     counted = reservations_before(end);
-    estimated = with_reservations(end, now, [&] { return timetable_.estimate(request, now, only); });
+    estimated = with_reservations(end, now, [&] { return timetable_.estimate(request, now, only, 0, owner); });
   }
   if (!estimated || estimated->start >= end_of_time) return std::nullopt;
   estimated->start = std::max(estimated->start, outlook_start(*estimated));
@@ -286,6 +282,12 @@ std::optional<Instant> BatchPlanner::expected_start(const RunKey& run, Instant n
   if (handed != handed_.end() && handed->second.expected < end_of_time) return std::max(now, handed->second.expected);
   const auto start = timetable_.expected_start(run, now);
   return start && *start < end_of_time ? start : std::nullopt;
+}
+
+// The rest of the order is the batch system's.
+QueueFacts BatchPlanner::facts_of(const RunKey& run) const {
+  const auto facts = waiting_.contains(run) ? timetable_.facts_of(run) : QueueFacts{};
+  return {.has_turn = facts.has_turn, .gives_way = facts.gives_way};
 }
 
 std::vector<PoolDigest> BatchPlanner::digest(Instant now) {

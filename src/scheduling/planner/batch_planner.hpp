@@ -5,7 +5,8 @@
 // Idea: an EasyPlanner whose ledger is corrected by what the batch system reports: others' jobs and closed nodes are
 // commitments like runs, and our runs are where it put them. A run goes to the batch system when it fits now, or, while
 // others wait there, up to `ahead_max` of them stand in that line too. All others wait here, and cost the batch system
-// nothing. Estimates are the later of this timetable's and the batch system's own.
+// nothing; fair shares decide which of them goes next. Estimates are the later of this timetable's and the batch
+// system's own.
 //
 // A batch system schedules about once a second, and a run that is handed over only when another has ended misses a
 // turn. So behind each run that is expected to end within seconds, two more stand in its line.
@@ -35,6 +36,7 @@ class BatchPlanner final : public Planner {
  public:
   explicit BatchPlanner(std::vector<Pool> pools, BatchOptions options = {});
 
+  void follow_shares(const ShareOrder& shares) override { timetable_.follow_shares(shares); }
   void put(const QueueEntry& entry) override;
   void remove(const RunKey& run) override;
   void occupy(const RunKey& run, const Shared<JobRequest>& request, const Allocation& allocation,
@@ -47,12 +49,14 @@ class BatchPlanner final : public Planner {
   void learn_run_time(const JobRequest& request, Duration elapsed) override;
   std::vector<StartDecision> starts(Instant now) override;
   std::optional<Estimate> estimate(const JobRequest& request, Instant now, const PoolNames& only = {},
-                                   std::uint32_t load_percent = 0) override;
+                                   std::uint32_t load_percent = 0, ShareId owner = 0) override;
   std::optional<Instant> expected_start(const RunKey& run, Instant now) override;
+  QueueFacts facts_of(const RunKey& run) const override;
   std::optional<Instant> deadline() const override { return timetable_.deadline(); }
   std::vector<PoolDigest> digest(Instant now) override;
   const std::vector<Pool>& pools() const override { return timetable_.pools(); }
   std::size_t queue_length() const override { return timetable_.queue_length(); }
+  bool is_full() const override { return timetable_.is_full(); }
   std::unique_ptr<Planner> clone() const override { return std::make_unique<BatchPlanner>(*this); }
 
  private:
@@ -84,13 +88,11 @@ class BatchPlanner final : public Planner {
   auto with_reservations(Instant before, Instant now, Ask ask);
   Handed& hand_over(const RunKey& run, Instant now);
   std::size_t room_ahead(bool others_wait, Instant now) const;
-  std::vector<RunKey> choose_ahead(Instant now) const;
   void hand_ahead(Instant now, std::vector<StartDecision>& out);
 
   EasyPlanner timetable_;
   BatchOptions options_;
   std::map<RunKey, QueueEntry> waiting_;
-  std::set<std::pair<Instant, RunKey>> ready_;  // of the waiting
   std::map<RunKey, Handed> handed_;
   std::map<RunKey, Foreign> foreign_;
   std::set<std::string> brief_kinds_;

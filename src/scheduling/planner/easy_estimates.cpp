@@ -51,12 +51,13 @@ std::optional<EasyPlanner::Option> EasyPlanner::option_now(const GroupKey& key, 
 }
 
 std::optional<Estimate> EasyPlanner::estimate(const JobRequest& request, Instant now, const PoolNames& only,
-                                              std::uint32_t load_percent) {
+                                              std::uint32_t load_percent, ShareId owner) {
   expire(now);
   auto key = key_of(request.resources, only);
   if (key.choices.empty()) return std::nullopt;
   const auto expected_run = run_times_.expected(request);
-  const auto order = place_for(key, expected_run, load_percent, now, now);
+  const auto order =
+      would_get_turn(key, owner, now) ? in_rank(Rank::turn, now) : place_for(key, expected_run, load_percent, now, now);
   const auto& last = last_estimate_;
   if (last && last->now == now && last->changes == changes_ && last->key == key && last->expected_run == expected_run &&
       last->estimate.order == order)
@@ -128,6 +129,10 @@ PoolDigest EasyPlanner::digest_of(std::size_t pool, Instant now) {
   if (const auto needed_at = reserved_start(pool); needed_at && digest.units_free > 0 && !place(one, end_of_time))
     digest.free_for_s = std::max(1u, seconds_until(std::max(*needed_at, now), now));
   return digest;
+}
+
+bool EasyPlanner::is_full() const {
+  return std::ranges::all_of(ledgers_, [](const PoolLedger& ledger) { return ledger.largest_free().cores == 0; });
 }
 
 std::vector<PoolDigest> EasyPlanner::digest(Instant now) {

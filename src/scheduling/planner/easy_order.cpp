@@ -63,7 +63,7 @@ Instant EasyPlanner::place_for(const GroupKey& key, Duration expected_run, std::
                                Instant now) {
   if (!options_.short_first || key.choices.empty()) return since;
   const bool is_brief = expected_run <= brief_run_max && key.choices[0].shape.nodes == 1;
-  if (is_brief && line_.size() > 0 && brief_runs_paid_at_ <= now + minutes(20)) return in_rank(Rank::brief, since);
+  if (is_brief && line_.size() > 0 && may_pass_for_its_time(now)) return in_rank(Rank::brief, since);
   const auto order = since + std::min<Duration>(expected_run, hours(6));
   const bool passes = is_within_share(key, expected_run, load_percent) && !would_start_at_once(key) &&
                       estimate_later(key, expected_run, order, now).start >= since + minutes(7);
@@ -71,6 +71,10 @@ Instant EasyPlanner::place_for(const GroupKey& key, Duration expected_run, std::
 }
 
 // A twentieth of the time, and a minute's worth at once.
+bool EasyPlanner::may_pass_for_its_time(Instant now) const {
+  return brief_runs_paid_at_ <= now + minutes(20);
+}
+
 void EasyPlanner::pay_for_passing(const Choice& choice, Duration expected_run, Instant now) {
   const auto all = std::max<std::uint64_t>(1, pool_facts_[choice.pool].units());
   const auto share = static_cast<double>(choice.units) / static_cast<double>(all);
@@ -82,7 +86,7 @@ void EasyPlanner::join_line(const QueueEntry& entry, const GroupKey& key) {
   if (const auto* known = line_.find(entry.run); known != nullptr && known->terms.since == since)
     return line_.put(entry.run, key, known->place.order, entry.ready, WaitingTerms(known->terms));
   const auto now = entry.queued_at;
-  WaitingTerms terms{.since = since, .expected_run = run_times_.expected(*entry.request)};
+  WaitingTerms terms{.since = since, .expected_run = run_times_.expected(*entry.request), .owner = entry.owner};
   auto order = place_for(key, terms.expected_run, entry.load_percent, since, now);
   if (options_.short_first && !key.choices.empty()) {
     if (line_.fronts(key.choices[0].pool, true).size() >= varied_line) slack_ = std::max(slack_, 1.0);
@@ -96,6 +100,8 @@ void EasyPlanner::join_line(const QueueEntry& entry, const GroupKey& key) {
       terms.promised = corrected(estimate_later(key, terms.expected_run, order, now).start, now);
     const bool is_defended = slack_ > 0 || (within_share && rank_of(order, since) == Rank::ordinary);
     terms.latest = is_defended ? std::min(terms.bound, std::max(terms.promised, now + minutes(1))) : terms.bound;
+  } else if (shares_ != nullptr && entry.owner != 0 && !key.choices.empty()) {
+    terms.latest = terms.bound = latest_start(now, estimate_later(key, terms.expected_run, end_of_time, now).start);
   }
   line_.put(entry.run, key, order, entry.ready, terms);
 }
@@ -108,10 +114,21 @@ Instant EasyPlanner::behind_its_like(const QueueEntry& entry, const GroupKey& ke
                                                                                    : order;
 }
 
+void EasyPlanner::order_line(Instant now) {
+  bool has_new_turn = false;
+  for (std::size_t pool = 0; shares_ != nullptr && pool < states_.size(); ++pool) {
+    if (holder_of_turn(pool) == nullptr) states_[pool].turn.reset();
+    has_new_turn = give_turn(pool, now) || has_new_turn;
+  }
+  // Mostly newcomers and turns make others late, and the timetable of a long line is dear.
+  if (has_new_turn) watched_.first = 0;
+  if (line_.size() > 16 && watched_.first == line_.arrivals() && now < watched_.second + minutes(5)) return;
+  protect_late_runs(now);
+  for (std::size_t pool = 0; pool < states_.size(); ++pool) review_turn(pool, now);
+}
+
 // Who goes to the front may make others late in turn.
 void EasyPlanner::protect_late_runs(Instant now) {
-  // Mostly newcomers make others late, and the timetable of a long line is dear.
-  if (line_.size() > 16 && watched_.first == line_.arrivals() && now < watched_.second + minutes(5)) return;
   for (int round = 0; round < 4 && line_.size() > 1 && !line_.by_latest().empty(); ++round) {
     const auto& table = timetable(now);
     if (timetable_stale_) return;
@@ -127,6 +144,7 @@ void EasyPlanner::protect_late_runs(Instant now) {
     for (auto& [run, waiting] : late) {
       auto& terms = waiting.terms;
       const auto place = std::min(waiting.place.order, terms.order_if_late());
+      if (auto* turn = turn_of(run)) turn->own_order = std::min(turn->own_order, terms.order_if_late());
       terms.latest = terms.latest < terms.bound ? terms.bound : end_of_time;
       line_.put(run, GroupKey(*waiting.group->key), place, waiting.ready, terms);
     }
@@ -154,6 +172,7 @@ void EasyPlanner::leave_line(const RunKey& run, const Under& under, Instant now)
   const auto terms = line_.find(run)->terms;
   line_.erase(run);
   running_[run] = under;
+  timetable_stale_ = true;
   ledgers_[under.pool].expect_end(under.id, end_after(now, terms.expected_run), options_.short_first);
   if (terms.promised >= end_of_time || now < terms.since + minutes(1)) return;
   const bool is_late = now > terms.promised + minutes(1);
@@ -172,13 +191,19 @@ QueueFacts EasyPlanner::facts_of(const RunKey& run) const {
   if (waiting == nullptr) return {};
   const auto& terms = waiting->terms;
   const auto rank = rank_of(waiting->place.order, terms.since);
-  const bool is_protected = rank != Rank::ordinary && rank != Rank::within_share;
+  const bool has_turn = rank == Rank::turn || rank == Rank::turn_first;
+  const bool is_protected = rank != Rank::ordinary && rank != Rank::within_share && !has_turn;
+  const auto& choices = waiting->group->key->choices;
+  const auto* holder = choices.empty() ? nullptr : holder_of_turn(choices.front().pool);
   const auto yield = waiting->place.order - in_rank(rank, terms.since);
   return {.expected_run = terms.expected_run,
           .yields_for = is_protected ? Duration{0} : std::max(yield, Duration{0}),
           .is_protected = is_protected,
           .by_history = run_times_.has_learned(),
-          .within_share = rank == Rank::within_share};
+          .within_share = rank == Rank::within_share,
+          .has_turn = has_turn,
+          .gives_way =
+              holder != nullptr && holder->second.terms.owner != terms.owner && holder->second.place < waiting->place};
 }
 
 }  // namespace hansa

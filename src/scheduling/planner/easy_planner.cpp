@@ -50,6 +50,10 @@ GroupKey EasyPlanner::key_of(const ResourceRequest& request, const PoolNames& on
 void EasyPlanner::put(const QueueEntry& entry) {
   if (running_.contains(entry.run)) return;
   const auto key = key_of(entry.request->resources, entry.pools);
+  for (std::size_t pool = 0; pool < states_.size(); ++pool) {
+    const auto& turn = states_[pool].turn;
+    if (turn && turn->run == entry.run) end_turn(pool);
+  }
   join_line(entry, key);
   growing_.erase(entry.run);
   if (entry.may_grow) growing_[entry.run] = entry.request;
@@ -101,8 +105,9 @@ std::vector<StartDecision> EasyPlanner::starts(Instant now) {
   if (!starts_due_) return out;
   start_held_runs(now, out);
   if (!out.empty()) timetable_stale_ = true;
-  protect_late_runs(now);
-  pass(now, &out);
+  do {
+    order_line(now);
+  } while (!pass(now, &out));
   for (auto& decision : out) grow(decision, now);
   check_holds(now);
   starts_due_ = false;
@@ -141,19 +146,23 @@ void EasyPlanner::begin_pass() {
 }
 
 // Walks the line in order, a group at a time. With `out` it starts what may start; without, it only finds out who the
-// heads are, so that a hold can respect them.
-void EasyPlanner::pass(Instant now, std::vector<StartDecision>* out) {
+// heads are, so that a hold can respect them. False when it stopped because the run that had the turn started.
+bool EasyPlanner::pass(Instant now, std::vector<StartDecision>* out) {
   begin_pass();
   auto at = Place::before_all();
   while (const auto* front = next_front(at)) {
     at = front->place;
     const auto& group = *front->group;
-    if (out != nullptr && start_front(group, now, *out)) continue;
+    if (out != nullptr && start_front(group, now, *out)) {
+      if (turn_of(out->back().run) == nullptr) continue;
+      return false;
+    }
     reserve_for(group);
     count_trial(*group.key);
   }
   check_heads(out != nullptr);
   reservations_due_ = false;
+  return true;
 }
 
 const Front* EasyPlanner::next_front(const Place& after) const {

@@ -1,4 +1,5 @@
-// EasyPlanner: a line by arrival or short runs first (easy_order.cpp), with EASY backfilling, over pools of nodes.
+// EasyPlanner: a line by arrival or short runs first (easy_order.cpp), with fair shares (easy_turns.cpp) and EASY
+// backfilling, over pools of nodes.
 //
 // Problem: a queue that only serves its head leaves nodes idle while a gang gathers; one that serves whoever fits
 // starves the gang. Idea (Lifka 1995): the first run of a pool's line that can't start gets a reservation for the
@@ -19,6 +20,7 @@
 // backfill depth; estimates and digest from a timetable whose building is rate-limited (options.hpp).
 #pragma once
 
+#include <functional>
 #include <map>
 #include <memory>
 #include <optional>
@@ -39,6 +41,7 @@ class EasyPlanner final : public Planner {
  public:
   explicit EasyPlanner(std::vector<Pool> pools, EasyOptions options = {});
 
+  void follow_shares(const ShareOrder& shares) override { shares_ = &shares; }
   void put(const QueueEntry& entry) override;
   void remove(const RunKey& run) override;
   void occupy(const RunKey& run, const Shared<JobRequest>& request, const Allocation& allocation,
@@ -51,7 +54,7 @@ class EasyPlanner final : public Planner {
 
   std::vector<StartDecision> starts(Instant now) override;
   std::optional<Estimate> estimate(const JobRequest& request, Instant now, const PoolNames& only = {},
-                                   std::uint32_t load_percent = 0) override;
+                                   std::uint32_t load_percent = 0, ShareId owner = 0) override;
   std::optional<Instant> expected_start(const RunKey& run, Instant now) override;
   QueueFacts facts_of(const RunKey& run) const override;
   void learn_run_time(const JobRequest& request, Duration elapsed) override { run_times_.learn(request, elapsed); }
@@ -60,10 +63,14 @@ class EasyPlanner final : public Planner {
   std::vector<PoolDigest> digest(Instant now) override;
   const std::vector<Pool>& pools() const override { return pool_facts_; }
   std::size_t queue_length() const override { return line_.size(); }
+  bool is_full() const override;
   std::unique_ptr<Planner> clone() const override { return std::make_unique<EasyPlanner>(*this); }
 
   // What is promised to the head of a pool's line, as of the last starts(); for tests and for people who ask.
   std::optional<Instant> reserved_start(std::size_t pool) const;
+
+  // The first ready run that `is_wanted`, whether or not it fits now. Of equal requests only the first is offered.
+  std::optional<RunKey> first_in_line(Instant now, const std::function<bool(const RunKey&)>& is_wanted);
 
   // The next estimate counts every change so far, however recent the last one is.
   void forget_estimates() {
@@ -97,7 +104,14 @@ class EasyPlanner final : public Planner {
     Shape shape;
     Instant start;
   };
+  // The run that fair shares moved to the front of a pool's line.
+  struct Turn {
+    RunKey run;
+    Instant own_order;     // to which it returns
+    bool is_paid = false;  // it passes runs whose bound is over, as a brief run passes promises
+  };
   struct PoolState {
+    std::optional<Turn> turn;
     std::optional<KnownReservation> known;
     bool has_head = false;  // `known` is for the head of the pool's line
     RunKey head;
@@ -130,7 +144,7 @@ class EasyPlanner final : public Planner {
   void start_held_runs(Instant now, std::vector<StartDecision>& out);
   void begin_pass();
   const Front* next_front(const Place& after) const;
-  void pass(Instant now, std::vector<StartDecision>* out);
+  bool pass(Instant now, std::vector<StartDecision>* out);
   bool start_front(const Group& group, Instant now, std::vector<StartDecision>& out);
   void reserve_for(const Group& group);
   const Reservation& reservation_for(const Choice& choice);
@@ -153,10 +167,22 @@ class EasyPlanner final : public Planner {
   void pay_for_passing(const Choice& choice, Duration expected_run, Instant now);
   void join_line(const QueueEntry& entry, const GroupKey& key);
   Instant behind_its_like(const QueueEntry& entry, const GroupKey& key, Instant since, Instant order);
+  bool may_pass_for_its_time(Instant now) const;
+  void order_line(Instant now);
   void protect_late_runs(Instant now);
   void reserve_behind_head(const Group& group);
   void leave_line(const RunKey& run, const Under& under, Instant now);
   Instant corrected(Instant start, Instant now) const;
+
+  // Fair shares (easy_turns.cpp).
+  const WaitingRun* first_ready(std::size_t pool) const;
+  const WaitingRun* holder_of_turn(std::size_t pool) const;
+  Turn* turn_of(const RunKey& run);
+  bool would_get_turn(const GroupKey& key, ShareId owner, Instant now) const;
+  bool give_turn(std::size_t pool, Instant now);
+  void end_turn(std::size_t pool);
+  void review_turn(std::size_t pool, Instant now);
+  void move_in_line(const RunKey& run, Instant order);
 
   // Ranges of nodes (easy_growth.cpp).
   void grow(StartDecision& decision, Instant now);
@@ -176,6 +202,7 @@ class EasyPlanner final : public Planner {
 
   std::vector<Pool> pool_facts_;
   EasyOptions options_;
+  const ShareOrder* shares_ = nullptr;
   std::vector<PoolLedger> ledgers_;
   std::vector<PoolState> states_;
   WaitingLine line_;

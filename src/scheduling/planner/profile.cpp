@@ -26,9 +26,11 @@ void Profile::take(Steps& steps, const NodeResources& share, Instant from, Insta
     return next - steps.begin();
   };
   const auto first = cut(from);
-  for (auto i = first, last = cut(until); i < last; ++i) steps[i].free -= share;
-  steps.erase(std::unique(steps.begin(), steps.end(), [](const Step& a, const Step& b) { return a.free == b.free; }),
-              steps.end());
+  const auto last = cut(until);
+  for (auto i = first; i < last; ++i) steps[i].free -= share;
+  // Only what changed can have become equal to its neighbour.
+  const auto changed = steps.begin() + std::max<std::ptrdiff_t>(first - 1, 0), rest = steps.begin() + last + 1;
+  steps.erase(std::unique(changed, rest, [](const Step& a, const Step& b) { return a.free == b.free; }), rest);
 }
 
 Profile::Step Profile::first_gap(const Steps& steps, const NodeResources& share, Duration length, Instant from,

@@ -15,7 +15,9 @@ enum class Rank : std::uint8_t {
   within_share,    // it is small, and its origin asks for little for its size
   promised_first,  // as promised, for a run that is large or within its share
   brief,
+  turn,  // by fair shares (easy_turns.cpp)
   at_bound,
+  turn_first,  // those at their bound have time to spare for it
 };
 
 inline constexpr Duration rank_step = std::chrono::hours(24 * 3'650);

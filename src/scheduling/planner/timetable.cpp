@@ -127,6 +127,7 @@ void Timetable::place(const std::vector<PoolLedger>& ledgers, const Queued& queu
   table.profile.reserve(booking);
   const auto& terms = queued.run->second.terms;
   table.bookings.push_back({queued.place().order, terms.order_if_late(), terms.latest - start, std::move(booking)});
+  misses_a_bound_ = misses_a_bound_ || start > terms.bound;
   horizon_ = std::max(horizon_, start);
   table.last_start = std::max(table.last_start, start);
 }
@@ -159,19 +160,33 @@ Instant Timetable::start_of(const WaitingRun& run, const WaitingLine& line) cons
   return table.last_start + drain_time(pool, static_cast<std::uint64_t>(share * static_cast<double>(behind)));
 }
 
+// The digest asks the same after every event, so the last answers are kept.
+Instant Timetable::start_within(Instant order, const Choice& choice, Duration length) const {
+  constexpr std::size_t answers_max = 8;
+  const auto& table = pools_[choice.pool];
+  // It delays others by its share of the pool's time; by more, since few of the pool's units are about to be free.
+  const auto part = std::min(1.0, 4 * static_cast<double>(choice.units) / static_cast<double>(units_[choice.pool]));
+  const auto delay = std::chrono::ceil<Duration>(length * part);
+  std::vector<char> ahead(table.bookings.size());
+  std::ranges::transform(table.bookings, ahead.begin(), [&](const Placed& placed) {
+    return placed.order <= order || (placed.leeway < delay && placed.order_if_late <= order);
+  });
+  for (const auto& [behind, answer] : table.asked_within) {
+    if (answer.shape == choice.shape && answer.length == length && behind == ahead) return answer.start;
+  }
+  auto profile = *table.without_line;
+  for (std::size_t i = 0; i < ahead.size(); ++i) {
+    if (ahead[i] != 0) profile.reserve(table.bookings[i].booking);
+  }
+  const auto start = profile.earliest(choice.shape, length, built_at_).start;
+  if (table.asked_within.size() >= answers_max) table.asked_within.erase(table.asked_within.begin());
+  table.asked_within.push_back({std::move(ahead), {choice.shape, length, start}});
+  return start;
+}
+
 Instant Timetable::start_behind(Instant order, const Choice& choice, Duration length, const WaitingLine& line) const {
   const auto& table = pools_[choice.pool];
-  if (table.without_line && order < table.last.order) {
-    auto profile = *table.without_line;
-    // It delays others by its share of the pool's time; by more, since few of the pool's units are about to be free.
-    const auto part = std::min(1.0, 4 * static_cast<double>(choice.units) / static_cast<double>(units_[choice.pool]));
-    const auto delay = std::chrono::ceil<Duration>(length * part);
-    for (const auto& placed : table.bookings) {
-      const bool would_return = placed.leeway < delay && placed.order_if_late <= order;
-      if (placed.order <= order || would_return) profile.reserve(placed.booking);
-    }
-    return profile.earliest(choice.shape, length, built_at_).start;
-  }
+  if (table.without_line && order < table.last.order) return start_within(order, choice, length);
   const auto waiting = line.queued_unit_seconds(choice.pool);
   const auto behind = waiting - std::min(waiting, table.unit_seconds_placed);
   auto& known = table.last_asked;

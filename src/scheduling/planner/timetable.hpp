@@ -27,6 +27,8 @@ class Timetable {
   Instant start_behind(Instant order, const Choice& choice, Duration length, const WaitingLine& line) const;
   // The last start of those that were placed one by one.
   Instant horizon() const { return horizon_; }
+  // Whether one of them starts later than the bound on its wait.
+  bool misses_a_bound() const { return misses_a_bound_; }
 
   // Whether it stands behind all that were placed one by one: then it is told of without a new timetable.
   bool ends_before(const RunKey& run, const Waiting& waiting) const;
@@ -41,6 +43,10 @@ class Timetable {
     Duration length{0};
     Instant start;
   };
+  struct AnswerWithin {
+    std::vector<char> ahead;  // which of the bookings
+    Answer answer;
+  };
   struct Placed {
     Instant order;
     Instant order_if_late;
@@ -52,18 +58,21 @@ class Timetable {
     std::optional<Profile> without_line;
     std::vector<Placed> bookings;  // by their order
     mutable Answer last_asked;     // equal requests come in a row
-    std::size_t depth = 0;         // so many of its line are placed one by one
+    mutable std::vector<AnswerWithin> asked_within;
+    std::size_t depth = 0;  // so many of its line are placed one by one
     std::size_t placed = 0;
     std::uint64_t unit_seconds_placed = 0;
     Instant last_start;  // of those placed
     Place last;          // of those placed, in the line
   };
   void place(const std::vector<PoolLedger>& ledgers, const Queued& queued, const std::vector<char>& open);
+  Instant start_within(Instant order, const Choice& choice, Duration length) const;
   // How long the whole pool needs for so much work.
   Duration drain_time(std::size_t pool, std::uint64_t unit_seconds) const;
 
   Instant built_at_;
   Instant horizon_ = Instant::min();
+  bool misses_a_bound_ = false;
   std::uint64_t steps_ = 0;
   std::vector<PoolTable> pools_;
   std::vector<std::uint64_t> units_;

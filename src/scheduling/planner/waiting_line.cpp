@@ -68,7 +68,7 @@ void WaitingLine::put(const RunKey& run, const GroupKey& key, Instant order, boo
     return;
   }
   const auto waiting = known->second;
-  if (waiting.place.order == order && *waiting.group->key == key) {
+  if (waiting.place.order == order && waiting.terms.latest == terms.latest && *waiting.group->key == key) {
     if (waiting.ready != ready) change_sides(*known);
     return;
   }
@@ -82,6 +82,23 @@ void WaitingLine::change_sides(WaitingRun& run) {
   change_line(*waiting.group, waiting.ready, [&](auto& line) { line.erase(Queued{&run}); });
   waiting.ready = !waiting.ready;
   change_line(*waiting.group, waiting.ready, [&](auto& line) { line.insert(Queued{&run}); });
+  list_by_owner(run, waiting.ready);
+}
+
+void WaitingLine::move(const RunKey& run, Instant order) {
+  const auto waiting = runs_.at(run);
+  put(RunKey(run), GroupKey(*waiting.group->key), order, waiting.ready, waiting.terms);
+}
+
+void WaitingLine::list_by_owner(const WaitingRun& run, bool is_listed) {
+  const auto& choices = run.second.group->key->choices;
+  const auto owner = run.second.terms.owner;
+  if (owner == 0 || choices.empty()) return;
+  auto& lines = pools_[choices.front().pool].by_owner;
+  if (is_listed) return void(lines[owner].insert(Queued{&run}));
+  const auto line = lines.find(owner);
+  line->second.erase(Queued{&run});
+  if (line->second.empty()) lines.erase(line);
 }
 
 void WaitingLine::insert(const RunKey& run, const GroupKey& key, const Waiting& waiting) {
@@ -91,6 +108,7 @@ void WaitingLine::insert(const RunKey& run, const GroupKey& key, const Waiting& 
   entry.second.group = &group->second;
   if (waiting.terms.latest < end_of_time) by_latest_.insert(&entry);
   change_line(group->second, waiting.ready, [&](auto& line) { line.insert(Queued{&entry}); });
+  if (waiting.ready) list_by_owner(entry, true);
   if (!key.choices.empty()) pools_[key.choices.front().pool].unit_seconds += unit_seconds_of(key);
 }
 
@@ -102,6 +120,7 @@ void WaitingLine::erase(const RunKey& run) {
   const auto& key = *group.key;
   if (!key.choices.empty()) pools_[key.choices.front().pool].unit_seconds -= unit_seconds_of(key);
   change_line(group, waiting.ready, [&](auto& line) { line.erase(Queued{&*found}); });
+  if (waiting.ready) list_by_owner(*found, false);
   by_latest_.erase(&*found);
   runs_.erase(found);
   if (group.ready.empty() && group.unready.empty()) groups_.erase(groups_.find(key));
@@ -121,9 +140,14 @@ void WaitingLine::change_line(Group& group, bool ready, Change change) {
   }
 }
 
-const Waiting* WaitingLine::find(const RunKey& run) const {
+const WaitingRun* WaitingLine::entry_of(const RunKey& run) const {
   const auto found = runs_.find(run);
-  return found == runs_.end() ? nullptr : &found->second;
+  return found == runs_.end() ? nullptr : &*found;
+}
+
+const Waiting* WaitingLine::find(const RunKey& run) const {
+  const auto* entry = entry_of(run);
+  return entry == nullptr ? nullptr : &entry->second;
 }
 
 void WaitingLine::set_hold(const RunKey& run, bool has_hold) {

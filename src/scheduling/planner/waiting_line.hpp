@@ -18,6 +18,7 @@
 
 #include "hansa/types/ids.hpp"
 #include "hansa/types/resources.hpp"
+#include "hansa/types/shares.hpp"
 #include "hansa/types/time.hpp"
 #include "src/scheduling/planner/rank.hpp"
 
@@ -61,6 +62,7 @@ struct WaitingTerms {
   Instant bound = end_of_time;   // on its wait, whatever was promised
   Instant latest = end_of_time;  // later runs must not delay it beyond this: its promise, then its bound
   Rank rank_for_promise = Rank::promised;
+  ShareId owner = 0;
 
   // Where it goes when it would miss `latest`. Of promises the earliest comes first.
   Instant order_if_late() const {
@@ -120,13 +122,17 @@ class WaitingLine {
 
   // A run that waits already moves to its new place or group; it keeps its arrival.
   void put(const RunKey& run, const GroupKey& key, Instant order, bool ready, const WaitingTerms& terms = {});
+  void move(const RunKey& run, Instant order);
   void erase(const RunKey& run);
   const Waiting* find(const RunKey& run) const;
+  const WaitingRun* entry_of(const RunKey& run) const;
   void set_hold(const RunKey& run, bool has_hold);
 
   const std::set<Front>& fronts(std::size_t pool, bool ready) const {
     return ready ? pools_[pool].ready : pools_[pool].unready;
   }
+  // Each owner's ready runs that prefer this pool.
+  const std::map<ShareId, Group::Line>& by_owner(std::size_t pool) const { return pools_[pool].by_owner; }
   // Those that others may pass, by their latest start.
   const auto& by_latest() const { return by_latest_; }
   std::size_t size() const { return runs_.size(); }
@@ -141,10 +147,12 @@ class WaitingLine {
   struct PoolLine {
     std::set<Front> ready;
     std::set<Front> unready;
+    std::map<ShareId, Group::Line> by_owner;
     std::uint64_t unit_seconds = 0;
   };
   void insert(const RunKey& run, const GroupKey& key, const Waiting& waiting);
   void change_sides(WaitingRun& run);  // between those that are ready and those that are not
+  void list_by_owner(const WaitingRun& run, bool is_listed);
   // Runs `change` on a group's line and lets its front stand where it then belongs.
   template <class Change>
   void change_line(Group& group, bool ready, Change change);

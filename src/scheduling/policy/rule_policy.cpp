@@ -199,6 +199,13 @@ std::vector<WallTime> RulePolicy::price_changes(WallTime from, WallTime until) c
   return edges_of_prices(rules_, from, until);
 }
 
+double RulePolicy::weight_of(ShareKind kind, std::string_view name) const {
+  for (const auto& rule : rules_.weights) {
+    if (rule.kind == kind && is_meant(rule.name, name)) return rule.weight;
+  }
+  return 1;
+}
+
 std::optional<std::int64_t> RulePolicy::credit_limit(const SiteName& origin) const {
   for (const auto& rule : rules_.credit) {
     if (is_meant(rule.origin, origin.value)) return rule.limit;

@@ -20,6 +20,7 @@ class RulePolicy final : public Policy {
   SendRuling on_send(const SendAsk& ask) const override;
   std::optional<Reason> against_own_image(const JobRequest& request) const override;
   UserLimits limits_of(std::string_view user) const override;
+  double weight_of(ShareKind kind, std::string_view name) const override;
   std::string account_of(const SiteName& origin, std::string_view user) const override;
   GuestNetwork network_of(const SiteName& origin, std::string_view user) const override;
   double price_of(const Pool& pool) const override;

@@ -56,6 +56,14 @@ struct PriceRule {
   bool operator==(const PriceRule&) const = default;
 };
 
+struct WeightRule {
+  ShareKind kind = ShareKind::user;
+  std::string name;  // a pattern
+  double weight = 1;
+
+  bool operator==(const WeightRule&) const = default;
+};
+
 struct CreditRule {
   std::string origin;      // a pattern
   std::int64_t limit = 0;  // millionths
@@ -139,6 +147,7 @@ struct PolicyRules {
   GuestNetwork network_otherwise = GuestNetwork::host;
   std::vector<UserRule> users;  // the first that matches
   UserLimits users_otherwise;
+  std::vector<WeightRule> weights;  // the first of its kind that matches
 
   bool operator==(const PolicyRules&) const = default;
 };

@@ -192,6 +192,10 @@ std::string text_of(const BillingAnswer&) {
   return Line("billing").end();
 }
 
+std::string text_of(const ShareList&) {
+  return Line("shares").end();
+}
+
 std::string text_of(const PolicyAnswer& answer) {
   std::string text = Line("policy").add("accepted", answer.accepted).add("account", answer.account).end();
   for (const auto& line : answer.lines) {
