@@ -65,6 +65,26 @@ TEST(Prices, TheFirstCreditLimitThatMatchesCounts) {
   EXPECT_EQ(policy->credit_limit({"taihu"}), 0);
 }
 
+TEST(Weights, TheFirstMatchOfItsKindCountsAndTheUsualWeightIsOne) {
+  const auto policy = policy_in_china("[weights.users]\notherwise = 2\nana = 3\n'a*' = 0.5\n[weights.sites]\nwuxi = 4");
+  EXPECT_EQ(policy->weight_of(ShareKind::user, "ana"), 3);
+  EXPECT_EQ(policy->weight_of(ShareKind::user, "al"), 0.5);
+  EXPECT_EQ(policy->weight_of(ShareKind::user, "wuxi"), 2);
+  EXPECT_EQ(policy->weight_of(ShareKind::site, "wuxi"), 4);
+  EXPECT_EQ(policy->weight_of(ShareKind::budget, "ana"), 1);
+}
+
+TEST(Weights, AMistakeIsNamed) {
+  for (const auto& [text, words] :
+       std::map<std::string, std::string>{{"[weights]\nana = 2", "under [weights.sites]"},
+                                          {"[weights.users]\nana = 0", ":2: 'ana' in [weights.users] must be"},
+                                          {"[weights.sites]\nwuxi = nan", "from 0.001"},
+                                          {"[weights.budgets]\nlab = '2'", "must be a number"},
+                                          {"[weights.users]\nli.wei = 2", "in quotes"}}) {
+    EXPECT_THAT(parse_policy(text, "policy.toml").error().text, testing::HasSubstr(words));
+  }
+}
+
 TEST(Prices, AMistakeIsNamed) {
   for (const auto& [text, words] : std::map<std::string, std::string>{
            {"[[prices.rule]]\nsites = 'a'", "either price or price_factor"},

@@ -282,6 +282,8 @@ ApiReply FakeApi::reply(const Caller& caller, const ApiCall& asked) {
         .account = "guests",
         .lines = {{.place = "a100", .accepted = true, .rule = "night", .why = ReasonCode::accepted_by_rule}}}};
   }
+  if (std::holds_alternative<GetShares>(asked))
+    return ApiAnswer{ShareList{.site = here, .enabled = true, .shares = {{.name = {here, "lab", "ana"}, .usage = 60}}}};
   if (std::holds_alternative<ListSites>(asked)) {
     return ApiAnswer(SiteList{{view_of("wujiang", true, 16), view_of("taihu", false, 3)}, {{"gcl"}}});
   }

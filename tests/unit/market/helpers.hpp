@@ -66,6 +66,10 @@ struct FakeView final : MarketView {
     return found == delays.end() ? Duration{0} : found->second;
   }
 
+  // The longer a user's name, the more they have used.
+  ShareId owner_of(const JobRequest& request) const override { return static_cast<ShareId>(request.user.size()); }
+  bool goes_before(ShareId first, ShareId second, Instant) const override { return first < second; }
+
   std::map<SiteName, LinkFacts> links;
   std::map<SiteName, Duration> delays;
   std::map<JobId, Instant> home;

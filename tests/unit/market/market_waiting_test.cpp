@@ -29,6 +29,29 @@ TEST_F(Waiting, IsAskedForWhenGossipCrossesItsNeed) {
   EXPECT_TRUE(verdict.was_at_home);
 }
 
+TEST_F(Waiting, InNoQueueTheJobOfALighterUserAsksBeforeAnEarlierFlood) {
+  site("a", 4, 0, 7'200);
+  for (const std::string user : {"flood", "bo"}) {
+    auto request = gpus(8);
+    request.user = user;
+    place(user.size(), request, std::nullopt);
+    hear("a", Decline{.call = call_in(tick(0)).call, .reason = DeclineReason::policy});
+  }
+  const auto sends = better_news(1'000);
+  EXPECT_EQ(call_in(sends, 0).request->user, "bo");
+  EXPECT_EQ(call_in(sends, 1).request->user, "flood");
+}
+
+TEST_F(Waiting, NewsOfAShorterWaitAtAFullSiteWakesNoJobThatHasJustCompared) {
+  site("a", 4, 0, 7'200);
+  place(1, gpus(8), minutes(60));
+  tick(0);
+  time_ms = 5'000;
+  ASSERT_TRUE(digest("a", 0, 7'000));
+  market.picture_improved(at(5'000));
+  EXPECT_EQ(market.deadline(), at(30'000));
+}
+
 TEST_F(Waiting, WhoWasSentHomeIsAtHomeFromThenOn) {
   site("a", 4, 0, 7'200);
   place(1, gpus(8), minutes(60));
