@@ -13,6 +13,9 @@ void Controller::step(Now now, const SiteName& from, const Message& message, Eff
   if (daemons_.hears(now, from, message, out)) {
     if (marks_.is_in_doubt() && postpone(from, message)) return;
     std::visit([&](const auto& content) { on(now, from, content, out); }, message);
+    // The site speaks, and its Hello was lost: its record is all that there is.
+    if (const auto store = links_.contains(from) ? stores_.take_awaited(from) : std::nullopt)
+      store_believed(now, from, *store, out);
   } else if (const auto* ask = std::get_if<AskCustody>(&message)) {
     journal_.refuse(from, *ask, out);
   } else if (const auto* report = std::get_if<CustodyReport>(&message); report && marks_.is_behind(report->mark)) {
@@ -312,7 +315,7 @@ void Controller::heard(Now now, const RecordLearned& event, Effects& out) {
     copier_.store_lost(event.site);
     copier_.set_live(now, membership_.reachable_members(), origin_);
   }
-  if (stores_.recorded(event.site, record.store, out)) store_believed(now, event.site, record.store, out);
+  if (stores_.recorded(event.site, record.store, out)) stores_.await_word(event.site);
   billing_->sync.greeted(now, event.site);  // its Hello may not have been heard
 }
 

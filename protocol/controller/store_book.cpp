@@ -49,6 +49,7 @@ bool StoreBook::said(const SiteName& site, const StoreId& store, Effects& out) {
   if (!is_new && belief->second.store != store) note(belief->second.store, site, true, out);
   note(store, site, false, out);
   belief->second = {.store = store, .said = true};
+  awaited_.erase(site);
   return true;
 }
 
@@ -65,6 +66,10 @@ bool StoreBook::recorded(const SiteName& site, const StoreId& store, Effects& ou
 
 void StoreBook::link_down(const SiteName& site) {
   if (const auto belief = beliefs_.find(site); belief != beliefs_.end()) belief->second.said = false;
+}
+
+std::optional<StoreId> StoreBook::take_awaited(const SiteName& site) {
+  return awaited_.erase(site) > 0 ? of(site) : std::nullopt;
 }
 
 bool StoreBook::may_have(const SiteName& site, const StoreId& store) const {

@@ -17,6 +17,7 @@
 #include <functional>
 #include <map>
 #include <optional>
+#include <set>
 #include <string>
 
 #include "hansa/types/store_id.hpp"
@@ -44,6 +45,10 @@ class StoreBook {
   // Its record names it, whoever told that.
   bool recorded(const SiteName& site, const StoreId& store, Effects& out);
   void link_down(const SiteName& site);
+  // A record may be of a life that this site never saw, so nothing is given up for it yet.
+  // The site's own word ends that wait. take_awaited() ends it too, and gives the store of the record.
+  void await_word(const SiteName& site) { awaited_.insert(site); }
+  std::optional<StoreId> take_awaited(const SiteName& site);
 
  private:
   struct Belief {
@@ -67,6 +72,7 @@ class StoreBook {
   IdentityOf identity_of_;
   std::map<SiteName, Belief> beliefs_;
   std::map<StoreId, Known> known_;
+  std::set<SiteName> awaited_;
 };
 
 }  // namespace hansa

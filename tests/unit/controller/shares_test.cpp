@@ -57,7 +57,8 @@ TEST_F(SharesAtSite, ASingleJobPassesAnotherUsersFloodAndWhySaysSo) {
 }
 
 TEST_F(SharesAtSite, WithSharesTurnedOffItWaitsForTheFlood) {
-  site = std::make_unique<PolicySite>(PolicyRules{}, std::vector<Pool>{}, ControllerOptions{.site = taihu, .fair_shares = false});
+  site = std::make_unique<PolicySite>(PolicyRules{}, std::vector<Pool>{},
+                                      ControllerOptions{.site = taihu, .fair_shares = false});
   submit("ana", 50);
   site->pass(seconds(1));
   submit("bo", 1);
@@ -114,7 +115,8 @@ TEST(FairShares, BudgetsAreComparedBeforeTheirUsers) {
   const auto told = [&](const char* budget, double of_budget, const char* user, double of_user) {
     return shares.hear({}, wujiang, under_budget(budget, user), {{.usage = of_user}, budget, {.usage = of_budget}});
   };
-  const auto idle = told("large", 900, "ana", 0), busy = told("large", 900, "bo", 900), other = told("small", 50, "cy", 50);
+  const auto idle = told("large", 900, "ana", 0), busy = told("large", 900, "bo", 900),
+             other = told("small", 50, "cy", 50);
   EXPECT_TRUE(shares.goes_before(idle, busy, {}));
   EXPECT_TRUE(shares.goes_before(other, idle, {}));
   EXPECT_FALSE(shares.goes_before(idle, other, {}));
