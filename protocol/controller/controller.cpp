@@ -297,7 +297,7 @@ std::optional<Instant> Controller::deadline() const {
 }
 
 // Lets what one machine decided reach the others, until nothing changes any more.
-void Controller::settle(Now now, Effects& out) {
+void Controller::settle(Now now, Effects& out, bool is_gossip) {
   constexpr int rounds_max = 16;
   trust_.peers.follow_admissions(now, out);
   follow_maintenance(now);
@@ -311,6 +311,7 @@ void Controller::settle(Now now, Effects& out) {
     const auto jobs = origin_.take_changed();
     if (round > 0 && changes.empty() && jobs.empty()) break;
     if (!changes.empty()) publisher_.repeat_soon();
+    if (!changes.empty() || !is_gossip) publisher_.after_event();  // gossip by itself changes no queue
     queue_.follow(now, changes);
     for (const auto& id : jobs) job_changed(now, id, out);
     if (marks_.is_in_doubt()) continue;
@@ -378,7 +379,6 @@ void Controller::job_changed(Now now, const JobId& id, Effects& out) {
 }
 
 void Controller::publish_digest(Now now, Effects& out) {
-  publisher_.after_event();
   if (!condition_.ready || !publisher_.wants(now.instant)) return;
   const bool is_closed = is_closed_to_guests();
   auto digest = parts_.planner->digest(now.instant);

@@ -286,7 +286,7 @@ class Controller final {
   ClosedPort closed_port(Now now, const SiteName& site) const;
 
   // Settling.
-  void settle(Now now, Effects& out);
+  void settle(Now now, Effects& out, bool is_gossip = false);
   void tick_work(Now now, Effects& out);
   void job_changed(Now now, const JobId& id, Effects& out);
   void add_queue_facts(Now now, Effects& out);

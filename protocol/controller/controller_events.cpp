@@ -21,7 +21,7 @@ void Controller::step(Now now, const SiteName& from, const Message& message, Eff
   } else if (const auto* report = std::get_if<CustodyReport>(&message); report && marks_.is_behind(report->mark)) {
     marks_.hear(now, from, report->mark, out);  // this site's own signature, whoever shows it
   }
-  settle(now, out);
+  settle(now, out, std::holds_alternative<GossipPush>(message));
 }
 
 void Controller::on(Now now, const SiteName& from, const Hello& m, Effects& out) {
