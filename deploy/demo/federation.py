@@ -6,6 +6,7 @@ to, and the runs that it leaves running (that is its habit, so that a restart fi
 import contextlib
 import os
 import random
+import re
 import shutil
 import signal
 import socket
@@ -48,6 +49,7 @@ class Site:
         self.socket = folder / "hansa.sock"
         self.config = folder / "hansad.toml"
         self.process = None
+        self.ports = []
 
     def hansa(self, *arguments, cwd=None):
         return hansa(self.programs / "hansa", self.socket, *arguments, cwd=cwd)
@@ -56,6 +58,7 @@ class Site:
         return get(self.socket, target)
 
     def make(self, ports):
+        self.ports = ports
         options = ["--site", self.name, "--region", self.plan.region, "--listen", f"tcp://127.0.0.1:{ports[0]}",
                    "--bulk-listen", f"tcp://127.0.0.1:{ports[1]}", "--backend", self.plan.backend, "--title", self.plan.title]
         options += ["--currency", "CNY", "--legal-name", self.plan.owner]
@@ -64,8 +67,15 @@ class Site:
         made = self.hansa("init", self.folder, *options)
         if made.code != 0:
             raise DemoError(f"hansa init {self.name} failed: {made.err}")
-        text = self.config.read_text(encoding="utf-8")
-        self.config.write_text(f'enrol_listen = "tcp://127.0.0.1:{ports[2]}"\n' + text, encoding="utf-8")
+        self.configure("", f'enrol_listen = "tcp://127.0.0.1:{ports[2]}"')
+        if self.plan.carbon_g_per_kwh:
+            self.configure("billing", f"carbon_g_per_kwh = {self.plan.carbon_g_per_kwh}")
+
+    def configure(self, table, line):
+        """Sets a key in a table of hansad.toml, or at its top."""
+        text = re.sub(f"(?m)^{line.split()[0]} = .*\n", "", self.config.read_text(encoding="utf-8"))
+        head = f"\n[{table}]\n"
+        self.config.write_text(text.replace(head, f"{head}{line}\n") if table else f"{line}\n{text}", encoding="utf-8")
 
     def must(self, *arguments):
         """What the command prints."""
@@ -83,6 +93,7 @@ class Site:
         with open(self.folder / "log", "ab") as log:
             self.process = subprocess.Popen([*blind, self.programs / "hansad", "--config", self.config], stdout=log,
                                             stderr=log, stdin=subprocess.DEVNULL, start_new_session=True)
+        (self.folder / "pid").write_text(str(self.process.pid))
 
     def is_ready(self):
         if self.process.poll() is not None:
@@ -125,13 +136,13 @@ class Federation:
     def running(self):
         return [site for site in self.sites.values() if site.process]
 
-    def open(self, names, wait):
+    def open(self, names, wait, join=None):
         """Starts these sites; returns when every running site sees every other one."""
         for name in names:
             self.sites[name].start()
         wanted = {site.name for site in self.running()}
         wait(READY_S, lambda: all(site.is_ready() for site in self.running()), "every daemon to be ready")
-        self.join(names)
+        (join or self.join)(names)
         wait(READY_S, lambda: all(site.sees() >= wanted for site in self.running()), "all sites to see each other")
 
     def end(self):

@@ -73,4 +73,5 @@ class Money:
         print(f"  {'SITE':<10}{'EARNED':>8}{'OWES':>8}  OWNER")
         for name, site in self.sites.items():
             print(f"  {name:<10}{earned[name]:>8.2f}{owes[name]:>8.2f}  {site.plan.owner}")
-        print(f"\n{self.waited}")
+        if self.waited:
+            print(f"\n{self.waited}")

@@ -13,6 +13,8 @@ class SitePlan:
     opens_later: bool = False
     backend: str = "process"
     title: str = ""
+    rtt_ms: float = 0
+    carbon_g_per_kwh: float = 0
 
     def pool_options(self):
         """As `hansa init --pool` takes them."""
@@ -29,6 +31,8 @@ class Scenario:
 def load(path: Path) -> Scenario:
     with open(path, "rb") as file:
         data = tomllib.load(file)
-    sites = [SitePlan(site["name"], site["owner"], site.get("region", data["region"]), site["pool"],
-                      site.get("opens_later", False), title=site.get("title", "")) for site in data["site"]]
-    return Scenario(data["title"], data["source"], sites)
+    sites = [SitePlan(site["name"], site["owner"], site["region"], site["pool"], site.get("opens_later", False),
+                      title=site.get("title", ""), rtt_ms=site["rtt_ms"], carbon_g_per_kwh=site["carbon_g_per_kwh"])
+             for site in ({**data, "title": "", **own} for own in data["site"])]
+    before = load(path.parent / data["extends"]).sites if "extends" in data else []
+    return Scenario(data["title"], data["source"], before + sites)

@@ -127,6 +127,9 @@ class Story:
         for job in self.jobs:
             self.judge(job)
 
+    def print_money(self):
+        self.money.print()
+
     # --- The verbs --------------------------------------------------------------------------------------------------
 
     def at(self, job):

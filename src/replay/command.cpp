@@ -14,9 +14,11 @@
 #include "src/client/text/output.hpp"
 #include "src/client/text/text_width.hpp"
 #include "src/os/standard_output.hpp"
+#include "src/replay/accounts.hpp"
 #include "src/replay/job_table.hpp"
 #include "src/replay/report.hpp"
 #include "src/replay/scenario.hpp"
+#include "src/replay/summary.hpp"
 
 namespace hansa::replay {
 namespace {
@@ -73,6 +75,9 @@ std::string csv_beside(const std::string& report) {
 
 void print_figures(const Json& figures, const std::string& method) {
   client::print(client::harmless(method) + "\n\n" + table_of(figures).text(false));
+  const auto& shown = figures[figures.size() > 1 ? static_cast<int>(Mode::federated) : 0];
+  for (const auto& [title, table] : tables_of_accounts(shown, figures[0], 5))
+    client::print(fmt::format("\n{} ({}):\n{}", title, shown["mode"].get<std::string>(), table.text(false)));
   for (const auto& each : figures) {
     if (each.contains("story") || each.contains("compared"))
       client::print("\n" + each["mode"].get<std::string>() + ":\n");
@@ -96,6 +101,10 @@ void simulate(const client::Args& args) {
   for (const auto& path : {csv, report}) {
     if (path) write_output(*path, "", std::ios::app);  // fails before the long work
   }
+  const auto read = summary_of(trace);
+  if (!args.has("json")) client::print(summary_sentence(read) + "\n" + summary_table(read).text(false) + "\n");
+  std::fflush(stdout);
+  for (const auto& note : warnings_of(trace)) client::complain(client::harmless(note));
   std::vector<ReplayOptions> wanted;
   for (const auto mode : {Mode::federated, Mode::isolated, Mode::central}) {
     if (only && only != mode && !report) continue;
@@ -106,7 +115,8 @@ void simulate(const client::Args& args) {
   const auto replays = replay_all(trace, wanted);
   Json figures, chosen;
   for (const auto& [mode, runs] : replays) {
-    auto& each = figures.emplace_back(figures_of(trace, replays, mode));
+    auto& each = figures.emplace_back(Json{{"read", read}});
+    each.update(figures_of(trace, replays, mode));
     each["method"] = method;
     if (explain) each["story"] = runs.front().story;
     if (args.has("compare")) each["compared"] = compare_jobs(trace, runs.front(), mode, other);

@@ -5,12 +5,10 @@
 #include <cmath>
 #include <numeric>
 
+#include "src/replay/accounts.hpp"
+
 namespace hansa::replay {
 namespace {
-
-double part_of(double some, double all) {
-  return all > 0 ? some / all : 0;
-}
 
 // By where they stand in the JSON.
 std::vector<std::pair<const char*, double>> measure(const Trace& trace, const Replayed& run, const Replayed* isolated) {
@@ -19,7 +17,7 @@ std::vector<std::pair<const char*, double>> measure(const Trace& trace, const Re
     const auto& fate = run.fates[i];
     const auto& job = trace.jobs[i];
     if (!fate.ran()) continue;
-    slowdown += std::max(1.0, (fate.wait_s() + job.run_s) / std::max(job.run_s, 10.0));
+    slowdown += std::max(1.0, (fate.wait_s() + fate.run_s) / std::max(fate.run_s, 10.0));
     away += fate.host != job.home;
     waited += fate.wait_s() > 60;
     late += fate.start_s > fate.promised_s + 60;
@@ -83,6 +81,7 @@ Json figures_of(const Trace& trace, const Replays& replays, Mode mode) {
   const double mean = figures["wait"]["mean"];
   figures["wait"]["spread"] = std::sqrt(std::max(0.0, part_of(squares - count * mean * mean, count - 1)));
   if (!compares) figures["worse_off"] = nullptr;
+  figures.update(accounts_of(trace, runs, mode));
   return figures;
 }
 
@@ -91,14 +90,16 @@ client::Table table_of(const Json& figures) {
   for (const auto& each : figures) table.header.push_back(each["mode"]);
   const auto add = [&](const char* label, const char* path, int digits, double scale = 1) {
     std::vector<client::Cell> row{label};
+    bool is_known = false;
     for (const auto& each : figures) {
       const auto& value = each[Json::json_pointer(path)];
-      if (value.is_null()) return;
-      row.push_back(client::Cell::number(fmt::format("{:.{}f}", scale * value.get<double>(), digits)));
+      is_known |= !value.is_null();
+      row.push_back(
+          client::Cell::number(value.is_null() ? "-" : fmt::format("{:.{}f}", scale * value.get<double>(), digits)));
       if (std::string_view(path) == "/wait/mean" && each["repeat"] > 1)
         row.back().text += fmt::format(" ± {:.1f}", each["wait"]["spread"].get<double>());
     }
-    table.rows.push_back(row);
+    if (is_known) table.rows.push_back(row);
   };
   add("jobs that ran", "/jobs", 0);
   add("jobs that no site would run", "/never_ran", 0);
@@ -113,6 +114,11 @@ client::Table table_of(const Json& figures) {
   add("later than promised, % of waits", "/late_starts", 1, 100);
   add("calls for bids per award", "/calls_per_award", 1);
   add("moves per moved job", "/moves_per_moved_job", 2);
+  add("cost of all jobs", "/cost", 2);
+  add("energy, kWh (estimate)", "/kwh", 1);
+  add("CO2, kg (estimate)", "/co2_kg", 1);
+  add("files between sites, GiB", "/transferred_gb", 1);
+  add("promised deadlines met, %", "/deadlines_met", 2, 100);
   return table;
 }
 

@@ -18,6 +18,16 @@ std::string csv_cell(const std::string& text) {
   return cell + '"';
 }
 
+std::string more_cells(const Trace& trace, const TraceJob& job, const Fate& fate, Mode mode) {
+  const auto if_known = [](bool is_known, double value) { return is_known ? fmt::format("{:.6f}", value) : ""; };
+  return fmt::format(
+      ",{},{},{},{},{},{},{}", wish_words[static_cast<int>(job.wish.value_or(Wish::fastest))],
+      job.deadline_s > 0 ? fmt::to_string(job.deadline_s) : "",
+      fate.ran() ? csv_cell(trace.sites[fate.host].pools[fate.pool].name) : "",
+      fate.ran() ? fmt::format("{:.2f}", fate.run_s) : "", if_known(fate.ran() && mode != Mode::central, fate.cost),
+      if_known(fate.energy.kwh > 0, fate.energy.kwh), if_known(fate.energy.knows_co2, fate.energy.co2_kg));
+}
+
 using WaitsByJob = std::map<std::pair<std::string, std::string>, double>;  // by site and id
 
 WaitsByJob waits_in(const TextFile& file, Mode mode) {
@@ -38,7 +48,9 @@ WaitsByJob waits_in(const TextFile& file, Mode mode) {
 }  // namespace
 
 std::string jobs_csv(const Trace& trace, const Replays& replays) {
-  std::string text = "mode,site,job,user,submit_s,run_s,limit_s,gpus,cpus,wait_s,promised_wait_s,host,moves\n";
+  std::string text = "mode,site,job,user,submit_s,run_s,limit_s,gpus,cpus,wait_s,promised_wait_s,host,moves";
+  const bool has_more = trace.has_accounts() || trace.has_wishes() || !trace.speeds.empty();
+  text += has_more ? ",wish,deadline_s,pool,ran_s,cost,kwh,co2_kg\n" : "\n";
   for (const auto& [mode, runs] : replays) {
     for (std::size_t i = 0; i < trace.jobs.size(); ++i) {
       const auto& job = trace.jobs[i];
@@ -46,9 +58,10 @@ std::string jobs_csv(const Trace& trace, const Replays& replays) {
       text += fmt::format("{},{},{},{},{:.2f},{},{},{},{},", mode_words[static_cast<int>(mode)],
                           csv_cell(trace.sites[job.home].name), csv_cell(job.id), csv_cell(job.user), fate.submit_s,
                           job.run_s, job.limit_s, job.gpus, job.cpus);
-      text += fate.ran() ? fmt::format("{:.2f},{:.2f},{},{}\n", fate.wait_s(), fate.promised_s - fate.submit_s,
+      text += fate.ran() ? fmt::format("{:.2f},{:.2f},{},{}", fate.wait_s(), fate.promised_s - fate.submit_s,
                                        csv_cell(trace.sites[fate.host].name), fate.queues - 1)
-                         : ",,,\n";
+                         : ",,,";
+      text += (has_more ? more_cells(trace, job, fate, mode) : "") + "\n";
     }
   }
   return text;

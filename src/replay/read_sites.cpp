@@ -1,94 +1,83 @@
-// Sites from CSV, from sinfo and from hansa sites, and their round trips.
+// Sites from CSV and from hansa sites, and which format a file of sites has.
+#include <fmt/format.h>
 #include <algorithm>
-#include <set>
 
 #include "src/client/text/json_read.hpp"
-#include "src/job_description/formats.hpp"
-#include "src/replay/trace.hpp"
+#include "src/replay/readers.hpp"
 
 namespace hansa::replay {
 namespace {
-
-constexpr double pool_nodes_max = 200'000;
-constexpr double node_gpus_max = 1'024;
-constexpr const char* how_to_get_sites =
-    "; write the columns site,nodes,gpus_per_node,cpus, or use: sinfo --Node --format '%N|%D|%c|%m|%G'";
 
 std::uint32_t whole(double amount, double most) {
   return static_cast<std::uint32_t>(std::clamp(amount, 0.0, most));
 }
 
-// Equal nodes are one pool.
-TraceSite& add_pool(std::vector<TraceSite>& sites, const std::string& name, Pool pool) {
-  auto site = std::find_if(sites.begin(), sites.end(), [&](const auto& each) { return each.name == name; });
-  if (site == sites.end()) site = sites.insert(site, {.name = name});
-  if (sites.size() > 1'000) throw BadInput("a simulation has at most 1,000 sites");
-  for (auto& known : site->pools) {
-    if (!pool.name.empty() || known.per_node != pool.per_node) continue;
-    known.nodes = whole(known.nodes + pool.nodes, pool_nodes_max);
-    return *site;
+class SiteColumns {
+ public:
+  explicit SiteColumns(Records& table) : table_(table) {
+    if (!nodes_ && !gpus_per_node_) table.fail(std::string("the column nodes is missing") + how_to_get_sites);
   }
-  if (pool.name.empty())
-    pool.name =
-        (pool.has_accelerators() ? "gpu" : "cpu") + (site->pools.empty() ? "" : std::to_string(site->pools.size() + 1));
-  if (pool.has_accelerators() && pool.model.empty()) pool.model = "gpu";
-  if (pool.nodes > 0) site->pools.push_back(std::move(pool));
-  return *site;
-}
 
-// "gpu:a100:4(S:0-1),shard:8"
-double gpus_in(const std::string& gres) {
-  double count = 0;
-  for (auto item : client::split(gres, ',')) {
-    item = item.substr(0, item.find('('));
-    if (item.starts_with("gpu:")) count += number_in(item.substr(item.rfind(':') + 1)).value_or(1);
+  void add_to(Trace& trace) const {
+    if (table_.text(site_).empty()) table_.fail("the site has no name");
+    const auto pool = read_pool();
+    auto& site = add_pool(trace.sites, table_.text(site_), pool);
+    if (has(region_)) site.region = table_.text(region_);
+    if (has(rtt_)) site.rtt_ms = table_.number(rtt_, rtt_ms_max);
+    if (has(bandwidth_)) site.mbit_s = table_.number(bandwidth_, mbit_s_max);
+    if (has(currency_)) site.settings["billing.currency"] = "'" + table_.text(currency_) + "'";
+    if (has(carbon_)) site.settings["billing.carbon_g_per_kwh"] = fmt::to_string(table_.number(carbon_, 10'000));
+    if (has(cache_))
+      site.settings["volumes.cache_bytes_max"] = fmt::format("{:.0f}", table_.number(cache_, 1e6) * (1 << 30));
+    if (has(speed_) && pool.model.empty()) table_.fail("a speed needs a model: add the column model");
+    if (has(speed_)) set_speed(trace.speeds, pool.model, table_.number(speed_, 1e6), table_.name());
   }
-  return count;
-}
 
-// sinfo tells what each node has, and names a node once for each of its partitions.
-void sites_of_sinfo(Records& table, const std::string& site, std::vector<TraceSite>& sites) {
-  const auto names = table.column({"NODELIST", "HOSTNAMES"}), nodes = table.column({"NODES"}),
-             cpus = table.column({"CPUS"});
-  if (!cpus || (!nodes && !names))
-    table.fail(std::string(cpus ? "the column NODES" : "the column CPUS") + " is missing" + how_to_get_sites);
-  for (std::set<std::string> seen; table.next();) {
-    if (names && !seen.insert(table.text(names)).second) continue;
-    const NodeResources node{whole(gpus_in(table.text(table.column({"GRES"}))), node_gpus_max),
-                             whole(table.number(cpus, 1e6), 1e6),
-                             whole(table.number(table.column({"MEMORY"}), 1e9), 1e9)};
-    add_pool(sites, site,
-             {.nodes = whole(nodes ? table.number(nodes, pool_nodes_max) : 1, pool_nodes_max), .per_node = node});
+ private:
+  bool has(Records::Column column) const { return !table_.text(column).empty(); }
+
+  // Cores and memory are those of the whole line.
+  Pool read_pool() const {
+    const auto all_gpus = table_.number(gpus_, trace_count_max);
+    auto gpus = table_.number(gpus_per_node_, node_gpus_max);
+    auto nodes = table_.number(nodes_, pool_nodes_max);
+    if (nodes == 0 && gpus > 0) nodes = all_gpus / gpus;
+    if (nodes < 1) table_.fail("a site needs at least one node");
+    if (gpus == 0) gpus = all_gpus / nodes;
+    const auto cores = has(cpus_per_node_) ? table_.number(cpus_per_node_, 1e6) : table_.number(cpus_, 1e7) / nodes;
+    const NodeResources node{whole(gpus, node_gpus_max), whole(cores, 1e6),
+                             whole(table_.number(memory_, 1e9) * 1024 / nodes, 1e9)};
+    if (node.accelerators + node.cores == 0)
+      table_.fail("each node needs gpus or cpus; cpus counts those of all nodes");
+    return {.name = table_.text(pool_),
+            .model = node.accelerators > 0 ? table_.text(model_) : "",
+            .nodes = whole(nodes, pool_nodes_max),
+            .per_node = node,
+            .price_per_unit_hour = table_.number(price_, 1e9),
+            .watts_per_unit = table_.number(watts_, 1e6)};
   }
-}
 
-// Cores and memory are those of the whole line.
-void sites_of_csv(Records& table, std::vector<TraceSite>& sites) {
-  if (!table.column({"nodes", "gpus_per_node"}))
-    table.fail(std::string("the column nodes is missing") + how_to_get_sites);
-  while (table.next()) {
-    const auto amount = [&](const char* name, double most = trace_count_max) {
-      return table.number(table.column({name}), most);
-    };
-    auto gpus = amount("gpus_per_node", node_gpus_max);
-    auto nodes = amount("nodes", pool_nodes_max);
-    if (nodes == 0 && gpus > 0) nodes = amount("gpus") / gpus;
-    if (nodes < 1) table.fail("a site needs at least one node");
-    if (gpus == 0) gpus = amount("gpus") / nodes;
-    const NodeResources node{whole(gpus, node_gpus_max), whole(amount("cpus") / nodes, 1e6),
-                             whole(amount("mem_gb", 1e9) * 1024 / nodes, 1e9)};
-    if (node.accelerators + node.cores == 0) table.fail("each node needs gpus or cpus; cpus counts those of all nodes");
-    const auto name = table.text(table.column({"site"}));
-    if (client::in_capitals(name) == "TOTAL") table.fail("a line of totals would count as a site: remove it");
-    if (name.empty()) table.fail("the site has no name");
-    add_pool(sites, name, {.nodes = whole(nodes, pool_nodes_max), .per_node = node});
-  }
-}
+  Records& table_;
+  Records::Column site_ = table_.column({"site", "cluster", "站点", "集群"}), pool_ = table_.column({"pool"});
+  Records::Column nodes_ = table_.column({"nodes", "num_nodes", "节点数"}), model_ = table_.column({"model", "型号"});
+  Records::Column gpus_ = table_.column({"gpus", "gpu", "accelerators", "npus", "卡数"});
+  Records::Column gpus_per_node_ = table_.column({"gpus_per_node", "accelerators_per_node"});
+  Records::Column cpus_ = table_.column({"cpus", "cpu", "cores", "核数"});
+  Records::Column cpus_per_node_ = table_.column({"cpus_per_node", "cores_per_node"});
+  Records::Column memory_ = table_.column({"mem_gb", "memory_gb"}), speed_ = table_.column({"speed"});
+  Records::Column price_ = table_.column({"price", "price_per_unit_hour", "单价"});
+  Records::Column currency_ = table_.column({"currency"}), watts_ = table_.column({"watts", "watts_per_unit"});
+  Records::Column carbon_ = table_.column({"carbon_g_per_kwh"}), region_ = table_.column({"region"});
+  Records::Column rtt_ = table_.column({"rtt_ms"}), bandwidth_ = table_.column({"mbit_s"});
+  Records::Column cache_ = table_.column({"cache_gb"});
+};
 
-// A trace's run times hold everywhere, so speeds are left out.
+// Peak TFLOPS promise no speed, so they are left out.
 void sites_of_federation(const TextFile& file, std::vector<TraceSite>& sites) {
   using namespace client;
-  for (const auto& site : list_of(nlohmann::json::parse(file.text, nullptr, false), "sites")) {
+  const auto answer = nlohmann::json::parse(file.text, nullptr, false);
+  if (!answer.contains("sites")) throw BadInput(file.name + " is cut short, or not what hansa sites --json prints");
+  for (const auto& site : list_of(answer, "sites")) {
     if (text_of(site, "state") == "left") continue;
     for (const auto& pool : list_of(site, "pools")) {
       const NodeResources node{whole(number_of(pool, "accelerators_per_node"), node_gpus_max),
@@ -98,37 +87,65 @@ void sites_of_federation(const TextFile& file, std::vector<TraceSite>& sites) {
                       .model = text_of(pool, "model"),
                       .nodes = whole(number_of(pool, "nodes"), pool_nodes_max),
                       .per_node = node,
-                      .price_per_unit_hour = number_of(pool, "price_per_unit_hour")};
+                      .price_per_unit_hour = std::clamp(number_of(pool, "price_per_unit_hour"), 0.0, 1e9),
+                      .watts_per_unit = std::clamp(number_of(pool, "watts_per_unit"), 0.0, 1e6)};
       add_pool(sites, text_of(site, "site"), made).region = text_of(site, "region");
     }
   }
 }
 
-}  // namespace
-
-void read_sites(const TextFile& file, const std::string& site, std::vector<TraceSite>& sites) {
-  const auto before = sites.size();
-  if (file.first_mark() == '{') {
-    sites_of_federation(file, sites);
-  } else if (Records table(file); table.next()) {
-    table.find_header({"site", "CPUS"});
-    const bool has_sites = table.column({"site"}).has_value();
-    if (!has_sites && table.column({"gpus", "gpus_per_node"}))
-      table.fail(std::string("the column site is missing") + how_to_get_sites);
-    has_sites ? sites_of_csv(table, sites) : sites_of_sinfo(table, site, sites);
+void sites_of_table(Records& table, const std::string& site, Trace& trace) {
+  table.find_header({"nodes", "num_nodes", "节点数", "gpus_per_node", "CPUS", "NODELIST", "HOSTNAMES", "S:C:T"});
+  const bool is_sinfo = table.column({"NODELIST", "HOSTNAMES", "GRES", "PARTITION"}).has_value();
+  if (table.column({"site"}) || (!is_sinfo && table.column({"cluster", "站点", "集群"}))) {
+    const SiteColumns columns(table);
+    while (table.next()) columns.add_to(trace);
+    return table.note_unused_columns(trace.notes);
   }
-  if (sites.size() == before) throw BadInput(file.name + " adds no site" + how_to_get_sites);
+  if (table.column({"gpus", "gpus_per_node"})) table.fail(std::string("the column site is missing") + how_to_get_sites);
+  sites_of_sinfo(table, site, trace);
 }
 
-std::vector<std::vector<double>> read_round_trips(const TextFile& file, std::size_t sites) {
-  Records table(file);
-  std::vector<std::vector<double>> rows(sites);
-  for (auto& row : rows) {
-    if (!table.next() || table.size() < sites)
-      table.fail("a row and a column are needed for each of the " + std::to_string(sites) + " sites");
-    while (row.size() < sites) row.push_back(table.number(row.size(), 10'000));
+}  // namespace
+
+TraceSite& add_pool(std::vector<TraceSite>& sites, const std::string& name, Pool pool) {
+  auto site = std::find_if(sites.begin(), sites.end(), [&](const auto& each) { return each.name == name; });
+  if (site == sites.end()) site = sites.insert(site, {.name = name});
+  if (sites.size() > 1'000) throw BadInput("a simulation has at most 1,000 sites");
+  if (pool.nodes == 0) return *site;
+  if (pool.has_accelerators() && pool.model.empty()) pool.model = "gpu";
+  for (auto& known : site->pools) {
+    auto same = pool;
+    same.nodes = known.nodes;
+    if (same.name.empty()) same.name = known.name;
+    if (same.name == known.name && same != known && !pool.name.empty())
+      throw BadInput(fmt::format("the site {} has two different pools called {}", name, pool.name));
+    if (same != known) continue;
+    known.nodes = whole(known.nodes + pool.nodes, pool_nodes_max);
+    return *site;
   }
-  return rows;
+  if (site->pools.size() == 1'000) throw BadInput("a simulated site has at most 1,000 kinds of nodes");
+  if (pool.name.empty())
+    pool.name =
+        (pool.has_accelerators() ? "gpu" : "cpu") + (site->pools.empty() ? "" : std::to_string(site->pools.size() + 1));
+  site->pools.push_back(std::move(pool));
+  return *site;
+}
+
+void set_speed(Speeds& speeds, const std::string& model, double factor, const std::string& where) {
+  if (!(factor >= 0.01 && factor <= 100))
+    throw BadInput(fmt::format("{}: the speed of {} must be a factor from 0.01 to 100", where, model));
+  speeds[model] = factor;
+}
+
+void read_sites(const TextFile& file, const std::string& site, Trace& trace) {
+  const auto before = trace.sites.size();
+  if (file.first_mark() == '{') {
+    sites_of_federation(file, trace.sites);
+  } else if (Records table(file); table.next()) {
+    sites_of_table(table, site, trace);
+  }
+  if (trace.sites.size() == before) throw BadInput(file.name + " adds no site" + how_to_get_sites);
 }
 
 }  // namespace hansa::replay

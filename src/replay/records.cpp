@@ -1,17 +1,17 @@
 #include "src/replay/records.hpp"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 #include <zlib.h>
 #include <algorithm>
-#include <charconv>
-#include <cmath>
+#include <cctype>
 #include <cstring>
 #include <memory>
 
 #include "hansa/types/utf8.hpp"
-#include "src/job_description/formats.hpp"
 
 namespace hansa::replay {
+
 static std::string_view without_blanks(std::string_view text) {
   text.remove_prefix(std::min(text.find_first_not_of(" \t"), text.size()));
   return text.substr(0, text.find_last_not_of(" \t") + 1);
@@ -32,31 +32,37 @@ TextFile read_text_file(const std::string& path) {
   }
   int error = Z_OK;
   if (const auto* why = gzerror(file.get(), &error); error != Z_OK) throw BadInput(why);
+  if (text.starts_with("PK\3\4") || text.starts_with("\xd0\xcf\x11\xe0"))
+    throw BadInput(path + " is a workbook or a ZIP archive: save its table as CSV");
   return {path, text_of_file(std::move(text))};
 }
 
-std::optional<double> number_in(std::string_view text) {
-  double number = 0;
-  const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), number);
-  return error == std::errc{} && end == text.data() + text.size() && std::isfinite(number) ? std::optional(number)
-                                                                                           : std::nullopt;
+std::string plain_word(std::string_view text) {
+  std::string word;
+  for (const unsigned char c : text) {
+    if (c >= 0x80 || std::isalnum(c) != 0) word += static_cast<char>(std::toupper(c));
+  }
+  for (auto at = word.find("\u00a0"); at != std::string::npos; at = word.find("\u00a0")) word.erase(at, 2);
+  return word;
 }
 
-// Up to the end of the line. Slurm quotes nothing.
+// Up to the end of the line. Slurm quotes nothing, so its quotes are text.
 void Records::read_cells() {
   cells_.assign(1, {});
+  const bool takes_quotes = separator_ != '|' || header_.empty() || is_header_quoted_;
   bool is_quoted = false;
   for (; !rest_.empty() && (is_quoted || (rest_[0] != '\n' && rest_[0] != '\r')); rest_.remove_prefix(1)) {
     const char c = rest_[0];
     if (is_quoted && rest_.starts_with("\"\"")) {
       cells_.back() += c;
       rest_.remove_prefix(1);
-    } else if (c == '"' && separator_ != '|' && (is_quoted || without_blanks(cells_.back()).empty())) {
+    } else if (c == '"' && takes_quotes && (is_quoted || without_blanks(cells_.back()).empty())) {
       is_quoted = !is_quoted;
     } else if (!is_quoted && (c == separator_ || (separator_ == ' ' && c == '\t'))) {
       cells_.emplace_back();
     } else {
       cells_.back() += c;
+      line_ += c == '\n';
     }
   }
   if (is_quoted) fail("a closing quote is missing");
@@ -64,57 +70,123 @@ void Records::read_cells() {
   if (separator_ == ' ') std::erase(cells_, "");
 }
 
-bool Records::next() {
+void Records::cut_cells(std::string_view line) {
+  cells_.clear();
+  for (auto at = ruler_.find('-'); at != std::string_view::npos;) {
+    const auto next = ruler_.find('-', ruler_.find(' ', at));
+    cells_.emplace_back(without_blanks(line.substr(std::min(at, line.size()), next - at)));
+    at = next;
+  }
+}
+
+static char separator_of(std::string_view line) {
+  for (const char mark : {'|', '\t', ';', ','}) {
+    if (line.find(mark) != std::string_view::npos) return mark;
+  }
+  return ' ';
+}
+
+bool Records::next_line() {
   while (!rest_.empty()) {
     ++line_;
     const auto whole = rest_.substr(0, rest_.find_first_of("\r\n"));
     const auto line = without_blanks(whole);
-    const bool is_comment =
-        line.starts_with('#') || line.starts_with("sep=") || (line.starts_with(';') && separator_ != ';');
-    const bool is_record = !is_comment && line.find_first_not_of(",;| \t\x1a") != std::string_view::npos;
-    if (is_record && separator_ == 0) {
-      separator_ = ' ';
-      for (const char mark : {',', ';', '\t', '|'})
-        separator_ = line.find(mark) != std::string_view::npos ? mark : separator_;
-    }
-    is_record ? read_cells() : rest_.remove_prefix(whole.size());
+    const bool is_comment = line.starts_with('#') || line.starts_with("sep=") || line.starts_with("```") ||
+                            (line.starts_with(';') && separator_ != ';');
+    const bool is_record = !is_comment && line.find_first_not_of(",;|\"- \t\x1a") != std::string_view::npos;
+    if (separator_ == ' ' && !header_.empty() && !is_record && line.starts_with("--")) ruler_ = whole;
+    if (is_record && separator_ == 0) separator_ = separator_of(line);
+    if (is_record && header_.empty()) is_header_quoted_ = line.starts_with('"');
+    if (is_record && !ruler_.empty()) cut_cells(whole);
+    is_record&& ruler_.empty() ? read_cells() : rest_.remove_prefix(whole.size());
     rest_.remove_prefix(std::min<std::size_t>(rest_.size(), rest_.starts_with("\r\n") ? 2 : 1));
     if (is_record) return true;
   }
   return false;
 }
 
-void Records::find_header(std::initializer_list<std::string_view> names) {
-  take_as_header();
-  auto further = *this;
-  for (int line = 0; line < 5 && !further.column(names); ++line) {
-    further.separator_ = 0;
-    if (!further.next()) return;
-    further.take_as_header();
+bool Records::next() {
+  while (next_line()) {
+    if (header_.empty()) return true;
+    if (cells_ == header_) continue;
+    check_cells();
+    return true;
   }
-  if (further.column(names)) *this = further;
+  return false;
+}
+
+void Records::check_cells() {
+  const auto first = plain_word(cells_.empty() ? "" : cells_.front());
+  if (first == "TOTAL" || first == "TOTALS" || first == "GRANDTOTAL" || first == "合计" || first == "总计") {
+    if (!Records(*this).next_line()) fail("a line of totals would count as one more: remove it");
+  }
+  if (free_text_ && size() > header_.size()) {
+    const auto text = cells_.begin() + static_cast<std::ptrdiff_t>(*free_text_);
+    const auto end = text + 1 + static_cast<std::ptrdiff_t>(size() - header_.size());
+    *text = fmt::to_string(fmt::join(text, end, std::string(1, separator_)));
+    cells_.erase(text + 1, end);
+  }
+  while (size() > header_.size() && cells_.back().empty()) cells_.pop_back();
+  if (size() > header_.size())
+    fail(fmt::format("this line has {} cells, the header {}: put a value that holds '{}' in quotes", size(),
+                     header_.size(), separator_));
+  if (separator_ == ' ' && size() + (free_text_ == header_.size() - 1) < header_.size())
+    fail("a cell is empty, or two columns run together: separate the columns by | or by commas");
+}
+
+bool Records::skip_to(const std::function<bool(Records&)>& is_it) {
+  constexpr int title_lines_max = 20;
+  auto further = *this;
+  for (int line = 0; line <= title_lines_max; ++line) {
+    if (auto tried = further; is_it(tried)) return *this = std::move(tried), true;
+    further.separator_ = 0;
+    further.body_ = further.rest_;
+    if (!further.next_line()) break;
+  }
+  return false;
+}
+
+bool Records::find_header(const Names& names) {
+  const bool is_found = skip_to([&](Records& line) {
+    line.take_as_header();
+    return line.column(names).has_value() && line.size() > 1;
+  });
+  if (!is_found) take_as_header();
+  return is_found;
 }
 
 void Records::take_as_header() {
   header_ = cells_;
+  body_ = rest_;
 }
 
-Records::Column Records::column(std::initializer_list<std::string_view> names) const {
+Records::Column Records::column(const Names& names) {
+  Column found;
   for (const auto name : names) {
     for (std::size_t i = 0; i < header_.size(); ++i) {
-      if (client::in_capitals(header_[i]) == client::in_capitals(name)) return i;
+      if (plain_word(header_[i]) != plain_word(name)) continue;
+      used_.insert(i);
+      if (!found) found = i;
     }
   }
-  return std::nullopt;
+  return found;
 }
 
-double Records::number(Column column, double most) const {
-  auto cell = text(column);
-  if (cell.ends_with('+')) cell.pop_back();  // sinfo's "at least"
-  if (separator_ == ';') std::replace(cell.begin(), cell.end(), ',', '.');
-  const auto found = cell.empty() ? 0 : number_in(cell).value_or(-1);
-  if (found < 0 || found > most) fail(column, fmt::format("a number from 0 to {:.0f}", most));
-  return found;
+void Records::note_unused_columns(Notes& notes) const {
+  std::vector<std::string> unused;
+  for (std::size_t i = 0; i < header_.size() && unused.size() < 20; ++i) {
+    if (!used_.contains(i) && !header_[i].empty()) unused.push_back(header_[i].substr(0, 40));
+  }
+  if (!unused.empty()) notes.push_back(fmt::format("{}: columns not used: {}", name_, fmt::join(unused, ", ")));
+}
+
+char Records::habit_of(std::size_t column, char (*tells)(const std::string& cell)) const {
+  const auto [known, is_new] = habits_.try_emplace({column, reinterpret_cast<std::uintptr_t>(tells)}, 0);
+  if (!is_new) return known->second;
+  auto all = *this;
+  all.rest_ = body_;
+  while (known->second == 0 && all.next_line()) known->second = tells(all.text(column));
+  return known->second;
 }
 
 void Records::fail(const std::string& why) const {

@@ -5,8 +5,11 @@
 #include <deque>
 #include <numeric>
 
+#include "src/client/text/amounts.hpp"
 #include "src/client/text/json_read.hpp"
 #include "src/config/tuning.hpp"
+#include "src/replay/files.hpp"
+#include "src/replay/requests.hpp"
 #include "src/scheduling/placement/registry.hpp"
 #include "src/simulation/fake_signatures.hpp"
 #include "src/simulation/site.hpp"
@@ -17,36 +20,6 @@ namespace {
 using namespace std::chrono_literals;
 
 constexpr Duration probe_period = 10min;
-
-Duration lasting(double amount_s) {
-  return Duration(std::llround(amount_s * 1e6));
-}
-
-// What a site does not tell holds up no job.
-Pool completed(Pool pool) {
-  if (pool.per_node.cores == 0) pool.per_node.cores = 1 << 20;
-  if (pool.per_node.memory_mib <= 1) pool.per_node.memory_mib = std::uint64_t{1} << 40;
-  return pool;
-}
-
-// On as few of its home's largest nodes as it needs. A gang of accelerators takes whole nodes.
-ResourceRequest resources_of(const TraceJob& job, const std::vector<Pool>& pools) {
-  double gpus = 0, cores = 1;
-  ResourceRequest request{.time_limit = lasting(job.limit_s)};
-  for (const auto& pool : pools) {
-    gpus = std::max<double>(gpus, pool.per_node.accelerators);
-    cores = std::max<double>(cores, completed(pool).per_node.cores);
-    if (job.gpus == 0 && std::all_of(pools.begin(), pools.end(), std::mem_fn(&Pool::has_accelerators)))
-      request.pools.push_back(pool.name);
-  }
-  if (gpus == 0) gpus = 8;
-  const auto nodes = std::ceil(std::max({1.0, job.nodes, job.gpus / gpus, job.gpus > 0 ? 0 : job.cpus / cores}));
-  const auto share = [&](double all) { return static_cast<std::uint32_t>(std::ceil(std::min(all / nodes, 1e9))); };
-  request.nodes = static_cast<std::uint32_t>(nodes);
-  request.per_node = {share(job.nodes == 0 && job.gpus > gpus ? gpus * nodes : job.gpus), std::max(1u, share(job.cpus)),
-                      share(job.memory_gb * 1024)};
-  return request;
-}
 
 class World {
  public:
@@ -70,7 +43,11 @@ class World {
       submit(job);
     }
     // A policy may open once a week, or never.
-    while (open_ > 0 && timeline_.step(busy_until_ + 8 * 24h)) ++result_.events;
+    while (open_ > 0 && timeline_.step(files_.is_busy() ? end_of_time : busy_until_ + 8 * 24h)) ++result_.events;
+    const auto outputs_asked_for = timeline_.now() + (awaits_charges_ ? 1min : 0min);
+    while (awaits_charges_ && timeline_.step(outputs_asked_for)) ++result_.events;
+    while (files_.is_busy() && timeline_.step(end_of_time)) ++result_.events;
+    result_.bytes_received = files_.bytes_received();
     return std::move(result_);
   }
 
@@ -80,8 +57,12 @@ class World {
   void submit(std::size_t job);
   void carry(const SiteName& from, const SiteName& to, Message message);
   void watch(const SiteName& at, const StoreRecord& record);
+  void stage(const SiteName& at, const StagingCommand& command);
   void started(const SiteName& at, const StartRun& command);
+  void charged(const Charge& charge);
   void tell_choice(std::size_t job, const std::string& note);
+  std::pair<std::size_t, std::size_t> pool_called(std::size_t at, const std::string& name) const;
+  sim::RunPlan plan(std::size_t at, const RunKey& run) const;
   double since_begin(Instant at) const { return seconds(at - begin_); }
   bool is_told(std::size_t job) const { return !options_.explain.empty() && trace_.jobs[job].id == options_.explain; }
   void tell(std::size_t job, const std::string& text) {
@@ -101,15 +82,21 @@ class World {
   std::map<SiteName, std::size_t> index_;
   std::map<JobId, std::size_t> jobs_;
   std::map<JobId, Epoch> queued_;
+  Files files_{trace_, timeline_, [this](std::size_t site, StagingEvent event) {
+                 busy_until_ = std::max(busy_until_, timeline_.now());
+                 sites_[site].staged(std::move(event));
+               }};
+  bool awaits_charges_ = (trace_.has_accounts() || trace_.has_files()) && options_.mode != Mode::central;
   Instant begin_, busy_until_;
-  std::size_t open_ = 0;
+  std::size_t open_ = 0;  // jobs that have not started, or that await their charge
   Replayed result_;
 };
 
 void World::add_site(const TraceSite& site, std::vector<Pool> pools) {
   auto core = tuned_controller(site.config);
   core.site = {site.name};
-  core.region = site.config.region.empty() ? site.region : site.config.region;
+  core.region = site.region;
+  core.volumes = &files_.cache(sites_.size());
   const auto gossip = core.membership;
   core.membership = {.period = probe_period,
                      .gossip_every = gossip.gossip_every,
@@ -128,27 +115,24 @@ void World::add_site(const TraceSite& site, std::vector<Pool> pools) {
     parts.policy = policy;
   };
   index_[core.site] = sites_.size();
-  sites_.emplace_back(
-      sim::SimSiteOptions{.controller = core,
-                          .pools = std::move(pools),
-                          .seed = Rng(options_.seed * 1'009 + sites_.size()).next(),
-                          .commit_spread = 1ms,
-                          .equip = equip,
-                          .planner = tuned_planner(site.config),
-                          .is_logged = false},
-      sim::SimSurroundings{.timeline = timeline_,
-                           .log = log_,
-                           .signatures = keys_.emplace_back(site.name),
-                           .send = std::bind_front(&World::carry, this),
-                           .reachable = [](const SiteName&, const SiteName&) { return true; },
-                           .plan =
-                               [this](const RunKey& run) {
-                                 return sim::RunPlan{.duration = lasting(trace_.jobs[jobs_.at(run.job)].run_s)};
-                               },
-                           .durable = std::bind_front(&World::watch, this),
-                           .leaves = [](const SiteName&, const Send&) {},
-                           .started = std::bind_front(&World::started, this),
-                           .ended = [](const SiteName&, const RunKey&) {}});
+  sites_.emplace_back(sim::SimSiteOptions{.controller = core,
+                                          .pools = std::move(pools),
+                                          .seed = Rng(options_.seed * 1'009 + sites_.size()).next(),
+                                          .commit_spread = 1ms,
+                                          .equip = equip,
+                                          .planner = tuned_planner(site.config),
+                                          .is_logged = false},
+                      sim::SimSurroundings{.timeline = timeline_,
+                                           .log = log_,
+                                           .signatures = keys_.emplace_back(site.name),
+                                           .send = std::bind_front(&World::carry, this),
+                                           .reachable = [](const SiteName&, const SiteName&) { return true; },
+                                           .plan = std::bind_front(&World::plan, this, sites_.size()),
+                                           .durable = std::bind_front(&World::watch, this),
+                                           .leaves = [](const SiteName&, const Send&) {},
+                                           .started = std::bind_front(&World::started, this),
+                                           .ended = [](const SiteName&, const RunKey&) {},
+                                           .stages = std::bind_front(&World::stage, this)});
 }
 
 void World::build() {
@@ -170,7 +154,8 @@ void World::build() {
       if (options_.mode == Mode::federated && name != site.name()) peers.push_back({name, keys_[at].identity()});
     }
     const auto wall_at_begin = std::chrono::milliseconds(timeline_.both().wall.unix_ms) + begin_.time_since_epoch();
-    site.clock().set_wall_error((lasting(trace_.first_s) - wall_at_begin) % (7 * 24h));
+    const auto error = lasting(trace_.first_s) - wall_at_begin;
+    site.clock().set_wall_error(trace_.first_s > trace_seconds_max ? error : error % (7 * 24h));
     site.start(peers);
     for (const auto& peer : peers) timeline_.after(1s, [&site, peer] { site.link(peer.site, true); });
   }
@@ -178,18 +163,26 @@ void World::build() {
 
 void World::submit(std::size_t job) {
   const auto& wanted = trace_.jobs[job];
-  const JobRequest request{
-      .name = wanted.name, .user = wanted.user, .resources = resources_of(wanted, trace_.sites[wanted.home].pools)};
+  auto& site = sites_[options_.mode == Mode::central ? 0 : wanted.home];
+  auto request = request_of(trace_, job, site.clock().both().wall);
+  if (options_.mode == Mode::central) {  // it is everywhere, and has all files
+    request.wishes.region.clear();
+    request.volumes.clear();
+    request.bundle_bytes = 0;
+  }
   if (is_told(job))
     tell(job, fmt::format("submitted at {}: {}, limit {:.0f} s", trace_.sites[wanted.home].name,
                           describe(request.resources), wanted.limit_s));
   ++open_;
-  busy_until_ = std::max(busy_until_, timeline_.now());
-  auto& site = sites_[options_.mode == Mode::central ? 0 : wanted.home];
+  busy_until_ = std::max(busy_until_, timeline_.now() + lasting(wanted.deadline_s));
   site.call({.user = wanted.user}, SubmitJobs{{{.request = request}}}, [this, job](const ApiReply& reply) {
-    if (reply) return void(jobs_[std::get<Submitted>(*reply).jobs.front()] = job);
-    tell(job, "refused: " + reply.error().text);
-    --open_;
+    if (!reply) {
+      tell(job, "refused: " + reply.error().text);
+      return void(--open_);
+    }
+    const auto& accepted = std::get<Submitted>(*reply);
+    jobs_[accepted.jobs.front()] = job;
+    result_.fates[job].has_deadline_promised = trace_.jobs[job].deadline_s > 0 && accepted.deadline_warning.empty();
   });
 }
 
@@ -197,7 +190,7 @@ void World::carry(const SiteName& from, const SiteName& to, Message message) {
   if (std::holds_alternative<CallForBids>(message)) ++result_.calls;
   if (const auto* award = std::get_if<Award>(&message)) result_.awards += award->tasks.size();
   const auto a = index_.at(from), b = index_.at(to);
-  const auto rtt_ms = trace_.rtt_ms.empty() ? 4 : std::max(0.1, trace_.rtt_ms[a][b]);
+  const auto rtt_ms = std::max(0.1, trace_.rtt_ms[a][b]);
   timeline_.after(lasting(rtt_ms / 2'000),
                   [this, a, b, sent = std::move(message)] { sites_[b].receive(sites_[a].name(), sent); });
 }
@@ -206,6 +199,9 @@ void World::carry(const SiteName& from, const SiteName& to, Message message) {
 void World::watch(const SiteName& at, const StoreRecord& record) {
   if (const auto* note = std::get_if<PutNote>(&record); note != nullptr && !options_.explain.empty())
     timeline_.after({}, [this, kept = *note] { tell_choice(jobs_.at(kept.job), kept.text); });
+  if (const auto* charge = std::get_if<PutCharge>(&record); charge != nullptr && awaits_charges_) {
+    if (charge->row->host == at) timeline_.after({}, [this, row = charge->row] { charged(row->charge.value); });
+  }
   const auto* put = std::get_if<PutRun>(&record);
   if (put == nullptr || put->record.state != RunState::confirmed) return;
   const auto run = put->record.key;
@@ -236,12 +232,56 @@ void World::started(const SiteName& at, const StartRun& command) {
   const auto job = jobs_.at(command.run.job);
   auto& fate = result_.fates[job];
   fate.start_s = since_begin(timeline_.now());
-  fate.host = options_.mode == Mode::central ? std::stoul(command.allocation.pool) : index_.at(at);
-  busy_until_ = std::max(busy_until_, timeline_.now() + lasting(trace_.jobs[job].run_s));
+  std::tie(fate.host, fate.pool) = pool_called(index_.at(at), command.allocation.pool);
+  fate.run_s = run_s_in(trace_, trace_.jobs[job], trace_.sites[fate.host].pools[fate.pool]);
+  busy_until_ = std::max(busy_until_, timeline_.now() + lasting(fate.run_s));
   queued_.erase(command.run.job);
-  tell(job, fmt::format("starts at {} and runs for {:.0f} s", trace_.sites[fate.host].name, trace_.jobs[job].run_s));
-  --open_;
+  tell(job, fmt::format("starts at {} and runs for {:.0f} s", trace_.sites[fate.host].name, fate.run_s));
+  if (!awaits_charges_) --open_;
   ++progress_;
+}
+
+void World::charged(const Charge& charge) {
+  const auto job = jobs_.at(charge.run.job);
+  auto& fate = result_.fates[job];
+  fate.cost += static_cast<double>(charge.amount.millionths) / one_million;
+  fate.energy = charge.energy;
+  tell(job, "ends, and is charged " + format_money({charge.amount, charge.agreement.terms.price.currency}));
+  --open_;
+}
+
+// Its site and its place there. The central site has the pools of all in their order.
+std::pair<std::size_t, std::size_t> World::pool_called(std::size_t at, const std::string& name) const {
+  const auto& pools = sites_[at].pools();
+  auto place = static_cast<std::size_t>(std::ranges::find(pools, name, &Pool::name) - pools.begin());
+  if (options_.mode != Mode::central) return {at, place};
+  std::size_t site = 0;
+  for (; place >= trace_.sites[site].pools.size(); ++site) place -= trace_.sites[site].pools.size();
+  return {site, place};
+}
+
+sim::RunPlan World::plan(std::size_t at, const RunKey& run) const {
+  return {.duration_in = [this, at, job = jobs_.at(run.job)](const std::string& name) {
+    const auto [site, pool] = pool_called(at, name);
+    return lasting(run_s_in(trace_, trace_.jobs[job], trace_.sites[site].pools[pool]));
+  }};
+}
+
+// A moment later, as in watch().
+void World::stage(const SiteName& name, const StagingCommand& command) {
+  timeline_.after({}, [this, at = index_.at(name), command] {
+    if (const auto* drop = std::get_if<DropRunFiles>(&command)) files_.drop(at, drop->run);
+    if (const auto* fetch = std::get_if<FetchInputs>(&command)) {
+      const auto job = jobs_.at(fetch->run.job);
+      const auto bytes = files_.fetch(at, index_.at(fetch->origin), *fetch, bytes_of(trace_.jobs[job].input_gb));
+      if (bytes > 0)
+        tell(job, sites_[at].name().value + " fetches " + client::format_bytes(static_cast<double>(bytes)));
+    }
+    if (const auto* collect = std::get_if<CollectOutputs>(&command))
+      files_.collect(at, collect->run, bytes_of(trace_.jobs[jobs_.at(collect->run.job)].output_gb));
+    if (const auto* pull = std::get_if<PullOutputs>(&command))
+      files_.pull(at, index_.at(pull->host), pull->run, bytes_of(trace_.jobs[jobs_.at(pull->run.job)].output_gb));
+  });
 }
 
 }  // namespace

@@ -1,6 +1,6 @@
 // One replay of a trace on the production core of every site, under virtual time.
 //
-// Nothing fails and jobs have no files. So sites keep no copies of records, and probe each other only every ten
+// Nothing fails. So sites keep no copies of records, and probe each other only every ten
 // minutes.
 #pragma once
 
@@ -8,6 +8,7 @@
 #include <string>
 #include <vector>
 
+#include "hansa/types/energy.hpp"
 #include "src/replay/trace.hpp"
 
 namespace hansa::replay {
@@ -27,16 +28,22 @@ struct Fate {
   double submit_s = 0;
   double start_s = -1;     // never: no site could or would run it
   double promised_s = -1;  // the start that its first queue expected
-  std::size_t host = 0;
+  double run_s = 0;        // on the model that it got
+  std::size_t host = 0, pool = 0;
   std::uint32_t queues = 0;  // that it stood in
+  bool has_deadline_promised = false;
+  double cost = 0;  // as its host charged it; the central site charges nothing
+  Energy energy;
 
   bool ran() const { return start_s >= 0; }
   double wait_s() const { return start_s - submit_s; }
+  bool ends_within(double span_s) const { return ran() && wait_s() + run_s <= span_s; }
 };
 
 struct Replayed {
   std::vector<Fate> fates;  // as the trace has its jobs
   std::uint64_t calls = 0, awards = 0, events = 0;
+  std::vector<double> bytes_received;  // by each site from others
   std::vector<std::string> story;
 };
 

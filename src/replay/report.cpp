@@ -6,13 +6,15 @@
 
 #include "src/client/text/amounts.hpp"
 #include "src/client/text/text_width.hpp"
+#include "src/replay/accounts.hpp"
+#include "src/replay/summary.hpp"
 
 namespace hansa::replay {
 namespace {
 
 constexpr std::string_view page_head = R"(<!doctype html>
 <html lang="en"><meta charset="utf-8"><meta name="viewport" content="width=device-width, initial-scale=1">
-<title>Hansa: simulated waits</title>
+<title>Hansa: a simulation</title>
 <style>
 body { font: 16px/1.5 system-ui, sans-serif; max-width: 64rem; margin: auto; padding: 1rem; color: #1b2430 }
 .wide { overflow-x: auto } table { border-collapse: collapse; font-size: 14px }
@@ -22,7 +24,7 @@ th:first-child { text-align: left } tbody th { font-weight: 400 }
 figure { margin: 0; max-width: 36rem } svg { font-size: 10px } line { stroke: #dde }
 polyline { fill: none; stroke: currentColor; stroke-width: 1.5 }
 .isolated { color: #b45309 } .federated { color: #0b5cad } .central { color: #555; stroke-dasharray: 3 2 }
-</style><main><h1>Simulated waits</h1>
+</style><main><h1>What a federation would change</h1>
 )";
 constexpr std::string_view legend =
     R"(<b class="isolated">— isolated</b> <b class="federated">— federated</b> <b class="central">- - central</b>)";
@@ -106,7 +108,7 @@ std::string use_html(const Trace& trace, const Replays& replays, std::size_t sit
       if (!fate.ran() || fate.host != site) continue;
       const auto share = gpus > 0 ? job.gpus / gpus : std::max(1.0, job.cpus) / cores;
       for (int at = 0; at < plot_points; ++at)
-        use[at] += share * std::max(0.0, std::min((fate.start_s + job.run_s) / step, at + 1.0) -
+        use[at] += share * std::max(0.0, std::min((fate.start_s + fate.run_s) / step, at + 1.0) -
                                              std::max<double>(fate.start_s / step, at));
     }
   }
@@ -167,6 +169,21 @@ std::string promises_html(const Replays& replays) {
   return table_html(table);
 }
 
+std::string read_html(const Trace& trace, const Json& read) {
+  auto html = "<p>" + html_of(summary_sentence(read)) + "</p>" + table_html(summary_table(read));
+  for (const auto& note : warnings_of(trace)) html += "<p>Note: " + html_of(note) + "</p>";
+  return html;
+}
+
+std::string accounts_html(const Json& figures) {
+  constexpr std::size_t users_max = 200;
+  std::string html;
+  for (const auto& [title, table] :
+       tables_of_accounts(figures[static_cast<int>(Mode::federated)], figures[0], users_max))
+    html += "<h2>" + html_of(title) + "</h2>" + table_html(table) + "\n";
+  return html;
+}
+
 }  // namespace
 
 std::string report_html(const Trace& trace, const Replays& replays, const Json& figures, const std::string& method) {
@@ -175,8 +192,9 @@ std::string report_html(const Trace& trace, const Replays& replays, const Json& 
   std::string uses;
   for (std::size_t site = 0; site < trace.sites.size(); ++site) uses += use_html(trace, replays, site, length_s);
   const auto& federated = replays.at(Mode::federated).front();
-  return fmt::format(R"({0}<p>{2}</p>{3}
-<h2>Waits</h2><p>{1}</p>{4}
+  return fmt::format(R"({0}<h2>What was read</h2>{9}
+<h2>Figures</h2><p>{2}</p>{3}
+{10}<h2>Waits</h2><p>{1}</p>{4}
 <h2>Who gained, who lost</h2><p>By more than ten minutes, against an isolated site.</p>{5}
 <h2>Flows</h2><p>Jobs of the site in each row that ran at the site in each column.</p>{6}
 <h2>Utilisation</h2><div class=plots>{7}</div>
@@ -184,7 +202,7 @@ std::string report_html(const Trace& trace, const Replays& replays, const Json& 
 )",
                      page_head, legend, html_of(method), table_html(table_of(figures)), waits_html(replays),
                      gains_html(trace, replays.at(Mode::isolated).front(), federated), flows_html(trace, federated),
-                     uses, promises_html(replays));
+                     uses, promises_html(replays), read_html(trace, figures[0]["read"]), accounts_html(figures));
 }
 
 }  // namespace hansa::replay

@@ -2,20 +2,21 @@
 
 #include <fmt/format.h>
 #include <algorithm>
-#include <cmath>
 #include <filesystem>
 #include <nlohmann/json.hpp>
 
-#include "hansa/types/rng.hpp"
+#include "hansa/types/letter_case.hpp"
 #include "src/client/http/daemon.hpp"
 #include "src/config/policy_file.hpp"
+#include "src/job_description/formats.hpp"
 #include "src/os/find_program.hpp"
+#include "src/replay/assumptions.hpp"
+#include "src/replay/readers.hpp"
 
 namespace hansa::replay {
 namespace {
 
 constexpr const char* nameless_site = "home";
-constexpr int drawn_users = 20;
 
 template <class T>
 T or_throw(Result<T> result) {
@@ -46,24 +47,31 @@ TextFile live_sites() {
 }
 
 void configure(const client::Args& args, TraceSite& site) {
-  std::map<std::string, std::string> keys{{"site", "simulated"}};
-  if (const auto order = args.last("order")) keys["placement.order"] = *order;
+  const auto as_toml = [](const std::string& value) {
+    return nlohmann::json::accept(value) ? value : "'" + value + "'";
+  };
+  auto keys = site.settings;
+  keys["site"] = "'simulated'";
+  if (const auto order = args.last("order")) keys["placement.order"] = as_toml(*order);
   for (const auto& [name, setting] : by_site(args, "set", ':')) {
     const auto equals = setting.find('=');
     if (equals == std::string::npos)
       throw BadInput("--set " + setting + ": write KEY=VALUE, as in placement.fan_out=4");
-    if (name.empty() || name == site.name) keys[setting.substr(0, equals)] = setting.substr(equals + 1);
+    if (name.empty() || name == site.name) keys[setting.substr(0, equals)] = as_toml(setting.substr(equals + 1));
   }
   std::string toml;
-  for (const auto& [key, value] : keys)
-    toml += fmt::format("{} = {}\n", key, nlohmann::json::accept(value) ? value : "'" + value + "'");
+  for (const auto& [key, value] : keys) toml += fmt::format("{} = {}\n", key, value);
   const auto config =
       parse_config(toml + "[[pool]]\nname = 'any'\nnodes = 1\ncpus = 1\nmemory_gb = 1\n", "/hansad.toml");
   if (!config) throw BadInput(config.error().text.substr(config.error().text.find(' ') + 1));
   site.config = *config;
+  if (!site.config.region.empty()) site.region = site.config.region;
+  TextFile policy{"the policy of " + site.name, site.policy_text};
   for (const auto& [name, path] : by_site(args, "policy")) {
-    if (name.empty() || name == site.name) site.policy = make_policy(or_throw(load_policy(path)));
+    if (name.empty() || name == site.name) policy = read_text_file(path);
   }
+  if (!policy.text.empty())
+    site.policy = make_policy(or_throw(parse_policy(policy.text, policy.name, site.config.billing.utc_offset_minutes)));
 }
 
 std::size_t site_called(const Trace& trace, const std::string& name) {
@@ -74,7 +82,7 @@ std::size_t site_called(const Trace& trace, const std::string& name) {
 void add_jobs(Trace& trace, const std::string& site, const std::string& path, std::string& method) {
   const auto before = trace.jobs.size();
   std::vector<std::string> strangers;
-  for (auto& job : read_jobs(read_text_file(path))) {
+  for (auto& job : read_jobs(read_text_file(path), trace.notes)) {
     job.home = site_called(trace, site.empty() ? job.site : site);
     if (job.home == trace.sites.size()) job.home = site_called(trace, nameless_site);
     if (job.home == trace.sites.size() && job.site.empty()) job.home = 0;
@@ -88,19 +96,89 @@ void add_jobs(Trace& trace, const std::string& site, const std::string& path, st
                           strangers.front());
 }
 
-void set_limits(Trace& trace, const std::optional<std::string>& limits, Rng rng, std::string& method) {
-  const auto most = !limits || limits == "exact" ? 1 : number_in(*limits).value_or(0);
-  if (most < 1 || most > 1'000) throw BadInput("--limits must be exact, or a factor from 1 to 1000");
-  method += !limits     ? " Time limits are the trace's, else exact."
-            : most == 1 ? " Time limits are exact."
-                        : fmt::format(" Each user over-states all limits by one drawn factor from 1 to {}.", most);
-  if (std::any_of(trace.jobs.begin(), trace.jobs.end(), [](const auto& job) { return job.user.empty(); }))
-    method += fmt::format(" Jobs without a user get one of {} drawn users of their site.", drawn_users);
-  std::map<std::string, double> factors;
+std::string sites_text(const Trace& trace) {
+  std::string names;
+  for (std::size_t i = 0; i < std::min<std::size_t>(trace.sites.size(), 8); ++i) names += ", " + trace.sites[i].name;
+  return names.substr(2) + (trace.sites.size() > 8 ? ", …" : "");
+}
+
+// A scenario that it extends comes first.
+void add_scenario(Trace& trace, const std::filesystem::path& path, int depth = 0) {
+  if (depth > 8) throw BadInput(path.string() + ": scenarios extend each other more than 8 times");
+  const auto file = read_text_file(path);
+  Trace alone;
+  if (const auto base = read_scenario(file, alone); !base.empty())
+    add_scenario(trace, path.parent_path() / base, depth + 1);
+  read_scenario(file, trace);
+}
+
+void add_sites(Trace& trace, const client::Args& args) {
+  if (!args.has("capacity")) read_sites(live_sites(), "", trace);
+  for (const auto& [site, path] : by_site(args, "capacity")) {
+    if (in_lower_case(path).ends_with(".toml")) {
+      add_scenario(trace, path);
+    } else {
+      read_sites(path == "live" ? live_sites() : read_text_file(path), site.empty() ? nameless_site : site, trace);
+    }
+  }
+}
+
+template <class OfPair>
+Matrix matrix_of(const Trace& trace, OfPair figure) {
+  Matrix rows;
+  for (const auto& from : trace.sites) {
+    auto& row = rows.emplace_back();
+    for (const auto& to : trace.sites) row.push_back(figure(from, to));
+  }
+  return rows;
+}
+
+// Without a table, two sites meet in the middle of the network, and the slower link counts.
+void add_links(Trace& trace, const client::Args& args) {
+  const auto rtt = args.last("rtt"), bandwidth = args.last("bandwidth");
+  trace.rtt_ms =
+      rtt ? read_matrix(read_text_file(*rtt), trace.sites, rtt_ms_max)
+          : matrix_of(trace, [](auto& from, auto& to) { return from.rtt_ms.value_or(2) + to.rtt_ms.value_or(2); });
+  const auto for_all = number_in(bandwidth.value_or(""));
+  const auto link = [&](const TraceSite& site) { return for_all.value_or(site.mbit_s > 0 ? site.mbit_s : 1'000); };
+  trace.mbit_s = bandwidth && !for_all
+                     ? read_matrix(read_text_file(*bandwidth), trace.sites, mbit_s_max)
+                     : matrix_of(trace, [&](auto& from, auto& to) { return std::min(link(from), link(to)); });
+  for (std::size_t from = 0; from < trace.sites.size(); ++from) {
+    for (std::size_t to = 0; to < trace.sites.size(); ++to) {
+      if (from != to && !(trace.mbit_s[from][to] >= 0.1 && trace.mbit_s[from][to] <= mbit_s_max))
+        throw BadInput(fmt::format("the bandwidth from {} to {} must be from 0.1 to 10,000,000 Mbit/s",
+                                   trace.sites[from].name, trace.sites[to].name));
+    }
+  }
+}
+
+void add_speeds(Trace& trace, const client::Args& args) {
+  for (const auto& [name, list] : args.given) {
+    for (const auto& item : client::split(name == "speed" ? list : "", ',')) {
+      const auto model = item.substr(0, item.find('='));
+      set_speed(trace.speeds, model, number_in(item.substr(item.find('=') + 1)).value_or(0), "--speed MODEL=FACTOR");
+    }
+  }
+  for (const auto& speed : trace.speeds) {
+    const auto has_it = [&](const TraceSite& site) {
+      return std::ranges::any_of(site.pools, [&](const Pool& pool) { return names_model(speed.first, pool); });
+    };
+    if (std::ranges::none_of(trace.sites, has_it))
+      trace.notes.push_back(fmt::format("no site has the model '{}', for which a speed is given", speed.first));
+  }
+}
+
+// A date without a zone is by the clock of its job's site. Seconds from 0 begin at the first site's midnight.
+void count_from_first(Trace& trace) {
+  const auto offset_s = [&](std::size_t site) { return 60.0 * trace.sites[site].config.billing.utc_offset_minutes; };
+  for (auto& job : trace.jobs)
+    job.submit_s -= job.is_local_time ? offset_s(job.home) : job.submit_s < trace_seconds_max ? offset_s(0) : 0;
+  trace.first_s = std::ranges::min_element(trace.jobs, {}, &TraceJob::submit_s)->submit_s;
   for (auto& job : trace.jobs) {
-    if (job.user.empty()) job.user = fmt::format("drawn-{}-{}", job.home, rng.below(drawn_users));
-    const auto factor = factors.try_emplace(job.user, 1 + (most - 1) * rng.unit()).first->second;
-    job.limit_s = std::min(std::max(limits ? 0 : job.limit_s, std::floor(job.run_s * factor) + 1), trace_seconds_max);
+    job.submit_s -= trace.first_s;
+    if (job.submit_s > trace_seconds_max)
+      throw BadInput("job " + job.id + " comes over nine years after the first: take traces of one time");
   }
 }
 
@@ -109,26 +187,20 @@ void set_limits(Trace& trace, const std::optional<std::string>& limits, Rng rng,
 Trace scenario_of(const client::Args& args, std::uint64_t seed, std::string& method) {
   if (!args.has("jobs")) throw BadInput("name a trace with --jobs FILE; see hansa simulate --help");
   Trace trace;
-  if (!args.has("capacity")) read_sites(live_sites(), "", trace.sites);
-  for (const auto& [site, path] : by_site(args, "capacity"))
-    read_sites(path == "live" ? live_sites() : read_text_file(path), site.empty() ? nameless_site : site, trace.sites);
+  add_sites(trace, args);
   for (const auto& values : {by_site(args, "jobs"), by_site(args, "policy"), by_site(args, "set", ':')}) {
     for (const auto& [site, value] : values) {
       if (!site.empty() && site_called(trace, site) == trace.sites.size())
-        throw BadInput("--capacity names no site '" + site + "'");
+        throw BadInput("--capacity names no site '" + site + "', only " + sites_text(trace));
     }
   }
   for (auto& site : trace.sites) configure(args, site);
-  if (const auto path = args.last("rtt")) trace.rtt_ms = read_round_trips(read_text_file(*path), trace.sites.size());
+  add_links(trace, args);
+  add_speeds(trace, args);
   for (const auto& [site, path] : by_site(args, "jobs")) add_jobs(trace, site, path, method);
-  trace.first_s = trace.jobs.front().submit_s;
-  for (const auto& job : trace.jobs) trace.first_s = std::min(trace.first_s, job.submit_s);
-  for (auto& job : trace.jobs) {
-    job.submit_s -= trace.first_s;
-    if (job.submit_s > trace_seconds_max)
-      throw BadInput("job " + job.id + " comes over nine years after the first: take traces of one time");
-  }
+  count_from_first(trace);
   set_limits(trace, args.last("limits"), Rng(seed), method);
+  draw_wishes(trace, args, Rng(seed + 0x5eed), method);
   return trace;
 }
 

@@ -18,6 +18,7 @@ void Machine::on(const StartRun& command) {
   if (fresh) {
     if (full_) return void(finds_no_room(key));
     run = {.plan = plan_(key), .command = command};
+    if (run.plan.duration_in) run.plan.duration = run.plan.duration_in(command.allocation.pool);
     if (command.under_lease) run.lease_until = command.lease_until;
     clock_.after(run.plan.wrapper_delay, [this, key] { try_for_marker(key); });
     return;

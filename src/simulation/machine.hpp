@@ -26,7 +26,8 @@ struct RunPlan {
   Duration duration{0};
   std::int32_t exit_code = 0;
   bool ignores_term = false;
-  bool cannot_start = false;  // the machine refuses it
+  bool cannot_start = false;                                               // the machine refuses it
+  std::function<Duration(const std::string& pool)> duration_in = nullptr;  // instead of `duration`
 };
 
 class Machine {

@@ -103,6 +103,10 @@ void SimSite::soon(Event event) {
   });
 }
 
+void SimSite::staged(StagingEvent event) {
+  soon(std::move(event));
+}
+
 void SimSite::start(const std::vector<KnownSite>& peers) {
   if (is_up()) return;
   ++life_;
@@ -293,7 +297,7 @@ void SimSite::release(DurablePart part) {
       machine_.perform(command);
     });
   }
-  for (auto& command : part.staging) transfers_.perform(command);
+  for (auto& command : part.staging) around_.stages ? around_.stages(name(), command) : transfers_.perform(command);
   for (auto& reply : part.replies) {
     const auto waiting = answers_.extract(reply.ticket);
     if (waiting) waiting.mapped()(reply.reply);

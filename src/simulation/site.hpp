@@ -80,6 +80,8 @@ struct SimSurroundings {
       [](const SiteName&, const InvariantFailed&) { throw; };
   // The daemon ends now, in this way.
   std::function<void(const SiteName& at, void (SimSite::*how)())> falls;
+  // Moves files instead of FileTransfers, and answers by SimSite::staged().
+  std::function<void(const SiteName& at, const StagingCommand& command)> stages = nullptr;
 };
 
 class SimSite {
@@ -112,6 +114,7 @@ class SimSite {
 
   void receive(const SiteName& from, const Message& message);
   void link(const SiteName& peer, bool up);
+  void staged(StagingEvent event);
   // The answer may never come: daemons crash.
   void call(const Caller& caller, const ApiCall& call, std::function<void(const ApiReply&)> answer);
   void set_policy(std::shared_ptr<const Policy> policy);

@@ -1,7 +1,6 @@
 #include "src/backends/slurm/slurm_text.hpp"
 
 #include <algorithm>
-#include <array>
 #include <charconv>
 #include <cmath>
 #include <cstdlib>
@@ -10,11 +9,10 @@
 
 #include "hansa/types/host_list.hpp"
 #include "hansa/types/utf8.hpp"
+#include "src/backends/slurm/gres.hpp"
 
 namespace hansa::slurm {
 namespace {
-
-constexpr std::array<std::string_view, 7> accelerator_words{"gpu", "npu", "dcu", "mlu", "xpu", "gcu", "tpu"};
 
 std::string_view trim(std::string_view text) {
   const auto begin = text.find_first_not_of(" \t\r");
@@ -47,49 +45,6 @@ Number number(std::string_view text) {
 
 bool is_one_of(std::string_view word, std::initializer_list<std::string_view> words) {
   return std::find(words.begin(), words.end(), word) != words.end();
-}
-
-bool is_accelerator(std::string_view word) {
-  return std::find(accelerator_words.begin(), accelerator_words.end(), word) != accelerator_words.end();
-}
-
-// Commas within parentheses belong to their item: "gpu:a100:8(S:0,1),craynetwork:4".
-std::vector<std::string_view> split_items(std::string_view text) {
-  std::vector<std::string_view> items;
-  std::size_t begin = 0;
-  int depth = 0;
-  for (std::size_t at = 0; at <= text.size(); ++at) {
-    if (at < text.size() && (text[at] == '(' || text[at] == '[')) ++depth;
-    if (at < text.size() && (text[at] == ')' || text[at] == ']')) --depth;
-    if (at < text.size() && (text[at] != ',' || depth > 0)) continue;
-    if (at > begin) items.push_back(text.substr(begin, at - begin));
-    begin = at + 1;
-  }
-  return items;
-}
-
-// "gpu:a100:8(S:0-1)", "gpu:8", "gpu:a100=2", "gpu".
-struct Gres {
-  std::string_view name, type;
-  std::uint32_t count = 1;
-};
-Gres parse_gres(std::string_view item) {
-  item = item.substr(0, item.find('('));
-  Gres gres{.name = item.substr(0, item.find_first_of(":=")), .type = {}};
-  auto rest = item.substr(gres.name.size());
-  while (!rest.empty()) {
-    rest.remove_prefix(1);
-    const auto word = rest.substr(0, rest.find_first_of(":="));
-    rest.remove_prefix(word.size());
-    const bool is_count = !word.empty() && word.find_first_not_of("0123456789") == word.npos;
-    // A model may be all digits ("gpu:910:8"); the count comes last.
-    if (is_count && rest.empty()) {
-      gres.count = number<std::uint32_t>(word);
-    } else {
-      gres.type = word;
-    }
-  }
-  return gres;
 }
 
 void read_node_gres(std::string_view text, Node& node) {

@@ -19,7 +19,7 @@ SACCT = """JobID|Submit|Elapsed|Timelimit|AllocTRES|JobName
 """
 
 
-class Simulate(unittest.TestCase):
+class Simulation(unittest.TestCase):
     def setUp(self):
         self.folder = Path(self.enterContext(tempfile.TemporaryDirectory()))
 
@@ -34,6 +34,8 @@ class Simulate(unittest.TestCase):
         self.assertEqual(done.returncode, 0, done.stderr)
         return json.loads(done.stdout)
 
+
+class Simulate(Simulation):
     def waits(self, *words, **files):
         return [round(mode["wait"]["mean"]) for mode in self.figures(*words, **files)]
 

@@ -1,0 +1,91 @@
+"""hansa simulate reads files as Slurm prints them and as people save them, or names what it can't read."""
+import csv
+import unittest
+
+import test_simulate
+
+GPU_JOBS = "submit_s,run_s,gpus\n0,60,1\n"
+GPU_SITE = "site,nodes,gpus_per_node\na,1,8\n"
+
+
+class Reading(test_simulate.Simulation):
+    def site(self, sinfo):
+        return self.figures("--mode", "isolated", jobs=GPU_JOBS, sites=sinfo)["read"]["sites"][0]
+
+    def column(self, name, jobs):
+        self.figures("--mode", "isolated", "--csv", "out", jobs=jobs, sites=GPU_SITE)
+        with open(self.folder / "out", encoding="utf-8") as file:
+            return [float(row[name]) for row in csv.DictReader(file)]
+
+    def refused(self, cause, *words, **files):
+        done = self.call(*words, **files)
+        self.assertEqual(done.returncode, 2, files)
+        self.assertIn(cause, done.stderr)
+
+    def test_the_output_begins_with_what_was_read(self):
+        lines = self.call(jobs="site,user,submit_s,run_s,gpus\na,x,0,3600,2\na,y,60,3600,1\n", sites=GPU_SITE).stdout.splitlines()
+        self.assertRegex(lines[0], "^Read 2 jobs of 2 users, .* 1 site")
+        self.assertEqual(lines[2].split(), ["a", "1", "8", "0", "2", "2", "3.0", "0.0", "gpu"])
+
+    def test_every_form_of_sinfo_gives_the_same_accelerators(self):
+        for sinfo in (
+                "NODELIST CPUS MEMORY GRES\ngpu[01-08] 64 500000+ gpu:a100:4\n",
+                "NODELIST|NODES|CPUS|GRES\ngpu[1-8]|8|64|gpu:h200_4g.71gb:2(S:0,2),gpu:h200:2(S:1,3),shard:8\n",
+                "PARTITION NODES CPUS GRES NODELIST\nall* 8 64 npu:4 n[01-08]\nlong 4 64 npu:4 n[05-08]\n",
+                "PARTITION NODES CPUS GRES\nbig 2 64 dcu:8\nsmall 4 32 dcu:4\n",
+                "CLUSTER: x\nNODES(A/I/O/T) CPUS(A/I/O/T) GRES\n2/6/0/8 128/384/0/512 gpu:4\n",
+                "Mon Jan 05 10:00:00 2026\nNODELIST NODES S:C:T GRES REASON\nn[1-8] 8 2:32:1 gpu:4 Not responding\n"):
+            self.assertEqual(self.site(sinfo)["accelerators"], 32, sinfo)
+
+    def test_a_sinfo_that_does_not_tell_its_nodes_is_refused_with_the_cause(self):
+        for cause, sinfo in (
+                ("may share nodes", "PARTITION NODES CPUS GRES\nall* 8 64 gpu:4\ndebug 1 64 gpu:4\n"),
+                ("may share nodes", "PARTITION NODES CPUS GRES\nall* 8 32+ gpu:4\ndebug 1 64 gpu:4\n"),
+                ("cut it off", "NODELIST NODES CPUS GRES\nn[1-8] 8 64 gpu:tesla_\n"),
+                ("cut it off", "NODELIST CPUS GRES\nn[01-03,0 64 gpu:4\n"),
+                ("cut its name off", "NODELIST PARTITION CPUS\nnode-0 all 64\nnode-0 all 64\n"),
+                ("run together", "GRES NODELIST CPUS\ngpu:a100:4n1 64\n")):
+            self.refused(cause, sites=sinfo)
+
+    def test_accelerators_of_every_kind_and_model_count(self):
+        for column, cell in (("AllocTRES", "cpu=1,gres/npu=4"), ("AllocTRES", "gres/dcu:z100=4,gres/dcu=4,mem=1G"),
+                             ("AllocTRES", "gres/gpu:a100=1,gres/gpu:v100=3,gres/gpumem=40G"),
+                             ("AllocTRES", "gres/gpu:2080=4,gres/gpu=4"), ("AllocGRES", "gpu:a100:4"),
+                             ("AllocGRES", "7696487:4"), ("NNodes|ReqGRES", "2|gpu:2")):
+            sacct = f"JobID|Submit|Elapsed|{column}\n1|2026-01-01T00:00:00|00:01:00|{cell}\n"
+            self.assertEqual(self.column("gpus", sacct), [4], cell)
+
+    def test_what_is_left_out_is_noted(self):
+        said = self.call(jobs="JobID|Submit|Elapsed|AllocTRES|Karten\n1|2026-01-01T00:00:00|01:00|cpu=1,gres/fpga=1|2\n",
+                         sites=GPU_SITE).stderr
+        for note in ("columns not used: Karten", "not counted as accelerators: fpga", "no job asks for any"):
+            self.assertIn(note, said)
+
+    def test_sacct_in_columns_is_read_unless_it_cut_a_value_off(self):
+        sacct = ("JobID  User              Submit  Elapsed  AllocTRES\n----- ----- ------------------- -------- ----------\n"
+                 "1           2026-01-01T00:00:00 00:01:00 gres/gpu=2\n")
+        self.assertEqual(self.column("gpus", sacct), [2])
+        self.refused("--parsable2", jobs=sacct.replace("gres/gpu=2", "cpu=2,gre+"))
+
+    def test_a_column_tells_whether_its_points_are_decimal(self):
+        for first, second, read in (("3.600", "12,5", [3600, 12.5]), ("3.600", "12.5", [3.6, 12.5]),
+                                    ("3,600", "1.234,5", [3.6, 1234.5]), ("3\u00a0600", "1 h", [3600, 3600])):
+            self.assertEqual(self.column("run_s", f"Submit (s);Run (s);GPUs\n0;{first};1\n0;{second};1\n"), read)
+        self.assertEqual(self.column("run_s", 'submit_s,run_s,gpus\n0,"3,600",1\n0,3.600,1\n0,"1,234.5",1\n'), [3600, 3.6, 1234.5])
+        self.refused("could mean 3.6 or 3600", jobs="submit_s;run_s;gpus\n0;3.600;1\n")
+        self.refused("has 4 cells", jobs="submit_s,run_s,gpus\n0,3,600,1\n")
+        self.refused("totals", jobs="job,submit_s,run_s,gpus\n1,0,60,1\nTotal,0,60,1\n")
+
+    def test_dates_in_other_spellings_are_the_same_moments(self):
+        for first, second in (("2026-01-02 15:00", "2026-01-13 00:30:00"), ("2026/1/2 15:00", "2026年1月13日 00:30"),
+                              ("02.01.2026 15:00", "13 Jan 2026 00:30"), ("02/01/2026 15:00", "13/01/2026 00:30"),
+                              ("1/2/2026 3:00 PM", "1/13/2026 12:30:00 AM"),
+                              ("2026-01-02T15:00:00Z", "2026-01-13T08:30:00.000+08:00")):
+            jobs = f"Submit Time,Duration,GPU Num\n{first},60,1\n{second},60,1\n"
+            self.assertEqual(self.column("submit_s", jobs), [0, (10 * 24 + 9.5) * 3600], first)
+        for cause, date in (("day or the month", "01/02/2026 15:00"), ("day numbers", "46024.625"), ("a date and time", "2026-02-30 15:00")):
+            self.refused(cause, jobs=f"Submit,Elapsed,gpus\n{date},60,1\n")
+
+
+if __name__ == "__main__":
+    unittest.main()
