@@ -135,11 +135,12 @@ void drop_waiting_tasks(JobRecord& record) {
 }
 
 void Origin::to_cancelled(Now now, Job& job, Effects& out) {
-  drop_waiting_tasks(job.record);
   const auto start_by = job.record.request->wishes.start_by;
   const bool is_overdue = start_by.known() && now.wall >= start_by && !job.record.cancel_wished;
-  const auto why = is_overdue ? ReasonCode::deadline_missed : ReasonCode::cancelled;
-  to_ended(now, job, Outcome{.state = FinalState::cancelled, .reason = why, .ended = now.wall}, {}, out);
+  Reason reason = is_overdue ? ReasonCode::deadline_missed : ReasonCode::cancelled;
+  if (!job.record.array->empty()) reason.values.emplace_back("tasks", job.record.array->tasks.size());
+  drop_waiting_tasks(job.record);
+  to_ended(now, job, Outcome{.state = FinalState::cancelled, .reason = reason, .ended = now.wall}, {}, out);
 }
 
 void Origin::back(Now now, Job& job, const Reason& reason, Effects& out) {

@@ -22,6 +22,7 @@ struct Draft {
   const JobFormContext& context;
   std::int32_t array_step = 1;
   bool cancels_at_deadline = false;
+  std::string array_text{};
 };
 
 Complaint read_memory(const json& value, std::uint64_t& mib) {
@@ -188,6 +189,7 @@ Complaint read_array(const json& value, Draft& draft) {
   draft.form.array = std::move(*array);
   if (const auto colon = text.find(':'); colon != std::string::npos)
     std::from_chars(text.data() + colon + 1, text.data() + text.size(), draft.array_step);
+  draft.array_text = std::move(text);
   return {};
 }
 
@@ -310,6 +312,14 @@ const FormField<Draft> job_fields[] = {
     {"remarks", [](const json& v, Draft& d) { return read_remarks(v, d.form.remarks.emplace()); }},
 };
 
+// To submit the array again: its record forgets the tasks that have left it. Each task's record holds this text too.
+void keep_array_text(Draft& draft) {
+  constexpr std::size_t bytes_max = 256;
+  const auto& text = draft.array_text;
+  if (!text.empty() && text.size() <= bytes_max && text.find('\n') == std::string::npos)
+    home_of(draft).options += "array=" + text + "\n";
+}
+
 bool names_time_limit(const json& value) {
   if (!value.is_object() || !value.contains("resources")) return false;
   const auto& resources = value["resources"];
@@ -345,6 +355,7 @@ Result<JobForm> read_job(const json& value, const JobFormContext& context) {
     complaint = cancel_at_deadline(draft.form.request, draft.form.names_time_limit);
   if (!complaint.empty()) return wrong_body(std::move(complaint));
   complete_job(draft.form, draft.array_step);
+  keep_array_text(draft);
   return std::move(draft.form);
 }
 

@@ -52,6 +52,8 @@ EventPlace EventRing::end() const {
 std::optional<EventPlace> EventRing::place_of(std::string_view id) const {
   const std::lock_guard lock(mutex_);
   if (id == "0") return EventPlace{.number = gone()};
+  if (const auto newest = id.starts_with('-') ? number_in(id.substr(1)) : std::nullopt)
+    return EventPlace{.number = last_ - std::min(*newest, last_ - gone())};
   const auto mark = id.find('.');
   const auto number = mark == std::string_view::npos ? std::nullopt : number_in(id.substr(mark + 1));
   if (!number) return std::nullopt;

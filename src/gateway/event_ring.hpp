@@ -36,7 +36,8 @@ class EventRing {
 
   // Of a reader that wants what happens from now on.
   EventPlace end() const;
-  // Of one that comes back with the last id it saw, or with "0" for all that is kept. Nothing when it is no id.
+  // Of one that comes back with the last id it saw, with "0" for all that is kept, or with "-50" for the
+  // last 50. Nothing when it is no id.
   std::optional<EventPlace> place_of(std::string_view id) const;
 
   struct Piece {

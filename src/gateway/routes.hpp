@@ -5,6 +5,7 @@
 // To add a route: its function in routes_*.cpp, one line in routes.cpp, and one in rights.cpp.
 #pragma once
 
+#include <memory>
 #include <span>
 #include <string>
 #include <string_view>
@@ -20,6 +21,7 @@
 #include "src/gateway/policy_access.hpp"
 #include "src/gateway/sign_ins.hpp"
 #include "src/gateway/tokens.hpp"
+#include "src/gateway/upload_parts.hpp"
 
 namespace hansa {
 class ImageAccess;
@@ -55,6 +57,7 @@ struct RouteContext {
   BillingAccess billing = {};
   SignIns* sign_ins = nullptr;
   std::size_t request_memory_bytes = 32u << 20;  // see ReadingBudget
+  std::shared_ptr<UploadParts> upload_parts = std::make_shared<UploadParts>();
 };
 
 // What stood for the {} of a route's path.

@@ -9,6 +9,7 @@
 #include "src/api/json_script.hpp"
 #include "src/gateway/routes.hpp"
 #include "src/gateway/routes_common.hpp"
+#include "src/gateway/submit_words.hpp"
 
 namespace hansa::gateway {
 namespace {
@@ -24,6 +25,15 @@ const char* type_of_file(std::string_view path) {
   if (path.ends_with(".js")) return "text/javascript; charset=utf-8";
   if (path.ends_with(".css")) return "text/css; charset=utf-8";
   return path.ends_with(".svg") ? "image/svg+xml" : "text/html; charset=utf-8";
+}
+
+HttpResponse show_source(const JobRequest& request, const JobPayload& source) {
+  nlohmann::ordered_json answer{
+      {"script", shown_as_utf8(source.script)}, {"arguments", source.arguments}, {"environment", source.environment},
+      {"inputs", manifest_json(source.inputs)}, {"workdir", source.workdir},     {"outputs", source.outputs}};
+  add_script(answer, source.script);
+  answer["options"] = submit_words_json(request, source);
+  return {.body = to_text(answer)};
 }
 
 }  // namespace
@@ -58,13 +68,12 @@ void read_script(const RouteContext& context, HttpRequest request, const PathArg
 void get_source(const RouteContext& context, HttpRequest request, const PathArguments& arguments, Respond respond) {
   const auto job = read_job_name(arguments.front(), context.site);
   if (!job) return respond(problem(job.error()));
-  const auto source = context.page.source_of(request.caller, *job);
+  auto source = context.page.source_of(request.caller, *job);
   if (!source) return respond(problem(source.error()));
-  nlohmann::ordered_json answer{
-      {"script", shown_as_utf8(source->script)}, {"arguments", source->arguments}, {"environment", source->environment},
-      {"inputs", manifest_json(source->inputs)}, {"workdir", source->workdir},     {"outputs", source->outputs}};
-  add_script(answer, source->script);
-  respond({.body = to_text(answer)});
+  const auto render = [payload = std::move(*source)](const JobView& view) {
+    return show_source(*view.request, payload);
+  };
+  context.handler.call(request.caller, GetJob{.job = *job}, answering<JobView>(std::move(respond), render));
 }
 
 void get_history(const RouteContext& context, HttpRequest, const PathArguments&, Respond respond) {

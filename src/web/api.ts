@@ -5,6 +5,22 @@ import { sentence, t } from "./text";
 
 const usualMs = 20_000;
 
+// `status` is 0 when nothing answered.
+export class Problem extends Error {
+  constructor(
+    text: string,
+    readonly status: number,
+  ) {
+    super(text);
+  }
+}
+
+// What a proxy says in the site's place has no code.
+function withoutCode(status: number): string {
+  if (status === 413) return t("proxyTooLarge");
+  return status === 0 || status >= 500 ? t("noAnswer") : t("proxyRefuses", status);
+}
+
 export async function request(path: string, options: RequestInit = {}): Promise<Response> {
   const token = state.token;
   const headers = { Authorization: `Bearer ${token}`, ...options.headers };
@@ -13,15 +29,16 @@ export async function request(path: string, options: RequestInit = {}): Promise<
   );
   options.signal?.throwIfAborted();
   const problem = response && !response.ok ? await response.json().catch(() => null) : null;
-  const lost = !response?.ok && !problem; // a proxy may answer in the site's place
-  if (!lost) state.heard = Date.now();
+  const status = response?.status ?? 0;
+  const lost = !problem?.code && (status === 0 || status >= 500);
+  if (response?.ok || problem?.code) state.heard = Date.now();
   if (lost !== state.lost) {
     state.lost = lost;
     redraw();
   }
   if (response?.ok) return response;
-  if (response?.status === 401 && token && token === state.token) setToken(null);
-  throw new Error(problem ? sentence(problem.code, problem.values) : t("noAnswer"));
+  if (status === 401 && token && token === state.token) setToken(null);
+  throw new Problem(problem?.code ? sentence(problem.code, problem.values) : withoutCode(status), status);
 }
 
 export async function get<T>(path: string): Promise<T> {
@@ -49,11 +66,15 @@ export function pause(ms: number): Promise<void> {
   return new Promise((done) => setTimeout(done, ms));
 }
 
-// A link can't carry the token.
-export async function download(path: string, name: string): Promise<void> {
-  const href = URL.createObjectURL(await (await request(path, { signal: null })).blob());
+export function save(content: Blob, name: string): void {
+  const href = URL.createObjectURL(content);
   Object.assign(document.createElement("a"), { href, download: name }).click();
   setTimeout(() => URL.revokeObjectURL(href), 60_000);
+}
+
+// A link can't carry the token.
+export async function download(path: string, name: string): Promise<void> {
+  save(await (await request(path, { signal: null })).blob(), name);
 }
 
 export interface Answer<T> {

@@ -1,72 +1,20 @@
-// The frame of the page: signing in, navigation, and how old what it shows is.
-import { type FunctionComponent, render } from "preact";
+// The frame of the page: navigation, messages, and how old what it shows is.
+import { render } from "preact";
 import { useEffect, useReducer, useRef, useState } from "preact/hooks";
-import { get, post, report, request, useAnswer } from "./api";
-import "./app.css";
+import { get, useAnswer } from "./api";
 import { followNews } from "./news";
-import { Field, Pending } from "./parts";
-import { Audit } from "./screens/audit";
-import { JobScreen } from "./screens/job";
-import { Jobs, MyJobs } from "./screens/jobs";
-import { Money } from "./screens/money";
-import { NewJob } from "./screens/new_job";
-import { Overview } from "./screens/overview";
-import { Platform } from "./screens/platform";
-import { Sites } from "./screens/sites";
-import { TrustScreen } from "./screens/trust";
-import { changes, place, redraw, refresh, setToken, state } from "./state";
-import { language, span, speak, t, type Text } from "./text";
+import { Pending } from "./parts";
+import { Icon } from "./parts/icon";
+import { screens, type Screen } from "./screens";
+import { SignIn, signOut, takeCode } from "./screens/sign_in";
+import { changes, place, redraw, refresh, setSites, state } from "./state";
+import "./styles/base.css";
+import "./styles/frame.css";
+import "./styles/job.css";
+import "./styles/parts.css";
+import "./styles/pictures.css";
+import { language, siteName, span, speak, t } from "./text";
 import type { Me, Site } from "./types";
-
-// The first one of a role is where it begins.
-const screens: { path: string; title: Text; View: FunctionComponent; roles: string }[] = [
-  { path: "overview", title: "overview", View: Overview, roles: "operator reader" },
-  { path: "mine", title: "myJobs", View: MyJobs, roles: "user" },
-  { path: "jobs", title: "jobs", View: Jobs, roles: "operator user reader" },
-  { path: "new", title: "newJob", View: NewJob, roles: "operator user" },
-  { path: "sites", title: "sites", View: Sites, roles: "operator user reader" },
-  { path: "platform", title: "platform", View: Platform, roles: "operator user" },
-  { path: "money", title: "money", View: Money, roles: "operator user" },
-  { path: "trust", title: "trust", View: TrustScreen, roles: "operator" },
-  { path: "audit", title: "audit", View: Audit, roles: "operator" },
-];
-
-// With a token, or the one-time code of `hansa web`.
-function signIn(secret: string): Promise<void> {
-  return post<{ token: string }>("sessions", {}, { Authorization: `Bearer ${secret.replace(/[^!-~]/g, "")}` }).then(
-    (session) => setToken(session.token),
-    report,
-  );
-}
-
-function signOut(): void {
-  request("sessions/current", { method: "DELETE" }).catch(() => {});
-  setToken(null);
-}
-
-async function takeCode(): Promise<void> {
-  const code = location.hash.match(/^#code=(\w+)/)?.[1];
-  if (!code) return;
-  history.replaceState(null, "", "#/");
-  await signIn(code);
-}
-
-function SignIn() {
-  const [token, set] = useState("");
-  return (
-    <form
-      class="narrow"
-      onSubmit={(event) => {
-        event.preventDefault();
-        signIn(token);
-      }}
-    >
-      <p>{t("signInHelp")}</p>
-      <Field label="token" type="password" required value={token} set={set} />
-      <button class="primary">{t("signIn")}</button>
-    </form>
-  );
-}
 
 function Age() {
   const [, tick] = useState(0);
@@ -115,7 +63,57 @@ async function readSite(token: string): Promise<void> {
   const [me, { sites }] = await Promise.all([state.me ?? get<Me>("me"), get<{ sites: Site[] }>("sites")]);
   // A site that reaches nobody accuses nobody.
   for (const site of sites) if (site.state === "alive" && !site.self && !site.connected) site.state = "unreached";
-  if (token === state.token) Object.assign(state, { me, sites: new Map(sites.map((site) => [site.site, site])) });
+  if (token !== state.token) return;
+  state.me = me;
+  setSites(sites);
+}
+
+// Beside the content on a desk. On a phone it is a bar, whose button unfolds the rest.
+function Header({ allowed, current, skip }: { allowed: Screen[]; current?: Screen; skip: () => void }) {
+  const { me } = state;
+  const [isOpen, setOpen] = useState(false);
+  return (
+    <header class={isOpen ? "open" : ""}>
+      <button class="unseen" onClick={skip}>
+        {t("skip")}
+      </button>
+      <div class="brand">
+        <img src="icon.svg" alt="" width="30" height="30" />
+        <strong>
+          Hansa <small>{me && siteName(me.site)}</small>
+        </strong>
+      </div>
+      <div class="row switches">
+        <button lang={language === "zh" ? "en" : "zh"} onClick={switchLanguage}>
+          {t("otherLanguage")}
+        </button>
+        <button aria-label={t("theme")} title={t("theme")} onClick={switchTheme}>
+          <Icon of="moon" />
+        </button>
+        {me && (
+          <button class="menu" aria-label={t("menu")} aria-expanded={isOpen} onClick={() => setOpen(!isOpen)}>
+            <Icon of="menu" />
+          </button>
+        )}
+      </div>
+      {me && (
+        <>
+          <nav onClick={() => setOpen(false)}>
+            {allowed.map((each) => (
+              <a href={`#/${each.path}`} aria-current={each === current ? "page" : undefined}>
+                <Icon of={each.icon} />
+                {t(each.title)}
+              </a>
+            ))}
+          </nav>
+          <div class="account">
+            <span>{me.user}</span>
+            <button onClick={signOut}>{t("signOut")}</button>
+          </div>
+        </>
+      )}
+    </header>
+  );
 }
 
 function App() {
@@ -124,63 +122,36 @@ function App() {
   const site = useAnswer(state.token, readSite);
   const { me } = state;
   useEffect(() => (me ? followNews(me) : undefined), [me]);
-  const [path, job] = place().path;
+  const [path, id] = place().path;
   const allowed = screens.filter((screen) => me && screen.roles.includes(me.role));
   const screen = allowed.find((each) => !path || each.path === path);
-  const title = !me ? t("signIn") : !screen ? t("notFound") : (job ?? t(screen.title));
+  const title = !me ? t("signIn") : !screen ? t("notFound") : ((screen.Detail && id) ?? t(screen.title));
   const heading = useRef<HTMLHeadingElement>(null);
-  useEffect(() => heading.current?.focus(), [path, job]);
+  useEffect(() => heading.current?.focus(), [path, id]);
   document.title = `${title} · Hansa`;
   if (state.token && !me && !site.error) return null;
   return (
-    <>
-      <header>
-        <button class="unseen" onClick={() => heading.current?.focus()}>
-          {t("skip")}
-        </button>
-        <strong>
-          <img src="icon.svg" alt="" width="24" height="24" /> Hansa{" "}
-          <span class="faint">
-            {me?.site} {me?.title}
-          </span>
-        </strong>
-        {me && (
-          <nav>
-            {allowed.map((each) => (
-              <a href={`#/${each.path}`} aria-current={each === screen ? "page" : undefined}>
-                {t(each.title)}
-              </a>
-            ))}
-          </nav>
-        )}
-        <div class="row">
-          <span class="faint">{me?.user}</span>
-          <button lang={language === "zh" ? "en" : "zh"} onClick={switchLanguage}>
-            {t("otherLanguage")}
-          </button>
-          <button aria-label={t("theme")} title={t("theme")} onClick={switchTheme}>
-            ◐
-          </button>
-          {me && <button onClick={signOut}>{t("signOut")}</button>}
-        </div>
-      </header>
+    <div class={me ? "frame" : "frame outside"}>
+      <Header allowed={allowed} current={screen} skip={() => heading.current?.focus()} />
       <main>
-        {me && <Age />}
-        <h1 ref={heading} tabIndex={-1}>
-          {title}
-        </h1>
+        <div class="heading">
+          <h1 ref={heading} tabIndex={-1}>
+            {title}
+          </h1>
+          {me && <Age />}
+        </div>
         {!state.token ? (
           <SignIn />
         ) : !me ? (
           <Pending answer={site} />
-        ) : job ? (
-          <JobScreen key={job} id={job} />
+        ) : id && screen?.Detail ? (
+          <screen.Detail key={id} id={id} />
         ) : (
           screen && <screen.View />
         )}
         <Message />
       </main>
-    </>
+    </div>
   );
 }
 

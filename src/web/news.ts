@@ -4,11 +4,13 @@ import { refresh, state, tell } from "./state";
 import { t, word } from "./text";
 import type { Me, News } from "./types";
 
-// EventSource can't send a token.
+const eventsKept = 12;
+
+// EventSource can't send a token. The stream begins with the latest events.
 async function read(signal: AbortSignal, hear: (news: News) => void): Promise<void> {
   for (let last = ""; !signal.aborted; await pause(2000)) {
     try {
-      const response = await request("events", {
+      const response = await request(`events?after=-${eventsKept}`, {
         signal,
         cache: "no-store",
         headers: last ? { "Last-Event-ID": last } : {},
@@ -20,7 +22,7 @@ async function read(signal: AbortSignal, hear: (news: News) => void): Promise<vo
         rest = lines.pop()!;
         for (const line of lines) {
           if (line.startsWith("id: ")) last = line.slice(4);
-          if (line.startsWith("data: ")) hear(JSON.parse(line.slice(6)));
+          if (line.startsWith("data: ")) hear({ ...JSON.parse(line.slice(6)), id: last });
         }
       }
     } catch {
@@ -39,12 +41,17 @@ export function followNews(me: Me): () => void {
   const end = new AbortController();
   const name = `${location.pathname} ${me.role} ${me.user}`;
   const tabs = new BroadcastChannel(name);
+  const opened = Date.now();
   let due = 0;
   let seconds = 0;
   const hear = (news: News) => {
-    if (news.kind !== "lost") state.events = [news, ...state.events.slice(0, 9)];
-    if (news.kind === "budget_low" && news.user === me.user) tell(t("budget_low"));
+    if (state.events.some((known) => known.id === news.id)) return false;
+    if (news.kind !== "lost")
+      state.events = [news, ...state.events].sort((a, b) => Date.parse(b.at) - Date.parse(a.at)).slice(0, eventsKept);
+    const isNewAndMine = news.user === me.user && Date.parse(news.at) >= opened;
+    if (news.kind === "budget_low" && isNewAndMine) tell(t("budget_low"));
     if (!news.job || news.user === me.user || me.role === "operator") due = 2;
+    return isNewAndMine;
   };
   const timer = setInterval(() => {
     if (++seconds % 15 === 0) due = Math.max(due, 1);
@@ -54,11 +61,12 @@ export function followNews(me: Me): () => void {
   }, 1000);
   const lead = () =>
     read(end.signal, (news) => {
-      hear(news);
-      if (navigator.locks) tabs.postMessage(news);
-      if (news.user === me.user) notify(news);
+      if (hear(news)) notify(news);
+      if (navigator.locks) tabs.postMessage([news]);
     });
-  tabs.onmessage = (message) => hear(message.data);
+  // A tab that has just opened asks the others for what they have heard.
+  tabs.onmessage = ({ data }) => (data === "hello" ? tabs.postMessage([...state.events].reverse()) : data.forEach(hear));
+  tabs.postMessage("hello");
   (navigator.locks?.request(name, { signal: end.signal }, lead) ?? lead()).catch(() => {});
   return () => {
     end.abort();

@@ -1,6 +1,7 @@
 // A script as the form edits it. The form owns the #HANSA lines that hold one option; the daemon reads the whole.
 import { fetchingMs, post } from "./api";
 import { scriptField, type Original } from "./script_bytes";
+import { asTime } from "./typed";
 import type { Bid, Job, JobForm } from "./types";
 
 // The comments at its beginning, and its commands.
@@ -32,6 +33,19 @@ export function withOptions(script: string, options: Record<string, string>): st
   return Object.entries(options).reduce(change, head) + commands;
 }
 
+export interface Word {
+  name: string;
+  value: string; // empty for a flag
+}
+
+// The words replace all lines of their names. A name may come several times.
+export function withWords(script: string, words: Word[]): string {
+  const [head, commands] = parts(script);
+  const names = new Set(words.map((word) => word.name));
+  const kept = head.replace(/^#HANSA --([\w-]+)(?:[ =](?:'.*'|\S*))?\n/gm, (all, name) => (names.has(name) ? "" : all));
+  return kept + words.map(({ name, value }) => `#HANSA --${name}${value && ` ${quoted(value)}`}\n`).join("") + commands;
+}
+
 // With its digest; empty for a job without one.
 export function imageOf(job: Job): string {
   return job.request.volumes?.find((volume) => volume.kind === "image" && !volume.model)?.name ?? "";
@@ -45,7 +59,9 @@ export interface Reading {
 }
 
 export function readScript(script: string, original?: Original): Promise<Reading> {
-  return post("scripts", scriptField(script, original));
+  const time = option(script, "time");
+  const read = /[^ -~]/.test(time) ? withOptions(script, { time: asTime(time) }) : script;
+  return post("scripts", scriptField(read, original));
 }
 
 // `hours`: of all its tasks, up to their limits.

@@ -5,6 +5,7 @@ export const state = {
   token: sessionStorage.getItem("token"),
   me: null as Me | null,
   sites: new Map<string, Site>(),
+  sharedTitles: new Set<string>(),
   events: [] as News[],
   heard: Date.now(), // when the site last answered
   lost: false,
@@ -33,6 +34,13 @@ export function setToken(token: string | null): void {
   else sessionStorage.removeItem("token");
   Object.assign(state, { token, me: null, events: [], message: null });
   redraw();
+}
+
+export function setSites(sites: Site[]): void {
+  const seen = new Set(sites.map((site) => site.site));
+  state.sharedTitles = new Set();
+  for (const { site, title } of sites) (seen.has(title) && title !== site ? state.sharedTitles : seen).add(title);
+  state.sites = new Map(sites.map((site) => [site.site, site]));
 }
 
 // "#/jobs?state=FAILED"

@@ -1,8 +1,9 @@
-// Texts, numbers and reasons in the reader's language. The sentences of reasons are the daemon's own (GET /v1/reasons).
+// Texts, numbers and reasons in the reader's language. Most sentences of reasons are the daemon's (GET /v1/reasons).
 import { chinese } from "./chinese";
 import { english } from "./english";
+import { ownSentences } from "./reasons";
 import { place, redraw, state } from "./state";
-import type { Values } from "./types";
+import type { Reason, Values } from "./types";
 
 export type Text = keyof typeof english;
 
@@ -18,8 +19,27 @@ export async function speak(wanted: string): Promise<void> {
   redraw();
 }
 
+const han = /\p{Script=Han}/u;
+
+// A Chinese text has spaces around its slots, for numbers and Latin names. Between two Chinese characters they go.
+function filled(text: string, valueOf: (slot: string) => string): string {
+  const parts = text.split(/\{([^{}]+)\}/).map((part, i) => (i % 2 ? valueOf(part) : part));
+  const isHan = (sign = "") => language === "zh" && han.test(sign);
+  const closed = (part: string, i: number) => {
+    const [before, after] = [parts[i - 1]?.at(-1) ?? "", parts[i + 1]?.[0] ?? ""];
+    const between = (space: string, at: number) =>
+      isHan(part[at - 1] ?? before) && isHan(part[at + 1] ?? after) ? "" : space;
+    return part.replace(/^ | $/g, between);
+  };
+  return parts.map((part, i) => (i % 2 ? part : closed(part, i))).join("");
+}
+
 export function t(key: Text, ...values: (string | number)[]): string {
-  return (language === "zh" ? chinese : english)[key].replace(/\{(\d)\}/g, (_, index) => String(values[index]));
+  return filled((language === "zh" ? chinese : english)[key], (slot) => String(values[Number(slot)]));
+}
+
+export function listed(items: string[]): string {
+  return items.join(t("listMark"));
 }
 
 // A word of the API; one of a later release stays as it is.
@@ -36,9 +56,13 @@ export function money(value: number): string {
   return value.toLocaleString(language, { minimumFractionDigits: 2, maximumFractionDigits: 2 });
 }
 
+export function priced(sum: string, currency = ""): string {
+  return `${sum} ${language === "zh" && currency === "CNY" ? "元" : currency}`.trim();
+}
+
 // An amount of the API. One below 1 keeps its digits, so that a short run does not look free.
 export function cost(sum: string, currency: string): string {
-  return `${Math.abs(Number(sum)) < 1 ? sum : money(Number(sum))} ${currency}`.trim();
+  return priced(Math.abs(Number(sum)) < 1 ? sum : money(Number(sum)), currency);
 }
 
 export function span(seconds: number): string {
@@ -62,6 +86,10 @@ export function bytes(count: number): string {
   return `${amount(count / 1024 ** power, 1)} ${["B", "KiB", "MiB", "GiB", "TiB"][power]}`;
 }
 
+export function clock(time: number): string {
+  return new Date(time).toLocaleTimeString(language, { hour: "2-digit", minute: "2-digit", hourCycle: "h23" });
+}
+
 export function moment(time: string | number | null): string {
   return time
     ? new Date(time).toLocaleString(language, {
@@ -74,30 +102,67 @@ export function moment(time: string | number | null): string {
     : "";
 }
 
+// By its title, unless that is in Chinese for a reader of English. A title that two sites have gets the name beside it.
 export function siteName(site: string | null): string {
-  return site ? `${site} ${state.sites.get(site)?.title ?? ""}`.trim() : "";
+  const title = state.sites.get(site ?? "")?.title;
+  if (!title || (language !== "zh" && han.test(title))) return site ?? "";
+  return state.sharedTitles.has(title) ? t("withRemark", title, site!) : title;
 }
 
-function shown(value: Values[string], format = ""): string {
-  if (typeof value === "string") return value;
-  if (Array.isArray(value)) return value.map((each) => sentence(each.code, each.values)).join("; ");
-  if (format === "ms") return `${amount(value * 1000, 1)} ms`;
+// "3 running"
+export function counted(name: string, count: number): string {
+  return t("counted", amount(count), word(name).toLowerCase());
+}
+
+export function counts(values: Values): string {
+  const given = Object.entries(values).filter(([name]) => name !== "also");
+  return given.map(([name, count]) => counted(name, Number(count))).join(t("commaMark"));
+}
+
+function shownText(name: string, text: string): string {
+  if (["site", "host", "origin", "peer", "custodian"].includes(name)) return siteName(text);
+  if (["from", "until", "at"].includes(name) && Date.parse(text)) return moment(text);
+  return name === "state" ? word(text).toLowerCase() : text;
+}
+
+function shown(name: string, value: Values[string], format = ""): string {
+  if (typeof value === "string") return shownText(name, value);
+  if (Array.isArray(value)) return clauses(value);
+  if (format === "ms") return t("milliseconds", amount(value * 1000, 1));
   if (format === "percent") return `${amount(value * 100)}%`;
   return ["seconds", "span", "hours"].includes(format) ? span(value) : amount(value);
 }
 
-export function counts(values: Values): string {
-  return Object.entries(values)
-    .filter(([name]) => name !== "also")
-    .map(([name, count]) => `${shown(count)} ${word(name)}`)
-    .join(", ");
+// A short word of Slurm's kind without a sentence of the page is at least taken apart: "TooLate({at})".
+function patternOf(code: string): string {
+  const text = ownSentences[code]?.[language === "zh" ? 1 : 0] ?? sentences[code] ?? code.replaceAll("_", " ");
+  return text.replace(/^(?:[A-Z][a-z]+)+(?=\(|$)/, (words) => words.replace(/\B[A-Z]/g, " $&").toLowerCase());
+}
+
+// The form asks for "*" when the user names no files. That the job left none is no fault.
+function isWorthSaying({ code, values }: Reason): boolean {
+  return code !== "output_unmatched" || values.pattern !== "*";
+}
+
+function clause({ code, values }: Reason, pattern = patternOf(code)): string {
+  const text = filled(isWorthSaying({ code, values }) ? pattern : "", (slot) => {
+    const [name, format] = slot.replace("?", "").split(":");
+    if (name === "*") return counts(values);
+    if (!(name in values)) return "";
+    const value = shown(name, values[`${name}_reason`] || values[name], format);
+    return slot.startsWith("?") ? t("labelled", "", value) : value;
+  });
+  return [text, clauses((values.also as Reason[] | undefined) ?? [])].filter(Boolean).join(t("clauseMark"));
+}
+
+function clauses(reasons: Reason[]): string {
+  return reasons
+    .map((reason) => clause(reason))
+    .filter(Boolean)
+    .join(t("clauseMark"));
 }
 
 export function sentence(code = "none", values: Values = {}): string {
-  const text = (sentences[code] ?? code).replace(/\{(\??)([\w*]+):?(\w*)\}/g, (_, optional, name, format) => {
-    if (name === "*") return counts(values);
-    const value = (language !== "en" && values[`${name}_reason`]) || values[name];
-    return name in values ? (optional ? ": " : "") + shown(value, format) : "";
-  });
-  return values.also ? `${text}; ${shown(values.also)}` : text;
+  const capitalised = patternOf(code).replace(/^[a-z](?!batch|ystemd)/, (letter) => letter.toUpperCase());
+  return clause({ code, values }, capitalised);
 }

@@ -18,6 +18,7 @@ export interface Me {
 export interface Job extends Reasoned {
   id: string;
   number: number;
+  task: number | null;
   epoch: number;
   name: string;
   user: string;
@@ -35,6 +36,7 @@ export interface Job extends Reasoned {
   next_values: Values;
   outputs_home: boolean;
   array_counts: Record<string, number> | null;
+  array_waiting: string;
   request: {
     nodes: number;
     cores_per_node: number;
@@ -43,14 +45,15 @@ export interface Job extends Reasoned {
     models: string[];
     volumes?: { kind: string; name?: string; model?: string }[];
   };
-  submission: { folder?: string };
+  submission: { folder?: string; options?: Record<string, string> };
   cost: { amount: string; currency: string; budget: string; set_aside: string } | null;
   outcome: {
+    state: string;
     exit_code: number;
     elapsed_s: number;
     memory_peak_bytes: number;
     conflicts?: number;
-    missing: { files: { path: string; why_code: string; why_values: Values }[] };
+    missing: { count: number; files: { path: string; why_code: string; why_values: Values }[] };
   } | null;
 }
 export interface JobList {
@@ -133,6 +136,8 @@ export interface Site {
 export interface Status {
   region: string;
   well: boolean;
+  draining: boolean;
+  maintenance: { from: string; until: string | null } | null;
   problems: (Reason & { warning: boolean })[];
   runs_here: number;
   jobs_pending: number;
@@ -159,6 +164,7 @@ export interface Trust {
   invitations: { site: string | null; region: string; expires: string }[];
 }
 export interface News {
+  id: string;
   kind: string;
   at: string;
   job: string | null;

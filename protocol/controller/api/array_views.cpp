@@ -19,9 +19,9 @@ class TaskSum {
   void add(std::string_view state, std::size_t count = 1) {
     if (count > 0) states_[state] += count;
   }
-  void add(const JobId& task, const Ended& ended) {
+  void add(const JobId& task, const Ended& ended, std::size_t count = 1) {
     const auto& outcome = *ended.outcome;
-    add(to_word(outcome.state));
+    add(to_word(outcome.state), count);
     add_missing(task, outcome.missing);
     conflicts_ += outcome.conflicts;
     // The worst of them stands for all: one that failed before any that completed, then the highest exit code.
@@ -70,6 +70,13 @@ class TaskSum {
   std::uint64_t conflicts_ = 0;
 };
 
+// The tasks that still waited in an array when it was cancelled. Older releases did not count them.
+std::size_t tasks_dropped(const Ended& array) {
+  const auto* tasks = array.outcome->reason.coded->find("tasks");
+  const auto* count = tasks != nullptr ? std::get_if<double>(&tasks->value) : nullptr;
+  return count != nullptr ? static_cast<std::size_t>(*count) : 0;
+}
+
 }  // namespace
 
 bool is_task_of(const JobId& id, const JobId& array) {
@@ -85,11 +92,13 @@ JobView ArrayViews::view(Now now, const Origin::Job& job) const {
   auto view = views_.view(now, job);
   const auto& array = job.record.id;
   if (view.array_tasks_waiting > 0) view.array_counts["PENDING"] = view.array_tasks_waiting;
+  const auto* own = std::get_if<Ended>(&job.record.state);
+  const auto dropped = own ? tasks_dropped(*own) : 0;
+  if (dropped > 0) view.array_counts["CANCELLED"] = dropped;
   if (!origin_.has_tasks(array)) return view;
   TaskSum sum;
   sum.add("PENDING", job.record.array->tasks.size());
-  const auto* own = std::get_if<Ended>(&job.record.state);
-  if (own && own->outcome->state != FinalState::completed) sum.add(array, *own);  // cancelled before all were split off
+  if (own && own->outcome->state != FinalState::completed) sum.add(array, *own, std::max<std::size_t>(dropped, 1));
   const auto& jobs = origin_.jobs();
   for (auto task = jobs.upper_bound(array); task != jobs.end() && is_task_of(task->first, array); ++task) {
     const auto* ended = std::get_if<Ended>(&task->second.record.state);
@@ -97,6 +106,8 @@ JobView ArrayViews::view(Now now, const Origin::Job& job) const {
       sum.add(task->first, *ended);
     } else {
       sum.add(views_.state_of(task->second));
+      if (task->second.record.held && view.next.code != ReasonCode::next_release)
+        view.next = {ReasonCode::next_release, {{"job", view.id_text}}};
     }
   }
   sum.describe(view);

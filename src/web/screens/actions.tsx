@@ -1,16 +1,24 @@
 // Cancel, hold and release. What can't be undone, and whatever concerns several jobs, asks first.
-import { useEffect, useRef, useState } from "preact/hooks";
 import { post, report } from "../api";
+import { sum } from "../capacity";
+import { Guarded } from "../parts/guarded";
 import { refresh, state, tell } from "../state";
-import { sentence, t } from "../text";
+import { amount, listed, sentence, t } from "../text";
 import type { Job, Reason } from "../types";
 
 type Act = "cancel" | "hold" | "release";
 
-const fits: Record<Act, (job: Job) => boolean> = {
-  hold: (job) => job.state === "PENDING" && job.reason_code !== "held",
-  release: (job) => job.reason_code === "held" || Boolean(job.array_counts?.PENDING),
-  cancel: (job) => !job.outcome,
+const liveStates = ["PENDING", "CONFIGURING", "RUNNING", "COMPLETING", "UNKNOWN"];
+
+function tasksIn(job: Job, states: string[]): number {
+  return job.array_counts ? sum(states, (each) => job.array_counts![each] ?? 0) : Number(states.includes(job.state));
+}
+
+// How many jobs an act concerns: each task of an array is one.
+const concerned: Record<Act, (job: Job) => number> = {
+  hold: (job) => (job.reason_code === "held" ? 0 : tasksIn(job, ["PENDING"])),
+  release: (job) => (["next_release", "next_results"].includes(job.next_code) ? tasksIn(job, ["PENDING"]) : 0),
+  cancel: (job) => (job.outcome ? 0 : tasksIn(job, liveStates)),
 };
 
 export function isMine(job: Job): boolean {
@@ -18,53 +26,26 @@ export function isMine(job: Job): boolean {
   return job.origin === me.site && (me.role === "operator" || (me.role === "user" && job.user === me.user));
 }
 
-function carryOut(act: Act, jobs: string[]): void {
-  post<{ done: string[]; failed: Reason[] }>("jobs/actions", { act, jobs }).then(({ done, failed }) => {
-    const undo =
-      act === "cancel" || done.length === 0 ? undefined : () => carryOut(act === "hold" ? "release" : "hold", done);
-    tell(
-      [t(`done_${act}`, done.length), ...failed.slice(0, 3).map((each) => sentence(each.code, each.values))].join(" "),
-      undo,
-    );
+function carryOut(act: Act, counts: Map<string, number>): void {
+  post<{ done: string[]; failed: Reason[] }>("jobs/actions", { act, jobs: [...counts.keys()] }).then((answer) => {
+    const done = new Map(answer.done.map((id) => [id, counts.get(id)!]));
+    const undo = () => carryOut(act === "hold" ? "release" : "hold", done);
+    const problems = answer.failed.slice(0, 3).map((each) => sentence(each.code, each.values));
+    const text = [t(`done_${act}`, amount(sum([...done.values()], Number))), ...problems].join(" ");
+    tell(text, act === "cancel" || done.size === 0 ? undefined : undo);
     refresh();
   }, report);
 }
 
+// Only those that concern one of the jobs.
 export function Actions({ jobs }: { jobs: Job[] }) {
-  const [asked, ask] = useState<{ act: Act; ids: string[] } | null>(null);
-  const dialog = useRef<HTMLDialogElement>(null);
-  useEffect(() => dialog.current?.showModal(), [asked]);
-  return (
-    <>
-      {(Object.keys(fits) as Act[]).map((act) => {
-        const ids = jobs.filter(fits[act]).map((job) => job.id);
-        return (
-          <button
-            disabled={ids.length === 0}
-            onClick={() => (act === "cancel" || ids.length > 1 ? ask({ act, ids }) : carryOut(act, ids))}
-          >
-            {t(act)}
-          </button>
-        );
-      })}
-      {asked && (
-        <dialog ref={dialog} aria-labelledby="question" onClose={() => ask(null)}>
-          <h2 id="question">{t(`confirm_${asked.act}`, asked.ids.length)}</h2>
-          <p>{asked.ids.join(", ")}</p>
-          <div class="row">
-            <button onClick={() => dialog.current?.close()}>{t("keep")}</button>
-            <button
-              class="primary"
-              onClick={() => {
-                dialog.current?.close();
-                carryOut(asked.act, asked.ids);
-              }}
-            >
-              {t(asked.act)} ({asked.ids.length})
-            </button>
-          </div>
-        </dialog>
-      )}
-    </>
-  );
+  const button = (act: Act) => {
+    const counts = new Map(jobs.filter(concerned[act]).map((job) => [job.id, concerned[act](job)]));
+    const run = () => carryOut(act, counts);
+    if (counts.size === 0) return null;
+    if (act !== "cancel" && counts.size === 1) return <button onClick={run}>{t(act)}</button>;
+    const question = t(`confirm_${act}`, amount(sum(jobs, concerned[act])));
+    return <Guarded label={t(act)} question={question} detail={listed([...counts.keys()])} run={run} />;
+  };
+  return <>{(Object.keys(concerned) as Act[]).map(button)}</>;
 }

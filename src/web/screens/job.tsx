@@ -1,66 +1,138 @@
-// One job: why it waits and until when, where it runs, and what it has made.
+// One job: why it waits and until when, its log and results, and last how its site was chosen.
 import { download, get, report, useAnswer } from "../api";
-import { Bids, Panel, Pending, State, Table } from "../parts";
+import { Figure, Panel, Pending, State, Table } from "../parts";
+import { Bids } from "../parts/bids";
+import { Icon } from "../parts/icon";
 import { imageOf } from "../script";
 import { state } from "../state";
-import { bytes, cost, moment, sentence, siteName, span, t, type Text } from "../text";
+import { amount, bytes, cost, moment, sentence, siteName, span, t } from "../text";
 import type { Entry, Job, Why } from "../types";
 import { Actions, isMine } from "./actions";
 import { JobTable, Notify, whyOf } from "./jobs";
 import { Log } from "./log";
+import { Phases, TaskCounts } from "./phases";
+import { Steps } from "./steps";
 
-function Phases({ job }: { job: Job }) {
-  const phases: [Text, unknown, string][] = [
-    ["submitted", true, moment(job.submitted)],
-    ["placed", job.host, siteName(job.host)],
-    ["filesTravel", job.host && !["staging_in", "bidding", "files_port_closed"].includes(job.reason_code!), ""],
-    ["started", job.started, job.started ? `${moment(job.started)} ${job.where}` : ""],
-    ["finished", job.ended, moment(job.ended)],
-    ["resultsHome", job.started && job.outputs_home, ""],
-  ];
-  const current = job.outputs_home ? -1 : phases.findIndex(([, done]) => !done);
+function Facts({ job }: { job: Job }) {
+  const { request, outcome, cost: money } = job;
+  const gpus = request.nodes * request.accelerators_per_node;
   return (
-    <ol class="phases">
-      {phases.map(([name, done, detail], i) => (
-        <li class={done ? "done" : ""} aria-current={i === current ? "step" : undefined}>
-          {t(name)}
-          <small>{detail}</small>
-        </li>
+    <dl class="facts">
+      <Figure label="user">{job.user}</Figure>
+      {job.host && <Figure label="host">{`${siteName(job.host)} ${job.where}`}</Figure>}
+      {request.nodes > 1 && <Figure label="nodes">{amount(request.nodes)}</Figure>}
+      {gpus > 0 && <Figure label="gpus">{`${amount(gpus)} ${request.models.join(" / ")}`}</Figure>}
+      <Figure label="cores">{amount(request.nodes * request.cores_per_node)}</Figure>
+      <Figure label="timeLimit">{span(job.time_limit_s)}</Figure>
+      {imageOf(job) && <Figure label="image">{imageOf(job).replace(/(@sha256:.{12}).*/, "$1")}</Figure>}
+      {outcome && job.started && (
+        <>
+          <Figure label="ranFor">{span(outcome.elapsed_s)}</Figure>
+          <Figure label="memoryPeak">{bytes(outcome.memory_peak_bytes)}</Figure>
+          <Figure label="exitCode">{outcome.exit_code}</Figure>
+        </>
+      )}
+      {money && <Figure label={outcome ? "cost" : "costSoFar"}>{cost(money.amount, money.currency)}</Figure>}
+      {Number(money?.set_aside) > 0 && <Figure label="setAside">{cost(money!.set_aside, money!.currency)}</Figure>}
+      {money?.budget && <Figure label="budget">{money.budget}</Figure>}
+      {job.age_s > 30 && <Figure label="age">{span(job.age_s)}</Figure>}
+    </dl>
+  );
+}
+
+function Summary({ job, queue_code, queue_values }: Why) {
+  const next = { code: job.next_code, values: job.next_values };
+  const why = whyOf(job, false);
+  return (
+    <section>
+      <div class="heading">
+        <h2>
+          <bdi>{job.name}</bdi> <State of={job.state} />
+        </h2>
+        {isMine(job) && (
+          <div class="row">
+            <Actions jobs={[job]} />
+            <a class="button" href={`#/new?again=${job.id}`}>
+              {t("again")}
+            </a>
+            {!job.outcome && <Notify />}
+          </div>
+        )}
+      </div>
+      <div class="outlook" aria-live="polite">
+        {why && <p class="lead">{why}</p>}
+        {job.state === "PENDING" && job.host && !job.expected_start && <p class="faint">{t("noEstimate")}</p>}
+        {job.state === "PENDING" && <p class="faint">{sentence(queue_code, queue_values)}</p>}
+        {next.code !== "none" && <p>{t("whatNext", sentence(next.code, next.values))}</p>}
+      </div>
+      <div class="row">{(isMine(job) || state.me!.role === "operator") && <Steps reason={next} job={job} />}</div>
+      {job.array_counts ? <TaskCounts counts={job.array_counts} /> : <Phases job={job} />}
+      <Facts job={job} />
+    </section>
+  );
+}
+
+function DownloadAll({ job }: { job: Job }) {
+  return (
+    <button onClick={() => download(`jobs/${job.id}/download`, `${job.id}.tar`).catch(report)}>
+      <Icon of="download" /> {t("downloadAll")}
+    </button>
+  );
+}
+
+function Losses({ job }: { job: Job }) {
+  return (
+    <>
+      {!!job.outcome?.conflicts && <p class="problem">{t("conflicts", job.outcome.conflicts)}</p>}
+      {job.outcome?.missing.files.map((file) => (
+        <p class="problem">{t("missing", file.path, sentence(file.why_code, file.why_values))}</p>
       ))}
-    </ol>
+    </>
   );
 }
 
-function Cost({ job }: { job: Job }) {
-  if (!job.cost) return null;
-  const { amount, currency, budget, set_aside } = job.cost;
-  return (
-    <p>
-      {t(job.outcome ? "cost" : "costSoFar")}: <strong>{cost(amount, currency)}</strong>
-      {Number(set_aside) > 0 && ` · ${t("setAside")}: ${cost(set_aside, currency)}`}
-      {budget && ` · ${t("budget")}: ${budget}`}
-    </p>
-  );
-}
-
+// The log has a panel of its own.
 function Results({ job, entries }: { job: Job; entries?: Entry[] }) {
-  const save = (name: string, query = "") => download(`jobs/${job.id}/download${query}`, name).catch(report);
-  const files = entries?.filter((entry) => entry.kind === "file") ?? [];
+  const files = entries?.filter((entry) => entry.kind === "file" && !/^\.hansa\/std(out|err)$/.test(entry.path)) ?? [];
+  const saveOne = (path: string) =>
+    download(`jobs/${job.id}/download?path=${encodeURIComponent(path)}`, path.split("/").pop()!).catch(report);
   const cells = ({ path, size_bytes }: Entry) => [
-    <button class="link" onClick={() => save(path.split("/").pop()!, `?path=${encodeURIComponent(path)}`)}>
+    <button class="link" onClick={() => saveOne(path)}>
       {path.replace(/^\.hansa\//, "")}
     </button>,
     bytes(size_bytes ?? 0),
   ];
   return (
-    <Panel title="results">
+    <Panel title="results" tools={files.length > 0 && <DownloadAll job={job} />}>
       {job.submission.folder && <p>{t("resultsIn", job.submission.folder)}</p>}
-      {!!job.outcome?.conflicts && <p class="problem">{t("conflicts", job.outcome.conflicts)}</p>}
-      {job.outcome?.missing.files.map((file) => (
-        <p class="problem">{t("missing", file.path, sentence(file.why_code, file.why_values))}</p>
-      ))}
-      {files.length > 0 && <button onClick={() => save(`${job.id}.tar`)}>{t("downloadAll")}</button>}
-      <Table heads={["file", "size"]} rows={files} cells={cells} empty={entries ? "none" : "resultsLater"} />
+      <Losses job={job} />
+      <Table heads={["file", "size"]} rows={files} cells={cells} empty={entries ? "noResults" : "resultsLater"} />
+    </Panel>
+  );
+}
+
+function Tasks({ job }: { job: Job }) {
+  const hasResults = ["COMPLETED", "FAILED", "TIMEOUT", "OUT_OF_MEMORY"].some((each) => job.array_counts![each]);
+  return (
+    <>
+      <div class="heading">
+        <h2>{t("tasks")}</h2>
+        {isMine(job) && (hasResults || job.outcome) && <DownloadAll job={job} />}
+      </div>
+      <Losses job={job} />
+      {job.array_waiting && <p class="faint">{t("tasksWaiting", job.array_waiting.replace(/%.*/, ""))}</p>}
+      <JobTable filters={{ number: job.number, after: `${job.number}_`, arrays: "" }} />
+    </>
+  );
+}
+
+function Placement({ job, note }: Why) {
+  if (!note) return null;
+  const bids = note.sites.map((site) => ({ ...site, start_s: site.start, offers: site.start !== undefined }));
+  return (
+    <Panel title="bids">
+      <p class="faint">{t("decided", moment(note.at * 1000), sentence(note.how_code, note.how_values))}</p>
+      <Bids hours={job.time_limit_s / 3600} bids={bids} />
     </Panel>
   );
 }
@@ -79,63 +151,27 @@ async function readJob(id: string): Promise<Why & { entries?: Entry[] }> {
 export function JobScreen({ id }: { id: string }) {
   const answer = useAnswer(encodeURIComponent(id), readJob);
   if (!answer.value) return <Pending answer={answer} />;
-  const { job, note, entries, queue_code, queue_values } = answer.value;
-  const { request, outcome } = job;
+  const { job, entries } = answer.value;
+  const hasErrors = entries?.some((entry) => entry.path === ".hansa/stderr" && entry.size_bytes);
   return (
     <>
-      <section>
-        <h2>
-          <State of={job.state} /> <bdi>{job.name}</bdi> <span class="faint">{job.user}</span>
-        </h2>
-        <div class="outlook" aria-live="polite">
-          <p>
-            <strong>{whyOf(job)}</strong> {job.state === "PENDING" && !job.expected_start && t("noEstimate")}
-          </p>
-          {job.state === "PENDING" && <p class="faint">{sentence(queue_code, queue_values)}</p>}
-          {job.next_code !== "none" && <p>{t("whatNext", sentence(job.next_code, job.next_values))}</p>}
-          {outcome && job.started && (
-            <p>{t("used", outcome.exit_code, span(outcome.elapsed_s), bytes(outcome.memory_peak_bytes))}</p>
-          )}
-        </div>
-        <Cost job={job} />
-        {!job.array_counts && <Phases job={job} />}
-        <p class="faint">
-          {t("asks", request.nodes, request.cores_per_node, request.accelerators_per_node, span(job.time_limit_s))}
-          {imageOf(job) && ` · ${t("image")} ${imageOf(job).replace(/(@sha256:.{12}).*/, "$1")}`}
-          {job.age_s > 30 && ` · ${t("asOf", span(job.age_s))}`}
-        </p>
-        {isMine(job) && (
-          <div class="row">
-            <Actions jobs={[job]} />
-            <a class="button" href={`#/new?again=${job.id}`}>
-              {t("again")}
-            </a>
-            <Notify />
-          </div>
-        )}
-      </section>
+      <Summary {...answer.value} />
       {job.array_counts ? (
-        <>
-          <h2>{t("tasks")}</h2>
-          <JobTable filters={{ number: job.number, arrays: "" }} />
-        </>
+        <Tasks job={job} />
       ) : (
         <>
-          <Panel title="bids">
-            <p>{note ? t("decided", moment(note.at * 1000), sentence(note.how_code, note.how_values)) : t("noBids")}</p>
-            {note && (
-              <Bids
-                hours={job.time_limit_s / 3600}
-                bids={note.sites.map((site) => ({ ...site, start_s: site.start, offers: site.start !== undefined }))}
-              />
-            )}
-          </Panel>
           {isMine(job) && (
-            <div class="columns">
-              <Log id={job.id} run={job.started ? job.epoch : null} />
+            <div class="columns wide-narrow">
+              <Log
+                id={job.id}
+                run={job.started ? job.epoch : null}
+                hasEnded={Boolean(job.outcome)}
+                usualStream={job.state !== "COMPLETED" && hasErrors ? "stderr" : "stdout"}
+              />
               <Results job={job} entries={entries} />
             </div>
           )}
+          <Placement {...answer.value} />
         </>
       )}
     </>

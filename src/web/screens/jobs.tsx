@@ -21,10 +21,12 @@ export function jobsPath(filters: Record<string, string | number>): string {
   return `jobs?${new URLSearchParams(given.map(([name, value]) => [name, String(value)]))}`;
 }
 
-export function whyOf(job: Job): string {
-  const reason = sentence(job.reason_code, job.reason_values);
+export function whyOf(job: Job, withCounts = true): string {
+  const { also = [] } = job.reason_values ?? {};
+  const reason = job.reason_code === "tasks" ? sentence("none", { also }) : sentence(job.reason_code, job.reason_values);
   return [
-    job.array_counts && job.reason_code !== "tasks" && counts(job.array_counts),
+    withCounts && job.array_counts && counts(job.array_counts),
+    job.reason_code === "tasks" && job.next_code === "next_release" && sentence("held"),
     reason,
     job.expected_start && t("expected", moment(job.expected_start)),
   ]
@@ -44,6 +46,7 @@ export function JobTable({ filters, below }: { filters: Record<string, string | 
   const open = jobs.filter((job) => isMine(job) && !job.outcome);
   const chosen = open.filter((job) => ids.includes(job.id));
   const allChosen = open.length > 0 && chosen.length === open.length;
+  const showsUsers = jobs.some((job) => job.user !== state.me!.user);
   const cells = (job: Job) => [
     <span class="pick">
       <input
@@ -56,7 +59,7 @@ export function JobTable({ filters, below }: { filters: Record<string, string | 
       <a href={`#/jobs/${job.id}`}>{job.id}</a>
     </span>,
     job.name,
-    job.user,
+    ...(showsUsers ? [job.user] : []),
     <State of={job.state} />,
     whyOf(job),
     siteName(job.host),
@@ -66,20 +69,22 @@ export function JobTable({ filters, below }: { filters: Record<string, string | 
   return (
     <>
       <section>
-        <div class="row">
-          <label class="pick">
-            <input
-              type="checkbox"
-              checked={allChosen}
-              onChange={() => select(allChosen ? [] : open.map((job) => job.id))}
-            />
-            {t("selectAll")}
-          </label>
-          <Actions jobs={chosen} />
-          <span class="faint">{t("selected", chosen.length)}</span>
-        </div>
+        {open.length > 0 && (
+          <div class="row selection">
+            <label class="pick">
+              <input
+                type="checkbox"
+                checked={allChosen}
+                onChange={() => select(allChosen ? [] : open.map((job) => job.id))}
+              />
+              {t("selectAll")}
+            </label>
+            {chosen.length > 0 && <span class="faint">{t("selected", chosen.length)}</span>}
+            <Actions jobs={chosen} />
+          </div>
+        )}
         <Table
-          heads={["job", "name", "user", "state", "why", "site", "submitted", "cost"]}
+          heads={["job", "name", ...(showsUsers ? ["user" as const] : []), "state", "details", "site", "submitted", "cost"]}
           rows={jobs}
           id={(job) => job.id}
           cells={cells}

@@ -1,74 +1,98 @@
-// The end of a job's log, while it grows.
+// A job's log: its end while it grows, a search through all of it, and its download.
 import { useEffect, useLayoutEffect, useRef, useState } from "preact/hooks";
-import { pause, request } from "../api";
-import { Choice, Panel } from "../parts";
-import { t } from "../text";
+import { pause, report, save } from "../api";
+import { follow, piecesOf, search, type Matches, type Tail } from "../log_reader";
+import { Choice, Field, Panel } from "../parts";
+import { Icon } from "../parts/icon";
+import { amount, t } from "../text";
 
-const keptBytes = 100_000;
-
-async function follow(path: string, signal: AbortSignal, show: (text: string) => void): Promise<void> {
-  const read = async (offset: number, wait = 0) => {
-    const response = await request(`${path}&offset=${offset}&wait=${wait}`, { signal, cache: "no-store" });
-    return { bytes: await response.arrayBuffer(), complete: response.headers.get("X-Hansa-Complete") === "true" };
-  };
-  // A host does not say how long a log is: steps double until one is too long, and then halve.
-  const nearEnd = async (offset: number) => {
-    for (let step = keptBytes, grows = true; step >= keptBytes; step = grows ? step * 2 : step / 2) {
-      if ((await read(offset + step + keptBytes)).bytes.byteLength > 0) offset += step;
-      else grows = false;
-    }
-    return offset;
-  };
-  const decoder = new TextDecoder();
-  for (let offset = 0, text = ""; !signal.aborted; await pause(200)) {
-    if (document.hidden) continue;
-    try {
-      const { bytes, complete } = await read(offset, 10);
-      offset += bytes.byteLength;
-      text = (text + decoder.decode(bytes, { stream: true })).slice(-keptBytes);
-      show(text.length === keptBytes ? `${t("logCut")}\n${text}` : text);
-      if (complete && bytes.byteLength === 0) return;
-      if (bytes.byteLength === 0) await pause(1000);
-      if (bytes.byteLength > keptBytes) offset = await nearEnd(offset);
-    } catch (error) {
-      if (!signal.aborted) show(`${text}\n${(error as Error).message}`);
-      await pause(3000);
-    }
-  }
+function Lines({ tail }: { tail: Tail }) {
+  return (
+    <>
+      {tail.isCut && <div class="remark">{t("logCut")}</div>}
+      {tail.lines.map((line) => (
+        <div>{line.map((span) => (span.style ? <span class={span.style}>{span.text}</span> : span.text))}</div>
+      ))}
+    </>
+  );
 }
 
-// `run` changes when the job starts again.
-export function Log({ id, run }: { id: string; run: number | null }) {
-  const [stream, set] = useState("stdout");
-  const [text, show] = useState("");
-  const view = useRef<HTMLPreElement>(null);
+function Found({ matches, part }: { matches: Matches; part: string }) {
+  const pattern = new RegExp(`(${part.replace(/[\\^$.*+?()[\]{}|]/g, "\\$&")})`, "i");
+  return (
+    <>
+      {matches.found.map(({ number, text }) => (
+        <div>
+          <span class="remark">{`${number}  `.padStart(8)}</span>
+          {text.split(pattern).map((each, i) => (i % 2 ? <mark>{each}</mark> : each))}
+        </div>
+      ))}
+    </>
+  );
+}
+
+// Runs `task` for each new `key`, and ends the one before.
+function useTask<T>(key: string | null, task: (signal: AbortSignal, show: (value: T) => void) => Promise<void>) {
+  const [shown, show] = useState<{ key: string; value: T }>();
+  useEffect(() => {
+    if (key === null) return;
+    const end = new AbortController();
+    task(end.signal, (value) => show({ key, value })).catch((error) => end.signal.aborted || report(error));
+    return () => end.abort();
+  }, [key]);
+  return shown?.key === key ? shown.value : undefined;
+}
+
+// `run` changes when the job starts again, and is null before its start.
+export function Log(props: { id: string; run: number | null; hasEnded: boolean; usualStream: string }) {
+  const { id, run, hasEnded } = props;
+  const [chosen, setStream] = useState("");
+  const stream = chosen || props.usualStream;
+  const [part, setPart] = useState("");
+  const [isSaving, setSaving] = useState(false);
+  const path = `jobs/${id}/logs?stream=${stream}`;
+  const tail = useTask<Tail>(run === null ? null : `${path} ${run}`, (signal, show) => follow(path, signal, show));
+  const matches = useTask<Matches>(part ? `${path} ${run} ${hasEnded} ${part}` : null, async (signal, show) => {
+    await pause(300);
+    show(await search(path, signal, part));
+  });
+  const view = useRef<HTMLDivElement>(null);
   const box = view.current;
   const wasAtEnd = !box || box.scrollHeight - box.scrollTop - box.clientHeight < 20;
   useLayoutEffect(() => {
-    if (wasAtEnd) view.current!.scrollTop = view.current!.scrollHeight;
-  }, [text]);
-  useEffect(() => {
-    const end = new AbortController();
-    show("");
-    if (run !== null) follow(`jobs/${id}/logs?stream=${stream}`, end.signal, show);
-    return () => end.abort();
-  }, [stream, run]);
+    if (wasAtEnd && !part) view.current!.scrollTop = view.current!.scrollHeight;
+  }, [tail, part]);
+  const saveAll = async () => {
+    setSaving(true);
+    const pieces = [];
+    for await (const bytes of piecesOf(path, null)) pieces.push(new Blob([bytes]));
+    save(new Blob(pieces), `${id}.${stream}.log`);
+  };
+  const download = () =>
+    saveAll()
+      .catch(report)
+      .finally(() => setSaving(false));
+  const isEmpty = run === null || tail?.lines.every((line) => line.length === 0);
+  const counted = matches && t("matches", amount(matches.count), amount(matches.found.length));
   return (
     <Panel title="log">
-      <div class="row">
+      <div class="row filters">
         <Choice
           label="stream"
           value={stream}
-          set={set}
-          options={[
-            ["stdout", t("stdout")],
-            ["stderr", t("stderr")],
-          ]}
+          set={setStream}
+          options={(["stdout", "stderr"] as const).map((each) => [each, t(each)])}
         />
+        <Field label="searchLog" type="search" value={part} set={setPart} />
+        <button disabled={run === null || isSaving} onClick={download}>
+          <Icon of="download" /> {t("downloadLog")}
+        </button>
       </div>
-      <pre ref={view} class="log" role="log" aria-live="off" aria-label={t("log")} tabIndex={0}>
-        {text}
-      </pre>
+      <div ref={view} class="log" role="log" aria-live="off" aria-label={t("log")} tabIndex={0}>
+        {part ? matches && <Found matches={matches} part={part} /> : tail && <Lines tail={tail} />}
+        {!part && isEmpty && <div class="remark">{t(run === null && !hasEnded ? "logLater" : "logEmpty")}</div>}
+      </div>
+      <small role="status">{part ? (counted ?? t("loading")) : tail?.problem}</small>
     </Panel>
   );
 }

@@ -3,7 +3,7 @@ import { useState } from "preact/hooks";
 import { get, post, report, useAnswer } from "../api";
 import { Choice, Field, Panel, Pending, State, Table } from "../parts";
 import { refresh, state, tell } from "../state";
-import { amount, cost, moment, siteName, span, t, type Text } from "../text";
+import { amount, cost, listed, moment, siteName, span, t, type Text } from "../text";
 import type { Bill, Budget, Charge, Usage } from "../types";
 
 export function Budgets({ budgets }: { budgets: Budget[] }) {
@@ -17,7 +17,7 @@ export function Budgets({ budgets }: { budgets: Budget[] }) {
           {each.name} {each.low && <State of="budget_low" />}
         </span>,
         ...[each.balance, each.set_aside, each.available, each.charged].map((sum) => cost(sum, each.currency)),
-        each.members.join(", "),
+        listed(each.members),
       ]}
     />
   );
@@ -59,7 +59,7 @@ function NewBudget() {
 function TopUp({ names }: { names: string[] }) {
   const { field, send, typed } = useForm();
   const name = typed("budget") ?? names[0];
-  const body = { amount: typed("amount"), reference: typed("reference") };
+  const body = { amount: typed("amount")?.normalize("NFKC"), reference: typed("reference") };
   return (
     <form class="row filters" onSubmit={send(`budgets/${encodeURIComponent(name)}/entries`, body)}>
       <Choice {...field("budget")} value={name} options={names.map((each) => [each, each])} />
@@ -79,7 +79,7 @@ function Bills({ bills }: { bills: Bill[] }) {
         cells={(bill) => [
           bill.id,
           ...[bill.total, bill.objected, bill.paid].map((sum) => cost(sum, bill.currency)),
-          [bill.host_owner.signed_at && bill.host, bill.origin_owner.signed_at && bill.origin].filter(Boolean).join(", "),
+          listed([bill.host_owner.signed_at && bill.host, bill.origin_owner.signed_at && bill.origin].map(siteName).filter(Boolean)),
         ]}
       />
     </Panel>
@@ -121,7 +121,7 @@ export function Money() {
       </Panel>
       <Panel title="latestCharges">
         <Table
-          heads={["job", "user", "budget", "host", "finished", "billedTime", "amount"]}
+          heads={["job", "user", "budget", "host", "endTime", "billedTime", "amount"]}
           rows={charges}
           cells={(each) => [
             each.job,

@@ -1,133 +1,121 @@
 // A new job: form and script side by side, and the offers for it, renewed at each pause in typing.
 import { useEffect, useMemo, useState } from "preact/hooks";
-import { fetchingMs, get, post, report, request, useAnswer } from "../api";
-import { Bids, Choice, Field, Panel, Pending } from "../parts";
-import { imageOf, offersFor, option, parts, quoted, readScript, withOptions } from "../script";
-import { originalOf, type Original } from "../script_bytes";
-import { place, state } from "../state";
-import { bytes, span, t, word } from "../text";
-import type { Entry, Job } from "../types";
-import { openPools } from "./sites";
+import { fetchingMs, post, report, useAnswer } from "../api";
+import { sum } from "../capacity";
+import { blank, draftOf, setDraft, setFile, theDraft, type Draft } from "../draft";
+import { Panel, Pending } from "../parts";
+import { Bids } from "../parts/bids";
+import { Guarded } from "../parts/guarded";
+import { Icon } from "../parts/icon";
+import { offersFor, option, parts, readScript, withOptions } from "../script";
+import { originalOf } from "../script_bytes";
+import { place, redraw, tell } from "../state";
+import { amount, bytes, t } from "../text";
+import { upload } from "../upload";
+import { JobFields, mainFields, moreFields } from "./job_fields";
 
-interface Draft {
-  script: string;
-  original?: Original;
-  inputs: { entries: Entry[] };
-  arguments?: string[];
-  environment?: Record<string, string>;
-  workdir?: string;
-}
+const filesShown = 20;
 
-const blank: Draft = { script: "#!/bin/bash\n#HANSA --time 1h\n", inputs: { entries: [] } };
+// It goes on while other screens are shown.
+let uploading: { sent: number; all: number } | null = null;
+addEventListener("beforeunload", (event) => uploading && event.preventDefault());
 
-async function upload(file: File): Promise<Entry> {
-  const pieceBytes = 4 << 20;
-  const chunks: string[] = [];
-  for (let at = 0; at < file.size; at += pieceBytes) {
-    const response = await request("files", { method: "POST", body: file.slice(at, at + pieceBytes), signal: null });
-    chunks.push(...(await response.json()).chunks);
-  }
-  return { path: file.name, kind: "file", mode: "0755", size_bytes: file.size, chunks };
-}
-
-// What its command line had added to its script becomes lines of the script.
-async function draftOf(id: string): Promise<Draft> {
-  const [job, { outputs, script_base64, ...source }] = await Promise.all([
-    get<Job>(`jobs/${id}`),
-    get<Required<Omit<Draft, "original">> & { outputs: string[]; script_base64?: string }>(`jobs/${id}/source`),
-  ]);
-  const original = script_base64 ? originalOf(script_base64) : undefined;
-  const text =
-    original?.text || source.script || `#!/bin/bash\n${source.arguments.splice(0).map(quoted).join(" ")}\n`;
-  const own = (await readScript(text)).job.resources;
-  const { nodes, cores_per_node, accelerators_per_node, memory_bytes_per_node, models } = job.request;
-  const [head, commands] = parts(
-    withOptions(text, {
-      name: job.name,
-      time: job.time_limit_s % 60 ? `${job.time_limit_s}s` : `${job.time_limit_s / 60}m`,
-      gpu: models.join(","),
-      image: imageOf(job),
-      ...(own.nodes !== nodes && { nodes: String(nodes) }),
-      ...(own.cores_per_node !== cores_per_node && { cpus: String(cores_per_node) }),
-      ...((own.accelerators_per_node ?? 0) !== accelerators_per_node && {
-        gpus: String(nodes * accelerators_per_node),
-      }),
-      ...(memory_bytes_per_node > 0 && { mem: `${memory_bytes_per_node / 2 ** 20}M` }),
-    }),
-  );
-  const results = head.includes("#HANSA --output")
-    ? []
-    : outputs.map((pattern) => `#HANSA --output ${quoted(pattern)}\n`);
-  return { ...source, original, script: head + results.join("") + commands };
-}
-
-export function NewJob() {
-  const kept = `draft of ${state.me!.user}`; // through a reload, and an expired sign-in
-  const { again, ...wanted } = Object.fromEntries(place().query);
-  const [draft, setDraft] = useState(() => {
-    const known = Object.entries(wanted).filter(([name, value]) => /^[a-z]+$/.test(name) && /^[\w-]+$/.test(value));
-    return {
-      ...blank,
-      script:
-        known.length > 0
-          ? withOptions(blank.script, Object.fromEntries(known))
-          : (sessionStorage.getItem(kept) ?? blank.script),
+async function addFiles(files: File[]): Promise<void> {
+  const progress = (uploading = { sent: 0, all: sum(files, (file) => file.size) });
+  redraw();
+  for (const file of files) {
+    const before = progress.sent;
+    const show = (sent: number) => {
+      progress.sent = before + sent;
+      redraw();
     };
-  });
-  const [busy, setBusy] = useState(false);
-  const { script } = draft;
+    await upload(file, show).then(
+      (entry) => setFile(file.name, entry),
+      (error) => tell(t("notUploaded", file.name, error.message)),
+    );
+  }
+  uploading = null;
+  redraw();
+}
+
+function Files({ draft }: { draft: Draft }) {
+  const entries = draft.fields.inputs.entries.filter((entry) => entry.kind !== "folder");
+  const pick = ({ currentTarget }: { currentTarget: HTMLInputElement }) => {
+    addFiles([...currentTarget.files!]);
+    currentTarget.value = "";
+  };
+  return (
+    <div class="row" role="group" aria-label={t("files")}>
+      <label class="button">
+        <Icon of="upload" /> {t("addFiles")}
+        <input type="file" multiple disabled={Boolean(uploading)} onChange={pick} />
+      </label>
+      {entries.slice(0, filesShown).map((entry) => (
+        <span class="chip">
+          {t("fileAndSize", entry.path, bytes(entry.size_bytes ?? 0))}
+          <button type="button" aria-label={t("remove", entry.path)} onClick={() => setFile(entry.path)}>
+            ×
+          </button>
+        </span>
+      ))}
+      {entries.length > filesShown && t("moreFiles", amount(entries.length - filesShown))}
+      {uploading && (
+        <span class="row">
+          <progress aria-label={t("files")} value={uploading.sent} max={uploading.all} />
+          {t("uploading", bytes(uploading.sent), bytes(uploading.all))}
+        </span>
+      )}
+    </div>
+  );
+}
+
+// "?again=JOB" or "?gpus=8" begins a draft. The address then loses it, so that a reload keeps what was changed since.
+function useBeginning(): boolean {
+  const query = String(place().query);
   useEffect(() => {
-    if (again) draftOf(encodeURIComponent(again)).then(setDraft, report);
-  }, [again]);
+    if (!query) return;
+    const { again, ...wanted } = Object.fromEntries(place().query);
+    const known = Object.entries(wanted).filter(([name, value]) => /^[a-z]+$/.test(name) && /^[\w-]+$/.test(value));
+    const offered = { ...blank, script: withOptions(blank.script, Object.fromEntries(known)) };
+    (again ? draftOf(encodeURIComponent(again)) : Promise.resolve(offered)).then(setDraft, report).finally(() => {
+      if (String(place().query) === query) history.replaceState(null, "", "#/new");
+      redraw();
+    });
+  }, [query]);
+  return Boolean(query);
+}
+
+async function submit(draft: Draft, key: string): Promise<void> {
+  const { job } = await readScript(draft.script, draft.originalBase64 ? originalOf(draft.originalBase64) : undefined);
+  const environment = { ...draft.fields.environment, ...job.environment };
+  const body = { outputs: ["*"], ...draft.fields, ...job, environment };
+  const { id } = await post<{ id: string }>("jobs", body, { "Idempotency-Key": key }, fetchingMs);
+  location.hash = `#/jobs/${id}`;
+  setDraft(blank);
+}
+
+function Form({ draft }: { draft: Draft }) {
+  const { script, originalBase64 } = draft;
+  const [isSending, setSending] = useState(false);
+  const [hasMore] = useState(moreFields.some((field) => option(script, field.option)));
   const offers = useAnswer(script, offersFor, 400);
   const key = useMemo(() => crypto.getRandomValues(new Uint32Array(4)).join("-"), [draft]); // guards a double click
-
-  const setScript = (text: string) => {
-    setDraft((last) => ({ ...last, script: text }));
-    sessionStorage.setItem(kept, text);
-  };
-  const setFile = (path: string, ...entry: Entry[]) =>
-    setDraft((last) => ({
-      ...last,
-      inputs: { ...last.inputs, entries: [...last.inputs.entries.filter((each) => each.path !== path), ...entry] },
-    }));
-  const work = (task: () => Promise<void>) => {
-    setBusy(true);
-    task()
-      .catch(report)
-      .finally(() => setBusy(false));
-  };
-  const addFiles = (files: File[]) =>
-    work(async () => {
-      for (const file of files) setFile(file.name, await upload(file));
-    });
-  const submit = (event: Event) => {
+  const encoding = useMemo(() => originalBase64 && originalOf(originalBase64).encoding, [originalBase64]);
+  const send = (event: Event) => {
     event.preventDefault();
-    work(async () => {
-      const { job } = await readScript(script, draft.original);
-      const environment = { ...draft.environment, ...job.environment };
-      const { id } = await post<{ id: string }>(
-        "jobs",
-        { outputs: ["*"], ...draft, script: undefined, original: undefined, ...job, environment },
-        { "Idempotency-Key": key },
-        fetchingMs,
-      );
-      sessionStorage.removeItem(kept);
-      location.hash = `#/jobs/${id}`;
-    });
+    setSending(true);
+    submit(draft, key)
+      .catch(report)
+      .finally(() => setSending(false));
   };
-
-  const of = (name: string) => ({
-    value: option(script, name),
-    set: (value: string) => setScript(withOptions(script, { [name]: value })),
-  });
-  const read = offers.value?.job.resources;
+  const setScript = (text: string) => setDraft({ ...theDraft(), script: text });
+  const edited = { script, setScript, reading: offers.value };
   const [head, commands] = parts(script);
-  const models = [...new Set([option(script, "gpu"), ...openPools().map((pool) => pool.model)])].filter(Boolean);
+  const lacking = offers.value?.inputs.filter((path) => !draft.fields.inputs.entries.some((each) => each.path === path));
   return (
-    <form onSubmit={submit}>
-      <div class="columns">
-        <section>
+    <form onSubmit={send}>
+      <div class="columns wide-narrow">
+        <section class="stack">
           <label>
             {t("command")}
             <textarea
@@ -139,101 +127,38 @@ export function NewJob() {
               onInput={(event) => setScript(head + event.currentTarget.value)}
             />
           </label>
-          <div class="row" role="group" aria-label={t("files")}>
-            <label class="button">
-              {t("addFiles")}
-              <input
-                type="file"
-                multiple
-                onChange={(event) => {
-                  addFiles([...event.currentTarget.files!]);
-                  event.currentTarget.value = "";
-                }}
-              />
-            </label>
-            {draft.inputs.entries.slice(0, 20).map((entry) => (
-              <span>
-                {entry.path} ({bytes(entry.size_bytes ?? 0)}){" "}
-                <button type="button" aria-label={t("remove", entry.path)} onClick={() => setFile(entry.path)}>
-                  ×
-                </button>
-              </span>
-            ))}
-            {busy && t("uploading")}
-          </div>
-          <div class="fields">
-            <Field
-              label="gpus"
-              type="number"
-              min={0}
-              placeholder={String((read?.accelerators_per_node ?? 0) * (read?.nodes ?? 1))}
-              {...of("gpus")}
-            />
-            <Choice
-              label="model"
-              options={[["", t("anyModel")], ...models.map((model) => [model, model])]}
-              {...of("gpu")}
-            />
-            <Field label="image" placeholder="python:3.12" {...of("image")} />
-            <Field label="limit" placeholder={read?.time_limit_s ? span(read.time_limit_s) : ""} {...of("time")} />
-            <Choice
-              label="prefer"
-              options={["fastest", "cheapest", "local"].map((each) => [each, word(each)])}
-              {...of("prefer")}
-              value={option(script, "prefer") || "fastest"}
-            />
-          </div>
-          <details>
+          <Files draft={draft} />
+          {draft.folder && <p class="band warning">{t("folderStays", draft.folder)}</p>}
+          <JobFields fields={mainFields} {...edited} />
+          <details open={hasMore}>
             <summary>{t("more")}</summary>
-            <div class="fields">
-              <Field label="name" placeholder={offers.value?.job.name} {...of("name")} />
-              <Field label="outputs" placeholder="*" {...of("output")} />
-              <Field label="nodes" type="number" min={1} placeholder={String(read?.nodes ?? 1)} {...of("nodes")} />
-              <Field
-                label="cores"
-                type="number"
-                min={1}
-                placeholder={String(read?.cores_per_node ?? 1)}
-                {...of("cpus")}
-              />
-              <Field label="memory" {...of("mem")} />
-              <Field label="array" {...of("array")} />
-              <Field label="region" {...of("region")} />
-              <Field label="onlySites" {...of("sites")} />
-              <Field label="budget" {...of("account")} />
-            </div>
+            <JobFields fields={moreFields} {...edited} />
           </details>
-          <button class="primary" disabled={busy}>
-            {t("submit")}
-          </button>
         </section>
         <section>
           <label>
             {t("script")}
-            <textarea
-              rows={15}
-              spellcheck={false}
-              value={script}
-              onInput={(event) => setScript(event.currentTarget.value)}
-            />
+            <textarea rows={14} spellcheck={false} value={script} onInput={(event) => setScript(event.currentTarget.value)} />
           </label>
-          {draft.original && <p>{t("scriptNotUtf8", draft.original.encoding)}</p>}
-          <p class="faint">{t("scriptHelp")}</p>
+          {encoding && <p>{t("scriptNotUtf8", encoding)}</p>}
+          <small>{t("scriptHelp")}</small>
         </section>
       </div>
       <Panel title="offers" class={offers.key === script ? "" : "stale"}>
-        {offers.value ? <Bids bids={offers.value.quotes} hours={offers.value.hours} /> : <Pending answer={offers} />}
-        {offers.value?.warnings.map((warning) => (
-          <p>{warning}</p>
-        ))}
-        {offers.value?.inputs
-          .filter((path) => !draft.inputs.entries.some((entry) => entry.path === path))
-          .map((path) => (
-            <p>
-              {t("addFiles")}: {path}
-            </p>
-          ))}
+        {offers.value ? <Bids bids={offers.value.quotes} hours={offers.value.hours} unfolds /> : <Pending answer={offers} />}
+        {offers.value?.warnings.map((warning) => <p>{warning}</p>)}
+        {lacking?.map((path) => <p>{t("labelled", t("addFiles"), path)}</p>)}
       </Panel>
+      <div class="row">
+        <button class="primary large" disabled={isSending || Boolean(uploading)}>
+          {t("submit")}
+        </button>
+        <Guarded label={t("startOver")} question={t("confirmStartOver")} run={() => setDraft(blank)} />
+      </div>
     </form>
   );
+}
+
+export function NewJob() {
+  return useBeginning() ? <Pending answer={{}} /> : <Form draft={theDraft()} />;
 }

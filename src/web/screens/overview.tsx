@@ -1,40 +1,99 @@
 // For operators: is my site well, is a site lost, is there anything for me to do?
 import { get, useAnswer } from "../api";
-import { Figure, Panel, Pending, Table } from "../parts";
+import { sum } from "../capacity";
+import { Figure, Meter, Panel, Pending, Table } from "../parts";
+import { Chart } from "../parts/chart";
 import { state } from "../state";
 import { amount, bytes, moment, sentence, siteName, t, type Text, word } from "../text";
-import type { JobList, Sample, Status, Trust } from "../types";
-import { SiteTable, sum } from "./sites";
+import type { JobList, Reason, Sample, Status, Trust } from "../types";
+import { Federation } from "./federation";
+import { SiteTable } from "./sites";
+import { Resume, Steps } from "./steps";
 
-const dayMs = 86_400_000;
-
-// A minute is a line; where the daemon was down there is none.
-function Chart({ label, samples, of }: { label: Text; samples: Sample[]; of: Exclude<keyof Sample, "at"> }) {
-  const begin = Date.now() - dayMs;
-  const most = Math.max(0, ...samples.map((sample) => sample[of]));
-  const lines = samples.map(
-    (sample) =>
-      `M${Math.round((Date.parse(sample.at) - begin) / 60_000)} 100v-${1 + Math.round((98 * sample[of]) / (most || 1))}`,
-  );
-  return (
-    <figure>
-      <figcaption>{t("chart", t(label), amount(samples.at(-1)?.[of] ?? 0), amount(most))}</figcaption>
-      <svg viewBox="0 0 1446 100" preserveAspectRatio="none" aria-hidden>
-        <path d={lines.join("")} />
-      </svg>
-      <p class="axis faint">
-        <span>{moment(begin)}</span>
-        <span>{moment(begin + dayMs)}</span>
-      </p>
-    </figure>
-  );
-}
-
-function busy(accelerators: boolean): string {
+function unitsOf(accelerators: boolean): { busy: number; all: number } {
   const pools = (state.sites.get(state.me!.site)?.pools ?? []).filter(
     (pool) => pool.accelerators_per_node > 0 === accelerators,
   );
-  return `${amount(sum(pools, (pool) => pool.units - (pool.units_free ?? pool.units)))} / ${amount(sum(pools, (pool) => pool.units))}`;
+  return {
+    busy: sum(pools, (pool) => pool.units - (pool.units_free ?? pool.units)),
+    all: sum(pools, (pool) => pool.units),
+  };
+}
+
+function Advice({ reason }: { reason: Reason }) {
+  return (
+    <div class="heading">
+      <span>{sentence(reason.code, reason.values)}</span>
+      <span class="row">
+        <Steps reason={reason} />
+      </span>
+    </div>
+  );
+}
+
+// A site that takes no jobs, or soon won't, is not called well.
+function Condition({ status }: { status: Status }) {
+  const { draining, maintenance } = status;
+  const faults = status.problems.filter((each) => !each.warning);
+  const planned = maintenance && t(maintenance.until ? "maintenanceUntil" : "maintenanceFrom", ...timesOf(maintenance));
+  return (
+    <>
+      {faults.map((fault) => (
+        <div class="band problem">
+          <Advice reason={fault} />
+        </div>
+      ))}
+      {(draining || planned) && (
+        <div class="band warning heading">
+          <span>{[draining && t("isDraining"), planned].filter(Boolean).join(" ")}</span>
+          {state.me!.role === "operator" && <Resume />}
+        </div>
+      )}
+      {status.well && !draining && !planned && <p class="band good">{t("well")}</p>}
+    </>
+  );
+}
+
+function timesOf({ from, until }: NonNullable<Status["maintenance"]>): string[] {
+  return [moment(from), moment(until)];
+}
+
+function NeedsYou({ status, trust, unknown }: { status: Status; trust: Trust; unknown: number }) {
+  const tasks = [
+    ...status.problems.filter((each) => each.warning).map((each) => <Advice reason={each} />),
+    ...trust.sites
+      .filter((site) => site.votes_against > 0)
+      .map((site) => t("votes", siteName(site.site), site.votes_against, site.votes_needed)),
+    ...(unknown > 0 ? [<a href="#/jobs?state=UNKNOWN">{t("unknownJobs", unknown)}</a>] : []),
+  ];
+  if (tasks.length === 0) return null;
+  return (
+    <Panel title="needsYou">
+      <ul class="divided">
+        {tasks.map((task) => (
+          <li>{task}</li>
+        ))}
+      </ul>
+    </Panel>
+  );
+}
+
+function Events() {
+  return (
+    <Panel title="events">
+      <Table
+        heads={["time", "event", "job", "site"]}
+        rows={state.events}
+        empty="noEvents"
+        cells={(news) => [
+          moment(news.at),
+          word(news.kind),
+          news.job && <a href={`#/jobs/${news.job}`}>{news.job}</a>,
+          siteName(news.site),
+        ]}
+      />
+    </Panel>
+  );
 }
 
 export function Overview() {
@@ -48,58 +107,37 @@ export function Overview() {
   );
   if (!answer.value) return <Pending answer={answer} />;
   const [status, unknown, trust, { samples }] = answer.value;
-  const problems = (warning: boolean) =>
-    status.problems.filter((each) => each.warning === warning).map((each) => sentence(each.code, each.values));
-  const tasks = [
-    ...problems(true),
-    ...trust.sites
-      .filter((site) => site.votes_against > 0)
-      .map((site) => t("votes", site.site, site.votes_against, site.votes_needed)),
-    ...(unknown.total > 0 ? [<a href="#/jobs?state=UNKNOWN">{t("unknownJobs", unknown.total)}</a>] : []),
-  ];
+  const kinds = [
+    { label: "busyAccelerators", of: "accelerators_busy", ...unitsOf(true) },
+    { label: "busyCores", of: "cores_busy", ...unitsOf(false) },
+  ] as const;
+  const present = kinds.filter((kind) => kind.all > 0);
+  const chart = (label: Text, of: Exclude<keyof Sample, "at">, limit?: number) => (
+    <Chart title={t(label)} limit={limit} points={samples.map((each) => ({ at: Date.parse(each.at), value: each[of] }))} />
+  );
   return (
     <>
-      <p class={status.well ? "band" : "band problem"}>
-        {siteName(state.me!.site)} {status.region} · {status.well ? t("well") : problems(false).join("; ")}
-      </p>
+      <Condition status={status} />
       <dl class="cards">
-        <Figure label="busyAccelerators">{busy(true)}</Figure>
-        <Figure label="busyCores">{busy(false)}</Figure>
+        {present.map(({ label, busy, all }) => (
+          <Figure label={label}>
+            <Meter value={busy} max={all} />
+          </Figure>
+        ))}
         <Figure label="running">{amount(status.runs_here)}</Figure>
         <Figure label="waiting">{amount(status.jobs_pending)}</Figure>
         <Figure label="disk">{bytes(status.disk_free_bytes)}</Figure>
       </dl>
-      <Panel title="needsYou">
-        {tasks.length > 0 ? (
-          <ul>
-            {tasks.map((task) => (
-              <li>{task}</li>
-            ))}
-          </ul>
-        ) : (
-          <p class="faint">{t("none")}</p>
-        )}
-      </Panel>
-      <SiteTable />
+      <NeedsYou status={status} trust={trust} unknown={unknown.total} />
+      <Federation />
       <Panel title="day">
         <div class="columns">
-          <Chart label="busyAccelerators" samples={samples} of="accelerators_busy" />
-          <Chart label="busyCores" samples={samples} of="cores_busy" />
-          <Chart label="waiting" samples={samples} of="waiting" />
+          {present.map(({ label, of, all }) => chart(label, of, all))}
+          {chart("waiting", "waiting")}
         </div>
       </Panel>
-      <Panel title="events">
-        <Table
-          heads={["time", "events", "job", "site"]}
-          rows={state.events}
-          cells={(news) => [
-            moment(news.at),
-            word(news.kind),
-            news.job && <a href={`#/jobs/${news.job}`}>{news.job}</a>,
-            siteName(news.site),
-          ]}
-        />
-      </Panel>
+      <Events />
+      <SiteTable />
     </>
   );
 }

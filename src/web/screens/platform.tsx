@@ -1,14 +1,14 @@
 // A city's public platform: kinds of work with their price and wait, three offers, and what one has spent.
 import { useState } from "preact/hooks";
 import { get, useAnswer } from "../api";
+import { openPools, pflops, sum } from "../capacity";
 import { Figure, Panel, Pending } from "../parts";
 import { offersFor, withOptions } from "../script";
 import { state } from "../state";
-import { amount, cost, money, siteName, span, t, type Text, wait } from "../text";
+import { amount, cost, money, priced, siteName, span, t, type Text, wait } from "../text";
 import type { Bid, Budget, Usage } from "../types";
 import { JobTable } from "./jobs";
 import { Budgets } from "./money";
-import { openPools, pflops, sum } from "./sites";
 
 const kinds: [Text, Record<string, string>][] = [
   ["train", { gpus: "8", time: "8h" }],
@@ -36,20 +36,20 @@ export function Platform() {
   const [{ usage, this_month }, { budgets }, offers] = answer.value;
   const best = (kind: number, measure: (bid: Bid) => number) =>
     offers[kind]?.quotes.filter((bid) => bid.offers).sort((a, b) => measure(a) - measure(b))[0];
-  const summary = (bid?: Bid) => (bid ? t("offer", wait(bid.start_s!), money(bid.price_per_hour!)) : t("noOffer"));
+  const summary = (bid?: Bid) =>
+    bid ? t("offer", wait(bid.start_s!), priced(money(bid.price_per_hour!), bid.currency)) : t("noOffer");
   const spent = usage.filter((each) => each.month === this_month);
   return (
     <>
-      <p class="band">
-        {t("cityFree")}: <strong>{pflops(openPools())} PFLOPS</strong>
+      <p class="hero">
+        {t("cityFree")} <strong>{pflops(openPools())} PFLOPS</strong>
       </p>
       <div class="cards">
         {kinds.map(([name, options], i) => (
           <button aria-pressed={i === chosen} onClick={() => choose(i)}>
             <strong>{t(name)}</strong>
             <small>
-              {t(options.gpus ? "gpus" : "cores")}: {options.gpus ?? options.cpus} ·{" "}
-              {span(parseInt(options.time) * 3600)}
+              {t(options.gpus ? "gpusFor" : "coresFor", options.gpus ?? options.cpus, span(parseInt(options.time) * 3600))}
             </small>
             {summary(best(i, measures[0][1]))}
           </button>
@@ -72,9 +72,9 @@ export function Platform() {
                 {summary(bid)}
               </p>
               {bid && (
-                <p class="row">
+                <p class="heading">
                   <strong>
-                    {t("atMost")}: {money(bid.price_per_hour! * offers[chosen]!.hours)} {bid.currency}
+                    {t("labelled", t("atMost"), priced(money(bid.price_per_hour! * offers[chosen]!.hours), bid.currency))}
                   </strong>
                   <a
                     class="button primary"

@@ -1,26 +1,11 @@
+// What is free, by model and by site.
 import { useState } from "preact/hooks";
-import { Field, Panel, State, Table } from "../parts";
+import { openPools, pflops, stateOf, sum, takesJobs } from "../capacity";
+import { Field, Meter, Panel, State, Table } from "../parts";
 import { state } from "../state";
-import { amount, money, siteName, span, t, wait } from "../text";
-import type { Pool, Site } from "../types";
-
-export function sum<T>(items: T[], of: (item: T) => number): number {
-  return items.reduce((all, item) => all + of(item), 0);
-}
-
-function takesJobs(site: Site): boolean {
-  return ["alive", "suspect"].includes(site.state) && !site.draining;
-}
-
-export function openPools(): Pool[] {
-  return [...state.sites.values()].filter(takesJobs).flatMap((site) => site.pools);
-}
-
-export function pflops(pools: Pool[]): string {
-  return (["units_free", "units"] as const)
-    .map((units) => amount(sum(pools, (pool) => (pool[units] ?? 0) * pool.tflops_per_unit) / 1000, 1))
-    .join(" / ");
-}
+import { amount, listed, money, siteName, span, t, wait } from "../text";
+import type { Site } from "../types";
+import { Federation } from "./federation";
 
 export function Capacity() {
   const all = openPools();
@@ -31,9 +16,7 @@ export function Capacity() {
     const soonest = Math.min(...pools.map((pool) => pool.wait_small_s ?? Infinity));
     return [
       model || t("cores"),
-      <span>
-        <progress aria-hidden value={free} max={units} /> {amount(free)} / {amount(units)}
-      </span>,
+      <Meter value={free} max={units} />,
       model && pflops(pools),
       soonest < 1e8 ? wait(soonest) : "",
       money(Math.min(...pools.map((pool) => pool.price_per_unit_hour))),
@@ -55,21 +38,20 @@ export function SiteTable() {
   const [part, set] = useState("");
   const key = (site: Site) => `${site.self ? 0 : site.state === "alive" ? 2 : 1} ${site.region} ${site.site}`;
   const sites = [...state.sites.values()]
-    .filter((site) => `${siteName(site.site)} ${site.region}`.toLowerCase().includes(part.toLowerCase()))
+    .filter((site) => `${site.site} ${site.title} ${site.region}`.toLowerCase().includes(part.toLowerCase()))
     .sort((a, b) => (key(a) < key(b) ? -1 : 1));
   const cells = (site: Site) => [
-    siteName(site.site),
-    <State of={site.draining && site.state === "alive" ? "draining" : site.state} />,
+    <span>
+      {siteName(site.site)} <span class="faint">{siteName(site.site) === site.site ? site.title : site.site}</span>
+    </span>,
+    <State of={stateOf(site)} />,
     site.region,
-    site.self ? t("thisSite") : site.rtt_s && `${amount(site.rtt_s * 1000, 1)} ms`,
-    takesJobs(site) && site.pools.map((pool) => `${pool.pool} ${pool.units_free ?? "?"}/${pool.units}`).join(", "),
+    site.self ? t("thisSite") : site.rtt_s && t("milliseconds", amount(site.rtt_s * 1000, 1)),
+    takesJobs(site) && listed(site.pools.map((pool) => `${pool.pool}\u00a0${pool.units_free ?? "?"}/${pool.units}`)),
     !site.self && span(site.age_s),
   ];
   return (
-    <Panel title="sites">
-      <div class="row">
-        <Field label="findSite" type="search" value={part} set={set} />
-      </div>
+    <Panel title="allSites" tools={<Field label="findSite" type="search" value={part} set={set} />}>
       <Table heads={["site", "state", "region", "delay", "freeNow", "age"]} rows={sites} cells={cells} />
     </Panel>
   );
@@ -78,6 +60,7 @@ export function SiteTable() {
 export function Sites() {
   return (
     <>
+      <Federation />
       <Capacity />
       <SiteTable />
     </>

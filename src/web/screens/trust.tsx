@@ -16,7 +16,7 @@ function Check({ site }: { site: string }) {
   };
   return (
     <span>
-      <button aria-label={t("checkOf", site)} onClick={check}>
+      <button aria-label={t("checkOf", siteName(site))} onClick={check}>
         {t("check")}
       </button>{" "}
       <output>{result}</output>
@@ -81,7 +81,7 @@ export function TrustScreen() {
           cells={(site) => [
             siteName(site.site),
             word(site.standing),
-            site.sponsor,
+            siteName(site.sponsor),
             `${amount(site.promises_kept)} / ${amount(site.promises_broken)}`,
             moment(site.expires),
             site.self ? t("thisSite") : <Check site={site.site} />,

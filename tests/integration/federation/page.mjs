@@ -1,92 +1,20 @@
-// A user and an operator at the web page. test_page.py starts the sites.
+// A user and an operator at the web page. test_page.py starts the sites, and nginx before one of them.
 import assert from "node:assert/strict";
+import { execFileSync } from "node:child_process";
+import { createHash } from "node:crypto";
 import { readFileSync, writeFileSync } from "node:fs";
-import http from "node:http";
-import { createRequire } from "node:module";
+import { api, confirm, downloaded, fill, follow, inspect, inspectEveryScreen } from "./browser.mjs";
+import { open, page, press, run, sees, show, world } from "./browser.mjs";
 
-const world = JSON.parse(process.env.WORLD);
-const require = createRequire(`${world.build}/web/`);
-const browser = await require("playwright-core").chromium.launch({ executablePath: world.chromium });
-const faults = [];
 const markup = "<img src=x onerror=alert(1)>";
-const desk = { width: 1280, height: 800 };
-let page;
+const until = (mark) => `until [ -e ${world.witness}/${mark} ]; do sleep 0.1; done`;
+const release = (mark) => writeFileSync(`${world.witness}/${mark}`, "");
+const textsOf = (selector) => page.locator(selector).allInnerTexts();
+let stranded; // a job whose host is lost
 
-// Serves the site below /portal/ only.
-const proxy = http.createServer((request, response) => {
-  if (!request.url.startsWith("/portal/")) return response.writeHead(404).end();
-  const target = {
-    host: "127.0.0.1",
-    port: world.port,
-    path: request.url.slice(7),
-    method: request.method,
-    headers: request.headers,
-  };
-  const pass = (answer) => answer.pipe(response.writeHead(answer.statusCode, answer.headers));
-  request.pipe(http.request(target, pass).on("error", () => response.destroy()));
-});
-await new Promise((done) => proxy.listen(0, "127.0.0.1", done));
-
-async function open(address) {
-  page = await browser.newPage({ viewport: desk, locale: "en-GB" });
-  page.setDefaultTimeout(world.deadline);
-  page.on("pageerror", (error) => faults.push(error.message));
-  page.on("console", (line) => line.text().includes("Content Security") && faults.push(line.text()));
-  await page.addInitScript(() => {
-    window.shift = 0;
-    const add = (list) => list.getEntries().forEach((each) => (window.shift += each.hadRecentInput ? 0 : each.value));
-    new PerformanceObserver(add).observe({ type: "layout-shift" });
-    window.Notification = class {
-      static permission = "granted";
-      constructor(text) {
-        window.notice = text;
-      }
-    };
-  });
-  await page.goto(address);
-}
-
-const press = (name) => page.getByRole("button", { name, exact: true }).click();
-const follow = (name) => page.getByRole("link", { name, exact: true }).first().click();
-const fill = (name, text) => page.getByRole("textbox", { name }).fill(text);
-const sees = (text, where = "main") => page.locator(where, { hasText: text }).first().waitFor();
-
-// Light on a desk, dark on a phone.
-async function inspect(name) {
-  await page
-    .getByText(/Loading…|加载中/)
-    .first()
-    .waitFor({ state: "hidden" });
-  await page.evaluate(require("axe-core").source);
-  for (const [device, size] of [
-    ["phone", { width: 360, height: 740 }],
-    ["desk", desk],
-  ]) {
-    await page.setViewportSize(size);
-    await page.evaluate((dark) => document.documentElement.classList.toggle("dark", dark), device === "phone");
-    const { violations } = await page.evaluate(() => window.axe.run({ preload: false }));
-    faults.push(...violations.map((each) => `${name}, ${device}: ${each.id} at ${each.nodes[0].html}`));
-    if (await page.evaluate(() => document.documentElement.scrollWidth > innerWidth))
-      faults.push(`${name}, ${device}: too wide`);
-    await page.screenshot({
-      path: `${world.build}/screenshots/${name}-${device}.png`,
-      fullPage: true,
-      caret: "initial",
-    });
-  }
-}
-
-async function inspectEveryScreen(language) {
-  for (const link of await page.locator("header nav a").all()) {
-    await link.click();
-    await sees(await link.textContent(), "h1");
-    await inspect(`${(await link.getAttribute("href")).slice(2)}-${language}`);
-  }
-}
-
-const steps = {
-  async "a user signs in with a token, behind a path of a proxy"() {
-    await open(`http://127.0.0.1:${proxy.address().port}/portal/`);
+await run({
+  async "a user signs in with a token, behind a path of nginx"() {
+    await open(`http://127.0.0.1:${world.proxy}/portal/`);
     await page.getByLabel("Token").fill("wrong");
     await page.keyboard.press("Enter");
     await sees("this token is not known");
@@ -99,7 +27,7 @@ const steps = {
     await follow("New job");
     await fill(
       "What to run",
-      `echo '${markup}'\nuntil [ -e ${world.witness}/go ]; do sleep 0.1; done\ntr a-z A-Z < data.txt > result.txt; echo all-done\n`,
+      `echo '${markup}'\n${until("go")}\ntr a-z A-Z < data.txt > result.txt; echo all-done\n`,
     );
     await page
       .getByLabel("Add files")
@@ -108,7 +36,7 @@ const steps = {
     await sees("this site does not fetch 127.0.0.1:1/app");
     await fill("Image", "");
     await page.getByLabel("Accelerators").fill("8");
-    await sees(/taihu 太湖.*54\.40/, "tr");
+    await sees(/taihu.*54\.40/, "tr");
     await inspect("form");
   },
   async "the job moves to another site, and its log is shown as text"() {
@@ -116,13 +44,22 @@ const steps = {
     await sees("Running", "h2");
     await sees("taihu", ".phases");
     await sees("Cost so far");
-    await sees(markup, "pre");
+    await sees(markup, ".log");
     await inspect("running");
+  },
+  async "log and results come before the bids"() {
+    assert.deepEqual((await textsOf("h2")).slice(1), ["Log", "Results", "How its site was chosen"]);
+  },
+  async "the picture of the federation shows what is free, and the job that moved"() {
+    await follow("Sites");
+    await page.getByRole("img", { name: "jobs sent to taihu: 1" }).waitFor();
+    await sees("0/8 GPUs", ".node");
+    await sees("cn/east/test", ".legend");
+    await page.goBack();
   },
   async "the same job with a change says why it waits"() {
     await follow("Again with a change");
     await sees("data.txt (4 B)");
-    await page.getByText("More", { exact: true }).click();
     await fill("Name", markup);
     await press("Submit");
     await sees(markup, "h2");
@@ -134,9 +71,10 @@ const steps = {
     await sees("Held", ".outlook");
     await press("Undo");
     await sees("Released: 1");
-    await press("Cancel");
+    await press("Cancel job");
     await inspect("guard");
-    await press("Cancel (1)");
+    await press("Back");
+    await confirm("Cancel job");
     await sees("Cancelled", "h2");
     await press("Close");
   },
@@ -144,43 +82,135 @@ const steps = {
     await follow("My jobs");
     await inspect("mine");
     await follow("wujiang-1");
-    await sees(markup, "pre");
-    writeFileSync(`${world.witness}/go`, "");
-    await sees("all-done", "pre");
-    const [download] = await Promise.all([page.waitForEvent("download"), press("result.txt")]);
-    assert.equal(readFileSync(await download.path(), "utf8"), "SILK");
+    await sees(markup, ".log");
+    release("go");
+    await sees("all-done", ".log");
+    assert.equal(readFileSync(await downloaded("result.txt"), "utf8"), "SILK");
     assert.match(await page.evaluate(() => window.notice), /wujiang-1 has ended/);
     await press("中文");
     await sees("已完成", "h2");
+    assert.doesNotMatch((await textsOf(".phases"))[0], /taihu/);
+    await sees("太湖 智算", ".phases");
     await inspect("ended-zh");
   },
+  async "a time and a site are typed in Chinese, and a large file passes nginx and outlasts a reload"() {
+    const large = Buffer.alloc(5_000_001, "abcdefg");
+    await follow("新建作业");
+    await fill("运行命令", "sha256sum large.bin");
+    await page.getByLabel("时限").fill("");
+    await page.getByLabel("时限").pressSequentially("2小时");
+    await page.getByText("更多选项").click();
+    await fill("仅限这些站点", "吴江，太湖 智算");
+    assert.equal(await page.getByLabel("时限").inputValue(), "2小时");
+    await page.getByLabel("添加文件").setInputFiles({ name: "large.bin", mimeType: "text/plain", buffer: large });
+    await sees("large.bin", ".chip");
+    await page.reload();
+    await sees("large.bin（4.8 MiB）");
+    assert.match(await page.getByRole("textbox", { name: "脚本" }).inputValue(), /--time 2h\n#HANSA --sites wujiang,taihu/);
+    await inspect("form-zh");
+    await press("提交");
+    await sees(createHash("sha256").update(large).digest("hex"), ".log");
+    await sees("时限2小时", ".facts");
+    await press("English");
+  },
+  async "a proxy that refuses even small parts is named, and the site is not called lost"() {
+    await follow("New job");
+    await page.route("**/v1/files?*", (route) => route.fulfill({ status: 413, body: "<html>" }));
+    await page.getByLabel("Add files").setInputFiles({ name: "a.bin", mimeType: "text/plain", buffer: Buffer.from("a") });
+    await sees("a.bin was not uploaded. A proxy");
+    assert.doesNotMatch((await textsOf("main"))[0], /does not answer/);
+    await page.unrouteAll();
+    await press("Close");
+  },
+  async "a failed job shows where it stopped, and leaving no file is no fault"() {
+    await show("echo no such model >&2; exit 3", { outputs: ["*"] });
+    await sees("The job left no files");
+    assert.deepEqual(await textsOf(".lead"), ["Exit code 3"]);
+    await sees("Failed", ".phases.broken .stopped");
+    await sees("no such model", ".log");
+    await inspect("failed");
+  },
+  async "a log has colours and one progress line, and all of it is searched and downloaded while the job runs"() {
+    const end = String.raw`printf '\033[31mloss\033[0m fell\n 10%%\r 50%%\r100%%\n'`;
+    await show(`echo early needle; seq 100000; ${end}; ${until("read")}`);
+    await sees("loss", ".log .colour1");
+    assert.match((await textsOf(".log"))[0], /\n100000\nloss fell\n100%\s*$/);
+    await page.getByLabel("Search the log").fill("NEEDLE");
+    await sees(/^ +1 +early needle$/, ".log div");
+    await inspect("search");
+    const whole = readFileSync(await downloaded("Download log"), "utf8");
+    assert.deepEqual([whole.slice(0, 15), whole.split("\n").length], ["early needle\n1\n", 100_004]);
+    await sees("Running", "h2");
+    release("read");
+  },
+  async "an array is held, released and downloaded as a whole"() {
+    const fields = { array: "1-9:2%2", placement: { sites: ["wujiang"], prefer: "cheapest" }, requeue: true };
+    const commands = `${until("tasks")}; echo $SLURM_ARRAY_TASK_ID > out`;
+    const { id } = await show(commands, { ...fields, outputs: ["out"] });
+    await sees(/Tasks: 5.*3 pending.*2 running/, ".tasks");
+    await press("Hold");
+    await sees("Held: 3");
+    await sees("when you release it", ".outlook");
+    assert.deepEqual(await textsOf("td a"), [`${id}_1`, `${id}_3`]);
+    await inspect("array");
+    await press("Release");
+    await sees("Released: 3");
+    await press("Close");
+    release("tasks");
+    await sees("5 completed", ".tasks");
+    const archive = await downloaded("Download all (.tar)");
+    assert.equal(String(execFileSync("tar", ["-xOf", archive, "--wildcards", "*/out"])), "1\n3\n5\n7\n9\n");
+  },
+  async "the same array with a change keeps its tasks and its wishes, also through a reload"() {
+    await follow("Again with a change");
+    await fill("Name", "second");
+    await page.reload();
+    assert.equal(await page.getByLabel("Only these sites").inputValue(), "wujiang");
+    await sees("Sites without an offer: 1", "details:not([open])");
+    await press("Submit");
+    await sees("second", "h2");
+    await sees("5 completed", ".tasks");
+    const [id] = await textsOf("h1");
+    assert.equal((await api(`jobs/${id}`)).submission.options.array, "1-9:2%2");
+    const words = (await api(`jobs/${id}/source`)).options.map(({ name, value }) => `${name} ${value}`);
+    assert.deepEqual(words, ["prefer cheapest", "sites wujiang", "requeue "]);
+  },
   async "a script in GBK is readable, and keeps its bytes through a change"() {
-    const api = async (path, body) => {
-      const ask = { method: body ? "POST" : "GET", headers: { Authorization: `Bearer ${world.token}` } };
-      return (await fetch(`http://127.0.0.1:${world.port}/v1/${path}`, { ...ask, body: JSON.stringify(body) })).json();
-    };
     const line = "echo \xd1\xb5\xc1\xb7\n";
     const { id, number } = await api("jobs", { script_base64: btoa(`#!/bin/sh\n${line}`) });
     await page.evaluate((job) => (location.hash = `#/jobs/${job}`), id);
-    await press("English");
+    await sees(id, "h1");
     await follow("Again with a change");
     await sees("It is shown as GBK");
     assert.equal(await page.getByLabel("What to run").inputValue(), "echo 训练\n");
     await fill("What to run", "echo 训练\necho more\n");
     await press("Submit");
-    await sees("more", "pre");
+    await sees("more", ".log");
     assert.ok(atob((await api(`jobs/${number + 1}/source`)).script_base64).endsWith(`${line}echo more\n`));
   },
   async "an operator comes from hansa web and reads every screen"() {
     await open(world.operator);
     await sees("This site is well");
     assert.doesNotMatch(page.url(), /code/);
+    await sees("Job ended", "td");
+    assert.equal(await page.evaluate(() => window.notice), undefined);
+    assert.deepEqual(await page.locator(".chart").first().locator(".value-tick").allTextContents(), [..."01234"]);
+    await sees(/\d\d:\d\d/, ".time-tick");
     await inspectEveryScreen("en");
     await follow("Trust and policy");
     await press("Check taihu");
     await sees("OK, round trip");
     await press("Try a guest's job");
     await sees("allowed", "td");
+  },
+  async "a draining site is not called well, and a button resumes it"() {
+    await api("site/drain", {}, world.chief);
+    await follow("Overview");
+    await sees("This site is draining");
+    assert.equal(await page.getByText("This site is well").count(), 0);
+    await confirm("Resume");
+    await sees("This site is well");
+    await press("Close");
   },
   async "the operator creates a budget, tops it up, and sees what the user's job cost"() {
     await follow("Money");
@@ -202,6 +232,7 @@ const steps = {
     await follow("Sites");
     await page.reload();
     await sees("of 1,000");
+    await sees("999 sites", ".node");
     const begun = Date.now();
     await page.getByLabel("Find a site").fill("made-up-997");
     await sees("made-up-997", "tr");
@@ -210,6 +241,8 @@ const steps = {
     await page.reload();
   },
   async "a lost site is shown, also in Chinese"() {
+    stranded = await show(until("never"), { resources: { accelerators_per_node: 1 } });
+    await sees("Running", "h2");
     process.kill(world.away, "SIGKILL");
     await follow("Overview");
     await sees(/taihu.*Not connected/, "tr");
@@ -217,8 +250,17 @@ const steps = {
     await sees("本站连不上任何其他站点");
     await inspectEveryScreen("zh");
   },
-  async "without its own site the page says how old it is"() {
+  async "a job at the lost site says so in words, and a button takes its next step"() {
     await press("English");
+    await page.evaluate((id) => (location.hash = `#/jobs/${id}`), stranded.id);
+    await sees("taihu, where it runs, does not answer");
+    assert.doesNotMatch((await textsOf(".outlook"))[0], /hansa|AwaitingHost/);
+    await inspect("stranded");
+    await confirm("Place it again");
+    await sees("Pending", "h2");
+    await press("Close");
+  },
+  async "without its own site the page says how old it is"() {
     await follow("Sites");
     await sees("taihu", "tr");
     process.kill(world.home, "SIGKILL");
@@ -226,16 +268,4 @@ const steps = {
     await sees("taihu", "tr");
     await inspect("lost");
   },
-};
-
-try {
-  for (const [sentence, step] of Object.entries(steps)) {
-    console.log(sentence);
-    await step();
-  }
-} catch (error) {
-  faults.push(error.stack, await page.locator("body").innerText());
-}
-await browser.close();
-console.log(faults.join("\n"));
-process.exit(faults.length > 0 ? 1 : 0);
+});

@@ -119,6 +119,47 @@ class WebApi(WebSite):
             found = [archive.extractfile(f"out/{name}").read() for name in ("in", "none", long, "link")]
         self.assertTrue(found == [data, b"", b"x\n", b"x\n"])
 
+    def test_a_chunk_comes_in_parts_that_may_be_repeated_and_belong_to_their_sender(self):
+        me, other, data = self.user("parted"), self.user("nosy"), random.Random(2).randbytes(3_000)
+        for offset in (0, 1_000, 1_000):
+            self.assertEqual(me.ask(f"/v1/files?upload=a&offset={offset}&more=1", data[offset:offset + 1_000]).status, 204)
+        self.assertEqual(other.ask("/v1/files?upload=a&offset=2000", b"x").status, 404)
+        for name in range(40):
+            self.assertEqual(other.ask(f"/v1/files?upload={name}&more=1", b"x").status, 204)
+        self.assertEqual(other.ask("/v1/files?upload=0&offset=1", b"x").status, 404)
+        self.assertEqual(me.ask("/v1/files?upload=a&offset=2001", b"x").status, 404)
+        self.assertEqual(me.ask("/v1/files?upload=a&offset=2000", bytes(4 << 20)).status, 400)
+        self.assertEqual(me.json("/v1/files?upload=a&offset=2000", data[2_000:]), me.json("/v1/files", data))
+
+    def test_a_cancelled_array_counts_all_its_tasks(self):
+        me = self.user("sweeper")
+        for held in (False, True):
+            array = me.submit(self.sites.until_released("never"), array="1-50%2", held=held)
+            wait_until(lambda: held or me.json(f"/v1/jobs/{array}")["state"] == "RUNNING", "a task runs")
+            me.json(f"/v1/jobs/{array}/cancel", {})
+            self.assertEqual(me.json(f"/v1/jobs/{array}?wait=100")["array_counts"], {"CANCELLED": 50})
+
+    def test_an_array_whose_tasks_are_held_says_so_and_only_its_user_downloads_it(self):
+        me = self.user("holder")
+        array = me.submit(f"echo x > out; {self.sites.until_released('held')}", array="1-2", outputs=["out"],
+                          resources={"cores_per_node": 4}, placement={"sites": ["wujiang"]})
+        wait_until(lambda: me.json(f"/v1/jobs/{array}")["state"] == "RUNNING", "a task runs")
+        me.json(f"/v1/jobs/{array}/hold", {})
+        self.assertEqual(me.json(f"/v1/jobs/{array}")["next_code"], "next_release")
+        self.sites.release("held")
+        me.json(f"/v1/jobs/{array}/release", {})
+        self.home.hansa("wait", array)
+        with tarfile.open(fileobj=io.BytesIO(me.ask(f"/v1/jobs/{array}/download").body)) as archive:
+            self.assertEqual([name for name in archive.getnames() if ".hansa" not in name], ["1/out", "2/out"])
+        self.assertEqual(self.user("nosy").ask(f"/v1/jobs/{array}/download").status, 404)
+
+    def test_the_stream_of_events_can_begin_with_the_latest(self):
+        me = self.user("latecomer", "operator")
+        jobs = [me.submit(held=True) for _ in range(30)]
+        with me.ask("/v1/events?after=-10") as stream:
+            first = next(json.loads(line[5:]) for line in stream if line.startswith(b"data:") and b"job_submitted" in line)
+        self.assertIn(first["job"], jobs[20:])
+
     def test_the_days_history_outlasts_a_restart_and_only_operators_read_the_audit_log(self):
         me = self.user("chief", "operator")
         first = wait_until(lambda: me.json("/v1/history")["samples"], "a sample")[0]

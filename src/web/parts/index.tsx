@@ -1,16 +1,18 @@
 // Small parts of several screens.
 import type { ComponentChildren as Children, JSX } from "preact";
 import { useState } from "preact/hooks";
-import type { Answer } from "./api";
-import { amount, money, sentence, siteName, t, type Text, wait, word } from "./text";
-import type { Bid } from "./types";
+import type { Answer } from "../api";
+import { amount, t, type Text, word } from "../text";
 
 export const pageSize = 100;
 
-export function Panel(props: { title: Text; children: Children; class?: string }) {
+export function Panel(props: { title: Text; children: Children; class?: string; tools?: Children }) {
   return (
     <section class={props.class}>
-      <h2>{t(props.title)}</h2>
+      <div class="heading">
+        <h2>{t(props.title)}</h2>
+        {props.tools}
+      </div>
       {props.children}
     </section>
   );
@@ -27,7 +29,7 @@ export function Pending({ answer }: { answer: Answer<unknown> }) {
 }
 
 export function State({ of }: { of: string }) {
-  return <span class={`state ${of}`}>{word(of)}</span>;
+  return <span class={`state tone ${of}`}>{word(of)}</span>;
 }
 
 export function Figure(props: { label: Text; children: Children }) {
@@ -36,6 +38,17 @@ export function Figure(props: { label: Text; children: Children }) {
       <dt>{t(props.label)}</dt>
       <dd>{props.children}</dd>
     </div>
+  );
+}
+
+export function Meter({ value, max }: { value: number; max: number }) {
+  return (
+    <span class="meter">
+      <span>
+        {amount(value)} <span class="faint">/ {amount(max)}</span>
+      </span>
+      <progress aria-hidden value={value} max={max} />
+    </span>
   );
 }
 
@@ -65,10 +78,10 @@ export function Table<T>(props: {
   const [wanted, go] = useState(0);
   const { heads, rows } = props;
   const offset = wanted < rows.length ? wanted : 0;
-  if (rows.length === 0) return <p class="faint">{t(props.empty ?? "none")}</p>;
+  if (rows.length === 0) return <p class="empty">{t(props.empty ?? "none")}</p>;
   return (
     <>
-      <table>
+      <table class={heads.length > 2 ? "folding" : ""}>
         <thead>
           <tr>
             {heads.map((head) => (
@@ -120,26 +133,5 @@ export function Choice({ label, value, set, options }: FieldProps & { options: s
         ))}
       </select>
     </label>
-  );
-}
-
-export function Bids({ bids, hours }: { bids: Bid[]; hours: number }) {
-  const rank = (bid: Bid) => (bid.chosen ? -1 : bid.offers ? bid.start_s! : Number.MAX_VALUE);
-  const offer = (bid: Bid) => [
-    bid.model || t("cores"),
-    wait(bid.start_s!),
-    money(bid.price_per_hour!),
-    `${money(bid.price_per_hour! * hours)} ${bid.currency ?? ""}`,
-  ];
-  return (
-    <Table
-      heads={["site", "model", "start", "price", "atMost", "why"]}
-      rows={[...bids].sort((a, b) => rank(a) - rank(b))}
-      cells={(bid) => [
-        siteName(bid.site),
-        ...(bid.offers ? offer(bid) : ["", "", "", ""]),
-        bid.chosen ? <State of="chosen" /> : sentence(bid.reason_code, bid.reason_values),
-      ]}
-    />
   );
 }

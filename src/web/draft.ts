@@ -1,0 +1,110 @@
+// The job that is being written, with its uploaded files. It outlasts a reload, and an expired sign-in.
+import { get } from "./api";
+import { imageOf, parts, quoted, readScript, withOptions, withWords, type Word } from "./script";
+import { originalOf } from "./script_bytes";
+import { redraw, state } from "./state";
+import type { Entry, Job, JobList } from "./types";
+import { timeWord } from "./typed";
+
+export interface Draft {
+  script: string;
+  // What the job gets beside its script, as POST /v1/jobs takes it.
+  fields: {
+    inputs: { entries: Entry[] };
+    arguments?: string[];
+    environment?: Record<string, string>;
+    workdir?: string;
+  };
+  originalBase64?: string; // of a script that is not UTF-8
+  folder?: string; // the repeated job ran in this folder, whose files the page can't send
+}
+
+export const blank: Draft = { script: "#!/bin/bash\n#HANSA --time 1h\n", fields: { inputs: { entries: [] } } };
+
+let current: { key: string; draft: Draft } | undefined;
+
+export function theDraft(): Draft {
+  const key = `job draft of ${state.me!.user}`;
+  if (current?.key !== key) current = { key, draft: JSON.parse(sessionStorage.getItem(key) ?? "null") ?? blank };
+  return current.draft;
+}
+
+export function setDraft(draft: Draft): void {
+  theDraft();
+  current!.draft = draft;
+  try {
+    sessionStorage.setItem(current!.key, JSON.stringify(draft));
+  } catch {
+    sessionStorage.removeItem(current!.key); // too large to keep: no older draft may come back in its place
+  }
+  redraw();
+}
+
+export function forgetDrafts(): void {
+  current = undefined;
+  sessionStorage.clear();
+}
+
+// Without an entry the file is removed, and a folder with all that is in it.
+export function setFile(path: string, ...entry: Entry[]): void {
+  const draft = theDraft();
+  const { inputs } = draft.fields;
+  const others = inputs.entries.filter((each) => each.path !== path && !each.path.startsWith(`${path}/`));
+  setDraft({ ...draft, fields: { ...draft.fields, inputs: { ...inputs, entries: [...others, ...entry] } } });
+}
+
+// The site keeps the text of an array unless it is very long; then its tasks are listed.
+async function arrayOf(job: Job): Promise<string> {
+  if (job.task !== null) return String(job.task);
+  if (!job.array_counts) return "";
+  if (job.submission.options?.array) return job.submission.options.array;
+  const tasks: (number | null)[] = [];
+  for (let total = 1; tasks.length < total; ) {
+    const list = await get<JobList>(`jobs?history=all&number=${job.number}&after=${job.number}_&offset=${tasks.length}`);
+    tasks.push(...list.jobs.map((each) => each.task));
+    total = list.total;
+  }
+  return [...tasks, job.array_waiting].filter((each) => each !== "").join(",");
+}
+
+// Only where the script's own lines ask for something else.
+async function sizeOf(job: Job, script: string): Promise<Record<string, string>> {
+  const own = (await readScript(script)).job.resources;
+  const { nodes, cores_per_node, accelerators_per_node, memory_bytes_per_node } = job.request;
+  const { ntasks, "cpus-per-task": cpus } = job.submission.options ?? {};
+  return {
+    ...(own.nodes !== nodes && { nodes: String(nodes) }),
+    ...(ntasks && { ntasks }),
+    ...(own.cores_per_node !== cores_per_node && { cpus: cpus ?? (ntasks ? "" : String(cores_per_node)) }),
+    ...((own.accelerators_per_node ?? 0) !== accelerators_per_node && { gpus: String(nodes * accelerators_per_node) }),
+    ...(memory_bytes_per_node > 0 && { mem: `${memory_bytes_per_node / 2 ** 20}M` }),
+  };
+}
+
+type Source = Required<Draft["fields"]> & { script: string; script_base64?: string; outputs: string[]; options: Word[] };
+
+// What the job's command line had added to its script becomes lines of the script.
+export async function draftOf(id: string): Promise<Draft> {
+  const [job, { script, script_base64, outputs, options, ...fields }] = await Promise.all([
+    get<Job>(`jobs/${id}`),
+    get<Source>(`jobs/${id}/source`),
+  ]);
+  const own = script_base64 ? originalOf(script_base64).text : script;
+  const text = own || `#!/bin/bash\n${fields.arguments.splice(0).map(quoted).join(" ")}\n`;
+  for (const name in fields.environment) if (name.startsWith("SLURM_ARRAY_TASK_")) delete fields.environment[name];
+  const sized = withOptions(text, {
+    name: job.name,
+    time: timeWord(Math.ceil(job.time_limit_s)),
+    gpu: job.request.models.join(","),
+    image: imageOf(job),
+    array: await arrayOf(job),
+    ...(await sizeOf(job, text)),
+  });
+  const results = parts(sized)[0].includes("#HANSA --output") ? [] : outputs.filter((pattern) => pattern !== "*");
+  return {
+    script: withWords(sized, [...options, ...results.map((value) => ({ name: "output", value }))]),
+    fields,
+    originalBase64: script_base64,
+    folder: job.submission.folder,
+  };
+}

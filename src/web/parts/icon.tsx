@@ -1,0 +1,26 @@
+// Line drawings on a grid of 24.
+const drawings = {
+  gauge: "M4 18a9 9 0 1 1 16 0zM12 14l4-5",
+  person: "M12 4a4 4 0 1 0 0 8 4 4 0 0 0 0-8zM4 20c1-4 4-5 8-5s7 1 8 5",
+  list: "M9 6h11M9 12h11M9 18h11M4 6h1M4 12h1M4 18h1",
+  plus: "M12 3a9 9 0 1 0 0 18 9 9 0 0 0 0-18zM12 8v8M8 12h8",
+  network: "M9 3h6v5H9zM3 16h6v5H3zM15 16h6v5h-6zM12 8v4M6 16v-4h12v4",
+  tiles: "M4 4h6v6H4zM14 4h6v6h-6zM4 14h6v6H4zM14 14h6v6h-6z",
+  wallet: "M3 6h18v13H3zM3 10h18M15 15h3",
+  shield: "M12 3l8 3v6c0 5-4 8-8 9-4-1-8-4-8-9V6zM9 12l2 2 4-4",
+  page: "M6 3h9l4 4v14H6zM9 12h7M9 16h7",
+  download: "M12 4v11M7 11l5 5 5-5M5 20h14",
+  upload: "M12 16V5M7 9l5-5 5 5M5 20h14",
+  moon: "M20 14A8 8 0 1 1 10 4a7 7 0 0 0 10 10z",
+  menu: "M4 6h16M4 12h16M4 18h16",
+};
+
+export type IconName = keyof typeof drawings;
+
+export function Icon({ of }: { of: IconName }) {
+  return (
+    <svg class="icon" viewBox="0 0 24 24" aria-hidden>
+      <path d={drawings[of]} />
+    </svg>
+  );
+}

@@ -1,0 +1,100 @@
+// The fields of the form for a job. Each edits one #HANSA line of the script. To add one: a line in a list below.
+import { useState } from "preact/hooks";
+import { openPools } from "../capacity";
+import { Choice, Field } from "../parts";
+import { option, withOptions, type Reading } from "../script";
+import { state } from "../state";
+import { span, t, type Text, word } from "../text";
+import { asList, asTime, plain } from "../typed";
+
+export interface JobField {
+  option: string; // of hansa submit
+  label: Text;
+  min?: number; // makes it a number
+  read?: (typed: string) => string; // what is written into the script
+  usual?: (job: Reading["job"]) => string | number | undefined; // shown while it is empty
+  choices?: (value: string) => string[][]; // the first one writes no line
+}
+
+function models(chosen: string): string[][] {
+  const known = new Set([chosen, ...openPools().map((pool) => pool.model)]);
+  return [["", t("anyModel")], ...[...known].filter(Boolean).map((model) => [model, model])];
+}
+
+function preferences(): string[][] {
+  return [["", t("fastest")], ...["cheapest", "local"].map((each) => [each, word(each)])];
+}
+
+// By name or by title.
+function asSites(typed: string): string {
+  const titled = [...state.sites.values()].filter((site) => site.title);
+  const nameOf = (text: string) =>
+    state.sites.has(text) ? text : (titled.find((site) => plain(site.title) === text)?.site ?? text);
+  return asList(plain(typed).split(/[,、]/).map(plain).map(nameOf).join(","));
+}
+
+export const mainFields: JobField[] = [
+  {
+    option: "gpus",
+    label: "gpus",
+    min: 0,
+    usual: ({ resources }) => (resources.accelerators_per_node ?? 0) * resources.nodes,
+  },
+  { option: "gpu", label: "model", choices: models },
+  { option: "time", label: "limit", read: asTime, usual: ({ resources }) => span(resources.time_limit_s ?? 3600) },
+  { option: "prefer", label: "prefer", choices: preferences },
+  { option: "image", label: "image", read: plain, usual: () => t("imageExample") },
+  { option: "name", label: "name", usual: (job) => job.name },
+];
+
+export const moreFields: JobField[] = [
+  { option: "output", label: "outputs", usual: () => t("allFiles") },
+  { option: "nodes", label: "nodes", min: 1, usual: (job) => job.resources.nodes },
+  { option: "cpus", label: "cores", min: 1, usual: (job) => job.resources.cores_per_node },
+  { option: "mem", label: "memory", read: plain },
+  { option: "array", label: "array", read: asList },
+  { option: "region", label: "region", read: plain },
+  { option: "sites", label: "onlySites", read: asSites },
+  { option: "account", label: "budget" },
+];
+
+interface Props {
+  script: string;
+  setScript: (script: string) => void;
+  reading?: Reading;
+}
+
+// It shows what was typed for as long as that means what the script says.
+function OptionField({ field, script, setScript, reading }: Props & { field: JobField }) {
+  const [typed, type] = useState("");
+  const { label, min, choices, read = (text) => text } = field;
+  const value = option(script, field.option);
+  const set = (text: string) => {
+    type(text);
+    setScript(withOptions(script, { [field.option]: read(text) }));
+  };
+  if (choices) {
+    const options = choices(value);
+    return <Choice label={label} options={options} value={options.some(([key]) => key === value) ? value : ""} set={set} />;
+  }
+  return (
+    <Field
+      label={label}
+      type={min === undefined ? "text" : "number"}
+      min={min}
+      placeholder={String((reading && field.usual?.(reading.job)) ?? "")}
+      value={read(typed) === value ? typed : value}
+      set={set}
+    />
+  );
+}
+
+export function JobFields({ fields, ...props }: Props & { fields: JobField[] }) {
+  return (
+    <div class="fields">
+      {fields.map((field) => (
+        <OptionField field={field} {...props} />
+      ))}
+    </div>
+  );
+}

@@ -1,0 +1,84 @@
+// The buttons for what a reason advises.
+import type { ComponentChildren } from "preact";
+import { post, report } from "../api";
+import { Guarded } from "../parts/guarded";
+import { refresh, state, tell } from "../state";
+import { siteName, t, type Text } from "../text";
+import type { Job, Reason } from "../types";
+
+function carryOut(path: string, done: Text): void {
+  post(path, {}).then(() => {
+    tell(t(done));
+    refresh();
+  }, report);
+}
+
+export function Resume() {
+  return <Guarded label={t("resume")} question={t("confirmResume")} run={() => carryOut("site/resume", "resumed")} />;
+}
+
+interface Step {
+  codes: string[];
+  operatorsOnly?: boolean;
+  view: (reason: Reason, job?: Job) => ComponentChildren;
+}
+
+// Releasing and cancelling are among a job's actions.
+const steps: Step[] = [
+  {
+    codes: [
+      ...["next_checkpoint", "next_files_home", "next_if_heard", "next_cancelled_if_heard"],
+      ...["next_restored", "next_may_have_run", "next_custodian"],
+    ],
+    view: ({ code }, job) =>
+      job && (
+        <Guarded
+          label={t(code === "next_cancelled_if_heard" ? "giveUp" : "placeAgain")}
+          question={t("confirmRerun", job.id)}
+          run={() => carryOut(`jobs/${job.id}/rerun`, "recorded")}
+        />
+      ),
+  },
+  {
+    codes: ["next_if_heard", "next_cancelled_if_heard", "member_failed", "charges_awaited"],
+    operatorsOnly: true,
+    view: ({ values }) => (
+      <Guarded
+        label={t("forget", siteName(String(values.site)))}
+        question={t("confirmForget", siteName(String(values.site)))}
+        run={() => carryOut(`sites/${values.site}/forget`, "recorded")}
+      />
+    ),
+  },
+  { codes: ["next_maintenance", "next_maintenance_open"], operatorsOnly: true, view: () => <Resume /> },
+  {
+    codes: ["next_budget", "budget_low", "charges_forked"],
+    view: () => (
+      <a class="button" href="#/money">
+        {t("seeBudgets")}
+      </a>
+    ),
+  },
+  {
+    codes: ["no_site_reached", "no_files_travel", "membership_expires", "next_files_port"],
+    operatorsOnly: true,
+    view: () => (
+      <a class="button" href="#/trust">
+        {t("checkSites")}
+      </a>
+    ),
+  },
+];
+
+export function Steps({ reason, job }: { reason: Reason; job?: Job }) {
+  const reasons = [reason, ...((reason.values.also as Reason[] | undefined) ?? [])];
+  const allowed = steps.filter((step) => !step.operatorsOnly || state.me!.role === "operator");
+  return (
+    <>
+      {allowed.map((step) => {
+        const found = reasons.find((each) => step.codes.includes(each.code));
+        return found && step.view(found, job);
+      })}
+    </>
+  );
+}

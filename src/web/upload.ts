@@ -1,0 +1,43 @@
+// A file goes to the site in chunks of 4 MiB, and each chunk in parts that a proxy lets through.
+import { pause, Problem, request } from "./api";
+import type { Entry } from "./types";
+
+const chunkBytes = 4 << 20;
+const partBytesMin = 64 << 10;
+const attemptsMax = 4;
+let partBytes = 1 << 20; // nginx's default limit
+
+async function sendChunk(chunk: Blob, sent: (bytes: number) => void): Promise<string[]> {
+  const upload = crypto.getRandomValues(new Uint32Array(2)).join("-");
+  for (let offset = 0; ; ) {
+    const body = chunk.slice(offset, offset + partBytes);
+    const more = Number(offset + body.size < chunk.size);
+    const path = `files?upload=${upload}&offset=${offset}&more=${more}`;
+    const response = await request(path, { method: "POST", body, signal: null });
+    sent((offset += body.size));
+    if (!more) return (await response.json()).chunks;
+  }
+}
+
+// A proxy may also refuse a body by closing the connection. The site answers 404 when it has dropped the first parts.
+async function sendAgainIfNeeded(chunk: Blob, sent: (bytes: number) => void): Promise<string[]> {
+  for (let attempt = 1; ; attempt++) {
+    try {
+      return await sendChunk(chunk, sent);
+    } catch (error) {
+      const status = error instanceof Problem ? error.status : 0;
+      const mayFit = partBytes > partBytesMin && (status === 413 || (status === 0 && attempt > 1));
+      const mayPass = [0, 404, 429, 502, 503, 504].includes(status);
+      if (attempt === attemptsMax || !(mayFit || mayPass)) throw error;
+      if (mayFit) partBytes /= 4;
+      if (mayPass) await pause(1000 * attempt);
+    }
+  }
+}
+
+export async function upload(file: File, sent: (bytes: number) => void): Promise<Entry> {
+  const chunks: string[] = [];
+  for (let at = 0; at < file.size; at += chunkBytes)
+    chunks.push(...(await sendAgainIfNeeded(file.slice(at, at + chunkBytes), (bytes) => sent(at + bytes))));
+  return { path: file.name, kind: "file", mode: "0755", size_bytes: file.size, chunks };
+}

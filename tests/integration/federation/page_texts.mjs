@@ -1,0 +1,88 @@
+// The parts of the page that need no browser: logs, typed times, and the sentences of a real daemon's reasons.
+import assert from "node:assert/strict";
+import { createRequire } from "node:module";
+import test from "node:test";
+
+const world = JSON.parse(process.env.WORLD);
+const resolveDir = `${world.build}/web`;
+const contents = ["terminal", "typed", "text", "state"].map((name) => `export * from "./${name}";`).join("");
+const browser = `const sessionStorage = { getItem() {} }, localStorage = sessionStorage, location = { hash: "" };
+  const navigator = { language: "en" }, document = { documentElement: {} };
+  const fetch = (path) => globalThis.fetch("http://127.0.0.1:${world.port}/" + path);`;
+const { outputFiles } = createRequire(`${resolveDir}/`)("esbuild").buildSync({
+  stdin: { contents, resolveDir },
+  banner: { js: browser },
+  bundle: true,
+  format: "esm",
+  write: false,
+});
+const page = await import(`data:text/javascript,${encodeURIComponent(outputFiles[0].text)}`);
+
+function linesOf(...pieces) {
+  const terminal = new page.Terminal();
+  for (const piece of pieces) terminal.write(piece);
+  return terminal.lines;
+}
+
+test("a log reads as in a terminal, wherever its pieces are cut", () => {
+  for (const [written, shown] of [
+    ["a\r\nb\r\n", "a\nb\n"],
+    ["  1%|#\r 50%|#####\r100%\r\ndone", "100%\ndone"],
+    ["\x1b[1;32mok\x1b[0m \x1b[38;5;31mx\x1b(B\x1b[m", "ok x"],
+    ["outer 0\n\rinner 0\x1b[A\n\rinner 1\x1b[A\router 1", "outer 1\ninner 1"],
+    ["1/9\b\b\b2/9", "2/9"],
+    ["\x1b[?25lworking\x1b[2K\x1b[1Gdone\x07", "done"],
+    ["\x1b]0;title\x07\x1b]8;;http://a\x1b\\link\x1b]8;;\x1b\\\t训练", "link\t训练"],
+  ]) {
+    for (let cut = 0; cut <= written.length; cut++)
+      assert.equal(linesOf(written.slice(0, cut), written.slice(cut)).map(page.textOf).join("\n"), shown);
+  }
+});
+
+test("colours become styles, and the numbers of other colours are not taken for codes", () => {
+  const styles = linesOf("\x1b[1;91ma\x1b[22mb\x1b[38;2;31;1;32mc")[0].map((span) => span.style);
+  assert.deepEqual(styles, ["colour1 bold", "colour1", ""]);
+});
+
+test("any bytes leave no control character and no endless line in a log", () => {
+  const signs = "\x1b\x1b[[];19AmKG\r\n\b\x07\\a ";
+  let seed = 1;
+  const noise = Array.from({ length: 50_000 }, () => signs[(seed = (seed * 48271) % 2147483647) % signs.length]);
+  for (const line of linesOf(noise.join(""), "x".repeat(50_000)).map(page.textOf))
+    assert.ok(line.length <= 20_000 && !/[\0-\x1f]/.test(line));
+});
+
+test("a time is read as people write it, and what is not understood is left to the daemon", () => {
+  const times = {
+    "2h": ["2小时", "２ 小时", "两个小时", "2 Hours", "120分钟"],
+    "90m": ["一个半小时", "1.5小时", "1小时30分", "九十分钟", "1小时半"],
+    "30m": ["半小时", "半个小时"],
+    "36h": ["1天12小时", "一天半"],
+    "45s": ["45秒"],
+    "1:30:00": ["1：30：00"],
+  };
+  for (const [word, typed] of Object.entries(times)) for (const each of typed) assert.equal(page.asTime(each), word);
+  for (const text of ["", "90", "1-12", "2小", "明天", "-2小时"]) assert.equal(page.asTime(text), text);
+});
+
+test("no reason is a raw code, and no next step names a command", async () => {
+  const codes = Object.keys(await (await fetch(`http://127.0.0.1:${world.port}/v1/reasons`)).json());
+  for (const language of ["en", "zh"]) {
+    await page.speak(language);
+    for (const code of codes) {
+      assert.doesNotMatch(page.sentence(code), /^[A-Z][a-z]+[A-Z]\w+(\(|$)/, code);
+      if (code.startsWith("next_")) assert.doesNotMatch(page.sentence(code), /hansa [a-z]/, code);
+    }
+  }
+});
+
+test("Chinese has its own order and punctuation, and calls sites by their titles", async () => {
+  const titles = { taihu: "太湖", twin: "国科", other: "国科", plain: "" };
+  page.setSites(Object.entries(titles).map(([site, title]) => ({ site, title })));
+  await page.speak("zh");
+  const also = [{ code: "too_busy", values: { said: "x" } }];
+  assert.equal(page.sentence("awaiting_host", { site: "taihu", also }), "运行站点太湖无响应；过于繁忙：x");
+  assert.equal(page.sentence("awaiting_host", { site: "plain" }), "运行站点 plain 无响应");
+  assert.equal(page.sentence("tasks", { RUNNING: 2, FAILED: 1 }), "运行中 2 个，失败 1 个");
+  assert.equal(page.siteName("twin"), "国科（twin）");
+});
