@@ -187,7 +187,10 @@ Json pod_manifest(const PodPlan& plan, const PodPool& pool, const PodIdentity& p
   const Json containers{laid_over(agent, agent_container(plan, pod, programs)),
                         laid_over(take_container(others, "job"), job_container(plan, pool, pod))};
   const auto grace_s = std::chrono::ceil<std::chrono::seconds>(plan.grace + results_grace).count();
-  const Json annotations{{run_annotation, plan.run}, {"hansa/job", plan.job}, {daemon_annotation, pod.daemon_address}};
+  const Json annotations{{run_annotation, plan.run},
+                         {"hansa/job", plan.job},
+                         {place_annotation, pool.pool.name + ":" + std::to_string(pod.planned_node)},
+                         {daemon_annotation, pod.daemon_address}};
   return laid_over(manifest, {{"metadata", {{"annotations", annotations}}},
                               {"spec",
                                {{"hostname", in_pod::host_prefix + std::to_string(pod.index)},

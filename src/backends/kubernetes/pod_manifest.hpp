@@ -18,6 +18,7 @@ struct PodIdentity {
   std::size_t index = 0;
   std::string secret = {};
   std::string daemon_address = {};
+  std::uint32_t planned_node = 0;
 };
 
 Json pod_manifest(const PodPlan& plan, const PodPool& pool, const PodIdentity& pod, const PodPrograms& programs);

@@ -33,7 +33,7 @@ class PodPlanner {
     for (auto& staged : command_.volumes) {
       if (auto added = add_volume(staged); !added) return added.error();
     }
-    if (plan_.image.empty()) return refusal("no default image");
+    if (plan_.image.empty()) return refusal({ReasonCode::pool_needs_image, {{"pool", pool.pool.name}}});
     if (const auto most = settings_.disk.run_bytes_max; most > 0)
       plan_.disk_bytes_max = most + total_bytes(command_.request->volumes) + programs_bytes_max;
     spec_.mounts.image = plan_.image;
@@ -99,7 +99,7 @@ class PodPlanner {
   Status take_image(const StagedVolume& staged) {
     plan_.image = pushed_name_of(staged);
     if (!plan_.image.empty()) return success();
-    if (is_archive_image(staged.volume)) return refusal("its cluster takes images from registries only");
+    if (is_archive_image(staged.volume)) return refusal(ReasonCode::image_needs_registry);
     plan_.image = staged.volume.name;
     plan_.asks_registry = true;
     return success();

@@ -41,7 +41,8 @@ Status PodSupervisor::prepare(const StartRun& command) {
   const auto prefix = new_pod_prefix(command.job_name);
   for (std::size_t i = 0; i < plan->pods; ++i) {
     const auto name = prefix + "-" + std::to_string(i);
-    const PodIdentity identity{settings_.site, name, i, server_.secret_of(name), cluster_.daemon_address};
+    const PodIdentity identity{
+        settings_.site, name, i, server_.secret_of(name), cluster_.daemon_address, command.allocation.nodes[i].node};
     run.pods.push_back({.name = name, .manifest = pod_manifest(*plan, *pool, identity, cluster_.programs_of(*pool))});
   }
   keep(command.run, std::move(run), plan->volumes);

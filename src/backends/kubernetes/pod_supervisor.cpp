@@ -220,8 +220,12 @@ void PodSupervisor::report_load() {
       use.end = run->granted.value_or(run->placed_since) + run->time_limit;
   }
   for (const auto& [key, run] : runs_) {
-    auto reason = run.granted ? trouble_of(run, now()) : hindrance_of(run, now()).text;
-    if (!run.granted && run.placed_since == end_of_time) reason = "another job on several nodes is being placed";
+    if (run.granted) {
+      if (auto trouble = trouble_of(run, now()); !trouble.empty()) load.troubles[key] = std::move(trouble);
+      continue;
+    }
+    auto reason = hindrance_of(run, now()).text;
+    if (run.placed_since == end_of_time) reason = "another job on several nodes is being placed";
     if (!reason.empty()) load.waits.push_back({.run = key, .reason = std::move(reason)});
   }
   if (load == *load_) return;

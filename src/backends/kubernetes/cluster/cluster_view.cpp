@@ -10,7 +10,6 @@
 #include "src/backends/shared/run_files.hpp"
 
 namespace hansa::kubernetes {
-namespace {
 
 struct WatchHealth {
   bool is_listed = false;
@@ -42,6 +41,8 @@ struct ViewState {
     if (tells) listener.on_load_changed();
   }
 };
+
+namespace {
 
 // Keeps the facts of one kind of object.
 template <class Facts>
