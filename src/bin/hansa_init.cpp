@@ -6,6 +6,8 @@
 #include <cstdio>
 #include <filesystem>
 #include <fstream>
+#include <map>
+#include <sstream>
 #include <string>
 #include <vector>
 
@@ -36,6 +38,21 @@ std::vector<std::string> all(const client::Args& args, std::string_view name) {
   return values;
 }
 
+std::map<std::string, std::string> kubernetes_keys_from(const client::Args& args) {
+  std::map<std::string, std::string> keys;
+  for (const std::string name : {"context", "namespace", "registry"}) {
+    if (const auto value = args.last(name)) keys["kubernetes." + name] = *value;
+  }
+  if (const auto image = args.last("default-image")) keys["kubernetes.default_images"] = "*=" + *image;
+  std::istringstream files(args.last("kubeconfig").value_or(""));
+  for (std::string file; std::getline(files, file, ':');) {  // as in KUBECONFIG
+    if (file.empty()) continue;
+    auto& list = keys["kubernetes.kubeconfig"];
+    list += (list.empty() ? "" : ":") + std::filesystem::absolute(file).lexically_normal().string();
+  }
+  return keys;
+}
+
 InitOptions options_from(const client::Args& args) {
   const auto last = [&](std::string_view name) { return args.last(name).value_or(""); };
   return {.folder = args.has("system") ? system_config_folder : args.words.front(),
@@ -52,6 +69,7 @@ InitOptions options_from(const client::Args& args) {
           .http = last("http"),
           .backend = last("backend"),
           .run_as = last("run-as"),
+          .backend_keys = kubernetes_keys_from(args),
           .labels = all(args, "label"),
           .pools = all(args, "pool"),
           .peers = all(args, "peer")};

@@ -12,6 +12,7 @@
 
 #include "src/config/check.hpp"
 #include "src/config/policy_file.hpp"
+#include "src/config/setting.hpp"
 #include "src/identity/secret_file.hpp"
 #include "src/identity/sodium.hpp"
 
@@ -62,6 +63,19 @@ Status put_tables(SiteConfig& config, const InitOptions& options) {
   return success();
 }
 
+Status put_backend_keys(SiteConfig& config, const InitOptions& options) {
+  for (const auto& setting : settings_of_backends()) {
+    const auto given = options.backend_keys.find(setting.name());
+    if (given == options.backend_keys.end()) continue;
+    if (setting.table != config.backend.kind)
+      return usage_error(setting.name() + " has no effect without --backend " + setting.table);
+    const auto& text = given->second;
+    if (!setting.read(toml::value(text), config) && !setting.read(toml::array{text}, config))
+      return usage_error(setting.name() + " must be " + setting.allowed + ", not '" + text + "'");
+  }
+  return success();
+}
+
 void place_in_system(SiteConfig& config) {
   const std::string state = system_state_folder;
   config.state = state;
@@ -100,6 +114,7 @@ Result<SiteConfig> config_of(const InitOptions& options) {
     if (kind.name == config.backend.kind && kind.set_up_new_site != nullptr) kind.set_up_new_site(config.backend.own);
   }
   if (options.is_system) place_in_system(config);
+  if (auto status = put_backend_keys(config, options); !status) return status.error();
   if (auto status = put_tables(config, options); !status) return status.error();
   const LeftOut left_out{.bulk_listen = options.bulk_listen.empty(),
                          .advertise = options.advertise.empty(),

@@ -1,6 +1,7 @@
 // `hansa init`: a site in one folder, ready to run.
 #pragma once
 
+#include <map>
 #include <string>
 #include <vector>
 
@@ -27,6 +28,7 @@ struct InitOptions {
   std::string http;
   std::string backend;
   std::string run_as;
+  std::map<std::string, std::string> backend_keys;  // by "table.key"; a list gets the value as its only entry
   std::vector<std::string> labels;
   std::vector<std::string> pools;  // in short form; none: one pool that is this machine
   std::vector<std::string> peers;  // in short form

@@ -63,6 +63,18 @@ TEST_F(InitSite, WhatItWroteIsReadyToRun) {
   EXPECT_EQ(read_secret_file(config->api_token)->size(), 43u);
 }
 
+TEST_F(InitSite, AKeyOfTheBackendIsCheckedAndWritten) {
+  auto options = taihu();
+  options.backend_keys = {{"kubernetes.namespace", "Not a name"}, {"kubernetes.default_images", "*=hub.example/a:1"}};
+  EXPECT_THAT(init_site(options).error().text, HasSubstr("without --backend kubernetes"));
+  options.backend = "kubernetes";
+  EXPECT_THAT(init_site(options).error().text, HasSubstr("kubernetes.namespace must be"));
+  options.backend_keys["kubernetes.namespace"] = "guests";
+  ASSERT_TRUE(init_site(options).ok());
+  EXPECT_THAT(sample_config(*load_config(path("sites/taihu/hansad.toml"))),
+              testing::AllOf(HasSubstr("\nnamespace = \"guests\""), HasSubstr("*=hub.example/a:1")));
+}
+
 TEST_F(InitSite, SecretsAreForTheirOwnerOnly) {
   ASSERT_TRUE(init_site(taihu()).ok());
   for (const auto* name : {"identity.key", "transport.key", "api.token"}) {
