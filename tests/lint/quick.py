@@ -19,7 +19,7 @@ def main() -> int:
     python = written_in("py", checked)
     checks = [
         (["clang-format", "--dry-run", "--Werror"], sorted(name for name in all_files() if name.endswith((".cpp", ".hpp")))),
-        (["shellcheck"], written_in("sh", checked)),
+        (["shellcheck", "--external-sources"], written_in("sh", checked)),
         (["flake8", "--select=E4,E7,E9,F"], python),
         (["mypy", "--cache-dir=/dev/null", "--ignore-missing-imports", "--follow-imports=silent", "--disallow-untyped-defs"],
          [name for name in python if not name.startswith("tests/")]),
