@@ -7,10 +7,12 @@
 namespace hansa::kubernetes {
 namespace {
 
-// The site's pods have requests and a deadline.
+// The site's pods have requests. Only a template gives them a deadline or a priority class.
 bool is_in_scope(const Json& scope, const PodPool& pool) {
   const auto name = string_at(scope, {"scopeName"}), relation = string_at(scope, {"operator"});
-  if (name != "PriorityClass") return name == "NotBestEffort" || name == "Terminating";
+  const bool has_deadline = !json_at(pool.pod_template, {"spec", "activeDeadlineSeconds"}).is_null();
+  if (name != "PriorityClass")
+    return name == "NotBestEffort" || name == (has_deadline ? "Terminating" : "NotTerminating");
   const auto own = string_at(pool.pod_template, {"spec", "priorityClassName"});
   if (relation == "Exists" || relation == "DoesNotExist") return own.empty() != (relation == "Exists");
   return (std::ranges::count(array_at(scope, {"values"}), Json(own)) > 0) == (relation == "In");
