@@ -2,7 +2,9 @@
 
 #include <fstream>
 
+#include "hansa/types/architecture.hpp"
 #include "src/backends/kubernetes/cluster/list_watch.hpp"
+#include "src/backends/kubernetes/cluster/node_match.hpp"
 #include "src/backends/kubernetes/cluster/pool_discovery.hpp"
 #include "src/backends/kubernetes/cluster/pool_settings.hpp"
 #include "src/os/replace_file.hpp"
@@ -96,6 +98,10 @@ Result<std::vector<PodPool>> complete_pools(const std::vector<Pool>& declared, c
       }
     }
     if (const auto applied = apply_pool_settings(settings, made); !applied) return applied.error();
+    if (selected_architecture(made) == architecture_of(pool)) continue;
+    return usage_error("pool " + pool.name + " is for " + cluster_architecture(pool) +
+                       ", but its selector names another " + architecture_label +
+                       "; declare the pool with that architecture");
   }
   return pools;
 }

@@ -12,7 +12,7 @@ namespace hansa::kubernetes {
 struct PodPool {
   Pool pool;
   std::string resource;                // of its accelerators: "nvidia.com/gpu"; empty: it has none
-  Json selector = Json::object();      // spec.nodeSelector, with kubernetes.io/arch
+  Json selector = Json::object();      // spec.nodeSelector, with kubernetes.io/arch and os
   Json tolerations = Json::array();    // spec.tolerations
   Json pod_template = Json::object();  // the operator's: `metadata` and `spec`
   std::string default_image = {};      // empty: its jobs must bring one

@@ -69,8 +69,11 @@ PodPool pool_for(const std::string& resource, const std::string& product, const 
   return made;
 }
 
-void make_name_unique(Pool& pool, std::map<std::string, int>& taken) {
-  if (const int number = ++taken[pool.name]; number > 1) pool.name += "-" + std::to_string(number);
+void make_name_unique(Pool& pool, const std::vector<PodPool>& others) {
+  const auto plain = pool.name;
+  const auto has_its_name = [&](const PodPool& other) { return other.pool.name == pool.name; };
+  for (int number = 2; std::ranges::any_of(others, has_its_name); ++number)
+    pool.name = plain + "-" + std::to_string(number);
 }
 
 PodPool pool_of_node(const NodeFacts& node, const std::string& resource, const std::vector<std::string>& named) {
@@ -99,10 +102,10 @@ class NodeSurvey {
 
   // Nodes that have none of `resources` count as nodes without accelerators.
   Status add_pools(const std::vector<std::string>& resources) {
-    std::map<std::string, int> names;
     for (auto& made : kinds(resources)) {
-      make_name_unique(made.pool, names);
+      make_name_unique(made.pool, pools);
       if (auto applied = apply_(made); !applied) return applied;
+      if (selected_architecture(made) != architecture_of(made.pool)) continue;
       count_nodes(made);
       if (made.pool.nodes > 0) pools.push_back(std::move(made));
     }
@@ -177,6 +180,10 @@ std::string cluster_architecture(const Pool& pool) {
   return own == "x86_64" ? "amd64" : own == "aarch64" ? "arm64" : own == "loongarch64" ? "loong64" : own;
 }
 
+std::string_view selected_architecture(const PodPool& pool) {
+  return architecture_named(string_at(pool.selector, {architecture_label}));
+}
+
 Result<std::vector<PodPool>> pools_of_nodes(const ClusterFacts& facts, const std::vector<std::string>& named,
                                             const ApplySettings& apply) {
   NodeSurvey survey(facts, named, apply);
@@ -192,13 +199,14 @@ Result<std::vector<PodPool>> pools_of_quota(const ClusterFacts& facts, const std
   ClusterFacts unused{.quotas = facts.quotas};
   for (auto& [name, quota] : unused.quotas) quota.used.clear();
   std::vector<PodPool> pools;
-  std::map<std::string, int> names;
   std::uint64_t accelerators = 0;
   auto resources = accelerator_resources(named);
   resources.emplace_back();
   for (const auto& resource : resources) {
     auto made = pool_for(resource, "", named);
+    make_name_unique(made.pool, pools);
     if (const auto applied = apply(made); !applied) return applied.error();
+    if (const auto own = selected_architecture(made); own != usual_architecture) made.pool.architecture = own;
     auto all = quota_room(unused, made).for_jobs(resource, 1);
     if (all.accelerators == no_limit) all.accelerators = 0;
     accelerators += all.accelerators;
@@ -206,7 +214,6 @@ Result<std::vector<PodPool>> pools_of_quota(const ClusterFacts& facts, const std
     if (all.memory_mib == no_limit) all.memory_mib = std::uint64_t{mib_a_core} * all.cores;
     if (all.cores == 0 || (!resource.empty() && all.accelerators == 0)) continue;
     guess_nodes(all, made.pool);
-    make_name_unique(made.pool, names);
     pools.push_back(std::move(made));
   }
   return pools;

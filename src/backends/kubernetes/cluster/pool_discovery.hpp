@@ -14,6 +14,8 @@ namespace hansa::kubernetes {
 std::string usual_resource(const std::string& model);
 // The value of the label kubernetes.io/arch.
 std::string cluster_architecture(const Pool& pool);
+// That of the pool's selector, by Hansa's name for it; empty: not known.
+std::string_view selected_architecture(const PodPool& pool);
 
 // Adds what the operator set for a pool of that name.
 using ApplySettings = std::function<Status(PodPool&)>;

@@ -102,10 +102,8 @@ Status apply_pool_settings(const KubernetesSettings& settings, PodPool& pool) {
   }
   for (const auto& label : values_for_pool(settings.selectors, name))
     pool.selector[label.substr(0, label.find('='))] = label.substr(label.find('=') + 1);
-  const auto architecture = cluster_architecture(pool.pool);
-  if (pool.selector.emplace(architecture_label, architecture).first.value() != architecture)
-    return usage_error("pool " + name + " is for " + architecture + ", but its selector names another " +
-                       architecture_label + "; declare the pool with that architecture");
+  pool.selector.emplace(architecture_label, cluster_architecture(pool.pool));
+  pool.selector.emplace("kubernetes.io/os", "linux");
   if (!pool.resource.empty()) pool.tolerations.push_back(toleration_of(pool.resource + ":NoSchedule"));
   for (const auto& each : values_for_pool(settings.tolerations, name)) pool.tolerations.push_back(toleration_of(each));
   pool.default_image = last_for_pool(settings.default_images, name).value_or("");
