@@ -10,11 +10,13 @@ constexpr int status_gone = 410, status_timeout = 504;
 
 class Follower {
  public:
-  Follower(ApiClient& client, const std::vector<std::string>& paths, WatchedKind& kind, const StopFlag& stop)
-      : client_(client), paths_(paths), kind_(kind), stop_(stop) {}
+  Follower(ApiClient& client, const std::vector<std::string>& paths, WatchedKind& kind, const StopFlag& stop,
+           Duration ask_again)
+      : client_(client), paths_(paths), kind_(kind), stop_(stop), ask_again_(ask_again) {}
 
   void run() {
     while (!stop_.is_raised()) {
+      if (path_ != 0 && SteadyClock::now() - forbidden_at_ >= ask_again_) try_first_path();
       const auto began = SteadyClock::now();
       const bool lists = version_.empty();
       const auto reply = lists ? list() : watch();
@@ -74,13 +76,23 @@ class Follower {
     return false;
   }
 
+  // The right may have been granted since.
+  void try_first_path() {
+    forbidden_at_ = SteadyClock::now();
+    if (!client_.get(paths_.front() + "?limit=1", stop_).ok()) return;
+    path_ = 0;
+    version_.clear();
+    refusals_left_ = 0;
+  }
+
   bool go_around() {
+    forbidden_at_ = SteadyClock::now();
     version_.clear();
     path_ = (path_ + 1) % paths_.size();
     if (path_ != 0) return true;
     if (!kind_.do_without()) return false;
     kind_.set_problem({});
-    sleep(std::chrono::minutes(10));
+    sleep(ask_again_);
     return true;
   }
 
@@ -93,7 +105,9 @@ class Follower {
   const std::vector<std::string>& paths_;
   WatchedKind& kind_;
   const StopFlag& stop_;
+  const Duration ask_again_;
   std::size_t path_ = 0;
+  SteadyClock::time_point forbidden_at_;
   std::string version_;  // empty: a list is due
   Duration pause_{0};
   int refusals_left_ = 0;
@@ -114,8 +128,9 @@ ApiReply list_objects(ApiClient& client, const std::string& path, const StopFlag
   }
 }
 
-void list_and_watch(ApiClient& client, const std::vector<std::string>& paths, WatchedKind& kind, const StopFlag& stop) {
-  Follower(client, paths, kind, stop).run();
+void list_and_watch(ApiClient& client, const std::vector<std::string>& paths, WatchedKind& kind, const StopFlag& stop,
+                    Duration ask_again) {
+  Follower(client, paths, kind, stop, ask_again).run();
 }
 
 }  // namespace hansa::kubernetes

@@ -33,7 +33,9 @@ class WatchedKind {
   virtual void set_problem(const std::string& problem) = 0;
 };
 
-// Follows the first of `paths` that may be read. Returns when `stop` is raised.
-void list_and_watch(ApiClient& client, const std::vector<std::string>& paths, WatchedKind& kind, const StopFlag& stop);
+// Follows the first of `paths` that may be read, and asks for a forbidden one again after `ask_again`. Returns when
+// `stop` is raised.
+void list_and_watch(ApiClient& client, const std::vector<std::string>& paths, WatchedKind& kind, const StopFlag& stop,
+                    Duration ask_again = std::chrono::minutes(10));
 
 }  // namespace hansa::kubernetes
