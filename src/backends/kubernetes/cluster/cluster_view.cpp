@@ -1,7 +1,6 @@
 #include "src/backends/kubernetes/cluster/cluster_view.hpp"
 
 #include <array>
-#include <condition_variable>
 #include <mutex>
 #include <thread>
 
@@ -23,7 +22,6 @@ struct ViewState {
   ClusterView::Listener listener;
 
   mutable std::mutex mutex;  // of the rest
-  std::condition_variable health_changed;
   ClusterFacts facts;
   std::array<WatchHealth, 3> health;
 
@@ -70,11 +68,11 @@ class KeptKind : public WatchedKind {
     });
   }
   void set_problem(const std::string& problem) override {
-    const std::lock_guard lock(state_.mutex);
-    health_.problem = problem;
-    health_.silent_since =
-        problem.empty() ? SteadyClock::time_point::max() : std::min(health_.silent_since, SteadyClock::now());
-    state_.health_changed.notify_all();
+    state_.update([&] {
+      health_.silent_since =
+          problem.empty() ? SteadyClock::time_point::max() : std::min(health_.silent_since, SteadyClock::now());
+      return std::exchange(health_.problem, problem) != problem;
+    });
   }
 
  protected:
@@ -160,36 +158,6 @@ class KeptQuotas final : public KeptKind<QuotaFacts> {
 }  // namespace
 
 struct ClusterView::Parts {
-  // The problem, and whether it is given up. With the mutex held.
-  std::pair<std::string, bool> trouble() const {
-    const auto& worst = state.longest_silent();
-    const auto now = SteadyClock::now();
-    if (worst.silent_since > now - patience.problem) return {};
-    return {worst.problem, worst.silent_since <= now - patience.give_up};
-  }
-
-  // The load changes with time too: silence becomes a problem, and the guessed ends of others' pods move on.
-  void tell_of_time() {
-    constexpr auto quiet_max = std::chrono::minutes(10);
-    std::unique_lock lock(state.mutex);
-    std::pair<std::string, bool> told;
-    for (auto due = SteadyClock::now() + quiet_max; !stop.is_raised();) {
-      const auto now = SteadyClock::now();
-      if (const auto seen = trouble(); seen != told || now >= due) {
-        told = seen;
-        due = now + quiet_max;
-        lock.unlock();
-        state.listener.on_load_changed();
-        lock.lock();
-        continue;
-      }
-      const auto& worst = state.longest_silent();
-      const bool gets_worse = !worst.problem.empty() && !told.second;
-      const auto wait = told.first.empty() ? patience.problem : patience.give_up;
-      state.health_changed.wait_until(lock, gets_worse ? std::min(due, worst.silent_since + wait) : due);
-    }
-  }
-
   template <class Kind>
   void follow(ApiClient& client, std::size_t number, std::vector<std::string> paths) {
     threads.emplace_back([this, &client, number, paths = std::move(paths)] {
@@ -216,15 +184,10 @@ ClusterView::ClusterView(ApiClient& client, const SiteName& site, std::vector<Po
   parts_->follow<KeptPods>(client, 0, {"/api/v1/pods", client.path_of("pods")});
   parts_->follow<KeptNodes>(client, 1, {"/api/v1/nodes"});
   parts_->follow<KeptQuotas>(client, 2, {client.path_of("resourcequotas")});
-  parts_->threads.emplace_back([parts = parts_.get()] { parts->tell_of_time(); });
 }
 
 ClusterView::~ClusterView() {
-  {
-    const std::lock_guard lock(parts_->state.mutex);
-    parts_->stop.raise();
-  }
-  parts_->state.health_changed.notify_all();
+  parts_->stop.raise();
   for (auto& thread : parts_->threads) thread.join();
 }
 
@@ -232,7 +195,10 @@ LoadReported ClusterView::load() const {
   const auto& state = parts_->state;
   const std::lock_guard lock(state.mutex);
   auto report = cluster_load(parts_->pools, state.facts, Instant{Duration(boottime_us())});
-  std::tie(report.problem, report.given_up) = parts_->trouble();
+  const auto& worst = state.longest_silent();
+  const auto now = SteadyClock::now();
+  if (worst.silent_since <= now - parts_->patience.problem) report.problem = worst.problem;
+  report.given_up = worst.silent_since <= now - parts_->patience.give_up;
   if (report.problem.empty() && !state.is_listed()) report.problem = "the API server has not listed the cluster yet";
   return report;
 }

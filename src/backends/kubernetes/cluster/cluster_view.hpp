@@ -19,6 +19,7 @@ class ClusterView {
     // All pods of this site by name: at the start, and whenever a watch could not be taken up again.
     std::function<void(std::map<std::string, Json> pods)> on_pods;
     std::function<void(Json pod, bool deleted)> on_pod;
+    // Not for what time alone changes: ask for load() every few seconds too.
     std::function<void()> on_load_changed;
   };
 
