@@ -23,7 +23,9 @@ struct ApiRequest {
 
 std::string request_bytes(const ApiRequest& request, const Login& login) {
   const auto& server = login.access.server;
-  auto head = request.method + " " + server.path + request.target + " HTTP/1.1\r\nHost: " + server.authority() +
+  auto host = server.authority();
+  if (server.scheme == "https" && server.port == "443") host.resize(host.rfind(':'));  // gateways route by this text
+  auto head = request.method + " " + server.path + request.target + " HTTP/1.1\r\nHost: " + host +
               "\r\nUser-Agent: hansad\r\nAccept: application/json\r\n";
   if (!login.credentials.authorization.empty()) head += "Authorization: " + login.credentials.authorization + "\r\n";
   for (const auto& line : login.access.impersonation) head += line + "\r\n";
@@ -73,6 +75,14 @@ Status exchange_on(Connection& connection, const ApiRequest& request, const Logi
   return success();
 }
 
+// Gateways, and a TLS port that is asked in plain HTTP, explain themselves in one line of text.
+std::string problem_without_message(const HttpResponse& response) {
+  const auto line = response.body.substr(0, std::min<std::size_t>(response.body.find_first_of("\r\n"), 200));
+  const bool is_text =
+      !line.empty() && std::ranges::all_of(line, [](char c) { return c >= ' ' && c <= '~' && c != '<'; });
+  return "the API server answered with status " + std::to_string(response.status) + (is_text ? ": " + line : "");
+}
+
 ApiReply reply_of(const HttpResponse& response, bool is_watch) {
   ApiReply reply{.status = response.status, .body = Json::parse(response.body, nullptr, false)};
   if (reply.body.is_discarded()) reply.body = nullptr;
@@ -80,7 +90,7 @@ ApiReply reply_of(const HttpResponse& response, bool is_watch) {
     return {.problem = "the API server's answer is not JSON; check server in the kubeconfig"};
   if (reply.ok()) return reply;
   reply.problem = string_at(reply.body, {"message"});
-  if (reply.problem.empty()) reply.problem = "the API server answered with status " + std::to_string(reply.status);
+  if (reply.problem.empty()) reply.problem = problem_without_message(response);
   if (reply.status == unauthorized) reply.problem += ": the login is refused; renew its token or certificate";
   return reply;
 }

@@ -1,5 +1,7 @@
 #include "src/backends/kubernetes/cluster/http_response.hpp"
 
+// Beast 1.74 asserts wrongly when the end of an empty chunked body comes in pieces.
+#define BOOST_DISABLE_ASSERTS
 #include <boost/beast/http/basic_parser.hpp>
 #include <limits>
 

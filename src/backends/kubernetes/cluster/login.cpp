@@ -25,6 +25,7 @@ Result<SharedLogin> LoginSource::current(const WaitLimit& limit, const SharedLog
   if (tls) login_ = std::make_shared<const Login>(Login{access_, *now, *tls});
   if (tls) return login_;
   read_at_ -= std::chrono::minutes(1);  // a certificate and its key may be renewed one after the other
+  if (login_ && !is_refused) return login_;
   return tls.error();
 }
 
