@@ -1,6 +1,7 @@
 #include "src/backends/kubernetes/cluster/pool_settings.hpp"
 
 #include <algorithm>
+#include <set>
 
 #include "src/backends/kubernetes/cluster/node_match.hpp"
 #include "src/backends/kubernetes/cluster/pool_discovery.hpp"
@@ -36,6 +37,18 @@ const Json& template_in(const Json& top) {
   return string_at(top, {"kind"}) == "PodTemplate" ? json_at(top, {"template"}) : top;
 }
 
+// Only labels and annotations are taken, so the API server would never see a misspelt key.
+Status check_template_metadata(const Json& pod) {
+  static const std::set<std::string> known{"labels",          "annotations", "name",
+                                           "generateName",    "namespace",   "uid",
+                                           "resourceVersion", "generation",  "creationTimestamp",
+                                           "ownerReferences", "finalizers",  "managedFields"};
+  for (const auto& [key, value] : object_at(pod, {"metadata"})) {
+    if (!known.contains(key)) return usage_error("metadata." + key + " is unknown; use labels or annotations");
+  }
+  return success();
+}
+
 Status check_template_form(const Json& top) {
   const auto kind = string_at(top, {"kind"});
   if (!kind.empty() && kind != "Pod" && kind != "PodTemplate")
@@ -52,7 +65,7 @@ Status check_template_form(const Json& top) {
     if (!list.is_null() && (!list.is_array() || !std::ranges::all_of(array_at(list, {}), &Json::is_object)))
       return usage_error("spec." + key + " must be a list of maps");
   }
-  return success();
+  return check_template_metadata(pod);
 }
 
 Status apply_template(const std::string& path, PodPool& pool) {

@@ -26,6 +26,18 @@ Json typed_scalar(const std::string& word) {
   return real.is_number() ? real : Json(word);
 }
 
+// Tabs, and the spaces of web pages and of Chinese input, look like indentation. YAML takes them for none.
+std::string wrong_indentation(std::string_view text) {
+  for (int line = 1; !text.empty(); ++line) {
+    text.remove_prefix(std::min(text.find_first_not_of(' '), text.size()));
+    if (text.starts_with('\t') || text.starts_with("\xC2\xA0") || text.starts_with("\xE3\x80\x80"))
+      return "; line " + std::to_string(line) + " is indented with a tab or a special space: use plain spaces";
+    const auto end = text.find('\n');
+    text.remove_prefix(end == text.npos ? text.size() : end + 1);
+  }
+  return {};
+}
+
 class YamlReader {
  public:
   YamlReader(std::string_view text, Scalars scalars) : scalars_(scalars) {
@@ -130,6 +142,7 @@ class YamlReader {
     while (next_until(YAML_MAPPING_END_EVENT)) {
       if (event_.type != YAML_SCALAR_EVENT) return fail("a key must be a word"), Json();
       const auto key = scalar_text();
+      if (key.starts_with("\xC2\xA0") || key.starts_with("\xE3\x80\x80")) fail("a key begins with a special space");
       if (fields.contains(key)) fail("the key '" + key + "' comes twice");
       if (next_until(YAML_MAPPING_END_EVENT)) fields[key] = value(depth + 1);
     }
@@ -172,7 +185,9 @@ Result<std::string> read_operator_file(const std::string& path) {
 
 Result<Json> parse_yaml(std::string_view text, Scalars scalars) {
   if (text.empty()) return Json();
-  return YamlReader(text, scalars).read();
+  auto read = YamlReader(text, scalars).read();
+  if (read) return read;
+  return usage_error(read.error().text + wrong_indentation(text));
 }
 
 bool is_yaml_true(std::string_view word) {
