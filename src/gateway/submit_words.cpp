@@ -42,8 +42,15 @@ void add_resource_words(const ResourceRequest& resources, SubmitWords& words) {
   }
 }
 
+// A deadline was for the first job. Its wish for the cheapest stays.
+std::string prefer_word(const PlacementWishes& wishes) {
+  if (wishes.ranks_by_figure()) return wishes.greenest ? "greenest" : "cheapest";
+  return wishes.prefer == Prefer::fastest ? "" : std::string(to_word(wishes.prefer));
+}
+
 void add_wish_words(const PlacementWishes& wishes, SubmitWords& words) {
-  if (wishes.prefer != Prefer::fastest) words.add("prefer", std::string(to_word(wishes.prefer)));
+  words.add("prefer", prefer_word(wishes));
+  for (const auto& speed : wishes.speeds) words.add("speed", speed.model + "=" + nlohmann::json(speed.factor).dump());
   words.add("region", wishes.region);
   if (wishes.within > Duration{0})
     words.add("within", std::to_string(std::llround(seconds(wishes.within) * 1e6)) + "us");
@@ -71,6 +78,8 @@ nlohmann::ordered_json submit_words_json(const JobRequest& request, const JobPay
   }
   add_failure_words(request, words);
   words.add("account", request.home->billing_account);
+  if (const auto& caps = request.home->cost_caps; !caps.empty())
+    words.add("max-cost", format_amount(caps.back().amount));
   words.add("stdout", payload.stdout_path);
   words.add("stderr", payload.stderr_path);
   return words.all();
