@@ -31,6 +31,12 @@ std::uint64_t family_of_children(const Context& site, const Origin::Job* parent)
   return family != 0 ? family : parent->record.id.number;
 }
 
+// A descendant that a person runs again stays under the caps of its ancestors.
+Result<std::vector<CostCap>> caps_for(const Origin::Job* parent, const std::vector<CostCap>& asked) {
+  if (parent == nullptr && !asked.empty() && asked.front().job != 0) return asked;
+  return inherit_caps(parent != nullptr ? &parent->record : nullptr, asked);
+}
+
 }  // namespace
 
 Result<std::vector<Reason>> choose_budget(Now now, const Billing& books, const Caller& caller,
@@ -45,7 +51,7 @@ Result<std::vector<Reason>> choose_budget(Now now, const Billing& books, const C
     return refusal({ReasonCode::budget_required, {{"user", person_of(*request)}}});
   if (budget && budget->closed) return refusal({ReasonCode::budget_closed, {{"budget", budget->name}}});
   const auto name = budget ? budget->name : "";
-  const auto caps = inherit_caps(parent ? &parent->record : nullptr, request->home->cost_caps);
+  const auto caps = caps_for(parent, request->home->cost_caps);
   if (!caps) return caps.error();
   if (const auto family = family_of_children(books.site, parent);
       request->home->budget != name || request->home->family != family || request->home->cost_caps != *caps) {

@@ -1,12 +1,18 @@
 // Origin: a job that its user changes, or wants to start again under the same number.
 #include "protocol/handoff/origin.hpp"
 
+#include <algorithm>
+
 namespace hansa {
 
 JobRequest changed(JobRequest request, const JobChange& change) {
   if (change.name) request.name = *change.name;
   if (change.comment) request.home.edit().comment = *change.comment;
   if (change.time_limit) request.resources.time_limit = *change.time_limit;
+  if (auto& wishes = request.wishes; change.time_limit && wishes.start_by.known()) {
+    const auto limit_ms = *change.time_limit / std::chrono::milliseconds(1);
+    wishes.start_by = {std::max<std::int64_t>(1, wishes.deadline.unix_ms - limit_ms)};
+  }
   if (change.pools) {
     request.resources.pools = *change.pools;
     request.resources.home_pools_only = !change.pools->empty();

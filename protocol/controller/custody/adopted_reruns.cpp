@@ -64,6 +64,8 @@ ApiReply AdoptedReruns::submit(Now now, const JobCopy& copy, const Request& requ
   wanted.user = request.user;
   wanted.dependencies.clear();
   wanted.home = {};  // accounts and folders of another site mean nothing here
+  if (const auto& caps = copy.record.request->home->cost_caps; !caps.empty())
+    wanted.home.edit().cost_caps = {{.amount = caps.back().amount}};
   if (copy.record.id.task != JobId::no_task) again.array.tasks = {copy.record.id.task};
   return submission_.submit_again(now, {.user = request.user, .is_operator = true}, again, out);
 }

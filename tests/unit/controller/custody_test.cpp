@@ -24,6 +24,7 @@ struct CustodyTest : testing::Test, Bench {
   // A copy of a job of suzhou that wujiang has.
   JobRecord learn_copy() {
     JobRecord record{.id = {.store = store_of(8), .number = 4}, .epoch = {1}, .request = nodes(1)};
+    record.request.edit().home.edit().cost_caps = {{.job = 3, .amount = amount_of(50)}};
     record.state = Delegated{.host = wujiang};
     shelf.learn(now, suzhou, record, out);
     return record;
@@ -73,6 +74,8 @@ TEST_F(CustodyTest, AnAdoptedJobRunsAgainAsANewJobWhenItsHostAgrees) {
   EXPECT_THAT(answer_of({.run = run, .agreed = false}), HasSubstr("hansa site entrust suzhou taihu"));
   ASSERT_TRUE(ask(root));
   EXPECT_EQ(answer_of({.run = run, .agreed = true, .payload = std::string("script")}), "a new job");
+  const std::vector<CostCap> own_cap{{.amount = amount_of(50)}};
+  for (const auto& [id, job] : origin.jobs()) EXPECT_EQ(job.record.request->home->cost_caps, own_cap);
   ASSERT_TRUE(ask(root));
   const JobPayload with_files{.inputs = {{{.path = "f", .size_bytes = 1, .chunks = {ContentHash{}}}}}};
   EXPECT_THAT(answer_of({.run = run, .agreed = true, .payload = encode(with_files)}), HasSubstr("input files"));
