@@ -66,7 +66,7 @@ void for_each_billing_table(Visit visit) {
   using namespace billing;
   std::apply([&](const auto&... table) { (visit(table), ...); },
              std::tuple(list_table, budget_table, entry_table, reservation_table, family_table, marks_table, bill_table,
-                        recovery_table));
+                        recovery_table, cap_table));
 }
 
 template <class T>

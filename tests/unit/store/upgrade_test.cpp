@@ -8,6 +8,7 @@
 #include <fstream>
 #include <iterator>
 
+#include "hansa/ports/charge_reader.hpp"
 #include "src/store/schema.hpp"
 #include "src/store/sqlite_store.hpp"
 #include "tests/support/store_samples.hpp"
@@ -56,6 +57,17 @@ TEST_F(Upgrade, BringsAJournalOfEveryOlderVersionUpToDateAndKeepsItsJobs) {
     store->reset();
     fs::remove(file);
   }
+}
+
+TEST_F(Upgrade, KeepsTheSumsOfChargesFromBeforeEnergyWasCounted) {
+  leave_journal_of_version(5);
+  auto store = SqliteStore::open(folder.path(), sample_store());
+  ASSERT_TRUE(store.ok()) << store.error().text;
+  const auto sums = (*store)->charges()->usage({}, {});
+  ASSERT_EQ(sums.size(), 1u);
+  EXPECT_EQ(sums[0].booked, (Money{{3}, "CNY"}));
+  EXPECT_EQ(sums[0].kwh, 0);
+  EXPECT_EQ(sums[0].co2_kg, 0);
 }
 
 // Put in the place of journal.db, the copy is what the older daemon left.
