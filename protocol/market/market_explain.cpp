@@ -6,6 +6,12 @@
 
 namespace hansa {
 
+// Those without a score made no usable offer, and come last.
+static void sort_by_rank(std::vector<ExplainedSite>& lines) {
+  std::ranges::stable_sort(
+      lines, {}, [](const ExplainedSite& line) { return std::pair(line.card.terms.empty(), line.card.rank()); });
+}
+
 Reason Market::how_by_figure(const Call& call, const Standing& best) {
   const auto figures = figures_of(best.option, *call.request);
   const ReasonValue site("site", best.option.site.value);
@@ -105,6 +111,7 @@ SharedExplanation Market::explain(Now now, const Call& call, const std::vector<S
     explanation.sites.push_back(explain_asked(call, asked, standings, closed_early));
     if (asked.bid && !call.request->volumes.empty()) explanation.sites.back().missing_bytes = asked.bid->missing_bytes;
   }
+  if (call.request->wishes.ranks_by_figure()) sort_by_rank(explanation.sites);
   explanation.sites.insert(explanation.sites.end(), call.not_asked.begin(), call.not_asked.end());
   explanation.sites_left_out = call.left_out;
   return std::make_shared<const Explanation>(std::move(explanation));

@@ -3,6 +3,7 @@ import csv
 import io
 import json
 import os
+import re
 import subprocess
 import time
 import unittest
@@ -54,6 +55,8 @@ class Wishes(unittest.TestCase):
         job = self.east.submit(*JOB, "--prefer", "cheapest", "--wrap", "true")
         self.assertEqual(charge_of(self.east, job)["pool"], "v100")
         self.assertIn("west is the cheapest: 10.00 CNY in its pool v100", must(self.east, "why", job))
+        for words in (("quote", *JOB, "--prefer", "cheapest"), ("why", job)):
+            self.assertEqual(re.findall(r" nvidia-(\w+) ", must(self.east, *words)), ["v100", "a100", "h100", "h800"])
 
     def test_a_stated_speed_divides_the_cost(self):
         best = self.ranked("--prefer", "cheapest", "--speed", "h800=4")[0]
@@ -93,6 +96,21 @@ class Wishes(unittest.TestCase):
         self.assertIn(f"Deadline={deadline}", self.slurm("scontrol", "show", "job", number).stdout, job.stderr)
         self.east.wait_for(number, "CANCELLED")
         self.assertIn("JobState=DEADLINE Reason=DeadLine", self.slurm("scontrol", "show", "job", number).stdout)
+
+    def test_a_longer_time_limit_brings_that_removal_forward(self):
+        number = self.slurm("sbatch", "--parsable", "--gpus=1", "--hold", "--time=1", "--deadline=now+1hour",
+                            "--wrap", "true").stdout.strip()
+        self.assertEqual(self.slurm("scontrol", "update", f"JobId={number}", "TimeLimit=90").stderr, "")
+        self.waits_as(number, "deadline_missed")
+
+    def test_a_descendant_that_runs_again_stays_within_the_max_cost_of_its_ancestor(self):
+        parent = self.east.submit(*JOB, "--max-cost", "11", "--sites", "west", "--wrap",
+                                  "sbatch --parsable --gpus=1 --time=60 --wrap true")
+        self.east.wait_for(parent, "COMPLETED")
+        child = must(self.east, "logs", parent).strip()
+        self.east.wait_for(child, "COMPLETED")
+        again = answer(self.east, "rerun", child)["id"]
+        self.assertRegex(must(self.east, "job", again), r"max cost +11\.00")
 
     def test_tasks_beyond_the_max_cost_wait(self):
         job = self.east.submit(*JOB, "--max-cost", "10.001", "--array", "1-3", "--wrap", "sleep 0.5")
