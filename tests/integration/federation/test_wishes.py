@@ -107,9 +107,9 @@ class Wishes(unittest.TestCase):
         parent = self.east.submit(*JOB, "--max-cost", "11", "--sites", "west", "--wrap",
                                   "sbatch --parsable --gpus=1 --time=60 --wrap true")
         self.east.wait_for(parent, "COMPLETED")
-        child = must(self.east, "logs", parent).strip()
+        child = re.search(r"^\d+", must(self.east, "logs", parent), re.MULTILINE)[0]
         self.east.wait_for(child, "COMPLETED")
-        again = answer(self.east, "rerun", child)["id"]
+        again = must(self.east, "rerun", child).split()[-1]
         self.assertRegex(must(self.east, "job", again), r"max cost +11\.00")
 
     def test_tasks_beyond_the_max_cost_wait(self):
