@@ -101,8 +101,10 @@ export async function draftOf(id: string): Promise<Draft> {
     ...(await sizeOf(job, text)),
   });
   const results = parts(sized)[0].includes("#HANSA --output") ? [] : outputs.filter((pattern) => pattern !== "*");
+  // A deadline of the script, such as "8h", counts anew. The site knows only the moment that it meant then.
+  const wishes = options.filter(({ name }) => name !== "deadline" || !/^#HANSA .*--deadline/m.test(parts(sized)[0]));
   return {
-    script: withWords(sized, [...options, ...results.map((value) => ({ name: "output", value }))]),
+    script: withWords(sized, [...wishes, ...results.map((value) => ({ name: "output", value }))]),
     fields,
     originalBase64: script_base64,
     folder: job.submission.folder,

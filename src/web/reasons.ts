@@ -11,22 +11,38 @@ export const ownSentences: Record<string, [string, string]> = {
   resources: ["waiting for free resources", "正在排队等待资源"],
   budget: ["the budget {budget} does not cover it", "预算 {budget} 余额不足"],
   descendants_cost: ["jobs submitted by other jobs have reached their cost limit", "由作业提交的作业已达费用上限"],
+  max_cost: ["its cost limit does not cover it", "超出费用上限"],
+  better_hour: ["waiting for a cheaper or greener hour", "正在等待更便宜或更低碳的时段"],
+  deadline_missed: ["it could no longer start in time for its deadline", "已来不及在截止时间前完成"],
   no_site_fits: ["no site can run it now", "目前没有站点能运行此作业"],
   policy_of_site: ["the policy of {site} does not allow it ({rule})", "{site} 的策略不允许运行（{rule}）"],
   staging_in: ["its files are on their way to the host", "正在将文件传往运行站点"],
   staging_out: ["its results are on their way here", "正在传回结果"],
   awaiting_host: ["{site}, where it runs, does not answer", "运行站点 {site} 无响应"],
   awaiting_origin: ["{site}, where it was submitted, does not answer", "提交站点 {site} 无响应"],
-  awaiting_backend: ["the site's batch system does not answer", "站点的批处理系统无响应"],
+  awaiting_backend: ["the site's batch system does not answer", "站点的调度系统无响应"],
   results_in_conflict: ["results in conflict: {count}", "{count} 项结果有冲突"],
   results_missing: ["results missing: {count}", "缺失 {count} 项结果"],
   maintenance: ["it would run into planned maintenance", "运行时间与计划维护冲突"],
   files_port_closed: ["files can't travel: port {port} of {site} is closed", "{site} 的端口 {port} 不通，无法传输文件"],
   restored: ["this site was restored from a backup", "本站刚从备份恢复"],
   may_have_run: ["it may have run already", "此作业可能已经运行过"],
-  batch_system: ["waiting in the host's Slurm queue", "正在运行站点的 Slurm 中排队"],
+  batch_system: ["the host's batch system says: {reason}", "运行站点的调度系统提示：{reason}"],
   site_draining: ["it takes no new jobs", "该站点暂停接收新作业"],
   no_site_can: ["no site can run this job ({resources}): {why}", "没有站点能运行此作业（{resources}）：{why}"],
+  bid_above_max_cost: [
+    "the job can cost {most} there, and its cost limit leaves {left}",
+    "在该站点最多花费 {most}，而费用上限仅余 {left}",
+  ],
+  pool_needs_image: [
+    "its pool {pool} runs containers and has no default image: name an image",
+    "资源池 {pool} 以容器运行作业且没有默认镜像，请填写镜像",
+  ],
+  deadline_too_soon: [
+    "with its time limit the job ends at {end} at the earliest, after its deadline {deadline}: give a later " +
+      "deadline or a shorter time limit",
+    "按时限计算，作业最早于 {end} 结束，晚于截止时间 {deadline}。请推迟截止时间或缩短时限",
+  ],
   next_release: ["it is placed when you release it", "解除挂起后开始调度"],
   next_checkpoint: [
     "it is placed when its checkpoint has come from {site}, or when you place it again without",
@@ -62,6 +78,11 @@ export const ownSentences: Record<string, [string, string]> = {
       "leave enough",
     "此作业最多花费 {most}，预算 {budget} 还差 {missing}；充值或其他作业退回预留金额后即可开始",
   ],
+  next_max_cost: [
+    "it can cost {most}, which is {missing} more than its cost limit leaves: it starts when other runs leave enough " +
+      "or a price falls; else cancel it, and submit it again with a higher limit",
+    "此作业最多花费 {most}，超出费用上限 {missing}；其他运行退回预留金额或降价后即可开始，也可以取消后提高上限重新提交",
+  ],
   next_shorter_time: ["a time limit of {time} would do", "也可以将时限缩短为 {time}"],
   next_restored: [
     "it is placed when every site has said that it did not run there; if you place it now, it may run twice",
@@ -76,10 +97,13 @@ export const ownSentences: Record<string, [string, string]> = {
     "本站自 {from} 起维护，管理员恢复服务之前不启动与之冲突的作业",
   ],
   next_batch_system: [
-    "the Slurm of {site} decides when it starts, and gives the reason “{reason}”",
-    "开始时间由 {site} 的 Slurm 决定，其给出的原因是“{reason}”",
+    "the batch system of {site} decides when it starts",
+    "开始时间由 {site} 的调度系统决定",
   ],
-  next_backend_answers: ["it can start when the Slurm of {site} answers again", "{site} 的 Slurm 恢复响应后即可开始"],
+  next_backend_answers: [
+    "it can start when the batch system of {site} answers again",
+    "{site} 的调度系统恢复响应后即可开始",
+  ],
   no_site_reached: [
     "this site reaches no other site: check its network and its firewall",
     "本站连不上任何其他站点，请检查网络和防火墙",

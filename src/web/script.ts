@@ -2,7 +2,7 @@
 import { fetchingMs, post } from "./api";
 import { scriptField, type Original } from "./script_bytes";
 import { asTime } from "./typed";
-import type { Bid, Job, JobForm } from "./types";
+import type { Job, JobForm, Quote } from "./types";
 
 // The comments at its beginning, and its commands.
 export function parts(script: string): [string, string] {
@@ -11,7 +11,7 @@ export function parts(script: string): [string, string] {
 }
 
 export function quoted(text: string): string {
-  return /^[\w.,:%/=-]+$/.test(text) ? text : `'${text.replaceAll("'", `'"'"'`)}'`;
+  return /^[\w.,:%/=+-]+$/.test(text) ? text : `'${text.replaceAll("'", `'"'"'`)}'`;
 }
 
 function line(name: string): RegExp {
@@ -64,9 +64,8 @@ export function readScript(script: string, original?: Original): Promise<Reading
   return post("scripts", scriptField(read, original));
 }
 
-// `hours`: of all its tasks, up to their limits.
-export async function offersFor(script: string): Promise<Reading & { quotes: Bid[]; hours: number }> {
+// The offers for an array are for one of its tasks.
+export async function offersFor(script: string): Promise<Reading & Quote> {
   const reading = await readScript(script);
-  const { quotes } = await post<{ quotes: Bid[] }>("jobs?test_only=1", reading.job, {}, fetchingMs);
-  return { ...reading, quotes, hours: (reading.tasks * (reading.job.resources.time_limit_s ?? 3600)) / 3600 };
+  return { ...reading, ...(await post<Quote>("jobs?test_only=1", reading.job, {}, fetchingMs)) };
 }

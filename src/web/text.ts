@@ -61,8 +61,14 @@ export function priced(sum: string, currency = ""): string {
 }
 
 // An amount of the API. One below 1 keeps its digits, so that a short run does not look free.
-export function cost(sum: string, currency: string): string {
+export function cost(sum: string, currency = ""): string {
   return priced(Math.abs(Number(sum)) < 1 ? sum : money(Number(sum)), currency);
+}
+
+// Three digits of a small number, as the command shows it.
+export function estimate(value?: number | null): string {
+  if (typeof value !== "number") return "–";
+  return value >= 100 ? amount(value) : value.toLocaleString(language, { maximumSignificantDigits: 3 });
 }
 
 export function span(seconds: number): string {
@@ -121,7 +127,9 @@ export function counts(values: Values): string {
 
 function shownText(name: string, text: string): string {
   if (["site", "host", "origin", "peer", "custodian"].includes(name)) return siteName(text);
-  if (["from", "until", "at"].includes(name) && Date.parse(text)) return moment(text);
+  if (["from", "until", "at", "start", "end", "deadline"].includes(name) && Date.parse(text)) return moment(text);
+  if (["cost", "most", "left", "missing"].includes(name) && /^[\d.]+( \w+)?$/.test(text))
+    return cost(...(text.split(" ") as [string, string]));
   return name === "state" ? word(text).toLowerCase() : text;
 }
 
@@ -130,7 +138,7 @@ function shown(name: string, value: Values[string], format = ""): string {
   if (Array.isArray(value)) return clauses(value);
   if (format === "ms") return t("milliseconds", amount(value * 1000, 1));
   if (format === "percent") return `${amount(value * 100)}%`;
-  return ["seconds", "span", "hours"].includes(format) ? span(value) : amount(value);
+  return ["seconds", "span", "hours"].includes(format) ? span(value) : amount(value, 2);
 }
 
 // A short word of Slurm's kind without a sentence of the page is at least taken apart: "TooLate({at})".

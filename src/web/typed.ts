@@ -31,6 +31,10 @@ function chineseNumber(text: string): number {
   return sum + digit;
 }
 
+function withDigits(text: string): string {
+  return text.toLowerCase().replace(/[零一二两三四五六七八九十百]+/g, (number) => String(chineseNumber(number)));
+}
+
 // "2h", "90m", "45s"
 export function timeWord(seconds: number): string {
   return seconds % 3600 === 0 ? `${seconds / 3600}h` : seconds % 60 === 0 ? `${seconds / 60}m` : `${seconds}s`;
@@ -39,9 +43,7 @@ export function timeWord(seconds: number): string {
 // "2小时", "一个半小时" and "2 hours" become "2h", "90m" and "2h". Anything else is left to the daemon.
 export function asTime(typed: string): string {
   const text = plain(typed);
-  const words = text
-    .toLowerCase()
-    .replace(/[零一二两三四五六七八九十百]+/g, (number) => String(chineseNumber(number)))
+  const words = withDigits(text)
     .replace(/(\d+)\s*个半/g, "$1.5")
     .replace(/(\d+)\s*(天|小时|分钟?)半/g, "$1.5$2")
     .replaceAll("半", " 0.5")
@@ -53,4 +55,39 @@ export function asTime(typed: string): string {
     return size ? "" : all;
   });
   return rest.trim() || seconds === 0 ? text : timeWord(Math.ceil(Number(seconds.toFixed(3))));
+}
+
+const dayWords: Record<string, number> = { 今天: 0, today: 0, 明天: 1, 明早: 1, tomorrow: 1, 后天: 2 };
+const momentWords = new RegExp(
+  `^(?:(${Object.keys(dayWords).join("|")})|(\\d{4})[-/年](\\d\\d?)[-/月](\\d\\d?)[日号]?)?[\\st]*` +
+    "(早上|上午|下午|晚上)?\\s*(?:(\\d\\d?)(?::(\\d\\d)|点(?:(半)|(\\d\\d?)分?)?))?$",
+);
+
+// "2026-12-24T18:00+08:00"
+function momentWord(time: Date): string {
+  const east = -time.getTimezoneOffset();
+  const clockOf = (minutes: number) => new Date(minutes * 60_000).toISOString();
+  const zone = `${east < 0 ? "-" : "+"}${clockOf(Math.abs(east)).slice(11, 16)}`;
+  return clockOf(time.getTime() / 60_000 + east).slice(0, 16) + zone;
+}
+
+// A span, or a moment such as "07:00", "明天7点" or "2026-12-24 18:00". That is by the reader's clock, and so gets its
+// zone: the daemon's may be another. An hour without a day is the next such hour.
+export function asDeadline(typed: string, now = new Date()): string {
+  const found = withDigits(plain(typed)).match(momentWords);
+  if (!found || !(found[1] || found[2] || found[6])) return asTime(typed);
+  const [, dayWord, year, month, day, partOfDay, hour = 0, minute, half, minuteInWords] = found;
+  const hours = Number(hour) + (["下午", "晚上"].includes(partOfDay) && Number(hour) < 12 ? 12 : 0);
+  const minutes = half ? 30 : Number(minute ?? minuteInWords ?? 0);
+  const time = year ? new Date(Number(year), Number(month) - 1, Number(day)) : new Date(now);
+  if (hours > 24 || minutes > 59 || (year && time.getMonth() !== Number(month) - 1)) return plain(typed);
+  time.setDate(time.getDate() + (dayWords[dayWord] ?? 0));
+  time.setHours(partOfDay === "晚上" && hours === 12 ? 24 : hours, minutes, 0, 0);
+  if (!year && !dayWord && time <= now) time.setDate(time.getDate() + 1);
+  return momentWord(time);
+}
+
+// "１，２００ 元" becomes "1200". A comma that does not stand before three digits is left to the daemon, which refuses it.
+export function asAmount(typed: string): string {
+  return plain(typed).replace(/^¥\s*|\s*元$|,(?=\d{3}(?!\d))/g, "");
 }

@@ -43,6 +43,9 @@ export interface Job extends Reasoned {
     accelerators_per_node: number;
     memory_bytes_per_node: number;
     models: string[];
+    prefer?: string; // only where offers rank by cost or CO2
+    deadline?: string;
+    max_cost?: string;
     volumes?: { kind: string; name?: string; model?: string }[];
   };
   submission: { folder?: string; options?: Record<string, string> };
@@ -60,14 +63,39 @@ export interface JobList {
   total: number;
   jobs: Job[];
 }
-export interface Bid extends Reasoned {
+export interface Energy {
+  estimated_kwh?: number | null;
+  estimated_co2_kg?: number | null;
+}
+export interface Bid extends Reasoned, Energy {
   site: string;
+  pool?: string;
   model?: string;
   start_s?: number;
   price_per_hour?: number;
+  cost?: string;
+  at_most?: string;
+  left?: string; // in the budget, after at_most
   currency?: string;
+  rank?: number;
+  speed?: number;
+  deferred?: boolean;
+  late?: boolean;
+  unreliable?: boolean;
+  above_max_cost?: boolean;
+  time_covered_s?: number;
   offers: boolean;
   chosen: boolean | number;
+}
+export interface Quote {
+  quotes: Bid[];
+  ranked_by: "time" | "cost" | "co2";
+  budget?: { name: string; available: string; currency: string };
+}
+export interface Submitted {
+  id: string;
+  budget_warnings?: Reason[];
+  deadline_warnings?: Reason[];
 }
 export interface Budget {
   name: string;
@@ -80,7 +108,7 @@ export interface Budget {
   low: boolean;
   closed: boolean;
 }
-export interface Charge {
+export interface Charge extends Energy {
   job: string;
   user: string;
   budget: string;
@@ -92,7 +120,7 @@ export interface Charge {
 }
 export interface Usage {
   this_month: string;
-  usage: { month: string; origin: string; host: string; runs: number; amount: string; currency: string }[];
+  usage: (Energy & { month: string; origin: string; host: string; runs: number; amount: string; currency: string })[];
 }
 export interface Bill {
   id: string;
@@ -109,7 +137,7 @@ export interface Why {
   queue_code?: string;
   queue_values?: Values;
   job: Job;
-  note: { at: number; how_code?: string; how_values?: Values; sites: (Bid & { start?: number })[] } | null;
+  note: { at: number; how_code?: string; how_values?: Values; sites: (Bid & { start?: number; transfer?: number; total?: number })[] } | null;
 }
 export interface Pool {
   pool: string;

@@ -1,29 +1,64 @@
-// The offers for a job, and folded below them the sites that made none.
+// The offers for a job in the site's order, and folded below them the sites that made none.
 import { State, Table } from ".";
-import { amount, money, priced, sentence, siteName, t, wait } from "../text";
+import { amount, cost, money, sentence, siteName, span, t, wait } from "../text";
 import type { Bid } from "../types";
+import { energyColumns } from "./energy";
+
+function Remark({ bid }: { bid: Bid }) {
+  const covered = bid.time_covered_s ?? 0;
+  const lacksMoney = Number(bid.left) < 0 && Number(bid.at_most) > 0;
+  const remarks = [
+    bid.above_max_cost ? t("limitCovers", span(covered)) : lacksMoney && t("budgetCovers", span(covered)),
+    bid.deferred && t("laterHour"),
+    bid.speed! > 1 && t("faster", amount(bid.speed!, 2)),
+    bid.late && t("mayBeLate"),
+    bid.unreliable && t("unreliable"),
+    !bid.chosen && sentence(bid.reason_code, bid.reason_values),
+  ].filter(Boolean);
+  if (!bid.chosen && remarks.length === 0) return null;
+  return (
+    <span>
+      {bid.chosen ? <State of="chosen" /> : null} {remarks.join(t("clauseMark"))}
+    </span>
+  );
+}
+
+// "nvidia-a100", and its pool where that tells a site's offers apart.
+function whatOf(bid: Bid, offers: Bid[]): string {
+  const model = bid.model || t("cores");
+  const hasTwin = offers.some((each) => each.site === bid.site && each.model === bid.model && each.pool !== bid.pool);
+  return hasTwin ? t("withRemark", model, bid.pool!) : model;
+}
 
 // `unfolds`: the refusals are shown at once when there is no offer.
-export function Bids({ bids, hours, unfolds }: { bids: Bid[]; hours: number; unfolds?: boolean }) {
-  const rank = (bid: Bid) => (bid.chosen ? -1 : bid.start_s!);
-  const offers = bids.filter((bid) => bid.offers).sort((a, b) => rank(a) - rank(b));
+export function Bids({ bids, unfolds }: { bids: Bid[]; unfolds?: boolean }) {
+  const offers = bids.filter((bid) => bid.offers).sort((a, b) => a.rank! - b.rank!);
   const refusals = bids.filter((bid) => !bid.offers);
-  const why = (bid: Bid) => (bid.chosen ? <State of="chosen" /> : sentence(bid.reason_code, bid.reason_values));
+  const energy = energyColumns(offers);
+  const hasSpeed = offers.some((bid) => bid.at_most && bid.speed !== 1); // else the cost is also the most
   const cells = (bid: Bid) => [
     siteName(bid.site),
-    bid.model || t("cores"),
+    whatOf(bid, offers),
     wait(bid.start_s!),
     money(bid.price_per_hour!),
-    priced(money(bid.price_per_hour! * hours), bid.currency),
-    why(bid),
+    cost(bid.cost!, bid.currency),
+    ...(hasSpeed ? [bid.at_most && cost(bid.at_most, bid.currency)] : []),
+    ...energy.cells(bid),
+    <Remark bid={bid} />,
   ];
+  const why = (bid: Bid) => [siteName(bid.site), sentence(bid.reason_code, bid.reason_values)];
   return (
     <>
-      <Table heads={["site", "model", "start", "price", "atMost", "remark"]} rows={offers} cells={cells} empty="noOffer" />
+      <Table
+        heads={["site", "model", "start", "price", "cost", ...(hasSpeed ? ["atMost" as const] : []), ...energy.heads, "remark"]}
+        rows={offers}
+        cells={cells}
+        empty="noOffer"
+      />
       {refusals.length > 0 && (
         <details open={unfolds && offers.length === 0}>
-          <summary>{t("refusals", amount(refusals.length))}</summary>
-          <Table heads={["site", "why"]} rows={refusals} cells={(bid) => [siteName(bid.site), why(bid)]} />
+          <summary>{t("refusals", amount(new Set(refusals.map((bid) => bid.site)).size))}</summary>
+          <Table heads={["site", "why"]} rows={refusals} cells={why} />
         </details>
       )}
     </>

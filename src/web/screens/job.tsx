@@ -5,8 +5,8 @@ import { Bids } from "../parts/bids";
 import { Icon } from "../parts/icon";
 import { imageOf } from "../script";
 import { state } from "../state";
-import { amount, bytes, cost, moment, sentence, siteName, span, t } from "../text";
-import type { Entry, Job, Why } from "../types";
+import { amount, bytes, cost, moment, sentence, siteName, span, t, word } from "../text";
+import type { Bid, Entry, Job, Why } from "../types";
 import { Actions, isMine } from "./actions";
 import { JobTable, Notify, whyOf } from "./jobs";
 import { Log } from "./log";
@@ -24,6 +24,9 @@ function Facts({ job }: { job: Job }) {
       {gpus > 0 && <Figure label="gpus">{`${amount(gpus)} ${request.models.join(" / ")}`}</Figure>}
       <Figure label="cores">{amount(request.nodes * request.cores_per_node)}</Figure>
       <Figure label="timeLimit">{span(job.time_limit_s)}</Figure>
+      {request.prefer && <Figure label="prefer">{word(request.prefer)}</Figure>}
+      {request.deadline && <Figure label="deadline">{moment(request.deadline)}</Figure>}
+      {request.max_cost && <Figure label="maxCost">{cost(request.max_cost, money?.currency)}</Figure>}
       {imageOf(job) && <Figure label="image">{imageOf(job).replace(/(@sha256:.{12}).*/, "$1")}</Figure>}
       {outcome && job.started && (
         <>
@@ -126,13 +129,24 @@ function Tasks({ job }: { job: Job }) {
   );
 }
 
+// A note lists the best offer first if they rank by cost or CO2. It leaves out a cost of 0, as older releases do all.
+function bidsOf(job: Job, { sites }: NonNullable<Why["note"]>): Bid[] {
+  return sites.map((site, i) => ({
+    ...site,
+    offers: site.start !== undefined,
+    start_s: site.start! + (site.transfer ?? 0),
+    cost: site.cost ?? ((site.price_per_hour! * job.time_limit_s) / 3600).toFixed(2),
+    currency: job.cost?.currency,
+    rank: site.chosen ? -Number.MAX_VALUE : job.request.prefer ? i : site.total,
+  }));
+}
+
 function Placement({ job, note }: Why) {
   if (!note) return null;
-  const bids = note.sites.map((site) => ({ ...site, start_s: site.start, offers: site.start !== undefined }));
   return (
     <Panel title="bids">
       <p class="faint">{t("decided", moment(note.at * 1000), sentence(note.how_code, note.how_values))}</p>
-      <Bids hours={job.time_limit_s / 3600} bids={bids} />
+      <Bids bids={bidsOf(job, note)} />
     </Panel>
   );
 }

@@ -5,7 +5,7 @@ import { Choice, Field } from "../parts";
 import { option, withOptions, type Reading } from "../script";
 import { state } from "../state";
 import { span, t, type Text, word } from "../text";
-import { asList, asTime, plain } from "../typed";
+import { asAmount, asDeadline, asList, asTime, plain } from "../typed";
 
 export interface JobField {
   option: string; // of hansa submit
@@ -13,7 +13,7 @@ export interface JobField {
   min?: number; // makes it a number
   read?: (typed: string) => string; // what is written into the script
   usual?: (job: Reading["job"]) => string | number | undefined; // shown while it is empty
-  choices?: (value: string) => string[][]; // the first one writes no line
+  choices?: (value: string, script: string) => string[][]; // the first one writes no line
 }
 
 function models(chosen: string): string[][] {
@@ -21,8 +21,10 @@ function models(chosen: string): string[][] {
   return [["", t("anyModel")], ...[...known].filter(Boolean).map((model) => [model, model])];
 }
 
-function preferences(): string[][] {
-  return [["", t("fastest")], ...["cheapest", "local"].map((each) => [each, word(each)])];
+// With a deadline the site takes the cheapest offer that is in time.
+function preferences(_: string, script: string): string[][] {
+  const usual = t(option(script, "deadline") ? "cheapestInTime" : "fastest");
+  return [["", usual], ...["cheapest", "greenest", "local"].map((each) => [each, word(each)])];
 }
 
 // By name or by title.
@@ -43,6 +45,8 @@ export const mainFields: JobField[] = [
   { option: "gpu", label: "model", choices: models },
   { option: "time", label: "limit", read: asTime, usual: ({ resources }) => span(resources.time_limit_s ?? 3600) },
   { option: "prefer", label: "prefer", choices: preferences },
+  { option: "deadline", label: "deadlineField", read: asDeadline, usual: () => t("notSet") },
+  { option: "max-cost", label: "maxCost", read: asAmount, usual: () => t("notSet") },
   { option: "image", label: "image", read: plain, usual: () => t("imageExample") },
   { option: "name", label: "name", usual: (job) => job.name },
 ];
@@ -55,6 +59,8 @@ export const moreFields: JobField[] = [
   { option: "array", label: "array", read: asList },
   { option: "region", label: "region", read: plain },
   { option: "sites", label: "onlySites", read: asSites },
+  { option: "pool", label: "preferredPools", read: asList },
+  { option: "speed", label: "speeds", read: asList },
   { option: "account", label: "budget" },
 ];
 
@@ -74,7 +80,7 @@ function OptionField({ field, script, setScript, reading }: Props & { field: Job
     setScript(withOptions(script, { [field.option]: read(text) }));
   };
   if (choices) {
-    const options = choices(value);
+    const options = choices(value, script);
     return <Choice label={label} options={options} value={options.some(([key]) => key === value) ? value : ""} set={set} />;
   }
   return (

@@ -2,8 +2,10 @@
 import { useState } from "preact/hooks";
 import { get, post, report, useAnswer } from "../api";
 import { Choice, Field, Panel, Pending, State, Table } from "../parts";
+import { energyColumns } from "../parts/energy";
 import { refresh, state, tell } from "../state";
 import { amount, cost, listed, moment, siteName, span, t, type Text } from "../text";
+import { asAmount } from "../typed";
 import type { Bill, Budget, Charge, Usage } from "../types";
 
 export function Budgets({ budgets }: { budgets: Budget[] }) {
@@ -45,7 +47,7 @@ function useForm() {
 function NewBudget() {
   const { field, send, typed } = useForm();
   const members = typed("members")?.match(/[^\s,，、]+( \(token\))?/g);
-  const body = { name: typed("name"), members, monthly: typed("monthly") };
+  const body = { name: typed("name"), members, monthly: asAmount(typed("monthly") ?? "") || undefined };
   return (
     <form class="row filters" onSubmit={send("budgets", body)}>
       <Field required {...field("name")} />
@@ -59,7 +61,7 @@ function NewBudget() {
 function TopUp({ names }: { names: string[] }) {
   const { field, send, typed } = useForm();
   const name = typed("budget") ?? names[0];
-  const body = { amount: typed("amount")?.normalize("NFKC"), reference: typed("reference") };
+  const body = { amount: asAmount(typed("amount") ?? ""), reference: typed("reference") };
   return (
     <form class="row filters" onSubmit={send(`budgets/${encodeURIComponent(name)}/entries`, body)}>
       <Choice {...field("budget")} value={name} options={names.map((each) => [each, each])} />
@@ -99,6 +101,7 @@ export function Money() {
   if (!answer.value) return <Pending answer={answer} />;
   const [{ budgets }, { usage }, { charges }, billed] = answer.value;
   const open = budgets.filter((each) => !each.closed).map((each) => each.name);
+  const [used, charged] = [energyColumns(usage), energyColumns(charges)];
   return (
     <>
       <Panel title="budgets">
@@ -108,20 +111,21 @@ export function Money() {
       </Panel>
       <Panel title="usage">
         <Table
-          heads={["ofMonth", "origin", "host", "runs", "amount"]}
+          heads={["ofMonth", "origin", "host", "runs", ...used.heads, "amount"]}
           rows={[...usage].reverse()}
           cells={(sum) => [
             sum.month,
             siteName(sum.origin),
             siteName(sum.host),
             amount(sum.runs),
+            ...used.cells(sum),
             cost(sum.amount, sum.currency),
           ]}
         />
       </Panel>
       <Panel title="latestCharges">
         <Table
-          heads={["job", "user", "budget", "host", "endTime", "billedTime", "amount"]}
+          heads={["job", "user", "budget", "host", "endTime", "billedTime", ...charged.heads, "amount"]}
           rows={charges}
           cells={(each) => [
             each.job,
@@ -130,6 +134,7 @@ export function Money() {
             siteName(each.host),
             moment(each.ended),
             span(each.billed_s),
+            ...charged.cells(each),
             cost(each.booked, each.currency),
           ]}
         />

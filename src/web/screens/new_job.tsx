@@ -10,7 +10,8 @@ import { Icon } from "../parts/icon";
 import { offersFor, option, parts, readScript, withOptions } from "../script";
 import { originalOf } from "../script_bytes";
 import { place, redraw, tell } from "../state";
-import { amount, bytes, t } from "../text";
+import { amount, bytes, cost, sentence, t } from "../text";
+import type { Bid, Quote, Submitted } from "../types";
 import { upload } from "../upload";
 import { JobFields, mainFields, moreFields } from "./job_fields";
 
@@ -75,7 +76,7 @@ function useBeginning(): boolean {
   useEffect(() => {
     if (!query) return;
     const { again, ...wanted } = Object.fromEntries(place().query);
-    const known = Object.entries(wanted).filter(([name, value]) => /^[a-z]+$/.test(name) && /^[\w-]+$/.test(value));
+    const known = Object.entries(wanted).filter(([name, value]) => /^[a-z]+$/.test(name) && /^[\w.-]+$/.test(value));
     const offered = { ...blank, script: withOptions(blank.script, Object.fromEntries(known)) };
     (again ? draftOf(encodeURIComponent(again)) : Promise.resolve(offered)).then(setDraft, report).finally(() => {
       if (String(place().query) === query) history.replaceState(null, "", "#/new");
@@ -89,9 +90,28 @@ async function submit(draft: Draft, key: string): Promise<void> {
   const { job } = await readScript(draft.script, draft.originalBase64 ? originalOf(draft.originalBase64) : undefined);
   const environment = { ...draft.fields.environment, ...job.environment };
   const body = { outputs: ["*"], ...draft.fields, ...job, environment };
-  const { id } = await post<{ id: string }>("jobs", body, { "Idempotency-Key": key }, fetchingMs);
+  const answer = await post<Submitted>("jobs", body, { "Idempotency-Key": key }, fetchingMs);
+  const { id, budget_warnings = [], deadline_warnings = [] } = answer;
+  const warnings = [...budget_warnings, ...deadline_warnings].map(({ code, values }) => sentence(code, values));
+  if (warnings.length > 0) tell(warnings.join(t("clauseMark")));
   location.hash = `#/jobs/${id}`;
   setDraft(blank);
+}
+
+// Each task of an array may go to the dearest site.
+function Offers({ quotes, ranked_by, budget, tasks }: Quote & { tasks: number }) {
+  const most = (bid: Bid) => Number(bid.at_most ?? bid.cost);
+  const [dearest] = quotes.filter((bid) => bid.offers).sort((a, b) => most(b) - most(a));
+  return (
+    <>
+      <Bids bids={quotes} unfolds />
+      {dearest && <small>{t(`rankedBy_${ranked_by}`)}</small>}
+      {dearest && tasks > 1 && (
+        <p>{t("arrayCost", amount(tasks), cost((most(dearest) * tasks).toFixed(2), dearest.currency))}</p>
+      )}
+      {budget && <p>{t("budgetHas", budget.name, cost(budget.available, budget.currency))}</p>}
+    </>
+  );
 }
 
 function Form({ draft }: { draft: Draft }) {
@@ -145,7 +165,7 @@ function Form({ draft }: { draft: Draft }) {
         </section>
       </div>
       <Panel title="offers" class={offers.key === script ? "" : "stale"}>
-        {offers.value ? <Bids bids={offers.value.quotes} hours={offers.value.hours} unfolds /> : <Pending answer={offers} />}
+        {offers.value ? <Offers {...offers.value} /> : <Pending answer={offers} />}
         {offers.value?.warnings.map((warning) => <p>{warning}</p>)}
         {lacking?.map((path) => <p>{t("labelled", t("addFiles"), path)}</p>)}
       </Panel>

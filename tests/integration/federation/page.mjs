@@ -175,6 +175,45 @@ await run({
     const words = (await api(`jobs/${id}/source`)).options.map(({ name, value }) => `${name} ${value}`);
     assert.deepEqual(words, ["prefer cheapest", "sites wujiang", "requeue "]);
   },
+  async "the offers have the order and the cost by which the site places, with estimates of energy"() {
+    await follow("New job");
+    await fill("What to run", "true");
+    await fill("Time limit", "2h");
+    await page.getByLabel(/^Prefer(?!red)/).selectOption("cheapest");
+    await sees("Ordered by cost");
+    await sees(/wujiang.*0\.20 CNY0\.020\.012chosen/, "tbody tr:first-child");
+    await page.getByLabel(/^Prefer(?!red)/).selectOption("greenest");
+    await sees(/taihu.*0\.50 CNY0\.020\.002chosen/, "tbody tr:first-child");
+    await sees("Estimated kg CO₂", "th");
+    await fill("Cost limit", "0.3");
+    await sees(/wujiang.*chosen/, "tr");
+    await sees(/taihu.*cost limit/, "tr");
+    await inspect("wishes");
+  },
+  async "an impossible deadline is told before the job is sent, and a job waits for its cost limit in words"() {
+    await fill("Deadline", "1h");
+    await sees("give a later deadline or a shorter time limit");
+    await fill("Deadline", "2099-01-02 07:00");
+    await fill("Cost limit", "0.05");
+    await press("Submit");
+    await sees("Its cost limit does not cover it", ".lead");
+    await sees(/Least CO₂Deadline2 Jan.*07:00Cost limit0\.05/, ".facts");
+    await inspect("limited");
+    await confirm("Cancel job");
+    await press("Close");
+  },
+  async "the same job with a change keeps its deadline, its cost limit and its speeds"() {
+    const placement = { prefer: "greenest", deadline_ms: Date.UTC(2099, 0, 2), speeds: { "nvidia-a100": 2.5 } };
+    await show("true", { placement, max_cost: "50", held: true });
+    await confirm("Cancel job");
+    await press("Close");
+    await follow("Again with a change");
+    const lines = ["prefer greenest", "speed nvidia-a100=2.5", "deadline 2099-01-02T00:00:00Z", "max-cost 50.00"];
+    const script = await page.getByRole("textbox", { name: "Script" }).inputValue();
+    for (const line of lines) assert.ok(script.includes(`#HANSA --${line}\n`), script);
+    await press("Submit");
+    await sees("taihu is the greenest");
+  },
   async "a script in GBK is readable, and keeps its bytes through a change"() {
     const line = "echo \xd1\xb5\xc1\xb7\n";
     const { id, number } = await api("jobs", { script_base64: btoa(`#!/bin/sh\n${line}`) });
@@ -215,6 +254,7 @@ await run({
   async "the operator creates a budget, tops it up, and sees what the user's job cost"() {
     await follow("Money");
     await sees(/wujiang-1mei.*taihu/, "tr");
+    await sees("Estimated kWh", "th");
     await fill("Name", "vision");
     await fill("Members", "ana，li");
     await press("Create a budget");

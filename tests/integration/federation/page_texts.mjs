@@ -65,13 +65,32 @@ test("a time is read as people write it, and what is not understood is left to t
   for (const text of ["", "90", "1-12", "2小", "明天", "-2小时"]) assert.equal(page.asTime(text), text);
 });
 
-test("no reason is a raw code, and no next step names a command", async () => {
+test("a deadline is by the reader's clock, and says so to the daemon", () => {
+  process.env.TZ = "Asia/Shanghai";
+  const now = new Date("2026-12-31T09:00+08:00");
+  const deadlines = {
+    "8h": ["8小时", "8 hours"],
+    "2026-12-31T18:30+08:00": ["18:30", "１８：３０", "下午六点半", "今天18点30分"],
+    "2027-01-01T07:00+08:00": ["07:00", "7点", "明天7点", "明早七点", "Tomorrow 7:00", "2027-01-01T07:00", "2027年1月1日 7:00"],
+    "2027-01-01T00:00+08:00": ["tomorrow", "晚上12点", "2027/1/1"],
+  };
+  for (const [word, typed] of Object.entries(deadlines))
+    for (const each of typed) assert.equal(page.asDeadline(each, now), word, each);
+  for (const text of ["", "90", "25:00", "2027-02-30", "2027-01-01T07:00Z", "noon"])
+    assert.equal(page.asDeadline(text, now), text);
+});
+
+test("an amount loses its currency sign and its groups, but no decimal comma", () => {
+  assert.deepEqual(["１，２００ 元", "￥1,200.50", "12,50"].map(page.asAmount), ["1200", "1200.50", "12,50"]);
+});
+
+test("no reason is a raw code, and no next step names a command or its options", async () => {
   const codes = Object.keys(await (await fetch(`http://127.0.0.1:${world.port}/v1/reasons`)).json());
   for (const language of ["en", "zh"]) {
     await page.speak(language);
     for (const code of codes) {
       assert.doesNotMatch(page.sentence(code), /^[A-Z][a-z]+[A-Z]\w+(\(|$)/, code);
-      if (code.startsWith("next_")) assert.doesNotMatch(page.sentence(code), /hansa [a-z]/, code);
+      if (code.startsWith("next_")) assert.doesNotMatch(page.sentence(code), /hansa [a-z]|--[a-z]/, code);
     }
   }
 });

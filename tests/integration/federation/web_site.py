@@ -39,13 +39,16 @@ class WebSite(unittest.TestCase):
     @classmethod
     def setUpClass(cls):
         cls.sites = Federation(
-            wujiang="name=cpu,nodes=1,cpus=4,memory_gb=8,price=0.1",
-            taihu="name=gpu,model=nvidia-a100,nodes=1,accelerators=8,cpus=8,memory_gb=64,tflops=312,price=6.8")
+            wujiang="name=cpu,nodes=1,cpus=4,memory_gb=8,price=0.1,watts=10",
+            taihu=["name=gpu,model=nvidia-a100,nodes=1,accelerators=8,cpus=8,memory_gb=64,tflops=312,price=6.8,watts=400",
+                   "name=cpu,nodes=1,cpus=2,memory_gb=4,price=0.25,watts=10"])
         cls.addClassCleanup(cls.sites.close)
         cls.home = cls.sites.wujiang
         cls.port = free_port_pair()
         cls.home.set("", f'http = "127.0.0.1:{cls.port}"\ntitle = "吴江"')
         cls.sites.taihu.set("", 'title = "太湖 智算"')
+        for site, carbon in ((cls.home, 600), (cls.sites.taihu, 100)):
+            site.set("billing", f'currency = "CNY"\ncarbon_g_per_kwh = {carbon}')
         cls.sites.start()
 
     def user(self, name, role="user"):
