@@ -44,7 +44,8 @@ export function Actions({ jobs }: { jobs: Job[] }) {
     const run = () => carryOut(act, counts);
     if (counts.size === 0) return null;
     if (act !== "cancel" && counts.size === 1) return <button onClick={run}>{t(act)}</button>;
-    const question = t(`confirm_${act}`, amount(sum(jobs, concerned[act])));
+    const count = sum(jobs, concerned[act]);
+    const question = count === 1 ? t("confirmCancelOne") : t(`confirm_${act}`, amount(count));
     return <Guarded label={t(act)} question={question} detail={listed([...counts.keys()])} run={run} />;
   };
   return <>{(Object.keys(concerned) as Act[]).map(button)}</>;

@@ -27,7 +27,7 @@ export function whyOf(job: Job, withCounts = true): string {
   return [
     withCounts && job.array_counts && counts(job.array_counts),
     job.reason_code === "tasks" && job.next_code === "next_release" && sentence("held"),
-    reason,
+    reason !== word(job.state) && reason,
     job.expected_start && t("expected", moment(job.expected_start)),
   ]
     .filter(Boolean)

@@ -72,7 +72,7 @@ export function Log(props: { id: string; run: number | null; hasEnded: boolean; 
     saveAll()
       .catch(report)
       .finally(() => setSaving(false));
-  const isEmpty = run === null || tail?.lines.every((line) => line.length === 0);
+  const isEmpty = run === null || (!tail?.problem && tail?.lines.every((line) => line.length === 0));
   const counted = matches && t("matches", amount(matches.count), amount(matches.found.length));
   return (
     <Panel title="log">

@@ -7,6 +7,13 @@ type Mark = "done" | "current" | "stopped" | "open";
 
 const waitsForFiles = ["staging_in", "bidding", "files_port_closed"];
 
+// The phase that a job is in is named by what happens now: a running job has not "Ended".
+function ongoing(job: Job): string {
+  const isWaiting = job.state === "PENDING" && job.host && !waitsForFiles.includes(job.reason_code!);
+  if (job.outcome) return word("COMPLETING");
+  return job.state !== "PENDING" ? word(job.state) : t(isWaiting ? "inQueue" : job.host ? "CONFIGURING" : "notPlaced");
+}
+
 function phasesOf(job: Job): { name: string; detail: string; mark: Mark }[] {
   const hasStarted = Boolean(job.started) || ["RUNNING", "COMPLETED"].includes(job.state);
   const hasFiles = hasStarted || (job.host && !job.outcome && !waitsForFiles.includes(job.reason_code!));
@@ -23,7 +30,8 @@ function phasesOf(job: Job): { name: string; detail: string; mark: Mark }[] {
   const hasFailed = job.outcome && job.outcome.state !== "COMPLETED";
   return phases.map(([name, isDone, detail], i) => {
     if (i === first && hasFailed) return { name: word(job.outcome!.state), detail: moment(job.ended), mark: "stopped" };
-    if (i === first) return { name, detail, mark: job.outputs_home ? "stopped" : "current" };
+    if (i === first && job.outputs_home) return { name, detail, mark: "stopped" };
+    if (i === first) return { name: ongoing(job), detail, mark: "current" };
     return { name, detail: isDone ? detail : "", mark: isDone ? "done" : "open" };
   });
 }

@@ -43,6 +43,7 @@ await run({
     await press("Submit");
     await sees("Running", "h2");
     await sees("taihu", ".phases");
+    await sees("Running", ".phases .current");
     await sees("Cost so far");
     await sees(markup, ".log");
     await inspect("running");
@@ -64,6 +65,7 @@ await run({
     await press("Submit");
     await sees(markup, "h2");
     await sees("Expected start");
+    await sees("In the queue", ".phases .current");
     await inspect("waiting");
   },
   async "holding is undone, and cancelling asks first"() {
@@ -197,7 +199,7 @@ await run({
     await fill("Cost limit", "0.05");
     await press("Submit");
     await sees("Its cost limit does not cover it", ".lead");
-    await sees(/Least CO₂Deadline2 Jan.*07:00Cost limit0\.05/, ".facts");
+    await sees(/Least CO₂DeadlineJan 2.*07:00Cost limit0\.05/, ".facts");
     await inspect("limited");
     await confirm("Cancel job");
     await press("Close");
@@ -263,6 +265,20 @@ await run({
     await press("Top up");
     await sees(/vision.*1,200\.50.*ana, li/, "tr");
   },
+  async "the picture has a tint and a sum for each region"() {
+    const regions = ["cn/east/suzhou", "cn/west/guizhou", "cn/west/sichuan"];
+    await page.route("**/v1/sites", async (route) => {
+      const { sites } = await (await route.fetch()).json();
+      const away = sites.find((site) => !site.self);
+      const more = Array.from({ length: 7 }, (_, n) => ({ ...away, site: `made-up-${n}`, region: regions[n % 3] }));
+      await route.fulfill({ json: { sites: [...sites, ...more] } });
+    });
+    await follow("Sites");
+    await page.reload();
+    await sees(/suzhouSites: 3 · free: 24\/24 GPUs/, ".legend li");
+    await inspect("regions");
+    await page.unrouteAll({ behavior: "wait" });
+  },
   async "a thousand sites are shown page by page, and found by name"() {
     await page.route("**/v1/sites", async (route) => {
       const { sites } = await (await route.fetch()).json();
@@ -295,6 +311,8 @@ await run({
     await page.evaluate((id) => (location.hash = `#/jobs/${id}`), stranded.id);
     await sees("taihu, where it runs, does not answer");
     assert.doesNotMatch((await textsOf(".outlook"))[0], /hansa|AwaitingHost/);
+    await sees("The log can't be read now");
+    assert.deepEqual(await textsOf(".log"), [""]);
     await inspect("stranded");
     await confirm("Place it again");
     await sees("Pending", "h2");
