@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <cmath>
 
+#include "hansa/types/letter_case.hpp"
 #include "src/backends/slurm/gres.hpp"
 #include "src/job_description/formats.hpp"
 #include "src/replay/readers.hpp"
@@ -113,7 +114,7 @@ double JobColumns::read_resources(Column column, TraceJob& job) {
     const bool is_gres = item.starts_with("gres/") || item.starts_with("gres:");
     const auto gres = slurm::parse_gres(is_gres ? (key == item ? item : key).substr(5) : item);
     // Older releases print the number by which Slurm knows "gpu".
-    const bool is_accelerator = slurm::is_accelerator(gres.name) || gres.name == "7696487";
+    const bool is_accelerator = slurm::is_accelerator(in_lower_case(gres.name)) || gres.name == "7696487";
     if (field == nullptr && !is_accelerator) {
       if ((is_gres || column != tres_) && !gres.name.empty() && other_gres_.size() < 10) other_gres_.emplace(gres.name);
       continue;

@@ -4,6 +4,7 @@
 #include <algorithm>
 
 #include "hansa/types/host_list.hpp"
+#include "hansa/types/letter_case.hpp"
 #include "src/backends/slurm/gres.hpp"
 #include "src/job_description/formats.hpp"
 #include "src/replay/readers.hpp"
@@ -36,6 +37,7 @@ class SinfoLines {
   Records::Column gres_ = table_.column({"GRES"}), partition_ = table_.column({"PARTITION"});
   std::map<std::string, std::string> partition_of_;  // by node; without names, by kind of node
   std::set<std::string> other_gres_;
+  std::string cut_gres_;  // one that may have gone on with another model
   std::size_t named_ = 0;
   bool has_least_values_ = false;
 };
@@ -67,10 +69,11 @@ double SinfoLines::cores(double nodes) const {
 // "gpu:a100:4(S:0,1),shard:8"
 void SinfoLines::read_gres(Pool& pool) {
   const auto cell = table_.text(gres_);
+  if (cell.ends_with(',') || std::ranges::count(cell, '(') > std::ranges::count(cell, ')')) cut_gres_ = cell;
   double count = 0;
   for (const auto item : slurm::split_items(cell)) {
     const auto gres = slurm::parse_gres(item);
-    if (!slurm::is_accelerator(gres.name)) {
+    if (!slurm::is_accelerator(in_lower_case(gres.name))) {
       if (!gres.name.empty() && gres.name != "N/A" && other_gres_.size() < 10) other_gres_.emplace(gres.name);
       continue;
     }
@@ -136,6 +139,8 @@ Pool SinfoLines::read() {
 void SinfoLines::finish(Notes& notes) const {
   const auto note = [&](const std::string& text) { notes.push_back(table_.name() + ": " + text); };
   if (!gres_) note("it has no column GRES, so its nodes have no accelerators");
+  if (!cut_gres_.empty())
+    note(fmt::format("sinfo cut off the GRES '{}', so accelerators may be missing{}", cut_gres_, how_to_get_sites));
   if (has_least_values_) note("where a value ends in +, all nodes of that line count with the least value");
   if (!other_gres_.empty()) note(fmt::format("not counted as accelerators: {}", fmt::join(other_gres_, ", ")));
 }

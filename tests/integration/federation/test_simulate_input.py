@@ -33,6 +33,7 @@ class Reading(test_simulate.Simulation):
                 "NODELIST|NODES|CPUS|GRES\ngpu[1-8]|8|64|gpu:h200_4g.71gb:2(S:0,2),gpu:h200:2(S:1,3),shard:8\n",
                 "PARTITION NODES CPUS GRES NODELIST\nall* 8 64 npu:4 n[01-08]\nlong 4 64 npu:4 n[05-08]\n",
                 "PARTITION NODES CPUS GRES\nbig 2 64 dcu:8\nsmall 4 32 dcu:4\n",
+                "NODELIST CPUS GRES\nn[1-4] 64 NPU:910B:8\n",
                 "CLUSTER: x\nNODES(A/I/O/T) CPUS(A/I/O/T) GRES\n2/6/0/8 128/384/0/512 gpu:4\n",
                 "Mon Jan 05 10:00:00 2026\nNODELIST NODES S:C:T GRES REASON\nn[1-8] 8 2:32:1 gpu:4 Not responding\n"):
             self.assertEqual(self.site(sinfo)["accelerators"], 32, sinfo)
@@ -50,7 +51,7 @@ class Reading(test_simulate.Simulation):
     def test_accelerators_of_every_kind_and_model_count(self):
         for column, cell in (("AllocTRES", "cpu=1,gres/npu=4"), ("AllocTRES", "gres/dcu:z100=4,gres/dcu=4,mem=1G"),
                              ("AllocTRES", "gres/gpu:a100=1,gres/gpu:v100=3,gres/gpumem=40G"),
-                             ("AllocTRES", "gres/gpu:2080=4,gres/gpu=4"), ("AllocGRES", "gpu:a100:4"),
+                             ("AllocTRES", "gres/NPU=4"), ("AllocTRES", "gres/gpu:2080=4,gres/gpu=4"), ("AllocGRES", "gpu:a100:4"),
                              ("AllocGRES", "7696487:4"), ("NNodes|ReqGRES", "2|gpu:2")):
             sacct = f"JobID|Submit|Elapsed|{column}\n1|2026-01-01T00:00:00|00:01:00|{cell}\n"
             self.assertEqual(self.column("gpus", sacct), [4], cell)
@@ -60,6 +61,8 @@ class Reading(test_simulate.Simulation):
                          sites=GPU_SITE).stderr
         for note in ("columns not used: Karten", "not counted as accelerators: fpga", "no job asks for any"):
             self.assertIn(note, said)
+        for cell in ("gpu:k80:4,", "gpu:4(S:0-"):
+            self.assertIn("cut off the GRES", self.call(jobs=GPU_JOBS, sites=f"NODELIST CPUS GRES\nn1 64 {cell}\n").stderr)
 
     def test_sacct_in_columns_is_read_unless_it_cut_a_value_off(self):
         sacct = ("JobID  User              Submit  Elapsed  AllocTRES\n----- ----- ------------------- -------- ----------\n"
