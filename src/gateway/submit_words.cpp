@@ -42,15 +42,21 @@ void add_resource_words(const ResourceRequest& resources, SubmitWords& words) {
   }
 }
 
-// A deadline was for the first job. Its wish for the cheapest stays.
-std::string prefer_word(const PlacementWishes& wishes) {
-  if (wishes.ranks_by_figure()) return wishes.greenest ? "greenest" : "cheapest";
-  return wishes.prefer == Prefer::fastest ? "" : std::string(to_word(wishes.prefer));
+// Slurm's kind of deadline is left out: no #HANSA line has its meaning.
+void add_ranking_words(const JobRequest& request, SubmitWords& words) {
+  const auto& wishes = request.wishes;
+  if (wishes.greenest || wishes.prefer != Prefer::fastest)
+    words.add("prefer", wishes.greenest ? "greenest" : std::string(to_word(wishes.prefer)));
+  std::vector<std::string> speeds;
+  speeds.reserve(wishes.speeds.size());
+  for (const auto& speed : wishes.speeds) speeds.push_back(speed.model + "=" + nlohmann::json(speed.factor).dump());
+  words.add_list("speed", speeds);
+  if (wishes.deadline.known() && !wishes.start_by.known()) words.add("deadline", format_utc_seconds(wishes.deadline));
+  const auto& caps = request.home->cost_caps;
+  if (!caps.empty()) words.add("max-cost", format_amount(caps.back().amount));
 }
 
 void add_wish_words(const PlacementWishes& wishes, SubmitWords& words) {
-  words.add("prefer", prefer_word(wishes));
-  for (const auto& speed : wishes.speeds) words.add("speed", speed.model + "=" + nlohmann::json(speed.factor).dump());
   words.add("region", wishes.region);
   if (wishes.within > Duration{0})
     words.add("within", std::to_string(std::llround(seconds(wishes.within) * 1e6)) + "us");
@@ -72,14 +78,13 @@ void add_failure_words(const JobRequest& request, SubmitWords& words) {
 nlohmann::ordered_json submit_words_json(const JobRequest& request, const JobPayload& payload) {
   SubmitWords words;
   add_resource_words(request.resources, words);
+  add_ranking_words(request, words);
   add_wish_words(request.wishes, words);
   for (const auto& volume : request.volumes) {
     if (volume.kind == VolumeKind::dataset) words.add("dataset", volume.name + "@" + std::to_string(volume.version));
   }
   add_failure_words(request, words);
   words.add("account", request.home->billing_account);
-  if (const auto& caps = request.home->cost_caps; !caps.empty())
-    words.add("max-cost", format_amount(caps.back().amount));
   words.add("stdout", payload.stdout_path);
   words.add("stderr", payload.stderr_path);
   return words.all();
