@@ -17,11 +17,11 @@
 namespace hansa::kubernetes {
 namespace {
 
-Result<Cluster> reach_cluster(const BackendSettings& settings) {
+Result<Cluster> reach_cluster(const BackendSettings& settings, const std::string& state_folder) {
   const auto& own = settings.own.of<KubernetesSettings>();
   auto client = ApiClient::open(own);
   if (!client) return client.error();
-  auto pools = find_pools(**client, own, settings.pools, settings.state_folder);
+  auto pools = find_pools(**client, own, settings.pools, state_folder);
   if (!pools) return pools.error();
   const auto shim = find_shim(settings.shim_path);
   if (!shim) return shim.error();
@@ -115,7 +115,7 @@ Status open_site(const BackendSettings& settings, const RunFolders& folders, Clu
 }
 
 Result<std::unique_ptr<Backend>> make_kubernetes_backend(const BackendSettings& settings) {
-  auto cluster = reach_cluster(settings);
+  auto cluster = reach_cluster(settings, settings.state_folder);
   if (!cluster) return cluster.error();
   const RunFolders folders(settings.state_folder);
   if (auto opened = open_site(settings, folders, *cluster); !opened) return opened.error();
@@ -134,7 +134,8 @@ std::string why_pod_is_refused(const Cluster& cluster, const PodPool& pool, cons
                      .per_node = {.accelerators = pool.pool.has_accelerators() ? 1u : 0u, .cores = 1}};
   const auto pod = pod_manifest(plan, pool, {.site = settings.site, .name = "hansa-trial-" + random_name()},
                                 cluster.programs_of(pool));
-  const auto reply = cluster.client->call("POST", cluster.client->path_of("pods") + "?dryRun=All", pod);
+  const auto reply =
+      cluster.client->call("POST", cluster.client->path_of("pods") + "?dryRun=All&fieldValidation=Strict", pod);
   if (reply.ok() || is_over_quota(reply)) return {};
   return "the cluster would refuse the pods of the pool " + pool.pool.name + ": " + reply.problem;
 }
@@ -146,7 +147,7 @@ std::vector<std::string> obstacles_in_cluster(const BackendSettings& settings) {
   auto obstacles = missing_rights(**client);
   if (!obstacles.empty()) return obstacles;
   if (const auto address = address_for_pods(own, **client, 1); !address) obstacles.push_back(address.error().text);
-  const auto cluster = reach_cluster(settings);
+  const auto cluster = reach_cluster(settings, {});
   if (!cluster) return {cluster.error().text};
   for (const auto& pool : cluster->pools) {
     if (auto why = why_pod_is_refused(*cluster, pool, settings); !why.empty()) obstacles.push_back(std::move(why));

@@ -1,4 +1,5 @@
 // sshare and sprio. Budgets and other origins show as accounts; users without a budget have the account of their site.
+#define FMT_HEADER_ONLY  // the command is linked statically
 #include <fmt/format.h>
 #include <algorithm>
 #include <cmath>
