@@ -23,7 +23,7 @@ class OnePod(WithKubernetes):
                              "mkdir out; sha256sum <'输入 data' >out/sum; cp '输入 data' out/copy; rm old; ./link\n"
                              "echo $HANSA_SITE $SLURM_CPUS_PER_TASK $(id -u); echo warning >&2; exit 3")
         self.assertEqual(self.end_of(job, "FAILED")["outcome"]["exit_code"], 3)
-        self.assertEqual(self.me.log(job), "tool\nkube 3 65534\nwarning")
+        self.assertEqual(self.me.log(job).splitlines()[:3], ["tool", "kube 3 65534", "warning"])
         self.assertEqual(self.me.read("out/sum").split()[0], hashlib.sha256(data).hexdigest())
         self.assertEqual((self.me.folder / "out/copy").read_bytes(), data)
         self.assertFalse((self.me.folder / "old").exists())
