@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "protocol/billing/billing.hpp"
+#include "protocol/controller/closed_pools.hpp"
 #include "protocol/controller/hosting/guest_return.hpp"
 
 namespace hansa {
@@ -335,7 +336,14 @@ void Controller::settle(Now now, Effects& out, bool is_gossip) {
 void Controller::add_queue_facts(Now now, Effects& out) {
   for (auto& [to, message] : out.send_durable) {
     if (to == options_.site) continue;
-    if (auto* progress = std::get_if<Progress>(&message)) queue_.add_estimate(now, *progress);
+    if (auto* progress = std::get_if<Progress>(&message)) {
+      queue_.add_estimate(now, *progress);
+      const auto* run = progress->phase == RunPhase::queued ? host_.find(progress->run) : nullptr;
+      const auto& closed = condition_.closed_pools;
+      const auto* pool =
+          run ? closed_pool_for(run->record.request->resources, parts_.planner->pools(), closed) : nullptr;
+      if (pool) progress->batch_reason = closed.at(pool->name);
+    }
     if (auto* award = std::get_if<Award>(&message)) {
       for (auto& task : award->tasks) {
         task.waited = promises_.waited(now.instant, task.run.job);

@@ -239,6 +239,11 @@ void Controller::hear_backend(Now now, const LoadReported& load, Effects& out) {
     if (!pool.closed.empty()) condition_.closed_pools[pool.pool] = pool.closed;
   }
   return_stuck_guests(now, options_.site, {}, host_, *parts_.planner, out);
+  if (closed_before != condition_.closed_pools) {
+    for (const auto& [key, run] : host_.runs()) {
+      if (Host::waits(run) && run.record.origin != options_.site) host_.say_progress(now, run, out);
+    }
+  }
   if (!was_open || closed_before != condition_.closed_pools) placement_.placer.look_again_at_all();
   placement_.placer.load_changed(now);
 }

@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include "protocol/controller/closed_pools.hpp"
+
 namespace hansa {
 namespace {
 
@@ -80,14 +82,8 @@ void JobOutlook::explain_batch_system(const std::vector<Pool>& pools, JobView& v
     view.next.add({ReasonCode::next_backend_answers, {{"site", self_.value}}});
   }
   if (condition_.closed_pools.empty() || !waits_for_this_site(view)) return;
-  const auto kept_to = home_pools(pools, view.request->resources);
-  const Pool* closed = nullptr;
-  for (const auto& pool : pools) {
-    const bool may_use = kept_to.empty() || std::find(kept_to.begin(), kept_to.end(), pool.name) != kept_to.end();
-    if (!may_use || !shape_in(pool, view.request->resources)) continue;
-    if (!condition_.closed_pools.contains(pool.name)) return;
-    if (!closed) closed = &pool;
-  }
+  const auto& resources = view.request->resources;
+  const auto* closed = closed_pool_for(resources, pools, condition_.closed_pools, home_pools(pools, resources));
   if (!closed) return;
   view.reason = {ReasonCode::batch_system, {{"reason", condition_.closed_pools.at(closed->name)}}};
   view.next = {ReasonCode::next_pool_opens, {{"pool", closed->name}, {"site", self_.value}}};
