@@ -19,13 +19,13 @@ class Shares(unittest.TestCase):
 
     def flood(self, site):
         """Its first job runs until it is released, and five more wait."""
-        first = self.home.submit("--sites", site, "--wrap", self.sites.until_released("first"))
+        first = self.home.submit("--sites", site, "--time", "5", "--wrap", self.sites.until_released("first"))
         self.home.wait_for(first, "RUNNING")
-        return [self.home.submit("--sites", site, "--wrap", self.sites.until_released("rest")) for _ in range(5)]
+        return [self.home.submit("--sites", site, "--time", "5", "--wrap", self.sites.until_released("rest")) for _ in range(5)]
 
     def passes(self, site):
         waiting = self.flood(site)
-        job = self.light.shell(f"hansa submit --parsable --sites {site} --time 5 --wrap true")
+        job = self.light.shell(f"hansa submit --parsable --sites {site} --time 20 --wrap true")  # by its length it comes last
         wait_until(lambda: "fair shares moved it to the front" in must(self.home, "why", job), "the job has the turn")
         self.assertEqual(self.light.shell(f"sprio -h -u {USER} -o '%Y %E'"), "10000 first")
         return job, waiting
@@ -33,7 +33,7 @@ class Shares(unittest.TestCase):
     def test_a_single_job_passes_a_flood_and_the_commands_show_it(self):
         set_policy(self.home, f"[weights.users]\n{USER} = 3\n")
         job, waiting = self.passes("home")
-        self.assertIn("公平份额", self.light.shell(f"LANG=zh_CN.UTF-8 hansa why {job}"))
+        self.assertIn("公平份额", self.light.shell(f"LC_ALL=zh_CN.UTF-8 script -qec 'hansa why {job}' /dev/null"))
         self.assertEqual(self.light.shell(f"sprio -h -j {waiting[0]} -o %E"), "yields")
         self.assertEqual(self.light.shell("sshare -nP"), f"home|{USER}|3|0.750000|0|0.000000|1.000000")
         self.assertIn("Invalid field", self.light.run("sshare -o Colour").stderr)

@@ -105,7 +105,7 @@ class WebApi(WebSite):
             self.assertEqual(by_page[field], by_command[field])
         self.assertIn(b"line 2", me.ask("/v1/scripts", {"script": "#!/bin/sh\n#SBATCH -t soon\n"}).body)
 
-    def test_the_source_of_a_job_repeats_its_wishes_and_its_max_cost_but_not_its_deadline(self):
+    def test_the_source_of_a_job_repeats_its_wishes_its_max_cost_and_its_deadline(self):
         me = self.user("thrifty")
 
         def words(**placement):
@@ -113,8 +113,7 @@ class WebApi(WebSite):
             return {word["name"]: word["value"] for word in me.json(f"/v1/jobs/{job}/source")["options"]}
         self.assertLessEqual({"prefer": "greenest", "speed": "a100=2.5", "max-cost": "50.00"}.items(),
                              words(prefer="greenest", speeds={"a100": 2.5}).items())
-        patient = words(deadline_in_s=86_400)
-        self.assertEqual((patient["prefer"], "deadline" in patient), ("cheapest", False))
+        self.assertRegex(words(deadline_in_s=86_400)["deadline"], r"^\d{4}-\d\d-\d\dT")
 
     def test_a_plain_upload_comes_back_as_a_file_and_in_an_archive(self):
         me, data, long = self.user("carrier"), random.Random(1).randbytes(9_000_001), "结果" * 30

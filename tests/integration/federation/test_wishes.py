@@ -85,7 +85,7 @@ class Wishes(unittest.TestCase):
 
     def test_an_impossible_deadline_is_refused_at_once(self):
         for done in (self.east.hansa("submit", *JOB, "--deadline", "30m", "--wrap", "true"),
-                     self.slurm("sbatch", "--time=60", "--deadline=now+30minutes", "--wrap", "true")):
+                     self.slurm("sbatch", "--gpus=1", "--time=60", "--deadline=now+30minutes", "--wrap", "true")):
             self.assertEqual(done.returncode, 1)
             self.assertIn("can't end by its deadline", done.stderr)
 

@@ -64,7 +64,7 @@ class Capacity(WithNamespace):
 
     def wait_for_free(self, accelerators):
         def free():
-            pools = json.loads(self.site.hansa("sites", "--json").stdout)["sites"][0]["pools"]
+            pools = [pool for site in json.loads(self.site.hansa("sites", "--json").stdout)["sites"] for pool in site["pools"]]
             return sum(pool["units_free"] or 0 for pool in pools if pool["accelerators_per_node"])
         sites.wait_until(lambda: free() == accelerators, f"{accelerators} accelerators are free")
 
