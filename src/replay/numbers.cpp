@@ -54,8 +54,8 @@ double Records::number(Column column, double most) const {
   const auto with_point = number_with('.', cell), with_comma = number_with(',', cell);
   auto found = with_point ? with_point : with_comma;
   if (with_point && with_comma && with_point != with_comma) {
-    // Only spreadsheets write decimal commas, and then separate cells by semicolons or tabs, or quote them.
-    const bool may_be_either = separator_ == ';' || separator_ == '\t';
+    // Only spreadsheets write decimal commas, and then separate cells by another mark, or quote them.
+    const bool may_be_either = separator_ != ',' && separator_ != ' ';
     const char mark = may_be_either || cell.find(',') != std::string::npos ? habit_of(*column, decimal_mark_of) : '.';
     if (mark == 0 && may_be_either)
       fail(column, fmt::format("written without a mark for thousands, or with a fourth decimal: it could mean {} or {}",

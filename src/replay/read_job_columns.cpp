@@ -24,11 +24,12 @@ bool has_digits(const std::string& text) {
   return text.find_first_of("0123456789") != std::string::npos;
 }
 
-// "7.batch", "7_2.0"
-bool is_step(const std::string& id) {
+// "7.batch", and in sacct's column also "7_2.0": other programs write the number 7 as 7.0.
+bool is_step(const std::string& id, bool is_of_sacct) {
   const auto point = id.find('.');
   const auto step = point == std::string::npos ? "" : id.substr(point + 1);
-  return step == "batch" || step == "extern" || step == "interactive" || number_in(step.substr(0, step.find('+')));
+  return step == "batch" || step == "extern" || step == "interactive" ||
+         (is_of_sacct && number_in(step.substr(0, step.find('+'))));
 }
 
 // Of "mem=62.50G" in GiB, and of "cpu=2K" in cores.
@@ -44,7 +45,7 @@ class JobColumns {
  public:
   explicit JobColumns(Records& table);
 
-  bool is_of_a_step() const { return !in_seconds_ && is_step(table_.text(id_)); }
+  bool is_of_a_step() const { return !in_seconds_ && is_step(table_.text(id_), id_ == sacct_id_); }
   bool never_ran() const;
   TraceJob read(std::size_t number);
   void finish(const std::vector<TraceJob>& jobs, Notes& notes) const;
@@ -68,6 +69,7 @@ class JobColumns {
   Column cpus_ =
       table_.column({"cpus", "AllocCPUS", "NCPUS", "ReqCPUS", "cpu", "cores", "num_cpus", "cpu_num", "核数"});
   Column id_ = table_.column({"job", "JobID", "JobIDRaw", "id", "作业号"});
+  Column sacct_id_ = table_.column({"JobID", "JobIDRaw"});
   Column site_ = table_.column({"site", "Cluster", "站点", "集群"});
   Column user_ = table_.column({"user", "user_name", "user_id", "UID", "用户"});
   Column name_ = table_.column({"name", "JobName", "作业名"});

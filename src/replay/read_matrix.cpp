@@ -7,27 +7,42 @@
 namespace hansa::replay {
 namespace {
 
-Records::Column place_of(const Records& line, const std::string& name) {
-  for (std::size_t i = line.size(); i-- > 0;) {
-    if (line.text(i) == name) return i;
+using Columns = std::vector<Records::Column>;  // by site
+
+Columns columns_of_names(const Records& line, const std::vector<TraceSite>& sites) {
+  Columns columns(sites.size());
+  for (std::size_t i = 0; i < line.size(); ++i) {
+    const auto site = number_in(line.text(i)) ? sites.size() : site_called(sites, line.text(i));
+    if (site < sites.size()) columns[site] = i;
   }
-  return std::nullopt;
+  return columns;
+}
+
+bool is_set(const Records::Column& column) {
+  return column.has_value();
+}
+
+bool is_all_figures(const Records& line) {
+  for (std::size_t i = 0; i < line.size(); ++i) {
+    if (line.text(i).find_first_not_of("0123456789.,+-eE' ") != std::string::npos) return false;
+  }
+  return true;
 }
 
 // Rows without names stand in the order of the columns.
 Matrix named_matrix(Records& table, const std::vector<TraceSite>& sites, double most) {
-  const auto header = table;
-  const bool rows_have_names = std::none_of(sites.begin(), sites.end(), [&](const auto& site) {
-    return site.name == header.text(0) && place_of(header, site.name) == 0;
-  });
+  const auto columns = columns_of_names(table, sites);
   table.take_as_header();
   Matrix rows(sites.size());
   for (std::size_t line = 0; table.next(); ++line) {
-    const auto name = rows_have_names ? table.text(0) : header.text(line);
-    const auto from = std::find_if(sites.begin(), sites.end(), [&](const auto& site) { return site.name == name; });
-    if (from == sites.end()) continue;
-    auto& row = rows[from - sites.begin()] = {};
-    for (const auto& to : sites) row.push_back(to.name == name ? 0 : table.number(place_of(header, to.name), most));
+    const auto names = columns_of_names(table, sites);
+    std::size_t from = std::ranges::find_if(names, is_set) - names.begin();
+    if (from == sites.size() && is_all_figures(table))
+      from = std::ranges::find(columns, Records::Column(line)) - columns.begin();
+    if (from == sites.size()) continue;
+    rows[from].clear();
+    for (std::size_t to = 0; to < sites.size(); ++to)
+      rows[from].push_back(to == from ? 0 : table.number(columns[to], most));
   }
   for (std::size_t i = 0; i < rows.size(); ++i) {
     if (rows[i].empty()) throw BadInput(fmt::format("{} has no row for the site {}", table.name(), sites[i].name));
@@ -41,10 +56,7 @@ Matrix read_matrix(const TextFile& file, const std::vector<TraceSite>& sites, do
   const auto needed = fmt::format("a row and a column are needed for each of the {} sites", sites.size());
   Records table(file);
   if (!table.next()) table.fail(needed);
-  const auto names_all = [&](Records& line) {
-    return std::all_of(sites.begin(), sites.end(),
-                       [&](const auto& site) { return !number_in(site.name) && place_of(line, site.name); });
-  };
+  const auto names_all = [&](Records& line) { return std::ranges::all_of(columns_of_names(line, sites), is_set); };
   if (table.skip_to(names_all)) return named_matrix(table, sites, most);
   if (table.text(0).empty() && table.text(1) == "0" && table.text(2) == "1")
     table.fail("this line numbers the columns: remove it and the numbers of the rows, or write the sites' names");

@@ -118,14 +118,16 @@ void SinfoLines::refuse_overlap(const Pool& pool) {
 Pool SinfoLines::read() {
   const auto hosts = expand_host_list(table_.text(names_));
   const double named = hosts ? static_cast<double>(hosts->size()) : 0;
-  const auto stated = nodes_         ? table_.number(nodes_, pool_nodes_max)
+  const bool has_count = !table_.text(nodes_).empty();
+  const auto stated = has_count      ? table_.number(nodes_, pool_nodes_max)
                       : node_states_ ? sum_of_states(node_states_)
                                      : named;
   // A list that was cut off does no harm where each node stands only once.
   const bool is_whole = hosts && named == stated;
   if (names_ && !is_whole && stated != 0 && partition_)
     table_.fail(names_, fmt::format("a list of {} nodes: sinfo may have cut it off{}", stated, how_to_get_sites));
-  if (!nodes_ && !node_states_ && named == 0)
+  if (!has_count && !node_states_ && !names_) table_.fail(nodes_, "a count of nodes");
+  if (!has_count && !node_states_ && named == 0)
     table_.fail(names_, std::string("a list as in gpu[01-08]: sinfo may have cut it off") + how_to_get_sites);
   Pool pool{.per_node = {.cores = static_cast<std::uint32_t>(cores(stated)),
                          .memory_mib = static_cast<std::uint64_t>(table_.number(memory_, 1e9))}};

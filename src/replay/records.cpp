@@ -86,19 +86,29 @@ static char separator_of(std::string_view line) {
   return ' ';
 }
 
+// SWF has comments behind a semicolon, but ";a;b" is a header whose first cell is empty.
+static bool is_swf_comment(std::string_view line, char separator) {
+  const bool is_header = separator == 0 && !line.starts_with("; ") && line.find(';', 1) != std::string_view::npos;
+  return line.starts_with(';') && separator != ';' && !is_header;
+}
+
 bool Records::next_line() {
   while (!rest_.empty()) {
     ++line_;
     const auto whole = rest_.substr(0, rest_.find_first_of("\r\n"));
     const auto line = without_blanks(whole);
     const bool is_comment = line.starts_with('#') || line.starts_with("sep=") || line.starts_with("```") ||
-                            (line.starts_with(';') && separator_ != ';');
+                            is_swf_comment(line, separator_);
     const bool is_record = !is_comment && line.find_first_not_of(",;|\"- \t\x1a") != std::string_view::npos;
     if (separator_ == ' ' && !header_.empty() && !is_record && line.starts_with("--")) ruler_ = whole;
     if (is_record && separator_ == 0) separator_ = separator_of(line);
     if (is_record && header_.empty()) is_header_quoted_ = line.starts_with('"');
     if (is_record && !ruler_.empty()) cut_cells(whole);
-    is_record&& ruler_.empty() ? read_cells() : rest_.remove_prefix(whole.size());
+    if (is_record && ruler_.empty()) {
+      read_cells();
+    } else {
+      rest_.remove_prefix(whole.size());
+    }
     rest_.remove_prefix(std::min<std::size_t>(rest_.size(), rest_.starts_with("\r\n") ? 2 : 1));
     if (is_record) return true;
   }

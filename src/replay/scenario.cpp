@@ -74,26 +74,23 @@ void configure(const client::Args& args, TraceSite& site) {
     site.policy = make_policy(or_throw(parse_policy(policy.text, policy.name, site.config.billing.utc_offset_minutes)));
 }
 
-std::size_t site_called(const Trace& trace, const std::string& name) {
-  return std::find_if(trace.sites.begin(), trace.sites.end(), [&](const auto& site) { return site.name == name; }) -
-         trace.sites.begin();
-}
-
 void add_jobs(Trace& trace, const std::string& site, const std::string& path, std::string& method) {
   const auto before = trace.jobs.size();
   std::vector<std::string> strangers;
   for (auto& job : read_jobs(read_text_file(path), trace.notes)) {
-    job.home = site_called(trace, site.empty() ? job.site : site);
-    if (job.home == trace.sites.size()) job.home = site_called(trace, nameless_site);
+    job.home = site_called(trace.sites, site.empty() ? job.site : site);
+    if (job.home == trace.sites.size()) job.home = site_called(trace.sites, nameless_site);
     if (job.home == trace.sites.size() && job.site.empty()) job.home = 0;
     job.home < trace.sites.size() ? trace.jobs.push_back(std::move(job)) : strangers.push_back(job.site);
   }
   if (trace.jobs.size() == before)
     throw BadInput(fmt::format("{0}: no capacity is known of its site '{1}': add it, or write --jobs SITE={0}", path,
                                strangers.front()));
-  if (!strangers.empty())
-    method += fmt::format(" {} jobs of sites without a capacity, such as '{}', are left out.", strangers.size(),
-                          strangers.front());
+  if (strangers.empty()) return;
+  const auto left_out = fmt::format("{} jobs of sites without a capacity, such as '{}', are left out", strangers.size(),
+                                    strangers.front());
+  method += " " + left_out + ".";
+  trace.notes.push_back(path + ": " + left_out);
 }
 
 std::string sites_text(const Trace& trace) {
@@ -190,7 +187,7 @@ Trace scenario_of(const client::Args& args, std::uint64_t seed, std::string& met
   add_sites(trace, args);
   for (const auto& values : {by_site(args, "jobs"), by_site(args, "policy"), by_site(args, "set", ':')}) {
     for (const auto& [site, value] : values) {
-      if (!site.empty() && site_called(trace, site) == trace.sites.size())
+      if (!site.empty() && std::ranges::count(trace.sites, site, &TraceSite::name) == 0)
         throw BadInput("--capacity names no site '" + site + "', only " + sites_text(trace));
     }
   }

@@ -11,6 +11,14 @@ std::optional<Wish> wish_called(std::string_view word) {
   return std::nullopt;
 }
 
+std::size_t site_called(const std::vector<TraceSite>& sites, const std::string& name) {
+  auto found = std::ranges::find(sites, name, &TraceSite::name);
+  if (found != sites.end() || name.empty()) return found - sites.begin();
+  const auto is_like = [word = plain_word(name)](const TraceSite& site) { return plain_word(site.name) == word; };
+  if (std::ranges::count_if(sites, is_like) == 1) found = std::ranges::find_if(sites, is_like);
+  return found - sites.begin();
+}
+
 bool Trace::has_accounts() const {
   return std::any_of(sites.begin(), sites.end(), [](const TraceSite& site) {
     return site.policy || std::any_of(site.pools.begin(), site.pools.end(), [](const Pool& pool) {

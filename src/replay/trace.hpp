@@ -72,6 +72,9 @@ struct Trace {
   bool has_files() const;
 };
 
+// Its place, or the number of sites. Case and punctuation count only where sites differ by nothing else.
+std::size_t site_called(const std::vector<TraceSite>& sites, const std::string& name);
+
 // Without job steps, and without jobs that never ran.
 std::vector<TraceJob> read_jobs(const TextFile& file, Notes& notes);
 // Adds its pools, and the speeds of their models. Pools that name no site go to `site`.

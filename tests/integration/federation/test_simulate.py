@@ -40,7 +40,7 @@ class Simulate(Simulation):
         return [round(mode["wait"]["mean"]) for mode in self.figures(*words, **files)]
 
     def test_every_format_of_a_trace_gives_the_same_waits(self):
-        swf = "; a comment\n" + "".join(f" {n}  {at} 0 100 8{' -1' * 13}\n" for n, at in ((1, 0), (2, 10)))
+        swf = "; a comment\n;another; of two parts\n" + "".join(f" {n}  {at} 0 100 8{' -1' * 13}\n" for n, at in ((1, 0), (2, 10)))
         saved = ("Jobs of May\n\n" + JOBS).replace(",", ";").replace("\n", "\r\n").encode("utf-16")
         for jobs in (JOBS, SACCT, swf, saved):
             self.assertEqual(self.waits(jobs=jobs), [45, 0, 0], jobs)

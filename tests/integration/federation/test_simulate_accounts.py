@@ -64,7 +64,8 @@ class Accounts(test_simulate.Simulation):
         self.assertEqual([round(wait / GIB_S) for wait in self.waits_by_user(jobs)], [10, 0, 10, 10])
 
     def test_a_table_of_links_may_name_its_sites_in_any_order(self):
-        for table in ("0,50,1\n1,0,1\n1,1,0\n", "Mbit/s\n;green;cheap;home\ngreen;;1;1\nhome;1;50;\ncheap;1;;1\n"):
+        for table in ("0,50,1\n1,0,1\n1,1,0\n", "Mbit/s\n;green;cheap;home\ngreen;;1;1\nhome;1;50;\ncheap;1;;1\n",
+                      "Cheap,HOME,green\n0,1,1\n50,0,1\n1,1,0\n", "home,cheap,green,from\n1,1,,green\n,50,1,home\n1,,1,cheap\n"):
             (self.folder / "links").write_text(table, encoding="utf-8")
             wait, = self.waits_by_user("wish,submit_s,run_s,gpus,input_gb\ncheapest,0,60,1,1\n", "--bandwidth", "links")
             self.assertEqual(round(wait / GIB_S), 2)

@@ -34,6 +34,7 @@ class Reading(test_simulate.Simulation):
                 "PARTITION NODES CPUS GRES NODELIST\nall* 8 64 npu:4 n[01-08]\nlong 4 64 npu:4 n[05-08]\n",
                 "PARTITION NODES CPUS GRES\nbig 2 64 dcu:8\nsmall 4 32 dcu:4\n",
                 "NODELIST CPUS GRES\nn[1-4] 64 NPU:910B:8\n",
+                "NODELIST|NODES|CPUS|GRES\nn[1-8]||64|gpu:4\n",
                 "CLUSTER: x\nNODES(A/I/O/T) CPUS(A/I/O/T) GRES\n2/6/0/8 128/384/0/512 gpu:4\n",
                 "Mon Jan 05 10:00:00 2026\nNODELIST NODES S:C:T GRES REASON\nn[1-8] 8 2:32:1 gpu:4 Not responding\n"):
             self.assertEqual(self.site(sinfo)["accelerators"], 32, sinfo)
@@ -45,6 +46,7 @@ class Reading(test_simulate.Simulation):
                 ("cut it off", "NODELIST NODES CPUS GRES\nn[1-8] 8 64 gpu:tesla_\n"),
                 ("cut it off", "NODELIST CPUS GRES\nn[01-03,0 64 gpu:4\n"),
                 ("cut its name off", "NODELIST PARTITION CPUS\nnode-0 all 64\nnode-0 all 64\n"),
+                ("could mean", "NODELIST|CPUS|MEMORY\nn1|64|500.000\n"),
                 ("run together", "GRES NODELIST CPUS\ngpu:a100:4n1 64\n")):
             self.refused(cause, sites=sinfo)
 
@@ -63,6 +65,15 @@ class Reading(test_simulate.Simulation):
             self.assertIn(note, said)
         for cell in ("gpu:k80:4,", "gpu:4(S:0-"):
             self.assertIn("cut off the GRES", self.call(jobs=GPU_JOBS, sites=f"NODELIST CPUS GRES\nn1 64 {cell}\n").stderr)
+
+    def test_a_sites_name_may_be_in_capitals_and_jobs_of_unknown_sites_are_noted(self):
+        done = self.call(jobs="site,submit_s,run_s,gpus\nA,0,60,1\na,0,60,1\nb,0,60,1\n", sites=GPU_SITE)
+        self.assertIn("Read 2 jobs", done.stdout)
+        self.assertIn("such as 'b', are left out", done.stderr)
+
+    def test_an_id_with_a_decimal_point_is_a_step_only_in_sacct(self):
+        rows = ",Submit,Elapsed,gpus\n7,2026-01-01 00:00,60,1\n7.0,2026-01-01 00:00,60,2\n"
+        self.assertEqual([self.column("gpus", name + rows) for name in ("JobID", "job")], [[1], [1, 2]])
 
     def test_sacct_in_columns_is_read_unless_it_cut_a_value_off(self):
         sacct = ("JobID  User              Submit  Elapsed  AllocTRES\n----- ----- ------------------- -------- ----------\n"
