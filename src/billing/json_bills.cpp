@@ -53,7 +53,7 @@ ordered_json charge_as_written(const Charge& charge, const SiteName& host, const
                               {"slurm_job", number_or_null(charge.usage.batch_job)},
                               {"corrects", number_or_null(charge.corrects.number)},
                               {"text", charge.text}};
-  gateway::add_energy(charge.energy, line);
+  if (charge.energy != Energy{}) gateway::add_energy(charge.energy, line);  // older bills lack these fields
   return line;
 }
 
@@ -139,6 +139,7 @@ ordered_json credit_json(const CreditView& view) {
 
 ordered_json charge_json(const ChargeRow& row) {
   auto charge = charge_as_written(row.charge.value, row.host, row.origin);
+  gateway::add_energy(row.charge.value.energy, charge);
   charge["user"] = row.user;
   if (!row.budget.empty()) charge["budget"] = row.budget;
   charge["currency"] = row.booked.currency;
