@@ -90,6 +90,10 @@ def mean_wait_s(fates):
     return sum(float(fate["wait_s"]) for fate in fates) / len(fates)
 
 
+def share_in_east(fates):
+    return sum(not fate["is_west"] for fate in fates) / len(fates)
+
+
 def print_table(runs):
     print("| | " + " | ".join(runs) + " |\n|---" + "|---" * len(runs) + "|")
     for title, cell in (
@@ -97,6 +101,7 @@ def print_table(runs):
             ("cost, CNY", lambda run: f"{run['cost']:,.0f}"),
             ("CO2, kg (estimate)", lambda run: f"{run['co2_kg']:,.0f}"),
             ("mean wait of urgent jobs, s", lambda run: f"{mean_wait_s(of_kind(run, 'urgent')):,.0f}"),
+            ("urgent jobs that ran in the east", lambda run: f"{share_in_east(of_kind(run, 'urgent')):.0%}"),
             ("mean wait of patient jobs, s", lambda run: f"{mean_wait_s(of_kind(run, 'patient')):,.0f}"),
             ("promised deadlines met", lambda run: f"{run['deadlines_met']:.2%}" if run["deadlines_met"] is not None else "-"),
             ("files between sites, GiB", lambda run: f"{run['transferred_gb']:,.0f}")):
@@ -116,7 +121,7 @@ def plot(alone, both, path):
         bars = where.barh(kinds, shares, left=left, color=colour, label=label)
         where.bar_label(bars, [f"{share:.0f}" if share > 7 else "" for share in shares], label_type="center", color="white")
         left = [a + b for a, b in zip(left, shares)]
-    where.set(title="Where the work ran, %", xlim=(0, 100))
+    where.set(title="Accelerator-hours by place, %", xlim=(0, 100))
     where.invert_yaxis()
     for axes, (title, form, measure) in zip(others, (
             ("CNY an accelerator-hour", "%.1f", lambda fates: per_unit_hour(fates, "cost")),
@@ -129,6 +134,7 @@ def plot(alone, both, path):
         axes.set_title(title)
         axes.margins(x=0.2)
     for axes in figure.axes:
+        axes.title.set_fontsize(11)
         axes.spines[["top", "right"]].set_visible(False)
     for axes in (where, others[1]):
         axes.legend(loc="upper center", bbox_to_anchor=(0.5, -0.1), ncols=3, frameon=False, columnspacing=1).set_in_layout(axes is where)
@@ -136,10 +142,9 @@ def plot(alone, both, path):
 
 
 def main():
-    month = ROOT.parent / "shared/data/philly_oct2017_jobs.csv.gz"
     parser = argparse.ArgumentParser(description=__doc__)
-    parser.add_argument("trace", nargs="?", type=Path, default=month if month.exists() else ROOT / "tests/data/philly_jobs.csv.gz")
-    parser.add_argument("--days", type=float, default=31)
+    parser.add_argument("trace", nargs="?", type=Path, default=ROOT / "tests/data/philly_jobs.csv.gz")
+    parser.add_argument("--days", type=float, default=2)
     parser.add_argument("--seed", type=int, default=1)
     parser.add_argument("--plot", type=Path, default=ROOT / "docs/east-west.png")
     asked = parser.parse_args()
