@@ -87,13 +87,16 @@ class Simulate(Simulation):
         self.assertNotIn("<i>", (self.folder / "r.html").read_text(encoding="utf-8"))
         self.assertIn("federated,'=<i>,2,", (self.folder / "r.waits.csv").read_text(encoding="utf-8"))
 
-    def test_on_a_real_trace_the_federation_matches_one_queue_and_beats_its_first_come_order(self):
+    def test_on_a_real_trace_the_federation_matches_one_queue_and_without_shares_beats_its_first_come_order(self):
         files = {"jobs": (DATA / "philly_jobs.csv.gz").read_bytes(), "sites": (DATA / "philly_capacity.csv").read_bytes()}
-        federated, central, fifo = (self.figures("--repeat", "2", "--mode", *words, **files)
+        # Fair shares give up some of the mean wait, and fifo has none.
+        federated, central, fifo = (self.figures("--repeat", "2", "--set", "placement.fair_shares=false", "--mode", *words, **files)
                                     for words in (["federated"], ["central"], ["central", "--order", "fifo"]))
         self.assertEqual(federated["jobs"], central["jobs"])
         self.assertLess(federated["wait"]["mean"], min(1.15 * central["wait"]["mean"], fifo["wait"]["mean"]))
-        self.assertLessEqual(federated["moves_max"], 2)
+        shared = self.figures("--mode", "federated", **files)
+        self.assertLess(shared["wait"]["mean"], 1.15 * federated["wait"]["mean"])
+        self.assertLessEqual(max(federated["moves_max"], shared["moves_max"]), 2)
 
 
 if __name__ == "__main__":

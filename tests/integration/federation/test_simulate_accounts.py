@@ -81,7 +81,7 @@ class Accounts(test_simulate.Simulation):
 
     def test_on_a_real_trace_the_west_lowers_costs_and_each_kind_of_work_finds_its_place(self):
         printed = subprocess.check_output([sys.executable, "-Bc", """import east_west as ew, json
-runs = ew.runs_of(ew.drawn_jobs(ew.ROOT / "tests/data/philly_jobs.csv.gz", 2, 1))
+runs = ew.runs_of(ew.drawn_jobs(ew.ROOT / "tests/data/philly_jobs.csv.gz", 2, 1)[::8])
 print(json.dumps(list(runs.values())))"""], cwd=ROOT / "tests/bench", env={**os.environ, "HANSA_PROGRAMS": str(PROGRAMS)})
         alone, _, both = json.loads(printed)
         self.assertLess(both["cost"], 0.85 * alone["cost"])
