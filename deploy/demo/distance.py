@@ -14,6 +14,7 @@ from pathlib import Path
 LOOPBACK = "127.0.0.1"
 PIECE = 256 * 1024
 PIECES_UNDER_WAY = 64
+LOOK_EVERY_S = 0.2
 
 
 def sockets_of(site: str) -> set[str]:
@@ -25,11 +26,30 @@ def sockets_of(site: str) -> set[str]:
     return found
 
 
-def caller(sites: list[str], its_port: int, our_port: int) -> str | None:
-    rows = (line.split() for table in Path("/proc/net").glob("tcp*") for line in table.read_text().splitlines())
-    names = {f"socket:[{row[9]}]" for row in rows
-             if row[1].endswith(f":{its_port:04X}") and row[2].endswith(f":{our_port:04X}")}
-    return next((site for site in sites if names & sockets_of(site)), None)
+def sites_by_ports(sites: list[str]) -> dict[tuple[int, ...], str]:
+    """Whose each TCP connection is, by its own port and that of its other end."""
+    owners = {name: site for site in sites for name in sockets_of(site)}
+    rows = (line.split() for table in Path("/proc/net").glob("tcp*") for line in table.read_text().splitlines()[1:])
+    return {(int(row[1][-4:], 16), int(row[2][-4:], 16)): owner
+            for row in rows if (owner := owners.get(f"socket:[{row[9]}]"))}
+
+
+class Callers:
+    """Sites open hundreds of connections at once. A look for each would make their handshakes time out."""
+
+    def __init__(self, sites: list[str]) -> None:
+        self.sites = sites
+        self.next_look: asyncio.Task[dict[tuple[int, ...], str]] | None = None
+
+    async def look(self) -> dict[tuple[int, ...], str]:
+        await asyncio.sleep(LOOK_EVERY_S)
+        self.next_look = None
+        return sites_by_ports(self.sites)
+
+    async def of(self, connection: asyncio.StreamWriter) -> str | None:
+        ports = tuple(connection.get_extra_info(end)[1] for end in ("peername", "sockname"))
+        self.next_look = self.next_look or asyncio.create_task(self.look())
+        return (await self.next_look).get(ports)
 
 
 async def carry(source: asyncio.StreamReader, sink: asyncio.StreamWriter, delay_s: float) -> None:
@@ -54,9 +74,9 @@ async def carry(source: asyncio.StreamReader, sink: asyncio.StreamWriter, delay_
     taking.cancel()
 
 
-async def relay(routes: dict, site: str, target: int, reader: asyncio.StreamReader, writer: asyncio.StreamWriter) -> None:
-    ports = [writer.get_extra_info(end)[1] for end in ("peername", "sockname")]
-    other = await asyncio.to_thread(caller, list(routes), *ports)
+async def relay(routes: dict, callers: Callers, site: str, target: int,
+                reader: asyncio.StreamReader, writer: asyncio.StreamWriter) -> None:
+    other = await callers.of(writer)
     with contextlib.closing(writer), contextlib.suppress(OSError):
         far_reader, far_writer = await asyncio.open_connection(LOOPBACK, target)
         delay_s = (routes[site]["rtt_ms"] + (routes[other]["rtt_ms"] if other else 0)) / 2000
@@ -64,7 +84,8 @@ async def relay(routes: dict, site: str, target: int, reader: asyncio.StreamRead
 
 
 async def main(routes: dict) -> None:
-    servers = [await asyncio.start_server(functools.partial(relay, routes, site, target), LOOPBACK, int(port))
+    callers = Callers(list(routes))
+    servers = [await asyncio.start_server(functools.partial(relay, routes, callers, site, target), LOOPBACK, int(port))
                for site, route in routes.items() for port, target in route["ports"].items()]
     print("ready", flush=True)
     await asyncio.gather(*(server.serve_forever() for server in servers))
