@@ -15,7 +15,7 @@ from watch import Watch
 
 WEST = "cn/west"
 NEAR_MS = 10
-EPOCHS = 20
+EPOCHS = 8
 A100 = ("--gpu", "a100", "--gpus", "8")
 
 
@@ -86,9 +86,9 @@ class EastWest(Story):
         options = [*resources("--name", "live", *A100, "--prefer", "cheapest", "--within", f"{NEAR_MS}ms"),
                    *service.options[service.options.index("--workdir"):]]
         live = self.submit(dataclasses.replace(service, options=options, hosts=set(self.east)))
-        self.submit(self.make.train("urgent", "guoke", *A100, "--prefer", "fastest", hosts=self.east, epochs=EPOCHS))
+        self.submit(self.make.train("urgent", "taihu", *A100, "--prefer", "fastest", hosts=["taihu"], epochs=EPOCHS))
         self.submit(Job("audit: data-heavy", "wujiang",
-                        [*resources("--name", "data-heavy", *A100, "--deadline", "8h", "--dataset", "ledgers"),
+                        [*resources("--name", "data-heavy", *A100, "--deadline", "8h", "--dataset", "ledgers:require"),
                          "--workdir", ".", "--output", "total-*.json", "--wrap",
                          'ln -s "$HANSA_DATASET_LEDGERS/ledger.csv" . && python3 books.py year'],
                         copied(self.desk / "audit", "books.py"),
@@ -112,8 +112,9 @@ class EastWest(Story):
     def add_up_bills(self) -> None:
         self.wait(RUN_S, lambda: all(self.has_charge(job) for job in self.jobs), "the charges")
         self.money.settle()
-        self.billed = sum(Decimal(bill["total"]) for bill in self.money.bills)
-        self.booked = sum(Decimal(charge["booked"]) for charge in self.charges.values() if charge["host"] != charge["origin"])
+        self.billed = sum((Decimal(bill["total"]) for bill in self.money.bills), Decimal(0))
+        self.booked = sum((Decimal(charge["booked"]) for charge in self.charges.values() if charge["host"] != charge["origin"]),
+                          Decimal(0))
         if abs(self.billed - self.booked) > Decimal("0.005") * len(self.money.bills):
             raise DemoError(f"the hosts' bills come to {self.billed} CNY, but the origins booked {self.booked}")
 

@@ -120,7 +120,7 @@ def print_verdicts(story):
     print("\nWhat came home, opened and looked at:")
     for job in story.jobs:
         state = "/".join(sorted({row["state"] for row in story.rows(job)})) or "unknown"
-        print(f"  {mark_of(job)} {job.id + ' ' + job.name:<19} {state:<9} {job.verdict}".rstrip())
+        print(f"  {mark_of(job)} {job.id + ' ' + job.name:<20} {state:<9} {job.verdict}".rstrip())
         for trouble in job.trouble:
             print(f"      {trouble}")
     if story.refused:
