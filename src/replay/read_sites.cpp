@@ -95,7 +95,8 @@ void sites_of_federation(const TextFile& file, std::vector<TraceSite>& sites) {
 }
 
 void sites_of_table(Records& table, const std::string& site, Trace& trace) {
-  table.find_header({"nodes", "num_nodes", "节点数", "gpus_per_node", "CPUS", "NODELIST", "HOSTNAMES", "S:C:T"});
+  table.find_header({"nodes", "num_nodes", "节点数", "gpus_per_node", "CPUS", "NODELIST", "HOSTNAMES", "S:C:T",
+                     "NODES(A/I/O/T)", "CPUS(A/I/O/T)"});
   const bool is_sinfo = table.column({"NODELIST", "HOSTNAMES", "GRES", "PARTITION"}).has_value();
   if (table.column({"site"}) || (!is_sinfo && table.column({"cluster", "站点", "集群"}))) {
     const SiteColumns columns(table);
