@@ -93,8 +93,8 @@ void Accounts::add(const Replayed& run) {
 }
 
 Json Accounts::with_jobs(Json names, const JobSum& sum) const {
-  names.update(Json{{"jobs", sum.ran / repeats_},
-                    {"never_ran", (sum.jobs - sum.ran) / repeats_},
+  names.update(Json{{"jobs_run", sum.ran / repeats_},
+                    {"jobs_not_run", (sum.jobs - sum.ran) / repeats_},
                     {"wait_mean_s", part_of(sum.wait_s, sum.ran)},
                     {"wait_max_s", sum.wait_s_max},
                     {"cost", money(sum.cost)}});
@@ -207,7 +207,7 @@ std::vector<std::pair<std::string, client::Table>> tables_of_accounts(const Json
   if (shown["by_wish"].size() > 1 || shown["by_wish"][0]["wish"] != "fastest")
     tables.emplace_back("What each wish cost in money, time and CO2",
                         table("by_wish", {{"wish", "wish"},
-                                          {"jobs", "jobs"},
+                                          {"jobs", "jobs_run"},
                                           {"mean wait", "wait_mean_s", -1},
                                           {"mean run", "run_mean_s", -1},
                                           {"cost", "cost", 2},
@@ -217,7 +217,7 @@ std::vector<std::pair<std::string, client::Table>> tables_of_accounts(const Json
                                           {"deadlines met, %", "deadlines_met", 2, false, 100}}));
   const auto users = table("by_user", {{"user", "user"},
                                        {"site", "site"},
-                                       {"jobs", "jobs"},
+                                       {"jobs", "jobs_run"},
                                        {"mean wait", "wait_mean_s", -1},
                                        {"isolated", "wait_mean_s", -1, true},
                                        {"longest wait", "wait_max_s", -1},

@@ -29,7 +29,7 @@ Json site_summary(const TraceSite& site, const Demand& demand) {
           {"accelerators", accelerators},
           {"cores", cores},
           {"models", models},
-          {"jobs", demand.jobs},
+          {"jobs_read", demand.jobs},
           {"users", demand.users.size()},
           {"accelerator_hours", demand.accelerator_s / 3'600},
           {"core_hours", demand.core_s / 3'600}};
@@ -58,11 +58,11 @@ Json summary_of(const Trace& trace) {
     users += demands[i].users.size();
     sites.push_back(site_summary(trace.sites[i], demands[i]));
   }
-  return {{"jobs", trace.jobs.size()}, {"users", users}, {"span_s", span_s}, {"sites", sites}};
+  return {{"jobs_read", trace.jobs.size()}, {"users", users}, {"span_s", span_s}, {"sites", sites}};
 }
 
 std::string summary_sentence(const Json& summary) {
-  return fmt::format("Read {} of {}, submitted within {}, and {}:", counted(summary["jobs"], "job"),
+  return fmt::format("Read {} of {}, submitted within {}, and {}:", counted(summary["jobs_read"], "job"),
                      counted(summary["users"], "user"), client::format_span(summary["span_s"]),
                      counted(summary["sites"].size(), "site"));
 }
@@ -72,7 +72,7 @@ client::Table summary_table(const Json& summary) {
                                  "core-hours", "models"}};
   for (const auto& site : summary["sites"]) {
     auto& row = table.rows.emplace_back(1, site["site"].get<std::string>());
-    for (const auto* key : {"nodes", "accelerators", "cores", "jobs", "users"})
+    for (const auto* key : {"nodes", "accelerators", "cores", "jobs_read", "users"})
       row.push_back(client::Cell::number(site[key].dump()));
     for (const auto* key : {"accelerator_hours", "core_hours"})
       row.push_back(client::Cell::number(fmt::format("{:.1f}", site[key].get<double>())));
