@@ -89,12 +89,10 @@ void PodSupervisor::look_at_granted(const RunKey& key, PodRun& run) {
   const auto& first = run.pods.front();
   if (first.report.started_ms > 0 && !std::exchange(run.told_started, true))
     tell(RunStarted{.run = key, .at = start_of(key)});
-  if (std::ranges::any_of(run.pods, [](const RunPod& pod) { return pod.is_silent(now()); })) {
+  for (auto& pod : run.pods) {
     // After a restart of this machine, the lease is read too early by up to twice the skew.
-    const auto lease = read_lease(control_of(key).get(), layout_.boot());
-    run.dead_by = lease ? Instant{Duration(*lease)} + 2 * settings_.clock_skew : end_of_time;
-  } else {
-    run.dead_by = end_of_time;
+    const auto lease = pod.is_silent(now()) ? known_.at(pod.name).link->longest_lease_us() : std::nullopt;
+    pod.dead_by = lease ? Instant{Duration(*lease)} + 2 * settings_.clock_skew : end_of_time;
   }
   for (std::size_t i = 0; i < run.pods.size(); ++i) {
     look_for_witness(run, run.pods[i]);

@@ -14,6 +14,22 @@
 
 namespace hansa::kubernetes {
 
+PodLink::PodLink(Place place, Listener listener) : place_(std::move(place)), listener_(std::move(listener)) {
+  promise_lease();  // the daemon may have given it before its restart
+}
+
+std::optional<std::int64_t> PodLink::promise_lease() {
+  const auto lease = read_lease(open_folder(folder("control")).get(), read_boot_id());
+  const std::lock_guard lock(mutex_);
+  longest_lease_us_ = std::max(longest_lease_us_, lease);
+  return lease;
+}
+
+std::optional<std::int64_t> PodLink::longest_lease_us() const {
+  const std::lock_guard lock(mutex_);
+  return longest_lease_us_;
+}
+
 void PodLink::give(Orders orders) {
   const std::lock_guard lock(mutex_);
   if (orders.to_text() != orders_.to_text()) wake();
@@ -67,11 +83,11 @@ void PodLink::exchange(Channel& channel, const std::string& instance) {
 }
 
 // The pod read its clock before now, so a delay only shortens the lease.
-Orders PodLink::orders_for(const std::string& instance, std::int64_t pod_clock_us) const {
+Orders PodLink::orders_for(const std::string& instance, std::int64_t pod_clock_us) {
   auto given = orders();
   if (!given.granted.empty() && given.granted != instance) return {.dismissed = true};
   const Fd control = open_folder(folder("control"));
-  if (const auto lease = read_lease(control.get(), read_boot_id())) {
+  if (const auto lease = promise_lease()) {
     const auto left_us = std::min(*lease - boottime_us(), INT64_MAX / 4);
     given.lease_until_us = std::max<std::int64_t>(1, pod_clock_us + left_us);
   }

@@ -5,6 +5,7 @@
 
 #include <functional>
 #include <mutex>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -29,11 +30,13 @@ class PodLink {
     std::function<void(Status fetched)> on_results;
   };
 
-  PodLink(Place place, Listener listener) : place_(std::move(place)), listener_(std::move(listener)) {}
+  PodLink(Place place, Listener listener);
 
   // Without the lease and the signals, which are read from the run's folder.
   void give(Orders orders);
   void wake() const { ::eventfd_write(wake_.get(), 1); }
+  // The pod has heard of no later end, by this machine's boot time. The run's own lease is renewed without the pod.
+  std::optional<std::int64_t> longest_lease_us() const;
   // Until the connection ends.
   void serve(Channel& channel, const Hello& hello);
   // Once its connections are shut down. Nothing writes to the run's folder afterwards.
@@ -42,7 +45,8 @@ class PodLink {
  private:
   Orders orders() const;
   void exchange(Channel& channel, const std::string& instance);
-  Orders orders_for(const std::string& instance, std::int64_t pod_clock_us) const;
+  Orders orders_for(const std::string& instance, std::int64_t pod_clock_us);
+  std::optional<std::int64_t> promise_lease();
   void send_inputs(Channel& channel) const;
   void take_logs(Channel& channel) const;
   void take_checkpoint(Channel& channel) const;
@@ -55,6 +59,7 @@ class PodLink {
   const Fd wake_{::eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK)};
   mutable std::mutex mutex_;
   Orders orders_;
+  std::optional<std::int64_t> longest_lease_us_;
   std::mutex writes_logs_, writes_files_;
 };
 

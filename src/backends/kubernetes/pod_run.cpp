@@ -41,7 +41,7 @@ bool is_past_time_limit(const PodRun& run, const RunPod& pod, Instant now) {
 // A wrapper ends its job by the node's own clock: after TERM, at the end of its lease, and at its time limit.
 bool is_dead_by_now(const PodRun& run, const RunPod& pod, Instant now) {
   return has_passed(pod.terminating_since, run.grace + ending_margin, now) ||
-         has_passed(pod.witnessed, kubelet_delay + run.grace + ending_margin, now) || now >= run.dead_by ||
+         has_passed(pod.witnessed, kubelet_delay + run.grace + ending_margin, now) || now >= pod.dead_by ||
          is_past_time_limit(run, pod, now);
 }
 
@@ -134,7 +134,7 @@ bool is_settled(const PodRun& run, const RunPod& pod, Instant now) {
   if (!is_dead(run, pod, now)) return false;
   if (pod.has_results || (pod.state && pod.state->agent_has_ended)) return true;
   if (has_passed(pod.no_room_since, results_patience, now)) return true;
-  return pod.is_silent(now) && (pod.is_gone || run.stop || now >= run.dead_by || is_past_time_limit(run, pod, now));
+  return pod.is_silent(now) && (pod.is_gone || run.stop || now >= pod.dead_by || is_past_time_limit(run, pod, now));
 }
 
 std::string trouble_of(const PodRun& run, Instant now) {
@@ -187,7 +187,7 @@ std::optional<RunStatus> final_status(const PodRun& run, RunStatus unheard, Inst
     status.reason = ReasonCode::disk_limit;
   }
   if (status.ending != RunEnding::machine_restarted) return status;
-  if (!reported_status(*pod) && (run.stop || now >= run.dead_by)) {
+  if (!reported_status(*pod) && (run.stop || now >= pod->dead_by)) {
     const auto request = run.stop.value_or(StopRequest::lease_out);
     status.ending = ending_for(request);
     status.reason = why_stopped(request);

@@ -33,6 +33,7 @@ struct RunPod {
   // After it.
   Instant terminating_since = end_of_time;
   Instant started_by = end_of_time;
+  Instant dead_by = end_of_time;    // by the longest lease that it was given
   Instant witness_at = {};          // when to create one
   Instant witnessed = end_of_time;  // when a kubelet was seen to have taken it up
   bool has_results = false;         // they are on the daemon's disk
@@ -55,7 +56,6 @@ struct PodRun {
   std::optional<Instant> granted = {};
   bool told_started = false;
   std::optional<StopRequest> stop = {};
-  Instant dead_by = end_of_time;  // by its lease
   Instant settled_since = end_of_time;
   Instant answer_look_by = end_of_time;  // a LookForRun waits for its agents
   bool is_forgotten = false;

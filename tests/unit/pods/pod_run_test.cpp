@@ -59,10 +59,18 @@ TEST_F(RunInPods, AMissingPodIsDeadOnceItsKubeletHasHadTheTimeToEndIt) {
 }
 
 TEST_F(RunInPods, ASilentPodIsDeadAfterItsLease) {
-  add_pod();
-  run.dead_by = start + 5min;
+  add_pod().dead_by = start + 5min;
   EXPECT_FALSE(is_over(4min));
   EXPECT_TRUE(is_over(5min));
+  EXPECT_EQ(status(5min)->ending, RunEnding::lease_out);
+}
+
+TEST_F(RunInPods, TheLeaseOfOneSilentPodStopsThePodsThatStillAnswer) {
+  add_pod().heard = start + 5min;
+  add_pod().dead_by = start + 5min;
+  EXPECT_FALSE(orders_for(run, 0, start + 4min).stop);
+  EXPECT_TRUE(orders_for(run, 0, start + 5min).stop);
+  end(run.pods[0], RunEnding::stopped);
   EXPECT_EQ(status(5min)->ending, RunEnding::lease_out);
 }
 
