@@ -94,6 +94,14 @@ TEST_F(LoadOfCluster, ACordonedOrMissingNodeIsTakenWithoutAnEnd) {
   EXPECT_EQ(load().pools.at(0), (LoadReported::Outlook{.pool = "gpu", .nodes_usable = 1}));
 }
 
+TEST_F(LoadOfCluster, ANodeThatTheTemplateExcludesByNameIsNotOffered) {
+  for (const char* name : {"a", "b"}) add_node(name);
+  pool.pod_template = json_of_yaml(
+      "spec: {affinity: {nodeAffinity: {requiredDuringSchedulingIgnoredDuringExecution: {nodeSelectorTerms: "
+      "[{matchFields: [{key: metadata.name, operator: NotIn, values: [a]}]}]}}}}");
+  EXPECT_EQ(room(), "4/16/64 0/0/0");
+}
+
 TEST_F(LoadOfCluster, ARunCountsOnceAndWhereItsPodIs) {
   for (const char* name : {"a", "b"}) add_node(name);
   add_own_pod("", "cpu: 2, nvidia.com/gpu: 1");

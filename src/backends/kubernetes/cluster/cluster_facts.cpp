@@ -91,8 +91,8 @@ NodeResources whole_resources(const Amounts& amounts, const std::string& acceler
           .memory_mib = whole("memory", one_mib)};
 }
 
-std::string NodeFacts::label(const std::string& name) const {
-  const auto found = labels.find(name);
+std::string NodeFacts::label(const std::string& key) const {
+  const auto found = labels.find(key);
   return found == labels.end() ? "" : found->second;
 }
 
@@ -118,7 +118,8 @@ std::optional<PodFacts> pod_facts(const Json& pod, const std::string& namespace_
 }
 
 NodeFacts node_facts(const Json& node) {
-  NodeFacts facts{.capacity = amounts_at(node, {"status", "capacity"}),
+  NodeFacts facts{.name = string_at(node, {"metadata", "name"}),
+                  .capacity = amounts_at(node, {"status", "capacity"}),
                   .allocatable = amounts_at(node, {"status", "allocatable"}),
                   .is_cordoned = json_at(node, {"spec", "unschedulable"}) == true};
   for (const auto& [name, value] : object_at(node, {"metadata", "labels"})) facts.labels[name] = string_at(value, {});

@@ -51,12 +51,13 @@ struct Taint {
 };
 
 struct NodeFacts {
+  std::string name;
   std::map<std::string, std::string> labels;
   Amounts capacity, allocatable;
   std::vector<Taint> taints;  // that keep pods away
   bool is_cordoned = false, is_ready = true;
 
-  std::string label(const std::string& name) const;
+  std::string label(const std::string& key) const;
   bool operator==(const NodeFacts&) const = default;
 };
 

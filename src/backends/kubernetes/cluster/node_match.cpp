@@ -17,12 +17,20 @@ bool meets_expression(const NodeFacts& node, const Json& expression) {
   return relation == "Gt" ? own > bound : own < bound;
 }
 
+// Kubernetes knows one field here: metadata.name.
+bool meets_field(const NodeFacts& node, const Json& field) {
+  const bool is_in = std::ranges::count(array_at(field, {"values"}), Json(node.name)) > 0;
+  return is_in == (string_at(field, {"operator"}) == "In");
+}
+
 bool meets_affinity(const NodeFacts& node, const Json& pod_template) {
   const auto& terms = array_at(pod_template, {"spec", "affinity", "nodeAffinity",
                                               "requiredDuringSchedulingIgnoredDuringExecution", "nodeSelectorTerms"});
   return terms.empty() || std::ranges::any_of(terms, [&](const Json& term) {
            return std::ranges::all_of(array_at(term, {"matchExpressions"}),
-                                      [&](const Json& each) { return meets_expression(node, each); });
+                                      [&](const Json& each) { return meets_expression(node, each); }) &&
+                  std::ranges::all_of(array_at(term, {"matchFields"}),
+                                      [&](const Json& each) { return meets_field(node, each); });
          });
 }
 
