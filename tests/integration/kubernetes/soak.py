@@ -1,7 +1,8 @@
 """soak.py [--jobs 300] [--seed 1]: jobs in pods while daemon and API server are killed, pods deleted and a node cut off.
 
 Each start writes a line to a volume that all nodes share, also from a node that is cut off. Ends with 0 if every job
-is COMPLETED, no run started twice, no two runs of a job overlapped, and no pod is left.
+is COMPLETED, no run started twice, no two runs of a job overlapped, no pod is left, and a deletion did hit a
+running job.
 """
 import argparse
 import contextlib
@@ -49,10 +50,17 @@ class Soak:
         jobs = json.loads(self.site.hansa("history", "--json").stdout)["jobs"]
         return [job["state"] for job in jobs if job["state"] in FINAL]
 
-    def delete_pods(self, node=None):
-        names = [pod["metadata"]["name"] for pod in self.namespace.pods() if node in (None, pod["spec"].get("nodeName"))]
-        for name in self.random.sample(names, min(3, len(names))):
-            self.namespace.delete_by_force(name)
+    def starts(self):
+        return sum(word == "start" for notes in self.notes().values() for word, _ in notes)
+
+    def delete_pods(self):
+        """Just after a start, so that a running job is among them."""
+        before = self.starts()
+        sites.wait_until(lambda: self.starts() > before, "a job to start", PATIENCE_S)
+        self.delete_by_force("--all")
+
+    def delete_by_force(self, which):
+        self.namespace.kubectl("delete", "pods", which, "--force", "--grace-period=0", "--wait=false")
 
     def kill_daemon(self):
         self.site.kill()
@@ -70,7 +78,7 @@ class Soak:
     def cut_node_and_delete_its_pods(self):
         node = self.random.choice(["node1", "node2"])
         with cut_off(node):
-            self.delete_pods(node)
+            self.delete_by_force(f"--field-selector=spec.nodeName={node}")
             time.sleep(self.random.uniform(10, 20))
 
 
@@ -87,7 +95,7 @@ def judge(soak, jobs):
     left = [pod["metadata"]["name"] for pod in soak.namespace.pods()]
     print(f"lost: {lost}, started twice: {twice}, with overlapping runs: {overlapping}, pods left: {left}; "
           f"requeued after their pod's end: {again}")
-    return not (lost or twice or overlapping or left)
+    return again > 0 and not (lost or twice or overlapping or left)
 
 
 def run(soak, jobs):
