@@ -4,6 +4,19 @@
 #include "protocol/controller/hosting/guest_return.hpp"
 
 namespace hansa {
+namespace {
+
+// The site speaks, but its Hello was lost. It is asked at each probe: an empty view makes it send its own record.
+bool confirms_store(const SiteName& site, const Message& message, const StoreId& store, Effects& out) {
+  if (std::holds_alternative<Probe>(message) || std::holds_alternative<ProbeAck>(message))
+    out.send.push_back({site, PushPull{}});
+  const auto* answer = std::get_if<PushPullAnswer>(&message);
+  return answer != nullptr && std::ranges::any_of(answer->gossip.records, [&](const auto& record) {
+           return record->value.site == site && record->value.store == store;
+         });
+}
+
+}  // namespace
 
 void Controller::step(Now now, const SiteName& from, const Message& message, Effects& out) {
   if (!condition_.ready) return;  // it will be sent again
@@ -13,9 +26,9 @@ void Controller::step(Now now, const SiteName& from, const Message& message, Eff
   if (daemons_.hears(now, from, message, out)) {
     if (marks_.is_in_doubt() && postpone(from, message)) return;
     std::visit([&](const auto& content) { on(now, from, content, out); }, message);
-    // The site speaks, and its Hello was lost: its record is all that there is.
-    if (const auto store = links_.contains(from) ? stores_.take_awaited(from) : std::nullopt)
-      store_believed(now, from, *store, out);
+    if (const auto store = links_.contains(from) ? stores_.take_awaited(from) : std::nullopt) {
+      confirms_store(from, message, *store, out) ? store_believed(now, from, *store, out) : stores_.await_word(from);
+    }
   } else if (const auto* ask = std::get_if<AskCustody>(&message)) {
     journal_.refuse(from, *ask, out);
   } else if (const auto* report = std::get_if<CustodyReport>(&message); report && marks_.is_behind(report->mark)) {

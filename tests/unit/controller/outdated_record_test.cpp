@@ -38,9 +38,13 @@ TEST_F(RecordOfAnotherStore, RevokesNothingWhenTheHostThenNamesTheStoreThatItHad
   EXPECT_EQ(wish(), Wish::none);
 }
 
-TEST_F(RecordOfAnotherStore, CountsWhenTheHostSpeaksAndItsHelloWasLost) {
+TEST_F(RecordOfAnotherStore, CountsOnlyWhenAHostWhoseHelloWasLostIsAskedAndNamesThatStore) {
   site.brain->link(site.now, wujiang, true, out);
-  site.hear(GossipPush{});
+  site.hear(Probe{});
+  EXPECT_NE(std::ranges::find(site.said, Message(PushPull{})), site.said.end());
+  site.hear(PushPullAnswer{.gossip = {.records = {record(store_of(1))}}});
+  EXPECT_EQ(wish(), Wish::none);
+  site.hear(PushPullAnswer{.gossip = {.records = {record(store_of(5))}}});
   EXPECT_EQ(wish(), Wish::revoke);
 }
 
