@@ -98,6 +98,7 @@ OrderGroup* Market::next_to_look_at(Instant now, bool visits_all) {
   if (!visits_all) {
     auto* due = book_.take_to_compare(now);
     if (due != nullptr && !may_ask(now, *due)) book_.set_compare_at(*due, now + options_.call_interval);
+    if (!calls_.empty()) return due;  // they may give back what they took: the scan then goes on where it was
     if (due == nullptr) groups_to_visit_ = 0;
     scan_at_ = {Instant::min(), 0};
     return due;
