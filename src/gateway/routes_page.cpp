@@ -27,12 +27,13 @@ const char* type_of_file(std::string_view path) {
   return path.ends_with(".svg") ? "image/svg+xml" : "text/html; charset=utf-8";
 }
 
-HttpResponse show_source(const JobRequest& request, const JobPayload& source) {
+// Without the options, the answer is a body for POST /v1/jobs.
+HttpResponse show_source(const JobRequest& request, const JobPayload& source, bool with_options) {
   nlohmann::ordered_json answer{
       {"script", shown_as_utf8(source.script)}, {"arguments", source.arguments}, {"environment", source.environment},
       {"inputs", manifest_json(source.inputs)}, {"workdir", source.workdir},     {"outputs", source.outputs}};
   add_script(answer, source.script);
-  answer["options"] = submit_words_json(request, source);
+  if (with_options) answer["options"] = submit_words_json(request, source);
   return {.body = to_text(answer)};
 }
 
@@ -70,8 +71,8 @@ void get_source(const RouteContext& context, HttpRequest request, const PathArgu
   if (!job) return respond(problem(job.error()));
   auto source = context.page.source_of(request.caller, *job);
   if (!source) return respond(problem(source.error()));
-  const auto render = [payload = std::move(*source)](const JobView& view) {
-    return show_source(*view.request, payload);
+  const auto render = [payload = std::move(*source), with_options = is_set(request, "options")](const JobView& view) {
+    return show_source(*view.request, payload, with_options);
   };
   context.handler.call(request.caller, GetJob{.job = *job}, answering<JobView>(std::move(respond), render));
 }

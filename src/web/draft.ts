@@ -87,7 +87,7 @@ type Source = Required<Draft["fields"]> & { script: string; script_base64?: stri
 export async function draftOf(id: string): Promise<Draft> {
   const [job, { script, script_base64, outputs, options, ...fields }] = await Promise.all([
     get<Job>(`jobs/${id}`),
-    get<Source>(`jobs/${id}/source`),
+    get<Source>(`jobs/${id}/source?options=true`),
   ]);
   const own = script_base64 ? originalOf(script_base64).text : script;
   const text = own || `#!/bin/bash\n${fields.arguments.splice(0).map(quoted).join(" ")}\n`;

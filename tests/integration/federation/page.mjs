@@ -174,7 +174,7 @@ await run({
     await sees("5 completed", ".tasks");
     const [id] = await textsOf("h1");
     assert.equal((await api(`jobs/${id}`)).submission.options.array, "1-9:2%2");
-    const words = (await api(`jobs/${id}/source`)).options.map(({ name, value }) => `${name} ${value}`);
+    const words = (await api(`jobs/${id}/source?options=true`)).options.map(({ name, value }) => `${name} ${value}`);
     assert.deepEqual(words, ["prefer cheapest", "sites wujiang", "requeue "]);
   },
   async "the offers have the order and the cost by which the site places, with estimates of energy"() {

@@ -110,7 +110,7 @@ class WebApi(WebSite):
 
         def words(**placement):
             job = me.submit(held=True, max_cost="50", placement=placement)
-            return {word["name"]: word["value"] for word in me.json(f"/v1/jobs/{job}/source")["options"]}
+            return {word["name"]: word["value"] for word in me.json(f"/v1/jobs/{job}/source?options=true")["options"]}
         self.assertLessEqual({"prefer": "greenest", "speed": "a100=2.5", "max-cost": "50.00"}.items(),
                              words(prefer="greenest", speeds={"a100": 2.5}).items())
         self.assertRegex(words(deadline_in_s=86_400)["deadline"], r"^\d{4}-\d\d-\d\dT")
