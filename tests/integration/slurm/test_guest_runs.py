@@ -18,7 +18,9 @@ class AtSlurm(GuestRuns, ClusterTest):
         job = self.me.sbatch("[ -e state ] && exec cat state; echo second > state; echo $SLURMD_NODENAME; exec sleep 600",
                              f"{self.away} --requeue --open-mode=append")
         node = sites.wait_until(lambda: self.me.run(f"hansa logs {job}").stdout.strip(), "the first run names its node")
-        self.shell(f"scontrol update node={node} state=down reason=test; scontrol update node={node} state=resume")
+        self.shell(f"scontrol update node={node} state=down reason=test")
+        # Slurm refuses to resume a node that has returned by itself.
+        self.shell(f"scontrol update node={node} state=resume || ! scontrol show node {node} | grep State=DOWN")
         self.assertEqual(self.me.log(job).split(), [node, "second"])
 
 
