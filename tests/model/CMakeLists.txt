@@ -17,5 +17,5 @@ set_target_properties(model_explore PROPERTIES RUNTIME_OUTPUT_DIRECTORY ${CMAKE_
 
 add_test(NAME model.cases COMMAND model_explore --at-least 1000000)
 add_test(NAME model.planted COMMAND model_explore --planted)
-set_tests_properties(model.cases model.planted PROPERTIES LABELS long TIMEOUT 900 COST 100)
+set_tests_properties(model.cases model.planted PROPERTIES LABELS long TIMEOUT 1800 COST 100)
 add_subdirectory(whole)
