@@ -174,7 +174,7 @@ const BadInput bad_inputs[] = {
     {"SharedHttp", "site = 'taihu'\nlisten = 'tcp://127.0.0.1:7700'\nhttp = '127.0.0.1:7701'",
      ": http needs a port of its own: other sites connect to 127.0.0.1:7701"},
     {"UnknownBackend", "site = 'taihu'\n[backend]\nkind = 'lsf'",
-     ":3: 'backend.kind' is 'lsf' but must be one of process, slurm, fake"},
+     ":3: 'backend.kind' is 'lsf' but must be one of process, slurm, kubernetes, fake"},
     {"JobsAsRoot", "site = 'taihu'\n[backend]\nrun_as = 'root'",
      ":3: 'backend.run_as' is 'root' but must be a user's name other than root, or empty"},
     {"TooNice", "site = 'taihu'\n[backend]\nnice = 20",
@@ -197,7 +197,7 @@ const BadInput bad_inputs[] = {
     {"OnePool", "site = 'taihu'\n[pool]\nname = 'a'",
      ":2: 'pool' must be an array of tables: write [[pool]] before each"},
     {"PoolKey", "site = 'taihu'\n[[pool]]\nname = 'a'\ngpus = 8\nnodes = 1\ncpus = 1",
-     ":4: pool: unknown key 'gpus'; known are name, model, nodes, accelerators, cpus, memory_gb, tflops, price, "
+     ":4: pool: unknown key 'gpus'; known are name, model, nodes, accelerators, cpus, memory_gb, tflops, price, watts, "
      "architecture"},
     {"PoolValue", "site = 'taihu'\n[[pool]]\nname = 'a'\nnodes = 1\ncpus = -4", ":5: pool: '-4' is no value for cpus"},
     {"PoolWithoutModel", "site = 'taihu'\n[[pool]]\nname = 'a'\nnodes = 1\ncpus = 4\naccelerators = 8",

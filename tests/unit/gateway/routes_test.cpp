@@ -139,8 +139,9 @@ TEST_F(Routes, AJobIsShownWithItsStableFields) {
         "checkpoint"}) {
     EXPECT_TRUE(job.contains(field)) << field;
   }
-  EXPECT_EQ(job.size(), 37u);
+  EXPECT_EQ(job.size(), 38u);
   EXPECT_TRUE(job.contains("cost"));
+  EXPECT_TRUE(job.contains("array_counts"));
   EXPECT_EQ(job["reason"], "Resources");
   EXPECT_EQ(job["reason_code"], "resources");
   EXPECT_EQ(job["reason_values"].dump(), "{}");

@@ -19,7 +19,7 @@ TEST(Reasons, HaveAWordOfTheirOwnForPrograms) {
   std::set<std::string_view> words;
   for (const auto code : all_codes()) {
     const std::string word(to_word(code));
-    EXPECT_TRUE(std::regex_match(word, std::regex("[a-z]+(_[a-z]+)*"))) << word;
+    EXPECT_TRUE(std::regex_match(word, std::regex("[a-z][a-z0-9]*(_[a-z]+)*"))) << word;
     EXPECT_TRUE(words.insert(to_word(code)).second) << word << " stands for two codes";
   }
 }
@@ -124,7 +124,7 @@ TEST(Reasons, AreFoundInEverySentenceOfAnOlderRelease) {
 
 TEST(Reasons, HaveNoEnglishInChineseButNamesOfProgramsAndSettings) {
   const std::regex other(
-      R"(\{.*?\}|hansad?( \w+)?|#HANSA|--\w+( \w+)?|PATH|Slurm|sbatch|systemd|root|nobody|SIGTERM|NUL|UTF|MiB|\w*[._][\w.]+)");
+      R"(\{.*?\}|hansad?( \w+)?|#HANSA|--[\w-]+( \w+)?|PATH|Pod|Slurm|sbatch|systemd|root|nobody|SIGTERM|NUL|UTF|MiB|\w*[._][\w.]+)");
   for (std::size_t i = 0; i < static_cast<std::size_t>(first_local_code); ++i) {
     const std::string sentence(sentence_of(static_cast<ReasonCode>(i), Language::zh));
     EXPECT_FALSE(std::regex_search(std::regex_replace(sentence, other, ""), std::regex("[A-Za-z]{2}"))) << sentence;
