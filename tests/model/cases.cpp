@@ -32,8 +32,6 @@ std::vector<Case> make_cases() {
        .about = "a better place is found while daemons crash",
        .epochs = 1,
        .faults = {{move}, {origin_crash}, {host_crash}, {loss}}});
-  add({.name = "move-again", .about = "a moved job is placed again", .faults = {{move}, {origin_crash}, {give_up}}});
-  add({.name = "rerun", .about = "a human gives a run up that may be alive", .faults = {{rerun}}});
   add({.name = "disk",
        .about = "the host's disk is lost, the origin crashes",
        .epochs = 1,
@@ -50,9 +48,6 @@ std::vector<Case> make_cases() {
        .about = "an operator holds a host for dead that comes back, or stays dead; its user cancels",
        .epochs = 1,
        .faults = {{forget}, {freeze}, {cancel}, {loss}, {host_crash}}});
-  add({.name = "forget-again",
-       .about = "an operator holds a host for dead, the job is placed there again",
-       .faults = {{forget}}});
   add({.name = "origin-disk",
        .about = "the origin's disk is lost, a new job has the number of the old",
        .epochs = 1,
@@ -71,10 +66,6 @@ std::vector<Case> make_cases() {
        .about = "a node fails, and the job goes on elsewhere with its checkpoint",
        .requeue = true,
        .faults = {{node_failure}}});
-  add({.name = "requeue-cancel",
-       .about = "a node fails while the user cancels",
-       .requeue = true,
-       .faults = {{node_failure}, {cancel}}});
   add({.name = "two-hosts", .about = "two hosts, a better place is found", .sites = 3, .faults = {{move}}});
   add({.name = "two-jobs", .about = "two jobs at one host", .jobs = 2, .epochs = 1});
   add({.name = "lease",
@@ -90,6 +81,16 @@ std::vector<Case> make_cases() {
     each.is_long = true;
     add(std::move(each));
   };
+  add_long(
+      {.name = "move-again", .about = "a moved job is placed again", .faults = {{move}, {origin_crash}, {give_up}}});
+  add_long({.name = "rerun", .about = "a human gives a run up that may be alive", .faults = {{rerun}}});
+  add_long({.name = "forget-again",
+            .about = "an operator holds a host for dead, the job is placed there again",
+            .faults = {{forget}}});
+  add_long({.name = "requeue-cancel",
+            .about = "a node fails while the user cancels",
+            .requeue = true,
+            .faults = {{node_failure}, {cancel}}});
   add_long({.name = "requeue-crash",
             .about = "a node fails, the job has a checkpoint, the origin crashes",
             .outputs = true,
