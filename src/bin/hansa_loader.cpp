@@ -85,7 +85,8 @@ int main(int argc, char** argv) {
   ::signal(SIGTERM, [](int) { ::_exit(0); });  // process 1 has no default action
   if (part == "--job") {
     const auto until = ::time(nullptr) + 4 * patience_s;
-    while (::access(in_pod::pod_program, X_OK) != 0 && ::time(nullptr) < until) ::usleep(10'000);
+    for (useconds_t pause = 10'000; ::access(in_pod::pod_program, X_OK) != 0 && ::time(nullptr) < until; pause += 1'000)
+      ::usleep(pause);
     return become_pod_program(argv[1]);
   }
   if (part != "--agent" && part != "--prepare") {

@@ -52,10 +52,10 @@ class JobInit {
 
   int run() {
     link_commands();
+    has_ended_ = !find_agent();
     while (!has_ended_ && boottime_us() < dead_by_us_) {
-      if (!agent_.valid()) agent_ = unix_socket_at(in_pod::init_socket, ::connect);
       pollfd waits[] = {{signals_.get(), POLLIN}, {agent_.get(), POLLIN}};
-      if (::poll(waits, 2, agent_.valid() ? 500 : 10) == 0) note_steps();
+      if (::poll(waits, 2, 500) == 0) note_steps();
       if (waits[0].revents != 0) take_signals();
       if (waits[1].revents != 0) take_word();
     }
@@ -67,6 +67,19 @@ class JobInit {
   }
 
  private:
+  // The agent may have ended already, and a kubelet can lose track of a pod that was deleted by force.
+  bool find_agent() {
+    constexpr std::int64_t patience_us = 180'000'000;
+    const auto until_us = boottime_us() + patience_us;
+    for (int pause_ms = 10; boottime_us() < std::min(until_us, dead_by_us_); pause_ms = std::min(pause_ms + 1, 500)) {
+      agent_ = unix_socket_at(in_pod::init_socket, ::connect);
+      if (agent_.valid()) return true;
+      pollfd wait{signals_.get(), POLLIN};
+      if (::poll(&wait, 1, pause_ms) > 0) take_signals();
+    }
+    return false;
+  }
+
   void take_signals() {
     for (signalfd_siginfo signal{}; ::read(signals_.get(), &signal, sizeof signal) > 0;) {
       if (signal.ssi_signo == SIGTERM && signal.ssi_pid == 0) terminate();  // from outside the container
