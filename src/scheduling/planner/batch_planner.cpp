@@ -109,10 +109,13 @@ void BatchPlanner::learn_running(const LoadReported& load, Instant now) {
   }
 }
 
+// A run may wait and take units all the same, as a pod does whose image is being pulled.
 void BatchPlanner::learn_waiting(const LoadReported& load, Instant now) {
+  std::set<RunKey> on_nodes;
+  for (const auto& use : load.uses) on_nodes.insert(use.run);
   for (const auto& wait : load.waits) {
     const auto handed = handed_.find(wait.run);
-    if (handed == handed_.end()) continue;
+    if (handed == handed_.end() || on_nodes.contains(wait.run)) continue;
     auto& run = handed->second;
     run.expected = wait.start;
     run.is_held = wait.reason.starts_with("JobHeld");

@@ -98,6 +98,16 @@ TEST_F(BatchPlannerTest, ARunThatStandsInLineTakesNoUnits) {
   EXPECT_TRUE(planner.starts(at(21)).empty());
 }
 
+TEST_F(BatchPlannerTest, ARunThatWaitsOnItsNodeKeepsItsUnits) {
+  for (const std::uint64_t i : {1, 2, 3}) planner.put(ready(i, node));
+  ASSERT_EQ(numbers(planner.starts(at(0))), (Numbers{1, 2}));
+  auto load = quiet();
+  load.uses = {{run(1), false, whole_node(0), at(900)}};
+  load.waits = {{.run = run(1), .reason = "ContainerCreating"}};
+  planner.learn(load, at(20));
+  EXPECT_TRUE(planner.starts(at(20)).empty());
+}
+
 TEST_F(BatchPlannerTest, ARunIsWhereTheBatchSystemPutIt) {
   planner.put(ready(1, node));
   ASSERT_EQ(planner.starts(at(0)).size(), 1u);
