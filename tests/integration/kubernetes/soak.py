@@ -18,8 +18,8 @@ from kube_sites import FINAL, make_site
 
 PATIENCE_S = 900
 # A run that still writes after the next one has started shows as an overlap.
-SCRIPT = ('note() { echo "$1 $SLURM_RESTART_COUNT" >>/witness/$HANSA_ARRAY_TASK_ID; }; : ${SLURM_RESTART_COUNT:=0}; note start; '
-          "for i in 1 2 3 4; do sleep 1; note alive; done; note end")
+SCRIPT = ('note() { echo "$1 ${HANSA_RUN:?}" >>/witness/$HANSA_ARRAY_TASK_ID; }; note start; '
+          "for i in 1 2 3 4; do sleep 1; note alive; done; while [ -e /witness/hold ]; do note held; sleep 1; done; note end")
 TEMPLATE = {"spec": {"volumes": [{"name": "witness", "persistentVolumeClaim": {"claimName": "witness"}}],
                      "containers": [{"name": "job", "volumeMounts": [{"name": "witness", "mountPath": "/witness"}]}]}}
 
@@ -40,7 +40,7 @@ class Soak:
         self.site.start()
 
     def notes(self):
-        """Of each job, pairs of what it noted and the number of its run."""
+        """Of each job, pairs of what it noted and the mark of its run."""
         return {path.name: [tuple(line.split()) for line in path.read_text().splitlines()] for path in self.witness.iterdir()}
 
     def ended(self):
@@ -50,14 +50,17 @@ class Soak:
         jobs = json.loads(self.site.hansa("history", "--json").stdout)["jobs"]
         return [job["state"] for job in jobs if job["state"] in FINAL]
 
-    def starts(self):
-        return sum(word == "start" for notes in self.notes().values() for word, _ in notes)
+    def held(self):
+        return sum(word == "held" for notes in self.notes().values() for word, _ in notes)
 
     def delete_pods(self):
-        """Just after a start, so that a running job is among them."""
-        before = self.starts()
-        sites.wait_until(lambda: self.starts() > before, "a job to start", PATIENCE_S)
+        """No script ends meanwhile, so that a running job is among them."""
+        held, failures = self.held(), self.site.log().count("state=NODE_FAIL")
+        (self.witness / "hold").touch()
+        sites.wait_until(lambda: time.sleep(1) or self.held() > held, "a job to be held", PATIENCE_S)
         self.delete_by_force("--all")
+        sites.wait_until(lambda: self.site.log().count("state=NODE_FAIL") > failures, "a run to fail", PATIENCE_S)
+        (self.witness / "hold").unlink()
 
     def delete_by_force(self, which):
         self.namespace.kubectl("delete", "pods", which, "--force", "--grace-period=0", "--wait=false")
@@ -85,10 +88,10 @@ class Soak:
 def judge(soak, jobs):
     twice, overlapping, again = [], [], 0
     for job, notes in soak.notes().items():
-        starts, runs = [run for word, run in notes if word == "start"], [int(run) for _, run in notes]
+        starts, runs = [run for word, run in notes if word == "start"], [run for _, run in notes]
         again += len(starts) > 1
         twice += [job] * (len(starts) != len(set(starts)))
-        overlapping += [job] * (runs != sorted(runs))
+        overlapping += [job] * (runs != sorted(runs, key=runs.index))
     lost = jobs - min(soak.ended(), soak.states().count("COMPLETED"))
     with contextlib.suppress(AssertionError):
         soak.namespace.wait_until_empty()
