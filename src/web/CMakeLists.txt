@@ -1,5 +1,5 @@
 # The page is built in a copy of this folder: npm writes beside its sources.
-file(GLOB page_sources CONFIGURE_DEPENDS *.* parts/* screens/* styles/*)
+file(GLOB page_sources CONFIGURE_DEPENDS *.* parts/* screens/* styles/* texts/*)
 set(page ${CMAKE_BINARY_DIR}/web)
 set(here ${CMAKE_CURRENT_SOURCE_DIR})
 file(MAKE_DIRECTORY ${page})
@@ -9,7 +9,7 @@ add_custom_command(OUTPUT ${page}/node_modules/.package-lock.json
   DEPENDS ${here}/package-lock.json
   WORKING_DIRECTORY ${page})
 add_custom_command(OUTPUT ${page}/page_files.cpp
-  COMMAND rm -rf *.ts *.tsx parts screens styles  # a copy that has lost its source could hide another
+  COMMAND rm -rf *.ts *.tsx parts screens styles texts  # a copy that has lost its source could hide another
   COMMAND ${CMAKE_COMMAND} -E copy_directory ${here} .
   COMMAND npm run --silent build
   COMMAND ${CMAKE_COMMAND} -P embed.cmake

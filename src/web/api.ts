@@ -1,6 +1,6 @@
 // Requests to the site. Addresses are relative, so that the page works below a path of a proxy.
 import { useEffect, useState } from "preact/hooks";
-import { changes, redraw, setToken, state, tell } from "./state";
+import { changes, redraw, refresh, setToken, state, tell } from "./state";
 import { sentence, t } from "./text";
 
 const usualMs = 20_000;
@@ -56,6 +56,14 @@ export async function post<T>(
 ): Promise<T> {
   const signal = AbortSignal.timeout(timeoutMs);
   return (await request(path, { method: "POST", body: JSON.stringify(body), headers, signal })).json();
+}
+
+// Changes something, says `done`, and renews the screen.
+export async function change<T>(method: string, path: string, body?: unknown, done = ""): Promise<T> {
+  const answer = await (await request(path, { method, body: JSON.stringify(body) })).text();
+  if (done) tell(done);
+  refresh();
+  return JSON.parse(answer || "null");
 }
 
 export function report(error: Error): void {

@@ -5,7 +5,7 @@ import { get, useAnswer } from "./api";
 import { followNews } from "./news";
 import { Pending } from "./parts";
 import { Icon } from "./parts/icon";
-import { screens, type Screen } from "./screens";
+import { type Group, type Screen, screensOf } from "./screens";
 import { SignIn, signOut, takeCode } from "./screens/sign_in";
 import { changes, place, redraw, refresh, setSites, state } from "./state";
 import "./styles/base.css";
@@ -60,7 +60,7 @@ function switchTheme(): void {
 }
 
 async function readSite(token: string): Promise<void> {
-  const [me, { sites }] = await Promise.all([state.me ?? get<Me>("me"), get<{ sites: Site[] }>("sites")]);
+  const [me, { sites }] = await Promise.all([get<Me>("me"), get<{ sites: Site[] }>("sites")]);
   // A site that reaches nobody accuses nobody.
   for (const site of sites) if (site.state === "alive" && !site.self && !site.connected) site.state = "unreached";
   if (token !== state.token) return;
@@ -68,8 +68,24 @@ async function readSite(token: string): Promise<void> {
   setSites(sites);
 }
 
+function Links({ title, screens, current }: Group & { current?: Screen }) {
+  const listed = screens.filter((each) => each.icon);
+  if (listed.length === 0) return null;
+  return (
+    <div>
+      <small>{t(title)}</small>
+      {listed.map((each) => (
+        <a href={`#/${each.path}`} aria-current={each === current ? "page" : undefined}>
+          <Icon of={each.icon!} />
+          {t(each.title)}
+        </a>
+      ))}
+    </div>
+  );
+}
+
 // Beside the content on a desk. On a phone it is a bar, whose button unfolds the rest.
-function Header({ allowed, current, skip }: { allowed: Screen[]; current?: Screen; skip: () => void }) {
+function Header({ groups, current, skip }: { groups: Group[]; current?: Screen; skip: () => void }) {
   const { me } = state;
   const [isOpen, setOpen] = useState(false);
   return (
@@ -99,15 +115,12 @@ function Header({ allowed, current, skip }: { allowed: Screen[]; current?: Scree
       {me && (
         <>
           <nav onClick={() => setOpen(false)}>
-            {allowed.map((each) => (
-              <a href={`#/${each.path}`} aria-current={each === current ? "page" : undefined}>
-                <Icon of={each.icon} />
-                {t(each.title)}
-              </a>
+            {groups.map((group) => (
+              <Links {...group} current={current} />
             ))}
           </nav>
           <div class="account">
-            <span>{me.user}</span>
+            <span>{me.person?.name || me.user}</span>
             <button onClick={signOut}>{t("signOut")}</button>
           </div>
         </>
@@ -121,18 +134,18 @@ function App() {
   useEffect(() => changes.addEventListener("redraw", draw), []);
   const site = useAnswer(state.token, readSite);
   const { me } = state;
-  useEffect(() => (me ? followNews(me) : undefined), [me]);
+  useEffect(() => (me ? followNews(me) : undefined), [me?.user, me?.role]);
   const [path, id] = place().path;
-  const allowed = screens.filter((screen) => me && screen.roles.includes(me.role));
-  const screen = allowed.find((each) => !path || each.path === path);
-  const title = !me ? t("signIn") : !screen ? t("notFound") : ((screen.Detail && id) ?? t(screen.title));
+  const groups = screensOf(me);
+  const screen = groups.flatMap((group) => group.screens).find((each) => (path ? each.path === path : each.icon));
+  const title = screen ? ((screen.Detail && id) ?? t(screen.title)) : t(me ? "notFound" : "signIn");
   const heading = useRef<HTMLHeadingElement>(null);
   useEffect(() => heading.current?.focus(), [path, id]);
   document.title = `${title} · Hansa`;
   if (state.token && !me && !site.error) return null;
   return (
     <div class={me ? "frame" : "frame outside"}>
-      <Header allowed={allowed} current={screen} skip={() => heading.current?.focus()} />
+      <Header groups={groups} current={screen} skip={() => heading.current?.focus()} />
       <main>
         <div class="heading">
           <h1 ref={heading} tabIndex={-1}>
@@ -140,9 +153,9 @@ function App() {
           </h1>
           {me && <Age />}
         </div>
-        {!state.token ? (
+        {!state.token && !screen ? (
           <SignIn />
-        ) : !me ? (
+        ) : state.token && !me ? (
           <Pending answer={site} />
         ) : id && screen?.Detail ? (
           <screen.Detail key={id} id={id} />

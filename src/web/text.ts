@@ -3,9 +3,10 @@ import { chinese } from "./chinese";
 import { english } from "./english";
 import { ownSentences } from "./reasons";
 import { place, redraw, state } from "./state";
+import { areaTexts, type Texts } from "./texts";
 import type { Reason, Values } from "./types";
 
-export type Text = keyof typeof english;
+export type Text = keyof typeof english | keyof typeof areaTexts;
 
 const prefersChinese = navigator.language.startsWith("zh") || place().path[0] === "platform";
 export let language = localStorage.getItem("language") ?? (prefersChinese ? "zh" : "en");
@@ -35,7 +36,9 @@ function filled(text: string, valueOf: (slot: string) => string): string {
 }
 
 export function t(key: Text, ...values: (string | number)[]): string {
-  return filled((language === "zh" ? chinese : english)[key], (slot) => String(values[Number(slot)]));
+  const common = key as keyof typeof english;
+  const both = (areaTexts as Texts)[key] ?? [english[common], chinese[common]];
+  return filled(both[language === "zh" ? 1 : 0], (slot) => String(values[Number(slot)]));
 }
 
 export function listed(items: string[]): string {
@@ -45,7 +48,7 @@ export function listed(items: string[]): string {
 // A word of the API; one of a later release stays as it is.
 export function word(name: string): string {
   const key = name.replace(" ", "_");
-  return Object.hasOwn(english, key) ? t(key as Text) : name;
+  return Object.hasOwn(english, key) || Object.hasOwn(areaTexts, key) ? t(key as Text) : name;
 }
 
 export function amount(value: number, digits = 0): string {

@@ -14,6 +14,9 @@ export interface Me {
   site: string;
   title: string;
   sees: "own" | "all";
+  person?: { name: string } | null; // of a platform
+  organisation?: { id: string; name: string; role: "member" | "administrator"; state: string } | null;
+  platform?: boolean;
 }
 export interface Job extends Reasoned {
   id: string;

@@ -1,41 +1,70 @@
 // A button that asks first.
+import type { ComponentChildren as Children } from "preact";
 import { useEffect, useRef, useState } from "preact/hooks";
 import { t } from "../text";
 
 interface Question {
   question: string;
   detail?: string;
-  run: () => void;
+  run: () => unknown; // if its promise fails, the dialog stays open and says why
 }
 
-// What is carried out is what was asked, even if the screen has changed meanwhile.
-export function Guarded({ label, disabled, ...offer }: Question & { label: string; disabled?: boolean }) {
-  const [asked, ask] = useState<Question | null>(null);
+interface Button {
+  label: string;
+  disabled?: boolean;
+  class?: "primary" | "danger";
+}
+
+function Dialog(props: Question & Button & { closed: () => void; children?: Children }) {
   const dialog = useRef<HTMLDialogElement>(null);
-  useEffect(() => dialog.current?.showModal(), [asked]);
-  const confirm = () => {
-    dialog.current?.close();
-    asked?.run();
+  const [isBusy, setBusy] = useState(false);
+  const [problem, setProblem] = useState("");
+  useEffect(() => dialog.current?.showModal(), []);
+  const close = () => dialog.current?.close();
+  const submit = async (event: Event) => {
+    event.preventDefault();
+    event.stopPropagation();
+    setBusy(true);
+    try {
+      await props.run();
+      close();
+    } catch (error) {
+      setProblem((error as Error).message);
+      setBusy(false);
+    }
   };
   return (
+    <dialog ref={dialog} aria-labelledby="question" onClose={props.closed}>
+      <form class="stack" onSubmit={submit}>
+        <h2 id="question">{props.question}</h2>
+        <p class="faint">{props.detail}</p>
+        {props.children}
+        <p class="problem" role="alert">
+          {problem}
+        </p>
+        <div class="row end">
+          <button type="button" onClick={close}>
+            {t("back")}
+          </button>
+          <button class={`primary ${props.class ?? ""}`} disabled={isBusy}>
+            {props.label}
+          </button>
+        </div>
+      </form>
+    </dialog>
+  );
+}
+
+// Its children are the fields of the dialog. Without any, what is carried out is what was asked, even if the screen
+// has changed meanwhile.
+export function Guarded(props: Question & Button & { children?: Children }) {
+  const [asked, ask] = useState<typeof props | null>(null);
+  return (
     <>
-      <button type="button" disabled={disabled} onClick={() => ask(offer)}>
-        {label}
+      <button type="button" class={props.class} disabled={props.disabled} onClick={() => ask(props)}>
+        {props.label}
       </button>
-      {asked && (
-        <dialog ref={dialog} aria-labelledby="question" onClose={() => ask(null)}>
-          <h2 id="question">{asked.question}</h2>
-          {asked.detail && <p class="faint">{asked.detail}</p>}
-          <div class="row end">
-            <button type="button" onClick={() => dialog.current?.close()}>
-              {t("back")}
-            </button>
-            <button type="button" class="primary" onClick={confirm}>
-              {label}
-            </button>
-          </div>
-        </dialog>
-      )}
+      {asked && <Dialog {...(props.children ? props : asked)} closed={() => ask(null)} />}
     </>
   );
 }

@@ -114,7 +114,7 @@ export function Field({
   label,
   set,
   ...rest
-}: FieldProps & Pick<JSX.InputHTMLAttributes, "type" | "placeholder" | "required" | "min">) {
+}: FieldProps & Pick<JSX.InputHTMLAttributes, "type" | "placeholder" | "required" | "min" | "max" | "maxLength" | "inputMode">) {
   return (
     <label>
       {t(label)}

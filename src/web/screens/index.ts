@@ -1,4 +1,4 @@
-// All screens. To add one: its file, its line here, and its texts in english.ts and chinese.ts.
+// All screens. To add one: its file, its line here, and its texts in texts/.
 import type { FunctionComponent } from "preact";
 import type { IconName } from "../parts/icon";
 import type { Text } from "../text";
@@ -13,27 +13,59 @@ import { Platform } from "./platform";
 import { Sites } from "./sites";
 import { TrustScreen } from "./trust";
 
+// A visitor has not signed in. A newcomer has, but belongs to no approved organisation.
+type Role = Me["role"] | "visitor" | "newcomer" | "member" | "administrator";
+
 export interface Screen {
   path: string;
   title: Text;
-  icon: IconName;
-  roles: Me["role"][];
+  icon?: IconName; // without one, the navigation leaves it out
+  roles: Role[];
+  platform?: boolean; // only where the site is a platform, or only where it is none
   View: FunctionComponent;
   Detail?: FunctionComponent<{ id: string }>; // at #/PATH/ID
 }
 
-const everybody: Me["role"][] = ["operator", "user", "reader"];
-const submitters: Me["role"][] = ["operator", "user"];
+const company: Role[] = ["member", "administrator"];
+const locals: Role[] = ["operator", "user", "reader"];
+const submitters: Role[] = ["operator", "user", ...company];
 
-// The first one of a role is where it begins.
-export const screens: Screen[] = [
+const site: Screen[] = [
   { path: "overview", title: "overview", icon: "gauge", roles: ["operator", "reader"], View: Overview },
-  { path: "mine", title: "myJobs", icon: "person", roles: ["user"], View: MyJobs },
-  { path: "jobs", title: "jobs", icon: "list", roles: everybody, View: Jobs, Detail: JobScreen },
-  { path: "new", title: "newJob", icon: "plus", roles: submitters, View: NewJob },
-  { path: "sites", title: "sites", icon: "network", roles: everybody, View: Sites },
-  { path: "platform", title: "platform", icon: "tiles", roles: submitters, View: Platform },
-  { path: "money", title: "money", icon: "wallet", roles: submitters, View: Money },
+  { path: "sites", title: "sites", icon: "network", roles: ["operator", "reader"], View: Sites },
   { path: "trust", title: "trust", icon: "shield", roles: ["operator"], View: TrustScreen },
   { path: "audit", title: "audit", icon: "page", roles: ["operator"], View: Audit },
 ];
+
+const work: Screen[] = [
+  { path: "mine", title: "myJobs", icon: "person", roles: ["user"], View: MyJobs },
+  { path: "platform", title: "platform", icon: "tiles", roles: submitters, View: Platform },
+  { path: "jobs", title: "jobs", icon: "list", roles: [...locals, ...company], View: Jobs, Detail: JobScreen },
+  { path: "new", title: "newJob", icon: "plus", roles: submitters, View: NewJob },
+  { path: "sites", title: "sites", icon: "network", roles: ["user"], View: Sites },
+];
+
+const business: Screen[] = [
+  { path: "money", title: "money", icon: "wallet", roles: submitters, View: Money },
+];
+
+const account: Screen[] = [
+];
+
+function roleOf(me: Me | null): Role {
+  if (!me?.person) return me?.role ?? "visitor";
+  return me.organisation?.state === "approved" ? me.organisation.role : "newcomer";
+}
+
+export interface Group {
+  title: Text;
+  screens: Screen[];
+}
+
+// The first screen with an icon is where one begins.
+export function screensOf(me: Me | null): Group[] {
+  const isOpen = ({ roles, platform }: Screen) => roles.includes(roleOf(me)) && (!me || platform !== !me.platform);
+  return Object.entries({ groupSite: site, groupWork: work, groupBusiness: business, groupAccount: account }).map(
+    ([title, screens]) => ({ title: title as Text, screens: screens.filter(isOpen) }),
+  );
+}

@@ -1,0 +1,10 @@
+// The texts of single areas. A key stands in one file only; common words are in english.ts and chinese.ts.
+import operating from "./console";
+import money from "./money";
+import organisations from "./organisations";
+import signIn from "./sign_in";
+import tasks from "./tasks";
+
+export type Texts = Record<string, [english: string, chinese: string]>;
+
+export const areaTexts = { ...operating, ...money, ...organisations, ...signIn, ...tasks };
