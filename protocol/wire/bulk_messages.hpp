@@ -153,8 +153,9 @@ struct StepsGet {
   static constexpr std::uint8_t tag = 12;
   std::uint64_t request = 0;
   RunKey run;
+  bool with_ended = false;  // an older origin would show them as running
 
-  HANSA_FIELDS(request, run)
+  HANSA_FIELDS(request, run, with_ended)
   bool operator==(const StepsGet&) const = default;
 };
 

@@ -229,7 +229,7 @@ class Backend {
   virtual std::string stderr_file(const RunKey& run) const = 0;
   // The host names of a running job's machines, as a list of Slurm: "node[3-4]". Empty: not known. Any thread.
   virtual std::string machines_of(const RunKey&) const { return {}; }
-  // Of a run that runs. Any thread; both may wait some seconds for a batch system.
+  // Of a run that runs, also its steps that have ended. Any thread; both may wait some seconds for a batch system.
   virtual Result<RunSteps> steps_of(const RunKey&) { return RunSteps{}; }
   virtual Status signal(const RunKey&, const RunSignal&) { return refusal("the job's host can't send signals"); }
 };

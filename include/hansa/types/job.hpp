@@ -18,6 +18,7 @@
 #include "hansa/types/ids.hpp"
 #include "hansa/types/job_home.hpp"
 #include "hansa/types/resources.hpp"
+#include "hansa/types/run_steps.hpp"
 #include "hansa/types/stated_reason.hpp"
 #include "hansa/types/time.hpp"
 #include "hansa/types/volume.hpp"
@@ -264,14 +265,16 @@ struct Outcome {
   Rare<CheckpointState> checkpoint;  // what the next run can go on from
   // Results that lie beside another version in the submission folder. The origin counts them.
   std::uint64_t conflicts = 0;
+  Shared<RunSteps> steps = {};  // the latest that srun started; all have ended
 
   std::size_t unused_last_fields() const {
-    if (conflicts > 0) return 0;
-    return reason.has_code() ? 1 : 2;
+    if (!steps->empty()) return 0;
+    if (conflicts > 0) return 1;
+    return reason.has_code() ? 2 : 3;
   }
 
   HANSA_FIELDS(state, exit, usage, reason.sentence, outputs, output_bytes, started, ended, where, missing, checkpoint,
-               reason.coded, conflicts)
+               reason.coded, conflicts, steps)
   bool operator==(const Outcome&) const = default;
 };
 

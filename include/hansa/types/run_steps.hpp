@@ -11,6 +11,18 @@
 
 namespace hansa {
 
+struct StepEnd {
+  WallTime at;
+  std::int32_t code = 0;    // the highest of its tasks; 128 + signal as shells have it
+  std::int32_t signal = 0;  // 0 unless one ended the step
+  bool out_of_memory = false;
+  Duration cpu{0};                    // of all tasks
+  std::uint64_t memory_peak_kib = 0;  // of the largest task; 0: neither this nor `cpu` was measured
+
+  HANSA_FIELDS(at, code, signal, out_of_memory, cpu, memory_peak_kib)
+  bool operator==(const StepEnd&) const = default;
+};
+
 struct RunStep {
   std::uint32_t number = 0;
   std::string name;
@@ -18,8 +30,9 @@ struct RunStep {
   std::uint32_t tasks = 0;
   std::uint32_t cores = 0;
   WallTime started;
+  std::optional<StepEnd> end = {};
 
-  HANSA_FIELDS(number, name, nodes, tasks, cores, started)
+  HANSA_FIELDS(number, name, nodes, tasks, cores, started, end)
   bool operator==(const RunStep&) const = default;
 };
 using RunSteps = std::vector<RunStep>;
