@@ -139,10 +139,11 @@ void Origin::tick(Now now, Effects& out) {
     check_repeats(now, *job);
   }
   split_arrays(now, out);
+  announce_blocked(now, out);
 }
 
 std::optional<Instant> Origin::deadline() const {
-  if (!arrays_.empty()) return Instant{};
+  if (!arrays_.empty() || !maybe_blocked_.empty()) return Instant{};
   return timers_.next();
 }
 

@@ -86,6 +86,7 @@ class Origin {
     Rare<Dealings> dealings{};
     bool counted_active = false;  // as the counts of all jobs have it
     bool counted_running = false;
+    bool told_blocked = false;  // by a dependency that can never hold
     // Of the record as it was last persisted.
     std::uint8_t stored_state = 0;
     std::uint32_t stored_epoch = 0;
@@ -282,6 +283,8 @@ class Origin {
   void know_singletons();
   bool is_depended_on(const JobId& id) const;
   void wake(const JobId& id);
+  void watch_for_block(const Job& job);
+  void announce_blocked(Now now, Effects& out);
   void wake_dependents(const JobId& id);
   void wake_namesakes(const Job& job);
 
@@ -360,6 +363,7 @@ class Origin {
   void save_split(Now now, Job& array, Effects& out);
   Job* take_from_array(Now now, const JobId& task, Effects& out);
   std::set<JobId> arrays_;  // with tasks not yet split off
+  std::set<JobId> maybe_blocked_;
 };
 
 const SiteName* host_of(const JobState& state);

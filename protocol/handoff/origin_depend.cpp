@@ -212,7 +212,26 @@ ReasonCode Origin::waiting_reason(const JobId& id) const {
 // It may be its turn now.
 void Origin::wake(const JobId& id) {
   touch(id);
-  if (const auto* waiting = find(id); waiting && !waiting->record.array->empty()) arrays_.insert(id);
+  const auto* waiting = find(id);
+  if (waiting == nullptr) return;
+  if (!waiting->record.array->empty()) arrays_.insert(id);
+  watch_for_block(*waiting);
+}
+
+// Only for mail: each look at a dependency on an array visits all of its tasks.
+void Origin::watch_for_block(const Job& job) {
+  const auto& request = *job.record.request;
+  if (!request.dependencies.empty() && !request.home->mail_types.empty()) maybe_blocked_.insert(job.record.id);
+}
+
+void Origin::announce_blocked(Now now, Effects& out) {
+  for (const auto& id : std::exchange(maybe_blocked_, {})) {
+    auto* job = find_own(id);
+    if (job == nullptr || !std::holds_alternative<Pending>(job->record.state)) continue;
+    const bool is_blocked = dependency_state(*job) == DependencyState::never;
+    if (is_blocked && !job->told_blocked) announce(now, *job, "job_blocked", "", out);
+    job->told_blocked = is_blocked;
+  }
 }
 
 void Origin::wake_dependents(const JobId& id) {
@@ -275,7 +294,10 @@ void Origin::split(Now now, const JobId& id, Effects& out) {
     task.since = now.instant;
     save(task, out);
     index_namesake(task);
-    if (waits_by_task(*task.record.request)) index_dependencies(task);
+    if (waits_by_task(*task.record.request)) {
+      index_dependencies(task);
+      watch_for_block(task);
+    }
     touch(task_id);
   }
   active += count;

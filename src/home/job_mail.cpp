@@ -21,6 +21,7 @@ std::string news_of(const JobView& job, const std::string& kind) {
   const auto wants = [&](const char* type) { return asks_for(home, type) || asks_for(home, "ALL"); };
   if (kind == "job_started") return wants("BEGIN") ? "Began" : "";
   if (kind == "job_requeued") return wants("REQUEUE") ? "Requeued" : "";
+  if (kind == "job_blocked") return wants("INVALID_DEPEND") ? "Invalid dependency" : "";
   const bool failed = job.state != "COMPLETED";
   if (!wants("END") && !(failed && wants("FAIL")) && !(job.state == "TIMEOUT" && asks_for(home, "TIME_LIMIT")))
     return {};
@@ -57,12 +58,15 @@ void JobMail::hear(const FederationEvent& event) {
   if (event.kind == "budget_low")
     worker_.submit(
         [this, event] { deliver(event.user, "Hansa: your budget runs low", mail_line("Warning", event.text), ""); });
-  if (event.kind != "job_started" && event.kind != "job_finished" && event.kind != "job_requeued") return;
+  if (event.kind != "job_started" && event.kind != "job_finished" && event.kind != "job_requeued" &&
+      event.kind != "job_blocked")
+    return;
   auto name = parse_job_name(event.job);
   const auto id = name ? jobs_.resolve(*name) : std::nullopt;
   const auto job = id && jobs_.is_own(*id) ? jobs_.find(*id) : std::nullopt;
   if (!job || job->request->home->mail_types.empty()) return;
-  if (event.kind != "job_requeued" && !asks_for(*job->request->home, "ARRAY_TASKS")) {
+  const bool may_recur = event.kind == "job_requeued" || (event.kind == "job_blocked" && name->task == JobId::no_task);
+  if (!may_recur && !asks_for(*job->request->home, "ARRAY_TASKS")) {
     name->task = JobId::no_task;
     const std::lock_guard lock(mutex_);
     if (!told_.emplace(name->number, event.kind).second) return;
@@ -92,9 +96,12 @@ void JobMail::send(const JobView& job, const std::string& kind) const {
   const auto& to = home.mail_user.empty() ? job.user : home.mail_user;
   const auto subject =
       "Hansa Job_id=" + job.id_text.substr(job.origin.value.size() + 1) + " Name=" + job.name + " " + news;
-  const auto body = mail_line("Job", job.id_text) + mail_line("State", job.state) + mail_line("Site", job.host.value) +
-                    mail_line("Folder", home.start_folder) +
-                    mail_line("Reason", job.outcome ? job.outcome->reason.text() : "");
+  const auto body =
+      mail_line("Job", job.id_text) + mail_line("State", job.state) + mail_line("Site", job.host.value) +
+      mail_line("Folder", home.start_folder) + mail_line("Reason", job.outcome ? job.outcome->reason.text() : "") +
+      mail_line("Next", kind == "job_blocked"
+                            ? "its dependency can never hold: cancel it, or change that with scontrol update"
+                            : "");
   deliver(to, subject, body, job.id_text);
 }
 

@@ -53,7 +53,7 @@ Status sbatch_accelerators(const std::string& value, SubmitForm& form) {
 
 // Each line adds its types to those before, as in Slurm.
 Status sbatch_mail_type(const std::string& value, SubmitForm& form) {
-  constexpr std::string_view sent = ",BEGIN,END,FAIL,REQUEUE,ALL,TIME_LIMIT,ARRAY_TASKS,";
+  constexpr std::string_view sent = ",BEGIN,END,FAIL,REQUEUE,INVALID_DEPEND,ALL,TIME_LIMIT,ARRAY_TASKS,";
   auto& types = form.passed_through["mail-type"];
   for (const auto& type : split(in_capitals(value), ',')) {
     if (sent.find("," + type + ",") != std::string_view::npos) {

@@ -322,6 +322,7 @@ export const chinese: typeof english = {
   job_placed: "作业已分配",
   job_started: "作业已开始",
   job_finished: "作业已结束",
+  job_blocked: "作业依赖无法满足",
   job_requeued: "作业重新排队",
   job_moved: "作业已迁移",
   job_given_up: "运行已放弃",

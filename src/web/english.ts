@@ -320,6 +320,7 @@ export const english = {
   job_placed: "Job placed",
   job_started: "Job started",
   job_finished: "Job ended",
+  job_blocked: "Dependency can never hold",
   job_requeued: "Job requeued",
   job_moved: "Job moved",
   job_given_up: "Run given up",
