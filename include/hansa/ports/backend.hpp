@@ -19,6 +19,7 @@
 #include "hansa/types/guest_network.hpp"
 #include "hansa/types/ids.hpp"
 #include "hansa/types/job.hpp"
+#include "hansa/types/pool_limit.hpp"
 #include "hansa/types/reason.hpp"
 #include "hansa/types/resources.hpp"
 #include "hansa/types/result.hpp"
@@ -162,6 +163,7 @@ struct LoadReported {
     // When one unit, a quarter of the pool and the whole pool would start, says the batch system.
     Instant small{}, middle{}, large{};
     std::string closed = {};  // why no node of it takes jobs now, in the batch system's words; empty: some do
+    std::vector<PoolLimit> limits = {};
 
     bool operator==(const Outlook&) const = default;
   };

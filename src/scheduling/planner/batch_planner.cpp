@@ -73,6 +73,7 @@ void BatchPlanner::hold_becomes(const BidId& bid, const QueueEntry& entry, Insta
 void BatchPlanner::learn(const LoadReported& load, Instant now) {
   outlooks_ = load.pools;
   reserved_later_ = load.reserved_later;
+  for (const auto& outlook : outlooks_) timetable_.set_limits(outlook.pool, outlook.limits);
   learn_foreign(load, now);
   learn_running(load, now);
   learn_waiting(load, now);
@@ -88,7 +89,7 @@ void BatchPlanner::learn_foreign(const LoadReported& load, Instant now) {
         is_same_end(known->second.end, use.end))
       continue;
     foreign_[use.run] = {use.allocation, use.end};
-    timetable_.occupy(use.run, until(use.end, now), use.allocation, now);
+    timetable_.occupy_for_others(use.run, use.allocation, std::max(now, use.end));
   }
   std::erase_if(foreign_, [&](const auto& entry) {
     if (there.contains(entry.first)) return false;
@@ -239,7 +240,7 @@ template <class Ask>
 auto BatchPlanner::with_reservations(Instant before, Instant now, Ask ask) {
   if (reservations_before(before) == 0) return ask();
   for (const auto& [from, use] : reserved_later_) {
-    if (from < before) timetable_.occupy(use.run, until(use.end, now), use.allocation, now);
+    if (from < before) timetable_.occupy_for_others(use.run, use.allocation, std::max(now, use.end));
   }
   timetable_.forget_estimates();
   auto answer = ask();

@@ -106,7 +106,7 @@ std::optional<Instant> EasyPlanner::wait_of(std::size_t pool, const Shape& shape
   const bool waits_for_all = line_.size() == 0 && choice.units == pool_facts_[pool].units() && !ends.empty();
   const auto start =
       waits_for_all ? ends.rbegin()->first : timetable(now).start_behind(now, choice, options_.typical_limit, line_);
-  return std::max(now + options_.soonest, start);
+  return std::max({now + options_.soonest, start, ledgers_[pool].quota_allows_from(shape)});
 }
 
 PoolDigest EasyPlanner::digest_of(std::size_t pool, Instant now) {

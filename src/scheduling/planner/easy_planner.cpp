@@ -90,6 +90,23 @@ void EasyPlanner::occupy(const RunKey& run, const Shared<JobRequest>& request, c
   ledgers_[pool].expect_end(running_[run].id, end_after(since, run_times_.expected(*request)), options_.short_first);
 }
 
+void EasyPlanner::occupy_for_others(const RunKey& key, const Allocation& allocation, Instant end) {
+  remove(key);
+  const auto pool = pool_index(allocation.pool);
+  if (pool == no_pool) return;
+  running_[key] = {pool, ledgers_[pool].take(allocation, end, true)};
+  states_[pool].promise.reset();
+}
+
+void EasyPlanner::set_limits(const std::string& pool_name, const std::vector<PoolLimit>& limits) {
+  const auto pool = pool_index(pool_name);
+  if (pool == no_pool || ledgers_[pool].quota().limits == limits) return;
+  ledgers_[pool].set_quota({limits});
+  states_[pool].promise.reset();
+  changed();
+  ++changes_;
+}
+
 std::size_t EasyPlanner::pool_index(const std::string& name) const {
   for (std::size_t i = 0; i < pool_facts_.size(); ++i) {
     if (pool_facts_[i].name == name) return i;
@@ -230,6 +247,9 @@ std::optional<EasyPlanner::Option> EasyPlanner::place(const Choice& choice, Inst
   if (!options_.short_first) expected_end.reset();
   const auto* reservation = states_[choice.pool].reservation();
   const bool in_time = reservation == nullptr || end <= reservation->start;
+  const auto& quota = ledgers_[choice.pool].quota();
+  if (!in_time && quota.allows_from(reservation->quota_use + PoolUse::of(choice.shape)) > reservation->start)
+    return std::nullopt;
   auto allocation = ledgers_[choice.pool].place(choice.shape, in_time ? nullptr : &reservation->spare, expected_end);
   if (const auto& followers = states_[choice.pool].followers; allocation && !in_time && followers.size() > 0) {
     const auto spare = followers.leave_of(reservation->spare, choice.shape.per_node, end);

@@ -11,10 +11,10 @@
 //
 // Invariants: (1) no node is given more than it has; (2) what starts or is held out of turn never moves a head's
 // reserved start later; only an earlier place in the line, a bid that becomes a run, a run that outlasts its expected
-// end, or what occupy() enters does; (3) after starts(), no ready run within the backfill depth could start without
-// delaying a reservation; (4) what is held is given back at `until`, release, remove or start, whichever is first; (5)
-// no clock, no randomness: same calls, same answers. pool_ledger.cpp checks (1), easy_invariants.cpp (2), (3) for the
-// heads, and (4), before anything of a step leaves. The property tests check (3) for all others, and (5).
+// end, a new limit, or what occupy() enters does; (3) after starts(), no ready run within the backfill depth could
+// start without delaying a reservation; (4) what is held is given back at `until`, release, remove or start, whichever
+// is first; (5) no clock, no randomness: same calls, same answers. pool_ledger.cpp checks (1), easy_invariants.cpp (2),
+// (3) for the heads, and (4), before anything of a step leaves. The property tests check (3) for all others, and (5).
 //
 // Cost with n waiting runs: put, remove, occupy O(log n); starts() one step a group of equal requests, within the
 // backfill depth; estimates and digest from a timetable whose building is rate-limited (options.hpp).
@@ -46,6 +46,9 @@ class EasyPlanner final : public Planner {
   void remove(const RunKey& run) override;
   void occupy(const RunKey& run, const Shared<JobRequest>& request, const Allocation& allocation,
               Instant since) override;
+  // Units that others than this site's runs take, until remove(). They do not count against the pool's limits.
+  void occupy_for_others(const RunKey& key, const Allocation& allocation, Instant end);
+  void set_limits(const std::string& pool_name, const std::vector<PoolLimit>& limits);
 
   std::optional<Estimate> hold(const BidId& bid, const Shared<JobRequest>& request, Instant now, Instant until,
                                const PoolNames& only = {}) override;

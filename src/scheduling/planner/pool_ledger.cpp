@@ -43,6 +43,29 @@ PoolLedger::PoolLedger(Pool pool) : pool_(std::move(pool)), nodes_(pool_.nodes),
   for (std::uint32_t node = 0; node < pool_.nodes; ++node) all.insert(all.end(), node);
 }
 
+void PoolLedger::set_quota(Quota quota) {
+  quota_ = std::move(quota);
+  ++version_;
+}
+
+PoolUse PoolLedger::quota_use_after(Instant at) const {
+  if (quota_.limits.empty()) return {};
+  auto use = quota_use_;
+  for (auto end = by_end_.begin(); end != by_end_.end() && end->first <= at; ++end)
+    use = use - commitment(end->second).quota_use();
+  return use;
+}
+
+Instant PoolLedger::quota_allows_from(const Shape& shape) const {
+  auto use = quota_use_ + PoolUse::of(shape);
+  auto from = quota_.allows_from(use);
+  for (auto end = by_end_.begin(); end != by_end_.end() && end->first < from; ++end) {
+    use = use - commitment(end->second).quota_use();
+    from = std::max(end->first, quota_.allows_from(use));
+  }
+  return from;
+}
+
 // As best_fit(): what is left over orders the nodes as what is free does, since all give the same.
 std::vector<std::uint32_t> PoolLedger::best_nodes(const Shape& shape, const std::vector<NodeResources>* within) const {
   std::vector<std::uint32_t> nodes;
@@ -80,6 +103,7 @@ std::uint32_t PoolLedger::node_busy_as_long(std::uint32_t fullest, const NodeRes
 
 std::optional<Allocation> PoolLedger::place(const Shape& shape, const std::vector<NodeResources>* within,
                                             std::optional<Instant> expected_end) const {
+  if (!quota_.allows(quota_use_ + PoolUse::of(shape))) return std::nullopt;
   auto nodes = best_nodes(shape, within);
   if (nodes.empty()) return std::nullopt;
   if (expected_end && nodes.size() == 1) nodes[0] = node_busy_as_long(nodes[0], shape.per_node, within, *expected_end);
@@ -92,7 +116,7 @@ std::optional<Allocation> PoolLedger::place(const Shape& shape, const std::vecto
 bool PoolLedger::has_room(const Shape& shape) const {
   std::size_t fitting = 0;
   for (const auto& [free, nodes] : by_free_) fitting += free.covers(shape.per_node) ? nodes.size() : 0;
-  return fitting >= shape.nodes;
+  return fitting >= shape.nodes && quota_.allows(quota_use_ + PoolUse::of(shape));
 }
 
 NodeShare PoolLedger::share_on(std::uint32_t node, std::uint32_t accelerators) const {
@@ -104,9 +128,9 @@ NodeShare PoolLedger::share_on(std::uint32_t node, std::uint32_t accelerators) c
   return share;
 }
 
-CommitmentId PoolLedger::take(Allocation allocation, Instant end) {
+CommitmentId PoolLedger::take(Allocation allocation, Instant end, bool foreign) {
   const bool overlaps = !is_free(allocation);
-  return enter({std::move(allocation), end, overlaps});
+  return enter({.allocation = std::move(allocation), .end = end, .overlaps = overlaps, .foreign = foreign});
 }
 
 CommitmentId PoolLedger::take_free(Allocation allocation, Instant end, const JobId& job) {
@@ -117,6 +141,7 @@ CommitmentId PoolLedger::take_free(Allocation allocation, Instant end, const Job
 CommitmentId PoolLedger::enter(Commitment commitment) {
   const auto id = ++last_id_;
   change(commitment.allocation, +1);
+  quota_use_ = quota_use_ + commitment.quota_use();
   by_end_.emplace(commitment.end, id);
   if (commitment.overlaps) ++overlaps_;
   commitments_.emplace(id, std::move(commitment));
@@ -153,6 +178,7 @@ void PoolLedger::give(CommitmentId id) {
   const auto found = commitments_.find(id);
   if (found == commitments_.end()) return;
   change(found->second.allocation, -1);
+  quota_use_ = quota_use_ - found->second.quota_use();
   by_end_.erase({found->second.end, id});
   limits_.erase({found->second.end, id});
   if (found->second.overlaps) --overlaps_;
@@ -219,12 +245,15 @@ std::uint64_t PoolLedger::units_free() const {
   std::uint64_t units = 0;
   for (const auto& [free, nodes] : by_free_)
     units += nodes.size() * (pool_.has_accelerators() ? free.accelerators : free.cores);
-  return units;
+  const auto room = quota_.room_beside(quota_use_, {.accelerators = ~0u, .cores = ~0u});
+  return std::min<std::uint64_t>(units, pool_.has_accelerators() ? room.accelerators : room.cores);
 }
 
 std::uint32_t PoolLedger::nodes_wholly_free() const {
   const auto found = by_free_.find(pool_.per_node);
-  return found == by_free_.end() ? 0 : static_cast<std::uint32_t>(found->second.size());
+  if (found == by_free_.end()) return 0;
+  const auto within_quota = units_free() / std::max<std::uint64_t>(1, pool_.units_per_node());
+  return static_cast<std::uint32_t>(std::min<std::uint64_t>(found->second.size(), within_quota));
 }
 
 NodeResources PoolLedger::largest_free() const {
@@ -234,7 +263,7 @@ NodeResources PoolLedger::largest_free() const {
     largest.cores = std::max(largest.cores, free.cores);
     largest.memory_mib = std::max(largest.memory_mib, free.memory_mib);
   }
-  return largest;
+  return quota_.room_beside(quota_use_, largest);
 }
 
 }  // namespace hansa

@@ -17,6 +17,7 @@
 #include "hansa/types/ids.hpp"
 #include "hansa/types/resources.hpp"
 #include "hansa/types/time.hpp"
+#include "src/scheduling/planner/quota.hpp"
 
 namespace hansa {
 
@@ -33,6 +34,9 @@ struct Commitment {
   Instant end;
   bool overlaps = false;               // part of it was taken already, or is not there
   Instant expected_end = end_of_time;  // for estimates alone
+  bool foreign = false;                // not the site's own
+
+  PoolUse quota_use() const { return foreign ? PoolUse{} : PoolUse::of(allocation); }
 };
 
 class PoolLedger {
@@ -43,6 +47,13 @@ class PoolLedger {
   std::size_t node_count() const { return nodes_.size(); }
   NodeResources free_on(std::size_t node) const { return free_[node]; }
 
+  const Quota& quota() const { return quota_; }
+  void set_quota(Quota quota);
+  // By what is still under way after `at`.
+  PoolUse quota_use_after(Instant at) const;
+  // When the quota leaves room for `shape`; Instant::min() if it does now.
+  Instant quota_allows_from(const Shape& shape) const;
+
   // Where `shape` would go now. With `within`, a node must also have its share there (spare of a reservation).
   // With an `expected_end`, a part of a node prefers a node that is busy until then anyway.
   std::optional<Allocation> place(const Shape& shape, const std::vector<NodeResources>* within = nullptr,
@@ -50,7 +61,7 @@ class PoolLedger {
   // Whether place(shape) would succeed. It looks at each kind of node once, however many nodes the shape has.
   bool has_room(const Shape& shape) const;
 
-  CommitmentId take(Allocation allocation, Instant end);
+  CommitmentId take(Allocation allocation, Instant end, bool foreign = false);
   // As take(), for what this site gives away itself instead of finding it taken: no node is given more than it has.
   CommitmentId take_free(Allocation allocation, Instant end, const JobId& job = {});
   void give(CommitmentId id);
@@ -71,7 +82,7 @@ class PoolLedger {
   std::uint32_t nodes_wholly_free() const;
   // The most that one node has free, each resource for itself.
   NodeResources largest_free() const;
-  // Changes with every take and give.
+  // Changes with every take and give, and with the quota.
   std::uint64_t version() const { return version_; }
 
  private:
@@ -91,6 +102,8 @@ class PoolLedger {
   NodeShare share_on(std::uint32_t node, std::uint32_t accelerators) const;
 
   Pool pool_;
+  Quota quota_;
+  PoolUse quota_use_;
   std::vector<Node> nodes_;
   std::vector<NodeResources> free_;
   // Nodes by what they have free: of 20,000 equal nodes most are alike, and a search looks at each kind once.

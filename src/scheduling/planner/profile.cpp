@@ -5,13 +5,14 @@
 
 namespace hansa {
 
-Profile::Profile(const PoolLedger& ledger, Instant now) : nodes_(ledger.node_count()) {
+Profile::Profile(const PoolLedger& ledger, Instant now) : nodes_(ledger.node_count()), quota_(ledger.quota()) {
   for (auto& steps : nodes_) {
     steps.reserve(4);
     steps.push_back({now, ledger.pool().per_node});
   }
   for (const auto& [id, taken] : ledger.commitments()) {
     const auto end = taken.expected_end > now ? std::min(taken.expected_end, taken.end) : taken.end;
+    quota_.take(taken.quota_use(), now, end);
     for (const auto& share : taken.allocation.nodes) {
       if (share.node < nodes_.size()) take(nodes_[share.node], taken.allocation.per_node, now, end);
     }
@@ -62,7 +63,7 @@ Booking Profile::earliest_on_one(const NodeResources& share, Duration length, In
 }
 
 // Waits for the last of the nodes that are free first, until these are all free at once. The fullest are taken.
-Booking Profile::earliest(const Shape& shape, Duration length, Instant from) const {
+Booking Profile::earliest_on_nodes(const Shape& shape, Duration length, Instant from) const {
   if (shape.nodes == 0 || shape.nodes > nodes_.size()) return {};
   if (shape.nodes == 1) return earliest_on_one(shape.per_node, length, from);
   std::vector<std::tuple<Instant, NodeResources, std::uint32_t>> gaps(nodes_.size());
@@ -84,9 +85,19 @@ Booking Profile::earliest(const Shape& shape, Duration length, Instant from) con
   return booking;
 }
 
+Booking Profile::earliest(const Shape& shape, Duration length, Instant from) const {
+  while (from < end_of_time) {
+    auto booking = earliest_on_nodes(shape, length, from);
+    from = quota_.earliest(PoolUse::of(shape), length, booking.start);
+    if (from == booking.start) return booking;
+  }
+  return {};
+}
+
 void Profile::reserve(const Booking& booking) {
-  for (const auto node : booking.nodes)
-    take(nodes_[node], booking.per_node, booking.start, end_after(booking.start, booking.length));
+  const auto end = end_after(booking.start, booking.length);
+  quota_.take(PoolUse::of(booking.nodes.size(), booking.per_node), booking.start, end);
+  for (const auto node : booking.nodes) take(nodes_[node], booking.per_node, booking.start, end);
 }
 
 }  // namespace hansa

@@ -24,7 +24,7 @@ class Profile {
   // Of what is under way. A run that outlasts its expected end counts until its limit.
   Profile(const PoolLedger& ledger, Instant now);
 
-  // The earliest time, from `from` on, at which enough nodes have their share free for so long.
+  // The earliest time, from `from` on, at which enough nodes have their share free for so long, within the quota.
   Booking earliest(const Shape& shape, Duration length, Instant from) const;
   void reserve(const Booking& booking);
 
@@ -34,12 +34,14 @@ class Profile {
     NodeResources free;
   };
   using Steps = std::vector<Step>;  // ascending; each holds until the next; the last for ever
+  Booking earliest_on_nodes(const Shape& shape, Duration length, Instant from) const;
   Booking earliest_on_one(const NodeResources& share, Duration length, Instant from) const;
   // Any later time, when there is none by `latest`.
   static Step first_gap(const Steps& steps, const NodeResources& share, Duration length, Instant from, Instant latest);
   static void take(Steps& steps, const NodeResources& share, Instant from, Instant until);
 
   std::vector<Steps> nodes_;
+  QuotaProfile quota_;
 };
 
 }  // namespace hansa

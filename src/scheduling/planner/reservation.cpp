@@ -18,7 +18,7 @@ class Emptying {
 
   Instant run_until_it_fits() {
     std::multimap<Instant, Allocation> none;
-    return run_from(Instant::min(), Instant::min(), none);
+    return run_from(Instant::min(), ledger_.quota_allows_from(shape_), none);
   }
 
   // The same from a later moment, and for no earlier start than `not_before`. `planned` runs end too.
@@ -37,7 +37,7 @@ class Emptying {
   Reservation set_aside(Instant start) {
     auto nodes = best_fit(free, shape_.per_node, shape_.nodes);
     for (const auto node : nodes) free[node] -= shape_.per_node;
-    return {start, std::move(free), std::move(nodes)};
+    return {start, std::move(free), std::move(nodes), ledger_.quota_use_after(start) + PoolUse::of(shape_)};
   }
 
   std::vector<NodeResources> free;
@@ -103,6 +103,7 @@ Instant when_fits(const PoolLedger& ledger, const Shape& shape) {
 
 void Reservation::account(const Allocation& allocation, Instant end) {
   if (end <= start) return;
+  quota_use = quota_use + PoolUse::of(allocation);
   for (const auto& share : allocation.nodes) {
     if (share.node < spare.size()) spare[share.node] -= allocation.per_node;
   }

@@ -2,7 +2,7 @@
 // at which the expected ends of what is under way leave it room, and nothing that starts out of turn may delay that.
 //
 // It is kept node by node. A later request may start now if it ends by `start`, or if it takes only what is `spare`:
-// free on its node at `start` with the head's share already set aside.
+// free on its node at `start` with the head's share already set aside, and within the pool's quota then.
 #pragma once
 
 #include <map>
@@ -19,6 +19,7 @@ struct Reservation {
   Instant start = end_of_time;
   std::vector<NodeResources> spare;
   std::vector<std::uint32_t> nodes;  // that were set aside
+  PoolUse quota_use = {};            // at `start`, with the head's
 
   // Something was started (or held) by the rule above, to end at `end`.
   void account(const Allocation& allocation, Instant end);

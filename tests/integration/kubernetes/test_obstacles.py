@@ -26,6 +26,11 @@ class BeforeTheStart(WithKubernetes):
         self.namespace.kubectl("delete", "pod/other")
         self.assertEqual(self.output(job), "ran")
 
+    def test_a_quota_of_less_than_one_node_is_enough_for_a_job_on_two(self):
+        self.namespace.set_quota(**{"requests.nvidia.com/gpu": 6})
+        self.addCleanup(self.namespace.kubectl, "delete", "quota/share")
+        self.assertEqual(self.output(self.submit("echo $SLURM_NNODES", "--gpu a100 --nodes 2 --gpus 6")), "2")
+
 
 class AfterTheStart(WithKubernetes):
     def test_an_evicted_job_is_preempted_and_does_not_run_again(self):
@@ -42,7 +47,7 @@ class AfterTheStart(WithKubernetes):
         self.assertEqual(self.me.read("result"), "kept")
 
     def test_waiting_jobs_cost_the_api_server_nothing(self):
-        blocker = self.submit(self.witness.holds("blocker"), "--nodes 2 --gpus 32 --exclusive")
+        blocker = self.submit(self.witness.holds("blocker"), "--nodes 2 --gpus 62 --exclusive")
         self.witness.wait_for("blocker")
         before = len(self.namespace.requests())
         waiting = [self.kube.submit("--sites", "kube", "--gpus", "16", "--wrap", "true") for _ in range(100)]

@@ -46,6 +46,13 @@ class LoadOfCluster : public ::testing::Test {
     return text;
   }
 
+  // Whether the site's runs may take this together.
+  bool allows(std::size_t pods, const NodeResources& each, Instant at = {}) const {
+    return std::ranges::all_of(load().pools.at(0).limits, [&](const PoolLimit& limit) {
+      return limit.until <= at || limit.allows(PoolUse::of(pods, each));
+    });
+  }
+
   const RunKey run{.job = {.number = 7}, .epoch = {1}};
   PodPool pool{.pool = {.name = "gpu", .nodes = 2, .per_node = {4, 16, 65'536}}, .resource = "nvidia.com/gpu"};
   ClusterFacts facts;
@@ -112,19 +119,31 @@ TEST_F(LoadOfCluster, ARunCountsOnceAndWhereItsPodIs) {
   EXPECT_THAT(load().uses, ElementsAre(::testing::Field(&LoadReported::Use::run, run)));
 }
 
-TEST_F(LoadOfCluster, WhatAQuotaLeavesIsOfferedOnFewNodes) {
+TEST_F(LoadOfCluster, WhatAQuotaLeavesMayBeTakenOnAnyNodes) {
   set_quota(mock_quota("requests.nvidia.com/gpu: 6, cpu: 20", "requests.nvidia.com/gpu: 3, cpu: 8"));
-  EXPECT_EQ(room(), "3/12/64 0/0/0");
+  EXPECT_EQ(room(), "4/16/64 4/16/64");
+  EXPECT_TRUE(allows(1, {3, 12}));
+  EXPECT_TRUE(allows(2, {1, 6}));
+  EXPECT_FALSE(allows(2, {2, 1}));
+  EXPECT_TRUE(allows(2, {3, 10}, Instant{std::chrono::hours(1)}));
+  EXPECT_FALSE(allows(2, {4, 1}, Instant{std::chrono::hours(1)}));
+}
+
+TEST_F(LoadOfCluster, TheAgentOfEachPodCountsAgainstAQuotaOfLimits) {
+  set_quota(mock_quota("limits.cpu: 9"));
+  EXPECT_TRUE(allows(1, {1, 8}));
+  EXPECT_FALSE(allows(2, {1, 4}));
 }
 
 TEST_F(LoadOfCluster, AQuotaThatOthersFillClosesThePool) {
   set_quota(mock_quota("pods: 1"));
   add_pod(mock_pod("hansa", "a", "cpu: 1"));
-  EXPECT_EQ(room(), "0/0/0 0/0/0");
+  EXPECT_FALSE(allows(1, {1, 1}));
   EXPECT_EQ(load().pools.at(0).closed, "exceeded quota: team, limited: pods");
   facts.pods.clear();
   add_own_pod("a", "cpu: 1, nvidia.com/gpu: 1");
-  EXPECT_EQ(room(), "0/0/0 0/0/0");
+  EXPECT_TRUE(allows(1, {1, 1}));
+  EXPECT_FALSE(allows(2, {1, 1}));
   EXPECT_EQ(load().pools.at(0).closed, "");
 }
 
@@ -142,7 +161,7 @@ TEST_F(LoadOfCluster, OnlyAQuotaInWhoseScopeThePodsAreCounts) {
   EXPECT_TRUE(binds("scopes: [Terminating], " + of_class));
 }
 
-TEST_F(LoadOfCluster, NoMoreIsOfferedThanTheQuotaLeaves) {
+TEST_F(LoadOfCluster, ExactlyWhatTheQuotaLeavesIsOffered) {
   std::mt19937 random(1);
   for (int round = 0; round < 200; ++round) {
     const auto below = [&](std::uint32_t end) { return static_cast<std::uint32_t>(random() % end); };
@@ -151,10 +170,8 @@ TEST_F(LoadOfCluster, NoMoreIsOfferedThanTheQuotaLeaves) {
     facts.quotas["team"].hard = {{"requests.nvidia.com/gpu", quota.accelerators * one_unit},
                                  {"requests.cpu", quota.cores * one_unit},
                                  {"requests.memory", quota.memory_mib * one_mib}};
-    NodeResources offered;
-    for (const auto& node : free_on_nodes()) offered += node;
-    EXPECT_TRUE(quota.covers(offered)) << round;
-    EXPECT_EQ(offered.accelerators > 0, quota.accelerators > 0 && quota.cores > 0 && quota.memory_mib >= 64) << round;
+    const NodeResources each{1 + below(4), 1 + below(16), 64 + below(65'000)};
+    EXPECT_EQ(allows(pool.pool.nodes, each), quota.covers(PoolUse::of(pool.pool.nodes, each).resources)) << round;
   }
 }
 

@@ -50,13 +50,8 @@ class PoolLoad {
     const PoolNode missing{.closed = "node(s) didn't match Pod's node affinity/selector"};
     nodes_.resize(pool_.pool.nodes, facts.nodes ? missing : PoolNode{.offered = size_, .free = size_});
     add_runs(facts, report);
-    const auto room = quota_room(facts, pool_);
-    const bool is_idle = !room.is_used && std::ranges::all_of(nodes_, [&](const PoolNode& node) {
-      return !node.closed.empty() || node.free == size_;
-    });
-    keep_within_quota(room, pool_, free_in_order());
-    for (std::uint32_t node = 0; node < nodes_.size(); ++node) add_foreign(node, is_idle, report);
-    report.pools.push_back(outlook(room));
+    for (std::uint32_t node = 0; node < nodes_.size(); ++node) add_foreign(node, report);
+    report.pools.push_back(outlook(facts));
   }
 
  private:
@@ -112,6 +107,7 @@ class PoolLoad {
         allocation.nodes.push_back(share_on(node, nodes_[node].own.accelerators, taken.first.accelerators));
         nodes_[node].own += taken.first;
       }
+      own_ = own_ + PoolUse::of(allocation);
       report.uses.push_back({.run = run, .allocation = std::move(allocation)});
     }
   }
@@ -122,28 +118,10 @@ class PoolLoad {
     return share;
   }
 
-  NodeResources beside_own(const PoolNode& node) const {
-    auto rest = size_;
-    return rest -= node.own;
-  }
-
-  // The order does not depend on the site's own pods: runs that are handed over but have no pod yet keep their room.
-  std::vector<NodeResources*> free_in_order() {
-    std::vector<PoolNode*> order;
-    for (auto& node : nodes_) order.push_back(&node);
-    std::ranges::stable_sort(order, std::greater{}, &PoolNode::offered);
-    std::vector<NodeResources*> free;
-    for (auto* node : order) {
-      node->free = lesser(node->free, beside_own(*node));
-      free.push_back(&node->free);
-    }
-    return free;
-  }
-
-  // What is out of reach while nobody uses the pool or the quota stays so.
-  void add_foreign(std::uint32_t number, bool is_idle, LoadReported& report) const {
+  void add_foreign(std::uint32_t number, LoadReported& report) const {
     const auto& node = nodes_[number];
-    auto taken = beside_own(node);
+    auto taken = size_;
+    taken -= node.own;
     taken -= node.free;
     if (taken == NodeResources{}) return;
     const RunKey key{.job = {.store = {}, .number = std::uint64_t{number_ + 1} << 32 | number}, .epoch = {1}};
@@ -153,15 +131,15 @@ class PoolLoad {
          .allocation = {.pool = pool_.pool.name,
                         .per_node = taken,
                         .nodes = {share_on(number, size_.accelerators - taken.accelerators, taken.accelerators)}},
-         .end = is_idle || !node.closed.empty() ? end_of_time : guessed_end_});
+         .end = node.closed.empty() ? guessed_end_ : end_of_time});
   }
 
   // A quota that the site's own runs fill closes nothing: jobs wait for those as at any site.
-  LoadReported::Outlook outlook(const QuotaRoom& room) const {
+  LoadReported::Outlook outlook(const ClusterFacts& facts) const {
     const auto usable = std::ranges::count(nodes_, "", &PoolNode::closed);
     LoadReported::Outlook told{.pool = pool_.pool.name, .nodes_usable = static_cast<std::uint32_t>(usable)};
-    if (std::ranges::all_of(nodes_, [](const PoolNode& node) { return node.own == NodeResources{}; }))
-      told.closed = room.full;
+    told.limits = quota_limits(facts, pool_, own_, guessed_end_);
+    if (own_.parts == 0) told.closed = quota_room(facts, pool_).full;
     if (usable == 0 && !nodes_.empty()) told.closed = nodes_.front().closed;
     return told;
   }
@@ -171,6 +149,7 @@ class PoolLoad {
   const std::size_t number_;
   const Instant guessed_end_;
   std::vector<PoolNode> nodes_;
+  PoolUse own_;
 };
 
 }  // namespace

@@ -1,7 +1,7 @@
 // What the cluster's nodes, pods and quotas mean for the site's pools.
 //
 // On each node of a pool, the site's runs take what they request. All else that a new pod could not have is one foreign
-// use: others' pods, the pods of other pools, a closed node, what lies beyond the quota.
+// use: others' pods, the pods of other pools, a closed node. Quotas limit the pool as a whole.
 #pragma once
 
 #include <vector>

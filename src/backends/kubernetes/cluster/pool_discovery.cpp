@@ -196,8 +196,6 @@ Result<std::vector<PodPool>> pools_of_nodes(const ClusterFacts& facts, const std
 Result<std::vector<PodPool>> pools_of_quota(const ClusterFacts& facts, const std::vector<std::string>& named,
                                             const ApplySettings& apply) {
   constexpr std::uint32_t no_limit = 1'000'000'000, cores_an_accelerator = 4, mib_a_core = 4'096;
-  ClusterFacts unused{.quotas = facts.quotas};
-  for (auto& [name, quota] : unused.quotas) quota.used.clear();
   std::vector<PodPool> pools;
   std::uint64_t accelerators = 0;
   auto resources = accelerator_resources(named);
@@ -207,7 +205,7 @@ Result<std::vector<PodPool>> pools_of_quota(const ClusterFacts& facts, const std
     make_name_unique(made.pool, pools);
     if (const auto applied = apply(made); !applied) return applied.error();
     if (const auto own = selected_architecture(made); own != usual_architecture) made.pool.architecture = own;
-    auto all = quota_room(unused, made).for_jobs(resource, 1);
+    auto all = whole_quota(facts, made).for_job(resource);
     if (all.accelerators == no_limit) all.accelerators = 0;
     accelerators += all.accelerators;
     if (all.cores == no_limit) all.cores = cores_an_accelerator * (resource.empty() ? accelerators : all.accelerators);

@@ -39,66 +39,41 @@ Amounts smallest_pod(const PodPool& pool) {
   return least;
 }
 
-// How many of the first nodes it takes to hold `room`; 0 if all of them hold no more than that.
-template <class Number>
-std::size_t nodes_to_hold(Number room, Number NodeResources::*resource, const std::vector<NodeResources*>& free) {
-  std::uint64_t sum = 0;
-  std::size_t count = 0;
-  for (const auto* node : free) {
-    if (sum < room) ++count;
-    sum += node->*resource;
+constexpr NodeResources agent_limits{.cores = agent_limit_millicores / 1'000, .memory_mib = agent_limit_mib};
+
+// `kind` is "requests." or "limits.".
+NodeResources resources_left(const QuotaRoom& room, const std::string& kind, const std::string& accelerator) {
+  Amounts left{{accelerator, 1e24}, {"cpu", 1e24}, {"memory", 1e24}};
+  for (auto& [name, amount] : left) {
+    if (room.left.contains(kind + name)) amount = room.left.at(kind + name);
   }
-  return sum > room ? std::max<std::size_t>(count, 1) : 0;
+  return whole_resources(left, accelerator);
 }
 
-// Few large parts serve more jobs than many small ones. The pool's unit decides if the quota limits it, else what runs
-// out first.
-std::size_t nodes_to_open(const QuotaRoom& room, const PodPool& pool, const std::vector<NodeResources*>& free) {
-  const auto left = room.for_jobs(pool.resource, 1);
-  std::size_t count = free.size();
-  for (const auto needed : {nodes_to_hold(left.accelerators, &NodeResources::accelerators, free),
-                            nodes_to_hold(left.cores, &NodeResources::cores, free),
-                            nodes_to_hold(left.memory_mib, &NodeResources::memory_mib, free)}) {
-    if (needed == 0) continue;
-    count = needed;
-    break;
-  }
-  if (room.left.contains("pods"))
-    count = std::min(count, static_cast<std::size_t>(std::min(1e9, room.left.at("pods") / one_unit)));
-  while (count > 1 && room.for_jobs(pool.resource, count).cores < count) --count;
-  return count;
+std::uint32_t pods_left(const QuotaRoom& room) {
+  if (!room.full.empty()) return 0;
+  return static_cast<std::uint32_t>(room.left.contains("pods") ? std::min(1e9, room.left.at("pods") / one_unit) : 1e9);
 }
 
-template <class Number>
-void deal_in_order(Number room, Number NodeResources::*resource, const std::vector<NodeResources*>& free) {
-  for (auto* node : free) room -= node->*resource = std::min(node->*resource, room);
-}
-
-// In proportion to the nodes' units, as far as that leaves nothing unused.
-template <class Number>
-void deal_by_units(std::uint64_t room, Number NodeResources::*resource, std::uint32_t NodeResources::*unit,
-                   const std::vector<NodeResources*>& free) {
-  std::uint64_t units = 0, later = 0, nodes = free.size();
-  for (const auto* node : free) units += node->*unit, later += node->*resource;
-  for (auto* node : free) {
-    later -= node->*resource;
-    const auto share = units == 0 ? 0 : (room * node->*unit + units - 1) / units;
-    const auto fair = std::min(share, room - std::min(room, --nodes));  // a core for each later node
-    units -= node->*unit;
-    room -= node->*resource = std::min<std::uint64_t>(node->*resource, std::max(fair, room - std::min(room, later)));
+void add_limits(const QuotaRoom& room, const PodPool& pool, const PoolUse& own, Instant until,
+                std::vector<PoolLimit>& limits) {
+  if (room.left.empty()) return;
+  for (const auto& [kind, overhead] : {std::pair("requests.", NodeResources{}), {"limits.", agent_limits}}) {
+    PoolLimit limit{.overhead = overhead, .until = until};
+    limit.most =
+        PoolUse{resources_left(room, kind, pool.resource), pods_left(room)} + PoolUse{limit.cost_of(own), own.parts};
+    limits.push_back(limit);
   }
 }
 
 }  // namespace
 
-NodeResources QuotaRoom::for_jobs(const std::string& accelerator, std::size_t pods) const {
-  const auto limit = [&](const std::string& name) { return left.contains(name) ? left.at(name) : 1e24; };
-  const auto agents = static_cast<double>(pods);
-  return whole_resources(
-      {{accelerator, limit("requests." + accelerator)},
-       {"cpu", std::min(limit("requests.cpu"), limit("limits.cpu") - agents * agent_limit_millicores)},
-       {"memory", std::min(limit("requests.memory"), limit("limits.memory") - agents * agent_limit_mib * one_mib)}},
-      accelerator);
+NodeResources QuotaRoom::for_job(const std::string& accelerator) const {
+  auto room = resources_left(*this, "requests.", accelerator), limits = resources_left(*this, "limits.", accelerator);
+  limits -= agent_limits;
+  if (left.contains("limits.cpu")) room.cores = std::min(room.cores, limits.cores);
+  if (left.contains("limits.memory")) room.memory_mib = std::min(room.memory_mib, limits.memory_mib);
+  return room;
 }
 
 QuotaRoom quota_room(const ClusterFacts& facts, const PodPool& pool) {
@@ -114,31 +89,24 @@ QuotaRoom quota_room(const ClusterFacts& facts, const PodPool& pool) {
       const auto left = std::max(0.0, quota.hard.at(resource) - used);
       auto& lowest = room.left.try_emplace(resource, left).first->second;
       lowest = std::min(lowest, left);
-      room.is_used = room.is_used || used > 0;
       if (left < least) room.full = "exceeded quota: " + name + ", limited: " + resource;
     }
   }
   return room;
 }
 
-void keep_within_quota(const QuotaRoom& room, const PodPool& pool, const std::vector<NodeResources*>& free) {
-  if (room.left.empty()) return;
-  const auto unit = pool.pool.has_accelerators() ? &NodeResources::accelerators : &NodeResources::cores;
-  std::vector<NodeResources*> open;
-  std::ranges::copy_if(free, std::back_inserter(open), [&](auto* node) { return node->*unit > 0 && node->cores > 0; });
-  open.resize(room.full.empty() ? nodes_to_open(room, pool, open) : 0);
-  auto next_open = open.begin();
-  for (auto* node : free) {
-    if (next_open != open.end() && *next_open == node) {
-      ++next_open;
-    } else {
-      *node = {};
-    }
-  }
-  const auto left = room.for_jobs(pool.resource, open.size());
-  deal_in_order(left.*unit, unit, open);
-  if (pool.pool.has_accelerators()) deal_by_units(left.cores, &NodeResources::cores, unit, open);
-  deal_by_units(left.memory_mib, &NodeResources::memory_mib, unit, open);
+QuotaRoom whole_quota(const ClusterFacts& facts, const PodPool& pool) {
+  ClusterFacts unused{.quotas = facts.quotas};
+  for (auto& [name, quota] : unused.quotas) quota.used.clear();
+  return quota_room(unused, pool);
+}
+
+std::vector<PoolLimit> quota_limits(const ClusterFacts& facts, const PodPool& pool, const PoolUse& own,
+                                    Instant others_end) {
+  std::vector<PoolLimit> limits;
+  add_limits(whole_quota(facts, pool), pool, {}, end_of_time, limits);
+  add_limits(quota_room(facts, pool), pool, own, others_end, limits);
+  return limits;
 }
 
 }  // namespace hansa::kubernetes

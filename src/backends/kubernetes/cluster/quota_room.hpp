@@ -1,29 +1,29 @@
-// What the namespace's quotas leave for more pods, and how that is dealt out to a pool's nodes.
-//
-// The planner knows nodes, not quotas. So each node shows only a part of what is free on it, and the parts add up to
-// the room in the quota.
+// What the namespace's quotas leave for more pods.
 #pragma once
 
 #include <map>
 #include <string>
 #include <vector>
 
+#include "hansa/types/pool_limit.hpp"
 #include "src/backends/kubernetes/cluster/cluster_facts.hpp"
 #include "src/backends/kubernetes/cluster/pod_pools.hpp"
 
 namespace hansa::kubernetes {
 
 struct QuotaRoom {
-  Amounts left;          // by the quotas' names: "requests.cpu"; what is missing has no limit
-  std::string full;      // why not even the smallest pod is taken, in Kubernetes' words; empty: it is
-  bool is_used = false;  // so there will be more room later
+  Amounts left;      // by the quotas' names: "requests.cpu"; what is missing has no limit
+  std::string full;  // why not even the smallest pod is taken, in Kubernetes' words; empty: it is
 
-  // For the jobs of so many pods together; 1e9 where there is no limit.
-  NodeResources for_jobs(const std::string& accelerator, std::size_t pods) const;
+  // For the job of one pod; 1e9 where there is no limit.
+  NodeResources for_job(const std::string& accelerator) const;
 };
 
 QuotaRoom quota_room(const ClusterFacts& facts, const PodPool& pool);
-// Lowers what is `free` on the nodes. Earlier nodes are served first.
-void keep_within_quota(const QuotaRoom& room, const PodPool& pool, const std::vector<NodeResources*>& free);
+// If the namespace had no pods.
+QuotaRoom whole_quota(const ClusterFacts& facts, const PodPool& pool);
+// For the planner. `own` is what it counts itself; all other use of the quotas is expected to last until `others_end`.
+std::vector<PoolLimit> quota_limits(const ClusterFacts& facts, const PodPool& pool, const PoolUse& own,
+                                    Instant others_end);
 
 }  // namespace hansa::kubernetes
