@@ -246,6 +246,7 @@ class Controller final {
   void hear_backend(Now now, const StrayRunsStopped& event, Effects& out);
   void hear_backend(Now now, const RunFound& event, Effects& out);
   void hear_backend(Now now, const LoadReported& load, Effects& out);
+  void hear_backend(Now now, const JobTried& trial, Effects& out);
 
   // What membership noticed.
   void hear_membership(Now now, Effects& out);

@@ -215,6 +215,7 @@ void Controller::on(Now now, const SiteName& from, const Decline& m, Effects& ou
 void Controller::step(Now now, const BackendEvent& event, Effects& out) {
   if (is_read_only()) return;
   health_.hear(event);
+  if (const auto* trial = std::get_if<JobTried>(&event)) condition_.trial = trial->verdict;
   if (marks_.is_in_doubt() && !std::holds_alternative<StrayRunsStopped>(event)) {
     postponed_.emplace_back([this, event](Now then, Effects& later) {
       std::visit([&](const auto& content) { hear_backend(then, content, later); }, event);
@@ -259,6 +260,13 @@ void Controller::hear_backend(Now now, const LoadReported& load, Effects& out) {
   }
   if (!was_open || closed_before != condition_.closed_pools) placement_.placer.look_again_at_all();
   placement_.placer.load_changed(now);
+}
+
+void Controller::hear_backend(Now now, const JobTried& trial, Effects& out) {
+  if (trial.verdict.code == ReasonCode::trial_running) return;
+  if (condition_.has_failed_trial())
+    return return_stuck_guests(now, options_.site, "its trial job failed", host_, *parts_.planner, out);
+  placement_.placer.look_again_at_all();
 }
 
 // Nothing of an older store runs any more: this site may announce itself.

@@ -8,6 +8,7 @@
 
 #include "hansa/types/closed_port.hpp"
 #include "hansa/types/maintenance.hpp"
+#include "hansa/types/reason.hpp"
 #include "hansa/types/time.hpp"
 #include "hansa/types/words.hpp"
 
@@ -22,15 +23,20 @@ struct SiteCondition {
   std::string degraded;                             // what the daemon found wrong with itself
   std::string read_only;                            // why nothing may change; empty: the site works
   std::string backend_problem;                      // its batch system does not answer
+  Reason trial;                                     // the verdict of JobTried
   ClosedPorts closed_ports;                         // connected sites that no files can travel to and from
   std::map<std::string, std::string> closed_pools;  // that take no jobs now, with the batch system's reason
   Instant started_at{};
 
+  bool has_failed_trial() const { return trial.code == ReasonCode::trial_failed; }
+  // Whether the site is well depends on its first trial job. It takes jobs meanwhile.
+  bool awaits_trial() const { return trial.code == ReasonCode::trial_running && problem().empty(); }
   // Why nothing new is taken in now, if so.
   std::optional<DeclineReason> closed_to_guests() const {
     if (disk_full) return DeclineReason::disk_full;
     if (draining) return DeclineReason::draining;
     if (!backend_problem.empty()) return DeclineReason::no_backend;
+    if (has_failed_trial()) return DeclineReason::draining;
     return std::nullopt;
   }
   // The same for a request: one that nobody knows when to start is as good as refused by a drained site.
@@ -43,7 +49,8 @@ struct SiteCondition {
   std::string problem() const {
     if (!read_only.empty()) return read_only;
     if (disk_full) return "the disk is full: no new jobs or bids";
-    return degraded.empty() ? backend_problem : degraded;
+    if (!degraded.empty()) return degraded;
+    return backend_problem.empty() && has_failed_trial() ? to_text(trial) : backend_problem;
   }
 };
 

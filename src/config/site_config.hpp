@@ -42,6 +42,7 @@ struct BackendConfig {
   std::uint64_t run_disk_bytes_max = 0;
   std::string environment;  // a file; empty: none
   std::vector<std::string> module_paths;
+  bool trial_job = true;
   OwnSettings own;  // of each backend
 
   BackendTraits traits() const { return backend_traits(kind, own); }

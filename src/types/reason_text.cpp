@@ -529,6 +529,13 @@ constexpr ReasonTable english{{
     {ReasonCode::jobs_lack_memory,
      "a job within its own limit was killed for lack of memory: the pools offer more than the machine or hansa.slice "
      "has free; lower their memory_gb, or raise MemoryMax"},
+    {ReasonCode::trial_running, "the trial job has not ended yet; ask again in a moment"},
+    {ReasonCode::trial_failed, "this site takes no jobs until its trial job passes: {why:reason}"},
+    {ReasonCode::trial_incomplete, "the trial job leaves open whether all jobs can run here: {why:reason}"},
+    {ReasonCode::next_trial_passes, "it can start at {site} when the trial job passes there; hansa status tells more"},
+    {ReasonCode::root_squashed,
+     "root can't give files in {path:words} to the user {user} ({error:words}): use a local disk, or export it from "
+     "NFS with no_root_squash"},
     {ReasonCode::no_files_travel,
      "no files travel to or from {peer}: the port for files of {site}, {endpoint}, does not answer; open it, then "
      "hansa site check {peer}"},

@@ -459,6 +459,13 @@ constexpr ReasonTable chinese{{
     {ReasonCode::jobs_lack_memory,
      "有作业未超限却因内存不足被终止：资源池提供的内存超过本机或 hansa.slice 的可用量；请调低 memory_gb 或调高 "
      "MemoryMax"},
+    {ReasonCode::trial_running, "试运行作业尚未结束；请稍后再查"},
+    {ReasonCode::trial_failed, "试运行作业通过之前，本站不接收作业：{why:reason}"},
+    {ReasonCode::trial_incomplete, "试运行未能确认所有作业都能在本站运行：{why:reason}"},
+    {ReasonCode::next_trial_passes, "{site} 的试运行作业通过后即可启动；详情见 hansa status"},
+    {ReasonCode::root_squashed,
+     "root 无法将 {path:words} 中的文件转给用户 {user}（{error:words}）：请改用本地磁盘，或以 no_root_squash 导出该 "
+     "NFS 目录"},
     {ReasonCode::no_files_travel,
      "无法与 {peer} 传输文件：{site} 的文件端口 {endpoint} 无应答；请开放后执行 hansa site check {peer}"},
     {ReasonCode::no_files_address, "无法与 {peer} 传输文件：双方都未公布文件地址；请设置 bulk_advertise"},

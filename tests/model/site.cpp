@@ -264,8 +264,9 @@ void Site::take_event(Outcomes& out) {
   const auto take = [&](const auto& content) {
     if constexpr (std::is_same_v<std::decay_t<decltype(content)>, StrayRunsStopped>) {
       ready = true;
-    } else if constexpr (std::is_same_v<std::decay_t<decltype(content)>, LoadReported>) {
-      // The explorer's machine has no queue of its own.
+    } else if constexpr (std::is_same_v<std::decay_t<decltype(content)>, LoadReported> ||
+                         std::is_same_v<std::decay_t<decltype(content)>, JobTried>) {
+      // The explorer's machine has no queue of its own, and no trial job.
     } else if constexpr (std::is_same_v<std::decay_t<decltype(content)>, OutputsHome>) {
       origin.step(origin_now(), content, effects);
     } else if constexpr (requires { origin.step(origin_now(), content, effects); }) {

@@ -185,8 +185,15 @@ struct LoadReported {
   bool operator==(const LoadReported&) const = default;
 };
 
+// What the site's trial job has shown (Backend::start_trials).
+struct JobTried {
+  Reason verdict;  // trial_running, trial_failed or trial_incomplete; empty: it passed
+
+  bool operator==(const JobTried&) const = default;
+};
+
 using BackendEvent =
-    std::variant<RunStarted, StartFailed, RunEnded, ClaimDecided, RunFound, StrayRunsStopped, LoadReported>;
+    std::variant<RunStarted, StartFailed, RunEnded, ClaimDecided, RunFound, StrayRunsStopped, LoadReported, JobTried>;
 
 class BackendHandler {
  public:
@@ -220,6 +227,9 @@ class Backend {
 
   virtual BackendAbilities abilities() const = 0;
   virtual void perform(const BackendCommand& command) = 0;
+  // Tries whether a job can run: now, again until one passes, and after a start has failed. Tells trial_running before
+  // it returns, then each new verdict. A trial causes no other event.
+  virtual void start_trials() {}
 
   // The run's folder with its files, where inputs are laid out before a start and outputs are found afterwards; made
   // when it does not exist. Empty for a backend that lays files out itself.

@@ -81,6 +81,8 @@ void JobOutlook::explain_batch_system(const std::vector<Pool>& pools, JobView& v
     view.reason = ReasonCode::awaiting_backend;
     view.next.add({ReasonCode::next_backend_answers, {{"site", self_.value}}});
   }
+  if (condition_.has_failed_trial() && waits_for_this_site(view))
+    view.next.add({ReasonCode::next_trial_passes, {{"site", self_.value}}});
   if (condition_.closed_pools.empty() || !waits_for_this_site(view)) return;
   const auto& resources = view.request->resources;
   const auto* closed = closed_pool_for(resources, pools, condition_.closed_pools, home_pools(pools, resources));

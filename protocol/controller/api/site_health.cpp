@@ -62,6 +62,9 @@ void SiteHealth::look_at_site(Problems& found) const {
   if (condition_.disk_full) found.push_back({.what = {ReasonCode::site_disk_full, {{"site", site}}}});
   if (!condition_.degraded.empty()) found.push_back({.what = said(condition_.degraded)});
   if (!condition_.backend_problem.empty()) found.push_back({.what = said(condition_.backend_problem)});
+  if (condition_.has_failed_trial() || condition_.awaits_trial()) found.push_back({.what = condition_.trial});
+  if (condition_.trial.code == ReasonCode::trial_incomplete && condition_.backend_problem.empty())
+    found.push_back({.what = condition_.trial, .is_warning = true});
 }
 
 // Nothing says when a shortage is over, so the warning stays for a day.

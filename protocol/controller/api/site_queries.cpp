@@ -48,7 +48,7 @@ SiteStatus SiteQueries::status() const {
                     .backend = options_.backend,
                     .limits = abilities_.limits,
                     .not_enforced = abilities_.not_enforced,
-                    .ready = of_.condition.ready,
+                    .ready = of_.condition.ready && !of_.condition.awaits_trial(),
                     .degraded = !of_.condition.problem().empty(),
                     .problem = of_.condition.problem(),
                     .draining = of_.condition.draining,

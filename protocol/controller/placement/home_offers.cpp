@@ -33,7 +33,9 @@ std::optional<HomeOffer> HomeOffers::offer(Now now, const JobRequest& request) {
 }
 
 std::vector<HomeOffer> HomeOffers::offers(Now now, const JobRequest& request, bool all) {
-  if (condition_.draining || !condition_.backend_problem.empty() || eligibility_.why_not_here(request)) return {};
+  if (condition_.draining || !condition_.backend_problem.empty() || condition_.has_failed_trial() ||
+      eligibility_.why_not_here(request))
+    return {};
   const auto pricing = offers_for(now, request);
   std::vector<HomeOffer> found;
   const auto add = [&](const PoolNames& only) {

@@ -125,7 +125,7 @@ static Status check_devices(const OwnSettings& own, const std::vector<Pool>& poo
   return MachineDevices::check(pools, own.of<ProcessSettings>().devices);
 }
 
-static std::vector<Reason> logout_warning(const OwnSettings& own) {
+static std::vector<Reason> logout_warning(const OwnSettings& own, const std::vector<Pool>&) {
   if (!logout_breaks_jobs(own.of<ProcessSettings>())) return {};
   return {Reason(ReasonCode::gap_logout)};
 }

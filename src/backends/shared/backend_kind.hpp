@@ -37,10 +37,12 @@ struct BackendKind {
   Status (*check)(const OwnSettings&, const std::vector<Pool>&) = nullptr;
   // Sets what a new site has beyond the defaults, which older sites rely on; null: nothing.
   void (*set_up_new_site)(OwnSettings&) = nullptr;
-  // What on this machine would harm its jobs, for `hansad --check`; null: it can't know.
-  std::vector<Reason> (*machine_warnings)(const OwnSettings&) = nullptr;
+  // What on this machine would harm its jobs, for `hansa init`, `hansad --check` and the log; null: it can't know.
+  std::vector<Reason> (*machine_warnings)(const OwnSettings&, const std::vector<Pool>&) = nullptr;
   // What its batch system has against the site or its jobs, for `hansad --check`; null: it is not asked.
   std::vector<std::string> (*obstacles)(const BackendSettings&) = nullptr;
+  // One trial job beside a daemon that may run, for `hansad --check`: the verdict of JobTried; null: there is none.
+  Reason (*try_job)(const BackendSettings&) = nullptr;
   // Turns the OCI layout of an image into what its runs need, in the folder `target`; null: the image is unpacked.
   Status (*prepare_image)(const OwnSettings&, const std::string& layout, const std::string& target,
                           const std::atomic<bool>& stop) = nullptr;

@@ -53,7 +53,7 @@ Status check_writable(const std::string& key, std::filesystem::path folder) {
 std::vector<Reason> machine_warnings(const SiteConfig& config) {
   const auto* kind = find_backend(config.backend.kind);
   if (kind == nullptr || kind->machine_warnings == nullptr) return {};
-  return kind->machine_warnings(config.backend.own);
+  return kind->machine_warnings(config.backend.own, config.pools);
 }
 
 std::vector<std::string> obstacles_to_start(const SiteConfig& config) {
