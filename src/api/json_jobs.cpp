@@ -175,6 +175,7 @@ Json job_json(const JobView& job) {
   view["submission"] = submission_json(job);
   auto& counts = view["array_counts"];
   for (const auto& [state, count] : job.array_counts) counts[std::string(state)] = count;
+  if (job.array_tasks_held > 0) view["array_tasks_held"] = job.array_tasks_held;
   view["cost"] = cost_json(job);
   view["queue_code"] = to_word(job.queue.code);
   view["machines"] = job.machines;

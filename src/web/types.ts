@@ -39,6 +39,7 @@ export interface Job extends Reasoned {
   next_values: Values;
   outputs_home: boolean;
   array_counts: Record<string, number> | null;
+  array_tasks_held?: number;
   array_waiting: string;
   request: {
     nodes: number;

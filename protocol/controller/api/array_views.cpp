@@ -92,6 +92,7 @@ JobView ArrayViews::view(Now now, const Origin::Job& job) const {
   auto view = views_.view(now, job);
   const auto& array = job.record.id;
   if (view.array_tasks_waiting > 0) view.array_counts["PENDING"] = view.array_tasks_waiting;
+  if (job.record.held) view.array_tasks_held = view.array_tasks_waiting;
   const auto* own = std::get_if<Ended>(&job.record.state);
   const auto dropped = own ? tasks_dropped(*own) : 0;
   if (dropped > 0) view.array_counts["CANCELLED"] = dropped;
@@ -106,6 +107,7 @@ JobView ArrayViews::view(Now now, const Origin::Job& job) const {
       sum.add(task->first, *ended);
     } else {
       sum.add(views_.state_of(task->second));
+      if (task->second.record.held && !ended) ++view.array_tasks_held;
       if (task->second.record.held && view.next.code != ReasonCode::next_release)
         view.next = {ReasonCode::next_release, {{"job", view.id_text}}};
     }

@@ -14,10 +14,14 @@ function tasksIn(job: Job, states: string[]): number {
   return job.array_counts ? sum(states, (each) => job.array_counts![each] ?? 0) : Number(states.includes(job.state));
 }
 
+function heldIn(job: Job): number {
+  return job.array_counts ? (job.array_tasks_held ?? 0) : Number(job.reason_code === "held");
+}
+
 // How many jobs an act concerns: each task of an array is one.
 const concerned: Record<Act, (job: Job) => number> = {
-  hold: (job) => (job.reason_code === "held" ? 0 : tasksIn(job, ["PENDING"])),
-  release: (job) => (["next_release", "next_results"].includes(job.next_code) ? tasksIn(job, ["PENDING"]) : 0),
+  hold: (job) => Math.max(0, tasksIn(job, ["PENDING"]) - heldIn(job)),
+  release: (job) => (job.next_code === "next_results" ? tasksIn(job, ["PENDING"]) : heldIn(job)),
   cancel: (job) => (job.outcome ? 0 : tasksIn(job, liveStates)),
 };
 

@@ -154,9 +154,15 @@ await run({
     await sees("Held: 3");
     await sees("when you release it", ".outlook");
     assert.deepEqual(await textsOf("td a"), [`${id}_1`, `${id}_3`]);
+    assert.equal(await page.getByRole("button", { name: "Hold", exact: true }).count(), 0);
     await inspect("array");
     await press("Release");
     await sees("Released: 3");
+    await api(`jobs/${id}_7/hold`, {});
+    await page.reload();
+    await sees("HoldRelease", ".row");
+    await press("Release");
+    await sees("Released: 1");
     await press("Close");
     release("tasks");
     await sees("5 completed", ".tasks");
