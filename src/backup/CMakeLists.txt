@@ -1,1 +1,1 @@
-hansa_library(hansa_backup LIGHT SOURCES site_backup.cpp LINKS hansa_types PRIVATE_LINKS hansa_config hansa_identity hansa_store)
+hansa_library(hansa_backup LIGHT SOURCES site_backup.cpp LINKS hansa_types PRIVATE_LINKS hansa_config hansa_identity hansa_store hansa_platform_store)

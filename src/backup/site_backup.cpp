@@ -13,6 +13,7 @@
 #include "hansa/types/utf8.hpp"
 #include "src/config/site_config.hpp"
 #include "src/identity/secret_file.hpp"
+#include "src/platform/store/platform_store.hpp"
 #include "src/store/backup_file.hpp"
 #include "src/store/journal_place.hpp"
 
@@ -37,6 +38,7 @@ std::vector<SiteFile> files_of(const SiteConfig& config) {
           {"identity.key", config.keys.identity, true, true},
           {"transport.key", config.keys.transport, true, true},
           {"api.token", config.api_token, true},
+          {platform::store_file_name, config.state + "/" + platform::store_file_name, true},
           {"tokens", config.tokens, true}};
 }
 
@@ -45,6 +47,12 @@ Result<std::string> read_whole(const std::string& path) {
   std::string bytes{std::istreambuf_iterator<char>(in), {}};
   if (in.is_open() && !in.bad()) return bytes;
   return internal_error("can't read " + path + ": " + std::strerror(errno) + "; run this as the daemon's user or root");
+}
+
+Result<std::string> read_site_file(const SiteFile& file) {
+  if (std::string_view(file.name) != platform::store_file_name) return read_whole(file.path);
+  const auto store = platform::PlatformStore::open(file.path);
+  return store ? (*store)->snapshot() : store.error();
 }
 
 Status write_plain(const std::string& path, const std::string& bytes) {
@@ -118,7 +126,7 @@ Result<BackedUp> back_up_site(const std::string& folder, const std::string& file
   std::vector<BackupEntry> entries;
   for (const auto& each : files_of(*config)) {
     if (!each.is_needed && !fs::exists(each.path)) continue;
-    auto bytes = read_whole(each.path);
+    auto bytes = read_site_file(each);
     if (!bytes) return bytes.error();
     entries.push_back({each.name, std::move(*bytes)});
   }

@@ -38,6 +38,7 @@ constexpr std::string_view peer_words =
 std::string table_words(const std::string& table) {
   if (table == "billing")
     return "\n# Budgets, charges and bills. Prices and credit limits are in the policy.\n[billing]\n";
+  if (table == "platform") return "\n# The public platform, where organisations sign in and compute.\n[platform]\n";
   if (table == "backend") return "\n# The backend that runs jobs.\n[backend]\n";
   for (const auto& kind : backend_kinds()) {
     if (table != kind.name) continue;

@@ -46,6 +46,7 @@ std::vector<Setting> image_settings();
 std::vector<Setting> tuning_settings();
 std::vector<Setting> limit_settings();
 std::vector<Setting> billing_settings();
+std::vector<Setting> platform_settings();
 
 // Where a setting stands and what it means; `allowed` and the rest come from its kind.
 struct About {

@@ -20,6 +20,7 @@
 #include "hansa/types/time.hpp"
 #include "protocol/wire/versions.hpp"
 #include "src/backends/registry.hpp"
+#include "src/config/platform_config.hpp"
 #include "src/config/volumes_config.hpp"
 #include "src/identity/site_keys.hpp"
 
@@ -185,6 +186,7 @@ struct SiteConfig {
   LinkConfig link;
   PlacementConfig placement;
   BillingConfig billing;
+  PlatformConfig platform;
   LimitsConfig limits;
   VolumesConfig volumes;
   std::vector<Pool> pools;

@@ -17,4 +17,4 @@ hansa_library(hansa_gateway
           connections.cpp reading_budget.cpp route_runner.cpp routes_volumes.cpp
           ${CMAKE_CURRENT_BINARY_DIR}/openapi_text.cpp
   LINKS hansa_types hansa_shares
-  PRIVATE_LINKS hansa_api_json hansa_billing_json hansa_bundle hansa_identity hansa_telemetry hansa_wire Boost::headers OpenSSL::SSL Threads::Threads ZLIB::ZLIB)
+  PRIVATE_LINKS hansa_api_json hansa_billing_json hansa_bundle hansa_identity hansa_platform hansa_telemetry hansa_wire Boost::headers OpenSSL::SSL Threads::Threads ZLIB::ZLIB)

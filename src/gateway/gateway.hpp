@@ -21,6 +21,7 @@
 #include "src/gateway/callers.hpp"
 #include "src/gateway/home_access.hpp"
 #include "src/gateway/page_access.hpp"
+#include "src/gateway/platform_access.hpp"
 #include "src/gateway/policy_access.hpp"
 #include "src/gateway/tokens.hpp"
 
@@ -79,6 +80,7 @@ struct GatewayOptions {
   ImageAccess* images = nullptr;   // null: this daemon fetches none
   PageAccess page = {};
   BillingAccess billing = {};
+  PlatformAccess platform = {};
   gateway::CallerRules callers = {};
   std::vector<std::string> http_hosts = {};       // see is_known_host; empty: any
   std::function<bool(pid_t, uid_t)> is_job = {};  // the socket refuses such a peer; empty: none is

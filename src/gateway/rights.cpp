@@ -17,11 +17,15 @@ constexpr Kinds reader = 1U << 4;
 constexpr Kinds job_at_home = 1U << 5;    // or at a trusted host
 constexpr Kinds job_elsewhere = 1U << 6;  // or submitted from there
 constexpr Kinds without_token = 1U << 7;  // over TCP
+constexpr Kinds newcomer = 1U << 8;       // signed in to the platform, without an approved organisation
+constexpr Kinds org_member = 1U << 9;
+constexpr Kinds org_admin = 1U << 10;
 
-constexpr Kinds submitters = operators | user | token_with_account | token_without_account;
+constexpr Kinds members = org_member | org_admin;
+constexpr Kinds submitters = operators | user | token_with_account | token_without_account | members;
 constexpr Kinds people = submitters | reader;
 constexpr Kinds jobs = job_at_home | job_elsewhere;
-constexpr Kinds anybody = people | jobs | without_token;
+constexpr Kinds anybody = people | newcomer | jobs | without_token;
 
 // An audited refusal has the status 409, as released.
 enum class Refusal : std::uint8_t { plain, audited };
@@ -47,7 +51,7 @@ constexpr Right table[] = {
 
     {"GET", "/metrics", anybody & ~job_elsewhere},
 
-    {"GET", "/v1/me", people | jobs},
+    {"GET", "/v1/me", people | newcomer | jobs},
     {"GET", "/v1/sites", people | jobs},
     {"GET", "/v1/capacity", people | jobs},
     {"GET", "/v1/jobs", people | jobs},
@@ -139,6 +143,8 @@ constexpr Right table[] = {
 
 Kinds is(const Caller& caller) {
   if (caller.job.number != 0) return caller.family_only ? job_elsewhere : job_at_home;
+  if (caller.org_role == OrgRole::newcomer) return newcomer;
+  if (caller.org_role != OrgRole::none) return caller.org_role == OrgRole::member ? org_member : org_admin;
   if (caller.reads_only) return reader;
   if (caller.is_operator) return operators;
   if (caller.token.empty()) return user;

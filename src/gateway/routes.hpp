@@ -18,6 +18,7 @@
 #include "src/gateway/home_access.hpp"
 #include "src/gateway/http.hpp"
 #include "src/gateway/page_access.hpp"
+#include "src/gateway/platform_access.hpp"
 #include "src/gateway/policy_access.hpp"
 #include "src/gateway/sign_ins.hpp"
 #include "src/gateway/tokens.hpp"
@@ -55,6 +56,7 @@ struct RouteContext {
   ImageAccess* images = nullptr;   // null: this daemon fetches none
   PageAccess page = {};
   BillingAccess billing = {};
+  PlatformAccess platform = {};
   SignIns* sign_ins = nullptr;
   std::size_t request_memory_bytes = 32u << 20;  // see ReadingBudget
   std::shared_ptr<UploadParts> upload_parts = std::make_shared<UploadParts>();

@@ -9,11 +9,13 @@
 #include <boost/asio/write.hpp>
 #include <random>
 
+#include "hansa/types/platform_user.hpp"
 #include "src/gateway/problem.hpp"
 #include "src/gateway/rights.hpp"
 #include "src/gateway/session.hpp"
 #include "src/identity/key_text.hpp"
 #include "src/identity/sodium.hpp"
+#include "src/platform/orgs/directory.hpp"
 #include "src/telemetry/metric_text.hpp"
 
 namespace hansa {
@@ -67,6 +69,7 @@ GatewayServer::GatewayServer(GatewayOptions options, ApiHandler& handler)
                .images = options_.images,
                .page = options_.page,
                .billing = options_.billing,
+               .platform = options_.platform,
                .sign_ins = &sign_ins_,
                .request_memory_bytes = options_.limits.request_memory_bytes},
       connections_(connection_shares(options_.limits), options_.limits.anonymous_max),
@@ -213,7 +216,14 @@ Result<Caller> GatewayServer::authenticate(std::string_view authorization, const
 }
 
 std::optional<gateway::HttpResponse> GatewayServer::authorize(Caller& caller, const gateway::RouteMatch& match) {
-  callers_.complete(options_.callers, caller);
+  if (!is_platform_user(caller.user)) {
+    callers_.complete(options_.callers, caller);
+  } else if (options_.platform.directory == nullptr) {
+    return gateway::problem(403, "refused", ReasonCode::platform_off);
+  } else if (const auto known = options_.platform.directory->complete(caller); !known) {
+    const bool is_removed = known.error().kind == ErrorKind::refused;
+    return is_removed ? gateway::problem(401, "refused", reason_of(known.error())) : gateway::problem(known.error());
+  }
   return gateway::check_rights(context_, caller, match);
 }
 

@@ -3,5 +3,5 @@ hansa_library(hansa_reasons
   SOURCES mount_path.cpp old_sentence_table.cpp old_sentences.cpp reason.cpp reason_sentences.cpp reason_slots.cpp reason_text.cpp
     reason_text_chinese.cpp stated_reason.cpp)
 
-hansa_library(hansa_types SOURCES api.cpp architecture.cpp array.cpp closed_port.cpp crypto.cpp datasets.cpp feature_choices.cpp hex.cpp host_list.cpp ids.cpp job_rights.cpp missing_results.cpp money.cpp offer_figures.cpp records.cpp resources.cpp site.cpp time.cpp translation.cpp utf8.cpp variants.cpp modules.cpp words.cpp
+hansa_library(hansa_types SOURCES api.cpp architecture.cpp array.cpp closed_port.cpp crypto.cpp datasets.cpp feature_choices.cpp hex.cpp host_list.cpp ids.cpp job_rights.cpp missing_results.cpp money.cpp offer_figures.cpp platform_user.cpp records.cpp resources.cpp site.cpp time.cpp translation.cpp utf8.cpp variants.cpp modules.cpp words.cpp
   LINKS hansa_reasons)

@@ -8,6 +8,7 @@ static std::string person_called(const std::string& user, bool is_token) {
 
 bool is_user_of(const Caller& caller, const std::string& user, const JobHome& home) {
   if (caller.user != user) return false;
+  if (is_platform_user(user)) return true;
   switch (caller.kind) {
     case UserKind::local:
       return !home.by_token;
@@ -22,21 +23,29 @@ bool is_user_of(const Caller& caller, const std::string& user, const JobHome& ho
 }
 
 bool speaks_for(const Caller& caller, const JobId& id, const JobRequest& request) {
-  if (caller.is_operator) return true;
+  if (caller.is_operator || administers(caller, request.user)) return true;
   if (!is_user_of(caller, request.user, *request.home)) return false;
   return !caller.family_only || id.number == caller.job.number || request.home->parent == caller.job.number;
 }
 
+bool administers(const Caller& caller, std::string_view user) {
+  return caller.org_role == OrgRole::administrator && organisation_id_of(user) == organisation_id_of(caller.user);
+}
+
 bool sees_every_job(const Caller& caller) {
-  return caller.is_operator || (caller.sees_others && !caller.family_only);
+  return caller.is_operator || (caller.sees_others && !caller.family_only && !is_platform_user(caller.user));
+}
+
+bool sees_work_of(const Caller& caller, std::string_view user) {
+  return is_platform_user(user) ? caller.is_operator || administers(caller, user) : sees_every_job(caller);
 }
 
 bool sees_job(const Caller& caller, const JobId& id, const JobRequest& request) {
-  return sees_every_job(caller) || speaks_for(caller, id, request);
+  return sees_work_of(caller, request.user) || speaks_for(caller, id, request);
 }
 
 bool sees_guest(const Caller& caller, const SiteName& origin, const JobRequest& request) {
-  if (sees_every_job(caller)) return true;
+  if (sees_every_job(caller) && sees_work_of(caller, request.user)) return true;
   return caller.kind == UserKind::by_name && !caller.family_only && caller.user == request.user + "@" + origin.value;
 }
 

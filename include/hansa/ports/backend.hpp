@@ -214,6 +214,7 @@ struct BackendAbilities {
   // No folder that a job brings is mounted over any of these, or within the first (mount_path.hpp).
   std::vector<std::string> site_folders = {};
   std::vector<std::string> shared_folders = {};
+  bool isolates_guests = false;  // see isolates_label
 
   bool offers(GuestNetwork network) const {
     return network == GuestNetwork::host || std::find(networks.begin(), networks.end(), network) != networks.end();

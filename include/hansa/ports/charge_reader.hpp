@@ -33,6 +33,8 @@ struct ChargeFilter {
   std::string pool;
   Month first_month = 0;
   Month last_month = 0;
+  std::string organisation{};  // its id; set `origin` too
+  bool without_organisations = false;
 };
 
 struct ChargeQuery {

@@ -43,6 +43,9 @@ enum class UserKind : std::uint8_t {
   by_name,   // the operator says that one name is one person here
 };
 
+// Of a person of the platform (platform_user.hpp). A newcomer has no approved organisation.
+enum class OrgRole : std::uint8_t { none, newcomer, member, administrator };
+
 // Who asks. Operators may act on everybody's jobs; readers only look.
 struct Caller {
   std::string user;
@@ -57,6 +60,8 @@ struct Caller {
   UserKind kind = UserKind::local;
   bool family_only = false;  // that run speaks for itself, its array and what it submitted
   bool sees_others = true;   // jobs that are not its own
+  OrgRole org_role = OrgRole::none;
+  bool is_suspended = false;  // a platform user, or its job, that may start and upload nothing
 };
 
 // --- Calls ----------------------------------------------------------------------------------------------------------

@@ -6,6 +6,7 @@
 #include <string>
 
 #include "hansa/types/api.hpp"
+#include "hansa/types/platform_user.hpp"
 
 namespace hansa {
 
@@ -13,7 +14,12 @@ namespace hansa {
 bool is_user_of(const Caller& caller, const std::string& user, const JobHome& home);
 // May act on this job of this site, and read its files.
 bool speaks_for(const Caller& caller, const JobId& id, const JobRequest& request);
+// Whether the caller is an administrator of that user's organisation.
+bool administers(const Caller& caller, std::string_view user);
+// Organisations' jobs are the exception: see sees_work_of.
 bool sees_every_job(const Caller& caller);
+// The jobs, charges and shares of another user of this site.
+bool sees_work_of(const Caller& caller, std::string_view user);
 bool sees_job(const Caller& caller, const JobId& id, const JobRequest& request);
 // Of a job of another origin.
 bool sees_guest(const Caller& caller, const SiteName& origin, const JobRequest& request);

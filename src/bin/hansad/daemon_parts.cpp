@@ -273,6 +273,7 @@ Status Daemon::Parts::open_gateway(const StoredState& stored) {
   options.run_files = api.get();
   image_fetcher = std::make_unique<ImageFetcher>(config, policy, *api, *volume_service);
   options.images = image_fetcher.get();
+  if (auto opened = open_platform(options); !opened) return opened;
   auto started = Gateway::listen(std::move(options), *api);
   if (!started) return started.error();
   gateway = std::move(*started);

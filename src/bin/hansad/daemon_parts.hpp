@@ -50,6 +50,8 @@ class BulkLane final : public staging::BulkSender {
   std::unique_ptr<ZmqTransport>& transport_;
 };
 
+struct PlatformParts;  // daemon_platform.cpp
+
 struct Daemon::Parts {
   Parts() = default;
   ~Parts();  // daemon.cpp: ends every thread, then destroys the members in reverse order
@@ -85,6 +87,7 @@ struct Daemon::Parts {
   std::unique_ptr<ApiService> api;
   std::unique_ptr<LoadHistory> load;
   std::unique_ptr<ImageFetcher> image_fetcher;
+  std::shared_ptr<PlatformParts> platform_parts;  // null: this site is no platform
   std::unique_ptr<Gateway> gateway;
   std::unique_ptr<SiteSystem> system;
 
@@ -102,6 +105,7 @@ struct Daemon::Parts {
   Status open_transport();
   SettleHome open_home();
   PageAccess open_page();
+  Status open_platform(GatewayOptions& options);
   Status open_gateway(const StoredState& stored);
   void run(StoredState stored, std::function<void(std::string)> on_fatal);
   void publish(const FederationEvent& event);

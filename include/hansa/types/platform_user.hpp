@@ -1,0 +1,22 @@
+// The user names of a platform's people: "org:ORGANISATION:PERSON", with ids of 8 and 16 hex digits.
+//
+// No local account has a colon in its name, and no token gets such a name. Jobs, charges and events carry the name, so
+// they stay with the organisation when a person leaves. A newcomer has the name "org::PERSON".
+#pragma once
+
+#include <string>
+#include <string_view>
+
+namespace hansa {
+
+inline constexpr std::size_t organisation_id_size = 8;
+inline constexpr std::size_t person_id_size = 16;
+
+// Without a person: what all names of the organisation begin with.
+std::string platform_user(std::string_view organisation, std::string_view person = {});
+bool is_platform_user(std::string_view user);
+// Both are empty for other users.
+std::string organisation_id_of(std::string_view user);
+std::string person_id_of(std::string_view user);
+
+}  // namespace hansa

@@ -1,0 +1,64 @@
+// The parts of the public platform, made from [platform] and handed to the gateway.
+#include "src/bin/hansad/daemon_parts.hpp"
+#include "src/identity/key_text.hpp"
+#include "src/identity/sodium.hpp"
+#include "src/platform/orgs/directory.hpp"
+#include "src/platform/store/platform_store.hpp"
+
+namespace hansa {
+
+// Each rests on those above it.
+struct PlatformParts {
+  std::unique_ptr<platform::PlatformStore> store;
+  std::unique_ptr<platform::Directory> directory;
+};
+
+namespace {
+
+std::string page_url(const SiteConfig& config) {
+  const auto& url = config.platform.url;
+  if (!url.empty() || config.http.empty()) return url.substr(0, url.find_last_not_of('/') + 1);
+  return (config.tls_certificate.empty() ? "http://" : "https://") + config.http;
+}
+
+platform::DirectoryOptions directory_options(const PlatformConfig& config, const SiteKeys& keys,
+                                             std::function<WallTime()> clock) {
+  const auto& secret = keys.identity_secret.bytes;
+  return {.key = to_hex(content_hash("people " + std::string(secret.begin(), secret.end()))),
+          .clock = std::move(clock),
+          .organisations_max = config.organisations_max,
+          .pending_max = config.pending_max,
+          .registrations_per_hour_max = config.registrations_per_hour_max,
+          .members_max = config.members_max};
+}
+
+template <class Part>
+Status keep_part(std::unique_ptr<Part>& place, Result<std::unique_ptr<Part>> opened) {
+  if (!opened) return opened.error();
+  place = std::move(*opened);
+  return success();
+}
+
+}  // namespace
+
+Status Daemon::Parts::open_platform(GatewayOptions& options) {
+  auto& access = options.platform;
+  access.url = page_url(config);
+  if (!config.platform.enabled) return success();
+  platform_parts = std::make_shared<PlatformParts>();
+  auto& parts = *platform_parts;
+  const auto now = [this] { return clock.now().wall; };
+
+  auto kept = keep_part(parts.store, platform::PlatformStore::open(config.state + "/" + platform::store_file_name));
+  if (!kept) return kept;
+
+  kept = keep_part(parts.directory,
+                   platform::Directory::open(*parts.store, directory_options(config.platform, keys, now)));
+  if (!kept) return kept;
+  access.directory = parts.directory.get();
+  access.isolating_hosts_only = config.platform.isolating_hosts_only;
+
+  return success();
+}
+
+}  // namespace hansa

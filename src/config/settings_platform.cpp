@@ -1,0 +1,39 @@
+// The keys of [platform].
+#include <algorithm>
+
+#include "src/config/setting.hpp"
+
+namespace hansa {
+
+static bool is_page_url_or_empty(std::string_view text) {
+  const auto is_plain = [](unsigned char c) { return c > ' ' && c != '#' && c != '?'; };
+  return text.empty() || ((text.starts_with("https://") || text.starts_with("http://")) && !text.ends_with("//") &&
+                          text.size() <= 256 && std::all_of(text.begin(), text.end(), is_plain));
+}
+
+std::vector<Setting> platform_settings() {
+  return {
+      switch_setting({"platform", "enabled", "Let people without a local account sign in and register organisations."},
+                     HANSA_AT(platform.enabled)),
+      text_setting(
+          {"platform", "url", "Where people open the page, for links of invitation. Empty: the address in http."},
+          HANSA_AT(platform.url), R"(an address as in "https://compute.example.org", or empty)", is_page_url_or_empty),
+
+      number_setting({"platform", "organisations_max", "The most organisations, without rejected ones."},
+                     HANSA_AT(platform.organisations_max), 1, 100'000),
+      number_setting(
+          {"platform", "pending_max", "The most registrations that wait for approval. 0 closes registration."},
+          HANSA_AT(platform.pending_max), 0, 10'000),
+      number_setting({"platform", "registrations_per_hour_max", "The most registrations of all people in an hour."},
+                     HANSA_AT(platform.registrations_per_hour_max), 1, 10'000),
+      number_setting(
+          {"platform", "members_max", "The most members of one organisation, and the most open links to it."},
+          HANSA_AT(platform.members_max), 1, 1'000),
+      switch_setting(
+          {"platform", "isolating_hosts_only",
+           "Send organisations' jobs only to sites that keep guests apart. For this site that always holds."},
+          HANSA_AT(platform.isolating_hosts_only)),
+  };
+}
+
+}  // namespace hansa

@@ -1,0 +1,24 @@
+// What the routes of the public platform need of a daemon. The parts outlive the gateway, and are null unless
+// platform.enabled is set.
+#pragma once
+
+#include <string>
+
+namespace hansa {
+
+class TemplateAccess;
+
+namespace platform {
+class Directory;
+}  // namespace platform
+
+struct PlatformAccess {
+  std::string url;  // of the page, without a slash at its end; empty: not known
+
+  platform::Directory* directory = nullptr;
+  bool isolating_hosts_only = true;
+
+  TemplateAccess* templates = nullptr;
+};
+
+}  // namespace hansa

@@ -1,0 +1,29 @@
+#include "src/platform/orgs/directory.hpp"
+
+#include "src/platform/store/platform_store.hpp"
+
+namespace hansa::platform {
+
+static constexpr const char* directory_tables = R"(
+CREATE TABLE organisations (
+  id TEXT PRIMARY KEY, name TEXT NOT NULL COLLATE NOCASE, contact TEXT NOT NULL, registry_number TEXT NOT NULL,
+  purpose TEXT NOT NULL, state INTEGER NOT NULL, reason TEXT NOT NULL, registered INTEGER NOT NULL);
+CREATE TABLE people (
+  id TEXT PRIMARY KEY, issuer TEXT NOT NULL, subject TEXT NOT NULL, name TEXT NOT NULL, since INTEGER NOT NULL,
+  organisation TEXT REFERENCES organisations ON DELETE SET NULL, is_administrator INTEGER NOT NULL DEFAULT 0,
+  UNIQUE (issuer, subject));
+CREATE INDEX people_by_organisation ON people (organisation, since);
+CREATE TABLE links (
+  id TEXT PRIMARY KEY, secret_hash TEXT NOT NULL UNIQUE, kind INTEGER NOT NULL,
+  organisation TEXT REFERENCES organisations ON DELETE CASCADE, person TEXT REFERENCES people ON DELETE CASCADE,
+  name TEXT NOT NULL, made_by TEXT REFERENCES people ON DELETE CASCADE, expires INTEGER NOT NULL);
+CREATE INDEX links_by_organisation ON links (organisation);
+CREATE TABLE recent_registrations (person TEXT NOT NULL, at INTEGER NOT NULL);
+)";
+
+Result<std::unique_ptr<Directory>> Directory::open(PlatformStore& store, DirectoryOptions options) {
+  if (auto made = store.migrate("directory", {directory_tables}); !made) return made.error();
+  return std::unique_ptr<Directory>(new Directory(store, std::move(options)));
+}
+
+}  // namespace hansa::platform

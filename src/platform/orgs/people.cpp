@@ -1,0 +1,115 @@
+// Directory: people, and their roles.
+#include <algorithm>
+
+#include "hansa/types/api.hpp"
+#include "hansa/types/platform_user.hpp"
+#include "hansa/types/utf8.hpp"
+#include "src/identity/key_text.hpp"
+#include "src/identity/sodium.hpp"
+#include "src/platform/orgs/directory.hpp"
+#include "src/platform/store/platform_store.hpp"
+
+namespace hansa::platform {
+namespace {
+
+std::vector<Person> people_where(Transaction& db, const std::string& condition, SqlValues values) {
+  const std::string select = "SELECT issuer, subject, name, id, organisation, is_administrator, since FROM people ";
+  std::vector<Person> people;
+  for (const auto& row : db.rows(select + "WHERE " + condition + " ORDER BY since, rowid", values)) {
+    const bool is_administrator = !row.text(4).empty() && row.integer(5) != 0;
+    people.push_back(
+        {{row.text(0), row.text(1), row.text(2)}, row.text(3), row.text(4), is_administrator, row.time(6)});
+  }
+  return people;
+}
+
+// A provider's name for a person may be anything, and is no reason to refuse the person.
+std::string one_short_line(const std::string& name) {
+  auto line = name.substr(0, name_bytes_max);
+  line.resize(utf8_length(line));
+  std::erase_if(line, [](unsigned char c) { return c < ' ' || c == 0x7f; });
+  return line;
+}
+
+bool is_last_administrator(Transaction& db, const Person& who) {
+  return who.is_administrator &&
+         db.number("SELECT count(*) FROM people WHERE organisation = ? AND is_administrator", {who.organisation}) == 1;
+}
+
+}  // namespace
+
+Caller caller_of_person(const std::string& id) {
+  return {.user = platform_user("", id), .org_role = OrgRole::newcomer};
+}
+
+Result<Person> Directory::sign_in(const Identity& identity) {
+  const auto both = std::to_string(identity.issuer.size()) + ' ' + identity.issuer + identity.subject;
+  const auto id = to_hex(content_hash(options_.key + '\n' + both)).substr(0, person_id_size);
+  return store_.transact([&](Transaction& db) -> Result<Person> {
+    db.run(
+        "INSERT INTO people (id, issuer, subject, name, since) VALUES (?, ?, ?, ?, ?) ON CONFLICT (issuer, subject) "
+        "DO UPDATE SET name = excluded.name WHERE excluded.name NOT IN ('', name)",
+        {id, identity.issuer, identity.subject, one_short_line(identity.name), options_.clock()});
+    db.run(
+        "DELETE FROM people WHERE id IN (SELECT id FROM people WHERE organisation IS NULL AND id != ? "
+        "ORDER BY since DESC LIMIT -1 OFFSET ?)",
+        {id, options_.newcomers_max - 1});
+    const auto found = people_where(db, "issuer = ? AND subject = ?", {identity.issuer, identity.subject});
+    if (found.empty()) return not_found(ReasonCode::member_not_found);
+    return found.front();
+  });
+}
+
+Result<Person> Directory::person(const std::string& id) const {
+  return store_.transact([&](Transaction& db) -> Result<Person> {
+    const auto found = people_where(db, "id = ?", {id});
+    if (found.empty()) return not_found(ReasonCode::member_not_found);
+    return found.front();
+  });
+}
+
+Result<std::vector<Person>> Directory::members(const std::string& organisation) const {
+  return store_.transact([&](Transaction& db) { return Result(people_where(db, "organisation = ?", {organisation})); });
+}
+
+Status Directory::set_administrator(const std::string& id, bool is_administrator) {
+  return store_.transact([&](Transaction& db) -> Status {
+    const auto who = person(id);
+    if (!who) return who.error();
+    if (!is_administrator && is_last_administrator(db, *who)) return refusal(ReasonCode::last_administrator);
+    db.run("UPDATE people SET is_administrator = ? WHERE id = ?", {is_administrator, id});
+    if (!is_administrator) db.run("DELETE FROM links WHERE made_by = ?", {id});
+    return success();
+  });
+}
+
+Status Directory::remove(const std::string& id) {
+  return store_.transact([&](Transaction& db) -> Status {
+    const auto who = person(id);
+    if (!who) return who.error();
+    if (is_last_administrator(db, *who)) return refusal(ReasonCode::last_administrator);
+    db.run("DELETE FROM people WHERE id = ?", {id});
+    return success();
+  });
+}
+
+// A job keeps its user's name and has no role. It may submit only while that user may.
+Status Directory::complete(Caller& caller) const {
+  return store_.transact([&](Transaction&) -> Status {
+    const auto who = person(person_id_of(caller.user));
+    const auto own = organisation(who ? who->organisation : "");
+    const bool is_member = own && own->was_approved();
+    caller.is_suspended = is_member && own->state == OrgState::suspended;
+    if (caller.job.number != 0) {
+      caller.is_suspended = caller.is_suspended || !is_member || own->id != organisation_id_of(caller.user);
+      return success();
+    }
+    if (!who) return refusal(ReasonCode::session_over);
+    caller.user = platform_user(is_member ? own->id : "", who->id);
+    caller.org_role = OrgRole::newcomer;
+    if (is_member) caller.org_role = who->is_administrator ? OrgRole::administrator : OrgRole::member;
+    return success();
+  });
+}
+
+}  // namespace hansa::platform

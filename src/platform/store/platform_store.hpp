@@ -1,0 +1,106 @@
+// The platform's records: one SQLite file in the state folder, in which each part of the platform has its tables.
+//
+// Any thread; transactions take turns, so keep them short. Foreign keys are enforced.
+#pragma once
+
+#include <concepts>
+#include <cstdint>
+#include <initializer_list>
+#include <memory>
+#include <mutex>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "hansa/types/result.hpp"
+#include "hansa/types/time.hpp"
+
+namespace hansa::sqlite {
+class Database;
+}
+
+namespace hansa::platform {
+
+inline constexpr const char* store_file_name = "platform.db";
+
+// What stands for a ? of a statement.
+struct SqlValue {
+  template <std::convertible_to<std::string_view> Text>
+  SqlValue(const Text& value) : text(value) {}
+  template <std::integral Number>
+  SqlValue(Number value) : number(static_cast<std::int64_t>(value)) {}
+  SqlValue(WallTime value) : number(value.unix_ms) {}
+
+  std::string_view text;
+  std::optional<std::int64_t> number;
+};
+using SqlValues = std::initializer_list<SqlValue>;
+
+// NULL reads as "" and 0.
+struct Row {
+  std::vector<std::string> columns;
+
+  const std::string& text(std::size_t column) const { return columns.at(column); }
+  std::int64_t integer(std::size_t column) const;
+  WallTime time(std::size_t column) const { return {integer(column)}; }
+};
+
+// After a statement has failed, the others do nothing and find nothing, and the transaction returns that failure.
+class Transaction {
+ public:
+  Transaction(const Transaction&) = delete;
+  Transaction& operator=(const Transaction&) = delete;
+  ~Transaction();
+
+  std::vector<Row> rows(std::string_view sql, SqlValues values = {});
+  // The first column of the first row, or 0.
+  std::int64_t number(std::string_view sql, SqlValues values = {});
+  // Returns how many rows it changed.
+  std::int64_t run(std::string_view sql, SqlValues values = {});
+
+ private:
+  friend class PlatformStore;
+  Transaction(sqlite::Database& database, std::optional<Error>& failure);
+  void execute(const char* script);
+  void check(int code);
+  Status finish(bool commits);
+
+  sqlite::Database& database_;
+  std::optional<Error>& failure_;  // shared with the transactions around this one
+  bool is_outermost_;
+  bool is_committed_ = false;
+};
+
+class PlatformStore {
+ public:
+  // Makes the file if there is none. Only its owner may read it.
+  static Result<std::unique_ptr<PlatformStore>> open(const std::string& path);
+  ~PlatformStore();
+
+  // Runs those of a part's SQL scripts that have not run yet. A release may only append to them.
+  Status migrate(std::string_view part, std::initializer_list<const char*> scripts);
+
+  // `work` takes a Transaction& and returns a Result. A value is on disk when it is returned; an error undoes the work.
+  // Transactions may nest.
+  template <class Work>
+  auto transact(Work work) -> decltype(work(std::declval<Transaction&>())) {
+    const std::lock_guard lock(mutex_);
+    Transaction transaction(*database_, failure_);
+    auto result = work(transaction);
+    if (auto finished = transaction.finish(result.ok()); !finished) return finished.error();
+    return result;
+  }
+
+  // The whole file at one moment, for a backup. A daemon may be writing to it.
+  Result<std::string> snapshot();
+
+ private:
+  explicit PlatformStore(sqlite::Database database);
+
+  std::recursive_mutex mutex_;
+  std::unique_ptr<sqlite::Database> database_;
+  std::optional<Error> failure_;
+};
+
+}  // namespace hansa::platform
