@@ -16,7 +16,6 @@ class Bills {
  public:
   // Of one site in one bill, beside its signature.
   static constexpr std::size_t acts_max = 256;
-  static constexpr std::size_t text_bytes_max = 256;
 
   // All that is referred to outlives it.
   Bills(const Context& site, ChargeLists& lists) : site_(site), lists_(lists) {}

@@ -8,18 +8,14 @@
 
 namespace hansa::billing {
 
-static constexpr std::string_view award_kind = "hansa/award/1:";
-
 Signature Booking::sign_award(const Reservation& reservation) const {
   return site_.crypto.sign(
       award_kind, to_bytes(AwardText{reservation.run, reservation.host_key, reservation.user, reservation.agreement}));
 }
 
 // Of the current store only reservations count: a host must not charge for an award that it refused.
-bool Booking::is_former_award(AwardText award) const {
-  const auto signature = std::exchange(award.agreement.signature, {});
-  return award.run.job.store != site_.store &&
-         site_.crypto.verify(award_kind, to_bytes(award), signature, site_.crypto.identity());
+bool Booking::is_former_award(const AwardText& award) const {
+  return award.run.job.store != site_.store && is_awarded_by(site_.crypto.identity(), award, site_.crypto);
 }
 
 void Booking::reopen(const SiteName& host, const OpenRun& open, Effects& out) {
@@ -43,11 +39,24 @@ ChargeRow Booking::as_written(const ChargeList& list, const SignedCharge& charge
   return {.charge = charge, .user = line.user + "@" + list.origin.value, .booked = {.amount = line.amount}};
 }
 
+Subsidy Booking::subsidy_of_own(const Charge& charge) const {
+  const auto& vouchers = budgets_.vouchers();
+  if (!charge.is_of_a_run()) return vouchers.for_correction(lists_.of_run(site_.self, charge.run), charge.amount);
+  const auto* reserved = reservations_.find(charge.run);
+  return vouchers.for_run(charge.agreement, false, charge.amount, reserved ? reserved->promised : Subsidy{});
+}
+
 void Booking::write(Now now, const ChargeList& list, const Charge& charge, Effects& out) {
-  const auto row = lists_.write(now, lists_.current(now, list), as_written(list, {.value = charge}), out);
+  write(now, list, charge, list.origin == site_.self ? subsidy_of_own(charge) : Subsidy{}, out);
+}
+
+void Booking::write(Now now, const ChargeList& list, const Charge& charge, const Subsidy& subsidy, Effects& out) {
+  auto row = as_written(list, {.value = charge});
+  row.subsidy = subsidy;
+  row = lists_.write(now, lists_.current(now, list), std::move(row), out);
   if (list.origin != site_.self) return;
   reservations_.release(charge.run, out);
-  budgets_.charge(now, charge.agreement, charge.amount, out);
+  budgets_.charge(now, charge.agreement, row, out);
   const bool is_limited = !row.budget.empty() || !charge.agreement.cost_caps.empty();
   if (is_limited && !charge.amount.is_zero()) seal(now, {row}, out);
 }
@@ -63,7 +72,6 @@ void Booking::receive(Now now, const SignedCharge& charge, Effects& out) {
   const auto payer = charge.value.is_of_a_run() ? judge_run(list, row, out) : judge_correction(now, list, row);
   row.budget = payer.budget;
   row.award_month = payer.month;
-  budgets_.charge(now, payer, row.booked.amount, out);
   if (row.fault != ChargeFault::none) {
     out.events.push_back({.kind = "charge_objected",
                           .at = now.wall,
@@ -71,7 +79,7 @@ void Booking::receive(Now now, const SignedCharge& charge, Effects& out) {
                           .site = list.host,
                           .text = std::string(word_of(row.fault))});
   }
-  lists_.keep(std::move(row), out);
+  budgets_.charge(now, payer, lists_.keep(std::move(row), out), out);
 }
 
 Agreement Booking::judge_run(const ChargeList& list, ChargeRow& row, Effects& out) {
@@ -90,6 +98,7 @@ Agreement Booking::judge_run(const ChargeList& list, ChargeRow& row, Effects& ou
   row.booked.amount = std::clamp(charge.amount, Amount{}, allowed);
   const bool as_agreed = row.booked.amount == charge.amount && charge.agreement == agreed;
   row.fault = as_agreed ? ChargeFault::none : ChargeFault::beyond_terms;
+  row.subsidy = budgets_.vouchers().for_run(agreed, true, row.booked.amount, reserved ? reserved->promised : Subsidy{});
   reservations_.release(charge.run, out);
   return agreed;
 }
@@ -117,6 +126,7 @@ Agreement Booking::judge_correction(Now now, const ChargeList& list, ChargeRow& 
   row.user = first.user;
   row.booked.amount = std::clamp(asked, Amount{}, most) - booked;
   row.fault = booked + row.booked.amount == asked ? ChargeFault::none : ChargeFault::beyond_terms;
+  row.subsidy = budgets_.vouchers().for_correction(lines, row.booked.amount);
   const auto month = row.booked.amount > Amount{} ? site_.month_at(now.wall) : first.award_month;
   return {.budget = first.budget, .month = month, .family = as_agreed ? agreed.family : 0, .cost_caps = caps};
 }
@@ -152,6 +162,9 @@ void Booking::recover(Now now, const Charge& sealed, Effects& out) {
   if (!record) return;
   if (const auto* budget = std::get_if<Budget>(&record->content)) budgets_.put(now, *budget, out);
   if (const auto* entry = std::get_if<BudgetEntry>(&record->content)) budgets_.put(now, *entry, out);
+  if (const auto* move = std::get_if<BudgetMove>(&record->content)) budgets_.put(now, *move, out);
+  if (const auto* city = std::get_if<City>(&record->content)) budgets_.vouchers().put(*city, out);
+  if (const auto* voucher = std::get_if<VoucherRecord>(&record->content)) budgets_.vouchers().put(*voucher, out);
   const auto* row = std::get_if<ChargeRow>(&record->content);
   if (row == nullptr) return;
   const auto& charge = row->charge.value;
@@ -165,7 +178,7 @@ void Booking::recover(Now now, const Charge& sealed, Effects& out) {
                         .host_key = row->kind == ListKind::host_only ? own_key : site_.peers.identity_of(row->host),
                         .origin_key = own_key,
                         .currency = row->booked.currency};
-  write({now.instant, charge.written}, list, charge, out);
+  write({now.instant, charge.written}, list, charge, budgets_.vouchers().within_cap(row->subsidy), out);
 }
 
 }  // namespace hansa::billing

@@ -1,8 +1,8 @@
 // Booking: what an origin accepts of each charge, and takes from the budget.
 //
 // A charge is kept as it came. No more is booked than the terms of its award allow, and a run is booked once.
-// What has no second party (budgets, entries, one-sided charges) goes sealed to the holders, and returns after a
-// restore.
+// What has no second party (budgets, entries, vouchers, one-sided charges) goes sealed to the holders, and returns
+// after a restore.
 #pragma once
 
 #include "protocol/billing/charge_lists.hpp"
@@ -28,7 +28,9 @@ class Booking {
   void seal(Now now, const OwnRecord& record, Effects& out);
 
  private:
-  bool is_former_award(AwardText award) const;
+  bool is_former_award(const AwardText& award) const;
+  Subsidy subsidy_of_own(const Charge& charge) const;
+  void write(Now now, const ChargeList& list, const Charge& charge, const Subsidy& subsidy, Effects& out);
   ChargeRow as_written(const ChargeList& list, const SignedCharge& charge) const;
   // Both fill in what is accepted, and return who pays.
   Agreement judge_run(const ChargeList& list, ChargeRow& row, Effects& out);

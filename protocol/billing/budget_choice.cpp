@@ -2,27 +2,54 @@
 #include "protocol/billing/job_costs.hpp"
 
 #include "hansa/types/job_rights.hpp"
+#include "protocol/billing/calls.hpp"
 
 namespace hansa::billing {
 
 namespace {
 
+// A member names a budget with or without the organisation, and can name no other's.
+const Budget* selected_for(const Budgets& budgets, const std::string& organisation, const std::string& name) {
+  const bool is_short = !organisation.empty() && organisation_of(name).empty();
+  const auto* named = is_short ? budgets.find(budget_of(organisation, name)) : budgets.selected_by(name);
+  return named && organisation_of(named->name) == organisation ? named : nullptr;
+}
+
 // A host can submit in the name of a job that it runs, so such a job has no choice.
-Result<const Budget*> inherited_budget(const Budgets& budgets, const JobHome& parent, const JobHome& home) {
-  const auto* named = budgets.selected_by(home.billing_account);
+Result<const Budget*> inherited_budget(const Budgets& budgets, const JobHome& parent, const JobRequest& request) {
+  const auto* named = selected_for(budgets, organisation_id_of(request.user), request.home->billing_account);
   if (named && named->name != parent.budget)
     return refusal({ReasonCode::budget_is_inherited, {{"budget", named->name}}});
   return budgets.find(parent.budget);
 }
 
-// A job that runs again keeps its budget.
-Result<const Budget*> named_budget(const Budgets& budgets, const JobRequest& request) {
-  const auto& home = *request.home;
+// Null for a main budget that is still untouched.
+Result<const Budget*> members_budget(const Budgets& budgets, const Caller& caller, const JobRequest& request,
+                                     const Budget* named) {
+  const auto organisation = organisation_id_of(request.user);
   const auto person = person_of(request);
-  const auto* named = budgets.selected_by(home.budget.empty() ? home.billing_account : home.budget);
+  const auto* budget = named ? named : budgets.default_of(person, organisation);
+  if (budget == nullptr) budget = budgets.find(budget_of(organisation, main_budget));
+  if (budget == nullptr || manages(caller, organisation) || budgets.is_granted(*budget, person)) return budget;
+  return refusal({ReasonCode::budget_not_granted, {{"budget", short_name_of(budget->name)}}});
+}
+
+// A job that runs again keeps its budget.
+Result<const Budget*> named_budget(const Budgets& budgets, const Caller& caller, const JobRequest& request) {
+  const auto& home = *request.home;
+  const auto organisation = organisation_id_of(request.user);
+  const auto* named = selected_for(budgets, organisation, home.budget.empty() ? home.billing_account : home.budget);
+  if (!organisation.empty()) return members_budget(budgets, caller, request, named);
+  const auto person = person_of(request);
   if (named == nullptr) return budgets.default_of(person);
   if (is_member(*named, person)) return named;
   return refusal({ReasonCode::budget_not_yours, {{"budget", named->name}, {"user", person}}});
+}
+
+// A member's job is never without a budget.
+std::string payer_of(const Budget* chosen, const std::string& organisation) {
+  if (chosen != nullptr) return chosen->name;
+  return organisation.empty() ? "" : budget_of(organisation, main_budget);
 }
 
 std::uint64_t family_of_children(const Context& site, const Origin::Job* parent) {
@@ -43,14 +70,15 @@ Result<std::vector<Reason>> choose_budget(Now now, const Billing& books, const C
                                           Shared<JobRequest>& request) {
   const auto& budgets = books.budgets;
   const auto* parent = caller.job.number == 0 ? nullptr : books.origin.find(caller.job);
-  const auto chosen = parent ? inherited_budget(budgets, *parent->record.request->home, *request->home)
-                             : named_budget(budgets, *request);
+  const auto chosen = parent ? inherited_budget(budgets, *parent->record.request->home, *request)
+                             : named_budget(budgets, caller, *request);
   if (!chosen) return chosen.error();
   const auto* budget = *chosen;
-  if (!budget && books.site.options.budget_required)
+  const auto organisation = organisation_id_of(request->user);
+  const auto name = payer_of(budget, organisation);
+  if (name.empty() && (books.site.options.budget_required || is_platform_user(request->user)))
     return refusal({ReasonCode::budget_required, {{"user", person_of(*request)}}});
   if (budget && budget->closed) return refusal({ReasonCode::budget_closed, {{"budget", budget->name}}});
-  const auto name = budget ? budget->name : "";
   const auto caps = caps_for(parent, request->home->cost_caps);
   if (!caps) return caps.error();
   if (const auto family = family_of_children(books.site, parent);
@@ -62,7 +90,8 @@ Result<std::vector<Reason>> choose_budget(Now now, const Billing& books, const C
   }
   std::vector<Reason> warnings;
   if (!budget) return warnings;
-  if (const auto& account = request->home->billing_account; !account.empty() && !budgets.selected_by(account))
+  if (const auto& account = request->home->billing_account;
+      !account.empty() && !selected_for(budgets, organisation, account))
     warnings.push_back({ReasonCode::account_not_a_budget, {{"account", account}, {"budget", name}}});
   if (const auto view = budgets.view(now, name); view.low && !caller.family_only) warnings.push_back(low_warning(view));
   return warnings;

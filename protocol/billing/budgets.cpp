@@ -11,6 +11,8 @@ void Budgets::restore(const Documents& documents, const std::function<std::set<s
                       Effects& out) {
   for (const auto& record : budget_table.load(documents)) records_[record.budget.name] = record;
   for (const auto& entry : entry_table.load(documents)) entries_[entry.budget][entry.reference] = entry;
+  for (const auto& move : move_table.load(documents)) moves_[move.organisation][move.reference] = move;
+  vouchers_.restore(documents);
   caps_.restore(documents, families, out);
   const auto kept = family_table.load(documents);
   if (kept.empty()) return;
@@ -27,6 +29,9 @@ void Budgets::restore(const Documents& documents, const std::function<std::set<s
 BudgetRecord& Budgets::record_of(const std::string& name) {
   auto& record = records_[name];
   record.budget.name = name;
+  if (!record.exists() && is_main_budget(name))
+    record.budget = {
+        .name = name, .currency = site_.options.currency, .members = {std::string(other_members)}, .created = {1}};
   return record;
 }
 
@@ -53,6 +58,19 @@ bool Budgets::put(Now now, const BudgetEntry& entry, Effects& out) {
   return true;
 }
 
+bool Budgets::put(Now now, const BudgetMove& move, Effects& out) {
+  if (!moves_[move.organisation].emplace(move.reference, move).second) return false;
+  move_table.put(move.organisation + "/" + move.reference, move, out);
+  for (const auto& [name, amount] : {std::pair(move.from, Amount{} - move.amount), std::pair(move.to, move.amount)}) {
+    auto& record = record_of(budget_of(move.organisation, name));
+    record.added += amount;
+    record.full = left(now, record, {});
+    save(now, record, out);
+  }
+  raised_.insert(budget_of(move.organisation, move.to));
+  return true;
+}
+
 void Budgets::open_month(const Agreement& agreement, Effects& out) {
   if (agreement.budget.empty()) return;
   auto& record = record_of(agreement.budget);
@@ -66,8 +84,10 @@ void Budgets::set_aside(const Agreement& agreement, Amount amount) {
   if (amount < Amount{}) raised_.insert(agreement.budget);
 }
 
-void Budgets::charge(Now now, const Agreement& agreement, Amount amount, Effects& out) {
+void Budgets::charge(Now now, const Agreement& agreement, const ChargeRow& row, Effects& out) {
+  const auto amount = row.booked.amount;
   if (amount.is_zero()) return;
+  vouchers_.book(row, out);
   if (amount < Amount{}) raised_.insert(agreement.budget);
   caps_.charge(agreement, amount, out);
   if (const auto family = agreement.family; family != 0)
@@ -75,7 +95,7 @@ void Budgets::charge(Now now, const Agreement& agreement, Amount amount, Effects
   if (agreement.budget.empty()) return;
   open_month(agreement, out);
   auto& record = record_of(agreement.budget);
-  record.months[agreement.month].charged += amount;
+  record.months[agreement.month].charged += amount - row.subsidy.amount;
   save(now, record, out);
 }
 
@@ -142,15 +162,34 @@ const Budget* Budgets::selected_by(const std::string& account) const {
   return nullptr;
 }
 
+std::vector<const Budget*> Budgets::of(const std::string& organisation) const {
+  const auto prefix = organisation.empty() ? "" : budget_of(organisation, "");
+  std::vector<const Budget*> found;
+  for (auto at = records_.lower_bound(prefix); at != records_.end() && at->first.starts_with(prefix); ++at) {
+    if (at->second.exists() && organisation_of(at->first) == organisation) found.push_back(&at->second.budget);
+  }
+  return found;
+}
+
 // A closed one counts last, but it counts: its members would else spend without a limit.
-const Budget* Budgets::default_of(const std::string& person) const {
+const Budget* Budgets::default_of(const std::string& person, const std::string& organisation) const {
   const auto rank = [](const Budget& budget) { return std::tuple(budget.closed, !budget.is_default, budget.created); };
   const Budget* best = nullptr;
-  for (const auto& [name, record] : records_) {
-    const auto& budget = record.budget;
-    if (is_member(budget, person) && (best == nullptr || rank(budget) < rank(*best))) best = &budget;
+  for (const auto* budget : of(organisation)) {
+    if (is_member(*budget, person) && (best == nullptr || rank(*budget) < rank(*best))) best = budget;
   }
   return best;
+}
+
+bool Budgets::is_granted(const Budget& budget, const std::string& person) const {
+  return is_member(budget, person) ||
+         (is_member(budget, std::string(other_members)) && !default_of(person, organisation_of(budget.name)));
+}
+
+const std::map<std::string, BudgetMove>& Budgets::moves_of(const std::string& organisation) const {
+  static const std::map<std::string, BudgetMove> none;
+  const auto found = moves_.find(organisation);
+  return found == moves_.end() ? none : found->second;
 }
 
 const std::map<std::string, BudgetEntry>& Budgets::entries_of(const std::string& name) const {

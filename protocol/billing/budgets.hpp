@@ -14,6 +14,7 @@
 #include "protocol/billing/context.hpp"
 #include "protocol/billing/cost_caps.hpp"
 #include "protocol/billing/records.hpp"
+#include "protocol/billing/vouchers.hpp"
 
 namespace hansa::billing {
 
@@ -23,15 +24,19 @@ class Budgets {
   // Families that are not among `families` have no job any more, and are dropped.
   void restore(const Documents& documents, const std::function<std::set<std::uint64_t>()>& families, Effects& out);
 
-  // --- Both are idempotent: the later settings win, and a reference counts once. False when nothing changed.
+  // --- All are idempotent: the later settings win, and a reference counts once. False when nothing changed.
   bool put(Now now, const Budget& budget, Effects& out);
   bool put(Now now, const BudgetEntry& entry, Effects& out);
+  bool put(Now now, const BudgetMove& move, Effects& out);
+  // An organisation's main budget needs no creation. It is saved with its first change.
+  void open_main(const std::string& organisation) { record_of(budget_of(organisation, main_budget)); }
 
   // Fixes the allowance of the agreement's month, before something is set aside in it.
   void open_month(const Agreement& agreement, Effects& out);
   // A negative amount releases. It is not persisted: reservations are.
   void set_aside(const Agreement& agreement, Amount amount);
-  void charge(Now now, const Agreement& agreement, Amount amount, Effects& out);
+  // Caps count all that the row books, and the budget what its voucher leaves.
+  void charge(Now now, const Agreement& agreement, const ChargeRow& row, Effects& out);
 
   // What a new run may set aside if `freed` is released first; nothing where there is no limit.
   std::optional<Amount> available(Now now, const std::string& name,
@@ -40,13 +45,20 @@ class Budgets {
   // Budgets that have more available than at the last call; the empty name stands for jobs without one.
   std::set<std::string> take_raised() { return std::exchange(raised_, {}); }
 
+  Vouchers& vouchers() { return vouchers_; }
+  const Vouchers& vouchers() const { return vouchers_; }
   CostCaps& caps() { return caps_; }
   const CostCaps& caps() const { return caps_; }
   const std::map<std::string, BudgetRecord>& all() const { return records_; }
   const Budget* find(const std::string& name) const;
   // By its name, or by one of its accounts.
   const Budget* selected_by(const std::string& account) const;
-  const Budget* default_of(const std::string& person) const;
+  // The empty name stands for the budgets that the operator keeps.
+  std::vector<const Budget*> of(const std::string& organisation) const;
+  const Budget* default_of(const std::string& person, const std::string& organisation = "") const;
+  // To a member of the budget's organisation.
+  bool is_granted(const Budget& budget, const std::string& person) const;
+  const std::map<std::string, BudgetMove>& moves_of(const std::string& organisation) const;
   const std::map<std::string, BudgetEntry>& entries_of(const std::string& name) const;
   // Without entries, runs and waiting jobs.
   BudgetView view(Now now, const std::string& name) const;
@@ -62,6 +74,7 @@ class Budgets {
   const Context& site_;
   std::map<std::string, BudgetRecord> records_;
   std::map<std::string, std::map<std::string, BudgetEntry>> entries_;  // by budget and reference
+  std::map<std::string, std::map<std::string, BudgetMove>> moves_;     // by organisation and reference
   std::map<std::string, ByMonth> set_aside_;
   struct Family {
     Amount charged;
@@ -69,6 +82,7 @@ class Budgets {
   };
   std::map<std::uint64_t, Family> families_;
   CostCaps caps_;
+  Vouchers vouchers_{site_};
   std::set<std::string> raised_;
 };
 

@@ -1,22 +1,39 @@
 #include "protocol/billing/calls.hpp"
 
-#include <algorithm>
-
-#include "hansa/types/utf8.hpp"
-
 namespace hansa::billing {
 
+template <class... Calls>
+static bool is_call_among(const BillingRequest& request) {
+  return (std::holds_alternative<Calls>(request.call) || ...);
+}
+
 bool only_reads(const BillingRequest& request) {
-  return std::holds_alternative<ListBudgets>(request.call) || std::holds_alternative<ListBills>(request.call);
+  return is_call_among<ListBudgets, ListBills, ShowBalance, ListVouchers>(request);
+}
+
+bool manages(const Caller& caller, const std::string& organisation) {
+  return caller.is_operator || (caller.org_role == OrgRole::administrator && !organisation.empty() &&
+                                organisation_id_of(caller.user) == organisation);
+}
+
+static bool may_call(const Caller& caller, const BillingRequest& request) {
+  const auto own = organisation_id_of(caller.user);
+  if (caller.is_operator || is_call_among<ListBudgets>(request)) return true;
+  if (own.empty()) return caller.reads_only && is_call_among<ListBills>(request);
+  if (const auto* call = std::get_if<ShowBalance>(&request.call)) return call->organisation == own;
+  if (const auto* call = std::get_if<SetOwnBudget>(&request.call)) return manages(caller, call->organisation);
+  if (const auto* call = std::get_if<MoveMoney>(&request.call)) return manages(caller, call->organisation);
+  return is_call_among<ListVouchers>(request) || (is_call_among<AddVoucher>(request) && manages(caller, own));
 }
 
 ApiReply answer(Now now, Billing& books, const Caller& caller, const BillingRequest& request, Effects& out) {
-  const bool may_read = std::holds_alternative<ListBudgets>(request.call) || (caller.reads_only && only_reads(request));
-  if (!caller.is_operator && !may_read) return refusal(ReasonCode::billing_operators_only);
+  if (!may_call(caller, request)) return refusal(ReasonCode::billing_operators_only);
   CallHandler handler{now, books, caller, out};
   if (auto done = std::visit(handler, request.call); !done) return done.error();
   handler.report.currency = books.site.options.currency;
   handler.report.utc_offset_minutes = books.site.options.utc_offset_minutes;
+  handler.report.month = books.site.month_at(now.wall);
+  handler.report.site_key = books.site.crypto.identity();
   return ApiAnswer{BillingAnswer{std::make_shared<const BillingReport>(std::move(handler.report))}};
 }
 
@@ -31,11 +48,17 @@ void add_problems(Now now, const Billing& books, std::vector<SiteProblem>& probl
         {.what = {ReasonCode::charges_awaited, {{"site", peer.value}}}, .since = now.wall, .is_warning = true});
 }
 
+Error no_budget(const std::string& name) {
+  return not_found({ReasonCode::budget_not_found, {{"budget", name}}});
+}
+
+Error too_many(std::string_view what, std::size_t most) {
+  return refusal({ReasonCode::billing_limit, {{"what", what}, {"most", most}}});
+}
+
 Status check_text(std::string_view field, const std::string& text) {
-  const bool is_one_line = std::none_of(text.begin(), text.end(), [](unsigned char c) { return c < ' ' || c == 0x7f; });
-  if (!text.empty() && text.size() <= Bills::text_bytes_max && is_one_line && shown_as_utf8(text) == text)
-    return success();
-  return usage_error({ReasonCode::billing_text_invalid, {{"field", field}, {"bytes", Bills::text_bytes_max}}});
+  if (is_one_line(text)) return success();
+  return usage_error({ReasonCode::billing_text_invalid, {{"field", field}, {"bytes", line_bytes_max}}});
 }
 
 Status check_amount(std::string_view field, Amount amount, Amount least, Amount most) {

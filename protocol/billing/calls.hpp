@@ -1,11 +1,14 @@
 // What people ask about budgets and bills.
 #pragma once
 
+#include "hansa/types/platform_user.hpp"
 #include "protocol/billing/billing.hpp"
 
 namespace hansa::billing {
 
 bool only_reads(const BillingRequest& request);
+// An operator, or that organisation's administrator.
+bool manages(const Caller& caller, const std::string& organisation);
 ApiReply answer(Now now, Billing& books, const Caller& caller, const BillingRequest& request, Effects& out);
 // Forked lists, and peers that a restored site waits for.
 void add_problems(Now now, const Billing& books, std::vector<SiteProblem>& problems);
@@ -32,7 +35,22 @@ struct CallHandler {
   Status operator()(const RecordPayment& call);
   Status operator()(const ListBills& call);
 
+  // calls_organisations.cpp
+  Status operator()(const ShowBalance& call);
+  Status operator()(const TopUp& call);
+  Status operator()(const SetOwnBudget& call);
+  Status operator()(const MoveMoney& call);
+
+  // calls_vouchers.cpp
+  Status operator()(const SetCity& call);
+  Status operator()(const AddVoucher& call);
+  Status operator()(const WithdrawVoucher& call);
+  Status operator()(const ListVouchers& call);
+
  private:
+  Status apply(const SetBudget& call);
+  Status enter(const AddToBudget& call);
+  Status keep(const VoucherRecord& voucher);
   Result<const Bill*> bill_to_change(const std::string& name) const;
   Result<Charge> charge_in(const Bill& bill, std::uint64_t number) const;
   Status add(const Bill& bill, BillAct act);
@@ -40,6 +58,8 @@ struct CallHandler {
   Status show_repeated(const Bill& bill);
 };
 
+Error no_budget(const std::string& name);
+Error too_many(std::string_view what, std::size_t most);
 // One line of 1 to 256 bytes.
 Status check_text(std::string_view field, const std::string& text);
 Status check_amount(std::string_view field, Amount amount, Amount least, Amount most);

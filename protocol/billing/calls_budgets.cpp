@@ -16,12 +16,8 @@ constexpr std::size_t budget_entries_max = 10'000;
 constexpr std::size_t budget_name_bytes_max = 64;
 constexpr std::size_t runs_shown_max = 1'000;
 
-Error no_budget(const std::string& name) {
-  return not_found({ReasonCode::budget_not_found, {{"budget", name}}});
-}
-
-Error too_many(std::string_view what, std::size_t most) {
-  return refusal({ReasonCode::billing_limit, {{"what", what}, {"most", most}}});
+Error kept_by_organisation(const std::string& name) {
+  return refusal({ReasonCode::budget_of_organisation, {{"budget", name}}});
 }
 
 // Letters of any script.
@@ -42,6 +38,12 @@ Status check_budget(const Budgets& budgets, const Budget& budget) {
   for (const auto& member : budget.members) {
     if (member.size() > member_bytes_max || !check_text("members", member))
       return usage_error({ReasonCode::billing_text_invalid, {{"field", "members"}, {"bytes", member_bytes_max}}});
+  }
+  if (!organisation_of(budget.name).empty()) {
+    const auto name = short_name_of(budget.name);
+    if (budget.name.size() <= budget_name_bytes_max) return check_budget_name(name);
+    const auto most = budget_name_bytes_max - (budget.name.size() - name.size());
+    return usage_error({ReasonCode::billing_text_invalid, {{"field", "name"}, {"bytes", most}}});
   }
   auto names = budget.accounts;
   names.push_back(budget.name);
@@ -66,6 +68,14 @@ Budget with_changes(Budget budget, const SetBudget& call, WallTime now) {
   return budget;
 }
 
+bool sees_budget(const Budgets& budgets, const Caller& caller, const Budget& budget) {
+  const auto organisation = organisation_of(budget.name);
+  if (manages(caller, organisation)) return true;
+  if (organisation != organisation_id_of(caller.user)) return false;
+  if (!organisation.empty()) return budgets.is_granted(budget, person_of(caller));
+  return caller.reads_only || is_member(budget, person_of(caller));
+}
+
 void add_details(const Billing& books, BudgetView& view) {
   for (const auto& [reference, entry] : books.budgets.entries_of(view.budget.name)) view.entries.push_back(entry);
   std::stable_sort(view.entries.begin(), view.entries.end(), [](const auto& a, const auto& b) { return a.at < b.at; });
@@ -79,20 +89,33 @@ void add_details(const Billing& books, BudgetView& view) {
 }  // namespace
 
 Status CallHandler::operator()(const SetBudget& call) {
+  if (!organisation_of(call.name).empty())
+    return call.create ? check_budget_name(call.name) : kept_by_organisation(call.name);
+  if (call.create && books.budgets.of("").size() >= budgets_max) return too_many("budgets", budgets_max);
+  if (auto done = apply(call); !done) return done;
+  return (*this)(ListBudgets{call.name});
+}
+
+Status CallHandler::apply(const SetBudget& call) {
   const auto* known = books.budgets.find(call.name);
   if (!known && !call.create) return no_budget(call.name);
   if (known && call.create) return refusal({ReasonCode::budget_exists, {{"name", call.name}, {"budget", call.name}}});
-  if (!known && books.budgets.all().size() >= budgets_max) return too_many("budgets", budgets_max);
   const Budget fresh{.name = call.name, .currency = books.site.options.currency, .created = now.wall};
   const auto budget = with_changes(known ? *known : fresh, call, now.wall);
   if (auto valid = check_budget(books.budgets, budget); !valid) return valid;
   books.budgets.put(now, budget, out);
   books.booking.seal(now, {budget}, out);
-  return (*this)(ListBudgets{call.name});
+  return success();
 }
 
 Status CallHandler::operator()(const AddToBudget& call) {
   if (!books.budgets.find(call.name)) return no_budget(call.name);
+  if (!organisation_of(call.name).empty()) return kept_by_organisation(call.name);
+  if (auto added = enter(call); !added) return added;
+  return (*this)(ListBudgets{call.name});
+}
+
+Status CallHandler::enter(const AddToBudget& call) {
   if (auto valid = check_text("reference", call.reference); !valid) return valid;
   if (auto valid = check_amount("amount", call.amount, Amount{} - amount_max, amount_max); !valid) return valid;
   const auto& entries = books.budgets.entries_of(call.name);
@@ -104,7 +127,7 @@ Status CallHandler::operator()(const AddToBudget& call) {
   const BudgetEntry entry{call.name, call.reference, call.amount, caller.user, now.wall};
   report.repeated = !books.budgets.put(now, entry, out);
   if (!report.repeated) books.booking.seal(now, {entry}, out);
-  return (*this)(ListBudgets{call.name});
+  return success();
 }
 
 // The terms are kept: a charge that comes after all is still booked.
@@ -119,6 +142,7 @@ Status CallHandler::operator()(const WriteOff& call) {
     if (each.agreement.budget != call.name || !is_named(run.job) || !books.reservations.is_given_up(each)) continue;
     auto rest = each;
     report.written_off += std::exchange(rest.amount, {});
+    rest.promised = {};
     books.reservations.put(rest, out);
   }
   return (*this)(ListBudgets{call.name});
@@ -128,10 +152,11 @@ Status CallHandler::operator()(const WriteOff& call) {
 Status CallHandler::operator()(const ListBudgets& call) {
   for (const auto& [name, record] : books.budgets.all()) {
     if (!record.exists() || (!call.name.empty() && name != call.name) || caller.family_only) continue;
-    if (!caller.is_operator && !caller.reads_only && !is_member(record.budget, person_of(caller))) continue;
+    if (!sees_budget(books.budgets, caller, record.budget)) continue;
     auto& view = report.budgets.emplace_back(books.budgets.view(now, name));
     view.jobs_waiting = books.funding.waiting_for(name);
     if (!call.name.empty()) add_details(books, view);
+    if (is_platform_user(caller.user) && !manages(caller, organisation_of(name))) view.entries.clear();
     if (!sees_every_job(caller))
       std::erase_if(view.runs, [this](const auto& run) { return run.user != person_of(caller); });
   }

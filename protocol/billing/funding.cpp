@@ -26,6 +26,14 @@ Terms Funding::terms_of(const JobRequest& request, const HomeOffer& offer) const
           .pool = offer.pool.substr(0, name_bytes_max)};
 }
 
+Subsidy Funding::subsidy_for(Now now, const JobRequest& request, const HomeOffer& offer) const {
+  if (organisation_of(request.home->budget).empty()) return {};
+  const Agreement agreement{
+      .terms = terms_of(request, offer), .budget = request.home->budget, .month = site_.month_at(now.wall)};
+  const bool is_billed = !offer.site.empty() && offer.site != site_.self && offer.terms->exists();
+  return budgets_.vouchers().for_run(agreement, is_billed, agreement.terms.most());
+}
+
 std::optional<Reason> Funding::why_not_taken(Now now, const JobRequest& request, const std::vector<JobId>& jobs,
                                              const HomeOffer& bid) {
   const auto& terms = *bid.terms;
@@ -47,8 +55,9 @@ std::optional<Reason> Funding::why_not_taken(Now now, const JobRequest& request,
 bool Funding::is_blocked(const std::string& budget) const {
   if (budget.empty()) return false;
   const auto* found = budgets_.find(budget);
-  return !recovery_.is_complete() || found == nullptr || found->closed ||
-         !currencies_match(found->currency, site_.options.currency);
+  if (!recovery_.is_complete()) return true;
+  if (found == nullptr) return !is_main_budget(budget);
+  return found->closed || !currencies_match(found->currency, site_.options.currency);
 }
 
 // After a restore, what a job has spent is known only when all hosts have answered.
@@ -60,10 +69,10 @@ std::optional<Amount> Funding::left_by_caps(const JobRecord& job) const {
   return budgets_.caps().available(caps_of(job), reservations_.passed_on_by(job));
 }
 
-Amount Funding::available_to(Now now, const JobRecord& job) const {
+Amount Funding::available_to(Now now, const JobRecord& job, Amount voucher_part) const {
   const auto& home = *job.request->home;
   const auto freed = reservations_.passed_on_by(job);
-  return std::min({budgets_.available(now, home.budget, freed).value_or(amount_max),
+  return std::min({budgets_.available(now, home.budget, freed).value_or(amount_max) + voucher_part,
                    budgets_.available_to_family(home.family, freed).value_or(amount_max),
                    left_by_caps(job).value_or(amount_max)});
 }
@@ -71,7 +80,7 @@ Amount Funding::available_to(Now now, const JobRecord& job) const {
 bool Funding::may_ask(Now now, const JobId& id) {
   const auto& job = origin_.find(id)->record;
   if (!is_blocked(*job.request->home)) return true;
-  wait(now, job, {}, {});
+  wait(now, job, {}, {}, {});
   return false;
 }
 
@@ -80,8 +89,11 @@ bool Funding::covers(Now now, const JobId& id, const HomeOffer& offer) {
   if (job == nullptr || !is_limited(*job->record.request)) return job != nullptr;
   if (!may_ask(now, id)) return false;
   const auto terms = terms_of(*job->record.request, offer);
-  const bool is_covered = terms.most() <= std::max(available_to(now, job->record), Amount{});
-  is_covered ? end_wait(id) : wait(now, job->record, offer.site, terms);
+  // Moves and the caps of families count what is set aside, so these jobs need all of it in their budget.
+  const bool needs_all = std::holds_alternative<Delegated>(job->record.state) || job->record.request->home->family != 0;
+  const auto part = needs_all ? Amount{} : subsidy_for(now, *job->record.request, offer).amount;
+  const bool is_covered = terms.most() <= std::max(available_to(now, job->record, part), Amount{});
+  is_covered ? end_wait(id) : wait(now, job->record, offer.site, terms, terms.most() - part);
   return is_covered;
 }
 
@@ -92,6 +104,18 @@ Agreement Funding::agreement_on(Now now, const JobRecord& job, const HomeOffer& 
           .month = site_.month_at(now.wall),
           .family = request.home->family,
           .cost_caps = caps_of(job)};
+}
+
+// A voucher promises only what the budget lacks. Limits are over-stated, and a promise keeps the cap from other runs.
+void Funding::promise_the_rest(Now now, Subsidy subsidy, Reservation& reservation) const {
+  if (subsidy.amount.is_zero()) return;
+  std::vector<const Reservation*> replaced;
+  if (const auto* kept = reservations_.find(reservation.run)) replaced.push_back(kept);
+  const auto available = budgets_.available(now, reservation.agreement.budget, replaced).value_or(amount_max);
+  if (reservation.amount <= available) return;
+  subsidy.amount = std::min(subsidy.amount, reservation.amount - available);
+  reservation.amount -= subsidy.amount;
+  reservation.promised = std::move(subsidy);
 }
 
 // A run at home has its terms in its own record, so without a limit it needs no reservation.
@@ -113,6 +137,7 @@ Shared<Agreement> Funding::award(Now now, const JobId& id, const HomeOffer& offe
     reservation.host_store = away->host_store;
     if (offer.terms->exists()) reservation.agreement.signature = booking_.sign_award(reservation);
   }
+  promise_the_rest(now, subsidy_for(now, *job.request, offer), reservation);
   reservations_.awarded(reservation, out);
   return last_;
 }

@@ -30,6 +30,8 @@ class Funding {
 
   // For a bid without terms they are made from its price.
   Terms terms_of(const JobRequest& request, const HomeOffer& offer) const;
+  // What a voucher would pay of the most that the offer can cost.
+  Subsidy subsidy_for(Now now, const JobRequest& request, const HomeOffer& offer) const;
   // Why a bid loses whatever its score. `jobs` is empty for a quote.
   std::optional<Reason> why_not_taken(Now now, const JobRequest& request, const std::vector<JobId>& jobs,
                                       const HomeOffer& bid);
@@ -59,14 +61,17 @@ class Funding {
     std::string budget;
     SiteName site;
     Terms terms;
+    Amount needed;  // of the budget: the most that it can cost, less what a voucher can promise
   };
 
   bool is_blocked(const std::string& budget) const;
   bool is_blocked(const JobHome& home) const;
   std::optional<Amount> left_by_caps(const JobRecord& job) const;
-  Amount available_to(Now now, const JobRecord& job) const;
+  // A voucher's part adds to the budget, but to no cap.
+  Amount available_to(Now now, const JobRecord& job, Amount voucher_part) const;
+  void promise_the_rest(Now now, Subsidy subsidy, Reservation& reservation) const;
   Agreement agreement_on(Now now, const JobRecord& job, const HomeOffer& offer) const;
-  void wait(Now now, const JobRecord& job, const SiteName& site, const Terms& terms);
+  void wait(Now now, const JobRecord& job, const SiteName& site, const Terms& terms, Amount needed);
   void end_wait(const JobId& id);
   void wake_covered(Now now, const std::string& budget, std::vector<JobId>& woken) const;
 

@@ -23,7 +23,7 @@ std::string time_option(Duration time) {
 
 }  // namespace
 
-void Funding::wait(Now now, const JobRecord& job, const SiteName& site, const Terms& terms) {
+void Funding::wait(Now now, const JobRecord& job, const SiteName& site, const Terms& terms, Amount needed) {
   if (!origin_.is_placeable(job.id)) return;
   if (waits_.empty()) {
     look_at_ = now.instant + look_at_waits_every;
@@ -31,16 +31,16 @@ void Funding::wait(Now now, const JobRecord& job, const SiteName& site, const Te
   }
   if (const auto known = waits_.find(job.id); known != waits_.end()) {
     const auto& cheapest = known->second;
-    if (cheapest.terms.exists() && cheapest.site != site && cheapest.terms.most() <= terms.most()) return;
+    if (cheapest.terms.exists() && cheapest.site != site && cheapest.needed <= needed) return;
   }
   end_wait(job.id);
   const auto& budget = job.request->home->budget;
-  waits_[job.id] = {budget, site, terms};
-  lines_[budget].emplace(terms.most(), job.id);
+  waits_[job.id] = {budget, site, terms, needed};
+  lines_[budget].emplace(needed, job.id);
 }
 
 void Funding::end_wait(const JobId& id) {
-  if (const auto over = waits_.extract(id)) lines_[over.mapped().budget].erase({over.mapped().terms.most(), id});
+  if (const auto over = waits_.extract(id)) lines_[over.mapped().budget].erase({over.mapped().needed, id});
 }
 
 void Funding::follow(const JobId& id) {
@@ -52,18 +52,20 @@ void Funding::wake_covered(Now now, const std::string& budget, std::vector<JobId
   const auto line = lines_.find(budget);
   if (line == lines_.end() || is_blocked(budget)) return;
   auto left = std::max(budgets_.available(now, budget).value_or(amount_max), Amount{});
-  for (const auto& [most, id] : line->second) {
-    if (most > left) return;
+  for (const auto& [needed, id] : line->second) {
+    if (needed > left) return;
+    const auto most = waits_.at(id).terms.most();
     const auto* job = origin_.find(id);
     if (job != nullptr && is_blocked(*job->record.request->home)) continue;
-    if (job != nullptr && most > std::max(available_to(now, job->record), Amount{})) continue;
-    left -= most;
+    if (job != nullptr && most > std::max(available_to(now, job->record, most - needed), Amount{})) continue;
+    left -= needed;
     woken.push_back(id);
   }
 }
 
 std::vector<JobId> Funding::take_woken(Now now, bool all) {
   auto raised = budgets_.take_raised();
+  all = budgets_.vouchers().take_changed() || all;
   std::vector<JobId> woken;
   if (waits_.empty()) return woken;
   if (now.instant >= look_at_) {
@@ -91,8 +93,9 @@ void Funding::explain(Now now, JobView& view) const {
   const auto found = waits_.find(view.id);
   const auto* job = origin_.find(view.id);
   if (found == waits_.end() || job == nullptr) return;
-  const auto& [budget, site, terms] = found->second;
-  const auto available = available_to(now, job->record);
+  const auto& [budget, site, terms, needed] = found->second;
+  const auto voucher_part = terms.most() - needed;
+  const auto available = available_to(now, job->record, voucher_part);
   const bool blocked = is_blocked(*job->record.request->home);
   if (!blocked && terms.most() <= available) return;
   view.reason = {ReasonCode::budget, {{"budget", budget}}};
@@ -105,16 +108,17 @@ void Funding::explain(Now now, JobView& view) const {
   }
   const auto& currency = site_.or_own(terms.price.currency);
   const auto missing = terms.most() - available;
-  const bool is_capped = available < budgets_.available(now, budget).value_or(amount_max);
+  const bool is_capped = available < budgets_.available(now, budget).value_or(amount_max) + voucher_part;
   const bool by_max_cost = left_by_caps(job->record) == available;
   if (is_capped) view.reason = by_max_cost ? ReasonCode::max_cost : ReasonCode::descendants_cost;
   const auto next_if_capped = by_max_cost ? ReasonCode::next_max_cost : ReasonCode::next_descendants_cost;
   view.reason.values.emplace_back("missing", format_amount(missing));
-  view.next = {is_capped ? next_if_capped : ReasonCode::next_budget,
+  const auto next_if_short = organisation_of(budget).empty() ? ReasonCode::next_budget : ReasonCode::next_top_up;
+  view.next = {is_capped ? next_if_capped : next_if_short,
                {{"budget", budget},
-                {"most", format_money({terms.most(), currency})},
+                {"most", format_money({is_capped ? terms.most() : needed, currency})},
                 {"missing", format_money({missing, currency})}}};
-  if (const auto time = time_covered(terms, available); time > Duration{0})
+  if (const auto time = time_covered(terms, available_to(now, job->record, {})); time > Duration{0})
     view.next.add({ReasonCode::next_shorter_time, {{"time", time_option(time)}}});
 }
 

@@ -16,6 +16,7 @@ void add_charges(const Billing& books, const JobView& view, const JobId& id, Job
     const auto& charge = row.charge.value;
     if (charge.run.job.store != id.store && charge.started < view.submitted) continue;
     cost.charged += row.booked.amount;
+    cost.voucher_part += row.subsidy.amount;
     if (!charge.is_of_a_run()) continue;
     ++cost.runs_charged;
     cost.terms.price.currency = row.booked.currency;
@@ -76,8 +77,10 @@ void add_cost(Now now, const Billing& books, JobView& view) {
 }
 
 // An award passes over offers that the budget or --max-cost does not cover, and takes the best of the others.
-void choose_covered(Quote& quote, Amount available) {
+void choose_covered(Quote& quote) {
   const auto is_covered = [&](const QuoteLine& line) {
+    const auto available = std::min(quote.budget.empty() ? amount_max : quote.available.amount + line.voucher_part,
+                                    quote.max_cost.value_or(amount_max));
     return line.offers && line.terms.most() <= std::max(available, Amount{});
   };
   auto& lines = quote.lines;
@@ -108,12 +111,14 @@ void add_costs(Now now, const Billing& books, const JobRequest& request, Quote& 
   if (quote.max_cost) available = std::min(*quote.max_cost, available.value_or(amount_max));
   for (auto& line : quote.lines) {
     if (!line.offers) continue;
-    line.terms = books.funding.terms_of(
-        request, {.site = line.site, .pool = line.pool, .price_per_hour = line.price_per_hour, .terms = line.terms});
+    const HomeOffer offer{
+        .site = line.site, .pool = line.pool, .price_per_hour = line.price_per_hour, .terms = line.terms};
+    line.terms = books.funding.terms_of(request, offer);
+    line.voucher_part = books.funding.subsidy_for(now, request, offer).amount;
     line.terms.price.currency = books.site.or_own(line.terms.price.currency);
     if (available) line.time_covered = time_covered(line.terms, *available);
   }
-  if (available) choose_covered(quote, *available);
+  if (available) choose_covered(quote);
 }
 
 }  // namespace hansa::billing

@@ -96,7 +96,7 @@ void ListSync::step(Now now, const SiteName& from, const AskCharges& message, Ef
 void ListSync::step(Now now, const SiteName& from, const ChargesAck& message, Effects& out) {
   if (message.open.size() > open_runs_max) return;
   auto& peer = peers_[from];
-  if (message.legal_name.size() <= 4 * Bills::text_bytes_max) peer.legal_name = message.legal_name;
+  if (message.legal_name.size() <= 4 * line_bytes_max) peer.legal_name = message.legal_name;
   compare(now, from, message.heads, std::exchange(peer.asked, false), out);
   if (recovery_.awaits(from)) {
     for (const auto& open : message.open) booking_.reopen(from, open, out);

@@ -3,7 +3,9 @@
 #include <algorithm>
 #include <array>
 #include <set>
+#include <utility>
 
+#include "hansa/types/utf8.hpp"
 #include "protocol/billing/codec.hpp"
 
 namespace hansa::billing {
@@ -15,6 +17,16 @@ bool is_allowed(const BillAct& act, const ChargeList& list) {
 }
 
 }  // namespace
+
+bool is_awarded_by(const IdentityKey& origin, AwardText award, const Signatures& crypto) {
+  const auto signature = std::exchange(award.agreement.signature, {});
+  return crypto.verify(award_kind, to_bytes(award), signature, origin);
+}
+
+bool is_one_line(const std::string& text) {
+  const bool is_plain = std::none_of(text.begin(), text.end(), [](unsigned char c) { return c < ' ' || c == 0x7f; });
+  return !text.empty() && text.size() <= line_bytes_max && is_plain && shown_as_utf8(text) == text;
+}
 
 ListId id_of(const ChargeList& list, const Signatures& crypto) {
   ListId id;

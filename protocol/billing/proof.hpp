@@ -9,9 +9,27 @@
 
 namespace hansa::billing {
 
+inline constexpr std::string_view award_kind = "hansa/award/1:";
 inline constexpr std::string_view charge_kind = "hansa/charge/1:";
 inline constexpr std::string_view bill_kind = "hansa/bill/1:";
 inline constexpr std::string_view bill_act_kind = "hansa/bill-act/1:";
+
+// What an origin signs with an award. After a restore it knows its own awards by this.
+struct AwardText {
+  RunKey run;
+  IdentityKey host_key;
+  std::string user;
+  Agreement agreement;  // without the signature
+
+  HANSA_FIELDS(run, host_key, user, agreement)
+};
+
+// `award` still holds its signature.
+bool is_awarded_by(const IdentityKey& origin, AwardText award, const Signatures& crypto);
+
+inline constexpr std::size_t line_bytes_max = 256;
+// UTF-8 without control characters, of 1 to line_bytes_max bytes.
+bool is_one_line(const std::string& text);
 
 ListId id_of(const ChargeList& list, const Signatures& crypto);
 std::string name_of(const Bill& bill, const Signatures& crypto);

@@ -9,6 +9,7 @@
 #include "hansa/invariant.hpp"
 #include "hansa/types/billing_api.hpp"
 #include "protocol/billing/codec.hpp"
+#include "protocol/billing/proof.hpp"
 #include "protocol/effects.hpp"
 
 namespace hansa::billing {
@@ -55,11 +56,13 @@ struct Reservation {
   StoreId host_store;
   std::string user;
   Agreement agreement;
-  Amount amount;  // set aside; zero once written off
+  Amount amount;       // set aside; zero once written off
+  Subsidy promised{};  // by a voucher, where the budget alone does not cover the run
 
+  std::size_t unused_last_fields() const { return promised.voucher.empty() ? 1 : 0; }
   bool is_shared() const { return !agreement.signature.is_zero(); }
 
-  HANSA_FIELDS(run, host, host_key, host_store, user, agreement, amount)
+  HANSA_FIELDS(run, host, host_key, host_store, user, agreement, amount, promised)
 };
 
 // What the descendants of a job were charged; under a --max-cost, the job itself too.
@@ -88,19 +91,9 @@ struct RecoveryRecord {
   HANSA_FIELDS(store, heard, complete)
 };
 
-// What an origin signs with an award. After a restore it knows its own awards by this.
-struct AwardText {
-  RunKey run;
-  IdentityKey host_key;
-  std::string user;
-  Agreement agreement;  // without the signature
-
-  HANSA_FIELDS(run, host_key, user, agreement)
-};
-
 // What no second site has, and holders therefore keep sealed.
 struct OwnRecord {
-  std::variant<Budget, BudgetEntry, ChargeRow> content;
+  std::variant<Budget, BudgetEntry, ChargeRow, BudgetMove, City, VoucherRecord> content;
 
   HANSA_FIELDS(content)
 };
@@ -133,6 +126,9 @@ struct Table {
 inline constexpr Table<ListRecord> list_table{"billing/list/"};
 inline constexpr Table<BudgetRecord> budget_table{"billing/budget/"};
 inline constexpr Table<BudgetEntry> entry_table{"billing/entry/"};
+inline constexpr Table<BudgetMove> move_table{"billing/move/"};
+inline constexpr Table<City> city_table{"billing/city/"};
+inline constexpr Table<VoucherRecord> voucher_table{"billing/voucher/"};
 inline constexpr Table<Reservation> reservation_table{"billing/reservation/"};
 inline constexpr Table<FamilyRecord> family_table{"billing/family/"};
 inline constexpr Table<FamilyRecord> cap_table{"billing/cap/"};

@@ -12,6 +12,7 @@ void Reservations::restore(const Documents& documents, Effects& out) {
     all_[each.run] = each;
     budgets_.set_aside(each.agreement, each.amount);
     budgets_.caps().hold(each);
+    budgets_.vouchers().promise(each.promised);
     const auto* job = origin_.find(each.run.job);
     if (job && job->record.epoch == each.run.epoch && std::holds_alternative<Awarding>(job->record.state))
       unconfirmed_.insert(each.run);
@@ -23,7 +24,9 @@ void Reservations::put(const Reservation& reservation, Effects& out) {
   auto& kept = all_[reservation.run];
   budgets_.set_aside(kept.agreement, Amount{} - kept.amount);
   budgets_.caps().release(kept);
+  budgets_.vouchers().release(kept.promised);
   kept = reservation;
+  budgets_.vouchers().promise(kept.promised);
   budgets_.caps().hold(kept);
   budgets_.open_month(kept.agreement, out);
   budgets_.set_aside(kept.agreement, kept.amount);
@@ -40,6 +43,7 @@ void Reservations::release(const RunKey& run, Effects& out) {
   if (!gone) return;
   budgets_.set_aside(gone.mapped().agreement, Amount{} - gone.mapped().amount);
   budgets_.caps().release(gone.mapped());
+  budgets_.vouchers().release(gone.mapped().promised);
   unconfirmed_.erase(run);
   given_up_.erase(run);
   reservation_table.drop(file_name(run), out);

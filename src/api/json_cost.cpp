@@ -11,6 +11,12 @@ static double whole_units(MicroUnits units) {
   return static_cast<double>(units) / one_million;
 }
 
+static void add_parts(Amount whole, Amount voucher_part, nlohmann::ordered_json& shown) {
+  if (voucher_part.is_zero()) return;
+  shown["voucher_part"] = format_amount(voucher_part);
+  shown["own_part"] = format_amount(whole - voucher_part);
+}
+
 nlohmann::ordered_json cost_json(const JobView& job) {
   const auto& cost = *job.cost;
   const auto& budget = job.request->home->budget;
@@ -18,17 +24,19 @@ nlohmann::ordered_json cost_json(const JobView& job) {
   const auto agreed = [&](Amount amount) {
     return cost.terms.exists() ? nlohmann::ordered_json(format_amount(amount)) : nlohmann::ordered_json();
   };
-  return {{"amount", format_amount(cost.charged + cost.running)},
-          {"currency", cost.currency},
-          {"budget", budget},
-          {"charged", format_amount(cost.charged)},
-          {"running", format_amount(cost.running)},
-          {"set_aside", format_amount(cost.set_aside)},
-          {"unit_price", agreed(cost.terms.price.amount)},
-          {"at_most", agreed(cost.terms.most())},
-          {"billed_units", whole_units(cost.billed_units)},
-          {"billed_s", seconds(cost.billed_time)},
-          {"runs_charged", cost.runs_charged}};
+  nlohmann::ordered_json shown{{"amount", format_amount(cost.charged + cost.running)},
+                               {"currency", cost.currency},
+                               {"budget", budget},
+                               {"charged", format_amount(cost.charged)},
+                               {"running", format_amount(cost.running)},
+                               {"set_aside", format_amount(cost.set_aside)},
+                               {"unit_price", agreed(cost.terms.price.amount)},
+                               {"at_most", agreed(cost.terms.most())},
+                               {"billed_units", whole_units(cost.billed_units)},
+                               {"billed_s", seconds(cost.billed_time)},
+                               {"runs_charged", cost.runs_charged}};
+  add_parts(cost.charged, cost.voucher_part, shown);
+  return shown;
 }
 
 static void add_figures(const QuoteLine& offer, nlohmann::ordered_json& line) {
@@ -58,7 +66,9 @@ nlohmann::ordered_json with_costs(nlohmann::ordered_json answer, const Quote& qu
     line["unit_price"] = format_amount(terms.price.amount);
     line["billed_units"] = whole_units(terms.units);
     line["at_most"] = format_amount(terms.most());
-    if (!quote.budget.empty()) line["left"] = format_amount(available.amount - terms.most());
+    const auto voucher_part = quote.lines[i].voucher_part;
+    add_parts(terms.most(), voucher_part, line);
+    if (!quote.budget.empty()) line["left"] = format_amount(available.amount + voucher_part - terms.most());
     if (quote.max_cost) line["above_max_cost"] = terms.most() > std::max(*quote.max_cost, Amount{});
     if (const auto covered = quote.lines[i].time_covered) line["time_covered_s"] = seconds(*covered);
   }

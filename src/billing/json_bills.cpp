@@ -145,6 +145,9 @@ ordered_json charge_json(const ChargeRow& row) {
   charge["currency"] = row.booked.currency;
   charge["month"] = format_month(row.month);
   charge["booked"] = format_amount(row.booked.amount);
+  charge["voucher"] = row.subsidy.voucher;
+  charge["voucher_part"] = format_amount(row.subsidy.amount);
+  charge["own_part"] = format_amount(row.booked.amount - row.subsidy.amount);
   charge["fault"] = word_of(row.fault);
   charge["one_sided"] = row.kind != ListKind::shared;
   return charge;

@@ -7,12 +7,14 @@
 namespace hansa {
 
 class ChargeReader;
+class Signatures;
 
 struct BillingAccess {
   const ChargeReader* charges = nullptr;  // outlives the gateway; null: this daemon keeps none
   std::string legal_name;
   std::int32_t utc_offset_minutes = 0;
   bool in_metrics = false;
+  const Signatures* signatures = nullptr;  // signs claims; outlives the gateway
 };
 
 }  // namespace hansa

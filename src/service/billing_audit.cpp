@@ -1,6 +1,7 @@
 #include "src/service/billing_audit.hpp"
 
 #include "hansa/types/billing_api.hpp"
+#include "protocol/billing/voucher_rules.hpp"
 
 namespace hansa {
 namespace {
@@ -57,6 +58,31 @@ struct BillingActs {
     return note("bill-paid", call.bill,
                 (call.amount ? format_amount(*call.amount) : "all that is open") + ", reference " + call.reference);
   }
+  Note operator()(const TopUp& call) const {
+    return note("top-up", call.organisation, format_amount(call.amount) + ", reference " + call.reference);
+  }
+  Note operator()(const SetOwnBudget& call) const {
+    return (*this)(SetBudget{.name = billing::budget_of(call.organisation, call.name),
+                             .create = call.create,
+                             .members = call.members,
+                             .closed = call.closed});
+  }
+  Note operator()(const MoveMoney& call) const {
+    return note("budget-move", call.organisation,
+                format_amount(call.amount) + " from " + call.from + " to " + call.to + ", reference " + call.reference);
+  }
+  Note operator()(const SetCity& call) const {
+    return note(call.city.trusted ? "city-trust" : "city-distrust", to_hex(call.city.key), call.city.name);
+  }
+  Note operator()(const AddVoucher& call) const {
+    const auto& voucher = call.voucher.value;
+    return note(
+        "voucher-add", voucher.organisation,
+        billing::format_percent(voucher) + " % up to " + format_money(voucher.cap) + " a year, by " + voucher.city);
+  }
+  Note operator()(const WithdrawVoucher& call) const { return note("voucher-withdraw", call.id, ""); }
+  Note operator()(const ShowBalance&) const { return std::nullopt; }
+  Note operator()(const ListVouchers&) const { return std::nullopt; }
   Note operator()(const ListBudgets&) const { return std::nullopt; }
   Note operator()(const ListBills&) const { return std::nullopt; }
 };

@@ -278,6 +278,7 @@ struct QuoteLine {
   std::optional<Duration> time_covered{};  // the longest time limit that the budget and --max-cost cover there
   OfferFigures figures{};
   std::uint32_t rank = 0;  // 1: placement takes it first; 0: no offer
+  Amount voucher_part{};   // of the most that it can cost
 };
 struct Quote {
   std::vector<QuoteLine> lines;

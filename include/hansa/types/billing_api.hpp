@@ -1,5 +1,5 @@
-// What users may ask about budgets and bills, and what they are told. All but ListBudgets are for operators; readers
-// may also list bills.
+// What users may ask about budgets, bills and vouchers, and what they are told. protocol/billing/calls.cpp says who may
+// make which call.
 #pragma once
 
 #include <cstdint>
@@ -11,6 +11,7 @@
 
 #include "hansa/types/api.hpp"
 #include "hansa/types/charges.hpp"
+#include "hansa/types/vouchers.hpp"
 
 namespace hansa {
 
@@ -152,9 +153,72 @@ struct CreditView {
   std::optional<Amount> limit;
 };
 
+// --- Organisations. Each call is answered like ShowBalance. Budgets go by their names within the organisation. -------
+
+// One record changes both budgets, so neither a crash nor a restore can leave half of it.
+struct BudgetMove {
+  std::string organisation;
+  std::string from;
+  std::string to;
+  std::string reference;
+  Amount amount;
+  std::string user;
+  WallTime at;
+
+  HANSA_FIELDS(organisation, from, to, reference, amount, user, at)
+};
+
+// Answered by BillingReport::budgets, moves and vouchers.
+struct ShowBalance {
+  std::string organisation;
+};
+// A payment, or a refund. The same reference counts once.
+struct TopUp {
+  std::string organisation;
+  Amount amount;
+  std::string reference;
+};
+struct SetOwnBudget {
+  std::string organisation;
+  std::string name;
+  bool create = false;
+  std::optional<std::vector<std::string>> members;
+  std::optional<bool> closed;
+};
+// The same reference counts once.
+struct MoveMoney {
+  std::string organisation;
+  std::string from;
+  std::string to;
+  Amount amount;
+  std::string reference;
+};
+
+// --- Vouchers. Each call is answered by BillingReport::vouchers, and an operator's by cities too. --------------------
+
+struct SetCity {
+  City city;
+};
+struct AddVoucher {
+  Signed<Voucher> voucher;
+};
+struct WithdrawVoucher {
+  std::string id;
+};
+struct ListVouchers {
+  std::string id;  // empty: all
+};
+
+struct VoucherView {
+  VoucherRecord record;
+  bool trusted = false;  // its city
+  Amount left;           // of this year's cap, less what is promised to open runs
+};
+
 struct BillingRequest {
   std::variant<SetBudget, AddToBudget, WriteOff, ListBudgets, CloseBills, SignBill, ObjectToCharge, CorrectCharge,
-               RecordPayment, ListBills>
+               RecordPayment, ListBills, ShowBalance, TopUp, SetOwnBudget, MoveMoney, SetCity, AddVoucher,
+               WithdrawVoucher, ListVouchers>
       call;
 };
 
@@ -167,6 +231,11 @@ struct BillingReport {
   std::vector<BillView> bills;
   std::vector<ListView> lists;
   std::vector<CreditView> credits;
+  Month month = 0;  // now
+  IdentityKey site_key;
+  std::vector<BudgetMove> moves;
+  std::vector<VoucherView> vouchers;
+  std::vector<City> cities;
 };
 
 template <class Call>

@@ -97,6 +97,16 @@ using SignedCharge = Signed<Charge>;
 // Why an origin booked less than a charge asks for.
 enum class ChargeFault : std::uint8_t { none, beyond_terms, not_awarded, charged_twice };
 
+// The part of a run's cost that a voucher pays.
+struct Subsidy {
+  std::string voucher;  // its id; empty: none
+  std::int32_t year = 0;
+  Amount amount;
+
+  HANSA_FIELDS(voucher, year, amount)
+  bool operator==(const Subsidy&) const = default;
+};
+
 // A charge as one site keeps it.
 struct ChargeRow {
   SignedCharge charge;
@@ -113,8 +123,12 @@ struct ChargeRow {
   // Of its list up to here, so that a bill reads only its last charge.
   Amount list_sum;
   Amount list_booked;
+  Subsidy subsidy{};  // of `booked`; the budget bears the rest
 
-  HANSA_FIELDS(charge, kind, host, origin, month, user, budget, booked, fault, award_month, list_sum, list_booked)
+  std::size_t unused_last_fields() const { return subsidy.voucher.empty() ? 1 : 0; }
+
+  HANSA_FIELDS(charge, kind, host, origin, month, user, budget, booked, fault, award_month, list_sum, list_booked,
+               subsidy)
   bool operator==(const ChargeRow&) const = default;
 };
 

@@ -125,6 +125,7 @@ struct JobCost {
   Amount set_aside;
   std::uint32_t runs_charged = 0;
   Duration billed_time{0};  // of those
+  Amount voucher_part{};    // of `charged`
 
   bool operator==(const JobCost&) const = default;
 };

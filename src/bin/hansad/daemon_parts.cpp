@@ -268,7 +268,8 @@ Status Daemon::Parts::open_gateway(const StoredState& stored) {
   options.billing = {.charges = store->charges(),
                      .legal_name = config.billing.legal_name,
                      .utc_offset_minutes = config.billing.utc_offset_minutes,
-                     .in_metrics = config.billing.in_metrics};
+                     .in_metrics = config.billing.in_metrics,
+                     .signatures = signatures.get()};
   options.policy = policy.access(config);
   options.run_files = api.get();
   image_fetcher = std::make_unique<ImageFetcher>(config, policy, *api, *volume_service);

@@ -1,0 +1,54 @@
+// Vouchers: a city pays a part of what an organisation's runs cost. Contract: docs/protocol/08-billing.md.
+#pragma once
+
+#include <cstdint>
+#include <map>
+#include <string>
+#include <vector>
+
+#include "hansa/types/money.hpp"
+#include "hansa/types/site.hpp"
+
+namespace hansa {
+
+// What a city signs. A run counts in the month and the calendar year of its award.
+struct Voucher {
+  IdentityKey city_key;
+  std::string city;
+  std::string reference;  // the city's own; it tells equal vouchers apart
+  IdentityKey origin_key;
+  std::string organisation;
+  std::uint32_t basis_points = 0;   // hundredths of a percent
+  Money cap;                        // of each year, in whole cents
+  std::vector<std::string> models;  // empty: all
+  Month first_month = 0;
+  Month last_month = 0;
+  bool billed_only = false;  // not for runs that get no bill of two owners
+
+  HANSA_FIELDS(city_key, city, reference, origin_key, organisation, basis_points, cap, models, first_month, last_month,
+               billed_only)
+  bool operator==(const Voucher&) const = default;
+};
+
+// An operator's word on whether vouchers with this key count.
+struct City {
+  IdentityKey key;
+  std::string name;
+  bool trusted = true;
+  WallTime changed;
+
+  HANSA_FIELDS(key, name, trusted, changed)
+};
+
+// A voucher as its origin keeps it.
+struct VoucherRecord {
+  std::string id;
+  Signed<Voucher> voucher;
+  bool withdrawn = false;
+  std::map<std::int32_t, Amount> used;  // by the year of the award: what the cap limits
+  std::map<Month, Amount> booked;       // by the month of the charge: what statements show
+
+  HANSA_FIELDS(id, voucher, withdrawn, used, booked)
+};
+
+}  // namespace hansa

@@ -1,0 +1,112 @@
+#include "protocol/billing/vouchers.hpp"
+
+#include <algorithm>
+
+namespace hansa::billing {
+
+void Vouchers::restore(const Documents& documents) {
+  for (const auto& city : city_table.load(documents)) cities_[city.key] = city;
+  for (const auto& record : voucher_table.load(documents)) index(records_[record.id] = record);
+}
+
+// After a restore, a charge may name a voucher before that is back: the record then has only its sums.
+void Vouchers::index(const VoucherRecord& record) {
+  if (!record.voucher.value.organisation.empty()) ids_.emplace(record.voucher.value.organisation, record.id);
+}
+
+bool Vouchers::put(const City& city, Effects& out) {
+  auto& known = cities_[city.key];
+  if (city.changed <= known.changed) return false;
+  known = city;
+  city_table.put(to_hex(city.key), city, out);
+  changed_ = true;
+  return true;
+}
+
+bool Vouchers::put(const VoucherRecord& voucher, Effects& out) {
+  if (const auto* known = find(voucher.id); known && (known->withdrawn || !voucher.withdrawn)) return false;
+  auto& record = records_[voucher.id];
+  record.id = voucher.id;
+  record.voucher = voucher.voucher;
+  record.withdrawn = voucher.withdrawn;
+  index(record);
+  voucher_table.put(record.id, record, out);
+  changed_ = true;
+  return true;
+}
+
+Subsidy Vouchers::for_run(const Agreement& agreement, bool is_billed, Amount cost, const Subsidy& promised) const {
+  Subsidy best;
+  const auto organisation = organisation_of(agreement.budget);
+  if (organisation.empty()) return best;
+  const auto year = year_of(agreement.month);
+  for (const auto* record : of(organisation)) {
+    const auto& voucher = record->voucher.value;
+    if (!applies_to(voucher, agreement, is_billed)) continue;
+    auto most = counts(*record) ? left(*record, year) : Amount{};
+    if (record->id == promised.voucher) most += promised.amount;
+    if (const auto part = std::min(part_of(voucher, cost), most); part > best.amount) best = {record->id, year, part};
+  }
+  return best;
+}
+
+// A refund lowers the voucher's part only as far as that exceeds its percentage of the new sum.
+Subsidy Vouchers::for_correction(const std::vector<ChargeRow>& lines, Amount difference) const {
+  const auto* record = lines.empty() ? nullptr : find(lines.front().subsidy.voucher);
+  if (record == nullptr) return {};
+  Amount cost = difference, paid;
+  for (const auto& line : lines) {
+    cost += line.booked.amount;
+    paid += line.subsidy.amount;
+  }
+  const auto year = lines.front().subsidy.year;
+  const auto most = counts(*record) ? std::clamp(difference, Amount{}, left(*record, year)) : Amount{};
+  return {record->id, year, std::min(part_of(record->voucher.value, cost) - paid, most)};
+}
+
+Subsidy Vouchers::within_cap(Subsidy subsidy) const {
+  if (const auto* record = find(subsidy.voucher))
+    subsidy.amount = std::min(subsidy.amount, left(*record, subsidy.year));
+  return subsidy;
+}
+
+void Vouchers::book(const ChargeRow& row, Effects& out) {
+  const auto& subsidy = row.subsidy;
+  if (subsidy.amount.is_zero()) return;
+  auto& record = records_[subsidy.voucher];
+  record.id = subsidy.voucher;
+  if (record.voucher.bytes.empty()) record.voucher.bytes = to_bytes(Voucher{});
+  record.used[subsidy.year] += subsidy.amount;
+  record.booked[row.month] += subsidy.amount;
+  voucher_table.put(record.id, record, out);
+}
+
+bool Vouchers::counts(const VoucherRecord& record) const {
+  return !record.withdrawn && trusts(record.voucher.value.city_key);
+}
+
+Amount Vouchers::left(const VoucherRecord& record, std::int32_t year) const {
+  auto rest = record.voucher.value.cap.amount;
+  if (const auto used = record.used.find(year); used != record.used.end()) rest -= used->second;
+  if (const auto promised = promised_.find({record.id, year}); promised != promised_.end()) rest -= promised->second;
+  return std::max(rest, Amount{});
+}
+
+const VoucherRecord* Vouchers::find(const std::string& id) const {
+  const auto found = records_.find(id);
+  return found == records_.end() || found->second.voucher.value.organisation.empty() ? nullptr : &found->second;
+}
+
+std::vector<const VoucherRecord*> Vouchers::of(const std::string& organisation) const {
+  std::vector<const VoucherRecord*> found;
+  for (auto at = ids_.lower_bound({organisation, ""});
+       at != ids_.end() && (organisation.empty() || at->first == organisation); ++at)
+    found.push_back(&records_.at(at->second));
+  return found;
+}
+
+VoucherView Vouchers::view(Now now, const VoucherRecord& record) const {
+  return {record, trusts(record.voucher.value.city_key), left(record, year_of(site_.month_at(now.wall)))};
+}
+
+}  // namespace hansa::billing
