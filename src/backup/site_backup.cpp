@@ -37,6 +37,7 @@ std::vector<SiteFile> files_of(const SiteConfig& config) {
           {"policy.toml", config.policy},
           {"identity.key", config.keys.identity, true, true},
           {"transport.key", config.keys.transport, true, true},
+          {"sign_outs", config.state + "/sign_outs", true},
           {"api.token", config.api_token, true},
           {platform::store_file_name, config.state + "/" + platform::store_file_name, true},
           {"tokens", config.tokens, true}};

@@ -19,6 +19,7 @@ struct PageAccess {
   std::function<Result<JobPayload>(const Caller&, const JobName&)> source_of;
   std::function<std::vector<LoadSample>()> load;
   std::function<std::vector<std::string>()> audit_lines;  // the newest first
+  std::string sign_outs_file = {};                        // empty: they are kept in memory only
 };
 
 }  // namespace hansa

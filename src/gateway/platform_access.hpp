@@ -9,12 +9,16 @@ namespace hansa {
 class TemplateAccess;
 
 namespace platform {
+class Credentials;
 class Directory;
+class Provider;
 }  // namespace platform
 
 struct PlatformAccess {
   std::string url;  // of the page, without a slash at its end; empty: not known
 
+  platform::Credentials* credentials = nullptr;
+  platform::Provider* provider = nullptr;  // null: links of invitation sign in
   platform::Directory* directory = nullptr;
   bool isolating_hosts_only = true;
 

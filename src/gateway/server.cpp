@@ -83,6 +83,7 @@ GatewayServer::~GatewayServer() {
 }
 
 Status GatewayServer::listen() {
+  if (auto loaded = sign_ins_.load_sign_outs(options_.page.sign_outs_file); !loaded) return loaded;
   error_code error;
   if (!options_.http_address.empty()) {
     const bool with_tls = !options_.tls_certificate.empty();

@@ -13,7 +13,7 @@ namespace {
 
 constexpr std::int64_t code_life_ms = 600'000;
 constexpr std::int64_t session_life_ms = 43'200'000;
-constexpr std::ptrdiff_t remembered_per_user_max = 256;
+constexpr std::ptrdiff_t codes_per_user_max = 256;
 
 }  // namespace
 
@@ -22,18 +22,13 @@ std::string SignIns::seal(std::string_view claims) const {
   return "session_" + to_hex(content_hash(key_ + '\n' + std::string(claims))) + "_" + std::string(claims);
 }
 
-Status SignIns::remember(Entries& entries, const Secret& secret, const Caller& caller) const {
-  std::erase_if(entries, [now = clock_()](const auto& each) { return each.second.expires < now; });
-  const auto is_own = [&](const auto& each) { return each.second.caller.user == caller.user; };
-  if (std::count_if(entries.begin(), entries.end(), is_own) >= remembered_per_user_max)
-    return overloaded({ReasonCode::too_many_at_once, {{"what", "sign-ins"}}});
-  entries[secret.text] = {caller, secret.expires};
-  return success();
-}
-
 Result<SignIns::Secret> SignIns::make_code(const Caller& caller) {
+  std::erase_if(codes_, [now = clock_()](const auto& each) { return each.second.expires < now; });
+  const auto is_own = [&](const auto& each) { return each.second.caller.user == caller.user; };
+  if (std::count_if(codes_.begin(), codes_.end(), is_own) >= codes_per_user_max)
+    return overloaded({ReasonCode::too_many_at_once, {{"what", "sign-ins"}}});
   Secret code{"code_" + to_hex(random_key<BidId>()), {clock_().unix_ms + code_life_ms}};
-  if (auto kept = remember(codes_, code, caller); !kept) return kept.error();
+  codes_[code.text] = {caller, code.expires};
   return code;
 }
 
@@ -67,7 +62,7 @@ Result<Caller> SignIns::find(std::string_view session) const {
 }
 
 Status SignIns::end(const std::string& session, const Caller& caller) {
-  return remember(ended_, {session, {clock_().unix_ms + session_life_ms}}, caller);
+  return ended_.add(session, caller.user, {clock_().unix_ms + session_life_ms}, clock_());
 }
 
 }  // namespace hansa::gateway

@@ -1,7 +1,8 @@
 // SignIns: short sessions of the web page, and the one-time codes that `hansa web` signs in with.
 //
 // A session's token says who its holder is and until when, under a keyed hash. So sessions cost no memory and outlast a
-// restart. Codes and signed-out sessions are kept in memory. Used on the gateway's thread.
+// restart. Codes are kept in memory. Used on the gateway's thread, but for end().
+// The people of a platform have stored sign-ins instead of these sessions (platform/sign_in/credentials.hpp).
 #pragma once
 
 #include <map>
@@ -9,6 +10,7 @@
 #include <string_view>
 
 #include "hansa/types/api.hpp"
+#include "src/gateway/sign_outs.hpp"
 #include "src/gateway/tokens.hpp"
 
 namespace hansa::gateway {
@@ -32,21 +34,20 @@ class SignIns {
   Secret begin(const Caller& caller) const;
   Result<Caller> find(std::string_view session) const;
   Status end(const std::string& session, const Caller& caller);
+  Status load_sign_outs(std::string path) { return ended_.load(std::move(path)); }
 
  private:
   struct Entry {
     Caller caller;
     WallTime expires;
   };
-  using Entries = std::map<std::string, Entry, std::less<>>;
-  Status remember(Entries& entries, const Secret& secret, const Caller& caller) const;
   std::string seal(std::string_view claims) const;
 
   const std::string key_;
   const TokenBook* tokens_;
   const std::function<WallTime()> clock_;
-  Entries codes_;
-  Entries ended_;
+  std::map<std::string, Entry> codes_;
+  SignOuts ended_;
 };
 
 }  // namespace hansa::gateway

@@ -488,7 +488,7 @@ constexpr ReasonTable words{{
     {ReasonCode::provider_silent, "provider_silent"},
     {ReasonCode::provider_failed, "provider_failed"},
     {ReasonCode::token_outlives_maker, "token_outlives_maker"},
-    {ReasonCode::own_tokens_for_members, "own_tokens_for_members"},
+    {ReasonCode::provider_first, "provider_first"},
     {ReasonCode::host_unknown, "host_unknown"},
     {ReasonCode::token_reads_only, "token_reads_only"},
     {ReasonCode::operators_only, "operators_only"},

@@ -544,7 +544,7 @@ enum class ReasonCode : std::uint16_t {
   provider_silent,
   provider_failed,
   token_outlives_maker,
-  own_tokens_for_members,
+  provider_first,
   host_unknown,
   token_reads_only,
   operators_only,

@@ -265,6 +265,7 @@ Status Daemon::Parts::open_gateway(const StoredState& stored) {
   options.is_job =
       std::bind_front(&HiddenRuns::may_have, HiddenRuns(RunFolders(shared_runs.empty() ? config.state : shared_runs)));
   options.page = open_page();
+  options.page.sign_outs_file = config.state + "/sign_outs";
   options.billing = {.charges = store->charges(),
                      .legal_name = config.billing.legal_name,
                      .utc_offset_minutes = config.billing.utc_offset_minutes,

@@ -1,0 +1,34 @@
+// SignOuts: the sessions that were ended before their time, kept in a file until they expire. Any thread.
+#pragma once
+
+#include <map>
+#include <mutex>
+#include <string>
+#include <string_view>
+
+#include "hansa/types/result.hpp"
+#include "hansa/types/time.hpp"
+
+namespace hansa::gateway {
+
+class SignOuts {
+ public:
+  // Before any other call. Without a path they are kept in memory only.
+  Status load(std::string path);
+  // On disk when it returns. If the disk fails, the session stays ended until the daemon stops.
+  Status add(std::string_view session, std::string_view user, WallTime until, WallTime now);
+  bool contains(std::string_view session) const;
+
+ private:
+  struct Entry {
+    std::string user_hash;
+    WallTime until;
+  };
+
+  std::string path_;
+  std::mutex writing_;  // apart, so that no request waits for the disk
+  mutable std::mutex mutex_;
+  std::map<std::string, Entry> entries_;  // by the session's hash
+};
+
+}  // namespace hansa::gateway
