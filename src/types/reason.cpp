@@ -448,6 +448,7 @@ constexpr ReasonTable words{{
     {ReasonCode::must_be_amount, "must_be_amount"},
     {ReasonCode::must_be_between, "must_be_between"},
     {ReasonCode::must_be_money, "must_be_money"},
+    {ReasonCode::must_be_public_key, "must_be_public_key"},
     {ReasonCode::must_be_month, "must_be_month"},
     {ReasonCode::must_be_positive, "must_be_positive"},
     {ReasonCode::must_be_list, "must_be_list"},

@@ -577,6 +577,7 @@ constexpr ReasonTable english{{
     {ReasonCode::must_be_amount, "must be a number from 0 to {most:count}"},
     {ReasonCode::must_be_between, "must be a number from {least} to {most}"},
     {ReasonCode::must_be_money, "must be a decimal string such as 1200.50, with at most 6 decimals"},
+    {ReasonCode::must_be_public_key, "must be a public key of 64 hexadecimal digits"},
     {ReasonCode::must_be_month, "must be a month such as 2026-03"},
     {ReasonCode::must_be_positive, "must be above 0"},
     {ReasonCode::must_be_list, "must be a list"},

@@ -499,6 +499,7 @@ constexpr ReasonTable chinese{{
     {ReasonCode::must_be_amount, "必须是 0 到 {most:count} 的数"},
     {ReasonCode::must_be_between, "须为 {least} 至 {most} 之间的数"},
     {ReasonCode::must_be_money, "必须是形如 1200.50 的十进制字符串，最多 6 位小数"},
+    {ReasonCode::must_be_public_key, "必须是由 64 位十六进制数字组成的公钥"},
     {ReasonCode::must_be_month, "必须是形如 2026-03 的月份"},
     {ReasonCode::must_be_positive, "必须大于 0"},
     {ReasonCode::must_be_list, "必须是列表"},

@@ -502,6 +502,7 @@ enum class ReasonCode : std::uint16_t {
   must_be_amount,
   must_be_between,
   must_be_money,
+  must_be_public_key,
   must_be_month,
   must_be_positive,
   must_be_list,
