@@ -490,6 +490,7 @@ constexpr ReasonTable words{{
     {ReasonCode::provider_failed, "provider_failed"},
     {ReasonCode::token_outlives_maker, "token_outlives_maker"},
     {ReasonCode::provider_first, "provider_first"},
+    {ReasonCode::own_token_over, "own_token_over"},
     {ReasonCode::host_unknown, "host_unknown"},
     {ReasonCode::token_reads_only, "token_reads_only"},
     {ReasonCode::operators_only, "operators_only"},

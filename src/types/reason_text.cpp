@@ -640,6 +640,7 @@ constexpr ReasonTable english{{
     {ReasonCode::token_outlives_maker,
      "a token can't last longer than the token that makes it, which expires at {at:words}"},
     {ReasonCode::provider_first, "sign in at this site's identity provider first, then use the link"},
+    {ReasonCode::own_token_over, "this token has expired, was revoked or is mistyped: sign in, and make another one"},
     {ReasonCode::host_unknown,
      "this site is not served under the name '{host}': add the name to http_hosts in hansad.toml"},
     {ReasonCode::token_reads_only, "this token is for reading only"},

@@ -548,6 +548,7 @@ constexpr ReasonTable chinese{{
     {ReasonCode::provider_failed, "身份认证失败（{why:words}），请重试或联系平台运营方"},
     {ReasonCode::token_outlives_maker, "新令牌的有效期不能超过当前令牌，当前令牌将于 {at:words} 过期"},
     {ReasonCode::provider_first, "请先通过统一身份认证登录，再使用邀请链接"},
+    {ReasonCode::own_token_over, "此令牌已过期、已吊销或输入有误，请登录后重新创建"},
     {ReasonCode::host_unknown, "本站不以“{host}”这个名称提供服务：请将其加入 hansad.toml 的 http_hosts"},
     {ReasonCode::token_reads_only, "此令牌只能读取"},
     {ReasonCode::operators_only, "此操作仅限管理员（{act}）"},

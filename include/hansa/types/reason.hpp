@@ -546,6 +546,7 @@ enum class ReasonCode : std::uint16_t {
   provider_failed,
   token_outlives_maker,
   provider_first,
+  own_token_over,
   host_unknown,
   token_reads_only,
   operators_only,
