@@ -63,7 +63,9 @@ void Origin::report_overlap(Now now, const Job& job, const Finished& late, const
                         .job = format_job(self_, job.record.id),
                         .site = host,
                         .text = "a user or operator gave up run " + std::to_string(late.run.epoch.value) +
-                                ", which had started there; it ended as " + std::string(to_word(late.outcome.state))});
+                                ", which had started there; it ended as " + std::string(to_word(late.outcome.state)),
+                        .user = job.record.request->user,
+                        .home = job.record.request->home});
 }
 
 std::optional<Instant> Origin::lease_over_at(const JobId& id) const {

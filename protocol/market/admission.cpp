@@ -5,6 +5,7 @@
 #include "hansa/types/architecture.hpp"
 #include "hansa/types/datasets.hpp"
 #include "hansa/types/mount_path.hpp"
+#include "hansa/types/platform_user.hpp"
 #include "hansa/types/pod_images.hpp"
 #include "hansa/types/site_abilities.hpp"
 
@@ -30,6 +31,7 @@ std::string missing_label(const SiteFacts& facts, const std::vector<std::string>
 }
 
 Reason lacking_ability(const std::string& label) {
+  if (label == isolates_label) return ReasonCode::host_cannot_isolate;
   if (label == merges_label) return ReasonCode::host_cannot_merge;
   if (label == mounts_folder_label || label == mounts_environments_label) return ReasonCode::host_cannot_mount;
   if (!label.starts_with(glibc_label) && !label.starts_with(interpreter_prefix))
@@ -80,6 +82,8 @@ std::optional<Reason> why_not(const JobRequest& request, const SiteFacts& facts)
   });
   if (!fits) return no_pool(facts.pools, resources);
   if (auto reason = against_pod_images(request, facts.labels, facts.pools)) return reason;
+  if (facts.is_self && is_platform_user(request.user) && !labels_meet(facts.labels, {isolates_label}))
+    return ReasonCode::host_cannot_isolate;
   if (!facts.is_self && !labels_meet(facts.labels, wishes.host_labels))
     return lacking_ability(missing_label(facts, wishes.host_labels));
   return std::nullopt;

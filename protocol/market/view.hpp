@@ -52,8 +52,8 @@ class MarketView {
   virtual std::optional<Reason> why_not_paid(Now, const Call&, const SiteName&, const Bid&) { return std::nullopt; }
   // Why this site's operator keeps the job from leaving for there; nothing when it may.
   virtual std::optional<Reason> why_not_sent(const JobRequest&, const SiteName&) const { return std::nullopt; }
-  // What the policy has against running the job here in its image.
-  virtual std::optional<Reason> against_own_image(const JobRequest&) const { return std::nullopt; }
+  // What the policy has against running the job here: its image, or the network of an organisation's job.
+  virtual std::optional<Reason> against_own_job(const JobRequest&) const { return std::nullopt; }
 };
 
 }  // namespace hansa

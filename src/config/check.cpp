@@ -71,6 +71,9 @@ Status check_addresses(const SiteConfig& config) {
   if (!config.http.empty() && (http == config.listen || http == config.bulk_listen)) {
     return usage_error("http needs a port of its own: other sites connect to " + config.http);
   }
+  if (config.platform.enabled && config.http.empty()) {
+    return usage_error("platform.enabled needs http, the address at which people reach the page");
+  }
   if (config.tls_certificate.empty() != config.tls_key.empty()) {
     return usage_error("tls_certificate and tls_key must both be set or both be empty");
   }

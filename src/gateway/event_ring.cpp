@@ -32,7 +32,8 @@ EventRing::EventRing(std::size_t events_max, std::uint32_t life) : life_(hex_of(
 static bool sees_event(const Caller& reader, const FederationEvent& event) {
   if (event.kind == "budget_low") return reader.is_operator || person_of(reader) == event.user;
   if (event.kind.starts_with("charge") || event.kind == "bill_changed") return reader.is_operator;
-  return sees_every_job(reader) || event.job.empty() || is_user_of(reader, event.user, *event.home);
+  if (event.job.empty()) return !is_platform_user(reader.user);
+  return sees_work_of(reader, event.user) || is_user_of(reader, event.user, *event.home);
 }
 
 void EventRing::add(const FederationEvent& event) {

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "src/gateway/platform_rights.hpp"
 #include "src/gateway/problem.hpp"
 
 namespace hansa::gateway {
@@ -24,6 +25,7 @@ constexpr Kinds org_admin = 1U << 10;
 constexpr Kinds members = org_member | org_admin;
 constexpr Kinds submitters = operators | user | token_with_account | token_without_account | members;
 constexpr Kinds people = submitters | reader;
+constexpr Kinds site_people = people & ~members;
 constexpr Kinds jobs = job_at_home | job_elsewhere;
 constexpr Kinds anybody = people | newcomer | jobs | without_token;
 
@@ -89,15 +91,32 @@ constexpr Right table[] = {
     {"PUT", "/v1/datasets/{}/files", submitters | job_at_home},
     {"POST", "/v1/datasets/{}/copy", submitters | job_at_home},
 
-    {"GET", "/v1/status", people | job_at_home},
-    {"GET", "/v1/history", people | job_at_home},
-    {"GET", "/v1/shares", people | job_at_home},
+    {"GET", "/v1/status", site_people | job_at_home},
+    {"GET", "/v1/history", site_people | job_at_home},
+    {"GET", "/v1/shares", site_people | job_at_home},
     {"GET", "/v1/budgets", people | job_at_home},
     {"GET", "/v1/budgets/{}", people | job_at_home},
     {"GET", "/v1/charges", people | job_at_home},
     {"GET", "/v1/usage", people | job_at_home},
-    {"GET", "/v1/federation", people | job_at_home},
-    {"GET", "/v1/sites/{}/check", people | job_at_home},
+    {"GET", "/v1/federation", site_people | job_at_home},
+    {"GET", "/v1/sites/{}/check", site_people | job_at_home},
+
+    {"GET", "/v1/organisations", operators | members | newcomer},
+    {"POST", "/v1/organisations", members | newcomer},
+    {"GET", "/v1/organisations/{}", operators | members},
+    {"POST", "/v1/organisations/{}/approve", operators, "approve an organisation"},
+    {"POST", "/v1/organisations/{}/reject", operators, "reject an organisation"},
+    {"POST", "/v1/organisations/{}/suspend", operators, "suspend an organisation"},
+    {"GET", "/v1/organisations/{}/members", operators | members},
+    {"DELETE", "/v1/organisations/{}/members/{}", operators | members},
+    {"POST", "/v1/organisations/{}/members/{}/role", operators | org_admin},
+    {"POST", "/v1/organisations/{}/members/{}/link", operators | org_admin},
+    {"GET", "/v1/organisations/{}/invitations", operators | org_admin},
+    {"POST", "/v1/organisations/{}/invitations", operators | org_admin},
+    {"DELETE", "/v1/organisations/{}/invitations/{}", operators | org_admin},
+    {"GET", "/v1/invitations", operators, "list links for newcomers"},
+    {"POST", "/v1/invitations", operators, "invite a newcomer"},
+    {"DELETE", "/v1/invitations/{}", operators, "withdraw a link for a newcomer"},
 
     {"GET", "/v1/jobs/{}/source", submitters},  // an environment may hold secrets that give more than reading
 
@@ -159,10 +178,28 @@ const who::Right* right_to(const Route& route) {
   return right == std::end(who::table) ? nullptr : right;
 }
 
+Reason lacking_role(const who::Right& right, const Caller& caller) {
+  if (caller.org_role == OrgRole::none) return ReasonCode::platform_people_only;
+  if ((right.allowed & who::members) == 0) return {ReasonCode::not_for_organisations, {{"what", right.path}}};
+  return caller.org_role == OrgRole::newcomer ? ReasonCode::organisation_needed : ReasonCode::administrators_only;
+}
+
+// A person's token for reading has the person's role. It changes only what a reader may change, as does a member of a
+// suspended organisation, who may also stop things.
+std::optional<HttpResponse> check_limited(const who::Right& right, const Caller& caller, const Route& route) {
+  if ((right.allowed & who::reader) != 0) return std::nullopt;
+  if (caller.reads_only && (right.method != "GET" || (right.allowed & who::user) != 0))
+    return problem(403, "refused", ReasonCode::token_reads_only);
+  if (caller.is_suspended && !is_open_while_suspended(route))
+    return problem(403, "refused", ReasonCode::organisation_suspended);
+  return std::nullopt;
+}
+
 HttpResponse refusal_of(const who::Right& right, const Caller& caller) {
   const bool for_operators = right.allowed == who::operators;
   if (caller.reads_only && (right.method != "GET" || !for_operators))
     return problem(403, "refused", ReasonCode::token_reads_only);
+  if (!for_operators && caller.job.number == 0) return problem(403, "refused", lacking_role(right, caller));
   if (!for_operators) return problem(refusal("this job's socket does not serve " + std::string(right.path)));
   Reason why{ReasonCode::operators_only, {{"act", right.act}}};
   why.add(ReasonCode::operators_are);
@@ -179,7 +216,10 @@ bool is_public(const Route& route) {
 std::optional<HttpResponse> check_rights(const RouteContext& context, const Caller& caller, const RouteMatch& match) {
   const auto* right = right_to(*match.route);
   if (right == nullptr) return problem(403, "refused", said("no caller has the right to this request"));
-  if ((right->allowed & who::is(caller)) != 0) return std::nullopt;
+  if ((right->allowed & who::is(caller)) != 0) {
+    if (auto refused = check_limited(*right, caller, *match.route)) return refused;
+    return check_organisation(context.platform, caller, match);
+  }
   if (right->refusal == who::Refusal::audited && parse_site_name(match.arguments.front())) {
     context.audit({.act = std::string(right->path.substr(right->path.rfind('/') + 1)),
                    .actor = caller.user,

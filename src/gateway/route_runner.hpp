@@ -11,6 +11,8 @@
 namespace hansa::gateway {
 
 inline ShareHolder holder_of(const Caller& caller) {
+  // An organisation counts as one user, and so do all newcomers together.
+  if (is_platform_user(caller.user)) return {platform_user(organisation_id_of(caller.user)), false};
   return {person_of(caller), caller.is_operator};
 }
 

@@ -4,6 +4,7 @@
 
 #include "src/gateway/problem.hpp"
 #include "src/gateway/routes_billing.hpp"
+#include "src/gateway/routes_organisations.hpp"
 #include "src/gateway/routes_volumes.hpp"
 
 namespace hansa::gateway {
@@ -68,6 +69,22 @@ const Route routes[] = {
     {"POST", "/v1/sites/{}/ban", ban_site},
     {"POST", "/v1/sites/{}/evict", evict_site},
     {"GET", "/v1/sites/{}/check", check_site},
+    {"GET", "/v1/organisations", list_organisations},
+    {"POST", "/v1/organisations", register_organisation},
+    {"GET", "/v1/organisations/{}", get_organisation},
+    {"POST", "/v1/organisations/{}/approve", decide_on_organisation},
+    {"POST", "/v1/organisations/{}/reject", decide_on_organisation},
+    {"POST", "/v1/organisations/{}/suspend", decide_on_organisation},
+    {"GET", "/v1/organisations/{}/members", list_members},
+    {"DELETE", "/v1/organisations/{}/members/{}", remove_member},
+    {"POST", "/v1/organisations/{}/members/{}/role", set_member_role},
+    {"POST", "/v1/organisations/{}/members/{}/link", make_member_link},
+    {"GET", "/v1/organisations/{}/invitations", list_links},
+    {"POST", "/v1/organisations/{}/invitations", invite_person},
+    {"DELETE", "/v1/organisations/{}/invitations/{}", withdraw_link},
+    {"GET", "/v1/invitations", list_links},
+    {"POST", "/v1/invitations", invite_person},
+    {"DELETE", "/v1/invitations/{}", withdraw_link},
     {"POST", "/v1/policy/test", test_policy, policy_body_bytes_max},
     {"GET", "/v1/policy", show_policy},
     {"GET", "/v1/shares", list_shares},
@@ -116,10 +133,9 @@ std::string_view next_part(std::string_view& path) {
 }
 
 bool path_matches(std::string_view pattern, std::string_view path, PathArguments& arguments) {
-  if (pattern == path) return true;
-  if (pattern.find('{') == std::string_view::npos) return false;
-  if (std::count(pattern.begin(), pattern.end(), '/') != std::count(path.begin(), path.end(), '/')) return false;
   arguments.clear();
+  if (pattern.find('{') == std::string_view::npos) return pattern == path;
+  if (std::count(pattern.begin(), pattern.end(), '/') != std::count(path.begin(), path.end(), '/')) return false;
   while (!pattern.empty() && !path.empty()) {
     const auto wanted = next_part(pattern);
     const auto given = next_part(path);

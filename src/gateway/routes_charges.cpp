@@ -15,6 +15,7 @@ constexpr std::size_t charges_in_page_max = 1'000;
 
 const FormField<ChargeFilter> charge_filters[] = {
     {"user", [](const json& v, ChargeFilter& f) { return read_word(v, f.user); }},
+    {"organisation", [](const json& v, ChargeFilter& f) { return read_word(v, f.organisation); }},
     {"budget", [](const json& v, ChargeFilter& f) { return read_word(v, f.budget); }},
     {"pool", [](const json& v, ChargeFilter& f) { return read_word(v, f.pool); }},
     {"host", [](const json& v, ChargeFilter& f) { return read_site(v, f.host); }},
@@ -30,6 +31,23 @@ const FormField<ChargeFilter> charge_filters[] = {
 };
 
 // A caller sees the charges of the jobs that it sees.
+Result<ChargeFilter> limited_to_caller(ChargeFilter filter, const SiteName& site, const HttpRequest& request) {
+  const auto& caller = request.caller;
+  const auto organisation = organisation_id_of(caller.user);
+  if (!filter.organisation.empty() && filter.origin.empty()) filter.origin = site;
+  filter.without_organisations = !caller.is_operator && organisation.empty();
+  if (sees_every_job(caller) && !is_set(request, "me")) return filter;
+  const bool sees_members = caller.org_role == OrgRole::administrator && !is_set(request, "me");
+  if ((!filter.user.empty() && filter.user != caller.user && !administers(caller, filter.user)) ||
+      (!filter.origin.empty() && filter.origin != site) ||
+      (!filter.organisation.empty() && filter.organisation != organisation))
+    return refusal({ReasonCode::operators_only, {{"act", "see the charges of others"}}});
+  if (!sees_members) filter.user = person_of(caller);
+  filter.organisation = organisation;
+  filter.origin = site;
+  return filter;
+}
+
 Result<ChargeFilter> read_charge_filter(const RouteContext& context, const HttpRequest& request) {
   if (context.billing.charges == nullptr) return refusal("charges are not available in this daemon");
   ChargeFilter filter;
@@ -38,13 +56,7 @@ Result<ChargeFilter> read_charge_filter(const RouteContext& context, const HttpR
     auto complaint = text ? read(std::string(*text), filter) : Complaint();
     if (!complaint.empty()) return usage_error(in_field(name, std::move(complaint)));
   }
-  const auto& caller = request.caller;
-  if (sees_every_job(caller) && !is_set(request, "me")) return filter;
-  if ((!filter.user.empty() && filter.user != caller.user) || (!filter.origin.empty() && filter.origin != context.site))
-    return refusal({ReasonCode::operators_only, {{"act", "see the charges of others"}}});
-  filter.user = person_of(caller);
-  filter.origin = context.site;
-  return filter;
+  return limited_to_caller(std::move(filter), context.site, request);
 }
 
 Status read_charge_page(const HttpRequest& request, ChargeQuery& query) {

@@ -125,6 +125,8 @@ void act_on_jobs(const RouteContext& context, HttpRequest request, const PathArg
   auto complaint = value.is_discarded() ? Complaint(ReasonCode::not_json) : read_form(value, *form, act_fields);
   if (!complaint.empty()) return respond(problem(wrong_body(std::move(complaint))));
   if (!form->act) return respond(bad_parameter("act", ReasonCode::must_be_given));
+  if (request.caller.is_suspended && form->act != JobAct::cancel && form->act != JobAct::hold)
+    return respond(problem(403, "refused", ReasonCode::organisation_suspended));
   if (form->jobs.size() > jobs_per_act_max)
     return respond(bad_parameter("jobs", {ReasonCode::must_have_fewer, {{"most", jobs_per_act_max}}}));
   const auto keep =

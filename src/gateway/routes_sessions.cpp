@@ -5,6 +5,7 @@
 #include "src/api/json_common.hpp"
 #include "src/gateway/routes.hpp"
 #include "src/gateway/routes_common.hpp"
+#include "src/gateway/routes_organisations.hpp"
 
 namespace hansa::gateway {
 namespace {
@@ -19,11 +20,12 @@ HttpResponse no_renewal() {
 void get_me(const RouteContext& context, HttpRequest request, const PathArguments&, Respond respond) {
   const auto& caller = request.caller;
   const auto role = caller.is_operator ? TokenRole::operator_ : caller.reads_only ? TokenRole::reader : TokenRole::user;
-  respond({.body = to_text({{"user", caller.user},
+  nlohmann::ordered_json me{{"user", caller.user},
                             {"role", to_word(role)},
                             {"site", context.site.value},
                             {"title", context.page.title},
-                            {"sees", sees_every_job(caller) ? "all" : "own"}})});
+                            {"sees", sees_every_job(caller) ? "all" : "own"}};
+  respond({.body = to_text(with_membership(std::move(me), context, caller))});
 }
 
 void make_code(const RouteContext& context, HttpRequest request, const PathArguments&, Respond respond) {

@@ -3,6 +3,8 @@
 
 #include "hansa/types/modules.hpp"
 #include "hansa/types/mount_path.hpp"
+#include "hansa/types/platform_user.hpp"
+#include "hansa/types/site_abilities.hpp"
 #include "hansa/volume_handler.hpp"
 #include "protocol/wire/codec.hpp"
 #include "src/api/json_common.hpp"
@@ -107,6 +109,14 @@ void require_image_hosts(JobRequest& request) {
     request.resources.labels.emplace_back(mounts_images_label);
 }
 
+// The site sends no mail for people of organisations, since they could name any address.
+void limit_organisation_job(const PlatformAccess& access, JobRequest& request, std::vector<std::string>& notes) {
+  if (access.isolating_hosts_only) request.wishes.host_labels.emplace_back(isolates_label);
+  if (request.home->mail_types.empty()) return;
+  request.home.edit().mail_types.clear();
+  notes.push_back(to_text(Reason(ReasonCode::not_for_organisations, {{"what", "--mail-type"}})));
+}
+
 Status add_job(json& value, const Reading& reading, Parsed& parsed) {
   if (auto fetched = fetch_images(value, reading, parsed); !fetched) return fetched;
   auto form = read_job(value, reading.context);
@@ -121,6 +131,8 @@ Status add_job(json& value, const Reading& reading, Parsed& parsed) {
     form->request.home.edit().folder.clear();
     form->request.bundle_bytes = 0;
   }
+  if (is_platform_user(form->request.user))
+    limit_organisation_job(reading.limits.platform, form->request, parsed.notes);
   // What a job at another site passes on has left home already.
   if (!reading.request.caller.family_only)
     settle_secrets(reading.limits.withholds_secrets, form->payload, form->request, form->needs);

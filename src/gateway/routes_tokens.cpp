@@ -1,6 +1,7 @@
 // POST and GET /v1/tokens, DELETE /v1/tokens/ID: operators only.
 #include <nlohmann/json.hpp>
 
+#include "hansa/types/platform_user.hpp"
 #include "src/api/json_common.hpp"
 #include "src/api/json_fields.hpp"
 #include "src/gateway/routes.hpp"
@@ -41,6 +42,8 @@ Result<TokenBook::Created> create(const RouteContext& context, const HttpRequest
   auto complaint = value.is_discarded() ? Complaint(ReasonCode::not_json) : read_form(value, form, token_fields);
   if (!complaint.empty()) return wrong_body(std::move(complaint));
   if (form.user.empty()) return usage_error(in_field("user", ReasonCode::must_be_given));
+  if (is_platform_user(form.user))
+    return usage_error(in_field("user", said("people of organisations make their own tokens")));
   const auto role = parse_role(form.role);
   if (!role) return usage_error(in_field("role", {ReasonCode::must_be_one_of, {{"words", "reader, user, operator"}}}));
   if (form.valid_for <= Duration{0} || form.valid_for > valid_for_most) {

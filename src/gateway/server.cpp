@@ -10,12 +10,12 @@
 #include <random>
 
 #include "hansa/types/platform_user.hpp"
+#include "src/gateway/platform_rights.hpp"
 #include "src/gateway/problem.hpp"
 #include "src/gateway/rights.hpp"
 #include "src/gateway/session.hpp"
 #include "src/identity/key_text.hpp"
 #include "src/identity/sodium.hpp"
-#include "src/platform/orgs/directory.hpp"
 #include "src/telemetry/metric_text.hpp"
 
 namespace hansa {
@@ -219,11 +219,8 @@ Result<Caller> GatewayServer::authenticate(std::string_view authorization, const
 std::optional<gateway::HttpResponse> GatewayServer::authorize(Caller& caller, const gateway::RouteMatch& match) {
   if (!is_platform_user(caller.user)) {
     callers_.complete(options_.callers, caller);
-  } else if (options_.platform.directory == nullptr) {
-    return gateway::problem(403, "refused", ReasonCode::platform_off);
-  } else if (const auto known = options_.platform.directory->complete(caller); !known) {
-    const bool is_removed = known.error().kind == ErrorKind::refused;
-    return is_removed ? gateway::problem(401, "refused", reason_of(known.error())) : gateway::problem(known.error());
+  } else if (auto unknown = gateway::complete_person(options_.platform, caller)) {
+    return unknown;
   }
   return gateway::check_rights(context_, caller, match);
 }

@@ -59,6 +59,7 @@ class HttpSession final : public Session {
   void on_header(error_code error);
   std::string_view header_value(http::field name) const { return view(parser_->get()[name]); }
   std::optional<HttpResponse> check_access();
+  std::optional<HttpResponse> check_person_again();
   void choose_route();
   std::optional<HttpResponse> take_shares(std::size_t body_bytes);
   bool reserve_for(const HttpResponse& response);
@@ -92,7 +93,8 @@ class HttpSession final : public Session {
   std::optional<http::request_parser<http::string_body>> parser_;
   RouteMatch match_;
   HttpRequest request_;
-  ShareHolder holder_;  // of the request
+  ShareHolder holder_;         // of the request
+  bool is_of_person_ = false;  // of the platform
   std::size_t reserved_bytes_ = 0;
   Share memory_;  // of the body, or of a large answer
   bool keep_ = true;
@@ -199,10 +201,16 @@ std::optional<HttpResponse> HttpSession::check_access() {
   return server_.authorize(request_.caller, match_);
 }
 
+// A removal also ends what is under way: uploads, long polls, downloads and streams.
+std::optional<HttpResponse> HttpSession::check_person_again() {
+  return is_of_person_ ? check_access() : std::nullopt;
+}
+
 void HttpSession::choose_route() {
   const auto& header = parser_->get();
   if (!match_.route) return refuse(std::move(match_.otherwise));
   if (auto refused = check_access()) return refuse(std::move(*refused));
+  is_of_person_ = is_platform_user(request_.caller.user) && match_.route->run != begin_session;  // a code works once
   const auto length = parser_->content_length().value_or(parser_->chunked() ? match_.route->body_bytes_max : 0);
   if (length > match_.route->body_bytes_max) {
     return refuse(problem(413, "usage", {ReasonCode::body_too_large, {{"most", match_.route->body_bytes_max}}}));
@@ -251,6 +259,7 @@ void HttpSession::read_body() {
 void HttpSession::on_body(error_code error) {
   if (phase_ == Phase::closed) return;
   if (error) return on_malformed(error);
+  if (auto refused = reserved_bytes_ > 0 ? check_person_again() : std::nullopt) return refuse(std::move(*refused));
   request_.body = std::move(parser_->get().body());
   dispatch();
 }
@@ -289,6 +298,8 @@ void HttpSession::refuse(HttpResponse response) {
 
 void HttpSession::answer(HttpResponse response) {
   if (phase_ != Phase::answering) return;
+  if (auto refused = match_.route->method == "GET" ? check_person_again() : std::nullopt)
+    response = std::move(*refused);
   if (further_bytes_ > 0) {
     if (response.status != 200 || response.body.size() > further_bytes_)
       return close();  // the client sees it cut short
@@ -387,6 +398,7 @@ void HttpSession::begin_stream() {
 // A reader that is slow is told later, from wherever it was.
 void HttpSession::tell_news() {
   if (phase_ != Phase::streaming || writing_events_) return;
+  if (check_person_again()) return close();
   const auto& options = server_.options();
   auto piece = server_.events().after(place_, options.limits.stream_bytes_max, request_.caller);
   place_ = piece.next;

@@ -1,10 +1,13 @@
 #include "src/home/local_accounts.hpp"
 
+#include "hansa/types/platform_user.hpp"
+
 namespace hansa {
 namespace {
 
 // Only root names another account than its own.
 std::string account_for(const Caller& caller, const std::string& user) {
+  if (is_platform_user(user)) return {};
   if (user == caller.user) return caller.account;
   return caller.account == "root" && caller.is_operator ? user : "";
 }
@@ -64,7 +67,7 @@ Result<std::vector<std::string>> LocalAccounts::settle(const Caller& caller, Job
 Caller caller_of_run(const JobId& job, const JobRequest& request, CallFrom place) {
   Caller caller{.user = request.user, .account = request.home->account, .job = job};
   if (request.home->by_token) caller.kind = UserKind::token;
-  caller.family_only = place == CallFrom::other_host || request.home->family_only;
+  caller.family_only = place == CallFrom::other_host || request.home->family_only || is_platform_user(request.user);
   if (place != CallFrom::home || !request.home->runs_as_account) caller.confined_to = request.home;
   return caller;
 }

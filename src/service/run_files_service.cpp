@@ -97,8 +97,10 @@ void ApiService::read_run_files(const Caller& caller, const JobName& job, std::v
 // Who sees a job sees its steps.
 void ApiService::list_steps(const Caller& caller, const JobName& job, std::function<void(Result<RunSteps>)> answer) {
   auto viewer = caller;
-  viewer.is_operator = sees_every_job(caller);
-  const auto found = find(viewer, job);
+  viewer.is_operator = true;
+  auto found = find(viewer, job);
+  if (!found || !sees_every_job(caller) || !sees_work_of(caller, found->placed.request->user))
+    found = find(caller, job);
   if (!found) return answer(found.error());
   if (!found->placed.accepted || found->placed.ended) return answer(RunSteps{});
   parts_.staging->run_files().steps({.job = found->id, .epoch = found->placed.epoch}, found->placed.host,

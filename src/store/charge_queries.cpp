@@ -8,15 +8,18 @@
 namespace hansa {
 namespace {
 
+// The names of organisations' users are described in platform_user.hpp.
 constexpr const char* filtered_sums =
     " FROM charge_sums WHERE ?1 IN ('', user) AND ?2 IN ('', budget) AND ?3 IN ('', host) AND ?4 IN ('', origin)"
-    " AND ?5 IN ('', pool) AND month >= ?6 AND (?7 = 0 OR month <= ?7)";
+    " AND ?5 IN ('', pool) AND month >= ?6 AND (?7 = 0 OR month <= ?7)"
+    " AND (?8 = '' OR instr(user, 'org:' || ?8 || ':') = 1) AND NOT (?9 AND user GLOB 'org:????????:*')";
 
 template <class... More>
 void query_filtered(sqlite::Statement& rows, const ChargeFilter& filter, const More&... more) {
   using sqlite::Text;
   rows.query(Text{filter.user}, Text{filter.budget}, Text{filter.host.value}, Text{filter.origin.value},
-             Text{filter.pool}, std::int64_t{filter.first_month}, std::int64_t{filter.last_month}, more...);
+             Text{filter.pool}, std::int64_t{filter.first_month}, std::int64_t{filter.last_month},
+             Text{filter.organisation}, std::int64_t{filter.without_organisations ? 1 : 0}, more...);
 }
 
 // Each row is a record and its id. False for one that can't be decoded.
@@ -32,10 +35,10 @@ bool read_charges(sqlite::Statement& rows, ChargePage& page) {
 
 std::string sql_of(const ChargeQuery& query) {
   auto sql = std::string("SELECT record, id FROM charges WHERE sums IN (SELECT id") + filtered_sums + ")";
-  sql += " AND (?8 = 0 OR written >= ?8) AND (?9 = 0 OR written < ?9)";
-  if (query.job) sql += " AND origin = ?10 AND job = ?11 AND ?12 IN (-1, task)";
-  if (query.cursor != 0) sql += query.newest_first ? " AND id < ?13" : " AND id > ?13";
-  return sql + (query.newest_first ? " ORDER BY id DESC" : " ORDER BY id") + " LIMIT ?14";
+  sql += " AND (?10 = 0 OR written >= ?10) AND (?11 = 0 OR written < ?11)";
+  if (query.job) sql += " AND origin = ?12 AND job = ?13 AND ?14 IN (-1, task)";
+  if (query.cursor != 0) sql += query.newest_first ? " AND id < ?15" : " AND id > ?15";
+  return sql + (query.newest_first ? " ORDER BY id DESC" : " ORDER BY id") + " LIMIT ?16";
 }
 
 }  // namespace

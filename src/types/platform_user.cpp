@@ -29,4 +29,8 @@ std::string person_id_of(std::string_view user) {
   return is_platform_user(user) ? std::string(user.substr(user.size() - person_id_size)) : std::string();
 }
 
+bool names_organisation_of(std::string_view name, std::string_view user) {
+  return is_platform_user(user) && name == user.substr(0, user.rfind(':'));
+}
+
 }  // namespace hansa

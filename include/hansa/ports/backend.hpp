@@ -19,6 +19,7 @@
 #include "hansa/types/guest_network.hpp"
 #include "hansa/types/ids.hpp"
 #include "hansa/types/job.hpp"
+#include "hansa/types/platform_user.hpp"
 #include "hansa/types/pool_limit.hpp"
 #include "hansa/types/reason.hpp"
 #include "hansa/types/resources.hpp"
@@ -44,6 +45,10 @@ struct StartRun {
   GuestNetwork network = GuestNetwork::host;
   std::vector<StagedVolume> volumes{};  // attached by the shell
 
+  // Its user has no account at this site.
+  bool is_foreign_at(const SiteName& site) const { return origin != site || is_platform_user(request->user); }
+  // A job that another site submitted for a user of this one is a guest too.
+  bool is_guest_at(const SiteName& site) const { return is_foreign_at(site) || request->home->family_only; }
   bool operator==(const StartRun&) const = default;
 };
 enum class StopReason : std::uint8_t { cancelled, lease_out, returned };

@@ -18,5 +18,7 @@ bool is_platform_user(std::string_view user);
 // Both are empty for other users.
 std::string organisation_id_of(std::string_view user);
 std::string person_id_of(std::string_view user);
+// In a filter, "org:ORGANISATION" stands for all its users.
+bool names_organisation_of(std::string_view name, std::string_view user);
 
 }  // namespace hansa

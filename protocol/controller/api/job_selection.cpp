@@ -5,6 +5,8 @@
 
 #include "protocol/controller/api/job_views.hpp"
 
+#include "hansa/types/platform_user.hpp"
+
 namespace hansa {
 namespace {
 
@@ -23,7 +25,7 @@ int urgency_of(std::string_view state) {
 
 bool JobSelection::matches(const Facts& job) const {
   if (!call_.states.empty() && !is_one_of(job.state, call_.states)) return false;
-  if (!call_.user.empty() && call_.user != job.user) return false;
+  if (!call_.user.empty() && call_.user != job.user && !names_organisation_of(call_.user, job.user)) return false;
   if (!call_.name.empty() && call_.name != job.name) return false;
   if (job.submitted < call_.from || (call_.until.known() && job.submitted >= call_.until)) return false;
   return call_.search.empty() || has_part(job.name, call_.search) ||

@@ -8,7 +8,7 @@
 namespace hansa {
 
 std::optional<Reason> Eligibility::why_not_here(const JobRequest& request) const {
-  if (auto declined = facts_.against_own_image(request)) return declined;
+  if (auto declined = facts_.against_own_job(request)) return declined;
   return why_not(request, {.site = options_.site,
                            .is_self = true,
                            .region = options_.region,

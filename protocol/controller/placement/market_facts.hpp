@@ -40,8 +40,8 @@ class MarketFacts final : public MarketView {
   LinkFacts link(const SiteName& site) const override;
   bool isolated() const override { return membership_.isolated(); }
   std::optional<Instant> home_start(const JobId& job, Instant now) override;
-  std::optional<Reason> against_own_image(const JobRequest& request) const override {
-    return policy_.against_own_image(request);
+  std::optional<Reason> against_own_job(const JobRequest& request) const override {
+    return policy_.against_own_job(request);
   }
   std::optional<Reason> why_not_sent(const JobRequest& request, const SiteName& site) const override;
   std::optional<Reason> why_not_paid(Now now, const Call& call, const SiteName& site, const Bid& bid) override;

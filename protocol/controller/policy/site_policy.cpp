@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "hansa/types/platform_user.hpp"
 #include "hansa/types/pod_images.hpp"
 #include "protocol/billing/pricing.hpp"
 
@@ -196,13 +197,20 @@ void SitePolicy::complete_starts(Now now, Effects& out) const {
     const auto& request = *start->request;
     start->may_grow = request.resources.spread.grows && !start->under_lease &&
                       lets_grow(now, start->origin, request, {start->allocation.pool});
-    if (!policy_ || start->origin == self_) continue;
+    if (!policy_ || !start->is_foreign_at(self_)) continue;
     start->account = policy_->account_of(start->origin, request.user);
     start->network = policy_->network_of(start->origin, request.user);
   }
 }
 
 // --- Jobs of this site's own users ----------------------------------------------------------------------------------
+
+std::optional<Reason> SitePolicy::against_own_job(const JobRequest& request) const {
+  if (!policy_) return std::nullopt;
+  if (is_platform_user(request.user) && !abilities_.offers(policy_->network_of(self_, request.user)))
+    return ReasonCode::network_not_available;
+  return policy_->against_own_image(request);
+}
 
 std::optional<Reason> SitePolicy::why_not_sent(const JobRequest& request, const SiteName& site) const {
   if (!policy_) return std::nullopt;

@@ -64,9 +64,7 @@ class SitePolicy {
   // Why a job of this site's own user may not leave for there; nothing when it may.
   std::optional<Reason> why_not_sent(const JobRequest& request, const SiteName& site) const;
 
-  std::optional<Reason> against_own_image(const JobRequest& request) const {
-    return policy_ ? policy_->against_own_image(request) : std::nullopt;
-  }
+  std::optional<Reason> against_own_job(const JobRequest& request) const;
 
   // With the weights of this policy. Asking for a new owner opens an account, so they are never const.
   FairShares& shares() const { return shares_; }

@@ -60,15 +60,19 @@ ShareList FairShares::list(Instant now, const Caller& caller) const {
   const auto usage_of = [&](const Account& each) { return (each.parent ? each.everywhere : each.here).at(now).usage; };
   std::map<const Account*, std::pair<double, double>> sums;  // of weights and of usage, by parent; looked up only
   std::set<const Account*> own;
+  std::set<const Account*> hidden;
   for (const auto& each : accounts_) {
     sums[each.parent].first += each.weight;
     sums[each.parent].second += usage_of(each);
     if (each.name.origin == self_ && each.name.user == person_of(caller)) own.insert({&each, each.parent});
+    if (sees_work_of(caller, each.name.user)) continue;
+    hidden.insert(&each);
+    if (!each.name.budget.empty()) hidden.insert(each.parent);
   }
   ShareList list{.site = self_, .enabled = enabled_, .shares = {}};
   for (const auto& [name, id] : ids_) {
     const auto& each = accounts_[id - 1];
-    if (!sees_every_job(caller) && !own.contains(&each)) continue;
+    if (hidden.contains(&each) && !own.contains(&each)) continue;
     const auto [weights, usage] = sums[each.parent];
     auto& view = list.shares.emplace_back(view_of(now, each));
     view.part_by_weight = each.weight / weights;

@@ -85,7 +85,8 @@ BackendAbilities abilities_in(const Cluster& cluster, const BackendSettings& set
                              .labels = {mounts_folder_label, mounts_environments_label},
                              .limits = "set by Kubernetes",
                              .site_folders = {in_pod::root},
-                             .shared_folders = settings.shared_paths};
+                             .shared_folders = settings.shared_paths,
+                             .isolates_guests = true};
   for (const auto& [name, path] : settings.datasets) abilities.site_folders.push_back(path);
   if (settings.takes_images) abilities.labels.emplace_back(mounts_images_label);
   if (settings.own.of<KubernetesSettings>().registry.empty()) abilities.labels.emplace_back(pulls_images_label);

@@ -108,13 +108,11 @@ void JobIsolation::isolate_guest(RunSpec& spec) const {
   spec.shown.insert(spec.shown.end(), own_.guest_folders.begin(), own_.guest_folders.end());
 }
 
-// A job that another site submitted for a user of this one is a guest too.
 void JobIsolation::apply(const StartRun& command, RunSpec& spec) const {
-  const bool is_guest = command.origin != site_ || command.request->home->family_only;
   spec.hidden.insert(spec.hidden.end(), hidden_.begin(), hidden_.end());
   spec.shown = shown_;
   spec.isolation = of_all_;
-  if (is_guest && own_.isolate_guests) isolate_guest(spec);
+  if (command.is_guest_at(site_) && own_.isolate_guests) isolate_guest(spec);
   spec.isolation.network = command.network;
   for (const auto& staged : command.volumes) spec.isolation.read_only.push_back(staged.folder);
 }

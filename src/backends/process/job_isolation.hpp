@@ -19,6 +19,7 @@ class JobIsolation {
   const std::vector<Reason>& gaps() const { return gaps_; }
   // That guests can have beside the host's.
   const std::vector<GuestNetwork>& networks() const { return networks_; }
+  bool isolates_guests() const { return of_guests_.own_processes && of_guests_.own_ipc; }
 
   void apply(const StartRun& command, RunSpec& spec) const;
 

@@ -105,6 +105,7 @@ static Result<std::unique_ptr<Backend>> make_process_backend(const BackendSettin
   JobIsolation isolation(resolved);
   auto abilities = abilities_of(resolved, *account, cgroups, folders);
   abilities.networks = isolation.networks();
+  abilities.isolates_guests = isolation.isolates_guests();
   abilities.not_enforced = isolation.gaps();
   probe_mounts(resolved, *account, abilities);
   return std::unique_ptr<Backend>(std::make_unique<RunSupervisor>(resolved, abilities, *account, folders, cgroups,

@@ -53,6 +53,9 @@ void RunSupervisor::hide_devices(const Allocation& allocation, RunSpec& spec) co
 
 void RunSupervisor::start_untouched(const StartRun& ordered) {
   if (!abilities().offers(ordered.network)) return fail_start(ordered.run, ReasonCode::network_not_available);
+  // It was queued before a restart with less isolation.
+  if (ordered.origin == settings_.site && is_platform_user(ordered.request->user) && !isolation_.isolates_guests())
+    return fail_start(ordered.run, ReasonCode::host_cannot_isolate);
   auto command = ordered;
   command.allocation = devices_.on_machine(std::move(command.allocation));
   const auto payload = payload_of(command);

@@ -113,7 +113,7 @@ std::map<std::string, std::string> job_environment(const StartRun& start, const 
   if (start.request->home->family_only) {
     for (const auto& name : start.request->home->withheld) out.erase(name);
   }
-  if (start.origin != place.site || start.request->home->confined) fit_to_host(place.account, out);
+  if (start.is_foreign_at(place.site) || start.request->home->confined) fit_to_host(place.account, out);
   fit_to_image(place.of_image, out);
   drop_submitters_job(out);
   drop_launcher_variables_of_sbatch(out);

@@ -185,7 +185,7 @@ Status SlurmSupervisor::prepare(const StartRun& command) {
   drop_inherited(PassedOptions(passed), *spec);
   lead_to_srun(settings_, *spec);
   if (!passed.contains("propagate")) spec->limits = limits_among(spec->limits, own_.propagated);
-  const bool is_guest = own_.guard_sockets && (command.origin != settings_.site || command.request->home->family_only);
+  const bool is_guest = own_.guard_sockets && command.is_guest_at(settings_.site);
   spec->isolation = {.is_guest = is_guest, .shares_socket = !own_.guard_sockets};
   spec->pulse_us = own_.pulse.count();
   spec->where = command.allocation.pool;

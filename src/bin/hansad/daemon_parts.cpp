@@ -4,6 +4,7 @@
 #include <filesystem>
 
 #include "actors/controller_client.hpp"
+#include "hansa/types/site_abilities.hpp"
 #include "hansa/types/store_id.hpp"
 #include "protocol/admission/documents.hpp"
 #include "protocol/wire/codec.hpp"
@@ -125,9 +126,11 @@ Status Daemon::Parts::open_backend() {
   backend = std::move(*made);
   folders = std::make_unique<staging::BackendFolders>(*backend);
   // A batch system knows its nodes better than the file.
-  const auto abilities = backend->abilities();
+  auto abilities = backend->abilities();
   if (!abilities.pools.empty()) config.pools = abilities.pools;
   add_machine_facts(config.pools, config.labels, config.backend.traits().has_local_software);
+  if (abilities.isolates_guests || !config.backend.traits().runs_programs)
+    abilities.labels.emplace_back(isolates_label);
   for (const auto& label : abilities.labels) {
     if (std::find(config.labels.begin(), config.labels.end(), label) == config.labels.end())
       config.labels.push_back(label);

@@ -119,7 +119,7 @@ staging::StagingOptions staging_options(const SiteConfig& config) {
   options.state_folder = config.state;
   options.owner = owner_of_jobs(config);
   options.chunks.bytes_max = config.limits.chunk_store_bytes_max;
-  options.chunks.present_for_all = config.limits.chunks_present_for_all;
+  options.chunks.present_for_all = config.limits.chunks_present_for_all && !config.platform.enabled;
   options.upload_share_percent = config.limits.upload_share_percent;
   options.deleted_kept_for = config.limits.retention;
   options.input_limits.bytes_max = config.limits.bundle_bytes_max;

@@ -10,15 +10,6 @@
 namespace hansa::client {
 namespace {
 
-// "30d", or what --time takes.
-Result<std::uint64_t> parse_expiry(const std::string& text) {
-  constexpr std::uint64_t day_s = 86'400;
-  if (!text.ends_with('d')) return parse_time(text);
-  const auto days = parse_count(text.substr(0, text.size() - 1));
-  if (!days) return usage_error(tr("--expires '{}' is not a time: write it as in 12h or 30d", text));
-  return *days * day_s;
-}
-
 Outcome create_token(Context& context, const Args& args) {
   if (!args.has("user")) return usage_error(tr("--user NAME is missing: name the user of the token"));
   nlohmann::ordered_json wanted{{"user", *args.last("user")}};
@@ -57,6 +48,14 @@ Outcome list_tokens(Context& context, const Args& args) {
 }
 
 }  // namespace
+
+Result<std::uint64_t> parse_expiry(const std::string& text) {
+  constexpr std::uint64_t day_s = 86'400;
+  if (!text.ends_with('d')) return parse_time(text);
+  const auto days = parse_count(text.substr(0, text.size() - 1));
+  if (!days) return usage_error(tr("--expires '{}' is not a time: write it as in 12h or 30d", text));
+  return *days * day_s;
+}
 
 Outcome run_token(Context& context, const Args& args) {
   const auto what = args.words.empty() ? std::string() : args.words.front();

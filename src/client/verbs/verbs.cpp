@@ -94,6 +94,19 @@ const Option evict_options[] = {
     help_option,
 };
 
+const Option org_options[] = {
+    {"org", 0, "ORG", N_("the id or name of the organisation (default: your own)")},
+    {"contact", 0, "TEXT", N_("register: how the operator reaches you")},
+    {"registry-number", 0, "TEXT", N_("register: the number in the register of companies")},
+    {"purpose", 0, "TEXT", N_("register: what you want to compute")},
+    {"reason", 0, "TEXT", N_("reject, suspend: what the members are told")},
+    {"role", 0, "ROLE", N_("invite: member (default) or administrator")},
+    {"expires", 0, "TIME", N_("invite, link: how long the link is valid: 12h, 7d (default), at most 90d")},
+    json_option,
+    noheader_option,
+    help_option,
+};
+
 const Option policy_options[] = {
     {"from", 0, "SITE", N_("test: a job from SITE; without it, whether a job of this site's own user may leave")},
     {"from-region", 0, "PATH", N_("test: the region of that site, if this site does not know it")},
@@ -263,6 +276,16 @@ const Verb all_verbs[] = {
      "  hansa restore /backups/taihu-monday /srv/taihu\n", restore_options, run_restore, Words::anywhere,
      N_("Restored jobs wait until all sites have said whether they ran since the backup. Stop the original site\n"
         "for good first.\n")},
+    {"org", N_("register and manage an organisation at a platform"),
+     "list | show [ORG] | register NAME --contact TEXT | leave\n"
+     "       hansa org members | invite [NAME] | invitations | withdraw ID\n"
+     "       hansa org role MEMBER ROLE | link MEMBER | remove MEMBER\n"
+     "       hansa org approve ORG | reject ORG | suspend ORG",
+     "  hansa org register 'Lakeside Robotics' --contact office@example.org\n"
+     "  hansa org approve 'Lakeside Robotics'\n  hansa org invite Mei\n",
+     org_options, run_org, Words::amounts,
+     N_("An operator's invite without --org is for a newcomer. link signs in a member who has no identity "
+        "provider.\n")},
     {"policy", N_("check, test or show the policy (operators)"), "check FILE | test [options] | show",
      "  hansa policy check policy.toml\n"
      "  hansa policy test --from wujiang --user ana --gpus 8 --time 2h\n"

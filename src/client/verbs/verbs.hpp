@@ -45,8 +45,12 @@ Outcome run_top(Context&, const Args&);
 Outcome run_audit(Context&, const Args&);
 Outcome run_token(Context&, const Args&);
 Outcome run_policy(Context&, const Args&);
+Outcome run_org(Context&, const Args&);
 Outcome run_init(Context&, const Args&);
 Outcome run_backup(Context&, const Args&);
 Outcome run_restore(Context&, const Args&);
+
+// Seconds of --expires: "30d", or what --time takes.
+Result<std::uint64_t> parse_expiry(const std::string& text);
 
 }  // namespace hansa::client
