@@ -2,12 +2,14 @@
 #pragma once
 
 #include <cstdint>
+#include <map>
 #include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
 
 #include "hansa/types/api.hpp"
+#include "hansa/types/folder_upload.hpp"
 #include "hansa/types/volume.hpp"
 
 namespace hansa {
@@ -67,6 +69,14 @@ class VolumeHandler {
   virtual std::vector<Dataset> list_datasets(const Caller& caller) = 0;
   virtual Status remove_dataset(const Caller& caller, const std::string& which, const std::string& owner) = 0;
   virtual Result<DatasetCopy> copy_dataset(const Caller& caller, const std::string& which, const SiteName& site) = 0;
+
+  // Returns how many bytes of that file have arrived.
+  virtual Result<std::uint64_t> put_piece(const Caller& caller, const UploadName& upload, const FilePiece& piece) = 0;
+  // Makes a version once the selection has so many whole files. May be repeated, also after a restart.
+  virtual Result<UploadProgress> finish_upload(const Caller& caller, const UploadName& upload, std::uint64_t files) = 0;
+  // The bytes of unfinished ones, by their data set.
+  virtual std::map<std::string, std::uint64_t> list_uploads(const Caller& caller) = 0;
+  virtual Status discard_upload(const Caller& caller, const std::string& dataset) = 0;
 };
 
 }  // namespace hansa

@@ -44,7 +44,8 @@ std::vector<std::string> keys_awaiting_restart(const SiteConfig& started_with, c
   std::vector<std::string> keys;
   for (const auto& setting : all_settings()) {
     const auto name = setting.name();
-    const bool is_reloaded = name == "log_level" || name == "log_format" || name == "policy";
+    const bool is_reloaded =
+        name == "log_level" || name == "log_format" || name == "policy" || name == "platform.templates";
     if (!is_reloaded && setting.write(started_with) != setting.write(now)) keys.push_back(name);
   }
   if (started_with.pools != now.pools) keys.emplace_back("pool");

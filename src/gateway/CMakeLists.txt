@@ -15,7 +15,7 @@ hansa_library(hansa_gateway
           platform_rights.cpp routes_members.cpp routes_organisations.cpp
           browsers.cpp sign_ins.cpp sign_outs.cpp routes_sessions.cpp routes_page.cpp routes_plain_files.cpp
           routes_download.cpp submit_words.cpp upload_parts.cpp
-          connections.cpp reading_budget.cpp route_runner.cpp routes_volumes.cpp
+          connections.cpp reading_budget.cpp route_runner.cpp routes_volumes.cpp routes_uploads.cpp routes_templates.cpp
           ${CMAKE_CURRENT_BINARY_DIR}/openapi_text.cpp
   LINKS hansa_types hansa_shares
   PRIVATE_LINKS hansa_api_json hansa_billing_json hansa_bundle hansa_identity hansa_platform hansa_telemetry hansa_wire Boost::headers OpenSSL::SSL Threads::Threads ZLIB::ZLIB)

@@ -22,7 +22,7 @@ struct PlatformAccess {
   platform::Directory* directory = nullptr;
   bool isolating_hosts_only = true;
 
-  TemplateAccess* templates = nullptr;
+  TemplateAccess* templates = nullptr;  // also without platform.enabled
 };
 
 }  // namespace hansa

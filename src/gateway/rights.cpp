@@ -90,6 +90,12 @@ constexpr Right table[] = {
     {"DELETE", "/v1/datasets/{}", submitters | job_at_home},
     {"PUT", "/v1/datasets/{}/files", submitters | job_at_home},
     {"POST", "/v1/datasets/{}/copy", submitters | job_at_home},
+    {"GET", "/v1/uploads", submitters | job_at_home},
+    {"PUT", "/v1/uploads/{}/pieces", submitters | job_at_home},
+    {"POST", "/v1/uploads/{}/finish", submitters | job_at_home},
+    {"DELETE", "/v1/uploads/{}", submitters | job_at_home},
+    {"GET", "/v1/templates", submitters | job_at_home},
+    {"POST", "/v1/templates/{}/jobs", submitters | job_at_home},
 
     {"GET", "/v1/status", site_people | job_at_home},
     {"GET", "/v1/history", site_people | job_at_home},

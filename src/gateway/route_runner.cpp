@@ -6,6 +6,7 @@
 #include "src/gateway/reading_budget.hpp"
 #include "src/gateway/routes_billing.hpp"
 #include "src/gateway/routes_organisations.hpp"
+#include "src/gateway/routes_templates.hpp"
 #include "src/gateway/routes_volumes.hpp"
 
 namespace hansa::gateway {
@@ -18,9 +19,10 @@ struct LongRoute {
 
 // These routes use only what is safe on any thread. Submissions keep their budget themselves.
 constexpr LongRoute long_routes[] = {
-    {submit_jobs},  {missing_chunks, true}, {read_script, true}, {test_policy, true},
-    {upload_file},  {get_source},           {get_history},       {get_audit},
-    {list_charges}, {list_charges_of_bill}, {get_usage},         {list_organisations},
+    {submit_jobs},           {missing_chunks, true}, {read_script, true}, {test_policy, true},
+    {upload_file},           {get_source},           {get_history},       {get_audit},
+    {list_charges},          {list_charges_of_bill}, {get_usage},         {list_organisations},
+    {submit_template, true},
 };
 
 // Reading one small job takes less than waking a thread, unless it has an array, volumes, or a folder whose file system
@@ -69,7 +71,8 @@ void RouteRunner::run(const RouteMatch& match, HttpRequest request, Share memory
   if (route == std::end(long_routes) || (route->run == submit_jobs && is_one_small_job(request)))
     return match.route->run(context_, std::move(request), match.arguments, std::move(respond));
   const auto holder = holder_of(request.caller);
-  auto& workers = route->run == submit_jobs && names_image(request.body) ? image_workers_ : workers_;
+  const bool may_fetch = route->run == submit_template || (route->run == submit_jobs && names_image(request.body));
+  auto& workers = may_fetch ? image_workers_ : workers_;
   auto task = [this, route, request = std::move(request), arguments = match.arguments, memory = std::move(memory),
                respond]() mutable {
     memory.reset();

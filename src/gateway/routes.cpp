@@ -5,6 +5,7 @@
 #include "src/gateway/problem.hpp"
 #include "src/gateway/routes_billing.hpp"
 #include "src/gateway/routes_organisations.hpp"
+#include "src/gateway/routes_templates.hpp"
 #include "src/gateway/routes_volumes.hpp"
 
 namespace hansa::gateway {
@@ -48,6 +49,12 @@ const Route routes[] = {
     {"DELETE", "/v1/datasets/{}", remove_dataset},
     {"PUT", "/v1/datasets/{}/files", put_dataset_file, bulk_body_bytes_max},
     {"POST", "/v1/datasets/{}/copy", copy_dataset},
+    {"GET", "/v1/uploads", list_uploads},
+    {"PUT", "/v1/uploads/{}/pieces", put_upload_pieces, chunk_body_bytes_max},
+    {"POST", "/v1/uploads/{}/finish", finish_upload},
+    {"DELETE", "/v1/uploads/{}", discard_upload},
+    {"GET", "/v1/templates", list_templates},
+    {"POST", "/v1/templates/{}/jobs", submit_template},
     {"POST", "/v1/scripts", read_script, chunk_body_bytes_max},
     {"GET", "/v1/history", get_history},
     {"GET", "/v1/audit", get_audit},

@@ -1,5 +1,6 @@
 #include "src/gateway/routes_volumes.hpp"
 
+#include "hansa/types/platform_user.hpp"
 #include "hansa/volume_handler.hpp"
 #include "src/api/json_common.hpp"
 #include "src/api/json_fields.hpp"
@@ -127,12 +128,12 @@ void put_dataset_file(const RouteContext& context, HttpRequest request, const Pa
 void remove_dataset(const RouteContext& context, HttpRequest request, const PathArguments& arguments, Respond respond) {
   const std::string owner(request.parameter("user").value_or(""));
   const auto removed = context.volumes->remove_dataset(request.caller, arguments.front(), owner);
-  if (removed && !owner.empty())
+  if (removed && (!owner.empty() || is_platform_user(request.caller.user)))
     context.audit({.act = "remove_dataset",
                    .actor = request.caller.user,
                    .subject = arguments.front(),
                    .allowed = true,
-                   .text = "of " + owner});
+                   .text = "of " + (owner.empty() ? "the actor's organisation" : owner)});
   respond(no_content_or_problem(removed));
 }
 

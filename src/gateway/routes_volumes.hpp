@@ -6,7 +6,8 @@
 namespace hansa::gateway {
 
 inline bool is_about_volumes(const Route& route) {
-  return route.path.starts_with("/v1/volumes") || route.path.starts_with("/v1/datasets");
+  return route.path.starts_with("/v1/volumes") || route.path.starts_with("/v1/datasets") ||
+         route.path.starts_with("/v1/uploads");
 }
 
 void get_volume_quota(const RouteContext&, HttpRequest, const PathArguments&, Respond);
@@ -18,5 +19,11 @@ void add_dataset(const RouteContext&, HttpRequest, const PathArguments&, Respond
 void put_dataset_file(const RouteContext&, HttpRequest, const PathArguments&, Respond);
 void remove_dataset(const RouteContext&, HttpRequest, const PathArguments&, Respond);
 void copy_dataset(const RouteContext&, HttpRequest, const PathArguments&, Respond);
+
+// In routes_uploads.cpp.
+void list_uploads(const RouteContext&, HttpRequest, const PathArguments&, Respond);
+void put_upload_pieces(const RouteContext&, HttpRequest, const PathArguments&, Respond);
+void finish_upload(const RouteContext&, HttpRequest, const PathArguments&, Respond);
+void discard_upload(const RouteContext&, HttpRequest, const PathArguments&, Respond);
 
 }  // namespace hansa::gateway

@@ -13,11 +13,6 @@ Error no_such_dataset(const std::string& which) {
   return not_found({ReasonCode::dataset_not_found, {{"dataset", staging::shown_path(which, 80)}}});
 }
 
-Status check_dataset_name(const std::string& name) {
-  if (is_dataset_name(name)) return success();
-  return usage_error({ReasonCode::dataset_name_invalid, {{"dataset", staging::shown_path(name, 80)}}});
-}
-
 // Narrows `wanted` to the allowed sites. An empty list means all.
 Status keep_to_sites(std::vector<SiteName>& wanted, const std::vector<SiteName>& allowed, const std::string& name) {
   if (allowed.empty()) return success();
@@ -40,6 +35,11 @@ Status add_once(const Volume& dataset, std::vector<Volume>& volumes) {
 }
 
 }  // namespace
+
+Status check_dataset_name(const std::string& name) {
+  if (is_dataset_name(name)) return success();
+  return usage_error({ReasonCode::dataset_name_invalid, {{"dataset", staging::shown_path(name, 80)}}});
+}
 
 // --- In jobs --------------------------------------------------------------------------------------------------------
 
@@ -65,7 +65,7 @@ Result<VolumeService::Chosen> VolumeService::choose(const Caller& caller, const 
     }
     return no_such_dataset(which);
   }
-  auto dataset = catalogue_.find(uploader_of(caller).user.id, choice);
+  auto dataset = catalogue_.find(volume_owner_of(caller), choice);
   if (!dataset) return no_such_dataset(which);
   auto volume = store_of(caller).find(dataset->versions.back().hash);
   if (!volume) return refusal(reason_of(volume.error()));
@@ -106,34 +106,40 @@ Status VolumeService::put_file(const Caller& caller, const std::string& name, co
   return named ? store_of(caller).write_draft(name, path, offset, bytes) : named;
 }
 
-Result<Dataset> VolumeService::add_dataset(const Caller& caller, const NewDataset& added) {
-  const auto user = uploader_of(caller).user.id;
-  if (auto named = check_dataset_name(added.name); !named) return named.error();
-  const auto declaring = catalogue_.find(user, {added.name}) ? SiteName{} : site_declaring(added.name);
+Status VolumeService::check_own_name(const Caller& caller, const std::string& name) const {
+  if (auto named = check_dataset_name(name); !named) return named;
+  const auto declaring = catalogue_.find(volume_owner_of(caller), {name}) ? SiteName{} : site_declaring(name);
   if (!declaring) return declaring.error();
-  if (!declaring->value.empty())
-    return refusal({ReasonCode::dataset_declared, {{"dataset", added.name}, {"site", declaring->value}}});
+  if (declaring->value.empty()) return success();
+  return refusal({ReasonCode::dataset_declared, {{"dataset", name}, {"site", declaring->value}}});
+}
+
+Result<Dataset> VolumeService::add_version(const Caller& caller, const NewDataset& added, const Volume& volume) {
+  return catalogue_.add(volume_owner_of(caller), volume_owner_name(caller), added,
+                        {.hash = volume.hash, .bytes = volume.bytes, .files = volume.files, .added = parts_.clock()});
+}
+
+Result<Dataset> VolumeService::add_dataset(const Caller& caller, const NewDataset& added) {
+  if (auto named = check_own_name(caller, added.name); !named) return named.error();
   auto& store = store_of(caller);
   const auto draft = store.draft_folder(added.name);
   if (!added.volume && ::access(draft.c_str(), F_OK) != 0)
     return usage_error({ReasonCode::dataset_without_files, {{"dataset", added.name}}});
   const auto volume = added.volume ? store.find(*added.volume) : add_folder(caller, {.folder = draft});
   if (!volume) return volume.error();
-  auto dataset =
-      catalogue_.add(user, caller.user, added,
-                     {.hash = volume->hash, .bytes = volume->bytes, .files = volume->files, .added = parts_.clock()});
+  auto dataset = add_version(caller, added, *volume);
   if (dataset && !added.volume) store.drop_draft(added.name);
   return dataset;
 }
 
 std::vector<Dataset> VolumeService::list_datasets(const Caller& caller) {
-  return catalogue_.list(caller.is_operator ? std::nullopt : std::optional(uploader_of(caller).user.id));
+  return catalogue_.list(caller.is_operator ? std::nullopt : std::optional(volume_owner_of(caller)));
 }
 
 Status VolumeService::remove_dataset(const Caller& caller, const std::string& which, const std::string& owner) {
   const auto choice = parse_dataset_choice(which);
   if (!choice) return no_such_dataset(which);
-  auto user = uploader_of(caller).user.id;
+  auto user = volume_owner_of(caller);
   if (!owner.empty()) {
     if (!caller.is_operator) return refusal({ReasonCode::operators_only, {{"act", "remove others' data sets"}}});
     user = chunk_owner(owner, !catalogue_.find(chunk_owner(owner, false).id, *choice)).id;

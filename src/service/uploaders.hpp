@@ -2,6 +2,7 @@
 #pragma once
 
 #include "hansa/types/api.hpp"
+#include "hansa/types/platform_user.hpp"
 #include "src/staging/store/chunk_owner.hpp"
 
 namespace hansa {
@@ -19,6 +20,17 @@ inline staging::Uploader uploader_of(const Caller& caller) {
   return {.user = chunk_owner(caller.user, caller.kind == UserKind::token || caller.kind == UserKind::namesake),
           .is_operator = caller.is_operator,
           .job = caller.confined_to ? std::optional(caller.job) : std::nullopt};
+}
+
+// The members of an organisation share their volumes, their data sets and one quota.
+inline std::string volume_owner_name(const Caller& caller) {
+  const auto organisation = organisation_id_of(caller.user);
+  return organisation.empty() ? caller.user : "org:" + std::string(organisation);
+}
+
+inline ContentHash volume_owner_of(const Caller& caller) {
+  const auto name = volume_owner_name(caller);
+  return name == caller.user ? uploader_of(caller).user.id : chunk_owner(name, true).id;
 }
 
 }  // namespace hansa

@@ -10,13 +10,16 @@ namespace {
 
 class UserVolumesSink final : public staging::ChunkSink {
  public:
-  explicit UserVolumesSink(staging::UserVolumes& store) : store_(store) {}
+  UserVolumesSink(staging::UserVolumes& store, const VolumeService::OnChunk& on_chunk)
+      : store_(store), on_chunk_(on_chunk) {}
   Status put(const ContentHash& hash, std::string_view bytes) override {
+    if (auto wanted = on_chunk_ ? on_chunk_(bytes.size()) : success(); !wanted) return wanted;
     return store_.missing({hash}).empty() ? success() : store_.put(hash, staging::seal_chunk(bytes));
   }
 
  private:
   staging::UserVolumes& store_;
+  const VolumeService::OnChunk& on_chunk_;
 };
 
 bool names_volume(const JobRequest& request, const ContentHash& hash) {
@@ -44,7 +47,7 @@ Status VolumeService::restore(const std::vector<RunRecord>& runs) {
 }
 
 staging::UserVolumes& VolumeService::store_of(const Caller& caller) {
-  return volumes_.store().of(uploader_of(caller).user.id);
+  return volumes_.store().of(volume_owner_of(caller));
 }
 
 // Of this site's own jobs: the copy of another site's job may name any hash.
@@ -101,8 +104,9 @@ Result<Volume> VolumeService::find(const Caller& caller, const ContentHash& hash
   return caller.family_only ? not_found(ReasonCode::volume_not_of_job) : store_of(caller).find(hash);
 }
 
-Result<Volume> VolumeService::add_folder(const Caller& caller, const staging::VolumeSource& source) {
-  UserVolumesSink own(store_of(caller));
+Result<Volume> VolumeService::add_folder(const Caller& caller, const staging::VolumeSource& source,
+                                         const OnChunk& on_chunk) {
+  UserVolumesSink own(store_of(caller), on_chunk);
   staging::NullSink none;
   staging::KnownChunks known;
   auto& sink = caller.family_only ? static_cast<staging::ChunkSink&>(none) : own;

@@ -3,19 +3,24 @@
 // A job at another site uploads nothing, and reaches only the volumes that it has itself: its host may speak for it.
 #pragma once
 
+#include <atomic>
 #include <functional>
+#include <future>
 #include <set>
 #include <string>
 #include <vector>
 
 #include "hansa/volume_handler.hpp"
 #include "src/bundle/volume_pack.hpp"
+#include "src/os/fair_workers.hpp"
 #include "src/service/ask_controller.hpp"
 #include "src/service/dataset_catalogue.hpp"
 #include "src/service/run_index.hpp"
 #include "src/staging/volumes/volumes.hpp"
 
 namespace hansa {
+
+Status check_dataset_name(const std::string& name);
 
 class VolumeService final : public VolumeHandler {
  public:
@@ -28,12 +33,14 @@ class VolumeService final : public VolumeHandler {
     std::vector<Pool> pools;
   };
   VolumeService(staging::VolumeOptions options, Parts parts);
+  ~VolumeService() override { stopping_ = true; }
   // Before anything else.
   Status restore(const std::vector<RunRecord>& runs);
   staging::Volumes& volumes() { return volumes_; }
 
-  // Of a folder that the daemon itself has filled.
-  Result<Volume> add_folder(const Caller& caller, const staging::VolumeSource& source);
+  // Of a folder that the daemon itself has filled. An error of `on_chunk` ends it.
+  using OnChunk = std::function<Status(std::uint64_t bytes)>;
+  Result<Volume> add_folder(const Caller& caller, const staging::VolumeSource& source, const OnChunk& on_chunk = {});
 
   VolumeQuota quota(const Caller& caller) override;
   std::vector<ContentHash> missing_chunks(const Caller& caller, std::vector<ContentHash> hashes) override;
@@ -50,11 +57,26 @@ class VolumeService final : public VolumeHandler {
   Status remove_dataset(const Caller& caller, const std::string& which, const std::string& owner) override;
   Result<DatasetCopy> copy_dataset(const Caller& caller, const std::string& which, const SiteName& site) override;
 
+  // In upload_service.cpp.
+  Result<std::uint64_t> put_piece(const Caller& caller, const UploadName& upload, const FilePiece& piece) override;
+  Result<UploadProgress> finish_upload(const Caller& caller, const UploadName& upload, std::uint64_t files) override;
+  std::map<std::string, std::uint64_t> list_uploads(const Caller& caller) override;
+  Status discard_upload(const Caller& caller, const std::string& dataset) override;
+
  private:
   // One version of a data set, and where it may go.
   struct Chosen {
     Volume volume;
     std::vector<SiteName> sites;  // empty: all
+  };
+
+  // An upload that a worker makes a version of.
+  struct Storing {
+    std::atomic<std::uint64_t> bytes = 0;
+    std::promise<Result<UploadProgress>> told;
+    std::shared_future<Result<UploadProgress>> answer = told.get_future();
+
+    bool ends_within(Duration time) const { return answer.wait_for(time) == std::future_status::ready; }
   };
 
   const SiteName& self() const { return volumes_.options().self; }
@@ -68,10 +90,21 @@ class VolumeService final : public VolumeHandler {
   Result<PolicyAnswer> ask_policy(const SiteName& origin, const VolumeOffer& offer) const;
   Status may_send(const SiteName& site, const VolumeOffer& offer) const;
   Status admits(const SiteName& from, const VolumeOffer& offer) const;
+  Status check_own_name(const Caller& caller, const std::string& name) const;
+  Result<Dataset> add_version(const Caller& caller, const NewDataset& added, const Volume& volume);
+  Result<UploadProgress> store_upload(const Caller& caller, const UploadName& upload, std::uint64_t files,
+                                      std::atomic<std::uint64_t>& stored_bytes);
+  std::shared_ptr<Storing> start_or_join(const Caller& caller, const UploadName& upload, std::uint64_t files);
+  void forget_storing(const std::string& key);
 
   const Parts parts_;
   DatasetCatalogue catalogue_;
-  staging::Volumes volumes_;  // last: its threads use what is above
+  std::atomic<bool> stopping_ = false;
+  std::mutex storing_mutex_;
+  std::map<std::string, std::shared_ptr<Storing>> storing_;  // by the selection's folder
+  // Last: their threads use what is above.
+  staging::Volumes volumes_;
+  FairWorkers upload_workers_{{.total = 4, .per_user = 1, .reserve = 1}, 16};
 };
 
 }  // namespace hansa

@@ -1,9 +1,10 @@
-// The operator's files: hansad.toml, CDI specifications and the policy. A policy that is read decides without trouble
-// for any caller. The first byte says which.
+// The operator's files: hansad.toml, templates, CDI specifications and the policy. A policy that is read decides
+// without trouble for any caller. The first byte says which.
 #include "src/backends/wrapper/cdi_spec.hpp"
 #include "src/config/policy_file.hpp"
 #include "src/config/site_config.hpp"
 #include "src/scheduling/policy/rule_policy.hpp"
+#include "src/templates/catalogue_file.hpp"
 #include "tests/fuzz/fuzz.hpp"
 
 using namespace hansa;
@@ -44,6 +45,7 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
     if (rules) ask(*rules);
   } else {
     (void)parse_config(text, "/srv/taihu/hansad.toml");
+    (void)templates::parse_templates(text, "/srv/taihu/templates.toml");
     for (const auto& each : parse_cdi(text).common.binds)
       fuzz::promise(each.path.starts_with('/'), "paths are absolute");
   }

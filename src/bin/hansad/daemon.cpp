@@ -15,6 +15,7 @@
 #include "src/scheduling/planner/batch_planner.hpp"
 #include "src/scheduling/planner/easy_planner.hpp"
 #include "src/telemetry/log.hpp"
+#include "src/templates/catalogue_file.hpp"
 
 namespace hansa {
 namespace {
@@ -167,7 +168,7 @@ Status Daemon::reload(const std::string& config_path) {
                        .actor = "operator by SIGHUP",
                        .subject = config_path,
                        .allowed = done.ok(),
-                       .text = done ? "peers, policy and log level were reloaded" : done.error().text});
+                       .text = done ? "peers, policy, templates and log level were reloaded" : done.error().text});
   return done;
 }
 
@@ -181,6 +182,9 @@ Status Daemon::take_up(const std::string& config_path) {
   config->billing = parts_->config.billing;
   auto policy = parts_->policy.load(*config);
   if (!policy) return policy.error();
+  auto listed = templates::load_templates(config->platform.templates);
+  if (!listed) return listed.error();
+  parts_->catalogue.replace(std::move(*listed));
   parts_->system->set_peers(known_sites(config->peers));
   parts_->policy.take_up(std::move(*policy));
   parts_->system->set_policy(parts_->policy.policy());

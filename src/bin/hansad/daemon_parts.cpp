@@ -25,6 +25,7 @@
 #include "src/telemetry/log.hpp"
 #include "src/telemetry/process_metrics.hpp"
 #include "src/telemetry/transport_metrics.hpp"
+#include "src/templates/catalogue_file.hpp"
 #include "src/web/page_files.hpp"
 
 namespace hansa {
@@ -276,7 +277,11 @@ Status Daemon::Parts::open_gateway(const StoredState& stored) {
                      .signatures = signatures.get()};
   options.policy = policy.access(config);
   options.run_files = api.get();
-  image_fetcher = std::make_unique<ImageFetcher>(config, policy, *api, *volume_service);
+  auto listed = templates::load_templates(config.platform.templates);
+  if (!listed) return listed.error();
+  catalogue.replace(std::move(*listed));
+  options.platform.templates = &catalogue;
+  image_fetcher = std::make_unique<ImageFetcher>(config, policy, *api, *volume_service, catalogue);
   options.images = image_fetcher.get();
   if (auto opened = open_platform(options); !opened) return opened;
   auto started = Gateway::listen(std::move(options), *api);

@@ -68,6 +68,7 @@ struct Daemon::Parts {
   std::unique_ptr<AuditLog> audit;
   std::unique_ptr<TokenBook> tokens;
   ActivePolicy policy;
+  templates::Catalogue catalogue;
   Metrics metrics;
   std::unique_ptr<SqliteStore> store;
   std::unique_ptr<CountedStore> counted_store;

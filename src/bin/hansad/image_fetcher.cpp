@@ -69,12 +69,16 @@ Result<images::FetchOptions> ImageFetcher::options_for(const Caller& caller, con
 ImageFetcher::Fetched ImageFetcher::fetch_now(const Caller& caller, images::Reference image, bool for_quote) {
   const auto policy = std::dynamic_pointer_cast<const RulePolicy>(policy_.policy());
   const auto repository = image.repository();
-  const auto source =
-      policy && !image.is_archive() ? repository_to_fetch(policy->rules().images, repository) : std::nullopt;
-  if (!source) return refusal({ReasonCode::image_registry_not_listed, {{"repository", repository}}});
-  image.registry = source->substr(0, source->find('/'));
-  image.path = source->substr(source->find('/') + 1);
-  const auto options = options_for(caller, policy->rules().images);
+  const bool is_of_template = catalogue_.names_image(image);
+  auto rules = policy ? policy->rules().images : ImageRules();
+  if (is_of_template) rules.registries.push_back(repository);
+  if (const auto source = image.is_archive() ? std::nullopt : repository_to_fetch(rules, repository)) {
+    image.registry = source->substr(0, source->find('/'));
+    image.path = source->substr(source->find('/') + 1);
+  } else if (!is_of_template) {
+    return refusal({ReasonCode::image_registry_not_listed, {{"repository", repository}}});
+  }
+  const auto options = options_for(caller, rules);
   if (!options) return options.error();
   const images::VolumeSink sink{.find = [&](const ContentHash& hash) { return volumes_.find(caller, hash); },
                                 .add =
@@ -89,7 +93,7 @@ ImageFetcher::Fetched ImageFetcher::fetch_now(const Caller& caller, images::Refe
 
 std::shared_future<ImageFetcher::Fetched> ImageFetcher::start_or_join(const Caller& caller,
                                                                       const images::Reference& image) {
-  const auto key = person_of(caller) + " " + image.name();
+  const auto key = person_of(caller) + " " + image.name() + " " + image.path;
   const std::lock_guard lock(mutex_);
   std::erase_if(running_,
                 [](const auto& each) { return each.second.wait_for(Duration(0)) == std::future_status::ready; });

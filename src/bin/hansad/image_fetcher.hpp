@@ -1,4 +1,5 @@
 // ImageFetcher: fetches images for users of the API and the page, from the registries that the policy lists.
+// The operator's templates may name any image, also an archive.
 #pragma once
 
 #include <atomic>
@@ -12,14 +13,16 @@
 #include "src/os/fair_workers.hpp"
 #include "src/scheduling/policy/rules.hpp"
 #include "src/service/volume_service.hpp"
+#include "src/templates/catalogue.hpp"
 
 namespace hansa {
 
 class ImageFetcher final : public ImageAccess {
  public:
   // All that is referred to outlives it.
-  ImageFetcher(const SiteConfig& config, const ActivePolicy& policy, ApiHandler& api, VolumeService& volumes)
-      : config_(config), policy_(policy), api_(api), volumes_(volumes) {}
+  ImageFetcher(const SiteConfig& config, const ActivePolicy& policy, ApiHandler& api, VolumeService& volumes,
+               const templates::Catalogue& catalogue)
+      : config_(config), policy_(policy), api_(api), volumes_(volumes), catalogue_(catalogue) {}
 
   Result<std::vector<Volume>> fetch(const Caller& caller, const std::string& reference, bool for_quote) override;
   // Ends all fetches, and all waiting for them.
@@ -37,6 +40,7 @@ class ImageFetcher final : public ImageAccess {
   const ActivePolicy& policy_;
   ApiHandler& api_;
   VolumeService& volumes_;
+  const templates::Catalogue& catalogue_;
   std::atomic<bool> stopping_ = false;
   std::mutex mutex_;
   std::map<std::string, std::shared_future<Fetched>> running_;  // by user and image

@@ -34,7 +34,7 @@ constexpr std::string_view help =
     "hansad --check FILE    print what would stop the start with FILE, and what is unwise\n"
     "hansad --peer FILE     print the [[peer]] table that other sites add to their hansad.toml\n"
     "hansad --version       print the version\n"
-    "SIGHUP reloads the peers, the policy and the log level.\n"
+    "SIGHUP reloads the peers, the policy, the templates and the log level.\n"
     "SIGTERM returns waiting guests and stops the daemon; running jobs continue.\n";
 
 std::atomic<bool> failed{false};

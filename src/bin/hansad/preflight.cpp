@@ -18,6 +18,7 @@
 #include "src/identity/secret_file.hpp"
 #include "src/os/fd.hpp"
 #include "src/scheduling/placement/registry.hpp"
+#include "src/templates/catalogue_file.hpp"
 
 namespace hansa {
 namespace {
@@ -83,6 +84,7 @@ std::vector<std::string> obstacles_to_start(const SiteConfig& config) {
   } else if (::access(config.policy.c_str(), F_OK) == 0) {
     note(load_policy(config.policy));  // only the backend knows the pools that its rules may name
   }
+  note(templates::load_templates(config.platform.templates));
   note(TokenBook::open(config.tokens, [] { return WallTime{}; }));
   if (config.http.empty()) return obstacles;
   note(check_own_address("http", "tcp://" + config.http));

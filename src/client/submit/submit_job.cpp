@@ -77,31 +77,6 @@ void tell_budget(const SubmitForm& form, const nlohmann::json& answer) {
     remark(tr("no budget pays for this job: only this site's own Slurm applies --account"));
 }
 
-Outcome tell_submitted(Context& context, const SubmitForm& form, const Reply& reply) {
-  const auto& manner = form.manner;
-  const auto answer = nlohmann::json::parse(reply.body, nullptr, false);
-  const auto id = text_of(answer, "id");
-  if (id.empty()) {
-    return internal_error(
-        tr("the daemon's answer can't be read: check with hansa version that hansa and hansad have the same version"));
-  }
-  const auto on_broken_pipe = std::signal(SIGPIPE, SIG_IGN);
-  if (manner.json) {
-    print(reply.body + "\n");
-  } else if (manner.parsable || !manner.quiet) {
-    print((manner.parsable ? "" : "Submitted batch job ") + shown_id(answer, manner.numbers) + "\n");
-  }
-  const int lost = flush_output();
-  std::signal(SIGPIPE, on_broken_pipe);
-  if (lost != 0) {
-    return internal_error(
-        tr("job {} was submitted, but its id could not be written to standard output: {}", id, std::strerror(lost)));
-  }
-  tell_time_limit(form, answer);
-  tell_budget(form, answer);
-  return manner.wait ? wait_for(context.daemon, {id}) : 0;
-}
-
 // Returns how many fields went. Release 0.2.0 can't choose hosts by what they can do, so such a job stays at home.
 std::size_t drop_newer_needs(Json& job) {
   if (!job.contains("needs")) return 0;
@@ -135,6 +110,31 @@ Result<Reply> post_job(Daemon& daemon, Json job, const SubmitManner& manner) {
 }
 
 }  // namespace
+
+Outcome tell_submitted(Context& context, const SubmitForm& form, const Reply& reply) {
+  const auto& manner = form.manner;
+  const auto answer = nlohmann::json::parse(reply.body, nullptr, false);
+  const auto id = text_of(answer, "id");
+  if (id.empty()) {
+    return internal_error(
+        tr("the daemon's answer can't be read: check with hansa version that hansa and hansad have the same version"));
+  }
+  const auto on_broken_pipe = std::signal(SIGPIPE, SIG_IGN);
+  if (manner.json) {
+    print(reply.body + "\n");
+  } else if (manner.parsable || !manner.quiet) {
+    print((manner.parsable ? "" : "Submitted batch job ") + shown_id(answer, manner.numbers) + "\n");
+  }
+  const int lost = flush_output();
+  std::signal(SIGPIPE, on_broken_pipe);
+  if (lost != 0) {
+    return internal_error(
+        tr("job {} was submitted, but its id could not be written to standard output: {}", id, std::strerror(lost)));
+  }
+  tell_time_limit(form, answer);
+  tell_budget(form, answer);
+  return manner.wait ? wait_for(context.daemon, {id}) : 0;
+}
 
 Result<Reply> send_job(Context& context, const Work& work, SubmitForm form) {
   if (form.in_folder && form.names_files())

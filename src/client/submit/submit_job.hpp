@@ -9,6 +9,8 @@ namespace hansa::client {
 
 // Prints warnings only.
 Result<Reply> send_job(Context& context, const Work& work, SubmitForm form);
+// Prints the job's id, and waits for its end if the form says so.
+Outcome tell_submitted(Context& context, const SubmitForm& form, const Reply& reply);
 Outcome submit_job(Context& context, const Work& work, const SubmitForm& form);
 
 }  // namespace hansa::client

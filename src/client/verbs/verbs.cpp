@@ -134,6 +134,19 @@ const Option token_options[] = {
     help_option,
 };
 
+const Option template_options[] = {
+    {"name", 'J', "NAME", N_("the job's name (default: that of the template)")},
+    {"account", 'A', "NAME", N_("the budget that pays for the job (default: your default budget)")},
+    {"time", 't', "TIME", N_("time limit (default: that of the template)")},
+    {"sites", 0, "SITE[,SITE…]", N_("only these sites")},
+    {"prefer", 0, "WISH", N_("fastest (default), cheapest, greenest or local")},
+    {"test-only", 0, "", N_("submit nothing; print which sites offer to run the job, when and at what price")},
+    {"parsable", 0, "", N_("print only the job's id")},
+    {"wait", 'W', "", N_("wait until the job has ended, and exit with its exit code")},
+    json_option,
+    help_option,
+};
+
 const Option dataset_options[] = {
     {"sites", 0, "LIST", N_("add: the only other sites that it may go to, or * for all (default: as before, or all)")},
     {"user", 'u', "NAME", N_("remove: the owner of the data set (operators)")},
@@ -240,6 +253,10 @@ const Verb all_verbs[] = {
      Words::anywhere,
      N_("The exit code is 0 when the site is well, 1 when it is not, and 69 when its daemon does not answer. Warnings\n"
         "do not change it: they concern other sites.\n")},
+    {"template", N_("list the operator's templates, or submit a job from one"),
+     "list | show NAME | submit NAME [FIELD=VALUE…] [options]",
+     "  hansa template show train\n  hansa template submit train data=scans epochs=30 --wait\n", template_options,
+     run_template},
     {"dataset", N_("add, list, remove or copy data sets that travel with jobs"),
      "add NAME FOLDER [--sites LIST] | list | remove NAME | copy NAME SITE",
      "  hansa dataset add scans ~/scans --sites taihu\n  hansa dataset copy scans taihu\n"

@@ -3,12 +3,13 @@
 //   chunks/HASH     every chunk, synced
 //   VOLUME/HASH     a hard link for each chunk of a volume: the file system counts the references
 //   VOLUME/about    written last: the volume is whole
-//   drafts/NAME/    the files of a data set that is being uploaded one by one
+//   drafts/         the files of data sets that are being uploaded
 //
 // Threading: any thread; every method may wait for the disk.
 #pragma once
 
 #include <functional>
+#include <map>
 #include <mutex>
 #include <optional>
 #include <set>
@@ -17,6 +18,7 @@
 #include <utility>
 #include <vector>
 
+#include "hansa/types/folder_upload.hpp"
 #include "hansa/types/volume.hpp"
 #include "src/staging/volumes/options.hpp"
 
@@ -50,6 +52,17 @@ class UserVolumes {
   std::string draft_folder(const std::string& name) const { return folder_ + "/drafts/" + name + ".d"; }
   void drop_draft(const std::string& name);
 
+  // In folder_uploads.cpp. The names of an upload are checked by the caller.
+  Result<std::uint64_t> write_piece(const UploadName& upload, const FilePiece& piece);
+  std::string selection_folder(const UploadName& upload) const {
+    return upload_folder(upload.dataset) + "/" + upload.selection + ".d";
+  }
+  std::map<std::string, std::uint64_t> unfinished_uploads() const;
+  void drop_upload(const std::string& dataset);
+  // Drops its files, and remembers for a day which volume they became.
+  void close_upload(const UploadName& upload, const ContentHash& volume);
+  Result<ContentHash> volume_of(const UploadName& upload) const;
+
   // It goes as soon as nothing needs it.
   void release(const ContentHash& volume);
   void collect_garbage();
@@ -59,6 +72,11 @@ class UserVolumes {
   std::string chunks_folder() const { return folder_ + "/chunks"; }
   std::string chunk_path(const ContentHash& hash) const { return chunks_folder() + "/" + to_hex(hash); }
   std::string folder_of(const ContentHash& volume) const { return folder_ + "/" + to_hex(volume); }
+  std::string upload_folder(const std::string& dataset) const { return folder_ + "/drafts/" + dataset + ".u"; }
+  std::string receipt_path(const UploadName& upload) const {
+    return folder_ + "/drafts/" + upload.dataset + "@" + upload.selection + ".done";
+  }
+  Status select_file(const UploadName& upload, const FilePiece& piece, const std::string& file) const;
   Status link_chunk(const ContentHash& volume, const ContentHash& hash) const;
   Result<Volume> link_chunks(const ContentHash& hash) const;
   Error over_quota() const;

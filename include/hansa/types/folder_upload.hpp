@@ -1,0 +1,31 @@
+// The upload of a folder in pieces, which becomes a version of a data set.
+#pragma once
+
+#include <cstdint>
+#include <string>
+#include <string_view>
+
+namespace hansa {
+
+struct UploadName {
+  std::string dataset;
+  std::string selection;  // the client's word for exactly these files, such as a hash of their paths, sizes and times
+};
+
+// Path, size and time identify a file: one that has changed begins anew.
+struct FilePiece {
+  std::string path;
+  std::uint64_t size = 0;
+  std::int64_t modified_ms = 0;
+  std::uint64_t offset = 0;
+  std::string_view bytes{};  // none: only asks how much has arrived
+};
+
+enum class UploadState : std::uint8_t { incomplete, storing, stored };
+
+struct UploadProgress {
+  UploadState state = UploadState::incomplete;
+  std::uint64_t stored_bytes = 0;
+};
+
+}  // namespace hansa

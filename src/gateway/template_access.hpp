@@ -1,0 +1,24 @@
+// What the gateway asks the daemon about the operator's templates. Any thread.
+#pragma once
+
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "hansa/types/result.hpp"
+
+namespace hansa {
+
+struct TemplateJob {
+  std::string body;                   // for POST /v1/jobs
+  std::vector<std::string> chunks{};  // of the files that it names, to be stored first
+};
+
+class TemplateAccess {
+ public:
+  virtual ~TemplateAccess() = default;
+  virtual std::string list() const = 0;  // as JSON
+  virtual Result<TemplateJob> make_job(const std::string& name, std::string_view request, bool is_quote) const = 0;
+};
+
+}  // namespace hansa

@@ -1,0 +1,91 @@
+#include "src/templates/command.hpp"
+
+#include <algorithm>
+
+#include "hansa/types/datasets.hpp"
+
+namespace hansa::templates {
+namespace {
+
+bool is_option_name(std::string_view text) {
+  const auto belongs = [](unsigned char c) { return std::isalnum(c) != 0 || c == '-' || c == '_' || c == '.'; };
+  return !text.empty() && std::all_of(text.begin(), text.end(), belongs);
+}
+
+Result<Argument> parse_argument(const std::string& word, const std::vector<Field>& fields) {
+  const auto brace = word.find('{');
+  const auto prefix = word.substr(0, brace);
+  const bool may_precede = prefix.empty() || (prefix.ends_with('=') && is_option_name(prefix.substr(0, brace - 1)));
+  for (const auto& field : fields) {
+    const auto placeholder = "{" + field.name + "}";
+    if (may_precede && word == prefix + placeholder) return Argument{prefix, field};
+    if (word.find(placeholder) == std::string::npos) continue;
+    return usage_error(placeholder + " stands inside the argument '" + word + "': write \"" + placeholder +
+                       "\" or \"--option=" + placeholder + "\" as an argument of its own");
+  }
+  if (may_precede && word.ends_with('}') && is_option_name(word.substr(brace + 1, word.size() - brace - 2)))
+    return usage_error("'" + word + "' names no field: correct it, or add that [[template.field]]");
+  return Argument{word};
+}
+
+// Programs that run their first operand.
+bool is_interpreter(const Argument& argument) {
+  constexpr std::string_view names[] = {"sh",   "ash",  "bash", "dash", "ksh", "zsh",     "csh",   "tcsh", "python",
+                                        "perl", "ruby", "node", "awk",  "sed", "Rscript", "julia", "env",  "busybox"};
+  auto name = argument.text.substr(argument.text.rfind('/') + 1);
+  name.erase(name.find_last_not_of("0123456789.") + 1);
+  return std::find(std::begin(names), std::end(names), name) != std::end(names);
+}
+
+bool awaits_program(const Command& before) {
+  bool awaits = true;
+  bool is_setting = false;  // as in "bash -eo pipefail"
+  for (const auto& argument : before) {
+    const bool is_option = argument.text.starts_with('-');
+    awaits = is_interpreter(argument) || (awaits && (is_option || is_setting));
+    is_setting = is_option && argument.text.find_last_of("oOWX") == argument.text.size() - 1;
+  }
+  return awaits;
+}
+
+bool uses_field(const Command& command, const Field& field) {
+  const auto has_it = [&](const Argument& each) { return each.field && each.field->name == field.name; };
+  return std::any_of(command.begin(), command.end(), has_it);
+}
+
+}  // namespace
+
+Result<Command> parse_command(const std::vector<std::string>& words, const std::vector<Field>& fields) {
+  Command command;
+  for (const auto& word : words) {
+    auto argument = parse_argument(word, fields);
+    if (!argument) return argument.error();
+    if (argument->field && argument->field->type != FieldType::choice && awaits_program(command))
+      return usage_error("'" + word + "' would be run as a program: name a script first, and pass the value to it");
+    command.push_back(std::move(*argument));
+  }
+  for (const auto& field : fields) {
+    if (!uses_field(command, field))
+      return usage_error("it does not use the field '" + field.name + "': add the argument \"{" + field.name + "}\"");
+  }
+  return command;
+}
+
+// Only the host knows the path of a data set. A script then appends that variable to its argument.
+client::Work fill_command(const Command& command, const Values& values) {
+  client::Work work;
+  std::string line;
+  bool has_datasets = false;
+  for (const auto& [text, field] : command) {
+    const auto value = field && values.contains(field->name) ? values.at(field->name) : "";
+    const bool is_dataset = field && field->type == FieldType::dataset && !value.empty();
+    work.arguments.push_back(is_dataset ? text : text + value);
+    const auto path = is_dataset ? "$" + dataset_variable(value.substr(0, value.find('@'))) : "";
+    line += " \"${" + std::to_string(work.arguments.size()) + "}" + path + "\"";
+    has_datasets = has_datasets || is_dataset;
+  }
+  if (has_datasets) work.script = "#!/bin/sh\nexec" + line + "\n";
+  return work;
+}
+
+}  // namespace hansa::templates
