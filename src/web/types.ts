@@ -79,6 +79,8 @@ export interface Bid extends Reasoned, Energy {
   price_per_hour?: number;
   cost?: string;
   at_most?: string;
+  voucher_part?: string; // of at_most
+  own_part?: string;
   left?: string; // in the budget, after at_most
   currency?: string;
   rank?: number;

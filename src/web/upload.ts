@@ -3,9 +3,15 @@ import { pause, Problem, request } from "./api";
 import type { Entry } from "./types";
 
 const chunkBytes = 4 << 20;
-const partBytesMin = 64 << 10;
+export const partBytesMin = 64 << 10;
+export const partBytesMax = 1 << 20; // nginx's default limit
 const attemptsMax = 4;
-let partBytes = 1 << 20; // nginx's default limit
+let partBytes = partBytesMax;
+
+// Whether a request that failed so is worth repeating.
+export function mayPass(status: number): boolean {
+  return [0, 408, 429, 502, 503, 504].includes(status);
+}
 
 async function sendChunk(chunk: Blob, sent: (bytes: number) => void): Promise<string[]> {
   const upload = crypto.getRandomValues(new Uint32Array(2)).join("-");
@@ -27,10 +33,10 @@ async function sendAgainIfNeeded(chunk: Blob, sent: (bytes: number) => void): Pr
     } catch (error) {
       const status = error instanceof Problem ? error.status : 0;
       const mayFit = partBytes > partBytesMin && (status === 413 || (status === 0 && attempt > 1));
-      const mayPass = [0, 404, 429, 502, 503, 504].includes(status);
-      if (attempt === attemptsMax || !(mayFit || mayPass)) throw error;
+      const isPassing = status === 404 || mayPass(status);
+      if (attempt === attemptsMax || !(mayFit || isPassing)) throw error;
       if (mayFit) partBytes /= 4;
-      if (mayPass) await pause(1000 * attempt);
+      if (isPassing) await pause(1000 * attempt);
     }
   }
 }

@@ -4,6 +4,7 @@ import type { IconName } from "../parts/icon";
 import type { Text } from "../text";
 import type { Me } from "../types";
 import { Audit } from "./audit";
+import { Datasets } from "./datasets";
 import { JobScreen } from "./job";
 import { Jobs, MyJobs } from "./jobs";
 import { Money } from "./money";
@@ -42,6 +43,7 @@ const work: Screen[] = [
   { path: "platform", title: "platform", icon: "tiles", roles: submitters, View: Platform },
   { path: "jobs", title: "jobs", icon: "list", roles: [...locals, ...company], View: Jobs, Detail: JobScreen },
   { path: "new", title: "newJob", icon: "plus", roles: submitters, View: NewJob },
+  { path: "datasets", title: "datasets", icon: "folder", roles: submitters, View: Datasets },
   { path: "sites", title: "sites", icon: "network", roles: ["user"], View: Sites },
 ];
 

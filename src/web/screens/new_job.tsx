@@ -1,17 +1,20 @@
 // A new job: form and script side by side, and the offers for it, renewed at each pause in typing.
 import { useEffect, useMemo, useState } from "preact/hooks";
-import { fetchingMs, post, report, useAnswer } from "../api";
+import { report, useAnswer } from "../api";
 import { sum } from "../capacity";
+import { datasetChoices, readDatasets } from "../datasets";
 import { blank, draftOf, setDraft, setFile, theDraft, type Draft } from "../draft";
-import { Panel, Pending } from "../parts";
+import { Choice, Panel, Pending } from "../parts";
 import { Bids } from "../parts/bids";
+import { Checkout, newKey, submitJob } from "../parts/checkout";
 import { Guarded } from "../parts/guarded";
 import { Icon } from "../parts/icon";
 import { offersFor, option, parts, readScript, withOptions } from "../script";
 import { originalOf } from "../script_bytes";
 import { place, redraw, tell } from "../state";
-import { amount, bytes, cost, sentence, t } from "../text";
-import type { Bid, Quote, Submitted } from "../types";
+import { addressOf, best } from "../templates";
+import { amount, bytes, cost, t } from "../text";
+import type { Bid, Quote } from "../types";
 import { upload } from "../upload";
 import { JobFields, mainFields, moreFields } from "./job_fields";
 
@@ -70,6 +73,26 @@ function Files({ draft }: { draft: Draft }) {
   );
 }
 
+function DatasetField({ script, setScript }: { script: string; setScript: (script: string) => void }) {
+  const chosen = option(script, "dataset");
+  const choices = [["", t("notSet")], ...datasetChoices(useAnswer("", readDatasets).value ?? [], chosen)];
+  const variable = `$HANSA_DATASET_${chosen.split(/[@:]/)[0].replace(/\W/g, "_").toUpperCase()}`;
+  const set = (dataset: string) => setScript(withOptions(script, { dataset }));
+  return (
+    <div>
+      <Choice label="datasetField" options={choices} value={chosen} set={set} />
+      <small>{chosen ? t("datasetPath", variable) : <a href="#/datasets">{t("uploadData")}</a>}</small>
+    </div>
+  );
+}
+
+// A job of a template returns to that template's form.
+function begin(draft: Draft): void {
+  const origin = JSON.parse(draft.fields.environment?.HANSA_TEMPLATE ?? "null");
+  if (origin) location.replace(addressOf(origin.name, origin));
+  else setDraft(draft);
+}
+
 // "?again=JOB" or "?gpus=8" begins a draft. The address then loses it, so that a reload keeps what was changed since.
 function useBeginning(): boolean {
   const query = String(place().query);
@@ -78,7 +101,7 @@ function useBeginning(): boolean {
     const { again, ...wanted } = Object.fromEntries(place().query);
     const known = Object.entries(wanted).filter(([name, value]) => /^[a-z]+$/.test(name) && /^[\w.-]+$/.test(value));
     const offered = { ...blank, script: withOptions(blank.script, Object.fromEntries(known)) };
-    (again ? draftOf(encodeURIComponent(again)) : Promise.resolve(offered)).then(setDraft, report).finally(() => {
+    (again ? draftOf(encodeURIComponent(again)) : Promise.resolve(offered)).then(begin).catch(report).finally(() => {
       if (String(place().query) === query) history.replaceState(null, "", "#/new");
       redraw();
     });
@@ -90,11 +113,7 @@ async function submit(draft: Draft, key: string): Promise<void> {
   const { job } = await readScript(draft.script, draft.originalBase64 ? originalOf(draft.originalBase64) : undefined);
   const environment = { ...draft.fields.environment, ...job.environment };
   const body = { outputs: ["*"], ...draft.fields, ...job, environment };
-  const answer = await post<Submitted>("jobs", body, { "Idempotency-Key": key }, fetchingMs);
-  const { id, budget_warnings = [], deadline_warnings = [] } = answer;
-  const warnings = [...budget_warnings, ...deadline_warnings].map(({ code, values }) => sentence(code, values));
-  if (warnings.length > 0) tell(warnings.join(t("clauseMark")));
-  location.hash = `#/jobs/${id}`;
+  await submitJob("jobs", body, key);
   setDraft(blank);
 }
 
@@ -109,7 +128,7 @@ function Offers({ quotes, ranked_by, budget, tasks }: Quote & { tasks: number })
       {dearest && tasks > 1 && (
         <p>{t("arrayCost", amount(tasks), cost((most(dearest) * tasks).toFixed(2), dearest.currency))}</p>
       )}
-      {budget && <p>{t("budgetHas", budget.name, cost(budget.available, budget.currency))}</p>}
+      <Checkout bid={best({ quotes, ranked_by })} budget={budget} tasks={tasks} />
     </>
   );
 }
@@ -119,7 +138,7 @@ function Form({ draft }: { draft: Draft }) {
   const [isSending, setSending] = useState(false);
   const [hasMore] = useState(moreFields.some((field) => option(script, field.option)));
   const offers = useAnswer(script, offersFor, 400);
-  const key = useMemo(() => crypto.getRandomValues(new Uint32Array(4)).join("-"), [draft]); // guards a double click
+  const key = useMemo(newKey, [draft]);
   const encoding = useMemo(() => originalBase64 && originalOf(originalBase64).encoding, [originalBase64]);
   const send = (event: Event) => {
     event.preventDefault();
@@ -148,6 +167,7 @@ function Form({ draft }: { draft: Draft }) {
             />
           </label>
           <Files draft={draft} />
+          <DatasetField script={script} setScript={setScript} />
           {draft.folder && <p class="band warning">{t("folderStays", draft.folder)}</p>}
           <JobFields fields={mainFields} {...edited} />
           <details open={hasMore}>

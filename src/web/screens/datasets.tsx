@@ -1,0 +1,178 @@
+// Data sets: upload a folder, go on with an upload that was interrupted, and remove versions.
+import { change, get, useAnswer } from "../api";
+import { sum } from "../capacity";
+import { type Dataset, isOwn, readDatasets } from "../datasets";
+import { fingerprint, FolderUpload, type Quota } from "../folder_upload";
+import { Field, Panel, Pending, Table } from "../parts";
+import { Guarded } from "../parts/guarded";
+import { Icon } from "../parts/icon";
+import { redraw, refresh, state, tell } from "../state";
+import { amount, bytes, moment, t, type Text } from "../text";
+import { plain } from "../typed";
+
+interface Picked {
+  user: string;
+  name: string;
+  files: File[];
+  upload?: FolderUpload; // it goes on while other screens are shown
+  problem?: string;
+}
+
+let picked: Picked | undefined;
+addEventListener("beforeunload", (event) => picked?.upload && event.preventDefault());
+
+function setPicked(next?: Picked): void {
+  if (picked?.upload) picked.upload.isStopped = true;
+  picked = next;
+  redraw();
+}
+
+// The same folder always gets the same name, and so continues its upload.
+function nameFor([file]: File[]): string {
+  const own = plain(file.webkitRelativePath.split("/")[0] || file.name.replace(/\.\w+$/, "")).toLowerCase();
+  const name = own.match(/\w+/g)?.join("-").slice(0, 50) ?? "data";
+  return /[^ -~]/.test(own) ? `${name}-${fingerprint([own]).slice(0, 4)}` : name;
+}
+
+async function start({ user, files, name: typed }: Picked): Promise<void> {
+  const name = plain(typed).toLowerCase();
+  if (!/^(?!\.+$)[\w.-]{1,63}$/.test(name)) return setPicked({ user, files, name, problem: t("datasetNameRule") });
+  const upload = new FolderUpload(name, files);
+  setPicked({ user, files, name, upload });
+  const timer = setInterval(redraw, 500);
+  const error = await upload.run().catch((error: Error) => error);
+  clearInterval(timer);
+  refresh();
+  if (picked?.upload !== upload) return;
+  setPicked(error ? { user, files, name, problem: error.message } : undefined);
+  if (state.me?.user === user) tell(error ? t("uploadFailed", name) : t("uploadDone", name));
+}
+
+// With a name it continues that upload.
+function Picker({ label, name }: { label: Text; name?: string }) {
+  const pick = ({ currentTarget }: { currentTarget: HTMLInputElement }) => {
+    const files = [...currentTarget.files!];
+    currentTarget.value = "";
+    if (files.length === 0) return tell(t("folderEmpty"));
+    setPicked({ user: state.me!.user, files, name: name ?? nameFor(files) });
+  };
+  return (
+    <label class={label === "chooseFolder" ? "button primary" : "button"}>
+      <Icon of={label === "chooseFiles" ? "page" : "folder"} /> {t(label)}
+      <input type="file" multiple {...{ webkitdirectory: label !== "chooseFiles" }} onChange={pick} />
+    </label>
+  );
+}
+
+function Progress({ upload }: { upload: FolderUpload }) {
+  const done = upload.phase === "storing" ? upload.stored : upload.arrived;
+  const title = t(`upload_${upload.phase}`, upload.name);
+  return (
+    <div class="stack upload">
+      <p class="heading">
+        <strong>{title}</strong>
+        {t("withRemark", t("uploading", bytes(done), bytes(upload.size)), `${Math.floor((100 * done) / (upload.size || 1))}%`)}
+      </p>
+      <progress aria-label={title} value={done} max={upload.size} />
+      <p class={upload.obstacle ? "band warning" : "faint"}>{upload.obstacle || t("uploadKeepOpen")}</p>
+      {upload.phase !== "storing" && (
+        <p>
+          <button onClick={() => setPicked({ ...picked!, upload: undefined, problem: t("uploadPaused") })}>{t("uploadPause")}</button>
+        </p>
+      )}
+    </div>
+  );
+}
+
+function Naming({ chosen, datasets }: { chosen: Picked; datasets: Dataset[] }) {
+  const exists = datasets.some((each) => isOwn(each) && each.name === chosen.name);
+  const send = (event: Event) => {
+    event.preventDefault();
+    start(chosen);
+  };
+  return (
+    <form class="stack" onSubmit={send}>
+      <p>{t("filesChosen", amount(chosen.files.length), bytes(sum(chosen.files, (file) => file.size)))}</p>
+      <Field label="datasetName" required value={chosen.name} set={(name) => setPicked({ ...chosen, name, problem: "" })} />
+      {chosen.problem ? <Pending answer={{ error: chosen.problem }} /> : <small>{t(exists ? "datasetExists" : "datasetNameRule")}</small>}
+      <div class="row">
+        <button class="primary">{t("uploadStart")}</button>
+        <button type="button" onClick={() => setPicked()}>
+          {t("back")}
+        </button>
+      </div>
+    </form>
+  );
+}
+
+function Unfinished() {
+  const uploads = useAnswer<{ uploads: { name: string; bytes: number }[] }>("uploads").value?.uploads ?? [];
+  const item = ({ name, bytes: arrived }: (typeof uploads)[0]) => (
+    <li key={name}>
+      <div class="heading">
+        {t("uploadUnfinished", name, bytes(arrived))}
+        <div class="row">
+          <Picker label="uploadContinue" name={name} />
+          <Guarded label={t("uploadDiscard")} question={t("confirmUploadDiscard", name)} class="danger" run={() => change("DELETE", `uploads/${name}`)} />
+        </div>
+      </div>
+    </li>
+  );
+  return <ul class="divided">{uploads.map(item)}</ul>;
+}
+
+function Upload({ datasets }: { datasets: Dataset[] }) {
+  if (picked?.user === state.me!.user)
+    return picked.upload ? <Progress upload={picked.upload} /> : <Naming chosen={picked} datasets={datasets} />;
+  return (
+    <>
+      <p class="faint">{t(state.me!.organisation ? "datasetsShared" : "datasetsOwn")}</p>
+      <div class="row">
+        <Picker label="chooseFolder" />
+        <Picker label="chooseFiles" />
+      </div>
+      <Unfinished />
+    </>
+  );
+}
+
+function cells(dataset: Dataset) {
+  const { name, version, owner } = dataset;
+  const path = `datasets/${name}@${version}${state.me!.role === "operator" ? `?user=${encodeURIComponent(owner)}` : ""}`;
+  return [
+    isOwn(dataset) ? name : t("withRemark", name, owner),
+    version,
+    bytes(dataset.bytes),
+    amount(dataset.files),
+    moment(dataset.added),
+    <Guarded
+      label={t("datasetRemove")}
+      question={t("confirmDatasetRemove", name, version)}
+      detail={t("datasetRemoveDetail")}
+      class="danger"
+      run={() => change("DELETE", path, undefined, t("datasetRemoved", name, version))}
+    />,
+  ];
+}
+
+export function Datasets() {
+  const answer = useAnswer("", () => Promise.all([readDatasets(), get<Quota>("volumes")]));
+  const [datasets = [], quota] = answer.value ?? [];
+  const used = quota && <span class="faint">{t("quotaUsed", bytes(quota.used_bytes), bytes(quota.quota_bytes))}</span>;
+  const heads: Text[] = ["name", "datasetVersion", "size", "datasetEntries", "datasetAdded", "datasetActions"];
+  return (
+    <>
+      <Panel title="uploadData">
+        <Upload datasets={datasets} />
+      </Panel>
+      <Panel title="datasetsKept" tools={used}>
+        {quota ? <Table heads={heads} rows={datasets} cells={cells} empty="noDatasets" /> : <Pending answer={answer} />}
+      </Panel>
+      {datasets.some(isOwn) && (
+        <a class="button" href="#/platform">
+          {t("chooseTemplate")}
+        </a>
+      )}
+    </>
+  );
+}

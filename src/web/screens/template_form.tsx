@@ -1,0 +1,184 @@
+// The form of a template: its fields, the best offers, and price and balance before its button.
+import { useMemo, useState } from "preact/hooks";
+import { get, useAnswer } from "../api";
+import { type Dataset, datasetChoices, readDatasets } from "../datasets";
+import { Choice, Field, Panel, Pending } from "../parts";
+import { Bids } from "../parts/bids";
+import { Checkout, newKey, submitJob } from "../parts/checkout";
+import { place, redraw, state } from "../state";
+import { addressOf, best, byRank, offersOf, readTemplates, sizeOf, summary, translated } from "../templates";
+import type { Filled, Measure, Template, TemplateField } from "../templates";
+import { estimate, siteName, span, t } from "../text";
+import { asTime } from "../typed";
+import type { Budget, Quote } from "../types";
+
+const measures = {
+  cheapest: byRank,
+  fastest: (bid) => bid.start_s,
+  nearest: (bid) => (bid.site === state.me!.site ? 0 : (state.sites.get(bid.site)?.rtt_s ?? 1)),
+  greenest: (bid) => bid.estimated_co2_kg,
+} satisfies Record<string, Measure>;
+
+type Wish = keyof typeof measures;
+
+function Offers({ quote, wish, choose }: { quote: Quote; wish: Wish; choose: (wish: Wish) => void }) {
+  if (!best(quote)) return <Bids bids={quote.quotes} unfolds />;
+  const card = (each: Wish, bid = best(quote, measures[each])) =>
+    bid && (
+      <button type="button" aria-pressed={each === wish} onClick={() => choose(each)}>
+        <strong>{t(each)}</strong>
+        <small>
+          {siteName(bid.site)} {bid.model}
+        </small>
+        {summary(bid)}
+        {bid.estimated_kwh! > 0 && <small>{t("energy", estimate(bid.estimated_kwh), estimate(bid.estimated_co2_kg))}</small>}
+      </button>
+    );
+  return <div class="cards">{(Object.keys(measures) as Wish[]).map((each) => card(each))}</div>;
+}
+
+function Input(props: { field: TemplateField; value: string; set: (value: string) => void; datasets: Dataset[] }) {
+  const { field, value } = props;
+  const { type, min, max } = field;
+  const common = {
+    value,
+    required: field.default === undefined,
+    "aria-describedby": `help-${field.name}`,
+    onInput: (event: { currentTarget: { value: string } }) => props.set(event.currentTarget.value),
+  };
+  const choices = type === "dataset" ? datasetChoices(props.datasets, value) : field.choices?.map((each) => [each, each]);
+  return (
+    <div>
+      <label>
+        {translated(field.title)}
+        {choices ? (
+          <select {...common}>
+            {!value && <option value="">{t("pleaseChoose")}</option>}
+            {choices.map(([key, text]) => (
+              <option value={key}>{text}</option>
+            ))}
+          </select>
+        ) : type === "text" ? (
+          <input {...common} placeholder={field.default} />
+        ) : (
+          <input {...common} placeholder={field.default} type="number" min={min} max={max} step={type === "integer" ? 1 : "any"} />
+        )}
+      </label>
+      <small id={`help-${field.name}`}>
+        {translated(field.help)} {type === "dataset" && <a href="#/datasets">{t("uploadData")}</a>}
+      </small>
+    </div>
+  );
+}
+
+interface Choices {
+  template: Template;
+  datasets: Dataset[];
+  budgets: string[];
+}
+
+function filledIn({ template, datasets }: Choices): Filled {
+  const { query } = place();
+  const names = datasetChoices(datasets, "").filter(([value]) => !value.includes("@"));
+  const usual = (field: TemplateField) => field.default ?? (field.type === "dataset" && names.length === 1 ? names[0][0] : "");
+  return {
+    values: Object.fromEntries(template.fields.map((each) => [each.name, query.get(`values.${each.name}`) ?? usual(each)])),
+    options: Object.fromEntries(["name", "time", "account"].map((each) => [each, query.get(`options.${each}`) ?? ""])),
+  };
+}
+
+function Fields({ template, datasets, budgets, filled }: Choices & { filled: Filled }) {
+  const bound = (part: keyof Filled, name: string) => ({
+    value: filled[part][name],
+    set(value: string) {
+      history.replaceState(null, "", addressOf(template.name, { ...filled, [part]: { ...filled[part], [name]: value } }));
+      redraw();
+    },
+  });
+  const accounts = [["", t("usualBudget")], ...budgets.map((name) => [name, name])];
+  return (
+    <section class="stack">
+      <h2>{translated(template.title)}</h2>
+      <p>
+        {translated(template.description)}
+        <small>{sizeOf(template)}</small>
+      </p>
+      <div class="template-fields">
+        {template.fields.map((field) => (
+          <Input field={field} datasets={datasets} {...bound("values", field.name)} />
+        ))}
+        <Field label="name" placeholder={translated(template.title)} {...bound("options", "name")} />
+        <Field label="limit" placeholder={span(template.resources.time_limit_s ?? 3600)} {...bound("options", "time")} />
+        {budgets.length > 1 && <Choice label="budget" options={accounts} {...bound("options", "account")} />}
+      </div>
+    </section>
+  );
+}
+
+// Only data sets, the time limit and the budget bear on the offers.
+function questionOf({ fields }: Template, { values, options }: Filled): string {
+  const datasets = fields.filter((field) => field.type === "dataset").map(({ name }) => [name, values[name]]);
+  return JSON.stringify({ values: Object.fromEntries(datasets), options: { time: asTime(options.time), account: options.account } });
+}
+
+// The site calls a field by its name, and the form by its title.
+function withTitle({ fields }: Template, message: string): string {
+  const field = fields.find(({ name }) => message.startsWith(t("labelled", name, "")));
+  return field ? translated(field.title) + message.slice(field.name.length) : message;
+}
+
+// The job goes to the site whose price is shown.
+function Form(choices: Choices) {
+  const { template } = choices;
+  const filled = filledIn(choices);
+  const [wish, choose] = useState<Wish>("cheapest");
+  const [isSending, setSending] = useState(false);
+  const [problem, setProblem] = useState("");
+  const key = useMemo(newKey, [location.hash]);
+  const question = questionOf(template, filled);
+  const offers = useAnswer(question, (asked) => offersOf(template.name, JSON.parse(asked)), 300);
+  const bid = best(offers.value, measures[wish]) ?? best(offers.value);
+  const send = (event: Event) => {
+    event.preventDefault();
+    const { name, time, account } = filled.options;
+    const where = { sites: bid!.site, gpu: bid!.model, pool: bid!.pool, prefer: wish === "nearest" ? "cheapest" : wish };
+    const options = { ...where, account, name: name || translated(template.title), time: asTime(time) };
+    setSending(true);
+    submitJob(`templates/${template.name}/jobs`, { values: filled.values, options }, key)
+      .catch((error) => setProblem(withTitle(template, error.message)))
+      .finally(() => setSending(false));
+  };
+  return (
+    <form onSubmit={send} onInput={() => setProblem("")}>
+      <Fields {...choices} filled={filled} />
+      <Panel title="offers" class={offers.key === question ? "" : "stale"}>
+        {offers.value ? <Offers quote={offers.value} wish={wish} choose={choose} /> : <Pending answer={offers} />}
+        <Checkout bid={bid} budget={offers.value?.budget} />
+      </Panel>
+      {problem && <Pending answer={{ error: problem }} />}
+      <div class="row">
+        <button class="primary large" disabled={isSending || !bid || offers.key !== question}>
+          {t("submit")}
+        </button>
+        <a class="button" href="#/platform">
+          {t("back")}
+        </a>
+      </div>
+    </form>
+  );
+}
+
+async function readBudgets(): Promise<string[]> {
+  const { organisation, user } = state.me!;
+  const { budgets } = await get<{ budgets: Budget[] }>(organisation ? `organisations/${organisation.id}/balance` : "budgets");
+  const isUsable = ({ closed, members }: Budget) => !closed && (members.includes(user) || members.includes("*"));
+  return budgets.filter(isUsable).map((budget) => budget.name);
+}
+
+export function TemplateForm({ name }: { name: string }) {
+  const answer = useAnswer("", () => Promise.all([readTemplates(), readDatasets(), readBudgets()]));
+  if (!answer.value) return <Pending answer={answer} />;
+  const [templates, datasets, budgets] = answer.value;
+  const template = templates.find((each) => each.name === name);
+  return template ? <Form {...{ template, datasets, budgets }} /> : <Pending answer={{ error: t("templateGone") }} />;
+}

@@ -1,0 +1,70 @@
+// The operator's templates, and the offers for their jobs.
+import { fetchingMs, get, post } from "./api";
+import { language, money, priced, span, t, wait } from "./text";
+import type { Bid, JobForm, Quote } from "./types";
+
+type Translated = { en: string; zh: string };
+
+export interface TemplateField {
+  name: string;
+  type: "text" | "integer" | "number" | "choice" | "dataset";
+  title: Translated;
+  help: Translated;
+  default?: string;
+  min?: string;
+  max?: string;
+  choices?: string[];
+}
+
+export interface Template {
+  name: string;
+  title: Translated;
+  description: Translated;
+  resources: JobForm["resources"];
+  fields: TemplateField[];
+}
+
+export interface Filled {
+  values: Record<string, string>;
+  options: Record<string, string>;
+}
+
+export async function readTemplates(): Promise<Template[]> {
+  return (await get<{ templates: Template[] }>("templates")).templates;
+}
+
+export function translated(text: Translated): string {
+  return language === "zh" ? text.zh : text.en;
+}
+
+export function sizeOf({ resources }: Template): string {
+  const { nodes, cores_per_node: cores, accelerators_per_node: gpus, time_limit_s } = resources;
+  return t(gpus ? "gpusFor" : "coresFor", nodes * (gpus ?? cores), span(time_limit_s ?? 3600));
+}
+
+// Asked for the cheapest, each site offers each of its pools.
+export function offersOf(name: string, { values, options }: Partial<Filled> = {}): Promise<Quote> {
+  return post(`templates/${name}/jobs?test_only=1`, { values, options: { ...options, prefer: "cheapest" } }, {}, fetchingMs);
+}
+
+export type Measure = (bid: Bid) => number | null | undefined;
+
+export const byRank: Measure = (bid) => bid.rank;
+
+// Among equals the first in the site's order.
+export function best(quote: Quote | undefined, measure = byRank): Bid | undefined {
+  const measured = quote?.quotes.filter((bid) => bid.offers && typeof measure(bid) === "number");
+  return measured?.sort((a, b) => measure(a)! - measure(b)! || a.rank! - b.rank!)[0];
+}
+
+export function summary(bid?: Bid): string {
+  return bid ? t("offer", wait(bid.start_s!), priced(money(bid.price_per_hour!), bid.currency)) : t("noOffer");
+}
+
+// The form keeps what was typed in its address, and so through a reload.
+export function addressOf(name: string, filled: Filled): string {
+  const pairs = (["values", "options"] as const).flatMap((part) =>
+    Object.entries(filled[part]).map(([key, value]) => [`${part}.${key}`, value]),
+  );
+  return `#/platform/${encodeURIComponent(name)}?${new URLSearchParams(pairs)}`;
+}
