@@ -73,9 +73,12 @@ class Site:
 
     def configure(self, table, line):
         """Sets a key in a table of hansad.toml, or at its top."""
-        text = re.sub(f"(?m)^{line.split()[0]} = .*\n", "", self.config.read_text(encoding="utf-8"))
-        head = f"\n[{table}]\n"
-        self.config.write_text(text.replace(head, f"{head}{line}\n") if table else f"{line}\n{text}", encoding="utf-8")
+        text = self.config.read_text(encoding="utf-8")
+        head = f"\n[{table}]\n" if table else ""
+        before, _, rest = text.partition(head) if table else ("", "", text)
+        own, bracket, later = rest.partition("\n[")
+        own = re.sub(f"(?m)^{line.split()[0]} = .*$", "", own)
+        self.config.write_text(f"{before}{head}{line}\n{own}{bracket}{later}", encoding="utf-8")
 
     def must(self, *arguments):
         """What the command prints."""
@@ -158,7 +161,12 @@ class Federation:
                 site.process.kill()
                 site.process.wait()
         end_leftovers(self.folder)
-        shutil.rmtree(self.folder, ignore_errors=True)
+        remove_folder(self.folder)
+
+
+def remove_folder(folder: Path):
+    subprocess.run(["chmod", "-fR", "u+w", folder], check=False)  # cached volumes are read-only
+    shutil.rmtree(folder, ignore_errors=True)
 
 
 def processes():

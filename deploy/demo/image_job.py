@@ -21,6 +21,7 @@ def build_image(folder: Path) -> None:
     programs = folder / "root/bin"
     programs.mkdir(parents=True)
     shutil.copy(str(shutil.which("busybox")), programs)
+    (programs / "sh").symlink_to("busybox")
     (programs / "gc-content").write_text(PROGRAM)
     (programs / "gc-content").chmod(0o755)
     for line in ("umoci init --layout layout", "umoci new --image layout:tool",
