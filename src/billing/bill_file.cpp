@@ -9,8 +9,8 @@
 #include "hansa/types/utf8.hpp"
 #include "protocol/billing/codec.hpp"
 #include "protocol/billing/proof.hpp"
-#include "src/api/json_common.hpp"
 #include "src/billing/json_billing.hpp"
+#include "src/billing/signed_json.hpp"
 #include "src/identity/key_text.hpp"
 #include "src/identity/sodium_signatures.hpp"
 
@@ -30,24 +30,20 @@ InvalidBill not_a_bill() {
 
 template <class T>
 Signed<T> signed_part_of(const json& shown) {
-  const auto hex = shown.at("signed").get<std::string>();
-  std::string bytes(hex.size() / 2, '\0');
-  if (!from_hex(hex, reinterpret_cast<std::uint8_t*>(bytes.data()), bytes.size())) throw not_a_bill();
+  auto bytes = signed_bytes_of(shown);
   auto value = from_bytes<T>(bytes);
   if (!value) throw not_a_bill();
   return {std::move(*value), std::move(bytes), {}};
 }
 
 void expect_as_signed(const json& shown, const nlohmann::ordered_json& as_signed, const std::string& what) {
-  const auto changes = json::diff(json::parse(gateway::to_text(as_signed)), shown);
-  if (changes.empty()) return;
-  const auto field = changes.front().at("path").get<std::string>().substr(1, 60);
-  throw InvalidBill(tr("the bill is not valid: '{}' of {} differs from what was signed", field, what));
+  if (const auto field = first_difference(shown, as_signed))
+    throw InvalidBill(tr("the bill is not valid: '{}' of {} differs from what was signed", *field, what));
 }
 
 class BillReader {
  public:
-  explicit BillReader(const Signatures& crypto) : crypto_(crypto) {}
+  BillReader(const Signatures& crypto, const TakeCharge& take) : crypto_(crypto), take_(take) {}
 
   Bill read(std::istream& file) {
     const auto hear = [this](int depth, json::parse_event_t event, json& value) { return keeps(depth, event, value); };
@@ -100,10 +96,12 @@ class BillReader {
     if (!check_->add(charge))
       throw InvalidBill(tr("the bill is not valid: {} does not follow the charge before it", what));
     expect_as_signed(shown, signed_charge_json(charge, bill_.text.value.list), what);
+    take_(charge);
     values_ = 0;
   }
 
   const Signatures& crypto_;
+  const TakeCharge& take_;
   std::string part_;
   std::vector<std::set<std::string>> names_;  // of each object that is open
   std::size_t values_ = 0;
@@ -124,15 +122,6 @@ Status check_signer(const Bill& bill, const std::string& text) {
                     (is_host ? list.host : list.origin).value));
 }
 
-std::string signature_line(const Bill& bill, bool of_host) {
-  const auto& list = bill.text.value.list;
-  const auto& site = (of_host ? list.host : list.origin).value;
-  const auto* act = signature_of(bill, of_host);
-  if (act == nullptr) return tr("{} has not signed it", site);
-  return tr("{} signed it at {} with the key {}", act->text.empty() ? site : site + " (" + act->text + ")",
-            format_utc_seconds(act->at), key_text(of_host ? list.host_key : list.origin_key));
-}
-
 std::vector<std::string> verdict_of(const Bill& bill, const Signatures& crypto) {
   const auto& text = bill.text.value;
   const auto money = [&](Amount amount) { return format_money({amount, text.list.currency}); };
@@ -144,22 +133,36 @@ std::vector<std::string> verdict_of(const Bill& bill, const Signatures& crypto) 
 
 }  // namespace
 
-Result<std::vector<std::string>> verify_bill(std::istream& file, const std::vector<std::string>& keys) {
-  const SodiumSignatures crypto(generate_keys());  // it signs nothing
+std::string signature_line(const Bill& bill, bool of_host) {
+  const auto& list = bill.text.value.list;
+  const auto& site = (of_host ? list.host : list.origin).value;
+  const auto* act = signature_of(bill, of_host);
+  if (act == nullptr) return tr("{} has not signed it", site);
+  return tr("{} signed it at {} with the key {}", act->text.empty() ? site : site + " (" + act->text + ")",
+            format_utc_seconds(act->at), key_text(of_host ? list.host_key : list.origin_key));
+}
+
+Result<Bill> read_bill(std::istream& file, const Signatures& crypto, const TakeCharge& take) {
   try {
-    const auto bill = BillReader(crypto).read(file);
-    for (const auto& key : keys) {
-      if (auto has_signed = check_signer(bill, key); !has_signed) return has_signed.error();
-    }
-    auto lines = verdict_of(bill, crypto);
-    if (keys.empty())
-      lines.push_back(tr("these keys come from the file: to know who signed, give each site's key with --key"));
-    return lines;
+    return BillReader(crypto, take).read(file);
   } catch (const InvalidBill& invalid) {
     return refusal(std::string(invalid.what()));
   } catch (const json::exception&) {
     return refusal(std::string(not_a_bill().what()));
   }
+}
+
+Result<std::vector<std::string>> verify_bill(std::istream& file, const std::vector<std::string>& keys) {
+  const SodiumSignatures crypto(generate_keys());  // it signs nothing
+  const auto bill = read_bill(file, crypto, [](const SignedCharge&) {});
+  if (!bill) return bill.error();
+  for (const auto& key : keys) {
+    if (auto has_signed = check_signer(*bill, key); !has_signed) return has_signed.error();
+  }
+  auto lines = verdict_of(*bill, crypto);
+  if (keys.empty())
+    lines.push_back(tr("these keys come from the file: to know who signed, give each site's key with --key"));
+  return lines;
 }
 
 }  // namespace hansa::billing

@@ -9,6 +9,9 @@
 
 namespace hansa::billing {
 
+// "2026-03", from 1970 on
+std::optional<Month> parse_month(std::string_view text);
+
 nlohmann::ordered_json budget_json(const BudgetView& view);
 // With its entries, and the runs that money is set aside for.
 nlohmann::ordered_json full_budget_json(const BudgetView& view, const SiteName& site);

@@ -5,6 +5,7 @@
 #include "src/api/json_common.hpp"
 #include "src/api/json_wishes.hpp"
 #include "src/billing/json_billing.hpp"
+#include "src/billing/signed_json.hpp"
 
 namespace hansa::billing {
 
@@ -13,10 +14,6 @@ using nlohmann::ordered_json;
 namespace {
 
 using gateway::time_json;
-
-std::string in_hex(const std::string& bytes) {
-  return to_hex(reinterpret_cast<const std::uint8_t*>(bytes.data()), bytes.size());
-}
 
 ordered_json number_or_null(std::uint64_t number) {
   return number == 0 ? ordered_json() : ordered_json(number);

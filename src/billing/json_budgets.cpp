@@ -1,3 +1,4 @@
+#include <charconv>
 #include <nlohmann/json.hpp>
 
 #include "src/api/json_common.hpp"
@@ -7,6 +8,19 @@
 namespace hansa::billing {
 
 using nlohmann::ordered_json;
+
+std::optional<Month> parse_month(std::string_view text) {
+  if (text.find('-') != 4) return std::nullopt;
+  const auto number = [](std::string_view digits) {
+    int value = 0;
+    const auto* end = digits.data() + digits.size();
+    return std::from_chars(digits.data(), end, value).ptr == end ? value : 0;
+  };
+  const auto year = number(text.substr(0, 4));
+  const auto month = number(text.substr(5));
+  if (year < 1970 || month < 1 || month > 12) return std::nullopt;
+  return year * 12 + month - 1;
+}
 
 ordered_json budget_json(const BudgetView& view) {
   const auto& budget = view.budget;

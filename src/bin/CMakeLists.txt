@@ -28,7 +28,8 @@ target_link_libraries(hansa PRIVATE hansa_client)
 if(NOT HANSA_SANITIZE)
   target_link_options(hansa PRIVATE -static)  # scripts call it in loops: a static program starts three times as fast
 endif()
-add_executable(hansa-init hansa_init.cpp)  # beside hansa, which starts it for `hansa init`, backups and more
+add_executable(hansa-init hansa_init.cpp city_commands.cpp)  # beside hansa, which starts it for `hansa init`, backups and more
+hansa_light(hansa-init)
 target_link_libraries(hansa-init PRIVATE hansa_audit hansa_backup hansa_billing_json hansa_client_http hansa_config)
 add_executable(hansa-tls hansa_tls.cpp)  # beside hansa, which starts it for an https address
 target_link_libraries(hansa-tls PRIVATE hansa_tls_pipe)

@@ -14,6 +14,7 @@
 #include "src/audit/audit_verify.hpp"
 #include "src/backup/site_backup.hpp"
 #include "src/billing/bill_file.hpp"
+#include "src/bin/city_commands.hpp"
 #include "src/client/command/init_options.hpp"
 #include "src/client/http/outgoing_text.hpp"
 #include "src/client/http/problem.hpp"
@@ -153,6 +154,12 @@ int verify_bill(const std::string& path, const std::vector<std::string>& keys) {
   return 0;
 }
 
+int act_as_city(std::span<const std::string> words) {
+  client::set_language(client::language_of_terminal());
+  const auto done = run_city_command(words);
+  return done ? 0 : fail({done.error().kind, client::harmless(done.error().text)});
+}
+
 // FILE and the folder of the site; none: that of the hansad service.
 int back_up(const std::string& file, const std::string& folder) {
   const auto now =
@@ -189,6 +196,7 @@ int run(const std::vector<std::string>& arguments) {
   }
   if (arguments.size() > 1 && arguments[0] == "--verify-bill")
     return verify_bill(arguments[1], {arguments.begin() + 2, arguments.end()});
+  if (arguments.size() > 1 && arguments[0] == "--voucher") return act_as_city(std::span(arguments).subspan(1));
   if (arguments.size() == 3 && arguments[0] == "--back-up") return back_up(arguments[1], arguments[2]);
   if (arguments.size() == 3 && arguments[0] == "--restore") return restore(arguments[1], arguments[2]);
   if (arguments.size() == 2 && arguments[0] == "--moved") return accept_moved(arguments[1]);

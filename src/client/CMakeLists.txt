@@ -6,7 +6,7 @@ add_subdirectory(http)
 hansa_library(hansa_client LIGHT
   SOURCES command/help.cpp command/helper.cpp command/local_users.cpp
     billing/bill.cpp billing/bill_page.cpp billing/bill_tables.cpp billing/billing_words.cpp billing/budget.cpp
-    billing/charges.cpp billing/export_text.cpp billing/focus.cpp billing/usage_records.cpp
+    billing/charges.cpp billing/export_text.cpp billing/focus.cpp billing/usage_records.cpp billing/org_money.cpp billing/voucher.cpp
     jobs/cancel_jobs.cpp jobs/checkpoint_text.cpp jobs/job_list.cpp jobs/job_numbers.cpp jobs/job_states.cpp
     billing/chosen_organisation.cpp verbs/org.cpp
     jobs/job_wait.cpp jobs/missing_report.cpp

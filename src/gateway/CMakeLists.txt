@@ -11,7 +11,7 @@ hansa_library(hansa_gateway
   SOURCES gateway.cpp server.cpp session.cpp event_ring.cpp listen.cpp callers.cpp http.cpp problem.cpp
           routes.cpp routes_submit.cpp submission_size.cpp routes_jobs.cpp routes_files.cpp routes_run_files.cpp routes_site.cpp routes_trust.cpp routes_policy.cpp
           rights.cpp routes_tokens.cpp routes_shares.cpp routes_steps.cpp tls_terminator.cpp tokens.cpp figures_text.cpp
-          routes_budgets.cpp routes_bills.cpp routes_charges.cpp billing_figures.cpp
+          routes_budgets.cpp routes_bills.cpp routes_charges.cpp billing_figures.cpp routes_balance.cpp routes_vouchers.cpp
           platform_rights.cpp routes_members.cpp routes_organisations.cpp
           browsers.cpp sign_ins.cpp sign_outs.cpp routes_sessions.cpp routes_page.cpp routes_plain_files.cpp
           routes_download.cpp submit_words.cpp upload_parts.cpp

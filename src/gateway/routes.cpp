@@ -4,6 +4,7 @@
 
 #include "src/gateway/problem.hpp"
 #include "src/gateway/routes_billing.hpp"
+#include "src/gateway/routes_money.hpp"
 #include "src/gateway/routes_organisations.hpp"
 #include "src/gateway/routes_templates.hpp"
 #include "src/gateway/routes_volumes.hpp"
@@ -103,6 +104,17 @@ const Route routes[] = {
     {"POST", "/v1/budgets/{}/write-off", write_off},
     {"GET", "/v1/charges", list_charges},
     {"GET", "/v1/usage", get_usage},
+    {"GET", "/v1/organisations/{}/balance", get_balance},
+    {"POST", "/v1/organisations/{}/top-ups", top_up},
+    {"POST", "/v1/organisations/{}/budgets", set_own_budget},
+    {"POST", "/v1/organisations/{}/budgets/{}/update", set_own_budget},
+    {"POST", "/v1/organisations/{}/moves", move_money},
+    {"GET", "/v1/organisations/{}/statement", get_statement},
+    {"POST", "/v1/cities", set_city},
+    {"GET", "/v1/vouchers", list_vouchers},
+    {"POST", "/v1/vouchers", add_voucher},
+    {"POST", "/v1/vouchers/{}/withdraw", withdraw_voucher},
+    {"GET", "/v1/vouchers/{}/claim", get_claim},
     {"GET", "/v1/bills", list_bills},
     {"POST", "/v1/bills", close_bills},
     {"GET", "/v1/bills/{}", get_bill},

@@ -50,6 +50,9 @@ Result<Call> read_call(const HttpRequest& request, Call call, const FormField<Ca
   return call;
 }
 
+// For a worker that goes on to read the journal, which the thread that answers must not.
+Result<BillingReport> await_billing(const RouteContext& context, const Caller& caller, ApiCall call);
+
 using ShowReport = std::function<nlohmann::ordered_json(const BillingReport&)>;
 
 void ask_billing(const RouteContext& context, const Caller& caller, ApiCall call, Respond respond, ShowReport show);

@@ -101,17 +101,10 @@ HttpResponse charge_page(nlohmann::ordered_json charges, std::uint64_t next) {
                            {"next", next == 0 ? nlohmann::ordered_json() : nlohmann::ordered_json(next)}})};
 }
 
-// Waits here, because the thread that answers must not read the journal.
 Result<BillView> await_bill(const RouteContext& context, const Caller& caller, const std::string& name) {
-  const auto answered = std::make_shared<std::promise<ApiReply>>();
-  auto answer = answered->get_future();
-  context.handler.call(caller, billing_call(ListBills{name}),
-                       [answered](ApiReply given) { answered->set_value(std::move(given)); });
-  if (answer.wait_for(std::chrono::seconds(30)) != std::future_status::ready)
-    return overloaded("the site is busy: try again");
-  const auto reply = answer.get();
-  if (!reply) return reply.error();
-  return std::get<BillingAnswer>(*reply).report->bills.at(0);
+  const auto report = await_billing(context, caller, billing_call(ListBills{name}));
+  if (!report) return report.error();
+  return report->bills.at(0);
 }
 
 Month current_month(const BillingAccess& access) {
@@ -121,13 +114,21 @@ Month current_month(const BillingAccess& access) {
 
 }  // namespace
 
+Result<BillingReport> await_billing(const RouteContext& context, const Caller& caller, ApiCall call) {
+  const auto answered = std::make_shared<std::promise<ApiReply>>();
+  auto answer = answered->get_future();
+  context.handler.call(caller, std::move(call), [answered](ApiReply given) { answered->set_value(std::move(given)); });
+  if (answer.wait_for(std::chrono::seconds(30)) != std::future_status::ready)
+    return overloaded("the site is busy: try again");
+  const auto reply = answer.get();
+  if (!reply) return reply.error();
+  return *std::get<BillingAnswer>(*reply).report;
+}
+
 Complaint read_month(const json& value, Month& into) {
-  const auto text = value.is_string() ? value.get<std::string>() : "";
-  int year = 0;
-  int month = 0;
-  const bool has_form = text.find('-') == 4 && read_whole(text.substr(0, 4), year) && read_whole(text.substr(5), month);
-  if (!has_form || year < 1970 || month < 1 || month > 12) return ReasonCode::must_be_month;
-  into = year * 12 + month - 1;
+  const auto month = billing::parse_month(value.is_string() ? value.get<std::string>() : "");
+  if (!month) return ReasonCode::must_be_month;
+  into = *month;
   return {};
 }
 

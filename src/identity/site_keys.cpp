@@ -11,9 +11,10 @@
 namespace hansa {
 namespace {
 
-// The word before the key tells the two files apart when somebody mixes them up.
+// The word before the key tells the files apart when somebody mixes them up.
 constexpr std::string_view identity_word = "hansa-identity-secret-1 ";
 constexpr std::string_view transport_word = "hansa-transport-secret-1 ";
+constexpr std::string_view city_word = "hansa-city-secret-1 ";
 
 IdentityKey public_half(const IdentitySecret& secret) {
   IdentityKey key;
@@ -67,6 +68,17 @@ Result<TransportKey> make_transport_key(const std::string& path) {
   const auto secret = random_key<TransportSecret>();
   if (auto saved = save_secret(path, transport_word, secret); !saved) return saved.error();
   return public_half(secret);
+}
+
+Status make_city_key(const std::string& path) {
+  return save_secret(path, city_word, random_key<IdentitySecret>());
+}
+
+Result<SiteKeys> load_city_key(const std::string& path) {
+  ensure_sodium();
+  const auto secret = load_secret<IdentitySecret>(path, city_word);
+  if (!secret) return secret.error();
+  return SiteKeys{.identity = public_half(*secret), .identity_secret = *secret};
 }
 
 Result<SiteKeys> load_keys(const KeyFiles& files) {

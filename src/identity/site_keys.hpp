@@ -37,4 +37,8 @@ Result<SiteKeys> load_keys(const KeyFiles& files);
 // A new transport pair in a new file; its public half.
 Result<TransportKey> make_transport_key(const std::string& path);
 
+// A city signs vouchers with an identity pair, and has no transport pair.
+Status make_city_key(const std::string& path);
+Result<SiteKeys> load_city_key(const std::string& path);
+
 }  // namespace hansa

@@ -19,7 +19,7 @@ bool fits_form(const Args& args, std::string_view form) {
       options.push_back(part.substr(2, part.find('=') - 2));
       if (is_needed && args.last(options.back()).value_or("").empty()) return false;
     } else {
-      ++most;
+      most += part.ends_with("…") ? args.words.size() : 1;
       least += is_needed ? 1 : 0;
     }
   }
@@ -57,6 +57,31 @@ Status put_amount(nlohmann::ordered_json& body, const char* field, const std::st
            text));
   body[field] = format_amount(*amount);
   return success();
+}
+
+std::vector<std::string> typed_list(std::string text) {
+  for (const std::string_view mark : {"，", "、", "\r", "\n", ", "}) {
+    for (auto at = text.find(mark); at != std::string::npos; at = text.find(mark, at))
+      text.replace(at, mark.size(), ",");
+  }
+  return split(text, ',');
+}
+
+std::vector<std::string> typed_names(std::string text) {
+  std::replace(text.begin(), text.end(), ' ', ',');
+  for (auto at = text.find(",(token)"); at != std::string::npos; at = text.find(",(token)")) text[at] = ' ';
+  return typed_list(std::move(text));
+}
+
+std::string names_in(const nlohmann::json& budget, const char* field) {
+  std::string text;
+  for (const auto& name : list_of(budget, field)) text += (text.empty() ? "" : ",") + name.get<std::string>();
+  return text;
+}
+
+Cell budget_state(const nlohmann::json& budget) {
+  if (flag_of(budget, "closed")) return {tr("closed"), Colour::faint};
+  return flag_of(budget, "low") ? Cell(tr("low"), Colour::bad) : Cell(tr("open"));
 }
 
 Amount amount_in(const nlohmann::json& object, const char* field) {

@@ -22,6 +22,12 @@ Result<nlohmann::json> post_json(Daemon& daemon, const std::string& target, cons
 
 // Sets the field to the amount that a person typed.
 Status put_amount(nlohmann::ordered_json& body, const char* field, const std::string& text);
+// Also "ana, mei", and with the commas of a Chinese keyboard.
+std::vector<std::string> typed_list(std::string text);
+// Spaces separate too, but "ana (token)" is one name.
+std::vector<std::string> typed_names(std::string text);
+std::string names_in(const nlohmann::json& budget, const char* field);
+Cell budget_state(const nlohmann::json& budget);
 Amount amount_in(const nlohmann::json& object, const char* field);
 Cell number_cell(const nlohmann::json& object, const char* field);
 // Without a line for an empty text.

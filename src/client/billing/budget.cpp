@@ -15,17 +15,6 @@ std::string budget_path(const Args& args) {
   return "/v1/budgets/" + escape(args.words[1]);
 }
 
-std::string names_in(const nlohmann::json& budget, const char* field) {
-  std::string text;
-  for (const auto& name : list_of(budget, field)) text += (text.empty() ? "" : ",") + name.get<std::string>();
-  return text;
-}
-
-Cell budget_state(const nlohmann::json& budget) {
-  if (flag_of(budget, "closed")) return {tr("closed"), Colour::faint};
-  return flag_of(budget, "low") ? Cell(tr("low"), Colour::bad) : Cell(tr("open"));
-}
-
 Table budgets_table(const nlohmann::json& budgets, const Args& args) {
   Table table{.header = {N_("BUDGET"), N_("BALANCE"), N_("SET ASIDE"), N_("AVAILABLE"), N_("CHARGED"), N_("MONTHLY"),
                          N_("CURRENCY"), N_("STATE"), N_("MEMBERS")},
@@ -92,16 +81,6 @@ Outcome post_budget(Context& context, const Args& args, const std::string& targe
   if (amount_in(*budget, "written_off").is_zero())
     complain(tr("only what is set aside for given-up runs is written off: to forgive a debt, use hansa budget add"));
   return 0;
-}
-
-// Also "ana, mei", and with the commas of a Chinese keyboard. "ana (token)" is one name.
-std::vector<std::string> typed_names(std::string text) {
-  for (const std::string_view mark : {"，", "、", " ", "\r", "\n"}) {
-    for (auto at = text.find(mark); at != std::string::npos; at = text.find(mark, at))
-      text.replace(at, mark.size(), ",");
-  }
-  for (auto at = text.find(",(token)"); at != std::string::npos; at = text.find(",(token)")) text[at] = ' ';
-  return split(text, ',');
 }
 
 void add_names(nlohmann::ordered_json& list, const std::string& text) {

@@ -1,4 +1,5 @@
 // charges and usage: the same filters and formats, for single charges and for their sums.
+#include <algorithm>
 #include <set>
 #include <utility>
 
@@ -18,7 +19,8 @@ namespace {
 
 constexpr std::string_view charge_columns =
     "job,name,user,budget,origin,host,pool,model,month,started,ended,cause,nodes,billed_units,billed_s,unit_price,"
-    "amount,booked,currency,fault,slurm_job,list,number,corrects,text,estimated_kwh,estimated_co2_kg";
+    "amount,booked,currency,fault,slurm_job,list,number,corrects,text,estimated_kwh,estimated_co2_kg,"
+    "voucher,voucher_part,own_part";
 
 constexpr std::pair<const char*, const char*> usage_groups[] = {{"month", N_("MONTH")},   {"user", N_("USER")},
                                                                 {"budget", N_("BUDGET")}, {"origin", N_("ORIGIN")},
@@ -50,7 +52,7 @@ std::string csv_rows(const nlohmann::json& rows, const std::vector<std::string>&
     for (const auto& column : columns) {
       const auto value = text_of(row, column.c_str());
       const bool is_real = row.contains(column) && row[column].is_number_float();
-      const bool is_amount = column == "amount" || column == "booked";
+      const bool is_amount = column == "amount" || column == "booked" || column.ends_with("_part");
       fields.push_back(is_real ? plain_decimal(row[column].get<double>()) : is_amount ? value : csv_text(value));
     }
     text += csv_line(fields);
@@ -90,6 +92,16 @@ std::vector<Cell> charge_row(const nlohmann::json& charge) {
           number_cell(charge, "unit_price"),
           Cell::number(money_of(charge, "amount")),
           charge_cause(charge)};
+}
+
+// Before the reason, where a voucher paid for one of the charges.
+void add_payer_columns(Table& table, const nlohmann::json& charges) {
+  const auto has_voucher = [](const nlohmann::json& charge) { return !text_of(charge, "voucher").empty(); };
+  if (std::none_of(charges.begin(), charges.end(), has_voucher)) return;
+  if (!table.header.empty()) table.header.insert(table.header.end() - 1, {N_("VOUCHER"), N_("OWN PART")});
+  for (std::size_t i = 0; i < charges.size(); ++i)
+    table.rows[i].insert(table.rows[i].end() - 1,
+                         {number_cell(charges[i], "voucher_part"), number_cell(charges[i], "own_part")});
 }
 
 Status print_charges(Context& context, const Args& args, const std::string& format, const std::string& filters) {
@@ -181,6 +193,7 @@ Status print_charges_table(Context& context, const std::string& target, bool wit
                 .rows = {}};
     if (!std::exchange(with_header, false)) table.header.clear();
     for (const auto& charge : page) table.rows.push_back(charge_row(charge));
+    add_payer_columns(table, page);
     with_energy = with_energy || has_energy(page);
     if (with_energy) add_energy_columns(table, page, 1);
     print(table.text(context.coloured));

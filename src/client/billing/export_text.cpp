@@ -1,35 +1,14 @@
 #include "src/client/billing/export_text.hpp"
 
-#include <algorithm>
 #include <cstdio>
 
 #include "src/client/text/json_read.hpp"
 #include "src/client/text/text_width.hpp"
 
 namespace hansa::client {
-namespace {
-
-bool looks_like_formula(std::string_view text) {
-  text.remove_prefix(std::min(text.size(), text.find_first_not_of(' ')));
-  const auto marks = {"=", "+", "-", "@", "＝", "＋", "－", "＠"};
-  return std::any_of(marks.begin(), marks.end(), [&](const char* mark) { return text.starts_with(mark); });
-}
-
-}  // namespace
 
 std::string csv_text(const std::string& text) {
-  auto plain = harmless(text);
-  if (looks_like_formula(plain)) plain.insert(0, 1, '\'');
-  if (plain.find_first_of(",;\" ") == std::string::npos) return plain;
-  std::string quoted = "\"";
-  for (const char c : plain) quoted.append(c == '"' ? 2 : 1, c);
-  return quoted + '"';
-}
-
-std::string csv_line(const std::vector<std::string>& fields) {
-  std::string line;
-  for (const auto& field : fields) line.append(&field == fields.data() ? "" : ",").append(field);
-  return line + '\n';
+  return csv_field(harmless(text));
 }
 
 std::string markup_text(const std::string& text) {

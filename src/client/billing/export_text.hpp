@@ -3,13 +3,13 @@
 
 #include <nlohmann/json_fwd.hpp>
 #include <string>
-#include <vector>
+
+#include "src/api/csv.hpp"
 
 namespace hansa::client {
 
-// A field of CSV. What a spreadsheet would run as a formula gets an apostrophe before it.
+// A field of CSV that is also safe on a terminal.
 std::string csv_text(const std::string& text);
-std::string csv_line(const std::vector<std::string>& fields);
 // For HTML and XML, in an element or in quotes.
 std::string markup_text(const std::string& text);
 // Never with an exponent, and without zeros at its end.

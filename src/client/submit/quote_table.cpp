@@ -125,6 +125,10 @@ Result<int> print_costs(const std::string& body, std::size_t tasks, bool coloure
   }
   add_figures(table, *answer, true);
   print(table.text(coloured));
+  for (const auto& line : list_of(*answer, "quotes")) {
+    if (line.contains("voucher_part") && flag_of(line, "chosen"))
+      print("\n" + tr("a voucher pays up to {} of that", money_of(line, "voucher_part")) + "\n");
+  }
   if (any && tasks > 1) print("\n" + array_remark(list_of(*answer, "quotes"), tasks) + "\n");
   if (const auto budget = object_of(*answer, "budget"); !budget.empty())
     print("\n" + tr("the budget {} has {} left", text_of(budget, "name"), money_of(budget, "available")) + "\n");

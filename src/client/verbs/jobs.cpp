@@ -146,6 +146,10 @@ void add_cost(Table& table, const nlohmann::json& cost) {
              tr("{} a unit-hour for {} units, at most {} a run", money_of(cost, "unit_price"),
                 text_of(cost, "billed_units"), money_of(cost, "at_most")));
   add_line(table, N_("cost"), has("running") ? tr("{} so far", money_of(cost, "amount")) : money_of(cost, "amount"));
+  if (cost.contains("voucher_part")) {
+    add_line(table, N_("paid by voucher"), money_of(cost, "voucher_part"));
+    add_line(table, N_("own part"), money_of(cost, "own_part"));
+  }
   if (has("set_aside")) add_line(table, N_("set aside"), money_of(cost, "set_aside"));
   if (number_of(cost, "runs_charged") > 1) add_line(table, N_("runs charged"), text_of(cost, "runs_charged"));
 }

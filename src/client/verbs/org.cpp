@@ -3,6 +3,7 @@
 
 #include "src/client/billing/billing_words.hpp"
 #include "src/client/billing/chosen_organisation.hpp"
+#include "src/client/billing/org_money.hpp"
 #include "src/client/jobs/job_list.hpp"
 #include "src/client/text/json_read.hpp"
 #include "src/client/text/times.hpp"
@@ -167,6 +168,12 @@ constexpr Subcommand org_commands[] = {
     {"link MEMBER [--expires=TIME] [--org=ORG]", org_link},
     {"remove MEMBER [--org=ORG]", org_remove},
     {"leave", org_leave},
+    {"balance [--org=ORG]", org_balance},
+    {"top-up AMOUNT --reference=TEXT [--org=ORG]", org_top_up},
+    {"budget NAME [--members=NAMES] [--close] [--reopen] [--org=ORG]", org_budget},
+    {"move AMOUNT --to=BUDGET [--from=BUDGET] [--reference=TEXT] [--org=ORG]", org_move},
+    {"usage [--month=MONTH] [--org=ORG]", org_statement},
+    {"statement [--month=MONTH] [--csv] [--org=ORG]", org_statement},
 };
 
 }  // namespace

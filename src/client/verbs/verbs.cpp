@@ -2,6 +2,7 @@
 
 #include "hansa/types/translation.hpp"
 #include "src/client/billing/billing_verbs.hpp"
+#include "src/client/billing/voucher_verb.hpp"
 #include "src/client/command/helper.hpp"
 #include "src/client/command/init_options.hpp"
 #include "src/client/command/simulate_options.hpp"
@@ -102,6 +103,14 @@ const Option org_options[] = {
     {"reason", 0, "TEXT", N_("reject, suspend: what the members are told")},
     {"role", 0, "ROLE", N_("invite: member (default) or administrator")},
     {"expires", 0, "TIME", N_("invite, link: how long the link is valid: 12h, 7d (default), at most 90d")},
+    {"reference", 0, "TEXT", N_("top-up, move: the number of the transfer; the same reference counts once")},
+    {"members", 0, "NAME[,NAME…]", N_("budget: who may spend it; for main, * means all who have no other budget")},
+    {"close", 0, "", N_("budget: it pays for no further run")},
+    {"reopen", 0, "", N_("budget: undo --close")},
+    {"from", 0, "BUDGET", N_("move: the budget that gives (default: main, the undivided balance)")},
+    {"to", 0, "BUDGET", N_("move: the budget that receives")},
+    {"month", 0, "MONTH", N_("usage, statement: a month such as 2026-03 (default: this one)")},
+    {"csv", 0, "", N_("statement: print it as CSV, with every charge")},
     json_option,
     noheader_option,
     help_option,
@@ -248,6 +257,7 @@ const Verb all_verbs[] = {
     charges_verb,
     usage_verb,
     bill_verb,
+    voucher_verb,
     {"status", N_("show whether this site is well, what is wrong, since when, and what to do"), "[--json]",
      "  hansa status\n  hansa status > /dev/null || echo look at this site\n", json_options, run_status,
      Words::anywhere,
@@ -297,6 +307,9 @@ const Verb all_verbs[] = {
      "list | show [ORG] | register NAME --contact TEXT | leave\n"
      "       hansa org members | invite [NAME] | invitations | withdraw ID\n"
      "       hansa org role MEMBER ROLE | link MEMBER | remove MEMBER\n"
+     "       hansa org balance | usage | statement [--month MONTH] [--csv]\n"
+     "       hansa org budget NAME --members NAME[,NAME…] | move AMOUNT --to BUDGET\n"
+     "       hansa org top-up AMOUNT --org ORG --reference TEXT\n"
      "       hansa org approve ORG | reject ORG | suspend ORG",
      "  hansa org register 'Lakeside Robotics' --contact office@example.org\n"
      "  hansa org approve 'Lakeside Robotics'\n  hansa org invite Mei\n",

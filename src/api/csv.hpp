@@ -1,0 +1,13 @@
+// CSV for spreadsheets. Users and other sites wrote the texts in it.
+#pragma once
+
+#include <string>
+#include <vector>
+
+namespace hansa {
+
+// What a spreadsheet would run as a formula gets an apostrophe before it. Control characters become '?'.
+std::string csv_field(std::string text);
+std::string csv_line(const std::vector<std::string>& fields);
+
+}  // namespace hansa

@@ -1,0 +1,21 @@
+// A voucher as the file that a city hands out, and as the API shows it.
+#pragma once
+
+#include <nlohmann/json_fwd.hpp>
+
+#include "hansa/ports/signatures.hpp"
+#include "hansa/types/billing_api.hpp"
+
+namespace hansa::billing {
+
+Signed<Voucher> sign_voucher(const Voucher& voucher, const Signatures& city);
+// A change of its fields makes the files that cities have signed invalid.
+nlohmann::ordered_json voucher_file(const Signed<Voucher>& voucher);
+// Checks that the readable fields say what the bytes say, but not the signature.
+Result<Signed<Voucher>> read_voucher_file(const nlohmann::json& file);
+
+// With their use in the report's year.
+nlohmann::ordered_json vouchers_json(const BillingReport& report);
+nlohmann::ordered_json cities_json(const BillingReport& report);
+
+}  // namespace hansa::billing

@@ -1,0 +1,13 @@
+// What a city does without a daemon: hansa voucher key, sign and verify.
+#pragma once
+
+#include <span>
+#include <string>
+
+#include "hansa/types/result.hpp"
+
+namespace hansa {
+
+Status run_city_command(std::span<const std::string> arguments);
+
+}  // namespace hansa
