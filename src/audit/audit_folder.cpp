@@ -4,12 +4,12 @@
 
 #include <algorithm>
 #include <charconv>
-#include <deque>
 #include <filesystem>
 #include <fstream>
 #include <map>
 #include <memory>
 #include <optional>
+#include <sstream>
 #include <tuple>
 
 #include "src/audit/audit_line.hpp"
@@ -50,30 +50,45 @@ auto rank_of(const LogFile& file) {
                     std::filesystem::last_write_time(file.path, ignored));
 }
 
-// The whole lines within the last `bytes` of a compressed file, which is read from its beginning. Takes the file's size
-// off `bytes`.
-std::deque<std::string> end_of_compressed(const std::string& path, std::int64_t& bytes) {
-  std::deque<std::string> lines;
-  auto room = bytes;
-  std::ignore = read_lines(path, [&](std::string_view line) {
-    if (!line.ends_with('\n')) return success();
-    lines.emplace_back(line.substr(0, line.size() - 1));
-    bytes -= std::ssize(line);
-    for (room -= std::ssize(line); room < 0; lines.pop_front()) room += std::ssize(lines.front()) + 1;
-    return success();
-  });
-  return lines;
+std::uint64_t number_of_line(std::string_view line) {
+  constexpr std::string_view start = R"({"n":)";
+  std::uint64_t number = 0;
+  if (line.starts_with(start)) std::from_chars(line.data() + start.size(), line.data() + line.size(), number);
+  return number;
 }
 
-std::deque<std::string> end_of_plain(const std::string& path, std::int64_t& bytes) {
-  std::ifstream file(path, std::ios::ate);
-  bytes -= file.tellg();
-  file.seekg(std::max<std::int64_t>(0, -bytes));
-  std::string line;
-  if (bytes < 0) std::getline(file, line);
-  std::deque<std::string> lines;
-  while (std::getline(file, line) && !file.eof()) lines.push_back(line);
-  return lines;
+// False once `take` has enough. Each block ends where the lines of the one behind it begin.
+bool take_from_end(std::istream& file, std::uint64_t before, const TakeLine& take) {
+  constexpr std::int64_t block_bytes = 16 * line_bytes_max;
+  for (std::int64_t end = file.seekg(0, std::ios::end).tellg(); end > 0;) {
+    const auto begin = std::max<std::int64_t>(0, end - block_bytes);
+    std::string block(static_cast<std::size_t>(end - begin), '\0');
+    file.seekg(begin).read(block.data(), end - begin);
+    auto rest = std::string_view(block).substr(0, block.rfind('\n') + 1);
+    while (!rest.empty()) {
+      const auto start = rest.substr(0, rest.size() - 1).rfind('\n') + 1;
+      if (start == 0 && begin > 0) break;
+      const auto line = rest.substr(start, rest.size() - start - 1);
+      if (const auto number = number_of_line(line); number < before && !take(number, line)) return false;
+      rest = rest.substr(0, start);
+    }
+    end = rest.size() == block.size() ? begin : begin + std::ssize(rest);  // a line as long as a block is invalid
+  }
+  return true;
+}
+
+// A compressed file is unpacked into memory.
+Result<std::unique_ptr<std::istream>> open_to_seek(const std::string& path) {
+  std::unique_ptr<std::istream> file = std::make_unique<std::ifstream>(path);
+  if (*file && !path.ends_with(".gz")) return file;
+  auto unpacked = std::make_unique<std::stringstream>();
+  const auto read = read_lines(path, [&](std::string_view line) {
+    *unpacked << line;
+    return success();
+  });
+  if (!read) return read.error();
+  file = std::move(unpacked);
+  return file;
 }
 
 }  // namespace
@@ -115,15 +130,15 @@ Status read_lines(const std::string& path, const std::function<Status(std::strin
   return line.empty() ? success() : take(line);
 }
 
-std::vector<std::string> last_lines(const std::string& folder, std::int64_t bytes) {
-  std::vector<std::string> all;
+Status read_backwards(const std::string& folder, std::uint64_t before, const TakeLine& take) {
   const auto files = files_in(folder);
-  for (auto each = files.rbegin(); each != files.rend() && bytes > 0; ++each) {
-    const auto& path = each->path;
-    const auto lines = path.ends_with(".gz") ? end_of_compressed(path, bytes) : end_of_plain(path, bytes);
-    all.insert(all.end(), lines.rbegin(), lines.rend());
+  for (auto each = files.rbegin(); each != files.rend(); ++each) {
+    if (each->first_line >= before) continue;
+    const auto file = open_to_seek(each->path);
+    if (!file) return file.error();
+    if (!take_from_end(**file, before, take)) break;
   }
-  return all;
+  return success();
 }
 
 }  // namespace hansa::audit

@@ -35,6 +35,7 @@ struct SiteFile {
 std::vector<SiteFile> files_of(const SiteConfig& config) {
   return {{config_name, config.folder + "/" + config_name, false, true},
           {"policy.toml", config.policy},
+          {"prices.toml", config.state + "/prices.toml"},
           {"identity.key", config.keys.identity, true, true},
           {"transport.key", config.keys.transport, true, true},
           {"sign_outs", config.state + "/sign_outs", true},

@@ -11,6 +11,10 @@ static bool is_page_url_or_empty(std::string_view text) {
                           text.size() <= 256 && std::all_of(text.begin(), text.end(), is_plain));
 }
 
+static bool is_front_text(std::string_view text) {
+  return text.size() <= 2'000;
+}
+
 std::vector<Setting> platform_settings() {
   return {
       switch_setting({"platform", "enabled", "Let people without a local account sign in and register organisations."},
@@ -18,6 +22,16 @@ std::vector<Setting> platform_settings() {
       text_setting(
           {"platform", "url", "Where people open the page, for links of invitation. Empty: the address in http."},
           HANSA_AT(platform.url), R"(an address as in "https://compute.example.org", or empty)", is_page_url_or_empty),
+
+      switch_setting(
+          {"platform", "front_page", "Show visitors the federation's free capacity, prices, and how to join."},
+          HANSA_AT(platform.front_page)),
+      text_setting({"platform", "name", "The heading of the front page. Empty: the site's title or name."},
+                   HANSA_AT(platform.name), "a text of at most 2000 bytes", is_front_text),
+      text_setting({"platform", "contact", "How visitors reach the operator."}, HANSA_AT(platform.contact),
+                   "a text of at most 2000 bytes", is_front_text),
+      text_setting({"platform", "join", "What the front page adds on how to join, as plain text."},
+                   HANSA_AT(platform.join), "a text of at most 2000 bytes", is_front_text),
 
       number_setting({"platform", "organisations_max", "The most organisations, without rejected ones."},
                      HANSA_AT(platform.organisations_max), 1, 100'000),

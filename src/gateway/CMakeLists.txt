@@ -14,6 +14,7 @@ hansa_library(hansa_gateway
           routes_budgets.cpp routes_bills.cpp routes_charges.cpp billing_figures.cpp routes_balance.cpp routes_vouchers.cpp
           platform_rights.cpp routes_members.cpp routes_organisations.cpp
           browsers.cpp sign_ins.cpp sign_outs.cpp routes_sessions.cpp routes_page.cpp routes_plain_files.cpp
+          front_page.cpp routes_audit.cpp routes_prices.cpp
           routes_download.cpp submit_words.cpp upload_parts.cpp
           connections.cpp reading_budget.cpp route_runner.cpp routes_volumes.cpp routes_uploads.cpp routes_templates.cpp
           ${CMAKE_CURRENT_BINARY_DIR}/openapi_text.cpp

@@ -4,6 +4,7 @@
 #include <zlib.h>
 
 #include <algorithm>
+#include <map>
 
 namespace hansa::gateway {
 namespace {
@@ -17,10 +18,10 @@ bool accepts_gzip(std::string_view header) {
   return item.find("q=") == std::string_view::npos || item.find_first_of("123456789") != std::string_view::npos;
 }
 
-bool gzip(std::string& text) {
+bool gzip(std::string& text, int level) {
   constexpr int with_gzip_header = 16;
   z_stream stream{};
-  if (deflateInit2(&stream, Z_BEST_SPEED, Z_DEFLATED, MAX_WBITS + with_gzip_header, 8, Z_DEFAULT_STRATEGY) != Z_OK)
+  if (deflateInit2(&stream, level, Z_DEFLATED, MAX_WBITS + with_gzip_header, 8, Z_DEFAULT_STRATEGY) != Z_OK)
     return false;
   std::string packed(deflateBound(&stream, text.size()), '\0');
   stream.next_in = reinterpret_cast<Bytef*>(text.data());
@@ -31,6 +32,15 @@ bool gzip(std::string& text) {
   if (is_whole) text = packed.substr(0, stream.total_out);
   deflateEnd(&stream);
   return is_whole;
+}
+
+// Anybody may ask for a constant body, so it is packed once, and well.
+bool gzip_body(HttpResponse& response, const std::string& tag) {
+  if (!response.is_constant) return gzip(response.body, Z_BEST_SPEED);
+  thread_local std::map<std::string, std::string> packed;
+  if (!packed.contains(tag) && !gzip(response.body, Z_BEST_COMPRESSION)) return false;
+  response.body = packed.try_emplace(tag, response.body).first->second;
+  return true;
 }
 
 }  // namespace
@@ -54,7 +64,7 @@ void fit_for_browser(HttpResponse& response, std::string_view accept_encoding, s
     response.status = 304;
     response.body.clear();
   }
-  if (response.body.size() >= gzip_bytes_min && accepts_gzip(accept_encoding) && gzip(response.body))
+  if (response.body.size() >= gzip_bytes_min && accepts_gzip(accept_encoding) && gzip_body(response, tag))
     headers += "Content-Encoding: gzip\r\n";
 }
 

@@ -38,6 +38,7 @@ struct HttpResponse {
   // A long body: so many bytes follow. Each call of `more` responds with the next piece, or with an error.
   std::uint64_t further_bytes = 0;
   std::function<void(std::function<void(HttpResponse)>)> more = {};
+  bool is_constant = false;  // one of the few bodies that are part of the program
 };
 
 // May be called from any thread, once.

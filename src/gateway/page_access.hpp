@@ -3,6 +3,7 @@
 
 #include <functional>
 #include <map>
+#include <memory>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -11,6 +12,8 @@
 
 namespace hansa {
 
+class FrontPage;
+
 struct PageAccess {
   std::map<std::string_view, std::string_view> files;  // by path: "/", "/app.js"
   std::string title;
@@ -18,8 +21,11 @@ struct PageAccess {
   std::function<Result<std::string>(std::string script)> read_script;  // gives JSON
   std::function<Result<JobPayload>(const Caller&, const JobName&)> source_of;
   std::function<std::vector<LoadSample>()> load;
-  std::function<std::vector<std::string>()> audit_lines;  // the newest first
-  std::string sign_outs_file = {};                        // empty: they are kept in memory only
+  // As audit::read_backwards.
+  std::function<Status(std::uint64_t before, const std::function<bool(std::uint64_t, std::string_view)>&)> read_audit;
+  std::shared_ptr<FrontPage> front;  // null: it is turned off
+  bool faces_public = false;         // callers without a token learn nothing of peers, budgets or faults
+  std::string sign_outs_file = {};   // empty: they are kept in memory only
 };
 
 }  // namespace hansa

@@ -3,7 +3,9 @@
 
 #include <functional>
 #include <memory>
+#include <optional>
 #include <string>
+#include <vector>
 
 #include "hansa/policy.hpp"
 #include "hansa/types/result.hpp"
@@ -15,6 +17,27 @@ struct ShownPolicy {
   std::string text;  // of the one in force
 };
 
+// Of a unit for an hour.
+struct PoolPrice {
+  static constexpr double most = 1e9;
+  double list = 0;
+  std::optional<double> own;  // for this site's users
+};
+
+struct PricedPool {
+  std::string pool;
+  std::string model;
+  PoolPrice in_force;
+  PoolPrice configured;  // by the operator's files
+  bool is_changed = false;
+};
+
+struct PriceList {
+  std::string currency;
+  bool has_rules = false;  // some hours or guests have other prices
+  std::vector<PricedPool> pools;
+};
+
 struct PolicyAccess {
   // Null for rules that take in everybody.
   std::function<Result<std::shared_ptr<const Policy>>(const std::string& text)> read =
@@ -22,6 +45,12 @@ struct PolicyAccess {
     return refusal("policies are not available in this daemon");
   };
   std::function<ShownPolicy()> show = [] { return ShownPolicy{}; };
+  std::function<PriceList()> prices = [] { return PriceList{}; };
+  // Waits for the disk. Without a price, the configured one holds again.
+  std::function<Result<PriceList>(const std::string& pool, std::optional<PoolPrice>)> change_price =
+      [](const std::string&, std::optional<PoolPrice>) -> Result<PriceList> {
+    return refusal("prices can't be changed in this daemon");
+  };
 };
 
 }  // namespace hansa

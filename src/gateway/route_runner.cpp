@@ -5,6 +5,7 @@
 #include "src/gateway/problem.hpp"
 #include "src/gateway/reading_budget.hpp"
 #include "src/gateway/routes_billing.hpp"
+#include "src/gateway/routes_console.hpp"
 #include "src/gateway/routes_money.hpp"
 #include "src/gateway/routes_organisations.hpp"
 #include "src/gateway/routes_templates.hpp"
@@ -20,9 +21,10 @@ struct LongRoute {
 
 // These routes use only what is safe on any thread. Submissions keep their budget themselves.
 constexpr LongRoute long_routes[] = {
-    {submit_jobs}, {missing_chunks, true}, {read_script, true}, {test_policy, true},  {upload_file},
-    {get_source},  {get_history},          {get_audit},         {list_charges},       {list_charges_of_bill},
-    {get_usage},   {get_statement},        {get_claim},         {list_organisations}, {submit_template, true},
+    {submit_jobs},  {missing_chunks, true}, {read_script, true}, {test_policy, true},  {upload_file},
+    {get_source},   {get_history},          {get_audit},         {list_charges},       {list_charges_of_bill},
+    {get_usage},    {get_statement},        {get_claim},         {list_organisations}, {submit_template, true},
+    {change_price},
 };
 
 // Reading one small job takes less than waking a thread, unless it has an array, volumes, or a folder whose file system

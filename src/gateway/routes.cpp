@@ -4,6 +4,7 @@
 
 #include "src/gateway/problem.hpp"
 #include "src/gateway/routes_billing.hpp"
+#include "src/gateway/routes_console.hpp"
 #include "src/gateway/routes_money.hpp"
 #include "src/gateway/routes_organisations.hpp"
 #include "src/gateway/routes_templates.hpp"
@@ -95,6 +96,9 @@ const Route routes[] = {
     {"DELETE", "/v1/invitations/{}", withdraw_link},
     {"POST", "/v1/policy/test", test_policy, policy_body_bytes_max},
     {"GET", "/v1/policy", show_policy},
+    {"GET", "/v1/prices", list_prices},
+    {"PUT", "/v1/prices/{}", change_price},
+    {"DELETE", "/v1/prices/{}", change_price},
     {"GET", "/v1/shares", list_shares},
     {"GET", "/v1/budgets", list_budgets},
     {"POST", "/v1/budgets", set_budget},
@@ -137,6 +141,7 @@ const Route routes[] = {
     {"GET", "/app.css", get_page},
     {"GET", "/icon.svg", get_page},
     {"GET", "/v1/reasons", get_reasons},
+    {"GET", "/v1/front", get_front},
     {"GET", "/v1/version", get_version},
     {"GET", "/v1/openapi.json", get_openapi},
     {"GET", "/metrics", get_metrics},

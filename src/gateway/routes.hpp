@@ -139,7 +139,6 @@ void download_results(const RouteContext&, HttpRequest, const PathArguments&, Re
 void get_page(const RouteContext&, HttpRequest, const PathArguments&, Respond);
 void get_reasons(const RouteContext&, HttpRequest, const PathArguments&, Respond);
 void get_history(const RouteContext&, HttpRequest, const PathArguments&, Respond);
-void get_audit(const RouteContext&, HttpRequest, const PathArguments&, Respond);
 void get_me(const RouteContext&, HttpRequest, const PathArguments&, Respond);
 void begin_session(const RouteContext&, HttpRequest, const PathArguments&, Respond);
 void end_session(const RouteContext&, HttpRequest, const PathArguments&, Respond);

@@ -14,8 +14,6 @@
 namespace hansa::gateway {
 namespace {
 
-constexpr std::size_t audit_lines_max = 1'000;
-
 const FormField<std::string> script_fields[] = {
     {"script", [](const json& v, std::string& script) { return read_text(v, script, long_text_bytes_max); }},
     {"script_base64", read_script_base64},
@@ -42,7 +40,7 @@ HttpResponse show_source(const JobRequest& request, const JobPayload& source, bo
 void get_page(const RouteContext& context, HttpRequest request, const PathArguments&, Respond respond) {
   const auto file = context.page.files.find(request.path);
   if (file == context.page.files.end()) return respond(problem(not_found("this daemon has no web page")));
-  respond({.content_type = type_of_file(request.path), .body = std::string(file->second)});
+  respond({.content_type = type_of_file(request.path), .body = std::string(file->second), .is_constant = true});
 }
 
 void get_reasons(const RouteContext&, HttpRequest request, const PathArguments&, Respond respond) {
@@ -54,7 +52,7 @@ void get_reasons(const RouteContext&, HttpRequest request, const PathArguments&,
     const auto code = static_cast<ReasonCode>(i);
     sentences[std::string(to_word(code))] = sentence_of(code, language == "zh" ? Language::zh : Language::en);
   }
-  respond({.body = sentences.dump()});
+  respond({.body = sentences.dump(), .is_constant = true});
 }
 
 void read_script(const RouteContext& context, HttpRequest request, const PathArguments&, Respond respond) {
@@ -86,16 +84,6 @@ void get_history(const RouteContext& context, HttpRequest, const PathArguments&,
                        {"waiting", each.waiting}});
   }
   respond({.body = to_text({{"samples", std::move(samples)}})});
-}
-
-void get_audit(const RouteContext& context, HttpRequest, const PathArguments&, Respond respond) {
-  auto lines = json::array();
-  for (const auto& text : context.page.audit_lines()) {
-    auto line = json::parse(text, nullptr, false);
-    if (line.contains("actor")) lines.push_back(std::move(line));  // a seal has none
-    if (lines.size() == audit_lines_max) break;
-  }
-  respond({.body = json{{"lines", std::move(lines)}}.dump()});
 }
 
 }  // namespace hansa::gateway

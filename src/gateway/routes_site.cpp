@@ -45,10 +45,10 @@ HttpResponse show_forgotten(const Forgotten& forgotten) {
 }
 
 // A site that is degraded still serves; one that is not ready says why.
-HttpResponse show_readiness(const SiteStatus& status) {
+HttpResponse show_readiness(bool tells_why, const SiteStatus& status) {
   if (status.ready) return {.content_type = "text/plain", .body = status.degraded ? "degraded\n" : "ready\n"};
   Reason why{ReasonCode::site_not_ready, {{"site", status.site.value}}};
-  if (!status.problem.empty()) why.values.emplace_back("why", status.problem);
+  if (tells_why && !status.problem.empty()) why.values.emplace_back("why", status.problem);
   return problem(503, "unreachable", why);
 }
 
@@ -118,7 +118,7 @@ void get_version(const RouteContext& context, HttpRequest, const PathArguments&,
 }
 
 void get_openapi(const RouteContext&, HttpRequest, const PathArguments&, Respond respond) {
-  respond({.body = std::string(openapi_text)});
+  respond({.body = std::string(openapi_text), .is_constant = true});
 }
 
 // A brain that does not answer takes only its own figures along: what the transport and the journal do is told.
@@ -138,7 +138,8 @@ void get_healthz(const RouteContext&, HttpRequest, const PathArguments&, Respond
 }
 
 void get_readyz(const RouteContext& context, HttpRequest request, const PathArguments&, Respond respond) {
-  context.handler.call(request.caller, GetStatus{}, answering<SiteStatus>(std::move(respond), show_readiness));
+  const auto render = std::bind_front(show_readiness, !context.page.faces_public);
+  context.handler.call(request.caller, GetStatus{}, answering<SiteStatus>(std::move(respond), render));
 }
 
 }  // namespace hansa::gateway

@@ -192,7 +192,7 @@ std::optional<HttpResponse> HttpSession::check_access() {
       is_relayed_ || (is_public(route) && options.tls_certificate.empty() && !options.http_hosts.empty());
   if (const auto host = header_value(http::field::host); checks_host && !is_known_host(host, options.http_hosts))
     return problem(421, "refused", {ReasonCode::host_unknown, {{"host", host.substr(0, host.find(':'))}}});
-  if (is_public(route)) return std::nullopt;
+  if (is_public(route) && !(route.run == get_metrics && options.page.faces_public)) return std::nullopt;
   const auto authorization = header_value(http::field::authorization);
   auto caller = server_.authenticate(authorization, route);
   if (!caller) return problem(401, "refused", reason_of(caller.error()));

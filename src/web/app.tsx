@@ -1,15 +1,17 @@
 // The frame of the page: navigation, messages, and how old what it shows is.
 import { render } from "preact";
-import { useEffect, useReducer, useRef, useState } from "preact/hooks";
+import { useEffect, useReducer, useState } from "preact/hooks";
 import { get, useAnswer } from "./api";
 import { followNews } from "./news";
 import { Pending } from "./parts";
 import { Icon } from "./parts/icon";
-import { type Group, type Screen, screensOf } from "./screens";
+import { type Group, roleOf, type Screen, screensOf } from "./screens";
+import { type Front, FrontPage } from "./screens/front";
 import { SignIn, signOut, takeCode } from "./screens/sign_in";
 import { changes, place, redraw, refresh, setSites, state } from "./state";
 import "./styles/base.css";
 import "./styles/frame.css";
+import "./styles/front.css";
 import "./styles/job.css";
 import "./styles/parts.css";
 import "./styles/pictures.css";
@@ -60,12 +62,18 @@ function switchTheme(): void {
 }
 
 async function readSite(token: string): Promise<void> {
-  const [me, { sites }] = await Promise.all([get<Me>("me"), get<{ sites: Site[] }>("sites")]);
+  const me = await get<Me>("me");
+  const sites = roleOf(me) === "newcomer" ? [] : (await get<{ sites: Site[] }>("sites")).sites;
   // A site that reaches nobody accuses nobody.
   for (const site of sites) if (site.state === "alive" && !site.self && !site.connected) site.state = "unreached";
   if (token !== state.token) return;
   state.me = me;
   setSites(sites);
+}
+
+function showHeading(): void {
+  document.querySelector("h1")?.focus();
+  scrollTo(0, 0);
 }
 
 function Links({ title, screens, current }: Group & { current?: Screen }) {
@@ -85,20 +93,20 @@ function Links({ title, screens, current }: Group & { current?: Screen }) {
 }
 
 // Beside the content on a desk. On a phone it is a bar, whose button unfolds the rest.
-function Header({ groups, current, skip }: { groups: Group[]; current?: Screen; skip: () => void }) {
+function Header({ groups, current }: { groups: Group[]; current?: Screen }) {
   const { me } = state;
   const [isOpen, setOpen] = useState(false);
   return (
     <header class={isOpen ? "open" : ""}>
-      <button class="unseen" onClick={skip}>
+      <button class="unseen" onClick={showHeading}>
         {t("skip")}
       </button>
-      <div class="brand">
+      <a class="brand" href="#/">
         <img src="icon.svg" alt="" width="30" height="30" />
         <strong>
-          Hansa <small>{me && siteName(me.site)}</small>
+          {state.front?.name ?? "Hansa"} <small>{me?.person ? me.organisation?.name : me && siteName(me.site)}</small>
         </strong>
-      </div>
+      </a>
       <div class="row switches">
         <button lang={language === "zh" ? "en" : "zh"} onClick={switchLanguage}>
           {t("otherLanguage")}
@@ -129,38 +137,39 @@ function Header({ groups, current, skip }: { groups: Group[]; current?: Screen; 
   );
 }
 
+function Content({ screen, id }: { screen?: Screen; id?: string }) {
+  if (!screen) return state.me ? <a href="#/">{t("toStart")}</a> : <SignIn />;
+  return id && screen.Detail ? <screen.Detail key={id} id={id} /> : <screen.View />;
+}
+
 function App() {
   const [, draw] = useReducer((count: number) => count + 1, 0);
   useEffect(() => changes.addEventListener("redraw", draw), []);
   const site = useAnswer(state.token, readSite);
   const { me } = state;
-  useEffect(() => (me ? followNews(me) : undefined), [me?.user, me?.role]);
-  const [path, id] = place().path;
+  useEffect(() => (me ? followNews(me) : undefined), [me?.user, roleOf(me)]);
+  const [path, id] = me && place().path[0] === "sign-in" ? [] : place().path;
   const groups = screensOf(me);
   const screen = groups.flatMap((group) => group.screens).find((each) => (path ? each.path === path : each.icon));
-  const title = screen ? ((screen.Detail && id) ?? t(screen.title)) : t(me ? "notFound" : "signIn");
-  const heading = useRef<HTMLHeadingElement>(null);
-  useEffect(() => heading.current?.focus(), [path, id]);
-  document.title = `${title} · Hansa`;
+  const title = screen ? (id && screen.nameOf?.(id)) || t(screen.title) : t(me ? "notFound" : "signIn");
+  const front = !state.token && !path && state.front;
+  useEffect(showHeading, [path, id]);
+  document.title = front ? front.name : `${title} · ${state.front?.name ?? "Hansa"}`;
   if (state.token && !me && !site.error) return null;
   return (
     <div class={me ? "frame" : "frame outside"}>
-      <Header groups={groups} current={screen} skip={() => heading.current?.focus()} />
-      <main>
-        <div class="heading">
-          <h1 ref={heading} tabIndex={-1}>
-            {title}
-          </h1>
-          {me && <Age />}
-        </div>
-        {!state.token && !screen ? (
-          <SignIn />
-        ) : state.token && !me ? (
-          <Pending answer={site} />
-        ) : id && screen?.Detail ? (
-          <screen.Detail key={id} id={id} />
+      <Header groups={groups} current={screen} />
+      <main class={front ? "front" : ""}>
+        {front ? (
+          <FrontPage first={front} />
         ) : (
-          screen && <screen.View />
+          <>
+            <div class="heading">
+              <h1 tabIndex={-1}>{title}</h1>
+              {me && <Age />}
+            </div>
+            {state.token && !me ? <Pending answer={site} /> : <Content screen={screen} id={id} />}
+          </>
         )}
         <Message />
       </main>
@@ -168,9 +177,13 @@ function App() {
   );
 }
 
+async function readFront(): Promise<void> {
+  state.front = await get<Front>("front").catch(() => null);
+}
+
 const theme = localStorage.getItem("theme");
 setTheme(theme ? theme === "dark" : matchMedia("(prefers-color-scheme: dark)").matches);
 addEventListener("hashchange", () => takeCode().then(redraw));
-speak(language)
+Promise.all([speak(language), readFront()])
   .then(takeCode)
   .then(() => render(<App />, document.getElementById("app")!));

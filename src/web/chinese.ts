@@ -234,7 +234,7 @@ export const chinese: typeof english = {
   ringHelp: "空闲比例",
   jobsTo: "{0} 个作业发往 {1}",
   jobsFrom: "{0} 个作业来自 {1}",
-  someJobs: "共有 {1} 个未结束的作业，箭头只统计其中 {0} 个。",
+  someJobs: "共有 {1} 个未结束的作业，此处只统计其中 {0} 个。",
   event: "事件",
   noEvents: "站点启动以来暂无事件。",
   details: "详情",

@@ -232,7 +232,7 @@ export const english = {
   ringHelp: "Share that is free",
   jobsTo: "jobs sent to {1}: {0}",
   jobsFrom: "jobs taken from {1}: {0}",
-  someJobs: "The arrows count {0} of {1} unfinished jobs.",
+  someJobs: "This counts {0} of {1} unfinished jobs.",
   event: "Event",
   noEvents: "Nothing has happened since the site started.",
   details: "Details",

@@ -1,9 +1,11 @@
 // What all screens share. Whatever changes it calls redraw().
+import type { Front } from "./screens/front";
 import type { Me, News, Site } from "./types";
 
 export const state = {
   token: sessionStorage.getItem("token"),
   me: null as Me | null,
+  front: null as Front | null,
   sites: new Map<string, Site>(),
   sharedTitles: new Set<string>(),
   events: [] as News[],

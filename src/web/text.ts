@@ -68,6 +68,10 @@ export function cost(sum: string, currency = ""): string {
   return priced(Math.abs(Number(sum)) < 1 ? sum : money(Number(sum)), currency);
 }
 
+export function unitPrice(price: number, currency = ""): string {
+  return priced(price.toLocaleString(language, { minimumFractionDigits: 2, maximumFractionDigits: 6 }), currency);
+}
+
 // Three digits of a small number, as the command shows it.
 export function estimate(value?: number | null): string {
   if (typeof value !== "number") return "–";
@@ -102,6 +106,7 @@ export function clock(time: number): string {
 export function moment(time: string | number | null): string {
   return time
     ? new Date(time).toLocaleString(language, {
+        year: new Date(time).getFullYear() === new Date().getFullYear() ? undefined : "numeric",
         month: "short",
         day: "numeric",
         hour: "2-digit",
@@ -111,11 +116,15 @@ export function moment(time: string | number | null): string {
     : "";
 }
 
-// By its title, unless that is in Chinese for a reader of English. A title that two sites have gets the name beside it.
+// By its title, unless that is in Chinese for a reader of English.
+export function titled(site: string, title = ""): string {
+  return title && (language === "zh" || !han.test(title)) ? title : site;
+}
+
+// A title that two sites have gets the name beside it.
 export function siteName(site: string | null): string {
-  const title = state.sites.get(site ?? "")?.title;
-  if (!title || (language !== "zh" && han.test(title))) return site ?? "";
-  return state.sharedTitles.has(title) ? t("withRemark", title, site!) : title;
+  const title = titled(site ?? "", state.sites.get(site ?? "")?.title);
+  return site && title !== site && state.sharedTitles.has(title) ? t("withRemark", title, site) : title;
 }
 
 // "3 running"

@@ -148,6 +148,9 @@ export interface Why {
 export interface Pool {
   pool: string;
   model: string;
+  nodes: number;
+  cores_per_node: number;
+  memory_bytes_per_node: number;
   units: number;
   units_free: number | null;
   accelerators_per_node: number;
@@ -165,6 +168,9 @@ export interface Site {
   draining: boolean;
   rtt_s: number | null;
   age_s: number;
+  maintenance: Status["maintenance"];
+  labels: string[];
+  datasets: string[];
   pools: Pool[];
 }
 export interface Status {
@@ -184,10 +190,12 @@ export interface Sample {
   waiting: number;
 }
 export interface Trust {
+  federation: string | null;
   sites: {
     site: string;
     standing: string;
     self: boolean;
+    banned: boolean;
     sponsor: string | null;
     expires: string | null;
     votes_against: number;
@@ -195,7 +203,7 @@ export interface Trust {
     promises_kept: number;
     promises_broken: number;
   }[];
-  invitations: { site: string | null; region: string; expires: string }[];
+  invitations: { invitation: string; site: string | null; region: string; expires: string }[];
 }
 export interface News {
   id: string;

@@ -2,6 +2,7 @@
 
 #include <unistd.h>
 
+#include <algorithm>
 #include <filesystem>
 #include <fstream>
 #include <iterator>
@@ -11,21 +12,36 @@
 namespace hansa {
 namespace {
 
-Result<std::shared_ptr<const Policy>> read_for(const std::string& text, const std::string& name,
-                                               const SiteConfig& config) {
+Result<PolicyRules> read_for(const std::string& text, const std::string& name, const SiteConfig& config) {
   auto rules = parse_policy(text, name, config.billing.utc_offset_minutes);
   if (!rules) return rules.error();
   if (auto fits = check_policy(*rules, config.pools, geteuid() == 0); !fits) {
     return Error{fits.error().kind, name + ": " + fits.error().text};
   }
-  return make_policy(std::move(*rules));
+  return rules;
 }
 
 }  // namespace
 
+Status ActivePolicy::open(const SiteConfig& config) {
+  auto loaded = load(config);
+  if (!loaded) return loaded.error();
+  auto prices = load_prices(config);
+  if (!prices) return prices.error();
+  prices_ = std::move(*prices);
+  take_up(std::move(*loaded));
+  return success();
+}
+
+void ActivePolicy::announce_to(Announce announce) {
+  const std::lock_guard lock(mutex_);
+  announce_ = std::move(announce);
+}
+
 Result<LoadedPolicy> ActivePolicy::load(const SiteConfig& config) const {
   const std::lock_guard lock(mutex_);
-  LoadedPolicy loaded{.policy = nullptr, .shown = {.path = config.policy, .text = ""}};
+  LoadedPolicy loaded{.rules = {.utc_offset_minutes = config.billing.utc_offset_minutes},
+                      .shown = {.path = config.policy, .text = ""}};
   std::error_code error;
   if (!std::filesystem::exists(config.policy, error)) {
     if (!in_force_.has_file) return loaded;
@@ -37,29 +53,63 @@ Result<LoadedPolicy> ActivePolicy::load(const SiteConfig& config) const {
   loaded.shown.text = std::string{std::istreambuf_iterator<char>(file), {}};
   if (!file)
     return internal_error("can't read the policy file " + config.policy + ": give hansad permission to read it");
-  auto policy = read_for(loaded.shown.text, config.policy, config);
-  if (!policy) return policy.error();
-  loaded.policy = std::move(*policy);
+  auto rules = read_for(loaded.shown.text, config.policy, config);
+  if (!rules) return rules.error();
+  loaded.rules = std::move(*rules);
   return loaded;
 }
 
 void ActivePolicy::take_up(LoadedPolicy loaded) {
   const std::lock_guard lock(mutex_);
   in_force_ = std::move(loaded);
+  renew();
+}
+
+void ActivePolicy::renew() {
+  policy_ = make_policy(with_prices(in_force_.rules, prices_));
+  if (announce_) announce_(policy_);
 }
 
 std::shared_ptr<const Policy> ActivePolicy::policy() const {
   const std::lock_guard lock(mutex_);
-  return in_force_.policy;
+  return policy_;
 }
 
-PolicyAccess ActivePolicy::access(const SiteConfig& config) const {
-  return {.read = [config](const std::string& text) { return read_for(text, "the draft", config); },
-          .show =
-              [this] {
-                const std::lock_guard lock(mutex_);
-                return in_force_.shown;
-              }};
+Result<std::shared_ptr<const Policy>> ActivePolicy::read_draft(const SiteConfig& config,
+                                                               const std::string& text) const {
+  auto rules = read_for(text, "the draft", config);
+  if (!rules) return rules.error();
+  const std::lock_guard lock(mutex_);
+  return make_policy(with_prices(std::move(*rules), prices_));
+}
+
+Result<PriceList> ActivePolicy::change_price(const SiteConfig& config, const std::string& pool,
+                                             std::optional<PoolPrice> price) {
+  const std::lock_guard one_change(changing_prices_);
+  auto prices = prices_;
+  if (prices.erase(pool) == 0 && std::ranges::count(config.pools, pool, &Pool::name) == 0)
+    return not_found("this site has no such pool; GET /v1/prices lists its pools");
+  if (price) prices[pool] = *price;
+  if (auto saved = save_prices(prices, config); !saved) return saved.error();
+  const std::lock_guard lock(mutex_);
+  prices_ = std::move(prices);
+  renew();
+  return price_list(in_force_.rules, prices_, config);
+}
+
+PolicyAccess ActivePolicy::access(const SiteConfig& config) {
+  const auto show = [this] {
+    const std::lock_guard lock(mutex_);
+    return ShownPolicy{in_force_.shown.path, in_force_.shown.text + remark_on(prices_)};
+  };
+  const auto prices = [this, config] {
+    const std::lock_guard lock(mutex_);
+    return price_list(in_force_.rules, prices_, config);
+  };
+  return {.read = std::bind_front(&ActivePolicy::read_draft, this, config),
+          .show = show,
+          .prices = prices,
+          .change_price = std::bind_front(&ActivePolicy::change_price, this, config)};
 }
 
 }  // namespace hansa

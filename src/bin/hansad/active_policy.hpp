@@ -4,34 +4,51 @@
 // reads and checks, take_up() can't fail.
 #pragma once
 
+#include <functional>
 #include <memory>
 #include <mutex>
 #include <string>
 
+#include "src/bin/hansad/changed_prices.hpp"
 #include "src/config/site_config.hpp"
 #include "src/gateway/policy_access.hpp"
 
 namespace hansa {
 
 struct LoadedPolicy {
-  std::shared_ptr<const Policy> policy;  // null: everybody is taken in
+  PolicyRules rules;
   ShownPolicy shown;
   bool has_file = false;
 };
 
 class ActivePolicy {
  public:
+  using Announce = std::function<void(std::shared_ptr<const Policy>)>;
+
+  // At the start: takes up the policy file and the changed prices.
+  Status open(const SiteConfig& config);
+  // Each later policy is announced, in order.
+  void announce_to(Announce announce);
+
   // Of the file that `config` names. A file that is gone is a mistake once there was one: an operator who moves it by
   // accident must not let everybody in.
   Result<LoadedPolicy> load(const SiteConfig& config) const;
   void take_up(LoadedPolicy loaded);
 
-  std::shared_ptr<const Policy> policy() const;
-  PolicyAccess access(const SiteConfig& config) const;
+  std::shared_ptr<const Policy> policy() const;  // null: everybody is taken in
+  PolicyAccess access(const SiteConfig& config);
 
  private:
+  void renew();  // under the mutex
+  Result<std::shared_ptr<const Policy>> read_draft(const SiteConfig& config, const std::string& text) const;
+  Result<PriceList> change_price(const SiteConfig& config, const std::string& pool, std::optional<PoolPrice> price);
+
+  std::mutex changing_prices_;  // held while the disk works, which readers must not wait for
   mutable std::mutex mutex_;
   LoadedPolicy in_force_;
+  ChangedPrices prices_;
+  std::shared_ptr<const Policy> policy_;
+  Announce announce_;
 };
 
 }  // namespace hansa

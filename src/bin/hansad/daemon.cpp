@@ -118,6 +118,7 @@ void Daemon::Parts::run(StoredState stored, std::function<void(std::string)> on_
   auto controller = std::make_unique<Controller>(std::move(options), std::move(brain), stored);
   system->start(std::move(controller), std::move(stored));
   system->set_peers(known_sites(config.peers));
+  policy.announce_to(std::bind_front(&SiteSystem::set_policy, system.get()));
   calls->start(std::bind_front(&Gateway::serve_request, gateway.get()), config.trusted_hosts);
   gateway->serve();  // who asked earlier is answered now, by a site that knows its peers
 }
@@ -134,7 +135,7 @@ Result<std::unique_ptr<Daemon>> Daemon::start(SiteConfig config, std::uint64_t o
   StoredState stored;
   for (const auto& step : std::initializer_list<std::function<Status()>>{
            [&] { return parts->open(stored); }, [&] { return parts->open_backend(); },
-           [&] { return parts->open_policy(); }, [&] { return parts->open_transport(); },
+           [&] { return parts->policy.open(parts->config); }, [&] { return parts->open_transport(); },
            [&] { return parts->open_staging(stored); }, [&] { return parts->open_gateway(stored); }}) {
     if (auto done = step(); !done) return done.error();
   }
@@ -187,7 +188,6 @@ Status Daemon::take_up(const std::string& config_path) {
   parts_->catalogue.replace(std::move(*listed));
   parts_->system->set_peers(known_sites(config->peers));
   parts_->policy.take_up(std::move(*policy));
-  parts_->system->set_policy(parts_->policy.policy());
   set_log_level(to_word(config->log_level));
   set_log_style(log_style_of(*config));
   if (!waiting.empty()) {

@@ -140,13 +140,6 @@ Status Daemon::Parts::open_backend() {
 }
 
 // After the backend: rules may name pools that only the batch system knows.
-Status Daemon::Parts::open_policy() {
-  auto rules = policy.load(config);
-  if (!rules) return rules.error();
-  policy.take_up(std::move(*rules));
-  return success();
-}
-
 Status Daemon::Parts::open_volumes(const StoredState& stored) {
   config.labels.emplace_back(volumes_label);
   volume_service = std::make_unique<VolumeService>(volume_options(config, clock.boot()),
@@ -225,7 +218,9 @@ PageAccess Daemon::Parts::open_page() {
           .read_script = std::bind_front(client::describe_script, config.limits.request_memory_bytes),
           .source_of = std::bind_front(&ApiService::source_of, api.get()),
           .load = [this] { return load->samples(); },
-          .audit_lines = [this] { return audit::last_lines(config.audit, 1 << 20); }};
+          .read_audit = std::bind_front(audit::read_backwards, config.audit),
+          .front = front_page_of(config),
+          .faces_public = config.platform.enabled || config.platform.front_page};
 }
 
 Status Daemon::Parts::open_gateway(const StoredState& stored) {

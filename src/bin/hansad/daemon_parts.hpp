@@ -100,7 +100,6 @@ struct Daemon::Parts {
   Status check_place(StoredState& stored);
   Status open_audit();
   Status open_backend();
-  Status open_policy();
   Status open_volumes(const StoredState& stored);
   Status open_staging(const StoredState& stored);
   Status open_transport();

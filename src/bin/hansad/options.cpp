@@ -6,6 +6,7 @@
 
 #include "src/config/addresses.hpp"
 #include "src/config/tuning.hpp"
+#include "src/gateway/front_page.hpp"
 #include "src/images/unpack.hpp"
 
 namespace hansa {
@@ -50,6 +51,8 @@ ControllerOptions controller_options(const SiteConfig& config, const SiteKeys& k
   options.backend = config.backend.kind;
   options.labels = config.labels;
   options.labels.emplace_back(charges_label);
+  if (!config.billing.currency.empty() && labels_meet(config.labels, {std::string(consent_label)}))
+    options.labels.push_back(std::string(currency_label) + config.billing.currency);
   if (!config.title.empty()) options.labels.push_back(std::string(title_label) + config.title);
   for (const auto& dataset : config.datasets) options.datasets.push_back(dataset.name);
   options.endpoints = or_else(config.advertise, config.listen);
@@ -183,6 +186,16 @@ EnrolmentEndpoints enrolment_endpoints(const SiteConfig& config) {
     if (endpoint) made.advertise.push_back(Endpoint{endpoint->host, desk->port}.text());
   }
   return made;
+}
+
+std::shared_ptr<FrontPage> front_page_of(const SiteConfig& config) {
+  const auto& platform = config.platform;
+  if (!platform.front_page) return nullptr;
+  const auto& site = config.title.empty() ? config.site.value : config.title;
+  return std::make_shared<FrontPage>(FrontPage::About{.name = platform.name.empty() ? site : platform.name,
+                                                      .contact = platform.contact,
+                                                      .join = platform.join,
+                                                      .currency = config.billing.currency});
 }
 
 LogStyle log_style_of(const SiteConfig& config) {

@@ -23,6 +23,7 @@ staging::VolumeOptions volume_options(const SiteConfig& config, const BootId& bo
 staging::StagingOptions staging_options(const SiteConfig& config);
 ZmqTransportOptions transport_options(const SiteConfig& config, const SiteKeys& keys);
 GatewayOptions gateway_options(const SiteConfig& config, const StoreId& store, const std::string& token);
+std::shared_ptr<FrontPage> front_page_of(const SiteConfig& config);  // null: it is turned off
 struct EnrolmentEndpoints {
   std::string listen;
   std::vector<std::string> advertise;

@@ -80,7 +80,7 @@ std::vector<std::string> obstacles_to_start(const SiteConfig& config) {
   note(read_preparation(config.backend.environment));
   note(module_labels_in(config.backend.module_paths));
   if (traits.pools_from.empty() || !config.pools.empty()) {
-    note(ActivePolicy().load(config));
+    note(ActivePolicy().open(config));
   } else if (::access(config.policy.c_str(), F_OK) == 0) {
     note(load_policy(config.policy));  // only the backend knows the pools that its rules may name
   }

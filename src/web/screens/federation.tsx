@@ -156,8 +156,12 @@ function Picture({ self, others, jobs }: { self: Site; others: Site[]; jobs: Job
   );
 }
 
+export function useLiveJobs(): JobList | undefined {
+  return useAnswer<JobList>(`jobs?order=attention&limit=${jobsMax}`).value;
+}
+
 export function Federation() {
-  const live = useAnswer<JobList>(`jobs?order=attention&limit=${jobsMax}`).value;
+  const live = useLiveJobs();
   const self = state.sites.get(state.me!.site);
   if (!self) return null;
   const others = [...state.sites.values()].filter((site) => !site.self && site.state !== "left");

@@ -1,7 +1,7 @@
 // All screens. To add one: its file, its line here, and its texts in texts/.
 import type { FunctionComponent } from "preact";
 import type { IconName } from "../parts/icon";
-import type { Text } from "../text";
+import { siteName, type Text } from "../text";
 import type { Me } from "../types";
 import { Audit } from "./audit";
 import { Datasets } from "./datasets";
@@ -11,6 +11,8 @@ import { Money } from "./money";
 import { NewJob } from "./new_job";
 import { Overview } from "./overview";
 import { Platform } from "./platform";
+import { Prices } from "./prices";
+import { SiteScreen } from "./site";
 import { Sites } from "./sites";
 import { TrustScreen } from "./trust";
 
@@ -25,6 +27,7 @@ export interface Screen {
   platform?: boolean; // only where the site is a platform, or only where it is none
   View: FunctionComponent;
   Detail?: FunctionComponent<{ id: string }>; // at #/PATH/ID
+  nameOf?: (id: string) => string; // the heading there
 }
 
 const company: Role[] = ["member", "administrator"];
@@ -33,7 +36,8 @@ const submitters: Role[] = ["operator", "user", ...company];
 
 const site: Screen[] = [
   { path: "overview", title: "overview", icon: "gauge", roles: ["operator", "reader"], View: Overview },
-  { path: "sites", title: "sites", icon: "network", roles: ["operator", "reader"], View: Sites },
+  { path: "sites", title: "sites", icon: "network", roles: ["operator", "reader"], View: Sites, Detail: SiteScreen, nameOf: siteName },
+  { path: "prices", title: "prices", icon: "tag", roles: ["operator"], View: Prices },
   { path: "trust", title: "trust", icon: "shield", roles: ["operator"], View: TrustScreen },
   { path: "audit", title: "audit", icon: "page", roles: ["operator"], View: Audit },
 ];
@@ -41,10 +45,10 @@ const site: Screen[] = [
 const work: Screen[] = [
   { path: "mine", title: "myJobs", icon: "person", roles: ["user"], View: MyJobs },
   { path: "platform", title: "platform", icon: "tiles", roles: submitters, View: Platform },
-  { path: "jobs", title: "jobs", icon: "list", roles: [...locals, ...company], View: Jobs, Detail: JobScreen },
+  { path: "jobs", title: "jobs", icon: "list", roles: [...locals, ...company], View: Jobs, Detail: JobScreen, nameOf: String },
   { path: "new", title: "newJob", icon: "plus", roles: submitters, View: NewJob },
   { path: "datasets", title: "datasets", icon: "folder", roles: submitters, View: Datasets },
-  { path: "sites", title: "sites", icon: "network", roles: ["user"], View: Sites },
+  { path: "sites", title: "sites", icon: "network", roles: ["user"], View: Sites, Detail: SiteScreen, nameOf: siteName },
 ];
 
 const business: Screen[] = [
@@ -54,7 +58,7 @@ const business: Screen[] = [
 const account: Screen[] = [
 ];
 
-function roleOf(me: Me | null): Role {
+export function roleOf(me: Me | null): Role {
   if (!me?.person) return me?.role ?? "visitor";
   return me.organisation?.state === "approved" ? me.organisation.role : "newcomer";
 }

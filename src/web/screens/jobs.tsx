@@ -3,7 +3,8 @@ import type { ComponentChildren } from "preact";
 import { useState } from "preact/hooks";
 import { useAnswer } from "../api";
 import { Choice, Field, pageSize, Pages, Pending, State, Table } from "../parts";
-import { place, redraw, state } from "../state";
+import { filter, filtersInAddress, queryOf } from "../parts/filters";
+import { redraw, state } from "../state";
 import { cost, counts, moment, sentence, siteName, t, word } from "../text";
 import type { Job, JobList } from "../types";
 import { Actions, isMine } from "./actions";
@@ -15,10 +16,7 @@ const states =
   );
 
 export function jobsPath(filters: Record<string, string | number>): string {
-  const given = Object.entries({ history: "all", arrays: "fold", limit: pageSize, ...filters }).filter(
-    ([, value]) => value,
-  );
-  return `jobs?${new URLSearchParams(given.map(([name, value]) => [name, String(value)]))}`;
+  return `jobs?${queryOf({ history: "all", arrays: "fold", limit: pageSize, ...filters })}`;
 }
 
 export function whyOf(job: Job, withCounts = true): string {
@@ -116,45 +114,26 @@ export function MyJobs() {
   );
 }
 
-// The filters are in the address: it can be passed on, and the way back finds them again.
 export function Jobs() {
-  const { query } = place();
-  const of = (name: string, usual = "") => ({
-    value: query.get(name) ?? usual,
-    set: (value: string) => {
-      query.set(name, value);
-      history.replaceState(null, "", `#/jobs?${query}`);
-      redraw();
-    },
-  });
-  const { from, until, ...others } = Object.fromEntries(query);
-  const time = (text: string) => Math.max(0, Date.parse(text));
   return (
     <>
       <div class="row filters">
-        <Field label="search" type="search" {...of("search")} />
-        {state.me!.sees === "all" && <Field label="user" {...of("user")} />}
+        <Field label="search" type="search" {...filter("search")} />
+        {state.me!.sees === "all" && <Field label="user" {...filter("user")} />}
         <Choice
           label="state"
           options={[["", t("anyState")], ...states.map((each) => [each, word(each)])]}
-          {...of("state")}
+          {...filter("state")}
         />
-        <Field label="from" type="date" {...of("from")} />
-        <Field label="until" type="date" {...of("until")} />
+        <Field label="from" type="date" {...filter("from")} />
+        <Field label="until" type="date" {...filter("until")} />
         <Choice
           label="order"
           options={["newest", "oldest", "attention"].map((each) => [each, word(each)])}
-          {...of("order", "newest")}
+          {...filter("order", "newest")}
         />
       </div>
-      <JobTable
-        filters={{
-          order: "newest",
-          ...others,
-          from_ms: time(`${from}T00:00`),
-          until_ms: time(`${until}T23:59:59.999`),
-        }}
-      />
+      <JobTable filters={{ order: "newest", ...filtersInAddress() }} />
     </>
   );
 }

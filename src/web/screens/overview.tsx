@@ -7,8 +7,9 @@ import { state } from "../state";
 import { amount, bytes, moment, sentence, siteName, t, type Text, word } from "../text";
 import type { JobList, Reason, Sample, Status, Trust } from "../types";
 import { Federation } from "./federation";
+import { Drain, Resume } from "./site_acts";
 import { SiteTable } from "./sites";
-import { Resume, Steps } from "./steps";
+import { Steps } from "./steps";
 
 function unitsOf(accelerators: boolean): { busy: number; all: number } {
   const pools = (state.sites.get(state.me!.site)?.pools ?? []).filter(
@@ -49,7 +50,12 @@ function Condition({ status }: { status: Status }) {
           {state.me!.role === "operator" && <Resume />}
         </div>
       )}
-      {status.well && !draining && !planned && <p class="band good">{t("well")}</p>}
+      {status.well && !draining && !planned && (
+        <div class="band heading">
+          <span>{t("well")}</span>
+          {state.me!.role === "operator" && <Drain />}
+        </div>
+      )}
     </>
   );
 }

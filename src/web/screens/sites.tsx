@@ -42,7 +42,8 @@ export function SiteTable() {
     .sort((a, b) => (key(a) < key(b) ? -1 : 1));
   const cells = (site: Site) => [
     <span>
-      {siteName(site.site)} <span class="faint">{siteName(site.site) === site.site ? site.title : site.site}</span>
+      <a href={`#/sites/${site.site}`}>{siteName(site.site)}</a>
+      <small>{siteName(site.site) === site.site ? site.title : site.site}</small>
     </span>,
     <State of={stateOf(site)} />,
     site.region,

@@ -1,21 +1,11 @@
 // The buttons for what a reason advises.
 import type { ComponentChildren } from "preact";
-import { post, report } from "../api";
+import { change } from "../api";
 import { Guarded } from "../parts/guarded";
-import { refresh, state, tell } from "../state";
-import { siteName, t, type Text } from "../text";
+import { state } from "../state";
+import { t } from "../text";
 import type { Job, Reason } from "../types";
-
-function carryOut(path: string, done: Text): void {
-  post(path, {}).then(() => {
-    tell(t(done));
-    refresh();
-  }, report);
-}
-
-export function Resume() {
-  return <Guarded label={t("resume")} question={t("confirmResume")} run={() => carryOut("site/resume", "resumed")} />;
-}
+import { Forget, Resume } from "./site_acts";
 
 interface Step {
   codes: string[];
@@ -35,20 +25,14 @@ const steps: Step[] = [
         <Guarded
           label={t(code === "next_cancelled_if_heard" ? "giveUp" : "placeAgain")}
           question={t("confirmRerun", job.id)}
-          run={() => carryOut(`jobs/${job.id}/rerun`, "recorded")}
+          run={() => change("POST", `jobs/${job.id}/rerun`, {}, t("recorded"))}
         />
       ),
   },
   {
     codes: ["next_if_heard", "next_cancelled_if_heard", "member_failed", "charges_awaited"],
     operatorsOnly: true,
-    view: ({ values }) => (
-      <Guarded
-        label={t("forget", siteName(String(values.site)))}
-        question={t("confirmForget", siteName(String(values.site)))}
-        run={() => carryOut(`sites/${values.site}/forget`, "recorded")}
-      />
-    ),
+    view: ({ values }) => <Forget site={String(values.site)} />,
   },
   { codes: ["next_maintenance", "next_maintenance_open"], operatorsOnly: true, view: () => <Resume /> },
   {

@@ -4,8 +4,9 @@ import { get, post, report, useAnswer } from "../api";
 import { Choice, Field, Panel, Pending, State, Table } from "../parts";
 import { amount, moment, sentence, siteName, t, word } from "../text";
 import type { Trust, Values } from "../types";
+import { SiteInvitations } from "./site_invitations";
 
-function Check({ site }: { site: string }) {
+export function Check({ site }: { site: string }) {
   const [result, show] = useState("");
   const check = () => {
     show(t("loading"));
@@ -70,7 +71,8 @@ export function TrustScreen() {
     Promise.all([get<Trust>("federation"), get<{ path: string; text: string }>("policy")]),
   );
   if (!answer.value) return <Pending answer={answer} />;
-  const [{ sites, invitations }, policy] = answer.value;
+  const [trust, policy] = answer.value;
+  const { sites } = trust;
   return (
     <>
       <Panel title="sites">
@@ -79,8 +81,8 @@ export function TrustScreen() {
           rows={sites}
           id={(site) => site.site}
           cells={(site) => [
-            siteName(site.site),
-            word(site.standing),
+            <a href={`#/sites/${site.site}`}>{siteName(site.site)}</a>,
+            word(site.banned ? "banned" : site.standing),
             siteName(site.sponsor),
             `${amount(site.promises_kept)} / ${amount(site.promises_broken)}`,
             moment(site.expires),
@@ -88,13 +90,7 @@ export function TrustScreen() {
           ]}
         />
       </Panel>
-      <Panel title="invitations">
-        <Table
-          heads={["site", "region", "expires"]}
-          rows={invitations}
-          cells={(each) => [each.site || t("anyModel"), each.region, moment(each.expires)]}
-        />
-      </Panel>
+      <SiteInvitations {...trust} />
       <Panel title="policy">
         {policy.text ? (
           <details>

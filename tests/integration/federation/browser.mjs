@@ -34,10 +34,12 @@ export const follow = (name) => page.getByRole("link", { name, exact: true }).fi
 export const fill = (name, text) => page.getByRole("textbox", { name }).fill(text);
 export const sees = (text, where = "main") => page.locator(where, { hasText: text }).first().waitFor();
 
-// Presses a button that asks first, and agrees.
-export async function confirm(name) {
+// Presses a button that asks first, fills the fields by their labels, and agrees.
+export async function confirm(name, fields = {}) {
   await press(name);
-  await page.getByRole("dialog").getByRole("button", { name, exact: true }).click();
+  const dialog = page.getByRole("dialog");
+  for (const [label, text] of Object.entries(fields)) await dialog.getByLabel(label).first().fill(text);
+  await dialog.getByRole("button", { name, exact: true }).click();
 }
 
 export async function downloaded(name) {

@@ -251,8 +251,11 @@ await run({
     await sees("allowed", "td");
   },
   async "a draining site is not called well, and a button resumes it"() {
-    await api("site/drain", {}, world.chief);
     await follow("Overview");
+    await confirm("Drain", { From: "2099-01-02T03:00" });
+    await sees("Maintenance is planned from Jan 2, 2099");
+    await confirm("Resume");
+    await confirm("Drain");
     await sees("This site is draining");
     assert.equal(await page.getByText("This site is well").count(), 0);
     await confirm("Resume");
@@ -270,6 +273,47 @@ await run({
     await fill("Reference", "PO-7");
     await press("Top up");
     await sees(/vision.*1,200\.50.*ana, li/, "tr");
+  },
+  async "a price is changed and reset, and a wrong one is refused in its dialog"() {
+    await follow("Prices");
+    await confirm("Change price", { "List price": "0,3" });
+    await sees("“0,3” is not a price", "dialog");
+    await inspect("price");
+    await press("Back");
+    await confirm("Change price", { "List price": "０.３元" });
+    await sees("0.30 CNYconfigured: 0.10 CNY", "td");
+    await confirm("Reset");
+    await sees(/^0.10 CNY$/, "td");
+  },
+  async "a site is banned on its own page, and let in again"() {
+    await follow("Sites");
+    await follow("taihu");
+    await sees(/nvidia-a100.*6\.80/, "tr");
+    await inspect("site");
+    await confirm("Ban");
+    await sees("Banned", "h2");
+    await confirm("Lift the ban");
+    await sees("Alive", "h2");
+  },
+  async "a federation is founded, a site invited, and the invitation withdrawn"() {
+    await follow("Trust and policy");
+    await confirm("Found a federation", { Name: "suzhou" });
+    await confirm("Invite a site", { "Name of the site": "changshu" });
+    assert.match(await page.getByLabel("runs this command").inputValue(), /^hansa join \S{50,}$/);
+    await inspect("invited");
+    await confirm("Withdraw");
+    await page.locator(".secret").waitFor({ state: "hidden" });
+    await press("Close");
+  },
+  async "each of these acts is found in the audit log"() {
+    await follow("Audit log");
+    for (const act of ["drain", "resume", "price-set", "price-reset", "lift_ban", "invite", "withdraw"]) {
+      await page.getByLabel("Act", { exact: true }).fill(act);
+      await sees(`${act}operator`, "tbody tr:last-child");
+    }
+    await page.getByLabel("Decision").selectOption("false");
+    await page.reload();
+    await sees("No line matches");
   },
   async "the picture has a tint and a sum for each region"() {
     const regions = ["cn/east/suzhou", "cn/west/guizhou", "cn/west/sichuan"];
@@ -322,6 +366,13 @@ await run({
     await inspect("stranded");
     await confirm("Place it again");
     await sees("Pending", "h2");
+    await press("Close");
+  },
+  async "the lost site is given up on its page"() {
+    await follow("Sites");
+    await follow("taihu");
+    await confirm("Give up taihu");
+    await sees("taihu is declared lost");
     await press("Close");
   },
   async "without its own site the page says how old it is"() {

@@ -119,7 +119,12 @@ TEST_F(Book, GoesOnBehindAFileThatWasRotatedBetweenTwoStarts) {
   ASSERT_EQ(why_not(), "it holds");
   EXPECT_EQ(verify()->lines, 6u);
   EXPECT_EQ(files().back(), book() + "/" + audit::file_name(4));
-  EXPECT_EQ(audit::last_lines(book(), 1 << 20).size(), 6u);
+  std::string numbers;
+  const auto take = [&](std::uint64_t number, std::string_view) {
+    return (numbers += std::to_string(number)).size() < 4;
+  };
+  EXPECT_TRUE(audit::read_backwards(book(), 6, take).ok());
+  EXPECT_EQ(numbers, "5432");
 }
 
 TEST_F(Book, AnEmptyFileIsNoValidLog) {

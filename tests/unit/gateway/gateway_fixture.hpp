@@ -42,9 +42,11 @@ class GatewayTest : public testing::Test {
     options.page = {.files = {{"/", "<!doctype html>"}},
                     .source_of = [](const Caller&, const JobName&) { return JobPayload{.script = "#!/bin/sh\n"}; },
                     .load = [] { return std::vector<LoadSample>{{.at = {1'000}}}; },
-                    .audit_lines =
-                        [] {
-                          return std::vector<std::string>{R"({"actor":"ana"})", "torn"};
+                    .read_audit =
+                        [](std::uint64_t, const auto& take) {
+                          take(2, R"({"at":"2026-03-01T08:30:00.000Z","actor":"ana"})");
+                          take(1, "torn");
+                          return success();
                         }};
     return options;
   }

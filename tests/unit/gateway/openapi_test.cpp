@@ -255,7 +255,7 @@ TEST_F(OpenApi, AnswersAreAsDescribed) {
   expect("POST", "/v1/jobs/actions", post("/v1/jobs/actions", R"({"act":"burn"})"), 400);
   expect("GET", "/v1/jobs/{job}/source", get("/v1/jobs/1042/source"), 200);
   expect("POST", "/v1/files", post("/v1/files", "pixels"), 201);
-  for (const auto* path : {"/v1/me", "/v1/history", "/v1/audit", "/v1/reasons", "/"})
+  for (const auto* path : {"/v1/me", "/v1/history", "/v1/audit", "/v1/prices", "/v1/reasons", "/"})
     expect("GET", path, get(path), 200);
   for (const auto* path : {"/v1/sessions", "/v1/sessions/codes"}) expect("POST", path, post(path), 201);
   expect("GET", "/v1/version", get("/v1/version"), 200);

@@ -1,0 +1,117 @@
+// What a visitor of a platform sees: what is free, what it costs, and how to join.
+import { useAnswer } from "../api";
+import { sum } from "../capacity";
+import { Figure, Meter, Panel, Table } from "../parts";
+import { amount, t, titled, unitPrice } from "../text";
+
+interface Units {
+  model: string;
+  unit: "core" | "accelerator";
+  units: number;
+  units_free: number;
+}
+interface Price extends Units {
+  site: string;
+  title: string;
+  price_per_unit_hour: number;
+  currency: string;
+}
+export interface Front {
+  name: string;
+  contact: string;
+  join: string;
+  currency: string;
+  sites: number;
+  totals: (Units & { tflops_free: number })[];
+  prices: Price[];
+}
+
+const nameOf = ({ model, unit }: Units) => model || t(unit === "core" ? "cores" : "gpus");
+const priceOf = (row: Price) => t(`per_${row.unit}`, unitPrice(row.price_per_unit_hour, row.currency));
+const cheaperFirst = (a: Price, b: Price) =>
+  `${a.unit} ${a.model}`.localeCompare(`${b.unit} ${b.model}`) || a.price_per_unit_hour - b.price_per_unit_hour;
+
+function Totals({ sites, totals }: Front) {
+  const [accelerators, cores] = ["accelerator", "core"].map((unit) => totals.filter((row) => row.unit === unit));
+  const free = (rows: Units[]) => amount(sum(rows, (row) => row.units_free));
+  const pflops = sum(totals, (row) => row.tflops_free) / 1000;
+  return (
+    <dl>
+      <Figure label="dataCentres">{amount(sites)}</Figure>
+      {pflops >= 0.05 && <Figure label="pflopsFree">{amount(pflops, 1)}</Figure>}
+      {accelerators.length > 0 && <Figure label="acceleratorsFree">{free(accelerators)}</Figure>}
+      {cores.length > 0 && <Figure label="coresFree">{free(cores)}</Figure>}
+    </dl>
+  );
+}
+
+// Jobs take no bid in another currency, so such a price is not the lowest.
+function Model({ total, front }: { total: Units; front: Front }) {
+  const isOffer = (row: Price) => nameOf(row) === nameOf(total) && row.currency === (front.currency || row.currency);
+  const [lowest] = front.prices.filter(isOffer).sort(cheaperFirst);
+  return (
+    <div class="model">
+      <h3>{nameOf(total)}</h3>
+      {lowest ? <p class="price">{t("priceAtLeast", priceOf(lowest))}</p> : <p class="faint">{t("priceByOffer")}</p>}
+      <small>{t("units")}</small>
+      <Meter value={total.units_free} max={total.units} />
+    </div>
+  );
+}
+
+function Joining({ join, contact }: Front) {
+  return (
+    <Panel title="howToJoin">
+      <ol class="way">
+        {([1, 2, 3, 4] as const).map((step) => (
+          <li>
+            <strong>{t(`way${step}`)}</strong>
+            <small>{t(`way${step}Help`)}</small>
+          </li>
+        ))}
+      </ol>
+      <p class="written">{join}</p>
+      {contact && <p class="written">{t("labelled", t("contactUs"), contact)}</p>}
+    </Panel>
+  );
+}
+
+export function FrontPage({ first }: { first: Front }) {
+  const front = useAnswer<Front>("front").value ?? first;
+  const unnamed = front.totals.some(
+    (total) => total.units > sum(front.prices, (row) => (nameOf(row) === nameOf(total) ? row.units : 0)),
+  );
+  return (
+    <>
+      <div class="welcome">
+        <h1 tabIndex={-1}>{front.name}</h1>
+        <p>{t("frontClaim")}</p>
+        <a class="button large" href="#/sign-in">
+          {t("signInOrJoin")}
+        </a>
+        <Totals {...front} />
+      </div>
+      <h2>{t("freeNow")}</h2>
+      <div class="cards">
+        {front.totals.map((total) => (
+          <Model total={total} front={front} />
+        ))}
+      </div>
+      <Joining {...front} />
+      <Panel title="prices">
+        <Table
+          heads={["model", "dataCentre", "units", "listPrice"]}
+          rows={[...front.prices].sort(cheaperFirst)}
+          cells={(row) => [
+            nameOf(row),
+            titled(row.site, row.title),
+            <Meter value={row.units_free} max={row.units} />,
+            priceOf(row),
+          ]}
+        />
+        <p class="faint">{t("listPriceHelp")}</p>
+        {unnamed && <p class="faint">{t("othersInTotals")}</p>}
+      </Panel>
+    </>
+  );
+}

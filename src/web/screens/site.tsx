@@ -1,0 +1,112 @@
+// One site: its state, pools and jobs, and what an operator can do about it.
+import { useAnswer } from "../api";
+import { stateOf, takesJobs } from "../capacity";
+import { Figure, Meter, Panel, State, Table } from "../parts";
+import { state } from "../state";
+import { amount, bytes, listed, moment, siteName, span, t, unitPrice, wait, word } from "../text";
+import type { Job, Pool, Site, Trust } from "../types";
+import { useLiveJobs } from "./federation";
+import { Ban, Drain, Forget, Resume } from "./site_acts";
+import { Check } from "./trust";
+
+// A site that is banned, or was never heard, is known to the trust list alone.
+interface Known {
+  id: string;
+  site?: Site;
+  trust?: Trust["sites"][number];
+}
+
+function Acts({ id, site, trust }: Known) {
+  if (site?.self) return site.draining || site.maintenance ? <Resume /> : <Drain />;
+  return (
+    <>
+      <Check site={id} />
+      <a class="button" href={`#/audit?subject=${id}`}>
+        {t("audit")}
+      </a>
+      {trust && <Ban site={id} lift={trust.banned} />}
+      {site?.state !== "alive" && <Forget site={id} />}
+    </>
+  );
+}
+
+function Facts({ site, trust }: Known) {
+  return (
+    <dl class="facts">
+      {site?.region && <Figure label="region">{site.region}</Figure>}
+      {site?.rtt_s && <Figure label="delay">{t("milliseconds", amount(site.rtt_s * 1000, 1))}</Figure>}
+      {site && !site.self && <Figure label="age">{span(site.age_s)}</Figure>}
+      {trust && <Figure label="standing">{word(trust.standing)}</Figure>}
+      {trust?.sponsor && <Figure label="sponsor">{siteName(trust.sponsor)}</Figure>}
+      {trust?.expires && <Figure label="expires">{moment(trust.expires)}</Figure>}
+      {trust && !trust.self && (
+        <Figure label="promises">{`${amount(trust.promises_kept)} / ${amount(trust.promises_broken)}`}</Figure>
+      )}
+    </dl>
+  );
+}
+
+function Pools({ site }: { site: Site }) {
+  const isOpen = takesJobs(site);
+  const cells = (pool: Pool) => [
+    pool.pool,
+    pool.model || t("cores"),
+    t("nodesOfPool", amount(pool.nodes), pool.cores_per_node, bytes(pool.memory_bytes_per_node)),
+    <Meter value={isOpen ? (pool.units_free ?? 0) : 0} max={pool.units} />,
+    isOpen && (pool.wait_small_s ?? Infinity) < 1e8 && wait(pool.wait_small_s!),
+    unitPrice(pool.price_per_unit_hour),
+  ];
+  return (
+    <Panel title="pools">
+      <Table heads={["pool", "model", "nodes", "units", "usualWait", "price"]} rows={site.pools} cells={cells} />
+      <details>
+        <summary>{t("softwareAndData")}</summary>
+        <p>{listed([...site.labels, ...site.datasets]) || t("none")}</p>
+      </details>
+    </Panel>
+  );
+}
+
+function Work({ id }: { id: string }) {
+  const live = useLiveJobs();
+  if (!live) return null;
+  const jobs = live.jobs.filter((job) => [job.host, job.origin].includes(id));
+  const cells = (job: Job) => [
+    <a href={`#/jobs/${job.id}`}>{job.id}</a>,
+    job.name,
+    <State of={job.state} />,
+    siteName(job.origin),
+    siteName(job.host),
+  ];
+  return (
+    <Panel title="jobsAtSite">
+      <Table heads={["job", "name", "state", "origin", "host"]} rows={jobs} cells={cells} />
+      {live.total > live.jobs.length && <small>{t("someJobs", amount(live.jobs.length), amount(live.total))}</small>}
+    </Panel>
+  );
+}
+
+export function SiteScreen({ id }: { id: string }) {
+  const isOperator = state.me!.role === "operator";
+  const federation = useAnswer<Trust>(isOperator ? "federation" : null).value;
+  const site = state.sites.get(id);
+  const trust = federation?.sites.find((each) => each.site === id);
+  if (!site && !trust) return <p class="empty">{t(isOperator && !federation ? "loading" : "noSuchSite")}</p>;
+  return (
+    <>
+      <section>
+        <div class="heading">
+          <h2>
+            {site?.self ? t("withRemark", id, t("thisSite")) : id}{" "}
+            <State of={trust?.banned ? "banned" : site ? stateOf(site) : "unreached"} />
+          </h2>
+          <div class="row">{isOperator && <Acts id={id} site={site} trust={trust} />}</div>
+        </div>
+        {site?.maintenance && <p class="band warning">{t("maintenanceFrom", moment(site.maintenance.from))}</p>}
+        <Facts id={id} site={site} trust={trust} />
+      </section>
+      {site && <Pools site={site} />}
+      <Work id={id} />
+    </>
+  );
+}

@@ -1,0 +1,40 @@
+// What an operator does to sites. Each act asks first, and the daemon writes it into the audit log.
+import { useState } from "preact/hooks";
+import { change } from "../api";
+import { Field } from "../parts";
+import { Guarded } from "../parts/guarded";
+import { siteName, t } from "../text";
+
+export function Drain() {
+  const [from, setFrom] = useState("");
+  const [until, setUntil] = useState("");
+  const run = async () => {
+    await change("POST", "site/drain", { at_ms: Date.parse(from) || null, until_ms: Date.parse(until) || null });
+    setFrom("");
+    setUntil("");
+  };
+  return (
+    <Guarded label={t("drain")} question={t("confirmDrain")} detail={t("drainHelp")} run={run}>
+      <Field label="drainFrom" type="datetime-local" value={from} set={setFrom} />
+      <Field label="drainUntil" type="datetime-local" value={until} set={setUntil} />
+    </Guarded>
+  );
+}
+
+export function Resume() {
+  const run = () => change("POST", "site/resume", {}, t("resumed"));
+  return <Guarded label={t("resume")} question={t("confirmResume")} run={run} />;
+}
+
+export function Forget({ site }: { site: string }) {
+  const name = siteName(site);
+  const run = () => change("POST", `sites/${site}/forget`, {}, t("forgotten", name));
+  return <Guarded class="danger" label={t("forget", name)} question={t("confirmForget", name)} run={run} />;
+}
+
+export function Ban({ site, lift }: { site: string; lift: boolean }) {
+  const name = siteName(site);
+  const run = () => change("POST", `sites/${site}/ban`, { lift }, t(lift ? "banLifted" : "isBanned", name));
+  if (lift) return <Guarded label={t("liftBan")} question={t("confirmLiftBan", name)} run={run} />;
+  return <Guarded class="danger" label={t("ban")} question={t("confirmBan", name)} detail={t("banHelp")} run={run} />;
+}
