@@ -24,8 +24,10 @@ using namespace hansa::client;
 using namespace std::chrono_literals;
 
 void open_terminal() {
-  // ssh often brings a locale that this machine lacks.
-  if (std::setlocale(LC_CTYPE, "") == nullptr || MB_CUR_MAX == 1) std::setlocale(LC_CTYPE, "C.UTF-8");
+  // ssh often brings a locale that this machine lacks, and old distributions lack C.UTF-8.
+  for (const char* locale : {"", "C.UTF-8", "en_US.UTF-8"}) {
+    if (std::setlocale(LC_CTYPE, locale) != nullptr && MB_CUR_MAX > 1) break;
+  }
   initscr();
   cbreak();
   noecho();

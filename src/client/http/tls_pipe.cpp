@@ -17,6 +17,8 @@
 #include <cstring>
 #include <memory>
 
+#include "src/os/system_authorities.hpp"
+
 namespace hansa::client {
 namespace {
 
@@ -72,7 +74,9 @@ Context make_context(const TlsTarget& target, std::string& why) {
   SSL_CTX_set_verify(context.get(), SSL_VERIFY_PEER, nullptr);
   SSL_CTX_set_mode(context.get(), SSL_MODE_ENABLE_PARTIAL_WRITE | SSL_MODE_ACCEPT_MOVING_WRITE_BUFFER);
   if (target.ca_file.empty()) {
-    SSL_CTX_set_default_verify_paths(context.get());
+    SSL_CTX_load_verify_file(context.get(), system_authorities());
+    SSL_CTX_set_default_verify_dir(context.get());
+    ERR_clear_error();  // a machine may have neither
   } else if (SSL_CTX_load_verify_file(context.get(), target.ca_file.c_str()) != 1) {
     why = "HANSA_CA_FILE " + target.ca_file + " can't be read as PEM certificates";
     return nullptr;

@@ -5,6 +5,8 @@
 
 #include <vector>
 
+#include "src/os/system_authorities.hpp"
+
 namespace hansa::kubernetes {
 namespace {
 
@@ -29,7 +31,12 @@ std::vector<Certificate> certificates_in(const std::string& pem) {
 }
 
 Status trust_authority(SSL_CTX* context, const std::string& pem) {
-  if (pem.empty()) return SSL_CTX_set_default_verify_paths(context), success();
+  if (pem.empty()) {
+    SSL_CTX_load_verify_file(context, system_authorities());
+    SSL_CTX_set_default_verify_dir(context);
+    ERR_clear_error();  // a machine may have neither
+    return success();
+  }
   const auto all = certificates_in(pem);
   if (all.empty()) return usage_error("certificate-authority holds no PEM certificate");
   auto* store = SSL_CTX_get_cert_store(context);
