@@ -29,6 +29,10 @@ add_compile_options(-Wall -Wextra -Wpedantic -Wshadow -Werror -Wno-missing-field
 add_compile_options(-fmacro-prefix-map=${CMAKE_SOURCE_DIR}/=)
 # g++ that looks for garbage less often takes a tenth less time, and 1 GB at most.
 add_compile_options("$<$<CXX_COMPILER_ID:GNU>:SHELL:--param ggc-min-heapsize=512000>")
+if(CMAKE_SYSTEM_PROCESSOR STREQUAL aarch64)
+  add_compile_options(-fsigned-char -ffp-contract=off -Wno-psabi)  # bytes compare and prices round as on x86-64
+  add_link_options(-Wl,-z,max-page-size=65536)  # the pages of Rocky 8, openEuler and Kylin
+endif()
 if(HANSA_SANITIZE STREQUAL thread)
   add_compile_options(-fsanitize=thread -O0 -g1)
   add_link_options(-fsanitize=thread)
@@ -49,7 +53,7 @@ if(HANSA_FUZZ)
   set(HANSA_TESTS OFF)
 endif()
 find_program(MOLD mold)
-if(MOLD)
+if(MOLD AND NOT CMAKE_CROSSCOMPILING)
   add_link_options(-fuse-ld=mold)
 endif()
 

@@ -6,12 +6,13 @@ set(package_data ${CMAKE_CURRENT_BINARY_DIR})
 set(manual ${package_data}/manual)
 file(MAKE_DIRECTORY ${package_data}/completions)
 
+set(HANSA_NATIVE_PROGRAMS ${CMAKE_RUNTIME_OUTPUT_DIRECTORY} CACHE PATH "In a cross build: programs that run here, for their help")
 add_custom_command(OUTPUT ${manual}/man1/hansa.1
-  COMMAND python3 ${CMAKE_CURRENT_SOURCE_DIR}/manual.py ${CMAKE_RUNTIME_OUTPUT_DIRECTORY} ${manual} ${PROJECT_VERSION}
+  COMMAND python3 ${CMAKE_CURRENT_SOURCE_DIR}/manual.py ${HANSA_NATIVE_PROGRAMS} ${manual} ${PROJECT_VERSION}
   DEPENDS ${CMAKE_CURRENT_SOURCE_DIR}/manual.py hansa hansa-init hansad
   COMMENT "Writing man pages and completions")
 add_custom_target(manual DEPENDS ${manual}/man1/hansa.1)
-add_dependencies(programs manual)
+add_dependencies(programs manual hansa-launcher)
 
 # link_program FOLDER NAME PROGRAM COMPONENT
 function(link_program folder name program component)
@@ -20,10 +21,8 @@ function(link_program folder name program component)
   install(FILES ${package_data}/${folder}/${name} DESTINATION ${folder} COMPONENT ${component})
 endfunction()
 
-# The portable archive brings its libraries along (archive.sh); elsewhere this folder is not there. In the build folder
-# too: CMake would else keep room for the path with empty entries, which make the loader search the current folder.
-set_target_properties(hansad hansa-init hansa-tls hansa-top hansa-simulate
-  PROPERTIES INSTALL_RPATH "$ORIGIN/lib" BUILD_WITH_INSTALL_RPATH ON)
+# For archive.sh: whose libraries the programs need.
+file(WRITE ${package_data}/target "${CMAKE_LIBRARY_ARCHITECTURE}\n${CMAKE_SYSROOT}\n")
 
 install(TARGETS hansa hansa-init hansa-tls hansa-top hansa-simulate RUNTIME DESTINATION lib/hansa COMPONENT hansa)
 link_program(bin hansa hansa hansa)

@@ -1,8 +1,21 @@
 # The programs: each parses, wires and runs; nothing else is here.
+
+# The archive's libraries are in lib/. Unlike a RUNPATH, an RPATH covers their own needs and precedes LD_LIBRARY_PATH.
+# In the build folder too: CMake would else keep room for it with empty entries, which stand for the current folder.
+set(CMAKE_BUILD_WITH_INSTALL_RPATH ON)
+set(CMAKE_INSTALL_RPATH "$ORIGIN/lib")
+add_link_options(-Wl,--disable-new-dtags)
+
 add_executable(hansa-shim hansa_shim.cpp)
 target_link_libraries(hansa-shim PRIVATE hansa_shim_core)
 if(NOT HANSA_SANITIZE)
   target_link_options(hansa-shim PRIVATE -static)  # one per job: a static program starts more than twice as fast
+endif()
+
+add_executable(hansa-launcher hansa_launcher.cpp)
+target_include_directories(hansa-launcher PRIVATE ${CMAKE_SOURCE_DIR})
+if(NOT HANSA_SANITIZE)
+  target_link_options(hansa-launcher PRIVATE -static -s -Wl,--gc-sections)
 endif()
 
 # They run in any image, so they bring all that they need.

@@ -5,6 +5,7 @@
 #include "src/bundle/chunk.hpp"
 #include "src/bundle/paths.hpp"
 #include "src/home/write_order.hpp"
+#include "src/os/helper_path.hpp"
 #include "src/staging/results/folder_records.hpp"
 
 namespace hansa {
@@ -45,9 +46,9 @@ Result<FolderAccess::Helper> FolderAccess::helper_for(const Purpose& purpose) {
   if (auto idle = idle_.extract(purpose)) return std::move(idle.mapped());
   auto share = processes_.take({purpose.first, purpose.first == "root"});
   if (!share) return helper_lost(purpose.first);
-  return Helper{
-      std::make_unique<HelperProcess>("/proc/self/exe", std::vector{std::string(folder_helper_name)}, std::move(share)),
-      now};
+  return Helper{std::make_unique<HelperProcess>(own_program("hansad"), std::vector{std::string(folder_helper_name)},
+                                                std::move(share)),
+                now};
 }
 
 // Gives the order, and serves the helper until it sends its result.

@@ -23,6 +23,7 @@
 #include "src/backends/shared/site_software.hpp"
 #include "src/backends/shared/start_claim.hpp"
 #include "src/bundle/stream_path.hpp"
+#include "src/os/helper_path.hpp"
 #include "src/os/machine_name.hpp"
 
 namespace hansa {
@@ -140,12 +141,9 @@ Result<JobPayload> payload_of(const StartRun& command) {
 }
 
 Result<std::string> find_shim(const std::string& configured) {
-  std::error_code error;
-  const auto path = !configured.empty()
-                        ? std::filesystem::path(configured)
-                        : std::filesystem::read_symlink("/proc/self/exe", error).parent_path() / "hansa-shim";
-  if (::access(path.c_str(), X_OK) == 0) return path.string();
-  return not_found({ReasonCode::wrapper_missing, {{"path", path.string()}}});
+  const auto path = configured.empty() ? helper_path("hansa-shim") : configured;
+  if (::access(path.c_str(), X_OK) == 0) return path;
+  return not_found({ReasonCode::wrapper_missing, {{"path", path}}});
 }
 
 RunLayout::RunLayout(const BackendSettings& settings, Account account, RunFolders folders)

@@ -21,6 +21,12 @@ class Install(unittest.TestCase):
         shutil.copy(SOURCE / "hansad.service", units)
         shutil.copy(SOURCE / "install", self.folder)
         (self.folder / "systemctl").symlink_to(shutil.which("echo"))
+        (self.folder / "sbin").mkdir()
+        self.stand_in("sbin/hansad", "true")
+
+    def stand_in(self, name, command):
+        (self.folder / name).write_text(f"#!/bin/sh\n{command}\n")
+        (self.folder / name).chmod(0o755)
 
     def install(self, *words):
         return subprocess.run([self.folder / "install", *words], text=True, capture_output=True, check=False,
@@ -51,6 +57,11 @@ class Install(unittest.TestCase):
         files = sorted((self.folder / ".config/systemd/user").iterdir())
         self.assertEqual([settings(file.read_text())["ConditionPathExists"] for file in files],
                          ["/srv/new/hansad.toml", "/srv/old/hansad.toml"])
+
+    def test_an_archive_that_does_not_run_here_gets_no_unit(self):
+        self.stand_in("sbin/hansad", "exit 126")
+        self.assertIn(f"use the archive for {os.uname().machine}", self.install("--user", "/srv/taihu").stderr)
+        self.assertFalse((self.folder / ".config").exists())
 
     def test_mistakes_are_refused_before_anything_is_written(self):
         for words in [], ["--now"], ["a", "b"], ["a\nb"], ['a"b'], ["$a"], [__file__]:
