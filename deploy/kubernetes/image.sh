@@ -10,11 +10,11 @@ umask 022
 
 mkdir -p "$own" "$root"/{usr/bin,etc/containers,etc/ssl/certs,tmp,var/tmp,var/lib/hansa}
 ln -s usr/bin "$root/bin"
-for program in hansad hansa hansa-{init,tls,shim,pod,loader}; do install -s "$programs/$program" "$own"; done
+for program in hansad hansa hansa-{init,oidc,tls,shim,pod,loader}; do install -s "$programs/$program" "$own"; done
 ln -s ../lib/hansa/{hansa,hansad} "$root/usr/bin"
 install "$(dirname "$0")/start" "$(command -v skopeo)" "$(command -v busybox)" "$root/usr/bin"
 for name in $(busybox --list); do [ -e "$root/usr/bin/$name" ] || ln -s busybox "$root/usr/bin/$name"; done
-ldd "$own"/{hansad,hansa-init,hansa-tls} "$root/usr/bin/skopeo" | grep -oP '\s\K/\S+(?= \(0x)' | sort -u |
+ldd "$own"/{hansad,hansa-init,hansa-oidc,hansa-tls} "$root/usr/bin/skopeo" | grep -oP '\s\K/\S+(?= \(0x)' | sort -u |
   xargs cp -L --parents -t "$root"
 
 cp /etc/ssl/certs/ca-certificates.crt "$root/etc/ssl/certs"

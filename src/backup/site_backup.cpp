@@ -39,6 +39,7 @@ std::vector<SiteFile> files_of(const SiteConfig& config) {
           {"identity.key", config.keys.identity, true, true},
           {"transport.key", config.keys.transport, true, true},
           {"sign_outs", config.state + "/sign_outs", true},
+          {"oidc.secret", config.platform.oidc.client_secret_file, true},
           {"api.token", config.api_token, true},
           {platform::store_file_name, config.state + "/" + platform::store_file_name, true},
           {"tokens", config.tokens, true}};

@@ -37,6 +37,10 @@ target_compile_definitions(hansad PRIVATE HANSA_VERSION="${PROJECT_VERSION}")
 target_link_libraries(hansad PRIVATE hansa_actors hansa_audit hansa_backends hansa_job_description hansa_clock hansa_config hansa_gateway hansa_home hansa_identity hansa_images
   hansa_placement hansa_planner hansa_platform hansa_staging hansa_store hansa_telemetry hansa_templates hansa_transport hansa_web PkgConfig::SYSTEMD)
 
+add_executable(hansa-oidc hansa_oidc.cpp)  # beside hansad, which starts it for a sign-in at an identity provider
+target_link_libraries(hansa-oidc PRIVATE hansa_oidc)
+add_dependencies(hansad hansa-oidc)
+
 add_executable(hansa hansa.cpp)
 target_link_libraries(hansa PRIVATE hansa_client)
 if(NOT HANSA_SANITIZE)

@@ -7,7 +7,7 @@
 #include <cstdlib>
 #include <future>
 
-#include "src/client/http/daemon.hpp"
+#include "src/client/http/logins.hpp"
 #include "src/client/text/language.hpp"
 #include "src/client/text/output.hpp"
 #include "src/client/text/text_width.hpp"
@@ -96,8 +96,7 @@ void follow_key(int key, const TopScreen& screen, TopView& view) {
 }  // namespace
 
 int main() try {
-  auto address =
-      find_daemon(from_environment("HANSA_SOCKET"), from_environment("HANSA_URL"), from_environment("HANSA_TOKEN"));
+  auto address = chosen_daemon();
   if (!address) return complain(address.error().text), 2;
   set_language(language_of_terminal());
   Daemon daemon(std::move(*address));

@@ -8,6 +8,7 @@
 #include <cstring>
 
 #include "hansa/types/translation.hpp"
+#include "src/client/http/logins.hpp"
 #include "src/client/http/problem.hpp"
 #include "src/client/slurm/commands.hpp"
 #include "src/client/text/language.hpp"
@@ -59,7 +60,7 @@ int run_verb(const Verb& verb, std::vector<std::string> arguments, bool has_slur
     print(help_of(verb));
     return 0;
   }
-  auto address = find_daemon(environment("HANSA_SOCKET"), environment("HANSA_URL"), environment("HANSA_TOKEN"));
+  auto address = chosen_daemon();
   if (!address) return fail(address.error());
   Daemon daemon(std::move(*address), &*args);
   Context context{

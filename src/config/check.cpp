@@ -77,6 +77,9 @@ Status check_addresses(const SiteConfig& config) {
   if (config.tls_certificate.empty() != config.tls_key.empty()) {
     return usage_error("tls_certificate and tls_key must both be set or both be empty");
   }
+  if (config.platform.oidc.issuer.empty() != config.platform.oidc.client_id.empty()) {
+    return usage_error("platform.oidc_issuer and platform.oidc_client_id must both be set or both be empty");
+  }
   const bool in_the_clear = config.tls_certificate.empty() && !config.serve_http_without_tls;
   if (!config.http.empty() && !is_loopback_address(config.http) && in_the_clear) {
     return usage_error("http is " + config.http +

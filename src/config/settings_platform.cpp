@@ -15,6 +15,16 @@ static bool is_front_text(std::string_view text) {
   return text.size() <= 2'000;
 }
 
+static bool is_issuer_or_empty(std::string_view text) {
+  const auto is_at = [&](const std::string& host) { return text.starts_with("http://" + host + ":"); };
+  const bool is_here = is_at("127.0.0.1") || is_at("[::1]") || is_at("localhost");
+  return is_page_url_or_empty(text) && (is_here || !text.starts_with("http://"));
+}
+
+static bool is_oidc_word(std::string_view text) {
+  return text.size() <= 256 && std::all_of(text.begin(), text.end(), [](unsigned char c) { return c >= ' '; });
+}
+
 std::vector<Setting> platform_settings() {
   return {
       switch_setting({"platform", "enabled", "Let people without a local account sign in and register organisations."},
@@ -32,6 +42,20 @@ std::vector<Setting> platform_settings() {
                    "a text of at most 2000 bytes", is_front_text),
       text_setting({"platform", "join", "What the front page adds on how to join, as plain text."},
                    HANSA_AT(platform.join), "a text of at most 2000 bytes", is_front_text),
+
+      text_setting(
+          {"platform", "oidc_issuer", "The issuer of the OpenID Connect provider. Empty: links of invitation sign in."},
+          HANSA_AT(platform.oidc.issuer), "an https address, http://127.0.0.1:PORT, or empty", is_issuer_or_empty),
+      text_setting({"platform", "oidc_client_id", "The id of this site's client at the provider."},
+                   HANSA_AT(platform.oidc.client_id), "a line of at most 256 bytes", is_oidc_word),
+      optional_path_setting({"platform", "oidc_client_secret_file",
+                             "The file with that client's secret, mode 0600. Empty: a public client."},
+                            HANSA_AT(platform.oidc.client_secret_file)),
+      optional_path_setting(
+          {"platform", "oidc_ca_file", "The authorities of the provider's certificate (PEM). Empty: the system's."},
+          HANSA_AT(platform.oidc.ca_file)),
+      text_setting({"platform", "oidc_title", "What the page's button calls the provider."},
+                   HANSA_AT(platform.oidc.title), "a line of at most 256 bytes", is_oidc_word),
 
       number_setting({"platform", "organisations_max", "The most organisations, without rejected ones."},
                      HANSA_AT(platform.organisations_max), 1, 100'000),

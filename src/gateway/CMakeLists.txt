@@ -13,6 +13,7 @@ hansa_library(hansa_gateway
           rights.cpp routes_tokens.cpp routes_shares.cpp routes_steps.cpp tls_terminator.cpp tokens.cpp figures_text.cpp
           routes_budgets.cpp routes_bills.cpp routes_charges.cpp billing_figures.cpp routes_balance.cpp routes_vouchers.cpp
           platform_rights.cpp routes_members.cpp routes_organisations.cpp
+          routes_sign_in.cpp routes_own_tokens.cpp
           browsers.cpp sign_ins.cpp sign_outs.cpp routes_sessions.cpp routes_page.cpp routes_plain_files.cpp
           front_page.cpp routes_audit.cpp routes_prices.cpp
           routes_download.cpp submit_words.cpp upload_parts.cpp

@@ -129,10 +129,19 @@ constexpr Right table[] = {
 
     {"GET", "/v1/jobs/{}/download", people},
     {"GET", "/v1/events", people},
-    {"POST", "/v1/sessions", people},
-    {"DELETE", "/v1/sessions/current", people},
-    {"POST", "/v1/sessions/codes", people},
+    {"POST", "/v1/sessions", people | newcomer},
+    {"DELETE", "/v1/sessions/current", people | newcomer},
+    {"POST", "/v1/sessions/codes", people | newcomer},
     {"POST", "/v1/sessions/relay", people},
+
+    {"GET", "/v1/sign-in", anybody & ~jobs},
+    {"POST", "/v1/sign-in/link", anybody & ~jobs},
+    {"POST", "/v1/sign-in/link/preview", anybody & ~jobs},
+    {"POST", "/v1/sign-in/code", anybody & ~jobs},
+    {"POST", "/v1/sign-in/code/finish", anybody & ~jobs},
+    {"POST", "/v1/sign-in/device", anybody & ~jobs},
+    {"POST", "/v1/sign-in/device/finish", anybody & ~jobs},
+    {"POST", "/v1/me/join", members | newcomer},
 
     {"GET", "/v1/audit", operators, "read the audit log"},
     {"GET", "/v1/policy", operators, "see the policy"},
@@ -163,9 +172,9 @@ constexpr Right table[] = {
     {"POST", "/v1/bills/{}/objections", operators, "object to a charge"},
     {"POST", "/v1/bills/{}/corrections", operators, "correct a charge"},
     {"POST", "/v1/bills/{}/payments", operators, "record a payment"},
-    {"GET", "/v1/tokens", operators, "list tokens"},
-    {"POST", "/v1/tokens", operators, "make tokens"},
-    {"DELETE", "/v1/tokens/{}", operators, "revoke tokens"},
+    {"GET", "/v1/tokens", operators | members | newcomer, "list tokens"},
+    {"POST", "/v1/tokens", operators | members | newcomer, "make tokens"},
+    {"DELETE", "/v1/tokens/{}", operators | members | newcomer, "revoke tokens"},
     {"POST", "/v1/site/drain", operators, "drain this site"},
     {"POST", "/v1/site/resume", operators, "resume this site"},
     {"POST", "/v1/site/rotate-key", operators, "rotate this site's key"},
@@ -217,7 +226,7 @@ std::optional<HttpResponse> check_limited(const who::Right& right, const Caller&
 }
 
 HttpResponse refusal_of(const who::Right& right, const Caller& caller) {
-  const bool for_operators = right.allowed == who::operators;
+  const bool for_operators = !right.act.empty();
   if (caller.reads_only && (right.method != "GET" || !for_operators))
     return problem(403, "refused", ReasonCode::token_reads_only);
   if (!for_operators && caller.job.number == 0) return problem(403, "refused", lacking_role(right, caller));

@@ -24,7 +24,7 @@ constexpr LongRoute long_routes[] = {
     {submit_jobs},  {missing_chunks, true}, {read_script, true}, {test_policy, true},  {upload_file},
     {get_source},   {get_history},          {get_audit},         {list_charges},       {list_charges_of_bill},
     {get_usage},    {get_statement},        {get_claim},         {list_organisations}, {submit_template, true},
-    {change_price},
+    {change_price}, {end_session},          {list_tokens},
 };
 
 // Reading one small job takes less than waking a thread, unless it has an array, volumes, or a folder whose file system

@@ -7,6 +7,7 @@
 #include "src/gateway/routes_console.hpp"
 #include "src/gateway/routes_money.hpp"
 #include "src/gateway/routes_organisations.hpp"
+#include "src/gateway/routes_sign_in.hpp"
 #include "src/gateway/routes_templates.hpp"
 #include "src/gateway/routes_volumes.hpp"
 
@@ -136,6 +137,14 @@ const Route routes[] = {
     {"DELETE", "/v1/sessions/current", end_session},
     {"POST", "/v1/sessions/codes", make_code},
     {"POST", "/v1/sessions/relay", begin_relay},
+    {"GET", "/v1/sign-in", get_ways_to_sign_in},
+    {"POST", "/v1/sign-in/link", sign_in_by_link},
+    {"POST", "/v1/sign-in/link/preview", preview_link},
+    {"POST", "/v1/sign-in/code", begin_code_flow},
+    {"POST", "/v1/sign-in/code/finish", finish_code_flow},
+    {"POST", "/v1/sign-in/device", begin_device_flow},
+    {"POST", "/v1/sign-in/device/finish", finish_device_flow},
+    {"POST", "/v1/me/join", join_by_link},
     {"GET", "/", get_page},
     {"GET", "/app.js", get_page},
     {"GET", "/app.css", get_page},

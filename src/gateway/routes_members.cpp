@@ -4,6 +4,7 @@
 #include "src/gateway/routes_common.hpp"
 #include "src/gateway/routes_organisations.hpp"
 #include "src/platform/orgs/directory.hpp"
+#include "src/platform/sign_in/credentials.hpp"
 
 namespace hansa::gateway {
 namespace {
@@ -111,6 +112,9 @@ void make_member_link(const RouteContext& context, HttpRequest request, const Pa
   const auto form = form_in(request, sign_in_link_fields);
   const auto who = form ? member_in_path(context, arguments) : form.error();
   if (!who) return respond(problem(who.error()));
+  const bool is_own = who->id == person_id_of(request.caller.user);
+  const auto allowed = is_own ? context.platform.credentials->may_renew(request.caller.token) : success();
+  if (!allowed) return respond(problem(allowed.error()));
   const platform::Link link{
       .kind = platform::LinkKind::sign_in, .organisation = who->organisation, .person = who->id, .name = who->name};
   respond(new_link(context, request.caller, link, *form));

@@ -6,6 +6,8 @@
 #include "src/gateway/routes.hpp"
 #include "src/gateway/routes_common.hpp"
 #include "src/gateway/routes_organisations.hpp"
+#include "src/gateway/routes_sign_in.hpp"
+#include "src/platform/sign_in/credentials.hpp"
 
 namespace hansa::gateway {
 namespace {
@@ -36,6 +38,7 @@ void make_code(const RouteContext& context, HttpRequest request, const PathArgum
 }
 
 void begin_session(const RouteContext& context, HttpRequest request, const PathArguments&, Respond respond) {
+  if (is_platform_user(request.caller.user)) return respond(begin_further_sign_in(context, request));
   if (!request.session.empty()) return respond(no_renewal());
   const auto& caller = request.caller;
   const auto session = context.sign_ins->begin(caller);
@@ -47,7 +50,10 @@ void begin_session(const RouteContext& context, HttpRequest request, const PathA
 }
 
 void end_session(const RouteContext& context, HttpRequest request, const PathArguments&, Respond respond) {
-  const auto ended = request.session.empty() ? success() : context.sign_ins->end(request.session, request.caller);
+  const auto& caller = request.caller;
+  const auto ended = is_platform_user(caller.user) ? context.platform.credentials->sign_out(caller.token)
+                     : request.session.empty()     ? success()
+                                                   : context.sign_ins->end(request.session, caller);
   respond(ended ? HttpResponse{.status = 204} : problem(ended.error()));
 }
 

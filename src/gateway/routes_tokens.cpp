@@ -1,4 +1,4 @@
-// POST and GET /v1/tokens, DELETE /v1/tokens/ID: operators only.
+// POST and GET /v1/tokens, DELETE /v1/tokens/ID: all for operators, and their own for a platform's people.
 #include <nlohmann/json.hpp>
 
 #include "hansa/types/platform_user.hpp"
@@ -6,17 +6,18 @@
 #include "src/api/json_fields.hpp"
 #include "src/gateway/routes.hpp"
 #include "src/gateway/routes_common.hpp"
+#include "src/gateway/routes_sign_in.hpp"
+#include "src/platform/sign_in/credentials.hpp"
 
 namespace hansa::gateway {
 namespace {
 
-constexpr Duration valid_for_usually = std::chrono::hours(24 * 30);
 constexpr Duration valid_for_most = std::chrono::hours(24 * 366);
 
 struct TokenForm {
   std::string user;
   std::string role = "user";
-  Duration valid_for = valid_for_usually;
+  Duration valid_for = platform::token_life_usual;
   std::string account;
 };
 
@@ -24,7 +25,7 @@ const FormField<TokenForm> token_fields[] = {
     {"user", [](const json& v, TokenForm& f) { return read_word(v, f.user, 64); }},
     {"account", [](const json& v, TokenForm& f) { return read_word(v, f.account, 64); }},
     {"role", [](const json& v, TokenForm& f) { return read_word(v, f.role); }},
-    {"expires_s", [](const json& v, TokenForm& f) { return read_seconds(v, f.valid_for); }},
+    {"expires_s", [](const json& v, TokenForm& f) { return read_token_life(v, f.valid_for); }},
 };
 
 json token_json(const Token& token) {
@@ -36,7 +37,7 @@ json token_json(const Token& token) {
           {"expires", time_json(token.expires)}};
 }
 
-Result<TokenBook::Created> create(const RouteContext& context, const HttpRequest& request) {
+Result<json> create(const RouteContext& context, const HttpRequest& request) {
   const auto value = json::parse(request.body, nullptr, false);
   TokenForm form;
   auto complaint = value.is_discarded() ? Complaint(ReasonCode::not_json) : read_form(value, form, token_fields);
@@ -46,13 +47,22 @@ Result<TokenBook::Created> create(const RouteContext& context, const HttpRequest
     return usage_error(in_field("user", said("people of organisations make their own tokens")));
   const auto role = parse_role(form.role);
   if (!role) return usage_error(in_field("role", {ReasonCode::must_be_one_of, {{"words", "reader, user, operator"}}}));
-  if (form.valid_for <= Duration{0} || form.valid_for > valid_for_most) {
-    return usage_error(in_field("expires_s", said("must be above 0 and within a year")));
-  }
   if (!form.account.empty() && request.caller.account != "root")
     return refusal("only root, at the site's socket, assigns a local account to a token");
   if (form.account == "root") return usage_error(in_field("account", said("must not be root")));
-  return context.tokens->create(form.user, *role, form.valid_for, form.account);
+  const auto created = context.tokens->create(form.user, *role, form.valid_for, form.account);
+  if (!created) return created.error();
+  auto token = token_json(created->token);
+  token["token"] = created->text;
+  return token;
+}
+
+Status revoke_as(const RouteContext& context, const Caller& caller, const std::string& id) {
+  auto* credentials = context.platform.credentials;
+  if (!caller.is_operator) return credentials->revoke(person_id_of(caller.user), id);
+  const auto revoked = context.tokens->revoke(id);
+  const bool is_unknown = !revoked && revoked.error().kind == ErrorKind::not_found;
+  return is_unknown && credentials != nullptr ? credentials->revoke("", id) : revoked;
 }
 
 HttpResponse no_tokens_here() {
@@ -61,34 +71,41 @@ HttpResponse no_tokens_here() {
 
 void note(const RouteContext& context, const HttpRequest& request, const char* act, const std::string& id,
           const std::string& text) {
-  context.audit({.act = act, .actor = "operator " + request.caller.user, .subject = "token " + id, .text = text});
+  const auto actor = (request.caller.is_operator ? "operator " : "") + request.caller.user;
+  context.audit({.act = act, .actor = actor, .subject = "token " + id, .text = text});
 }
 
 }  // namespace
 
-void create_token(const RouteContext& context, HttpRequest request, const PathArguments&, Respond respond) {
-  if (context.tokens == nullptr) return respond(no_tokens_here());
-  const auto created = create(context, request);
-  if (!created) return respond(problem(created.error()));
-  const auto& token = created->token;
-  note(context, request, "token-create", token.id,
-       std::string(to_word(token.role)) + " " + token.user +
-           (token.account.empty() ? "" : " with the account " + token.account));
-  auto body = token_json(token);
-  body["token"] = created->text;
-  respond({.status = 201, .body = to_text(body)});
+Complaint read_token_life(const json& value, Duration& into) {
+  if (auto complaint = read_seconds(value, into); !complaint.empty()) return complaint;
+  return into > Duration{0} && into <= valid_for_most ? Complaint() : said("must be above 0 and within a year");
 }
 
-void list_tokens(const RouteContext& context, HttpRequest, const PathArguments&, Respond respond) {
+void create_token(const RouteContext& context, HttpRequest request, const PathArguments&, Respond respond) {
   if (context.tokens == nullptr) return respond(no_tokens_here());
-  auto list = json::array();
-  for (const auto& token : context.tokens->list()) list.push_back(token_json(token));
-  respond({.body = to_text({{"tokens", list}})});
+  const auto token = request.caller.is_operator ? create(context, request) : create_own_token(context, request);
+  if (!token) return respond(problem(token.error()));
+  const auto account = token->value("account", "");
+  note(context, request, "token-create", token->value("id", ""),
+       token->value("role", "") + " " + token->value("user", "") +
+           (account.empty() ? "" : " with the account " + account));
+  respond({.status = 201, .body = to_text(*token)});
+}
+
+void list_tokens(const RouteContext& context, HttpRequest request, const PathArguments&, Respond respond) {
+  if (context.tokens == nullptr) return respond(no_tokens_here());
+  json lists{{"tokens", json::array()}};
+  if (request.caller.is_operator) {
+    for (const auto& token : context.tokens->list()) lists["tokens"].push_back(token_json(token));
+  }
+  const auto added = add_credentials(context, request.caller, lists);
+  respond(added ? HttpResponse{.body = to_text(lists)} : problem(added.error()));
 }
 
 void revoke_token(const RouteContext& context, HttpRequest request, const PathArguments& arguments, Respond respond) {
   if (context.tokens == nullptr) return respond(no_tokens_here());
-  const auto done = context.tokens->revoke(arguments.front());
+  const auto done = revoke_as(context, request.caller, arguments.front());
   if (!done) return respond(problem(done.error()));
   note(context, request, "token-revoke", arguments.front(), "");
   respond({.body = R"({"acknowledged":true})"});

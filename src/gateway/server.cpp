@@ -13,9 +13,11 @@
 #include "src/gateway/platform_rights.hpp"
 #include "src/gateway/problem.hpp"
 #include "src/gateway/rights.hpp"
+#include "src/gateway/routes_sign_in.hpp"
 #include "src/gateway/session.hpp"
 #include "src/identity/key_text.hpp"
 #include "src/identity/sodium.hpp"
+#include "src/platform/sign_in/credentials.hpp"
 #include "src/telemetry/metric_text.hpp"
 
 namespace hansa {
@@ -199,6 +201,8 @@ Result<Caller> GatewayServer::authenticate(std::string_view authorization, const
   if (shown.empty()) {
     return refusal(ReasonCode::token_needed);
   }
+  if (options_.platform.credentials != nullptr && platform::Credentials::is_secret(shown))
+    return gateway::authenticate_person(context_, shown);
   if (gateway::SignIns::is_session(shown)) return sign_ins_.find(shown);
   if (gateway::SignIns::is_code(shown) && route.run == gateway::begin_session) return sign_ins_.use_code(shown);
   if (!options_.token.empty() && gateway::same_token(shown, options_.token)) {

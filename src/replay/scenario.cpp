@@ -6,10 +6,9 @@
 #include <nlohmann/json.hpp>
 
 #include "hansa/types/letter_case.hpp"
-#include "src/client/http/daemon.hpp"
+#include "src/client/http/logins.hpp"
 #include "src/config/policy_file.hpp"
 #include "src/job_description/formats.hpp"
-#include "src/os/find_program.hpp"
 #include "src/replay/assumptions.hpp"
 #include "src/replay/readers.hpp"
 
@@ -39,8 +38,7 @@ std::vector<std::pair<std::string, std::string>> by_site(const client::Args& arg
 }
 
 TextFile live_sites() {
-  client::Daemon daemon(or_throw(client::find_daemon(from_environment("HANSA_SOCKET"), from_environment("HANSA_URL"),
-                                                     from_environment("HANSA_TOKEN"))));
+  client::Daemon daemon(or_throw(client::chosen_daemon()));
   const auto reply = daemon.ask({.target = "/v1/sites"});
   if (!reply) throw BadInput(reply.error().text + "; or name the sites with --capacity FILE");
   return {"the federation", reply->body};

@@ -37,7 +37,8 @@ export async function request(path: string, options: RequestInit = {}): Promise<
     redraw();
   }
   if (response?.ok) return response;
-  if (status === 401 && token && token === state.token) setToken(null);
+  // A used code, or a proxy's own 401, says nothing about the session.
+  if (status === 401 && problem?.code && token && headers.Authorization === `Bearer ${state.token}`) setToken(null);
   throw new Problem(problem?.code ? sentence(problem.code, problem.values) : withoutCode(status), status);
 }
 

@@ -7,7 +7,8 @@ import { Pending } from "./parts";
 import { Icon } from "./parts/icon";
 import { type Group, roleOf, type Screen, screensOf } from "./screens";
 import { type Front, FrontPage } from "./screens/front";
-import { SignIn, signOut, takeCode } from "./screens/sign_in";
+import { SignIn, SignOut } from "./screens/sign_in";
+import { takeCode } from "./session";
 import { changes, place, redraw, refresh, setSites, state } from "./state";
 import "./styles/base.css";
 import "./styles/frame.css";
@@ -129,7 +130,7 @@ function Header({ groups, current }: { groups: Group[]; current?: Screen }) {
           </nav>
           <div class="account">
             <span>{me.person?.name || me.user}</span>
-            <button onClick={signOut}>{t("signOut")}</button>
+            <SignOut />
           </div>
         </>
       )}

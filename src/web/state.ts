@@ -2,8 +2,11 @@
 import type { Front } from "./screens/front";
 import type { Me, News, Site } from "./types";
 
+// A proxy may serve several sites, each below its own path.
+export const tokenKey = `token ${location.pathname}`;
+
 export const state = {
-  token: sessionStorage.getItem("token"),
+  token: localStorage.getItem(tokenKey),
   me: null as Me | null,
   front: null as Front | null,
   sites: new Map<string, Site>(),
@@ -32,8 +35,13 @@ export function tell(text: string, undo?: () => void): void {
 
 // No cookie: all ports of a host share cookies, and a job may listen on one.
 export function setToken(token: string | null): void {
-  if (token) sessionStorage.setItem("token", token);
-  else sessionStorage.removeItem("token");
+  if (token) localStorage.setItem(tokenKey, token);
+  else if (localStorage.getItem(tokenKey) === state.token) localStorage.removeItem(tokenKey);
+  adoptToken(token);
+}
+
+// In this tab alone.
+export function adoptToken(token: string | null): void {
   Object.assign(state, { token, me: null, events: [], message: null });
   redraw();
 }

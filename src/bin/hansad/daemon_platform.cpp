@@ -1,8 +1,11 @@
 // The parts of the public platform, made from [platform] and handed to the gateway.
 #include "src/bin/hansad/daemon_parts.hpp"
+#include "src/config/client_secret.hpp"
 #include "src/identity/key_text.hpp"
 #include "src/identity/sodium.hpp"
 #include "src/platform/orgs/directory.hpp"
+#include "src/platform/sign_in/credentials.hpp"
+#include "src/platform/sign_in/provider.hpp"
 #include "src/platform/store/platform_store.hpp"
 
 namespace hansa {
@@ -11,6 +14,8 @@ namespace hansa {
 struct PlatformParts {
   std::unique_ptr<platform::PlatformStore> store;
   std::unique_ptr<platform::Directory> directory;
+  std::unique_ptr<platform::Credentials> credentials;
+  std::unique_ptr<platform::Provider> provider;
 };
 
 namespace {
@@ -30,6 +35,16 @@ platform::DirectoryOptions directory_options(const PlatformConfig& config, const
           .pending_max = config.pending_max,
           .registrations_per_hour_max = config.registrations_per_hour_max,
           .members_max = config.members_max};
+}
+
+// It is not asked now: a site starts while its provider is down.
+Result<std::unique_ptr<platform::Provider>> provider_of(const OidcConfig& oidc) {
+  if (oidc.issuer.empty()) return std::unique_ptr<platform::Provider>();
+  const auto secret = read_client_secret(oidc.client_secret_file);
+  if (!secret) return secret.error();
+  const platform::Provider::Fields client{
+      {"issuer", oidc.issuer}, {"client_id", oidc.client_id}, {"client_secret", *secret}, {"ca_file", oidc.ca_file}};
+  return std::make_unique<platform::Provider>(oidc.title, client);
 }
 
 template <class Part>
@@ -57,6 +72,12 @@ Status Daemon::Parts::open_platform(GatewayOptions& options) {
   if (!kept) return kept;
   access.directory = parts.directory.get();
   access.isolating_hosts_only = config.platform.isolating_hosts_only;
+
+  kept = keep_part(parts.credentials, platform::Credentials::open(*parts.store, now));
+  if (kept) kept = keep_part(parts.provider, provider_of(config.platform.oidc));
+  if (!kept) return kept;
+  access.credentials = parts.credentials.get();
+  access.provider = parts.provider.get();
 
   return success();
 }

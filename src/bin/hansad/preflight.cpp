@@ -12,6 +12,7 @@
 #include "src/bin/hansad/active_policy.hpp"
 #include "src/bin/hansad/options.hpp"
 #include "src/config/addresses.hpp"
+#include "src/config/client_secret.hpp"
 #include "src/config/policy_file.hpp"
 #include "src/gateway/tls_terminator.hpp"
 #include "src/gateway/tokens.hpp"
@@ -86,6 +87,7 @@ std::vector<std::string> obstacles_to_start(const SiteConfig& config) {
   }
   note(templates::load_templates(config.platform.templates));
   note(TokenBook::open(config.tokens, [] { return WallTime{}; }));
+  note(read_client_secret(config.platform.oidc.client_secret_file));
   if (config.http.empty()) return obstacles;
   note(check_own_address("http", "tcp://" + config.http));
   note(read_secret_file(config.api_token));

@@ -58,7 +58,8 @@ std::string help_of_all(std::span<const Verb> verbs) {
   return text +
          tr("\nhansa VERB --help shows the options and examples of a verb. A job's id is written as in wujiang-1042;\n"
             "a number alone means a job of this site. hansa connects to the daemon at $HANSA_SOCKET, else at\n"
-            "$HANSA_URL with $HANSA_TOKEN, else at\n{}.\nexample: hansa submit train.sh && hansa queue --me\n",
+            "$HANSA_URL with $HANSA_TOKEN, else at the site of hansa login, else at\n{}.\nexample: hansa submit "
+            "train.sh && hansa queue --me\n",
             system_socket);
 }
 

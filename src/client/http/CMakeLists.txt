@@ -1,5 +1,5 @@
 hansa_library(hansa_client_http LIGHT
-  SOURCES connections.cpp daemon.cpp outgoing_text.cpp patience.cpp problem.cpp response_reader.cpp
+  SOURCES connections.cpp daemon.cpp logins.cpp outgoing_text.cpp patience.cpp problem.cpp response_reader.cpp
   LINKS hansa_client_text)
 
 # Linked by hansa-tls alone.

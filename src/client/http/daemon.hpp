@@ -2,8 +2,7 @@
 //
 // A daemon that is just starting is waited for; one that has answered before is the caller's to wait for.
 //
-// Found at $HANSA_SOCKET, else at $HANSA_URL with $HANSA_TOKEN, else at the system's socket. For an https address a
-// helper speaks TLS (tls_pipe.hpp). Every request may safely
+// logins.hpp chooses its address. For an https address a helper speaks TLS (tls_pipe.hpp). Every request may safely
 // come twice (submissions carry an idempotency key), so one that breaks off is tried once more.
 #pragma once
 

@@ -10,11 +10,19 @@
 namespace hansa::client {
 namespace {
 
+// By the beginning of a token or sign-in of theirs.
+bool is_person_of_platform(const Context& context) {
+  const auto& token = context.daemon.address().token;
+  return token.starts_with("hansap_") || token.starts_with("hansas_");
+}
+
 Outcome create_token(Context& context, const Args& args) {
-  if (!args.has("user")) return usage_error(tr("--user NAME is missing: name the user of the token"));
-  nlohmann::ordered_json wanted{{"user", *args.last("user")}};
-  if (const auto role = args.last("role")) wanted["role"] = *role;
-  if (const auto account = args.last("account")) wanted["account"] = *account;
+  if (!args.has("user") && !is_person_of_platform(context))
+    return usage_error(tr("--user NAME is missing: name the user of the token"));
+  auto wanted = nlohmann::ordered_json::object();
+  for (const char* field : {"user", "name", "role", "account"}) {
+    if (const auto value = args.last(field)) wanted[field] = *value;
+  }
   if (const auto expires = args.last("expires")) {
     const auto seconds = parse_expiry(*expires);
     if (!seconds) return seconds.error();
@@ -37,10 +45,12 @@ Outcome list_tokens(Context& context, const Args& args) {
   if (args.has("json")) return print(reply->body + "\n"), 0;
   const auto answer = parse_answer(reply->body);
   if (!answer) return answer.error();
-  Table table{.header = {N_("ID"), N_("USER"), N_("ROLE"), N_("CREATED"), N_("EXPIRES")}, .rows = {}};
+  const bool are_own = is_person_of_platform(context);
+  Table table{.header = {N_("ID"), are_own ? N_("NAME") : N_("USER"), N_("ROLE"), N_("CREATED"), N_("EXPIRES")},
+              .rows = {}};
   if (args.has("noheader")) table.header.clear();
   for (const auto& token : list_of(*answer, "tokens")) {
-    table.rows.push_back({text_of(token, "id"), text_of(token, "user"), text_of(token, "role"),
+    table.rows.push_back({text_of(token, "id"), text_of(token, are_own ? "name" : "user"), text_of(token, "role"),
                           text_of(token, "created"), text_of(token, "expires")});
   }
   print(table.text(context.coloured));

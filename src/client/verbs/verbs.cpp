@@ -133,8 +133,15 @@ const Option policy_options[] = {
     help_option,
 };
 
+const Option login_options[] = {
+    {"name", 0, "NAME", N_("your name, if a link of invitation makes your account")},
+    {"with-token", 0, "", N_("read a token from standard input, and sign in with it")},
+    help_option,
+};
+
 const Option token_options[] = {
     {"user", 'u', "NAME", N_("create: the user of the token")},
+    {"name", 0, "TEXT", N_("create: what your own token at a platform is for")},
     {"account", 0, "NAME", N_("create: the local account under which its jobs run at this site (only root)")},
     {"role", 0, "ROLE", N_("create: reader, user (default) or operator")},
     {"expires", 0, "TIME", N_("create: how long the token is valid: 12h, 30d (default), at most 366d")},
@@ -277,6 +284,12 @@ const Verb all_verbs[] = {
      "  hansa sites\n  hansa sites --trust\n", sites_options, run_sites},
     {"capacity", N_("list the pools of all sites, and what is free"), "[options]", "  hansa capacity --json\n",
      table_options, run_capacity},
+    {"login", N_("sign in at a platform"), "[ADDRESS | LINK] [options]",
+     "  hansa login https://compute.example.org\n  hansa login 'https://compute.example.org/#/join/invite_3f2a…'\n",
+     login_options, run_login, Words::anywhere,
+     N_("With an address you sign in at the site's identity provider. Later commands go to that site, unless\n"
+        "HANSA_SOCKET, HANSA_URL or HANSA_TOKEN is set. The sign-in is stored in ~/.config/hansa/logins.\n")},
+    {"logout", N_("end the sign-in of hansa login"), "[ADDRESS]", "  hansa logout\n", plain_options, run_logout},
     {"web", N_("open the site's web page, signed in as you"), "[options]",
      "  hansa web\n  hansa web --no-open --port 7781\n", web_options, run_web, Words::anywhere,
      N_("The address signs in once, within ten minutes. The page works until you end this command.\n"
@@ -323,10 +336,10 @@ const Verb all_verbs[] = {
      policy_options, run_policy, Words::anywhere,
      N_("After a change, reload the policy with kill -HUP. If the file has a mistake, the old policy stays in "
         "force.\n")},
-    {"token", N_("create, list or revoke tokens for the API over TCP (operators)"),
-     "create --user NAME [options] | list | revoke ID",
+    {"token", N_("create, list or revoke tokens for the API over TCP"),
+     "create [--user NAME] [options] | list | revoke ID",
      "  hansa token create --user ana --expires 30d\n  hansa token create --user screen --role reader\n"
-     "  hansa token revoke 3f2a90b1\n",
+     "  hansa token create --name nightly\n  hansa token revoke 3f2a90b1\n",
      token_options, run_token, Words::anywhere,
      N_("A token is printed only once; the site stores its hash. Readers can change nothing. Users can submit\n"
         "jobs and act on their own jobs.\n")},

@@ -45,6 +45,8 @@ Outcome run_web(Context&, const Args&);
 Outcome run_top(Context&, const Args&);
 Outcome run_audit(Context&, const Args&);
 Outcome run_token(Context&, const Args&);
+Outcome run_login(Context& context, const Args& args);
+Outcome run_logout(Context& context, const Args& args);
 Outcome run_policy(Context&, const Args&);
 Outcome run_org(Context&, const Args&);
 Outcome run_init(Context&, const Args&);

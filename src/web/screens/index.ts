@@ -13,7 +13,9 @@ import { Overview } from "./overview";
 import { Platform } from "./platform";
 import { Prices } from "./prices";
 import { SiteScreen } from "./site";
+import { Join, SignIn } from "./sign_in";
 import { Sites } from "./sites";
+import { Account, Tokens } from "./tokens";
 import { TrustScreen } from "./trust";
 
 // A visitor has not signed in. A newcomer has, but belongs to no approved organisation.
@@ -39,6 +41,7 @@ const site: Screen[] = [
   { path: "sites", title: "sites", icon: "network", roles: ["operator", "reader"], View: Sites, Detail: SiteScreen, nameOf: siteName },
   { path: "prices", title: "prices", icon: "tag", roles: ["operator"], View: Prices },
   { path: "trust", title: "trust", icon: "shield", roles: ["operator"], View: TrustScreen },
+  { path: "tokens", title: "allTokens", icon: "key", roles: ["operator"], View: Tokens },
   { path: "audit", title: "audit", icon: "page", roles: ["operator"], View: Audit },
 ];
 
@@ -56,6 +59,8 @@ const business: Screen[] = [
 ];
 
 const account: Screen[] = [
+  { path: "account", title: "myAccount", icon: "key", roles: ["newcomer", ...company], View: Account },
+  { path: "join", title: "welcome", roles: ["visitor", "newcomer", ...company, ...locals], View: SignIn, Detail: Join },
 ];
 
 export function roleOf(me: Me | null): Role {

@@ -1,44 +1,109 @@
-// Signing in, with a token or the one-time code of `hansa web`, and out.
+// Signing in: at the identity provider, by a link of invitation, or with a token. And signing out.
 import { useState } from "preact/hooks";
-import { post, report, request } from "../api";
-import { forgetDrafts } from "../draft";
-import { Field } from "../parts";
-import { setToken } from "../state";
+import { change, post, report, useAnswer } from "../api";
+import { Field, Pending } from "../parts";
+import { Guarded } from "../parts/guarded";
+import { beginSession, goToProvider, signInWith, signOut } from "../session";
+import { state } from "../state";
 import { t } from "../text";
 
-function signIn(secret: string): Promise<void> {
-  return post<{ token: string }>("sessions", {}, { Authorization: `Bearer ${secret.replace(/[^!-~]/g, "")}` }).then(
-    (session) => setToken(session.token),
-    report,
+export interface Ways {
+  platform: boolean;
+  provider: string | null;
+}
+
+interface Link {
+  kind: "newcomer" | "member" | "administrator" | "sign_in";
+  name: string;
+  organisation: string;
+  needs_provider: boolean;
+}
+
+function ProviderButton({ title }: { title?: string | null }) {
+  const [isBusy, setBusy] = useState(false);
+  const go = async () => {
+    setBusy(true);
+    await goToProvider().catch(report);
+    setBusy(false);
+  };
+  return (
+    <button type="button" class="primary" disabled={isBusy} onClick={go}>
+      {title ? t("signInAt", title) : t("signInAtProvider")}
+    </button>
   );
 }
 
-export function signOut(): void {
-  request("sessions/current", { method: "DELETE" }).catch(() => {});
-  forgetDrafts();
-  setToken(null);
-}
-
-export async function takeCode(): Promise<void> {
-  const code = location.hash.match(/^#code=(\w+)/)?.[1];
-  if (!code) return;
-  history.replaceState(null, "", "#/");
-  await signIn(code);
-}
-
 export function SignIn() {
+  const ways = useAnswer<Ways>("sign-in");
   const [token, set] = useState("");
+  if (!ways.value && !ways.error) return null;
+  const hasProvider = typeof ways.value?.provider === "string";
   const submit = (event: Event) => {
     event.preventDefault();
-    signIn(token);
+    const pasted = token.match(/#(\/join\/|code=)\w+/)?.[0];
+    if (pasted) location.hash = pasted;
+    else signInWith(token);
   };
   return (
     <section>
       <form class="stack" onSubmit={submit}>
-        <p class="faint">{t("signInHelp")}</p>
+        {hasProvider && <ProviderButton title={ways.value?.provider} />}
+        <p class="faint">{t(hasProvider ? "orWithToken" : ways.value?.platform ? "signInByLink" : "signInHelp")}</p>
         <Field label="token" type="password" required value={token} set={set} />
-        <button class="primary">{t("signIn")}</button>
+        <button class={hasProvider ? "" : "primary"}>{t("signIn")}</button>
       </form>
     </section>
   );
+}
+
+// Only the button uses the link up: mail programs open links to look at them.
+export function Join({ id: secret }: { id: string }) {
+  const answer = useAnswer(secret, () => post<Link>("sign-in/link/preview", { secret }));
+  const ways = useAnswer<Ways>("sign-in").value;
+  const [typed, setName] = useState<string>();
+  const [isBusy, setBusy] = useState(false);
+  const link = answer.value;
+  if (!link)
+    return (
+      <section class="stack">
+        <Pending answer={answer} />
+        {answer.error && <a href="#/sign-in">{t(state.me ? "goOn" : "signIn")}</a>}
+      </section>
+    );
+  const name = typed ?? link.name;
+  const isAgain = link.kind === "sign_in";
+  const person = isAgain ? null : state.me?.person;
+  const accept = async (event: Event) => {
+    event.preventDefault();
+    setBusy(true);
+    const used = person ? change("POST", "me/join", { secret }) : beginSession("sign-in/link", { secret, name });
+    await used.then(() => location.replace("#/"), report);
+    setBusy(false);
+  };
+  return (
+    <section>
+      <form class="stack" onSubmit={accept}>
+        <p>{t(`invited_${link.kind}`, link.organisation)}</p>
+        {state.me && <p class="band warning">{person ? t("joinsAs", person.name) : t("replacesSignIn")}</p>}
+        {link.needs_provider && !person ? (
+          <ProviderButton title={ways?.provider} />
+        ) : (
+          <>
+            {!person && !isAgain && <Field label="yourName" required maxLength={60} value={name} set={setName} />}
+            {!person && <p class="faint">{t("linkLasts")}</p>}
+            <button class="primary" disabled={isBusy}>
+              {t(isAgain ? "signIn" : "acceptInvitation")}
+            </button>
+          </>
+        )}
+      </form>
+    </section>
+  );
+}
+
+// A person who came by a link has no password.
+export function SignOut() {
+  const ways = useAnswer<Ways>(state.me?.person ? "sign-in" : null).value;
+  if (!state.me?.person || typeof ways?.provider === "string") return <button onClick={signOut}>{t("signOut")}</button>;
+  return <Guarded label={t("signOut")} question={t("askSignOut")} detail={t("wayBack")} run={signOut} />;
 }

@@ -1,0 +1,161 @@
+// login and logout: at the site's identity provider (RFC 8628), by a link, or with a token.
+#include <algorithm>
+#include <cstdio>
+#include <thread>
+
+#include "src/client/http/logins.hpp"
+#include "src/client/text/json_read.hpp"
+#include "src/client/text/text_width.hpp"
+#include "src/client/verbs/verbs.hpp"
+#include "src/os/find_program.hpp"
+#include "src/os/machine_name.hpp"
+
+namespace hansa::client {
+namespace {
+namespace login {
+
+using Answer = Result<nlohmann::json>;
+using Body = nlohmann::ordered_json;
+
+// A GET without a body.
+Answer ask(const DaemonAddress& site, const char* target, const Body& body = nullptr) {
+  const auto reply = Daemon(site).ask(body.is_null() ? Ask{.target = target} : Ask{"POST", target, &body});
+  if (!reply) return reply.error();
+  return parse_answer(reply->body.empty() ? "{}" : reply->body);
+}
+
+DaemonAddress with_token(DaemonAddress site, std::string token) {
+  site.token = std::move(token);
+  return site;
+}
+
+// What the person's list of sign-ins calls this one.
+std::string device() {
+  return "hansa login, " + harmless(machine_name());
+}
+
+// An outage does not end the wait: the person may be typing a password.
+Answer await_consent(const DaemonAddress& site, const nlohmann::json& begun) {
+  const Body body{{"device_code", text_of(begun, "device_code")}, {"device", device()}};
+  using Seconds = std::chrono::duration<double>;
+  Seconds interval(std::clamp(number_of(begun, "interval_s"), 1.0, 60.0));
+  const auto until = std::chrono::steady_clock::now() + Seconds(std::min(number_of(begun, "expires_s"), 1'800.0));
+  while (std::chrono::steady_clock::now() < until) {
+    std::this_thread::sleep_for(interval);
+    auto answer = ask(site, "/v1/sign-in/device/finish", body);
+    const auto fails_as = [&](ErrorKind kind) { return !answer && answer.error().kind == kind; };
+    const bool is_outage = fails_as(ErrorKind::unreachable) || fails_as(ErrorKind::overloaded);
+    if (answer ? answer->contains("token") : !is_outage) return answer;
+    if (is_outage) complain(answer.error().text);
+    if (is_outage || flag_of(*answer, "slow_down")) interval += Seconds(5);
+  }
+  return refusal(tr("the code has expired: run hansa login again"));
+}
+
+Answer by_provider(const DaemonAddress& site) {
+  auto begun = ask(site, "/v1/sign-in/device", Body::object());
+  if (!begun) return begun;
+  complain(tr("open {} in a browser, and confirm the code {}", harmless(text_of(*begun, "url")),
+              harmless(text_of(*begun, "user_code"))));
+  return await_consent(site, *begun);
+}
+
+Answer by_invitation(const DaemonAddress& site, const std::string& secret, const std::string& name) {
+  auto link = ask(site, "/v1/sign-in/link/preview", {{"secret", secret}});
+  if (!link) return link;
+  if (!flag_of(*link, "needs_provider"))
+    return ask(site, "/v1/sign-in/link", {{"secret", secret}, {"name", name}, {"device", device()}});
+  auto session = by_provider(site);
+  if (!session) return session;
+  const auto joined = ask(with_token(site, text_of(*session, "token")), "/v1/me/join", {{"secret", secret}});
+  return joined ? session : joined;
+}
+
+Answer by_token_or_code(const DaemonAddress& site, const std::string& secret) {
+  if (!is_token_text(secret)) return usage_error(tr("the token or link is incomplete: copy all of it"));
+  return ask(with_token(site, secret), "/v1/sessions", {{"device", device()}});
+}
+
+std::string token_from_input() {
+  if (::isatty(STDIN_FILENO) != 0) complain(tr("paste the token, and press Enter"));
+  char word[4'097] = {};
+  if (std::scanf("%4096s", word) != 1) return {};
+  const std::string token(word);
+  return token.starts_with("\xEF\xBB\xBF") ? token.substr(3) : token;
+}
+
+Answer sign_in(const DaemonAddress& site, const Args& args) {
+  const auto link = args.words.empty() ? std::string() : args.words.front();
+  const auto behind = [&](std::string_view mark) {
+    const auto at = link.find(mark);
+    return at == std::string::npos ? std::nullopt : std::optional(link.substr(at + mark.size()));
+  };
+  if (args.has("with-token")) return by_token_or_code(site, token_from_input());
+  if (const auto code = behind("#code=")) return by_token_or_code(site, *code);
+  if (const auto secret = behind("#/join/")) return by_invitation(site, *secret, args.last("name").value_or(""));
+  return by_provider(site);
+}
+
+// Without a token.
+Result<DaemonAddress> site_meant(const Args& args, const Logins& logins) {
+  if (args.words.size() > 1) return usage_error(tr("unexpected argument '{}'", args.words.back()));
+  auto url = args.words.empty() ? from_environment("HANSA_URL") : args.words.front();
+  if (url.empty() && !logins.empty()) url = logins.front().text();
+  auto site = find_daemon("", url, "");
+  if (site && !url.empty()) return site;
+  return usage_error(tr("name the site's page, as in https://compute.example.org, or your link of invitation"));
+}
+
+// Puts the site first. Without a token it leaves the site out.
+Status store(const DaemonAddress& site) {
+  auto logins = read_logins();
+  if (!logins) return logins.error();
+  std::erase_if(*logins, [&](const DaemonAddress& each) { return each.text() == site.text(); });
+  if (is_token_text(site.token)) logins->insert(logins->begin(), site);
+  return write_logins(*logins);
+}
+
+Outcome greet(const DaemonAddress& site, const std::string& until) {
+  const auto me = ask(site, "/v1/me");
+  if (!me) return me.error();
+  const auto name = text_of(object_of(*me, "person"), "name");
+  print(
+      harmless(tr("signed in at {} as {}, until {}", site.text(), name.empty() ? text_of(*me, "user") : name, until)));
+  print("\n");
+  if (const auto chosen = chosen_daemon(); !chosen || chosen->token != site.token)
+    complain(tr("unset HANSA_SOCKET, HANSA_URL and HANSA_TOKEN: they take precedence over this sign-in"));
+  return 0;
+}
+
+}  // namespace login
+}  // namespace
+
+Outcome run_login(Context&, const Args& args) {
+  const auto logins = read_logins();
+  if (!logins) return logins.error();
+  auto site = login::site_meant(args, *logins);
+  if (!site) return site.error();
+  if (auto writable = write_logins(*logins); !writable) return writable.error();  // before a link is used up
+  const auto session = login::sign_in(*site, args);
+  if (!session) return session.error();
+  site->token = text_of(*session, "token");
+  if (auto stored = login::store(*site); !stored) return stored.error();
+  return login::greet(*site, text_of(*session, "expires"));
+}
+
+Outcome run_logout(Context&, const Args& args) {
+  const auto logins = read_logins();
+  if (!logins) return logins.error();
+  const auto site = login::site_meant(args, *logins);
+  if (!site && !args.words.empty()) return site.error();
+  const auto is_meant = [&](const DaemonAddress& each) { return site && each.text() == site->text(); };
+  const auto stored = std::find_if(logins->begin(), logins->end(), is_meant);
+  if (stored == logins->end()) return complain(tr("you are not signed in")), 0;
+  const auto ended = Daemon(*stored).ask({.method = "DELETE", .target = "/v1/sessions/current"});
+  if (auto removed = login::store(*site); !removed) return removed.error();
+  if (ended || ended.error().kind == ErrorKind::refused) return print(tr("signed out of {}", site->text()) + "\n"), 0;
+  complain(tr("the sign-in is removed from this machine, but the site did not end it: revoke it on the page"));
+  return ended.error();
+}
+
+}  // namespace hansa::client

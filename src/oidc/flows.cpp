@@ -1,0 +1,173 @@
+#include "src/oidc/flows.hpp"
+
+#include <sodium.h>
+
+#include <algorithm>
+
+#include "src/identity/key_text.hpp"
+#include "src/identity/sodium.hpp"
+#include "src/oidc/http_client.hpp"
+#include "src/oidc/id_token.hpp"
+
+namespace hansa::oidc {
+namespace {
+
+std::string sha256_text(const std::string& text) {
+  KeyBytes hash{};
+  crypto_hash_sha256(hash.data(), reinterpret_cast<const unsigned char*>(text.data()), text.size());
+  return to_base64(hash);
+}
+
+// Only the browser that began the sign-in knows the verifier. So the site need not remember the nonce.
+std::string nonce_of(const std::string& verifier) {
+  return sha256_text("nonce " + verifier);
+}
+
+json without_error(json answer) {
+  const auto error = text_in(answer, "error");
+  const auto description = text_in(answer, "error_description");
+  if (error == "access_denied" || error == "expired_token") throw Failure(error, "declined");
+  if (!error.empty()) throw Failure(description.empty() ? error : error + ": " + description);
+  return answer;
+}
+
+std::string url_in(const json& object, const char* name) {
+  auto url = text_in(object, name);
+  if (url.empty()) throw Failure(std::string("it has no ") + name);
+  if (!is_protected_url(url)) throw Failure(std::string("its ") + name + " is not an https address");
+  return url;
+}
+
+std::string name_in(const json& claims) {
+  for (const char* claim : {"name", "preferred_username", "email"}) {
+    if (auto name = text_in(claims, claim); !name.empty()) return name;
+  }
+  return {};
+}
+
+class Step {
+ public:
+  explicit Step(json request) : request_(std::move(request)), http_(given("ca_file")) {}
+
+  json run() {
+    discover();
+    const auto step = given("step");
+    if (step == "begin-code") return begin_code();
+    if (step == "finish-code") return finish_code();
+    return step == "begin-device" ? begin_device() : finish_device();
+  }
+
+ private:
+  std::string given(const char* name) const { return text_in(request_, name); }
+
+  void discover() {
+    const auto issuer = given("issuer");
+    provider_ = http_.ask({issuer + (issuer.ends_with('/') ? "" : "/") + ".well-known/openid-configuration"});
+    if (const auto own = text_in(provider_, "issuer"); own != issuer)
+      throw Failure("it calls itself '" + own + "', which platform.oidc_issuer must match exactly");
+  }
+
+  // Also when the provider has no such list.
+  bool supports(const char* list_name, const std::string& item) const {
+    const auto list = provider_.value(list_name, json());
+    return list.empty() || std::find(list.begin(), list.end(), item) != list.end();
+  }
+
+  std::string scopes() const {
+    return std::string("openid") + (supports("scopes_supported", "profile") ? " profile" : "") +
+           (supports("scopes_supported", "email") ? " email" : "");
+  }
+
+  json post_as_client(const char* endpoint, Form form) {
+    const auto id = form["client_id"] = given("client_id");
+    const auto secret = given("client_secret");
+    const bool in_header = !secret.empty() && supports("token_endpoint_auth_methods_supported", "client_secret_basic");
+    if (!secret.empty() && !in_header) form["client_secret"] = secret;
+    return http_.ask({url_in(provider_, endpoint), form, in_header ? url_escaped(id) + ':' + url_escaped(secret) : ""});
+  }
+
+  // A name is only shown, so a person signs in without one too.
+  std::string ask_name(const json& tokens, const std::string& subject) try {
+    const auto about =
+        http_.ask({.url = url_in(provider_, "userinfo_endpoint"), .bearer = text_in(tokens, "access_token")});
+    return text_in(about, "sub") == subject ? name_in(about) : "";
+  } catch (const Failure&) {
+    return {};
+  }
+
+  json identify(const json& tokens, const std::string& nonce) {
+    const auto token = text_in(without_error(tokens), "id_token");
+    if (token.empty()) throw Failure("it gave no ID token");
+    const auto keys = http_.ask({url_in(provider_, "jwks_uri")});
+    const auto claims = check_id_token(token, keys, {given("issuer"), given("client_id"), nonce, std::time(nullptr)});
+    const auto subject = text_in(claims, "sub");
+    const auto name = name_in(claims);
+    return {
+        {"issuer", given("issuer")}, {"subject", subject}, {"name", name.empty() ? ask_name(tokens, subject) : name}};
+  }
+
+  json begin_code() const {
+    const auto verifier = random_token();
+    const auto state = random_token();
+    const Form query{{"response_type", "code"},
+                     {"client_id", given("client_id")},
+                     {"redirect_uri", given("redirect_uri")},
+                     {"scope", scopes()},
+                     {"state", state},
+                     {"nonce", nonce_of(verifier)},
+                     {"code_challenge", sha256_text(verifier)},
+                     {"code_challenge_method", "S256"}};
+    auto url = url_in(provider_, "authorization_endpoint");
+    url += (url.find('?') == std::string::npos ? '?' : '&') + form_text(query);
+    return {{"url", url}, {"state", state}, {"verifier", verifier}};
+  }
+
+  json finish_code() {
+    const Form form{{"grant_type", "authorization_code"},
+                    {"code", given("code")},
+                    {"redirect_uri", given("redirect_uri")},
+                    {"code_verifier", given("verifier")}};
+    return identify(post_as_client("token_endpoint", form), nonce_of(given("verifier")));
+  }
+
+  json begin_device() {
+    const auto answer = without_error(post_as_client("device_authorization_endpoint", {{"scope", scopes()}}));
+    const bool has_complete = !text_in(answer, "verification_uri_complete").empty();
+    return {{"device_code", text_in(answer, "device_code")},
+            {"user_code", text_in(answer, "user_code")},
+            {"url", url_in(answer, has_complete ? "verification_uri_complete" : "verification_uri")},
+            {"expires_s", number_in(answer, "expires_in", 600)},
+            {"interval_s", number_in(answer, "interval", 5)}};
+  }
+
+  json finish_device() {
+    const Form form{{"grant_type", "urn:ietf:params:oauth:grant-type:device_code"},
+                    {"device_code", given("device_code")}};
+    const auto tokens = post_as_client("token_endpoint", form);
+    const auto error = text_in(tokens, "error");
+    if (error == "authorization_pending" || error == "slow_down") return {{"slow_down", error == "slow_down"}};
+    return identify(tokens, "");
+  }
+
+  const json request_;
+  HttpClient http_;
+  json provider_;
+};
+
+// It may quote the provider, and goes to terminals and logs.
+std::string short_and_plain(std::string text) {
+  text.resize(std::min<std::size_t>(text.size(), 300));
+  const auto is_odd = [](unsigned char c) { return c < ' ' || c > '~'; };
+  std::replace_if(text.begin(), text.end(), is_odd, '?');
+  return text;
+}
+
+}  // namespace
+
+std::string run_step(const std::string& request) try {
+  return Step(parse_object(request)).run().dump();
+} catch (const Failure& failure) {
+  return json{{"problem", failure.problem}, {"why", short_and_plain(failure.what())}}.dump();
+}
+
+}  // namespace hansa::oidc

@@ -1,0 +1,18 @@
+// The steps of the code flow with PKCE (RFC 7636) and of the device flow (RFC 8628).
+//
+// A request has issuer, client_id, client_secret, ca_file and step:
+//   begin-code     redirect_uri                  -> url, state, verifier
+//   finish-code    redirect_uri, code, verifier  -> issuer, subject, name
+//   begin-device                                 -> device_code, user_code, url, expires_s, interval_s
+//   finish-device  device_code                   -> issuer, subject, name; or, while it is pending, slow_down
+// A step that fails gives problem and why (answers.hpp). Nothing is cached, so a rotated key counts at once.
+#pragma once
+
+#include <string>
+
+namespace hansa::oidc {
+
+// JSON in, JSON out. Blocks.
+std::string run_step(const std::string& request);
+
+}  // namespace hansa::oidc

@@ -1,0 +1,155 @@
+#include "src/platform/sign_in/credentials.hpp"
+
+#include "hansa/types/reason.hpp"
+#include "src/identity/key_text.hpp"
+#include "src/identity/sodium.hpp"
+#include "src/platform/store/platform_store.hpp"
+
+namespace hansa::platform {
+namespace {
+
+constexpr std::string_view token_prefix = "hansap_";
+constexpr std::string_view sign_in_prefix = "hansas_";
+constexpr std::size_t id_size = 12;  // an operator's token has 8
+
+constexpr const char* schema = R"(
+CREATE TABLE credentials (
+  id TEXT PRIMARY KEY,
+  person TEXT NOT NULL REFERENCES people (id) ON DELETE CASCADE,
+  name TEXT NOT NULL,
+  is_token INTEGER NOT NULL,
+  reads_only INTEGER NOT NULL,
+  parent TEXT REFERENCES credentials (id) ON DELETE CASCADE,
+  created INTEGER NOT NULL,
+  expires INTEGER NOT NULL,
+  secret_hash TEXT NOT NULL UNIQUE);
+CREATE INDEX credentials_by_person ON credentials (person);
+CREATE INDEX credentials_by_parent ON credentials (parent);
+)";
+
+std::vector<Credential> valid_where(Transaction& db, WallTime now, const std::string& column, SqlValue value) {
+  const auto sql = "SELECT id, person, name, is_token, reads_only, parent, created, expires FROM credentials WHERE " +
+                   column + " = ? AND expires > ? ORDER BY rowid DESC LIMIT 1000";
+  std::vector<Credential> found;
+  for (const auto& row : db.rows(sql, {value, now})) {
+    found.push_back({row.text(0), row.text(1), row.text(2), row.integer(3) != 0, row.integer(4) != 0, row.text(5),
+                     row.time(6), row.time(7), ""});
+  }
+  return found;
+}
+
+Status make_room(Transaction& db, const Credential& made) {
+  db.run("DELETE FROM credentials WHERE person = ? AND expires <= ?", {made.person, made.created});
+  if (made.is_token) {
+    const auto count = db.number("SELECT count(*) FROM credentials WHERE person = ? AND is_token", {made.person});
+    return count < credentials_max ? success() : refusal({ReasonCode::tokens_limit, {{"most", credentials_max}}});
+  }
+  db.run(
+      "DELETE FROM credentials WHERE id IN (SELECT id FROM credentials WHERE person = ? AND NOT is_token "
+      "AND ifnull(parent, '') = ? ORDER BY rowid DESC LIMIT -1 OFFSET ?)",
+      {made.person, made.parent, credentials_max - 1});
+  return success();
+}
+
+}  // namespace
+
+Result<std::unique_ptr<Credentials>> Credentials::open(PlatformStore& store, std::function<WallTime()> clock) {
+  if (auto migrated = store.migrate("sign_in", {schema}); !migrated) return migrated.error();
+  return std::unique_ptr<Credentials>(new Credentials(store, std::move(clock)));
+}
+
+bool Credentials::is_secret(std::string_view text) {
+  return text.starts_with(token_prefix) || text.starts_with(sign_in_prefix);
+}
+
+WallTime Credentials::after(Duration life) const {
+  return {clock_().unix_ms + life / std::chrono::milliseconds(1)};
+}
+
+Result<Credential> Credentials::add(Transaction& db, Credential made) {
+  made.id = to_hex(random_key<BidId>()).substr(0, id_size);
+  made.secret = std::string(made.is_token ? token_prefix : sign_in_prefix) + made.id + '_' + random_token();
+  made.created = clock_();
+  if (auto room = make_room(db, made); !room) return room.error();
+  db.run("INSERT INTO credentials VALUES (?, ?, ?, ?, ?, nullif(?, ''), ?, ?, ?)",
+         {made.id, made.person, made.name, made.is_token, made.reads_only, made.parent, made.created, made.expires,
+          to_hex(content_hash(made.secret))});
+  return made;
+}
+
+// A sign-in with the maker's rights and expiry, not stored yet.
+Result<Credential> Credentials::child_of(Transaction& db, const std::string& maker_id, const std::string& name) const {
+  const auto makers = valid_where(db, clock_(), "id", maker_id);
+  if (makers.empty()) return refusal(ReasonCode::sign_in_over);
+  const auto& maker = makers.front();
+  return Credential{.person = maker.person,
+                    .name = name,
+                    .reads_only = maker.reads_only,
+                    .parent = maker.is_token ? maker.id : maker.parent,
+                    .expires = maker.expires};
+}
+
+Result<Credential> Credentials::sign_in(const std::string& person, const std::string& name, Duration life) {
+  const Credential wanted{.person = person, .name = name, .expires = after(life)};
+  return store_.transact([&](Transaction& db) { return add(db, wanted); });
+}
+
+Result<Credential> Credentials::sign_in_with(const std::string& maker_id, const std::string& name) {
+  return store_.transact([&](Transaction& db) {
+    const auto child = child_of(db, maker_id, name);
+    return child ? add(db, *child) : child;
+  });
+}
+
+Result<Credential> Credentials::make_token(const std::string& maker_id, const std::string& name, bool reads_only,
+                                           std::optional<Duration> life) {
+  return store_.transact([&](Transaction& db) -> Result<Credential> {
+    auto token = child_of(db, maker_id, name);
+    if (!token) return token;
+    const auto wanted = after(life.value_or(token_life_usual));
+    const bool outlives = !token->parent.empty() && wanted > token->expires;
+    if (outlives && life) return refusal({ReasonCode::token_outlives_maker, {{"at", format_utc(token->expires)}}});
+    if (!outlives) token->expires = wanted;
+    token->is_token = true;
+    token->reads_only = token->reads_only || reads_only;
+    return add(db, *token);
+  });
+}
+
+Status Credentials::may_renew(const std::string& id) const {
+  const auto child = store_.transact([&](Transaction& db) { return child_of(db, id, ""); });
+  if (!child) return child.error();
+  return child->parent.empty() ? success()
+                               : refusal({ReasonCode::token_outlives_maker, {{"at", format_utc(child->expires)}}});
+}
+
+Result<Credential> Credentials::find(std::string_view secret) const {
+  return store_.transact([&](Transaction& db) -> Result<Credential> {
+    const auto found = valid_where(db, clock_(), "secret_hash", to_hex(content_hash(secret)));
+    if (!found.empty()) return found.front();
+    return refusal(secret.starts_with(token_prefix) ? ReasonCode::own_token_over : ReasonCode::sign_in_over);
+  });
+}
+
+Result<std::vector<Credential>> Credentials::list(const std::string& person) const {
+  return store_.transact([&](Transaction& db) {
+    const auto now = clock_();
+    return Result(person.empty() ? valid_where(db, now, "is_token", 1) : valid_where(db, now, "person", person));
+  });
+}
+
+Status Credentials::revoke(const std::string& person, const std::string& id) {
+  return store_.transact([&](Transaction& db) -> Status {
+    if (db.run("DELETE FROM credentials WHERE id = ? AND ? IN ('', person)", {id, person}) > 0) return success();
+    return not_found({ReasonCode::token_not_found, {{"token", id}}});
+  });
+}
+
+Status Credentials::sign_out(const std::string& id) {
+  return store_.transact([&](Transaction& db) {
+    db.run("DELETE FROM credentials WHERE id = ? AND NOT is_token", {id});
+    return success();
+  });
+}
+
+}  // namespace hansa::platform

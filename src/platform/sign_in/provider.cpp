@@ -1,0 +1,91 @@
+#include "src/platform/sign_in/provider.hpp"
+
+#include <poll.h>
+#include <spawn.h>
+#include <sys/socket.h>
+#include <sys/wait.h>
+
+#include <csignal>
+#include <cstring>
+#include <nlohmann/json.hpp>
+
+#include "hansa/types/reason.hpp"
+#include "src/os/fd.hpp"
+#include "src/os/helper_path.hpp"
+
+namespace hansa::platform {
+namespace {
+
+constexpr auto step_time_max = std::chrono::seconds(15);  // the page waits for 20
+
+Error helper_failure(const std::string& why) {
+  return internal_error("hansa-oidc, which belongs in the folder of hansad, failed: " + why);
+}
+
+// The socket becomes its standard input and output.
+Result<pid_t> start_helper(const Fd& socket) {
+  auto program = helper_path("hansa-oidc");
+  char* words[] = {program.data(), nullptr};
+  posix_spawn_file_actions_t files;
+  ::posix_spawn_file_actions_init(&files);
+  ::posix_spawn_file_actions_adddup2(&files, socket.get(), 0);
+  ::posix_spawn_file_actions_adddup2(&files, socket.get(), 1);
+  ::posix_spawn_file_actions_addclosefrom_np(&files, 3);
+  pid_t pid = 0;
+  const int error = ::posix_spawn(&pid, program.c_str(), &files, nullptr, words, environ);
+  ::posix_spawn_file_actions_destroy(&files);
+  if (error != 0) return helper_failure(std::strerror(error));
+  return pid;
+}
+
+Provider::Answer parse_answer(const std::string& text) {
+  auto answer = nlohmann::json::parse(text, nullptr, false);
+  if (!answer.is_object()) return helper_failure("it gave no answer; see the daemon's log");
+  const auto problem = answer.value("problem", "");
+  const auto why = answer.value("why", "");
+  if (problem == "silent") return unreachable({ReasonCode::provider_silent, {{"why", why}}});
+  if (problem == "declined") return refusal(ReasonCode::sign_in_declined);
+  if (!problem.empty()) return refusal({ReasonCode::provider_failed, {{"why", why}}});
+  return answer;
+}
+
+}  // namespace
+
+Provider::Answer Provider::read_answer(int socket, Deadline deadline) const {
+  constexpr int period_ms = 100;
+  std::string text;
+  while (!stopping_ && std::chrono::steady_clock::now() < deadline) {
+    pollfd wait{socket, POLLIN, 0};
+    if (::poll(&wait, 1, period_ms) <= 0) continue;
+    char piece[4'096];
+    const auto count = ::read(socket, piece, sizeof piece);
+    if (count <= 0) return parse_answer(text);
+    text.append(piece, static_cast<std::size_t>(count));
+  }
+  return unreachable({ReasonCode::provider_silent, {{"why", "timeout"}}});
+}
+
+Provider::Answer Provider::run(const Fields& fields, Deadline deadline) const {
+  int ends[2];
+  if (::socketpair(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0, ends) != 0) return helper_failure(std::strerror(errno));
+  const Fd ours(ends[0]);
+  const auto pid = start_helper(Fd(ends[1]));
+  if (!pid) return pid.error();
+  // A few kB, which the socket's buffer takes.
+  write_all(ours.get(), nlohmann::json(fields).dump(-1, ' ', false, nlohmann::json::error_handler_t::replace));
+  ::shutdown(ours.get(), SHUT_WR);
+  auto answer = read_answer(ours.get(), deadline);
+  ::kill(*pid, SIGKILL);
+  ::waitpid(*pid, nullptr, 0);
+  return answer;
+}
+
+void Provider::ask(const std::string& step, Fields fields, const std::function<void(const Answer&)>& done) {
+  for (const auto& [name, value] : client_) fields[name] = value;
+  fields["step"] = step;
+  const auto deadline = std::chrono::steady_clock::now() + step_time_max;
+  if (!workers_.post({step}, [this, fields, done, deadline] { done(run(fields, deadline)); }))
+    done(overloaded({ReasonCode::too_many_at_once, {{"what", "sign-ins"}}}));
+}
+
+}  // namespace hansa::platform

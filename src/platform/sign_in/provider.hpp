@@ -1,0 +1,44 @@
+// Provider: the platform's identity provider, asked through the program hansa-oidc (src/oidc/flows.hpp).
+//
+// Each step of a sign-in is one run of that program. So the daemon loads no library for it, parses nothing that the
+// provider sends, and keeps nothing for visitors who have not signed in.
+#pragma once
+
+#include <atomic>
+#include <chrono>
+#include <functional>
+#include <map>
+#include <nlohmann/json_fwd.hpp>
+#include <string>
+
+#include "hansa/types/result.hpp"
+#include "src/os/fair_workers.hpp"
+
+namespace hansa::platform {
+
+class Provider {
+ public:
+  using Fields = std::map<std::string, std::string>;
+  using Answer = Result<nlohmann::json>;
+
+  // `client` goes with each step: issuer, client_id, client_secret, ca_file.
+  Provider(std::string title, Fields client) : title_(std::move(title)), client_(std::move(client)) {}
+  // Ends the steps that run, and drops those that wait.
+  ~Provider() { stopping_ = true; }
+
+  const std::string& title() const { return title_; }
+  // Any thread; never blocks. Calls `done` within 15 s, usually on another thread.
+  void ask(const std::string& step, Fields fields, const std::function<void(const Answer&)>& done);
+
+ private:
+  using Deadline = std::chrono::steady_clock::time_point;
+  Answer run(const Fields& fields, Deadline deadline) const;
+  Answer read_answer(int socket, Deadline deadline) const;
+
+  const std::string title_;
+  const Fields client_;
+  std::atomic<bool> stopping_ = false;
+  FairWorkers workers_{{.total = 6, .per_user = 3}, 64};  // by step: a flood of one kind leaves room for the others
+};
+
+}  // namespace hansa::platform

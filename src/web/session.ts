@@ -1,0 +1,76 @@
+// Beginning and ending the session, which all tabs share.
+import { post, type Problem, report, request } from "./api";
+import { forgetDrafts } from "./draft";
+import { adoptToken, setToken, state, tell, tokenKey } from "./state";
+import { t } from "./text";
+
+interface Flow {
+  url: string;
+  state: string;
+  verifier: string;
+}
+
+// Also below a path of a proxy. The provider sends people back to it.
+export const pageAddress = () => location.origin + location.pathname;
+
+// What the person's list of sign-ins calls this one.
+function device(): string {
+  const first = (...names: string[]) => names.find((name) => navigator.userAgent.includes(name));
+  const browser = first("Firefox", "Edg", "Chrome", "Safari")?.replace("Edg", "Edge");
+  return [browser, first("Android", "iPhone", "iPad", "Windows", "Mac", "Linux")].filter(Boolean).join(", ");
+}
+
+export async function beginSession(path: string, body: object, headers = {}): Promise<void> {
+  const { token } = await post<{ token: string }>(path, { ...body, device: device() }, headers);
+  localStorage.removeItem("signed out");
+  setToken(token);
+}
+
+// With a token, or a one-time code.
+export function signInWith(secret: string): Promise<void> {
+  return beginSession("sessions", {}, { Authorization: `Bearer ${secret.replace(/[^!-~]/g, "")}` }).catch(report);
+}
+
+// After signing out the provider asks again, so that the next person at this computer can't sign in as the last.
+export async function goToProvider(): Promise<void> {
+  const flow = await post<Flow>("sign-in/code", { redirect_uri: pageAddress() });
+  sessionStorage.setItem("sign-in", JSON.stringify({ ...flow, back: location.hash }));
+  location.assign(flow.url + (localStorage.getItem("signed out") ? "&prompt=login" : ""));
+}
+
+async function returnFromProvider(answer: URLSearchParams): Promise<void> {
+  const flow: (Flow & { back: string }) | null = JSON.parse(sessionStorage.getItem("sign-in") ?? "null");
+  sessionStorage.removeItem("sign-in");
+  history.replaceState(null, "", pageAddress() + (flow?.back ?? "#/sign-in"));
+  if (flow?.state !== answer.get("state")) return tell(t("foreignSignIn"));
+  const error = answer.get("error");
+  if (error) return tell(error === "access_denied" ? t("signInDenied") : t("providerRefuses", error));
+  const body = { code: answer.get("code"), verifier: flow.verifier, redirect_uri: pageAddress() };
+  await beginSession("sign-in/code/finish", body).catch(report);
+}
+
+// Signs in with what the address holds, and takes that out of the history.
+export async function takeCode(): Promise<void> {
+  const query = new URLSearchParams(location.search);
+  if (query.has("state")) return returnFromProvider(query);
+  const code = location.hash.match(/^#code=(\w+)/)?.[1];
+  if (!code) return;
+  history.replaceState(null, "", "#/");
+  await signInWith(code);
+}
+
+export function signOut(): void {
+  request("sessions/current", { method: "DELETE", keepalive: true }).catch(
+    (error: Problem) => error.status === 401 || tell(t("signOutUnheard")),
+  );
+  localStorage.setItem("signed out", "yes");
+  forgetDrafts();
+  setToken(null);
+}
+
+addEventListener("storage", () => {
+  const token = localStorage.getItem(tokenKey);
+  if (token === state.token) return;
+  if (!token && localStorage.getItem("signed out")) forgetDrafts();
+  adoptToken(token);
+});
