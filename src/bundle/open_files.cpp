@@ -25,7 +25,14 @@ Writing writing_by(const std::filesystem::path& info_file) {
   return (flags & O_APPEND) != 0 ? Writing::at_end : Writing::anywhere;
 }
 
-// AT_STATX_DONT_SYNC: another user's file system may hang.
+// AT_STATX_DONT_SYNC: another user's file system may hang. Before Linux 4.11 the C library refuses the flag.
+bool look_at_open_file(int folder, const std::string& number, struct statx& file) {
+  const auto look = [&](int flags) {
+    return ::statx(folder, number.c_str(), flags, STATX_TYPE | STATX_INO, &file) == 0;
+  };
+  return look(AT_STATX_DONT_SYNC) || (errno == EINVAL && look(0));
+}
+
 void add_open_files(const std::filesystem::path& process, OpenFiles& open) {
   const auto files = open_folder(process / "fd");
   if (!files) return;
@@ -33,8 +40,7 @@ void add_open_files(const std::filesystem::path& process, OpenFiles& open) {
     struct stat link {};
     struct statx file {};
     if (::fstatat(files->get(), number.c_str(), &link, AT_SYMLINK_NOFOLLOW) != 0 || (link.st_mode & S_IWUSR) == 0 ||
-        ::statx(files->get(), number.c_str(), AT_STATX_DONT_SYNC, STATX_TYPE | STATX_INO, &file) != 0 ||
-        !S_ISREG(file.stx_mode))
+        !look_at_open_file(files->get(), number, file) || !S_ISREG(file.stx_mode))
       continue;
     auto& writing = open[{makedev(file.stx_dev_major, file.stx_dev_minor), file.stx_ino}];
     writing = std::max(writing, writing_by(process / "fdinfo" / number));

@@ -81,18 +81,18 @@ HelperProcess::HelperProcess(const std::string& program, std::vector<std::string
 HelperProcess::~HelperProcess() {
   if (pid_ == 0) return;
   ::kill(pid_, SIGKILL);
-  const Fd process = open_process(pid_);
+  const ProcessHandle process(pid_);
   const auto reap = [pid = pid_, share = share_] { ::waitpid(pid, nullptr, 0); };
-  const bool has_ended = Channel{.socket = process.get(), .patience = std::chrono::seconds(1)}.wait_for(POLLIN);
+  const bool has_ended = Channel{.socket = process.end().get(), .patience = std::chrono::seconds(1)}.wait_for(POLLIN);
   has_ended ? reap() : std::thread(reap).detach();
 }
 
 bool HelperProcess::finish(std::chrono::seconds patience) {
   ::shutdown(socket(), SHUT_WR);
-  const Fd process = pid_ == 0 ? Fd() : open_process(pid_);
-  if (!Channel{.socket = process.get(), .patience = patience}.wait_for(POLLIN)) return false;
+  const ProcessHandle process(pid_);
+  if (!Channel{.socket = process.end().get(), .patience = patience}.wait_for(POLLIN)) return false;
   pid_ = 0;
-  return reap_process(process) == 0;
+  return process.reap() == 0;
 }
 
 }  // namespace hansa

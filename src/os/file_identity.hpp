@@ -23,7 +23,10 @@ inline constexpr std::uint32_t renumbering_file_systems[] = {0x65735546, 0x4d44,
 
 inline std::uint32_t file_system_of(int file) {
   struct statfs facts {};
-  return ::fstatfs(file, &facts) == 0 ? static_cast<std::uint32_t>(facts.f_type) : 0;
+  // Before Linux 3.12, fstatfs() refuses a descriptor of O_PATH.
+  const bool is_known =
+      ::fstatfs(file, &facts) == 0 || ::statfs(("/proc/self/fd/" + std::to_string(file)).c_str(), &facts) == 0;
+  return is_known ? static_cast<std::uint32_t>(facts.f_type) : 0;
 }
 
 // It holds the inode's generation. NFS has that, but no time of birth.

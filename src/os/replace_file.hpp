@@ -5,6 +5,7 @@
 
 #include <fcntl.h>
 #include <sys/stat.h>
+#include <sys/syscall.h>
 #include <unistd.h>
 
 #include <atomic>
@@ -54,10 +55,21 @@ bool write_draft(int fd, const ReplaceOptions& options, const Fill& fill) {
   return fill(fd) && (options.draft != Draft::reserved || end_here(fd)) && (!options.is_synced || ::fsync(fd) == 0);
 }
 
+// Before Linux 3.15 it takes three steps, after each of which `name` is a whole file. The C library hides ENOSYS.
+inline bool exchange_with_draft(int folder, const char* draft, const char* name) {
+  if (::syscall(SYS_renameat2, folder, draft, folder, name, RENAME_EXCHANGE) == 0) return true;
+  if (errno != ENOSYS) return false;
+  const auto kept = std::string(draft) + ".old";
+  const bool is_replaced =
+      ::linkat(folder, name, folder, kept.c_str(), 0) == 0 && ::renameat(folder, draft, folder, name) == 0;
+  if (!is_replaced || ::renameat(folder, kept.c_str(), folder, draft) != 0) ::unlinkat(folder, kept.c_str(), 0);
+  return is_replaced;
+}
+
 // The replaced version of a reserved file is the next draft, if it can be written.
 inline bool rename_draft(int folder, const char* draft, const char* name, const ReplaceOptions& options) {
   const bool keeps_room = options.draft == Draft::reserved && (options.mode & S_IWUSR) != 0;
-  if (keeps_room && ::renameat2(folder, draft, folder, name, RENAME_EXCHANGE) == 0) return true;
+  if (keeps_room && exchange_with_draft(folder, draft, name)) return true;
   return ::renameat(folder, draft, folder, name) == 0;
 }
 

@@ -7,6 +7,7 @@
 #include <algorithm>
 
 #include "protocol/admission/documents.hpp"
+#include "src/os/file_identity.hpp"
 #include "src/store/folder_lock.hpp"
 #include "src/store/journal_file.hpp"
 #include "src/store/sqlite.hpp"
@@ -15,13 +16,24 @@ namespace hansa {
 
 namespace fs = std::filesystem;
 
-// "INODE SECONDS.NANOSECONDS"; a filesystem that does not know when a file was made leaves the time out.
+// A copy often gets the inode of the journal that was just removed, but not its generation. Only local disks keep a
+// file's handle for good.
+static std::string generation_of(const fs::path& path) {
+  const Fd file(::open(path.c_str(), O_PATH | O_CLOEXEC));  // closing any other kind would drop SQLite's locks
+  const auto type = file_system_of(file.get());
+  const bool is_local = type == EXT4_SUPER_MAGIC || type == XFS_SUPER_MAGIC;
+  const auto handle = is_local ? file_handle_text(file.get()) : "";
+  return handle.empty() ? "" : "h" + handle;
+}
+
+// "INODE SECONDS.NANOSECONDS". Where it is not known when a file was made, as before Linux 4.11: "INODE hHANDLE", or
+// "INODE ".
 std::string place_of_journal(const fs::path& state_folder) {
   struct statx file {};
   const auto path = state_folder / "journal.db";
   if (::statx(AT_FDCWD, path.c_str(), 0, STATX_INO | STATX_BTIME, &file) != 0) return "";
   const auto place = std::to_string(file.stx_ino) + " ";
-  if ((file.stx_mask & STATX_BTIME) == 0) return place;
+  if ((file.stx_mask & STATX_BTIME) == 0) return place + generation_of(path);
   return place + std::to_string(file.stx_btime.tv_sec) + "." + std::to_string(file.stx_btime.tv_nsec);
 }
 
@@ -32,6 +44,7 @@ bool is_copied(std::string_view recorded, std::string_view now) {
   const auto inode = [&](std::string_view place) { return place.substr(0, space(place)); };
   const auto made = [&](std::string_view place) { return place.substr(space(place) + 1); };
   if (inode(recorded) != inode(now)) return true;
+  if (made(recorded).starts_with('h') != made(now).starts_with('h')) return false;  // under another kernel
   return !made(recorded).empty() && !made(now).empty() && made(recorded) != made(now);
 }
 

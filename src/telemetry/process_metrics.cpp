@@ -17,6 +17,13 @@ double kilobytes_in(const char* file, const std::string& name) {
   return 0;
 }
 
+// The kernel estimates it since Linux 3.14.
+double available_memory() {
+  const auto of = [](const char* name) { return kilobytes_in("/proc/meminfo", name); };
+  const auto estimate = of("MemAvailable");
+  return estimate > 0 ? estimate : of("MemFree") + of("Active(file)") + of("Inactive(file)") + of("SReclaimable");
+}
+
 double disk_size(const std::string& folder) {
   struct statvfs space {};
   if (statvfs(folder.c_str(), &space) != 0) return 0;
@@ -31,7 +38,7 @@ void watch_machine(Metrics& metrics, const std::string& state_folder, std::uint6
   metrics.read_gauge("hansa_machine_memory_bytes", "Memory of the daemon's machine.",
                      [] { return kilobytes_in("/proc/meminfo", "MemTotal"); });
   metrics.read_gauge("hansa_machine_memory_available_bytes", "Memory of that machine that programs can still get.",
-                     [] { return kilobytes_in("/proc/meminfo", "MemAvailable"); });
+                     available_memory);
   metrics.read_gauge("hansa_disk_size_bytes", "Size of the disk of the state folder.",
                      [state_folder] { return disk_size(state_folder); });
   metrics.read_gauge("hansa_disk_free_min_bytes", "Free space below which the site takes in no new work.",

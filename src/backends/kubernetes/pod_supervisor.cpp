@@ -3,6 +3,7 @@
 
 #include <sys/timerfd.h>
 
+#include "src/backends/shared/boot_timer.hpp"
 #include "src/backends/shared/run_signs.hpp"
 #include "src/backends/shared/sign_of_life.hpp"
 #include "src/backends/shared/start_claim.hpp"
@@ -12,7 +13,7 @@ namespace hansa::kubernetes {
 PodSupervisor::PodSupervisor(BackendSettings settings, BackendAbilities abilities, RunFolders folders, Cluster cluster)
     : ShimBackend(std::move(settings), std::move(abilities), Account{.name = "nobody"}, std::move(folders)),
       cluster_(std::move(cluster)),
-      timer_(::timerfd_create(CLOCK_BOOTTIME, TFD_CLOEXEC | TFD_NONBLOCK)) {
+      timer_(make_boot_timer()) {
   take_up_granted_runs();
   ClusterView::Listener listener{
       .on_pods =

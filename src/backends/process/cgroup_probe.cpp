@@ -145,8 +145,8 @@ CgroupSlice Cgroups::probe_scopes(const std::string& mount, const std::string& m
   } else {
     why_not_ = "systemd creates no scopes for hansad: " + entered.error().text;
   }
-  kill_process(wrapper->handle);
-  reap_process(wrapper->handle);
+  wrapper->handle.signal(SIGKILL);
+  wrapper->handle.reap();
   return slice;
 }
 

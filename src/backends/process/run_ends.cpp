@@ -60,7 +60,7 @@ void RunSupervisor::settle(const RunKey& run, int exit_code) {
 void RunSupervisor::ask_to_stop(const RunKey& run, StopRequest request) {
   auto& live = live_.at(run);
   live.stop = request;
-  ask_wrapper_to_stop(live.wrapper, request);
+  live.wrapper.signal(stop_signal, static_cast<int>(request));
 }
 
 void RunSupervisor::on(const StopRun& command) {

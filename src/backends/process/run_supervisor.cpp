@@ -38,7 +38,7 @@ Status RunSupervisor::signal(const RunKey& run, const RunSignal& signal) {
   const auto sight = see_run(control_of(run).get());
   if (sight.standing != Standing::running) return does_not_run();
   auto left = leave_signal(run, signal);
-  if (left) signal_process(sight.wrapper, wake_signal);
+  if (left) sight.wrapper.signal(wake_signal);
   return left;
 }
 
@@ -46,7 +46,7 @@ void RunSupervisor::keep(const RunKey& run, LiveRun live) {
   live.token = next_token_;
   next_token_ += 2;
   by_token_[live.token] = run;
-  loop_.watch(live.wrapper, live.token);
+  loop_.watch(live.wrapper.end(), live.token);
   if (live.notify.valid()) loop_.watch(live.notify, live.token + 1);
   live_.insert_or_assign(run, std::move(live));
 }
@@ -87,7 +87,7 @@ void RunSupervisor::on_notify(const RunKey& run, LiveRun& live) {
 void RunSupervisor::on_wrapper_end(const RunKey& run) {
   auto& live = live_.at(run);
   if (live.notify.valid()) on_notify(run, live);
-  const int exit_code = reap_process(live.wrapper);
+  const int exit_code = live.wrapper.reap();
   const auto stop = live.stop;
   const bool forget = live.forget;
   by_token_.erase(live.token);

@@ -40,7 +40,7 @@ class RunSupervisor final : public ShimBackend {
   // A wrapper that is alive, ours or an earlier daemon's.
   struct LiveRun {
     std::uint64_t token = 0;
-    Fd wrapper;
+    ProcessHandle wrapper;
     Fd notify;  // valid until it has said that the job runs
     bool told_started = false;
     WallTime started;

@@ -1,7 +1,6 @@
 #include "src/backends/shared/run_files.hpp"
 
 #include <fcntl.h>
-#include <sys/random.h>
 #include <sys/stat.h>
 #include <time.h>
 #include <unistd.h>
@@ -10,6 +9,7 @@
 #include <cerrno>
 #include <charconv>
 #include <cstdio>
+#include <cstdlib>
 
 #include "src/os/replace_file.hpp"
 
@@ -57,7 +57,7 @@ bool reserve_file_at(int folder, const char* name, std::size_t bytes) {
 
 std::string random_name() {
   std::uint64_t bits[2] = {};
-  if (::getrandom(bits, sizeof bits, 0) != sizeof bits) std::abort();
+  ::arc4random_buf(bits, sizeof bits);  // reads /dev/urandom where getrandom() is missing
   return std::to_string(bits[0]) + "-" + std::to_string(bits[1]);
 }
 

@@ -29,7 +29,7 @@ RunSight see_run(int control_folder) {
     return sight;
   }
   if (see_status(control_folder, sight)) return sight;
-  sight.wrapper = open_process(claim->wrapper);
+  sight.wrapper = ProcessHandle(claim->wrapper);
   if (sight.wrapper.valid()) {
     sight.standing = Standing::running;
     return sight;

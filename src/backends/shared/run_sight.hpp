@@ -5,6 +5,7 @@
 #include <optional>
 
 #include "hansa/ports/backend.hpp"
+#include "src/backends/shared/process_handle.hpp"
 #include "src/backends/shared/run_files.hpp"
 #include "src/backends/shared/run_spec.hpp"
 #include "src/backends/shared/start_claim.hpp"
@@ -22,9 +23,9 @@ enum class Standing {
 
 struct RunSight {
   Standing standing = Standing::untouched;
-  Claim claim;       // unless untouched
-  RunStatus status;  // when never_ran or ended
-  Fd wrapper;        // when running
+  Claim claim;            // unless untouched
+  RunStatus status;       // when never_ran or ended
+  ProcessHandle wrapper;  // when running
 };
 
 RunSight see_run(int control_folder);

@@ -54,9 +54,9 @@ std::optional<ProcessFacts> process_facts(pid_t pid) {
   if (name_end == whole.npos) return std::nullopt;
   ProcessFacts facts;
   const auto fields = std::sscanf(text.data() + name_end + 1,
-                                  " %c %d %*d %d %*d %*d %*u %*u %*u %*u %*u %*u %*u %*d %*d %*d %*d %*d %*d %" SCNu64,
-                                  &facts.state, &facts.parent, &facts.session, &facts.start_ticks);
-  if (fields != 4) return std::nullopt;
+                                  " %c %d %*d %d %*d %*d %*u %*u %*u %*u %*u %*u %*u %*d %*d %*d %*d %d %*d %" SCNu64,
+                                  &facts.state, &facts.parent, &facts.session, &facts.threads, &facts.start_ticks);
+  if (fields != 5) return std::nullopt;
   return facts;
 }
 

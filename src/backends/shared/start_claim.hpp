@@ -37,6 +37,7 @@ struct ProcessFacts {
   char state = 0;
   pid_t parent = 0;
   pid_t session = 0;
+  int threads = 0;
   std::uint64_t start_ticks = 0;
 };
 std::optional<ProcessFacts> process_facts(pid_t pid);

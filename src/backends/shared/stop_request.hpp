@@ -1,4 +1,4 @@
-// How the daemon asks a wrapper to end its run: SIGUSR1 with one of these as its value, through the wrapper's pidfd.
+// How the daemon asks a wrapper to end its run: SIGUSR1 with one of these as its value.
 // The wrapper is born with all signals blocked, so that a request waits until it is ready for it.
 #pragma once
 

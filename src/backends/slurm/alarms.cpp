@@ -1,15 +1,15 @@
 #include "src/backends/slurm/alarms.hpp"
 
-#include <sys/timerfd.h>
 #include <unistd.h>
 
 #include <algorithm>
 
+#include "src/backends/shared/boot_timer.hpp"
 #include "src/backends/shared/run_files.hpp"
 
 namespace hansa {
 
-Alarms::Alarms(EventLoop& loop) : timer_(::timerfd_create(CLOCK_BOOTTIME, TFD_CLOEXEC | TFD_NONBLOCK)) {
+Alarms::Alarms(EventLoop& loop) : timer_(make_boot_timer()) {
   loop.watch(timer_, token);
 }
 
@@ -19,12 +19,7 @@ void Alarms::after(Duration delay, Task task) {
 }
 
 void Alarms::arm() {
-  itimerspec when{};
-  if (!tasks_.empty()) {
-    const auto at = std::max<std::int64_t>(1, tasks_.begin()->first);
-    when.it_value = {.tv_sec = at / 1'000'000, .tv_nsec = at % 1'000'000 * 1'000};
-  }
-  ::timerfd_settime(timer_.get(), TFD_TIMER_ABSTIME, &when, nullptr);
+  set_boot_timer(timer_, tasks_.empty() ? std::nullopt : std::optional(tasks_.begin()->first));
 }
 
 void Alarms::on_ready() {

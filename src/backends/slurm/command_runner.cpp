@@ -108,7 +108,7 @@ void CommandRunner::start(Command command, Done done) {
   Running running;
   int error = EMFILE;
   if (make_pipe(in) && make_pipe(out) && make_pipe(err)) error = spawn(running.pid, command, in, out, err);
-  if (error == 0) running.process = open_process(running.pid);
+  if (error == 0) running.process = ProcessHandle(running.pid);
   if (error != 0 || !running.process.valid()) {
     if (error == 0) ::kill(running.pid, SIGKILL);
     // Not in this call: whoever asked does not expect its answer yet.
@@ -125,7 +125,7 @@ void CommandRunner::start(Command command, Done done) {
   running.err = std::move(err.read);
   for (const auto* stream : {&running.out, &running.err}) ::fcntl(stream->get(), F_SETFL, O_NONBLOCK);
   running.done = std::move(done);
-  loop_.watch(running.process, number * 4);
+  loop_.watch(running.process.end(), number * 4);
   loop_.watch(running.out, number * 4 + 1);
   loop_.watch(running.err, number * 4 + 2);
   running_.emplace(number, std::move(running));
@@ -137,7 +137,7 @@ void CommandRunner::end(std::uint64_t number) {
   if (found == running_.end()) return;
   found->second.result.timed_out = true;
   ::kill(-found->second.pid, SIGKILL);  // its session; it is not reaped yet, so the number is still its own
-  kill_process(found->second.process);
+  found->second.process.signal(SIGKILL);
 }
 
 bool CommandRunner::on_ready(std::uint64_t token) {
@@ -159,14 +159,14 @@ bool CommandRunner::on_ready(std::uint64_t token) {
 
 void CommandRunner::finish(std::uint64_t number) {
   auto running = std::move(running_.extract(number).mapped());
-  loop_.unwatch(running.process);
+  loop_.unwatch(running.process.end());
   for (const auto& [stream, text] :
        {std::pair{&running.out, &running.result.out}, {&running.err, &running.result.err}}) {
     if (!stream->valid()) continue;
     take(*stream, *text);
     loop_.unwatch(*stream);
   }
-  running.result.code = reap_process(running.process);
+  running.result.code = running.process.reap();
   while (!waiting_.empty() && running_.size() < at_once_max) {
     auto [command, done] = std::move(waiting_.front());
     waiting_.pop_front();

@@ -13,6 +13,7 @@
 #include <vector>
 
 #include "hansa/types/time.hpp"
+#include "src/backends/shared/process_handle.hpp"
 #include "src/backends/slurm/alarms.hpp"
 #include "src/os/event_loop.hpp"
 
@@ -51,7 +52,8 @@ class CommandRunner {
  private:
   static constexpr std::size_t at_once_max = 4;
   struct Running {
-    Fd process, out, err;
+    ProcessHandle process;
+    Fd out, err;
     int pid = 0;
     CommandResult result;
     Done done;

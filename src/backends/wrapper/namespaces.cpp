@@ -56,9 +56,10 @@ pid_t fork_with(int flags) {
   return static_cast<pid_t>(::syscall(SYS_clone, long{flags | SIGCHLD}, nullptr, nullptr, nullptr, nullptr));
 }
 
+// A kernel without the file `setgroups` (before 3.19) takes the maps as they are.
 bool map_user(uid_t uid, gid_t gid) {
-  return write_kernel_file("/proc/self/setgroups", "deny") && map_to_itself("/proc/self/uid_map", uid) &&
-         map_to_itself("/proc/self/gid_map", gid);
+  return (write_kernel_file("/proc/self/setgroups", "deny") || errno == ENOENT) &&
+         map_to_itself("/proc/self/uid_map", uid) && map_to_itself("/proc/self/gid_map", gid);
 }
 
 std::optional<ReasonCode> enter_user_namespace() {
@@ -72,6 +73,8 @@ std::optional<ReasonCode> enter_user_namespace() {
 
 // Root has no user namespace of its own: there the limit would be the machine's.
 bool forbid_cgroup_namespaces() {
+  if (::access("/proc/self/ns/cgroup", F_OK) != 0 && ::access("/proc/self/ns/mnt", F_OK) == 0)
+    return true;  // before 4.6
   return ::geteuid() == 0 || write_kernel_file("/proc/sys/user/max_cgroup_namespaces", "0");
 }
 

@@ -3,7 +3,6 @@
 #include <poll.h>
 #include <sched.h>
 #include <signal.h>
-#include <sys/mman.h>
 #include <sys/mount.h>
 #include <sys/prctl.h>
 #include <sys/wait.h>
@@ -16,6 +15,7 @@
 #include "hansa/types/mount_path.hpp"
 #include "src/backends/shared/search_paths.hpp"
 #include "src/backends/wrapper/namespaces.hpp"
+#include "src/os/nameless_file.hpp"
 #include "src/os/unix_socket.hpp"
 #include "src/os/words.hpp"
 
@@ -121,7 +121,7 @@ std::string enter_container(const std::string& runtime, const std::vector<Bind>&
   if (!is_bubblewrap(runtime) && std::any_of(mounts.begin(), mounts.end(), renames_device))
     return "Apptainer shows a device only at its path on the host: change the CDI specification, or use bubblewrap";
   int ends[2];
-  const Fd output(::memfd_create("runtime", MFD_CLOEXEC));
+  const Fd output = make_nameless_file();
   if (!output.valid() || ::socketpair(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0, ends) != 0) return std::strerror(errno);
   const Fd line(ends[0]);
   const pid_t child = ::fork();

@@ -11,6 +11,7 @@
 #include <cstdio>
 #include <string>
 
+#include "src/backends/wrapper/remnants.hpp"
 #include "src/backends/wrapper/run_cgroups.hpp"
 
 namespace hansa {
@@ -36,6 +37,9 @@ static std::string children_of_this_process() {
 // A child's number can't be reused before it is reaped, and only this process reaps.
 static void kill_children() {
   const auto text = children_of_this_process();
+  if (text.empty()) {
+    for (const auto child : search_for_children()) ::kill(child, SIGKILL);
+  }
   const char* at = text.data();
   const char* const end = at + text.size();
   while (at < end) {

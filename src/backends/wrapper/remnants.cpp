@@ -2,7 +2,6 @@
 
 #include <dirent.h>
 #include <fcntl.h>
-#include <poll.h>
 #include <signal.h>
 #include <sys/syscall.h>
 #include <unistd.h>
@@ -75,11 +74,10 @@ bool belongs(pid_t pid, const RunMarks& marks, bool by_session) {
 // The handle is taken first and what it names judged afterwards, so that a reused number is not killed.
 bool kill_if_it_belongs(pid_t pid, const RunMarks& marks, bool by_session) {
   if (pid == ::getpid() || !belongs(pid, marks, by_session)) return false;
-  const auto handle = open_process(pid);
+  const ProcessHandle handle(pid);
   if (!handle.valid() || !belongs(pid, marks, by_session)) return false;
-  kill_process(handle);
-  pollfd wait{.fd = handle.get(), .events = POLLIN};
-  ::poll(&wait, 1, -1);
+  handle.signal(SIGKILL);
+  handle.await_end();
   return true;
 }
 
@@ -105,11 +103,17 @@ std::vector<pid_t> processes_of(const RunMarks& marks) {
   return pids;
 }
 
+std::vector<pid_t> search_for_children() {
+  auto pids = all_processes();
+  std::erase_if(pids, [](pid_t pid) { return process_facts(pid).value_or(ProcessFacts{}).parent != ::getpid(); });
+  return pids;
+}
+
 void signal_some(const RunMarks& marks, int signal, const std::function<bool(pid_t)>& is_wanted) {
   const bool by_session = session_may_live(marks.wrapper);
   for (const auto pid : processes_of(marks)) {
-    const auto handle = open_process(pid);
-    if (handle.valid() && belongs(pid, marks, by_session) && is_wanted(pid)) signal_process(handle, signal);
+    const ProcessHandle handle(pid);
+    if (handle.valid() && belongs(pid, marks, by_session) && is_wanted(pid)) handle.signal(signal);
   }
 }
 

@@ -40,4 +40,7 @@ void signal_some(const RunMarks& marks, int signal, const std::function<bool(pid
 // Kills until nothing is found; returns how many it killed. Removes the cgroups.
 std::size_t kill_remnants(const RunMarks& marks);
 
+// By a look at every process, for kernels that list no children.
+std::vector<pid_t> search_for_children();
+
 }  // namespace hansa

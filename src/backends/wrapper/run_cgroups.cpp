@@ -63,13 +63,13 @@ bool enter_cgroups(const std::vector<std::string>& files) {
   return true;
 }
 
-// The number after `label` at the start of a line; 0 without one. The files of cgroups have no size.
-static std::int64_t cgroup_number(const std::string& path, const std::string& label = "") {
+// The number after `label` at the start of a line; `otherwise` without one. The files of cgroups have no size.
+static std::int64_t cgroup_number(const std::string& path, const std::string& label = "", std::int64_t otherwise = 0) {
   const Fd file(::open(path.c_str(), O_RDONLY | O_CLOEXEC));
   char text[512] = "\n";
   if (!file.valid() || ::read(file.get(), text + 1, sizeof text - 2) <= 0) return 0;
   const char* line = std::strstr(text, ("\n" + label).c_str());
-  return line == nullptr ? 0 : std::strtoll(line + 1 + label.size(), nullptr, 10);
+  return line == nullptr ? otherwise : std::strtoll(line + 1 + label.size(), nullptr, 10);
 }
 
 // v2 counts how often the group's own limit refused memory. v1 has only the peak, without and with swap.
@@ -82,9 +82,10 @@ static bool reached_own_limit(const CgroupPlan& plan) {
 }
 
 // "oom_kill" counts kills for any cause, also for the limit of a group above or of the machine.
-Reason why_killed_for_memory(const std::string& scope, const std::vector<CgroupPlan>& plans) {
+Reason why_killed_for_memory(const std::string& scope, const std::vector<CgroupPlan>& plans, bool was_killed) {
   for (const auto& plan : plans) {
-    if (plan.oom_file.empty() || cgroup_number(plan.folder + "/" + plan.oom_file, "oom_kill ") == 0) continue;
+    const auto kills = plan.oom_file.empty() ? 0 : cgroup_number(plan.folder + "/" + plan.oom_file, "oom_kill ", -1);
+    if (kills == 0 || (kills < 0 && !(was_killed && reached_own_limit(plan)))) continue;
     return reached_own_limit(plan) ? ReasonCode::out_of_memory : ReasonCode::memory_shortage;
   }
   // A job that asked for no memory has no limit of its own.

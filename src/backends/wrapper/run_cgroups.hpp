@@ -21,7 +21,8 @@ bool enter_cgroups(const std::vector<std::string>& process_files);
 std::vector<std::string> process_files(const std::vector<CgroupPlan>& plans);
 // Why the kernel killed a process of the run: for the run's own limit, or for a shortage outside. Empty: it killed
 // none.
-Reason why_killed_for_memory(const std::string& scope, const std::vector<CgroupPlan>& plans);
+// Before Linux 4.13 kills are not counted. Then it was for memory if the job `was_killed` and has reached its limit.
+Reason why_killed_for_memory(const std::string& scope, const std::vector<CgroupPlan>& plans, bool was_killed = false);
 void kill_cgroups(const std::vector<CgroupPlan>& plans);
 void remove_cgroups(const std::vector<CgroupPlan>& plans);
 

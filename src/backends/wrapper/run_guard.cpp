@@ -3,13 +3,13 @@
 #include <poll.h>
 #include <signal.h>
 #include <sys/signalfd.h>
-#include <sys/timerfd.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
 #include <algorithm>
 #include <array>
 
+#include "src/backends/shared/boot_timer.hpp"
 #include "src/backends/shared/sign_of_life.hpp"
 #include "src/backends/shared/start_claim.hpp"
 #include "src/backends/shared/stop_request.hpp"
@@ -33,7 +33,7 @@ RunGuard::RunGuard(int control_folder, const RunSpec& spec)
     : control_(control_folder), spec_(spec), boot_(read_boot_id()) {
   const auto signals = watched_signals();
   signals_ = Fd(::signalfd(-1, &signals, SFD_CLOEXEC | SFD_NONBLOCK));
-  timer_ = Fd(::timerfd_create(CLOCK_BOOTTIME, TFD_CLOEXEC));
+  timer_ = make_boot_timer();
   if (spec_.under_lease) read_lease();
 }
 
@@ -73,12 +73,7 @@ bool RunGuard::must_not_start(RunStatus& status) {
 }
 
 void RunGuard::arm(std::int64_t at) const {
-  itimerspec when{};
-  if (at != never) {
-    at = std::max<std::int64_t>(at, 1);
-    when.it_value = {.tv_sec = at / 1'000'000, .tv_nsec = at % 1'000'000 * 1'000};
-  }
-  ::timerfd_settime(timer_.get(), TFD_TIMER_ABSTIME, &when, nullptr);
+  set_boot_timer(timer_, at == never ? std::nullopt : std::optional(at));
 }
 
 std::int64_t RunGuard::next_deadline() const {

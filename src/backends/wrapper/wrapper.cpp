@@ -105,17 +105,17 @@ void read_usage(RunStatus& status) {
   status.memory_peak_kib = usage.ru_maxrss;
 }
 
-// Whatever the script then made of it, as with Slurm: a program that was killed leaves results that look whole.
-void read_memory_kills(const RunSpec& spec, RunStatus& status) {
-  const auto why = why_killed_for_memory(spec.scope, spec.cgroups);
-  if (why.empty()) return;
-  status.ending = RunEnding::out_of_memory;
-  status.reason = why;
-}
-
 // A shell whose command was killed may live to say so by its own exit code.
 bool is_deadly(const RunStatus& status, int signal) {
   return status.signal == signal || status.code == 128 + signal;
+}
+
+// Whatever the script then made of it, as with Slurm: a program that was killed leaves results that look whole.
+void read_memory_kills(const RunSpec& spec, RunStatus& status) {
+  const auto why = why_killed_for_memory(spec.scope, spec.cgroups, is_deadly(status, SIGKILL));
+  if (why.empty()) return;
+  status.ending = RunEnding::out_of_memory;
+  status.reason = why;
 }
 
 bool is_unsettled(const RunStatus& status) {

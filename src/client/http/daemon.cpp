@@ -1,7 +1,6 @@
 #include "src/client/http/daemon.hpp"
 
 #include <arpa/inet.h>
-#include <sys/random.h>
 #include <sys/socket.h>
 #include <sys/wait.h>
 #include <unistd.h>
@@ -9,6 +8,7 @@
 #include <algorithm>
 #include <cerrno>
 #include <charconv>
+#include <cstdlib>
 #include <cstring>
 #include <utility>
 
@@ -236,7 +236,7 @@ std::string escape(std::string_view text) {
 
 std::string random_key() {
   std::uint8_t bytes[16] = {};
-  if (getrandom(bytes, sizeof bytes, 0) != sizeof bytes) return {};
+  arc4random_buf(bytes, sizeof bytes);
   return to_hex(bytes, sizeof bytes);
 }
 

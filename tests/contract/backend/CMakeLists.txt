@@ -7,9 +7,10 @@ hansa_test(backend_contract_test
 target_compile_definitions(backend_contract_test PRIVATE HANSA_SHIM_PATH="$<TARGET_FILE:hansa-shim>")
 add_dependencies(backend_contract_test hansa-shim)
 
-# Integration tests use it too.
+# Integration tests use them too.
+add_executable(old_kernel ../../support/old_kernel.cpp)
 add_executable(without_namespaces without_namespaces.cpp)
-set_target_properties(without_namespaces PROPERTIES RUNTIME_OUTPUT_DIRECTORY ${CMAKE_BINARY_DIR}/tests)
+set_target_properties(old_kernel without_namespaces PROPERTIES RUNTIME_OUTPUT_DIRECTORY ${CMAKE_BINARY_DIR}/tests)
 
 # The same against a real Kubernetes. Pods need static programs, which the build with sanitizers lacks.
 if(NOT HANSA_SANITIZE)

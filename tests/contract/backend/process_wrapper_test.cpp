@@ -90,9 +90,9 @@ TEST_F(ProcessBackendTest, AWrapperKilledWhileTheDaemonIsDownIsFoundOut) {
   perform(local_start_of(run, {.script = std::string(leaves_others_behind) + "wait"}));
   const auto [escaped, same_group] = two_pids(first_line());
   site->down();
-  const auto wrapper = open_process(claim().wrapper);
-  kill_process(wrapper);
-  ASSERT_EQ(reap_process(wrapper), 128 + SIGKILL);
+  const ProcessHandle wrapper(claim().wrapper);
+  wrapper.signal(SIGKILL);
+  ASSERT_EQ(wrapper.reap(), 128 + SIGKILL);
   site->restart();
   const auto found = look();
   ASSERT_TRUE(found);
@@ -106,9 +106,9 @@ TEST_F(ProcessBackendTest, AKilledWrapperHasRunUntilItsLastSignOfLife) {
   perform(local_start_of(run, {.script = "sleep 1.5; echo alive; sleep 100"}));
   first_line();
   site->down();
-  const auto wrapper = open_process(claim().wrapper);
-  kill_process(wrapper);
-  reap_process(wrapper);
+  const ProcessHandle wrapper(claim().wrapper);
+  wrapper.signal(SIGKILL);
+  wrapper.reap();
   const std::chrono::milliseconds lived(wall_ms() - claim().made_at_ms);
   site->restart();
   const auto found = look();
@@ -174,7 +174,7 @@ TEST_F(ProcessBackendTest, AWaitingWrapperWhoseDaemonEndsClaimsNothing) {
   auto wrapper = start_wrapper(site->settings.shim_path, control(), true);
   ASSERT_TRUE(wrapper.ok());
   wrapper->notify.reset();
-  EXPECT_EQ(reap_process(wrapper->handle), wrapper_unusable);
+  EXPECT_EQ(wrapper->handle.reap(), wrapper_unusable);
   EXPECT_FALSE(read_claim(control_folder.get()));
 }
 
@@ -185,7 +185,7 @@ TEST_F(ProcessBackendTest, AWaitingWrapperThatGetsNoScopeEndsItsRunBeforeItStart
   auto wrapper = start_wrapper(site->settings.shim_path, control(), true);
   ASSERT_TRUE(wrapper.ok());
   release_wrapper(wrapper->notify, "systemd is busy");
-  EXPECT_EQ(reap_process(wrapper->handle), wrapper_done);
+  EXPECT_EQ(wrapper->handle.reap(), wrapper_done);
   const auto status = RunStatus::from_text(BackendSite::read(control() + "/status"));
   ASSERT_TRUE(status);
   EXPECT_EQ(status->ending, RunEnding::never_ran);

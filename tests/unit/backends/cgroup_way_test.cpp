@@ -117,6 +117,17 @@ TEST_F(MemoryKill, IsJudgedByThePeakWithCgroupV1) {
   EXPECT_EQ(cause("memory.oom_control"), ReasonCode::out_of_memory);
 }
 
+TEST_F(MemoryKill, IsAKillAtTheLimitWhereTheKernelCountsNone) {
+  const std::vector<CgroupPlan> plans{{.folder = folder.path().string(), .oom_file = "memory.oom_control"}};
+  write("memory.oom_control", "oom_kill_disable 0\nunder_oom 0\n");
+  write("memory.limit_in_bytes", "943718400\n");
+  write("memory.max_usage_in_bytes", "104857600\n");
+  EXPECT_EQ(why_killed_for_memory("", plans, true).code, ReasonCode::none);
+  write("memory.max_usage_in_bytes", "943718400\n");
+  EXPECT_EQ(why_killed_for_memory("", plans, false).code, ReasonCode::none);
+  EXPECT_EQ(why_killed_for_memory("", plans, true).code, ReasonCode::out_of_memory);
+}
+
 TEST_F(MemoryKill, OfAJobWithoutALimitIsAShortage) {
   write("memory.events", "oom 0\noom_kill 1\n");
   EXPECT_EQ(why_killed_for_memory(folder.path().string(), {}).code, ReasonCode::memory_shortage);

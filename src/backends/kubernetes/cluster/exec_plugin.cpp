@@ -75,17 +75,17 @@ int spawn_plugin(const ExecPlugin& plugin, int out, int err, pid_t& pid) {
 
 // Its exit code. An agent that it leaves behind may keep its streams open.
 Result<int> await_plugin(pid_t pid, PluginStream& out, PluginStream& err, const WaitLimit& limit) {
-  const Fd process = open_process(pid);
+  const ProcessHandle process(pid);
   while (true) {
     std::array<pollfd, 3> watched{
-        {{process.get(), POLLIN, 0}, {out.reader.get(), POLLIN, 0}, {err.reader.get(), POLLIN, 0}}};
+        {{process.end().get(), POLLIN, 0}, {out.reader.get(), POLLIN, 0}, {err.reader.get(), POLLIN, 0}}};
     const auto waited = limit.wait_for(watched);
     out.take();
     err.take();
-    if (watched[0].revents != 0) return reap_process(process);
+    if (watched[0].revents != 0) return process.reap();
     if (waited) continue;
     ::kill(-pid, SIGKILL);  // it is not reaped yet, so the number is still its own
-    reap_process(process);
+    process.reap();
     return waited.error();
   }
 }

@@ -131,8 +131,10 @@ class JobInit {
 
   void note_memory_kills() const {
     auto status = RunStatus::from_text(read_file_at(control_.get(), "status").value_or(""));
-    const auto why = why_killed_for_memory("", {{.folder = "/sys/fs/cgroup", .oom_file = "memory.events"},
-                                                {.folder = "/sys/fs/cgroup/memory", .oom_file = "memory.oom_control"}});
+    const auto why = why_killed_for_memory("",
+                                           {{.folder = "/sys/fs/cgroup", .oom_file = "memory.events"},
+                                            {.folder = "/sys/fs/cgroup/memory", .oom_file = "memory.oom_control"}},
+                                           status && status->code == 128 + SIGKILL);
     if (!status || status->ending != RunEnding::exited || why.empty()) return;
     status->ending = RunEnding::out_of_memory;
     status->reason = why;

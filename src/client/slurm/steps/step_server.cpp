@@ -4,7 +4,6 @@
 #include <poll.h>
 #include <signal.h>
 #include <sys/ioctl.h>
-#include <sys/mman.h>
 #include <sys/signalfd.h>
 #include <sys/wait.h>
 #include <termios.h>
@@ -16,13 +15,14 @@
 #include "src/client/slurm/steps/steps.hpp"
 #include "src/client/slurm/steps/task_group.hpp"
 #include "src/os/find_program.hpp"
+#include "src/os/nameless_file.hpp"
 #include "src/os/unix_socket.hpp"
 
 namespace hansa::client {
 namespace {
 
 bool send_words(int socket, const std::vector<std::string>& words) {
-  const Fd file(::memfd_create("words", MFD_CLOEXEC));
+  const Fd file = make_nameless_file();
   for (const auto& word : words) write_all(file.get(), {word.c_str(), word.size() + 1});
   return send_descriptor(socket, file.get());
 }
@@ -52,7 +52,12 @@ class StepTerminal {
   ~StepTerminal() { ::tcsetattr(0, TCSADRAIN, &before_); }
 
   int master() const { return master_.get(); }
-  Fd other_end() const { return Fd(::ioctl(master(), TIOCGPTPEER, O_RDWR | O_NOCTTY | O_CLOEXEC)); }
+  Fd other_end() const {
+    constexpr int flags = O_RDWR | O_NOCTTY | O_CLOEXEC;
+    Fd end(::ioctl(master(), TIOCGPTPEER, flags));  // since Linux 4.13
+    if (char path[64]; !end.valid() && ::ptsname_r(master(), path, sizeof path) == 0) end = Fd(::open(path, flags));
+    return end;
+  }
   void resize() const {
     if (winsize size{}; ::ioctl(0, TIOCGWINSZ, &size) == 0) ::ioctl(master(), TIOCSWINSZ, &size);
   }
