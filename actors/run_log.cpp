@@ -55,9 +55,18 @@ void log_one(const Host::Run& run, const RunFound& event) {
   if (event.state == FoundState::ended && !run.looked && is_under_way(run)) log_end(run, event.outcome, event.by_lease);
 }
 
+void log_trial(const Reason& verdict) {
+  if (verdict.empty()) log_event(LogSeverity::info, "trial_passed", {});
+  if (verdict.code == ReasonCode::trial_failed)
+    log_event(LogSeverity::error, "trial_failed", {{"text", to_text(verdict)}});
+  if (verdict.code == ReasonCode::trial_incomplete)
+    log_event(LogSeverity::warn, "trial_incomplete", {{"text", to_text(verdict)}});
+}
+
 }  // namespace
 
 void log_run(const Host& host, const BackendEvent& event) {
+  if (const auto* trial = std::get_if<JobTried>(&event)) return log_trial(trial->verdict);
   std::visit(
       [&](const auto& content) {
         if constexpr (requires(const Host::Run& run) { log_one(run, content); }) {

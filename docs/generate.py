@@ -146,7 +146,7 @@ def api_page(api: Json) -> str:
 
 # --- The configuration ------------------------------------------------------------------------------------------------
 
-INIT = "--site taihu --listen tcp://10.0.0.1:7700 --pool name=cpu,nodes=4,cpus=16,memory_gb=64"
+INIT = "--site taihu --listen tcp://10.0.0.1:7700 --pool name=cpu,nodes=1,cpus=16,memory_gb=64"
 KEY = re.compile(r"(#?)(\w+) = (.*)")
 
 

@@ -61,7 +61,7 @@ class Site:
         self.ports = ports
         options = ["--site", self.name, "--region", self.plan.region, "--listen", f"tcp://127.0.0.1:{ports[0]}",
                    "--bulk-listen", f"tcp://127.0.0.1:{ports[1]}", "--backend", self.plan.backend, "--title", self.plan.title]
-        options += ["--currency", "CNY", "--legal-name", self.plan.owner]
+        options += ["--currency", "CNY", "--legal-name", self.plan.owner, "--pretend"]
         for pool in self.plan.pool_options():
             options += ["--pool", pool]
         made = self.hansa("init", self.folder, *options)

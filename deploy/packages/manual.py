@@ -215,7 +215,7 @@ def write(path: Path, text: str) -> None:
 def sample_settings(programs: Path, scratch: Path) -> str:
     folder = scratch / "sample"
     subprocess.run(["rm", "-rf", str(folder)], check=True)
-    pool = "name=a100,model=nvidia-a100,nodes=4,accelerators=8,cpus=128,memory_gb=1024,tflops=312,price=6.8"
+    pool = "name=a100,model=nvidia-a100,nodes=1,accelerators=8,cpus=128,memory_gb=1024,tflops=312,price=6.8"
     listen = "tcp://10.0.0.1:7700"
     ask(str(programs / "hansa"), "init", str(folder), "--site", "taihu", "--listen", listen, "--pool", pool)
     text = (folder / "hansad.toml").read_text(encoding="utf-8")

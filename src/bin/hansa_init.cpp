@@ -20,6 +20,7 @@
 #include "src/client/http/problem.hpp"
 #include "src/client/text/language.hpp"
 #include "src/client/text/text_width.hpp"
+#include "src/config/advice.hpp"
 #include "src/config/init.hpp"
 #include "src/config/policy_file.hpp"
 #include "src/config/site_config.hpp"
@@ -73,6 +74,7 @@ InitOptions options_from(const client::Args& args) {
           .backend_keys = kubernetes_keys_from(args),
           .labels = all(args, "label"),
           .pools = all(args, "pool"),
+          .pretends = args.has("pretend"),
           .peers = all(args, "peer")};
 }
 
@@ -189,6 +191,18 @@ int accept_moved(const std::string& folder) {
   return 0;
 }
 
+void tell_of_machine(const InitOptions& options) {
+  const auto config = load_config(options.folder + "/hansad.toml");
+  if (!config) return;
+  for (const auto& pool : options.pools.empty() ? config->pools : std::vector<Pool>()) {
+    if (!pool.has_accelerators()) continue;
+    std::printf("found %u x %s, now the pool %s: check its model, and set its tflops and price, in hansad.toml\n",
+                pool.per_node.accelerators, pool.model.c_str(), pool.name.c_str());
+  }
+  for (const auto& text : machine_warnings(*config))
+    std::fprintf(stderr, "hansa: warning: %s\n", client::harmless(text).c_str());
+}
+
 int run(const std::vector<std::string>& arguments) {
   if (arguments.size() == 2 && arguments[0] == "--check-policy") return check_policy_file(arguments[1]);
   if (arguments.size() > 1 && arguments[0] == "--verify-audit") {
@@ -209,6 +223,7 @@ int run(const std::vector<std::string>& arguments) {
   }
   const auto options = options_from(*args);
   if (auto made = init_site(options); !made) return fail(made.error());
+  tell_of_machine(options);
   if (options.is_system) {
     std::printf("%s is ready in %s\nstart it:   systemctl start hansad\nuse it:     hansa sites\n",
                 options.site.c_str(), options.folder.c_str());

@@ -20,6 +20,12 @@ bool is_plain_part(const std::string& part) {
   return !part.empty() && part != "." && part != "..";
 }
 
+// As openat2 says it.
+int why_no_folder(int parent, const std::string& name) {
+  char target = 0;
+  return ::readlinkat(parent, name.c_str(), &target, 1) > 0 ? ELOOP : ENOTDIR;
+}
+
 Fd open_by_openat2(int folder, const std::string& path, int flags, mode_t mode) {
   open_how how{};
   how.flags = static_cast<std::uint64_t>(flags | O_CLOEXEC | O_NOFOLLOW);
@@ -47,7 +53,7 @@ Fd open_beneath_by_component(int folder, const std::string& path, int flags, mod
     const int from = here.valid() ? here.get() : folder;
     if (end == std::string::npos) return Fd(::openat(from, part.c_str(), flags | O_CLOEXEC | O_NOFOLLOW, mode));
     Fd next(::openat(from, part.c_str(), O_PATH | O_DIRECTORY | O_NOFOLLOW | O_CLOEXEC));
-    if (!next.valid()) return Fd();
+    if (!next.valid()) return failed(errno == ENOTDIR ? why_no_folder(from, part) : errno);
     here = std::move(next);
     begin = end + 1;
   }

@@ -2,7 +2,10 @@
 
 #include <algorithm>
 
+#include "src/backends/shared/accelerators.hpp"
 #include "src/config/setting.hpp"
+#include "src/os/file_identity.hpp"
+#include "src/os/nearest_existing.hpp"
 
 namespace hansa {
 
@@ -37,6 +40,27 @@ std::vector<std::string> unwise_settings(const SiteConfig& config) {
           "limits.disk_free_bytes_min is 0: the site accepts jobs on a full disk");
   warn_if(config.limits.retention < std::chrono::hours(24),
           "limits.retention_s is less than a day: this site forgets runs before a restored peer can ask about them");
+  return warnings;
+}
+
+std::vector<std::string> machine_warnings(const SiteConfig& config) {
+  std::vector<std::string> warnings;
+  if (file_system_of(open_path_of_folder(nearest_existing(config.state)).get()) == NFS_SUPER_MAGIC) {
+    warnings.push_back(
+        "state: " + config.state +
+        " is on NFS, where the journal is not safe: use a local disk; Slurm's nodes need only slurm.runs");
+  }
+  for (const auto& pool : config.pools) {
+    if (!pool.has_accelerators() || find_vendor(pool.model) != nullptr || !config.backend.traits().runs_programs)
+      continue;
+    warnings.push_back("pool " + pool.name + ": the model '" + pool.model +
+                       "' is unknown, so jobs get NVIDIA's CUDA_VISIBLE_DEVICES: name its vendor, as in nvidia-a100, "
+                       "amd-mi300x, hygon-k100 or huawei-ascend910b");
+  }
+  if (const auto* kind = find_backend(config.backend.kind); kind != nullptr && kind->machine_warnings != nullptr) {
+    for (const auto& reason : kind->machine_warnings(config.backend.own, config.pools))
+      warnings.push_back(to_text(reason));
+  }
   return warnings;
 }
 

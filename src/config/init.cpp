@@ -10,6 +10,7 @@
 #include <fstream>
 #include <thread>
 
+#include "src/backends/process/machine_pools.hpp"
 #include "src/config/check.hpp"
 #include "src/config/policy_file.hpp"
 #include "src/config/setting.hpp"
@@ -54,7 +55,9 @@ Status put_tables(SiteConfig& config, const InitOptions& options) {
     config.pools.push_back(*pool);
   }
   const bool sees_its_own = !config.backend.traits().pools_from.empty();
-  if (config.pools.empty() && !sees_its_own) config.pools.push_back(pool_of_this_machine());
+  auto& machine = config.backend.own.of<ProcessSettings>();
+  machine.pretend = options.pretends;
+  if (config.pools.empty() && !sees_its_own) config.pools = divide_machine(pool_of_this_machine(), machine);
   for (const auto& text : options.peers) {
     auto peer = parse_peer(text);
     if (!peer) return peer.error();

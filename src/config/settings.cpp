@@ -244,6 +244,10 @@ std::vector<Setting> backend_settings() {
            "A file that bash reads before each job, as the job's user. The job finds what it exports: "
            "paths, the function module."},
           HANSA_AT(backend.environment)),
+      switch_setting(
+          {"backend", "trial_job",
+           "Try a job at the start and after a job could not start, and take no jobs while the trial fails."},
+          HANSA_AT(backend.trial_job)),
       list_setting({"backend", "module_paths",
                     "The folders of this site's module files, as in MODULEPATH. The site announces its modules as "
                     "labels, and scripts that load one run at a site that has it."},

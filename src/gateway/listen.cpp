@@ -1,5 +1,8 @@
 #include "src/gateway/listen.hpp"
 
+#include "src/os/replace_file.hpp"
+#include "src/os/socket_machine.hpp"
+
 #include <arpa/inet.h>
 #include <netinet/in.h>
 #include <sys/socket.h>
@@ -113,6 +116,7 @@ Result<Fd> listen_unix(const std::string& path) {
   const bool listening = fd.valid() && bind(fd.get(), as_sockaddr(address), sizeof address) == 0 &&
                          chmod(path.c_str(), 0666) == 0 && listen(fd.get(), backlog) == 0;
   if (!listening) return internal_error("socket " + path + " can't be opened: " + errno_text());
+  replace_file(machine_file_of(path), machine_name() + "\n", {.mode = 0644, .ignores_umask = true});
   return fd;
 }
 

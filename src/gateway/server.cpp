@@ -17,6 +17,7 @@
 #include "src/gateway/session.hpp"
 #include "src/identity/key_text.hpp"
 #include "src/identity/sodium.hpp"
+#include "src/os/socket_machine.hpp"
 #include "src/platform/sign_in/credentials.hpp"
 #include "src/telemetry/metric_text.hpp"
 
@@ -132,7 +133,10 @@ void GatewayServer::stop() {
 void GatewayServer::close_all() {
   error_code ignored;
   stopping_ = true;
-  if (unix_acceptor_.is_open()) unlink(options_.socket_path.c_str());
+  if (unix_acceptor_.is_open()) {
+    unlink(machine_file_of(options_.socket_path).c_str());
+    unlink(options_.socket_path.c_str());
+  }
   unix_acceptor_.close(ignored);
   tcp_acceptor_.close(ignored);
   sweeper_.cancel();

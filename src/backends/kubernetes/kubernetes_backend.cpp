@@ -129,18 +129,6 @@ Result<std::unique_ptr<Backend>> make_kubernetes_backend(const BackendSettings& 
   return std::unique_ptr<Backend>(std::make_unique<PodSupervisor>(resolved, abilities, folders, std::move(*cluster)));
 }
 
-// The cluster looks at the pod as at a real one, and stores nothing. A full quota passes.
-std::string why_pod_is_refused(const Cluster& cluster, const PodPool& pool, const BackendSettings& settings) {
-  const PodPlan plan{.image = pool.default_image.empty() ? "image.invalid/trial" : pool.default_image,
-                     .per_node = {.accelerators = pool.pool.has_accelerators() ? 1u : 0u, .cores = 1}};
-  const auto pod = pod_manifest(plan, pool, {.site = settings.site, .name = "hansa-trial-" + random_name()},
-                                cluster.programs_of(pool));
-  const auto reply =
-      cluster.client->call("POST", cluster.client->path_of("pods") + "?dryRun=All&fieldValidation=Strict", pod);
-  if (reply.ok() || is_over_quota(reply)) return {};
-  return "the cluster would refuse the pods of the pool " + pool.pool.name + ": " + reply.problem;
-}
-
 std::vector<std::string> obstacles_in_cluster(const BackendSettings& settings) {
   const auto& own = settings.own.of<KubernetesSettings>();
   const auto client = ApiClient::open(own);
@@ -151,7 +139,7 @@ std::vector<std::string> obstacles_in_cluster(const BackendSettings& settings) {
   const auto cluster = reach_cluster(settings, {});
   if (!cluster) return {cluster.error().text};
   for (const auto& pool : cluster->pools) {
-    if (auto why = why_pod_is_refused(*cluster, pool, settings); !why.empty()) obstacles.push_back(std::move(why));
+    if (const auto reply = try_pod(*cluster, pool, settings.site); !reply.ok()) obstacles.push_back(reply.problem);
   }
   return obstacles;
 }

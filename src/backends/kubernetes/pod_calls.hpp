@@ -29,9 +29,10 @@ class PodCalls {
   void remove(const std::string& pod, bool by_force);
   void tell_address(const std::string& pod, const std::string& address);
   void ask_warnings(const std::string& pod, Answer answer);
+  // Any other; dropped while one of this subject waits.
+  void ask(const std::string& subject, std::function<ApiReply()> request, Answer answer = nullptr);
 
  private:
-  void ask(const std::string& subject, std::function<ApiReply()> request, Answer answer = nullptr);
   ApiReply provide_loaders();
 
   ApiClient& client_;

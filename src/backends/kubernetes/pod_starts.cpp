@@ -87,9 +87,7 @@ void PodSupervisor::ask_for_pod(RunPod& pod) {
 }
 
 void PodSupervisor::on_created(const std::string& name, const ApiReply& reply) {
-  const bool may_pass = reply.status == 0 || reply.status == 401 || reply.status == 409 || reply.status == 429 ||
-                        reply.status >= 500 || is_over_quota(reply);
-  if (!reply.ok() && !may_pass && known_.contains(name) && !is_granted(known_.at(name).run))
+  if (!reply.ok() && !is_passing_refusal(reply) && known_.contains(name) && !is_granted(known_.at(name).run))
     return fail_start(RunKey(known_.at(name).run), said(reply.problem));
   learn(name, [&](PodRun&, RunPod& pod) {
     pod.refusal = reply.problem;

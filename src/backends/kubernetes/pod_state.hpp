@@ -37,6 +37,8 @@ PodState state_of_pod(const Json& pod);
 std::string pod_name(const Json& pod);
 
 bool is_over_quota(const ApiReply& reply);
+// Whether the same pod may be taken later.
+bool is_passing_refusal(const ApiReply& reply);
 // Of a list of events; empty: it has none.
 std::string latest_warning(const Json& events);
 

@@ -40,6 +40,9 @@ struct Cluster {
   }
 };
 
+// The cluster looks at a pod as at a real one, and stores nothing. A full quota passes.
+ApiReply try_pod(const Cluster& cluster, const PodPool& pool, const SiteName& site);
+
 class PodSupervisor final : public ShimBackend {
  public:
   PodSupervisor(BackendSettings settings, BackendAbilities abilities, RunFolders folders, Cluster cluster);
@@ -84,6 +87,8 @@ class PodSupervisor final : public ShimBackend {
   void tell_status(const RunKey& key, const RunStatus& status);
   std::optional<RunStatus> status_on_disk(const RunKey& key) const;
   WallTime start_of(const RunKey& key) const;
+
+  void try_job() override;  // pod_trial.cpp
 
   // pod_supervisor.cpp
   void site_listens() override;

@@ -1,20 +1,19 @@
 #include "src/backends/process/process_backend.hpp"
 
-#include <fcntl.h>
 #include <pwd.h>
-#include <spawn.h>
-#include <sys/wait.h>
 #include <unistd.h>
 
 #include <algorithm>
 #include <functional>
+#include <future>
 
+#include "src/backends/process/machine_pools.hpp"
+#include "src/backends/process/program_output.hpp"
 #include "src/backends/process/run_supervisor.hpp"
 #include "src/backends/shared/job_commands.hpp"
 #include "src/backends/shared/mount_settings.hpp"
 #include "src/backends/wrapper/new_root.hpp"
 #include "src/backends/wrapper/private_view.hpp"
-#include "src/os/words.hpp"
 
 namespace hansa {
 
@@ -54,22 +53,6 @@ static BackendAbilities abilities_of(const BackendSettings& settings, const Acco
   return abilities;
 }
 
-static std::string printed_by(const std::vector<std::string>& words) {
-  int ends[2];
-  if (::pipe2(ends, O_CLOEXEC | O_NONBLOCK) != 0) return {};
-  const Fd reading(ends[0]), writing(ends[1]);
-  posix_spawn_file_actions_t actions;
-  ::posix_spawn_file_actions_init(&actions);
-  ::posix_spawn_file_actions_adddup2(&actions, writing.get(), 1);
-  if (pid_t child = 0;
-      ::posix_spawn(&child, words[0].c_str(), &actions, nullptr, c_strings(words).data(), ::environ) == 0) {
-    while (::waitpid(child, nullptr, 0) < 0 && errno == EINTR) continue;
-  }
-  ::posix_spawn_file_actions_destroy(&actions);
-  char text[8'192];
-  return {text, static_cast<std::size_t>(std::max<ssize_t>(::read(reading.get(), text, sizeof text), 0))};
-}
-
 // Without a private view, other jobs would see what a job brings.
 static void probe_mounts(BackendSettings& settings, const Account& account, BackendAbilities& abilities) {
   auto& own = settings.own.of<MountSettings>();
@@ -77,7 +60,8 @@ static void probe_mounts(BackendSettings& settings, const Account& account, Back
   own.has_private_view = !settings.hidden.empty();
   own.mounts_folders = own.has_private_view && can_enter_mounts();
   const bool tries_images = own.has_private_view && settings.takes_images;
-  announce_mounts(tries_images ? printed_by(mount_trial_words(settings, account)) : "", account, settings, abilities);
+  announce_mounts(tries_images ? printed_by(mount_trial_words(settings, account), std::chrono::minutes(10)) : "",
+                  account, settings, abilities);
 }
 
 static Result<std::unique_ptr<Backend>> make_process_backend(const BackendSettings& settings) {
@@ -126,9 +110,44 @@ static Status check_devices(const OwnSettings& own, const std::vector<Pool>& poo
   return MachineDevices::check(pools, own.of<ProcessSettings>().devices);
 }
 
-static std::vector<Reason> logout_warning(const OwnSettings& own, const std::vector<Pool>&) {
-  if (!logout_breaks_jobs(own.of<ProcessSettings>())) return {};
-  return {Reason(ReasonCode::gap_logout)};
+static std::vector<Reason> warnings_of_machine(const OwnSettings& settings, const std::vector<Pool>& pools) {
+  const auto& own = settings.of<ProcessSettings>();
+  std::vector<Reason> warnings;
+  for (const auto& text : doubts_about_pools(pools, own)) warnings.push_back(said(text));
+  if (logout_breaks_jobs(own)) warnings.emplace_back(ReasonCode::gap_logout);
+  return warnings;
+}
+
+namespace {
+
+struct FirstVerdict final : BackendHandler {
+  void on_event(BackendEvent event) override {
+    const auto* tried = std::get_if<JobTried>(&event);
+    if (tried != nullptr && tried->verdict.code != ReasonCode::trial_running && !std::exchange(is_known, true))
+      verdict.set_value(tried->verdict);
+  }
+
+  std::promise<Reason> verdict;
+  bool is_known = false;
+};
+
+}  // namespace
+
+static Reason try_process_job(const BackendSettings& settings) {
+  return try_in_own_folder(settings.state_folder, [&](const std::string& folder) {
+    FirstVerdict first;
+    auto verdict = first.verdict.get_future();
+    auto apart = settings;
+    apart.hidden.push_back(std::exchange(apart.state_folder, folder));
+    apart.handler = &first;
+    apart.takes_images = false;
+    apart.own.of<ProcessSettings>().limits = false;  // cgroups are the daemon's to change
+    const auto backend = make_process_backend(apart);
+    if (!backend) return failed_trial(reason_of(backend.error()));
+    (*backend)->start_trials();
+    if (verdict.wait_for(std::chrono::seconds(90)) == std::future_status::ready) return verdict.get();
+    return failed_trial(ReasonCode::time_limit);
+  });
 }
 
 BackendKind process_backend() {
@@ -140,7 +159,8 @@ BackendKind process_backend() {
           .traits = process_traits,
           .check = check_devices,
           .set_up_new_site = [](OwnSettings& own) { own.of<ProcessSettings>().private_ipc = true; },
-          .machine_warnings = logout_warning,
+          .machine_warnings = warnings_of_machine,
+          .try_job = try_process_job,
           .make = make_process_backend};
 }
 

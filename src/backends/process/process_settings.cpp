@@ -43,6 +43,9 @@ std::vector<BackendKey> process_keys() {
        "The numbers of a pool's accelerators on this machine, as the vendor's tools list them. A device belongs to one "
        "pool only. Pools that are not named here have the next free numbers, in their order below.",
        Key::List{&ProcessSettings::devices, R"(a list as in ["a100=2-3", "t4=0,1"])", is_device_list}},
+      {"backend", "pretend",
+       "The pools are made up, for a demonstration: don't warn of nodes and accelerators that this machine lacks.",
+       Key::Switch{&ProcessSettings::pretend}},
   };
 }
 

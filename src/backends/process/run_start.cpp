@@ -27,6 +27,7 @@ void RunSupervisor::on(const StartRun& command) {
 // The claim comes first: what is said to have failed must never start after all. While a full disk refuses it, the
 // same start may be commanded again and succeed.
 void RunSupervisor::fail_start(const RunKey& run, const Reason& why) {
+  if (is_trial(run)) return end_trial(run, why);
   if (claim_for_host(run) == HostClaim::no_room) {
     return loop_.post_later([this, run, why] {
       if (!live_.contains(run) && look(run).standing == Standing::untouched) fail_start(run, why);

@@ -25,6 +25,9 @@ RunSupervisor::RunSupervisor(BackendSettings settings, BackendAbilities abilitie
 
 RunSupervisor::~RunSupervisor() {
   loop_.stop();
+  for (const auto& [run, live] : live_) {
+    if (is_trial(run)) ask_to_stop(run, StopRequest::cancelled);
+  }
   cgroups_.remove_slices();
 }
 

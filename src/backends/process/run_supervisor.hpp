@@ -64,6 +64,11 @@ class RunSupervisor final : public ShimBackend {
   bool has_busy_device(const RunSpec& spec) const;
   void hide_devices(const Allocation& allocation, RunSpec& spec) const;
 
+  // trial_run.cpp
+  void try_job() override;
+  void tell(BackendEvent event) override;
+  void end_trial(const RunKey& run, const Reason& why_failed);
+
   // run_supervisor.cpp: what lives
   void keep(const RunKey& run, LiveRun live);
   void adopt(const RunKey& run, RunSight sight);

@@ -3,10 +3,12 @@
 #include <algorithm>
 #include <cctype>
 #include <filesystem>
+#include <mutex>
 
 #include "src/backends/shared/allocation_text.hpp"
 
 #include "hansa/types/letter_case.hpp"
+#include "src/backends/shared/accelerator_chips.hpp"
 
 namespace hansa {
 namespace {
@@ -35,7 +37,7 @@ constexpr std::array vendors{
                       {{{"ZE_AFFINITY_MASK", device_numbers, "-1"}, {"ONEAPI_DEVICE_SELECTOR", not_set, "!*:gpu"}}}},
     AcceleratorVendor{
         "Huawei Ascend",
-        {"ascend"},
+        {"ascend", "huawei"},
         "davinci#",
         {{{"ASCEND_VISIBLE_DEVICES", device_numbers, not_set}, {"ASCEND_RT_VISIBLE_DEVICES", device_numbers, "-1"}}}},
     AcceleratorVendor{
@@ -78,13 +80,29 @@ std::span<const AcceleratorVendor> accelerator_vendors() {
   return vendors;
 }
 
-const AcceleratorVendor& vendor_of(std::string_view model) {
+static const AcceleratorVendor* vendor_named_in(std::string_view model) {
   const auto lower = in_lower_case(model);
   const auto found = std::find_if(vendors.begin(), vendors.end(), [&](const AcceleratorVendor& vendor) {
     return std::any_of(vendor.words.begin(), vendor.words.end(),
                        [&](auto word) { return !word.empty() && lower.find(word) != lower.npos; });
   });
-  return found == vendors.end() ? vendors.front() : *found;
+  return found == vendors.end() ? nullptr : &*found;
+}
+
+// Each start of a job asks, and the search for a chip takes a millisecond. A site has few models.
+const AcceleratorVendor* find_vendor(std::string_view model) {
+  if (const auto* named = vendor_named_in(model); named != nullptr || model.empty()) return named;
+  static std::mutex mutex;
+  static std::map<std::string, const AcceleratorVendor*> by_chip;
+  const std::lock_guard lock(mutex);
+  const auto [entry, is_new] = by_chip.try_emplace(std::string(model));
+  if (const auto chip = is_new ? find_chip(entry->first) : std::nullopt) entry->second = vendor_named_in(chip->vendor);
+  return entry->second;
+}
+
+const AcceleratorVendor& vendor_of(std::string_view model) {
+  const auto* found = find_vendor(model);
+  return found != nullptr ? *found : vendors.front();
 }
 
 std::vector<std::string_view> accelerator_variables(std::string_view model) {

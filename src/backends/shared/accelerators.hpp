@@ -32,7 +32,9 @@ struct AcceleratorVendor {
 };
 
 std::span<const AcceleratorVendor> accelerator_vendors();
-// NVIDIA when the model names no vendor: several vendors' runtimes read the same variable.
+// By the vendor's name or by a chip of its own; null for an unknown model.
+const AcceleratorVendor* find_vendor(std::string_view model);
+// NVIDIA for an unknown model, of which the operator is warned: several vendors' runtimes read the same variable.
 const AcceleratorVendor& vendor_of(std::string_view model);
 // Those that hold the numbers of a job's devices.
 std::vector<std::string_view> accelerator_variables(std::string_view model);

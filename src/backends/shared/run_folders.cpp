@@ -6,6 +6,7 @@
 #include <unistd.h>
 
 #include <algorithm>
+#include <atomic>
 #include <cerrno>
 #include <cstdio>
 #include <cstring>
@@ -16,6 +17,25 @@
 namespace hansa {
 
 namespace fs = std::filesystem;
+
+// Random, because other sites choose the keys of their runs.
+static const StoreId& store_of_trials() {
+  static const auto store = [] {
+    StoreId drawn;
+    ::arc4random_buf(drawn.bytes.data(), drawn.bytes.size());
+    return drawn;
+  }();
+  return store;
+}
+
+RunKey next_trial_run() {
+  static std::atomic<std::uint64_t> count = 0;
+  return {.job = {.store = store_of_trials(), .number = ++count}, .epoch = {1}};
+}
+
+bool is_trial(const RunKey& run) {
+  return run.job.store == store_of_trials();
+}
 
 RunFolders::RunFolders(std::string state_folder) {
   std::error_code error;
@@ -91,6 +111,9 @@ std::vector<std::string> RunFolders::left_aside() const {
   std::vector<std::string> folders;
   std::error_code error;
   for (const auto& entry : fs::directory_iterator(aside_, error)) folders.push_back(entry.path().string());
+  for (const auto& entry : fs::directory_iterator(root_, error)) {
+    if (entry.path().filename().native().starts_with(trial_prefix)) folders.push_back(entry.path().string());
+  }
   return folders;
 }
 

@@ -13,6 +13,11 @@
 
 namespace hansa {
 
+// The run of a trial job has a key that no job has. Its folder is hidden, and all() leaves it out.
+inline constexpr const char* trial_prefix = ".trial-";
+RunKey next_trial_run();
+bool is_trial(const RunKey& run);
+
 class RunFolders {
  public:
   explicit RunFolders(std::string state_folder);
@@ -22,7 +27,7 @@ class RunFolders {
   Status make(const RunKey& run) const;
 
   const std::string& root() const { return root_; }
-  std::string of(const RunKey& run) const { return root_ + "/" + file_name(run); }
+  std::string of(const RunKey& run) const { return root_ + "/" + (is_trial(run) ? trial_prefix : "") + file_name(run); }
   std::string work_of(const RunKey& run) const { return of(run) + "/work"; }
   std::string calls() const { return root_ + "/.calls"; }  // of runs to their origins (run_call.hpp)
   std::string control_of(const RunKey& run) const { return of(run) + "/control"; }
@@ -38,7 +43,7 @@ class RunFolders {
   std::optional<std::string> set_aside(const RunKey& run, const std::string& part = "") const;
   // It has ended, and its files were deleted to make room.
   bool lacks_work(const RunKey& run) const;
-  // What an earlier daemon set aside and did not come to delete.
+  // What an earlier daemon set aside and did not come to delete, and its trial's files.
   std::vector<std::string> left_aside() const;
 
  private:

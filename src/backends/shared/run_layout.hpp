@@ -31,6 +31,7 @@ class RunLayout {
   // Whether the run is under the account of the person who submitted it.
   bool is_personal(const StartRun& command) const;
 
+  const Account& account() const { return account_; }
   const std::string& boot() const { return boot_; }
 
  private:

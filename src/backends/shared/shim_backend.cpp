@@ -57,7 +57,10 @@ Status ShimBackend::leave_signal(const RunKey& run, const RunSignal& signal) con
 }
 
 void ShimBackend::tell(BackendEvent event) {
-  if (const auto* failed = std::get_if<StartFailed>(&event)) forget_environment(failed->run);
+  if (const auto* failed = std::get_if<StartFailed>(&event)) {
+    forget_environment(failed->run);
+    if (!failed->claim_lost) trials_.doubt();
+  }
   settings_.handler->on_event(std::move(event));
 }
 

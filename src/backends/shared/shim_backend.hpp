@@ -11,6 +11,7 @@
 
 #include "hansa/ports/backend.hpp"
 #include "src/backends/shared/account.hpp"
+#include "src/backends/shared/job_trials.hpp"
 #include "src/backends/shared/run_disk.hpp"
 #include "src/backends/shared/run_files.hpp"
 #include "src/backends/shared/run_folders.hpp"
@@ -33,6 +34,7 @@ class ShimBackend : public Backend {
  public:
   BackendAbilities abilities() const final { return abilities_; }
   void perform(const BackendCommand& command) final;
+  void start_trials() final { trials_.start(); }
   Result<std::string> folder_of(const RunKey& run) final;
   std::string home_of(const RunKey& run) const final { return folders_.kept_home_of(run); }
   std::string stdout_file(const RunKey& run) const final { return folders_.control_of(run) + "/stdout"; }
@@ -65,6 +67,7 @@ class ShimBackend : public Backend {
   const RunFolders folders_;
   RunLayout layout_;
   EventLoop loop_;
+  JobTrials trials_{loop_, settings_.handler, [this] { try_job(); }};
 
  private:
   virtual void on(const StartRun& command) = 0;
@@ -78,6 +81,8 @@ class ShimBackend : public Backend {
   virtual bool stop_stray(const RunKey& run) = 0;
   // Asks a run to stop that runs and was not asked yet.
   virtual void end_run(const RunKey& run, StopRequest why) = 0;
+  // Begins a trial, and later gives its verdict to `trials_`.
+  virtual void try_job() = 0;
   // The site hears events from now on. What it was told before, it may have missed.
   virtual void site_listens() {}
 

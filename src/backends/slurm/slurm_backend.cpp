@@ -13,7 +13,9 @@
 #include "src/backends/shared/run_disk.hpp"
 #include "src/backends/slurm/slurm_limits.hpp"
 #include "src/backends/slurm/slurm_supervisor.hpp"
+#include "src/backends/slurm/slurm_trial.hpp"
 #include "src/os/find_program.hpp"
+#include "src/os/nearest_existing.hpp"
 #include "src/os/replace_file.hpp"
 
 namespace hansa {
@@ -117,6 +119,25 @@ static Result<std::unique_ptr<Backend>> make_slurm_backend(const BackendSettings
   return std::unique_ptr<Backend>(std::make_unique<SlurmSupervisor>(resolved, abilities, *account, folders, pools));
 }
 
+static Reason try_slurm_job(const BackendSettings& settings) {
+  auto own = settings.own.of<SlurmSettings>();
+  find_commands(own);
+  const auto runs = own.runs.empty() ? settings.state_folder : own.runs;
+  const auto account = resolve_account(settings.run_as, settings.guest_user);
+  const auto why = account ? why_root_is_powerless(nearest_existing(runs), *account) : reason_of(account.error());
+  if (!why.empty()) return failed_trial(why);
+  return try_in_own_folder(runs, [&](const std::string& folder) {
+    const SlurmCommands commands(own, folder, settings.site);
+    const auto nodes = run_now(commands.nodes(!settings.pools.empty()));
+    if (!nodes.ok()) return incomplete_trial(said("Slurm: " + nodes.problem()));
+    Reason verdict;
+    try_in_slurm(commands, see_pools(settings.pools, slurm::parse_nodes(nodes.out), own), settings,
+                 {.run = [](const Command& command, const CommandRunner::Done& done) { done(run_now(command)); },
+                  .ended = [&](const Reason& found) { verdict = found; }});
+    return verdict;
+  });
+}
+
 static BackendTraits slurm_traits(const OwnSettings& settings) {
   const auto& own = settings.of<SlurmSettings>();
   return {.runs_on_other_machines = true,
@@ -132,6 +153,7 @@ BackendKind slurm_backend() {
           .summary = "the Slurm cluster that this user can submit to; see [slurm]",
           .keys = slurm_keys(),
           .traits = slurm_traits,
+          .try_job = try_slurm_job,
           .make = make_slurm_backend};
 }
 

@@ -271,7 +271,8 @@ Command SlurmCommands::submit(const StartRun& run, const SlurmPool& pool,
   return made;
 }
 
-Command SlurmCommands::when(const SlurmPool& pool, const Shape& shape) const {
+Command SlurmCommands::when(const SlurmPool& pool, const Shape& shape, const SiteName& origin,
+                            Duration time_limit) const {
   const auto nodes = std::to_string(shape.nodes);
   std::vector<std::string> words{"sbatch",
                                  "--test-only",
@@ -280,9 +281,9 @@ Command SlurmCommands::when(const SlurmPool& pool, const Shape& shape) const {
                                  "--ntasks=" + nodes,
                                  "--ntasks-per-node=1",
                                  "--cpus-per-task=" + std::to_string(std::max(1u, shape.per_node.cores)),
-                                 "--time=60"};
+                                 "--time=" + std::to_string(time_limit / std::chrono::minutes(1))};
   if (shape.per_node.accelerators > 0) words.push_back("--gres=" + gres_of(pool, shape.per_node.accelerators));
-  for (auto& word : policy(site_)) words.push_back(std::move(word));
+  for (auto& word : policy(origin)) words.push_back(std::move(word));
   auto made = command(std::move(words));
   made.input = "#!/bin/sh\ntrue\n";
   return made;

@@ -44,7 +44,7 @@ class SlurmCommands {
                  const std::string& shim, const std::string& script_folder,
                  const std::optional<Submitter>& by = {}) const;
   // When would that many nodes with that much of each start?
-  Command when(const SlurmPool& pool, const Shape& shape) const;
+  Command when(const SlurmPool& pool, const Shape& shape, const SiteName& origin, Duration time_limit) const;
   Command configuration() const;
   Command cancel(const std::vector<std::uint64_t>& ids) const;
   Command steps(std::uint64_t id) const;

@@ -81,7 +81,8 @@ void SlurmSupervisor::ask_next_outlook(std::vector<std::pair<std::size_t, int>> 
   const auto [pool, size] = questions.back();
   questions.pop_back();
   if (pool >= pools_.pools.size()) return ask_next_outlook(std::move(questions));
-  runner_.run(commands_.when(pools_.partitions[pool], shape_of(pools_.pools[pool], size)),
+  runner_.run(commands_.when(pools_.partitions[pool], shape_of(pools_.pools[pool], size), settings_.site,
+                             std::chrono::hours(1)),
               [this, pool = pool, size = size, rest = std::move(questions)](const CommandResult& result) {
                 const auto start = slurm::parse_test_only(result.err + result.out);
                 auto& outlook = outlooks_.at(pool);

@@ -64,6 +64,7 @@ class SlurmSupervisor final : public ShimBackend {
   bool stop_stray(const RunKey& run) override;
   void end_run(const RunKey& run, StopRequest why) override;
   void site_listens() override;
+  void try_job() override;  // slurm_trial.cpp
   bool revoke_start(const RunKey& run) { return claim_for_host(run) == HostClaim::ours; }
   void ask_to_stop(const RunKey& run, StopRequest request);
   void say_stop(const RunKey& key, SlurmRun& run);

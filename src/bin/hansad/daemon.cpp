@@ -119,6 +119,7 @@ void Daemon::Parts::run(StoredState stored, std::function<void(std::string)> on_
   system->start(std::move(controller), std::move(stored));
   system->set_peers(known_sites(config.peers));
   policy.announce_to(std::bind_front(&SiteSystem::set_policy, system.get()));
+  if (config.backend.trial_job) backend->start_trials();
   calls->start(std::bind_front(&Gateway::serve_request, gateway.get()), config.trusted_hosts);
   gateway->serve();  // who asked earlier is answered now, by a site that knows its peers
 }
@@ -197,6 +198,10 @@ Status Daemon::take_up(const std::string& config_path) {
   log_event(LogSeverity::info, "reloaded",
             {{"peers", std::to_string(config->peers.size())}, {"policy", config->policy}});
   return success();
+}
+
+void Daemon::warn_of_machine() const {
+  for (const auto& text : machine_warnings(parts_->config)) log_event(LogSeverity::warn, "machine", {{"text", text}});
 }
 
 bool Daemon::is_alive(std::chrono::milliseconds within) {

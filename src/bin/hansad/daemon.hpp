@@ -23,6 +23,8 @@ class Daemon {
 
   // SIGHUP: peers, the policy and the log level as the files have them now; all of them, or none.
   Status reload(const std::string& config_path);
+  // In the log. It may take seconds, while the site works.
+  void warn_of_machine() const;
   // Whether the brain answers within this long.
   bool is_alive(std::chrono::milliseconds within);
 

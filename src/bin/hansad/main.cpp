@@ -31,7 +31,7 @@ constexpr int exit_failed = 1;
 
 constexpr std::string_view help =
     "hansad --config FILE   run the daemon of one site (hansa init writes FILE)\n"
-    "hansad --check FILE    print what would stop the start with FILE, and what is unwise\n"
+    "hansad --check FILE    try a job, and print what would stop the site and what is unwise\n"
     "hansad --peer FILE     print the [[peer]] table that other sites add to their hansad.toml\n"
     "hansad --version       print the version\n"
     "SIGHUP reloads the peers, the policy, the templates and the log level.\n"
@@ -157,6 +157,7 @@ int run(const std::string& config_path) {
     hansa::log_event(hansa::LogSeverity::info, "ready",
                      {{"site", site}, {"version", std::string(hansa::hansa_version)}});
     sd_notify(0, "READY=1");
+    (*daemon)->warn_of_machine();
     const bool again = watch(**daemon, config_path);
     if (again) {
       tell_systemd_of_reload();
@@ -175,11 +176,14 @@ int run(const std::string& config_path) {
 
 int check(const std::string& config_path) {
   const auto config = hansa::load_config(config_path);
-  const auto obstacles = config ? hansa::obstacles_to_start(*config) : std::vector{config.error().text};
+  auto obstacles = config ? hansa::obstacles_to_start(*config) : std::vector{config.error().text};
+  const auto trial = obstacles.empty() ? hansa::verdict_of_trial(*config) : hansa::Reason();
+  if (trial.code == hansa::ReasonCode::trial_failed) obstacles.push_back(to_text(trial));
   for (const auto& text : obstacles) std::fprintf(stderr, "hansad: %s\n", text.c_str());
   if (!config) return exit_config;
   auto warnings = hansa::unwise_settings(*config);
-  for (const auto& reason : hansa::machine_warnings(*config)) warnings.push_back(to_text(reason));
+  for (const auto& text : hansa::machine_warnings(*config)) warnings.push_back(text);
+  if (trial.code == hansa::ReasonCode::trial_incomplete) warnings.push_back(to_text(trial));
   for (const auto& text : warnings) std::fprintf(stderr, "hansad: warning: %s\n", text.c_str());
   return obstacles.empty() && raise_file_limit() ? 0 : exit_config;
 }

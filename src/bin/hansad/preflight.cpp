@@ -18,6 +18,7 @@
 #include "src/gateway/tokens.hpp"
 #include "src/identity/secret_file.hpp"
 #include "src/os/fd.hpp"
+#include "src/os/nearest_existing.hpp"
 #include "src/scheduling/placement/registry.hpp"
 #include "src/templates/catalogue_file.hpp"
 
@@ -45,17 +46,19 @@ Status check_own_address(const std::string& key, const std::string& text) {
 // The folder may be created yet.
 Status check_writable(const std::string& key, std::filesystem::path folder) {
   std::error_code error;
-  while (!std::filesystem::exists(folder, error) && folder.has_relative_path()) folder = folder.parent_path();
+  folder = nearest_existing(folder);
   if (std::filesystem::is_directory(folder, error) && ::access(folder.c_str(), W_OK | X_OK) == 0) return success();
-  return refusal(key + ": " + folder.string() + " is not a folder that this user can write to");
+  const bool is_squashed = errno == EACCES && ::geteuid() == 0;
+  return refusal(key + ": " + folder.string() + " is not a folder that this user can write to" +
+                 (is_squashed ? ", as on NFS with root_squash: use a local disk" : ""));
 }
 
 }  // namespace
 
-std::vector<Reason> machine_warnings(const SiteConfig& config) {
+Reason verdict_of_trial(const SiteConfig& config) {
   const auto* kind = find_backend(config.backend.kind);
-  if (kind == nullptr || kind->machine_warnings == nullptr) return {};
-  return kind->machine_warnings(config.backend.own, config.pools);
+  if (!config.backend.trial_job || kind == nullptr || kind->try_job == nullptr) return {};
+  return kind->try_job(backend_settings(config, 0, nullptr));
 }
 
 std::vector<std::string> obstacles_to_start(const SiteConfig& config) {

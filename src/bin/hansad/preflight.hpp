@@ -11,7 +11,7 @@ namespace hansa {
 // One sentence each. Changes nothing, and works beside a running daemon: it takes no port and opens no journal.
 std::vector<std::string> obstacles_to_start(const SiteConfig& config);
 
-// What on this machine would harm jobs, though the daemon starts.
-std::vector<Reason> machine_warnings(const SiteConfig& config);
+// Of one trial job in a folder of its own, as in JobTried.
+Reason verdict_of_trial(const SiteConfig& config);
 
 }  // namespace hansa

@@ -33,6 +33,7 @@ inline constexpr Option init_options[] = {
     {"label", 0, "LABEL", N_("a label that jobs can ask for: apptainer, cuda=12.2; repeatable")},
     {"pool", 0, "POOL",
      N_("name=…,model=…,nodes=…,accelerators=…,cpus=…,memory_gb=…,tflops=…,price=…,watts=…; repeatable")},
+    {"pretend", 0, "", N_("for a demonstration: don't warn that this machine lacks what the pools declare")},
     {"peer", 0, "PEER",
      N_("another site that this one knows, with the keys of a [[peer]] table: name=…,transport_key=…; repeatable")},
     {"help", 0, "", N_("print this help")},

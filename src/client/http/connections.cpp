@@ -14,6 +14,7 @@
 #include <thread>
 
 #include "src/os/helper_path.hpp"
+#include "src/os/socket_machine.hpp"
 #include "src/os/unix_socket.hpp"
 
 extern char** environ;
@@ -30,7 +31,11 @@ int open_unix_now(const std::string& path) {
 // A daemon that was started a moment ago has no socket yet, or is only about to listen at it. Where neither a socket
 // nor a site's configuration lies, none will come.
 bool may_come_soon(const std::string& path, int error) {
-  if (error == ECONNREFUSED) return true;
+  if (error == ECONNREFUSED) {
+    const bool is_here = other_machine_of(path).empty();
+    errno = error;
+    return is_here;
+  }
   std::error_code ignored;
   return error == ENOENT &&
          std::filesystem::exists(std::filesystem::path(path).replace_filename("hansad.toml"), ignored);

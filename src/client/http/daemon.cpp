@@ -18,6 +18,7 @@
 #include "src/client/http/outgoing_text.hpp"
 #include "src/client/http/problem.hpp"
 #include "src/client/http/response_reader.hpp"
+#include "src/os/socket_machine.hpp"
 
 namespace hansa::client {
 namespace {
@@ -120,7 +121,14 @@ Status Daemon::connect() {
   fd_ = !at.socket_path.empty() ? open_unix(at.socket_path, has_answered_ ? Patience::none : Patience::for_a_start)
         : at.tls                ? open_tls(at.host, at.port, helper_)
                                 : open_tcp(at.host, at.port);
-  if (fd_ < 0) return unreachable_now(std::strerror(errno));
+  if (const int error = errno; fd_ < 0) {
+    const auto machine = error == ECONNREFUSED && !at.socket_path.empty() ? other_machine_of(at.socket_path) : "";
+    if (machine.empty()) return unreachable_now(std::strerror(error));
+    return unreachable(
+        tr("the daemon of {} was started on the machine {}, and its socket works only there: log in there, or set "
+           "HANSA_URL and HANSA_TOKEN",
+           at.socket_path, machine));
+  }
   const timeval silence{.tv_sec = silence_s_max, .tv_usec = 0};
   setsockopt(fd_, SOL_SOCKET, SO_RCVTIMEO, &silence, sizeof silence);
   return at.tls ? hear_of_handshake() : success();

@@ -66,13 +66,19 @@ Table figures_of(const nlohmann::json& status) {
   return table;
 }
 
+int tries_max_for(const nlohmann::json& status) {
+  for (const auto& problem : list_of(status, "problems")) {
+    if (text_of(problem, "code") == "trial_running") return 100;
+  }
+  return flag_of(status, "ready") ? 1 : 20;
+}
+
 // A daemon answers a moment before it is ready. That is no news to somebody who has just started it.
 auto ask_once_ready(Context& context) {
-  constexpr int tries_max = 20;
   for (int tries = 1;; ++tries) {
     auto reply = context.daemon.ask({.target = "/v1/status"});
-    if (!reply || tries == tries_max) return reply;
-    if (const auto status = parse_answer(reply->body); !status || flag_of(*status, "ready")) return reply;
+    if (!reply) return reply;
+    if (const auto status = parse_answer(reply->body); !status || tries >= tries_max_for(*status)) return reply;
     std::this_thread::sleep_for(std::chrono::milliseconds(100));
   }
 }

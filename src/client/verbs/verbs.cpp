@@ -305,7 +305,7 @@ const Verb all_verbs[] = {
     {"init", N_("create a site in a folder (operators)"),
      "DIR --site NAME [options]\n       hansa init --system --site NAME [options]",
      "  hansa init /srv/taihu --site taihu --region cn/east/suzhou --listen tcp://127.0.0.1:7700 \\\n"
-     "    --pool name=a100,model=nvidia-a100,nodes=4,accelerators=8,cpus=128,memory_gb=1024,tflops=312,price=6.8\n",
+     "    --pool name=a100,model=nvidia-a100,nodes=1,accelerators=8,cpus=128,memory_gb=1024,tflops=312,price=6.8\n",
      init_options, run_init},
     {"backup", N_("write a backup of a site, which may be running (operators)"), "FILE [DIR]",
      "  hansa backup /backups/taihu-monday\n  hansa backup /backups/taihu-monday /srv/taihu\n", plain_options,

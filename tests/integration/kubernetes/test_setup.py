@@ -73,6 +73,19 @@ class Capacity(WithNamespace):
         pod["spec"]["nodeName"] = node
         namespace.apply(pod)
 
+    def test_a_site_is_not_well_until_the_cluster_would_take_its_pods(self):
+        def allow(*verbs):
+            self.namespace.kubectl("patch", "role/hansad", "--type=json", "-p", json.dumps(
+                [{"op": "replace", "path": "/rules/0/verbs", "value": ["get", "list", "watch", "patch", "delete", *verbs]}]))
+
+        allow()
+        self.start()
+        sites.wait_until(lambda: "would refuse the pods" in self.site.hansa("status").stdout, "the status says why")
+        self.assertEqual(self.site.hansa("status").returncode, 1)
+        allow("create")
+        sites.wait_until(lambda: self.site.hansa("status").returncode == 0, "the site is well")
+        self.assertEqual(self.namespace.pods(), [])
+
     def test_pools_come_from_the_nodes_less_others_pods_and_cordoned_nodes(self):
         self.namespace.show_nodes()
         self.start(pools=[])

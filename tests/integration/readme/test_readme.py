@@ -41,6 +41,7 @@ class Readme(unittest.TestCase):
         done = subprocess.run(["timeout", str(DEADLINE_S), "bash", "-c", script], cwd=self.folder, text=True,
                               capture_output=True, env=dict(os.environ, PATH=f"{PROGRAMS}:{os.environ['PATH']}"))
         self.assertEqual(done.returncode, 0, done.stdout + done.stderr)
+        self.assertNotRegex(done.stderr, "warning: (the )?pool")
         return done.stdout
 
     def test_two_commands_are_those_of_dev(self):

@@ -52,6 +52,18 @@ class Limits(ClusterTest):
         self.start_other()
         self.assertEqual(self.output(job), "beta\n")
 
+    def test_a_site_is_not_well_until_slurm_would_take_its_trial_job(self):
+        site = sites.Site(str(self.folder), "delta", [], extra=["--backend", "slurm"])
+        site.set("slurm", f'conf = "{self.conf}"\naccount = "late"')
+        self.addCleanup(site.kill)
+        self.assertRegex(self.shell(f"hansad --check {site.config} 2>&1; echo $?"), "Invalid account.*\n78")
+        site.start()
+        sites.wait_until(lambda: "Invalid account" in site.hansa("status").stdout, "the status names the account")
+        self.assertEqual(site.hansa("status").returncode, 1)
+        self.shell(f"sacctmgr -i add account late && sacctmgr -i add user {getpass.getuser()} account=late")
+        sites.wait_until(lambda: site.hansa("status").returncode == 0, "the site is well")
+        self.assertEqual(self.shell(f"hansad --check {site.config} 2>&1 && squeue -h -t all -A late"), "")
+
     def test_a_site_without_munge_submits_by_its_token_and_keeps_it_from_jobs(self):
         conf = self.folder / "without-munge.conf"
         self.shell(f"sed s,AuthInfo=socket=,\\&/none, {self.conf} > {conf}")

@@ -1,0 +1,26 @@
+// Which accelerators this machine has: by each vendor's tool or, where that names none, by the driver's files.
+#pragma once
+
+#include <string>
+#include <vector>
+
+#include "src/backends/shared/accelerators.hpp"
+
+namespace hansa {
+
+struct FoundAccelerator {
+  std::string model;  // "nvidia-a100"; the vendor alone where nothing names the chip
+  std::string chip;   // "a100"; may be empty
+};
+
+// Where to look; tests have machines of their own.
+struct SurveyPlace {
+  std::string root;  // before /dev, /proc and /sys
+  std::string search_path;
+};
+SurveyPlace this_machine();
+
+// In the order of the vendor's numbers. Its tool has ten seconds.
+std::vector<FoundAccelerator> find_accelerators(const AcceleratorVendor& vendor, const SurveyPlace& place);
+
+}  // namespace hansa
