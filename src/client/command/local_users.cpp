@@ -1,12 +1,21 @@
 #include "src/client/command/local_users.hpp"
 
+#include <fcntl.h>
+#include <poll.h>
+#include <signal.h>
+#include <sys/wait.h>
 #include <unistd.h>
 
 #include <array>
 #include <cstdlib>
+#include <cstring>
 #include <fstream>
 #include <map>
 #include <sstream>
+
+#include "src/os/fd.hpp"
+#include "src/os/find_program.hpp"
+#include "src/os/words.hpp"
 
 namespace hansa::client {
 namespace {
@@ -14,15 +23,56 @@ namespace {
 // Name, password, number, and of a user the group.
 using AccountLine = std::array<std::string, 4>;
 
-AccountLine line_of_account(const char* path, const std::string& name_or_number) {
-  std::ifstream file(path);
+bool is_account_number(const std::string& text) {
+  return !text.empty() && text.find_first_not_of("0123456789") == std::string::npos;
+}
+
+AccountLine fields_of_account(const std::string& line) {
+  std::istringstream text(line);
+  AccountLine fields;
+  for (auto& field : fields) std::getline(text, field, ':');
+  return fields;
+}
+
+// The first line that a program of the system prints. A directory that is silent for five seconds is not asked again.
+std::string ask_directory(const std::vector<std::string>& words) {
+  static bool is_silent = false;
+  const auto program = find_program(words[0], "/usr/bin:/bin:" + from_environment("PATH"));
+  const auto arguments = c_strings(words);
+  int ends[2];
+  if (is_silent || program.empty() || ::pipe2(ends, O_CLOEXEC) != 0) return {};
+  const Fd answer(ends[0]);
+  const pid_t child = ::fork();
+  if (child == 0) {
+    ::dup2(ends[1], 1);
+    ::dup2(::open("/dev/null", O_WRONLY), 2);
+    ::execv(program.c_str(), arguments.data());
+    ::_exit(127);
+  }
+  ::close(ends[1]);
+  if (child < 0) return {};
+  pollfd wait{answer.get(), POLLIN};
+  std::array<char, 4096> text{};
+  is_silent = ::poll(&wait, 1, 5'000) <= 0 || ::read(answer.get(), text.data(), text.size() - 1) < 0;
+  ::kill(child, SIGKILL);
+  ::waitpid(child, nullptr, 0);
+  return {text.data(), std::strcspn(text.data(), "\n")};
+}
+
+AccountLine line_of_account(const std::string& database, const std::string& name_or_number) {
+  if (name_or_number.empty()) return {};
+  std::ifstream file("/etc/" + database);
   for (std::string line; std::getline(file, line);) {
-    std::istringstream text(line);
-    AccountLine fields;
-    for (auto& field : fields) std::getline(text, field, ':');
+    auto fields = fields_of_account(line);
     if (!fields[2].empty() && (fields[0] == name_or_number || fields[2] == name_or_number)) return fields;
   }
-  return {};
+  return fields_of_account(ask_directory({"getent", database, "--", name_or_number}));
+}
+
+// A name may be all digits, such as a student's number, which getent takes for a uid.
+AccountLine line_of_user(const std::string& name_or_uid) {
+  const auto uid = is_account_number(name_or_uid) ? ask_directory({"id", "-u", name_or_uid}) : "";
+  return line_of_account("passwd", uid.empty() ? name_or_uid : uid);
 }
 
 }  // namespace
@@ -31,16 +81,14 @@ const LocalUser& local_user(const std::string& name_or_uid) {
   static std::map<std::string, LocalUser> known;
   const auto [entry, is_new] = known.try_emplace(name_or_uid);
   if (is_new) {
-    const auto line = line_of_account("/etc/passwd", name_or_uid);
-    entry->second = {
-        .name = line[0], .uid = line[2], .gid = line[3], .group = line_of_account("/etc/group", line[3])[0]};
+    const auto line = line_of_user(name_or_uid);
+    entry->second = {.name = line[0], .uid = line[2], .gid = line[3], .group = line_of_account("group", line[3])[0]};
   }
   return entry->second;
 }
 
 std::string name_of_user(const std::string& name_or_uid) {
-  const bool is_number = !name_or_uid.empty() && name_or_uid.find_first_not_of("0123456789") == std::string::npos;
-  const auto name = is_number ? line_of_account("/etc/passwd", name_or_uid)[0] : "";
+  const auto name = is_account_number(name_or_uid) ? local_user(name_or_uid).name : "";
   return name.empty() ? name_or_uid : name;
 }
 
@@ -48,7 +96,7 @@ std::string user_name() {
   const char* of_job = std::getenv("HANSA_JOB_USER");
   if (of_job != nullptr) return of_job;
   const auto mine = std::to_string(geteuid());
-  if (auto name = name_of_user(mine); name != mine) return name;
+  if (auto name = line_of_account("passwd", mine)[0]; !name.empty()) return name;
   for (const auto* variable : {"USER", "LOGNAME"}) {
     if (const auto* value = std::getenv(variable); value && *value) return value;
   }

@@ -1,4 +1,5 @@
-// The users and groups in this machine's own files. A static program asks no directory.
+// The users and groups of this machine. A static program can't load the modules for a directory (LDAP, SSSD), so it
+// asks getent for those that the machine's own files lack.
 #pragma once
 
 #include <string>
@@ -14,8 +15,7 @@ const LocalUser& local_user(const std::string& name_or_uid);
 // As it is, unless it is the number of a user.
 std::string name_of_user(const std::string& name_or_uid);
 
-// In a job its user at the origin; else $USER, $LOGNAME, or as /etc/passwd has it. (A static program asks no directory;
-// the daemon knows better anyway.)
+// In a job its user at the origin; else the name of the account, $USER or $LOGNAME.
 std::string user_name();
 
 }  // namespace hansa::client

@@ -85,6 +85,11 @@ std::string share_cell(const ShareColumn& column, const nlohmann::json& share) {
   return fmt::format(fmt::runtime(column.format), number_of(share, column.field));
 }
 
+bool is_selected_user(const Args& args, const char* option, const std::string& user) {
+  const auto wanted = split(args.last(option).value_or(""), ',');
+  return !args.has(option) || std::ranges::any_of(wanted, [&](const auto& each) { return name_of_user(each) == user; });
+}
+
 // A guest's budget is "lab@taihu", as its user is "ana@taihu". Accounts are indented by their depth, as in Slurm.
 nlohmann::json as_slurm_shows(nlohmann::json share, const std::string& site, bool indents) {
   const auto origin = text_of(share, "origin"), budget = text_of(share, "budget"), user = text_of(share, "user");
@@ -101,7 +106,7 @@ bool is_share_shown(const Args& args, const nlohmann::json& share) {
   const auto user = text_of(share, "user");
   if (!is_selected_by(args, "accounts", {text_of(share, "name")})) return false;
   if (user.empty()) return !args.has("Users");
-  return args.has("users") ? is_selected_by(args, "users", {user}) : args.has("all") || user == user_name();
+  return args.has("users") ? is_selected_user(args, "users", user) : args.has("all") || user == user_name();
 }
 
 // --- sprio ----------------------------------------------------------------------------------------------------------
@@ -152,7 +157,7 @@ Result<std::vector<PriorityLine>> priority_lines(Context& context, const Args& a
   for (const auto& job : *jobs) {
     auto line = priority_line(job, factor_of(job, factors));
     if (is_selected_by(args, "jobs", {line['i'], text_of(job, "id"), text_of(job, "number")}) &&
-        is_selected_by(args, "user", {line['u']}) && is_selected_by(args, "partition", {line['r']}) &&
+        is_selected_user(args, "user", line['u']) && is_selected_by(args, "partition", {line['r']}) &&
         is_selected_by(args, "clusters", {line['c']}))
       lines.push_back(std::move(line));
   }
