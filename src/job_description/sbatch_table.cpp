@@ -67,6 +67,18 @@ Status sbatch_mail_type(const std::string& value, SubmitForm& form) {
   return success();
 }
 
+Status sbatch_tres_per_task(const std::string& value, SubmitForm& form) {
+  for (const auto& [name, amount] : options_for_tres(value)) {
+    if (name == "tres-per-task") {
+      leave_out("--tres-per-task=" + amount, form);
+    } else if (auto applied = find_sbatch_option(name)->apply(amount, form); !applied) {
+      return applied;
+    }
+    if (name == "gpus-per-task") form.as_typed[name] = amount;
+  }
+  return success();
+}
+
 Status sbatch_name(const std::string& value, SubmitForm& form) {
   form.name = value;
   form.is_named = true;
@@ -192,7 +204,7 @@ const SbatchOption table_of_sbatch[] = {
     {"time-min", 0, needed, unsupported},
     {"tmp", 0, needed, honoured, sbatch_tmp},
     {"tres-bind", 0, needed, unsupported, nullptr, true},
-    {"tres-per-task", 0, needed, unsupported, nullptr, true},
+    {"tres-per-task", 0, needed, honoured, sbatch_tres_per_task, true},
     {"uid", 0, needed, unsupported},
     {"usage", 0, none, ignored},
     {"use-min-nodes", 0, none, honoured, sbatch_flag<&SubmitForm::fewest_nodes>},
@@ -256,6 +268,7 @@ constexpr SbatchVariable variable_table[] = {
     {"SBATCH_THREADS_PER_CORE", "threads-per-core"},
     {"SBATCH_THREAD_SPEC", "thread-spec"},
     {"SBATCH_TIMELIMIT", "time"},
+    {"SBATCH_TRES_PER_TASK", "tres-per-task"},
     {"SBATCH_USE_MIN_NODES", "use-min-nodes"},
     {"SBATCH_WAIT", "wait"},
     {"SBATCH_WAIT_ALL_NODES", "wait-all-nodes"},

@@ -195,6 +195,23 @@ Status sbatch_gres(const std::string& value, SubmitForm& form) {
   return success();
 }
 
+std::vector<std::pair<std::string, std::string>> options_for_tres(const std::string& value) {
+  std::vector<std::pair<std::string, std::string>> options;
+  std::string others;
+  for (const auto& item : split(value, ',')) {
+    auto plain = item.substr(item.starts_with("gres/") || item.starts_with("gres:") ? 5 : 0);
+    std::replace(plain.begin(), plain.end(), '=', ':');
+    const auto kind = plain.substr(0, plain.find(':'));
+    if (kind == "cpu" || kind == "gpu") {
+      options.emplace_back(kind + "s-per-task", plain == kind ? "1" : plain.substr(kind.size() + 1));
+    } else {
+      others += (others.empty() ? "" : ",") + item;
+    }
+  }
+  if (!others.empty()) options.emplace_back("tres-per-task", others);
+  return options;
+}
+
 // Features that must all be there are labels; choices between them are for Slurm alone.
 Status sbatch_constraint(const std::string& value, SubmitForm& form) {
   form.features.clear();

@@ -12,6 +12,8 @@ namespace hansa::client {
 // "10", "USR1", "SIGUSR1"; less than 1: none.
 int signal_number(std::string_view text);
 
+// "cpu=2,gres/gpu:a100:1" of --tres-per-task as --cpus-per-task and --gpus-per-task. Other resources keep that option.
+std::vector<std::pair<std::string, std::string>> options_for_tres(const std::string& value);
 Status sbatch_nodes(const std::string& value, SubmitForm& form);
 Status sbatch_node_info(const std::string& value, SubmitForm& form);  // -B sockets:cores:threads
 Status sbatch_node_list(const std::string& value, SubmitForm& form);
