@@ -112,6 +112,7 @@ Json outcome_json(const Outcome& outcome) {
           {"ended", time_json(outcome.ended)},
           {"where", outcome.where},
           {"missing", missing_json(outcome.missing)},
+          {"steps", outcome.steps->size()},
           {"conflicts", outcome.conflicts}};
 }
 

@@ -16,6 +16,7 @@ hansa_library(hansa_client LIGHT
     submit/quote_table.cpp submit/submit_environment.cpp submit/submit_folder.cpp submit/submit_job.cpp
     submit/submit_needs.cpp submit/travel_option.cpp
     slurm/steps/mounted_step.cpp slurm/steps/pod_step.cpp slurm/steps/task_group.cpp
+    slurm/steps/slurm_step.cpp slurm/steps/srun_variables.cpp slurm/steps/step_ledger.cpp slurm/step_facts.cpp
     slurm/accounting_table.cpp slurm/commands.cpp slurm/format.cpp slurm/job_facts.cpp slurm/sacct.cpp
     slurm/sshare.cpp slurm/sacctmgr.cpp slurm/sbatch.cpp slurm/scancel.cpp slurm/scontrol.cpp slurm/scontrol_show.cpp
     slurm/seff.cpp slurm/sinfo.cpp slurm/sinfo_columns.cpp slurm/squeue.cpp slurm/squeue_columns.cpp
@@ -26,5 +27,5 @@ hansa_library(hansa_client LIGHT
     files/volume.cpp verbs/dataset.cpp verbs/template.cpp
     dispatch.cpp
   LINKS hansa_client_http
-  PRIVATE_LINKS hansa_api_json hansa_bundle hansa_images)
+  PRIVATE_LINKS hansa_api_json hansa_bundle hansa_images hansa_step_log)
 target_compile_definitions(hansa_client PRIVATE HANSA_VERSION="${PROJECT_VERSION}")

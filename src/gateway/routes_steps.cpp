@@ -1,4 +1,4 @@
-// The steps of a running job, and signals to it.
+// The steps of a job, and signals to it.
 #include <nlohmann/json.hpp>
 
 #include "src/api/json_common.hpp"
@@ -13,17 +13,28 @@ HttpResponse no_steps_here() {
   return problem(refusal("running jobs can't be reached from this site"));
 }
 
+nlohmann::ordered_json step_json(const RunStep& step) {
+  nlohmann::ordered_json json{{"step", step.number}, {"name", step.name},   {"nodes", step.nodes},
+                              {"tasks", step.tasks}, {"cores", step.cores}, {"started", time_json(step.started)}};
+  if (!step.end) return json;
+  const auto& end = *step.end;
+  json["ended"] = time_json(end.at);
+  json["state"] = end.out_of_memory ? "OUT_OF_MEMORY"
+                  : end.signal != 0 ? "CANCELLED"
+                  : end.code != 0   ? "FAILED"
+                                    : "COMPLETED";
+  json["exit_code"] = end.code;
+  json["signal"] = end.signal;
+  if (end.memory_peak_kib == 0) return json;
+  json["cpu_s"] = seconds(end.cpu);
+  json["memory_peak_bytes"] = end.memory_peak_kib << 10;
+  return json;
+}
+
 HttpResponse show_steps(const RunSteps& steps) {
-  auto list = nlohmann::ordered_json::array();
-  for (const auto& step : steps) {
-    list.push_back({{"step", step.number},
-                    {"name", step.name},
-                    {"nodes", step.nodes},
-                    {"tasks", step.tasks},
-                    {"cores", step.cores},
-                    {"started", time_json(step.started)}});
-  }
-  return {.body = to_text({{"steps", list}})};
+  auto running = nlohmann::ordered_json::array(), ended = running;
+  for (const auto& step : steps) (step.end ? ended : running).push_back(step_json(step));
+  return {.body = to_text({{"steps", running}, {"ended", ended}})};
 }
 
 // Nothing when it is right.

@@ -102,7 +102,13 @@ void ApiService::list_steps(const Caller& caller, const JobName& job, std::funct
   if (!found || !sees_every_job(caller) || !sees_work_of(caller, found->placed.request->user))
     found = find(caller, job);
   if (!found) return answer(found.error());
-  if (!found->placed.accepted || found->placed.ended) return answer(RunSteps{});
+  if (!found->placed.accepted || found->placed.ended) {
+    return parts_.controller(caller, GetJob{.job = job}, [answer = std::move(answer)](const ApiReply& reply) {
+      if (!reply) return answer(reply.error());
+      const auto* view = std::get_if<JobView>(&*reply);
+      answer(view != nullptr && view->outcome ? *view->outcome->steps : RunSteps{});
+    });
+  }
   parts_.staging->run_files().steps({.job = found->id, .epoch = found->placed.epoch}, found->placed.host,
                                     std::move(answer));
 }

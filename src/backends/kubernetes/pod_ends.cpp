@@ -129,6 +129,7 @@ bool PodSupervisor::conclude(const RunKey& run_key, PodRun& run) {
   unheard.elapsed_us = (unheard.ended_ms - unheard.started_ms) * 1'000;
   const auto status = final_status(run, unheard, now());
   if (!status) return false;
+  keep_steps(key, run.pods.front().report.steps);
   for (const char* log : {"stdout", "stderr"}) ::fsync(Fd(::openat(control.get(), log, O_RDONLY | O_CLOEXEC)).get());
   if (!replace_file_at(control.get(), "status", status->to_text(), {.draft = Draft::reserved, .is_synced = true}))
     return false;

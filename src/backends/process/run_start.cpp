@@ -4,6 +4,7 @@
 #include <algorithm>
 
 #include "src/backends/process/cgroup_way.hpp"
+#include "src/backends/process/played_nodes.hpp"
 #include "src/backends/process/run_supervisor.hpp"
 #include "src/backends/shared/accelerators.hpp"
 #include "src/backends/shared/process_handle.hpp"
@@ -70,6 +71,7 @@ void RunSupervisor::start_untouched(const StartRun& ordered) {
     spec->limits = limits_among(spec->limits, "AS,CORE,CPU,DATA,FSIZE,NOFILE,NPROC,RSS,STACK");
   isolation_.apply(command, *spec);
   hide_devices(command.allocation, *spec);
+  play_nodes(command.allocation, *spec);
   spec->scope = cgroups_.scope_of(spec->run);
   spec->cgroups = cgroups_.plan(spec->run, command.allocation);
   const auto laid_out = layout_.lay_out(command, *payload, *spec);

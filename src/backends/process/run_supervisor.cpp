@@ -9,6 +9,7 @@
 #include "src/backends/shared/accelerators.hpp"
 #include "src/backends/shared/process_handle.hpp"
 #include "src/backends/wrapper/run_steps.hpp"
+#include "src/os/step_log.hpp"
 
 namespace hansa {
 
@@ -34,7 +35,8 @@ RunSupervisor::~RunSupervisor() {
 Result<RunSteps> RunSupervisor::steps_of(const RunKey& run) {
   const auto sight = see_run(control_of(run).get());
   if (sight.standing != Standing::running) return RunSteps{};
-  return steps_among({.run = file_name(run), .wrapper = sight.claim.wrapper, .cgroups = {}});
+  return with_ended_steps(steps_among({.run = file_name(run), .wrapper = sight.claim.wrapper, .cgroups = {}}),
+                          step_log_of(run));
 }
 
 Status RunSupervisor::signal(const RunKey& run, const RunSignal& signal) {

@@ -10,11 +10,21 @@
 
 namespace hansa {
 
-// Slurm runs it before each task of a step: there the job has its one number again.
+// Slurm runs it before each task of a step: there the job has its one number again, and the vendor's variables get
+// the task's devices. The first task tells the srun stand-in which step this is
+// (src/client/slurm/steps/slurm_step.cpp).
 static constexpr std::string_view task_prolog = R"(#!/bin/sh
 echo "export SLURM_JOB_ID=$SLURM_HANSA_JOB_ID"
 echo "export SLURM_JOBID=$SLURM_HANSA_JOB_ID"
-[ -z "$HANSA_TASK_PROLOG" ] || exec "$HANSA_TASK_PROLOG"
+for name in $SLURM_HANSA_DEVICE_VARIABLES; do
+  eval "given=\$$name"
+  [ -n "$given" ] || echo "export $name=${CUDA_VISIBLE_DEVICES:-${SLURM_STEP_GPUS:--1}}"
+done
+if [ "$SLURM_PROCID" = 0 ] && [ -w "$SLURM_HANSA_STEP_FILE" ]; then
+  cores=$((SLURM_CPUS_ON_NODE * SLURM_STEP_NUM_NODES))
+  echo "$SLURM_STEP_ID $SLURM_STEP_NUM_TASKS $cores $SLURM_STEP_NODELIST" >"$SLURM_HANSA_STEP_FILE"
+fi
+[ -z "$SLURM_HANSA_TASK_PROLOG" ] || exec "$SLURM_HANSA_TASK_PROLOG"
 )";
 
 std::string place_commands(const RunFolders& folders, const std::string& shim, bool copies) {

@@ -9,6 +9,7 @@
 #include "src/backends/shared/run_spec.hpp"
 #include "src/backends/shared/search_paths.hpp"
 #include "src/backends/shared/slurm_environment.hpp"
+#include "src/os/step_log.hpp"
 
 namespace hansa {
 
@@ -25,8 +26,9 @@ static void drop_submitters_job(std::map<std::string, std::string>& out) {
   std::erase_if(out, [](const auto& variable) {
     const auto& name = variable.first;
     return name == export_variable || name == "HANSA_ARRAY_TASK_ID" || name == "HANSA_CHECKPOINT" ||
-           name == "HANSA_IMAGE" || name.starts_with("HANSA_DATASET_") || name.starts_with("HANSA_SLURM_") ||
-           name.starts_with("HANSA_FOLDER") || name.starts_with("HANSA_STEP") || name.starts_with("HANSA_POD_") ||
+           name == "HANSA_IMAGE" || name == "SLURM_STEP_ID" || name == "SLURM_STEPID" ||
+           name.starts_with("HANSA_DATASET_") || name.starts_with("HANSA_SLURM_") || name.starts_with("HANSA_FOLDER") ||
+           name.starts_with("HANSA_STEP") || name.starts_with("HANSA_POD_") ||
            (name.starts_with("BASH_FUNC_") && (variable.second.find("/.commands/") != std::string::npos ||
                                                variable.second.find("$HANSA_SLURM_") != std::string::npos));
   });
@@ -87,7 +89,7 @@ static void add_volumes(const StartRun& start, const JobPlace& place, std::map<s
 // A daemon that the user named stays.
 static void add_commands(const JobHome& home, const JobPlace& place, std::map<std::string, std::string>& out) {
   if (!place.socket.empty() && !out.contains("HANSA_URL")) out.emplace("HANSA_SOCKET", place.socket);
-  if (!place.tmp_folder.empty()) out["HANSA_STEPS"] = place.tmp_folder + "/.steps";
+  if (!place.tmp_folder.empty()) out["HANSA_STEPS"] = place.tmp_folder + steps_file;
   if (home.has_folder()) out["HANSA_FOLDER"] = home.folder;
   if (place.submit_folder.empty()) out["HANSA_FOLDER_COPY"] = place.work_folder;
   if (place.commands_folder.empty()) return;

@@ -1,6 +1,7 @@
 #include "src/backends/shared/run_sight.hpp"
 
 #include <algorithm>
+#include <csignal>
 
 #include <string.h>
 
@@ -93,6 +94,18 @@ Outcome outcome_of(const RunStatus& status, const RunSpec& spec) {
   outcome.ended = WallTime{status.ended_ms};
   outcome.where = status.where.empty() ? spec.where : status.where;
   return outcome;
+}
+
+void add_steps(RunSteps steps, Outcome& outcome) {
+  auto& usage = outcome.usage;
+  for (auto& step : steps) {
+    if (!step.end) step.end = StepEnd{.at = outcome.ended, .code = 128 + SIGTERM, .signal = SIGTERM};
+    if (outcome.state == FinalState::out_of_memory && step.end->code == 128 + SIGKILL) step.end->out_of_memory = true;
+    if (usage.batch_job == 0) continue;
+    usage.cpu += step.end->cpu;
+    usage.memory_peak_mib = std::max(usage.memory_peak_mib, step.end->memory_peak_kib / 1024);
+  }
+  if (!steps.empty()) outcome.steps = std::move(steps);
 }
 
 }  // namespace hansa

@@ -33,5 +33,7 @@ RunSight see_run(int control_folder);
 // The outcome that a status means; `spec` adds where it ran and what it is charged for.
 bool by_lease(const RunStatus& status);
 Outcome outcome_of(const RunStatus& status, const RunSpec& spec);
+// Steps without an end were ended with the run. Under a batch system their use adds to what the wrapper measured.
+void add_steps(RunSteps steps, Outcome& outcome);
 
 }  // namespace hansa

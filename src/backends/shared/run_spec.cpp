@@ -80,6 +80,7 @@ std::string RunSpec::to_text() const {
   out.add("disk_bytes_max", disk_bytes_max);
   out.add("names_results", names_results);
   for (const auto& pattern : results) out.add("result", pattern);
+  out.add("hosts", hosts);
   out.add("account_home", account_home);
   isolation.add_to(out);
   mounts.add_to(out);
@@ -140,6 +141,7 @@ std::optional<RunSpec> RunSpec::from_text(std::string text) {
   spec.under_lease = in->number("under_lease") != 0;
   spec.scope = in->find("scope");
   spec.cgroups = read_cgroups(*in);
+  spec.hosts = in->find("hosts");
   spec.hidden = in->all("hidden");
   spec.shown = in->all("shown");
   spec.pulse_us = in->number("pulse_us");

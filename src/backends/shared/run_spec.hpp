@@ -71,6 +71,7 @@ struct RunSpec {
   std::vector<std::string> hidden;  // what the job is not shown, except its own folders
   std::vector<std::string> shown;   // and these, which may lie below
   std::string account_home;         // of the job's user
+  std::string hosts;                // further lines for its /etc/hosts
   RunIsolation isolation;
   RunMounts mounts;
   // Under a batch system: how often the wrapper shows its pulse and looks whether it shall stop (0: not under one), the

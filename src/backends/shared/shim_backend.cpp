@@ -11,6 +11,7 @@
 #include "src/backends/shared/run_sight.hpp"
 #include "src/backends/shared/run_signs.hpp"
 #include "src/backends/shared/start_claim.hpp"
+#include "src/os/step_log.hpp"
 
 namespace hansa {
 
@@ -75,7 +76,24 @@ RunSpec ShimBackend::forget_environment(const RunKey& run) const {
   return spec;
 }
 
+std::string ShimBackend::step_log_of(const RunKey& run) const {
+  return step_log_beside(folders_.tmp_of(run) + steps_file);
+}
+
+RunSteps ShimBackend::kept_steps(const RunKey& run) const {
+  auto steps = read_step_log(folders_.control_of(run) + "/steps");
+  if (!steps.empty()) return steps;
+  steps = read_step_log(step_log_of(run));
+  keep_steps(run, steps);
+  return steps;
+}
+
+void ShimBackend::keep_steps(const RunKey& run, const RunSteps& steps) const {
+  if (!steps.empty()) write_file_at(control_of(run).get(), "steps", steps_as_text(steps), 0600);
+}
+
 RunEnded ShimBackend::end_of(const RunKey& run, const RunStatus& status) {
+  auto steps = kept_steps(run);
   folders_.keep_home(run);
   if (auto temporary = folders_.set_aside(run, "tmp")) sweeper_.sweep(std::move(*temporary));
   sweeper_.look_soon();
@@ -84,6 +102,7 @@ RunEnded ShimBackend::end_of(const RunKey& run, const RunStatus& status) {
     outcome.usage.batch_job = static_cast<std::uint32_t>(pulse->batch_job);
     outcome.usage.batch_nodes = static_cast<std::uint32_t>(status.nodes);
   }
+  add_steps(std::move(steps), outcome);
   return {.run = run, .outcome = std::move(outcome), .by_lease = by_lease(status)};
 }
 

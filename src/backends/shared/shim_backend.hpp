@@ -45,8 +45,12 @@ class ShimBackend : public Backend {
 
   // For the run's wrapper to pass on. Any thread.
   Status leave_signal(const RunKey& run, const RunSignal& signal) const;
+  std::string step_log_of(const RunKey& run) const;
 
   // All that follows is for the loop's thread.
+  // The steps of a run that has ended. They are kept in its control folder, as its temporary files go.
+  RunSteps kept_steps(const RunKey& run) const;
+  void keep_steps(const RunKey& run, const RunSteps& steps) const;
   virtual void tell(BackendEvent event);
   // Nothing of it is alive: its temporary files go.
   RunEnded end_of(const RunKey& run, const RunStatus& status);

@@ -181,6 +181,11 @@ Command SlurmCommands::accounted(const std::vector<std::uint64_t>& ids) const {
       {"sacct", "--local", "-X", "--parsable2", "--format=JobIDRaw,JobName%200,State,Start,End", "--jobs", list});
 }
 
+Command SlurmCommands::accounted_steps(std::uint64_t id) const {
+  return command({"sacct", "--local", "--noheader", "--parsable2", "--units=K",
+                  "--format=" + slurm::accounted_step_columns(), "--jobs", std::to_string(id)});
+}
+
 Command SlurmCommands::configuration() const {
   return command({"scontrol", "show", "config"});
 }

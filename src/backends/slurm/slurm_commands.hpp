@@ -47,6 +47,7 @@ class SlurmCommands {
   Command when(const SlurmPool& pool, const Shape& shape, const SiteName& origin, Duration time_limit) const;
   Command configuration() const;
   Command cancel(const std::vector<std::uint64_t>& ids) const;
+  Command accounted_steps(std::uint64_t id) const;
   Command steps(std::uint64_t id) const;
   // To the job's steps, or as `script` to its wrapper.
   Command signal(std::uint64_t id, const RunSignal& signal) const;

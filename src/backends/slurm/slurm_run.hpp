@@ -57,6 +57,8 @@ struct SlurmRun {
   bool asked_accounting = false;
   unsigned accounting_questions = 0;  // that were of no use yet
   slurm::Accounted accounted;         // what sacct said of its end
+  unsigned step_questions_left = 6;
+  Instant ask_steps_at{};
   bool asked_up_since = false;
   std::optional<std::int64_t> up_since_s;  // Slurm's controller, as of its end
 

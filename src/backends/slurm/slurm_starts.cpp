@@ -80,6 +80,16 @@ std::map<std::string, std::string> plainer(std::map<std::string, std::string> op
   return options;
 }
 
+// For the wrapper, and for the srun stand-in: each task of a step has devices of its own.
+void name_device_variables(const std::string& model, RunSpec& spec) {
+  std::string of_vendor;
+  for (const auto name : accelerator_variables(model)) {
+    spec.accelerator_variables.emplace_back(name);
+    if (name != "CUDA_VISIBLE_DEVICES") of_vendor.append(name).append(" ");
+  }
+  if (!of_vendor.empty()) spec.set_variable("HANSA_SLURM_DEVICE_VARIABLES", of_vendor);
+}
+
 // For a job that Slurm gave none: it hides devices only where it manages them.
 std::vector<std::string> variables_without_accelerators() {
   EnvironmentMap hidden;
@@ -191,7 +201,7 @@ Status SlurmSupervisor::prepare(const StartRun& command) {
   spec->where = command.allocation.pool;
   if (!spec->warns_script) spec->warn_signal = 0;  // Slurm signals the job's steps, on all of its nodes
   if (facts != settings_.pools.end() && command.allocation.per_node.accelerators > 0) {
-    for (const auto name : accelerator_variables(facts->model)) spec->accelerator_variables.emplace_back(name);
+    name_device_variables(facts->model, *spec);
   }
   if (command.allocation.per_node.accelerators == 0) spec->without_accelerators = variables_without_accelerators();
   const auto laid_out = layout_.lay_out(command, *payload, *spec);

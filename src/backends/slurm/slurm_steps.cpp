@@ -4,13 +4,36 @@
 #include <memory>
 
 #include "src/backends/slurm/slurm_supervisor.hpp"
+#include "src/os/step_log.hpp"
 
 namespace hansa {
 
 Result<RunSteps> SlurmSupervisor::steps_of(const RunKey& run) {
   const auto answer = ask_about(run, [this](std::uint64_t id) { return commands_.steps(id); });
   if (!answer) return answer.error();
-  return slurm::parse_steps(*answer);
+  return with_ended_steps(slurm::parse_steps(*answer), step_log_of(run));
+}
+
+// Only Slurm's accounting knows what steps used. Its database hears of their ends a moment late.
+bool SlurmSupervisor::awaits_use_of_steps(const RunKey& key, SlurmRun& run) {
+  if (run.asking) return true;
+  if (run.id == 0 || run.step_questions_left == 0) return false;
+  if (now() < run.ask_steps_at) return true;
+  if (kept_steps(key).empty()) return false;
+  run.asking = true;
+  runner_.run(commands_.accounted_steps(run.id), [this, key](const CommandResult& result) {
+    const auto found = runs_.find(key);
+    if (found == runs_.end()) return;
+    auto& asked = found->second;
+    auto steps = kept_steps(key);
+    const bool is_final = !result.ok() || slurm::read_accounted_steps(result.out, steps);
+    keep_steps(key, steps);
+    asked.step_questions_left = is_final ? 0 : asked.step_questions_left - 1;
+    asked.ask_steps_at = now() + std::chrono::seconds(1);
+    asked.asking = false;
+    poll_soon();
+  });
+  return true;
 }
 
 Status SlurmSupervisor::signal(const RunKey& run, const RunSignal& signal) {
@@ -27,6 +50,7 @@ Status SlurmSupervisor::signal(const RunKey& run, const RunSignal& signal) {
   const auto steps = steps_of(run);
   if (!steps) return steps.error();
   for (const auto& step : *steps) {
+    if (step.end) continue;
     auto sent = signal_in_slurm(run, {.number = SIGKILL, .target = SignalTarget::steps, .step = step.number});
     if (!sent) return sent;
   }

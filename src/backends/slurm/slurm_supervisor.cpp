@@ -224,6 +224,7 @@ void SlurmSupervisor::look_at(const RunKey& key, const SlurmSight& sight, const 
       return look_at_unsettled(key, run, sight, lines);
     case SlurmStanding::ended:
       if (sight.status.elapsed_us > 0) note_started(key, run, sight);
+      if (awaits_use_of_steps(key, run)) return;
       tell_end(key, sight.status);
       return run_is_over(key);
   }
@@ -261,7 +262,7 @@ void SlurmSupervisor::look_at_unsettled(const RunKey& key, SlurmRun& run, const 
   if (round_.began <= *run.unsettled_since) return poll_soon();
   const auto id = sight.pulse ? static_cast<std::uint64_t>(sight.pulse->batch_job) : 0;
   if (lines.empty() && id != 0 && !run.asked_accounting) return ask_accounting(key, run, id);
-  if (!slurm_runs_it(lines)) settle(key, run, sight.status, lines);
+  if (!slurm_runs_it(lines) && !awaits_use_of_steps(key, run)) settle(key, run, sight.status, lines);
 }
 
 // Slurm does not run it (any more, or as far as it remembers). While its pulse goes on it lives, whatever Slurm says.

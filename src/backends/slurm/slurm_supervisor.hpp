@@ -72,6 +72,7 @@ class SlurmSupervisor final : public ShimBackend {
   void run_is_over(const RunKey& run);                                   // it is looked after no more
   void ask_up_since(const RunKey& key, SlurmRun& run);
   void ask_accounting(const RunKey& key, SlurmRun& run, std::uint64_t id);
+  bool awaits_use_of_steps(const RunKey& key, SlurmRun& run);
   void settle(const RunKey& key, SlurmRun& run, RunStatus status, const Lines& lines);
   SlurmSight see(const RunKey& run) const;
 

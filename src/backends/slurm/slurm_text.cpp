@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <charconv>
 #include <cmath>
+#include <csignal>
 #include <cstdlib>
 #include <ctime>
 #include <map>
@@ -210,6 +211,40 @@ RunSteps parse_steps(std::string_view text) {
                      .started = WallTime{parse_utc(in[3]).value_or(0) * 1'000}});
   }
   return steps;
+}
+
+std::string accounted_step_columns() {
+  return "JobIDRaw,End,State,ExitCode,TotalCPU,MaxRSS,AllocCPUS";
+}
+
+// ExitCode is "3:0", and TotalCPU below an hour "01:02.345".
+static StepEnd read_accounted_end(const std::vector<std::string_view>& in) {
+  const bool lacked_memory = base_state(in[2]) == "OUT_OF_MEMORY";
+  const auto exit = split(in[3], ':'), cpu = split(in[4], '.');
+  const auto signal = lacked_memory ? SIGKILL : number<std::uint8_t>(exit.back());
+  return {.at = WallTime{parse_utc(in[1]).value_or(0) * 1'000},
+          .code = signal > 0 ? 128 + signal : number<std::uint8_t>(exit.front()),
+          .signal = signal,
+          .out_of_memory = lacked_memory,
+          .cpu = std::chrono::seconds(parse_span_s(cpu.front())) +
+                 std::chrono::milliseconds(cpu.size() > 1 ? number<std::uint16_t>(cpu.back()) : 0),
+          .memory_peak_kib = std::max<std::uint64_t>(1, number<std::uint64_t>(in[5]))};
+}
+
+bool read_accounted_steps(std::string_view text, RunSteps& steps) {
+  constexpr std::size_t columns = 7;
+  std::size_t found = 0;
+  for (const auto line : lines_of(text)) {
+    const auto in = split(line, '|');
+    if (in.size() < columns || !parse_utc(in[1])) continue;
+    const auto is_meant = [&](const RunStep& step) { return in[0].ends_with("." + std::to_string(step.number)); };
+    const auto step = std::find_if(steps.begin(), steps.end(), is_meant);
+    if (step == steps.end()) continue;
+    step->end = read_accounted_end(in);
+    step->cores = number<std::uint32_t>(in[6]);
+    ++found;
+  }
+  return found >= steps.size();
 }
 
 // --- sinfo ----------------------------------------------------------------------------------------------------------

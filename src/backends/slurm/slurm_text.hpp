@@ -86,6 +86,9 @@ std::vector<Reservation> parse_reservations(std::string_view text);
 // Those of srun, in the answer of "squeue --steps".
 std::string step_columns();
 RunSteps parse_steps(std::string_view text);
+std::string accounted_step_columns();
+// Gives the steps their ends as sacct has them. False if it lacks one of them.
+bool read_accounted_steps(std::string_view text, RunSteps& steps);
 
 // sacct --parsable2 with its line of names: what it says of one job's end.
 struct Accounted {

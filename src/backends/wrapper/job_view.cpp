@@ -84,6 +84,10 @@ void hide_other_cgroups(const std::string& own, ViewLayers& layers) {
   if (top != own) layers.insert(layers.end(), {{ViewLayer::hidden, top}, {ViewLayer::shown, own}});
 }
 
+bool has_own_hosts(const RunSpec& spec) {
+  return !spec.hosts.empty() || spec.isolation.network != GuestNetwork::host;
+}
+
 // A copy of a file of /etc with one more line before the others.
 bool copy_with_line(const RunSpec& spec, const std::string& name, const std::string& line) {
   std::error_code error;
@@ -99,9 +103,11 @@ bool make_replacements(const RunSpec& spec) {
       return false;
   }
   // A job's processes find each other by the machine's name, as in MASTER_ADDR.
+  if (has_own_hosts(spec) &&
+      !copy_with_line(spec, "hosts", "127.0.0.1 localhost " + machine_name() + "\n" + spec.hosts))
+    return false;
   return spec.isolation.network == GuestNetwork::host ||
-         (copy_with_line(spec, "hosts", "127.0.0.1 localhost " + machine_name()) &&
-          copy_with_line(spec, "resolv.conf", "nameserver " + std::string(outbound_name_server)));
+         copy_with_line(spec, "resolv.conf", "nameserver " + std::string(outbound_name_server));
 }
 
 std::vector<std::string> cgroup_mounts() {
@@ -144,10 +150,9 @@ ViewChoice view_of(const RunSpec& spec) {
     for (const auto& plan : spec.cgroups) hide_other_cgroups(plan.folder, layers);
     if (spec.cgroups.empty()) hide_other_cgroups(spec.scope, layers);
   }
-  if (isolation.network != GuestNetwork::host) {
-    for (const std::string name : {"hosts", "resolv.conf"})
-      layers.push_back({ViewLayer::replaced, "/etc/" + name, spec.tmp_folder + "/." + name});
-  }
+  if (has_own_hosts(spec)) layers.push_back({ViewLayer::replaced, "/etc/hosts", spec.tmp_folder + "/.hosts"});
+  if (isolation.network != GuestNetwork::host)
+    layers.push_back({ViewLayer::replaced, "/etc/resolv.conf", spec.tmp_folder + "/.resolv.conf"});
   return choice;
 }
 

@@ -34,7 +34,7 @@ RunStep step_of(const ProcessEnvironment& environment, WallTime started) {
           .name = text("HANSA_STEP_NAME"),
           .nodes = text("SLURM_STEP_NODELIST"),
           .tasks = tasks,
-          .cores = tasks * std::max(1u, count("SLURM_CPUS_PER_TASK")),
+          .cores = std::max(tasks, count("HANSA_STEP_CORES")),
           .started = started};
 }
 

@@ -1,5 +1,7 @@
 #include "src/client/slurm/job_facts.hpp"
 
+#include <strings.h>
+
 #include <algorithm>
 #include <cmath>
 
@@ -7,7 +9,6 @@
 #include "src/client/jobs/job_numbers.hpp"
 #include "src/client/slurm/squeue_columns.hpp"
 #include "src/client/text/json_read.hpp"
-#include "src/job_description/formats.hpp"
 
 namespace hansa::client {
 namespace {
@@ -39,18 +40,45 @@ std::string as_squeue(Job job) {
   return text == "N/A" ? "Unknown" : text;
 }
 
-std::string exit_code_and_signal(Job job) {
-  const auto signal = of_outcome(job, "signal");
-  return whole(signal > 0 ? 0 : of_outcome(job, "exit_code")) + ":" + whole(signal);
+std::string exit_of_job(Job job) {
+  return exit_code_and_signal(object_of(job, "outcome"));
+}
+
+bool asks_for_range(Job job) {
+  return of_request(job, "nodes_max") > of_request(job, "nodes");
+}
+double counted_nodes(Job job) {
+  return asks_for_range(job) ? count_in_column('D', job) : of_request(job, "nodes");
+}
+
+double memory_mib_of_job(Job job) {
+  const bool by_core = asks_for_range(job) && !submitted_option(job, "mem-per-cpu").empty();
+  const auto shares =
+      by_core ? count_in_column('C', job) / std::max(1.0, of_request(job, "cores_per_node")) : counted_nodes(job);
+  return shares * of_request(job, "memory_bytes_per_node") / (1 << 20);
+}
+
+std::string memory_of_job(Job job) {
+  const auto mib = memory_mib_of_job(job);
+  return mib == 0 ? "0" : std::fmod(mib, 1024) == 0 ? whole(mib / 1024) + "G" : whole(mib) + "M";
+}
+
+double waited_seconds(Job job) {
+  return std::stod(squeue_value("PendingTime", job));
+}
+std::string waited_time(Job job) {
+  return clock_time(waited_seconds(job));
+}
+std::string waited_core_seconds(Job job) {
+  return whole(waited_seconds(job) * count_in_column('C', job));
+}
+std::string waited_core_time(Job job) {
+  return clock_time(waited_seconds(job) * count_in_column('C', job));
 }
 
 std::string trackable_resources(Job job) {
-  const bool is_range = of_request(job, "nodes_max") > of_request(job, "nodes");
-  const auto nodes = is_range ? count_in_column('D', job) : of_request(job, "nodes");
-  const auto gpus = nodes * of_request(job, "accelerators_per_node");
-  const bool by_core = is_range && !submitted_option(job, "mem-per-cpu").empty();
-  const auto shares = by_core ? count_in_column('C', job) / std::max(1.0, of_request(job, "cores_per_node")) : nodes;
-  const auto mib = shares * of_request(job, "memory_bytes_per_node") / (1 << 20);
+  const auto gpus = counted_nodes(job) * of_request(job, "accelerators_per_node");
+  const auto mib = memory_mib_of_job(job);
   return "cpu=" + as_squeue<'C'>(job) + (gpus > 0 ? ",gres/gpu=" + whole(gpus) : "") +
          (mib > 0 ? ",mem=" + whole(mib) + "M" : "") + ",node=" + as_squeue<'D'>(job);
 }
@@ -59,10 +87,6 @@ std::string stream_of(Job job, const char* field) {
   const auto pattern = of_submission(job, field);
   const auto name = expand_file_name(pattern.empty() ? of_submission(job, "stdout_path") : pattern, job);
   return name.empty() || name.starts_with('/') ? name : of_submission(job, "folder") + "/" + name;
-}
-
-std::string peak_memory(Job job) {
-  return has_run(job) ? whole(of_outcome(job, "memory_peak_bytes") / 1024) + "K" : "";
 }
 
 // Accounting knows no CONFIGURING and no COMPLETING.
@@ -87,27 +111,27 @@ const JobFact all_job_facts[] = {
     {"Command", 20, [](Job job) { return of_submission(job, "command"); }},
     {"CPUTime", 10, [](Job job) { return clock_time(core_seconds(job)); }},
     {"CPUTimeRAW", 10, [](Job job) { return whole(core_seconds(job)); }},
-    {"DerivedExitCode", 15, exit_code_and_signal},
+    {"DerivedExitCode", 15, exit_of_job},
     {"Dependency", 20, [](Job job) { return of_submission(job, "dependency"); }},
     {"Elapsed", 10, [](Job job) { return clock_time(run_seconds(job)); }},
     {"ElapsedRaw", 10, [](Job job) { return whole(run_seconds(job)); }},
     {"Eligible", 19, as_squeue<'V'>},
     {"End", 19, [](Job job) { return text_of(job, "ended").empty() ? "Unknown" : as_squeue<'e'>(job); }},
-    {"ExitCode", 8, exit_code_and_signal},
+    {"ExitCode", 8, exit_of_job},
     {"JobID", -12, slurm_shown_id},
     {"JobIDRaw", -12, slurm_job_id},
     {"JobName", 10, [](Job job) { return text_of(job, "name"); }},
-    {"MaxRSS", 10, peak_memory},
+    {"MaxRSS", 10, nullptr},
     {"NCPUS", 10, as_squeue<'C'>},
     {"NNodes", 8, as_squeue<'D'>},
     {"NodeList", 15, [](Job job) { return node_list_of(job).empty() ? "None assigned" : node_list_of(job); }},
-    {"NTasks", 8, [](Job) { return std::string("1"); }},  // of the batch step
+    {"NTasks", 8, nullptr},
     {"Partition", 10, pool_of},
     {"Priority", 10, as_squeue<'Q'>},
     {"QOS", 10, [](Job job) { return of_submission(job, "qos"); }},
     {"Reason", 22, as_squeue<'r'>},
     {"ReqCPUS", 8, as_squeue<'C'>},
-    {"ReqMem", 10, as_squeue<'m'>},
+    {"ReqMem", 10, memory_of_job},
     {"ReqNodes", 8, as_squeue<'D'>},
     {"ReqTRES", 10, trackable_resources},
     {"Restarts", 8, [](Job job) { return whole(number_of(object_of(job, "submission"), "restarts")); }},
@@ -128,11 +152,11 @@ const JobFact all_job_facts[] = {
     {"AvePages", 10, nullptr},
     {"AveRSS", 10, nullptr},
     {"AveVMSize", 10, nullptr},
-    {"Constraints", 10, nullptr},
+    {"Constraints", 10, as_squeue<'f'>},
     {"ConsumedEnergy", 10, nullptr},
     {"Flags", 10, nullptr},
-    {"GID", 10, nullptr},
-    {"Group", 10, nullptr},
+    {"GID", 10, as_squeue<'G'>},
+    {"Group", 10, as_squeue<'g'>},
     {"MaxDiskRead", 10, nullptr},
     {"MaxDiskWrite", 10, nullptr},
     {"MaxPages", 10, nullptr},
@@ -140,18 +164,70 @@ const JobFact all_job_facts[] = {
     {"MaxRSSTask", 10, nullptr},
     {"MaxVMSize", 10, nullptr},
     {"MinCPU", 10, nullptr},
-    {"Planned", 10, nullptr},
-    {"Reservation", 10, nullptr},
-    {"Reserved", 10, nullptr},
+    {"Planned", 10, waited_time},
+    {"Reservation", 10, as_squeue<'v'>},
+    {"Reserved", 10, waited_time},
     {"SubmitLine", 10, nullptr},
-    {"Suspended", 10, nullptr},
+    {"Suspended", 10, [](Job) { return clock_time(0); }},
     {"SystemCPU", 10, nullptr},
     {"TRESUsageInAve", 10, nullptr},
     {"TRESUsageInMax", 10, nullptr},
     {"TRESUsageInTot", 10, nullptr},
-    {"UID", 10, nullptr},
+    {"UID", 10, as_squeue<'U'>},
     {"UserCPU", 10, nullptr},
-    {"WCKey", 10, nullptr},
+    {"WCKey", 10, as_squeue<'w'>},
+    {"AssocID", 10, nullptr},
+    {"AveCPUFreq", 10, nullptr},
+    {"BlockID", 10, nullptr},
+    {"ConsumedEnergyRaw", 17, nullptr},
+    {"Container", 10, nullptr},
+    {"DBIndex", 10, nullptr},
+    {"Extra", 10, nullptr},
+    {"FailedNode", 10, nullptr},
+    {"Layout", 10, nullptr},
+    {"Licenses", 10, as_squeue<'W'>},
+    {"MaxDiskReadNode", 15, nullptr},
+    {"MaxDiskReadTask", 15, nullptr},
+    {"MaxDiskWriteNode", 16, nullptr},
+    {"MaxDiskWriteTask", 16, nullptr},
+    {"MaxPagesNode", 12, nullptr},
+    {"MaxPagesTask", 12, nullptr},
+    {"MaxVMSizeNode", 13, nullptr},
+    {"MaxVMSizeTask", 13, nullptr},
+    {"McsLabel", 10, nullptr},
+    {"MinCPUNode", 10, nullptr},
+    {"MinCPUTask", 10, nullptr},
+    {"OriginalSLUID", 13, nullptr},
+    {"PlannedCPU", 10, waited_core_time},
+    {"PlannedCPURAW", 13, waited_core_seconds},
+    {"QOSRAW", 10, nullptr},
+    {"QOSREQ", 10, as_squeue<'q'>},
+    {"ReqCPUFreq", 10, nullptr},
+    {"ReqCPUFreqGov", 13, nullptr},
+    {"ReqCPUFreqMax", 13, nullptr},
+    {"ReqCPUFreqMin", 13, nullptr},
+    {"ReqReservation", 14, as_squeue<'v'>},
+    {"ReservationId", 13, nullptr},
+    {"ResvCPU", 10, waited_core_time},
+    {"ResvCPURAW", 10, waited_core_seconds},
+    {"SegmentSize", 11, nullptr},
+    {"SLUID", 10, nullptr},
+    {"StdIn", 10, [](Job) { return std::string("/dev/null"); }},
+    {"SystemComment", 13, nullptr},
+    {"TRESUsageInMaxNode", 18, nullptr},
+    {"TRESUsageInMaxTask", 18, nullptr},
+    {"TRESUsageInMin", 14, nullptr},
+    {"TRESUsageInMinNode", 18, nullptr},
+    {"TRESUsageInMinTask", 18, nullptr},
+    {"TRESUsageOutAve", 15, nullptr},
+    {"TRESUsageOutMax", 15, nullptr},
+    {"TRESUsageOutMaxNode", 19, nullptr},
+    {"TRESUsageOutMaxTask", 19, nullptr},
+    {"TRESUsageOutMin", 15, nullptr},
+    {"TRESUsageOutMinNode", 19, nullptr},
+    {"TRESUsageOutMinTask", 19, nullptr},
+    {"TRESUsageOutTot", 15, nullptr},
+    {"WCKeyID", 10, nullptr},
     // Not Slurm's, so they come last.
     {"Cost", 14, [](Job job) { return of_cost(job, "amount"); }},
     {"Currency", 8, [](Job job) { return of_cost(job, "currency"); }},
@@ -164,14 +240,16 @@ std::span<const JobFact> job_facts() {
 }
 
 const JobFact* find_job_fact(std::string_view name) {
-  const auto wanted = in_capitals(name);
-  const auto* found = std::find_if(std::begin(all_job_facts), std::end(all_job_facts),
-                                   [&](const JobFact& fact) { return in_capitals(fact.name).starts_with(wanted); });
+  const auto is_meant = [&](const JobFact& fact) {
+    return fact.name.size() >= name.size() && ::strncasecmp(fact.name.data(), name.data(), name.size()) == 0;
+  };
+  const auto* found = std::find_if(std::begin(all_job_facts), std::end(all_job_facts), is_meant);
   return name.empty() || found == std::end(all_job_facts) ? nullptr : found;
 }
 
 std::string job_fact(std::string_view name, const nlohmann::json& job) {
-  return find_job_fact(name)->of(job);
+  const auto of = find_job_fact(name)->of;
+  return of == nullptr ? "" : of(job);
 }
 
 std::string node_list_of(const nlohmann::json& job) {
@@ -195,6 +273,11 @@ std::string slurm_state_of(const nlohmann::json& job) {
   const auto state = text_of(job, "state");
   if (text_of(job, "reason_code") == "deadline_missed") return "DEADLINE";
   return state != "UNKNOWN" ? state : flag_of(job, "host_is_final") ? "RUNNING" : "PENDING";
+}
+
+std::string exit_code_and_signal(const nlohmann::json& end) {
+  const auto signal = number_of(end, "signal");
+  return whole(signal > 0 ? 0 : number_of(end, "exit_code")) + ":" + whole(signal);
 }
 
 std::string clock_time(double seconds) {

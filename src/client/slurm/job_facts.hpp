@@ -13,7 +13,7 @@ namespace hansa::client {
 struct JobFact {
   std::string_view name;
   int width;                                     // in sacct; below 0: to the left
-  std::string (*of)(const nlohmann::json& job);  // null: Hansa does not measure it
+  std::string (*of)(const nlohmann::json& job);  // null: only steps have it, or it is not measured
 };
 
 std::span<const JobFact> job_facts();
@@ -27,6 +27,8 @@ std::string node_list_of(const nlohmann::json& job);
 std::string nodes_given(const nlohmann::json& job);
 // Slurm has no UNKNOWN, and tools give up a job whose state they don't know.
 std::string slurm_state_of(const nlohmann::json& job);
+// "3:0" or "0:9", of an outcome or a step.
+std::string exit_code_and_signal(const nlohmann::json& end);
 // "01:02:03", "1-02:03:04".
 std::string clock_time(double seconds);
 

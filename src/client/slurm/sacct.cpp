@@ -1,6 +1,7 @@
-// sacct and sstat. A job that has started has one step, its script; what srun starts counts with it.
+// sacct and sstat.
 #include <algorithm>
 #include <cmath>
+#include <set>
 
 #include "src/client/command/local_users.hpp"
 #include "src/client/jobs/job_list.hpp"
@@ -9,6 +10,7 @@
 #include "src/client/slurm/accounting_table.hpp"
 #include "src/client/slurm/commands.hpp"
 #include "src/client/slurm/job_facts.hpp"
+#include "src/client/slurm/step_facts.hpp"
 #include "src/client/text/json_read.hpp"
 #include "src/client/text/times.hpp"
 #include "src/job_description/begin_time.hpp"
@@ -52,7 +54,8 @@ Result<nlohmann::json> accounted_jobs(Daemon& daemon, const Args& args) {
   auto all = nlohmann::json::array();
   for (auto& id : ids) id = id.substr(0, id.find('.'));
   if (auto named = check_jobs(ids); !named) return named.error();
-  for (const auto& id : ids) {
+  for (std::set<std::string> seen; const auto& id : ids) {
+    if (!seen.insert(id).second) continue;
     const auto jobs = list_in_any_state(daemon, id);
     if (!jobs && jobs.error().kind != ErrorKind::not_found) return jobs.error();
     if (jobs) all.insert(all.end(), jobs->begin(), jobs->end());
@@ -68,15 +71,18 @@ Result<std::vector<nlohmann::json>> selected_jobs(Daemon& daemon, const Args& ar
   if (!states) return states.error();
   const auto jobs = accounted_jobs(daemon, args);
   if (!jobs) return jobs.error();
+  std::string users;
+  for (const auto& user : split(all_given(args, "user"), ',')) users += name_of_user(user) + ",";
+  const auto groups = all_given(args, "group");
   std::vector<nlohmann::json> selected;
   std::copy_if(jobs->begin(), jobs->end(), std::back_inserter(selected), [&](const nlohmann::json& job) {
     const auto meets = [&](const std::string& list, const char* fact) {
-      const auto value = job_fact(fact, job);
+      const auto value = list.empty() ? "" : job_fact(fact, job);
       return list.empty() || (!value.empty() && ("," + list + ",").find("," + value + ",") != std::string::npos);
     };
     return parse_utc(text_of(job, "ended")).value_or(INFINITY) >= static_cast<double>(*from) &&
            parse_utc(text_of(job, "submitted")).value_or(0) < static_cast<double>(*until + 1) &&
-           meets(*states, "State") && meets(all_given(args, "user"), "User") &&
+           meets(*states, "State") && meets(users, "User") && (meets(groups, "Group") || meets(groups, "GID")) &&
            meets(all_given(args, "name"), "JobName") && meets(all_given(args, "partition"), "Partition") &&
            meets(all_given(args, "accounts"), "Account");
   });
@@ -112,22 +118,29 @@ std::string in_units(const std::string& size, const std::string& unit) {
   return text.substr(0, text.find('.') + 3) + units[to];
 }
 
-void print_accounted(const std::vector<AccountingColumn>& columns, const nlohmann::json& job, bool as_step,
-                     const Args& args) {
-  const std::string_view left_empty =
-      as_step ? " Comment Cost Currency Partition Priority QOS Reason ReqMem Timelimit TimelimitRaw User WorkDir "
-              : " MaxRSS NTasks ";
+// The job's own line where `step` is null.
+void print_accounted(const std::vector<AccountingColumn>& columns, const nlohmann::json& job,
+                     const nlohmann::json& step, const Args& args) {
   std::vector<std::string> cells;
   for (const auto& column : columns) {
     const auto& name = column.name;
-    const auto of = find_job_fact(name)->of;
-    auto& cell =
-        cells.emplace_back(of == nullptr || left_empty.find(" " + name + " ") != std::string_view::npos ? "" : of(job));
-    if (as_step && name.starts_with("JobID")) cell += ".batch";
-    if (as_step && name == "JobName") cell = "batch";
-    if (name == "MaxRSS" || name == "ReqMem") cell = in_units(cell, args.last("units").value_or(""));
+    auto& cell = cells.emplace_back(step.is_null() ? job_fact(name, job) : step_fact(name, job, step));
+    if (name.ends_with("RSS") || name == "ReqMem") cell = in_units(cell, args.last("units").value_or(""));
   }
   print_accounting_line(columns, cells, args);
+}
+
+// "0" and "batch" of -j 7.0,7.batch; none where the job is named as a whole.
+std::set<std::string> named_steps(const Args& args, const nlohmann::json& job) {
+  const auto ids = all_given(args, "jobs");
+  if (ids.find('.') == std::string::npos) return {};
+  const std::set names{job_fact("JobID", job), job_fact("JobIDRaw", job), text_of(job, "number"), text_of(job, "id")};
+  std::set<std::string> steps;
+  for (const auto& id : split(ids, ',')) {
+    if (names.contains(id)) return {};
+    if (names.contains(id.substr(0, id.find('.')))) steps.insert(id.substr(id.find('.') + 1));
+  }
+  return steps;
 }
 
 }  // namespace
@@ -145,12 +158,15 @@ Outcome alias_sacct(Context& context, const Args& args) {
   const auto jobs = selected_jobs(context.daemon, args);
   if (!jobs) return jobs.error();
   print_accounting_header(*columns, args);
-  const bool names_steps = all_given(args, "jobs").find('.') != std::string::npos;
   ConflictReport conflicts;
   for (const auto& job : *jobs) {
     conflicts.add(job);
-    if (!names_steps) print_accounted(*columns, job, false, args);
-    if (!args.has("allocations") && !text_of(job, "started").empty()) print_accounted(*columns, job, true, args);
+    const auto named = named_steps(args, job);
+    if (named.empty()) print_accounted(*columns, job, nullptr, args);
+    if (args.has("allocations")) continue;
+    for (const auto& step : accounted_steps(context.daemon, job)) {
+      if (named.empty() || named.contains(text_of(step, "step"))) print_accounted(*columns, job, step, args);
+    }
   }
   // Programs may read both streams as one.
   if (!args.has("noheader") && !args.has("parsable") && !args.has("parsable2")) conflicts.say();
@@ -168,7 +184,12 @@ Outcome alias_sstat(Context& context, const Args& given) {
   print_accounting_header(*columns, args);
   for (const auto& job : *jobs) {
     if (text_of(job, "state") == "RUNNING") {
-      print_accounted(*columns, job, true, args);
+      const auto named = named_steps(args, job);
+      for (const auto& step : accounted_steps(context.daemon, job)) {
+        const auto number = text_of(step, "step");
+        const bool is_meant = named.empty() ? number == "batch" || args.has("allusers") : named.contains(number);
+        if (is_meant && text_of(step, "ended").empty()) print_accounted(*columns, job, step, args);
+      }
     } else {
       complain("error: no steps running for job " + job_fact("JobID", job));
     }

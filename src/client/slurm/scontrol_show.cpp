@@ -38,10 +38,12 @@ Record job_record(const nlohmann::json& job) {
   if (const auto tasks = text_of(job, text_of(job, "task").empty() ? "array_waiting" : "task"); !tasks.empty())
     names.insert(names.begin() + 1, {{"ArrayJobId", text_of(job, "number")}, {"ArrayTaskId", tasks}});
   const auto deadline = slurm_time_text(text_of(object_of(job, "request"), "deadline"));
+  const auto cores_of_task = submitted_option(job, "cpus-per-task");
+  const auto* memory_kind = submitted_option(job, "mem-per-cpu").empty() ? "MinMemoryNode" : "MinMemoryCPU";
   auto reason = fact("Reason");
   std::replace(reason.begin(), reason.end(), ' ', '_');
   return {names,
-          {{"UserId", fact("User")}},
+          {{"UserId", fact("User")}, {"GroupId", fact("GID").empty() ? "" : fact("Group") + "(" + fact("GID") + ")"}},
           {{"Priority", reason == "JobHeldUser" ? "0" : "1"},
            {"Nice", "0"},
            {"Account", fact("Account")},
@@ -57,9 +59,12 @@ Record job_record(const nlohmann::json& job) {
           {{"Partition", fact("Partition")}, {"Site", text_of(job, "host")}},
           {{"NodeList", column('N')}},
           {{"BatchHost", column('B')}},
-          {{"NumNodes", column('D')}, {"NumCPUs", column('C')}},
+          {{"NumNodes", column('D')},
+           {"NumCPUs", column('C')},
+           {"NumTasks", squeue_value("NumTasks", job)},
+           {"CPUs/Task", cores_of_task.empty() ? "1" : cores_of_task}},
           {{"TRES", fact("AllocTRES")}},
-          {{"MinCPUsNode", column('c')}, {"MinMemoryNode", column('m')}, {"OverSubscribe", column('h')}},
+          {{"MinCPUsNode", column('c')}, {memory_kind, column('m')}, {"OverSubscribe", column('h')}},
           {{"Command", fact("Command")}},
           {{"WorkDir", fact("WorkDir")}},
           {{"Comment", fact("Comment")}},

@@ -32,7 +32,7 @@ Outcome alias_seff(Context& context, const Args& args) {
   line("Job ID", job_fact("JobIDRaw", *job));
   if (!text_of(*job, "task").empty()) line("Array Job ID", job_fact("JobID", *job));
   line("Cluster", job_fact("Cluster", *job));
-  line("User/Group", job_fact("User", *job) + "/");
+  line("User/Group", job_fact("User", *job) + "/" + job_fact("Group", *job));
   line("State", state + (has_run(*job) ? " (exit code " + text_of(object_of(*job, "outcome"), "exit_code") + ")" : ""));
   line("Nodes", job_fact("NNodes", *job));
   line("Cores per node", text_of(object_of(*job, "request"), "cores_per_node"));

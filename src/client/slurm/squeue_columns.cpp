@@ -357,6 +357,10 @@ std::string squeue_value(char letter, const nlohmann::json& job) {
   return Listing<JobRow>::find(columns_of_jobs, letter)->value({.job = &job});
 }
 
+std::string squeue_value(const std::string& name, const nlohmann::json& job) {
+  return Listing<JobRow>::find(columns_of_jobs, 0, name)->value({.job = &job});
+}
+
 double run_seconds(const nlohmann::json& job) {
   if (has_run(job)) return number_of(job["outcome"], "elapsed_s");
   const auto started = parse_utc(text_of(job, "started"));

@@ -18,6 +18,7 @@ Listing<JobRow>::Columns job_columns();
 
 // One of them, as squeue itself has it.
 std::string squeue_value(char letter, const nlohmann::json& job);
+std::string squeue_value(const std::string& name, const nlohmann::json& job);
 
 double run_seconds(const nlohmann::json& job);
 

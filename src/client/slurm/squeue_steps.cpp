@@ -6,6 +6,7 @@
 #include "src/client/jobs/job_list.hpp"
 #include "src/client/jobs/job_numbers.hpp"
 #include "src/client/slurm/job_facts.hpp"
+#include "src/client/slurm/step_facts.hpp"
 #include "src/client/text/amounts.hpp"
 #include "src/client/text/json_read.hpp"
 #include "src/client/text/output.hpp"
@@ -68,15 +69,6 @@ const Column<StepRow> columns_of_steps[] = {
     {0, "tres-per-step", "TRES_PER_STEP", nullptr, "(null)"},
     {0, "tres-per-task", "TRES_PER_TASK", nullptr, "(null)"},
 };
-
-nlohmann::json batch_step(const nlohmann::json& job) {
-  return {{"step", "batch"},
-          {"name", "batch"},
-          {"nodes", squeue_value('B', job)},
-          {"tasks", 1},
-          {"cores", squeue_value('c', job)},
-          {"started", text_of(job, "started")}};
-}
 
 }  // namespace
 

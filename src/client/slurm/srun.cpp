@@ -23,30 +23,6 @@ namespace {
 
 constexpr const char* serve_option = "--serve-steps";
 
-// It gets Slurm's number of the job; the tasks and their files get the one that the job knows.
-Outcome run_slurm_step(Args args) {
-  auto variables = current_variables();
-  const auto program =
-      find_program("srun", from_environment("HANSA_SLURM_BIN") + ":" + variables["PATH"] + ":/usr/bin");
-  if (program.empty())
-    return not_found("Slurm's own srun is not in PATH: its operator can name the folder as slurm.bin");
-  if (variables.contains("HANSA_SLURM_JOB_ID")) {
-    for (auto& [name, value] : args.given) {
-      if (name == "output" || name == "error" || name == "input") value = expand_step_file(value, variables, "tnNs");
-      if (name == "task-prolog") variables["HANSA_TASK_PROLOG"] = value;
-      if (name == "jobid" && value == variables["SLURM_JOB_ID"]) value = variables["HANSA_SLURM_JOB_ID"];
-    }
-    // The job's wrapper looks for what steps left alive only if it finds this file.
-    const Fd sign(::open(variables["HANSA_STEPS"].c_str(), O_WRONLY | O_CREAT | O_CLOEXEC | O_NOFOLLOW, 0600));
-    args.given.emplace_back("task-prolog", variables["HANSA_SLURM_PROLOG"]);
-    variables["SLURM_HANSA_JOB_ID"] = variables["SLURM_JOB_ID"];
-    variables["SLURM_JOB_ID"] = variables["SLURM_JOBID"] = variables["HANSA_SLURM_JOB_ID"];
-  }
-  auto words = as_words(args);
-  words.insert(words.begin(), program);
-  become_program(words, variables);
-}
-
 Outcome run_step_of_slurm_job(Args args) {
   if (const auto folder = from_environment("HANSA_SLURM_RUN_FOLDER"); !folder.empty()) {
     if (auto led = lead_tasks_into_mounts(args, folder); !led) return led.error();
@@ -167,14 +143,15 @@ Outcome alias_srun(Context& context, const Args& given) {
   if (job.empty()) {
     auto command = words;
     command.insert(command.begin(), helper_path("hansa-srun"));
-    return HeldAllocation(context, false).run(*args, std::filesystem::path(args->words[0]).filename(), command);
+    return HeldAllocation(context, false).run(with_srun_variables(*args, false), name_of_step(*args), command);
   }
   const bool has_slurm = !from_environment("HANSA_SLURM_JOB_ID").empty() || from_environment("HANSA_RUN").empty();
   if (auto settled = settle_step_image(*args, has_slurm); !settled) return settled.error();
   if (!from_environment("HANSA_SLURM_JOB_ID").empty()) return run_step_of_slurm_job(*args);
   if (const auto socket = from_environment("HANSA_STEP_SOCKET"); !socket.empty())
     return run_remote_step(*args, socket, from_environment("HANSA_STEP_UID"));
-  return from_environment("HANSA_RUN").empty() ? run_slurm_step(*args) : run_local_step(*args);
+  return from_environment("HANSA_RUN").empty() ? run_slurm_step(*args)
+                                               : run_local_step(with_srun_variables(*args, true));
 }
 
 Outcome alias_salloc(Context& context, const Args& given) {

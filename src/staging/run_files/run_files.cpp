@@ -64,7 +64,9 @@ Result<RunSteps> from_wire(StepsData data) {
 }
 
 Result<RunSteps> carry_out(const StepsGet& get, RunFolders& runs) {
-  return runs.steps_of(get.run);
+  auto steps = runs.steps_of(get.run);
+  if (steps.ok() && !get.with_ended) std::erase_if(*steps, [](const RunStep& step) { return step.end.has_value(); });
+  return steps;
 }
 
 Result<RunSteps> carry_out(const SignalSend& get, RunFolders& runs) {
@@ -72,7 +74,7 @@ Result<RunSteps> carry_out(const SignalSend& get, RunFolders& runs) {
   if (!signal.is_valid()) return refusal("there is no such signal");
   const auto steps = signal.step ? runs.steps_of(get.run) : RunSteps{};
   if (!steps.ok()) return steps.error();
-  const auto is_meant = [&](const RunStep& step) { return step.number == signal.step; };
+  const auto is_meant = [&](const RunStep& step) { return step.number == signal.step && !step.end; };
   if (signal.step && std::none_of(steps->begin(), steps->end(), is_meant))
     return refusal("the job has no step " + std::to_string(*signal.step));
   const auto sent = runs.signal(get.run, signal);
@@ -136,7 +138,7 @@ void RunFiles::read(const RunKey& run, const SiteName& host, const std::vector<F
 }
 
 void RunFiles::steps(const RunKey& run, const SiteName& host, StepsAnswer answer) {
-  ask_about_steps(host, StepsGet{.request = 0, .run = run}, std::move(answer));
+  ask_about_steps(host, StepsGet{.request = 0, .run = run, .with_ended = true}, std::move(answer));
 }
 
 void RunFiles::signal(const RunKey& run, const SiteName& host, const RunSignal& signal,

@@ -60,6 +60,7 @@ class Person:
 
 class AtHome(unittest.TestCase):
     """`me` submits at the site home; the site away is as large."""
+    POOLS = ("name=cpu,nodes=2,cpus=4,memory_gb=8", "name=gpu,model=a100,nodes=1,accelerators=4,cpus=4,memory_gb=8")
 
     @classmethod
     def configure(cls):
@@ -67,7 +68,7 @@ class AtHome(unittest.TestCase):
 
     @classmethod
     def setUpClass(cls):
-        pools = ["name=cpu,nodes=2,cpus=4,memory_gb=8", "name=gpu,model=a100,nodes=1,accelerators=4,cpus=4,memory_gb=8"]
+        pools = list(cls.POOLS)
         cls.sites = Federation(home=pools, away=pools)
         cls.addClassCleanup(cls.sites.close)
         cls.home = cls.sites.home

@@ -1,10 +1,11 @@
 """What a site hands to its mailer, as a mail program reads it."""
 import email
 import email.policy
+import re
 import unittest
 from pathlib import Path
 
-from person import Person
+from person import AtHome, Person
 from sites import Federation, wait_until
 
 NAMES = ["plain", "训练 große Modelle", "太湖" * 30, "=?UTF-8?Q?other?="]
@@ -38,6 +39,28 @@ class Subjects(unittest.TestCase):
     def test_mail_gets_one_line_of_ascii_that_reads_as_the_jobs_name(self):
         for header in self.expect_names_in_subjects("mail", '{ printf "Subject: %s\\n\\n" "$2"; cat; }'):
             self.assertEqual(len(header.splitlines()), 1)
+
+
+class Dependencies(AtHome):
+    @classmethod
+    def configure(cls):
+        cls.mail = Path(cls.sites.folder) / "mail"
+        cls.mail.write_text('#!/bin/sh\necho "$@" >> "$0.sent"\n')
+        cls.mail.chmod(0o755)
+        cls.home.set("", f'mailer = "{cls.mail}"')
+
+    def test_a_dependency_that_can_never_hold_is_mailed_once_to_those_who_asked(self):
+        def told():
+            sent = self.mail.with_suffix(".sent")
+            return re.findall(r"Name=(\w+) Invalid dependency", sent.read_text() if sent.exists() else "")
+
+        fails = self.me.sbatch("false", "-H")
+        for words in ("-J silent --mail-type=BEGIN", "-J before --mail-type=INVALID_DEPEND", "-J array -a 1-3 --mail-type=ALL"):
+            self.me.sbatch("true", f"-d afterok:{fails} {words}")
+        self.me.run(f"scontrol release {fails}; hansa wait {fails}")
+        self.me.sbatch("true", f"-d afterok:{fails} -J after --mail-type=INVALID_DEPEND")
+        wait_until(lambda: "after" in told(), "the last one is mailed")
+        self.assertEqual(told(), ["before", "array", "after"])
 
 
 if __name__ == "__main__":

@@ -179,6 +179,18 @@ TEST(SlurmText, StepsAreThoseOfSrun) {
             (RunSteps{{.number = 0, .name = "solver", .nodes = "n[1-2]", .tasks = 2, .cores = 3, .started = started}}));
 }
 
+TEST(SlurmText, AccountingGivesStepsTheirEndsAndSaysWhetherOneIsMissing) {
+  RunSteps steps{{.number = 0}, {.number = 1}};
+  const std::string first =
+      "15.batch|Unknown|RUNNING|0:0|00:00:00||4\n15.0|2026-12-26T15:38:26|FAILED|3:0|01:02.345|2048K|4\n";
+  EXPECT_FALSE(read_accounted_steps(first + "15.1|Unknown|RUNNING|0:0|00:00:00||4\n", steps));
+  ASSERT_TRUE(read_accounted_steps(first + "15.1|2026-12-26T15:38:26|OUT_OF_MEMORY|0:125|1-00:00:00||4\n", steps));
+  const WallTime at{*parse_utc("2026-12-26T15:38:26") * 1'000};
+  EXPECT_EQ(steps[0].end, (StepEnd{.at = at, .code = 3, .cpu = Duration(62'345'000), .memory_peak_kib = 2048}));
+  EXPECT_TRUE(steps[1].end->out_of_memory);
+  EXPECT_EQ(steps[1].end->cpu, std::chrono::hours(24));
+}
+
 // Columns are found by name; later releases may put them elsewhere or call them otherwise.
 TEST(SlurmText, AccountedJobsAreReadByTheNamesOfTheirColumns) {
   const auto recorded = parse_accounted(

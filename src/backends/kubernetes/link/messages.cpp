@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "hansa/types/utf8.hpp"
+#include "src/os/step_log.hpp"
 
 namespace hansa::kubernetes {
 namespace {
@@ -37,7 +38,7 @@ std::string Report::to_text(std::int64_t clock_us) const {
   out.add("started_ms", started_ms);
   out.add("terminating", is_terminating);
   out.add("status", status);
-  add_steps(steps, out);
+  out.add("steps", steps_as_text(steps));
   return out.text();
 }
 
@@ -50,7 +51,7 @@ Report Report::from(const FieldText& in) {
           .started_ms = in.number("started_ms"),
           .is_terminating = in.number("terminating") != 0,
           .status = std::string(in.find("status").substr(0, small_file_bytes_max)),
-          .steps = steps_in(in)};
+          .steps = steps_in_text(in.find("steps"))};
 }
 
 std::string Orders::to_text() const {
@@ -74,34 +75,6 @@ Orders Orders::from(const FieldText& in) {
                 .dismissed = in.number("dismissed") != 0};
   if (!in.find("stop").empty()) orders.stop = static_cast<StopRequest>(in.number("stop"));
   return orders;
-}
-
-void add_steps(const RunSteps& steps, FieldText& out) {
-  for (const auto& step : steps) {
-    FieldText one;
-    one.add("number", step.number);
-    one.add("name", step.name);
-    one.add("nodes", step.nodes);
-    one.add("tasks", step.tasks);
-    one.add("cores", step.cores);
-    one.add("started_ms", step.started.unix_ms);
-    out.add("step", one.text());
-  }
-}
-
-RunSteps steps_in(const FieldText& in) {
-  RunSteps steps;
-  for (auto& text : in.all("step")) {
-    const auto one = FieldText::parse(std::move(text)).value_or(FieldText());
-    const auto count = [&](const char* name) { return static_cast<std::uint32_t>(one.number(name)); };
-    steps.push_back({.number = count("number"),
-                     .name = short_text(one.find("name")),
-                     .nodes = short_text(one.find("nodes")),
-                     .tasks = count("tasks"),
-                     .cores = count("cores"),
-                     .started = WallTime{one.number("started_ms")}});
-  }
-  return steps;
 }
 
 }  // namespace hansa::kubernetes

@@ -68,7 +68,5 @@ struct Orders {
 };
 
 // For the agent's file of the same name, too.
-void add_steps(const RunSteps& steps, FieldText& out);
-RunSteps steps_in(const FieldText& in);
 
 }  // namespace hansa::kubernetes

@@ -10,6 +10,7 @@
 #include "src/backends/kubernetes/pod/pod_programs.hpp"
 #include "src/backends/shared/run_signs.hpp"
 #include "src/backends/shared/start_claim.hpp"
+#include "src/os/step_log.hpp"
 #include "src/os/unix_socket.hpp"
 
 namespace hansa::kubernetes {
@@ -128,9 +129,8 @@ void Agent::keep_in_touch() {
 void Agent::exchange(Channel& channel) {
   for (std::int64_t heard_us = boottime_us(), report_at = 0; boottime_us() - heard_us < daemon_silence_max_us;) {
     if (eventfd_t count = 0; ::eventfd_read(report_changed_.get(), &count) == 0 || boottime_us() >= report_at) {
-      const auto steps = FieldText::parse(read_file_at(control_.get(), "steps", Channel::piece_bytes).value_or(""));
       std::unique_lock lock(mutex_);
-      if (steps) report_.steps = steps_in(*steps);
+      report_.steps = steps_in_text(read_file_at(control_.get(), "steps", Channel::piece_bytes).value_or(""));
       const auto report = report_.to_text(boottime_us());
       lock.unlock();
       if (!channel.send(report)) return;

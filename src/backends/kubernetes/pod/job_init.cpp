@@ -19,6 +19,7 @@
 #include "src/backends/wrapper/run_steps.hpp"
 #include "src/backends/wrapper/wrapper.hpp"
 #include "src/os/find_program.hpp"
+#include "src/os/step_log.hpp"
 #include "src/os/unix_socket.hpp"
 
 namespace hansa::kubernetes {
@@ -62,6 +63,7 @@ class JobInit {
     ::kill(-1, SIGKILL);
     while (::wait(nullptr) > 0) continue;
     note_memory_kills();
+    leave_for_agent(read_step_log(step_log()));
     if (has_status_) send_exactly(agent_.get(), &status_is_written, sizeof status_is_written);
     return 0;
   }
@@ -124,9 +126,13 @@ class JobInit {
   void note_steps() const {
     const auto facts = wrapper_ > 0 ? process_facts(wrapper_) : std::nullopt;
     if (!facts || ::access(spec_.variable("HANSA_STEPS").c_str(), F_OK) != 0) return;
-    FieldText steps;
-    add_steps(steps_among({.run = spec_.run, .wrapper = {wrapper_, facts->start_ticks, read_boot_id()}}), steps);
-    write_file_at(control_.get(), "steps", steps.text(), 0600);
+    const RunMarks marks{.run = spec_.run, .wrapper = {wrapper_, facts->start_ticks, read_boot_id()}};
+    leave_for_agent(with_ended_steps(steps_among(marks), step_log()));
+  }
+
+  std::string step_log() const { return step_log_beside(spec_.variable("HANSA_STEPS")); }
+  void leave_for_agent(const RunSteps& steps) const {
+    write_file_at(control_.get(), "steps", steps_as_text(steps), 0600);
   }
 
   void note_memory_kills() const {

@@ -5,12 +5,12 @@
 
 #include <cstring>
 #include <fstream>
-#include <numeric>
-#include <thread>
 
+#include "hansa/types/host_list.hpp"
 #include "hansa/types/job.hpp"
 #include "src/client/slurm/steps/pod_step.hpp"
 #include "src/client/slurm/steps/srun_options.hpp"
+#include "src/client/slurm/steps/step_ledger.hpp"
 #include "src/client/slurm/steps/steps.hpp"
 #include "src/client/slurm/steps/task_group.hpp"
 #include "src/job_description/submit_form.hpp"
@@ -18,47 +18,6 @@
 
 namespace hansa::client {
 namespace {
-
-// What the steps of a job share, in one file: its length counts them, and a lock on a byte is a core or an accelerator.
-class StepLedger {
- public:
-  std::uint64_t next_step() const {
-    return write_all(file_.get(), ".") ? static_cast<std::uint64_t>(::lseek(file_.get(), 0, SEEK_CUR) - 1) : 0;
-  }
-
-  // Waits until other exclusive steps have left enough. Returns the accelerators.
-  std::vector<std::uint32_t> take(const StepPlan& plan) const {
-    const auto cores = std::min<std::size_t>(plan.tasks.size() * plan.cores_per_task, plan.cores_of_job);
-    lock(F_OFD_SETLKW, F_WRLCK, 0, 1);  // one step at a time gathers its share
-    gather(1, plan.cores_of_job, cores);
-    auto gpus = gather(off_t{1} + plan.cores_of_job, plan.gpus_of_job, plan.gpus);
-    lock(F_OFD_SETLK, F_UNLCK, 0, 1);
-    return gpus;
-  }
-
- private:
-  // Without locks, nobody waits.
-  bool lock(int command, short type, off_t at, off_t bytes) const {
-    struct flock range {
-      .l_type = type, .l_whence = SEEK_SET, .l_start = at, .l_len = bytes
-    };
-    return ::fcntl(file_.get(), command, &range) == 0 || errno != EAGAIN;
-  }
-
-  std::vector<std::uint32_t> gather(off_t first, std::uint32_t all, std::size_t wanted) const {
-    while (true) {
-      std::vector<std::uint32_t> taken;
-      for (std::uint32_t i = 0; i < all && taken.size() < wanted; ++i) {
-        if (lock(F_OFD_SETLK, F_WRLCK, first + i, 1)) taken.push_back(i);
-      }
-      if (taken.size() == wanted) return taken;
-      lock(F_OFD_SETLK, F_UNLCK, first, all);
-      std::this_thread::sleep_for(std::chrono::milliseconds(50));
-    }
-  }
-
-  const Fd file_{::open(from_environment("HANSA_STEPS").c_str(), O_RDWR | O_CREAT | O_APPEND | O_CLOEXEC, 0600)};
-};
 
 // The files of --output, --error and --input, and copies of srun's own input.
 class StepStreams {
@@ -150,7 +109,7 @@ StepVariables exported_to_step(const Args& args) {
   const auto words = args.last("export").value_or("ALL");
   if (!in_capitals(words).starts_with("ALL")) {
     std::erase_if(variables, [](const auto& each) {
-      return !each.first.starts_with("SLURM") && !each.first.starts_with("HANSA_") && !each.first.ends_with("_DEVICES");
+      return !each.first.starts_with("SLURM") && !each.first.starts_with("HANSA_") && !is_device_variable(each.first);
     });
   }
   for (const auto& [name, value] : exported(words, ::environ)) variables[name] = value;
@@ -172,31 +131,60 @@ Status prepare_local_step(const Args& args) {
   return success();
 }
 
+// Nothing without the option, and 0 without a value.
+Result<std::optional<std::chrono::seconds>> seconds_of_option(const Args& args, const std::string& name) {
+  if (!args.has(name)) return std::optional<std::chrono::seconds>();
+  const auto count = parse_count(args.last(name)->empty() ? "0" : *args.last(name));
+  if (!count) return usage_error("--" + name + " '" + *args.last(name) + "' is no number of seconds");
+  return std::optional(std::chrono::seconds(*count));
+}
+
+Result<StepLimits> limits_of_step(const Args& args) {
+  const auto time = args.has("time") ? parse_sbatch_time(*args.last("time")) : std::uint64_t{0};
+  if (!time) return time.error();
+  const auto wait = seconds_of_option(args, "wait");
+  if (!wait) return wait.error();
+  return StepLimits{.time = std::chrono::seconds(*time),
+                    .after_first_exit = wait->value_or(std::chrono::seconds(0)),
+                    .ends_with_first_failure = args.last("kill-on-bad-exit").value_or("0") != "0"};
+}
+
+Status await_share(const Args& args, const StepLedger& ledger, StepPlan& plan) {
+  const auto patience = seconds_of_option(args, "immediate");
+  if (!patience) return patience.error();
+  const bool overlaps = args.has("overlap") || args.has("interactive") || args.has("external-launcher");
+  if (overlaps || ledger.take(plan, *patience, args.has("quiet"))) return success();
+  return refusal("Unable to create step for job " + from_environment("SLURM_JOB_ID") + ": Requested nodes are busy");
+}
+
 }  // namespace
 
 Outcome run_local_step(const Args& args) {
   if (auto prepared = prepare_local_step(args); !prepared) return prepared.error();
-  const auto limit = args.has("time") ? parse_sbatch_time(*args.last("time")) : std::uint64_t{0};
-  if (!limit) return limit.error();
+  const auto limits = limits_of_step(args);
+  if (!limits) return limits.error();
   const auto job = exported_to_step(args);
-  const auto plan = plan_step(args, job);
+  auto plan = plan_step(args, job);
   if (!plan) return plan.error();
   const StepLedger ledger;
-  std::vector<std::uint32_t> gpus(plan->gpus);
-  std::iota(gpus.begin(), gpus.end(), 0);
-  if ((args.has("exclusive") || args.has("exact") || plan->gpus > 0) && !args.has("overlap")) gpus = ledger.take(*plan);
-  const auto step = ledger.next_step();
+  if (auto taken = await_share(args, ledger, *plan); !taken) return taken.error();
   const auto count = plan->tasks.size();
+  RunStep step{.number = ledger.next_step(),
+               .name = name_of_step(args),
+               .nodes = compact_host_list(plan->node_names()),
+               .tasks = static_cast<std::uint32_t>(count),
+               .cores = plan->cores(),
+               .started = step_clock()};
+  note_step(step);
   PodStep pods;
-  if (!pods.lend_folder(plan->nodes)) return 1;
+  if (!pods.lend_folder(plan->node_names())) return 1;
   StepStreams streams(args, count);
   TaskGroup group;
   for (std::size_t i = 0; i < count; ++i) {
     const auto words = args.has("multi-prog") ? program_of_task(args.words, static_cast<std::int32_t>(i)) : args.words;
     if (!words) return words.error();
-    TaskStart task{.words = *words, .variables = task_variables(*plan, i, step, gpus, job)};
-    task.variables["HANSA_STEP_NAME"] =
-        args.last("job-name").value_or(words->front().substr(words->front().rfind('/') + 1));
+    TaskStart task{.words = *words, .variables = task_variables(*plan, i, step.number, job)};
+    task.variables["HANSA_STEP_NAME"] = step.name;
     const auto rank = std::to_string(i);
     if (args.has("label")) task.label = std::string(std::to_string(count - 1).size() - rank.size(), ' ') + rank + ": ";
     pods.lead_to_its_pod(task);
@@ -204,7 +192,10 @@ Outcome run_local_step(const Args& args) {
     if (!group.start(task)) return refusal("can't start task " + rank + ": " + std::strerror(errno));
   }
   streams.copy_input();
-  const int code = group.wait(args.last("kill-on-bad-exit").value_or("0") != "0", std::chrono::seconds(*limit));
+  const int code = group.wait(*limits);
+  step.end = group.end();
+  step.end->at = step_clock();
+  note_step(step);
   return pods.take_folder_back() ? code : std::max(code, 1);
 }
 

@@ -6,6 +6,7 @@
 
 #include "hansa/types/mount_path.hpp"
 #include "src/client/http/patience.hpp"
+#include "src/client/slurm/steps/srun_options.hpp"
 #include "src/client/slurm/steps/steps.hpp"
 #include "src/os/find_program.hpp"
 #include "src/os/process_limits.hpp"
@@ -64,7 +65,7 @@ Status lead_tasks_into_mounts(Args& args, const std::string& run_folder) {
   const auto before = words_before_task(args, run_folder, start);
   std::erase_if(args.given, [](const auto& given) { return given.first == "chdir" || given.first == "bcast"; });
   for (auto& [name, value] : args.given) value = path_at_host(value, run_folder);
-  if (!args.has("job-name")) args.given.emplace_back("job-name", std::filesystem::path(args.words[0]).filename());
+  if (!args.has("job-name")) args.given.emplace_back("job-name", name_of_step(args));
   if (!args.has("multi-prog")) {
     args.words.insert(args.words.begin(), before.begin(), before.end());
   } else if (auto rewritten = rewrite_multi_prog(args.words[0], before, run_folder); !rewritten) {

@@ -1,8 +1,10 @@
 #include "src/client/slurm/steps/srun_options.hpp"
 
 #include <algorithm>
+#include <utility>
 
 #include "src/job_description/sbatch_table.hpp"
+#include "src/job_description/sbatch_values.hpp"
 
 namespace hansa::client {
 namespace {
@@ -17,6 +19,7 @@ const SbatchOption step_options[] = {
     {"error", 'e', SbatchValue::needed},
     {"exact", 0, SbatchValue::none},
     {"export", 0, SbatchValue::needed},
+    {"external-launcher", 0, SbatchValue::none},
     {"immediate", 'I', SbatchValue::optional},
     {"input", 'i', SbatchValue::needed},
     {"interactive", 0, SbatchValue::none},
@@ -83,6 +86,14 @@ Result<const SbatchOption*> read_short_options(const std::string& word, Args& ar
   return static_cast<const SbatchOption*>(nullptr);
 }
 
+// Slurm before 23.02 lacks the option.
+void spell_out_tres(Args& args) {
+  for (auto& given : std::exchange(args.given, {})) {
+    const auto plain = given.first == "tres-per-task" ? options_for_tres(given.second) : std::vector{given};
+    args.given.insert(args.given.end(), plain.begin(), plain.end());
+  }
+}
+
 }  // namespace
 
 Result<Args> parse_srun(std::span<const std::string> words) {
@@ -95,6 +106,7 @@ Result<Args> parse_srun(std::span<const std::string> words) {
     if (++word == words.end()) return usage_error("--" + args.given.back().first + " needs a value");
     args.given.back().second = *word;
   }
+  spell_out_tres(args);
   args.words.assign(word != words.end() && *word == "--" ? word + 1 : word, words.end());
   return args;
 }
@@ -112,6 +124,10 @@ std::vector<std::string> as_words(const Args& args) {
   }
   words.insert(words.end(), args.words.begin(), args.words.end());
   return words;
+}
+
+std::string name_of_step(const Args& args) {
+  return args.last("job-name").value_or(args.words[0].substr(args.words[0].rfind('/') + 1));
 }
 
 Args allocation_options(const Args& args) {

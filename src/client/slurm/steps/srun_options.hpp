@@ -14,6 +14,9 @@ Result<Args> parse_srun(std::span<const std::string> words);
 
 bool is_srun_option(const std::string& name);
 std::vector<std::string> as_words(const Args& args);
+std::string name_of_step(const Args& args);
+// With the options that variables such as SLURM_LABELIO stand for (srun_variables.cpp). The command line goes first.
+Args with_srun_variables(Args args, bool is_in_job);
 // Those that say what an allocation must have.
 Args allocation_options(const Args& args);
 

@@ -50,15 +50,41 @@ std::string tasks_on_nodes(std::size_t tasks, std::size_t nodes) {
   return (more > 0 ? group(tasks / nodes + 1, more) + "," : "") + group(tasks / nodes, nodes - more);
 }
 
-// Whichever of the vendors' variables lists the job's devices.
-void keep_devices(const std::vector<std::uint32_t>& kept, std::uint32_t of_job, StepVariables& variables) {
+// Whichever of the vendors' variables lists the job's devices. They come with those of the node that srun runs on.
+void keep_devices(const std::vector<std::uint32_t>& kept, std::uint32_t of_job, std::uint32_t node,
+                  StepVariables& variables) {
+  const auto by_node = split(variables.contains("HANSA_STEP_DEVICES") ? variables["HANSA_STEP_DEVICES"] : "", ';');
   for (auto& [name, value] : variables) {
-    if (!name.ends_with("_VISIBLE_DEVICES") && name != "ZE_AFFINITY_MASK" && name != "GPU_DEVICE_ORDINAL") continue;
-    const auto devices = split(value, ',');
+    if (!is_device_variable(name)) continue;
+    const bool is_of_a_node = node < by_node.size() && std::ranges::count(by_node, value) > 0;
+    const auto devices = split(is_of_a_node ? by_node[node] : value, ',');
     if (devices.size() != of_job) continue;
     value.clear();
     for (const auto index : kept) value += (value.empty() ? "" : ",") + devices[index % of_job];
   }
+}
+
+// A step has all of the job's cores on its nodes, unless it or its job says how many a task needs (as in Slurm 24.11).
+void share_out_nodes(const Args& args, std::uint32_t cores_per_task, StepPlan& plan) {
+  const bool is_exact = !args.has("whole") && (cores_per_task > 0 || args.has("exact") || args.has("exclusive") ||
+                                               args.has("cpus-per-gpu") || args.has("threads-per-core"));
+  for (const auto& task : plan.tasks) plan.nodes[task.node].cores += std::max(1u, cores_per_task);
+  for (std::size_t i = 0; i < plan.nodes.size(); ++i) {
+    auto& node = plan.nodes[i];
+    node.index = plan.allowed_nodes[i];
+    node.cores = is_exact ? std::min(node.cores, plan.cores_of_job) : plan.cores_of_job;
+    node.gpus.resize(plan.gpus);
+    std::iota(node.gpus.begin(), node.gpus.end(), 0);
+  }
+  if (args.has("relative")) plan.allowed_nodes.resize(plan.nodes.size());
+}
+
+std::vector<std::uint32_t> places_among(const std::vector<std::string>& all, const std::vector<std::string>& some) {
+  std::vector<std::uint32_t> places;
+  places.reserve(some.size());
+  for (const auto& name : some)
+    places.push_back(static_cast<std::uint32_t>(std::ranges::find(all, name) - all.begin()));
+  return places;
 }
 
 // With --exclusive a job has all of a node's, and its steps those that it asked for.
@@ -96,7 +122,9 @@ Result<StepPlan> plan_step(const Args& args, StepVariables job) {
   if (nodes->empty() || count("nodes") > nodes->size())
     return refusal("Only allocated " + std::to_string(nodes->size()) + " nodes asked for " +
                    std::to_string(count("nodes")));
-  if (args.has("nodes")) nodes->resize(count("nodes"));
+  auto allowed = places_among(*all_nodes, *nodes);
+  if (const auto wanted = count("nodes", "SLURM_JOB_NUM_NODES"); wanted > 0 && wanted < nodes->size())
+    nodes->resize(wanted);
   const auto per_node = std::max(count("ntasks-per-node"), count("tasks-per-node"));
   std::uint64_t tasks = count("ntasks", "SLURM_NTASKS");
   const bool one_a_node = tasks == 0 || (tasks == all_nodes->size() && nodes->size() < tasks);
@@ -106,14 +134,16 @@ Result<StepPlan> plan_step(const Args& args, StepVariables job) {
   const auto cores_per_node = count_of_option(job["SLURM_CPUS_ON_NODE"]);
   const auto node_count = static_cast<std::uint32_t>(nodes->size());
   const auto most_on_node = (tasks + node_count - 1) / node_count;
-  StepPlan plan{.nodes = std::move(*nodes),
-                .cores_per_task = std::max(1u, count("cpus-per-task", "SRUN_CPUS_PER_TASK")),
-                .cores_of_job = cores_per_node * static_cast<std::uint32_t>(all_nodes->size()),
+  const auto cores_per_task = std::max(1u, count("cpus-per-task"));
+  StepPlan plan{.nodes_of_job = *all_nodes,
+                .allowed_nodes = std::move(allowed),
+                .nodes = std::vector<StepNode>(node_count),
+                .cores_of_job = cores_per_node,
                 .gpus_per_task = count("gpus-per-task", "SLURM_GPUS_PER_TASK"),
                 .tasks_per_gpu = count("ntasks-per-gpu", "SLURM_NTASKS_PER_GPU"),
                 .gpus_of_job = count_of_option(job["SLURM_GPUS_ON_NODE"])};
   const bool shares_cores = args.has("overcommit") || job.contains("SLURM_OVERCOMMIT");
-  if (tasks > tasks_max || (most_on_node * plan.cores_per_task > cores_per_node && !shares_cores))
+  if (tasks > tasks_max || (most_on_node * cores_per_task > cores_per_node && !shares_cores))
     return refusal("Unable to create step for job " + job["SLURM_JOB_ID"] +
                    ": More processors requested than permitted");
   plan.gpus = std::max({count("gres"), count("gpus-per-node"), count("gpus") / node_count,
@@ -125,24 +155,41 @@ Result<StepPlan> plan_step(const Args& args, StepVariables job) {
     plan.gpus_per_task = plan.tasks_per_gpu = 0;
   const bool in_turns = args.last("distribution").value_or(job["SLURM_DISTRIBUTION"]).starts_with("cyclic");
   plan.tasks = spread_tasks(static_cast<std::uint32_t>(tasks), node_count, in_turns);
+  share_out_nodes(args, count("cpus-per-task", "SLURM_CPUS_PER_TASK"), plan);
   return plan;
 }
 
-StepVariables task_variables(const StepPlan& plan, std::size_t task, std::uint64_t step,
-                             const std::vector<std::uint32_t>& gpus, StepVariables job) {
+std::vector<std::string> StepPlan::node_names() const {
+  std::vector<std::string> names;
+  names.reserve(nodes.size());
+  for (const auto& node : nodes) names.push_back(nodes_of_job[node.index]);
+  return names;
+}
+
+std::uint32_t StepPlan::cores() const {
+  return std::accumulate(nodes.begin(), nodes.end(), 0u, [](auto sum, const auto& node) { return sum + node.cores; });
+}
+
+bool is_device_variable(std::string_view name) {
+  return name.find("_VISIBLE_") != std::string_view::npos || name == "ZE_AFFINITY_MASK" || name == "GPU_DEVICE_ORDINAL";
+}
+
+StepVariables task_variables(const StepPlan& plan, std::size_t task, std::uint64_t step, StepVariables job) {
   const auto [node, local] = plan.tasks[task];
+  const auto& [index, cores, gpus] = plan.nodes[node];
   job["SLURM_PROCID"] = std::to_string(task);
   job["SLURM_LOCALID"] = std::to_string(local);
   job["SLURM_NODEID"] = std::to_string(node);
-  job["SLURMD_NODENAME"] = plan.nodes[node];
+  job["SLURMD_NODENAME"] = plan.nodes_of_job[index];
   job["SLURM_STEP_ID"] = job["SLURM_STEPID"] = std::to_string(step);
   job["SLURM_NTASKS"] = job["SLURM_NPROCS"] = job["SLURM_STEP_NUM_TASKS"] = std::to_string(plan.tasks.size());
   job["SLURM_NNODES"] = job["SLURM_STEP_NUM_NODES"] = std::to_string(plan.nodes.size());
   job["SLURM_TASKS_PER_NODE"] = job["SLURM_STEP_TASKS_PER_NODE"] = tasks_on_nodes(plan.tasks.size(), plan.nodes.size());
-  job["SLURM_STEP_NODELIST"] = compact_host_list(plan.nodes);
+  job["SLURM_STEP_NODELIST"] = compact_host_list(plan.node_names());
+  job["HANSA_STEP_CORES"] = std::to_string(plan.cores());
   job["SLURM_LAUNCH_NODE_IPADDR"] = job["SLURM_SRUN_COMM_HOST"] = "127.0.0.1";
   const auto own = gpus_of_task(plan, local, gpus.empty() ? gpus_asked_for(plan.gpus_of_job, job) : gpus);
-  if (!own.empty()) keep_devices(own, plan.gpus_of_job, job);
+  if (!own.empty()) keep_devices(own, plan.gpus_of_job, index, job);
   return job;
 }
 

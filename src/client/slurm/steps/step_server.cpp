@@ -103,8 +103,7 @@ Outcome follow_step(int connection, const StepTerminal* terminal) {
   variables.erase("HANSA_STEP_SOCKET");
   const bool is_in_image = !from_environment("HANSA_IMAGE").empty();  // whose variables the client lacks
   for (const auto& [name, value] : current_variables()) {
-    if (name.starts_with("HANSA_") || name.ends_with("_DEVICES") || name == "ZE_AFFINITY_MASK" ||
-        (is_in_image && !name.starts_with("SLURM_")))
+    if (name.starts_with("HANSA_") || is_device_variable(name) || (is_in_image && !name.starts_with("SLURM_")))
       variables[name] = value;
   }
   ::setsid();
@@ -148,7 +147,7 @@ void print_allocation() {
   variables["HANSA_STEP_UID"] = std::to_string(::geteuid());
   std::erase_if(variables, [](const auto& each) {
     return !each.first.starts_with("SLURM_") && !each.first.starts_with("HANSA_SLURM_") &&
-           each.first != "HANSA_STEP_UID" && each.first != "HANSA_IMAGE";
+           each.first != "HANSA_STEP_UID" && each.first != "HANSA_STEPS" && each.first != "HANSA_IMAGE";
   });
   write_all(1, "\n" + nlohmann::json(variables).dump() + "\n");
 }

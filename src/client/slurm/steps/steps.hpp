@@ -1,9 +1,12 @@
-// The ways in which srun starts a step beside calling Slurm's own. An Outcome is srun's exit code.
+// The ways in which srun starts a step. An Outcome is srun's exit code.
 #pragma once
 
 #include "src/client/command/verb.hpp"
 
 namespace hansa::client {
+
+// By Slurm's own srun (slurm_step.cpp).
+Outcome run_slurm_step(Args args);
 
 // In a job at a process host (local_step.cpp).
 Outcome run_local_step(const Args& args);

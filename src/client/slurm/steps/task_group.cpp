@@ -4,12 +4,17 @@
 #include <poll.h>
 #include <signal.h>
 #include <sys/prctl.h>
+#include <sys/resource.h>
 #include <sys/signalfd.h>
 #include <sys/wait.h>
 
+#include <algorithm>
 #include <cstring>
+#include <filesystem>
+#include <fstream>
 
 #include "src/client/text/output.hpp"
+#include "src/job_description/formats.hpp"
 #include "src/os/words.hpp"
 
 namespace hansa::client {
@@ -56,6 +61,7 @@ bool TaskGroup::start(const TaskStart& task) {
   const pid_t pid = output.valid() && error.valid() ? ::fork() : -1;
   auto variables = task.variables;
   if (pid > 0) running_[pid] = variables["SLURMD_NODENAME"] + ": task " + variables["SLURM_PROCID"];
+  marks_ = {"HANSA_RUN=" + variables["HANSA_RUN"], "SLURM_STEP_ID=" + variables["SLURM_STEP_ID"]};
   if (pid != 0) return pid > 0;
   ::prctl(PR_SET_PDEATHSIG, SIGKILL);
   ::dup2(task.input, 0);
@@ -94,9 +100,17 @@ void TaskGroup::take_signals() {
 
 void TaskGroup::reap() {
   int status = 0;
-  for (pid_t pid = 0; (pid = ::waitpid(-1, &status, WNOHANG)) > 0;) {
+  rusage used{};
+  for (pid_t pid = 0; (pid = ::wait4(-1, &status, WNOHANG, &used)) > 0;) {
     const auto task = running_.extract(pid);
-    if (!task || status == 0) continue;
+    if (!task) continue;
+    for (const auto& time : {used.ru_utime, used.ru_stime})
+      end_.cpu += std::chrono::seconds(time.tv_sec) + Duration(time.tv_usec);
+    end_.memory_peak_kib = std::max(end_.memory_peak_kib, static_cast<std::uint64_t>(used.ru_maxrss));
+    if (status == 0) continue;
+    worst_status_ = std::max(worst_status_, status);
+    end_.code = shell_code(worst_status_);
+    end_.signal = WIFSIGNALED(worst_status_) ? WTERMSIG(worst_status_) : 0;
     worst_ = std::max(worst_, shell_code(status));
     complain("error: " + task.mapped() + ": " +
              (WIFSIGNALED(status) ? ::strsignal(WTERMSIG(status))
@@ -104,23 +118,52 @@ void TaskGroup::reap() {
   }
 }
 
-int TaskGroup::wait(bool ends_with_first_failure, std::chrono::seconds limit) {
+// What ended tasks had started would go on with their cores and their streams.
+void TaskGroup::kill_leftovers() const {
+  std::error_code error;
+  for (std::filesystem::directory_iterator each("/proc", error), last; !error && each != last; each.increment(error)) {
+    const auto pid = parse_count(each->path().filename().string());
+    if (!pid || static_cast<pid_t>(*pid) == ::getpid()) continue;
+    std::ifstream variables(each->path() / "environ");
+    std::ptrdiff_t found = 0;
+    for (std::string variable; std::getline(variables, variable, '\0');) found += std::ranges::count(marks_, variable);
+    if (found == std::ssize(marks_)) ::kill(static_cast<pid_t>(*pid), SIGKILL);
+  }
+}
+
+void TaskGroup::await_news() {
+  std::vector<pollfd> waits{{.fd = signals_.get(), .events = POLLIN}};
+  for (const auto& stream : streams_) waits.push_back({.fd = stream.pipe.get(), .events = POLLIN});
+  ::poll(waits.data(), waits.size(), 1'000);
+  for (std::size_t i = 0; i < streams_.size(); ++i) {
+    if (waits[i + 1].revents != 0) copy_lines(streams_[i]);
+  }
+  take_signals();
+}
+
+int TaskGroup::wait(const StepLimits& limits) {
   using Clock = std::chrono::steady_clock;
   constexpr auto grace = std::chrono::seconds(10);
-  auto end_at = limit.count() > 0 ? Clock::now() + limit : Clock::time_point::max();
-  for (int next_signal = SIGTERM; !running_.empty(); reap()) {
-    if (Clock::now() >= end_at || (ends_with_first_failure && worst_ != 0 && next_signal == SIGTERM)) {
-      signal_all(std::exchange(next_signal, SIGKILL));
-      end_at = Clock::now() + grace;
+  const auto after = [](std::chrono::seconds time) {
+    return time.count() > 0 ? Clock::now() + time : Clock::time_point::max();
+  };
+  const auto term_at = after(limits.time);
+  auto kill_at = Clock::time_point::max();
+  bool is_ending = false;
+  for (const auto all = running_.size(); !running_.empty(); reap()) {
+    if (running_.size() < all) kill_at = std::min(kill_at, after(limits.after_first_exit));
+    if (Clock::now() >= kill_at) {
+      if (!std::exchange(is_ending, true))
+        complain("First task exited " + std::to_string(limits.after_first_exit.count()) + "s ago");
+      signal_all(SIGKILL);
+    } else if (!is_ending && (Clock::now() >= term_at || (limits.ends_with_first_failure && worst_ != 0))) {
+      is_ending = true;
+      kill_at = std::min(kill_at, after(grace));
+      signal_all(SIGTERM);
     }
-    std::vector<pollfd> waits{{.fd = signals_.get(), .events = POLLIN}};
-    for (const auto& stream : streams_) waits.push_back({.fd = stream.pipe.get(), .events = POLLIN});
-    ::poll(waits.data(), waits.size(), 1'000);
-    for (std::size_t i = 0; i < streams_.size(); ++i) {
-      if (waits[i + 1].revents != 0) copy_lines(streams_[i]);
-    }
-    take_signals();
+    await_news();
   }
+  if (is_ending) kill_leftovers();
   for (auto& stream : streams_) {
     while (copy_lines(stream)) continue;
     if (!stream.line.empty()) write_all(stream.target, stream.label + stream.line + '\n');

@@ -5,6 +5,7 @@
 #include <string>
 #include <vector>
 
+#include "hansa/types/run_steps.hpp"
 #include "src/client/slurm/steps/step_plan.hpp"
 #include "src/os/fd.hpp"
 
@@ -24,12 +25,21 @@ struct TaskStart {
   std::string label;  // before each of its lines; empty: it writes by itself
 };
 
+// What ends the tasks that still run. A time of 0 is no limit.
+struct StepLimits {
+  std::chrono::seconds time{0};
+  std::chrono::seconds after_first_exit{0};
+  bool ends_with_first_failure = false;
+};
+
 class TaskGroup {
  public:
   // False when there is no process or pipe for it.
   bool start(const TaskStart& task);
-  // The highest exit code. `limit` 0: none.
-  int wait(bool ends_with_first_failure, std::chrono::seconds limit);
+  // The highest exit code.
+  int wait(const StepLimits& limits);
+  // As accounting has it, without its time: a task's own failure counts before a signal.
+  const StepEnd& end() const { return end_; }
 
  private:
   struct Labelled {
@@ -41,13 +51,18 @@ class TaskGroup {
   Fd labelled(int target, const std::string& label);
   static bool copy_lines(Labelled& stream);
   void take_signals();
+  void await_news();
   void reap();
+  void kill_leftovers() const;
   void signal_all(int signal) const;
 
   Fd signals_ = catch_signals();
   std::map<pid_t, std::string> running_;  // with what messages call each
   std::vector<Labelled> streams_;
+  std::vector<std::string> marks_;  // in the environment of each process of this step
   int worst_ = 0;
+  int worst_status_ = 0;
+  StepEnd end_;
 };
 
 }  // namespace hansa::client

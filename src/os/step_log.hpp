@@ -1,0 +1,32 @@
+// The log of a run's steps: srun appends a line when a step starts and one when it ends, and the host reads them.
+//
+// The job's user can write anything into it. A line that is not understood is passed over.
+#pragma once
+
+#include <string>
+#include <string_view>
+
+#include "hansa/types/run_steps.hpp"
+
+namespace hansa {
+
+inline constexpr std::size_t logged_steps_max = 256;
+
+// In a run's temporary folder: what its steps share, as $HANSA_STEPS, and the log beside it.
+inline constexpr const char* steps_file = "/.steps";
+inline std::string step_log_beside(const std::string& steps) {
+  return steps + ".log";
+}
+
+std::string steps_as_text(const RunSteps& steps);
+// By their numbers. Of several lines for one step the last counts.
+RunSteps steps_in_text(std::string_view text);
+
+// A step runs also if this fails.
+void log_step(const std::string& log, const RunStep& step);
+// The latest steps, `logged_steps_max` at most.
+RunSteps read_step_log(const std::string& log);
+// A step whose srun was killed has no end in the log, so the caller says which steps run.
+RunSteps with_ended_steps(RunSteps running, const std::string& log);
+
+}  // namespace hansa
