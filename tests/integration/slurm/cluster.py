@@ -15,6 +15,7 @@ POOLS = ["name=cpu,nodes=2,cpus=32,memory_gb=62", "name=a100,model=a100,nodes=2,
 class ClusterTest(unittest.TestCase):
     SLURM_SETTINGS = "poll_max_ms = 1000"
     TESTBED_OPTIONS = ()
+    OTHER_POOLS = ()
 
     @classmethod
     def configure(cls):
@@ -32,7 +33,7 @@ class ClusterTest(unittest.TestCase):
         cls.conf = f"{cls.folder}/slurm/alpha/slurm.conf"
         cls.site = sites.Site(str(cls.folder), "alpha", [], extra=["--backend", "slurm"])
         cls.site.set("slurm", f'conf = "{cls.conf}"\n{cls.SLURM_SETTINGS}')
-        cls.other = sites.Site(str(cls.folder), "beta", POOLS, extra=["--label", "cpu"])
+        cls.other = sites.Site(str(cls.folder), "beta", [*POOLS, *cls.OTHER_POOLS], extra=["--label", "cpu"])
         for site, peer in ((cls.site, cls.other), (cls.other, cls.site)):
             site.know(peer)
             cls.addClassCleanup(site.kill)

@@ -119,6 +119,9 @@ class Commands(ClusterTest):
         sites.wait_until(lambda: steps() == [".batch batch 1"], "the steps have ended")
         hears(f"scancel -s HUP {job}.batch", "script HUP")
         self.assertEqual(self.me.shell(f"squeue -h -j {job} -o %T; scancel {job}"), "RUNNING")
+        self.site.wait_for(job, "CANCELLED")
+        self.assertEqual(self.me.shell(f"sacct -nP -j {job}.0,{job}.1 -o JobName,State").split(),
+                         ["first|CANCELLED", "sleep|CANCELLED"])
 
     def test_a_cluster_stands_for_the_jobs_that_run_there(self):
         self.start_other()
