@@ -50,7 +50,7 @@ export function followNews(me: Me): () => void {
       state.events = [news, ...state.events].sort((a, b) => Date.parse(b.at) - Date.parse(a.at)).slice(0, eventsKept);
     const isNewAndMine = news.user === me.user && Date.parse(news.at) >= opened;
     if (news.kind === "budget_low" && isNewAndMine) tell(t("budget_low"));
-    if (!news.job || news.user === me.user || me.role === "operator") due = 2;
+    if (!news.job || news.user === me.user || me.person || me.role === "operator") due = 2;
     return isNewAndMine;
   };
   const timer = setInterval(() => {

@@ -15,8 +15,27 @@ export interface Me {
   title: string;
   sees: "own" | "all";
   person?: { name: string } | null; // of a platform
-  organisation?: { id: string; name: string; role: "member" | "administrator"; state: string } | null;
+  organisation?: (Organisation & Pick<OrgMember, "role">) | null;
   platform?: boolean;
+}
+export interface Organisation {
+  id: string;
+  name: string;
+  contact: string;
+  registry_number: string;
+  purpose: string;
+  state: "pending" | "approved" | "rejected" | "suspended";
+  reason: string;
+  registered: string;
+  members: number;
+}
+export interface OrgMember {
+  id: string;
+  user: string;
+  name: string;
+  role: "member" | "administrator";
+  issuer: string;
+  since: string;
 }
 export interface Job extends Reasoned {
   id: string;

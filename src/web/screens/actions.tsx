@@ -27,7 +27,8 @@ const concerned: Record<Act, (job: Job) => number> = {
 
 export function isMine(job: Job): boolean {
   const me = state.me!;
-  return job.origin === me.site && (me.role === "operator" || (me.role === "user" && job.user === me.user));
+  const speaksFor = job.user === me.user || me.organisation?.role === "administrator";
+  return job.origin === me.site && (me.role === "operator" || (me.role === "user" && speaksFor));
 }
 
 function carryOut(act: Act, counts: Map<string, number>): void {

@@ -8,7 +8,9 @@ import { Datasets } from "./datasets";
 import { JobScreen } from "./job";
 import { Jobs, MyJobs } from "./jobs";
 import { Money } from "./money";
+import { MyOrganisation, Registration } from "./my_organisation";
 import { NewJob } from "./new_job";
+import { Organisations, OrganisationScreen } from "./organisations";
 import { Overview } from "./overview";
 import { Platform } from "./platform";
 import { Prices } from "./prices";
@@ -55,17 +57,29 @@ const work: Screen[] = [
 ];
 
 const business: Screen[] = [
+  {
+    path: "organisations",
+    title: "orgList",
+    icon: "building",
+    roles: ["operator"],
+    platform: true,
+    View: Organisations,
+    Detail: OrganisationScreen,
+  },
   { path: "money", title: "money", icon: "wallet", roles: submitters, View: Money },
 ];
 
 const account: Screen[] = [
   { path: "account", title: "myAccount", icon: "key", roles: ["newcomer", ...company], View: Account },
   { path: "join", title: "welcome", roles: ["visitor", "newcomer", ...company, ...locals], View: SignIn, Detail: Join },
+  { path: "organisation", title: "orgMine", icon: "building", roles: ["newcomer"], View: Registration },
+  { path: "organisation", title: "orgMine", icon: "building", roles: company, View: MyOrganisation },
 ];
 
 export function roleOf(me: Me | null): Role {
   if (!me?.person) return me?.role ?? "visitor";
-  return me.organisation?.state === "approved" ? me.organisation.role : "newcomer";
+  const own = me.organisation;
+  return own?.state === "approved" || own?.state === "suspended" ? own.role : "newcomer";
 }
 
 export interface Group {

@@ -1,6 +1,7 @@
 // One job: why it waits and until when, its log and results, and last how its site was chosen.
 import { download, get, report, useAnswer } from "../api";
 import { Figure, Panel, Pending, State, Table } from "../parts";
+import { UserName } from "../parts/user_name";
 import { Bids } from "../parts/bids";
 import { Icon } from "../parts/icon";
 import { imageOf } from "../script";
@@ -18,7 +19,9 @@ function Facts({ job }: { job: Job }) {
   const gpus = request.nodes * request.accelerators_per_node;
   return (
     <dl class="facts">
-      <Figure label="user">{job.user}</Figure>
+      <Figure label="user">
+        <UserName of={job.user} />
+      </Figure>
       {job.host && <Figure label="host">{`${siteName(job.host)} ${job.where}`}</Figure>}
       {request.nodes > 1 && <Figure label="nodes">{amount(request.nodes)}</Figure>}
       {gpus > 0 && <Figure label="gpus">{`${amount(gpus)} ${request.models.join(" / ")}`}</Figure>}

@@ -4,6 +4,7 @@ import { useState } from "preact/hooks";
 import { useAnswer } from "../api";
 import { Choice, Field, pageSize, Pages, Pending, State, Table } from "../parts";
 import { filter, filtersInAddress, queryOf } from "../parts/filters";
+import { UserName } from "../parts/user_name";
 import { redraw, state } from "../state";
 import { cost, counts, moment, sentence, siteName, t, word } from "../text";
 import type { Job, JobList } from "../types";
@@ -57,7 +58,7 @@ export function JobTable({ filters, below }: { filters: Record<string, string | 
       <a href={`#/jobs/${job.id}`}>{job.id}</a>
     </span>,
     job.name,
-    ...(showsUsers ? [job.user] : []),
+    ...(showsUsers ? [<UserName of={job.user} />] : []),
     <State of={job.state} />,
     whyOf(job),
     siteName(job.host),
