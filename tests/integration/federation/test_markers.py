@@ -12,6 +12,7 @@ import unittest
 from pathlib import Path
 
 import api_calls
+from companies import Member
 from person import Person, needs_root
 from sites import Federation, free_port_pair
 
@@ -106,13 +107,17 @@ class Markers(unittest.TestCase):
         cls.addClassCleanup(sites.close)
         cls.home = sites.home
         cls.home.set("", f'http = "127.0.0.1:{port}"')
-        sites.start()
-        token = cls.home.hansa("token", "create", "--user", "games").stdout.strip()
-        cls.users = [cls.login("games"), cls.login("man"),
-                     Caller("the token games", lambda requests: api_calls.call_all(requests, port, token))]
+        cls.users = cls.start_with_users(sites, port)
         cls.belongings = {user: Belongings(dice).submit(user, cls.home, dice.choice(["east", "west"])) for user in cls.users}
         cls.addClassCleanup(cls.home.hansa, "cancel",
                             *(str(job) for each in cls.belongings.values() for job in (each.running, each.array)))
+
+    @classmethod
+    def start_with_users(cls, sites, port):
+        sites.start()
+        token = cls.home.hansa("token", "create", "--user", "games").stdout.strip()
+        return [cls.login("games"), cls.login("man"),
+                Caller("the token games", lambda requests: api_calls.call_all(requests, port, token))]
 
     @classmethod
     def login(cls, name):
@@ -174,6 +179,27 @@ class Markers(unittest.TestCase):
     def test_no_host_learns_of_other_jobs_even_of_its_guests_user(self):
         for user, host in zip(self.dice.sample(self.users, 2), ("east", "west")):
             self.assert_learns_nothing(user.job_at(host), list(self.belongings.values()))
+
+
+class CompanyMarkers(Markers):
+    """The same between two companies and a local user, at a platform that is as open as its settings allow."""
+
+    @classmethod
+    def start_with_users(cls, sites, port):
+        cls.home.show_all_jobs()
+        cls.home.set("", "tokens_are_local_users = true")
+        cls.home.set("limits", "chunks_present_for_all = true")
+        cls.home.set("platform", "enabled = true")
+        sites.start()
+        return [cls.company("Silk", port), cls.company("Tea", port), cls.login("games")]
+
+    @classmethod
+    def company(cls, name, port):
+        founder = Member.by_link(port, json.loads(cls.home.hansa("org", "invite", "games", "--json").stdout))
+        founder.json("/v1/organisations", {"name": name, "contact": "office@example.org"})
+        cls.home.hansa("org", "approve", name, check=True)
+        token = founder.json("/v1/tokens", {"name": "markers"})["token"]
+        return Caller(name, lambda requests: api_calls.call_all(requests, port, token))
 
 
 if __name__ == "__main__":
