@@ -52,7 +52,7 @@ constexpr Right table[] = {
     {"GET", "/healthz", anybody},
     {"GET", "/readyz", anybody},
 
-    {"GET", "/metrics", anybody & ~job_elsewhere},
+    {"GET", "/metrics", site_people | job_at_home | without_token},
 
     {"GET", "/v1/me", people | newcomer | jobs},
     {"GET", "/v1/sites", people | jobs},

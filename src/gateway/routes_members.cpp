@@ -1,6 +1,7 @@
 // The members of an organisation, and links of invitation.
 #include "hansa/types/platform_user.hpp"
 #include "src/api/json_common.hpp"
+#include "src/gateway/request_form.hpp"
 #include "src/gateway/routes_common.hpp"
 #include "src/gateway/routes_organisations.hpp"
 #include "src/platform/orgs/directory.hpp"

@@ -2,6 +2,7 @@
 
 #include "hansa/types/platform_user.hpp"
 #include "src/api/json_common.hpp"
+#include "src/gateway/request_form.hpp"
 #include "src/gateway/routes_common.hpp"
 #include "src/platform/orgs/directory.hpp"
 

@@ -5,7 +5,6 @@
 
 #include <nlohmann/json.hpp>
 
-#include "src/api/json_fields.hpp"
 #include "src/gateway/routes.hpp"
 
 namespace hansa::gateway {
@@ -31,16 +30,6 @@ void audit_organisation(const RouteContext& context, const Caller& caller, const
 
 inline const char* role_word(bool is_administrator) {
   return is_administrator ? "administrator" : "member";
-}
-
-// An empty body is an empty form.
-template <class Form, std::size_t Size>
-Result<Form> form_in(const HttpRequest& request, const FormField<Form> (&fields)[Size]) {
-  const auto value = request.body.empty() ? json::object() : json::parse(request.body, nullptr, false);
-  Form form;
-  auto complaint = value.is_discarded() ? Complaint(ReasonCode::not_json) : read_form(value, form, fields);
-  if (!complaint.empty()) return wrong_body(std::move(complaint));
-  return form;
 }
 
 }  // namespace hansa::gateway

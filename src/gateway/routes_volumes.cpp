@@ -4,6 +4,7 @@
 #include "hansa/volume_handler.hpp"
 #include "src/api/json_common.hpp"
 #include "src/api/json_fields.hpp"
+#include "src/gateway/request_form.hpp"
 #include "src/gateway/routes_common.hpp"
 
 namespace hansa::gateway {
@@ -21,15 +22,6 @@ Complaint read_parsed(const json& value, Result<Value> (*parse)(std::string_view
 template <class Value>
 Complaint read_parsed_list(const json& value, Result<Value> (*parse)(std::string_view), std::vector<Value>& into) {
   return read_list(value, [&](const json& item) { return read_parsed(item, parse, into.emplace_back()); });
-}
-
-template <class Form, std::size_t Size>
-Result<Form> read_body_as(const HttpRequest& request, const FormField<Form> (&fields)[Size]) {
-  const auto value = json::parse(request.body, nullptr, false);
-  if (value.is_discarded()) return usage_error(ReasonCode::not_json);
-  Form form;
-  if (auto complaint = read_form(value, form, fields); !complaint.empty()) return wrong_body(std::move(complaint));
-  return form;
 }
 
 const FormField<std::vector<ContentHash>> volume_chunks_fields[] = {
@@ -69,7 +61,7 @@ void get_volume_quota(const RouteContext& context, HttpRequest request, const Pa
 }
 
 void missing_volume_chunks(const RouteContext& context, HttpRequest request, const PathArguments&, Respond respond) {
-  const auto hashes = read_body_as(request, volume_chunks_fields);
+  const auto hashes = form_in(request, volume_chunks_fields);
   if (!hashes) return respond(problem(hashes.error()));
   auto missing = nlohmann::ordered_json::array();
   for (const auto& hash : context.volumes->missing_chunks(request.caller, *hashes)) missing.push_back(to_hex(hash));
@@ -106,7 +98,7 @@ void list_datasets(const RouteContext& context, HttpRequest request, const PathA
 
 void add_dataset(const RouteContext& context, HttpRequest request, const PathArguments&, Respond respond) {
   constexpr std::size_t sites_max = 64;
-  const auto form = read_body_as(request, new_dataset_fields);
+  const auto form = form_in(request, new_dataset_fields);
   if (form && form->sites && form->sites->size() > sites_max)
     return respond(bad_parameter("sites", {ReasonCode::must_have_fewer, {{"most", sites_max}}}));
   const auto dataset = form ? context.volumes->add_dataset(request.caller, *form) : form.error();
@@ -138,7 +130,7 @@ void remove_dataset(const RouteContext& context, HttpRequest request, const Path
 }
 
 void copy_dataset(const RouteContext& context, HttpRequest request, const PathArguments& arguments, Respond respond) {
-  const auto site = read_body_as(request, dataset_copy_fields);
+  const auto site = form_in(request, dataset_copy_fields);
   if (site && site->value.empty()) return respond(bad_parameter("site", ReasonCode::must_be_given));
   const auto copy = site ? context.volumes->copy_dataset(request.caller, arguments.front(), *site) : site.error();
   if (!copy) return respond(problem(copy.error()));

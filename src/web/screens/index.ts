@@ -70,10 +70,10 @@ const business: Screen[] = [
 ];
 
 const account: Screen[] = [
-  { path: "account", title: "myAccount", icon: "key", roles: ["newcomer", ...company], View: Account },
-  { path: "join", title: "welcome", roles: ["visitor", "newcomer", ...company, ...locals], View: SignIn, Detail: Join },
   { path: "organisation", title: "orgMine", icon: "building", roles: ["newcomer"], View: Registration },
   { path: "organisation", title: "orgMine", icon: "building", roles: company, View: MyOrganisation },
+  { path: "account", title: "myAccount", icon: "key", roles: ["newcomer", ...company], View: Account },
+  { path: "join", title: "welcome", roles: ["visitor", "newcomer", ...company, ...locals], View: SignIn, Detail: Join },
 ];
 
 export function roleOf(me: Me | null): Role {

@@ -81,7 +81,10 @@ TEST_F(Rights, EveryRequestOfTheOpenApiFileIsServedToThoseWhomTheTableNames) {
                                passes_over_tcp(request, most, reader),
                                passes_as({.user = "ana", .job = {.number = 1}}, request, most),
                                passes_as({.user = "ana", .job = {.number = 1}, .family_only = true}, request, most),
-                               passes_over_tcp(request, most, "")};
+                               passes_over_tcp(request, most, ""),
+                               passes_as({.user = "ana", .org_role = OrgRole::newcomer}, request, most),
+                               passes_as({.user = "ana", .org_role = OrgRole::member}, request, most),
+                               passes_as({.user = "ana", .org_role = OrgRole::administrator}, request, most)};
       EXPECT_EQ(served, documented[method + path]) << request;
       documented.erase(method + path);
     }
