@@ -15,6 +15,7 @@ import "./styles/frame.css";
 import "./styles/front.css";
 import "./styles/job.css";
 import "./styles/parts.css";
+import "./styles/money.css";
 import "./styles/pictures.css";
 import { language, siteName, span, speak, t } from "./text";
 import type { Me, Site } from "./types";

@@ -127,6 +127,12 @@ export function siteName(site: string | null): string {
   return site && title !== site && state.sharedTitles.has(title) ? t("withRemark", title, site) : title;
 }
 
+// Of an organisation: "3fa91c07:vision", or "vision".
+export function budgetName(budget: string): string {
+  const name = budget.split(":").at(-1)!;
+  return name === "main" ? t("budgetMain") : name;
+}
+
 // "3 running"
 export function counted(name: string, count: number): string {
   return t("counted", amount(count), word(name).toLowerCase());
@@ -138,9 +144,10 @@ export function counts(values: Values): string {
 }
 
 function shownText(name: string, text: string): string {
+  if (name === "budget" && state.me?.person) return `“${budgetName(text)}”`;
   if (["site", "host", "origin", "peer", "custodian"].includes(name)) return siteName(text);
   if (["from", "until", "at", "start", "end", "deadline"].includes(name) && Date.parse(text)) return moment(text);
-  if (["cost", "most", "left", "missing"].includes(name) && /^[\d.]+( \w+)?$/.test(text))
+  if (["cost", "most", "left", "missing", "available", "balance"].includes(name) && /^[\d.]+( \w+)?$/.test(text))
     return cost(...(text.split(" ") as [string, string]));
   return name === "state" ? word(text).toLowerCase() : text;
 }

@@ -72,7 +72,7 @@ export interface Job extends Reasoned {
     volumes?: { kind: string; name?: string; model?: string }[];
   };
   submission: { folder?: string; options?: Record<string, string> };
-  cost: { amount: string; currency: string; budget: string; set_aside: string } | null;
+  cost: { amount: string; currency: string; budget: string; set_aside: string; voucher_part?: string; own_part?: string } | null;
   outcome: {
     state: string;
     exit_code: number;
@@ -129,6 +129,8 @@ export interface Budget {
   set_aside: string;
   available: string;
   charged: string;
+  monthly: string;
+  overdraft: string;
   members: string[];
   low: boolean;
   closed: boolean;
@@ -139,13 +141,31 @@ export interface Charge extends Energy {
   budget: string;
   host: string;
   booked: string;
+  amount: string;
+  voucher: string;
+  voucher_part: string;
+  own_part: string;
+  name: string;
+  number: number;
+  corrects: number | null;
+  text: string;
   currency: string;
   ended: string | null;
   billed_s: number;
 }
 export interface Usage {
   this_month: string;
-  usage: (Energy & { month: string; origin: string; host: string; runs: number; amount: string; currency: string })[];
+  usage: (Energy & {
+    month: string;
+    origin: string;
+    host: string;
+    budget: string;
+    pool: string;
+    runs: number;
+    billed_unit_hours: number;
+    amount: string;
+    currency: string;
+  })[];
 }
 export interface Bill {
   id: string;
@@ -155,8 +175,24 @@ export interface Bill {
   objected: string;
   paid: string;
   currency: string;
-  host_owner: { signed_at: string | null };
-  origin_owner: { signed_at: string | null };
+  open: string;
+  first: number;
+  last: number;
+  one_sided: boolean;
+  host_owner: { signed_at: string | null; legal_name: string };
+  origin_owner: Bill["host_owner"];
+  objections: BillAct[];
+  payments: BillAct[];
+}
+export interface BillAct {
+  at: string;
+  charge: number | null;
+  amount: string;
+  text: string;
+}
+export interface BillList {
+  bills: Bill[];
+  lists: { host: string; origin: string; unbilled: string; currency: string }[];
 }
 export interface Why {
   queue_code?: string;

@@ -74,6 +74,7 @@ export function Table<T>(props: {
   cells: (row: T) => Children[];
   id?: (row: T) => string;
   empty?: Text;
+  whole?: boolean; // without pages, for print
 }) {
   const [wanted, go] = useState(0);
   const { heads, rows } = props;
@@ -90,7 +91,7 @@ export function Table<T>(props: {
           </tr>
         </thead>
         <tbody>
-          {rows.slice(offset, offset + pageSize).map((row) => (
+          {(props.whole ? rows : rows.slice(offset, offset + pageSize)).map((row) => (
             <tr key={props.id?.(row)}>
               {props.cells(row).map((cell, i) => (
                 <td data-head={t(heads[i])}>{cell}</td>
@@ -99,7 +100,7 @@ export function Table<T>(props: {
           ))}
         </tbody>
       </table>
-      <Pages total={rows.length} offset={offset} go={go} />
+      {!props.whole && <Pages total={rows.length} offset={offset} go={go} />}
     </>
   );
 }

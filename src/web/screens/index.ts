@@ -4,7 +4,11 @@ import type { IconName } from "../parts/icon";
 import { siteName, type Text } from "../text";
 import type { Me } from "../types";
 import { Audit } from "./audit";
+import { BalanceScreen } from "./balance";
+import { Bills, BillScreen } from "./bills";
 import { Datasets } from "./datasets";
+import { Earnings } from "./earnings";
+import { Funds } from "./funds";
 import { JobScreen } from "./job";
 import { Jobs, MyJobs } from "./jobs";
 import { Money } from "./money";
@@ -17,8 +21,10 @@ import { Prices } from "./prices";
 import { SiteScreen } from "./site";
 import { Join, SignIn } from "./sign_in";
 import { Sites } from "./sites";
+import { StatementScreen } from "./statement";
 import { Account, Tokens } from "./tokens";
 import { TrustScreen } from "./trust";
+import { Vouchers } from "./vouchers";
 
 // A visitor has not signed in. A newcomer has, but belongs to no approved organisation.
 type Role = Me["role"] | "visitor" | "newcomer" | "member" | "administrator";
@@ -66,10 +72,18 @@ const business: Screen[] = [
     View: Organisations,
     Detail: OrganisationScreen,
   },
-  { path: "money", title: "money", icon: "wallet", roles: submitters, View: Money },
+  { path: "balance", title: "funds", icon: "plus", roles: ["operator"], platform: true, View: Funds, Detail: BalanceScreen },
+  { path: "statement", title: "statement", roles: ["operator"], platform: true, View: Funds, Detail: StatementScreen },
+  { path: "vouchers", title: "vouchers", icon: "ticket", roles: ["operator"], platform: true, View: Vouchers },
+  { path: "money", title: "money", icon: "wallet", roles: ["operator", "user"], View: Money },
+  { path: "bills", title: "bills", icon: "page", roles: ["operator"], View: Bills, Detail: BillScreen, nameOf: String },
+  { path: "earnings", title: "earnings", icon: "chart", roles: ["operator"], View: Earnings },
 ];
 
 const account: Screen[] = [
+  { path: "balance", title: "balance", icon: "wallet", roles: company, View: BalanceScreen },
+  { path: "statement", title: "statement", icon: "page", roles: ["administrator"], View: StatementScreen },
+  { path: "money", title: "usage", icon: "chart", roles: ["member"], View: Money },
   { path: "organisation", title: "orgMine", icon: "building", roles: ["newcomer"], View: Registration },
   { path: "organisation", title: "orgMine", icon: "building", roles: company, View: MyOrganisation },
   { path: "account", title: "myAccount", icon: "key", roles: ["newcomer", ...company], View: Account },

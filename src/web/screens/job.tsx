@@ -39,6 +39,8 @@ function Facts({ job }: { job: Job }) {
         </>
       )}
       {money && <Figure label={outcome ? "cost" : "costSoFar"}>{cost(money.amount, money.currency)}</Figure>}
+      {money?.voucher_part && <Figure label="voucherPart">{cost(money.voucher_part, money.currency)}</Figure>}
+      {money?.own_part && <Figure label="ownPart">{cost(money.own_part, money.currency)}</Figure>}
       {Number(money?.set_aside) > 0 && <Figure label="setAside">{cost(money!.set_aside, money!.currency)}</Figure>}
       {money?.budget && <Figure label="budget">{money.budget}</Figure>}
       {job.age_s > 30 && <Figure label="age">{span(job.age_s)}</Figure>}

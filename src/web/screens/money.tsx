@@ -1,90 +1,65 @@
-// Budgets, what runs have cost, and for operators the bills between sites.
-import { useState } from "preact/hooks";
-import { get, post, report, useAnswer } from "../api";
-import { Choice, Field, Panel, Pending, State, Table } from "../parts";
+// The budgets that the operator keeps, and what runs have cost.
+import { get, useAnswer } from "../api";
+import { Panel, Pending, State, Table } from "../parts";
 import { energyColumns } from "../parts/energy";
-import { refresh, state, tell } from "../state";
-import { amount, cost, listed, moment, siteName, span, t, type Text } from "../text";
-import { asAmount } from "../typed";
-import type { Bill, Budget, Charge, Usage } from "../types";
+import { Act, CloseBudget, costs, type Input, paymentInputs, record } from "../parts/money";
+import { UserName } from "../parts/user_name";
+import { state } from "../state";
+import { amount, budgetName, cost, listed, moment, siteName, span, t, type Text } from "../text";
+import type { Budget, Charge, Usage } from "../types";
 
-export function Budgets({ budgets }: { budgets: Budget[] }) {
+function budgetInputs(budget?: Budget): Record<string, Input> {
+  return {
+    members: { label: "members", first: budget?.members.join(", ") },
+    monthly: { label: "monthly", first: budget?.monthly ?? "0", isAmount: true },
+    overdraft: { label: "budgetOverdraft", first: budget?.overdraft ?? "0", isAmount: true },
+  };
+}
+
+function sendBudget(path: string) {
+  return (values: Record<string, string>) =>
+    record(path, { ...values, members: values.members?.match(/[^\s,，、]+( \(token\))?/g) });
+}
+
+function BudgetActs(budget: Budget) {
+  const { name } = budget;
+  const path = `budgets/${encodeURIComponent(name)}`;
+  const topUp = (values: object) => record(`${path}/entries`, values);
+  return (
+    <div class="row">
+      <Act label="topUp" question={t("topUpFor", name)} detail="topUpHelp" inputs={paymentInputs} send={topUp} />
+      <Act
+        label="budgetChange"
+        question={t("budgetAskChange", name)}
+        inputs={budgetInputs(budget)}
+        send={sendBudget(`${path}/update`)}
+      />
+      <CloseBudget name={name} path={path} closed={budget.closed} />
+      {Number(budget.set_aside) > 0 && (
+        <Act label="budgetWriteOff" detail="budgetWriteOffHelp" inputs={{}} send={() => record(`${path}/write-off`)} />
+      )}
+    </div>
+  );
+}
+
+// Those of organisations have a screen of their own.
+export function Budgets({ budgets, manages }: { budgets: Budget[]; manages?: boolean }) {
+  const heads: Text[] = ["budget", "balance", "setAside", "remaining", "charged", "members"];
   return (
     <Table
-      heads={["budget", "balance", "setAside", "remaining", "charged", "members"]}
-      rows={budgets.filter((each) => !each.closed)}
+      heads={manages ? [...heads, "rowActions"] : heads}
+      rows={budgets.filter((each) => (manages || !each.closed) && !each.name.includes(":"))}
+      id={(each) => each.name}
       empty="noBudget"
       cells={(each) => [
         <span>
-          {each.name} {each.low && <State of="budget_low" />}
+          {each.name} {each.closed ? <State of="budget_closed" /> : each.low && <State of="budget_low" />}
         </span>,
-        ...[each.balance, each.set_aside, each.available, each.charged].map((sum) => cost(sum, each.currency)),
+        ...costs(each.currency, each.balance, each.set_aside, each.available, each.charged),
         listed(each.members),
+        ...(manages ? [<BudgetActs {...each} />] : []),
       ]}
     />
-  );
-}
-
-// The fields of a form, by their labels. They are emptied when the site has taken the form.
-function useForm() {
-  const [values, setValues] = useState<Partial<Record<Text, string>>>({});
-  const field = (label: Text) => ({
-    label,
-    value: values[label] ?? "",
-    set: (value: string) => setValues((last) => ({ ...last, [label]: value })),
-  });
-  const send = (path: string, body: unknown) => (event: Event) => {
-    event.preventDefault();
-    post<{ repeated: boolean }>(path, body).then((answer) => {
-      tell(t(answer.repeated ? "recordedBefore" : "recorded"));
-      setValues({});
-      refresh();
-    }, report);
-  };
-  return { field, send, typed: (label: Text) => values[label]?.trim() || undefined };
-}
-
-function NewBudget() {
-  const { field, send, typed } = useForm();
-  const members = typed("members")?.match(/[^\s,，、]+( \(token\))?/g);
-  const body = { name: typed("name"), members, monthly: asAmount(typed("monthly") ?? "") || undefined };
-  return (
-    <form class="row filters" onSubmit={send("budgets", body)}>
-      <Field required {...field("name")} />
-      <Field required {...field("members")} />
-      <Field {...field("monthly")} />
-      <button>{t("createBudget")}</button>
-    </form>
-  );
-}
-
-function TopUp({ names }: { names: string[] }) {
-  const { field, send, typed } = useForm();
-  const name = typed("budget") ?? names[0];
-  const body = { amount: asAmount(typed("amount") ?? ""), reference: typed("reference") };
-  return (
-    <form class="row filters" onSubmit={send(`budgets/${encodeURIComponent(name)}/entries`, body)}>
-      <Choice {...field("budget")} value={name} options={names.map((each) => [each, each])} />
-      <Field required {...field("amount")} />
-      <Field required {...field("reference")} />
-      <button>{t("topUp")}</button>
-    </form>
-  );
-}
-
-function Bills({ bills }: { bills: Bill[] }) {
-  return (
-    <Panel title="bills">
-      <Table
-        heads={["name", "amount", "objected", "paid", "signedBy"]}
-        rows={[...bills].reverse()}
-        cells={(bill) => [
-          bill.id,
-          ...[bill.total, bill.objected, bill.paid].map((sum) => cost(sum, bill.currency)),
-          listed([bill.host_owner.signed_at && bill.host, bill.origin_owner.signed_at && bill.origin].map(siteName).filter(Boolean)),
-        ]}
-      />
-    </Panel>
   );
 }
 
@@ -95,20 +70,21 @@ export function Money() {
       get<{ budgets: Budget[] }>("budgets"),
       get<Usage>(`usage?by=month,site${whose}`),
       get<{ charges: Charge[] }>(`charges?newest=1&limit=20${whose}`),
-      isOperator ? get<{ bills: Bill[] }>("bills") : null,
     ]),
   );
   if (!answer.value) return <Pending answer={answer} />;
-  const [{ budgets }, { usage }, { charges }, billed] = answer.value;
-  const open = budgets.filter((each) => !each.closed).map((each) => each.name);
+  const [{ budgets }, { usage }, { charges }] = answer.value;
+  const create = (
+    <Act label="createBudget" inputs={{ name: { label: "name" }, ...budgetInputs() }} send={sendBudget("budgets")} />
+  );
   const [used, charged] = [energyColumns(usage), energyColumns(charges)];
   return (
     <>
-      <Panel title="budgets">
-        <Budgets budgets={budgets} />
-        {isOperator && open.length > 0 && <TopUp names={open} />}
-        {isOperator && <NewBudget />}
-      </Panel>
+      {!state.me!.person && (
+        <Panel title="budgets" tools={isOperator && create}>
+          <Budgets budgets={budgets} manages={isOperator} />
+        </Panel>
+      )}
       <Panel title="usage">
         <Table
           heads={["ofMonth", "origin", "host", "runs", ...used.heads, "amount"]}
@@ -129,17 +105,20 @@ export function Money() {
           rows={charges}
           cells={(each) => [
             each.job,
-            each.user,
-            each.budget,
+            <UserName of={each.user} />,
+            each.budget.includes(":") ? budgetName(each.budget) : each.budget,
             siteName(each.host),
             moment(each.ended),
             span(each.billed_s),
             ...charged.cells(each),
-            cost(each.booked, each.currency),
+            <span>
+              {cost(each.booked, each.currency)}
+              {each.voucher && <small>{t("labelled", t("voucherPart"), cost(each.voucher_part, each.currency))}</small>}
+              {each.voucher && <small>{t("labelled", t("ownPart"), cost(each.own_part, each.currency))}</small>}
+            </span>,
           ]}
         />
       </Panel>
-      {billed && <Bills bills={billed.bills} />}
     </>
   );
 }

@@ -36,9 +36,9 @@ const steps: Step[] = [
   },
   { codes: ["next_maintenance", "next_maintenance_open"], operatorsOnly: true, view: () => <Resume /> },
   {
-    codes: ["next_budget", "budget_low", "charges_forked"],
+    codes: ["next_budget", "next_top_up", "budget_low", "charges_forked"],
     view: () => (
-      <a class="button" href="#/money">
+      <a class="button" href={state.me!.person ? "#/balance" : "#/money"}>
         {t("seeBudgets")}
       </a>
     ),

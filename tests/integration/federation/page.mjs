@@ -266,12 +266,8 @@ await run({
     await follow("Money");
     await sees(/wujiang-1mei.*taihu/, "tr");
     await sees("Estimated kWh", "th");
-    await fill("Name", "vision");
-    await fill("Members", "ana，li");
-    await press("Create a budget");
-    await fill("Amount", "1200.5");
-    await fill("Reference", "PO-7");
-    await press("Top up");
+    await confirm("Create a budget", { Name: "vision", Members: "ana，li" });
+    await confirm("Top up", { Amount: "1200.5", Reference: "PO-7" });
     await sees(/vision.*1,200\.50.*ana, li/, "tr");
   },
   async "a price is changed and reset, and a wrong one is refused in its dialog"() {

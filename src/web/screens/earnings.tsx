@@ -1,0 +1,73 @@
+// What this site's machines earned in a month, and what its users spent at other sites.
+import { useState } from "preact/hooks";
+import { get, useAnswer } from "../api";
+import { Choice, Panel, Pending, Table } from "../parts";
+import { monthsUpTo, Sums } from "../parts/money";
+import { state } from "../state";
+import { amount, cost, estimate, siteName, type Text } from "../text";
+import type { Organisation, Usage } from "../types";
+
+type Sum = Usage["usage"][number];
+
+const total = (sums: Sum[], field: "amount" | "runs" | "billed_unit_hours" = "amount") =>
+  sums.reduce((sum, each) => sum + Number(each[field]), 0);
+
+// The largest first. Currencies stay apart.
+function Ranking(props: { title: Text; head: Text; sums: Sum[]; nameOf: (sum: Sum) => string }) {
+  const groups = new Map<string, Sum[]>();
+  for (const sum of props.sums) {
+    const key = `${props.nameOf(sum)}\n${sum.currency}`;
+    groups.set(key, [...(groups.get(key) ?? []), sum]);
+  }
+  return (
+    <Panel title={props.title} class="aligned">
+      <Table
+        heads={[props.head, "runs", "unitHours", "amount"]}
+        rows={[...groups.values()].sort((a, b) => total(b) - total(a))}
+        cells={(sums) => [
+          props.nameOf(sums[0]),
+          amount(total(sums, "runs")),
+          estimate(total(sums, "billed_unit_hours")),
+          cost(total(sums).toFixed(2), sums[0].currency),
+        ]}
+      />
+    </Panel>
+  );
+}
+
+async function askMonth(wanted: string) {
+  const month = wanted || (await get<Usage>("usage?by=month")).this_month;
+  const named = state.me!.platform ? await get<{ organisations: Organisation[] }>("organisations") : null;
+  const names = new Map(named?.organisations.map(({ id, name }) => [id, name]));
+  return { month, names, ...(await get<Usage>(`usage?by=site,budget,pool&month=${month}`)) };
+}
+
+export function Earnings() {
+  const [wanted, want] = useState("");
+  const answer = useAnswer(wanted, askMonth);
+  if (!answer.value) return <Pending answer={answer} />;
+  const { month, this_month, usage, names } = answer.value;
+  const { site } = state.me!;
+  const [here, away] = [usage.filter((sum) => sum.host === site), usage.filter((sum) => sum.host !== site)];
+  const [own, guests] = [usage.filter((sum) => sum.origin === site), usage.filter((sum) => sum.origin !== site)];
+  const figures = (currency: string) => {
+    const of = (sums: Sum[]) => total(sums.filter((sum) => sum.currency === currency));
+    const atHome = here.filter((sum) => sum.origin === site);
+    return (
+      <Sums of={{ earnedFromSites: of(guests), earnedAtHome: of(atHome), spentAway: of(away) }} currency={currency} />
+    );
+  };
+  const payer = ({ budget }: Sum) => names.get(budget.substring(0, budget.indexOf(":"))) ?? (budget || "–");
+  return (
+    <>
+      <div class="row filters">
+        <Choice label="ofMonth" value={wanted || month} set={want} options={monthsUpTo(this_month)} />
+      </div>
+      {[...new Set(usage.map((sum) => sum.currency))].map(figures)}
+      <Ranking title="earnedByPool" head="pool" sums={here} nameOf={(sum) => sum.pool} />
+      <Ranking title="earnedFromSites" head="origin" sums={guests} nameOf={(sum) => siteName(sum.origin)} />
+      <Ranking title="spentAway" head="host" sums={away} nameOf={(sum) => siteName(sum.host)} />
+      <Ranking title="usedByPayer" head="billPayer" sums={own} nameOf={payer} />
+    </>
+  );
+}

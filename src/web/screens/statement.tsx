@@ -1,0 +1,117 @@
+// An organisation's statement and usage of one month.
+import { useState } from "preact/hooks";
+import { download, report, useAnswer } from "../api";
+import type { Spending, Statement } from "../money";
+import { Choice, Panel, Pending, Table } from "../parts";
+import { costs, monthsUpTo, Sums } from "../parts/money";
+import { state } from "../state";
+import { amount, budgetName, cost, estimate, moment, priced, siteName, t, type Text } from "../text";
+
+// Exact, so that the two parts add up to each charge.
+function Charges({ charges, charges_left_out, currency }: Statement) {
+  return (
+    <Panel title="chargeLines">
+      <Table
+        whole
+        heads={["job", "member", "budget", "host", "endTime", "cost", "voucherPart", "ownPart"]}
+        rows={charges}
+        cells={(each) => [
+          <span>
+            {each.job}
+            <small>{each.corrects ? t("labelled", t("billCorrection"), each.text) : each.name}</small>
+          </span>,
+          each.member,
+          budgetName(each.budget),
+          siteName(each.host),
+          moment(each.ended),
+          ...[each.booked, each.voucher_part, each.own_part].map((sum) => priced(sum, currency)),
+        ]}
+      />
+      {charges_left_out > 0 && <p class="faint">{t("chargesLeftOut", amount(charges_left_out))}</p>}
+    </Panel>
+  );
+}
+
+function Use({ budgets, members, hosts, currency }: Statement) {
+  const table = (head: Text, rows: Spending[], nameOf: (name: string) => string) => (
+    <Table
+      whole
+      heads={[head, "runs", "unitHours", "cost", "voucherPart", "ownPart"]}
+      rows={rows}
+      cells={(each) => [
+        nameOf(each.name),
+        amount(each.runs),
+        estimate(each.billed_unit_hours),
+        ...costs(currency, each.total, each.voucher_total, each.own_total),
+      ]}
+    />
+  );
+  return (
+    <Panel title="usage" class="aligned">
+      {table("budget", budgets, budgetName)}
+      {table("member", members, String)}
+      {table("host", hosts, siteName)}
+    </Panel>
+  );
+}
+
+function Transfers({ entries, moves, currency }: Statement) {
+  return (
+    <Panel title="transfers">
+      <Table
+        whole
+        heads={["time", "details", "amount"]}
+        rows={[...entries, ...moves].sort((a, b) => a.at.localeCompare(b.at))}
+        cells={(each) => [
+          moment(each.at),
+          each.from
+            ? `${budgetName(each.from)} → ${budgetName(each.to!)}`
+            : t("labelled", t("reference"), each.reference),
+          cost(each.amount, currency),
+        ]}
+      />
+    </Panel>
+  );
+}
+
+export function StatementScreen({ id = state.me!.organisation!.id }: { id?: string }) {
+  const [wanted, want] = useState("");
+  const path = `organisations/${id}/statement`;
+  const answer = useAnswer<Statement>(wanted ? `${path}?month=${wanted}` : path);
+  if (!answer.value) return <Pending answer={answer} />;
+  const all = answer.value;
+  const saveCsv = () =>
+    download(`${path}?month=${all.month}&format=csv`, `statement-${id}-${all.month}.csv`).catch(report);
+  return (
+    <>
+      <div class="heading">
+        <h2>
+          {all.name}
+          <small>
+            {t(
+              all.month === all.this_month ? "statementSoFar" : "statementOf",
+              all.month,
+              all.issuer || state.me!.title || state.me!.site,
+            )}
+          </small>
+        </h2>
+        <div class="row filters unprinted">
+          <Choice label="ofMonth" value={wanted || all.month} set={want} options={monthsUpTo(all.this_month)} />
+          <button onClick={saveCsv}>{t("statementCsv")}</button>
+          <button onClick={() => print()}>{t("statementPrint")}</button>
+        </div>
+      </div>
+      <Sums
+        of={{ costTotal: all.total, voucherPart: all.voucher_total, ownPart: all.own_total }}
+        currency={all.currency}
+      />
+      <Sums
+        of={{ openingBalance: all.opening, toppedUp: all.topped_up, closingBalance: all.closing }}
+        currency={all.currency}
+      />
+      {all.charges.length > 0 && <Use {...all} />}
+      <Transfers {...all} />
+      <Charges {...all} />
+    </>
+  );
+}
