@@ -1,0 +1,51 @@
+// Statements over several months, from a real journal.
+#include "src/billing/statement.hpp"
+
+#include <nlohmann/json.hpp>
+
+#include "protocol/billing/codec.hpp"
+#include "src/store/sqlite_store.hpp"
+#include "tests/support/temporary_folder.hpp"
+#include "tests/unit/billing/companies.hpp"
+
+namespace hansa::test {
+namespace {
+
+TEST(Statement, EachMonthOpensAsTheLastClosedAndItsCentsAddUp) {
+  constexpr Month december = 2026 * 12 + 11;
+  const billing::Customer customer{{"home"}, "aaaaaaaa", "Acme", {}};
+  BillingReport report{
+      .utc_offset_minutes = 480, .budgets = std::vector<BudgetView>(1), .vouchers = std::vector<VoucherView>(1)};
+  const auto midnight = start_of_month(december + 1, 480);
+  report.budgets[0].entries = {{.amount = yuan(100), .at = {midnight.unix_ms - 1}},
+                               {.amount = yuan(7), .at = midnight}};
+  std::vector<StoreRecord> records;
+  for (std::uint64_t number = 1; number <= 1002; ++number) {
+    const Charge charge{.id = {.number = number}};
+    const ChargeRow row{.charge = {charge, billing::to_bytes(charge)},
+                        .origin = customer.site,
+                        .month = number <= 1001 ? december : december + 1,
+                        .user = Companies::person(customer.id, '1', OrgRole::member).user,
+                        .booked = {{10'000}},
+                        .subsidy = {"v", 2026, {5'000}}};
+    report.vouchers[0].record.booked[row.month] += row.subsidy.amount;
+    records.emplace_back(PutCharge{std::make_shared<const ChargeRow>(row)});
+  }
+  TemporaryFolder folder;
+  const std::unique_ptr<SqliteStore> store = *SqliteStore::open(folder.path(), StoreId{{1}});
+  ASSERT_TRUE(store->commit(std::move(records)).ok());
+  const auto figures_of = [&](Month month) {
+    const auto statement = billing::statement_json(customer, report, month, *store->charges());
+    std::string text;
+    for (const auto* field : {"opening", "topped_up", "total", "voucher_total", "own_total", "closing"})
+      text += statement.at(field).get<std::string>() + " ";
+    return text + statement.at("charges_left_out").dump();
+  };
+  EXPECT_EQ(figures_of(december), "0.00 100.00 10.01 5.01 5.00 94.995 1");
+  EXPECT_EQ(figures_of(december + 1), "94.995 7.00 0.01 0.01 0.00 101.99 0");
+  const auto csv = billing::statement_csv(customer, report, december, *store->charges());
+  EXPECT_EQ(std::count(csv.begin(), csv.end(), '\n'), 1001 + 4);
+}
+
+}  // namespace
+}  // namespace hansa::test
