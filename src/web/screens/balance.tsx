@@ -98,7 +98,7 @@ function OwnBudgets({ path, budgets, manages }: { path: string; budgets: OwnBudg
   );
 }
 
-export function BalanceScreen({ id = state.me!.organisation!.id }: { id?: string }) {
+export function BalanceScreen({ id }: { id: string }) {
   const path = `organisations/${id}`;
   const answer = useAnswer<Balance>(`${path}/balance`);
   if (!answer.value || answer.value.organisation !== id) return <Pending answer={answer} />;
@@ -116,4 +116,8 @@ export function BalanceScreen({ id = state.me!.organisation!.id }: { id?: string
       </Panel>
     </>
   );
+}
+
+export function MyBalance() {
+  return <BalanceScreen id={state.me!.organisation!.id} />;
 }

@@ -4,7 +4,7 @@ import type { IconName } from "../parts/icon";
 import { siteName, type Text } from "../text";
 import type { Me } from "../types";
 import { Audit } from "./audit";
-import { BalanceScreen } from "./balance";
+import { BalanceScreen, MyBalance } from "./balance";
 import { Bills, BillScreen } from "./bills";
 import { Datasets } from "./datasets";
 import { Earnings } from "./earnings";
@@ -21,7 +21,7 @@ import { Prices } from "./prices";
 import { SiteScreen } from "./site";
 import { Join, SignIn } from "./sign_in";
 import { Sites } from "./sites";
-import { StatementScreen } from "./statement";
+import { StatementScreen, MyStatement } from "./statement";
 import { Account, Tokens } from "./tokens";
 import { TrustScreen } from "./trust";
 import { Vouchers } from "./vouchers";
@@ -81,8 +81,8 @@ const business: Screen[] = [
 ];
 
 const account: Screen[] = [
-  { path: "balance", title: "balance", icon: "wallet", roles: company, View: BalanceScreen },
-  { path: "statement", title: "statement", icon: "page", roles: ["administrator"], View: StatementScreen },
+  { path: "balance", title: "balance", icon: "wallet", roles: company, View: MyBalance },
+  { path: "statement", title: "statement", icon: "page", roles: ["administrator"], View: MyStatement },
   { path: "money", title: "usage", icon: "chart", roles: ["member"], View: Money },
   { path: "organisation", title: "orgMine", icon: "building", roles: ["newcomer"], View: Registration },
   { path: "organisation", title: "orgMine", icon: "building", roles: company, View: MyOrganisation },

@@ -74,7 +74,7 @@ function Transfers({ entries, moves, currency }: Statement) {
   );
 }
 
-export function StatementScreen({ id = state.me!.organisation!.id }: { id?: string }) {
+export function StatementScreen({ id }: { id: string }) {
   const [wanted, want] = useState("");
   const path = `organisations/${id}/statement`;
   const answer = useAnswer<Statement>(wanted ? `${path}?month=${wanted}` : path);
@@ -114,4 +114,8 @@ export function StatementScreen({ id = state.me!.organisation!.id }: { id?: stri
       <Charges {...all} />
     </>
   );
+}
+
+export function MyStatement() {
+  return <StatementScreen id={state.me!.organisation!.id} />;
 }

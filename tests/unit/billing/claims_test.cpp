@@ -110,7 +110,7 @@ TEST_F(Claims, AFileWithAnyByteChangedIsRefusedOrSaysTheSame) {
   Rng rng(1);
   for (int round = 0; round < 300; ++round) {
     auto changed = file;
-    changed[rng.next() % file.size()] = marks[rng.next() % marks.size()];
+    changed[rng.below(file.size())] = marks[rng.below(marks.size())];
     const auto read = billing::read_claim_file(changed, city);
     EXPECT_TRUE(!read || billing::claim_file(*read, home_key) == file) << changed;
   }

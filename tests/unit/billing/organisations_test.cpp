@@ -64,7 +64,7 @@ TEST_F(OwnBudgets, AMoveIsWholeAndCountsOnceWheneverTheSiteCrashes) {
   for (int round = 2; round <= 20; ++round) {
     const MoveMoney move{acme, "main", "vision", yuan(1), std::to_string(round)};
     home().call(boss, billing_call(move), [](const ApiReply&) {});
-    pass(Duration(rng.next() % 3000));
+    pass(Duration(rng.below(3000)));
     crash_home();
     EXPECT_EQ(budget().balance + budget("vision").balance, yuan(1000));
     must(home(), move);

@@ -58,7 +58,7 @@ TEST_F(VoucherRules, RunsAtOnceNeverPassTheCapOrTheBalance) {
   const auto id = add(voucher(60, 333));
   Rng rng(3);
   for (int round = 0; round < 30; ++round) {
-    plan.duration = std::chrono::milliseconds(1 + rng.next() % 99'000);
+    plan.duration = std::chrono::milliseconds(1 + rng.below(99'000));
     run_as(boss, round % 2 == 0 ? "home" : "away");
     EXPECT_GE(budget().available, yuan(0));
   }
