@@ -64,14 +64,15 @@ HttpResponse figures_of(const ApiReply& reply, void (*put)(const BillingReport&,
 
 }  // namespace
 
-Respond with_billing_figures(const RouteContext& context, Respond respond) {
+Respond with_billing_figures(const RouteContext& context, const Caller& caller, Respond respond) {
   if (!context.billing.in_metrics) return respond;
   const auto take = gather<HttpResponse>(3, [respond](std::map<std::size_t, HttpResponse>& parts) {
     parts[0].body += parts[1].body + parts[2].body;
     respond(std::move(parts[0]));
   });
   const Caller site{.is_operator = true};
-  context.handler.call(site, billing_call(ListBudgets{}),
+  const Caller reader{.reads_only = true};  // sees all budgets but those of organisations
+  context.handler.call(caller.is_operator ? site : reader, billing_call(ListBudgets{}),
                        [take](const ApiReply& reply) { take(1, figures_of(reply, put_budgets)); });
   context.handler.call(site, billing_call(ListBills{}),
                        [take](const ApiReply& reply) { take(2, figures_of(reply, put_credits_and_lists)); });

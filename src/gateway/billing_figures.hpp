@@ -6,6 +6,6 @@
 namespace hansa::gateway {
 
 // Responds with these figures behind the response's own.
-Respond with_billing_figures(const RouteContext& context, Respond respond);
+Respond with_billing_figures(const RouteContext& context, const Caller& caller, Respond respond);
 
 }  // namespace hansa::gateway

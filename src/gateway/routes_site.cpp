@@ -123,7 +123,7 @@ void get_openapi(const RouteContext&, HttpRequest, const PathArguments&, Respond
 
 // A brain that does not answer takes only its own figures along: what the transport and the journal do is told.
 void get_metrics(const RouteContext& context, HttpRequest request, const PathArguments&, Respond respond) {
-  respond = with_billing_figures(context, std::move(respond));
+  respond = with_billing_figures(context, request.caller, std::move(respond));
   auto others = context.handler.metrics() + context.own_metrics();
   context.handler.call(request.caller, GetFigures{},
                        [respond = std::move(respond), others = std::move(others)](ApiReply reply) {

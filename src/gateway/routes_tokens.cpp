@@ -43,7 +43,8 @@ Result<json> create(const RouteContext& context, const HttpRequest& request) {
   auto complaint = value.is_discarded() ? Complaint(ReasonCode::not_json) : read_form(value, form, token_fields);
   if (!complaint.empty()) return wrong_body(std::move(complaint));
   if (form.user.empty()) return usage_error(in_field("user", ReasonCode::must_be_given));
-  if (is_platform_user(form.user))
+  // "org:ID" owns an organisation's data sets.
+  if (is_platform_user(form.user) || (context.platform.directory != nullptr && form.user.starts_with("org:")))
     return usage_error(in_field("user", said("people of organisations make their own tokens")));
   const auto role = parse_role(form.role);
   if (!role) return usage_error(in_field("role", {ReasonCode::must_be_one_of, {{"words", "reader, user, operator"}}}));

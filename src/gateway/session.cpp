@@ -195,6 +195,8 @@ std::optional<HttpResponse> HttpSession::check_access() {
   if (is_public(route) && !(route.run == get_metrics && options.page.faces_public)) return std::nullopt;
   const auto authorization = header_value(http::field::authorization);
   auto caller = server_.authenticate(authorization, route);
+  // Not 401, after which the page would forget a session that is still valid.
+  if (!caller && caller.error().kind == ErrorKind::internal) return problem(caller.error());
   if (!caller) return problem(401, "refused", reason_of(caller.error()));
   request_.caller = std::move(*caller);
   if (const auto token = bearer_token(authorization); SignIns::is_session(token)) request_.session = token;

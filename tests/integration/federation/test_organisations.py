@@ -105,6 +105,8 @@ class Organisations(PlatformSite):
 
     def test_a_members_work_is_seen_by_the_administrator_and_by_no_other_user(self):
         ana = self.company("Seen")
+        self.operator.json(f"/v1/organisations/{ana.org}/top-ups", {"amount": "100", "reference": "1"})
+        self.assertIn(ana.org, self.operator.ask("/metrics").body.decode())
         mei = ana.invite("Mei")
         job, user = mei.submit("echo silk", placement=AT_HOME), mei.me["user"]
         self.assertEqual(ana.log_of(job), "silk\n")
@@ -158,7 +160,8 @@ class Organisations(PlatformSite):
         self.assertIn("/state/runs/", ana.log_of(made["id"]))
         self.assertEqual(ana.ask("/v1/jobs", JOB | {"user": "nobody"}).status, 400)
         self.assertIn(b"does not fetch", ana.ask("/v1/jobs", JOB | {"image": f"oci-archive:{self.sites.witness}/a.tar"}).body)
-        self.assertEqual(self.operator.ask("/v1/tokens", {"user": ana.me["user"]}).status, 400)
+        for name in (ana.me["user"], f"org:{ana.org}"):
+            self.assertEqual(self.operator.ask("/v1/tokens", {"user": name}).status, 400)
 
     def test_no_job_goes_to_a_host_that_cannot_keep_guests_apart(self):
         answer = self.company("Careful").ask("/v1/jobs", JOB | {"placement": {"sites": ["bare"]}})
