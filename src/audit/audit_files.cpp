@@ -7,7 +7,6 @@
 #include <algorithm>
 #include <cerrno>
 #include <cstring>
-#include <tuple>
 
 #include "src/audit/audit_folder.hpp"
 
@@ -56,12 +55,7 @@ Result<AuditFile> AuditFile::open(const std::string& folder, Link& next, std::ui
   if (files.empty()) return begin(folder, next.number);
   const auto& path = files.back().path;
   if (files.back().is_rotated) {
-    std::string last;  // of a damaged file, the last one that can be read
-    std::ignore = read_lines(path, [&](std::string_view line) {
-      if (line.ends_with('\n')) last = line.substr(0, line.size() - 1);
-      return success();
-    });
-    if (auto status = go_on_behind(last, path, next); !status) return status.error();
+    if (auto status = go_on_behind(last_line(folder), path, next); !status) return status.error();
     return begin(folder, next.number);
   }
   Fd fd(::open(path.c_str(), O_RDWR | O_APPEND | O_CLOEXEC | O_NOFOLLOW));

@@ -130,6 +130,16 @@ Status read_lines(const std::string& path, const std::function<Status(std::strin
   return line.empty() ? success() : take(line);
 }
 
+std::string last_line(const std::string& folder) {
+  std::string last;
+  const auto keep = [&](std::string_view line) {
+    if (line.ends_with('\n')) last = line.substr(0, line.size() - 1);
+    return success();
+  };
+  if (const auto files = files_in(folder); !files.empty()) std::ignore = read_lines(files.back().path, keep);
+  return last;
+}
+
 Status read_backwards(const std::string& folder, std::uint64_t before, const TakeLine& take) {
   const auto files = files_in(folder);
   for (auto each = files.rbegin(); each != files.rend(); ++each) {

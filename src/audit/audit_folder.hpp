@@ -27,6 +27,9 @@ std::vector<LogFile> files_in(const std::string& folder);
 // Calls `take` with each line and its line feed, which the last one may lack. Stops at the first error of `take`.
 Status read_lines(const std::string& path, const std::function<Status(std::string_view)>& take);
 
+// The last whole line that can be read of the last file, or nothing.
+std::string last_line(const std::string& folder);
+
 // Calls `take` with the whole lines whose numbers are below `before`, the newest first, until it returns false.
 // A damaged line has the number 0.
 using TakeLine = std::function<bool(std::uint64_t number, std::string_view line)>;

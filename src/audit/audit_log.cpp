@@ -170,8 +170,7 @@ Status AuditLog::leave_moved_file() {
 
 // Nothing is missing if the folder still holds the last written line, in a rotated file.
 void AuditLog::warn_of_missing(const std::string& path) {
-  const auto lines = audit::last_lines(options_.folder, 2 * audit::line_bytes_max);
-  const auto last = audit::read_line(lines.empty() ? "" : lines.front());
+  const auto last = audit::read_line(audit::last_line(options_.folder));
   if (last && last->link.number + 1 == first_unwritten_) return;
   const Reason what{ReasonCode::audit_lines_missing, {{"path", path}, {"line", std::to_string(first_unwritten_ - 1)}}};
   {
