@@ -9,7 +9,7 @@ namespace {
 
 constexpr std::size_t line_width = 110;
 
-constexpr std::string_view head =
+constexpr std::string_view sample_head =
     "# The configuration of one Hansa site. Start its daemon with 'hansad --config' and the path of this file.\n"
     "# A key behind '#' has its default value. The daemon refuses to start on an unknown key or a bad value and names\n"
     "# it. SIGHUP reloads the [[peer]] tables, log_level, log_format and the policy; all else needs a restart.\n";
@@ -84,7 +84,7 @@ std::string written(const Setting& setting, const SiteConfig& config, const Site
 
 std::string sample_config(const SiteConfig& config) {
   const auto defaults = default_config(config.folder);
-  std::string text(head);
+  std::string text(sample_head);
   std::string table;
   for (const auto& setting : all_settings()) {
     if (setting.table != table) {
