@@ -53,25 +53,19 @@ bool needs_provider(const RouteContext& context, const platform::Link& link) {
   return context.platform.provider != nullptr && link.kind != platform::LinkKind::sign_in;
 }
 
-// Without a person it adds one.
-Result<platform::Person> redeem(const RouteContext& context, const platform::Link& link, Form& form,
-                                const std::string& person) {
-  auto who = context.platform.directory->redeem(form["secret"], person, form["name"]);
-  if (!who) return who;
+void audit_use(const RouteContext& context, const platform::Link& link, const std::string& person) {
   context.audit({.act = "link-use",
-                 .actor = user_of_person(context, who->id),
+                 .actor = user_of_person(context, person),
                  .subject = "link " + link.id,
                  .text = std::string(to_word(link.kind))});
-  return who;
 }
 
 HttpResponse after_step(const RouteContext& context, const platform::Provider::Answer& answer, const std::string& on) {
   if (!answer) return refused(context, "the provider", answer.error());
   if (!answer->contains("subject")) return {.body = answer->dump()};
-  const auto who = context.platform.directory->sign_in(
-      {answer->value("issuer", ""), answer->value("subject", ""), answer->value("name", "")});
-  if (!who) return problem(who.error());
-  return signed_in(context, "the provider", context.platform.credentials->sign_in(who->id, on, life_by_provider));
+  const platform::Identity who{answer->value("issuer", ""), answer->value("subject", ""), answer->value("name", "")};
+  const auto identify = [&] { return context.platform.directory->sign_in(who); };
+  return signed_in(context, "the provider", context.platform.credentials->sign_in(identify, on, life_by_provider));
 }
 
 // `respond` keeps the context alive.
@@ -138,9 +132,9 @@ void sign_in_by_link(const RouteContext& context, HttpRequest request, const Pat
   const auto link = signing::link_in(context, form);
   if (!link) return respond(form ? signing::refused(context, "a link", link.error()) : problem(link.error()));
   if (signing::needs_provider(context, *link)) return respond(problem(refusal(ReasonCode::provider_first)));
-  const auto who = signing::redeem(context, *link, *form, "");
-  if (!who) return respond(problem(who.error()));
-  const auto made = context.platform.credentials->sign_in(who->id, (*form)["device"], signing::life_by_link);
+  const auto redeem = [&] { return context.platform.directory->redeem((*form)["secret"], "", (*form)["name"]); };
+  const auto made = context.platform.credentials->sign_in(redeem, (*form)["device"], signing::life_by_link);
+  if (made) signing::audit_use(context, *link, made->person);
   respond(signing::signed_in(context, "a link", made));
 }
 
@@ -150,7 +144,8 @@ void join_by_link(const RouteContext& context, HttpRequest request, const PathAr
   if (!link) return respond(problem(link.error()));
   if (link->kind == platform::LinkKind::sign_in)
     return respond(problem(usage_error("this link signs a person in: send it to /v1/sign-in/link")));
-  const auto who = signing::redeem(context, *link, *form, person_id_of(request.caller.user));
+  const auto who = context.platform.directory->redeem((*form)["secret"], person_id_of(request.caller.user));
+  if (who) signing::audit_use(context, *link, who->id);
   respond(who ? HttpResponse{.status = 204} : problem(who.error()));
 }
 

@@ -89,9 +89,13 @@ Result<Credential> Credentials::child_of(Transaction& db, const std::string& mak
                     .expires = maker.expires};
 }
 
-Result<Credential> Credentials::sign_in(const std::string& person, const std::string& name, Duration life) {
-  const Credential wanted{.person = person, .name = name, .expires = after(life)};
-  return store_.transact([&](Transaction& db) { return add(db, wanted); });
+Result<Credential> Credentials::sign_in(const std::function<Result<Person>()>& identify, const std::string& name,
+                                        Duration life) {
+  return store_.transact([&](Transaction& db) -> Result<Credential> {
+    const auto who = identify();
+    if (!who) return who.error();
+    return add(db, {.person = who->id, .name = name, .expires = after(life)});
+  });
 }
 
 Result<Credential> Credentials::sign_in_with(const std::string& maker_id, const std::string& name) {

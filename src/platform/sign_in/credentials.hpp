@@ -13,6 +13,7 @@
 
 #include "hansa/types/result.hpp"
 #include "hansa/types/time.hpp"
+#include "src/platform/orgs/records.hpp"
 
 namespace hansa::platform {
 
@@ -41,8 +42,9 @@ class Credentials {
   static Result<std::unique_ptr<Credentials>> open(PlatformStore& store, std::function<WallTime()> clock);
   static bool is_secret(std::string_view text);
 
-  // For a person whom the provider or a link has just identified.
-  Result<Credential> sign_in(const std::string& person, const std::string& name, Duration life);
+  // For the person whom a provider or a link names. What `identify` changes in the store is undone if this fails, so
+  // that a full disk uses no link up.
+  Result<Credential> sign_in(const std::function<Result<Person>()>& identify, const std::string& name, Duration life);
   // A further sign-in, which expires with its maker.
   Result<Credential> sign_in_with(const std::string& maker_id, const std::string& name);
   // Without a life: the usual one, or what the maker allows.

@@ -1,6 +1,8 @@
 """Signing in without a provider, signing out, and people's own tokens."""
+import sqlite3
 import time
 import unittest
+from contextlib import closing
 from datetime import datetime
 from pathlib import Path
 
@@ -32,6 +34,14 @@ class SignIn(SigningIn):
         self.assertEqual(Member(self.port, made["token"]).me["person"]["name"], "梅")
         self.assertEqual(round((datetime.fromisoformat(made["expires"]).timestamp() - time.time()) / DAY_S), 90)
         self.assertEqual(refusal(visitor.ask("/v1/sign-in/link", form)), (409, "link_over"))
+
+    def test_a_sign_in_that_can_not_be_stored_leaves_its_link_unused(self):
+        link = self.operator.json("/v1/invitations", {})
+        with closing(sqlite3.connect(Path(self.home.folder, "state/platform.db"))) as store:
+            store.execute("CREATE TRIGGER broken BEFORE INSERT ON credentials BEGIN SELECT raise(ABORT, 'full'); END")
+            failed = Client(self.port).ask("/v1/sign-in/link", {"secret": link["secret"]})
+            store.execute("DROP TRIGGER broken")
+        self.assertEqual((failed.status, works(Member.by_link(self.port, link))), (500, True))
 
     def test_signing_out_lasts_over_a_kill(self):
         ana, mei = self.newcomer(), self.local("mei")
