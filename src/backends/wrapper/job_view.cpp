@@ -102,9 +102,10 @@ bool make_replacements(const RunSpec& spec) {
     if (spec.isolation.hides_account && ::mkdir((spec.tmp_folder + own).c_str(), 0700) != 0 && errno != EEXIST)
       return false;
   }
-  // A job's processes find each other by the machine's name, as in MASTER_ADDR.
-  if (has_own_hosts(spec) &&
-      !copy_with_line(spec, "hosts", "127.0.0.1 localhost " + machine_name() + "\n" + spec.hosts))
+  // A job's processes find each other by the machine's name, as in MASTER_ADDR. torchrun takes the first node for
+  // its own machine only if both have one address.
+  const char* first_line = spec.isolation.network == GuestNetwork::host ? "127.0.0.1 " : "127.0.0.1 localhost ";
+  if (has_own_hosts(spec) && !copy_with_line(spec, "hosts", first_line + machine_name() + "\n" + spec.hosts))
     return false;
   return spec.isolation.network == GuestNetwork::host ||
          copy_with_line(spec, "resolv.conf", "nameserver " + std::string(outbound_name_server));
