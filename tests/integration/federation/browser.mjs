@@ -1,16 +1,22 @@
-// What the steps in page.mjs do with Chromium. test_page.py describes the sites in $WORLD.
+// What the steps of a test do with Chromium. Its Python file describes the sites in $WORLD.
 import { createRequire } from "node:module";
 
 export const world = JSON.parse(process.env.WORLD);
 const require = createRequire(`${world.build}/web/`);
 const browser = await require("playwright-core").chromium.launch({ executablePath: world.chromium });
 const faults = [];
-const desk = { width: 1280, height: 800 };
+const sizes = { phone: { width: 360, height: 740 }, desk: { width: 1280, height: 800 } };
 export let page;
 
 export async function open(address) {
   await page?.context().close();
-  const context = await browser.newContext({ viewport: desk, locale: "en-GB", reducedMotion: "reduce" });
+  await arrive(address, "desk", "en-GB");
+}
+
+// One more person, with a browser of their own. Returns what turns to that person again.
+export async function arrive(address, device, locale) {
+  const touch = { isMobile: device === "phone", hasTouch: device === "phone" };
+  const context = await browser.newContext({ viewport: sizes[device], ...touch, locale, reducedMotion: "reduce" });
   page = await context.newPage();
   page.setDefaultTimeout(world.deadline);
   page.on("pageerror", (error) => faults.push(error.message));
@@ -27,6 +33,8 @@ export async function open(address) {
     };
   });
   await page.goto(address);
+  const own = page;
+  return () => (page = own);
 }
 
 export const press = (name) => page.getByRole("button", { name, exact: true }).click();
@@ -34,9 +42,17 @@ export const follow = (name) => page.getByRole("link", { name, exact: true }).fi
 export const fill = (name, text) => page.getByRole("textbox", { name }).fill(text);
 export const sees = (text, where = "main") => page.locator(where, { hasText: text }).first().waitFor();
 
+// On a phone the navigation is behind a button.
+export async function navigate(name) {
+  await page.locator("header nav").waitFor({ state: "attached" });
+  if (await page.locator(".menu").isVisible()) await page.locator(".menu").click();
+  await page.locator("header nav").getByRole("link", { name }).first().click();
+  await sees(name, "h1");
+}
+
 // Presses a button that asks first, fills the fields by their labels, and agrees.
-export async function confirm(name, fields = {}) {
-  await press(name);
+export async function confirm(name, fields = {}, within = page) {
+  await within.getByRole("button", { name, exact: true }).click();
   const dialog = page.getByRole("dialog");
   for (const [label, text] of Object.entries(fields)) await dialog.getByLabel(label).first().fill(text);
   await dialog.getByRole("button", { name, exact: true }).click();
@@ -62,28 +78,26 @@ export async function show(commands, fields = {}) {
   return job;
 }
 
-// Light on a desk, dark on a phone.
-export async function inspect(name) {
+// Checks the screen as it is, and keeps a picture of it.
+export async function examine(name) {
   await page
     .getByText(/Loading…|加载中/)
     .first()
     .waitFor({ state: "hidden" });
-  await page.evaluate(require("axe-core").source);
-  for (const [device, size] of [
-    ["phone", { width: 360, height: 740 }],
-    ["desk", desk],
-  ]) {
+  if (await page.evaluate(() => !window.axe)) await page.evaluate(require("axe-core").source);
+  const violations = await page.evaluate(async () => (await window.axe.run({ preload: false, resultTypes: ["violations"] })).violations);
+  faults.push(...violations.map((each) => `${name}: ${each.id} at ${each.nodes[0].html}`));
+  if ((await page.evaluate(() => document.documentElement.scrollWidth)) > page.viewportSize().width)
+    faults.push(`${name}: too wide`);
+  await page.screenshot({ path: `${world.build}/screenshots/${name}.png`, fullPage: true, caret: "initial" });
+}
+
+// Light on a desk, dark on a phone.
+export async function inspect(name) {
+  for (const [device, size] of Object.entries(sizes)) {
     await page.setViewportSize(size);
     await page.evaluate((dark) => document.documentElement.classList.toggle("dark", dark), device === "phone");
-    const { violations } = await page.evaluate(() => window.axe.run({ preload: false }));
-    faults.push(...violations.map((each) => `${name}, ${device}: ${each.id} at ${each.nodes[0].html}`));
-    if (await page.evaluate(() => document.documentElement.scrollWidth > innerWidth))
-      faults.push(`${name}, ${device}: too wide`);
-    await page.screenshot({
-      path: `${world.build}/screenshots/${name}-${device}.png`,
-      fullPage: true,
-      caret: "initial",
-    });
+    await examine(`${name}-${device}`);
   }
 }
 
