@@ -30,12 +30,13 @@ function Age() {
   return <p class={state.lost ? "age problem" : "age"}>{t(state.lost ? "lost" : "asOf", age)}</p>;
 }
 
+function closeMessage(): void {
+  state.message = null;
+  redraw();
+}
+
 function Message() {
   const { message } = state;
-  const close = () => {
-    state.message = null;
-    redraw();
-  };
   return (
     <div role="status">
       {state.lost && <span class="unseen">{t("noAnswer")}</span>}
@@ -43,7 +44,7 @@ function Message() {
         <p class="message row">
           {message.text}
           {message.undo && <button onClick={message.undo}>{t("undo")}</button>}
-          <button onClick={close}>{t("close")}</button>
+          <button onClick={closeMessage}>{t("close")}</button>
         </p>
       )}
     </div>
@@ -98,12 +99,16 @@ function Links({ title, screens, current }: Group & { current?: Screen }) {
 function Header({ groups, current }: { groups: Group[]; current?: Screen }) {
   const { me } = state;
   const [isOpen, setOpen] = useState(false);
+  const leave = () => {
+    setOpen(false);
+    closeMessage();
+  };
   return (
     <header class={isOpen ? "open" : ""}>
       <button class="unseen" onClick={showHeading}>
         {t("skip")}
       </button>
-      <a class="brand" href="#/">
+      <a class="brand" href="#/" onClick={leave}>
         <img src="icon.svg" alt="" width="30" height="30" />
         <strong>
           {state.front?.name ?? "Hansa"} <small>{me?.person ? me.organisation?.name : me && siteName(me.site)}</small>
@@ -124,7 +129,7 @@ function Header({ groups, current }: { groups: Group[]; current?: Screen }) {
       </div>
       {me && (
         <>
-          <nav onClick={() => setOpen(false)}>
+          <nav onClick={leave}>
             {groups.map((group) => (
               <Links {...group} current={current} />
             ))}

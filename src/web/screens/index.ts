@@ -75,7 +75,7 @@ const business: Screen[] = [
   { path: "balance", title: "funds", icon: "plus", roles: ["operator"], platform: true, View: Funds, Detail: BalanceScreen },
   { path: "statement", title: "statement", roles: ["operator"], platform: true, View: Funds, Detail: StatementScreen },
   { path: "vouchers", title: "vouchers", icon: "ticket", roles: ["operator"], platform: true, View: Vouchers },
-  { path: "money", title: "money", icon: "wallet", roles: ["operator", "user"], View: Money },
+  { path: "money", title: "money", icon: "wallet", roles: ["operator"], View: Money },
   { path: "bills", title: "bills", icon: "page", roles: ["operator"], View: Bills, Detail: BillScreen, nameOf: String },
   { path: "earnings", title: "earnings", icon: "chart", roles: ["operator"], View: Earnings },
 ];
@@ -83,6 +83,7 @@ const business: Screen[] = [
 const account: Screen[] = [
   { path: "balance", title: "balance", icon: "wallet", roles: company, View: MyBalance },
   { path: "statement", title: "statement", icon: "page", roles: ["administrator"], View: MyStatement },
+  { path: "money", title: "money", icon: "wallet", roles: ["user"], View: Money },
   { path: "money", title: "usage", icon: "chart", roles: ["member"], View: Money },
   { path: "organisation", title: "orgMine", icon: "building", roles: ["newcomer"], View: Registration },
   { path: "organisation", title: "orgMine", icon: "building", roles: company, View: MyOrganisation },
@@ -104,7 +105,7 @@ export interface Group {
 // The first screen with an icon is where one begins.
 export function screensOf(me: Me | null): Group[] {
   const isOpen = ({ roles, platform }: Screen) => roles.includes(roleOf(me)) && (!me || platform !== !me.platform);
-  return Object.entries({ groupSite: site, groupWork: work, groupBusiness: business, groupAccount: account }).map(
+  return Object.entries({ groupSite: site, groupBusiness: business, groupWork: work, groupAccount: account }).map(
     ([title, screens]) => ({ title: title as Text, screens: screens.filter(isOpen) }),
   );
 }

@@ -5,7 +5,7 @@ import { Figure, Meter, Panel, Pending, Table } from "../parts";
 import { Chart } from "../parts/chart";
 import { state } from "../state";
 import { amount, bytes, moment, sentence, siteName, t, type Text, word } from "../text";
-import type { JobList, Reason, Sample, Status, Trust } from "../types";
+import type { JobList, Organisation, Reason, Sample, Status, Trust } from "../types";
 import { Federation } from "./federation";
 import { Drain, Resume } from "./site_acts";
 import { SiteTable } from "./sites";
@@ -65,7 +65,11 @@ function timesOf({ from, until }: NonNullable<Status["maintenance"]>): string[] 
 }
 
 function NeedsYou({ status, trust, unknown }: { status: Status; trust: Trust; unknown: number }) {
+  const decides = state.me!.platform && state.me!.role === "operator";
+  const registered = useAnswer<{ organisations: Organisation[] }>(decides ? "organisations" : null).value;
+  const waiting = registered?.organisations.filter((each) => each.state === "pending").length;
   const tasks = [
+    ...(waiting ? [<a href="#/organisations">{t("registrationsWait", waiting)}</a>] : []),
     ...status.problems.filter((each) => each.warning).map((each) => <Advice reason={each} />),
     ...trust.sites
       .filter((site) => site.votes_against > 0)

@@ -79,5 +79,6 @@ export default {
   noLines: ["No line matches.", "没有符合条件的记录。"],
   firstDay: ["From", "开始日期"],
   lastDay: ["Until", "结束日期"],
+  registrationsWait: ["Organisations that wait for approval: {0}", "{0} 家企业等待审核"],
   toStart: ["Go to the start", "返回首页"],
 } satisfies Texts;

@@ -299,7 +299,6 @@ await run({
     await inspect("invited");
     await confirm("Withdraw");
     await page.locator(".secret").waitFor({ state: "hidden" });
-    await press("Close");
   },
   async "each of these acts is found in the audit log"() {
     await follow("Audit log");

@@ -1,5 +1,6 @@
 // The parts of the page that need no browser: logs, typed times, and the sentences of a real daemon's reasons.
 import assert from "node:assert/strict";
+import { readdirSync, readFileSync } from "node:fs";
 import { createRequire } from "node:module";
 import test from "node:test";
 
@@ -82,6 +83,12 @@ test("a deadline is by the reader's clock, and says so to the daemon", () => {
 
 test("an amount loses its currency sign and its groups, but no decimal comma", () => {
   assert.deepEqual(["１，２００ 元", "￥1,200.50", "12,50"].map(page.asAmount), ["1200", "1200.50", "12,50"]);
+});
+
+test("no text hides another of the same key", () => {
+  const files = ["english.ts", ...readdirSync(`${resolveDir}/texts`).map((name) => `texts/${name}`)];
+  const keys = files.flatMap((file) => readFileSync(`${resolveDir}/${file}`, "utf8").match(/(?<=^ {2})\w+(?=:)/gm) ?? []);
+  assert.deepEqual(keys, [...new Set(keys)]);
 });
 
 test("no reason is a raw code, and no next step names a command or its options", async () => {
