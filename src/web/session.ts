@@ -56,6 +56,8 @@ export async function takeCode(): Promise<void> {
   const code = location.hash.match(/^#code=(\w+)/)?.[1];
   if (!code) return;
   history.replaceState(null, "", "#/");
+  // Anybody can send such a link, and a person of the platform may have no way back into the present account.
+  if (state.token?.startsWith("hansas_") && !confirm(t("replacesSignIn"))) return;
   await signInWith(code);
 }
 

@@ -59,7 +59,7 @@ function TokenPanel({ answer }: { answer: Answer<Lists> }) {
   const tokens = answer.value?.tokens;
   return (
     <Panel title="apiTokens" class="stack" tools={<NewToken show={show} />}>
-      <p class="faint">{t("tokensHelp", pageAddress())}</p>
+      {isOwn && <p class="faint">{t("tokensHelp", pageAddress())}</p>}
       {made && tokens?.some((each) => each.id === made.id) && <Secret label="newToken" value={made.token} />}
       {tokens ? (
         <Table

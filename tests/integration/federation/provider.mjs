@@ -4,6 +4,7 @@ import { createServer } from "node:http";
 import { createServer as createTlsServer } from "node:https";
 import { createRequire } from "node:module";
 
+console.warn = () => {}; // that this setup is only for development
 const { build, issuer, client, tls } = JSON.parse(process.argv[2]);
 const { default: Provider } = await import(createRequire(`${build}/web/`).resolve("oidc-provider"));
 const newKey = () => generateKeyPairSync("rsa", { modulusLength: 2048 }).privateKey;
@@ -22,7 +23,7 @@ function forge(token, { header, claims, key = "first" }) {
 
 async function misbehave(context, next) {
   await next();
-  context.set("Content-Security-Policy", "default-src 'self' 'unsafe-inline'"); // its pages name a font on the internet
+  if (typeof context.body === "string") context.body = context.body.replace(/@import url\(.*?\);/g, ""); // a web font
   if (context.body?.device_code) context.body.interval = 1;
   if (context.body?.jwks_uri) Object.assign(context.body, fault.discovery);
   if (context.body?.id_token && fault.token) context.body.id_token = forge(context.body.id_token, fault.token);

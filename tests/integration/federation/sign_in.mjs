@@ -26,10 +26,13 @@ const link = {
     await press("Accept the invitation");
     await follow("My account");
   },
-  async "a second tab is signed in, and a used code leaves it so"() {
+  async "a second tab is signed in, asks before it takes a code, and outlasts a used one"() {
     secondTab = await page.context().newPage();
+    let question;
+    secondTab.on("dialog", (dialog) => (question = dialog.message()) && dialog.accept());
     await secondTab.goto(`http://127.0.0.1:${world.port}/#code=code_used`);
     await secondTab.getByRole("button", { name: "Sign out" }).waitFor();
+    assert.match(question, /replaces your present sign-in/);
   },
   async "a person makes a token, and a link for another device"() {
     token = await makeToken("Name", "nightly");

@@ -1,4 +1,5 @@
 """Signing in without a provider, signing out, and people's own tokens."""
+import random
 import sqlite3
 import time
 import unittest
@@ -131,9 +132,17 @@ class SignIn(SigningIn):
         self.logins.write_text(self.logins.read_text(), encoding="utf-8-sig", newline="\r\n")
         self.output("token", "list")
         self.logins.write_text("half")
-        self.assertIn(f"{self.logins} is not as", self.hansa("queue").stderr)
+        self.assertIn(f"{self.logins} is not as", self.hansa("queue", HANSA_URL=self.url).stderr)
         self.logins.chmod(0o644)
-        self.assertIn("chmod 600", self.hansa("queue").stderr)
+        self.assertIn("chmod 600", self.hansa("queue", HANSA_URL=self.url).stderr)
+
+    def test_any_damage_to_the_file_of_sign_ins_ends_in_a_message(self):
+        self.output("login", self.operator.json("/v1/invitations", {})["url"])
+        whole, draw = self.logins.read_bytes(), random.Random(1)
+        for _ in range(30):
+            at = draw.randrange(len(whole) - 1)
+            self.logins.write_bytes(whole[:at] + draw.randbytes(draw.randrange(8)) + whole[at + 9:])
+            self.assertRegex(self.hansa("token", "list", HANSA_URL=self.url).stderr, "hansa login|token is (needed|not known)")
 
     def test_the_page_signs_in_by_a_link_and_keeps_tokens(self):
         ana = self.company("Silk <b>Works")
