@@ -84,7 +84,10 @@ int run_named(std::string_view program, const std::vector<std::string>& argument
     set_speaker(has_slurms_name ? std::string(alias->name) : command_of(*alias));
     if (has_slurms_name && isatty(STDERR_FILENO) == 0) withhold_remarks();
     const bool asks_version = arguments.size() == 1 && (arguments[0] == "--version" || arguments[0] == "-V");
-    return asks_version ? print_version(has_slurms_name) : run_verb(*alias, arguments, has_slurms_name);
+    // MPI launchers choose their options by the version of the srun that will get them. An image lacks that one.
+    const bool is_slurms = has_slurms_name && alias->name == "srun" && std::getenv("HANSA_SLURM_JOB_ID") != nullptr &&
+                           std::getenv("HANSA_IMAGE") == nullptr;
+    return asks_version && !is_slurms ? print_version(has_slurms_name) : run_verb(*alias, arguments, has_slurms_name);
   }
   set_language(language_of_terminal());
   const auto first = arguments.empty() ? std::string("--help") : arguments.front();

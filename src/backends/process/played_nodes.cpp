@@ -31,6 +31,8 @@ void name_played_nodes(RunSpec& spec) {
 void play_nodes(const Allocation& allocation, RunSpec& spec) {
   if (allocation.nodes.size() < 2) return;
   name_played_nodes(spec);
+  // Open MPI names its shared memory by the machine, so the ranks of two nodes would overwrite each other's.
+  if (spec.variable("OMPI_MCA_btl").empty()) spec.set_variable("OMPI_MCA_btl", "self,tcp");
   // An image is given the devices of the first node alone.
   if (allocation.per_node.accelerators == 0 || !spec.mounts.image.empty()) return;
   std::string devices;

@@ -136,6 +136,7 @@ Outcome alias_srun(Context& context, const Args& given) {
   if (words.size() == 1 && words[0] == "--serve-image-steps") return serve_image_steps();
   auto args = parse_srun(words);
   if (!args) return args.error();
+  if (words.size() == 1 && args->has("version")) return run_slurm_step(*args);
   if (args->words.empty()) return usage_error("No command given to execute");
   const auto job = from_environment("SLURM_JOB_ID");
   if (args->last("jobid").value_or(job) != job)

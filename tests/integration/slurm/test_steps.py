@@ -69,6 +69,9 @@ class Steps(ClusterTest):
                              "-p 910b -N1 -n2 --tres-per-task=gres/gpu:910b:1")
         self.assertEqual(list(said.values()), ["0\n1\n0"] * 2)
 
+    def test_launchers_learn_the_version_of_the_hosts_slurm(self):
+        self.assertEqual(self.me.output("srun --version", "--sites alpha"), self.me.shell("/usr/bin/srun --version"))
+
     def test_mpirun_starts_ranks_on_two_nodes_that_reach_each_other(self):
         self.me.shell("cat > sum.py", input=ALLREDUCE)
         line = "mpirun --bind-to none --mca mpi_yield_when_idle 1 python3 sum.py"

@@ -98,7 +98,7 @@ Outcome run_slurm_step(Args args) {
       find_program("srun", from_environment("HANSA_SLURM_BIN") + ":" + variables["PATH"] + ":/usr/bin");
   if (program.empty())
     return not_found("Slurm's own srun is not in PATH: its operator can name the folder as slurm.bin");
-  const bool is_of_hansa = variables.contains("HANSA_SLURM_JOB_ID");
+  const bool is_of_hansa = variables.contains("HANSA_SLURM_JOB_ID") && !args.has("version");
   if (is_of_hansa) use_slurms_number(args, variables);
   leave_devices_to_prolog(variables);
   auto words = as_words(args);
