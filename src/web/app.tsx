@@ -149,6 +149,12 @@ function Content({ screen, id }: { screen?: Screen; id?: string }) {
   return id && screen.Detail ? <screen.Detail key={id} id={id} /> : <screen.View />;
 }
 
+// Many texts tell a company to ask the operator.
+function Contact() {
+  const contact = (!state.me || state.me.person) && state.front?.contact;
+  return contact ? <p class="faint written">{t("labelled", t("contactUs"), contact)}</p> : null;
+}
+
 function App() {
   const [, draw] = useReducer((count: number) => count + 1, 0);
   useEffect(() => changes.addEventListener("redraw", draw), []);
@@ -176,6 +182,7 @@ function App() {
               {me && <Age />}
             </div>
             {state.token && !me ? <Pending answer={site} /> : <Content screen={screen} id={id} />}
+            <Contact />
           </>
         )}
         <Message />

@@ -30,7 +30,7 @@ export default {
   way3Help: ["The operator enters your payment. A city's voucher pays a part.", "付款后由运营方入账，算力券可抵扣部分费用。"],
   way4: ["Compute", "开始计算"],
   way4Help: ["Upload your data, pick a task, and download the results.", "上传数据，选择任务，下载结果。"],
-  contactUs: ["Contact", "联系我们"],
+  contactUs: ["Contact the operator", "联系平台运营方"],
   prices: ["Prices", "价格"],
   listPrice: ["List price", "标准价"],
   listPriceHelp: ["Prices may differ by the hour. The form shows the offers for your job before you submit it.", "不同时段价格可能不同，以提交前的报价为准。"],

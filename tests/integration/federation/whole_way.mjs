@@ -65,7 +65,7 @@ function joining(company, look) {
       await look("register");
       await press("提交申请");
       await sees("正在等待平台运营方审核");
-      company.token = await page.evaluate(() => localStorage.getItem("token"));
+      company.token = await page.evaluate(() => localStorage.getItem("token /"));
       company.id = (await api("me", undefined, company.token)).organisation.id;
     },
     async "the operator is told, approves it, and enters its payment"() {
