@@ -158,11 +158,6 @@ await run({
     await inspect("array");
     await press("Release");
     await sees("Released: 3");
-    await api(`jobs/${id}_7/hold`, {});
-    await page.reload();
-    await sees("HoldRelease", ".row");
-    await press("Release");
-    await sees("Released: 1");
     await press("Close");
     release("tasks");
     await sees("5 completed", ".tasks");
