@@ -55,7 +55,7 @@ std::string find_mailer(const std::string& configured) {
 }
 
 void JobMail::hear(const FederationEvent& event) {
-  if (event.kind == "budget_low")
+  if (event.kind == "budget_low" && is_address_list(event.user))  // an organisation's members have no address
     worker_.submit(
         [this, event] { deliver(event.user, "Hansa: your budget runs low", mail_line("Warning", event.text), ""); });
   if (event.kind != "job_started" && event.kind != "job_finished" && event.kind != "job_requeued" &&
