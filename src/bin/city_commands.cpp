@@ -151,6 +151,7 @@ Status verify_claims(const Args& args) {
   billing::ClaimCheck check(*city, *hosts, crypto);
   if (auto valid = check_files(args, crypto, check); !valid) return valid;
   for (const auto& line : check.verdict()) client::print(client::harmless(line) + "\n");
+  client::complain(tr("the cap and double claims are checked only among the files given: name all claims of the year"));
   return success();
 }
 

@@ -57,6 +57,7 @@ export interface Statement extends Spending {
   currency: string;
   opening: string;
   topped_up: string;
+  own_sum: string;
   closing: string;
   entries: Transfer[];
   moves: Transfer[];

@@ -35,7 +35,7 @@ export function Funds() {
           <div class="row">
             <Act
               label="topUp"
-              question={t("topUpFor", name)}
+              question={currency ? t("withRemark", t("topUpFor", name), priced("", currency)) : t("topUpFor", name)}
               detail="topUpHelp"
               inputs={paymentInputs}
               send={(values) => record(`organisations/${id}/top-ups`, values)}

@@ -56,6 +56,7 @@ export default {
   statement: ["Statement", "对账单"],
   statementOf: ["Statement of {0}, issued by {1}", "账期 {0}，由 {1} 出具"],
   statementSoFar: ["Statement of {0} so far, issued by {1}", "账期 {0}（截至目前），由 {1} 出具"],
+  statementExact: ["Before rounding to cents: {0} + {1} − {2} = {3}", "以上金额已四舍五入到分，精确值：{0} + {1} − {2} = {3}"],
   statementCsv: ["Download CSV", "下载 CSV"],
   statementPrint: ["Print", "打印"],
   costTotal: ["Total cost", "费用合计"],
