@@ -144,10 +144,11 @@ export function counts(values: Values): string {
 }
 
 function shownText(name: string, text: string): string {
+  if (name === "available") return priced(...(text.split(" ") as [string, string])); // exact, so that all can be moved
   if (name === "budget" && state.me?.person) return `“${budgetName(text)}”`;
   if (["site", "host", "origin", "peer", "custodian"].includes(name)) return siteName(text);
   if (["from", "until", "at", "start", "end", "deadline"].includes(name) && Date.parse(text)) return moment(text);
-  if (["cost", "most", "left", "missing", "available", "balance"].includes(name) && /^[\d.]+( \w+)?$/.test(text))
+  if (["cost", "most", "left", "missing", "balance"].includes(name) && /^[\d.]+( \w+)?$/.test(text))
     return cost(...(text.split(" ") as [string, string]));
   return name === "state" ? word(text).toLowerCase() : text;
 }

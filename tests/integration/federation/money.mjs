@@ -52,7 +52,7 @@ await run({
     await inspect("money-new-budget");
     await agree("创建预算");
     await confirm("划拨", { 金额: "1300" });
-    await sees("只有 1,200.00 元", "dialog");
+    await sees("只有 1200.00 元", "dialog");
     await page.getByLabel("金额").fill("900");
     await agree("划拨");
     await sees(/视觉.*900\.00.*李梅/, "tr");
@@ -60,7 +60,8 @@ await run({
   },
   async "the statement shows both parts of the member's job, also on paper and as CSV"() {
     await follow("对账单");
-    await api("jobs", { script: "#!/bin/sh\nsleep 0.3\n", options: { sites: "taihu", time: "1", name: "训练" } });
+    const where = { placement: { sites: ["taihu"] }, resources: { time_limit_s: 60 } };
+    await api("jobs", { script: "#!/bin/sh\nsleep 0.3\n", name: "训练", ...where });
     await sees(/wujiang-1.*李梅视觉taihu/, "tr");
     const [charge] = (await api("charges")).charges;
     await sees(`${charge.voucher_part} 元${charge.own_part} 元`, "tr");

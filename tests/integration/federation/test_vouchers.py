@@ -53,7 +53,7 @@ class ByCommand(CompanyMoney):
         return company
 
     def run_job(self, member, site="taihu", name=NAME):
-        return charge_of(member, member.submit("sleep 0.2", options={"sites": site, "time": "1", "name": name}))
+        return charge_of(self.home, member.submit("sleep 0.2", name=name, placement={"sites": [site]}, resources={"time_limit_s": 60}))
 
     def signed_bill(self):
         bill, = answer(self.away, "bill", "close", "--until", "now")["bills"]
