@@ -127,9 +127,8 @@ function ChargeAct({ bill, charge }: { bill: Bill; charge: Charge }) {
     return (
       <Act {...act("billCorrect", "corrections")} detail="billCorrectHelp" inputs={{ amount: amountInput, reason }} />
     );
-  return hasSigned(bill) ? null : (
-    <Act {...act("billObject", "objections")} detail="billObjectHelp" inputs={{ reason }} />
-  );
+  const isSettled = hasSigned(bill) || bill.objections.some((each) => each.charge === charge.number);
+  return isSettled ? null : <Act {...act("billObject", "objections")} detail="billObjectHelp" inputs={{ reason }} />;
 }
 
 function BillCharges({ bill }: { bill: Bill }) {

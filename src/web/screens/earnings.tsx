@@ -60,7 +60,7 @@ export function Earnings() {
   const payer = ({ budget }: Sum) => names.get(budget.substring(0, budget.indexOf(":"))) ?? (budget || "–");
   return (
     <>
-      <div class="row filters">
+      <div class="row">
         <Choice label="ofMonth" value={wanted || month} set={want} options={monthsUpTo(this_month)} />
       </div>
       {[...new Set(usage.map((sum) => sum.currency))].map(figures)}

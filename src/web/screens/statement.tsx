@@ -109,7 +109,9 @@ export function StatementScreen({ id }: { id: string }) {
         of={{ openingBalance: all.opening, toppedUp: all.topped_up, closingBalance: all.closing }}
         currency={all.currency}
       />
-      <p class="faint">{t("statementExact", all.opening, all.topped_up, all.own_sum, priced(all.closing, all.currency))}</p>
+      <p class="faint">
+        {t("statementExact", all.opening, all.topped_up, all.own_sum, priced(all.closing, all.currency))}
+      </p>
       {all.charges.length > 0 && <Use {...all} />}
       <Transfers {...all} />
       <Charges {...all} />
