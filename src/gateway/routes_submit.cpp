@@ -109,8 +109,11 @@ void require_image_hosts(JobRequest& request) {
     request.resources.labels.emplace_back(mounts_images_label);
 }
 
-// The site sends no mail for people of organisations, since they could name any address.
-void limit_organisation_job(const PlatformAccess& access, JobRequest& request, std::vector<std::string>& notes) {
+// People of organisations have no files at this site that could tie a job to it. They could name any address for mail.
+void limit_organisation_job(const PlatformAccess& access, JobForm& form, std::vector<std::string>& notes) {
+  auto& request = form.request;
+  form.needs.home = false;
+  form.needs.paths.clear();
   if (access.isolating_hosts_only) request.wishes.host_labels.emplace_back(isolates_label);
   if (request.home->mail_types.empty()) return;
   request.home.edit().mail_types.clear();
@@ -131,8 +134,7 @@ Status add_job(json& value, const Reading& reading, Parsed& parsed) {
     form->request.home.edit().folder.clear();
     form->request.bundle_bytes = 0;
   }
-  if (is_platform_user(form->request.user))
-    limit_organisation_job(reading.limits.platform, form->request, parsed.notes);
+  if (is_platform_user(form->request.user)) limit_organisation_job(reading.limits.platform, *form, parsed.notes);
   // What a job at another site passes on has left home already.
   if (!reading.request.caller.family_only)
     settle_secrets(reading.limits.withholds_secrets, form->payload, form->request, form->needs);

@@ -131,6 +131,7 @@ Outcome org_remove(Context& context, const Args& args) {
 
 Outcome org_leave(Context& context, const Args& args) {
   const auto me = read_json(context.daemon, "/v1/me");
+  if (me && !me->contains("person")) return refusal(tr("only a member of an organisation can leave it"));
   return delete_at(context, me ? member_target(context, args, text_of(*me, "user")) : me.error());
 }
 

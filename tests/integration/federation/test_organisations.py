@@ -185,7 +185,8 @@ class WithoutIsolation(PlatformSite):
     def test_jobs_leave_a_platform_that_cannot_keep_them_apart(self):
         ana = self.company("Away")
         self.assertIn(b"host_cannot_isolate", ana.ask("/v1/jobs", JOB | {"placement": AT_HOME}).body)
-        self.assertEqual(ana.log_of(ana.submit("echo $HANSA_SITE")), "taihu\n")
+        of_her_laptop = {"home": True, "paths": ["/home/ana"], "strict": True}
+        self.assertEqual(ana.log_of(ana.submit("echo $HANSA_SITE", needs=of_her_laptop)), "taihu\n")
 
 
 class Durability(PlatformSite):
