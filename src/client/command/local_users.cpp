@@ -13,6 +13,8 @@
 #include <map>
 #include <sstream>
 
+#include "src/client/http/daemon.hpp"
+#include "src/client/text/json_read.hpp"
 #include "src/os/fd.hpp"
 #include "src/os/find_program.hpp"
 #include "src/os/words.hpp"
@@ -101,6 +103,13 @@ std::string user_name() {
     if (const auto* value = std::getenv(variable); value && *value) return value;
   }
   return "uid-" + mine;
+}
+
+std::string user_name_at(Daemon& daemon) {
+  if (daemon.address().token.empty()) return user_name();
+  const auto reply = daemon.ask({.target = "/v1/me"});
+  const auto me = reply ? parse_answer(reply->body) : reply.error();
+  return me && me->contains("person") ? text_of(*me, "user") : user_name();
 }
 
 }  // namespace hansa::client

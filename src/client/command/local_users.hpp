@@ -6,6 +6,8 @@
 
 namespace hansa::client {
 
+class Daemon;
+
 struct LocalUser {
   std::string name, uid, gid, group;
 };
@@ -17,5 +19,7 @@ std::string name_of_user(const std::string& name_or_uid);
 
 // In a job its user at the origin; else the name of the account, $USER or $LOGNAME.
 std::string user_name();
+// The same, except for a person of a platform, whose name only the site knows.
+std::string user_name_at(Daemon& daemon);
 
 }  // namespace hansa::client

@@ -49,7 +49,7 @@ Result<nlohmann::json> accounted_jobs(Daemon& daemon, const Args& args) {
   auto ids = split(all_given(args, "jobs"), ',');
   if (!args.has("jobs")) {
     const bool only_own = !args.has("allusers") && !args.has("user") && ::geteuid() != 0;
-    return list_in_any_state(daemon, "", only_own ? "&user=" + escape(user_name()) : "");
+    return list_in_any_state(daemon, "", only_own ? "&user=" + escape(user_name_at(daemon)) : "");
   }
   auto all = nlohmann::json::array();
   for (auto& id : ids) id = id.substr(0, id.find('.'));

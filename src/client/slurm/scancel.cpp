@@ -68,7 +68,7 @@ Result<JobFilter> filter_of(Context& context, Args args) {
   }
   auto filter = job_filter(args);
   if (!filter) return filter;
-  filter->user = args.has("me") ? user_name() : name_of_user(filter->user);
+  filter->user = args.has("me") ? user_name_at(context.daemon) : name_of_user(filter->user);
   if (("," + filter->states + ",").find(",PENDING,") != std::string::npos) filter->states += ",CONFIGURING";
   if (!args.words.empty()) std::erase_if(args.given, [](const auto& each) { return each.first == "clusters"; });
   const auto choice = JobChoice::of(context.daemon, args, false);

@@ -75,8 +75,8 @@ Result<Wanted> wanted_of(Context& context, const Args& args) {
   wanted.choice = std::move(*choice);
   wanted.follows_jobs = wanted.forgets_jobs = context.has_slurms_name;
   for (const auto& user : listed(args, "user")) wanted.users.insert(name_of_user(user));
-  if (args.has("me")) wanted.users = {user_name()};
-  if (args.has("notme")) wanted.not_user = user_name();
+  if (args.has("me")) wanted.users = {user_name_at(context.daemon)};
+  if (args.has("notme")) wanted.not_user = user_name_at(context.daemon);
   wanted.names = listed(args, "name");
   wanted.pools = listed(args, "partition");
   if (auto read = read_jobs(args, wanted); !read) return read.error();

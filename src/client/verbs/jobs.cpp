@@ -85,7 +85,7 @@ using Row = std::vector<Cell> (*)(const nlohmann::json& job, double now_s);
 Outcome show_list(Context& context, Args args, bool history, std::vector<std::string> header, Row row) {
   if (!args.words.empty())
     return usage_error(tr("unexpected argument '{}': hansa job ID shows one job", args.words.front()));
-  if (args.has("me")) args.given.emplace_back("user", user_name());
+  if (args.has("me")) args.given.emplace_back("user", user_name_at(context.daemon));
   JobQuery query;
   if (const auto limit = args.last("limit")) {
     const auto count = parse_count(*limit);

@@ -101,7 +101,7 @@ class Organisations(PlatformSite):
         self.home.hansa("cancel", "--user", f"org:{ana.org}", check=True)
         self.assertEqual(ana.json(f"/v1/jobs/{second}")["state"], "CANCELLED")
         org(self.home, "approve", "Suspended")
-        ana.submit(held=True)
+        self.assertIn(ana.submit(held=True), ana.hansa("queue", "--me").stdout)
 
     def test_a_members_work_is_seen_by_the_administrator_and_by_no_other_user(self):
         ana = self.company("Seen")
