@@ -123,7 +123,7 @@ The operator's and the city's commands; ORG is the company's id:
   hansa org list
   hansa org approve ORG
   hansa org top-up 500 --org ORG --reference demo-1
-  hansa voucher sign --org ORG --percent 30 --cap 10000 --currency CNY --city {CITY} \\
+  hansa voucher sign --org ORG --percent 30 --cap 10000 --currency CNY --city {CITY} --until {time.gmtime().tm_year + 1}-12 \\
     --key {shlex.quote(platform.city_key)} --origin {shlex.quote(platform.origin_key)} > voucher.json
   hansa voucher add voucher.json
   hansa org invite  # a link for another company

@@ -38,6 +38,9 @@ bool is_interpreter(const Argument& argument) {
 }
 
 bool awaits_program(const Command& before) {
+  const auto count = before.size();
+  const bool names_script = count >= 4 && is_interpreter(before[count - 4]) && before[count - 3].text.ends_with('c');
+  if (names_script && is_interpreter(before.back())) return false;  // "sh -c SCRIPT sh": the last one is only $0
   bool awaits = true;
   bool is_setting = false;  // as in "bash -eo pipefail"
   for (const auto& argument : before) {

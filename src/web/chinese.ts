@@ -145,7 +145,6 @@ export const chinese: typeof english = {
   noOffer: "暂无报价",
   cityFree: "全网空闲算力",
   month: "本月",
-  spent: "已用费用",
   money: "费用",
   budget: "预算",
   budgets: "预算",

@@ -143,7 +143,6 @@ export const english = {
   noOffer: "No offer now",
   cityFree: "Free in the federation",
   month: "This month",
-  spent: "Spent",
   money: "Money",
   budget: "Budget",
   budgets: "Budgets",

@@ -9,6 +9,7 @@ const lanes = 3; // of the six connections that a browser opens to a host
 const piecesMax = 200;
 const requestMs = 120_000;
 const roundsMax = 5;
+const requestsPerGrowth = 16; // parts that a bad moment made small grow again
 
 export interface Quota {
   bytes_max: number;
@@ -61,6 +62,7 @@ export class FolderUpload {
   private readonly items: Item[];
   private readonly query: string;
   private partBytes = partBytesMax;
+  private answered = 0;
 
   constructor(
     readonly name: string,
@@ -112,14 +114,16 @@ export class FolderUpload {
   private async sendNext(queue: Item[], withBytes: boolean, attempt: number): Promise<void> {
     const pieces = takePieces(queue, this.partBytes, withBytes);
     const parts = [JSON.stringify(pieces.map((each) => each.head)), "\n", ...pieces.map((each) => each.content)];
-    const body = await new Blob(parts).arrayBuffer().catch(() => Promise.reject(new Error(t("uploadUnreadable"))));
+    const body = new Blob(parts);
     let received: number[] | undefined;
     try {
       const ask = { method: "PUT", body, signal: AbortSignal.timeout(requestMs) };
       ({ received } = await (await request(`uploads/${this.name}/pieces?${this.query}`, ask)).json());
+      if (++this.answered % requestsPerGrowth === 0) this.partBytes = Math.min(partBytesMax, 2 * this.partBytes);
     } catch (error) {
-      if (body.byteLength <= partBytesMin || !(await isTooLarge(error, attempt))) throw error;
-      this.partBytes = Math.max(partBytesMin, Math.min(this.partBytes, body.byteLength >> 1));
+      await body.arrayBuffer().catch(() => Promise.reject(new Error(t("uploadUnreadable")))); // fetch does not tell
+      if (body.size <= partBytesMin || !(await isTooLarge(error, attempt))) throw error;
+      this.partBytes = Math.max(partBytesMin, Math.min(this.partBytes, body.size >> 1));
     } finally {
       for (const [i, { item }] of pieces.entries()) {
         const arrived = received?.[i] ?? item.arrived;

@@ -2,13 +2,13 @@
 import { chinese } from "./chinese";
 import { english } from "./english";
 import { ownSentences } from "./reasons";
-import { place, redraw, state } from "./state";
+import { redraw, state } from "./state";
 import { areaTexts, type Texts } from "./texts";
 import type { Reason, Values } from "./types";
 
 export type Text = keyof typeof english | keyof typeof areaTexts;
 
-const prefersChinese = navigator.language.startsWith("zh") || place().path[0] === "platform";
+const prefersChinese = navigator.language.startsWith("zh");
 export let language = localStorage.getItem("language") ?? (prefersChinese ? "zh" : "en");
 let sentences: Record<string, string> = {};
 

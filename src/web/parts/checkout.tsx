@@ -2,7 +2,7 @@
 import { Figure } from ".";
 import { fetchingMs, post } from "../api";
 import { state, tell } from "../state";
-import { cost, sentence, siteName, t } from "../text";
+import { budgetName, cost, sentence, siteName, t } from "../text";
 import type { Bid, Quote, Submitted } from "../types";
 
 // The `key` guards a double click.
@@ -18,6 +18,7 @@ export function newKey(): string {
   return crypto.getRandomValues(new Uint32Array(4)).join("-");
 }
 
+// A voucher's cap may end within an array, so only a single job shows what is left to pay.
 export function Checkout({ bid, budget, tasks = 1 }: { bid?: Bid; budget?: Quote["budget"]; tasks?: number }) {
   if (!bid && !budget) return null;
   const most = bid?.at_most ?? bid?.cost;
@@ -28,11 +29,11 @@ export function Checkout({ bid, budget, tasks = 1 }: { bid?: Bid; budget?: Quote
       <dl>
         {bid && <Figure label="checkoutMost">{total(most)}</Figure>}
         {bid?.voucher_part && <Figure label="checkoutVoucher">{total(bid.voucher_part)}</Figure>}
-        {bid?.voucher_part && <Figure label="checkoutOwn">{total(bid.own_part)}</Figure>}
+        {bid?.voucher_part && tasks === 1 && <Figure label="checkoutOwn">{total(bid.own_part)}</Figure>}
         {budget && <Figure label="checkoutBalance">{cost(budget.available, budget.currency)}</Figure>}
       </dl>
       {bid && <small>{t("checkoutHelp", siteName(bid.site))}</small>}
-      {budget && !budget.name.endsWith(":main") && <small>{t("labelled", t("budget"), budget.name.split(":").at(-1)!)}</small>}
+      {budget && !budget.name.endsWith(":main") && <small>{t("labelled", t("budget"), budgetName(budget.name))}</small>}
       {budget && own > Math.max(0, Number(budget.available)) && (
         <p class="band warning">
           {t("checkoutShort")} <a href={state.me!.organisation ? "#/balance" : "#/money"}>{t("seeBudgets")}</a>

@@ -159,7 +159,7 @@ export function Datasets() {
   const answer = useAnswer("", () => Promise.all([readDatasets(), get<Quota>("volumes")]));
   const [datasets = [], quota] = answer.value ?? [];
   const used = quota && <span class="faint">{t("quotaUsed", bytes(quota.used_bytes), bytes(quota.quota_bytes))}</span>;
-  const heads: Text[] = ["name", "datasetVersion", "size", "datasetEntries", "datasetAdded", "datasetActions"];
+  const heads: Text[] = ["name", "datasetVersion", "size", "datasetEntries", "datasetAdded", "rowActions"];
   return (
     <>
       <Panel title="uploadData">

@@ -73,7 +73,7 @@ function Catalogue() {
       <h2>{t("month")}</h2>
       <dl class="cards">
         <Figure label="runs">{amount(sum(spent, (each) => each.runs))}</Figure>
-        <Figure label="spent">{spent.map((each) => cost(each.amount, each.currency)).join(" + ") || money(0)}</Figure>
+        <Figure label="cost">{spent.map((each) => cost(each.amount, each.currency)).join(" + ") || money(0)}</Figure>
         {kwh > 0 && <Figure label="kwh">{estimate(kwh)}</Figure>}
         {co2 > 0 && <Figure label="co2">{estimate(co2)}</Figure>}
       </dl>

@@ -8,7 +8,7 @@ import { Checkout, newKey, submitJob } from "../parts/checkout";
 import { place, redraw, state } from "../state";
 import { addressOf, best, byRank, offersOf, readTemplates, sizeOf, summary, translated } from "../templates";
 import type { Filled, Measure, Template, TemplateField } from "../templates";
-import { estimate, siteName, span, t } from "../text";
+import { budgetName, estimate, siteName, span, t } from "../text";
 import { asTime } from "../typed";
 import type { Budget, Quote } from "../types";
 
@@ -95,7 +95,7 @@ function Fields({ template, datasets, budgets, filled }: Choices & { filled: Fil
       redraw();
     },
   });
-  const accounts = [["", t("usualBudget")], ...budgets.map((name) => [name, name])];
+  const accounts = [["", t("usualBudget")], ...budgets.map((name) => [name, budgetName(name)])];
   return (
     <section class="stack">
       <h2>{translated(template.title)}</h2>
@@ -171,7 +171,7 @@ function Form(choices: Choices) {
 async function readBudgets(): Promise<string[]> {
   const { organisation, user } = state.me!;
   const { budgets } = await get<{ budgets: Budget[] }>(organisation ? `organisations/${organisation.id}/balance` : "budgets");
-  const isUsable = ({ closed, members }: Budget) => !closed && (members.includes(user) || members.includes("*"));
+  const isUsable = ({ closed, members }: Budget) => !closed && (organisation || members.includes(user) || members.includes("*"));
   return budgets.filter(isUsable).map((budget) => budget.name);
 }
 

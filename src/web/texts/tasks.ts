@@ -12,7 +12,7 @@ export default {
   pleaseChoose: ["Choose…", "请选择"],
   usualBudget: ["Your default budget", "默认预算"],
   checkoutMost: ["Costs at most", "最高费用"],
-  checkoutVoucher: ["The voucher pays", "算力券抵扣"],
+  checkoutVoucher: ["The voucher pays up to", "算力券最多抵扣"],
   checkoutOwn: ["You pay at most", "最多自付"],
   checkoutBalance: ["Available balance", "可用余额"],
   checkoutHelp: [
@@ -41,7 +41,6 @@ export default {
   datasetVersion: ["Version", "版本"],
   datasetEntries: ["Files and folders", "文件和文件夹数"],
   datasetAdded: ["Uploaded", "上传时间"],
-  datasetActions: ["Actions", "操作"],
   datasetRemove: ["Remove", "删除"],
   confirmDatasetRemove: ["Remove version {1} of {0}?", "确定删除 {0} 的第 {1} 版吗？"],
   datasetRemoveDetail: ["This can't be undone. Jobs that were submitted with it keep it.", "删除后无法恢复，已提交的作业不受影响。"],
