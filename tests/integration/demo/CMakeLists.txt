@@ -6,3 +6,6 @@ set_tests_properties(demo.east_west PROPERTIES LABELS "integration;long" TIMEOUT
 # Two sites on a real Slurm, two on processes.
 add_test(NAME slurm.demo COMMAND ${CMAKE_SOURCE_DIR}/deploy/demo/mixed.py ${CMAKE_BINARY_DIR})
 set_tests_properties(slurm.demo PROPERTIES LABELS "slurm;integration;long" TIMEOUT 1800 RUN_SERIAL ON)
+# The platform, used as its printed instructions say.
+add_test(NAME demo.platform COMMAND python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/test_platform.py)
+set_tests_properties(demo.platform PROPERTIES LABELS "integration;long" TIMEOUT 900 ENVIRONMENT HANSA_PROGRAMS=${CMAKE_BINARY_DIR}/bin)

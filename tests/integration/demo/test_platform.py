@@ -1,0 +1,84 @@
+"""The demo's platform, used as its printed instructions say."""
+import json
+import re
+import subprocess
+import sys
+import tempfile
+import unittest
+from pathlib import Path
+
+sys.path.insert(0, str(Path(__file__).resolve().parents[1] / "federation"))
+
+from companies import Member  # noqa: E402
+from sites import PROGRAMS  # noqa: E402
+from web_site import Client  # noqa: E402
+
+DEMO = Path(__file__).resolve().parents[3] / "deploy/demo"
+
+
+class Platform(unittest.TestCase):
+    def run_template(self, company, *words):
+        done = company.hansa("template", "submit", "--parsable", "--wait", *words)
+        job = done.stdout.strip()
+        self.assertEqual(done.returncode, 0, done.stderr + company.hansa("logs", "--stderr", job).stdout)
+        return company.json(f"/v1/jobs/{job}"), lambda path: company.ask(f"/v1/jobs/{job}/download?path={path}").body
+
+    def test_a_company_joins_and_runs_every_template_and_the_end_leaves_nothing(self):
+        said = subprocess.check_output([DEMO / "public_platform.py", Path(PROGRAMS).parent], text=True)
+        address, invitation, operator, sample, commands, end = said.strip().split("\n\n")
+        port, sample = int(re.search(r":(\d+)/", address)[1]), Path(sample.splitlines()[-1].strip())
+        try:
+            self.assertEqual(Client(port).json("/v1/front")["sites"], 4)
+            self.assertEqual(Client(port, operator.split()[-1]).json("/v1/me")["role"], "operator")
+            company = Member.by_link(port, {"secret": invitation.rpartition("/")[2]})
+            company.json("/v1/organisations", {"name": "Parts Ltd", "contact": "office@example.org"})
+            script = commands.partition("\n")[2].replace(" ORG", f" {company.org}")
+            subprocess.run(["sh", "-ec", script], cwd=sample.parent, check=True, stdout=subprocess.DEVNULL)
+            self.use_templates(company, sample)
+        finally:
+            subprocess.run(end.splitlines()[-1], shell=True, check=True)
+        self.assertFalse(sample.parent.exists())
+        self.assertRaises(ConnectionRefusedError, Client(port).ask, "/")
+
+    def use_templates(self, company, sample):
+        company.hansa("dataset", "add", "parts", sample, check=True)
+        job, result = self.run_template(company, "train", "data=parts", "epochs=3")
+        self.assertIn(job["host"], ("huqiu", "sjtu"))
+        self.assertGreater(json.loads(result("model.json"))["accuracy"], 0.9)
+        _, result = self.run_template(company, "search", "data=parts", "text=scrap", "--sites", "kunshan")
+        self.assertIn(b"archive/tool.tar@sha256:", result(".hansa/stdout"))
+        self.assertEqual(result("matches.txt").count(b"\n"), sum(f.read_text().count("scrap") for f in sample.rglob("*.csv")))
+        _, result = self.run_template(company, "render")
+        self.assertEqual(result("picture.png")[1:4], b"PNG")
+
+
+class Training(unittest.TestCase):
+    TABLE = "重量,等级\n" + "".join(f"{i},{'轻' if i < 10 else '重'}\n" for i in range(20))
+
+    def train(self, content, *options, name="a.csv"):
+        folder = self.enterContext(tempfile.TemporaryDirectory())
+        Path(folder, name).write_bytes(content if isinstance(content, bytes) else content.encode())
+        return subprocess.run([sys.executable, "-B", DEMO / "workloads/classify.py", ".", *options], cwd=folder,
+                              text=True, capture_output=True, check=False)
+
+    def test_a_table_as_spreadsheets_save_it_gives_the_same_model(self):
+        clean = self.train(self.TABLE).stdout
+        self.assertIn("accuracy", clean)
+        for saved in (self.TABLE.encode("gbk"), self.TABLE.replace(",", "\t").encode("utf-16"),
+                      "\ufeffTitle\n\n" + self.TABLE.replace(",", ";").replace("\n", "\r\n")):
+            self.assertEqual(self.train(saved).stdout, clean)
+
+    def test_bad_data_gets_its_cause_in_both_languages(self):
+        for done, cause in ((self.train("x", name="a.xlsx"), "has no .csv file"),
+                            (self.train(self.TABLE + "n/a,重\n"), "a.csv:22: 'n/a' in the column 重量 is not a number"),
+                            (self.train(self.TABLE.partition("\n")[2]), "a.csv:1: The first row must give"),
+                            (self.train("a,b\n1,x\n"), "at least 10 rows"),
+                            (self.train(bytes(range(256))), "can't be read as CSV"),
+                            (self.train(self.TABLE, "--label=grade"), "The columns are: 重量, 等级")):
+            english, chinese = done.stderr.splitlines()
+            self.assertEqual((done.returncode, chinese[-1]), (1, "。"))
+            self.assertIn(cause, english)
+
+
+if __name__ == "__main__":
+    unittest.main()
