@@ -66,7 +66,7 @@ class Requeue(unittest.TestCase):
             boot = file.read().strip()
         changed = 0
         for folder, _, names in os.walk(os.path.join(host.folder, "state")):
-            if "claim" in names:  # a link whose target is its text
+            if "claim" in names and "/runs/." not in folder:  # a link whose target is its text; not the trial job's
                 path = os.path.join(folder, "claim")
                 text = os.readlink(path)
                 os.remove(path)
