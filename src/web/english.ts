@@ -36,7 +36,7 @@ export const english = {
   unknownJobs: "{0} jobs are at a site that does not answer.",
   votes: "{0} has {1} of {2} votes against it.",
   day: "Last 24 hours",
-  chart: "now {0}, at most {1}",
+  chart: "latest {0}, at most {1}",
   events: "Events",
   time: "Time",
   site: "Site",

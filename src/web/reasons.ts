@@ -92,6 +92,7 @@ export const ownSentences: Record<string, [string, string]> = {
     "no site knows whether it ran since the backup: place it again, or cancel it",
     "无法确认此作业在备份之后是否运行过，请重新调度或取消",
   ],
+  next_trial_passes: ["it can start at {site} when the trial job passes there", "{site} 的试运行作业通过后即可启动"],
   next_maintenance_open: [
     "this site starts no job that would run into its maintenance, from {from} until an operator resumes it",
     "本站自 {from} 起维护，管理员恢复服务之前不启动与之冲突的作业",

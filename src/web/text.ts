@@ -68,6 +68,17 @@ export function cost(sum: string, currency = ""): string {
   return priced(Math.abs(Number(sum)) < 1 ? sum : money(Number(sum)), currency);
 }
 
+export function cents(sum: string | number): number {
+  return Math.round(Math.round(Number(sum) * 1e6) / 1e4);
+}
+
+// What a voucher pays and what is left. As on a statement, the two add up to the whole as it is shown.
+export function payersParts(voucher: string, own: string, currency = ""): string[] {
+  const whole = Number(voucher) + Number(own);
+  const inCents = [cents(voucher), cents(whole) - cents(voucher)].map((part) => money(part / 100));
+  return (Math.abs(whole) < 1 ? [voucher, own] : inCents).map((part) => priced(part, currency));
+}
+
 export function unitPrice(price: number, currency = ""): string {
   return priced(price.toLocaleString(language, { minimumFractionDigits: 2, maximumFractionDigits: 6 }), currency);
 }
@@ -75,6 +86,7 @@ export function unitPrice(price: number, currency = ""): string {
 // Three digits of a small number, as the command shows it.
 export function estimate(value?: number | null): string {
   if (typeof value !== "number") return "–";
+  if (value > 0 && value < 0.001) return "< 0.001";
   return value >= 100 ? amount(value) : value.toLocaleString(language, { maximumSignificantDigits: 3 });
 }
 

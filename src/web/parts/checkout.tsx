@@ -2,7 +2,7 @@
 import { Figure } from ".";
 import { fetchingMs, post } from "../api";
 import { state, tell } from "../state";
-import { budgetName, cost, sentence, siteName, t } from "../text";
+import { budgetName, cost, payersParts, sentence, siteName, t } from "../text";
 import type { Bid, Quote, Submitted } from "../types";
 
 // The `key` guards a double click.
@@ -24,12 +24,13 @@ export function Checkout({ bid, budget, tasks = 1 }: { bid?: Bid; budget?: Quote
   const most = bid?.at_most ?? bid?.cost;
   const total = (each = "0") => cost((Number(each) * tasks).toFixed(6).replace(/0{1,4}$/, ""), bid?.currency);
   const own = Number(bid?.own_part ?? most ?? 0) * tasks;
+  const parts = bid?.voucher_part && tasks === 1 && payersParts(bid.voucher_part, bid.own_part!, bid.currency);
   return (
     <div class="checkout">
       <dl>
         {bid && <Figure label="checkoutMost">{total(most)}</Figure>}
-        {bid?.voucher_part && <Figure label="checkoutVoucher">{total(bid.voucher_part)}</Figure>}
-        {bid?.voucher_part && tasks === 1 && <Figure label="checkoutOwn">{total(bid.own_part)}</Figure>}
+        {bid?.voucher_part && <Figure label="checkoutVoucher">{parts ? parts[0] : total(bid.voucher_part)}</Figure>}
+        {parts && <Figure label="checkoutOwn">{parts[1]}</Figure>}
         {budget && <Figure label="checkoutBalance">{cost(budget.available, budget.currency)}</Figure>}
       </dl>
       {bid && <small>{t("checkoutHelp", siteName(bid.site))}</small>}

@@ -75,10 +75,11 @@ function Lines({ query }: { query: string }) {
 
 export function Audit() {
   const query = queryOf(filtersInAddress());
+  const [round, setRound] = useState(0);
   const decisions = Object.entries({ "": t("anyModel"), true: word("allowed"), false: word("refused") });
   return (
     <>
-      <div class="row filters">
+      <div class="row filters many">
         <Field label="act" type="search" placeholder="price, drain…" {...filter("act")} />
         <Field label="actor" type="search" {...filter("actor")} />
         <Field label="subject" type="search" {...filter("subject")} />
@@ -86,8 +87,9 @@ export function Audit() {
         <Choice label="decision" options={decisions} {...filter("allowed")} />
         <Field label="firstDay" type="date" {...filter("from")} />
         <Field label="lastDay" type="date" {...filter("until")} />
+        <button onClick={() => setRound(round + 1)}>{t("searchAgain")}</button>
       </div>
-      <Lines key={query} query={query} />
+      <Lines key={`${round} ${query}`} query={query} />
     </>
   );
 }

@@ -6,7 +6,7 @@ import { Bids } from "../parts/bids";
 import { Icon } from "../parts/icon";
 import { imageOf } from "../script";
 import { state } from "../state";
-import { amount, bytes, cost, moment, sentence, siteName, span, t, word } from "../text";
+import { amount, budgetName, bytes, cost, moment, payersParts, sentence, siteName, span, t, word } from "../text";
 import type { Bid, Entry, Job, Why } from "../types";
 import { Actions, isMine } from "./actions";
 import { JobTable, Notify, whyOf } from "./jobs";
@@ -17,6 +17,7 @@ import { Steps } from "./steps";
 function Facts({ job }: { job: Job }) {
   const { request, outcome, cost: money } = job;
   const gpus = request.nodes * request.accelerators_per_node;
+  const parts = money?.voucher_part && payersParts(money.voucher_part, money.own_part!, money.currency);
   return (
     <dl class="facts">
       <Figure label="user">
@@ -39,10 +40,10 @@ function Facts({ job }: { job: Job }) {
         </>
       )}
       {money && <Figure label={outcome ? "cost" : "costSoFar"}>{cost(money.amount, money.currency)}</Figure>}
-      {money?.voucher_part && <Figure label="voucherPart">{cost(money.voucher_part, money.currency)}</Figure>}
-      {money?.own_part && <Figure label="ownPart">{cost(money.own_part, money.currency)}</Figure>}
+      {parts && <Figure label="voucherPart">{parts[0]}</Figure>}
+      {parts && <Figure label="ownPart">{parts[1]}</Figure>}
       {Number(money?.set_aside) > 0 && <Figure label="setAside">{cost(money!.set_aside, money!.currency)}</Figure>}
-      {money?.budget && <Figure label="budget">{money.budget}</Figure>}
+      {money?.budget && <Figure label="budget">{state.me!.person ? budgetName(money.budget) : money.budget}</Figure>}
       {job.age_s > 30 && <Figure label="age">{span(job.age_s)}</Figure>}
     </dl>
   );
@@ -151,6 +152,7 @@ function Placement({ job, note }: Why) {
   return (
     <Panel title="bids">
       <p class="faint">{t("decided", moment(note.at * 1000), sentence(note.how_code, note.how_values))}</p>
+      <p class="faint">{t("offersNotCharged")}</p>
       <Bids bids={bidsOf(job, note)} />
     </Panel>
   );

@@ -50,9 +50,9 @@ function Condition({ status }: { status: Status }) {
           {state.me!.role === "operator" && <Resume />}
         </div>
       )}
-      {status.well && !draining && !planned && (
-        <div class="band heading">
-          <span>{t("well")}</span>
+      {!draining && !planned && (
+        <div class={status.well ? "band heading" : "heading"}>
+          <span>{status.well && t("well")}</span>
           {state.me!.role === "operator" && <Drain />}
         </div>
       )}

@@ -2,11 +2,12 @@
 import { useEffect, useState } from "preact/hooks";
 import { get, useAnswer } from "../api";
 import { openPools, pflops, sum } from "../capacity";
+import type { Balance } from "../money";
 import { Figure, Panel, Pending } from "../parts";
 import { place, state } from "../state";
 import "../styles/tasks.css";
 import { best, offersOf, readTemplates, sizeOf, summary, type Template, translated } from "../templates";
-import { amount, cost, estimate, money, t } from "../text";
+import { amount, cost, estimate, t } from "../text";
 import type { Bid, Budget, Usage } from "../types";
 import { JobTable } from "./jobs";
 import { Budgets } from "./money";
@@ -57,6 +58,8 @@ function readPlatform() {
 
 function Catalogue() {
   const answer = useAnswer("", readPlatform);
+  const { organisation } = state.me!;
+  const balance = useAnswer<Balance>(organisation ? `organisations/${organisation.id}/balance` : null).value;
   if (!answer.value) return <Pending answer={answer} />;
   const [{ usage, this_month }, { budgets }, templates] = answer.value;
   const spent = usage.filter((each) => each.month === this_month);
@@ -67,17 +70,23 @@ function Catalogue() {
       <p class="hero">
         {t("cityFree")} <strong>{pflops(openPools())} PFLOPS</strong>
       </p>
+      {balance && Number(balance.available) <= 0 && (
+        <p class="band warning">
+          {t("balanceEmpty")} <a href="#/balance">{t("balanceHow")}</a>
+        </p>
+      )}
       <h2>{t("chooseTemplate")}</h2>
       {templates.length === 0 && state.me!.role === "operator" && <p class="faint">{t("noTemplates")}</p>}
       <Cards templates={templates} />
       <h2>{t("month")}</h2>
       <dl class="cards">
         <Figure label="runs">{amount(sum(spent, (each) => each.runs))}</Figure>
-        <Figure label="cost">{spent.map((each) => cost(each.amount, each.currency)).join(" + ") || money(0)}</Figure>
+        <Figure label="cost">{spent.map((each) => cost(each.amount, each.currency)).join(" + ") || cost("0.00", balance?.currency)}</Figure>
+        {balance && <Figure label="checkoutBalance">{cost(balance.available, balance.currency)}</Figure>}
         {kwh > 0 && <Figure label="kwh">{estimate(kwh)}</Figure>}
         {co2 > 0 && <Figure label="co2">{estimate(co2)}</Figure>}
       </dl>
-      {!state.me!.organisation && (
+      {!organisation && (
         <Panel title="budgets">
           <Budgets budgets={budgets.filter((each) => each.members.includes(state.me!.user))} />
         </Panel>

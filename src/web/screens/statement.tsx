@@ -5,7 +5,7 @@ import type { Spending, Statement } from "../money";
 import { Choice, Panel, Pending, Table } from "../parts";
 import { costs, monthsUpTo, Sums } from "../parts/money";
 import { state } from "../state";
-import { amount, budgetName, cost, estimate, moment, priced, siteName, t, type Text } from "../text";
+import { amount, budgetName, cents, cost, estimate, moment, priced, siteName, t, type Text } from "../text";
 
 // Exact, so that the two parts add up to each charge.
 function Charges({ charges, charges_left_out, currency }: Statement) {
@@ -80,6 +80,7 @@ export function StatementScreen({ id }: { id: string }) {
   const answer = useAnswer<Statement>(wanted ? `${path}?month=${wanted}` : path);
   if (!answer.value) return <Pending answer={answer} />;
   const all = answer.value;
+  const rounding = (cents(all.closing) - cents(all.opening) - cents(all.topped_up) + cents(all.own_total)) / 100;
   const saveCsv = () =>
     download(`${path}?month=${all.month}&format=csv`, `statement-${id}-${all.month}.csv`).catch(report);
   return (
@@ -106,7 +107,7 @@ export function StatementScreen({ id }: { id: string }) {
         currency={all.currency}
       />
       <Sums
-        of={{ openingBalance: all.opening, toppedUp: all.topped_up, closingBalance: all.closing }}
+        of={{ openingBalance: all.opening, toppedUp: all.topped_up, ...(rounding !== 0 && { rounding }), closingBalance: all.closing }}
         currency={all.currency}
       />
       <p class="faint">

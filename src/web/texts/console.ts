@@ -76,6 +76,7 @@ export default {
   softwareAndData: ["Labels and data sets", "标签与数据集"],
   jobsAtSite: ["Its unfinished jobs", "相关的未结束作业"],
   noSuchSite: ["No site of this name is known here.", "没有这个站点。"],
+  searchAgain: ["Search again", "刷新"],
   noLines: ["No line matches.", "没有符合条件的记录。"],
   firstDay: ["From", "开始日期"],
   lastDay: ["Until", "结束日期"],

@@ -364,6 +364,8 @@ await run({
     await confirm("Give up taihu");
     await sees("taihu is declared lost");
     await press("Close");
+    await follow("Audit log");
+    await sees(/forgetoperator.*taihu/, "tr");
   },
   async "without its own site the page says how old it is"() {
     await follow("Sites");

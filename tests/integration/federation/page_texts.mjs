@@ -85,6 +85,12 @@ test("an amount loses its currency sign and its groups, but no decimal comma", (
   assert.deepEqual(["１，２００ 元", "￥1,200.50", "12,50"].map(page.asAmount), ["1200", "1200.50", "12,50"]);
 });
 
+test("the two payers' parts add up to the whole as it is shown", () => {
+  assert.deepEqual(page.payersParts("12.484568", "29.13066"), ["12.48", "29.14"]);
+  assert.deepEqual(page.payersParts("1166.655", "2722.195"), ["1,166.66", "2,722.19"]);
+  assert.deepEqual(page.payersParts("0.003", "0.007"), ["0.003", "0.007"]);
+});
+
 test("no text hides another of the same key", () => {
   const files = ["english.ts", ...readdirSync(`${resolveDir}/texts`).map((name) => `texts/${name}`)];
   const keys = files.flatMap((file) => readFileSync(`${resolveDir}/${file}`, "utf8").match(/(?<=^ {2})\w+(?=:)/gm) ?? []);

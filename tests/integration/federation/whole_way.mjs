@@ -75,6 +75,11 @@ function joining(company, look) {
       await sees(company.name, "tr");
       await look("approve");
       await confirm("通过");
+      await sees(new RegExp(`${company.name}已通过`), "tr");
+      await company.turn().goto(world.url);
+      await follow("如何充值");
+      await sees(company.id);
+      company.turnToOperator();
       await navigate("充值管理");
       await confirm("充值", { 金额: "5000", 凭证号: `bank-${company.id}` }, rowOf(company.name));
       await sees(new RegExp(`${company.name}.*5,000.00`), "tr");
@@ -82,10 +87,9 @@ function joining(company, look) {
     },
     async "the city signs a voucher, and the company adds it"() {
       const file = `${world.folder}/voucher.json`;
-      const terms = `--city 苏州市 --org ${company.id} --percent ${company.percent} --cap 10000 --currency CNY`.split(" ");
+      const terms = `--city 苏州市 --org ${company.id} --percent ${company.percent} --cap 10000 --until 2099-12 --currency CNY`.split(" ");
       writeFileSync(file, city("sign", "--key", world.city_key, "--origin", world.origin_key, ...terms));
-      await company.turn().reload();
-      await navigate("余额");
+      company.turn();
       await press("添加算力券");
       await page.getByLabel("选择文件").setInputFiles(file);
       await page.getByRole("dialog").getByRole("button", { name: "添加算力券" }).click();
@@ -112,7 +116,8 @@ function computing(company, look) {
       await changePrices("PUT", { price: 7777.7 });
       await page.getByRole("link", { name: "训练分类模型" }).click();
       await fill("时限", "半小时");
-      await sees(/3,888\.85 元.*算力券抵扣.*5,000\.00 元/, ".checkout");
+      await sees(/3,888\.85 元.*算力券.*5,000\.00 元/, ".checkout");
+      assert.equal((await figure("算力券最多抵扣")) + (await figure("最多自付")), 388_885);
       await look("form");
       await press("提交");
     },
@@ -150,11 +155,13 @@ function paying(company, look) {
       await sees(company.job.id, "tr");
       await look("statement");
       const [total, voucher, own, closing] = await Promise.all(["费用合计", "算力券抵扣", "企业自付", "期末余额"].map(figure));
+      const rounding = (await page.getByText("舍入尾差").count()) && (await figure("舍入尾差"));
+      assert.ok(Math.abs(rounding) <= 1);
       const [{ key }] = (await api("vouchers", undefined, world.operator_token)).cities;
       const verdict = city("verify", company.claim, "--city", key, "--host", company.bill.host_owner.key);
       const [billed, claimed] = [company.bill.total, verdict.match(/valid: total (\S+) CNY/)[1]].map(cents);
       console.log(`  in cents: bill ${billed} = claim ${claimed} + own part ${own}`);
-      assert.deepEqual([total, voucher, own, closing], [billed, claimed, billed - claimed, 500_000 - own]);
+      assert.deepEqual([total, voucher, own, closing], [billed, claimed, billed - claimed, 500_000 - own + rounding]);
       assert.ok(claimed > 0 && Math.abs(claimed - (billed * company.percent) / 100) <= 1);
     },
   };
