@@ -65,7 +65,8 @@ export function followNews(me: Me): () => void {
       if (navigator.locks) tabs.postMessage([news]);
     });
   // A tab that has just opened asks the others for what they have heard.
-  tabs.onmessage = ({ data }) => (data === "hello" ? tabs.postMessage([...state.events].reverse()) : data.forEach(hear));
+  tabs.onmessage = ({ data }) =>
+    data === "hello" ? tabs.postMessage([...state.events].reverse()) : data.forEach(hear);
   tabs.postMessage("hello");
   (navigator.locks?.request(name, { signal: end.signal }, lead) ?? lead()).catch(() => {});
   return () => {

@@ -97,10 +97,7 @@ export const ownSentences: Record<string, [string, string]> = {
     "this site starts no job that would run into its maintenance, from {from} until an operator resumes it",
     "本站自 {from} 起维护，管理员恢复服务之前不启动与之冲突的作业",
   ],
-  next_batch_system: [
-    "the batch system of {site} decides when it starts",
-    "开始时间由 {site} 的调度系统决定",
-  ],
+  next_batch_system: ["the batch system of {site} decides when it starts", "开始时间由 {site} 的调度系统决定"],
   next_backend_answers: [
     "it can start when the batch system of {site} answers again",
     "{site} 的调度系统恢复响应后即可开始",

@@ -44,7 +44,12 @@ export function sizeOf({ resources }: Template): string {
 
 // Asked for the cheapest, each site offers each of its pools.
 export function offersOf(name: string, { values, options }: Partial<Filled> = {}): Promise<Quote> {
-  return post(`templates/${name}/jobs?test_only=1`, { values, options: { ...options, prefer: "cheapest" } }, {}, fetchingMs);
+  return post(
+    `templates/${name}/jobs?test_only=1`,
+    { values, options: { ...options, prefer: "cheapest" } },
+    {},
+    fetchingMs,
+  );
 }
 
 export type Measure = (bid: Bid) => number | null | undefined;

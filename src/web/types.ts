@@ -72,7 +72,14 @@ export interface Job extends Reasoned {
     volumes?: { kind: string; name?: string; model?: string }[];
   };
   submission: { folder?: string; options?: Record<string, string> };
-  cost: { amount: string; currency: string; budget: string; set_aside: string; voucher_part?: string; own_part?: string } | null;
+  cost: {
+    amount: string;
+    currency: string;
+    budget: string;
+    set_aside: string;
+    voucher_part?: string;
+    own_part?: string;
+  } | null;
   outcome: {
     state: string;
     exit_code: number;
@@ -198,7 +205,12 @@ export interface Why {
   queue_code?: string;
   queue_values?: Values;
   job: Job;
-  note: { at: number; how_code?: string; how_values?: Values; sites: (Bid & { start?: number; transfer?: number; total?: number })[] } | null;
+  note: {
+    at: number;
+    how_code?: string;
+    how_values?: Values;
+    sites: (Bid & { start?: number; transfer?: number; total?: number })[];
+  } | null;
 }
 export interface Pool {
   pool: string;

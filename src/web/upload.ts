@@ -15,7 +15,7 @@ export function mayPass(status: number): boolean {
 
 async function sendChunk(chunk: Blob, sent: (bytes: number) => void): Promise<string[]> {
   const upload = crypto.getRandomValues(new Uint32Array(2)).join("-");
-  for (let offset = 0; ; ) {
+  for (let offset = 0; ;) {
     const body = chunk.slice(offset, offset + partBytes);
     const more = Number(offset + body.size < chunk.size);
     const path = `files?upload=${upload}&offset=${offset}&more=${more}`;

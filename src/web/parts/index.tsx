@@ -115,7 +115,8 @@ export function Field({
   label,
   set,
   ...rest
-}: FieldProps & Pick<JSX.InputHTMLAttributes, "type" | "placeholder" | "required" | "min" | "max" | "maxLength" | "inputMode">) {
+}: FieldProps &
+  Pick<JSX.InputHTMLAttributes, "type" | "placeholder" | "required" | "min" | "max" | "maxLength" | "inputMode">) {
   return (
     <label>
       {t(label)}

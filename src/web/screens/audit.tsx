@@ -62,7 +62,12 @@ function Lines({ query }: { query: string }) {
   return (
     <section>
       {(isDone || lines.length > 0) && (
-        <Table heads={["time", "act", "actor", "subject", "decision", "details"]} rows={lines} cells={cells} empty="noLines" />
+        <Table
+          heads={["time", "act", "actor", "subject", "decision", "details"]}
+          rows={lines}
+          cells={cells}
+          empty="noLines"
+        />
       )}
       {!isDone && <Pending answer={found} />}
       <p class="row">

@@ -71,13 +71,19 @@ function Progress({ upload }: { upload: FolderUpload }) {
     <div class="stack upload">
       <p class="heading">
         <strong>{title}</strong>
-        {t("withRemark", t("uploading", bytes(done), bytes(upload.size)), `${Math.floor((100 * done) / (upload.size || 1))}%`)}
+        {t(
+          "withRemark",
+          t("uploading", bytes(done), bytes(upload.size)),
+          `${Math.floor((100 * done) / (upload.size || 1))}%`,
+        )}
       </p>
       <progress aria-label={title} value={done} max={upload.size} />
       <p class={upload.obstacle ? "band warning" : "faint"}>{upload.obstacle || t("uploadKeepOpen")}</p>
       {upload.phase !== "storing" && (
         <p>
-          <button onClick={() => setPicked({ ...picked!, upload: undefined, problem: t("uploadPaused") })}>{t("uploadPause")}</button>
+          <button onClick={() => setPicked({ ...picked!, upload: undefined, problem: t("uploadPaused") })}>
+            {t("uploadPause")}
+          </button>
         </p>
       )}
     </div>
@@ -93,8 +99,17 @@ function Naming({ chosen, datasets }: { chosen: Picked; datasets: Dataset[] }) {
   return (
     <form class="stack" onSubmit={send}>
       <p>{t("filesChosen", amount(chosen.files.length), bytes(sum(chosen.files, (file) => file.size)))}</p>
-      <Field label="datasetName" required value={chosen.name} set={(name) => setPicked({ ...chosen, name, problem: "" })} />
-      {chosen.problem ? <Pending answer={{ error: chosen.problem }} /> : <small>{t(exists ? "datasetExists" : "datasetNameRule")}</small>}
+      <Field
+        label="datasetName"
+        required
+        value={chosen.name}
+        set={(name) => setPicked({ ...chosen, name, problem: "" })}
+      />
+      {chosen.problem ? (
+        <Pending answer={{ error: chosen.problem }} />
+      ) : (
+        <small>{t(exists ? "datasetExists" : "datasetNameRule")}</small>
+      )}
       <div class="row">
         <button class="primary">{t("uploadStart")}</button>
         <button type="button" onClick={() => setPicked()}>
@@ -113,7 +128,12 @@ function Unfinished() {
         {t("uploadUnfinished", name, bytes(arrived))}
         <div class="row">
           <Picker label="uploadContinue" name={name} />
-          <Guarded label={t("uploadDiscard")} question={t("confirmUploadDiscard", name)} class="danger" run={() => change("DELETE", `uploads/${name}`)} />
+          <Guarded
+            label={t("uploadDiscard")}
+            question={t("confirmUploadDiscard", name)}
+            class="danger"
+            run={() => change("DELETE", `uploads/${name}`)}
+          />
         </div>
       </div>
     </li>

@@ -92,7 +92,10 @@ function Picture({ self, others, jobs }: { self: Site; others: Site[]; jobs: Job
   const regions = grouped([own, ...nodes], (node) => node.region);
   const tint = (region: string) => `tint${regions.findIndex(([name]) => name === region) % 6}`;
   const height = nodes.length > 2 ? (isNarrow ? 500 : 420) : 170;
-  const centre: Place = [nodes.length === 1 ? Math.max(60, width / 2 - 130) : width / 2, height > 170 ? height / 2 : 70];
+  const centre: Place = [
+    nodes.length === 1 ? Math.max(60, width / 2 - 130) : width / 2,
+    height > 170 ? height / 2 : 70,
+  ];
   const [across, up] = [Math.min(270, width - centre[0] - 50), height / 2 - 68];
   const angleOf = (i: number) =>
     nodes.length > 2 ? (2 * Math.PI * (i + 0.5)) / nodes.length - Math.PI / 2 : Math.PI * i;

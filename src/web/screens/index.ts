@@ -46,7 +46,15 @@ const submitters: Role[] = ["operator", "user", ...company];
 
 const site: Screen[] = [
   { path: "overview", title: "overview", icon: "gauge", roles: ["operator", "reader"], View: Overview },
-  { path: "sites", title: "sites", icon: "network", roles: ["operator", "reader"], View: Sites, Detail: SiteScreen, nameOf: siteName },
+  {
+    path: "sites",
+    title: "sites",
+    icon: "network",
+    roles: ["operator", "reader"],
+    View: Sites,
+    Detail: SiteScreen,
+    nameOf: siteName,
+  },
   { path: "prices", title: "prices", icon: "tag", roles: ["operator"], View: Prices },
   { path: "trust", title: "trust", icon: "shield", roles: ["operator"], View: TrustScreen },
   { path: "tokens", title: "allTokens", icon: "key", roles: ["operator"], View: Tokens },
@@ -56,10 +64,26 @@ const site: Screen[] = [
 const work: Screen[] = [
   { path: "mine", title: "myJobs", icon: "person", roles: ["user"], View: MyJobs },
   { path: "platform", title: "platform", icon: "tiles", roles: submitters, View: Platform },
-  { path: "jobs", title: "jobs", icon: "list", roles: [...locals, ...company], View: Jobs, Detail: JobScreen, nameOf: String },
+  {
+    path: "jobs",
+    title: "jobs",
+    icon: "list",
+    roles: [...locals, ...company],
+    View: Jobs,
+    Detail: JobScreen,
+    nameOf: String,
+  },
   { path: "new", title: "newJob", icon: "plus", roles: submitters, View: NewJob },
   { path: "datasets", title: "datasets", icon: "folder", roles: submitters, View: Datasets },
-  { path: "sites", title: "sites", icon: "network", roles: ["user"], View: Sites, Detail: SiteScreen, nameOf: siteName },
+  {
+    path: "sites",
+    title: "sites",
+    icon: "network",
+    roles: ["user"],
+    View: Sites,
+    Detail: SiteScreen,
+    nameOf: siteName,
+  },
 ];
 
 const business: Screen[] = [
@@ -72,7 +96,15 @@ const business: Screen[] = [
     View: Organisations,
     Detail: OrganisationScreen,
   },
-  { path: "balance", title: "funds", icon: "plus", roles: ["operator"], platform: true, View: Funds, Detail: BalanceScreen },
+  {
+    path: "balance",
+    title: "funds",
+    icon: "plus",
+    roles: ["operator"],
+    platform: true,
+    View: Funds,
+    Detail: BalanceScreen,
+  },
   { path: "statement", title: "statement", roles: ["operator"], platform: true, View: Funds, Detail: StatementScreen },
   { path: "vouchers", title: "vouchers", icon: "ticket", roles: ["operator"], platform: true, View: Vouchers },
   { path: "money", title: "money", icon: "wallet", roles: ["operator"], View: Money },

@@ -22,7 +22,8 @@ export function jobsPath(filters: Record<string, string | number>): string {
 
 export function whyOf(job: Job, withCounts = true): string {
   const { also = [] } = job.reason_values ?? {};
-  const reason = job.reason_code === "tasks" ? sentence("none", { also }) : sentence(job.reason_code, job.reason_values);
+  const reason =
+    job.reason_code === "tasks" ? sentence("none", { also }) : sentence(job.reason_code, job.reason_values);
   return [
     withCounts && job.array_counts && counts(job.array_counts),
     job.reason_code === "tasks" && job.next_code === "next_release" && sentence("held"),
@@ -83,7 +84,16 @@ export function JobTable({ filters, below }: { filters: Record<string, string | 
           </div>
         )}
         <Table
-          heads={["job", "name", ...(showsUsers ? ["user" as const] : []), "state", "details", "site", "submitted", "cost"]}
+          heads={[
+            "job",
+            "name",
+            ...(showsUsers ? ["user" as const] : []),
+            "state",
+            "details",
+            "site",
+            "submitted",
+            "cost",
+          ]}
           rows={jobs}
           id={(job) => job.id}
           cells={cells}

@@ -109,13 +109,22 @@ export function Invitations({ organisation }: { organisation?: string }) {
     link.name || link.id,
     word(link.kind),
     moment(link.expires),
-    <Guarded label={t("orgWithdraw")} question={t("orgAskWithdraw")} run={() => change("DELETE", `${path}/${link.id}`)} />,
+    <Guarded
+      label={t("orgWithdraw")}
+      question={t("orgAskWithdraw")}
+      run={() => change("DELETE", `${path}/${link.id}`)}
+    />,
   ];
   return (
     <Panel title="invitations" tools={<Invite path={path} isMember={!!organisation} show={show} />}>
       {made && open?.some((each) => each.id === made.id) && <Secret label="orgLink" value={made.url} />}
       {open ? (
-        <Table heads={["orgPerson", "orgLinkKind", "expires", "rowActions"]} rows={open} id={(each) => each.id} cells={cells} />
+        <Table
+          heads={["orgPerson", "orgLinkKind", "expires", "rowActions"]}
+          rows={open}
+          id={(each) => each.id}
+          cells={cells}
+        />
       ) : (
         <Pending answer={answer} />
       )}

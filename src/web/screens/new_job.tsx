@@ -75,7 +75,7 @@ function Files({ draft }: { draft: Draft }) {
 
 function DatasetField({ script, setScript }: { script: string; setScript: (script: string) => void }) {
   const chosen = option(script, "dataset");
-  const choices = [["", t("notSet")], ...datasetChoices(useAnswer("", readDatasets).value ?? [], chosen)];
+  const choices = [["", t("withoutDataset")], ...datasetChoices(useAnswer("", readDatasets).value ?? [], chosen)];
   const variable = `$HANSA_DATASET_${chosen.split(/[@:]/)[0].replace(/\W/g, "_").toUpperCase()}`;
   const set = (dataset: string) => setScript(withOptions(script, { dataset }));
   return (
@@ -101,10 +101,13 @@ function useBeginning(): boolean {
     const { again, ...wanted } = Object.fromEntries(place().query);
     const known = Object.entries(wanted).filter(([name, value]) => /^[a-z]+$/.test(name) && /^[\w.-]+$/.test(value));
     const offered = { ...blank, script: withOptions(blank.script, Object.fromEntries(known)) };
-    (again ? draftOf(encodeURIComponent(again)) : Promise.resolve(offered)).then(begin).catch(report).finally(() => {
-      if (String(place().query) === query) history.replaceState(null, "", "#/new");
-      redraw();
-    });
+    (again ? draftOf(encodeURIComponent(again)) : Promise.resolve(offered))
+      .then(begin)
+      .catch(report)
+      .finally(() => {
+        if (String(place().query) === query) history.replaceState(null, "", "#/new");
+        redraw();
+      });
   }, [query]);
   return Boolean(query);
 }
@@ -128,7 +131,7 @@ function Offers({ quotes, ranked_by, budget, tasks }: Quote & { tasks: number })
       {dearest && tasks > 1 && (
         <p>{t("arrayCost", amount(tasks), cost((most(dearest) * tasks).toFixed(2), dearest.currency))}</p>
       )}
-      <Checkout bid={best({ quotes, ranked_by })} budget={budget} tasks={tasks} />
+      <Checkout bid={quotes.find((bid) => bid.chosen) ?? best({ quotes, ranked_by })} budget={budget} tasks={tasks} />
     </>
   );
 }
@@ -150,7 +153,9 @@ function Form({ draft }: { draft: Draft }) {
   const setScript = (text: string) => setDraft({ ...theDraft(), script: text });
   const edited = { script, setScript, reading: offers.value };
   const [head, commands] = parts(script);
-  const lacking = offers.value?.inputs.filter((path) => !draft.fields.inputs.entries.some((each) => each.path === path));
+  const lacking = offers.value?.inputs.filter(
+    (path) => !draft.fields.inputs.entries.some((each) => each.path === path),
+  );
   return (
     <form onSubmit={send}>
       <div class="columns wide-narrow">
@@ -178,7 +183,12 @@ function Form({ draft }: { draft: Draft }) {
         <section>
           <label>
             {t("script")}
-            <textarea rows={14} spellcheck={false} value={script} onInput={(event) => setScript(event.currentTarget.value)} />
+            <textarea
+              rows={14}
+              spellcheck={false}
+              value={script}
+              onInput={(event) => setScript(event.currentTarget.value)}
+            />
           </label>
           {encoding && <p>{t("scriptNotUtf8", encoding)}</p>}
           <small>{t("scriptHelp")}</small>
@@ -186,8 +196,12 @@ function Form({ draft }: { draft: Draft }) {
       </div>
       <Panel title="offers" class={offers.key === script ? "" : "stale"}>
         {offers.value ? <Offers {...offers.value} /> : <Pending answer={offers} />}
-        {offers.value?.warnings.map((warning) => <p>{warning}</p>)}
-        {lacking?.map((path) => <p>{t("labelled", t("addFiles"), path)}</p>)}
+        {offers.value?.warnings.map((warning) => (
+          <p>{warning}</p>
+        ))}
+        {lacking?.map((path) => (
+          <p>{t("labelled", t("addFiles"), path)}</p>
+        ))}
       </Panel>
       <div class="row">
         <button class="primary large" disabled={isSending || Boolean(uploading)}>

@@ -123,7 +123,11 @@ export function Overview() {
   ] as const;
   const present = kinds.filter((kind) => kind.all > 0);
   const chart = (label: Text, of: Exclude<keyof Sample, "at">, limit?: number) => (
-    <Chart title={t(label)} limit={limit} points={samples.map((each) => ({ at: Date.parse(each.at), value: each[of] }))} />
+    <Chart
+      title={t(label)}
+      limit={limit}
+      points={samples.map((each) => ({ at: Date.parse(each.at), value: each[of] }))}
+    />
   );
   return (
     <>

@@ -1,7 +1,7 @@
 // A city's public platform: the operator's templates with their price and wait, and what one has spent.
 import { useEffect, useState } from "preact/hooks";
 import { get, useAnswer } from "../api";
-import { openPools, pflops, sum } from "../capacity";
+import { freeOf, openPools, pflops, sum, takesJobs } from "../capacity";
 import type { Balance } from "../money";
 import { Figure, Panel, Pending } from "../parts";
 import { place, state } from "../state";
@@ -56,6 +56,12 @@ function readPlatform() {
   return Promise.all([get<Usage>("usage?me=1&by=month"), get<{ budgets: Budget[] }>("budgets"), readTemplates()]);
 }
 
+function freeInFederation(): string {
+  const pools = openPools();
+  const hasPflops = sum(pools, (pool) => pool.units * pool.tflops_per_unit) >= 100;
+  return hasPflops ? `${pflops(pools)} PFLOPS` : freeOf([...state.sites.values()].filter(takesJobs)).text;
+}
+
 function Catalogue() {
   const answer = useAnswer("", readPlatform);
   const { organisation } = state.me!;
@@ -68,7 +74,7 @@ function Catalogue() {
   return (
     <>
       <p class="hero">
-        {t("cityFree")} <strong>{pflops(openPools())} PFLOPS</strong>
+        {t("cityFree")} <strong>{freeInFederation()}</strong>
       </p>
       {balance && Number(balance.available) <= 0 && (
         <p class="band warning">
@@ -81,7 +87,9 @@ function Catalogue() {
       <h2>{t("month")}</h2>
       <dl class="cards">
         <Figure label="runs">{amount(sum(spent, (each) => each.runs))}</Figure>
-        <Figure label="cost">{spent.map((each) => cost(each.amount, each.currency)).join(" + ") || cost("0.00", balance?.currency)}</Figure>
+        <Figure label="cost">
+          {spent.map((each) => cost(each.amount, each.currency)).join(" + ") || cost("0.00", balance?.currency)}
+        </Figure>
         {balance && <Figure label="checkoutBalance">{cost(balance.available, balance.currency)}</Figure>}
         {kwh > 0 && <Figure label="kwh">{estimate(kwh)}</Figure>}
         {co2 > 0 && <Figure label="co2">{estimate(co2)}</Figure>}

@@ -27,7 +27,8 @@ function Change({ pool, in_force, configured, changed, currency }: Priced & { cu
   const [price, setPrice] = useState(String(in_force.price));
   const [own, setOwn] = useState(in_force.own_price === configured.own_price ? "" : String(in_force.own_price));
   const path = `prices/${encodeURIComponent(pool)}`;
-  const set = () => change("PUT", path, { price: asPrice(price), own_price: own ? asPrice(own) : null }, t("priceChanged"));
+  const set = () =>
+    change("PUT", path, { price: asPrice(price), own_price: own ? asPrice(own) : null }, t("priceChanged"));
   const usualOwn = String(configured.own_price ?? t("asListPrice"));
   return (
     <span class="row">

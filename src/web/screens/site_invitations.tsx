@@ -30,7 +30,13 @@ function Invite({ show }: { show: (made: Made) => void }) {
   const run = () => change<Made>("POST", "federation/invitations", body).then(show);
   const spans = [1, 7, 30].map((days) => [String(days * 86400), span(days * 86400)]);
   return (
-    <Guarded class="primary" label={t("inviteSite")} question={t("confirmInviteSite")} detail={t("inviteSiteHelp")} run={run}>
+    <Guarded
+      class="primary"
+      label={t("inviteSite")}
+      question={t("confirmInviteSite")}
+      detail={t("inviteSiteHelp")}
+      run={run}
+    >
       <Field label="invitedSite" placeholder={t("anyModel")} value={site} set={setSite} />
       <Field label="region" placeholder={t("anyModel")} value={region} set={setRegion} />
       <Choice label="invitationLasts" value={valid} set={setValid} options={spans} />

@@ -107,7 +107,12 @@ export function StatementScreen({ id }: { id: string }) {
         currency={all.currency}
       />
       <Sums
-        of={{ openingBalance: all.opening, toppedUp: all.topped_up, ...(rounding !== 0 && { rounding }), closingBalance: all.closing }}
+        of={{
+          openingBalance: all.opening,
+          toppedUp: all.topped_up,
+          ...(rounding !== 0 && { rounding }),
+          closingBalance: all.closing,
+        }}
         currency={all.currency}
       />
       <p class="faint">

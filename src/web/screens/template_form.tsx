@@ -31,7 +31,9 @@ function Offers({ quote, wish, choose }: { quote: Quote; wish: Wish; choose: (wi
           {siteName(bid.site)} {bid.model}
         </small>
         {summary(bid)}
-        {bid.estimated_kwh! > 0 && <small>{t("energy", estimate(bid.estimated_kwh), estimate(bid.estimated_co2_kg))}</small>}
+        {bid.estimated_kwh! > 0 && (
+          <small>{t("energy", estimate(bid.estimated_kwh), estimate(bid.estimated_co2_kg))}</small>
+        )}
       </button>
     );
   return <div class="cards">{(Object.keys(measures) as Wish[]).map((each) => card(each))}</div>;
@@ -46,7 +48,8 @@ function Input(props: { field: TemplateField; value: string; set: (value: string
     "aria-describedby": `help-${field.name}`,
     onInput: (event: { currentTarget: { value: string } }) => props.set(event.currentTarget.value),
   };
-  const choices = type === "dataset" ? datasetChoices(props.datasets, value) : field.choices?.map((each) => [each, each]);
+  const choices =
+    type === "dataset" ? datasetChoices(props.datasets, value) : field.choices?.map((each) => [each, each]);
   return (
     <div>
       <label>
@@ -61,7 +64,14 @@ function Input(props: { field: TemplateField; value: string; set: (value: string
         ) : type === "text" ? (
           <input {...common} placeholder={field.default} />
         ) : (
-          <input {...common} placeholder={field.default} type="number" min={min} max={max} step={type === "integer" ? 1 : "any"} />
+          <input
+            {...common}
+            placeholder={field.default}
+            type="number"
+            min={min}
+            max={max}
+            step={type === "integer" ? 1 : "any"}
+          />
         )}
       </label>
       <small id={`help-${field.name}`}>
@@ -80,9 +90,12 @@ interface Choices {
 function filledIn({ template, datasets }: Choices): Filled {
   const { query } = place();
   const names = datasetChoices(datasets, "").filter(([value]) => !value.includes("@"));
-  const usual = (field: TemplateField) => field.default ?? (field.type === "dataset" && names.length === 1 ? names[0][0] : "");
+  const usual = (field: TemplateField) =>
+    field.default ?? (field.type === "dataset" && names.length === 1 ? names[0][0] : "");
   return {
-    values: Object.fromEntries(template.fields.map((each) => [each.name, query.get(`values.${each.name}`) ?? usual(each)])),
+    values: Object.fromEntries(
+      template.fields.map((each) => [each.name, query.get(`values.${each.name}`) ?? usual(each)]),
+    ),
     options: Object.fromEntries(["name", "time", "account"].map((each) => [each, query.get(`options.${each}`) ?? ""])),
   };
 }
@@ -91,7 +104,11 @@ function Fields({ template, datasets, budgets, filled }: Choices & { filled: Fil
   const bound = (part: keyof Filled, name: string) => ({
     value: filled[part][name],
     set(value: string) {
-      history.replaceState(null, "", addressOf(template.name, { ...filled, [part]: { ...filled[part], [name]: value } }));
+      history.replaceState(
+        null,
+        "",
+        addressOf(template.name, { ...filled, [part]: { ...filled[part], [name]: value } }),
+      );
       redraw();
     },
   });
@@ -108,7 +125,11 @@ function Fields({ template, datasets, budgets, filled }: Choices & { filled: Fil
           <Input field={field} datasets={datasets} {...bound("values", field.name)} />
         ))}
         <Field label="name" placeholder={translated(template.title)} {...bound("options", "name")} />
-        <Field label="limit" placeholder={span(template.resources.time_limit_s ?? 3600)} {...bound("options", "time")} />
+        <Field
+          label="limit"
+          placeholder={span(template.resources.time_limit_s ?? 3600)}
+          {...bound("options", "time")}
+        />
         {budgets.length > 1 && <Choice label="budget" options={accounts} {...bound("options", "account")} />}
       </div>
     </section>
@@ -118,7 +139,10 @@ function Fields({ template, datasets, budgets, filled }: Choices & { filled: Fil
 // Only data sets, the time limit and the budget bear on the offers.
 function questionOf({ fields }: Template, { values, options }: Filled): string {
   const datasets = fields.filter((field) => field.type === "dataset").map(({ name }) => [name, values[name]]);
-  return JSON.stringify({ values: Object.fromEntries(datasets), options: { time: asTime(options.time), account: options.account } });
+  return JSON.stringify({
+    values: Object.fromEntries(datasets),
+    options: { time: asTime(options.time), account: options.account },
+  });
 }
 
 // The site calls a field by its name, and the form by its title.
@@ -141,7 +165,12 @@ function Form(choices: Choices) {
   const send = (event: Event) => {
     event.preventDefault();
     const { name, time, account } = filled.options;
-    const where = { sites: bid!.site, gpu: bid!.model, pool: bid!.pool, prefer: wish === "nearest" ? "cheapest" : wish };
+    const where = {
+      sites: bid!.site,
+      gpu: bid!.model,
+      pool: bid!.pool,
+      prefer: wish === "nearest" ? "cheapest" : wish,
+    };
     const options = { ...where, account, name: name || translated(template.title), time: asTime(time) };
     setSending(true);
     submitJob(`templates/${template.name}/jobs`, { values: filled.values, options }, key)
@@ -170,8 +199,11 @@ function Form(choices: Choices) {
 
 async function readBudgets(): Promise<string[]> {
   const { organisation, user } = state.me!;
-  const { budgets } = await get<{ budgets: Budget[] }>(organisation ? `organisations/${organisation.id}/balance` : "budgets");
-  const isUsable = ({ closed, members }: Budget) => !closed && (organisation || members.includes(user) || members.includes("*"));
+  const { budgets } = await get<{ budgets: Budget[] }>(
+    organisation ? `organisations/${organisation.id}/balance` : "budgets",
+  );
+  const isUsable = ({ closed, members }: Budget) =>
+    !closed && (organisation || members.includes(user) || members.includes("*"));
   return budgets.filter(isUsable).map((budget) => budget.name);
 }
 

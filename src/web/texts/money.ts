@@ -11,7 +11,10 @@ export default {
     "These are the budgets that you may use. For more, ask your administrator.",
     "此处仅显示您可使用的预算。如需追加，请联系企业管理员。",
   ],
-  balanceEmpty: ["No money is available, so jobs that cost something will wait.", "暂无可用余额，收费作业提交后需等待充值。"],
+  balanceEmpty: [
+    "No money is available, so jobs that cost something will wait.",
+    "暂无可用余额，收费作业提交后需等待充值。",
+  ],
   balanceHow: ["How to top up", "如何充值"],
   offersNotCharged: [
     "These offers are for the whole time limit. You pay for the time that the job runs.",
@@ -62,7 +65,10 @@ export default {
   statement: ["Statement", "对账单"],
   statementOf: ["Statement of {0}, issued by {1}", "账期 {0}，由 {1} 出具"],
   statementSoFar: ["Statement of {0} so far, issued by {1}", "账期 {0}（截至目前），由 {1} 出具"],
-  statementExact: ["Before rounding to cents: {0} + {1} − {2} = {3}", "以上金额已四舍五入到分，精确值：{0} + {1} − {2} = {3}"],
+  statementExact: [
+    "Before rounding to cents: {0} + {1} − {2} = {3}",
+    "以上金额已四舍五入到分，精确值：{0} + {1} − {2} = {3}",
+  ],
   statementCsv: ["Download CSV", "下载 CSV"],
   statementPrint: ["Print", "打印"],
   costTotal: ["Total cost", "费用合计"],

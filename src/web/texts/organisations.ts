@@ -81,7 +81,10 @@ export default {
   orgAskSignInLink: ["Make a link that signs in as {0}?", "为{0}生成登录链接？"],
   orgInviteMember: ["Invite a member", "邀请成员"],
   orgInviteNewcomer: ["Invite an organisation", "邀请企业"],
-  orgLinkHelp: ["The link works once, within 7 days. Send it to that person only.", "链接 7 天内有效，仅可使用一次，请只发给本人。"],
+  orgLinkHelp: [
+    "The link works once, within 7 days. Send it to that person only.",
+    "链接 7 天内有效，仅可使用一次，请只发给本人。",
+  ],
   orgLink: ["Link of invitation", "邀请链接"],
   orgLinkKind: ["For", "类型"],
   orgWithdraw: ["Withdraw", "撤回"],

@@ -9,10 +9,19 @@ export default {
     "Open your link of invitation, or paste a token that you have kept. If you have neither, ask your administrator or the operator for a new link.",
     "请打开邀请链接，或粘贴您保存的令牌。如果都没有，请向企业管理员或平台运营方索取新链接。",
   ],
-  foreignSignIn: ["This sign-in did not begin in this tab. Sign in again.", "本次登录并非从当前标签页发起，请重新登录。"],
+  foreignSignIn: [
+    "This sign-in did not begin in this tab. Sign in again.",
+    "本次登录并非从当前标签页发起，请重新登录。",
+  ],
   signInDenied: ["The sign-in was cancelled or declined.", "登录已取消或被拒绝。"],
-  providerRefuses: ["The identity provider refuses ({0}). Tell the operator.", "身份认证失败（{0}），请联系平台运营方。"],
-  signOutUnheard: ["This browser is signed out, but the site did not confirm it.", "本浏览器已退出登录，但未得到站点确认。"],
+  providerRefuses: [
+    "The identity provider refuses ({0}). Tell the operator.",
+    "身份认证失败（{0}），请联系平台运营方。",
+  ],
+  signOutUnheard: [
+    "This browser is signed out, but the site did not confirm it.",
+    "本浏览器已退出登录，但未得到站点确认。",
+  ],
   askSignOut: ["Sign out of this browser?", "确定在本浏览器退出登录？"],
   wayBack: [
     "You have no password here. To sign in again, create a token under My account and keep it, or ask your administrator or the operator for a new link.",
@@ -26,7 +35,10 @@ export default {
   invited_administrator: ["{0} invites you as an administrator.", "{0}邀请您担任企业管理员。"],
   invited_sign_in: ["This link signs you in again.", "您可以通过此链接重新登录。"],
   joinsAs: ["You are signed in as {0}. The invitation is used for this account.", "您将以当前账号（{0}）接受邀请。"],
-  replacesSignIn: ["This replaces your present sign-in, in all tabs.", "继续后，所有标签页都将切换到此链接对应的账号。"],
+  replacesSignIn: [
+    "This replaces your present sign-in, in all tabs.",
+    "继续后，所有标签页都将切换到此链接对应的账号。",
+  ],
   yourName: ["Your name", "您的姓名"],
   linkLasts: [
     "The link works once. This browser then stays signed in for 90 days; add other devices under My account.",
@@ -44,7 +56,10 @@ export default {
   noTokens: ["No tokens yet.", "暂无令牌。"],
   makeToken: ["Create a token", "创建令牌"],
   newToken: ["New token", "新令牌"],
-  tokenWarning: ["Anybody who has the token has its rights. Keep it like a password.", "持有令牌即拥有相应权限，请像密码一样保管。"],
+  tokenWarning: [
+    "Anybody who has the token has its rights. Keep it like a password.",
+    "持有令牌即拥有相应权限，请像密码一样保管。",
+  ],
   tokenId: ["ID", "编号"],
   tokenRights: ["Rights", "权限"],
   tokenDays: ["Valid for (days)", "有效期（天）"],

@@ -3,7 +3,10 @@ import type { Texts } from ".";
 
 export default {
   chooseTemplate: ["Choose a task", "选择任务模板"],
-  ownScriptHelp: ["Run any command or Slurm script, with your own files or image.", "运行任意命令或 Slurm 脚本，可自带文件和镜像。"],
+  ownScriptHelp: [
+    "Run any command or Slurm script, with your own files or image.",
+    "运行任意命令或 Slurm 脚本，可自带文件和镜像。",
+  ],
   noTemplates: [
     "This site has no templates. To offer some, name a catalogue in platform.templates of hansad.toml.",
     "本站点还没有任务模板。如需提供，请在 hansad.toml 的 platform.templates 中指定模板文件。",
@@ -26,6 +29,7 @@ export default {
 
   datasets: ["Data sets", "数据集"],
   datasetField: ["Data set", "数据集"],
+  withoutDataset: ["none", "不使用"],
   datasetsKept: ["Stored data sets", "已保存的数据集"],
   datasetsOwn: ["Upload a folder once, and use it in any job.", "文件夹只需上传一次，即可在各个作业中使用。"],
   datasetsShared: [
@@ -36,14 +40,23 @@ export default {
   datasetChoice: ["{0} (version {1}, {2})", "{0}（第 {1} 版，{2}）"],
   datasetPath: ["The job finds its files in {0}.", "作业可通过 {0} 读取其中的文件。"],
   datasetName: ["Name of the data set", "数据集名称"],
-  datasetNameRule: ["Use up to 63 of a-z, 0-9, '-', '_' and '.'.", "名称只能包含英文字母、数字和“-”“_”“.”，最多 63 个字符。"],
-  datasetExists: ["This name exists: the upload becomes its next version.", "已有同名数据集，本次上传将保存为它的新版本。"],
+  datasetNameRule: [
+    "Use up to 63 of a-z, 0-9, '-', '_' and '.'.",
+    "名称只能包含英文字母、数字和“-”“_”“.”，最多 63 个字符。",
+  ],
+  datasetExists: [
+    "This name exists: the upload becomes its next version.",
+    "已有同名数据集，本次上传将保存为它的新版本。",
+  ],
   datasetVersion: ["Version", "版本"],
   datasetEntries: ["Files and folders", "文件和文件夹数"],
   datasetAdded: ["Uploaded", "上传时间"],
   datasetRemove: ["Remove", "删除"],
   confirmDatasetRemove: ["Remove version {1} of {0}?", "确定删除 {0} 的第 {1} 版吗？"],
-  datasetRemoveDetail: ["This can't be undone. Jobs that were submitted with it keep it.", "删除后无法恢复，已提交的作业不受影响。"],
+  datasetRemoveDetail: [
+    "This can't be undone. Jobs that were submitted with it keep it.",
+    "删除后无法恢复，已提交的作业不受影响。",
+  ],
   datasetRemoved: ["Version {1} of {0} was removed.", "已删除 {0} 的第 {1} 版。"],
   quotaUsed: ["{0} of {1} used", "已用 {0}，共 {1}"],
 
@@ -58,11 +71,17 @@ export default {
   upload_comparing: ["Checking what has arrived of {0}", "正在核对 {0} 已上传的部分"],
   upload_sending: ["Uploading {0}", "正在上传 {0}"],
   upload_storing: ["Storing {0}", "正在保存 {0}"],
-  uploadKeepOpen: ["Keep this tab open. You can use other screens meanwhile.", "请勿关闭此标签页，上传期间可以使用其他功能。"],
+  uploadKeepOpen: [
+    "Keep this tab open. You can use other screens meanwhile.",
+    "请勿关闭此标签页，上传期间可以使用其他功能。",
+  ],
   uploadWaits: ["The connection is broken. The upload goes on when it is back.", "连接已中断，恢复后将自动续传。"],
   uploadDone: ["The data set {0} is ready.", "数据集 {0} 已上传完成。"],
   uploadFailed: ["The upload of {0} has stopped: see Data sets.", "{0} 上传中止，请在“数据集”页面查看原因。"],
-  uploadUnfinished: ["{0} is unfinished. The {1} that arrived are kept for a day.", "{0} 尚未传完，已上传的 {1} 将保留一天。"],
+  uploadUnfinished: [
+    "{0} is unfinished. The {1} that arrived are kept for a day.",
+    "{0} 尚未传完，已上传的 {1} 将保留一天。",
+  ],
   uploadContinue: ["Choose it again to go on", "重选原文件夹续传"],
   uploadDiscard: ["Discard", "放弃上传"],
   confirmUploadDiscard: ["Discard the unfinished upload of {0}?", "确定放弃上传 {0}，并删除已上传的部分吗？"],

@@ -85,7 +85,9 @@ export async function examine(name) {
     .first()
     .waitFor({ state: "hidden" });
   if (await page.evaluate(() => !window.axe)) await page.evaluate(require("axe-core").source);
-  const violations = await page.evaluate(async () => (await window.axe.run({ preload: false, resultTypes: ["violations"] })).violations);
+  const violations = await page.evaluate(
+    async () => (await window.axe.run({ preload: false, resultTypes: ["violations"] })).violations,
+  );
   faults.push(...violations.map((each) => `${name}: ${each.id} at ${each.nodes[0].html}`));
   if ((await page.evaluate(() => document.documentElement.scrollWidth)) > page.viewportSize().width)
     faults.push(`${name}: too wide`);

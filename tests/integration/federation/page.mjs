@@ -191,6 +191,7 @@ await run({
     await fill("Cost limit", "0.3");
     await sees(/wujiang.*chosen/, "tr");
     await sees(/taihu.*cost limit/, "tr");
+    await sees(/0\.20 CNY.*at wujiang/, ".checkout");
     await inspect("wishes");
   },
   async "an impossible deadline is told before the job is sent, and a job waits for its cost limit in words"() {

@@ -91,6 +91,11 @@ test("the two payers' parts add up to the whole as it is shown", () => {
   assert.deepEqual(page.payersParts("0.003", "0.007"), ["0.003", "0.007"]);
 });
 
+test("every kind of event has words", async () => {
+  const { components } = await (await fetch(`http://127.0.0.1:${world.port}/v1/openapi.json`)).json();
+  for (const kind of components.schemas.Event.properties.kind.enum) assert.notEqual(page.word(kind), kind);
+});
+
 test("no text hides another of the same key", () => {
   const files = ["english.ts", ...readdirSync(`${resolveDir}/texts`).map((name) => `texts/${name}`)];
   const keys = files.flatMap((file) => readFileSync(`${resolveDir}/${file}`, "utf8").match(/(?<=^ {2})\w+(?=:)/gm) ?? []);

@@ -23,7 +23,7 @@ class Page(WebSite):
 
     @unittest.skipUnless(shutil.which("chromium") and NGINX, "needs chromium and nginx")
     def test_people_work_through_the_page_alone(self):
-        self.node("page.mjs", token=self.user("mei").token, chief=self.user("chief", "operator").token,
+        self.node("page.mjs", token=self.user("mei").token,
                   operator=self.hansa_web().geturl(), proxy=start_nginx(self, free_ports(1)), witness=self.sites.witness,
                   home=self.home.process.pid, away=self.sites.taihu.process.pid,
                   chromium=shutil.which("chromium"), deadline=DEADLINE_S * 1000)

@@ -28,7 +28,8 @@ async function atHost(site, method, path, body) {
 // At real prices a run of seconds costs less than a cent, and any sums would agree.
 async function changePrices(method, body) {
   for (const site of ["huqiu", "sjtu", "kunshan"])
-    for (const { pool } of (await atHost(site, "GET", "prices")).pools) await atHost(site, method, `prices/${pool}`, body);
+    for (const { pool } of (await atHost(site, "GET", "prices")).pools)
+      await atHost(site, method, `prices/${pool}`, body);
 }
 
 function joining(company, look) {
@@ -87,7 +88,10 @@ function joining(company, look) {
     },
     async "the city signs a voucher, and the company adds it"() {
       const file = `${world.folder}/voucher.json`;
-      const terms = `--city 苏州市 --org ${company.id} --percent ${company.percent} --cap 10000 --until 2099-12 --currency CNY`.split(" ");
+      const terms =
+        `--city 苏州市 --org ${company.id} --percent ${company.percent} --cap 10000 --until 2099-12 --currency CNY`.split(
+          " ",
+        );
       writeFileSync(file, city("sign", "--key", world.city_key, "--origin", world.origin_key, ...terms));
       company.turn();
       await press("添加算力券");
@@ -145,7 +149,10 @@ function paying(company, look) {
       await rowOf(company.bill.id).getByText("、").waitFor();
       await look("bill");
       await navigate("算力券");
-      const [claim] = await Promise.all([page.waitForEvent("download"), confirm("导出兑付申请", {}, rowOf(company.name))]);
+      const [claim] = await Promise.all([
+        page.waitForEvent("download"),
+        confirm("导出兑付申请", {}, rowOf(company.name)),
+      ]);
       company.claim = await claim.path();
       await look("claim");
     },
@@ -154,7 +161,9 @@ function paying(company, look) {
       await navigate("对账单");
       await sees(company.job.id, "tr");
       await look("statement");
-      const [total, voucher, own, closing] = await Promise.all(["费用合计", "算力券抵扣", "企业自付", "期末余额"].map(figure));
+      const [total, voucher, own, closing] = await Promise.all(
+        ["费用合计", "算力券抵扣", "企业自付", "期末余额"].map(figure),
+      );
       const rounding = (await page.getByText("舍入尾差").count()) && (await figure("舍入尾差"));
       assert.ok(Math.abs(rounding) <= 1);
       const [{ key }] = (await api("vouchers", undefined, world.operator_token)).cities;
@@ -188,7 +197,8 @@ async function readsNothing(company, other) {
   }
 }
 
-const tracesOf = ({ id, name, person, dataset, job }) => new RegExp([id, name, person, dataset, `${job.id}\\b`].join("|"));
+const tracesOf = ({ id, name, person, dataset, job }) =>
+  new RegExp([id, name, person, dataset, `${job.id}\\b`].join("|"));
 const first = { device: "desk", name: "示例精密机械", person: "机械管理员", dataset: "gear-wheels", percent: 30 };
 const second = { device: "phone", name: "示例丝绸", person: "丝绸管理员", dataset: "silk-threads", percent: 20 };
 
