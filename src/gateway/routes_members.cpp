@@ -113,12 +113,13 @@ void make_member_link(const RouteContext& context, HttpRequest request, const Pa
   const auto form = form_in(request, sign_in_link_fields);
   const auto who = form ? member_in_path(context, arguments) : form.error();
   if (!who) return respond(problem(who.error()));
-  const bool is_own = who->id == person_id_of(request.caller.user);
-  const auto allowed = is_own ? context.platform.credentials->may_renew(request.caller.token) : success();
+  const auto& caller = request.caller;
+  const auto allowed =
+      caller.is_operator ? success() : context.platform.credentials->may_make_link(caller.token, who->id);
   if (!allowed) return respond(problem(allowed.error()));
   const platform::Link link{
       .kind = platform::LinkKind::sign_in, .organisation = who->organisation, .person = who->id, .name = who->name};
-  respond(new_link(context, request.caller, link, *form));
+  respond(new_link(context, caller, link, *form));
 }
 
 void list_links(const RouteContext& context, HttpRequest, const PathArguments& arguments, Respond respond) {

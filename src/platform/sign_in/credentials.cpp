@@ -20,20 +20,25 @@ CREATE TABLE credentials (
   is_token INTEGER NOT NULL,
   reads_only INTEGER NOT NULL,
   parent TEXT REFERENCES credentials (id) ON DELETE CASCADE,
+  sponsor TEXT REFERENCES people (id) ON DELETE CASCADE,
   created INTEGER NOT NULL,
   expires INTEGER NOT NULL,
   secret_hash TEXT NOT NULL UNIQUE);
 CREATE INDEX credentials_by_person ON credentials (person);
 CREATE INDEX credentials_by_parent ON credentials (parent);
+CREATE INDEX credentials_by_sponsor ON credentials (sponsor);
+CREATE TRIGGER sponsor_demoted AFTER UPDATE OF is_administrator ON people WHEN NOT new.is_administrator
+  BEGIN DELETE FROM credentials WHERE sponsor = new.id; END;
 )";
 
 std::vector<Credential> valid_where(Transaction& db, WallTime now, const std::string& column, SqlValue value) {
-  const auto sql = "SELECT id, person, name, is_token, reads_only, parent, created, expires FROM credentials WHERE " +
-                   column + " = ? AND expires > ? ORDER BY rowid DESC LIMIT 1000";
+  const auto sql =
+      "SELECT id, person, name, is_token, reads_only, parent, sponsor, created, expires FROM credentials WHERE " +
+      column + " = ? AND expires > ? ORDER BY rowid DESC LIMIT 1000";
   std::vector<Credential> found;
   for (const auto& row : db.rows(sql, {value, now})) {
     found.push_back({row.text(0), row.text(1), row.text(2), row.integer(3) != 0, row.integer(4) != 0, row.text(5),
-                     row.time(6), row.time(7), ""});
+                     row.text(6), row.time(7), row.time(8), ""});
   }
   return found;
 }
@@ -71,9 +76,9 @@ Result<Credential> Credentials::add(Transaction& db, Credential made) {
   made.secret = std::string(made.is_token ? token_prefix : sign_in_prefix) + made.id + '_' + random_token();
   made.created = clock_();
   if (auto room = make_room(db, made); !room) return room.error();
-  db.run("INSERT INTO credentials VALUES (?, ?, ?, ?, ?, nullif(?, ''), ?, ?, ?)",
-         {made.id, made.person, made.name, made.is_token, made.reads_only, made.parent, made.created, made.expires,
-          to_hex(content_hash(made.secret))});
+  db.run("INSERT INTO credentials VALUES (?, ?, ?, ?, ?, nullif(?, ''), nullif(?, ''), ?, ?, ?)",
+         {made.id, made.person, made.name, made.is_token, made.reads_only, made.parent, made.sponsor, made.created,
+          made.expires, to_hex(content_hash(made.secret))});
   return made;
 }
 
@@ -86,15 +91,16 @@ Result<Credential> Credentials::child_of(Transaction& db, const std::string& mak
                     .name = name,
                     .reads_only = maker.reads_only,
                     .parent = maker.is_token ? maker.id : maker.parent,
+                    .sponsor = maker.sponsor,
                     .expires = maker.expires};
 }
 
 Result<Credential> Credentials::sign_in(const std::function<Result<Person>()>& identify, const std::string& name,
-                                        Duration life) {
+                                        Duration life, const std::string& sponsor) {
   return store_.transact([&](Transaction& db) -> Result<Credential> {
     const auto who = identify();
     if (!who) return who.error();
-    return add(db, {.person = who->id, .name = name, .expires = after(life)});
+    return add(db, {.person = who->id, .name = name, .sponsor = sponsor, .expires = after(life)});
   });
 }
 
@@ -120,11 +126,13 @@ Result<Credential> Credentials::make_token(const std::string& maker_id, const st
   });
 }
 
-Status Credentials::may_renew(const std::string& id) const {
+Status Credentials::may_make_link(const std::string& id, const std::string& for_person) const {
   const auto child = store_.transact([&](Transaction& db) { return child_of(db, id, ""); });
   if (!child) return child.error();
-  return child->parent.empty() ? success()
-                               : refusal({ReasonCode::token_outlives_maker, {{"at", format_utc(child->expires)}}});
+  if (!child->sponsor.empty())
+    return refusal("you signed in by a colleague's link, so you can't make sign-in links; ask the operator for one");
+  if (child->parent.empty() || child->person != for_person) return success();
+  return refusal({ReasonCode::token_outlives_maker, {{"at", format_utc(child->expires)}}});
 }
 
 Result<Credential> Credentials::find(std::string_view secret) const {

@@ -26,7 +26,8 @@ struct Credential {
   std::string name;       // what it is for, in its maker's words
   bool is_token = false;  // else a sign-in
   bool reads_only = false;
-  std::string parent;  // the token that it ends with; empty: none
+  std::string parent;   // the token that it ends with; empty: none
+  std::string sponsor;  // the administrator whose link it stems from, and with whose role it ends; empty: none
   WallTime created;
   WallTime expires;
   std::string secret;  // only of one that was just made
@@ -44,15 +45,16 @@ class Credentials {
 
   // For the person whom a provider or a link names. What `identify` changes in the store is undone if this fails, so
   // that a full disk uses no link up.
-  Result<Credential> sign_in(const std::function<Result<Person>()>& identify, const std::string& name, Duration life);
+  Result<Credential> sign_in(const std::function<Result<Person>()>& identify, const std::string& name, Duration life,
+                             const std::string& sponsor = {});
   // A further sign-in, which expires with its maker.
   Result<Credential> sign_in_with(const std::string& maker_id, const std::string& name);
   // Without a life: the usual one, or what the maker allows.
   Result<Credential> make_token(const std::string& maker_id, const std::string& name, bool reads_only,
                                 std::optional<Duration> life);
 
-  // Refuses a token, and what was made with one: a link for its own person would outlive it.
-  Status may_renew(const std::string& id) const;
+  // Refuses a sign-in link by which the holder would outlast a sponsor, or renew a token.
+  Status may_make_link(const std::string& id, const std::string& for_person) const;
 
   Result<Credential> find(std::string_view secret) const;
   // The newest first. Without a person: the newest 1,000 tokens of all people.

@@ -90,6 +90,17 @@ class Organisations(PlatformSite):
         self.assertEqual([who.ask("/v1/me").status for who in (mei, script)], [401, 401])
         self.assertNotIn(b"CANCELLED", stream.read())
 
+    def test_a_sign_in_by_a_colleagues_link_ends_with_that_colleagues_role(self):
+        mei = self.company("Sponsors").invite("Mei", "administrator")
+        by_operator = Member.by_link(self.port, org(self.home, "link", "Mei", "--org", mei.org, "--json"))
+        for words in (["remove", "Bo"], ["role", "Bo", "member"]):
+            as_mei = Member.by_link(self.port, org(mei.invite("Bo", "administrator"), "link", "Mei", "--json"))
+            derived = [as_mei, as_mei.session(), Member(self.port, as_mei.json("/v1/tokens", {})["token"])]
+            for name in ("Mei", "Ana"):
+                self.assertIn("colleague's link", as_mei.hansa("org", "link", name).stderr)
+            org(mei, *words)
+            self.assertEqual([who.ask("/v1/me").status for who in (mei, by_operator, *derived)], [200] * 2 + [401] * 3)
+
     def test_a_suspended_organisation_reads_and_cancels_and_starts_nothing(self):
         ana = self.company("Suspended")
         first, second = ana.submit(held=True), ana.submit(held=True)
