@@ -211,11 +211,10 @@ void Controller::set_policy(Now now, std::shared_ptr<const Policy> policy, Effec
   settle(now, out);
 }
 
-// What is counted only under a policy is counted anew under another.
+// All is counted anew under another policy. Organisations have a quota without one too.
 void Controller::count_under_policy(Now now) {
-  if (!policy_.in_force()) return;
   for (const auto& [id, job] : origin_.jobs()) quotas_.count(id, &job);
-  queue_.count_guests(now);
+  if (policy_.in_force()) queue_.count_guests(now);
 }
 
 void Controller::stop(Now now, Effects& out) {

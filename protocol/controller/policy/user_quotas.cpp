@@ -3,9 +3,19 @@
 #include <algorithm>
 
 #include "hansa/types/job_rights.hpp"
+#include "hansa/types/platform_user.hpp"
 
 namespace hansa {
 namespace {
+
+// Unless the policy names a limit. Jobs that wait for money cost nothing, and could fill the site's queue.
+constexpr std::uint64_t organisation_jobs_max = 10'000;
+
+// An organisation counts as one user, since it can invite new members at will.
+std::string quota_holder_of(const std::string& person) {
+  const auto organisation = organisation_id_of(person);
+  return organisation.empty() ? person : "org:" + organisation;
+}
 
 std::uint64_t jobs_in(const ArraySpec& array) {
   return std::max<std::uint64_t>(1, array.tasks.size());
@@ -18,18 +28,19 @@ std::uint64_t accelerators_of(const ResourceRequest& resources) {
 }  // namespace
 
 void UserQuotas::count(const JobId& id, const Origin::Job* job) {
-  if (!policy_) return;
+  if (!policy_ && job != nullptr && !is_platform_user(job->record.request->user)) return;
   const bool active = job && !std::holds_alternative<Ended>(job->record.state);
   if (!active) return use_.erase(id);
   const auto jobs = jobs_in(*job->record.array);
-  use_.put(id, {.user = person_of(*job->record.request),
+  use_.put(id, {.user = quota_holder_of(person_of(*job->record.request)),
                 .jobs = jobs,
                 .accelerators = jobs * accelerators_of(job->record.request->resources)});
 }
 
 std::optional<Error> UserQuotas::refuse(Now now, const Caller& caller, const SubmitJobs& call) {
-  if (!policy_ || caller.is_operator) return std::nullopt;
-  const auto limits = policy_->limits_of(caller.user);
+  if (caller.is_operator) return std::nullopt;
+  auto limits = policy_ ? policy_->limits_of(caller.user) : UserLimits{};
+  if (!limits.jobs && is_platform_user(caller.user)) limits.jobs = organisation_jobs_max;
   if (!limits.any()) return std::nullopt;
   UserUse::Amount more;
   for (const auto& submission : call.jobs) {
@@ -39,7 +50,7 @@ std::optional<Error> UserQuotas::refuse(Now now, const Caller& caller, const Sub
     more.accelerators += jobs * accelerators_of(submission.request->resources);
   }
   if (more.jobs == 0) return std::nullopt;
-  return use_.refuse(now.instant, person_of(caller), more, limits);
+  return use_.refuse(now.instant, quota_holder_of(person_of(caller)), more, limits);
 }
 
 bool UserQuotas::keeps_at_fewest(const Caller& caller, const ResourceRequest& resources) const {

@@ -203,6 +203,16 @@ class WithoutIsolation(PlatformSite):
 class Durability(PlatformSite):
     pools = {"wujiang": PlatformSite.pools["wujiang"]}
 
+    def test_an_organisations_members_share_one_limit_of_jobs_also_after_a_kill(self):
+        ana, many = self.company("Flood"), {"array": "1-6000%1", "held": True}
+        mei = ana.invite("Mei")
+        ana.submit(**many)
+        self.assertEqual(refusal(mei.ask("/v1/jobs", JOB | many)), (429, "user_jobs_limit"))
+        self.home.kill()
+        self.home.start()
+        self.assertEqual(refusal(mei.ask("/v1/jobs", JOB | many)), (429, "user_jobs_limit"))
+        self.company("Dry").submit(**many)
+
     def test_organisations_outlast_a_kill_and_come_back_from_a_backup(self):
         ana = self.company("Lasting")
         before, backup = ana.me, f"{self.sites.folder}/backup"
