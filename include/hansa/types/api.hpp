@@ -321,9 +321,9 @@ struct JobView {
   std::string machines{};                                  // host names, of a single job that runs at its home
   std::map<std::string_view, std::size_t> array_counts{};  // tasks by state, of an array as a whole
   std::uint32_t array_tasks_held = 0;
-  Reason queue{};                                          // what the order of its host's queue does with it
-  Rare<JobCost> cost{};                                    // none where no money is involved
-  bool host_cannot_merge = false;                          // its folder is at a host of an older release
+  Reason queue{};                  // what the order of its host's queue does with it
+  Rare<JobCost> cost{};            // none where no money is involved
+  bool host_cannot_merge = false;  // its folder is at a host of an older release
 };
 struct JobList {
   std::vector<JobView> jobs;
