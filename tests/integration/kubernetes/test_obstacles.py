@@ -47,7 +47,7 @@ class AfterTheStart(WithKubernetes):
         self.assertEqual(self.me.read("result"), "kept")
 
     def test_waiting_jobs_cost_the_api_server_nothing(self):
-        blocker = self.submit(self.witness.holds("blocker"), "--nodes 2 --gpus 62 --exclusive")
+        blocker = self.submit(self.witness.holds("blocker"), "--nodes 2 --gpus 32 --exclusive")
         self.witness.wait_for("blocker")
         before = len(self.namespace.requests())
         waiting = [self.kube.submit("--sites", "kube", "--gpus", "16", "--wrap", "true") for _ in range(100)]
