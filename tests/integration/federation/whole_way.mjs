@@ -119,6 +119,7 @@ function computing(company, look) {
       await look("tasks");
       await changePrices("PUT", { price: 7777.7 });
       await page.getByRole("link", { name: "训练分类模型" }).click();
+      await page.getByLabel("训练轮数").fill("8");
       await fill("时限", "半小时");
       await sees(/3,888\.85 元.*算力券.*5,000\.00 元/, ".checkout");
       assert.equal((await figure("算力券最多抵扣")) + (await figure("最多自付")), 388_885);
