@@ -54,6 +54,9 @@ class ClusterTest(unittest.TestCase):
         self.assertEqual(done.returncode, 0, done.stderr)
         return done.stdout.strip()
 
+    def year_of_slurm(self):
+        return int(self.shell("sinfo --version").split()[1][:2])
+
     def write(self, name, text):
         (self.folder / name).write_text(text, encoding="utf-8")
 
