@@ -16,13 +16,12 @@ ARCHIVE = Path(os.environ["HANSA_ARCHIVE"]).resolve()
 SYSTEM = "linux-image-cloud-arm64 systemd busybox base-files bash dash coreutils sed grep util-linux passwd".split()
 NETWORK = 'ip link set lo up; ip tuntap add arm mode tap; ip addr add 192.0.2.1/24 dev arm; ip link set arm up; exec "$@"'
 INIT = """#!/bin/sh
-busybox depmod
 busybox modprobe -a virtio_mmio virtio_net
 busybox ip address add 192.0.2.2/24 dev eth0
 busybox ip link set eth0 up
-busybox mount -t tmpfs -o mode=755 root /media  # jobs can't pivot away from the kernel's first root
-cp -a /bin /dev /etc /lib /opt /proc /run /sbin /srv /sys /tmp /usr /var /media
-exec busybox switch_root /media /lib/systemd/systemd --unit=test.service --show-status=no
+# Jobs can't pivot away from the kernel's first root, but from a mount on top of it.
+busybox mount -o bind / /root && cd /root && busybox mount -o move . /
+exec busybox chroot . /lib/systemd/systemd --unit=test.service --show-status=no
 """
 UNIT = """[Service]
 ExecStart=/bin/bash -ex /srv/test
@@ -63,7 +62,8 @@ class Arm64(unittest.TestCase):
         return peer
 
     def make_ramdisk(self, system, script):
-        sh('cp -a "$1/." .; rm -r usr/share; mv boot/vmlinuz-* ../kernel', system, cwd=self.root)
+        sh('cp -a "$1/." .; rm -r usr/share; mv boot/vmlinuz-* ../kernel; busybox depmod -b . $(ls lib/modules)',
+           system, cwd=self.root)
         files = {"init": INIT, "srv/test": script, "etc/systemd/system/test.service": UNIT, "etc/machine-id": "1" * 32,
                  "etc/passwd": "root:x:0:0::/:/bin/sh\nnobody:x:65534:65534::/:/bin/sh\n", "etc/group": "root:x:0:\n"}
         for name, text in files.items():
@@ -77,7 +77,7 @@ class Arm64(unittest.TestCase):
         console.touch()
         machine = self.enterContext(subprocess.Popen(
             f"nsenter --net --target {peer.process.pid} "
-            "qemu-system-aarch64 -machine virt -cpu cortex-a72 -smp 2 -m 4096 -nodefaults -display none -no-reboot "
+            "qemu-system-aarch64 -machine virt -cpu cortex-a72 -m 3072 -nodefaults -display none -no-reboot "
             "-netdev tap,id=lan,ifname=arm,script=no,downscript=no -device virtio-net-device,netdev=lan "
             "-serial file:console -kernel kernel -initrd ramdisk -append".split() + ["quiet panic=-1"], cwd=self.folder))
         self.addCleanup(machine.kill)
@@ -110,8 +110,11 @@ class Arm64(unittest.TestCase):
         packages = sorted(ARCHIVE.parent.glob(f"*_{ARCHIVE.name.split('-')[1]}_arm64.deb"))
         depends = sh('for file; do dpkg-deb -x "$file" debian; dpkg-deb -f "$file" Depends; done', *packages, cwd=self.folder)
         system = debian_root("--unpack", "arm64", "bookworm", *sorted(set(re.findall(r"\bz?lib[^\s,]+", depends))))
-        for program in "hansad", "hansa-init", "hansa-simulate", "hansa":
-            self.assertIn("hansa", sh('qemu-aarch64 -L "$1" "debian/usr/lib/hansa/$2" --help', system, program, cwd=self.folder))
+        for program in "hansad", "hansa-init", "hansa-oidc", "hansa-simulate", "hansa-tls", "hansa-top":
+            loaded = sh('qemu-aarch64 -L "$1" -E LD_TRACE_LOADED_OBJECTS=1 "debian/usr/lib/hansa/$2"', system, program,
+                        cwd=self.folder)
+            self.assertIn("libc.so.6", loaded)
+            self.assertNotIn("not found", loaded)
 
 
 if __name__ == "__main__":
