@@ -20,7 +20,7 @@ TEST_P(BackendContract, AfterARestartAClaimedRunIsFoundClaimedAndStaysSo) {
 }
 
 TEST_P(BackendContract, AfterARestartARunningJobIsFoundAndItsEndIsTold) {
-  start_long(run, {.script = "sleep 2\nexit 6"});
+  start_long(run, {.script = "sleep 10\nexit 6"});
   site->restart();
   const auto found = look(run);
   ASSERT_TRUE(found);
