@@ -2,6 +2,7 @@
 #pragma once
 
 #include "hansa/types/platform_user.hpp"
+#include "hansa/types/site_abilities.hpp"
 #include "protocol/billing/voucher_rules.hpp"
 #include "src/billing/json_vouchers.hpp"
 #include "tests/unit/billing/paying_sites.hpp"
@@ -18,6 +19,7 @@ struct Companies : PayingSites {
     return {.user = platform_user(organisation, std::string(person_id_size, digit)), .org_role = role};
   }
   void open(std::int64_t paid = 1000) {
+    home_options.controller.labels.emplace_back(isolates_label);
     start();
     must(home(), SetCity{{.key = city.identity(), .name = "Suzhou"}});
     if (paid > 0) must(home(), TopUp{acme, yuan(paid), "first"});

@@ -144,7 +144,8 @@ TEST_F(ViewOfCluster, ATenantSeesItsOwnPodsAndItsQuota) {
          {"/api/v1/namespaces/hansa/resourcequotas", {mock_quota("cpu: 4")}}});
   const auto load = view_until([](const LoadReported& each) { return each.problem.empty(); });
   EXPECT_THAT(own, ElementsAre(::testing::Key("ours")));
-  EXPECT_EQ(load.uses.at(0).allocation.per_node.cores, 7u);
+  const auto cores = [](const PoolLimit& limit) { return limit.most.resources.cores; };
+  EXPECT_THAT(load.pools.at(0).limits, ::testing::Contains(::testing::ResultOf(cores, 1u)));
 }
 
 TEST_F(ViewOfCluster, AServerThatFailsBecomesTheLoadsProblem) {
