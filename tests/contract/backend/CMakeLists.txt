@@ -21,16 +21,6 @@ if(NOT HANSA_SANITIZE)
   add_dependencies(kubernetes_contract_test hansa-shim hansa-pod hansa-loader hansa)
 endif()
 
-# What follows is the same tests elsewhere, which need no second build.
-if(NOT HANSA_SANITIZE)
-  return()
-endif()
-
-# The process backend once more, on a machine that lets it make no namespaces.
-add_test(NAME backend.without_namespaces COMMAND without_namespaces $<TARGET_FILE:backend_contract_test>
-  --gtest_filter=*process*:Process*)
-set_tests_properties(backend.without_namespaces PROPERTIES LABELS contract TIMEOUT 600 SKIP_RETURN_CODE 77)
-
 # The same against a real Slurm, which it starts itself, without slurmdbd and with one. One Slurm does for many tests, but
 # not behind those that have it lose its state.
 hansa_test_program(slurm_contract_test
@@ -39,6 +29,18 @@ hansa_test_program(slurm_contract_test
 target_compile_definitions(slurm_contract_test PRIVATE HANSA_SHIM_PATH="$<TARGET_FILE:hansa-shim>"
   HANSA_SLURM_TESTBED="${CMAKE_SOURCE_DIR}/deploy/slurm-testbed")
 add_dependencies(slurm_contract_test hansa-shim)
+
+# What follows is the same tests elsewhere, which need no second build.
+if(NOT HANSA_SANITIZE)
+  set_target_properties(slurm_contract_test PROPERTIES EXCLUDE_FROM_ALL ON)  # for ./dev long versions
+  return()
+endif()
+
+# The process backend once more, on a machine that lets it make no namespaces.
+add_test(NAME backend.without_namespaces COMMAND without_namespaces $<TARGET_FILE:backend_contract_test>
+  --gtest_filter=*process*:Process*)
+set_tests_properties(backend.without_namespaces PROPERTIES LABELS contract TIMEOUT 600 SKIP_RETURN_CODE 77)
+
 set(in_shards ${CMAKE_CURRENT_SOURCE_DIR}/in_shards 3 $<TARGET_FILE:slurm_contract_test>)
 add_test(NAME slurm.backend_contract COMMAND ${in_shards} --gtest_filter=-SlurmLossTest.*)
 add_test(NAME slurm.accounting COMMAND ${in_shards} --gtest_filter=-SlurmLossTest.*)
