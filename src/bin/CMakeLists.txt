@@ -64,4 +64,4 @@ foreach(name IN LISTS slurm_commands)  # Slurm's commands: the same program by o
     COMMAND ${CMAKE_COMMAND} -E create_symlink ../hansa $<TARGET_FILE_DIR:hansa>/slurm/${name})
 endforeach()
 
-add_custom_target(programs DEPENDS hansad hansa hansa-init hansa-tls hansa-shim hansa-pod hansa-loader)
+add_custom_target(programs ALL DEPENDS hansad hansa hansa-init hansa-tls hansa-shim hansa-pod hansa-loader)
