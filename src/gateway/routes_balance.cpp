@@ -110,15 +110,15 @@ void get_balance(const RouteContext& context, HttpRequest request, const PathArg
 }
 
 void top_up(const RouteContext& context, HttpRequest request, const PathArguments& arguments, Respond respond) {
-  const auto call = read_call(request, TopUp{.organisation = arguments[0]}, own_top_up_fields, {"amount", "reference"});
+  const auto call = form_in(request, own_top_up_fields, TopUp{.organisation = arguments[0]}, {"amount", "reference"});
   ask_balance(context, request.caller, customer_of(context, arguments[0]), call, std::move(respond));
 }
 
 void set_own_budget(const RouteContext& context, HttpRequest request, const PathArguments& arguments, Respond respond) {
   const auto& id = arguments[0];
   auto call = arguments.size() == 1
-                  ? read_call(request, SetOwnBudget{.organisation = id, .create = true}, own_budget_fields, {"name"})
-                  : read_call(request, SetOwnBudget{.organisation = id, .name = arguments[1]}, own_budget_fields);
+                  ? form_in(request, own_budget_fields, SetOwnBudget{.organisation = id, .create = true}, {"name"})
+                  : form_in(request, own_budget_fields, SetOwnBudget{.organisation = id, .name = arguments[1]});
   const auto customer = customer_of(context, id);
   if (customer && call) call = with_user_names(*customer, *call);
   ask_balance(context, request.caller, customer, call, std::move(respond));
@@ -126,7 +126,7 @@ void set_own_budget(const RouteContext& context, HttpRequest request, const Path
 
 void move_money(const RouteContext& context, HttpRequest request, const PathArguments& arguments, Respond respond) {
   const auto call =
-      read_call(request, MoveMoney{.organisation = arguments[0]}, move_fields, {"from", "to", "amount", "reference"});
+      form_in(request, move_fields, MoveMoney{.organisation = arguments[0]}, {"from", "to", "amount", "reference"});
   ask_balance(context, request.caller, customer_of(context, arguments[0]), call, std::move(respond));
 }
 

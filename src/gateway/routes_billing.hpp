@@ -6,7 +6,7 @@
 
 #include "hansa/types/billing_api.hpp"
 #include "src/api/json_common.hpp"
-#include "src/api/json_fields.hpp"
+#include "src/gateway/request_form.hpp"
 #include "src/gateway/routes.hpp"
 #include "src/gateway/routes_common.hpp"
 
@@ -35,20 +35,6 @@ Complaint read_reference(const json& value, std::string& into);
 // "2026-03"
 Complaint read_month(const json& value, Month& into);
 Complaint read_site(const json& value, SiteName& into);
-
-// An empty body is an empty form.
-template <class Call, std::size_t Size>
-Result<Call> read_call(const HttpRequest& request, Call call, const FormField<Call> (&fields)[Size],
-                       std::initializer_list<const char*> required = {}) {
-  const auto body = request.body.empty() ? json::object() : json::parse(request.body, nullptr, false);
-  auto complaint = body.is_discarded() ? Complaint(ReasonCode::not_json) : read_form(body, call, fields);
-  if (!complaint.empty()) return wrong_body(std::move(complaint));
-  for (const auto* name : required) {
-    const auto given = body.value(name, json());
-    if (given.is_null() || given == json("")) return usage_error(in_field(name, ReasonCode::must_be_given));
-  }
-  return call;
-}
 
 // For a worker that goes on to read the journal, which the thread that answers must not.
 Result<BillingReport> await_billing(const RouteContext& context, const Caller& caller, ApiCall call);

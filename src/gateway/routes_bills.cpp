@@ -43,7 +43,7 @@ void list_bills(const RouteContext& context, HttpRequest request, const PathArgu
 }
 
 void close_bills(const RouteContext& context, HttpRequest request, const PathArguments&, Respond respond) {
-  const auto call = read_call(request, CloseBills{}, closing_fields);
+  const auto call = form_in(request, closing_fields);
   ask_billing(context, request.caller, call, std::move(respond), billing::bills_json);
 }
 
@@ -54,18 +54,18 @@ void sign_bill(const RouteContext& context, HttpRequest request, const PathArgum
 
 void object_to_charge(const RouteContext& context, HttpRequest request, const PathArguments& arguments,
                       Respond respond) {
-  const auto call = read_call(request, ObjectToCharge{.bill = arguments[0]}, objection_fields, {"charge", "reason"});
+  const auto call = form_in(request, objection_fields, ObjectToCharge{.bill = arguments[0]}, {"charge", "reason"});
   ask_billing(context, request.caller, call, std::move(respond), billing::bills_json);
 }
 
 void correct_charge(const RouteContext& context, HttpRequest request, const PathArguments& arguments, Respond respond) {
   const auto call =
-      read_call(request, CorrectCharge{.bill = arguments[0]}, correction_fields, {"charge", "amount", "reason"});
+      form_in(request, correction_fields, CorrectCharge{.bill = arguments[0]}, {"charge", "amount", "reason"});
   ask_billing(context, request.caller, call, std::move(respond), billing::bills_json);
 }
 
 void record_payment(const RouteContext& context, HttpRequest request, const PathArguments& arguments, Respond respond) {
-  const auto call = read_call(request, RecordPayment{.bill = arguments[0]}, payment_fields, {"reference"});
+  const auto call = form_in(request, payment_fields, RecordPayment{.bill = arguments[0]}, {"reference"});
   ask_billing(context, request.caller, call, std::move(respond), billing::bills_json);
 }
 

@@ -33,7 +33,7 @@ const FormField<std::optional<std::string>> write_off_fields[] = {
 };
 
 Result<WriteOff> read_write_off(const HttpRequest& request, const std::string& budget, const SiteName& site) {
-  const auto text = read_call(request, std::optional<std::string>(), write_off_fields);
+  const auto text = form_in(request, write_off_fields);
   if (!text) return text.error();
   if (!*text) return WriteOff{.name = budget};
   const auto job = read_job_name(**text, site);
@@ -98,14 +98,13 @@ void get_budget(const RouteContext& context, HttpRequest request, const PathArgu
 }
 
 void set_budget(const RouteContext& context, HttpRequest request, const PathArguments& arguments, Respond respond) {
-  const auto call = arguments.empty()
-                        ? read_call(request, SetBudget{.create = true}, budget_fields, {"name", "members"})
-                        : read_call(request, SetBudget{.name = arguments[0]}, budget_fields);
+  const auto call = arguments.empty() ? form_in(request, budget_fields, SetBudget{.create = true}, {"name", "members"})
+                                      : form_in(request, budget_fields, SetBudget{.name = arguments[0]});
   ask_billing(context, request.caller, call, std::move(respond), changed_budget(context.site));
 }
 
 void add_to_budget(const RouteContext& context, HttpRequest request, const PathArguments& arguments, Respond respond) {
-  const auto call = read_call(request, AddToBudget{.name = arguments[0]}, top_up_fields, {"amount", "reference"});
+  const auto call = form_in(request, top_up_fields, AddToBudget{.name = arguments[0]}, {"amount", "reference"});
   ask_billing(context, request.caller, call, std::move(respond), changed_budget(context.site));
 }
 

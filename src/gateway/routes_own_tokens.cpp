@@ -1,6 +1,8 @@
 // /v1/tokens for the people of a platform: their own tokens and sign-ins.
 #include "hansa/types/platform_user.hpp"
-#include "src/gateway/routes_billing.hpp"
+#include "src/api/json_common.hpp"
+#include "src/gateway/request_form.hpp"
+#include "src/gateway/routes_common.hpp"
 #include "src/gateway/routes_sign_in.hpp"
 #include "src/platform/sign_in/credentials.hpp"
 
@@ -37,7 +39,7 @@ json credential_json(const platform::Credential& credential, const std::string& 
 }  // namespace
 
 Result<json> create_own_token(const RouteContext& context, const HttpRequest& request) {
-  const auto form = read_call(request, OwnTokenForm(), own_token_fields);
+  const auto form = form_in(request, own_token_fields);
   if (!form) return form.error();
   const bool reads_only = form->role == "reader";
   if (!reads_only && form->role != "user")

@@ -1,7 +1,9 @@
 #include "src/gateway/routes_sign_in.hpp"
 
 #include "hansa/types/platform_user.hpp"
-#include "src/gateway/routes_billing.hpp"
+#include "src/api/json_common.hpp"
+#include "src/gateway/request_form.hpp"
+#include "src/gateway/routes_common.hpp"
 #include "src/platform/orgs/directory.hpp"
 #include "src/platform/sign_in/credentials.hpp"
 #include "src/platform/sign_in/provider.hpp"
@@ -110,7 +112,7 @@ Result<Caller> authenticate_person(const RouteContext& context, std::string_view
 }
 
 HttpResponse begin_further_sign_in(const RouteContext& context, const HttpRequest& request) {
-  auto form = read_call(request, signing::Form(), {signing::device});
+  auto form = form_in(request, {signing::device}, signing::Form());
   if (!form) return problem(form.error());
   const auto& maker = request.caller.token;
   return signing::signed_in(context, "a token or code",
@@ -124,7 +126,7 @@ void get_ways_to_sign_in(const RouteContext& context, HttpRequest, const PathArg
 }
 
 void preview_link(const RouteContext& context, HttpRequest request, const PathArguments&, Respond respond) {
-  const auto link = signing::link_in(context, read_call(request, signing::Form(), {signing::secret}, {"secret"}));
+  const auto link = signing::link_in(context, form_in(request, {signing::secret}, signing::Form(), {"secret"}));
   if (!link) return respond(problem(link.error()));
   const auto organisation = context.platform.directory->organisation(link->organisation);
   respond({.body = to_text({{"kind", to_word(link->kind)},
@@ -134,7 +136,7 @@ void preview_link(const RouteContext& context, HttpRequest request, const PathAr
 }
 
 void sign_in_by_link(const RouteContext& context, HttpRequest request, const PathArguments&, Respond respond) {
-  auto form = read_call(request, signing::Form(), {signing::secret, signing::name, signing::device}, {"secret"});
+  auto form = form_in(request, {signing::secret, signing::name, signing::device}, signing::Form(), {"secret"});
   const auto link = signing::link_in(context, form);
   if (!link) return respond(form ? signing::refused(context, "a link", link.error()) : problem(link.error()));
   if (signing::needs_provider(context, *link)) return respond(problem(refusal(ReasonCode::provider_first)));
@@ -146,7 +148,7 @@ void sign_in_by_link(const RouteContext& context, HttpRequest request, const Pat
 }
 
 void join_by_link(const RouteContext& context, HttpRequest request, const PathArguments&, Respond respond) {
-  auto form = read_call(request, signing::Form(), {signing::secret}, {"secret"});
+  auto form = form_in(request, {signing::secret}, signing::Form(), {"secret"});
   const auto link = signing::link_in(context, form);
   if (!link) return respond(problem(link.error()));
   if (link->kind == platform::LinkKind::sign_in)
@@ -157,14 +159,13 @@ void join_by_link(const RouteContext& context, HttpRequest request, const PathAr
 }
 
 void begin_code_flow(const RouteContext& context, HttpRequest request, const PathArguments&, Respond respond) {
-  const auto form = read_call(request, signing::Form(), {signing::redirect}, {"redirect_uri"});
+  const auto form = form_in(request, {signing::redirect}, signing::Form(), {"redirect_uri"});
   signing::take_step(context, "begin-code", form, respond);
 }
 
 void finish_code_flow(const RouteContext& context, HttpRequest request, const PathArguments&, Respond respond) {
-  const auto form =
-      read_call(request, signing::Form(), {signing::redirect, signing::code, signing::verifier, signing::device},
-                {"redirect_uri", "code", "verifier"});
+  const auto form = form_in(request, {signing::redirect, signing::code, signing::verifier, signing::device},
+                            signing::Form(), {"redirect_uri", "code", "verifier"});
   signing::take_step(context, "finish-code", form, respond);
 }
 
@@ -173,7 +174,7 @@ void begin_device_flow(const RouteContext& context, HttpRequest, const PathArgum
 }
 
 void finish_device_flow(const RouteContext& context, HttpRequest request, const PathArguments&, Respond respond) {
-  const auto form = read_call(request, signing::Form(), {signing::device_code, signing::device}, {"device_code"});
+  const auto form = form_in(request, {signing::device_code, signing::device}, signing::Form(), {"device_code"});
   signing::take_step(context, "finish-device", form, respond);
 }
 

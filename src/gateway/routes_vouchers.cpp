@@ -77,7 +77,7 @@ Result<billing::Claim> requested_claim(const RouteContext& context, const HttpRe
 }  // namespace
 
 void set_city(const RouteContext& context, HttpRequest request, const PathArguments&, Respond respond) {
-  ask_vouchers(context, request.caller, read_call(request, SetCity{}, city_fields, {"key"}), std::move(respond));
+  ask_vouchers(context, request.caller, form_in(request, city_fields, SetCity{}, {"key"}), std::move(respond));
 }
 
 void list_vouchers(const RouteContext& context, HttpRequest request, const PathArguments&, Respond respond) {
