@@ -9,7 +9,9 @@ namespace hansa {
 
 // A token without the local account of its name is another person than that account's user.
 inline staging::ChunkOwner chunk_owner(const std::string& user, bool is_token) {
-  return staging::ChunkOwner::user((is_token ? "token " : "local ") + user);
+  auto owner = staging::ChunkOwner::user((is_token ? "token " : "local ") + user);
+  if (is_platform_user(user)) owner.group = staging::chunk_hash(platform_user(organisation_id_of(user)));
+  return owner;
 }
 
 inline staging::ChunkOwner chunk_owner_of(const JobRequest& request) {

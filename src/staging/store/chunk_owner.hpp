@@ -14,11 +14,13 @@ struct ChunkOwner {
 
   Kind kind = Kind::user;
   ContentHash id;
+  std::optional<ContentHash> group{};  // of users who have one share of the disk, though each has their own claims
 
   static ChunkOwner user(std::string_view identity) { return {Kind::user, chunk_hash(identity)}; }
   static ChunkOwner job(const JobId& number) { return {Kind::job, chunk_hash(file_name(number))}; }
   static ChunkOwner site(const SiteName& name) { return {Kind::site, chunk_hash(name.value)}; }
 
+  ChunkOwner share_holder() const { return {kind, group.value_or(id)}; }
   auto operator<=>(const ChunkOwner&) const = default;
 };
 

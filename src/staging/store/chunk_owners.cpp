@@ -6,14 +6,18 @@
 namespace hansa::staging {
 namespace {
 
-// The chunk's hash, the letter of the owner's kind, the owner's id.
+// The chunk's hash, the letter of the owner's kind, the owner's id, and its group if it has one.
 std::optional<std::pair<ContentHash, ChunkOwner>> parse_claim(std::string_view name) {
   constexpr std::size_t digits = 64;
-  if (name.size() != 2 * digits + 1) return std::nullopt;
+  const bool has_group = name.size() == 3 * digits + 1;
+  if (!has_group && name.size() != 2 * digits + 1) return std::nullopt;
   const auto hash = parse_hash(name.substr(0, digits));
-  const auto id = parse_hash(name.substr(digits + 1));
-  if (!hash || !id) return std::nullopt;
-  return std::pair(*hash, ChunkOwner{static_cast<ChunkOwner::Kind>(name[digits]), *id});
+  const auto id = parse_hash(name.substr(digits + 1, digits));
+  const auto last = parse_hash(name.substr(name.size() - digits));
+  if (!hash || !id || !last) return std::nullopt;
+  ChunkOwner owner{static_cast<ChunkOwner::Kind>(name[digits]), *id};
+  if (has_group) owner.group = *last;
+  return std::pair(*hash, owner);
 }
 
 }  // namespace
@@ -31,7 +35,8 @@ ChunkOwners::ChunkOwners(std::string folder, ChunkStore& chunks, Disk& disk)
 }
 
 std::string ChunkOwners::path_of(const Key& key) const {
-  return folder_ + '/' + to_hex(key.first) + static_cast<char>(key.second.kind) + to_hex(key.second.id);
+  const auto& [kind, id, group] = key.second;
+  return folder_ + '/' + to_hex(key.first) + static_cast<char>(kind) + to_hex(id) + (group ? to_hex(*group) : "");
 }
 
 // The store is asked only about chunks with a claim: asking keeps a chunk, and takes a time that tells of it.
@@ -61,7 +66,7 @@ bool ChunkOwners::charge(const Key& key, std::uint64_t bytes) {
   const std::uint64_t before = claim.bytes_sent;
   claim.bytes_sent = static_cast<std::uint32_t>(std::max({bytes, block_bytes, before}));
   claim.promised_until = end_of_grace();
-  bytes_sent_[key.second] += claim.bytes_sent - before;
+  bytes_sent_[key.second.share_holder()] += claim.bytes_sent - before;
   return before == 0;
 }
 
@@ -90,7 +95,7 @@ void ChunkOwners::release(const ChunkOwner& owner, const Hashes& hashes) {
 
 std::uint64_t ChunkOwners::bytes_sent_by(const ChunkOwner& owner) const {
   const std::lock_guard lock(mutex_);
-  const auto found = bytes_sent_.find(owner);
+  const auto found = bytes_sent_.find(owner.share_holder());
   return found == bytes_sent_.end() ? 0 : found->second;
 }
 
@@ -108,7 +113,7 @@ ChunkOwners::Claims::iterator ChunkOwners::drop_if_expired(Claims::iterator clai
   if (lasts) return std::next(claim);
   if (bytes_sent > 0) {
     disk_.remove(path_of(claim->first));
-    if ((bytes_sent_[owner] -= bytes_sent) == 0) bytes_sent_.erase(owner);
+    if ((bytes_sent_[owner.share_holder()] -= bytes_sent) == 0) bytes_sent_.erase(owner.share_holder());
   }
   return claims_.erase(claim);
 }

@@ -40,7 +40,7 @@ class ChunkOwners {
   void hold(const ChunkOwner& owner, const Hashes& hashes);
   void release(const ChunkOwner& owner, const Hashes& hashes);
 
-  // The disk space of what the owner has sent and still has a claim to.
+  // The disk space of what the owner, or its whole group, has sent and still has a claim to.
   std::uint64_t bytes_sent_by(const ChunkOwner& owner) const;
   void drop_expired();
 

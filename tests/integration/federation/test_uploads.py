@@ -34,6 +34,7 @@ class Uploads(PlatformSite):
     @classmethod
     def configure(cls):
         cls.home.set("volumes", "quota_bytes = 3000000")
+        cls.home.set("limits", f"chunk_store_bytes_max = {64 << 20}")
 
     def setUp(self):
         self.ana = self.company(self.id()[-40:])
@@ -71,6 +72,18 @@ class Uploads(PlatformSite):
         put(self.ana, "changed", b"new\n", modified_ms=1, selection="b")
         self.assertEqual(finish(self.ana, 2, "b"), "stored")
         self.assertEqual(read(self.ana, "grep . *"), "changed:new\nsame:old\n")
+
+    def test_colleagues_have_one_share_for_input_files_also_after_a_restart(self):
+        colleague, other, noise = self.ana.invite("Bo"), self.company("Neighbour"), random.Random(3)
+
+        def upload(member):
+            return member.ask("/v1/files", noise.randbytes(2_000_000))
+
+        chunks = sorted(chunk for _ in range(20) for chunk in json.loads(upload(self.ana).body).get("chunks", []))
+        self.restart()
+        # Asking for her chunks keeps them from being dropped to make room.
+        self.assertEqual([who.json("/v1/chunks/missing", {"hashes": chunks})["missing"] for who in (self.ana, colleague)], [[], chunks])
+        self.assertEqual([upload(who).status for who in (self.ana, colleague, other)], [429, 429, 201])
 
     def test_colleagues_share_data_sets_and_one_quota_and_others_nothing(self):
         colleague, other, content = self.ana.invite("Bo"), self.company("Other"), random.Random(2).randbytes(2_000_000)
