@@ -1,6 +1,7 @@
 #include "protocol/controller/api/job_submission.hpp"
 
 #include "hansa/types/job_rights.hpp"
+#include "hansa/types/platform_user.hpp"
 #include "protocol/billing/job_costs.hpp"
 #include "protocol/controller/api/confinement.hpp"
 #include "protocol/controller/api/job_lookup.hpp"
@@ -51,7 +52,7 @@ ApiReply JobSubmission::take_in(Now now, const Caller& caller, const SubmitJobs&
     mark_new_job(caller, marked);
     if (auto paid = billing::choose_budget(now, billing_, caller, marked); !paid) return paid.error();
   }
-  if (is_new || !options_.reruns_pass_limits) {
+  if (is_new || !options_.reruns_pass_limits || is_platform_user(caller.user)) {
     if (auto error = quotas_.refuse(now, caller, call)) return std::move(*error);
   }
   Submitted submitted;

@@ -31,7 +31,7 @@ class UserQuotas {
  private:
   const Origin& origin_;
   std::shared_ptr<const Policy> policy_;
-  UserUse use_;  // kept while there is a policy
+  UserUse use_;  // without a policy, of organisations alone
 };
 
 }  // namespace hansa

@@ -203,6 +203,17 @@ class WithoutIsolation(PlatformSite):
 class Durability(PlatformSite):
     pools = {"wujiang": PlatformSite.pools["wujiang"]}
 
+    @classmethod
+    def configure(cls):
+        cls.home.set("", "reruns_pass_limits = true")
+
+    def test_a_rerun_counts_towards_an_organisations_limit_where_those_of_local_users_do_not(self):
+        ana = self.company("Reruns")
+        ended = ana.submit(held=True)
+        ana.json(f"/v1/jobs/{ended}/cancel", {})
+        ana.submit(array="1-10000%1", held=True)
+        self.assertEqual(refusal(ana.ask(f"/v1/jobs/{ended}/rerun", {})), (429, "user_jobs_limit"))
+
     def test_an_organisations_members_share_one_limit_of_jobs_also_after_a_kill(self):
         ana, many = self.company("Flood"), {"array": "1-6000%1", "held": True}
         mei = ana.invite("Mei")
