@@ -114,11 +114,13 @@ void make_member_link(const RouteContext& context, HttpRequest request, const Pa
   const auto who = form ? member_in_path(context, arguments) : form.error();
   if (!who) return respond(problem(who.error()));
   const auto& caller = request.caller;
-  const auto allowed =
-      caller.is_operator ? success() : context.platform.credentials->may_make_link(caller.token, who->id);
-  if (!allowed) return respond(problem(allowed.error()));
-  const platform::Link link{
-      .kind = platform::LinkKind::sign_in, .organisation = who->organisation, .person = who->id, .name = who->name};
+  const auto token = caller.is_operator ? std::string() : context.platform.credentials->token_for_link(caller.token);
+  if (!token) return respond(problem(token.error()));
+  const platform::Link link{.kind = platform::LinkKind::sign_in,
+                            .organisation = who->organisation,
+                            .person = who->id,
+                            .name = who->name,
+                            .token = *token};
   respond(new_link(context, caller, link, *form));
 }
 

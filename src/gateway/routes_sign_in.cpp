@@ -55,12 +55,6 @@ bool needs_provider(const RouteContext& context, const platform::Link& link) {
   return context.platform.provider != nullptr && link.kind != platform::LinkKind::sign_in;
 }
 
-// An administrator who makes a link for a colleague could be the one who uses it.
-std::string sponsor_of(const platform::Link& link) {
-  const bool is_for_colleague = link.kind == platform::LinkKind::sign_in && link.made_by != link.person;
-  return is_for_colleague ? link.made_by : std::string();
-}
-
 void audit_use(const RouteContext& context, const platform::Link& link, const std::string& person) {
   context.audit({.act = "link-use",
                  .actor = user_of_person(context, person),
@@ -141,8 +135,7 @@ void sign_in_by_link(const RouteContext& context, HttpRequest request, const Pat
   if (!link) return respond(form ? signing::refused(context, "a link", link.error()) : problem(link.error()));
   if (signing::needs_provider(context, *link)) return respond(problem(refusal(ReasonCode::provider_first)));
   const auto redeem = [&] { return context.platform.directory->redeem((*form)["secret"], "", (*form)["name"]); };
-  const auto made = context.platform.credentials->sign_in(redeem, (*form)["device"], signing::life_by_link,
-                                                          signing::sponsor_of(*link));
+  const auto made = context.platform.credentials->sign_in(redeem, (*form)["device"], signing::life_by_link, *link);
   if (made) signing::audit_use(context, *link, made->person);
   respond(signing::signed_in(context, "a link", made));
 }

@@ -16,7 +16,8 @@ CREATE INDEX people_by_organisation ON people (organisation, since);
 CREATE TABLE links (
   id TEXT PRIMARY KEY, secret_hash TEXT NOT NULL UNIQUE, kind INTEGER NOT NULL,
   organisation TEXT REFERENCES organisations ON DELETE CASCADE, person TEXT REFERENCES people ON DELETE CASCADE,
-  name TEXT NOT NULL, made_by TEXT REFERENCES people ON DELETE CASCADE, expires INTEGER NOT NULL);
+  name TEXT NOT NULL, made_by TEXT REFERENCES people ON DELETE CASCADE, token TEXT NOT NULL,
+  expires INTEGER NOT NULL);
 CREATE INDEX links_by_organisation ON links (organisation);
 CREATE TABLE recent_registrations (person TEXT NOT NULL, at INTEGER NOT NULL);
 )";

@@ -11,11 +11,11 @@ namespace {
 constexpr std::size_t link_id_size = 12;
 
 std::vector<Link> open_links_where(Transaction& db, WallTime now, const std::string& condition, SqlValue value) {
-  const std::string select = "SELECT id, kind, organisation, person, name, made_by, expires FROM links ";
+  const std::string select = "SELECT id, kind, organisation, person, name, made_by, token, expires FROM links ";
   std::vector<Link> found;
   for (const auto& row : db.rows(select + "WHERE expires > ? AND " + condition + " ORDER BY rowid", {now, value})) {
     found.push_back({row.text(0), static_cast<LinkKind>(row.integer(1)), row.text(2), row.text(3), row.text(4),
-                     row.text(5), row.time(6), ""});
+                     row.text(5), row.text(6), row.time(7), ""});
   }
   return found;
 }
@@ -46,9 +46,9 @@ Result<Link> Directory::make_link(Link link, Duration valid_for) {
     const auto most = link.organisation.empty() ? options_.newcomers_max : options_.members_max;
     if (db.number("SELECT count(*) FROM links WHERE organisation IS nullif(?, '')", {link.organisation}) >= most)
       return refusal({ReasonCode::links_limit, {{"most", most}}});
-    db.run("INSERT INTO links VALUES (?, ?, ?, nullif(?, ''), nullif(?, ''), ?, nullif(?, ''), ?)",
+    db.run("INSERT INTO links VALUES (?, ?, ?, nullif(?, ''), nullif(?, ''), ?, nullif(?, ''), ?, ?)",
            {link.id, to_hex(content_hash(link.secret)), static_cast<int>(link.kind), link.organisation, link.person,
-            link.name, link.made_by, link.expires});
+            link.name, link.made_by, link.token, link.expires});
     return link;
   });
 }

@@ -63,6 +63,7 @@ struct Link {
   std::string person;   // whom it signs in
   std::string name;     // for whom it is meant
   std::string made_by;  // a person, with whose role it ends; empty: an operator
+  std::string token;    // the id of the maker's token, with which a sign-in by the link ends; empty: none
   WallTime expires;
   std::string secret;  // only of a link that was just made
 };

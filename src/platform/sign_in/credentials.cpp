@@ -1,5 +1,7 @@
 #include "src/platform/sign_in/credentials.hpp"
 
+#include <algorithm>
+
 #include "hansa/types/reason.hpp"
 #include "src/identity/key_text.hpp"
 #include "src/identity/sodium.hpp"
@@ -41,6 +43,12 @@ std::vector<Credential> valid_where(Transaction& db, WallTime now, const std::st
                      row.text(6), row.time(7), row.time(8), ""});
   }
   return found;
+}
+
+// An administrator who makes a link for a colleague could be the one who uses it.
+std::string sponsor_of(const Link& link) {
+  const bool is_for_colleague = link.kind == LinkKind::sign_in && link.made_by != link.person;
+  return is_for_colleague ? link.made_by : std::string();
 }
 
 Status make_room(Transaction& db, const Credential& made) {
@@ -96,11 +104,18 @@ Result<Credential> Credentials::child_of(Transaction& db, const std::string& mak
 }
 
 Result<Credential> Credentials::sign_in(const std::function<Result<Person>()>& identify, const std::string& name,
-                                        Duration life, const std::string& sponsor) {
+                                        Duration life, const Link& link) {
   return store_.transact([&](Transaction& db) -> Result<Credential> {
     const auto who = identify();
     if (!who) return who.error();
-    return add(db, {.person = who->id, .name = name, .sponsor = sponsor, .expires = after(life)});
+    Credential made{
+        .person = who->id, .name = name, .parent = link.token, .sponsor = sponsor_of(link), .expires = after(life)};
+    if (!link.token.empty()) {
+      const auto tokens = valid_where(db, clock_(), "id", link.token);
+      if (tokens.empty()) return refusal(ReasonCode::link_over);
+      made.expires = std::min(made.expires, tokens.front().expires);
+    }
+    return add(db, made);
   });
 }
 
@@ -126,13 +141,12 @@ Result<Credential> Credentials::make_token(const std::string& maker_id, const st
   });
 }
 
-Status Credentials::may_make_link(const std::string& id, const std::string& for_person) const {
+Result<std::string> Credentials::token_for_link(const std::string& id) const {
   const auto child = store_.transact([&](Transaction& db) { return child_of(db, id, ""); });
   if (!child) return child.error();
   if (!child->sponsor.empty())
     return refusal("you signed in by a colleague's link, so you can't make sign-in links; ask the operator for one");
-  if (child->parent.empty() || child->person != for_person) return success();
-  return refusal({ReasonCode::token_outlives_maker, {{"at", format_utc(child->expires)}}});
+  return child->parent;
 }
 
 Result<Credential> Credentials::find(std::string_view secret) const {

@@ -46,15 +46,15 @@ class Credentials {
   // For the person whom a provider or a link names. What `identify` changes in the store is undone if this fails, so
   // that a full disk uses no link up.
   Result<Credential> sign_in(const std::function<Result<Person>()>& identify, const std::string& name, Duration life,
-                             const std::string& sponsor = {});
+                             const Link& link = {});
   // A further sign-in, which expires with its maker.
   Result<Credential> sign_in_with(const std::string& maker_id, const std::string& name);
   // Without a life: the usual one, or what the maker allows.
   Result<Credential> make_token(const std::string& maker_id, const std::string& name, bool reads_only,
                                 std::optional<Duration> life);
 
-  // Refuses a sign-in link by which the holder would outlast a sponsor, or renew a token.
-  Status may_make_link(const std::string& id, const std::string& for_person) const;
+  // Link::token of a sign-in link that is made with this credential. Refuses one that would outlast a sponsor.
+  Result<std::string> token_for_link(const std::string& id) const;
 
   Result<Credential> find(std::string_view secret) const;
   // The newest first. Without a person: the newest 1,000 tokens of all people.

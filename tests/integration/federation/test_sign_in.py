@@ -73,13 +73,23 @@ class SignIn(SigningIn):
         session = token.session()
         for maker in (token, session):
             self.assertEqual(refusal(maker.ask("/v1/tokens", {"expires_s": 2 * DAY_S})), (409, "token_outlives_maker"))
-            own_link = f"/v1/organisations/{ana.org}/members/{ana.me['person']['id']}/link"
-            self.assertEqual(refusal(maker.ask(own_link, {})), (409, "token_outlives_maker"))
         child, code = self.token_of(session), token.json("/v1/sessions/codes", {})["code"]
         self.assertEqual(child.expires, token.expires)
         ana.ask(token.path, method="DELETE")
         self.assertEqual([works(each) for each in (ana, token, session, child)], [True, False, False, False])
         self.assertEqual(refusal(Client(self.port, code).ask("/v1/sessions", {}))[1], "sign_in_over")
+
+    def test_a_sign_in_by_a_link_ends_with_the_token_that_made_the_link(self):
+        ana = self.company("Links")
+        for person in (ana, ana.invite("Mei")):
+            token, visitor = self.token_of(ana, expires_s=DAY_S), Client(self.port)
+            path = f"/v1/organisations/{ana.org}/members/{person.me['person']['id']}/link"
+            made = visitor.json("/v1/sign-in/link", {"secret": token.session().json(path, {})["secret"]})
+            self.assertEqual(made["expires"], token.expires)
+            unused = {"secret": token.json(path, {})["secret"]}
+            ana.ask(token.path, method="DELETE")
+            self.assertEqual([works(person), works(Client(self.port, made["token"]))], [True, False])
+            self.assertEqual(refusal(visitor.ask("/v1/sign-in/link", unused)), (409, "link_over"))
 
     def test_a_token_expires(self):
         token = self.token_of(self.newcomer(), expires_s=0.2)
