@@ -30,11 +30,24 @@ Result<Argument> parse_argument(const std::string& word, const std::vector<Field
 
 // Programs that run their first operand.
 bool is_interpreter(const Argument& argument) {
-  constexpr std::string_view names[] = {"sh",   "ash",  "bash", "dash", "ksh", "zsh",     "csh",   "tcsh", "python",
-                                        "perl", "ruby", "node", "awk",  "sed", "Rscript", "julia", "env",  "busybox"};
+  constexpr std::string_view names[] = {
+      "sh",     "ash",  "bash", "dash",    "ksh",   "mksh",   "zsh",    "csh",  "tcsh",    "fish",  "pwsh",
+      "python", "pypy", "perl", "ruby",    "php",   "lua",    "tclsh",  "node", "nodejs",  "awk",   "gawk",
+      "mawk",   "sed",  "R",    "Rscript", "julia", "octave", "matlab", "env",  "busybox", "nohup", "xargs"};
   auto name = argument.text.substr(argument.text.rfind('/') + 1);
   name.erase(name.find_last_not_of("0123456789.") + 1);
   return std::find(std::begin(names), std::end(names), name) != std::end(names);
+}
+
+// As in "bash -eo pipefail": the next word is not the program yet.
+bool takes_setting(const std::string& option) {
+  return option.find_last_of("oOWX") == option.size() - 1 || option == "--rcfile" || option == "--init-file";
+}
+
+// As in "env A=b" and "awk -v a=b".
+bool is_assignment(const std::string& word) {
+  const auto sign = word.find('=');
+  return sign != std::string::npos && is_option_name(word.substr(0, sign));
 }
 
 bool awaits_program(const Command& before) {
@@ -42,11 +55,14 @@ bool awaits_program(const Command& before) {
   const bool names_script = count >= 4 && is_interpreter(before[count - 4]) && before[count - 3].text.ends_with('c');
   if (names_script && is_interpreter(before.back())) return false;  // "sh -c SCRIPT sh": the last one is only $0
   bool awaits = true;
-  bool is_setting = false;  // as in "bash -eo pipefail"
+  bool is_setting = false;
+  bool is_code = false;
   for (const auto& argument : before) {
     const bool is_option = argument.text.starts_with('-');
-    awaits = is_interpreter(argument) || (awaits && (is_option || is_setting));
-    is_setting = is_option && argument.text.find_last_of("oOWX") == argument.text.size() - 1;
+    const bool sets = is_setting || (!is_code && is_assignment(argument.text));
+    awaits = is_interpreter(argument) || (awaits && (is_option || sets));
+    is_setting = is_option && takes_setting(argument.text);
+    is_code = is_option && (argument.text.ends_with('c') || argument.text.ends_with('e'));
   }
   return awaits;
 }

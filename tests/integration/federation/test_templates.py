@@ -102,6 +102,9 @@ class Templates(PlatformSite):
         for command, rest, message in (
                 (["sh", "-c", "echo {x}"], text, "4: command: {x} stands inside"),
                 (["/bin/bash", "-eo", "pipefail", "-c", "{x}"], text, "4: command: '{x}' would be run"),
+                (["bash", "--rcfile", "rc", "-c", "{x}"], text, "4: command: '{x}' would be run"),
+                (["php8.2", "-r", "{x}"], text, "4: command: '{x}' would be run"),
+                (["env", "A=b", "{x}"], text, "4: command: '{x}' would be run"),
                 (["{x}"], text, "4: command: '{x}' would be run"),
                 (["echo", "{y}"], text, "4: command: '{y}' names no field"),
                 (["echo"], text, "4: command: it does not use the field 'x'"),
@@ -116,6 +119,10 @@ class Templates(PlatformSite):
             done = self.check(template("a", command, rest))
             self.assertEqual(done.returncode, 78, message)
             self.assertIn(f"templates.toml:{message}", done.stderr)
+
+    def test_a_value_may_follow_a_script(self):
+        for script in (["env", "A=b", "php", "a.php"], ["python3", "-c", "a=1"], ["bash", "run.sh", "-c"]):
+            self.assertNotIn("templates.toml", self.check(template("a", [*script, "{x}"], field("x", "text"))).stderr)
 
     def test_a_catalogue_from_windows_is_read(self):
         for encoding in ("utf-8-sig", "utf-16"):
