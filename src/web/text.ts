@@ -155,7 +155,13 @@ export function counts(values: Values): string {
   return given.map(([name, count]) => counted(name, Number(count))).join(t("commaMark"));
 }
 
+// An input bears the name of the API's field that it fills.
+function labelOf(field: string): string {
+  return document.getElementsByName(field)[0]?.closest("label")?.firstChild?.textContent ?? field;
+}
+
 function shownText(name: string, text: string): string {
+  if (name === "field") return labelOf(text);
   if (name === "available") return priced(...(text.split(" ") as [string, string])); // exact, so that all can be moved
   if (name === "budget" && state.me?.person) return `“${budgetName(text)}”`;
   if (["site", "host", "origin", "peer", "custodian"].includes(name)) return siteName(text);

@@ -116,7 +116,10 @@ export function Field({
   set,
   ...rest
 }: FieldProps &
-  Pick<JSX.InputHTMLAttributes, "type" | "placeholder" | "required" | "min" | "max" | "maxLength" | "inputMode">) {
+  Pick<
+    JSX.InputHTMLAttributes,
+    "name" | "type" | "placeholder" | "required" | "min" | "max" | "maxLength" | "inputMode"
+  >) {
   return (
     <label>
       {t(label)}

@@ -55,11 +55,11 @@ export function Act(props: {
       class={props.class}
       run={run}
     >
-      {fields.map(({ label, value, set, options, optional }) =>
+      {fields.map(({ name, label, value, set, options, optional }) =>
         options ? (
           <Choice {...{ label, value, set, options }} />
         ) : (
-          <Field {...{ label, value, set }} required={!optional} />
+          <Field {...{ name, label, value, set }} required={!optional} />
         ),
       )}
       {props.children}

@@ -93,7 +93,7 @@ function Invite({ path, isMember, show }: { path: string; isMember: boolean; sho
   const roles = ["member", "administrator"].map((each) => [each, word(each)]);
   return (
     <Guarded class="primary" label={label} question={label} detail={t("orgLinkHelp")} run={invite}>
-      <Field label="orgPerson" value={name} set={setName} maxLength={66} placeholder={t("orgOptional")} />
+      <Field name="name" label="orgPerson" value={name} set={setName} maxLength={66} placeholder={t("orgOptional")} />
       {isMember && <Choice label="orgRole" value={role} set={setRole} options={roles} />}
     </Guarded>
   );

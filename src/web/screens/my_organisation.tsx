@@ -36,6 +36,7 @@ function RegistrationForm({ earlier }: { earlier?: Organisation | null }) {
   const [problem, setProblem] = useState("");
   const [isSent, setSent] = useState(false);
   const of = (key: keyof typeof form) => ({
+    name: key,
     value: form[key],
     set: (value: string) => setForm((last) => ({ ...last, [key]: value })),
   });

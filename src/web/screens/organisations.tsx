@@ -20,7 +20,7 @@ function Refusal({ of, act }: { of: Organisation; act: "Reject" | "Suspend" }) {
       detail={t(`org${act}Help`)}
       run={() => change("POST", `organisations/${of.id}/${act.toLowerCase()}`, { reason })}
     >
-      <Field label="orgReason" value={reason} set={setReason} maxLength={500} />
+      <Field name="reason" label="orgReason" value={reason} set={setReason} maxLength={500} />
     </Guarded>
   );
 }

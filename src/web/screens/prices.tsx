@@ -33,8 +33,8 @@ function Change({ pool, in_force, configured, changed, currency }: Priced & { cu
   return (
     <span class="row">
       <Guarded label={t("changePrice")} question={t("confirmPrice", pool)} detail={t("priceHelp")} run={set}>
-        <Field label="listPrice" inputMode="decimal" required value={price} set={setPrice} />
-        <Field label="ownPrice" inputMode="decimal" placeholder={usualOwn} value={own} set={setOwn} />
+        <Field name="price" label="listPrice" inputMode="decimal" required value={price} set={setPrice} />
+        <Field name="own_price" label="ownPrice" inputMode="decimal" placeholder={usualOwn} value={own} set={setOwn} />
       </Guarded>
       {changed && (
         <Guarded

@@ -15,8 +15,8 @@ export function Drain() {
   };
   return (
     <Guarded label={t("drain")} question={t("confirmDrain")} detail={t("drainHelp")} run={run}>
-      <Field label="drainFrom" type="datetime-local" value={from} set={setFrom} />
-      <Field label="drainUntil" type="datetime-local" value={until} set={setUntil} />
+      <Field name="from" label="drainFrom" type="datetime-local" value={from} set={setFrom} />
+      <Field name="until" label="drainUntil" type="datetime-local" value={until} set={setUntil} />
     </Guarded>
   );
 }

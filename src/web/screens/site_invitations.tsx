@@ -17,7 +17,7 @@ function Found() {
   const run = () => change("POST", "federation", { name: name.trim() });
   return (
     <Guarded label={t("foundFederation")} question={t("confirmFound")} detail={t("foundHelp")} run={run}>
-      <Field label="name" required value={name} set={set} />
+      <Field name="name" label="name" required value={name} set={set} />
     </Guarded>
   );
 }
@@ -37,8 +37,8 @@ function Invite({ show }: { show: (made: Made) => void }) {
       detail={t("inviteSiteHelp")}
       run={run}
     >
-      <Field label="invitedSite" placeholder={t("anyModel")} value={site} set={setSite} />
-      <Field label="region" placeholder={t("anyModel")} value={region} set={setRegion} />
+      <Field name="site" label="invitedSite" placeholder={t("anyModel")} value={site} set={setSite} />
+      <Field name="region" label="region" placeholder={t("anyModel")} value={region} set={setRegion} />
       <Choice label="invitationLasts" value={valid} set={setValid} options={spans} />
     </Guarded>
   );

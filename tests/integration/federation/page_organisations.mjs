@@ -23,7 +23,7 @@ await run({
     await fill("Name of the organisation", name);
     await fill("Phone or email", " ");
     await press("Send the registration");
-    await sees("contact", "[role=alert]");
+    await sees("Phone or email", "[role=alert]");
     await inspect("org-register");
     await fill("Phone or email", "office@example.org");
     await press("Send the registration");
