@@ -71,10 +71,13 @@ Json site_json(const SiteView& site) {
             {"endpoints", record.endpoints},
             {"labels", Json::array()},
             {"datasets", record.datasets},
-            {"title", ""}};
+            {"title", ""},
+            {"currency", ""}};
   for (const auto& label : record.labels) {
     if (label.starts_with(title_label)) {
       view["title"] = label.substr(title_label.size());
+    } else if (label.starts_with(currency_label)) {
+      view["currency"] = label.substr(currency_label.size());
     } else if (!label.starts_with(ability_prefix)) {
       view["labels"].push_back(label);
     }

@@ -12,8 +12,6 @@
 namespace hansa {
 
 inline constexpr std::string_view consent_label = "public=yes";
-// A consenting site adds its currency, which otherwise only its bids name.
-inline constexpr std::string_view currency_label = "hansa:currency=";
 
 class FrontPage {
  public:

@@ -236,6 +236,7 @@ export interface Site {
   rtt_s: number | null;
   age_s: number;
   maintenance: Status["maintenance"];
+  currency: string;
   labels: string[];
   datasets: string[];
   pools: Pool[];

@@ -97,5 +97,7 @@ bool within_region(std::string_view path, std::string_view region);
 
 // A site's title travels as one of its labels, which every release passes on.
 inline constexpr std::string_view title_label = "title:";
+// So does the currency of its prices.
+inline constexpr std::string_view currency_label = "hansa:currency=";
 
 }  // namespace hansa

@@ -6,7 +6,6 @@
 
 #include "src/config/addresses.hpp"
 #include "src/config/tuning.hpp"
-#include "src/gateway/front_page.hpp"
 #include "src/images/unpack.hpp"
 
 namespace hansa {
@@ -51,8 +50,7 @@ ControllerOptions controller_options(const SiteConfig& config, const SiteKeys& k
   options.backend = config.backend.kind;
   options.labels = config.labels;
   options.labels.emplace_back(charges_label);
-  if (!config.billing.currency.empty() && labels_meet(config.labels, {std::string(consent_label)}))
-    options.labels.push_back(std::string(currency_label) + config.billing.currency);
+  if (!config.billing.currency.empty()) options.labels.push_back(std::string(currency_label) + config.billing.currency);
   if (!config.title.empty()) options.labels.push_back(std::string(title_label) + config.title);
   for (const auto& dataset : config.datasets) options.datasets.push_back(dataset.name);
   options.endpoints = or_else(config.advertise, config.listen);

@@ -54,7 +54,7 @@ function Pools({ site }: { site: Site }) {
     t("nodesOfPool", amount(pool.nodes), pool.cores_per_node, bytes(pool.memory_bytes_per_node)),
     <Meter value={isOpen ? (pool.units_free ?? 0) : 0} max={pool.units} />,
     isOpen && (pool.wait_small_s ?? Infinity) < 1e8 && wait(pool.wait_small_s!),
-    unitPrice(pool.price_per_unit_hour),
+    unitPrice(pool.price_per_unit_hour, site.currency),
   ];
   return (
     <Panel title="pools">

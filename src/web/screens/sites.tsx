@@ -3,9 +3,20 @@ import { useState } from "preact/hooks";
 import { openPools, pflops, stateOf, sum, takesJobs } from "../capacity";
 import { Field, Meter, Panel, State, Table } from "../parts";
 import { state } from "../state";
-import { amount, listed, money, siteName, span, t, wait } from "../text";
+import { amount, listed, siteName, span, t, unitPrice, wait } from "../text";
 import type { Site } from "../types";
 import { Federation } from "./federation";
+
+// One for each currency.
+function lowestPrices(model: string): string {
+  const lowest = new Map<string, number>();
+  for (const site of state.sites.values()) {
+    const { currency } = site;
+    for (const pool of openPools([site]).filter((each) => each.model === model))
+      lowest.set(currency, Math.min(pool.price_per_unit_hour, lowest.get(currency) ?? Infinity));
+  }
+  return listed([...lowest].map(([currency, price]) => unitPrice(price, currency)));
+}
 
 export function Capacity() {
   const all = openPools();
@@ -19,7 +30,7 @@ export function Capacity() {
       <Meter value={free} max={units} />,
       model && pflops(pools),
       soonest < 1e8 ? wait(soonest) : "",
-      money(Math.min(...pools.map((pool) => pool.price_per_unit_hour))),
+      lowestPrices(model),
     ];
   };
   return (

@@ -36,7 +36,7 @@ await run({
     await sees("this site does not fetch 127.0.0.1:1/app");
     await fill("Image", "");
     await page.getByLabel("Accelerators").fill("8");
-    await sees(/taihu.*54\.40/, "tr");
+    await sees(/taihu.*54\.40 CNY.* CNY/, "tr");
     await inspect("form");
   },
   async "the job moves to another site, and its log is shown as text"() {
@@ -280,7 +280,7 @@ await run({
   async "a site is banned on its own page, and let in again"() {
     await follow("Sites");
     await follow("taihu");
-    await sees(/nvidia-a100.*6\.80/, "tr");
+    await sees(/nvidia-a100.*6\.80 CNY/, "tr");
     await inspect("site");
     await confirm("Ban");
     await sees("Banned", "h2");
