@@ -19,22 +19,22 @@ TEST_P(BackendContract, AfterARestartAClaimedRunIsFoundClaimedAndStaysSo) {
   EXPECT_TRUE(site->await<StartFailed>(run)->claim_lost);
 }
 
-TEST_P(BackendContract, AfterARestartARunningJobIsFoundAndItsEndIsTold) {
-  start_long(run, {.script = "sleep 10\nexit 6"});
+// On a slow machine the job may end before the restart does.
+TEST_P(BackendContract, AfterARestartTheEndOfAJobIsToldOrFound) {
+  start_long(run, {.script = "sleep 3\nexit 6"});
   site->restart();
-  const auto found = look(run);
-  ASSERT_TRUE(found);
-  EXPECT_EQ(found->state, FoundState::running);
-  EXPECT_TRUE(found->started.known());
-  const auto ended = site->await<RunEnded>(run);
-  ASSERT_TRUE(ended);
-  EXPECT_EQ(ended->outcome.exit.code, 6);
-  expect_place(ended->outcome.where, "cpu", "3");
+  const auto found = look(run).value();
+  const auto outcome = found.state == FoundState::ended ? found.outcome : site->await<RunEnded>(run).value().outcome;
+  EXPECT_EQ(outcome.exit.code, 6);
+  expect_place(outcome.where, "cpu", "3");
 }
 
-TEST_P(BackendContract, AfterARestartARunningJobCanBeStopped) {
+TEST_P(BackendContract, AfterARestartARunningJobIsFoundAndCanBeStopped) {
   start_long(run);
   site->restart();
+  const auto found = look(run).value();
+  EXPECT_EQ(found.state, FoundState::running);
+  EXPECT_TRUE(found.started.known());
   perform(StopRun{run});
   EXPECT_EQ(site->await<RunEnded>(run)->outcome.state, FinalState::cancelled);
 }
