@@ -1,4 +1,4 @@
-// The file that platform.oidc_client_secret_file names, as an operator's editor may have saved it.
+// The file that platform.oidc_client_secret_file names.
 #pragma once
 
 #include <algorithm>
@@ -14,11 +14,9 @@ inline Result<std::string> read_client_secret(const std::string& path) {
   const auto line = read_secret_file(path);
   if (!line && line.error().kind == ErrorKind::not_found) return not_found(key + "there is no file " + path);
   if (!line) return line.error();
-  auto secret = line->substr(line->starts_with("\xEF\xBB\xBF") ? 3 : 0);
-  secret.erase(secret.find_last_not_of(" \t\r") + 1);
-  secret.erase(0, secret.find_first_not_of(" \t"));
+  const auto& secret = *line;
   const bool is_ascii = std::all_of(secret.begin(), secret.end(), [](unsigned char c) { return c >= ' ' && c <= '~'; });
-  if (is_ascii && !secret.empty() && line->size() <= 500) return secret;
+  if (is_ascii && !secret.empty() && secret.size() <= 500) return secret;
   return usage_error(key + "the first line of " + path +
                      " must be the secret: 1 to 500 ASCII characters, saved as UTF-8");
 }

@@ -30,6 +30,14 @@ Status check_private(int fd, const std::string& path) {
                  ", and make new keys if somebody may have read it");
 }
 
+// Without what an editor or a paste adds: a byte order mark, blanks and CR.
+std::string first_line_of_secret(std::string_view text) {
+  if (text.starts_with("\xEF\xBB\xBF")) text.remove_prefix(3);
+  std::string line(text.substr(0, text.find_first_of("\r\n")));
+  line.erase(line.find_last_not_of(" \t") + 1);
+  return line.erase(0, line.find_first_not_of(" \t"));
+}
+
 }  // namespace
 
 Status write_secret_file(const std::string& path, std::string_view text) {
@@ -55,8 +63,7 @@ Result<std::string> read_secret_file(const std::string& path) {
   std::array<char, 512> buffer{};
   const auto size = ::read(file.get(), buffer.data(), buffer.size());
   if (size < 0) return cannot("read", path);
-  const std::string_view text(buffer.data(), static_cast<std::size_t>(size));
-  return std::string(text.substr(0, text.find('\n')));
+  return first_line_of_secret({buffer.data(), static_cast<std::size_t>(size)});
 }
 
 }  // namespace hansa

@@ -39,7 +39,8 @@ Result<Secret> load_secret(const std::string& path, std::string_view word) {
                    std::string(word.substr(0, word.size() - 1)));
   }
   const auto secret = parse_key<Secret>(std::string_view(*line).substr(word.size()));
-  if (!secret) return corrupt(path + " is damaged: restore it from a copy, or make new keys with 'hansa init'");
+  const auto* maker = word == city_word ? "'hansa voucher key'" : "'hansa init'";
+  if (!secret) return corrupt(path + " is damaged: restore it from a copy, or make new keys with " + maker);
   return secret;
 }
 

@@ -83,6 +83,20 @@ TEST_F(SiteKeysTest, FilesThatWereMixedUpAreToldApart) {
   EXPECT_NE(loaded.error().text.find("hansa-identity-secret-1"), std::string::npos) << loaded.error().text;
 }
 
+TEST_F(SiteKeysTest, AKeyThatAnEditorSavedIsTheSameKey) {
+  ASSERT_TRUE(make_city_key(folder_ / "city.key").ok());
+  const auto line = read_secret_file(folder_ / "city.key").value();
+  ASSERT_TRUE(write_secret_file(folder_ / "copy.key", "\xEF\xBB\xBF " + line + " \t\r\n").ok());
+  const auto copy = load_city_key(folder_ / "copy.key");
+  ASSERT_TRUE(copy.ok()) << copy.error().text;
+  EXPECT_EQ(*copy, load_city_key(folder_ / "city.key").value());
+}
+
+TEST_F(SiteKeysTest, ACityIsToldItsOwnCommandForAKey) {
+  ASSERT_TRUE(write_secret_file(folder_ / "damaged.key", "hansa-city-secret-1 12345\n").ok());
+  EXPECT_NE(load_city_key(folder_ / "damaged.key").error().text.find("'hansa voucher key'"), std::string::npos);
+}
+
 TEST_F(SiteKeysTest, ADamagedFileIsSaidToBeDamaged) {
   ASSERT_TRUE(write_secret_file(files_.identity, "hansa-identity-secret-1 12345\n").ok());
   const auto loaded = load_keys(files_);
