@@ -5,6 +5,7 @@
 #include "hansa/types/translation.hpp"
 #include "src/job_description/image_option.hpp"
 #include "src/job_description/submit_form.hpp"
+#include "src/job_description/submitter.hpp"
 #include "src/job_description/variant_options.hpp"
 #include "src/job_description/wish_options.hpp"
 
@@ -221,6 +222,8 @@ const SubmitOption settings[] = {
      [](const std::string&, SubmitForm& f) { return f.held = true, success(); }},
     {{"export", 0, "WORDS", N_("the environment to send: ALL (default), NONE, or names and NAME=VALUE")},
      set_text<&SubmitForm::export_words>},
+    {{"propagate", 0, "LIMITS", N_("the soft limits (ulimit) that the job inherits: ALL, NONE, or names")},
+     sbatch_propagate},
     {{"wrap", 0, "COMMAND", N_("run this shell command instead of a script")},
      [](const std::string& v, SubmitForm& f) { return f.manner.wrap = v, success(); }},
     {{"parsable", 0, "", N_("print only the job's id")}, set_manner<&SubmitManner::parsable>},

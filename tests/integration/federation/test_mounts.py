@@ -38,6 +38,11 @@ class UnderRoot(FolderRuns, ImageRuns, Host):
         self.assertNotIn("4000", self.me.log(self.me.shell(f"{line}=NONE")).split())
         self.assertIn("NOFILE", self.me.run(f"{line}=FILES").stderr)
 
+    def test_hansa_submit_chooses_them_too(self):
+        for option, inherits in (("", True), ("--propagate=NONE", False)):
+            job = self.me.shell(f"ulimit -s 4000; hansa submit --parsable {option} --wrap 'ulimit -s'")
+            self.assertEqual(self.me.shell(f"hansa logs --follow {job}") == "4000", inherits)
+
     def test_a_group_counts_only_at_home_and_for_its_members(self):
         account = self.me.account
         for group, site, counts in ((PROJECT, "home", True), (PROJECT, "away", False), (PROJECT + 1, "home", False)):
