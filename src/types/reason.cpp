@@ -509,6 +509,7 @@ constexpr ReasonTable words{{
     {ReasonCode::member_not_found, "member_not_found"},
     {ReasonCode::last_administrator, "last_administrator"},
     {ReasonCode::has_provider, "has_provider"},
+    {ReasonCode::signed_in_by_colleague, "signed_in_by_colleague"},
     {ReasonCode::link_over, "link_over"},
     {ReasonCode::registration_rate, "registration_rate"},
     {ReasonCode::registrations_full, "registrations_full"},

@@ -663,6 +663,8 @@ constexpr ReasonTable english{{
     {ReasonCode::member_not_found, "the organisation has no such member"},
     {ReasonCode::last_administrator, "an organisation needs an administrator: appoint another one first"},
     {ReasonCode::has_provider, "this person signs in at the identity provider, and needs no link"},
+    {ReasonCode::signed_in_by_colleague,
+     "you signed in by a colleague's link, so you can't make sign-in links; ask the operator for one"},
     {ReasonCode::link_over, "this link was used, was withdrawn or has expired: ask for a new one"},
     {ReasonCode::registration_rate, "there were too many registrations in the last hour: try again later"},
     {ReasonCode::registrations_full,

@@ -567,6 +567,7 @@ constexpr ReasonTable chinese{{
     {ReasonCode::member_not_found, "企业中没有该成员"},
     {ReasonCode::last_administrator, "企业至少需要一名管理员，请先指定其他管理员"},
     {ReasonCode::has_provider, "该成员通过统一身份认证登录，无需登录链接"},
+    {ReasonCode::signed_in_by_colleague, "您是通过同事的链接登录的，不能再生成登录链接，请向平台运营方索取"},
     {ReasonCode::link_over, "该链接已使用、已撤回或已过期，请重新索取"},
     {ReasonCode::registration_rate, "最近一小时的注册申请过多，请稍后再试"},
     {ReasonCode::registrations_full, "平台暂不接受新的注册申请，请稍后再试或联系运营方"},

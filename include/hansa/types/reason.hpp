@@ -565,6 +565,7 @@ enum class ReasonCode : std::uint16_t {
   member_not_found,
   last_administrator,
   has_provider,
+  signed_in_by_colleague,
   link_over,
   registration_rate,
   registrations_full,

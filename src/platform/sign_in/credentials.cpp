@@ -144,8 +144,7 @@ Result<Credential> Credentials::make_token(const std::string& maker_id, const st
 Result<std::string> Credentials::token_for_link(const std::string& id) const {
   const auto child = store_.transact([&](Transaction& db) { return child_of(db, id, ""); });
   if (!child) return child.error();
-  if (!child->sponsor.empty())
-    return refusal("you signed in by a colleague's link, so you can't make sign-in links; ask the operator for one");
+  if (!child->sponsor.empty()) return refusal(ReasonCode::signed_in_by_colleague);
   return child->parent;
 }
 
