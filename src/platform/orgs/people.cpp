@@ -17,8 +17,9 @@ std::vector<Person> people_where(Transaction& db, const std::string& condition, 
   std::vector<Person> people;
   for (const auto& row : db.rows(select + "WHERE " + condition + " ORDER BY since, rowid", values)) {
     const bool is_administrator = !row.text(4).empty() && row.integer(5) != 0;
-    people.push_back(
-        {{row.text(0), row.text(1), row.text(2)}, row.text(3), row.text(4), is_administrator, row.time(6)});
+    const auto id = row.text(3);
+    const auto name = row.text(2).empty() ? id : row.text(2);
+    people.push_back({{row.text(0), row.text(1), name}, id, row.text(4), is_administrator, row.time(6)});
   }
   return people;
 }

@@ -41,6 +41,7 @@ struct Identity {
   std::string name;  // only shown
 };
 
+// One who gave no name has the id as the name.
 struct Person : Identity {
   std::string id;
   std::string organisation;  // its id; empty: none

@@ -22,6 +22,6 @@ export function UserName({ of }: { of: string }) {
   if (!path || error) return <>{of}</>;
   if (!value || key !== path) return null;
   const member = value.members.find((each) => each.user === of);
-  const name = member ? member.name || member.id : t("orgFormer");
+  const name = member?.name ?? t("orgFormer");
   return state.me?.person ? <>{name}</> : <a href={`#/organisations/${id}`}>{name}</a>;
 }

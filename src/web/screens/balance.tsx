@@ -13,7 +13,7 @@ import { AddVoucher, ForTheCity, VoucherTable } from "./vouchers";
 function BudgetForm({ path, people, budget }: { path: string; people: OrgMember[]; budget?: OwnBudget }) {
   const [picked, pick] = useState<string[]>();
   const members = picked ?? budget?.members ?? [];
-  const choices = people.map((each) => [each.user, each.name || each.id]);
+  const choices = people.map((each) => [each.user, each.name]);
   if (budget?.name === "main") choices.unshift(["*", t("budgetOthers")]);
   const toggle = (user: string) =>
     pick(members.includes(user) ? members.filter((each) => each !== user) : [...members, user]);

@@ -59,7 +59,7 @@ export function Members({ organisation }: { organisation: string }) {
   const answer = useAnswer<{ members: OrgMember[] }>(path);
   const [link, show] = useState<Link | null>(null);
   const cells = (member: OrgMember) => [
-    member.user === state.me!.user ? t("orgYou", member.name) : member.name || member.id,
+    member.user === state.me!.user ? t("orgYou", member.name) : member.name,
     word(member.role),
     moment(member.since),
     <MemberActions path={`${path}/${member.id}`} member={member} show={show} />,

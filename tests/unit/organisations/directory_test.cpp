@@ -52,6 +52,13 @@ TEST_F(Directories, APersonIsAnIssuerAndASubjectWhateverTheName) {
   EXPECT_NE(directory_->sign_in({"https://ab", "c", "Ana"})->id, ana.id);
 }
 
+TEST_F(Directories, APersonGoesByTheIdUntilTheyGiveAName) {
+  const auto organisation = company("ana");
+  EXPECT_EQ(directory_->members(organisation)->front().name, id_of("ana"));
+  EXPECT_EQ(directory_->sign_in({"https://id", "ana", "Ana"})->name, "Ana");
+  EXPECT_EQ(directory_->person(id_of("ana"))->name, "Ana");
+}
+
 TEST_F(Directories, AUserNameWithAnyByteChangedIsNoPlatformUser) {
   const auto organisation = company("ana");
   const auto user = completed(caller_of_person(id_of("ana"))).user;
