@@ -491,9 +491,10 @@ constexpr ReasonTable english{{
      "the batch system at {site} decides when it starts, and gives the reason {reason:words}; for Slurm, man squeue "
      "explains it"},
     {ReasonCode::next_pool_opens,
-     "Slurm starts no jobs in the pool {pool} at {site} now; ask its operator, or allow other pools and sites"},
+     "the batch system at {site} can't start it in the pool {pool} now; ask its operator, or allow other pools and "
+     "sites"},
     {ReasonCode::next_backend_answers,
-     "it can start at {site} when Slurm answers there again; hansa status tells more"},
+     "it can start at {site} when the batch system answers there again; hansa status tells more"},
     {ReasonCode::no_site_reached,
      "this site reaches no other site: check its network and its firewall, then hansa site check SITE"},
     {ReasonCode::gap_view,
