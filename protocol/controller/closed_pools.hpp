@@ -1,27 +1,35 @@
-// Whether the batch system takes nothing in any pool that a job could run in.
+// ClosedPools: which jobs the batch system keeps out of which pools until somebody changes that, and its words for it.
 #pragma once
 
-#include <algorithm>
 #include <map>
+#include <optional>
 #include <string>
 #include <vector>
 
-#include "hansa/types/resources.hpp"
+#include "hansa/ports/backend.hpp"
 
 namespace hansa {
 
-// The first pool that fits, if all that fit are `closed`; else null. An empty `kept_to` allows any pool.
-inline const Pool* closed_pool_for(const ResourceRequest& request, const std::vector<Pool>& pools,
-                                   const std::map<std::string, std::string>& closed,
-                                   const std::vector<std::string>& kept_to = {}) {
-  const Pool* first = nullptr;
-  for (const auto& pool : pools) {
-    const bool may_use = kept_to.empty() || std::ranges::find(kept_to, pool.name) != kept_to.end();
-    if (!may_use || !shape_in(pool, request)) continue;
-    if (!closed.contains(pool.name)) return nullptr;
-    if (first == nullptr) first = &pool;
-  }
-  return first;
-}
+class ClosedPools {
+ public:
+  struct Obstacle {
+    std::string pool, why;
+  };
+
+  ClosedPools() = default;
+  explicit ClosedPools(const LoadReported& load);
+
+  // That of the first pool that fits, if all that fit are closed to the job. An empty `kept_to` allows any pool.
+  std::optional<Obstacle> obstacle_to(const ResourceRequest& request, const std::vector<Pool>& pools,
+                                      const std::vector<std::string>& kept_to = {}) const;
+
+  bool empty() const { return ceilings_.empty(); }
+  bool operator==(const ClosedPools&) const = default;
+
+ private:
+  const PoolCeiling* passed_by(const Shape& shape, const std::string& pool) const;
+
+  std::map<std::string, std::vector<PoolCeiling>> ceilings_;  // one that allows nothing closes its pool to all
+};
 
 }  // namespace hansa

@@ -3,7 +3,6 @@
 #include <algorithm>
 
 #include "protocol/billing/billing.hpp"
-#include "protocol/controller/closed_pools.hpp"
 #include "protocol/controller/hosting/guest_return.hpp"
 
 namespace hansa {
@@ -338,10 +337,9 @@ void Controller::add_queue_facts(Now now, Effects& out) {
     if (auto* progress = std::get_if<Progress>(&message)) {
       queue_.add_estimate(now, *progress);
       const auto* run = progress->phase == RunPhase::queued ? host_.find(progress->run) : nullptr;
-      const auto& closed = condition_.closed_pools;
-      const auto* pool =
-          run ? closed_pool_for(run->record.request->resources, parts_.planner->pools(), closed) : nullptr;
-      if (pool) progress->batch_reason = closed.at(pool->name);
+      if (run == nullptr) continue;
+      const auto closed = condition_.closed_pools.obstacle_to(run->record.request->resources, parts_.planner->pools());
+      if (closed) progress->batch_reason = closed->why;
     }
     if (auto* award = std::get_if<Award>(&message)) {
       for (auto& task : award->tasks) {

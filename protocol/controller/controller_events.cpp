@@ -199,7 +199,7 @@ void Controller::on(Now now, const SiteName& from, const Renew& m, Effects& out)
 
 void Controller::on(Now now, const SiteName& from, const CallForBids& m, Effects& out) {
   if (m.hold) publisher_.repeat_soon();  // who asks in vain waits for the next digest
-  bids_.step(now, from, m, condition_.closed_to(now.wall, m.request->resources.time_limit), out);
+  bids_.step(now, from, m, condition_, out);
 }
 // A bid may be the first word of a host's new store. Unless the former one is noted as gone, an old record could bring
 // it back after a restart, and the runs that this bid leads to would be revoked.
@@ -248,10 +248,7 @@ void Controller::hear_backend(Now now, const LoadReported& load, Effects& out) {
   }
   parts_.planner->learn(load, now.instant);
   host_.step(now, load, out);
-  const auto closed_before = std::exchange(condition_.closed_pools, {});
-  for (const auto& pool : load.pools) {
-    if (!pool.closed.empty()) condition_.closed_pools[pool.pool] = pool.closed;
-  }
+  const auto closed_before = std::exchange(condition_.closed_pools, ClosedPools(load));
   return_stuck_guests(now, options_.site, {}, host_, *parts_.planner, out);
   if (closed_before != condition_.closed_pools) {
     for (const auto& [key, run] : host_.runs()) {

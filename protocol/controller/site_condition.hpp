@@ -2,7 +2,6 @@
 #pragma once
 
 #include <cstdint>
-#include <map>
 #include <optional>
 #include <string>
 
@@ -11,6 +10,7 @@
 #include "hansa/types/reason.hpp"
 #include "hansa/types/time.hpp"
 #include "hansa/types/words.hpp"
+#include "protocol/controller/closed_pools.hpp"
 
 namespace hansa {
 
@@ -20,12 +20,12 @@ struct SiteCondition {
   Maintenance maintenance;  // planned, or going on
   bool disk_full = false;
   std::uint64_t disk_free_bytes = 0;
-  std::string degraded;                             // what the daemon found wrong with itself
-  std::string read_only;                            // why nothing may change; empty: the site works
-  std::string backend_problem;                      // its batch system does not answer
-  Reason trial;                                     // the verdict of JobTried
-  ClosedPorts closed_ports;                         // connected sites that no files can travel to and from
-  std::map<std::string, std::string> closed_pools;  // that take no jobs now, with the batch system's reason
+  std::string degraded;         // what the daemon found wrong with itself
+  std::string read_only;        // why nothing may change; empty: the site works
+  std::string backend_problem;  // its batch system does not answer
+  Reason trial;                 // the verdict of JobTried
+  ClosedPorts closed_ports;     // connected sites that no files can travel to and from
+  ClosedPools closed_pools;
   Instant started_at{};
 
   bool has_failed_trial() const { return trial.code == ReasonCode::trial_failed; }

@@ -169,6 +169,7 @@ struct LoadReported {
     Instant small{}, middle{}, large{};
     std::string closed = {};  // why no node of it takes jobs now, in the batch system's words; empty: some do
     std::vector<PoolLimit> limits = {};
+    std::vector<PoolCeiling> ceilings = {};  // only for reasons: `limits` and the uses tell the planner the same
 
     bool operator==(const Outlook&) const = default;
   };

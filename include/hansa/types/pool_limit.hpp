@@ -2,6 +2,7 @@
 #pragma once
 
 #include <cstdint>
+#include <string>
 
 #include "hansa/types/resources.hpp"
 #include "hansa/types/time.hpp"
@@ -33,6 +34,14 @@ struct PoolLimit {
   NodeResources cost_of(PoolUse use) const { return use.resources += PoolUse::of(use.parts, overhead).resources; }
   bool allows(const PoolUse& use) const { return use.parts <= most.parts && most.resources.covers(cost_of(use)); }
   bool operator==(const PoolLimit&) const = default;
+};
+
+// A run that passes it alone can't start, whatever else ends.
+struct PoolCeiling {
+  PoolLimit limit;
+  std::string why;  // in the batch system's words
+
+  bool operator==(const PoolCeiling&) const = default;
 };
 
 }  // namespace hansa

@@ -2,8 +2,6 @@
 
 #include <algorithm>
 
-#include "protocol/controller/closed_pools.hpp"
-
 namespace hansa {
 namespace {
 
@@ -85,10 +83,10 @@ void JobOutlook::explain_batch_system(const std::vector<Pool>& pools, JobView& v
     view.next.add({ReasonCode::next_trial_passes, {{"site", self_.value}}});
   if (condition_.closed_pools.empty() || !waits_for_this_site(view)) return;
   const auto& resources = view.request->resources;
-  const auto* closed = closed_pool_for(resources, pools, condition_.closed_pools, home_pools(pools, resources));
+  const auto closed = condition_.closed_pools.obstacle_to(resources, pools, home_pools(pools, resources));
   if (!closed) return;
-  view.reason = {ReasonCode::batch_system, {{"reason", condition_.closed_pools.at(closed->name)}}};
-  view.next = {ReasonCode::next_pool_opens, {{"pool", closed->name}, {"site", self_.value}}};
+  view.reason = {ReasonCode::batch_system, {{"reason", closed->why}}};
+  view.next = {ReasonCode::next_pool_opens, {{"pool", closed->pool}, {"site", self_.value}}};
 }
 
 Reason JobOutlook::of_pending(Now now, const Origin::Job& job) const {

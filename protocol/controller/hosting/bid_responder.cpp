@@ -12,7 +12,7 @@
 
 namespace hansa {
 
-void BidResponder::step(Now now, const SiteName& from, const CallForBids& m, std::optional<DeclineReason> closed,
+void BidResponder::step(Now now, const SiteName& from, const CallForBids& m, const SiteCondition& condition,
                         Effects& out) {
   const auto decline = [&](DeclineReason reason, StatedReason text) {
     out.send.push_back({from, Decline{.call = m.call, .reason = reason, .text = std::move(text)}});
@@ -21,6 +21,7 @@ void BidResponder::step(Now now, const SiteName& from, const CallForBids& m, std
     out.send.push_back({from, Decline{.call = m.call, .reason = DeclineReason::slow_down, .retry_after = *wait}});
     return;
   }
+  auto closed = condition.closed_to(now.wall, m.request->resources.time_limit);
   if (!closed) closed = why_no_bid(from, m);
   if (closed) return decline(*closed, code_of(*closed));
   if (const auto why = why_not_mounted(*m.request, abilities_)) return decline(DeclineReason::policy, *why);
@@ -36,7 +37,10 @@ void BidResponder::step(Now now, const SiteName& from, const CallForBids& m, std
   } else {
     add_bids(offers, m, terms.pools, bids);
   }
-  if (bids.empty()) return decline(DeclineReason::never_fits, ReasonCode::never_fits);
+  if (bids.empty()) {
+    const auto obstacle = condition.closed_pools.obstacle_to(m.request->resources, planner_.pools(), terms.pools);
+    return decline(DeclineReason::never_fits, obstacle ? said(obstacle->why) : Reason(ReasonCode::never_fits));
+  }
   std::vector<Bid> kept;
   std::optional<StatedReason> against;
   for (auto& bid : bids) {

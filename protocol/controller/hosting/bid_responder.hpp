@@ -12,6 +12,7 @@
 #include "protocol/controller/hosting/pool_offers.hpp"
 #include "protocol/controller/options.hpp"
 #include "protocol/controller/policy/site_policy.hpp"
+#include "protocol/controller/site_condition.hpp"
 #include "protocol/effects.hpp"
 #include "protocol/handoff/bidder.hpp"
 #include "protocol/market/call_quota.hpp"
@@ -34,8 +35,7 @@ class BidResponder {
         ids_(ids),
         billing_(billing) {}
 
-  // `closed`: why nothing new is taken in now, if so.
-  void step(Now now, const SiteName& from, const CallForBids& m, std::optional<DeclineReason> closed, Effects& out);
+  void step(Now now, const SiteName& from, const CallForBids& m, const SiteCondition& condition, Effects& out);
 
  private:
   std::optional<DeclineReason> why_no_bid(const SiteName& from, const CallForBids& m) const;

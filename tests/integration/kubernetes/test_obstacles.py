@@ -1,7 +1,7 @@
 """What keeps a job from starting or ends it, and what its user reads then."""
 import unittest
 
-from kube import BASH_IMAGE, REGISTRY, plain_pod
+from kube import BASH_IMAGE, REGISTRY, plain_pod, sites
 from kube_sites import WithKubernetes
 
 
@@ -25,6 +25,20 @@ class BeforeTheStart(WithKubernetes):
         self.wait_for_words(job, "quota")
         self.namespace.kubectl("delete", "pod/other")
         self.assertEqual(self.output(job), "ran")
+
+    def test_a_job_that_is_larger_than_the_quota_says_so_at_both_sites_and_runs_when_it_is_raised(self):
+        self.namespace.set_quota(**{"requests.nvidia.com/gpu": 6})
+        self.addCleanup(self.namespace.kubectl, "delete", "quota/share")
+        sites.wait_until(lambda: "6/16" in self.kube.hansa("capacity").stdout, "the site has seen the quota")
+        words = "exceeded quota: share, limited: requests.nvidia.com/gpu=6"
+        own = self.kube.submit("--sites", "kube", "--gpu", "a100", "--gpus", "8", "--wrap", "true")
+        sites.wait_until(lambda: self.kube.job(own)["reason"] == words, "its own job names the quota")
+        self.assertNotIn("Slurm", self.kube.job(own)["next"])
+        guest = self.submit("echo ran", "--gpu a100 --gpus 8")
+        self.wait_for_words(guest, words)
+        self.namespace.set_quota(**{"requests.nvidia.com/gpu": 8})
+        self.kube.wait_for(own, "COMPLETED")
+        self.assertEqual(self.output(guest), "ran")
 
     def test_a_quota_of_less_than_one_node_is_enough_for_a_job_on_two(self):
         self.namespace.set_quota(**{"requests.nvidia.com/gpu": 6})

@@ -53,6 +53,14 @@ class LoadOfCluster : public ::testing::Test {
     });
   }
 
+  std::string why_never(std::size_t pods, const NodeResources& each) const {
+    const auto report = load();
+    for (const auto& ceiling : report.pools.at(0).ceilings) {
+      if (!ceiling.limit.allows(PoolUse::of(pods, each))) return ceiling.why;
+    }
+    return {};
+  }
+
   const RunKey run{.job = {.number = 7}, .epoch = {1}};
   PodPool pool{.pool = {.name = "gpu", .nodes = 2, .per_node = {4, 16, 65'536}}, .resource = "nvidia.com/gpu"};
   ClusterFacts facts;
@@ -98,7 +106,10 @@ TEST_F(LoadOfCluster, ACordonedOrMissingNodeIsTakenWithoutAnEnd) {
   add_node("b");
   EXPECT_EQ(room(), "0/0/0 4/16/64");
   EXPECT_EQ(load().uses.at(0).end, end_of_time);
-  EXPECT_EQ(load().pools.at(0), (LoadReported::Outlook{.pool = "gpu", .nodes_usable = 1}));
+  EXPECT_EQ(load().pools.at(0).closed, "");
+  EXPECT_EQ(load().pools.at(0).nodes_usable, 1u);
+  EXPECT_EQ(why_never(1, {4, 16}), "");
+  EXPECT_EQ(why_never(2, {1, 1}), "node(s) were unschedulable");
 }
 
 TEST_F(LoadOfCluster, ANodeThatTheTemplateExcludesByNameIsNotOffered) {
@@ -133,6 +144,16 @@ TEST_F(LoadOfCluster, TheAgentOfEachPodCountsAgainstAQuotaOfLimits) {
   set_quota(mock_quota("limits.cpu: 9"));
   EXPECT_TRUE(allows(1, {1, 8}));
   EXPECT_FALSE(allows(2, {1, 4}));
+}
+
+TEST_F(LoadOfCluster, ARunThatIsLargerThanTheWholeQuotaIsToldWhichLimitItPasses) {
+  set_quota(mock_quota("requests.nvidia.com/gpu: 6, cpu: 7500m, limits.memory: 2Gi, services: 0", "cpu: 7"));
+  EXPECT_EQ(why_never(2, {3, 3, 512}), "") << "what others use now may end";
+  EXPECT_EQ(why_never(2, {4, 1}), "exceeded quota: team, limited: requests.nvidia.com/gpu=6");
+  EXPECT_EQ(why_never(1, {1, 8}), "exceeded quota: team, limited: requests.cpu=7.5");
+  EXPECT_EQ(why_never(1, {1, 1, 2'048}), "exceeded quota: team, limited: limits.memory=2048Mi");
+  set_quota(mock_quota("pods: 1"));
+  EXPECT_EQ(why_never(2, {1, 1}), "exceeded quota: team, limited: pods=1");
 }
 
 TEST_F(LoadOfCluster, AQuotaThatOthersFillClosesThePool) {

@@ -12,8 +12,8 @@ struct HostingTest : testing::Test, Bench {
       options, {.holds_leases = true, .lease_nodes_max = 1}, store_of(2), planner, host.bidder(), policy, ids, books};
   RunQueue queue{taihu, store_of(2), seconds(2), planner, host, origin, policy};
 
-  Message answer(const JobRequest& request, std::optional<DeclineReason> closed = {}) {
-    did([&] { bids.step(now, wujiang, {.call = CallId{1}, .request = request}, closed, out); });
+  Message answer(const JobRequest& request, const SiteCondition& site = {}) {
+    did([&] { bids.step(now, wujiang, {.call = CallId{1}, .request = request}, site, out); });
     return out.send.front().message;
   }
   std::optional<DeclineReason> declined(const Message& message) {
@@ -33,7 +33,7 @@ TEST_F(HostingTest, ABidHoldsUnitsUntilItDies) {
 }
 
 TEST_F(HostingTest, ACallIsDeclinedWithItsReason) {
-  EXPECT_EQ(declined(answer(nodes(1), DeclineReason::draining)), DeclineReason::draining);
+  EXPECT_EQ(declined(answer(nodes(1), {.draining = true})), DeclineReason::draining);
   EXPECT_EQ(declined(answer(nodes(5))), DeclineReason::never_fits);
   auto leased = nodes(2);
   leased.on_partition = OnPartition::rerun;

@@ -141,6 +141,9 @@ class PoolLoad {
     told.limits = quota_limits(facts, pool_, own_, guessed_end_);
     if (own_.parts == 0) told.closed = quota_room(facts, pool_).full;
     if (usable == 0 && !nodes_.empty()) told.closed = nodes_.front().closed;
+    told.ceilings = quota_ceilings(facts, pool_);
+    const auto closed = std::ranges::find_if(nodes_, [](const PoolNode& node) { return !node.closed.empty(); });
+    if (closed != nodes_.end()) told.ceilings.push_back({{.most = PoolUse::of(usable, size_)}, closed->closed});
     return told;
   }
 

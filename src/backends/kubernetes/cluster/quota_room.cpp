@@ -1,6 +1,8 @@
 #include "src/backends/kubernetes/cluster/quota_room.hpp"
 
 #include <algorithm>
+#include <iomanip>
+#include <sstream>
 
 #include "src/backends/kubernetes/cluster/pod_marks.hpp"
 
@@ -16,6 +18,21 @@ bool is_in_scope(const Json& scope, const PodPool& pool) {
   const auto own = string_at(pool.pod_template, {"spec", "priorityClassName"});
   if (relation == "Exists" || relation == "DoesNotExist") return own.empty() != (relation == "Exists");
   return (std::ranges::count(array_at(scope, {"values"}), Json(own)) > 0) == (relation == "In");
+}
+
+bool binds(const QuotaFacts& quota, const PodPool& pool) {
+  return std::ranges::all_of(array_at(quota.scopes, {}), [&](const Json& each) { return is_in_scope(each, pool); });
+}
+
+std::string exceeded(const std::string& quota, const std::string& resource) {
+  return "exceeded quota: " + quota + ", limited: " + resource;
+}
+
+std::string quantity_text(const std::string& resource, double thousandths) {
+  const bool is_memory = resource.ends_with("memory");
+  std::ostringstream text;
+  text << std::setprecision(12) << thousandths / (is_memory ? one_mib : one_unit) << (is_memory ? "Mi" : "");
+  return text.str();
 }
 
 // A quota's status follows the pods a little later.
@@ -55,14 +72,18 @@ std::uint32_t pods_left(const QuotaRoom& room) {
   return static_cast<std::uint32_t>(room.left.contains("pods") ? std::min(1e9, room.left.at("pods") / one_unit) : 1e9);
 }
 
+PoolLimit limit_of(const QuotaRoom& room, const std::string& kind, const PodPool& pool) {
+  return {.most = {resources_left(room, kind, pool.resource), pods_left(room)},
+          .overhead = kind == "limits." ? agent_limits : NodeResources{}};
+}
+
 void add_limits(const QuotaRoom& room, const PodPool& pool, const PoolUse& own, Instant until,
                 std::vector<PoolLimit>& limits) {
   if (room.left.empty()) return;
-  for (const auto& [kind, overhead] : {std::pair("requests.", NodeResources{}), {"limits.", agent_limits}}) {
-    PoolLimit limit{.overhead = overhead, .until = until};
-    limit.most =
-        PoolUse{resources_left(room, kind, pool.resource), pods_left(room)} + PoolUse{limit.cost_of(own), own.parts};
-    limits.push_back(limit);
+  for (const char* kind : {"requests.", "limits."}) {
+    auto& limit = limits.emplace_back(limit_of(room, kind, pool));
+    limit.most = limit.most + PoolUse{limit.cost_of(own), own.parts};
+    limit.until = until;
   }
 }
 
@@ -81,15 +102,14 @@ QuotaRoom quota_room(const ClusterFacts& facts, const PodPool& pool) {
   if (facts.quotas.empty()) return room;
   const auto seen = use_of_namespace(facts);
   for (const auto& [name, quota] : facts.quotas) {
-    if (!std::ranges::all_of(array_at(quota.scopes, {}), [&](const Json& each) { return is_in_scope(each, pool); }))
-      continue;
+    if (!binds(quota, pool)) continue;
     for (const auto& [resource, least] : smallest_pod(pool)) {
       if (!quota.hard.contains(resource)) continue;
       const auto used = std::max(amount_of(quota.used, resource), quota.scopes.empty() ? amount_of(seen, resource) : 0);
       const auto left = std::max(0.0, quota.hard.at(resource) - used);
       auto& lowest = room.left.try_emplace(resource, left).first->second;
       lowest = std::min(lowest, left);
-      if (left < least) room.full = "exceeded quota: " + name + ", limited: " + resource;
+      if (left < least) room.full = exceeded(name, resource);
     }
   }
   return room;
@@ -107,6 +127,20 @@ std::vector<PoolLimit> quota_limits(const ClusterFacts& facts, const PodPool& po
   add_limits(whole_quota(facts, pool), pool, {}, end_of_time, limits);
   add_limits(quota_room(facts, pool), pool, own, others_end, limits);
   return limits;
+}
+
+std::vector<PoolCeiling> quota_ceilings(const ClusterFacts& facts, const PodPool& pool) {
+  std::vector<PoolCeiling> ceilings;
+  for (const auto& [name, quota] : facts.quotas) {
+    if (!binds(quota, pool)) continue;
+    for (const auto& [resource, hard] : quota.hard) {
+      if (!smallest_pod(pool).contains(resource)) continue;
+      const char* kind = resource.starts_with("limits.") ? "limits." : "requests.";
+      ceilings.push_back({limit_of({.left = {{resource, hard}}}, kind, pool),
+                          exceeded(name, resource) + "=" + quantity_text(resource, hard)});
+    }
+  }
+  return ceilings;
 }
 
 }  // namespace hansa::kubernetes

@@ -25,5 +25,7 @@ QuotaRoom whole_quota(const ClusterFacts& facts, const PodPool& pool);
 // For the planner. `own` is what it counts itself; all other use of the quotas is expected to last until `others_end`.
 std::vector<PoolLimit> quota_limits(const ClusterFacts& facts, const PodPool& pool, const PoolUse& own,
                                     Instant others_end);
+// One for each resource that a quota limits.
+std::vector<PoolCeiling> quota_ceilings(const ClusterFacts& facts, const PodPool& pool);
 
 }  // namespace hansa::kubernetes
