@@ -196,13 +196,15 @@ class Site:
 class Federation:
     """Sites that all know each other. Ends every process and removes every file it made."""
 
-    def __init__(self, **pools):
+    def __init__(self, released=(), **pools):
+        """`released`: the sites that RELEASED_PROGRAMS make and run."""
         self.folder = tempfile.mkdtemp(prefix="hansa-test-")
         os.chmod(self.folder, 0o755)
         self.witness = os.path.join(self.folder, "witness")
         os.mkdir(self.witness)
         os.chmod(self.witness, 0o777)
-        self.sites = {name: Site(self.folder, name, [pool] if isinstance(pool, str) else pool)
+        self.sites = {name: Site(self.folder, name, [pool] if isinstance(pool, str) else pool,
+                                 programs=RELEASED_PROGRAMS if name in released else PROGRAMS)
                       for name, pool in pools.items()}
         for site in self.sites.values():
             for other in self.sites.values():

@@ -18,12 +18,10 @@ def spoken(site, peer):
 
 class Versions(unittest.TestCase):
     def setUp(self):
-        self.federation = Federation(old=POOL, new=POOL, other=POOL)
+        self.federation = Federation(released=["old"], old=POOL, new=POOL, other=POOL)
         self.addCleanup(self.federation.close)
         self.old, self.new, self.other = (self.federation.sites[name] for name in ("old", "new", "other"))
-        self.old.programs = RELEASED_PROGRAMS
-        if RELEASED_PROGRAMS != PROGRAMS:  # they refuse these keys
-            self.old.drop_keys("guest_folders", "private_ipc", "withhold_secrets", "enabled", "[billing]", "[images]", "[volumes]")
+        if RELEASED_PROGRAMS != PROGRAMS:  # they have no backend.guest_folders
             self.old.set("datasets", f'witness = "{self.federation.witness}"')
         self.old.set("link", "protocol_max = 1")
         self.new.set("billing", 'currency = "CNY"')
