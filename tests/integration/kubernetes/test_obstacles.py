@@ -29,9 +29,10 @@ class BeforeTheStart(WithKubernetes):
     def test_a_job_that_is_larger_than_the_quota_says_so_at_both_sites_and_runs_when_it_is_raised(self):
         self.namespace.set_quota(**{"requests.nvidia.com/gpu": 6})
         self.addCleanup(self.namespace.kubectl, "delete", "quota/share")
-        sites.wait_until(lambda: "6/16" in self.kube.hansa("capacity").stdout, "the site has seen the quota")
+        sites.wait_until(lambda: "6/16" in self.kube.hansa("capacity").stdout.split(), "the site has seen the quota")
         words = "exceeded quota: share, limited: requests.nvidia.com/gpu=6"
         own = self.kube.submit("--sites", "kube", "--gpu", "a100", "--gpus", "8", "--wrap", "true")
+        self.addCleanup(self.kube.hansa, "cancel", own)
         sites.wait_until(lambda: self.kube.job(own)["reason"] == words, "its own job names the quota")
         self.assertNotIn("Slurm", self.kube.job(own)["next"])
         guest = self.submit("echo ran", "--gpu a100 --gpus 8")
