@@ -77,8 +77,10 @@ class BesideAGreedyUser(AtHome):
             self.send(f"POST /v1/{target}", f"Content-Length: {len(body)}\r\n", body)
 
     def hold_upload_memory(self):
+        """Workers give bodies back meanwhile. Taking those in tiny uploads may use up the connections first."""
         for size in (64 << 20, 1 << 20, 16 << 10, 256, 4):
-            self.assertEqual(self.take_all("POST /v1/files", f"Content-Length: {size}\r\nExpect: 100-continue\r\n"), 429)
+            status = self.take_all("POST /v1/files", f"Content-Length: {size}\r\nExpect: 100-continue\r\n")
+            self.assertIn(status, (429,) if size > 256 else (429, 503), size)
 
     def test_another_user_submits_and_an_operator_sees_the_status(self):
         self.greedy = self.client(USER, "--account", USER)
