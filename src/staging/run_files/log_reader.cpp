@@ -126,6 +126,11 @@ void LogReader::ask(const LogQuery& query, const SiteName& host, LogAnswer answe
     return answer(overloaded("too many logs are being followed at site " + options_.self.value + ": try again later"));
   }
   const auto request = ++requests_;
+  send(request, asked_[request] = {host, query, boot_now() + options_.link_patience, std::move(answer)});
+}
+
+void LogReader::send(std::uint64_t request, Asked& asked) {
+  const auto& query = asked.query;
   const auto wait_ms = std::chrono::duration_cast<std::chrono::milliseconds>(query.wait).count();
   const LogGet get{.request = request,
                    .run = query.run,
@@ -133,8 +138,8 @@ void LogReader::ask(const LogQuery& query, const SiteName& host, LogAnswer answe
                    .offset = query.offset,
                    .bytes_max = query.bytes_max,
                    .wait_ms = static_cast<std::uint32_t>(wait_ms)};
-  if (!sender_.send(host, get)) return answer(host_is_silent(host));
-  asked_.emplace(request, Asked{host, query, boot_now() + query.wait + options_.answer_slack, std::move(answer)});
+  asked.is_sent = sender_.send(asked.host, get);
+  if (asked.is_sent) asked.until = boot_now() + query.wait + options_.answer_slack;
 }
 
 void LogReader::on_data(const SiteName& from, LogData data) {
@@ -152,14 +157,12 @@ void LogReader::on_data(const SiteName& from, LogData data) {
 }
 
 void LogReader::on_link(const SiteName& peer, bool up) {
-  if (up) return;
-  loop_.post([this, peer] {
-    std::vector<LogAnswer> cut;
-    for (auto asked = asked_.begin(); asked != asked_.end();) {
-      if (asked->second.host == peer) cut.push_back(std::move(asked->second.answer));
-      asked = asked->second.host == peer ? asked_.erase(asked) : std::next(asked);
+  loop_.post([this, peer, up] {
+    for (auto& [request, asked] : asked_) {
+      if (asked.host != peer) continue;
+      if (up && !asked.is_sent) send(request, asked);
+      if (!up && std::exchange(asked.is_sent, false)) asked.until = boot_now() + options_.link_patience;
     }
-    for (const auto& answer : cut) answer(host_is_silent(peer));
   });
 }
 

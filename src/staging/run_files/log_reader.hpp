@@ -32,6 +32,7 @@ struct LogOptions {
   Duration look_every = std::chrono::milliseconds(50);  // at the files of those who wait
   Duration wait_max = std::chrono::seconds(30);
   Duration answer_slack = std::chrono::seconds(10);  // beyond its wait, before a host counts as silent
+  Duration link_patience = std::chrono::seconds(2);  // the link for files may come up after the one for messages
   std::size_t waiters_max = 1'536;                   // as many as RequestLimit lets in
   std::uint32_t bytes_max = 1u << 20;                // of one piece
 };
@@ -70,12 +71,14 @@ class LogReader {
     LogQuery query;
     Instant until;
     LogAnswer answer;
+    bool is_sent = false;
   };
 
   // All on the loop's thread.
   std::optional<Instant> tick(Instant now);
   void read_here(const LogQuery& query, LogAnswer answer);
   void ask(const LogQuery& query, const SiteName& host, LogAnswer answer);
+  void send(std::uint64_t request, Asked& asked);
   void answer_get(const SiteName& from, const LogGet& get);
   Result<std::optional<LogPiece>> look(const LogQuery& query);
   Result<std::optional<LogPiece>> try_read(const LogQuery& query);

@@ -89,7 +89,7 @@ TEST_F(Logs, OfAFinishedJobAreReadAtHomeWithTheHostGone) {
   EXPECT_EQ(origin.log({.run = run, .offset = ~0ull}, host.self)->bytes, "");
 }
 
-TEST_F(Logs, OfAHostThatIsAwayAreRefusedAtOnceWithTheReason) {
+TEST_F(Logs, OfAHostThatIsAwayAreRefusedWithTheReason) {
   host.stop();
   const auto piece = origin.log(from(0, patience), host.self);
   ASSERT_FALSE(piece.ok());
@@ -104,6 +104,35 @@ TEST_F(Logs, AFollowerIsToldWhenTheConnectionIsCut) {
   while (network.sent<LogGet>() == 0) std::this_thread::yield();
   network.tell_links(false);
   EXPECT_EQ(answered.get_future().get().error().kind, ErrorKind::unreachable);
+}
+
+TEST_F(Logs, AreReadWhenTheConnectionComesJustAfterTheQuestion) {
+  origin.link_patience = patience;
+  origin.restart();
+  write_in_run("stdout", "late");
+  network.tell_links(false);
+  std::promise<Result<LogPiece>> answered;
+  origin.service->read_log(from(0), host.self, [&](Result<LogPiece> piece) { answered.set_value(piece); });
+  EXPECT_FALSE(origin.log(from(0), origin.self).ok()) << "answered in order, so the first has been tried";
+  network.tell_links(true);
+  const auto piece = answered.get_future().get();
+  ASSERT_TRUE(piece.ok()) << piece.error().text;
+  EXPECT_EQ(piece->bytes, "late");
+}
+
+TEST_F(Logs, AFollowerOutlastsAConnectionThatIsReplaced) {
+  origin.link_patience = patience;
+  origin.restart();
+  write_in_run("stdout", "");
+  std::promise<Result<LogPiece>> answered;
+  origin.service->read_log(from(0, patience), host.self, [&](Result<LogPiece> piece) { answered.set_value(piece); });
+  while (network.sent<LogGet>() == 0) std::this_thread::yield();
+  network.tell_links(false);
+  network.tell_links(true);
+  append("x");
+  const auto piece = answered.get_future().get();
+  ASSERT_TRUE(piece.ok()) << piece.error().text;
+  EXPECT_EQ(piece->bytes, "x");
 }
 
 TEST_F(Logs, AreShownToTheOriginAlone) {

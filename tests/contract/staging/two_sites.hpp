@@ -111,6 +111,7 @@ class TestSite final : public BulkSender, public StagingDirectory, public RunFol
                          .back_off_min = std::chrono::milliseconds(10),
                          .back_off_max = std::chrono::milliseconds(100)};
     options.logs.look_every = std::chrono::milliseconds(5);
+    options.logs.link_patience = link_patience;
     options.run_files.list_within = list_within;
     options.run_files.offer_every = std::chrono::milliseconds(5);
     options.progress_every = Duration{0};
@@ -275,6 +276,7 @@ class TestSite final : public BulkSender, public StagingDirectory, public RunFol
   std::uint64_t store_bytes_max = 1u << 30;
   Duration answer_within = std::chrono::seconds(20);  // no busy machine is taken for a lossy network
   Duration list_within = patience;
+  Duration link_patience{0};
   TempFolder state, runs;
   std::unique_ptr<StagingService> service;
 
