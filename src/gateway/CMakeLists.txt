@@ -6,18 +6,19 @@ find_package(ZLIB REQUIRED)
 set(OPENAPI_FILE ${CMAKE_SOURCE_DIR}/docs/api/openapi.json)
 set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS ${OPENAPI_FILE})
 file(READ ${OPENAPI_FILE} OPENAPI_TEXT)
-configure_file(openapi_text.cpp.in ${CMAKE_CURRENT_BINARY_DIR}/openapi_text.cpp @ONLY)
+configure_file(site/openapi_text.cpp.in ${CMAKE_CURRENT_BINARY_DIR}/openapi_text.cpp @ONLY)
 hansa_library(hansa_gateway
-  SOURCES gateway.cpp server.cpp session.cpp event_ring.cpp listen.cpp callers.cpp http.cpp problem.cpp
-          routes.cpp routes_submit.cpp submission_size.cpp routes_jobs.cpp routes_files.cpp routes_run_files.cpp routes_site.cpp routes_trust.cpp routes_policy.cpp
-          rights.cpp routes_tokens.cpp routes_shares.cpp routes_steps.cpp tls_terminator.cpp tokens.cpp figures_text.cpp
-          routes_budgets.cpp routes_bills.cpp routes_charges.cpp billing_figures.cpp routes_balance.cpp routes_vouchers.cpp
-          platform_rights.cpp routes_members.cpp routes_organisations.cpp
-          routes_sign_in.cpp routes_own_tokens.cpp
-          browsers.cpp sign_ins.cpp sign_outs.cpp routes_sessions.cpp routes_page.cpp routes_plain_files.cpp
-          front_page.cpp routes_audit.cpp routes_prices.cpp
-          routes_download.cpp submit_words.cpp upload_parts.cpp
-          connections.cpp reading_budget.cpp route_runner.cpp routes_volumes.cpp routes_uploads.cpp routes_templates.cpp
-          ${CMAKE_CURRENT_BINARY_DIR}/openapi_text.cpp
+  SOURCES gateway.cpp server.cpp session.cpp event_ring.cpp http/listen.cpp callers/callers.cpp http/http.cpp
+    http/problem.cpp routing/routes.cpp jobs/routes_submit.cpp jobs/submission_size.cpp jobs/routes_jobs.cpp
+    files/routes_files.cpp files/routes_run_files.cpp site/routes_site.cpp site/routes_trust.cpp site/routes_policy.cpp
+    routing/rights.cpp people/routes_tokens.cpp jobs/routes_shares.cpp jobs/routes_steps.cpp http/tls_terminator.cpp
+    callers/tokens.cpp site/figures_text.cpp money/routes_budgets.cpp money/routes_bills.cpp money/routes_charges.cpp
+    money/billing_figures.cpp money/routes_balance.cpp money/routes_vouchers.cpp routing/platform_rights.cpp
+    people/routes_members.cpp people/routes_organisations.cpp people/routes_sign_in.cpp people/routes_own_tokens.cpp
+    http/browsers.cpp callers/sign_ins.cpp callers/sign_outs.cpp people/routes_sessions.cpp site/routes_page.cpp
+    files/routes_plain_files.cpp site/front_page.cpp site/routes_audit.cpp money/routes_prices.cpp
+    files/routes_download.cpp jobs/submit_words.cpp files/upload_parts.cpp http/connections.cpp http/reading_budget.cpp
+    routing/route_runner.cpp files/routes_volumes.cpp files/routes_uploads.cpp jobs/routes_templates.cpp
+    ${CMAKE_CURRENT_BINARY_DIR}/openapi_text.cpp
   LINKS hansa_types hansa_shares
   PRIVATE_LINKS hansa_api_json hansa_billing_json hansa_bundle hansa_identity hansa_platform hansa_telemetry hansa_wire Boost::headers OpenSSL::SSL Threads::Threads ZLIB::ZLIB)

@@ -17,13 +17,13 @@
 #include "hansa/audit.hpp"
 #include "hansa/run_files_handler.hpp"
 #include "hansa/types/api.hpp"
-#include "src/gateway/billing_access.hpp"
-#include "src/gateway/callers.hpp"
-#include "src/gateway/home_access.hpp"
-#include "src/gateway/page_access.hpp"
-#include "src/gateway/platform_access.hpp"
-#include "src/gateway/policy_access.hpp"
-#include "src/gateway/tokens.hpp"
+#include "src/gateway/access/billing_access.hpp"
+#include "src/gateway/access/home_access.hpp"
+#include "src/gateway/access/page_access.hpp"
+#include "src/gateway/access/platform_access.hpp"
+#include "src/gateway/access/policy_access.hpp"
+#include "src/gateway/callers/callers.hpp"
+#include "src/gateway/callers/tokens.hpp"
 
 namespace hansa {
 

@@ -10,10 +10,10 @@
 #include <random>
 
 #include "hansa/types/platform_user.hpp"
-#include "src/gateway/platform_rights.hpp"
-#include "src/gateway/problem.hpp"
-#include "src/gateway/rights.hpp"
-#include "src/gateway/routes_sign_in.hpp"
+#include "src/gateway/http/problem.hpp"
+#include "src/gateway/people/routes_sign_in.hpp"
+#include "src/gateway/routing/platform_rights.hpp"
+#include "src/gateway/routing/rights.hpp"
 #include "src/gateway/session.hpp"
 #include "src/identity/key_text.hpp"
 #include "src/identity/sodium.hpp"

@@ -21,15 +21,15 @@
 #include <unordered_map>
 #include <vector>
 
-#include "src/gateway/callers.hpp"
-#include "src/gateway/connections.hpp"
+#include "src/gateway/callers/callers.hpp"
 #include "src/gateway/event_ring.hpp"
 #include "src/gateway/gateway.hpp"
-#include "src/gateway/http.hpp"
-#include "src/gateway/listen.hpp"
-#include "src/gateway/route_runner.hpp"
-#include "src/gateway/routes.hpp"
-#include "src/gateway/tls_terminator.hpp"
+#include "src/gateway/http/connections.hpp"
+#include "src/gateway/http/http.hpp"
+#include "src/gateway/http/listen.hpp"
+#include "src/gateway/http/tls_terminator.hpp"
+#include "src/gateway/routing/route_runner.hpp"
+#include "src/gateway/routing/routes.hpp"
 
 namespace hansa {
 

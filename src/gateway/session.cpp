@@ -7,9 +7,9 @@
 #include <boost/beast/http/read.hpp>
 #include <boost/beast/http/string_body.hpp>
 
-#include "src/gateway/browsers.hpp"
-#include "src/gateway/problem.hpp"
-#include "src/gateway/rights.hpp"
+#include "src/gateway/http/browsers.hpp"
+#include "src/gateway/http/problem.hpp"
+#include "src/gateway/routing/rights.hpp"
 
 namespace hansa::gateway {
 namespace {

@@ -2,7 +2,7 @@
 //
 // A run's wrapper leaves each request as a file (backends/wrapper/run_socket.hpp), with the run's secret. The host
 // checks the secret and sends the request on. The origin checks that the run is at that host, and answers with the
-// rights of a job (src/gateway/rights.hpp).
+// rights of a job (src/gateway/routing/rights.hpp).
 #pragma once
 
 #include <functional>

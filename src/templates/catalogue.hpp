@@ -4,7 +4,7 @@
 #include <memory>
 #include <mutex>
 
-#include "src/gateway/template_access.hpp"
+#include "src/gateway/access/template_access.hpp"
 #include "src/images/reference.hpp"
 #include "src/templates/template_job.hpp"
 

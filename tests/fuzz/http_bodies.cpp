@@ -5,8 +5,8 @@
 #include "src/api/json_job.hpp"
 #include "src/api/json_manifest.hpp"
 #include "src/billing/bill_file.hpp"
-#include "src/gateway/http.hpp"
-#include "src/gateway/routes_billing.hpp"
+#include "src/gateway/http/http.hpp"
+#include "src/gateway/money/routes_billing.hpp"
 #include "tests/fuzz/fuzz.hpp"
 
 using namespace hansa;

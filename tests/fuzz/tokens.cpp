@@ -1,9 +1,9 @@
 // Secrets and what names them: lines of the token file, bearer headers, keys, peers, and lines of the operator's book.
 // The first byte says which.
-#include "src/gateway/tokens.hpp"
+#include "src/gateway/callers/tokens.hpp"
 #include "src/audit/audit_line.hpp"
 #include "src/config/site_config.hpp"
-#include "src/gateway/callers.hpp"
+#include "src/gateway/callers/callers.hpp"
 #include "src/identity/key_text.hpp"
 #include "tests/fuzz/fuzz.hpp"
 

@@ -11,7 +11,7 @@
 
 #include "src/bin/hansad/changed_prices.hpp"
 #include "src/config/site_config.hpp"
-#include "src/gateway/policy_access.hpp"
+#include "src/gateway/access/policy_access.hpp"
 
 namespace hansa {
 

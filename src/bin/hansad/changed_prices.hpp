@@ -6,7 +6,7 @@
 #include <string>
 
 #include "src/config/site_config.hpp"
-#include "src/gateway/policy_access.hpp"
+#include "src/gateway/access/policy_access.hpp"
 #include "src/scheduling/policy/rules.hpp"
 
 namespace hansa {

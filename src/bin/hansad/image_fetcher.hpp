@@ -8,7 +8,7 @@
 #include <mutex>
 
 #include "src/bin/hansad/active_policy.hpp"
-#include "src/gateway/image_access.hpp"
+#include "src/gateway/access/image_access.hpp"
 #include "src/images/fetch.hpp"
 #include "src/os/fair_workers.hpp"
 #include "src/scheduling/policy/rules.hpp"

@@ -6,7 +6,7 @@
 
 #include "src/config/addresses.hpp"
 #include "src/config/tuning.hpp"
-#include "src/gateway/front_page.hpp"
+#include "src/gateway/site/front_page.hpp"
 #include "src/images/unpack.hpp"
 
 namespace hansa {

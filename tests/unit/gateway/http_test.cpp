@@ -1,10 +1,10 @@
-#include "src/gateway/http.hpp"
+#include "src/gateway/http/http.hpp"
 
 #include <gtest/gtest.h>
 
 #include "src/api/json_common.hpp"
-#include "src/gateway/callers.hpp"
-#include "src/gateway/routes.hpp"
+#include "src/gateway/callers/callers.hpp"
+#include "src/gateway/routing/routes.hpp"
 
 namespace hansa::gateway {
 namespace {

@@ -2,7 +2,7 @@
 
 #include <fstream>
 
-#include "src/gateway/listen.hpp"
+#include "src/gateway/http/listen.hpp"
 #include "tests/unit/gateway/gateway_fixture.hpp"
 
 namespace hansa {

@@ -6,8 +6,8 @@
 #include "hansa/types/reason.hpp"
 #include "src/api/json_job.hpp"
 #include "src/bundle/chunk.hpp"
-#include "src/gateway/rights.hpp"
-#include "src/gateway/routes.hpp"
+#include "src/gateway/routing/rights.hpp"
+#include "src/gateway/routing/routes.hpp"
 #include "tests/unit/gateway/gateway_fixture.hpp"
 
 namespace hansa {

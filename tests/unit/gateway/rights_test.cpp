@@ -1,5 +1,5 @@
 // Every request of the OpenAPI file, made by every kind of caller, is served or refused as the manual's table says.
-#include "src/gateway/rights.hpp"
+#include "src/gateway/routing/rights.hpp"
 
 #include <fstream>
 #include <future>

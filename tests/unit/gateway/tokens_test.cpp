@@ -1,5 +1,5 @@
 // Tokens: made once, kept as hashes, good for what they were made for and no longer.
-#include "src/gateway/tokens.hpp"
+#include "src/gateway/callers/tokens.hpp"
 
 #include <gmock/gmock.h>
 #include <sys/stat.h>
@@ -7,7 +7,7 @@
 #include <fstream>
 #include <iterator>
 
-#include "src/gateway/sign_ins.hpp"
+#include "src/gateway/callers/sign_ins.hpp"
 #include "tests/support/failing_sync.hpp"
 #include "tests/unit/gateway/gateway_fixture.hpp"
 

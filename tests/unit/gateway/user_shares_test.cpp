@@ -1,7 +1,7 @@
 // A user who takes all that the gateway gives leaves room for other users and for operators.
 #include <future>
 
-#include "src/gateway/connections.hpp"
+#include "src/gateway/http/connections.hpp"
 #include "tests/unit/gateway/gateway_fixture.hpp"
 
 namespace hansa {

@@ -1,0 +1,53 @@
+// SignIns: short sessions of the web page, and the one-time codes that `hansa web` signs in with.
+//
+// A session's token says who its holder is and until when, under a keyed hash. So sessions cost no memory and outlast a
+// restart. Codes are kept in memory. Used on the gateway's thread, but for end().
+// The people of a platform have stored sign-ins instead of these sessions (platform/sign_in/credentials.hpp).
+#pragma once
+
+#include <map>
+#include <string>
+#include <string_view>
+
+#include "hansa/types/api.hpp"
+#include "src/gateway/callers/sign_outs.hpp"
+#include "src/gateway/callers/tokens.hpp"
+
+namespace hansa::gateway {
+
+class SignIns {
+ public:
+  // A session that began with a token of `tokens` ends with it.
+  SignIns(std::string key, const TokenBook* tokens, std::function<WallTime()> clock)
+      : key_(std::move(key)), tokens_(tokens), clock_(std::move(clock)) {}
+
+  static bool is_code(std::string_view text) { return text.starts_with("code_"); }
+  static bool is_session(std::string_view text) { return text.starts_with("session_"); }
+
+  struct Secret {
+    std::string text;
+    WallTime expires;
+  };
+  Result<Secret> make_code(const Caller& caller);
+  Result<Caller> use_code(std::string_view code);
+
+  Secret begin(const Caller& caller) const;
+  Result<Caller> find(std::string_view session) const;
+  Status end(const std::string& session, const Caller& caller);
+  Status load_sign_outs(std::string path) { return ended_.load(std::move(path)); }
+
+ private:
+  struct Entry {
+    Caller caller;
+    WallTime expires;
+  };
+  std::string seal(std::string_view claims) const;
+
+  const std::string key_;
+  const TokenBook* tokens_;
+  const std::function<WallTime()> clock_;
+  std::map<std::string, Entry> codes_;
+  SignOuts ended_;
+};
+
+}  // namespace hansa::gateway

@@ -1,0 +1,57 @@
+#include "src/gateway/callers/sign_outs.hpp"
+
+#include <algorithm>
+#include <cstring>
+#include <fstream>
+#include <sstream>
+
+#include "hansa/types/reason.hpp"
+#include "src/identity/key_text.hpp"
+#include "src/identity/sodium.hpp"
+#include "src/os/replace_file.hpp"
+
+namespace hansa::gateway {
+
+static Error cannot_keep_sign_outs(const std::string& path) {
+  return internal_error("the sign-outs can't be kept in " + path + ": " + std::strerror(errno));
+}
+
+Status SignOuts::load(std::string path) {
+  path_ = std::move(path);
+  std::ifstream file(path_);
+  if (!file && errno != ENOENT) return cannot_keep_sign_outs(path_);
+  for (std::string line, hash; std::getline(file, line);) {
+    Entry entry;
+    std::istringstream words(line);
+    if (!(words >> entry.until.unix_ms >> entry.user_hash >> hash) || !parse_key<ContentHash>(hash))
+      return corrupt(path_ + " is damaged: remove it; it lists the page's sign-outs of the last 12 hours");
+    entries_[hash] = entry;
+  }
+  return success();
+}
+
+Status SignOuts::add(std::string_view session, std::string_view user, WallTime until, WallTime now) {
+  constexpr std::ptrdiff_t per_user_max = 256;
+  const Entry added{to_hex(content_hash(user)), until};
+  const auto is_own = [&](const auto& each) { return each.second.user_hash == added.user_hash; };
+  const std::lock_guard writing(writing_);
+  {
+    const std::lock_guard lock(mutex_);
+    std::erase_if(entries_, [&](const auto& each) { return each.second.until < now; });
+    if (std::count_if(entries_.begin(), entries_.end(), is_own) >= per_user_max)
+      return overloaded({ReasonCode::too_many_at_once, {{"what", "sign-ins"}}});
+    entries_[to_hex(content_hash(session))] = added;
+  }
+  std::string text;
+  for (const auto& [hash, entry] : entries_)
+    text += std::to_string(entry.until.unix_ms) + ' ' + entry.user_hash + ' ' + hash + '\n';
+  if (!path_.empty() && !replace_file(path_, text, {.is_synced = true})) return cannot_keep_sign_outs(path_);
+  return success();
+}
+
+bool SignOuts::contains(std::string_view session) const {
+  const std::lock_guard lock(mutex_);
+  return entries_.contains(to_hex(content_hash(session)));
+}
+
+}  // namespace hansa::gateway

@@ -1,0 +1,19 @@
+// What browsers need of HTTP: compression, caching, and protection from other people's pages and from jobs' output.
+#pragma once
+
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "src/gateway/http/http.hpp"
+
+namespace hansa::gateway {
+
+// Completes the response to a GET that came with these two headers.
+void fit_for_browser(HttpResponse& response, std::string_view accept_encoding, std::string_view if_none_match);
+
+// Against DNS rebinding: whether a Host header is a numeric address, localhost, the command's "hansa" or one of
+// `names`.
+bool is_known_host(std::string_view host, const std::vector<std::string>& names);
+
+}  // namespace hansa::gateway

@@ -1,0 +1,212 @@
+#include <nlohmann/json.hpp>
+
+#include "src/api/json_common.hpp"
+#include "src/api/json_fields.hpp"
+#include "src/api/json_job.hpp"
+#include "src/api/json_views.hpp"
+#include "src/gateway/routing/routes.hpp"
+#include "src/gateway/routing/routes_common.hpp"
+
+namespace hansa::gateway {
+namespace {
+
+constexpr std::uint32_t list_limit_max = 10'000;
+
+HttpResponse show_job(const JobView& job) {
+  return {.body = to_text(job_json(job))};
+}
+
+void split_words(std::string_view text, std::vector<std::string>& into) {
+  while (!text.empty()) {
+    const auto comma = text.find(',');
+    if (comma != 0) into.emplace_back(text.substr(0, comma));
+    text = comma == std::string_view::npos ? std::string_view{} : text.substr(comma + 1);
+  }
+}
+
+// "1042" goes on with the next number, "1042_7" within an array, "1042_" with the array's first task.
+bool read_after(const HttpRequest& request, ListJobs& call) {
+  const auto text = request.parameter("after").value_or("0");
+  const auto mark = text.find('_');
+  if (!read_whole(std::string_view(text).substr(0, mark), call.after)) return false;
+  if (mark == std::string::npos) return true;
+  auto& task = call.after_task.emplace(JobId::no_task);
+  return mark + 1 == text.size() || (read_whole(std::string_view(text).substr(mark + 1), task) && task >= 0);
+}
+
+// False when the parameter is there and names none: an empty variable of a script must not mean every state.
+bool read_states(const HttpRequest& request, std::vector<std::string>& states) {
+  bool given = false;
+  for (const auto& [name, value] : request.query) {
+    if (name != "state") continue;
+    given = true;
+    split_words(value, states);
+  }
+  return !given || !states.empty();
+}
+
+HttpResponse acknowledge(const Acknowledged&) {
+  return {.body = R"({"acknowledged":true})"};
+}
+
+void act(const RouteContext& context, const HttpRequest& request, const PathArguments& arguments, ActOnJob call,
+         Respond respond) {
+  auto job = read_job_name(arguments.front(), context.site);
+  if (!job) return respond(problem(job.error()));
+  call.job = *job;
+  context.handler.call(request.caller, std::move(call), answering<Acknowledged>(std::move(respond), acknowledge));
+}
+
+// A run that was given up is the same job; one that had ended is a new one.
+HttpResponse show_rerun(const SiteName& site, const ApiAnswer& answer) {
+  const auto* made = std::get_if<Submitted>(&answer);
+  if (!made || made->jobs.empty()) return {.body = R"({"acknowledged":true,"new_job":null})"};
+  return {.body = R"({"acknowledged":true,"new_job":")" + format_job(site, made->jobs.front()) + "\"}"};
+}
+
+// Nothing when they are right.
+std::optional<HttpResponse> read_selection(const HttpRequest& request, ListJobs& call) {
+  call.live_and_ended = request.parameter("history") == "all";
+  call.folds_arrays = request.parameter("arrays") == "fold";
+  call.search = request.parameter("search").value_or("");
+  for (const auto& [name, time] : {std::pair("from_ms", &call.from), std::pair("until_ms", &call.until)}) {
+    if (!read_number(request, name, time->unix_ms)) return bad_parameter(name, said("must be milliseconds since 1970"));
+  }
+  if (!read_number(request, "offset", call.offset)) return bad_parameter("offset", said("must be a number of jobs"));
+  constexpr std::string_view orders[] = {"number", "newest", "oldest", "attention"};
+  const auto* order = std::find(std::begin(orders), std::end(orders), request.parameter("order").value_or("number"));
+  if (order == std::end(orders))
+    return bad_parameter("order", {ReasonCode::must_be_one_of, {{"words", "number, newest, oldest, attention"}}});
+  call.order = static_cast<JobOrder>(order - orders);
+  return std::nullopt;
+}
+
+constexpr std::size_t jobs_per_act_max = 500;  // within what may wait for the controller (RequestLimit)
+
+struct ActForm {
+  std::optional<JobAct> act;
+  std::vector<std::string> jobs;
+};
+
+Complaint read_act(const json& value, ActForm& form) {
+  for (const auto each : {JobAct::cancel, JobAct::hold, JobAct::release}) {
+    if (value == std::string(to_word(each))) form.act = each;
+  }
+  return form.act ? Complaint() : Complaint(ReasonCode::must_be_one_of, {{"words", "cancel, hold, release"}});
+}
+
+const FormField<ActForm> act_fields[] = {
+    {"act", read_act},
+    {"jobs", [](const json& v, ActForm& f) { return read_texts(v, f.jobs); }},
+};
+
+HttpResponse show_acts(const std::vector<std::string>& jobs, const std::map<std::size_t, ApiReply>& replies) {
+  auto done = nlohmann::ordered_json::array();
+  auto failed = done;
+  for (const auto& [index, reply] : replies) {
+    if (reply) {
+      done.push_back(jobs[index]);
+      continue;
+    }
+    const auto why = reason_of(reply.error());
+    failed.push_back({{"job", jobs[index]},
+                      {"detail", reply.error().text},
+                      {"code", to_word(why.code)},
+                      {"values", reason_values_json(why)}});
+  }
+  return {.body = to_text({{"done", done}, {"failed", failed}})};
+}
+
+}  // namespace
+
+void act_on_jobs(const RouteContext& context, HttpRequest request, const PathArguments&, Respond respond) {
+  const auto value = json::parse(request.body, nullptr, false);
+  const auto form = std::make_shared<ActForm>();
+  auto complaint = value.is_discarded() ? Complaint(ReasonCode::not_json) : read_form(value, *form, act_fields);
+  if (!complaint.empty()) return respond(problem(wrong_body(std::move(complaint))));
+  if (!form->act) return respond(bad_parameter("act", ReasonCode::must_be_given));
+  if (request.caller.is_suspended && form->act != JobAct::cancel && form->act != JobAct::hold)
+    return respond(problem(403, "refused", ReasonCode::organisation_suspended));
+  if (form->jobs.size() > jobs_per_act_max)
+    return respond(bad_parameter("jobs", {ReasonCode::must_have_fewer, {{"most", jobs_per_act_max}}}));
+  const auto keep =
+      gather<ApiReply>(form->jobs.size(), [form, respond](const auto& all) { respond(show_acts(form->jobs, all)); });
+  request.caller.asks_alone = false;
+  for (std::size_t i = 0; i < form->jobs.size(); ++i) {
+    if (const auto job = read_job_name(form->jobs[i], context.site)) {
+      context.handler.call(request.caller, ActOnJob{.act = *form->act, .job = *job}, std::bind_front(keep, i));
+    } else {
+      keep(i, job.error());
+    }
+  }
+}
+
+void list_jobs(const RouteContext& context, HttpRequest request, const PathArguments&, Respond respond) {
+  ListJobs call;
+  call.user = request.parameter("user").value_or("");
+  call.name = request.parameter("name").value_or("");
+  for (const auto& [name, value] : request.query) {
+    if (name == "state") split_words(value, call.states);
+  }
+  call.history = is_set(request, "history");
+  if (request.parameter("guests")) call.guests = is_set(request, "guests");
+  if (!read_number(request, "limit", call.limit) || call.limit == 0 || call.limit > list_limit_max) {
+    return respond(bad_parameter("limit", must_be_count(1, list_limit_max)));
+  }
+  if (!read_number(request, "number", call.number))
+    return respond(bad_parameter("number", said("must be a job number")));
+  if (!read_after(request, call)) {
+    return respond(bad_parameter("after", said("must be a job number, or one with its task, as in 1042_7")));
+  }
+  if (auto wrong = read_selection(request, call)) return respond(std::move(*wrong));
+  const auto render = [](const JobList& list) { return HttpResponse{.body = to_text(job_list_json(list))}; };
+  context.handler.call(request.caller, std::move(call), answering<JobList>(std::move(respond), render));
+}
+
+void get_job(const RouteContext& context, HttpRequest request, const PathArguments& arguments, Respond respond) {
+  auto job = read_job_name(arguments.front(), context.site);
+  if (!job) return respond(problem(job.error()));
+  GetJob call{.job = *job};
+  if (!read_wait(request, call.wait)) return respond(bad_parameter("wait", said("must be a number of seconds")));
+  context.handler.call(request.caller, std::move(call), answering<JobView>(std::move(respond), show_job));
+}
+
+void why_job(const RouteContext& context, HttpRequest request, const PathArguments& arguments, Respond respond) {
+  auto job = read_job_name(arguments.front(), context.site);
+  if (!job) return respond(problem(job.error()));
+  const auto render = [](const Why& why) { return HttpResponse{.body = to_text(why_json(why))}; };
+  context.handler.call(request.caller, WhyJob{*job}, answering<Why>(std::move(respond), render));
+}
+
+void cancel_job(const RouteContext& context, HttpRequest request, const PathArguments& arguments, Respond respond) {
+  ActOnJob call{.act = JobAct::cancel};
+  if (!read_states(request, call.states)) {
+    return respond(bad_parameter("state", said("must name states, as in PENDING,RUNNING, or be left out")));
+  }
+  act(context, request, arguments, std::move(call), std::move(respond));
+}
+void hold_job(const RouteContext& context, HttpRequest request, const PathArguments& arguments, Respond respond) {
+  act(context, request, arguments, {.act = JobAct::hold}, std::move(respond));
+}
+void release_job(const RouteContext& context, HttpRequest request, const PathArguments& arguments, Respond respond) {
+  act(context, request, arguments, {.act = JobAct::release}, std::move(respond));
+}
+void requeue_job(const RouteContext& context, HttpRequest request, const PathArguments& arguments, Respond respond) {
+  act(context, request, arguments, {.act = JobAct::requeue}, std::move(respond));
+}
+void update_job(const RouteContext& context, HttpRequest request, const PathArguments& arguments, Respond respond) {
+  auto change = parse_change(request.body, {.site = context.site, .store = context.store, .caller = request.caller});
+  if (!change) return respond(problem(change.error()));
+  act(context, request, arguments, {.act = JobAct::update, .change = std::move(*change)}, std::move(respond));
+}
+void rerun_job(const RouteContext& context, HttpRequest request, const PathArguments& arguments, Respond respond) {
+  auto job = read_job_name(arguments.front(), context.site);
+  if (!job) return respond(problem(job.error()));
+  ActOnJob call{.act = JobAct::rerun, .job = *job, .idempotency_key = std::string(request.idempotency_key)};
+  context.handler.call(request.caller, std::move(call),
+                       [respond = std::move(respond), site = context.site](const ApiReply& reply) {
+                         respond(reply ? show_rerun(site, *reply) : problem(reply.error()));
+                       });
+}
+
+}  // namespace hansa::gateway

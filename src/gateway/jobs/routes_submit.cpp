@@ -1,0 +1,258 @@
+// POST /v1/jobs: one job as a JSON object, or many as JSON lines or {"jobs": […]}; all or none.
+#include <nlohmann/json.hpp>
+
+#include "hansa/types/modules.hpp"
+#include "hansa/types/mount_path.hpp"
+#include "hansa/types/platform_user.hpp"
+#include "hansa/types/site_abilities.hpp"
+#include "hansa/volume_handler.hpp"
+#include "protocol/wire/codec.hpp"
+#include "src/api/json_common.hpp"
+#include "src/api/json_cost.hpp"
+#include "src/api/json_image.hpp"
+#include "src/api/json_job.hpp"
+#include "src/api/json_views.hpp"
+#include "src/api/secret_variables.hpp"
+#include "src/api/travel_wish.hpp"
+#include "src/bundle/glob.hpp"
+#include "src/bundle/stream_path.hpp"
+#include "src/gateway/access/image_access.hpp"
+#include "src/gateway/http/reading_budget.hpp"
+#include "src/gateway/jobs/submission_size.hpp"
+#include "src/gateway/routing/routes.hpp"
+#include "src/gateway/routing/routes_common.hpp"
+
+namespace hansa::gateway {
+namespace {
+
+using nlohmann::json;
+
+struct Parsed {
+  std::vector<Submission> jobs;
+  bool many = false;
+  std::vector<std::string> notes;                     // of the last job
+  std::map<std::string, std::vector<Volume>> images;  // a tag means the same for all jobs
+};
+
+// What the key of the request makes of the key of its `index`th job: its own, or one derived.
+std::string key_of(const std::string& own, const HttpRequest& request, bool many, std::size_t index) {
+  if (!own.empty() || request.idempotency_key.empty()) return own;
+  return many ? request.idempotency_key + '/' + std::to_string(index) : request.idempotency_key;
+}
+
+// Found out only when the job has run, such a pattern would cost it its outputs.
+Status check_outputs(const JobPayload& payload) {
+  for (const auto& pattern : payload.outputs) {
+    if (const auto glob = staging::Glob::parse(pattern); !glob) return glob.error();
+  }
+  return success();
+}
+
+Status check_array(const ArraySpec& array, std::size_t tasks_max) {
+  if (array.tasks.size() <= tasks_max) return success();
+  return usage_error("array: it has " + std::to_string(array.tasks.size()) + " tasks, and this site takes " +
+                     std::to_string(tasks_max) + " (limits.array_tasks_max); submit it in parts");
+}
+
+Result<Submission> to_submission(JobForm form, const RouteContext& limits) {
+  if (auto checked = check_script(form.payload, limits.script_bytes_max); !checked) return checked.error();
+  if (auto checked = check_array(form.array, limits.array_tasks_max); !checked) return checked.error();
+  if (auto checked = check_outputs(form.payload); !checked) return checked.error();
+  if (staging::is_one_stream(form.request, form.payload)) form.payload.stderr_path.clear();
+  if (auto checked = staging::check_stream_paths(form.request, form.payload); !checked) return checked.error();
+  Submission submission{.array = std::move(form.array),
+                        .held = form.held,
+                        .names_time_limit = form.names_time_limit,
+                        .idempotency_key = std::move(form.idempotency_key),
+                        .needs = std::move(form.needs)};
+  submission.needs.modules = modules_loaded_by(form.payload.script);
+  if (const auto& passed = form.payload.passed_through; passed.contains("constraint"))
+    submission.needs.features = feature_choices_in(passed.at("constraint"));
+  if (form.request.home->has_folder()) form.payload.passed_through[returns_home_key] = "1";
+  auto payload = encode(form.payload);
+  payload.shrink_to_fit();  // the encoder's spare room is more than a small job
+  submission.payload = EncodedPayload(std::move(payload));
+  submission.request = Shared<JobRequest>(std::move(form.request));
+  if (auto checked = check_message(submission); !checked) return checked.error();
+  return submission;
+}
+
+// What all jobs of a request are read with.
+struct Reading {
+  const HttpRequest& request;
+  JobFormContext context;
+  const RouteContext& limits;
+  ReadingBudget& budget;
+};
+
+Status parse_within(ReadingBudget& budget, std::string_view text, json& into) {
+  if (auto fits = budget.admit_json(text); !fits) return fits;
+  into = json::parse(text, nullptr, false);
+  return into.is_discarded() ? Status(usage_error(ReasonCode::not_json)) : success();
+}
+
+Status fetch_images(json& job, const Reading& reading, Parsed& parsed) {
+  if (reading.limits.images == nullptr) return success();
+  return replace_images(job, [&](const std::string& reference) -> Result<std::vector<Volume>> {
+    if (parsed.images.contains(reference)) return parsed.images[reference];
+    auto fetched =
+        reading.limits.images->fetch(reading.request.caller, reference, is_set(reading.request, "test_only"));
+    if (fetched) parsed.images[reference] = *fetched;
+    return fetched;
+  });
+}
+
+// A site that knows no images would run the job without one.
+void require_image_hosts(JobRequest& request) {
+  const auto is_image = [](const Volume& volume) { return volume.kind == VolumeKind::image; };
+  if (std::any_of(request.volumes.begin(), request.volumes.end(), is_image))
+    request.resources.labels.emplace_back(mounts_images_label);
+}
+
+// People of organisations have no files at this site that could tie a job to it. They could name any address for mail.
+void limit_organisation_job(const PlatformAccess& access, JobForm& form, std::vector<std::string>& notes) {
+  auto& request = form.request;
+  form.needs.home = false;
+  form.needs.paths.clear();
+  if (access.isolating_hosts_only) request.wishes.host_labels.emplace_back(isolates_label);
+  if (request.home->mail_types.empty()) return;
+  request.home.edit().mail_types.clear();
+  notes.push_back(to_text(Reason(ReasonCode::not_for_organisations, {{"what", "--mail-type"}})));
+}
+
+Status add_job(json& value, const Reading& reading, Parsed& parsed) {
+  if (auto fetched = fetch_images(value, reading, parsed); !fetched) return fetched;
+  auto form = read_job(value, reading.context);
+  if (!form) return form.error();
+  require_image_hosts(form->request);
+  form->idempotency_key = key_of(form->idempotency_key, reading.request, parsed.many, parsed.jobs.size());
+  if (reading.limits.settle_home) {
+    auto notes = reading.limits.settle_home(reading.request.caller, form->request, form->needs);
+    if (!notes) return notes.error();
+    parsed.notes = std::move(*notes);
+  } else if (form->request.home->has_folder()) {
+    form->request.home.edit().folder.clear();
+    form->request.bundle_bytes = 0;
+  }
+  if (is_platform_user(form->request.user)) limit_organisation_job(reading.limits.platform, *form, parsed.notes);
+  // What a job at another site passes on has left home already.
+  if (!reading.request.caller.family_only)
+    settle_secrets(reading.limits.withholds_secrets, form->payload, form->request, form->needs);
+  settle_travel(reading.context.site, reading.limits.travel_on_request, *form);
+  // Only now: the sites that a data set may go to are no wish of the job to travel.
+  if (auto* volumes = reading.limits.volumes) {
+    const auto notes = volumes->settle(reading.request.caller, form->request, is_set(reading.request, "test_only"));
+    if (!notes) return notes.error();
+    parsed.notes.insert(parsed.notes.end(), notes->begin(), notes->end());
+  }
+  if (form->remarks) {
+    form->remarks->lines.insert(form->remarks->lines.end(), parsed.notes.begin(), parsed.notes.end());
+    keep_remarks(*form->remarks, form->request);
+  }
+  auto submission = to_submission(std::move(*form), reading.limits);
+  if (!submission) return submission.error();
+  if (auto kept = reading.budget.keep(*submission); !kept) return kept;
+  parsed.jobs.push_back(std::move(*submission));
+  return success();
+}
+
+Error at_job(std::size_t number, const Error& error) {
+  return make_error(error.kind, {ReasonCode::in_job, {{"job", number}, {"why", reason_of(error)}}});
+}
+
+Error too_many(const Reading& reading) {
+  return usage_error({ReasonCode::jobs_per_request, {{"most", reading.limits.submissions_per_request_max}}});
+}
+
+Result<Parsed> parse_lines(const Reading& reading) {
+  Parsed parsed{.many = true};
+  std::string_view rest = reading.request.body;
+  while (!rest.empty()) {
+    const auto end = rest.find('\n');
+    const auto line = rest.substr(0, end);
+    rest = end == std::string_view::npos ? std::string_view{} : rest.substr(end + 1);
+    if (line.find_first_not_of(" \t\r") == std::string_view::npos) continue;
+    if (parsed.jobs.size() == reading.limits.submissions_per_request_max) return too_many(reading);
+    json value;
+    auto added = parse_within(reading.budget, line, value);
+    if (added) added = add_job(value, reading, parsed);
+    if (!added) return at_job(parsed.jobs.size() + 1, added.error());
+  }
+  if (parsed.jobs.empty()) return usage_error("the request holds no job");
+  return parsed;
+}
+
+Result<Parsed> parse_list(json& list, const Reading& reading) {
+  Parsed parsed{.many = true};
+  if (!list.is_array() || list.empty())
+    return usage_error(in_field("jobs", said("must be a list of at least one job")));
+  if (list.size() > reading.limits.submissions_per_request_max) return too_many(reading);
+  for (auto& value : list) {
+    if (auto added = add_job(value, reading, parsed); !added) return at_job(parsed.jobs.size() + 1, added.error());
+  }
+  return parsed;
+}
+
+Result<Parsed> parse_body(const Reading& reading) {
+  if (reading.request.content_type.starts_with("application/x-ndjson")) return parse_lines(reading);
+  json value;
+  if (auto read = parse_within(reading.budget, reading.request.body, value); !read) return read.error();
+  if (value.is_object() && value.contains("jobs")) {
+    if (value.size() != 1) return usage_error("beside jobs nothing else is read");
+    return parse_list(value["jobs"], reading);
+  }
+  Parsed parsed;
+  if (auto added = add_job(value, reading, parsed); !added) return added.error();
+  return parsed;
+}
+
+// What the site decided about a single job's account and folder.
+std::string with_home(const std::string& text, const SiteName& site, const JobRequest& request,
+                      const std::vector<std::string>& notes) {
+  const auto& home = *request.home;
+  const auto secrets = secrets_warning(request, site);
+  const auto verdict = verdict_on(request, site);
+  if (notes.empty() && secrets.empty() && !home.has_folder() && !verdict.needs_met) return text;
+  auto answer = nlohmann::ordered_json::parse(text);
+  if (!notes.empty()) answer["notes"] = notes;
+  if (!secrets.empty()) answer["secrets"] = secrets;
+  if (verdict.needs_met) answer["needs_met"] = verdict.home_only ? "at_home" : "everywhere";
+  if (home.has_folder()) {
+    answer["folder"] = {
+        {"in_place", home.in_place}, {"travels", home.folder_travels()}, {"home_only", verdict.home_only}};
+  }
+  return to_text(answer);
+}
+
+void quote(const RouteContext& context, const Caller& caller, Parsed parsed, Respond respond) {
+  if (parsed.jobs.size() != 1)
+    return respond(bad_parameter("test_only", said("asks for the bids of one job at a time")));
+  const auto render = [](const Quote& answer) { return HttpResponse{.body = to_text(quote_json(answer))}; };
+  context.handler.call(caller, QuoteJob{std::move(parsed.jobs.front().request), std::move(parsed.jobs.front().needs)},
+                       answering<Quote>(std::move(respond), render));
+}
+
+}  // namespace
+
+void submit_jobs(const RouteContext& context, HttpRequest request, const PathArguments&, Respond respond) {
+  if (request.idempotency_key.size() > idempotency_key_bytes_max) {
+    return respond(
+        bad_parameter("Idempotency-Key", {ReasonCode::must_be_shorter, {{"most", idempotency_key_bytes_max}}}));
+  }
+  ReadingBudget budget(request.body.size(), context.request_memory_bytes);
+  auto parsed = parse_body({.request = request,
+                            .context = {.site = context.site, .store = context.store, .caller = request.caller},
+                            .limits = context,
+                            .budget = budget});
+  if (!parsed) return respond(problem(parsed.error()));
+  if (is_set(request, "test_only")) return quote(context, request.caller, std::move(*parsed), std::move(respond));
+  const auto render = [site = context.site, many = parsed->many, notes = parsed->notes](const Submitted& answer) {
+    const auto text = submitted_text(site, answer, many);
+    return HttpResponse{.status = 201,
+                        .body = many ? text : with_home(with_budget(text, answer), site, *answer.request, notes)};
+  };
+  context.handler.call(request.caller, SubmitJobs{std::move(parsed->jobs)},
+                       answering<Submitted>(std::move(respond), render));
+}
+
+}  // namespace hansa::gateway

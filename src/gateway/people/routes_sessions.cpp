@@ -1,0 +1,65 @@
+// Who am I, and signing in and out of the web page.
+#include <nlohmann/json.hpp>
+
+#include "hansa/types/job_rights.hpp"
+#include "src/api/json_common.hpp"
+#include "src/gateway/people/routes_organisations.hpp"
+#include "src/gateway/people/routes_sign_in.hpp"
+#include "src/gateway/routing/routes.hpp"
+#include "src/gateway/routing/routes_common.hpp"
+#include "src/platform/sign_in/credentials.hpp"
+
+namespace hansa::gateway {
+namespace {
+
+// Else a session could make itself last for ever.
+HttpResponse no_renewal() {
+  return problem(403, "refused", said("a session can't begin another one: sign in with a token"));
+}
+
+}  // namespace
+
+void get_me(const RouteContext& context, HttpRequest request, const PathArguments&, Respond respond) {
+  const auto& caller = request.caller;
+  const auto role = caller.is_operator ? TokenRole::operator_ : caller.reads_only ? TokenRole::reader : TokenRole::user;
+  nlohmann::ordered_json me{{"user", caller.user},
+                            {"role", to_word(role)},
+                            {"site", context.site.value},
+                            {"title", context.page.title},
+                            {"sees", sees_every_job(caller) ? "all" : "own"}};
+  respond({.body = to_text(with_membership(std::move(me), context, caller))});
+}
+
+void make_code(const RouteContext& context, HttpRequest request, const PathArguments&, Respond respond) {
+  if (!request.session.empty()) return respond(no_renewal());
+  const auto code = context.sign_ins->make_code(request.caller);
+  if (!code) return respond(problem(code.error()));
+  respond({.status = 201, .body = to_text({{"code", code->text}, {"expires", time_json(code->expires)}})});
+}
+
+void begin_session(const RouteContext& context, HttpRequest request, const PathArguments&, Respond respond) {
+  if (is_platform_user(request.caller.user)) return respond(begin_further_sign_in(context, request));
+  if (!request.session.empty()) return respond(no_renewal());
+  const auto& caller = request.caller;
+  const auto session = context.sign_ins->begin(caller);
+  context.audit({.act = "sign-in",
+                 .actor = caller.user,
+                 .subject = caller.token.empty() ? "the socket" : "token " + caller.token,
+                 .repeats = true});
+  respond({.status = 201, .body = to_text({{"token", session.text}, {"expires", time_json(session.expires)}})});
+}
+
+void end_session(const RouteContext& context, HttpRequest request, const PathArguments&, Respond respond) {
+  const auto& caller = request.caller;
+  const auto ended = is_platform_user(caller.user) ? context.platform.credentials->sign_out(caller.token)
+                     : request.session.empty()     ? success()
+                                                   : context.sign_ins->end(request.session, caller);
+  respond(ended ? HttpResponse{.status = 204} : problem(ended.error()));
+}
+
+// The connection has taken note of it (session.cpp).
+void begin_relay(const RouteContext&, HttpRequest, const PathArguments&, Respond respond) {
+  respond({.status = 204});
+}
+
+}  // namespace hansa::gateway

@@ -1,0 +1,31 @@
+// The routes by which the people of a platform sign in, and what those of sessions and tokens share with them.
+#pragma once
+
+#include <nlohmann/json_fwd.hpp>
+
+#include "src/gateway/routing/routes.hpp"
+
+namespace hansa::gateway {
+
+void get_ways_to_sign_in(const RouteContext&, HttpRequest, const PathArguments&, Respond);
+void preview_link(const RouteContext&, HttpRequest, const PathArguments&, Respond);
+void sign_in_by_link(const RouteContext&, HttpRequest, const PathArguments&, Respond);
+void join_by_link(const RouteContext&, HttpRequest, const PathArguments&, Respond);
+void begin_code_flow(const RouteContext&, HttpRequest, const PathArguments&, Respond);
+void finish_code_flow(const RouteContext&, HttpRequest, const PathArguments&, Respond);
+void begin_device_flow(const RouteContext&, HttpRequest, const PathArguments&, Respond);
+void finish_device_flow(const RouteContext&, HttpRequest, const PathArguments&, Respond);
+
+// The user name that the person has now.
+std::string user_of_person(const RouteContext& context, const std::string& person);
+// The person who has this sign-in or token.
+Result<Caller> authenticate_person(const RouteContext& context, std::string_view secret);
+// POST /v1/sessions by such a person.
+HttpResponse begin_further_sign_in(const RouteContext& context, const HttpRequest& request);
+
+Reason read_token_life(const nlohmann::json& value, Duration& into);
+Result<nlohmann::json> create_own_token(const RouteContext& context, const HttpRequest& request);
+// Adds a person's own to "tokens" and "sign_ins"; for an operator, all people's tokens.
+Status add_credentials(const RouteContext& context, const Caller& caller, nlohmann::json& lists);
+
+}  // namespace hansa::gateway

@@ -1,0 +1,86 @@
+#include "src/gateway/routing/route_runner.hpp"
+
+#include <algorithm>
+
+#include "src/gateway/files/routes_volumes.hpp"
+#include "src/gateway/http/problem.hpp"
+#include "src/gateway/http/reading_budget.hpp"
+#include "src/gateway/jobs/routes_templates.hpp"
+#include "src/gateway/money/routes_billing.hpp"
+#include "src/gateway/money/routes_money.hpp"
+#include "src/gateway/people/routes_organisations.hpp"
+#include "src/gateway/site/routes_console.hpp"
+
+namespace hansa::gateway {
+namespace {
+
+struct LongRoute {
+  RouteFunction run;
+  bool checks_json = false;  // its body is checked here before the route parses it
+};
+
+// These routes use only what is safe on any thread. Submissions keep their budget themselves.
+constexpr LongRoute long_routes[] = {
+    {submit_jobs},  {missing_chunks, true}, {read_script, true}, {test_policy, true},  {upload_file},
+    {get_source},   {get_history},          {get_audit},         {list_charges},       {list_charges_of_bill},
+    {get_usage},    {get_statement},        {get_claim},         {list_organisations}, {submit_template, true},
+    {change_price}, {end_session},          {list_tokens},
+};
+
+// Reading one small job takes less than waking a thread, unless it has an array, volumes, or a folder whose file system
+// may hang. An escape could spell such a name.
+bool is_one_small_job(const HttpRequest& request) {
+  constexpr std::size_t bytes_max = 16u << 10;
+  const auto has = [&](std::string_view text) { return request.body.find(text) != std::string::npos; };
+  return request.body.size() <= bytes_max && !request.content_type.starts_with("application/x-ndjson") &&
+         !has("jobs\"") && !has("array\"") && !has("folder\"") && !has("volumes\"") && !has("datasets\"") &&
+         !has("image\"") && !has("\\u00");
+}
+
+// The field, not the value "image" of a volume's kind.
+bool names_image(std::string_view body) {
+  return body.find("\"image\":") != std::string_view::npos || body.find("\"image\" :") != std::string_view::npos;
+}
+
+void run_long(const LongRoute& route, const RouteContext& context, HttpRequest request, const PathArguments& arguments,
+              const Respond& respond) {
+  ReadingBudget budget(request.body.size(), context.request_memory_bytes);
+  if (auto fits = route.checks_json ? budget.admit_json(request.body) : success(); !fits)
+    return respond(problem(fits.error()));
+  request.caller.asks_alone = false;
+  try {
+    route.run(context, std::move(request), arguments, respond);
+  } catch (const std::exception& failure) {
+    respond(problem(internal_error(std::string("unexpected error: ") + failure.what())));
+  }
+}
+
+}  // namespace
+
+void RouteRunner::run_on_volumes(const RouteMatch& match, HttpRequest request, Share memory, const Respond& respond) {
+  if (context_.volumes == nullptr) return respond(problem(not_found("this daemon keeps no volumes")));
+  const auto holder = holder_of(request.caller);
+  auto task = [this, match, request = std::move(request), memory = std::move(memory), respond]() mutable {
+    run_long({match.route->run, match.route->method == "POST"}, context_, std::move(request), match.arguments, respond);
+  };
+  if (!volume_workers_.post(holder, std::move(task))) respond(too_many_at_once(429, "requests"));
+}
+
+void RouteRunner::run(const RouteMatch& match, HttpRequest request, Share memory, Respond respond) {
+  if (is_about_volumes(*match.route)) return run_on_volumes(match, std::move(request), std::move(memory), respond);
+  const auto* route = std::find_if(std::begin(long_routes), std::end(long_routes),
+                                   [&](const LongRoute& each) { return each.run == match.route->run; });
+  if (route == std::end(long_routes) || (route->run == submit_jobs && is_one_small_job(request)))
+    return match.route->run(context_, std::move(request), match.arguments, std::move(respond));
+  const auto holder = holder_of(request.caller);
+  const bool may_fetch = route->run == submit_template || (route->run == submit_jobs && names_image(request.body));
+  auto& workers = may_fetch ? image_workers_ : workers_;
+  auto task = [this, route, request = std::move(request), arguments = match.arguments, memory = std::move(memory),
+               respond]() mutable {
+    memory.reset();
+    run_long(*route, context_, std::move(request), arguments, respond);
+  };
+  if (!workers.post(holder, std::move(task))) respond(too_many_at_once(429, "requests"));
+}
+
+}  // namespace hansa::gateway

@@ -1,0 +1,89 @@
+// The files of the web page, and what it reads through PageAccess.
+#include <nlohmann/json.hpp>
+
+#include "hansa/types/utf8.hpp"
+#include "src/api/json_common.hpp"
+#include "src/api/json_fields.hpp"
+#include "src/api/json_job.hpp"
+#include "src/api/json_manifest.hpp"
+#include "src/api/json_script.hpp"
+#include "src/gateway/jobs/submit_words.hpp"
+#include "src/gateway/routing/routes.hpp"
+#include "src/gateway/routing/routes_common.hpp"
+
+namespace hansa::gateway {
+namespace {
+
+const FormField<std::string> script_fields[] = {
+    {"script", [](const json& v, std::string& script) { return read_text(v, script, long_text_bytes_max); }},
+    {"script_base64", read_script_base64},
+};
+
+const char* type_of_file(std::string_view path) {
+  if (path.ends_with(".js")) return "text/javascript; charset=utf-8";
+  if (path.ends_with(".css")) return "text/css; charset=utf-8";
+  return path.ends_with(".svg") ? "image/svg+xml" : "text/html; charset=utf-8";
+}
+
+// Without the options, the answer is a body for POST /v1/jobs.
+HttpResponse show_source(const JobRequest& request, const JobPayload& source, bool with_options) {
+  nlohmann::ordered_json answer{
+      {"script", shown_as_utf8(source.script)}, {"arguments", source.arguments}, {"environment", source.environment},
+      {"inputs", manifest_json(source.inputs)}, {"workdir", source.workdir},     {"outputs", source.outputs}};
+  add_script(answer, source.script);
+  if (with_options) answer["options"] = submit_words_json(request, source);
+  return {.body = to_text(answer)};
+}
+
+}  // namespace
+
+void get_page(const RouteContext& context, HttpRequest request, const PathArguments&, Respond respond) {
+  const auto file = context.page.files.find(request.path);
+  if (file == context.page.files.end()) return respond(problem(not_found("this daemon has no web page")));
+  respond({.content_type = type_of_file(request.path), .body = std::string(file->second), .is_constant = true});
+}
+
+void get_reasons(const RouteContext&, HttpRequest request, const PathArguments&, Respond respond) {
+  const auto language = request.parameter("language").value_or("en");
+  if (language != "en" && language != "zh")
+    return respond(bad_parameter("language", {ReasonCode::must_be_one_of, {{"words", "en, zh"}}}));
+  json sentences;
+  for (std::size_t i = 0; i < reason_count; ++i) {
+    const auto code = static_cast<ReasonCode>(i);
+    sentences[std::string(to_word(code))] = sentence_of(code, language == "zh" ? Language::zh : Language::en);
+  }
+  respond({.body = sentences.dump(), .is_constant = true});
+}
+
+void read_script(const RouteContext& context, HttpRequest request, const PathArguments&, Respond respond) {
+  const auto value = json::parse(request.body, nullptr, false);
+  std::string script;
+  auto complaint = value.is_discarded() ? Complaint(ReasonCode::not_json) : read_form(value, script, script_fields);
+  if (!complaint.empty()) return respond(problem(wrong_body(std::move(complaint))));
+  auto described = context.page.read_script(std::move(script));
+  respond(described ? HttpResponse{.body = std::move(*described)} : problem(described.error()));
+}
+
+void get_source(const RouteContext& context, HttpRequest request, const PathArguments& arguments, Respond respond) {
+  const auto job = read_job_name(arguments.front(), context.site);
+  if (!job) return respond(problem(job.error()));
+  auto source = context.page.source_of(request.caller, *job);
+  if (!source) return respond(problem(source.error()));
+  const auto render = [payload = std::move(*source), with_options = is_set(request, "options")](const JobView& view) {
+    return show_source(*view.request, payload, with_options);
+  };
+  context.handler.call(request.caller, GetJob{.job = *job}, answering<JobView>(std::move(respond), render));
+}
+
+void get_history(const RouteContext& context, HttpRequest, const PathArguments&, Respond respond) {
+  auto samples = nlohmann::ordered_json::array();
+  for (const auto& each : context.page.load()) {
+    samples.push_back({{"at", time_json(each.at)},
+                       {"accelerators_busy", each.accelerators_busy},
+                       {"cores_busy", each.cores_busy},
+                       {"waiting", each.waiting}});
+  }
+  respond({.body = to_text({{"samples", std::move(samples)}})});
+}
+
+}  // namespace hansa::gateway

@@ -1,0 +1,145 @@
+#include <nlohmann/json.hpp>
+
+#include "protocol/wire/codec.hpp"
+#include "src/api/json_common.hpp"
+#include "src/api/json_fields.hpp"
+#include "src/api/json_views.hpp"
+#include "src/gateway/money/billing_figures.hpp"
+#include "src/gateway/routing/routes.hpp"
+#include "src/gateway/routing/routes_common.hpp"
+#include "src/gateway/site/figures_text.hpp"
+#include "src/gateway/site/openapi_text.hpp"
+
+namespace hansa::gateway {
+namespace {
+
+HttpResponse show_acknowledged(const Acknowledged&) {
+  return {.body = R"({"acknowledged":true})"};
+}
+
+const FormField<Maintenance> drain_fields[] = {
+    {"at_ms", [](const json& v, Maintenance& m) { return read_moment(v, m.from.unix_ms); }},
+    {"until_ms", [](const json& v, Maintenance& m) { return read_moment(v, m.until.unix_ms); }},
+};
+
+// Without a body the site is drained at once.
+Result<Maintenance> read_drain(const std::string& body) {
+  Maintenance maintenance;
+  if (body.empty()) return maintenance;
+  const auto value = json::parse(body, nullptr, false);
+  auto complaint = value.is_discarded() ? Complaint(ReasonCode::not_json) : read_form(value, maintenance, drain_fields);
+  if (!complaint.empty()) return wrong_body(std::move(complaint));
+  return maintenance;
+}
+
+void act(const RouteContext& context, const HttpRequest& request, const Result<ActOnSite>& call, Respond respond) {
+  if (!call) return respond(problem(call.error()));
+  context.handler.call(request.caller, *call, answering<Acknowledged>(std::move(respond), show_acknowledged));
+}
+
+HttpResponse show_forgotten(const Forgotten& forgotten) {
+  return {.body = to_text({{"jobs_given_up", forgotten.jobs_given_up},
+                           {"runs_perhaps_alive", forgotten.runs_perhaps_alive},
+                           {"runs_let_go", forgotten.runs_let_go},
+                           {"may_return", forgotten.may_return}})};
+}
+
+// A site that is degraded still serves; one that is not ready says why.
+HttpResponse show_readiness(bool tells_why, const SiteStatus& status) {
+  if (status.ready) return {.content_type = "text/plain", .body = status.degraded ? "degraded\n" : "ready\n"};
+  Reason why{ReasonCode::site_not_ready, {{"site", status.site.value}}};
+  if (tells_why && !status.problem.empty()) why.values.emplace_back("why", status.problem);
+  return problem(503, "unreachable", why);
+}
+
+}  // namespace
+
+void list_sites(const RouteContext& context, HttpRequest request, const PathArguments&, Respond respond) {
+  const auto render = [](const SiteList& list) { return HttpResponse{.body = to_text(site_list_json(list))}; };
+  context.handler.call(request.caller, ListSites{}, answering<SiteList>(std::move(respond), render));
+}
+
+void list_capacity(const RouteContext& context, HttpRequest request, const PathArguments&, Respond respond) {
+  const auto render = [](const SiteList& list) { return HttpResponse{.body = to_text(capacity_json(list))}; };
+  context.handler.call(request.caller, ListSites{}, answering<SiteList>(std::move(respond), render));
+}
+
+void get_status(const RouteContext& context, HttpRequest request, const PathArguments&, Respond respond) {
+  const auto render = [](const SiteStatus& status) { return HttpResponse{.body = to_text(status_json(status))}; };
+  context.handler.call(request.caller, GetStatus{}, answering<SiteStatus>(std::move(respond), render));
+}
+
+void drain_site(const RouteContext& context, HttpRequest request, const PathArguments&, Respond respond) {
+  const auto maintenance = read_drain(request.body);
+  const auto call = maintenance ? Result<ActOnSite>(ActOnSite{.act = SiteAct::drain, .maintenance = *maintenance})
+                                : Result<ActOnSite>(maintenance.error());
+  act(context, request, call, std::move(respond));
+}
+
+void resume_site(const RouteContext& context, HttpRequest request, const PathArguments&, Respond respond) {
+  act(context, request, ActOnSite{.act = SiteAct::resume}, std::move(respond));
+}
+
+void forget_site(const RouteContext& context, HttpRequest request, const PathArguments& arguments, Respond respond) {
+  auto site = parse_site_name(arguments.front());
+  if (!site) return respond(problem(site.error()));
+  context.handler.call(
+      request.caller,
+      ActOnSite{.act = SiteAct::forget, .site = *site, .even_if_alive = is_set(request, "even_if_alive")},
+      answering<Forgotten>(std::move(respond), show_forgotten));
+}
+
+void adopt_site(const RouteContext& context, HttpRequest request, const PathArguments& arguments, Respond respond) {
+  auto site = parse_site_name(arguments.front());
+  if (!site) return respond(problem(site.error()));
+  context.handler.call(request.caller, ActOnSite{.act = SiteAct::adopt, .site = *site},
+                       answering<Acknowledged>(std::move(respond), show_acknowledged));
+}
+
+void entrust_site(const RouteContext& context, HttpRequest request, const PathArguments& arguments, Respond respond) {
+  auto site = parse_site_name(arguments.front());
+  auto custodian = parse_site_name(request.parameter("custodian").value_or(""));
+  if (!site) return respond(problem(site.error()));
+  if (!custodian)
+    return respond(bad_parameter("custodian", said("must be the name of the site that adopted the other one")));
+  context.handler.call(request.caller, ActOnSite{.act = SiteAct::entrust, .site = *site, .custodian = *custodian},
+                       answering<Acknowledged>(std::move(respond), show_acknowledged));
+}
+
+void get_version(const RouteContext& context, HttpRequest, const PathArguments&, Respond respond) {
+  respond({.body = to_text({{"version", context.version},
+                            {"site", context.site.value},
+                            {"api", 1},
+                            {"protocol", {{"oldest", spoken_versions.oldest}, {"newest", spoken_versions.newest}}},
+                            {"limits",
+                             {{"bundle_bytes_max", context.bundle_bytes_max},
+                              {"bundle_files_max", context.bundle_files_max},
+                              {"array_tasks_max", context.array_tasks_max}}}})});
+}
+
+void get_openapi(const RouteContext&, HttpRequest, const PathArguments&, Respond respond) {
+  respond({.body = std::string(openapi_text), .is_constant = true});
+}
+
+// A brain that does not answer takes only its own figures along: what the transport and the journal do is told.
+void get_metrics(const RouteContext& context, HttpRequest request, const PathArguments&, Respond respond) {
+  respond = with_billing_figures(context, request.caller, std::move(respond));
+  auto others = context.handler.metrics() + context.own_metrics();
+  context.handler.call(request.caller, GetFigures{},
+                       [respond = std::move(respond), others = std::move(others)](ApiReply reply) {
+                         const auto* figures = reply ? std::get_if<SiteFigures>(&reply.value()) : nullptr;
+                         respond({.content_type = "text/plain; version=0.0.4; charset=utf-8",
+                                  .body = (figures ? figures_text(*figures) : std::string()) + others});
+                       });
+}
+
+void get_healthz(const RouteContext&, HttpRequest, const PathArguments&, Respond respond) {
+  respond({.content_type = "text/plain", .body = "ok\n"});
+}
+
+void get_readyz(const RouteContext& context, HttpRequest request, const PathArguments&, Respond respond) {
+  const auto render = std::bind_front(show_readiness, !context.page.faces_public);
+  context.handler.call(request.caller, GetStatus{}, answering<SiteStatus>(std::move(respond), render));
+}
+
+}  // namespace hansa::gateway
