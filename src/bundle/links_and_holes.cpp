@@ -5,8 +5,8 @@
 
 #include <map>
 
+#include "src/bundle/inputs/submission_folder.hpp"
 #include "src/bundle/names_beneath.hpp"
-#include "src/bundle/submission_folder.hpp"
 
 namespace hansa::staging {
 

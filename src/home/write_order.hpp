@@ -2,7 +2,7 @@
 #pragma once
 
 #include "src/backends/shared/run_files.hpp"
-#include "src/bundle/write_back.hpp"
+#include "src/bundle/merge/write_back.hpp"
 
 namespace hansa {
 

@@ -6,8 +6,8 @@
 #include "hansa/types/mount_path.hpp"
 #include "hansa/types/translation.hpp"
 #include "src/bundle/files.hpp"
+#include "src/bundle/inputs/submission_folder.hpp"
 #include "src/bundle/paths.hpp"
-#include "src/bundle/submission_folder.hpp"
 #include "src/job_description/need_collector.hpp"
 
 namespace hansa::client {

@@ -9,9 +9,9 @@
 #include "hansa/types/translation.hpp"
 #include "hansa/types/utf8.hpp"
 #include "src/bundle/files.hpp"
-#include "src/bundle/ignore_files.hpp"
+#include "src/bundle/inputs/ignore_files.hpp"
+#include "src/bundle/inputs/submission_folder.hpp"
 #include "src/bundle/paths.hpp"
-#include "src/bundle/submission_folder.hpp"
 #include "src/job_description/elf_file.hpp"
 #include "src/job_description/shell_words.hpp"
 

@@ -11,7 +11,7 @@
 #include <vector>
 
 #include "hansa/volume_handler.hpp"
-#include "src/bundle/volume_pack.hpp"
+#include "src/bundle/volumes/volume_pack.hpp"
 #include "src/os/fair_workers.hpp"
 #include "src/service/ask_controller.hpp"
 #include "src/service/dataset_catalogue.hpp"

@@ -12,8 +12,8 @@
 #include "hansa/types/job.hpp"
 #include "hansa/types/result.hpp"
 #include "protocol/wire/bulk_messages.hpp"
+#include "src/bundle/merge/write_back.hpp"
 #include "src/bundle/pack.hpp"
-#include "src/bundle/write_back.hpp"
 #include "src/staging/store/chunk_owner.hpp"
 
 namespace hansa::staging {

@@ -5,7 +5,7 @@
 #include "protocol/wire/codec.hpp"
 #include "src/bundle/chunk.hpp"
 #include "src/bundle/manifest_check.hpp"
-#include "src/bundle/volume_list.hpp"
+#include "src/bundle/volumes/volume_list.hpp"
 #include "tests/fuzz/fuzz.hpp"
 
 using namespace hansa;

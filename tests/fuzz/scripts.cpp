@@ -3,7 +3,7 @@
 
 #include "hansa/types/feature_choices.hpp"
 #include "hansa/types/host_list.hpp"
-#include "src/bundle/appended_names.hpp"
+#include "src/bundle/inputs/appended_names.hpp"
 #include "src/client/slurm/steps/srun_options.hpp"
 #include "src/images/oci.hpp"
 #include "src/images/reference.hpp"

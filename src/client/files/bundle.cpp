@@ -12,7 +12,7 @@
 #include "src/api/json_common.hpp"
 #include "src/api/json_manifest.hpp"
 #include "src/bundle/chunk.hpp"
-#include "src/bundle/pack_inputs.hpp"
+#include "src/bundle/inputs/pack_inputs.hpp"
 #include "src/bundle/paths.hpp"
 
 namespace hansa::client {

@@ -2,7 +2,7 @@
 #pragma once
 
 #include "hansa/types/volume.hpp"
-#include "src/bundle/volume_pack.hpp"
+#include "src/bundle/volumes/volume_pack.hpp"
 #include "src/client/http/daemon.hpp"
 
 namespace hansa::client {

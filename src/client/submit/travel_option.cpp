@@ -1,5 +1,5 @@
 #include "src/client/submit/travel_option.hpp"
-#include "src/bundle/ignore_files.hpp"
+#include "src/bundle/inputs/ignore_files.hpp"
 
 #include <filesystem>
 

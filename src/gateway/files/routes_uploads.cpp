@@ -2,7 +2,7 @@
 #include "hansa/volume_handler.hpp"
 #include "src/api/json_common.hpp"
 #include "src/api/json_fields.hpp"
-#include "src/bundle/volume_list.hpp"
+#include "src/bundle/volumes/volume_list.hpp"
 #include "src/gateway/files/routes_volumes.hpp"
 #include "src/gateway/http/reading_budget.hpp"
 #include "src/gateway/routing/routes_common.hpp"

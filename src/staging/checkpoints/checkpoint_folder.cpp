@@ -8,7 +8,7 @@
 #include <limits>
 
 #include "src/bundle/beneath.hpp"
-#include "src/bundle/link_rewrite.hpp"
+#include "src/bundle/inputs/link_rewrite.hpp"
 #include "src/staging/checkpoints/checkpoint_inputs.hpp"
 
 namespace hansa::staging {

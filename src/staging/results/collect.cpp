@@ -11,7 +11,7 @@
 #include "src/bundle/beneath.hpp"
 #include "src/bundle/chunk.hpp"
 #include "src/bundle/folder_changes.hpp"
-#include "src/bundle/link_rewrite.hpp"
+#include "src/bundle/inputs/link_rewrite.hpp"
 #include "src/bundle/manifest_size.hpp"
 #include "src/bundle/paths.hpp"
 #include "src/bundle/stream_path.hpp"

@@ -4,7 +4,7 @@
 #include <string>
 
 #include "hansa/ports/staging.hpp"
-#include "src/bundle/write_back.hpp"
+#include "src/bundle/merge/write_back.hpp"
 
 namespace hansa::staging {
 

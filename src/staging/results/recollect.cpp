@@ -4,7 +4,7 @@
 
 #include "protocol/wire/codec.hpp"
 #include "src/bundle/chunk.hpp"
-#include "src/bundle/pack_inputs.hpp"
+#include "src/bundle/inputs/pack_inputs.hpp"
 #include "src/bundle/paths.hpp"
 #include "src/staging/run_files/run_stream.hpp"
 #include "src/staging/store/holders.hpp"

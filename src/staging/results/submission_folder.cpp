@@ -4,7 +4,7 @@
 #include <cstdint>
 #include <filesystem>
 
-#include "src/bundle/appended_names.hpp"
+#include "src/bundle/inputs/appended_names.hpp"
 #include "src/bundle/stream_path.hpp"
 
 namespace hansa::staging {

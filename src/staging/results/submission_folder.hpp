@@ -6,7 +6,7 @@
 
 #include "hansa/ports/staging.hpp"
 #include "hansa/types/reason.hpp"
-#include "src/bundle/write_back.hpp"
+#include "src/bundle/merge/write_back.hpp"
 
 namespace hansa::staging {
 

@@ -9,7 +9,7 @@
 
 #include "hansa/types/ids.hpp"
 #include "hansa/types/time.hpp"
-#include "src/bundle/volume_list.hpp"
+#include "src/bundle/volumes/volume_list.hpp"
 
 namespace hansa::staging {
 

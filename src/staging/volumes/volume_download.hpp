@@ -14,7 +14,7 @@
 #include <utility>
 #include <vector>
 
-#include "src/bundle/volume_list.hpp"
+#include "src/bundle/volumes/volume_list.hpp"
 #include "src/staging/seams.hpp"
 #include "src/staging/transfer/downloads.hpp"
 

@@ -8,7 +8,7 @@
 #include <vector>
 
 #include "hansa/types/volume.hpp"
-#include "src/bundle/volume_list.hpp"
+#include "src/bundle/volumes/volume_list.hpp"
 #include "src/os/fd.hpp"
 
 namespace hansa::staging {

@@ -18,7 +18,7 @@
 #include "hansa/types/ids.hpp"
 #include "protocol/wire/codec.hpp"
 #include "src/bundle/chunk.hpp"
-#include "src/bundle/pack_inputs.hpp"
+#include "src/bundle/inputs/pack_inputs.hpp"
 #include "src/staging/service.hpp"
 #include "tests/unit/staging/temp_folder.hpp"
 

@@ -1,7 +1,7 @@
 // Every case answers as `git check-ignore` does for a .gitignore of the same text.
 #include <gmock/gmock.h>
 
-#include "src/bundle/ignore_files.hpp"
+#include "src/bundle/inputs/ignore_files.hpp"
 #include "tests/unit/staging/temp_folder.hpp"
 
 namespace hansa::staging {

@@ -1,6 +1,6 @@
 #include <gtest/gtest.h>
 
-#include "src/bundle/link_rewrite.hpp"
+#include "src/bundle/inputs/link_rewrite.hpp"
 #include "tests/unit/staging/temp_folder.hpp"
 
 namespace hansa::staging {

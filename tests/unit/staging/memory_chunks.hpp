@@ -6,7 +6,7 @@
 #include <vector>
 
 #include "src/bundle/chunk.hpp"
-#include "src/bundle/pack_inputs.hpp"
+#include "src/bundle/inputs/pack_inputs.hpp"
 #include "src/bundle/unpack.hpp"
 
 namespace hansa::staging {

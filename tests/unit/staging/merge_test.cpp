@@ -1,5 +1,5 @@
 #include "hansa/types/missing_results.hpp"
-#include "src/bundle/appended_names.hpp"
+#include "src/bundle/inputs/appended_names.hpp"
 #include "tests/unit/staging/returning_job.hpp"
 
 namespace hansa::staging {

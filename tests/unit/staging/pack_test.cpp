@@ -2,7 +2,7 @@
 #include <sys/socket.h>
 #include <sys/un.h>
 
-#include "src/bundle/submission_folder.hpp"
+#include "src/bundle/inputs/submission_folder.hpp"
 #include "tests/unit/staging/memory_chunks.hpp"
 #include "tests/unit/staging/temp_folder.hpp"
 

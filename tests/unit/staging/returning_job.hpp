@@ -9,9 +9,9 @@
 #include <sstream>
 
 #include "src/bundle/folder_changes.hpp"
+#include "src/bundle/inputs/submission_folder.hpp"
 #include "src/bundle/links_and_holes.hpp"
-#include "src/bundle/submission_folder.hpp"
-#include "src/bundle/write_back.hpp"
+#include "src/bundle/merge/write_back.hpp"
 #include "tests/unit/staging/memory_chunks.hpp"
 #include "tests/unit/staging/temp_folder.hpp"
 

@@ -1,9 +1,9 @@
 // Results that would run by themselves at home. The real git judges what it would run.
 #include <cstdlib>
 
-#include "src/bundle/git_settings.hpp"
+#include "src/bundle/merge/git_settings.hpp"
+#include "src/bundle/merge/write_back.hpp"
 #include "src/bundle/paths.hpp"
-#include "src/bundle/write_back.hpp"
 #include "tests/unit/staging/memory_chunks.hpp"
 #include "tests/unit/staging/temp_folder.hpp"
 

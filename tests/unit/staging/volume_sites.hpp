@@ -4,7 +4,7 @@
 #include <future>
 
 #include "src/bundle/chunk.hpp"
-#include "src/bundle/volume_pack.hpp"
+#include "src/bundle/volumes/volume_pack.hpp"
 #include "src/staging/volumes/volumes.hpp"
 #include "tests/unit/staging/temp_folder.hpp"
 

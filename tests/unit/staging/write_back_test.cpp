@@ -1,4 +1,4 @@
-#include "src/bundle/write_back.hpp"
+#include "src/bundle/merge/write_back.hpp"
 
 #include "hansa/types/rng.hpp"
 #include "tests/unit/staging/returning_job.hpp"

@@ -1,0 +1,50 @@
+#include "src/bundle/inputs/ignore_files.hpp"
+
+#include <fcntl.h>
+#include <sys/stat.h>
+
+#include <cerrno>
+
+#include "src/bundle/files.hpp"
+#include "src/bundle/paths.hpp"
+
+namespace hansa::staging {
+namespace {
+
+constexpr std::size_t bytes_max = 1u << 20;
+
+}  // namespace
+
+Result<IgnoreRules> IgnoreFiles::read(const std::string& folder) const {
+  const auto path = folder_ + '/' + (folder.empty() ? "" : folder + '/') + ignore_file_name;
+  const Fd file(::open(path.c_str(), O_RDONLY | O_CLOEXEC | O_NONBLOCK));
+  if (!file.valid() && (errno == ENOENT || errno == ENOTDIR)) return IgnoreRules{};
+  struct stat facts {};
+  std::string text;
+  if (!file.valid() || ::fstat(file.get(), &facts) != 0)
+    return usage_error(reason_of(file_error(ReasonCode::path_not_read, path, errno)));
+  if (S_ISDIR(facts.st_mode)) return IgnoreRules{};
+  if (!read_at(file.get(), 0, bytes_max + 1, text))
+    return usage_error(reason_of(file_error(ReasonCode::path_not_read, path, errno)));
+  if (text.size() > bytes_max) return usage_error(in_quotes(path) + " is longer than 1 MiB: write fewer patterns");
+  auto rules = IgnoreRules::parse(text);
+  if (!rules.ok()) return usage_error("can't use " + in_quotes(path) + ": " + rules.error().text);
+  return rules;
+}
+
+const IgnoreRules& IgnoreFiles::rules_of(const std::string& folder) {
+  if (const auto known = rules_.find(folder); known != rules_.end()) return known->second;
+  auto rules = read(folder);
+  if (!rules.ok() && problem_.ok()) problem_ = rules.error();
+  return rules_.emplace(folder, rules.ok() ? std::move(*rules) : IgnoreRules{}).first->second;
+}
+
+bool IgnoreFiles::ignores(const std::string& path, bool is_folder) {
+  for (auto folder = parent_of(path);; folder = parent_of(folder)) {
+    const auto below = std::string_view(path).substr(folder.empty() ? 0 : folder.size() + 1);
+    if (const auto ignored = rules_of(folder).decide(below, is_folder)) return *ignored;
+    if (folder.empty()) return false;
+  }
+}
+
+}  // namespace hansa::staging

@@ -1,0 +1,88 @@
+#include "src/bundle/inputs/submission_folder.hpp"
+
+#include <algorithm>
+#include <filesystem>
+
+namespace hansa::staging {
+namespace {
+
+// A slash stands where a name begins or ends.
+constexpr std::string_view secret_names[] = {"/.ssh/",
+                                             "/.gnupg/",
+                                             "/.aws/",
+                                             "/.azure/",
+                                             "/.kube/",
+                                             "/.docker/",
+                                             "/.aliyun/",
+                                             "/.oci/",
+                                             "/.globus/",
+                                             "/.gcloud/",
+                                             "/.tccli/",
+                                             "/.password-store/",
+                                             "/.netrc/",
+                                             "/.pgpass/",
+                                             "/.git-credentials/",
+                                             "/.pypirc/",
+                                             "/.npmrc/",
+                                             "/.s3cfg/",
+                                             "/.boto/",
+                                             "/.ossutilconfig/",
+                                             "/.obsutilconfig/",
+                                             "/.cos.conf/",
+                                             "/.vault-token/",
+                                             "/.Xauthority/",
+                                             "/.bash_history/",
+                                             "/.zsh_history/",
+                                             "/.env/",
+                                             "/.config/gcloud/",
+                                             "/.config/rclone/",
+                                             "/.config/gh/",
+                                             "huggingface/token/",
+                                             "/id_rsa",
+                                             "/id_dsa",
+                                             "/id_ecdsa",
+                                             "/id_ed25519",
+                                             ".pem/",
+                                             ".p12/",
+                                             ".keytab/"};
+
+bool is_folder_of_site(const std::string& folder) {
+  std::error_code ignored;
+  return std::filesystem::exists(folder + "/hansad.toml", ignored) ||
+         (std::filesystem::exists(folder + "/journal.db", ignored) &&
+          std::filesystem::exists(folder + "/chunks", ignored));
+}
+
+}  // namespace
+
+bool holds_secrets(std::string_view path) {
+  const auto framed = "/" + std::string(path) + "/";
+  return std::any_of(std::begin(secret_names), std::end(secret_names),
+                     [&](auto name) { return framed.find(name) != std::string::npos; });
+}
+
+bool is_python_environment(const std::string& folder) {
+  std::error_code ignored;
+  return std::filesystem::exists(folder + "/pyvenv.cfg", ignored) ||
+         std::filesystem::exists(folder + "/conda-meta", ignored);
+}
+
+std::string why_folder_stays(const std::string& folder, const std::string& users_home) {
+  std::error_code ignored;
+  const auto real = std::filesystem::weakly_canonical(folder, ignored);
+  const auto home = std::filesystem::weakly_canonical(users_home, ignored);
+  if (real == home || real.parent_path() == "/home") return "is a home folder";
+  if (real == "/" || home.string().starts_with(real.string() + "/")) return "holds a home folder";
+  if (real == "/tmp" || real == "/var/tmp" || real == "/dev/shm") return "is shared by all users";
+  return holds_secrets(real.string()) || is_folder_of_site(real) ? "holds keys" : "";
+}
+
+InputOptions travel_options(const std::string& folder, const BundleLimits& limits) {
+  const auto stays = [folder](const std::string& path, bool is_folder) {
+    return holds_secrets(path) || path.find(partial_prefix) != std::string::npos ||
+           (is_folder && (is_folder_of_site(folder + "/" + path) || is_python_environment(folder + "/" + path)));
+  };
+  return {.limits = limits, .links = LinkPolicy::keep, .may_share = true, .in_use = true, .stays = stays};
+}
+
+}  // namespace hansa::staging

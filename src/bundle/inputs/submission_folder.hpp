@@ -1,0 +1,26 @@
+// What may travel of a folder that its user did not pack by hand.
+#pragma once
+
+#include <string>
+#include <string_view>
+
+#include "src/bundle/inputs/find_inputs.hpp"
+
+namespace hansa::staging {
+
+// A result has a name that begins so until it is whole.
+inline constexpr std::string_view partial_prefix = ".hansa-part-";
+
+// Keys and passwords, by the names under which common programs keep them. The path is relative.
+bool holds_secrets(std::string_view path);
+
+// A venv or a conda environment.
+bool is_python_environment(const std::string& folder);
+
+// Why nothing of this folder travels: "is a home folder". Empty when it may.
+std::string why_folder_stays(const std::string& folder, const std::string& users_home);
+
+// No secrets, no files of a site, no links that lead outside, and no Python environment: that travels as a volume.
+InputOptions travel_options(const std::string& folder, const BundleLimits& limits);
+
+}  // namespace hansa::staging

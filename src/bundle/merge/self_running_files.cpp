@@ -1,0 +1,137 @@
+#include "src/bundle/merge/self_running_files.hpp"
+
+#include <algorithm>
+#include <fstream>
+
+#include "hansa/types/letter_case.hpp"
+#include "src/bundle/merge/git_settings.hpp"
+
+namespace hansa::staging {
+namespace {
+
+namespace fs = std::filesystem;
+
+// In lower case, since some file systems ignore it. A slash stands where a name begins or ends.
+constexpr std::string_view self_running_names[] = {
+    // Shells and sessions.
+    "/.profile/", "/.bashrc/", "/.bashrc.d/", "/.bash_profile/", "/.bash_login/", "/.bash_logout/", "/.bash_aliases/",
+    "/.bash_completion/", "/.zshenv/", "/.zprofile/", "/.zshrc/", "/.zlogin/", "/.zlogout/", "/.cshrc/", "/.tcshrc/",
+    "/.login/", "/.logout/", "/.kshrc/", "/.xinitrc/", "/.xprofile/", "/.xsession/", "/.xsessionrc/",
+    "/.pam_environment/", "/.config/fish/", "/.config/autostart/", "/.config/systemd/",
+    // Tools that act when a shell enters the folder.
+    "/.envrc/", "/.envrc.local/", "/.direnv/", "/.autoenv.zsh/", "/.mise.toml/", "/mise.toml/",
+    // Editors.
+    "/.vscode/tasks.json/", "/.vscode/launch.json/", "/.vscode/settings.json/", ".code-workspace/", "/.devcontainer/",
+    "/.devcontainer.json/", "/.idea/", "/.zed/", "/.vimrc/", "/.exrc/", "/.lvimrc/", "/.nvimrc/", "/.nvim.lua/",
+    "/.emacs/", "/.dir-locals.el/", "/.dir-locals-2.el/",
+    // Interpreters and debuggers.
+    "/.rprofile/", "/.octaverc/", "/.gdbinit/", "/.lldbinit/", "/.pdbrc/",
+    // Version control.
+    "/.gitconfig/", "/.config/git/", "/.githooks/", "/.husky/", "/.pre-commit-config.yaml/", "/.hg/hgrc/"};
+
+// A link may also stand for the folder of a listed name.
+bool has_self_running_name(const fs::path& path, EntryKind kind) {
+  const auto framed = "/" + in_lower_case(path.native()) + "/";
+  const auto last = std::string_view(framed).substr(framed.rfind('/', framed.size() - 2));
+  return std::any_of(std::begin(self_running_names), std::end(self_running_names), [&](std::string_view name) {
+    return framed.find(name) != std::string::npos || (kind == EntryKind::link && name.starts_with(last));
+  });
+}
+
+bool makes_repository(std::string_view name) {
+  return name == "head" || name == "objects" || name == "commondir";
+}
+
+fs::file_type type_at(const fs::path& path) {
+  std::error_code ignored;
+  return fs::symlink_status(path, ignored).type();
+}
+
+bool is_there(const fs::path& path) {
+  const auto type = type_at(path);
+  return type != fs::file_type::not_found && type != fs::file_type::none;
+}
+
+bool holds_harmful_settings(const fs::path& file) {
+  if (type_at(file) != fs::file_type::regular) return is_there(file);
+  std::string text(git_settings_bytes_max + 1, '\0');
+  text.resize(static_cast<std::size_t>(std::ifstream(file).read(text.data(), std::ssize(text)).gcount()));
+  return text.size() > git_settings_bytes_max || harmless_git_settings(text).lines_left_out > 0;
+}
+
+bool holds_hooks(const fs::path& folder) {
+  if (type_at(folder) != fs::file_type::directory) return is_there(folder);
+  std::error_code error;
+  for (fs::directory_iterator each(folder, error), end; !error && each != end; each.increment(error)) {
+    if (each->path().extension() != ".sample" && !each->path().filename().native().starts_with('.')) return true;
+  }
+  return static_cast<bool>(error);
+}
+
+bool would_run_as_repository(const fs::path& folder) {
+  return holds_hooks(folder / "hooks") || is_there(folder / "commondir") || is_there(folder / "rebase-merge") ||
+         holds_harmful_settings(folder / "config") || holds_harmful_settings(folder / "config.worktree");
+}
+
+// `rest` is a path within a repository, in lower case, and `name` its first part.
+ResultRisk risk_in_repository(std::string_view name, std::string_view rest, EntryKind kind) {
+  if (name == "config" || name == "config.worktree")
+    return rest == name && kind == EntryKind::file ? ResultRisk::git_settings : ResultRisk::runs;
+  const bool is_inert = rest == name ? kind == EntryKind::folder : rest.ends_with(".sample");
+  return name == "hooks" && !is_inert ? ResultRisk::runs : ResultRisk::none;
+}
+
+}  // namespace
+
+void SelfRunningFiles::expect(const fs::path& path) {
+  fs::path walked;
+  for (const auto& part : fs::path(in_lower_case(path.native()))) {
+    walked /= part;
+    if (makes_repository(part.native())) expected_.insert(walked);
+  }
+}
+
+SelfRunningFiles::Repository SelfRunningFiles::repository_at(const fs::path& folder) {
+  const auto [known, is_new] = known_.try_emplace(folder, Repository::none);
+  if (!is_new) return known->second;
+  const auto framed = "/" + in_lower_case(folder.native()) + "/";
+  if (!is_strict_ && framed.find("/.git/") == std::string::npos) return Repository::none;
+  const auto had = [&](const char* name) { return is_there(folder_ / folder / name); };
+  const auto gets = [&](const char* name) {
+    return expected_.contains(in_lower_case((folder / name).native())) || had(name);
+  };
+  const auto is_repository = [](const auto& has) { return has("HEAD") && (has("objects") || has("commondir")); };
+  if (framed.ends_with("/.git/") || is_repository(had)) return known->second = Repository::sound;
+  if (!is_repository(gets)) return Repository::none;
+  return known->second = would_run_as_repository(folder_ / folder) ? Repository::armed : Repository::sound;
+}
+
+ResultRisk SelfRunningFiles::risk_of(const fs::path& path, EntryKind kind) {
+  if (is_strict_ && has_self_running_name(path, kind)) return ResultRisk::runs;
+  const auto lower = in_lower_case(path.native());
+  std::string_view name;
+  for (std::size_t at = 0; at < lower.size(); at += name.size() + 1) {
+    const auto rest = std::string_view(lower).substr(at);
+    name = rest.substr(0, rest.find('/'));
+    // These name the folder of the hooks, and the commands that a rebase goes on with.
+    const bool leads_on = is_strict_ && (name == "commondir" || name == "rebase-merge");
+    const auto risk = leads_on ? ResultRisk::runs : risk_in_repository(name, rest, kind);
+    if (risk == ResultRisk::none && !makes_repository(name)) continue;
+    const auto repository = repository_at(path.native().substr(0, at == 0 ? 0 : at - 1));
+    if (repository == Repository::armed) return ResultRisk::runs;
+    if (repository == Repository::sound && risk != ResultRisk::none) return risk;
+  }
+  if (!is_strict_ || name != ".git" || kind == EntryKind::folder) return ResultRisk::none;
+  return kind == EntryKind::file ? ResultRisk::git_pointer : ResultRisk::runs;
+}
+
+bool points_inside(const fs::path& path, std::string_view text) {
+  constexpr std::string_view key = "gitdir: ";
+  if (!text.starts_with(key) || text.find('\0') != text.npos) return false;
+  const fs::path target = text.substr(key.size(), text.find_last_not_of("\r\n") + 1 - key.size());
+  // A ".." behind a name could follow a link.
+  return !target.empty() && target.is_relative() && target == target.lexically_normal() &&
+         *(path.parent_path() / target).lexically_normal().begin() != "..";
+}
+
+}  // namespace hansa::staging

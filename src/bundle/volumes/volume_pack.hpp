@@ -1,0 +1,22 @@
+// Packs a folder as a volume, with one chunk and one part of the list in memory.
+//
+// Small files share chunks. Their paths decide where a chunk or a part ends, so a change affects few of either.
+#pragma once
+
+#include <map>
+#include <vector>
+
+#include "src/bundle/pack.hpp"
+#include "src/bundle/volumes/volume_walk.hpp"
+
+namespace hansa::staging {
+
+// The chunks of files, by a hash of those files' paths, inodes, sizes and times.
+using KnownChunks = std::map<ContentHash, std::vector<ContentHash>>;
+
+// Returns the volume's hash. Files that `known` has are not read, and the sink does not get their chunks. Afterwards
+// `known` describes the folder as it is now.
+Result<ContentHash> pack_volume(const VolumeSource& source, const VolumeLimits& limits, ChunkSink& sink,
+                                KnownChunks& known);
+
+}  // namespace hansa::staging

@@ -1,0 +1,29 @@
+// Finds the entries of a volume in a folder: in the order of their names, each folder before what it holds.
+//
+// An environment keeps all its links. A data set keeps those that stay inside, and takes what the others lead to,
+// because no host has that. An image has neither links nor times.
+#pragma once
+
+#include <sys/stat.h>
+
+#include <functional>
+#include <string>
+
+#include "hansa/types/volume.hpp"
+#include "src/bundle/volumes/volume_list.hpp"
+
+namespace hansa::staging {
+
+struct VolumeSource {
+  VolumeKind kind = VolumeKind::dataset;
+  std::string folder;
+  // Leaves out a relative path, and all that is in it.
+  std::function<bool(const std::string& path, bool is_folder)> ignores = {};
+};
+
+using VisitVolumeEntry = std::function<Status(VolumeEntry entry, const struct stat& facts)>;
+
+// Stops at the first error.
+Status walk_volume(const VolumeSource& source, const VisitVolumeEntry& visit);
+
+}  // namespace hansa::staging
