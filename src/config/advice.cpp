@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "src/backends/shared/accelerators.hpp"
+#include "src/backends/shared/environment/accelerators.hpp"
 #include "src/config/setting.hpp"
 #include "src/os/file_identity.hpp"
 #include "src/os/nearest_existing.hpp"

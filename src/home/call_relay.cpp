@@ -7,8 +7,8 @@
 #include <sys/stat.h>
 
 #include "hansa/types/job_rights.hpp"
-#include "src/backends/shared/run_call.hpp"
-#include "src/backends/shared/run_spec.hpp"
+#include "src/backends/shared/run/run_call.hpp"
+#include "src/backends/shared/run/run_spec.hpp"
 #include "src/bundle/chunk.hpp"
 #include "src/bundle/files.hpp"
 #include "src/identity/sodium.hpp"

@@ -12,7 +12,7 @@
 #include <string>
 #include <thread>
 
-#include "src/backends/shared/run_folders.hpp"
+#include "src/backends/shared/disk/run_folders.hpp"
 #include "src/home/call_shares.hpp"
 #include "src/home/local_accounts.hpp"
 #include "src/os/fd.hpp"

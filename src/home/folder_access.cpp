@@ -1,7 +1,7 @@
 #include "src/home/folder_access.hpp"
 
 #include "protocol/wire/codec.hpp"
-#include "src/backends/shared/run_spec.hpp"
+#include "src/backends/shared/run/run_spec.hpp"
 #include "src/bundle/chunk.hpp"
 #include "src/bundle/paths.hpp"
 #include "src/home/write_order.hpp"

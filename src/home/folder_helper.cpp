@@ -7,7 +7,7 @@
 
 #include "protocol/wire/codec.hpp"
 #include "src/backends/shared/account.hpp"
-#include "src/backends/shared/run_spec.hpp"
+#include "src/backends/shared/run/run_spec.hpp"
 #include "src/bundle/inputs/pack_inputs.hpp"
 #include "src/bundle/inputs/submission_folder.hpp"
 #include "src/bundle/links_and_holes.hpp"

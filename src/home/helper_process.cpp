@@ -9,7 +9,7 @@
 
 #include <thread>
 
-#include "src/backends/shared/process_handle.hpp"
+#include "src/backends/shared/run/process_handle.hpp"
 #include "src/os/words.hpp"
 
 namespace hansa {

@@ -9,7 +9,7 @@
 #include <string>
 #include <vector>
 
-#include "src/backends/shared/run_files.hpp"
+#include "src/backends/shared/run/run_files.hpp"
 #include "src/os/shares.hpp"
 
 namespace hansa {

@@ -1,7 +1,7 @@
 // A write-back, and the list of open files, as messages between the daemon and the process that acts as a user.
 #pragma once
 
-#include "src/backends/shared/run_files.hpp"
+#include "src/backends/shared/run/run_files.hpp"
 #include "src/bundle/merge/write_back.hpp"
 
 namespace hansa {

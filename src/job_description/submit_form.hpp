@@ -148,7 +148,7 @@ Result<NodeShape> shape_of(const SubmitForm& form);
 // What --export makes of this process's environment.
 std::map<std::string, std::string> exported(const std::string& words, const char* const* environment);
 // What --export names, without values: "ALL,XDG_CACHE_HOME". A host away from home fits the rest of the environment to
-// itself (src/backends/shared/host_environment.hpp).
+// itself (src/backends/shared/environment/host_environment.hpp).
 std::string export_marker(const std::string& words);
 // Variables that ALL leaves behind because they are not UTF-8.
 std::vector<std::string> names_not_exported(const std::string& words, const char* const* environment);

@@ -13,7 +13,7 @@
 #include <vector>
 
 #include "hansa/ports/store.hpp"
-#include "src/backends/shared/disk_rules.hpp"
+#include "src/backends/shared/disk/disk_rules.hpp"
 #include "src/staging/seams.hpp"
 
 namespace hansa {

@@ -5,8 +5,8 @@
 
 #include "hansa/types/variants.hpp"
 #include "protocol/wire/codec.hpp"
-#include "src/backends/shared/allocation_text.hpp"
-#include "src/backends/shared/run_files.hpp"
+#include "src/backends/shared/environment/allocation_text.hpp"
+#include "src/backends/shared/run/run_files.hpp"
 #include "src/backends/shared/run_sight.hpp"
 
 namespace hansa {

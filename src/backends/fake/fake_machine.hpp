@@ -13,7 +13,7 @@
 #include <vector>
 
 #include "src/backends/fake/fake_run.hpp"
-#include "src/backends/shared/run_folders.hpp"
+#include "src/backends/shared/disk/run_folders.hpp"
 #include "src/backends/shared/settings.hpp"
 #include "src/backends/shared/stray_runs.hpp"
 

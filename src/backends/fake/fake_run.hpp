@@ -6,7 +6,7 @@
 #include <string>
 
 #include "src/backends/fake/fake_script.hpp"
-#include "src/backends/shared/run_spec.hpp"
+#include "src/backends/shared/run/run_spec.hpp"
 #include "src/backends/shared/settings.hpp"
 
 namespace hansa {

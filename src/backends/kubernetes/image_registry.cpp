@@ -1,7 +1,7 @@
 #include "src/backends/kubernetes/image_registry.hpp"
 
 #include "src/backends/kubernetes/cluster/kubernetes_settings.hpp"
-#include "src/backends/shared/run_files.hpp"
+#include "src/backends/shared/run/run_files.hpp"
 #include "src/bundle/files.hpp"
 #include "src/images/oci.hpp"
 #include "src/images/reference.hpp"

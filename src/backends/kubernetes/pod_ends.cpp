@@ -2,9 +2,9 @@
 #include <fcntl.h>
 
 #include "src/backends/kubernetes/pod_supervisor.hpp"
-#include "src/backends/shared/run_signs.hpp"
-#include "src/backends/shared/sign_of_life.hpp"
-#include "src/backends/shared/start_claim.hpp"
+#include "src/backends/shared/run/run_signs.hpp"
+#include "src/backends/shared/run/sign_of_life.hpp"
+#include "src/backends/shared/run/start_claim.hpp"
 #include "src/os/replace_file.hpp"
 
 namespace hansa::kubernetes {

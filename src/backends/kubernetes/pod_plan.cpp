@@ -8,8 +8,8 @@
 #include "src/backends/kubernetes/image_registry.hpp"
 #include "src/backends/kubernetes/link/channel.hpp"
 #include "src/backends/kubernetes/link/pod_layout.hpp"
-#include "src/backends/shared/job_environment.hpp"
-#include "src/backends/shared/job_mounts.hpp"
+#include "src/backends/shared/environment/job_environment.hpp"
+#include "src/backends/shared/environment/job_mounts.hpp"
 #include "src/backends/shared/mount_settings.hpp"
 
 namespace hansa::kubernetes {

@@ -5,7 +5,7 @@
 #include <vector>
 
 #include "src/backends/kubernetes/cluster/pod_pools.hpp"
-#include "src/backends/shared/run_spec.hpp"
+#include "src/backends/shared/run/run_spec.hpp"
 #include "src/backends/shared/settings.hpp"
 
 namespace hansa::kubernetes {

@@ -4,7 +4,7 @@
 #include <cstring>
 
 #include "src/backends/kubernetes/pod_supervisor.hpp"
-#include "src/backends/shared/start_claim.hpp"
+#include "src/backends/shared/run/start_claim.hpp"
 #include "src/os/replace_file.hpp"
 #include "src/os/sync_folder.hpp"
 

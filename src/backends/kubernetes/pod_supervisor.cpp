@@ -3,10 +3,10 @@
 
 #include <sys/timerfd.h>
 
-#include "src/backends/shared/boot_timer.hpp"
-#include "src/backends/shared/run_signs.hpp"
-#include "src/backends/shared/sign_of_life.hpp"
-#include "src/backends/shared/start_claim.hpp"
+#include "src/backends/shared/run/boot_timer.hpp"
+#include "src/backends/shared/run/run_signs.hpp"
+#include "src/backends/shared/run/sign_of_life.hpp"
+#include "src/backends/shared/run/start_claim.hpp"
 
 namespace hansa::kubernetes {
 

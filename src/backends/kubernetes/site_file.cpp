@@ -1,6 +1,6 @@
 #include "src/backends/kubernetes/site_file.hpp"
 
-#include "src/backends/shared/run_files.hpp"
+#include "src/backends/shared/run/run_files.hpp"
 #include "src/bundle/files.hpp"
 #include "src/os/replace_file.hpp"
 

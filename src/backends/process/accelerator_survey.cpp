@@ -8,7 +8,7 @@
 
 #include "hansa/types/letter_case.hpp"
 #include "src/backends/process/program_output.hpp"
-#include "src/backends/shared/accelerator_chips.hpp"
+#include "src/backends/shared/environment/accelerator_chips.hpp"
 #include "src/os/find_program.hpp"
 #include "src/os/pattern.hpp"
 

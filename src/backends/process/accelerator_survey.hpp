@@ -4,7 +4,7 @@
 #include <string>
 #include <vector>
 
-#include "src/backends/shared/accelerators.hpp"
+#include "src/backends/shared/environment/accelerators.hpp"
 
 namespace hansa {
 

@@ -5,7 +5,7 @@
 #include <filesystem>
 
 #include "src/backends/process/logind.hpp"
-#include "src/backends/shared/search_paths.hpp"
+#include "src/backends/shared/run/search_paths.hpp"
 #include "src/backends/wrapper/job_view.hpp"
 #include "src/backends/wrapper/namespaces.hpp"
 #include "src/os/find_program.hpp"

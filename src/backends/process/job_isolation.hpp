@@ -6,7 +6,7 @@
 
 #include "hansa/ports/backend.hpp"
 #include "src/backends/process/process_settings.hpp"
-#include "src/backends/shared/run_spec.hpp"
+#include "src/backends/shared/run/run_spec.hpp"
 #include "src/backends/shared/settings.hpp"
 
 namespace hansa {

@@ -13,7 +13,7 @@
 
 #include "hansa/types/resources.hpp"
 #include "hansa/types/result.hpp"
-#include "src/backends/shared/accelerators.hpp"
+#include "src/backends/shared/environment/accelerators.hpp"
 
 namespace hansa {
 

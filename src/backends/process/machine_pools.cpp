@@ -4,7 +4,7 @@
 #include <map>
 
 #include "hansa/types/job.hpp"
-#include "src/backends/shared/allocation_text.hpp"
+#include "src/backends/shared/environment/allocation_text.hpp"
 
 namespace hansa {
 namespace {

@@ -1,7 +1,7 @@
 #include "src/backends/process/played_nodes.hpp"
 
 #include "hansa/types/host_list.hpp"
-#include "src/backends/shared/allocation_text.hpp"
+#include "src/backends/shared/environment/allocation_text.hpp"
 
 namespace hansa {
 namespace {

@@ -10,7 +10,7 @@
 #include "src/backends/process/machine_pools.hpp"
 #include "src/backends/process/program_output.hpp"
 #include "src/backends/process/run_supervisor.hpp"
-#include "src/backends/shared/job_commands.hpp"
+#include "src/backends/shared/environment/job_commands.hpp"
 #include "src/backends/shared/mount_settings.hpp"
 #include "src/backends/wrapper/new_root.hpp"
 #include "src/backends/wrapper/private_view.hpp"

@@ -6,7 +6,7 @@
 
 #include <algorithm>
 
-#include "src/backends/shared/process_handle.hpp"
+#include "src/backends/shared/run/process_handle.hpp"
 #include "src/os/nameless_file.hpp"
 #include "src/os/words.hpp"
 

@@ -4,8 +4,8 @@
 #include <algorithm>
 
 #include "src/backends/process/run_supervisor.hpp"
-#include "src/backends/shared/process_handle.hpp"
-#include "src/backends/shared/sign_of_life.hpp"
+#include "src/backends/shared/run/process_handle.hpp"
+#include "src/backends/shared/run/sign_of_life.hpp"
 #include "src/backends/wrapper/remnants.hpp"
 
 namespace hansa {

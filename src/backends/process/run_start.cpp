@@ -6,8 +6,8 @@
 #include "src/backends/process/cgroup_way.hpp"
 #include "src/backends/process/played_nodes.hpp"
 #include "src/backends/process/run_supervisor.hpp"
-#include "src/backends/shared/accelerators.hpp"
-#include "src/backends/shared/process_handle.hpp"
+#include "src/backends/shared/environment/accelerators.hpp"
+#include "src/backends/shared/run/process_handle.hpp"
 #include "src/os/process_limits.hpp"
 
 namespace hansa {

@@ -6,8 +6,8 @@
 
 #include <cerrno>
 
-#include "src/backends/shared/accelerators.hpp"
-#include "src/backends/shared/process_handle.hpp"
+#include "src/backends/shared/environment/accelerators.hpp"
+#include "src/backends/shared/run/process_handle.hpp"
 #include "src/backends/wrapper/run_steps.hpp"
 #include "src/os/step_log.hpp"
 

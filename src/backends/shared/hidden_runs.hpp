@@ -8,7 +8,7 @@
 
 #include <string>
 
-#include "src/backends/shared/run_folders.hpp"
+#include "src/backends/shared/disk/run_folders.hpp"
 
 namespace hansa {
 

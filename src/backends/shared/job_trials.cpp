@@ -6,9 +6,9 @@
 #include <algorithm>
 #include <cstring>
 
-#include "src/backends/shared/run_files.hpp"
-#include "src/backends/shared/run_folders.hpp"
-#include "src/backends/shared/sweeper.hpp"
+#include "src/backends/shared/disk/run_folders.hpp"
+#include "src/backends/shared/disk/sweeper.hpp"
+#include "src/backends/shared/run/run_files.hpp"
 #include "src/os/nearest_existing.hpp"
 
 namespace hansa {

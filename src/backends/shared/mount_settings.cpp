@@ -3,7 +3,7 @@
 #include <filesystem>
 
 #include "hansa/types/mount_path.hpp"
-#include "src/backends/shared/run_files.hpp"
+#include "src/backends/shared/run/run_files.hpp"
 #include "src/os/find_program.hpp"
 
 namespace hansa {

@@ -8,8 +8,8 @@
 #include "hansa/ports/backend.hpp"
 #include "hansa/types/result.hpp"
 #include "src/backends/shared/account.hpp"
-#include "src/backends/shared/run_folders.hpp"
-#include "src/backends/shared/run_spec.hpp"
+#include "src/backends/shared/disk/run_folders.hpp"
+#include "src/backends/shared/run/run_spec.hpp"
 #include "src/backends/shared/settings.hpp"
 
 namespace hansa {

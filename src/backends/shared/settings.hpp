@@ -9,7 +9,7 @@
 
 #include "hansa/ports/backend.hpp"
 #include "hansa/types/resources.hpp"
-#include "src/backends/shared/disk_rules.hpp"
+#include "src/backends/shared/disk/disk_rules.hpp"
 #include "src/backends/shared/own_settings.hpp"
 
 namespace hansa {

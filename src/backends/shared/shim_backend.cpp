@@ -8,9 +8,9 @@
 #include <utility>
 #include <variant>
 
+#include "src/backends/shared/run/run_signs.hpp"
+#include "src/backends/shared/run/start_claim.hpp"
 #include "src/backends/shared/run_sight.hpp"
-#include "src/backends/shared/run_signs.hpp"
-#include "src/backends/shared/start_claim.hpp"
 #include "src/os/step_log.hpp"
 
 namespace hansa {

@@ -11,16 +11,16 @@
 
 #include "hansa/ports/backend.hpp"
 #include "src/backends/shared/account.hpp"
+#include "src/backends/shared/disk/run_disk.hpp"
+#include "src/backends/shared/disk/run_folders.hpp"
+#include "src/backends/shared/disk/sweeper.hpp"
 #include "src/backends/shared/job_trials.hpp"
-#include "src/backends/shared/run_disk.hpp"
-#include "src/backends/shared/run_files.hpp"
-#include "src/backends/shared/run_folders.hpp"
+#include "src/backends/shared/run/run_files.hpp"
+#include "src/backends/shared/run/run_spec.hpp"
+#include "src/backends/shared/run/stop_request.hpp"
 #include "src/backends/shared/run_layout.hpp"
-#include "src/backends/shared/run_spec.hpp"
 #include "src/backends/shared/settings.hpp"
-#include "src/backends/shared/stop_request.hpp"
 #include "src/backends/shared/stray_runs.hpp"
-#include "src/backends/shared/sweeper.hpp"
 #include "src/os/event_loop.hpp"
 
 namespace hansa {

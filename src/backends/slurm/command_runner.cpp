@@ -9,7 +9,7 @@
 #include <cerrno>
 #include <cstring>
 
-#include "src/backends/shared/process_handle.hpp"
+#include "src/backends/shared/run/process_handle.hpp"
 #include "src/backends/wrapper/job_launch.hpp"
 #include "src/os/words.hpp"
 

@@ -13,7 +13,7 @@
 #include <vector>
 
 #include "hansa/types/time.hpp"
-#include "src/backends/shared/process_handle.hpp"
+#include "src/backends/shared/run/process_handle.hpp"
 #include "src/backends/slurm/alarms.hpp"
 #include "src/os/event_loop.hpp"
 

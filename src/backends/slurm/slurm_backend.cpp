@@ -7,10 +7,10 @@
 #include <future>
 
 #include "hansa/types/job_number.hpp"
-#include "src/backends/shared/job_commands.hpp"
+#include "src/backends/shared/disk/run_disk.hpp"
+#include "src/backends/shared/environment/job_commands.hpp"
 #include "src/backends/shared/mount_settings.hpp"
-#include "src/backends/shared/process_origin.hpp"
-#include "src/backends/shared/run_disk.hpp"
+#include "src/backends/shared/run/process_origin.hpp"
 #include "src/backends/slurm/slurm_limits.hpp"
 #include "src/backends/slurm/slurm_supervisor.hpp"
 #include "src/backends/slurm/slurm_trial.hpp"

@@ -7,8 +7,8 @@
 #include <cstring>
 #include <sstream>
 
-#include "src/backends/shared/batch_environment.hpp"
-#include "src/backends/shared/run_folders.hpp"
+#include "src/backends/shared/disk/run_folders.hpp"
+#include "src/backends/shared/run/batch_environment.hpp"
 #include "src/backends/slurm/slurm_request.hpp"
 #include "src/backends/slurm/slurm_text.hpp"
 #include "src/backends/wrapper/batch_script.hpp"

@@ -2,7 +2,7 @@
 // and what is told of those that a new daemon asks about.
 #include <algorithm>
 
-#include "src/backends/shared/process_origin.hpp"
+#include "src/backends/shared/run/process_origin.hpp"
 #include "src/backends/shared/run_sight.hpp"
 #include "src/backends/slurm/slurm_supervisor.hpp"
 

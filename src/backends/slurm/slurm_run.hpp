@@ -8,10 +8,10 @@
 #include <vector>
 
 #include "hansa/ports/backend.hpp"
-#include "src/backends/shared/run_signs.hpp"
-#include "src/backends/shared/run_spec.hpp"
-#include "src/backends/shared/start_claim.hpp"
-#include "src/backends/shared/stop_request.hpp"
+#include "src/backends/shared/run/run_signs.hpp"
+#include "src/backends/shared/run/run_spec.hpp"
+#include "src/backends/shared/run/start_claim.hpp"
+#include "src/backends/shared/run/stop_request.hpp"
 #include "src/backends/slurm/command_runner.hpp"
 #include "src/backends/slurm/slurm_text.hpp"
 

@@ -7,9 +7,9 @@
 #include <cstring>
 #include <utility>
 
-#include "src/backends/shared/accelerators.hpp"
-#include "src/backends/shared/process_origin.hpp"
-#include "src/backends/shared/slurm_environment.hpp"
+#include "src/backends/shared/environment/accelerators.hpp"
+#include "src/backends/shared/environment/slurm_environment.hpp"
+#include "src/backends/shared/run/process_origin.hpp"
 #include "src/backends/slurm/slurm_limits.hpp"
 #include "src/backends/slurm/slurm_supervisor.hpp"
 #include "src/backends/wrapper/job_launch.hpp"

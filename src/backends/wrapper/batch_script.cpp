@@ -2,7 +2,7 @@
 
 #include <fcntl.h>
 
-#include "src/backends/shared/run_files.hpp"
+#include "src/backends/shared/run/run_files.hpp"
 
 namespace hansa {
 

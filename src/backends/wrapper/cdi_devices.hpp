@@ -3,7 +3,7 @@
 
 #include <string>
 
-#include "src/backends/shared/run_spec.hpp"
+#include "src/backends/shared/run/run_spec.hpp"
 
 namespace hansa {
 

@@ -7,7 +7,7 @@
 
 #include <vector>
 
-#include "src/backends/shared/run_spec.hpp"
+#include "src/backends/shared/run/run_spec.hpp"
 
 namespace hansa {
 

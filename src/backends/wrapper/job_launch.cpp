@@ -16,7 +16,7 @@
 #include <cstring>
 #include <string_view>
 
-#include "src/backends/shared/search_paths.hpp"
+#include "src/backends/shared/run/search_paths.hpp"
 #include "src/backends/wrapper/job_root.hpp"
 #include "src/backends/wrapper/job_view.hpp"
 #include "src/backends/wrapper/mounted_steps.hpp"

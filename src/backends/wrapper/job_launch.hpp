@@ -6,8 +6,8 @@
 #include <cstdint>
 #include <string>
 
-#include "src/backends/shared/run_files.hpp"
-#include "src/backends/shared/run_spec.hpp"
+#include "src/backends/shared/run/run_files.hpp"
+#include "src/backends/shared/run/run_spec.hpp"
 #include "src/backends/wrapper/folder_streams.hpp"
 #include "src/backends/wrapper/guest_init.hpp"
 

@@ -1,7 +1,7 @@
 // From a run's spec to the layers of its view. The wrapper decides this, because looking at a home folder can hang.
 #pragma once
 
-#include "src/backends/shared/run_spec.hpp"
+#include "src/backends/shared/run/run_spec.hpp"
 #include "src/backends/wrapper/private_view.hpp"
 
 namespace hansa {

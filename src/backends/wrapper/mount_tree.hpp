@@ -13,7 +13,7 @@
 #include <string>
 #include <vector>
 
-#include "src/backends/shared/run_mounts.hpp"
+#include "src/backends/shared/run/run_mounts.hpp"
 
 namespace hansa {
 

@@ -9,7 +9,7 @@
 #include <cstring>
 #include <filesystem>
 
-#include "src/backends/shared/search_paths.hpp"
+#include "src/backends/shared/run/search_paths.hpp"
 #include "src/backends/wrapper/job_root.hpp"
 #include "src/backends/wrapper/namespaces.hpp"
 #include "src/backends/wrapper/new_root.hpp"

@@ -6,7 +6,7 @@
 
 #include <string_view>
 
-#include "src/backends/shared/run_spec.hpp"
+#include "src/backends/shared/run/run_spec.hpp"
 
 namespace hansa {
 

@@ -13,7 +13,7 @@
 #include <cstring>
 
 #include "hansa/types/mount_path.hpp"
-#include "src/backends/shared/search_paths.hpp"
+#include "src/backends/shared/run/search_paths.hpp"
 #include "src/backends/wrapper/namespaces.hpp"
 #include "src/os/nameless_file.hpp"
 #include "src/os/unix_socket.hpp"

@@ -5,7 +5,7 @@
 #include <string_view>
 #include <vector>
 
-#include "src/backends/shared/run_mounts.hpp"
+#include "src/backends/shared/run/run_mounts.hpp"
 
 namespace hansa {
 

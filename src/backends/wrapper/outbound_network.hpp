@@ -4,7 +4,7 @@
 // neither the routes nor the firewall of the machine.
 #pragma once
 
-#include "src/backends/shared/run_spec.hpp"
+#include "src/backends/shared/run/run_spec.hpp"
 
 namespace hansa {
 

@@ -11,7 +11,7 @@
 #include <cstring>
 #include <memory>
 
-#include "src/backends/shared/process_handle.hpp"
+#include "src/backends/shared/run/process_handle.hpp"
 #include "src/backends/wrapper/run_cgroups.hpp"
 
 namespace hansa {

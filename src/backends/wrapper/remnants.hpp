@@ -8,8 +8,8 @@
 #include <string_view>
 #include <vector>
 
-#include "src/backends/shared/run_spec.hpp"
-#include "src/backends/shared/start_claim.hpp"
+#include "src/backends/shared/run/run_spec.hpp"
+#include "src/backends/shared/run/start_claim.hpp"
 
 namespace hansa {
 

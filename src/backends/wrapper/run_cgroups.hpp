@@ -5,7 +5,7 @@
 #include <vector>
 
 #include "hansa/types/reason.hpp"
-#include "src/backends/shared/run_spec.hpp"
+#include "src/backends/shared/run/run_spec.hpp"
 
 namespace hansa {
 

@@ -9,10 +9,10 @@
 #include <algorithm>
 #include <array>
 
-#include "src/backends/shared/boot_timer.hpp"
-#include "src/backends/shared/sign_of_life.hpp"
-#include "src/backends/shared/start_claim.hpp"
-#include "src/backends/shared/stop_request.hpp"
+#include "src/backends/shared/run/boot_timer.hpp"
+#include "src/backends/shared/run/sign_of_life.hpp"
+#include "src/backends/shared/run/start_claim.hpp"
+#include "src/backends/shared/run/stop_request.hpp"
 #include "src/backends/wrapper/remnants.hpp"
 
 namespace hansa {

@@ -16,9 +16,9 @@
 #include <limits>
 #include <string>
 
-#include "src/backends/shared/run_files.hpp"
-#include "src/backends/shared/run_signs.hpp"
-#include "src/backends/shared/run_spec.hpp"
+#include "src/backends/shared/run/run_files.hpp"
+#include "src/backends/shared/run/run_signs.hpp"
+#include "src/backends/shared/run/run_spec.hpp"
 #include "src/backends/wrapper/folder_streams.hpp"
 #include "src/backends/wrapper/run_socket.hpp"
 

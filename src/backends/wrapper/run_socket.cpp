@@ -9,8 +9,8 @@
 #include <algorithm>
 #include <cstdio>
 
-#include "src/backends/shared/process_origin.hpp"
-#include "src/backends/shared/run_call.hpp"
+#include "src/backends/shared/run/process_origin.hpp"
+#include "src/backends/shared/run/run_call.hpp"
 #include "src/os/unix_socket.hpp"
 
 namespace hansa {

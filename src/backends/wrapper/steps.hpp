@@ -4,8 +4,8 @@
 // start no step, so the srun stand-in creates $HANSA_STEPS when it starts one, and without that there is no search.
 #pragma once
 
-#include "src/backends/shared/run_spec.hpp"
-#include "src/backends/shared/start_claim.hpp"
+#include "src/backends/shared/run/run_spec.hpp"
+#include "src/backends/shared/run/start_claim.hpp"
 
 namespace hansa {
 

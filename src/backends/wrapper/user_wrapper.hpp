@@ -10,8 +10,8 @@
 #include <optional>
 #include <string>
 
-#include "src/backends/shared/run_spec.hpp"
-#include "src/backends/shared/start_claim.hpp"
+#include "src/backends/shared/run/run_spec.hpp"
+#include "src/backends/shared/run/start_claim.hpp"
 
 namespace hansa {
 

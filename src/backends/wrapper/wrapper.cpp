@@ -13,12 +13,12 @@
 #include <cstring>
 #include <optional>
 
-#include "src/backends/shared/batch_environment.hpp"
-#include "src/backends/shared/process_origin.hpp"
-#include "src/backends/shared/run_files.hpp"
-#include "src/backends/shared/run_spec.hpp"
-#include "src/backends/shared/search_paths.hpp"
-#include "src/backends/shared/start_claim.hpp"
+#include "src/backends/shared/run/batch_environment.hpp"
+#include "src/backends/shared/run/process_origin.hpp"
+#include "src/backends/shared/run/run_files.hpp"
+#include "src/backends/shared/run/run_spec.hpp"
+#include "src/backends/shared/run/search_paths.hpp"
+#include "src/backends/shared/run/start_claim.hpp"
 #include "src/backends/wrapper/cdi_devices.hpp"
 #include "src/backends/wrapper/job_launch.hpp"
 #include "src/backends/wrapper/remains.hpp"

@@ -7,8 +7,8 @@
 
 #include <filesystem>
 
+#include "src/backends/shared/environment/site_software.hpp"
 #include "src/backends/shared/run_layout.hpp"
-#include "src/backends/shared/site_software.hpp"
 #include "src/bin/hansad/active_policy.hpp"
 #include "src/bin/hansad/options.hpp"
 #include "src/config/addresses.hpp"

@@ -15,7 +15,7 @@
 #include <string>
 
 #include "protocol/wire/codec.hpp"
-#include "src/backends/shared/run_files.hpp"
+#include "src/backends/shared/run/run_files.hpp"
 #include "src/backends/shared/settings.hpp"
 #include "tests/contract/backend/event_log.hpp"
 

@@ -6,9 +6,9 @@
 #include <thread>
 
 #include "src/backends/process/process_settings.hpp"
-#include "src/backends/shared/process_handle.hpp"
-#include "src/backends/shared/run_folders.hpp"
-#include "src/backends/shared/start_claim.hpp"
+#include "src/backends/shared/disk/run_folders.hpp"
+#include "src/backends/shared/run/process_handle.hpp"
+#include "src/backends/shared/run/start_claim.hpp"
 #include "tests/contract/backend/backend_site.hpp"
 
 namespace hansa {

@@ -4,7 +4,7 @@
 #include <unistd.h>
 
 #include "src/backends/registry.hpp"
-#include "src/backends/shared/run_spec.hpp"
+#include "src/backends/shared/run/run_spec.hpp"
 #include "src/backends/wrapper/remnants.hpp"
 #include "src/backends/wrapper/wrapper.hpp"
 #include "tests/contract/backend/process_site_test.hpp"

@@ -3,7 +3,7 @@
 
 #include "src/backends/fake/fake_backend.hpp"
 #include "src/backends/registry.hpp"
-#include "src/backends/shared/run_folders.hpp"
+#include "src/backends/shared/disk/run_folders.hpp"
 #include "tests/contract/backend/contract.hpp"
 
 namespace hansa {

@@ -4,7 +4,7 @@
 #include <fstream>
 #include <thread>
 
-#include "src/backends/shared/run_folders.hpp"
+#include "src/backends/shared/disk/run_folders.hpp"
 #include "tests/contract/backend/slurm_site.hpp"
 
 namespace hansa {

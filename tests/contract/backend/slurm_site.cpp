@@ -7,7 +7,7 @@
 #include <thread>
 
 #include "src/backends/registry.hpp"
-#include "src/backends/shared/run_folders.hpp"
+#include "src/backends/shared/disk/run_folders.hpp"
 #include "tests/contract/backend/contract.hpp"
 #include "tests/contract/backend/slurm_site.hpp"
 

@@ -1,5 +1,5 @@
 // What each vendor's runtime is told of a job's devices, and which devices of a machine a pool has.
-#include "src/backends/shared/accelerators.hpp"
+#include "src/backends/shared/environment/accelerators.hpp"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>

@@ -1,5 +1,5 @@
 // What a job finds under Slurm. The wrapper's variables stand in for the releases that the test cluster is not.
-#include "src/backends/shared/batch_environment.hpp"
+#include "src/backends/shared/run/batch_environment.hpp"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>

@@ -3,7 +3,7 @@
 #include <fstream>
 
 #include "src/backends/process/logind.hpp"
-#include "src/backends/shared/process_origin.hpp"
+#include "src/backends/shared/run/process_origin.hpp"
 #include "tests/support/temporary_folder.hpp"
 
 namespace hansa {

@@ -1,9 +1,9 @@
 // What a job's environment becomes at home and elsewhere.
-#include "src/backends/shared/job_environment.hpp"
+#include "src/backends/shared/environment/job_environment.hpp"
 
 #include <gtest/gtest.h>
 
-#include "src/backends/shared/search_paths.hpp"
+#include "src/backends/shared/run/search_paths.hpp"
 
 namespace hansa {
 namespace {

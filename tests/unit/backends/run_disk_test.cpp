@@ -1,5 +1,5 @@
 // Which files of ended runs make room, and in which order.
-#include "src/backends/shared/run_disk.hpp"
+#include "src/backends/shared/disk/run_disk.hpp"
 
 #include <gmock/gmock.h>
 #include <sys/stat.h>
@@ -8,10 +8,10 @@
 #include <fstream>
 #include <map>
 
-#include "src/backends/shared/disk_use.hpp"
-#include "src/backends/shared/other_files.hpp"
-#include "src/backends/shared/run_spec.hpp"
-#include "src/backends/shared/sweeper.hpp"
+#include "src/backends/shared/disk/disk_use.hpp"
+#include "src/backends/shared/disk/other_files.hpp"
+#include "src/backends/shared/disk/sweeper.hpp"
+#include "src/backends/shared/run/run_spec.hpp"
 #include "tests/support/temporary_folder.hpp"
 
 namespace hansa::test {

@@ -6,10 +6,10 @@
 #include <thread>
 
 #include "hansa/types/reason.hpp"
-#include "src/backends/shared/allocation_text.hpp"
-#include "src/backends/shared/job_environment.hpp"
+#include "src/backends/shared/environment/allocation_text.hpp"
+#include "src/backends/shared/environment/job_environment.hpp"
+#include "src/backends/shared/run/start_claim.hpp"
 #include "src/backends/shared/run_sight.hpp"
-#include "src/backends/shared/start_claim.hpp"
 #include "tests/support/temporary_folder.hpp"
 
 namespace hansa {

@@ -1,8 +1,8 @@
-#include "src/backends/shared/run_signs.hpp"
+#include "src/backends/shared/run/run_signs.hpp"
 
 #include <gtest/gtest.h>
 
-#include "src/backends/shared/run_files.hpp"
+#include "src/backends/shared/run/run_files.hpp"
 #include "tests/contract/backend/backend_site.hpp"
 
 namespace hansa {

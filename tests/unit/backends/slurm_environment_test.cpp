@@ -1,4 +1,4 @@
-#include "src/backends/shared/slurm_environment.hpp"
+#include "src/backends/shared/environment/slurm_environment.hpp"
 
 #include <gtest/gtest.h>
 

@@ -7,8 +7,8 @@
 #include <fstream>
 
 #include "src/backends/kubernetes/link/file_sync.hpp"
-#include "src/backends/shared/run_signs.hpp"
-#include "src/backends/shared/start_claim.hpp"
+#include "src/backends/shared/run/run_signs.hpp"
+#include "src/backends/shared/run/start_claim.hpp"
 #include "tests/support/temporary_folder.hpp"
 #include "tests/unit/pods/loopback.hpp"
 

@@ -8,7 +8,7 @@
 #include <cstring>
 #include <ctime>
 
-#include "src/backends/shared/process_handle.hpp"
+#include "src/backends/shared/run/process_handle.hpp"
 #include "src/os/words.hpp"
 
 namespace hansa::kubernetes {

@@ -7,7 +7,7 @@
 #include "hansa/types/letter_case.hpp"
 #include "src/backends/kubernetes/cluster/node_match.hpp"
 #include "src/backends/kubernetes/cluster/quota_room.hpp"
-#include "src/backends/shared/accelerators.hpp"
+#include "src/backends/shared/environment/accelerators.hpp"
 
 namespace hansa::kubernetes {
 namespace {

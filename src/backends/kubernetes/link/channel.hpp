@@ -15,7 +15,7 @@
 #include <string_view>
 
 #include "src/backends/kubernetes/link/tcp.hpp"
-#include "src/backends/shared/run_files.hpp"
+#include "src/backends/shared/run/run_files.hpp"
 
 namespace hansa::kubernetes {
 

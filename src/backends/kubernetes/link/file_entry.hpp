@@ -6,7 +6,7 @@
 #include <cstdint>
 #include <string>
 
-#include "src/backends/shared/run_files.hpp"
+#include "src/backends/shared/run/run_files.hpp"
 
 namespace hansa::kubernetes {
 

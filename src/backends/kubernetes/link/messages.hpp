@@ -10,8 +10,8 @@
 #include <vector>
 
 #include "hansa/types/run_steps.hpp"
-#include "src/backends/shared/run_files.hpp"
-#include "src/backends/shared/stop_request.hpp"
+#include "src/backends/shared/run/run_files.hpp"
+#include "src/backends/shared/run/stop_request.hpp"
 
 namespace hansa::kubernetes {
 

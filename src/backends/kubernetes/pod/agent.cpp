@@ -8,8 +8,8 @@
 #include <thread>
 
 #include "src/backends/kubernetes/pod/pod_programs.hpp"
-#include "src/backends/shared/run_signs.hpp"
-#include "src/backends/shared/start_claim.hpp"
+#include "src/backends/shared/run/run_signs.hpp"
+#include "src/backends/shared/run/start_claim.hpp"
 #include "src/os/step_log.hpp"
 #include "src/os/unix_socket.hpp"
 

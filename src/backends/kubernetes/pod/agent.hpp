@@ -12,7 +12,7 @@
 #include "src/backends/kubernetes/link/channel.hpp"
 #include "src/backends/kubernetes/link/messages.hpp"
 #include "src/backends/kubernetes/link/pod_layout.hpp"
-#include "src/backends/shared/run_spec.hpp"
+#include "src/backends/shared/run/run_spec.hpp"
 #include "src/os/find_program.hpp"
 
 namespace hansa::kubernetes {

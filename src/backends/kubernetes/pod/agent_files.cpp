@@ -7,7 +7,7 @@
 #include "src/backends/kubernetes/link/file_sync.hpp"
 #include "src/backends/kubernetes/pod/agent.hpp"
 #include "src/backends/kubernetes/pod/pod_programs.hpp"
-#include "src/backends/shared/run_call.hpp"
+#include "src/backends/shared/run/run_call.hpp"
 #include "src/bundle/files.hpp"
 
 namespace hansa::kubernetes {

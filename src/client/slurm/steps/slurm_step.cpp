@@ -1,5 +1,5 @@
 // A step that Slurm's own srun starts. The stand-in stays as its parent, to log the step for sacct at the job's origin.
-// Its counterpart on the nodes is the task prolog in src/backends/shared/job_commands.cpp.
+// Its counterpart on the nodes is the task prolog in src/backends/shared/environment/job_commands.cpp.
 #include <fcntl.h>
 #include <poll.h>
 #include <signal.h>

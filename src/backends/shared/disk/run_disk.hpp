@@ -1,0 +1,63 @@
+// RunDisk: keeps room on the disk that the runs write to.
+//
+// Problem: files of ended runs stay for those who may want them, and one run may fill the disk, with the journal and
+// everybody's results on it. Idea: when free space runs low, the least needed files are deleted first:
+//
+//   free space below           what is deleted, the oldest run first
+//   run_files_free_percent     files of runs whose results are home
+//   free_bytes_min             files of runs whose results are collected; of those whose results are not, what their
+//                              users did not name as results; then, one run at each look, results that wait for people
+//   free_bytes_min, and full   results that can't be collected, as the disk has no room for their copies: of the run
+//   for full_patience          that takes the most
+//
+// Control folders stay: a run's start claim stops late duplicates.
+// Threading: one thread at a time. Nothing of a run that may be alive is deleted.
+#pragma once
+
+#include <chrono>
+#include <functional>
+#include <optional>
+#include <set>
+#include <string>
+#include <vector>
+
+#include "src/backends/shared/disk/disk_rules.hpp"
+#include "src/backends/shared/disk/run_folders.hpp"
+
+namespace hansa {
+
+class RunDisk {
+ public:
+  RunDisk(RunFolders folders, DiskRules rules) : folders_(std::move(folders)), rules_(std::move(rules)) {}
+
+  // Deletes files until there is room. The runs whose missing results are now gone for good.
+  std::vector<RunKey> make_room();
+  // Runs that are under way and take more than one run may.
+  std::vector<RunKey> too_large() const;
+
+ private:
+  struct Ended {
+    RunKey run;
+    FilesNeed need = FilesNeed::run;
+    std::int64_t ended_ms = 0;
+  };
+
+  bool is_low() const;
+  bool is_short() const;
+  bool is_full() const;
+  std::vector<Ended> ended_runs() const;
+  bool delete_work(const std::vector<Ended>& runs, FilesNeed need, bool (RunDisk::*wanted)() const) const;
+  bool keep_results_only(const std::vector<Ended>& runs);
+  void delete_largest(const std::vector<Ended>& runs);
+  void delete_work(const RunKey& run) const;
+
+  const RunFolders folders_;
+  const DiskRules rules_;
+  std::set<RunKey> results_only_;  // already
+  std::optional<std::chrono::steady_clock::time_point> full_since_;
+};
+
+// How a limit is enforced: the end of a sentence about all limits.
+std::string describe_disk_limit(const DiskRules& rules);
+
+}  // namespace hansa

@@ -1,0 +1,88 @@
+#include "src/backends/shared/disk/sweeper.hpp"
+
+#include <sys/stat.h>
+#include <unistd.h>
+
+#include <algorithm>
+#include <filesystem>
+#include <utility>
+
+namespace hansa {
+
+namespace fs = std::filesystem;
+
+// Tools leave folders that not even their owner may change, such as caches of modules.
+static void open_folders(const fs::path& folder) {
+  ::chmod(folder.c_str(), S_IRWXU);
+  std::error_code ignored;
+  for (const auto& entry : fs::directory_iterator(folder, ignored)) {
+    if (entry.symlink_status(ignored).type() == fs::file_type::directory) open_folders(entry.path());
+  }
+}
+
+void delete_folder(const std::string& path) {
+  std::error_code error;  // what can't be deleted is tried again by the next daemon
+  fs::remove_all(path, error);
+  if (error != std::errc::permission_denied || ::geteuid() == 0) return;
+  if (fs::symlink_status(path, error).type() != fs::file_type::directory) return;
+  open_folders(path);
+  fs::remove_all(path, error);
+}
+
+Sweeper::Sweeper(std::function<void()> look) : look_(std::move(look)), thread_([this] { run(); }) {}
+
+Sweeper::~Sweeper() {
+  {
+    const std::lock_guard lock(mutex_);
+    stopping_ = true;
+  }
+  changed_.notify_one();
+  thread_.join();
+}
+
+void Sweeper::sweep(std::string folder) {
+  {
+    const std::lock_guard lock(mutex_);
+    folders_.push_back(std::move(folder));
+  }
+  changed_.notify_one();
+}
+
+void Sweeper::look_soon() {
+  {
+    const std::lock_guard lock(mutex_);
+    if (std::exchange(look_wanted_, true)) return;
+  }
+  changed_.notify_one();
+}
+
+void Sweeper::run() {
+  std::unique_lock lock(mutex_);
+  while (!stopping_) {
+    if (!folders_.empty()) {
+      const auto folder = std::move(folders_.front());
+      folders_.pop_front();
+      lock.unlock();
+      delete_folder(folder);
+      lock.lock();
+    } else if (const auto due = look_wanted_ ? earliest_ : latest_; Clock::now() < due) {
+      changed_.wait_until(lock, due);
+    } else {
+      look(lock);
+    }
+  }
+}
+
+void Sweeper::look(std::unique_lock<std::mutex>& lock) {
+  constexpr auto interval = std::chrono::seconds(2);
+  look_wanted_ = false;
+  lock.unlock();
+  const auto began = Clock::now();
+  look_();
+  const auto ended = Clock::now();
+  lock.lock();
+  earliest_ = ended + 9 * (ended - began);
+  latest_ = std::max(earliest_, ended + interval);
+}
+
+}  // namespace hansa

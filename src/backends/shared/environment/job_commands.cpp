@@ -1,0 +1,54 @@
+#include "src/backends/shared/environment/job_commands.hpp"
+
+#include <sys/stat.h>
+
+#include <filesystem>
+
+#include "hansa/types/slurm_commands.hpp"
+#include "src/backends/shared/run/run_files.hpp"
+#include "src/os/replace_file.hpp"
+
+namespace hansa {
+
+// Slurm runs it before each task of a step: there the job has its one number again, and the vendor's variables get
+// the task's devices. The first task tells the srun stand-in which step this is
+// (src/client/slurm/steps/slurm_step.cpp).
+static constexpr std::string_view task_prolog = R"(#!/bin/sh
+echo "export SLURM_JOB_ID=$SLURM_HANSA_JOB_ID"
+echo "export SLURM_JOBID=$SLURM_HANSA_JOB_ID"
+for name in $SLURM_HANSA_DEVICE_VARIABLES; do
+  eval "given=\$$name"
+  [ -n "$given" ] || echo "export $name=${CUDA_VISIBLE_DEVICES:-${SLURM_STEP_GPUS:--1}}"
+done
+if [ "$SLURM_PROCID" = 0 ] && [ -w "$SLURM_HANSA_STEP_FILE" ]; then
+  cores=$((SLURM_CPUS_ON_NODE * SLURM_STEP_NUM_NODES))
+  echo "$SLURM_STEP_ID $SLURM_STEP_NUM_TASKS $cores $SLURM_STEP_NODELIST" >"$SLURM_HANSA_STEP_FILE"
+fi
+[ -z "$SLURM_HANSA_TASK_PROLOG" ] || exec "$SLURM_HANSA_TASK_PROLOG"
+)";
+
+std::string place_commands(const RunFolders& folders, const std::string& shim, bool copies) {
+  namespace files = std::filesystem;
+  std::error_code error;
+  const auto program = files::canonical(files::path(shim).replace_filename("hansa"), error);
+  if (error) return {};
+  const files::path folder = folders.root() + "/.commands";
+  files::create_directory(folder, error);
+  ::chmod(folder.c_str(), 0755);
+  // In one step: jobs that run go on with the new one.
+  if (copies) {
+    replace_file_by_copy(folder / "hansa", program, {.mode = 0755, .ignores_umask = true});
+  } else {
+    const auto fresh = folder / draft_name("hansa", Draft::fresh);
+    files::remove(fresh, error);
+    files::create_symlink(program, fresh, error);
+    if (!error) files::rename(fresh, folder / "hansa", error);
+  }
+  for (const std::string name : slurm_commands) {
+    for (const auto& link : {name, "hansa-" + name}) files::create_symlink("hansa", folder / link, error);
+  }
+  write_file_at(open_folder(folder).get(), "hansa-task-prolog", task_prolog, 0555);
+  return files::exists(folder / "hansa", error) ? folder.string() : std::string();
+}
+
+}  // namespace hansa

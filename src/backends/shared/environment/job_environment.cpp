@@ -1,0 +1,146 @@
+#include "src/backends/shared/environment/job_environment.hpp"
+
+#include <cstdlib>
+
+#include "hansa/types/datasets.hpp"
+#include "hansa/types/slurm_commands.hpp"
+#include "src/backends/shared/environment/allocation_text.hpp"
+#include "src/backends/shared/environment/slurm_environment.hpp"
+#include "src/backends/shared/run/batch_environment.hpp"
+#include "src/backends/shared/run/run_spec.hpp"
+#include "src/backends/shared/run/search_paths.hpp"
+#include "src/os/step_log.hpp"
+
+namespace hansa {
+
+// Of a run on several nodes, the first node's: this machine plays them all, and the script runs once.
+static void add_accelerators(const StartRun& start, const JobPlace& place, std::map<std::string, std::string>& out) {
+  if (!place.chooses_accelerators) return;
+  const auto& nodes = start.allocation.nodes;
+  if (nodes.empty() || nodes.front().accelerators.empty()) return hide_accelerators(out);
+  show_accelerators(place.model, nodes.front().accelerators, out);
+}
+
+// A job that was submitted from within another one has that one's variables.
+static void drop_submitters_job(std::map<std::string, std::string>& out) {
+  std::erase_if(out, [](const auto& variable) {
+    const auto& name = variable.first;
+    return name == export_variable || name == "HANSA_ARRAY_TASK_ID" || name == "HANSA_CHECKPOINT" ||
+           name == "HANSA_IMAGE" || name == "SLURM_STEP_ID" || name == "SLURM_STEPID" ||
+           name.starts_with("HANSA_DATASET_") || name.starts_with("HANSA_SLURM_") || name.starts_with("HANSA_FOLDER") ||
+           name.starts_with("HANSA_STEP") || name.starts_with("HANSA_POD_") ||
+           (name.starts_with("BASH_FUNC_") && (variable.second.find("/.commands/") != std::string::npos ||
+                                               variable.second.find("$HANSA_SLURM_") != std::string::npos));
+  });
+}
+
+// No script is the outermost shell, even if no shell submitted it. At level 1, Debian's ~/.bash_logout clears the
+// console, which fails without one, and under `set -e` a login shell then exits with 1.
+static void nest_in_a_shell(std::map<std::string, std::string>& out) {
+  if (auto& level = out["SHLVL"]; std::strtol(level.c_str(), nullptr, 10) < 1) level = "1";
+}
+
+// "taihu run=1 bytes=7340032 written=1772354096": the site, then what else is known.
+static std::string source_text(const CheckpointSource& source) {
+  return source.site.value + " run=" + std::to_string(source.epoch.value) + " bytes=" + std::to_string(source.bytes) +
+         " written=" + std::to_string(source.written.unix_ms / 1000);
+}
+
+static void add_checkpoint(const StartRun& start, const JobPayload& payload, const JobPlace& place,
+                           std::map<std::string, std::string>& out) {
+  out.erase("HANSA_CHECKPOINT_FROM");
+  if (start.request->checkpoint.empty()) return;
+  out["HANSA_CHECKPOINT"] = place.work_folder + "/" + start.request->checkpoint;
+  const auto& source = payload.checkpoint.source;
+  if (source.exists()) out["HANSA_CHECKPOINT_FROM"] = source_text(source);
+}
+
+static void add_job(const StartRun& start, const JobPlace& place, std::map<std::string, std::string>& out) {
+  const auto& task = start.run.job.task;
+  out["HANSA_JOB_ID"] = start.job_name;
+  out["HANSA_JOB_USER"] = start.request->user;
+  out["HANSA_JOB_NAME"] = start.request->name;
+  if (task != JobId::no_task) out["HANSA_ARRAY_TASK_ID"] = std::to_string(task);
+  out["HANSA_SITE"] = place.site.value;
+  out["HANSA_ORIGIN"] = start.origin.value;
+  out[std::string(run_mark)] = place.run;
+}
+
+// Sizes are those of one node, as the user asked for them.
+static void add_allocation(const Allocation& allocation, std::map<std::string, std::string>& out) {
+  out["HANSA_NODES"] = std::to_string(allocation.nodes.size());
+  out["HANSA_NODELIST"] = format_where(allocation);
+  out["HANSA_CPUS"] = std::to_string(allocation.per_node.cores);
+  out["HANSA_MEMORY_MB"] = std::to_string(allocation.per_node.memory_mib);
+  out["HANSA_GPUS"] = std::to_string(allocation.per_node.accelerators);
+}
+
+static void add_volumes(const StartRun& start, const JobPlace& place, std::map<std::string, std::string>& out) {
+  for (const auto& [volume, folder] : start.volumes) {
+    if (volume.kind == VolumeKind::image) out["HANSA_IMAGE"] = volume.name;
+    if (volume.kind == VolumeKind::dataset && is_dataset_name(volume.name)) out[dataset_variable(volume.name)] = folder;
+  }
+  for (const auto& wish : start.request->wishes.datasets) {
+    const auto held = place.datasets.find(wish.name);
+    if (held != place.datasets.end()) out[dataset_variable(wish.name)] = held->second;
+  }
+}
+
+// A daemon that the user named stays.
+static void add_commands(const JobHome& home, const JobPlace& place, std::map<std::string, std::string>& out) {
+  if (!place.socket.empty() && !out.contains("HANSA_URL")) out.emplace("HANSA_SOCKET", place.socket);
+  if (!place.tmp_folder.empty()) out["HANSA_STEPS"] = place.tmp_folder + steps_file;
+  if (home.has_folder()) out["HANSA_FOLDER"] = home.folder;
+  if (place.submit_folder.empty()) out["HANSA_FOLDER_COPY"] = place.work_folder;
+  if (place.commands_folder.empty()) return;
+  auto& path = out["PATH"];
+  if (const auto colon = path.find(':'); path.substr(0, colon).ends_with("/.commands")) path.erase(0, colon + 1);
+  path = place.commands_folder + ":" + path;
+}
+
+// A login shell sets PATH anew, and keeps the functions that it inherits.
+static void keep_commands_through_login(std::string_view script, std::map<std::string, std::string>& out) {
+  const auto first_line = script.substr(0, script.find('\n'));
+  const bool logs_in = first_line.find('l', first_line.find(" -")) != std::string_view::npos;
+  if (!logs_in && script.find("/etc/profile") == std::string_view::npos) return;
+  out["HANSA_SLURM_COMMANDS"] = out["PATH"].substr(0, out["PATH"].find(':'));
+  for (const std::string name : slurm_commands)
+    out["BASH_FUNC_" + name + "%%"] = "() { \"$HANSA_SLURM_COMMANDS/" + name + "\" \"$@\"\n}";
+}
+
+std::map<std::string, std::string> job_environment(const StartRun& start, const JobPayload& payload,
+                                                   const JobPlace& place) {
+  auto out = payload.environment;
+  // Another site may have changed what this run executes.
+  if (start.request->home->family_only) {
+    for (const auto& name : start.request->home->withheld) out.erase(name);
+  }
+  if (start.is_foreign_at(place.site) || start.request->home->confined) fit_to_host(place.account, out);
+  fit_to_image(place.of_image, out);
+  drop_submitters_job(out);
+  drop_launcher_variables_of_sbatch(out);
+  nest_in_a_shell(out);
+  out.emplace("PATH", default_path);
+  out.emplace("HOME", place.home_folder);
+  if (place.tmp_folder.empty()) {
+    out.erase("TMPDIR");
+  } else {
+    // A socket's path has 107 bytes, and Python's multiprocessing needs 32 of them. Slurm gives /tmp.
+    const bool is_too_long = place.tmp_folder.size() > 75 && start.request->home->has_folder();
+    out.emplace("TMPDIR", is_too_long ? "/tmp" : place.tmp_folder);
+  }
+  if (start.origin == place.site && start.request->home->runs_as_account) {
+    for (const auto* name : {"USER", "LOGNAME"}) out.emplace(name, place.account.user);
+  }
+  add_commands(*start.request->home, place, out);
+  add_job(start, place, out);
+  add_checkpoint(start, payload, place, out);
+  add_allocation(start.allocation, out);
+  add_accelerators(start, place, out);
+  add_volumes(start, place, out);
+  add_slurm_variables(start, payload, place, out);
+  if (!place.commands_folder.empty()) keep_commands_through_login(payload.script, out);
+  return out;
+}
+
+}  // namespace hansa

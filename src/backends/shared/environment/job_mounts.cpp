@@ -1,0 +1,172 @@
+#include "src/backends/shared/environment/job_mounts.hpp"
+
+#include <algorithm>
+#include <cstring>
+#include <filesystem>
+#include <sstream>
+
+#include "hansa/types/mount_path.hpp"
+#include "src/backends/shared/mount_settings.hpp"
+#include "src/backends/shared/run/search_paths.hpp"
+#include "src/os/open_volume.hpp"
+
+namespace hansa {
+namespace {
+
+// The job's account and its host decide on HOME and on Hansa's own variables.
+EnvironmentMap variables_of_image(const std::string& folder) {
+  EnvironmentMap variables{{"PATH", std::string(default_path)}};
+  std::istringstream entries(read_file_at(open_folder(folder).get(), "environment").value_or(""));
+  for (std::string entry; std::getline(entries, entry, '\0');) {
+    const auto equals = entry.find('=');
+    if (equals != std::string::npos && !entry.starts_with("HOME=") && !entry.starts_with("HANSA_"))
+      variables[entry.substr(0, equals)] = entry.substr(equals + 1);
+  }
+  return variables;
+}
+
+class MountChoice {
+ public:
+  MountChoice(const BackendSettings& settings, const StartRun& command, const JobPayload& payload, RunSpec& spec,
+              JobPlace& place)
+      : settings_(settings), command_(command), payload_(payload), spec_(spec), place_(place) {}
+
+  Status make() {
+    for (const auto& staged : command_.volumes) {
+      if (auto added = add_volume(staged); !added) return added;
+    }
+    const auto& folder = command_.request->home->folder;
+    if (depends_on_path() && command_.origin != settings_.site && !(can_mount() && is_free(folder)))
+      return refusal({ReasonCode::mount_refused, {{"path", folder}}});
+    if (takes_own_path()) {
+      place_.work_folder = folder;
+      bring({Bind::writable, spec_.work_folder, place_.work_folder});
+    }
+    if (!has_mounts()) return success();
+    const bool in_place = !spec_.submit_folder.empty();
+    mounts_.start =
+        in_place ? spec_.submit_folder : place_.work_folder + spec_.start_folder.substr(spec_.work_folder.size());
+    mounts_.commands = settings_.commands_folder;
+    if (!own_.has_private_view && mounts_.image.empty())
+      mounts_.of_host.push_back({Bind::empty, "", settings_.state_folder + "/cache"});
+    return success();
+  }
+
+ private:
+  // The job's user must reach the run's folder.
+  bool can_mount() const { return !place_.tmp_folder.empty() && (own_.mounts_folders || !mounts_.image.empty()); }
+  bool is_free(const std::string& path) const { return may_mount_at(path, own_.site_folders, own_.shared_folders); }
+
+  // Modes alone keep a data set from a job of another user than the daemon's.
+  bool has_mounts() const {
+    const bool guards_datasets =
+        !mounts_.of_host.empty() && !own_.has_private_view && !spec_.switch_user && can_mount();
+    return guards_datasets || !mounts_.image.empty() || !mounts_.brought.empty();
+  }
+
+  bool depends_on_path() const {
+    const auto& labels = command_.request->wishes.host_labels;
+    return command_.request->home->folder_travels() &&
+           std::count(labels.begin(), labels.end(), mounts_folder_label) > 0;
+  }
+
+  // In a path that the sites share, the folder itself is there, with the files that did not travel.
+  bool takes_own_path() const {
+    const auto& home = *command_.request->home;
+    const auto holds_folder = [&](const std::string& path) { return path_is_within(home.folder, path); };
+    if (!spec_.submit_folder.empty() || !home.folder_travels() || !can_mount() || !is_free(home.folder) ||
+        std::any_of(settings_.shared_paths.begin(), settings_.shared_paths.end(), holds_folder))
+      return false;
+    return own_.has_private_view || has_mounts() || depends_on_path();
+  }
+
+  std::string users_home() const {
+    return payload_.environment.contains("HOME") ? payload_.environment.at("HOME") : "";
+  }
+
+  void bring(const Bind& folder) {
+    mounts_.brought.push_back(folder);
+    if (auto link = link_from_home(users_home(), folder.path)) mounts_.home_links.push_back(std::move(*link));
+  }
+
+  void show(Bind::Kind kind, const std::string& path) {
+    if (path.size() > 1 && path.starts_with('/')) mounts_.of_host.push_back({kind, path, path});
+  }
+
+  Status add_volume(const StagedVolume& staged) {
+    const auto& volume = staged.volume;
+    errno = ENOENT;
+    if (staged.folder.empty() ||
+        (spec_.switch_user && !own_.has_private_view && !open_volume_to(staged.folder, spec_.uid)))
+      return refusal({ReasonCode::own_files_not_opened, {{"error", std::strerror(errno)}}});
+    if (volume.kind == VolumeKind::image) return add_image(staged.folder);
+    if (volume.kind == VolumeKind::dataset) {
+      show(Bind::read_only, staged.folder);
+      return success();
+    }
+    if (!can_mount() || !is_free(volume.mount)) return refusal({ReasonCode::mount_refused, {{"path", volume.mount}}});
+    bring({Bind::read_only, staged.folder, volume.mount});
+    return success();
+  }
+
+  Status add_image(const std::string& folder) {
+    if (own_.runtime_found.empty() || place_.tmp_folder.empty()) return refusal(ReasonCode::images_not_run);
+    mounts_.image = folder + "/rootfs";
+    mounts_.runtime = own_.runtime_found;
+    mounts_.user = place_.account.user;
+    place_.of_image = variables_of_image(folder);
+    spec_.preparation.clear();  // it prepares the host's software
+    show_folders_in_image();
+    add_drivers();
+    return success();
+  }
+
+  void show_folders_in_image() {
+    for (const auto& path : settings_.shared_paths) show(Bind::writable, path);
+    for (const auto& path : own_.guest_folders) show(Bind::writable, path);
+    for (const auto& wish : command_.request->wishes.datasets) {
+      if (settings_.datasets.contains(wish.name)) show(Bind::read_only, settings_.datasets.at(wish.name));
+    }
+    const auto home = users_home().empty() ? place_.home_folder : users_home();
+    if (spec_.submit_folder.empty() || is_system_path(home)) {
+      place_.of_image["HOME"] = spec_.tmp_folder + "/home";
+    } else {
+      show(Bind::writable, home);
+    }
+    show(Bind::writable, spec_.submit_folder);
+  }
+
+  void add_drivers() {
+    const auto& pool = command_.allocation.pool;
+    for (const auto& path : values_for_pool(own_.image_paths, pool))
+      mounts_.drivers.push_back({path_is_within(path, "/dev") ? Bind::writable : Bind::read_only, path, path});
+    if (command_.allocation.per_node.accelerators == 0) return;
+    mounts_.cdi.folders = own_.cdi_folders;
+    for (const auto& kind : values_for_pool(own_.cdi_kinds, pool)) mounts_.cdi.kind = kind;
+    for (const auto word : vendor_of(place_.model).words) {
+      if (!word.empty()) mounts_.cdi.words.emplace_back(word);
+    }
+  }
+
+  const BackendSettings& settings_;
+  const StartRun& command_;
+  const JobPayload& payload_;
+  RunSpec& spec_;
+  JobPlace& place_;
+  const MountSettings& own_ = settings_.own.of<MountSettings>();
+  RunMounts& mounts_ = spec_.mounts;
+};
+
+}  // namespace
+
+std::optional<Bind> link_from_home(const std::string& home, const std::string& path) {
+  if (home.size() <= 1 || path == home || !path_is_within(path, home)) return std::nullopt;
+  return Bind{Bind::link, std::string(home_link_mark) + path.substr(1), path.substr(home.size())};
+}
+
+Status choose_mounts(const BackendSettings& settings, const StartRun& command, const JobPayload& payload, RunSpec& spec,
+                     JobPlace& place) {
+  return MountChoice(settings, command, payload, spec, place).make();
+}
+
+}  // namespace hansa
