@@ -25,8 +25,7 @@ caf::behavior ControllerActor::make_behavior() {
   return {
       // Only now: whatever the brain asks for may be answered at once, and must find its address.
       [this](const BeginSite&) {
-        const auto free = ports_.disk_free();  // the store's first report found no address
-        controller_->set_disk(free < ports_.disk_free_min, free);
+        measure_disk();  // the store's first report found no address
         start();
       },
       [this](FromPeer& message) {
@@ -66,6 +65,7 @@ caf::behavior ControllerActor::make_behavior() {
       },
       [this](const OwnMail&) { flush(); },
       [this](const DiskState& message) {  // every two seconds
+        is_disk_short_ = message.bytes_free < ports_.disk_free_min;
         controller_->set_disk(message.full, message.bytes_free);
         controller_->look_at_health(ports_.clock->now());
       },
@@ -91,6 +91,12 @@ void ControllerActor::start() {
   }
   dispatch([&](Now now, Effects& out) { controller_->start(now, std::move(stored_), out); });
   flush();
+}
+
+void ControllerActor::measure_disk() {
+  const auto free = ports_.disk_free();
+  is_disk_short_ = free < ports_.disk_free_min;
+  controller_->set_disk(is_disk_short_, free);
 }
 
 caf::error ControllerActor::fail(const std::exception_ptr& thrown) const {
@@ -183,6 +189,7 @@ void ControllerActor::arm() {
 }
 
 void ControllerActor::ask(UserAsks& message) {
+  if (is_disk_short_) measure_disk();  // room may have been made since the store's report
   const auto ticket = outbox_->expect(std::move(message.answer));
   dispatch([&](Now now, Effects& out) { controller_->call(now, ticket, message.caller, message.call, out); });
 }

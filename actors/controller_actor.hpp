@@ -40,6 +40,7 @@ class ControllerActor : public Actor {
   Instant armed_ = end_of_time;
   std::uint64_t alarm_ = 0;  // the one that is set for then; earlier ones are not called off, but not heard either
   bool greeted_ = false;
+  bool is_disk_short_ = false;
   bool is_awaited_ = false;  // a user, a peer or a stop waits for what was decided since the last write()
   Instant delayed_commit_at_{};
 
@@ -53,6 +54,7 @@ class ControllerActor : public Actor {
   void greet_once_ready();
   void arm();
   void start();
+  void measure_disk();
   caf::error fail(const std::exception_ptr& thrown) const;
   void note(const InvariantFailed& failure) const;
   std::string name_of(const JobId& job) const;

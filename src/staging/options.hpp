@@ -2,6 +2,7 @@
 #pragma once
 
 #include <chrono>
+#include <functional>
 #include <optional>
 #include <string>
 
@@ -39,6 +40,8 @@ struct StagingOptions {
   Duration checkpoint_every = std::chrono::seconds(30);    // how often a run's folder is looked at; 0: never
   std::uint64_t disk_free_min = 1ull << 30;                // what checkpoints and uploads leave free on the disk
   Duration retry_after = std::chrono::seconds(5);          // a full disk, a failed sync
+  // Asked before `bytes` are refused for lack of disk space. It may wait some seconds.
+  std::function<void(std::uint64_t bytes)> make_room = [](std::uint64_t) {};
 };
 
 // All outlive the service.

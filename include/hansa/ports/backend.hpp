@@ -11,6 +11,7 @@
 
 #include <algorithm>
 #include <cstdint>
+#include <functional>
 #include <map>
 #include <string>
 #include <variant>
@@ -237,6 +238,9 @@ class Backend {
   // Tries whether a job can run: now, again until one passes, and after a start has failed. Tells trial_running before
   // it returns, then each new verdict. A trial causes no other event.
   virtual void start_trials() {}
+  // Deletes folders of ended runs that nobody needs, until `bytes` more fit on their disk. Any thread; returns at once.
+  // `done` is called from any thread, also if they still don't fit, but not once the backend stops.
+  virtual void make_room(std::uint64_t /*bytes*/, const std::function<void()>& done) { done(); }
 
   // The run's folder with its files, where inputs are laid out before a start and outputs are found afterwards; made
   // when it does not exist. Empty for a backend that lays files out itself.

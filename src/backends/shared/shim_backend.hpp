@@ -35,6 +35,7 @@ class ShimBackend : public Backend {
   BackendAbilities abilities() const final { return abilities_; }
   void perform(const BackendCommand& command) final;
   void start_trials() final { trials_.start(); }
+  void make_room(std::uint64_t bytes, const std::function<void()>& done) final { sweeper_.make_room(bytes, done); }
   Result<std::string> folder_of(const RunKey& run) final;
   std::string home_of(const RunKey& run) const final { return folders_.kept_home_of(run); }
   std::string stdout_file(const RunKey& run) const final { return folders_.control_of(run) + "/stdout"; }
@@ -99,7 +100,8 @@ class ShimBackend : public Backend {
   StrayRuns strays_{[this](StrayRunsStopped answer) { tell(std::move(answer)); }};
   std::atomic<bool> site_listens_{false};
   RunDisk disk_{folders_, settings_.disk};
-  Sweeper sweeper_{[this] { look_at_disk(); }};  // last: its thread uses what is above
+  // Last: its thread uses what is above.
+  Sweeper sweeper_{[this] { look_at_disk(); }, [this](std::uint64_t bytes) { disk_.make_room_for(bytes); }};
 };
 
 }  // namespace hansa

@@ -6,6 +6,7 @@
 #include <optional>
 #include <string_view>
 
+#include "actors/controller_client.hpp"
 #include "hansa/ports/charge_reader.hpp"
 #include "src/bin/hansad/daemon_parts.hpp"
 #include "src/bin/hansad/options.hpp"
@@ -20,11 +21,19 @@
 namespace hansa {
 namespace {
 
+// For what others write between making room and using it.
+constexpr std::uint64_t spare_bytes = 1u << 20;
+
 std::uint64_t free_bytes(const std::string& folder) {
   struct statvfs space {};
   if (statvfs(folder.c_str(), &space) != 0) return ~std::uint64_t{0};
   if (space.f_files > 0 && space.f_favail == 0) return 0;  // room for bytes alone is none: no file can be created
   return std::uint64_t{space.f_bavail} * space.f_frsize;
+}
+
+bool adds_jobs(const ApiCall& call) {
+  const auto* act = std::get_if<ActOnJob>(&call);
+  return std::holds_alternative<SubmitJobs>(call) || (act != nullptr && act->act == JobAct::rerun);
 }
 
 struct LoggedEvent {
@@ -66,6 +75,25 @@ void Daemon::Parts::publish(const FederationEvent& event) {
   gateway->publish(event);
   if (mail) mail->hear(event);
   if (event.kind == "journal_is_outdated") restart();
+}
+
+void Daemon::Parts::wait_for_room(std::uint64_t bytes) const {
+  constexpr auto patience = std::chrono::seconds(10);
+  const auto made = std::make_shared<std::promise<void>>();
+  const auto awaited = made->get_future();
+  backend->make_room(bytes + spare_bytes, [made] { made->set_value(); });
+  awaited.wait_for(patience);
+}
+
+// On a short disk, new jobs reach the controller only after the backend has made what room it can.
+AskController Daemon::Parts::controller_with_room() const {
+  return [this, ask = AskController(ControllerClient(addresses))](const Caller& caller, ApiCall call,
+                                                                  std::function<void(ApiReply)> answer) {
+    if (!adds_jobs(call) || free_bytes(config.state) >= config.limits.disk_free_bytes_min + spare_bytes)
+      return ask(caller, std::move(call), std::move(answer));
+    backend->make_room(
+        spare_bytes, [ask, caller, call = std::move(call), answer = std::move(answer)] { ask(caller, call, answer); });
+  };
 }
 
 void Daemon::Parts::run(StoredState stored, std::function<void(std::string)> on_fatal) {
@@ -161,6 +189,7 @@ Daemon::Parts::~Parts() {
   trust.reset();
   if (transport) transport->stop();
   staging.reset();
+  volume_service.reset();  // its threads ask the backend for room
   backend.reset();
 }
 

@@ -142,7 +142,9 @@ Status Daemon::Parts::open_backend() {
 // After the backend: rules may name pools that only the batch system knows.
 Status Daemon::Parts::open_volumes(const StoredState& stored) {
   config.labels.emplace_back(volumes_label);
-  volume_service = std::make_unique<VolumeService>(volume_options(config, clock.boot()),
+  auto options = volume_options(config, clock.boot());
+  options.make_room = std::bind_front(&Parts::wait_for_room, this);
+  volume_service = std::make_unique<VolumeService>(std::move(options),
                                                    VolumeService::Parts{.controller = ControllerClient(addresses),
                                                                         .directory = *directory,
                                                                         .sender = bulk,
@@ -158,13 +160,15 @@ Status Daemon::Parts::open_staging(const StoredState& stored) {
   const auto traits = config.backend.traits();
   const RunFolders runs(traits.runs_folder.empty() ? config.state : traits.runs_folder);
   calls = std::make_unique<CallRelay>(config.site, runs, traits.runs_on_other_machines, *directory, bulk);
-  auto opened = staging::StagingService::open(staging_options(config), {.directory = *directory,
-                                                                        .sender = bulk,
-                                                                        .folders = *folders,
-                                                                        .handler = inbox,
-                                                                        .users = &user_folders,
-                                                                        .calls = calls.get(),
-                                                                        .volumes = &volume_service->volumes()});
+  auto options = staging_options(config);
+  options.make_room = std::bind_front(&Parts::wait_for_room, this);
+  auto opened = staging::StagingService::open(std::move(options), {.directory = *directory,
+                                                                   .sender = bulk,
+                                                                   .folders = *folders,
+                                                                   .handler = inbox,
+                                                                   .users = &user_folders,
+                                                                   .calls = calls.get(),
+                                                                   .volumes = &volume_service->volumes()});
   if (!opened) return opened.error();
   staging = std::move(*opened);
   staging->keep_only(directory->jobs(), directory->runs());
@@ -243,7 +247,7 @@ Status Daemon::Parts::open_gateway(const StoredState& stored) {
                                                                        .restart = restart});
   trust->open_for(stored.documents);
   const auto note = [this](AuditNote each) { audit->note(std::move(each)); };
-  api = std::make_unique<ApiService>(ApiService::Parts{.controller = ControllerClient(addresses),
+  api = std::make_unique<ApiService>(ApiService::Parts{.controller = controller_with_room(),
                                                        .directory = directory.get(),
                                                        .staging = staging.get(),
                                                        .trust = trust.get(),

@@ -108,6 +108,8 @@ struct Daemon::Parts {
   Status open_platform(GatewayOptions& options);
   Status open_gateway(const StoredState& stored);
   void run(StoredState stored, std::function<void(std::string)> on_fatal);
+  void wait_for_room(std::uint64_t bytes) const;
+  AskController controller_with_room() const;
   void publish(const FederationEvent& event);
 };
 

@@ -42,10 +42,16 @@ Status Uploads::admit(const Uploader& uploader, const ContentHash& hash, std::ui
   const auto percent = options_.upload_share_percent;
   if (uploader.is_operator || percent >= 100 || owners_.has(uploader.owner(), hash)) return success();
   const auto own = owners_.bytes_sent_by(uploader.user);
-  const auto capacity = chunks_.capacity(options_.disk_free_min);
   const auto left_for_others = (own + bytes) * (100 - percent) / percent;
-  const auto wanted = bytes + left_for_others + capacity / reserve_divisor;
-  if (wanted <= capacity && chunks_.shrink_to(capacity - wanted)) return success();
+  const auto wanted_of = [&](std::uint64_t capacity) { return bytes + left_for_others + capacity / reserve_divisor; };
+  const auto fits = [&] {
+    const auto capacity = chunks_.capacity(options_.disk_free_min);
+    return wanted_of(capacity) <= capacity && chunks_.shrink_to(capacity - wanted_of(capacity));
+  };
+  if (fits()) return success();
+  const auto wanted = wanted_of(chunks_.capacity(options_.disk_free_min));
+  options_.make_room(wanted + wanted / (reserve_divisor - 1));  // the reserve grows with the room
+  if (fits()) return success();
   return overloaded("your uploads take " + std::to_string(own) +
                     " bytes, and your share of this site's free disk space allows no more "
                     "(limits.upload_share_percent): send fewer files, or ask an operator for room");

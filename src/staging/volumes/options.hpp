@@ -29,6 +29,8 @@ struct VolumeOptions {
   std::vector<std::string> public_names{};          // hashes, and patterns of images' names
   Duration retention = std::chrono::hours(24 * 7);  // of an upload that nothing needs
   UnpackImage unpack_image{};
+  // Asked before `bytes` are refused for lack of disk space. It may wait some seconds.
+  std::function<void(std::uint64_t bytes)> make_room = [](std::uint64_t) {};
 };
 
 }  // namespace hansa::staging

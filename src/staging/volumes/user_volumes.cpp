@@ -182,8 +182,10 @@ Status UserVolumes::reserve(std::uint64_t bytes, bool is_draft) {
     count();
     const auto wanted = chunk_bytes_ + (is_draft ? draft_bytes_ : 0) + bytes;
     if (wanted > options_.quota_bytes) return over_quota();
-    if (free_disk_bytes(folder_) < options_.disk_free_min + wanted) return refusal(ReasonCode::volume_disk_full);
-    return success();
+    const auto is_short = [&] { return free_disk_bytes(folder_) < options_.disk_free_min + wanted; };
+    if (!is_short()) return success();
+    options_.make_room(wanted);
+    return is_short() ? Status(refusal(ReasonCode::volume_disk_full)) : success();
   };
   if (!check()) {
     is_counted_ = false;

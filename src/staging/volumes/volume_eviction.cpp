@@ -99,7 +99,11 @@ Status VolumeCache::reserve(Entry& entry, std::uint64_t file_bytes, std::uint64_
     entry.chunk_bytes = chunks;
   };
   count_as(0, 0);
-  if (!make_room(file_bytes + chunk_bytes, unwritten)) return no_room();
+  const auto bytes = file_bytes + chunk_bytes;
+  if (!make_room(bytes, unwritten)) {
+    if (bytes <= options_.cache_bytes_max) options_.make_room(unwritten);
+    if (!make_room(bytes, unwritten)) return no_room();
+  }
   count_as(file_bytes, chunk_bytes);
   return success();
 }

@@ -2,6 +2,7 @@
 import glob
 import json
 import os
+import random
 import shutil
 import subprocess
 import sys
@@ -14,7 +15,7 @@ from test_metrics import OverSocket
 POOL = "name=cpu,nodes=1,cpus=4,memory_gb=8"
 DISK_BYTES = 24 << 20
 DISKS = "HANSA_TEST_SMALL_DISKS"  # a folder in which every folder is a small file system of its own
-NEEDED = 7
+NEEDED = 9
 
 
 def mount_disks():
@@ -149,6 +150,27 @@ class DiskFull(unittest.TestCase):
         disk.make_room()
         self.wait_for_log(site, "event=disk_has_room")
         site.wait_for(site.submit("--wrap", "true"), "COMPLETED")
+
+    def test_a_disk_that_only_an_ended_job_keeps_short_takes_the_next_job_at_once(self):
+        disk = self.start("12MiB")
+        site = disk.site
+        job = site.submit("--output", "result", "--wrap", f"head -c 12M /dev/zero > scratch; echo > result; {disk.job_that_exits(0)}")
+        self.wait_for_log(site, "event=disk_full")
+        self.assert_takes_nothing_in(site)
+        disk.let_jobs_end(0)
+        self.assertEqual(site.hansa("wait", job).returncode, 0)
+        site.wait_for(site.submit("--wrap", "true"), "COMPLETED")
+
+    def test_the_folder_of_an_ended_job_makes_room_for_a_data_set(self):
+        disk = self.start("4MiB")
+        site = disk.site
+        site.submit("--wait", "--output", "result", "--wrap", "head -c 10M /dev/zero > scratch; echo > result")
+        disk.fill(leave_bytes=6 << 20)
+        with tempfile.TemporaryDirectory() as folder:
+            with open(f"{folder}/rows", "wb") as file:
+                file.write(random.Random(1).randbytes(3 << 20))
+            done = site.hansa("dataset", "add", "rows", folder)
+        self.assertEqual(done.returncode, 0, done.stderr)
 
     def test_ends_of_jobs_survive_a_disk_with_no_byte_left(self):
         disk = self.start("1MiB")

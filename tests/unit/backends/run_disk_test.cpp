@@ -6,6 +6,7 @@
 #include <unistd.h>
 
 #include <fstream>
+#include <future>
 #include <map>
 
 #include "src/backends/shared/disk/disk_use.hpp"
@@ -101,6 +102,33 @@ TEST_F(RunDiskTest, OnAShortDiskTheLeastNeededFilesGoFirst) {
   for (int look = 0; look < 3; ++look) EXPECT_THAT(disk.make_room(), IsEmpty());
   EXPECT_TRUE(has(uncollected, "result"));
   EXPECT_TRUE(has(alive, "scratch/data"));
+}
+
+TEST_F(RunDiskTest, ARequestForRoomCostsNoResultAndNothingIfItFitsOrNeverCan) {
+  const auto home = run(1, FilesNeed::none), collected = run(2, FilesNeed::delivery);
+  const auto wanted = run(3, FilesNeed::people), uncollected = run(4, FilesNeed::run);
+  const RunDisk disk(folders, rules);
+  disk.make_room_for(1);
+  disk.make_room_for(more_than_any_disk_has);
+  EXPECT_TRUE(has(home, "result"));
+  disk.make_room_for(space_at(folders.root()).all_bytes);
+  for (const auto& key : {home, collected}) EXPECT_FALSE(has(key, ""));
+  for (const auto& key : {wanted, uncollected}) EXPECT_TRUE(has(key, "result"));
+}
+
+TEST_F(RunDiskTest, RequestsForRoomAreAnsweredTogetherAfterTheDeletionsUnderWay) {
+  const auto old = run(1, FilesNeed::none);
+  std::promise<void> all_asked;
+  std::promise<bool> is_swept;
+  std::vector<std::uint64_t> freed;
+  Sweeper sweeper([asked = all_asked.get_future().share()] { asked.wait(); },
+                  [&](std::uint64_t bytes) { freed.push_back(bytes); });
+  sweeper.make_room(7, [] {});
+  sweeper.make_room(5, [&] { is_swept.set_value(!has(old, "")); });
+  sweeper.sweep(folders.work_of(old));
+  all_asked.set_value();
+  EXPECT_TRUE(is_swept.get_future().get());
+  EXPECT_THAT(freed, ElementsAre(7));
 }
 
 TEST_F(RunDiskTest, FilesOfARunThatNeverStartedGoWithItsRecordsEnd) {

@@ -111,6 +111,12 @@ TEST_F(Uploading, LeavesTheFreeSpaceThatTheSiteNeeds) {
   EXPECT_EQ(fill(ann), 0);
 }
 
+TEST_F(Uploading, AsksForRoomBeforeItIsRefused) {
+  options.disk_free_min = 1ull << 60;
+  options.make_room = [this](std::uint64_t) { options.disk_free_min = 0; };
+  EXPECT_GT(fill(ann), 0);
+}
+
 TEST_F(Uploading, MayFillTheStoreWhereTheOperatorSetsNoShare) {
   options.upload_share_percent = 100;
   EXPECT_EQ(fill(ann), 160);

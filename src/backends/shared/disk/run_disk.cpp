@@ -32,9 +32,9 @@ bool RunDisk::is_low() const {
   return space.free_bytes < std::max(share, rules_.free_bytes_min) || space.lacks_files;
 }
 
-bool RunDisk::is_short() const {
+bool RunDisk::is_short(std::uint64_t of_bytes) const {
   const auto space = space_at(folders_.root());
-  return space.free_bytes < rules_.free_bytes_min || space.lacks_files;
+  return space.free_bytes < rules_.free_bytes_min + of_bytes || space.lacks_files;
 }
 
 bool RunDisk::is_full() const {
@@ -51,8 +51,8 @@ std::vector<RunKey> RunDisk::make_room() {
     return {};
   }
   const auto ended = ended_runs();
-  if (delete_work(ended, FilesNeed::none, &RunDisk::is_low) || !is_short()) return {};
-  if (delete_work(ended, FilesNeed::delivery, &RunDisk::is_short) || keep_results_only(ended)) return {};
+  if (delete_work(ended, FilesNeed::none, [this] { return is_low(); }) || !is_short()) return {};
+  if (delete_work(ended, FilesNeed::delivery, [this] { return is_short(); }) || keep_results_only(ended)) return {};
   const auto oldest =
       std::find_if(ended.begin(), ended.end(), [](const Ended& each) { return each.need == FilesNeed::people; });
   if (oldest != ended.end()) {
@@ -61,6 +61,13 @@ std::vector<RunKey> RunDisk::make_room() {
   }
   delete_largest(ended);
   return {};
+}
+
+void RunDisk::make_room_for(std::uint64_t bytes) const {
+  if (!is_short(bytes) || bytes > space_at(folders_.root()).all_bytes) return;
+  const auto ended = ended_runs();
+  for (const auto need : {FilesNeed::none, FilesNeed::delivery})
+    delete_work(ended, need, [&] { return is_short(bytes); });
 }
 
 // Those that have files, the first to end first.
@@ -77,11 +84,11 @@ std::vector<RunDisk::Ended> RunDisk::ended_runs() const {
   return found;
 }
 
-bool RunDisk::delete_work(const std::vector<Ended>& runs, FilesNeed need, bool (RunDisk::*wanted)() const) const {
+bool RunDisk::delete_work(const std::vector<Ended>& runs, FilesNeed need, const std::function<bool()>& wanted) const {
   bool any = false;
   for (const auto& each : runs) {
     if (each.need != need) continue;
-    if (!(this->*wanted)()) break;
+    if (!wanted()) break;
     delete_work(each.run);
     any = true;
   }

@@ -32,6 +32,8 @@ class RunDisk {
 
   // Deletes files until there is room. The runs whose missing results are now gone for good.
   std::vector<RunKey> make_room();
+  // Until `bytes` fit above free_bytes_min. No result is lost by it.
+  void make_room_for(std::uint64_t bytes) const;
   // Runs that are under way and take more than one run may.
   std::vector<RunKey> too_large() const;
 
@@ -43,10 +45,10 @@ class RunDisk {
   };
 
   bool is_low() const;
-  bool is_short() const;
+  bool is_short(std::uint64_t of_bytes = 0) const;
   bool is_full() const;
   std::vector<Ended> ended_runs() const;
-  bool delete_work(const std::vector<Ended>& runs, FilesNeed need, bool (RunDisk::*wanted)() const) const;
+  bool delete_work(const std::vector<Ended>& runs, FilesNeed need, const std::function<bool()>& wanted) const;
   bool keep_results_only(const std::vector<Ended>& runs);
   void delete_largest(const std::vector<Ended>& runs);
   void delete_work(const RunKey& run) const;

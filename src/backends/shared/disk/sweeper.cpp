@@ -29,7 +29,8 @@ void delete_folder(const std::string& path) {
   fs::remove_all(path, error);
 }
 
-Sweeper::Sweeper(std::function<void()> look) : look_(std::move(look)), thread_([this] { run(); }) {}
+Sweeper::Sweeper(std::function<void()> look, std::function<void(std::uint64_t)> free_space)
+    : look_(std::move(look)), free_space_(std::move(free_space)), thread_([this] { run(); }) {}
 
 Sweeper::~Sweeper() {
   {
@@ -56,6 +57,15 @@ void Sweeper::look_soon() {
   changed_.notify_one();
 }
 
+void Sweeper::make_room(std::uint64_t bytes, std::function<void()> done) {
+  {
+    const std::lock_guard lock(mutex_);
+    requests_.push_back(std::move(done));
+    requested_bytes_ = std::max(requested_bytes_, bytes);
+  }
+  changed_.notify_one();
+}
+
 void Sweeper::run() {
   std::unique_lock lock(mutex_);
   while (!stopping_) {
@@ -65,12 +75,24 @@ void Sweeper::run() {
       lock.unlock();
       delete_folder(folder);
       lock.lock();
-    } else if (const auto due = look_wanted_ ? earliest_ : latest_; Clock::now() < due) {
-      changed_.wait_until(lock, due);
-    } else {
+    } else if (const auto due = look_wanted_ ? earliest_ : latest_; Clock::now() >= due) {
       look(lock);
+    } else if (!requests_.empty()) {
+      serve_requests(lock);
+    } else {
+      changed_.wait_until(lock, due);
     }
   }
+}
+
+void Sweeper::serve_requests(std::unique_lock<std::mutex>& lock) {
+  auto requests = std::exchange(requests_, {});
+  const auto bytes = std::exchange(requested_bytes_, 0);
+  lock.unlock();
+  free_space_(bytes);
+  for (const auto& done : requests) done();
+  requests.clear();
+  lock.lock();
 }
 
 void Sweeper::look(std::unique_lock<std::mutex>& lock) {

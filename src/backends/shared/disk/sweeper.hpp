@@ -4,11 +4,13 @@
 
 #include <chrono>
 #include <condition_variable>
+#include <cstdint>
 #include <deque>
 #include <functional>
 #include <mutex>
 #include <string>
 #include <thread>
+#include <vector>
 
 namespace hansa {
 
@@ -18,7 +20,7 @@ void delete_folder(const std::string& path);
 class Sweeper {
  public:
   // `look` is called every two seconds. It takes a tenth of the thread's time at most, however many files it looks at.
-  explicit Sweeper(std::function<void()> look);
+  Sweeper(std::function<void()> look, std::function<void(std::uint64_t bytes)> free_space);
   ~Sweeper();  // what it has not come to stays; the next one is given it again
   Sweeper(const Sweeper&) = delete;
   Sweeper& operator=(const Sweeper&) = delete;
@@ -26,17 +28,24 @@ class Sweeper {
   void sweep(std::string folder);
   // Something has changed: no need to wait for two seconds.
   void look_soon();
+  // Once all folders are swept: calls `free_space`, then `done`. Requests that wait together share one call, for the
+  // most bytes.
+  void make_room(std::uint64_t bytes, std::function<void()> done);
 
  private:
   using Clock = std::chrono::steady_clock;
 
   void run();
+  void serve_requests(std::unique_lock<std::mutex>& lock);
   void look(std::unique_lock<std::mutex>& lock);
 
   const std::function<void()> look_;
+  const std::function<void(std::uint64_t)> free_space_;
   std::mutex mutex_;
   std::condition_variable changed_;
   std::deque<std::string> folders_;
+  std::vector<std::function<void()>> requests_;
+  std::uint64_t requested_bytes_ = 0;
   bool stopping_ = false;
   bool look_wanted_ = false;
   Clock::time_point earliest_{}, latest_{};  // the next look
