@@ -84,7 +84,9 @@ class Policy {
   virtual GuestNetwork network_of(const SiteName&, std::string_view) const { return GuestNetwork::host; }
   // What a unit of this pool costs per hour when no rule says otherwise.
   virtual double price_of(const Pool& pool) const { return pool.price_per_unit_hour; }
-  // What this site's own users pay for a unit and hour, averaged over a run's start and length.
+  // What a platform's organisations pay here for a unit and hour, averaged over a run's start and length.
+  virtual double public_price(const Pool& pool, WallTime, Duration) const { return price_of(pool); }
+  // The same for this site's other users.
   virtual double own_price(const Pool& pool, WallTime, Duration) const { return price_of(pool); }
   // The moments between these two at which a price may change, ascending.
   virtual std::vector<WallTime> price_changes(WallTime, WallTime) const { return {}; }

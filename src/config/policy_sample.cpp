@@ -40,6 +40,7 @@ std::string_view sample_policy() {
 #a100 = 6.8
 
 # What this site's own users pay, at all hours. Without it they pay as guests do.
+# A platform's organisations never get this price.
 #[prices.own]
 #a100 = 3.0
 

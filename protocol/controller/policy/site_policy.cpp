@@ -53,7 +53,9 @@ double SitePolicy::price_of(const Pool& pool) const {
 
 double SitePolicy::own_price(Now now, const JobRequest& request, const Pool& pool, Duration starts_in) const {
   const WallTime start{now.wall.unix_ms + starts_in / std::chrono::milliseconds(1)};
-  return policy_ ? policy_->own_price(pool, start, request.resources.time_limit) : pool.price_per_unit_hour;
+  if (!policy_) return pool.price_per_unit_hour;
+  if (is_platform_user(request.user)) return policy_->public_price(pool, start, request.resources.time_limit);
+  return policy_->own_price(pool, start, request.resources.time_limit);
 }
 
 // --- Guests ---------------------------------------------------------------------------------------------------------

@@ -190,9 +190,13 @@ double RulePolicy::usual_price(const GuestAsk& ask) const {
                        {ask.pool.name, ask.origin.value, price_of(ask.pool), start, ask.request.resources.time_limit});
 }
 
+double RulePolicy::public_price(const Pool& pool, WallTime start, Duration length) const {
+  return average_price(rules_, {pool.name, "", price_of(pool), start, length});
+}
+
 double RulePolicy::own_price(const Pool& pool, WallTime start, Duration length) const {
   if (const auto own = price_in(rules_.own_prices, pool.name)) return *own;
-  return average_price(rules_, {pool.name, "", price_of(pool), start, length});
+  return public_price(pool, start, length);
 }
 
 std::vector<WallTime> RulePolicy::price_changes(WallTime from, WallTime until) const {

@@ -24,6 +24,7 @@ class RulePolicy final : public Policy {
   std::string account_of(const SiteName& origin, std::string_view user) const override;
   GuestNetwork network_of(const SiteName& origin, std::string_view user) const override;
   double price_of(const Pool& pool) const override;
+  double public_price(const Pool& pool, WallTime start, Duration length) const override;
   double own_price(const Pool& pool, WallTime start, Duration length) const override;
   std::vector<WallTime> price_changes(WallTime from, WallTime until) const override;
   std::optional<std::int64_t> credit_limit(const SiteName& origin) const override;

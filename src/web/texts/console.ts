@@ -50,7 +50,7 @@ export default {
     "Data centres that do not publish their prices count in the totals only.",
     "未公开价格的算力中心仅计入总量。",
   ],
-  ownPrice: ["Price for this site's users", "本站用户价"],
+  ownPrice: ["Price for this site's staff", "本站内部价"],
   asListPrice: ["the list price", "同标准价"],
   configuredPrice: ["configured: {0}", "配置文件中为 {0}"],
   changePrice: ["Change price", "调价"],
