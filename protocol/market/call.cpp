@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <cmath>
+#include <limits>
 
 #include "protocol/wire/limits.hpp"
 
@@ -10,6 +11,14 @@ namespace {
 
 double sane_number(double value) {
   return std::isfinite(value) && value > 0 ? value : 0;
+}
+
+double lowest_price_awaited(const Call& call) {
+  auto lowest = std::numeric_limits<double>::infinity();
+  for (const auto& site : call.asked) {
+    if (!call.has_answered(site)) lowest = std::min(lowest, site.list_price);
+  }
+  return lowest;
 }
 
 }  // namespace
@@ -51,13 +60,14 @@ bool Call::is_settled(const MarketOptions& options) const {
   if (std::all_of(asked.begin(), asked.end(), [this](const AskedSite& a) { return has_answered(a); })) return true;
   if (quote || request->wishes.prefer != Prefer::fastest || request->wishes.ranks_by_figure() || !aims.speeds.empty())
     return false;
+  const auto awaited = lowest_price_awaited(*this);
   std::size_t at_once = 0;
   for (const auto& site : asked) {
     if (!has_answered(site)) continue;
     if (!site.bid || site.not_paid || site.bid->earliest_start > Duration{0} || site.bid->missing_bytes > 0) continue;
     if (site.transfer > options.early_transfer_max || preference_of(*site.bid, *request) + site.data_steps > 0)
       continue;
-    at_once += site.bid->bids.size();
+    if (site.bid->price_per_hour <= awaited) at_once += site.bid->bids.size();
   }
   return at_once >= jobs.size();
 }

@@ -29,6 +29,7 @@ struct AskedSite {
   std::uint64_t expected_units = 0;
   std::uint64_t units_each = 0;  // of one of the jobs
   double share = 0;              // of the bid's pool that one of the jobs takes
+  double list_price = 0;         // of one of the jobs for an hour, in the cheapest pool of its record that fits
   std::optional<Bid> bid;
   Instant received;  // the bid
   std::optional<Decline> decline;
@@ -60,7 +61,8 @@ struct Call {
   // With all the bids that it announced.
   bool has_answered(const AskedSite& site) const;
   bool starts_at_once(const SiteName& site) const;
-  // Everybody answered, or enough jobs can start at once on the most wanted model.
+  // Everybody answered, or enough jobs can start at once on the most wanted model, at a price that no silent
+  // site is known to beat.
   bool is_settled(const MarketOptions& options) const;
 };
 

@@ -116,6 +116,7 @@ class Market {
     OfferRank total;
     std::size_t data_steps = 0;
     std::size_t pools = 1;  // that fit
+    double list_price = 0;  // the lowest among those
   };
   struct Survey {
     std::vector<Candidate> candidates;  // by site

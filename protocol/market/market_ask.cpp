@@ -93,11 +93,13 @@ void Market::score_candidates(Instant now, const JobRequest& request, Survey& su
     candidate.option = survey.aims.applied(std::move(candidate.option), now, request, outlook.pool, outlook.model);
     candidate.card = score_.card(candidate.option, request);
     candidate.total = candidate.card.rank();
+    candidate.list_price = outlook.price_per_hour;
     if (best.empty() || best.back().option.site != candidate.option.site) {
       best.push_back(std::move(candidate));
       continue;
     }
     candidate.pools = ++best.back().pools;
+    candidate.list_price = best.back().list_price = std::min(candidate.list_price, best.back().list_price);
     if (candidate.total < best.back().total) best.back() = std::move(candidate);
   }
   survey.candidates = std::move(best);
@@ -181,7 +183,8 @@ AskedSite Market::ask(const Candidate& candidate, std::uint64_t count) {
           .data_steps = candidate.data_steps,
           .expected_pool = outlook.pool,
           .expected_units = units,
-          .units_each = outlook.units};
+          .units_each = outlook.units,
+          .list_price = candidate.list_price};
 }
 
 }  // namespace hansa

@@ -243,6 +243,45 @@ TEST_F(MarketTest, WhoPrefersTheCheapestHearsAll) {
   EXPECT_EQ(only_verdict().bid, bid_id(2));
 }
 
+struct PricedCall : MarketTest {
+  const std::map<std::string, double> prices{{"cheap", 2.5}, {"dear", 9.2}};
+  CallId open;
+
+  void SetUp() override {
+    for (const auto& [name, price] : prices) {
+      auto pool = pool_of(4);
+      pool.price_per_unit_hour = price;
+      capacity.learn(SiteRecord{.site = {name}, .incarnation = {1}, .store = store_of(name), .pools = {pool}});
+      digest(name, 32);
+    }
+    place(1, gpus(8), std::nullopt);
+    open = call_in(tick(0)).call;
+  }
+  void hear_bid_of(const std::string& name) {
+    auto offer = bid(open, {name.size()});
+    offer.price_per_hour = 8 * prices.at(name);
+    hear(name, offer);
+  }
+};
+
+TEST_F(PricedCall, WaitsForASiteWithALowerListPrice) {
+  hear_bid_of("dear");
+  hear_bid_of("cheap");
+  EXPECT_EQ(only_verdict().site.value, "cheap");
+}
+
+TEST_F(PricedCall, WaitsNoLongerThanItsTime) {
+  hear_bid_of("dear");
+  EXPECT_EQ(market.open_calls(), 1u);
+  tick(options.answer_by / milliseconds(1));
+  EXPECT_EQ(only_verdict().site.value, "dear");
+}
+
+TEST_F(PricedCall, DoesNotWaitForADearerSite) {
+  hear_bid_of("cheap");
+  EXPECT_EQ(only_verdict().site.value, "cheap");
+}
+
 TEST_F(MarketTest, AnOldBidOrOneOfASuspectIsNotTakenUp) {
   for (const auto* name : {"a", "b", "c"}) site(name, 4, 0, 10);
   place(1, gpus(8), minutes(60));
