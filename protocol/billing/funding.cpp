@@ -8,7 +8,7 @@
 namespace hansa::billing {
 
 static bool is_limited(const JobRequest& request) {
-  return !request.home->budget.empty() || request.home->family != 0 || !request.home->cost_caps.empty();
+  return !request.home->budget.empty() || request.home->family != 0 || request.home->has_cost_limit();
 }
 
 Terms Funding::terms_of(const JobRequest& request, const HomeOffer& offer) const {
@@ -45,6 +45,8 @@ std::optional<Reason> Funding::why_not_taken(Now now, const JobRequest& request,
   if (std::any_of(jobs.begin(), jobs.end(), [&](const JobId& id) { return covers(now, id, bid); })) return std::nullopt;
   const auto most = terms_of(request, bid).most();
   const auto shown = [&](Amount amount) { return format_money({std::max(amount, Amount{}), site_.options.currency}); };
+  if (const auto limit = request.home->run_cost_max; limit < most)
+    return Reason(ReasonCode::bid_above_run_cost, {{"most", shown(most)}, {"limit", shown(limit)}});
   const auto* first = origin_.find(jobs.front());
   if (const auto left = first ? left_by_caps(first->record) : std::nullopt; left && *left < most)
     return Reason(ReasonCode::bid_above_max_cost, {{"most", shown(most)}, {"left", shown(*left)}});
@@ -74,7 +76,7 @@ Amount Funding::available_to(Now now, const JobRecord& job, Amount voucher_part)
   const auto freed = reservations_.passed_on_by(job);
   return std::min({budgets_.available(now, home.budget, freed).value_or(amount_max) + voucher_part,
                    budgets_.available_to_family(home.family, freed).value_or(amount_max),
-                   left_by_caps(job).value_or(amount_max)});
+                   left_by_caps(job).value_or(amount_max), home.run_cost_max});
 }
 
 bool Funding::may_ask(Now now, const JobId& id) {

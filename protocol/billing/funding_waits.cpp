@@ -21,6 +21,12 @@ std::string time_option(Duration time) {
   return std::to_string(all / 3600) + ":" + two_digits(all / 60 % 60) + ":" + two_digits(all % 60);
 }
 
+void explain_run_cost(const Money& most, Amount limit, JobView& view) {
+  const Money missing{most.amount - limit, most.currency};
+  view.reason = {ReasonCode::max_cost, {{"missing", format_amount(missing.amount)}}};
+  view.next = {ReasonCode::next_run_cost, {{"most", format_money(most)}, {"missing", format_money(missing)}}};
+}
+
 }  // namespace
 
 void Funding::wait(Now now, const JobRecord& job, const SiteName& site, const Terms& terms, Amount needed) {
@@ -107,6 +113,8 @@ void Funding::explain(Now now, JobView& view) const {
     return;
   }
   const auto& currency = site_.or_own(terms.price.currency);
+  if (const auto limit = job->record.request->home->run_cost_max; limit < terms.most())
+    return explain_run_cost({terms.most(), currency}, limit, view);
   const auto missing = terms.most() - available;
   const bool is_capped = available < budgets_.available(now, budget).value_or(amount_max) + voucher_part;
   const bool by_max_cost = left_by_caps(job->record) == available;

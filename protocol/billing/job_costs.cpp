@@ -108,6 +108,8 @@ void add_costs(Now now, const Billing& books, const JobRequest& request, Quote& 
   auto available = books.budgets.available(now, quote.budget);
   quote.available = {available.value_or(Amount{}), books.site.options.currency};
   quote.max_cost = books.budgets.caps().available(request.home->cost_caps);
+  if (request.home->limits_each_run())
+    quote.max_cost = std::min(request.home->run_cost_max, quote.max_cost.value_or(amount_max));
   if (quote.max_cost) available = std::min(*quote.max_cost, available.value_or(amount_max));
   for (auto& line : quote.lines) {
     if (!line.offers) continue;

@@ -169,10 +169,13 @@ void Market::ask_for(Now now, OrderGroup& group, Effects& out) {
   if (call.jobs.empty()) return stay(now, group, std::move(call), std::move(found));
   const bool compares_again = group.can_stay && group.fresh.empty() && !wants_room;
   const auto fanout = compares_again ? std::min<std::size_t>(options_.fanout, 4) : options_.fanout;
-  const bool has_volumes = !group.request->volumes.empty();  // only a bid tells which site has them
-  keep_best(found, has_volumes ? std::max(fanout, options_.quote_fanout) : fanout, total_max);
+  const bool has_volumes = !group.request->volumes.empty();       // only a bid tells which site has them
+  const bool is_limited = group.request->home->has_cost_limit();  // the soonest sites may all be too dear
+  keep_best(found,
+            std::max({fanout, has_volumes ? options_.quote_fanout : 0, is_limited ? options_.compare_fanout : 0}),
+            total_max);
   // Only a bid tells a guest's price. A job without a home has nowhere to wait if the few decline.
-  if (group.can_stay && !has_volumes && !group.request->wishes.ranks_by_figure())
+  if (group.can_stay && !has_volumes && !is_limited && !group.request->wishes.ranks_by_figure())
     keep_enough(found, call.jobs.size(), group.pause > options_.call_interval ? options_.fanout : wants_room ? 0 : 1);
   const std::set<JobId> asked_for(call.jobs.begin(), call.jobs.end());
   const bool full = call.jobs.size() >= limits::bids_per_call_max && book_.find(call.jobs.back())->is_fresh;

@@ -16,7 +16,7 @@ struct MarketOptions {
   std::size_t fanout = 4;
   // Sites asked for a question without an award (submit --test-only). Sane: 4–64.
   std::size_t quote_fanout = 16;
-  // Sites asked for a job that ranks by cost or CO2: only a bid tells those. Sane: 16–256.
+  // Sites asked for a job that ranks by cost or CO2, or has a cost limit: only a bid tells those. Sane: 16–256.
   std::size_t compare_fanout = 64;
   // Candidates expected to end this close to each other are as good as equal: chance decides among them, so that many
   // origins do not all ask the same. Raising it spreads more and places worse. Sane: 0–60 s.

@@ -282,6 +282,7 @@ const FormField<Draft> job_fields[] = {
     {"placement", [](const json& v, Draft& d) { return read_form(v, d.form.request.wishes, wish_fields); }},
     {"cancel_at_deadline", [](const json& v, Draft& d) { return read_flag(v, d.cancels_at_deadline); }},
     {"max_cost", [](const json& v, Draft& d) { return read_max_cost(v, d.form.request); }},
+    {"max_run_cost", [](const json& v, Draft& d) { return read_max_run_cost(v, d.form.request); }},
     {"on_partition",
      [](const json& v, Draft& d) {
        return read_choice(v, d.form.request.on_partition, {OnPartition::wait, OnPartition::rerun});

@@ -46,13 +46,22 @@ Reason read_deadline_in(const json& value, PlacementWishes& into) {
   return complaint;
 }
 
-Reason read_max_cost(const json& value, JobRequest& into) {
+static Reason read_cost_limit(const json& value, Amount& into) {
   const auto amount = parse_amount(value.is_string() ? value.get<std::string>() : value.dump());
   if (!amount || *amount < Amount{})
     return said(
         "must be an amount from 0 on, as in \"1200.50\", with at most 12 digits before the point and 6 after it");
-  into.home.edit().cost_caps = {{.amount = *amount}};
+  into = *amount;
   return {};
+}
+
+Reason read_max_cost(const json& value, JobRequest& into) {
+  auto& caps = into.home.edit().cost_caps = {CostCap{}};
+  return read_cost_limit(value, caps.front().amount);
+}
+
+Reason read_max_run_cost(const json& value, JobRequest& into) {
+  return read_cost_limit(value, into.home.edit().run_cost_max);
 }
 
 Reason cancel_at_deadline(JobRequest& request, bool names_time_limit) {
@@ -68,6 +77,7 @@ void add_wishes(const JobRequest& request, nlohmann::ordered_json& into) {
   if (wishes.ranks_by_figure()) into["prefer"] = wishes.greenest ? "greenest" : "cheapest";
   if (wishes.deadline.known()) into["deadline"] = time_json(wishes.deadline);
   if (const auto& caps = request.home->cost_caps; !caps.empty()) into["max_cost"] = format_amount(caps.back().amount);
+  if (request.home->limits_each_run()) into["max_run_cost"] = format_amount(request.home->run_cost_max);
 }
 
 void add_energy(const Energy& energy, nlohmann::ordered_json& into) {

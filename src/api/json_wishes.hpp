@@ -15,6 +15,7 @@ Reason read_speeds(const nlohmann::json& value, PlacementWishes& into);
 Reason read_deadline_ms(const nlohmann::json& value, PlacementWishes& into);
 Reason read_deadline_in(const nlohmann::json& value, PlacementWishes& into);
 Reason read_max_cost(const nlohmann::json& value, JobRequest& into);
+Reason read_max_run_cost(const nlohmann::json& value, JobRequest& into);
 // Slurm's meaning. A time limit that the job does not name is no reason to remove it earlier.
 Reason cancel_at_deadline(JobRequest& request, bool names_time_limit);
 

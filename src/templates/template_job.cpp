@@ -20,6 +20,7 @@ constexpr std::string_view users_options[] = {"name",     "account", "time",  "p
 struct Typed {
   Values values;
   Values options;
+  std::string max_run_cost;  // checked with the job
 };
 
 Reason unknown_name(const std::string& name) {
@@ -37,9 +38,17 @@ Reason read_typed(const json& object, Values& into) {
   return {};
 }
 
+Reason read_run_cost(const json& value, Typed& typed) {
+  const auto text = scalar_text(value);
+  if (!text) return reason_of(text.error());
+  typed.max_run_cost = *text;
+  return {};
+}
+
 const gateway::FormField<Typed> typed_fields[] = {
     {"values", [](const json& v, Typed& typed) { return read_typed(v, typed.values); }},
     {"options", [](const json& v, Typed& typed) { return read_typed(v, typed.options); }},
+    {"max_run_cost", read_run_cost},
 };
 
 Result<Values> checked_values(const std::vector<Field>& fields, Values values, bool is_quote) {
@@ -98,6 +107,7 @@ Result<std::string> job_of(const Template& chosen, const json& request, bool is_
   auto work = fill_command(chosen.command, *values);
   work.environment = variables;
   auto job = client::job_json(work, *form, *shape);
+  if (!typed.max_run_cost.empty()) job["max_run_cost"] = typed.max_run_cost;
   add_template_files(chosen, job);
   return gateway::to_text(job);
 }

@@ -142,6 +142,7 @@ constexpr ReasonTable english{{
     {ReasonCode::no_answer, "it did not answer in time"},
     {ReasonCode::closed_early, "other sites made good enough bids before it answered"},
     {ReasonCode::bid_not_covered, "the job can cost {most:words} there, which its budget does not cover"},
+    {ReasonCode::bid_above_run_cost, "the job can cost {most:words} there, and each run may cost {limit:words}"},
     {ReasonCode::bid_above_max_cost, "the job can cost {most:words} there, and --max-cost leaves {left:words}"},
     {ReasonCode::other_currency, "its prices are in {theirs}, and this site pays in {ours}"},
     {ReasonCode::terms_unsound, "the terms of its bid do not match the job or the price of the bid"},
@@ -463,6 +464,9 @@ constexpr ReasonTable english{{
     {ReasonCode::next_descendants_cost,
      "it can cost {most:words}, which is {missing:words} more than policy leaves to the jobs that its ancestor "
      "submitted: submit it from a login"},
+    {ReasonCode::next_run_cost,
+     "it can cost {most:words}, which is {missing:words} more than the price at which it was submitted: it starts "
+     "when a site offers that price; else cancel it, and submit it again"},
     {ReasonCode::next_max_cost,
      "it can cost {most:words}, which is {missing:words} more than --max-cost leaves: it starts when other runs leave "
      "enough or a price falls; else cancel it, and submit it with more"},

@@ -132,6 +132,7 @@ constexpr ReasonTable chinese{{
     {ReasonCode::no_answer, "未及时应答"},
     {ReasonCode::closed_early, "在它应答之前已有足够好的报价"},
     {ReasonCode::bid_not_covered, "作业在该站点最多花费 {most:words}，预算不足以支付"},
+    {ReasonCode::bid_above_run_cost, "作业在该站点最多花费 {most:words}，而单次运行的上限为 {limit:words}"},
     {ReasonCode::bid_above_max_cost, "作业在该站点最多花费 {most:words}，而 --max-cost 仅余 {left:words}"},
     {ReasonCode::other_currency, "其价格以 {theirs} 计，而本站点以 {ours} 支付"},
     {ReasonCode::terms_unsound, "其报价条款与作业或所报价格不符"},
@@ -411,6 +412,9 @@ constexpr ReasonTable chinese{{
      "后即可开始"},
     {ReasonCode::next_descendants_cost,
      "作业最多花费 {most:words}，比策略留给其祖先作业所提交作业的金额多 {missing:words}：请登录后提交"},
+    {ReasonCode::next_run_cost,
+     "作业最多花费 {most:words}，比提交时的价格高 {missing:words}："
+     "有站点按该价格报价后启动；否则请取消并重新提交"},
     {ReasonCode::next_max_cost,
      "作业最多花费 {most:words}，超出 --max-cost 的余额 "
      "{missing:words}：其他运行留下足够余额或价格下降后启动；否则请取消并以更高的上限重新提交"},

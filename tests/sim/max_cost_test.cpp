@@ -6,6 +6,11 @@ namespace {
 
 struct MaxCost : WishingSites {
   const PlacementWishes at_away{.sites = {SiteName{"away"}}};
+
+  static JobRequest each_run_within(std::int64_t most, JobRequest request = job()) {
+    request.home.edit().run_cost_max = yuan(most);
+    return request;
+  }
 };
 
 TEST_F(MaxCost, AJobThatNoOfferKeepsWithinItWaitsAndSaysWhichTimeWouldDo) {
@@ -102,6 +107,37 @@ TEST_F(MaxCost, WhatWasSpentSinceABackupStillCountsAfterARestore) {
     (void)ask(home(), root, ActOnJob{.act = JobAct::release, .job = {home().name(), task.number, task.task}});
   pass(5min);
   EXPECT_EQ(booked(tasks(array, 9)), yuan(30));
+}
+
+TEST_F(MaxCost, OfEachRunKeepsAllTasksFromADearerSite) {
+  away_options.pools[0].price_per_unit_hour = 1800;
+  start();
+  EXPECT_EQ(best(each_run_within(50)).site.value, "away");
+  const auto ids = tasks(put(each_run_within(50), "1-40"), 40);
+  pass(3min);
+  EXPECT_EQ(booked(ids), yuan(200));
+}
+
+TEST_F(MaxCost, OfEachRunLetsTheJobRunAgainAndSubmitOthers) {
+  plan.duration = 90s;
+  start();
+  const auto id = put(each_run_within(100, job(at_away)));
+  pass(20s);
+  act(JobAct::requeue, id);
+  pass(20s);
+  const auto child = put(job(), "", id);
+  pass(5s);
+  EXPECT_EQ(view(id).state, "RUNNING");
+  EXPECT_EQ(view(child).state, "RUNNING");
+}
+
+TEST_F(MaxCost, OfEachRunMayBeZeroAndOutlastsARestart) {
+  start();
+  const auto id = put(each_run_within(0));
+  federation.fall(home(), &sim::SimSite::crash);
+  pass(3min);
+  EXPECT_EQ(reason_of_job(id), "max_cost");
+  EXPECT_EQ(to_word(view(id).next.code), "next_run_cost");
 }
 
 }  // namespace

@@ -66,6 +66,8 @@ ApiReply AdoptedReruns::submit(Now now, const JobCopy& copy, const Request& requ
   wanted.home = {};  // accounts and folders of another site mean nothing here
   if (const auto& caps = copy.record.request->home->cost_caps; !caps.empty())
     wanted.home.edit().cost_caps = {{.amount = caps.back().amount}};
+  if (const auto& home = *copy.record.request->home; home.limits_each_run())
+    wanted.home.edit().run_cost_max = home.run_cost_max;
   if (copy.record.id.task != JobId::no_task) again.array.tasks = {copy.record.id.task};
   return submission_.submit_again(now, {.user = request.user, .is_operator = true}, again, out);
 }

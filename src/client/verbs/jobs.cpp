@@ -197,6 +197,7 @@ std::string job_text(const nlohmann::json& job, bool coloured) {
   add_line(table, N_("time limit"), format_elapsed(number_of(job, "time_limit_s")));
   add_line(table, N_("deadline"), show_time(text_of(object_of(job, "request"), "deadline"), ""));
   add_line(table, N_("max cost"), text_of(object_of(job, "request"), "max_cost"));
+  add_line(table, N_("max run cost"), text_of(object_of(job, "request"), "max_run_cost"));
   add_line(table, N_("submitted"), show_time(text_of(job, "submitted"), ""));
   add_line(table, N_("may start"), show_time(text_of(job, "expected_start"), ""));
   add_line(table, N_("started"), show_time(text_of(job, "started"), ""));

@@ -72,6 +72,15 @@ TEST_F(MarketTest, AsksOneMoreThanHaveRoomForIt) {
   EXPECT_EQ(asked(tick(0)).size(), 2u);
 }
 
+TEST_F(MarketTest, AJobWithACostLimitAlsoAsksSitesThatStartLater) {
+  site("a-busy", 4, 0, 10'000);
+  for (const auto* name : {"b", "c", "d", "e"}) site(name, 4, 32);
+  auto request = gpus(8);
+  request.home.edit().run_cost_max = amount_of(5);
+  place(1, request, minutes(600));
+  EXPECT_EQ(asked(tick(0)).size(), 5u);
+}
+
 TEST_F(MarketTest, APartOfANodeGoesWhereItBreaksNoWholeNodeAndElseWhereFewestAreFree) {
   for (const auto* name : {"a", "b", "c", "d", "e"}) site(name, 8, 64);
   site("gap", 8, 59);
