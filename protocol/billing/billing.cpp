@@ -23,6 +23,7 @@ void Billing::restore(const billing::Documents& documents, Effects& out) {
   reservations.restore(documents, out);
   metering.restore(documents, out);
   bills.restore(documents);
+  arrays.restore();
 }
 
 void Billing::job_changed(Now now, const JobId& id, Effects& out) {
@@ -105,6 +106,7 @@ void Billing::complete(Now now, Effects& out) {
       if (reserved && reserved->is_shared()) task.agreement = reserved->agreement;
     }
   }
+  arrays.add_new_charges();
   for (auto& each : out.replies) {
     if (each.reply) billing::add_costs(now, *this, *each.reply);
   }

@@ -10,6 +10,7 @@
 #include <optional>
 #include <vector>
 
+#include "protocol/billing/array_costs.hpp"
 #include "protocol/billing/credit.hpp"
 #include "protocol/billing/funding.hpp"
 #include "protocol/billing/list_sync.hpp"
@@ -44,6 +45,7 @@ struct Billing {
   const Origin& origin;
   const Host& host;
   billing::ChargeLists lists{site};
+  billing::ArrayCosts arrays{site, origin, lists};
   billing::Budgets budgets{site};
   billing::Recovery recovery{site};
   billing::Reservations reservations{site, origin, budgets};

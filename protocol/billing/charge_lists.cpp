@@ -7,6 +7,11 @@
 
 namespace hansa::billing {
 
+static bool counts_for_no_job(const ChargeRow& row) {
+  return row.kind == ListKind::sealed || row.fault == ChargeFault::not_awarded ||
+         row.fault == ChargeFault::charged_twice;
+}
+
 void ChargeLists::restore(const Documents& documents) {
   for (const auto& record : list_table.load(documents)) add(id_of(record.list, site_.crypto), record);
 }
@@ -90,6 +95,8 @@ ChargeRow ChargeLists::keep(ChargeRow row, Effects& out) {
   has_money_ = has_money_ || charge.agreement.terms.involves_money();
   drop_committed();
   out.persist.emplace_back(PutCharge{recent_.emplace_back(std::make_shared<const ChargeRow>(row))});
+  if (row.origin == site_.self && charge.run.job.task != JobId::no_task && !counts_for_no_job(row))
+    of_own_tasks_.push_back(recent_.back());
   list_table.put(to_hex(charge.id.list), record, out);
   return row;
 }
@@ -143,9 +150,7 @@ std::vector<ChargeRow> ChargeLists::of_job(const SiteName& origin, const JobId& 
     const auto same = [&](const ChargeRow& other) { return other.charge.value.id == row->charge.value.id; };
     if (std::none_of(rows.begin(), rows.end(), same)) rows.push_back(*row);
   }
-  std::erase_if(rows, [](const ChargeRow& row) {
-    return row.fault == ChargeFault::not_awarded || row.fault == ChargeFault::charged_twice;
-  });
+  std::erase_if(rows, counts_for_no_job);
   return rows;
 }
 

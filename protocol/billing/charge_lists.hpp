@@ -39,6 +39,8 @@ class ChargeLists {
   void report_fork(Now now, const ListId& id, Effects& out);
   // Lists at both sites to which this one has written since the last call.
   std::set<ListId> take_grown() { return std::exchange(grown_, {}); }
+  // What of_job() has gained since the last call, for the tasks of this site's arrays.
+  std::vector<std::shared_ptr<const ChargeRow>> take_of_own_tasks() { return std::exchange(of_own_tasks_, {}); }
 
   const std::map<ListId, ListRecord>& all() const { return lists_; }
   const ListRecord& at(const ListId& id) const { return lists_.at(id); }
@@ -65,6 +67,7 @@ class ChargeLists {
   std::map<IdentityKey, std::vector<ListId>> by_peer_;
   std::deque<std::shared_ptr<const ChargeRow>> recent_;  // in the order of their commits
   std::set<ListId> grown_;
+  std::vector<std::shared_ptr<const ChargeRow>> of_own_tasks_;
   bool has_money_ = false;
 };
 

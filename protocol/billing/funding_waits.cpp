@@ -88,12 +88,13 @@ std::vector<JobId> Funding::take_woken(Now now, bool all) {
 
 void Funding::explain(Now now, JobView& view) const {
   if (!view.array_counts.empty()) {  // an array tells what its first waiting task lacks
+    if (!view.next.empty() && view.next.code != ReasonCode::next_tasks) return;
     const auto first = waits_.upper_bound(view.id);
-    if (first == waits_.end() || first->first.number != view.id.number || !view.next.empty()) return;
+    if (first == waits_.end() || first->first.number != view.id.number) return;
     JobView task;
     task.id = first->first;
     explain(now, task);
-    view.next = task.next;
+    if (!task.next.empty()) view.next = task.next;
     return;
   }
   const auto found = waits_.find(view.id);

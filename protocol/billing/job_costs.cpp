@@ -9,24 +9,6 @@ namespace hansa::billing {
 
 namespace {
 
-// A restore renames a job's store. A job from before it may also have had this number.
-void add_charges(const Billing& books, const JobView& view, const JobId& id, JobCost& cost) {
-  if (!books.lists.has_money()) return;
-  for (const auto& row : books.lists.of_job(view.origin, id)) {
-    const auto& charge = row.charge.value;
-    if (charge.run.job.store != id.store && charge.started < view.submitted) continue;
-    cost.charged += row.booked.amount;
-    cost.voucher_part += row.subsidy.amount;
-    if (!charge.is_of_a_run()) continue;
-    ++cost.runs_charged;
-    cost.terms.price.currency = row.booked.currency;
-    if (row.fault != ChargeFault::none) continue;
-    cost.terms = charge.agreement.terms;
-    cost.billed_units = std::min(charge.billed_units, cost.terms.units);
-    cost.billed_time += std::max(Duration{0}, std::min(charge.billed_time, cost.terms.time_limit));
-  }
-}
-
 void add_set_aside(const Billing& books, const JobId& id, JobCost& cost) {
   for (const auto* each : books.reservations.of_job(id)) {
     if (!each->agreement.budget.empty() || !each->agreement.cost_caps.empty()) cost.set_aside += each->amount;
@@ -41,36 +23,50 @@ const Terms* open_terms(const Billing& books, const RunKey& key) {
   return run && run->record.state <= RunState::started ? &run->record.agreement->terms : nullptr;
 }
 
-// Each task is one query, so a larger array has its cost only in hansa charges.
-std::vector<JobId> with_tasks(const Origin& origin, const JobId& id) {
-  constexpr std::size_t tasks_max = 1'000;
-  std::vector<JobId> ids{id};
-  if (id.task != JobId::no_task || !origin.has_tasks(id)) return ids;
-  for (auto task = origin.jobs().upper_bound(id); task != origin.jobs().end() && task->first.number == id.number;
-       ++task) {
-    if (ids.size() > tasks_max) return {};
-    ids.push_back(task->first);
+void add_open_run(const Billing& books, const RunKey& run, WallTime started, WallTime end, JobCost& cost) {
+  const auto* terms = open_terms(books, run);
+  if (terms == nullptr) return;
+  cost.terms = *terms;
+  cost.billed_units = terms->units;
+  if (!started.known()) return;
+  const auto ms = std::clamp(static_cast<double>(end.unix_ms) - static_cast<double>(started.unix_ms), 0.0,
+                             seconds(terms->time_limit) * 1000);
+  cost.running += cost_of(terms->price.amount, terms->units, std::chrono::milliseconds(static_cast<std::int64_t>(ms)));
+}
+
+WallTime start_of_task(Now now, const Billing& books, const Origin::Job& task) {
+  if (const auto* run = books.host.find({task.record.id, task.record.epoch})) return run->record.outcome->started;
+  const auto& progress = task.dealings->progress;
+  if (!progress || (*progress)->phase != RunPhase::running) return {};
+  const auto since = (*progress)->since + (now.instant - task.dealings->heard);
+  return {now.wall.unix_ms - since / std::chrono::milliseconds(1)};
+}
+
+JobCost cost_of_array(Now now, const Billing& books, const JobId& array) {
+  auto cost = books.arrays.of(array);
+  const auto& jobs = books.origin.jobs();
+  for (auto at = jobs.upper_bound(array); at != jobs.end() && at->first.number == array.number; ++at) {
+    const auto& [id, task] = *at;
+    add_set_aside(books, id, cost);
+    if (std::holds_alternative<Delegated>(task.record.state))
+      add_open_run(books, {id, task.record.epoch}, start_of_task(now, books, task), now.wall, cost);
   }
-  return ids;
+  return cost;
+}
+
+JobCost cost_of_job(Now now, const Billing& books, const JobView& view) {
+  JobCost cost;
+  if (books.lists.has_money()) {
+    for (const auto& row : books.lists.of_job(view.origin, view.id)) add_charge(row, view.id, view.submitted, cost);
+  }
+  add_set_aside(books, view.id, cost);
+  add_open_run(books, {view.id, Epoch{view.epoch}}, view.started, view.ended.known() ? view.ended : now.wall, cost);
+  return cost;
 }
 
 void add_cost(Now now, const Billing& books, JobView& view) {
   books.funding.explain(now, view);
-  JobCost cost;
-  for (const auto& id : view.array_counts.empty() ? std::vector{view.id} : with_tasks(books.origin, view.id)) {
-    add_charges(books, view, id, cost);
-    add_set_aside(books, id, cost);
-  }
-  if (const auto* terms = open_terms(books, {view.id, Epoch{view.epoch}})) {
-    cost.terms = *terms;
-    cost.billed_units = terms->units;
-    const auto end = view.ended.known() ? view.ended : now.wall;
-    const auto ms = std::clamp(static_cast<double>(end.unix_ms) - static_cast<double>(view.started.unix_ms), 0.0,
-                               seconds(terms->time_limit) * 1000);
-    if (view.started.known())
-      cost.running =
-          cost_of(terms->price.amount, terms->units, std::chrono::milliseconds(static_cast<std::int64_t>(ms)));
-  }
+  auto cost = view.array_counts.empty() ? cost_of_job(now, books, view) : cost_of_array(now, books, view.id);
   cost.currency = books.site.or_own(cost.terms.price.currency);
   if (cost.terms.involves_money() || !cost.charged.is_zero() || !view.request->home->budget.empty())
     view.cost = std::move(cost);

@@ -39,6 +39,32 @@ TEST_F(MaxCost, TasksShareItAlsoAcrossARestart) {
   EXPECT_EQ(reason_of_job(ids.back()), "max_cost");
 }
 
+TEST_F(MaxCost, ALargeArrayShowsItsCostAndThatItWaitsForMoney) {
+  start();
+  const auto array = put(capped(job(at_away), 125), "1-1100");
+  pass(5s);
+  EXPECT_EQ(view(array).cost->set_aside, yuan(100));
+  pass(10s);
+  EXPECT_EQ(view(array).cost->charged, yuan(10));
+  federation.fall(home(), &sim::SimSite::crash);
+  pass(90s);
+  EXPECT_EQ(view(array).cost->charged, yuan(30));
+  EXPECT_EQ(to_word(view(array).next.code), "next_max_cost");
+}
+
+TEST_F(MaxCost, TheCostOfAnArrayCountsItsRunningTasksHereAndElsewhere) {
+  plan.duration = 90s;
+  start();
+  for (const auto& request : {job(), job(at_away)}) {
+    const auto array = put(request, "1-8");
+    pass(80s);
+    const auto seen = view(array);
+    EXPECT_GT(seen.cost->running, yuan(75 * static_cast<std::int64_t>(seen.array_counts.at("RUNNING"))));
+    pass(15s);
+    EXPECT_EQ(view(array).cost->charged, yuan(720));
+  }
+}
+
 TEST_F(MaxCost, EveryRunCounts) {
   plan.duration = 90s;
   start();

@@ -1,4 +1,4 @@
-// Port: the charges in the journal. They are read by query and never loaded at the start.
+// Port: the charges in the journal. They are read by query and never loaded as a whole.
 //
 // May be called from any thread, and sees everything that was committed. A journal that can't be read gives fewer rows
 // and stops the site at its next commit.
