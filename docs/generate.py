@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Rewrites the generated pages of the manual: the API from openapi.json, the configuration from `hansa init`.
+"""Rewrites the generated pages of the manual: API and rights from openapi.json, the configuration from `hansa init`.
 
 usage: docs/generate.py [PROGRAMS]    PROGRAMS is the folder with hansa; by default build/bin
 """
@@ -10,14 +10,13 @@ import sys
 import tempfile
 from collections.abc import Iterator
 from pathlib import Path
-from typing import Any
+
+from routes import OPENAPI, Json, callers, operations
 
 DOCS = Path(__file__).resolve().parent
-OPENAPI = DOCS / "api" / "openapi.json"
 API_PAGE = DOCS / "api" / "reference.md"
+RIGHTS_PAGE = DOCS / "operators" / "rights.md"
 CONFIGURATION_PAGE = DOCS / "operators" / "configuration.md"
-
-Json = dict[str, Any]
 
 
 def plain(text: str) -> str:
@@ -144,6 +143,16 @@ def api_page(api: Json) -> str:
         "## Objects", *(block for each in sorted(api["components"]["schemas"].items()) for block in object_blocks(*each))])
 
 
+def rights_page(api: Json) -> str:
+    """The page as it is, with a new table at its end."""
+    kinds = callers(api, ["anybody"])
+    lines = [f"| request | {' | '.join(kinds)} |", "|---" * (len(kinds) + 1) + "|"]
+    for method, path, operation in operations(api):
+        allowed = callers(api, operation["x-callers"])
+        lines.append(f"| `{method} {path}` | {' | '.join('yes' if kind in allowed else 'no' for kind in kinds)} |")
+    return RIGHTS_PAGE.read_text(encoding="utf-8").split("| request |")[0] + "\n".join(lines) + "\n"
+
+
 # --- The configuration ------------------------------------------------------------------------------------------------
 
 INIT = "--site taihu --listen tcp://10.0.0.1:7700 --pool name=cpu,nodes=1,cpus=16,memory_gb=64"
@@ -196,7 +205,9 @@ def main() -> None:
     programs = Path(sys.argv[1]) if len(sys.argv) > 1 else DOCS.parent / "build" / "bin"
     if len(sys.argv) > 2 or not (programs / "hansa").is_file():
         sys.exit(f"there is no hansa in {programs}: run ./dev build, or name the folder of the programs")
-    API_PAGE.write_text(api_page(json.loads(OPENAPI.read_text(encoding="utf-8"))), encoding="utf-8")
+    api = json.loads(OPENAPI.read_text(encoding="utf-8"))
+    API_PAGE.write_text(api_page(api), encoding="utf-8")
+    RIGHTS_PAGE.write_text(rights_page(api), encoding="utf-8")
     CONFIGURATION_PAGE.write_text(configuration_page(*sample_files(programs)), encoding="utf-8")
 
 

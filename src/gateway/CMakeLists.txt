@@ -2,11 +2,13 @@
 find_package(Boost REQUIRED)
 find_package(OpenSSL REQUIRED)
 find_package(ZLIB REQUIRED)
-# The file that describes the API is part of the program that it describes.
+# The file that describes the API is part of the program that it describes, and the source of its table of routes.
 set(OPENAPI_FILE ${CMAKE_SOURCE_DIR}/docs/api/openapi.json)
-set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS ${OPENAPI_FILE})
+set(ROUTES_SCRIPT ${CMAKE_SOURCE_DIR}/docs/routes.py)
+set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS ${OPENAPI_FILE} ${ROUTES_SCRIPT})
+execute_process(COMMAND python3 ${ROUTES_SCRIPT} OUTPUT_VARIABLE ROUTE_TABLE COMMAND_ERROR_IS_FATAL ANY)
 file(READ ${OPENAPI_FILE} OPENAPI_TEXT)
-configure_file(site/openapi_text.cpp.in ${CMAKE_CURRENT_BINARY_DIR}/openapi_text.cpp @ONLY)
+configure_file(routing/openapi.cpp.in ${CMAKE_CURRENT_BINARY_DIR}/openapi.cpp @ONLY)
 hansa_library(hansa_gateway
   SOURCES gateway.cpp server.cpp session.cpp event_ring.cpp http/listen.cpp callers/callers.cpp http/http.cpp
     http/problem.cpp routing/routes.cpp jobs/routes_submit.cpp jobs/submission_size.cpp jobs/routes_jobs.cpp
@@ -19,6 +21,6 @@ hansa_library(hansa_gateway
     files/routes_plain_files.cpp site/front_page.cpp site/routes_audit.cpp money/routes_prices.cpp
     files/routes_download.cpp jobs/submit_words.cpp files/upload_parts.cpp http/connections.cpp http/reading_budget.cpp
     routing/route_runner.cpp files/routes_volumes.cpp files/routes_uploads.cpp jobs/routes_templates.cpp
-    ${CMAKE_CURRENT_BINARY_DIR}/openapi_text.cpp
+    ${CMAKE_CURRENT_BINARY_DIR}/openapi.cpp
   LINKS hansa_types hansa_shares
   PRIVATE_LINKS hansa_api_json hansa_billing_json hansa_bundle hansa_identity hansa_platform hansa_telemetry hansa_wire Boost::headers OpenSSL::SSL Threads::Threads ZLIB::ZLIB)

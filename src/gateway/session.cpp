@@ -267,7 +267,7 @@ void HttpSession::on_body(error_code error) {
 }
 
 void HttpSession::dispatch() {
-  if (match_.route->streams) return begin_stream();
+  if (match_.route->runs == Runs::as_stream) return begin_stream();
   if (match_.route->run == begin_relay) needs_token_ = is_relayed_ = true;
   enter(Phase::answering, server_.options().limits.answer_max);
   request_.caller.asks_alone = server_.asks_again(id_);

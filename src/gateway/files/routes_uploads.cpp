@@ -3,8 +3,8 @@
 #include "src/api/json_common.hpp"
 #include "src/api/json_fields.hpp"
 #include "src/bundle/volumes/volume_list.hpp"
-#include "src/gateway/files/routes_volumes.hpp"
 #include "src/gateway/http/reading_budget.hpp"
+#include "src/gateway/routing/routes.hpp"
 #include "src/gateway/routing/routes_common.hpp"
 
 namespace hansa::gateway {

@@ -1,9 +1,9 @@
-#include "src/gateway/jobs/routes_templates.hpp"
-
+// The routes of templates. A job of a template passes all checks of POST /v1/jobs.
 #include <future>
 
 #include "src/bundle/chunk.hpp"
 #include "src/gateway/access/template_access.hpp"
+#include "src/gateway/routing/routes.hpp"
 #include "src/gateway/routing/routes_common.hpp"
 
 namespace hansa::gateway {

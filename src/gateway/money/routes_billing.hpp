@@ -12,22 +12,6 @@
 
 namespace hansa::gateway {
 
-void list_budgets(const RouteContext&, HttpRequest, const PathArguments&, Respond);
-void get_budget(const RouteContext&, HttpRequest, const PathArguments&, Respond);
-void set_budget(const RouteContext&, HttpRequest, const PathArguments&, Respond);
-void add_to_budget(const RouteContext&, HttpRequest, const PathArguments&, Respond);
-void write_off(const RouteContext&, HttpRequest, const PathArguments&, Respond);
-void list_charges(const RouteContext&, HttpRequest, const PathArguments&, Respond);
-void get_usage(const RouteContext&, HttpRequest, const PathArguments&, Respond);
-void list_bills(const RouteContext&, HttpRequest, const PathArguments&, Respond);
-void close_bills(const RouteContext&, HttpRequest, const PathArguments&, Respond);
-void get_bill(const RouteContext&, HttpRequest, const PathArguments&, Respond);
-void list_charges_of_bill(const RouteContext&, HttpRequest, const PathArguments&, Respond);
-void sign_bill(const RouteContext&, HttpRequest, const PathArguments&, Respond);
-void object_to_charge(const RouteContext&, HttpRequest, const PathArguments&, Respond);
-void correct_charge(const RouteContext&, HttpRequest, const PathArguments&, Respond);
-void record_payment(const RouteContext&, HttpRequest, const PathArguments&, Respond);
-
 // A decimal string or a whole number. A fraction in JSON may have been rounded already.
 Complaint read_money(const json& value, Amount& into);
 // Without the blanks that are pasted with it, which would make it count twice.

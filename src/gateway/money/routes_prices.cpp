@@ -5,8 +5,8 @@
 #include "hansa/types/money.hpp"
 #include "src/api/json_common.hpp"
 #include "src/api/json_fields.hpp"
+#include "src/gateway/routing/routes.hpp"
 #include "src/gateway/routing/routes_common.hpp"
-#include "src/gateway/site/routes_console.hpp"
 
 namespace hansa::gateway {
 namespace {

@@ -1,4 +1,4 @@
-// The members of an organisation, and links of invitation.
+// The members of an organisation, and links of invitation. Without an organisation in the path, a link is a newcomer's.
 #include "hansa/types/platform_user.hpp"
 #include "src/api/json_common.hpp"
 #include "src/gateway/http/request_form.hpp"

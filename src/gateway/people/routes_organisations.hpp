@@ -9,19 +9,6 @@
 
 namespace hansa::gateway {
 
-void list_organisations(const RouteContext&, HttpRequest, const PathArguments&, Respond);
-void register_organisation(const RouteContext&, HttpRequest, const PathArguments&, Respond);
-void get_organisation(const RouteContext&, HttpRequest, const PathArguments&, Respond);
-void decide_on_organisation(const RouteContext&, HttpRequest, const PathArguments&, Respond);
-void list_members(const RouteContext&, HttpRequest, const PathArguments&, Respond);
-void set_member_role(const RouteContext&, HttpRequest, const PathArguments&, Respond);
-void remove_member(const RouteContext&, HttpRequest, const PathArguments&, Respond);
-void make_member_link(const RouteContext&, HttpRequest, const PathArguments&, Respond);
-// Without an organisation in the path, these three are about newcomers.
-void list_links(const RouteContext&, HttpRequest, const PathArguments&, Respond);
-void invite_person(const RouteContext&, HttpRequest, const PathArguments&, Respond);
-void withdraw_link(const RouteContext&, HttpRequest, const PathArguments&, Respond);
-
 // The platform's part of GET /v1/me.
 nlohmann::ordered_json with_membership(nlohmann::ordered_json me, const RouteContext& context, const Caller& caller);
 

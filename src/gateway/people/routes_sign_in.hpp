@@ -7,15 +7,6 @@
 
 namespace hansa::gateway {
 
-void get_ways_to_sign_in(const RouteContext&, HttpRequest, const PathArguments&, Respond);
-void preview_link(const RouteContext&, HttpRequest, const PathArguments&, Respond);
-void sign_in_by_link(const RouteContext&, HttpRequest, const PathArguments&, Respond);
-void join_by_link(const RouteContext&, HttpRequest, const PathArguments&, Respond);
-void begin_code_flow(const RouteContext&, HttpRequest, const PathArguments&, Respond);
-void finish_code_flow(const RouteContext&, HttpRequest, const PathArguments&, Respond);
-void begin_device_flow(const RouteContext&, HttpRequest, const PathArguments&, Respond);
-void finish_device_flow(const RouteContext&, HttpRequest, const PathArguments&, Respond);
-
 // The user name that the person has now.
 std::string user_of_person(const RouteContext& context, const std::string& person);
 // The person who has this sign-in or token.

@@ -1,4 +1,4 @@
-// What a platform adds to the table of rights.cpp: who a person is now, and which organisation a request may name.
+// What a platform adds to the rights of a route: who a person is now, and which organisation a request may name.
 #pragma once
 
 #include <optional>

@@ -1,7 +1,7 @@
-// Rights: one table of which kind of caller may make which request. A request that it lacks is refused to all.
+// Rights: which kind of caller may make which request, by "x-callers" in docs/api/openapi.json.
 //
 // The gateway asks here before it reads a body, however the request came. Which jobs a request reaches is decided in
-// hansa/types/job_rights.hpp. docs/operators/rights.md shows the same table, and a test compares the two.
+// hansa/types/job_rights.hpp.
 #pragma once
 
 #include <optional>

@@ -1,31 +1,21 @@
 #include "src/gateway/routing/route_runner.hpp"
 
-#include <algorithm>
-
-#include "src/gateway/files/routes_volumes.hpp"
 #include "src/gateway/http/problem.hpp"
 #include "src/gateway/http/reading_budget.hpp"
-#include "src/gateway/jobs/routes_templates.hpp"
-#include "src/gateway/money/routes_billing.hpp"
-#include "src/gateway/money/routes_money.hpp"
-#include "src/gateway/people/routes_organisations.hpp"
-#include "src/gateway/site/routes_console.hpp"
 
 namespace hansa::gateway {
 namespace {
 
 struct LongRoute {
-  RouteFunction run;
+  RouteFunction* run;
   bool checks_json = false;  // its body is checked here before the route parses it
 };
 
-// These routes use only what is safe on any thread. Submissions keep their budget themselves.
-constexpr LongRoute long_routes[] = {
-    {submit_jobs},  {missing_chunks, true}, {read_script, true}, {test_policy, true},  {upload_file},
-    {get_source},   {get_history},          {get_audit},         {list_charges},       {list_charges_of_bill},
-    {get_usage},    {get_statement},        {get_claim},         {list_organisations}, {submit_template, true},
-    {change_price}, {end_session},          {list_tokens},
-};
+// All of these block, and have workers of their own.
+bool is_about_volumes(const Route& route) {
+  return route.path.starts_with("/v1/volumes") || route.path.starts_with("/v1/datasets") ||
+         route.path.starts_with("/v1/uploads");
+}
 
 // Reading one small job takes less than waking a thread, unless it has an array, volumes, or a folder whose file system
 // may hang. An escape could spell such a name.
@@ -68,9 +58,8 @@ void RouteRunner::run_on_volumes(const RouteMatch& match, HttpRequest request, S
 
 void RouteRunner::run(const RouteMatch& match, HttpRequest request, Share memory, Respond respond) {
   if (is_about_volumes(*match.route)) return run_on_volumes(match, std::move(request), std::move(memory), respond);
-  const auto* route = std::find_if(std::begin(long_routes), std::end(long_routes),
-                                   [&](const LongRoute& each) { return each.run == match.route->run; });
-  if (route == std::end(long_routes) || (route->run == submit_jobs && is_one_small_job(request)))
+  const auto* route = match.route;
+  if (route->runs == Runs::at_once || (route->run == submit_jobs && is_one_small_job(request)))
     return match.route->run(context_, std::move(request), match.arguments, std::move(respond));
   const auto holder = holder_of(request.caller);
   const bool may_fetch = route->run == submit_template || (route->run == submit_jobs && names_image(request.body));
@@ -78,7 +67,7 @@ void RouteRunner::run(const RouteMatch& match, HttpRequest request, Share memory
   auto task = [this, route, request = std::move(request), arguments = match.arguments, memory = std::move(memory),
                respond]() mutable {
     memory.reset();
-    run_long(*route, context_, std::move(request), arguments, respond);
+    run_long({route->run, route->runs == Runs::on_worker_with_json}, context_, std::move(request), arguments, respond);
   };
   if (!workers.post(holder, std::move(task))) respond(too_many_at_once(429, "requests"));
 }

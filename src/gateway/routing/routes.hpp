@@ -1,8 +1,6 @@
-// Which request goes where: one table of method, path and function, and how large a body each takes.
+// Which request goes where: one table of routes, which the build makes of docs/api/openapi.json.
 //
-// A route's function reads the request, asks the ApiHandler, and responds from whichever thread the answer comes. It
-// runs on the gateway's thread and never blocks, unless route_runner.cpp lists it.
-// To add a route: its function in routes_*.cpp, one line in routes.cpp, and one in rights.cpp.
+// A route's function reads the request, asks the ApiHandler, and responds from whichever thread the answer comes.
 #pragma once
 
 #include <memory>
@@ -64,18 +62,44 @@ struct RouteContext {
 
 // What stood for the {} of a route's path.
 using PathArguments = std::vector<std::string>;
-using RouteFunction = void (*)(const RouteContext& context, HttpRequest request, const PathArguments& arguments,
-                               Respond respond);
+using RouteFunction = void(const RouteContext& context, HttpRequest request, const PathArguments& arguments,
+                           Respond respond);
 
 inline constexpr std::size_t small_body_bytes_max = 64u << 10;
 inline constexpr std::size_t bulk_body_bytes_max = 64u << 20;
 
+// The kinds of callers (docs/operators/rights.md), a bit each.
+namespace who {
+using Kinds = unsigned;
+inline constexpr Kinds operator_ = 1U << 0;
+inline constexpr Kinds user = 1U << 1;  // at the socket
+inline constexpr Kinds token_with_account = 1U << 2;
+inline constexpr Kinds token_without_account = 1U << 3;
+inline constexpr Kinds reader = 1U << 4;
+inline constexpr Kinds job_at_home = 1U << 5;    // or at a trusted host
+inline constexpr Kinds job_elsewhere = 1U << 6;  // or submitted from there
+inline constexpr Kinds anonymous = 1U << 7;      // over TCP, without a token
+inline constexpr Kinds newcomer = 1U << 8;       // signed in to the platform, without an approved organisation
+inline constexpr Kinds member = 1U << 9;
+inline constexpr Kinds administrator = 1U << 10;
+}  // namespace who
+
+enum class Runs : std::uint8_t {
+  at_once,              // on the gateway's thread, and never blocks; route_runner.cpp excepts the routes of volumes
+  on_worker,            // may block, and uses only what is safe on any thread
+  on_worker_with_json,  // the same, once its body has passed the ReadingBudget
+  as_stream,            // the connection becomes an event stream; there is no function
+};
+
 struct Route {
   std::string_view method;
   std::string_view path;  // "/v1/jobs/{}/why"
-  RouteFunction run;
+  RouteFunction* run;
+  who::Kinds allowed = 0;
+  std::string_view act = {};    // completes "only an operator may …"
+  bool audits_refusal = false;  // which then has the status 409, as released
   std::size_t body_bytes_max = small_body_bytes_max;
-  bool streams = false;  // /v1/events: the connection becomes an event stream; `run` is not called
+  Runs runs = Runs::at_once;
 };
 
 // Either a route, or what to answer instead.
@@ -88,66 +112,7 @@ RouteMatch find_route(std::string_view method, std::string_view path);
 
 std::span<const Route> all_routes();
 
-void submit_jobs(const RouteContext&, HttpRequest, const PathArguments&, Respond);
-void list_jobs(const RouteContext&, HttpRequest, const PathArguments&, Respond);
-void get_job(const RouteContext&, HttpRequest, const PathArguments&, Respond);
-void why_job(const RouteContext&, HttpRequest, const PathArguments&, Respond);
-void cancel_job(const RouteContext&, HttpRequest, const PathArguments&, Respond);
-void hold_job(const RouteContext&, HttpRequest, const PathArguments&, Respond);
-void release_job(const RouteContext&, HttpRequest, const PathArguments&, Respond);
-void rerun_job(const RouteContext&, HttpRequest, const PathArguments&, Respond);
-void requeue_job(const RouteContext&, HttpRequest, const PathArguments&, Respond);
-void update_job(const RouteContext&, HttpRequest, const PathArguments&, Respond);
-void read_log(const RouteContext&, HttpRequest, const PathArguments&, Respond);
-void get_outputs(const RouteContext&, HttpRequest, const PathArguments&, Respond);
-void get_chunk(const RouteContext&, HttpRequest, const PathArguments&, Respond);
-void list_run_files(const RouteContext&, HttpRequest, const PathArguments&, Respond);
-void read_run_files(const RouteContext&, HttpRequest, const PathArguments&, Respond);
-void list_steps(const RouteContext&, HttpRequest, const PathArguments&, Respond);
-void signal_job(const RouteContext&, HttpRequest, const PathArguments&, Respond);
-void missing_chunks(const RouteContext&, HttpRequest, const PathArguments&, Respond);
-void put_chunk(const RouteContext&, HttpRequest, const PathArguments&, Respond);
-void list_sites(const RouteContext&, HttpRequest, const PathArguments&, Respond);
-void forget_site(const RouteContext&, HttpRequest, const PathArguments&, Respond);
-void adopt_site(const RouteContext&, HttpRequest, const PathArguments&, Respond);
-void entrust_site(const RouteContext&, HttpRequest, const PathArguments&, Respond);
-void list_capacity(const RouteContext&, HttpRequest, const PathArguments&, Respond);
-void get_status(const RouteContext&, HttpRequest, const PathArguments&, Respond);
-void drain_site(const RouteContext&, HttpRequest, const PathArguments&, Respond);
-void resume_site(const RouteContext&, HttpRequest, const PathArguments&, Respond);
-void show_federation(const RouteContext&, HttpRequest, const PathArguments&, Respond);
-void create_federation(const RouteContext&, HttpRequest, const PathArguments&, Respond);
-void join_federation(const RouteContext&, HttpRequest, const PathArguments&, Respond);
-void leave_federation(const RouteContext&, HttpRequest, const PathArguments&, Respond);
-void invite_site(const RouteContext&, HttpRequest, const PathArguments&, Respond);
-void withdraw_invitation(const RouteContext&, HttpRequest, const PathArguments&, Respond);
-void ban_site(const RouteContext&, HttpRequest, const PathArguments&, Respond);
-void evict_site(const RouteContext&, HttpRequest, const PathArguments&, Respond);
-void check_site(const RouteContext&, HttpRequest, const PathArguments&, Respond);
-void rotate_key(const RouteContext&, HttpRequest, const PathArguments&, Respond);
-void list_shares(const RouteContext&, HttpRequest, const PathArguments&, Respond);
-void test_policy(const RouteContext&, HttpRequest, const PathArguments&, Respond);
-void show_policy(const RouteContext&, HttpRequest, const PathArguments&, Respond);
-void create_token(const RouteContext&, HttpRequest, const PathArguments&, Respond);
-void list_tokens(const RouteContext&, HttpRequest, const PathArguments&, Respond);
-void revoke_token(const RouteContext&, HttpRequest, const PathArguments&, Respond);
-void act_on_jobs(const RouteContext&, HttpRequest, const PathArguments&, Respond);
-void get_source(const RouteContext&, HttpRequest, const PathArguments&, Respond);
-void read_script(const RouteContext&, HttpRequest, const PathArguments&, Respond);
-void upload_file(const RouteContext&, HttpRequest, const PathArguments&, Respond);
-void download_results(const RouteContext&, HttpRequest, const PathArguments&, Respond);
-void get_page(const RouteContext&, HttpRequest, const PathArguments&, Respond);
-void get_reasons(const RouteContext&, HttpRequest, const PathArguments&, Respond);
-void get_history(const RouteContext&, HttpRequest, const PathArguments&, Respond);
-void get_me(const RouteContext&, HttpRequest, const PathArguments&, Respond);
-void begin_session(const RouteContext&, HttpRequest, const PathArguments&, Respond);
-void end_session(const RouteContext&, HttpRequest, const PathArguments&, Respond);
-void make_code(const RouteContext&, HttpRequest, const PathArguments&, Respond);
-void begin_relay(const RouteContext&, HttpRequest, const PathArguments&, Respond);
-void get_version(const RouteContext&, HttpRequest, const PathArguments&, Respond);
-void get_openapi(const RouteContext&, HttpRequest, const PathArguments&, Respond);
-void get_metrics(const RouteContext&, HttpRequest, const PathArguments&, Respond);
-void get_healthz(const RouteContext&, HttpRequest, const PathArguments&, Respond);
-void get_readyz(const RouteContext&, HttpRequest, const PathArguments&, Respond);
+// The routes that other code names. The table declares all others itself.
+RouteFunction submit_jobs, submit_template, act_on_jobs, cancel_job, hold_job, begin_session, begin_relay, get_metrics;
 
 }  // namespace hansa::gateway

@@ -4,8 +4,8 @@
 #include <nlohmann/json.hpp>
 
 #include "src/api/json_common.hpp"
+#include "src/gateway/routing/routes.hpp"
 #include "src/gateway/routing/routes_common.hpp"
-#include "src/gateway/site/routes_console.hpp"
 
 namespace hansa {
 namespace {
@@ -117,10 +117,13 @@ void FrontPage::answer(ApiHandler& handler, std::chrono::steady_clock::time_poin
   handler.call({}, ListSites{}, gateway::answering<SiteList>(std::move(respond), render));
 }
 
-void gateway::get_front(const RouteContext& context, HttpRequest, const PathArguments&, Respond respond) {
+namespace gateway {
+
+void get_front(const RouteContext& context, HttpRequest, const PathArguments&, Respond respond) {
   if (!context.page.front)
     return respond(problem(not_found("this site has no front page; its operator can set platform.front_page")));
   context.page.front->answer(context.handler, std::chrono::steady_clock::now(), std::move(respond));
 }
 
+}  // namespace gateway
 }  // namespace hansa

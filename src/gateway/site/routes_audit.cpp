@@ -4,8 +4,8 @@
 #include <nlohmann/json.hpp>
 
 #include "src/api/json_fields.hpp"
+#include "src/gateway/routing/routes.hpp"
 #include "src/gateway/routing/routes_common.hpp"
-#include "src/gateway/site/routes_console.hpp"
 
 namespace hansa::gateway {
 namespace {

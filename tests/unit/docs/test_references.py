@@ -7,6 +7,24 @@ from pages import ROOT
 
 sys.path.insert(0, str(ROOT / "docs"))
 import generate  # noqa: E402
+import routes  # noqa: E402
+
+
+class Routes(unittest.TestCase):
+    def setUp(self):
+        self.api = json.loads(routes.OPENAPI.read_text(encoding="utf-8"))
+
+    def test_the_table_of_rights_is_current(self):
+        made = generate.rights_page(self.api)
+        self.assertTrue(made == generate.RIGHTS_PAGE.read_text(encoding="utf-8"), "out of date: run ./dev docs")
+
+    def test_a_mistake_in_a_new_operation_is_named(self):
+        for change, words in (({"x-callers": []}, "who may call"), ({"x-callers": ["users"]}, "unknown caller"),
+                              ({"x-callers": ["anybody"]}, "go together"), ({"security": []}, "go together"),
+                              ({"operationId": None}, "of its own"), ({"operationId": "get_job"}, "of its own"),
+                              ({"x-run": "on_worker"}, "unknown key")):
+            self.api["paths"]["/v1/new"] = {"get": {"operationId": "get_new", "x-callers": ["user"], **change}}
+            self.assertRegex("\n".join(routes.faults(self.api)), f"^GET /v1/new: .*{words}.*$")
 
 
 class ApiReference(unittest.TestCase):

@@ -6,8 +6,6 @@
 #include "hansa/types/reason.hpp"
 #include "src/api/json_job.hpp"
 #include "src/bundle/chunk.hpp"
-#include "src/gateway/routing/rights.hpp"
-#include "src/gateway/routing/routes.hpp"
 #include "tests/unit/gateway/gateway_fixture.hpp"
 
 namespace hansa {
@@ -112,30 +110,6 @@ class OpenApi : public GatewayTest {
 
   json file_;
 };
-
-// "/v1/jobs/{job}/why" as routes.cpp writes it.
-std::string as_route(const std::string& path) {
-  return std::regex_replace(path, std::regex("\\{[a-z]+\\}"), "{}");
-}
-
-TEST_F(OpenApi, EveryRouteIsInTheFileAndNoOther) {
-  std::set<std::string> served;
-  std::set<std::string> described;
-  for (const auto& route : gateway::all_routes()) {
-    served.insert(std::string(route.method) + " " + std::string(route.path) +
-                  (gateway::is_public(route) ? " open" : ""));
-  }
-  for (const auto& [path, item] : file_.at("paths").items()) {
-    for (const auto& [key, operation] : item.items()) {
-      if (key == "parameters") continue;
-      auto method = key;
-      for (auto& c : method) c = static_cast<char>(std::toupper(c));
-      const bool open = operation.contains("security") && operation["security"].empty();
-      described.insert(method + " " + as_route(path) + (open ? " open" : ""));
-    }
-  }
-  EXPECT_EQ(described, served);
-}
 
 TEST_F(OpenApi, EveryPartOfAPathIsDescribed) {
   for (const auto& [path, item] : file_.at("paths").items()) {

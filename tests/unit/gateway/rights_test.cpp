@@ -92,8 +92,8 @@ TEST_F(Rights, EveryRequestOfTheOpenApiFileIsServedToThoseWhomTheTableNames) {
   EXPECT_TRUE(documented.empty()) << "the API lacks " << documented.begin()->first;
 }
 
-TEST_F(Rights, ARequestThatTheTableLacksIsRefusedEvenToAnOperator) {
-  const gateway::Route route{"GET", "/v1/unlisted", gateway::get_healthz};
+TEST_F(Rights, ARouteThatNamesNoCallersIsRefusedEvenToAnOperator) {
+  const gateway::Route route{"GET", "/v1/unlisted", gateway::get_metrics};
   const auto refused =
       gateway::check_rights({.handler = api_}, {.user = "root", .is_operator = true}, {.route = &route});
   EXPECT_EQ(refused.value_or(gateway::HttpResponse{}).status, 403u);
