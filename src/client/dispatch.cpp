@@ -3,7 +3,6 @@
 
 #include <unistd.h>
 
-#include <algorithm>
 #include <cstdlib>
 #include <cstring>
 
@@ -73,9 +72,11 @@ int run_verb(const Verb& verb, std::vector<std::string> arguments, bool has_slur
 }
 
 const Verb* find_verb(std::string_view name) {
-  const auto all = verbs();
-  const auto found = std::find_if(all.begin(), all.end(), [&](const auto& verb) { return verb.name == name; });
-  return found == all.end() ? nullptr : &*found;
+  for (const auto& group : verb_groups()) {
+    for (const auto& verb : group.verbs)
+      if (verb.name == name) return &verb;
+  }
+  return nullptr;
 }
 
 int run_named(std::string_view program, const std::vector<std::string>& arguments) {
@@ -93,7 +94,7 @@ int run_named(std::string_view program, const std::vector<std::string>& argument
   const auto first = arguments.empty() ? std::string("--help") : arguments.front();
   if (first == "--help" || first == "help") {
     const auto* about = arguments.size() > 1 ? find_verb(arguments[1]) : nullptr;
-    print(about ? help_of(*about) : help_of_all(verbs()));
+    print(about ? help_of(*about) : help_of_all(verb_groups()));
     return arguments.empty() ? exit_usage : 0;
   }
   if (first == "--version") return print("hansa " HANSA_VERSION "\n"), 0;

@@ -49,11 +49,13 @@ std::string help_of(const Verb& verb) {
   return text + tr("\nexamples:\n") + std::string(verb.examples);
 }
 
-std::string help_of_all(std::span<const Verb> verbs) {
+std::string help_of_all(std::span<const VerbGroup> groups) {
   std::string text =
-      tr("hansa: submit jobs to a federation of sites and follow them\n\nusage: hansa VERB [options] …\n\n");
-  for (const auto& verb : verbs) {
-    text += "  " + std::string(verb.name) + std::string(12 - verb.name.size(), ' ') + tr(verb.summary) + "\n";
+      tr("hansa: submit jobs to a federation of sites and follow them\n\nusage: hansa VERB [options] …\n");
+  for (const auto& group : groups) {
+    text += "\n" + tr(group.heading) + "\n";
+    for (const auto& verb : group.verbs)
+      text += "  " + std::string(verb.name) + std::string(12 - verb.name.size(), ' ') + tr(verb.summary) + "\n";
   }
   return text +
          tr("\nhansa VERB --help shows the options and examples of a verb. A job's id is written as in wujiang-1042;\n"

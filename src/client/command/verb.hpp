@@ -38,6 +38,12 @@ struct Verb {
 std::span<const Option> options_of(const Verb& verb);
 std::string command_of(const Verb& verb);  // "hansa queue", "hansa-squeue"
 std::string help_of(const Verb& verb);
-std::string help_of_all(std::span<const Verb> verbs);
+
+struct VerbGroup {
+  std::string_view heading;  // says who needs these verbs
+  std::span<const Verb> verbs;
+};
+
+std::string help_of_all(std::span<const VerbGroup> groups);
 
 }  // namespace hansa::client

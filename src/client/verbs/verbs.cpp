@@ -201,7 +201,7 @@ Outcome run_simulate(Context& context, const Args&) {
   return run_helper(context.all, "hansa-simulate");
 }
 
-const Verb all_verbs[] = {
+const Verb job_verbs[] = {
     {"submit",
      N_("submit a job"),
      "[options] [SCRIPT [arguments]]\n       hansa submit [options] -- COMMAND [arguments]",
@@ -251,6 +251,19 @@ const Verb all_verbs[] = {
      "  hansa rerun wujiang-1042\n", plain_options, run_rerun, Words::anywhere,
      N_("The host stops the old run when it answers. Until then both runs may be alive.\n"
         "An ended job does not change: hansa submits a new job with the same request and prints its id.\n")},
+    {"template", N_("list the operator's templates, or submit a job from one"),
+     "list | show NAME | submit NAME [FIELD=VALUE…] [options]",
+     "  hansa template show train\n  hansa template submit train data=scans epochs=30 --wait\n", template_options,
+     run_template},
+    {"dataset", N_("add, list, remove or copy data sets that travel with jobs"),
+     "add NAME FOLDER [--sites LIST] | list | remove NAME | copy NAME SITE",
+     "  hansa dataset add scans ~/scans --sites taihu\n  hansa dataset copy scans taihu\n"
+     "  hansa dataset remove scans@1\n",
+     dataset_options, run_dataset, Words::anywhere,
+     N_("Adding a name again makes a new version. NAME@2 names one version.\n")},
+};
+
+const Verb money_verbs[] = {
     {"quote",
      N_("show what a job would cost at each site, and what its budget has left"),
      "[options] [SCRIPT]",
@@ -263,33 +276,19 @@ const Verb all_verbs[] = {
     budget_verb,
     charges_verb,
     usage_verb,
-    bill_verb,
     voucher_verb,
+};
+
+const Verb common_verbs[] = {
     {"status", N_("show whether this site is well, what is wrong, since when, and what to do"), "[--json]",
      "  hansa status\n  hansa status > /dev/null || echo look at this site\n", json_options, run_status,
      Words::anywhere,
      N_("The exit code is 0 when the site is well, 1 when it is not, and 69 when its daemon does not answer. Warnings\n"
         "do not change it: they concern other sites.\n")},
-    {"template", N_("list the operator's templates, or submit a job from one"),
-     "list | show NAME | submit NAME [FIELD=VALUE…] [options]",
-     "  hansa template show train\n  hansa template submit train data=scans epochs=30 --wait\n", template_options,
-     run_template},
-    {"dataset", N_("add, list, remove or copy data sets that travel with jobs"),
-     "add NAME FOLDER [--sites LIST] | list | remove NAME | copy NAME SITE",
-     "  hansa dataset add scans ~/scans --sites taihu\n  hansa dataset copy scans taihu\n"
-     "  hansa dataset remove scans@1\n",
-     dataset_options, run_dataset, Words::anywhere,
-     N_("Adding a name again makes a new version. NAME@2 names one version.\n")},
     {"sites", N_("list the sites of the federation, as this site sees them"), "[options]",
      "  hansa sites\n  hansa sites --trust\n", sites_options, run_sites},
     {"capacity", N_("list the pools of all sites, and what is free"), "[options]", "  hansa capacity --json\n",
      table_options, run_capacity},
-    {"login", N_("sign in at a platform"), "[ADDRESS | LINK] [options]",
-     "  hansa login https://compute.example.org\n  hansa login 'https://compute.example.org/#/join/invite_3f2a…'\n",
-     login_options, run_login, Words::anywhere,
-     N_("With an address you sign in at the site's identity provider. Later commands go to that site, unless\n"
-        "HANSA_SOCKET, HANSA_URL or HANSA_TOKEN is set. The sign-in is stored in ~/.config/hansa/logins.\n")},
-    {"logout", N_("end the sign-in of hansa login"), "[ADDRESS]", "  hansa logout\n", plain_options, run_logout},
     {"web", N_("open the site's web page, signed in as you"), "[options]",
      "  hansa web\n  hansa web --no-open --port 7781\n", web_options, run_web, Words::anywhere,
      N_("The address signs in once, within ten minutes. The page works until you end this command.\n"
@@ -302,6 +301,38 @@ const Verb all_verbs[] = {
      simulate_options, run_simulate},
     {"version", N_("show the versions of this command and of the daemon"), "", "  hansa version\n", json_options,
      run_version},
+};
+
+const Verb platform_verbs[] = {
+    {"login", N_("sign in at a platform"), "[ADDRESS | LINK] [options]",
+     "  hansa login https://compute.example.org\n  hansa login 'https://compute.example.org/#/join/invite_3f2a…'\n",
+     login_options, run_login, Words::anywhere,
+     N_("With an address you sign in at the site's identity provider. Later commands go to that site, unless\n"
+        "HANSA_SOCKET, HANSA_URL or HANSA_TOKEN is set. The sign-in is stored in ~/.config/hansa/logins.\n")},
+    {"logout", N_("end the sign-in of hansa login"), "[ADDRESS]", "  hansa logout\n", plain_options, run_logout},
+    {"org", N_("register and manage an organisation at a platform"),
+     "list | show [ORG] | register NAME --contact TEXT | leave\n"
+     "       hansa org members | invite [NAME] | invitations | withdraw ID\n"
+     "       hansa org role MEMBER ROLE | link MEMBER | remove MEMBER\n"
+     "       hansa org balance | usage | statement [--month MONTH] [--csv]\n"
+     "       hansa org budget NAME --members NAME[,NAME…] | move AMOUNT --to BUDGET\n"
+     "       hansa org top-up AMOUNT --org ORG --reference TEXT\n"
+     "       hansa org approve ORG | reject ORG | suspend ORG",
+     "  hansa org register 'Lakeside Robotics' --contact office@example.org\n"
+     "  hansa org approve 'Lakeside Robotics'\n  hansa org invite Mei\n",
+     org_options, run_org, Words::amounts,
+     N_("An operator's invite without --org is for a newcomer. link signs in a member who has no identity "
+        "provider.\n")},
+    {"token", N_("create, list or revoke tokens for the API over TCP"),
+     "create [--user NAME] [options] | list | revoke ID",
+     "  hansa token create --user ana --expires 30d\n  hansa token create --user screen --role reader\n"
+     "  hansa token create --name nightly\n  hansa token revoke 3f2a90b1\n",
+     token_options, run_token, Words::anywhere,
+     N_("A token is printed only once; the site stores its hash. Readers can change nothing. Users can submit\n"
+        "jobs and act on their own jobs.\n")},
+};
+
+const Verb site_verbs[] = {
     {"init", N_("create a site in a folder (operators)"),
      "DIR --site NAME [options]\n       hansa init --system --site NAME [options]",
      "  hansa init /srv/taihu --site taihu --region cn/east/suzhou --listen tcp://127.0.0.1:7700 \\\n"
@@ -316,19 +347,6 @@ const Verb all_verbs[] = {
      "  hansa restore /backups/taihu-monday /srv/taihu\n", restore_options, run_restore, Words::anywhere,
      N_("Restored jobs wait until all sites have said whether they ran since the backup. Stop the original site\n"
         "for good first.\n")},
-    {"org", N_("register and manage an organisation at a platform"),
-     "list | show [ORG] | register NAME --contact TEXT | leave\n"
-     "       hansa org members | invite [NAME] | invitations | withdraw ID\n"
-     "       hansa org role MEMBER ROLE | link MEMBER | remove MEMBER\n"
-     "       hansa org balance | usage | statement [--month MONTH] [--csv]\n"
-     "       hansa org budget NAME --members NAME[,NAME…] | move AMOUNT --to BUDGET\n"
-     "       hansa org top-up AMOUNT --org ORG --reference TEXT\n"
-     "       hansa org approve ORG | reject ORG | suspend ORG",
-     "  hansa org register 'Lakeside Robotics' --contact office@example.org\n"
-     "  hansa org approve 'Lakeside Robotics'\n  hansa org invite Mei\n",
-     org_options, run_org, Words::amounts,
-     N_("An operator's invite without --org is for a newcomer. link signs in a member who has no identity "
-        "provider.\n")},
     {"policy", N_("check, test or show the policy (operators)"), "check FILE | test [options] | show",
      "  hansa policy check policy.toml\n"
      "  hansa policy test --from wujiang --user ana --gpus 8 --time 2h\n"
@@ -336,13 +354,6 @@ const Verb all_verbs[] = {
      policy_options, run_policy, Words::anywhere,
      N_("After a change, reload the policy with kill -HUP. If the file has a mistake, the old policy stays in "
         "force.\n")},
-    {"token", N_("create, list or revoke tokens for the API over TCP"),
-     "create [--user NAME] [options] | list | revoke ID",
-     "  hansa token create --user ana --expires 30d\n  hansa token create --user screen --role reader\n"
-     "  hansa token create --name nightly\n  hansa token revoke 3f2a90b1\n",
-     token_options, run_token, Words::anywhere,
-     N_("A token is printed only once; the site stores its hash. Readers can change nothing. Users can submit\n"
-        "jobs and act on their own jobs.\n")},
     {"audit", N_("verify the audit log (operators)"), "verify [DIR] [--key KEY]",
      "  hansa audit verify /srv/taihu\n  hansa audit verify copied-log --site taihu --key 1f9c…\n", audit_options,
      run_audit, Words::anywhere,
@@ -354,6 +365,24 @@ const Verb all_verbs[] = {
      drain_options, run_drain, Words::anywhere,
      N_("Until a planned time this site goes on, but starts no job whose time limit reaches into it. Jobs that run by\n"
         "then go on. hansa resume ends a drain and cancels a planned one.\n")},
+    {"resume", N_("end a drain, or cancel a planned one (operators)"), "", "  hansa resume\n", plain_options,
+     run_resume},
+};
+
+const Verb federation_verbs[] = {
+    {"federation", N_("create a federation (operators)"), "create NAME", "  hansa federation create east-china\n",
+     plain_options, run_federation},
+    {"invite", N_("print an invitation for one new site (operators)"), "[options]",
+     "  hansa invite --site changshu --region cn/east/suzhou --expires 24h\n  hansa invite --region cn/west "
+     "--sponsor\n",
+     invite_options, run_invite},
+    {"join", N_("join a federation with an invitation (operators)"), "LINE", "  hansa join hansa-join-1.…\n",
+     plain_options, run_join},
+    {"leave", N_("leave the federation (operators)"), "[--now]", "  hansa leave\n", leave_options, run_leave},
+    {"ban", N_("keep a site out, at this site only (operators)"), "SITE [--lift]", "  hansa ban taihu\n", ban_options,
+     run_ban},
+    {"evict", N_("vote to put a site out of the federation (operators)"), "SITE [options]",
+     "  hansa evict taihu --reason 'bids and never runs'\n", evict_options, run_evict},
     {"site", N_("test the connection to a site; handle the jobs of a lost site (operators)"),
      "check SITE [--short]\n       hansa site forget SITE [--even-if-alive]\n       hansa site adopt SITE\n       "
      "hansa "
@@ -371,29 +400,21 @@ const Verb all_verbs[] = {
         "SITE's jobs from the other members. hansa job, fetch and logs then show them here. hansa rerun submits\n"
         "one of them again as a new job.\n"
         "entrust: let CUSTODIAN have what this site holds of SITE's jobs, while SITE is absent.\n")},
-    {"resume", N_("end a drain, or cancel a planned one (operators)"), "", "  hansa resume\n", plain_options,
-     run_resume},
-    {"federation", N_("create a federation (operators)"), "create NAME", "  hansa federation create east-china\n",
-     plain_options, run_federation},
-    {"invite", N_("print an invitation for one new site (operators)"), "[options]",
-     "  hansa invite --site changshu --region cn/east/suzhou --expires 24h\n  hansa invite --region cn/west "
-     "--sponsor\n",
-     invite_options, run_invite},
-    {"join", N_("join a federation with an invitation (operators)"), "LINE", "  hansa join hansa-join-1.…\n",
-     plain_options, run_join},
-    {"leave", N_("leave the federation (operators)"), "[--now]", "  hansa leave\n", leave_options, run_leave},
-    {"ban", N_("keep a site out, at this site only (operators)"), "SITE [--lift]", "  hansa ban taihu\n", ban_options,
-     run_ban},
-    {"evict", N_("vote to put a site out of the federation (operators)"), "SITE [options]",
-     "  hansa evict taihu --reason 'bids and never runs'\n", evict_options, run_evict},
     {"key", N_("replace this site's transport key (operators)"), "rotate", "  hansa key rotate\n", plain_options,
      run_key},
+    bill_verb,
+};
+
+const VerbGroup all_verb_groups[] = {
+    {N_("For users who run jobs:"), job_verbs},   {N_("For those who pay:"), money_verbs},
+    {N_("For everyone:"), common_verbs},          {N_("For users of a platform or of the API:"), platform_verbs},
+    {N_("For operators of a site:"), site_verbs}, {N_("For operators in a federation:"), federation_verbs},
 };
 
 }  // namespace
 
-std::span<const Verb> verbs() {
-  return all_verbs;
+std::span<const VerbGroup> verb_groups() {
+  return all_verb_groups;
 }
 
 }  // namespace hansa::client

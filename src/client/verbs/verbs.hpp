@@ -8,7 +8,7 @@
 
 namespace hansa::client {
 
-std::span<const Verb> verbs();
+std::span<const VerbGroup> verb_groups();
 
 Outcome run_submit(Context&, const Args&);
 Outcome run_quote(Context&, const Args&);

@@ -7,17 +7,30 @@
 namespace hansa::client {
 namespace {
 
+std::vector<Verb> verbs_of_all_groups() {
+  std::vector<Verb> all;
+  for (const auto& group : verb_groups()) all.insert(all.end(), group.verbs.begin(), group.verbs.end());
+  return all;
+}
+
+TEST(Help, GroupsVerbsByWhoNeedsThemInBothLanguages) {
+  EXPECT_NE(help_of_all(verb_groups()).find("\n\nFor operators of a site:\n  init "), std::string::npos);
+  set_language(Language::zh);
+  for (const auto& group : verb_groups()) EXPECT_EQ(help_of_all(verb_groups()).find(group.heading), std::string::npos);
+  set_language(Language::en);
+}
+
 TEST(Help, EveryVerbHasAnExample) {
-  for (const auto& verb : verbs()) {
+  for (const auto& verb : verbs_of_all_groups()) {
     EXPECT_NE(verb.examples.find("hansa " + std::string(verb.name)), std::string_view::npos) << verb.name;
-    EXPECT_NE(help_of_all(verbs()).find("  " + std::string(verb.name) + " "), std::string::npos);
+    EXPECT_NE(help_of_all(verb_groups()).find("  " + std::string(verb.name) + " "), std::string::npos);
     EXPECT_NE(help_of(verb).find("examples:"), std::string::npos);
   }
 }
 
 TEST(Help, OfEveryVerbIsMarkedForTranslation) {
   set_language(Language::zh);
-  for (const auto& verb : verbs()) {
+  for (const auto& verb : verbs_of_all_groups()) {
     EXPECT_NE(tr(verb.summary), verb.summary);
     EXPECT_TRUE(verb.further.empty() || tr(verb.further) != verb.further) << verb.name;
     for (const auto& option : options_of(verb)) EXPECT_NE(tr(option.help), option.help);
