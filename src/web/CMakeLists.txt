@@ -8,12 +8,17 @@ add_custom_command(OUTPUT ${page}/node_modules/.package-lock.json
   COMMAND npm ci --loglevel=error --include=dev
   DEPENDS ${here}/package-lock.json
   WORKING_DIRECTORY ${page})
+set(openapi ${CMAKE_SOURCE_DIR}/docs/api/openapi.json)
+add_custom_command(OUTPUT ${page}/generated/openapi.d.ts
+  COMMAND node_modules/.bin/openapi-typescript ${openapi} --default-non-nullable=false -o generated/openapi.d.ts
+  DEPENDS ${openapi} ${page}/node_modules/.package-lock.json
+  WORKING_DIRECTORY ${page})
 add_custom_command(OUTPUT ${page}/page_files.cpp
   COMMAND rm -rf *.ts *.tsx parts screens styles texts  # a copy that has lost its source could hide another
   COMMAND ${CMAKE_COMMAND} -E copy_directory ${here} .
   COMMAND npm run --silent build
   COMMAND ${CMAKE_COMMAND} -P embed.cmake
-  DEPENDS ${page_sources} ${page}/node_modules/.package-lock.json
+  DEPENDS ${page_sources} ${page}/generated/openapi.d.ts
   WORKING_DIRECTORY ${page})
 hansa_library(hansa_web SOURCES ${page}/page_files.cpp)
 target_compile_options(hansa_web PRIVATE -Wno-overlength-strings)

@@ -6,7 +6,7 @@ import { followNews } from "./news";
 import { Pending } from "./parts";
 import { Icon } from "./parts/icon";
 import { type Group, roleOf, type Screen, screensOf } from "./screens";
-import { type Front, FrontPage } from "./screens/front";
+import { FrontPage } from "./screens/front";
 import { SignIn, SignOut } from "./screens/sign_in";
 import { takeCode } from "./session";
 import { changes, place, redraw, refresh, setSites, state } from "./state";
@@ -18,7 +18,7 @@ import "./styles/parts.css";
 import "./styles/money.css";
 import "./styles/pictures.css";
 import { language, siteName, span, speak, t } from "./text";
-import type { Me, Site } from "./types";
+import type { Front, Me, Site } from "./types";
 
 function Age() {
   const [, tick] = useState(0);

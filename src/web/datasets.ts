@@ -2,15 +2,9 @@
 import { get } from "./api";
 import { state } from "./state";
 import { bytes, t } from "./text";
+import type { Schemas } from "./types";
 
-export interface Dataset {
-  name: string;
-  version: number;
-  owner: string;
-  bytes: number;
-  files: number;
-  added: string;
-}
+export type Dataset = Schemas["Dataset"];
 
 // The newest version of each name first.
 export async function readDatasets(): Promise<Dataset[]> {

@@ -1,9 +1,9 @@
 // The job that is being written, with its uploaded files. It outlasts a reload, and an expired sign-in.
 import { get } from "./api";
-import { imageOf, parts, quoted, readScript, withOptions, withWords, type Word } from "./script";
+import { imageOf, parts, quoted, readScript, withOptions, withWords } from "./script";
 import { originalOf } from "./script_bytes";
 import { redraw, state } from "./state";
-import type { Entry, Job, JobList } from "./types";
+import type { Entry, Job, JobList, Reply, With } from "./types";
 import { timeWord } from "./typed";
 
 export interface Draft {
@@ -81,7 +81,7 @@ async function sizeOf(job: Job, script: string): Promise<Record<string, string>>
   };
 }
 
-type Source = Required<Draft["fields"]> & { script: string; script_base64?: string; outputs: string[]; options: Word[] };
+type Source = With<Reply<"get_source">, "options">;
 
 // What the job's command line had added to its script becomes lines of the script.
 export async function draftOf(id: string): Promise<Draft> {

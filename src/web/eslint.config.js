@@ -1,3 +1,3 @@
 import typescript from "typescript-eslint";
 
-export default [{ ignores: ["dist"] }, ...typescript.configs.recommended];
+export default [{ ignores: ["dist", "generated"] }, ...typescript.configs.recommended];

@@ -4,6 +4,7 @@ import { sum } from "./capacity";
 import { state } from "./state";
 import { bytes, t } from "./text";
 import { mayPass, partBytesMax, partBytesMin } from "./upload";
+import type { Reply } from "./types";
 
 const lanes = 3; // of the six connections that a browser opens to a host
 const piecesMax = 200;
@@ -11,11 +12,7 @@ const requestMs = 120_000;
 const roundsMax = 5;
 const requestsPerGrowth = 16; // parts that a bad moment made small grow again
 
-export interface Quota {
-  bytes_max: number;
-  quota_bytes: number;
-  used_bytes: number;
-}
+export type Quota = Reply<"get_volume_quota">;
 
 interface Item {
   file: File;

@@ -2,7 +2,7 @@
 import { fetchingMs, post } from "./api";
 import { scriptField, type Original } from "./script_bytes";
 import { asTime } from "./typed";
-import type { Job, JobForm, Quote } from "./types";
+import type { Job, JobForm, Quote, Reply } from "./types";
 
 // The comments at its beginning, and its commands.
 export function parts(script: string): [string, string] {
@@ -51,12 +51,7 @@ export function imageOf(job: Job): string {
   return job.request.volumes?.find((volume) => volume.kind === "image" && !volume.model)?.name ?? "";
 }
 
-export interface Reading {
-  job: JobForm;
-  tasks: number;
-  warnings: string[];
-  inputs: string[];
-}
+export type Reading = Reply<"read_script"> & { job: JobForm };
 
 export function readScript(script: string, original?: Original): Promise<Reading> {
   const time = option(script, "time");

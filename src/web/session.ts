@@ -3,12 +3,9 @@ import { post, type Problem, report, request } from "./api";
 import { forgetDrafts } from "./draft";
 import { adoptToken, setToken, state, tell, tokenKey } from "./state";
 import { t } from "./text";
+import type { Reply, Schemas } from "./types";
 
-interface Flow {
-  url: string;
-  state: string;
-  verifier: string;
-}
+type Flow = Reply<"begin_code_flow">;
 
 // Also below a path of a proxy. The provider sends people back to it.
 export const pageAddress = () => location.origin + location.pathname;
@@ -21,7 +18,7 @@ function device(): string {
 }
 
 export async function beginSession(path: string, body: object, headers = {}): Promise<void> {
-  const { token } = await post<{ token: string }>(path, { ...body, device: device() }, headers);
+  const { token } = await post<Schemas["Session"]>(path, { ...body, device: device() }, headers);
   localStorage.removeItem("signed out");
   setToken(token);
 }

@@ -1,6 +1,5 @@
 // What all screens share. Whatever changes it calls redraw().
-import type { Front } from "./screens/front";
-import type { Me, News, Site } from "./types";
+import type { Front, Me, News, Site } from "./types";
 
 // A proxy may serve several sites, each below its own path.
 export const tokenKey = `token ${location.pathname}`;

@@ -1,28 +1,13 @@
 // The operator's templates, and the offers for their jobs.
 import { fetchingMs, get, post } from "./api";
 import { language, money, priced, span, t, wait } from "./text";
-import type { Bid, JobForm, Quote } from "./types";
+import type { Bid, Quote, Resources, Schemas } from "./types";
 
-type Translated = { en: string; zh: string };
+type Translated = Schemas["Translated"];
 
-export interface TemplateField {
-  name: string;
-  type: "text" | "integer" | "number" | "choice" | "dataset";
-  title: Translated;
-  help: Translated;
-  default?: string;
-  min?: string;
-  max?: string;
-  choices?: string[];
-}
+export type TemplateField = Schemas["TemplateField"];
 
-export interface Template {
-  name: string;
-  title: Translated;
-  description: Translated;
-  resources: JobForm["resources"];
-  fields: TemplateField[];
-}
+export type Template = Schemas["Template"] & { resources: Resources };
 
 export interface Filled {
   values: Record<string, string>;

@@ -4,7 +4,7 @@ import { sum } from "../capacity";
 import { Guarded } from "../parts/guarded";
 import { refresh, state, tell } from "../state";
 import { amount, listed, sentence, t } from "../text";
-import type { Job, Reason } from "../types";
+import type { Job, Reply } from "../types";
 
 type Act = "cancel" | "hold" | "release";
 
@@ -32,7 +32,7 @@ export function isMine(job: Job): boolean {
 }
 
 function carryOut(act: Act, counts: Map<string, number>): void {
-  post<{ done: string[]; failed: Reason[] }>("jobs/actions", { act, jobs: [...counts.keys()] }).then((answer) => {
+  post<Reply<"act_on_jobs">>("jobs/actions", { act, jobs: [...counts.keys()] }).then((answer) => {
     const done = new Map(answer.done.map((id) => [id, counts.get(id)!]));
     const undo = () => carryOut(act === "hold" ? "release" : "hold", done);
     const problems = answer.failed.slice(0, 3).map((each) => sentence(each.code, each.values));

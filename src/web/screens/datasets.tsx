@@ -9,6 +9,7 @@ import { Icon } from "../parts/icon";
 import { redraw, refresh, state, tell } from "../state";
 import { amount, bytes, moment, t, type Text } from "../text";
 import { plain } from "../typed";
+import type { Reply } from "../types";
 
 interface Picked {
   user: string;
@@ -121,7 +122,7 @@ function Naming({ chosen, datasets }: { chosen: Picked; datasets: Dataset[] }) {
 }
 
 function Unfinished() {
-  const uploads = useAnswer<{ uploads: { name: string; bytes: number }[] }>("uploads").value?.uploads ?? [];
+  const uploads = useAnswer<Reply<"list_uploads">>("uploads").value?.uploads ?? [];
   const item = ({ name, bytes: arrived }: (typeof uploads)[0]) => (
     <li key={name}>
       <div class="heading">

@@ -3,28 +3,10 @@ import { useAnswer } from "../api";
 import { sum } from "../capacity";
 import { Figure, Meter, Panel, Table } from "../parts";
 import { amount, t, titled, unitPrice } from "../text";
+import type { Front } from "../types";
 
-interface Units {
-  model: string;
-  unit: "core" | "accelerator";
-  units: number;
-  units_free: number;
-}
-interface Price extends Units {
-  site: string;
-  title: string;
-  price_per_unit_hour: number;
-  currency: string;
-}
-export interface Front {
-  name: string;
-  contact: string;
-  join: string;
-  currency: string;
-  sites: number;
-  totals: (Units & { tflops_free: number })[];
-  prices: Price[];
-}
+type Units = Pick<Price, "model" | "unit" | "units" | "units_free">;
+type Price = Front["prices"][number];
 
 const nameOf = ({ model, unit }: Units) => model || t(unit === "core" ? "cores" : "gpus");
 const priceOf = (row: Price) => t(`per_${row.unit}`, unitPrice(row.price_per_unit_hour, row.currency));

@@ -6,15 +6,9 @@ import { Guarded } from "../parts/guarded";
 import { Secret } from "../parts/secret";
 import { state } from "../state";
 import { moment, t, word } from "../text";
-import type { OrgMember } from "../types";
+import type { OrgMember, Schemas, With } from "../types";
 
-interface Link {
-  id: string;
-  kind: string;
-  name: string;
-  expires: string;
-  url: string;
-}
+type Link = With<Schemas["OrgLink"], "name" | "url">;
 
 export function managesMembers(): boolean {
   return state.me!.role === "operator" || state.me!.organisation?.role === "administrator";

@@ -5,18 +5,9 @@ import { Field, Pending, Table } from "../parts";
 import { Guarded } from "../parts/guarded";
 import { t, unitPrice } from "../text";
 import { asAmount } from "../typed";
+import type { Schemas } from "../types";
 
-interface Price {
-  price: number;
-  own_price: number | null;
-}
-interface Priced {
-  pool: string;
-  model: string;
-  in_force: Price;
-  configured: Price;
-  changed: boolean;
-}
+type Priced = Schemas["PriceList"]["pools"][number];
 
 function asPrice(typed: string): number {
   if (!/^\d*\.?\d+$/.test(asAmount(typed))) throw new Error(t("notAPrice", typed));
@@ -48,7 +39,7 @@ function Change({ pool, in_force, configured, changed, currency }: Priced & { cu
 }
 
 export function Prices() {
-  const answer = useAnswer<{ currency: string; has_rules: boolean; pools: Priced[] }>("prices");
+  const answer = useAnswer<Schemas["PriceList"]>("prices");
   if (!answer.value) return <Pending answer={answer} />;
   const { currency, has_rules, pools } = answer.value;
   const cells = (row: Priced) => [
@@ -58,7 +49,7 @@ export function Prices() {
       {unitPrice(row.in_force.price, currency)}
       {row.changed && <small>{t("configuredPrice", unitPrice(row.configured.price, currency))}</small>}
     </span>,
-    row.in_force.own_price === null ? t("asListPrice") : unitPrice(row.in_force.own_price, currency),
+    row.in_force.own_price === null ? t("asListPrice") : unitPrice(row.in_force.own_price!, currency),
     <Change key={JSON.stringify(row)} {...row} currency={currency} />,
   ];
   return (

@@ -6,18 +6,11 @@ import { Guarded } from "../parts/guarded";
 import { beginSession, goToProvider, signInWith, signOut } from "../session";
 import { state } from "../state";
 import { t } from "../text";
+import type { Reply } from "../types";
 
-export interface Ways {
-  platform: boolean;
-  provider: string | null;
-}
+export type Ways = Reply<"get_ways_to_sign_in">;
 
-interface Link {
-  kind: "newcomer" | "member" | "administrator" | "sign_in";
-  name: string;
-  organisation: string;
-  needs_provider: boolean;
-}
+type Link = Reply<"preview_link">;
 
 function ProviderButton({ title }: { title?: string | null }) {
   const [isBusy, setBusy] = useState(false);

@@ -5,12 +5,9 @@ import { Choice, Field, Panel, Table } from "../parts";
 import { Guarded } from "../parts/guarded";
 import { Secret } from "../parts/secret";
 import { moment, span, t } from "../text";
-import type { Trust } from "../types";
+import type { Schemas, Trust } from "../types";
 
-interface Made {
-  invitation: string;
-  line: string;
-}
+type Made = Schemas["Invitation"];
 
 function Found() {
   const [name, set] = useState("");

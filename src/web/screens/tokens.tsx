@@ -7,25 +7,14 @@ import { Secret } from "../parts/secret";
 import { pageAddress } from "../session";
 import { state } from "../state";
 import { language, moment, t } from "../text";
-import type { Me } from "../types";
+import type { Reply, Schemas } from "../types";
 import type { Ways } from "./sign_in";
 
-interface Token {
-  id: string;
-  user: string;
-  name?: string;
-  role: Me["role"];
-  created: string;
-  expires: string;
-  current?: boolean;
-}
+type Token = Schemas["Token"];
 
-interface Lists {
-  tokens: Token[];
-  sign_ins?: Token[];
-}
+type Lists = Schemas["Tokens"];
 
-const lastDay = (token: Token) => new Date(token.expires).toLocaleDateString(language, { dateStyle: "medium" });
+const lastDay = (token: Token) => new Date(token.expires!).toLocaleDateString(language, { dateStyle: "medium" });
 
 function Revoke({ of, detail }: { of: Token; detail: string }) {
   const run = () => change("DELETE", `tokens/${of.id}`, undefined, t("tokenRevoked"));
@@ -89,7 +78,7 @@ export function Tokens() {
 
 function SignIns({ rows }: { rows: Token[] }) {
   const [code, show] = useState("");
-  const make = () => post<{ code: string }>("sessions/codes", {}).then((made) => show(made.code), report);
+  const make = () => post<Reply<"make_code">>("sessions/codes", {}).then((made) => show(made.code), report);
   return (
     <Panel title="signIns" class="stack" tools={<button onClick={make}>{t("otherDevice")}</button>}>
       {code && <Secret label="otherDeviceLink" value={`${pageAddress()}#code=${code}`} />}

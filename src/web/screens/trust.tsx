@@ -3,14 +3,14 @@ import { useState } from "preact/hooks";
 import { get, post, report, useAnswer } from "../api";
 import { Choice, Field, Panel, Pending, State, Table } from "../parts";
 import { amount, moment, sentence, siteName, t, word } from "../text";
-import type { Trust, Values } from "../types";
+import type { Schemas, Trust } from "../types";
 import { SiteInvitations } from "./site_invitations";
 
 export function Check({ site }: { site: string }) {
   const [result, show] = useState("");
   const check = () => {
     show(t("loading"));
-    get<{ failed: string | null; text: string; rtt_s: number }>(`sites/${site}/check`).then(
+    get<Schemas["SiteCheck"]>(`sites/${site}/check`).then(
       (found) => show(found.failed ? t("checkFailed", found.text) : t("checkOk", amount(found.rtt_s * 1000, 1))),
       (error) => show(error.message),
     );
@@ -25,13 +25,7 @@ export function Check({ site }: { site: string }) {
   );
 }
 
-interface Ruling {
-  place: string;
-  accepted: boolean;
-  rule: string;
-  reason_code: string;
-  reason_values: Values;
-}
+type Ruling = Schemas["PolicyAnswer"]["lines"][number];
 
 function PolicyTest({ sites }: { sites: string[] }) {
   const [from, setFrom] = useState(sites[0]);
@@ -68,7 +62,7 @@ function PolicyTest({ sites }: { sites: string[] }) {
 
 export function TrustScreen() {
   const answer = useAnswer("", () =>
-    Promise.all([get<Trust>("federation"), get<{ path: string; text: string }>("policy")]),
+    Promise.all([get<Trust>("federation"), get<Schemas["PolicyText"]>("policy")]),
   );
   if (!answer.value) return <Pending answer={answer} />;
   const [trust, policy] = answer.value;
