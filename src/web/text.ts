@@ -3,7 +3,8 @@ import { chinese } from "./chinese";
 import { english } from "./english";
 import { ownSentences } from "./reasons";
 import { redraw, state } from "./state";
-import { areaTexts, type Texts } from "./texts";
+import { areaTexts } from "./texts";
+import type { Texts } from "./texts/area";
 import type { Reason, Values } from "./types";
 
 export type Text = keyof typeof english | keyof typeof areaTexts;

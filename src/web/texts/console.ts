@@ -1,5 +1,5 @@
 // The texts of the front page and the operator's console.
-import type { Texts } from ".";
+import type { Texts } from "./area";
 
 export default {
   groupWork: ["Compute", "计算"],

@@ -5,6 +5,4 @@ import organisations from "./organisations";
 import signIn from "./sign_in";
 import tasks from "./tasks";
 
-export type Texts = Record<string, [english: string, chinese: string]>;
-
 export const areaTexts = { ...operating, ...money, ...organisations, ...signIn, ...tasks };

@@ -1,5 +1,5 @@
 // The texts of budgets, vouchers and bills.
-import type { Texts } from ".";
+import type { Texts } from "./area";
 
 export default {
   moneyAvailable: ["Available", "可用"],

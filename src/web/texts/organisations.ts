@@ -1,5 +1,5 @@
 // The texts of organisations and their members.
-import type { Texts } from ".";
+import type { Texts } from "./area";
 
 export default {
   orgList: ["Organisations", "企业管理"],

@@ -1,5 +1,5 @@
 // The texts of signing in and tokens.
-import type { Texts } from ".";
+import type { Texts } from "./area";
 
 export default {
   signInAt: ["Sign in with {0}", "通过{0}登录"],

@@ -1,5 +1,5 @@
 // The texts of templates and data sets.
-import type { Texts } from ".";
+import type { Texts } from "./area";
 
 export default {
   chooseTemplate: ["Choose a task", "选择任务模板"],
