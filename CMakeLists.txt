@@ -12,6 +12,7 @@ if(NOT CMAKE_BUILD_TYPE)
   set(CMAKE_BUILD_TYPE Release)
 endif()
 set(CMAKE_CXX_FLAGS_RELEASE "-O2 -g1")
+set(CMAKE_CXX_FLAGS_QUICK "-O0 -g1")  # a build type for the first demo, and for work on unit tests
 set(HANSA_SANITIZE OFF CACHE STRING "ON: address and undefined-behaviour sanitizers; thread: the thread sanitizer")
 option(HANSA_FUZZ "Build what tests/fuzz feeds with any bytes; needs clang, and no tests are built" OFF)
 option(HANSA_TESTS "Build the tests" ON)
@@ -19,16 +20,16 @@ option(HANSA_TESTS "Build the tests" ON)
 # half the time. OFF compiles each source alone, which suits work on a few files.
 option(HANSA_UNITY "Compile the sources of a target together" ON)
 set(CMAKE_UNITY_BUILD ${HANSA_UNITY})
-set(CMAKE_UNITY_BUILD_BATCH_SIZE 12)
-if(HANSA_SANITIZE)
-  set(CMAKE_UNITY_BUILD_BATCH_SIZE 32)  # without optimisation, the headers' share is larger still
-endif()
+set(CMAKE_UNITY_BUILD_BATCH_SIZE 32)
 
 add_compile_options(-Wall -Wextra -Wpedantic -Wshadow -Werror -Wno-missing-field-initializers)
+# An index past the end, or an empty optional that is read, ends the program: also in packages, which are what is tested.
+add_compile_definitions(_GLIBCXX_ASSERTIONS)
 # __FILE__ does not name the checkout, so that a second one finds its objects in the compiler cache.
 add_compile_options(-fmacro-prefix-map=${CMAKE_SOURCE_DIR}/=)
-# g++ that looks for garbage less often takes a tenth less time, and 1 GB at most.
+# g++ that looks for garbage less often takes a tenth less time.
 add_compile_options("$<$<CXX_COMPILER_ID:GNU>:SHELL:--param ggc-min-heapsize=512000>")
+add_compile_options($<$<CXX_COMPILER_ID:GNU>:-fpch-preprocess>)  # lets ccache see the precompiled header
 if(CMAKE_SYSTEM_PROCESSOR STREQUAL aarch64)
   add_compile_options(-fsigned-char -ffp-contract=off -Wno-psabi)  # bytes compare and prices round as on x86-64
   add_link_options(-Wl,-z,max-page-size=65536)  # the pages of Rocky 8, openEuler and Kylin
@@ -45,6 +46,7 @@ elseif(HANSA_SANITIZE)
   if(CMAKE_CXX_COMPILER_ID STREQUAL Clang)
     # One build for what is tested and what is fuzzed briefly: counters alone cost the tests little.
     add_compile_options(-fsanitize-coverage=inline-8bit-counters,pc-table)
+    add_compile_options(-fsanitize-address-outline-instrumentation)  # calls compile faster than checks in line
   endif()
 endif()
 if(HANSA_FUZZ)
@@ -66,22 +68,18 @@ if(HANSA_TESTS)
   find_package(GTest REQUIRED)
   include(HansaTest)
 endif()
+include(HansaCompile)
 
-# What computes little, or waits for the kernel: compiled with less thought, in a quarter less time.
-function(hansa_light target)
-  if(CMAKE_BUILD_TYPE STREQUAL Release AND NOT HANSA_SANITIZE AND NOT HANSA_FUZZ)
-    target_compile_options(${target} PRIVATE -O1)
-  endif()
-endfunction()
-
-# A box: a static library of the files in one folder, linked to what it may know of. LIGHT: see above.
+# A box: a static library of the files in one folder, linked to what it may know of. LIGHT: see HansaCompile.
 function(hansa_library name)
   cmake_parse_arguments(ARG "LIGHT" "" "SOURCES;LINKS;PRIVATE_LINKS" ${ARGN})
   add_library(${name} STATIC ${ARG_SOURCES})
   target_include_directories(${name} PUBLIC ${CMAKE_SOURCE_DIR} ${CMAKE_SOURCE_DIR}/include)
   target_link_libraries(${name} PUBLIC ${ARG_LINKS} PRIVATE ${ARG_PRIVATE_LINKS})
   if(ARG_LIGHT)
-    hansa_light(${name})
+    hansa_compile(light ${name})
+  else()
+    hansa_compile(full ${name})
   endif()
 endfunction()
 

@@ -5,18 +5,11 @@ add_custom_target(optimised_tests)
 # Tests that start a Slurm say RESOURCE_GROUPS slurm:1. The file says how many of them run at a time.
 set(CTEST_RESOURCE_SPEC_FILE ${CMAKE_SOURCE_DIR}/tests/resources.json)
 
-# hansa_build_quickly(target): a test is run once and built often, and says itself in which line it failed.
-function(hansa_build_quickly target)
-  if(CMAKE_BUILD_TYPE STREQUAL Release AND NOT HANSA_SANITIZE)
-    target_compile_options(${target} PRIVATE -O0 -g0)
-  endif()
-endfunction()
-
 # hansa_test_program(name LINKS … SOURCES …): a GoogleTest program in tests/ of the build folder.
 function(hansa_test_program name)
   cmake_parse_arguments(ARG "" "" "SOURCES;LINKS" ${ARGN})
   add_executable(${name} ${ARG_SOURCES})
-  hansa_build_quickly(${name})
+  hansa_compile(test ${name})
   target_link_libraries(${name} PRIVATE ${ARG_LINKS} GTest::gmock GTest::gtest_main)
   set_target_properties(${name} PROPERTIES RUNTIME_OUTPUT_DIRECTORY ${CMAKE_BINARY_DIR}/tests)
 endfunction()

@@ -32,7 +32,7 @@ endif()
 add_executable(hansad hansad/main.cpp hansad/daemon.cpp hansad/daemon_parts.cpp hansad/machine_facts.cpp hansad/options.cpp hansad/active_policy.cpp
   hansad/preflight.cpp hansad/daemon_platform.cpp hansad/image_fetcher.cpp
   hansad/changed_prices.cpp)
-hansa_light(hansad)
+hansa_compile(light hansad)
 target_compile_definitions(hansad PRIVATE HANSA_VERSION="${PROJECT_VERSION}")
 target_link_libraries(hansad PRIVATE hansa_actors hansa_audit hansa_backends hansa_job_description hansa_clock hansa_config hansa_gateway hansa_home hansa_identity hansa_images
   hansa_placement hansa_planner hansa_platform hansa_staging hansa_store hansa_telemetry hansa_templates hansa_transport hansa_web PkgConfig::SYSTEMD)
@@ -47,7 +47,7 @@ if(NOT HANSA_SANITIZE)
   target_link_options(hansa PRIVATE -static)  # scripts call it in loops: a static program starts three times as fast
 endif()
 add_executable(hansa-init hansa_init.cpp city_commands.cpp)  # beside hansa, which starts it for `hansa init`, backups and more
-hansa_light(hansa-init)
+hansa_compile(light hansa-init)
 target_link_libraries(hansa-init PRIVATE hansa_audit hansa_backup hansa_billing_json hansa_client_http hansa_config)
 add_executable(hansa-tls hansa_tls.cpp)  # beside hansa, which starts it for an https address
 target_link_libraries(hansa-tls PRIVATE hansa_tls_pipe)

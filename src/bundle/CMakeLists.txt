@@ -15,6 +15,8 @@ hansa_library(hansa_bundle
     volumes/volume_walk.cpp
   LINKS hansa_types
   PRIVATE_LINKS ${ZSTD_LIBRARIES} ${SODIUM_LIBRARIES} Threads::Threads)
-set_source_files_properties(buffer.cpp PROPERTIES COMPILE_OPTIONS -std=c++2b SKIP_UNITY_BUILD_INCLUSION ON)
+set_source_files_properties(buffer.cpp PROPERTIES COMPILE_OPTIONS -std=c++2b SKIP_UNITY_BUILD_INCLUSION ON
+  SKIP_PRECOMPILE_HEADERS ON)
 # Optimised in every build: else it is a hundred times slower than libsodium.
-set_source_files_properties(hash_lanes.cpp PROPERTIES COMPILE_OPTIONS -O2 SKIP_UNITY_BUILD_INCLUSION ON)
+set_source_files_properties(hash_lanes.cpp PROPERTIES COMPILE_OPTIONS -O2 SKIP_UNITY_BUILD_INCLUSION ON
+  SKIP_PRECOMPILE_HEADERS ON)

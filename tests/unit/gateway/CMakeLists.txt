@@ -1,6 +1,6 @@
 find_package(nlohmann_json REQUIRED)
 add_library(hansa_fake_api STATIC EXCLUDE_FROM_ALL fake_api.cpp)
-hansa_build_quickly(hansa_fake_api)
+hansa_compile(test hansa_fake_api)
 target_link_libraries(hansa_fake_api PUBLIC hansa_types Threads::Threads)
 target_include_directories(hansa_fake_api PUBLIC ${CMAKE_SOURCE_DIR})
 hansa_test(gateway_test
