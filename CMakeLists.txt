@@ -16,6 +16,9 @@ set(CMAKE_CXX_FLAGS_QUICK "-O0 -g1")  # a build type for the first demo, and for
 set(HANSA_SANITIZE OFF CACHE STRING "ON: address and undefined-behaviour sanitizers; thread: the thread sanitizer")
 option(HANSA_FUZZ "Build what tests/fuzz feeds with any bytes; needs clang, and no tests are built" OFF)
 option(HANSA_TESTS "Build the tests" ON)
+if(CMAKE_BUILD_TYPE STREQUAL Release AND NOT HANSA_SANITIZE AND NOT HANSA_FUZZ)
+  set(HANSA_OPTIMISED ON)
+endif()
 # Several sources of a target are compiled as one: headers and templates are most of the work, and a clean build takes
 # half the time. OFF compiles each source alone, which suits work on a few files.
 option(HANSA_UNITY "Compile the sources of a target together" ON)
@@ -103,6 +106,6 @@ endif()
 if(HANSA_TESTS)
   add_subdirectory(tests)
 endif()
-if(HANSA_FUZZ OR (HANSA_SANITIZE AND NOT HANSA_SANITIZE STREQUAL thread AND CMAKE_CXX_COMPILER_ID STREQUAL Clang))
-  add_subdirectory(tests/fuzz)
+if(HANSA_TESTS OR HANSA_FUZZ)
+  add_subdirectory(tests/fuzz EXCLUDE_FROM_ALL)  # known to the optimised build too, so that clang-tidy reads it
 endif()

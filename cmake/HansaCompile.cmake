@@ -5,7 +5,7 @@
 #   test    what is run once and built often, and says itself in which line it failed
 #
 # The headers hold other libraries alone, so no change to Hansa outdates them.
-if(CMAKE_BUILD_TYPE STREQUAL Release AND NOT HANSA_SANITIZE AND NOT HANSA_FUZZ)
+if(HANSA_OPTIMISED)
   set(options_light -O1)
   set(options_test -O0 -g0)
 endif()

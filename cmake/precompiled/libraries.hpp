@@ -1,5 +1,7 @@
 // The headers that most sources read. Each source still includes what it uses.
-#pragma once
+// A guard by name: a precompiled header from the cache was made of this file in another checkout.
+#ifndef HANSA_PRECOMPILED_LIBRARIES
+#define HANSA_PRECOMPILED_LIBRARIES
 
 #include <algorithm>
 #include <array>
@@ -74,4 +76,5 @@ inline void use_all(const std::string& text) {
 }
 
 }  // namespace hansa::precompiled
+#endif
 #endif

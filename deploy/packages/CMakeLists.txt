@@ -9,7 +9,7 @@ file(MAKE_DIRECTORY ${package_data}/completions)
 set(HANSA_NATIVE_PROGRAMS ${CMAKE_RUNTIME_OUTPUT_DIRECTORY} CACHE PATH "In a cross build: programs that run here, for their help")
 add_custom_command(OUTPUT ${manual}/man1/hansa.1
   COMMAND python3 ${CMAKE_CURRENT_SOURCE_DIR}/manual.py ${HANSA_NATIVE_PROGRAMS} ${manual} ${PROJECT_VERSION}
-  DEPENDS ${CMAKE_CURRENT_SOURCE_DIR}/manual.py hansa hansa-init hansad
+  DEPENDS ${CMAKE_CURRENT_SOURCE_DIR}/manual.py hansa hansa-init hansa-simulate hansad
   COMMENT "Writing man pages and completions")
 add_custom_target(manual DEPENDS ${manual}/man1/hansa.1)
 add_dependencies(programs manual hansa-launcher)

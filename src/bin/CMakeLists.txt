@@ -32,14 +32,12 @@ endif()
 add_executable(hansad hansad/main.cpp hansad/daemon.cpp hansad/daemon_parts.cpp hansad/machine_facts.cpp hansad/options.cpp hansad/active_policy.cpp
   hansad/preflight.cpp hansad/daemon_platform.cpp hansad/image_fetcher.cpp
   hansad/changed_prices.cpp)
-hansa_compile(light hansad)
 target_compile_definitions(hansad PRIVATE HANSA_VERSION="${PROJECT_VERSION}")
 target_link_libraries(hansad PRIVATE hansa_actors hansa_audit hansa_backends hansa_job_description hansa_clock hansa_config hansa_gateway hansa_home hansa_identity hansa_images
   hansa_placement hansa_planner hansa_platform hansa_staging hansa_store hansa_telemetry hansa_templates hansa_transport hansa_web PkgConfig::SYSTEMD)
 
 add_executable(hansa-oidc hansa_oidc.cpp)  # beside hansad, which starts it for a sign-in at an identity provider
 target_link_libraries(hansa-oidc PRIVATE hansa_oidc)
-add_dependencies(hansad hansa-oidc)
 
 add_executable(hansa hansa.cpp)
 target_link_libraries(hansa PRIVATE hansa_client)
@@ -47,7 +45,6 @@ if(NOT HANSA_SANITIZE)
   target_link_options(hansa PRIVATE -static)  # scripts call it in loops: a static program starts three times as fast
 endif()
 add_executable(hansa-init hansa_init.cpp city_commands.cpp)  # beside hansa, which starts it for `hansa init`, backups and more
-hansa_compile(light hansa-init)
 target_link_libraries(hansa-init PRIVATE hansa_audit hansa_backup hansa_billing_json hansa_client_http hansa_config)
 add_executable(hansa-tls hansa_tls.cpp)  # beside hansa, which starts it for an https address
 target_link_libraries(hansa-tls PRIVATE hansa_tls_pipe)
@@ -56,7 +53,7 @@ add_executable(hansa-top hansa_top.cpp)  # beside hansa, which starts it for `ha
 target_link_libraries(hansa-top PRIVATE hansa_client PkgConfig::CURSES)
 add_executable(hansa-simulate hansa_simulate.cpp)  # likewise
 target_link_libraries(hansa-simulate PRIVATE hansa_replay)
-add_dependencies(hansa hansa-init hansa-tls hansa-top hansa-simulate)
+add_dependencies(hansa hansa-init)
 file(MAKE_DIRECTORY ${CMAKE_RUNTIME_OUTPUT_DIRECTORY}/slurm)
 foreach(name IN LISTS slurm_commands)  # Slurm's commands: the same program by other names
   add_custom_command(TARGET hansa POST_BUILD
@@ -64,4 +61,6 @@ foreach(name IN LISTS slurm_commands)  # Slurm's commands: the same program by o
     COMMAND ${CMAKE_COMMAND} -E create_symlink ../hansa $<TARGET_FILE_DIR:hansa>/slurm/${name})
 endforeach()
 
-add_custom_target(programs ALL DEPENDS hansad hansa hansa-init hansa-tls hansa-shim hansa-pod hansa-loader)
+hansa_compile(light hansad hansa hansa-init hansa-oidc hansa-simulate)
+add_custom_target(demo_programs DEPENDS hansad hansa hansa-init hansa-shim)
+add_custom_target(programs ALL DEPENDS demo_programs hansa-oidc hansa-tls hansa-top hansa-simulate hansa-pod hansa-loader)

@@ -144,9 +144,33 @@ class Packages(Repository):
 
     def test_the_demo_installs_neither_slurm_nor_what_tests_need(self):
         self.assertIn("libcaf-dev", self.installed_by("demo"))
-        self.assertNotRegex(self.installed_by("demo"), "slurm|munge|gtest|gmock|rapidcheck|benchmark|clang|chromium")
+        self.assertNotRegex(self.installed_by("demo"), "slurm|munge|gtest|gmock|rapidcheck|benchmark|clang-tidy|chromium")
         self.assertIn("slurm-wlm", self.installed_by("demo", "--slurm"))
         self.assertIn("libgtest-dev", self.installed_by("test"))
+
+
+class Demo(Repository):
+    """./dev with a project of empty targets, and a demo that prints its arguments."""
+
+    def demo(self, *words):
+        shutil.copy(ROOT / "dev", self.root)
+        self.write({"deploy/demo/run": '#!/bin/sh\necho "runs $*"\n', "CMakeLists.txt": (
+            "cmake_minimum_required(VERSION 3.25)\nproject(empty NONE)\n"
+            "add_custom_target(demo_programs COMMAND true COMMENT few)\n"
+            "add_custom_target(programs COMMAND true COMMENT all)\n")})
+        (self.root / "deploy/demo/run").chmod(0o755)
+        return self.run_here("./dev", "demo", *words, HANSA_BUILD_DIR="build").stdout
+
+    def test_the_first_demo_builds_only_its_programs_quickly_and_shows_the_progress(self):
+        self.assertRegex(self.demo(), r"\[1 of 1, .*\] few\nruns build-quick\n")
+
+    def test_a_demo_that_stays_up_has_all_programs(self):
+        self.assertIn("] all\nruns build-quick --keep\n", self.demo("--keep"))
+
+    def test_the_demo_takes_optimised_programs_that_were_built_before(self):
+        self.write({"build/bin/hansad": ""})
+        (self.root / "build/bin/hansad").chmod(0o755)
+        self.assertIn("] few\nruns build\n", self.demo())
 
 
 if __name__ == "__main__":

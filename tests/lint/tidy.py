@@ -7,6 +7,8 @@ files in it alone.
 import argparse
 import json
 import os
+import re
+import shlex
 import subprocess
 import sys
 from concurrent.futures import ThreadPoolExecutor
@@ -17,20 +19,23 @@ from selection import changed_files, checked_files, with_includes
 CLANG_TIDY = ["clang-tidy-14", "--quiet", "--header-filter=.*", "--extra-arg=-w"]
 
 
-def units_of(build: str) -> list[str]:
+def units_of(build: str) -> dict[str, list[str]]:
+    """Each unit with its options, less the precompiled header: clang can't read g++'s, and it hides missing includes."""
     with open(os.path.join(build, "compile_commands.json"), encoding="utf-8") as file:
-        units = {os.path.relpath(os.path.join(entry["directory"], entry["file"])) for entry in json.load(file)}
-    return sorted(unit for unit in units if os.path.exists(unit))
+        commands = {os.path.relpath(os.path.join(entry["directory"], entry["file"])): entry["command"]
+                    for entry in json.load(file)}
+    return {unit: shlex.split(re.sub(r' -(include|o|c) ("[^"]*"|\S+)', "", command))[1:]
+            for unit, command in sorted(commands.items()) if os.path.exists(unit)}
 
 
-def choose_units(files: set[str], builds: list[str]) -> list[tuple[str, str]]:
-    """Build folders and units that together read all the files. Sources come first: they bring most headers along."""
-    candidates = [(build, unit, with_includes(unit) & files) for build in builds for unit in units_of(build)]
+def choose_units(files: set[str], units: list[str]) -> list[str]:
+    """Units that together read all the files. Sources come first: they bring most headers along."""
+    candidates = [(unit, with_includes(unit) & files) for unit in units]
     chosen, unread = [], set(files)
     for ending in (".cpp", ".hpp"):
-        for build, unit, read in candidates:
+        for unit, read in candidates:
             if any(name.endswith(ending) for name in read & unread):
-                chosen.append((build, unit))
+                chosen.append(unit)
                 unread -= read
     if unread:
         raise SystemExit(f"no target compiles {' '.join(sorted(unread))}: add each to a CMakeLists.txt, or delete it")
@@ -40,19 +45,20 @@ def choose_units(files: set[str], builds: list[str]) -> list[tuple[str, str]]:
 def main() -> int:
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("--all", action="store_true", help="also the files that did not change")
-    parser.add_argument("builds", nargs="+", help="configured build folders")
+    parser.add_argument("build", help="a configured build folder")
     asked = parser.parse_args()
     files = {name for name in checked_files() if name.endswith((".cpp", ".hpp"))}
     if not asked.all:
         files &= changed_files(rules={".clang-tidy"})
-    units = choose_units(files, asked.builds)
+    options = units_of(asked.build)
+    units = choose_units(files, list(options))
     only = "--line-filter=" + json.dumps([{"name": "/" + name} for name in sorted(files)])
 
-    def check(build: str, unit: str) -> subprocess.CompletedProcess[str]:
-        return subprocess.run([*CLANG_TIDY, "-p", build, only, unit], capture_output=True, text=True, check=False)
+    def check(unit: str) -> subprocess.CompletedProcess[str]:
+        return subprocess.run([*CLANG_TIDY, only, unit, "--", *options[unit]], capture_output=True, text=True, check=False)
 
     with ThreadPoolExecutor(os.cpu_count()) as pool:
-        failed = [done for done in pool.map(lambda chosen: check(*chosen), units) if done.returncode != 0]
+        failed = [done for done in pool.map(check, units) if done.returncode != 0]
     for done in failed:
         print(done.stdout or done.stderr, end="")
     print(f"clang-tidy: {len(files)} files in {len(units)} units" + (", with findings" if failed else ""))

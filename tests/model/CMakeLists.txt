@@ -13,6 +13,7 @@ add_executable(model_explore
   model_explore.cpp planted.cpp canon.cpp cases.cpp deeds.cpp describe.cpp explore.cpp judge.cpp machine.cpp
   site.cpp site_users.cpp world.cpp)
 target_link_libraries(model_explore PRIVATE model_handoff)
+hansa_compile(full model_handoff model_explore)
 set_target_properties(model_explore PROPERTIES RUNTIME_OUTPUT_DIRECTORY ${CMAKE_BINARY_DIR}/tests)
 
 add_test(NAME model.cases COMMAND model_explore --at-least 1000000)

@@ -1,4 +1,4 @@
-# Integration tests with the programs of this build, hansad among them. ./dev test runs those without the label `more`.
+# Integration tests with the programs of this build, hansad among them. The label `more` is for ./dev long address.
 find_package(Python3 REQUIRED COMPONENTS Interpreter)
 function(sanitized_tests labels)
   foreach(subject IN LISTS ARGN)
@@ -8,10 +8,12 @@ function(sanitized_tests labels)
       ENVIRONMENT "HANSA_PROGRAMS=${CMAKE_BINARY_DIR}/bin;PYTHONDONTWRITEBYTECODE=1")
   endforeach()
 endfunction()
-sanitized_tests("integration;long" handoff files restart)
-sanitized_tests("integration;long;more" joining tokens policy checkpoint requeue fetch)
+if(HANSA_SANITIZE)
+  sanitized_tests("integration;long" handoff files restart)
+  sanitized_tests("integration;long;more" joining tokens policy checkpoint requeue fetch)
+endif()
 
-# Every sanitized build knows it, so that clang-tidy reads it.
+# Every build knows it, so that clang-tidy reads it.
 add_library(caf_ordering OBJECT EXCLUDE_FROM_ALL caf_ordering.cpp)
 if(HANSA_SANITIZE STREQUAL thread)
   target_link_libraries(hansad PRIVATE caf_ordering)

@@ -8,20 +8,20 @@ hansa_library(sim_checks
 # Seeded runs of a whole federation in one thread. A failing seed prints the command that repeats it.
 add_executable(sim_seeds sim_seeds.cpp)
 target_link_libraries(sim_seeds PRIVATE sim_checks)
+hansa_compile(light sim_seeds)
 set_target_properties(sim_seeds PROPERTIES RUNTIME_OUTPUT_DIRECTORY ${CMAKE_BINARY_DIR}/tests)
 
 hansa_test(sim_test SOURCES checkpoint_test.cpp clock_test.cpp coverage_test.cpp disk_test.cpp fault_test.cpp hostile_test.cpp invariant_checker_test.cpp machine_test.cpp older_journal_test.cpp restored_site_test.cpp
            cloned_site_test.cpp false_charges_test.cpp scenario_test.cpp LINKS sim_checks LABELS unit
-           SCALE ClonedSite.* HostileMember* Faults.ALease* Coverage.AStormy*
-           SCALE_SOURCES cloned_site_test.cpp hostile_test.cpp fault_test.cpp coverage_test.cpp)
+           SCALE ClonedSite.* HostileMember* Faults.ALease* Coverage.AStormy*)
 
 find_package(nlohmann_json REQUIRED)
 hansa_test(wishes_test SOURCES max_cost_test.cpp wish_seeds_test.cpp wishes_test.cpp
            LINKS hansa_simulation hansa_policy nlohmann_json::nlohmann_json LABELS unit
-           SCALE WishSeeds.* SCALE_SOURCES wish_seeds_test.cpp)
+           SCALE WishSeeds.*)
 
-# Fixed seeds, and some that nobody ran before. Under sanitizers, which are many times slower, a few have to do.
-if(HANSA_SANITIZE)
+# Fixed seeds, and some that nobody ran before. Without optimisation, which is many times slower, a few have to do.
+if(NOT HANSA_OPTIMISED)
   add_test(NAME sim.seeds COMMAND sim_seeds --seeds 10 --from 1)
   add_test(NAME sim.older_stores COMMAND sim_test --gtest_filter=HostileMemberAmongOlderStores.*)
   set_tests_properties(sim.older_stores PROPERTIES LABELS "long;more" TIMEOUT 1800)

@@ -12,8 +12,8 @@ add_executable(old_kernel ../../support/old_kernel.cpp)
 add_executable(without_namespaces without_namespaces.cpp)
 set_target_properties(old_kernel without_namespaces PROPERTIES RUNTIME_OUTPUT_DIRECTORY ${CMAKE_BINARY_DIR}/tests)
 
-# The same against a real Kubernetes. Pods need static programs, which the build with sanitizers lacks.
-if(NOT HANSA_SANITIZE)
+# The same against a real Kubernetes. It runs among the integration tests, which share a cluster.
+if(HANSA_OPTIMISED)
   hansa_test_program(kubernetes_contract_test
     SOURCES kubernetes_site.cpp ${contract_sources}
     LINKS hansa_backends hansa_wire)
@@ -29,12 +29,6 @@ hansa_test_program(slurm_contract_test
 target_compile_definitions(slurm_contract_test PRIVATE HANSA_SHIM_PATH="$<TARGET_FILE:hansa-shim>"
   HANSA_SLURM_TESTBED="${CMAKE_SOURCE_DIR}/deploy/slurm-testbed")
 add_dependencies(slurm_contract_test hansa-shim)
-
-# What follows is the same tests elsewhere, which need no second build.
-if(NOT HANSA_SANITIZE)
-  set_target_properties(slurm_contract_test PROPERTIES EXCLUDE_FROM_ALL ON)  # for ./dev long versions
-  return()
-endif()
 
 # The process backend once more, on a machine that lets it make no namespaces.
 add_test(NAME backend.without_namespaces COMMAND without_namespaces $<TARGET_FILE:backend_contract_test>

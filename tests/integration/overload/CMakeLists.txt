@@ -2,6 +2,7 @@
 find_package(Python3 REQUIRED COMPONENTS Interpreter)
 add_executable(flood_peer flood_peer.cpp)
 target_link_libraries(flood_peer PRIVATE hansa_config hansa_identity hansa_transport hansa_wire)
+hansa_compile(light flood_peer)
 set_target_properties(flood_peer PROPERTIES RUNTIME_OUTPUT_DIRECTORY ${CMAKE_BINARY_DIR}/tests)
 add_test(NAME overload COMMAND ${Python3_EXECUTABLE} ${CMAKE_CURRENT_SOURCE_DIR}/test_overload.py)
 set_tests_properties(overload PROPERTIES LABELS "integration;long" TIMEOUT 900 COST 100

@@ -8,6 +8,7 @@ target_link_libraries(model_billing PUBLIC hansa_charges hansa_copies hansa_hand
 # Two whole controllers through every run with a bounded number of twists.
 add_executable(model_whole model_whole.cpp scene.cpp story.cpp)
 target_link_libraries(model_whole PRIVATE model_billing sim_checks)
+hansa_compile(light model_billing model_whole)
 set_target_properties(model_whole PROPERTIES RUNTIME_OUTPUT_DIRECTORY ${CMAKE_BINARY_DIR}/tests)
 
 add_test(NAME model.whole COMMAND model_whole --twists 1)

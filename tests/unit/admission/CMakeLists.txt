@@ -2,5 +2,4 @@ hansa_test(admission_test
   SOURCES town.cpp joining_test.cpp standing_test.cpp hostile_test.cpp property_test.cpp
   LINKS hansa_admission hansa_wire
   LABELS unit
-  SCALE AdmissionProperty.Books* AdmissionProperty.Members*
-  SCALE_SOURCES town.cpp property_test.cpp)
+  SCALE AdmissionProperty.Books* AdmissionProperty.Members*)

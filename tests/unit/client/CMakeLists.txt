@@ -3,6 +3,6 @@ hansa_test(client_test
   LINKS hansa_client LABELS unit)
 find_package(OpenSSL REQUIRED)
 hansa_test(command_test SOURCES verbs/command_test.cpp verbs/command_words_test.cpp verbs/command_text_test.cpp files/command_files_test.cpp files/command_fetch_test.cpp http/command_tls_test.cpp slurm/alias_command_test.cpp LINKS hansa_client hansa_gateway hansa_api_json hansa_wire hansa_bundle hansa_fake_api OpenSSL::Crypto
-  LABELS unit SCALE Command.AQueueOfManyPages* SCALE_SOURCES verbs/command_test.cpp)
+  LABELS unit SCALE Command.AQueueOfManyPages*)
 target_compile_definitions(command_test PRIVATE HANSA_BINARY="$<TARGET_FILE:hansa>")
-add_dependencies(command_test hansa)
+add_dependencies(command_test hansa hansa-tls hansa-top hansa-simulate)

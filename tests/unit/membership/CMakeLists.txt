@@ -3,8 +3,7 @@ hansa_test(membership_test
   LINKS hansa_membership hansa_wire
   LABELS unit
   SCALE Gossip.NewsReachesTwoHundred* Gossip.AViewThatDoesNotFit* Membership.ViewsConverge*
-  Membership.ASlowMember* Membership.LossAlone*
-  SCALE_SOURCES federation.cpp detection_test.cpp gossip_test.cpp)
+  Membership.ASlowMember* Membership.LossAlone*)
 
 # Not a test: prints the figures that docs/benchmarks.md quotes.
 add_executable(membership_figures EXCLUDE_FROM_ALL figures.cpp federation.cpp regions.cpp)

@@ -5,7 +5,7 @@ hansa_test(bundle_test
     stream_path_test.cpp ignore_rules_test.cpp find_inputs_test.cpp file_time_test.cpp link_rewrite_test.cpp
     merge_test.cpp write_back_test.cpp self_running_files_test.cpp read_at_test.cpp hash_lanes_test.cpp
   LINKS hansa_bundle rapidcheck PkgConfig::ZSTD
-  LABELS unit SCALE WriteBack.KilledAtAnyMoment* SCALE_SOURCES write_back_test.cpp)
+  LABELS unit SCALE WriteBack.KilledAtAnyMoment*)
 hansa_test(staging_test
   SOURCES checkpoint_folder_test.cpp collect_test.cpp chunk_store_test.cpp downloads_test.cpp fresh_chunks_test.cpp manifest_size_test.cpp
     operations_test.cpp chunk_server_test.cpp input_fetcher_test.cpp submission_reader_test.cpp result_collector_test.cpp
