@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <sstream>
 
+#include "hansa/types/modules.hpp"
 #include "hansa/types/site_abilities.hpp"
 #include "hansa/types/translation.hpp"
 #include "hansa/types/utf8.hpp"
@@ -57,21 +58,25 @@ FolderVerdict verdict_on(const JobRequest& request, const SiteName& origin) {
           .needs_met = home.options.find(needs_met_option) != std::string::npos};
 }
 
+std::string with_modules(const std::string& need, const std::vector<std::string>& modules) {
+  if (modules.empty()) return need;
+  const auto before = need.empty() ? "" : need + ", ";
+  if (std::ranges::count(modules, unknown_module) > 0)
+    return before + tr("loads modules that it does not name plainly");
+  return before + tr("loads modules that a host must announce ({})", list_of_names(modules));
+}
+
 std::string folder_remark(const FolderVerdict& verdict, const HomeTies& ties) {
   if (!verdict.travels) {
     const auto why = ties.obstacle.empty() ? tr("does not travel") : ties.obstacle;
     if (verdict.home_only && verdict.in_place)
       return tr("the job stays at home, at this site: its folder {}", why) +
-             tr("; to let it travel, add the line {}", "#HANSA --input FILE");
+             tr("; submit from a folder that holds only the job's files");
     return tr("the job starts without its files, and only its output comes back: its folder {}", why);
   }
   if (ties.need.empty()) return {};
-  if (verdict.home_only)
-    return tr("the job stays at home, at this site: it {}", ties.need) +
-           tr("; to let it travel, add the line {}", "#HANSA --travel always");
-  if (verdict.needs_met)
-    return tr("the job {}: it runs only at sites that can provide this", ties.need) +
-           tr("; to let it go to any site, add the line {}", "#HANSA --travel always");
+  if (verdict.home_only) return tr("the job stays at home, at this site: it {}", ties.need);
+  if (verdict.needs_met) return tr("the job {}: it runs only at sites that can provide this", ties.need);
   return tr("the job {}: it may run at a site that lacks this", ties.need);
 }
 

@@ -34,6 +34,9 @@ struct FolderVerdict {
 
 FolderVerdict verdict_on(const JobRequest& request, const SiteName& origin);
 
+// A need of HomeTies, and the modules that the job loads.
+std::string with_modules(const std::string& need, const std::vector<std::string>& modules);
+
 // Empty when nothing is surprising.
 std::string folder_remark(const FolderVerdict& verdict, const HomeTies& ties);
 

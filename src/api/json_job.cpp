@@ -250,6 +250,7 @@ const FormField<ScriptNeeds> need_fields[] = {
     {"paths", [](const json& v, ScriptNeeds& n) { return read_texts(v, n.paths); }},
     {"home", [](const json& v, ScriptNeeds& n) { return read_flag(v, n.home); }},
     {"pmi", [](const json& v, ScriptNeeds& n) { return read_flag(v, n.pmi); }},
+    {"modules", [](const json& v, ScriptNeeds& n) { return read_texts(v, n.modules, 256); }},
     {"travel", read_travel},
     {"strict", [](const json& v, ScriptNeeds& n) { return read_flag(v, n.strict); }},
     {"host_labels", [](const json& v, ScriptNeeds& n) { return read_texts(v, n.host_labels, 256); }},

@@ -1,7 +1,9 @@
 #include "src/api/travel_wish.hpp"
 
 #include <algorithm>
+#include <utility>
 
+#include "hansa/types/modules.hpp"
 #include "hansa/types/mount_path.hpp"
 #include "hansa/types/site_abilities.hpp"
 
@@ -25,7 +27,38 @@ std::string finding_of(const JobForm& form) {
   return ties.need.empty() ? "needs this site" : ties.need;
 }
 
+// In an image, modules are the image's.
+void read_modules_of(JobForm& form) {
+  const auto& payload = form.payload;
+  if (payload.variants.empty() && std::ranges::count(form.request.volumes, VolumeKind::image, &Volume::kind) > 0)
+    return;
+  const auto read = [&](const std::string& text) {
+    for (const auto& name : modules_loaded_by(text)) add_module(name, form.needs.modules);
+  };
+  read(payload.script);
+  for (const auto& variant : payload.variants) read(variant.script);
+  if (payload.script.empty() && payload.arguments.size() > 2 && payload.arguments[0].ends_with("sh") &&
+      payload.arguments[1].starts_with('-'))
+    read(payload.arguments.back());
+}
+
+// `--travel always` also overrules what a job needs, so only a job that needs nothing gets this advice.
+std::string need_without_request(const std::string& need, const ScriptNeeds& needs) {
+  const std::string text = "does not ask to travel, which the operator requires";
+  if (!need.empty()) return need + ", and " + text;
+  return needs.home || !needs.paths.empty() ? text : text + " (to ask, add the line #HANSA --travel always)";
+}
+
 }  // namespace
+
+void settle_modules(bool are_listed, JobForm& form) {
+  auto& modules = form.needs.modules;
+  for (const auto& name : std::exchange(modules, {})) add_module(name, modules);
+  if (!are_listed) read_modules_of(form);
+  if (modules.empty()) return;
+  auto& need = (form.remarks ? *form.remarks : form.remarks.emplace()).ties.need;
+  if (need.empty() || !are_listed) need = with_modules(need, modules);
+}
 
 void settle_travel(const SiteName& site, bool on_request, JobForm& form) {
   auto& request = form.request;
@@ -33,7 +66,7 @@ void settle_travel(const SiteName& site, bool on_request, JobForm& form) {
   if (on_request && needs.travel != TravelWish::never && !asks_to_travel(form, site)) {
     needs.travel = TravelWish::never;
     auto remarks = form.remarks.value_or(JobRemarks());
-    remarks.ties.need = "does not ask to travel, which the operator requires";
+    remarks.ties.need = need_without_request(remarks.ties.need, needs);
     form.remarks = std::move(remarks);
   }
   if (needs.travel == TravelWish::never) needs.home = needs.strict = true;

@@ -5,6 +5,9 @@
 
 namespace hansa::gateway {
 
+// Reads the job's texts for modules, unless its submitter has listed them: the command also knows files and variables.
+void settle_modules(bool are_listed, JobForm& form);
+
 // Completes the form's needs once its folder and its secrets are settled. `on_request`: only jobs leave whose users
 // ask.
 void settle_travel(const SiteName& site, bool on_request, JobForm& form);

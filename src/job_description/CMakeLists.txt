@@ -5,7 +5,7 @@ hansa_library(hansa_job_description LIGHT
     sbatch_options.cpp sbatch_table.cpp sbatch_values.cpp script_paths.cpp submit_json.cpp submit_options.cpp
     submit_shape.cpp submitter.cpp variant_options.cpp wish_options.cpp work.cpp
     callback_address.cpp command_habits.cpp elf_file.cpp folder_needs.cpp
-    job_needs.cpp need_collector.cpp python_environment.cpp shell_expansion.cpp
+    job_needs.cpp module_needs.cpp need_collector.cpp python_environment.cpp shell_expansion.cpp
     shell_needs.cpp shell_words.cpp source_needs.cpp
   LINKS hansa_types nlohmann_json::nlohmann_json
   PRIVATE_LINKS hansa_api_json hansa_bundle hansa_images)

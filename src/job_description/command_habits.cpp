@@ -37,16 +37,39 @@ void note_git(const std::string& verb, const TextScope& scope, NeedCollector& fo
   if (!is_among(verb, " clone init --version ")) found.note_repository(scope);
 }
 
+// `conda run -n base` needs only the installation of conda itself, which is judged as a program.
+bool conda_chooses_environment(const std::vector<std::string>& words) {
+  for (std::size_t i = 0; i < words.size(); ++i) {
+    const auto& word = words[i];
+    if (is_among(word, " activate create ")) return true;
+    if (is_among(word, " -n --name ")) return i + 1 == words.size() || words[i + 1] != "base";
+    if (word.starts_with("-n") || word.starts_with("--name=")) return !is_among(word, " -nbase --name=base ");
+  }
+  return false;
+}
+
+bool activates_by_name(const std::string& name, const std::vector<std::string>& words) {
+  if (!is_among(name, " source . ") || words.empty()) return name == "workon";
+  return words[0] == "activate" || (words[0].ends_with("/activate") && words.size() > 1 && words[1] != "base");
+}
+
+// The conda of an image finds environments below the user's home too.
+void note_named_environment(const std::string& command, const TextScope& scope, NeedCollector& found) {
+  found.add({.kind = NeedKind::environment, .text = tr("uses {}", staging::in_quotes(without_marks(command)))}, scope);
+  for (const auto& word : split_at_any(command, " =")) {
+    const auto folder = scope.variable("HOME") + "/.conda/envs/" + word;
+    if (path_exists(without_marks(folder) + "/conda-meta")) found.note_path(folder, scope, PathUse::handled);
+  }
+}
+
 }  // namespace
 
 void note_habits(const std::string& name, const std::string& arguments, const TextScope& scope, NeedCollector& found) {
   const auto words = found.split_paths(arguments, " ");
   const auto verb = words.empty() ? "" : words.front();
   const bool is_conda = is_among(name, " conda mamba micromamba ");
-  if (((is_conda || name == "source") && verb == "activate") || name == "workon")
-    found.add(
-        {.kind = NeedKind::software, .text = tr("uses {}", staging::in_quotes(without_marks(name + " " + arguments)))},
-        scope);
+  if (is_conda ? conda_chooses_environment(words) : activates_by_name(name, words))
+    note_named_environment(name + " " + arguments, scope, found);
   const bool calls_pip = name != "echo" && arguments.find("pip install") != arguments.npos;
   if (calls_pip || ((is_conda || name.starts_with("pip")) && verb == "install")) found.needs.installs_packages = true;
   if (name == "make") note_make(words, scope, found);

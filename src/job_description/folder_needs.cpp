@@ -9,6 +9,7 @@
 #include "src/bundle/inputs/submission_folder.hpp"
 #include "src/bundle/paths.hpp"
 #include "src/job_description/need_collector.hpp"
+#include "src/job_description/python_environment.hpp"
 
 namespace hansa::client {
 namespace {
@@ -39,6 +40,7 @@ std::string NeedCollector::note_inside(const std::string& path, const TextScope&
   if (file.empty()) return {};
   for (auto above = staging::parent_of(file); !above.empty(); above = staging::parent_of(above)) {
     if (!staging::is_python_environment(around_.folder + "/" + above)) continue;
+    if (is_left_out_of(around_.folder + "/" + above, path)) break;
     needs.environments.insert(around_.folder + "/" + above);
     return {};
   }

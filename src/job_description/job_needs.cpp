@@ -2,6 +2,7 @@
 
 #include <filesystem>
 
+#include "hansa/types/mount_path.hpp"
 #include "hansa/types/translation.hpp"
 #include "src/job_description/need_collector.hpp"
 #include "src/job_description/script_paths.hpp"
@@ -94,6 +95,7 @@ JobNeeds find_needs(const Work& work, const Surroundings& around) {
     found.add({.text = tr("uses {}", tool)}, scope);
   found.note_path(around.start_folder, scope, PathUse::written);
   if (!around.start_folder.empty()) scope.folder = scope.resolve(around.start_folder);
+  found.note_mounts(expand_word(around.container_mounts, scope, found), scope);
   std::vector<std::string> arguments;
   for (const auto& word : work.arguments)
     arguments.push_back(word.starts_with('~') ? expand_word(word, scope, found) : word);
@@ -107,6 +109,18 @@ JobNeeds find_needs(const Work& work, const Surroundings& around) {
   }
   for (const auto* name : server_variables) found.note_address("server " + scope.variable(name), scope);
   return std::move(found.needs);
+}
+
+// The image is not read. It has the usual places of software, and every folder that this machine lacks.
+bool belongs_to_image(const Finding& finding, const Surroundings& around) {
+  if (finding.kind == NeedKind::environment) return true;
+  if (finding.kind != NeedKind::path && finding.kind != NeedKind::software) return false;
+  const auto parts = split_at_any(finding.path, "/");
+  if (parts.empty() || (around.home.size() > 1 && path_is_within(finding.path, plain_path(around.home)))) return false;
+  if (is_among(parts[0], " app opt root workspace ")) return true;
+  if (parts[0] == "var") return !path_is_within(finding.path, "/var/tmp");
+  if (!is_among(parts[0], " home media mnt srv ")) return !path_exists("/" + parts[0]);
+  return parts.size() == 1 || !path_exists("/" + parts[0] + "/" + parts[1]);
 }
 
 std::string plain_path(const std::string& path) {

@@ -21,14 +21,16 @@ struct Surroundings {
   std::string home;
   JobVariables variables = {};            // that the job gets
   std::set<std::string> sent_files = {};  // relative to the folder
+  std::string container_mounts = {};      // as the option of Pyxis names them
 };
 
 enum class NeedKind : std::uint8_t {
-  path,      // an absolute one outside the folder
-  parent,    // one that leaves the folder by ".."
-  home,      // one below ~ or $HOME
-  software,  // a program, library or module that a search path finds outside the system's folders
-  site,      // anything else that only the own site has
+  path,         // an absolute one outside the folder
+  parent,       // one that leaves the folder by ".."
+  home,         // one below ~ or $HOME
+  software,     // a program, library or module that a search path finds outside the system's folders
+  environment,  // one that the job chooses by its name
+  site,         // anything else that only the own site has
 };
 
 struct Finding {
@@ -44,9 +46,13 @@ struct JobNeeds {
   std::set<std::string> environments;   // of Python, inside the folder, that it uses
   std::set<std::string> architectures;  // of the compiled programs in the folder that it calls
   unsigned glibc_minor = 0;             // that these need
+  std::vector<std::string> modules;     // that it loads
 };
 
 JobNeeds find_needs(const Work& work, const Surroundings& around);
+
+// Whether a job in an image means a part of that image by this, and no file of its user or its site.
+bool belongs_to_image(const Finding& finding, const Surroundings& around);
 
 // Paths as text, all absolute.
 std::string plain_path(const std::string& path);  // without ".", ".." and a last slash

@@ -10,6 +10,7 @@
 #include "src/bundle/files.hpp"
 #include "src/bundle/paths.hpp"
 #include "src/job_description/elf_file.hpp"
+#include "src/job_description/python_environment.hpp"
 #include "src/job_description/shell_words.hpp"
 
 namespace hansa::client {
@@ -77,11 +78,15 @@ std::string TextScope::search(const std::vector<std::string>& folders, const std
 
 std::string NeedCollector::note_path(const std::string& word, const TextScope& scope, PathUse use) {
   if (word.empty() || word.size() > named_path_bytes_max || word.starts_with("//")) return {};
+  // As in $(conda info --base)/envs/ml.
+  if (word.starts_with(unknown_text) && word.find("/envs/") != word.npos && around_.variables.contains("CONDA_PREFIX"))
+    add({.kind = NeedKind::environment, .text = tr("names {}", staging::in_quotes(without_marks(word)))}, scope);
   const auto marked = scope.resolve(word);
   const auto path = plain_path(without_marks(marked));
   if (!path_is_within(path, around_.folder)) {
     // Any word is a relative path. The folder outside in which it would lie was noted when the job went there.
-    if (marked == word || word.find("..") != word.npos) note_outside(word, marked, scope, use);
+    if (marked == word || word.find("..") != word.npos || is_left_out_of(scope.variable("CONDA_PREFIX"), path))
+      note_outside(word, marked, scope, use);
     return {};
   }
   const auto root = from_folder + around_.folder;
@@ -118,6 +123,18 @@ std::string NeedCollector::note_software(const std::string& path, const std::str
     add({.kind = NeedKind::software, .text = text, .path = plain}, scope);
   }
   return {};
+}
+
+void NeedCollector::note_mounts(const std::string& list, const TextScope& scope) {
+  for (const auto& mount : split_paths(list, ",")) {
+    const auto source = mount.substr(0, std::min(mount.find(':'), named_path_bytes_max));
+    const auto path = known_part(plain_path(without_marks(scope.resolve(source))));
+    if (path_is_within(path, around_.folder)) {
+      note_inside(path, scope, PathUse::handled);
+    } else if (!is_on_every_machine(path) && path != "/tmp") {
+      add({.text = tr("names {} in --container-mounts", staging::in_quotes(path)), .path = path}, scope);
+    }
+  }
 }
 
 void NeedCollector::note_address(std::string_view line, const TextScope& scope) {

@@ -53,6 +53,7 @@ class NeedCollector {
   // The first sent files that match a word with a pattern or unknown text in it.
   std::vector<std::string> files_matching(const std::string& word, const TextScope& scope);
 
+  void note_mounts(const std::string& list, const TextScope& scope);  // "SOURCE:TARGET,…"
   void note_repository(const TextScope& scope);
   void note_address(std::string_view line, const TextScope& scope);
   // False for a file that is not compiled.
@@ -68,8 +69,9 @@ class NeedCollector {
 
   JobNeeds needs;
   std::set<std::string> variables_used;
-  std::set<std::string> made_folders;  // by the job, for its results
-  bool starts_servers = false;         // it may: it runs something in the background
+  std::map<std::string, std::set<std::string>> values_assigned;  // to each variable, in any branch or turn of a loop
+  std::set<std::string> made_folders;                            // by the job, for its results
+  bool starts_servers = false;                                   // it may: it runs something in the background
 
  private:
   std::string note_inside(const std::string& path, const TextScope& scope, PathUse use);
@@ -87,6 +89,11 @@ class NeedCollector {
 std::string read_shell(std::string_view text, TextScope& scope, NeedCollector& found);  // returns what it prints
 void read_command(const std::vector<std::string>& words, TextScope& scope, NeedCollector& found);
 void note_habits(const std::string& name, const std::string& arguments, const TextScope& scope, NeedCollector& found);
+// `typed` are the command's words before they were expanded.
+void read_module_command(const std::vector<std::string>& typed, const std::vector<std::string>& words,
+                         const TextScope& scope, NeedCollector& found);
+// Of a script that is not sent: a host that has the file may still lack its modules.
+void read_modules_outside(const std::string& word, const TextScope& scope, NeedCollector& found);
 void read_source(std::string_view text, const TextScope& scope, NeedCollector& found);
 void read_python_module(const std::string& name, const TextScope& scope, NeedCollector& found);
 // By its #! line; without one as a shell script.

@@ -22,6 +22,7 @@ namespace fs = std::filesystem;
 
 constexpr std::size_t environment_parts_max = 32;
 constexpr std::size_t environment_findings_max = 16;
+constexpr std::string_view names_left_out = " pkgs conda-bld pip.conf .condarc ";
 
 std::vector<std::string> names_below(const std::string& folder) {
   const auto opened = staging::open_folder(folder);
@@ -72,7 +73,12 @@ class EnvironmentInspector {
     for (const auto& packages : package_folders(folder)) {
       for (const auto& name : names_below(packages)) {
         for (const auto& path : editable_paths(packages, name)) {
-          if (!is_there_too(path)) add_part({.folder = path, .is_editable = true});
+          if (is_there_too(path)) continue;
+          if (is_left_out_of(folder, path)) {
+            note_outside(path);
+          } else {
+            add_part({.folder = path, .is_editable = true});
+          }
         }
       }
     }
@@ -85,8 +91,9 @@ class EnvironmentInspector {
 
  private:
   bool is_there_too(const std::string& path) const {
-    return is_on_every_machine(path) || path_is_within(path, around_.folder) ||
-           std::ranges::any_of(found_.parts, [&](const auto& part) { return path_is_within(path, part.folder); });
+    return is_on_every_machine(path) || path_is_within(path, around_.folder) || found_.holds(path) ||
+           std::ranges::any_of(found_.parts,
+                               [&](const auto& part) { return part.is_editable && path_is_within(path, part.folder); });
   }
 
   void add_part(const EnvironmentPart& part) {
@@ -156,8 +163,16 @@ class EnvironmentInspector {
 }  // namespace
 
 bool PythonEnvironment::holds(const std::string& path) const {
-  return std::ranges::any_of(parts,
-                             [&](const auto& part) { return !part.is_editable && path_is_within(path, part.folder); });
+  return std::ranges::any_of(parts, [&](const auto& part) {
+    return !part.is_editable && path_is_within(path, part.folder) && !is_left_out_of(part.folder, path);
+  });
+}
+
+bool is_left_out_of(const std::string& installation, const std::string& path) {
+  if (installation.empty() || !path.starts_with(installation + "/")) return false;
+  const auto relative = path.substr(installation.size() + 1);
+  const auto top = relative.substr(0, relative.find('/'));
+  return top == "envs" || is_among(top, names_left_out);
 }
 
 std::string activated_environment(const JobVariables& variables) {
@@ -185,7 +200,7 @@ PartFilter filter_of(const EnvironmentPart& part, const std::string& job_folder)
     if (job_files.starts_with(relative + "/")) return false;
     if (!part.is_editable) {
       const bool is_in_other_environment = relative.starts_with("envs/") && relative.find('/', 5) != relative.npos;
-      return is_in_other_environment || is_among(relative, " pkgs conda-bld pip.conf .condarc ");
+      return is_in_other_environment || is_among(relative, names_left_out);
     }
     const auto above = staging::parent_of(relative);
     if (!above.empty() && staging::is_python_environment(part.folder + "/" + above)) return true;

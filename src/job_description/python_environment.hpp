@@ -21,9 +21,12 @@ struct PythonEnvironment {
   std::set<std::string> host_labels;   // for interpreters of the system
   unsigned glibc_minor = 0;
 
-  // Whether a path lies in one of its installations.
+  // Whether a path travels with one of its installations.
   bool holds(const std::string& path) const;
 };
+
+// Whether a path lies in what a copy of this installation lacks: conda's other environments, caches and settings.
+bool is_left_out_of(const std::string& installation, const std::string& path);
 
 // The folder of the environment that these variables activate; empty: none.
 std::string activated_environment(const JobVariables& variables);

@@ -27,6 +27,8 @@ std::string value_of_parameter(std::string_view text, const TextScope& scope, Ne
   // The programs in PATH are looked up one by one.
   if (value.empty() || name == "PATH") return unknown_text;
   if (rest.ends_with("%/*")) return value + "/..";
+  const auto ending = rest.substr(std::min(rest.size(), rest.find_first_not_of('%')));
+  if (rest.starts_with('%') && value.ends_with(ending)) value.resize(value.size() - ending.size());
   return rest.starts_with('#') ? unknown_text : value;
 }
 

@@ -74,13 +74,19 @@ class CommandReader {
     if (words.empty() || change_folder(words)) return unknown_text;
     if (!command.document.empty()) read_document(command.document, words);
     if (auto path = printed_path(words); !path.empty()) return path;
+    read_module_command(command.words, words, scope_, found_);
     run(words);
     return unknown_text;
   }
 
   void run(CommandWords words) {
-    found_.note_address(as_one_line(words), scope_);
-    if (words[0] == "for" && words.size() > 3) scope_.variables[words[1]] = words[3];
+    const auto line = as_one_line(words);
+    found_.note_address(line, scope_);
+    read_mounts(line);
+    if (words[0] == "for" && words.size() > 3) {
+      scope_.variables[words[1]] = words[3];
+      found_.values_assigned[words[1]].insert(words.begin() + 3, words.end());
+    }
     auto command = words;
     while (!command.empty() && is_among(last_name_of(command[0]), launchers)) {
       locate(command[0]);
@@ -104,7 +110,23 @@ class CommandReader {
     found_.note_address(name + "=" + value, scope_);
     if (const auto old = value.find(unknown_text); name == "PATH" && old != value.npos)
       value.replace(old, 1, scope_.variable(name));
+    found_.values_assigned[name].insert(value);
     scope_.variables[name] = std::move(value);
+  }
+
+  void read_mounts(const std::string& line) {
+    if (line.find("--container-mounts") == line.npos) return;
+    const auto words = found_.split_paths(line, " \t\n=\"'()");
+    for (std::size_t i = 1; i < words.size(); ++i) {
+      if (words[i - 1] == "--container-mounts") found_.note_mounts(words[i], scope_);
+    }
+  }
+
+  // Returns the script's file, if it is one of the folder.
+  std::string note_script(const std::string& word) {
+    auto file = found_.note_path(word, scope_, PathUse::read);
+    if (file.empty()) read_modules_outside(word, scope_, found_);
+    return file;
   }
 
   bool change_folder(CommandWords words) {
@@ -155,7 +177,7 @@ class CommandReader {
 
   // The program's file, if it is one of the folder.
   std::string locate(const std::string& word) {
-    if (word.find('/') != word.npos) return found_.note_path(word, scope_, PathUse::read);
+    if (word.find('/') != word.npos) return note_script(word);
     if (is_among(word, shell_builtins) || is_hansas_own(word)) return {};
     read_code(scope_.variable("BASH_FUNC_" + word + "%%"), word);
     return found_.note_software(in_search_path(word), word, scope_);
@@ -189,7 +211,7 @@ class CommandReader {
       read_code(*first);
     } else {
       for (const auto& file : found_.files_matching(*first, scope_)) run_script(file, {first + 1, arguments.end()});
-      run_script(found_.note_path(*first, scope_, PathUse::read), {first + 1, arguments.end()});
+      run_script(note_script(*first), {first + 1, arguments.end()});
     }
     return *first;
   }
@@ -214,7 +236,7 @@ class CommandReader {
   void include(const std::string& word) {
     if (word.ends_with("/bin/activate"))
       scope_.variables["PATH"] = staging::parent_of(scope_.resolve(word)) + ":" + scope_.variable("PATH");
-    const auto file = found_.note_path(word, scope_, PathUse::read);
+    const auto file = note_script(word);
     const auto text = found_.read_once(file, program_text_bytes_max);
     if (!text) return;
     auto inside = scope_.for_file(file);

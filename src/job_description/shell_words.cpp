@@ -31,10 +31,13 @@ class ShellSplitter {
   }
 
   bool is_at(std::string_view marks) const { return !rest_.empty() && marks.find(rest_.front()) != marks.npos; }
+  bool is_at_continuation() const { return rest_.starts_with("\\\n") || rest_.starts_with("\\\r\n"); }
 
   void step() {
-    if (is_at(" \t\r") || rest_.starts_with("\\\n") || rest_.starts_with("&>")) {
-      take(is_at("\\") ? 2 : 1);
+    if (is_at_continuation()) {
+      take_through('\n');
+    } else if (is_at(" \t\r") || (is_at("&12") && rest_.substr(1).starts_with('>'))) {
+      take(1);
     } else if (is_at("#")) {
       take(rest_.find('\n'));
     } else if (rest_.starts_with("((")) {
@@ -82,6 +85,8 @@ class ShellSplitter {
     while (!rest_.empty() && (is_quoted || !is_at(" \t\r\n;&|()<>"))) {
       if (rest_.starts_with("$(") || rest_.starts_with("${") || (!is_quoted && rest_.starts_with("=("))) {
         text += take(closing_bracket(rest_, 1) + 1);
+      } else if (is_at_continuation()) {
+        take_through('\n');
       } else if (const char c = take(1).front(); c == '"') {
         is_quoted = !is_quoted;
       } else if (c == '\'' && !is_quoted) {
@@ -90,8 +95,8 @@ class ShellSplitter {
         text.append("$(").append(take_through('`')).append(")");
       } else if (c != '\\') {
         text += c;
-      } else if (const auto escaped = take(1); escaped != "\n") {
-        text += escaped;
+      } else {
+        text += take(1);
       }
     }
     return text;

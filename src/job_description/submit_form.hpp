@@ -87,6 +87,7 @@ struct SubmitForm {
   std::vector<std::string> excluded;
   std::vector<std::string> datasets;  // "imagenet", "imagenet:require"
   std::string image;                  // as it was typed
+  std::string container_mounts;       // of Pyxis, with commas between them
   std::string on_partition;
   std::optional<std::uint64_t> lease_s;
   bool requeue = false;

@@ -123,8 +123,8 @@ constexpr ReasonTable english{{
      "pool {pool:words} has the architecture {architecture:words}, for which the job's software was not built (see "
      "--arch)"},
     {ReasonCode::needs_its_home,
-     "the job {finding:words}, so it needs this site, which can't run it ({resources:words}): {why:reason}; to let it "
-     "travel all the same, add the line #HANSA --travel always"},
+     "the job {finding:words}, so it needs this site, which can't run it ({resources:words}): {why:reason}; hansa "
+     "capacity shows what this site has"},
     {ReasonCode::dataset_missing, "does not hold the data set {dataset:words}"},
     {ReasonCode::pool_only_by_name,
      "its pool {pool:words} has accelerators: a job that asks for none runs there only if it names that pool"},

@@ -115,7 +115,7 @@ constexpr ReasonTable chinese{{
      "资源池 {pool:words} 的架构是 {architecture:words}，作业的软件不是为它构建的（见 --arch）"},
     {ReasonCode::needs_its_home,
      "作业需要本站点（{finding:words}），但本站点无法运行它（{resources:words}）：{why:reason}"
-     "；如仍要发往其他站点，请加一行 #HANSA --travel always"},
+     "；可用 hansa capacity 查看本站点的资源"},
     {ReasonCode::dataset_missing, "没有数据集 {dataset:words}"},
     {ReasonCode::pool_only_by_name, "资源池 {pool:words} 配有加速卡：不用加速卡的作业须指名该资源池"},
     {ReasonCode::no_pool_fits, "没有资源池能运行它"},

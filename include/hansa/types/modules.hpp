@@ -1,6 +1,7 @@
 // Environment modules: which ones a script loads, and the labels by which sites announce theirs.
 #pragma once
 
+#include <span>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -13,11 +14,19 @@ bool is_module_name(std::string_view text);
 // "module:gcc=12.2" for "gcc/12.2".
 std::string module_label(std::string_view module);
 
-// Labels that may stand for what `module load` was given, the closest first: with that version, as a name, and with
-// any version.
+// Labels that may stand for what `module load` was given: its last part is a version, or a part of the name.
 std::vector<std::string> labels_for_module(std::string_view module);
 
-// The first 64 that `module load`, `module add` or `ml` name literally, each once.
+// Stands for modules that a script does not name plainly, and for those beyond the limit. No site announces it.
+inline constexpr const char* unknown_module = "?";
+
+// Keeps each once, and at most 64.
+void add_module(std::string_view word, std::vector<std::string>& modules);
+
+// Adds what one command loads: `module load`, `module swap`, `ml` and the like. Its words are without quotes.
+void add_modules_of_command(std::span<const std::string> words, std::vector<std::string>& modules);
+
+// By the text alone, in little memory: no variable is expanded, and no other file is read.
 std::vector<std::string> modules_loaded_by(std::string_view script);
 
 }  // namespace hansa

@@ -24,7 +24,8 @@ class Eligibility {
 
   std::optional<Reason> why_not_here(const JobRequest& request) const;
   bool fits_somewhere(const JobRequest& request) const;
-  // The request, kept to the sites that have what its script needs. A need that no fitting site meets is passed over.
+  // The request, kept to the sites that have what its script needs. A need that no fitting site meets is passed over,
+  // but a module only if the user sends the job away.
   Shared<JobRequest> narrowed(Shared<JobRequest> request, const ScriptNeeds& needs) const;
   // Of a job that names none: that of the first of its pools that this site has, else of the first pool that it fits,
   // else the request's own.
@@ -42,6 +43,7 @@ class Eligibility {
   bool keep_to_able_hosts(JobRequest& request, const ScriptNeeds& needs) const;
   void prefer_shared_environment(JobRequest& request, ScriptNeeds& needs) const;
   bool keep_near_files(JobRequest& request, ScriptNeeds needs) const;
+  bool keep_near_modules(JobRequest& request, const ScriptNeeds& needs, bool is_overruled) const;
   bool add_label(JobRequest& request, const std::string& label) const;
   void add_one_label_of(JobRequest& request, const std::vector<std::string>& labels) const;
   std::vector<SiteName> sites_with(const JobRequest& request, const ScriptNeeds& needs) const;

@@ -20,8 +20,12 @@ bool is_sent_away(const PlacementWishes& wishes, const SiteName& home) {
          (!wishes.sites.empty() && std::ranges::count(wishes.sites, home) == 0);
 }
 
+bool overrules_needs(const JobRequest& request, const ScriptNeeds& needs, const SiteName& home) {
+  return needs.travel == TravelWish::always || is_sent_away(request.wishes, home);
+}
+
 bool is_tied(const ScriptNeeds& needs) {
-  return needs.home || !needs.paths.empty() || !needs.host_labels.empty();
+  return needs.home || !needs.paths.empty() || !needs.host_labels.empty() || !needs.modules.empty();
 }
 
 JobRequest without_environment(JobRequest request) {
@@ -79,12 +83,34 @@ void Eligibility::prefer_shared_environment(JobRequest& request, ScriptNeeds& ne
 bool Eligibility::keep_to_able_hosts(JobRequest& request, const ScriptNeeds& needs) const {
   if (needs.host_labels.empty()) return true;
   auto kept = request;
-  std::ranges::copy(needs.host_labels, std::back_inserter(kept.wishes.host_labels));
+  // The first missing label is a host's reason, and that of a later one advises naming the host all the same.
+  kept.wishes.host_labels.insert(kept.wishes.host_labels.begin(), needs.host_labels.begin(), needs.host_labels.end());
   auto lighter = without_environment(request);
   const bool can_stay = needs.travel != TravelWish::always && !why_not_here(kept);
   const bool is_kept = can_stay || fits_elsewhere(kept) || !fits_elsewhere(lighter);
   request = std::move(is_kept ? kept : lighter);
   return is_kept;
+}
+
+// The own site may have modules that it does not announce. False when the job may start without one.
+bool Eligibility::keep_near_modules(JobRequest& request, const ScriptNeeds& needs, bool is_overruled) const {
+  if (needs.modules.empty()) return true;
+  auto kept = request;
+  const auto add = [&](const std::string& label) { return add_label(kept, label); };
+  std::vector<std::string> missing;
+  for (const auto& name : needs.modules) {
+    if (std::ranges::none_of(labels_for_module(name), add)) missing.push_back(module_label(name));
+  }
+  if (is_overruled) {
+    for (const auto& label : missing) add(label.substr(0, label.find('=')));  // any version
+  } else if (!missing.empty() && !why_not_here(request)) {
+    request.wishes.sites = {options_.site};
+    return true;
+  } else {
+    std::ranges::copy(missing, std::back_inserter(kept.wishes.host_labels));
+  }
+  request = std::move(kept);
+  return missing.empty() || !is_overruled;
 }
 
 // False when no site that fits the job has all that it needs.
@@ -99,18 +125,15 @@ bool Eligibility::keep_near_files(JobRequest& request, ScriptNeeds needs) const 
 }
 
 Shared<JobRequest> Eligibility::narrowed(Shared<JobRequest> request, const ScriptNeeds& needs) const {
-  const bool wants_labels = !needs.modules.empty() || needs.pmi || !needs.features.empty();
+  const bool wants_labels = needs.pmi || !needs.features.empty();
   if (!wants_labels && !is_tied(needs) && needs.architectures.empty() && !request->home->in_place) return request;
   auto narrower = *request;
   keep_to_architectures(narrower, needs);
-  if (is_tied(needs) && keep_near_files(narrower, needs)) narrower.home.edit().options += needs_met_option;
+  const bool has_files = is_tied(needs) && keep_near_files(narrower, needs);
+  const bool has_modules = keep_near_modules(narrower, needs, overrules_needs(*request, needs, options_.site));
+  if (has_files && has_modules) narrower.home.edit().options += needs_met_option;
   for (const auto& choice : needs.features) add_one_label_of(narrower, choice);
   if (needs.pmi) add_label(narrower, "pmi");
-  for (const auto& name : needs.modules) {
-    for (const auto& label : labels_for_module(name)) {
-      if (add_label(narrower, label)) break;
-    }
-  }
   if (narrower.home->in_place && why_not_here(narrower)) narrower.home.edit().in_place = false;
   return narrower == *request ? request : Shared<JobRequest>(std::move(narrower));
 }
@@ -120,8 +143,9 @@ std::optional<Error> Eligibility::refuse_needs(Now now, const JobRequest& reques
   auto narrower = request;
   keep_to_architectures(narrower, needs);
   const bool is_met = keep_near_files(narrower, needs);
+  const bool is_overruled = overrules_needs(request, needs, options_.site);
+  keep_near_modules(narrower, needs, is_overruled);
   if (auto error = refuse(now, narrower)) return error;
-  const bool is_overruled = needs.travel == TravelWish::always || is_sent_away(request.wishes, options_.site);
   if (is_met || !needs.strict || is_overruled) return std::nullopt;
   return refusal({ReasonCode::needs_its_home,
                   {{"finding", needs.finding},

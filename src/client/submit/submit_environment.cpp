@@ -33,6 +33,16 @@ bool may_leave(Daemon& daemon, const SubmitForm& form, const std::vector<Finding
   return is_free && !list_of(answer, "not_heard").empty();
 }
 
+void drop_findings_of_image(Daemon& daemon, const Surroundings& around, std::vector<Finding>& findings) {
+  if (findings.empty()) return;
+  const auto reply = daemon.ask({.target = "/v1/sites"});
+  const auto sites = list_of(nlohmann::json::parse(reply ? reply->body : "{}", nullptr, false), "sites");
+  const auto own = std::find_if(sites.begin(), sites.end(), [](const auto& site) { return flag_of(site, "self"); });
+  std::erase_if(findings, [&](const Finding& finding) {
+    return belongs_to_image(finding, around) && (own == sites.end() || !declares_all(*own, {finding}));
+  });
+}
+
 Status send_environment(Daemon& daemon, const PythonEnvironment& environment, const std::string& job_folder,
                         bool for_quote, nlohmann::ordered_json& job) {
   std::vector<Volume> volumes;

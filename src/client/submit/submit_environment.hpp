@@ -1,4 +1,4 @@
-// Uploads a Python environment for a job that may run at another site.
+// The software of a job that may run at another site: what its image holds, and the upload of its Python environment.
 #pragma once
 
 #include <nlohmann/json_fwd.hpp>
@@ -11,6 +11,9 @@ namespace hansa::client {
 
 // False when the job is sure to run at its own site, so that an upload would be in vain.
 bool may_leave(Daemon& daemon, const SubmitForm& form, const std::vector<Finding>& findings);
+
+// Removes the findings that mean parts of the job's image. The folders that the own site declares are shown in it.
+void drop_findings_of_image(Daemon& daemon, const Surroundings& around, std::vector<Finding>& findings);
 
 // Adds a volume to the job for each part: all or none. For a quote nothing is uploaded.
 Status send_environment(Daemon& daemon, const PythonEnvironment& environment, const std::string& job_folder,

@@ -5,6 +5,7 @@
 #include <filesystem>
 #include <nlohmann/json.hpp>
 
+#include "hansa/types/modules.hpp"
 #include "hansa/types/mount_path.hpp"
 #include "hansa/types/translation.hpp"
 #include "src/client/files/image.hpp"
@@ -82,7 +83,17 @@ std::size_t drop_newer_needs(Json& job) {
   if (!job.contains("needs")) return 0;
   auto& needs = job["needs"];
   if (needs.value("host_labels", Json()).dump().find(mounts_folder_label) != std::string::npos) needs["home"] = true;
-  return needs.erase("travel") + needs.erase("strict") + needs.erase("host_labels") + needs.erase("architectures");
+  return needs.erase("travel") + needs.erase("strict") + needs.erase("host_labels") + needs.erase("architectures") +
+         needs.erase("modules");
+}
+
+// Release 0.3.0 takes no list of modules, but it can ask hosts for their labels.
+bool drop_modules(Json& job) {
+  if (!job.contains("needs") || !job["needs"].contains("modules")) return false;
+  auto& needs = job["needs"];
+  for (const auto& name : needs["modules"].get<std::vector<std::string>>())
+    needs["host_labels"].push_back(module_label(name));
+  return needs.erase("modules") > 0;
 }
 
 // Older daemons refuse the fields that they don't know: 0.2.0 those of remarks and bytes, 0.1.0 those of folders too.
@@ -97,6 +108,7 @@ Result<Reply> post_job(Daemon& daemon, Json job, const SubmitManner& manner) {
   if (reply || reply.error().kind != ErrorKind::usage || !has_newer_fields) return reply;
   const auto told = daemon.ask({.target = "/v1/version"});
   const auto version = told ? text_of(nlohmann::json::parse(told->body, nullptr, false), "version") : "";
+  if (version == "0.3.0" && drop_modules(job)) return daemon.ask(ask);
   if (version != "0.1.0" && version != "0.2.0") return reply;
   if (job.contains("script_base64")) {
     return refusal(

@@ -6,9 +6,11 @@
 #include <filesystem>
 
 #include "hansa/types/architecture.hpp"
+#include "hansa/types/modules.hpp"
 #include "hansa/types/mount_path.hpp"
 #include "hansa/types/site_abilities.hpp"
 #include "hansa/types/utf8.hpp"
+#include "src/api/job_remarks.hpp"
 #include "src/api/json_script.hpp"
 #include "src/bundle/files.hpp"
 #include "src/client/submit/submit_environment.hpp"
@@ -40,14 +42,17 @@ class NeedsOfSubmission {
   Result<std::string> add() {
     if (auto read = read_texts(); !read) return read.error();
     const auto environments = environments_used();
+    if (environments.contains(activated_environment(around_.variables)))
+      activated_ = activated_environment(around_.variables);
     keep_findings_that_count();
     survey_compiled_files();
     if (!environments.empty()) bring_environment(environments);
-    if (overrules_findings(form_)) needs_.findings.clear();
+    if (overrules_findings(form_))
+      std::erase_if(needs_.findings, [&](const Finding& f) { return form_.travel == "always" || !is_left_behind(f); });
     write_findings();
     write_machine();
     if (context_.has_slurms_name) job_["needs"]["strict"] = true;
-    return need_;
+    return gateway::with_modules(need_, needs_.modules);
   }
 
  private:
@@ -60,7 +65,8 @@ class NeedsOfSubmission {
     Surroundings around{.folder = has_own_folder() ? parts_.folder.path() : empty_job_folder,
                         .start_folder = form_.chdir.empty() ? parts_.bundle.workdir : form_.chdir,
                         .home = from_environment("HOME"),
-                        .variables = exported(form_.export_words, parts_.work.environment)};
+                        .variables = exported(form_.export_words, parts_.work.environment),
+                        .container_mounts = form_.container_mounts};
     std::error_code error;
     if (!parts_.bundle.manifest.empty())
       around.folder = plain_path(std::filesystem::absolute(parts_.bundle.base, error));
@@ -87,15 +93,16 @@ class NeedsOfSubmission {
     return success();
   }
 
-  // Returns the architectures of the programs that it calls. In an image, paths and programs are the image's.
+  // Returns the architectures of the programs that it calls.
   std::set<std::string> read_text(const Work& work, const VariantForm& variant) {
     auto around = around_;
     for (const auto& [name, value] : variant.environment) around.variables[name] = value;
-    auto found = find_needs(work, around);
     const bool has_image = !form_.image.empty() || !variant.image.empty();
-    for (auto& finding : found.findings) {
-      if (!has_image || finding.kind == NeedKind::site) needs_.findings.push_back(std::move(finding));
-    }
+    auto found = has_image ? needs_in_image(work, around) : find_needs(work, around);
+    std::ranges::move(found.findings, std::back_inserter(needs_.findings));
+    for (const auto& name : found.modules) add_module(name, needs_.modules);
+    // Without a list, the site judges by the script's text alone.
+    if (!found.modules.empty() || !modules_loaded_by(work.script).empty()) job_["needs"]["modules"] = needs_.modules;
     auto text = work.script + "\n";
     for (const auto& argument : work.arguments) text.append(argument).append(" ");
     if (needs_pmi(text)) job_["needs"]["pmi"] = true;
@@ -108,11 +115,34 @@ class NeedsOfSubmission {
     return found.architectures;
   }
 
+  bool is_named_by_export(const char* name) const {
+    return std::ranges::count(split(export_marker(form_.export_words), ','), name) > 0;
+  }
+
+  // Programs and modules are the image's. At home, a job that runs in its folder still sees its user's files.
+  JobNeeds needs_in_image(const Work& work, Surroundings around) const {
+    if (!is_named_by_export("PATH")) around.variables["PATH"] = "/usr/bin:/bin";
+    auto found = find_needs(work, around);
+    found.modules.clear();
+    if (!has_own_folder()) std::erase_if(found.findings, [](const Finding& f) { return f.kind != NeedKind::site; });
+    drop_findings_of_image(context_.daemon, around, found.findings);
+    for (const auto& folder : found.environments)
+      found.findings.push_back({.text = tr("uses the environment {}", staging::in_quotes(folder))});
+    return found;
+  }
+
+  // The job brings the activated environment, but wants another one or a part that stays. Naming files can't help.
+  bool is_left_behind(const Finding& finding) const {
+    return !activated_.empty() && (finding.kind == NeedKind::environment || is_left_out_of(activated_, finding.path));
+  }
+
   // A job without a folder brings the activated one only if it calls a program of it.
   std::set<std::string> environments_used() {
     if (!runs_without_image_ || parts_.folder.stays()) return {};
     const auto activated = activated_environment(around_.variables);
-    const auto is_of_it = [&](const Finding& finding) { return path_is_within(finding.path, activated); };
+    const auto is_of_it = [&](const Finding& finding) {
+      return finding.kind == NeedKind::environment || path_is_within(finding.path, activated);
+    };
     const bool is_called = std::ranges::any_of(needs_.findings, is_of_it) || needs_.environments.contains(activated) ||
                            (needs_.same_path && path_is_within(activated, around_.folder));
     auto folders = has_own_folder() ? needs_.environments : std::set<std::string>();
@@ -127,7 +157,7 @@ class NeedsOfSubmission {
     if (!has_own_folder()) {
       needs_.same_path = false;
       std::erase_if(findings, [&](const Finding& f) {
-        return f.kind != (parts_.folder.is_of_parent() ? NeedKind::site : NeedKind::home);
+        return f.kind != (parts_.folder.is_of_parent() ? NeedKind::site : NeedKind::home) && !is_left_behind(f);
       });
     }
     if (const auto& link = parts_.folder.link_outside(); !link.empty())
@@ -175,7 +205,7 @@ class NeedsOfSubmission {
 
   // Another site gives the job another home folder, unless --export names HOME.
   void write_findings() {
-    const bool keeps_home = std::ranges::count(split(export_marker(form_.export_words), ','), "HOME") > 0;
+    const bool keeps_home = is_named_by_export("HOME");
     if (needs_.same_path && need_.empty())
       need_ = tr("names its folder by the path {}", staging::in_quotes(around_.folder));
     for (const auto& finding : needs_.findings) {
@@ -214,6 +244,7 @@ class NeedsOfSubmission {
   JobNeeds needs_;  // of all variants
   bool runs_without_image_ = false;
   std::set<std::string> labels_;
+  std::string activated_;  // the folder of the activated environment, if the job uses it
   std::string need_;
 };
 

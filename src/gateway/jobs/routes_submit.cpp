@@ -1,7 +1,6 @@
 // POST /v1/jobs: one job as a JSON object, or many as JSON lines or {"jobs": […]}; all or none.
 #include <nlohmann/json.hpp>
 
-#include "hansa/types/modules.hpp"
 #include "hansa/types/mount_path.hpp"
 #include "hansa/types/platform_user.hpp"
 #include "hansa/types/site_abilities.hpp"
@@ -65,7 +64,6 @@ Result<Submission> to_submission(JobForm form, const RouteContext& limits) {
                         .names_time_limit = form.names_time_limit,
                         .idempotency_key = std::move(form.idempotency_key),
                         .needs = std::move(form.needs)};
-  submission.needs.modules = modules_loaded_by(form.payload.script);
   if (const auto& passed = form.payload.passed_through; passed.contains("constraint"))
     submission.needs.features = feature_choices_in(passed.at("constraint"));
   if (form.request.home->has_folder()) form.payload.passed_through[returns_home_key] = "1";
@@ -125,6 +123,7 @@ Status add_job(json& value, const Reading& reading, Parsed& parsed) {
   auto form = read_job(value, reading.context);
   if (!form) return form.error();
   require_image_hosts(form->request);
+  settle_modules(value.contains("needs") && value["needs"].contains("modules"), *form);
   form->idempotency_key = key_of(form->idempotency_key, reading.request, parsed.many, parsed.jobs.size());
   if (reading.limits.settle_home) {
     auto notes = reading.limits.settle_home(reading.request.caller, form->request, form->needs);

@@ -38,7 +38,7 @@ class Software(unittest.TestCase):
         for constraint, site in (("old|fast", "taihu"), ("[fast|old]", "taihu"), ("old|older", "wujiang")):
             self.assertEqual(self.output(f"#SBATCH -C '{constraint}'\necho $HANSA_SITE"), f"{site}\n")
 
-    def test_a_module_that_no_site_announces_changes_nothing(self):
+    def test_a_module_that_no_site_announces_is_looked_for_at_home(self):
         self.assertEqual(self.output("module load lammps 2>/dev/null\necho $HANSA_SITE"), "wujiang\n")
 
     def test_the_file_is_read_as_editors_save_it(self):

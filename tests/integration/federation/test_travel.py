@@ -4,7 +4,8 @@ import platform
 import socket
 import unittest
 
-from person import Person
+from images import Image, needs_image_tools
+from person import Person, needs_root
 from sites import Federation
 
 CPU = "name=cpu,nodes=2,cpus=4,memory_gb=8"
@@ -23,11 +24,18 @@ class Travel(unittest.TestCase):
         cls.addClassCleanup(cls.sites.close)
         cls.home = cls.sites.home
         cls.sites.away.set("", 'travel = "on_request"')
+        cls.sites.away.set("", 'labels = ["module:gcc=12", "module:fftw=3"]')
         cls.sites.start()
 
     def setUp(self):
         self.me = Person(self.home)
         self.home.hansa("drain")
+
+    def assert_stays(self, job, finding):
+        why = self.me.shell(f"hansa why {job}")
+        for part in ("PENDING", "stays at home", finding):
+            self.assertIn(part, why)
+        self.assertNotIn("--travel always", why)
 
     def test_a_job_that_needs_its_home_waits_there_and_why_names_the_finding(self):
         self.me.shell("mkdir ~/bin; echo 42 > ~/in; echo 'echo 42' > ~/bin/solver; chmod +x ~/bin/solver;"
@@ -40,10 +48,51 @@ class Travel(unittest.TestCase):
             jobs = {self.me.sbatch(body): finding for body, finding in findings.items()}
         self.assertEqual(self.me.output("mkdir a; cd a; wc -l ../step.sh; echo $HANSA_SITE"), "1 ../step.sh\naway")
         for job, finding in jobs.items():
-            for part in ("PENDING", "stays at home", finding, "#HANSA --travel always"):
-                self.assertIn(part, self.me.shell(f"hansa why {job}"))
+            self.assert_stays(job, finding)
         self.home.hansa("resume")
         self.assertEqual({self.me.log(job) for job in jobs}, {"42"})
+
+    @needs_image_tools
+    def test_a_job_in_an_image_stays_for_its_users_files_and_not_for_the_images(self):
+        image = Image({"opt/in": "7\n"}).archive(self.me.home / "image.tar")
+        self.me.shell("echo 42 > ~/in; mkdir ~/bin; cp /bin/cat ~/bin")
+        sbatch = f"PATH=~/bin:$PATH sbatch --parsable --container-image {image}"
+        findings = {"--wrap 'cat ~/in'": "by ~", "--wrap 'cat ../in'": "'../in'",
+                    "--container-mounts /opt:/in --wrap 'echo 42'": "'/opt' in --container-mounts"}
+        jobs = {self.me.shell(f"{sbatch} {words}"): finding for words, finding in findings.items()}
+        free = self.me.shell(f"{sbatch} --wrap 'ml own 2>/dev/null; cat /opt/in; echo $HANSA_SITE'")
+        self.assertEqual(self.me.log(free), "7\naway")
+        for job, finding in jobs.items():
+            self.assert_stays(job, finding)
+        self.home.hansa("resume")
+        self.assertEqual({self.me.log(job) for job in jobs}, {"42"})
+
+    @needs_root
+    def test_another_environment_than_condas_base_travels_only_once_it_is_activated(self):
+        self.me.shell("mkdir -p ~/conda/{,envs/ml/}{bin,conda-meta}; touch in; cd ~/conda/envs/ml/bin;"
+                      "echo 'echo ml $HANSA_SITE' > train; chmod +x train")
+        base = self.me.environment["CONDA_PREFIX"] = f"{self.me.home}/conda"
+        for command in ("sbatch", "hansa submit", "hansa submit --input in"):
+            for body in (f"{base}/envs/ml/bin/train", "conda run -n ml train"):
+                self.assert_stays(self.me.shell(f"{command} --parsable -H --wrap '{body}'"), body)
+        self.me.environment["CONDA_PREFIX"] = f"{base}/envs/ml"
+        self.assertEqual(self.me.output("$CONDA_PREFIX/bin/train"), "ml away")
+
+    def test_a_job_goes_only_to_a_host_that_announces_all_of_its_modules(self):
+        self.me.shell("echo 'module load fftw gcc/$V 2>/dev/null' > setup")
+        self.assertEqual(self.me.output("V=12; . ./setup; echo $HANSA_SITE"), "away")
+        for body, finding in (("V=9; . ./setup", "gcc/9"), (". ./setup", "does not name plainly"), ("ml gcc R", "gcc, R")):
+            for command in ("sbatch", "hansa submit --input setup"):
+                self.assert_stays(self.me.shell(f"{command} --parsable -H --wrap '{body}'"), finding)
+        for command in ("sbatch", "hansa submit"):
+            self.assertIn("module:R", self.me.run(f"{command} -G 1 --wrap 'ml R'").stderr)
+        for options in ("--travel always", "--sites away"):
+            self.assertEqual(self.me.output("ml R 2>/dev/null; echo $HANSA_SITE", options), "away")
+
+    def test_the_site_reads_the_modules_of_a_job_that_comes_by_the_api(self):
+        job = json.dumps({"script": "#!/bin/sh\nmodule load R\n", "held": True})
+        answer = self.me.shell("curl -s --unix-socket $HANSA_SOCKET --json @- http://localhost/v1/jobs", input=job)
+        self.assert_stays(json.loads(answer)["id"], "(R)")
 
     def test_a_user_overrules_this_for_a_job_or_a_folder(self):
         body = "true ../x; echo $HANSA_SITE"
@@ -57,7 +106,8 @@ class Travel(unittest.TestCase):
     def test_sbatch_refuses_a_job_that_needs_a_home_which_cannot_run_it_and_the_others_warn(self):
         refused = self.me.run("sbatch -G 1 --wrap 'cat ../in'")
         self.assertEqual(refused.returncode, 1)
-        self.assertRegex(refused.stderr, "names '../in', so it needs this site.*--travel always")
+        self.assertRegex(refused.stderr, "names '../in', so it needs this site")
+        self.assertNotIn("--travel always", refused.stderr)
         for command in ("hansa-sbatch --parsable", "hansa submit --in-place"):
             warned = self.me.run(f"{command} -H -G 1 --wrap 'cat ../in'")
             self.assertEqual(warned.returncode, 0)
@@ -68,6 +118,12 @@ class Travel(unittest.TestCase):
         self.assertIn("does not ask to travel", person.shell(f"hansa why {person.sbatch('true', '-H')}"))
         self.assertIn("--travel always", person.run("hansa submit -G ascend910b:1 -- true").stderr)
         self.assertEqual(person.output("echo $HANSA_SITE", "-G ascend910b:1 --travel always"), "other")
+
+    def test_a_job_with_a_finding_is_not_advised_to_overrule_it_by_asking_to_travel(self):
+        self.me = Person(self.sites.away)
+        for body, finding in (("cat ../in", "'../in'"), ("ml R", "(R)")):
+            for options in ("-H", "-H --sites away,home"):
+                self.assert_stays(self.me.sbatch(body, options), finding)
 
     def test_the_sites_of_a_data_set_are_no_request_to_travel(self):
         person = Person(self.sites.away)

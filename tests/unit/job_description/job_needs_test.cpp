@@ -4,6 +4,7 @@
 
 #include <fstream>
 
+#include "hansa/types/modules.hpp"
 #include "src/job_description/elf_file.hpp"
 #include "src/job_description/python_environment.hpp"
 #include "tests/support/temporary_folder.hpp"
@@ -207,6 +208,69 @@ TEST_F(JobNeedsTest, AnEnvironmentHasItsBaseAndItsEditableInstallsAsParts) {
   EXPECT_EQ(environment.findings[0].path, home + "/data/in");
   EXPECT_TRUE(filter_of(environment.parts.back(), around.folder)(".env", false));
   EXPECT_FALSE(filter_of(environment.parts.front(), around.folder)("certifi/cacert.pem", false));
+}
+
+TEST_F(JobNeedsTest, TheCommandAndTheSiteFindTheSameModulesInEverySpelling) {
+  for (const auto* body :
+       {"module load a/1 b 2>/dev/null", "ml \"a\"/1 -c 'b' >log 2>&1 # d", "module \\\r\n add a/\\\r\n1 b\r\n",
+        "if ! module -q try-load a/1; then (ml load b); fi", "module swap a/0 a/1 && X=1 ml b", "echo $# '#'; ml a/1 b",
+        "f() { ml a/1; }; function g { ml b; }", "case $1 in x) ml a/1 b;; esac",
+        "srun bash -lc 'module load a/1; ml b'", "eval $(/usr/bin/modulecmd bash load a/1 b)",
+        "cat <<E\nit's\nE\n# c \\\nml a/1 b"}) {
+    EXPECT_THAT(needs_of(body).modules, testing::ElementsAre("a/1", "b")) << body;
+    EXPECT_EQ(modules_loaded_by(body), needs_of(body).modules) << body;
+  }
+  for (const auto* body : {"module load a/$UNSET", "ml $(cat list)", "module restore mine", "module load ./file"}) {
+    EXPECT_THAT(needs_of(body).modules, testing::ElementsAre(unknown_module)) << body;
+    EXPECT_EQ(modules_loaded_by(body), needs_of(body).modules) << body;
+  }
+}
+
+TEST_F(JobNeedsTest, ModulesAreFollowedThroughVariablesAndScripts) {
+  put_in_folder("setup", "module load a/3 \\\r\n b\r\n");
+  put("tools/setup", "ml a/3 b\n");
+  for (const auto* body :
+       {". ./setup", "srun bash setup", "./setup", "source ~/tools/setup", "ml a/$EPOCHS ${UNSET:-b}",
+        "M='a/3 b'; module load $M", "M=(a/3); M+=(\"b\"); ml \"${M[@]}\"", "for m in a/3 b; do module load $m; done",
+        "if x; then M=a/3; else M=b; fi; ml $M", "L='module load'; $L a/3 b"})
+    EXPECT_THAT(needs_of(body).modules, testing::UnorderedElementsAre("a/3", "b")) << body;
+}
+
+TEST_F(JobNeedsTest, CondasBaseDoesNotHoldWhatIsLeftOutOfIt) {
+  for (const std::string name : {"bin/conda", "bin/train", "bin/activate", "envs/ml/bin/train"})
+    put("conda/" + name, "");
+  const auto conda = home + "/conda";
+  around.variables = {{"CONDA_PREFIX", conda}, {"CONDA_EXE", conda + "/bin/conda"}, {"PATH", conda + "/bin:/bin"}};
+  const auto environment = inspect_environments({conda}, around);
+  const auto is_sent = [&](const char* body) {
+    return std::ranges::all_of(needs_of(body).findings, [&](const Finding& f) { return environment.holds(f.path); });
+  };
+  for (const auto* body :
+       {"~/conda/envs/ml/bin/train", "source ~/conda/bin/activate ml", ". activate ml", "srun conda run -n ml train",
+        "$CONDA_EXE run --name=ml train", "micromamba -n ml run train", "conda run -p ~/conda/envs/ml train",
+        "PATH=$CONDA_PREFIX/envs/$1/bin:$PATH", "$(conda info --base)/envs/ml/bin/train",
+        "${CONDA_EXE%/bin/conda}/envs/ml/bin/train", "cd ~/conda; envs/ml/bin/train",
+        "eval \"$(conda shell.bash activate ml)\"", "cat ~/conda/.condarc", "ls ~/conda/pkgs/x"})
+    EXPECT_FALSE(is_sent(body)) << body;
+  for (const auto* body : {"train -n 2", "conda run -n base train", ". ~/conda/bin/activate 2>&1; train envs/a"})
+    EXPECT_TRUE(is_sent(body)) << body;
+  EXPECT_TRUE(inspect_environments({conda, conda + "/envs/ml"}, around).holds(conda + "/envs/ml/bin/train"));
+  std::filesystem::create_symlink("../envs/ml/bin/train", conda + "/bin/other");
+  EXPECT_EQ(inspect_environments({conda}, around).findings.size(), 1u);
+}
+
+TEST_F(JobNeedsTest, AnImageHasItsSoftwareButNeitherTheUsersFilesNorWhatIsMounted) {
+  put(".conda/envs/mine/conda-meta/history", "");
+  const auto has_all = [&](const char* body) {
+    return std::ranges::all_of(needs_of(body).findings, [&](const Finding& f) { return belongs_to_image(f, around); });
+  };
+  for (const auto* body :
+       {"cat ~/new", "cat ../x", "ls $DATA", "python3 -m shared", "conda activate mine",
+        "srun --container-mounts .:/a,/opt/x:/b:ro true", "A='--container-mounts=/raid7:/b'; srun $A true"})
+    EXPECT_FALSE(has_all(body)) << body;
+  for (const auto* body : {". /opt/conda/bin/activate ml", "cd /workspace; ls /var/lib /home/of-image",
+                           "srun --container-mounts=$PWD:/workspace,/dev/shm:/dev/shm true"})
+    EXPECT_TRUE(has_all(body)) << body;
 }
 
 }  // namespace

@@ -1,0 +1,45 @@
+// The environment modules that a job's shell scripts load.
+#include <utility>
+
+#include "hansa/types/modules.hpp"
+#include "src/job_description/need_collector.hpp"
+
+namespace hansa::client {
+
+static void read_modules_with(const std::vector<std::string>& typed, const TextScope& scope, NeedCollector& found) {
+  auto words = typed;
+  for (auto& word : words) word = found.spend(word.size()) ? expand_word(word, scope, found) : unknown_text;
+  add_modules_of_command(words, found.needs.modules);
+}
+
+// A variable counts with each value that the script has given it.
+void read_module_command(const std::vector<std::string>& typed, const std::vector<std::string>& words,
+                         const TextScope& scope, NeedCollector& found) {
+  std::vector<std::string> loaded;
+  add_modules_of_command(words, loaded);
+  if (loaded.empty()) return;
+  for (const auto& name : loaded) add_module(name, found.needs.modules);
+  const auto used_before = std::exchange(found.variables_used, {});
+  read_modules_with(typed, scope, found);
+  for (const auto& name : std::exchange(found.variables_used, used_before)) {
+    auto other = scope;
+    const auto values = found.values_assigned[name];  // a copy: a command in $( ) may assign more
+    for (const auto& value : values) {
+      if (!found.spend(1)) return add_module(unknown_module, found.needs.modules);
+      other.variables[name] = value;
+      if (!value.empty()) read_modules_with(typed, other, found);
+    }
+  }
+}
+
+// Only plain names count, since the files that define `module` call it with variables.
+void read_modules_outside(const std::string& word, const TextScope& scope, NeedCollector& found) {
+  constexpr std::size_t bytes_max = 64u << 10;
+  const auto path = plain_path(without_marks(scope.resolve(word)));
+  if (path.starts_with("/bin/") || path.starts_with("/usr/bin/")) return;
+  for (const auto& name : modules_loaded_by(found.read_once(path, bytes_max).value_or(""))) {
+    if (name != unknown_module) add_module(name, found.needs.modules);
+  }
+}
+
+}  // namespace hansa::client
