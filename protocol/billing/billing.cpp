@@ -34,6 +34,8 @@ void Billing::job_changed(Now now, const JobId& id, Effects& out) {
 void Billing::hear(Now now, const SiteName& from, const Finished& message, Effects& out) {
   const auto* reserved = reservations.find(message.run);
   if (!reserved || reserved->host != from || from == site.self || reserved->is_shared()) return;
+  if (message.outcome.reason.coded->code == ReasonCode::cancelled_by_operator && !message.outcome.started.known())
+    return reservations.release_unused(message.run, out);
   charge_for_host(now, *reserved, message.outcome, billing::cause_of(message.outcome), out);
 }
 

@@ -14,6 +14,7 @@ bool is_over_here(const RunRecord& run) {
 }
 
 bool has_run(const RunRecord& run) {
+  if (run.text.coded->code == ReasonCode::cancelled_by_operator && run.allocation->pool.empty()) return false;
   if (run.state == RunState::finished || !keeps(MoneyRule::only_started_runs_are_charged)) return true;
   return run.state == RunState::returned && run.outcome->usage.elapsed > Duration{0} &&
          keeps(MoneyRule::lost_lease_is_charged);

@@ -87,6 +87,7 @@ ChargeCause cause_of(const Outcome& outcome) {
   const auto code = outcome.reason.coded->code;
   if (code == ReasonCode::wrapper_killed || code == ReasonCode::slurm_killed_wrapper)
     return ChargeCause::wrapper_killed;
+  if (code == ReasonCode::cancelled_by_operator) return ChargeCause::cancelled_at_host;
   switch (outcome.state) {
     case FinalState::cancelled:
       return code == ReasonCode::slurm_cancelled || code == ReasonCode::stopped_by_hand ? ChargeCause::cancelled_at_host

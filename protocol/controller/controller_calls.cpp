@@ -3,6 +3,7 @@
 #include "protocol/billing/calls.hpp"
 #include "protocol/billing/job_costs.hpp"
 #include "protocol/controller/api/confinement.hpp"
+#include "protocol/controller/api/guest_runs.hpp"
 #include "protocol/controller/controller.hpp"
 #include "protocol/controller/reply.hpp"
 
@@ -45,6 +46,8 @@ void Controller::ask(Now now, Ticket ticket, const Caller& caller, const ListJob
 void Controller::ask(Now now, Ticket ticket, const Caller& caller, const ActOnJob& call, Effects& out) {
   const bool adopted = call.act == JobAct::rerun && custodian_.has_adopted(call.job.site) && sees_every_job(caller);
   if (adopted) return reruns_.ask(now, ticket, caller, call, out);
+  if (cancels_guest(options_.site, caller, call, host_))
+    return reply(out, ticket, cancel_guest(now, options_.site, caller, call, job_queries_.views(), host_, out));
   reply(out, ticket, job_actions_.act(now, caller, call, out));
 }
 void Controller::ask(Now now, Ticket ticket, const Caller&, const ListSites&, Effects& out) {

@@ -118,6 +118,9 @@ class Host {
   // goes by time as if it had been acknowledged. Meanwhile it is still said. How many runs that concerns.
   std::size_t forget(Now now, const SiteName& origin, Effects& out);
 
+  // --- This site's operator ends a run, wherever it stands. `why` has the code cancelled_by_operator.
+  void cancel(Now now, const RunKey& key, const Reason& why, Effects& out);
+
   void tick(Now now, Effects& out);
   std::optional<Instant> deadline() const;
 
@@ -191,12 +194,17 @@ class Host {
   void say_accepted(Now now, Run& run, Effects& out);
   void say_end(const Run& run, Effects& out);
 
+  static bool is_cancelled(const Run& run) { return run.record.text.coded->code == ReasonCode::cancelled_by_operator; }
+  void carry_out_cancel(Now now, Run& run, Effects& out);
+  void cancel_unstarted(Now now, Run& run, Effects& out);
+
   void revoke_waiting(Now now, Run& run, Effects& out);
   bool end_if_forgotten(Now now, Run& run, Effects& out);
   void report_overlap(Now now, Run& run, Effects& out) const;
   void stop(Now now, Run& run, StopReason reason, Effects& out);
   void to_revoked(Now now, Run& run, Effects& out);
   void to_returned(Now now, Run& run, Effects& out);
+  void leave_without_outputs(Now now, Run& run, RunState state, Effects& out);
   void command_start(const Run& run, Effects& out) const;
   void resume_start(Now now, Run& run, Effects& out);
   void to_started(Now now, Run& run, Effects& out);

@@ -71,6 +71,7 @@ void Host::step(Now now, const ClaimDecided& event, Effects& out) {
   const auto claim = std::exchange(run->claim, Claim::none);
   touch(event.run);
   if (!event.won) return to_started(now, *run, out);  // it has started: the revoke comes again and finds it so
+  if (is_cancelled(*run)) return cancel_unstarted(now, *run, out);
   if (claim == Claim::for_revoke) {
     to_revoked(now, *run, out);
   } else {
@@ -90,7 +91,11 @@ void Host::to_revoked(Now now, Run& run, Effects& out) {
 }
 
 void Host::to_returned(Now now, Run& run, Effects& out) {
-  run.record.state = RunState::returned;
+  leave_without_outputs(now, run, RunState::returned, out);
+}
+
+void Host::leave_without_outputs(Now now, Run& run, RunState state, Effects& out) {
+  run.record.state = state;
   run.record.stopping = false;
   run.since = now.instant;
   run.tries = 0;
@@ -105,7 +110,7 @@ void Host::to_returned(Now now, Run& run, Effects& out) {
 void Host::stop(Now now, Run& run, StopReason reason, Effects& out) {
   run.record.stopping = true;
   run.record.outcome.edit().state = FinalState::cancelled;
-  if (run.record.text.coded->code != ReasonCode::requeued)
+  if (run.record.text.coded->code != ReasonCode::requeued && !is_cancelled(run))
     run.record.text = reason == StopReason::lease_out ? ReasonCode::lease_over_here : ReasonCode::cancelled;
   run.since = now.instant;
   save(run, out);

@@ -56,6 +56,7 @@ void Host::to_started(Now now, Run& run, Effects& out) {
   say_progress(now, run, out);
   arm(now, run);
   touch(run.record.key);
+  carry_out_cancel(now, run, out);
 }
 
 // Any run may end before its time: by a failed node, a lease, or its user.
@@ -84,6 +85,7 @@ void Host::step(Now now, const StartFailed& event, Effects& out) {
   if (!run || run->claim != Claim::none) return;  // the claim's own answer decides
   if (run->record.state != RunState::accepted && run->record.state != RunState::confirmed) return;
   run->start_issued = false;
+  if (is_cancelled(*run)) return cancel_unstarted(now, *run, out);
   run->record.return_reason = event.claim_lost ? ReturnReason::claim_lost : ReturnReason::start_failed;
   run->record.text = event.why;
   to_returned(now, *run, out);
@@ -124,6 +126,7 @@ void Host::step(Now now, const RunEnded& event, Effects& out) {
 
 // Its wrapper kept the promise that the lease is: the run is dead, and its origin may place the job again.
 void Host::lease_ended(Now now, Run& run, Effects& out) {
+  if (is_cancelled(run) && run.record.stopping) return ended(now, run, Outcome(*run.record.outcome), out);
   run.claim = Claim::none;
   run.start_issued = false;
   run.record.return_reason = ReturnReason::lease_out;
@@ -200,10 +203,12 @@ void Host::step(Now now, const RunFound& event, Effects& out) {
     case FoundState::running:
       if (event.started.known()) record.outcome.edit().started = event.started;
       run->since = began_at(record, now);
-      waiting ? to_started(now, *run, out) : watch_checkpoint(*run, out);
       if (record.stopping) out.backend.emplace_back(StopRun{.run = event.run, .reason = StopReason::cancelled});
+      waiting ? to_started(now, *run, out) : watch_checkpoint(*run, out);
+      carry_out_cancel(now, *run, out);
       break;
     case FoundState::claimed:
+      if (waiting && is_cancelled(*run)) return cancel_unstarted(now, *run, out);
       // Our own claim of an earlier life: it never starts. If a revoke asked for it, that comes again.
       if (waiting) {
         record.return_reason = ReturnReason::claim_lost;
@@ -211,6 +216,7 @@ void Host::step(Now now, const RunFound& event, Effects& out) {
       }
       break;
     case FoundState::never_started:
+      if (waiting && is_cancelled(*run)) return carry_out_cancel(now, *run, out);
       if (end_if_forgotten(now, *run, out)) return;
       if (record.state == RunState::accepted) say_accepted(now, *run, out);
       if (run->start_issued && rule(Rule::decided_starts_are_resumed)) resume_start(now, *run, out);

@@ -121,9 +121,11 @@ class Origin {
   std::optional<JobId> submitted_before(const Submission& submission) const;
   // Whether every job that this one depends on is known here.
   Status check_dependencies(const JobRequest& request) const;
-  Status cancel(Now now, const JobId& id, Effects& out);
+  // `why`: an operator's reason, which the job's end then shows.
+  Status cancel(Now now, const JobId& id, Effects& out, const Reason& why = {});
   // Cancels the job if `wanted`. Of an array, each task is asked for by itself, and those not split off yet as one.
-  void cancel_if(Now now, const JobId& id, const std::function<bool(const Job&)>& wanted, Effects& out);
+  void cancel_if(Now now, const JobId& id, const std::function<bool(const Job&)>& wanted, Effects& out,
+                 const Reason& why = {});
   Status hold(Now now, const JobId& id, Effects& out);
   Status release(Now now, const JobId& id, Effects& out);
   // Gives the epoch up by a human's word, though the run may be alive, and places the job again.

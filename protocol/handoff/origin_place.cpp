@@ -1,4 +1,5 @@
 // Origin: from Pending to a host and back.
+#include "hansa/types/missing_results.hpp"
 #include "protocol/handoff/origin.hpp"
 #include "protocol/handoff/rules.hpp"
 
@@ -106,10 +107,21 @@ void Origin::to_pending(Now now, Job& job, const Reason& reason, Effects& out) {
   touch(job.record.id);
 }
 
+// A host knows only that the job was cancelled. The record has what this site's operator said to it.
+static void add_operators_reason(const Reason& noted, Outcome& outcome) {
+  if (noted.code != ReasonCode::cancelled_by_operator || outcome.reason.coded->code != ReasonCode::cancelled) return;
+  auto why = noted;
+  const auto plain = without_missing(outcome.reason);
+  why.values.insert(why.values.end(), plain.values.begin(), plain.values.end());
+  outcome.reason = std::move(why);
+  add_missing(outcome, std::exchange(outcome.missing, {}));
+}
+
 void Origin::to_ended(Now now, Job& job, Outcome outcome, const SiteName& host, Effects& out) {
   check_end(job, host);
   const bool outputs_home = outcome.outputs.is_zero();
   outcome.conflicts = 0;  // not for a host to say
+  add_operators_reason(*job.record.reason.coded, outcome);
   Ended ended{.host = host, .outcome = std::move(outcome), .outputs_home = outputs_home};
   add_earlier_runs(job, ended, out);
   job.record.reason = ended.outcome->reason;

@@ -17,6 +17,10 @@ Error already_ended(const SiteName& self, const Origin::Job& job) {
       {ReasonCode::job_ended, {{"job", format_job(self, job.record.id)}, {"state", to_word(outcome.state)}}});
 }
 
+void note_cancel(Origin::Job& job, const Reason& why) {
+  if (!why.empty() && !is_final(job) && !job.record.cancel_wished) job.record.reason = why;
+}
+
 }  // namespace
 
 std::optional<JobId> Origin::submitted_before(const Submission& submission) const {
@@ -65,12 +69,13 @@ std::size_t Origin::for_tasks(const JobId& array, Deed deed) {
   return count;
 }
 
-Status Origin::cancel(Now now, const JobId& id, Effects& out) {
+Status Origin::cancel(Now now, const JobId& id, Effects& out, const Reason& why) {
   auto* job = find_own(id);
   if (!job) job = take_from_array(now, id, out);
   if (!job) return not_found(ReasonCode::job_forgotten);
+  note_cancel(*job, why);
   if (id.task == JobId::no_task && is_array(*job)) {
-    const auto tasks = for_tasks(id, [&](Job& task) { (void)cancel(now, task.record.id, out); });
+    const auto tasks = for_tasks(id, [&](Job& task) { (void)cancel(now, task.record.id, out, why); });
     arrays_.erase(id);
     if (is_final(*job) && tasks == 0) return already_ended(self_, *job);
     if (!is_final(*job)) to_cancelled(now, *job, out);
@@ -94,17 +99,19 @@ Status Origin::cancel(Now now, const JobId& id, Effects& out) {
   return success();
 }
 
-void Origin::cancel_if(Now now, const JobId& id, const std::function<bool(const Job&)>& wanted, Effects& out) {
+void Origin::cancel_if(Now now, const JobId& id, const std::function<bool(const Job&)>& wanted, Effects& out,
+                       const Reason& why) {
   auto* job = find_own(id);
   if (!job) return;
   // What waits within an array goes first, so that nothing is split off as its tasks end.
   if (!is_final(*job) && wanted(*job)) {
-    if (job->record.array->empty()) return (void)cancel(now, id, out);
+    if (job->record.array->empty()) return (void)cancel(now, id, out, why);
+    note_cancel(*job, why);
     to_cancelled(now, *job, out);
   }
   if (id.task != JobId::no_task) return;
   for_tasks(id, [&](Job& task) {
-    if (wanted(task)) (void)cancel(now, task.record.id, out);
+    if (wanted(task)) (void)cancel(now, task.record.id, out, why);
   });
 }
 

@@ -9,7 +9,7 @@ hansa_library(hansa_client LIGHT
     billing/charges.cpp billing/export_text.cpp billing/focus.cpp billing/usage_records.cpp billing/org_money.cpp billing/voucher.cpp
     jobs/cancel_jobs.cpp jobs/checkpoint_text.cpp jobs/job_list.cpp jobs/job_numbers.cpp jobs/job_states.cpp
     billing/chosen_organisation.cpp verbs/org.cpp
-    jobs/job_wait.cpp jobs/missing_report.cpp
+    jobs/guests.cpp jobs/job_wait.cpp jobs/missing_report.cpp
     files/bundle.cpp files/fetch_report.cpp files/host_download.cpp files/host_files.cpp files/image.cpp files/results.cpp
     files/submit_files.cpp
     slurm/steps/local_step.cpp slurm/steps/srun_options.cpp slurm/steps/step_image.cpp slurm/steps/step_plan.cpp slurm/steps/step_server.cpp
@@ -24,7 +24,7 @@ hansa_library(hansa_client LIGHT
     verbs/acts.cpp verbs/audit.cpp verbs/backup.cpp verbs/check.cpp verbs/fetch.cpp verbs/init.cpp verbs/jobs.cpp
     verbs/login.cpp verbs/logs.cpp verbs/policy.cpp verbs/sites.cpp verbs/status.cpp verbs/submit.cpp verbs/token.cpp
     verbs/top_screen.cpp verbs/trust.cpp verbs/verbs.cpp verbs/wait.cpp verbs/web.cpp verbs/why.cpp
-    files/volume.cpp verbs/dataset.cpp verbs/template.cpp
+    files/volume.cpp verbs/closing.cpp verbs/dataset.cpp verbs/template.cpp
     dispatch.cpp
   LINKS hansa_client_http
   PRIVATE_LINKS hansa_api_json hansa_bundle hansa_images hansa_step_log)

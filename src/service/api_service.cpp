@@ -50,7 +50,7 @@ void ApiService::call(const Caller& caller, ApiCall call, std::function<void(Api
     if (auto checked = check_inputs(caller, *submit); !checked) return answer(checked.error());
   }
   keep_keys_apart(caller, call);
-  if (auto note = note_of(caller, call, *parts_.directory))
+  if (auto note = note_of(caller, call, parts_.site, *parts_.directory))
     answer = noted(std::move(*note), parts_.audit, std::move(answer));
   if (auto* act = std::get_if<ActOnJob>(&call); act && act->act == JobAct::rerun) attach_payload(*act);
   if (const auto* act = std::get_if<ActOnSite>(&call)) answer = audited(caller, *act, std::move(answer));

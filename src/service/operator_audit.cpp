@@ -41,6 +41,20 @@ std::string actor_of(const Caller& caller) {
   return "operator " + caller.user + (caller.token.empty() ? "" : " by token " + caller.token);
 }
 
+std::optional<AuditNote> note_of_act(const Caller& caller, const ActOnJob& call, const SiteName& self,
+                                     const RunIndex& directory) {
+  const auto& job = call.job;
+  auto note = note_of_job(caller, to_word(call.act), job, directory);
+  if (caller.is_operator && call.act == JobAct::cancel && job.site != self) {
+    note = AuditNote{.act = "cancel",
+                     .actor = actor_of(caller),
+                     .subject = format_job(job.site, {.number = job.number, .task = job.task}),
+                     .text = "a guest of " + job.site.value};
+  }
+  if (note && !call.reason.empty()) note->text += ": " + call.reason;
+  return note;
+}
+
 }  // namespace
 
 std::optional<AuditNote> note_of_job(const Caller& caller, std::string_view act, const JobName& job,
@@ -56,9 +70,9 @@ std::optional<AuditNote> note_of_job(const Caller& caller, std::string_view act,
                    .text = "a job of " + placed->request->user};
 }
 
-std::optional<AuditNote> note_of(const Caller& caller, const ApiCall& call, const RunIndex& directory) {
-  if (const auto* act = std::get_if<ActOnJob>(&call))
-    return note_of_job(caller, to_word(act->act), act->job, directory);
+std::optional<AuditNote> note_of(const Caller& caller, const ApiCall& call, const SiteName& self,
+                                 const RunIndex& directory) {
+  if (const auto* act = std::get_if<ActOnJob>(&call)) return note_of_act(caller, *act, self, directory);
   if (const auto* billing = std::get_if<BillingCall>(&call)) {
     auto note = note_of_billing(*billing);
     if (note) note->actor = actor_of(caller);

@@ -12,7 +12,8 @@ namespace hansa {
 
 // The line of a call that is about to be carried out; nothing when it is not for the book. Its outcome is not known
 // yet.
-std::optional<AuditNote> note_of(const Caller& caller, const ApiCall& call, const RunIndex& directory);
+std::optional<AuditNote> note_of(const Caller& caller, const ApiCall& call, const SiteName& self,
+                                 const RunIndex& directory);
 // Nothing unless an operator acts on another user's job.
 std::optional<AuditNote> note_of_job(const Caller& caller, std::string_view act, const JobName& job,
                                      const RunIndex& directory);

@@ -87,6 +87,7 @@ constexpr ReasonTable words{{
     {ReasonCode::stopped_before_start, "stopped_before_start"},
     {ReasonCode::requeued, "requeued"},
     {ReasonCode::stopped_by_hand, "stopped_by_hand"},
+    {ReasonCode::cancelled_by_operator, "cancelled_by_operator"},
     {ReasonCode::disk_limit, "disk_limit"},
     {ReasonCode::returned_to_origin, "returned_to_origin"},
     {ReasonCode::cannot_execute, "cannot_execute"},

@@ -90,6 +90,7 @@ constexpr ReasonTable english{{
     {ReasonCode::stopped_before_start, "stopped before it started"},
     {ReasonCode::requeued, "stopped to be requeued"},
     {ReasonCode::stopped_by_hand, "its wrapper was told to stop it"},
+    {ReasonCode::cancelled_by_operator, "cancelled by the operator of {site}{?why:words}"},
     {ReasonCode::disk_limit, "it used more disk space than one run may use"},
     {ReasonCode::returned_to_origin, "returned to its origin"},
     {ReasonCode::cannot_execute, "{what:words} can't be executed: {error:words}"},

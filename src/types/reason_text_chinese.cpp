@@ -83,6 +83,7 @@ constexpr ReasonTable chinese{{
     {ReasonCode::stopped_before_start, "启动前已停止"},
     {ReasonCode::requeued, "为重新排队而停止"},
     {ReasonCode::stopped_by_hand, "监护进程收到停止指令"},
+    {ReasonCode::cancelled_by_operator, "已被 {site} 的管理员取消{?why:words}"},
     {ReasonCode::disk_limit, "磁盘用量超过单次运行的上限"},
     {ReasonCode::returned_to_origin, "已退回提交站点"},
     {ReasonCode::cannot_execute, "无法执行 {what:words}：{error:words}"},

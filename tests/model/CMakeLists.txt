@@ -1,10 +1,7 @@
 # Every run of small worlds: the real Origin and Host, compiled a second time with rules that can be taken out.
-add_library(model_handoff STATIC)
-foreach(source IN ITEMS
-    bidder host host_award host_end host_invariants host_lease host_run
-    origin origin_begin origin_checkpoint origin_depend origin_folder origin_forget origin_hear origin_invariants origin_older origin_place origin_restored origin_results origin_silence origin_update origin_user)
-  target_sources(model_handoff PRIVATE ${CMAKE_SOURCE_DIR}/protocol/handoff/${source}.cpp)
-endforeach()
+get_target_property(handoff_sources hansa_handoff SOURCES)
+list(TRANSFORM handoff_sources PREPEND ${CMAKE_SOURCE_DIR}/protocol/handoff/)
+add_library(model_handoff STATIC ${handoff_sources})
 target_compile_definitions(model_handoff PUBLIC HANSA_PLANTED_FAULTS)
 target_include_directories(model_handoff PUBLIC ${CMAKE_SOURCE_DIR} ${CMAKE_SOURCE_DIR}/include)
 target_link_libraries(model_handoff PUBLIC hansa_messages)

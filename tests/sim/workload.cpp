@@ -101,7 +101,12 @@ void Workload::change_mind(std::size_t site, const JobId& job) {
   const auto later = [&](JobAct what, Duration max) {
     federation_.timeline().after(some_time(milliseconds(1), max), [this, site, what, job] { act(site, what, job); });
   };
-  if (chance(0.15)) later(JobAct::cancel, chance(0.4) ? seconds(3) : seconds(60));
+  if (chance(0.15)) {
+    federation_.timeline().after(some_time(milliseconds(1), chance(0.4) ? seconds(3) : seconds(60)), [this, site, job] {
+      const bool by_hosts = hosts_cancel_ && job.number % 2 == 0;
+      by_hosts ? cancel_at_hosts(site, job) : act(site, JobAct::cancel, job);
+    });
+  }
   if (chance(0.1)) {
     later(JobAct::hold, seconds(20));
     later(JobAct::release, seconds(60));
@@ -118,6 +123,15 @@ void Workload::act(std::size_t at, JobAct what, const JobId& job) {
   federation_.log().line(std::string("a user asks to ") + words[static_cast<std::size_t>(what)] + " " + brief(job));
   site.call(user, ActOnJob{.act = what, .job = {.site = site.name(), .number = job.number, .task = job.task}},
             [](const ApiReply&) {});
+}
+
+void Workload::cancel_at_hosts(std::size_t origin, const JobId& job) {
+  const ActOnJob cancel{.job = {federation_.sites()[origin]->name(), job.number, job.task}, .reason = "smoke"};
+  federation_.log().line("the operators of other sites cancel " + brief(job));
+  for (const auto& site : federation_.sites()) {
+    if (site->is_up() && site->name() != cancel.job.site)
+      site->call({.user = "root", .is_operator = true}, cancel, [](const ApiReply&) {});
+  }
 }
 
 void Workload::wind_up() {

@@ -15,7 +15,9 @@ namespace hansa::sim {
 
 class Workload {
  public:
-  Workload(CheckedFederation& federation, Rng rng) : federation_(federation), rng_(rng) {}
+  // `hosts_cancel`: half of the cancels come from the operators of other sites instead of the user.
+  Workload(CheckedFederation& federation, Rng rng, bool hosts_cancel)
+      : federation_(federation), rng_(rng), hosts_cancel_(hosts_cancel) {}
 
   // Submissions spread over `during`.
   void plan(std::size_t jobs, Duration during);
@@ -36,6 +38,7 @@ class Workload {
   void submit(Wanted wanted);
   void change_mind(std::size_t site, const JobId& job);
   void act(std::size_t site, JobAct act, const JobId& job);
+  void cancel_at_hosts(std::size_t origin, const JobId& job);
   bool chance(double p) { return rng_.unit() < p; }
   Duration some_time(Duration min, Duration max) {
     return min + Duration(static_cast<Duration::rep>(rng_.below(static_cast<std::uint64_t>((max - min).count()) + 1)));
@@ -43,6 +46,7 @@ class Workload {
 
   CheckedFederation& federation_;
   Rng rng_;
+  bool hosts_cancel_;
   std::map<std::size_t, std::vector<JobId>> acknowledged_;  // by site
 };
 

@@ -122,6 +122,7 @@ struct ListJobs {
   WallTime until{};
   JobOrder order = JobOrder::number;
   std::uint64_t offset = 0;
+  bool only_guests = false;
 
   bool reaches(const JobId& id) const {
     if (number != 0 && id.number != number) return false;
@@ -160,6 +161,7 @@ struct ActOnJob {
   // cancel: only in these states; of an array, the tasks that are in them. Empty: in any.
   std::vector<std::string> states;
   Shared<JobChange> change{};
+  std::string reason{};  // cancel: an operator's words for the job's user
 };
 struct ListSites {};
 struct GetStatus {};

@@ -111,6 +111,7 @@ enum class ReasonCode : std::uint16_t {
   stopped_before_start,
   requeued,
   stopped_by_hand,
+  cancelled_by_operator,
   disk_limit,
   returned_to_origin,
   cannot_execute,

@@ -34,7 +34,14 @@ JobView CopyViews::view(Now now, const JobCopy& copy) const {
                .age = std::chrono::milliseconds(std::max<std::int64_t>(now.wall.unix_ms - copy.as_of.unix_ms, 0)),
                .next = outlook_of(copy),
                .copy_at = self_,
-               .array_tasks_waiting = static_cast<std::uint32_t>(record.array->tasks.size())};
+               .array_tasks_waiting = static_cast<std::uint32_t>(record.array->tasks.size()),
+               .request = without_home(record.request)};
+  const auto* run = host_.find({.job = record.id, .epoch = record.epoch});
+  const bool is_here = run != nullptr && run->record.origin == copy.origin;
+  if (is_here) {
+    view.request = views_.guest_view(now, *run).request;
+    view.resources = describe(view.request->resources);
+  }
   if (const auto* host = host_of(record.state)) view.host = *host;
   if (const auto* ended = std::get_if<Ended>(&record.state)) {
     const auto& missing = ended->outcome->missing;
@@ -50,8 +57,7 @@ JobView CopyViews::view(Now now, const JobCopy& copy) const {
     return view;
   }
   // Its run is here: of that this site knows more than its origin told.
-  const auto* run = host_.find({.job = record.id, .epoch = record.epoch});
-  if (!run || run->record.origin != copy.origin) return view;
+  if (!is_here) return view;
   view.state = views_.state_of(*run);
   view.age = Duration{0};
   views_.fill_from_run(now, *run, view);

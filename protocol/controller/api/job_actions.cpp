@@ -2,11 +2,18 @@
 
 #include "hansa/types/job_rights.hpp"
 #include "protocol/controller/api/confinement.hpp"
+#include "protocol/controller/api/guest_runs.hpp"
 
 namespace hansa {
 
+static Reason reason_given(const SiteName& self, const ActOnJob& call) {
+  return call.reason.empty() ? Reason() : cancelled_by_operator(self, call);
+}
+
 ApiReply JobActions::act(Now now, const Caller& caller, const ActOnJob& call, Effects& out) {
   if (call.job.site != self_) return jobs_.act_elsewhere(call);
+  if (!call.reason.empty() && !caller.is_operator)
+    return refusal({ReasonCode::operators_only, {{"act", "cancel with a reason"}}});
   const auto id = jobs_.find(caller, call.job);
   if (!id && call.act == JobAct::cancel && reason_of(id.error()).code == ReasonCode::task_in_array)
     return cancel_waiting_task(now, caller, call, out);
@@ -22,9 +29,10 @@ ApiReply JobActions::act(Now now, const Caller& caller, const ActOnJob& call, Ef
 Status JobActions::carry_out(Now now, const Caller& caller, const JobId& id, const ActOnJob& call, Effects& out) {
   switch (call.act) {
     case JobAct::cancel:
-      if (call.states.empty()) return origin_.cancel(now, id, out);
+      if (call.states.empty()) return origin_.cancel(now, id, out, reason_given(self_, call));
       origin_.cancel_if(
-          now, id, [&](const Origin::Job& job) { return is_one_of(views_.state_of(job), call.states); }, out);
+          now, id, [&](const Origin::Job& job) { return is_one_of(views_.state_of(job), call.states); }, out,
+          reason_given(self_, call));
       return success();
     case JobAct::hold:
       return origin_.hold(now, id, out);
@@ -46,7 +54,8 @@ ApiReply JobActions::cancel_waiting_task(Now now, const Caller& caller, const Ac
   if (!array) return array.error();
   auto done = may_act(caller, *array, call.act);
   if (done && (call.states.empty() || is_one_of(views_.state_of(*origin_.find(*array)), call.states)))
-    done = origin_.cancel(now, {.store = array->store, .number = array->number, .task = call.job.task}, out);
+    done = origin_.cancel(now, {.store = array->store, .number = array->number, .task = call.job.task}, out,
+                          reason_given(self_, call));
   return done ? ApiReply{ApiAnswer{Acknowledged{}}} : ApiReply{done.error()};
 }
 

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "hansa/types/job_rights.hpp"
+#include "protocol/controller/api/guest_runs.hpp"
 #include "protocol/controller/api/job_selection.hpp"
 #include "protocol/controller/reply.hpp"
 
@@ -13,6 +14,7 @@ ApiReply JobQueries::list(Now now, const Caller& caller, const ListJobs& call) c
   const auto is_listed = [&](bool final) { return call.live_and_ended || final == call.history; };
   const auto view_of = [&](const Origin::Job& job) { return views_.view(now, job); };
   for (const auto& [id, job] : origin_.jobs()) {
+    if (call.only_guests) break;
     if (!call.reaches(id) || !sees_job(caller, id, *job.record.request)) continue;
     const bool is_task = id.task != JobId::no_task;
     if (call.folds_arrays && is_task && origin_.find({.store = id.store, .number = id.number})) continue;
@@ -23,16 +25,22 @@ ApiReply JobQueries::list(Now now, const Caller& caller, const ListJobs& call) c
     }
   }
   for (const auto& [id, copy] : shelf_.copies()) {
+    if (call.only_guests) break;
     const bool final = std::holds_alternative<Ended>(copy.record.state);
     if (!call.guests || call.number != 0 || !is_listed(final) || !custodian_.has_adopted(copy.origin)) continue;
     if (sees_guest(caller, copy.origin, *copy.record.request)) selection.offer(copies_.view(now, copy));
   }
+  const auto view_of_guest = [&](const Host::Run& run) { return views_.guest_view(now, run); };
   for (const auto& [key, run] : host_.runs()) {
-    if (custodian_.has_adopted(run.record.origin) && shelf_.find(key.job)) continue;  // its copy speaks for it
-    const bool over = run.record.answered || run.record.state == RunState::revoked;
-    const bool wants_guests = call.guests && is_listed(false) && call.number == 0;
-    if (!wants_guests || over || run.record.origin == self_) continue;
-    if (sees_guest(caller, run.record.origin, *run.record.request)) selection.offer(views_.guest_view(now, run));
+    if (!call.guests || call.number != 0) break;
+    const auto& record = run.record;
+    const bool ended = has_ended_here(record);
+    if (record.origin == self_ || !is_listed(ended) || !is_shown(host_, record)) continue;
+    if (ended && !call.only_guests && !call.live_and_ended) continue;  // sites' histories add up to each job once
+    const bool copy_is_listed = !call.only_guests && custodian_.has_adopted(record.origin) && shelf_.find(key.job);
+    if (copy_is_listed || !sees_guest(caller, record.origin, *record.request)) continue;
+    selection.offer(record, ended ? to_word(record.outcome->state) : views_.state_of(run),
+                    [&view_of_guest, each = &run] { return view_of_guest(*each); });
   }
   return ApiAnswer{selection.page()};
 }
@@ -46,23 +54,28 @@ void JobQueries::get(Now now, Ticket ticket, const Caller& caller, const GetJob&
   waits_.add(now, ticket, *id, call.wait);
 }
 
+// The origin had not heard of this run, or of its end, when it sent the copy.
+static bool is_ahead_of(const RunRecord& run, const JobRecord& copy) {
+  if (run.key.job != copy.id) return false;
+  if (run.key.epoch != copy.epoch) return run.key.epoch > copy.epoch;
+  return has_ended_here(run) && host_of(copy.state) != nullptr;
+}
+
 // A copy shows how it stands; its end comes to its own site, and only there it can be waited for.
 ApiReply JobQueries::from_elsewhere(Now now, const Caller& caller, const GetJob& call) const {
   const auto& name = call.job;
   const auto* copy = shelf_.find(name);
   if (copy != nullptr && !sees_guest(caller, name.site, *copy->record.request)) copy = nullptr;
   const bool ended = copy && std::holds_alternative<Ended>(copy->record.state);
-  if (copy && (ended || call.wait <= Duration{0})) return ApiAnswer{copies_.view(now, *copy)};
-  if (copy) {
-    return refusal({ReasonCode::job_is_copy, {{"job", text_of(name)}}});
-  }
-  for (const auto& [key, run] : host_.runs()) {
-    const bool meant = run.record.origin == name.site && key.job.number == name.number && key.job.task == name.task;
-    if (!meant || !sees_guest(caller, name.site, *run.record.request)) continue;
-    auto view = views_.guest_view(now, run);
+  if (copy && !ended && call.wait > Duration{0}) return refusal({ReasonCode::job_is_copy, {{"job", text_of(name)}}});
+  for (const auto* run : shown_runs_of(host_, name)) {
+    if (run->record.key.job.task != name.task || !sees_guest(caller, name.site, *run->record.request)) continue;
+    if (copy && (custodian_.has_adopted(name.site) || !is_ahead_of(run->record, copy->record))) continue;
+    auto view = views_.guest_view(now, *run);
     view.copy_at = self_;
     return ApiAnswer{std::move(view)};
   }
+  if (copy) return ApiAnswer{copies_.view(now, *copy)};
   return jobs_.ask_elsewhere(name);
 }
 

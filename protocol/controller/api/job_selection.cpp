@@ -38,6 +38,12 @@ void JobSelection::offer(const SiteName& origin, const JobRecord& job, std::stri
     rows_.push_back({urgency_of(state), job.submitted, std::move(view)});
 }
 
+void JobSelection::offer(const RunRecord& guest, std::string_view state, std::function<JobView()> view) {
+  const auto user = guest.request->user + "@" + guest.origin.value;
+  if (matches({guest.origin, guest.key.job, guest.request->name, user, state, guest.accepted_at}))
+    rows_.push_back({urgency_of(state), guest.accepted_at, std::move(view)});
+}
+
 void JobSelection::offer(JobView job) {
   if (!matches({job.origin, job.id, job.name, job.user, job.state, job.submitted})) return;
   rows_.push_back({urgency_of(job.state), job.submitted, {}});

@@ -14,6 +14,7 @@ class JobSelection {
   explicit JobSelection(const ListJobs& call) : call_(call) {}
 
   void offer(const SiteName& origin, const JobRecord& job, std::string_view state, std::function<JobView()> view);
+  void offer(const RunRecord& guest, std::string_view state, std::function<JobView()> view);
   void offer(JobView job);
   JobList page();
 

@@ -2,6 +2,7 @@
 
 #include "hansa/types/missing_results.hpp"
 #include "hansa/types/site_abilities.hpp"
+#include "protocol/controller/api/guest_runs.hpp"
 
 namespace hansa {
 namespace {
@@ -69,7 +70,35 @@ void fill_from_progress(Now now, const Origin::Job& job, JobView& view) {
   view.started = {now.wall.unix_ms - std::chrono::duration_cast<std::chrono::milliseconds>(since).count()};
 }
 
+// A run may hold more than it asked for: whole nodes, or more of them.
+Shared<JobRequest> as_it_runs(const RunRecord& run) {
+  auto request = without_home(run.request);
+  const auto& held = *run.allocation;
+  if (held.nodes.empty()) return request;
+  auto& resources = request.edit().resources;
+  resources.nodes = static_cast<std::uint32_t>(held.nodes.size());
+  resources.per_node.cores = held.per_node.cores;
+  resources.per_node.accelerators = held.per_node.accelerators;
+  return request;
+}
+
+void fill_from_end(const RunRecord& run, JobView& view) {
+  const auto& outcome = *run.outcome;
+  view.state = to_word(outcome.state);
+  view.reason = without_missing(outcome.reason);
+  mark_missing(view.reason, outcome.missing);
+  view.host_is_final = true;
+  view.ended = outcome.ended;
+  view.outputs_home = run.answered && !run.outputs_kept;
+  view.outcome = outcome;
+}
+
 }  // namespace
+
+Shared<JobRequest> without_home(Shared<JobRequest> request) {
+  if (request->home != Shared<JobHome>()) request.edit().home = {};
+  return request;
+}
 
 std::string_view JobViews::state_of(const Origin::Job& job) const {
   if (const auto* delegated = std::get_if<Delegated>(&job.record.state)) return state_of(job, *delegated);
@@ -189,7 +218,8 @@ Reason JobViews::fill_from_run(Now now, const Host::Run& run, JobView& view) con
 }
 
 JobView JobViews::guest_view(Now now, const Host::Run& run) const {
-  const auto& request = *run.record.request;
+  const auto shown = as_it_runs(run.record);
+  const auto& request = *shown;
   JobView view{.id = run.record.key.job,
                .id_text = format_job(run.record.origin, run.record.key.job),
                .name = request.name,
@@ -201,10 +231,10 @@ JobView JobViews::guest_view(Now now, const Host::Run& run) const {
                .time_limit = request.resources.time_limit,
                .epoch = run.record.key.epoch.value,
                .submitted = run.record.accepted_at,
-               .request = run.record.request};
-  if (request.home != Shared<JobHome>()) view.request.edit().home = {};  // of no concern to people here
+               .request = shown};
   view.state = state_of(run);
   view.reason = fill_from_run(now, run, view);
+  if (has_ended_here(run.record)) fill_from_end(run.record, view);
   outlook_.explain_files(run.record.origin, view);
   return view;
 }

@@ -19,6 +19,9 @@ inline bool is_one_of(std::string_view state, const std::vector<std::string>& st
   return std::find(states.begin(), states.end(), state) != states.end();
 }
 
+// Of a job of another site: its folders and its budget are of no concern to people here.
+Shared<JobRequest> without_home(Shared<JobRequest> request);
+
 class JobViews {
  public:
   // All that is referred to outlives it.

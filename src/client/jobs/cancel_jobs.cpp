@@ -62,9 +62,9 @@ Result<std::vector<Cancellation>> matching(Daemon& daemon, const std::string& jo
 }
 
 Status cancel(Daemon& daemon, const Cancellation& what) {
-  const auto reply = daemon.ask(
-      {.method = "POST",
-       .target = "/v1/jobs/" + escape(what.job) + "/cancel" + (what.states.empty() ? "" : "?state=" + what.states)});
+  auto query = what.states.empty() ? "" : "?state=" + what.states;
+  if (!what.reason.empty()) query += (query.empty() ? "?reason=" : "&reason=") + escape(what.reason);
+  const auto reply = daemon.ask({.method = "POST", .target = "/v1/jobs/" + escape(what.job) + "/cancel" + query});
   return reply ? success() : Status(reply.error());
 }
 

@@ -31,7 +31,8 @@ Result<JobFilter> job_filter(const Args& args);
 
 struct Cancellation {
   std::string job;
-  std::string states;  // only if it is in one of these; empty: in any
+  std::string states;    // only if it is in one of these; empty: in any
+  std::string reason{};  // an operator's, for the job's user
 };
 
 // What of this job, or of all jobs when `job` is empty, meets the filter.

@@ -79,6 +79,7 @@ Result<std::string> filters_of(const Args& args) {
   std::string filters;
   for (const auto& [name, value] : args.given) {
     if (name == "user" || name == "name") filters += "&" + name + "=" + escape(value);
+    if (name == "guests") filters += "&only_guests=1";
     if (name != "state") continue;
     const auto states = full_states(value);
     if (!states) return states.error();
@@ -174,7 +175,7 @@ std::string pool_of(const nlohmann::json& job) {
 // ended, rather than not at all.
 Result<std::map<int, nlohmann::json>> tasks_of(Daemon& daemon, const nlohmann::json& job) {
   std::map<int, nlohmann::json> tasks;
-  if (!text_of(job, "task").empty()) return tasks;
+  if (!text_of(job, "task").empty() || !text_of(job, "copy_at").empty()) return tasks;
   for (const auto* history : {"", "&history=1"}) {
     const auto jobs = list_jobs(daemon, {.filters = "&number=" + text_of(job, "number") + history, .guests = false});
     if (!jobs) return jobs.error();

@@ -1,11 +1,14 @@
 // cancel, hold, release, rerun; drain, resume and site forget.
+#include <algorithm>
 #include <ctime>
 
 #include "hansa/types/translation.hpp"
 #include "src/client/jobs/cancel_jobs.hpp"
+#include "src/client/jobs/guests.hpp"
 #include "src/client/jobs/job_list.hpp"
 #include "src/client/text/json_read.hpp"
 #include "src/client/text/times.hpp"
+#include "src/client/verbs/closing.hpp"
 #include "src/client/verbs/verbs.hpp"
 
 namespace hansa::client {
@@ -128,16 +131,41 @@ Outcome plan_drain(Context& context, const Args& args) {
   return 0;
 }
 
+Outcome cancel_matching_guests(Daemon& daemon, const Args& args, const Cancellation& how) {
+  const auto filters = filters_of(args);
+  if (!filters) return filters.error();
+  const auto guests = list_guests(daemon, "", *filters);
+  if (!guests) return guests.error();
+  if (guests->empty()) return refusal(tr("no pending or running job matches"));
+  const auto done = cancel_guests(daemon, *guests, how);
+  return done ? Outcome(0) : Outcome(done.error());
+}
+
+void tell_own_runs(Daemon& daemon) {
+  const auto jobs = list_jobs(daemon, {.filters = "&state=RUNNING", .guests = false});
+  const auto is_here = [](const nlohmann::json& job) { return text_of(job, "host") == text_of(job, "origin"); };
+  if (const auto count = jobs ? std::count_if(jobs->begin(), jobs->end(), is_here) : 0; count > 0)
+    complain(tr("jobs of this site that still run here: {}; hansa queue lists them", std::to_string(count)));
+}
+
 }  // namespace
 
 Outcome run_cancel(Context& context, const Args& args) {
-  if (args.given.empty()) return act_on_all(context, args.words, "cancel");
+  const auto reason = args.last("reason").value_or("");
+  if (std::all_of(args.given.begin(), args.given.end(), [](const auto& option) { return option.first == "reason"; })) {
+    return on_all(context, args.words, "cancel", [&](Daemon& daemon, const std::string& job) {
+      return cancel(daemon, {job, "", reason});
+    });
+  }
   if (!args.words.empty()) return usage_error(tr("give either ids of jobs or filters, not both"));
   const auto filter = job_filter(args);
   if (!filter) return filter.error();
-  const auto found = matching(context.daemon, "", *filter);
+  if (args.has("guests"))
+    return cancel_matching_guests(context.daemon, args, {.states = filter->states, .reason = reason});
+  auto found = matching(context.daemon, "", *filter);
   if (!found) return found.error();
   if (found->empty()) return refusal(tr("no pending or running job matches"));
+  for (auto& each : *found) each.reason = reason;
   return on_each(context, *found, cancel);
 }
 
@@ -161,8 +189,12 @@ Outcome run_site(Context& context, const Args& args) {
   return usage_error(tr("write check, forget, adopt or entrust, and a site, as in hansa site forget taihu"));
 }
 Outcome run_drain(Context& context, const Args& args) {
-  if (args.words.empty() && (args.has("at") || args.has("until"))) return plan_drain(context, args);
-  return act_on_site(context, args, "drain");
+  if (auto checked = check_guest_options(args, "at"); !checked) return checked.error();
+  const bool is_planned = args.words.empty() && (args.has("at") || args.has("until"));
+  auto drained = is_planned ? plan_drain(context, args) : act_on_site(context, args, "drain");
+  if (!drained || args.has("at")) return drained;
+  tell_own_runs(context.daemon);
+  return after_closing(context.daemon, args, "");
 }
 Outcome run_resume(Context& context, const Args& args) {
   return act_on_site(context, args, "resume");

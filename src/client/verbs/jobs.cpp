@@ -80,6 +80,13 @@ void add_cost_column(Table& table, const nlohmann::json& jobs) {
   }
 }
 
+// Their numbers are of several sites, so they go by their arrival.
+Result<nlohmann::json> latest_guests(Daemon& daemon, const JobQuery& query) {
+  auto guests = list_jobs(daemon, {.filters = query.filters + "&order=newest", .most = query.most});
+  if (guests) std::reverse(guests->begin(), guests->end());
+  return guests;
+}
+
 using Row = std::vector<Cell> (*)(const nlohmann::json& job, double now_s);
 
 Outcome show_list(Context& context, Args args, bool history, std::vector<std::string> header, Row row) {
@@ -96,7 +103,8 @@ Outcome show_list(Context& context, Args args, bool history, std::vector<std::st
   if (!filters) return filters.error();
   query.filters = *filters + (history ? "&history=1" : "");
   query.latest = history;
-  const auto jobs = list_jobs(context.daemon, query);
+  const auto jobs =
+      history && args.has("guests") ? latest_guests(context.daemon, query) : list_jobs(context.daemon, query);
   if (!jobs) return jobs.error();
   if (args.has("json")) {
     print(nlohmann::json{{"jobs", *jobs}}.dump() + "\n");

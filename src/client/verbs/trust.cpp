@@ -4,9 +4,11 @@
 #include <nlohmann/json.hpp>
 
 #include "hansa/types/translation.hpp"
+#include "src/client/jobs/job_list.hpp"
 #include "src/client/text/json_read.hpp"
 #include "src/client/text/table.hpp"
 #include "src/client/text/times.hpp"
+#include "src/client/verbs/closing.hpp"
 #include "src/client/verbs/verbs.hpp"
 #include "src/job_description/formats.hpp"
 
@@ -88,6 +90,26 @@ void show_trust(Context& context, const nlohmann::json& trust, bool header) {
   }
 }
 
+Status ask_to_leave(Context& context, bool at_once) {
+  const auto answer = post(context, "/v1/federation/leave", {{"at_once", at_once}});
+  return answer ? success() : Status(answer.error());
+}
+
+// A leave that is refused for its jobs drains the site, so no new guest follows the cancelled ones.
+Status leave_with_guests(Context& context, const Args& args) {
+  const bool cancels = args.has("cancel-guests");
+  auto left = ask_to_leave(context, args.has("now") && !cancels);
+  if (left || left.error().kind != ErrorKind::refused) return left;
+  const auto trust = read_json(context.daemon, "/v1/federation");
+  if (!trust || text_of(*trust, "federation").empty()) return left;
+  if (!cancels) {
+    (void)after_closing(context.daemon, args, "");
+    return left;
+  }
+  if (auto ended = before_closing(context.daemon, args, ""); !ended) return ended;
+  return ask_to_leave(context, args.has("now"));
+}
+
 }  // namespace
 
 Outcome run_trust(Context& context, const Args& args) {
@@ -152,17 +174,22 @@ Outcome run_join(Context& context, const Args& args) {
 
 Outcome run_leave(Context& context, const Args& args) {
   if (!args.words.empty()) return usage_error(tr("unexpected argument '{}'", args.words.front()));
-  const auto answer = post(context, "/v1/federation/leave", {{"at_once", args.has("now")}});
-  if (!answer) return answer.error();
+  if (auto checked = check_guest_options(args); !checked) return checked.error();
+  if (auto left = leave_with_guests(context, args); !left) return left.error();
   print("left the federation; each member closes its connections to this site when it learns of it\n");
-  return 0;
+  return after_closing(context.daemon, args, "");
 }
 
 Outcome run_ban(Context& context, const Args& args) {
   const auto site = only_word(args, "a site", "hansa ban taihu");
   if (!site) return site.error();
+  if (auto checked = check_guest_options(args, "lift"); !checked) return checked.error();
+  if (!site->empty()) {  // which the daemon refuses; here it would mean all sites
+    if (auto ended = before_closing(context.daemon, args, *site); !ended) return ended.error();
+  }
   const auto answer = post(context, "/v1/sites/" + escape(*site) + "/ban", {{"lift", args.has("lift")}});
-  return answer ? Outcome(0) : Outcome(answer.error());
+  if (!answer) return answer.error();
+  return args.has("lift") ? Outcome(0) : after_closing(context.daemon, args, *site);
 }
 
 Outcome run_evict(Context& context, const Args& args) {

@@ -17,9 +17,13 @@ constexpr Option noheader_option{"noheader", 'h', "", N_("print no header")};
 const Option plain_options[] = {help_option};
 const Option json_options[] = {json_option, help_option};
 const Option table_options[] = {json_option, noheader_option, help_option};
+const Option guests_option = {"guests", 0, "", N_("only jobs of other sites at this site")};
+const Option reason_option = {"reason", 0, "TEXT", N_("tell the users why their jobs are cancelled (operators)")};
+const Option cancel_guests_option = {"cancel-guests", 0, "", N_("cancel the guests that would go on running here")};
 const Option list_options[] = {
     {"user", 'u', "USER", N_("only jobs of this user")},
     {"me", 0, "", N_("only your own jobs")},
+    guests_option,
     {"name", 'n', "NAME", N_("only jobs of this name")},
     {"state", 't', "STATE[,STATE…]", N_("only jobs in these states: PENDING,RUNNING")},
     {"limit", 0, "N", N_("only the first N jobs")},
@@ -30,6 +34,7 @@ const Option list_options[] = {
 const Option history_options[] = {
     {"user", 'u', "USER", N_("only jobs of this user")},
     {"me", 0, "", N_("only your own jobs")},
+    guests_option,
     {"name", 'n', "NAME", N_("only jobs of this name")},
     {"state", 't', "STATE[,STATE…]",
      N_("only jobs that ended in these states: COMPLETED,FAILED,CANCELLED,TIMEOUT,OUT_OF_MEMORY,NODE_FAIL,PREEMPTED")},
@@ -42,6 +47,8 @@ const Option cancel_options[] = {
     {"user", 'u', "USER", N_("all jobs of this user")},
     {"name", 'n', "NAME", N_("all jobs of this name")},
     {"state", 't', "STATE[,STATE…]", N_("all jobs in these states")},
+    guests_option,
+    reason_option,
     help_option,
 };
 const Option site_options[] = {
@@ -54,6 +61,8 @@ const Option drain_options[] = {
     {"at", 0, "TIME",
      N_("drain the site then: '2026-12-20 03:00', 03:00 or +2h; local time, unless Z or +08:00 follows")},
     {"until", 0, "TIME", N_("resume the site by itself then")},
+    cancel_guests_option,
+    reason_option,
     help_option,
 };
 const Option logs_options[] = {
@@ -86,8 +95,10 @@ const Option invite_options[] = {
     help_option,
 };
 const Option leave_options[] = {{"now", 0, "", N_("leave even if guests run here or jobs of this site run elsewhere")},
+                                cancel_guests_option,
+                                reason_option,
                                 help_option};
-const Option ban_options[] = {{"lift", 0, "", N_("lift the ban")}, help_option};
+const Option ban_options[] = {{"lift", 0, "", N_("lift the ban")}, cancel_guests_option, reason_option, help_option};
 const Option evict_options[] = {
     {"subtree", 0, "", N_("also evict all sites that joined through it")},
     {"withdraw", 0, "", N_("withdraw this site's admission of SITE, without a vote")},
@@ -217,8 +228,9 @@ const Verb job_verbs[] = {
     {"queue", N_("list pending and running jobs"), "[options]",
      "  hansa queue --me\n  hansa queue --state PENDING --noheader\n", list_options, run_queue},
     {"history", N_("list ended jobs, the latest last"), "[options]",
-     "  hansa history --me --limit 20\n  hansa history --user ann --state FAILED,TIMEOUT --json\n", history_options,
-     run_history},
+     "  hansa history --me --limit 20\n  hansa history --guests\n  hansa history --user ann --state FAILED,TIMEOUT "
+     "--json\n",
+     history_options, run_history},
     {"job", N_("show one job in full"), "ID", "  hansa job wujiang-1042\n", json_options, run_job},
     {"why", N_("show why a job runs at its host, or why it waits: bids, reasons, choice"), "ID",
      "  hansa why wujiang-1042\n", json_options, run_why},
@@ -227,8 +239,10 @@ const Verb job_verbs[] = {
     {"wait", N_("wait until jobs have ended, and exit with their exit code"), "ID…",
      "  hansa wait wujiang-1042 wujiang-1043 && echo both are done\n", plain_options, run_wait, Words::anywhere,
      N_("If all jobs completed but results are missing or in conflict, hansa names them and exits with 74.\n")},
-    {"cancel", N_("cancel pending and running jobs"), "ID… | --user USER | --name NAME | --state STATE",
-     "  hansa cancel wujiang-1042\n  hansa cancel --name train --state PENDING\n", cancel_options, run_cancel},
+    {"cancel", N_("cancel pending and running jobs"), "ID… | --user USER | --name NAME | --state STATE | --guests",
+     "  hansa cancel wujiang-1042\n  hansa cancel --name train --state PENDING\n"
+     "  hansa cancel taihu-7 --reason 'a power supply fails'\n",
+     cancel_options, run_cancel},
     {"fetch", N_("write a job's results to a folder, or list them"), "[options] ID [DIR]",
      "  hansa fetch wujiang-1042 results\n"
      "  hansa fetch wujiang-1043_7 task7\n"
@@ -378,9 +392,10 @@ const Verb federation_verbs[] = {
      invite_options, run_invite},
     {"join", N_("join a federation with an invitation (operators)"), "LINE", "  hansa join hansa-join-1.…\n",
      plain_options, run_join},
-    {"leave", N_("leave the federation (operators)"), "[--now]", "  hansa leave\n", leave_options, run_leave},
-    {"ban", N_("keep a site out, at this site only (operators)"), "SITE [--lift]", "  hansa ban taihu\n", ban_options,
-     run_ban},
+    {"leave", N_("leave the federation (operators)"), "[--now] [--cancel-guests]", "  hansa leave\n", leave_options,
+     run_leave},
+    {"ban", N_("keep a site out, at this site only (operators)"), "SITE [--lift | --cancel-guests]",
+     "  hansa ban taihu\n", ban_options, run_ban},
     {"evict", N_("vote to put a site out of the federation (operators)"), "SITE [options]",
      "  hansa evict taihu --reason 'bids and never runs'\n", evict_options, run_evict},
     {"site", N_("test the connection to a site; handle the jobs of a lost site (operators)"),

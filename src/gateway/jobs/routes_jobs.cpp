@@ -1,5 +1,6 @@
 #include <nlohmann/json.hpp>
 
+#include "hansa/types/utf8.hpp"
 #include "src/api/json_common.hpp"
 #include "src/api/json_fields.hpp"
 #include "src/api/json_job.hpp"
@@ -67,6 +68,7 @@ HttpResponse show_rerun(const SiteName& site, const ApiAnswer& answer) {
 // Nothing when they are right.
 std::optional<HttpResponse> read_selection(const HttpRequest& request, ListJobs& call) {
   call.live_and_ended = request.parameter("history") == "all";
+  call.only_guests = is_set(request, "only_guests");
   call.folds_arrays = request.parameter("arrays") == "fold";
   call.search = request.parameter("search").value_or("");
   for (const auto& [name, time] : {std::pair("from_ms", &call.from), std::pair("until_ms", &call.until)}) {
@@ -86,7 +88,14 @@ constexpr std::size_t jobs_per_act_max = 500;  // within what may wait for the c
 struct ActForm {
   std::optional<JobAct> act;
   std::vector<std::string> jobs;
+  std::string reason;
 };
+
+Complaint read_cancel_reason(const json& value, std::string& into) {
+  constexpr std::size_t bytes_max = 500;
+  const auto complaint = read_word(value, into, bytes_max);
+  return is_utf8(into) ? complaint : ReasonCode::must_be_plain;
+}
 
 Complaint read_act(const json& value, ActForm& form) {
   for (const auto each : {JobAct::cancel, JobAct::hold, JobAct::release}) {
@@ -98,6 +107,7 @@ Complaint read_act(const json& value, ActForm& form) {
 const FormField<ActForm> act_fields[] = {
     {"act", read_act},
     {"jobs", [](const json& v, ActForm& f) { return read_texts(v, f.jobs); }},
+    {"reason", [](const json& v, ActForm& f) { return read_cancel_reason(v, f.reason); }},
 };
 
 HttpResponse show_acts(const std::vector<std::string>& jobs, const std::map<std::size_t, ApiReply>& replies) {
@@ -134,7 +144,8 @@ void act_on_jobs(const RouteContext& context, HttpRequest request, const PathArg
   request.caller.asks_alone = false;
   for (std::size_t i = 0; i < form->jobs.size(); ++i) {
     if (const auto job = read_job_name(form->jobs[i], context.site)) {
-      context.handler.call(request.caller, ActOnJob{.act = *form->act, .job = *job}, std::bind_front(keep, i));
+      context.handler.call(request.caller, ActOnJob{.act = *form->act, .job = *job, .reason = form->reason},
+                           std::bind_front(keep, i));
     } else {
       keep(i, job.error());
     }
@@ -183,6 +194,8 @@ void cancel_job(const RouteContext& context, HttpRequest request, const PathArgu
   if (!read_states(request, call.states)) {
     return respond(bad_parameter("state", said("must name states, as in PENDING,RUNNING, or be left out")));
   }
+  if (auto wrong = read_cancel_reason(request.parameter("reason").value_or(""), call.reason); !wrong.empty())
+    return respond(bad_parameter("reason", std::move(wrong)));
   act(context, request, arguments, std::move(call), std::move(respond));
 }
 void hold_job(const RouteContext& context, HttpRequest request, const PathArguments& arguments, Respond respond) {

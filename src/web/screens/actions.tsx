@@ -1,6 +1,8 @@
 // Cancel, hold and release. What can't be undone, and whatever concerns several jobs, asks first.
+import { useState } from "preact/hooks";
 import { post, report } from "../api";
 import { sum } from "../capacity";
+import { Field } from "../parts";
 import { Guarded } from "../parts/guarded";
 import { refresh, state, tell } from "../state";
 import { amount, listed, sentence, t } from "../text";
@@ -31,8 +33,14 @@ export function isMine(job: Job): boolean {
   return job.origin === me.site && (me.role === "operator" || (me.role === "user" && speaksFor));
 }
 
-function carryOut(act: Act, counts: Map<string, number>): void {
-  post<Reply<"act_on_jobs">>("jobs/actions", { act, jobs: [...counts.keys()] }).then((answer) => {
+// An operator may also cancel the jobs that other sites run here.
+export function mayCancel(job: Job): boolean {
+  return isMine(job) || (state.me!.role === "operator" && job.host === state.me!.site);
+}
+
+function carryOut(act: Act, counts: Map<string, number>, reason = ""): void {
+  const body = { act, jobs: [...counts.keys()], reason };
+  post<Reply<"act_on_jobs">>("jobs/actions", body).then((answer) => {
     const done = new Map(answer.done.map((id) => [id, counts.get(id)!]));
     const undo = () => carryOut(act === "hold" ? "release" : "hold", done);
     const problems = answer.failed.slice(0, 3).map((each) => sentence(each.code, each.values));
@@ -44,14 +52,22 @@ function carryOut(act: Act, counts: Map<string, number>): void {
 
 // Only those that concern one of the jobs.
 export function Actions({ jobs }: { jobs: Job[] }) {
+  const [reason, setReason] = useState("");
+  const actsForOthers = state.me!.role === "operator" && jobs.some((job) => job.user !== state.me!.user);
   const button = (act: Act) => {
-    const counts = new Map(jobs.filter(concerned[act]).map((job) => [job.id, concerned[act](job)]));
-    const run = () => carryOut(act, counts);
+    const meant = jobs.filter(act === "cancel" ? mayCancel : isMine).filter(concerned[act]);
+    const counts = new Map(meant.map((job) => [job.id, concerned[act](job)]));
+    const asksWhy = act === "cancel" && actsForOthers;
+    const run = () => carryOut(act, counts, asksWhy ? reason : "");
     if (counts.size === 0) return null;
     if (act !== "cancel" && counts.size === 1) return <button onClick={run}>{t(act)}</button>;
-    const count = sum(jobs, concerned[act]);
+    const count = sum(meant, concerned[act]);
     const question = count === 1 ? t("confirmCancelOne") : t(`confirm_${act}`, amount(count));
-    return <Guarded label={t(act)} question={question} detail={listed([...counts.keys()])} run={run} />;
+    return (
+      <Guarded label={t(act)} question={question} detail={listed([...counts.keys()])} run={run}>
+        {asksWhy && <Field label="cancelReason" maxLength={160} value={reason} set={setReason} />}
+      </Guarded>
+    );
   };
   return <>{(Object.keys(concerned) as Act[]).map(button)}</>;
 }

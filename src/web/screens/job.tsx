@@ -58,6 +58,7 @@ function Summary({ job, queue_code, queue_values }: Why) {
         <h2>
           <bdi>{job.name}</bdi> <State of={job.state} />
         </h2>
+        {!isMine(job) && <Actions jobs={[job]} />}
         {isMine(job) && (
           <div class="row">
             <Actions jobs={[job]} />

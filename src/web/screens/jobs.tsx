@@ -6,9 +6,9 @@ import { Choice, Field, pageSize, Pages, Pending, State, Table } from "../parts"
 import { filter, filtersInAddress, queryOf } from "../parts/filters";
 import { UserName } from "../parts/user_name";
 import { redraw, state } from "../state";
-import { cost, counts, moment, sentence, siteName, t, word } from "../text";
+import { amount, cost, counts, moment, sentence, siteName, t, word } from "../text";
 import type { Job, JobList } from "../types";
-import { Actions, isMine } from "./actions";
+import { Actions, mayCancel } from "./actions";
 import { Capacity } from "./sites";
 
 const states =
@@ -34,6 +34,11 @@ export function whyOf(job: Job, withCounts = true): string {
     .join(" · ");
 }
 
+function sizeOf({ request }: Job): string {
+  const gpus = request.nodes * request.accelerators_per_node;
+  return gpus > 0 ? t("gpusOfJob", amount(gpus)) : t("coresOfJob", amount(request.nodes * request.cores_per_node));
+}
+
 // `below` comes with the list, so that nothing moves.
 export function JobTable({ filters, below }: { filters: Record<string, string | number>; below?: ComponentChildren }) {
   const path = jobsPath(filters);
@@ -43,7 +48,7 @@ export function JobTable({ filters, below }: { filters: Record<string, string | 
   const answer = useAnswer<JobList>(`${path}&offset=${offset}`);
   if (!answer.value) return <Pending answer={answer} />;
   const { jobs, total } = answer.value;
-  const open = jobs.filter((job) => isMine(job) && !job.outcome);
+  const open = jobs.filter((job) => mayCancel(job) && !job.outcome);
   const chosen = open.filter((job) => ids.includes(job.id));
   const allChosen = open.length > 0 && chosen.length === open.length;
   const showsUsers = jobs.some((job) => job.user !== state.me!.user);
@@ -62,7 +67,7 @@ export function JobTable({ filters, below }: { filters: Record<string, string | 
     ...(showsUsers ? [<UserName of={job.user} />] : []),
     <State of={job.state} />,
     whyOf(job),
-    siteName(job.host),
+    filters.only_guests ? sizeOf(job) : siteName(job.host),
     moment(job.submitted),
     job.cost ? cost(job.cost.amount, job.cost.currency) : "",
   ];
@@ -90,7 +95,7 @@ export function JobTable({ filters, below }: { filters: Record<string, string | 
             ...(showsUsers ? ["user" as const] : []),
             "state",
             "details",
-            "site",
+            filters.only_guests ? "size" : "site",
             "submitted",
             "cost",
           ]}
@@ -128,9 +133,16 @@ export function MyJobs() {
 export function Jobs() {
   return (
     <>
-      <div class="row filters">
+      <div class={state.me!.role === "operator" ? "row filters many" : "row filters"}>
         <Field label="search" type="search" {...filter("search")} />
         {state.me!.sees === "all" && <Field label="user" {...filter("user")} />}
+        {state.me!.role === "operator" && (
+          <Choice
+            label="whoseJobs"
+            options={Object.entries({ "": t("allJobsHere"), true: t("guests") })}
+            {...filter("only_guests")}
+          />
+        )}
         <Choice
           label="state"
           options={[["", t("anyState")], ...states.map((each) => [each, word(each)])]}

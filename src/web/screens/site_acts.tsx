@@ -1,9 +1,17 @@
 // What an operator does to sites. Each act asks first, and the daemon writes it into the audit log.
 import { useState } from "preact/hooks";
-import { change } from "../api";
+import { change, useAnswer } from "../api";
 import { Field } from "../parts";
 import { Guarded } from "../parts/guarded";
-import { siteName, t } from "../text";
+import { amount, siteName, t } from "../text";
+import type { JobList } from "../types";
+
+// A drain and a ban end no job. Without `origin`: the guests of all sites.
+function GuestsLeft({ origin }: { origin?: string }) {
+  const query = `only_guests=true&search=${origin ? `${origin}-` : ""}`;
+  const total = useAnswer<JobList>(`jobs?${query}&limit=1`).value?.total;
+  return total ? <a href={`#/jobs?${query}&order=attention`}>{t("guestsLeft", amount(total))}</a> : null;
+}
 
 export function Drain() {
   const [from, setFrom] = useState("");
@@ -17,6 +25,7 @@ export function Drain() {
     <Guarded label={t("drain")} question={t("confirmDrain")} detail={t("drainHelp")} run={run}>
       <Field name="from" label="drainFrom" type="datetime-local" value={from} set={setFrom} />
       <Field name="until" label="drainUntil" type="datetime-local" value={until} set={setUntil} />
+      <GuestsLeft />
     </Guarded>
   );
 }
@@ -36,5 +45,9 @@ export function Ban({ site, lift }: { site: string; lift: boolean }) {
   const name = siteName(site);
   const run = () => change("POST", `sites/${site}/ban`, { lift }, t(lift ? "banLifted" : "isBanned", name));
   if (lift) return <Guarded label={t("liftBan")} question={t("confirmLiftBan", name)} run={run} />;
-  return <Guarded class="danger" label={t("ban")} question={t("confirmBan", name)} detail={t("banHelp")} run={run} />;
+  return (
+    <Guarded class="danger" label={t("ban")} question={t("confirmBan", name)} detail={t("banHelp")} run={run}>
+      <GuestsLeft origin={site} />
+    </Guarded>
+  );
 }

@@ -28,6 +28,16 @@ class Page(WebSite):
                   home=self.home.process.pid, away=self.sites.taihu.process.pid,
                   chromium=shutil.which("chromium"), deadline=DEADLINE_S * 1000)
 
+    @unittest.skipUnless(shutil.which("chromium"), "needs chromium")
+    def test_an_operator_cancels_a_guest_with_a_reason(self):
+        origin = self.sites.taihu
+        job = origin.submit("--sites", self.home.name, "-c", "2", "--wrap", self.sites.until_released("a"))
+        origin.wait_for(job, "RUNNING")
+        self.node("page_guests.mjs", operator=self.hansa_web().geturl(), job=job,
+                  chromium=shutil.which("chromium"), deadline=DEADLINE_S * 1000)
+        origin.wait_for(job, "CANCELLED")
+        self.assertEqual(origin.job(job)["reason_values"]["why"], "a fan fails")
+
 
 if __name__ == "__main__":
     unittest.main()

@@ -31,6 +31,19 @@ class Waiting(ClusterTest):
         for origin, job in jobs:
             origin.wait_for(job, "COMPLETED")
 
+    def test_the_operator_cancels_guests_that_run_or_wait_in_slurm(self):
+        self.start_other()
+        running = self.other.submit("--sites", "alpha", "--wrap", "sleep 600")
+        self.other.wait_for(running, "RUNNING")
+        self.control("update partition=cpu maxtime=1", "update partition=cpu maxtime=infinite")
+        waiting = self.other.submit("--sites", "alpha", "--wrap", "true")
+        self.waits(self.other, waiting, "PartitionTimeLimit")
+        self.shell("hansa cancel --guests --reason smoke")
+        for job in (running, waiting):
+            self.other.wait_for(job, "CANCELLED")
+            self.assertEqual(self.other.job(job)["reason"], "cancelled by the operator of alpha: smoke")
+        sites.wait_until(lambda: not self.shell("squeue -h"), "Slurm has them no more")
+
     def test_a_job_leaves_the_queue_of_slurm_for_a_site_with_room(self):
         others = [self.shell("sbatch --parsable -t 600 -n32 --wrap 'sleep 600'") for _ in range(3)]
         self.addCleanup(self.shell, "scancel " + " ".join(others))

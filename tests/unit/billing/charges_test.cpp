@@ -20,6 +20,23 @@ TEST_F(RunCharges, EachRunOfARequeuedJobIsChargedWithoutItsGraceTime) {
   EXPECT_TRUE(charges(away(), id).at(1).charge == rows[1].charge);
 }
 
+TEST_F(RunCharges, OnlyTheHostsOperatorCancelsAGuestAndItsRunIsFree) {
+  start();
+  plan.duration = 90s;
+  auto request = job_at("away");
+  request.resources.per_node.cores = 3;
+  const auto id = run(request);
+  const ActOnJob cancel{.job = {home().name(), id.number}, .reason = "smoke"};
+  EXPECT_EQ(as<JobView>(ask(away(), root, GetJob{cancel.job})).request->resources.per_node.cores, 3u);
+  EXPECT_EQ(refusal_in(ask(away(), mei, cancel)), "operators_only");
+  EXPECT_EQ(refusal_in(ask(away(), {.user = "mei", .sees_others = false}, cancel)), "job_elsewhere");
+  EXPECT_EQ(refusal_in(ask(home(), mei, cancel)), "operators_only") << "a reason is an operator's";
+  EXPECT_EQ(refusal_in(ask(away(), root, cancel)), "none");
+  pass(10s);
+  EXPECT_EQ(charges(home(), id).at(0).charge.value.cause, ChargeCause::cancelled_at_host);
+  EXPECT_EQ(lab().charged + lab().set_aside, yuan(0));
+}
+
 TEST_F(RunCharges, ARunThatLostItsLeaseIsCharged) {
   start();
   plan.duration = 90s;

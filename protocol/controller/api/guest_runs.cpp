@@ -1,0 +1,70 @@
+#include "protocol/controller/api/guest_runs.hpp"
+
+#include <algorithm>
+
+#include "hansa/types/job_rights.hpp"
+#include "protocol/controller/api/job_lookup.hpp"
+
+namespace hansa {
+
+bool has_ended_here(const RunRecord& run) {
+  return run.state == RunState::finished || (run.state == RunState::returned && run.outcome->started.known());
+}
+
+bool is_shown(const Host& host, const RunRecord& run) {
+  if (run.state <= RunState::started) return true;
+  const auto next = host.runs().upper_bound(run.key);
+  return has_ended_here(run) && (next == host.runs().end() || next->first.job != run.key.job);
+}
+
+// A name holds no store, and its site may have had several. So the number is looked up in each store.
+std::vector<const Host::Run*> shown_runs_of(const Host& host, const JobName& name) {
+  std::vector<const Host::Run*> found;
+  const auto& runs = host.runs();
+  const bool any_task = name.task == JobId::no_task;
+  for (auto at = runs.begin(); at != runs.end();) {
+    const auto store = at->first.job.store;
+    const RunKey last{{store, name.number, any_task ? INT32_MAX : name.task}, Epoch{UINT64_MAX}};
+    for (at = runs.lower_bound({.job = {store, name.number, name.task}}); at != runs.end() && at->first <= last; ++at) {
+      if (at->second.record.origin == name.site && is_shown(host, at->second.record)) found.push_back(&at->second);
+    }
+    at = runs.upper_bound({{store, UINT64_MAX, INT32_MAX}, Epoch{UINT64_MAX}});
+  }
+  return found;
+}
+
+Reason cancelled_by_operator(const SiteName& self, const ActOnJob& call) {
+  Reason why(ReasonCode::cancelled_by_operator, {{"site", self.value}});
+  if (!call.reason.empty()) why.values.emplace_back("why", call.reason);
+  return why;
+}
+
+bool cancels_guest(const SiteName& self, const Caller& caller, const ActOnJob& call, const Host& host) {
+  if (call.act != JobAct::cancel || call.job.site == self) return false;
+  const auto runs = shown_runs_of(host, call.job);
+  return !runs.empty() && sees_guest(caller, call.job.site, *runs.front()->record.request);
+}
+
+ApiReply cancel_guest(Now now, const SiteName& self, const Caller& caller, const ActOnJob& call, const JobViews& views,
+                      Host& host, Effects& out) {
+  if (!caller.is_operator) {
+    Reason why(ReasonCode::operators_only, {{"act", "cancel a guest here"}});
+    why.add({ReasonCode::job_elsewhere,
+             {{"job", text_of(call.job)}, {"site", call.job.site.value}, {"next", "cancel it there"}}});
+    return refusal(std::move(why));
+  }
+  const auto runs = shown_runs_of(host, call.job);
+  const auto has_ended = [](const Host::Run* run) { return has_ended_here(run->record); };
+  if (call.states.empty() && std::all_of(runs.begin(), runs.end(), has_ended)) {
+    const auto state = to_word(runs.back()->record.outcome->state);
+    return refusal({ReasonCode::job_ended, {{"job", text_of(call.job)}, {"state", state}}});
+  }
+  const auto why = cancelled_by_operator(self, call);
+  for (const auto* run : runs) {
+    if (call.states.empty() || is_one_of(views.state_of(*run), call.states))
+      host.cancel(now, run->record.key, why, out);
+  }
+  return ApiAnswer{Acknowledged{}};
+}
+
+}  // namespace hansa

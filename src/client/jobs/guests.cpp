@@ -1,0 +1,79 @@
+#include "src/client/jobs/guests.hpp"
+
+#include <algorithm>
+#include <chrono>
+#include <thread>
+
+#include "src/client/jobs/job_list.hpp"
+#include "src/client/text/json_read.hpp"
+#include "src/client/text/table.hpp"
+
+namespace hansa::client {
+namespace {
+
+bool is_origin_connected(Daemon& daemon, const nlohmann::json& guest) {
+  const auto answer = read_json(daemon, "/v1/sites");
+  if (!answer) return false;
+  const auto& sites = list_of(*answer, "sites");
+  return std::any_of(sites.begin(), sites.end(), [&](const nlohmann::json& site) {
+    return text_of(site, "site") == text_of(guest, "origin") && flag_of(site, "connected");
+  });
+}
+
+}  // namespace
+
+// A daemon of an older release lists its own jobs too. Only a guest's user is named with its origin.
+Result<nlohmann::json> list_guests(Daemon& daemon, const std::string& origin, const std::string& filters) {
+  constexpr std::size_t guests_per_page = 10'000;
+  const auto target = "/v1/jobs?only_guests=1&limit=" + std::to_string(guests_per_page) + filters + "&offset=";
+  auto guests = nlohmann::json::array();
+  for (std::size_t offset = 0;; offset += guests_per_page) {
+    const auto page = read_json(daemon, target + std::to_string(offset));
+    if (!page) return page.error();
+    const auto& jobs = list_of(*page, "jobs");
+    for (const auto& job : jobs) {
+      const auto from = text_of(job, "origin");
+      if ((origin.empty() || from == origin) && text_of(job, "user").ends_with("@" + from)) guests.push_back(job);
+    }
+    if (jobs.size() < guests_per_page) return guests;
+  }
+}
+
+// Those that wait go first, or they would start on the units of the others.
+Status cancel_guests(Daemon& daemon, const nlohmann::json& guests, const Cancellation& how) {
+  for (const bool holds_units : {false, true}) {
+    for (const auto& guest : guests) {
+      if (flag_of(guest, "host_is_final") != holds_units) continue;
+      auto done = cancel(daemon, {text_of(guest, "id"), how.states.empty() ? live_states : how.states, how.reason});
+      if (!done && done.error().kind != ErrorKind::not_found) return done;  // not found: it has moved meanwhile
+    }
+  }
+  return success();
+}
+
+bool wait_until_reported(Daemon& daemon, const nlohmann::json& guests) {
+  const auto deadline = std::chrono::steady_clock::now() + std::chrono::minutes(1);
+  const auto wait_for = [&](const nlohmann::json& guest) {
+    while (std::chrono::steady_clock::now() < deadline) {
+      const auto job = read_json(daemon, "/v1/jobs/" + escape(text_of(guest, "id")));
+      if (!job || flag_of(*job, "outputs_home") || text_of(*job, "host") != text_of(guest, "host")) return true;
+      if (!object_of(*job, "outcome").empty() && !is_origin_connected(daemon, guest)) break;
+      std::this_thread::sleep_for(std::chrono::milliseconds(100));
+    }
+    return false;
+  };
+  return std::count_if(guests.begin(), guests.end(), wait_for) == std::ssize(guests);
+}
+
+std::string guests_text(const nlohmann::json& guests) {
+  constexpr std::size_t rows_max = 10;
+  Table table;
+  for (const auto& job : guests) {
+    if (table.rows.size() == rows_max) return table.text(false) + "  … (hansa queue --guests)\n";
+    table.rows.push_back(
+        {"  " + text_of(job, "id"), text_of(job, "user"), text_of(job, "state"), text_of(job, "resources")});
+  }
+  return table.text(false);
+}
+
+}  // namespace hansa::client

@@ -1,0 +1,24 @@
+// The jobs of other sites that wait or run at this one, for the verbs that close the site to them: drain, ban, leave.
+#pragma once
+
+#include <nlohmann/json_fwd.hpp>
+#include <string>
+
+#include "hansa/types/result.hpp"
+#include "src/client/http/daemon.hpp"
+#include "src/client/jobs/cancel_jobs.hpp"
+
+namespace hansa::client {
+
+// An empty `origin` means all sites. `filters` are those of filters_of().
+Result<nlohmann::json> list_guests(Daemon& daemon, const std::string& origin, const std::string& filters = "");
+
+Status cancel_guests(Daemon& daemon, const nlohmann::json& guests, const Cancellation& how);
+
+// Waits a minute at most until these have ended, and connected origins have their results. False if any is not home.
+bool wait_until_reported(Daemon& daemon, const nlohmann::json& guests);
+
+// A table of the first ones.
+std::string guests_text(const nlohmann::json& guests);
+
+}  // namespace hansa::client

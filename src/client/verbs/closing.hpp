@@ -1,0 +1,21 @@
+// What drain, ban and leave do about guests: say what still runs, or end it with --cancel-guests.
+//
+// An empty `origin` means the guests of all sites.
+#pragma once
+
+#include <string>
+
+#include "src/client/verbs/verbs.hpp"
+
+namespace hansa::client {
+
+// `later_or_never`: the verb's option with which it closes nothing now, if it has one.
+Status check_guest_options(const Args& args, const char* later_or_never = "");
+
+// Before the connection closes. With --cancel-guests it cancels them, and waits until their users can read why.
+Status before_closing(Daemon& daemon, const Args& args, const std::string& origin);
+
+// Once no new guest can come. Cancels what is here with --cancel-guests, and names it otherwise.
+Outcome after_closing(Daemon& daemon, const Args& args, const std::string& origin);
+
+}  // namespace hansa::client

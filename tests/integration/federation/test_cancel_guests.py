@@ -1,0 +1,87 @@
+"""A host's operator sees and ends the jobs of other sites on the host's machines."""
+import unittest
+from pathlib import Path
+
+from paying_sites import PayingSites, answer, charge_of, charges, must, total
+from sites import Federation, wait_until
+
+REASON = "cancelled by the operator of away: 机房 & smoke"
+WHY = ("--reason", "机房 & smoke")
+
+
+def guests(site, verb="queue"):
+    return {job["id"]: job["state"] for job in answer(site, verb, "--guests")["jobs"]}
+
+
+class CancelGuests(PayingSites):
+    def assert_cancelled(self, site, job):
+        site.wait_for(job, "CANCELLED")
+        self.assertEqual(site.job(job)["reason"], REASON)
+
+    def test_running_and_waiting_tasks_end_with_the_reason_for_free_and_on_record(self):
+        self.open_budget(100_000)
+        array = self.send("--array", "1-3", "-c", "4", "--requeue", script=self.sites.until_released("a"))
+        wait_until(lambda: sorted(guests(self.away).values()) == ["PENDING", "RUNNING", "RUNNING"], "all are there")
+        tasks = guests(self.away)
+        wait_until(lambda: all(self.home.job(task)["expected_start"] or self.home.job(task)["started"] for task in tasks),
+                   "all are confirmed")
+        self.refused(self.away, ["cancel", "--state", "RUNNING"], "no pending or running job matches")
+        self.refused(self.away, ["cancel", array, "--reason", "a\x1b[2J"], "reason", code=2)
+        must(self.away, "cancel", array, *WHY)
+        for task, state in tasks.items():
+            self.assert_cancelled(self.home, task)
+            if state == "RUNNING":
+                self.assertEqual(charge_of(self.home, task)["cause"], "cancelled_at_host")
+        self.assertEqual((len(charges(self.away)), total(charges(self.away))), (2, 0))
+        wait_until(lambda: self.budget("available") == 100_000, "nothing stays set aside")
+        self.assertEqual(guests(self.away, "history"), dict.fromkeys(tasks, "CANCELLED"))
+        self.refused(self.away, ["cancel", array], "has already ended")
+        wait_until(lambda: any("a guest of home: 机房 & smoke" in log.read_text(encoding="utf-8")
+                               for log in Path(self.away.folder).glob("**/audit/*.jsonl")), "the audit log has it")
+
+    def test_a_guest_shows_its_size_and_ends_while_its_origin_is_away_and_the_host_restarts(self):
+        job = self.start_job("a", "--exclusive")
+        self.home.stop()
+        self.assertEqual(self.away.job(job)["request"]["cores_per_node"], 4)
+        must(self.away, "cancel", "--guests", *WHY)
+        self.away.kill()
+        self.away.start()
+        self.assert_cancelled(self.away, job)
+        self.home.start()
+        self.assert_cancelled(self.home, job)
+
+    def test_drain_and_ban_name_what_still_runs_and_end_only_guests(self):
+        own = self.away.submit("--sites", "away", "--wrap", self.sites.until_released("a"))
+        job = self.start_job("a")
+        self.assertIn(job, must(self.away, "drain"))
+        self.refused(self.away, ["drain", "--at", "+2h", "--cancel-guests"], "not both", code=2)
+        self.refused(self.away, ["leave", "--cancel-guests"], "federation")
+        self.assertEqual(guests(self.away), {job: "RUNNING"})
+        self.assertIn(job, must(self.away, "ban", "home", "--cancel-guests", *WHY))
+        self.assert_cancelled(self.home, job)
+        self.away.wait_for(own, "RUNNING")
+        must(self.away, "cancel", own, *WHY)
+        self.assert_cancelled(self.away, own)
+
+    def test_a_site_leaves_once_it_has_ended_its_guests(self):
+        must(self.away, "federation", "create", "east")
+        job = self.start_job("a")
+        refused = self.away.hansa("leave")
+        self.assertEqual((refused.returncode, job in refused.stdout), (1, True))
+        self.assertIn("left the federation", must(self.away, "leave", "--cancel-guests", *WHY))
+        self.assert_cancelled(self.home, job)
+
+
+class OlderOrigin(unittest.TestCase):
+    def test_an_origin_of_the_last_release_shows_the_reason(self):
+        pool = "name=cpu,nodes=1,cpus=2,memory_gb=4"
+        with Federation(released=["home"], home=pool, away=pool).start() as sites:
+            job = sites.home.submit("--sites", "away", "--wrap", sites.until_released("a"))
+            sites.home.wait_for(job, "RUNNING")
+            must(sites.away, "drain", "--cancel-guests", *WHY)
+            sites.home.wait_for(job, "CANCELLED")
+            self.assertEqual(sites.home.job(job)["reason"], REASON)
+
+
+if __name__ == "__main__":
+    unittest.main()
