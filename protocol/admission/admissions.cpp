@@ -3,6 +3,7 @@
 
 #include <algorithm>
 
+#include "hansa/types/utf8.hpp"
 #include "protocol/admission/documents.hpp"
 #include "protocol/wire/codec.hpp"
 #include "protocol/wire/versions.hpp"
@@ -181,7 +182,7 @@ Status Admissions::evict(const Now& now, const EvictSite& call, Effects& out, Pr
         statement(now, EvictionVote{.subject = *key,
                                     .subtree = call.subtree,
                                     .kept = std::move(kept),
-                                    .reason = call.reason.substr(0, 200),
+                                    .reason = cut_to_bytes(call.reason, 200),
                                     .admission = agreed >= votes_name_admissions ? standing.admission : StatementId{}}),
         out);
     return success();
@@ -192,9 +193,10 @@ Status Admissions::evict(const Now& now, const EvictSite& call, Effects& out, Pr
                    "hansa evict " +
                    call.site.value + " starts a vote of all members");
   }
-  learn_own(now,
-            statement(now, Departure{.subject = *key, .kept = std::move(kept), .reason = call.reason.substr(0, 200)}),
-            out);
+  learn_own(
+      now,
+      statement(now, Departure{.subject = *key, .kept = std::move(kept), .reason = cut_to_bytes(call.reason, 200)}),
+      out);
   return success();
 }
 

@@ -28,7 +28,7 @@ Status check_budget_name(const std::string& name) {
   const auto fits = [&](char c) { return is_letter(c) || c == '-' || c == '_' || c == '.'; };
   const bool is_word = !name.empty() && is_letter(name.front()) && std::all_of(name.begin(), name.end(), fits);
   if (is_word && name.size() <= budget_name_bytes_max && shown_as_utf8(name) == name) return success();
-  return usage_error({ReasonCode::budget_name_invalid, {{"name", name.substr(0, budget_name_bytes_max + 1)}}});
+  return usage_error({ReasonCode::budget_name_invalid, {{"name", cut_to_bytes(name, budget_name_bytes_max + 1)}}});
 }
 
 Status check_budget(const Budgets& budgets, const Budget& budget) {

@@ -63,7 +63,7 @@ ChargeRow ChargeLists::write(Now now, const ListId& id, ChargeRow row, Effects& 
   charge.previous = record.last;
   charge.written = std::max(now.wall, record.last_written);
   for (auto* name : {&charge.job_name, &charge.user, &row.user}) {
-    if (name->size() > name_bytes_max) *name = shown_as_utf8(name->substr(0, name_bytes_max));
+    if (name->size() > name_bytes_max) *name = shown_as_utf8(cut_to_bytes(*name, name_bytes_max));
   }
   row.charge.bytes = to_bytes(charge);
   if (record.list.is_at_both_sites()) grown_.insert(id);

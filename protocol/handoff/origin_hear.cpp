@@ -20,7 +20,7 @@ static Reason why_returned(const Return& message) {
   if (!failed) return why;
   auto detail = message.text.why();
   const auto whole = to_text(detail);
-  const auto shown = shown_as_utf8(whole.substr(0, text_bytes_max));
+  const auto shown = shown_as_utf8(cut_to_bytes(whole, text_bytes_max));
   why.add(shown == whole ? std::move(detail) : said(shown));
   return why;
 }

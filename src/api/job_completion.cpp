@@ -22,9 +22,8 @@ std::string options_to_repeat(const std::map<std::string, std::string>& passed) 
   for (const auto& [name, value] : passed) {
     const bool is_known = name.find(' ') == std::string::npos && names.find(" " + name + " ") != std::string_view::npos;
     const bool is_implied = passed.contains(name + "-implied") || passed.contains(name + "-by-node");
-    const auto shown = std::string_view(value).substr(0, std::min(bytes_max, value.find('\n')));
-    if (is_known && !is_implied)
-      lines.append(name).append("=").append(shown.substr(0, utf8_length(shown))).append("\n");
+    const auto shown = cut_to_bytes(value, std::min({bytes_max, value.find('\n'), utf8_length(value)}));
+    if (is_known && !is_implied) lines.append(name).append("=").append(shown).append("\n");
   }
   return lines;
 }
@@ -41,7 +40,7 @@ void complete_home(JobForm& form) {
   auto home = *form.request.home;
   const auto& passed = form.payload.passed_through;
   const auto option = [&](const char* name) {
-    return passed.contains(name) ? passed.at(name).substr(0, bytes_max) : "";
+    return passed.contains(name) ? cut_to_bytes(passed.at(name), bytes_max) : "";
   };
   home.mail_types = option("mail-type");
   home.mail_user = option("mail-user");

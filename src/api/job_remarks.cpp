@@ -23,7 +23,7 @@ const FormField<JobRemarks> remark_fields[] = {
 
 // Cut, never refused: no job fails for a remark.
 std::string remark_line(const std::string& name, std::string text) {
-  text.resize(utf8_length(std::string_view(text).substr(0, remark_bytes_max)));
+  text = cut_to_bytes(text, std::min(remark_bytes_max, utf8_length(text)));
   std::replace_if(
       text.begin(), text.end(), [](unsigned char c) { return c < 0x20 || c == 0x7f; }, ' ');
   return text.empty() ? "" : name + "=" + text + "\n";

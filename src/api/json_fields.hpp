@@ -10,6 +10,7 @@
 
 #include "hansa/types/reason.hpp"
 #include "hansa/types/time.hpp"
+#include "hansa/types/utf8.hpp"
 
 namespace hansa::gateway {
 
@@ -108,7 +109,7 @@ inline Complaint read_map(const json& value, std::map<std::string, std::string>&
     if (key.empty() || has_nul(key) || key.find('=') != std::string::npos)
       return said("must have names that are not empty and hold no '='");
     auto complaint = read_text(item, into[key], 128u << 10);
-    if (!complaint.empty()) return in_field(key.substr(0, 60), std::move(complaint));
+    if (!complaint.empty()) return in_field(cut_to_bytes(key, 60), std::move(complaint));
   }
   return {};
 }
@@ -135,7 +136,7 @@ Complaint read_form(const json& object, Form& form, const FormField<Form> (&tabl
     for (const auto& known : table) {
       if (known.name == member.key()) field = &known;
     }
-    if (!field) return {ReasonCode::unknown_field, {{"field", member.key().substr(0, 60)}}};
+    if (!field) return {ReasonCode::unknown_field, {{"field", cut_to_bytes(member.key(), 60)}}};
     if (member->is_null()) continue;
     auto complaint = field->read(*member, form);
     if (!complaint.empty()) return in_field(field->name, std::move(complaint));

@@ -4,6 +4,7 @@
 #include <cstdlib>
 #include <nlohmann/json.hpp>
 
+#include "hansa/types/utf8.hpp"
 #include "src/api/file_time_text.hpp"
 #include "src/api/json_common.hpp"
 
@@ -28,7 +29,7 @@ std::string_view kind_name(EntryKind kind) {
 }
 
 Error bad(std::string_view path, std::string_view what) {
-  return usage_error("manifest: entry '" + std::string(path.substr(0, 200)) + "': " + std::string(what));
+  return usage_error("manifest: entry '" + cut_to_bytes(path, 200) + "': " + std::string(what));
 }
 
 bool read_kind(const json& value, EntryKind& kind) {
@@ -77,7 +78,7 @@ Status read_field(const std::string& key, const json& value, ManifestEntry& entr
     if (entry.target.size() > path_bytes_max) return bad(entry.path, "target is too long");
     return success();
   }
-  return bad(entry.path, "unknown field '" + key.substr(0, 40) + "'");
+  return bad(entry.path, "unknown field '" + cut_to_bytes(key, 40) + "'");
 }
 
 Result<ManifestEntry> read_entry(const json& value) {

@@ -5,6 +5,7 @@
 #include <map>
 #include <nlohmann/json.hpp>
 
+#include "hansa/types/utf8.hpp"
 #include "src/api/json_common.hpp"
 #include "src/api/json_fields.hpp"
 
@@ -59,7 +60,7 @@ Status read_fields(std::string_view body, const Fields& fields) {
   if (!value.is_object()) return wrong_body(ReasonCode::must_be_object);
   for (const auto& [name, field] : value.items()) {
     const auto known = fields.find(name);
-    if (known == fields.end()) return usage_error({ReasonCode::unknown_field, {{"field", name.substr(0, 64)}}});
+    if (known == fields.end()) return usage_error({ReasonCode::unknown_field, {{"field", cut_to_bytes(name, 64)}}});
     if (auto complaint = known->second(field); !complaint.empty()) return usage_error(in_field(name, complaint));
   }
   return success();

@@ -2,6 +2,7 @@
 
 #include <chrono>
 
+#include "hansa/types/utf8.hpp"
 #include "src/api/json_common.hpp"
 #include "src/api/json_fields.hpp"
 
@@ -27,7 +28,7 @@ Reason read_speeds(const json& value, PlacementWishes& into) {
     auto complaint = read_word(json(model), speed.model);
     if (complaint.empty()) complaint = read_amount(factor, speed.factor, speed_factor_max);
     if (complaint.empty() && speed.factor < 1 / speed_factor_max) complaint = said("must be at least 0.01");
-    if (!complaint.empty()) return in_field(model.substr(0, 60), std::move(complaint));
+    if (!complaint.empty()) return in_field(cut_to_bytes(model, 60), std::move(complaint));
   }
   return {};
 }

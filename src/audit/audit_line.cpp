@@ -3,6 +3,7 @@
 #include <ctime>
 #include <nlohmann/json.hpp>
 
+#include "hansa/types/utf8.hpp"
 #include "src/identity/sodium.hpp"
 
 namespace hansa::audit {
@@ -23,7 +24,7 @@ std::string finish(Json line, const Link& link) {
 }
 
 std::string cut(const std::string& text) {
-  return text.size() <= text_bytes_max ? text : text.substr(0, text_bytes_max) + "…";
+  return text.size() <= text_bytes_max ? text : cut_to_bytes(text, text_bytes_max) + "…";
 }
 
 std::string text_in(const Json& line, const char* field) {

@@ -112,7 +112,7 @@ Result<std::string> read_file(const std::string& path, std::size_t bytes_max) {
 std::string shown_path(std::string_view path, std::size_t bytes_max) {
   const auto whole = shown_as_utf8(path);
   std::string text;
-  for (const char c : std::string_view(whole).substr(0, bytes_max)) {
+  for (const char c : cut_to_bytes(whole, bytes_max)) {
     const auto byte = static_cast<unsigned char>(c);
     char escaped[5];
     if (byte >= 0x20 && byte != 0x7f) {
@@ -123,7 +123,6 @@ std::string shown_path(std::string_view path, std::size_t bytes_max) {
     }
   }
   if (whole.size() <= bytes_max) return text;
-  text.resize(utf8_length(text));  // not half a character
   return text + "…";
 }
 

@@ -4,6 +4,8 @@
 #include <charconv>
 #include <optional>
 
+#include "hansa/types/utf8.hpp"
+
 namespace hansa {
 namespace {
 
@@ -34,7 +36,7 @@ Result<Endpoint> parse_endpoint(std::string_view text) {
   if (text.starts_with(scheme)) {
     if (auto endpoint = split(text.substr(scheme.size()))) return *endpoint;
   }
-  return usage_error("'" + std::string(text.substr(0, 200)) +
+  return usage_error("'" + cut_to_bytes(text, 200) +
                      "' is not an endpoint: write tcp://HOST:PORT with a port from 1 to 65535");
 }
 

@@ -105,7 +105,7 @@ class Reader {
     std::ostringstream text;
     node.visit([&](const auto& value) { text << value; });
     auto words = text.str();
-    if (words.size() > 80) words = words.substr(0, 77) + "...";
+    if (words.size() > 80) words = cut_to_bytes(words, 77) + "...";
     return words;
   }
 

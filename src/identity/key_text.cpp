@@ -2,6 +2,7 @@
 
 #include <sodium.h>
 
+#include "hansa/types/utf8.hpp"
 #include "src/identity/sodium.hpp"
 
 namespace hansa {
@@ -74,7 +75,7 @@ std::string to_z85(const KeyBytes& bytes) {
 Result<KeyBytes> parse_key_bytes(std::string_view text) {
   KeyBytes bytes{};
   if (read_any(text, bytes)) return bytes;
-  return usage_error("'" + std::string(text.substr(0, 80)) +
+  return usage_error("'" + cut_to_bytes(text, 80) +
                      "' is not a key: write its 32 bytes as 64 hex digits, as base64 or as Z85");
 }
 

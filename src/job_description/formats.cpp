@@ -10,12 +10,13 @@
 #include "hansa/types/translation.hpp"
 
 #include "hansa/types/letter_case.hpp"
+#include "hansa/types/utf8.hpp"
 
 namespace hansa::client {
 namespace {
 
 std::string quoted(std::string_view text) {
-  return "'" + std::string(text.substr(0, 80)) + "'";
+  return "'" + cut_to_bytes(text, 80) + "'";
 }
 
 template <class Number>
@@ -241,11 +242,11 @@ Result<std::vector<DependencyWord>> parse_dependencies(std::string_view text) {
       continue;
     }
     if (std::find(std::begin(dependency_kinds), std::end(dependency_kinds), kind) == std::end(dependency_kinds))
-      return bad("'" + item.substr(0, 40) + "' has an unknown kind");
+      return bad("'" + cut_to_bytes(item, 40) + "' has an unknown kind");
     if (parts.size() < 2) return bad("'" + item + "' names no job");
     for (std::size_t i = 1; i < parts.size(); ++i) {
       auto word = dependency_on(kind, parts[i]);
-      if (!word) return bad("'" + parts[i].substr(0, 40) + "' is not a job");
+      if (!word) return bad("'" + cut_to_bytes(parts[i], 40) + "' is not a job");
       words.push_back(std::move(*word));
     }
   }

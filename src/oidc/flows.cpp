@@ -4,6 +4,7 @@
 
 #include <algorithm>
 
+#include "hansa/types/utf8.hpp"
 #include "src/identity/key_text.hpp"
 #include "src/identity/sodium.hpp"
 #include "src/oidc/http_client.hpp"
@@ -156,7 +157,7 @@ class Step {
 
 // It may quote the provider, and goes to terminals and logs.
 std::string short_and_plain(std::string text) {
-  text.resize(std::min<std::size_t>(text.size(), 300));
+  text = cut_to_bytes(text, 300);
   const auto is_odd = [](unsigned char c) { return c < ' ' || c > '~'; };
   std::replace_if(text.begin(), text.end(), is_odd, '?');
   return text;

@@ -19,7 +19,7 @@ constexpr Duration step_cpu_max = forever / (2 * logged_steps_max);  // their su
 constexpr std::int64_t step_time_ms_max = std::int64_t{1} << 43;
 
 std::string as_step_field(std::string_view text) {
-  auto field = shown_as_utf8(text.substr(0, step_field_bytes_max));
+  auto field = shown_as_utf8(cut_to_bytes(text, step_field_bytes_max));
   std::replace_if(
       field.begin(), field.end(), [](unsigned char c) { return c < ' '; }, ' ');
   return field;

@@ -185,7 +185,7 @@ Records::Column Records::column(const Names& names) {
 void Records::note_unused_columns(Notes& notes) const {
   std::vector<std::string> unused;
   for (std::size_t i = 0; i < header_.size() && unused.size() < 20; ++i) {
-    if (!used_.contains(i) && !header_[i].empty()) unused.push_back(header_[i].substr(0, 40));
+    if (!used_.contains(i) && !header_[i].empty()) unused.push_back(cut_to_bytes(header_[i], 40));
   }
   if (!unused.empty()) notes.push_back(fmt::format("{}: columns not used: {}", name_, fmt::join(unused, ", ")));
 }
@@ -206,7 +206,7 @@ void Records::fail(const std::string& why) const {
 void Records::fail(Column column, const std::string& wanted) const {
   const auto at = column.value_or(0);
   fail(fmt::format("{} is '{}' but must be {}", at < header_.size() ? header_[at] : fmt::format("column {}", at + 1),
-                   text(column).substr(0, 60), wanted));
+                   cut_to_bytes(text(column), 60), wanted));
 }
 
 }  // namespace hansa::replay

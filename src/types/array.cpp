@@ -3,6 +3,7 @@
 
 #include "hansa/types/array_text.hpp"
 #include "hansa/types/job.hpp"
+#include "hansa/types/utf8.hpp"
 
 namespace hansa {
 namespace {
@@ -10,7 +11,7 @@ namespace {
 constexpr std::int32_t task_index_max = 4'000'000;
 
 Error bad_array(std::string_view text, std::string_view why) {
-  return usage_error("array '" + std::string(text.substr(0, 80)) + "': " + std::string(why) +
+  return usage_error("array '" + cut_to_bytes(text, 80) + "': " + std::string(why) +
                      "; write it as in 1-100, 0,3,7-9 or 1-9:2, with %10 behind it for at most ten at once");
 }
 
@@ -67,7 +68,7 @@ Result<TaskRanges> read_task_ranges(std::string_view text) {
   while (!ranges.empty()) {
     const auto item = cut(ranges, ',');
     if (!add_range(item, array)) {
-      return bad_array(text, "'" + std::string(item.substr(0, 40)) +
+      return bad_array(text, "'" + cut_to_bytes(item, 40) +
                                  "' is no index or range of 0 to 4000000, or has more than 1000000 tasks");
     }
   }

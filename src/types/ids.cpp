@@ -4,6 +4,7 @@
 #include <charconv>
 
 #include "hansa/types/reason.hpp"
+#include "hansa/types/utf8.hpp"
 
 namespace hansa {
 namespace {
@@ -34,7 +35,7 @@ bool parse_number_text(std::string_view text, std::uint64_t& number, std::int32_
 }
 
 Error bad_job_name(std::string_view text) {
-  return usage_error({ReasonCode::wrong_job_name, {{"text", text.substr(0, 80)}}});
+  return usage_error({ReasonCode::wrong_job_name, {{"text", cut_to_bytes(text, 80)}}});
 }
 
 }  // namespace
@@ -44,7 +45,7 @@ Result<SiteName> parse_site_name(std::string_view text) {
   const bool worded = sized && is_lower_alnum(text.front()) && is_lower_alnum(text.back()) &&
                       std::all_of(text.begin(), text.end(), [](char c) { return is_lower_alnum(c) || c == '-'; });
   if (!worded) {
-    return usage_error({ReasonCode::wrong_site_name, {{"text", text.substr(0, 80)}}});
+    return usage_error({ReasonCode::wrong_site_name, {{"text", cut_to_bytes(text, 80)}}});
   }
   return SiteName{std::string(text)};
 }

@@ -20,7 +20,7 @@ inline std::optional<Reason> why_not_mounted(const JobRequest& request, const Ba
   }
   for (const auto& path : paths) {
     if (!may_mount_at(path, abilities.site_folders, abilities.shared_folders))
-      return Reason(ReasonCode::mount_refused, {{"path", shown_as_utf8(path.substr(0, 256))}});
+      return Reason(ReasonCode::mount_refused, {{"path", shown_as_utf8(cut_to_bytes(path, 256))}});
   }
   return std::nullopt;
 }

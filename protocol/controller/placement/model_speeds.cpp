@@ -4,6 +4,7 @@
 #include <cmath>
 
 #include "hansa/types/job_rights.hpp"
+#include "hansa/types/utf8.hpp"
 
 namespace hansa {
 namespace {
@@ -21,7 +22,7 @@ bool can_show_speed(const JobRequest& request) {
 }
 
 std::string speed_kind_of(const JobRequest& request) {
-  auto name = request.name.substr(0, 64);
+  auto name = cut_to_bytes(request.name, 64);
   std::erase_if(name, [](char c) { return c >= '0' && c <= '9'; });
   const auto& size = request.resources;
   return person_of(request) + '\n' + name + '\n' + std::to_string(size.nodes) + 'x' +

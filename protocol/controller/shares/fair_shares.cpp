@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "hansa/types/job_rights.hpp"
+#include "hansa/types/utf8.hpp"
 
 namespace hansa {
 namespace {
@@ -18,7 +19,8 @@ ShareFigures within_limits(const ShareFigures& told) {
 }
 
 ShareName name_of(const SiteName& origin, const std::string& budget, const std::string& user) {
-  return {origin, budget.substr(0, share_name_bytes_max), user.empty() ? "?" : user.substr(0, share_name_bytes_max)};
+  return {origin, cut_to_bytes(budget, share_name_bytes_max),
+          user.empty() ? "?" : cut_to_bytes(user, share_name_bytes_max)};
 }
 
 }  // namespace

@@ -24,7 +24,7 @@ std::string text_at(const Json& object, std::initializer_list<const char*> path)
 
 // "Evicted: The node was low on resource: memory."
 std::string reason_and_message(const Json& object) {
-  auto message = shown_as_utf8(text_at(object, {"message"}).substr(0, 400));
+  auto message = shown_as_utf8(cut_to_bytes(text_at(object, {"message"}), 400));
   message.erase(message.find_last_not_of(" \n") + 1);
   const auto reason = text_at(object, {"reason"});
   return reason + (reason.empty() || message.empty() ? "" : ": ") + message;

@@ -9,6 +9,7 @@
 #include <cerrno>
 #include <cstring>
 
+#include "hansa/types/utf8.hpp"
 #include "src/backends/shared/run/process_handle.hpp"
 #include "src/backends/wrapper/job_launch.hpp"
 #include "src/os/words.hpp"
@@ -92,7 +93,7 @@ std::string CommandResult::problem() const {
   while (!text.empty() && (text.back() == '\n' || text.back() == ' ')) text.pop_back();
   for (auto& c : text)
     if (c == '\n') c = ';';
-  if (text.size() > 400) text.resize(400);
+  text = cut_to_bytes(text, 400);
   return text.empty() ? "exit code " + std::to_string(code) : text;
 }
 

@@ -24,7 +24,7 @@ WallTime start_of_process(const ProcessFacts& facts) {
 
 RunStep step_of(const ProcessEnvironment& environment, WallTime started) {
   const auto text = [&](const char* name) {
-    return shown_as_utf8(environment.value_of(name).substr(0, step_text_bytes_max));
+    return shown_as_utf8(cut_to_bytes(environment.value_of(name), step_text_bytes_max));
   };
   const auto count = [&](const char* name) {
     return static_cast<std::uint32_t>(std::strtoul(text(name).c_str(), nullptr, 10));

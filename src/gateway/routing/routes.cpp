@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "hansa/types/utf8.hpp"
 #include "src/gateway/http/problem.hpp"
 
 namespace hansa::gateway {
@@ -50,7 +51,7 @@ RouteMatch find_route(std::string_view method, std::string_view path) {
     }
     allowed += (allowed.empty() ? "" : ", ") + std::string(route.method);
   }
-  const auto shown = path.substr(0, 200);
+  const auto shown = cut_to_bytes(path, 200);
   match.otherwise = allowed.empty()
                         ? problem(404, "not_found",
                                   said("the API has no " + std::string(shown) + "; GET /v1/openapi.json describes it"))

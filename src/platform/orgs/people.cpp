@@ -26,7 +26,7 @@ std::vector<Person> people_where(Transaction& db, const std::string& condition, 
 
 // A provider's name for a person may be anything, and is no reason to refuse the person.
 std::string one_short_line(const std::string& name) {
-  auto line = name.substr(0, name_bytes_max);
+  auto line = cut_to_bytes(name, name_bytes_max);
   line.resize(utf8_length(line));
   std::erase_if(line, [](unsigned char c) { return c < ' ' || c == 0x7f; });
   return line;

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "hansa/types/job_rights.hpp"
+#include "hansa/types/utf8.hpp"
 
 namespace hansa {
 namespace {
@@ -17,7 +18,7 @@ constexpr double part_min = 0.05;
 }  // namespace
 
 std::string RunTimes::kind_of(const JobRequest& request) {
-  auto name = request.name.substr(0, 64);
+  auto name = cut_to_bytes(request.name, 64);
   std::erase_if(name, [](char c) { return c >= '0' && c <= '9'; });
   return person_of(request) + '\n' + name;
 }

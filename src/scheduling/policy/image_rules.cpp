@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "hansa/types/utf8.hpp"
 #include "src/scheduling/policy/matching.hpp"
 
 namespace hansa {
@@ -41,7 +42,7 @@ std::optional<Reason> against_images(const ImageRules& rules, const std::vector<
     if (origin != nullptr && !is_meant(rules.origins, origin->value))
       return Reason(ReasonCode::image_origin_declined, {{"site", origin->value}});
     if (const auto repository = repository_in(image.name); !takes_repository(rules, repository))
-      return Reason(ReasonCode::image_repository_declined, {{"repository", repository.substr(0, 255)}});
+      return Reason(ReasonCode::image_repository_declined, {{"repository", cut_to_bytes(repository, 255)}});
     if (rules.bytes_max && image.bytes > *rules.bytes_max)
       return Reason(ReasonCode::image_too_large, {{"bytes", image.bytes}, {"most_bytes", *rules.bytes_max}});
   }

@@ -8,6 +8,7 @@
 #include <iomanip>
 #include <sstream>
 
+#include "hansa/types/utf8.hpp"
 #include "src/bundle/files.hpp"
 #include "src/os/replace_file.hpp"
 #include "src/staging/volumes/disk_space.hpp"
@@ -162,7 +163,7 @@ Result<VolumeCache::Slot> VolumeCache::begin(const SiteName& origin, const Volum
               .origin = origin.value,
               .hash = volume.hash,
               .is_image = volume.kind == VolumeKind::image,
-              .name = volume.name.substr(0, 1'024)};
+              .name = cut_to_bytes(volume.name, 1'024)};
   }
   entry->is_filling = true;
   lock.unlock();

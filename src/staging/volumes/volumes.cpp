@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "hansa/types/utf8.hpp"
 #include "src/staging/clock.hpp"
 
 namespace hansa::staging {
@@ -52,8 +53,8 @@ bool Volumes::take(const SiteName& from, BulkMessage& message) {
   } else if (const auto* offered = std::get_if<VolumeOffer>(&message)) {
     const auto& volume = offered->volume;
     const VolumeOffer bounded{
-        offered->user.substr(0, 256),
-        {.hash = volume.hash, .name = volume.name.substr(0, 64), .bytes = volume.bytes, .files = volume.files}};
+        cut_to_bytes(offered->user, 256),
+        {.hash = volume.hash, .name = cut_to_bytes(volume.name, 64), .bytes = volume.bytes, .files = volume.files}};
     (void)servers_.post({from.value}, [this, from, bounded] { seams_.sender.send(from, answer_offer(from, bounded)); });
   } else if (const auto* state = std::get_if<VolumeState>(&message)) {
     hear(from, *state);

@@ -41,6 +41,10 @@ class Steps(AtHome):
     def test_steps_share_a_node_by_the_cores_of_the_jobs_tasks(self):
         self.assertEqual(self.me.output(HOLD + "hold -n1; hold -n1; try -n1 -c1", "-N1 -n2 -c2"), "busy")
 
+    def test_sacct_shows_a_long_comment_in_whole_characters(self):
+        job = self.me.sbatch("true", f"-W --comment {'湖' * 400}")
+        self.assertEqual(self.me.shell(f"sacct -nPX -j {job} -o Comment"), "湖" * 341)
+
     def test_a_step_within_a_step_does_not_wait_for_it(self):
         self.assertEqual(self.me.output("srun srun echo in"), "in")
 

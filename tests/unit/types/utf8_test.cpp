@@ -9,6 +9,14 @@ TEST(Utf8, TextOfAnyScriptIsUtf8) {
   for (const std::string text : {"", "taihu", "grüß", "太湖", "𝄞", "\x7f"}) EXPECT_TRUE(is_utf8(text)) << text;
 }
 
+TEST(Utf8, ATextIsCutBetweenCharacters) {
+  EXPECT_EQ(cut_to_bytes("a太湖", 6), "a太");
+  EXPECT_EQ(cut_to_bytes("a太湖", 7), "a太湖");
+  EXPECT_EQ(cut_to_bytes("𝄞", 3), "");
+  EXPECT_EQ(cut_to_bytes("taihu", 3), "tai");
+  EXPECT_EQ(cut_to_bytes("taihu", 99), "taihu");
+}
+
 TEST(Utf8, TheFirstByteThatDoesNotBelongIsFound) {
   EXPECT_EQ(utf8_length("caf\xe9"), 3u);
   EXPECT_EQ(utf8_length("grüß \xff then"), 7u);

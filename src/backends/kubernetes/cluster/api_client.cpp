@@ -2,6 +2,7 @@
 
 #include <charconv>
 
+#include "hansa/types/utf8.hpp"
 #include "src/backends/kubernetes/cluster/http_response.hpp"
 #include "src/backends/kubernetes/cluster/login.hpp"
 #include "src/backends/kubernetes/cluster/proxy.hpp"
@@ -77,7 +78,7 @@ Status exchange_on(Connection& connection, const ApiRequest& request, const Logi
 
 // Gateways, and a TLS port that is asked in plain HTTP, explain themselves in one line of text.
 std::string problem_without_message(const HttpResponse& response) {
-  const auto line = response.body.substr(0, std::min<std::size_t>(response.body.find_first_of("\r\n"), 200));
+  const auto line = cut_to_bytes(response.body, std::min<std::size_t>(response.body.find_first_of("\r\n"), 200));
   const bool is_text =
       !line.empty() && std::ranges::all_of(line, [](char c) { return c >= ' ' && c <= '~' && c != '<'; });
   return "the API server answered with status " + std::to_string(response.status) + (is_text ? ": " + line : "");

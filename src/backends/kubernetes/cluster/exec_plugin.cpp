@@ -8,6 +8,7 @@
 #include <cstring>
 #include <ctime>
 
+#include "hansa/types/utf8.hpp"
 #include "src/backends/shared/run/process_handle.hpp"
 #include "src/os/words.hpp"
 
@@ -92,7 +93,7 @@ Result<int> await_plugin(pid_t pid, PluginStream& out, PluginStream& err, const 
 
 // ": TEXT" in one short line, or nothing.
 std::string as_remark(std::string text) {
-  text.resize(std::min<std::size_t>(400, text.find_last_not_of(" \r\n") + 1));
+  text = cut_to_bytes(text, std::min<std::size_t>(400, text.find_last_not_of(" \r\n") + 1));
   std::ranges::replace_if(
       text, [](unsigned char c) { return c < ' '; }, ' ');
   return text.empty() ? "" : ": " + text;

@@ -10,7 +10,7 @@ namespace {
 
 // A pod's words are its job's.
 std::string short_text(std::string_view text) {
-  return shown_as_utf8(text.substr(0, 512));
+  return shown_as_utf8(cut_to_bytes(text, 512));
 }
 
 }  // namespace
