@@ -255,7 +255,9 @@ void Controller::hear_backend(Now now, const LoadReported& load, Effects& out) {
       if (Host::waits(run) && run.record.origin != options_.site) host_.say_progress(now, run, out);
     }
   }
-  if (!was_open || closed_before != condition_.closed_pools) placement_.placer.look_again_at_all();
+  const bool access_changed = policy_.learn(load.access);
+  if (access_changed) queue_.put_waiting(now);
+  if (!was_open || access_changed || closed_before != condition_.closed_pools) placement_.placer.look_again_at_all();
   placement_.placer.load_changed(now);
 }
 

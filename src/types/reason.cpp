@@ -356,6 +356,7 @@ constexpr ReasonTable words{{
     {ReasonCode::checkpoint_list_malformed, "checkpoint_list_malformed"},
     {ReasonCode::checkpoint_not_written, "checkpoint_not_written"},
     {ReasonCode::checkpoint_no_room, "checkpoint_no_room"},
+    {ReasonCode::partition_closed, "partition_closed"},
     {ReasonCode::queue_by_arrival, "queue_by_arrival"},
     {ReasonCode::queue_short_first, "queue_short_first"},
     {ReasonCode::queue_protected, "queue_protected"},

@@ -412,6 +412,7 @@ constexpr ReasonTable english{{
     {ReasonCode::checkpoint_not_written, "the run at {site} had written none"},
     {ReasonCode::checkpoint_no_room,
      "the job's script, environment and list of inputs leave no room for it in a message between sites"},
+    {ReasonCode::partition_closed, "Slurm's partition {partition} is closed to the account {user} ({rule})"},
     {ReasonCode::queue_by_arrival, "jobs start in the order of their arrival"},
     {ReasonCode::queue_short_first,
      "short jobs go first: it is expected to run for {run_s:span}, so shorter ones that come within {yields_s:span} "

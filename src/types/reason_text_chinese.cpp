@@ -370,6 +370,7 @@ constexpr ReasonTable chinese{{
     {ReasonCode::checkpoint_list_malformed, "检查点的文件清单格式有误或超过 64 MiB"},
     {ReasonCode::checkpoint_not_written, "在 {site} 的运行没有写出检查点"},
     {ReasonCode::checkpoint_no_room, "作业的脚本、环境和输入清单占满了站点间的消息，放不下它"},
+    {ReasonCode::partition_closed, "Slurm 分区 {partition} 不对账户 {user} 开放（{rule}）"},
     {ReasonCode::queue_by_arrival, "作业按到达顺序启动"},
     {ReasonCode::queue_short_first,
      "短作业优先：预计运行 {run_s:span}，其后 {yields_s:span} 内到达的更短作业可能排到它前面"},

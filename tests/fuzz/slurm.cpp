@@ -1,4 +1,5 @@
 // What Slurm's commands print, in whatever release. The first byte says which.
+#include "src/backends/slurm/partition_rules.hpp"
 #include "src/backends/slurm/slurm_text.hpp"
 #include "tests/fuzz/fuzz.hpp"
 
@@ -26,9 +27,16 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
       (void)slurm::parse_submitted(text);
       (void)slurm::parse_test_only(text);
       break;
-    case 4:
+    case 4: {
       (void)slurm::hosts_in(text);
+      slurm::AccessRules rules;
+      rules.read_partitions(text);
+      rules.read_configuration(text);
+      rules.read_associations(text);
+      rules.read_default_qos(text);
+      (void)rules.rule_against({.user = "a"}, "");
       break;
+    }
     default:
       (void)slurm::count_accelerators(text);
       (void)slurm::parse_memory_mib(text);

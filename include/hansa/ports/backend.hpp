@@ -142,6 +142,17 @@ struct StrayRunsStopped {
   bool operator==(const StrayRunsStopped&) const = default;
 };
 
+// The pools that a batch system closes to some accounts. An account that is not named may try all.
+struct PoolAccess {
+  using Closed = std::map<std::string, Reason>;  // by pool
+  static constexpr const char* any_guest = "*";  // stands for the other sites that have no entry
+
+  // By origin and account: that of a local person, else StartRun::account.
+  std::map<std::pair<std::string, std::string>, Closed> closed;
+
+  bool operator==(const PoolAccess&) const = default;
+};
+
 // What a batch system says of its nodes and its queue, whenever that changed; from backends with a queue of their own.
 struct LoadReported {
   // Who is on which nodes: runs of ours, and under keys of no store whatever else takes units there (jobs of the batch
@@ -188,6 +199,7 @@ struct LoadReported {
   std::vector<Outlook> pools;
   std::vector<Reserved> reserved_later;
   std::map<RunKey, std::string> troubles = {};  // of runs that have started: what a person should know
+  PoolAccess access = {};
 
   bool operator==(const LoadReported&) const = default;
 };

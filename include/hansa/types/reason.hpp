@@ -404,6 +404,7 @@ enum class ReasonCode : std::uint16_t {
   checkpoint_list_malformed,
   checkpoint_not_written,
   checkpoint_no_room,
+  partition_closed,
 
   // What will happen next.
   queue_by_arrival,

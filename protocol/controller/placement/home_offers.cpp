@@ -46,7 +46,7 @@ std::vector<HomeOffer> HomeOffers::offers(Now now, const JobRequest& request, bo
     if (const auto later = pricing.at_best_hour(*estimate, time_to_spare(now, request)))
       found.emplace_back(home_offer(pricing, *later, *estimate)).deferred = true;
   };
-  const auto allowed = home_pools(planner_.pools(), request.resources);
+  const auto allowed = policy_.pools_at_home(request);
   add(allowed);
   const bool chooses = billing::stays_in_pool(request, options_.billing.currency);
   if (found.empty() || (!all && !chooses)) return found;

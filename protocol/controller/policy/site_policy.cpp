@@ -92,7 +92,7 @@ double SitePolicy::guest_price(Now now, const SiteName& origin, const JobRequest
   return policy_ ? ruling_on(now, origin, request, pool, 0, starts_in).price_per_unit_hour : pool.price_per_unit_hour;
 }
 
-GuestTerms SitePolicy::terms_for(Now now, const SiteName& origin, const JobRequest& request) const {
+GuestTerms SitePolicy::terms_of_policy(Now now, const SiteName& origin, const JobRequest& request) const {
   GuestTerms terms;
   if (auto why = against_pod_images(request, abilities_.labels, planner_.pools())) {
     terms.accepted = false;
@@ -150,6 +150,7 @@ PoolNames SitePolicy::pools_of(Now now, const Host::Run& run) {
   const auto& key = run.record.key;
   if (const auto& request = *run.record.request; run.record.origin == self_ || !policy_) {
     auto named = run.record.origin == self_ ? home_pools(planner_.pools(), request.resources) : PoolNames();
+    keep_open(named, run.record.origin, request);
     return with_image(std::move(named), planner_.pools(), request, abilities_.labels);
   }
   if (const auto* part = guests_.find(key)) return {part->pool};
@@ -208,6 +209,8 @@ void SitePolicy::complete_starts(Now now, Effects& out) const {
 // --- Jobs of this site's own users ----------------------------------------------------------------------------------
 
 std::optional<Reason> SitePolicy::against_own_job(const JobRequest& request) const {
+  auto named = home_pools(planner_.pools(), request.resources);
+  if (auto closed = keep_open(named, self_, request)) return closed;
   if (!policy_) return std::nullopt;
   if (is_platform_user(request.user) && !abilities_.offers(policy_->network_of(self_, request.user)))
     return ReasonCode::network_not_available;

@@ -8,6 +8,7 @@
 #include <memory>
 #include <optional>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "hansa/planner.hpp"
@@ -66,12 +67,21 @@ class SitePolicy {
 
   std::optional<Reason> against_own_job(const JobRequest& request) const;
 
+  // --- Pools that the batch system closes to a job's account. True if that is news.
+  bool learn(const PoolAccess& access) { return std::exchange(access_, access) != access; }
+  // Those that a job of this site may use here; empty: any.
+  PoolNames pools_at_home(const JobRequest& request) const;
+
   // With the weights of this policy. Asking for a new owner opens an account, so they are never const.
   FairShares& shares() const { return shares_; }
 
   PolicyAnswer test(Now now, const TestPolicy& call, const CapacityView& capacity) const;
 
  private:
+  GuestTerms terms_of_policy(Now now, const SiteName& origin, const JobRequest& request) const;
+  const PoolAccess::Closed* closed_to(const SiteName& origin, const JobRequest& request) const;
+  // Takes the closed pools out of `names`. If none that fits would be left, it changes nothing and says why.
+  std::optional<Reason> keep_open(PoolNames& names, const SiteName& origin, const JobRequest& request) const;
   std::string region_of(const SiteName& site) const;
   GuestRuling ruling_by(const Policy& policy, const GuestAsk& ask) const;
   GuestRuling ruling_on(Now now, const SiteName& origin, const JobRequest& request, const Pool& pool,
@@ -88,6 +98,7 @@ class SitePolicy {
   const BackendAbilities& abilities_;
   std::shared_ptr<const Policy> policy_;
   mutable FairShares shares_{self_, policy_};
+  PoolAccess access_;
   GuestUse guests_;  // kept while there is a policy
 };
 

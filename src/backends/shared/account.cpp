@@ -58,6 +58,19 @@ std::optional<Account> find_account(const std::string& name) {
                  .home = found->pw_dir};
 }
 
+std::set<std::string> group_names_of(const std::string& user) {
+  const auto account = find_account(user).value_or(Account());
+  std::vector<char> buffer(std::size_t{1} << 20);  // an entry lists all members
+  std::set<std::string> names;
+  for (const auto id : account.groups) {
+    group entry{};
+    group* found = nullptr;
+    ::getgrgid_r(id, &entry, buffer.data(), buffer.size(), &found);
+    if (found != nullptr) names.insert(found->gr_name);
+  }
+  return names;
+}
+
 Result<Account> resolve_account(const std::string& run_as, const std::string& guest_user) {
   const bool root = ::geteuid() == 0;
   if (run_as.empty() && !root) return own_account();

@@ -5,6 +5,7 @@
 
 #include <cstdint>
 #include <optional>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -24,6 +25,7 @@ struct Account {
 
 // Of any user, root too. It may ask a directory across the network.
 std::optional<Account> find_account(const std::string& name);
+std::set<std::string> group_names_of(const std::string& user);
 
 // `run_as` empty: `guest_user` when started as root. Root itself is refused, and so is any other user unless started as
 // root.

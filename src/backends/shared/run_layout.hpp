@@ -31,11 +31,11 @@ class RunLayout {
   // Whether the run is under the account of the person who submitted it.
   bool is_personal(const StartRun& command) const;
 
+  Result<Account> account_of(const StartRun& command);
   const Account& account() const { return account_; }
   const std::string& boot() const { return boot_; }
 
  private:
-  Result<Account> account_of(const StartRun& command);
   std::string script_path(const StartRun& command, const RunSpec& spec, bool reachable) const;
 
   const BackendSettings& settings_;  // the supervisor's own, which outlives this

@@ -54,7 +54,7 @@ Result<std::string> place_shim(const std::string& shim, const RunFolders& folder
 // Hansa's stand-ins may have the same names. A command that is missing gets a path at which nothing can come to lie.
 void find_commands(SlurmSettings& slurm) {
   if (!slurm.ssh.empty()) return;
-  for (const std::string name : {"sbatch", "squeue", "sinfo", "scancel", "scontrol", "sacct", "srun"}) {
+  for (const std::string name : {"sbatch", "squeue", "sinfo", "scancel", "scontrol", "sacct", "sacctmgr", "srun"}) {
     const auto found = find_program(name, slurm.bin.empty() ? from_environment("PATH") : slurm.bin);
     slurm.programs[name] = found.empty() ? "/nonexistent/" + name : found;
   }
@@ -92,6 +92,7 @@ static Result<std::unique_ptr<Backend>> make_slurm_backend(const BackendSettings
   resolved.shim_path = *placed;
   const auto own_shim = find_shim("");  // the configured one may be for the nodes' processors
   own.local_shim = own_shim ? *own_shim : *shim;
+  if (!own.ssh.empty()) own.local_shim = *placed;
   const auto account = resolve_account(settings.run_as, settings.guest_user);
   if (!account) return account.error();
   resolved.commands_folder = place_commands(folders, *shim, true);
@@ -112,7 +113,7 @@ static Result<std::unique_ptr<Backend>> make_slurm_backend(const BackendSettings
   auto abilities = abilities_of(pools, settings.disk, problem);
   if (nodes.ok()) own.propagated = propagated_limits(run_now(commands.configuration()).out);
   auto trial = mount_trial_words(resolved, *account);
-  if (own.ssh.empty()) trial.front() = own.local_shim;
+  trial.front() = own.local_shim;
   constexpr int ssh_failed = 255;
   const bool is_in_reach = own.ssh.empty() || (!nodes.timed_out && nodes.code != ssh_failed);
   announce_mounts(is_in_reach ? run_now(commands.command(trial)).out : "", *account, resolved, abilities);

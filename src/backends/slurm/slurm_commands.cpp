@@ -117,6 +117,14 @@ std::string listing_login_variables() {
   return "sh -c " + shell_quoted("exec env \"" + std::string(login_variables) + "=" + names + "\" \"$@\"") + " sh ";
 }
 
+// Before a remote command of another user, who gets only the login's way to Slurm.
+std::string without_login_variables() {
+  std::string line = "exec env -i";
+  for (const char* name : {"PATH", "LD_LIBRARY_PATH", "SLURM_CONF", "SLURM_CONF_SERVER", "SLURM_SACK_SOCKET"})
+    line.append(" ${").append(name).append("+\"").append(name).append("=$").append(name).append("\"}");
+  return "sh -c " + shell_quoted(line + " \"$@\"") + " sh ";
+}
+
 }  // namespace
 
 std::string slurm_job_name(const RunKey& run) {
@@ -154,6 +162,37 @@ Command SlurmCommands::command(std::vector<std::string> words) const {
   made.words = ssh_words(state_folder_);
   made.words.insert(made.words.end(), {settings_.ssh, line});
   return made;
+}
+
+// By another program: a child that changed its user while it shared our memory would be that user's to stop. The user
+// never gets the daemon's token.
+Command SlurmCommands::run_by(const ExecUser& user, Command made) const {
+  auto before = exec_as_words(settings_.ssh.empty() ? settings_.open_files : 0, user);
+  before.insert(before.begin(), settings_.local_shim);
+  if (settings_.ssh.empty()) {
+    made.environment = environment_for_submissions(std::move(made.environment));
+    std::erase_if(made.environment, [](const std::string& variable) { return variable.starts_with("SLURM_JWT="); });
+    made.words.insert(made.words.begin(), before.begin(), before.end());
+    return made;
+  }
+  auto line = without_login_variables();
+  for (const auto& word : before) line += shell_quoted(word) + " ";
+  made.words.back().insert(0, line);
+  return made;
+}
+
+Command SlurmCommands::partitions(const std::optional<ExecUser>& by) const {
+  const auto made = command({"scontrol", "--all", "--oneliner", "show", "partition"});
+  return by ? run_by(*by, made) : made;
+}
+
+Command SlurmCommands::associations(const std::string& users) const {
+  return command({"scontrol", "--oneliner", "show", "assoc_mgr", "flags=assoc", "users=" + users});
+}
+
+Command SlurmCommands::default_qos(const std::string& cluster, const std::string& users) const {
+  return command({"sacctmgr", "--noheader", "--parsable2", "show", "association", "cluster=" + cluster, "user=" + users,
+                  "format=user,account,partition,defaultqos,qos"});
 }
 
 Command SlurmCommands::jobs() const {
@@ -259,15 +298,13 @@ Command SlurmCommands::submit(const StartRun& run, const SlurmPool& pool,
   }
   for (auto& word : policy(run.origin, for_person)) words.push_back(std::move(word));
   auto made = command(std::move(words));
-  if (!settings_.ssh.empty()) made.words.back().insert(0, listing_login_variables());
-  if (settings_.ssh.empty()) made.environment = environment_for_submissions(std::move(made.environment));
-  // sbatch hands its own limits on to the job, and the daemon's are not for jobs.
-  if (settings_.ssh.empty() && !by) made.open_files = settings_.open_files;
-  // By another program: a child that changed its user while it shared our memory would be that user's to stop.
-  if (settings_.ssh.empty() && by) {
-    auto before = exec_as_words(settings_.open_files, by->user);
-    before.insert(before.begin(), settings_.local_shim);
-    made.words.insert(made.words.begin(), before.begin(), before.end());
+  if (by) {
+    made = run_by(by->user, std::move(made));
+  } else if (settings_.ssh.empty()) {
+    made.environment = environment_for_submissions(std::move(made.environment));
+    made.open_files = settings_.open_files;  // sbatch hands its limits on, and the daemon's are not for jobs
+  } else {
+    made.words.back().insert(0, listing_login_variables());
   }
   // A token is the daemon's: no job may read it, not even in its wrapper's environment.
   const bool may_have_token = !settings_.ssh.empty() || std::getenv("SLURM_JWT") != nullptr;

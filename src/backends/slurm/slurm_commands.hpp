@@ -38,6 +38,10 @@ class SlurmCommands {
   Command nodes(bool with_hidden = true) const;
   Command node_details() const;
   Command reservations() const;
+  Command partitions(const std::optional<ExecUser>& by = {}) const;
+  // `users`: "ana,nobody".
+  Command associations(const std::string& users) const;
+  Command default_qos(const std::string& cluster, const std::string& users) const;
   Command accounted(const std::vector<std::uint64_t>& ids) const;
   // `script_folder`: the run's control folder.
   Command submit(const StartRun& run, const SlurmPool& pool, const std::map<std::string, std::string>& passed_through,
@@ -53,9 +57,11 @@ class SlurmCommands {
   Command signal(std::uint64_t id, const RunSignal& signal) const;
   // Any program, where Slurm's commands run.
   Command command(std::vector<std::string> words) const;
+  // The operator's options of sbatch.
+  std::vector<std::string> policy(const SiteName& origin, bool for_person = false) const;
 
  private:
-  std::vector<std::string> policy(const SiteName& origin, bool for_person = false) const;
+  Command run_by(const ExecUser& user, Command made) const;
 
   SlurmSettings settings_;
   std::string state_folder_;

@@ -148,6 +148,10 @@ void SlurmSupervisor::run_is_over(const RunKey& key) {
       unwanted_.insert({run.mapped().id, key});
       poll_soon();
     }
+    // A job under its wrapper's account can report an end, and go on.
+    constexpr int polls_to_end = 30;
+    alarms_.after(polls_to_end * own_.poll_min,
+                  [this, job = JobOfRun(run.mapped().id, key)] { unwanted_.insert(job); });
     if (run.mapped().forget) drop_folder(key);
   }
   stray_is_over(key);

@@ -41,6 +41,7 @@ void SlurmSupervisor::report_load() {
   clock_.update(boottime_us(), wall_ms());
   state_.now_s = wall_ms() / 1'000;
   auto report = load_of(pools_, state_, own_, ours, clock_);
+  report.access = access_.of_pools(pools_, settings_.site);
   for (const auto& [key, run] : runs_) {
     if (run.submission && !run.failure.empty())
       report.waits.push_back({.run = key, .reason = first_error(run.failure)});

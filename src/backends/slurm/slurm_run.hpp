@@ -2,6 +2,7 @@
 #pragma once
 
 #include <cstdint>
+#include <memory>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -13,6 +14,7 @@
 #include "src/backends/shared/run/start_claim.hpp"
 #include "src/backends/shared/run/stop_request.hpp"
 #include "src/backends/slurm/command_runner.hpp"
+#include "src/backends/slurm/slurm_access.hpp"
 #include "src/backends/slurm/slurm_text.hpp"
 
 namespace hansa {
@@ -35,15 +37,25 @@ struct SlurmSight {
 // It first does what a wrapper of the job's user has asked for (user_wrapper.hpp).
 SlurmSight see_slurm_run(int control_folder);
 
+// What a submission is made of.
+struct SlurmStart {
+  StartRun command;
+  std::map<std::string, std::string> options;  // the user's
+  RunSpec spec;
+  SlurmUser user;
+  std::string partition;
+};
+
 struct SlurmRun {
-  std::optional<Command> submission;          // while the daemon is to see to it that Slurm has the run
-  std::optional<Command> plainer_submission;  // tried when Slurm refuses the user's own options
-  bool submitting = false;                    // sbatch is under way
-  bool unsure = false;                        // sbatch may have succeeded: Slurm is asked before it is submitted again
-  std::uint64_t id = 0;                       // the last job of Slurm that was said or seen to be its
-  Instant said_at{};                          // when sbatch said so, or failed
-  Instant not_before{};                       // the next try
-  std::string failure;                        // what sbatch said when it last failed; empty after a success
+  std::shared_ptr<const SlurmStart> unjudged;  // until it is decided who submits it
+  std::optional<Command> submission;           // while the daemon is to see to it that Slurm has the run
+  std::optional<Command> plainer_submission;   // tried when Slurm refuses the user's own options
+  bool submitting = false;                     // sbatch is under way
+  bool unsure = false;                         // sbatch may have succeeded: Slurm is asked before it is submitted again
+  std::uint64_t id = 0;                        // the last job of Slurm that was said or seen to be its
+  Instant said_at{};                           // when sbatch said so, or failed
+  Instant not_before{};                        // the next try
+  std::string failure;                         // what sbatch said when it last failed; empty after a success
   unsigned tries = 0;
   unsigned missing = 0;   // answers in a row in which Slurm did not know it
   unsigned launches = 0;  // that the nodes did not take
@@ -53,7 +65,8 @@ struct SlurmRun {
   std::int64_t beats = -1;
   Instant beat_at{};  // when the pulse was last seen to go on
   std::optional<Instant> unsettled_since;
-  bool asking = false;  // sacct or scontrol, about its end, which is not settled before they have answered
+  unsigned lingering = 0;  // answers in which Slurm ran it after its end
+  bool asking = false;     // sacct or scontrol, about its end, which is not settled before they have answered
   bool asked_accounting = false;
   unsigned accounting_questions = 0;  // that were of no use yet
   slurm::Accounted accounted;         // what sacct said of its end

@@ -33,7 +33,7 @@ struct SlurmSettings {
   // No keys: the backend fills them in.
   std::uint64_t open_files = 0;                      // the soft limit that sbatch hands on to jobs; 0: the daemon's own
   std::map<std::string, std::string> programs = {};  // where the backend found each command when it started
-  std::string local_shim = {};                       // the wrapper for this machine, which starts sbatch
+  std::string local_shim = {};                       // the wrapper that starts sbatch, where that runs
   std::string propagated = "ALL";                    // the limits that jobs of this cluster inherit without --propagate
 
   bool operator==(const SlurmSettings&) const = default;

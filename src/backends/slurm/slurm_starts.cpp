@@ -4,7 +4,6 @@
 
 #include <algorithm>
 #include <charconv>
-#include <cstring>
 #include <utility>
 
 #include "src/backends/shared/environment/accelerators.hpp"
@@ -12,8 +11,6 @@
 #include "src/backends/shared/run/process_origin.hpp"
 #include "src/backends/slurm/slurm_limits.hpp"
 #include "src/backends/slurm/slurm_supervisor.hpp"
-#include "src/backends/wrapper/job_launch.hpp"
-#include "src/backends/wrapper/user_wrapper.hpp"
 #include "src/os/process_limits.hpp"
 
 namespace hansa {
@@ -67,17 +64,6 @@ void lead_to_srun(const BackendSettings& settings, RunSpec& spec) {
   spec.set_variable("HANSA_SLURM_SHIM", settings.shim_path);
   spec.set_variable("HANSA_SLURM_RUN_FOLDER", spec.work_folder.substr(0, spec.work_folder.rfind('/')));
   if (!spec.mounts.image.empty()) spec.set_variable("HANSA_STEP_SERVER", spec.tmp_folder + "/.step-server");
-}
-
-// Without select/cons_tres Slurm refuses the options for GPUs other than --gres. The layout of another cluster's
-// sockets may not fit these nodes.
-std::map<std::string, std::string> plainer(std::map<std::string, std::string> options) {
-  std::erase_if(options, [](const auto& option) {
-    const auto& name = option.first;
-    return name.starts_with("gpus") || name.ends_with("-per-gpu") || name == "ntasks-per-core" ||
-           name == "ntasks-per-socket";
-  });
-  return options;
 }
 
 // For the wrapper, and for the srun stand-in: each task of a step has devices of its own.
@@ -157,30 +143,6 @@ void SlurmSupervisor::start_untouched(const StartRun& command) {
   poll_soon();
 }
 
-// A guest's job is root's in Slurm, whose accounting may not know the guest's account. But only its owner can start
-// steps in it. The user must reach the run's folder, and must not get the daemon's token.
-bool SlurmSupervisor::is_submitted_by_its_user(const StartRun& command, const JobPayload& payload,
-                                               const RunSpec& spec) const {
-  const bool can = spec.switch_user && !spec.socket.empty() && own_.ssh.empty() && std::getenv("SLURM_JWT") == nullptr;
-  auto text = payload.script;
-  for (const auto& word : payload.arguments) text += " " + word;
-  const auto calls = [&](const char* program) { return text.find(program) != std::string::npos; };
-  const bool starts_steps =
-      calls("srun") || (command.allocation.nodes.size() > 1 && (calls("mpirun") || calls("mpiexec")));
-  return can && (layout_.is_personal(command) || starts_steps);
-}
-
-// Once: afterwards the user may change what is in the run's folders.
-Status SlurmSupervisor::hand_to_user(const RunKey& run, RunSpec spec) const {
-  const auto control = control_of(run);
-  if (::faccessat(control.get(), user_spec_file, F_OK, 0) == 0) return success();
-  JobFiles files;
-  if (const auto problem = prepare_folder(control.get(), spec, files); !problem.empty())
-    return make_error(ErrorKind::internal, problem);
-  if (share_control_folder(control.get(), std::move(spec))) return success();
-  return make_error(ErrorKind::internal, {ReasonCode::files_not_given, {{"error", std::strerror(errno)}}});
-}
-
 Status SlurmSupervisor::prepare(const StartRun& command) {
   if (command.network != GuestNetwork::host) return refusal(ReasonCode::network_not_available);
   const auto payload = payload_of(command);
@@ -206,23 +168,22 @@ Status SlurmSupervisor::prepare(const StartRun& command) {
   if (command.allocation.per_node.accelerators == 0) spec->without_accelerators = variables_without_accelerators();
   const auto laid_out = layout_.lay_out(command, *payload, *spec);
   if (!laid_out) return laid_out.error();
-  const auto control = folders_.control_of(command.run);
-  std::optional<Submitter> by;
-  if (is_submitted_by_its_user(command, *payload, *spec)) {
-    by = {.user = {spec->uid, spec->gid, spec->groups}, .is_person = layout_.is_personal(command)};
-    if (auto handed = hand_to_user(command.run, std::move(*spec)); !handed) return handed;
-  }
+  const auto account = layout_.account_of(command);
+  if (!account) return account.error();
+  const auto& home = *command.request->home;
+  const auto& name = command.origin == settings_.site && home.runs_as_account ? home.account : command.account;
   auto& run = runs_[command.run];
-  run.is_guest = is_guest;
-  run.submission = commands_.submit(command, *pool, passed, settings_.shim_path, control, by);
-  if (const auto fewer = plainer(passed); fewer != passed)
-    run.plainer_submission = commands_.submit(command, *pool, fewer, settings_.shim_path, control, by);
+  run.is_guest = spec->isolation.is_guest;
+  run.unjudged = std::make_shared<SlurmStart>(SlurmStart{
+      command, passed, std::move(*spec), user_of(name, *account, layout_.is_personal(command)), pool->partition});
+  word_submission(run, *run.unjudged, std::nullopt);
   return success();
 }
 
 void SlurmSupervisor::submit(const RunKey& key) {
   auto& run = runs_.at(key);
   run.submitting = true;
+  if (const auto start = run.unjudged) return choose_submitter(key, *start);
   runner_.run(*run.submission, [this, key](const CommandResult& result) { submitted(key, result); });
 }
 
@@ -254,6 +215,7 @@ void SlurmSupervisor::submitted(const RunKey& key, const CommandResult& result) 
     return poll_after_change();
   }
   if (!result.ok() && !is_passing_failure(result, !own_.ssh.empty())) {
+    access_.doubt();
     if (!run.plainer_submission || !run.submission)
       return fail_start(key, {ReasonCode::sbatch_refused, {{"said", result.problem()}}});
     run.submission = std::exchange(run.plainer_submission, std::nullopt);
@@ -274,7 +236,8 @@ void SlurmSupervisor::look_at_unclaimed(const RunKey& key, SlurmRun& run, const 
     if (first == nullptr) first = job;
   }
   if (first != nullptr) {
-    if (run.is_guest && run.id != first->id) mark_slurm_guest(folders_.root(), first->id, file_name(key));
+    if (run.is_guest && (run.id != first->id || first->phase() == slurm::JobPhase::on_nodes))
+      mark_slurm_guest(folders_.root(), first->id, file_name(key));
     run.id = first->id;
     run.failure.clear();
     run.missing = 0;

@@ -14,6 +14,7 @@ SlurmSupervisor::SlurmSupervisor(BackendSettings settings, BackendAbilities abil
       commands_(own_, settings_.state_folder, settings_.site),
       pools_(std::move(pools)),
       interval_(own_.poll_min) {
+  access_.add(user_of("", layout_.account(), false));
   loop_.start([this](std::uint64_t token) {
     if (token == Alarms::token) return alarms_.on_ready();
     runner_.on_ready(token);
@@ -108,6 +109,10 @@ void SlurmSupervisor::poll() {
   interval_ = std::min(own_.poll_max, std::max(interval_ * 7 / 5, rounds_apart * round_took_));
   if (now() >= reservations_due_) {
     reservations_due_ = now() + own_.poll_max / 2;
+    // The round does not wait for it: an account's probe, or Slurm's database, may be slow.
+    access_.refresh([this](const CommandResult& result) {
+      if (result.ok() && load_.access != access_.of_pools(pools_, settings_.site)) poll_soon();
+    });
     ++round_.open;
     runner_.run(commands_.reservations(), [this](const CommandResult& result) {
       if (result.ok()) state_.reservations = slurm::parse_reservations(result.out);  // a site may forbid the question
@@ -215,6 +220,11 @@ void SlurmSupervisor::look_at(const RunKey& key, const SlurmSight& sight, const 
       if (run.submission) tell(StartFailed{.run = key, .claim_lost = true, .why = ReasonCode::start_revoked});
       return run_is_over(key);
     case SlurmStanding::never_ran:
+      if (run.told_started) {  // so the job wrote that, not its wrapper
+        auto status = sight.status;
+        status.ending = RunEnding::wrapper_killed;
+        return settle(key, run, status, lines);
+      }
       tell(StartFailed{.run = key, .why = sight.status.reason.why()});
       return run_is_over(key);
     case SlurmStanding::running:
@@ -235,6 +245,7 @@ void SlurmSupervisor::note_started(const RunKey& key, SlurmRun& run, const Slurm
   if (run.told_started || !runs) return;
   run.told_started = true;
   run.submission.reset();
+  run.unjudged.reset();
   run.started = WallTime{sight.claim.made_at_ms};
   tell(RunStarted{.run = key, .at = run.started});
 }
@@ -248,6 +259,7 @@ void SlurmSupervisor::look_at_claimed(const RunKey& key, SlurmRun& run, const Sl
   }
   const auto holder = sight.pulse ? static_cast<std::uint64_t>(sight.pulse->batch_job) : 0;
   for (const auto* job : lines) {
+    if (run.id == 0 && job->phase() == slurm::JobPhase::on_nodes) run.id = job->id;  // after a restart
     if (job->phase() == slurm::JobPhase::waiting && job->id != holder) unwanted_.insert({job->id, key});
   }
   if (run.stop != StopRequest::by_hand) say_stop(key, run);
@@ -262,6 +274,12 @@ void SlurmSupervisor::look_at_unsettled(const RunKey& key, SlurmRun& run, const 
   if (round_.began <= *run.unsettled_since) return poll_soon();
   const auto id = sight.pulse ? static_cast<std::uint64_t>(sight.pulse->batch_job) : 0;
   if (lines.empty() && id != 0 && !run.asked_accounting) return ask_accounting(key, run, id);
+  constexpr unsigned lingering_max = 30;  // as in run_is_over()
+  for (const auto* job : lines) {
+    if (job->state != "RUNNING") continue;
+    if (++run.lingering > lingering_max) unwanted_.insert({job->id, key});
+    poll_soon();
+  }
   if (!slurm_runs_it(lines) && !awaits_use_of_steps(key, run)) settle(key, run, sight.status, lines);
 }
 

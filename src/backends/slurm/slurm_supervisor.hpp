@@ -45,8 +45,6 @@ class SlurmSupervisor final : public ShimBackend {
   // slurm_starts.cpp: from a command to a job in Slurm
   void on(const StartRun& command) override;
   void start_untouched(const StartRun& command);
-  bool is_submitted_by_its_user(const StartRun& command, const JobPayload& payload, const RunSpec& spec) const;
-  Status hand_to_user(const RunKey& run, RunSpec spec) const;
   Status prepare(const StartRun& command);
   void submit(const RunKey& run);
   void submitted(const RunKey& run, const CommandResult& result);
@@ -55,6 +53,13 @@ class SlurmSupervisor final : public ShimBackend {
   void look_at_unclaimed(const RunKey& key, SlurmRun& run, const Lines& lines);
   void look_at_unlaunched(const RunKey& key, SlurmRun& run, const slurm::Job& job);
   void look_at_missing(const RunKey& key, SlurmRun& run);
+
+  // slurm_submitter.cpp: under whose name
+  SlurmUser user_of(const std::string& key, const Account& account, bool is_personal) const;
+  void word_submission(SlurmRun& run, const SlurmStart& start, const std::optional<Submitter>& by) const;
+  void choose_submitter(const RunKey& key, const SlurmStart& start);
+  void submit_if_admitted(const RunKey& key);
+  Reason hand_to_user(const SlurmStart& start) const;
 
   // slurm_ends.cpp: stops, claims, ends
   void on(const StopRun& command) override;
@@ -112,7 +117,7 @@ class SlurmSupervisor final : public ShimBackend {
   std::set<JobOfRun> unwanted_;   // to be cancelled with the next answer
   std::set<JobOfRun> cancelled_;  // by us: their end says nothing of their run
 
-  // One round of questions: sinfo and squeue, and now and then scontrol for the reservations.
+  // One round of questions: sinfo and squeue, and now and then scontrol for reservations and partitions.
   struct Round {
     bool under_way = false;
     int open = 0;
@@ -138,6 +143,7 @@ class SlurmSupervisor final : public ShimBackend {
 
   Alarms alarms_{loop_};
   CommandRunner runner_{loop_, alarms_};
+  SlurmAccess access_{own_, commands_, runner_};
 };
 
 }  // namespace hansa

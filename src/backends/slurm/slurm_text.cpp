@@ -21,22 +21,6 @@ std::string_view trim(std::string_view text) {
   return text.substr(begin, text.find_last_not_of(" \t\r") - begin + 1);
 }
 
-std::vector<std::string_view> split(std::string_view text, char mark) {
-  std::vector<std::string_view> parts;
-  for (std::size_t begin = 0; begin <= text.size();) {
-    const auto end = std::min(text.find(mark, begin), text.size());
-    parts.push_back(trim(text.substr(begin, end - begin)));
-    begin = end + 1;
-  }
-  return parts;
-}
-
-std::vector<std::string_view> lines_of(std::string_view text) {
-  auto lines = split(text, '\n');
-  std::erase_if(lines, [](std::string_view line) { return line.empty(); });
-  return lines;
-}
-
 template <class Number>
 Number number(std::string_view text) {
   Number value = 0;
@@ -75,6 +59,22 @@ std::vector<std::string> strings(const std::vector<std::string_view>& views) {
 }  // namespace
 
 // --- Small forms ----------------------------------------------------------------------------------------------------
+
+std::vector<std::string_view> split(std::string_view text, char mark) {
+  std::vector<std::string_view> parts;
+  for (std::size_t begin = 0; begin <= text.size();) {
+    const auto end = std::min(text.find(mark, begin), text.size());
+    parts.push_back(trim(text.substr(begin, end - begin)));
+    begin = end + 1;
+  }
+  return parts;
+}
+
+std::vector<std::string_view> lines_of(std::string_view text) {
+  auto lines = split(text, '\n');
+  std::erase_if(lines, [](std::string_view line) { return line.empty(); });
+  return lines;
+}
 
 std::string_view base_state(std::string_view state) {
   return state.substr(0, state.find_first_of("+ "));
@@ -298,7 +298,7 @@ std::vector<Node> parse_nodes(std::string_view text) {
 // --- scontrol -------------------------------------------------------------------------------------------------------
 
 // Of the first "Name=value" in a line: free text comes last.
-static std::string_view value_in(std::string_view line, std::string_view name) {
+std::string_view value_in(std::string_view line, std::string_view name) {
   for (auto at = line.find(name); at != line.npos; at = line.find(name, at + 1)) {
     if (at > 0 && line[at - 1] != ' ') continue;
     const auto value = line.substr(at + name.size());

@@ -114,6 +114,12 @@ std::uint32_t count_accelerators(std::string_view tres);
 // When the controller came up, in "scontrol show config".
 std::optional<std::int64_t> parse_up_since(std::string_view text);
 
+// The parts have no blanks around them, and no line is empty.
+std::vector<std::string_view> split(std::string_view text, char mark);
+std::vector<std::string_view> lines_of(std::string_view text);
+// In a line of scontrol; `name` ends with "=".
+std::string_view value_in(std::string_view line, std::string_view name);
+
 // The word before "+" or " by 1000".
 std::string_view base_state(std::string_view state);
 

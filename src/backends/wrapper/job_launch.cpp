@@ -154,6 +154,8 @@ std::optional<ReasonCode> set_up(Child& child) {
   if (const auto step = mount_on_host(child)) return step;
   if (::chdir(child.spec.start_folder.c_str()) != 0) return ReasonCode::workdir_not_entered;
   if (child.spec.switch_user && !become_user(child.spec)) return ReasonCode::user_not_switched;
+  if (child.spec.isolation.gains_no_rights && ::prctl(PR_SET_NO_NEW_PRIVS, 1, 0, 0, 0) != 0)
+    return ReasonCode::isolation_failed;
   if (::geteuid() == 0) return ReasonCode::root_not_dropped;
   if (::prctl(PR_SET_PDEATHSIG, SIGKILL) != 0 || ::getppid() != child.wrapper) return ReasonCode::wrapper_not_bound;
   ::umask(child.spec.umask);

@@ -17,6 +17,17 @@ std::optional<FieldText> read_users_file(int control_folder, const char* name, s
   return fields && !fields->find(last_field).empty() ? fields : std::nullopt;
 }
 
+// The job may write its status itself, but can't set back the time at which it did.
+std::int64_t least_elapsed_us(int control_folder) {
+  constexpr std::int64_t setup_s_max = 30;
+  struct stat claim {};
+  struct stat status {};
+  if (::fstatat(control_folder, "claim", &claim, AT_SYMLINK_NOFOLLOW) != 0 ||
+      ::fstatat(control_folder, user_status_file, &status, 0) != 0)
+    return 0;
+  return std::max<std::int64_t>(0, status.st_ctime - claim.st_mtime - setup_s_max) * 1'000'000;
+}
+
 }  // namespace
 
 bool share_control_folder(int control_folder, RunSpec spec) {
@@ -45,21 +56,28 @@ bool grant_claim(int control_folder) {
 }
 
 bool accept_status(int control_folder) {
-  const auto status = read_users_file(control_folder, user_status_file, "unsettled");
-  return status && write_file_at(control_folder, "status", status->text(), 0600);
+  const auto fields = read_users_file(control_folder, user_status_file, "unsettled");
+  auto status = fields ? RunStatus::from_text(fields->text()) : std::nullopt;
+  if (!status) return false;
+  status->elapsed_us = std::max(status->elapsed_us, least_elapsed_us(control_folder));
+  return write_file_at(control_folder, "status", status->to_text(), 0600);
 }
 
-ClaimAttempt ask_for_claim(int control_folder, const Claim& claim) {
+ClaimAttempt ask_for_claim(int control_folder, const Claim& claim, const std::function<bool()>& is_ready) {
   FieldText asked;
   asked.add("pid", claim.wrapper.pid);
   asked.add("ticks", static_cast<std::int64_t>(claim.wrapper.start_ticks));
   asked.add("boot", claim.wrapper.boot);
-  if (!write_file_at(control_folder, user_claim_file, asked.text(), 0600)) return ClaimAttempt::failed;
+  bool has_asked = false;
   sigset_t ending;
   ::sigemptyset(&ending);
   ::sigaddset(&ending, SIGTERM);
   for (timespec pause{}; ::sigtimedwait(&ending, nullptr, &pause) < 0;
        pause.tv_nsec = std::min(pause.tv_nsec + 5'000'000, 500'000'000L)) {
+    if (!has_asked && is_ready()) {
+      if (!write_file_at(control_folder, user_claim_file, asked.text(), 0600)) return ClaimAttempt::failed;
+      has_asked = true;
+    }
     // Opened anew, so that NFS forgets that there was no claim.
     const Fd folder(::openat(control_folder, ".", O_RDONLY | O_CLOEXEC));
     if (const auto made = read_claim(folder.get()))

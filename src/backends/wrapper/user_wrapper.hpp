@@ -7,6 +7,7 @@
 // Such a run starts only while the daemon is up.
 #pragma once
 
+#include <functional>
 #include <optional>
 #include <string>
 
@@ -25,6 +26,7 @@ bool grant_claim(int control_folder);
 bool accept_status(int control_folder);
 
 // --- In the wrapper.
-ClaimAttempt ask_for_claim(int control_folder, const Claim& claim);
+// It asks once `is_ready` says so.
+ClaimAttempt ask_for_claim(int control_folder, const Claim& claim, const std::function<bool()>& is_ready);
 
 }  // namespace hansa

@@ -65,10 +65,13 @@ std::string place_in(const RunSpec& spec) {
   return nodes == nullptr ? std::string() : spec.where + "[" + nodes + "]";
 }
 
-// The daemon does so too, but may hear from sbatch only after the job has started.
-void mark_as_guest(const RunSpec& spec) {
+// The daemon marks a guest too, but may hear from sbatch only after the job has started. A wrapper that is the job's
+// user can't make the mark, and waits for it.
+bool mark_as_guest(const RunSpec& spec) {
   const auto runs = spec.calls_folder.substr(0, spec.calls_folder.rfind('/'));
-  mark_slurm_guest(runs, static_cast<std::uint64_t>(number_in_environment("SLURM_JOB_ID")), spec.run);
+  const auto job = static_cast<std::uint64_t>(number_in_environment("SLURM_JOB_ID"));
+  mark_slurm_guest(runs, job, spec.run);
+  return is_slurm_guest(runs, job);
 }
 
 // Nothing when the daemon is gone, and with it the cgroup that it wanted to prepare.
@@ -216,7 +219,8 @@ int run_wrapper(const char* control_path, int notify_fd, bool waits) {
   if (!spec || ::prctl(PR_SET_CHILD_SUBREAPER, 1) != 0) return wrapper_unusable;
 
   const auto claim = claim_of_this_process(*spec);
-  const auto attempt = is_users ? ask_for_claim(control.get(), claim) : make_claim(control.get(), claim);
+  const auto is_ready = [&] { return !spec->isolation.is_guest || mark_as_guest(*spec); };
+  const auto attempt = is_users ? ask_for_claim(control.get(), claim, is_ready) : make_claim(control.get(), claim);
   if (attempt != ClaimAttempt::won) return attempt == ClaimAttempt::taken ? wrapper_claim_lost : wrapper_unusable;
 
   RunStatus status;

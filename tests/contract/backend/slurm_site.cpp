@@ -87,9 +87,10 @@ bool SlurmSite::until(const std::function<bool()>& wanted) {
 }
 
 void SlurmSite::until_over(const RunKey& run) {
-  const auto status = RunFolders(folder.path()).control_of(run) + "/status";
+  const auto control = RunFolders(folder.path()).control_of(run);
   const auto deadline = std::chrono::steady_clock::now() + std::chrono::seconds(60);
-  while (!std::filesystem::exists(status)) {
+  while (!std::filesystem::exists(control + "/status") &&
+         read(control + "/user.status").find("unsettled") == std::string::npos) {
     ASSERT_LT(std::chrono::steady_clock::now(), deadline) << "nobody ended the run";
     std::this_thread::sleep_for(std::chrono::milliseconds(20));
   }

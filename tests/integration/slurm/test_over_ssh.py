@@ -63,6 +63,11 @@ class OverSsh(unittest.TestCase):
         return sites.wait_until(lambda: (now := status(self.site))["degraded"] == degraded and now,
                                 f"degraded is {degraded}: {status(self.site)}\n{self.site.log()}")
 
+    def test_a_job_is_submitted_by_its_account_and_starts_steps(self):
+        job = self.submit("steps", "srun true && test $SLURM_JOB_UID = $(id -u)")
+        self.site.wait_for(job, "COMPLETED", "FAILED")
+        self.assertEqual(self.site.state(job), "COMPLETED", self.site.hansa("logs", job).stdout)
+
     def test_a_job_goes_through_with_its_outputs_and_its_log(self):
         job = self.submit("through", "echo in $SLURM_JOB_PARTITION; echo 42 > answer", "--output", "answer")
         self.site.wait_for(job, "COMPLETED")

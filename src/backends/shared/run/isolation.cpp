@@ -3,10 +3,15 @@
 namespace hansa {
 
 static constexpr std::pair<const char*, bool RunIsolation::*> isolation_switches[] = {
-    {"is_guest", &RunIsolation::is_guest},           {"shares_socket", &RunIsolation::shares_socket},
-    {"own_processes", &RunIsolation::own_processes}, {"own_ipc", &RunIsolation::own_ipc},
-    {"own_sockets", &RunIsolation::own_sockets},     {"hides_account", &RunIsolation::hides_account},
-    {"hides_session", &RunIsolation::hides_session}, {"locks_cgroups", &RunIsolation::locks_cgroups}};
+    {"is_guest", &RunIsolation::is_guest},
+    {"shares_socket", &RunIsolation::shares_socket},
+    {"own_processes", &RunIsolation::own_processes},
+    {"own_ipc", &RunIsolation::own_ipc},
+    {"own_sockets", &RunIsolation::own_sockets},
+    {"hides_account", &RunIsolation::hides_account},
+    {"hides_session", &RunIsolation::hides_session},
+    {"locks_cgroups", &RunIsolation::locks_cgroups},
+    {"gains_no_rights", &RunIsolation::gains_no_rights}};
 
 void RunIsolation::add_to(FieldText& out) const {
   for (const auto& [name, member] : isolation_switches) out.add(name, this->*member);

@@ -11,14 +11,15 @@
 namespace hansa {
 
 struct RunIsolation {
-  bool is_guest = false;       // the daemon's socket refuses its processes
-  bool shares_socket = false;  // its own socket also answers processes outside the run
-  bool own_processes = false;  // a PID namespace
-  bool own_ipc = false;        // an IPC namespace and /dev/shm
-  bool own_sockets = false;    // it reaches only those abstract sockets that it made
-  bool hides_account = false;  // it has its own /tmp, and sees none of `of_account`
-  bool hides_session = false;  // it sees no systemd or session bus in /run/user
-  bool locks_cgroups = false;  // for a job whose user owns its cgroup
+  bool is_guest = false;         // the daemon's socket refuses its processes
+  bool shares_socket = false;    // its own socket also answers processes outside the run
+  bool own_processes = false;    // a PID namespace
+  bool own_ipc = false;          // an IPC namespace and /dev/shm
+  bool own_sockets = false;      // it reaches only those abstract sockets that it made
+  bool hides_account = false;    // it has its own /tmp, and sees none of `of_account`
+  bool hides_session = false;    // it sees no systemd or session bus in /run/user
+  bool locks_cgroups = false;    // for a job whose user owns its cgroup
+  bool gains_no_rights = false;  // by set-uid programs, though its wrapper is its user already
   GuestNetwork network = GuestNetwork::host;
   std::string network_helper = {};           // the path of slirp4netns
   std::vector<std::string> of_account = {};  // homes and sockets; hidden if they belong to the job's user

@@ -99,6 +99,11 @@ Outcome run_slurm_step(Args args) {
   if (program.empty())
     return not_found("Slurm's own srun is not in PATH: its operator can name the folder as slurm.bin");
   const bool is_of_hansa = variables.contains("HANSA_SLURM_JOB_ID") && !args.has("version");
+  if (is_of_hansa && from_environment("SLURM_JOB_UID") == "0") {
+    return refusal(
+        "this job can't start steps, because its account can't submit to the host's Slurm: ask the host's operator, or "
+        "choose another site with --sites");
+  }
   if (is_of_hansa) use_slurms_number(args, variables);
   leave_devices_to_prolog(variables);
   auto words = as_words(args);

@@ -1,0 +1,51 @@
+// Of the pools that policy leaves to a job, those that the batch system opens to its account.
+#include <algorithm>
+
+#include "protocol/controller/policy/site_policy.hpp"
+
+namespace hansa {
+
+const PoolAccess::Closed* SitePolicy::closed_to(const SiteName& origin, const JobRequest& request) const {
+  const auto& all = access_.closed;
+  if (all.empty()) return nullptr;
+  std::string account;
+  if (policy_ && (origin != self_ || is_platform_user(request.user)))
+    account = policy_->account_of(origin, request.user);
+  if (origin == self_ && request.home->runs_as_account) account = request.home->account;
+  auto found = all.find({origin.value, account});
+  if (found == all.end() && origin != self_) found = all.find({PoolAccess::any_guest, account});
+  return found == all.end() ? nullptr : &found->second;
+}
+
+std::optional<Reason> SitePolicy::keep_open(PoolNames& names, const SiteName& origin, const JobRequest& request) const {
+  const auto* closed = closed_to(origin, request);
+  if (closed == nullptr) return std::nullopt;
+  PoolNames open;
+  std::optional<Reason> why;
+  for (const auto& pool : planner_.pools()) {
+    if ((!names.empty() && std::ranges::count(names, pool.name) == 0) || !shape_in(pool, request.resources)) continue;
+    if (!closed->contains(pool.name)) {
+      open.push_back(pool.name);
+    } else if (!why) {
+      why = closed->at(pool.name);
+    }
+  }
+  if (!why || open.empty()) return why;
+  names = std::move(open);
+  return std::nullopt;
+}
+
+GuestTerms SitePolicy::terms_for(Now now, const SiteName& origin, const JobRequest& request) const {
+  auto terms = terms_of_policy(now, origin, request);
+  if (auto why = terms.accepted ? keep_open(terms.pools, origin, request) : std::nullopt)
+    return {.accepted = false, .pools = {}, .rule = "slurm", .why = std::move(*why)};
+  return terms;
+}
+
+PoolNames SitePolicy::pools_at_home(const JobRequest& request) const {
+  auto names = home_pools(planner_.pools(), request.resources);
+  keep_open(names, self_, request);
+  return names;
+}
+
+}  // namespace hansa

@@ -1,0 +1,67 @@
+// Who may use a partition, by what scontrol and sacctmgr say.
+//
+// `sbatch --test-only` can't tell: by default Slurm takes a job of the wrong account or QOS, and lets it wait for ever.
+#pragma once
+
+#include <map>
+#include <set>
+#include <string>
+#include <string_view>
+#include <vector>
+
+namespace hansa::slurm {
+
+// Names without an `allowed` list are allowed unless denied.
+struct NameRule {
+  std::set<std::string> allowed, denied;
+
+  bool empty() const { return allowed.empty() && denied.empty(); }
+  bool operator==(const NameRule&) const = default;
+};
+
+struct PartitionRules {
+  NameRule groups, accounts, qos;
+  bool root_only = false;
+  bool needs_reservation = false;
+
+  bool operator==(const PartitionRules&) const = default;
+};
+
+struct Association {
+  std::string user, account;
+  std::string partition;  // empty: all
+  bool is_default = false;
+  std::string qos = {};  // of jobs that name none; empty: not known
+};
+
+// A job, as far as the rules ask.
+struct Applicant {
+  std::string user;
+  std::set<std::string> groups = {};
+  std::vector<std::string> options = {};  // of sbatch
+  bool submits_itself = true;             // else root submits, and Slurm does not see the user
+  bool chooses_account = false;           // and QOS, job by job
+};
+
+struct AccessRules {
+  std::map<std::string, PartitionRules> partitions;
+  std::vector<Association> associations;
+  std::map<std::string, std::string> parents;  // of accounts
+  std::string cluster;
+  int year = 0;  // of Slurm's version
+  bool needs_association = false;
+  bool rewrites_jobs = false;  // a plugin may change the account and the QOS
+
+  void read_partitions(std::string_view text);     // scontrol --oneliner show partition
+  void read_configuration(std::string_view text);  // scontrol show config
+  void read_associations(std::string_view text);   // scontrol --oneliner show assoc_mgr
+  void read_default_qos(std::string_view text);    // sacctmgr: user|account|partition|defaultqos|qos
+
+  bool restricts(NameRule PartitionRules::*rule) const;
+  // Whether Slurm's accounting lets the user submit at all.
+  bool knows(const std::string& user) const;
+  // The key of slurm.conf that keeps the job out; empty: none does.
+  std::string rule_against(const Applicant& job, const std::string& partition) const;
+};
+
+}  // namespace hansa::slurm

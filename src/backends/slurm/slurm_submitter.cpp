@@ -1,0 +1,76 @@
+// Who submits a run to Slurm: its account, or root where the partition is open to that account (slurm_access.hpp).
+#include <unistd.h>
+
+#include <cstring>
+#include <utility>
+
+#include "src/backends/slurm/slurm_supervisor.hpp"
+#include "src/backends/wrapper/job_launch.hpp"
+#include "src/backends/wrapper/user_wrapper.hpp"
+
+namespace hansa {
+
+// Without select/cons_tres Slurm refuses the options for GPUs other than --gres. The layout of another cluster's
+// sockets may not fit these nodes.
+static std::map<std::string, std::string> plainer(std::map<std::string, std::string> options) {
+  std::erase_if(options, [](const auto& option) {
+    const auto& name = option.first;
+    return name.starts_with("gpus") || name.ends_with("-per-gpu") || name == "ntasks-per-core" ||
+           name == "ntasks-per-socket";
+  });
+  return options;
+}
+
+SlurmUser SlurmSupervisor::user_of(const std::string& key, const Account& account, bool is_personal) const {
+  return {key, account, is_personal && account.switch_user, closed_folder_on_the_way(account, folders_.root()).empty()};
+}
+
+void SlurmSupervisor::word_submission(SlurmRun& run, const SlurmStart& start,
+                                      const std::optional<Submitter>& by) const {
+  const auto with = [&](const std::map<std::string, std::string>& options) {
+    return commands_.submit(start.command, *pools_.find(start.command.allocation.pool), options, settings_.shim_path,
+                            folders_.control_of(start.command.run), by);
+  };
+  run.submission = with(start.options);
+  if (const auto fewer = plainer(start.options); fewer != start.options) run.plainer_submission = with(fewer);
+}
+
+// Root submits, and a job is refused, only by rules that were read after the job came.
+void SlurmSupervisor::choose_submitter(const RunKey& key, const SlurmStart& start) {
+  access_.add(start.user);
+  const bool is_open = access_.why_closed(start.user, start.command.origin, start.partition).empty();
+  if (is_open && access_.submits_itself(start.user)) return submit_if_admitted(key);
+  if (!is_open) access_.doubt();
+  access_.refresh([this, key](const CommandResult& result) {
+    if (!runs_.contains(key) || see(key).standing != SlurmStanding::untouched) return;
+    result.ok() ? submit_if_admitted(key) : submitted(key, result);
+  });
+}
+
+void SlurmSupervisor::submit_if_admitted(const RunKey& key) {
+  auto& run = runs_.at(key);
+  const auto& start = *run.unjudged;
+  run.submitting = false;
+  if (const auto why = access_.why_closed(start.user, start.command.origin, start.partition); !why.empty())
+    return fail_start(key, why);
+  // Once handed over, the run's folders are the user's to change, and root must not prepare them again.
+  const bool is_handed = ::faccessat(control_of(key).get(), user_spec_file, F_OK, 0) == 0;
+  if (start.spec.switch_user && (is_handed || access_.submits_itself(start.user))) {
+    if (const auto why = is_handed ? Reason() : hand_to_user(start); !why.empty()) return fail_start(key, why);
+    word_submission(run, start, Submitter{{start.spec.uid, start.spec.gid, start.spec.groups}, start.user.is_person});
+  }
+  run.unjudged.reset();
+  submit(key);
+}
+
+Reason SlurmSupervisor::hand_to_user(const SlurmStart& start) const {
+  const auto control = control_of(start.command.run);
+  JobFiles files;
+  if (auto problem = prepare_folder(control.get(), start.spec, files); !problem.empty()) return problem;
+  auto spec = start.spec;
+  spec.isolation.gains_no_rights = !start.user.is_person;
+  if (share_control_folder(control.get(), std::move(spec))) return {};
+  return {ReasonCode::files_not_given, {{"error", std::strerror(errno)}}};
+}
+
+}  // namespace hansa
