@@ -8,6 +8,7 @@
 #include "src/backends/process/run_supervisor.hpp"
 #include "src/backends/shared/environment/accelerators.hpp"
 #include "src/backends/shared/run/process_handle.hpp"
+#include "src/backends/shared/run/short_tmp.hpp"
 #include "src/os/process_limits.hpp"
 
 namespace hansa {
@@ -74,6 +75,7 @@ void RunSupervisor::start_untouched(const StartRun& ordered) {
   play_nodes(command.allocation, *spec);
   spec->scope = cgroups_.scope_of(spec->run);
   spec->cgroups = cgroups_.plan(spec->run, command.allocation);
+  shorten_tmp(*spec, false);
   const auto laid_out = layout_.lay_out(command, *payload, *spec);
   if (!laid_out) return fail_start(command.run, reason_of(laid_out.error()));
   if (has_busy_device(*spec)) {

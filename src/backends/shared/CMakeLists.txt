@@ -2,6 +2,7 @@
 hansa_library(hansa_run_files
   SOURCES run/batch_environment.cpp run/process_handle.cpp run/run_files.cpp run/run_signs.cpp run/run_spec.cpp
     run/search_paths.cpp run/isolation.cpp run/process_origin.cpp run/run_mounts.cpp run/start_claim.cpp
+    run/short_tmp.cpp
   LINKS hansa_reasons)
 
 # What the backends share.

@@ -9,6 +9,7 @@
 #include <variant>
 
 #include "src/backends/shared/run/run_signs.hpp"
+#include "src/backends/shared/run/short_tmp.hpp"
 #include "src/backends/shared/run/start_claim.hpp"
 #include "src/backends/shared/run_sight.hpp"
 #include "src/os/step_log.hpp"
@@ -69,6 +70,7 @@ RunSpec ShimBackend::forget_environment(const RunKey& run) const {
   const auto control = control_of(run);
   auto spec = RunSpec::from_text(read_file_at(control.get(), "spec").value_or("")).value_or(RunSpec{});
   if (spec.environment.empty()) return spec;
+  remove_tmp_link(spec);  // of a wrapper that was killed
   spec.environment.clear();
   ::unlinkat(control.get(), user_spec_file, 0);
   write_file_at(control.get(), "spec", spec.to_text(), 0600);

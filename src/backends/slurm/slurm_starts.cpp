@@ -9,6 +9,7 @@
 #include "src/backends/shared/environment/accelerators.hpp"
 #include "src/backends/shared/environment/slurm_environment.hpp"
 #include "src/backends/shared/run/process_origin.hpp"
+#include "src/backends/shared/run/short_tmp.hpp"
 #include "src/backends/slurm/slurm_limits.hpp"
 #include "src/backends/slurm/slurm_supervisor.hpp"
 #include "src/os/process_limits.hpp"
@@ -166,6 +167,7 @@ Status SlurmSupervisor::prepare(const StartRun& command) {
     name_device_variables(facts->model, *spec);
   }
   if (command.allocation.per_node.accelerators == 0) spec->without_accelerators = variables_without_accelerators();
+  shorten_tmp(*spec, command.allocation.nodes.size() > 1 || command.may_grow);
   const auto laid_out = layout_.lay_out(command, *payload, *spec);
   if (!laid_out) return laid_out.error();
   const auto account = layout_.account_of(command);

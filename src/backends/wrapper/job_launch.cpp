@@ -12,6 +12,7 @@
 #include <unistd.h>
 
 #include <algorithm>
+#include <array>
 #include <cerrno>
 #include <cstring>
 #include <string_view>
@@ -53,7 +54,7 @@ struct Child {
   std::vector<std::string> cgroup_files;
   std::vector<char*> arguments;
   std::vector<char*> environment;
-  std::string own_tmp;
+  std::array<std::string, 2> own_tmp;  // the better one first
   std::string folder_warning;
   pid_t wrapper;  // as the job sees it
   const GuestInit& init;
@@ -172,7 +173,9 @@ void choose_tmp(Child& child) {
   constexpr std::string_view name = "TMPDIR=";
   for (auto& variable : child.environment) {
     if (variable == nullptr || !std::string_view(variable).starts_with(name)) continue;
-    if (::access(variable + name.size(), W_OK | X_OK) != 0) variable = child.own_tmp.data();
+    for (auto& own : child.own_tmp) {
+      if (::access(variable + name.size(), W_OK | X_OK) != 0) variable = own.data();
+    }
   }
 }
 
@@ -254,7 +257,7 @@ Launch launch_job(const RunSpec& spec, const JobFiles& files, FolderStreams& str
       .cgroup_files = process_files(spec.cgroups),
       .arguments = c_strings(arguments),
       .environment = c_strings(spec.environment),
-      .own_tmp = "TMPDIR=" + spec.tmp_folder,
+      .own_tmp = {"TMPDIR=" + spec.short_tmp, "TMPDIR=" + spec.tmp_folder},
       .folder_warning = "hansa: can't enter " + spec.users_folder + " at this host: the job starts in its own folder\n",
       .wrapper = spec.isolation.own_processes ? 0 : ::getpid(),
       .init = init,

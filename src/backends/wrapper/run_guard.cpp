@@ -10,6 +10,7 @@
 #include <array>
 
 #include "src/backends/shared/run/boot_timer.hpp"
+#include "src/backends/shared/run/short_tmp.hpp"
 #include "src/backends/shared/run/sign_of_life.hpp"
 #include "src/backends/shared/run/start_claim.hpp"
 #include "src/backends/shared/run/stop_request.hpp"
@@ -192,6 +193,7 @@ void RunGuard::watch(pid_t leader, std::int64_t started_us, RunSocket& socket, F
            : streams.copy_some() ? 0
                                  : copy_every_ms);
     if (spec_.pulse_us == 0) give_sign_of_life(control_);
+    keep_tmp_link(spec_);
     if (waits[2].revents != 0) socket.accept();
     on_signals(status);
     const auto now = boottime_us();

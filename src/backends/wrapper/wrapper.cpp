@@ -18,6 +18,7 @@
 #include "src/backends/shared/run/run_files.hpp"
 #include "src/backends/shared/run/run_spec.hpp"
 #include "src/backends/shared/run/search_paths.hpp"
+#include "src/backends/shared/run/short_tmp.hpp"
 #include "src/backends/shared/run/start_claim.hpp"
 #include "src/backends/wrapper/cdi_devices.hpp"
 #include "src/backends/wrapper/job_launch.hpp"
@@ -178,6 +179,7 @@ void run_job(int control_folder, RunSpec& spec, const std::string& refused, Fd& 
   Launch launch;
   const auto started_us = boottime_us();
   if (problem.empty()) {
+    keep_tmp_link(spec);
     launch = launch_job(spec, files, streams, init);
     problem = launch.failed;
   }
@@ -238,6 +240,7 @@ int run_wrapper(const char* control_path, int notify_fd, bool waits) {
     status.unsettled = is_unsettled(status);
   }
   remove_cgroups(spec->cgroups);
+  remove_tmp_link(*spec);
   keep_status(control.get(), is_users ? user_status_file : "status", status);
   return spec->pulse_us > 0 ? status.code : wrapper_done;  // a batch system's own records show how the job ended
 }

@@ -108,7 +108,7 @@ TEST_F(ProcessBackendTest, AtHomeAJobKeepsItsUsersFolders) {
 }
 
 TEST_F(ProcessBackendTest, AtHomeAFolderForTemporaryFilesThatCannotBeWrittenToIsReplaced) {
-  auto start = start_of(run, {.script = "mktemp", .environment = {{"TMPDIR", "/proc"}}});
+  auto start = start_of(run, {.script = "realpath $(mktemp)", .environment = {{"TMPDIR", "/proc"}}});
   start.origin = site->settings.site;
   perform(start);
   ASSERT_TRUE(site->await<RunEnded>(run));
@@ -116,7 +116,8 @@ TEST_F(ProcessBackendTest, AtHomeAFolderForTemporaryFilesThatCannotBeWrittenToIs
 }
 
 TEST_F(ProcessBackendTest, TemporaryFilesStayInTheRunsFolder) {
-  const auto output = output_of({.script = "file=$(mktemp) && echo $file", .environment = {{"TMPDIR", "/nowhere"}}});
+  const auto output = output_of(
+      {.script = "file=$(mktemp) && find ${HANSA_STEPS%/*} -samefile $file", .environment = {{"TMPDIR", "/nowhere"}}});
   EXPECT_EQ(output.find(RunFolders(site->folder.path()).tmp_of(run)), 0u) << output;
 }
 

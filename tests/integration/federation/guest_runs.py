@@ -14,6 +14,14 @@ class GuestRuns:
         self.me.shell("chmod 755 ~; touch ~/tool")
         self.assertEqual(self.me.output(f"test -e {self.me.home}/tool; echo $?", self.away), "1")
 
+    def test_sockets_fit_into_the_temporary_folder_and_go_with_the_run(self):
+        script = ("#!/usr/bin/python3\nimport os, socket\npath = os.environ['TMPDIR'] + '/' + 's' * 66\n"
+                  "socket.socket(socket.AF_UNIX).bind(path)\nprint(path)\n")
+        self.me.shell("cat > bind.py", input=script)
+        for where in (self.away, "--travel never"):
+            job = self.me.shell(f"hansa submit --parsable --wait {where} bind.py")
+            self.me.shell(f'path=$(hansa logs {job}); test ! -e "$path" -a ! -L "${{path%/*/*}}"')
+
     def test_each_run_goes_on_from_the_files_of_the_last_and_its_log_grows(self):
         self.me.shell("echo before > log")
         self.me.sbatch(TRAINING.format(then="exec sleep 600"), f"-W {self.away} --open-mode=append -o log")

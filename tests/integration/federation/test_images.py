@@ -70,7 +70,8 @@ class Images(WithRegistry):
         links = [entry(name, type=tarfile.SYMTYPE, linkname="elsewhere") for name in (self.me.home.parts[1], "etc")]
         image = self.archive(Image({"elsewhere/mark": "found"}, layers=[links]))
         for site in ("home", "away"):
-            self.assertEqual(self.output(image, "touch $TMPDIR/a /tmp/b && whoami >c && cat /etc/mark", site=site), "found")
+            line = "test ${#TMPDIR} -le 40 && touch $TMPDIR/a /tmp/b && whoami >c && cat /etc/mark"
+            self.assertEqual(self.output(image, line, site=site), "found")
 
     def test_an_image_needs_no_shell_and_a_script_is_told_which_one_it_lacks(self):
         image = self.archive(Image({"bin/echo": Path(shutil.which("busybox")).read_bytes()}, base=None))

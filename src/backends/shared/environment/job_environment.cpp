@@ -9,6 +9,7 @@
 #include "src/backends/shared/run/batch_environment.hpp"
 #include "src/backends/shared/run/run_spec.hpp"
 #include "src/backends/shared/run/search_paths.hpp"
+#include "src/backends/shared/run/short_tmp.hpp"
 #include "src/os/step_log.hpp"
 
 namespace hansa {
@@ -125,8 +126,8 @@ std::map<std::string, std::string> job_environment(const StartRun& start, const 
   if (place.tmp_folder.empty()) {
     out.erase("TMPDIR");
   } else {
-    // A socket's path has 107 bytes, and Python's multiprocessing needs 32 of them. Slurm gives /tmp.
-    const bool is_too_long = place.tmp_folder.size() > 75 && start.request->home->has_folder();
+    // Scripts for sbatch get /tmp, as from Slurm. The others get a shorter path later (short_tmp.hpp).
+    const bool is_too_long = place.tmp_folder.size() > usable_tmp_bytes_max && start.request->home->has_folder();
     out.emplace("TMPDIR", is_too_long ? "/tmp" : place.tmp_folder);
   }
   if (start.origin == place.site && start.request->home->runs_as_account) {

@@ -48,6 +48,7 @@ std::string RunSpec::to_text() const {
   out.add("users_folder", users_folder);
   out.add("preparation", preparation);
   out.add("tmp", tmp_folder);
+  out.add("short_tmp", short_tmp);
   out.add("home", home_folder);
   out.add("script", script);
   for (const auto& argument : arguments) out.add("argument", argument);
@@ -120,6 +121,7 @@ std::optional<RunSpec> RunSpec::from_text(std::string text) {
   spec.users_folder = in->find("users_folder");
   spec.preparation = in->find("preparation");
   spec.tmp_folder = in->find("tmp");
+  spec.short_tmp = in->find("short_tmp");
   spec.home_folder = in->find("home");
   spec.script = in->find("script");
   spec.arguments = in->all("argument");

@@ -47,6 +47,7 @@ struct RunSpec {
   std::string users_folder;  // where it starts instead, if its user can enter it; empty: none
   std::string preparation;   // the site's lines of bash that run before the job; empty: none
   std::string tmp_folder;
+  std::string short_tmp;    // its TMPDIR where the path of that folder is too long (short_tmp.hpp)
   std::string home_folder;  // made for the job; empty: it has another
   std::string script;       // path; empty: the first argument is the command
   std::vector<std::string> arguments;
