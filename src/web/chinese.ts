@@ -280,7 +280,7 @@ export const chinese: typeof english = {
   rankedBy_time: "按预计完成时间排序。",
   rankedBy_cost: "按费用排序。",
   rankedBy_co2: "按估算的碳排放排序。",
-  arrayCost: "表中为单个子任务的费用。按此报价，{0} 个子任务最多花费 {1}。",
+  arrayCost: "表中为单个子任务的费用，下方为全部 {0} 个子任务的费用。",
   limitCovers: "费用上限只够运行 {0}",
   budgetCovers: "预算只够运行 {0}",
   laterHour: "错峰时段",

@@ -278,7 +278,7 @@ export const english = {
   rankedBy_time: "Ordered by the expected end.",
   rankedBy_cost: "Ordered by cost.",
   rankedBy_co2: "Ordered by estimated CO₂.",
-  arrayCost: "The table is for one task. At these prices all {0} cost at most {1}.",
+  arrayCost: "The table is for one task, and the price below for all {0}.",
   limitCovers: "the cost limit covers {0}",
   budgetCovers: "the budget covers {0}",
   laterHour: "a later hour",

@@ -1,6 +1,7 @@
 // What both forms for a job end with: price and balance, and the submission.
 import { Figure } from ".";
 import { fetchingMs, post } from "../api";
+import { exact, mostOf, roundedUp } from "../price";
 import { state, tell } from "../state";
 import { budgetName, cost, payersParts, sentence, siteName, t } from "../text";
 import type { Bid, Quote, Submitted } from "../types";
@@ -18,22 +19,31 @@ export function newKey(): string {
   return crypto.getRandomValues(new Uint32Array(4)).join("-");
 }
 
+interface Props {
+  bid?: Bid;
+  limit?: string; // of one run
+  budget?: Quote["budget"];
+  tasks?: number;
+}
+
 // A voucher's cap may end within an array, so only a single job shows what is left to pay.
-export function Checkout({ bid, budget, tasks = 1 }: { bid?: Bid; budget?: Quote["budget"]; tasks?: number }) {
-  if (!bid && !budget) return null;
-  const most = bid?.at_most ?? bid?.cost;
-  const total = (each = "0") => cost((Number(each) * tasks).toFixed(6).replace(/0{1,4}$/, ""), bid?.currency);
-  const own = Number(bid?.own_part ?? most ?? 0) * tasks;
-  const parts = bid?.voucher_part && tasks === 1 && payersParts(bid.voucher_part, bid.own_part!, bid.currency);
+export function Checkout({ bid, limit, budget, tasks = 1 }: Props) {
+  if (!limit && !budget) return null;
+  const total = (each: string) => cost(roundedUp(Number(each) * tasks), bid?.currency);
+  const own = bid ? Number(bid.own_part ?? mostOf(bid)) * tasks : 0;
+  const voucher = bid?.voucher_part;
+  const parts = voucher && tasks === 1 && payersParts(voucher, exact(Number(limit) - Number(voucher)), bid.currency);
   return (
     <div class="checkout">
       <dl>
-        {bid && <Figure label="checkoutMost">{total(most)}</Figure>}
-        {bid?.voucher_part && <Figure label="checkoutVoucher">{parts ? parts[0] : total(bid.voucher_part)}</Figure>}
+        {limit && <Figure label="checkoutMost">{total(limit)}</Figure>}
+        {voucher && <Figure label="checkoutVoucher">{parts ? parts[0] : total(voucher)}</Figure>}
         {parts && <Figure label="checkoutOwn">{parts[1]}</Figure>}
         {budget && <Figure label="checkoutBalance">{cost(budget.available, budget.currency)}</Figure>}
       </dl>
-      {bid && <small>{t("checkoutHelp", siteName(bid.site))}</small>}
+      {limit && <small>{t("checkoutHelp", siteName(bid!.site))}</small>}
+      {limit && <small>{t(tasks > 1 ? "checkoutTaskLimit" : "checkoutLimit", cost(limit, bid!.currency))}</small>}
+      {voucher && <small>{t("checkoutVoucherLasts")}</small>}
       {budget && !budget.name.endsWith(":main") && <small>{t("labelled", t("budget"), budgetName(budget.name))}</small>}
       {budget && own > Math.max(0, Number(budget.available)) && (
         <p class="band warning">

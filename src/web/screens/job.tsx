@@ -31,6 +31,7 @@ function Facts({ job }: { job: Job }) {
       {request.prefer && <Figure label="prefer">{word(request.prefer)}</Figure>}
       {request.deadline && <Figure label="deadline">{moment(request.deadline)}</Figure>}
       {request.max_cost && <Figure label="maxCost">{cost(request.max_cost, money?.currency)}</Figure>}
+      {request.max_run_cost && <Figure label="maxRunCost">{cost(request.max_run_cost, money?.currency)}</Figure>}
       {imageOf(job) && <Figure label="image">{imageOf(job).replace(/(@sha256:.{12}).*/, "$1")}</Figure>}
       {outcome && job.started && (
         <>

@@ -9,11 +9,12 @@ import { Bids } from "../parts/bids";
 import { Checkout, newKey, submitJob } from "../parts/checkout";
 import { Guarded } from "../parts/guarded";
 import { Icon } from "../parts/icon";
+import { mostOf, usePrice } from "../price";
 import { offersFor, option, parts, readScript, withOptions } from "../script";
 import { originalOf } from "../script_bytes";
 import { place, redraw, tell } from "../state";
 import { addressOf, best } from "../templates";
-import { amount, bytes, cost, t } from "../text";
+import { amount, bytes, t } from "../text";
 import type { Bid, Quote } from "../types";
 import { upload } from "../upload";
 import { JobFields, mainFields, moreFields } from "./job_fields";
@@ -112,26 +113,30 @@ function useBeginning(): boolean {
   return Boolean(query);
 }
 
-async function submit(draft: Draft, key: string): Promise<void> {
+async function submit(draft: Draft, key: string, limit?: string): Promise<void> {
   const { job } = await readScript(draft.script, draft.originalBase64 ? originalOf(draft.originalBase64) : undefined);
   const environment = { ...draft.fields.environment, ...job.environment };
-  const body = { outputs: ["*"], ...draft.fields, ...job, environment };
+  const body = { outputs: ["*"], ...draft.fields, ...job, environment, max_run_cost: limit };
   await submitJob("jobs", body, key);
   setDraft(blank);
 }
 
-// Each task of an array may go to the dearest site.
-function Offers({ quotes, ranked_by, budget, tasks }: Quote & { tasks: number }) {
-  const most = (bid: Bid) => Number(bid.at_most ?? bid.cost);
-  const [dearest] = quotes.filter((bid) => bid.offers).sort((a, b) => most(b) - most(a));
+type Offered = Quote & { tasks: number };
+
+// An array that wants the soonest end spreads over all sites, so each of its tasks may go to the dearest.
+function pricedBid(quote: Offered): Bid | undefined {
+  const spreads = quote.tasks > 1 && quote.ranked_by === "time";
+  const dearest = best(quote, (bid) => (bid.above_max_cost ? null : -mostOf(bid)));
+  return (spreads ? dearest : quote.quotes.find((bid) => bid.chosen)) ?? best(quote);
+}
+
+function Offers({ quotes, ranked_by, budget, tasks, bid, limit }: Offered & { bid?: Bid; limit?: string }) {
   return (
     <>
       <Bids bids={quotes} unfolds />
-      {dearest && <small>{t(`rankedBy_${ranked_by}`)}</small>}
-      {dearest && tasks > 1 && (
-        <p>{t("arrayCost", amount(tasks), cost((most(dearest) * tasks).toFixed(2), dearest.currency))}</p>
-      )}
-      <Checkout bid={quotes.find((bid) => bid.chosen) ?? best({ quotes, ranked_by })} budget={budget} tasks={tasks} />
+      {bid && <small>{t(`rankedBy_${ranked_by}`)}</small>}
+      {limit && tasks > 1 && <p>{t("arrayCost", amount(tasks))}</p>}
+      <Checkout {...{ bid, limit, budget, tasks }} />
     </>
   );
 }
@@ -141,12 +146,16 @@ function Form({ draft }: { draft: Draft }) {
   const [isSending, setSending] = useState(false);
   const [hasMore] = useState(moreFields.some((field) => option(script, field.option)));
   const offers = useAnswer(script, offersFor, 400);
+  const bid = offers.value && pricedBid(offers.value);
+  const price = usePrice(bid, offers.value?.quotes);
   const key = useMemo(newKey, [draft]);
   const encoding = useMemo(() => originalBase64 && originalOf(originalBase64).encoding, [originalBase64]);
   const send = (event: Event) => {
     event.preventDefault();
     setSending(true);
-    submit(draft, key)
+    price
+      .confirm(async () => (await offersFor(script)).quotes)
+      .then(() => submit(draft, key, price.limit))
       .catch(report)
       .finally(() => setSending(false));
   };
@@ -195,7 +204,7 @@ function Form({ draft }: { draft: Draft }) {
         </section>
       </div>
       <Panel title="offers" class={offers.key === script ? "" : "stale"}>
-        {offers.value ? <Offers {...offers.value} /> : <Pending answer={offers} />}
+        {offers.value ? <Offers {...offers.value} bid={bid} limit={price.limit} /> : <Pending answer={offers} />}
         {offers.value?.warnings.map((warning) => (
           <p>{warning}</p>
         ))}
@@ -204,7 +213,7 @@ function Form({ draft }: { draft: Draft }) {
         ))}
       </Panel>
       <div class="row">
-        <button class="primary large" disabled={isSending || Boolean(uploading)}>
+        <button class="primary large" disabled={isSending || Boolean(uploading) || offers.key !== script}>
           {t("submit")}
         </button>
         <Guarded label={t("startOver")} question={t("confirmStartOver")} run={() => setDraft(blank)} />

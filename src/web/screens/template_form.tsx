@@ -5,6 +5,7 @@ import { type Dataset, datasetChoices, readDatasets } from "../datasets";
 import { Choice, Field, Panel, Pending } from "../parts";
 import { Bids } from "../parts/bids";
 import { Checkout, newKey, submitJob } from "../parts/checkout";
+import { usePrice } from "../price";
 import { place, redraw, state } from "../state";
 import { addressOf, best, byRank, offersOf, readTemplates, sizeOf, summary, translated } from "../templates";
 import type { Filled, Measure, Template, TemplateField } from "../templates";
@@ -162,6 +163,11 @@ function Form(choices: Choices) {
   const question = questionOf(template, filled);
   const offers = useAnswer(question, (asked) => offersOf(template.name, JSON.parse(asked)), 300);
   const bid = best(offers.value, measures[wish]) ?? best(offers.value);
+  const price = usePrice(bid, offers.value?.quotes);
+  const askAgain = async () =>
+    (await offersOf(template.name, JSON.parse(question))).quotes.filter(
+      ({ site, pool }) => site === bid!.site && pool === bid!.pool,
+    );
   const send = (event: Event) => {
     event.preventDefault();
     const { name, time, account } = filled.options;
@@ -172,8 +178,11 @@ function Form(choices: Choices) {
       prefer: wish === "nearest" ? "cheapest" : wish,
     };
     const options = { ...where, account, name: name || translated(template.title), time: asTime(time) };
+    const body = { values: filled.values, options, max_run_cost: price.limit };
     setSending(true);
-    submitJob(`templates/${template.name}/jobs`, { values: filled.values, options }, key)
+    price
+      .confirm(askAgain)
+      .then(() => submitJob(`templates/${template.name}/jobs`, body, key))
       .catch((error) => setProblem(withTitle(template, error.message)))
       .finally(() => setSending(false));
   };
@@ -182,7 +191,7 @@ function Form(choices: Choices) {
       <Fields {...choices} filled={filled} />
       <Panel title="offers" class={offers.key === question ? "" : "stale"}>
         {offers.value ? <Offers quote={offers.value} wish={wish} choose={choose} /> : <Pending answer={offers} />}
-        <Checkout bid={bid} budget={offers.value?.budget} />
+        <Checkout bid={bid} limit={price.limit} budget={offers.value?.budget} />
       </Panel>
       {problem && <Pending answer={{ error: problem }} />}
       <div class="row">

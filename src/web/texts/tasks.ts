@@ -22,6 +22,23 @@ export default {
     "The price at {0} for the whole time limit. You pay only for the time that the job runs.",
     "按 {0} 的报价和完整时限计算，实际按运行时长扣费。",
   ],
+  checkoutLimit: [
+    "Each run of this job is limited to {0}. The job waits rather than pay more.",
+    "此作业每次运行的费用以 {0} 为上限；价格更高时作业会等待，不会多扣费。",
+  ],
+  checkoutTaskLimit: [
+    "Each run of a task is limited to {0}. A task waits rather than pay more.",
+    "每个子任务每次运行的费用以 {0} 为上限；价格更高时子任务会等待，不会多扣费。",
+  ],
+  checkoutVoucherLasts: [
+    "If other jobs use up the voucher first, you pay its part too.",
+    "如果算力券先被其他作业用完，其抵扣部分也需自付。",
+  ],
+  maxRunCost: ["Limit of each run", "单次运行费用上限"],
+  priceRose: [
+    "The price has risen, so the job was not submitted. Check the new price, and submit again.",
+    "价格已上涨，作业尚未提交。请确认新价格后重新提交。",
+  ],
   checkoutShort: [
     "The balance does not cover this, so the job will wait. Shorten its time limit, or ask for a top-up.",
     "余额不足，作业提交后需等待充值。请缩短时限，或联系平台运营方充值。",
