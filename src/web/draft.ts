@@ -1,6 +1,6 @@
 // The job that is being written, with its uploaded files. It outlasts a reload, and an expired sign-in.
 import { get } from "./api";
-import { imageOf, parts, quoted, readScript, withOptions, withWords } from "./script";
+import { type Archive, imageOf, imagesOf, option, parts, quoted, readScript, withOptions, withWords } from "./script";
 import { originalOf } from "./script_bytes";
 import { redraw, state } from "./state";
 import type { Entry, Job, JobList, Reply, With } from "./types";
@@ -17,6 +17,8 @@ export interface Draft {
   };
   originalBase64?: string; // of a script that is not UTF-8
   folder?: string; // the repeated job ran in this folder, whose files the page can't send
+  original?: string; // the repeated job
+  archive?: Archive;
 }
 
 export const blank: Draft = { script: "#!/bin/bash\n#HANSA --time 1h\n", fields: { inputs: { entries: [] } } };
@@ -90,13 +92,16 @@ export async function draftOf(id: string): Promise<Draft> {
     get<Source>(`jobs/${id}/source?options=true`),
   ]);
   const own = script_base64 ? originalOf(script_base64).text : script;
-  const text = own || `#!/bin/bash\n${fields.arguments.splice(0).map(quoted).join(" ")}\n`;
+  const shell = imageOf(job) ? "sh" : "bash"; // many images have no bash
+  const text = own || `#!/bin/${shell}\n${fields.arguments.splice(0).map(quoted).join(" ")}\n`;
   for (const name in fields.environment) if (name.startsWith("SLURM_ARRAY_TASK_")) delete fields.environment[name];
+  const isArchive = imageOf(job).startsWith("archive/");
+  const namesArchive = /^(oci|docker)-archive:/.test(option(text, "image"));
   const sized = withOptions(text, {
     name: job.name,
     time: timeWord(Math.ceil(job.time_limit_s)),
     gpu: job.request.models.join(","),
-    image: imageOf(job),
+    ...(!(isArchive && namesArchive) && { image: isArchive ? "" : imageOf(job) }),
     array: await arrayOf(job),
     ...(await sizeOf(job, text)),
   });
@@ -108,5 +113,7 @@ export async function draftOf(id: string): Promise<Draft> {
     fields,
     originalBase64: script_base64,
     folder: job.submission.folder,
+    original: job.id,
+    archive: isArchive ? { volumes: imagesOf(job), named: (await readScript(sized)).job.image } : undefined,
   };
 }

@@ -46,9 +46,13 @@ export function withWords(script: string, words: Word[]): string {
   return kept + words.map(({ name, value }) => `#HANSA --${name}${value && ` ${quoted(value)}`}\n`).join("") + commands;
 }
 
+export function imagesOf(job: Job) {
+  return job.request.volumes?.filter((volume) => volume.kind === "image" && !volume.model) ?? [];
+}
+
 // With its digest; empty for a job without one.
 export function imageOf(job: Job): string {
-  return job.request.volumes?.find((volume) => volume.kind === "image" && !volume.model)?.name ?? "";
+  return imagesOf(job)[0]?.name ?? "";
 }
 
 export type Reading = Reply<"read_script"> & { job: JobForm };
@@ -59,8 +63,20 @@ export function readScript(script: string, original?: Original): Promise<Reading
   return post("scripts", scriptField(read, original));
 }
 
+// An image that came from a file. No name fetches it again, but the site has it.
+export interface Archive {
+  volumes: ReturnType<typeof imagesOf>;
+  named?: string; // what the script says in its place
+}
+
+// It holds until the script names another image.
+export function withArchive(job: JobForm, archive?: Archive) {
+  return archive && job.image === archive.named ? { ...job, image: undefined, volumes: archive.volumes } : job;
+}
+
 // The offers for an array are for one of its tasks.
-export async function offersFor(script: string): Promise<Reading & Quote> {
+export async function offersFor(script: string, archive?: Archive): Promise<Reading & Quote> {
   const reading = await readScript(script);
-  return { ...reading, ...(await post<Quote>("jobs?test_only=1", reading.job, {}, fetchingMs)) };
+  const job = withArchive(reading.job, archive);
+  return { ...reading, ...(await post<Quote>("jobs?test_only=1", job, {}, fetchingMs)) };
 }

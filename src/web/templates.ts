@@ -52,9 +52,10 @@ export function summary(bid?: Bid): string {
 }
 
 // The form keeps what was typed in its address, and so through a reload.
-export function addressOf(name: string, filled: Filled): string {
+export function addressOf(name: string, filled: Filled, original?: string | null): string {
   const pairs = (["values", "options"] as const).flatMap((part) =>
     Object.entries(filled[part]).map(([key, value]) => [`${part}.${key}`, value]),
   );
+  if (original) pairs.push(["original", original]);
   return `#/platform/${encodeURIComponent(name)}?${new URLSearchParams(pairs)}`;
 }

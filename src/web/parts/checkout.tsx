@@ -5,13 +5,15 @@ import { exact, mostOf, roundedUp } from "../price";
 import { state, tell } from "../state";
 import { budgetName, cost, payersParts, sentence, siteName, t } from "../text";
 import type { Bid, Quote, Submitted } from "../types";
+import type { OriginalJob } from "./original";
 
-// The `key` guards a double click.
-export async function submitJob(path: string, body: unknown, key: string): Promise<void> {
+// The `key` guards a double click. The original goes last, so that a refusal leaves it in its queue.
+export async function submitJob(path: string, body: unknown, key: string, original: OriginalJob): Promise<void> {
   const answer = await post<Submitted>(path, body, { "Idempotency-Key": key }, fetchingMs);
   const { id, budget_warnings = [], deadline_warnings = [] } = answer;
   const warnings = [...budget_warnings, ...deadline_warnings].map(({ code, values }) => sentence(code, values));
-  if (warnings.length > 0) tell(warnings.join(t("clauseMark")));
+  const remarks = [...warnings, await original.settle()].filter(Boolean);
+  if (remarks.length > 0) tell(remarks.join(t("clauseMark")));
   location.hash = `#/jobs/${id}`;
 }
 

@@ -9,8 +9,9 @@ import { Bids } from "../parts/bids";
 import { Checkout, newKey, submitJob } from "../parts/checkout";
 import { Guarded } from "../parts/guarded";
 import { Icon } from "../parts/icon";
+import { type OriginalJob, useOriginal } from "../parts/original";
 import { mostOf, usePrice } from "../price";
-import { offersFor, option, parts, readScript, withOptions } from "../script";
+import { offersFor, option, parts, readScript, withArchive, withOptions } from "../script";
 import { originalOf } from "../script_bytes";
 import { place, redraw, tell } from "../state";
 import { addressOf, best } from "../templates";
@@ -74,6 +75,21 @@ function Files({ draft }: { draft: Draft }) {
   );
 }
 
+function KeptArchive({ draft }: { draft: Draft }) {
+  const file = draft.archive!.volumes[0].name!.split(/[/@]/)[1];
+  const remove = () => setDraft({ ...draft, archive: undefined, script: withOptions(draft.script, { image: "" }) });
+  return (
+    <div class="row">
+      <span class="chip">
+        {t("archiveKept", file)}
+        <button type="button" aria-label={t("remove", file)} onClick={remove}>
+          ×
+        </button>
+      </span>
+    </div>
+  );
+}
+
 function DatasetField({ script, setScript }: { script: string; setScript: (script: string) => void }) {
   const chosen = option(script, "dataset");
   const choices = [["", t("withoutDataset")], ...datasetChoices(useAnswer("", readDatasets).value ?? [], chosen)];
@@ -90,7 +106,7 @@ function DatasetField({ script, setScript }: { script: string; setScript: (scrip
 // A job of a template returns to that template's form.
 function begin(draft: Draft): void {
   const origin = JSON.parse(draft.fields.environment?.HANSA_TEMPLATE ?? "null");
-  if (origin) location.replace(addressOf(origin.name, origin));
+  if (origin) location.replace(addressOf(origin.name, origin, draft.original));
   else setDraft(draft);
 }
 
@@ -113,11 +129,11 @@ function useBeginning(): boolean {
   return Boolean(query);
 }
 
-async function submit(draft: Draft, key: string, limit?: string): Promise<void> {
+async function submit(draft: Draft, key: string, original: OriginalJob, limit?: string): Promise<void> {
   const { job } = await readScript(draft.script, draft.originalBase64 ? originalOf(draft.originalBase64) : undefined);
   const environment = { ...draft.fields.environment, ...job.environment };
-  const body = { outputs: ["*"], ...draft.fields, ...job, environment, max_run_cost: limit };
-  await submitJob("jobs", body, key);
+  const body = { outputs: ["*"], ...draft.fields, ...withArchive(job, draft.archive), environment, max_run_cost: limit };
+  await submitJob("jobs", body, key, original);
   setDraft(blank);
 }
 
@@ -142,10 +158,14 @@ function Offers({ quotes, ranked_by, budget, tasks, bid, limit }: Offered & { bi
 }
 
 function Form({ draft }: { draft: Draft }) {
-  const { script, originalBase64 } = draft;
+  const { script, originalBase64, archive } = draft;
   const [isSending, setSending] = useState(false);
   const [hasMore] = useState(moreFields.some((field) => option(script, field.option)));
-  const offers = useAnswer(script, offersFor, 400);
+  const question = `${Boolean(archive)} ${script}`;
+  const ask = () => offersFor(script, archive);
+  const offers = useAnswer(question, ask, 400);
+  const original = useOriginal(draft.original);
+  const isReady = offers.key === question && original.isKnown && !uploading;
   const bid = offers.value && pricedBid(offers.value);
   const price = usePrice(bid, offers.value?.quotes);
   const key = useMemo(newKey, [draft]);
@@ -154,8 +174,8 @@ function Form({ draft }: { draft: Draft }) {
     event.preventDefault();
     setSending(true);
     price
-      .confirm(async () => (await offersFor(script)).quotes)
-      .then(() => submit(draft, key, price.limit))
+      .confirm(async () => (await ask()).quotes)
+      .then(() => submit(draft, key, original, price.limit))
       .catch(report)
       .finally(() => setSending(false));
   };
@@ -184,6 +204,7 @@ function Form({ draft }: { draft: Draft }) {
           <DatasetField script={script} setScript={setScript} />
           {draft.folder && <p class="band warning">{t("folderStays", draft.folder)}</p>}
           <JobFields fields={mainFields} {...edited} />
+          {archive && offers.value?.job.image === archive.named && <KeptArchive draft={draft} />}
           <details open={hasMore}>
             <summary>{t("more")}</summary>
             <JobFields fields={moreFields} {...edited} />
@@ -203,7 +224,7 @@ function Form({ draft }: { draft: Draft }) {
           <small>{t("scriptHelp")}</small>
         </section>
       </div>
-      <Panel title="offers" class={offers.key === script ? "" : "stale"}>
+      <Panel title="offers" class={offers.key === question ? "" : "stale"}>
         {offers.value ? <Offers {...offers.value} bid={bid} limit={price.limit} /> : <Pending answer={offers} />}
         {offers.value?.warnings.map((warning) => (
           <p>{warning}</p>
@@ -212,8 +233,9 @@ function Form({ draft }: { draft: Draft }) {
           <p>{t("labelled", t("addFiles"), path)}</p>
         ))}
       </Panel>
+      {original.notice}
       <div class="row">
-        <button class="primary large" disabled={isSending || Boolean(uploading) || offers.key !== script}>
+        <button class="primary large" disabled={isSending || !isReady}>
           {t("submit")}
         </button>
         <Guarded label={t("startOver")} question={t("confirmStartOver")} run={() => setDraft(blank)} />

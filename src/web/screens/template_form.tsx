@@ -5,6 +5,7 @@ import { type Dataset, datasetChoices, readDatasets } from "../datasets";
 import { Choice, Field, Panel, Pending } from "../parts";
 import { Bids } from "../parts/bids";
 import { Checkout, newKey, submitJob } from "../parts/checkout";
+import { useOriginal } from "../parts/original";
 import { usePrice } from "../price";
 import { place, redraw, state } from "../state";
 import { addressOf, best, byRank, offersOf, readTemplates, sizeOf, summary, translated } from "../templates";
@@ -105,11 +106,8 @@ function Fields({ template, datasets, budgets, filled }: Choices & { filled: Fil
   const bound = (part: keyof Filled, name: string) => ({
     value: filled[part][name],
     set(value: string) {
-      history.replaceState(
-        null,
-        "",
-        addressOf(template.name, { ...filled, [part]: { ...filled[part], [name]: value } }),
-      );
+      const changed = { ...filled, [part]: { ...filled[part], [name]: value } };
+      history.replaceState(null, "", addressOf(template.name, changed, place().query.get("original")));
       redraw();
     },
   });
@@ -164,6 +162,7 @@ function Form(choices: Choices) {
   const offers = useAnswer(question, (asked) => offersOf(template.name, JSON.parse(asked)), 300);
   const bid = best(offers.value, measures[wish]) ?? best(offers.value);
   const price = usePrice(bid, offers.value?.quotes);
+  const original = useOriginal(place().query.get("original"));
   const askAgain = async () =>
     (await offersOf(template.name, JSON.parse(question))).quotes.filter(
       ({ site, pool }) => site === bid!.site && pool === bid!.pool,
@@ -182,7 +181,7 @@ function Form(choices: Choices) {
     setSending(true);
     price
       .confirm(askAgain)
-      .then(() => submitJob(`templates/${template.name}/jobs`, body, key))
+      .then(() => submitJob(`templates/${template.name}/jobs`, body, key, original))
       .catch((error) => setProblem(withTitle(template, error.message)))
       .finally(() => setSending(false));
   };
@@ -193,9 +192,10 @@ function Form(choices: Choices) {
         {offers.value ? <Offers quote={offers.value} wish={wish} choose={choose} /> : <Pending answer={offers} />}
         <Checkout bid={bid} limit={price.limit} budget={offers.value?.budget} />
       </Panel>
+      {original.notice}
       {problem && <Pending answer={{ error: problem }} />}
       <div class="row">
-        <button class="primary large" disabled={isSending || !bid || offers.key !== question}>
+        <button class="primary large" disabled={isSending || !bid || offers.key !== question || !original.isKnown}>
           {t("submit")}
         </button>
         <a class="button" href="#/platform">

@@ -39,6 +39,14 @@ export default {
     "The price has risen, so the job was not submitted. Check the new price, and submit again.",
     "价格已上涨，作业尚未提交。请确认新价格后重新提交。",
   ],
+  cancelOriginal: ["Cancel {0}, which still waits, when I submit", "提交时取消仍在等待的原作业 {0}"],
+  cancelOriginalTasks: ["Cancel the waiting tasks of {0} when I submit", "提交时取消原作业 {0} 中仍在等待的子任务"],
+  originalRuns: [
+    "{0} has started, and its run is charged too. To stop it, cancel it on its page.",
+    "原作业 {0} 已开始运行，并照常计费。如需停止，请在其页面取消。",
+  ],
+  originalStays: ["{0} was not cancelled: {1}", "未能取消原作业 {0}：{1}"],
+  archiveKept: ["Image of the first job: {0}", "沿用原作业的镜像：{0}"],
   checkoutShort: [
     "The balance does not cover this, so the job will wait. Shorten its time limit, or ask for a top-up.",
     "余额不足，作业提交后需等待充值。请缩短时限，或联系平台运营方充值。",
