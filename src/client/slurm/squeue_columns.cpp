@@ -204,8 +204,11 @@ bool has_typed(Shown row, const char* option) {
   return object_of(object_of(*row.job, "submission"), "options").contains(option);
 }
 
+std::string code_of_end(const char* fact, Shown row) {
+  return row.is_strict ? split(job_fact(fact, *row.job), ':').front() : job_fact(fact, *row.job);
+}
 std::string exit_code(Shown row) {
-  return row.is_strict ? split(job_fact("ExitCode", *row.job), ':').front() : job_fact("ExitCode", *row.job);
+  return code_of_end("ExitCode", row);
 }
 
 const LocalUser& owner(Shown row) {
@@ -276,7 +279,7 @@ const Column<JobRow> columns_of_jobs[] = {
     {0, "cpus-per-tres", "CPUS_PER_TRES", [](Shown row) { return typed_behind("gres:gpu:", row, "cpus-per-gpu"); },
      "N/A"},
     {0, "CPUsPerTask", "CPUS_PER_TASK", [](Shown row) { return typed(row, "cpus-per-task"); }, "1"},
-    {0, "DerivedEC", "DERIVED_EC", exit_code},
+    {0, "DerivedEC", "DERIVED_EC", [](Shown row) { return code_of_end("DerivedExitCode", row); }},
     {0, "EligibleTime", "ELIGIBLE_TIME", submit_time, "N/A"},
     {0, "exit_code", "EXIT_CODE", exit_code},
     {0, "Gres", "TRES_PER_NODE", gpus_per_node, "N/A"},

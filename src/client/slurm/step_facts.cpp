@@ -128,9 +128,7 @@ std::string step_fact(const std::string& name, const nlohmann::json& job, const 
     if (is_among(fact.names)) return fact.of(step);
   }
   const bool is_script = text_of(step, "step") == "batch";
-  return is_script && is_among(" Command Dependency DerivedExitCode ReqTRES Restarts StdErr StdOut ")
-             ? job_fact(name, job)
-             : "";
+  return is_script && is_among(" Command Dependency ReqTRES Restarts StdErr StdOut ") ? job_fact(name, job) : "";
 }
 
 }  // namespace hansa::client

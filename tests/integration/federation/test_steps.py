@@ -48,6 +48,15 @@ class Steps(AtHome):
     def test_a_step_within_a_step_does_not_wait_for_it(self):
         self.assertEqual(self.me.output("srun srun echo in"), "in")
 
+    def test_the_derived_exit_code_is_the_highest_of_the_steps_alone(self):
+        killed = "srun sh -c 'kill -9 $$'"
+        for body, code in (("exit 3", "0:0"), (f"{killed}; true", "0:9"),
+                           (f"{killed}; srun sh -c 'exit 5'; srun false; exit 7", "5:0")):
+            job = self.me.sbatch(body, "--sites away")
+            self.me.log(job)
+            said = self.me.shell(f"sacct -nP -j {job} -o DerivedExitCode; squeue -h -t all -j {job} -O DerivedEC")
+            self.assertEqual(said.split(), [code, code[0]])
+
     def test_wait_ends_the_other_tasks_and_what_they_started(self):
         said = self.me.output("SLURM_WAIT=1 srun sh -c '[ $SLURM_PROCID = 0 ] || sleep 600; :' | cat; echo $PIPESTATUS\n"
                               "srun --wait=soon true", "-n2")
