@@ -141,8 +141,10 @@ Result<SiteConfig> parse_config(std::string_view text, const std::string& path) 
   try {
     return Reader(path).read(toml::parse(text));
   } catch (const toml::parse_error& problem) {
-    return usage_error(path + ':' + std::to_string(problem.source().begin.line) + ": " +
-                       std::string(problem.description()));
+    std::string what(problem.description());
+    if (what.find("redefine existing table") != std::string::npos)
+      what += ": the file has this table already; move these keys there, and remove this line";
+    return usage_error(path + ':' + std::to_string(problem.source().begin.line) + ": " + what);
   } catch (const std::exception& problem) {
     return internal_error("can't read " + path + ": " + problem.what());
   }

@@ -29,6 +29,7 @@ class Configuration(unittest.TestCase):
         (self.file.parent / "wrong.toml").write_text("nonsense = 1\n")
         for cause, text in {
             "lost.key": 'identity_key = "lost.key"\n' + clean,
+            "move these keys there": clean + "[platform]\nenabled = true\n",
             "wrong.toml": 'policy = "wrong.toml"\n' + clean,
             "hansad.toml": 'state = "hansad.toml/state"\n' + clean,
             "lost.pem can't be read: No such file": 'http = "127.0.0.1:7780"\ntls_certificate = "lost.pem"\ntls_key = "lost.pem"\n' + clean,
