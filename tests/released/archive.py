@@ -1,7 +1,8 @@
 """A site's folder as one text that people can read and git can compare.
 
 Each entry begins with a line `=== PATH MODE [KIND]`. A file's text follows; `open` text has no newline at
-its end. `base64` is bytes, `sql` a database. A `folder`, a `link TARGET` and `zeros SIZE` have nothing below.
+its end. `base64` is bytes, `sql` a database. A `folder`, a `link TARGET`, a `hardlink PATH` and `zeros SIZE`
+have nothing below.
 """
 import base64
 import os
@@ -12,7 +13,7 @@ import stat
 import subprocess
 import tempfile
 
-LEFT_OUT = re.compile(r".*\.sock(et)?|log|pid|lock|journal\.db-(wal|shm)")
+LEFT_OUT = re.compile(r".*\.sock(et|\.host)?|log|pid|lock|\w+\.db-(wal|shm)")
 
 
 def tables(path):
@@ -42,10 +43,14 @@ def content(path):
     return " base64", "\n".join(re.findall(".{1,110}", base64.b64encode(data).decode())) + "\n"
 
 
+def string_size(head):
+    return head[1][0] if head[1] else head[2][0] - 0xA0
+
+
 def replace_in_record(record, old, new):
     """In the msgpack strings, of up to 255 bytes, that begin with `old`."""
     for match in reversed(list(re.finditer(rb"(?:\xd9(.)|([\xa0-\xbf]))" + re.escape(old), record, re.DOTALL))):
-        size = (match[1][0] if match[1] else match[2][0] - 0xA0) + len(new) - len(old)
+        size = string_size(match) + len(new) - len(old)
         head = bytes([0xA0 + size] if size < 32 else [0xD9, size])
         record = record[:match.start()] + head + new + record[match.end():]
     return record
@@ -59,6 +64,18 @@ def replace_in_journal(text, places):
         return f"X'{record.hex().upper()}'"
 
     return re.sub(r"X'([0-9A-F]+)'", blob, text)
+
+
+def without_folder_ids(text):
+    """Since release 0.3.0 a job knows its submission folder by the inode, which an unpacked folder lacks."""
+    records = bytes.fromhex("".join(re.findall(r"X'([0-9A-F]+)'", text)))
+    found = re.finditer(rb"(?:\xd9(.)|([\xa0-\xbf]))(?=(\d+/\w+=[ -~]+))", records, re.DOTALL)
+    return replace_in_journal(text, {each[3][:string_size(each)].decode(): "" for each in found})
+
+
+def replace_user(text, old, new):
+    """Not in documents and charges, which are signed."""
+    return re.sub(r'(?m)^INSERT INTO "(?!documents|charges).*', lambda row: replace_in_journal(row[0], {old: new}), text)
 
 
 def replace(text, places):
@@ -75,7 +92,7 @@ def replace(text, places):
 
 
 def pack(folder):
-    entries = []
+    entries, first_names = [], {}
     for at, folders, files in os.walk(folder):
         folders.sort()
         for name in sorted(folders + files):
@@ -88,6 +105,8 @@ def pack(folder):
                 entries.append((path, f"{begin} link {os.readlink(path)}\n"))
             elif stat.S_ISDIR(mode):
                 entries.append((path, f"{begin} folder\n"))
+            elif (first := first_names.setdefault(os.lstat(path).st_ino, path)) != path:
+                entries.append((path, f"{begin} hardlink {os.path.relpath(first, folder)}\n"))
             else:
                 kind, text = content(path)
                 entries.append((path, f"{begin}{kind}\n{text}"))
@@ -104,9 +123,10 @@ def place_of(path):
 def write_file(path, kind, text):
     if kind == "sql":
         database = sqlite3.connect(path)
-        database.executescript(text)
-        with database:
+        database.executescript(without_folder_ids(text))
+        if os.path.basename(path) == "journal.db":
             database.execute("UPDATE documents SET bytes = ? WHERE name = 'journal/place'", [place_of(path).encode()])
+            database.commit()
         database.close()
         return
     data = base64.b64decode(text) if kind == "base64" else text.encode()
@@ -115,7 +135,7 @@ def write_file(path, kind, text):
 
 
 def unpack(text, folder):
-    modes = []
+    modes, hard_links = [], []
     for entry in re.split(r"^=== ", text, flags=re.MULTILINE)[1:]:
         head, _, body = entry.partition("\n")
         name, mode, kind, target = (head + "   ").split(" ", 3)
@@ -125,10 +145,14 @@ def unpack(text, folder):
         elif kind == "link":
             os.symlink(target.strip(), path)
             continue
+        elif kind == "hardlink":
+            hard_links.append((os.path.join(folder, target.strip()), path))
         elif kind == "zeros":
             write_file(path, "", "\0" * int(target))
         else:
             write_file(path, kind, body)
         modes.append((path, int(mode, 8)))
+    for first, path in hard_links:
+        os.link(first, path)
     for path, mode in reversed(modes):  # a folder may not let its files be written
         os.chmod(path, mode)

@@ -116,17 +116,21 @@ def work(world):
     run(world, BACKUP)
 
 
+def write_folders(world, names):
+    # Remarks and this test's gossip are no part of the state. The machine was started anew since.
+    run(world, "sed -i '/^#/d; /^$/d; /^protocol_period_ms/d' */*.toml")
+    places = world.places() | {boot_id(): "b0070000-0000-4000-8000-000000000000"}
+    os.makedirs(os.path.join(world.release, "state"), exist_ok=True)
+    for name in names:
+        with open(os.path.join(world.release, "state", f"{name}.txt"), "w", encoding="utf-8") as file:
+            file.write(archive.replace(archive.pack(os.path.join(world.folder, name)), places))
+
+
 def main(release):
-    os.makedirs(os.path.join(release, "state"), exist_ok=True)
     with World(release, ["taihu", "huqiu"]) as world:
         work(world)
-        # Remarks and this test's gossip are no part of the state, and its tokens are good for ever. The machine was started anew since.
-        run(world, "sed -i '/^#/d; /^$/d; /^protocol_period_ms/d' */*.toml")
-        run(world, r"sed -Ei 's/^(\S+\s\S+\s[0-9]+\s)[0-9]+/\19999999999999/' taihu/tokens")
-        places = world.places() | {boot_id(): "b0070000-0000-4000-8000-000000000000"}
-        for name in [*world.sites, "users"]:
-            with open(os.path.join(release, "state", f"{name}.txt"), "w", encoding="utf-8") as file:
-                file.write(archive.replace(archive.pack(os.path.join(world.folder, name)), places))
+        run(world, r"sed -Ei 's/^(\S+\s\S+\s[0-9]+\s)[0-9]+/\19999999999999/' taihu/tokens")  # good for ever
+        write_folders(world, [*world.sites, "users"])
 
 
 if __name__ == "__main__":

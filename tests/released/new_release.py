@@ -10,12 +10,14 @@ import sys
 from pathlib import Path
 
 import golden
+import make_platform
 import make_state
 import order
 from play import PROGRAMS
 
 HERE = Path(__file__).resolve().parent
 ROOT = HERE.parent.parent
+KEPT_KINDS = ("bills", "claims", "conversation", "journal", "vouchers", "wire")
 OPTION = re.compile(r"^  (?:(-\w), |    )(--[\w-]+)( \S)?", re.MULTILINE)
 
 
@@ -43,7 +45,7 @@ def options():
 
 def checksums():
     folder = ROOT / "tests" / "golden"
-    files = sorted(path for kind in ("conversation", "journal", "wire") for path in (folder / kind).rglob("*.*"))
+    files = sorted(path for kind in KEPT_KINDS for path in (folder / kind).rglob("*.*"))
     return "".join(f"{golden.hash_of(path)}  {path.relative_to(folder)}\n" for path in files)
 
 
@@ -51,11 +53,12 @@ def main(version):
     release = HERE / version
     for name in ("files", "recorded"):
         (release / name).mkdir(parents=True, exist_ok=True)
+    make_state.main(release)
+    make_platform.main(release)
     shutil.copy(ROOT / "docs" / "api" / "openapi.json", release)
     (release / "order.txt").write_text(order.listing(ROOT), encoding="utf-8")
     (release / "golden.sha256").write_text(checksums(), encoding="utf-8")
     (release / "files" / "options").write_text(options(), encoding="utf-8")
-    make_state.main(release)
 
 
 if __name__ == "__main__":

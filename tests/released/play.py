@@ -28,6 +28,9 @@ SITES = {
     "huqiu": ["--pool", "name=cpu,nodes=1,cpus=2,memory_gb=8",
               "--pool", "name=h800,model=nvidia-h800,nodes=1,accelerators=8,cpus=8,memory_gb=64,tflops=990,price=9.2"],
     "wujiang": ["--pool", "name=cpu,nodes=1,cpus=2,memory_gb=8"],
+    "kunshan": ["--pool", "name=cpu,nodes=1,cpus=2,memory_gb=8,price=1800", "--currency", "CNY", "--legal-name", "昆山算力"],
+    "changshu": ["--pool", "name=cpu,nodes=1,cpus=2,memory_gb=8,price=3600,watts=20", "--currency", "CNY",
+                 "--legal-name", "Changshu Silk & Sons"],
 }
 
 
@@ -90,6 +93,7 @@ class World:
             "HOME": self.folder, "LANG": "C.UTF-8", "TZ": "UTC",
             "HANSA_SOCKET": os.path.join(self.folder, names[0], "hansa.sock"),
             "TCP": f"http://127.0.0.1:{self.http_port}", "NOBODY": f"http://127.0.0.1:{self.http_port + 1}",
+            "GOLDEN": os.path.join(os.path.dirname(HERE), "golden"),
             "FILES": os.path.join(self.release, "files"),
         }
         try:
@@ -143,7 +147,8 @@ class World:
     def places(self):
         """What differs from one run of these sites to the next, and what stands for it in their recorded folders."""
         host = socket.gethostname()
-        places = {self.folder: "@FOLDER@", PROGRAMS: "@PROGRAMS@", f":{self.http_port}": ":@HTTP@",
+        places = {self.environment["PATH"]: "@PATH@", self.folder: "@FOLDER@", PROGRAMS: "@PROGRAMS@",
+                  f":{self.http_port}": ":@HTTP@",
                   f"NODENAME={host}": "NODENAME=@HOST@", f"NODELIST={host}": "NODELIST=@HOST@"}
         for name, site in self.sites.items():
             places |= {f":{site.port}": f":@{name}@", f":{site.port + 1}": f":@{name}-files@",
@@ -155,7 +160,7 @@ class World:
         for path in glob.glob(os.path.join(glob.escape(self.release), "state", "*.txt")):
             with open(path, encoding="utf-8") as file:
                 text = archive.replace(file.read(), {place: real for real, place in self.places().items()})
-            text = archive.replace_in_journal(text, {"root": self.user})  # only root can act for root
+            text = archive.replace_user(text, "root", self.user)  # only root can act for root
             folder = os.path.join(self.folder, os.path.basename(path).removesuffix(".txt"))
             shutil.rmtree(folder, ignore_errors=True)
             os.mkdir(folder)

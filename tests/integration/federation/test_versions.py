@@ -2,6 +2,7 @@
 
 The older site is today's daemon, held back by link.protocol_max. HANSA_RELEASED_PROGRAMS makes it a real older one."""
 import re
+import subprocess
 import unittest
 
 from paying_sites import ME, answer, charge_of, must
@@ -9,6 +10,8 @@ from person import Person
 from sites import DEADLINE_S, PROGRAMS, RELEASED_PROGRAMS, Federation, wait_until
 
 POOL = "name=cpu,nodes=2,cpus=4,memory_gb=8,price=3600"
+RELEASE = subprocess.check_output([f"{RELEASED_PROGRAMS}/hansad", "--version"], text=True).split()[1]
+IS_BEFORE_0_3 = RELEASE.startswith("0.2.")  # it keeps no charges, and returns only a part of a folder's changes
 
 
 def spoken(site, peer):
@@ -21,7 +24,7 @@ class Versions(unittest.TestCase):
         self.federation = Federation(released=["old"], old=POOL, new=POOL, other=POOL)
         self.addCleanup(self.federation.close)
         self.old, self.new, self.other = (self.federation.sites[name] for name in ("old", "new", "other"))
-        if RELEASED_PROGRAMS != PROGRAMS:  # they have no backend.guest_folders
+        if RELEASED_PROGRAMS != PROGRAMS:  # 0.2.0 has no backend.guest_folders
             self.old.set("datasets", f'witness = "{self.federation.witness}"')
         self.old.set("link", "protocol_max = 1")
         self.new.set("billing", 'currency = "CNY"')
@@ -75,12 +78,11 @@ class Versions(unittest.TestCase):
         self.fails(self.old, self.new)
         self.fails(self.new, self.old)
 
-    def test_a_folder_goes_to_an_older_release_only_by_name_and_with_a_warning(self):
+    def test_a_folder_goes_to_a_release_before_0_3_only_by_name_and_with_a_warning(self):
         person = Person(self.new)
-        is_older = self.old.programs != PROGRAMS
-        self.assertEqual("name it with --sites" in person.run("hansa submit -H --in-place -x new,other -- true").stderr, is_older)
+        self.assertEqual("name it with --sites" in person.run("hansa submit -H --in-place -x new,other -- true").stderr, IS_BEFORE_0_3)
         job = person.sbatch("true", "--wait --sites old")
-        self.assertEqual("warning: old runs an older release" in person.shell(f"hansa job {job}"), is_older)
+        self.assertEqual("warning: old runs an older release" in person.shell(f"hansa job {job}"), IS_BEFORE_0_3)
 
     def test_results_come_home_whichever_side_is_older(self):
         for origin, host in ((self.new, self.old), (self.old, self.new)):
@@ -90,7 +92,7 @@ class Versions(unittest.TestCase):
             person.sbatch(script, f"--wait --sites {host.name}")
             self.assertEqual(person.shell("cat changed made linked; stat -c %a same").split(),
                              ["1", "2", "3", "3", "666"])
-            self.assertEqual((person.folder / "deleted").exists(), self.old.programs != PROGRAMS)
+            self.assertEqual((person.folder / "deleted").exists(), IS_BEFORE_0_3)
 
     def test_old_and_new_hand_jobs_to_each_other_while_one_is_upgraded(self):
         for pair in ((self.old, self.new), (self.new, self.old), (self.old, self.other)):
@@ -103,7 +105,7 @@ class Versions(unittest.TestCase):
         self.moves(self.new, self.other, "new-to-new")
 
         self.upgrade(2, RELEASED_PROGRAMS)  # as release 0.1.0 speaks
-        self.upgrade(3, RELEASED_PROGRAMS)  # as release 0.2.0 speaks
+        self.upgrade(3, RELEASED_PROGRAMS)  # as releases 0.2.0 and 0.3.0 speak
         if RELEASED_PROGRAMS != PROGRAMS:
             self.upgrade(3, PROGRAMS)
 
@@ -118,7 +120,7 @@ class Versions(unittest.TestCase):
         budget = answer(self.new, "budget", "show", "lab")
         self.assertEqual((budget["charged"], budget["set_aside"]), (charge["amount"], "0.00"))
         bills = answer(self.new, "bill", "--until", "now")["bills"]
-        self.assertEqual([bill["one_sided"] for bill in bills], [False] if RELEASED_PROGRAMS == PROGRAMS else [True, True])
+        self.assertEqual([bill["one_sided"] for bill in bills], [True, True] if IS_BEFORE_0_3 else [False])
         for bill in bills:
             must(self.new, "bill", "sign", bill["id"])
             must(self.new, "bill", "verify", "-", input=must(self.new, "bill", "export", bill["id"]))
