@@ -86,6 +86,25 @@ class AskingThread final : public caf::execution_unit {
   caf::resumable* woken_up_ = nullptr;
 };
 
+// The response to a request, from any thread. The first one counts. Dropped without one, it responds with an error.
+// 1.x: a response_promise does the latter itself.
+class PendingResponse {
+ public:
+  explicit PendingResponse(const caf::response_promise& promise) : to_(promise.source()), id_(promise.id()) {}
+  PendingResponse(const PendingResponse&) = delete;
+  ~PendingResponse() { deliver(actor_failure()); }
+
+  template <class T>
+  void deliver(T message) {
+    if (const auto to = std::exchange(to_, nullptr))
+      to->enqueue(nullptr, id_.response_id(), caf::make_message(std::move(message)), nullptr);
+  }
+
+ private:
+  caf::strong_actor_ptr to_;
+  caf::message_id id_;
+};
+
 // What all of Hansa's actors derive from.
 class Actor : public caf::event_based_actor {
  public:
@@ -110,6 +129,17 @@ class Actor : public caf::event_based_actor {
   template <class T>
   void tell_later(const caf::actor& to, T message, Duration wait) {
     delayed_anon_send(to, wait, std::move(message));
+  }
+
+  // Calls one of the two in this actor. 1.x: mail().request(), which also ends its timer itself.
+  template <class Response, class T>
+  void request_within(const caf::actor& to, Duration timeout, T message,
+                      const std::function<void(const Response&)>& answered,
+                      const std::function<void(bool is_late)>& failed) {
+    const auto asked = request(to, timeout, std::move(message));
+    const auto end_timer = [this, timer = asked.id()] { clock().cancel_request_timeout(this, timer); };
+    asked.then([=](const Response& response) { end_timer(), answered(response); },
+               [=](const caf::error& why) { end_timer(), failed(why == caf::sec::request_timeout); });
   }
 
   // Calls `ended` in this actor, with the reason, once the other has ended. 1.x: monitor(other, ended).

@@ -15,6 +15,7 @@
 #include "protocol/effects.hpp"
 #include "protocol/membership/member.hpp"
 #include "protocol/perform.hpp"
+#include "src/os/adapter.hpp"
 
 namespace hansa {
 
@@ -109,6 +110,16 @@ struct DoStaging {
   std::vector<StagingCommand> commands;
 };
 
+// --- Between the actors of adapters. The request is an AdapterCall.
+struct AdapterAnswered {
+  Result<AdapterCall::Value> value = Error{};
+};
+struct DoAdapterWork {
+  AdapterCall call;
+  AnswerTo<AdapterCall::Value> reply;
+  std::chrono::steady_clock::time_point until;
+};
+
 }  // namespace hansa
 
 HANSA_ACTOR_MESSAGE(BeginSite)
@@ -136,3 +147,6 @@ HANSA_ACTOR_MESSAGE(LetIn)
 HANSA_ACTOR_MESSAGE(GreetWith)
 HANSA_ACTOR_MESSAGE(DoBackend)
 HANSA_ACTOR_MESSAGE(DoStaging)
+HANSA_ACTOR_MESSAGE(AdapterCall)
+HANSA_ACTOR_MESSAGE(AdapterAnswered)
+HANSA_ACTOR_MESSAGE(DoAdapterWork)

@@ -160,36 +160,22 @@ class Supervisor : public Actor {
   }
 };
 
-// Brain and link share their threads. Each hand-over between threads costs a wake-up: where cores are few, one thread
-// for both is quicker than two.
-std::size_t shared_threads() {
-  return std::thread::hardware_concurrency() > 2 ? 2 : 1;
-}
-
 }  // namespace
 
 struct SiteSystem::Parts {
-  Parts(SitePorts given, std::shared_ptr<Addresses> shared, std::function<void(std::string)> fatal,
-        std::function<void()> anew)
-      : ports(std::move(given)),
-        addresses(std::move(shared)),
-        on_fatal(std::move(fatal)),
-        begin_anew(std::move(anew)),
-        system(share_threads(config, shared_threads())) {}
-
   SitePorts ports;
   std::shared_ptr<Addresses> addresses;
   std::function<void(std::string)> on_fatal;
   std::function<void()> begin_anew;
-  caf::actor_system_config config;
-  caf::actor_system system;
-  caf::actor supervisor;
+  std::shared_ptr<ActorRuntime> runtime;
+  caf::actor_system& system = runtime->system();
+  caf::actor supervisor = {};
 };
 
 SiteSystem::SiteSystem(SitePorts ports, std::shared_ptr<Addresses> addresses, std::function<void(std::string)> on_fatal,
-                       std::function<void()> begin_anew)
-    : parts_(std::make_unique<Parts>(std::move(ports), std::move(addresses), std::move(on_fatal),
-                                     std::move(begin_anew))) {}
+                       std::function<void()> begin_anew, std::shared_ptr<ActorRuntime> runtime)
+    : parts_(new Parts{std::move(ports), std::move(addresses), std::move(on_fatal), std::move(begin_anew),
+                       std::move(runtime)}) {}
 
 SiteSystem::~SiteSystem() {
   stop();
@@ -228,6 +214,7 @@ void SiteSystem::set_policy(std::shared_ptr<const Policy> policy) {
 
 void SiteSystem::stop() {
   auto& p = *parts_;
+  p.runtime->stop_adapters();  // they ask the controller
   const auto brain = p.addresses->get(Role::controller);
   if (!brain) return;
   auto done = std::make_shared<std::promise<void>>();

@@ -1,4 +1,4 @@
-// The one place where a site's actors are spawned, wired and supervised.
+// Spawns, wires and supervises the controller and the actors that perform its effects. Others: runtime.hpp.
 //
 // An actor that failed is not started again: it would not know what the others had told it. The site begins anew
 // instead, from what is on disk; jobs run on. Where the store or the controller failed, the daemon ends.
@@ -11,6 +11,7 @@
 #include <memory>
 
 #include "actors/intake.hpp"
+#include "actors/runtime.hpp"
 #include "actors/site.hpp"
 #include "protocol/controller/controller.hpp"
 
@@ -48,7 +49,8 @@ class SiteSystem {
   // Called from any thread. `on_fatal`: the site can't go on. `begin_anew`: it can, after a restart of all that is in
   // this process; without one, that is fatal too.
   SiteSystem(SitePorts ports, std::shared_ptr<Addresses> addresses, std::function<void(std::string)> on_fatal,
-             std::function<void()> begin_anew = nullptr);
+             std::function<void()> begin_anew = nullptr,
+             std::shared_ptr<ActorRuntime> runtime = std::make_shared<ActorRuntime>());
   ~SiteSystem();
 
   void start(std::unique_ptr<Controller> controller, StoredState stored);

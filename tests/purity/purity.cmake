@@ -58,7 +58,7 @@ sources_of(actors actors tests/unit/actors)
 list(FILTER actors EXCLUDE REGEX "/actors/caf\\.hpp$")
 forbid("CAF's headers outside actors/caf.hpp" "include *<caf/" ${actors})
 forbid("a call that CAF 1.x has removed or deprecated, outside actors/caf.hpp"
-       "((anon|delayed|scheduled)_send[(<]|send(<.*>)?\\(this|execution_unit|caf::atom|set_(down|exit|error|default)_handler|monitor\\(|cancel_all|unhandled_exception|CAF_[A-Z])"
+       "((anon|delayed|scheduled)_send[(<]|send(<.*>)?\\(this|execution_unit|caf::atom|set_(down|exit|error|default)_handler|monitor\\(|cancel_all|cancel_request_timeout|unhandled_exception|CAF_[A-Z])"
        ${actors})
 
 if(broken)

@@ -1,0 +1,227 @@
+#include "actors/runtime.hpp"
+
+#include <deque>
+#include <future>
+#include <list>
+#include <thread>
+
+#include "actors/failure.hpp"
+#include "actors/messages.hpp"
+#include "hansa/types/reason.hpp"
+#include "src/telemetry/log.hpp"
+
+namespace hansa {
+namespace {
+
+// Each actor of an adapter holds it until it ends. The stop waits for the last copy to go.
+using StopGuard = std::shared_ptr<std::promise<void>>;
+using AdapterKey = std::shared_ptr<const AdapterOptions>;
+
+class AdapterShell : public Actor {
+ public:
+  AdapterShell(caf::actor_config& config, AdapterKey adapter, StopGuard guard)
+      : Actor(config, 16), adapter_(std::move(adapter)), guard_(std::move(guard)) {
+    set_exception_handler([this](const std::exception_ptr& thrown) { return end_with(adapter_->name, thrown); });
+  }
+  void on_exit() override { guard_.reset(); }
+
+ protected:
+  static AnswerTo<AdapterCall::Value> reply_by(const caf::response_promise& promise) {
+    return [response = std::make_shared<PendingResponse>(promise)](Result<AdapterCall::Value> value) {
+      response->deliver(AdapterAnswered{std::move(value)});
+    };
+  }
+
+  const AdapterKey adapter_;
+  StopGuard guard_;
+};
+
+// Detached: its calls may block.
+class StatefulAdapter final : public AdapterShell {
+ public:
+  using AdapterShell::AdapterShell;
+
+  caf::behavior make_behavior() override {
+    kept_ = adapter_->make_state();
+    return {[this](const AdapterCall& call) {
+              auto promise = make_response_promise();
+              call.run(kept_.get(), reply_by(promise));
+              if (!std::exchange(is_ticking_, true)) tell_self(TimeToTick{}, adapter_->tick_every);
+              return promise;
+            },
+            [this](const TimeToTick&) {
+              is_ticking_ = kept_->tick();
+              if (is_ticking_) tell_self(TimeToTick{}, adapter_->tick_every);
+            }};
+  }
+  void on_exit() override {
+    kept_.reset();  // with the replies that it kept: their callers get an error
+    AdapterShell::on_exit();
+  }
+
+ private:
+  std::unique_ptr<AdapterState> kept_;
+  bool is_ticking_ = false;
+};
+
+// Detached, for one call.
+class AdapterWorker final : public AdapterShell {
+ public:
+  using AdapterShell::AdapterShell;
+
+  caf::behavior make_behavior() override {
+    return {[this](DoAdapterWork& message) {
+      const auto work = std::move(message);
+      if (std::chrono::steady_clock::now() < work.until) {
+        work.call.run(nullptr, work.reply);
+      } else {
+        work.reply(work.call.timeout.error);
+      }
+      quit();
+    }};
+  }
+};
+
+// Starts a worker for each call, within the adapter's limits. It never blocks, and so has no thread.
+class ParallelAdapter final : public AdapterShell {
+ public:
+  using AdapterShell::AdapterShell;
+
+  caf::behavior make_behavior() override {
+    return {[this](AdapterCall& call) {
+      auto promise = make_response_promise();
+      const auto until = std::chrono::steady_clock::now() + call.timeout.after;
+      add({std::move(call), reply_by(promise), until});
+      return promise;
+    }};
+  }
+  void on_exit() override {
+    queues_.clear();
+    AdapterShell::on_exit();
+  }
+
+ private:
+  void add(DoAdapterWork work) {
+    auto queue = std::find_if(queues_.begin(), queues_.end(), [&](const auto& each) {
+      const auto& holder = each.front().call.user;
+      return holder.user == work.call.user.user && holder.is_operator == work.call.user.is_operator;
+    });
+    if (queue != queues_.end() && queue->size() >= adapter_->waiting_per_user_max)
+      return work.reply(overloaded({ReasonCode::too_many_at_once, {{"what", adapter_->name}}}));
+    if (queue == queues_.end()) queue = queues_.emplace(queue);
+    queue->push_back(std::move(work));
+    start_next();
+  }
+
+  void start_next() {
+    for (auto queue = queues_.begin(); queue != queues_.end(); ++queue) {
+      auto share = running_.take(queue->front().call.user);
+      if (!share) continue;
+      const auto worker = system().spawn<AdapterWorker, caf::detached>(adapter_, guard_);
+      when_ended(worker, [this, share = std::move(share)](const caf::error&) mutable {
+        share.reset();
+        start_next();
+      });
+      tell_actor(worker, std::move(queue->front()));
+      queue->pop_front();
+      queues_.splice(queues_.end(), queues_, queue);
+      if (queues_.back().empty()) queues_.pop_back();
+      return;
+    }
+  }
+
+  Shares running_{adapter_->at_once};
+  std::list<std::deque<DoAdapterWork>> queues_;  // one for each user who waits; the first has the next turn
+};
+
+// It also makes the requests, since callers are no actors. Detached: their answers must not delay the controller.
+class AdapterSupervisor final : public Actor {
+ public:
+  AdapterSupervisor(caf::actor_config& config, StopGuard guard) : Actor(config), guard_(std::move(guard)) {}
+
+  caf::behavior make_behavior() override {
+    return {[this](AdapterCall& call) {
+      const auto actor = actor_of(call.adapter);
+      call.answer ? ask(actor, std::move(call)) : tell_actor(actor, std::move(call));
+    }};
+  }
+  void on_exit() override {
+    for (const auto& [adapter, actor] : std::exchange(actors_, {}))
+      caf::anon_send_exit(actor, caf::exit_reason::user_shutdown);
+    guard_.reset();
+  }
+
+ private:
+  caf::actor actor_of(const AdapterKey& adapter) {
+    auto& actor = actors_[adapter];
+    if (actor) return actor;
+    actor = adapter->make_state ? system().spawn<StatefulAdapter, caf::detached>(adapter, guard_)
+                                : system().spawn<ParallelAdapter>(adapter, guard_);
+    when_ended(actor, [this, adapter](const caf::error&) {
+      log_event(LogSeverity::error, "actor_failed", {{"actor", adapter->name}, {"restart_in_ms", "0"}});
+      actors_.erase(adapter);
+    });
+    return actor;
+  }
+
+  void ask(const caf::actor& actor, AdapterCall call) {
+    const auto answer = [to = std::make_shared<AnswerTo<AdapterCall::Value>>(std::exchange(call.answer, {})),
+                         adapter = call.adapter](const Result<AdapterCall::Value>& value) {
+      try {
+        (*to)(value);
+      } catch (...) {  // one caller's fault must not end all adapters
+        end_with(adapter->name, std::current_exception());
+      }
+    };
+    const auto timeout = call.timeout;
+    request_within<AdapterAnswered>(
+        actor, timeout.after, std::move(call), [answer](const AdapterAnswered& answered) { answer(answered.value); },
+        [answer, timeout](bool is_late) {
+          answer(is_late ? timeout.error : internal_error("a part of the daemon failed and was restarted: try again"));
+        });
+  }
+
+  StopGuard guard_;
+  std::map<AdapterKey, caf::actor> actors_;
+};
+
+// Controller and link share their threads. Each hand-over between threads costs a wake-up: where cores are few, one
+// thread for both is quicker than two.
+std::size_t shared_threads() {
+  return std::thread::hardware_concurrency() > 2 ? 2 : 1;
+}
+
+}  // namespace
+
+struct ActorRuntime::Parts {
+  caf::actor_system_config config;
+  caf::actor_system system{share_threads(config, shared_threads())};
+  caf::actor supervisor;
+  std::future<void> adapters_ended;
+};
+
+ActorRuntime::ActorRuntime() : parts_(std::make_unique<Parts>()) {
+  const auto guard = std::make_shared<std::promise<void>>();
+  parts_->adapters_ended = guard->get_future();
+  parts_->supervisor = system().spawn<AdapterSupervisor, caf::detached>(guard);
+}
+
+ActorRuntime::~ActorRuntime() {
+  stop_adapters();
+  cancel_timers(system());
+}
+
+void ActorRuntime::call(AdapterCall call) {
+  if (!stopping_) tell_actor(parts_->supervisor, std::move(call));
+}
+
+void ActorRuntime::stop_adapters() {
+  if (!stopping_.exchange(true)) caf::anon_send_exit(parts_->supervisor, caf::exit_reason::user_shutdown);
+  parts_->adapters_ended.wait();
+}
+
+caf::actor_system& ActorRuntime::system() {
+  return parts_->system;
+}
+
+}  // namespace hansa

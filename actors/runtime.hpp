@@ -1,0 +1,34 @@
+// ActorRuntime: CAF's threads, and the supervisor of the adapters that are asked by request (src/os/adapter.hpp).
+//
+// An adapter's actor starts with its first call. When it fails, its callers get an error, and the next call starts it
+// again. No other actor notices.
+#pragma once
+
+#include <memory>
+
+#include "src/os/adapter.hpp"
+
+namespace caf {
+class actor_system;
+}
+
+namespace hansa {
+
+class ActorRuntime final : public AdapterHost {
+ public:
+  ActorRuntime();
+  ~ActorRuntime() override;
+
+  void call(AdapterCall call) override;
+  const std::atomic<bool>& stopping() const override { return stopping_; }
+  // Waits for the calls that run, and drops the others.
+  void stop_adapters();
+  caf::actor_system& system();
+
+ private:
+  struct Parts;
+  std::atomic<bool> stopping_ = false;
+  std::unique_ptr<Parts> parts_;
+};
+
+}  // namespace hansa
