@@ -56,8 +56,7 @@ std::string find_mailer(const std::string& configured) {
 
 void JobMail::hear(const FederationEvent& event) {
   if (event.kind == "budget_low" && is_address_list(event.user))  // an organisation's members have no address
-    worker_.submit(
-        [this, event] { deliver(event.user, "Hansa: your budget runs low", mail_line("Warning", event.text), ""); });
+    post(event.user, "Hansa: your budget runs low", mail_line("Warning", event.text), "");
   if (event.kind != "job_started" && event.kind != "job_finished" && event.kind != "job_requeued" &&
       event.kind != "job_blocked")
     return;
@@ -73,7 +72,7 @@ void JobMail::hear(const FederationEvent& event) {
     constexpr std::size_t remembered_max = 100'000;
     if (told_.size() > remembered_max) told_.erase(told_.begin());
   }
-  worker_.submit([this, name = *name, kind = event.kind] { ask(name, kind); });
+  ask(*name, event.kind);
 }
 
 // An end is told when the results are home, of all tasks.
@@ -83,9 +82,7 @@ void JobMail::ask(const JobName& name, const std::string& kind) {
   controller_({.is_operator = true}, question, [this, name, kind, is_end](const ApiReply& reply) {
     const auto* job = reply ? std::get_if<JobView>(&*reply) : nullptr;
     if (job == nullptr) return;
-    worker_.submit([this, name, kind, is_end, job = *job] {
-      is_end && !(job.outputs_home && job.outcome) ? ask(name, kind) : send(job, kind);
-    });
+    is_end && !(job->outputs_home && job->outcome) ? ask(name, kind) : send(*job, kind);
   });
 }
 
@@ -102,7 +99,16 @@ void JobMail::send(const JobView& job, const std::string& kind) const {
       mail_line("Next", kind == "job_blocked"
                             ? "its dependency can never hold: cancel it, or change that with scontrol update"
                             : "");
-  deliver(to, subject, body, job.id_text);
+  post(to, subject, body, job.id_text);
+}
+
+void JobMail::post(const std::string& to, const std::string& subject, const std::string& body,
+                   const std::string& job) const {
+  const AdapterTimeout timeout{std::chrono::hours(24), overloaded({ReasonCode::too_many_at_once, {{"what", "mail"}}})};
+  const auto work = [=, this] { return deliver(to, subject, body, job), success(); };
+  adapter_.ask_for<Unit>(timeout, work, [job](const Status& sent) {
+    if (!sent) log_event(LogSeverity::warn, "mail_failed", {{"job", job}, {"text", sent.error().text}});
+  });
 }
 
 void JobMail::deliver(const std::string& to, const std::string& subject, const std::string& body,

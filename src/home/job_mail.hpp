@@ -7,9 +7,9 @@
 #include <string>
 
 #include "hansa/types/api.hpp"
+#include "src/os/adapter.hpp"
 #include "src/service/ask_controller.hpp"
 #include "src/service/run_index.hpp"
-#include "src/staging/worker_pool.hpp"
 
 namespace hansa {
 
@@ -18,16 +18,19 @@ std::string find_mailer(const std::string& configured);
 
 class JobMail {
  public:
-  JobMail(std::string mailer, const RunIndex& jobs, AskController controller)
-      : mailer_(std::move(mailer)), jobs_(jobs), controller_(std::move(controller)) {}
+  JobMail(std::string mailer, const RunIndex& jobs, AskController controller, AdapterHost& adapters)
+      : mailer_(std::move(mailer)),
+        jobs_(jobs),
+        controller_(std::move(controller)),
+        adapter_(adapters, {.name = "mail", .at_once = {.total = 1, .per_user = 1}}) {}
 
   // Any thread; returns at once.
   void hear(const FederationEvent& event);
-  void stop() { worker_.stop(); }
 
  private:
   void ask(const JobName& name, const std::string& kind);
   void send(const JobView& job, const std::string& kind) const;
+  void post(const std::string& to, const std::string& subject, const std::string& body, const std::string& job) const;
   void deliver(const std::string& to, const std::string& subject, const std::string& body,
                const std::string& job) const;
 
@@ -36,7 +39,7 @@ class JobMail {
   const AskController controller_;
   std::mutex mutex_;
   std::set<std::pair<std::uint64_t, std::string>> told_;  // number and event: one mail for all tasks of an array
-  staging::WorkerPool worker_{1};
+  const Adapter<> adapter_;
 };
 
 }  // namespace hansa

@@ -11,7 +11,8 @@ hansa_library(hansa_staging
     results/deleted_files.cpp results/folder_records.cpp results/submission_folder.cpp
     checkpoints/checkpoint_folder.cpp checkpoints/checkpoint_inputs.cpp checkpoints/checkpoint_outputs.cpp
     checkpoints/checkpoint_puller.cpp checkpoints/checkpoint_watcher.cpp checkpoints/held_checkpoints.cpp
-    run_files/log_reader.cpp run_files/run_files.cpp run_files/run_folder.cpp run_files/run_stream.cpp
+    run_files/log_reader.cpp run_files/peer_requests.cpp
+    run_files/run_files.cpp run_files/run_folder.cpp run_files/run_stream.cpp
     volumes/disk_space.cpp volumes/user_volumes.cpp volumes/volume_cache.cpp volumes/volume_download.cpp
     volumes/volume_eviction.cpp volumes/volume_fill.cpp volumes/volume_layout.cpp volumes/volume_stager.cpp
     volumes/volumes.cpp volumes/folder_uploads.cpp

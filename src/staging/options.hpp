@@ -27,6 +27,7 @@ struct StagingOptions {
   std::optional<Owner> owner;  // whom laid-out inputs are given to: the user that jobs run as
   ChunkStoreOptions chunks;
   DownloadOptions downloads;
+  PeerRequestOptions peer_requests;
   LogOptions logs;                                    // `self` is filled in
   RunFilesOptions run_files;                          // likewise
   int chunk_workers = 4;                              // storing and serving single chunks
@@ -50,6 +51,7 @@ struct StagingSeams {
   BulkSender& sender;
   RunFolders& folders;
   StagingHandler& handler;
+  AdapterHost& adapters;  // stopped before the service ends
   Disk& disk = local_disk();
   UserFolders* users = nullptr;   // null: no job has a submission folder
   RunCalls* calls = nullptr;      // null: runs can't call their origin

@@ -59,9 +59,11 @@ StagingService::StagingService(StagingOptions options, StagingSeams seams, Opene
       checkpoints_(std::move(opened.checkpoints)),
       sync_(*chunks_, *outputs_),
       rights_(seams.directory, *bundles_),
+      peer_requests_(options_.peer_requests, seams.sender, seams.adapters),
       logs_(with_self(options_.logs, options_.self), {seams.directory, seams.folders, *chunks_, *bundles_, *outputs_},
-            seams.sender),
-      run_files_(with_self(options_.run_files, options_.self), seams.directory, seams.folders, seams.sender),
+            seams.sender, peer_requests_, seams.adapters),
+      run_files_(with_self(options_.run_files, options_.self), seams.directory, seams.folders, peer_requests_,
+                 seams.adapters),
       uploads_(options_, *chunks_, *owners_, *bundles_),
       upload_memory_(upload_memory_limits(options_)),
       engine_(options_, seams, {*chunks_, *bundles_, *outputs_, rights_, sync_, *checkpoints_, *owners_, uploads_}) {}
@@ -69,8 +71,6 @@ StagingService::StagingService(StagingOptions options, StagingSeams seams, Opene
 // Threads first, all of them: each posts to others.
 StagingService::~StagingService() {
   sync_.stop();
-  logs_.stop();
-  run_files_.stop();
   engine_.stop();
   if (volumes_ != nullptr) volumes_->stop();
 }
@@ -84,14 +84,14 @@ void StagingService::on_bulk_frame(const SiteName& from, BulkMessage message) {
     void operator()(ChunkData& data) const { service.engine_.on_data(from, std::move(data)); }
     void operator()(ChunkMissing& missing) const { service.engine_.on_missing(from, missing); }
     void operator()(LogGet& get) const { service.logs_.on_get(from, get); }
-    void operator()(LogData& data) const { service.logs_.on_data(from, std::move(data)); }
+    void operator()(LogData& data) const { service.peer_requests_.on_data(from, std::move(data)); }
     void operator()(FolderGet& get) const { service.run_files_.on_get(from, get); }
-    void operator()(FolderData& data) const { service.run_files_.on_data(from, std::move(data)); }
+    void operator()(FolderData& data) const { service.peer_requests_.on_data(from, std::move(data)); }
     void operator()(FileGet& get) const { service.run_files_.on_get(from, get); }
-    void operator()(FileData& data) const { service.run_files_.on_data(from, std::move(data)); }
+    void operator()(FileData& data) const { service.peer_requests_.on_data(from, std::move(data)); }
     void operator()(StepsGet& get) const { service.run_files_.on_get(from, get); }
     void operator()(SignalSend& get) const { service.run_files_.on_get(from, get); }
-    void operator()(StepsData& data) const { service.run_files_.on_data(from, std::move(data)); }
+    void operator()(StepsData& data) const { service.peer_requests_.on_data(from, std::move(data)); }
     void operator()(VolumeGet&) const {}
     void operator()(VolumeOffer&) const {}
     void operator()(VolumeState&) const {}
@@ -108,8 +108,7 @@ void StagingService::on_bulk_frame(const SiteName& from, BulkMessage message) {
 void StagingService::on_link(const SiteName& peer, bool up) {
   engine_.on_link(peer, up);
   if (volumes_ != nullptr) volumes_->on_link(peer, up);
-  logs_.on_link(peer, up);
-  run_files_.on_link(peer, up);
+  peer_requests_.on_link(peer, up);
 }
 
 Status StagingService::check_inputs(const Uploader& uploader, const Manifest& inputs) {

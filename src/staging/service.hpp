@@ -91,6 +91,7 @@ class StagingService {
   RecentIndexes<JobId> fetched_;  // outputs that users read
   DiskSync sync_;
   Rights rights_;
+  PeerRequests peer_requests_;
   LogReader logs_;
   RunFiles run_files_;
   const Uploads uploads_;

@@ -140,7 +140,7 @@ void Daemon::Parts::run(StoredState stored, std::function<void(std::string)> on_
                   .commit_delay = std::chrono::milliseconds(brain.abilities.has_own_queue ? 20 : 0),
                   .publish = [this](const FederationEvent& event) { publish(event); },
                   .audit = [this](AuditNote note) { audit->note(std::move(note)); }};
-  system = std::make_unique<SiteSystem>(std::move(ports), addresses, std::move(on_fatal), restart);
+  system = std::make_unique<SiteSystem>(std::move(ports), addresses, std::move(on_fatal), restart, runtime);
   auto options = controller_options(config, keys);
   options.volumes = &volume_service->volumes().cache();
   auto controller = std::make_unique<Controller>(std::move(options), std::move(brain), stored);
@@ -181,10 +181,10 @@ Daemon::~Daemon() = default;
 // This also runs after a start that failed halfway.
 Daemon::Parts::~Parts() {
   if (calls) calls->stop();
-  if (mail) mail->stop();
   if (image_fetcher) image_fetcher->stop();
   if (gateway) gateway->stop();
   load.reset();
+  runtime->stop_adapters();
   if (system) system->stop();  // says goodbye over the transport
   trust.reset();
   if (transport) transport->stop();

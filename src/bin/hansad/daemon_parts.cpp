@@ -166,6 +166,7 @@ Status Daemon::Parts::open_staging(const StoredState& stored) {
                                                                    .sender = bulk,
                                                                    .folders = *folders,
                                                                    .handler = inbox,
+                                                                   .adapters = *runtime,
                                                                    .users = &user_folders,
                                                                    .calls = calls.get(),
                                                                    .volumes = &volume_service->volumes()});
@@ -198,7 +199,7 @@ Status Daemon::Parts::open_transport() {
 // A simulated machine has no accounts and no files.
 SettleHome Daemon::Parts::open_home() {
   const auto mailer = find_mailer(config.mailer);
-  if (!mailer.empty()) mail = std::make_unique<JobMail>(mailer, *directory, ControllerClient(addresses));
+  if (!mailer.empty()) mail = std::make_unique<JobMail>(mailer, *directory, ControllerClient(addresses), *runtime);
   const auto account = resolve_account(config.backend.run_as, config.backend.guest_user);
   const auto traits = config.backend.traits();
   if (!account || !traits.runs_programs) return {};
@@ -280,7 +281,7 @@ Status Daemon::Parts::open_gateway(const StoredState& stored) {
   if (!listed) return listed.error();
   catalogue.replace(std::move(*listed));
   options.platform.templates = &catalogue;
-  image_fetcher = std::make_unique<ImageFetcher>(config, policy, *api, *volume_service, catalogue);
+  image_fetcher = std::make_unique<ImageFetcher>(config, policy, *api, *volume_service, catalogue, *runtime);
   options.images = image_fetcher.get();
   if (auto opened = open_platform(options); !opened) return opened;
   auto started = Gateway::listen(std::move(options), *api);

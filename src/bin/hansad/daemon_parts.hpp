@@ -90,6 +90,7 @@ struct Daemon::Parts {
   std::unique_ptr<ImageFetcher> image_fetcher;
   std::shared_ptr<PlatformParts> platform_parts;  // null: this site is no platform
   std::unique_ptr<Gateway> gateway;
+  std::shared_ptr<ActorRuntime> runtime = std::make_shared<ActorRuntime>();  // its actors use all above
   std::unique_ptr<SiteSystem> system;
 
   const Score* score = nullptr;

@@ -38,13 +38,13 @@ platform::DirectoryOptions directory_options(const PlatformConfig& config, const
 }
 
 // It is not asked now: a site starts while its provider is down.
-Result<std::unique_ptr<platform::Provider>> provider_of(const OidcConfig& oidc) {
+Result<std::unique_ptr<platform::Provider>> provider_of(const OidcConfig& oidc, AdapterHost& adapters) {
   if (oidc.issuer.empty()) return std::unique_ptr<platform::Provider>();
   const auto secret = read_client_secret(oidc.client_secret_file);
   if (!secret) return secret.error();
   const platform::Provider::Fields client{
       {"issuer", oidc.issuer}, {"client_id", oidc.client_id}, {"client_secret", *secret}, {"ca_file", oidc.ca_file}};
-  return std::make_unique<platform::Provider>(oidc.title, client);
+  return std::make_unique<platform::Provider>(oidc.title, client, adapters);
 }
 
 template <class Part>
@@ -74,7 +74,7 @@ Status Daemon::Parts::open_platform(GatewayOptions& options) {
   access.isolating_hosts_only = config.platform.isolating_hosts_only;
 
   kept = keep_part(parts.credentials, platform::Credentials::open(*parts.store, now));
-  if (kept) kept = keep_part(parts.provider, provider_of(config.platform.oidc));
+  if (kept) kept = keep_part(parts.provider, provider_of(config.platform.oidc, *runtime));
   if (!kept) return kept;
   access.credentials = parts.credentials.get();
   access.provider = parts.provider.get();

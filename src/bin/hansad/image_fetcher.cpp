@@ -15,10 +15,14 @@ namespace {
 template <class Future>
 bool is_ready_in_time(const Future& future, const std::atomic<bool>& stopping) {
   const auto until = std::chrono::steady_clock::now() + std::chrono::minutes(4);
-  while (future.valid() && !stopping && std::chrono::steady_clock::now() < until) {
+  while (!stopping && std::chrono::steady_clock::now() < until) {
     if (future.wait_for(std::chrono::milliseconds(100)) == std::future_status::ready) return true;
   }
   return false;
+}
+
+bool found_no_room(const Result<std::vector<Volume>>& fetched) {
+  return !fetched && fetched.error().reason && fetched.error().reason->code == ReasonCode::too_many_at_once;
 }
 
 std::set<std::string> architectures_in(const Result<ApiAnswer>& answer) {
@@ -92,17 +96,20 @@ ImageFetcher::Fetched ImageFetcher::fetch_now(const Caller& caller, images::Refe
 }
 
 std::shared_future<ImageFetcher::Fetched> ImageFetcher::start_or_join(const Caller& caller,
-                                                                      const images::Reference& image) {
-  const auto key = person_of(caller) + " " + image.name() + " " + image.path;
+                                                                      const images::Reference& image, bool for_quote) {
+  const auto key = person_of(caller) + " " + image.name() + " " + image.path + (for_quote ? " quote" : " fetch");
   const std::lock_guard lock(mutex_);
   std::erase_if(running_,
                 [](const auto& each) { return each.second.wait_for(Duration(0)) == std::future_status::ready; });
   if (const auto known = running_.find(key); known != running_.end()) return known->second;
-  const auto task = std::make_shared<std::packaged_task<Fetched()>>(
-      [this, caller, image] { return fetch_now(caller, image, false); });
-  const auto fetched = task->get_future().share();
-  if (!workers_.post({person_of(caller), caller.is_operator}, [task] { (*task)(); })) return {};
-  return running_[key] = fetched;
+  const auto fetched = std::make_shared<std::promise<Fetched>>();
+  running_[key] = fetched->get_future().share();
+  const auto& adapter = for_quote ? quotes_ : fetches_;
+  adapter.ask_for<std::vector<Volume>>(
+      {std::chrono::hours(24), overloaded(ReasonCode::image_interrupted)},
+      [=, this] { return fetch_now(caller, image, for_quote); },
+      [fetched](Fetched volumes) { fetched->set_value(std::move(volumes)); }, {person_of(caller), caller.is_operator});
+  return running_[key];
 }
 
 ImageFetcher::Fetched ImageFetcher::fetch(const Caller& caller, const std::string& reference, bool for_quote) {
@@ -110,15 +117,9 @@ ImageFetcher::Fetched ImageFetcher::fetch(const Caller& caller, const std::strin
   if (!image) return image.error();
   if (caller.family_only)  // another site's machine must not use this site's logins
     return refusal({ReasonCode::image_registry_not_listed, {{"repository", image->repository()}}});
-  if (for_quote) return fetch_now(caller, *image, true);
-  const auto fetched = start_or_join(caller, *image);
-  if (is_ready_in_time(fetched, stopping_)) return fetched.get();
+  const auto fetched = start_or_join(caller, *image, for_quote);
+  if (is_ready_in_time(fetched, stopping_) && !found_no_room(fetched.get())) return fetched.get();
   return overloaded({ReasonCode::image_being_fetched, {{"image", image->name()}}});
-}
-
-void ImageFetcher::stop() {
-  stopping_ = true;
-  workers_.stop();
 }
 
 }  // namespace hansa

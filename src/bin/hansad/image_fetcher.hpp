@@ -10,7 +10,7 @@
 #include "src/bin/hansad/active_policy.hpp"
 #include "src/gateway/access/image_access.hpp"
 #include "src/images/fetch.hpp"
-#include "src/os/fair_workers.hpp"
+#include "src/os/adapter.hpp"
 #include "src/scheduling/policy/rules.hpp"
 #include "src/service/volume_service.hpp"
 #include "src/templates/catalogue.hpp"
@@ -21,20 +21,27 @@ class ImageFetcher final : public ImageAccess {
  public:
   // All that is referred to outlives it.
   ImageFetcher(const SiteConfig& config, const ActivePolicy& policy, ApiHandler& api, VolumeService& volumes,
-               const templates::Catalogue& catalogue)
-      : config_(config), policy_(policy), api_(api), volumes_(volumes), catalogue_(catalogue) {}
+               const templates::Catalogue& catalogue, AdapterHost& adapters)
+      : config_(config),
+        policy_(policy),
+        api_(api),
+        volumes_(volumes),
+        catalogue_(catalogue),
+        fetches_(adapters,
+                 {.name = "images", .at_once = {.total = 4, .per_user = 1, .reserve = 1}, .waiting_per_user_max = 8}),
+        quotes_(adapters,
+                {.name = "images", .at_once = {.total = 16, .per_user = 2, .reserve = 1}, .waiting_per_user_max = 8}) {}
 
   Result<std::vector<Volume>> fetch(const Caller& caller, const std::string& reference, bool for_quote) override;
   // Ends all fetches, and all waiting for them.
-  void stop();
+  void stop() { stopping_ = true; }
 
  private:
   using Fetched = Result<std::vector<Volume>>;
 
   Fetched fetch_now(const Caller& caller, images::Reference image, bool for_quote);
   Result<images::FetchOptions> options_for(const Caller& caller, const ImageRules& rules);
-  // Invalid when the caller has too many.
-  std::shared_future<Fetched> start_or_join(const Caller& caller, const images::Reference& image);
+  std::shared_future<Fetched> start_or_join(const Caller& caller, const images::Reference& image, bool for_quote);
 
   const SiteConfig& config_;
   const ActivePolicy& policy_;
@@ -44,7 +51,8 @@ class ImageFetcher final : public ImageAccess {
   std::atomic<bool> stopping_ = false;
   std::mutex mutex_;
   std::map<std::string, std::shared_future<Fetched>> running_;  // by user and image
-  FairWorkers workers_{{.total = 4, .per_user = 1, .reserve = 1}, 8};
+  const Adapter<> fetches_;
+  const Adapter<> quotes_;  // they read a manifest, and must not wait behind a fetch
 };
 
 }  // namespace hansa

@@ -84,8 +84,9 @@ void Provider::ask(const std::string& step, Fields fields, const std::function<v
   for (const auto& [name, value] : client_) fields[name] = value;
   fields["step"] = step;
   const auto deadline = std::chrono::steady_clock::now() + step_time_max;
-  if (!workers_.post({step}, [this, fields, done, deadline] { done(run(fields, deadline)); }))
-    done(overloaded({ReasonCode::too_many_at_once, {{"what", "sign-ins"}}}));
+  const AdapterTimeout timeout{step_time_max, unreachable({ReasonCode::provider_silent, {{"why", "timeout"}}})};
+  const auto work = [this, fields, deadline] { return run(fields, deadline); };
+  adapter_.ask_for<nlohmann::json>(timeout, work, done, {step});
 }
 
 }  // namespace hansa::platform

@@ -12,7 +12,7 @@
 #include <string>
 
 #include "hansa/types/result.hpp"
-#include "src/os/fair_workers.hpp"
+#include "src/os/adapter.hpp"
 
 namespace hansa::platform {
 
@@ -22,12 +22,14 @@ class Provider {
   using Answer = Result<nlohmann::json>;
 
   // `client` goes with each step: issuer, client_id, client_secret, ca_file.
-  Provider(std::string title, Fields client) : title_(std::move(title)), client_(std::move(client)) {}
-  // Ends the steps that run, and drops those that wait.
-  ~Provider() { stopping_ = true; }
+  Provider(std::string title, Fields client, AdapterHost& adapters)
+      : title_(std::move(title)),
+        client_(std::move(client)),
+        stopping_(adapters.stopping()),
+        adapter_(adapters, {.name = "sign-ins", .at_once = {.total = 6, .per_user = 3}, .waiting_per_user_max = 64}) {}
 
   const std::string& title() const { return title_; }
-  // Any thread; never blocks. Calls `done` within 15 s, usually on another thread.
+  // Any thread; never blocks. Calls `done` within 15 s, on another thread.
   void ask(const std::string& step, Fields fields, const std::function<void(const Answer&)>& done);
 
  private:
@@ -37,8 +39,8 @@ class Provider {
 
   const std::string title_;
   const Fields client_;
-  std::atomic<bool> stopping_ = false;
-  FairWorkers workers_{{.total = 6, .per_user = 3}, 64};  // by step: a flood of one kind leaves room for the others
+  const std::atomic<bool>& stopping_;
+  const Adapter<> adapter_;  // shared by step: a flood of one kind leaves room for the others
 };
 
 }  // namespace hansa::platform

@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include <cerrno>
+#include <list>
 #include <utility>
 
 #include "hansa/types/ids.hpp"
@@ -27,34 +28,64 @@ LogData to_wire(const LogGet& get, const Result<LogPiece>& piece) {
 
 }  // namespace
 
-LogReader::LogReader(LogOptions options, LogSources sources, BulkSender& sender)
+struct LogReader::Followers final : AdapterState {
+  struct Waiter {
+    LogQuery query;
+    Instant until;
+    LogAnswer answer;
+  };
+  explicit Followers(LogReader& logs) : reader(logs) {}
+
+  bool tick() override {
+    waiters.remove_if([this, now = boot_now()](const Waiter& waiter) {
+      auto piece = reader.look(waiter.query);
+      if (!piece.ok()) return waiter.answer(piece.error()), true;
+      if (!piece->has_value() && now < waiter.until) return false;
+      return waiter.answer(std::move(*piece).value_or(LogPiece{.offset = waiter.query.offset})), true;
+    });
+    return !waiters.empty();
+  }
+
+  LogReader& reader;
+  std::list<Waiter> waiters;
+};
+
+LogReader::LogReader(LogOptions options, LogSources sources, BulkSender& sender, PeerRequests& peers,
+                     AdapterHost& adapters)
     : options_(std::move(options)),
       sources_(sources),
       sender_(sender),
-      loop_([this](Instant now) { return tick(now); }) {}
+      peers_(peers),
+      adapter_(adapters, {.name = "logs",
+                          .make_state = [this] { return std::make_unique<Followers>(*this); },
+                          .tick_every = options_.look_every}) {}
 
 void LogReader::read(const LogQuery& asked, const SiteName& host, LogAnswer answer) {
   auto query = asked;
   query.bytes_max = std::clamp(query.bytes_max, 1u, options_.bytes_max);
   query.wait = std::clamp(query.wait, Duration{0}, options_.wait_max);
-  loop_.post([this, query, host, answer = std::move(answer)]() mutable {
+  const auto question = [this, query, host](Followers* followers, LogAnswer reply) {
     const auto home = sources_.outputs.get(file_name(query.run.job));
-    if (home.ok()) return answer(read_stored(*home, query));
-    if (host.empty() || host == options_.self) return read_here(query, std::move(answer));
-    ask(query, host, std::move(answer));
-  });
+    if (home.ok()) return reply(read_stored(*home, query));
+    if (host.empty() || host == options_.self) return read_here(*followers, query, std::move(reply));
+    ask(query, host, std::move(reply));
+  };
+  // Longer than a request to the host takes.
+  adapter_.ask<LogPiece>({query.wait + 3 * options_.answer_slack, host_is_silent(options_.self)}, question,
+                         std::move(answer));
 }
 
 void LogReader::on_get(const SiteName& from, const LogGet& get) {
-  loop_.offer([this, from, get] { answer_get(from, get); });
+  adapter_.offer([this, from, get](Followers& followers) { answer_get(followers, from, get); });
 }
 
-void LogReader::answer_get(const SiteName& from, const LogGet& get) {
+void LogReader::answer_get(Followers& followers, const SiteName& from, const LogGet& get) {
   const auto answer = [this, from, get](const Result<LogPiece>& piece) { sender_.send(from, to_wire(get, piece)); };
   if (!sources_.directory.is_origin(from, get.run)) {
     return answer(not_found("site " + options_.self.value + " has no such run for " + from.value));
   }
-  read_here({.run = get.run,
+  read_here(followers,
+            {.run = get.run,
              .stream = get.stream,
              .offset = get.offset,
              .bytes_max = std::clamp(get.bytes_max, 1u, options_.bytes_max),
@@ -62,15 +93,15 @@ void LogReader::answer_get(const SiteName& from, const LogGet& get) {
             answer);
 }
 
-void LogReader::read_here(const LogQuery& query, LogAnswer answer) {
+void LogReader::read_here(Followers& followers, const LogQuery& query, LogAnswer answer) {
   auto piece = try_read(query);
   if (!piece.ok()) return answer(piece.error());
   if (piece->has_value()) return answer(std::move(**piece));
   if (query.wait == Duration{0}) return answer(LogPiece{.offset = query.offset});
-  if (waiters_.size() >= options_.waiters_max) {
+  if (followers.waiters.size() >= options_.waiters_max) {
     return answer(overloaded("too many logs are being followed at site " + options_.self.value + ": try again later"));
   }
-  waiters_.push_back({query, boot_now() + query.wait, std::move(answer)});
+  followers.waiters.push_back({query, boot_now() + query.wait, std::move(answer)});
 }
 
 // It went elsewhere while somebody waited for it here, and may have ended there: who asks again is sent there.
@@ -122,76 +153,28 @@ Result<LogPiece> LogReader::read_stored(const Manifest& manifest, const LogQuery
 }
 
 void LogReader::ask(const LogQuery& query, const SiteName& host, LogAnswer answer) {
-  if (asked_.size() >= options_.waiters_max) {
+  auto place = asking_.take({});
+  if (!place) {
     return answer(overloaded("too many logs are being followed at site " + options_.self.value + ": try again later"));
   }
-  const auto request = ++requests_;
-  send(request, asked_[request] = {host, query, boot_now() + options_.link_patience, std::move(answer)});
-}
-
-void LogReader::send(std::uint64_t request, Asked& asked) {
-  const auto& query = asked.query;
   const auto wait_ms = std::chrono::duration_cast<std::chrono::milliseconds>(query.wait).count();
-  const LogGet get{.request = request,
+  const LogGet get{.request = 0,
                    .run = query.run,
                    .stream = query.stream,
                    .offset = query.offset,
                    .bytes_max = query.bytes_max,
                    .wait_ms = static_cast<std::uint32_t>(wait_ms)};
-  asked.is_sent = sender_.send(asked.host, get);
-  if (asked.is_sent) asked.until = boot_now() + query.wait + options_.answer_slack;
-}
-
-void LogReader::on_data(const SiteName& from, LogData data) {
-  loop_.offer([this, from, data = std::move(data)]() mutable {
-    const auto found = asked_.find(data.request);
-    if (found == asked_.end() || found->second.host != from) return;
-    const auto asked = std::move(found->second);
-    asked_.erase(found);
-    if (!data.error.empty()) return asked.answer(not_found(std::move(data.error)));
-    if (data.offset != asked.query.offset || data.bytes.size() > asked.query.bytes_max) {
-      return asked.answer(corrupt("site " + from.value + " sent the wrong part of the log"));
+  const auto silent = host_is_silent(host);
+  auto check = [query, from = host, silent, answer = std::move(answer)](Result<BulkMessage> reply) {
+    auto* data = reply.ok() ? std::get_if<LogData>(&*reply) : nullptr;
+    if (data == nullptr) return answer(reply.ok() ? silent : reply.error());
+    if (!data->error.empty()) return answer(not_found(std::move(data->error)));
+    if (data->offset != query.offset || data->bytes.size() > query.bytes_max) {
+      return answer(corrupt("site " + from.value + " sent the wrong part of the log"));
     }
-    asked.answer(LogPiece{data.offset, std::move(data.bytes), data.complete});
-  });
-}
-
-void LogReader::on_link(const SiteName& peer, bool up) {
-  loop_.post([this, peer, up] {
-    for (auto& [request, asked] : asked_) {
-      if (asked.host != peer) continue;
-      if (up && !asked.is_sent) send(request, asked);
-      if (!up && std::exchange(asked.is_sent, false)) asked.until = boot_now() + options_.link_patience;
-    }
-  });
-}
-
-std::optional<Instant> LogReader::tick(Instant now) {
-  for (auto waiter = waiters_.begin(); waiter != waiters_.end();) {
-    auto piece = look(waiter->query);
-    const bool waits = piece.ok() && !piece->has_value() && now < waiter->until;
-    if (waits) {
-      ++waiter;
-      continue;
-    }
-    if (!piece.ok()) {
-      waiter->answer(piece.error());
-    } else {
-      waiter->answer(piece->has_value() ? std::move(**piece) : LogPiece{.offset = waiter->query.offset});
-    }
-    waiter = waiters_.erase(waiter);
-  }
-  std::optional<Instant> next = waiters_.empty() ? std::nullopt : std::optional(now + options_.look_every);
-  for (auto asked = asked_.begin(); asked != asked_.end();) {
-    if (asked->second.until <= now) {
-      asked->second.answer(host_is_silent(asked->second.host));
-      asked = asked_.erase(asked);
-      continue;
-    }
-    next = std::min(next.value_or(end_of_time), asked->second.until);
-    ++asked;
-  }
-  return next;
+    answer(LogPiece{data->offset, std::move(data->bytes), data->complete});
+  };
+  peers_.ask(host, get, {{query.wait + options_.answer_slack, silent}, silent, std::move(place)}, std::move(check));
 }
 
 }  // namespace hansa::staging

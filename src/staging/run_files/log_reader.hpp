@@ -1,18 +1,16 @@
 // Logs: reading a run's streams from wherever they are, and following them while the run goes on.
 //
-// A reader who is at the end waits, at most as long as he said, for more. Waiting costs an entry in a list: one thread
+// A reader who is at the end waits, at most as long as he said, for more. Waiting costs an entry in a list: one actor
 // looks at the files of all who wait, a few times a second. At the origin the streams of a finished job are in the
 // chunk store once its outputs are home; before that they are files at the host, read there or asked for with LogGet.
 // `complete` is said only when the run was known to have ended before the last byte was read.
 #pragma once
 
 #include <functional>
-#include <list>
-#include <map>
 #include <optional>
 
 #include "hansa/types/api.hpp"
-#include "src/os/event_loop.hpp"
+#include "src/staging/run_files/peer_requests.hpp"
 #include "src/staging/seams.hpp"
 #include "src/staging/store/manifest_book.hpp"
 
@@ -32,7 +30,6 @@ struct LogOptions {
   Duration look_every = std::chrono::milliseconds(50);  // at the files of those who wait
   Duration wait_max = std::chrono::seconds(30);
   Duration answer_slack = std::chrono::seconds(10);  // beyond its wait, before a host counts as silent
-  Duration link_patience = std::chrono::seconds(2);  // the link for files may come up after the one for messages
   std::size_t waiters_max = 1'536;                   // as many as RequestLimit lets in
   std::uint32_t bytes_max = 1u << 20;                // of one piece
 };
@@ -48,38 +45,21 @@ struct LogSources {
 
 class LogReader {
  public:
-  LogReader(LogOptions options, LogSources sources, BulkSender& sender);
-  ~LogReader() { stop(); }
+  LogReader(LogOptions options, LogSources sources, BulkSender& sender, PeerRequests& peers, AdapterHost& adapters);
 
   // At the origin or the host, for somebody who may read it. `host` runs it; empty when it is nowhere yet.
   void read(const LogQuery& query, const SiteName& host, LogAnswer answer);
 
   // From peers. Only the origin of a run is answered about it.
   void on_get(const SiteName& from, const LogGet& get);
-  void on_data(const SiteName& from, LogData data);
-  void on_link(const SiteName& peer, bool up);
-  void stop() { loop_.stop(); }
 
  private:
-  struct Waiter {
-    LogQuery query;
-    Instant until;
-    LogAnswer answer;
-  };
-  struct Asked {
-    SiteName host;
-    LogQuery query;
-    Instant until;
-    LogAnswer answer;
-    bool is_sent = false;
-  };
+  struct Followers;
 
-  // All on the loop's thread.
-  std::optional<Instant> tick(Instant now);
-  void read_here(const LogQuery& query, LogAnswer answer);
+  // All in the adapter's actor.
+  void read_here(Followers& followers, const LogQuery& query, LogAnswer answer);
   void ask(const LogQuery& query, const SiteName& host, LogAnswer answer);
-  void send(std::uint64_t request, Asked& asked);
-  void answer_get(const SiteName& from, const LogGet& get);
+  void answer_get(Followers& followers, const SiteName& from, const LogGet& get);
   Result<std::optional<LogPiece>> look(const LogQuery& query);
   Result<std::optional<LogPiece>> try_read(const LogQuery& query);
   Result<std::optional<LogPiece>> read_file_stream(int file, const LogQuery& query, bool ended);
@@ -88,10 +68,9 @@ class LogReader {
   const LogOptions options_;
   const LogSources sources_;
   BulkSender& sender_;
-  std::list<Waiter> waiters_;
-  std::map<std::uint64_t, Asked> asked_;
-  std::uint64_t requests_ = 0;
-  EventLoop loop_;  // last: its thread uses what is above
+  PeerRequests& peers_;
+  Shares asking_{{.total = options_.waiters_max, .per_user = options_.waiters_max}};
+  Adapter<Followers> adapter_;
 };
 
 }  // namespace hansa::staging

@@ -83,19 +83,15 @@ Result<RunSteps> carry_out(const SignalSend& get, RunFolders& runs) {
 
 }  // namespace
 
-RunFiles::RunFiles(const RunFilesOptions& options, StagingDirectory& directory, RunFolders& folders, BulkSender& sender)
+RunFiles::RunFiles(const RunFilesOptions& options, StagingDirectory& directory, RunFolders& folders,
+                   PeerRequests& peers, AdapterHost& adapters)
     : options_(options),
+      timeout_{options.read_within, refusal("the job's host is busy: try again later")},
       directory_(directory),
       folders_(folders),
-      sender_(sender),
-      workers_(std::max(1, options.workers)),
-      loop_([this](Instant now) { return tick(now); }) {}
-
-void RunFiles::stop() {
-  loop_.stop();
-  workers_.stop();
-  step_workers_.stop();
-}
+      peers_(peers),
+      files_(adapters, {.name = "run files", .at_once = {.total = options.workers, .per_user = options.workers}}),
+      steps_(adapters, {.name = "steps", .at_once = {.total = 4, .per_user = 4}}) {}
 
 // --- For users of this site -----------------------------------------------------------------------------------------
 
@@ -103,17 +99,14 @@ void RunFiles::list(const RunKey& run, const SiteName& host, const std::vector<s
                     const std::string& after, PageAnswer answer) {
   if (host == options_.self) {
     if (!directory_.is_origin(host, run)) return answer(no_such_files(host));
-    return workers_.submit([this, run, patterns, after, answer = std::move(answer)] {
-      answer(list_folder(folders_, run, patterns, after));
-    });
+    const auto work = [this, run, patterns, after] { return list_folder(folders_, run, patterns, after); };
+    return files_.ask_for<RunFilePage>(timeout_, work, std::move(answer));
   }
   const FolderGet get{.request = 0, .run = run, .patterns = patterns, .after = after};
-  loop_.post([this, host, get, answer = std::move(answer)] {
-    ask(host, get, options_.list_within, [answer](Result<BulkMessage> reply) {
-      if (!reply.ok()) return answer(reply.error());
-      auto* data = std::get_if<FolderData>(&*reply);
-      answer(data ? from_wire(std::move(*data)) : corrupt("the host answered another request"));
-    });
+  ask(host, get, options_.list_within, [answer = std::move(answer)](Result<BulkMessage> reply) {
+    if (!reply.ok()) return answer(reply.error());
+    auto* data = std::get_if<FolderData>(&*reply);
+    answer(data ? from_wire(std::move(*data)) : corrupt("the host answered another request"));
   });
 }
 
@@ -121,20 +114,20 @@ void RunFiles::read(const RunKey& run, const SiteName& host, const std::vector<F
                     SlicesAnswer answer) {
   if (host == options_.self) {
     if (!directory_.is_origin(host, run)) return answer(no_such_files(host));
-    return workers_.submit(
-        [this, run, slices, answer = std::move(answer)] { answer(read_slices(folders_, run, slices)); });
+    const auto work = [this, run, slices] { return read_slices(folders_, run, slices); };
+    return files_.ask_for<FileSlices>(timeout_, work, std::move(answer));
   }
   const FileGet get{.request = 0, .run = run, .slices = slices};
-  loop_.post([this, host, get, answer = std::move(answer)] {
-    ask(host, get, options_.read_within, [this, answer, asked = get.slices.size()](Result<BulkMessage> reply) {
-      if (!reply.ok()) return answer(reply.error());
-      // Unpacking 4 MiB is no work for the loop.
-      workers_.submit([answer, asked, reply = std::make_shared<Result<BulkMessage>>(std::move(reply))] {
-        auto* data = std::get_if<FileData>(&**reply);
-        answer(data ? from_wire(std::move(*data), asked) : corrupt("the host answered another request"));
+  ask(host, get, options_.read_within,
+      [this, answer = std::move(answer), asked = get.slices.size()](Result<BulkMessage> reply) {
+        if (!reply.ok()) return answer(reply.error());
+        // Unpacking 4 MiB would hold up other answers.
+        auto unpack = [asked, message = std::move(*reply)]() mutable {
+          auto* data = std::get_if<FileData>(&message);
+          return data ? from_wire(std::move(*data), asked) : corrupt("the host answered another request");
+        };
+        files_.ask_for<FileSlices>(timeout_, std::move(unpack), answer);
       });
-    });
-  });
 }
 
 void RunFiles::steps(const RunKey& run, const SiteName& host, StepsAnswer answer) {
@@ -152,7 +145,7 @@ void RunFiles::signal(const RunKey& run, const SiteName& host, const RunSignal& 
 template <class Get>
 std::function<StepsData()> RunFiles::work_for(const Get& get) {
   return [this, get, until = boot_now() + options_.steps_begin_within] {
-    auto steps = boot_now() <= until ? carry_out(get, folders_) : refusal("the job's host is busy: try again later");
+    auto steps = boot_now() <= until ? carry_out(get, folders_) : timeout_.error;
     if (!steps.ok()) return StepsData{.request = get.request, .steps = {}, .error = steps.error().text};
     return StepsData{.request = get.request, .steps = std::move(*steps), .error = {}};
   };
@@ -161,138 +154,62 @@ std::function<StepsData()> RunFiles::work_for(const Get& get) {
 template <class Get>
 void RunFiles::ask_about_steps(const SiteName& host, const Get& get, StepsAnswer answer) {
   if (host == options_.self)
-    return step_workers_.submit([work = work_for(get), answer = std::move(answer)] { answer(from_wire(work())); });
-  loop_.post([this, host, get, answer = std::move(answer)] {
-    ask(host, get, options_.list_within, [host, answer](Result<BulkMessage> reply) {
-      auto* data = reply.ok() ? std::get_if<StepsData>(&*reply) : nullptr;
-      if (data != nullptr) return answer(from_wire(std::move(*data)));
-      answer(refusal("site " + host.value +
-                     ", where the job runs, does not answer: it is not connected, busy, or its version of Hansa is too "
-                     "old for steps and signals"));
-    });
+    return steps_.ask_for<RunSteps>(
+        timeout_, [work = work_for(get)] { return from_wire(work()); }, std::move(answer));
+  ask(host, get, options_.list_within, [host, answer = std::move(answer)](Result<BulkMessage> reply) {
+    auto* data = reply.ok() ? std::get_if<StepsData>(&*reply) : nullptr;
+    if (data != nullptr) return answer(from_wire(std::move(*data)));
+    answer(refusal("site " + host.value +
+                   ", where the job runs, does not answer: it is not connected, busy, or its version of Hansa is too "
+                   "old for steps and signals"));
   });
 }
 
 template <class Get>
-void RunFiles::ask(const SiteName& host, Get get, Duration within, Reply reply) {
-  const auto under_way =
-      std::count_if(asked_.begin(), asked_.end(), [&](const auto& one) { return one.second.host == host; });
-  if (static_cast<std::size_t>(under_way) >= options_.asked_max) {
+void RunFiles::ask(const SiteName& host, Get get, Duration within, AnswerTo<BulkMessage> reply) {
+  auto place = asking_.take({host.value});
+  if (!place) {
     return reply(overloaded("too many files are being fetched from site " + host.value + ": try again later"));
   }
-  get.request = ++requests_;
-  if (!sender_.send(host, get)) return reply(host_is_not_connected(host));
-  asked_.emplace(requests_, Asked{host, boot_now() + within, std::move(reply)});
-}
-
-void RunFiles::on_data(const SiteName& from, FolderData data) {
-  answered(from, std::move(data));
-}
-
-void RunFiles::on_data(const SiteName& from, FileData data) {
-  answered(from, std::move(data));
-}
-
-void RunFiles::on_data(const SiteName& from, StepsData data) {
-  answered(from, std::move(data));
-}
-
-template <class Data>
-void RunFiles::answered(const SiteName& from, Data data) {
-  loop_.offer([this, from, data = std::move(data)]() mutable {
-    const auto found = asked_.find(data.request);
-    if (found == asked_.end() || found->second.host != from) return;
-    const auto reply = std::move(found->second.reply);
-    asked_.erase(found);
-    reply(BulkMessage(std::move(data)));
-  });
+  peers_.ask(host, std::move(get),
+             {{within, host_gives_no_answer(host)}, host_is_not_connected(host), std::move(place)}, std::move(reply));
 }
 
 // --- For origins of runs here ---------------------------------------------------------------------------------------
 
 void RunFiles::on_get(const SiteName& from, const FolderGet& get) {
-  serve(from, get, workers_,
+  serve(from, get, files_,
         [this, get] { return to_wire(get.request, list_folder(folders_, get.run, get.patterns, get.after)); });
 }
 
 void RunFiles::on_get(const SiteName& from, const FileGet& get) {
-  serve(from, get, workers_, [this, get] { return to_wire(get.request, read_slices(folders_, get.run, get.slices)); });
+  serve(from, get, files_, [this, get] { return to_wire(get.request, read_slices(folders_, get.run, get.slices)); });
 }
 
 void RunFiles::on_get(const SiteName& from, const StepsGet& get) {
-  serve(from, get, step_workers_, work_for(get));
+  serve(from, get, steps_, work_for(get));
 }
 
 void RunFiles::on_get(const SiteName& from, const SignalSend& get) {
-  serve(from, get, step_workers_, work_for(get));
+  serve(from, get, steps_, work_for(get));
 }
 
 template <class Get, class Make>
-void RunFiles::serve(const SiteName& from, const Get& get, WorkerPool& workers, Make make) {
-  loop_.offer([this, &workers, from, run = get.run, request = get.request, make = std::move(make)] {
-    if (!directory_.is_origin(from, run)) {
-      decltype(make()) refused{};
-      refused.request = request;
-      refused.error = no_such_files(options_.self).text;
-      sender_.send(from, refused);
-      return;
-    }
-    auto& serving = serving_[from];
-    if (serving >= options_.serving_max) return;
-    ++serving;
-    workers.submit([this, from, make] {
-      loop_.post([this, data = Unsent{from, make(), boot_now() + options_.read_within}]() mutable {
-        if (!try_to_send(data, boot_now())) unsent_.push_back(std::move(data));
-      });
-    });
-  });
-}
-
-// True when nothing more is to be done for it.
-bool RunFiles::try_to_send(const Unsent& data, Instant now) {
-  if (!sender_.send(data.to, data.message) && now < data.until) return false;
-  served(data.to);
-  return true;
-}
-
-void RunFiles::served(const SiteName& origin) {
-  const auto serving = serving_.find(origin);
-  if (--serving->second == 0) serving_.erase(serving);
-}
-
-// --- Both -----------------------------------------------------------------------------------------------------------
-
-void RunFiles::on_link(const SiteName& peer, bool up) {
-  if (up) return;
-  loop_.post([this, peer] {
-    unsent_.remove_if([&](const Unsent& one) {
-      if (one.to == peer) served(peer);
-      return one.to == peer;
-    });
-    end_asked([&](const Asked& one) { return one.host == peer; }, host_is_not_connected);
-  });
-}
-
-void RunFiles::end_asked(const std::function<bool(const Asked&)>& which,
-                         const std::function<Error(const SiteName&)>& why) {
-  for (auto asked = asked_.begin(); asked != asked_.end();) {
-    if (!which(asked->second)) {
-      ++asked;
-      continue;
-    }
-    const auto ended = std::move(asked->second);
-    asked = asked_.erase(asked);
-    ended.reply(why(ended.host));
-  }
-}
-
-std::optional<Instant> RunFiles::tick(Instant now) {
-  unsent_.remove_if([&](const Unsent& one) { return try_to_send(one, now); });
-  end_asked([&](const Asked& one) { return one.until <= now; }, host_gives_no_answer);
-  std::optional<Instant> next;
-  if (!unsent_.empty()) next = now + options_.offer_every;
-  for (const auto& [request, asked] : asked_) next = std::min(next.value_or(end_of_time), asked.until);
-  return next;
+void RunFiles::serve(const SiteName& from, const Get& get, const Adapter<>& adapter, Make make) {
+  auto place = serving_.take({from.value});
+  if (!place) return;
+  // The work holds the place too: while a file system hangs, it stays queued beyond its timeout.
+  auto work = [this, from, place, run = get.run, make = std::move(make)]() -> Result<BulkMessage> {
+    if (!directory_.is_origin(from, run)) return no_such_files(options_.self);
+    return BulkMessage(make());
+  };
+  auto send = [this, from, place, request = get.request](Result<BulkMessage> data) {
+    std::invoke_result_t<Make> refused{};
+    refused.request = request;
+    if (!data.ok()) refused.error = data.error().text;
+    peers_.respond(from, data.ok() ? std::move(*data) : BulkMessage(refused), options_.read_within, place);
+  };
+  adapter.ask_for<BulkMessage>(timeout_, std::move(work), std::move(send));
 }
 
 }  // namespace hansa::staging

@@ -113,7 +113,7 @@ TEST_F(Logs, AreReadWhenTheConnectionComesJustAfterTheQuestion) {
   network.tell_links(false);
   std::promise<Result<LogPiece>> answered;
   origin.service->read_log(from(0), host.self, [&](Result<LogPiece> piece) { answered.set_value(piece); });
-  EXPECT_FALSE(origin.log(from(0), origin.self).ok()) << "answered in order, so the first has been tried";
+  while (network.refused == 0) std::this_thread::yield();
   network.tell_links(true);
   const auto piece = answered.get_future().get();
   ASSERT_TRUE(piece.ok()) << piece.error().text;

@@ -30,8 +30,12 @@ class MortalSite final : public BulkSender, public StagingDirectory, public RunF
                          .back_off_min = std::chrono::milliseconds(1),
                          .back_off_max = std::chrono::milliseconds(10)};
     options.retry_after = std::chrono::milliseconds(1);
-    auto opened = StagingService::open(
-        options, {.directory = *this, .sender = *this, .folders = *this, .handler = *this, .disk = disk});
+    auto opened = StagingService::open(options, {.directory = *this,
+                                                 .sender = *this,
+                                                 .folders = *this,
+                                                 .handler = *this,
+                                                 .adapters = actors_.emplace(),
+                                                 .disk = disk});
     if (!opened.ok()) return false;
     service = std::move(opened).value();
     network_.join(self, service.get());
@@ -39,6 +43,7 @@ class MortalSite final : public BulkSender, public StagingDirectory, public RunF
   }
   void stop() {
     network_.leave(self);
+    actors_.reset();
     service.reset();
   }
 
@@ -101,6 +106,7 @@ class MortalSite final : public BulkSender, public StagingDirectory, public RunF
   }
 
   Network& network_;
+  std::optional<ActorRuntime> actors_;
   std::mutex mutex_;
   std::condition_variable happened_;
   std::map<RunKey, OutputsCollected> collected_;

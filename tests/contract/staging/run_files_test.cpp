@@ -142,7 +142,7 @@ TEST_F(RunFilesOf, ALinkIntoTheFolderItselfAreShownRelative) {
   EXPECT_EQ(page->files[0].target, "../c.png");
 }
 
-TEST_F(RunFilesOf, AHostThatIsAwayAreRefusedAtOnce) {
+TEST_F(RunFilesOf, AHostThatIsAwayAreRefused) {
   host.stop();
   for (const auto& error :
        {origin.list(run, host.self).error(), origin.read(run, host.self, {{.path = "c.png"}}).error()}) {
@@ -151,7 +151,7 @@ TEST_F(RunFilesOf, AHostThatIsAwayAreRefusedAtOnce) {
   }
 }
 
-TEST_F(RunFilesOf, AHostWhoseConnectionBreaksAreGivenUpAtOnce) {
+TEST_F(RunFilesOf, AHostWhoseConnectionBreaksAreGivenUp) {
   network.set_fault([&](auto&, auto&, BulkMessage& message) { return !std::holds_alternative<FileGet>(message); });
   std::promise<Result<FileSlices>> answered;
   origin.service->run_files().read(run, host.self, {{.path = "c.png"}},
@@ -159,6 +159,37 @@ TEST_F(RunFilesOf, AHostWhoseConnectionBreaksAreGivenUpAtOnce) {
   while (network.sent<FileGet>() == 0) std::this_thread::yield();
   network.tell_links(false);
   EXPECT_EQ(answered.get_future().get().error().kind, ErrorKind::unreachable);
+}
+
+TEST_F(RunFilesOf, AHostAreReadWhenTheConnectionComesJustAfterTheQuestion) {
+  origin.link_patience = patience;
+  origin.restart();
+  network.tell_links(false);
+  std::promise<Result<FileSlices>> answered;
+  origin.service->run_files().read(run, host.self, {{.path = "c.png", .size = 6}},
+                                   [&](Result<FileSlices> read) { answered.set_value(std::move(read)); });
+  while (network.refused == 0) std::this_thread::yield();
+  network.tell_links(true);
+  EXPECT_EQ(answered.get_future().get()->bytes, "pixels");
+}
+
+TEST_F(Signals, AreNotSentAgainOverANewConnection) {
+  origin.link_patience = patience;
+  origin.restart();
+  network.set_fault([&](auto&, auto&, BulkMessage& message) { return !std::holds_alternative<StepsData>(message); });
+  auto sent = std::async(std::launch::async, [&] { return origin.send_signal(run, host.self, 10); });
+  while (network.sent<StepsData>() == 0) std::this_thread::yield();
+  network.tell_links(false);
+  network.tell_links(true);
+  EXPECT_FALSE(sent.get().ok());
+  EXPECT_TRUE(origin.list(run, host.self).ok());
+  EXPECT_EQ(network.sent<SignalSend>(), 1u);
+}
+
+TEST_F(RunFilesOf, AHostWhoseActorFailsAreRefusedOnce) {
+  host.throws_once = true;
+  EXPECT_EQ(origin.list(run, host.self).error().kind, ErrorKind::refused);
+  EXPECT_TRUE(origin.list(run, host.self).ok());
 }
 
 // As a release does that does not know the request.

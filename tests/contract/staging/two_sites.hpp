@@ -15,6 +15,7 @@
 #include <string>
 #include <vector>
 
+#include "actors/runtime.hpp"
 #include "hansa/types/ids.hpp"
 #include "protocol/wire/codec.hpp"
 #include "src/bundle/chunk.hpp"
@@ -38,7 +39,7 @@ class Network {
   bool send(const SiteName& from, const SiteName& to, BulkMessage message) {
     const std::lock_guard lock(mutex_);
     const auto target = sites_.find(to);
-    if (target == sites_.end() || !sites_.contains(from) || cut_) return false;
+    if (target == sites_.end() || !sites_.contains(from) || cut_) return ++refused, false;
     if (full_ > 0 && full_-- > 0) return false;
     ++sent_[message.index()];
     if (fault_ && !fault_(from, to, message)) return true;
@@ -89,6 +90,8 @@ class Network {
     sent_.clear();
   }
 
+  std::atomic<int> refused = 0;  // frames that found no connection
+
  private:
   std::mutex mutex_;
   std::map<SiteName, StagingService*> sites_;
@@ -111,21 +114,22 @@ class TestSite final : public BulkSender, public StagingDirectory, public RunFol
                          .back_off_min = std::chrono::milliseconds(10),
                          .back_off_max = std::chrono::milliseconds(100)};
     options.logs.look_every = std::chrono::milliseconds(5);
-    options.logs.link_patience = link_patience;
+    options.peer_requests.link_patience = link_patience;
     options.run_files.list_within = list_within;
-    options.run_files.offer_every = std::chrono::milliseconds(5);
+    options.peer_requests.offer_every = std::chrono::milliseconds(5);
     options.progress_every = Duration{0};
     options.retry_after = std::chrono::milliseconds(20);
     options.checkpoint_every = std::chrono::milliseconds(5);
     options.disk_free_min = 0;
     options.chunks.bytes_max = store_bytes_max;
-    auto opened = StagingService::open(options, {*this, *this, *this, *this});
+    auto opened = StagingService::open(options, {*this, *this, *this, *this, actors_.emplace()});
     ASSERT_TRUE(opened.ok()) << opened.error().text;
     service = std::move(opened).value();
     network_.join(self, service.get());
   }
   void stop() {
     network_.leave(self);
+    actors_->stop_adapters();
     service.reset();
   }
 
@@ -157,6 +161,7 @@ class TestSite final : public BulkSender, public StagingDirectory, public RunFol
     return found == lives_.end() ? RunLife::unknown : found->second;
   }
   Result<std::string> folder_of(const RunKey& run) override {
+    if (throws_once.exchange(false)) throw std::runtime_error("a fault of the backend");
     runs.folder(file_name(run) + "/work");
     return runs.path(file_name(run) + "/work");
   }
@@ -272,6 +277,7 @@ class TestSite final : public BulkSender, public StagingDirectory, public RunFol
 
   const SiteName self;
   std::atomic<int> signals_heard = 0;
+  std::atomic<bool> throws_once = false;
   BundleLimits limits;
   std::uint64_t store_bytes_max = 1u << 30;
   Duration answer_within = std::chrono::seconds(20);  // no busy machine is taken for a lossy network
@@ -282,6 +288,7 @@ class TestSite final : public BulkSender, public StagingDirectory, public RunFol
 
  private:
   Network& network_;
+  std::optional<ActorRuntime> actors_;
   std::mutex mutex_;
   std::condition_variable happened_;
   std::map<JobId, EncodedPayload> payloads_;

@@ -18,6 +18,12 @@
 
 namespace hansa::staging {
 
+struct NoAdapters : AdapterHost {
+  void call(AdapterCall) override { ADD_FAILURE() << "the engine asks no adapter"; }
+  const std::atomic<bool>& stopping() const override { return never; }
+  std::atomic<bool> never = false;
+};
+
 class OnePart : public testing::Test, BulkSender, StagingDirectory, RunFolders, StagingHandler {
  protected:
   void TearDown() override {
@@ -102,9 +108,10 @@ class OnePart : public testing::Test, BulkSender, StagingDirectory, RunFolders, 
   Rights rights{*this, *bundles};
   DiskSync sync{*chunks, *outputs};
   Workers workers{1, 1, [this](Workers::Event event) { post(std::move(event)); }};
+  NoAdapters adapters;
   const Context context{{*chunks, *bundles, *outputs, rights, sync, checkpoints, owners, uploads},
                         options,
-                        {*this, *this, *this, *this},
+                        {*this, *this, *this, *this, adapters},
                         workers};
   Downloads downloads{{}};
   Recollector recollector{*this, *bundles, *chunks};
