@@ -59,10 +59,9 @@ struct Reservation {
   Amount amount;       // set aside; zero once written off
   Subsidy promised{};  // by a voucher, where the budget alone does not cover the run
 
-  std::size_t unused_last_fields() const { return promised.voucher.empty() ? 1 : 0; }
   bool is_shared() const { return !agreement.signature.is_zero(); }
 
-  HANSA_FIELDS(run, host, host_key, host_store, user, agreement, amount, promised)
+  HANSA_FIELDS(run, host, host_key, host_store, user, agreement, amount, appended_group, promised)
 };
 
 // What the descendants of a job were charged; under a --max-cost, the job itself too.

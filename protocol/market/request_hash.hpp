@@ -32,6 +32,7 @@ class FieldHash {
   template <class T>
   requires(std::is_integral_v<T> || std::is_enum_v<T>) void add(T number) { add(static_cast<std::uint64_t>(number)); }
   void add(std::chrono::microseconds duration) { add(static_cast<std::uint64_t>(duration.count())); }
+  void add(AppendedGroup) {}
   void add(WallTime time) { add(time.unix_ms); }
   void add(const SiteName& site) { add(site.value); }
   void add(const ContentHash& hash) {

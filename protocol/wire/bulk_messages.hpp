@@ -49,9 +49,7 @@ struct ChunkMissing {
   ContentHash hash;
   StatedReason reason;
 
-  std::size_t unused_last_fields() const { return reason.has_code() ? 0 : 1; }
-
-  HANSA_FIELDS(request, hash, reason.sentence, reason.coded)
+  HANSA_FIELDS(request, hash, reason.sentence, appended_group, reason.coded)
   bool operator==(const ChunkMissing&) const = default;
 };
 
@@ -209,9 +207,7 @@ struct VolumeState {
   bool is_whole = false;
   StatedReason problem{};  // not empty: why it is not fetched
 
-  std::size_t unused_last_fields() const { return problem.has_code() ? 0 : 1; }
-
-  HANSA_FIELDS(volume, bytes, is_whole, problem.sentence, problem.coded)
+  HANSA_FIELDS(volume, bytes, is_whole, problem.sentence, appended_group, problem.coded)
   bool operator==(const VolumeState&) const = default;
 };
 

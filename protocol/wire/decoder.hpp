@@ -178,11 +178,8 @@ class Decoder {
   bool get(T& value) {
     std::uint32_t count = 0;
     if (!cursor_.array(count)) return false;
-    const bool is_whole = value.visit_fields([&](auto&... field) {
-      std::uint32_t taken = 0;
-      const bool read = ((taken == count || (++taken, get(field))) && ...);
-      return read && skip(count - taken);
-    });
+    const bool is_whole =
+        value.visit_fields([&](auto&... field) { return (this->get_field(field, count) && ...); }) && skip(count);
     if constexpr (requires { add_codes(value); }) {
       if (is_whole) add_codes(value);
     }
@@ -197,6 +194,13 @@ class Decoder {
   }
 
  private:
+  static bool get_field(AppendedGroup, std::uint32_t&) { return true; }
+  template <class T>
+  bool get_field(T& field, std::uint32_t& left) {
+    if (left == 0) return true;
+    --left;
+    return get(field);
+  }
   template <std::size_t Size>
   bool exact(std::array<std::uint8_t, Size>& bytes) {
     std::string_view read;

@@ -131,20 +131,21 @@ class Encoder {
   }
   template <HasFields T>
   void put(const T& value) {
-    value.visit_fields([this, unused = unused_fields(value)](const auto&... field) {
-      const auto count = std::min(fields_in<T>(version_, sizeof...(field)), sizeof...(field) - unused);
-      std::size_t said = 0;
-      array(count);
-      ((said++ < count ? put(field) : void()), ...);
+    value.visit_fields([this](const auto&... field) {
+      const auto used = count_used_fields<T>(field...);
+      auto left = std::min(fields_in<T>(version_, used), used);
+      array(left);
+      (this->put_field(field, left), ...);
     });
   }
 
  private:
-  // The last fields may be left out where they hold their defaults (W22).
+  static void put_field(AppendedGroup, std::size_t&) {}
   template <class T>
-  static std::size_t unused_fields(const T& value) {
-    if constexpr (requires { value.unused_last_fields(); }) return value.unused_last_fields();
-    return 0;
+  void put_field(const T& field, std::size_t& left) {
+    if (left == 0) return;
+    --left;
+    put(field);
   }
 
   struct Sink {

@@ -205,13 +205,8 @@ struct CallForBids {
   Duration defer_max{0};   // also the best hour at which the job could start within this time
   Shared<ShareClaim> share{};
 
-  std::size_t unused_last_fields() const {
-    if (*share != ShareClaim{}) return 0;
-    if (each_pool || each_task || defer_max != Duration{0}) return 1;
-    return load_percent == 0 ? 5 : 4;
-  }
-
-  HANSA_FIELDS(call, request, count, answer_by, hold, load_percent, each_pool, each_task, defer_max, share)
+  HANSA_FIELDS(call, request, count, answer_by, hold, appended_group, load_percent, appended_group, each_pool,
+               each_task, defer_max, appended_group, share)
   bool operator==(const CallForBids&) const = default;
 };
 
@@ -233,14 +228,9 @@ struct Bid {
   bool deferred = false;               // what a start at `earliest_start` would cost; it binds nobody, and has no ids
   std::uint32_t siblings = 0;          // further bids that answer this call
 
-  std::size_t unused_last_fields() const {
-    if (energy_per_hour != Energy{} || deferred || siblings > 0) return 0;
-    if (*terms != Terms{}) return 3;
-    return missing_bytes == 0 && bytes_per_second == 0 ? 6 : 4;
-  }
-
-  HANSA_FIELDS(call, bids, earliest_start, pool, model, tflops, price_per_hour, valid_for, store, missing_bytes,
-               bytes_per_second, terms, energy_per_hour, deferred, siblings)
+  HANSA_FIELDS(call, bids, earliest_start, pool, model, tflops, price_per_hour, valid_for, store, appended_group,
+               missing_bytes, bytes_per_second, appended_group, terms, appended_group, energy_per_hour, deferred,
+               siblings)
   bool operator==(const Bid&) const = default;
 };
 
@@ -252,9 +242,8 @@ struct Decline {
   Duration retry_after{0};  // with slow_down: no call before that
 
   static constexpr std::size_t fields_in_version_1 = 3;
-  std::size_t unused_last_fields() const { return text.has_code() ? 0 : 1; }
 
-  HANSA_FIELDS(call, reason, text.sentence, retry_after, text.coded)
+  HANSA_FIELDS(call, reason, text.sentence, retry_after, appended_group, text.coded)
   bool operator==(const Decline&) const = default;
 };
 
@@ -278,13 +267,8 @@ struct AwardTask {
   Shared<Agreement> agreement{};   // if the bid had terms
   Shared<ShareClaim> share{};
 
-  std::size_t unused_last_fields() const {
-    if (*share != ShareClaim{}) return 0;
-    if (*agreement != Agreement{}) return 1;
-    return load_percent == 0 ? 3 : 2;
-  }
-
-  HANSA_FIELDS(bid, run, request, payload, waited, load_percent, agreement, share)
+  HANSA_FIELDS(bid, run, request, payload, waited, appended_group, load_percent, appended_group, agreement,
+               appended_group, share)
   bool operator==(const AwardTask&) const = default;
 };
 
@@ -374,9 +358,8 @@ struct Revoke {
   bool requeues = false;  // the job runs again, from the last state of this run's checkpoint folder
 
   static constexpr std::size_t fields_in_version_1 = 3;
-  std::size_t unused_last_fields() const { return requeues ? 0 : 1; }
 
-  HANSA_FIELDS(run, bid, mode, by_word, requeues)
+  HANSA_FIELDS(run, bid, mode, by_word, appended_group, requeues)
   bool operator==(const Revoke&) const = default;
 };
 
@@ -394,9 +377,7 @@ struct Return {
   ReturnReason reason = ReturnReason::drained;
   StatedReason text;
 
-  std::size_t unused_last_fields() const { return text.has_code() ? 0 : 1; }
-
-  HANSA_FIELDS(run, reason, text.sentence, text.coded)
+  HANSA_FIELDS(run, reason, text.sentence, appended_group, text.coded)
   bool operator==(const Return&) const = default;
 };
 

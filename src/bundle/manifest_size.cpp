@@ -38,8 +38,10 @@ std::size_t encoded_bytes(const Manifest& manifest) {
   for (const auto& entry : manifest.entries) {
     bytes += 2 + of_text(entry.path) + of_number(entry.mode) + of_number(entry.size_bytes) + of_text(entry.target) +
              of_list_head(entry.chunks.size()) + entry.chunks.size() * hash_bytes + of_time(entry.modified_ns);
-    if (entry.unused_last_fields() == 0) bytes += of_number(entry.link_group) + 1;
-    if (entry.unused_last_fields() <= 2) bytes += of_number(entry.shared_chunk) + of_number(entry.shared_offset);
+    const bool has_all_fields = entry.link_group != 0 || entry.has_holes;
+    if (has_all_fields) bytes += of_number(entry.link_group) + 1;
+    if (has_all_fields || entry.shared_chunk != 0 || entry.shared_offset != 0)
+      bytes += of_number(entry.shared_chunk) + of_number(entry.shared_offset);
   }
   return bytes;
 }

@@ -35,6 +35,7 @@ class InternHash {
 
  private:
   void add_other(const std::string& text) { mix(std::hash<std::string>{}(text)); }
+  void add_other(AppendedGroup) {}
   void add_other(const Duration& duration) { add(duration.count()); }
   void add_other(const WallTime& time) { add(time.unix_ms); }
   void add_other(const SiteName& site) { add(site.value); }

@@ -16,7 +16,7 @@ CHOICES = re.compile(r"std::variant<(?P<items>[^;]*)> (?P<name>\w+);")
 
 
 def parted(items):
-    return [re.split("[=.]", item)[0].strip() for item in items.split(",") if item.strip()]
+    return [re.split("[=.]", item)[0].strip() for item in items.split(",") if item.strip() not in ("", "appended_group")]
 
 
 def headers(root):

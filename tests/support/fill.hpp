@@ -100,11 +100,7 @@ class Filler {
     if (source_.below(2) == 1) value.add(said(source_.text().substr(0, 300)));
   }
   void fill(SiteName& value) { value.value = "site-" + std::to_string(source_.number()); }
-  void fill(ShareClaim& value) {
-    fill(value.user);
-    fill(value.budget);
-    if (!value.budget.empty()) fill(value.of_budget);
-  }
+  void fill(AppendedGroup) {}
   void fill(Duration& value) {
     const auto size = static_cast<std::int64_t>(source_.number() % static_cast<std::uint64_t>(forever.count() + 1));
     value = Duration(size);

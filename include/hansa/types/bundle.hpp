@@ -38,14 +38,8 @@ struct ManifestEntry {
   std::uint32_t link_group = 0;
   bool has_holes = false;
 
-  // Not encoded, so that a list holds as many files as it did without these fields.
-  std::size_t unused_last_fields() const {
-    if (link_group != 0 || has_holes) return 0;
-    return shared_chunk == 0 && shared_offset == 0 ? 4 : 2;
-  }
-
-  HANSA_FIELDS(path, kind, mode, size_bytes, target, chunks, modified_ns, shared_chunk, shared_offset, link_group,
-               has_holes)
+  HANSA_FIELDS(path, kind, mode, size_bytes, target, chunks, modified_ns, appended_group, shared_chunk, shared_offset,
+               appended_group, link_group, has_holes)
   bool operator==(const ManifestEntry&) const = default;
 };
 
@@ -82,9 +76,7 @@ struct Manifest {
   // For JobRequest::bundle_bytes, where 0 means that nothing travels: empty files, folders and links count as 1 byte.
   std::uint64_t bytes_to_fetch() const { return empty() ? 0 : std::max<std::uint64_t>(size_bytes(), 1); }
 
-  std::size_t unused_last_fields() const { return changes == FolderChanges{} ? 1 : 0; }
-
-  HANSA_FIELDS(entries, shared_chunks, changes)
+  HANSA_FIELDS(entries, shared_chunks, appended_group, changes)
   bool operator==(const Manifest&) const = default;
 };
 

@@ -82,14 +82,13 @@ struct Charge {
   std::string text;  // why it corrects
   Energy energy{};   // the host's estimate, for all the time that the run took
 
-  std::size_t unused_last_fields() const { return energy == Energy{} ? 1 : 0; }
   bool is_of_a_run() const { return cause < ChargeCause::correction; }
   bool says_the_same_as(const Charge& other) const {
     return run == other.run && (is_of_a_run() ? other.is_of_a_run() : amount == other.amount && text == other.text);
   }
 
   HANSA_FIELDS(id, previous, written, run, job_name, user, agreement, nodes, billed_units, billed_time, amount, cause,
-               state, started, ended, usage, corrects, text, energy)
+               state, started, ended, usage, corrects, text, appended_group, energy)
   bool operator==(const Charge&) const = default;
 };
 using SignedCharge = Signed<Charge>;
@@ -125,10 +124,8 @@ struct ChargeRow {
   Amount list_booked;
   Subsidy subsidy{};  // of `booked`; the budget bears the rest
 
-  std::size_t unused_last_fields() const { return subsidy.voucher.empty() ? 1 : 0; }
-
   HANSA_FIELDS(charge, kind, host, origin, month, user, budget, booked, fault, award_month, list_sum, list_booked,
-               subsidy)
+               appended_group, subsidy)
   bool operator==(const ChargeRow&) const = default;
 };
 

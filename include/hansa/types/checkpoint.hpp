@@ -24,9 +24,7 @@ struct CheckpointState {
 
   bool exists() const { return !list.empty(); }
 
-  std::size_t unused_last_fields() const { return problem.has_code() ? 0 : 1; }
-
-  HANSA_FIELDS(list, list_bytes, bytes, written, problem.sentence, problem.coded)
+  HANSA_FIELDS(list, list_bytes, bytes, written, problem.sentence, appended_group, problem.coded)
   bool operator==(const CheckpointState&) const = default;
 };
 

@@ -3,9 +3,13 @@
 // A value type says `HANSA_FIELDS(a, b, c)` once, and visit_fields() calls a visitor with all of them. The order is the
 // order on the wire and in the journal, so fields are appended, never moved: a reader fills what is missing with
 // defaults and skips what it does not know.
+//
+// `appended_group` stands before fields that were appended together. The last groups are not encoded while they hold
+// their defaults, so a value that does not use them keeps its bytes, its hash and its signature.
 #pragma once
 
 #include <concepts>
+#include <cstddef>
 #include <memory>
 #include <utility>
 
@@ -26,6 +30,39 @@ template <class T>
 concept HasFields = requires {
   typename T::HasFieldsMark;
 };
+
+struct AppendedGroup {};
+inline constexpr AppendedGroup appended_group{};
+
+class UsedFieldCounter {
+ public:
+  void add(AppendedGroup, AppendedGroup) { is_group_used_ = false; }
+  template <class Field>
+  void add(const Field& field, const Field& usual) {
+    ++seen_;
+    is_group_used_ = is_group_used_ || !(field == usual);
+    if (is_group_used_) used_ = seen_;
+  }
+  std::size_t used() const { return used_; }
+
+ private:
+  std::size_t seen_ = 0;
+  std::size_t used_ = 0;
+  bool is_group_used_ = true;
+};
+
+// How many of a T's fields are encoded.
+template <class T, class... Fields>
+std::size_t count_used_fields([[maybe_unused]] const Fields&... field) {
+  if constexpr ((std::same_as<Fields, AppendedGroup> || ...)) {
+    static const T defaults{};
+    UsedFieldCounter counter;
+    defaults.visit_fields([&](const Fields&... usual) { (counter.add(field, usual), ...); });
+    return counter.used();
+  } else {
+    return sizeof...(Fields);
+  }
+}
 
 // An immutable value held by many: a job's request sits in the origin's record, in a call for bids and in an award
 // at once, and only one copy of it exists. All default values are one object, so that what most of 100,000 records do

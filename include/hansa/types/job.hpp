@@ -72,12 +72,8 @@ struct PlacementWishes {
   // Pools that are free differ for this job, so it compares them and stays in the one that it chose.
   bool tells_pools_apart() const { return ranks_by_figure() || !speeds.empty(); }
 
-  std::size_t unused_last_fields() const {
-    if (greenest || !speeds.empty() || deadline.known() || start_by.known()) return 0;
-    return host_labels.empty() ? 5 : 4;
-  }
-
-  HANSA_FIELDS(prefer, region, within, sites, excluded, datasets, host_labels, greenest, speeds, deadline, start_by)
+  HANSA_FIELDS(prefer, region, within, sites, excluded, datasets, appended_group, host_labels, appended_group, greenest,
+               speeds, deadline, start_by)
   bool operator==(const PlacementWishes&) const = default;
 };
 
@@ -134,13 +130,9 @@ struct JobRequest {
   // Whether a host has to lay files out before the start.
   bool has_bundle(bool at_home) const { return bundle_bytes > 0 && !(at_home && home->in_place); }
   bool has_inputs(bool at_home) const { return has_bundle(at_home) || !volumes.empty(); }
-  std::size_t unused_last_fields() const {
-    if (!volumes.empty()) return 0;
-    return home == Shared<JobHome>() ? 2 : 1;
-  }
 
   HANSA_FIELDS(name, user, resources, wishes, on_partition, lease, requeue, bundle_bytes, dependencies, checkpoint,
-               begin_after, home, volumes)
+               begin_after, appended_group, home, appended_group, volumes)
   bool operator==(const JobRequest&) const = default;
 };
 
@@ -174,11 +166,6 @@ struct JobPayload {
   bool changes_only = false;                          // an input that is as it was is no output
   std::vector<VariantPayload> variants = {};
 
-  std::size_t unused_last_fields() const {
-    if (!variants.empty()) return 0;
-    return changes_only ? 1 : 2;
-  }
-
   // With those whose place a checkpoint took: they are needed when the job is submitted again.
   Manifest all_inputs() const {
     auto all = inputs;
@@ -187,7 +174,7 @@ struct JobPayload {
   }
 
   HANSA_FIELDS(script, arguments, environment, inputs, workdir, outputs, stdout_path, stderr_path, passed_through,
-               checkpoint, changes_only, variants)
+               checkpoint, appended_group, changes_only, appended_group, variants)
   bool operator==(const JobPayload&) const = default;
 };
 
@@ -206,9 +193,7 @@ struct Usage {
   std::uint32_t batch_job = 0;    // its number in the host's batch system; 0: none
   std::uint32_t batch_nodes = 0;  // that the batch system gave it; 0: as allocated
 
-  std::size_t unused_last_fields() const { return batch_job == 0 && batch_nodes == 0 ? 2 : 0; }
-
-  HANSA_FIELDS(elapsed, cpu, memory_peak_mib, unit_hours, batch_job, batch_nodes)
+  HANSA_FIELDS(elapsed, cpu, memory_peak_mib, unit_hours, appended_group, batch_job, batch_nodes)
   bool operator==(const Usage&) const = default;
 };
 
@@ -226,9 +211,7 @@ struct MissingResult {
   std::string path;  // as the user named it, or the file's own
   StatedReason why;
 
-  std::size_t unused_last_fields() const { return why.has_code() ? 0 : 1; }
-
-  HANSA_FIELDS(path, why.sentence, why.coded)
+  HANSA_FIELDS(path, why.sentence, appended_group, why.coded)
   bool operator==(const MissingResult&) const = default;
 };
 
@@ -267,14 +250,8 @@ struct Outcome {
   std::uint64_t conflicts = 0;
   Shared<RunSteps> steps = {};  // the latest that srun started; all have ended
 
-  std::size_t unused_last_fields() const {
-    if (!steps->empty()) return 0;
-    if (conflicts > 0) return 1;
-    return reason.has_code() ? 2 : 3;
-  }
-
   HANSA_FIELDS(state, exit, usage, reason.sentence, outputs, output_bytes, started, ended, where, missing, checkpoint,
-               reason.coded, conflicts, steps)
+               appended_group, reason.coded, appended_group, conflicts, appended_group, steps)
   bool operator==(const Outcome&) const = default;
 };
 

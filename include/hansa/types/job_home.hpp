@@ -56,24 +56,16 @@ struct JobHome {
 
   std::string folder_id{};  // tells the folder from a later one at its path; empty: unknown
 
-  std::size_t unused_last_fields() const {
-    if (limits_each_run()) return 0;
-    if (!cost_caps.empty()) return 1;
-    if (!budget.empty() || family != 0) return 2;
-    if (!folder_id.empty()) return 4;
-    if (umask != 022 || group != -1) return 5;
-    if (parent != 0 || family_only || by_token || by_namesake) return 7;
-    if (!withheld.empty()) return 11;
-    return options.empty() ? 13 : 12;
-  }
   bool limits_each_run() const { return run_cost_max != amount_max; }
   bool has_cost_limit() const { return limits_each_run() || !cost_caps.empty(); }
   bool has_folder() const { return !folder.empty(); }
   bool folder_travels() const { return has_folder() && !folder_stays; }
 
   HANSA_FIELDS(account, runs_as_account, confined, folder, start_folder, in_place, folder_stays, mail_types, mail_user,
-               restarts, command, stdout_path, stderr_path, comment, billing_account, qos, options, withheld, parent,
-               family_only, by_token, by_namesake, umask, group, folder_id, budget, family, cost_caps, run_cost_max)
+               restarts, command, stdout_path, stderr_path, comment, billing_account, qos, appended_group, options,
+               appended_group, withheld, appended_group, parent, family_only, by_token, by_namesake, appended_group,
+               umask, group, appended_group, folder_id, appended_group, budget, family, appended_group, cost_caps,
+               appended_group, run_cost_max)
   bool operator==(const JobHome&) const = default;
 };
 

@@ -106,12 +106,7 @@ struct Agreement {
   Signature signature;                  // the origin's; zero at home, and where the two sites share no list
   std::vector<CostCap> cost_caps = {};  // that the run counts against, each with its job's number
 
-  std::size_t unused_last_fields() const {
-    if (!cost_caps.empty()) return 0;
-    return signature.is_zero() ? 2 : 1;
-  }
-
-  HANSA_FIELDS(terms, budget, month, family, signature, cost_caps)
+  HANSA_FIELDS(terms, budget, month, family, appended_group, signature, appended_group, cost_caps)
   bool operator==(const Agreement&) const = default;
 };
 

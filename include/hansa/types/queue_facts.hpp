@@ -18,9 +18,7 @@ struct QueueFacts {
   bool has_turn = false;      // fair shares moved it to the front
   bool gives_way = false;     // they moved a run before it, whose owner has used less
 
-  std::size_t unused_last_fields() const { return has_turn || gives_way ? 0 : 2; }
-
-  HANSA_FIELDS(expected_run, yields_for, is_protected, by_history, within_share, has_turn, gives_way)
+  HANSA_FIELDS(expected_run, yields_for, is_protected, by_history, within_share, appended_group, has_turn, gives_way)
   bool operator==(const QueueFacts&) const = default;
 };
 

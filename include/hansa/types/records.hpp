@@ -83,9 +83,8 @@ struct Checkpoint {
     state = {};
   }
 
-  std::size_t unused_last_fields() const { return problem.has_code() ? 0 : 1; }
-
-  HANSA_FIELDS(epoch, host, outputs, state, copy, copied, resumed, problem.sentence, submitted_bytes, problem.coded)
+  HANSA_FIELDS(epoch, host, outputs, state, copy, copied, resumed, problem.sentence, submitted_bytes, appended_group,
+               problem.coded)
   bool operator==(const Checkpoint&) const = default;
 };
 
@@ -135,14 +134,9 @@ struct JobRecord {
   Rare<Checkpoint> checkpoint;  // once a run left one
   Rare<EarlierRuns> earlier{};
 
-  std::size_t unused_last_fields() const {
-    if (accepts_results || *earlier != EarlierRuns{}) return 0;
-    if (reason.has_code()) return 2;
-    return folder_read ? 3 : 4;
-  }
-
   HANSA_FIELDS(id, epoch, state, cancel_wished, held, reason.sentence, submitted, duties, request, idempotency_key,
-               array, checkpoint, folder_read, reason.coded, accepts_results, earlier)
+               array, checkpoint, appended_group, folder_read, appended_group, reason.coded, appended_group,
+               accepts_results, earlier)
   bool operator==(const JobRecord&) const = default;
 };
 
@@ -176,13 +170,9 @@ struct RunRecord {
   Instant lease_until = end_of_time;
   Shared<Agreement> agreement;
 
-  std::size_t unused_last_fields() const {
-    if (*agreement != Agreement{}) return 0;
-    return text.has_code() ? 1 : 2;
-  }
-
   HANSA_FIELDS(key, origin, state, stopping, answered, outputs_kept, request, allocation, outcome, return_reason,
-               text.sentence, accepted_at, lease_boot, lease_until, forgotten, text.coded, agreement)
+               text.sentence, accepted_at, lease_boot, lease_until, forgotten, appended_group, text.coded,
+               appended_group, agreement)
   bool operator==(const RunRecord&) const = default;
 };
 

@@ -60,13 +60,9 @@ struct Pool {
   std::uint32_t units_per_node() const { return has_accelerators() ? per_node.accelerators : per_node.cores; }
   std::uint64_t units() const { return std::uint64_t{nodes} * units_per_node(); }
   bool is_called(std::string_view word) const { return word == name || (!partition.empty() && word == partition); }
-  std::size_t unused_last_fields() const {
-    if (watts_per_unit != 0) return 0;
-    return architecture.empty() ? 2 : 1;
-  }
 
   HANSA_FIELDS(name, model, nodes, per_node, tflops_per_unit, price_per_unit_hour, partition, lacks, time_limit_usual,
-               architecture, watts_per_unit)
+               appended_group, architecture, appended_group, watts_per_unit)
   bool operator==(const Pool&) const = default;
 };
 
@@ -79,9 +75,7 @@ struct Spread {
   bool memory = false;
   bool grows = false;  // takes up to nodes_max that are free at its start; without parts, each with the same share
 
-  std::size_t unused_last_fields() const { return grows ? 0 : 1; }
-
-  HANSA_FIELDS(parts, nodes_max, accelerators, memory, grows)
+  HANSA_FIELDS(parts, nodes_max, accelerators, memory, appended_group, grows)
   bool operator==(const Spread&) const = default;
 };
 
@@ -111,10 +105,8 @@ struct ResourceRequest {
   std::vector<std::string> architectures = {};  // that the job can run on; empty: any
   std::vector<Variant> variants = {};           // none, or one for each of `models`
 
-  std::size_t unused_last_fields() const { return architectures.empty() && variants.empty() ? 2 : 0; }
-
   HANSA_FIELDS(nodes, per_node, pflops, models, labels, time_limit, exclusive, pools, spread, whole_memory,
-               home_pools_only, architectures, variants)
+               home_pools_only, appended_group, architectures, variants)
   bool operator==(const ResourceRequest&) const = default;
 };
 

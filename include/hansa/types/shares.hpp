@@ -37,9 +37,7 @@ struct ShareClaim {
   std::string budget;  // empty: the job has none
   ShareFigures of_budget;
 
-  std::size_t unused_last_fields() const { return budget.empty() ? 2 : 0; }
-
-  HANSA_FIELDS(user, budget, of_budget)
+  HANSA_FIELDS(user, appended_group, budget, of_budget)
   bool operator==(const ShareClaim&) const = default;
 };
 

@@ -59,10 +59,8 @@ struct PoolDigest {
   std::uint32_t wait_large_s = 0;
   std::uint32_t free_for_s = 0;  // the free units are promised to somebody after so long; 0: they are not
 
-  std::size_t unused_last_fields() const { return free_for_s == 0 ? 1 : 0; }
-
   HANSA_FIELDS(pool, units_free, largest_nodes, largest_units_on_node, queued_unit_seconds, wait_small_s, wait_middle_s,
-               wait_large_s, free_for_s)
+               wait_large_s, appended_group, free_for_s)
   bool operator==(const PoolDigest&) const = default;
 };
 

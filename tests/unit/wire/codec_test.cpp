@@ -22,6 +22,16 @@ void expect_back(const T& value) {
   EXPECT_EQ(*back, value);
 }
 
+TEST(Codec, AppendedGroupsGoWholeUpToTheLastThatIsUsed) {
+  const auto fields = [](const JobHome& home) {
+    return home.visit_fields([](const auto&... field) { return count_used_fields<JobHome>(field...); });
+  };
+  EXPECT_EQ(fields({}), 16u);
+  EXPECT_EQ(fields({.family_only = true}), 22u);
+  EXPECT_EQ(fields({.umask = 0}), 24u) << "its default is not 0";
+  EXPECT_EQ(fields({.run_cost_max = {}}), 29u);
+}
+
 TEST(Codec, EveryMessageComesBackAsItWent) {
   for (const auto& message : test::every_message()) {
     const auto frame = decode_frame(encode_frame(spoken_versions.newest, {message}));
