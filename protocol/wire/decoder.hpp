@@ -24,6 +24,7 @@
 #include "hansa/types/crypto.hpp"
 #include "hansa/types/fields.hpp"
 #include "hansa/types/ids.hpp"
+#include "hansa/types/option_texts.hpp"
 #include "hansa/types/site.hpp"
 #include "hansa/types/time.hpp"
 #include "protocol/wire/cursor.hpp"
@@ -85,6 +86,21 @@ class Decoder {
     if (!cursor_.text(read)) return false;
     value = unpack_reason(read);
     return value.empty() || cursor_.charge(bytes_per_packed_byte * read.size());
+  }
+  bool get(PassedOptions& value) {
+    OptionTexts read;
+    if (!get(read)) return false;
+    value = passed_options_in(std::move(read));
+    return true;
+  }
+  bool get(Shared<HomeOptions>& value) {
+    std::string_view read;
+    if (!cursor_.text(read)) return false;
+    if (read.empty()) return true;
+    const auto lines = static_cast<std::size_t>(std::ranges::count(read, '\n'));
+    if (!cursor_.charge(sizeof(HomeOptions) + lines * sizeof(NamedOption) + 2 * read.size())) return false;
+    value = home_options_in(read);
+    return true;
   }
   bool get(Duration& value) {
     std::int64_t read = 0;

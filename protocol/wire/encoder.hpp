@@ -23,6 +23,7 @@
 #include "hansa/types/crypto.hpp"
 #include "hansa/types/fields.hpp"
 #include "hansa/types/ids.hpp"
+#include "hansa/types/option_texts.hpp"
 #include "hansa/types/site.hpp"
 #include "hansa/types/time.hpp"
 #include "protocol/wire/versions.hpp"
@@ -71,6 +72,8 @@ class Encoder {
   }
   void put(const SiteName& value) { put(value.value); }
   void put(const Reason& value) { put(pack_reason(value)); }
+  void put(const PassedOptions& value) { put(option_texts(value)); }
+  void put(const HomeOptions& value) { put(option_lines(value)); }
   void put(Duration value) { packer_.pack_int64(std::clamp(value, -forever, forever).count()); }
   void put(Instant value) { put(value.time_since_epoch()); }
   void put(WallTime value) { packer_.pack_int64(value.unix_ms); }

@@ -1,7 +1,6 @@
 #include "src/api/job_completion.hpp"
 
 #include <algorithm>
-#include <charconv>
 #include <filesystem>
 #include <optional>
 
@@ -10,28 +9,22 @@
 namespace hansa::gateway {
 namespace {
 
-// As JobHome::options has them.
-std::string options_to_repeat(const std::map<std::string, std::string>& passed) {
+std::vector<NamedOption> options_to_repeat(const PassedOptions& passed) {
   constexpr std::size_t bytes_max = 256;
   constexpr std::string_view names =
       " constraint contiguous core-spec cores-per-socket cpus-per-gpu cpus-per-task exclude gpu-bind gpu-freq gpus "
       "gpus-per-socket gpus-per-task licenses mem-per-cpu mem-per-gpu network nodelist ntasks ntasks-per-core "
       "ntasks-per-node ntasks-per-socket prefer profile reservation sockets-per-node switches threads-per-core tmp "
       "wckey ";
-  std::string lines;
-  for (const auto& [name, value] : passed) {
+  std::vector<NamedOption> repeated;
+  for (const auto& [name, value] : passed.words) {
     const bool is_known = name.find(' ') == std::string::npos && names.find(" " + name + " ") != std::string_view::npos;
-    const bool is_implied = passed.contains(name + "-implied") || passed.contains(name + "-by-node");
+    const bool is_implied = name == "ntasks" ? passed.tasks_implied || passed.tasks_by_node
+                                             : name == "cpus-per-task" && passed.cores_implied;
     const auto shown = cut_to_bytes(value, std::min({bytes_max, value.find('\n'), utf8_length(value)}));
-    if (is_known && !is_implied) lines.append(name).append("=").append(shown).append("\n");
+    if (is_known && !is_implied) repeated.push_back({name, shown});
   }
-  return lines;
-}
-
-std::optional<std::uint32_t> passed_number(const std::string& text) {
-  std::uint32_t number = 0;
-  const auto read = std::from_chars(text.data(), text.data() + text.size(), number);
-  return read.ec == std::errc() && read.ptr == text.data() + text.size() ? std::optional(number) : std::nullopt;
+  return repeated;
 }
 
 // Options of sbatch that the origin acts on or repeats.
@@ -39,20 +32,18 @@ void complete_home(JobForm& form) {
   constexpr std::size_t bytes_max = 1'024;
   auto home = *form.request.home;
   const auto& passed = form.payload.passed_through;
-  const auto option = [&](const char* name) {
-    return passed.contains(name) ? cut_to_bytes(passed.at(name), bytes_max) : "";
-  };
-  home.mail_types = option("mail-type");
-  home.mail_user = option("mail-user");
-  home.command = option("command");
-  home.comment = option("comment");
-  home.billing_account = option("account");
-  home.qos = option("qos");
-  home.options = options_to_repeat(passed);
-  if (const auto mask = passed_number(option("umask"))) home.umask = *mask & 077;
-  if (const auto group = passed_number(option("group"))) home.group = *group;
+  const auto cut = [&](const std::optional<std::string>& text) { return cut_to_bytes(text.value_or(""), bytes_max); };
+  home.mail_types = cut(passed.mail_types);
+  home.mail_user = cut(passed.mail_user);
+  home.command = cut(passed.command);
+  home.comment = cut(passed.comment);
+  home.billing_account = cut(passed.account);
+  home.qos = cut(passed.qos);
+  if (auto repeated = options_to_repeat(passed); !repeated.empty()) home.options.edit().repeated = std::move(repeated);
+  if (passed.umask) home.umask = *passed.umask & 077;
+  if (passed.group) home.group = *passed.group;
   if (home.has_folder()) {
-    const auto start = option("chdir").empty() ? form.payload.workdir : option("chdir");
+    const auto start = cut(passed.chdir).empty() ? form.payload.workdir : cut(passed.chdir);
     home.start_folder = start.empty() ? home.folder : (std::filesystem::path(home.folder) / start).string();
     if (form.payload.stdout_path.empty())
       form.payload.stdout_path = form.array.empty() ? "slurm-%j.out" : "slurm-%A_%a.out";

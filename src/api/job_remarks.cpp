@@ -1,10 +1,8 @@
 #include "src/api/job_remarks.hpp"
 
 #include <algorithm>
-#include <sstream>
 
 #include "hansa/types/modules.hpp"
-#include "hansa/types/site_abilities.hpp"
 #include "hansa/types/translation.hpp"
 #include "hansa/types/utf8.hpp"
 #include "src/api/json_fields.hpp"
@@ -22,20 +20,11 @@ const FormField<JobRemarks> remark_fields[] = {
 };
 
 // Cut, never refused: no job fails for a remark.
-std::string remark_line(const std::string& name, std::string text) {
+std::string remark_line(std::string text) {
   text = cut_to_bytes(text, std::min(remark_bytes_max, utf8_length(text)));
   std::replace_if(
       text.begin(), text.end(), [](unsigned char c) { return c < 0x20 || c == 0x7f; }, ' ');
-  return text.empty() ? "" : name + "=" + text + "\n";
-}
-
-std::string remark_called(const std::string& wanted, const JobHome& home) {
-  if (home.options.find(wanted) == std::string::npos) return {};
-  std::istringstream options(home.options);
-  for (std::string name, value; std::getline(options, name, '=') && std::getline(options, value);) {
-    if (name == wanted) return value;
-  }
-  return {};
+  return text;
 }
 
 std::string list_of_names(const std::vector<std::string>& names) {
@@ -55,7 +44,7 @@ FolderVerdict verdict_on(const JobRequest& request, const SiteName& origin) {
   return {.travels = home.folder_travels() || !home.has_folder(),
           .in_place = home.in_place,
           .home_only = is_home_only(request, origin),
-          .needs_met = home.options.find(needs_met_option) != std::string::npos};
+          .needs_met = home.options->needs_met};
 }
 
 std::string with_modules(const std::string& need, const std::vector<std::string>& modules) {
@@ -85,56 +74,44 @@ Reason read_remarks(const json& value, JobRemarks& into) {
 }
 
 void keep_remarks(const JobRemarks& remarks, JobRequest& request) {
-  std::string lines;
-  for (std::size_t i = 0; i < std::min(remarks.lines.size(), remarks_max); ++i)
-    lines += remark_line("remark", remarks.lines[i]);
-  if (request.home->folder_travels() || !request.home->has_folder()) {
-    lines += remark_line("remark-need", remarks.ties.need);
-  } else {
-    lines += remark_line("remark-obstacle", remarks.ties.obstacle);
+  auto kept = *request.home->options;
+  for (std::size_t i = 0; i < std::min(remarks.lines.size(), remarks_max); ++i) {
+    if (auto line = remark_line(remarks.lines[i]); !line.empty()) kept.remarks.push_back(std::move(line));
   }
-  if (!lines.empty()) request.home.edit().options += lines;
+  if (request.home->folder_travels() || !request.home->has_folder()) {
+    kept.need = remark_line(remarks.ties.need);
+  } else {
+    kept.obstacle = remark_line(remarks.ties.obstacle);
+  }
+  if (kept != *request.home->options) request.home.edit().options = std::move(kept);
 }
 
 void remark_on_secrets_sent(const std::vector<std::string>& names, JobRequest& request) {
-  request.home.edit().options += remark_line("remark-secrets-sent", list_of_names(names));
+  request.home.edit().options.edit().secrets_sent = remark_line(list_of_names(names));
 }
 
 void remark_on_secret_named(const std::string& name, JobRequest& request) {
-  request.home.edit().options += remark_line("remark-secret-named", name);
-}
-
-std::string secret_named_by(const JobHome& home) {
-  return remark_called("remark-secret-named", home);
+  request.home.edit().options.edit().secret_named = remark_line(name);
 }
 
 std::string secrets_warning(const JobRequest& request, const SiteName& origin) {
   const bool stays = is_home_only(request, origin);
-  if (const auto name = secret_named_by(*request.home); !name.empty()) {
+  if (const auto& name = request.home->options->secret_named; !name.empty()) {
     if (stays)
       return tr("the job stays at home, because it names the secret {}: --export=ALL,{} lets both travel", name, name);
     return tr("the job names the secret {}, which no other site gets: --export=ALL,{} sends it", name, name);
   }
-  const auto sent = remark_called("remark-secrets-sent", *request.home);
+  const auto& sent = request.home->options->secrets_sent;
   if (sent.empty() || stays) return {};
   return tr("any site that runs the job can read {}: unset what is secret before you submit", sent);
 }
 
-bool is_remark(std::string_view option_name) {
-  return option_name.starts_with("remark");
-}
-
 std::vector<std::string> remarks_of(const JobRequest& request, const SiteName& origin) {
   const auto& home = *request.home;
-  if (home.options.find("remark") == std::string::npos && home.withheld.empty()) return {};
-  const auto verdict = verdict_on(request, origin);
-  std::vector<std::string> remarks;
-  std::istringstream options(home.options);
-  for (std::string name, value; std::getline(options, name, '=') && std::getline(options, value);) {
-    if (name == "remark") remarks.push_back(value);
-    if (name == "remark-need") remarks.push_back(folder_remark(verdict, {.need = value, .obstacle = ""}));
-    if (name == "remark-obstacle") remarks.push_back(folder_remark(verdict, {.need = "", .obstacle = value}));
-  }
+  const auto& kept = *home.options;
+  auto remarks = kept.remarks;
+  if (!kept.need.empty() || !kept.obstacle.empty())
+    remarks.push_back(folder_remark(verdict_on(request, origin), {kept.need, kept.obstacle}));
   if (auto warning = secrets_warning(request, origin); !warning.empty()) remarks.push_back(std::move(warning));
   if (!home.withheld.empty())
     remarks.push_back(tr("secret variables that stay at this site: {}", list_of_names(home.withheld)));

@@ -1,11 +1,8 @@
 // What sbatch would have told its user at submission. It keeps quiet for tools, and the job keeps the words instead.
-//
-// They are stored as lines of JobHome::options, which peers of every release copy whole.
 #pragma once
 
 #include <nlohmann/json_fwd.hpp>
 #include <string>
-#include <string_view>
 #include <vector>
 
 #include "hansa/types/job.hpp"
@@ -44,10 +41,8 @@ Reason read_remarks(const nlohmann::json& value, JobRemarks& into);
 void keep_remarks(const JobRemarks& remarks, JobRequest& request);
 void remark_on_secrets_sent(const std::vector<std::string>& names, JobRequest& request);
 void remark_on_secret_named(const std::string& name, JobRequest& request);
-std::string secret_named_by(const JobHome& home);
 // The sentence for either of these two; empty when there is nothing to say.
 std::string secrets_warning(const JobRequest& request, const SiteName& origin);
-bool is_remark(std::string_view option_name);
 std::vector<std::string> remarks_of(const JobRequest& request, const SiteName& origin);
 
 }  // namespace hansa::gateway

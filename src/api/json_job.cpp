@@ -5,6 +5,7 @@
 #include <filesystem>
 
 #include "hansa/types/dataset_choice.hpp"
+#include "hansa/types/option_texts.hpp"
 #include "src/api/job_completion.hpp"
 #include "src/api/json_fields.hpp"
 #include "src/api/json_manifest.hpp"
@@ -276,6 +277,13 @@ const FormField<ChangeDraft> change_fields[] = {
      }},
 };
 
+Complaint read_passed_options(const json& value, Draft& draft) {
+  OptionTexts texts;
+  auto complaint = read_map(value, texts);
+  draft.form.payload.passed_through = passed_options_in(std::move(texts));
+  return complaint;
+}
+
 const FormField<Draft> job_fields[] = {
     {"name", [](const json& v, Draft& d) { return read_word(v, d.form.request.name); }},
     {"user", read_user},
@@ -310,7 +318,7 @@ const FormField<Draft> job_fields[] = {
     {"outputs", [](const json& v, Draft& d) { return read_texts(v, d.form.payload.outputs); }},
     {"stdout_path", [](const json& v, Draft& d) { return read_text(v, d.form.payload.stdout_path); }},
     {"stderr_path", [](const json& v, Draft& d) { return read_text(v, d.form.payload.stderr_path); }},
-    {"passed_through", [](const json& v, Draft& d) { return read_map(v, d.form.payload.passed_through); }},
+    {"passed_through", read_passed_options},
     {"remarks", [](const json& v, Draft& d) { return read_remarks(v, d.form.remarks.emplace()); }},
 };
 
@@ -319,7 +327,7 @@ void keep_array_text(Draft& draft) {
   constexpr std::size_t bytes_max = 256;
   const auto& text = draft.array_text;
   if (!text.empty() && text.size() <= bytes_max && text.find('\n') == std::string::npos)
-    home_of(draft).options += "array=" + text + "\n";
+    home_of(draft).options.edit().array = text;
 }
 
 bool names_time_limit(const json& value) {

@@ -1,7 +1,6 @@
 #include <algorithm>
 #include <cmath>
 #include <nlohmann/json.hpp>
-#include <sstream>
 
 #include "hansa/types/mount_path.hpp"
 #include "src/api/job_remarks.hpp"
@@ -65,10 +64,8 @@ Json submission_json(const JobView& job) {
   add("qos", home.qos);
   add("dependency", dependencies_text(job.request->dependencies));
   if (home.restarts > 0) facts["restarts"] = home.restarts;
-  std::istringstream options(home.options);
-  for (std::string name, value; std::getline(options, name, '=') && std::getline(options, value);) {
-    if (!is_remark(name)) facts["options"][name] = value;
-  }
+  for (const auto& [name, value] : home.options->repeated) facts["options"][name] = value;
+  if (!home.options->array.empty()) facts["options"]["array"] = home.options->array;
   if (const auto remarks = remarks_of(*job.request, job.origin); !remarks.empty()) facts["remarks"] = remarks;
   if (job.host_cannot_merge) {
     facts["remarks"].push_back("warning: " + job.host.value +

@@ -22,7 +22,7 @@ std::string finding_of(const JobForm& form) {
   const auto ties = form.remarks.value_or(JobRemarks()).ties;
   if (form.request.home->has_folder() && form.request.home->folder_stays && !ties.obstacle.empty())
     return "has a folder that " + ties.obstacle;
-  if (const auto secret = secret_named_by(*form.request.home); !secret.empty())
+  if (const auto secret = form.request.home->options->secret_named; !secret.empty())
     return "names the secret " + secret + " (--export=ALL," + secret + " sends it)";
   return ties.need.empty() ? "needs this site" : ties.need;
 }

@@ -8,9 +8,6 @@
 
 namespace hansa::staging {
 
-// In JobPayload::passed_through: the folder's path at home, at which the run may see its copy.
-inline constexpr const char* sent_from_key = "sent-from";
-
 // The mode that an entry gets where it is unpacked (UnpackOptions::exact_modes). Its owner can always read it.
 inline std::uint32_t mode_laid_out(const ManifestEntry& entry, bool is_exact) {
   const auto mode = entry.mode & (is_exact ? 0777U : 0775U);

@@ -36,10 +36,7 @@ bool ignores_other_lines(const Work& work, const SubmitForm& of_script,
 // A script's own lines are in its encoding. What they give only for people to read must not keep it from running.
 void show_labels(SubmitForm& form) {
   form.name = shown_as_utf8(form.name);
-  for (auto* options : {&form.passed_through, &form.as_typed}) {
-    if (const auto comment = options->find("comment"); comment != options->end())
-      comment->second = shown_as_utf8(comment->second);
-  }
+  if (auto& comment = form.passed_through.comment) comment = shown_as_utf8(*comment);
 }
 
 }  // namespace

@@ -118,9 +118,6 @@ Status apply_known(const SbatchOption& option, const std::string& value, SubmitF
     case SbatchFate::slurm_only:
       give_to_slurm(name, value, form);
       break;
-    case SbatchFate::carried:
-      form.passed_through[name] = value;
-      break;
     case SbatchFate::unsupported:
       leave_out("--" + name, form);
       if (name == "container-mounts") form.container_mounts += value + ",";
@@ -215,14 +212,14 @@ Status apply_sbatch_words(std::span<const std::string>& words, SubmitForm& form)
 std::string describe_limited_options(const SubmitForm& form) {
   std::vector<std::string> names;
   for (const auto& name : form.slurm_only) {
-    const auto passed = form.passed_through.find(name);
-    if (passed == form.passed_through.end()) continue;
+    const auto passed = form.passed_through.words.find(name);
+    if (passed == form.passed_through.words.end()) continue;
     names.push_back("--" + name + (passed->second.empty() ? "" : "=" + passed->second));
   }
   auto some = joined("only hosts that run Slurm apply", names);
-  if (const auto folder = form.passed_through.find("chdir"); folder != form.passed_through.end() && !form.in_folder)
-    some += std::string(some.empty() ? "" : "; ") + "only hosts that have the folder apply --chdir=" + folder->second;
-  if (form.passed_through.contains("qos") && !form.manner.parsable)
+  if (const auto& folder = form.passed_through.chdir; folder && !form.in_folder)
+    some += std::string(some.empty() ? "" : "; ") + "only hosts that have the folder apply --chdir=" + *folder;
+  if (form.passed_through.qos && !form.manner.parsable)
     some += std::string(some.empty() ? "" : "; ") + "only this site's own Slurm applies --qos";
   const auto none = joined("no host applies", form.left_out);
   return some + (some.empty() || none.empty() ? "" : "; ") + none;

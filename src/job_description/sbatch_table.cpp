@@ -33,6 +33,12 @@ Status sbatch_flag(const std::string&, SubmitForm& form) {
   return success();
 }
 
+template <std::optional<std::string> PassedOptions::*Field>
+Status sbatch_carry(const std::string& value, SubmitForm& form) {
+  form.passed_through.*Field = value;
+  return success();
+}
+
 template <bool SubmitManner::*Field>
 Status sbatch_manner(const std::string&, SubmitForm& form) {
   form.manner.*Field = true;
@@ -54,7 +60,8 @@ Status sbatch_accelerators(const std::string& value, SubmitForm& form) {
 // Each line adds its types to those before, as in Slurm.
 Status sbatch_mail_type(const std::string& value, SubmitForm& form) {
   constexpr std::string_view sent = ",BEGIN,END,FAIL,REQUEUE,INVALID_DEPEND,ALL,TIME_LIMIT,ARRAY_TASKS,";
-  auto& types = form.passed_through["mail-type"];
+  auto& given = form.passed_through.mail_types;
+  auto& types = given ? *given : given.emplace();
   for (const auto& type : split(in_capitals(value), ',')) {
     if (sent.find("," + type + ",") != std::string_view::npos) {
       types += (types.empty() ? "" : ",") + type;
@@ -91,7 +98,7 @@ Status sbatch_wrap(const std::string& value, SubmitForm& form) {
 }
 
 const SbatchOption table_of_sbatch[] = {
-    {"account", 'A', needed, carried},
+    {"account", 'A', needed, honoured, sbatch_carry<&PassedOptions::account>},
     {"acctg-freq", 0, needed, unsupported},
     {"array", 'a', needed, honoured, sbatch_array},
     {"batch", 0, needed, unsupported},
@@ -102,7 +109,7 @@ const SbatchOption table_of_sbatch[] = {
     {"cluster", 0, needed, unsupported},
     {"cluster-constraint", 0, needed, unsupported},
     {"clusters", 'M', needed, unsupported},
-    {"comment", 0, needed, carried},
+    {"comment", 0, needed, honoured, sbatch_carry<&PassedOptions::comment>},
     {"consolidate-segments", 0, none, unsupported, nullptr, true},
     {"constraint", 'C', needed, honoured, sbatch_constraint},
     {"container", 0, needed, unsupported},
@@ -150,7 +157,7 @@ const SbatchOption table_of_sbatch[] = {
     {"kill-on-invalid-dep", 0, needed, unsupported},
     {"licenses", 'L', needed, slurm_only},
     {"mail-type", 0, needed, honoured, sbatch_mail_type},
-    {"mail-user", 0, needed, carried},
+    {"mail-user", 0, needed, honoured, sbatch_carry<&PassedOptions::mail_user>},
     {"mcs-label", 0, needed, unsupported},
     {"mem", 0, needed, honoured, sbatch_memory},
     {"mem-bind", 0, needed, slurm_only},
@@ -171,7 +178,7 @@ const SbatchOption table_of_sbatch[] = {
     {"ntasks-per-socket", 0, needed, slurm_only},
     {"ntasks-per-tres", 0, needed, honoured, sbatch_count<&SubmitForm::tasks_per_gpu>},
     {"oom-kill-step", 0, optional, unsupported, nullptr, true},
-    {"open-mode", 0, needed, carried},
+    {"open-mode", 0, needed, honoured, sbatch_carry<&PassedOptions::open_mode>},
     {"output", 'o', needed, honoured, sbatch_text<&SubmitForm::stdout_path>},
     {"overcommit", 'O', none, honoured, sbatch_flag<&SubmitForm::overcommit>},
     {"oversubscribe", 's', none, unsupported},
@@ -182,7 +189,7 @@ const SbatchOption table_of_sbatch[] = {
     {"priority", 0, needed, unsupported},
     {"profile", 0, needed, slurm_only},
     {"propagate", 0, optional, honoured, sbatch_propagate},
-    {"qos", 'q', needed, carried},
+    {"qos", 'q', needed, honoured, sbatch_carry<&PassedOptions::qos>},
     {"quiet", 'Q', none, honoured, sbatch_manner<&SubmitManner::quiet>},
     {"reboot", 0, none, unsupported},
     {"requeue", 0, none, honoured, sbatch_flag<&SubmitForm::requeue>},

@@ -15,7 +15,6 @@ enum class SbatchValue { none, needed, optional };  // optional: only as in --na
 enum class SbatchFate {
   honoured,     // means the same everywhere
   slurm_only,   // a host that runs Slurm applies it, others can't
-  carried,      // the job carries it as it was typed, for the daemon that acts on it
   unsupported,  // no host applies it
   ignored,      // changes nothing that matters here
 };

@@ -34,7 +34,7 @@ Status read_layout(std::string_view name, const std::string& value, std::optiona
 // With a slash the value is the name of a file, which hosts don't have.
 void pass_node_names(const std::string& name, const std::string& value, SubmitForm& form) {
   const bool is_file = value.find('/') != std::string::npos;
-  form.passed_through.erase(name);
+  form.passed_through.words.erase(name);
   if (is_file) leave_out("--" + name + "=" + value, form);
   if (!is_file && !value.empty()) give_to_slurm(name, value, form);
 }
@@ -64,7 +64,7 @@ int signal_number(std::string_view text) {
 }
 
 void give_to_slurm(std::string_view name, const std::string& value, SubmitForm& form) {
-  form.passed_through[std::string(name)] = value;
+  form.passed_through.words[std::string(name)] = value;
   form.slurm_only.insert(std::string(name));
 }
 
@@ -96,8 +96,7 @@ Status sbatch_node_list(const std::string& value, SubmitForm& form) {
 }
 
 std::vector<std::string> listed_nodes(const SubmitForm& form) {
-  const auto list = form.passed_through.find("nodelist");
-  auto names = expand_host_list(list == form.passed_through.end() ? "" : list->second);
+  auto names = expand_host_list(form.passed_through.text("nodelist"));
   if (!names) return {};
   std::vector<std::string> nodes;
   nodes.reserve(names->size());  // so that the views stay valid
@@ -155,7 +154,7 @@ Status sbatch_tmp(const std::string& value, SubmitForm& form) {
 // "user" and "mcs" let some jobs in, of which only Slurm knows.
 Status sbatch_exclusive(const std::string& value, SubmitForm& form) {
   form.exclusive = value.empty() || is_word(value, "exclusive");
-  form.passed_through.erase("exclusive");
+  form.passed_through.words.erase("exclusive");
   if (form.exclusive || is_word(value, "oversubscribe")) return success();
   if (!is_word(value, "user") && !is_word(value, "mcs") && !is_word(value, "topo"))
     return usage_error(tr("'{}' is unknown: leave it out, or write user or mcs", value));
@@ -190,7 +189,7 @@ Status sbatch_gres(const std::string& value, SubmitForm& form) {
     const auto amount = item.size() > 4 ? item.substr(4) : std::string("1");
     if (auto set = sbatch_gpus(amount, &SubmitForm::gpus_per_node, form); !set) return set;
   }
-  form.passed_through.erase("gres");
+  form.passed_through.words.erase("gres");
   if (!others.empty()) give_to_slurm("gres", others, form);
   return success();
 }
@@ -215,7 +214,7 @@ std::vector<std::pair<std::string, std::string>> options_for_tres(const std::str
 // Features that must all be there are labels; choices between them are for Slurm alone.
 Status sbatch_constraint(const std::string& value, SubmitForm& form) {
   form.features.clear();
-  form.passed_through.erase("constraint");
+  form.passed_through.words.erase("constraint");
   if (value.find_first_of("|[]()*!") != std::string::npos) {
     give_to_slurm("constraint", value, form);
     return success();
@@ -263,7 +262,7 @@ Status sbatch_signal(const std::string& value, SubmitForm& form) {
   if (number < 1 || !before_s || *before_s > longest_s || flags.find_first_not_of("BRbr") != std::string_view::npos)
     return usage_error(tr("'{}' is not a signal: write it as in USR1@60 or, for the script alone, B:USR1@60", value));
   const bool to_script = flags.find_first_of("Bb") != std::string_view::npos;
-  form.passed_through["signal"] = (to_script ? "B:" : "") + std::to_string(number) + "@" + std::to_string(*before_s);
+  form.passed_through.signal = WarningSignal{static_cast<std::uint32_t>(number), *before_s, to_script};
   return success();
 }
 
@@ -295,10 +294,10 @@ Status sbatch_chdir(const std::string& value, SubmitForm& form) {
   const auto here = std::filesystem::current_path(error);
   const auto path = value.starts_with('/') ? std::filesystem::path(value).lexically_relative(here)
                                            : std::filesystem::path(value).lexically_normal();
-  form.passed_through.erase("chdir");
+  form.passed_through.chdir.reset();
   form.chdir.clear();
   if (error || path.empty() || *path.begin() == "..") {
-    form.passed_through["chdir"] = (here / value).lexically_normal().string();
+    form.passed_through.chdir = (here / value).lexically_normal().string();
   } else {
     form.chdir = path == "." ? "" : path.string();
   }

@@ -12,6 +12,7 @@
 #include <string>
 #include <vector>
 
+#include "hansa/types/passed_options.hpp"
 #include "hansa/types/resources.hpp"
 #include "hansa/types/result.hpp"
 #include "src/job_description/args.hpp"
@@ -108,10 +109,10 @@ struct SubmitForm {
   std::string stdout_path;
   std::string stderr_path;
   std::string export_words = "ALL";
-  std::map<std::string, std::string> passed_through;  // what only some hosts need to know
-  std::map<std::string, std::string> as_typed;        // options that sbatch repeats to the job in its variables
-  std::set<std::string> slurm_only;   // of those passed through, the options that only hosts with Slurm apply
-  std::vector<std::string> left_out;  // options that no host applies: "--nice"
+  PassedOptions passed_through;                 // what only some hosts need to know
+  std::map<std::string, std::string> as_typed;  // options that sbatch repeats to the job in its variables
+  std::set<std::string> slurm_only;             // of those passed through, the options that only hosts with Slurm apply
+  std::vector<std::string> left_out;            // options that no host applies: "--nice"
   SubmitManner manner;
 
   bool names_files() const { return !inputs.empty() || !workdir.empty() || !outputs.empty() || !checkpoint.empty(); }

@@ -3,6 +3,7 @@
 #include <nlohmann/json.hpp>
 
 #include "hansa/types/host_list.hpp"
+#include "hansa/types/option_texts.hpp"
 #include "src/api/json_script.hpp"
 #include "src/job_description/variant_options.hpp"
 
@@ -12,14 +13,14 @@ namespace {
 using Json = nlohmann::ordered_json;
 
 // How the job's tasks are laid out, its host needs to know: for SLURM_NTASKS, or for sbatch's own options.
-std::map<std::string, std::string> passed_on(const SubmitForm& form, const NodeShape& shape) {
-  auto words = form.passed_through;
+PassedOptions passed_on(const SubmitForm& form, const NodeShape& shape) {
+  auto passed = form.passed_through;
+  auto& words = passed.words;
   words.insert(form.as_typed.begin(), form.as_typed.end());
   words["ntasks"] = std::to_string(shape.tasks);
-  if (!form.tasks && !form.tasks_per_node && shape.tasks == shape.nodes) words["ntasks-implied"] = "";
-  if (shape.spread.grows && form.tasks.value_or(0) == 0 && form.tasks_per_node.value_or(0) > 0)
-    words["ntasks-by-node"] = "";
-  if (form.overcommit) words["overcommit"] = "";
+  passed.tasks_implied = !form.tasks && !form.tasks_per_node && shape.tasks == shape.nodes;
+  passed.tasks_by_node = shape.spread.grows && form.tasks.value_or(0) == 0 && form.tasks_per_node.value_or(0) > 0;
+  passed.overcommit = form.overcommit;
   if (auto listed = form.tasks == shape.nodes ? listed_nodes(form) : std::vector<std::string>();
       shape.nodes < listed.size()) {
     listed.resize(shape.nodes);  // as sbatch shortens it
@@ -33,10 +34,10 @@ std::map<std::string, std::string> passed_on(const SubmitForm& form, const NodeS
   if (form.cpus_per_task) words["cpus-per-task"] = std::to_string(*form.cpus_per_task);
   if (!form.cpus_per_task && form.cpus_per_gpu && form.gpus_per_task) {
     words["cpus-per-task"] = std::to_string(std::uint64_t{*form.cpus_per_gpu} * *form.gpus_per_task);
-    words["cpus-per-task-implied"] = "";
+    passed.cores_implied = true;
   }
   if (form.memory_bytes_per_cpu) words["mem-per-cpu"] = std::to_string(*form.memory_bytes_per_cpu >> 20) + "M";
-  return words;
+  return passed;
 }
 
 void add_files(const SubmitForm& form, Json& json) {
@@ -84,7 +85,7 @@ Json resources_json(const SubmitForm& form, const NodeShape& shape) {
 
 Json placement_json(const SubmitForm& form) {
   Json json = Json::object();
-  if (form.passed_through.contains("chdir")) json["prefer"] = "local";  // where that folder is
+  if (form.passed_through.chdir) json["prefer"] = "local";  // where that folder is
   if (!form.prefer.empty()) json["prefer"] = form.prefer;
   if (!form.speeds.empty()) json["speeds"] = form.speeds;
   if (form.deadline_s > 0) json["deadline_ms"] = form.deadline_s * 1000;
@@ -129,7 +130,7 @@ Json job_json(const Work& work, const SubmitForm& form, const NodeShape& shape) 
   if (!form.variants.empty()) json["variants"] = variants_json(form);
   if (form.travel == "always" || form.travel == "never") json["needs"]["travel"] = form.travel;
   add_files(form, json);
-  json["passed_through"] = passed_on(form, shape);
+  json["passed_through"] = option_texts(passed_on(form, shape));
   return json;
 }
 

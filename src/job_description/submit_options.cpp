@@ -121,7 +121,7 @@ const SubmitOption settings[] = {
     {{"name", 'J', "NAME", N_("the job's name (default: the name of the script or command)")},
      set_text<&SubmitForm::name>},
     {{"account", 'A', "NAME", N_("the budget that pays for the job (default: your default budget)")},
-     [](const std::string& v, SubmitForm& f) { return f.passed_through["account"] = v, success(); }},
+     [](const std::string& v, SubmitForm& f) { return f.passed_through.account = v, success(); }},
     {{"gpus", 'G', "N", N_("accelerators of the whole job, spread evenly over its nodes; or MODEL:N")},
      [](const std::string& v, SubmitForm& f) { return set_gpus(v, &SubmitForm::gpus, f); }},
     {{"gpu", 0, "MODEL[,MODEL…]", N_("acceptable models, most preferred first: a100,h800,ascend910b")},

@@ -22,7 +22,7 @@ Status sbatch_propagate(const std::string& value, SubmitForm& form) {
   if (!are_known)
     return usage_error(
         tr("use ALL, NONE, or a list of AS, CORE, CPU, DATA, FSIZE, MEMLOCK, NOFILE, NPROC, RSS and STACK"));
-  form.passed_through["propagate"] = names;
+  form.passed_through.propagate = names;
   return success();
 }
 
@@ -30,9 +30,9 @@ void inherit_from_this_process(SubmitForm& form) {
   auto& passed = form.passed_through;
   const auto mask = ::umask(0);
   ::umask(mask);
-  passed["umask"] = std::to_string(mask);
-  passed["group"] = std::to_string(::getegid());
-  passed["limits"] = soft_limits(passed.contains("propagate") ? passed.at("propagate") : "ALL");
+  passed.umask = mask;
+  passed.group = ::getegid();
+  passed.limits = soft_limits(passed.propagate.value_or("ALL"));
 }
 
 }  // namespace hansa::client

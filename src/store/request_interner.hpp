@@ -40,7 +40,10 @@ class InternHash {
   void add_other(const WallTime& time) { add(time.unix_ms); }
   void add_other(const SiteName& site) { add(site.value); }
   void add_other(const ContentHash& hash) { add(to_hex(hash)); }
-  void add_other(const Shared<JobHome>& home) { add(*home); }
+  template <class T>
+  void add_other(const Shared<T>& shared) {
+    add(*shared);
+  }
   template <class Tag>
   void add_other(const Key128<Tag>& key) {
     for (const auto byte : key.bytes) add(byte);

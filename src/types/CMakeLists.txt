@@ -4,4 +4,7 @@ hansa_library(hansa_reasons
     reason_text_chinese.cpp stated_reason.cpp)
 
 hansa_library(hansa_types SOURCES api.cpp architecture.cpp array.cpp closed_port.cpp crypto.cpp datasets.cpp feature_choices.cpp hex.cpp host_list.cpp ids.cpp job_rights.cpp missing_results.cpp money.cpp offer_figures.cpp platform_user.cpp records.cpp resources.cpp site.cpp time.cpp translation.cpp utf8.cpp variants.cpp modules.cpp words.cpp
-  LINKS hansa_reasons)
+  LINKS hansa_option_texts hansa_reasons)
+
+# The wrapper reads options too.
+hansa_library(hansa_option_texts SOURCES option_texts.cpp)

@@ -42,7 +42,7 @@ void apply_variant(const JobRequest& request, JobPayload& payload) {
   const auto& model = request.resources.variants.front().model;
   payload.environment["HANSA_VARIANT"] = model;
   if (request.resources.per_node.accelerators == 0)
-    std::erase_if(payload.passed_through,
+    std::erase_if(payload.passed_through.words,
                   [](const auto& option) { return option.first.find("gpu") != option.first.npos; });
   const auto own = std::ranges::find(payload.variants, model, &VariantPayload::model);
   if (own == payload.variants.end()) return;

@@ -19,6 +19,7 @@
 #include <vector>
 
 #include "hansa/types/fields.hpp"
+#include "hansa/types/option_texts.hpp"
 #include "protocol/wire/codec.hpp"
 #include "protocol/wire/reflect.hpp"
 
@@ -101,6 +102,8 @@ class Filler {
   }
   void fill(SiteName& value) { value.value = "site-" + std::to_string(source_.number()); }
   void fill(AppendedGroup) {}
+  void fill(PassedOptions& value) { value = passed_options_in(make<OptionTexts>()); }
+  void fill(HomeOptions& value) { value = home_options_in(source_.text()); }
   void fill(Duration& value) {
     const auto size = static_cast<std::int64_t>(source_.number() % static_cast<std::uint64_t>(forever.count() + 1));
     value = Duration(size);

@@ -17,6 +17,7 @@
 #include "hansa/types/fields.hpp"
 #include "hansa/types/ids.hpp"
 #include "hansa/types/job_home.hpp"
+#include "hansa/types/passed_options.hpp"
 #include "hansa/types/resources.hpp"
 #include "hansa/types/run_steps.hpp"
 #include "hansa/types/stated_reason.hpp"
@@ -149,21 +150,18 @@ struct VariantPayload {
   bool operator==(const VariantPayload&) const = default;
 };
 
-// In JobPayload::passed_through: the origin takes what the job leaves in its temporary home. Older ones refuse it.
-inline constexpr const char* returns_home_key = "return-home";
-
 struct JobPayload {
   std::string script;                  // whole text, with its #! line; empty when argv alone is run
   std::vector<std::string> arguments;  // of the script, or the command itself
   std::map<std::string, std::string> environment;
   Manifest inputs;
-  std::string workdir;                                // within the bundle, where the job starts; empty: its root
-  std::vector<std::string> outputs;                   // globs, relative to the job's folder
-  std::string stdout_path;                            // as Slurm's --output pattern, for fetch; empty: the default name
-  std::string stderr_path;                            // empty: joined with stdout
-  std::map<std::string, std::string> passed_through;  // directives only some batch systems know
-  CheckpointInput checkpoint;                         // what the run goes on from
-  bool changes_only = false;                          // an input that is as it was is no output
+  std::string workdir;               // within the bundle, where the job starts; empty: its root
+  std::vector<std::string> outputs;  // globs, relative to the job's folder
+  std::string stdout_path;           // as Slurm's --output pattern, for fetch; empty: the default name
+  std::string stderr_path;           // empty: joined with stdout
+  PassedOptions passed_through;
+  CheckpointInput checkpoint;  // what the run goes on from
+  bool changes_only = false;   // an input that is as it was is no output
   std::vector<VariantPayload> variants = {};
 
   // With those whose place a checkpoint took: they are needed when the job is submitted again.

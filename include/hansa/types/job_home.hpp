@@ -12,6 +12,29 @@
 
 namespace hansa {
 
+struct NamedOption {
+  std::string name;
+  std::string value;
+
+  HANSA_FIELDS(name, value)
+  bool operator==(const NamedOption&) const = default;
+};
+
+// What the origin notes at submission, to show it later. It is encoded as one text (option_texts.hpp).
+struct HomeOptions {
+  std::vector<NamedOption> repeated;  // further options that Slurm's commands show
+  std::string array;                  // as typed, to submit it again
+  std::string secrets_sent;           // names of variables that hosts can read
+  std::string secret_named;           // a withheld variable that the script uses
+  std::vector<std::string> remarks;
+  std::string need, obstacle;  // as in HomeTies
+  bool needs_met = false;      // every site where the job may run has what it needs
+  std::string as_read;         // for the codec: a text of another release that these fields would not give back
+
+  HANSA_FIELDS(repeated, array, secrets_sent, secret_named, remarks, need, obstacle, needs_met, as_read)
+  bool operator==(const HomeOptions&) const = default;
+};
+
 struct JobHome {
   // The submitter's local account, by the word of the kernel or of root. It reads and writes the folder. Empty: none.
   std::string account;
@@ -35,7 +58,7 @@ struct JobHome {
   std::string comment;
   std::string billing_account;
   std::string qos;
-  std::string options;  // further ones, a line each: "ntasks=4"
+  Shared<HomeOptions> options;
 
   std::vector<std::string> withheld;  // variables that no other site gets
 

@@ -13,9 +13,6 @@ inline constexpr const char* isolates_label = "hansa:isolates";  // a guest reac
 inline constexpr const char* glibc_label = "hansa:glibc";        // with "=2.36"
 inline constexpr std::string_view interpreter_prefix = "hansa:interpreter:";
 
-// A line of JobHome::options: every site where the job may run has what it needs.
-inline constexpr const char* needs_met_option = "remark-needs-met=1\n";
-
 // "python", "python3", "python3.11"
 inline bool is_python_name(std::string_view name) {
   return name.starts_with("python") && name.find_first_not_of("0123456789.", 6) == name.npos;

@@ -131,7 +131,7 @@ Shared<JobRequest> Eligibility::narrowed(Shared<JobRequest> request, const Scrip
   keep_to_architectures(narrower, needs);
   const bool has_files = is_tied(needs) && keep_near_files(narrower, needs);
   const bool has_modules = keep_near_modules(narrower, needs, overrules_needs(*request, needs, options_.site));
-  if (has_files && has_modules) narrower.home.edit().options += needs_met_option;
+  if (has_files && has_modules) narrower.home.edit().options.edit().needs_met = true;
   for (const auto& choice : needs.features) add_one_label_of(narrower, choice);
   if (needs.pmi) add_label(narrower, "pmi");
   if (narrower.home->in_place && why_not_here(narrower)) narrower.home.edit().in_place = false;

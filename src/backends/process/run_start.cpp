@@ -68,8 +68,9 @@ void RunSupervisor::start_untouched(const StartRun& ordered) {
   spec->nice = static_cast<int>(own_.nice);
   spec->open_files = static_cast<std::int64_t>(settings_.open_files);
   // Without MEMLOCK: a login may lock a few MiB, and RDMA needs more.
-  if (!payload->passed_through.contains("propagate"))
-    spec->limits = limits_among(spec->limits, "AS,CORE,CPU,DATA,FSIZE,NOFILE,NPROC,RSS,STACK");
+  if (!payload->passed_through.propagate)
+    spec->launch.limits =
+        limits_among(spec->launch.limits.value_or(""), "AS,CORE,CPU,DATA,FSIZE,NOFILE,NPROC,RSS,STACK");
   isolation_.apply(command, *spec);
   hide_devices(command.allocation, *spec);
   play_nodes(command.allocation, *spec);

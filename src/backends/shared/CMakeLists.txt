@@ -1,9 +1,9 @@
-# What the daemon and the wrapper share. It knows only reasons of Hansa, so that the wrapper starts in a millisecond.
+# What the daemon and the wrapper share. It knows only reasons and options of Hansa, so that the wrapper starts in a millisecond.
 hansa_library(hansa_run_files
   SOURCES run/batch_environment.cpp run/process_handle.cpp run/run_files.cpp run/run_signs.cpp run/run_spec.cpp
     run/search_paths.cpp run/isolation.cpp run/process_origin.cpp run/run_mounts.cpp run/start_claim.cpp
     run/short_tmp.cpp
-  LINKS hansa_reasons)
+  LINKS hansa_option_texts hansa_reasons)
 
 # What the backends share.
 hansa_library(hansa_runs LIGHT

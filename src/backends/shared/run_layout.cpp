@@ -5,18 +5,17 @@
 
 #include <algorithm>
 #include <cerrno>
-#include <charconv>
 #include <cstring>
 #include <filesystem>
 #include <string_view>
 
+#include "hansa/types/passed_options.hpp"
 #include "hansa/types/reason.hpp"
 #include "hansa/types/variants.hpp"
 #include "protocol/wire/codec.hpp"
 #include "src/backends/shared/environment/allocation_text.hpp"
 #include "src/backends/shared/environment/job_environment.hpp"
 #include "src/backends/shared/environment/job_mounts.hpp"
-#include "src/backends/shared/environment/passed_options.hpp"
 #include "src/backends/shared/environment/site_software.hpp"
 #include "src/backends/shared/mount_settings.hpp"
 #include "src/backends/shared/run/run_files.hpp"
@@ -51,23 +50,12 @@ std::int64_t limit_us(Duration limit) {
   return limit <= Duration(0) || limit >= forever ? 0 : limit.count();
 }
 
-// "B:10@60", as clients write what sbatch calls --signal: B is for the script alone. Anything else warns nobody.
 void read_warning(const JobPayload& payload, RunSpec& spec) {
-  const auto found = payload.passed_through.find("signal");
-  if (found == payload.passed_through.end()) return;
-  std::string_view text = found->second;
-  const bool to_script = text.starts_with("B:");
-  if (to_script) text.remove_prefix(2);
-  int signal = 0;
-  std::uint32_t before_s = 0;
-  const auto* const end = text.data() + text.size();
-  const auto number = std::from_chars(text.data(), end, signal);
-  if (number.ec != std::errc{} || number.ptr == end || *number.ptr != '@') return;
-  const auto span = std::from_chars(number.ptr + 1, end, before_s);
-  if (span.ec != std::errc{} || span.ptr != end || signal < 1 || signal > SIGRTMAX) return;
-  spec.warn_signal = signal;
-  spec.warn_before_us = std::int64_t{before_s} * 1'000'000;
-  spec.warns_script = to_script;
+  const auto& warning = payload.passed_through.signal;
+  if (!warning || warning->number < 1 || std::int64_t{warning->number} > SIGRTMAX) return;
+  spec.warn_signal = static_cast<int>(warning->number);
+  spec.warn_before_us = std::int64_t{warning->before_s} * 1'000'000;
+  spec.warns_script = warning->to_script;
 }
 
 void run_in_place(const StartRun& command, const JobPayload& payload, RunSpec& spec) {
@@ -83,7 +71,7 @@ void run_in_place(const StartRun& command, const JobPayload& payload, RunSpec& s
   spec.users_folder = start;
   spec.stdout_file = file(payload.stdout_path);
   spec.stderr_file = file(payload.stderr_path);
-  spec.appends = PassedOptions(payload.passed_through).text("open-mode") == "append";
+  spec.appends = payload.passed_through.appends();
 }
 
 // Mounts need the run's folder by its path. A private view can cover a folder on the way that is `closed` to the job.
@@ -102,9 +90,9 @@ void run_as(const Account& account, const JobPayload& payload, RunSpec& spec) {
   spec.gid = account.gid;
   spec.groups = account.groups;
   spec.account_home = account.home;
-  const PassedOptions passed(payload.passed_through);
-  if (passed.has("umask")) spec.umask = passed.count("umask") & 077;
-  spec.limits = passed.text("limits");
+  spec.launch = payload.passed_through;
+  spec.launch.umask = spec.launch.umask.value_or(022) & 077;
+  if (!spec.launch.limits) spec.launch.limits.emplace();
 }
 
 void set_environment(const StartRun& command, const JobPayload& payload, const JobPlace& place, RunSpec& spec) {
@@ -189,7 +177,7 @@ Result<RunSpec> RunLayout::specify(const StartRun& command, const JobPayload& pa
   spec.boot = boot_;
   spec.work_folder = folders_.work_of(command.run);
   spec.start_folder = payload.workdir.empty() ? spec.work_folder : spec.work_folder + "/" + payload.workdir;
-  spec.users_folder = PassedOptions(payload.passed_through).text("chdir");
+  spec.users_folder = payload.passed_through.chdir.value_or("");
   const bool in_place = command.origin == settings_.site && command.request->home->in_place;
   if (in_place && !reachable)
     return refusal(quoting(ReasonCode::folder_not_entered, "error",

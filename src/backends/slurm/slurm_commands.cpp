@@ -7,6 +7,7 @@
 #include <cstring>
 #include <sstream>
 
+#include "hansa/types/option_texts.hpp"
 #include "src/backends/shared/disk/run_folders.hpp"
 #include "src/backends/shared/run/batch_environment.hpp"
 #include "src/backends/slurm/slurm_request.hpp"
@@ -264,9 +265,9 @@ std::vector<std::string> SlurmCommands::policy(const SiteName& origin, bool for_
   return words;
 }
 
-Command SlurmCommands::submit(const StartRun& run, const SlurmPool& pool,
-                              const std::map<std::string, std::string>& passed_through, const std::string& shim,
-                              const std::string& script_folder, const std::optional<Submitter>& by) const {
+Command SlurmCommands::submit(const StartRun& run, const SlurmPool& pool, const PassedOptions& passed,
+                              const std::string& shim, const std::string& script_folder,
+                              const std::optional<Submitter>& by) const {
   const auto name = file_name(run.run);
   // ALL: for anything else the node first opens a login shell (Slurm 22.05 for NIL too), whose profile may take a
   // minute.
@@ -280,22 +281,21 @@ Command SlurmCommands::submit(const StartRun& run, const SlurmPool& pool,
                                  "--chdir=/",
                                  "--output=" + script_folder + "/batch",
                                  "--open-mode=append"};
-  for (auto& word : resource_options(run, pool, PassedOptions(passed_through))) words.push_back(std::move(word));
+  for (auto& word : resource_options(run, pool, passed)) words.push_back(std::move(word));
   const auto limit = run.request->resources.time_limit;
   if (limit > Duration{0} && limit < forever) words.push_back("--time=" + minutes(limit));
-  const auto signal = passed_through.find("signal");
-  if (signal != passed_through.end() && signal->second.find_first_not_of("0123456789@") == std::string::npos)
-    words.push_back("--signal=" + signal->second);
+  const auto signal = option_text(passed.signal).value_or(passed.text("signal"));  // Slurm also takes a number alone
+  if (!signal.empty() && signal.find_first_not_of("0123456789@") == std::string::npos)
+    words.push_back("--signal=" + signal);
   const auto features = features_of(run.request->resources, pool);
-  const bool has_constraint = may_be_passed("constraint", PassedOptions(passed_through).text("constraint"));
+  const bool has_constraint = may_be_passed("constraint", passed.text("constraint"));
   if (!features.empty() && !has_constraint) words.push_back("--constraint=" + features);
-  for (const auto& [option, value] : passed_through) {
+  for (const auto& [option, value] : passed.words) {
     if (may_be_passed(option, value)) words.push_back("--" + option + (value.empty() ? "" : "=" + value));
   }
   const bool for_person = by && by->is_person;
-  for (const std::string option : {"account", "qos"}) {
-    if (for_person && passed_through.contains(option)) words.push_back("--" + option + "=" + passed_through.at(option));
-  }
+  if (for_person && passed.account) words.push_back("--account=" + *passed.account);
+  if (for_person && passed.qos) words.push_back("--qos=" + *passed.qos);
   for (auto& word : policy(run.origin, for_person)) words.push_back(std::move(word));
   auto made = command(std::move(words));
   if (by) {

@@ -44,9 +44,8 @@ class SlurmCommands {
   Command default_qos(const std::string& cluster, const std::string& users) const;
   Command accounted(const std::vector<std::uint64_t>& ids) const;
   // `script_folder`: the run's control folder.
-  Command submit(const StartRun& run, const SlurmPool& pool, const std::map<std::string, std::string>& passed_through,
-                 const std::string& shim, const std::string& script_folder,
-                 const std::optional<Submitter>& by = {}) const;
+  Command submit(const StartRun& run, const SlurmPool& pool, const PassedOptions& passed, const std::string& shim,
+                 const std::string& script_folder, const std::optional<Submitter>& by = {}) const;
   // When would that many nodes with that much of each start?
   Command when(const SlurmPool& pool, const Shape& shape, const SiteName& origin, Duration time_limit) const;
   Command configuration() const;

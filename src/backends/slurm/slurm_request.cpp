@@ -77,11 +77,11 @@ class ResourceOptions {
 
   // Returns for how many tasks Slurm takes cores on one node.
   std::uint64_t add_tasks() {
-    const bool shares_cores = passed_.has("overcommit");
+    const bool shares_cores = passed_.overcommit;
     if (shares_cores) words_.emplace_back("--overcommit");
     if (!shares_cores && rounded_up(tasks_, nodes_) > cores_) tasks_ = nodes_;
-    if (passed_.names_tasks() && !(passed_.counts_tasks_by_node() && most_ > nodes_)) add("ntasks", tasks_);
-    const bool counts_one = shares_cores || (tasks_ == 1 && passed_.names_tasks());
+    if (!passed_.tasks_implied && !(passed_.tasks_by_node && most_ > nodes_)) add("ntasks", tasks_);
+    const bool counts_one = shares_cores || (tasks_ == 1 && !passed_.tasks_implied);
     const auto each = std::max<std::uint64_t>(1, passed_.count("cpus-per-task"));
     const bool is_named = repeat("ntasks-per-node", each, counts_one ? UINT64_MAX : cores_);
     if (!is_named) repeat("ntasks-per-gpu", gpus_on_node() * nodes_, tasks_);
@@ -92,7 +92,7 @@ class ResourceOptions {
   // Whole nodes need no figures, except in a mixed partition: there only the figures lead to the right nodes.
   void add_cores(std::uint64_t tasks_on_node) {
     auto asked = tasks_on_node;
-    if (passed_.names_cores_of_task() && repeat("cpus-per-task", tasks_on_node, cores_)) {
+    if (!passed_.cores_implied && repeat("cpus-per-task", tasks_on_node, cores_)) {
       asked *= passed_.count("cpus-per-task");
     } else if (repeat("cpus-per-gpu", gpus_on_node(), cores_)) {
       asked = std::max(asked, gpus_on_node() * passed_.count("cpus-per-gpu"));
@@ -145,7 +145,7 @@ class ResourceOptions {
     for (const std::string option : gpu_options) {
       const auto asked = gpus_asked_by(option), given = gpus_on_node() * nodes_;
       if (asked == 0 || asked > given || (asked + nodes_ <= given && !request_.exclusive)) continue;
-      if (option == "gpus-per-task" && !passed_.names_tasks()) add("ntasks", tasks_);
+      if (option == "gpus-per-task" && passed_.tasks_implied) add("ntasks", tasks_);
       words_.push_back("--" + option + "=" + gpu_value(option, model));
     }
     return words_.size() > before;

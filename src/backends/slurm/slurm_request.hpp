@@ -7,7 +7,7 @@
 #include <string>
 #include <vector>
 
-#include "src/backends/shared/environment/passed_options.hpp"
+#include "hansa/types/passed_options.hpp"
 #include "src/backends/slurm/slurm_commands.hpp"
 
 namespace hansa {

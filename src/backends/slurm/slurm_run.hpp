@@ -40,7 +40,7 @@ SlurmSight see_slurm_run(int control_folder);
 // What a submission is made of.
 struct SlurmStart {
   StartRun command;
-  std::map<std::string, std::string> options;  // the user's
+  PassedOptions options;  // the user's
   RunSpec spec;
   SlurmUser user;
   std::string partition;

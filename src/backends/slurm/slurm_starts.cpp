@@ -155,9 +155,9 @@ Status SlurmSupervisor::prepare(const StartRun& command) {
   const auto facts = std::find_if(settings_.pools.begin(), settings_.pools.end(),
                                   [&](const Pool& each) { return each.name == command.allocation.pool; });
   const auto& passed = payload->passed_through;
-  drop_inherited(PassedOptions(passed), *spec);
+  drop_inherited(passed, *spec);
   lead_to_srun(settings_, *spec);
-  if (!passed.contains("propagate")) spec->limits = limits_among(spec->limits, own_.propagated);
+  if (!passed.propagate) spec->launch.limits = limits_among(spec->launch.limits.value_or(""), own_.propagated);
   const bool is_guest = own_.guard_sockets && command.is_guest_at(settings_.site);
   spec->isolation = {.is_guest = is_guest, .shares_socket = !own_.guard_sockets};
   spec->pulse_us = own_.pulse.count();

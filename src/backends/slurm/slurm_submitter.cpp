@@ -12,8 +12,8 @@ namespace hansa {
 
 // Without select/cons_tres Slurm refuses the options for GPUs other than --gres. The layout of another cluster's
 // sockets may not fit these nodes.
-static std::map<std::string, std::string> plainer(std::map<std::string, std::string> options) {
-  std::erase_if(options, [](const auto& option) {
+static PassedOptions plainer(PassedOptions options) {
+  std::erase_if(options.words, [](const auto& option) {
     const auto& name = option.first;
     return name.starts_with("gpus") || name.ends_with("-per-gpu") || name == "ntasks-per-core" ||
            name == "ntasks-per-socket";
@@ -27,7 +27,7 @@ SlurmUser SlurmSupervisor::user_of(const std::string& key, const Account& accoun
 
 void SlurmSupervisor::word_submission(SlurmRun& run, const SlurmStart& start,
                                       const std::optional<Submitter>& by) const {
-  const auto with = [&](const std::map<std::string, std::string>& options) {
+  const auto with = [&](const PassedOptions& options) {
     return commands_.submit(start.command, *pools_.find(start.command.allocation.pool), options, settings_.shim_path,
                             folders_.control_of(start.command.run), by);
   };

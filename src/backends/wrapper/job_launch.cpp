@@ -159,7 +159,7 @@ std::optional<ReasonCode> set_up(Child& child) {
     return ReasonCode::isolation_failed;
   if (::geteuid() == 0) return ReasonCode::root_not_dropped;
   if (::prctl(PR_SET_PDEATHSIG, SIGKILL) != 0 || ::getppid() != child.wrapper) return ReasonCode::wrapper_not_bound;
-  ::umask(child.spec.umask);
+  ::umask(child.spec.launch.umask.value_or(022));
   const auto& folder = child.spec.submit_folder;
   if (!folder.empty() && ::chdir(folder.c_str()) != 0) return ReasonCode::folder_not_entered;
   if (!folder.empty() && folder_is_gone(".", child.spec.submit_folder_id))
@@ -217,7 +217,7 @@ void go_on_beside_init(const Child& child) {
   enter_users_folder(child);
   choose_tmp(child);
   reset_signals();
-  set_soft_limits(child.spec.limits);
+  if (const auto& limits = child.spec.launch.limits) set_soft_limits(*limits);
   ::environ = child.environment.data();  // also where execvp finds the job's own PATH
   ::execvp(child.arguments[0], child.arguments.data());
   child.report.exec_error = errno;

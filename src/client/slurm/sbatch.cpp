@@ -36,7 +36,7 @@ Outcome alias_sbatch(Context& context, const Args& args) {
   if (!form->names_files() && !context.daemon.address().socket_path.empty()) form->in_folder = true;
   std::error_code ignored;
   if (!rest.empty())
-    form->passed_through["command"] =
+    form->passed_through.command =
         shown_as_utf8(std::filesystem::absolute(rest.front(), ignored).lexically_normal().string());
   if (form->stdout_path.empty()) form->stdout_path = form->array.empty() ? "slurm-%j.out" : "slurm-%A_%a.out";
   return submit_job(context, *work, *form);

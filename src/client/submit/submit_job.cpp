@@ -73,8 +73,7 @@ void tell_budget(const SubmitForm& form, const nlohmann::json& answer) {
   for (const auto& warning : list_of(answer, "deadline_warnings")) all.push_back(warning);
   translate_reasons(all);
   for (const auto& warning : all) remark(text_of(warning, "text"));
-  if (warnings.empty() && form.passed_through.contains("account") && !answer.contains("budget") &&
-      !form.manner.parsable)
+  if (warnings.empty() && form.passed_through.account && !answer.contains("budget") && !form.manner.parsable)
     remark(tr("no budget pays for this job: only this site's own Slurm applies --account"));
 }
 

@@ -70,7 +70,7 @@ class NeedsOfSubmission {
     std::error_code error;
     if (!parts_.bundle.manifest.empty())
       around.folder = plain_path(std::filesystem::absolute(parts_.bundle.base, error));
-    if (form_.passed_through.contains("chdir")) around.start_folder = form_.passed_through.at("chdir");
+    if (form_.passed_through.chdir) around.start_folder = *form_.passed_through.chdir;
     for (const auto& entry : files()) {
       if (entry.kind != EntryKind::folder) around.sent_files.insert(entry.path);
     }

@@ -71,6 +71,8 @@ std::size_t bytes_of_job(const Submission& job) {
   const auto& request = *job.request;
   auto bytes = 2 * sizeof job + sizeof request + job.payload->capacity() + 4 * block_overhead_bytes;
   if (!request.home.same_object({})) bytes += sizeof(JobHome) + block_overhead_bytes;
+  if (const auto& kept = request.home->options; !kept.same_object({}))
+    bytes += sizeof(HomeOptions) + block_overhead_bytes + bytes_of_lists(kept->repeated, kept->remarks);
   for (const auto& volume : request.volumes) bytes += bytes_of_lists(volume.samples);
   for (const auto& choice : job.needs.features) bytes += bytes_of_lists(choice);
   return bytes + bytes_of_lists(job.array.tasks, job.needs.modules, job.needs.paths, job.needs.features,

@@ -64,9 +64,9 @@ Result<Submission> to_submission(JobForm form, const RouteContext& limits) {
                         .names_time_limit = form.names_time_limit,
                         .idempotency_key = std::move(form.idempotency_key),
                         .needs = std::move(form.needs)};
-  if (const auto& passed = form.payload.passed_through; passed.contains("constraint"))
-    submission.needs.features = feature_choices_in(passed.at("constraint"));
-  if (form.request.home->has_folder()) form.payload.passed_through[returns_home_key] = "1";
+  if (const auto& passed = form.payload.passed_through; passed.has("constraint"))
+    submission.needs.features = feature_choices_in(passed.text("constraint"));
+  if (form.request.home->has_folder()) form.payload.passed_through.returns_home = true;
   auto payload = encode(form.payload);
   payload.shrink_to_fit();  // the encoder's spare room is more than a small job
   submission.payload = EncodedPayload(std::move(payload));

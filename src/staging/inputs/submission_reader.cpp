@@ -68,7 +68,7 @@ Result<EncodedPayload> SubmissionReader::read(const ReadFolder& command, std::ve
   payload->inputs = std::move(*files);
   payload->outputs = {"*", ".*"};
   payload->changes_only = true;
-  payload->passed_through[sent_from_key] = command.home->folder;
+  payload->passed_through.sent_from = command.home->folder;
   auto encoded = encode(*payload);
   if (encoded.size() + request_bytes_max > limits::control_frame_bytes_max || !decode<JobPayload>(encoded))
     return refusal(ReasonCode::folder_list_too_long);

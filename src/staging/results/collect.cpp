@@ -227,11 +227,10 @@ void miss_all(const Manifest& outputs, const Error& error, const WantedOutputs& 
 }
 
 WantedOutputs wanted_outputs(const JobPayload& payload) {
-  const auto folder = payload.passed_through.find(sent_from_key);
   return {.globs = payload.outputs,
           .stdout_path = payload.stdout_path,
           .stderr_path = payload.stderr_path,
-          .sent_from = folder == payload.passed_through.end() ? "" : folder->second};
+          .sent_from = payload.passed_through.sent_from.value_or("")};
 }
 
 Result<Collected> collect_outputs(RunFolders& folders, const RunKey& run, const WantedOutputs& wanted,

@@ -34,7 +34,7 @@ Result<Collected> ResultCollector::collect(Collection& collection) const {
   const auto& command = collection.command;
   const auto decoded = decode<JobPayload>(*command.payload);
   auto wanted = decoded.ok() ? wanted_outputs(*decoded) : WantedOutputs{};
-  wanted.with_home = !command.in_place && decoded.ok() && decoded->passed_through.contains(returns_home_key);
+  wanted.with_home = !command.in_place && decoded.ok() && decoded->passed_through.returns_home;
   wanted.has_stream_files = command.in_place;
   if (decoded.ok() && decoded->changes_only) wanted.unless_in = &decoded->inputs;
   if (wanted.unless_in != nullptr) wanted.layout = layout_of(context_.options, command.run);

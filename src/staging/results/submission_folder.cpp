@@ -61,7 +61,7 @@ WriteBack plan_write_back(const PullOutputs& command, JobPayload payload, Manife
   const auto& job = command.run.job;
   const auto& home = *command.request->home;
   const StreamFacts facts{job, command.request->name, command.request->user, command.host.value};
-  const bool appends = payload.passed_through["open-mode"] == "append";
+  const bool appends = payload.passed_through.appends();
   WriteBack plan{.folder = home.folder,
                  .job = std::to_string(job.number) + (job.task == JobId::no_task ? "" : "_" + std::to_string(job.task)),
                  .sent = std::move(payload.inputs),

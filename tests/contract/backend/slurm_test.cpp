@@ -67,7 +67,7 @@ TEST_F(SlurmBackendTest, AJobOfSeveralTasksHasThemInSlurm) {
   auto start = start_of(run, {.allocation = {.pool = "cpu", .per_node = {.cores = 4}, .nodes = {{0, {}}}}});
   JobPayload payload;
   payload.script = "#!/bin/sh\necho $SLURM_NTASKS/$SLURM_CPUS_PER_TASK\n";
-  payload.passed_through = {{"ntasks", "2"}, {"cpus-per-task", "2"}};
+  payload.passed_through.words = {{"ntasks", "2"}, {"cpus-per-task", "2"}};
   start.payload = EncodedPayload(encode(payload));
   perform(start);
   ASSERT_TRUE(site.await<RunEnded>(run));

@@ -3,6 +3,7 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
+#include "hansa/types/option_texts.hpp"
 #include "tests/contract/backend/backend_site.hpp"
 
 namespace hansa {
@@ -16,7 +17,7 @@ class SlurmCommandsTest : public ::testing::Test {
  protected:
   Command submission(const std::map<std::string, std::string>& passed_through = {}) {
     const SlurmCommands commands(settings, "/state", SiteName{"taihu"});
-    return commands.submit(start, pool, passed_through, "/runs/shim", "/runs/7/control");
+    return commands.submit(start, pool, passed_options_in(passed_through), "/runs/shim", "/runs/7/control");
   }
 
   SlurmSettings settings;

@@ -65,7 +65,7 @@ TEST(SlurmVariables, ATaskHasAnIdOfItsOwnAndItsArraysBeside) {
 
 TEST(SlurmVariables, TasksAreLaidOutAsTheyWereAskedFor) {
   JobPayload payload;
-  payload.passed_through = {
+  payload.passed_through.words = {
       {"ntasks", "8"}, {"cpus-per-task", "4"}, {"ntasks-per-node", "3"}, {"mem-per-cpu", "2048M"}};
   const auto found = variables(start_of(3), payload);
   EXPECT_EQ(found.at("SLURM_NTASKS"), "8");
@@ -81,13 +81,13 @@ TEST(SlurmVariables, AJobThatWasSpreadOverSmallerNodesIsToldTheTasksThatEachHas)
   auto start = start_of(3);
   start.request.edit().resources.spread.parts = 8;
   JobPayload payload;
-  payload.passed_through = {{"ntasks", "8"}, {"ntasks-per-node", "8"}};
+  payload.passed_through.words = {{"ntasks", "8"}, {"ntasks-per-node", "8"}};
   EXPECT_EQ(variables(start, payload).at("SLURM_TASKS_PER_NODE"), "3(x2),2");
 }
 
 TEST(SlurmVariables, WhatWasPassedThroughBadlyIsNotBelieved) {
   JobPayload payload;
-  payload.passed_through = {{"ntasks", "many"}};
+  payload.passed_through.words = {{"ntasks", "many"}};
   EXPECT_EQ(variables(start_of(2), payload).at("SLURM_NTASKS"), "2");
 }
 

@@ -80,7 +80,7 @@ TEST(JobForm, EveryFieldIsRead) {
   EXPECT_EQ(job->payload.arguments, (std::vector<std::string>{"a", "b c"}));
   EXPECT_EQ(job->payload.environment.at("X"), "1");
   EXPECT_EQ(job->payload.inputs.entries.at(0).mode, 0755u);
-  EXPECT_EQ(job->payload.passed_through.at("qos"), "high");
+  EXPECT_EQ(job->payload.passed_through.qos, "high");
 }
 
 TEST(JobForm, WhatSbatchAsksForBesidesIsRead) {

@@ -3,6 +3,7 @@
 
 #include <nlohmann/json.hpp>
 
+#include "hansa/types/option_texts.hpp"
 #include "src/job_description/gather_form.hpp"
 #include "src/job_description/submit_json.hpp"
 
@@ -34,7 +35,7 @@ struct Row {
 
 TEST(SbatchScript, SaysThatNoHostReadsAFileOfNodes) {
   const auto form = form_of("#SBATCH -w n1 -w ./hosts -x /etc/hosts");
-  EXPECT_TRUE(form.passed_through.empty());
+  EXPECT_TRUE(option_texts(form.passed_through).empty());
   EXPECT_EQ(describe_limited_options(form), "no host applies --nodelist=./hosts, --exclude=/etc/hosts");
 }
 
@@ -155,7 +156,8 @@ TEST(SbatchScript, AsksForASignalAheadOfItsEnd) {
   const std::pair<const char*, const char*> rows[] = {
       {"USR1", "10@60"}, {"SIGUSR1@90", "10@90"}, {"B:10@5", "B:10@5"}, {"RB:term", "B:15@60"}};
   for (const auto& [text, signal] : rows)
-    EXPECT_EQ(form_of(std::string("#SBATCH --signal=") + text).passed_through.at("signal"), signal) << text;
+    EXPECT_EQ(option_texts(form_of(std::string("#SBATCH --signal=") + text).passed_through).at("signal"), signal)
+        << text;
   for (const auto* wrong : {"FOO", "USR1@soon", "99", "USR1@70000"})
     EXPECT_FALSE(read_script_text(std::string("#SBATCH --signal=") + wrong).ok()) << wrong;
 }

@@ -2,6 +2,7 @@
 
 #include <gtest/gtest.h>
 
+#include "hansa/types/option_texts.hpp"
 #include "src/job_description/sbatch_options.hpp"
 #include "src/job_description/sbatch_table.hpp"
 
@@ -53,7 +54,7 @@ TEST(Sbatch, DirectivesWithAMeaningEverywhereAreHonoured) {
   EXPECT_TRUE(form.requeue);
   EXPECT_TRUE(form.held);
   EXPECT_EQ(form.chdir, "sub");
-  EXPECT_EQ(form.passed_through, (std::map<std::string, std::string>{{"comment", "hello"}}));
+  EXPECT_EQ(option_texts(form.passed_through), (std::map<std::string, std::string>{{"comment", "hello"}}));
   const auto shape = shape_of(form);
   ASSERT_TRUE(shape.ok());
   EXPECT_EQ(shape->nodes, 2u);
@@ -69,7 +70,7 @@ TEST(Sbatch, OthersAreNamedInOneWarningWithThoseWhoApplyThem) {
   const std::map<std::string, std::string> expected{{"qos", "high"},       {"account", "lab"},     {"gres", "shard:2"},
                                                     {"constraint", "a|b"}, {"chdir", "/home/ann"}, {"mail-type", "END"},
                                                     {"mail-user", "a@b"}};
-  EXPECT_EQ(form.passed_through, expected);
+  EXPECT_EQ(option_texts(form.passed_through), expected);
   EXPECT_EQ(describe_limited_options(form),
             "only hosts that run Slurm apply --constraint=a|b, --gres=shard:2; only hosts that have the folder apply "
             "--chdir=/home/ann; only this site's own Slurm applies --qos; "
@@ -81,7 +82,7 @@ TEST(Sbatch, APartitionIsAPreferredPoolAndExclusiveMeansWholeNodes) {
   const auto form = sbatch({"-p", "gpu,debug", "--exclusive"});
   EXPECT_EQ(form.pools, (std::vector<std::string>{"gpu", "debug"}));
   EXPECT_TRUE(form.exclusive);
-  EXPECT_TRUE(form.passed_through.empty());
+  EXPECT_TRUE(option_texts(form.passed_through).empty());
   EXPECT_FALSE(sbatch({"--exclusive", "--exclusive=oversubscribe"}).exclusive);
 }
 
@@ -92,7 +93,7 @@ TEST(Sbatch, SizesHaveTheirUnitsInAnyCase) {
   EXPECT_EQ(sbatch({"--mem-per-cpu=2Gb"}).memory_bytes_per_cpu, 2ull << 30);
   EXPECT_EQ(sbatch({"--mem-per-gpu=1T"}).memory_bytes_per_gpu, 1ull << 40);
   EXPECT_EQ(sbatch({"--mem-per-cpu=1000K"}).memory_bytes_per_cpu, 1ull << 20) << "Slurm counts whole MiB";
-  EXPECT_EQ(sbatch({"--tmp=10gb"}).passed_through.at("tmp"), "10240M");
+  EXPECT_EQ(sbatch({"--tmp=10gb"}).passed_through.text("tmp"), "10240M");
   const auto whole = sbatch({"--mem-per-cpu=4G", "--mem=0gb"});
   EXPECT_TRUE(whole.whole_memory);
   EXPECT_EQ(shape_of(whole)->memory_bytes, 0u);

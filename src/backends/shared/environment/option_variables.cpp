@@ -58,14 +58,14 @@ void repeat_options(const PassedOptions& passed, std::map<std::string, std::stri
   for (const auto* option : {"cpus-per-gpu", "gpu-bind", "gpu-freq", "hint", "mem-bind", "ntasks-per-core",
                              "ntasks-per-gpu", "ntasks-per-node", "ntasks-per-socket", "threads-per-core"})
     repeat_option(option, passed, out);
-  if (passed.names_cores_of_task()) repeat_option("cpus-per-task", passed, out);
+  if (!passed.cores_implied) repeat_option("cpus-per-task", passed, out);
   for (const auto* option : gpu_options) repeat_option(option, passed, out);
   if (passed.has("profile")) out["SLURM_PROFILE"] = profile_of(passed.text("profile"));
   if (passed.has("cpu-freq")) out["SLURM_CPU_FREQ_REQ"] = frequency_of(passed.text("cpu-freq"));
   if (passed.has("mem-bind"))
     out["SLURM_MEM_BIND_VERBOSE"] = mentions(passed.text("mem-bind"), "verbose") ? "verbose" : "quiet";
   if (mentions(passed.text("mem-bind"), "sort")) out["SLURM_MEM_BIND_SORT"] = "sort";
-  if (passed.has("overcommit")) out["SLURM_OVERCOMMIT"] = "1";
+  if (passed.overcommit) out["SLURM_OVERCOMMIT"] = "1";
   constexpr std::string_view plane = "plane=";
   if (const auto distribution = distribution_of(passed.text("distribution")); distribution.starts_with(plane)) {
     out["SLURM_DISTRIBUTION"] = "plane";

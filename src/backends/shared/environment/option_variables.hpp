@@ -4,7 +4,7 @@
 #include <map>
 #include <string>
 
-#include "src/backends/shared/environment/passed_options.hpp"
+#include "hansa/types/passed_options.hpp"
 
 namespace hansa {
 

@@ -74,11 +74,12 @@ static void add_nodes(const StartRun& start, const JobPlace& place, Variables& o
 // is given, also where the job has fewer.
 static void add_tasks(const StartRun& start, const PassedOptions& passed, Variables& out) {
   const auto nodes = start.allocation.nodes.size();
-  const auto tasks = passed.names_tasks() && passed.tasks_on(nodes) > 0 ? passed.tasks_on(nodes) : nodes;
+  const auto tasks = !passed.tasks_implied && passed.tasks_on(nodes) > 0 ? passed.tasks_on(nodes) : nodes;
   const auto room = start.allocation.per_node.cores / std::max<std::uint64_t>(1, passed.count("cpus-per-task"));
   out["SLURM_NTASKS"] = out["SLURM_NPROCS"] = std::to_string(tasks);
-  out["SLURM_TASKS_PER_NODE"] = passed.names_tasks() || passed.has("gpus-per-task") ? slurm_tasks_per_node(tasks, nodes)
-                                                                                    : slurm_per_node(room, nodes);
+  out["SLURM_TASKS_PER_NODE"] = !passed.tasks_implied || passed.has("gpus-per-task")
+                                    ? slurm_tasks_per_node(tasks, nodes)
+                                    : slurm_per_node(room, nodes);
   const bool is_spread = start.request->resources.spread.parts > 0 && nodes > start.request->resources.nodes;
   if (const auto each = passed.count("ntasks-per-node"); each * nodes >= tasks && !is_spread)
     out["SLURM_TASKS_PER_NODE"] = slurm_per_node(each, nodes);
@@ -96,11 +97,11 @@ static void add_memory(const StartRun& start, const PassedOptions& passed, Varia
 // Scripts count with SLURM_GPUS, and the host's Slurm may have been told a model that the user did not name.
 Variables variables_unknown_to_slurm(const PassedOptions& passed) {
   Variables out;
-  auto account = passed.text("account");
+  auto account = passed.account.value_or("");
   for (auto& c : account) c = static_cast<char>(std::tolower(static_cast<unsigned char>(c)));
   add_if("SLURM_JOB_ACCOUNT", account, out);
-  add_if("SLURM_OPEN_MODE", passed.text("open-mode").substr(0, 1), out);
-  add_if("SLURM_JOB_QOS", passed.text("qos"), out);
+  add_if("SLURM_OPEN_MODE", passed.open_mode.value_or("").substr(0, 1), out);
+  add_if("SLURM_JOB_QOS", passed.qos.value_or(""), out);
   add_if("SLURM_JOB_DEPENDENCY", passed.text("dependency"), out);
   for (const auto* option : gpu_options) {
     if (passed.text(option) == std::to_string(passed.count(option))) repeat_option(option, passed, out);
@@ -123,7 +124,7 @@ static void add_gpus(const StartRun& start, Variables& out) {
 void add_slurm_variables(const StartRun& start, const JobPayload& payload, const JobPlace& place, Variables& out) {
   add_names(start, place, out);
   add_nodes(start, place, out);
-  const PassedOptions passed(payload.passed_through);
+  const auto& passed = payload.passed_through;
   add_tasks(start, passed, out);
   add_memory(start, passed, out);
   add_gpus(start, out);

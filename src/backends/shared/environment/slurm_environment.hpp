@@ -8,8 +8,8 @@
 #include <string>
 #include <string_view>
 
+#include "hansa/types/passed_options.hpp"
 #include "src/backends/shared/environment/job_environment.hpp"
-#include "src/backends/shared/environment/passed_options.hpp"
 
 namespace hansa {
 

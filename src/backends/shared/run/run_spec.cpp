@@ -3,6 +3,7 @@
 #include <cstdlib>
 
 #include "hansa/types/old_sentences.hpp"
+#include "hansa/types/option_texts.hpp"
 
 namespace hansa {
 
@@ -43,8 +44,9 @@ std::string RunSpec::to_text() const {
   out.add("calls_folder", calls_folder);
   out.add("secret", secret);
   out.add("appends", appends);
-  out.add("umask", static_cast<std::int64_t>(umask));
-  out.add("limits", limits);
+  LaunchOptions::visit_options(launch, [&](const char* name, const auto& field) {
+    if (const auto text = option_text(field)) out.add(name, *text);
+  });
   out.add("users_folder", users_folder);
   out.add("preparation", preparation);
   out.add("tmp", tmp_folder);
@@ -116,8 +118,9 @@ std::optional<RunSpec> RunSpec::from_text(std::string text) {
   spec.calls_folder = in->find("calls_folder");
   spec.secret = in->find("secret");
   spec.appends = in->number("appends") != 0;
-  if (!in->find("umask").empty()) spec.umask = static_cast<mode_t>(in->number("umask"));
-  spec.limits = in->find("limits");
+  LaunchOptions::visit_options(spec.launch, [&](const char* name, auto& field) {
+    for (const auto& value : in->all(name)) read_option_text(value, field);
+  });
   spec.users_folder = in->find("users_folder");
   spec.preparation = in->find("preparation");
   spec.tmp_folder = in->find("tmp");

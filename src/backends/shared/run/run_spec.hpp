@@ -9,6 +9,7 @@
 #include <string_view>
 #include <vector>
 
+#include "hansa/types/passed_options.hpp"
 #include "hansa/types/stated_reason.hpp"
 #include "src/backends/shared/run/isolation.hpp"
 #include "src/backends/shared/run/run_files.hpp"
@@ -38,8 +39,7 @@ struct RunSpec {
   std::string stdout_file;
   std::string stderr_file;
   bool appends = false;
-  mode_t umask = 022;
-  std::string limits;  // the submitter's (src/os/process_limits.hpp)
+  LaunchOptions launch;
   // By which the job calls its origin (run_call.hpp); empty: it can't.
   std::string socket;
   std::string calls_folder;

@@ -1,4 +1,5 @@
 // Slurm's commands by their own habits: options, output, exit codes.
+#include "hansa/types/option_texts.hpp"
 #include "protocol/wire/codec.hpp"
 #include "src/bundle/chunk.hpp"
 #include "tests/unit/client/command_fixture.hpp"
@@ -30,7 +31,7 @@ TEST_F(Alias, SbatchReadsTheScriptAndItsOwnOptionsWin) {
   const auto payload = payload_of(job);
   EXPECT_EQ(payload.arguments, (std::vector<std::string>{"--epochs", "3"}));
   EXPECT_EQ(payload.stdout_path, "slurm-%j.out");
-  auto passed = payload.passed_through;
+  auto passed = option_texts(payload.passed_through);
   EXPECT_EQ(passed.erase("command") + passed.erase("umask") + passed.erase("group") + passed.erase("limits"), 4u);
   EXPECT_EQ(passed, (std::map<std::string, std::string>{
                         {"account", "lab"}, {"cpus-per-task", "2"}, {"ntasks", "8"}, {"ntasks-per-node", "4"}}));
@@ -97,7 +98,7 @@ TEST_F(Alias, AnArraysTasksKnowHowManyTheyAre) {
 
 TEST_F(Alias, AHostIsToldTheCoresOfATaskThatFollowFromItsAccelerators) {
   EXPECT_EQ(alias("sbatch", {"--gpus-per-task=2", "--cpus-per-gpu=3", "--wrap=x"}).code, 0);
-  const auto passed = payload_of(api_.submissions().at(0)).passed_through;
+  const auto passed = option_texts(payload_of(api_.submissions().at(0)).passed_through);
   EXPECT_EQ(passed.at("cpus-per-task"), "6");
   EXPECT_TRUE(passed.contains("cpus-per-task-implied"));
 }

@@ -108,7 +108,7 @@ TEST_F(Command, DirectivesThatNoHostAppliesAreNamedOnce) {
   EXPECT_EQ(std::count(ran.err.begin(), ran.err.end(), '\n'), 1);
   EXPECT_NE(ran.err.find("own Slurm applies --qos; no host applies --nice"), std::string::npos);
   EXPECT_EQ(api_.submissions().at(0).request->resources.pools, std::vector<std::string>{"gpu"});
-  EXPECT_EQ(decode<JobPayload>(*api_.submissions().at(0).payload)->passed_through.at("qos"), "high");
+  EXPECT_EQ(decode<JobPayload>(*api_.submissions().at(0).payload)->passed_through.qos, "high");
 }
 
 // Its pool has one of its own.

@@ -1,0 +1,85 @@
+// The options that a job carries to its host. Any client may have written them.
+//
+// visit_options() gives each field the name under which it is sent and stored (option_texts.hpp).
+#pragma once
+
+#include <array>
+#include <cstdint>
+#include <map>
+#include <optional>
+#include <string>
+
+namespace hansa {
+
+// These reach the wrapper, as RunSpec::launch. Their names must differ from those of RunSpec::to_text().
+struct LaunchOptions {
+  std::optional<std::uint32_t> umask;
+  std::optional<std::string> limits;  // the submitter's (src/os/process_limits.hpp)
+
+  static void visit_options(auto& self, const auto& visit) {
+    visit("umask", self.umask);
+    visit("limits", self.limits);
+  }
+  bool operator==(const LaunchOptions&) const = default;
+};
+
+// A signal ahead of the time limit.
+struct WarningSignal {
+  std::uint32_t number = 0;
+  std::uint32_t before_s = 0;
+  bool to_script = false;  // alone, not to what it started
+
+  bool operator==(const WarningSignal&) const = default;
+};
+
+inline constexpr std::array gpu_options{"gpus", "gpus-per-node", "gpus-per-socket", "gpus-per-task"};
+
+struct PassedOptions : LaunchOptions {
+  std::optional<std::uint32_t> group;
+  std::optional<std::string> propagate;  // the limits that the user named
+  std::optional<std::string> account, qos, comment, command, mail_types, mail_user, open_mode;
+  std::optional<std::string> chdir;  // a folder that does not travel
+  std::optional<WarningSignal> signal;
+  bool overcommit = false;
+  bool tasks_implied = false;  // clients send "ntasks" also when the user gave no number
+  bool cores_implied = false;  // "cpus-per-task" follows from --cpus-per-gpu and --gpus-per-task
+  bool tasks_by_node = false;  // with a range of nodes, --ntasks-per-node alone leaves their number open
+  // The origin sets these two.
+  std::optional<std::string> sent_from;  // the folder's path at home, at which the run may see its copy
+  bool returns_home = false;             // it takes what the job leaves in its temporary home; older ones refuse that
+  // Options of sbatch that a host repeats by name, to its Slurm and in variables; and those of other releases.
+  std::map<std::string, std::string> words;
+
+  static void visit_options(auto& self, const auto& visit) {
+    LaunchOptions::visit_options(self, visit);
+    visit("group", self.group);
+    visit("propagate", self.propagate);
+    visit("account", self.account);
+    visit("qos", self.qos);
+    visit("comment", self.comment);
+    visit("command", self.command);
+    visit("mail-type", self.mail_types);
+    visit("mail-user", self.mail_user);
+    visit("open-mode", self.open_mode);
+    visit("chdir", self.chdir);
+    visit("signal", self.signal);
+    visit("overcommit", self.overcommit);
+    visit("ntasks-implied", self.tasks_implied);
+    visit("cpus-per-task-implied", self.cores_implied);
+    visit("ntasks-by-node", self.tasks_by_node);
+    visit("sent-from", self.sent_from);
+    visit("return-home", self.returns_home, "1");
+  }
+  bool operator==(const PassedOptions&) const = default;
+
+  bool appends() const { return open_mode == "append"; }
+  // These read `words`.
+  bool has(const std::string& name) const { return words.contains(name); }
+  std::string text(const std::string& name) const { return has(name) ? words.at(name) : ""; }
+  std::uint64_t count(const std::string& name) const;  // in "4", "2048M" or "a100:2"; 0 without one
+  std::uint64_t tasks_on(std::uint64_t nodes) const {
+    return tasks_by_node ? nodes * count("ntasks-per-node") : count("ntasks");
+  }
+};
+
+}  // namespace hansa
