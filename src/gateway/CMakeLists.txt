@@ -19,7 +19,7 @@ hansa_library(hansa_gateway
     people/routes_members.cpp people/routes_organisations.cpp people/routes_sign_in.cpp people/routes_own_tokens.cpp
     http/browsers.cpp callers/sign_ins.cpp callers/sign_outs.cpp people/routes_sessions.cpp site/routes_page.cpp
     files/routes_plain_files.cpp site/front_page.cpp site/routes_audit.cpp money/routes_prices.cpp
-    files/routes_download.cpp jobs/submit_words.cpp files/upload_parts.cpp http/connections.cpp http/reading_budget.cpp
+    files/routes_download.cpp files/upload_parts.cpp http/connections.cpp http/reading_budget.cpp
     routing/route_runner.cpp files/routes_volumes.cpp files/routes_uploads.cpp jobs/routes_templates.cpp
     ${CMAKE_CURRENT_BINARY_DIR}/openapi.cpp
   LINKS hansa_types hansa_shares

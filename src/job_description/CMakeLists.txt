@@ -3,7 +3,7 @@ find_package(nlohmann_json REQUIRED)
 hansa_library(hansa_job_description LIGHT
   SOURCES args.cpp begin_time.cpp describe_script.cpp directives.cpp formats.cpp gather_form.cpp image_option.cpp other_directives.cpp
     sbatch_options.cpp sbatch_table.cpp sbatch_values.cpp script_paths.cpp submit_json.cpp submit_options.cpp
-    submit_shape.cpp submitter.cpp variant_options.cpp wish_options.cpp work.cpp
+    repeated_options.cpp submit_shape.cpp submitter.cpp variant_options.cpp wish_options.cpp work.cpp
     callback_address.cpp command_habits.cpp elf_file.cpp folder_needs.cpp
     job_needs.cpp module_needs.cpp need_collector.cpp python_environment.cpp shell_expansion.cpp
     shell_needs.cpp shell_words.cpp source_needs.cpp

@@ -183,9 +183,8 @@ Status apply_sbatch_variables(const char* const* environment, SubmitForm& form) 
     if (!entry.starts_with("SBATCH_")) continue;
     const auto name = entry.substr(0, entry.find('='));
     const auto value = name.size() < entry.size() ? entry.substr(name.size() + 1) : std::string_view{};
-    for (const auto& known : sbatch_variables()) {
-      if (known.variable != name) continue;
-      const auto& option = *find_sbatch_option(known.option);
+    for (const auto& option : sbatch_options()) {
+      if (option.variable != name) continue;
       if (option.value == SbatchValue::none && !sets_flag(value)) continue;
       const auto applied = apply_known(option, std::string(value), form);
       if (!applied) return usage_error(tr("the variable {}: {}", name, applied.error().text));

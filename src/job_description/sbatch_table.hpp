@@ -24,22 +24,17 @@ struct SbatchOption {
   char letter = 0;
   SbatchValue value = SbatchValue::needed;
   SbatchFate fate = SbatchFate::unsupported;
+  std::string_view variable = {};                                         // that also sets it: "SBATCH_TIMELIMIT"
   Status (*apply)(const std::string& value, SubmitForm& form) = nullptr;  // of those that are honoured
   bool is_later = false;  // than Slurm 22.05: no other option's beginning becomes ambiguous by it
 };
 
-std::span<const SbatchOption> sbatch_options();
+std::vector<SbatchOption> options_shared_with_sbatch();  // by hansa submit
+std::span<const SbatchOption> sbatch_options();          // all, by name
 // By its name, or the beginning of just one; by its letter. Null: not known, or ambiguous.
 const SbatchOption* find_sbatch_option(std::string_view name);
 const SbatchOption* find_sbatch_option(char letter);
 // What an ambiguous beginning may mean: "--mem-per-cpu, --mem-per-gpu". Empty: nothing, or one option.
 std::string possible_sbatch_options(std::string_view beginning);
-
-// The variables that sbatch reads: "SBATCH_TIMELIMIT" for --time.
-struct SbatchVariable {
-  std::string_view variable;
-  std::string_view option;
-};
-std::span<const SbatchVariable> sbatch_variables();
 
 }  // namespace hansa::client

@@ -37,6 +37,10 @@ Status sbatch_chdir(const std::string& value, SubmitForm& form);
 
 // "8", "a100:8", "a100". Unlike hansa's own options, Slurm's three ways to ask for accelerators add to each other.
 Status sbatch_gpus(const std::string& value, std::optional<std::uint32_t> SubmitForm::*which, SubmitForm& form);
+template <std::optional<std::uint32_t> SubmitForm::*Field>
+Status sbatch_accelerators(const std::string& value, SubmitForm& form) {
+  return sbatch_gpus(value, Field, form);
+}
 
 // Only a host that runs Slurm applies this option.
 void give_to_slurm(std::string_view name, const std::string& value, SubmitForm& form);

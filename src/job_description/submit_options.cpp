@@ -1,9 +1,15 @@
+// Each option of a job has one row here: its flag and #HANSA line, its help, its form in sbatch, and how it is
+// repeated.
 #include <algorithm>
 
 #include "hansa/types/array_text.hpp"
 #include "hansa/types/dataset_choice.hpp"
 #include "hansa/types/translation.hpp"
+#include "src/job_description/form_fields.hpp"
 #include "src/job_description/image_option.hpp"
+#include "src/job_description/repeated_options.hpp"
+#include "src/job_description/sbatch_table.hpp"
+#include "src/job_description/sbatch_values.hpp"
 #include "src/job_description/submit_form.hpp"
 #include "src/job_description/submitter.hpp"
 #include "src/job_description/variant_options.hpp"
@@ -12,32 +18,27 @@
 namespace hansa::client {
 namespace {
 
-struct SubmitOption {
-  Option option;
-  Status (*apply)(const std::string& value, SubmitForm& form);  // null: --help
+using ApplyOption = Status(const std::string& value, SubmitForm& form);
+
+// The same option for sbatch and in #SBATCH lines, with the same letter.
+struct InSbatch {
+  std::string_view name = {};  // empty: Slurm has none
+  std::string_view variable = {};
+  ApplyOption* apply = nullptr;  // where Slurm reads the value differently
+  bool may_lack_value = false;
+  bool is_later = false;  // as in SbatchOption
 };
 
-Status take(const Result<std::uint32_t>& read, std::optional<std::uint32_t>& into) {
-  if (!read) return read.error();
-  into = *read;
-  return success();
-}
+struct SubmitOption {
+  Option option;
+  ApplyOption* apply = nullptr;    // null: --help
+  RepeatOption* repeat = nullptr;  // null: left out when a job is submitted again
+  InSbatch sbatch = {};
+};
 
-template <std::string SubmitForm::*Field>
-Status set_text(const std::string& value, SubmitForm& form) {
-  form.*Field = value;
-  return success();
-}
-
-template <bool SubmitManner::*Field>
-Status set_manner(const std::string&, SubmitForm& form) {
-  form.manner.*Field = true;
-  return success();
-}
-
-template <std::vector<std::string> SubmitForm::*Field>
-Status set_list(const std::string& value, SubmitForm& form) {
-  form.*Field = split(value, ',');
+Status sbatch_name(const std::string& value, SubmitForm& form) {
+  form.name = value;
+  form.is_named = true;
   return success();
 }
 
@@ -45,11 +46,6 @@ template <std::vector<std::string> SubmitForm::*Field>
 Status add_item(const std::string& value, SubmitForm& form) {
   (form.*Field).push_back(value);
   return success();
-}
-
-template <std::optional<std::uint32_t> SubmitForm::*Field>
-Status set_count(const std::string& value, SubmitForm& form) {
-  return take(parse_count(value), form.*Field);
 }
 
 template <std::optional<std::uint64_t> SubmitForm::*Field>
@@ -62,7 +58,7 @@ Status set_time(const std::string& value, SubmitForm& form) {
 
 Status set_pools(const std::string& value, SubmitForm& form) {
   form.home_pools_only = false;
-  return set_list<&SubmitForm::pools>(value, form);
+  return set_field<&SubmitForm::pools>(value, form);
 }
 
 Status set_pflops(const std::string& value, SubmitForm& form) {
@@ -119,82 +115,122 @@ Status one_of(const std::string& value, std::initializer_list<const char*> known
 
 const SubmitOption settings[] = {
     {{"name", 'J', "NAME", N_("the job's name (default: the name of the script or command)")},
-     set_text<&SubmitForm::name>},
+     set_field<&SubmitForm::name>,
+     nullptr,
+     {"job-name", "SBATCH_JOB_NAME", sbatch_name}},
     {{"account", 'A', "NAME", N_("the budget that pays for the job (default: your default budget)")},
-     [](const std::string& v, SubmitForm& f) { return f.passed_through.account = v, success(); }},
+     set_field<&PassedOptions::account>,
+     repeat_field<&JobHome::billing_account>,
+     {"account", "SBATCH_ACCOUNT"}},
     {{"gpus", 'G', "N", N_("accelerators of the whole job, spread evenly over its nodes; or MODEL:N")},
-     [](const std::string& v, SubmitForm& f) { return set_gpus(v, &SubmitForm::gpus, f); }},
+     [](const std::string& v, SubmitForm& f) { return set_gpus(v, &SubmitForm::gpus, f); },
+     nullptr,
+     {"gpus", "SBATCH_GPUS", sbatch_accelerators<&SubmitForm::gpus>}},
     {{"gpu", 0, "MODEL[,MODEL…]", N_("acceptable models, most preferred first: a100,h800,ascend910b")},
-     set_list<&SubmitForm::models>},
+     set_field<&SubmitForm::models>},
     {{"variant", 0, "MODEL:SETTING", N_("for one model, or cpu: image=REF, script=FILE or env=NAME=VALUE; repeatable")},
      add_variant},
     {{"arch", 0, "ARCH[,ARCH…]",
       N_("only pools of these architectures: x86_64, aarch64, any (default: those of the job's programs)")},
-     set_architectures},
+     set_architectures,
+     repeat_field<&ResourceRequest::architectures>},
     {{"pflops", 0, "X",
       N_("FP16 compute power in PFLOPS; the speed of the pool decides how many accelerators that takes")},
-     set_pflops},
-    {{"nodes", 'N', "N", N_("nodes (default 1)")}, set_count<&SubmitForm::nodes>},
-    {{"ntasks", 'n', "N", N_("tasks over all nodes")}, set_count<&SubmitForm::tasks>},
-    {{"cpus", 'c', "N", N_("cores of each task (default 1)")}, set_count<&SubmitForm::cpus_per_task>},
+     set_pflops,
+     repeat_pflops},
+    {{"nodes", 'N', "N", N_("nodes (default 1)")}, set_field<&SubmitForm::nodes>, nullptr, {"nodes", "", sbatch_nodes}},
+    {{"ntasks", 'n', "N", N_("tasks over all nodes")}, set_field<&SubmitForm::tasks>, nullptr, {"ntasks"}},
+    {{"cpus", 'c', "N", N_("cores of each task (default 1)")},
+     set_field<&SubmitForm::cpus_per_task>,
+     nullptr,
+     {"cpus-per-task"}},
     {{"mem", 0, "SIZE", N_("memory of each node: 16G, 512M")},
-     [](const std::string& v, SubmitForm& f) { return set_memory(v, &SubmitForm::memory_bytes, f); }},
+     [](const std::string& v, SubmitForm& f) { return set_memory(v, &SubmitForm::memory_bytes, f); },
+     nullptr,
+     {"mem", "SBATCH_MEM_PER_NODE", sbatch_memory}},
     {{"exclusive", 0, "", N_("whole nodes, shared with no other job")},
-     [](const std::string&, SubmitForm& f) { return f.exclusive = true, success(); }},
+     set_field<&SubmitForm::exclusive>,
+     repeat_field<&ResourceRequest::exclusive>,
+     {.name = "exclusive", .variable = "SBATCH_EXCLUSIVE", .apply = sbatch_exclusive, .may_lack_value = true}},
     {{"pool", 'p', "POOL[,POOL…]", N_("preferred pools (Slurm's --partition); the job can still run in others")},
-     set_pools},
+     set_pools,
+     repeat_pools,
+     {"partition", "SBATCH_PARTITION", sbatch_partition}},
     {{"time", 't', "TIME", N_("time limit: 2h, 90 (minutes), HH:MM:SS, D-HH:MM:SS (default 1h)")},
-     set_time<&SubmitForm::time_s>},
+     set_time<&SubmitForm::time_s>,
+     nullptr,
+     {"time", "SBATCH_TIMELIMIT", sbatch_time}},
     {{"image", 0, "REF",
       N_("run in this container image: python:3.12, REGISTRY/NAME:TAG, oci-archive:FILE or docker-archive:FILE")},
      set_image},
-    {{"container-image", 0, "REF", N_("the same, as Pyxis spells it")}, set_image},
+    {{"container-image", 0, "REF", N_("the same, as Pyxis spells it")},
+     set_image,
+     nullptr,
+     {.name = "container-image", .is_later = true}},
     {{"label", 0, "LABEL", N_("a label that the site must have: apptainer, 'cuda>=12'; repeatable")},
-     add_item<&SubmitForm::labels>},
-    {{"region", 0, "PATH", N_("only sites in this region: cn/east")}, set_text<&SubmitForm::region>},
-    {{"within", 0, "LATENCY", N_("only sites within this round trip: 10ms")}, set_within},
-    {{"sites", 0, "SITE[,SITE…]", N_("only these sites")}, set_list<&SubmitForm::sites>},
+     add_item<&SubmitForm::labels>,
+     repeat_labels},
+    {{"region", 0, "PATH", N_("only sites in this region: cn/east")},
+     set_field<&SubmitForm::region>,
+     repeat_field<&PlacementWishes::region>},
+    {{"within", 0, "LATENCY", N_("only sites within this round trip: 10ms")}, set_within, repeat_within},
+    {{"sites", 0, "SITE[,SITE…]", N_("only these sites")},
+     set_field<&SubmitForm::sites>,
+     repeat_field<&PlacementWishes::sites>},
     {{"travel", 0, "CHOICE",
       N_("whether the job may leave this site: always, never, or auto (default): if it needs nothing here")},
      [](const std::string& v, SubmitForm& f) {
        return one_of(v, {"always", "never", "auto"}, f.travel);
      }},
-    {{"exclude", 'x', "SITE[,SITE…]", N_("never these sites")}, set_list<&SubmitForm::excluded>},
+    {{"exclude", 'x', "SITE[,SITE…]", N_("never these sites")},
+     set_field<&SubmitForm::excluded>,
+     repeat_field<&PlacementWishes::excluded>},
     {{"dataset", 0, "NAME[:require]",
       N_("bring your data set, or prefer or require sites that hold one; its path is in HANSA_DATASET_NAME; "
          "repeatable")},
-     add_dataset},
+     add_dataset,
+     repeat_datasets},
     {{"prefer", 0, "WISH", N_("fastest (default), cheapest, greenest or local")},
      [](const std::string& v, SubmitForm& f) {
        return one_of(v, {"fastest", "cheapest", "local", "greenest"}, f.prefer);
-     }},
+     },
+     repeat_prefer},
     {{"deadline", 0, "TIME",
       N_("take the cheapest place and hour that ends the job by then: 8h, 07:00, 2026-12-24T18:00")},
-     set_deadline},
+     set_deadline,
+     repeat_deadline,
+     {"deadline", "", sbatch_deadline}},
     {{"max-cost", 0, "AMOUNT", N_("the most that all runs, tasks and descendants of the job may cost together")},
-     set_max_cost},
+     set_max_cost,
+     repeat_max_cost},
     {{"speed", 0, "MODEL=FACTOR",
       N_("how much faster the job runs on a model than on the others: h800=2.5; repeatable")},
-     add_speeds},
+     add_speeds,
+     repeat_speeds},
     {{"on-partition", 0, "CHOICE",
       N_("if the host stops answering: wait (default), or rerun elsewhere when the lease has run out")},
      [](const std::string& v, SubmitForm& f) {
        return one_of(v, {"wait", "rerun"}, f.on_partition);
-     }},
+     },
+     repeat_on_partition},
     {{"lease", 0, "TIME",
       N_("with --on-partition rerun: how long the job may run without contact to this site (default 40m)")},
-     set_time<&SubmitForm::lease_s>},
+     set_time<&SubmitForm::lease_s>,
+     repeat_lease},
     {{"requeue", 0, "", N_("run the job again, at any site, if its node fails or it is preempted")},
-     [](const std::string&, SubmitForm& f) { return f.requeue = true, success(); }},
+     set_field<&SubmitForm::requeue>,
+     repeat_field<&JobRequest::requeue>,
+     {"requeue", "SBATCH_REQUEUE"}},
     {{"checkpoint", 0, "DIR",
       N_("a folder inside the job's folder that the next run gets back; HANSA_CHECKPOINT has its path; implies "
          "--requeue")},
-     set_checkpoint},
+     set_checkpoint,
+     repeat_field<&JobRequest::checkpoint>},
     {{"input", 0, "PATH", N_("a file, folder or pattern below the current folder to send with the job; repeatable")},
      add_item<&SubmitForm::inputs>},
     {{"workdir", 0, "DIR",
       N_("send this folder with the job, and start the job in it; .hansaignore, as .gitignore, names what stays here")},
-     set_text<&SubmitForm::workdir>},
+     set_field<&SubmitForm::workdir>},
     {{"links", 0, "CHOICE",
       N_("links out of the files that are sent: follow (default) sends what they lead to, keep leaves them out, skip "
          "leaves out all links")},
@@ -202,39 +238,56 @@ const SubmitOption settings[] = {
        return one_of(v, {"follow", "keep", "skip"}, f.links);
      }},
     {{"in-place", 0, "", N_("start in the current folder and leave the results there, as sbatch does")},
-     [](const std::string&, SubmitForm& f) { return f.in_folder = true, success(); }},
+     set_field<&SubmitForm::in_folder>},
     {{"strict", 0, "",
       N_("refuse the submission if a link would be followed or a file left out, other than by .hansaignore")},
-     [](const std::string&, SubmitForm& f) { return f.strict = true, success(); }},
+     set_field<&SubmitForm::strict>},
     {{"output", 0, "GLOB",
       N_("files to bring back: 'frames/*.png'; repeatable. In #SBATCH lines --output names the stdout "
          "file instead, as in Slurm")},
      add_item<&SubmitForm::outputs>},
     {{"stdout", 'o', "FILE", N_("the file to which hansa fetch writes standard output (Slurm's -o)")},
-     [](const std::string& v, SubmitForm& f) { return set_stream(v, &SubmitForm::stdout_path, f); }},
+     [](const std::string& v, SubmitForm& f) { return set_stream(v, &SubmitForm::stdout_path, f); },
+     repeat_field<&JobPayload::stdout_path>,
+     {"output", "SBATCH_OUTPUT", set_field<&SubmitForm::stdout_path>}},
     {{"stderr", 'e', "FILE", N_("the file to which hansa fetch writes standard error (Slurm's -e)")},
-     [](const std::string& v, SubmitForm& f) { return set_stream(v, &SubmitForm::stderr_path, f); }},
+     [](const std::string& v, SubmitForm& f) { return set_stream(v, &SubmitForm::stderr_path, f); },
+     repeat_field<&JobPayload::stderr_path>,
+     {"error", "SBATCH_ERROR", set_field<&SubmitForm::stderr_path>}},
     {{"array", 'a', "INDICES", N_("submit many tasks as one job: 1-100, 0,3,7-9, 1-9:2; %10 runs at most ten at once")},
-     set_array},
+     set_array,
+     nullptr,
+     {"array", "SBATCH_ARRAY_INX", sbatch_array}},
     {{"dependency", 'd', "LIST", N_("afterok:ID[:ID…], afterany:…, afternotok:…, after:…, aftercorr:…, singleton")},
-     set_dependencies},
-    {{"hold", 'H', "", N_("hold the job until hansa release")},
-     [](const std::string&, SubmitForm& f) { return f.held = true, success(); }},
+     set_dependencies,
+     nullptr,
+     {"dependency", "", sbatch_dependency}},
+    {{"hold", 'H', "", N_("hold the job until hansa release")}, set_field<&SubmitForm::held>, nullptr, {"hold"}},
     {{"export", 0, "WORDS", N_("the environment to send: ALL (default), NONE, or names and NAME=VALUE")},
-     set_text<&SubmitForm::export_words>},
+     set_field<&SubmitForm::export_words>,
+     nullptr,
+     {"export", "SBATCH_EXPORT"}},
     {{"propagate", 0, "LIMITS", N_("the soft limits (ulimit) that the job inherits: ALL, NONE, or names")},
-     sbatch_propagate},
+     sbatch_propagate,
+     nullptr,
+     {.name = "propagate", .may_lack_value = true}},
     {{"wrap", 0, "COMMAND", N_("run this shell command instead of a script")},
-     [](const std::string& v, SubmitForm& f) { return f.manner.wrap = v, success(); }},
-    {{"parsable", 0, "", N_("print only the job's id")}, set_manner<&SubmitManner::parsable>},
+     set_field<&SubmitManner::wrap>,
+     nullptr,
+     {"wrap"}},
+    {{"parsable", 0, "", N_("print only the job's id")}, set_field<&SubmitManner::parsable>, nullptr, {"parsable"}},
     {{"wait", 'W', "", N_("wait until the job has ended, and exit with its exit code")},
-     set_manner<&SubmitManner::wait>},
+     set_field<&SubmitManner::wait>,
+     nullptr,
+     {"wait", "SBATCH_WAIT"}},
     {{"test-only", 0, "", N_("submit nothing; print which sites offer to run the job, when and at what price")},
-     set_manner<&SubmitManner::test_only>},
+     set_field<&SubmitManner::test_only>,
+     nullptr,
+     {"test-only"}},
     {{"idempotency-key", 0, "KEY",
       N_("a repeated submission with the same key creates no second job (default: a random key)")},
-     [](const std::string& v, SubmitForm& f) { return f.manner.idempotency_key = v, success(); }},
-    {{"json", 0, "", N_("print the daemon's answer in JSON")}, set_manner<&SubmitManner::json>},
+     set_field<&SubmitManner::idempotency_key>},
+    {{"json", 0, "", N_("print the daemon's answer in JSON")}, set_field<&SubmitManner::json>},
     {{"help", 0, "", N_("print this help")}, nullptr},
 };
 
@@ -246,6 +299,34 @@ std::span<const Option> submit_options() {
     for (const auto& entry : settings) list.push_back(entry.option);
     return list;
   }();
+  return options;
+}
+
+std::vector<SbatchOption> options_shared_with_sbatch() {
+  std::vector<SbatchOption> options;
+  for (const auto& [own, apply, repeat, sbatch] : settings) {
+    if (sbatch.name.empty()) continue;
+    const auto value = own.value.empty() ? SbatchValue::none : SbatchValue::needed;
+    options.push_back({sbatch.name, own.letter, sbatch.may_lack_value ? SbatchValue::optional : value,
+                       SbatchFate::honoured, sbatch.variable, sbatch.apply ? sbatch.apply : apply, sbatch.is_later});
+  }
+  return options;
+}
+
+std::vector<NamedOption> options_to_submit_again(const JobRequest& request, const JobPayload& payload) {
+  // The API's order in release 0.3.0. Later options follow, and need no entry.
+  static constexpr std::string_view order[] = {
+      "pflops",   "arch",       "pool",         "exclusive", "label",   "prefer",  "speed",
+      "deadline", "max-cost",   "region",       "within",    "sites",   "exclude", "dataset",
+      "requeue",  "checkpoint", "on-partition", "lease",     "account", "stdout",  "stderr"};
+  std::vector<NamedOption> options;
+  for (const auto& entry : settings) {
+    if (!entry.repeat) continue;
+    for (auto& value : entry.repeat(request, payload))
+      options.push_back({std::string(entry.option.name), std::move(value)});
+  }
+  std::ranges::stable_sort(
+      options, {}, [](const NamedOption& each) { return std::ranges::find(order, std::string_view(each.name)); });
   return options;
 }
 

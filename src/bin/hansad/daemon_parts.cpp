@@ -19,6 +19,7 @@
 #include "src/identity/secret_file.hpp"
 #include "src/identity/sodium.hpp"
 #include "src/job_description/describe_script.hpp"
+#include "src/job_description/repeated_options.hpp"
 #include "src/os/spread_folders.hpp"
 #include "src/scheduling/placement/registry.hpp"
 #include "src/store/journal_place.hpp"
@@ -222,6 +223,7 @@ PageAccess Daemon::Parts::open_page() {
           .session_key = to_hex(content_hash("sessions " + std::string(secret.begin(), secret.end()))),
           .read_script = std::bind_front(client::describe_script, config.limits.request_memory_bytes),
           .source_of = std::bind_front(&ApiService::source_of, api.get()),
+          .options_of = client::options_to_submit_again,
           .load = [this] { return load->samples(); },
           .read_audit = std::bind_front(audit::read_backwards, config.audit),
           .front = front_page_of(config),

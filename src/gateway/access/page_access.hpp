@@ -20,6 +20,7 @@ struct PageAccess {
   std::string session_key;  // a secret that outlasts the daemon; empty: sessions end with it
   std::function<Result<std::string>(std::string script)> read_script;  // gives JSON
   std::function<Result<JobPayload>(const Caller&, const JobName&)> source_of;
+  std::function<std::vector<NamedOption>(const JobRequest&, const JobPayload&)> options_of;  // to submit it again
   std::function<std::vector<LoadSample>()> load;
   // As audit::read_backwards.
   std::function<Status(std::uint64_t before, const std::function<bool(std::uint64_t, std::string_view)>&)> read_audit;

@@ -7,7 +7,6 @@
 #include "src/api/json_job.hpp"
 #include "src/api/json_manifest.hpp"
 #include "src/api/json_script.hpp"
-#include "src/gateway/jobs/submit_words.hpp"
 #include "src/gateway/routing/routes.hpp"
 #include "src/gateway/routing/routes_common.hpp"
 
@@ -26,12 +25,16 @@ const char* type_of_file(std::string_view path) {
 }
 
 // Without the options, the answer is a body for POST /v1/jobs.
-HttpResponse show_source(const JobRequest& request, const JobPayload& source, bool with_options) {
+HttpResponse show_source(const JobRequest& request, const JobPayload& source,
+                         const decltype(PageAccess::options_of)& options_of) {
   nlohmann::ordered_json answer{
       {"script", shown_as_utf8(source.script)}, {"arguments", source.arguments}, {"environment", source.environment},
       {"inputs", manifest_json(source.inputs)}, {"workdir", source.workdir},     {"outputs", source.outputs}};
   add_script(answer, source.script);
-  if (with_options) answer["options"] = submit_words_json(request, source);
+  if (options_of) {
+    auto& options = answer["options"] = nlohmann::ordered_json::array();
+    for (const auto& [name, value] : options_of(request, source)) options.push_back({{"name", name}, {"value", value}});
+  }
   return {.body = to_text(answer)};
 }
 
@@ -69,8 +72,9 @@ void get_source(const RouteContext& context, HttpRequest request, const PathArgu
   if (!job) return respond(problem(job.error()));
   auto source = context.page.source_of(request.caller, *job);
   if (!source) return respond(problem(source.error()));
-  const auto render = [payload = std::move(*source), with_options = is_set(request, "options")](const JobView& view) {
-    return show_source(*view.request, payload, with_options);
+  const auto options_of = is_set(request, "options") ? context.page.options_of : nullptr;
+  const auto render = [payload = std::move(*source), options_of](const JobView& view) {
+    return show_source(*view.request, payload, options_of);
   };
   context.handler.call(request.caller, GetJob{.job = *job}, answering<JobView>(std::move(respond), render));
 }

@@ -3,6 +3,7 @@
 #include <gtest/gtest.h>
 
 #include "hansa/types/option_texts.hpp"
+#include "src/job_description/repeated_options.hpp"
 #include "src/job_description/sbatch_options.hpp"
 #include "src/job_description/sbatch_table.hpp"
 
@@ -84,6 +85,25 @@ TEST(Sbatch, APartitionIsAPreferredPoolAndExclusiveMeansWholeNodes) {
   EXPECT_TRUE(form.exclusive);
   EXPECT_TRUE(option_texts(form.passed_through).empty());
   EXPECT_FALSE(sbatch({"--exclusive", "--exclusive=oversubscribe"}).exclusive);
+}
+
+TEST(Sbatch, NoOptionIsDeclaredTwice) {
+  for (const auto& option : sbatch_options()) {
+    EXPECT_EQ(find_sbatch_option(option.name), &option) << option.name;
+    EXPECT_TRUE(option.letter == 0 || find_sbatch_option(option.letter) == &option) << option.name;
+  }
+}
+
+TEST(SubmitAgain, RepeatsWhatIsNoDefaultInTheReleasedOrder) {
+  JobRequest request;
+  EXPECT_TRUE(options_to_submit_again(request, {}).empty());
+  request.home.edit().billing_account = "lab";
+  request.requeue = true;
+  request.resources.labels = {"ib", "hansa:merge", "ssd"};
+  request.wishes.sites = {SiteName{"a"}, SiteName{"b"}};
+  const std::vector<NamedOption> expected{{"label", "ib"}, {"label", "ssd"},   {"sites", "a,b"},
+                                          {"requeue", ""}, {"account", "lab"}, {"stdout", "o"}};
+  EXPECT_EQ(options_to_submit_again(request, {.stdout_path = "o"}), expected);
 }
 
 // As published scripts have them; Slurm reads every one of these.

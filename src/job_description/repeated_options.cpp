@@ -1,0 +1,94 @@
+#include "src/job_description/repeated_options.hpp"
+
+#include <cmath>
+#include <nlohmann/json.hpp>
+
+#include "hansa/types/site_abilities.hpp"
+
+namespace hansa::client {
+
+OptionValues option_values(bool is_set) {
+  return OptionValues(is_set ? 1 : 0);
+}
+
+OptionValues option_values(std::uint32_t number) {
+  return {std::to_string(number)};
+}
+
+OptionValues option_values(const std::string& text) {
+  return text.empty() ? OptionValues{} : OptionValues{text};
+}
+
+OptionValues option_values(const std::vector<std::string>& items) {
+  std::string list;
+  for (const auto& item : items) list.append(list.empty() ? "" : ",").append(item);
+  return option_values(list);
+}
+
+OptionValues option_values(const std::vector<SiteName>& sites) {
+  std::vector<std::string> names;
+  for (const auto& site : sites) names.push_back(site.value);
+  return option_values(names);
+}
+
+OptionValues repeat_pflops(const JobRequest& request, const JobPayload&) {
+  return request.resources.pflops > 0 ? OptionValues{nlohmann::json(request.resources.pflops).dump()} : OptionValues{};
+}
+
+OptionValues repeat_pools(const JobRequest& request, const JobPayload&) {
+  return request.resources.home_pools_only ? OptionValues{} : option_values(request.resources.pools);
+}
+
+OptionValues repeat_labels(const JobRequest& request, const JobPayload&) {
+  auto labels = request.resources.labels;
+  std::erase_if(labels, [](const auto& label) { return label.empty() || label.starts_with(ability_prefix); });
+  return labels;
+}
+
+OptionValues repeat_prefer(const JobRequest& request, const JobPayload&) {
+  if (!request.wishes.greenest && request.wishes.prefer == Prefer::fastest) return {};
+  return {std::string(request.wishes.greenest ? "greenest" : to_word(request.wishes.prefer))};
+}
+
+OptionValues repeat_speeds(const JobRequest& request, const JobPayload&) {
+  std::vector<std::string> speeds;
+  for (const auto& [model, factor] : request.wishes.speeds)
+    speeds.push_back(model + "=" + nlohmann::json(factor).dump());
+  return option_values(speeds);
+}
+
+// Slurm's kind of deadline is left out: no #HANSA line has its meaning.
+OptionValues repeat_deadline(const JobRequest& request, const JobPayload&) {
+  if (!request.wishes.deadline.known() || request.wishes.start_by.known()) return {};
+  return {format_utc_seconds(request.wishes.deadline)};
+}
+
+OptionValues repeat_max_cost(const JobRequest& request, const JobPayload&) {
+  if (request.home->cost_caps.empty()) return {};
+  return {format_amount(request.home->cost_caps.back().amount)};
+}
+
+OptionValues repeat_within(const JobRequest& request, const JobPayload&) {
+  if (request.wishes.within <= Duration{0}) return {};
+  return {std::to_string(request.wishes.within.count()) + "us"};
+}
+
+OptionValues repeat_datasets(const JobRequest& request, const JobPayload&) {
+  OptionValues values;
+  for (const auto& wish : request.wishes.datasets) values.push_back(wish.name + (wish.required ? ":require" : ""));
+  for (const auto& volume : request.volumes) {
+    if (volume.kind == VolumeKind::dataset) values.push_back(volume.name + "@" + std::to_string(volume.version));
+  }
+  return values;
+}
+
+OptionValues repeat_on_partition(const JobRequest& request, const JobPayload&) {
+  return request.on_partition == OnPartition::rerun ? OptionValues{"rerun"} : OptionValues{};
+}
+
+OptionValues repeat_lease(const JobRequest& request, const JobPayload&) {
+  if (request.on_partition != OnPartition::rerun) return {};
+  return {std::to_string(std::llround(seconds(request.lease))) + "s"};
+}
+
+}  // namespace hansa::client

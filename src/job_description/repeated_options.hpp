@@ -1,0 +1,44 @@
+// From a job back to the options that submit it again. Each option names its function in submit_options.cpp.
+#pragma once
+
+#include <tuple>
+
+#include "hansa/types/job.hpp"
+
+namespace hansa::client {
+
+// Left out are defaults, what the job's own JSON shows (its size, time limit and image), and what it waited for.
+std::vector<NamedOption> options_to_submit_again(const JobRequest& request, const JobPayload& payload);
+
+// One for each time that the option is given; a flag has an empty one.
+using OptionValues = std::vector<std::string>;
+using RepeatOption = OptionValues(const JobRequest& request, const JobPayload& payload);
+
+RepeatOption repeat_pflops, repeat_pools, repeat_labels, repeat_prefer, repeat_speeds, repeat_deadline, repeat_max_cost,
+    repeat_within, repeat_datasets, repeat_on_partition, repeat_lease;
+
+OptionValues option_values(bool is_set);
+OptionValues option_values(std::uint32_t number);
+OptionValues option_values(const std::string& text);
+OptionValues option_values(const std::vector<std::string>& items);
+OptionValues option_values(const std::vector<SiteName>& sites);
+template <class Value>
+OptionValues option_values(const std::optional<Value>& value) {
+  return value ? option_values(*value) : OptionValues{};
+}
+
+template <class Value, class Part>
+const Value& field_of_job(Value Part::*field, const JobRequest& request, const JobPayload& payload) {
+  const LaunchOptions& launch = payload.passed_through;
+  const auto parts =
+      std::tie(request, request.resources, request.wishes, *request.home, payload, payload.passed_through, launch);
+  return std::get<const Part&>(parts).*field;
+}
+
+// For an option that one field holds: repeat_field<&PlacementWishes::region>.
+template <auto Field>
+OptionValues repeat_field(const JobRequest& request, const JobPayload& payload) {
+  return option_values(field_of_job(Field, request, payload));
+}
+
+}  // namespace hansa::client
