@@ -1,16 +1,14 @@
 #include "src/home/helper_process.hpp"
 
-#include <fcntl.h>
 #include <poll.h>
 #include <signal.h>
-#include <spawn.h>
 #include <sys/socket.h>
 #include <sys/wait.h>
 
 #include <thread>
 
 #include "src/backends/shared/run/process_handle.hpp"
-#include "src/os/words.hpp"
+#include "src/os/subprocess.hpp"
 
 namespace hansa {
 
@@ -61,21 +59,9 @@ HelperProcess::HelperProcess(const std::string& program, std::vector<std::string
   if (::socketpair(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0, ends) != 0) return;
   socket_ = Fd(ends[0]);
   const Fd theirs(ends[1]);
-  posix_spawn_file_actions_t files;
-  ::posix_spawn_file_actions_init(&files);
-  ::posix_spawn_file_actions_adddup2(&files, theirs.get(), 0);
-  ::posix_spawn_file_actions_addopen(&files, 1, "/dev/null", O_WRONLY, 0);
-  ::posix_spawn_file_actions_adddup2(&files, 1, 2);
-  ::posix_spawn_file_actions_addclosefrom_np(&files, 3);
-  posix_spawnattr_t attributes;
-  sigset_t none;
-  ::sigemptyset(&none);
-  ::posix_spawnattr_init(&attributes);
-  ::posix_spawnattr_setsigmask(&attributes, &none);
-  ::posix_spawnattr_setflags(&attributes, POSIX_SPAWN_SETSID | POSIX_SPAWN_SETSIGMASK);
-  if (::posix_spawn(&pid_, program.c_str(), &files, &attributes, c_strings(words).data(), ::environ) != 0) pid_ = 0;
-  ::posix_spawnattr_destroy(&attributes);
-  ::posix_spawn_file_actions_destroy(&files);
+  const Subprocess helper{
+      .file = program, .words = std::move(words), .descriptors = {theirs.get(), null_stream, null_stream}};
+  pid_ = std::max(start_subprocess(helper), 0);
 }
 
 HelperProcess::~HelperProcess() {

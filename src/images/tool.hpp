@@ -14,8 +14,8 @@ namespace hansa::images {
 struct ToolRun {
   std::vector<std::string> words;
   std::vector<std::string> environment;
-  std::string folder = ".";  // where it starts
-  uid_t user = 0;            // with the group of the same number; 0: as this process
+  std::string folder;  // where it starts; empty: here
+  uid_t user = 0;      // with the group of the same number; 0: as this process
   // Called ten times a second. An error kills the program, and is the run's result.
   std::function<Status(pid_t)> watch = [](pid_t) { return success(); };
 };

@@ -7,10 +7,10 @@
 #include <sstream>
 
 #include "hansa/types/letter_case.hpp"
-#include "src/backends/process/program_output.hpp"
 #include "src/backends/shared/environment/accelerator_chips.hpp"
 #include "src/os/find_program.hpp"
 #include "src/os/pattern.hpp"
+#include "src/os/subprocess.hpp"
 
 namespace hansa {
 namespace {
@@ -61,7 +61,7 @@ std::vector<std::string> products_by_tool(const VendorSurvey& survey, const Surv
   auto words = find_matches("[^ ]+", std::string(survey.command), 0);
   if (!words.empty()) words.front() = find_program(words.front(), place.search_path);
   if (words.empty() || words.front().empty()) return {};
-  const auto printed = printed_by(words, std::chrono::seconds(10));
+  const auto printed = printed_by(words, std::chrono::seconds(10)).value_or("");
   // Hygon's toolkit has a rocm-smi of its own.
   if (survey.vendor == "amd" && !find_matches("haiguang|hygon|[dh]cu\\[", printed, 0).empty()) return {};
   return find_matches(survey.product, printed, 1);

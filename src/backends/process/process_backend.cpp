@@ -8,12 +8,12 @@
 #include <future>
 
 #include "src/backends/process/machine_pools.hpp"
-#include "src/backends/process/program_output.hpp"
 #include "src/backends/process/run_supervisor.hpp"
 #include "src/backends/shared/environment/job_commands.hpp"
 #include "src/backends/shared/mount_settings.hpp"
 #include "src/backends/wrapper/new_root.hpp"
 #include "src/backends/wrapper/private_view.hpp"
+#include "src/os/subprocess.hpp"
 
 namespace hansa {
 
@@ -60,8 +60,9 @@ static void probe_mounts(BackendSettings& settings, const Account& account, Back
   own.has_private_view = !settings.hidden.empty();
   own.mounts_folders = own.has_private_view && can_enter_mounts();
   const bool tries_images = own.has_private_view && settings.takes_images;
-  announce_mounts(tries_images ? printed_by(mount_trial_words(settings, account), std::chrono::minutes(10)) : "",
-                  account, settings, abilities);
+  announce_mounts(
+      tries_images ? printed_by(mount_trial_words(settings, account), std::chrono::minutes(10)).value_or("") : "",
+      account, settings, abilities);
 }
 
 static Result<std::unique_ptr<Backend>> make_process_backend(const BackendSettings& settings) {

@@ -2,7 +2,6 @@
 
 #include <fcntl.h>
 #include <signal.h>
-#include <sys/wait.h>
 #include <unistd.h>
 
 #include <array>
@@ -12,64 +11,19 @@
 #include "hansa/types/utf8.hpp"
 #include "src/backends/shared/run/process_handle.hpp"
 #include "src/backends/wrapper/job_launch.hpp"
-#include "src/os/words.hpp"
+#include "src/os/subprocess.hpp"
 
 namespace hansa {
 namespace {
 
-struct Pipe {
-  Fd read, write;
-};
-bool make_pipe(Pipe& pipe) {
-  int ends[2];
-  if (::pipe2(ends, O_CLOEXEC) != 0) return false;
-  pipe.read = Fd(ends[0]);
-  pipe.write = Fd(ends[1]);
-  return true;
-}
-
-// Made before vfork: between vfork and exec nothing may be allocated.
-struct Child {
-  std::vector<char*> words, environment;
-  std::array<int, 3> streams{};
-  std::uint64_t open_files = 0;
-  volatile int error = 0;
-};
-
-// In a session of its own, with no signal blocked or ignored, and nothing of ours open but its three streams.
-[[noreturn]] void become_command(Child& child) {
-  ::setsid();
-  for (int number = 0; number < 3; ++number) {
-    ::dup2(child.streams[number], number);
-    ::fcntl(number, F_SETFD, 0);  // it may have had this number already
-  }
-  ::closefrom(3);
-  if (child.open_files > 0) take_limits_of_jobs(child.open_files);
-  for (int number = 1; number < SIGRTMIN; ++number) ::signal(number, SIG_DFL);
-  sigset_t none;
-  ::sigemptyset(&none);
-  ::sigprocmask(SIG_SETMASK, &none, nullptr);
-  ::execvpe(child.words[0], child.words.data(), child.environment.data());
-  child.error = errno;
-  ::_exit(127);
-}
-
-// Not inlined: the child runs on this frame.
-[[gnu::noinline]] pid_t start_child(Child& child) {
-  const pid_t pid = ::vfork();  // posix_spawn sets no limits
-  if (pid == 0) become_command(child);
-  return pid;
-}
-
 int spawn(pid_t& pid, const Command& command, const Pipe& in, const Pipe& out, const Pipe& err) {
-  Child child{.words = c_strings(command.words),
-              .environment = c_strings(command.environment),
-              .streams = {in.read.get(), out.write.get(), err.write.get()},
-              .open_files = command.open_files};
-  pid = start_child(child);
-  if (pid < 0) return errno;
-  if (child.error != 0) ::waitpid(pid, nullptr, 0);
-  return child.error;
+  if (!in.read.valid() || !out.read.valid() || !err.read.valid()) return EMFILE;
+  Subprocess program{.words = command.words,
+                     .environment = command.environment,
+                     .descriptors = {in.read.get(), out.write.get(), err.write.get()}};
+  if (command.open_files > 0) program.before_exec = [&] { take_limits_of_jobs(command.open_files); };
+  pid = start_subprocess(program);
+  return pid < 0 ? errno : 0;
 }
 
 // Takes what is there; false at the end of the stream.
@@ -107,8 +61,7 @@ void CommandRunner::run(Command command, Done done) {
 void CommandRunner::start(Command command, Done done) {
   Pipe in, out, err;
   Running running;
-  int error = EMFILE;
-  if (make_pipe(in) && make_pipe(out) && make_pipe(err)) error = spawn(running.pid, command, in, out, err);
+  const int error = spawn(running.pid, command, in, out, err);
   if (error == 0) running.process = ProcessHandle(running.pid);
   if (error != 0 || !running.process.valid()) {
     if (error == 0) ::kill(running.pid, SIGKILL);

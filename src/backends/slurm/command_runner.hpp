@@ -1,6 +1,6 @@
 // CommandRunner: other programs, started and awaited without ever blocking or copying the daemon.
 //
-// vfork with pipes, watched by the event loop; a command that takes too long is ended with everything it started.
+// The event loop watches their pipes; a command that takes too long is ended with everything it started.
 // A few run at once, the others wait in order. A command is over when its process has ended, even if something that it
 // left behind (ssh's shared connection) still holds its streams.
 #pragma once

@@ -1,23 +1,17 @@
 #include "src/client/command/local_users.hpp"
 
-#include <fcntl.h>
-#include <poll.h>
-#include <signal.h>
-#include <sys/wait.h>
 #include <unistd.h>
 
 #include <array>
 #include <cstdlib>
-#include <cstring>
 #include <fstream>
 #include <map>
 #include <sstream>
 
 #include "src/client/http/daemon.hpp"
 #include "src/client/text/json_read.hpp"
-#include "src/os/fd.hpp"
 #include "src/os/find_program.hpp"
-#include "src/os/words.hpp"
+#include "src/os/subprocess.hpp"
 
 namespace hansa::client {
 namespace {
@@ -37,28 +31,13 @@ AccountLine fields_of_account(const std::string& line) {
 }
 
 // The first line that a program of the system prints. A directory that is silent for five seconds is not asked again.
-std::string ask_directory(const std::vector<std::string>& words) {
+std::string ask_directory(std::vector<std::string> words) {
   static bool is_silent = false;
-  const auto program = find_program(words[0], "/usr/bin:/bin:" + from_environment("PATH"));
-  const auto arguments = c_strings(words);
-  int ends[2];
-  if (is_silent || program.empty() || ::pipe2(ends, O_CLOEXEC) != 0) return {};
-  const Fd answer(ends[0]);
-  const pid_t child = ::fork();
-  if (child == 0) {
-    ::dup2(ends[1], 1);
-    ::dup2(::open("/dev/null", O_WRONLY), 2);
-    ::execv(program.c_str(), arguments.data());
-    ::_exit(127);
-  }
-  ::close(ends[1]);
-  if (child < 0) return {};
-  pollfd wait{answer.get(), POLLIN};
-  std::array<char, 4096> text{};
-  is_silent = ::poll(&wait, 1, 5'000) <= 0 || ::read(answer.get(), text.data(), text.size() - 1) < 0;
-  ::kill(child, SIGKILL);
-  ::waitpid(child, nullptr, 0);
-  return {text.data(), std::strcspn(text.data(), "\n")};
+  words[0] = find_program(words[0], "/usr/bin:/bin:" + from_environment("PATH"));
+  if (is_silent || words[0].empty()) return {};
+  const auto text = printed_by(std::move(words), std::chrono::seconds(5));
+  is_silent = !text;
+  return text ? text->substr(0, text->find('\n')) : "";
 }
 
 AccountLine line_of_account(const std::string& database, const std::string& name_or_number) {

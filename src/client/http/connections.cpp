@@ -3,7 +3,6 @@
 #include <arpa/inet.h>
 #include <netinet/in.h>
 #include <netinet/tcp.h>
-#include <spawn.h>
 #include <sys/socket.h>
 #include <unistd.h>
 
@@ -15,9 +14,8 @@
 
 #include "src/os/helper_path.hpp"
 #include "src/os/socket_machine.hpp"
+#include "src/os/subprocess.hpp"
 #include "src/os/unix_socket.hpp"
-
-extern char** environ;
 
 namespace hansa::client {
 namespace {
@@ -84,21 +82,11 @@ int open_tcp(const std::string& host, std::uint16_t port) {
 int open_tls(const std::string& host, std::uint16_t port, pid_t& helper) {
   int ends[2] = {-1, -1};
   if (socketpair(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0, ends) != 0) return -1;
-  posix_spawn_file_actions_t actions;
-  posix_spawn_file_actions_init(&actions);
-  posix_spawn_file_actions_adddup2(&actions, ends[1], 0);
-  auto program = helper_path("hansa-tls");
-  auto host_word = host;
-  auto port_word = std::to_string(port);
-  char* const words[] = {program.data(), host_word.data(), port_word.data(), nullptr};
-  const int error = posix_spawn(&helper, program.c_str(), &actions, nullptr, words, environ);
-  posix_spawn_file_actions_destroy(&actions);
-  close(ends[1]);
-  if (error == 0) return ends[0];
-  close(ends[0]);
-  helper = 0;
-  errno = error;
-  return -1;
+  Fd ours(ends[0]);
+  const Fd theirs(ends[1]);
+  helper = start_subprocess({.words = {helper_path("hansa-tls"), host, std::to_string(port)},
+                             .descriptors = {theirs.get(), null_stream, STDERR_FILENO}});
+  return helper > 0 ? ours.release() : -1;
 }
 
 }  // namespace hansa::client

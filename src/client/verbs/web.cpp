@@ -6,7 +6,6 @@
 #include <fcntl.h>
 #include <netinet/tcp.h>
 #include <poll.h>
-#include <spawn.h>
 #include <unistd.h>
 
 #include <atomic>
@@ -20,6 +19,7 @@
 #include "src/job_description/formats.hpp"
 #include "src/os/fd.hpp"
 #include "src/os/find_program.hpp"
+#include "src/os/subprocess.hpp"
 
 namespace hansa::client {
 namespace {
@@ -97,13 +97,7 @@ void open_in_browser(const std::string& address) {
   auto path = (folder.empty() ? "/tmp" : folder) + "/hansa-web-XXXXXX.html";
   const Fd file(::mkostemps(path.data(), 5, O_CLOEXEC));
   if (::dprintf(file.get(), "<meta http-equiv=refresh content=\"0;url=%s\">\n", address.c_str()) < 0) return;
-  const char* words[] = {"sh",
-                         "-c",
-                         "trap '' INT HUP; exec >/dev/null 2>&1; $0 \"$1\" & sleep 60; rm -f \"$1\"",
-                         program.c_str(),
-                         path.c_str(),
-                         nullptr};
-  ::posix_spawn(nullptr, "/bin/sh", nullptr, nullptr, const_cast<char**>(words), environ);
+  start_subprocess({.words = {"/bin/sh", "-c", R"($0 "$1" & sleep 60; rm -f "$1")", program, path}});
 }
 
 }  // namespace

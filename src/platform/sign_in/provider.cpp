@@ -1,7 +1,6 @@
 #include "src/platform/sign_in/provider.hpp"
 
 #include <poll.h>
-#include <spawn.h>
 #include <sys/socket.h>
 #include <sys/wait.h>
 
@@ -12,6 +11,7 @@
 #include "hansa/types/reason.hpp"
 #include "src/os/fd.hpp"
 #include "src/os/helper_path.hpp"
+#include "src/os/subprocess.hpp"
 
 namespace hansa::platform {
 namespace {
@@ -24,17 +24,9 @@ Error helper_failure(const std::string& why) {
 
 // The socket becomes its standard input and output.
 Result<pid_t> start_helper(const Fd& socket) {
-  auto program = helper_path("hansa-oidc");
-  char* words[] = {program.data(), nullptr};
-  posix_spawn_file_actions_t files;
-  ::posix_spawn_file_actions_init(&files);
-  ::posix_spawn_file_actions_adddup2(&files, socket.get(), 0);
-  ::posix_spawn_file_actions_adddup2(&files, socket.get(), 1);
-  ::posix_spawn_file_actions_addclosefrom_np(&files, 3);
-  pid_t pid = 0;
-  const int error = ::posix_spawn(&pid, program.c_str(), &files, nullptr, words, environ);
-  ::posix_spawn_file_actions_destroy(&files);
-  if (error != 0) return helper_failure(std::strerror(error));
+  const pid_t pid = start_subprocess(
+      {.words = {helper_path("hansa-oidc")}, .descriptors = {socket.get(), socket.get(), STDERR_FILENO}});
+  if (pid < 0) return helper_failure(std::strerror(errno));
   return pid;
 }
 

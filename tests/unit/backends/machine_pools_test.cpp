@@ -7,7 +7,7 @@
 #include <random>
 
 #include "src/backends/process/machine_devices.hpp"
-#include "src/backends/process/program_output.hpp"
+#include "src/os/subprocess.hpp"
 #include "tests/support/temporary_folder.hpp"
 
 namespace hansa {
@@ -114,7 +114,7 @@ TEST_F(MachinePools, ThatPromiseTooMuchAreToldUnlessTheSitePretends) {
 }
 
 TEST(VendorsTool, ThatHangsSaysNothing) {
-  EXPECT_EQ(printed_by({"/bin/sh", "-c", "echo half; exec sleep 6000"}, std::chrono::milliseconds(50)), "");
+  EXPECT_EQ(printed_by({"/bin/sh", "-c", "echo half; exec sleep 6000"}, std::chrono::milliseconds(50)), std::nullopt);
 }
 
 TEST(AcceleratorModel, IsKnownByItsChipAlone) {

@@ -1,44 +1,13 @@
 #include "src/backends/kubernetes/cluster/exec_plugin.hpp"
 
-#include <fcntl.h>
-#include <spawn.h>
-
-#include <array>
-#include <csignal>
 #include <cstring>
 #include <ctime>
 
 #include "hansa/types/utf8.hpp"
-#include "src/backends/shared/run/process_handle.hpp"
-#include "src/os/words.hpp"
+#include "src/os/subprocess.hpp"
 
 namespace hansa::kubernetes {
 namespace {
-
-// What a plugin writes to one stream.
-struct PluginStream {
-  static constexpr std::size_t bytes_max = 1u << 20;
-  Fd reader, writer;
-  std::string text;
-
-  PluginStream() {
-    std::array<int, 2> ends{-1, -1};
-    if (::pipe2(ends.data(), O_CLOEXEC) != 0) return;
-    reader = Fd(ends[0]);
-    writer = Fd(ends[1]);
-    ::fcntl(reader.get(), F_SETFL, O_NONBLOCK);
-  }
-
-  void take() {
-    std::array<char, 16'384> piece{};
-    while (reader.valid()) {
-      const auto count = ::read(reader.get(), piece.data(), piece.size());
-      if (count < 0) return;
-      text.append(piece.data(), static_cast<std::size_t>(count));
-      if (count == 0 || text.size() > bytes_max) reader.reset();
-    }
-  }
-};
 
 std::vector<std::string> plugin_environment(const ExecPlugin& plugin) {
   std::vector<std::string> all;
@@ -48,47 +17,6 @@ std::vector<std::string> plugin_environment(const ExecPlugin& plugin) {
     all.push_back(own);
   }
   return all;
-}
-
-// In a session of its own, with no signal blocked or ignored. The result is errno's.
-int spawn_plugin(const ExecPlugin& plugin, int out, int err, pid_t& pid) {
-  posix_spawn_file_actions_t files;
-  ::posix_spawn_file_actions_init(&files);
-  ::posix_spawn_file_actions_adddup2(&files, out, STDOUT_FILENO);
-  ::posix_spawn_file_actions_adddup2(&files, err, STDERR_FILENO);
-  ::posix_spawn_file_actions_addopen(&files, STDIN_FILENO, "/dev/null", O_RDONLY, 0);
-  ::posix_spawn_file_actions_addclosefrom_np(&files, 3);
-  posix_spawnattr_t start;
-  ::posix_spawnattr_init(&start);
-  sigset_t signals;
-  ::sigemptyset(&signals);
-  ::posix_spawnattr_setsigmask(&start, &signals);
-  ::sigfillset(&signals);
-  ::posix_spawnattr_setsigdefault(&start, &signals);
-  ::posix_spawnattr_setflags(&start, POSIX_SPAWN_SETSID | POSIX_SPAWN_SETSIGMASK | POSIX_SPAWN_SETSIGDEF);
-  const auto environment = plugin_environment(plugin);
-  const int error = ::posix_spawnp(&pid, plugin.words[0].c_str(), &files, &start, c_strings(plugin.words).data(),
-                                   c_strings(environment).data());
-  ::posix_spawnattr_destroy(&start);
-  ::posix_spawn_file_actions_destroy(&files);
-  return error;
-}
-
-// Its exit code. An agent that it leaves behind may keep its streams open.
-Result<int> await_plugin(pid_t pid, PluginStream& out, PluginStream& err, const WaitLimit& limit) {
-  const ProcessHandle process(pid);
-  while (true) {
-    std::array<pollfd, 3> watched{
-        {{process.end().get(), POLLIN, 0}, {out.reader.get(), POLLIN, 0}, {err.reader.get(), POLLIN, 0}}};
-    const auto waited = limit.wait_for(watched);
-    out.take();
-    err.take();
-    if (watched[0].revents != 0) return process.reap();
-    if (waited) continue;
-    ::kill(-pid, SIGKILL);  // it is not reaped yet, so the number is still its own
-    process.reap();
-    return waited.error();
-  }
 }
 
 // ": TEXT" in one short line, or nothing.
@@ -127,17 +55,13 @@ Result<IssuedCredentials> run_plugin(const ExecPlugin& plugin, const WaitLimit& 
   const auto failed = [&](const std::string& what) {
     return refusal("the kubeconfig's plugin " + plugin.words[0] + " " + what);
   };
-  PluginStream out, err;
-  pid_t pid = 0;
-  const bool has_pipes = out.writer.valid() && err.writer.valid();
-  if (const int error = has_pipes ? spawn_plugin(plugin, out.writer.get(), err.writer.get(), pid) : EMFILE; error != 0)
-    return failed(std::string("can't be started: ") + std::strerror(error) + as_remark(plugin.install_hint));
-  out.writer.reset();
-  err.writer.reset();
-  const auto code = await_plugin(pid, out, err, limit);
-  if (!code) return failed("did not end in time" + as_remark(err.text));
-  if (*code != 0) return failed("ended with code " + std::to_string(*code) + as_remark(err.text));
-  const auto issued = parse_exec_credential(out.text);
+  const auto end = run_subprocess({.words = plugin.words, .environment = plugin_environment(plugin)},
+                                  [&](pid_t) { return limit.check().ok(); });
+  if (end.start_error != 0)
+    return failed(std::string("can't be started: ") + std::strerror(end.start_error) + as_remark(plugin.install_hint));
+  if (end.was_stopped) return failed("did not end in time" + as_remark(end.err));
+  if (end.code != 0) return failed("ended with code " + std::to_string(end.code) + as_remark(end.err));
+  const auto issued = parse_exec_credential(end.out);
   return issued ? issued : failed(issued.error().text);
 }
 

@@ -4,7 +4,6 @@
 #include <poll.h>
 #include <pthread.h>
 #include <signal.h>
-#include <spawn.h>
 #include <sys/eventfd.h>
 #include <sys/socket.h>
 #include <sys/syscall.h>
@@ -12,6 +11,8 @@
 #include <unistd.h>
 
 #include <cstring>
+
+#include "src/os/subprocess.hpp"
 
 namespace hansa {
 namespace {
@@ -115,44 +116,6 @@ int ProcessHandle::reap() const {
   return info.si_code == CLD_EXITED ? info.si_status : 128 + info.si_status;
 }
 
-namespace {
-
-// What posix_spawn needs, released in any case.
-struct SpawnPlan {
-  posix_spawnattr_t attributes;
-  posix_spawn_file_actions_t files;
-
-  SpawnPlan() {
-    ::posix_spawnattr_init(&attributes);
-    ::posix_spawn_file_actions_init(&files);
-  }
-  ~SpawnPlan() {
-    ::posix_spawnattr_destroy(&attributes);
-    ::posix_spawn_file_actions_destroy(&files);
-  }
-  SpawnPlan(const SpawnPlan&) = delete;
-  SpawnPlan& operator=(const SpawnPlan&) = delete;
-};
-
-constexpr int notify_number = 3;
-
-// All signals blocked from its first instruction: a request to stop must not kill a wrapper that is not ready for it.
-void plan_signals(SpawnPlan& plan) {
-  sigset_t all;
-  ::sigfillset(&all);
-  ::posix_spawnattr_setsigdefault(&plan.attributes, &all);
-  ::posix_spawnattr_setsigmask(&plan.attributes, &all);
-  ::posix_spawnattr_setflags(&plan.attributes, POSIX_SPAWN_SETSID | POSIX_SPAWN_SETSIGMASK | POSIX_SPAWN_SETSIGDEF);
-}
-
-void plan_files(SpawnPlan& plan, int notify) {
-  ::posix_spawn_file_actions_adddup2(&plan.files, notify, notify_number);
-  for (const int stream : {0, 1, 2}) ::posix_spawn_file_actions_addopen(&plan.files, stream, "/dev/null", O_RDWR, 0);
-  ::posix_spawn_file_actions_addclosefrom_np(&plan.files, notify_number + 1);
-}
-
-}  // namespace
-
 Result<StartedWrapper> start_wrapper(const std::string& shim, const std::string& control_folder, bool waits) {
   int ends[2];
   if (::socketpair(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0, ends) != 0)
@@ -160,13 +123,15 @@ Result<StartedWrapper> start_wrapper(const std::string& shim, const std::string&
   StartedWrapper started{.notify = Fd(ends[0])};
   const Fd of_wrapper(ends[1]);
   ::fcntl(started.notify.get(), F_SETFL, O_NONBLOCK);
-  SpawnPlan plan;
-  plan_signals(plan);
-  plan_files(plan, of_wrapper.get());
-  std::string name = "hansa-shim", folder = control_folder, number = std::to_string(notify_number), word = "wait";
-  char* const arguments[] = {name.data(), folder.data(), number.data(), waits ? word.data() : nullptr, nullptr};
-  char* const environment[] = {nullptr};
-  const int error = ::posix_spawn(&started.pid, shim.c_str(), &plan.files, &plan.attributes, arguments, environment);
+  // A request to stop must not kill a wrapper that is not ready for it.
+  Subprocess wrapper{.file = shim,
+                     .words = {"hansa-shim", control_folder, "3"},
+                     .environment = std::vector<std::string>(),
+                     .descriptors = {null_stream, null_stream, null_stream, of_wrapper.get()},
+                     .blocks_signals = true};
+  if (waits) wrapper.words.emplace_back("wait");
+  started.pid = start_subprocess(wrapper);
+  const int error = started.pid < 0 ? errno : 0;
   if (error != 0) return internal_error("the wrapper " + shim + " could not be started: " + std::strerror(error));
   started.handle = ProcessHandle(started.pid);
   if (started.handle.valid()) return started;

@@ -46,7 +46,7 @@ struct StartedWrapper {
   ProcessHandle handle;
   Fd notify;  // readable when the job runs: its start's wall time in ms, 8 bytes; or at its end
 };
-// With posix_spawn, in a session of its own; never forks this process. One that `waits` claims nothing before it is
+// In a session of its own; never forks this process. One that `waits` claims nothing before it is
 // released, and leaves when every copy of `notify` is closed.
 Result<StartedWrapper> start_wrapper(const std::string& shim, const std::string& control_folder, bool waits);
 // It goes on; or, if there is a problem, its run ends as one that could not be started.
