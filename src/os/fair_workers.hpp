@@ -22,10 +22,13 @@ class FairWorkers {
 
   FairWorkers(ShareLimits threads, std::size_t waiting_per_user_max)
       : running_(threads), waiting_per_user_max_(waiting_per_user_max) {}
+  // For submit(): one queue without a bound, so the caller limits what it submits.
+  explicit FairWorkers(std::uint64_t threads) : FairWorkers({.total = threads, .per_user = threads}, SIZE_MAX) {}
   ~FairWorkers() { stop(); }
 
   // Any thread. A user's tasks start in the order posted. False when the user's queue is full, or after stop().
   [[nodiscard]] bool post(const ShareHolder& holder, Task task);
+  void submit(Task task) { (void)post({.is_operator = true}, std::move(task)); }
   // Waits for the tasks that have a thread, and drops the others.
   void stop();
 

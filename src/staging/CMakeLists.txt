@@ -1,7 +1,7 @@
 # Moves files between sites, and keeps them while somebody needs them.
 hansa_library(hansa_staging
   SOURCES
-    service.cpp engine.cpp workers.cpp worker_pool.cpp
+    service.cpp engine.cpp workers.cpp
     store/chunk_index.cpp store/chunk_store.cpp store/chunk_sync.cpp store/disk_sync.cpp store/local_disk.cpp
     store/chunk_owners.cpp store/manifest_book.cpp
     transfer/chunk_receiver.cpp transfer/chunk_server.cpp transfer/downloads.cpp transfer/progress.cpp transfer/rights.cpp

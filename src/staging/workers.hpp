@@ -10,8 +10,8 @@
 #include <string>
 
 #include "hansa/types/time.hpp"
+#include "src/os/fair_workers.hpp"
 #include "src/staging/user_workers.hpp"
-#include "src/staging/worker_pool.hpp"
 
 namespace hansa::staging {
 
@@ -29,7 +29,7 @@ class Workers {
   Instant deadline() const { return delayed_.empty() ? end_of_time : delayed_.begin()->first; }
 
   // Checks, stores and reads single chunks.
-  WorkerPool& chunks() { return chunks_; }
+  FairWorkers& chunks() { return chunks_; }
   // Checks and stores the chunks that users upload.
   UserWorkers& uploads() { return uploads_; }
   // Packs and unpacks whole folders.
@@ -45,7 +45,7 @@ class Workers {
  private:
   const std::function<void(Event)> post_;
   std::multimap<Instant, Event> delayed_;
-  WorkerPool chunks_;
+  FairWorkers chunks_;
   UserWorkers uploads_{8, 4};
   UserWorkers files_;
   UserWorkers checkpoints_{8, 1};
