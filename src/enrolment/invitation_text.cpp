@@ -1,11 +1,8 @@
 #include "src/enrolment/invitation_text.hpp"
 
-#include <sodium.h>
-
-#include <vector>
-
 #include "protocol/wire/codec.hpp"
 #include "src/identity/sodium.hpp"
+#include "src/os/base64.hpp"
 
 namespace hansa {
 namespace {
@@ -13,7 +10,6 @@ namespace {
 constexpr std::string_view line_prefix = "hansa-join-1.";
 constexpr std::size_t checksum_bytes = 6;
 constexpr std::size_t line_bytes_max = 8'192;
-constexpr int base64 = sodium_base64_VARIANT_URLSAFE_NO_PADDING;
 
 std::string checksum(std::string_view bytes) {
   const auto hash = content_hash(bytes);
@@ -30,10 +26,7 @@ Error altered() {
 std::string invitation_text(const InvitationLine& line) {
   auto bytes = encode(line);
   bytes += checksum(bytes);
-  std::vector<char> text(sodium_base64_encoded_len(bytes.size(), base64));
-  sodium_bin2base64(text.data(), text.size(), reinterpret_cast<const unsigned char*>(bytes.data()), bytes.size(),
-                    base64);
-  return std::string(line_prefix) + text.data();
+  return std::string(line_prefix) + to_base64(bytes, Base64::url);
 }
 
 Result<InvitationLine> parse_invitation(std::string_view text) {
@@ -46,14 +39,9 @@ Result<InvitationLine> parse_invitation(std::string_view text) {
     return usage_error("this is not an invitation: it must begin with '" + std::string(line_prefix) + "'");
   }
   line.erase(0, line_prefix.size());
-  std::vector<unsigned char> bytes(line.size() + 1);
-  std::size_t size = 0;
-  if (sodium_base642bin(bytes.data(), bytes.size(), line.data(), line.size(), nullptr, &size, nullptr, base64) != 0 ||
-      size <= checksum_bytes) {
-    return altered();
-  }
-  const std::string_view all(reinterpret_cast<const char*>(bytes.data()), size);
-  const auto content = all.substr(0, size - checksum_bytes);
+  const auto all = from_base64(line, Base64::url).value_or("");
+  if (all.size() <= checksum_bytes) return altered();
+  const auto content = std::string_view(all).substr(0, all.size() - checksum_bytes);
   if (checksum(content) != all.substr(content.size())) return altered();
   auto read = decode<InvitationLine>(content);
   if (!read)

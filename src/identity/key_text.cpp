@@ -4,6 +4,7 @@
 
 #include "hansa/types/utf8.hpp"
 #include "src/identity/sodium.hpp"
+#include "src/os/base64.hpp"
 
 namespace hansa {
 namespace {
@@ -15,11 +16,10 @@ constexpr std::string_view z85_digits =
 bool read_base64(std::string_view text, KeyBytes& bytes) {
   if (text.ends_with('=')) text.remove_suffix(1);
   const bool url_safe = text.find_first_of("+/") == std::string_view::npos;
-  const int variant = url_safe ? sodium_base64_VARIANT_URLSAFE_NO_PADDING : sodium_base64_VARIANT_ORIGINAL_NO_PADDING;
-  std::size_t size = 0;
-  return sodium_base642bin(bytes.data(), bytes.size(), text.data(), text.size(), nullptr, &size, nullptr, variant) ==
-             0 &&
-         size == bytes.size();
+  const auto read = from_base64(text, url_safe ? Base64::url : Base64::unpadded);
+  if (!read || read->size() != bytes.size()) return false;
+  std::copy(read->begin(), read->end(), bytes.begin());
+  return true;
 }
 
 // Five digits of base 85 make four bytes, the most significant first.
@@ -52,13 +52,6 @@ bool read_any(std::string_view text, KeyBytes& bytes) {
 }
 
 }  // namespace
-
-std::string to_base64(const KeyBytes& bytes) {
-  constexpr int variant = sodium_base64_VARIANT_URLSAFE_NO_PADDING;
-  std::array<char, sodium_base64_ENCODED_LEN(std::tuple_size_v<KeyBytes>, variant)> text{};
-  sodium_bin2base64(text.data(), text.size(), bytes.data(), bytes.size(), variant);
-  return text.data();
-}
 
 std::string to_z85(const KeyBytes& bytes) {
   std::string text;

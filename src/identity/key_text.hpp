@@ -17,7 +17,6 @@ namespace hansa {
 
 using KeyBytes = std::array<std::uint8_t, 32>;
 
-std::string to_base64(const KeyBytes& bytes);  // URL-safe alphabet, no padding
 std::string to_z85(const KeyBytes& bytes);
 
 Result<KeyBytes> parse_key_bytes(std::string_view text);

@@ -6,6 +6,8 @@
 #include <cstdio>
 #include <cstdlib>
 
+#include "src/os/base64.hpp"
+
 namespace hansa {
 
 void ensure_sodium() {
@@ -32,10 +34,7 @@ void fill_random(std::uint8_t* bytes, std::size_t size) {
 std::string random_token() {
   std::array<std::uint8_t, 32> bits{};
   fill_random(bits.data(), bits.size());
-  constexpr int variant = sodium_base64_VARIANT_URLSAFE_NO_PADDING;
-  std::array<char, sodium_base64_ENCODED_LEN(bits.size(), variant)> text{};
-  sodium_bin2base64(text.data(), text.size(), bits.data(), bits.size(), variant);
-  return text.data();
+  return to_base64(bits, Base64::url);
 }
 
 }  // namespace hansa

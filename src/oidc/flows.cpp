@@ -9,6 +9,7 @@
 #include "src/identity/sodium.hpp"
 #include "src/oidc/http_client.hpp"
 #include "src/oidc/id_token.hpp"
+#include "src/os/base64.hpp"
 
 namespace hansa::oidc {
 namespace {
@@ -16,7 +17,7 @@ namespace {
 std::string sha256_text(const std::string& text) {
   KeyBytes hash{};
   crypto_hash_sha256(hash.data(), reinterpret_cast<const unsigned char*>(text.data()), text.size());
-  return to_base64(hash);
+  return to_base64(hash, Base64::url);
 }
 
 // Only the browser that began the sign-in knows the verifier. So the site need not remember the nonce.

@@ -7,6 +7,7 @@
 #include <filesystem>
 
 #include "src/bundle/files.hpp"
+#include "src/os/base64.hpp"
 
 namespace hansa::kubernetes {
 namespace {
@@ -36,14 +37,6 @@ std::string hash_in_digits(const std::string& bytes) {
   return ::sodium_bin2hex(digits, sizeof digits, hash, sizeof hash);
 }
 
-std::string in_base64(const std::string& bytes) {
-  std::string text(::sodium_base64_encoded_len(bytes.size(), sodium_base64_VARIANT_ORIGINAL), '\0');
-  ::sodium_bin2base64(text.data(), text.size(), reinterpret_cast<const unsigned char*>(bytes.data()), bytes.size(),
-                      sodium_base64_VARIANT_ORIGINAL);
-  text.pop_back();
-  return text;
-}
-
 }  // namespace
 
 Result<PodPrograms> open_programs(const std::string& folder, const std::string& shim, const std::string& architecture) {
@@ -61,7 +54,7 @@ Result<PodPrograms> open_programs(const std::string& folder, const std::string& 
                        ": put hansa, hansa-loader and hansa-pod into a folder " + architecture +
                        " of kubernetes.programs");
     if (name == "hansa-loader") {
-      programs.loader = in_base64(bytes);
+      programs.loader = to_base64(bytes);
       programs.loader_hash = hash_in_digits(bytes);
     } else {
       programs.fetched.push_back({name, std::move(file), size, hash_in_digits(bytes)});

@@ -3,6 +3,7 @@
 #include <gtest/gtest.h>
 
 #include "src/identity/sodium.hpp"
+#include "src/os/base64.hpp"
 
 namespace hansa {
 namespace {
@@ -20,8 +21,8 @@ TEST(KeyText, AKeyIsReadInWhicheverFormItIsWritten) {
   for (int i = 0; i < 100; ++i) {
     const auto key = random_key<TransportKey>();
     EXPECT_EQ(*parse_key<TransportKey>(key_text(key)), key);
-    EXPECT_EQ(*parse_key<TransportKey>(to_base64(key.bytes)), key);
-    EXPECT_EQ(*parse_key<TransportKey>(to_base64(key.bytes) + "="), key);
+    EXPECT_EQ(*parse_key<TransportKey>(to_base64(key.bytes, Base64::url)), key);
+    EXPECT_EQ(*parse_key<TransportKey>(to_base64(key.bytes, Base64::url) + "="), key);
     EXPECT_EQ(*parse_key<TransportKey>(to_z85(key.bytes)), key);
   }
 }

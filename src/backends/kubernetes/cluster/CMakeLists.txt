@@ -6,5 +6,5 @@ hansa_library(hansa_kubernetes_cluster LIGHT
     http_response.cpp kubeconfig.cpp kubernetes_settings.cpp list_watch.cpp login.cpp node_match.cpp pod_pools.cpp pool_discovery.cpp pool_settings.cpp
     proxy.cpp quota_room.cpp rights.cpp tls_context.cpp url.cpp wait_limit.cpp yaml_json.cpp
   LINKS hansa_runs
-  PRIVATE_LINKS Boost::headers OpenSSL::SSL Threads::Threads yaml)
+  PRIVATE_LINKS Boost::headers OpenSSL::SSL Threads::Threads sodium yaml)
 set_source_files_properties(http_response.cpp PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)

@@ -5,6 +5,7 @@
 #include <sstream>
 
 #include "src/backends/kubernetes/cluster/yaml_json.hpp"
+#include "src/os/base64.hpp"
 #include "src/os/find_program.hpp"
 
 namespace hansa::kubernetes {
@@ -30,7 +31,7 @@ struct KubeconfigEntry {
   // KEY-data, else the file KEY.
   Status read_pem(const std::string& key, std::string& pem) const {
     if (const auto data = text((key + "-data").c_str()); !data.empty()) {
-      const auto bytes = data.starts_with("-----BEGIN") ? data : bytes_of_base64(data);
+      const auto bytes = data.starts_with("-----BEGIN") ? data : from_base64(data, Base64::unpadded, "= \t\r\n\v\f");
       if (data == "DATA+OMITTED" || data == "REDACTED")
         return usage_error(key + "-data was left out; save the output of `kubectl config view --raw`");
       if (!bytes) return usage_error(key + "-data is not base64");
@@ -100,7 +101,7 @@ Json exec_info(const Json& exec, const KubeconfigEntry& cluster, const ClusterAc
   auto& told = info["spec"]["cluster"];
   for (const char* key : {"server", "tls-server-name", "proxy-url"}) told[key] = cluster.text(key);
   told["insecure-skip-tls-verify"] = access.skips_verification;
-  told["certificate-authority-data"] = base64_of(access.authority);
+  told["certificate-authority-data"] = to_base64(access.authority);
   for (const auto& each : array_at(cluster.fields, {"extensions"})) {
     if (string_at(each, {"name"}) == "client.authentication.k8s.io/exec") told["config"] = json_at(each, {"extension"});
   }
@@ -139,7 +140,7 @@ Result<std::string> authorization_of(const KubeconfigEntry& user) {
                        "' is not supported; use an exec plugin, a token or a certificate");
   }
   if (user.text("username").empty()) return std::string();
-  return "Basic " + base64_of(user.text("username") + ":" + string_at(user.fields, {"password"}));
+  return "Basic " + to_base64(user.text("username") + ":" + string_at(user.fields, {"password"}));
 }
 
 Status read_impersonation(const KubeconfigEntry& user, std::vector<std::string>& lines) {

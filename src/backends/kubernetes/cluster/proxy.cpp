@@ -1,5 +1,7 @@
 #include "src/backends/kubernetes/cluster/proxy.hpp"
 
+#include "src/os/base64.hpp"
+
 namespace hansa::kubernetes {
 namespace {
 
@@ -16,7 +18,7 @@ Status receive_exactly(Connection& proxy, std::size_t count, std::string& bytes,
 
 Status open_http_tunnel(Connection& proxy, const std::string& login, const Url& server, const WaitLimit& limit) {
   auto request = "CONNECT " + server.authority() + " HTTP/1.1\r\nHost: " + server.authority() + "\r\n";
-  if (!login.empty()) request += "Proxy-Authorization: Basic " + base64_of(login) + "\r\n";
+  if (!login.empty()) request += "Proxy-Authorization: Basic " + to_base64(login) + "\r\n";
   auto status = proxy.send(request + "\r\n", limit);
   std::string head;
   while (status && !head.ends_with("\r\n\r\n") && head.size() < 8'192) status = receive_exactly(proxy, 1, head, limit);

@@ -1,7 +1,5 @@
 #include "src/backends/kubernetes/cluster/url.hpp"
 
-#include <openssl/evp.h>
-
 #include <algorithm>
 #include <charconv>
 #include <cstdint>
@@ -76,26 +74,6 @@ std::string query_escaped(std::string_view text) {
     }
   }
   return escaped;
-}
-
-std::string base64_of(std::string_view bytes) {
-  std::string text((bytes.size() + 2) / 3 * 4 + 1, '\0');
-  text.resize(EVP_EncodeBlock(reinterpret_cast<unsigned char*>(text.data()),
-                              reinterpret_cast<const unsigned char*>(bytes.data()), static_cast<int>(bytes.size())));
-  return text;
-}
-
-std::optional<std::string> bytes_of_base64(std::string_view text) {
-  std::string bare(text);
-  std::erase_if(bare, [](unsigned char c) { return std::isspace(c) != 0 || c == '='; });
-  const auto size = bare.size() * 3 / 4;
-  bare.append((4 - bare.size() % 4) % 4, '=');
-  std::string bytes(bare.size(), '\0');
-  if (EVP_DecodeBlock(reinterpret_cast<unsigned char*>(bytes.data()),
-                      reinterpret_cast<const unsigned char*>(bare.data()), static_cast<int>(bare.size())) < 0)
-    return {};
-  bytes.resize(size);
-  return bytes;
 }
 
 }  // namespace hansa::kubernetes

@@ -1,4 +1,4 @@
-// URLs of API servers and proxies, and the encodings that requests use.
+// URLs of API servers and proxies.
 #pragma once
 
 #include <optional>
@@ -20,9 +20,5 @@ struct Url {
 
 std::optional<Url> parse_url(std::string_view text, std::string_view usual_scheme);
 std::string query_escaped(std::string_view text);
-
-std::string base64_of(std::string_view bytes);
-// Skips white space.
-std::optional<std::string> bytes_of_base64(std::string_view text);
 
 }  // namespace hansa::kubernetes
