@@ -81,21 +81,11 @@ std::optional<HoursOfDay> parse_hours(std::string_view text) {
   return hours;
 }
 
+// A bare number is refused: "12" would be minutes, and the operator may mean hours.
 std::optional<Duration> parse_span(std::string_view text) {
-  std::uint32_t number = 0;
-  if (!take_number(text, number) || number == 0 || text.size() != 1) return std::nullopt;
-  switch (text.front()) {
-    case 's':
-      return std::chrono::seconds(number);
-    case 'm':
-      return std::chrono::minutes(number);
-    case 'h':
-      return std::chrono::hours(number);
-    case 'd':
-      return std::chrono::hours(24) * number;
-    default:
-      return std::nullopt;
-  }
+  const auto span_s = parse_duration_s(text).value_or(0);
+  if (span_s == 0 || text.find_first_not_of("0123456789") == text.npos) return std::nullopt;
+  return std::chrono::seconds(span_s);
 }
 
 Key real_key(const char* name, const char* allowed, double max, std::function<void(double)> take) {

@@ -10,6 +10,7 @@
 #include "hansa/types/translation.hpp"
 
 #include "hansa/types/letter_case.hpp"
+#include "hansa/types/time.hpp"
 #include "hansa/types/utf8.hpp"
 
 namespace hansa::client {
@@ -44,33 +45,6 @@ std::string_view without_spaces_and_plus(std::string_view text) {
   return text;
 }
 
-// "1h30m": numbers with units, one after the other.
-std::optional<double> units_of_time(std::string_view text) {
-  double sum = 0;
-  while (!text.empty()) {
-    const auto part = number_and_unit(text);
-    if (!part || part->second.empty()) return std::nullopt;
-    switch (part->second.front()) {
-      case 'd':
-        sum += part->first * 86'400;
-        break;
-      case 'h':
-        sum += part->first * 3'600;
-        break;
-      case 'm':
-        sum += part->first * 60;
-        break;
-      case 's':
-        sum += part->first;
-        break;
-      default:
-        return std::nullopt;
-    }
-    text = part->second.substr(1);
-  }
-  return sum;
-}
-
 constexpr std::uint64_t year_s = 365ull * 86'400;
 constexpr std::uint64_t ten_years_s = 10 * year_s;
 
@@ -79,45 +53,11 @@ bool is_unlimited(std::string_view text) {
   return word == "unlimited" || word == "infinite";
 }
 
-// Days, then up to three numbers parted by colons, whose meaning depends on how many there are.
-std::optional<std::uint64_t> slurm_time(std::string_view text) {
-  std::uint64_t days = 0;
-  const auto dash = text.find('-');
-  const bool dashed = dash != std::string_view::npos;
-  if (dashed) {
-    const auto number = whole<std::uint64_t>(text.substr(0, dash));
-    if (!number || *number > 100'000) return std::nullopt;
-    days = *number;
-    text = text.substr(dash + 1);
-  }
-  std::vector<std::uint64_t> parts;
-  while (true) {
-    const auto colon = text.find(':');
-    const auto number = whole<std::uint64_t>(text.substr(0, colon));
-    if (!number || *number > ten_years_s) return std::nullopt;
-    parts.push_back(*number);
-    if (colon == std::string_view::npos) break;
-    text = text.substr(colon + 1);
-  }
-  if (parts.size() > 3) return std::nullopt;
-  if (dashed) {
-    parts.resize(3);
-    return days * 86'400 + parts[0] * 3'600 + parts[1] * 60 + parts[2];
-  }
-  if (parts.size() == 1) return parts[0] * 60;
-  if (parts.size() == 2) return parts[0] * 60 + parts[1];
-  return parts[0] * 3'600 + parts[1] * 60 + parts[2];
-}
-
 }  // namespace
 
 Result<std::uint64_t> parse_time(std::string_view text) {
   if (is_unlimited(text)) return year_s;
-  auto time = slurm_time(text);
-  if (!time) {
-    const auto sum = units_of_time(text);
-    if (sum && *sum <= static_cast<double>(ten_years_s)) time = static_cast<std::uint64_t>(std::ceil(*sum));
-  }
+  const auto time = parse_duration_s(text);
   if (!time || *time == 0 || *time > ten_years_s) {
     return usage_error(
         tr("{} is not a time from 1 s to 10 years: write minutes, HH:MM:SS, D-HH:MM:SS, or units as in 1h30m",
@@ -128,7 +68,8 @@ Result<std::uint64_t> parse_time(std::string_view text) {
 
 Result<std::uint64_t> parse_sbatch_time(std::string_view text) {
   if (is_unlimited(text) || text == "-1") return year_s;
-  const auto time = slurm_time(text.ends_with('-') ? std::string(text) + "0" : std::string(text));
+  if (text.find_first_of("dhms") != text.npos) return parse_time(text);  // not rounded to minutes
+  const auto time = parse_duration_s(text.ends_with('-') ? std::string(text) + "0" : std::string(text));
   if (!time) return parse_time(text);
   if (*time == 0) return year_s;
   return std::min((*time + 59) / 60 * 60, ten_years_s);

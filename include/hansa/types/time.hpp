@@ -7,7 +7,9 @@
 
 #include <chrono>
 #include <cstdint>
+#include <optional>
 #include <string>
+#include <string_view>
 
 #include "hansa/types/fields.hpp"
 
@@ -27,6 +29,10 @@ using Instant = HansaClock::time_point;
 
 inline constexpr Duration forever = Duration::max() / 4;
 inline constexpr Instant end_of_time = Instant{forever};
+
+// A duration as people write it: "1h30m", "1.5d", or as for Slurm "90" (minutes), "1:30:00", "2-12".
+// Rounded up, and at most `forever`.
+std::optional<std::uint64_t> parse_duration_s(std::string_view text);
 
 // Milliseconds since 1970-01-01 UTC; 0 means unknown.
 struct WallTime {

@@ -60,6 +60,15 @@ TEST(PolicyFile, TheSampleShowsEveryKeyAsItIsRead) {
   EXPECT_EQ(rules->users.at(0).limits.accelerators, 8u);
 }
 
+TEST(PolicyFile, ADurationIsWrittenAsForAJobButNotAsABareNumber) {
+  const std::string rule = "[[guests.rule]]\nname = 'short'\ndecide = 'accept'\ntime_max = ";
+  for (const char* text : {"'1h30m'", "'1.5h'", "'90m'", "'5400s'", "'1:30:00'"})
+    EXPECT_EQ(parse_policy(rule + text, "policy.toml").value().guests.at(0).time_max, 90min) << text;
+  EXPECT_EQ(why(rule + "'4000000000d'"), "it is sound");
+  for (const char* text : {"''", "'12'", "'0h'", "'1h30'", "'-1h'", "'infh'"})
+    EXPECT_THAT(why(rule + text), HasSubstr("a duration")) << text;
+}
+
 TEST(PolicyFile, AMistakeIsNamedWithItsLineAndKey) {
   EXPECT_THAT(why("[guests]\nkept_for_own_user = 0.5\n"), HasSubstr("policy.toml:2: unknown key 'kept_for_own_user'"));
   EXPECT_THAT(why("[guests]\nkept_for_own_users = 1.5\n"), HasSubstr("must be a number from 0 to 1"));
