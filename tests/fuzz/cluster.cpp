@@ -1,7 +1,6 @@
 // An operator's kubeconfig and pod template, and what a plugin and the API server answer. The first byte says which.
 #include "src/backends/kubernetes/cluster/cluster_load.hpp"
 #include "src/backends/kubernetes/cluster/exec_plugin.hpp"
-#include "src/backends/kubernetes/cluster/http_response.hpp"
 #include "src/backends/kubernetes/cluster/pool_discovery.hpp"
 #include "src/backends/kubernetes/cluster/pool_settings.hpp"
 #include "tests/fuzz/fuzz.hpp"
@@ -23,14 +22,6 @@ void read_as_kubeconfig(std::string text) {
   auto in_head = access->credentials.authorization + access->server.authority() + access->server.path;
   for (const auto& line : access->impersonation) in_head += line;
   fuzz::promise(in_head.find_first_of("\r\n") == in_head.npos, "a kubeconfig adds no line to a request");
-}
-
-void read_as_response(std::string_view bytes, std::size_t piece) {
-  HttpResponse response;
-  for (std::size_t at = 0; !response.is_whole(); at += piece) {
-    if (!response.add(bytes.substr(std::min(at, bytes.size()), piece))) break;
-  }
-  fuzz::promise(response.body.size() <= bytes.size(), "a body is a part of its response");
 }
 
 void check_load(const std::vector<PodPool>& pools, const ClusterFacts& facts) {
@@ -65,7 +56,6 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
   if (kind == 0) read_as_kubeconfig(std::string(text));
   if (kind == 1) (void)parse_pod_template(text);
   if (kind == 2) (void)parse_exec_credential(text);
-  if (kind == 3) read_as_response(text, 1 + data[0] / 5);
-  if (kind == 4) read_as_objects(Json::parse(text, nullptr, false));
+  if (kind >= 3) read_as_objects(Json::parse(text, nullptr, false));
   return 0;
 }

@@ -5,7 +5,6 @@
 #include <future>
 
 #include "src/backends/kubernetes/cluster/exec_plugin.hpp"
-#include "src/backends/kubernetes/cluster/http_response.hpp"
 #include "src/backends/kubernetes/cluster/rights.hpp"
 #include "tests/unit/cluster/mock_api.hpp"
 
@@ -181,11 +180,45 @@ TEST_F(ClientOfApi, AnHttpProxyGetsItsLoginAndTheServerOnlyItsOwn) {
 
 TEST_F(ClientOfApi, ASocksProxyIsToldTheLoginAndTheServer) {
   const MockApi behind;
-  EXPECT_EQ(
-      problem_with("token: one", "server: 'https://" + behind.address + "', certificate-authority: certificate.pem, " +
-                                     "proxy-url: 'socks5://me:word@" + api.address + "'"),
-      "");
-  EXPECT_EQ(api.requests().at(0).tunnel, "me:word@" + behind.address);
+  const auto named = "localhost" + behind.address.substr(behind.address.find(':'));
+  const auto cluster = "server: 'https://" + named + "', certificate-authority: certificate.pem, ";
+  const auto proxy = "proxy-url: 'socks5://me:w:%2541@" + api.address + "'";
+  EXPECT_EQ(problem_with("token: one", cluster + "tls-server-name: kubernetes, " + proxy), "");
+  EXPECT_EQ(api.requests().at(0).tunnel, "me:w:%41@" + named);
+  EXPECT_THAT(api.seen("Host"), ElementsAre(named));
+}
+
+TEST_F(ClientOfApi, OnlyTheKubeconfigNamesAProxy) {
+  const MockApi other;
+  ::setenv("https_proxy", other.address.c_str(), 1);
+  ::setenv("no_proxy", "none", 1);
+  EXPECT_EQ(problem_with("token: one"), "");
+  ::setenv("no_proxy", "*", 1);
+  EXPECT_THAT(problem_with("token: one", trusted + ", proxy-url: '" + other.address + "'"),
+              HasSubstr("the proxy " + other.address + ": it answered 'HTTP/1.1 407"));
+  for (const char* name : {"https_proxy", "no_proxy"}) ::unsetenv(name);
+}
+
+TEST_F(ClientOfApi, OnlyAGetIsSentAgainWhenAKeptConnectionEndsWithoutAWord) {
+  const auto client = api.client();
+  const MockReply none{.status = 0, .end = MockReply::cut};
+  api.answer_in_turn({{}, none, {}, none, {}});
+  for (const char* target : {"/a", "/b"}) EXPECT_TRUE(client->call("GET", target).ok());
+  EXPECT_EQ(client->call("POST", "/c", {{"a", 1}}).status, 0);
+  EXPECT_TRUE(client->call("DELETE", "/d").ok());
+  EXPECT_THAT(api.seen(), ElementsAre("/a", "/b", "/b", "/c", "/d"));
+}
+
+TEST_F(ClientOfApi, ASilentServerIsGivenUp) {
+  api.answer_in_turn({{.status = 0}});
+  const auto reply = api.client()->watch("/", std::chrono::milliseconds(100), {}, [](const Json&) { return true; });
+  EXPECT_THAT(reply.problem, HasSubstr("no answer in time"));
+}
+
+TEST_F(ClientOfApi, AServerThatIsGoneIsNamedAndTheWayToItIsStillKnown) {
+  const auto client = MockApi().client();
+  EXPECT_THAT(client->call("GET", "/").problem, ::testing::MatchesRegex("the API server [0-9.:]*: Connection refused"));
+  EXPECT_EQ(client->local_address(), "127.0.0.1");
 }
 
 TEST_F(ClientOfApi, EachMissingRightIsNamed) {
@@ -197,16 +230,6 @@ TEST_F(ClientOfApi, EachMissingRightIsNamed) {
                                                          HasSubstr("may not watch resourcequotas")));
   accept_only("another");
   EXPECT_THAT(missing_rights(*api.client()), ElementsAre(HasSubstr("can't be checked: Unauthorized")));
-}
-
-TEST(ResponseOfApi, ItMayComeByteByByte) {
-  for (const auto& [chunks, body] : {std::pair("", ""), {"2\r\n{}\r\n", "{}"}}) {
-    HttpResponse response;
-    for (const char byte : std::string("HTTP/1.1 200 OK\r\nTransfer-Encoding: chunked\r\n\r\n") + chunks + "0\r\n\r\n")
-      ASSERT_TRUE(response.add({&byte, 1}));
-    EXPECT_TRUE(response.keeps_connection());
-    EXPECT_EQ(response.body, body);
-  }
 }
 
 }  // namespace

@@ -77,7 +77,7 @@ std::string accept_socks(MockStream& stream) {
   auto asked = stream.read_counted();
   asked += ":" + stream.read_counted();
   stream.write({1, 0});
-  stream.read(4);
+  stream.read(4);  // the tests give a name, and no address
   asked += "@" + stream.read_counted();
   const int high = static_cast<unsigned char>(stream.read(1)[0]);
   asked += ":" + std::to_string(high * 256 + static_cast<unsigned char>(stream.read(1)[0]));
@@ -153,7 +153,7 @@ void MockApi::serve(int socket, std::size_t number) {
     requests_.push_back(request);
     const auto reply = handler_(request);
     lock.unlock();
-    stream.write(bytes_of_reply(reply));
+    if (reply.status != 0) stream.write(bytes_of_reply(reply));
     if (reply.end == MockReply::cut) return;
   }
 }

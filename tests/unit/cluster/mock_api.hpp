@@ -31,7 +31,7 @@ struct MockRequest {
 struct MockReply {
   enum End : std::uint8_t { whole, cut, stays_open };
 
-  int status = 200;
+  int status = 200;  // 0: not a byte
   std::string body = "{}";
   std::string headers = {};
   End end = whole;

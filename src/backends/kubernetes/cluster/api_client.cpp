@@ -1,80 +1,16 @@
 #include "src/backends/kubernetes/cluster/api_client.hpp"
 
-#include <charconv>
-
 #include "hansa/types/utf8.hpp"
-#include "src/backends/kubernetes/cluster/http_response.hpp"
-#include "src/backends/kubernetes/cluster/login.hpp"
-#include "src/backends/kubernetes/cluster/proxy.hpp"
+#include "src/backends/kubernetes/cluster/connection.hpp"
+#include "src/backends/kubernetes/cluster/libcurl.hpp"
 
 namespace hansa::kubernetes {
 namespace {
 
-constexpr auto call_time_max = std::chrono::seconds(30), connect_time_max = std::chrono::seconds(10);
 // Load balancers drop idle connections without a word.
 constexpr auto idle_time_max = std::chrono::seconds(30);
-constexpr std::size_t idle_connections_max = 8, reply_bytes_max = 128u << 20;
+constexpr std::size_t idle_connections_max = 8;
 constexpr int unauthorized = 401, too_many_requests = 429;
-
-struct ApiRequest {
-  std::string method, target, body;
-  WaitLimit limit;
-  const std::function<bool(Json)>* on_event = nullptr;  // of a watch
-};
-
-std::string request_bytes(const ApiRequest& request, const Login& login) {
-  const auto& server = login.access.server;
-  auto host = server.authority();
-  if (server.scheme == "https" && server.port == "443") host.resize(host.rfind(':'));  // gateways route by this text
-  auto head = request.method + " " + server.path + request.target + " HTTP/1.1\r\nHost: " + host +
-              "\r\nUser-Agent: hansad\r\nAccept: application/json\r\n";
-  if (!login.credentials.authorization.empty()) head += "Authorization: " + login.credentials.authorization + "\r\n";
-  for (const auto& line : login.access.impersonation) head += line + "\r\n";
-  if (!request.body.empty())
-    head += request.method == "PATCH" ? "Content-Type: application/merge-patch+json\r\n"
-                                      : "Content-Type: application/json\r\n";
-  if (request.method != "GET") head += "Content-Length: " + std::to_string(request.body.size()) + "\r\n";
-  return head + "\r\n" + request.body;
-}
-
-Result<Connection> connect_with(const Login& login, const WaitLimit& limit) {
-  const auto& access = login.access;
-  auto connection =
-      access.proxy ? dial_through(*access.proxy, access.server, limit) : Connection::dial(access.server, limit);
-  if (!connection || access.server.scheme != "https") return connection;
-  const auto started =
-      connection->start_tls(login.tls, access.tls_name.empty() ? access.server.host : access.tls_name, limit);
-  if (!started) return started.error();
-  return connection;
-}
-
-// Takes the whole lines out of `body`. False when the listener has had enough.
-Result<bool> hand_over_events(std::string& body, const std::function<bool(Json)>& on_event) {
-  std::size_t begin = 0;
-  for (auto end = body.find('\n'); end != std::string::npos; begin = end + 1, end = body.find('\n', begin)) {
-    auto event = Json::parse(std::string_view(body).substr(begin, end - begin), nullptr, false);
-    if (!event.is_object()) return corrupt("an event of a watch is not JSON");
-    if (!on_event(std::move(event))) return false;
-  }
-  body.erase(0, begin);
-  return true;
-}
-
-Status exchange_on(Connection& connection, const ApiRequest& request, const Login& login, HttpResponse& response) {
-  const auto head_limit = request.limit.at_most(call_time_max);
-  if (auto sent = connection.send(request_bytes(request, login), head_limit); !sent) return sent;
-  while (!response.is_whole()) {
-    const bool had_head = response.status != 0;
-    const auto bytes = connection.receive(had_head ? request.limit : head_limit);
-    if (auto read = bytes ? response.add(*bytes) : bytes.error(); !read) return read;
-    if (response.body.size() > reply_bytes_max) return corrupt("its answer is larger than 128 MiB");
-    if (request.on_event == nullptr || response.status != 200) continue;
-    if (!had_head) (*request.on_event)(nullptr);
-    const auto goes_on = hand_over_events(response.body, *request.on_event);
-    if (!goes_on || !*goes_on) return goes_on ? success() : goes_on.error();
-  }
-  return success();
-}
 
 // Gateways, and a TLS port that is asked in plain HTTP, explain themselves in one line of text.
 std::string problem_without_message(const HttpResponse& response) {
@@ -140,22 +76,18 @@ struct ApiClient::Parts {
   }
 
   ApiReply attempt(const ApiRequest& request, const SharedLogin& login) {
-    for (auto kept = take_idle(login);; kept.reset()) {
-      auto connection = kept ? std::move(*kept) : connect_with(*login, request.limit.at_most(connect_time_max));
-      HttpResponse response;
-      const auto done = connection ? exchange_on(*connection, request, *login, response) : connection.error();
-      // The server may have closed a kept connection just now.
-      if (!done && kept && response.status == 0 && request.method == "GET" && request.limit.check()) continue;
-      if (!done) return {.problem = "the API server " + login->access.server.authority() + ": " + done.error().text};
-      const std::lock_guard lock(mutex);
-      note_pace(response);
-      if (response.keeps_connection() && idle.size() < idle_connections_max)
-        idle.push_back({std::move(*connection), login, SteadyClock::now()});
-      return reply_of(response, request.on_event != nullptr);
-    }
+    auto connection = idle_or_new(login);
+    const auto response = connection.exchange(request, *login);
+    if (!response)
+      return {.problem = "the API server " + login->access.server.authority() + ": " + response.error().text};
+    const std::lock_guard lock(mutex);
+    note_pace(*response);
+    if (connection.is_quiet() && idle.size() < idle_connections_max)
+      idle.push_back({std::move(connection), login, SteadyClock::now()});
+    return reply_of(*response, request.on_event != nullptr);
   }
 
-  std::optional<Connection> take_idle(const SharedLogin& login) {
+  Connection idle_or_new(const SharedLogin& login) {
     const std::lock_guard lock(mutex);
     std::erase_if(idle, [&](const Idle& each) {
       return each.login != login || SteadyClock::now() - each.since > idle_time_max || !each.connection.is_quiet();
@@ -170,9 +102,8 @@ struct ApiClient::Parts {
   void note_pace(const HttpResponse& response) {
     refusals = response.status == too_many_requests ? std::min(refusals + 1, 7) : 0;
     if (refusals == 0) return;
-    int asked_s = 0;
-    std::from_chars(response.retry_after.data(), response.retry_after.data() + response.retry_after.size(), asked_s);
-    const std::chrono::milliseconds pause(std::max(std::clamp(asked_s, 0, 600) * 1'000, 125 << refusals));
+    const auto asked_s = static_cast<int>(std::clamp<std::int64_t>(response.retry_after_s, 0, 600));
+    const std::chrono::milliseconds pause(std::max(asked_s * 1'000, 125 << refusals));
     held_until = std::max(held_until, SteadyClock::now() + pause);
   }
 
@@ -188,9 +119,10 @@ struct ApiClient::Parts {
 };
 
 Result<std::unique_ptr<ApiClient>> ApiClient::open(const KubernetesSettings& settings) {
+  if (!libcurl().is_usable) return refusal("Kubernetes needs libcurl 7.87 or later: install libcurl4");
   const auto access = read_access(settings.kubeconfig, settings.context);
   if (!access) return access.error();
-  if (const auto tls = make_tls_context(*access, access->credentials); !tls) return tls.error();
+  if (const auto tls = check_certificates(*access, access->credentials); !tls) return tls.error();
   auto name = settings.namespace_name.empty() ? access->namespace_name : settings.namespace_name;
   if (name.empty()) name = "default";
   if (!is_namespace_name(name)) return usage_error("'" + name + "' is no name of a namespace");

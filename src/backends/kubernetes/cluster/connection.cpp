@@ -3,179 +3,233 @@
 #include <netdb.h>
 #include <netinet/in.h>
 #include <netinet/tcp.h>
-#include <openssl/err.h>
-#include <openssl/ssl.h>
-#include <sys/socket.h>
 
-#include <array>
-#include <cstring>
-#include <thread>
+#include "src/backends/kubernetes/cluster/transfer_problem.hpp"
+#include "src/os/system_authorities.hpp"
 
 namespace hansa::kubernetes {
 namespace {
 
-struct NameLookup {
-  StopFlag done;
-  int error = 0;
-  addrinfo* found = nullptr;
-
-  void run(const Url& url, int flags) {
-    const addrinfo wanted{.ai_flags = flags | AI_NUMERICSERV, .ai_socktype = SOCK_STREAM};
-    error = ::getaddrinfo(url.host.c_str(), url.port.c_str(), &wanted, &found);
-  }
-  ~NameLookup() {
-    if (found != nullptr) ::freeaddrinfo(found);
-  }
-};
-
-// getaddrinfo can't be interrupted, so a name is resolved in a thread that may be left behind.
-Result<std::shared_ptr<NameLookup>> look_up(const Url& url, const WaitLimit& limit) {
-  auto lookup = std::make_shared<NameLookup>();
-  lookup->run(url, AI_NUMERICHOST);
-  if (lookup->error == 0) return lookup;
-  std::thread([lookup, url] {
-    lookup->run(url, 0);
-    lookup->done.raise();
-  }).detach();
-  if (!limit.wait_for(lookup->done.fd(), POLLIN) || !lookup->done.is_raised())
-    return unreachable("its name was not resolved in time");
-  if (lookup->error != 0) return unreachable(::gai_strerror(lookup->error));
-  return lookup;
-}
-
 // A watch may be silent for a minute. Probes find a dead peer within 15 s.
-void set_socket_options(int socket) {
+curl_socket_t open_probed_socket(void*, curlsocktype, curl_sockaddr* to) {
+  const int socket = ::socket(to->family, SOCK_STREAM | SOCK_CLOEXEC, 0);
   const auto set = [&](int level, int name, int value) { ::setsockopt(socket, level, name, &value, sizeof value); };
-  set(IPPROTO_TCP, TCP_NODELAY, 1);
   set(SOL_SOCKET, SO_KEEPALIVE, 1);
   set(IPPROTO_TCP, TCP_KEEPIDLE, 6);
   set(IPPROTO_TCP, TCP_KEEPINTVL, 3);
   set(IPPROTO_TCP, TCP_KEEPCNT, 3);
-}
-
-Result<Fd> connect_to(const addrinfo& address, const WaitLimit& limit) {
-  Fd socket(::socket(address.ai_family, SOCK_STREAM | SOCK_CLOEXEC | SOCK_NONBLOCK, 0));
-  if (!socket.valid() || (::connect(socket.get(), address.ai_addr, address.ai_addrlen) != 0 && errno != EINPROGRESS))
-    return unreachable(std::strerror(errno));
-  if (const auto waited = limit.wait_for(socket.get(), POLLOUT); !waited) return waited.error();
-  int error = 0;
-  socklen_t size = sizeof error;
-  ::getsockopt(socket.get(), SOL_SOCKET, SO_ERROR, &error, &size);
-  if (error != 0) return unreachable(std::strerror(error));
-  set_socket_options(socket.get());
   return socket;
 }
 
-std::string why_not_trusted(long verified, const std::string& name) {
-  if (verified == X509_V_ERR_HOSTNAME_MISMATCH || verified == X509_V_ERR_IP_ADDRESS_MISMATCH)
-    return "its certificate is not for " + name + "; check server or tls-server-name in the kubeconfig";
-  return std::string("its certificate is not trusted: ") + X509_verify_cert_error_string(verified) +
-         "; check certificate-authority in the kubeconfig";
+// libcurl has resolved the name, and gets no socket.
+curl_socket_t note_own_address(void* result, curlsocktype, curl_sockaddr* to) {
+  auto& address = *static_cast<std::string*>(result);
+  const Fd socket(::socket(to->family, SOCK_DGRAM | SOCK_CLOEXEC, 0));
+  sockaddr_storage storage{};
+  auto* own = reinterpret_cast<sockaddr*>(&storage);
+  socklen_t size = sizeof storage;
+  char text[NI_MAXHOST];
+  if (address.empty() && ::connect(socket.get(), &to->addr, to->addrlen) == 0 &&
+      ::getsockname(socket.get(), own, &size) == 0 &&
+      ::getnameinfo(own, size, text, sizeof text, nullptr, 0, NI_NUMERICHOST) == 0)
+    address = text;
+  return CURL_SOCKET_BAD;
 }
+
+// One request in libcurl's hands.
+class Transfer {
+ public:
+  explicit Transfer(CURLM* multi) : multi_(multi) {
+    set(CURLOPT_PROXY, "");  // the environment names no proxy, and exempts nobody from one
+    set(CURLOPT_NOPROXY, "");
+    set(CURLOPT_NOSIGNAL, 1L);
+    set(CURLOPT_QUICK_EXIT, 1L);  // a stop does not wait for a name server
+    set(CURLOPT_CONNECTTIMEOUT, long{connect_time_max.count()});
+    libcurl().multi_add_handle(multi_, handle());
+  }
+
+  CURL* handle() const { return handle_.get(); }
+  template <class Value>
+  void set(CURLoption option, Value value) {
+    libcurl().easy_setopt(handle(), option, value);
+  }
+  void set_text(CURLoption option, const std::string& text) { set(option, text.c_str()); }
+  void set_pem(CURLoption option, std::string pem) {
+    curl_blob blob{pem.data(), pem.size(), CURL_BLOB_COPY};
+    if (!pem.empty()) set(option, &blob);
+  }
+  void set_lines(CURLoption option, const std::vector<std::string>& lines) {
+    curl_slist* list = nullptr;
+    for (const auto& line : lines) list = libcurl().slist_append(list, line.c_str());
+    set(option, lists_.emplace_back(list, libcurl().slist_free_all).get());
+  }
+
+  // Waits once, and does what is due. Has a value when the transfer is over.
+  std::optional<CURLcode> step(const WaitLimit& limit) {
+    std::vector<curl_waitfd> stops;
+    for (const auto* stop : limit.stops) stops.push_back({stop->fd(), CURL_WAIT_POLLIN, 0});
+    int count = 0;
+    if (libcurl().multi_poll(multi_, stops.data(), static_cast<unsigned>(stops.size()), limit.poll_ms(), nullptr) !=
+            CURLM_OK ||
+        libcurl().multi_perform(multi_, &count) != CURLM_OK)
+      return CURLE_FAILED_INIT;
+    const auto* end = libcurl().multi_info_read(multi_, &count);
+    return end != nullptr ? std::optional(end->data.result) : std::nullopt;
+  }
+
+ private:
+  CURLM* multi_;
+  std::vector<std::shared_ptr<curl_slist>> lists_;
+  std::unique_ptr<CURL, void (*)(CURL*)> handle_{libcurl().easy_init(), libcurl().easy_cleanup};
+};
+
+void set_proxy(Transfer& transfer, const Url& proxy) {
+  auto login = query_escaped(proxy.login);
+  if (const auto colon = login.find("%3A"); colon != login.npos) login.replace(colon, 3, ":");
+  if (!login.empty()) login += '@';
+  transfer.set_text(CURLOPT_PROXY, (proxy.scheme == "http" ? "http://" : "socks5h://") + login + proxy.authority());
+  transfer.set(CURLOPT_HTTPPROXYTUNNEL, 1L);
+  transfer.set(CURLOPT_SOCKS5_AUTH, CURLAUTH_BASIC);
+}
+
+// libcurl verifies the name in the URL, and dials the server whatever that name is.
+void set_route(Transfer& transfer, const ClusterAccess& access, const std::string& target) {
+  auto named = access.server;
+  if (!access.tls_name.empty()) named.host = access.tls_name;
+  transfer.set_text(CURLOPT_URL, named.scheme + "://" + named.authority());
+  transfer.set_text(CURLOPT_REQUEST_TARGET, named.path + target);
+  transfer.set_lines(CURLOPT_CONNECT_TO, {"::" + access.server.authority()});
+  transfer.set(CURLOPT_HTTP_VERSION, long{CURL_HTTP_VERSION_1_1});
+  transfer.set(CURLOPT_OPENSOCKETFUNCTION, open_probed_socket);
+  if (access.proxy) set_proxy(transfer, *access.proxy);
+}
+
+void set_tls(Transfer& transfer, const Login& login) {
+  const bool verifies = !login.access.skips_verification, trusts_machine = verifies && login.access.authority.empty();
+  transfer.set(CURLOPT_SSLVERSION, long{CURL_SSLVERSION_TLSv1_2});
+  transfer.set(CURLOPT_SSL_VERIFYPEER, verifies ? 1L : 0L);
+  transfer.set(CURLOPT_SSL_VERIFYHOST, verifies ? 2L : 0L);
+  const char* const file = system_authorities();
+  const char* const folder = trusts_machine ? std::getenv("SSL_CERT_DIR") : nullptr;
+  transfer.set(CURLOPT_CAINFO, trusts_machine && ::access(file, R_OK) == 0 ? file : nullptr);
+  if (!trusts_machine || folder != nullptr) transfer.set(CURLOPT_CAPATH, folder);
+  if (verifies) transfer.set_pem(CURLOPT_CAINFO_BLOB, login.access.authority);
+  transfer.set_pem(CURLOPT_SSLCERT_BLOB, login.credentials.certificate);
+  transfer.set_pem(CURLOPT_SSLKEY_BLOB, login.credentials.key);
+}
+
+// A header without a value turns libcurl's own off.
+void set_request(Transfer& transfer, const ApiRequest& request, const Login& login) {
+  const auto& server = login.access.server;
+  auto host = server.authority();
+  if (server.scheme == "https" && server.port == "443") host.resize(host.rfind(':'));  // gateways route by this text
+  const std::string type = request.method == "PATCH" ? "application/merge-patch+json" : "application/json";
+  auto lines = login.access.impersonation;
+  lines.insert(lines.end(), {"Host: " + host, "User-Agent: hansad", "Accept: application/json",
+                             "Expect:", "Authorization: " + login.credentials.authorization,
+                             "Content-Type: " + (request.body.empty() ? "" : type)});
+  transfer.set_lines(CURLOPT_HTTPHEADER, lines);
+  transfer.set_text(CURLOPT_CUSTOMREQUEST, request.method);
+  if (request.method != "GET") transfer.set(CURLOPT_POSTFIELDS, request.body.c_str());
+}
+
+// Takes the whole lines out of `body`. False when the listener has had enough.
+Result<bool> hand_over_events(std::string& body, const std::function<bool(Json)>& on_event) {
+  std::size_t begin = 0;
+  for (auto end = body.find('\n'); end != std::string::npos; begin = end + 1, end = body.find('\n', begin)) {
+    auto event = Json::parse(std::string_view(body).substr(begin, end - begin), nullptr, false);
+    if (!event.is_object()) return corrupt("an event of a watch is not JSON");
+    if (!on_event(std::move(event))) return false;
+  }
+  body.erase(0, begin);
+  return true;
+}
+
+// What libcurl's callbacks have been told of one request.
+struct Progress {
+  const ApiRequest& request;
+  TransferTrace trace = {};
+  HttpResponse response = {};
+
+  void listen_to(Transfer& transfer) {
+    transfer.set(CURLOPT_ERRORBUFFER, trace.detail);
+    transfer.set(CURLOPT_PREREQFUNCTION, before_sending);
+    transfer.set(CURLOPT_HEADERFUNCTION, take_header);
+    transfer.set(CURLOPT_WRITEFUNCTION, take_body);
+    for (const auto option : {CURLOPT_PREREQDATA, CURLOPT_HEADERDATA, CURLOPT_WRITEDATA}) transfer.set(option, this);
+  }
+
+  // libcurl would send any request again when a kept connection ends without an answer.
+  static int before_sending(void* self, char*, char*, int, int) {
+    auto& own = *static_cast<Progress*>(self);
+    const bool is_repeated = std::exchange(own.trace.was_sent, true);
+    return is_repeated && own.request.method != "GET" ? CURL_PREREQFUNC_ABORT : CURL_PREREQFUNC_OK;
+  }
+
+  static std::size_t take_header(char* bytes, std::size_t, std::size_t size, void* self) {
+    auto& seen = static_cast<Progress*>(self)->trace;
+    const std::string_view line(bytes, std::min<std::size_t>(size, 100));
+    if (!seen.was_sent && seen.proxy_answer.empty()) seen.proxy_answer = line.substr(0, line.find_first_of("\r\n"));
+    return size;
+  }
+
+  static std::size_t take_body(char* bytes, std::size_t, std::size_t size, void* self) {
+    static_cast<Progress*>(self)->response.body.append(bytes, size);
+    return size;
+  }
+
+  // False when a watch's listener has had enough.
+  Result<bool> digest(CURL* transfer) {
+    const int before =
+        std::exchange(response.status, static_cast<int>(transfer_fact(transfer, CURLINFO_RESPONSE_CODE)));
+    response.retry_after_s = transfer_fact<curl_off_t>(transfer, CURLINFO_RETRY_AFTER);
+    if (response.body.size() + transfer_fact(transfer, CURLINFO_HEADER_SIZE) > 128u << 20)
+      return corrupt("its answer is larger than 128 MiB");
+    if (request.on_event == nullptr || response.status != 200) return true;
+    if (before != 200) (*request.on_event)(nullptr);
+    return hand_over_events(response.body, *request.on_event);
+  }
+};
 
 }  // namespace
 
-Result<Connection> Connection::dial(const Url& to, const WaitLimit& limit) {
-  const auto lookup = look_up(to, limit);
-  if (!lookup) return lookup.error();
-  Error last;
-  for (const auto* each = (*lookup)->found; each != nullptr; each = each->ai_next) {
-    auto socket = connect_to(*each, limit.at_most(std::chrono::seconds(each->ai_next != nullptr ? 3 : 10)));
-    if (socket) return Connection(std::move(*socket));
-    last = socket.error();
-  }
-  return last;
-}
+Connection::Connection() : multi_(libcurl().multi_init(), libcurl().multi_cleanup) {}
 
-Status Connection::send_plain(std::string_view bytes, const WaitLimit& limit) {
-  while (!bytes.empty()) {
-    if (auto waited = limit.wait_for(socket_.get(), POLLOUT); !waited) return waited;
-    const auto sent = ::send(socket_.get(), bytes.data(), bytes.size(), MSG_NOSIGNAL);
-    if (sent < 0 && errno != EAGAIN && errno != EINTR) return unreachable(std::strerror(errno));
-    if (sent > 0) bytes.remove_prefix(static_cast<std::size_t>(sent));
-  }
-  return success();
-}
-
-Result<std::string> Connection::receive_plain(const WaitLimit& limit, std::size_t bytes_max) {
-  std::string bytes(bytes_max, '\0');
+Result<HttpResponse> Connection::exchange(const ApiRequest& request, const Login& login) {
+  Progress progress{request};
+  Transfer transfer(multi_.get());
+  set_route(transfer, login.access, request.target);
+  set_tls(transfer, login);
+  set_request(transfer, request, login);
+  progress.listen_to(transfer);
+  socket_ = -1;
+  const auto head_limit = request.limit.at_most(call_time_max);
   while (true) {
-    if (const auto waited = limit.wait_for(socket_.get(), POLLIN); !waited) return waited.error();
-    const auto count = ::recv(socket_.get(), bytes.data(), bytes.size(), 0);
-    if (count >= 0) return bytes.substr(0, static_cast<std::size_t>(count));
-    if (errno != EAGAIN && errno != EINTR) return unreachable(std::strerror(errno));
+    const auto& limit = progress.response.status == 0 ? head_limit : request.limit;
+    if (const auto open = limit.check(); !open) return open.error();
+    const auto end = transfer.step(limit);
+    const auto goes_on = progress.digest(transfer.handle());
+    if (!goes_on) return goes_on.error();
+    if (end == CURLE_OK) socket_ = transfer_fact<curl_socket_t>(transfer.handle(), CURLINFO_ACTIVESOCKET);
+    if (end == CURLE_OK || !*goes_on) return std::move(progress.response);
+    if (end) return transfer_problem(transfer.handle(), *end, progress.trace, login.access);
   }
-}
-
-// OpenSSL works on buffers in memory: its own socket calls would raise SIGPIPE. The result is 0 at the stream's end.
-template <class Step>
-Result<int> Connection::run_tls(Step step, const WaitLimit& limit) {
-  while (true) {
-    ERR_clear_error();
-    const int result = step();
-    const int error = SSL_get_error(tls_.get(), result);
-    if (error == SSL_ERROR_ZERO_RETURN) return 0;
-    if (result <= 0 && error != SSL_ERROR_WANT_READ) return unreachable("TLS failed: " + tls_error_text());
-    std::string out(BIO_ctrl_pending(SSL_get_wbio(tls_.get())), '\0');
-    BIO_read(SSL_get_wbio(tls_.get()), out.data(), static_cast<int>(out.size()));
-    if (const auto sent = send_plain(out, limit); !sent) return sent.error();
-    if (result > 0) return result;
-    const auto in = receive_plain(limit, 65'536);
-    if (!in) return in.error();
-    if (in->empty()) return 0;
-    BIO_write(SSL_get_rbio(tls_.get()), in->data(), static_cast<int>(in->size()));
-  }
-}
-
-Status Connection::start_tls(const TlsContext& context, const std::string& name, const WaitLimit& limit) {
-  tls_.reset(SSL_new(context.get()), SSL_free);
-  if (!tls_) return internal_error("TLS can't be set up: " + tls_error_text());
-  SSL_set_bio(tls_.get(), BIO_new(BIO_s_mem()), BIO_new(BIO_s_mem()));
-  if (X509_VERIFY_PARAM_set1_ip_asc(SSL_get0_param(tls_.get()), name.c_str()) != 1) {
-    if (SSL_set1_host(tls_.get(), name.c_str()) != 1) return usage_error("tls-server-name is no host name");
-    SSL_set_tlsext_host_name(tls_.get(), name.c_str());
-  }
-  const auto shaken = run_tls([&] { return SSL_connect(tls_.get()); }, limit);
-  if (shaken && *shaken > 0) return success();
-  const auto verified = SSL_get_verify_result(tls_.get());
-  if (verified != X509_V_OK && SSL_get_verify_mode(tls_.get()) != SSL_VERIFY_NONE)
-    return refusal(why_not_trusted(verified, name));
-  return shaken ? unreachable("it closed the connection during the TLS handshake") : shaken.error();
-}
-
-Status Connection::send(std::string_view bytes, const WaitLimit& limit) {
-  if (!tls_) return send_plain(bytes, limit);
-  const auto sent = run_tls([&] { return SSL_write(tls_.get(), bytes.data(), static_cast<int>(bytes.size())); }, limit);
-  return sent ? success() : sent.error();
-}
-
-Result<std::string> Connection::receive(const WaitLimit& limit, std::size_t bytes_max) {
-  if (!tls_) return receive_plain(limit, bytes_max);
-  std::string bytes(bytes_max, '\0');
-  const auto count = run_tls([&] { return SSL_read(tls_.get(), bytes.data(), static_cast<int>(bytes.size())); }, limit);
-  if (!count) return count.error();
-  bytes.resize(static_cast<std::size_t>(*count));
-  return bytes;
 }
 
 bool Connection::is_quiet() const {
-  pollfd watched{.fd = socket_.get(), .events = POLLIN, .revents = 0};
-  return ::poll(&watched, 1, 0) == 0;
+  pollfd watched{.fd = socket_, .events = POLLIN, .revents = 0};
+  return socket_ >= 0 && ::poll(&watched, 1, 0) == 0;
 }
 
 std::string address_towards(const Url& to, const WaitLimit& limit) {
-  const auto lookup = look_up(to, limit);
-  for (const auto* each = lookup ? (*lookup)->found : nullptr; each != nullptr; each = each->ai_next) {
-    const Fd socket(::socket(each->ai_family, SOCK_DGRAM | SOCK_CLOEXEC, 0));
-    sockaddr_storage storage{};
-    auto* own = reinterpret_cast<sockaddr*>(&storage);
-    socklen_t size = sizeof storage;
-    std::array<char, NI_MAXHOST> text{};
-    if (::connect(socket.get(), each->ai_addr, each->ai_addrlen) == 0 && ::getsockname(socket.get(), own, &size) == 0 &&
-        ::getnameinfo(own, size, text.data(), text.size(), nullptr, 0, NI_NUMERICHOST) == 0)
-      return text.data();
-  }
-  return {};
+  std::string address;
+  const std::shared_ptr<CURLM> multi(libcurl().multi_init(), libcurl().multi_cleanup);
+  Transfer transfer(multi.get());
+  transfer.set_text(CURLOPT_URL, "http://" + to.authority());
+  transfer.set(CURLOPT_OPENSOCKETFUNCTION, note_own_address);
+  transfer.set(CURLOPT_OPENSOCKETDATA, &address);
+  for (bool is_over = false; !is_over && address.empty() && limit.check();) is_over = transfer.step(limit).has_value();
+  return address;
 }
 
 }  // namespace hansa::kubernetes

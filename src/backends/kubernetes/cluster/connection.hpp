@@ -1,39 +1,40 @@
-// Connection: a TCP connection, with TLS once that is started. Every wait has a limit.
+// Connection: requests to the API server, one after the other, by libcurl. Every wait has a limit.
 #pragma once
 
+#include <functional>
 #include <memory>
 #include <string>
-#include <string_view>
 
-#include "src/backends/kubernetes/cluster/tls_context.hpp"
-#include "src/backends/kubernetes/cluster/url.hpp"
-#include "src/backends/kubernetes/cluster/wait_limit.hpp"
-
-struct ssl_st;
+#include "src/backends/kubernetes/cluster/login.hpp"
 
 namespace hansa::kubernetes {
 
+inline constexpr auto call_time_max = std::chrono::seconds(30), connect_time_max = std::chrono::seconds(10);
+
+struct ApiRequest {
+  std::string method, target, body;
+  WaitLimit limit;
+  const std::function<bool(Json)>* on_event = nullptr;  // of a watch
+};
+
+struct HttpResponse {
+  int status = 0;
+  std::int64_t retry_after_s = 0;
+  std::string body;  // of a watch, what is no whole event yet
+};
+
 class Connection {
  public:
-  static Result<Connection> dial(const Url& to, const WaitLimit& limit);
+  Connection();
 
-  // The server's certificate must be for `name`, unless the context verifies nothing.
-  Status start_tls(const TlsContext& context, const std::string& name, const WaitLimit& limit);
-  Status send(std::string_view bytes, const WaitLimit& limit);
-  // What has come, at least a byte; empty at the end.
-  Result<std::string> receive(const WaitLimit& limit, std::size_t bytes_max = 16'384);
-  // False once the other side has closed it, or has spoken unasked.
+  // Dials if need be. If a kept connection breaks, only a GET is sent again.
+  Result<HttpResponse> exchange(const ApiRequest& request, const Login& login);
+  // False unless it is open, and the other side has not spoken unasked.
   bool is_quiet() const;
 
  private:
-  explicit Connection(Fd socket) : socket_(std::move(socket)) {}
-  Status send_plain(std::string_view bytes, const WaitLimit& limit);
-  Result<std::string> receive_plain(const WaitLimit& limit, std::size_t bytes_max);
-  template <class Step>
-  Result<int> run_tls(Step step, const WaitLimit& limit);
-
-  Fd socket_;
-  std::shared_ptr<ssl_st> tls_;
+  std::shared_ptr<void> multi_;  // libcurl keeps the socket here
+  int socket_ = -1;
 };
 
 // This machine's IP address on the way there; empty: there is no way. Sends nothing there.

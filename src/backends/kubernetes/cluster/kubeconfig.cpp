@@ -89,6 +89,8 @@ Status read_cluster_entry(const KubeconfigEntry& cluster, ClusterAccess& access)
       return usage_error("proxy-url must be http://HOST:PORT or socks5://HOST:PORT");
   }
   access.tls_name = cluster.text("tls-server-name");
+  if (access.tls_name.find_first_of("/@?#[] ") != std::string::npos)
+    return usage_error("tls-server-name is no host name");
   access.skips_verification = is_yaml_true(cluster.text("insecure-skip-tls-verify"));
   return cluster.read_pem("certificate-authority", access.authority);
 }

@@ -1,6 +1,46 @@
 #include "src/backends/kubernetes/cluster/login.hpp"
 
+#include <openssl/err.h>
+#include <openssl/pem.h>
+
 namespace hansa::kubernetes {
+namespace {
+
+using Certificate = std::unique_ptr<X509, decltype(&X509_free)>;
+
+auto pem_source(const std::string& pem) {
+  return std::unique_ptr<BIO, decltype(&BIO_free)>(BIO_new_mem_buf(pem.data(), static_cast<int>(pem.size())), BIO_free);
+}
+
+// Else OpenSSL would ask at the terminal.
+int no_passphrase(char*, int, int, void*) {
+  return -1;
+}
+
+Certificate first_certificate(const std::string& pem) {
+  return {PEM_read_bio_X509(pem_source(pem).get(), nullptr, no_passphrase, nullptr), X509_free};
+}
+
+Status check_pems(const ClusterAccess& access, const Credentials& credentials) {
+  if (!access.skips_verification && !access.authority.empty() && !first_certificate(access.authority))
+    return usage_error("certificate-authority holds no PEM certificate");
+  if (credentials.certificate.empty()) return success();
+  const auto certificate = first_certificate(credentials.certificate);
+  if (!certificate) return usage_error("client-certificate holds no PEM certificate");
+  const std::unique_ptr<EVP_PKEY, decltype(&EVP_PKEY_free)> key(
+      PEM_read_bio_PrivateKey(pem_source(credentials.key).get(), nullptr, no_passphrase, nullptr), EVP_PKEY_free);
+  if (!key) return usage_error("client-key holds no PEM key without a passphrase");
+  if (X509_check_private_key(certificate.get(), key.get()) == 1) return success();
+  return usage_error("client-key does not belong to client-certificate");
+}
+
+}  // namespace
+
+Status check_certificates(const ClusterAccess& access, const Credentials& credentials) {
+  const auto checked = check_pems(access, credentials);
+  ERR_clear_error();
+  return checked ? success() : usage_error("the login to the cluster: " + checked.error().text);
+}
 
 Result<ClusterAccess> read_access(const std::string& kubeconfig, const std::string& context) {
   if (kubeconfig.empty()) return read_service_account("/var/run/secrets/kubernetes.io/serviceaccount");
@@ -21,8 +61,8 @@ Result<SharedLogin> LoginSource::current(const WaitLimit& limit, const SharedLog
   const auto now = credentials(limit);
   if (!now) return now.error();
   if (login_ && login_->access == access_ && login_->credentials == *now) return login_;
-  const auto tls = make_tls_context(access_, *now);
-  if (tls) login_ = std::make_shared<const Login>(Login{access_, *now, *tls});
+  const auto tls = check_certificates(access_, *now);
+  if (tls) login_ = std::make_shared<const Login>(Login{access_, *now});
   if (tls) return login_;
   read_at_ -= std::chrono::minutes(1);  // a certificate and its key may be renewed one after the other
   if (login_ && !is_refused) return login_;

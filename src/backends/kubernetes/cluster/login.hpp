@@ -10,18 +10,18 @@
 
 #include "src/backends/kubernetes/cluster/exec_plugin.hpp"
 #include "src/backends/kubernetes/cluster/kubernetes_settings.hpp"
-#include "src/backends/kubernetes/cluster/tls_context.hpp"
 
 namespace hansa::kubernetes {
 
 struct Login {
   ClusterAccess access;
   Credentials credentials;  // the kubeconfig's, or its plugin's
-  TlsContext tls;
 };
 using SharedLogin = std::shared_ptr<const Login>;
 
 Result<ClusterAccess> read_access(const std::string& kubeconfig, const std::string& context);
+// libcurl would find their faults only when it connects, and name no key of the kubeconfig.
+Status check_certificates(const ClusterAccess& access, const Credentials& credentials);
 
 class LoginSource {
  public:

@@ -18,25 +18,16 @@ Status WaitLimit::check() const {
   return SteadyClock::now() < deadline ? success() : unreachable("no answer in time");
 }
 
-Status WaitLimit::wait_for(std::span<pollfd> watched) const {
-  std::vector<pollfd> all(watched.begin(), watched.end());
-  for (const auto* stop : stops) all.push_back({.fd = stop->fd(), .events = POLLIN, .revents = 0});
-  while (true) {
-    if (auto open = check(); !open) return open;
-    const auto left = std::chrono::ceil<std::chrono::milliseconds>(deadline - SteadyClock::now()).count();
-    if (::poll(all.data(), all.size(), static_cast<int>(std::clamp<std::int64_t>(left, 0, 60'000))) <= 0) continue;
-    std::copy_n(all.begin(), watched.size(), watched.begin());
-    if (std::ranges::any_of(watched, [](const pollfd& each) { return each.revents != 0; })) return success();
-  }
-}
-
-Status WaitLimit::wait_for(int fd, short events) const {
-  pollfd one{.fd = fd, .events = events, .revents = 0};
-  return wait_for({&one, 1});
+int WaitLimit::poll_ms() const {
+  const auto left = std::chrono::ceil<std::chrono::milliseconds>(deadline - SteadyClock::now()).count();
+  return static_cast<int>(std::clamp<std::int64_t>(left, 0, 60'000));
 }
 
 bool WaitLimit::sleep_until(SteadyClock::time_point end) const {
-  (void)WaitLimit{std::min(end, deadline), stops}.wait_for({});
+  std::vector<pollfd> all;
+  for (const auto* stop : stops) all.push_back({.fd = stop->fd(), .events = POLLIN, .revents = 0});
+  for (const WaitLimit pause{std::min(end, deadline), stops}; pause.check();)
+    ::poll(all.data(), all.size(), pause.poll_ms());
   return check().ok();
 }
 

@@ -5,7 +5,6 @@
 
 #include <atomic>
 #include <chrono>
-#include <span>
 #include <vector>
 
 #include "hansa/types/result.hpp"
@@ -35,9 +34,8 @@ struct WaitLimit {
 
   // An error once the limit is reached.
   Status check() const;
-  // Until one of them has its events. Sets their `revents`.
-  Status wait_for(std::span<pollfd> watched) const;
-  Status wait_for(int fd, short events) const;
+  // How long one wait on the stops may last.
+  int poll_ms() const;
   // False if the limit came first.
   bool sleep_until(SteadyClock::time_point end) const;
   WaitLimit at_most(SteadyClock::duration time) const;

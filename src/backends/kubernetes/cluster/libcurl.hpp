@@ -1,0 +1,48 @@
+// libcurl, loaded at its first use. With its thirty libraries it would double the start of each program that knows the
+// backends, also of the daemon's helper for a job's folder. Packages, archive and image have it for hansa-oidc.
+#pragma once
+
+#include <curl/curl.h>
+#include <dlfcn.h>
+
+namespace hansa::kubernetes {
+
+struct Libcurl {
+  void* library = ::dlopen("libcurl.so.4", RTLD_LAZY);
+// NOLINTNEXTLINE(bugprone-macro-parentheses): it declares a member
+#define HANSA_CURL(name) \
+  decltype(&curl_##name) name = reinterpret_cast<decltype(&curl_##name)>(::dlsym(library, "curl_" #name))
+  HANSA_CURL(global_init);
+  HANSA_CURL(version_info);
+  HANSA_CURL(easy_init);
+  HANSA_CURL(easy_setopt);
+  HANSA_CURL(easy_getinfo);
+  HANSA_CURL(easy_strerror);
+  HANSA_CURL(easy_cleanup);
+  HANSA_CURL(multi_init);
+  HANSA_CURL(multi_add_handle);
+  HANSA_CURL(multi_perform);
+  HANSA_CURL(multi_poll);
+  HANSA_CURL(multi_info_read);
+  HANSA_CURL(multi_cleanup);
+  HANSA_CURL(slist_append);
+  HANSA_CURL(slist_free_all);
+#undef HANSA_CURL
+  // An older one would skip options that it does not know.
+  bool is_usable = library != nullptr && version_info(CURLVERSION_NOW)->version_num >= CURL_VERSION_BITS(7, 87, 0) &&
+                   global_init(CURL_GLOBAL_DEFAULT) == CURLE_OK;
+};
+
+inline const Libcurl& libcurl() {
+  static const Libcurl loaded;
+  return loaded;
+}
+
+template <class Value = long>
+Value transfer_fact(CURL* transfer, CURLINFO which) {
+  Value value{};
+  libcurl().easy_getinfo(transfer, which, &value);
+  return value;
+}
+
+}  // namespace hansa::kubernetes
