@@ -19,6 +19,7 @@
 #include "src/store/sqlite_store.hpp"
 #include "tests/bench/sync_probe.hpp"
 #include "tests/support/store_samples.hpp"
+#include "tests/support/temporary_folder.hpp"
 
 namespace hansa::bench {
 namespace {
@@ -26,28 +27,14 @@ namespace {
 namespace fs = std::filesystem;
 using Clock = std::chrono::steady_clock;
 
-// Removed at the end of the program.
-class Folder {
- public:
-  Folder() {
-    const char* parent = std::getenv("HANSA_BENCH_DIR");
-    auto pattern = (fs::path(parent ? parent : ".") / "store-bench-XXXXXX").string();
-    if (!mkdtemp(pattern.data())) {
-      std::perror("cannot make a folder; name one in HANSA_BENCH_DIR");
-      std::exit(1);
-    }
-    path = pattern;
-  }
-  ~Folder() {
-    std::error_code ignored;
-    fs::remove_all(path, ignored);
-  }
-  fs::path path;
-};
+test::TemporaryFolder new_folder() {
+  const char* parent = std::getenv("HANSA_BENCH_DIR");
+  return test::TemporaryFolder(parent ? parent : ".");
+}
 
 SyncProbe& probe() {
-  static Folder folder;
-  static SyncProbe probe(folder.path);
+  static auto folder = new_folder();
+  static SyncProbe probe(folder.path());
   return probe;
 }
 
@@ -126,8 +113,8 @@ BENCHMARK(sync_4k_growing)->UseRealTime()->Unit(benchmark::kMillisecond);
 // New jobs, `batch` to a commit, as records alone.
 void commit_jobs(benchmark::State& state) {
   const Shared<JobRequest> request = test::sample_request();
-  const Folder folder;
-  const auto store = open_store(folder.path);
+  const auto folder = new_folder();
+  const auto store = open_store(folder.path());
   std::uint64_t number = 0;
   commit_loop(state, *store, [&] {
     std::vector<StoreRecord> records;
@@ -141,8 +128,8 @@ BENCHMARK(commit_jobs)->Arg(1)->Arg(64)->Arg(10'000)->ArgName("batch")->UseRealT
 void commit_submissions(benchmark::State& state) {
   const Shared<JobRequest> request = test::sample_request();
   const EncodedPayload payload = std::string(1024, 'x');
-  const Folder folder;
-  const auto store = open_store(folder.path);
+  const auto folder = new_folder();
+  const auto store = open_store(folder.path());
   std::uint64_t number = 0;
   commit_loop(state, *store, [&] {
     std::vector<StoreRecord> records;
@@ -165,9 +152,9 @@ BENCHMARK(commit_submissions)
 // The records of 100,000 jobs change, one a commit, in no order: every commit dirties another page.
 void commit_changes(benchmark::State& state) {
   constexpr std::uint64_t jobs = 100'000;
-  const Folder folder;
+  const auto folder = new_folder();
   const Shared<JobRequest> request = test::sample_request();
-  const auto store = open_store(folder.path);
+  const auto store = open_store(folder.path());
   std::vector<StoreRecord> all;
   for (std::uint64_t n = 1; n <= jobs; ++n) all.push_back(PutJob{test::sample_job(n, request)});
   must_commit(state, *store, all);
@@ -187,10 +174,10 @@ double heap_bytes() {
 // Open and load a journal of so many pending jobs, all alike; bytes_per_job is what they and the
 // open store take of the heap.
 void load_jobs(benchmark::State& state) {
-  const Folder folder;
+  const auto folder = new_folder();
   {
     const Shared<JobRequest> request = test::sample_request();
-    const auto store = open_store(folder.path);
+    const auto store = open_store(folder.path());
     std::vector<StoreRecord> records;
     for (std::int64_t n = 1; n <= state.range(0); ++n)
       records.push_back(PutJob{test::sample_job(static_cast<std::uint64_t>(n), request)});
@@ -199,7 +186,7 @@ void load_jobs(benchmark::State& state) {
   double bytes_per_job = 0;
   for (auto _ : state) {
     const double before = heap_bytes();
-    const auto store = open_store(folder.path);
+    const auto store = open_store(folder.path());
     const auto loaded = store->load();
     if (!loaded.ok()) state.SkipWithError(loaded.error().text.c_str());
     bytes_per_job = (heap_bytes() - before) / double(state.range(0));

@@ -16,7 +16,7 @@ import time
 
 HERE = os.path.dirname(os.path.abspath(__file__))
 sys.path.insert(0, os.path.join(os.path.dirname(HERE), "integration", "federation"))
-from sites import DEADLINE_S, PROGRAMS, RELEASED_PROGRAMS, Site, free_port_pair, wait_until  # noqa: E402
+from sites import DEADLINE_S, PROGRAMS, RELEASED_PROGRAMS, Site, UnixConnection, free_port_pair, wait_until  # noqa: E402
 import archive  # noqa: E402
 from recording import REQUEST  # noqa: E402
 
@@ -61,17 +61,6 @@ def end_all(folder):
         if not os.path.exists(folder):
             return
         time.sleep(0.1)
-
-
-class UnixConnection(http.client.HTTPConnection):
-    def __init__(self, path):
-        super().__init__("localhost", timeout=DEADLINE_S)
-        self.path = path
-
-    def connect(self):
-        self.sock = socket.socket(socket.AF_UNIX)
-        self.sock.settimeout(self.timeout)
-        self.sock.connect(self.path)
 
 
 class World:

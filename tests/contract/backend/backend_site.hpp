@@ -18,30 +18,13 @@
 #include "src/backends/shared/run/run_files.hpp"
 #include "src/backends/shared/settings.hpp"
 #include "tests/contract/backend/event_log.hpp"
+#include "tests/support/temporary_folder.hpp"
 
 namespace hansa {
 
 inline Instant boottime() {
   return Instant{Duration(boottime_us())};
 }
-
-// A folder that is gone afterwards.
-class TemporaryFolder {
- public:
-  TemporaryFolder() {
-    std::string pattern = std::filesystem::temp_directory_path() / "hansa-backend-XXXXXX";
-    path_ = ::mkdtemp(pattern.data());
-    std::filesystem::permissions(path_, std::filesystem::perms(0755));  // jobs run as another user pass through it
-  }
-  ~TemporaryFolder() {
-    std::error_code ignored;
-    std::filesystem::remove_all(path_, ignored);
-  }
-  const std::string& path() const { return path_; }
-
- private:
-  std::string path_;
-};
 
 class BackendSite {
  public:
@@ -102,7 +85,7 @@ class BackendSite {
     return text.str();
   }
 
-  TemporaryFolder folder;
+  test::TemporaryFolder folder{test::passable};
   EventLog log;
   BackendSettings settings;
   std::unique_ptr<Backend> backend;

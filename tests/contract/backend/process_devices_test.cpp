@@ -39,7 +39,7 @@ TEST_F(ProcessDevicesTest, EachAcceleratorOfEachPoolIsAnotherDevice) {
 }
 
 TEST_F(ProcessDevicesTest, ADeviceIsNotGivenAwayWhileARunOfAnEarlierDaemonHasIt) {
-  const TemporaryFolder outside;
+  const test::TemporaryFolder outside{test::passable};
   site->settings.own.of<ProcessSettings>().guest_folders = {outside.path()};
   begin_with({pool("big", "nvidia-a100"), pool("small", "nvidia-t4")});
   const auto gate = outside.path() + "/gate";
@@ -60,7 +60,7 @@ TEST_F(ProcessDevicesTest, ADeviceIsNotGivenAwayWhileARunOfAnEarlierDaemonHasIt)
 
 TEST_F(ProcessDevicesTest, AJobWithoutAcceleratorsCannotOpenThem) {
   if (const auto why = PrivateView::why_not_here(); !why.empty()) GTEST_SKIP() << "not on this machine: " << why;
-  const TemporaryFolder devices;
+  const test::TemporaryFolder devices{test::passable};
   std::ofstream(devices.path() + "/nvidia0") << "a device";
   std::ofstream(devices.path() + "/null") << "another";
   site->settings.own.of<ProcessSettings>().device_folder = devices.path();

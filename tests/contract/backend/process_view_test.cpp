@@ -31,7 +31,7 @@ class ProcessViewTest : public ProcessBackendTest {
     return site->output_of(run);
   }
 
-  TemporaryFolder site_folder_;
+  test::TemporaryFolder site_folder_{test::passable};
 };
 
 TEST_F(ProcessViewTest, AJobSeesNoneOfTheSitesFiles) {
@@ -60,7 +60,7 @@ TEST_F(ProcessViewTest, AFolderHasItsPathThoughTheHostHasNoPartOfIt) {
 }
 
 TEST_F(ProcessViewTest, AFolderWithinAClosedOneOfTheHostShowsNothingOfThat) {
-  const TemporaryFolder homes;
+  const test::TemporaryFolder homes{test::passable};
   for (const auto* path : {"/ana/private", "/tools"}) std::filesystem::create_directories(homes.path() + path);
   std::filesystem::permissions(homes.path() + "/ana", std::filesystem::perms(0700));
   site->settings.own.of<ProcessSettings>().guest_folders = {homes.path()};
@@ -70,7 +70,7 @@ TEST_F(ProcessViewTest, AFolderWithinAClosedOneOfTheHostShowsNothingOfThat) {
 }
 
 TEST_F(ProcessViewTest, DeclaredDataStaysInAFolderThatCannotBeListed) {
-  const TemporaryFolder homes;
+  const test::TemporaryFolder homes{test::passable};
   std::ofstream(homes.path() + "/data") << "seen";
   std::filesystem::permissions(homes.path(), std::filesystem::perms(0711));
   site->settings.own.of<ProcessSettings>().guest_folders = {homes.path(), homes.path() + "/data"};
@@ -166,7 +166,7 @@ class ProcessWithoutViewTest : public ProcessBackendTest {
     site->up();
   }
 
-  TemporaryFolder site_folder_;
+  test::TemporaryFolder site_folder_{test::passable};
 };
 
 TEST_F(ProcessWithoutViewTest, JobsRunAllTheSame) {

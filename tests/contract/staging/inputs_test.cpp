@@ -248,7 +248,7 @@ TEST_F(Inputs, AreNotGivenToASiteThatIsNotTheHost) {
 TEST_F(Inputs, AHostGetsNoChunkOfAnotherJob) {
   files.write("f", "public");
   (void)origin.submit(job, files);
-  TempFolder others;
+  test::TemporaryFolder others;
   others.write("g", "secret");
   const auto payload = origin.submit({.store = {{7}}, .number = 43}, others);
   host.service->perform(FetchInputs{run, origin.self, payload});

@@ -144,7 +144,7 @@ TEST_F(Logs, AreShownToTheOriginAlone) {
 }
 
 TEST_F(Logs, AreNotReadThroughALinkThatTheJobPlanted) {
-  TempFolder outside;
+  test::TemporaryFolder outside;
   outside.write("secret", "s");
   host.runs.link(file_name(run) + "/stdout", outside.path("secret"));
   host.set_life(run, RunLife::ended);

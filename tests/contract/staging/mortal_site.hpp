@@ -94,7 +94,7 @@ class MortalSite final : public BulkSender, public StagingDirectory, public RunF
 
   const SiteName self;
   FaultDisk disk;
-  TempFolder runs;
+  test::TemporaryFolder runs;
   std::unique_ptr<StagingService> service;
 
  private:

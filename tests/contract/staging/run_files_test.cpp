@@ -117,7 +117,7 @@ TEST_F(RunFilesOf, ARunThatItsHostForgotAreNotLookedFor) {
 }
 
 TEST_F(RunFilesOf, OthersAreNotReadThroughWhatAJobPlanted) {
-  TempFolder outside;
+  test::TemporaryFolder outside;
   outside.write("secret", "s");
   host.runs.link(file_name(run) + "/work/link", outside.path("secret"));
   host.runs.link(file_name(run) + "/work/folder", outside.path());

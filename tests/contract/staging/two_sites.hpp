@@ -21,7 +21,8 @@
 #include "src/bundle/chunk.hpp"
 #include "src/bundle/inputs/pack_inputs.hpp"
 #include "src/staging/service.hpp"
-#include "tests/unit/staging/temp_folder.hpp"
+#include "tests/support/temporary_folder.hpp"
+#include "tests/unit/staging/noise.hpp"
 
 namespace hansa::staging {
 
@@ -225,7 +226,7 @@ class TestSite final : public BulkSender, public StagingDirectory, public RunFol
   }
 
   // As `hansa submit --workdir` does it: packs, uploads what is missing, submits.
-  EncodedPayload submit(const JobId& job, const TempFolder& folder, std::vector<std::string> outputs = {}) {
+  EncodedPayload submit(const JobId& job, const test::TemporaryFolder& folder, std::vector<std::string> outputs = {}) {
     NullSink sink;
     const auto found = pack_folder(folder.path(), {.may_share = true}, sink);
     EXPECT_TRUE(found.ok()) << found.error().text;
@@ -283,7 +284,7 @@ class TestSite final : public BulkSender, public StagingDirectory, public RunFol
   Duration answer_within = std::chrono::seconds(20);  // no busy machine is taken for a lossy network
   Duration list_within = patience;
   Duration link_patience{0};
-  TempFolder state, runs;
+  test::TemporaryFolder state, runs;
   std::unique_ptr<StagingService> service;
 
  private:
@@ -326,7 +327,7 @@ class TwoSites : public ::testing::Test {
 
   const JobId job{.store = {{7}}, .number = 42};
   const RunKey run{job, {1}};
-  TempFolder files;
+  test::TemporaryFolder files;
   Network network;
   TestSite origin{network, "wujiang"}, host{network, "taihu"};
 };

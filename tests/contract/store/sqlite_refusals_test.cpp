@@ -56,7 +56,7 @@ struct SqliteRefusals : ::testing::Test {
     EXPECT_FALSE(opened.ok());
     if (opened.ok()) return {};
     EXPECT_EQ(opened.error().kind, kind);
-    EXPECT_THAT(opened.error().text, HasSubstr(folder.path().string()));
+    EXPECT_THAT(opened.error().text, HasSubstr(folder.path()));
     return opened.error();
   }
 };

@@ -188,7 +188,7 @@ TEST(SqliteStore, NamesTheProcessThatHasTheStore) {
   const auto second = open_sqlite(folder.path());
   ASSERT_FALSE(second.ok());
   EXPECT_THAT(second.error().text, HasSubstr("the process " + std::to_string(getpid()) + " uses it"));
-  EXPECT_THAT(second.error().text, HasSubstr(folder.path().string()));
+  EXPECT_THAT(second.error().text, HasSubstr(folder.path()));
 }
 
 TEST(SqliteStore, StaysLockedWhenItsLockFileIsRemoved) {

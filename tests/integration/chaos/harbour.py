@@ -9,7 +9,6 @@ import json
 import os
 import re
 import signal
-import socket
 import subprocess
 import sys
 import time
@@ -17,7 +16,7 @@ import time
 from charges import PRICE
 
 sys.path.insert(0, os.path.join(os.path.dirname(os.path.abspath(__file__)), "..", "federation"))
-from sites import PROGRAMS, Site, wait_until  # noqa: E402,F401  pylint: disable=wrong-import-position,unused-import
+from sites import PROGRAMS, Site, UnixConnection, wait_until  # noqa: E402,F401  pylint: disable=wrong-import-position,unused-import
 
 DISK_MIB = 48
 GRACE_S = 1
@@ -27,17 +26,6 @@ SETTINGS = (("gossip", "protocol_period_ms = 200"),
             ("billing", 'currency = "CNY"'),
             ("backend", f"grace_s = {GRACE_S}"),
             ("limits", 'disk_free_bytes_min = "1MiB"\nchunk_store_bytes_max = "64MiB"'))
-
-
-class UnixConnection(http.client.HTTPConnection):
-    def __init__(self, path, timeout_s):
-        super().__init__("localhost", timeout=timeout_s)
-        self.path = path
-
-    def connect(self):
-        self.sock = socket.socket(socket.AF_UNIX)
-        self.sock.settimeout(self.timeout)
-        self.sock.connect(self.path)
 
 
 class ChaosSite(Site):

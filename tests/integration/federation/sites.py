@@ -1,5 +1,6 @@
 """Real daemons on loopback, each in a folder of its own: started, asked, killed and started again by tests."""
 import glob
+import http.client
 import json
 import os
 import random
@@ -29,6 +30,17 @@ def wait_until(condition, what, deadline_s=DEADLINE_S):
             return value
         time.sleep(0.05)
     raise AssertionError(f"not within {deadline_s:.0f} s: {what}")
+
+
+class UnixConnection(http.client.HTTPConnection):
+    def __init__(self, path, timeout_s=DEADLINE_S):
+        super().__init__("localhost", timeout=timeout_s)
+        self.path = path
+
+    def connect(self):
+        self.sock = socket.socket(socket.AF_UNIX)
+        self.sock.settimeout(self.timeout)
+        self.sock.connect(self.path)
 
 
 reserved = []  # kept open until this process ends

@@ -11,8 +11,8 @@ from pathlib import Path
 from xml.etree import ElementTree
 
 from paying_sites import OWNERS, PayingSites, answer, charge_of, charges, must, set_policy, total
-from sites import PROGRAMS, wait_until
-from test_metrics import OverSocket, values
+from sites import PROGRAMS, UnixConnection, wait_until
+from test_metrics import values
 
 NAME = '=1+1,"<script>训练'
 GOLDEN = Path(__file__).resolve().parents[2] / "golden/bills"
@@ -96,7 +96,7 @@ class Bills(PayingSites):
         self.home.wait_for(job, "COMPLETED")
 
     def get(self, target):
-        with contextlib.closing(OverSocket(f"{self.home.folder}/hansa.sock")) as connection:
+        with contextlib.closing(UnixConnection(f"{self.home.folder}/hansa.sock")) as connection:
             connection.request("GET", f"/v1/{target}")
             return json.load(connection.getresponse())
 

@@ -9,8 +9,7 @@ import sys
 import tempfile
 import unittest
 
-from sites import Federation, Site, wait_until
-from test_metrics import OverSocket
+from sites import Federation, Site, UnixConnection, wait_until
 
 POOL = "name=cpu,nodes=1,cpus=4,memory_gb=8"
 DISK_BYTES = 24 << 20
@@ -259,7 +258,7 @@ class DiskFull(unittest.TestCase):
     @staticmethod
     def readiness(site):
         path = os.path.join(site.folder, "hansa.sock")
-        connection = OverSocket(path)
+        connection = UnixConnection(path)
         connection.request("GET", "/readyz")
         return connection.getresponse().read().decode()
 

@@ -1,28 +1,16 @@
 """/metrics of real daemons: what the federation does is what they count."""
-import http.client
 import os
 import re
-import socket
 import unittest
 
-from sites import Federation, wait_until
+from sites import Federation, UnixConnection, wait_until
 
 POOL = "name=cpu,nodes=1,cpus=2,memory_gb=8"
 MONITORING = os.path.join(os.path.dirname(os.path.abspath(__file__)), "../../../deploy/monitoring")
 
 
-class OverSocket(http.client.HTTPConnection):
-    def __init__(self, path):
-        super().__init__("localhost", timeout=30)
-        self.path = path
-
-    def connect(self):
-        self.sock = socket.socket(socket.AF_UNIX)
-        self.sock.connect(self.path)
-
-
 def scrape(site):
-    connection = OverSocket(os.path.join(site.folder, "hansa.sock"))
+    connection = UnixConnection(os.path.join(site.folder, "hansa.sock"))
     connection.request("GET", "/metrics")
     response = connection.getresponse()
     assert response.status == 200, response.status

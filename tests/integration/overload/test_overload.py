@@ -4,11 +4,9 @@ Nothing here is timed: a neighbour on the same machine may slow everything, and 
 assert what holds at any speed: no site is taken for failed, every suspicion is refuted, leases are renewed, no job is
 lost or runs twice, memory stays bounded, and every request of a flood is answered by a success or by "come again later".
 """
-import http.client
 import json
 import os
 import random
-import socket
 import subprocess
 import sys
 import threading
@@ -16,7 +14,7 @@ import time
 import unittest
 
 sys.path.insert(0, os.path.join(os.path.dirname(os.path.abspath(__file__)), "..", "federation"))
-from sites import Federation, wait_until  # noqa: E402  pylint: disable=wrong-import-position
+from sites import Federation, UnixConnection, wait_until  # noqa: E402  pylint: disable=wrong-import-position
 
 FLOOD_PEER = os.environ.get("HANSA_FLOOD_PEER", "build/tests/flood_peer")
 POOL = "name=cpu,nodes=2,cpus=4,memory_gb=8"
@@ -27,20 +25,9 @@ JOBS_AT_ONCE = 20_000  # of all users, until they are in the journal (src/servic
 CALLS_PER_S = 1_000  # what a site thinks about, of one caller (protocol/market/call_quota.hpp)
 
 
-class UnixConnection(http.client.HTTPConnection):
-    def __init__(self, path):
-        super().__init__("localhost", timeout=PATIENCE_S)
-        self.path = path
-
-    def connect(self):
-        self.sock = socket.socket(socket.AF_UNIX)
-        self.sock.settimeout(self.timeout)
-        self.sock.connect(self.path)
-
-
 def ask(site, method, path, body=None, content_type="application/json"):
     """(status, headers, JSON)"""
-    connection = UnixConnection(os.path.join(site.folder, "hansa.sock"))
+    connection = UnixConnection(os.path.join(site.folder, "hansa.sock"), PATIENCE_S)
     try:
         connection.request(method, path, body=body, headers={"Content-Type": content_type} if body else {})
         answer = connection.getresponse()

@@ -1,8 +1,6 @@
 """squeue, sinfo and scancel beside Slurm's own, with jobs at both kinds of host."""
-import http.client
 import os
 import signal
-import socket
 import unittest
 from concurrent.futures import ThreadPoolExecutor
 from unittest import mock
@@ -157,9 +155,7 @@ class Commands(ClusterTest):
             self.site.start()
 
     def post(self, target):
-        connection = http.client.HTTPConnection("localhost")
-        connection.sock = socket.socket(socket.AF_UNIX)
-        connection.sock.connect(f"{self.site.folder}/hansa.sock")
+        connection = sites.UnixConnection(f"{self.site.folder}/hansa.sock")
         connection.request("POST", target)
         with connection.sock, connection.getresponse() as answer:
             return answer.status

@@ -1,10 +1,8 @@
 """A site whose Slurm is behind an ssh: commands go over a real one, which is cut, falls silent, and comes back."""
-import http.client
 import json
 import os
 import shutil
 import signal
-import socket
 import subprocess
 import sys
 import tempfile
@@ -17,9 +15,7 @@ TESTBED = Path(__file__).resolve().parents[3] / "deploy/slurm-testbed"
 
 
 def status(site):
-    connection = http.client.HTTPConnection("localhost", timeout=30)
-    connection.sock = socket.socket(socket.AF_UNIX)
-    connection.sock.connect(os.path.join(site.folder, "hansa.sock"))
+    connection = sites.UnixConnection(os.path.join(site.folder, "hansa.sock"))
     connection.request("GET", "/v1/status")
     with connection.sock, connection.getresponse() as answer:
         return json.loads(answer.read())

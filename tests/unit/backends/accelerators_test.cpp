@@ -10,6 +10,7 @@
 #include <set>
 
 #include "src/backends/process/machine_devices.hpp"
+#include "tests/support/temporary_folder.hpp"
 
 namespace hansa {
 namespace {
@@ -98,8 +99,8 @@ TEST(Accelerators, AreReadBackFromTheEnvironmentOfARun) {
 }
 
 TEST(Accelerators, AreFoundAmongTheNodesOfTheMachine) {
-  std::string folder = std::filesystem::temp_directory_path() / "hansa-nodes-XXXXXX";
-  ASSERT_NE(::mkdtemp(folder.data()), nullptr);
+  const test::TemporaryFolder nodes;
+  const auto& folder = nodes.path();
   for (const auto* name : {"nvidia0", "nvidia12", "nvidiactl", "davinci3", "davinci_manager", "kfd", "null", "xpuctrl"})
     std::ofstream(folder + "/" + name) << "node";
   std::filesystem::create_directory(folder + "/dri");

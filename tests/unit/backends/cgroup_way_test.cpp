@@ -70,7 +70,7 @@ TEST(ScopeName, IsAValidUnitNameForAnyRun) {
 
 TEST(Scope, IsDividedBetweenTheWrapperAndItsJob) {
   const test::TemporaryFolder folder;
-  const auto scope = folder.path().string();
+  const auto scope = folder.path();
   std::filesystem::create_directory(scope + "/wrapper");
   for (const auto* file : {"/wrapper/cgroup.procs", "/cgroup.subtree_control"}) std::ofstream(scope + file) << "";
   EXPECT_EQ(to_text(divide_scope(scope, {{.folder = scope + "/job", .settings = {{"memory.max", "5"}}}})), "");
@@ -93,7 +93,7 @@ class MemoryKill : public ::testing::Test {
  protected:
   void write(const std::string& file, const std::string& text) const { std::ofstream(folder / file) << text; }
   ReasonCode cause(const std::string& oom_file) const {
-    return why_killed_for_memory("", {{.folder = folder.path().string(), .oom_file = oom_file}}).code;
+    return why_killed_for_memory("", {{.folder = folder.path(), .oom_file = oom_file}}).code;
   }
 
   const test::TemporaryFolder folder;
@@ -118,7 +118,7 @@ TEST_F(MemoryKill, IsJudgedByThePeakWithCgroupV1) {
 }
 
 TEST_F(MemoryKill, IsAKillAtTheLimitWhereTheKernelCountsNone) {
-  const std::vector<CgroupPlan> plans{{.folder = folder.path().string(), .oom_file = "memory.oom_control"}};
+  const std::vector<CgroupPlan> plans{{.folder = folder.path(), .oom_file = "memory.oom_control"}};
   write("memory.oom_control", "oom_kill_disable 0\nunder_oom 0\n");
   write("memory.limit_in_bytes", "943718400\n");
   write("memory.max_usage_in_bytes", "104857600\n");
@@ -130,7 +130,7 @@ TEST_F(MemoryKill, IsAKillAtTheLimitWhereTheKernelCountsNone) {
 
 TEST_F(MemoryKill, OfAJobWithoutALimitIsAShortage) {
   write("memory.events", "oom 0\noom_kill 1\n");
-  EXPECT_EQ(why_killed_for_memory(folder.path().string(), {}).code, ReasonCode::memory_shortage);
+  EXPECT_EQ(why_killed_for_memory(folder.path(), {}).code, ReasonCode::memory_shortage);
 }
 
 }  // namespace

@@ -59,7 +59,7 @@ class RunDiskTest : public testing::Test {
   bool has(const RunKey& key, const std::string& name) const { return fs::exists(folders.work_of(key) + "/" + name); }
 
   TemporaryFolder state;
-  RunFolders folders{state.path().string()};
+  RunFolders folders{state.path()};
   std::map<RunKey, FilesNeed> needs;
   DiskRules rules;
 };
@@ -165,7 +165,7 @@ class OtherFiles : public testing::Test {
 
 TEST_F(OtherFiles, WhatAPatternNamesStaysWithAllThatIsInIt) {
   for (const auto* name : {"out/a.png", "out/a.raw", "model/layers/1", "deep/er/log.txt", "big"}) make(name);
-  delete_all_but(work.path().string(), {"out/*.png", "model/", "**/log.txt"});
+  delete_all_but(work.path(), {"out/*.png", "model/", "**/log.txt"});
   for (const auto* name : {"out/a.png", "model/layers/1", "deep/er/log.txt"})
     EXPECT_TRUE(fs::exists(work / name)) << name;
   for (const auto* name : {"out/a.raw", "big"}) EXPECT_FALSE(fs::exists(work / name)) << name;
@@ -175,7 +175,7 @@ TEST_F(OtherFiles, NoLinkIsFollowed) {
   const TemporaryFolder elsewhere;
   std::ofstream(elsewhere / "kept") << "x";
   fs::create_directory_symlink(elsewhere.path(), work / "link");
-  delete_all_but(work.path().string(), {"**/result"});
+  delete_all_but(work.path(), {"**/result"});
   EXPECT_TRUE(fs::exists(elsewhere / "kept"));
   EXPECT_FALSE(fs::is_symlink(work / "link"));
 }
@@ -191,11 +191,11 @@ TEST(DiskUse, AFileWithTwoNamesCountsOnceAndALinkNotAtAll) {
   const TemporaryFolder folder;
   fs::create_directories(folder / "a");
   std::ofstream(folder / "a/file") << std::string(100'000, 'x');
-  const auto once = bytes_used(folder.path().string());
+  const auto once = bytes_used(folder.path());
   EXPECT_GE(once, 100'000u);
   fs::create_hard_link(folder / "a/file", folder / "a/again");
   fs::create_symlink("/usr", folder / "a/link");
-  EXPECT_LT(bytes_used(folder.path().string()), once + 20'000);
+  EXPECT_LT(bytes_used(folder.path()), once + 20'000);
 }
 
 }  // namespace

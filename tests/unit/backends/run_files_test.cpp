@@ -32,7 +32,7 @@ TEST(FieldText, HoldsAnyBytesAndIsReadBack) {
 // A daemon that has no descriptor left can't see whether a wrapper lives: it must not be declared dead, and killed.
 TEST(RunSight, WaitsForDescriptorsRatherThanTakeAWrapperForDead) {
   const test::TemporaryFolder folder;
-  const auto control = open_folder(folder.path().string());
+  const auto control = open_folder(folder.path());
   const auto self = process_facts(getpid());
   ASSERT_TRUE(self);
   const ProcessIdentity wrapper{.pid = getpid(), .start_ticks = self->start_ticks, .boot = read_boot_id()};

@@ -10,7 +10,7 @@ namespace {
 
 class RunSigns : public ::testing::Test {
  protected:
-  TemporaryFolder folder;
+  test::TemporaryFolder folder;
   Fd control = open_folder(folder.path());
 };
 

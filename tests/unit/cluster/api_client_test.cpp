@@ -21,7 +21,7 @@ class ClientOfApi : public ::testing::Test {
 
   std::string plugin(const std::string& script) const {
     return "exec: {apiVersion: client.authentication.k8s.io/v1, command: sh, args: [" + api.write("plugin", script) +
-           "], env: [{name: HERE, value: " + api.folder.path().string() + "}]}";
+           "], env: [{name: HERE, value: " + api.folder.path() + "}]}";
   }
 
   // Its tokens are 1, 2 and so on.

@@ -10,6 +10,7 @@
 #include <string>
 
 #include "src/gateway/gateway.hpp"
+#include "tests/support/temporary_folder.hpp"
 #include "tests/unit/gateway/fake_api.hpp"
 #include "tests/unit/gateway/fake_run_files.hpp"
 #include "tests/unit/gateway/http_probe.hpp"
@@ -17,19 +18,6 @@
 namespace hansa {
 
 inline const std::string test_token = "a token of the tests, long enough";
-
-class TestFolder {
- public:
-  TestFolder() {
-    std::string pattern = "/tmp/hansa-gateway-XXXXXX";
-    path_ = mkdtemp(pattern.data());
-  }
-  ~TestFolder() { std::filesystem::remove_all(path_); }
-  const std::string& path() const { return path_; }
-
- private:
-  std::string path_;
-};
 
 class GatewayTest : public testing::Test {
  protected:
@@ -78,7 +66,7 @@ class GatewayTest : public testing::Test {
     return probe().ask("POST", target, body, headers);
   }
 
-  TestFolder folder_;
+  test::TemporaryFolder folder_{"/tmp"};  // short, for the socket
   struct {
     std::string chain, key;  // files; empty: plain HTTP
   } certificate_;

@@ -6,7 +6,8 @@
 #include <thread>
 
 #include "tests/support/failing_sync.hpp"
-#include "tests/unit/staging/temp_folder.hpp"
+#include "tests/support/temporary_folder.hpp"
+#include "tests/unit/staging/noise.hpp"
 
 namespace hansa {
 namespace {
@@ -30,7 +31,7 @@ class ReplacedFile : public testing::Test {
   }
 
   const mode_t umask_before_ = ::umask(077);
-  const staging::TempFolder folder_;
+  const test::TemporaryFolder folder_;
   const std::string path_ = folder_.path("file");
 };
 

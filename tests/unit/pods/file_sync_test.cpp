@@ -65,8 +65,8 @@ class FileSync : public ::testing::Test {
   }
 
   test::TemporaryFolder folder;
-  const files::path there = folder.path().string() + "/there", here = folder.path().string() + "/here",
-                    outside = folder.path().string() + "/outside";
+  const files::path there = folder.path() + "/there", here = folder.path() + "/here",
+                    outside = folder.path() + "/outside";
 };
 
 TEST_F(FileSync, AfterAnyChangesOnePullMakesBothFoldersEqualAndTouchesNothingOutside) {

@@ -19,7 +19,7 @@ class PodServerTest : public ::testing::Test {
  protected:
   PodServerTest() {
     for (const char* part : {"/run/control", "/run/work/state", "/pod/state"})
-      std::filesystem::create_directories(folder.path().string() + part);
+      std::filesystem::create_directories(folder.path() + part);
     server.add("pod", link);
     server.start();
   }
@@ -37,24 +37,23 @@ class PodServerTest : public ::testing::Test {
   }
 
   bool offer_checkpoint(const std::string& state, bool stays_the_same) {
-    std::ofstream(folder.path().string() + "/pod/state/model") << state;
+    std::ofstream(folder.path() + "/pod/state/model") << state;
     auto channel = dial(Purpose::checkpoint, "first");
-    EXPECT_TRUE(
-        serve_files(channel, [&](const std::string&) { return ServedFolder{folder.path().string() + "/pod/state"}; }));
+    EXPECT_TRUE(serve_files(channel, [&](const std::string&) { return ServedFolder{folder.path() + "/pod/state"}; }));
     if (stays_the_same) channel.send({});
     ::shutdown(channel.socket(), SHUT_WR);
     return channel.receive().has_value();
   }
 
   std::string kept_checkpoint() const {
-    return read_file_at(AT_FDCWD, (folder.path().string() + "/run/work/state/model").c_str()).value_or("");
+    return read_file_at(AT_FDCWD, (folder.path() + "/run/work/state/model").c_str()).value_or("");
   }
 
   test::TemporaryFolder folder;
   LoopbackPort port;
   const std::map<std::string, PodPrograms> programs{};
   const std::shared_ptr<PodLink> link =
-      std::make_shared<PodLink>(PodLink::Place{.run_folder = folder.path().string() + "/run", .checkpoint = "state"},
+      std::make_shared<PodLink>(PodLink::Place{.run_folder = folder.path() + "/run", .checkpoint = "state"},
                                 PodLink::Listener{[](auto, auto) {}, [](auto) {}});
   PodServer server{std::move(port.listener), "key", programs};
 };
@@ -66,7 +65,7 @@ TEST_F(PodServerTest, ASecondAgentOfAGrantedPodIsSentAwayAndGetsNoFile) {
   EXPECT_TRUE(orders.dismissed);
   EXPECT_EQ(orders.granted, "");
   auto channel = dial(Purpose::inputs, "second");
-  EXPECT_FALSE(pull_folder(channel, "control", folder.path().string() + "/copy").ok());
+  EXPECT_FALSE(pull_folder(channel, "control", folder.path() + "/copy").ok());
   EXPECT_FALSE(dial(Purpose::logs, "second").receive());
 }
 
@@ -91,7 +90,7 @@ TEST_F(PodServerTest, ConnectionsThatSayNothingKeepNoPodOut) {
 
 TEST_F(PodServerTest, ALeaseIsToldByTheNodesOwnClock) {
   constexpr std::int64_t hour_us = 3'600'000'000, node_clock_us = 9'000 * hour_us;
-  write_lease(open_folder(folder.path().string() + "/run/control").get(), {boottime_us() + hour_us, read_boot_id()});
+  write_lease(open_folder(folder.path() + "/run/control").get(), {boottime_us() + hour_us, read_boot_id()});
   const auto until_us = orders_of("first", "pod", node_clock_us).lease_until_us;
   EXPECT_LE(until_us, node_clock_us + hour_us);
   EXPECT_GT(until_us, node_clock_us + hour_us / 2);

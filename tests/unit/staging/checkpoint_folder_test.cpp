@@ -5,7 +5,8 @@
 
 #include "src/staging/checkpoints/checkpoint_inputs.hpp"
 #include "src/staging/checkpoints/checkpoint_watch.hpp"
-#include "tests/unit/staging/temp_folder.hpp"
+#include "tests/support/temporary_folder.hpp"
+#include "tests/unit/staging/noise.hpp"
 
 namespace hansa::staging {
 namespace {
@@ -30,7 +31,7 @@ class CheckpointFolderTest : public ::testing::Test {
     return all;
   }
 
-  TempFolder store, run;
+  test::TemporaryFolder store, run;
   std::unique_ptr<ChunkStore> chunks = ChunkStore::open(store.path("chunks"), {}).value();
   Status room = success();
   std::uint64_t fresh_bytes = 0;

@@ -2,7 +2,8 @@
 
 #include "src/bundle/chunk.hpp"
 #include "src/staging/store/manifest_book.hpp"
-#include "tests/unit/staging/temp_folder.hpp"
+#include "tests/support/temporary_folder.hpp"
+#include "tests/unit/staging/noise.hpp"
 
 namespace hansa::staging {
 namespace {
@@ -39,7 +40,7 @@ class Store : public ::testing::Test {
     return manifest;
   }
 
-  TempFolder folder;
+  test::TemporaryFolder folder;
   Instant now{minutes(1000)};
   std::unique_ptr<ChunkStore> chunks;
   std::unique_ptr<ChunkOwners> owners;
@@ -183,7 +184,7 @@ TEST_F(Store, DoesNotEvictWhatAClientWasJustPromised) {
 }
 
 TEST(Book, RemovesAFileThatMakesNoSense) {
-  TempFolder folder;
+  test::TemporaryFolder folder;
   folder.write("bundles/job-1.manifest", "rubbish");
   const auto chunks = ChunkStore::open(folder.path("chunks"), {});
   ChunkOwners owners(folder.path("owners"), **chunks);

@@ -2,7 +2,8 @@
 #include <zstd.h>
 
 #include "src/bundle/chunk.hpp"
-#include "tests/unit/staging/temp_folder.hpp"
+#include "tests/support/temporary_folder.hpp"
+#include "tests/unit/staging/noise.hpp"
 
 namespace hansa::staging {
 namespace {

@@ -8,7 +8,7 @@
 #include "src/bundle/paths.hpp"
 #include "src/staging/results/collect.hpp"
 #include "src/staging/store/chunk_store.hpp"
-#include "tests/unit/staging/temp_folder.hpp"
+#include "tests/support/temporary_folder.hpp"
 
 namespace hansa::staging {
 namespace {
@@ -58,7 +58,7 @@ class Collect : public ::testing::Test, public RunFolders {
   }
   using Missing = std::map<std::string, ReasonCode>;
 
-  TempFolder place;
+  test::TemporaryFolder place;
   std::string out = "stdout", err = "stderr";
   std::unique_ptr<ChunkStore> chunks = std::move(ChunkStore::open(place.path("chunks"), {})).value();
   StoreAsSink sink{*chunks};
@@ -176,7 +176,7 @@ TEST_F(Collect, MissesAllWhenTheDiskDoesNotTakeTheList) {
 }
 
 TEST_F(Collect, IsNotFooledByAFolderThatIsALink) {
-  TempFolder outside;
+  test::TemporaryFolder outside;
   outside.write("secret", "s");
   place.folder("work");
   place.link("work/results", outside.path());
@@ -194,7 +194,7 @@ TEST_F(Collect, MakesAnAbsoluteLinkIntoTheRunsOwnFolderRelative) {
 }
 
 TEST_F(Collect, IsNotFooledByAStreamThatIsALink) {
-  TempFolder outside;
+  test::TemporaryFolder outside;
   outside.write("secret", "s");
   outside.write("out", "s");
   place.folder("work");

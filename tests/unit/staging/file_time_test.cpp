@@ -2,25 +2,25 @@
 #include <gtest/gtest.h>
 
 #include "src/bundle/file_time.hpp"
+#include "tests/support/temporary_folder.hpp"
 #include "tests/unit/staging/memory_chunks.hpp"
-#include "tests/unit/staging/temp_folder.hpp"
 
 namespace hansa::staging {
 namespace {
 
-std::optional<std::int64_t> time_of(const TempFolder& folder, const std::string& name) {
+std::optional<std::int64_t> time_of(const test::TemporaryFolder& folder, const std::string& name) {
   struct stat facts {};
   EXPECT_EQ(0, ::lstat(folder.path(name).c_str(), &facts)) << name;
   return modified_ns(facts);
 }
 
-void set_time(const TempFolder& folder, const std::string& name, std::int64_t ns) {
+void set_time(const test::TemporaryFolder& folder, const std::string& name, std::int64_t ns) {
   const Fd root(::open(folder.path().c_str(), O_RDONLY | O_DIRECTORY));
   set_link_modified(root.get(), name, ns);
 }
 
 TEST(FileTimes, TravelToTheNanosecondForFilesFoldersAndLinks) {
-  TempFolder from, to;
+  test::TemporaryFolder from, to;
   from.write("src/main.c", "int main;");
   from.write("src/sub/x", "");
   from.link("src/link", "main.c");
@@ -39,7 +39,7 @@ TEST(FileTimes, TravelToTheNanosecondForFilesFoldersAndLinks) {
 }
 
 TEST(FileTimes, AreNotTouchedWhenAnOlderSiteSentNone) {
-  TempFolder to;
+  test::TemporaryFolder to;
   MemoryChunks chunks;
   (void)chunks.put(chunk_hash("x"), "x");
   const auto before = std::time(nullptr);

@@ -1,8 +1,8 @@
 // What becomes of links, odd names and special files when a folder is submitted.
 #include <gmock/gmock.h>
 
+#include "tests/support/temporary_folder.hpp"
 #include "tests/unit/staging/memory_chunks.hpp"
-#include "tests/unit/staging/temp_folder.hpp"
 
 namespace hansa::staging {
 namespace {
@@ -30,12 +30,12 @@ class FindInputs : public ::testing::Test {
       for (const auto& hash : entry.chunks) name += again.read(hash).value();
       names.push_back(std::move(name));
     }
-    TempFolder to;
+    test::TemporaryFolder to;
     EXPECT_TRUE(unpack(packed->manifest, to.path(), chunks, {}).ok());
     return names;
   }
 
-  TempFolder folder_, outside_;
+  test::TemporaryFolder folder_, outside_;
   std::string problem_, left_out_;
 };
 

@@ -2,7 +2,7 @@
 #include <gmock/gmock.h>
 
 #include "src/bundle/inputs/ignore_files.hpp"
-#include "tests/unit/staging/temp_folder.hpp"
+#include "tests/support/temporary_folder.hpp"
 
 namespace hansa::staging {
 namespace {
@@ -11,7 +11,7 @@ using ::testing::HasSubstr;
 
 // A path that ends with '/' is a folder. Folders are asked about first, as in a walk.
 bool ignores(const std::string& text, std::string path) {
-  TempFolder folder;
+  test::TemporaryFolder folder;
   folder.write(ignore_file_name, text);
   IgnoreFiles files(folder.path());
   const bool is_folder = path.ends_with('/');
@@ -94,7 +94,7 @@ TEST(IgnoreRules, TextThatIsNotUtf8IsRefusedAndNotMisread) {
 }
 
 TEST(IgnoreFiles, TheNearestOneDecides) {
-  TempFolder folder;
+  test::TemporaryFolder folder;
   folder.write(ignore_file_name, "*.log\n/top\n");
   folder.write(std::string("a/") + ignore_file_name, "!keep.log\n/top\n");
   IgnoreFiles files(folder.path());

@@ -1,7 +1,7 @@
 #include <gtest/gtest.h>
 
 #include "src/bundle/inputs/link_rewrite.hpp"
-#include "tests/unit/staging/temp_folder.hpp"
+#include "tests/support/temporary_folder.hpp"
 
 namespace hansa::staging {
 namespace {
@@ -25,7 +25,7 @@ TEST(RelativeTarget, IsNothingOutsideOfTheFolder) {
 }
 
 TEST(OwnLinks, AreRecognisedByTheFoldersRealPathToo) {
-  const TempFolder folder;
+  const test::TemporaryFolder folder;
   folder.folder("disk/work");
   folder.link("state", "disk");
   const auto real = std::filesystem::canonical(folder.path("disk/work")).string();

@@ -13,8 +13,9 @@
 #include "src/staging/context.hpp"
 #include "src/staging/results/recollect.hpp"
 #include "src/staging/transfer/chunk_receiver.hpp"
+#include "tests/support/temporary_folder.hpp"
 #include "tests/unit/staging/memory_chunks.hpp"
-#include "tests/unit/staging/temp_folder.hpp"
+#include "tests/unit/staging/noise.hpp"
 
 namespace hansa::staging {
 
@@ -65,7 +66,7 @@ class OnePart : public testing::Test, BulkSender, StagingDirectory, RunFolders, 
 
   // Gives the peer these files, by path, and returns their list.
   Manifest at_peer(const std::map<std::string, std::string>& files) {
-    const TempFolder folder;
+    const test::TemporaryFolder folder;
     for (const auto& [path, bytes] : files) folder.write(path, bytes);
     return pack_all(folder.path(), {}, peer_chunks).value();
   }
@@ -91,8 +92,8 @@ class OnePart : public testing::Test, BulkSender, StagingDirectory, RunFolders, 
   std::vector<ChunkGet> asked;
   std::vector<BulkMessage> answered;
   ChunkListener* listener = nullptr;
-  TempFolder state;
-  TempFolder work;  // of the run
+  test::TemporaryFolder state;
+  test::TemporaryFolder work;  // of the run
 
   StagingOptions options{.self = {"wujiang"},
                          .progress_every = Duration{0},

@@ -3,8 +3,9 @@
 #include <sys/un.h>
 
 #include "src/bundle/inputs/submission_folder.hpp"
+#include "tests/support/temporary_folder.hpp"
 #include "tests/unit/staging/memory_chunks.hpp"
-#include "tests/unit/staging/temp_folder.hpp"
+#include "tests/unit/staging/noise.hpp"
 
 namespace hansa::staging {
 namespace {
@@ -15,7 +16,7 @@ std::vector<std::string> paths_of(const Manifest& manifest) {
   return paths;
 }
 
-std::string refusal_of(const TempFolder& folder) {
+std::string refusal_of(const test::TemporaryFolder& folder) {
   NullSink sink;
   const auto packed = pack_all(folder.path(), {}, sink);
   return packed.ok() ? "" : packed.error().text;
@@ -30,7 +31,7 @@ void make_socket(const std::string& path) {
 }
 
 TEST(Pack, NamesFilesFoldersAndLinksInOrder) {
-  TempFolder folder;
+  test::TemporaryFolder folder;
   folder.write("b/two", "2");
   folder.write("a", "1");
   folder.folder("empty");
@@ -45,7 +46,7 @@ TEST(Pack, NamesFilesFoldersAndLinksInOrder) {
 }
 
 TEST(Pack, CutsFilesIntoChunksOfFourMebibytes) {
-  TempFolder folder;
+  test::TemporaryFolder folder;
   const auto bytes = noise(2 * chunk_bytes_max + 5);
   folder.write("large", bytes);
   folder.write("exact", std::string(chunk_bytes_max, 'x'));
@@ -61,41 +62,41 @@ TEST(Pack, CutsFilesIntoChunksOfFourMebibytes) {
 
 TEST(Pack, RefusesByNameWhatCannotTravel) {
   {
-    TempFolder folder;
+    test::TemporaryFolder folder;
     folder.folder("run");
     ASSERT_EQ(0, ::mkfifo(folder.path("run/pipe").c_str(), 0600));
     EXPECT_EQ(refusal_of(folder), "'run/pipe' is a pipe, which a bundle can't hold");
   }
   {
-    TempFolder folder;
+    test::TemporaryFolder folder;
     make_socket(folder.path("door"));
     EXPECT_EQ(refusal_of(folder), "'door' is a socket, which a bundle can't hold");
   }
   {
-    TempFolder folder;
+    test::TemporaryFolder folder;
     folder.link("way-out", "/etc/passwd");
     EXPECT_EQ(refusal_of(folder), "'way-out' is a link to '/etc/passwd', which leaves the folder");
   }
   {
-    TempFolder folder;
+    test::TemporaryFolder folder;
     folder.write(".hansa/stdout", "x");
     EXPECT_NE(refusal_of(folder).find("'.hansa'"), std::string::npos);
   }
   {
-    TempFolder folder;
+    test::TemporaryFolder folder;
     folder.write("bad\xff", "x");
     EXPECT_NE(refusal_of(folder).find("UTF-8"), std::string::npos);
   }
 }
 
 TEST(Pack, RefusesADeviceByName) {
-  TempFolder folder;
+  test::TemporaryFolder folder;
   if (::mknod(folder.path("null").c_str(), S_IFCHR | 0666, 0x103) != 0) GTEST_SKIP() << "only root makes devices";
   EXPECT_EQ(refusal_of(folder), "'null' is a device, which a bundle can't hold");
 }
 
 TEST(Pack, HoldsToItsLimits) {
-  TempFolder folder;
+  test::TemporaryFolder folder;
   folder.write("a", "12345");
   folder.write("b", "12345");
   NullSink sink;
@@ -106,7 +107,7 @@ TEST(Pack, HoldsToItsLimits) {
 }
 
 TEST(Pack, NoticesAFileThatChangesWhileItIsRead) {
-  TempFolder folder;
+  test::TemporaryFolder folder;
   folder.write("log", noise(chunk_bytes_max + 10));
   MemoryChunks chunks;
   chunks.after_put = [&] { std::ofstream(folder.path("log"), std::ios::app) << "more"; };
@@ -116,7 +117,7 @@ TEST(Pack, NoticesAFileThatChangesWhileItIsRead) {
 }
 
 TEST(Pack, ASubmissionFolderTravelsWhileOtherJobsWriteAndRemoveFilesInIt) {
-  TempFolder folder;
+  test::TemporaryFolder folder;
   folder.write("log", noise(chunk_bytes_max + 10));
   for (const auto* name : {"a", "b", "c/x", "scratch", "train.py"}) folder.write(name, name);
   auto options = travel_options(folder.path(), {});
@@ -136,7 +137,7 @@ TEST(Pack, ASubmissionFolderTravelsWhileOtherJobsWriteAndRemoveFilesInIt) {
 }
 
 TEST(PackInputs, TakesPathsFoldersAndGlobs) {
-  TempFolder folder;
+  test::TemporaryFolder folder;
   for (const auto* name : {"train.py", "data/1.csv", "data/2.csv", "data/notes", "lib/x/y.py", ".secret", "other"}) {
     folder.write(name, name);
   }
@@ -150,7 +151,7 @@ TEST(PackInputs, TakesPathsFoldersAndGlobs) {
 }
 
 TEST(PackInputs, RefusesWhatNamesNothingOrLiesOutside) {
-  TempFolder folder;
+  test::TemporaryFolder folder;
   folder.write("a", "1");
   NullSink sink;
   for (const std::string bad : {"nothing", "*.csv", "/etc/passwd", "../x", "a/../../x", ""}) {
@@ -159,7 +160,7 @@ TEST(PackInputs, RefusesWhatNamesNothingOrLiesOutside) {
 }
 
 TEST(PackInputs, DoesNotGoThroughALink) {
-  TempFolder folder, outside;
+  test::TemporaryFolder folder, outside;
   outside.write("secret", "s");
   folder.link("way", outside.path());
   NullSink sink;
@@ -168,7 +169,7 @@ TEST(PackInputs, DoesNotGoThroughALink) {
 }
 
 TEST(PackedChunks, AreReadAgainAndNoticeAChange) {
-  TempFolder folder;
+  test::TemporaryFolder folder;
   const auto bytes = noise(chunk_bytes_max + 7);
   folder.write("f", bytes);
   NullSink sink;

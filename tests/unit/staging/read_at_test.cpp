@@ -2,13 +2,13 @@
 #include <gtest/gtest.h>
 
 #include "src/bundle/files.hpp"
-#include "tests/unit/staging/temp_folder.hpp"
+#include "tests/support/temporary_folder.hpp"
 
 namespace hansa::staging {
 namespace {
 
 TEST(ReadAt, TakesMemoryForWhatTheFileHasAndNotForTheLimit) {
-  const TempFolder folder;
+  const test::TemporaryFolder folder;
   folder.write("f", "0123456789");
   const Fd file(::open(folder.path("f").c_str(), O_RDONLY | O_CLOEXEC));
   std::string bytes;

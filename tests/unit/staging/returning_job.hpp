@@ -1,6 +1,8 @@
 // A submission folder's way to a host and back, without daemons.
 #pragma once
 
+#include <gtest/gtest.h>
+
 #include <fcntl.h>
 #include <signal.h>
 #include <sys/ptrace.h>
@@ -12,19 +14,20 @@
 #include "src/bundle/inputs/submission_folder.hpp"
 #include "src/bundle/links_and_holes.hpp"
 #include "src/bundle/merge/write_back.hpp"
+#include "tests/support/temporary_folder.hpp"
 #include "tests/unit/staging/memory_chunks.hpp"
-#include "tests/unit/staging/temp_folder.hpp"
+#include "tests/unit/staging/noise.hpp"
 
 namespace hansa::staging {
 
 struct ReturningJob {
-  TempFolder home, host, state;
+  test::TemporaryFolder home, host, state;
   MemoryChunks chunks;
   WriteBack plan{.folder = home.path(), .job = "7"};
   std::string layout;
 
   // What the commands print.
-  std::string shell(const TempFolder& folder, const std::string& line) const {
+  std::string shell(const test::TemporaryFolder& folder, const std::string& line) const {
     const auto script = "cd " + folder.path() +
                         "; umask 022; export LC_ALL=C GIT_CONFIG_NOSYSTEM=1 HOME=" + state.path() +
                         " GIT_AUTHOR_NAME=a GIT_COMMITTER_NAME=a EMAIL=a@b; (set -e; " + line + ") >~/said 2>&1";
@@ -32,7 +35,7 @@ struct ReturningJob {
     return state.read("said");
   }
 
-  std::string listing(const TempFolder& folder) const {
+  std::string listing(const test::TemporaryFolder& folder) const {
     return shell(folder, "find . -printf '%p %M %n %l\\n' -type f -exec cksum {} + | sort");
   }
 

@@ -2,8 +2,9 @@
 #include <gtest/gtest.h>
 #include <rapidcheck/gtest.h>
 
+#include "tests/support/temporary_folder.hpp"
 #include "tests/unit/staging/memory_chunks.hpp"
-#include "tests/unit/staging/temp_folder.hpp"
+#include "tests/unit/staging/noise.hpp"
 
 namespace hansa::staging {
 namespace {
@@ -20,7 +21,7 @@ std::string some_bytes() {
   return *rc::gen::arbitrary<bool>() ? noise(size, *rc::gen::inRange<std::uint64_t>(1, 4)) : std::string(size, 'x');
 }
 
-void grow(const TempFolder& folder, const std::string& at, int depth) {
+void grow(const test::TemporaryFolder& folder, const std::string& at, int depth) {
   const auto count = *rc::gen::inRange(0, 4);
   for (int i = 0; i < count; ++i) {
     const auto path = at + some_name();
@@ -39,7 +40,7 @@ void grow(const TempFolder& folder, const std::string& at, int depth) {
 }
 
 RC_GTEST_PROP(RoundTrip, WhatIsPackedIsUnpackedTheSame, ()) {
-  TempFolder from, to;
+  test::TemporaryFolder from, to;
   grow(from, "", 0);
   MemoryChunks chunks;
   const auto packed = pack_all(from.path(), {}, chunks);
@@ -56,7 +57,7 @@ RC_GTEST_PROP(RoundTrip, WhatIsPackedIsUnpackedTheSame, ()) {
 
 // Whatever a manifest says, unpacking it touches nothing outside of its folder.
 RC_GTEST_PROP(RoundTrip, NoManifestWritesOutside, ()) {
-  TempFolder around;
+  test::TemporaryFolder around;
   around.folder("in");
   around.write("victim", "precious");
   MemoryChunks chunks;

@@ -1,32 +1,34 @@
 // Results that would run by themselves at home. The real git judges what it would run.
+#include <gtest/gtest.h>
+
 #include <cstdlib>
 
 #include "src/bundle/merge/git_settings.hpp"
 #include "src/bundle/merge/write_back.hpp"
 #include "src/bundle/paths.hpp"
+#include "tests/support/temporary_folder.hpp"
 #include "tests/unit/staging/memory_chunks.hpp"
-#include "tests/unit/staging/temp_folder.hpp"
 
 namespace hansa::staging {
 namespace {
 
 class SelfRunning : public testing::Test {
  protected:
-  WrittenBack come_home(const TempFolder& from) {
+  WrittenBack come_home(const test::TemporaryFolder& from) {
     plan.results = *pack_all(from.path(), {}, chunks);
     return write_back(plan, chunks);
   }
-  bool succeeds_in(const TempFolder& folder, const std::string& line) const {
+  bool succeeds_in(const test::TemporaryFolder& folder, const std::string& line) const {
     const auto script = "cd " + folder.path() + "; export GIT_CONFIG_NOSYSTEM=1 HOME=" + outside.path() +
                         " GIT_AUTHOR_NAME=a GIT_COMMITTER_NAME=a EMAIL=a@b; (" + line + ") >/dev/null 2>&1";
     return std::system(script.c_str()) == 0;
   }
-  bool git_runs_it(const TempFolder& folder, const std::string& where) const {
+  bool git_runs_it(const test::TemporaryFolder& folder, const std::string& where) const {
     return succeeds_in(folder, "cd " + where + "; git status; git commit --allow-empty -m x; rm $HOME/ran");
   }
 
   const std::string monitor = "core.fsmonitor 'touch $HOME/ran; false'";
-  TempFolder home, host, outside;
+  test::TemporaryFolder home, host, outside;
   MemoryChunks chunks;
   WriteBack plan{.folder = home.path(), .job = "7"};
 };
@@ -100,7 +102,7 @@ TEST_F(SelfRunning, GitRunsNothingOfARepositoryInAnyForm) {
 TEST_F(SelfRunning, TwoJobsDoNotMakeTogetherWhatOneMayNot) {
   ASSERT_TRUE(succeeds_in(host, "git init && git config " + monitor + " && mv .git d && echo gitdir: d > .git"));
   ASSERT_TRUE(git_runs_it(host, "."));
-  const TempFolder second;
+  const test::TemporaryFolder second;
   second.write("d/HEAD", host.read("d/HEAD"));
   ASSERT_TRUE(succeeds_in(host, "rm d/HEAD"));
   come_home(host);

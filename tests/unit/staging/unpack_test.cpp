@@ -2,13 +2,14 @@
 #include <gtest/gtest.h>
 
 #include "src/bundle/beneath.hpp"
+#include "tests/support/temporary_folder.hpp"
 #include "tests/unit/staging/memory_chunks.hpp"
-#include "tests/unit/staging/temp_folder.hpp"
+#include "tests/unit/staging/noise.hpp"
 
 namespace hansa::staging {
 namespace {
 
-mode_t mode_of(const TempFolder& folder, const std::string& name) {
+mode_t mode_of(const test::TemporaryFolder& folder, const std::string& name) {
   struct stat facts {};
   EXPECT_EQ(0, ::lstat(folder.path(name).c_str(), &facts)) << name;
   return facts.st_mode & 07777;
@@ -37,7 +38,7 @@ Manifest small_files(MemoryChunks& chunks) {
 }
 
 TEST(Unpack, LaysOutManySmallFilesOnceTheirChunkIsHereAndNamesThoseWhosePlaceIsTakenInOrder) {
-  TempFolder to;
+  test::TemporaryFolder to;
   MemoryChunks chunks, none;
   const auto manifest = small_files(chunks);
   const std::vector<std::string> taken{manifest.entries[3].path, manifest.entries[190].path};
@@ -56,7 +57,7 @@ TEST(Unpack, LaysOutManySmallFilesOnceTheirChunkIsHereAndNamesThoseWhosePlaceIsT
 
 TEST(Unpack, FailsForAWrongOneAmongManySmallFilesWhereverItStands) {
   for (const std::size_t wrong : {0, 99, 100, 199}) {
-    TempFolder to;
+    test::TemporaryFolder to;
     MemoryChunks chunks;
     auto manifest = small_files(chunks);
     manifest.entries[wrong].chunks = {chunk_hash("other bytes")};
@@ -65,7 +66,7 @@ TEST(Unpack, FailsForAWrongOneAmongManySmallFilesWhereverItStands) {
 }
 
 TEST(Unpack, WritesFilesFoldersAndLinks) {
-  TempFolder from, to;
+  test::TemporaryFolder from, to;
   const auto large = noise(chunk_bytes_max + 3);
   from.write("d/large", large);
   from.write("run.sh", "echo");
@@ -88,7 +89,7 @@ TEST(Unpack, WritesFilesFoldersAndLinks) {
 }
 
 TEST(Unpack, CutsPermissionsDown) {
-  TempFolder to;
+  test::TemporaryFolder to;
   MemoryChunks chunks;
   Manifest manifest;
   manifest.entries = {file_of(chunks, "suid", "x", 06777),
@@ -104,7 +105,7 @@ TEST(Unpack, CutsPermissionsDown) {
 }
 
 TEST(Unpack, KeepsTheModesOfPlainFiles) {
-  TempFolder from, to;
+  test::TemporaryFolder from, to;
   for (const mode_t mode : {0444, 0664, 0755, 0700, 0400, 0600}) {
     const auto name = std::to_string(mode);
     from.write(name, "x");
@@ -116,7 +117,7 @@ TEST(Unpack, KeepsTheModesOfPlainFiles) {
 }
 
 TEST(Unpack, WritesAllOthersWhenAPlaceIsTaken) {
-  TempFolder to;
+  test::TemporaryFolder to;
   MemoryChunks chunks;
   to.write("folder/mine", "precious");
   to.write("file", "precious");
@@ -136,7 +137,7 @@ TEST(Unpack, WritesAllOthersWhenAPlaceIsTaken) {
 }
 
 TEST(Unpack, NeverWritesThroughALinkThatIsThereAlready) {
-  TempFolder to, outside;
+  test::TemporaryFolder to, outside;
   outside.write("victim", "precious");
   to.link("f", outside.path("victim"));
   MemoryChunks chunks;
@@ -149,7 +150,7 @@ TEST(Unpack, NeverWritesThroughALinkThatIsThereAlready) {
 }
 
 TEST(Unpack, WritesNothingOfAManifestThatIsNotSound) {
-  TempFolder to;
+  test::TemporaryFolder to;
   MemoryChunks chunks;
   EXPECT_FALSE(
       unpack({{file_of(chunks, "good", "g"), file_of(chunks, "../bad", "b")}}, to.path("in"), chunks, {}).ok());
@@ -169,7 +170,7 @@ struct ComingInPieces {
   void come(std::size_t i) { (void)here.put(order[i], *PackedChunks(from.path(), manifest).read(order[i])); }
   Result<bool> go_on() { return unpacking.go_on(manifest, to.path("in"), here, {}); }
 
-  TempFolder from, to;
+  test::TemporaryFolder from, to;
   Manifest manifest;
   std::vector<ContentHash> order;
   MemoryChunks here;
@@ -203,7 +204,7 @@ TEST(Unpacking, WaitsForTheFirstThatIsMissingWhateverElseIsHere) {
 
 TEST(Unpacking, WritesOnIntoItsOwnFileWhenAnotherTookItsName) {
   ComingInPieces bundle;
-  TempFolder outside;
+  test::TemporaryFolder outside;
   outside.write("victim", "precious");
   bundle.come(0);
   EXPECT_EQ(*bundle.go_on(), false);
@@ -227,7 +228,7 @@ TEST(Unpacking, GoesOnAfterAChunkThatWasDamaged) {
 }
 
 TEST(Unpack, RefusesAChunkOfAnotherLengthThanTheFileSays) {
-  TempFolder to;
+  test::TemporaryFolder to;
   MemoryChunks chunks;
   auto entry = file_of(chunks, "f", "four");
   entry.size_bytes = 5;
@@ -235,7 +236,7 @@ TEST(Unpack, RefusesAChunkOfAnotherLengthThanTheFileSays) {
 }
 
 TEST(Unpack, PassesTheSourcesErrorOn) {
-  TempFolder to;
+  test::TemporaryFolder to;
   MemoryChunks chunks;
   Manifest manifest{{{.path = "f", .size_bytes = 1, .chunks = {chunk_hash("?")}}}};
   const auto unpacked = unpack(manifest, to.path(), chunks, {});
@@ -245,7 +246,7 @@ TEST(Unpack, PassesTheSourcesErrorOn) {
 
 TEST(Unpack, GivesEverythingToItsOwner) {
   if (::geteuid() != 0) GTEST_SKIP() << "only root gives files away";
-  TempFolder to;
+  test::TemporaryFolder to;
   MemoryChunks chunks;
   Manifest manifest{{file_of(chunks, "d/f", "x"), {.path = "l", .kind = EntryKind::link, .target = "d/f"}}};
   ASSERT_TRUE(unpack(manifest, to.path(), chunks, {.owner = Owner{65534, 65534}}).ok());
@@ -262,7 +263,7 @@ class Beneath : public ::testing::TestWithParam<Opener> {};
 INSTANTIATE_TEST_SUITE_P(Openers, Beneath, ::testing::Values(&open_beneath, &open_beneath_by_component));
 
 TEST_P(Beneath, OpensWhatIsInsideAndNothingElse) {
-  TempFolder folder, outside;
+  test::TemporaryFolder folder, outside;
   outside.write("secret", "s");
   folder.write("a/b/c", "x");
   folder.link("a/out", outside.path());

@@ -3,7 +3,8 @@
 #include <gmock/gmock.h>
 
 #include "src/staging/store/holders.hpp"
-#include "tests/unit/staging/temp_folder.hpp"
+#include "tests/support/temporary_folder.hpp"
+#include "tests/unit/staging/noise.hpp"
 
 namespace hansa::staging {
 namespace {
@@ -42,7 +43,7 @@ struct Uploading : testing::Test {
   const Uploader anns_task{.user = ann.user, .job = JobId{.number = 7, .task = 3}};
   Instant now{std::chrono::hours(1)};
   unsigned seed = 0;
-  TempFolder state;
+  test::TemporaryFolder state;
   StagingOptions options{.chunks = {.bytes_max = 160 * (piece_bytes + 20), .clock = [this] { return now; }},
                          .disk_free_min = 0};
   std::unique_ptr<ChunkStore> chunks = ChunkStore::open(state.path("chunks"), options.chunks).value();

@@ -1,12 +1,15 @@
 // An origin and a host with real folders, whose bulk lane is a function call.
 #pragma once
 
+#include <gtest/gtest.h>
+
 #include <future>
 
 #include "src/bundle/chunk.hpp"
 #include "src/bundle/volumes/volume_pack.hpp"
 #include "src/staging/volumes/volumes.hpp"
-#include "tests/unit/staging/temp_folder.hpp"
+#include "tests/support/temporary_folder.hpp"
+#include "tests/unit/staging/noise.hpp"
 
 namespace hansa::staging {
 
@@ -101,7 +104,7 @@ class VolumeSites : public ::testing::Test,
   std::string user_of(const RunKey&) override { return "ana"; }
   void on_event(StagingEvent) override { ++progress_events_; }
 
-  TempFolder folder_;
+  test::TemporaryFolder folder_;
   KnownChunks known_;
   std::set<ContentHash> needed_;
   std::uint64_t packed_bytes_ = 0;

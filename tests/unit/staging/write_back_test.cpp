@@ -19,7 +19,7 @@ std::uint64_t folder_seeds() {
 
 TEST(WriteBack, WritesNoKeysNoHooksAndNothingThroughALink) {
   Returning job;
-  const TempFolder outside;
+  const test::TemporaryFolder outside;
   job.home.link("out", outside.path());
   for (const auto* name : {"out/file", ".ssh/authorized_keys", ".git/hooks/pre-commit", "result"})
     job.host.write(name, "x");
