@@ -62,6 +62,13 @@ if(MOLD AND NOT CMAKE_CROSSCOMPILING)
   add_link_options(-fuse-ld=mold)
 endif()
 
+# While configuring, so that the headers of messages exist for every target and for the linters.
+set(HANSA_GENERATED ${CMAKE_BINARY_DIR}/generated)
+file(GLOB_RECURSE catalogues CONFIGURE_DEPENDS messages/*.toml)
+set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS ${catalogues} messages/generate.py)
+execute_process(COMMAND python3 ${CMAKE_SOURCE_DIR}/messages/generate.py ${CMAKE_BINARY_DIR} COMMAND_ERROR_IS_FATAL ANY)
+include_directories(${HANSA_GENERATED})
+
 list(APPEND CMAKE_MODULE_PATH ${CMAKE_SOURCE_DIR}/cmake)
 find_package(Threads REQUIRED)
 find_package(PkgConfig REQUIRED)

@@ -2,6 +2,7 @@
 
 #include "actors/caf.hpp"
 #include "actors/messages.hpp"
+#include "messages/limits.hpp"
 
 namespace hansa {
 namespace {

@@ -3,6 +3,7 @@
 #include <cstdio>
 
 #include "hansa/types/job.hpp"
+#include "messages/health.hpp"
 #include "src/telemetry/log.hpp"
 
 namespace hansa {

@@ -7,7 +7,7 @@
 
 #include "actors/failure.hpp"
 #include "actors/messages.hpp"
-#include "hansa/types/reason.hpp"
+#include "messages/limits.hpp"
 #include "src/telemetry/log.hpp"
 
 namespace hansa {

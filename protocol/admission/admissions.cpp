@@ -4,6 +4,7 @@
 #include <algorithm>
 
 #include "hansa/types/utf8.hpp"
+#include "messages/federation.hpp"
 #include "protocol/admission/documents.hpp"
 #include "protocol/wire/codec.hpp"
 #include "protocol/wire/versions.hpp"

@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <cstdlib>
 
+#include "messages/federation.hpp"
 #include "protocol/admission/admissions.hpp"
 #include "protocol/admission/documents.hpp"
 #include "protocol/wire/codec.hpp"

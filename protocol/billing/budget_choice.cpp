@@ -2,6 +2,8 @@
 #include "protocol/billing/job_costs.hpp"
 
 #include "hansa/types/job_rights.hpp"
+#include "messages/billing.hpp"
+#include "messages/health.hpp"
 #include "protocol/billing/calls.hpp"
 
 namespace hansa::billing {

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <tuple>
 
+#include "messages/health.hpp"
 #include "protocol/billing/rules.hpp"
 
 namespace hansa::billing {

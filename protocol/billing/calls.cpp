@@ -1,5 +1,8 @@
 #include "protocol/billing/calls.hpp"
 
+#include "messages/billing.hpp"
+#include "messages/health.hpp"
+
 namespace hansa::billing {
 
 template <class... Calls>

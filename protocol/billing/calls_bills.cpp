@@ -3,6 +3,8 @@
 
 #include <algorithm>
 
+#include "messages/billing.hpp"
+#include "messages/health.hpp"
 #include "protocol/billing/proof.hpp"
 
 namespace hansa::billing {

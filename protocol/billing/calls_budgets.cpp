@@ -5,6 +5,7 @@
 
 #include "hansa/types/job_rights.hpp"
 #include "hansa/types/utf8.hpp"
+#include "messages/billing.hpp"
 
 namespace hansa::billing {
 

@@ -5,6 +5,8 @@
 #include <tuple>
 
 #include "hansa/types/job_rights.hpp"
+#include "messages/billing.hpp"
+#include "messages/health.hpp"
 
 namespace hansa::billing {
 

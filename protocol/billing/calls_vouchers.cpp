@@ -3,6 +3,8 @@
 
 #include <algorithm>
 
+#include "messages/billing.hpp"
+
 namespace hansa::billing {
 
 namespace {

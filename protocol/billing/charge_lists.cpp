@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "hansa/types/utf8.hpp"
+#include "messages/health.hpp"
 #include "protocol/billing/proof.hpp"
 
 namespace hansa::billing {

@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include "messages/billing.hpp"
+
 namespace hansa::billing {
 
 // A run that was written off frees its budget, but its charge may still come.

@@ -3,6 +3,9 @@
 
 #include <algorithm>
 
+#include "messages/billing.hpp"
+#include "messages/health.hpp"
+#include "messages/outlook.hpp"
 #include "protocol/billing/pricing.hpp"
 
 namespace hansa::billing {

@@ -1,5 +1,7 @@
 // Controller: whom each call of a user concerns.
 #include "hansa/types/job_rights.hpp"
+#include "messages/access.hpp"
+#include "messages/outlook.hpp"
 #include "protocol/billing/calls.hpp"
 #include "protocol/billing/job_costs.hpp"
 #include "protocol/controller/api/confinement.hpp"

@@ -1,4 +1,5 @@
 // Controller: whom each event concerns.
+#include "messages/health.hpp"
 #include "protocol/billing/billing.hpp"
 #include "protocol/controller/controller.hpp"
 #include "protocol/controller/hosting/guest_return.hpp"

@@ -7,9 +7,9 @@
 
 #include "hansa/types/closed_port.hpp"
 #include "hansa/types/maintenance.hpp"
-#include "hansa/types/reason.hpp"
 #include "hansa/types/time.hpp"
 #include "hansa/types/words.hpp"
+#include "messages/health.hpp"
 #include "protocol/controller/closed_pools.hpp"
 
 namespace hansa {

@@ -176,7 +176,7 @@ class Origin {
   void run_seen(Now now, const SiteName& from, const RunKey& run, Effects& out);
 
   // --- After a restore. A job that may have run since its journal was copied is not placed.
-  void withhold(const JobId& id, ReasonCode why);
+  void withhold(const JobId& id, ReasonId why);
   bool is_withheld(const JobId& id) const { return withheld_.contains(id); }
   // It did not run since, or a person wants it placed all the same.
   void let_go(const JobId& id);
@@ -209,7 +209,7 @@ class Origin {
   // Pending, not held, its dependencies met, its array's limit not reached: may be placed.
   bool is_placeable(const JobId& id) const;
   // Why a pending job is not placeable; ReasonCode::none when it is.
-  ReasonCode waiting_reason(const JobId& id) const;
+  ReasonId waiting_reason(const JobId& id) const;
   // A job that this one waits for by afterok, whose results are missing or in conflict.
   std::optional<JobId> lacking_results_for(const JobId& id) const;
   // How much of the checkpoint that a job waits for has come.
@@ -265,7 +265,7 @@ class Origin {
     bool operator==(const Arrival&) const = default;
   };
   std::map<JobId, Arrival> arrivals_;
-  std::map<JobId, ReasonCode> withheld_;
+  std::map<JobId, ReasonId> withheld_;
   std::map<JobId, std::set<JobId>> folder_waits_;  // by the job whose payload gets the files
   std::set<JobId> stale_reads_;                    // of those, the ones that began before a run changed the folder
 

@@ -5,6 +5,7 @@
 #include <algorithm>
 
 #include "hansa/types/missing_results.hpp"
+#include "messages/jobs.hpp"
 #include "protocol/handoff/origin.hpp"
 
 namespace hansa {
@@ -188,7 +189,7 @@ bool Origin::is_placeable(const JobId& id) const {
   return std::holds_alternative<Pending>(job->record.state) && dependency_state(*job) == DependencyState::met;
 }
 
-ReasonCode Origin::waiting_reason(const JobId& id) const {
+ReasonId Origin::waiting_reason(const JobId& id) const {
   const auto* job = find(id);
   if (!job) return ReasonCode::none;
   if (job->record.held) return ReasonCode::held;

@@ -35,7 +35,7 @@ Standing standing(const JobRecord& record, const RunKey& run, const SiteName& fr
   return std::holds_alternative<Awarding>(record.state) ? Standing::awarding : Standing::delegated;
 }
 
-Reason at(ReasonCode code, const SiteName& site) {
+Reason at(ReasonId code, const SiteName& site) {
   return {code, {{"site", site.value}}};
 }
 

@@ -5,7 +5,7 @@
 
 namespace hansa {
 
-void Origin::withhold(const JobId& id, ReasonCode why) {
+void Origin::withhold(const JobId& id, ReasonId why) {
   auto& reason = withheld_[id];
   if (std::exchange(reason, why) != why) touch(id);
 }

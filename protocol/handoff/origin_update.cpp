@@ -3,6 +3,8 @@
 
 #include <algorithm>
 
+#include "messages/jobs.hpp"
+
 namespace hansa {
 
 JobRequest changed(JobRequest request, const JobChange& change) {

@@ -1,6 +1,7 @@
 // Origin: what users want. Everything is on disk before it is answered.
 #include <algorithm>
 
+#include "messages/jobs.hpp"
 #include "protocol/handoff/origin.hpp"
 #include "protocol/handoff/rules.hpp"
 

@@ -8,6 +8,7 @@
 #include "hansa/types/platform_user.hpp"
 #include "hansa/types/pod_images.hpp"
 #include "hansa/types/site_abilities.hpp"
+#include "messages/access.hpp"
 
 namespace hansa {
 namespace {

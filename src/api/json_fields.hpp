@@ -8,9 +8,9 @@
 #include <string>
 #include <vector>
 
-#include "hansa/types/reason.hpp"
 #include "hansa/types/time.hpp"
 #include "hansa/types/utf8.hpp"
+#include "messages/requests.hpp"
 
 namespace hansa::gateway {
 

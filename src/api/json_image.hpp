@@ -7,6 +7,7 @@
 #include <string>
 #include <vector>
 
+#include "messages/requests.hpp"
 #include "src/api/json_volume.hpp"
 
 namespace hansa::gateway {

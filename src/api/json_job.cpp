@@ -6,6 +6,9 @@
 
 #include "hansa/types/dataset_choice.hpp"
 #include "hansa/types/option_texts.hpp"
+#include "messages/access.hpp"
+#include "messages/jobs.hpp"
+#include "messages/requests.hpp"
 #include "src/api/job_completion.hpp"
 #include "src/api/json_fields.hpp"
 #include "src/api/json_manifest.hpp"

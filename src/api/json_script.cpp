@@ -1,6 +1,7 @@
 #include "src/api/json_script.hpp"
 
 #include "hansa/types/utf8.hpp"
+#include "messages/requests.hpp"
 #include "src/api/json_fields.hpp"
 #include "src/os/base64.hpp"
 

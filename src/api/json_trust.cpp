@@ -6,6 +6,7 @@
 #include <nlohmann/json.hpp>
 
 #include "hansa/types/utf8.hpp"
+#include "messages/requests.hpp"
 #include "src/api/json_common.hpp"
 #include "src/api/json_fields.hpp"
 

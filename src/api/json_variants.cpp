@@ -4,6 +4,7 @@
 
 #include "hansa/types/architecture.hpp"
 #include "hansa/types/site_abilities.hpp"
+#include "messages/requests.hpp"
 #include "src/api/json_fields.hpp"
 #include "src/api/json_script.hpp"
 

@@ -2,6 +2,7 @@
 
 #include <filesystem>
 
+#include "messages/requests.hpp"
 #include "src/api/json_fields.hpp"
 
 namespace hansa::gateway {

@@ -3,6 +3,7 @@
 #include <chrono>
 
 #include "hansa/types/utf8.hpp"
+#include "messages/requests.hpp"
 #include "src/api/json_common.hpp"
 #include "src/api/json_fields.hpp"
 

@@ -4,6 +4,7 @@
 
 #include <algorithm>
 
+#include "messages/health.hpp"
 #include "src/audit/audit_folder.hpp"
 #include "src/audit/seal.hpp"
 

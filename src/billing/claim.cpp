@@ -4,6 +4,7 @@
 #include <set>
 
 #include "hansa/types/translation.hpp"
+#include "messages/billing.hpp"
 #include "protocol/billing/proof.hpp"
 #include "protocol/billing/voucher_rules.hpp"
 

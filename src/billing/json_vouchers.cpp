@@ -2,6 +2,7 @@
 
 #include <nlohmann/json.hpp>
 
+#include "messages/billing.hpp"
 #include "protocol/billing/codec.hpp"
 #include "protocol/billing/voucher_rules.hpp"
 #include "src/billing/signed_json.hpp"

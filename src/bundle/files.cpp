@@ -20,7 +20,7 @@ std::string errno_text(int error) {
   return std::generic_category().message(error);
 }
 
-Error file_error(ReasonCode failed, std::string_view path, int error) {
+Error file_error(ReasonId failed, std::string_view path, int error) {
   Reason why(failed, {{"path", shown_path(path)}, {"error", errno_text(error)}});
   const bool full = error == ENOSPC || error == EDQUOT;
   if (full) why.add(ReasonCode::free_some_space);

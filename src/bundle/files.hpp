@@ -20,7 +20,7 @@ namespace hansa::staging {
 std::string errno_text(int error);
 
 // A failed call on a file; `failed` takes a path and an error. A full disk is `overloaded`: it may have room later.
-Error file_error(ReasonCode failed, std::string_view path, int error);
+Error file_error(ReasonId failed, std::string_view path, int error);
 
 // "'run/pipe' is a pipe, which a bundle can't hold"
 Reason about_file(std::string_view path, Reason why);

@@ -17,7 +17,7 @@ namespace {
 
 constexpr std::size_t looked_at_max = 2'000'000;
 
-ReasonCode kind_of(mode_t mode) {
+ReasonId kind_of(mode_t mode) {
   if (S_ISFIFO(mode)) return ReasonCode::kind_pipe;
   if (S_ISSOCK(mode)) return ReasonCode::kind_socket;
   if (S_ISCHR(mode) || S_ISBLK(mode)) return ReasonCode::kind_device;

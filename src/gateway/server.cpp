@@ -10,6 +10,8 @@
 #include <random>
 
 #include "hansa/types/platform_user.hpp"
+#include "messages/access.hpp"
+#include "messages/requests.hpp"
 #include "src/gateway/http/problem.hpp"
 #include "src/gateway/people/routes_sign_in.hpp"
 #include "src/gateway/routing/platform_rights.hpp"

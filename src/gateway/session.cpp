@@ -7,6 +7,9 @@
 #include <boost/beast/http/read.hpp>
 #include <boost/beast/http/string_body.hpp>
 
+#include "messages/access.hpp"
+#include "messages/limits.hpp"
+#include "messages/requests.hpp"
 #include "src/gateway/http/browsers.hpp"
 #include "src/gateway/http/problem.hpp"
 #include "src/gateway/routing/rights.hpp"

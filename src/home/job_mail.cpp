@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <cctype>
 
+#include "messages/limits.hpp"
 #include "src/home/helper_process.hpp"
 #include "src/home/mail_subject.hpp"
 #include "src/os/find_program.hpp"

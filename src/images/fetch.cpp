@@ -4,6 +4,7 @@
 #include <unistd.h>
 
 #include "hansa/types/architecture.hpp"
+#include "messages/images.hpp"
 #include "src/bundle/files.hpp"
 #include "src/images/archive.hpp"
 #include "src/images/fetch_cache.hpp"

@@ -8,7 +8,7 @@
 #include <optional>
 
 #include "hansa/types/hex.hpp"
-#include "hansa/types/reason.hpp"
+#include "messages/images.hpp"
 #include "src/bundle/files.hpp"
 
 namespace hansa::images {

@@ -4,7 +4,7 @@
 #include <filesystem>
 #include <fstream>
 
-#include "hansa/types/reason.hpp"
+#include "messages/images.hpp"
 #include "src/images/file_tree.hpp"
 #include "src/images/tool.hpp"
 

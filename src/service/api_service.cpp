@@ -3,6 +3,8 @@
 #include <algorithm>
 
 #include "hansa/types/job_rights.hpp"
+#include "messages/access.hpp"
+#include "messages/jobs.hpp"
 #include "protocol/wire/codec.hpp"
 #include "src/service/operator_audit.hpp"
 #include "src/service/uploaders.hpp"

@@ -4,6 +4,7 @@
 #include <iomanip>
 #include <sstream>
 
+#include "messages/datasets.hpp"
 #include "src/bundle/files.hpp"
 #include "src/os/replace_file.hpp"
 #include "src/os/sync_folder.hpp"

@@ -3,6 +3,9 @@
 
 #include <algorithm>
 
+#include "messages/access.hpp"
+#include "messages/datasets.hpp"
+#include "messages/federation.hpp"
 #include "src/service/uploaders.hpp"
 #include "src/service/volume_service.hpp"
 

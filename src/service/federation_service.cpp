@@ -3,6 +3,8 @@
 #include <cstdio>
 #include <filesystem>
 
+#include "messages/access.hpp"
+#include "messages/federation.hpp"
 #include "protocol/admission/admissions.hpp"
 #include "protocol/admission/documents.hpp"
 #include "protocol/wire/codec.hpp"

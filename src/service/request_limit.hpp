@@ -13,6 +13,7 @@
 
 #include "hansa/types/api.hpp"
 #include "hansa/types/job_rights.hpp"
+#include "messages/limits.hpp"
 #include "src/os/shares.hpp"
 
 namespace hansa {

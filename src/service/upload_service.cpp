@@ -2,6 +2,7 @@
 // so a worker does it, and the client asks again.
 #include <unistd.h>
 
+#include "messages/limits.hpp"
 #include "src/service/uploaders.hpp"
 #include "src/service/volume_service.hpp"
 

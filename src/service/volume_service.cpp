@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <future>
 
+#include "messages/datasets.hpp"
+#include "messages/limits.hpp"
 #include "src/service/uploaders.hpp"
 
 namespace hansa {

@@ -6,6 +6,9 @@
 #include <set>
 #include <utility>
 
+#include "messages/jobs.hpp"
+#include "messages/limits.hpp"
+#include "messages/requests.hpp"
 #include "src/bundle/chunk.hpp"
 #include "src/bundle/shared_chunks.hpp"
 #include "src/staging/checkpoints/checkpoint_inputs.hpp"

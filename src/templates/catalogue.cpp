@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <nlohmann/json.hpp>
 
+#include "messages/jobs.hpp"
+#include "messages/requests.hpp"
 #include "src/api/json_common.hpp"
 #include "src/bundle/files.hpp"
 #include "src/job_description/submit_json.hpp"

@@ -4,6 +4,8 @@
 #include <charconv>
 
 #include "hansa/types/dataset_choice.hpp"
+#include "messages/datasets.hpp"
+#include "messages/requests.hpp"
 #include "src/api/json_fields.hpp"
 #include "src/bundle/files.hpp"
 

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "messages/requests.hpp"
 #include "src/api/json_common.hpp"
 #include "src/api/json_fields.hpp"
 #include "src/bundle/chunk.hpp"

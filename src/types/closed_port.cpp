@@ -1,5 +1,7 @@
 #include "hansa/types/closed_port.hpp"
 
+#include "messages/outlook.hpp"
+
 namespace hansa {
 
 Reason reason_of(const ClosedPort& port) {

@@ -1,7 +1,7 @@
 #include "hansa/types/crypto.hpp"
 
-#include "hansa/types/reason.hpp"
 #include "hansa/types/utf8.hpp"
+#include "messages/requests.hpp"
 
 namespace hansa {
 

@@ -3,8 +3,8 @@
 #include <algorithm>
 #include <charconv>
 
-#include "hansa/types/reason.hpp"
 #include "hansa/types/utf8.hpp"
+#include "messages/requests.hpp"
 
 namespace hansa {
 namespace {

@@ -1,5 +1,7 @@
 #include "hansa/types/job_rights.hpp"
 
+#include "messages/access.hpp"
+
 namespace hansa {
 
 static std::string person_called(const std::string& user, bool is_token) {

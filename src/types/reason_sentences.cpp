@@ -1,6 +1,6 @@
-// Reasons as sentences. src/types/reason_text.cpp says how the sentences are written.
+// Reasons as sentences. messages/README.md says how the sentences are written.
+#include "hansa/types/reason.hpp"
 #include "src/types/reason_slots.hpp"
-#include "src/types/reason_table.hpp"
 
 namespace hansa {
 namespace {
@@ -47,8 +47,9 @@ std::string written(Language language, const Reason& reason) {
 
 }  // namespace
 
-std::string_view sentence_of(ReasonCode code, Language language) {
-  return (language == Language::zh ? chinese : english)[static_cast<std::size_t>(code)].text;
+std::string_view sentence_of(ReasonId code, Language language) {
+  const auto& entry = message_entry(code);
+  return language == Language::zh ? entry.chinese : entry.english;
 }
 
 std::string to_text(const Reason& reason, Language language) {

@@ -1,4 +1,4 @@
-// The slots in the sentences of reasons, as src/types/reason_text.cpp describes them.
+// The slots in the sentences of reasons, as messages/README.md describes them.
 #pragma once
 
 #include <string>

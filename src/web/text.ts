@@ -1,7 +1,7 @@
 // Texts, numbers and reasons in the reader's language. Most sentences of reasons are the daemon's (GET /v1/reasons).
 import { chinese } from "./chinese";
 import { english } from "./english";
-import { ownSentences } from "./reasons";
+import { ownSentences } from "./generated/reasons";
 import { redraw, state } from "./state";
 import { areaTexts } from "./texts";
 import type { Texts } from "./texts/area";

@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""headers.py [--all]: each header that others may include compiles alone.
+"""headers.py [--all] [BUILD]: each header that others may include compiles alone.
 
 Without --all it reads the headers that changed, and those that include one of them.
 """
@@ -14,16 +14,18 @@ COMPILER = ["clang++-14", "-std=c++20", "-fsyntax-only", "-Wall", "-Wextra", "-W
             "-Wno-missing-field-initializers", "-I.", "-Iinclude", "-xc++", "-"]
 
 
-def compile_alone(header: str) -> subprocess.CompletedProcess[str]:
-    return subprocess.run(COMPILER, input=f'#include "{header}"\n', text=True, capture_output=True, check=False)
+def compile_alone(header: str, build: str) -> subprocess.CompletedProcess[str]:
+    return subprocess.run([*COMPILER, f"-I{build}/generated"],
+                          input=f'#include "{header}"\n', text=True, capture_output=True, check=False)
 
 
 def main() -> int:
-    changed = all_files() if sys.argv[1:] == ["--all"] else changed_files(rules=set())
+    build = next((word for word in sys.argv[1:] if word != "--all"), "build")
+    changed = all_files() if "--all" in sys.argv else changed_files(rules=set())
     headers = sorted(name for name in all_files() if name.startswith(("include/", "protocol/")) and name.endswith(".hpp"))
     chosen = [header for header in headers if with_includes(header) & changed]
     with ThreadPoolExecutor(os.cpu_count()) as pool:
-        failed = [done for done in pool.map(compile_alone, chosen) if done.returncode != 0]
+        failed = [done for done in pool.map(lambda header: compile_alone(header, build), chosen) if done.returncode != 0]
     for done in failed:
         print(done.stderr, end="")
     print(f"headers: {len(chosen)} of {len(headers)} read" + (f", {len(failed)} do not compile alone" if failed else ""))

@@ -55,7 +55,7 @@ def main(version):
         (release / name).mkdir(parents=True, exist_ok=True)
     make_state.main(release)
     make_platform.main(release)
-    shutil.copy(ROOT / "docs" / "api" / "openapi.json", release)
+    shutil.copy(Path(PROGRAMS).parent / "generated" / "openapi.json", release)
     (release / "order.txt").write_text(order.listing(ROOT), encoding="utf-8")
     (release / "golden.sha256").write_text(checksums(), encoding="utf-8")
     (release / "files" / "options").write_text(options(), encoding="utf-8")

@@ -8,6 +8,8 @@ import glob
 import os
 import re
 import sys
+import tomllib
+from pathlib import Path
 
 FIELDS = re.compile(r"struct (\w+)[^;{]*\{((?:(?!\nstruct ).)*?)HANSA_FIELDS\(([^)]*)\)", re.DOTALL)
 WORDS = re.compile(r"enum class (\w+) : std::uint8_t \{([^}]*)\}")
@@ -29,6 +31,13 @@ def headers(root):
     return texts
 
 
+def stored_codes(root):
+    entries = {}
+    for file in Path(root, "messages", "stored").glob("*.toml"):
+        entries |= tomllib.loads(file.read_text(encoding="utf-8"))
+    return sorted(entries, key=lambda code: entries[code]["number"])
+
+
 def orders(root):
     """Each name with its lists: a few names are used twice. Words and choices count where a field holds them."""
     texts = headers(root)
@@ -38,7 +47,7 @@ def orders(root):
     lists = [(name, items) for name, _, items in structs]
     lists += [each for text in texts for kind in (WORDS, ALIASES) for each in kind.findall(text) if each[0] in held]
     lists += [(each["name"], each["items"]) for each in CHOICES.finditer(members)]
-    found = {}
+    found = {"ReasonCode": [stored_codes(root)]}
     for name, items in lists:
         found.setdefault(name, []).append(parted(items))
     return found

@@ -1,6 +1,7 @@
 // Charges that a host signs, and that no honest daemon writes.
 #include <gtest/gtest.h>
 
+#include "messages/health.hpp"
 #include "protocol/billing/billing.hpp"
 #include "protocol/billing/proof.hpp"
 #include "tests/sim/small.hpp"

@@ -96,7 +96,7 @@ class Filler {
   // Counted values have sentences alone, as the recordings of released versions do.
   void fill(Reason& value) {
     if (std::is_same_v<Source, CountingSource> || source_.below(2) == 0) return;
-    value = {static_cast<ReasonCode>(1 + source_.below(static_cast<std::uint64_t>(first_local_code) - 1)),
+    value = {static_cast<ReasonId>(1 + source_.below(static_cast<std::uint64_t>(first_local_code) - 1)),
              {{"text", source_.text().substr(0, 300)}, {"count", source_.below(1'000'000)}}};
     if (source_.below(2) == 1) value.add(said(source_.text().substr(0, 300)));
   }

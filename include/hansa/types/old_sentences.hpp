@@ -12,8 +12,8 @@
 namespace hansa {
 
 struct OldSentence {
-  ReasonCode code;
-  std::string_view text;  // with slots, as src/types/reason_text.cpp describes them
+  ReasonId code;
+  std::string_view text;  // with slots, as messages/README.md describes them
 };
 
 std::span<const OldSentence> sentences_of_0_2_0();

@@ -17,7 +17,7 @@ namespace hansa {
 struct StatedReason {
   StatedReason() = default;
   StatedReason(Reason reason) : sentence(to_text(reason)), coded(std::move(reason)) {}
-  StatedReason(ReasonCode code, std::vector<ReasonValue> values = {}) : StatedReason(Reason(code, std::move(values))) {}
+  StatedReason(ReasonId code, std::vector<ReasonValue> values = {}) : StatedReason(Reason(code, std::move(values))) {}
 
   // Pointers: most of 100,000 records have no reason.
   Rare<std::string> sentence;

@@ -6,6 +6,7 @@
 
 #include "hansa/types/job.hpp"
 #include "hansa/types/missing_results.hpp"
+#include "messages/outlook.hpp"
 
 namespace hansa {
 namespace {

@@ -1,6 +1,7 @@
 #include "protocol/controller/api/copy_views.hpp"
 
 #include "hansa/types/missing_results.hpp"
+#include "messages/outlook.hpp"
 
 namespace hansa {
 namespace {

@@ -3,6 +3,8 @@
 #include <algorithm>
 
 #include "hansa/types/job_rights.hpp"
+#include "messages/access.hpp"
+#include "messages/jobs.hpp"
 #include "protocol/controller/api/job_lookup.hpp"
 
 namespace hansa {

@@ -1,6 +1,8 @@
 #include "protocol/controller/api/job_actions.hpp"
 
 #include "hansa/types/job_rights.hpp"
+#include "messages/access.hpp"
+#include "messages/jobs.hpp"
 #include "protocol/controller/api/confinement.hpp"
 #include "protocol/controller/api/guest_runs.hpp"
 

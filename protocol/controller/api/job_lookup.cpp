@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "hansa/types/job_rights.hpp"
+#include "messages/jobs.hpp"
 #include "protocol/controller/api/array_views.hpp"
 #include "protocol/copies/holders.hpp"
 

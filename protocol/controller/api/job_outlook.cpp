@@ -2,6 +2,9 @@
 
 #include <algorithm>
 
+#include "messages/health.hpp"
+#include "messages/outlook.hpp"
+
 namespace hansa {
 namespace {
 
@@ -118,7 +121,7 @@ Reason JobOutlook::of_pending(Now now, const Origin::Job& job) const {
 Reason JobOutlook::of_delegated(Now now, const Origin::Job& job, const Delegated& delegated) const {
   const bool silent = delegated.host != self_ && !membership_.hears_of(delegated.host);
   if (silent) return of_silence(now, job, delegated.host);
-  const auto with_host = [&](ReasonCode code) { return Reason(code, {{"site", delegated.host.value}}); };
+  const auto with_host = [&](ReasonId code) { return Reason(code, {{"site", delegated.host.value}}); };
   if (job.record.cancel_wished) return with_host(ReasonCode::next_cancelled);
   if (delegated.wish == Wish::move) return with_host(ReasonCode::next_moves);
   if (promises_.overdue(now.instant, job.record.id)) return with_host(ReasonCode::next_overdue);

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "hansa/types/job_rights.hpp"
+#include "messages/jobs.hpp"
 #include "protocol/controller/api/guest_runs.hpp"
 #include "protocol/controller/api/job_selection.hpp"
 #include "protocol/controller/reply.hpp"

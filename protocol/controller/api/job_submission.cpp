@@ -2,6 +2,8 @@
 
 #include "hansa/types/job_rights.hpp"
 #include "hansa/types/platform_user.hpp"
+#include "messages/jobs.hpp"
+#include "messages/limits.hpp"
 #include "protocol/billing/job_costs.hpp"
 #include "protocol/controller/api/confinement.hpp"
 #include "protocol/controller/api/job_lookup.hpp"

@@ -2,6 +2,7 @@
 
 #include "hansa/types/missing_results.hpp"
 #include "hansa/types/site_abilities.hpp"
+#include "messages/outlook.hpp"
 #include "protocol/controller/api/guest_runs.hpp"
 
 namespace hansa {

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "messages/jobs.hpp"
 #include "protocol/controller/reply.hpp"
 
 namespace hansa {

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "messages/federation.hpp"
 #include "protocol/controller/hosting/guest_return.hpp"
 
 namespace hansa {

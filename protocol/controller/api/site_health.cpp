@@ -2,6 +2,9 @@
 
 #include <algorithm>
 
+#include "messages/health.hpp"
+#include "messages/limits.hpp"
+
 namespace hansa {
 namespace {
 

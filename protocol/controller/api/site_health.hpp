@@ -42,7 +42,7 @@ class SiteHealth {
   const SiteCondition& condition_;
   const Membership& membership_;
   const TrustService& trust_;
-  std::map<std::pair<ReasonCode, std::string>, WallTime> since_;
+  std::map<std::pair<ReasonId, std::string>, WallTime> since_;
   WallTime last_memory_shortage_;
 };
 

@@ -1,5 +1,9 @@
 #include "protocol/controller/custody/adopted_reruns.hpp"
 
+#include "messages/access.hpp"
+#include "messages/federation.hpp"
+#include "messages/jobs.hpp"
+#include "messages/limits.hpp"
 #include "protocol/controller/reply.hpp"
 #include "protocol/wire/codec.hpp"
 

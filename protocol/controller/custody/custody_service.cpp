@@ -1,6 +1,7 @@
 #include "protocol/controller/custody/custody_service.hpp"
 
 #include "hansa/types/missing_results.hpp"
+#include "messages/federation.hpp"
 
 namespace hansa {
 

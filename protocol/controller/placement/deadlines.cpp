@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include "messages/jobs.hpp"
+
 namespace hansa {
 
 static WallTime wall_in(Now now, Duration span) {

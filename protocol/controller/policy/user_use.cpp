@@ -2,10 +2,12 @@
 
 #include <algorithm>
 
+#include "messages/limits.hpp"
+
 namespace hansa {
 namespace {
 
-std::optional<Error> above(const std::string& user, ReasonCode what, std::uint64_t has, std::uint64_t more,
+std::optional<Error> above(const std::string& user, ReasonId what, std::uint64_t has, std::uint64_t more,
                            const std::optional<std::uint64_t>& limit) {
   if (!limit || has + more <= *limit) return std::nullopt;
   return overloaded({what, {{"user", user}, {"has", has}, {"asked", more}, {"most", *limit}}});

@@ -2,6 +2,9 @@
 
 #include <algorithm>
 
+#include "messages/access.hpp"
+#include "messages/federation.hpp"
+
 namespace hansa {
 
 std::optional<Error> TrustService::refuse(const Caller& caller, const TrustCall& call) const {

@@ -4,6 +4,7 @@
 
 #include <filesystem>
 
+#include "messages/health.hpp"
 #include "src/backends/process/logind.hpp"
 #include "src/backends/shared/run/search_paths.hpp"
 #include "src/backends/wrapper/job_view.hpp"
@@ -58,7 +59,7 @@ JobIsolation::JobIsolation(const BackendSettings& settings)
   if (own_.isolate_guests) probe_guests(settings);
 }
 
-bool JobIsolation::allows(ReasonCode gap, const Reason& why_not) {
+bool JobIsolation::allows(ReasonId gap, const Reason& why_not) {
   if (!why_not.empty()) gaps_.push_back(quoting(gap, "why", why_not));
   return why_not.empty();
 }

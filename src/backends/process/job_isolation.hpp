@@ -24,7 +24,7 @@ class JobIsolation {
   void apply(const StartRun& command, RunSpec& spec) const;
 
  private:
-  bool allows(ReasonCode gap, const Reason& why_not);
+  bool allows(ReasonId gap, const Reason& why_not);
   void probe_session();
   void probe_guests(const BackendSettings& settings);
   void probe_networks();

@@ -7,6 +7,7 @@
 #include <functional>
 #include <future>
 
+#include "messages/health.hpp"
 #include "src/backends/process/machine_pools.hpp"
 #include "src/backends/process/run_supervisor.hpp"
 #include "src/backends/shared/environment/job_commands.hpp"

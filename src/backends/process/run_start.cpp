@@ -3,6 +3,7 @@
 
 #include <algorithm>
 
+#include "messages/access.hpp"
 #include "src/backends/process/cgroup_way.hpp"
 #include "src/backends/process/played_nodes.hpp"
 #include "src/backends/process/run_supervisor.hpp"

@@ -6,6 +6,7 @@
 #include <algorithm>
 #include <cstring>
 
+#include "messages/health.hpp"
 #include "src/backends/shared/disk/run_folders.hpp"
 #include "src/backends/shared/disk/sweeper.hpp"
 #include "src/backends/shared/run/run_files.hpp"

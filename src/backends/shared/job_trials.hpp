@@ -7,6 +7,7 @@
 #include <string>
 
 #include "hansa/ports/backend.hpp"
+#include "messages/health.hpp"
 #include "src/backends/shared/account.hpp"
 #include "src/os/event_loop.hpp"
 

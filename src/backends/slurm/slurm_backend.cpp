@@ -7,6 +7,7 @@
 #include <future>
 
 #include "hansa/types/job_number.hpp"
+#include "messages/health.hpp"
 #include "src/backends/shared/disk/run_disk.hpp"
 #include "src/backends/shared/environment/job_commands.hpp"
 #include "src/backends/shared/mount_settings.hpp"

@@ -2,6 +2,7 @@
 
 #include <deque>
 
+#include "messages/health.hpp"
 #include "src/backends/slurm/slurm_supervisor.hpp"
 
 namespace hansa {

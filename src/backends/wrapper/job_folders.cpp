@@ -12,7 +12,7 @@
 namespace hansa {
 namespace {
 
-Reason not_prepared(ReasonCode code) {
+Reason not_prepared(ReasonId code) {
   return {code, {{"error", std::strerror(errno)}}};
 }
 

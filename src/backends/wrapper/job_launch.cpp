@@ -32,7 +32,7 @@
 namespace hansa {
 namespace {
 
-Reason problem(ReasonCode code) {
+Reason problem(ReasonId code) {
   return {code, {{"error", std::strerror(errno)}}};
 }
 
@@ -40,7 +40,7 @@ struct ChildReport {
   pid_t leader = -1;  // of a job that joins an init
   int exec_error = 0;
   int setup_error = 0;
-  ReasonCode setup_step = ReasonCode::none;
+  ReasonId setup_step = ReasonCode::none;
   char setup_text[512] = {};  // says more than setup_error
 };
 
@@ -106,7 +106,7 @@ void take_usual_limits(const RunSpec& spec) {
 }
 
 // Root mounts parts of the temporary folder, so the job's user gets that folder only afterwards.
-std::optional<ReasonCode> isolate(const Child& child) {
+std::optional<ReasonId> isolate(const Child& child) {
   const auto& spec = child.spec;
   if (const auto step = child.init.exists() ? std::nullopt : enter_user_namespace()) return step;
   if (const auto step = child.view.enter()) return step;
@@ -122,7 +122,7 @@ bool goes_well(const std::string& complaint, ChildReport& report) {
   return complaint.copy(report.setup_text, sizeof report.setup_text - 1) == 0;
 }
 
-std::optional<ReasonCode> mount_on_host(const Child& child) {
+std::optional<ReasonId> mount_on_host(const Child& child) {
   if (child.spec.mounts.empty() || !child.spec.mounts.image.empty()) return std::nullopt;
   if (const auto step = child.view.empty() ? enter_user_namespace() : std::nullopt) return step;
   if (!goes_well(enter_host_root(child.spec), child.report)) return ReasonCode::own_files_not_mounted;
@@ -130,7 +130,7 @@ std::optional<ReasonCode> mount_on_host(const Child& child) {
 }
 
 // As the job's user, whose streams are open by now: they may lie where an image does not reach.
-std::optional<ReasonCode> start_in_mounts(Child& child) {
+std::optional<ReasonId> start_in_mounts(Child& child) {
   const auto& spec = child.spec;
   if (!start_step_server(spec)) return ReasonCode::process_not_created;
   if (!spec.mounts.image.empty() && !goes_well(enter_image(spec), child.report)) return ReasonCode::image_not_entered;
@@ -143,7 +143,7 @@ std::optional<ReasonCode> start_in_mounts(Child& child) {
 }
 
 // The step that failed, with errno.
-std::optional<ReasonCode> set_up(Child& child) {
+std::optional<ReasonId> set_up(Child& child) {
   if (::setpgid(0, 0) != 0) return ReasonCode::group_not_created;
   if (!enter_cgroups(child.cgroup_files)) return ReasonCode::job_cgroup_not_entered;
   stand_back(child.spec.nice);
@@ -195,7 +195,7 @@ void run_after(const std::string& preparation, std::vector<std::string>& argumen
   arguments.insert(arguments.begin(), {"/bin/bash", "--norc", "-c", line, "backend.environment", preparation});
 }
 
-[[noreturn]] void fail_setup(ReasonCode step, ChildReport& report) {
+[[noreturn]] void fail_setup(ReasonId step, ChildReport& report) {
   report.setup_error = errno != 0 ? errno : EPERM;
   report.setup_step = step;
   ::_exit(126);

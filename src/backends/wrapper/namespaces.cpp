@@ -33,12 +33,12 @@ bool map_to_itself(const char* path, unsigned id) {
 }
 
 struct NamespaceTrial {
-  std::optional<ReasonCode> failed = ReasonCode::process_not_created;
+  std::optional<ReasonId> failed = ReasonCode::process_not_created;
   int error = EAGAIN;
 };
 
 // A new PID namespace is for the caller's children.
-[[noreturn]] void run_trial(int flags, const std::function<std::optional<ReasonCode>()>& steps, NamespaceTrial& trial) {
+[[noreturn]] void run_trial(int flags, const std::function<std::optional<ReasonId>()>& steps, NamespaceTrial& trial) {
   auto failed = enter_user_namespace();
   if (!failed && flags != 0 && ::unshare(flags) != 0) failed = ReasonCode::isolation_failed;
   if (!failed && (flags & CLONE_NEWPID) != 0 && fork_with(0) != 0) {
@@ -62,7 +62,7 @@ bool map_user(uid_t uid, gid_t gid) {
          map_to_itself("/proc/self/uid_map", uid) && map_to_itself("/proc/self/gid_map", gid);
 }
 
-std::optional<ReasonCode> enter_user_namespace() {
+std::optional<ReasonId> enter_user_namespace() {
   const auto uid = ::geteuid();
   const auto gid = ::getegid();
   if (uid == 0) return std::nullopt;
@@ -107,7 +107,7 @@ bool make_read_only(const char* path, unsigned long flags) {
   return ::mount(nullptr, path, nullptr, MS_REMOUNT | MS_BIND | MS_RDONLY | flags, nullptr) == 0;
 }
 
-Reason try_in_namespaces(int flags, const std::function<std::optional<ReasonCode>()>& steps) {
+Reason try_in_namespaces(int flags, const std::function<std::optional<ReasonId>()>& steps) {
   const auto trial = share_with_children<NamespaceTrial>();
   const pid_t child = trial ? ::fork() : -1;
   if (child < 0) return {ReasonCode::process_not_created, {{"error", std::strerror(errno)}}};

@@ -15,7 +15,7 @@ pid_t fork_with(int flags);
 
 // An ordinary user may make other namespaces only within a user namespace. Files of others then look like nobody's, and
 // set-uid programs give nothing. Does nothing for root.
-std::optional<ReasonCode> enter_user_namespace();
+std::optional<ReasonId> enter_user_namespace();
 // In a new user namespace: the caller has the ids that it had outside.
 bool map_user(uid_t uid, gid_t gid);
 
@@ -29,6 +29,6 @@ bool bring_up_loopback();
 bool make_read_only(const char* path, unsigned long flags = 0);
 
 // Runs `steps` in a child that has these new namespaces. Empty when the machine allows all of it, else why not.
-Reason try_in_namespaces(int flags, const std::function<std::optional<ReasonCode>()>& steps);
+Reason try_in_namespaces(int flags, const std::function<std::optional<ReasonId>()>& steps);
 
 }  // namespace hansa

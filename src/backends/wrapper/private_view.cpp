@@ -108,9 +108,9 @@ bool PrivateView::hold_source(const Mount& mount) {
   return mount.held >= 0 || mount.kind == ViewLayer::users_entry;
 }
 
-std::optional<ReasonCode> PrivateView::apply(const Mount& mount) {
+std::optional<ReasonId> PrivateView::apply(const Mount& mount) {
   const auto& path = mount.path;
-  const auto unless = [](bool done, ReasonCode step) { return done ? std::nullopt : std::optional(step); };
+  const auto unless = [](bool done, ReasonId step) { return done ? std::nullopt : std::optional(step); };
   for (const auto& folder : mount.folders) {
     if (::mkdir(folder.c_str(), 0755) != 0 && errno != EEXIST) return ReasonCode::mount_points_not_created;
   }
@@ -126,7 +126,7 @@ std::optional<ReasonCode> PrivateView::apply(const Mount& mount) {
   return unless(mount.kind != ViewLayer::read_only || make_read_only(path.c_str()), ReasonCode::isolation_failed);
 }
 
-std::optional<ReasonCode> PrivateView::enter() const {
+std::optional<ReasonId> PrivateView::enter() const {
   ::umask(022);
   if (::unshare(CLONE_NEWNS) != 0) return ReasonCode::namespace_not_created;
   // What is mounted here stays here; what the machine mounts later is seen.

@@ -44,7 +44,7 @@ class PrivateView {
 
   bool empty() const { return mounts_.empty(); }
   // In the process that will be the job, as root or in its user namespace. The step that failed, with errno.
-  std::optional<ReasonCode> enter() const;
+  std::optional<ReasonId> enter() const;
 
   // Empty when this process may give a job such a view, else why not, found out by trying it in a child.
   static std::string why_not_here();
@@ -59,7 +59,7 @@ class PrivateView {
   const Mount* around(const std::string& path) const;
   void add(Mount mount);
   static bool hold_source(const Mount& mount);
-  static std::optional<ReasonCode> apply(const Mount& mount);
+  static std::optional<ReasonId> apply(const Mount& mount);
 
   ViewChoice choice_;
   std::vector<Mount> mounts_;

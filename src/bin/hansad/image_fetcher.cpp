@@ -4,6 +4,8 @@
 
 #include "hansa/types/architecture.hpp"
 #include "hansa/types/job_rights.hpp"
+#include "messages/images.hpp"
+#include "messages/limits.hpp"
 #include "src/bundle/files.hpp"
 #include "src/scheduling/policy/image_rules.hpp"
 #include "src/scheduling/policy/rule_policy.hpp"

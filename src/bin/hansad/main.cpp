@@ -13,6 +13,7 @@
 #include <string>
 #include <string_view>
 
+#include "messages/health.hpp"
 #include "src/bin/hansad/daemon.hpp"
 #include "src/bin/hansad/options.hpp"
 #include "src/bin/hansad/preflight.hpp"

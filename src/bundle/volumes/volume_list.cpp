@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "messages/datasets.hpp"
 #include "src/bundle/files.hpp"
 
 namespace hansa::staging {

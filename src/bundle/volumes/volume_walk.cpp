@@ -9,6 +9,7 @@
 #include <filesystem>
 #include <memory>
 
+#include "messages/datasets.hpp"
 #include "src/bundle/file_time.hpp"
 #include "src/bundle/files.hpp"
 #include "src/bundle/paths.hpp"

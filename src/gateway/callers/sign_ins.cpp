@@ -4,6 +4,8 @@
 #include <boost/algorithm/hex.hpp>
 #include <nlohmann/json.hpp>
 
+#include "messages/access.hpp"
+#include "messages/limits.hpp"
 #include "src/gateway/callers/callers.hpp"
 #include "src/identity/key_text.hpp"
 #include "src/identity/sodium.hpp"

@@ -5,7 +5,7 @@
 #include <fstream>
 #include <sstream>
 
-#include "hansa/types/reason.hpp"
+#include "messages/limits.hpp"
 #include "src/identity/key_text.hpp"
 #include "src/identity/sodium.hpp"
 #include "src/os/replace_file.hpp"

@@ -10,6 +10,7 @@
 #include <cstring>
 #include <fstream>
 
+#include "messages/access.hpp"
 #include "src/gateway/callers/callers.hpp"
 #include "src/gateway/http/listen.hpp"
 #include "src/identity/key_text.hpp"

@@ -1,5 +1,6 @@
 #include <nlohmann/json.hpp>
 
+#include "messages/requests.hpp"
 #include "src/api/json_common.hpp"
 #include "src/api/json_job.hpp"
 #include "src/api/json_manifest.hpp"

@@ -1,5 +1,6 @@
 // Uploads of whole folders that go on after an interruption. docs/datasets.md describes their steps.
 #include "hansa/volume_handler.hpp"
+#include "messages/requests.hpp"
 #include "src/api/json_common.hpp"
 #include "src/api/json_fields.hpp"
 #include "src/bundle/volumes/volume_list.hpp"

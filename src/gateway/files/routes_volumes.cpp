@@ -1,6 +1,7 @@
 // The routes of volumes and data sets. All of them block, so route_runner.cpp gives them workers of their own.
 #include "hansa/types/platform_user.hpp"
 #include "hansa/volume_handler.hpp"
+#include "messages/requests.hpp"
 #include "src/api/json_common.hpp"
 #include "src/api/json_fields.hpp"
 #include "src/gateway/http/request_form.hpp"

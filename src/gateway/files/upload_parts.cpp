@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "hansa/types/bundle.hpp"
+#include "messages/requests.hpp"
 
 namespace hansa::gateway {
 

@@ -2,6 +2,7 @@
 
 #include <nlohmann/json.hpp>
 
+#include "messages/limits.hpp"
 #include "src/api/json_common.hpp"
 
 namespace hansa::gateway {

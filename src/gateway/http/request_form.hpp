@@ -1,6 +1,7 @@
 // The body of a request, read as a form.
 #pragma once
 
+#include "messages/requests.hpp"
 #include "src/api/json_fields.hpp"
 #include "src/gateway/http/http.hpp"
 

@@ -1,6 +1,8 @@
 #include <nlohmann/json.hpp>
 
 #include "hansa/types/utf8.hpp"
+#include "messages/platform.hpp"
+#include "messages/requests.hpp"
 #include "src/api/json_common.hpp"
 #include "src/api/json_fields.hpp"
 #include "src/api/json_job.hpp"

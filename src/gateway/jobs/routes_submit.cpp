@@ -5,6 +5,8 @@
 #include "hansa/types/platform_user.hpp"
 #include "hansa/types/site_abilities.hpp"
 #include "hansa/volume_handler.hpp"
+#include "messages/platform.hpp"
+#include "messages/requests.hpp"
 #include "protocol/wire/codec.hpp"
 #include "src/api/json_common.hpp"
 #include "src/api/json_cost.hpp"

@@ -1,6 +1,7 @@
 // The routes of templates. A job of a template passes all checks of POST /v1/jobs.
 #include <future>
 
+#include "messages/limits.hpp"
 #include "src/bundle/chunk.hpp"
 #include "src/gateway/access/template_access.hpp"
 #include "src/gateway/routing/routes.hpp"

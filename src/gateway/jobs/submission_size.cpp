@@ -1,5 +1,6 @@
 #include "src/gateway/jobs/submission_size.hpp"
 
+#include "messages/requests.hpp"
 #include "protocol/wire/codec.hpp"
 #include "protocol/wire/limits.hpp"
 

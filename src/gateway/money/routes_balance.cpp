@@ -2,6 +2,9 @@
 #include <algorithm>
 
 #include "hansa/types/platform_user.hpp"
+#include "messages/billing.hpp"
+#include "messages/platform.hpp"
+#include "messages/requests.hpp"
 #include "protocol/billing/voucher_rules.hpp"
 #include "src/billing/statement.hpp"
 #include "src/gateway/money/routes_billing.hpp"

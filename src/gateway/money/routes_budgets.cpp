@@ -1,4 +1,5 @@
 // /v1/budgets. The controller decides which budgets a caller sees.
+#include "messages/requests.hpp"
 #include "src/api/json_job.hpp"
 #include "src/billing/json_billing.hpp"
 #include "src/gateway/money/routes_billing.hpp"

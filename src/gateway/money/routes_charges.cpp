@@ -4,6 +4,8 @@
 #include <sstream>
 
 #include "hansa/types/job_rights.hpp"
+#include "messages/access.hpp"
+#include "messages/requests.hpp"
 #include "src/api/json_job.hpp"
 #include "src/billing/json_billing.hpp"
 #include "src/gateway/money/routes_billing.hpp"

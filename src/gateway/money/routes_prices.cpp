@@ -3,6 +3,7 @@
 #include <nlohmann/json.hpp>
 
 #include "hansa/types/money.hpp"
+#include "messages/requests.hpp"
 #include "src/api/json_common.hpp"
 #include "src/api/json_fields.hpp"
 #include "src/gateway/routing/routes.hpp"

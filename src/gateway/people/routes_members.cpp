@@ -1,5 +1,7 @@
 // The members of an organisation, and links of invitation. Without an organisation in the path, a link is a newcomer's.
 #include "hansa/types/platform_user.hpp"
+#include "messages/platform.hpp"
+#include "messages/requests.hpp"
 #include "src/api/json_common.hpp"
 #include "src/gateway/http/request_form.hpp"
 #include "src/gateway/people/routes_organisations.hpp"

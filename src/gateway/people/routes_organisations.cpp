@@ -1,6 +1,7 @@
 #include "src/gateway/people/routes_organisations.hpp"
 
 #include "hansa/types/platform_user.hpp"
+#include "messages/requests.hpp"
 #include "src/api/json_common.hpp"
 #include "src/gateway/http/request_form.hpp"
 #include "src/gateway/routing/routes_common.hpp"

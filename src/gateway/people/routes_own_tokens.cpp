@@ -1,5 +1,7 @@
 // /v1/tokens for the people of a platform: their own tokens and sign-ins.
 #include "hansa/types/platform_user.hpp"
+#include "messages/access.hpp"
+#include "messages/requests.hpp"
 #include "src/api/json_common.hpp"
 #include "src/gateway/http/request_form.hpp"
 #include "src/gateway/people/routes_sign_in.hpp"

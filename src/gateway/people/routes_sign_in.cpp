@@ -1,6 +1,8 @@
 #include "src/gateway/people/routes_sign_in.hpp"
 
 #include "hansa/types/platform_user.hpp"
+#include "messages/access.hpp"
+#include "messages/platform.hpp"
 #include "src/api/json_common.hpp"
 #include "src/gateway/http/request_form.hpp"
 #include "src/gateway/routing/routes_common.hpp"

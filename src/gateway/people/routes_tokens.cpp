@@ -2,6 +2,7 @@
 #include <nlohmann/json.hpp>
 
 #include "hansa/types/platform_user.hpp"
+#include "messages/requests.hpp"
 #include "src/api/json_common.hpp"
 #include "src/api/json_fields.hpp"
 #include "src/gateway/people/routes_sign_in.hpp"

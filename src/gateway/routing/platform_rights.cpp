@@ -1,6 +1,7 @@
 #include "src/gateway/routing/platform_rights.hpp"
 
 #include "hansa/types/platform_user.hpp"
+#include "messages/platform.hpp"
 #include "src/gateway/http/problem.hpp"
 #include "src/platform/orgs/directory.hpp"
 

@@ -1,5 +1,7 @@
 #include "src/gateway/routing/rights.hpp"
 
+#include "messages/access.hpp"
+#include "messages/platform.hpp"
 #include "src/gateway/http/problem.hpp"
 #include "src/gateway/routing/platform_rights.hpp"
 

@@ -11,6 +11,7 @@
 #include <variant>
 
 #include "hansa/types/api.hpp"
+#include "messages/requests.hpp"
 #include "src/gateway/http/http.hpp"
 #include "src/gateway/http/problem.hpp"
 

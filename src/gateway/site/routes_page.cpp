@@ -2,6 +2,7 @@
 #include <nlohmann/json.hpp>
 
 #include "hansa/types/utf8.hpp"
+#include "messages/requests.hpp"
 #include "src/api/json_common.hpp"
 #include "src/api/json_fields.hpp"
 #include "src/api/json_job.hpp"
@@ -51,10 +52,8 @@ void get_reasons(const RouteContext&, HttpRequest request, const PathArguments&,
   if (language != "en" && language != "zh")
     return respond(bad_parameter("language", {ReasonCode::must_be_one_of, {{"words", "en, zh"}}}));
   json sentences;
-  for (std::size_t i = 0; i < reason_count; ++i) {
-    const auto code = static_cast<ReasonCode>(i);
-    sentences[std::string(to_word(code))] = sentence_of(code, language == "zh" ? Language::zh : Language::en);
-  }
+  for (const auto& entry : all_messages())
+    sentences[std::string(entry.word)] = language == "zh" ? entry.chinese : entry.english;
   respond({.body = sentences.dump(), .is_constant = true});
 }
 

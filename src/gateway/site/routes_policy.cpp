@@ -2,6 +2,7 @@
 // a site are its own business.
 #include <nlohmann/json.hpp>
 
+#include "messages/requests.hpp"
 #include "src/api/json_common.hpp"
 #include "src/api/json_fields.hpp"
 #include "src/api/json_job.hpp"

@@ -1,5 +1,7 @@
 #include <nlohmann/json.hpp>
 
+#include "messages/limits.hpp"
+#include "messages/requests.hpp"
 #include "protocol/wire/codec.hpp"
 #include "src/api/json_common.hpp"
 #include "src/api/json_fields.hpp"

@@ -1,5 +1,5 @@
 // Directory: links of invitation. The store keeps only the hash of a link's secret.
-#include "hansa/types/reason.hpp"
+#include "messages/platform.hpp"
 #include "src/identity/key_text.hpp"
 #include "src/identity/sodium.hpp"
 #include "src/platform/orgs/directory.hpp"

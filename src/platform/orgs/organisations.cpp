@@ -1,6 +1,6 @@
 // Directory: registrations, and the operator's decisions on them.
 #include "hansa/types/platform_user.hpp"
-#include "hansa/types/reason.hpp"
+#include "messages/platform.hpp"
 #include "src/identity/key_text.hpp"
 #include "src/identity/sodium.hpp"
 #include "src/platform/orgs/directory.hpp"

@@ -4,6 +4,8 @@
 #include "hansa/types/api.hpp"
 #include "hansa/types/platform_user.hpp"
 #include "hansa/types/utf8.hpp"
+#include "messages/access.hpp"
+#include "messages/platform.hpp"
 #include "src/identity/key_text.hpp"
 #include "src/identity/sodium.hpp"
 #include "src/platform/orgs/directory.hpp"

@@ -2,7 +2,8 @@
 
 #include <algorithm>
 
-#include "hansa/types/reason.hpp"
+#include "messages/access.hpp"
+#include "messages/platform.hpp"
 #include "src/identity/key_text.hpp"
 #include "src/identity/sodium.hpp"
 #include "src/platform/store/platform_store.hpp"

@@ -8,7 +8,7 @@
 #include <cstring>
 #include <nlohmann/json.hpp>
 
-#include "hansa/types/reason.hpp"
+#include "messages/access.hpp"
 #include "src/os/fd.hpp"
 #include "src/os/helper_path.hpp"
 #include "src/os/subprocess.hpp"

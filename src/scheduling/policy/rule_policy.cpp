@@ -119,7 +119,7 @@ GuestRuling RulePolicy::without_rule(const GuestAsk& ask) const {
 void RulePolicy::hold_to_shares(const GuestAsk& ask, const GuestRule* rule, GuestRuling& ruling) const {
   const auto own = rules_.kept_by_pool.find(ask.pool.name);
   const auto kept = own == rules_.kept_by_pool.end() ? rules_.kept_for_own_users : own->second;
-  const auto decline = [&](const char* name, ReasonCode code, double part, std::uint64_t room, std::uint64_t has) {
+  const auto decline = [&](const char* name, ReasonId code, double part, std::uint64_t room, std::uint64_t has) {
     ruling.accepted = false;
     ruling.rule = name;
     ruling.why = {code,

@@ -8,6 +8,7 @@
 #include <utility>
 
 #include "hansa/types/ids.hpp"
+#include "messages/limits.hpp"
 #include "src/bundle/manifest_check.hpp"
 #include "src/bundle/paths.hpp"
 #include "src/staging/clock.hpp"

@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <fstream>
 
+#include "messages/datasets.hpp"
+#include "messages/requests.hpp"
 #include "src/bundle/chunk.hpp"
 #include "src/bundle/files.hpp"
 #include "src/bundle/paths.hpp"

@@ -3,6 +3,8 @@
 #include <algorithm>
 
 #include "hansa/types/utf8.hpp"
+#include "messages/datasets.hpp"
+#include "messages/limits.hpp"
 #include "src/staging/clock.hpp"
 
 namespace hansa::staging {

@@ -18,7 +18,7 @@ EncodedPayload wanting(std::vector<std::string> globs) {
   return EncodedPayload(encode(JobPayload{.outputs = std::move(globs)}));
 }
 
-using Missing = std::map<std::string, ReasonCode>;
+using Missing = std::map<std::string, ReasonId>;
 Missing missing_of(const OutputsHome& home) {
   Missing missing;
   for (const auto& one : home.missing.named) missing[one.path] = one.why.why().code;

@@ -187,11 +187,6 @@ class WebApi(WebSite):
             host = sites.slow.job(sites.slow.submit("--wait", *job))["host"]
         self.assertEqual([quote["site"] for quote in quotes if quote["chosen"]], [host])
 
-    def test_every_chinese_sentence_has_the_slots_of_the_english_one(self):
-        english, chinese = (Client(self.port).json(f"/v1/reasons?language={each}") for each in ("en", "zh"))
-        for code, sentence in english.items():
-            self.assertEqual(set(re.findall("{.*?}", sentence)), set(re.findall("{.*?}", chinese[code])), code)
-
 
 if __name__ == "__main__":
     unittest.main()

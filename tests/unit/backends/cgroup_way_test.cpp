@@ -92,7 +92,7 @@ TEST(Scope, OfARunWithoutLimitsStaysWhole) {
 class MemoryKill : public ::testing::Test {
  protected:
   void write(const std::string& file, const std::string& text) const { std::ofstream(folder / file) << text; }
-  ReasonCode cause(const std::string& oom_file) const {
+  ReasonId cause(const std::string& oom_file) const {
     return why_killed_for_memory("", {{.folder = folder.path(), .oom_file = oom_file}}).code;
   }
 

@@ -121,7 +121,7 @@ TEST(Outcome, EachEndingHasAStateOfItsOwn) {
   EXPECT_EQ(state(RunEnding::machine_restarted, 137), FinalState::node_fail);
 }
 
-ReasonCode code_of(const RunStatus& status) {
+ReasonId code_of(const RunStatus& status) {
   return outcome_of(status, {}).reason.why().code;
 }
 

@@ -1,6 +1,8 @@
 // Which budget pays, what is set aside, and when a job waits.
 #include "tests/unit/billing/paying_sites.hpp"
 
+#include "messages/health.hpp"
+
 namespace hansa::test {
 namespace {
 

@@ -37,7 +37,7 @@ TEST(BilledUnits, AreTheLargestShareOfEachNode) {
 }
 
 TEST(BilledTime, FollowsTheCauseOfTheEnd) {
-  const auto billed = [](FinalState state, ReasonCode why, Duration elapsed, WallTime checkpoint) {
+  const auto billed = [](FinalState state, ReasonId why, Duration elapsed, WallTime checkpoint) {
     const Outcome outcome{.state = state, .usage = {.elapsed = elapsed}, .reason = why, .started = {1'000}};
     Charge charge{.agreement = {.terms = {.time_limit = 60s}}, .cause = billing::cause_of(outcome)};
     billing::measure(charge, outcome, {}, checkpoint);

@@ -1,5 +1,6 @@
 // An organisation's balance and its budgets.
 #include "hansa/types/rng.hpp"
+#include "messages/billing.hpp"
 #include "tests/unit/billing/companies.hpp"
 
 namespace hansa::test {

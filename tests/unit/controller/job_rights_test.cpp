@@ -1,6 +1,7 @@
 // Whose jobs a caller reaches, and what a job keeps of its rights when another makes it run.
 #include <gmock/gmock.h>
 
+#include "messages/jobs.hpp"
 #include "tests/unit/controller/policy_site.hpp"
 
 namespace hansa::test {
@@ -39,7 +40,7 @@ class JobRights : public testing::Test {
     for (const auto& job : list->jobs) ids.push_back(job.id_text);
     return ids;
   }
-  ReasonCode refusal_of(const Caller& caller, const ApiCall& call) {
+  ReasonId refusal_of(const Caller& caller, const ApiCall& call) {
     const auto answer = site_.ask<Acknowledged>(caller, call);
     return answer ? ReasonCode::none : reason_of(answer.error()).code;
   }

@@ -2,6 +2,7 @@
 #include <gmock/gmock.h>
 
 #include "hansa/types/missing_results.hpp"
+#include "messages/outlook.hpp"
 #include "protocol/controller/api/job_actions.hpp"
 #include "protocol/controller/api/job_queries.hpp"
 #include "tests/unit/controller/bench.hpp"

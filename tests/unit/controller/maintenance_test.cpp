@@ -1,6 +1,7 @@
 // Planned maintenance: nothing starts, is promised or is held that would run into it, and the site drains by itself.
 #include "hansa/types/maintenance.hpp"
 
+#include "messages/outlook.hpp"
 #include "protocol/controller/api/job_queries.hpp"
 #include "protocol/controller/api/site_actions.hpp"
 #include "protocol/controller/hosting/maintenance_planner.hpp"

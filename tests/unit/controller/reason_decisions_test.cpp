@@ -18,7 +18,7 @@ struct DecisionsByReason : testing::Test, Bench {
   }
 
   // Of a job whose record says so, when no site has room for it.
-  ReasonCode waits_with(const StatedReason& stored) {
+  ReasonId waits_with(const StatedReason& stored) {
     condition.draining = true;
     const auto job = submit(nodes(4));
     origin.set_reason(job, from_the_journal(JobRecord{.reason = stored}).reason.why());

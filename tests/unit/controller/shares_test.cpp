@@ -1,6 +1,7 @@
 // Fair shares at one whole site: usage as it is measured and told, weights, and what is kept and shown.
 #include <gtest/gtest.h>
 
+#include "messages/outlook.hpp"
 #include "protocol/admission/documents.hpp"
 #include "protocol/wire/codec.hpp"
 #include "tests/unit/controller/policy_site.hpp"

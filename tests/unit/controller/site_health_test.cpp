@@ -1,6 +1,8 @@
 // What hansa status lists: what is wrong with a site, since when, and what concerns others alone.
 #include "protocol/controller/api/site_health.hpp"
 
+#include "messages/health.hpp"
+#include "messages/limits.hpp"
 #include "tests/unit/controller/bench.hpp"
 
 namespace hansa::test {
@@ -9,8 +11,8 @@ namespace {
 struct SiteHealthTest : testing::Test, Bench {
   SiteHealth health{options, condition, membership, trust.service};
 
-  std::vector<ReasonCode> codes() {
-    std::vector<ReasonCode> found;
+  std::vector<ReasonId> codes() {
+    std::vector<ReasonId> found;
     for (const auto& problem : health.look(now)) found.push_back(problem.what.code);
     return found;
   }

@@ -3,6 +3,8 @@
 #include <algorithm>
 
 #include "hansa/types/missing_results.hpp"
+#include "messages/health.hpp"
+#include "messages/limits.hpp"
 
 namespace hansa {
 namespace {

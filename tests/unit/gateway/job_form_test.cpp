@@ -2,6 +2,8 @@
 
 #include <nlohmann/json.hpp>
 
+#include "messages/jobs.hpp"
+#include "messages/requests.hpp"
 #include "src/api/json_job.hpp"
 #include "src/api/json_manifest.hpp"
 

@@ -255,7 +255,7 @@ TEST_F(OpenApi, EventsAreAsDescribed) {
 
 TEST_F(OpenApi, TheCodesOfReasonsAreThoseThatThereAre) {
   auto codes = json::array();
-  for (std::size_t i = 0; i < reason_count; ++i) codes.push_back(to_word(static_cast<ReasonCode>(i)));
+  for (const auto& entry : all_messages()) codes.push_back(entry.word);
   EXPECT_EQ(file_["components"]["schemas"]["ReasonCode"]["enum"], codes);
 }
 

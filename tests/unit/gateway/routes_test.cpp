@@ -1,5 +1,6 @@
 #include <pwd.h>
 
+#include "messages/jobs.hpp"
 #include "protocol/wire/codec.hpp"
 #include "src/api/json_common.hpp"
 #include "tests/unit/gateway/gateway_fixture.hpp"

@@ -15,7 +15,7 @@ struct OriginResults : testing::Test, OriginKit {
     outcome.outputs.bytes[0] = 1;
     return outcome;
   }
-  static MissingResults one_missing(ReasonCode why) { return {.count = 1, .named = {{"model", why}}}; }
+  static MissingResults one_missing(ReasonId why) { return {.count = 1, .named = {{"model", why}}}; }
   void arrive(const OutputsHome& event) {
     did([&] { origin.step(now, event, out); });
   }

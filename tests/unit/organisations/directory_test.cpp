@@ -3,6 +3,7 @@
 #include <gtest/gtest.h>
 
 #include "hansa/types/job_rights.hpp"
+#include "messages/platform.hpp"
 #include "src/platform/store/platform_store.hpp"
 #include "tests/support/temporary_folder.hpp"
 
@@ -10,7 +11,7 @@ namespace hansa::platform {
 namespace {
 
 template <class Value>
-ReasonCode refused_as(const Result<Value>& result) {
+ReasonId refused_as(const Result<Value>& result) {
   return result ? ReasonCode::none : reason_of(result.error()).code;
 }
 

@@ -51,12 +51,12 @@ class Collect : public ::testing::Test, public RunFolders {
     return paths;
   }
   using Paths = std::vector<std::string>;
-  static std::map<std::string, ReasonCode> missing_of(const Collected& collected) {
-    std::map<std::string, ReasonCode> missing;
+  static std::map<std::string, ReasonId> missing_of(const Collected& collected) {
+    std::map<std::string, ReasonId> missing;
     for (const auto& one : collected.missing.named) missing[one.path] = one.why.why().code;
     return missing;
   }
-  using Missing = std::map<std::string, ReasonCode>;
+  using Missing = std::map<std::string, ReasonId>;
 
   test::TemporaryFolder place;
   std::string out = "stdout", err = "stderr";

@@ -70,7 +70,7 @@ class VolumeSites : public ::testing::Test,
                  [ended](auto failure) { ended->set_value(std::move(failure)); });
     return end;
   }
-  ReasonCode stage(const Volume& volume, std::uint64_t job = 1) {
+  ReasonId stage(const Volume& volume, std::uint64_t job = 1) {
     return begin_staging(volume, job).get().value_or(InputsFailed{}).why.code;
   }
   // Relative to the test's folder; empty when it is not cached.

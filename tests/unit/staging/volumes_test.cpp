@@ -1,5 +1,7 @@
 #include "tests/unit/staging/volume_sites.hpp"
 
+#include "messages/datasets.hpp"
+
 namespace hansa::staging {
 namespace {
 

@@ -6,12 +6,16 @@
 #include <regex>
 #include <set>
 
+#include "messages/jobs.hpp"
+#include "messages/outlook.hpp"
+#include "messages/requests.hpp"
+
 namespace hansa {
 namespace {
 
-std::vector<ReasonCode> all_codes() {
-  std::vector<ReasonCode> codes;
-  for (std::size_t i = 0; i < reason_count; ++i) codes.push_back(static_cast<ReasonCode>(i));
+std::vector<ReasonId> all_codes() {
+  std::vector<ReasonId> codes;
+  for (const auto& entry : all_messages()) codes.push_back(entry.code);
   return codes;
 }
 
@@ -126,7 +130,7 @@ TEST(Reasons, HaveNoEnglishInChineseButNamesOfProgramsAndSettings) {
   const std::regex other(
       R"(\{.*?\}|hansad?( \w+)?|#HANSA|--[\w-]+( \w+)?|PATH|Pod|Slurm|sbatch|systemd|root|nobody|SIGTERM|NUL|UTF|MiB|\w*[._][\w.]+)");
   for (std::size_t i = 0; i < static_cast<std::size_t>(first_local_code); ++i) {
-    const std::string sentence(sentence_of(static_cast<ReasonCode>(i), Language::zh));
+    const std::string sentence(sentence_of(static_cast<ReasonId>(i), Language::zh));
     EXPECT_FALSE(std::regex_search(std::regex_replace(sentence, other, ""), std::regex("[A-Za-z]{2}"))) << sentence;
   }
 }
@@ -143,7 +147,7 @@ TEST(Reasons, ThatPeersSendShowEachValueOnce) {
   const std::regex twice(R"(\{\??(\w+)[:}].*\{\??\1[:}])");
   for (std::size_t i = 0; i < static_cast<std::size_t>(first_local_code); ++i) {
     for (const auto language : {Language::en, Language::zh}) {
-      const std::string sentence(sentence_of(static_cast<ReasonCode>(i), language));
+      const std::string sentence(sentence_of(static_cast<ReasonId>(i), language));
       EXPECT_FALSE(std::regex_search(sentence, twice)) << sentence;
     }
   }

@@ -15,7 +15,7 @@ inline constexpr int wake_signal = SIGUSR2;
 // 0 is what kill(1) sends.
 enum class StopRequest : int { by_hand = 0, cancelled = 1, lease_out = 2, returned = 3, disk_limit = 4 };
 
-inline ReasonCode why_stopped(StopRequest request) {
+inline ReasonId why_stopped(StopRequest request) {
   switch (request) {
     case StopRequest::by_hand:
       return ReasonCode::stopped_by_hand;
