@@ -177,7 +177,7 @@ class AdapterSupervisor final : public Actor {
     request_within<AdapterAnswered>(
         actor, timeout.after, std::move(call), [answer](const AdapterAnswered& answered) { answer(answered.value); },
         [answer, timeout](bool is_late) {
-          answer(is_late ? timeout.error : internal_error("a part of the daemon failed and was restarted: try again"));
+          answer(is_late ? timeout.error : internal_error(ReasonCode::part_restarted));
         });
   }
 

@@ -60,7 +60,7 @@ Status Admissions::create(const Now& now, const std::string& name, const StoreId
   if (book_.is_open()) {
     return refusal({ReasonCode::in_federation, {{"site", self_.site.value}, {"federation", book_.charter().name}}});
   }
-  if (name.empty() || name.size() > 64) return usage_error("a federation needs a name of 1 to 64 bytes");
+  if (name.empty() || name.size() > 64) return usage_error(ReasonCode::federation_name_invalid);
   book_.open({.name = name,
               .founders = {{.site = self_.site, .identity = signatures_.identity()}},
               .nonce = nonce,
@@ -81,31 +81,30 @@ Status Admissions::create(const Now& now, const std::string& name, const StoreId
 
 Result<InvitationLine> Admissions::invite(const Now& now, const Invite& call, const InvitationId& id,
                                           const InvitationSecret& secret, Effects& out) {
-  if (!is_member())
-    return refusal("only a member of a federation can invite: run hansa federation create or hansa join first");
+  if (!is_member()) return refusal(ReasonCode::invite_needs_membership);
   const auto& right = own()->certificate.sponsor;
   // Who may admit to one region means that one, unless another within it is named.
   const auto& region = call.region.empty() ? right.within : call.region;
-  if (!right.granted || !within_region(region, right.within)) {
-    return refusal(self_.site.value + " may not invite to '" + region + "': its certificate lets it admit " +
-                   (right.granted ? "within " + right.within : "nobody") + "; ask a sponsor for an invitation");
+  if (!right.granted)
+    return refusal({ReasonCode::invite_not_granted, {{"site", self_.site.value}, {"region", region}}});
+  if (!within_region(region, right.within)) {
+    return refusal({ReasonCode::invite_outside_region,
+                    {{"site", self_.site.value}, {"region", region}, {"within", right.within}}});
   }
   auto sponsor = call.sponsor;
   if (sponsor.granted && sponsor.within.empty()) sponsor.within = right.within;
   if (sponsor.granted && !within_region(sponsor.within, right.within)) {
-    return refusal("this site can grant the right to admit only within " + right.within);
+    return refusal({ReasonCode::grant_outside_region, {{"within", right.within}}});
   }
   if (call.endpoints.empty()) {
-    return refusal(
-        "new sites can't connect to this site, because it only dials out: ask a member that listens to invite");
+    return refusal(ReasonCode::invite_needs_listening);
   }
   std::erase_if(invitations_, [&](const auto& one) {
     const bool over = later(one.second.expires, options_.lifetime) < now.wall;
     if (over) out.persist.emplace_back(PutDocument{documents::named(documents::invitations, one.first), {}});
     return over;
   });
-  if (invitations_.size() >= options_.invitations_max)
-    return refusal("too many invitations are open: withdraw some with hansa invite --withdraw ID");
+  if (invitations_.size() >= options_.invitations_max) return refusal(ReasonCode::invitations_limit);
   const auto secret_text = std::string(secret.bytes.begin(), secret.bytes.end());
   const Invitation made{.id = id,
                         .secret_hash = signatures_.hash(secret_text),
@@ -147,10 +146,10 @@ Status Admissions::leave(const Now& now, Effects& out) {
 }
 
 Status Admissions::ban(const Now& now, const SiteName& site, const std::optional<IdentityKey>& identity, Effects& out) {
-  if (site == self_.site) return usage_error("a site can't ban itself");
+  if (site == self_.site) return usage_error(ReasonCode::ban_of_itself);
   const auto* known = find(site);
   const auto key = known ? known->first : identity.value_or(IdentityKey{});
-  if (key.is_zero()) return not_found("there is no site " + site.value + " to ban: hansa sites --trust lists them all");
+  if (key.is_zero()) return not_found({ReasonCode::ban_of_unknown_site, {{"site", site.value}}});
   bans_[site] = key;
   out.persist.emplace_back(
       PutDocument{std::string(documents::bans) + site.value, std::string(key.bytes.begin(), key.bytes.end())});
@@ -160,7 +159,7 @@ Status Admissions::ban(const Now& now, const SiteName& site, const std::optional
 }
 
 Status Admissions::lift_ban(const Now& now, const SiteName& site, Effects& out) {
-  if (bans_.erase(site) == 0) return not_found(site.value + " is not banned here");
+  if (bans_.erase(site) == 0) return not_found({ReasonCode::site_not_banned, {{"site", site.value}}});
   out.persist.emplace_back(PutDocument{std::string(documents::bans) + site.value, {}});
   changed_ = true;
   static_cast<void>(now);
@@ -168,13 +167,13 @@ Status Admissions::lift_ban(const Now& now, const SiteName& site, Effects& out) 
 }
 
 Status Admissions::evict(const Now& now, const EvictSite& call, Effects& out, ProtocolVersion agreed) {
-  const char* what = call.withdraw ? "withdraw an admission" : "vote on an eviction";
-  if (!is_member()) return refusal(std::string("only a member of a federation can ") + what);
+  const Reason what = call.withdraw ? ReasonCode::act_withdraw_admission : ReasonCode::act_vote_on_eviction;
+  if (!is_member()) return refusal({ReasonCode::federation_members_only, {{"act", what}}});
   const auto key = subject(call.site, what);
   if (!key) return key.error();
   const auto& standing = standings_.at(*key);
   if (standing.kind != StandingKind::member) {
-    return refusal(call.site.value + " is no longer a member: " + std::string(to_word(standing.kind)));
+    return refusal({ReasonCode::no_longer_member, {{"site", call.site.value}, {"state", to_word(standing.kind)}}});
   }
   auto kept = admissions_signed_by(*key);
   if (!call.withdraw) {
@@ -189,10 +188,7 @@ Status Admissions::evict(const Now& now, const EvictSite& call, Effects& out, Pr
     return success();
   }
   if (standing.sponsor != signatures_.identity()) {
-    return refusal(call.site.value +
-                   " was admitted by another site, and only that site can withdraw it; "
-                   "hansa evict " +
-                   call.site.value + " starts a vote of all members");
+    return refusal({ReasonCode::admitted_by_another, {{"site", call.site.value}, {"name", call.site.value}}});
   }
   learn_own(
       now,
@@ -255,11 +251,11 @@ bool Admissions::is_key_taken(const TransportKey& key, const IdentityKey& by) co
   });
 }
 
-Result<IdentityKey> Admissions::subject(const SiteName& site, const char* what) const {
-  if (site == self_.site) return usage_error(std::string("can't ") + what + ": " + site.value + " is this site");
+Result<IdentityKey> Admissions::subject(const SiteName& site, const Reason& what) const {
+  if (site == self_.site) return usage_error({ReasonCode::act_on_itself, {{"act", what}, {"site", site.value}}});
   const auto* entry = find(site);
   if (!entry) {
-    return not_found(std::string("can't ") + what + ": no site of this federation is called " + site.value);
+    return not_found({ReasonCode::act_on_unknown_site, {{"act", what}, {"site", site.value}}});
   }
   return entry->first;
 }

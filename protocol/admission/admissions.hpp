@@ -17,6 +17,7 @@
 #include <vector>
 
 #include "hansa/types/api.hpp"
+#include "hansa/types/reason.hpp"
 #include "hansa/types/rng.hpp"
 #include "protocol/admission/standing.hpp"
 #include "protocol/admission/trust_book.hpp"
@@ -115,14 +116,14 @@ class Admissions {
   void clear(Effects& out);
   Statement statement(const Now& now, decltype(Statement::what) what) const;
   std::vector<StatementId> admissions_signed_by(const IdentityKey& key) const;
-  Result<IdentityKey> subject(const SiteName& site, const char* what) const;
+  Result<IdentityKey> subject(const SiteName& site, const Reason& what) const;
 
   // admissions_enrol.cpp
-  std::optional<std::string> why_not(const Now& now, const SignedEnrolment& request) const;
-  std::optional<std::string> why_not_invited(const Now& now, const EnrolmentRequest& request) const;
-  std::optional<std::string> why_not_named(const EnrolmentRequest& request) const;
+  std::optional<Reason> why_not(const Now& now, const SignedEnrolment& request) const;
+  std::optional<Reason> why_not_invited(const Now& now, const EnrolmentRequest& request) const;
+  std::optional<Reason> why_not_named(const EnrolmentRequest& request) const;
   Enrolled welcome(const Now& now, const IdentityKey& newcomer) const;
-  std::optional<std::string> why_not_taken(const Now& now, const InvitationLine& line, const Enrolled& answer) const;
+  std::optional<Reason> why_not_taken(const Now& now, const InvitationLine& line, const Enrolled& answer) const;
 
   // admissions_gossip.cpp
   void spread(const std::vector<SignedStatement>& statements, const SiteName& except, Effects& out);

@@ -5,7 +5,9 @@
 #include <algorithm>
 #include <cstdlib>
 
+#include "hansa/types/old_sentences.hpp"
 #include "messages/federation.hpp"
+#include "messages/joining.hpp"
 #include "protocol/admission/admissions.hpp"
 #include "protocol/admission/documents.hpp"
 #include "protocol/wire/codec.hpp"
@@ -15,24 +17,25 @@ namespace {
 
 constexpr std::string_view enrolment_kind = "hansa/enrolment/1:";
 
-std::string in_words(std::int64_t ms) {
+Reason in_words(std::int64_t ms) {
   const auto seconds = std::llabs(ms) / 1000;
-  const auto text = [](long long count, const char* unit) {
-    return std::to_string(count) + " " + unit + (count == 1 ? "" : "s");
-  };
-  if (seconds >= 2 * 86'400) return text(seconds / 86'400, "day");
-  if (seconds >= 2 * 3'600) return text(seconds / 3'600, "hour");
-  if (seconds >= 120) return text(seconds / 60, "minute");
-  return text(seconds, "second");
+  if (seconds >= 2 * 86'400) return {ReasonCode::span_days, {{"count", seconds / 86'400}}};
+  if (seconds >= 2 * 3'600) return {ReasonCode::span_hours, {{"count", seconds / 3'600}}};
+  if (seconds >= 120) return {ReasonCode::span_minutes, {{"count", seconds / 60}}};
+  return {seconds == 1 ? ReasonCode::span_second : ReasonCode::span_seconds, {{"count", seconds}}};
+}
+
+Reason clock_offset(std::int64_t ahead_ms) {
+  return {ahead_ms > 0 ? ReasonCode::clock_ahead : ReasonCode::clock_behind, {{"span", in_words(ahead_ms)}}};
 }
 
 bool too_far_apart(WallTime a, WallTime b, Duration skew) {
   return later(a, skew) < b || later(b, skew) < a;
 }
 
-Enrolled refused(std::string why) {
+Enrolled refused(const Reason& why) {
   Enrolled answer;
-  answer.refusal = std::move(why);
+  answer.refusal = to_text(why);
   return answer;
 }
 
@@ -72,67 +75,69 @@ Enrolled Admissions::enrol(const Now& now, const SignedEnrolment& request, Effec
   return welcome(now, value.identity);
 }
 
-std::optional<std::string> Admissions::why_not(const Now& now, const SignedEnrolment& request) const {
+std::optional<Reason> Admissions::why_not(const Now& now, const SignedEnrolment& request) const {
   const auto& value = request.value;
   if (!is_member() || value.federation != book_.federation()) {
-    return "this invitation is for another federation than the one of " + self_.site.value;
+    return Reason(ReasonCode::invitation_of_other_federation, {{"site", self_.site.value}});
   }
   if (auto why = why_not_invited(now, value)) return why;
   const auto& invitation = invitations_.at(value.invitation);
   if (!invitation.used_by.is_zero() && invitation.used_by != value.identity) {
-    return "this invitation was used already, by another site: ask " + self_.site.value + " for a new one";
+    return Reason(ReasonCode::invitation_used, {{"site", self_.site.value}});
   }
   if (!signatures_.verify(enrolment_kind, request.bytes, request.signature, value.identity)) {
-    return "the signature of the request does not match its identity key";
+    return ReasonCode::enrolment_signature_wrong;
   }
   if (too_far_apart(now.wall, value.clock, options_.skew)) {
     const auto ahead = value.clock.unix_ms - now.wall.unix_ms;
-    return "the clock of " + value.site.value + " is " + in_words(ahead) + (ahead > 0 ? " ahead of " : " behind ") +
-           "the clock of " + self_.site.value + ": set it (the limit is " + in_words(options_.skew.count() / 1000) +
-           ")";
+    return Reason(ReasonCode::newcomer_clock_differs, {{"site", value.site.value},
+                                                       {"offset", clock_offset(ahead)},
+                                                       {"peer", self_.site.value},
+                                                       {"limit", in_words(options_.skew.count() / 1000)}});
   }
   return invitation.used_by.is_zero() ? why_not_named(value) : std::nullopt;
 }
 
-std::optional<std::string> Admissions::why_not_invited(const Now& now, const EnrolmentRequest& request) const {
+std::optional<Reason> Admissions::why_not_invited(const Now& now, const EnrolmentRequest& request) const {
   const auto found = invitations_.find(request.invitation);
   const auto hash = signatures_.hash(std::string(request.secret.bytes.begin(), request.secret.bytes.end()));
   if (found == invitations_.end() || found->second.secret_hash != hash) {
-    return "this invitation is not known at " + self_.site.value + ": it was withdrawn, or its line was altered";
+    return Reason(ReasonCode::invitation_unknown, {{"site", self_.site.value}});
   }
   const auto& invitation = found->second;
   if (invitation.used_by.is_zero() && invitation.expires < now.wall) {
-    return "this invitation expired " + in_words(now.wall.unix_ms - invitation.expires.unix_ms) + " ago: ask " +
-           self_.site.value + " for a new one";
+    return Reason(ReasonCode::invitation_expired,
+                  {{"age", in_words(now.wall.unix_ms - invitation.expires.unix_ms)}, {"site", self_.site.value}});
   }
   return std::nullopt;
 }
 
-std::optional<std::string> Admissions::why_not_named(const EnrolmentRequest& request) const {
+std::optional<Reason> Admissions::why_not_named(const EnrolmentRequest& request) const {
   const auto& invitation = invitations_.at(request.invitation);
   const auto& name = request.site.value;
-  if (request.site.empty()) return "a site needs a name to join";
+  if (request.site.empty()) return ReasonCode::newcomer_needs_name;
   if (!invitation.site.empty() && invitation.site != request.site) {
-    return "this invitation is for the site " + invitation.site.value + " and not for " + name;
+    return Reason(ReasonCode::invitation_for_other_site, {{"other", invitation.site.value}, {"site", name}});
   }
   if (!within_region(request.region, invitation.region)) {
-    return "this invitation is for the region " + invitation.region + ", and " + name + " says it is in '" +
-           request.region + "': set region in its hansad.toml, or ask for another invitation";
+    return Reason(ReasonCode::invitation_for_other_region,
+                  {{"region", invitation.region}, {"site", name}, {"stated", "'" + request.region + "'"}});
   }
-  if (is_banned(request.site, request.identity)) return name + " is banned at " + self_.site.value;
+  if (is_banned(request.site, request.identity))
+    return Reason(ReasonCode::newcomer_banned, {{"site", name}, {"peer", self_.site.value}});
   const auto* holder = find(request.site);
   const bool taken = holder && holder->second.kind == StandingKind::member && holder->first != request.identity;
   const auto reserved = reserved_.find(request.site);
   const bool configured = reserved != reserved_.end() && reserved->second != request.identity;
   if (taken || configured || request.site == self_.site) {
-    return "another site of the federation is called " + name + " already: choose another name (site in hansad.toml)";
+    return Reason(ReasonCode::newcomer_name_taken, {{"name", name}});
   }
   const auto known = standings_.find(request.identity);
   if (known != standings_.end() && known->second.kind == StandingKind::member) {
-    return name + " is a member already, as " + known->second.certificate.site.value;
+    return Reason(ReasonCode::newcomer_is_member, {{"name", name}, {"other", known->second.certificate.site.value}});
   }
   if (is_key_taken(request.transport, request.identity)) {
-    return name + " uses the transport key of another member: make keys of its own (hansa init)";
+    return Reason(ReasonCode::newcomer_key_taken, {{"site", name}});
   }
   return std::nullopt;
 }
@@ -151,16 +156,15 @@ Enrolled Admissions::welcome(const Now& now, const IdentityKey& newcomer) const 
 
 // --- At the newcomer -------------------------------------------------------------------------------------------------
 
-std::optional<std::string> Admissions::why_not_taken(const Now& now, const InvitationLine& line,
-                                                     const Enrolled& answer) const {
-  if (!answer.refusal.empty()) return answer.refusal;
+std::optional<Reason> Admissions::why_not_taken(const Now& now, const InvitationLine& line,
+                                                const Enrolled& answer) const {
+  if (!answer.refusal.empty()) return recognised(answer.refusal, joining_messages);
   if (FederationId{signatures_.hash(answer.charter).bytes} != line.federation) {
-    return "the charter from " + line.sponsor.value + " does not match the invitation";
+    return Reason(ReasonCode::charter_differs, {{"site", line.sponsor.value}});
   }
   if (too_far_apart(now.wall, answer.clock, options_.skew)) {
     const auto ahead = now.wall.unix_ms - answer.clock.unix_ms;
-    return "this site's clock is " + in_words(ahead) + (ahead > 0 ? " ahead of " : " behind ") + "the clock of " +
-           line.sponsor.value + ": set it first";
+    return Reason(ReasonCode::own_clock_differs, {{"offset", clock_offset(ahead)}, {"site", line.sponsor.value}});
   }
   return std::nullopt;
 }
@@ -169,9 +173,9 @@ Status Admissions::take(const Now& now, const InvitationLine& line, const Enroll
   if (book_.is_open()) {
     return refusal({ReasonCode::in_federation, {{"site", self_.site.value}, {"federation", book_.charter().name}}});
   }
-  if (const auto why = why_not_taken(now, line, answer)) return refusal("can't join: " + *why);
+  if (const auto why = why_not_taken(now, line, answer)) return refusal({ReasonCode::join_refused, {{"why", *why}}});
   auto charter = decode<Charter>(answer.charter);
-  if (!charter) return corrupt("can't join: the charter is not readable: " + charter.error().text);
+  if (!charter) return corrupt({ReasonCode::charter_unreadable, {{"why", reason_of(charter.error())}}});
 
   TrustBook fresh(signatures_, options_);
   fresh.open(std::move(*charter));
@@ -183,11 +187,11 @@ Status Admissions::take(const Now& now, const InvitationLine& line, const Enroll
   auto standings = reckon(fresh, options_, now.wall);
   const auto own_now = standings.find(signatures_.identity());
   if (own_now == standings.end() || own_now->second.kind != StandingKind::member) {
-    return refusal("can't join: the certificate from " + line.sponsor.value + " has no valid chain to a founder");
+    return refusal({ReasonCode::join_chain_invalid, {{"site", line.sponsor.value}}});
   }
   if (own_now->second.certificate.site != self_.site) {
-    return refusal("can't join: the certificate is for " + own_now->second.certificate.site.value + " and not for " +
-                   self_.site.value);
+    return refusal({ReasonCode::join_certificate_of_another,
+                    {{"other", own_now->second.certificate.site.value}, {"site", self_.site.value}}});
   }
   book_ = std::move(fresh);
   out.persist.emplace_back(PutDocument{documents::charter, answer.charter});

@@ -107,7 +107,7 @@ inline Complaint read_map(const json& value, std::map<std::string, std::string>&
   if (value.size() > short_list_items_max) return {ReasonCode::must_have_fewer, {{"most", short_list_items_max}}};
   for (const auto& [key, item] : value.items()) {
     if (key.empty() || has_nul(key) || key.find('=') != std::string::npos)
-      return said("must have names that are not empty and hold no '='");
+      return Reason(ReasonCode::must_have_plain_names);
     auto complaint = read_text(item, into[key], 128u << 10);
     if (!complaint.empty()) return in_field(cut_to_bytes(key, 60), std::move(complaint));
   }

@@ -98,7 +98,7 @@ const FormField<DatasetWish> dataset_fields[] = {
      [](const json& v, DatasetWish& d) {
        auto complaint = read_word(v, d.name);
        if (!complaint.empty() || parse_dataset_choice(d.name)) return complaint;
-       return said("must be 1 to 63 of a-z, 0-9, '-', '_' and '.'");
+       return Reason(ReasonCode::must_be_short_name);
      }},
     {"required", [](const json& v, DatasetWish& d) { return read_flag(v, d.required); }},
 };
@@ -166,7 +166,7 @@ Complaint resolve_dependency(const DependencyForm& form, const JobFormContext& c
   into.delay = into.from_start ? form.delay : Duration{0};
   into.alternative = form.alternative;
   if (into.kind == DependencyKind::singleton)
-    return form.job.empty() ? Complaint{} : in_field("job", said("must be left out for a singleton"));
+    return form.job.empty() ? Complaint{} : in_field("job", ReasonCode::must_be_absent_for_singleton);
   auto name = read_job_name(form.job, context.site);
   if (!name) return in_field("job", reason_of(name.error()));
   if (name->site != context.site) {
@@ -203,8 +203,7 @@ Complaint read_checkpoint(const json& value, Draft& draft) {
   if (auto complaint = read_word(value, folder, 1'024); !complaint.empty()) return complaint;
   const auto framed = "/" + folder + "/";
   for (const auto* bad : {"/../", "/./", "//", "/.hansa/"}) {
-    if (!folder.empty() && framed.find(bad) != std::string::npos)
-      return said("must be a folder within the job's, as in ckpt: relative, without '.', '..' and .hansa");
+    if (!folder.empty() && framed.find(bad) != std::string::npos) return Reason(ReasonCode::must_be_inner_folder);
   }
   return {};
 }
@@ -231,7 +230,7 @@ Complaint read_user(const json& value, Draft& draft) {
 Complaint read_absolute_path(const json& value, std::string& into) {
   if (auto complaint = read_text(value, into, 4'096); !complaint.empty()) return complaint;
   const bool is_plain = into.starts_with('/') && std::filesystem::path(into).lexically_normal().string() == into;
-  return is_plain ? Complaint{} : said("must be an absolute path without '.' and '..'");
+  return is_plain ? Complaint{} : Reason(ReasonCode::must_be_plain_absolute_path);
 }
 
 JobHome& home_of(Draft& draft) {
@@ -346,8 +345,7 @@ Complaint check(const JobForm& form) {
   }
   const bool names_files =
       !form.payload.inputs.empty() || !form.payload.outputs.empty() || !form.request.checkpoint.empty();
-  if (form.request.home->has_folder() && names_files)
-    return in_field("folder", said("can't be combined with inputs, outputs or a checkpoint"));
+  if (form.request.home->has_folder() && names_files) return in_field("folder", ReasonCode::must_be_without_files);
   if (resources.nodes == 0) return in_field("resources.nodes", ReasonCode::must_be_positive);
   if (resources.per_node.cores == 0 && resources.per_node.accelerators == 0 && resources.pflops == 0) {
     return ReasonCode::no_resources;

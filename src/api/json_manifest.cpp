@@ -5,6 +5,7 @@
 #include <nlohmann/json.hpp>
 
 #include "hansa/types/utf8.hpp"
+#include "messages/transfers.hpp"
 #include "src/api/file_time_text.hpp"
 #include "src/api/json_common.hpp"
 
@@ -28,8 +29,8 @@ std::string_view kind_name(EntryKind kind) {
   return "file";
 }
 
-Error bad(std::string_view path, std::string_view what) {
-  return usage_error("manifest: entry '" + cut_to_bytes(path, 200) + "': " + std::string(what));
+Error bad(std::string_view path, const Reason& what) {
+  return usage_error({ReasonCode::manifest_entry_invalid, {{"path", cut_to_bytes(path, 200)}, {"why", what}}});
 }
 
 bool read_kind(const json& value, EntryKind& kind) {
@@ -52,11 +53,12 @@ bool read_mode(const json& value, std::uint32_t& mode) {
 }
 
 Status read_chunks(const json& value, ManifestEntry& entry) {
-  if (!value.is_array() || value.size() > manifest_items_max) return bad(entry.path, "chunks is no list of hashes");
+  if (!value.is_array() || value.size() > manifest_items_max)
+    return bad(entry.path, ReasonCode::manifest_chunks_invalid);
   for (const auto& item : value) {
-    if (!item.is_string()) return bad(entry.path, "chunks is no list of hashes");
+    if (!item.is_string()) return bad(entry.path, ReasonCode::manifest_chunks_invalid);
     auto hash = parse_hash(item.get_ref<const std::string&>());
-    if (!hash) return bad(entry.path, hash.error().text);
+    if (!hash) return bad(entry.path, reason_of(hash.error()));
     entry.chunks.push_back(*hash);
   }
   return success();
@@ -64,36 +66,39 @@ Status read_chunks(const json& value, ManifestEntry& entry) {
 
 Status read_field(const std::string& key, const json& value, ManifestEntry& entry) {
   if (key == "path") return success();
-  if (key == "kind") return read_kind(value, entry.kind) ? success() : bad(entry.path, "kind is file, folder or link");
-  if (key == "mode") return read_mode(value, entry.mode) ? success() : bad(entry.path, "mode is octal, as in \"0644\"");
+  if (key == "kind")
+    return read_kind(value, entry.kind) ? success() : bad(entry.path, ReasonCode::manifest_kind_invalid);
+  if (key == "mode")
+    return read_mode(value, entry.mode) ? success() : bad(entry.path, ReasonCode::manifest_mode_invalid);
   if (key == "chunks") return read_chunks(value, entry);
   if (key == "size_bytes") {
-    if (!value.is_number_unsigned()) return bad(entry.path, "size_bytes is no whole number");
+    if (!value.is_number_unsigned()) return bad(entry.path, ReasonCode::manifest_size_invalid);
     entry.size_bytes = value.get<std::uint64_t>();
     return success();
   }
   if (key == "target") {
-    if (!value.is_string()) return bad(entry.path, "target is no text");
+    if (!value.is_string()) return bad(entry.path, ReasonCode::manifest_target_invalid);
     entry.target = value.get<std::string>();
-    if (entry.target.size() > path_bytes_max) return bad(entry.path, "target is too long");
+    if (entry.target.size() > path_bytes_max) return bad(entry.path, ReasonCode::manifest_target_too_long);
     return success();
   }
-  return bad(entry.path, "unknown field '" + cut_to_bytes(key, 40) + "'");
+  return bad(entry.path, {ReasonCode::manifest_field_unknown, {{"name", cut_to_bytes(key, 40)}}});
 }
 
 Result<ManifestEntry> read_entry(const json& value) {
   const auto path = value.is_object() ? value.find("path") : value.end();
   if (!value.is_object() || path == value.end() || !path->is_string()) {
-    return usage_error("manifest: every entry is an object with a path");
+    return usage_error(ReasonCode::manifest_path_missing);
   }
   ManifestEntry entry{.path = path->get<std::string>()};
-  if (entry.path.empty() || entry.path.size() > path_bytes_max) return bad(entry.path, "a path has 1 to 4096 bytes");
+  if (entry.path.empty() || entry.path.size() > path_bytes_max)
+    return bad(entry.path, ReasonCode::manifest_path_invalid);
   for (const auto& [key, item] : value.items()) {
     if (auto read = read_field(key, item, entry); !read) return read.error();
   }
   const auto chunks_needed = (entry.size_bytes + chunk_bytes_max - 1) / chunk_bytes_max;
   if (entry.kind == EntryKind::file && chunks_needed != entry.chunks.size()) {
-    return bad(entry.path, "a file has one chunk for each 4 MiB of its size");
+    return bad(entry.path, ReasonCode::manifest_chunk_count_wrong);
   }
   return entry;
 }
@@ -102,13 +107,13 @@ Status read_times(const json& value, Manifest& manifest) {
   const auto times = value.find("modified");
   if (times == value.end()) return success();
   if (!times->is_array() || times->size() != manifest.entries.size())
-    return usage_error("manifest: modified must list one time, or null, for each entry");
+    return usage_error(ReasonCode::manifest_times_invalid);
   for (std::size_t i = 0; i < times->size(); ++i) {
     const auto& time = (*times)[i];
     if (time.is_null()) continue;
     auto& entry = manifest.entries[i];
     entry.modified_ns = parse_file_time(time.is_string() ? time.get_ref<const std::string&>() : "");
-    if (!entry.modified_ns) return bad(entry.path, "modified must be a time, as in 2026-03-01T08:30:00.123456789Z");
+    if (!entry.modified_ns) return bad(entry.path, ReasonCode::manifest_time_invalid);
   }
   return success();
 }
@@ -117,9 +122,7 @@ Status read_times(const json& value, Manifest& manifest) {
 Status read_shared(const json& value, Manifest& manifest) {
   const auto shared = value.find("shared");
   if (shared == value.end()) return success();
-  const auto wrong = [] {
-    return usage_error("manifest: shared must list objects with a chunk, and as many offsets as entries");
-  };
+  const auto wrong = [] { return usage_error(ReasonCode::manifest_shared_invalid); };
   if (!shared->is_array() || shared->size() > manifest_items_max) return wrong();
   for (const auto& item : *shared) {
     if (!item.is_object() || !item.contains("chunk") || !item.contains("entries") || !item.contains("offsets"))
@@ -183,9 +186,9 @@ nlohmann::ordered_json manifest_json(const Manifest& manifest) {
 Result<Manifest> read_manifest(const json& value) {
   const auto entries = value.is_object() ? value.find("entries") : value.end();
   if (!value.is_object() || entries == value.end() || !entries->is_array()) {
-    return usage_error("manifest: an object with a list of entries is wanted");
+    return usage_error(ReasonCode::manifest_malformed);
   }
-  if (entries->size() > manifest_items_max) return usage_error("manifest: it has more than 65536 entries");
+  if (entries->size() > manifest_items_max) return usage_error(ReasonCode::manifest_too_long);
   Manifest manifest;
   for (const auto& item : *entries) {
     auto entry = read_entry(item);

@@ -6,6 +6,7 @@
 
 #include "hansa/types/hex.hpp"
 #include "hansa/types/utf8.hpp"
+#include "messages/requests.hpp"
 #include "src/api/json_common.hpp"
 
 namespace hansa::gateway {
@@ -16,8 +17,7 @@ using nlohmann::json;
 constexpr std::string_view kind_names[] = {"file", "folder", "link", "other"};
 
 Error unreadable() {
-  return internal_error(
-      "the daemon's answer can't be read: check with hansa version that hansa and hansad have the same version");
+  return internal_error(ReasonCode::answer_unreadable);
 }
 
 std::string octal(std::uint32_t mode) {

@@ -19,10 +19,10 @@ Reason read_script_base64(const json& value, std::string& script) {
   std::string text;
   if (auto complaint = read_text(value, text, 2 * long_text_bytes_max); !complaint.empty()) return complaint;
   auto bytes = from_base64(text, Base64::padded, "\r\n");  // the program base64 breaks its lines
-  if (!bytes) return said("must be Base64, with its padding");
+  if (!bytes) return Reason(ReasonCode::must_be_encoded);
   if (bytes->size() > long_text_bytes_max) return {ReasonCode::must_be_shorter, {{"most", long_text_bytes_max}}};
   if (has_nul(*bytes)) return ReasonCode::must_be_plain;
-  if (!script.empty() && script != shown_as_utf8(*bytes)) return said("must be left out when script differs from it");
+  if (!script.empty() && script != shown_as_utf8(*bytes)) return Reason(ReasonCode::must_match_script);
   script = std::move(*bytes);
   return {};
 }

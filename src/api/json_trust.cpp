@@ -6,6 +6,7 @@
 #include <nlohmann/json.hpp>
 
 #include "hansa/types/utf8.hpp"
+#include "messages/federation.hpp"
 #include "messages/requests.hpp"
 #include "src/api/json_common.hpp"
 #include "src/api/json_fields.hpp"
@@ -135,7 +136,7 @@ Result<JoinFederation> read_join(std::string_view body) {
   const auto read =
       read_fields(body, {{"line", [&](const json& value) { return read_text(value, call.line, 16'384); }}});
   if (!read) return read.error();
-  if (call.line.empty()) return usage_error(in_field("line", said("must be given: paste what 'hansa invite' printed")));
+  if (call.line.empty()) return usage_error(in_field("line", ReasonCode::must_be_invitation));
   return call;
 }
 

@@ -48,7 +48,7 @@ Complaint keep_to_images(const std::vector<std::string>& of_images, std::vector<
   if (architectures.empty()) architectures = of_images;
   std::erase_if(architectures, [&](const auto& name) { return std::ranges::find(of_images, name) == of_images.end(); });
   if (!architectures.empty()) return {};
-  return in_field("architectures", said("must hold one for which the image was built, such as " + of_images.front()));
+  return in_field("architectures", {ReasonCode::must_fit_image, {{"architecture", of_images.front()}}});
 }
 
 }  // namespace
@@ -70,7 +70,7 @@ Reason read_variants(const json& value, JobForm& into) {
     if (auto complaint = read_form(item, draft, variant_fields); !complaint.empty()) return complaint;
     const auto& model = draft.payload.model = draft.variant.model;
     if (model.empty()) return in_field("model", ReasonCode::must_be_given);
-    if (variant_called(model, variants) != nullptr) return in_field("model", said("has a variant already"));
+    if (variant_called(model, variants) != nullptr) return in_field("model", ReasonCode::variant_twice);
     variants.push_back(std::move(draft.variant));
     into.payload.variants.push_back(std::move(draft.payload));
     return {};

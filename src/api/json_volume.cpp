@@ -38,7 +38,7 @@ Complaint check_volume(const Volume& volume) {
   const auto& path = volume.mount;
   const bool is_plain = path.starts_with('/') && std::filesystem::path(path).lexically_normal().string() == path;
   if (volume.kind != VolumeKind::environment || is_plain) return {};
-  return in_field("mount", said("must be an absolute path without '.' and '..'"));
+  return in_field("mount", ReasonCode::must_be_plain_absolute_path);
 }
 
 }  // namespace

@@ -28,7 +28,7 @@ Reason read_speeds(const json& value, PlacementWishes& into) {
     auto& speed = into.speeds.emplace_back();
     auto complaint = read_word(json(model), speed.model);
     if (complaint.empty()) complaint = read_amount(factor, speed.factor, speed_factor_max);
-    if (complaint.empty() && speed.factor < 1 / speed_factor_max) complaint = said("must be at least 0.01");
+    if (complaint.empty() && speed.factor < 1 / speed_factor_max) complaint = ReasonCode::must_be_hundredth;
     if (!complaint.empty()) return in_field(cut_to_bytes(model, 60), std::move(complaint));
   }
   return {};
@@ -50,9 +50,7 @@ Reason read_deadline_in(const json& value, PlacementWishes& into) {
 
 static Reason read_cost_limit(const json& value, Amount& into) {
   const auto amount = parse_amount(value.is_string() ? value.get<std::string>() : value.dump());
-  if (!amount || *amount < Amount{})
-    return said(
-        "must be an amount from 0 on, as in \"1200.50\", with at most 12 digits before the point and 6 after it");
+  if (!amount || *amount < Amount{}) return Reason(ReasonCode::must_be_cost);
   into = *amount;
   return {};
 }

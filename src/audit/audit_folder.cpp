@@ -12,6 +12,7 @@
 #include <sstream>
 #include <tuple>
 
+#include "messages/site_files.hpp"
 #include "src/audit/audit_line.hpp"
 
 namespace hansa::audit {
@@ -115,8 +116,7 @@ std::vector<LogFile> files_in(const std::string& folder) {
 
 Status read_lines(const std::string& path, const std::function<Status(std::string_view)>& take) {
   const auto file = open_to_read(path);
-  if (!file)
-    return internal_error("can't read the audit file " + path + ": run this as root, or as the user that runs hansad");
+  if (!file) return internal_error({ReasonCode::audit_file_forbidden, {{"path", path}}});
   std::string line;
   for (int byte = gzgetc(file.get()); byte >= 0; byte = gzgetc(file.get())) {
     if (line.size() <= line_bytes_max || byte == '\n') line += static_cast<char>(byte);  // a longer one is invalid
@@ -126,7 +126,7 @@ Status read_lines(const std::string& path, const std::function<Status(std::strin
   }
   int code = Z_OK;
   const std::string why = gzerror(file.get(), &code);
-  if (code != Z_OK) return corrupt("can't read the audit file " + why);
+  if (code != Z_OK) return corrupt({ReasonCode::audit_file_not_read, {{"error", why}}});
   return line.empty() ? success() : take(line);
 }
 

@@ -4,6 +4,7 @@
 #include <nlohmann/json.hpp>
 
 #include "hansa/types/utf8.hpp"
+#include "messages/site_files.hpp"
 #include "src/identity/sodium.hpp"
 
 namespace hansa::audit {
@@ -52,21 +53,20 @@ std::string write_seal(const Link& link, WallTime at, const SiteName& site, cons
 }
 
 Result<ReadLine> read_line(std::string_view text) {
-  if (text.size() > line_bytes_max) return corrupt("it is longer than an audit line can be");
+  if (text.size() > line_bytes_max) return corrupt(ReasonCode::audit_line_too_long);
   const auto line = Json::parse(text, nullptr, false);
-  if (!line.is_object()) return corrupt("it is not a JSON object");
+  if (!line.is_object()) return corrupt(ReasonCode::audit_line_not_json);
   ReadLine read;
   const auto number = line.find("n");
-  if (number == line.end() || !number->is_number_unsigned()) return corrupt("it has no line number (n)");
+  if (number == line.end() || !number->is_number_unsigned()) return corrupt(ReasonCode::audit_line_without_number);
   read.link.number = number->get<std::uint64_t>();
-  if (!from_hex(text_in(line, "prev"), read.link.before.bytes))
-    return corrupt("it has no hash of the line before it (prev)");
+  if (!from_hex(text_in(line, "prev"), read.link.before.bytes)) return corrupt(ReasonCode::audit_line_without_hash);
   if (text_in(line, "act") != "seal") {
-    if (line.contains("signature")) return corrupt("it has a signature, but is no seal");
+    if (line.contains("signature")) return corrupt(ReasonCode::audit_line_not_a_seal);
     return read;
   }
   ReadLine::Seal seal{.site = {text_in(line, "site")}, .at = text_in(line, "at"), .signature = {}};
-  if (!from_hex(text_in(line, "signature"), seal.signature.bytes)) return corrupt("its seal has no signature");
+  if (!from_hex(text_in(line, "signature"), seal.signature.bytes)) return corrupt(ReasonCode::audit_seal_unsigned);
   read.seal = std::move(seal);
   return read;
 }

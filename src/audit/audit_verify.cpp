@@ -2,6 +2,7 @@
 
 #include <optional>
 
+#include "messages/site_files.hpp"
 #include "src/audit/audit_folder.hpp"
 #include "src/audit/audit_line.hpp"
 #include "src/audit/seal.hpp"
@@ -18,29 +19,29 @@ class Reader {
     return read_lines(path, [&](std::string_view line) -> Status {
       ++row;
       const auto why = line.ends_with('\n') ? what_is_wrong(line.substr(0, line.size() - 1), row == 1 ? first_line : 0)
-                                            : "it is incomplete";
+                                            : Reason(ReasonCode::audit_line_incomplete);
       if (why.empty()) return success();
-      return corrupt(path + ":" + std::to_string(row) + ": line " + std::to_string(next_.number) +
-                     " of the audit log is invalid: " + why);
+      return corrupt(
+          {ReasonCode::audit_line_invalid, {{"path", path}, {"row", row}, {"line", next_.number}, {"why", why}}});
     });
   }
 
   const Verified& verified() const { return verified_; }
 
  private:
-  std::string what_is_wrong(std::string_view text, std::uint64_t first_of_file) {
+  Reason what_is_wrong(std::string_view text, std::uint64_t first_of_file) {
     const auto line = read_line(text);
-    if (!line) return line.error().text;
+    if (!line) return reason_of(line.error());
     if (verified_.lines == 0) {  // older files may have been taken away on purpose
       next_ = {.number = first_of_file, .before = line->link.before};
       verified_.first = first_of_file;
-      if (first_of_file == 1 && !line->link.before.is_zero()) return "it is the first line, but names a line before it";
+      if (first_of_file == 1 && !line->link.before.is_zero()) return ReasonCode::audit_line_not_first;
     }
     if (line->link.number != next_.number) {
-      return "it has the number " + std::to_string(line->link.number) + ": lines are missing or out of order";
+      return Reason(ReasonCode::audit_line_out_of_order, {{"line", line->link.number}});
     }
-    if (first_of_file != 0 && first_of_file != next_.number) return "its file name has another line number";
-    if (line->link.before != next_.before) return "the line before it was changed or replaced";
+    if (first_of_file != 0 && first_of_file != next_.number) return ReasonCode::audit_file_misnamed;
+    if (line->link.before != next_.before) return ReasonCode::audit_line_changed;
     if (line->seal) {
       if (auto why = what_is_wrong_with(*line->seal); !why.empty()) return why;
     }
@@ -49,10 +50,12 @@ class Reader {
     return {};
   }
 
-  std::string what_is_wrong_with(const ReadLine::Seal& seal) const {
-    if (seal.site != site_) return "its seal is from " + seal.site.value + ", not from " + site_.value;
+  Reason what_is_wrong_with(const ReadLine::Seal& seal) const {
+    if (seal.site != site_)
+      return Reason(ReasonCode::audit_seal_of_other_site, {{"other", seal.site.value}, {"site", site_.value}});
     const SealedPoint point{.site = site_, .number = next_.number, .before = next_.before, .at = seal.at};
-    return check_seal(key_, point, seal.signature) ? "" : "its seal was not signed with the key of " + site_.value;
+    return check_seal(key_, point, seal.signature) ? Reason()
+                                                   : Reason(ReasonCode::audit_seal_forged, {{"site", site_.value}});
   }
 
   void count(bool is_seal) {
@@ -71,7 +74,7 @@ class Reader {
 
 Result<Verified> verify_book(const std::string& folder, const SiteName& site, const IdentityKey& key) {
   const auto files = files_in(folder);
-  if (files.empty()) return not_found("there is no audit file with any line in " + folder);
+  if (files.empty()) return not_found({ReasonCode::audit_log_empty, {{"folder", folder}}});
   Reader reader(site, key);
   for (const auto& file : files) {
     if (auto status = reader.read_file(file.path, file.first_line); !status) return status.error();

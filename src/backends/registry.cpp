@@ -1,5 +1,6 @@
 #include "src/backends/registry.hpp"
 
+#include "messages/config.hpp"
 #include "src/backends/fake/fake_backend.hpp"
 #include "src/backends/kubernetes/kubernetes_backend.hpp"
 #include "src/backends/process/process_backend.hpp"
@@ -35,7 +36,7 @@ Result<std::unique_ptr<Backend>> make_backend(std::string_view name, const Backe
     if (backend.name == name) return backend.make(settings);
     known.append(known.empty() ? "" : ", ").append(backend.name);
   }
-  return usage_error("there is no backend '" + std::string(name) + "'; this build has: " + known);
+  return usage_error({ReasonCode::backend_unknown, {{"name", name}, {"known", known}}});
 }
 
 }  // namespace hansa

@@ -11,6 +11,7 @@
 #include <vector>
 
 #include "hansa/types/utf8.hpp"
+#include "messages/site_files.hpp"
 #include "src/config/site_config.hpp"
 #include "src/identity/secret_file.hpp"
 #include "src/platform/store/platform_store.hpp"
@@ -49,7 +50,7 @@ Result<std::string> read_whole(const std::string& path) {
   std::ifstream in(path, std::ios::binary);
   std::string bytes{std::istreambuf_iterator<char>(in), {}};
   if (in.is_open() && !in.bad()) return bytes;
-  return internal_error("can't read " + path + ": " + std::strerror(errno) + "; run this as the daemon's user or root");
+  return internal_error({ReasonCode::site_file_forbidden, {{"path", path}, {"error", std::strerror(errno)}}});
 }
 
 Result<std::string> read_site_file(const SiteFile& file) {
@@ -62,7 +63,9 @@ Status write_plain(const std::string& path, const std::string& bytes) {
   std::ofstream out(path, std::ios::binary);
   out << bytes;
   out.close();
-  return out ? success() : Status(internal_error("can't write " + path + ": " + std::strerror(errno)));
+  return out ? success()
+             : Status(internal_error(
+                   {ReasonCode::site_file_not_written, {{"path", path}, {"error", std::strerror(errno)}}}));
 }
 
 bool is_taken(const std::string& path) {
@@ -83,7 +86,7 @@ class Restore {
     for (const auto& file : files_of(config)) paths.push_back(file.path);
     const auto taken = std::find_if(paths.begin(), paths.end(), is_taken);
     if (taken == paths.end()) return success();
-    return refusal(*taken + " exists, and nothing was changed: restore into another folder, or move the old site away");
+    return refusal({ReasonCode::restore_target_exists, {{"path", *taken}}});
   }
   Status write(const SiteFile& file, const std::string& bytes) {
     written_.push_back(file.path);
@@ -94,7 +97,8 @@ class Restore {
     if (fs::is_directory(path)) return success();
     std::error_code failed;
     fs::create_directories(fs::path(path).parent_path(), failed);
-    if (::mkdir(path.c_str(), 0711) != 0) return internal_error("can't make " + path + ": " + std::strerror(errno));
+    if (::mkdir(path.c_str(), 0711) != 0)
+      return internal_error({ReasonCode::restore_folder_not_made, {{"path", path}, {"error", std::strerror(errno)}}});
     written_.push_back(path);
     return success();
   }
@@ -142,7 +146,7 @@ Result<Restored> restore_site(const std::string& file, const std::string& folder
   if (!entries) return entries.error();
   const auto text = std::find_if(entries->begin(), entries->end(),
                                  [](const BackupEntry& entry) { return std::string_view(entry.name) == config_name; });
-  if (text == entries->end()) return corrupt("the backup " + file + " holds no configuration; use another backup");
+  if (text == entries->end()) return corrupt({ReasonCode::backup_without_config, {{"path", file}}});
   auto path = fs::absolute(folder).lexically_normal();
   if (!path.has_filename()) path = path.parent_path();  // it ended in a slash
   const auto config = parse_config(text_of_file(text->bytes), (path / config_name).string());

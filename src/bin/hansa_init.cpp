@@ -11,6 +11,7 @@
 #include <string>
 #include <vector>
 
+#include "hansa/types/translation.hpp"
 #include "src/audit/audit_verify.hpp"
 #include "src/backup/site_backup.hpp"
 #include "src/billing/bill_file.hpp"
@@ -87,19 +88,20 @@ int check_policy_file(const std::string& path) {
   const auto rules = load_policy(path);
   if (!rules) return say(rules.error());
   const auto beside = (std::filesystem::path(path).parent_path() / "hansad.toml").string();
-  std::string whose = "; its pool names were not checked, because there is no hansad.toml beside it";
+  std::string whose = tr("; its pool names were not checked, because there is no hansad.toml beside it");
   if (std::filesystem::exists(beside)) {
     const auto config = load_config(beside);
     if (!config) return say(config.error());
     const auto pools_from = config->backend.traits().pools_from;
-    whose = "; its pool names were not checked, because " + pools_from + " defines the pools";
+    whose = tr("; its pool names were not checked, because {} defines the pools", pools_from);
     if (pools_from.empty() || !config->pools.empty()) {
       if (auto fits = check_policy(*rules, config->pools, geteuid() == 0); !fits) return say(fits.error());
-      whose = ", and fits " + config->site.value;
+      whose = tr(", and fits {}", config->site.value);
     }
   }
-  std::printf("%s is valid: %zu rules for guests, %zu for jobs that leave%s\n", path.c_str(), rules->guests.size(),
-              rules->send.size(), whose.c_str());
+  std::puts(tr("{} is valid: {} rules for guests, {} for jobs that leave{}", path, std::to_string(rules->guests.size()),
+               std::to_string(rules->send.size()), whose)
+                .c_str());
   return 0;
 }
 
@@ -146,7 +148,6 @@ int fail(const Error& error) {
 }
 
 int verify_bill(const std::string& path, const std::vector<std::string>& keys) {
-  client::set_language(client::language_of_terminal());
   std::ifstream file(path == "-" ? "/dev/stdin" : path, std::ios::binary);
   if (!file || std::filesystem::is_directory(path))
     return fail(not_found(tr("can't read {}: name a file that hansa bill export wrote", path)));
@@ -157,7 +158,6 @@ int verify_bill(const std::string& path, const std::vector<std::string>& keys) {
 }
 
 int act_as_city(std::span<const std::string> words) {
-  client::set_language(client::language_of_terminal());
   const auto done = run_city_command(words);
   return done ? 0 : fail({done.error().kind, client::harmless(done.error().text)});
 }
@@ -217,7 +217,7 @@ int run(const std::vector<std::string>& arguments) {
   const auto args = client::parse_args(client::init_options, arguments, client::Words::anywhere);
   if (!args) return fail(args.error());
   const std::size_t folders = args->has("system") ? 0 : 1;
-  if (args->words.size() != folders) return fail(usage_error("name one folder; see hansa init --help"));
+  if (args->words.size() != folders) return fail(usage_error(tr("name one folder; see hansa init --help")));
   for (const auto& [name, value] : args->given) {  // the configuration is TOML, and so UTF-8
     if (auto sound = client::check_text(value, &*args); !sound) return fail(sound.error());
   }
@@ -239,9 +239,10 @@ int run(const std::vector<std::string>& arguments) {
 }  // namespace
 
 int main(int count, char** words) {
+  client::set_language(client::language_of_terminal());
   try {
     return exit_code_after_output("hansa", run({words + 1, words + count}));
   } catch (const std::exception& failure) {
-    return fail(internal_error(std::string("unexpected error: ") + failure.what()));
+    return fail(internal_error(tr("unexpected error: {}", failure.what())));
   }
 }

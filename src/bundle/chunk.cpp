@@ -7,6 +7,7 @@
 #include <memory>
 
 #include "hansa/types/ids.hpp"
+#include "messages/transfers.hpp"
 #include "src/bundle/buffer.hpp"
 
 namespace hansa::staging {
@@ -19,18 +20,18 @@ struct FreeContext {
   void operator()(ZSTD_DCtx* context) const { ZSTD_freeDCtx(context); }
 };
 
-Error bad_frame(const ContentHash& hash, const std::string& what) {
-  return corrupt("chunk " + to_hex(hash) + " " + what);
+Error bad_frame(const ContentHash& hash, const Reason& what) {
+  return corrupt({ReasonCode::chunk_invalid, {{"hash", to_hex(hash)}, {"why", what}}});
 }
 
 // What the frame says that it holds, or the most that it may when it does not say; 0 for a frame that is none.
 Result<std::size_t> room_for(const ContentHash& hash, std::string_view zstd) {
   const auto frame_bytes = ZSTD_findFrameCompressedSize(zstd.data(), zstd.size());
-  if (ZSTD_isError(frame_bytes) || frame_bytes != zstd.size()) return bad_frame(hash, "is not one whole zstd frame");
+  if (ZSTD_isError(frame_bytes) || frame_bytes != zstd.size()) return bad_frame(hash, ReasonCode::chunk_not_a_frame);
   const auto claimed = ZSTD_getFrameContentSize(zstd.data(), zstd.size());
-  if (claimed == ZSTD_CONTENTSIZE_ERROR) return bad_frame(hash, "is not one whole zstd frame");
+  if (claimed == ZSTD_CONTENTSIZE_ERROR) return bad_frame(hash, ReasonCode::chunk_not_a_frame);
   if (claimed == ZSTD_CONTENTSIZE_UNKNOWN) return static_cast<std::size_t>(chunk_bytes_max);
-  if (claimed > chunk_bytes_max) return bad_frame(hash, "unpacks to more than a chunk may hold");
+  if (claimed > chunk_bytes_max) return bad_frame(hash, ReasonCode::chunk_unpacks_too_large);
   return static_cast<std::size_t>(claimed);
 }
 
@@ -42,7 +43,8 @@ Result<std::string> unpack_frame(const ContentHash& hash, std::string_view zstd)
   std::string bytes;
   resize_to_fill(bytes, *room);
   const auto size = ZSTD_decompressDCtx(context.get(), bytes.data(), bytes.size(), zstd.data(), zstd.size());
-  if (ZSTD_isError(size)) return bad_frame(hash, "does not unpack: " + std::string(ZSTD_getErrorName(size)));
+  if (ZSTD_isError(size))
+    return bad_frame(hash, {ReasonCode::chunk_not_unpacked, {{"error", ZSTD_getErrorName(size)}}});
   bytes.resize(size);
   return bytes;
 }
@@ -101,7 +103,7 @@ std::vector<Result<std::string>> open_chunks(std::span<const SealedChunk> chunks
   for (std::size_t i = 0; i < chunks.size(); ++i) {
     const auto& hash = chunks[i].hash;
     if (!opened[i].ok() || (i < quick.size() && quick[i] == hash)) continue;
-    if (chunk_hash(*opened[i]) != hash) opened[i] = bad_frame(hash, "does not match its hash");
+    if (chunk_hash(*opened[i]) != hash) opened[i] = bad_frame(hash, ReasonCode::chunk_hash_differs);
   }
   return opened;
 }

@@ -12,6 +12,7 @@
 #include <system_error>
 
 #include "hansa/types/utf8.hpp"
+#include "messages/inputs.hpp"
 #include "src/bundle/buffer.hpp"
 
 namespace hansa::staging {
@@ -98,11 +99,11 @@ Result<std::string> read_file(const std::string& path, std::size_t bytes_max) {
   const Fd fd(::open(path.c_str(), O_RDONLY | O_CLOEXEC | O_NOFOLLOW));
   struct stat facts {};
   if (!fd.valid() || ::fstat(fd.get(), &facts) != 0) {
-    if (errno == ENOENT) return not_found(in_quotes(path) + " does not exist");
+    if (errno == ENOENT) return not_found({ReasonCode::path_missing, {{"path", in_quotes(path)}}});
     return read_error(path, errno);
   }
   if (!S_ISREG(facts.st_mode) || static_cast<std::uint64_t>(facts.st_size) > bytes_max) {
-    return corrupt(in_quotes(path) + " is not a regular file of at most " + std::to_string(bytes_max) + " bytes");
+    return corrupt({ReasonCode::path_not_small_file, {{"path", in_quotes(path)}, {"most", bytes_max}}});
   }
   std::string bytes;
   if (!read_at(fd.get(), 0, static_cast<std::size_t>(facts.st_size), bytes)) return read_error(path, errno);

@@ -3,6 +3,7 @@
 #include <utility>
 
 #include "hansa/types/ids.hpp"
+#include "messages/transfers.hpp"
 #include "src/bundle/chunk.hpp"
 
 namespace hansa::staging {
@@ -41,7 +42,7 @@ Result<std::string_view> cut_out(std::string_view shared, std::uint64_t offset, 
   const bool fits = shared.size() <= shared_chunk_bytes + small_file_bytes && offset <= shared.size() &&
                     size <= shared.size() - offset;
   if (fits && chunk_hash(shared.substr(offset, size)) == hash) return shared.substr(offset, size);
-  return refusal("the chunk " + to_hex(hash) + " is not in the shared chunk that the manifest names");
+  return refusal({ReasonCode::chunk_not_shared, {{"hash", to_hex(hash)}}});
 }
 
 Status FilePacker::pack(int file, ManifestEntry& entry, bool may_change) {

@@ -6,6 +6,7 @@
 #include <system_error>
 
 #include "hansa/types/job_number.hpp"
+#include "messages/inputs.hpp"
 #include "src/bundle/glob.hpp"
 #include "src/bundle/manifest_check.hpp"
 #include "src/bundle/paths.hpp"
@@ -47,19 +48,21 @@ Result<std::string> place_of(const Stream& stream, const JobRequest& request) {
   auto place = place_of_stream(path);
   const auto longest = place_of_stream(expanded(stream.pattern, request, long_value));
   if (place && longest) return place;
-  const auto becomes = path == stream.pattern ? std::string() : ", which becomes '" + path + "',";
-  return usage_error(std::string(stream.option) + " '" + stream.pattern + "'" + becomes + " " +
-                     (place ? longest : place).error().text + ": name a file, as in logs/%j.txt");
+  return usage_error({path == stream.pattern ? ReasonCode::stream_unusable : ReasonCode::stream_becomes_unusable,
+                      {{"option", stream.option},
+                       {"pattern", stream.pattern},
+                       {"path", path},
+                       {"why", reason_of((place ? longest : place).error())}}});
 }
 
 bool lies_below(const std::string& folder, const std::string& path) {
   return !folder.empty() && path.size() > folder.size() && path.starts_with(folder) && path[folder.size()] == '/';
 }
 
-Status check_below(const Stream& stream, const std::string& what, const std::string& path) {
+Status check_below(const Stream& stream, const Reason& what, const std::string& path) {
   if (!lies_below(stream.place, path)) return success();
-  return usage_error(std::string(stream.option) + " '" + stream.pattern + "' can't be a file, since " + what + " '" +
-                     path + "' lies below it: give it another name");
+  return usage_error({ReasonCode::stream_above_path,
+                      {{"option", stream.option}, {"pattern", stream.pattern}, {"what", what}, {"path", path}}});
 }
 
 }  // namespace
@@ -132,12 +135,12 @@ Result<std::string> place_of_stream(const std::string& path) {
   const auto name = std::filesystem::path(path).lexically_normal();
   if (name == "/dev/null") return std::string();
   const auto file = name.filename();
-  if (file.empty() || file == "." || file == "..") return usage_error("names a folder");
+  if (file.empty() || file == "." || file == "..") return usage_error(ReasonCode::stream_is_folder);
   const bool leads_out = name.is_absolute() || *name.begin() == "..";
   const auto place = leads_out ? file.string() : name.string();
   if (auto sound = check_path(place, BundleLimits{}.path_bytes_max); !sound)
-    return usage_error("can't be a file: " + sound.error().text);
-  if (is_reserved(place)) return usage_error("lies in the folder .hansa, which is reserved");
+    return usage_error({ReasonCode::stream_name_invalid, {{"why", reason_of(sound.error())}}});
+  if (is_reserved(place)) return usage_error(ReasonCode::stream_reserved);
   return place;
 }
 
@@ -169,10 +172,11 @@ Status check_stream_paths(const JobRequest& request, const JobPayload& payload, 
   for (const auto& stream : streams) {
     for (const auto& result : payload.outputs) {
       const auto glob = Glob::parse(result);
-      if (auto apart = glob ? check_below(stream, "the result", glob->pattern()) : success(); !apart) return apart;
+      if (auto apart = glob ? check_below(stream, ReasonCode::the_result, glob->pattern()) : success(); !apart)
+        return apart;
     }
     for (const auto& other : streams) {
-      if (auto apart = check_below(stream, other.option, other.place); !apart) return apart;
+      if (auto apart = check_below(stream, said(other.option), other.place); !apart) return apart;
     }
   }
   return success();

@@ -10,6 +10,7 @@
 #include <utility>
 #include <vector>
 
+#include "messages/transfers.hpp"
 #include "src/bundle/beneath.hpp"
 #include "src/bundle/chunk.hpp"
 #include "src/bundle/file_time.hpp"
@@ -146,7 +147,8 @@ class Unpacker {
     const auto bytes = source_.read(entry.chunks[i]);
     if (!bytes.ok()) return bytes.error();
     if (bytes->size() != chunk_size(entry.size_bytes, i)) {
-      return refusal("the chunk " + to_hex(entry.chunks[i]) + " of " + in_quotes(entry.path) + " has the wrong size");
+      return refusal(
+          {ReasonCode::chunk_size_wrong, {{"hash", to_hex(entry.chunks[i])}, {"path", in_quotes(entry.path)}}});
     }
     return write(entry, *bytes);
   }

@@ -5,6 +5,7 @@
 #include <optional>
 
 #include "hansa/types/utf8.hpp"
+#include "messages/config.hpp"
 
 namespace hansa {
 namespace {
@@ -36,8 +37,7 @@ Result<Endpoint> parse_endpoint(std::string_view text) {
   if (text.starts_with(scheme)) {
     if (auto endpoint = split(text.substr(scheme.size()))) return *endpoint;
   }
-  return usage_error("'" + cut_to_bytes(text, 200) +
-                     "' is not an endpoint: write tcp://HOST:PORT with a port from 1 to 65535");
+  return usage_error({ReasonCode::not_an_endpoint, {{"text", cut_to_bytes(text, 200)}}});
 }
 
 bool is_loopback_address(std::string_view text) {

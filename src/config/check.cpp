@@ -2,6 +2,7 @@
 
 #include <set>
 
+#include "messages/config.hpp"
 #include "src/config/addresses.hpp"
 
 namespace hansa {
@@ -12,7 +13,7 @@ Status derive_bulk_listen(SiteConfig& config) {
   auto endpoint = parse_endpoint(config.listen);
   if (!endpoint) return endpoint.error();
   if (endpoint->port == 65'535) {
-    return usage_error("listen uses the last port, 65535, so bulk_listen has no default: set bulk_listen");
+    return usage_error(ReasonCode::bulk_listen_needed);
   }
   ++endpoint->port;
   config.bulk_listen = endpoint->text();
@@ -25,8 +26,7 @@ Status derive_advertised(const char* key, const std::string& listen, std::vector
   const auto endpoint = parse_endpoint(listen);
   if (!endpoint) return endpoint.error();
   if (endpoint->is_wildcard()) {
-    return usage_error(std::string(key) + " is missing: other sites can't connect to '" + listen +
-                       "'; set an endpoint that they can reach, or [] if this site only dials out");
+    return usage_error({ReasonCode::advertise_needed, {{"key", key}, {"listen", listen}}});
   }
   advertised = {listen};
   return success();
@@ -43,7 +43,7 @@ Status derive_bulk_advertised(SiteConfig& config) {
     if (!endpoint) return endpoint.error();
     const int port = endpoint->port + bulk_listen->port - listen->port;
     if (port < 1 || port > 65'535) {
-      return usage_error("bulk_advertise has no default beside " + outside + ": set bulk_advertise");
+      return usage_error({ReasonCode::bulk_advertise_needed, {{"endpoint", outside}}});
     }
     config.bulk_advertise.push_back(Endpoint{endpoint->host, static_cast<std::uint16_t>(port)}.text());
   }
@@ -62,47 +62,41 @@ Status complete(SiteConfig& config, const LeftOut& left_out) {
 
 Status check_addresses(const SiteConfig& config) {
   if (config.listen.empty() != config.bulk_listen.empty()) {
-    return usage_error("listen and bulk_listen must both be set or both be empty");
+    return usage_error(ReasonCode::listen_half_set);
   }
   if (!config.listen.empty() && config.listen == config.bulk_listen) {
-    return usage_error("bulk_listen must not be the endpoint of listen (" + config.listen + ")");
+    return usage_error({ReasonCode::bulk_listen_same, {{"endpoint", config.listen}}});
   }
   const auto http = "tcp://" + config.http;
   if (!config.http.empty() && (http == config.listen || http == config.bulk_listen)) {
-    return usage_error("http needs a port of its own: other sites connect to " + config.http);
+    return usage_error({ReasonCode::http_port_shared, {{"address", config.http}}});
   }
   if (config.platform.enabled && config.http.empty()) {
-    return usage_error("platform.enabled needs http, the address at which people reach the page");
+    return usage_error(ReasonCode::platform_needs_http);
   }
   if (config.tls_certificate.empty() != config.tls_key.empty()) {
-    return usage_error("tls_certificate and tls_key must both be set or both be empty");
+    return usage_error(ReasonCode::tls_half_set);
   }
   if (config.platform.oidc.issuer.empty() != config.platform.oidc.client_id.empty()) {
-    return usage_error("platform.oidc_issuer and platform.oidc_client_id must both be set or both be empty");
+    return usage_error(ReasonCode::oidc_half_set);
   }
   const bool in_the_clear = config.tls_certificate.empty() && !config.serve_http_without_tls;
   if (!config.http.empty() && !is_loopback_address(config.http) && in_the_clear) {
-    return usage_error("http is " + config.http +
-                       ", which is not loopback, and TLS is off: set tls_certificate and tls_key, or "
-                       "serve_http_without_tls on an encrypted network");
+    return usage_error({ReasonCode::http_needs_tls, {{"address", config.http}}});
   }
   // As the kernel has it: sun_path.
   if (config.socket.size() > 107) {
-    return usage_error("socket is " + std::to_string(config.socket.size()) +
-                       " bytes long, but a Unix socket's path has at most 107: choose a shorter one");
+    return usage_error({ReasonCode::socket_path_too_long, {{"bytes", config.socket.size()}}});
   }
   return success();
 }
 
 Status check_times(const SiteConfig& config) {
   if (config.link.silence_max <= config.link.heartbeat) {
-    return usage_error(
-        "link.silence_max_ms must be greater than link.heartbeat_ms: otherwise every idle connection is closed");
+    return usage_error(ReasonCode::silence_below_heartbeat);
   }
   if (config.placement.bid_valid < config.placement.answer_by) {
-    return usage_error(
-        "placement.bid_valid_ms must be at least placement.answer_by_ms: otherwise bids expire before they are "
-        "compared");
+    return usage_error(ReasonCode::bids_expire_early);
   }
   return success();
 }
@@ -110,7 +104,7 @@ Status check_times(const SiteConfig& config) {
 Status check_tables(const SiteConfig& config) {
   std::set<std::string> pools;
   for (const auto& pool : config.pools) {
-    if (!pools.insert(pool.name).second) return usage_error("pool '" + pool.name + "' is declared twice");
+    if (!pools.insert(pool.name).second) return usage_error({ReasonCode::pool_twice, {{"pool", pool.name}}});
   }
   for (const auto& kind : backend_kinds()) {
     if (kind.check == nullptr) continue;
@@ -120,10 +114,11 @@ Status check_tables(const SiteConfig& config) {
   std::set<TransportKey> keys;
   for (const auto& peer : config.peers) {
     const auto& address = peer.address;
-    if (address.site == config.site) return usage_error("peer '" + address.site.value + "' is this site itself");
-    if (!names.insert(address.site).second) return usage_error("peer '" + address.site.value + "' is declared twice");
+    if (address.site == config.site) return usage_error({ReasonCode::peer_is_itself, {{"name", address.site.value}}});
+    if (!names.insert(address.site).second)
+      return usage_error({ReasonCode::peer_twice, {{"name", address.site.value}}});
     if (!keys.insert(address.key).second) {
-      return usage_error("peer '" + address.site.value + "' has the transport_key of another peer");
+      return usage_error({ReasonCode::peer_key_twice, {{"name", address.site.value}}});
     }
   }
   return success();
@@ -132,7 +127,7 @@ Status check_tables(const SiteConfig& config) {
 }  // namespace
 
 Status complete_and_check(SiteConfig& config, const LeftOut& left_out) {
-  if (config.site.empty()) return usage_error("site is missing: every site needs a name");
+  if (config.site.empty()) return usage_error(ReasonCode::site_name_missing);
   if (auto status = complete(config, left_out); !status) return status;
   if (auto status = check_addresses(config); !status) return status;
   if (auto status = check_times(config); !status) return status;

@@ -1,5 +1,6 @@
 #include "hansa/types/datasets.hpp"
 
+#include "messages/config.hpp"
 #include "src/config/tables.hpp"
 #include "src/config/units.hpp"
 
@@ -8,7 +9,7 @@ namespace {
 
 Status put_dataset_path(const toml::node& node, DatasetConfig& dataset) {
   const auto path = node.value_exact<std::string>();
-  if (!path || !path->starts_with('/')) return usage_error("must be an absolute path");
+  if (!path || !path->starts_with('/')) return usage_error(ReasonCode::must_be_absolute_path);
   dataset.path = *path;
   return success();
 }
@@ -16,7 +17,7 @@ Status put_dataset_path(const toml::node& node, DatasetConfig& dataset) {
 Status put_dataset_size(const toml::node& node, DatasetConfig& dataset) {
   const auto text = node.value_exact<std::string>();
   const auto size = text ? parse_size(*text) : std::nullopt;
-  if (!size) return usage_error("must be a size, as in \"150GiB\"");
+  if (!size) return usage_error(ReasonCode::must_be_size);
   dataset.size_bytes = *size;
   return success();
 }
@@ -26,22 +27,24 @@ Status put_dataset_size(const toml::node& node, DatasetConfig& dataset) {
 std::variant<DatasetConfig, TableMistake> read_dataset(std::string_view name, const toml::node& node) {
   DatasetConfig dataset{.name = std::string(name)};
   const auto begins = "datasets." + dataset.name;
-  const auto mistake = [](const toml::node& at, const std::string& text) {
-    return TableMistake{text, at.source().begin};
-  };
-  if (!is_dataset_name(name)) return mistake(node, begins + ": a name is 1 to 63 of a-z, 0-9, '-', '_' and '.'");
+  const auto mistake = [](const toml::node& at, const Reason& why) { return TableMistake{why, at.source().begin}; };
+  if (!is_dataset_name(name)) return mistake(node, {ReasonCode::declared_dataset_misnamed, {{"key", begins}}});
   if (!node.is_table()) {
     const auto put = put_dataset_path(node, dataset);
-    if (!put) return mistake(node, begins + " must be { path = \"/data/...\", size = \"150GiB\" }, or the path alone");
+    if (!put)
+      return mistake(node, {ReasonCode::declared_dataset_malformed,
+                            {{"key", begins}, {"example", R"({ path = "/data/...", size = "150GiB" })"}}});
     return dataset;
   }
   for (const auto& [key, value] : *node.as_table()) {
     const auto put = key.str() == "path"   ? put_dataset_path(value, dataset)
                      : key.str() == "size" ? put_dataset_size(value, dataset)
-                                           : Status(usage_error("is an unknown key; known are path and size"));
-    if (!put) return mistake(value, begins + "." + std::string(key.str()) + " " + put.error().text);
+                                           : Status(usage_error(ReasonCode::declared_dataset_key_unknown));
+    if (!put)
+      return mistake(value, {ReasonCode::declared_dataset_key_wrong,
+                             {{"key", begins + "." + std::string(key.str())}, {"why", reason_of(put.error())}}});
   }
-  if (dataset.path.empty()) return mistake(node, begins + ".path is missing");
+  if (dataset.path.empty()) return mistake(node, {ReasonCode::declared_dataset_without_path, {{"key", begins}}});
   return dataset;
 }
 

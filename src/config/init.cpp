@@ -10,6 +10,8 @@
 #include <fstream>
 #include <thread>
 
+#include "messages/config.hpp"
+#include "messages/site_files.hpp"
 #include "src/backends/process/machine_pools.hpp"
 #include "src/config/check.hpp"
 #include "src/config/policy_file.hpp"
@@ -71,10 +73,11 @@ Status put_backend_keys(SiteConfig& config, const InitOptions& options) {
     const auto given = options.backend_keys.find(setting.name());
     if (given == options.backend_keys.end()) continue;
     if (setting.table != config.backend.kind)
-      return usage_error(setting.name() + " has no effect without --backend " + setting.table);
+      return usage_error({ReasonCode::setting_of_other_backend, {{"key", setting.name()}, {"backend", setting.table}}});
     const auto& text = given->second;
     if (!setting.read(toml::value(text), config) && !setting.read(toml::array{text}, config))
-      return usage_error(setting.name() + " must be " + setting.allowed + ", not '" + text + "'");
+      return usage_error({ReasonCode::option_value_not_allowed,
+                          {{"key", setting.name()}, {"allowed", setting.allowed}, {"text", text}}});
   }
   return success();
 }
@@ -135,8 +138,7 @@ Status refuse_existing(const SiteConfig& config) {
   for (const auto& path : {config.folder + "/hansad.toml", config.policy, config.keys.identity, config.keys.transport,
                            config.api_token, config.state}) {
     if (holds_something(path)) {
-      return refusal(config.folder + " already holds a site (" + path +
-                     " exists) and was not changed: choose another folder");
+      return refusal({ReasonCode::site_exists, {{"folder", config.folder}, {"path", path}}});
     }
   }
   return success();
@@ -145,7 +147,8 @@ Status refuse_existing(const SiteConfig& config) {
 Status make_folder(const fs::path& path, mode_t mode, Undo& undo) {
   if (fs::is_directory(path)) return success();
   if (::mkdir(path.c_str(), mode) != 0) {
-    return internal_error("can't make the folder " + path.string() + ": " + std::strerror(errno));
+    return internal_error(
+        {ReasonCode::site_folder_not_made, {{"path", path.string()}, {"error", std::strerror(errno)}}});
   }
   undo.add(path);
   return success();
@@ -166,7 +169,9 @@ Status write_text(const std::string& path, std::string_view text, Undo& undo) {
   std::ofstream file(path, std::ios::binary);
   file << text;
   file.close();
-  return file ? success() : Status(internal_error("can't write " + path + ": " + std::strerror(errno)));
+  return file ? success()
+              : Status(internal_error(
+                    {ReasonCode::site_file_not_written, {{"path", path}, {"error", std::strerror(errno)}}}));
 }
 
 Status write_config(const SiteConfig& config, Undo& undo) {
@@ -175,7 +180,7 @@ Status write_config(const SiteConfig& config, Undo& undo) {
   if (auto status = write_text(config.policy, sample_policy(), undo); !status) return status;
   const auto loaded = load_config(path);
   if (!loaded) return loaded.error();
-  if (*loaded != config) return internal_error("internal error: " + path + " does not read back as it was written");
+  if (*loaded != config) return internal_error({ReasonCode::config_reads_differently, {{"path", path}}});
   return success();
 }
 
@@ -198,13 +203,13 @@ Status write_site(const SiteConfig& config) {
 }  // namespace
 
 Status init_site(const InitOptions& options) {
-  if (options.folder.empty()) return usage_error("name a folder for the site, as in 'hansa init DIR --site taihu'");
+  if (options.folder.empty()) return usage_error(ReasonCode::site_folder_needed);
   try {
     const auto config = config_of(options);
     if (!config) return config.error();
     return write_site(*config);
   } catch (const std::exception& problem) {
-    return internal_error("can't create a site in " + options.folder + ": " + problem.what());
+    return internal_error({ReasonCode::site_not_created, {{"folder", options.folder}, {"error", problem.what()}}});
   }
 }
 

@@ -5,6 +5,8 @@
 #include <sstream>
 
 #include "hansa/types/utf8.hpp"
+#include "messages/config.hpp"
+#include "messages/site_files.hpp"
 #include "src/config/check.hpp"
 #include "src/config/setting.hpp"
 #include "src/config/tables.hpp"
@@ -25,7 +27,7 @@ class Reader {
                            .advertise = !root.contains("advertise"),
                            .bulk_advertise = !root.contains("bulk_advertise")};
     if (auto status = complete_and_check(config_, left_out); !status) {
-      return usage_error(path_ + ": " + status.error().text);
+      return usage_error(concerning(path_, status.error()));
     }
     return std::move(config_);
   }
@@ -44,7 +46,7 @@ class Reader {
     if (table.empty() && word == "datasets") return read_datasets(node);
     if (table.empty() && word == "peer") return read_many(node, word, config_.peers, read_peer);
     if (table.empty() && is_table(word)) {
-      if (!node.is_table()) return wrong(node.source().begin, "'" + word + "' must be a table: write [" + word + "]");
+      if (!node.is_table()) return wrong(node.source().begin, {ReasonCode::key_must_be_table, {{"key", word}}});
       return read_table(*node.as_table(), word);
     }
     const auto& settings = all_settings();
@@ -53,14 +55,15 @@ class Reader {
     });
     if (known == settings.end()) return unknown(table, key);
     if (known->read(node, config_)) return success();
-    return wrong(node.source().begin, "'" + known->name() + "' is " + shown(node) + " but must be " + known->allowed);
+    return wrong(node.source().begin, {ReasonCode::setting_not_allowed,
+                                       {{"key", known->name()}, {"value", shown(node)}, {"allowed", known->allowed}}});
   }
 
   Status read_datasets(const toml::node& node) {
-    if (!node.is_table()) return wrong(node.source().begin, "'datasets' must be a table: write [datasets]");
+    if (!node.is_table()) return wrong(node.source().begin, ReasonCode::datasets_must_be_table);
     for (const auto& [key, value] : *node.as_table()) {
       auto dataset = read_dataset(key.str(), value);
-      if (const auto* mistake = std::get_if<TableMistake>(&dataset)) return wrong(mistake->at, mistake->text);
+      if (const auto* mistake = std::get_if<TableMistake>(&dataset)) return wrong(mistake->at, mistake->why);
       config_.datasets.push_back(std::get<DatasetConfig>(std::move(dataset)));
     }
     return success();
@@ -71,12 +74,11 @@ class Reader {
                    std::variant<Value, TableMistake> (*read_one)(const toml::table&)) {
     const auto* tables = node.as_array();
     if (tables == nullptr || !tables->is_homogeneous(toml::node_type::table)) {
-      return wrong(node.source().begin,
-                   "'" + word + "' must be an array of tables: write [[" + word + "]] before each");
+      return wrong(node.source().begin, {ReasonCode::key_must_be_tables, {{"key", word}}});
     }
     for (const auto& item : *tables) {
       auto value = read_one(*item.as_table());
-      if (const auto* mistake = std::get_if<TableMistake>(&value)) return wrong(mistake->at, mistake->text);
+      if (const auto* mistake = std::get_if<TableMistake>(&value)) return wrong(mistake->at, mistake->why);
       values.push_back(std::get<Value>(std::move(value)));
     }
     return success();
@@ -97,7 +99,7 @@ class Reader {
     }
     if (table.empty()) known += ", [datasets], [[pool]], [[peer]]";
     const auto name = (table.empty() ? "" : table + '.') + std::string(key.str());
-    return wrong(key.source().begin, "unknown key '" + name + "'; known are " + known);
+    return wrong(key.source().begin, {ReasonCode::key_unknown, {{"key", name}, {"known", known}}});
   }
 
   static std::string shown(const toml::node& node) {
@@ -109,8 +111,8 @@ class Reader {
     return words;
   }
 
-  Status wrong(const toml::source_position& at, const std::string& what) const {
-    return usage_error(path_ + ':' + std::to_string(at.line) + ": " + what);
+  Status wrong(const toml::source_position& at, const Reason& what) const {
+    return usage_error({ReasonCode::in_file_line, {{"path", path_}, {"line", at.line}, {"why", what}}});
   }
 
   std::string path_;
@@ -136,17 +138,18 @@ SiteConfig default_config(std::string folder) {
 Result<SiteConfig> parse_config(std::string_view text, const std::string& path) {
   if (const auto good = utf8_length(text); good < text.size()) {
     const auto line = 1 + std::count(text.begin(), text.begin() + static_cast<std::ptrdiff_t>(good), '\n');
-    return usage_error(path + ':' + std::to_string(line) + ": this line is not UTF-8: save the file as UTF-8");
+    return usage_error({ReasonCode::line_not_unicode, {{"path", path}, {"line", line}}});
   }
   try {
     return Reader(path).read(toml::parse(text));
   } catch (const toml::parse_error& problem) {
-    std::string what(problem.description());
-    if (what.find("redefine existing table") != std::string::npos)
-      what += ": the file has this table already; move these keys there, and remove this line";
-    return usage_error(path + ':' + std::to_string(problem.source().begin.line) + ": " + what);
+    const auto what = problem.description();
+    const bool is_twice = what.find("redefine existing table") != std::string::npos;
+    const auto why = is_twice ? Reason(ReasonCode::table_twice, {{"error", what}}) : said(what);
+    return usage_error(
+        {ReasonCode::in_file_line, {{"path", path}, {"line", problem.source().begin.line}, {"why", why}}});
   } catch (const std::exception& problem) {
-    return internal_error("can't read " + path + ": " + problem.what());
+    return internal_error({ReasonCode::site_file_not_read, {{"path", path}, {"error", problem.what()}}});
   }
 }
 
@@ -154,14 +157,13 @@ Result<SiteConfig> load_config(const std::string& path) {
   std::error_code error;
   const auto whole = fs::absolute(path, error).lexically_normal().string();
   if (error || !fs::exists(whole, error)) {
-    return not_found("there is no configuration " + path + ": 'hansa init DIR' writes one");
+    return not_found({ReasonCode::config_missing, {{"path", path}}});
   }
-  if (!fs::is_regular_file(whole, error))
-    return usage_error(path + " is not a regular file: give the path of a hansad.toml");
+  if (!fs::is_regular_file(whole, error)) return usage_error({ReasonCode::config_not_regular, {{"path", path}}});
   std::ifstream file(whole, std::ios::binary);
   std::ostringstream text;
   text << file.rdbuf();
-  if (!file) return internal_error("can't read " + whole + ": give this user permission to read it");
+  if (!file) return internal_error({ReasonCode::config_forbidden, {{"path", whole}}});
   return parse_config(text_of_file(text.str()), whole);
 }
 

@@ -1,5 +1,6 @@
 #include <utility>
 
+#include "messages/config.hpp"
 #include "src/config/addresses.hpp"
 #include "src/config/tables.hpp"
 #include "src/config/units.hpp"
@@ -13,8 +14,7 @@ constexpr std::string_view known_keys = "name, endpoints, bulk_endpoints, transp
 Status put_endpoint(std::vector<std::string>& endpoints, const std::string& text) {
   const auto endpoint = parse_endpoint(text);
   if (!endpoint) return endpoint.error();
-  if (endpoint->is_wildcard())
-    return usage_error("'" + text + "' is not an address to connect to: write the peer's own address");
+  if (endpoint->is_wildcard()) return usage_error({ReasonCode::peer_address_wildcard, {{"text", text}}});
   endpoints.push_back(text);
   return success();
 }
@@ -33,7 +33,7 @@ Status put(PeerConfig& peer, std::string_view key, const std::string& value) {
   if (key == "bulk_endpoints") return put_endpoint(peer.address.bulk_endpoints, value);
   if (key == "transport_key") return put_key(peer.address.key, value);
   if (key == "identity_key") return put_key(peer.identity, value);
-  if (key != "name") return usage_error("unknown key '" + std::string(key) + "'; known are " + std::string(known_keys));
+  if (key != "name") return usage_error({ReasonCode::key_unknown, {{"key", key}, {"known", known_keys}}});
   auto name = parse_site_name(value);
   if (!name) return name.error();
   peer.address.site = *name;
@@ -41,15 +41,15 @@ Status put(PeerConfig& peer, std::string_view key, const std::string& value) {
 }
 
 Status check_whole(const PeerConfig& peer) {
-  if (peer.address.site.empty()) return usage_error("name is missing");
-  if (peer.address.key == TransportKey{}) return usage_error("transport_key is missing");
-  if (peer.identity == IdentityKey{}) return usage_error("identity_key is missing");
+  if (peer.address.site.empty()) return usage_error(ReasonCode::peer_name_missing);
+  if (peer.address.key == TransportKey{}) return usage_error(ReasonCode::peer_transport_key_missing);
+  if (peer.identity == IdentityKey{}) return usage_error(ReasonCode::peer_identity_key_missing);
   return success();
 }
 
-std::string prefixed(const PeerConfig& peer, const Error& error) {
+Reason prefixed(const PeerConfig& peer, const Error& error) {
   const auto& name = peer.address.site.value;
-  return (name.empty() ? "peer: " : "peer " + name + ": ") + error.text;
+  return concerning(name.empty() ? "peer" : "peer " + name, error);
 }
 
 bool is_list(std::string_view key) {
@@ -59,12 +59,12 @@ bool is_list(std::string_view key) {
 Status put_node(PeerConfig& peer, std::string_view key, const toml::node& node) {
   if (!is_list(key)) {
     const auto text = node.value_exact<std::string>();
-    return text ? put(peer, key, *text) : usage_error(std::string(key) + " must be a string");
+    return text ? put(peer, key, *text) : usage_error({ReasonCode::key_must_be_string, {{"key", key}}});
   }
-  if (!node.is_array()) return usage_error(std::string(key) + " must be a list of endpoints");
+  if (!node.is_array()) return usage_error({ReasonCode::key_must_be_endpoints, {{"key", key}}});
   for (const auto& item : *node.as_array()) {
     const auto text = item.value_exact<std::string>();
-    if (!text) return usage_error(std::string(key) + " must be a list of endpoints");
+    if (!text) return usage_error({ReasonCode::key_must_be_endpoints, {{"key", key}}});
     if (auto status = put(peer, key, *text); !status) return status;
   }
   return success();
@@ -109,8 +109,7 @@ Result<PeerConfig> parse_peer(std::string_view text) {
     text.remove_prefix(std::min(pair.size() + 1, text.size()));
     const auto equals = pair.find('=');
     if (equals == std::string_view::npos) {
-      return usage_error("peer: '" + std::string(pair) +
-                         "' is not KEY=VALUE; known are name, endpoint, bulk, transport_key, identity_key");
+      return usage_error({ReasonCode::peer_pair_invalid, {{"text", pair}}});
     }
     auto status = put(peer, long_key(pair.substr(0, equals)), std::string(pair.substr(equals + 1)));
     if (!status) return usage_error(prefixed(peer, status.error()));

@@ -10,6 +10,10 @@
 #include <sstream>
 
 #include "hansa/types/utf8.hpp"
+#include "messages/allowed.hpp"
+#include "messages/config.hpp"
+#include "messages/policy.hpp"
+#include "messages/site_files.hpp"
 #include "src/config/policy_images.hpp"
 #include "src/config/policy_keys.hpp"
 #include "src/config/policy_money.hpp"
@@ -36,12 +40,9 @@ class PolicyReader {
       const auto name = std::string(word.str());
       const auto* table = node.as_table();
       if (!known(name)) {
-        return keys::mistake(file_, node,
-                             "unknown key '" + name +
-                                 "'; known are [guests], [send], [prices], [accounts], [users], [network], [images], "
-                                 "[datasets], [environments], [credit], [weights]");
+        return keys::mistake(file_, node, {ReasonCode::policy_table_unknown, {{"key", name}}});
       }
-      if (table == nullptr) return keys::mistake(file_, node, "'" + name + "' must be a table: write [" + name + "]");
+      if (table == nullptr) return keys::mistake(file_, node, {ReasonCode::key_must_be_table, {{"key", name}}});
       if (auto status = read_table(name, *table); !status) return status.error();
     }
     return std::move(rules_);
@@ -70,7 +71,7 @@ class PolicyReader {
   // The rules of a table, [[guests.rule]] and the like, each read by `read_one`.
   template <class Rule>
   keys::Key rules_key(std::vector<Rule>& rules, Status (PolicyReader::*read_one)(const toml::table&, Rule&)) {
-    return {"rule", "an array of tables: write [[….rule]] before each", [this, &rules, read_one](const auto& node) {
+    return {"rule", ReasonCode::allows_rules, [this, &rules, read_one](const auto& node) {
               const auto* tables = node.as_array();
               if (tables == nullptr || !tables->is_homogeneous(toml::node_type::table)) return false;
               for (const auto& item : *tables) {
@@ -105,9 +106,13 @@ class PolicyReader {
     };
     return read_with_rules(
         table, "[guests]",
-        {keys::choice_key("otherwise", rules_.accept_otherwise, "\"accept\" or \"decline\"", "accept", "decline"),
+        {keys::choice_key("otherwise", rules_.accept_otherwise, ReasonCode::allows_accept_or_decline, "accept",
+                          "decline"),
          keys::share_key("kept_for_own_users", [this](double share) { rules_.kept_for_own_users = share; }),
-         keys::Key{"kept_by_pool", "a share from 0 to 1 for each pool, as in { a100 = 0.5 }", take_by_pool},
+         keys::Key{
+             "kept_by_pool",
+             {ReasonCode::allows_table_example, {{"kind", ReasonCode::allows_shares}, {"example", "{ a100 = 0.5 }"}}},
+             take_by_pool},
          keys::share_key("share_of_one_site_max", [this](double share) { rules_.share_of_one_site_max = share; }),
          keys::offset_key(rules_.utc_offset_minutes), rules_key(rules_.guests, &PolicyReader::read_guest_rule)});
   }
@@ -116,7 +121,7 @@ class PolicyReader {
     auto status = keys::read_keys(
         table, file_, "[[guests.rule]]",
         {keys::name_key(rule.name),
-         keys::choice_key("decide", rule.accept, "\"accept\" or \"decline\"", "accept", "decline"),
+         keys::choice_key("decide", rule.accept, ReasonCode::allows_accept_or_decline, "accept", "decline"),
          keys::patterns_key("sites", rule.sites), keys::regions_key("regions", rule.regions),
          keys::patterns_key("users", rule.users), keys::patterns_key("pools", rule.pools),
          keys::count_key("accelerators_max", rule.accelerators_max), keys::count_key("nodes_max", rule.nodes_max),
@@ -126,7 +131,7 @@ class PolicyReader {
          keys::share_key("share_max", [&rule](double share) { rule.share_max = share; })});
     if (!status) return status;
     if (rule.price && rule.price_factor) {
-      return keys::mistake(file_, table, "a rule can have price or price_factor, not both");
+      return keys::mistake(file_, table, ReasonCode::rule_has_two_prices);
     }
     return check_decided(table, "[[guests.rule]]", rule.name);
   }
@@ -134,28 +139,28 @@ class PolicyReader {
   Status read_send(const toml::table& table) {
     return read_with_rules(
         table, "[send]",
-        {keys::choice_key("otherwise", rules_.send_otherwise, "\"allow\" or \"keep\"", "allow", "keep"),
+        {keys::choice_key("otherwise", rules_.send_otherwise, ReasonCode::allows_allow_or_keep, "allow", "keep"),
          rules_key(rules_.send, &PolicyReader::read_send_rule)});
   }
 
   Status read_send_rule(const toml::table& table, SendRule& rule) {
-    auto status = keys::read_keys(
-        table, file_, "[[send.rule]]",
-        {keys::name_key(rule.name), keys::choice_key("decide", rule.allow, "\"allow\" or \"keep\"", "allow", "keep"),
-         keys::patterns_key("users", rule.users), keys::patterns_key("names", rule.names),
-         keys::patterns_key("sites", rule.sites), keys::regions_key("regions", rule.regions),
-         keys::switch_key("with_files", rule.with_files)});
+    auto status =
+        keys::read_keys(table, file_, "[[send.rule]]",
+                        {keys::name_key(rule.name),
+                         keys::choice_key("decide", rule.allow, ReasonCode::allows_allow_or_keep, "allow", "keep"),
+                         keys::patterns_key("users", rule.users), keys::patterns_key("names", rule.names),
+                         keys::patterns_key("sites", rule.sites), keys::regions_key("regions", rule.regions),
+                         keys::switch_key("with_files", rule.with_files)});
     return status ? check_decided(table, "[[send.rule]]", rule.name) : status;
   }
 
   // What a rule does must be written down: a default would be read over.
   Status check_decided(const toml::table& table, const std::string& where, const std::string& name) {
-    if (name.empty())
-      return keys::mistake(file_, table,
-                           where + " has no name: give it one, which declined jobs and the audit log will show");
-    if (!table.contains("decide")) return keys::mistake(file_, table, "rule '" + name + "' has no 'decide' key");
+    if (name.empty()) return keys::mistake(file_, table, {ReasonCode::rule_without_name, {{"table", where}}});
+    if (!table.contains("decide"))
+      return keys::mistake(file_, table, {ReasonCode::rule_without_decision, {{"rule", name}}});
     if (!names_.insert(where + name).second)
-      return keys::mistake(file_, table, "rule '" + name + "' is declared twice");
+      return keys::mistake(file_, table, {ReasonCode::rule_twice, {{"rule", name}}});
     return success();
   }
 
@@ -177,16 +182,14 @@ class PolicyReader {
     known.push_back(keys::patterns_key("users", rule.users));
     auto status = keys::read_keys(table, file_, "[[users.rule]]", known);
     if (!status) return status;
-    return rule.users.empty()
-               ? Status(keys::mistake(file_, table, "[[users.rule]] has no 'users' key: name the users that it limits"))
-               : success();
+    return rule.users.empty() ? Status(keys::mistake(file_, table, ReasonCode::rule_without_users)) : success();
   }
 
   Status read_accounts(const toml::table& table) {
     for (const auto& [guest, node] : keys::in_order_of_file(table)) {
       const auto account = node->value_exact<std::string>();
       if (!account || !keys::is_account(*account))
-        return keys::mistake(file_, *node, "'" + guest + "' in [accounts] must be a local user's name other than root");
+        return keys::mistake(file_, *node, {ReasonCode::guest_account_invalid, {{"key", guest}}});
       if (guest == "otherwise") {
         rules_.account_otherwise = *account;
       } else {
@@ -202,7 +205,7 @@ class PolicyReader {
     for (const auto& [guest, node] : keys::in_order_of_file(table)) {
       const auto network = networks.find(node->value_exact<std::string>().value_or(""));
       if (network == networks.end())
-        return keys::mistake(file_, *node, "'" + guest + R"(' in [network] must be "host", "outbound" or "none")");
+        return keys::mistake(file_, *node, {ReasonCode::guest_network_invalid, {{"key", guest}}});
       if (guest == "otherwise") {
         rules_.network_otherwise = network->second;
       } else {
@@ -224,21 +227,19 @@ Status check_pool(const std::string& pattern, const std::string& where, const st
   if (any) return success();
   std::string known;
   for (const auto& pool : pools) known += (known.empty() ? "" : ", ") + pool.name;
-  return usage_error(where + " names the unknown pool '" + pattern + "'; this site has " +
-                     (known.empty() ? "no pools" : known));
+  return usage_error(
+      {ReasonCode::policy_pool_unknown,
+       {{"table", where}, {"pool", pattern}, {"known", known.empty() ? Reason(ReasonCode::no_pools) : said(known)}}});
 }
 
 Status check_account(const std::string& name, bool started_as_root) {
   const auto* account = ::getpwnam(name.c_str());
   if (account == nullptr) {
-    return usage_error("[accounts] maps guests to '" + name +
-                       "', which is no user of this machine: create that user first");
+    return usage_error({ReasonCode::guest_account_unknown, {{"account", name}}});
   }
-  if (account->pw_uid == 0)
-    return usage_error("[accounts] maps guests to '" + name + "', but jobs never run as root: name another user");
+  if (account->pw_uid == 0) return usage_error({ReasonCode::guest_account_is_root, {{"account", name}}});
   if (!started_as_root && account->pw_uid != ::geteuid()) {
-    return usage_error("[accounts] maps guests to '" + name + "', but hansad runs as an ordinary user and can " +
-                       "start jobs only as that user: start it as root, or remove [accounts]");
+    return usage_error({ReasonCode::guest_account_needs_root, {{"account", name}}});
   }
   return success();
 }
@@ -246,20 +247,20 @@ Status check_account(const std::string& name, bool started_as_root) {
 }  // namespace
 
 Result<PolicyRules> parse_policy(std::string_view text, const std::string& name, std::int32_t utc_offset_minutes) {
-  if (text.size() > policy_bytes_max) return usage_error(name + " is larger than 1 MiB, the limit for a policy file");
+  if (text.size() > policy_bytes_max) return usage_error({ReasonCode::policy_too_large, {{"path", name}}});
   try {
     return PolicyReader(name, utc_offset_minutes).read(toml::parse(text));
   } catch (const toml::parse_error& problem) {
-    return usage_error(name + ':' + std::to_string(problem.source().begin.line) + ": " +
-                       std::string(problem.description()));
+    return usage_error({ReasonCode::in_file_line,
+                        {{"path", name}, {"line", problem.source().begin.line}, {"why", said(problem.description())}}});
   } catch (const std::exception& problem) {
-    return internal_error("can't read " + name + ": " + problem.what());
+    return internal_error({ReasonCode::site_file_not_read, {{"path", name}, {"error", problem.what()}}});
   }
 }
 
 Result<PolicyRules> load_policy(const std::string& path) {
   std::ifstream file(path, std::ios::binary);
-  if (!file) return not_found("can't read the policy " + path + ": " + std::strerror(errno));
+  if (!file) return not_found({ReasonCode::policy_not_read, {{"path", path}, {"error", std::strerror(errno)}}});
   std::ostringstream text;
   text << file.rdbuf();
   return parse_policy(text_of_file(text.str()), path);

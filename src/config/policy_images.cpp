@@ -1,5 +1,6 @@
 #include "src/config/policy_images.hpp"
 
+#include "messages/allowed.hpp"
 #include "src/config/policy_volumes.hpp"
 
 namespace hansa::policy_keys {
@@ -32,14 +33,15 @@ bool take_mirrors(const toml::node& node, ImageRules& rules) {
 }  // namespace
 
 Status read_images(const toml::table& table, const std::string& file, ImageRules& rules) {
-  return read_keys(table, file, "[images]",
-                   {texts_key("repositories", R"(a list of repositories without tags, as in ["docker.io/library/*"])",
-                              rules.repositories, is_repository_pattern),
-                    patterns_key("origins", rules.origins), size_key(rules.bytes_max),
-                    texts_key("registries", R"(a list of registries, as in ["docker.io", "hub.example:5000/team"])",
-                              rules.registries, is_registry_prefix),
-                    Key{"mirrors", R"(a mirror for each registry, as in { "docker.io" = "mirror.example/hub" })",
-                        [&](const toml::node& node) { return take_mirrors(node, rules); }}});
+  return read_keys(
+      table, file, "[images]",
+      {texts_key("repositories", ReasonCode::allows_repositories, rules.repositories, is_repository_pattern),
+       patterns_key("origins", rules.origins), size_key(rules.bytes_max),
+       texts_key("registries", ReasonCode::allows_registries, rules.registries, is_registry_prefix),
+       Key{"mirrors",
+           {ReasonCode::allows_table_example,
+            {{"kind", ReasonCode::allows_mirrors}, {"example", R"({ "docker.io" = "mirror.example/hub" })"}}},
+           [&](const toml::node& node) { return take_mirrors(node, rules); }}});
 }
 
 }  // namespace hansa::policy_keys

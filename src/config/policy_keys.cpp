@@ -6,6 +6,9 @@
 #include <iterator>
 
 #include "hansa/types/utf8.hpp"
+#include "messages/allowed.hpp"
+#include "messages/config.hpp"
+#include "messages/policy.hpp"
 #include "src/scheduling/policy/matching.hpp"
 
 namespace hansa::policy_keys {
@@ -88,7 +91,7 @@ std::optional<Duration> parse_span(std::string_view text) {
   return std::chrono::seconds(span_s);
 }
 
-Key real_key(const char* name, const char* allowed, double max, std::function<void(double)> take) {
+Key real_key(const char* name, const Reason& allowed, double max, std::function<void(double)> take) {
   return {name, allowed, [max, take = std::move(take)](const toml::node& node) {
             const auto value = node.value<double>();
             if (!node.is_number() || !value || !std::isfinite(*value) || *value < 0 || *value > max) return false;
@@ -99,8 +102,8 @@ Key real_key(const char* name, const char* allowed, double max, std::function<vo
 
 }  // namespace
 
-Error mistake(const std::string& file, const toml::node& node, const std::string& text) {
-  return usage_error(file + ':' + std::to_string(node.source().begin.line) + ": " + text);
+Error mistake(const std::string& file, const toml::node& node, const Reason& why) {
+  return usage_error({ReasonCode::in_file_line, {{"path", file}, {"line", node.source().begin.line}, {"why", why}}});
 }
 
 Status read_keys(const toml::table& table, const std::string& file, const std::string& where,
@@ -111,9 +114,12 @@ Status read_keys(const toml::table& table, const std::string& file, const std::s
     if (key == keys.end()) {
       std::string known;
       for (const auto& one : keys) known += (known.empty() ? "" : ", ") + std::string(one.name);
-      return mistake(file, node, "unknown key '" + name + "' in " + where + "; known are " + known);
+      return mistake(file, node, {ReasonCode::table_key_unknown, {{"key", name}, {"table", where}, {"known", known}}});
     }
-    if (!key->take(node)) return mistake(file, node, "'" + name + "' in " + where + " must be " + key->allowed);
+    if (!key->take(node))
+      return mistake(
+          file, node,
+          {ReasonCode::table_value_not_allowed, {{"key", name}, {"table", where}, {"allowed", key->allowed}}});
   }
   return success();
 }
@@ -128,7 +134,7 @@ std::vector<std::pair<std::string, const toml::node*>> in_order_of_file(const to
 }
 
 Key name_key(std::string& value) {
-  return {"name", "a word of letters, digits, '-', '_' and '.'", [&value](const toml::node& node) {
+  return {"name", ReasonCode::allows_word, [&value](const toml::node& node) {
             const auto text = node.value_exact<std::string>();
             if (!text || !consists_of(*text, name_letters, 63)) return false;
             value = *text;
@@ -136,7 +142,7 @@ Key name_key(std::string& value) {
           }};
 }
 
-Key choice_key(const char* name, bool& value, const char* allowed, std::string_view yes, std::string_view no) {
+Key choice_key(const char* name, bool& value, const Reason& allowed, std::string_view yes, std::string_view no) {
   return {name, allowed, [&value, yes, no](const toml::node& node) {
             const auto text = node.value_exact<std::string>();
             if (!text || (*text != yes && *text != no)) return false;
@@ -145,24 +151,24 @@ Key choice_key(const char* name, bool& value, const char* allowed, std::string_v
           }};
 }
 
-Key texts_key(const char* name, const char* allowed, std::vector<std::string>& values,
+Key texts_key(const char* name, const Reason& allowed, std::vector<std::string>& values,
               bool (*is_allowed)(std::string_view)) {
   return {name, allowed,
           [&values, is_allowed](const toml::node& node) { return take_texts(node, values, is_allowed); }};
 }
 
 Key patterns_key(const char* name, std::vector<std::string>& values) {
-  return {name, "a name or a list of names; '*' matches any characters",
+  return {name, ReasonCode::allows_patterns,
           [&values](const toml::node& node) { return take_texts(node, values, is_pattern); }};
 }
 
 Key regions_key(const char* name, std::vector<std::string>& values) {
-  return {name, "a region, as in \"cn/east\", or a list of regions",
+  return {name, ReasonCode::allows_regions,
           [&values](const toml::node& node) { return take_texts(node, values, may_be_region); }};
 }
 
 Key count_key(const char* name, std::optional<std::uint64_t>& value) {
-  return {name, "a whole number, 0 or more", [&value](const toml::node& node) {
+  return {name, ReasonCode::allows_count, [&value](const toml::node& node) {
             const auto number = node.value_exact<std::int64_t>();
             if (!number || *number < 0) return false;
             value = static_cast<std::uint64_t>(*number);
@@ -171,22 +177,22 @@ Key count_key(const char* name, std::optional<std::uint64_t>& value) {
 }
 
 Key share_key(const char* name, std::function<void(double)> take) {
-  return real_key(name, "a number from 0 to 1: a share of a pool", 1, std::move(take));
+  return real_key(name, ReasonCode::allows_share, 1, std::move(take));
 }
 
 Key price_key(const char* name, std::function<void(double)> take) {
-  return real_key(name, "a number, 0 or more", 1e9, std::move(take));
+  return real_key(name, ReasonCode::allows_price, 1e9, std::move(take));
 }
 
 Key switch_key(const char* name, std::optional<bool>& value) {
-  return {name, "true or false", [&value](const toml::node& node) {
+  return {name, ReasonCode::allows_switch, [&value](const toml::node& node) {
             value = node.value_exact<bool>();
             return value.has_value();
           }};
 }
 
 Key span_key(const char* name, std::optional<Duration>& value) {
-  return {name, "a duration, as in \"90m\", \"12h\" or \"7d\"", [&value](const toml::node& node) {
+  return {name, ReasonCode::allows_duration, [&value](const toml::node& node) {
             const auto text = node.value_exact<std::string>();
             if (text) value = parse_span(*text);
             return text && value;
@@ -194,7 +200,7 @@ Key span_key(const char* name, std::optional<Duration>& value) {
 }
 
 Key hours_key(std::vector<HoursOfDay>& hours) {
-  return {"hours", "a time range, as in \"20:00-06:00\", or a list of them", [&hours](const toml::node& node) {
+  return {"hours", ReasonCode::allows_hours, [&hours](const toml::node& node) {
             std::vector<std::string> texts;
             const auto sound = [](std::string_view text) { return parse_hours(text).has_value(); };
             if (!take_texts(node, texts, sound)) return false;
@@ -205,7 +211,7 @@ Key hours_key(std::vector<HoursOfDay>& hours) {
 }
 
 Key days_key(std::vector<std::uint32_t>& days) {
-  return {"days", "a day, as in \"sat\", or a list of days", [&days](const toml::node& node) {
+  return {"days", ReasonCode::allows_days, [&days](const toml::node& node) {
             const auto number_of = [](std::string_view text) {
               std::uint32_t day = 0;
               while (day < 7 && day_word(day) != text) ++day;
@@ -220,7 +226,7 @@ Key days_key(std::vector<std::uint32_t>& days) {
 }
 
 Key offset_key(std::int32_t& minutes) {
-  return {"utc_offset", "an offset from UTC, as in \"+08:00\"", [&minutes](const toml::node& node) {
+  return {"utc_offset", ReasonCode::allows_utc_offset, [&minutes](const toml::node& node) {
             const auto text = node.value_exact<std::string>();
             if (!text || text->empty() || (text->front() != '+' && text->front() != '-')) return false;
             auto rest = std::string_view(*text).substr(1);

@@ -8,7 +8,7 @@
 #include <string>
 #include <vector>
 
-#include "hansa/types/result.hpp"
+#include "hansa/types/reason.hpp"
 #include "hansa/types/time.hpp"
 #include "src/scheduling/policy/rules.hpp"
 
@@ -16,21 +16,21 @@ namespace hansa::policy_keys {
 
 struct Key {
   const char* name;
-  const char* allowed;  // completes "must be …"
+  Reason allowed;  // completes "must be …"
   std::function<bool(const toml::node&)> take;
 };
 
 // Reads `table`; an unknown key or a bad value is said with `file`, its line and its name.
 Status read_keys(const toml::table& table, const std::string& file, const std::string& where,
                  const std::vector<Key>& keys);
-Error mistake(const std::string& file, const toml::node& node, const std::string& text);
+Error mistake(const std::string& file, const toml::node& node, const Reason& why);
 // A table by itself forgets that order.
 std::vector<std::pair<std::string, const toml::node*>> in_order_of_file(const toml::table& table);
 
 Key name_key(std::string& value);
 // `yes` or `no`, in these words.
-Key choice_key(const char* name, bool& value, const char* allowed, std::string_view yes, std::string_view no);
-Key texts_key(const char* name, const char* allowed, std::vector<std::string>& values,
+Key choice_key(const char* name, bool& value, const Reason& allowed, std::string_view yes, std::string_view no);
+Key texts_key(const char* name, const Reason& allowed, std::vector<std::string>& values,
               bool (*is_allowed)(std::string_view));
 Key patterns_key(const char* name, std::vector<std::string>& values);
 Key regions_key(const char* name, std::vector<std::string>& values);

@@ -4,6 +4,9 @@
 #include <cmath>
 #include <cstdio>
 
+#include "messages/allowed.hpp"
+#include "messages/policy.hpp"
+
 namespace hansa::policy_keys {
 namespace {
 
@@ -21,7 +24,7 @@ std::optional<toml::date> date_of(const toml::node& node) {
 }
 
 Key date_key(const char* name, std::optional<std::int64_t>& days) {
-  return {name, "a date, as in 2027-03-31", [&days](const toml::node& node) {
+  return {name, ReasonCode::allows_date, [&days](const toml::node& node) {
             const auto given = date_of(node);
             if (!given) return false;
             const auto date = std::chrono::year(given->year) / given->month / given->day;
@@ -40,14 +43,14 @@ Status read_price_rule(const toml::table& table, const std::string& file, PriceR
                  price_key("price_factor", [&](double factor) { rule.price_factor = factor; })});
   if (!status) return status;
   if (rule.price.has_value() == rule.price_factor.has_value())
-    return mistake(file, table, "[[prices.rule]] must have either price or price_factor");
+    return mistake(file, table, ReasonCode::price_rule_needs_price);
   if (rule.first_day && rule.last_day && *rule.first_day > *rule.last_day)
-    return mistake(file, table, "[[prices.rule]] ends before it begins: 'until' must not be before 'from'");
+    return mistake(file, table, ReasonCode::price_rule_ends_early);
   return success();
 }
 
 Status read_price_rules(const toml::node& node, const std::string& file, std::vector<PriceRule>& rules) {
-  if (!node.is_array_of_tables()) return mistake(file, node, "write [[prices.rule]] before each rule for prices");
+  if (!node.is_array_of_tables()) return mistake(file, node, ReasonCode::price_rules_malformed);
   for (const auto& item : *node.as_array()) {
     if (auto status = read_price_rule(*item.as_table(), file, rules.emplace_back()); !status) return status;
   }
@@ -56,7 +59,9 @@ Status read_price_rules(const toml::node& node, const std::string& file, std::ve
 
 Status take_value(const Key& key, const toml::node& node, const std::string& file, const std::string& where) {
   if (key.take(node)) return success();
-  return mistake(file, node, "'" + std::string(key.name) + "' in " + where + " must be " + key.allowed);
+  return mistake(
+      file, node,
+      {ReasonCode::table_value_not_allowed, {{"key", key.name}, {"table", where}, {"allowed", key.allowed}}});
 }
 
 Key pool_price_key(const std::string& pool, std::map<std::string, double>& prices) {
@@ -78,7 +83,7 @@ Status read_price_entry(const std::string& name, const toml::node& node, const s
 
 Key amount_key(const char* name, std::function<void(std::int64_t)> take) {
   auto key = price_key(name, [give = std::move(take)](double amount) { give(std::llround(amount * 1e6)); });
-  key.allowed = "a number from 0 to 1000000000, in this site's currency";
+  key.allowed = ReasonCode::allows_credit;
   return key;
 }
 

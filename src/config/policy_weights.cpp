@@ -2,6 +2,8 @@
 
 #include <map>
 
+#include "messages/policy.hpp"
+
 namespace hansa::policy_keys {
 
 // `otherwise` comes last, wherever it stands.
@@ -11,8 +13,9 @@ static Status read_weights_of(ShareKind kind, const toml::table& table, const st
   for (const auto& [name, node] : in_order_of_file(table)) {
     const auto weight = node->is_number() ? node->value_or(0.0) : 0.0;
     if (!(weight >= weight_min && weight <= weight_max)) {
-      const auto* hint = node->is_table() ? "; put a name with a dot in quotes" : "";
-      return mistake(file, *node, "'" + name + "' in " + where + " must be a number from 0.001 to 1000000" + hint);
+      Reason why(ReasonCode::weight_invalid, {{"key", name}, {"table", where}});
+      if (node->is_table()) why.add(ReasonCode::quote_dotted_name);
+      return mistake(file, *node, why);
     }
     if (name == "otherwise") {
       otherwise = weight;
@@ -29,9 +32,7 @@ Status read_weights(const toml::table& table, const std::string& file, std::vect
       {"sites", ShareKind::site}, {"budgets", ShareKind::budget}, {"users", ShareKind::user}};
   for (const auto& [name, node] : in_order_of_file(table)) {
     if (!kinds.contains(name) || !node->is_table()) {
-      return mistake(file, *node,
-                     "unknown key '" + name +
-                         "' in [weights]; write weights under [weights.sites], [weights.budgets] or [weights.users]");
+      return mistake(file, *node, {ReasonCode::weights_key_unknown, {{"key", name}}});
     }
     auto status = read_weights_of(kinds.at(name), *node->as_table(), file, "[weights." + name + "]", rules);
     if (!status) return status;

@@ -1,5 +1,6 @@
 #include <cmath>
 
+#include "messages/config.hpp"
 #include "src/config/tables.hpp"
 #include "src/config/units.hpp"
 
@@ -25,18 +26,17 @@ std::variant<Pool, TableMistake> read_pool(const toml::table& table) {
   for (const auto& [key, node] : table) {
     const auto value = short_form(node);
     if (!value) {
-      return TableMistake{"pool: " + std::string(key.str()) + " must be a number, or a string without ',' and '='",
-                          node.source().begin};
+      return TableMistake{{ReasonCode::pool_value_not_plain, {{"key", key.str()}}}, node.source().begin};
     }
     text += (text.empty() ? "" : ",") + std::string(key.str()) + "=" + *value;
     // Each key is first tried with everything else in order, so that a mistake is reported at its own line.
     const std::string sound = "name=p,model=m,nodes=1,cpus=1,";
     if (const auto alone = parse_pool(sound + std::string(key.str()) + "=" + *value); !alone) {
-      return TableMistake{alone.error().text, node.source().begin};
+      return TableMistake{reason_of(alone.error()), node.source().begin};
     }
   }
   auto pool = parse_pool(text);
-  if (!pool) return TableMistake{pool.error().text, table.source().begin};
+  if (!pool) return TableMistake{reason_of(pool.error()), table.source().begin};
   return *pool;
 }
 

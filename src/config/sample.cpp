@@ -71,7 +71,7 @@ std::string comment(const std::string& text) {
 std::string written(const Setting& setting, const SiteConfig& config, const SiteConfig& defaults) {
   const auto value = setting.write(config);
   const bool is_default = !setting.always_written && value == setting.write(defaults);
-  auto text = comment(setting.meaning + " Allowed: " + setting.allowed + '.');
+  auto text = comment(setting.meaning + " Allowed: " + to_text(setting.allowed) + '.');
   if (is_default) text += '#';
   text += setting.key;
   text += " = ";

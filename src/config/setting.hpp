@@ -11,6 +11,7 @@
 #include <string_view>
 #include <vector>
 
+#include "messages/allowed.hpp"
 #include "src/config/addresses.hpp"
 #include "src/config/site_config.hpp"
 #include "src/config/units.hpp"
@@ -26,7 +27,7 @@ namespace hansa {
 struct Setting {
   std::string table;  // "": the top of the file
   std::string key;
-  std::string allowed;  // completes "must be …"
+  Reason allowed;       // completes "must be …"
   std::string meaning;  // sentences, without line breaks
   // Takes the value when it is allowed.
   std::function<bool(const toml::node&, SiteConfig&)> read;
@@ -60,26 +61,27 @@ struct About {
 template <class Access>
 Setting number_setting(const About& about, Access access, std::uint64_t min, std::uint64_t max) {
   using Number = std::decay_t<decltype(access(std::declval<SiteConfig&>()))>;
-  return {.table = about.table,
-          .key = about.key,
-          .allowed = "a whole number from " + std::to_string(min) + " to " + std::to_string(max),
-          .meaning = about.meaning,
-          .read =
-              [=](const toml::node& node, SiteConfig& config) {
-                const auto value = node.value_exact<std::int64_t>();
-                if (!value || *value < 0) return false;
-                if (static_cast<std::uint64_t>(*value) < min || static_cast<std::uint64_t>(*value) > max) return false;
-                access(config) = static_cast<Number>(*value);
-                return true;
-              },
-          .write = [=](const SiteConfig& config) { return std::to_string(access(config)); }};
+  return {
+      .table = about.table,
+      .key = about.key,
+      .allowed = {ReasonCode::allows_whole_numbers, {{"least", std::to_string(min)}, {"most", std::to_string(max)}}},
+      .meaning = about.meaning,
+      .read =
+          [=](const toml::node& node, SiteConfig& config) {
+            const auto value = node.value_exact<std::int64_t>();
+            if (!value || *value < 0) return false;
+            if (static_cast<std::uint64_t>(*value) < min || static_cast<std::uint64_t>(*value) > max) return false;
+            access(config) = static_cast<Number>(*value);
+            return true;
+          },
+      .write = [=](const SiteConfig& config) { return std::to_string(access(config)); }};
 }
 
 template <class Access>
 Setting real_setting(const About& about, Access access, double min, double max) {
   return {.table = about.table,
           .key = about.key,
-          .allowed = "a number from " + format_real(min) + " to " + format_real(max),
+          .allowed = {ReasonCode::allows_numbers, {{"least", format_real(min)}, {"most", format_real(max)}}},
           .meaning = about.meaning,
           .read =
               [=](const toml::node& node, SiteConfig& config) {
@@ -96,8 +98,9 @@ template <class Unit, class Access>
 Setting duration_setting(const About& about, Access access, Unit min, Unit max) {
   return {.table = about.table,
           .key = about.key,
-          .allowed = "a whole number from " + std::to_string(min.count()) + " to " + std::to_string(max.count()) +
-                     (std::is_same_v<Unit, std::chrono::seconds> ? " (seconds)" : " (milliseconds)"),
+          .allowed = {std::is_same_v<Unit, std::chrono::seconds> ? ReasonCode::allows_seconds
+                                                                 : ReasonCode::allows_milliseconds,
+                      {{"least", min.count()}, {"most", max.count()}}},
           .meaning = about.meaning,
           .read =
               [=](const toml::node& node, SiteConfig& config) {
@@ -116,8 +119,7 @@ template <class Access>
 Setting size_setting(const About& about, Access access, std::uint64_t min, std::uint64_t max) {
   return {.table = about.table,
           .key = about.key,
-          .allowed = "a size from " + format_size(min) + " to " + format_size(max) +
-                     ", as a number of bytes or as in \"512MiB\"",
+          .allowed = {ReasonCode::allows_sizes, {{"least", format_size(min)}, {"most", format_size(max)}}},
           .meaning = about.meaning,
           .read =
               [=](const toml::node& node, SiteConfig& config) {
@@ -135,7 +137,7 @@ template <class Access>
 Setting switch_setting(const About& about, Access access) {
   return {.table = about.table,
           .key = about.key,
-          .allowed = "true or false",
+          .allowed = ReasonCode::allows_switch,
           .meaning = about.meaning,
           .read =
               [=](const toml::node& node, SiteConfig& config) {
@@ -147,7 +149,7 @@ Setting switch_setting(const About& about, Access access) {
 }
 
 template <class Access>
-Setting text_setting(const About& about, Access access, std::string allowed, bool (*is_allowed)(std::string_view)) {
+Setting text_setting(const About& about, Access access, Reason allowed, bool (*is_allowed)(std::string_view)) {
   return {.table = about.table,
           .key = about.key,
           .allowed = std::move(allowed),
@@ -163,7 +165,7 @@ Setting text_setting(const About& about, Access access, std::string allowed, boo
 }
 
 template <class Access>
-Setting list_setting(const About& about, Access access, std::string allowed, bool (*is_allowed)(std::string_view)) {
+Setting list_setting(const About& about, Access access, Reason allowed, bool (*is_allowed)(std::string_view)) {
   return {.table = about.table,
           .key = about.key,
           .allowed = std::move(allowed),
@@ -191,7 +193,7 @@ template <class Access>
 Setting path_setting(const About& about, Access access) {
   return {.table = about.table,
           .key = about.key,
-          .allowed = "a path, absolute or relative to this file's folder",
+          .allowed = ReasonCode::allows_path,
           .meaning = about.meaning,
           .read =
               [=](const toml::node& node, SiteConfig& config) {
@@ -206,7 +208,7 @@ Setting path_setting(const About& about, Access access) {
 template <class Access>
 Setting optional_path_setting(const About& about, Access access) {
   auto setting = path_setting(about, access);
-  setting.allowed += ", or empty";
+  setting.allowed = ReasonCode::allows_path_or_empty;
   setting.read = [=, read = std::move(setting.read)](const toml::node& node, SiteConfig& config) {
     if (node.value_exact<std::string_view>() != "") return read(node, config);
     access(config).clear();

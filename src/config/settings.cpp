@@ -1,6 +1,7 @@
 // The keys that say what a site is: its name, addresses, files, backend.
 #include <algorithm>
 
+#include "messages/allowed.hpp"
 #include "src/config/setting.hpp"
 
 namespace hansa {
@@ -55,9 +56,7 @@ bool is_user(std::string_view text) {
 Setting site_name_setting() {
   return text_setting(
       {"", "site", "This site's name, unique in its federation. Job names begin with it: wujiang-1042."},
-      HANSA_AT(site.value),
-      "a name of 1 to 63 of a-z, 0-9 and '-', beginning and ending with a "
-      "letter or digit",
+      HANSA_AT(site.value), ReasonCode::allows_site_name,
       [](std::string_view text) { return parse_site_name(text).ok(); });
 }
 
@@ -65,10 +64,10 @@ Setting site_name_setting() {
 template <class Access, class Value>
 Setting word_setting(const About& about, Access access, const std::vector<std::pair<std::string, Value>>& words) {
   std::string allowed;
-  for (const auto& [word, value] : words) allowed += (allowed.empty() ? "one of " : ", ") + word;
+  for (const auto& [word, value] : words) allowed += (allowed.empty() ? "" : ", ") + word;
   return {.table = about.table,
           .key = about.key,
-          .allowed = allowed,
+          .allowed = {ReasonCode::allows_one_of, {{"words", allowed}}},
           .meaning = about.meaning,
           .read =
               [=](const toml::node& node, SiteConfig& config) {
@@ -97,20 +96,19 @@ std::vector<std::pair<std::string, LogLevel>> log_levels() {
   return words;
 }
 
-const char* const endpoint_words = "an endpoint as in \"tcp://10.0.0.1:7700\"";
-const char* const endpoint_list_words =
-    "a list of endpoints that others can reach, as in [\"tcp://10.0.0.1:7700\"] (no wildcard)";
+constexpr auto endpoint_words = ReasonCode::allows_endpoint;
+constexpr auto endpoint_list_words = ReasonCode::allows_endpoints;
 
 std::vector<Setting> address_settings() {
   return {
       text_setting({"", "listen",
                     "Where other sites connect for control messages. Empty: this site only dials out, and is still a "
                     "full member."},
-                   HANSA_AT(listen), std::string(endpoint_words) + ", or empty", is_endpoint_or_empty),
+                   HANSA_AT(listen), endpoint_words, is_endpoint_or_empty),
       text_setting({"", "bulk_listen",
                     "Where other sites connect for files and logs. A separate port keeps large transfers from delaying "
                     "messages. Left out: the port after that of listen."},
-                   HANSA_AT(bulk_listen), std::string(endpoint_words) + ", or empty", is_endpoint_or_empty),
+                   HANSA_AT(bulk_listen), endpoint_words, is_endpoint_or_empty),
       list_setting({"", "advertise",
                     "The endpoints that other sites connect to, tried in order. Behind a NAT, set the outside "
                     "addresses: the daemon can't detect them. Left out: listen."},
@@ -121,7 +119,7 @@ std::vector<Setting> address_settings() {
       text_setting({"", "enrol_listen",
                     "Where new sites enrol with an invitation. The port is open only while an invitation is valid. "
                     "Empty: two ports above listen."},
-                   HANSA_AT(enrol_listen), std::string(endpoint_words) + ", or empty", is_endpoint_or_empty),
+                   HANSA_AT(enrol_listen), endpoint_words, is_endpoint_or_empty),
       list_setting({"", "enrol_advertise",
                     "The enrolment endpoints that an invitation names, tried in order. Left out: the hosts of "
                     "advertise with enrol_listen's port."},
@@ -129,7 +127,7 @@ std::vector<Setting> address_settings() {
       text_setting({"", "http",
                     "The address of the API over TCP, where users need a token. Empty: the API is on the Unix socket "
                     "only. Any address other than loopback needs tls_certificate and tls_key."},
-                   HANSA_AT(http), "an address and port as in \"127.0.0.1:7780\", or empty", is_http_address),
+                   HANSA_AT(http), ReasonCode::allows_http_address, is_http_address),
       optional_path_setting(
           {"", "tls_certificate", "The certificate and its chain (PEM). Setting it turns on TLS for the API over TCP."},
           HANSA_AT(tls_certificate)),
@@ -143,14 +141,14 @@ std::vector<Setting> address_settings() {
           {"", "http_hosts",
            "The host names under which the web page and /metrics are served without TLS. Numeric addresses always "
            "work. Empty: any name."},
-          HANSA_AT(http_hosts), "a list of names without ports, as in [\"localhost\"]", is_host_name),
+          HANSA_AT(http_hosts), ReasonCode::allows_host_names, is_host_name),
       word_setting({"", "show_jobs", "Whose jobs users and readers see: their own, or all. Operators see all."},
                    HANSA_AT(show_jobs),
                    std::vector<std::pair<std::string, std::string>>{{"own", "own"}, {"all", "all"}}),
       list_setting({"", "trusted_hosts",
                     "The sites at which a job of this site speaks for all jobs of its user. At other sites it reaches "
                     "only itself, its array and what it submitted."},
-                   HANSA_AT(trusted_hosts), "a list of names of sites, or [\"*\"] for all", is_site_or_all),
+                   HANSA_AT(trusted_hosts), ReasonCode::allows_site_names, is_site_or_all),
       switch_setting({"", "tokens_are_local_users",
                       "A token owns the jobs of the local user who has its name, also without that user's account."},
                      HANSA_AT(tokens_are_local_users)),
@@ -190,7 +188,7 @@ std::vector<Setting> file_settings() {
       text_setting(
           {"", "mailer",
            "The program that sends mail for --mail-type, called as mail is. Empty: mail or sendmail, if installed."},
-          HANSA_AT(mailer), "an absolute path, \"none\", or empty",
+          HANSA_AT(mailer), ReasonCode::allows_mailer,
           [](std::string_view text) { return text.empty() || text == "none" || text.starts_with('/'); }),
       path_setting({"", "api_token", "The file with the operator's token for the API over TCP."}, HANSA_AT(api_token)),
       path_setting({"", "tokens", "The file of users' tokens, hashed; 'hansa token create' adds one."},
@@ -220,12 +218,12 @@ std::vector<Setting> backend_settings() {
       text_setting({"backend", "run_as",
                     "The user that runs jobs when root starts the daemon. Empty: this site's own users run as "
                     "themselves, all others as guest_user."},
-                   HANSA_AT(backend.run_as), "a user's name other than root, or empty",
+                   HANSA_AT(backend.run_as), ReasonCode::allows_user_or_empty,
                    [](std::string_view text) { return is_user(text) && text != "root"; }),
       text_setting({"backend", "guest_user",
                     "With an empty run_as: the user that runs the jobs of other sites, of root, and of tokens without "
                     "an account."},
-                   HANSA_AT(backend.guest_user), "a user's name other than root",
+                   HANSA_AT(backend.guest_user), ReasonCode::allows_user,
                    [](std::string_view text) { return is_user(text) && !text.empty() && text != "root"; }),
       duration_setting<Seconds>({"backend", "grace_s",
                                  "The time between SIGTERM and SIGKILL when a job is stopped. A longer time lets jobs "
@@ -233,7 +231,7 @@ std::vector<Setting> backend_settings() {
                                 HANSA_AT(backend.grace), Seconds(0), Seconds(3600)),
       text_setting(
           {"backend", "shim", "The wrapper program that supervises a run. Empty: hansa-shim in the daemon's folder."},
-          HANSA_AT(backend.shim), "an absolute path, or empty",
+          HANSA_AT(backend.shim), ReasonCode::allows_absolute_path,
           [](std::string_view text) { return text.empty() || text.starts_with('/'); }),
       size_setting({"backend", "run_disk_bytes_max",
                     "The most disk space for the files of one run, with its temporary files and its log; 0: no limit. "
@@ -251,7 +249,7 @@ std::vector<Setting> backend_settings() {
       list_setting({"backend", "module_paths",
                     "The folders of this site's module files, as in MODULEPATH. The site announces its modules as "
                     "labels, and scripts that load one run at a site that has it."},
-                   HANSA_AT(backend.module_paths), "a list of absolute paths",
+                   HANSA_AT(backend.module_paths), ReasonCode::allows_absolute_paths,
                    [](std::string_view text) { return text.starts_with('/'); }),
   };
 }
@@ -279,11 +277,11 @@ std::vector<Setting> site_settings() {
       site_name_setting(),
       text_setting(
           {"", "region", "This site's location, from the largest region to the smallest. Users can ask for a region."},
-          HANSA_AT(region), "words between slashes as in \"cn/east/suzhou\", or empty", is_region_or_empty),
+          HANSA_AT(region), ReasonCode::allows_region, is_region_or_empty),
       text_setting({"", "title", "What the web page shows beside this site's name, in any language."}, HANSA_AT(title),
-                   "one line of at most 120 bytes", is_title),
+                   ReasonCode::allows_title, is_title),
       list_setting({"", "labels", "What jobs can ask for with --label: software, versions, properties."},
-                   HANSA_AT(labels), "a list of words as in [\"apptainer\", \"cuda=12.2\"]", is_label),
+                   HANSA_AT(labels), ReasonCode::allows_labels, is_label),
   };
   const auto log_level =
       word_setting({"", "log_level", "The log level; SIGHUP reloads it."}, HANSA_AT(log_level), log_levels());

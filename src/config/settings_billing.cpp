@@ -3,6 +3,7 @@
 #include <cctype>
 #include <cstdio>
 
+#include "messages/allowed.hpp"
 #include "src/config/policy_keys.hpp"
 #include "src/config/setting.hpp"
 
@@ -60,19 +61,18 @@ std::vector<Setting> billing_settings() {
   return {
       text_setting({"billing", "currency",
                     "The currency of this site's prices, budgets and bills. Its jobs take no bid in another one."},
-                   HANSA_AT(billing.currency), R"(a code in capitals as in "CNY", a credit as in "PFLOPS-h", or empty)",
-                   is_currency_or_empty),
+                   HANSA_AT(billing.currency), ReasonCode::allows_currency, is_currency_or_empty),
       text_setting({"billing", "legal_name", "The name of this site's owner on bills, in any language."},
-                   HANSA_AT(billing.legal_name), "one line of at most 256 bytes", is_legal_name),
+                   HANSA_AT(billing.legal_name), ReasonCode::allows_one_line, is_legal_name),
       {.table = "billing",
        .key = "utc_offset",
-       .allowed = "an offset from UTC, as in \"+08:00\"",
+       .allowed = ReasonCode::allows_utc_offset,
        .meaning = "The time zone of the months of budgets and bills, and of the policy's hours.",
        .read = read_utc_offset,
        .write = utc_offset_text},
       {.table = "billing",
        .key = "carbon_g_per_kwh",
-       .allowed = "a number from 0 to 10000, a list of 24 for the hours from midnight on, or [] for unknown",
+       .allowed = ReasonCode::allows_hourly_numbers,
        .meaning = "Grams of CO2 for a kWh of this site's power. With the watts of a pool it gives the estimates in "
                   "quotes and charges.",
        .read = read_carbon,

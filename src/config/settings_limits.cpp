@@ -1,6 +1,8 @@
 // The keys that bound what a site takes on, and say how long it keeps what is over.
 #include "src/config/setting.hpp"
 
+#include "messages/allowed.hpp"
+
 namespace hansa {
 namespace {
 
@@ -26,8 +28,7 @@ std::vector<Setting> limit_settings() {
                    HANSA_AT(volumes.cache_bytes_max), mib, 100 * tib),
       list_setting({"volumes", "public",
                     "Cached volumes that count as present for all sites, not only for the one that sent them."},
-                   HANSA_AT(volumes.public_names),
-                   "a list of hashes and of images' names, as in [\"docker.io/library/*\"]",
+                   HANSA_AT(volumes.public_names), ReasonCode::allows_volumes,
                    [](std::string_view text) { return !text.empty(); }),
       size_setting({"limits", "bundle_bytes_max", "The most bytes of one job's input files."},
                    HANSA_AT(limits.bundle_bytes_max), mib, 100 * tib),

@@ -1,6 +1,7 @@
 // The keys of [platform].
 #include <algorithm>
 
+#include "messages/allowed.hpp"
 #include "src/config/setting.hpp"
 
 namespace hansa {
@@ -31,23 +32,23 @@ std::vector<Setting> platform_settings() {
                      HANSA_AT(platform.enabled)),
       text_setting(
           {"platform", "url", "Where people open the page, for links of invitation. Empty: the address in http."},
-          HANSA_AT(platform.url), R"(an address as in "https://compute.example.org", or empty)", is_page_url_or_empty),
+          HANSA_AT(platform.url), ReasonCode::allows_url, is_page_url_or_empty),
 
       switch_setting(
           {"platform", "front_page", "Show visitors the federation's free capacity, prices, and how to join."},
           HANSA_AT(platform.front_page)),
       text_setting({"platform", "name", "The heading of the front page. Empty: the site's title or name."},
-                   HANSA_AT(platform.name), "a text of at most 2000 bytes", is_front_text),
+                   HANSA_AT(platform.name), ReasonCode::allows_text, is_front_text),
       text_setting({"platform", "contact", "How visitors reach the operator."}, HANSA_AT(platform.contact),
-                   "a text of at most 2000 bytes", is_front_text),
+                   ReasonCode::allows_text, is_front_text),
       text_setting({"platform", "join", "What the front page adds on how to join, as plain text."},
-                   HANSA_AT(platform.join), "a text of at most 2000 bytes", is_front_text),
+                   HANSA_AT(platform.join), ReasonCode::allows_text, is_front_text),
 
       text_setting(
           {"platform", "oidc_issuer", "The issuer of the OpenID Connect provider. Empty: links of invitation sign in."},
-          HANSA_AT(platform.oidc.issuer), "an https address, http://127.0.0.1:PORT, or empty", is_issuer_or_empty),
+          HANSA_AT(platform.oidc.issuer), ReasonCode::allows_issuer, is_issuer_or_empty),
       text_setting({"platform", "oidc_client_id", "The id of this site's client at the provider."},
-                   HANSA_AT(platform.oidc.client_id), "a line of at most 256 bytes", is_oidc_word),
+                   HANSA_AT(platform.oidc.client_id), ReasonCode::allows_line, is_oidc_word),
       optional_path_setting({"platform", "oidc_client_secret_file",
                              "The file with that client's secret, mode 0600. Empty: a public client."},
                             HANSA_AT(platform.oidc.client_secret_file)),
@@ -55,7 +56,7 @@ std::vector<Setting> platform_settings() {
           {"platform", "oidc_ca_file", "The authorities of the provider's certificate (PEM). Empty: the system's."},
           HANSA_AT(platform.oidc.ca_file)),
       text_setting({"platform", "oidc_title", "What the page's button calls the provider."},
-                   HANSA_AT(platform.oidc.title), "a line of at most 256 bytes", is_oidc_word),
+                   HANSA_AT(platform.oidc.title), ReasonCode::allows_line, is_oidc_word),
 
       number_setting({"platform", "organisations_max", "The most organisations, without rejected ones."},
                      HANSA_AT(platform.organisations_max), 1, 100'000),

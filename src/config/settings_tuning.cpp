@@ -1,4 +1,5 @@
 // The keys that trade speed against cost: gossip, connections, placement.
+#include "messages/allowed.hpp"
 #include "src/config/setting.hpp"
 #include "src/scheduling/placement/registry.hpp"
 
@@ -11,10 +12,10 @@ bool is_score(std::string_view name) {
   return find_score(name).ok();
 }
 
-std::string known_scores() {
+Reason known_scores() {
   std::string names;
   for (const auto* score : scores()) names += (names.empty() ? "" : ", ") + std::string(score->name());
-  return "one of " + names;
+  return Reason(ReasonCode::allows_one_of, {{"words", names}});
 }
 
 }  // namespace
@@ -56,7 +57,7 @@ std::vector<Setting> tuning_settings() {
           {"placement", "order",
            "The order of this site's queue. short-first: jobs that are expected to be short may pass others, within a "
            "bound. fifo: by arrival. Under Slurm, Slurm's order holds."},
-          HANSA_AT(placement.order), "one of short-first, fifo",
+          HANSA_AT(placement.order), ReasonCode::allows_order,
           [](std::string_view text) { return text == "short-first" || text == "fifo"; }),
       switch_setting({"placement", "fair_shares",
                       "Let the jobs of users, budgets and sites that have used less go first, also in what is handed "

@@ -6,13 +6,14 @@
 #include <string>
 #include <vector>
 
+#include "hansa/types/reason.hpp"
 #include "src/config/site_config.hpp"
 
 namespace hansa {
 
 // A mistake in a table, and the line of what is wrong.
 struct TableMistake {
-  std::string text;
+  Reason why;
   toml::source_position at;
 };
 

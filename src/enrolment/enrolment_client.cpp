@@ -12,6 +12,7 @@
 #include <memory>
 #include <optional>
 
+#include "messages/federation.hpp"
 #include "protocol/wire/codec.hpp"
 #include "src/config/addresses.hpp"
 #include "src/enrolment/sealed.hpp"
@@ -107,9 +108,7 @@ Result<int> connect_to(const std::string& text, int within_ms) {
 }
 
 Error cut_short(const InvitationLine& line, const std::string& endpoint) {
-  return unreachable("can't join: " + line.sponsor.value + " at " + endpoint +
-                     " closed the connection: its transport key is not the invitation's, or it is busy; try again in a "
-                     "minute, then ask for a new invitation");
+  return unreachable({ReasonCode::join_connection_closed, {{"site", line.sponsor.value}, {"endpoint", endpoint}}});
 }
 
 Result<Enrolled> ask_at(const InvitationLine& line, const std::string& endpoint, const Line& server,
@@ -117,10 +116,11 @@ Result<Enrolled> ask_at(const InvitationLine& line, const std::string& endpoint,
   std::string heard;
   if (!server.receive(heard, greeting_bytes)) return cut_short(line, endpoint);
   const auto federation = read_greeting(heard);
-  if (!federation) return unreachable("can't join: the program at " + endpoint + " is not an enrolment server");
+  if (!federation) return unreachable({ReasonCode::join_wrong_server, {{"endpoint", endpoint}}});
   if (*federation != line.federation) {
-    return refusal("can't join: the invitation is for another federation than " + key_text(*federation).substr(0, 16) +
-                   "… at " + endpoint + "; ask " + line.sponsor.value + " for a new one");
+    return refusal(
+        {ReasonCode::join_other_federation,
+         {{"federation", key_text(*federation).substr(0, 16)}, {"endpoint", endpoint}, {"site", line.sponsor.value}}});
   }
   const auto keys = make_asker_keys();
   if (!server.send(frame(seal_question(encode(request), keys, line.sponsor_key)))) return cut_short(line, endpoint);
@@ -129,8 +129,7 @@ Result<Enrolled> ask_at(const InvitationLine& line, const std::string& endpoint,
   for (std::size_t i = 0; i < 4; ++i) size |= std::size_t{static_cast<unsigned char>(heard[i])} << (8 * i);
   if (size > answer_bytes_max || !server.receive(heard, size)) return cut_short(line, endpoint);
   const auto plain = open_answer(heard, keys, line.sponsor_key);
-  if (!plain)
-    return corrupt("can't join: the answer from " + endpoint + " does not match the key of " + line.sponsor.value);
+  if (!plain) return corrupt({ReasonCode::join_answer_forged, {{"endpoint", endpoint}, {"site", line.sponsor.value}}});
   return decode<Enrolled>(*plain);
 }
 
@@ -154,8 +153,7 @@ Result<Enrolled> request_enrolment(const InvitationLine& line, const SignedEnrol
     const Line server(*fd, SteadyClock::now() + std::chrono::seconds(10));
     return ask_at(line, endpoint, server, request);
   }
-  return unreachable("can't join: no connection to " + line.sponsor.value + " (" + tried +
-                     "); its enrolment server is open only while the invitation is valid");
+  return unreachable({ReasonCode::join_no_connection, {{"site", line.sponsor.value}, {"tried", tried}}});
 }
 
 }  // namespace hansa::enrolment

@@ -14,6 +14,7 @@
 #include <thread>
 #include <vector>
 
+#include "messages/federation.hpp"
 #include "protocol/wire/codec.hpp"
 #include "src/config/addresses.hpp"
 #include "src/os/fd.hpp"
@@ -74,7 +75,7 @@ Result<Fd> listen_at(const std::string& text) {
   addrinfo* found = nullptr;
   const auto port = std::to_string(endpoint->port);
   if (const int code = getaddrinfo(host.c_str(), port.c_str(), &hints, &found); code != 0) {
-    return usage_error("can't open the enrolment server at " + text + ": " + gai_strerror(code));
+    return usage_error({ReasonCode::enrolment_address_unknown, {{"endpoint", text}, {"error", gai_strerror(code)}}});
   }
   Fd socket(::socket(found->ai_family, SOCK_STREAM | SOCK_CLOEXEC | SOCK_NONBLOCK, 0));
   const int yes = 1;
@@ -83,8 +84,7 @@ Result<Fd> listen_at(const std::string& text) {
                      ::listen(socket.get(), 64) == 0;
   freeaddrinfo(found);
   if (bound) return socket;
-  return internal_error("can't open the enrolment server at " + text + ": " + std::strerror(errno) +
-                        "; set enrol_listen to a free address in hansad.toml");
+  return internal_error({ReasonCode::enrolment_not_opened, {{"endpoint", text}, {"error", std::strerror(errno)}}});
 }
 
 std::string address_of(const sockaddr_storage& from, socklen_t size) {

@@ -1,5 +1,6 @@
 #include "src/enrolment/invitation_text.hpp"
 
+#include "messages/federation.hpp"
 #include "protocol/wire/codec.hpp"
 #include "src/identity/sodium.hpp"
 #include "src/os/base64.hpp"
@@ -17,8 +18,7 @@ std::string checksum(std::string_view bytes) {
 }
 
 Error altered() {
-  return usage_error(
-      "this invitation was altered or is not whole: copy the line again, from 'hansa-join-1.' to its end");
+  return usage_error(ReasonCode::invitation_altered);
 }
 
 }  // namespace
@@ -36,7 +36,7 @@ Result<InvitationLine> parse_invitation(std::string_view text) {
     if (c != ' ' && c != '\t' && c != '\n' && c != '\r') line += c;
   }
   if (!line.starts_with(line_prefix)) {
-    return usage_error("this is not an invitation: it must begin with '" + std::string(line_prefix) + "'");
+    return usage_error({ReasonCode::not_an_invitation, {{"prefix", line_prefix}}});
   }
   line.erase(0, line_prefix.size());
   const auto all = from_base64(line, Base64::url).value_or("");
@@ -44,8 +44,7 @@ Result<InvitationLine> parse_invitation(std::string_view text) {
   const auto content = std::string_view(all).substr(0, all.size() - checksum_bytes);
   if (checksum(content) != all.substr(content.size())) return altered();
   auto read = decode<InvitationLine>(content);
-  if (!read)
-    return usage_error("this invitation comes from another version of hansa: upgrade the older of the two sites");
+  if (!read) return usage_error(ReasonCode::invitation_of_other_version);
   return read;
 }
 

@@ -11,6 +11,7 @@
 
 #include "hansa/types/platform_user.hpp"
 #include "messages/access.hpp"
+#include "messages/gateway.hpp"
 #include "messages/requests.hpp"
 #include "src/gateway/http/problem.hpp"
 #include "src/gateway/people/routes_sign_in.hpp"
@@ -269,7 +270,7 @@ void GatewayServer::serve_request(Caller caller, std::string text, std::function
     };
     count_request();
     auto request = gateway::parse_request(text);
-    if (!request) return answer(gateway::problem(usage_error("this is no HTTP/1.1 request")));
+    if (!request) return answer(gateway::problem(usage_error(ReasonCode::not_http)));
     const auto match = gateway::find_route(request->method, request->path);
     if (match.route == nullptr) return answer(match.otherwise);
     request->caller = caller;

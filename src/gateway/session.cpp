@@ -8,6 +8,7 @@
 #include <boost/beast/http/string_body.hpp>
 
 #include "messages/access.hpp"
+#include "messages/gateway.hpp"
 #include "messages/limits.hpp"
 #include "messages/requests.hpp"
 #include "src/gateway/http/browsers.hpp"
@@ -173,13 +174,11 @@ void HttpSession::on_header(error_code error) {
   head_only_ = header.method() == http::verb::head;
   request_ = HttpRequest{.method = std::string(view(header.method_string())), .caller = caller_};
   if (header.version() >= 11 && header.count(http::field::host) != 1) {
-    return refuse(problem(400, "usage",
-                          said("an HTTP/1.1 request needs one Host header, and this one has " +
-                               std::to_string(header.count(http::field::host)))));
+    return refuse(
+        problem(400, "usage", {ReasonCode::host_header_needed, {{"count", header.count(http::field::host)}}}));
   }
   if (!parse_target(view(header.target()), request_)) {
-    return refuse(
-        problem(400, "usage", said("the address asked for is malformed: write it in UTF-8, percent-encoded")));
+    return refuse(problem(400, "usage", ReasonCode::address_malformed));
   }
   match_ = find_route(request_.method, request_.path);
   choose_route();
@@ -282,13 +281,13 @@ void HttpSession::on_malformed(error_code error) {
                      error == http::error::partial_message || error.category() == asio::error::get_system_category();
   if (ended) return close();
   if (error == http::error::header_limit) {
-    return refuse(problem(431, "usage", said("the headers of the request are too large")));
+    return refuse(problem(431, "usage", ReasonCode::headers_too_large));
   }
   if (error == http::error::body_limit) {
     const auto most = match_.route ? match_.route->body_bytes_max : bulk_body_bytes_max;
     return refuse(problem(413, "usage", {ReasonCode::body_too_large, {{"most", most}}}));
   }
-  refuse(problem(400, "usage", said("this is no HTTP/1.1 request: " + error.message())));
+  refuse(problem(400, "usage", {ReasonCode::http_malformed, {{"error", error.message()}}}));
 }
 
 // Nothing more is read of a request that was turned away, so its connection ends.
@@ -386,9 +385,7 @@ std::optional<EventPlace> HttpSession::wanted_place() const {
 
 void HttpSession::begin_stream() {
   const auto place = wanted_place();
-  if (!place)
-    return write(
-        problem(400, "usage", in_field("after", said("must be the id of an event, or 0 for all that are kept"))));
+  if (!place) return write(problem(400, "usage", in_field("after", ReasonCode::must_be_event)));
   if (head_only_) {
     keep_ = false;
     return send(std::string(stream_head), {});

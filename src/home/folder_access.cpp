@@ -1,5 +1,6 @@
 #include "src/home/folder_access.hpp"
 
+#include "messages/inputs.hpp"
 #include "protocol/wire/codec.hpp"
 #include "src/backends/shared/run/run_spec.hpp"
 #include "src/bundle/chunk.hpp"
@@ -18,8 +19,7 @@ Error helper_lost(const std::string& account) {
 }
 
 Error silent_file_system(const JobHome& home) {
-  return refusal("the file system of " + staging::in_quotes(home.folder) +
-                 " does not answer: try again later, or submit from another folder");
+  return refusal({ReasonCode::folder_silent, {{"path", staging::in_quotes(home.folder)}}});
 }
 
 Status serve_nothing(const FieldText&, const Channel&) {

@@ -1,6 +1,7 @@
 #include "src/home/local_accounts.hpp"
 
 #include "hansa/types/platform_user.hpp"
+#include "messages/notes.hpp"
 
 namespace hansa {
 namespace {
@@ -14,9 +15,9 @@ std::string account_for(const Caller& caller, const std::string& user) {
 
 // Empty when it can be used.
 std::string why_no_folder(const Caller& caller, const JobHome& home) {
-  if (home.account.empty()) return "this site's daemon can't act under your account";
+  if (home.account.empty()) return to_text(ReasonCode::folder_needs_account);
   if (caller.confined_to && (*caller.confined_to)->folder != home.folder)
-    return "it is not that of the job which submits this one";
+    return to_text(ReasonCode::folder_of_other_job);
   return {};
 }
 
@@ -31,16 +32,14 @@ Result<std::vector<std::string>> LocalAccounts::settle(const Caller& caller, Job
   if (of_jobs.switch_user || is_jobs_user) {
     home.account = account;
   } else if (!account.empty()) {
-    notes.push_back("the job runs as " + of_jobs.name + ", not as " + account +
-                    ": this site's daemon was not started as root");
+    notes.push_back(to_text(Reason(ReasonCode::runs_as_other_account, {{"used", of_jobs.name}, {"account", account}})));
   }
   home.confined = caller.confined_to.has_value();
   home.runs_as_account = !home.account.empty() && home.account != "root" && !home.confined && runs_see_folders &&
                          (people_run_as_themselves || is_jobs_user);
   if (home.runs_as_account && request.user != caller.user && !find_account(account)) home = *request.home;
   if (const auto why = why_no_folder(caller, home); home.has_folder() && !why.empty()) {
-    notes.push_back("the job starts without its submission folder, because " + why +
-                    ": send files with --workdir, and get results with hansa fetch");
+    notes.push_back(to_text(Reason(ReasonCode::starts_without_folder, {{"why", why}})));
     home.folder = home.start_folder = "";
     request.bundle_bytes = 0;
   }
@@ -58,7 +57,7 @@ Result<std::vector<std::string>> LocalAccounts::settle(const Caller& caller, Job
     if (home.folder_stays) request.bundle_bytes = 0;
     needs.home = needs.home || home.folder_stays;
   }
-  if (!home.mail_types.empty() && !has_mailer) notes.emplace_back("--mail-type has no effect: this site has no mailer");
+  if (!home.mail_types.empty() && !has_mailer) notes.emplace_back(to_text(ReasonCode::no_mailer));
   if (!home.runs_as_account && !home.has_folder()) home.account.clear();
   if (home != *request.home) request.home = std::move(home);
   return notes;

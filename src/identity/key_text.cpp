@@ -3,6 +3,7 @@
 #include <sodium.h>
 
 #include "hansa/types/utf8.hpp"
+#include "messages/site_files.hpp"
 #include "src/identity/sodium.hpp"
 #include "src/os/base64.hpp"
 
@@ -68,8 +69,7 @@ std::string to_z85(const KeyBytes& bytes) {
 Result<KeyBytes> parse_key_bytes(std::string_view text) {
   KeyBytes bytes{};
   if (read_any(text, bytes)) return bytes;
-  return usage_error("'" + cut_to_bytes(text, 80) +
-                     "' is not a key: write its 32 bytes as 64 hex digits, as base64 or as Z85");
+  return usage_error({ReasonCode::not_a_key, {{"text", cut_to_bytes(text, 80)}}});
 }
 
 std::string fingerprint(const IdentityKey& key) {

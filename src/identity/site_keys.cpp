@@ -4,6 +4,7 @@
 
 #include <string_view>
 
+#include "messages/site_files.hpp"
 #include "src/identity/key_text.hpp"
 #include "src/identity/secret_file.hpp"
 #include "src/identity/sodium.hpp"
@@ -35,12 +36,11 @@ Result<Secret> load_secret(const std::string& path, std::string_view word) {
   const auto line = read_secret_file(path);
   if (!line) return line.error();
   if (!line->starts_with(word)) {
-    return corrupt(path + " is not the expected key file: its line must begin with " +
-                   std::string(word.substr(0, word.size() - 1)));
+    return corrupt({ReasonCode::key_file_of_other_kind, {{"path", path}, {"prefix", word.substr(0, word.size() - 1)}}});
   }
   const auto secret = parse_key<Secret>(std::string_view(*line).substr(word.size()));
   const auto* maker = word == city_word ? "'hansa voucher key'" : "'hansa init'";
-  if (!secret) return corrupt(path + " is damaged: restore it from a copy, or make new keys with " + maker);
+  if (!secret) return corrupt({ReasonCode::key_file_damaged, {{"path", path}, {"command", maker}}});
   return secret;
 }
 

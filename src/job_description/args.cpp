@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "hansa/types/translation.hpp"
+#include "messages/options.hpp"
 
 namespace hansa::client {
 namespace {
@@ -41,9 +41,9 @@ class Parser {
     const auto equals = text.find('=');
     const auto name = text.substr(0, equals);
     const auto* option = find(name);
-    if (option == nullptr) return usage_error(tr("unknown option --{}", name));
+    if (option == nullptr) return usage_error({ReasonCode::option_unknown, {{"option", name}}});
     if (equals != std::string_view::npos) {
-      if (option->value.empty()) return usage_error(tr("--{} takes no value", name));
+      if (option->value.empty()) return usage_error({ReasonCode::option_takes_no_value, {{"option", name}}});
       return keep(*option, text.substr(equals + 1));
     }
     return option->value.empty() ? keep(*option, "") : keep_next(*option, "--" + std::string(name));
@@ -66,7 +66,8 @@ class Parser {
       const char letter = text.front();
       text.remove_prefix(1);
       const auto option = std::find_if(known_.begin(), known_.end(), [&](const auto& o) { return o.letter == letter; });
-      if (option == known_.end()) return usage_error(tr("unknown option -{}", std::string(1, letter)));
+      if (option == known_.end())
+        return usage_error({ReasonCode::short_option_unknown, {{"option", std::string(1, letter)}}});
       if (option->value.empty()) {
         keep_flag(*option);
         continue;
@@ -89,7 +90,8 @@ class Parser {
     if (option.may_lack_value() && (at_ == arguments_.size() || arguments_[at_].starts_with('-')))
       return keep(option, no_value);
     if (at_ == arguments_.size())
-      return usage_error(tr("{} needs a value: {} {}", as_written, as_written, option.value));
+      return usage_error({ReasonCode::option_needs_value_as,
+                          {{"option", as_written}, {"spelled", as_written}, {"value", option.value}}});
     return keep(option, arguments_[at_++]);
   }
 

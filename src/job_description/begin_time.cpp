@@ -6,8 +6,8 @@
 #include <optional>
 #include <string>
 
-#include "hansa/types/translation.hpp"
 #include "hansa/types/utf8.hpp"
+#include "messages/options.hpp"
 
 namespace hansa::client {
 namespace {
@@ -181,8 +181,7 @@ class Reader {
 
 Result<std::time_t> parse_begin_time(std::string_view text, std::time_t now) {
   if (const auto time = Reader(text, now).run()) return *time;
-  return usage_error(tr("'{}' is not a moment: write it as in now+2hours, 16:00, tomorrow or 2026-12-24T18:00",
-                        cut_to_bytes(text, 80)));
+  return usage_error({ReasonCode::not_a_moment, {{"text", cut_to_bytes(text, 80)}}});
 }
 
 }  // namespace hansa::client

@@ -3,6 +3,7 @@
 #include <nlohmann/json.hpp>
 
 #include "hansa/types/job.hpp"
+#include "messages/scripts.hpp"
 #include "src/api/json_common.hpp"
 #include "src/job_description/directives.hpp"
 #include "src/job_description/gather_form.hpp"
@@ -16,8 +17,7 @@ static Status check_directive_bytes(std::string_view script, std::size_t memory_
   const auto bytes = directive_bytes(script);
   const auto bytes_max = memory_bytes / 1'024;
   if (bytes <= bytes_max) return success();
-  return usage_error("script: its directives have " + std::to_string(bytes) + " bytes, and this site reads at most " +
-                     std::to_string(bytes_max) + " (limits.request_memory_bytes); shorten them, or use sbatch");
+  return usage_error({ReasonCode::directives_too_long, {{"bytes", bytes}, {"most", bytes_max}}});
 }
 
 static Result<std::size_t> count_tasks(const SubmitForm& form) {
@@ -36,9 +36,7 @@ Result<std::string> describe_script(std::size_t memory_bytes, std::string text) 
   if (!form) return form.error();
   if (auto checked = check_streams(*form); !checked) return checked.error();
   for (const auto& variant : form->variants) {
-    if (!variant.script.empty())
-      return usage_error("--variant: the site can't read the file " + variant.script +
-                         ": submit with the command, or choose by $HANSA_VARIANT in the script");
+    if (!variant.script.empty()) return usage_error({ReasonCode::variant_script_not_here, {{"path", variant.script}}});
   }
   const auto shape = shape_of(*form);
   if (!shape) return shape.error();

@@ -3,7 +3,8 @@
 #include <algorithm>
 #include <utility>
 
-#include "hansa/types/translation.hpp"
+#include "messages/scripts.hpp"
+#include "src/job_description/work.hpp"
 
 namespace hansa::client {
 namespace {
@@ -20,7 +21,7 @@ class WordReader {
 
   Result<std::vector<std::string>> run() {
     while (at_ < line_.size() && !comment_begins()) take(line_[at_++]);
-    if (quote_ != 0) return usage_error(tr("a closing quote is missing"));
+    if (quote_ != 0) return usage_error(ReasonCode::quote_not_closed);
     end_word();
     return std::move(words_);
   }
@@ -139,7 +140,8 @@ Result<std::vector<std::string>> split_sbatch_words(std::string_view line) {
 }
 
 Error at_line(const std::string& script, std::size_t number, const Error& error) {
-  return {error.kind, script + ", line " + std::to_string(number) + ": " + error.text};
+  return make_error(error.kind, {ReasonCode::in_script_line,
+                                 {{"script", script_called(script)}, {"line", number}, {"why", reason_of(error)}}});
 }
 
 Result<Directives> read_directives(std::string_view text, const std::string& script) {

@@ -7,11 +7,10 @@
 #include <cstdio>
 #include <optional>
 
-#include "hansa/types/translation.hpp"
-
 #include "hansa/types/letter_case.hpp"
 #include "hansa/types/time.hpp"
 #include "hansa/types/utf8.hpp"
+#include "messages/options.hpp"
 
 namespace hansa::client {
 namespace {
@@ -59,9 +58,7 @@ Result<std::uint64_t> parse_time(std::string_view text) {
   if (is_unlimited(text)) return year_s;
   const auto time = parse_duration_s(text);
   if (!time || *time == 0 || *time > ten_years_s) {
-    return usage_error(
-        tr("{} is not a time from 1 s to 10 years: write minutes, HH:MM:SS, D-HH:MM:SS, or units as in 1h30m",
-           quoted(text)));
+    return usage_error({ReasonCode::not_a_time, {{"text", quoted(text)}}});
   }
   return *time;
 }
@@ -76,7 +73,7 @@ Result<std::uint64_t> parse_sbatch_time(std::string_view text) {
 }
 
 Result<std::uint64_t> parse_memory(std::string_view text) {
-  const auto bad = usage_error(tr("{} is not a memory size: write it as in 16G, 512M or 1T", quoted(text)));
+  const auto bad = usage_error({ReasonCode::not_a_memory_size, {{"text", quoted(text)}}});
   const auto part = number_and_unit(without_spaces_and_plus(text));
   if (!part) return bad;
   auto unit = in_lower_case(part->second);
@@ -99,21 +96,20 @@ Result<double> parse_latency(std::string_view text) {
   if (part && part->second == "us") factor = 1e-6;
   if (part && part->second == "s") factor = 1;
   if (factor == 0 || part->first == 0 || part->first * factor > 3'600) {
-    return usage_error(tr("{} is not a round-trip time: write it as in 10ms or 0.2s", quoted(text)));
+    return usage_error({ReasonCode::not_a_round_trip, {{"text", quoted(text)}}});
   }
   return part->first * factor;
 }
 
 Result<std::uint32_t> parse_count(std::string_view text) {
   const auto number = whole<std::uint32_t>(without_spaces_and_plus(text));
-  if (!number || *number > 1'000'000)
-    return usage_error(tr("{} is not a whole number from 0 to 1000000", quoted(text)));
+  if (!number || *number > 1'000'000) return usage_error({ReasonCode::not_a_count, {{"text", quoted(text)}}});
   return *number;
 }
 
 Result<double> parse_amount(std::string_view text) {
   const auto part = number_and_unit(text);
-  if (!part || !part->second.empty()) return usage_error(tr("{} is not a number of 0 or more", quoted(text)));
+  if (!part || !part->second.empty()) return usage_error({ReasonCode::not_a_number, {{"text", quoted(text)}}});
   return part->first;
 }
 
@@ -125,8 +121,7 @@ Result<GpuWord> parse_gpus(std::string_view text) {
     text = text.substr(colon + 1);
   }
   auto count = parse_count(text);
-  if (!count || (colon == 0))
-    return usage_error(tr("{} is not a number of accelerators: write it as in 8 or a100:8", quoted(text)));
+  if (!count || (colon == 0)) return usage_error({ReasonCode::not_accelerators, {{"text", quoted(text)}}});
   word.count = *count;
   return word;
 }
@@ -164,11 +159,8 @@ std::optional<DependencyWord> dependency_on(const std::string& kind, std::string
 }  // namespace
 
 Result<std::vector<DependencyWord>> parse_dependencies(std::string_view text) {
-  const auto bad = [&](const std::string& why) {
-    return usage_error(
-        tr("dependency {}: {}; write afterok:1041:1042, afterany:1041, afternotok:1041, after:1041, aftercorr:1041 or "
-           "singleton, separated by commas, or by '?' where one is enough",
-           quoted(text), why));
+  const auto bad = [&](const Reason& why) {
+    return usage_error({ReasonCode::dependency_invalid, {{"text", quoted(text)}, {"why", why}}});
   };
   std::string list(text);
   std::replace(list.begin(), list.end(), '?', ',');
@@ -183,15 +175,15 @@ Result<std::vector<DependencyWord>> parse_dependencies(std::string_view text) {
       continue;
     }
     if (std::find(std::begin(dependency_kinds), std::end(dependency_kinds), kind) == std::end(dependency_kinds))
-      return bad("'" + cut_to_bytes(item, 40) + "' has an unknown kind");
-    if (parts.size() < 2) return bad("'" + item + "' names no job");
+      return bad({ReasonCode::dependency_kind_unknown, {{"text", cut_to_bytes(item, 40)}}});
+    if (parts.size() < 2) return bad({ReasonCode::dependency_without_job, {{"text", item}}});
     for (std::size_t i = 1; i < parts.size(); ++i) {
       auto word = dependency_on(kind, parts[i]);
-      if (!word) return bad("'" + cut_to_bytes(parts[i], 40) + "' is not a job");
+      if (!word) return bad({ReasonCode::dependency_not_a_job, {{"text", cut_to_bytes(parts[i], 40)}}});
       words.push_back(std::move(*word));
     }
   }
-  if (words.empty()) return bad("it is empty");
+  if (words.empty()) return bad(ReasonCode::dependency_empty);
   for (auto& word : words) word.alternative = text.find('?') != std::string_view::npos;
   return words;
 }

@@ -1,8 +1,8 @@
 #include "src/job_description/gather_form.hpp"
 
 #include "hansa/types/job.hpp"
-#include "hansa/types/translation.hpp"
 #include "hansa/types/utf8.hpp"
+#include "messages/scripts.hpp"
 #include "src/bundle/stream_path.hpp"
 #include "src/job_description/directives.hpp"
 #include "src/job_description/sbatch_options.hpp"
@@ -15,7 +15,8 @@ Status apply_hansa_lines(const std::vector<DirectiveLine>& lines, const std::str
     const auto read = parse_args(submit_options(), line.words, Words::anywhere);
     if (!read) return at_line(script, line.number, read.error());
     if (!read->words.empty())
-      return at_line(script, line.number, usage_error(tr("#HANSA: unexpected argument '{}'", read->words.front())));
+      return at_line(script, line.number,
+                     usage_error({ReasonCode::directive_argument_unexpected, {{"text", read->words.front()}}}));
     for (const auto& [name, value] : read->given) {
       if (auto applied = apply_submit_option(name, value, form); !applied)
         return at_line(script, line.number, applied.error());

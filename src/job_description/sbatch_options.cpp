@@ -5,7 +5,7 @@
 #include <string_view>
 #include <utility>
 
-#include "hansa/types/translation.hpp"
+#include "messages/options.hpp"
 #include "src/job_description/other_directives.hpp"
 #include "src/job_description/sbatch_table.hpp"
 #include "src/job_description/sbatch_values.hpp"
@@ -44,15 +44,16 @@ class OptionReader {
   Result<Taken> take() {
     const auto word = flags_.empty() ? next() : std::exchange(flags_, {});
     if (word.size() < 2 || word.front() != '-' || word == "--")
-      return usage_error(tr("'{}' is not an option of sbatch: write --name=value", word));
+      return usage_error({ReasonCode::not_an_sbatch_option, {{"text", word}}});
     const bool is_name = word.starts_with("--");
     auto taken = is_name ? read_name(word) : read_letter(word);
     const auto meant = !is_name || taken.option || taken.own ? std::string() : possible_sbatch_options(taken.name);
-    if (!meant.empty()) return usage_error(tr("--{} is ambiguous: it can mean {}", taken.name, meant));
+    if (!meant.empty())
+      return usage_error({ReasonCode::option_ambiguous, {{"option", taken.name}, {"meanings", meant}}});
     if (taken.has_value && taken.option && taken.option->value == SbatchValue::none)
-      return usage_error(tr("--{} takes no value", taken.name));
+      return usage_error({ReasonCode::option_takes_no_value, {{"option", taken.name}}});
     if (taken.has_value || !wants_value(taken)) return taken;
-    if (words_.empty()) return usage_error(tr("--{} needs a value", taken.name));
+    if (words_.empty()) return usage_error({ReasonCode::option_needs_value, {{"option", taken.name}}});
     taken.value = next();
     return taken;
   }
@@ -112,7 +113,7 @@ Status apply_known(const SbatchOption& option, const std::string& value, SubmitF
   switch (option.fate) {
     case SbatchFate::honoured:
       if (auto applied = option.apply(value, form); !applied)
-        return usage_error("--" + name + ": " + applied.error().text);
+        return usage_error(concerning("--" + name, applied.error()));
       if (name.starts_with("gpus") || name == "dependency") form.as_typed[name] = value;
       break;
     case SbatchFate::slurm_only:
@@ -131,7 +132,7 @@ Status apply_known(const SbatchOption& option, const std::string& value, SubmitF
 
 Status apply_directive(const Taken& taken, SubmitForm& form) {
   if (taken.option) return apply_known(*taken.option, taken.value, form);
-  if (taken.own) return usage_error(tr("--{} is not an option of sbatch: write #HANSA --{}", taken.name, taken.name));
+  if (taken.own) return usage_error({ReasonCode::option_only_of_hansa, {{"option", taken.name}}});
   leave_out("--" + taken.name, form);
   return success();
 }
@@ -187,7 +188,8 @@ Status apply_sbatch_variables(const char* const* environment, SubmitForm& form) 
       if (option.variable != name) continue;
       if (option.value == SbatchValue::none && !sets_flag(value)) continue;
       const auto applied = apply_known(option, std::string(value), form);
-      if (!applied) return usage_error(tr("the variable {}: {}", name, applied.error().text));
+      if (!applied)
+        return usage_error({ReasonCode::in_variable, {{"name", name}, {"why", reason_of(applied.error())}}});
     }
   }
   return success();
@@ -198,7 +200,7 @@ Status apply_sbatch_words(std::span<const std::string>& words, SubmitForm& form)
   while (reader.at_option()) {
     const auto taken = reader.take();
     if (!taken) return taken.error();
-    if (!taken->option && !taken->own) return usage_error(tr("unknown option --{}", taken->name));
+    if (!taken->option && !taken->own) return usage_error({ReasonCode::option_unknown, {{"option", taken->name}}});
     const auto applied = taken->option ? apply_known(*taken->option, taken->value, form)
                                        : apply_submit_option(taken->name, taken->value, form);
     if (!applied) return applied;

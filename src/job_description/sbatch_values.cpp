@@ -11,7 +11,7 @@
 #include <utility>
 
 #include "hansa/types/host_list.hpp"
-#include "hansa/types/translation.hpp"
+#include "messages/options.hpp"
 #include "src/job_description/begin_time.hpp"
 
 namespace hansa::client {
@@ -85,7 +85,7 @@ Status sbatch_nodes(const std::string& value, SubmitForm& form) {
   if (mark == std::string::npos || mark + 1 == value.size()) return success();
   const auto most = parse_count(value.substr(value.find_last_of("-,") + 1));
   if (!most) return most.error();
-  if (*most < *fewest) return usage_error(tr("'{}' ends below its beginning: write the fewest nodes first", value));
+  if (*most < *fewest) return usage_error({ReasonCode::node_range_reversed, {{"text", value}}});
   form.nodes_max = *most;
   return success();
 }
@@ -157,14 +157,13 @@ Status sbatch_exclusive(const std::string& value, SubmitForm& form) {
   form.passed_through.words.erase("exclusive");
   if (form.exclusive || is_word(value, "oversubscribe")) return success();
   if (!is_word(value, "user") && !is_word(value, "mcs") && !is_word(value, "topo"))
-    return usage_error(tr("'{}' is unknown: leave it out, or write user or mcs", value));
+    return usage_error({ReasonCode::exclusive_unknown, {{"text", value}}});
   give_to_slurm("exclusive", value, form);
   return success();
 }
 
 Status sbatch_gpus(const std::string& value, std::optional<std::uint32_t> SubmitForm::*which, SubmitForm& form) {
-  if (value.find(',') != std::string::npos)
-    return usage_error(tr("'{}' names several accelerator models: name one, because a job runs in one pool", value));
+  if (value.find(',') != std::string::npos) return usage_error({ReasonCode::several_models, {{"text", value}}});
   const bool is_model = value.find(':') == std::string::npos &&
                         std::any_of(value.begin(), value.end(), [](unsigned char c) { return std::isalpha(c) != 0; });
   const auto word = parse_gpus(is_model ? value + ":1" : value);
@@ -260,7 +259,7 @@ Status sbatch_signal(const std::string& value, SubmitForm& form) {
   const auto before_s =
       at == std::string_view::npos ? Result<std::uint32_t>(usual_s) : parse_count(rest.substr(at + 1));
   if (number < 1 || !before_s || *before_s > longest_s || flags.find_first_not_of("BRbr") != std::string_view::npos)
-    return usage_error(tr("'{}' is not a signal: write it as in USR1@60 or, for the script alone, B:USR1@60", value));
+    return usage_error({ReasonCode::not_a_signal, {{"text", value}}});
   const bool to_script = flags.find_first_of("Bb") != std::string_view::npos;
   form.passed_through.signal = WarningSignal{static_cast<std::uint32_t>(number), *before_s, to_script};
   return success();

@@ -5,6 +5,7 @@
 #include "hansa/types/array_text.hpp"
 #include "hansa/types/dataset_choice.hpp"
 #include "hansa/types/translation.hpp"
+#include "messages/options.hpp"
 #include "src/job_description/form_fields.hpp"
 #include "src/job_description/image_option.hpp"
 #include "src/job_description/repeated_options.hpp"
@@ -86,7 +87,7 @@ Status add_dataset(const std::string& value, SubmitForm& form) {
   const auto colon = value.find(':');
   if (!parse_dataset_choice(value.substr(0, colon)) ||
       (colon != std::string::npos && value.substr(colon) != ":require" && value.substr(colon) != ":prefer"))
-    return usage_error(tr("'{}' is not a data set: write it as in imagenet or imagenet:require", value));
+    return usage_error({ReasonCode::not_a_dataset, {{"text", value}}});
   form.datasets.push_back(value);
   return success();
 }
@@ -94,8 +95,7 @@ Status add_dataset(const std::string& value, SubmitForm& form) {
 // Without --requeue there is no next run to bring it to.
 Status set_checkpoint(const std::string& value, SubmitForm& form) {
   if (value.empty() || value.starts_with('/') || value.find("..") != std::string::npos)
-    return usage_error(
-        tr("'{}' is not inside the job's folder: write a relative path without '..', as in ckpt", value));
+    return usage_error({ReasonCode::not_inside_folder, {{"text", value}}});
   form.checkpoint = value.ends_with('/') ? value.substr(0, value.size() - 1) : value;
   form.requeue = true;
   return success();
@@ -110,7 +110,7 @@ Status one_of(const std::string& value, std::initializer_list<const char*> known
     }
     words += (words.empty() ? "" : ", ") + std::string(word);
   }
-  return usage_error(tr("'{}' is unknown: choose one of {}", value, words));
+  return usage_error({ReasonCode::choice_unknown, {{"text", value}, {"words", words}}});
 }
 
 const SubmitOption settings[] = {
@@ -335,7 +335,7 @@ Status apply_submit_option(const std::string& name, const std::string& value, Su
       std::find_if(std::begin(settings), std::end(settings), [&](const auto& e) { return e.option.name == name; });
   if (entry == std::end(settings) || !entry->apply) return success();
   auto applied = entry->apply(value, form);
-  return applied ? success() : Status(usage_error("--" + name + ": " + applied.error().text));
+  return applied ? success() : Status(usage_error(concerning("--" + name, applied.error())));
 }
 
 Status set_gpus(const std::string& value, std::optional<std::uint32_t> SubmitForm::*which, SubmitForm& form) {
@@ -357,8 +357,7 @@ Status set_array(const std::string& value, SubmitForm& form) {
 }
 
 Status set_stream(const std::string& value, std::string SubmitForm::*which, SubmitForm& form) {
-  if (value.empty())
-    return usage_error(tr("the name is empty: name a file, as in logs/%j.txt, or leave the option out"));
+  if (value.empty()) return usage_error(ReasonCode::stream_name_empty);
   form.*which = value;
   return success();
 }

@@ -5,8 +5,8 @@
 #include <string_view>
 
 #include "hansa/types/letter_case.hpp"
-#include "hansa/types/translation.hpp"
 #include "hansa/types/utf8.hpp"
+#include "messages/options.hpp"
 #include "src/job_description/submit_form.hpp"
 
 namespace hansa::client {
@@ -67,15 +67,14 @@ std::uint64_t accelerators_by_node(const SubmitForm& form, std::uint64_t tasks) 
 
 Result<std::uint64_t> accelerators_on_node(const SubmitForm& form, std::uint64_t nodes, std::uint64_t tasks) {
   const auto per_node = accelerators_by_node(form, tasks);
-  if (per_node > count_max) return usage_error(tr("a job can ask for at most 1000000 accelerators per node"));
+  if (per_node > count_max) return usage_error(ReasonCode::accelerators_per_node_limit);
   if (!form.gpus) return per_node;
   if (*form.gpus % nodes != 0) {
-    return usage_error(tr("--gpus {} can't be spread evenly over {} nodes: ask for a multiple of the nodes",
-                          std::to_string(*form.gpus), std::to_string(nodes)));
+    return usage_error({ReasonCode::accelerators_uneven, {{"count", *form.gpus}, {"nodes", nodes}}});
   }
   if (form.gpus_per_node && *form.gpus / nodes != per_node) {
-    return usage_error(tr("--gpus {} contradicts --gpus-per-node {} on {} nodes: leave one of them out",
-                          std::to_string(*form.gpus), std::to_string(per_node), std::to_string(nodes)));
+    return usage_error(
+        {ReasonCode::accelerators_contradict, {{"count", *form.gpus}, {"per_node", per_node}, {"nodes", nodes}}});
   }
   return *form.gpus / nodes;
 }
@@ -163,14 +162,14 @@ void copy_one(const std::string& name, const char* const* environment, std::map<
 
 Result<NodeShape> shape_of(const SubmitForm& form) {
   const auto nodes = nodes_of(form);
-  if (nodes == 0) return usage_error(tr("--nodes 0: a job needs at least one node"));
+  if (nodes == 0) return usage_error(ReasonCode::nodes_needed);
   const auto tasks = tasks_of(form, nodes);
-  if (tasks > count_max) return usage_error(tr("a job can have at most 1000000 tasks"));
+  if (tasks > count_max) return usage_error(ReasonCode::tasks_limit);
   const auto tasks_on_node = std::max<std::uint64_t>(1, divided_up(tasks, nodes));
   const auto accelerators = accelerators_on_node(form, nodes, tasks_on_node);
   if (!accelerators) return accelerators.error();
   const auto cores = cores_on_node(form, tasks_with_cores(form, tasks, tasks_on_node), *accelerators);
-  if (cores > count_max) return usage_error(tr("a job can ask for at most 1000000 cores per node"));
+  if (cores > count_max) return usage_error(ReasonCode::cores_per_node_limit);
   NodeShape shape{.nodes = static_cast<std::uint32_t>(nodes),
                   .cores = static_cast<std::uint32_t>(cores),
                   .accelerators = static_cast<std::uint32_t>(*accelerators),

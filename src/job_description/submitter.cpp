@@ -5,7 +5,7 @@
 
 #include <cctype>
 
-#include "hansa/types/translation.hpp"
+#include "messages/options.hpp"
 #include "src/os/process_limits.hpp"
 
 namespace hansa::client {
@@ -19,9 +19,7 @@ Status sbatch_propagate(const std::string& value, SubmitForm& form) {
   bool are_known = names.find('=') == std::string::npos;
   for_each_limit(names,
                  [&](auto name, auto) { are_known = are_known && (name == "NONE" || !soft_limits(name).empty()); });
-  if (!are_known)
-    return usage_error(
-        tr("use ALL, NONE, or a list of AS, CORE, CPU, DATA, FSIZE, MEMLOCK, NOFILE, NPROC, RSS and STACK"));
+  if (!are_known) return usage_error(ReasonCode::propagate_invalid);
   form.passed_through.propagate = names;
   return success();
 }

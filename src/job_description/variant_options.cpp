@@ -4,7 +4,7 @@
 #include <nlohmann/json.hpp>
 
 #include "hansa/types/architecture.hpp"
-#include "hansa/types/translation.hpp"
+#include "messages/options.hpp"
 #include "src/job_description/shell_words.hpp"
 
 namespace hansa::client {
@@ -31,8 +31,7 @@ Status add_variant(const std::string& value, SubmitForm& form) {
   auto& variant = known != form.variants.end() ? *known : form.variants.emplace_back(VariantForm{.model = model});
   const bool is_model = !model.empty() && model.find_first_of("=, ") == model.npos;
   if (is_model && (colon == value.npos || set_in_variant(value.substr(colon + 1), variant))) return success();
-  return usage_error(
-      tr("'{}' is not a variant: write MODEL:image=REF, MODEL:script=FILE or MODEL:env=NAME=VALUE", value));
+  return usage_error({ReasonCode::not_a_variant, {{"text", value}}});
 }
 
 Status set_architectures(const std::string& value, SubmitForm& form) {
@@ -40,7 +39,8 @@ Status set_architectures(const std::string& value, SubmitForm& form) {
   if (value == "any") return success();
   for (const auto& word : split(value, ',')) names.emplace_back(architecture_named(word));
   if (!names.empty() && std::ranges::none_of(names, &std::string::empty)) return success();
-  return usage_error(tr("'{}' is unknown: choose one of {}", value, std::string(architecture_names) + ", any"));
+  return usage_error(
+      {ReasonCode::choice_unknown, {{"text", value}, {"words", std::string(architecture_names) + ", any"}}});
 }
 
 nlohmann::ordered_json variants_json(const SubmitForm& form) {

@@ -4,8 +4,8 @@
 
 #include "hansa/types/job.hpp"
 #include "hansa/types/money.hpp"
-#include "hansa/types/translation.hpp"
 #include "hansa/types/utf8.hpp"
+#include "messages/options.hpp"
 #include "src/job_description/begin_time.hpp"
 
 namespace hansa::client {
@@ -50,8 +50,7 @@ Result<std::time_t> parse_deadline(std::string_view text, std::time_t now) {
   const auto zone = take_zone(moment);
   const auto time = parse_begin_time(moment, now);
   if (!time || text.find_first_not_of("0123456789") == text.npos)
-    return usage_error(
-        tr("'{}' is not a deadline: write it as in 8h, 07:00, tomorrow or 2026-12-24T18:00", cut_to_bytes(text, 80)));
+    return usage_error({ReasonCode::not_a_deadline, {{"text", cut_to_bytes(text, 80)}}});
   std::tm local{};
   ::localtime_r(&*time, &local);
   return zone ? *time + local.tm_gmtoff - *zone : *time;
@@ -68,16 +67,14 @@ Status sbatch_deadline(const std::string& value, SubmitForm& form) {
 Status set_max_cost(const std::string& value, SubmitForm& form) {
   const auto amount = hansa::parse_amount(value);
   if (!amount || *amount < Amount{})
-    return usage_error(
-        tr("'{}' is not an amount: write it as in 1200.50, in this site's currency", cut_to_bytes(value, 80)));
+    return usage_error({ReasonCode::not_an_amount, {{"text", cut_to_bytes(value, 80)}}});
   form.max_cost = format_amount(*amount);
   return success();
 }
 
 Status add_speeds(const std::string& value, SubmitForm& form) {
   const auto wrong = [](const std::string& word) {
-    return usage_error(
-        tr("'{}' is not a speed: write it as in h800=2.5, with a factor from 0.01 to 100", cut_to_bytes(word, 80)));
+    return usage_error({ReasonCode::not_a_speed, {{"text", cut_to_bytes(word, 80)}}});
   };
   const auto words = split(value, ',');
   if (words.empty()) return wrong(value);

@@ -7,8 +7,9 @@
 #include <fstream>
 #include <iostream>
 
-#include "hansa/types/translation.hpp"
+#include "hansa/types/old_sentences.hpp"
 #include "hansa/types/utf8.hpp"
+#include "messages/scripts.hpp"
 
 namespace hansa::client {
 namespace {
@@ -30,20 +31,16 @@ std::string read_text(std::istream& in) {
 Result<Work> script_of_text(std::string text, Work work) {
   text = text_of_file(std::move(text));
   if (text.size() > script_bytes_max)
-    return usage_error(tr("{} is larger than 2 MiB: send large files with --input", work.source));
+    return usage_error({ReasonCode::script_file_too_large, {{"script", script_called(work.source)}}});
   if (!text.starts_with("#!"))
-    return usage_error(
-        tr("{} does not begin with #!: name its interpreter in the first line, as in #!/bin/bash", work.source));
+    return usage_error({ReasonCode::script_without_interpreter, {{"script", script_called(work.source)}}});
   if (text.find("\r\n") != std::string::npos)
-    return usage_error(tr(
-        "{} has DOS line breaks (\\r\\n): convert them to Unix line breaks, for example with dos2unix", work.source));
+    return usage_error({ReasonCode::script_has_dos_breaks, {{"script", script_called(work.source)}}});
   if (text.find('\r') != std::string::npos && text.find('\n') == std::string::npos)
-    return usage_error(tr(
-        "{} has old Mac line breaks (\\r): convert them to Unix line breaks, for example with mac2unix", work.source));
+    return usage_error({ReasonCode::script_has_mac_breaks, {{"script", script_called(work.source)}}});
   if (const auto nul = text.find('\0'); nul != std::string::npos) {
     const auto line = 1 + std::count(text.begin(), text.begin() + static_cast<std::ptrdiff_t>(nul), '\n');
-    return usage_error(tr("{} has a NUL byte in line {}: remove it, or send binary data with --input", work.source,
-                          std::to_string(line)));
+    return usage_error({ReasonCode::script_has_nul, {{"script", script_called(work.source)}, {"line", line}}});
   }
   work.script = std::move(text);
   return work;
@@ -58,8 +55,7 @@ Result<Work> read_script(const std::string& path, std::vector<std::string> argum
   std::ifstream file(path, std::ios::binary);
   auto text = read_text(file);
   if (!file.is_open() || file.bad()) {
-    return usage_error(tr("the script '{}' can't be read: {}; to run a command, write hansa submit -- COMMAND", path,
-                          std::strerror(errno)));
+    return usage_error({ReasonCode::script_not_read, {{"path", path}, {"error", std::strerror(errno)}}});
   }
   return script_of_text(std::move(text), std::move(work));
 }
@@ -69,11 +65,15 @@ Result<Work> read_standard_input(const std::string& default_name) {
   if (text.empty()) return nothing_to_run();
   return script_of_text(
       std::move(text),
-      {.script = "", .arguments = {}, .default_name = default_name, .source = "the script on standard input"});
+      {.script = "", .arguments = {}, .default_name = default_name, .source = to_text(ReasonCode::the_piped_script)});
+}
+
+Reason script_called(std::string_view source) {
+  return recognised(source, scripts_messages);
 }
 
 Error nothing_to_run() {
-  return usage_error(tr("there is nothing to run: name a script, or give -- COMMAND or --wrap"));
+  return usage_error(ReasonCode::script_needed);
 }
 
 Work wrapped_command(const std::string& command) {

@@ -5,7 +5,7 @@
 #include <string>
 #include <vector>
 
-#include "hansa/types/result.hpp"
+#include "hansa/types/reason.hpp"
 
 namespace hansa::client {
 
@@ -20,6 +20,9 @@ struct Work {
 Result<Work> read_script(const std::string& path, std::vector<std::string> arguments);
 Result<Work> read_standard_input(const std::string& default_name);
 Error nothing_to_run();
+
+// A Work::source as the value of a message.
+Reason script_called(std::string_view source);
 Result<Work> script_of_text(std::string text, Work work);
 Work wrapped_command(const std::string& command);
 

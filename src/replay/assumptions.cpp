@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <cmath>
 
+#include "hansa/types/translation.hpp"
 #include "src/client/text/amounts.hpp"
 #include "src/job_description/formats.hpp"
 #include "src/replay/requests.hpp"
@@ -21,7 +22,7 @@ std::pair<Wish, double> share_in(const std::string& text) {
   if (is_percent) amount.pop_back();
   const auto share = number_in(amount).value_or(-1) / (is_percent ? 100 : 1);
   if (!wish || share < 0 || share > 1)
-    throw BadInput("--wish " + text + ": write cheapest, greenest, local or patient with a share, as in patient=0.5");
+    throw BadInput(tr("--wish {}: write cheapest, greenest, local or patient with a share, as in patient=0.5", text));
   return {*wish, share};
 }
 
@@ -36,7 +37,7 @@ std::vector<std::pair<Wish, double>> shares_of(const client::Args& args, std::st
       method += fmt::format(" {:g} % of the jobs are drawn to be {}.", 100 * share, wish_words[static_cast<int>(wish)]);
     }
   }
-  if (sum > 1.000'001) throw BadInput("the shares of --wish add up to more than 1");
+  if (sum > 1.000'001) throw BadInput(tr("the shares of --wish add up to more than 1"));
   return shares;
 }
 
@@ -44,7 +45,7 @@ std::vector<std::pair<Wish, double>> shares_of(const client::Args& args, std::st
 
 void set_limits(Trace& trace, const std::optional<std::string>& limits, Rng rng, std::string& method) {
   const auto most = !limits || limits == "exact" ? 1 : number_in(*limits).value_or(0);
-  if (most < 1 || most > 1'000) throw BadInput("--limits must be exact, or a factor from 1 to 1000");
+  if (most < 1 || most > 1'000) throw BadInput(tr("--limits must be exact, or a factor from 1 to 1000"));
   method += !limits     ? " Time limits are the trace's, else exact."
             : most == 1 ? " Time limits are exact."
                         : fmt::format(" Each user over-states all limits by one drawn factor from 1 to {}.", most);

@@ -9,8 +9,10 @@
 #include <future>
 #include <thread>
 
+#include "hansa/types/translation.hpp"
 #include "src/client/command/simulate_options.hpp"
 #include "src/client/http/problem.hpp"
+#include "src/client/text/language.hpp"
 #include "src/client/text/output.hpp"
 #include "src/client/text/text_width.hpp"
 #include "src/os/standard_output.hpp"
@@ -28,7 +30,7 @@ std::uint64_t count_option(const client::Args& args, const char* name, std::uint
   std::uint64_t count = 0;
   const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), count);
   if (error != std::errc{} || *end != '\0' || count < least || count > most)
-    throw BadInput(fmt::format("--{} must be a whole number from {} to {}", name, least, most));
+    throw BadInput(tr("--{} must be a whole number from {} to {}", name, fmt::to_string(least), fmt::to_string(most)));
   return count;
 }
 
@@ -37,7 +39,7 @@ std::optional<Mode> mode_option(const client::Args& args) {
   const auto word = args.last("mode").value_or("all");
   const auto* found = std::find(std::begin(mode_words), std::end(mode_words), word);
   if (found != std::end(mode_words)) return static_cast<Mode>(found - mode_words);
-  if (word != "all") throw BadInput("--mode must be isolated, federated, central or all");
+  if (word != "all") throw BadInput(tr("--mode must be isolated, federated, central or all"));
   return std::nullopt;
 }
 
@@ -65,7 +67,7 @@ Replays replay_all(const Trace& trace, const std::vector<ReplayOptions>& wanted)
 
 void write_output(const std::string& path, const std::string& text, std::ios::openmode how = std::ios::trunc) {
   std::ofstream file(path, how);
-  if (!(file << text).flush()) throw BadInput(path + " can't be written: " + std::strerror(errno));
+  if (!(file << text).flush()) throw BadInput(tr("{} can't be written: {}", path, std::strerror(errno)));
 }
 
 // Not NAME.csv, which may be the trace.
@@ -88,7 +90,7 @@ void print_figures(const Json& figures, const std::string& method) {
 }
 
 void simulate(const client::Args& args) {
-  if (!args.words.empty()) throw BadInput("unexpected argument '" + args.words.front() + "': name a trace with --jobs");
+  if (!args.words.empty()) throw BadInput(tr("unexpected argument '{}': name a trace with --jobs", args.words.front()));
   const auto seed = count_option(args, "seed", 0, UINT64_MAX), repeat = count_option(args, "repeat", 1, 100);
   const auto only = mode_option(args);
   const auto explain = args.last("explain"), csv = args.last("csv"), report = args.last("report");
@@ -96,7 +98,7 @@ void simulate(const client::Args& args) {
                                   : "One run; its means may be off by 10 to 25 % (--repeat).";
   const auto trace = scenario_of(args, seed, method);
   if (explain && std::none_of(trace.jobs.begin(), trace.jobs.end(), [&](const auto& job) { return job.id == explain; }))
-    throw BadInput("--explain: the trace has no job '" + *explain + "'");
+    throw BadInput(tr("--explain: the trace has no job '{}'", *explain));
   const auto other = args.has("compare") ? read_text_file(*args.last("compare")) : TextFile{};
   for (const auto& path : {csv, report}) {
     if (path) write_output(*path, "", std::ios::app);  // fails before the long work
@@ -132,16 +134,18 @@ void simulate(const client::Args& args) {
 }  // namespace
 
 int run_command(const std::vector<std::string>& words) {
+  client::set_language(client::language_of_terminal());
   try {
     const auto args = client::parse_args(client::simulate_options, words, client::Words::anywhere);
     if (!args) throw BadInput(args.error().text);
+    if (args->has("json")) client::set_language(Language::en);
     simulate(*args);
     return exit_code_after_output("hansa", 0);
   } catch (const BadInput& problem) {
     client::complain(client::harmless(problem.what()));
     return client::exit_usage;
   } catch (const std::exception& failure) {
-    client::complain(std::string("unexpected error: ") + failure.what());
+    client::complain(tr("unexpected error: {}", failure.what()));
     return client::exit_refused;
   }
 }

@@ -3,6 +3,8 @@
 #include <fmt/format.h>
 #include <algorithm>
 
+#include "hansa/types/translation.hpp"
+
 namespace hansa::replay {
 namespace {
 
@@ -36,7 +38,7 @@ WaitsByJob waits_in(const TextFile& file, Mode mode) {
   table.find_header({"wait_s"});
   const auto of = table.column({"mode"}), site = table.column({"site"}), job = table.column({"job"}),
              wait = table.column({"wait_s"});
-  if (!site || !job || !wait) table.fail("the columns site, job and wait_s are needed: write the file with --csv");
+  if (!site || !job || !wait) table.fail(tr("the columns site, job and wait_s are needed: write the file with --csv"));
   std::map<std::string, WaitsByJob> modes;
   while (table.next()) {
     if (!table.text(wait).empty())

@@ -4,6 +4,7 @@
 #include <charconv>
 #include <cmath>
 
+#include "hansa/types/translation.hpp"
 #include "src/replay/records.hpp"
 
 namespace hansa::replay {
@@ -58,11 +59,11 @@ double Records::number(Column column, double most) const {
     const bool may_be_either = separator_ != ',' && separator_ != ' ';
     const char mark = may_be_either || cell.find(',') != std::string::npos ? habit_of(*column, decimal_mark_of) : '.';
     if (mark == 0 && may_be_either)
-      fail(column, fmt::format("written without a mark for thousands, or with a fourth decimal: it could mean {} or {}",
-                               *with_point, *with_comma));
+      fail(column, tr("written without a mark for thousands, or with a fourth decimal: it could mean {} or {}",
+                      fmt::to_string(*with_point), fmt::to_string(*with_comma)));
     if (mark == ',') found = with_comma;
   }
-  if (!found || *found < 0 || *found > most) fail(column, fmt::format("a number from 0 to {:.0f}", most));
+  if (!found || *found < 0 || *found > most) fail(column, tr("a number from 0 to {}", fmt::format("{:.0f}", most)));
   return *found;
 }
 

@@ -5,6 +5,7 @@
 #include <cmath>
 
 #include "hansa/types/letter_case.hpp"
+#include "hansa/types/translation.hpp"
 #include "src/backends/slurm/gres.hpp"
 #include "src/job_description/formats.hpp"
 #include "src/replay/readers.hpp"
@@ -88,18 +89,18 @@ class JobColumns {
 
 JobColumns::JobColumns(Records& table) : table_(table) {
   const auto need = [&](bool is_there, const std::string& called) {
-    if (!is_there) table.fail("the column " + called + " is missing" + how_to_get_jobs);
+    if (!is_there) table.fail(tr("the column {} is missing{}", called, tr(how_to_get_jobs)));
   };
-  need(submit_.has_value(), "submit_s or Submit");
-  need(run_ || (start_ && end_), "run_s or Elapsed");
-  need(tres_ || gres_ || gres_per_node_ || gpus_ || cpus_, "gpus, cpus or AllocTRES");
+  need(submit_.has_value(), tr("submit_s or Submit"));
+  need(run_ || (start_ && end_), tr("run_s or Elapsed"));
+  need(tres_ || gres_ || gres_per_node_ || gpus_ || cpus_, tr("gpus, cpus or AllocTRES"));
   table.column({"State"});  // every job that ran counts, however it ended
   if (table.separator() == '|' || table.separator() == ' ') table.allow_free_text(name_);
 }
 
 bool JobColumns::never_ran() const {
   if (table_.size() <= std::max({submit_, run_, tres_, gpus_}).value_or(0))
-    table_.fail("this line has too few columns");
+    table_.fail(tr("this line has too few columns"));
   return !in_seconds_ && ((start_ && !has_digits(table_.text(start_))) || (tres_ && table_.text(tres_).empty()) ||
                           (!run_ && !has_digits(table_.text(end_))));
 }
@@ -108,7 +109,7 @@ bool JobColumns::never_ran() const {
 // model is that of all models together.
 double JobColumns::read_resources(Column column, TraceJob& job) {
   const auto cell = table_.text(column);
-  if (cell.ends_with('+')) table_.fail(column, "whole: sacct cut it off; add --parsable2");
+  if (cell.ends_with('+')) table_.fail(column, tr("whole: sacct cut it off; add --parsable2"));
   double untyped = 0, typed = 0;
   for (auto item : slurm::split_items(cell)) {
     const auto key = item.substr(0, item.find('='));
@@ -122,7 +123,7 @@ double JobColumns::read_resources(Column column, TraceJob& job) {
       continue;
     }
     const auto amount = key == item && field == nullptr ? gres.count : tres_amount(item);
-    if (amount < 0 || amount > trace_count_max) table_.fail(column, "a list as in cpu=8,mem=64G,gres/gpu=2");
+    if (amount < 0 || amount > trace_count_max) table_.fail(column, tr("a list as in cpu=8,mem=64G,gres/gpu=2"));
     const bool has_model = !gres.type.empty() || (key != item && key.find(':', 5) != std::string_view::npos);
     if (field != nullptr) *field = std::max(*field, amount);
     if (field == nullptr) (has_model ? typed : untyped) += amount;
@@ -134,13 +135,13 @@ double JobColumns::read_resources(Column column, TraceJob& job) {
 void JobColumns::read_wishes(TraceJob& job) const {
   if (const auto word = table_.text(wish_); !word.empty()) {
     job.wish = wish_called(word);
-    if (!job.wish) table_.fail(wish_, fmt::format("one of {}", fmt::join(wish_words, ", ")));
+    if (!job.wish) table_.fail(wish_, tr("one of {}", fmt::to_string(fmt::join(wish_words, ", "))));
   }
   if (!table_.text(deadline_in_).empty()) job.deadline_s = length(deadline_in_);
   if (!table_.text(deadline_at_).empty()) {
     job.deadline_s = moment_in(table_, deadline_at_).unix_s - job.submit_s;
     if (job.deadline_s <= 0 || job.deadline_s > trace_seconds_max)
-      table_.fail(deadline_at_, "a time after the submission; for a length of time call the column deadline_s");
+      table_.fail(deadline_at_, tr("a time after the submission; for a length of time call the column deadline_s"));
   }
   if (job.deadline_s > 0 && job.wish != Wish::greenest && job.wish != Wish::local) job.wish = Wish::patient;
   job.max_cost = table_.number(max_cost_, 1e12);
@@ -179,8 +180,10 @@ void JobColumns::finish(const std::vector<TraceJob>& jobs, Notes& notes) const {
   // A spreadsheet counts days from 1900: these are the years 1982 to 2064.
   const auto is_day_number = [](const TraceJob& job) { return job.submit_s > 30'000 && job.submit_s < 60'000; };
   if (!in_seconds_ && !jobs.empty() && std::all_of(jobs.begin(), jobs.end(), is_day_number))
-    throw BadInput(table_.name() + ": the dates of submission look like a spreadsheet's day numbers; format them as " +
-                   "2026-01-31 15:04:05, or call the column submit_s if they are seconds");
+    throw BadInput(
+        tr("{}: the dates of submission look like a spreadsheet's day numbers; format them as 2026-01-31 15:04:05, or "
+           "call the column submit_s if they are seconds",
+           table_.name()));
   table_.note_unused_columns(notes);
   if (!other_gres_.empty())
     notes.push_back(fmt::format("{}: not counted as accelerators: {}", table_.name(), fmt::join(other_gres_, ", ")));
@@ -210,7 +213,7 @@ std::vector<TraceJob> jobs_by_header(Records& table, Notes& notes) {
   }
   if (steps + idle > 0) {
     const auto left_out = fmt::format("left out {} job steps (ids as in 7.0) and {} jobs that never ran", steps, idle);
-    if (jobs.empty()) throw BadInput(table.name() + " has no job that ran: " + left_out);
+    if (jobs.empty()) throw BadInput(tr("{} has no job that ran: {}", table.name(), left_out));
     notes.push_back(table.name() + ": " + left_out);
   }
   columns.finish(jobs, notes);

@@ -1,6 +1,7 @@
 // Jobs from SWF and from hansa history, and which format a trace has.
 #include <algorithm>
 
+#include "hansa/types/translation.hpp"
 #include "src/client/text/json_read.hpp"
 #include "src/client/text/times.hpp"
 #include "src/replay/readers.hpp"
@@ -15,7 +16,7 @@ std::vector<TraceJob> jobs_of_swf(Records& table) {
   std::vector<TraceJob> jobs;
   do {
     if (table.size() < 18)
-      table.fail(std::string("a trace without a header must have the 18 fields of SWF") + how_to_get_jobs);
+      table.fail(tr("a trace without a header must have the 18 fields of SWF{}", tr(how_to_get_jobs)));
     if (!is_known(3)) continue;
     TraceJob job{.id = table.text(0), .user = is_known(11) ? table.text(11) : "", .name = table.text(13)};
     for (auto& c : job.name) c = static_cast<char>('a' + (c & 15));  // digits make no kind of job
@@ -31,7 +32,8 @@ std::vector<TraceJob> jobs_of_swf(Records& table) {
 std::vector<TraceJob> jobs_of_history(const TextFile& file) {
   using namespace client;
   auto history = nlohmann::json::parse(file.text, nullptr, false);
-  if (!history.contains("jobs")) throw BadInput(file.name + " is cut short, or not what hansa history --json prints");
+  if (!history.contains("jobs"))
+    throw BadInput(tr("{} is cut short, or not what hansa history --json prints", file.name));
   std::vector<TraceJob> jobs;
   for (const auto& job : history["jobs"]) {
     const auto submitted = parse_utc(text_of(job, "submitted"));
@@ -68,7 +70,7 @@ std::vector<TraceJob> read_jobs(const TextFile& file, Notes& notes) {
       jobs = jobs_by_header(table, notes);
     }
   }
-  if (jobs.empty()) throw BadInput(file.name + " has no job that ran" + how_to_get_jobs);
+  if (jobs.empty()) throw BadInput(tr("{} has no job that ran{}", file.name, tr(how_to_get_jobs)));
   for (auto& job : jobs) job.run_s = std::clamp(job.run_s, 0.0, trace_seconds_max);
   return jobs;
 }

@@ -2,6 +2,7 @@
 #include <fmt/format.h>
 #include <algorithm>
 
+#include "hansa/types/translation.hpp"
 #include "src/replay/trace.hpp"
 
 namespace hansa::replay {
@@ -45,7 +46,7 @@ Matrix named_matrix(Records& table, const std::vector<TraceSite>& sites, double 
       rows[from].push_back(to == from ? 0 : table.number(columns[to], most));
   }
   for (std::size_t i = 0; i < rows.size(); ++i) {
-    if (rows[i].empty()) throw BadInput(fmt::format("{} has no row for the site {}", table.name(), sites[i].name));
+    if (rows[i].empty()) throw BadInput(tr("{} has no row for the site {}", table.name(), sites[i].name));
   }
   return rows;
 }
@@ -53,21 +54,22 @@ Matrix named_matrix(Records& table, const std::vector<TraceSite>& sites, double 
 }  // namespace
 
 Matrix read_matrix(const TextFile& file, const std::vector<TraceSite>& sites, double most) {
-  const auto needed = fmt::format("a row and a column are needed for each of the {} sites", sites.size());
+  const auto needed = tr("a row and a column are needed for each of the {} sites", fmt::to_string(sites.size()));
   Records table(file);
   if (!table.next()) table.fail(needed);
   const auto names_all = [&](Records& line) { return std::ranges::all_of(columns_of_names(line, sites), is_set); };
   if (table.skip_to(names_all)) return named_matrix(table, sites, most);
   if (table.text(0).empty() && table.text(1) == "0" && table.text(2) == "1")
-    table.fail("this line numbers the columns: remove it and the numbers of the rows, or write the sites' names");
+    table.fail(tr("this line numbers the columns: remove it and the numbers of the rows, or write the sites' names"));
   Matrix rows(sites.size());
   for (auto& row : rows) {
     if ((&row != rows.data() && !table.next()) || table.size() < sites.size())
-      table.fail(needed + ", with all their names above or with no header");
+      table.fail(tr("{}, with all their names above or with no header", needed));
     while (row.size() < sites.size()) row.push_back(table.number(row.size(), most));
   }
   if (table.size() > sites.size() && !table.text(sites.size()).empty() && table.separator() == ',' && !table.next())
-    table.fail(fmt::format("the table has more columns than its {} rows: write decimals with a point", sites.size()));
+    table.fail(
+        tr("the table has more columns than its {} rows: write decimals with a point", fmt::to_string(sites.size())));
   return rows;
 }
 

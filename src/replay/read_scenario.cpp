@@ -2,6 +2,7 @@
 #include <fmt/format.h>
 #include <sstream>
 
+#include "hansa/types/translation.hpp"
 #include "src/config/tables.hpp"
 #include "src/replay/readers.hpp"
 
@@ -9,7 +10,7 @@ namespace hansa::replay {
 namespace {
 
 [[noreturn]] void fail_at(const TextFile& file, const toml::source_position& at, std::string_view why) {
-  throw BadInput(fmt::format("{}, line {}: {}", file.name, at.line, why));
+  throw BadInput(tr("{}, line {}: {}", file.name, fmt::to_string(at.line), why));
 }
 
 // A site's own value, else that of the whole file.
@@ -22,12 +23,13 @@ class ScenarioSite {
     const auto name = own_["name"].value_or(std::string());
     const auto* pools = own_["pool"].as_array();
     if (name.empty() || pools == nullptr || !pools->is_array_of_tables())
-      fail_at(file_, own_.source().begin, "a site needs a name and a [[site.pool]]");
+      fail_at(file_, own_.source().begin, tr("a site needs a name and a [[site.pool]]"));
     for (const auto& table : *pools) {
       const auto pool = read_pool(*table.as_table());
-      if (const auto* mistake = std::get_if<TableMistake>(&pool)) fail_at(file_, mistake->at, mistake->text);
+      if (const auto* mistake = std::get_if<TableMistake>(&pool))
+        fail_at(file_, mistake->at, to_local_text(mistake->why));
       if (std::get<Pool>(pool).nodes > pool_nodes_max || std::get<Pool>(pool).per_node.accelerators > node_gpus_max)
-        fail_at(file_, table.source().begin, "a simulated pool has at most 200,000 nodes of 1024 accelerators");
+        fail_at(file_, table.source().begin, tr("a simulated pool has at most 200,000 nodes of 1024 accelerators"));
       add_pool(sites, name, std::get<Pool>(pool));
     }
     auto& site = add_pool(sites, name, {});
@@ -47,7 +49,7 @@ class ScenarioSite {
 
   std::string text(const char* key) const {
     const auto node = find(key);
-    if (node && !node.is_string()) fail_at(file_, node.node()->source().begin, fmt::format("{} must be a string", key));
+    if (node && !node.is_string()) fail_at(file_, node.node()->source().begin, tr("{} must be a string", key));
     return node.value_or(std::string());
   }
 
@@ -56,7 +58,8 @@ class ScenarioSite {
     if (!node) return std::nullopt;
     const auto value = node.value_or(-1.0);
     if (!(value >= 0 && value <= most))
-      fail_at(file_, node.node()->source().begin, fmt::format("{} must be a number from 0 to {:.0f}", key, most));
+      fail_at(file_, node.node()->source().begin,
+              tr("{} must be a number from 0 to {}", key, fmt::format("{:.0f}", most)));
     return value;
   }
 
@@ -78,7 +81,7 @@ toml::table scenario_table(const TextFile& file) {
 std::string read_scenario(const TextFile& file, Trace& trace) {
   const auto root = scenario_table(file);
   const auto* sites = root["site"].as_array();
-  if (sites == nullptr || !sites->is_array_of_tables()) throw BadInput(file.name + " has no table [[site]]");
+  if (sites == nullptr || !sites->is_array_of_tables()) throw BadInput(tr("{} has no table [[site]]", file.name));
   for (const auto& site : *sites) ScenarioSite(file, root, *site.as_table()).add_to(trace.sites);
   if (const auto* speeds = root["speeds"].as_table()) {
     for (const auto& [model, factor] : *speeds)

@@ -5,6 +5,7 @@
 
 #include "hansa/types/host_list.hpp"
 #include "hansa/types/letter_case.hpp"
+#include "hansa/types/translation.hpp"
 #include "src/backends/slurm/gres.hpp"
 #include "src/job_description/formats.hpp"
 #include "src/replay/readers.hpp"
@@ -43,8 +44,8 @@ class SinfoLines {
 };
 
 SinfoLines::SinfoLines(Records& table) : table_(table) {
-  if (!cpus_ && !cpu_states_ && !layout_) table.fail(std::string("the column CPUS is missing") + how_to_get_sites);
-  if (!nodes_ && !node_states_ && !names_) table.fail(std::string("the column NODES is missing") + how_to_get_sites);
+  if (!cpus_ && !cpu_states_ && !layout_) table.fail(tr("the column {} is missing{}", "CPUS", tr(how_to_get_sites)));
+  if (!nodes_ && !node_states_ && !names_) table.fail(tr("the column {} is missing{}", "NODES", tr(how_to_get_sites)));
   table.allow_free_text(table.column({"REASON"}));
 }
 
@@ -52,7 +53,7 @@ SinfoLines::SinfoLines(Records& table) : table_(table) {
 double SinfoLines::sum_of_states(Records::Column column) const {
   const auto parts = client::split(table_.text(column), '/');
   const auto total = parts.size() == 4 ? number_in(parts.back()).value_or(-1) : -1;
-  if (total < 0 || total > 1e9) table_.fail(column, "four counts, as in 2/6/0/8");
+  if (total < 0 || total > 1e9) table_.fail(column, tr("four counts, as in 2/6/0/8"));
   return total;
 }
 
@@ -62,7 +63,7 @@ double SinfoLines::cores(double nodes) const {
   double product = 1;
   const auto parts = client::split(table_.text(layout_), ':');
   for (const auto& part : parts) product *= std::max(0.0, number_in(part.substr(0, part.find('+'))).value_or(0));
-  if (parts.size() != 3 || !(product >= 1 && product <= 1e6)) table_.fail(layout_, "three counts, as in 2:16:1");
+  if (parts.size() != 3 || !(product >= 1 && product <= 1e6)) table_.fail(layout_, tr("three counts, as in 2:16:1"));
   return product;
 }
 
@@ -79,21 +80,20 @@ void SinfoLines::read_gres(Pool& pool) {
     }
     count += gres.count;
     if (!gres.has_count || count > node_gpus_max)
-      table_.fail(gres_,
-                  std::string("whole, with a count of at most 1024: sinfo may have cut it off") + how_to_get_sites);
+      table_.fail(gres_, tr("whole, with a count of at most 1024: sinfo may have cut it off{}", tr(how_to_get_sites)));
     if (pool.model.empty()) pool.model = gres.type.empty() ? gres.name : gres.type;
   }
   pool.per_node.accelerators = static_cast<std::uint32_t>(count);
 }
 
 double SinfoLines::count_new(const std::vector<std::string>& hosts) {
-  if ((named_ += hosts.size()) > named_nodes_max) table_.fail("the lines name more than 5 million nodes");
+  if ((named_ += hosts.size()) > named_nodes_max) table_.fail(tr("the lines name more than 5 million nodes"));
   double count = 0;
   for (const auto& host : hosts) {
     const auto [known, is_new] = partition_of_.try_emplace(host, table_.text(partition_));
     if (!is_new && partition_ && table_.separator() == ' ' && known->second == table_.text(partition_))
       table_.fail(
-          fmt::format("'{}' stands twice in one partition: sinfo may have cut its name off{}", host, how_to_get_sites));
+          tr("'{}' stands twice in one partition: sinfo may have cut its name off{}", host, tr(how_to_get_sites)));
     count += is_new;
   }
   return count;
@@ -109,8 +109,8 @@ void SinfoLines::refuse_overlap(const Pool& pool) {
   for (const auto& key : {size, kind + "+", is_mixed ? kind : size}) {
     const auto other = partition_of_.find(key);
     if (other != partition_of_.end() && other->second != partition)
-      table_.fail(fmt::format("the partitions {} and {} may share nodes, and no column names them{}", other->second,
-                              partition, how_to_get_sites));
+      table_.fail(tr("the partitions {} and {} may share nodes, and no column names them{}", other->second, partition,
+                     tr(how_to_get_sites)));
   }
   partition_of_.try_emplace(is_mixed ? kind + "+" : size, partition);
 }
@@ -125,10 +125,11 @@ Pool SinfoLines::read() {
   // A list that was cut off does no harm where each node stands only once.
   const bool is_whole = hosts && named == stated;
   if (names_ && !is_whole && stated != 0 && partition_)
-    table_.fail(names_, fmt::format("a list of {} nodes: sinfo may have cut it off{}", stated, how_to_get_sites));
-  if (!has_count && !node_states_ && !names_) table_.fail(nodes_, "a count of nodes");
+    table_.fail(names_,
+                tr("a list of {} nodes: sinfo may have cut it off{}", fmt::to_string(stated), tr(how_to_get_sites)));
+  if (!has_count && !node_states_ && !names_) table_.fail(nodes_, tr("a count of nodes"));
   if (!has_count && !node_states_ && named == 0)
-    table_.fail(names_, std::string("a list as in gpu[01-08]: sinfo may have cut it off") + how_to_get_sites);
+    table_.fail(names_, tr("a list as in gpu[01-08]: sinfo may have cut it off{}", tr(how_to_get_sites)));
   Pool pool{.per_node = {.cores = static_cast<std::uint32_t>(cores(stated)),
                          .memory_mib = static_cast<std::uint64_t>(table_.number(memory_, 1e9))}};
   read_gres(pool);
@@ -142,7 +143,7 @@ void SinfoLines::finish(Notes& notes) const {
   const auto note = [&](const std::string& text) { notes.push_back(table_.name() + ": " + text); };
   if (!gres_) note("it has no column GRES, so its nodes have no accelerators");
   if (!cut_gres_.empty())
-    note(fmt::format("sinfo cut off the GRES '{}', so accelerators may be missing{}", cut_gres_, how_to_get_sites));
+    note(fmt::format("sinfo cut off the GRES '{}', so accelerators may be missing{}", cut_gres_, tr(how_to_get_sites)));
   if (has_least_values_) note("where a value ends in +, all nodes of that line count with the least value");
   if (!other_gres_.empty()) note(fmt::format("not counted as accelerators: {}", fmt::join(other_gres_, ", ")));
 }

@@ -2,6 +2,7 @@
 #include <fmt/format.h>
 #include <algorithm>
 
+#include "hansa/types/translation.hpp"
 #include "src/client/text/json_read.hpp"
 #include "src/replay/readers.hpp"
 
@@ -15,11 +16,11 @@ std::uint32_t whole(double amount, double most) {
 class SiteColumns {
  public:
   explicit SiteColumns(Records& table) : table_(table) {
-    if (!nodes_ && !gpus_per_node_) table.fail(std::string("the column nodes is missing") + how_to_get_sites);
+    if (!nodes_ && !gpus_per_node_) table.fail(tr("the column {} is missing{}", "nodes", tr(how_to_get_sites)));
   }
 
   void add_to(Trace& trace) const {
-    if (table_.text(site_).empty()) table_.fail("the site has no name");
+    if (table_.text(site_).empty()) table_.fail(tr("the site has no name"));
     const auto pool = read_pool();
     auto& site = add_pool(trace.sites, table_.text(site_), pool);
     if (has(region_)) site.region = table_.text(region_);
@@ -29,7 +30,7 @@ class SiteColumns {
     if (has(carbon_)) site.settings["billing.carbon_g_per_kwh"] = fmt::to_string(table_.number(carbon_, 10'000));
     if (has(cache_))
       site.settings["volumes.cache_bytes_max"] = fmt::format("{:.0f}", table_.number(cache_, 1e6) * (1 << 30));
-    if (has(speed_) && pool.model.empty()) table_.fail("a speed needs a model: add the column model");
+    if (has(speed_) && pool.model.empty()) table_.fail(tr("a speed needs a model: add the column model"));
     if (has(speed_)) set_speed(trace.speeds, pool.model, table_.number(speed_, 1e6), table_.name());
   }
 
@@ -42,13 +43,13 @@ class SiteColumns {
     auto gpus = table_.number(gpus_per_node_, node_gpus_max);
     auto nodes = table_.number(nodes_, pool_nodes_max);
     if (nodes == 0 && gpus > 0) nodes = all_gpus / gpus;
-    if (nodes < 1) table_.fail("a site needs at least one node");
+    if (nodes < 1) table_.fail(tr("a site needs at least one node"));
     if (gpus == 0) gpus = all_gpus / nodes;
     const auto cores = has(cpus_per_node_) ? table_.number(cpus_per_node_, 1e6) : table_.number(cpus_, 1e7) / nodes;
     const NodeResources node{whole(gpus, node_gpus_max), whole(cores, 1e6),
                              whole(table_.number(memory_, 1e9) * 1024 / nodes, 1e9)};
     if (node.accelerators + node.cores == 0)
-      table_.fail("each node needs gpus or cpus; cpus counts those of all nodes");
+      table_.fail(tr("each node needs gpus or cpus; cpus counts those of all nodes"));
     return {.name = table_.text(pool_),
             .model = node.accelerators > 0 ? table_.text(model_) : "",
             .nodes = whole(nodes, pool_nodes_max),
@@ -76,7 +77,8 @@ class SiteColumns {
 void sites_of_federation(const TextFile& file, std::vector<TraceSite>& sites) {
   using namespace client;
   const auto answer = nlohmann::json::parse(file.text, nullptr, false);
-  if (!answer.contains("sites")) throw BadInput(file.name + " is cut short, or not what hansa sites --json prints");
+  if (!answer.contains("sites"))
+    throw BadInput(tr("{} is cut short, or not what hansa sites --json prints", file.name));
   for (const auto& site : list_of(answer, "sites")) {
     if (text_of(site, "state") == "left") continue;
     for (const auto& pool : list_of(site, "pools")) {
@@ -103,7 +105,8 @@ void sites_of_table(Records& table, const std::string& site, Trace& trace) {
     while (table.next()) columns.add_to(trace);
     return table.note_unused_columns(trace.notes);
   }
-  if (table.column({"gpus", "gpus_per_node"})) table.fail(std::string("the column site is missing") + how_to_get_sites);
+  if (table.column({"gpus", "gpus_per_node"}))
+    table.fail(tr("the column {} is missing{}", "site", tr(how_to_get_sites)));
   sites_of_sinfo(table, site, trace);
 }
 
@@ -112,7 +115,7 @@ void sites_of_table(Records& table, const std::string& site, Trace& trace) {
 TraceSite& add_pool(std::vector<TraceSite>& sites, const std::string& name, Pool pool) {
   auto site = std::find_if(sites.begin(), sites.end(), [&](const auto& each) { return each.name == name; });
   if (site == sites.end()) site = sites.insert(site, {.name = name});
-  if (sites.size() > 1'000) throw BadInput("a simulation has at most 1,000 sites");
+  if (sites.size() > 1'000) throw BadInput(tr("a simulation has at most 1,000 sites"));
   if (pool.nodes == 0) return *site;
   if (pool.has_accelerators() && pool.model.empty()) pool.model = "gpu";
   for (auto& known : site->pools) {
@@ -120,12 +123,12 @@ TraceSite& add_pool(std::vector<TraceSite>& sites, const std::string& name, Pool
     same.nodes = known.nodes;
     if (same.name.empty()) same.name = known.name;
     if (same.name == known.name && same != known && !pool.name.empty())
-      throw BadInput(fmt::format("the site {} has two different pools called {}", name, pool.name));
+      throw BadInput(tr("the site {} has two different pools called {}", name, pool.name));
     if (same != known) continue;
     known.nodes = whole(known.nodes + pool.nodes, pool_nodes_max);
     return *site;
   }
-  if (site->pools.size() == 1'000) throw BadInput("a simulated site has at most 1,000 kinds of nodes");
+  if (site->pools.size() == 1'000) throw BadInput(tr("a simulated site has at most 1,000 kinds of nodes"));
   if (pool.name.empty())
     pool.name =
         (pool.has_accelerators() ? "gpu" : "cpu") + (site->pools.empty() ? "" : std::to_string(site->pools.size() + 1));
@@ -135,7 +138,7 @@ TraceSite& add_pool(std::vector<TraceSite>& sites, const std::string& name, Pool
 
 void set_speed(Speeds& speeds, const std::string& model, double factor, const std::string& where) {
   if (!(factor >= 0.01 && factor <= 100))
-    throw BadInput(fmt::format("{}: the speed of {} must be a factor from 0.01 to 100", where, model));
+    throw BadInput(tr("{}: the speed of {} must be a factor from 0.01 to 100", where, model));
   speeds[model] = factor;
 }
 
@@ -146,7 +149,7 @@ void read_sites(const TextFile& file, const std::string& site, Trace& trace) {
   } else if (Records table(file); table.next()) {
     sites_of_table(table, site, trace);
   }
-  if (trace.sites.size() == before) throw BadInput(file.name + " adds no site" + how_to_get_sites);
+  if (trace.sites.size() == before) throw BadInput(tr("{} adds no site{}", file.name, tr(how_to_get_sites)));
 }
 
 }  // namespace hansa::replay

@@ -1,6 +1,7 @@
 // What the readers of single formats share.
 #pragma once
 
+#include "hansa/types/translation.hpp"
 #include "src/replay/trace.hpp"
 
 namespace hansa::replay {
@@ -11,10 +12,10 @@ inline constexpr double mbit_s_max = 1e7;
 inline constexpr double rtt_ms_max = 10'000;
 
 inline constexpr const char* how_to_get_jobs =
-    "; write the columns site,job,submit_s,run_s,gpus,cpus, or use: sacct --allusers --allocations --parsable2 "
-    "--starttime now-30days --format JobID,User,Submit,Elapsed,Timelimit,AllocTRES,JobName";
+    N_("; write the columns site,job,submit_s,run_s,gpus,cpus, or use: sacct --allusers --allocations --parsable2 "
+       "--starttime now-30days --format JobID,User,Submit,Elapsed,Timelimit,AllocTRES,JobName");
 inline constexpr const char* how_to_get_sites =
-    "; write the columns site,nodes,gpus_per_node,cpus, or use: sinfo --Node --format '%N|%D|%c|%m|%G'";
+    N_("; write the columns site,nodes,gpus_per_node,cpus, or use: sinfo --Node --format '%N|%D|%c|%m|%G'");
 
 // Whether it found a header with the time of submission.
 bool find_job_header(Records& table);

@@ -8,6 +8,7 @@
 #include <cstring>
 #include <memory>
 
+#include "hansa/types/translation.hpp"
 #include "hansa/types/utf8.hpp"
 
 namespace hansa::replay {
@@ -23,17 +24,17 @@ char TextFile::first_mark() const {
 
 TextFile read_text_file(const std::string& path) {
   const std::unique_ptr<gzFile_s, int (*)(gzFile)> file(gzopen(path.c_str(), "rb"), gzclose);
-  if (!file) throw BadInput(path + " can't be read: " + std::strerror(errno));
+  if (!file) throw BadInput(tr("{} can't be read: {}", path, std::strerror(errno)));
   std::string text;
   char bytes[65'536];
   for (int count = 0; (count = gzread(file.get(), bytes, sizeof bytes)) > 0;) {
-    if (text.size() + count > 1u << 30) throw BadInput(path + " has more than 1 GiB: take a shorter time");
+    if (text.size() + count > 1u << 30) throw BadInput(tr("{} has more than 1 GiB: take a shorter time", path));
     text.append(bytes, count);
   }
   int error = Z_OK;
   if (const auto* why = gzerror(file.get(), &error); error != Z_OK) throw BadInput(why);
   if (text.starts_with("PK\3\4") || text.starts_with("\xd0\xcf\x11\xe0"))
-    throw BadInput(path + " is a workbook or a ZIP archive: save its table as CSV");
+    throw BadInput(tr("{} is a workbook or a ZIP archive: save its table as CSV", path));
   return {path, text_of_file(std::move(text))};
 }
 
@@ -65,7 +66,7 @@ void Records::read_cells() {
       line_ += c == '\n';
     }
   }
-  if (is_quoted) fail("a closing quote is missing");
+  if (is_quoted) fail(tr("a closing quote is missing"));
   for (auto& cell : cells_) cell = std::string(without_blanks(cell));
   if (separator_ == ' ') std::erase(cells_, "");
 }
@@ -128,7 +129,7 @@ bool Records::next() {
 void Records::check_cells() {
   const auto first = plain_word(cells_.empty() ? "" : cells_.front());
   if (first == "TOTAL" || first == "TOTALS" || first == "GRANDTOTAL" || first == "合计" || first == "总计") {
-    if (!Records(*this).next_line()) fail("a line of totals would count as one more: remove it");
+    if (!Records(*this).next_line()) fail(tr("a line of totals would count as one more: remove it"));
   }
   if (free_text_ && size() > header_.size()) {
     const auto text = cells_.begin() + static_cast<std::ptrdiff_t>(*free_text_);
@@ -138,10 +139,10 @@ void Records::check_cells() {
   }
   while (size() > header_.size() && cells_.back().empty()) cells_.pop_back();
   if (size() > header_.size())
-    fail(fmt::format("this line has {} cells, the header {}: put a value that holds '{}' in quotes", size(),
-                     header_.size(), separator_));
+    fail(tr("this line has {} cells, the header {}: put a value that holds '{}' in quotes", fmt::to_string(size()),
+            fmt::to_string(header_.size()), fmt::to_string(separator_)));
   if (separator_ == ' ' && size() + (free_text_ == header_.size() - 1) < header_.size())
-    fail("a cell is empty, or two columns run together: separate the columns by | or by commas");
+    fail(tr("a cell is empty, or two columns run together: separate the columns by | or by commas"));
 }
 
 bool Records::skip_to(const std::function<bool(Records&)>& is_it) {
@@ -200,13 +201,13 @@ char Records::habit_of(std::size_t column, char (*tells)(const std::string& cell
 }
 
 void Records::fail(const std::string& why) const {
-  throw BadInput(fmt::format("{}, line {}: {}", name_, std::max<std::size_t>(1, line_), why));
+  throw BadInput(tr("{}, line {}: {}", name_, fmt::to_string(std::max<std::size_t>(1, line_)), why));
 }
 
 void Records::fail(Column column, const std::string& wanted) const {
   const auto at = column.value_or(0);
-  fail(fmt::format("{} is '{}' but must be {}", at < header_.size() ? header_[at] : fmt::format("column {}", at + 1),
-                   cut_to_bytes(text(column), 60), wanted));
+  fail(tr("{} is '{}' but must be {}", at < header_.size() ? header_[at] : tr("column {}", std::to_string(at + 1)),
+          cut_to_bytes(text(column), 60), wanted));
 }
 
 }  // namespace hansa::replay

@@ -6,6 +6,7 @@
 #include <nlohmann/json.hpp>
 
 #include "hansa/types/letter_case.hpp"
+#include "hansa/types/translation.hpp"
 #include "src/client/http/logins.hpp"
 #include "src/config/policy_file.hpp"
 #include "src/job_description/formats.hpp"
@@ -14,6 +15,11 @@
 
 namespace hansa::replay {
 namespace {
+
+Reason without_place(const Reason& mistake) {
+  const auto why = mistake.within("why");
+  return why.empty() ? mistake : why;
+}
 
 constexpr const char* nameless_site = "home";
 
@@ -40,7 +46,7 @@ std::vector<std::pair<std::string, std::string>> by_site(const client::Args& arg
 TextFile live_sites() {
   client::Daemon daemon(or_throw(client::chosen_daemon()));
   const auto reply = daemon.ask({.target = "/v1/sites"});
-  if (!reply) throw BadInput(reply.error().text + "; or name the sites with --capacity FILE");
+  if (!reply) throw BadInput(tr("{}; or name the sites with --capacity FILE", reply.error().text));
   return {"the federation", reply->body};
 }
 
@@ -54,14 +60,14 @@ void configure(const client::Args& args, TraceSite& site) {
   for (const auto& [name, setting] : by_site(args, "set", ':')) {
     const auto equals = setting.find('=');
     if (equals == std::string::npos)
-      throw BadInput("--set " + setting + ": write KEY=VALUE, as in placement.fan_out=4");
+      throw BadInput(tr("--set {}: write KEY=VALUE, as in placement.fan_out=4", setting));
     if (name.empty() || name == site.name) keys[setting.substr(0, equals)] = as_toml(setting.substr(equals + 1));
   }
   std::string toml;
   for (const auto& [key, value] : keys) toml += fmt::format("{} = {}\n", key, value);
   const auto config =
       parse_config(toml + "[[pool]]\nname = 'any'\nnodes = 1\ncpus = 1\nmemory_gb = 1\n", "/hansad.toml");
-  if (!config) throw BadInput(config.error().text.substr(config.error().text.find(' ') + 1));
+  if (!config) throw BadInput(to_local_text(without_place(reason_of(config.error()))));
   site.config = *config;
   if (!site.config.region.empty()) site.region = site.config.region;
   TextFile policy{"the policy of " + site.name, site.policy_text};
@@ -82,8 +88,8 @@ void add_jobs(Trace& trace, const std::string& site, const std::string& path, st
     job.home < trace.sites.size() ? trace.jobs.push_back(std::move(job)) : strangers.push_back(job.site);
   }
   if (trace.jobs.size() == before)
-    throw BadInput(fmt::format("{0}: no capacity is known of its site '{1}': add it, or write --jobs SITE={0}", path,
-                               strangers.front()));
+    throw BadInput(tr("{}: no capacity is known of its site '{}': add it, or write --jobs SITE={}", path,
+                      strangers.front(), path));
   if (strangers.empty()) return;
   const auto left_out = fmt::format("{} jobs of sites without a capacity, such as '{}', are left out", strangers.size(),
                                     strangers.front());
@@ -99,7 +105,7 @@ std::string sites_text(const Trace& trace) {
 
 // A scenario that it extends comes first.
 void add_scenario(Trace& trace, const std::filesystem::path& path, int depth = 0) {
-  if (depth > 8) throw BadInput(path.string() + ": scenarios extend each other more than 8 times");
+  if (depth > 8) throw BadInput(tr("{}: scenarios extend each other more than 8 times", path.string()));
   const auto file = read_text_file(path);
   Trace alone;
   if (const auto base = read_scenario(file, alone); !base.empty())
@@ -142,8 +148,8 @@ void add_links(Trace& trace, const client::Args& args) {
   for (std::size_t from = 0; from < trace.sites.size(); ++from) {
     for (std::size_t to = 0; to < trace.sites.size(); ++to) {
       if (from != to && !(trace.mbit_s[from][to] >= 0.1 && trace.mbit_s[from][to] <= mbit_s_max))
-        throw BadInput(fmt::format("the bandwidth from {} to {} must be from 0.1 to 10,000,000 Mbit/s",
-                                   trace.sites[from].name, trace.sites[to].name));
+        throw BadInput(tr("the bandwidth from {} to {} must be from 0.1 to 10,000,000 Mbit/s", trace.sites[from].name,
+                          trace.sites[to].name));
     }
   }
 }
@@ -173,20 +179,20 @@ void count_from_first(Trace& trace) {
   for (auto& job : trace.jobs) {
     job.submit_s -= trace.first_s;
     if (job.submit_s > trace_seconds_max)
-      throw BadInput("job " + job.id + " comes over nine years after the first: take traces of one time");
+      throw BadInput(tr("job {} comes over nine years after the first: take traces of one time", job.id));
   }
 }
 
 }  // namespace
 
 Trace scenario_of(const client::Args& args, std::uint64_t seed, std::string& method) {
-  if (!args.has("jobs")) throw BadInput("name a trace with --jobs FILE; see hansa simulate --help");
+  if (!args.has("jobs")) throw BadInput(tr("name a trace with --jobs FILE; see hansa simulate --help"));
   Trace trace;
   add_sites(trace, args);
   for (const auto& values : {by_site(args, "jobs"), by_site(args, "policy"), by_site(args, "set", ':')}) {
     for (const auto& [site, value] : values) {
       if (!site.empty() && std::ranges::count(trace.sites, site, &TraceSite::name) == 0)
-        throw BadInput("--capacity names no site '" + site + "', only " + sites_text(trace));
+        throw BadInput(tr("--capacity names no site '{}', only {}", site, sites_text(trace)));
     }
   }
   for (auto& site : trace.sites) configure(args, site);

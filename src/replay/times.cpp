@@ -4,6 +4,7 @@
 #include <cctype>
 #include <ctime>
 
+#include "hansa/types/translation.hpp"
 #include "src/job_description/formats.hpp"
 
 namespace hansa::replay {
@@ -75,28 +76,28 @@ char first_part_of(const std::string& cell) {
 }  // namespace
 
 Moment moment_in(const Records& table, Records::Column column) {
-  constexpr const char* wanted = "a number of seconds, or a date and time as in 2026-01-31T15:04:05";
+  constexpr const char* wanted = N_("a number of seconds, or a date and time as in 2026-01-31T15:04:05");
   const auto cell = table.text(column);
-  if (cell.empty() || !column) table.fail(column, wanted);
+  if (cell.empty() || !column) table.fail(column, tr(wanted));
   if (cell.find_first_of(":/") == std::string::npos && std::count(cell.begin(), cell.end(), '-') < 2)
     return {table.number(column, 1e10)};
   auto moment = date_by(
       {"%Y-%m-%d", "%Y/%m/%d", "%Y.%m.%d", "%Y年%m月%d日", "%d.%m.%Y", "%d %b %Y", "%d-%b-%Y", "%b %d, %Y", "%b %d %Y"},
       cell);
   if (moment) return *moment;
-  if (!day_first(cell) && !month_first(cell)) table.fail(column, wanted);
+  if (!day_first(cell) && !month_first(cell)) table.fail(column, tr(wanted));
   const char first = table.habit_of(*column, first_part_of);
   if (first == 0)
-    table.fail(column, "written as in 2026-01-31T15:04:05: no date tells if the day or the month is first");
+    table.fail(column, tr("written as in 2026-01-31T15:04:05: no date tells if the day or the month is first"));
   moment = first == 'd' ? day_first(cell) : month_first(cell);
-  if (!moment) table.fail(column, "a date with day and month in the order of the other lines");
+  if (!moment) table.fail(column, tr("a date with day and month in the order of the other lines"));
   return *moment;
 }
 
 double length_in(const Records& table, Records::Column column, double most_s) {
-  constexpr const char* wanted = "a length of time: seconds, or as in 1-02:00:00 or 1h30m";
+  constexpr const char* wanted = N_("a length of time: seconds, or as in 1-02:00:00 or 1h30m");
   auto cell = table.text(column);
-  if (cell.empty()) table.fail(column, wanted);
+  if (cell.empty()) table.fail(column, tr(wanted));
   const bool has_colon = cell.find(':') != std::string::npos;
   const bool has_unit = std::isdigit(static_cast<unsigned char>(cell.front())) != 0 &&
                         std::string_view("dhms").find(cell.back()) != std::string_view::npos;
@@ -105,7 +106,7 @@ double length_in(const Records& table, Records::Column column, double most_s) {
   if (has_unit) std::erase(cell, ' ');
   if (cell.find_first_not_of("0:dhms") == std::string::npos) return 0;
   const auto length = client::parse_time(cell);
-  if (!length) table.fail(column, wanted);
+  if (!length) table.fail(column, tr(wanted));
   return std::min(static_cast<double>(*length), most_s);
 }
 

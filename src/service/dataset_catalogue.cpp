@@ -60,7 +60,7 @@ Status DatasetCatalogue::load() {
     });
   });
   if (damaged.empty()) return success();
-  return corrupt(damaged + " can't be read: restore it, or remove it to give up that data set");
+  return corrupt({ReasonCode::dataset_damaged, {{"path", damaged}}});
 }
 
 std::optional<Dataset> DatasetCatalogue::find(const ContentHash& user, const DatasetChoice& choice) const {

@@ -5,6 +5,7 @@
 
 #include "messages/access.hpp"
 #include "messages/federation.hpp"
+#include "messages/notes.hpp"
 #include "protocol/admission/admissions.hpp"
 #include "protocol/admission/documents.hpp"
 #include "protocol/wire/codec.hpp"
@@ -24,16 +25,14 @@ Error for_operators(const SiteName& site) {
   return refusal({ReasonCode::operators_only, {{"act", "change whom " + site.value + " trusts"}}});
 }
 Error busy() {
-  return overloaded("another join, check or change of keys is under way: try again in a few seconds");
+  return overloaded(ReasonCode::federation_busy);
 }
 
 std::string why_no_handshake(const SiteCheck& check, const std::string& endpoint) {
   if (check.failed == "files") {
-    return "files: " + endpoint + " answers, but not as the port for files of " + check.site.value +
-           ": bulk_advertise there must name the port of its bulk_listen";
+    return to_text(Reason(ReasonCode::check_wrong_files_port, {{"endpoint", endpoint}, {"site", check.site.value}}));
   }
-  return "key: " + endpoint +
-         " answers, but the handshake fails: it has another transport key, or does not know this site yet";
+  return to_text(Reason(ReasonCode::check_handshake_fails, {{"endpoint", endpoint}}));
 }
 
 // The same check, with what is at the endpoints that were tried in vain.
@@ -48,9 +47,9 @@ SiteCheck dialled(SiteCheck check) {
     }
     tried += (tried.empty() ? "" : "; ") + there.error().text;
   }
-  if (tried.empty()) tried = check.site.value + " only dials out, and has not connected yet";
+  if (tried.empty()) tried = to_text(Reason(ReasonCode::check_only_dials, {{"site", check.site.value}}));
   check.text = check.failed + ": " + tried;
-  if (check.failed == "files") check.text += ": open this port there, or correct bulk_advertise";
+  if (check.failed == "files") check.text = to_text(Reason(ReasonCode::check_port_closed, {{"finding", check.text}}));
   return check;
 }
 
@@ -173,7 +172,7 @@ void FederationService::rotate(const Caller& caller, std::function<void(ApiReply
 void FederationService::finish_rotation(const std::string& fresh, std::function<void(ApiReply)> answer) const {
   const auto& file = parts_.key_files.transport;
   if (std::rename(fresh.c_str(), file.c_str()) != 0 || !sync_folder_of(file)) {
-    return answer(internal_error("can't write the new key to " + file));
+    return answer(internal_error({ReasonCode::new_key_not_written, {{"path", file}}}));
   }
   answer(ApiAnswer{Acknowledged{}});
   parts_.restart();

@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "hansa/types/job_rights.hpp"
+#include "messages/run_files.hpp"
 #include "protocol/wire/codec.hpp"
 #include "src/bundle/glob.hpp"
 #include "src/bundle/paths.hpp"
@@ -60,8 +61,7 @@ Result<ApiService::Found> ApiService::find_run(const Caller& caller, const JobNa
   auto found = find(caller, name);
   if (!found) return found;
   if (!found->placed.accepted || found->placed.host.empty()) {
-    return refusal(found->placed.ended ? "the job ended before it ran anywhere: it has no files"
-                                       : "the job has not been placed yet: it has no files");
+    return refusal(found->placed.ended ? Reason(ReasonCode::job_never_ran) : Reason(ReasonCode::job_not_placed));
   }
   return found;
 }
@@ -117,7 +117,7 @@ void ApiService::signal_job(const Caller& caller, const JobName& job, const RunS
                             std::function<void(Status)> answer) {
   const auto found = find(caller, job);
   if (!found) return answer(found.error());
-  if (!found->placed.accepted || found->placed.ended) return answer(refusal("the job does not run"));
+  if (!found->placed.accepted || found->placed.ended) return answer(refusal(ReasonCode::job_not_running));
   if (auto note = note_of_job(caller, "signal", job, *parts_.directory)) parts_.audit(std::move(*note));
   parts_.staging->run_files().signal({.job = found->id, .epoch = found->placed.epoch}, found->placed.host, signal,
                                      std::move(answer));

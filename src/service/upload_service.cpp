@@ -3,6 +3,7 @@
 #include <unistd.h>
 
 #include "messages/limits.hpp"
+#include "messages/requests.hpp"
 #include "src/service/uploaders.hpp"
 #include "src/service/volume_service.hpp"
 
@@ -11,7 +12,7 @@ namespace {
 
 Status check_upload_name(const UploadName& upload) {
   if (is_dataset_name(upload.selection)) return check_dataset_name(upload.dataset);
-  return usage_error(in_field("selection", said("must be 1 to 63 of a-z, 0-9, '-', '_' and '.'")));
+  return usage_error(in_field("selection", ReasonCode::must_be_short_name));
 }
 
 staging::VolumeSource counting_files(const std::string& folder, std::uint64_t& count) {

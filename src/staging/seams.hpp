@@ -11,6 +11,7 @@
 #include "hansa/types/ids.hpp"
 #include "hansa/types/job.hpp"
 #include "hansa/types/result.hpp"
+#include "messages/run_files.hpp"
 #include "protocol/wire/bulk_messages.hpp"
 #include "src/bundle/merge/write_back.hpp"
 #include "src/bundle/pack.hpp"
@@ -55,7 +56,7 @@ class RunFolders {
   virtual std::string stdout_file(const RunKey& run) const = 0;
   virtual std::string stderr_file(const RunKey& run) const = 0;
   virtual Result<RunSteps> steps_of(const RunKey&) { return RunSteps{}; }
-  virtual Status signal(const RunKey&, const RunSignal&) { return refusal("nothing runs here"); }
+  virtual Status signal(const RunKey&, const RunSignal&) { return refusal(ReasonCode::nothing_runs_here); }
 };
 
 // Submission folders, read and written with the rights of a local account. Both may take long.

@@ -9,6 +9,7 @@
 #include "messages/jobs.hpp"
 #include "messages/limits.hpp"
 #include "messages/requests.hpp"
+#include "messages/transfers.hpp"
 #include "src/bundle/chunk.hpp"
 #include "src/bundle/shared_chunks.hpp"
 #include "src/staging/checkpoints/checkpoint_inputs.hpp"
@@ -33,7 +34,7 @@ ShareLimits upload_memory_limits(const StagingOptions& options) {
 }  // namespace
 
 Result<std::unique_ptr<StagingService>> StagingService::open(StagingOptions options, StagingSeams seams) {
-  if (sodium_init() < 0) return internal_error("libsodium can't be initialised");
+  if (sodium_init() < 0) return internal_error(ReasonCode::sodium_not_initialised);
   Opened opened;
   auto chunks = ChunkStore::open(options.state_folder + "/chunks", options.chunks, seams.disk);
   if (!chunks.ok()) return chunks.error();
@@ -132,7 +133,7 @@ Status StagingService::keep_inputs(const JobId& job, const Manifest& inputs) {
     if (auto put = bundles_->put(holder, inputs); !put.ok()) return put;
     if (bundles_->sync({holder}).empty()) return success();
   }
-  return internal_error("the disk failed to keep the list of the job's files");
+  return internal_error(ReasonCode::file_list_not_kept);
 }
 
 void StagingService::set_owner(ManifestBook& book, const std::string& holder, const JobId& job) {
@@ -196,8 +197,7 @@ void StagingService::put_chunk(const Uploader& uploader, const ContentHash& hash
     if (!stored.ok()) return answer(stored.error());
     sync_.sync({.chunks = {hash}}, [hash, answer = std::move(answer)](const Status& synced) {
       if (synced.ok() || synced.error().kind != ErrorKind::corrupt) return answer(synced);
-      answer(overloaded("this site's disk failed to keep the chunk " + to_hex(hash).substr(0, 12) +
-                        ": send it again; if that fails too, the disk needs a check by an operator"));
+      answer(overloaded({ReasonCode::chunk_not_kept, {{"hash", to_hex(hash).substr(0, 12)}}}));
     });
   });
 }
@@ -224,7 +224,7 @@ void StagingService::get_output_chunk(const JobId& job, const ContentHash& hash,
       if (const auto results = outputs_->get(file_name(job))) append_entries(*results, files);
       return files.empty() ? std::nullopt : std::optional(ChunkIndex(files));
     });
-    if (!place) return answer(not_found("no output of this job has the chunk " + to_hex(hash)));
+    if (!place) return answer(not_found({ReasonCode::chunk_not_of_outputs, {{"hash", to_hex(hash)}}}));
     answer(frame_at(*place, *chunks_));
   });
 }

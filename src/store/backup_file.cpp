@@ -2,6 +2,7 @@
 
 #include <sqlite3.h>
 
+#include "messages/site_files.hpp"
 #include "protocol/admission/documents.hpp"
 #include "src/store/journal_copy.hpp"
 #include "src/store/journal_file.hpp"
@@ -40,7 +41,7 @@ Result<sqlite::Database> open_backup(const std::filesystem::path& file) {
   auto backup = sqlite::Database::open(file, sqlite::OpenAs::reader);
   if (!backup) return backup;
   if (backup->number("PRAGMA application_id") == std::int64_t{backup_application_id}) return backup;
-  return refusal(file.string() + " is not a backup of a site: name a file that hansa backup wrote");
+  return refusal({ReasonCode::not_a_backup, {{"path", file.string()}}});
 }
 
 }  // namespace
@@ -50,7 +51,8 @@ Status write_backup(const std::filesystem::path& state_folder, const std::vector
   const auto file = state_folder / "journal.db";
   const auto found = inspect_journal(file);
   if (!found) return found.error();
-  if (*found == JournalFile::absent) return refusal("there is no journal in " + state_folder.string() + " to back up");
+  if (*found == JournalFile::absent)
+    return refusal({ReasonCode::backup_without_journal, {{"folder", state_folder.string()}}});
   auto journal = sqlite::Database::open(file, sqlite::OpenAs::reader);
   if (!journal) return journal.error();
   if (auto copied = copy_journal(*journal, to); !copied) return copied;
@@ -59,7 +61,7 @@ Status write_backup(const std::filesystem::path& state_folder, const std::vector
   const auto why = backup ? backup->message() : backup.error().text;
   std::error_code ignored;
   std::filesystem::remove(to, ignored);
-  return internal_error("cannot write the backup " + to.string() + ": " + why);
+  return internal_error({ReasonCode::backup_not_written, {{"path", to.string()}, {"error", why}}});
 }
 
 Result<std::vector<BackupEntry>> read_backup(const std::filesystem::path& file) {
@@ -71,7 +73,7 @@ Result<std::vector<BackupEntry>> read_backup(const std::filesystem::path& file) 
   while (code == SQLITE_OK && rows.next()) files.push_back({std::string(rows.bytes(0)), std::string(rows.bytes(1))});
   if (code == SQLITE_OK) code = rows.code();
   if (code == SQLITE_OK) return files;
-  return corrupt("cannot read the backup " + file.string() + ": " + backup->message() + "; use another backup");
+  return corrupt({ReasonCode::backup_not_read, {{"path", file.string()}, {"error", backup->message()}}});
 }
 
 Status unpack_journal(const std::filesystem::path& file, const std::filesystem::path& state_folder) {
@@ -85,7 +87,7 @@ Status unpack_journal(const std::filesystem::path& file, const std::filesystem::
   const auto drop = "PRAGMA secure_delete = ON; BEGIN; DROP TABLE site_files; " +
                     set_application_id(journal_application_id) + "; COMMIT";
   if (journal->execute(drop.c_str()) == SQLITE_OK) return success();
-  return internal_error("cannot write the journal " + made.string() + ": " + journal->message());
+  return internal_error({ReasonCode::journal_not_written, {{"path", made.string()}, {"error", journal->message()}}});
 }
 
 }  // namespace hansa

@@ -6,6 +6,10 @@
 #include <filesystem>
 
 #include "hansa/types/utf8.hpp"
+#include "messages/allowed.hpp"
+#include "messages/config.hpp"
+#include "messages/site_files.hpp"
+#include "messages/templates.hpp"
 #include "src/bundle/files.hpp"
 #include "src/bundle/glob.hpp"
 #include "src/config/policy_keys.hpp"
@@ -26,14 +30,17 @@ constexpr const char* resource_options[] = {"gpus", "gpu",  "pflops", "nodes",  
 
 Status check_readable(const std::string& path) {
   std::error_code unknown;
-  if (::access(path.c_str(), R_OK) != 0) return usage_error("can't read " + path + ": " + std::strerror(errno));
-  return std::filesystem::is_regular_file(path, unknown) ? success() : usage_error(path + " is not a file");
+  if (::access(path.c_str(), R_OK) != 0)
+    return usage_error({ReasonCode::site_file_not_read, {{"path", path}, {"error", std::strerror(errno)}}});
+  return std::filesystem::is_regular_file(path, unknown)
+             ? success()
+             : usage_error({ReasonCode::template_path_not_file, {{"path", path}}});
 }
 
 Result<std::string> read_small_file(const std::string& path) {
   if (auto readable = check_readable(path); !readable) return readable.error();
   if (std::error_code unknown; std::filesystem::file_size(path, unknown) > file_bytes_max)
-    return usage_error(path + " is larger than 1 MiB, the limit for a catalogue and for each of its files");
+    return usage_error({ReasonCode::template_file_too_large, {{"path", path}}});
   return staging::read_file(path, file_bytes_max);
 }
 
@@ -46,11 +53,12 @@ bool take_scalar(const toml::node& node, std::string& into) {
 }
 
 keys::Key scalar_key(const char* name, std::optional<std::string>& value) {
-  return {name, "a text or a number", [&value](const toml::node& node) { return take_scalar(node, value.emplace()); }};
+  return {name, ReasonCode::allows_scalar,
+          [&value](const toml::node& node) { return take_scalar(node, value.emplace()); }};
 }
 
 keys::Key list_key(const char* name, std::vector<std::string>& values) {
-  return {name, R"(a list of 1 to 256 texts, as in ["a", "b"])", [&values](const toml::node& node) {
+  return {name, ReasonCode::allows_texts, [&values](const toml::node& node) {
             const auto* list = node.as_array();
             const auto take = [&](const toml::node& item) { return take_scalar(item, values.emplace_back()); };
             return list != nullptr && !list->empty() && list->size() <= list_items_max &&
@@ -59,7 +67,10 @@ keys::Key list_key(const char* name, std::vector<std::string>& values) {
 }
 
 keys::Key translated_key(const char* name, Translated& value) {
-  return {name, R"(a text, or both languages as in { en = "Train", zh = "训练" })", [&value](const toml::node& node) {
+  return {name,
+          {ReasonCode::allows_example,
+           {{"kind", ReasonCode::allows_both_languages}, {"example", R"({ en = "Train", zh = "训练" })"}}},
+          [&value](const toml::node& node) {
             const auto* both = node.as_table();
             const auto in = [&](const char* language) {
               return both != nullptr ? (*both)[language].value_or(std::string()) : node.value_or(std::string());
@@ -70,14 +81,14 @@ keys::Key translated_key(const char* name, Translated& value) {
 }
 
 keys::Key bound_key(const char* name, double& value) {
-  return {name, "a number of at most 15 digits", [&value](const toml::node& node) {
+  return {name, ReasonCode::allows_bound, [&value](const toml::node& node) {
             value = node.value_or(HUGE_VAL);
             return node.is_number() && std::abs(value) < 1e15;
           }};
 }
 
 keys::Key type_key(FieldType& type) {
-  return {"type", R"("text", "integer", "number", "choice" or "dataset")", [&type](const toml::node& node) {
+  return {"type", ReasonCode::allows_field_type, [&type](const toml::node& node) {
             const auto* word =
                 std::find(std::begin(field_type_words), std::end(field_type_words), node.value_or(std::string()));
             type = static_cast<FieldType>(word - field_type_words);
@@ -86,7 +97,7 @@ keys::Key type_key(FieldType& type) {
 }
 
 keys::Key tables_key(const char* name) {
-  return {name, "a list of tables: write its heading in double brackets", &toml::node::is_array_of_tables};
+  return {name, ReasonCode::allows_tables, &toml::node::is_array_of_tables};
 }
 
 // --- Tables ---------------------------------------------------------------------------------------------------------
@@ -107,12 +118,12 @@ class CatalogueReader {
   // Adds the place of that key to a mistake.
   Status at(const toml::table& table, const std::string& key, const Status& status) const {
     if (status) return status;
-    return keys::mistake(path_, table.contains(key) ? *table.get(key) : table, key + ": " + status.error().text);
+    return keys::mistake(path_, table.contains(key) ? *table.get(key) : table, concerning(key, status.error()));
   }
 
   Status require(const toml::table& table, std::initializer_list<const char*> names) const {
     for (const auto* name : names) {
-      if (!table.contains(name)) return at(table, name, usage_error("this table lacks that key: add it"));
+      if (!table.contains(name)) return at(table, name, usage_error(ReasonCode::template_key_missing));
     }
     return success();
   }
@@ -121,11 +132,11 @@ class CatalogueReader {
   Status read_each(const toml::array* tables, std::size_t most, Read read_one, std::vector<Item>& all) const {
     for (std::size_t i = 0; tables != nullptr && i < tables->size(); ++i) {
       const auto& table = *(*tables)[i].as_table();
-      if (i == most) return keys::mistake(path_, table, "at most " + std::to_string(most) + " of these are allowed");
+      if (i == most) return keys::mistake(path_, table, {ReasonCode::template_tables_limit, {{"most", most}}});
       Item item{};
       if (auto status = (this->*read_one)(table, item); !status) return status;
       if (std::any_of(all.begin(), all.end(), [&](const Item& other) { return other.name == item.name; }))
-        return at(table, "name", usage_error("'" + item.name + "' is declared twice"));
+        return at(table, "name", usage_error({ReasonCode::template_name_twice, {{"name", item.name}}}));
       all.push_back(std::move(item));
     }
     return success();
@@ -143,10 +154,11 @@ class CatalogueReader {
 
   Status check_field(const toml::table& table, const Field& field) const {
     if (!field.is_numeric() && (table.contains("min") || table.contains("max")))
-      return at(table, "type", usage_error("only an integer or a number has min and max"));
-    if (field.min > field.max) return at(table, "min", usage_error("it is above max, " + decimal_text(field.max)));
+      return at(table, "type", usage_error(ReasonCode::template_bounds_misplaced));
+    if (field.min > field.max)
+      return at(table, "min", usage_error({ReasonCode::template_min_above_max, {{"max", decimal_text(field.max)}}}));
     if ((field.type == FieldType::choice) == field.choices.empty())
-      return at(table, "choices", usage_error("a field of the type \"choice\" needs them, and no other has them"));
+      return at(table, "choices", usage_error(ReasonCode::template_choices_misplaced));
     const auto value = field.default_value ? checked_value(field, *field.default_value) : std::string();
     return value ? success() : at(table, "default", value.error());
   }
@@ -160,7 +172,10 @@ class CatalogueReader {
         {keys::name_key(made.name), translated_key("title", made.title),
          translated_key("description", made.description), scalar_key("image", image), list_key("command", words),
          list_key("files", files), list_key("outputs", made.form.outputs), tables_key("field"),
-         keys::Key{"resources", R"(a table, as in { gpus = 1, time = "2h" })", &toml::node::is_table}});
+         keys::Key{"resources",
+                   {ReasonCode::allows_table_example,
+                    {{"kind", ReasonCode::allows_table}, {"example", R"({ gpus = 1, time = "2h" })"}}},
+                   &toml::node::is_table}});
     if (status) status = require(table, {"name", "title", "command"});
     if (status) status = read_each(table["field"].as_array(), fields_max, &CatalogueReader::read_field, made.fields);
     if (status) status = at(table, "command", take_command(words, made));
@@ -202,12 +217,13 @@ class CatalogueReader {
   }
 
   Status take_files(const std::vector<std::string>& files, Template& made) const {
-    if (files.size() > files_max) return usage_error("at most 16 are allowed: put more into an image");
+    if (files.size() > files_max) return usage_error(ReasonCode::template_files_limit);
     for (const auto& file : files) {
       auto content = read_small_file(beside_catalogue(file));
       if (!content) return content.error();
       const auto name = beside_catalogue(file).filename().string();
-      if (!made.files.emplace(name, std::move(*content)).second) return usage_error("two are called " + name);
+      if (!made.files.emplace(name, std::move(*content)).second)
+        return usage_error({ReasonCode::template_file_twice, {{"name", name}}});
     }
     return success();
   }
@@ -229,17 +245,17 @@ Result<std::vector<Template>> parse_templates(std::string_view text, const std::
   try {
     return CatalogueReader(path).read(toml::parse(text));
   } catch (const toml::parse_error& problem) {
-    return usage_error(path + ':' + std::to_string(problem.source().begin.line) + ": " +
-                       std::string(problem.description()));
+    return usage_error({ReasonCode::in_file_line,
+                        {{"path", path}, {"line", problem.source().begin.line}, {"why", said(problem.description())}}});
   }
 }
 
 Result<std::vector<Template>> load_templates(const std::string& path) {
   if (path.empty()) return std::vector<Template>();
   const auto bytes = read_small_file(path);
-  if (!bytes) return usage_error("platform.templates: " + bytes.error().text);
+  if (!bytes) return usage_error(concerning("platform.templates", bytes.error()));
   const auto text = text_of_file(*bytes);
-  if (!is_utf8(text)) return usage_error(path + " is not UTF-8: save it in that encoding");
+  if (!is_utf8(text)) return usage_error({ReasonCode::template_file_not_unicode, {{"path", path}}});
   return parse_templates(text, path);
 }
 

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "hansa/types/datasets.hpp"
+#include "messages/templates.hpp"
 
 namespace hansa::templates {
 namespace {
@@ -20,11 +21,10 @@ Result<Argument> parse_argument(const std::string& word, const std::vector<Field
     const auto placeholder = "{" + field.name + "}";
     if (may_precede && word == prefix + placeholder) return Argument{prefix, field};
     if (word.find(placeholder) == std::string::npos) continue;
-    return usage_error(placeholder + " stands inside the argument '" + word + "': write \"" + placeholder +
-                       "\" or \"--option=" + placeholder + "\" as an argument of its own");
+    return usage_error({ReasonCode::placeholder_inside_argument, {{"placeholder", placeholder}, {"word", word}}});
   }
   if (may_precede && word.ends_with('}') && is_option_name(word.substr(brace + 1, word.size() - brace - 2)))
-    return usage_error("'" + word + "' names no field: correct it, or add that [[template.field]]");
+    return usage_error({ReasonCode::placeholder_unknown, {{"word", word}}});
   return Argument{word};
 }
 
@@ -80,12 +80,13 @@ Result<Command> parse_command(const std::vector<std::string>& words, const std::
     auto argument = parse_argument(word, fields);
     if (!argument) return argument.error();
     if (argument->field && argument->field->type != FieldType::choice && awaits_program(command))
-      return usage_error("'" + word + "' would be run as a program: name a script first, and pass the value to it");
+      return usage_error({ReasonCode::placeholder_as_program, {{"word", word}}});
     command.push_back(std::move(*argument));
   }
   for (const auto& field : fields) {
     if (!uses_field(command, field))
-      return usage_error("it does not use the field '" + field.name + "': add the argument \"{" + field.name + "}\"");
+      return usage_error(
+          {ReasonCode::template_field_unused, {{"name", field.name}, {"placeholder", "{" + field.name + "}"}}});
   }
   return command;
 }

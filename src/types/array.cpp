@@ -4,15 +4,15 @@
 #include "hansa/types/array_text.hpp"
 #include "hansa/types/job.hpp"
 #include "hansa/types/utf8.hpp"
+#include "messages/values.hpp"
 
 namespace hansa {
 namespace {
 
 constexpr std::int32_t task_index_max = 4'000'000;
 
-Error bad_array(std::string_view text, std::string_view why) {
-  return usage_error("array '" + cut_to_bytes(text, 80) + "': " + std::string(why) +
-                     "; write it as in 1-100, 0,3,7-9 or 1-9:2, with %10 behind it for at most ten at once");
+Error bad_array(std::string_view text, const Reason& why) {
+  return usage_error({ReasonCode::array_invalid, {{"text", cut_to_bytes(text, 80)}, {"why", why}}});
 }
 
 bool parse_index(std::string_view text, std::int32_t& number) {
@@ -61,18 +61,17 @@ Result<TaskRanges> read_task_ranges(std::string_view text) {
   auto ranges = cut(rest, '%');
   if (text.find('%') != std::string_view::npos) {
     std::int32_t at_once = 0;
-    if (!parse_index(rest, at_once) || at_once == 0) return bad_array(text, "behind % stands no number of 1 or more");
+    if (!parse_index(rest, at_once) || at_once == 0) return bad_array(text, ReasonCode::array_limit_invalid);
     array.parallel_max = static_cast<std::uint32_t>(at_once);
   }
-  if (ranges.empty() || ranges.back() == ',') return bad_array(text, "an index is missing");
+  if (ranges.empty() || ranges.back() == ',') return bad_array(text, ReasonCode::array_index_missing);
   while (!ranges.empty()) {
     const auto item = cut(ranges, ',');
     if (!add_range(item, array)) {
-      return bad_array(text, "'" + cut_to_bytes(item, 40) +
-                                 "' is no index or range of 0 to 4000000, or has more than 1000000 tasks");
+      return bad_array(text, {ReasonCode::array_range_invalid, {{"text", cut_to_bytes(item, 40)}}});
     }
   }
-  if (array.count > array_tasks_max) return bad_array(text, "it has more than 1000000 tasks");
+  if (array.count > array_tasks_max) return bad_array(text, ReasonCode::array_too_large);
   return array;
 }
 

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "hansa/types/utf8.hpp"
+#include "messages/values.hpp"
 
 namespace hansa {
 namespace {
@@ -67,8 +68,7 @@ Result<std::vector<std::string>> expand_host_list(std::string_view list) {
   auto bytes_left = expanded_bytes_max;
   for (const auto& word : filled_parts(words, ' ')) {
     if (!expand_host("", word, hosts, bytes_left))
-      return usage_error("Invalid hostlist: '" + cut_to_bytes(word, 80) +
-                         "': write at most 100,000 hosts as in node[01-03,7]");
+      return usage_error({ReasonCode::host_list_invalid, {{"text", cut_to_bytes(word, 80)}}});
   }
   return hosts;
 }

@@ -4,6 +4,8 @@
 #include <chrono>
 #include <cmath>
 
+#include "messages/values.hpp"
+
 namespace hansa {
 namespace {
 
@@ -37,7 +39,7 @@ Result<Amount> parse_amount(std::string_view text) {
   auto digits = std::string(whole).append(decimals);
   if (digits.empty() || digits.find_first_not_of("0123456789") != std::string::npos ||
       whole.size() > whole_digits_max || decimals.size() > amount_decimals) {
-    return usage_error("an amount is a number such as 1200.50, with at most 12 digits before the point and 6 after it");
+    return usage_error(ReasonCode::amount_invalid);
   }
   digits.append(amount_decimals - decimals.size(), '0');
   const std::int64_t size = std::stoll(digits);

@@ -12,8 +12,11 @@ namespace {
 
 // Sentences within sentences: texts of peers may go on for ever.
 constexpr int depth_max = 3;
+constexpr std::size_t bytes_max = 8'192;  // bounds what a peer's frame can cost
 
-Reason parse(std::string_view text, int depth);
+using Tables = std::initializer_list<std::span<const OldSentence>>;
+
+Reason parse(std::string_view text, Tables tables, int depth);
 
 // Only what is written again as it was read counts.
 std::optional<ReasonValue> read_number(const Slot& slot, std::string_view text) {
@@ -26,9 +29,9 @@ std::optional<ReasonValue> read_number(const Slot& slot, std::string_view text) 
   return ReasonValue(slot.name, number);
 }
 
-std::optional<ReasonValue> read_value(const Slot& slot, std::string_view text, int depth) {
+std::optional<ReasonValue> read_value(const Slot& slot, std::string_view text, Tables tables, int depth) {
   if (text.empty()) return std::nullopt;
-  if (slot.format == "reason") return ReasonValue(slot.name, parse(text, depth + 1));
+  if (slot.format == "reason") return ReasonValue(slot.name, parse(text, tables, depth + 1));
   if (slot.format == "words") return ReasonValue(slot.name, text);
   if (!slot.format.empty()) return read_number(slot, text);
   if (text.find(' ') != std::string_view::npos) return std::nullopt;
@@ -46,7 +49,7 @@ std::optional<std::string_view> take_value(const Slot& slot, std::string_view re
   return value;
 }
 
-std::optional<Reason> match(const OldSentence& entry, std::string_view text, int depth) {
+std::optional<Reason> match(const OldSentence& entry, std::string_view text, Tables tables, int depth) {
   Reason reason(entry.code);
   auto sentence = entry.text;
   while (true) {
@@ -61,7 +64,7 @@ std::optional<Reason> match(const OldSentence& entry, std::string_view text, int
       text.remove_prefix(2);
     }
     const auto piece = take_value(slot, sentence, text);
-    const auto value = piece ? read_value(slot, *piece, depth) : std::nullopt;
+    const auto value = piece ? read_value(slot, *piece, tables, depth) : std::nullopt;
     if (!value) return std::nullopt;
     reason.values.push_back(*value);
   }
@@ -69,18 +72,18 @@ std::optional<Reason> match(const OldSentence& entry, std::string_view text, int
   return reason;
 }
 
-Reason parse(std::string_view text, int depth) {
-  if (depth > depth_max) return said(text);
-  for (const auto table : {sentences_of_0_2_0(), sentences_of_0_1_0()}) {
+Reason parse(std::string_view text, Tables tables, int depth) {
+  if (depth > depth_max || text.size() > bytes_max) return said(text);
+  for (const auto table : tables) {
     for (const auto& entry : table) {
-      if (auto reason = match(entry, text, depth)) return std::move(*reason);
+      if (auto reason = match(entry, text, tables, depth)) return std::move(*reason);
     }
   }
   const auto end = text.find("; ");
   if (end == std::string_view::npos || end + 2 == text.size()) return said(text);
-  auto first = parse(text.substr(0, end), depth + 1);
+  auto first = parse(text.substr(0, end), tables, depth + 1);
   if (first.code == ReasonCode::said) return said(text);
-  first.add(parse(text.substr(end + 2), depth + 1));
+  first.add(parse(text.substr(end + 2), tables, depth + 1));
   return first;
 }
 
@@ -88,9 +91,16 @@ Reason parse(std::string_view text, int depth) {
 }  // namespace sentences
 
 Reason read_old_sentence(std::string_view sentence) {
-  constexpr std::size_t bytes_max = 8'192;  // bounds what a peer's frame can cost
   if (sentence.empty()) return {};
-  return sentence.size() > bytes_max ? said(sentence) : sentences::parse(sentence, 0);
+  return sentences::parse(sentence, {sentences_of_0_2_0(), sentences_of_0_1_0()}, 0);
+}
+
+Reason recognised(std::string_view sentence, MessageArea area) {
+  std::vector<OldSentence> known;
+  for (const auto& entry : std::span(&message_entry(area.first), area.count))
+    known.push_back({entry.code, entry.english});
+  auto reason = sentences::parse(sentence, {std::span<const OldSentence>(known)}, 0);
+  return to_text(reason) == sentence ? reason : said(sentence);
 }
 
 void add_code(StatedReason& reason) {

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "messages/requests.hpp"
+#include "messages/values.hpp"
 
 namespace hansa {
 
@@ -76,8 +77,12 @@ Reason in_field(std::string_view name, Reason why) {
 }
 
 Error make_error(ErrorKind kind, Reason why) {
-  auto text = to_text(why);
+  auto text = to_local_text(why);
   return {kind, std::move(text), std::make_shared<const Reason>(std::move(why))};
+}
+
+Reason concerning(std::string_view subject, const Error& error) {
+  return {ReasonCode::about, {{"subject", subject}, {"why", reason_of(error)}}};
 }
 
 Reason reason_of(const Error& error) {

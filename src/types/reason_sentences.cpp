@@ -5,6 +5,8 @@
 namespace hansa {
 namespace {
 
+Language language_in_use = Language::en;
+
 std::string value_text(const ReasonValue& value, std::string_view format, Language language = Language::en) {
   if (const auto* text = std::get_if<std::string>(&value.value)) return *text;
   if (const auto* number = std::get_if<double>(&value.value)) return sentences::number_text(*number, format);
@@ -50,6 +52,14 @@ std::string written(Language language, const Reason& reason) {
 std::string_view sentence_of(ReasonId code, Language language) {
   const auto& entry = message_entry(code);
   return language == Language::zh ? entry.chinese : entry.english;
+}
+
+void use_language(Language language) {
+  language_in_use = language;
+}
+
+std::string to_local_text(const Reason& reason) {
+  return written(language_in_use, reason);
 }
 
 std::string to_text(const Reason& reason, Language language) {

@@ -7,6 +7,7 @@
 #include <map>
 
 #include "hansa/types/architecture.hpp"
+#include "messages/values.hpp"
 
 namespace hansa {
 namespace {
@@ -182,7 +183,7 @@ Result<std::map<std::string, std::string>> split_pairs(std::string_view text) {
     text = comma == std::string_view::npos ? std::string_view{} : text.substr(comma + 1);
     const auto equals = item.find('=');
     if (equals == std::string_view::npos) {
-      return usage_error("pool: '" + std::string(item) + "' is not KEY=VALUE");
+      return usage_error({ReasonCode::pool_pair_invalid, {{"text", item}}});
     }
     pairs[std::string(item.substr(0, equals))] = std::string(item.substr(equals + 1));
   }
@@ -295,18 +296,16 @@ Result<Pool> parse_pool(std::string_view text) {
     } else if (key == "watts") {
       good = parse_number(value, pool.watts_per_unit) && pool.watts_per_unit >= 0 && pool.watts_per_unit <= 1e6;
     } else {
-      return usage_error("pool: unknown key '" + key +
-                         "'; known are name, model, nodes, accelerators, cpus, memory_gb, tflops, price, watts, "
-                         "architecture");
+      return usage_error({ReasonCode::pool_key_unknown, {{"key", key}}});
     }
-    if (!good) return usage_error("pool: '" + value + "' is no value for " + key);
+    if (!good) return usage_error({ReasonCode::pool_value_invalid, {{"text", value}, {"key", key}}});
   }
   pool.per_node.memory_mib = memory_gb * 1024;
-  if (pool.name.empty()) return usage_error("pool: name is missing");
-  if (pool.nodes == 0) return usage_error("pool " + pool.name + ": nodes must be at least 1");
-  if (pool.per_node.cores == 0) return usage_error("pool " + pool.name + ": cpus must be at least 1");
+  if (pool.name.empty()) return usage_error(ReasonCode::pool_name_missing);
+  if (pool.nodes == 0) return usage_error({ReasonCode::pool_without_nodes, {{"pool", pool.name}}});
+  if (pool.per_node.cores == 0) return usage_error({ReasonCode::pool_without_cpus, {{"pool", pool.name}}});
   if (pool.has_accelerators() && pool.model.empty()) {
-    return usage_error("pool " + pool.name + ": accelerators need a model, as in model=nvidia-a100");
+    return usage_error({ReasonCode::pool_without_model, {{"pool", pool.name}}});
   }
   return pool;
 }

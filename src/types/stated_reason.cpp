@@ -33,10 +33,24 @@ void pack_into(std::string& out, const ReasonValue& value) {
   }
 }
 
+// No reader takes a local code, so its sentence stands for it.
+Reason as_sentence(const Reason& local) {
+  auto alone = local;
+  std::erase_if(alone.values, [](const ReasonValue& value) { return value.name == Reason::also; });
+  auto plain = said(to_text(alone));
+  if (const auto* more = local.find(Reason::also)) plain.values.push_back(*more);
+  return plain;
+}
+
 void pack_into(std::string& out, const Reason& reason) {
+  if (reason.code >= first_local_code) return pack_into(out, as_sentence(reason));
   out += to_word(reason.code);
   out += '(';
-  for (const auto& value : reason.values) pack_into(out, value);
+  for (const auto& value : reason.values) {
+    const bool quotes_local_code =
+        value.name.ends_with("_reason") && reason.within(value.name).code >= first_local_code;
+    if (!quotes_local_code) pack_into(out, value);
+  }
   out += ')';
 }
 

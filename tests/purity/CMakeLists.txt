@@ -6,4 +6,5 @@ add_test(NAME includes COMMAND ${Python3_EXECUTABLE} -B ${CMAKE_CURRENT_SOURCE_D
 add_test(NAME includes.faults COMMAND ${Python3_EXECUTABLE} -B ${CMAKE_CURRENT_SOURCE_DIR}/test_includes.py)
 add_test(NAME layout COMMAND ${Python3_EXECUTABLE} -B ${CMAKE_CURRENT_SOURCE_DIR}/test_layout.py)
 add_test(NAME starters COMMAND ${Python3_EXECUTABLE} -B ${CMAKE_CURRENT_SOURCE_DIR}/test_starters.py)
-set_tests_properties(includes includes.faults layout starters PROPERTIES LABELS unit TIMEOUT 60)
+add_test(NAME messages COMMAND ${Python3_EXECUTABLE} -B ${CMAKE_CURRENT_SOURCE_DIR}/test_messages.py)
+set_tests_properties(messages includes includes.faults layout starters PROPERTIES LABELS unit TIMEOUT 60)

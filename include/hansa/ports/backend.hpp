@@ -22,11 +22,11 @@
 #include "hansa/types/job.hpp"
 #include "hansa/types/platform_user.hpp"
 #include "hansa/types/pool_limit.hpp"
-#include "hansa/types/reason.hpp"
 #include "hansa/types/resources.hpp"
 #include "hansa/types/result.hpp"
 #include "hansa/types/run_steps.hpp"
 #include "hansa/types/time.hpp"
+#include "messages/run_files.hpp"
 
 namespace hansa {
 
@@ -266,7 +266,7 @@ class Backend {
   virtual std::string machines_of(const RunKey&) const { return {}; }
   // Of a run that runs, also its steps that have ended. Any thread; both may wait some seconds for a batch system.
   virtual Result<RunSteps> steps_of(const RunKey&) { return RunSteps{}; }
-  virtual Status signal(const RunKey&, const RunSignal&) { return refusal("the job's host can't send signals"); }
+  virtual Status signal(const RunKey&, const RunSignal&) { return refusal(ReasonCode::signals_unavailable); }
 };
 
 }  // namespace hansa

@@ -23,6 +23,10 @@ std::span<const OldSentence> sentences_of_0_1_0();
 // What is no known sentence is `said`.
 Reason read_old_sentence(std::string_view sentence);
 
+// For fields that hold an English sentence alone: the message of that area which says it, or else `said`. It serves to
+// show the sentence in another language; nothing decides by it.
+Reason recognised(std::string_view sentence, MessageArea area);
+
 // Gives it the code of its sentence, unless it has one.
 void add_code(StatedReason& reason);
 

@@ -110,7 +110,12 @@ std::string_view sentence_of(ReasonId code, Language language);
 // The sentence, or the REASON word of a job: "policy: night: it accepts jobs only 20:00-06:00, and it is 12:00 on mon".
 std::string to_text(const Reason& reason, Language language = Language::en);
 
-// Errors that programs can act on. `text` is the reason's sentence.
+// Of this process, set before it starts threads. The daemon never sets it, so its logs and answers are English.
+void use_language(Language language);
+// In the language of this process.
+std::string to_local_text(const Reason& reason);
+
+// Errors that programs can act on. `text` is the reason's sentence, in the language of this process.
 Error make_error(ErrorKind kind, Reason why);
 inline Error usage_error(Reason why) {
   return make_error(ErrorKind::usage, std::move(why));
@@ -127,6 +132,14 @@ inline Error unreachable(Reason why) {
 inline Error overloaded(Reason why) {
   return make_error(ErrorKind::overloaded, std::move(why));
 }
+inline Error corrupt(Reason why) {
+  return make_error(ErrorKind::corrupt, std::move(why));
+}
+inline Error internal_error(Reason why) {
+  return make_error(ErrorKind::internal, std::move(why));
+}
+// "SUBJECT: why", for an option, a key or a file.
+Reason concerning(std::string_view subject, const Error& error);
 // Why it happened: `said` for an error whose text has no code.
 Reason reason_of(const Error& error);
 

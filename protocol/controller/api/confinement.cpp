@@ -1,5 +1,7 @@
 #include "protocol/controller/api/confinement.hpp"
 
+#include "messages/jobs.hpp"
+
 namespace hansa {
 
 bool leads_to_a_run(JobAct act) {
@@ -11,16 +13,16 @@ bool leads_to_a_run(JobAct act) {
 Status may_use_account(const Caller& caller, JobAct act, const SiteName& site, const JobId& id, const JobHome& home) {
   if (caller.is_operator || (!home.runs_as_account && !home.has_folder())) return success();
   if (caller.confined_to && home.runs_as_account && id != caller.job) {
-    return refusal("job " + format_job(site, id) + " runs under the local account " + home.account +
-                   ", and the job that asks does not: " + std::string(to_word(act)) + " it from a login at " +
-                   site.value + ", or submit it from within this job");
+    return refusal(
+        {ReasonCode::job_of_other_account,
+         {{"job", format_job(site, id)}, {"account", home.account}, {"act", to_word(act)}, {"site", site.value}}});
   }
   const bool is_token = !caller.token.empty() && caller.kind != UserKind::by_name;
   const bool needs_account = is_token || act == JobAct::rerun || act == JobAct::update;
   const bool is_within = !caller.confined_to || (*caller.confined_to)->folder == home.folder;
   if (!needs_account || (caller.account == home.account && is_within)) return success();
-  return refusal("job " + format_job(site, id) + " uses the local account " + home.account +
-                 ": log in as that user to " + std::string(to_word(act)) + " it");
+  return refusal({ReasonCode::job_needs_its_account,
+                  {{"job", format_job(site, id)}, {"account", home.account}, {"act", to_word(act)}}});
 }
 
 // A child of a job at another site is bound like its parent. Else it could read at home for its parent's host.

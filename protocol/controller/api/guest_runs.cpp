@@ -51,8 +51,8 @@ ApiReply cancel_guest(Now now, const SiteName& self, const Caller& caller, const
                       Host& host, Effects& out) {
   if (!caller.is_operator) {
     Reason why(ReasonCode::operators_only, {{"act", "cancel a guest here"}});
-    why.add({ReasonCode::job_elsewhere,
-             {{"job", text_of(call.job)}, {"site", call.job.site.value}, {"next", "cancel it there"}}});
+    why.add(quoting({ReasonCode::job_elsewhere, {{"job", text_of(call.job)}, {"site", call.job.site.value}}}, "next",
+                    {ReasonCode::act_there, {{"act", "cancel"}}}));
     return refusal(std::move(why));
   }
   const auto runs = shown_runs_of(host, call.job);

@@ -31,7 +31,7 @@ std::optional<JobId> resolve_for(const Caller& caller, const Origin& origin, std
 }
 
 Result<JobId> JobLookup::find(const Caller& caller, const JobName& name) const {
-  if (name.site != self_) return is_elsewhere(name, "ask there");
+  if (name.site != self_) return is_elsewhere(name, ReasonCode::ask_there);
   if (auto id = resolve_for(caller, origin_, name.number, name.task)) return *id;
   if (name.task != JobId::no_task) {
     if (const auto array = resolve_for(caller, origin_, name.number, JobId::no_task))
@@ -58,26 +58,30 @@ Error JobLookup::why_no_task(const JobId& array, std::int32_t task) const {
   return not_found({ReasonCode::task_not_found, {{"task", what}, {"job", whole}, {"tasks", in_short(known)}}});
 }
 
-Error JobLookup::is_elsewhere(const JobName& name, const std::string& next) const {
+Error JobLookup::is_elsewhere(const JobName& name, const Reason& next) const {
   if (!peers_.knows(name.site)) {
     return not_found({ReasonCode::job_of_unknown_site, {{"job", text_of(name)}, {"site", name.site.value}}});
   }
-  return not_found({ReasonCode::job_elsewhere, {{"job", text_of(name)}, {"site", name.site.value}, {"next", next}}});
+  return not_found(
+      quoting({ReasonCode::job_elsewhere, {{"job", text_of(name)}, {"site", name.site.value}}}, "next", next));
 }
 
 // Its site may be away: then others can tell of it. This one could be among them, and has just found nothing.
 Error JobLookup::ask_elsewhere(const JobName& name) const {
   auto members = membership_.reachable_members();
   members.push_back(self_);
-  std::string keepers;
+  Reason keepers;
   for (const auto& site : choose_holders(name.site, members, holders_)) {
-    if (site != self_) keepers += " or at " + site.value;
+    if (site == self_) continue;
+    keepers = keepers.empty() ? said(site.value)
+                              : Reason(ReasonCode::keeper_or_keeper, {{"first", keepers}, {"site", site.value}});
   }
-  return is_elsewhere(name, "ask there" + (keepers.empty() ? "" : keepers + ", where a copy of its record may be"));
+  if (keepers.empty()) return is_elsewhere(name, ReasonCode::ask_there);
+  return is_elsewhere(name, {ReasonCode::ask_there_or_keepers, {{"keepers", keepers}}});
 }
 
 Error JobLookup::act_elsewhere(const ActOnJob& call) const {
-  return is_elsewhere(call.job, std::string(to_word(call.act)) + " it there");
+  return is_elsewhere(call.job, {ReasonCode::act_there, {{"act", to_word(call.act)}}});
 }
 
 }  // namespace hansa

@@ -24,7 +24,7 @@ class JobLookup {
   Error act_elsewhere(const ActOnJob& call) const;
 
  private:
-  Error is_elsewhere(const JobName& name, const std::string& next) const;
+  Error is_elsewhere(const JobName& name, const Reason& next) const;
   Error why_no_task(const JobId& array, std::int32_t task) const;
 
   SiteName self_;

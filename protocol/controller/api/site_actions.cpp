@@ -41,10 +41,10 @@ void SiteActions::set_maintenance(const Maintenance& when, Effects& out) {
 
 Status SiteActions::plan(Now now, Maintenance when, Effects& out) {
   if (when.from.known() && when.from <= now.wall) {
-    return usage_error(in_field("at_ms", said("must be later than now; leave it out to drain the site at once")));
+    return usage_error(in_field("at_ms", ReasonCode::must_be_future));
   }
   if (when.until.known() && when.until <= std::max(now.wall, when.from)) {
-    return usage_error(in_field("until_ms", said("must be later than the beginning")));
+    return usage_error(in_field("until_ms", ReasonCode::must_follow_beginning));
   }
   const bool at_once = !when.from.known();
   if (at_once && when.until.known()) when.from = now.wall;

@@ -3,6 +3,7 @@
 #include <cmath>
 #include <cstdio>
 
+#include "messages/notes.hpp"
 #include "protocol/wire/versions.hpp"
 
 namespace hansa {
@@ -10,8 +11,9 @@ namespace {
 
 constexpr Duration answer_within = std::chrono::seconds(3);
 
-SiteCheck broken(const SiteName& site, const char* link, std::string text) {
-  SiteCheck check{.site = site, .failed = link, .text = std::string(link) + ": " + std::move(text)};
+SiteCheck broken(const SiteName& site, const char* link, const Reason& why) {
+  SiteCheck check{
+      .site = site, .failed = link, .text = to_text(Reason(ReasonCode::check_failed, {{"step", link}, {"why", why}}))};
   return check;
 }
 
@@ -26,19 +28,18 @@ std::string in_seconds(Duration duration) {
 // Nothing when the site may be asked itself.
 std::optional<SiteCheck> SiteChecks::check_here(const SiteName& site) const {
   const auto& name = site.value;
-  if (site == self_) return broken(site, "name", name + " is this site itself");
+  if (site == self_) return broken(site, "name", {ReasonCode::check_of_itself, {{"site", name}}});
   const auto* known = peers_.find(site);
   const auto* member = admissions_->find(site);
   if (admissions_->bans().contains(site))
-    return broken(site, "name", name + " is banned here; to lift the ban: hansa ban --lift " + name);
+    return broken(site, "name", {ReasonCode::check_banned, {{"site", name}, {"name", name}}});
   if (!known) {
-    if (!member)
-      return broken(site, "name", "no site called " + name + " is known here; hansa sites --trust lists all");
+    if (!member) return broken(site, "name", {ReasonCode::check_site_unknown, {{"site", name}}});
     return broken(site, "certificate",
-                  "the certificate of " + name + " is not valid: " + std::string(to_word(member->second.kind)));
+                  {ReasonCode::check_certificate_invalid, {{"site", name}, {"state", to_word(member->second.kind)}}});
   }
   if (links_.contains(site)) return std::nullopt;
-  auto check = broken(site, "route", "there is no connection to " + name);
+  auto check = broken(site, "route", {ReasonCode::check_not_connected, {{"site", name}}});
   check.endpoints = known->address.endpoints;
   return check;
 }
@@ -74,10 +75,7 @@ void SiteChecks::step(Now now, const SiteName& from, const InquiryAnswer& m, Eff
 
 void SiteChecks::answer(Now now, const Pending& check, const InquiryAnswer* told, Effects& out) {
   auto result = told ? compare(now, check, *told)
-                     : broken(check.site, "protocol",
-                              check.site.value +
-                                  " is connected but does not answer: it is busy, still starting, or runs an "
-                                  "older release");
+                     : broken(check.site, "protocol", {ReasonCode::check_unanswered, {{"site", check.site.value}}});
   out.replies.push_back({check.ticket, ApiAnswer{std::move(result)}});
 }
 
@@ -86,24 +84,26 @@ SiteCheck SiteChecks::compare(Now now, const Pending& check, const InquiryAnswer
   const auto& theirs = answer.protocol;
   if (theirs.newest < spoken_versions.oldest || theirs.oldest > spoken_versions.newest) {
     return broken(check.site, "protocol",
-                  name + " speaks protocol versions " + std::to_string(theirs.oldest) + " to " +
-                      std::to_string(theirs.newest) + ", and this site " + std::to_string(spoken_versions.oldest) +
-                      " to " + std::to_string(spoken_versions.newest) + ": upgrade the older site");
+                  {ReasonCode::check_versions_differ,
+                   {{"site", name},
+                    {"oldest", theirs.oldest},
+                    {"newest", theirs.newest},
+                    {"own_oldest", spoken_versions.oldest},
+                    {"own_newest", spoken_versions.newest}}});
   }
   const bool by_certificate = admissions_->in_federation() && admissions_->find(check.site) != nullptr;
   if (by_certificate && answer.federation != admissions_->book().federation()) {
-    return broken(check.site, "certificate", name + " is no longer in the federation of this site");
+    return broken(check.site, "certificate", {ReasonCode::check_left_federation, {{"site", name}}});
   }
   if (by_certificate && !answer.admitted) {
-    return broken(check.site, "certificate", name + " does not accept the certificate of this site");
+    return broken(check.site, "certificate", {ReasonCode::check_not_admitted, {{"site", name}}});
   }
   SiteCheck well{.site = check.site, .failed = {}, .text = {}};
   well.rtt = now.instant - check.sent_at;
   well.clock_ahead = std::chrono::milliseconds(answer.clock.unix_ms - now.wall.unix_ms) + well.rtt / 2;
   if (std::abs(seconds(well.clock_ahead)) > seconds(admissions_->options().skew)) {
-    auto late =
-        broken(check.site, "clock",
-               "the clock of " + name + " differs by " + in_seconds(well.clock_ahead) + " from the clock here: set it");
+    auto late = broken(check.site, "clock",
+                       {ReasonCode::check_clock_differs, {{"site", name}, {"offset", in_seconds(well.clock_ahead)}}});
     late.clock_ahead = well.clock_ahead;
     return late;
   }
@@ -117,11 +117,12 @@ SiteCheck SiteChecks::compare(Now now, const Pending& check, const InquiryAnswer
 
 SiteCheck SiteChecks::without_files(const SiteName& site) const {
   const auto& port = closed_ports_->at(site);
-  auto check = broken(site, "files", "no files can travel to or from " + site.value);
+  auto check = broken(site, "files", {ReasonCode::check_no_files, {{"site", site.value}}});
   if (port.site != site) {
-    check.text += ": it has no port for files, and can't reach that of this site, " + port.endpoint;
+    check.text =
+        to_text(Reason(ReasonCode::check_own_port_closed, {{"finding", check.text}, {"endpoint", port.endpoint}}));
   } else if (port.endpoint.empty()) {
-    check.text += ": neither site announces an address for files (bulk_advertise)";
+    check.text = to_text(Reason(ReasonCode::check_no_files_address, {{"finding", check.text}}));
   } else if (const auto* known = peers_.find(site)) {
     check.endpoints = known->address.bulk_endpoints;
   }

@@ -4,6 +4,7 @@
 
 #include "messages/access.hpp"
 #include "messages/federation.hpp"
+#include "messages/requests.hpp"
 
 namespace hansa {
 
@@ -21,7 +22,7 @@ ApiReply TrustService::call(Now now, const TrustCall& call, Effects& out) {
     if constexpr (requires { act(now, content, out); }) {
       return act(now, content, out);
     } else {
-      return ApiReply(internal_error("internal error: call not handled here"));
+      return ApiReply(internal_error(ReasonCode::call_not_handled));
     }
   };
   return std::visit(carry_out, call);

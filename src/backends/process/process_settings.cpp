@@ -1,5 +1,7 @@
 #include "src/backends/process/process_settings.hpp"
 
+#include "messages/allowed.hpp"
+
 namespace hansa {
 
 static bool is_device_list(std::string_view text) {
@@ -28,7 +30,7 @@ std::vector<BackendKey> process_keys() {
       {"backend", "guest_folders",
        "Folders that guests see although they lie in /tmp or in the home of their account. Data sets and module_paths "
        "need no entry.",
-       Key::List{&ProcessSettings::guest_folders, "a list of absolute paths",
+       Key::List{&ProcessSettings::guest_folders, ReasonCode::allows_absolute_paths,
                  [](std::string_view text) { return text.starts_with('/'); }}},
       {"backend", "hide_session",
        "Keep all jobs from the systemd and the session bus of their account, and from changing their cgroups.",
@@ -42,7 +44,9 @@ std::vector<BackendKey> process_keys() {
       {"backend", "devices",
        "The numbers of a pool's accelerators on this machine, as the vendor's tools list them. A device belongs to one "
        "pool only. Pools that are not named here have the next free numbers, in their order below.",
-       Key::List{&ProcessSettings::devices, R"(a list as in ["a100=2-3", "t4=0,1"])", is_device_list}},
+       Key::List{&ProcessSettings::devices,
+                 {ReasonCode::allows_list, {{"example", R"(["a100=2-3", "t4=0,1"])"}}},
+                 is_device_list}},
       {"backend", "pretend",
        "The pools are made up, for a demonstration: don't warn of nodes and accelerators that this machine lacks.",
        Key::Switch{&ProcessSettings::pretend}},

@@ -9,6 +9,7 @@
 #include <variant>
 #include <vector>
 
+#include "hansa/types/reason.hpp"
 #include "hansa/types/time.hpp"
 #include "src/backends/shared/own_settings.hpp"
 
@@ -47,7 +48,7 @@ struct BackendKey {
   template <class Value>
   struct Words {
     Field<Value> field;
-    const char* allowed;  // completes "must be …"
+    Reason allowed;  // completes "must be …"
     bool (*is_allowed)(std::string_view);
     // The text with each path in it changed, so that the file may have them relative to its folder; null: it has none.
     std::string (*with_paths)(std::string_view, const PathChange&) = nullptr;

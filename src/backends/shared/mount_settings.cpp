@@ -3,6 +3,7 @@
 #include <filesystem>
 
 #include "hansa/types/mount_path.hpp"
+#include "messages/allowed.hpp"
 #include "src/backends/shared/run/run_files.hpp"
 #include "src/os/find_program.hpp"
 
@@ -53,7 +54,7 @@ std::vector<BackendKey> mount_keys() {
   return {
       {"backend", "image_runtime",
        "The program that mounts images: bwrap, apptainer, or the path of either. Empty: the first that works here.",
-       Key::Text{&MountSettings::image_runtime, "bwrap, apptainer, an absolute path, or empty",
+       Key::Text{&MountSettings::image_runtime, ReasonCode::allows_runtime,
                  [](std::string_view text) {
                    return text.empty() || text == "bwrap" || text == "apptainer" || text.starts_with('/');
                  }}},
@@ -61,17 +62,19 @@ std::vector<BackendKey> mount_keys() {
        "Files and folders of the host that a pool's jobs see read-only in their images, such as a driver. The pool * "
        "means all pools.",
        Key::List{
-           &MountSettings::image_paths, R"(a list as in ["ascend=/usr/local/Ascend/driver"])",
+           &MountSettings::image_paths,
+           {ReasonCode::allows_list, {{"example", R"(["ascend=/usr/local/Ascend/driver"])"}}},
            [](std::string_view text) { return value_after_pool(text).starts_with('/') && !text.ends_with("=/"); }}},
       {"backend", "cdi_folders",
        "The folders with specifications of the Container Device Interface. A later folder overrides an earlier one.",
-       Key::List{&MountSettings::cdi_folders, "a list of absolute paths",
+       Key::List{&MountSettings::cdi_folders, ReasonCode::allows_absolute_paths,
                  [](std::string_view text) { return text.starts_with('/'); }}},
       {"backend", "cdi_kinds",
        "The CDI kind of each pool's accelerators. A pool that is not named takes the kind of its model's vendor, or "
        "the "
        "only kind of the machine.",
-       Key::List{&MountSettings::cdi_kinds, R"(a list as in ["a100=nvidia.com/gpu"])",
+       Key::List{&MountSettings::cdi_kinds,
+                 {ReasonCode::allows_list, {{"example", R"(["a100=nvidia.com/gpu"])"}}},
                  [](std::string_view text) { return value_after_pool(text).find('/') != std::string_view::npos; }}},
   };
 }

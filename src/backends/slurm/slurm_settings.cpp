@@ -1,5 +1,7 @@
 #include "src/backends/slurm/slurm_settings.hpp"
 
+#include "messages/allowed.hpp"
+
 namespace hansa {
 namespace {
 
@@ -31,19 +33,20 @@ std::vector<BackendKey> slurm_place_keys() {
       {"backend", "ssh",
        "The host where Slurm's commands run, as ssh knows it; it must accept a login without a password. "
        "Empty: this machine. The folder of the runs must have the same path there and on the nodes.",
-       BackendKey::Text{&SlurmSettings::ssh, R"(a host as in "login1" or "me@login1", or empty)", is_ssh_host}},
+       BackendKey::Text{&SlurmSettings::ssh, ReasonCode::allows_ssh_host, is_ssh_host}},
       {"slurm", "conf", "The cluster's slurm.conf (SLURM_CONF). Empty: the value in the daemon's environment.",
-       BackendKey::Text{&SlurmSettings::conf, "an absolute path, or empty", is_slurm_path}},
+       BackendKey::Text{&SlurmSettings::conf, ReasonCode::allows_absolute_path, is_slurm_path}},
       {"slurm", "bin", "The folder of sbatch, squeue, scancel, sinfo and sacct. Empty: found in PATH.",
-       BackendKey::Text{&SlurmSettings::bin, "an absolute path, or empty", is_slurm_path}},
+       BackendKey::Text{&SlurmSettings::bin, ReasonCode::allows_absolute_path, is_slurm_path}},
       {"slurm", "runs",
        "The folder that holds the jobs' folders. Every node must see it under the same path. Empty: in "
        "the state folder.",
-       BackendKey::Text{&SlurmSettings::runs, "an absolute path, or empty", is_slurm_path}},
+       BackendKey::Text{&SlurmSettings::runs, ReasonCode::allows_absolute_path, is_slurm_path}},
       {"slurm", "partitions",
        "The partition of each pool whose name differs from it. Without any [[pool]], each partition is a "
        "pool, or several if its nodes differ. Slurm counts the nodes of declared pools too.",
-       BackendKey::List{&SlurmSettings::partitions, "a list as in [\"a100=gpu-long\", \"cpu=batch\"]",
+       BackendKey::List{&SlurmSettings::partitions,
+                        {ReasonCode::allows_list, {{"example", "[\"a100=gpu-long\", \"cpu=batch\"]"}}},
                         is_partition_map}},
   };
 }
@@ -51,17 +54,19 @@ std::vector<BackendKey> slurm_place_keys() {
 std::vector<BackendKey> slurm_policy_keys() {
   return {
       {"slurm", "account", "The Slurm account that jobs are charged to. Empty: the user's default account.",
-       BackendKey::Text{&SlurmSettings::account, "a word, or empty", is_slurm_word}},
+       BackendKey::Text{&SlurmSettings::account, ReasonCode::allows_word_or_empty, is_slurm_word}},
       {"slurm", "qos", "The quality of service of jobs. Empty: the account's default.",
-       BackendKey::Text{&SlurmSettings::qos, "a word, or empty", is_slurm_word}},
+       BackendKey::Text{&SlurmSettings::qos, ReasonCode::allows_word_or_empty, is_slurm_word}},
       {"slurm", "reservation", "The Slurm reservation in which jobs run.",
-       BackendKey::Text{&SlurmSettings::reservation, "a word, or empty", is_slurm_word}},
+       BackendKey::Text{&SlurmSettings::reservation, ReasonCode::allows_word_or_empty, is_slurm_word}},
       {"slurm", "arguments", "More options for every sbatch.",
-       BackendKey::List{&SlurmSettings::arguments, "a list as in [\"--nice=100\"]", is_sbatch_option}},
+       BackendKey::List{
+           &SlurmSettings::arguments, {ReasonCode::allows_list, {{"example", "[\"--nice=100\"]"}}}, is_sbatch_option}},
       {"slurm", "origin_arguments",
        "More options of sbatch for the jobs of one origin, written after its name; * means all guests. "
        "They come last and override the others.",
-       BackendKey::List{&SlurmSettings::origin_arguments, "a list as in [\"* --qos=low\", \"taihu --account=friends\"]",
+       BackendKey::List{&SlurmSettings::origin_arguments,
+                        {ReasonCode::allows_list, {{"example", "[\"* --qos=low\", \"taihu --account=friends\"]"}}},
                         is_origin_line}},
       {"slurm", "guard_sockets",
        "The daemon's socket refuses the processes of guests, and a run's socket answers only that run's processes.",

@@ -7,6 +7,8 @@
 #include <fstream>
 #include <iterator>
 
+#include "messages/billing.hpp"
+#include "messages/policy.hpp"
 #include "src/config/policy_file.hpp"
 
 namespace hansa {
@@ -16,7 +18,7 @@ Result<PolicyRules> read_for(const std::string& text, const std::string& name, c
   auto rules = parse_policy(text, name, config.billing.utc_offset_minutes);
   if (!rules) return rules.error();
   if (auto fits = check_policy(*rules, config.pools, geteuid() == 0); !fits) {
-    return Error{fits.error().kind, name + ": " + fits.error().text};
+    return make_error(fits.error().kind, concerning(name, fits.error()));
   }
   return rules;
 }
@@ -45,14 +47,12 @@ Result<LoadedPolicy> ActivePolicy::load(const SiteConfig& config) const {
   std::error_code error;
   if (!std::filesystem::exists(config.policy, error)) {
     if (!in_force_.has_file) return loaded;
-    return not_found("the policy file " + config.policy +
-                     " is missing: restore it, or create an empty one to accept every guest");
+    return not_found({ReasonCode::policy_missing, {{"path", config.policy}}});
   }
   std::ifstream file(config.policy, std::ios::binary);
   loaded.has_file = true;
   loaded.shown.text = std::string{std::istreambuf_iterator<char>(file), {}};
-  if (!file)
-    return internal_error("can't read the policy file " + config.policy + ": give hansad permission to read it");
+  if (!file) return internal_error({ReasonCode::policy_forbidden, {{"path", config.policy}}});
   auto rules = read_for(loaded.shown.text, config.policy, config);
   if (!rules) return rules.error();
   loaded.rules = std::move(*rules);
@@ -88,7 +88,7 @@ Result<PriceList> ActivePolicy::change_price(const SiteConfig& config, const std
   const std::lock_guard one_change(changing_prices_);
   auto prices = prices_;
   if (prices.erase(pool) == 0 && std::ranges::count(config.pools, pool, &Pool::name) == 0)
-    return not_found("this site has no such pool; GET /v1/prices lists its pools");
+    return not_found(ReasonCode::price_pool_unknown);
   if (price) prices[pool] = *price;
   if (auto saved = save_prices(prices, config); !saved) return saved.error();
   const std::lock_guard lock(mutex_);

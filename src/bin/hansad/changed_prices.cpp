@@ -6,6 +6,7 @@
 #include <sstream>
 
 #include "hansa/types/money.hpp"
+#include "messages/billing.hpp"
 #include "src/config/policy_file.hpp"
 #include "src/os/replace_file.hpp"
 #include "src/scheduling/policy/prices.hpp"
@@ -48,7 +49,7 @@ Status save_prices(const ChangedPrices& prices, const SiteConfig& config) {
   const auto text = "# Written by hansad. These prices override those of policy.toml.\n" + price_tables(prices, "");
   if (const auto read = parse_policy(text, path); !read) return read.error();  // a pool called "own" may clash
   if (replace_file(path, text, {.is_synced = true})) return success();
-  return internal_error("can't write " + path + ": " + std::strerror(errno) + "; the price stays as it was");
+  return internal_error({ReasonCode::price_not_written, {{"path", path}, {"error", std::strerror(errno)}}});
 }
 
 std::string remark_on(const ChangedPrices& prices) {

@@ -8,6 +8,7 @@
 #include <optional>
 #include <system_error>
 
+#include "messages/inputs.hpp"
 #include "src/bundle/file_time.hpp"
 #include "src/bundle/files.hpp"
 #include "src/bundle/inputs/ignore_files.hpp"
@@ -56,7 +57,7 @@ class Finder {
   Result<FoundInputs> run(const std::string& folder) {
     places_.push_back({folder, "", {}});
     auto tree = walk(places_.front());
-    if (!tree.ok()) return usage_error(tree.error().text);
+    if (!tree.ok()) return usage_error(reason_of(tree.error()));
     if (!ignore_.problem().ok()) return ignore_.problem().error();
     for (const auto& refused : tree->refused) {
       if (refused.path.empty()) return refusal({ReasonCode::or_leave_some_out, {{"why", refused.why}}});
@@ -123,7 +124,7 @@ class Finder {
 
   void settle(const Link& link) {
     const auto& place = places_[link.place];
-    if (link.selected && options_.links == LinkPolicy::skip) return leave_out(link, "is a link");
+    if (link.selected && options_.links == LinkPolicy::skip) return leave_out(link, ReasonCode::input_is_link);
     std::error_code error;
     const auto target = std::filesystem::canonical(place.on_disk(link.entry.path), error).string();
     if (error) return settle_dangling(link, place, error == std::errc::too_many_symbolic_link_levels);
@@ -131,15 +132,15 @@ class Finder {
     const bool follows = options_.links == LinkPolicy::follow;
     if (link.selected && inside && (!follows || travels(place, target))) return keep(link, place, target);
     if (follows) return follow(link, target);
-    leave_out(link, "is a link to " + in_quotes(link.entry.target) + ", which leaves the folder");
+    leave_out(link, {ReasonCode::input_link_leaves, {{"target", in_quotes(link.entry.target)}}});
   }
 
   // Someone else may make the file that it names, the job for instance.
   void settle_dangling(const Link& link, const Place& place, bool in_a_circle) {
     if (!link.selected) return;
     if (stays_inside(link, place) && !in_a_circle) return found_.entries.push_back(link.entry);
-    leave_out(link, "is a link to " + in_quotes(link.entry.target) +
-                        (in_a_circle ? ", which leads back to it" : ", which does not exist"));
+    leave_out(link, {in_a_circle ? ReasonCode::input_link_circular : ReasonCode::input_link_broken,
+                     {{"target", in_quotes(link.entry.target)}}});
   }
 
   static bool stays_inside(const Link& link, const Place& place) {
@@ -170,18 +171,20 @@ class Finder {
 
   void follow(const Link& link, const std::string& target) {
     struct stat facts {};
-    if (::stat(target.c_str(), &facts) != 0) return leave_out(link, "can't be read: " + errno_text(errno));
+    if (::stat(target.c_str(), &facts) != 0)
+      return leave_out(link, {ReasonCode::input_link_unreadable, {{"error", errno_text(errno)}}});
     if (ignore_.ignores(link.entry.path, S_ISDIR(facts.st_mode))) return;
     ManifestEntry entry{.path = link.entry.path, .mode = facts.st_mode & 0777, .modified_ns = modified_ns(facts)};
-    const auto leads = "leads to " + in_quotes(target) + ", ";
     if (S_ISDIR(facts.st_mode)) {
       entry.kind = EntryKind::folder;
       return follow_folder(link, target, std::move(entry));
     }
     if (!link.selected) return;
-    if (!S_ISREG(facts.st_mode)) return leave_out(link, leads + "which is neither a file nor a folder");
+    if (!S_ISREG(facts.st_mode))
+      return leave_out(link, {ReasonCode::link_target_special, {{"target", in_quotes(target)}}});
     entry.size_bytes = static_cast<std::uint64_t>(facts.st_size);
-    if (!has_room(1, entry.size_bytes)) return leave_out(link, leads + "which is too large for what is still allowed");
+    if (!has_room(1, entry.size_bytes))
+      return leave_out(link, {ReasonCode::link_target_too_large, {{"target", in_quotes(target)}}});
     found_.followed[entry.path] = target;
     found_.links_followed.push_back(entry.path);
     bytes_ += entry.size_bytes;
@@ -192,19 +195,18 @@ class Finder {
     const auto& from = places_[link.place];
     Place place{target, entry.path, from.passed};
     place.passed.push_back(parent_of(from.on_disk(entry.path)));
-    const auto leads = "leads to " + in_quotes(target) + ", ";
     const auto holds = [&](const std::string& passed) { return is_within(passed, target); };
     if (std::any_of(place.passed.begin(), place.passed.end(), holds)) {
-      return leave_out(link, leads + "which holds the link itself");
+      return leave_out(link, {ReasonCode::link_target_holds_link, {{"target", in_quotes(target)}}});
     }
     auto tree = walk(place);
-    if (!tree.ok()) return leave_out(link, leads + "which can't be read");
+    if (!tree.ok()) return leave_out(link, {ReasonCode::link_target_unreadable, {{"target", in_quotes(target)}}});
     std::uint64_t bytes = 0;
     for (const auto& found : tree->found) bytes += found.size_bytes;
     const bool cut_short = std::any_of(tree->refused.begin(), tree->refused.end(),
                                        [](const Refused& refused) { return refused.path.empty(); });
     if (cut_short || !has_room(tree->found.size() + 1, bytes)) {
-      return leave_out(link, leads + "which holds more than is still allowed");
+      return leave_out(link, {ReasonCode::link_target_too_full, {{"target", in_quotes(target)}}});
     }
     if (link.selected) found_.entries.push_back(std::move(entry));
     found_.links_followed.push_back(link.entry.path);
@@ -218,9 +220,9 @@ class Finder {
            bytes <= limits.bytes_max - std::min(limits.bytes_max, bytes_);
   }
 
-  void leave_out(const Link& link, const std::string& why) {
+  void leave_out(const Link& link, const Reason& why) {
     auto& list = link.selected ? found_.left_out : passed_over_;
-    list.push_back({link.entry.path, about_file(link.entry.path, said(why))});
+    list.push_back({link.entry.path, about_file(link.entry.path, why)});
   }
 
   Status check_globs(const std::string& folder) const {
@@ -232,8 +234,8 @@ class Finder {
                                        [&](const Refused& refused) { return goes_through(globs_[i], refused.path); });
         if (lost != list->end()) return refusal(lost->why);
       }
-      return usage_error("the input " + in_quotes(pattern) + " matches nothing in " + in_quotes(folder) +
-                         (ignored_ > 0 ? std::string(" that ") + ignore_file_name + " does not leave out" : ""));
+      return usage_error({ignored_ > 0 ? ReasonCode::input_ignored : ReasonCode::input_unmatched,
+                          {{"pattern", in_quotes(pattern)}, {"folder", in_quotes(folder)}}});
     }
     return success();
   }

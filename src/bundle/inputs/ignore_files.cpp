@@ -5,6 +5,7 @@
 
 #include <cerrno>
 
+#include "messages/inputs.hpp"
 #include "src/bundle/files.hpp"
 #include "src/bundle/paths.hpp"
 
@@ -26,9 +27,11 @@ Result<IgnoreRules> IgnoreFiles::read(const std::string& folder) const {
   if (S_ISDIR(facts.st_mode)) return IgnoreRules{};
   if (!read_at(file.get(), 0, bytes_max + 1, text))
     return usage_error(reason_of(file_error(ReasonCode::path_not_read, path, errno)));
-  if (text.size() > bytes_max) return usage_error(in_quotes(path) + " is longer than 1 MiB: write fewer patterns");
+  if (text.size() > bytes_max) return usage_error({ReasonCode::ignore_file_too_long, {{"path", in_quotes(path)}}});
   auto rules = IgnoreRules::parse(text);
-  if (!rules.ok()) return usage_error("can't use " + in_quotes(path) + ": " + rules.error().text);
+  if (!rules.ok())
+    return usage_error(
+        {ReasonCode::ignore_file_unusable, {{"path", in_quotes(path)}, {"why", reason_of(rules.error())}}});
   return rules;
 }
 

@@ -5,6 +5,7 @@
 #include <algorithm>
 
 #include "hansa/types/utf8.hpp"
+#include "messages/inputs.hpp"
 #include "src/bundle/paths.hpp"
 
 namespace hansa::staging {
@@ -90,10 +91,10 @@ std::optional<IgnoreRules::Rule> IgnoreRules::parse_line(std::string_view line) 
 Result<IgnoreRules> IgnoreRules::parse(std::string_view text) {
   if (text.starts_with(byte_order_mark)) text.remove_prefix(byte_order_mark.size());
   if (text.starts_with("\xFF\xFE") || text.starts_with("\xFE\xFF") || text.find('\0') != std::string_view::npos)
-    return usage_error("it is not UTF-8 but UTF-16, or no text: save it as UTF-8");
+    return usage_error(ReasonCode::ignore_file_not_text);
   if (const auto good = utf8_length(text); good < text.size()) {
     const auto line = 1 + std::count(text.begin(), text.begin() + static_cast<std::ptrdiff_t>(good), '\n');
-    return usage_error("line " + std::to_string(line) + " is not UTF-8: save it as UTF-8");
+    return usage_error({ReasonCode::ignore_line_not_unicode, {{"line", line}}});
   }
   IgnoreRules rules;
   while (!text.empty()) {

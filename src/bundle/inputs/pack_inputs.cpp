@@ -8,6 +8,8 @@
 #include <system_error>
 #include <utility>
 
+#include "messages/inputs.hpp"
+#include "messages/transfers.hpp"
 #include "src/bundle/chunk.hpp"
 #include "src/bundle/paths.hpp"
 #include "src/bundle/shared_chunks.hpp"
@@ -26,7 +28,8 @@ std::string source_of(const std::string& base, const std::map<std::string, std::
 // O_NONBLOCK: a pipe that took the file's place since the walk must not hold us up.
 Result<Fd> open_input(const std::string& file) {
   Fd fd(::open(file.c_str(), O_RDONLY | O_NONBLOCK | O_NOCTTY | O_NOFOLLOW | O_CLOEXEC));
-  if (!fd.valid() && (errno == ENOENT || errno == ENOTDIR)) return not_found(in_quotes(file) + " is gone");
+  if (!fd.valid() && (errno == ENOENT || errno == ENOTDIR))
+    return not_found({ReasonCode::input_gone, {{"path", in_quotes(file)}}});
   struct stat facts {};
   if (!fd.valid() || ::fstat(fd.get(), &facts) != 0) {
     return refusal({ReasonCode::make_it_readable,
@@ -56,8 +59,7 @@ Result<std::vector<Glob>> parse_inputs(const std::string& base, const std::vecto
   for (const auto& input : inputs) {
     const auto relative = relative_to(base, input);
     if (relative.empty() || leads_out(relative)) {
-      return refusal("the input " + in_quotes(input) + " is outside " + in_quotes(base) +
-                     ": name files in this folder, or choose their folder with --workdir");
+      return refusal({ReasonCode::input_outside_folder, {{"path", in_quotes(input)}, {"folder", in_quotes(base)}}});
     }
     if (relative == "." || relative == "./") return std::vector<Glob>{};  // the folder itself: everything
     auto glob = Glob::parse(relative);
@@ -127,7 +129,8 @@ Result<std::string> PackedChunks::read_shared(const ContentHash& hash) const {
       bytes += *piece;
     }
   }
-  if (bytes.empty() || chunk_hash(bytes) != hash) return not_found("no packed file has the chunk " + to_hex(hash));
+  if (bytes.empty() || chunk_hash(bytes) != hash)
+    return not_found({ReasonCode::chunk_not_packed, {{"hash", to_hex(hash)}}});
   return bytes;
 }
 

@@ -46,7 +46,7 @@ std::string FetchTotal::summary(const std::string& folder) const {
 
 void FetchTotal::say() const {
   say_some(remarks);
-  say_some(left_out, "not fetched: ");
+  say_some(left_out, tr("not fetched: "));
 }
 
 void LeftTasks::say(const std::string& before) const {

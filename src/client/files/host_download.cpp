@@ -12,7 +12,9 @@
 #include <deque>
 #include <filesystem>
 
+#include "hansa/types/old_sentences.hpp"
 #include "hansa/types/translation.hpp"
+#include "messages/run_files.hpp"
 #include "src/api/json_run_files.hpp"
 #include "src/bundle/beneath.hpp"
 #include "src/bundle/chunk.hpp"
@@ -53,7 +55,7 @@ class HostReader {
     if (!reply) return reply.error();
     auto read = gateway::read_slices_text(reply->body);
     if (read && read->facts.size() != slices.size())
-      return corrupt("the daemon sent other parts than it was asked for");
+      return corrupt(tr("the daemon sent other parts than it was asked for"));
     return read;
   }
 
@@ -211,12 +213,12 @@ class HostDownload {
       const auto read = reader_.read({{.path = host_path(entry), .offset = 0, .size = 0}});
       if (!read) return read.error();
       const auto& facts = read->facts.front();
-      if (!facts.error.empty()) return leave_out(facts.error);
+      if (!facts.error.empty()) return leave_out(to_local_text(recognised(facts.error, run_files_messages)));
       const auto brought = try_large(entry, facts);
       if (!brought) return brought.error();
       if (*brought) return success();
     }
-    return leave_out(in_quotes(entry.path) + " changed each time while it was being read");
+    return leave_out(tr("{} changed each time while it was being read", in_quotes(entry.path)));
   }
 
   // False when it changed meanwhile.
@@ -243,8 +245,8 @@ class HostDownload {
       return staging::file_error(ReasonCode::path_not_replaced, entry.path, error);
     }
     if (source.has_grown()) {
-      fetched_.remarks.push_back(in_quotes(entry.path) + " grew while it was being read: its first " +
-                                 std::to_string(part.size_bytes) + " bytes are here");
+      fetched_.remarks.push_back(tr("{} grew while it was being read: its first {} bytes are here",
+                                    in_quotes(entry.path), std::to_string(part.size_bytes)));
     }
     count(part);
     return true;
@@ -253,14 +255,14 @@ class HostDownload {
   Status make_rest(Manifest rest) {
     staging::PackedTree tree{std::move(rest), {}};
     staging::leave_out_escaping_links(tree);
-    for (const auto& link : tree.refused) fetched_.left_out.push_back(to_text(link.why));
+    for (const auto& link : tree.refused) fetched_.left_out.push_back(to_local_text(link.why));
     ReadFiles nothing;
     if (auto made = staging::unpack(tree.manifest, folder_, nothing, unpack_options()); !made) return made;
     for (const auto& entry : tree.manifest.entries) {
       std::error_code error;
       if (entry.kind != EntryKind::link || std::filesystem::exists(folder_ + "/" + entry.path, error)) continue;
-      fetched_.remarks.push_back(in_quotes(entry.path) + " is a link to " + in_quotes(entry.target) +
-                                 ", which is not here: fetch that too");
+      fetched_.remarks.push_back(
+          tr("{} is a link to {}, which is not here: fetch that too", in_quotes(entry.path), in_quotes(entry.target)));
     }
     return success();
   }

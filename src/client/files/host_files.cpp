@@ -39,12 +39,12 @@ void add_file(const nlohmann::json& file, ResultFiles& files) {
   ManifestEntry entry{.path = is_utf8(raw) ? raw : text_of(file, "path")};
   const auto named = staging::in_quotes(entry.path);
   if (auto plain = staging::check_path(entry.path, 4'096); !plain) {
-    files.remarks.push_back(named + " can't be written here: " + plain.error().text);
+    files.remarks.push_back(tr("{} can't be written here: {}", named, plain.error().text));
     return;
   }
   const auto kind = text_of(file, "kind");
   if (kind == "other") {
-    files.remarks.push_back(named + " is a pipe, a socket or a device, which can't be fetched");
+    files.remarks.push_back(tr("{} is a pipe, a socket or a device, which can't be fetched", named));
     return;
   }
   if (entry.path != raw) files.host_paths[entry.path] = raw;
@@ -142,8 +142,8 @@ Result<ResultFiles> files_at_host(Daemon& daemon, const nlohmann::json& job, con
   if (auto out = select_stream(files, names.out, staging::stdout_entry, wish); !out) return out.error();
   if (auto err = select_stream(files, names.err, staging::stderr_entry, wish); !err) return err.error();
   if (listing->inputs_left > 0) {
-    files.remarks.push_back("inputs that did not change are left out (" + std::to_string(listing->inputs_left) +
-                            "): select them with --only");
+    files.remarks.push_back(tr("inputs that did not change are left out ({}): select them with --only",
+                               std::to_string(listing->inputs_left)));
   }
   return std::move(files);
 }

@@ -7,6 +7,7 @@
 
 #include "hansa/types/architecture.hpp"
 #include "hansa/types/mount_path.hpp"
+#include "hansa/types/translation.hpp"
 #include "src/api/json_image.hpp"
 #include "src/bundle/files.hpp"
 #include "src/client/files/volume.hpp"
@@ -132,10 +133,7 @@ Result<std::vector<Volume>> send_image(Daemon& daemon, const std::string& refere
 }  // namespace
 
 Status send_images(Daemon& daemon, nlohmann::ordered_json& job, bool for_quote) {
-  auto sent =
-      gateway::replace_images(job, [&](const std::string& name) { return send_image(daemon, name, for_quote); });
-  if (sent) return sent;
-  return Error{sent.error().kind, to_text(reason_of(sent.error()), language_of_terminal())};
+  return gateway::replace_images(job, [&](const std::string& name) { return send_image(daemon, name, for_quote); });
 }
 
 bool runs_images(Daemon& daemon) {

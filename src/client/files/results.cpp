@@ -134,7 +134,7 @@ Result<Fetched> bring(Daemon& daemon, const nlohmann::json& job, const ResultFil
   options.left_out = &left_out;
   if (auto written = staging::unpack(files.manifest, folder, chunks, options); !written) return written.error();
   Fetched fetched;
-  for (const auto& one : left_out) fetched.left_out.push_back(to_text(one.why));
+  for (const auto& one : left_out) fetched.left_out.push_back(to_local_text(one.why));
   for (const auto& entry : files.manifest.entries) fetched.files += entry.kind == EntryKind::file;
   fetched.bytes = files.manifest.size_bytes();
   return fetched;

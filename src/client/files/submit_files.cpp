@@ -66,7 +66,7 @@ void tell(const staging::PackedInputs& packed) {
   std::string text;
   if (!left.empty()) {
     text = "left out: " + count_of(left.size(), "file") + (left.size() > 1 ? ", for instance: " : ": ") +
-           to_text(left.front().why);
+           to_local_text(left.front().why);
   }
   if (!links.empty()) {
     text += (text.empty() ? "" : "; ") + count_of(links.size(), "link") + " followed" +

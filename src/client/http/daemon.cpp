@@ -13,7 +13,9 @@
 #include <utility>
 
 #include "hansa/types/ids.hpp"
+#include "hansa/types/old_sentences.hpp"
 #include "hansa/types/translation.hpp"
+#include "messages/notes.hpp"
 #include "src/client/http/connections.hpp"
 #include "src/client/http/outgoing_text.hpp"
 #include "src/client/http/problem.hpp"
@@ -141,7 +143,8 @@ Status Daemon::hear_of_handshake() {
   while (line.size() < 1'024 && recv(fd_, &next, 1, 0) == 1 && next != '\n') line += next;
   if (next == '\n' && line == "ok") return success();
   disconnect();
-  return unreachable_now(line.empty() ? "hansa-tls did not start: install it in the folder of hansa" : line);
+  return unreachable_now(line.empty() ? tr("hansa-tls did not start: install it in the folder of hansa")
+                                      : to_local_text(recognised(line, notes_messages)));
 }
 
 // False when the other side reads no more; it may have answered before that.
@@ -217,12 +220,12 @@ Result<Reply> Daemon::exchange(const Ask& what, std::string_view body) {
     if (responses_->connection_is_over()) disconnect();
     // A proxy needs its name. A daemon behind a plain tunnel may not know that name, and always knows "hansa".
     if (reply.status == 421 && address_.path.empty() && std::exchange(names_host_, false)) return exchange(what, body);
-    if (is_proxys_failure(reply)) return unreachable_now("its proxy answers " + std::to_string(reply.status));
+    if (is_proxys_failure(reply)) return unreachable_now(tr("its proxy answers {}", std::to_string(reply.status)));
     if (reply.status < 200 || reply.status > 299) return problem_of(reply);
     has_answered_ = true;
     return reply;
   }
-  return unreachable_now("the connection was lost");
+  return unreachable_now(tr("the connection was lost"));
 }
 
 std::string escape(std::string_view text) {

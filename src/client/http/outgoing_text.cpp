@@ -54,7 +54,7 @@ std::string name_of_word(const std::vector<std::string>& words, std::size_t inde
   const auto& word = words[index];
   if (word.starts_with("--") && word.find('=') != std::string::npos) return word.substr(0, word.find('='));
   if (word.size() > 2 && word.front() == '-') return word.substr(0, 2);
-  return index > 0 && takes_next_word(words[index - 1]) ? words[index - 1] : "the argument";
+  return index > 0 && takes_next_word(words[index - 1]) ? words[index - 1] : tr("the argument");
 }
 
 std::string source_of(const std::string& text, const Args* command_line) {
@@ -71,7 +71,7 @@ std::string source_of(const std::string& text, const Args* command_line) {
     const std::string_view variable = *entry;
     const auto equals = std::min(variable.find('='), variable.size() - 1);
     if (variable.find(text, equals + 1) != std::string_view::npos)
-      return "the variable " + shown_as_utf8(variable.substr(0, equals));
+      return tr("the variable {}", shown_as_utf8(variable.substr(0, equals)));
   }
   return {};
 }
@@ -93,7 +93,7 @@ Error not_utf8(const BadText& bad, const Args* command_line) {
   const auto shown = "'" + shown_around(bad.text, wrong) + "'";
   const auto source = source_of(bad.text, command_line);
   if (!source.empty()) return usage_error(tr("{}: {} is not UTF-8: write it in UTF-8", source, shown));
-  const auto field = "the " + shown_as_utf8(bad.field);
+  const auto field = tr("the {}", shown_as_utf8(bad.field));
   if (bad.text.find('\n') == std::string::npos) {
     return usage_error(tr("{} {} is not UTF-8: save the file that it comes from as UTF-8", field, shown));
   }

@@ -2,6 +2,7 @@
 
 #include <nlohmann/json.hpp>
 
+#include "hansa/types/translation.hpp"
 #include "src/client/http/daemon.hpp"
 #include "src/client/text/language.hpp"
 
@@ -28,7 +29,7 @@ Error problem_of(const Reply& reply) {
   };
   const auto detail = text("detail");
   return {kind_of(text("kind"), reply.status),
-          detail.empty() ? "the daemon answered with status " + std::to_string(reply.status) : detail};
+          detail.empty() ? tr("the daemon answered with status {}", std::to_string(reply.status)) : detail};
 }
 
 int exit_code_of(ErrorKind kind) {

@@ -17,6 +17,7 @@
 #include <cstring>
 #include <memory>
 
+#include "messages/notes.hpp"
 #include "src/os/system_authorities.hpp"
 
 namespace hansa::client {
@@ -61,7 +62,7 @@ int dial(const TlsTarget& target, std::string& why) {
     setsockopt(fd, SOL_SOCKET, SO_RCVTIMEO, &patience, sizeof patience);
     setsockopt(fd, IPPROTO_TCP, TCP_NODELAY, &yes, sizeof yes);
     if (fd >= 0 && connect(fd, each->ai_addr, each->ai_addrlen) == 0) return fd;
-    why = errno == EINPROGRESS ? "it did not answer in time" : std::strerror(errno);
+    why = errno == EINPROGRESS ? to_text(ReasonCode::tls_no_answer) : std::strerror(errno);
     if (fd >= 0) close(fd);
   }
   return -1;
@@ -78,7 +79,7 @@ Context make_context(const TlsTarget& target, std::string& why) {
     SSL_CTX_set_default_verify_dir(context.get());
     ERR_clear_error();  // a machine may have neither
   } else if (SSL_CTX_load_verify_file(context.get(), target.ca_file.c_str()) != 1) {
-    why = "HANSA_CA_FILE " + target.ca_file + " can't be read as PEM certificates";
+    why = to_text(Reason(ReasonCode::tls_authorities_unreadable, {{"path", target.ca_file}}));
     return nullptr;
   }
   return context;
@@ -87,13 +88,12 @@ Context make_context(const TlsTarget& target, std::string& why) {
 std::string why_no_handshake(SSL* tls) {
   const auto verified = SSL_get_verify_result(tls);
   if (verified == X509_V_ERR_HOSTNAME_MISMATCH || verified == X509_V_ERR_IP_ADDRESS_MISMATCH)
-    return "its certificate is for another name";
+    return to_text(ReasonCode::tls_other_name);
   if (verified != X509_V_OK) {
-    return std::string("its certificate is not trusted: ") + X509_verify_cert_error_string(verified) +
-           "; set HANSA_CA_FILE to its signer's certificate";
+    return to_text(Reason(ReasonCode::tls_not_trusted, {{"error", X509_verify_cert_error_string(verified)}}));
   }
-  if (errno == EAGAIN) return "the TLS handshake timed out; check that it serves TLS";
-  return "the TLS handshake failed: " + last_tls_error();
+  if (errno == EAGAIN) return to_text(ReasonCode::tls_handshake_timed_out);
+  return to_text(Reason(ReasonCode::tls_handshake_failed, {{"error", last_tls_error()}}));
 }
 
 // Shaken hands with whom was meant, or null with `why`.

@@ -2,6 +2,7 @@
 
 #include <nlohmann/json.hpp>
 
+#include "hansa/types/translation.hpp"
 #include "src/client/text/amounts.hpp"
 #include "src/client/text/json_read.hpp"
 #include "src/client/text/times.hpp"
@@ -16,8 +17,8 @@ nlohmann::json member(const nlohmann::json& object, const char* name) {
 // "run 1 at taihu (1.2 GiB, written 2026-03-01 16:34:56)"
 std::string source_text(const nlohmann::json& source) {
   const auto written = show_time(text_of(source, "written"), "");
-  return "run " + text_of(source, "epoch") + " at " + text_of(source, "site") + " (" +
-         format_bytes(number_of(source, "bytes")) + (written.empty() ? "" : ", written " + written) + ")";
+  return tr("run {} at {} ({}{})", text_of(source, "epoch"), text_of(source, "site"),
+            format_bytes(number_of(source, "bytes")), written.empty() ? "" : tr(", written {}", written));
 }
 
 bool is_on_its_way(const nlohmann::json& job) {
@@ -40,15 +41,15 @@ std::string checkpoint_text(const nlohmann::json& job) {
   std::string text;
   if (is_on_its_way(job)) {
     const auto values = member(job, "reason_values");
-    add_part(text, format_bytes(number_of(values, "bytes_here")) + " of " + format_bytes(number_of(values, "bytes")) +
-                       " have come from " + text_of(values, "site"));
+    add_part(text, tr("{} of {} have come from {}", format_bytes(number_of(values, "bytes_here")),
+                      format_bytes(number_of(values, "bytes")), text_of(values, "site")));
   } else if (!waits && resumed.is_object()) {
-    add_part(text, "went on from " + source_text(resumed));
+    add_part(text, tr("went on from {}", source_text(resumed)));
   } else if (!waits && !problem.empty()) {
-    add_part(text, "began from the beginning");
+    add_part(text, tr("began from the beginning"));
   }
   if (!problem.empty()) add_part(text, problem);
-  if (copy.is_object() && copy != resumed) add_part(text, "the next run goes on from " + source_text(copy));
+  if (copy.is_object() && copy != resumed) add_part(text, tr("the next run goes on from {}", source_text(copy)));
   return text;
 }
 

@@ -1,5 +1,6 @@
 #include "src/client/jobs/job_states.hpp"
 
+#include "hansa/types/translation.hpp"
 #include "src/job_description/formats.hpp"
 
 namespace hansa::client {
@@ -68,7 +69,7 @@ Result<std::string> full_states(std::string_view list) {
 Error no_state(std::string_view word) {
   std::string names;
   for (const auto& words : state_words) names.append(names.empty() ? "" : ", ").append(words.full);
-  return usage_error("'" + std::string(word) + "' is not a job state: write one of " + names);
+  return usage_error(tr("'{}' is not a job state: write one of {}", word, names));
 }
 
 }  // namespace hansa::client

@@ -15,7 +15,7 @@ namespace {
 constexpr std::size_t lines_max = 20;
 
 std::string more_text(std::size_t count) {
-  return "and " + std::to_string(count) + " more";
+  return tr("and {} more", std::to_string(count));
 }
 
 }  // namespace

@@ -3,8 +3,10 @@
 #include <algorithm>
 #include <filesystem>
 
+#include "hansa/types/old_sentences.hpp"
 #include "hansa/types/translation.hpp"
 #include "hansa/types/utf8.hpp"
+#include "messages/notes.hpp"
 #include "src/api/job_remarks.hpp"
 #include "src/bundle/files.hpp"
 #include "src/bundle/inputs/submission_folder.hpp"
@@ -69,7 +71,7 @@ void SubmitFolder::look_at_files() {
   };
   auto found = staging::find_inputs(path_, {}, options);
   if (!found) {
-    why_it_stays_ = "can't travel (" + found.error().text + ")";
+    why_it_stays_ = tr("can't travel ({})", found.error().text);
     return;
   }
   for (const auto& entry : found->entries) bytes_ += entry.size_bytes;
@@ -94,8 +96,8 @@ void SubmitFolder::add_to(nlohmann::ordered_json& job, const std::string& need) 
 // Only the site knows how large a folder may be.
 std::string SubmitFolder::obstacle() const {
   if (stays() || bytes_ == 0) return why_it_stays_;
-  return "is too large to travel (" + format_bytes(static_cast<double>(bytes_)) +
-         "); name what it does not need in .hansaignore. The largest: " + largest_of(files_);
+  return tr("is too large to travel ({}); name what it does not need in .hansaignore. The largest: {}",
+            format_bytes(static_cast<double>(bytes_)), largest_of(files_));
 }
 
 std::string SubmitFolder::secret_remark() const {
@@ -107,7 +109,8 @@ std::string SubmitFolder::secret_remark() const {
 void SubmitFolder::tell(const nlohmann::json& answer, const SubmitForm& form, const std::string& need) const {
   const auto& manner = form.manner;
   if (manner.quiet || manner.json) return;
-  for (const auto& note : list_of(answer, "notes")) remark(note.get<std::string>());
+  for (const auto& note : list_of(answer, "notes"))
+    remark(to_local_text(recognised(note.get<std::string>(), notes_messages)));
   if (const auto text = text_of(answer, "secrets"); !text.empty() && !manner.parsable) remark(text);
   const auto folder = object_of(answer, "folder");
   const auto met = text_of(answer, "needs_met");

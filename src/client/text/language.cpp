@@ -17,7 +17,7 @@ constexpr Translation chinese[] = {
 #include "chinese.inc"
 };
 
-// Empty for a code of a later release.
+// Empty when it has a code of a later release, at any depth.
 Reason reason_in(const nlohmann::json& object, const std::string& prefix) {
   Reason reason;
   const auto values = object.find(prefix + "values");
@@ -28,7 +28,10 @@ Reason reason_in(const nlohmann::json& object, const std::string& prefix) {
     if (value.is_number()) reason.values.emplace_back(name, value.get<double>());
     if (!value.is_array()) continue;
     std::vector<Reason> further;
-    for (const auto& each : value) further.push_back(reason_in(each, ""));
+    for (const auto& each : value) {
+      further.push_back(reason_in(each, ""));
+      if (further.back().empty() && text_of(each, "code") != "none") return {};
+    }
     reason.values.emplace_back(name, std::move(further));
   }
   return reason;
@@ -49,6 +52,7 @@ Language language_of_terminal() {
 
 void set_language(Language language) {
   spoken = language;
+  use_language(language);
   use_catalogue(language == Language::zh ? std::span<const Translation>(chinese) : std::span<const Translation>());
 }
 

@@ -9,7 +9,9 @@
 #include <iterator>
 #include <nlohmann/json.hpp>
 
+#include "hansa/types/old_sentences.hpp"
 #include "hansa/types/translation.hpp"
+#include "messages/notes.hpp"
 #include "src/client/files/bundle.hpp"
 #include "src/client/files/results.hpp"
 #include "src/client/files/submit_files.hpp"
@@ -79,7 +81,7 @@ Result<std::string> no_bid(Daemon& daemon, const std::string& site, const Json& 
     if (text_of(line, "site") != site) continue;
     return flag_of(line, "offers") ? std::string() : text_of(line, "reason");
   }
-  return std::string("it was not asked, or did not answer in time");
+  return tr("it was not asked, or did not answer in time");
 }
 
 Result<std::string> submit_canary(Daemon& daemon, Json job, const Bundle& bundle) {
@@ -113,8 +115,8 @@ Outcome run_canary(Context& context, const std::string& site, const Json& wanted
   if (text_of(*ended, "state") != "COMPLETED") {
     const auto reason = text_of(*ended, "reason");
     return say(site,
-               "job: the one-second test job " + *job + " is " + text_of(*ended, "state") +
-                   (reason.empty() ? "" : " (" + reason + ")"),
+               tr("job: the one-second test job {} is {}{}", *job, text_of(*ended, "state"),
+                  reason.empty() ? "" : " (" + reason + ")"),
                false);
   }
   const auto results = results_at_home(context.daemon, *ended, {});
@@ -127,8 +129,8 @@ Outcome run_canary(Context& context, const std::string& site, const Json& wanted
     answer.assign(std::istreambuf_iterator<char>(file), {});
   }
   if (answer != question)
-    return say(site, "file: the output of " + *job + " differs from the file that was sent", false);
-  return say(site, before + ", test job OK (bid, run, file there and back)", true);
+    return say(site, tr("file: the output of {} differs from the file that was sent", *job), false);
+  return say(site, tr("{}, test job OK (bid, run, file there and back)", before), true);
 }
 
 }  // namespace
@@ -141,14 +143,14 @@ Outcome run_site_check(Context& context, const Args& args) {
   const auto check = parse_answer(reply->body);
   if (!check) return check.error();
   const auto text = text_of(*check, "text");
-  if (!text_of(*check, "failed").empty()) return say(site, text, false);
+  if (!text_of(*check, "failed").empty()) return say(site, to_local_text(recognised(text, notes_messages)), false);
   if (args.has("short")) return say(site, text, true);
   const auto pools = pools_to_name(context.daemon, site);
   if (!pools) return pools.error();
   const auto job = canary(site, *pools);
   const auto why = no_bid(context.daemon, site, job);
   if (!why) return say(site, "bid: " + why.error().text, false);
-  if (!why->empty()) return say(site, "bid: " + site + " makes no offer for one core: " + *why, false);
+  if (!why->empty()) return say(site, tr("bid: {} makes no offer for one core: {}", site, *why), false);
   return run_canary(context, site, job, text);
 }
 

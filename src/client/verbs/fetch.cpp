@@ -32,7 +32,7 @@ struct Wish {
 
 std::string why_not_yet(const nlohmann::json& task) {
   const auto reason = text_of(task, "reason");
-  return "not ended yet, " + text_of(task, "state") + (reason.empty() ? "" : " (" + reason + ")");
+  return tr("not ended yet, {}{}", text_of(task, "state"), reason.empty() ? "" : " (" + reason + ")");
 }
 
 Result<ResultFiles> find_results(Daemon& daemon, const nlohmann::json& job, const Wish& wish,
@@ -42,8 +42,9 @@ Result<ResultFiles> find_results(Daemon& daemon, const nlohmann::json& job, cons
   auto files = wish.reads_host(job) ? files_at_host(daemon, job, wanted) : results_at_home(daemon, job, wanted);
   if (!files) return files;
   for (const auto& pattern : unmatched(files->manifest, wish.files.only)) {
-    files->remarks.push_back("nothing matches '" + pattern + "'" +
-                             (wish.files.from_host ? "" : " among the results: --from-host selects from all files"));
+    files->remarks.push_back(
+        tr("nothing matches '{}'{}", pattern,
+           wish.files.from_host ? "" : tr(" among the results: --from-host selects from all files")));
   }
   return files;
 }
@@ -98,7 +99,7 @@ Outcome fetch_array(Daemon& daemon, const nlohmann::json& array, const Tasks& ta
   left.add_within_array(static_cast<std::size_t>(number_of(array, "array_tasks_waiting")));
   print(total.tasks > 0 ? total.summary(wish.folder) : "");
   total.say();
-  left.say("not fetched: ");
+  left.say(tr("not fetched: "));
   missing.say();
   if (total.tasks == 0) return refusal(tr("no task of {} could be fetched", text_of(array, "id")));
   return left.empty() && total.left_out.empty() ? missing.exit_code() : 1;
@@ -146,7 +147,7 @@ Outcome list_array(Context& context, const Args& args, const Tasks& tasks, const
   if (!taken) return taken.error();
   show(context, args, table);
   say_some(remarks);
-  left.say("not listed: ");
+  left.say(tr("not listed: "));
   return left.empty() ? 0 : 1;
 }
 

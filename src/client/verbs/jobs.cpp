@@ -39,7 +39,7 @@ std::string reason_of(const nlohmann::json& job, double now_s) {
   const auto reason = reason_with_progress(job);
   const auto since = parse_utc(text_of(job, "since"));
   if (text_of(job, "state") != "UNKNOWN" || !since) return reason;
-  return reason + " for " + format_span(std::max(now_s - *since, 0.0));
+  return tr("{} for {}", reason, format_span(std::max(now_s - *since, 0.0)));
 }
 
 std::vector<Cell> queue_row(const nlohmann::json& job, double now_s) {
@@ -174,7 +174,8 @@ std::string staged_text(const nlohmann::json& job) {
       bytes += number_of(volume, "bytes");
     }
   }
-  return format_bytes(number_of(job, "staged_bytes")) + " of " + format_bytes(bytes + image_bytes) + " are at the host";
+  return tr("{} of {} are at the host", format_bytes(number_of(job, "staged_bytes")),
+            format_bytes(bytes + image_bytes));
 }
 
 // "dataset scans@2 (4.0 GiB)"
@@ -212,7 +213,7 @@ std::string job_text(const nlohmann::json& job, bool coloured) {
   add_line(table, N_("ended"), show_time(text_of(job, "ended"), ""));
   if (number_of(job, "age_s") > 0) add_line(table, N_("news are"), format_span(number_of(job, "age_s")) + " old");
   if (const auto at = text_of(job, "copy_at"); !at.empty()) {
-    add_line(table, N_("told by"), at + ", from a copy of what " + text_of(job, "origin") + " last reported");
+    add_line(table, N_("told by"), tr("{}, from a copy of what {} last reported", at, text_of(job, "origin")));
   }
   if (number_of(job, "array_tasks_waiting") > 0)
     add_line(table, N_("tasks waiting"), text_of(job, "array_tasks_waiting"));

@@ -99,7 +99,7 @@ Outcome test_policy(Context& context, const Args& args) {
   const bool is_guest = args.has("from");
   print(table_of(*answer, is_guest).text(context.coloured));
   const auto account = text_of(*answer, "account");
-  if (!account.empty()) print("the job would run as the local account " + account + "\n");
+  if (!account.empty()) print(tr("the job would run as the local account {}\n", account));
   return 0;
 }
 

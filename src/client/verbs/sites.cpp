@@ -60,8 +60,8 @@ void complain_of_closed_port(const nlohmann::json& site) {
   const auto name = text_of(site, "site");
   const auto endpoint = text_of(port, "endpoint");
   const auto why = endpoint.empty()
-                       ? "it announces no address for files"
-                       : "the port for files of " + text_of(port, "site") + ", " + endpoint + ", does not answer";
+                       ? tr("it announces no address for files")
+                       : tr("the port for files of {}, {}, does not answer", text_of(port, "site"), endpoint);
   complain(tr("no files travel to or from {}: {} (since {}); hansa site check {} tests it", name, why,
               show_time(text_of(port, "since")), name));
 }

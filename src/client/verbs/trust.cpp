@@ -35,9 +35,9 @@ std::string short_key(const nlohmann::json& site) {
 
 std::string standing_of(const nlohmann::json& site) {
   auto text = text_of(site, "standing");
-  if (flag_of(site, "banned")) text += ", banned here";
+  if (flag_of(site, "banned")) text += tr(", banned here");
   if (const auto votes = number_of(site, "votes_against"); votes > 0) {
-    text += ", " + text_of(site, "votes_against") + " of " + text_of(site, "votes_needed") + " votes to evict";
+    text += tr(", {} of {} votes to evict", text_of(site, "votes_against"), text_of(site, "votes_needed"));
   }
   return text;
 }
@@ -73,9 +73,9 @@ std::vector<Cell> trust_row(const nlohmann::json& site) {
 void show_trust(Context& context, const nlohmann::json& trust, bool header) {
   const auto federation = text_of(trust, "federation");
   if (header) {
-    print(federation.empty() ? "in no federation\n"
-                             : "federation " + text_of(trust, "name") + " (" + federation.substr(0, 16) +
-                                   "…), this site: " + text_of(trust, "standing") + "\n");
+    print(federation.empty() ? tr("in no federation\n")
+                             : tr("federation {} ({}…), this site: {}\n", text_of(trust, "name"),
+                                  federation.substr(0, 16), text_of(trust, "standing")));
   }
   Table table{.header = header ? std::vector<std::string>{N_("SITE"), N_("STANDING"), N_("VOUCHED BY"), N_("MAY ADMIT"),
                                                           N_("PROMISES"), N_("KEY"), N_("SINCE"), N_("EXPIRES")}
@@ -85,8 +85,8 @@ void show_trust(Context& context, const nlohmann::json& trust, bool header) {
   print(table.text(context.coloured));
   for (const auto& invitation : list_of(trust, "invitations")) {
     const auto site = text_of(invitation, "site");
-    print("invitation " + text_of(invitation, "invitation") + " for " + (site.empty() ? "any site" : site) +
-          ", until " + show_time(text_of(invitation, "expires")) + "\n");
+    print(tr("invitation {} for {}, until {}\n", text_of(invitation, "invitation"),
+             site.empty() ? tr("any site") : site, show_time(text_of(invitation, "expires"))));
   }
 }
 
@@ -128,8 +128,8 @@ Outcome run_federation(Context& context, const Args& args) {
   }
   const auto answer = post(context, "/v1/federation", {{"name", args.words[1]}});
   if (!answer) return answer.error();
-  print("founded " + text_of(*answer, "name") + " (" + text_of(*answer, "federation") +
-        "); hansa invite adds other sites\n");
+  print(
+      tr("founded {} ({}); hansa invite adds other sites\n", text_of(*answer, "name"), text_of(*answer, "federation")));
   return 0;
 }
 
@@ -168,7 +168,7 @@ Outcome run_join(Context& context, const Args& args) {
   for (const auto& word : args.words) line += word;
   const auto answer = post(context, "/v1/federation/join", {{"line", line}});
   if (!answer) return answer.error();
-  print("joined " + text_of(*answer, "name") + "\n");
+  print(tr("joined {}\n", text_of(*answer, "name")));
   return 0;
 }
 
@@ -176,7 +176,7 @@ Outcome run_leave(Context& context, const Args& args) {
   if (!args.words.empty()) return usage_error(tr("unexpected argument '{}'", args.words.front()));
   if (auto checked = check_guest_options(args); !checked) return checked.error();
   if (auto left = leave_with_guests(context, args); !left) return left.error();
-  print("left the federation; each member closes its connections to this site when it learns of it\n");
+  print(tr("left the federation; each member closes its connections to this site when it learns of it\n"));
   return after_closing(context.daemon, args, "");
 }
 
@@ -209,7 +209,7 @@ Outcome run_key(Context& context, const Args& args) {
   if (args.words.size() != 1 || args.words.front() != "rotate") return usage_error(tr("write hansa key rotate"));
   const auto answer = post(context, "/v1/site/rotate-key", Json::object());
   if (!answer) return answer.error();
-  print("the other sites were told the new transport key; the daemon restarts with it\n");
+  print(tr("the other sites were told the new transport key; the daemon restarts with it\n"));
   return 0;
 }
 

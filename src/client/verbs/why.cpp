@@ -101,7 +101,7 @@ std::string others_text(const nlohmann::json& note, bool coloured) {
   }
   std::string text = table.rows.empty() ? "" : "\n" + table.text(coloured);
   const auto more = number_of(note, "sites_left_out");
-  if (more > 0) text += "and " + decimal(more) + " more sites that were not asked\n";
+  if (more > 0) text += tr("and {} more sites that were not asked\n", decimal(more));
   return text;
 }
 
@@ -110,7 +110,7 @@ std::string moment_text(const nlohmann::json& note) {
   const auto at = number_of(note, "at");
   const auto jobs = number_of(note, "jobs");
   std::string text = tr("the last call for bids") + (at > 0 ? ", " + show_time(at) : "");
-  if (jobs > 1) text += " (for " + decimal(jobs) + " equal jobs at once; estimates are for the first)";
+  if (jobs > 1) text += tr(" (for {} equal jobs at once; estimates are for the first)", decimal(jobs));
   return text + ":\n";
 }
 

@@ -9,6 +9,7 @@
 
 #include "hansa/policy.hpp"
 #include "hansa/types/result.hpp"
+#include "messages/gateway.hpp"
 
 namespace hansa {
 
@@ -42,14 +43,14 @@ struct PolicyAccess {
   // Null for rules that take in everybody.
   std::function<Result<std::shared_ptr<const Policy>>(const std::string& text)> read =
       [](const std::string&) -> Result<std::shared_ptr<const Policy>> {
-    return refusal("policies are not available in this daemon");
+    return refusal(ReasonCode::policies_unavailable);
   };
   std::function<ShownPolicy()> show = [] { return ShownPolicy{}; };
   std::function<PriceList()> prices = [] { return PriceList{}; };
   // Waits for the disk. Without a price, the configured one holds again.
   std::function<Result<PriceList>(const std::string& pool, std::optional<PoolPrice>)> change_price =
       [](const std::string&, std::optional<PoolPrice>) -> Result<PriceList> {
-    return refusal("prices can't be changed in this daemon");
+    return refusal(ReasonCode::prices_fixed);
   };
 };
 

@@ -5,6 +5,7 @@
 #include <fstream>
 #include <sstream>
 
+#include "messages/access.hpp"
 #include "messages/limits.hpp"
 #include "src/identity/key_text.hpp"
 #include "src/identity/sodium.hpp"
@@ -13,7 +14,7 @@
 namespace hansa::gateway {
 
 static Error cannot_keep_sign_outs(const std::string& path) {
-  return internal_error("the sign-outs can't be kept in " + path + ": " + std::strerror(errno));
+  return internal_error({ReasonCode::sign_outs_not_kept, {{"path", path}, {"error", std::strerror(errno)}}});
 }
 
 Status SignOuts::load(std::string path) {
@@ -24,7 +25,7 @@ Status SignOuts::load(std::string path) {
     Entry entry;
     std::istringstream words(line);
     if (!(words >> entry.until.unix_ms >> entry.user_hash >> hash) || !parse_key<ContentHash>(hash))
-      return corrupt(path_ + " is damaged: remove it; it lists the page's sign-outs of the last 12 hours");
+      return corrupt({ReasonCode::sign_outs_damaged, {{"path", path_}}});
     entries_[hash] = entry;
   }
   return success();

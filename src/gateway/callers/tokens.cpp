@@ -45,7 +45,7 @@ std::string moment_text(WallTime at) {
 }
 
 Error cannot_keep(const std::string& path) {
-  return internal_error("the tokens can't be kept in " + path + ": " + std::strerror(errno));
+  return internal_error({ReasonCode::tokens_not_kept, {{"path", path}, {"error", std::strerror(errno)}}});
 }
 
 // Takes as long whatever differs.
@@ -123,8 +123,7 @@ Status TokenBook::load() {
   struct stat about {};
   if (::stat(path_.c_str(), &about) != 0) return errno == ENOENT ? success() : Status(cannot_keep(path_));
   if ((about.st_mode & 077) != 0) {
-    return refusal("the file of tokens " + path_ + " is open to others: run chmod 600 " + path_ +
-                   ", and check the tokens in it (hansa token list)");
+    return refusal({ReasonCode::tokens_exposed, {{"path", path_}}});
   }
   std::ifstream file(path_, std::ios::binary);
   std::size_t row = 0;
@@ -132,7 +131,7 @@ Status TokenBook::load() {
     ++row;
     auto token = read_token(line);
     if (!token) {
-      return corrupt(path_ + ":" + std::to_string(row) + ": this line is not a token: remove it");
+      return corrupt({ReasonCode::token_line_invalid, {{"path", path_}, {"line", row}}});
     }
     tokens_[token->id] = std::move(*token);
   }
@@ -158,7 +157,7 @@ Result<TokenBook::Created> TokenBook::create(const std::string& user, TokenRole 
               .created = now,
               .expires = {now.unix_ms + std::chrono::duration_cast<std::chrono::milliseconds>(valid_for).count()},
               .account = account};
-  if (tokens_.contains(token.id)) return internal_error("the new token's id is taken; try again");
+  if (tokens_.contains(token.id)) return internal_error(ReasonCode::token_id_taken);
   const auto secret = random_token();
   token.secret_hash = content_hash(secret);
   auto tokens = tokens_;

@@ -1,6 +1,7 @@
 // A job's results as they are: one file, or a tar archive of all. An array's archive has a folder for each task.
 #include <algorithm>
 
+#include "messages/transfers.hpp"
 #include "src/api/json_job.hpp"
 #include "src/bundle/chunk.hpp"
 #include "src/bundle/tar.hpp"
@@ -40,7 +41,7 @@ class Download {
   std::uint64_t bytes() const { return bytes_; }
 
   void operator()(const Respond& respond) {
-    if (next_ == pieces_.size()) return respond(problem(corrupt("a result is shorter than its list says")));
+    if (next_ == pieces_.size()) return respond(problem(corrupt(ReasonCode::result_too_short)));
     const auto& piece = pieces_[next_++];
     if (!piece.chunk) return respond({.body = piece.before});
     const auto pass_on = [before = piece.before, chunk = *piece.chunk, respond](const Result<std::string>& frame) {
@@ -83,7 +84,7 @@ HttpResponse offer_results(Download download, const JobName& job, const Manifest
   }
   const auto is_meant = [&](const auto& entry) { return entry.path == path && entry.kind == EntryKind::file; };
   const auto file = std::find_if(manifest.entries.begin(), manifest.entries.end(), is_meant);
-  if (file == manifest.entries.end()) return problem(not_found("the job's results have no file '" + path + "'"));
+  if (file == manifest.entries.end()) return problem(not_found({ReasonCode::result_not_found, {{"path", path}}}));
   download.add_content(job, *file);
   return offer_download(std::move(download), "application/octet-stream");
 }

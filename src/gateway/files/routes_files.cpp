@@ -65,9 +65,8 @@ void read_log(const RouteContext& context, HttpRequest request, const PathArgume
     return respond(bad_parameter("stream", {ReasonCode::must_be_one_of, {{"words", "stdout, stderr"}}}));
   std::uint64_t offset = 0;
   Duration wait{0};
-  if (!read_number(request, "offset", offset))
-    return respond(bad_parameter("offset", said("must be a number of bytes")));
-  if (!read_wait(request, wait)) return respond(bad_parameter("wait", said("must be a number of seconds")));
+  if (!read_number(request, "offset", offset)) return respond(bad_parameter("offset", ReasonCode::must_be_bytes));
+  if (!read_wait(request, wait)) return respond(bad_parameter("wait", ReasonCode::must_be_seconds));
   context.handler.read_log(request.caller, *job, stream == "stderr", offset, wait,
                            [respond = std::move(respond)](Result<LogPiece> piece) {
                              respond(piece ? show_log(std::move(*piece)) : problem(piece.error()));

@@ -2,6 +2,7 @@
 #include <nlohmann/json.hpp>
 
 #include "hansa/types/job_rights.hpp"
+#include "messages/requests.hpp"
 #include "src/api/json_common.hpp"
 #include "src/bundle/chunk.hpp"
 #include "src/gateway/routing/routes.hpp"
@@ -35,8 +36,7 @@ void upload_file(const RouteContext& context, HttpRequest request, const PathArg
   const auto upload = request.parameter("upload");
   if (!upload) return store_file(context.handler, request.caller, request.body, respond);
   UploadParts::Part part{.person = person_of(request.caller), .upload = std::string(*upload), .bytes = request.body};
-  if (!read_number(request, "offset", part.offset))
-    return respond(bad_parameter("offset", said("must be a number of bytes")));
+  if (!read_number(request, "offset", part.offset)) return respond(bad_parameter("offset", ReasonCode::must_be_bytes));
   if (is_set(request, "more")) {
     const auto kept = context.upload_parts->keep(part);
     return respond(kept ? HttpResponse{.status = 204} : problem(kept.error()));

@@ -1,5 +1,7 @@
 #include <nlohmann/json.hpp>
 
+#include "messages/gateway.hpp"
+#include "messages/run_files.hpp"
 #include "src/api/json_common.hpp"
 #include "src/api/json_job.hpp"
 #include "src/api/json_run_files.hpp"
@@ -10,7 +12,7 @@ namespace hansa::gateway {
 namespace {
 
 HttpResponse not_here() {
-  return problem(refusal("files at hosts can't be read at this site"));
+  return problem(refusal(ReasonCode::host_files_unavailable));
 }
 
 // "0,4194304,out/model.pt"
@@ -21,7 +23,7 @@ Result<FileSlice> read_slice(std::string_view text) {
   const bool has_numbers = second != std::string_view::npos && read_whole(text.substr(0, first), slice.offset) &&
                            read_whole(text.substr(first + 1, second - first - 1), slice.size);
   const auto path = has_numbers ? unescape_path(text.substr(second + 1)) : std::nullopt;
-  if (!path || path->empty()) return usage_error("slice: must be OFFSET,SIZE,PATH, as in 0,4194304,out/model.pt");
+  if (!path || path->empty()) return usage_error(ReasonCode::slice_malformed);
   slice.path = *path;
   return slice;
 }
@@ -36,9 +38,8 @@ Result<std::vector<FileSlice>> read_slices(const HttpRequest& request) {
     size += slice->size;
     slices.push_back(std::move(*slice));
   }
-  if (slices.empty()) return usage_error("slice: name at least one, as in slice=0,4194304,out/model.pt");
-  if (slices.size() > slices_max || size > slice_bytes_max)
-    return usage_error("slice: at most 256 with 4194304 bytes in all can be read at once");
+  if (slices.empty()) return usage_error(ReasonCode::slice_needed);
+  if (slices.size() > slices_max || size > slice_bytes_max) return usage_error(ReasonCode::slices_too_large);
   return slices;
 }
 
@@ -49,7 +50,7 @@ void list_run_files(const RouteContext& context, HttpRequest request, const Path
   if (!job) return respond(problem(job.error()));
   if (!context.run_files) return respond(not_here());
   const auto after = unescape_path(request.parameter("after").value_or(""));
-  if (!after) return respond(problem(usage_error("after: must be `next` of the answer before")));
+  if (!after) return respond(problem(usage_error(ReasonCode::cursor_invalid)));
   RunFilesQuery query{.patterns = {}, .results = is_set(request, "results"), .after = *after};
   for (auto& [name, value] : request.query) {
     if (name == "only") query.patterns.push_back(std::move(value));

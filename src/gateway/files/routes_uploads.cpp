@@ -1,6 +1,7 @@
 // Uploads of whole folders that go on after an interruption. docs/datasets.md describes their steps.
 #include "hansa/volume_handler.hpp"
 #include "messages/requests.hpp"
+#include "messages/transfers.hpp"
 #include "src/api/json_common.hpp"
 #include "src/api/json_fields.hpp"
 #include "src/bundle/volumes/volume_list.hpp"
@@ -47,7 +48,7 @@ Result<std::vector<FilePiece>> read_pieces(std::string_view body, std::size_t me
   if (list.is_discarded()) return usage_error(ReasonCode::not_json);
   std::vector<FilePiece> pieces;
   auto complaint = read_list(list, [&](const json& item) { return read_piece(item, rest, pieces.emplace_back()); });
-  if (complaint.empty() && !rest.empty()) complaint = said("has more bytes than the lengths of its pieces add up to");
+  if (complaint.empty() && !rest.empty()) complaint = ReasonCode::upload_longer_than_pieces;
   if (!complaint.empty()) return usage_error(in_field("body", std::move(complaint)));
   return pieces;
 }

@@ -112,8 +112,7 @@ void put_dataset_file(const RouteContext& context, HttpRequest request, const Pa
   const auto path = request.parameter("path");
   if (!path) return respond(bad_parameter("path", ReasonCode::must_be_given));
   std::uint64_t offset = 0;
-  if (!read_number(request, "offset", offset))
-    return respond(bad_parameter("offset", said("must be a number of bytes")));
+  if (!read_number(request, "offset", offset)) return respond(bad_parameter("offset", ReasonCode::must_be_bytes));
   respond(no_content_or_problem(
       context.volumes->put_file(request.caller, arguments.front(), std::string(*path), offset, request.body)));
 }

@@ -4,6 +4,7 @@
 
 #include "hansa/types/bundle.hpp"
 #include "messages/requests.hpp"
+#include "messages/transfers.hpp"
 
 namespace hansa::gateway {
 
@@ -25,11 +26,11 @@ Result<std::string> UploadParts::take_with(const Part& part) {
   if (part.upload.size() > name_bytes_max)
     return usage_error(in_field("upload", {ReasonCode::must_be_shorter, {{"most", name_bytes_max}}}));
   if (part.offset > chunk_bytes_max || part.bytes.size() > chunk_bytes_max - part.offset)
-    return usage_error(in_field("upload", said("its parts must have at most 4 MiB together")));
+    return usage_error(in_field("upload", ReasonCode::upload_parts_too_large));
   const auto is_meant = [&](const Upload& each) { return each.person == part.person && each.name == part.upload; };
   const auto found = std::find_if(uploads_.begin(), uploads_.end(), is_meant);
   if (part.offset > (found == uploads_.end() ? 0 : found->bytes.size()))
-    return not_found(in_field("offset", said("the parts before it are not here; send them again from offset 0")));
+    return not_found(in_field("offset", ReasonCode::upload_parts_missing));
   std::string bytes;
   if (found != uploads_.end()) {
     bytes = std::move(found->bytes);

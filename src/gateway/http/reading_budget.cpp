@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include "messages/gateway.hpp"
+
 namespace hansa::gateway {
 namespace {
 
@@ -88,7 +90,7 @@ ReadingBudget::ReadingBudget(std::size_t body_bytes, std::size_t base_bytes)
 
 Status ReadingBudget::admit_json(std::string_view text) {
   const JsonCost cost(text);
-  if (cost.is_too_deep()) return usage_error("the JSON is nested too deeply: at most 64 levels are read");
+  if (cost.is_too_deep()) return usage_error(ReasonCode::json_too_deep);
   json_bytes_ = cost.bytes();
   return check();
 }
@@ -106,8 +108,7 @@ Status ReadingBudget::keep(const Submission& job) {
 
 Status ReadingBudget::check() const {
   if (json_bytes_ + kept_bytes_ <= bytes_max_) return success();
-  return usage_error("the request holds too many values or array tasks: reading it would take more than " +
-                     std::to_string(bytes_max_ >> 20) + " MiB (limits.request_memory_bytes); send it in parts");
+  return usage_error({ReasonCode::request_too_complex, {{"most", bytes_max_ >> 20}}});
 }
 
 }  // namespace hansa::gateway

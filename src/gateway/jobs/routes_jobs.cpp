@@ -74,9 +74,9 @@ std::optional<HttpResponse> read_selection(const HttpRequest& request, ListJobs&
   call.folds_arrays = request.parameter("arrays") == "fold";
   call.search = request.parameter("search").value_or("");
   for (const auto& [name, time] : {std::pair("from_ms", &call.from), std::pair("until_ms", &call.until)}) {
-    if (!read_number(request, name, time->unix_ms)) return bad_parameter(name, said("must be milliseconds since 1970"));
+    if (!read_number(request, name, time->unix_ms)) return bad_parameter(name, ReasonCode::must_be_epoch_ms);
   }
-  if (!read_number(request, "offset", call.offset)) return bad_parameter("offset", said("must be a number of jobs"));
+  if (!read_number(request, "offset", call.offset)) return bad_parameter("offset", ReasonCode::must_be_job_count);
   constexpr std::string_view orders[] = {"number", "newest", "oldest", "attention"};
   const auto* order = std::find(std::begin(orders), std::end(orders), request.parameter("order").value_or("number"));
   if (order == std::end(orders))
@@ -167,9 +167,9 @@ void list_jobs(const RouteContext& context, HttpRequest request, const PathArgum
     return respond(bad_parameter("limit", must_be_count(1, list_limit_max)));
   }
   if (!read_number(request, "number", call.number))
-    return respond(bad_parameter("number", said("must be a job number")));
+    return respond(bad_parameter("number", ReasonCode::must_be_job_number));
   if (!read_after(request, call)) {
-    return respond(bad_parameter("after", said("must be a job number, or one with its task, as in 1042_7")));
+    return respond(bad_parameter("after", ReasonCode::must_be_job_or_task));
   }
   if (auto wrong = read_selection(request, call)) return respond(std::move(*wrong));
   const auto render = [](const JobList& list) { return HttpResponse{.body = to_text(job_list_json(list))}; };
@@ -180,7 +180,7 @@ void get_job(const RouteContext& context, HttpRequest request, const PathArgumen
   auto job = read_job_name(arguments.front(), context.site);
   if (!job) return respond(problem(job.error()));
   GetJob call{.job = *job};
-  if (!read_wait(request, call.wait)) return respond(bad_parameter("wait", said("must be a number of seconds")));
+  if (!read_wait(request, call.wait)) return respond(bad_parameter("wait", ReasonCode::must_be_seconds));
   context.handler.call(request.caller, std::move(call), answering<JobView>(std::move(respond), show_job));
 }
 
@@ -194,7 +194,7 @@ void why_job(const RouteContext& context, HttpRequest request, const PathArgumen
 void cancel_job(const RouteContext& context, HttpRequest request, const PathArguments& arguments, Respond respond) {
   ActOnJob call{.act = JobAct::cancel};
   if (!read_states(request, call.states)) {
-    return respond(bad_parameter("state", said("must name states, as in PENDING,RUNNING, or be left out")));
+    return respond(bad_parameter("state", ReasonCode::must_be_states));
   }
   if (auto wrong = read_cancel_reason(request.parameter("reason").value_or(""), call.reason); !wrong.empty())
     return respond(bad_parameter("reason", std::move(wrong)));

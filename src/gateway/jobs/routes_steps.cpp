@@ -1,6 +1,8 @@
 // The steps of a job, and signals to it.
 #include <nlohmann/json.hpp>
 
+#include "messages/requests.hpp"
+#include "messages/run_files.hpp"
 #include "src/api/json_common.hpp"
 #include "src/api/json_job.hpp"
 #include "src/gateway/routing/routes.hpp"
@@ -10,7 +12,7 @@ namespace hansa::gateway {
 namespace {
 
 HttpResponse no_steps_here() {
-  return problem(refusal("running jobs can't be reached from this site"));
+  return problem(refusal(ReasonCode::runs_out_of_reach));
 }
 
 nlohmann::ordered_json step_json(const RunStep& step) {
@@ -47,7 +49,7 @@ std::optional<HttpResponse> read_signal(const HttpRequest& request, RunSignal& s
   } else if (to == "all") {
     signal.target = SignalTarget::all;
   } else if (to != "steps" && !read_whole(to, signal.step.emplace())) {
-    return bad_parameter("to", said("must be steps, script, all or the number of a step"));
+    return bad_parameter("to", ReasonCode::must_be_step);
   }
   return std::nullopt;
 }

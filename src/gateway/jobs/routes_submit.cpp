@@ -5,6 +5,7 @@
 #include "hansa/types/platform_user.hpp"
 #include "hansa/types/site_abilities.hpp"
 #include "hansa/volume_handler.hpp"
+#include "messages/jobs.hpp"
 #include "messages/platform.hpp"
 #include "messages/requests.hpp"
 #include "protocol/wire/codec.hpp"
@@ -51,8 +52,7 @@ Status check_outputs(const JobPayload& payload) {
 
 Status check_array(const ArraySpec& array, std::size_t tasks_max) {
   if (array.tasks.size() <= tasks_max) return success();
-  return usage_error("array: it has " + std::to_string(array.tasks.size()) + " tasks, and this site takes " +
-                     std::to_string(tasks_max) + " (limits.array_tasks_max); submit it in parts");
+  return usage_error({ReasonCode::array_above_limit, {{"count", array.tasks.size()}, {"most", tasks_max}}});
 }
 
 Result<Submission> to_submission(JobForm form, const RouteContext& limits) {
@@ -179,14 +179,13 @@ Result<Parsed> parse_lines(const Reading& reading) {
     if (added) added = add_job(value, reading, parsed);
     if (!added) return at_job(parsed.jobs.size() + 1, added.error());
   }
-  if (parsed.jobs.empty()) return usage_error("the request holds no job");
+  if (parsed.jobs.empty()) return usage_error(ReasonCode::request_without_job);
   return parsed;
 }
 
 Result<Parsed> parse_list(json& list, const Reading& reading) {
   Parsed parsed{.many = true};
-  if (!list.is_array() || list.empty())
-    return usage_error(in_field("jobs", said("must be a list of at least one job")));
+  if (!list.is_array() || list.empty()) return usage_error(in_field("jobs", ReasonCode::must_list_jobs));
   if (list.size() > reading.limits.submissions_per_request_max) return too_many(reading);
   for (auto& value : list) {
     if (auto added = add_job(value, reading, parsed); !added) return at_job(parsed.jobs.size() + 1, added.error());
@@ -199,7 +198,7 @@ Result<Parsed> parse_body(const Reading& reading) {
   json value;
   if (auto read = parse_within(reading.budget, reading.request.body, value); !read) return read.error();
   if (value.is_object() && value.contains("jobs")) {
-    if (value.size() != 1) return usage_error("beside jobs nothing else is read");
+    if (value.size() != 1) return usage_error(ReasonCode::only_jobs_read);
     return parse_list(value["jobs"], reading);
   }
   Parsed parsed;
@@ -226,8 +225,7 @@ std::string with_home(const std::string& text, const SiteName& site, const JobRe
 }
 
 void quote(const RouteContext& context, const Caller& caller, Parsed parsed, Respond respond) {
-  if (parsed.jobs.size() != 1)
-    return respond(bad_parameter("test_only", said("asks for the bids of one job at a time")));
+  if (parsed.jobs.size() != 1) return respond(bad_parameter("test_only", ReasonCode::one_quote_at_once));
   const auto render = [](const Quote& answer) { return HttpResponse{.body = to_text(quote_json(answer))}; };
   context.handler.call(caller, QuoteJob{std::move(parsed.jobs.front().request), std::move(parsed.jobs.front().needs)},
                        answering<Quote>(std::move(respond), render));

@@ -1,6 +1,7 @@
 // The routes of templates. A job of a template passes all checks of POST /v1/jobs.
 #include <future>
 
+#include "messages/gateway.hpp"
 #include "messages/limits.hpp"
 #include "src/bundle/chunk.hpp"
 #include "src/gateway/access/template_access.hpp"
@@ -29,7 +30,7 @@ void list_templates(const RouteContext& context, HttpRequest, const PathArgument
 void submit_template(const RouteContext& context, HttpRequest request, const PathArguments& arguments,
                      Respond respond) {
   const auto* catalogue = context.platform.templates;
-  if (catalogue == nullptr) return respond(problem(not_found("this daemon keeps no templates")));
+  if (catalogue == nullptr) return respond(problem(not_found(ReasonCode::templates_unavailable)));
   auto job = catalogue->make_job(arguments.front(), request.body, is_set(request, "test_only"));
   if (!job) return respond(problem(job.error()));
   for (const auto& chunk : job->chunks) {

@@ -5,6 +5,8 @@
 
 #include "hansa/types/job_rights.hpp"
 #include "messages/access.hpp"
+#include "messages/billing.hpp"
+#include "messages/gateway.hpp"
 #include "messages/requests.hpp"
 #include "src/api/json_job.hpp"
 #include "src/billing/json_billing.hpp"
@@ -51,7 +53,7 @@ Result<ChargeFilter> limited_to_caller(ChargeFilter filter, const SiteName& site
 }
 
 Result<ChargeFilter> read_charge_filter(const RouteContext& context, const HttpRequest& request) {
-  if (context.billing.charges == nullptr) return refusal("charges are not available in this daemon");
+  if (context.billing.charges == nullptr) return refusal(ReasonCode::charges_unavailable);
   ChargeFilter filter;
   for (const auto& [name, read] : charge_filters) {
     const auto text = request.parameter(name);
@@ -121,7 +123,7 @@ Result<BillingReport> await_billing(const RouteContext& context, const Caller& c
   auto answer = answered->get_future();
   context.handler.call(caller, std::move(call), [answered](ApiReply given) { answered->set_value(std::move(given)); });
   if (answer.wait_for(std::chrono::seconds(30)) != std::future_status::ready)
-    return overloaded("the site is busy: try again");
+    return overloaded(ReasonCode::charges_busy);
   const auto reply = answer.get();
   if (!reply) return reply.error();
   return *std::get<BillingAnswer>(*reply).report;
@@ -161,8 +163,7 @@ void list_charges_of_bill(const RouteContext& context, HttpRequest request, cons
   for (const auto& row : context.billing.charges->range({view->list, first}, count))
     charges.push_back(is_set(request, "signed") ? billing::signed_charge_json(row.charge, bill.list)
                                                 : billing::charge_json(row));
-  if (charges.size() != count)
-    return respond(problem(overloaded("this site still lacks charges of this bill: try again")));
+  if (charges.size() != count) return respond(problem(overloaded(ReasonCode::bill_lacks_charges)));
   respond(charge_page(std::move(charges), first + count > bill.last ? 0 : first + count));
 }
 

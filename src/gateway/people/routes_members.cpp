@@ -28,7 +28,7 @@ Complaint read_member_role(const json& value, MemberForm& form) {
 
 Complaint read_link_life(const json& value, MemberForm& form) {
   const bool fits = read_count(value, form.expires_s, link_seconds_max).empty() && form.expires_s > 0;
-  return fits ? Complaint() : said("must be from 1 second to 90 days");
+  return fits ? Complaint() : Reason(ReasonCode::must_be_link_lifetime);
 }
 
 Complaint read_invited_name(const json& value, MemberForm& form) {

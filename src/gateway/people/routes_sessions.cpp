@@ -2,6 +2,7 @@
 #include <nlohmann/json.hpp>
 
 #include "hansa/types/job_rights.hpp"
+#include "messages/access.hpp"
 #include "src/api/json_common.hpp"
 #include "src/gateway/people/routes_organisations.hpp"
 #include "src/gateway/people/routes_sign_in.hpp"
@@ -14,7 +15,7 @@ namespace {
 
 // Else a session could make itself last for ever.
 HttpResponse no_renewal() {
-  return problem(403, "refused", said("a session can't begin another one: sign in with a token"));
+  return problem(403, "refused", ReasonCode::session_from_session);
 }
 
 }  // namespace

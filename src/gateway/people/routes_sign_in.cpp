@@ -146,8 +146,7 @@ void join_by_link(const RouteContext& context, HttpRequest request, const PathAr
   auto form = form_in(request, {signing::secret}, signing::Form(), {"secret"});
   const auto link = signing::link_in(context, form);
   if (!link) return respond(problem(link.error()));
-  if (link->kind == platform::LinkKind::sign_in)
-    return respond(problem(usage_error("this link signs a person in: send it to /v1/sign-in/link")));
+  if (link->kind == platform::LinkKind::sign_in) return respond(problem(usage_error(ReasonCode::link_is_for_sign_in)));
   const auto who = context.platform.directory->redeem((*form)["secret"], person_id_of(request.caller.user));
   if (who) signing::audit_use(context, *link, who->id);
   respond(who ? HttpResponse{.status = 204} : problem(who.error()));

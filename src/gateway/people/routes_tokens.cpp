@@ -2,6 +2,9 @@
 #include <nlohmann/json.hpp>
 
 #include "hansa/types/platform_user.hpp"
+#include "messages/access.hpp"
+#include "messages/gateway.hpp"
+#include "messages/platform.hpp"
 #include "messages/requests.hpp"
 #include "src/api/json_common.hpp"
 #include "src/api/json_fields.hpp"
@@ -46,12 +49,11 @@ Result<json> create(const RouteContext& context, const HttpRequest& request) {
   if (form.user.empty()) return usage_error(in_field("user", ReasonCode::must_be_given));
   // "org:ID" owns an organisation's data sets.
   if (is_platform_user(form.user) || (context.platform.directory != nullptr && form.user.starts_with("org:")))
-    return usage_error(in_field("user", said("people of organisations make their own tokens")));
+    return usage_error(in_field("user", ReasonCode::people_make_own_tokens));
   const auto role = parse_role(form.role);
   if (!role) return usage_error(in_field("role", {ReasonCode::must_be_one_of, {{"words", "reader, user, operator"}}}));
-  if (!form.account.empty() && request.caller.account != "root")
-    return refusal("only root, at the site's socket, assigns a local account to a token");
-  if (form.account == "root") return usage_error(in_field("account", said("must not be root")));
+  if (!form.account.empty() && request.caller.account != "root") return refusal(ReasonCode::account_by_root_only);
+  if (form.account == "root") return usage_error(in_field("account", ReasonCode::must_not_be_root));
   const auto created = context.tokens->create(form.user, *role, form.valid_for, form.account);
   if (!created) return created.error();
   auto token = token_json(created->token);
@@ -68,7 +70,7 @@ Status revoke_as(const RouteContext& context, const Caller& caller, const std::s
 }
 
 HttpResponse no_tokens_here() {
-  return problem(503, "unreachable", said("tokens are not available in this daemon"));
+  return problem(503, "unreachable", ReasonCode::tokens_unavailable);
 }
 
 void note(const RouteContext& context, const HttpRequest& request, const char* act, const std::string& id,
@@ -81,7 +83,7 @@ void note(const RouteContext& context, const HttpRequest& request, const char* a
 
 Complaint read_token_life(const json& value, Duration& into) {
   if (auto complaint = read_seconds(value, into); !complaint.empty()) return complaint;
-  return into > Duration{0} && into <= valid_for_most ? Complaint() : said("must be above 0 and within a year");
+  return into > Duration{0} && into <= valid_for_most ? Complaint() : Reason(ReasonCode::must_be_within_year);
 }
 
 void create_token(const RouteContext& context, HttpRequest request, const PathArguments&, Respond respond) {

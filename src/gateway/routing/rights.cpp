@@ -1,6 +1,7 @@
 #include "src/gateway/routing/rights.hpp"
 
 #include "messages/access.hpp"
+#include "messages/gateway.hpp"
 #include "messages/platform.hpp"
 #include "src/gateway/http/problem.hpp"
 #include "src/gateway/routing/platform_rights.hpp"
@@ -41,7 +42,7 @@ HttpResponse refusal_of(const Route& route, const Caller& caller) {
   if (caller.reads_only && (route.method != "GET" || !for_operators))
     return problem(403, "refused", ReasonCode::token_reads_only);
   if (!for_operators && caller.job.number == 0) return problem(403, "refused", lacking_role(route, caller));
-  if (!for_operators) return problem(refusal("this job's socket does not serve " + std::string(route.path)));
+  if (!for_operators) return problem(refusal({ReasonCode::route_not_for_jobs, {{"path", route.path}}}));
   Reason why{ReasonCode::operators_only, {{"act", route.act}}};
   why.add(ReasonCode::operators_are);
   return problem(route.audits_refusal ? 409 : 403, "refused", why);

@@ -1,5 +1,6 @@
 #include "src/gateway/routing/route_runner.hpp"
 
+#include "messages/gateway.hpp"
 #include "src/gateway/http/problem.hpp"
 #include "src/gateway/http/reading_budget.hpp"
 
@@ -41,14 +42,14 @@ void run_long(const LongRoute& route, const RouteContext& context, HttpRequest r
   try {
     route.run(context, std::move(request), arguments, respond);
   } catch (const std::exception& failure) {
-    respond(problem(internal_error(std::string("unexpected error: ") + failure.what())));
+    respond(problem(internal_error({ReasonCode::error_unexpected, {{"error", failure.what()}}})));
   }
 }
 
 }  // namespace
 
 void RouteRunner::run_on_volumes(const RouteMatch& match, HttpRequest request, Share memory, const Respond& respond) {
-  if (context_.volumes == nullptr) return respond(problem(not_found("this daemon keeps no volumes")));
+  if (context_.volumes == nullptr) return respond(problem(not_found(ReasonCode::volumes_unavailable)));
   const auto holder = holder_of(request.caller);
   auto task = [this, match, request = std::move(request), memory = std::move(memory), respond]() mutable {
     run_long({match.route->run, match.route->method == "POST"}, context_, std::move(request), match.arguments, respond);

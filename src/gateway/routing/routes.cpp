@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "hansa/types/utf8.hpp"
+#include "messages/gateway.hpp"
 #include "src/gateway/http/problem.hpp"
 
 namespace hansa::gateway {
@@ -32,8 +33,8 @@ bool path_matches(std::string_view pattern, std::string_view path, PathArguments
 }
 
 HttpResponse wrong_method(std::string_view method, std::string_view path, const std::string& allowed) {
-  auto response =
-      problem(405, "usage", said(std::string(path) + " accepts " + allowed + ", not " + std::string(method)));
+  auto response = problem(405, "usage",
+                          {ReasonCode::method_not_allowed, {{"path", path}, {"allowed", allowed}, {"method", method}}});
   response.headers += "Allow: " + allowed + "\r\n";
   return response;
 }
@@ -52,10 +53,8 @@ RouteMatch find_route(std::string_view method, std::string_view path) {
     allowed += (allowed.empty() ? "" : ", ") + std::string(route.method);
   }
   const auto shown = cut_to_bytes(path, 200);
-  match.otherwise = allowed.empty()
-                        ? problem(404, "not_found",
-                                  said("the API has no " + std::string(shown) + "; GET /v1/openapi.json describes it"))
-                        : wrong_method(method, shown, allowed);
+  match.otherwise = allowed.empty() ? problem(404, "not_found", {ReasonCode::route_not_found, {{"path", shown}}})
+                                    : wrong_method(method, shown, allowed);
   return match;
 }
 

@@ -11,6 +11,7 @@
 #include <variant>
 
 #include "hansa/types/api.hpp"
+#include "messages/gateway.hpp"
 #include "messages/requests.hpp"
 #include "src/gateway/http/http.hpp"
 #include "src/gateway/http/problem.hpp"
@@ -61,7 +62,7 @@ auto answering(Respond respond, Render render) {
   return [respond = std::move(respond), render = std::move(render)](ApiReply reply) {
     if (!reply) return respond(problem(reply.error()));
     if (const auto* answer = std::get_if<Answer>(&reply.value())) return respond(render(*answer));
-    respond(problem(internal_error("internal error: unexpected kind of answer; see the daemon's log")));
+    respond(problem(internal_error(ReasonCode::answer_unexpected)));
   };
 }
 

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <nlohmann/json.hpp>
 
+#include "messages/gateway.hpp"
 #include "src/api/json_common.hpp"
 #include "src/gateway/routing/routes.hpp"
 #include "src/gateway/routing/routes_common.hpp"
@@ -120,8 +121,7 @@ void FrontPage::answer(ApiHandler& handler, std::chrono::steady_clock::time_poin
 namespace gateway {
 
 void get_front(const RouteContext& context, HttpRequest, const PathArguments&, Respond respond) {
-  if (!context.page.front)
-    return respond(problem(not_found("this site has no front page; its operator can set platform.front_page")));
+  if (!context.page.front) return respond(problem(not_found(ReasonCode::no_front_page)));
   context.page.front->answer(context.handler, std::chrono::steady_clock::now(), std::move(respond));
 }
 

@@ -2,6 +2,7 @@
 #include <nlohmann/json.hpp>
 
 #include "hansa/types/utf8.hpp"
+#include "messages/gateway.hpp"
 #include "messages/requests.hpp"
 #include "src/api/json_common.hpp"
 #include "src/api/json_fields.hpp"
@@ -43,7 +44,7 @@ HttpResponse show_source(const JobRequest& request, const JobPayload& source,
 
 void get_page(const RouteContext& context, HttpRequest request, const PathArguments&, Respond respond) {
   const auto file = context.page.files.find(request.path);
-  if (file == context.page.files.end()) return respond(problem(not_found("this daemon has no web page")));
+  if (file == context.page.files.end()) return respond(problem(not_found(ReasonCode::no_web_page)));
   respond({.content_type = type_of_file(request.path), .body = std::string(file->second), .is_constant = true});
 }
 

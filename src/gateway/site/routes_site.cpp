@@ -1,5 +1,6 @@
 #include <nlohmann/json.hpp>
 
+#include "messages/federation.hpp"
 #include "messages/limits.hpp"
 #include "messages/requests.hpp"
 #include "protocol/wire/codec.hpp"
@@ -102,8 +103,7 @@ void entrust_site(const RouteContext& context, HttpRequest request, const PathAr
   auto site = parse_site_name(arguments.front());
   auto custodian = parse_site_name(request.parameter("custodian").value_or(""));
   if (!site) return respond(problem(site.error()));
-  if (!custodian)
-    return respond(bad_parameter("custodian", said("must be the name of the site that adopted the other one")));
+  if (!custodian) return respond(bad_parameter("custodian", ReasonCode::must_be_custodian));
   context.handler.call(request.caller, ActOnSite{.act = SiteAct::entrust, .site = *site, .custodian = *custodian},
                        answering<Acknowledged>(std::move(respond), show_acknowledged));
 }

@@ -1,6 +1,7 @@
 // Who is trusted: the federation, invitations, bans and votes. For operators, apart from looking.
 #include <nlohmann/json.hpp>
 
+#include "messages/federation.hpp"
 #include "src/api/json_common.hpp"
 #include "src/api/json_trust.hpp"
 #include "src/gateway/routing/routes.hpp"
@@ -67,8 +68,7 @@ void withdraw_invitation(const RouteContext& context, HttpRequest request, const
     const auto* begin = text.data() + 2 * i;
     good = std::from_chars(begin, begin + 2, call.invitation.bytes[i], 16).ptr == begin + 2;
   }
-  if (!good)
-    return respond(problem(usage_error("an invitation's id has 32 hex digits; GET /v1/federation lists them")));
+  if (!good) return respond(problem(usage_error(ReasonCode::invitation_id_invalid)));
   change(context, request, Result<WithdrawInvitation>(call), std::move(respond));
 }
 

@@ -18,21 +18,21 @@ namespace {
 
 constexpr auto step_time_max = std::chrono::seconds(15);  // the page waits for 20
 
-Error helper_failure(const std::string& why) {
-  return internal_error("hansa-oidc, which belongs in the folder of hansad, failed: " + why);
+Error helper_failure(const Reason& why) {
+  return internal_error({ReasonCode::sign_in_helper_failed, {{"why", why}}});
 }
 
 // The socket becomes its standard input and output.
 Result<pid_t> start_helper(const Fd& socket) {
   const pid_t pid = start_subprocess(
       {.words = {helper_path("hansa-oidc")}, .descriptors = {socket.get(), socket.get(), STDERR_FILENO}});
-  if (pid < 0) return helper_failure(std::strerror(errno));
+  if (pid < 0) return helper_failure(said(std::strerror(errno)));
   return pid;
 }
 
 Provider::Answer parse_answer(const std::string& text) {
   auto answer = nlohmann::json::parse(text, nullptr, false);
-  if (!answer.is_object()) return helper_failure("it gave no answer; see the daemon's log");
+  if (!answer.is_object()) return helper_failure(ReasonCode::sign_in_helper_silent);
   const auto problem = answer.value("problem", "");
   const auto why = answer.value("why", "");
   if (problem == "silent") return unreachable({ReasonCode::provider_silent, {{"why", why}}});
@@ -59,7 +59,8 @@ Provider::Answer Provider::read_answer(int socket, Deadline deadline) const {
 
 Provider::Answer Provider::run(const Fields& fields, Deadline deadline) const {
   int ends[2];
-  if (::socketpair(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0, ends) != 0) return helper_failure(std::strerror(errno));
+  if (::socketpair(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0, ends) != 0)
+    return helper_failure(said(std::strerror(errno)));
   const Fd ours(ends[0]);
   const auto pid = start_helper(Fd(ends[1]));
   if (!pid) return pid.error();

@@ -5,6 +5,8 @@
 
 #include <charconv>
 
+#include "messages/platform.hpp"
+#include "messages/site_files.hpp"
 #include "src/store/sqlite.hpp"
 
 namespace hansa::platform {
@@ -40,7 +42,8 @@ Transaction::~Transaction() {
 
 void Transaction::check(int code) {
   if (code == SQLITE_OK || failure_) return;
-  failure_ = internal_error(std::string(store_file_name) + " in the site's state folder: " + database_.message());
+  failure_ =
+      internal_error({ReasonCode::platform_store_failed, {{"file", store_file_name}, {"error", database_.message()}}});
 }
 
 void Transaction::execute(const char* script) {
@@ -92,8 +95,9 @@ Result<std::unique_ptr<PlatformStore>> PlatformStore::open(const std::string& pa
   const int code = database->execute(
       "PRAGMA synchronous = EXTRA; PRAGMA foreign_keys = ON; PRAGMA secure_delete = ON;"
       "CREATE TABLE IF NOT EXISTS versions (part TEXT PRIMARY KEY, version INTEGER NOT NULL)");
-  if (sqlite::is_damage(code)) return corrupt(path + " is damaged: restore it from a backup");
-  if (code != SQLITE_OK) return internal_error("cannot open " + path + ": " + database->message());
+  if (sqlite::is_damage(code)) return corrupt({ReasonCode::platform_store_damaged, {{"path", path}}});
+  if (code != SQLITE_OK)
+    return internal_error({ReasonCode::platform_store_not_opened, {{"path", path}, {"error", database->message()}}});
   return std::unique_ptr<PlatformStore>(new PlatformStore(std::move(*database)));
 }
 
@@ -101,8 +105,7 @@ Status PlatformStore::migrate(std::string_view part, std::initializer_list<const
   return transact([&](Transaction& db) -> Status {
     const auto done = static_cast<std::size_t>(db.number("SELECT version FROM versions WHERE part = ?", {part}));
     if (done == scripts.size()) return success();
-    if (done > scripts.size())
-      return refusal(std::string(store_file_name) + " was written by a newer release of Hansa: run that release");
+    if (done > scripts.size()) return refusal({ReasonCode::platform_store_newer, {{"file", store_file_name}}});
     for (const auto* script = scripts.begin() + done; script != scripts.end(); ++script) db.execute(*script);
     db.run("REPLACE INTO versions VALUES (?, ?)", {part, scripts.size()});
     return success();
@@ -114,7 +117,9 @@ Result<std::string> PlatformStore::snapshot() {
   sqlite3_int64 size = 0;
   const std::unique_ptr<void, void (*)(void*)> bytes(sqlite3_serialize(database_->handle(), "main", &size, 0),
                                                      sqlite3_free);
-  if (!bytes) return internal_error(std::string("can't read ") + store_file_name + ": " + database_->message());
+  if (!bytes)
+    return internal_error(
+        {ReasonCode::site_file_not_read, {{"path", store_file_name}, {"error", database_->message()}}});
   return std::string(static_cast<const char*>(bytes.get()), static_cast<std::size_t>(size));
 }
 

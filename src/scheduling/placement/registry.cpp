@@ -1,5 +1,6 @@
 #include "src/scheduling/placement/registry.hpp"
 
+#include "messages/config.hpp"
 #include "src/scheduling/placement/scores.hpp"
 
 namespace hansa {
@@ -19,7 +20,7 @@ Result<const Score*> find_score(std::string_view name) {
     if (score->name() == name) return score;
     known += (known.empty() ? "" : ", ") + std::string(score->name());
   }
-  return usage_error("unknown placement score '" + std::string(name) + "'; known are " + known);
+  return usage_error({ReasonCode::score_unknown, {{"name", name}, {"known", known}}});
 }
 
 }  // namespace hansa

@@ -7,6 +7,7 @@
 #include <cerrno>
 #include <limits>
 
+#include "messages/transfers.hpp"
 #include "src/bundle/beneath.hpp"
 #include "src/bundle/inputs/link_rewrite.hpp"
 #include "src/staging/checkpoints/checkpoint_inputs.hpp"
@@ -31,7 +32,7 @@ class CheckpointFolder::Sink final : public ChunkSink {
   Sink(ChunkStore& chunks, const std::atomic<bool>* stopped) : chunks_(chunks), stopped_(stopped) {}
 
   Status put(const ContentHash& hash, std::string_view bytes) override {
-    if (stopped_ != nullptr && *stopped_) return internal_error("nobody needs this state any more");
+    if (stopped_ != nullptr && *stopped_) return internal_error(ReasonCode::checkpoint_not_needed);
     return chunks_.put_bytes(hash, bytes);
   }
 

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "messages/transfers.hpp"
 #include "src/staging/clock.hpp"
 #include "src/staging/store/holders.hpp"
 
@@ -58,9 +59,9 @@ void CheckpointWatcher::look(const RunKey& run, const std::shared_ptr<Checkpoint
 Result<CheckpointState> CheckpointWatcher::keep_new_state(const RunKey& run, CheckpointWatch& watch) const {
   const auto folder = context_.seams.folders.folder_of(run);
   const auto whole = folder.ok() && !folder->empty() ? watch.folder.look(*folder) : std::nullopt;
-  if (!whole) return not_found("no new state");
+  if (!whole) return not_found(ReasonCode::checkpoint_not_new);
   const std::lock_guard lock(watch.mutex);
-  if (watch.run_is_over) return not_found("the run is over");
+  if (watch.run_is_over) return not_found(ReasonCode::checkpoint_after_run);
   return hold_state(run, watch, *whole);
 }
 

@@ -3,6 +3,7 @@
 #include <sys/stat.h>
 #include <sys/statvfs.h>
 
+#include "messages/transfers.hpp"
 #include "src/staging/checkpoints/checkpoint_inputs.hpp"
 #include "src/staging/store/holders.hpp"
 
@@ -40,8 +41,9 @@ Status HeldCheckpoints::make_room(const std::string& holder, std::uint64_t bytes
   if (::statvfs(disk_.c_str(), &space) == 0) {
     const auto free = std::uint64_t{space.f_bavail} * space.f_frsize;
     if (free < free_min_ || free - free_min_ < missing) {
-      return refusal("it takes " + in_mb(missing) + " more on the disk of " + disk_ + ", which has " + in_mb(free) +
-                     " free, " + in_mb(free_min_) + " of them reserved (limits.disk_free_bytes_min)");
+      return refusal(
+          {ReasonCode::checkpoint_lacks_space,
+           {{"needed", in_mb(missing)}, {"disk", disk_}, {"free", in_mb(free)}, {"reserved", in_mb(free_min_)}}});
     }
   }
   Size size;
@@ -80,7 +82,7 @@ Result<Manifest> HeldCheckpoints::files_of(const std::string& holder) const {
 }
 
 std::optional<CheckpointState> HeldCheckpoints::state_of(const std::string& holder) const {
-  const auto files = has(holder) ? book_.get(holder) : Result<Manifest>(not_found("no such checkpoint"));
+  const auto files = has(holder) ? book_.get(holder) : Result<Manifest>(not_found(ReasonCode::checkpoint_not_found));
   const auto* list = files.ok() ? list_in(*files) : nullptr;
   struct stat facts {};
   if (list == nullptr || ::stat(book_.path_of(holder).c_str(), &facts) != 0) return std::nullopt;

@@ -1,5 +1,6 @@
 #include "src/staging/inputs/submission_reader.hpp"
 
+#include "messages/transfers.hpp"
 #include "protocol/wire/codec.hpp"
 #include "protocol/wire/limits.hpp"
 #include "src/bundle/folder_changes.hpp"
@@ -60,7 +61,7 @@ Result<EncodedPayload> SubmissionReader::read(const ReadFolder& command, std::ve
   auto payload = decode<JobPayload>(*command.payload);
   if (!payload) return payload.error();
   const auto owner = context_.seams.directory.owner_of(command.run.job);
-  if (!owner) return not_found("the job is no longer on record");
+  if (!owner) return not_found(ReasonCode::job_record_gone);
   FolderSink sink(context_, {.user = *owner, .is_operator = command.home->account == "root"});
   auto files = context_.seams.users->read(*command.home, context_.options.input_limits, sink);
   if (!files) return files.error();

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "messages/transfers.hpp"
 #include "src/staging/store/holders.hpp"
 
 namespace hansa::staging {
@@ -52,9 +53,7 @@ Status Uploads::admit(const Uploader& uploader, const ContentHash& hash, std::ui
   const auto wanted = wanted_of(chunks_.capacity(options_.disk_free_min));
   options_.make_room(wanted + wanted / (reserve_divisor - 1));  // the reserve grows with the room
   if (fits()) return success();
-  return overloaded("your uploads take " + std::to_string(own) +
-                    " bytes, and your share of this site's free disk space allows no more "
-                    "(limits.upload_share_percent): send fewer files, or ask an operator for room");
+  return overloaded({ReasonCode::upload_share_used, {{"bytes", own}}});
 }
 
 void Uploads::note_sent(const Uploader& uploader, const ContentHash& hash, std::uint64_t bytes) const {

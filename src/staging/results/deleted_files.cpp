@@ -4,6 +4,7 @@
 #include <map>
 #include <set>
 
+#include "messages/transfers.hpp"
 #include "protocol/wire/codec.hpp"
 #include "src/bundle/folder_changes.hpp"
 #include "src/bundle/shared_chunks.hpp"
@@ -55,8 +56,7 @@ Status keep_deleted(const Context& context, const JobId& job, WriteBack& plan) {
     return note_left_out(plan.results.changes, ""), success();
   if (const auto owner = context.seams.directory.owner_of(job)) context.outputs.set_owner(holder, *owner);
   if (auto held = context.outputs.put(holder, files); !held) return held;
-  if (!context.outputs.sync({holder}).empty())
-    return internal_error("the disk failed to keep the list of deleted files");
+  if (!context.outputs.sync({holder}).empty()) return internal_error(ReasonCode::deletions_not_kept);
   context.workers.post([&context, holder] { expire_deleted(context, holder); });
   return success();
 }

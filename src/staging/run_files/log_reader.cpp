@@ -8,7 +8,9 @@
 #include <utility>
 
 #include "hansa/types/ids.hpp"
+#include "hansa/types/old_sentences.hpp"
 #include "messages/limits.hpp"
+#include "messages/run_files.hpp"
 #include "src/bundle/manifest_check.hpp"
 #include "src/bundle/paths.hpp"
 #include "src/staging/clock.hpp"
@@ -83,7 +85,8 @@ void LogReader::on_get(const SiteName& from, const LogGet& get) {
 void LogReader::answer_get(Followers& followers, const SiteName& from, const LogGet& get) {
   const auto answer = [this, from, get](const Result<LogPiece>& piece) { sender_.send(from, to_wire(get, piece)); };
   if (!sources_.directory.is_origin(from, get.run)) {
-    return answer(not_found("site " + options_.self.value + " has no such run for " + from.value));
+    return answer(
+        not_found({ReasonCode::run_unknown_at_host, {{"site", options_.self.value}, {"origin", from.value}}}));
   }
   read_here(followers,
             {.run = get.run,
@@ -100,7 +103,7 @@ void LogReader::read_here(Followers& followers, const LogQuery& query, LogAnswer
   if (piece->has_value()) return answer(std::move(**piece));
   if (query.wait == Duration{0}) return answer(LogPiece{.offset = query.offset});
   if (followers.waiters.size() >= options_.waiters_max) {
-    return answer(overloaded("too many logs are being followed at site " + options_.self.value + ": try again later"));
+    return answer(overloaded({ReasonCode::too_many_logs_followed, {{"site", options_.self.value}}}));
   }
   followers.waiters.push_back({query, boot_now() + query.wait, std::move(answer)});
 }
@@ -114,7 +117,7 @@ Result<std::optional<LogPiece>> LogReader::look(const LogQuery& query) {
 // Nothing: at its end, but more may come.
 Result<std::optional<LogPiece>> LogReader::try_read(const LogQuery& query) {
   const auto life = sources_.directory.life_of(query.run);  // before the bytes: what it wrote last is then in the file
-  if (life == RunLife::unknown) return not_found("site " + options_.self.value + " keeps no log of this run");
+  if (life == RunLife::unknown) return not_found({ReasonCode::log_not_kept, {{"site", options_.self.value}}});
   const bool ended = life == RunLife::ended;
   const auto file = open_stream(sources_.folders, query.run, query.stream);
   if (file.ok()) return read_file_stream(file->get(), query, ended);
@@ -129,7 +132,7 @@ Result<std::optional<LogPiece>> LogReader::read_file_stream(int file, const LogQ
   LogPiece piece{.offset = query.offset};
   struct stat facts {};
   if (!read_at(file, query.offset, query.bytes_max, piece.bytes) || ::fstat(file, &facts) != 0) {
-    return internal_error("the run's log can't be read: " + errno_text(errno));
+    return internal_error({ReasonCode::log_not_read, {{"error", errno_text(errno)}}});
   }
   piece.complete = ended && query.offset + piece.bytes.size() >= static_cast<std::uint64_t>(facts.st_size);
   if (piece.bytes.empty() && !piece.complete) return std::optional<LogPiece>();
@@ -144,7 +147,7 @@ Result<LogPiece> LogReader::read_stored(const Manifest& manifest, const LogQuery
                                   [&](const ManifestEntry& one) { return one.path == name; });
   if (entry == manifest.entries.end() || query.offset >= entry->size_bytes) return piece;
   // Streams share no chunks. The host of one that does has not sent the chunk that the entry names.
-  if (manifest.is_shared(*entry)) return corrupt("the host sent a damaged list of the job's results");
+  if (manifest.is_shared(*entry)) return corrupt(ReasonCode::host_list_damaged);
   const auto chunk = sources_.chunks.read(entry->chunks.at(query.offset / chunk_bytes_max));
   if (!chunk.ok()) return chunk.error();
   const auto begin = std::min<std::uint64_t>(query.offset % chunk_bytes_max, chunk->size());
@@ -156,7 +159,7 @@ Result<LogPiece> LogReader::read_stored(const Manifest& manifest, const LogQuery
 void LogReader::ask(const LogQuery& query, const SiteName& host, LogAnswer answer) {
   auto place = asking_.take({});
   if (!place) {
-    return answer(overloaded("too many logs are being followed at site " + options_.self.value + ": try again later"));
+    return answer(overloaded({ReasonCode::too_many_logs_followed, {{"site", options_.self.value}}}));
   }
   const auto wait_ms = std::chrono::duration_cast<std::chrono::milliseconds>(query.wait).count();
   const LogGet get{.request = 0,
@@ -169,9 +172,9 @@ void LogReader::ask(const LogQuery& query, const SiteName& host, LogAnswer answe
   auto check = [query, from = host, silent, answer = std::move(answer)](Result<BulkMessage> reply) {
     auto* data = reply.ok() ? std::get_if<LogData>(&*reply) : nullptr;
     if (data == nullptr) return answer(reply.ok() ? silent : reply.error());
-    if (!data->error.empty()) return answer(not_found(std::move(data->error)));
+    if (!data->error.empty()) return answer(not_found(recognised(data->error, run_files_messages)));
     if (data->offset != query.offset || data->bytes.size() > query.bytes_max) {
-      return answer(corrupt("site " + from.value + " sent the wrong part of the log"));
+      return answer(corrupt({ReasonCode::log_part_wrong, {{"site", from.value}}}));
     }
     answer(LogPiece{data->offset, std::move(data->bytes), data->complete});
   };

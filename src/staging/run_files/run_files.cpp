@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <utility>
 
+#include "hansa/types/old_sentences.hpp"
+#include "messages/run_files.hpp"
 #include "src/bundle/chunk.hpp"
 #include "src/staging/clock.hpp"
 #include "src/staging/run_files/run_folder.hpp"
@@ -11,19 +13,16 @@ namespace hansa::staging {
 namespace {
 
 Error host_is_not_connected(const SiteName& host) {
-  return unreachable("the files can't be read now: site " + host.value +
-                     ", which has them, is not connected; try again when it is back");
+  return unreachable({ReasonCode::files_host_not_connected, {{"site", host.value}}});
 }
 
 Error host_gives_no_answer(const SiteName& host) {
-  return unreachable("site " + host.value +
-                     ", which has the files, does not answer: it is busy, or its version of Hansa is too old to show "
-                     "files of its runs; try again, or wait until the job has ended and its results are here");
+  return unreachable({ReasonCode::files_host_silent, {{"site", host.value}}});
 }
 
 // As if it never was here, for those whom it does not concern.
 Error no_such_files(const SiteName& host) {
-  return not_found("site " + host.value + " has no files of this run: it deletes them some time after the end");
+  return not_found({ReasonCode::run_files_gone, {{"site", host.value}}});
 }
 
 FolderData to_wire(std::uint64_t request, const Result<RunFilePage>& page) {
@@ -41,25 +40,25 @@ FileData to_wire(std::uint64_t request, const Result<FileSlices>& slices) {
 }
 
 Result<RunFilePage> from_wire(FolderData data) {
-  if (!data.error.empty()) return refusal(std::move(data.error));
+  if (!data.error.empty()) return refusal(recognised(data.error, run_files_messages));
   return std::move(data.page);
 }
 
 // Nobody relies on more than this: each slice has its bytes.
 Result<FileSlices> from_wire(FileData data, std::size_t asked) {
-  if (!data.error.empty()) return refusal(std::move(data.error));
+  if (!data.error.empty()) return refusal(recognised(data.error, run_files_messages));
   auto bytes = data.zstd.empty() ? Result<std::string>(std::string()) : open_chunk(data.hash, data.zstd);
   if (!bytes.ok()) return bytes.error();
   std::uint64_t size = 0;
   for (const auto& facts : data.facts) size += facts.size;
   if (data.facts.size() != asked || size != bytes->size()) {
-    return corrupt("the host sent other parts of the files than it was asked for");
+    return corrupt(ReasonCode::host_parts_wrong);
   }
   return FileSlices{.facts = std::move(data.facts), .bytes = std::move(*bytes)};
 }
 
 Result<RunSteps> from_wire(StepsData data) {
-  if (!data.error.empty()) return refusal(std::move(data.error));
+  if (!data.error.empty()) return refusal(recognised(data.error, run_files_messages));
   return std::move(data.steps);
 }
 
@@ -71,12 +70,12 @@ Result<RunSteps> carry_out(const StepsGet& get, RunFolders& runs) {
 
 Result<RunSteps> carry_out(const SignalSend& get, RunFolders& runs) {
   const auto& signal = get.signal;
-  if (!signal.is_valid()) return refusal("there is no such signal");
+  if (!signal.is_valid()) return refusal(ReasonCode::signal_unknown);
   const auto steps = signal.step ? runs.steps_of(get.run) : RunSteps{};
   if (!steps.ok()) return steps.error();
   const auto is_meant = [&](const RunStep& step) { return step.number == signal.step && !step.end; };
   if (signal.step && std::none_of(steps->begin(), steps->end(), is_meant))
-    return refusal("the job has no step " + std::to_string(*signal.step));
+    return refusal({ReasonCode::step_not_found, {{"step", *signal.step}}});
   const auto sent = runs.signal(get.run, signal);
   return sent.ok() ? Result<RunSteps>(RunSteps{}) : sent.error();
 }
@@ -86,7 +85,7 @@ Result<RunSteps> carry_out(const SignalSend& get, RunFolders& runs) {
 RunFiles::RunFiles(const RunFilesOptions& options, StagingDirectory& directory, RunFolders& folders,
                    PeerRequests& peers, AdapterHost& adapters)
     : options_(options),
-      timeout_{options.read_within, refusal("the job's host is busy: try again later")},
+      timeout_{options.read_within, refusal(ReasonCode::host_busy)},
       directory_(directory),
       folders_(folders),
       peers_(peers),
@@ -106,7 +105,7 @@ void RunFiles::list(const RunKey& run, const SiteName& host, const std::vector<s
   ask(host, get, options_.list_within, [answer = std::move(answer)](Result<BulkMessage> reply) {
     if (!reply.ok()) return answer(reply.error());
     auto* data = std::get_if<FolderData>(&*reply);
-    answer(data ? from_wire(std::move(*data)) : corrupt("the host answered another request"));
+    answer(data ? from_wire(std::move(*data)) : corrupt(ReasonCode::host_answer_wrong));
   });
 }
 
@@ -124,7 +123,7 @@ void RunFiles::read(const RunKey& run, const SiteName& host, const std::vector<F
         // Unpacking 4 MiB would hold up other answers.
         auto unpack = [asked, message = std::move(*reply)]() mutable {
           auto* data = std::get_if<FileData>(&message);
-          return data ? from_wire(std::move(*data), asked) : corrupt("the host answered another request");
+          return data ? from_wire(std::move(*data), asked) : corrupt(ReasonCode::host_answer_wrong);
         };
         files_.ask_for<FileSlices>(timeout_, std::move(unpack), answer);
       });
@@ -159,9 +158,7 @@ void RunFiles::ask_about_steps(const SiteName& host, const Get& get, StepsAnswer
   ask(host, get, options_.list_within, [host, answer = std::move(answer)](Result<BulkMessage> reply) {
     auto* data = reply.ok() ? std::get_if<StepsData>(&*reply) : nullptr;
     if (data != nullptr) return answer(from_wire(std::move(*data)));
-    answer(refusal("site " + host.value +
-                   ", where the job runs, does not answer: it is not connected, busy, or its version of Hansa is too "
-                   "old for steps and signals"));
+    answer(refusal({ReasonCode::steps_host_silent, {{"site", host.value}}}));
   });
 }
 
@@ -169,7 +166,7 @@ template <class Get>
 void RunFiles::ask(const SiteName& host, Get get, Duration within, AnswerTo<BulkMessage> reply) {
   auto place = asking_.take({host.value});
   if (!place) {
-    return reply(overloaded("too many files are being fetched from site " + host.value + ": try again later"));
+    return reply(overloaded({ReasonCode::too_many_fetches, {{"site", host.value}}}));
   }
   peers_.ask(host, std::move(get),
              {{within, host_gives_no_answer(host)}, host_is_not_connected(host), std::move(place)}, std::move(reply));

@@ -8,6 +8,7 @@
 #include <cerrno>
 #include <filesystem>
 
+#include "messages/run_files.hpp"
 #include "src/bundle/beneath.hpp"
 #include "src/bundle/files.hpp"
 #include "src/bundle/glob.hpp"
@@ -132,7 +133,7 @@ class PageWalk {
 };
 
 Result<std::vector<Glob>> parse_patterns(const std::vector<std::string>& patterns) {
-  if (patterns.size() > patterns_max) return usage_error("at most 256 patterns can be given at once");
+  if (patterns.size() > patterns_max) return usage_error(ReasonCode::too_many_patterns);
   std::vector<Glob> globs;
   for (const auto& pattern : patterns) {
     auto glob = Glob::parse(pattern);
@@ -145,7 +146,7 @@ Result<std::vector<Glob>> parse_patterns(const std::vector<std::string>& pattern
 Result<std::string> folder_of(RunFolders& folders, const RunKey& run) {
   auto folder = folders.folder_of(run);
   if (!folder.ok())
-    return Error{folder.error().kind, "the run's files can't be read at its host: " + folder.error().text};
+    return make_error(folder.error().kind, {ReasonCode::run_files_not_read, {{"why", reason_of(folder.error())}}});
   return folder;
 }
 
@@ -171,15 +172,15 @@ bool stays_below(const std::string& path) {
 Result<Fd> open_file(RunFolders& folders, const RunKey& run, const Fd& root, const std::string& path) {
   if (path == stdout_entry) return open_stream(folders, run, LogStream::out);
   if (path == stderr_entry) return open_stream(folders, run, LogStream::err);
-  if (!stays_below(path)) return refusal(in_quotes(path) + " is no path below the run's folder");
+  if (!stays_below(path)) return refusal({ReasonCode::path_outside_run, {{"path", in_quotes(path)}}});
   // O_NONBLOCK: a pipe that took the file's place must not hold us up.
   Fd file = open_beneath(root.get(), path, O_RDONLY | O_NONBLOCK | O_NOCTTY);
   struct stat facts {};
   if (!file.valid() || ::fstat(file.get(), &facts) != 0)
-    return refusal(in_quotes(path) + " can't be read: " + errno_text(errno));
-  if (!S_ISREG(facts.st_mode)) return refusal(in_quotes(path) + " is not a regular file");
+    return refusal({ReasonCode::run_file_not_read, {{"path", in_quotes(path)}, {"error", errno_text(errno)}}});
+  if (!S_ISREG(facts.st_mode)) return refusal({ReasonCode::run_file_not_regular, {{"path", in_quotes(path)}}});
   if (is_foreign_hard_link(root.get(), facts))
-    return refusal(in_quotes(path) + " is a hard link to a file of another user");
+    return refusal({ReasonCode::run_file_of_another_user, {{"path", in_quotes(path)}}});
   return file;
 }
 
@@ -197,13 +198,15 @@ SliceFacts read_slice(const Fd& file, const FileSlice& slice, std::size_t size, 
     }, after{};
     const bool was_read = ::fstat(file.get(), &before) == 0 && read_at(file.get(), slice.offset, size, bytes) &&
                           ::fstat(file.get(), &after) == 0;
-    if (!was_read) return {.error = in_quotes(slice.path) + " can't be read: " + errno_text(errno)};
+    if (!was_read)
+      return {.error = to_text(Reason(ReasonCode::run_file_not_read,
+                                      {{"path", in_quotes(slice.path)}, {"error", errno_text(errno)}}))};
     auto facts = facts_of(before);
     if (facts != facts_of(after)) continue;
     facts.size = static_cast<std::uint32_t>(bytes.size());
     return facts;
   }
-  return {.error = in_quotes(slice.path) + " changes all the time"};
+  return {.error = to_text(Reason(ReasonCode::run_file_keeps_changing, {{"path", in_quotes(slice.path)}}))};
 }
 
 }  // namespace
@@ -224,7 +227,7 @@ Result<RunFilePage> list_folder(RunFolders& folders, const RunKey& run, const st
 }
 
 Result<FileSlices> read_slices(RunFolders& folders, const RunKey& run, const std::vector<FileSlice>& slices) {
-  if (slices.size() > slices_max) return usage_error("at most 256 slices can be read at once");
+  if (slices.size() > slices_max) return usage_error(ReasonCode::too_many_slices);
   const auto folder = folder_of(folders, run);
   if (!folder.ok()) return folder.error();
   const auto root = folder->empty() ? Result<Fd>(Fd()) : open_folder(*folder);

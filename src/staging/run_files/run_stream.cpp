@@ -5,7 +5,7 @@
 
 #include <cerrno>
 
-#include "hansa/types/reason.hpp"
+#include "messages/run_files.hpp"
 #include "src/bundle/beneath.hpp"
 
 namespace hansa::staging {
@@ -29,7 +29,7 @@ Result<Fd> open_stream(RunFolders& folders, const RunKey& run, LogStream stream)
   struct stat facts {};
   const bool joined = stream == LogStream::err && file == out;
   // The folder is asked for only when there is something to open: asking makes it.
-  if (file.empty() || joined || ::lstat(file.c_str(), &facts) != 0) return not_found("the run has no such stream");
+  if (file.empty() || joined || ::lstat(file.c_str(), &facts) != 0) return not_found(ReasonCode::stream_not_found);
   const auto folder = folders.folder_of(run);
   Fd fd = open_stream_file(folder.ok() ? *folder : std::string(), file);
   if (!fd.valid() || ::fstat(fd.get(), &facts) != 0)

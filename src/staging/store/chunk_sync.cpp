@@ -5,6 +5,7 @@
 // simpler, but waits for whatever the site's jobs have just written as well.)
 #include <set>
 
+#include "messages/transfers.hpp"
 #include "src/bundle/files.hpp"
 #include "src/bundle/paths.hpp"
 #include "src/staging/store/chunk_store.hpp"
@@ -24,9 +25,8 @@ Status ChunkStore::sync(const std::vector<ContentHash>& hashes) {
   }
   const auto absent = missing(hashes);
   if (absent.empty() && is_synced(hashes)) return success();
-  if (absent.empty()) return internal_error("the disk of " + in_quotes(folder_) + " fails to sync: check it");
-  return corrupt("this site's disk does not have " + std::to_string(absent.size()) + " of " +
-                 std::to_string(hashes.size()) + " chunks, or failed to keep them");
+  if (absent.empty()) return internal_error({ReasonCode::disk_not_synced, {{"path", in_quotes(folder_)}}});
+  return corrupt({ReasonCode::chunks_not_kept, {{"count", absent.size()}, {"total", hashes.size()}}});
 }
 
 std::vector<ChunkStore::Unsynced> ChunkStore::unsynced(const std::vector<ContentHash>& hashes) const {

@@ -3,6 +3,8 @@
 #include <set>
 #include <utility>
 
+#include "messages/transfers.hpp"
+
 namespace hansa::staging {
 
 DiskSync::DiskSync(ChunkStore& chunks, ManifestBook& outputs)
@@ -51,8 +53,7 @@ void DiskSync::sync_batch(const std::vector<Waiting>& batch) {
   const auto lost = holders.empty() ? holders : outputs_.sync(holders);
   for (const auto& [files, done] : batch) {
     auto synced = all_synced.ok() ? success() : chunks_.sync(files.chunks);
-    if (synced.ok() && lost.contains(files.outputs_of))
-      synced = corrupt("this site's disk failed to keep the list of outputs");
+    if (synced.ok() && lost.contains(files.outputs_of)) synced = corrupt(ReasonCode::output_list_not_kept);
     done(synced);
   }
 }

@@ -9,6 +9,7 @@
 #include <map>
 #include <mutex>
 
+#include "messages/inputs.hpp"
 #include "src/bundle/files.hpp"
 #include "src/bundle/paths.hpp"
 #include "src/os/replace_file.hpp"
@@ -88,7 +89,7 @@ class LocalDisk final : public Disk {
 
   Status sync(const std::string& path) override {
     const Fd fd(::open(path.c_str(), O_RDONLY | O_CLOEXEC | O_NOFOLLOW));
-    if (!fd.valid() && errno == ENOENT) return not_found(in_quotes(path) + " does not exist");
+    if (!fd.valid() && errno == ENOENT) return not_found({ReasonCode::path_missing, {{"path", in_quotes(path)}}});
     if (!fd.valid()) return file_error(ReasonCode::path_not_synced, path, errno);
     struct stat facts {};
     if (::fstat(fd.get(), &facts) != 0) return file_error(ReasonCode::path_not_synced, path, errno);

@@ -3,7 +3,7 @@
 
 #include <functional>
 
-#include "hansa/types/reason.hpp"
+#include "messages/transfers.hpp"
 #include "src/bundle/pack.hpp"
 #include "src/bundle/unpack.hpp"
 #include "src/staging/context.hpp"
@@ -17,7 +17,7 @@ class StoreSink final : public ChunkSink {
   StoreSink(ChunkStore& chunks, const Operation& op) : chunks_(chunks), op_(op) {}
 
   Status put(const ContentHash& hash, std::string_view bytes) override {
-    if (op_.cancelled) return internal_error("the transfer of the run's files was cancelled");
+    if (op_.cancelled) return internal_error(ReasonCode::transfer_cancelled);
     auto stored = chunks_.put_bytes(hash, bytes);
     const bool fails_for_good =
         !stored.ok() && stored.error().kind == ErrorKind::internal && op_.disk_failures >= disk_failures_max;
@@ -37,7 +37,7 @@ class StoreSource final : public ChunkSource {
       : context_(context), site_(std::move(site)), op_(op), read_(std::move(read)) {}
 
   Result<std::string> read(const ContentHash& hash) override {
-    if (op_.cancelled) return internal_error("the transfer of the run's files was cancelled");
+    if (op_.cancelled) return internal_error(ReasonCode::transfer_cancelled);
     if (!context_.missing_for(site_, {hash}).empty())
       return not_found({ReasonCode::chunk_missing, {{"chunk", to_hex(hash)}}});
     auto bytes = context_.chunks.read(hash);

@@ -1,5 +1,6 @@
 #include "src/staging/volumes/volume_download.hpp"
 
+#include "messages/transfers.hpp"
 #include "src/bundle/chunk.hpp"
 #include "src/os/replace_file.hpp"
 #include "src/staging/clock.hpp"
@@ -38,7 +39,7 @@ Status VolumeDownload::receive(const std::string& folder) {
                     [this] { return is_stopped_ || !inbox_.chunks.empty() || inbox_.refusal || inbox_.link; });
   const auto news = std::exchange(inbox_, {});
   lock.unlock();
-  if (is_stopped_) return internal_error("the transfer was stopped");
+  if (is_stopped_) return internal_error(ReasonCode::transfer_stopped);
   if (news.refusal) return make_error(ErrorKind::internal, *news.refusal);
   auto stored = store(folder, news.chunks);
   if (news.link) downloads_.link(origin_, *news.link, boot_now());

@@ -3,6 +3,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include "messages/transfers.hpp"
 #include "src/staging/clock.hpp"
 #include "src/staging/transfer/progress.hpp"
 #include "src/staging/volumes/disk_space.hpp"
@@ -46,7 +47,7 @@ class CacheFiller : private VolumeFill {
   }
 
   Result<std::string> read(const ContentHash& hash) {
-    if (download.is_stopped()) return internal_error("the transfer was stopped");
+    if (download.is_stopped()) return internal_error(ReasonCode::transfer_stopped);
     if (at_home_ != nullptr) {
       auto chunk = at_home_->read(volume.hash, hash);
       if (!chunk) return chunk.error();
@@ -98,7 +99,7 @@ class CacheFiller : private VolumeFill {
   }
 
   Result<std::uint64_t> unpack_image(const std::string& layout) {
-    if (!options.unpack_image) return internal_error("this site runs no images");
+    if (!options.unpack_image) return internal_error(ReasonCode::site_runs_no_images);
     on_progress(volume.bytes);
     const auto target = make_folder(entry_.files_folder());
     if (!target) return target.error();

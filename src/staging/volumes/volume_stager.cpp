@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include "messages/transfers.hpp"
+
 namespace hansa::staging {
 
 VolumeStager::VolumeStager(const VolumeOptions& options, VolumeStore& store, VolumeCache& cache, BulkSender& sender)
@@ -70,7 +72,7 @@ void VolumeStager::give_up(const RunKey& run) {
     if (waiting.empty()) transfer.download->stop();
   }
   lock.unlock();
-  for (const auto& order : dropped) order.on_end(internal_error("the run was given up"));
+  for (const auto& order : dropped) order.on_end(internal_error(ReasonCode::transfer_run_given_up));
 }
 
 std::shared_ptr<VolumeDownload> VolumeStager::download_for(const SiteName& from, std::uint64_t request) {

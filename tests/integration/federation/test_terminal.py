@@ -3,6 +3,7 @@ import os
 import shutil
 import signal
 import subprocess
+import tempfile
 import unittest
 
 from sites import PROGRAMS, wait_until
@@ -57,6 +58,29 @@ class Terminal(WebSite):
                             "hansa fetch --help": ["用法", "只列出结果及大小"]}.items():
             self.type(line)
             self.shows(*texts)
+
+    def test_common_mistakes_are_explained_in_chinese(self):
+        folder = self.enterContext(tempfile.TemporaryDirectory())
+        self.type(f"export LANG=zh_CN.UTF-8; cd {folder}; printf '[guests]\\notherwise = 1' > policy.toml")
+        for line, text in {"submit --input nope --wrap true": "没有匹配的文件",
+                           "submit --array 5-1 --wrap true": "“5-1”不是 0 至 4000000 内的下标",
+                           "submit -d soon:1 --wrap true": "“soon:1”的类型未知",
+                           "submit < policy.toml": "标准输入中的脚本",
+                           "dataset add a nope": "无法打开目录",
+                           "join abc": "这不是邀请",
+                           "ban wujiang": "站点不能封禁自己",
+                           "site check nowhere": "没有名为 nowhere 的站点",
+                           "init new --site A_": "“A_”不是站点名称",
+                           "policy check policy.toml": "第 2 行：[guests] 中的“otherwise”必须是“accept”或“decline”",
+                           "simulate": "请用 --jobs FILE 指定",
+                           "join abc | cat": "this is not an invitation"}.items():
+            self.type(f"hansa {line}")
+            self.shows(text)
+
+    def test_a_mistake_in_a_script_reaches_the_page_with_codes_throughout(self):
+        answer = self.user("writer").ask("/v1/scripts", {"script": "#!/bin/sh\n#SBATCH -t soon\n"}).body
+        self.assertIn(b'"not_a_time"', answer)
+        self.assertNotIn(b'"said"', answer)
 
 
 if __name__ == "__main__":

@@ -6,9 +6,14 @@
 #include <regex>
 #include <set>
 
+#include "messages/notes.hpp"
+
 #include "messages/jobs.hpp"
+#include "messages/joining.hpp"
 #include "messages/outlook.hpp"
 #include "messages/requests.hpp"
+#include "messages/run_files.hpp"
+#include "messages/transfers.hpp"
 
 namespace hansa {
 namespace {
@@ -158,6 +163,29 @@ TEST(PackedReasons, HaveAFormThatStays) {
   reason.add(ReasonCode::cancelled);
   EXPECT_EQ(pack_reason(reason), "too_long(most_s#0.5;text=5:a)]:balso[cancelled()])");
   EXPECT_EQ(unpack_reason(pack_reason(reason)), reason);
+}
+
+TEST(PackedReasons, HoldALocalCodeAsItsSentence) {
+  const auto packed_with = [](Reason cause) {
+    auto whole = quoting(ReasonCode::file_not_stored, "error", cause);
+    cause.add(ReasonCode::cancelled);
+    whole.add(cause);
+    return pack_reason(whole);
+  };
+  EXPECT_EQ(packed_with(ReasonCode::transfer_stopped), packed_with(said("the transfer was stopped")));
+}
+
+TEST(Reasons, AreRecognisedInTheSentencesOfTheirArea) {
+  for (const auto area : {joining_messages, notes_messages, run_files_messages}) {
+    for (const auto& entry : std::span(&message_entry(area.first), area.count)) {
+      const auto text = std::regex_replace(std::string(entry.english), std::regex(R"(\{.*?\})"), "7");
+      EXPECT_EQ(to_word(recognised(text, area).code), entry.word);
+    }
+  }
+  const auto* late = "the clock of a is 2 days behind the clock of b: set it (the limit is 10 minutes)";
+  EXPECT_EQ(to_text(recognised(late, joining_messages), Language::zh),
+            "a 的时钟比 b 慢 2 天：请校准（最多允许相差 10 分钟）");
+  EXPECT_EQ(recognised(late, run_files_messages), said(late));
 }
 
 TEST(PackedReasons, AreEmptyWhenMalformedOrAboveTheirLimits) {

@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <charconv>
 
+#include "messages/allowed.hpp"
+
 namespace hansa {
 namespace {
 
@@ -55,7 +57,7 @@ std::string with_pool_path(std::string_view text, const BackendKey::PathChange& 
   return std::string(text.substr(0, text.find('=') + 1)) + with_whole_path(after_pool(text), change);
 }
 
-constexpr const char* path_or_empty = "a path, absolute or relative to this file's folder, or empty";
+constexpr auto path_or_empty = ReasonCode::allows_path_or_empty;
 
 std::vector<BackendKey> kubernetes_access_keys() {
   using Key = BackendKey;
@@ -66,15 +68,15 @@ std::vector<BackendKey> kubernetes_access_keys() {
        Key::Text{&Kube::kubeconfig, path_or_empty,
                  [](std::string_view text) { return is_one_line(text) && text.size() < 4'096; }, with_path_list}},
       {"kubernetes", "context", "The context of the kubeconfig. Empty: the current one when the daemon starts.",
-       Key::Text{&Kube::context, "a name, or empty", is_one_line}},
+       Key::Text{&Kube::context, ReasonCode::allows_name, is_one_line}},
       {"kubernetes", "namespace", "The namespace of the jobs' pods. Empty: that of the context or the service account.",
-       Key::Text{&Kube::namespace_name, "at most 63 lower-case letters, digits and '-', or empty",
+       Key::Text{&Kube::namespace_name, ReasonCode::allows_namespace,
                  [](std::string_view text) { return text.empty() || is_namespace_name(text); }}},
       {"kubernetes", "listen", "Where the daemon listens for its pods. Port 0: one that is chosen once and then kept.",
-       Key::Text{&Kube::listen, R"(an address as in "0.0.0.0:7720")", is_listen_address}},
+       Key::Text{&Kube::listen, ReasonCode::allows_listen_address, is_listen_address}},
       {"kubernetes", "advertise",
        "The address that pods dial to reach the daemon. Empty: this machine's address on the way to the API server.",
-       Key::Text{&Kube::advertise, R"(an address as in "10.0.0.5" or "10.0.0.5:7720", or empty)",
+       Key::Text{&Kube::advertise, ReasonCode::allows_advertised_address,
                  [](std::string_view text) { return has_no_space(text) && text.find('/') == text.npos; }}},
   };
 }
@@ -84,20 +86,29 @@ std::vector<BackendKey> kubernetes_pool_keys() {
   return {
       {"kubernetes", "resources",
        "The extended resource of each pool's accelerators. A pool that is not named takes that of its model's vendor.",
-       Key::List{&Kube::resources, R"(a list as in ["a100=nvidia.com/gpu"])", is_pool_resource}},
+       Key::List{
+           &Kube::resources, {ReasonCode::allows_list, {{"example", R"(["a100=nvidia.com/gpu"])"}}}, is_pool_resource}},
       {"kubernetes", "selectors", "Labels that the nodes of a pool must have. The pool * means all pools.",
-       Key::List{&Kube::selectors, R"(a list as in ["a100=nvidia.com/gpu.product=A100"])", is_pool_selector}},
+       Key::List{&Kube::selectors,
+                 {ReasonCode::allows_list, {{"example", R"(["a100=nvidia.com/gpu.product=A100"])"}}},
+                 is_pool_selector}},
       {"kubernetes", "tolerations",
        "Taints that a pool's pods tolerate, as KEY[=VALUE][:EFFECT]. A taint named after the pool's resource is always "
        "tolerated.",
-       Key::List{&Kube::tolerations, R"(a list as in ["a100=dedicated=ai:NoSchedule"])", is_pool_toleration}},
+       Key::List{&Kube::tolerations,
+                 {ReasonCode::allows_list, {{"example", R"(["a100=dedicated=ai:NoSchedule"])"}}},
+                 is_pool_toleration}},
       {"kubernetes", "templates",
        "The pod template of each pool: a YAML or JSON file with a Pod, a PodTemplate, or only metadata and spec.",
-       Key::List{&Kube::templates, R"(a list as in ["a100=pod.yaml"])",
-                 [](std::string_view text) { return is_one_line(text) && !after_pool(text).empty(); }, with_pool_path}},
+       Key::List{&Kube::templates,
+                 {ReasonCode::allows_list, {{"example", R"(["a100=pod.yaml"])"}}},
+                 [](std::string_view text) { return is_one_line(text) && !after_pool(text).empty(); },
+                 with_pool_path}},
       {"kubernetes", "default_images",
        "The image of each pool for jobs that bring none. A pool without one takes no such jobs.",
-       Key::List{&Kube::default_images, R"(a list as in ["*=hub.example/base:1"])", is_pool_word}},
+       Key::List{&Kube::default_images,
+                 {ReasonCode::allows_list, {{"example", R"(["*=hub.example/base:1"])"}}},
+                 is_pool_word}},
   };
 }
 
@@ -107,7 +118,7 @@ std::vector<BackendKey> kubernetes_start_keys() {
       {"kubernetes", "registry",
        "The repository through which the images of jobs reach the nodes; it begins with http:// if it has no TLS. "
        "Empty: none.",
-       Key::Text{&Kube::registry, R"(a repository as in "hub.example/hansa", or empty)", has_no_space}},
+       Key::Text{&Kube::registry, ReasonCode::allows_repository, has_no_space}},
       {"kubernetes", "registry_auth_file", "The login to that registry, as `skopeo login` writes it. Empty: none.",
        Key::Text{&Kube::registry_auth_file, path_or_empty, is_one_line, with_whole_path}},
       {"kubernetes", "programs",
