@@ -33,6 +33,7 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
       rules.read_partitions(text);
       rules.read_configuration(text);
       rules.read_associations(text);
+      rules.read_reservations(text);
       rules.read_default_qos(text);
       (void)rules.rule_against({.user = "a"}, "");
       break;

@@ -40,12 +40,13 @@ std::string name_in(std::string_view line, std::string_view key) {
 }
 
 // The last of "--qos=low", "--qos low", "-qlow" and "-q low".
-std::string option_among(const std::vector<std::string>& words, const std::string& name, const std::string& letter) {
+std::string option_among(const std::vector<std::string>& words, const std::string& name,
+                         const std::string& letter = {}) {
   std::string value, before;
   for (const auto& word : words) {
-    if (before == name || before == letter) value = word;
+    if (!before.empty() && (before == name || before == letter)) value = word;
     if (word.starts_with(name + "=")) value = word.substr(name.size() + 1);
-    if (word.starts_with(letter)) value = word.substr(letter.size());
+    if (!letter.empty() && word.starts_with(letter)) value = word.substr(letter.size());
     before = word;
   }
   return in_lower_case(value);
@@ -138,6 +139,12 @@ void AccessRules::read_associations(std::string_view text) {
   }
 }
 
+void AccessRules::read_reservations(std::string_view text) {
+  users_of_reservations.clear();
+  for (const auto line : lines_of(text))
+    users_of_reservations[name_in(line, "ReservationName=")] = names_in(value_in(line, "Users="));
+}
+
 // Without a default, Slurm takes the only QOS of the association, or "normal".
 void AccessRules::read_default_qos(std::string_view text) {
   const auto lower = in_lower_case(text);
@@ -160,6 +167,11 @@ bool AccessRules::knows(const std::string& user) const {
   return !needs_association || std::ranges::count(associations, in_lower_case(user), &Association::user) > 0;
 }
 
+bool AccessRules::reserves_for_root(const std::string& user, const std::vector<std::string>& options) const {
+  const auto found = users_of_reservations.find(option_among(options, "--reservation"));
+  return found != users_of_reservations.end() && found->second.contains("root") && !found->second.contains(user);
+}
+
 std::string AccessRules::rule_against(const Applicant& job, const std::string& partition) const {
   const auto found = partitions.find(partition);
   if (found == partitions.end()) return {};  // sbatch says so
@@ -167,8 +179,7 @@ std::string AccessRules::rule_against(const Applicant& job, const std::string& p
   if (auto rule = broken_rule(found->second.groups, job.groups, "Groups"); !rule.empty()) return rule;
   // What is not certain is left to Slurm, if it sees the user.
   if (job.submits_itself && (job.chooses_account || rewrites_jobs || !knows(job.user))) return {};
-  const auto reserves = [](const std::string& word) { return word.starts_with("--reservation"); };
-  if (found->second.needs_reservation && std::ranges::none_of(job.options, reserves)) return "ReqResv";
+  if (found->second.needs_reservation && option_among(job.options, "--reservation").empty()) return "ReqResv";
   return accounting_rule_against(*this, job, partition);
 }
 

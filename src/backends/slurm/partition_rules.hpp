@@ -47,6 +47,7 @@ struct AccessRules {
   std::map<std::string, PartitionRules> partitions;
   std::vector<Association> associations;
   std::map<std::string, std::string> parents;  // of accounts
+  std::map<std::string, std::set<std::string>> users_of_reservations;
   std::string cluster;
   int year = 0;  // of Slurm's version
   bool needs_association = false;
@@ -55,11 +56,14 @@ struct AccessRules {
   void read_partitions(std::string_view text);     // scontrol --oneliner show partition
   void read_configuration(std::string_view text);  // scontrol show config
   void read_associations(std::string_view text);   // scontrol --oneliner show assoc_mgr
+  void read_reservations(std::string_view text);   // scontrol --oneliner show reservation
   void read_default_qos(std::string_view text);    // sacctmgr: user|account|partition|defaultqos|qos
 
   bool restricts(NameRule PartitionRules::*rule) const;
   // Whether Slurm's accounting lets the user submit at all.
   bool knows(const std::string& user) const;
+  // Whether the options name a reservation that was made for root, and not for the user.
+  bool reserves_for_root(const std::string& user, const std::vector<std::string>& options) const;
   // The key of slurm.conf that keeps the job out; empty: none does.
   std::string rule_against(const Applicant& job, const std::string& partition) const;
 };

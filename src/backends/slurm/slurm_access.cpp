@@ -44,12 +44,13 @@ const SlurmAccess::Known* SlurmAccess::find(const SlurmUser& user) const {
   return found != users_.end() && found->second.is_read ? &found->second : nullptr;
 }
 
-bool SlurmAccess::submits_itself(const SlurmUser& user) const {
+bool SlurmAccess::submits_itself(const SlurmUser& user, const SiteName& origin) const {
   constexpr uid_t slurms_nobody = 99;  // newer versions take it for a failed authentication
   if (never_needs_root(user)) return true;
   const auto* known = find(user);
   return known != nullptr && known->reaches_slurm && user.reaches_runs && rules_.knows(user.account.name) &&
-         (user.account.uid != slurms_nobody || rules_.year < 23);
+         (user.account.uid != slurms_nobody || rules_.year < 23) &&
+         !rules_.reserves_for_root(user.account.name, commands_.policy(origin));
 }
 
 Reason SlurmAccess::why_closed(const SlurmUser& user, const SiteName& origin, const std::string& partition) const {
@@ -58,7 +59,7 @@ Reason SlurmAccess::why_closed(const SlurmUser& user, const SiteName& origin, co
   const auto rule = rules_.rule_against({.user = user.account.name,
                                          .groups = known->groups,
                                          .options = commands_.policy(origin),
-                                         .submits_itself = submits_itself(user),
+                                         .submits_itself = submits_itself(user, origin),
                                          .chooses_account = user.is_person},
                                         partition);
   if (rule.empty()) return {};
@@ -113,6 +114,7 @@ void SlurmAccess::plan_accounts() {
       steps_.emplace_back([this, each = &known] { probe(*each); });
   }
   steps_.emplace_back([this] { ask(commands_.configuration(), &slurm::AccessRules::read_configuration); });
+  steps_.emplace_back([this] { ask(commands_.reservations(), &slurm::AccessRules::read_reservations, false); });
   steps_.emplace_back([this] { ask_associations(); });
   next();
 }

@@ -1,8 +1,9 @@
 // SlurmAccess: which accounts can submit their own jobs, and which partitions are closed to them.
 //
 // Slurm judges a job by who submits it, and lets root into any partition. So a job's account runs sbatch. Root does
-// only if the account can't reach Slurm, or Slurm's accounting does not know it. Then these rules alone keep the job
-// out, so they are read anew for it. For other jobs they spare the site a bid that Slurm would not honour.
+// only if the account can't reach Slurm, or its accounting or the site's reservation does not know it. Then these rules
+// alone keep the job out, so they are read anew for it. For other jobs they spare the site a bid that Slurm would not
+// honour.
 #pragma once
 
 #include <deque>
@@ -35,7 +36,7 @@ class SlurmAccess {
   void doubt() { due_ = {}; }  // the next refresh reads the accounts too
 
   // False until a refresh has found that it can.
-  bool submits_itself(const SlurmUser& user) const;
+  bool submits_itself(const SlurmUser& user, const SiteName& origin) const;
   // Empty when the partition is open.
   Reason why_closed(const SlurmUser& user, const SiteName& origin, const std::string& partition) const;
   PoolAccess of_pools(const SlurmPools& pools, const SiteName& site) const;

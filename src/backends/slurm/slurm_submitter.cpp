@@ -39,7 +39,7 @@ void SlurmSupervisor::word_submission(SlurmRun& run, const SlurmStart& start,
 void SlurmSupervisor::choose_submitter(const RunKey& key, const SlurmStart& start) {
   access_.add(start.user);
   const bool is_open = access_.why_closed(start.user, start.command.origin, start.partition).empty();
-  if (is_open && access_.submits_itself(start.user)) return submit_if_admitted(key);
+  if (is_open && access_.submits_itself(start.user, start.command.origin)) return submit_if_admitted(key);
   if (!is_open) access_.doubt();
   access_.refresh([this, key](const CommandResult& result) {
     if (!runs_.contains(key) || see(key).standing != SlurmStanding::untouched) return;
@@ -55,7 +55,7 @@ void SlurmSupervisor::submit_if_admitted(const RunKey& key) {
     return fail_start(key, why);
   // Once handed over, the run's folders are the user's to change, and root must not prepare them again.
   const bool is_handed = ::faccessat(control_of(key).get(), user_spec_file, F_OK, 0) == 0;
-  if (start.spec.switch_user && (is_handed || access_.submits_itself(start.user))) {
+  if (start.spec.switch_user && (is_handed || access_.submits_itself(start.user, start.command.origin))) {
     if (const auto why = is_handed ? Reason() : hand_to_user(start); !why.empty()) return fail_start(key, why);
     word_submission(run, start, Submitter{{start.spec.uid, start.spec.gid, start.spec.groups}, start.user.is_person});
   }

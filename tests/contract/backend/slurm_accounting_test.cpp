@@ -38,7 +38,7 @@ TEST_F(SlurmAccountingTest, AnEndThatTheControllerForgotIsToldAsItWasAccounted) 
   ASSERT_TRUE(site.await<RunStarted>(run));
   site.down();
   shell("scancel -n " + name());
-  ASSERT_TRUE(eventually([&] { return std::filesystem::exists(control(run) + "/status"); }));
+  site.until_over(run);
   const auto accounted = "sacct -nX -o State -j $(cat " + control(run) + "/submitted) | grep -q CANCELLED";
   ASSERT_TRUE(eventually([&] { return shell(accounted) == 0; }));
   std::this_thread::sleep_for(3s);  // what ends as a controller comes up may be its own doing

@@ -18,7 +18,7 @@ class Access(ClusterTest):
     def configure(cls):
         with open(cls.conf, "a", encoding="utf-8") as conf:
             conf.write("AccountingStorageEnforce=associations,qos\n")
-        cls().shell("sacctmgr -i add account guests && sacctmgr -i add user nobody account=guests")
+        cls().shell("sacctmgr -i add account guests,physics && sacctmgr -i add user nobody account=guests")
         cls().shell(f"for act in kill start; do {TESTBED}/daemon slurm $act alpha.slurmctld; sleep 1; done")
         Path(cls.site.folder, "policy.toml").write_text('[accounts]\n"man@beta" = "news"\n', encoding="utf-8")
 
@@ -50,7 +50,7 @@ class Access(ClusterTest):
         self.assertEqual(said.split(), ["nobody", "cpu", "step", "NoNewPrivs:", "1"])
 
     def test_a_partition_that_is_closed_to_the_account_is_not_offered(self):
-        for rule in ("AllowGroups=staff", "AllowAccounts=root", "DenyQos=normal"):
+        for rule in ("AllowGroups=staff", "AllowAccounts=physics", "DenyQos=normal"):
             self.assert_kept_out(self.known, rule)
 
     def test_root_submits_for_an_unknown_account_only_where_that_account_may_run(self):
