@@ -33,7 +33,7 @@ export const english = {
   waiting: "Waiting",
   disk: "Free disk",
   needsYou: "Needs you",
-  unknownJobs: "{0} jobs are at a site that does not answer.",
+  unknownJobs: "Jobs at a site that does not answer: {0}.",
   votes: "{0} has {1} of {2} votes against it.",
   day: "Last 24 hours",
   chart: "latest {0}, at most {1}",

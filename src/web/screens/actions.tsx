@@ -65,7 +65,12 @@ export function Actions({ jobs }: { jobs: Job[] }) {
     const question = count === 1 ? t("confirmCancelOne") : t(`confirm_${act}`, amount(count));
     return (
       <Guarded label={t(act)} question={question} detail={listed([...counts.keys()])} run={run}>
-        {asksWhy && <Field label="cancelReason" maxLength={160} value={reason} set={setReason} />}
+        {asksWhy && (
+          <>
+            {!meant.every(isMine) && <p>{t("cancelGuestHelp")}</p>}
+            <Field label="cancelReason" maxLength={160} value={reason} set={setReason} />
+          </>
+        )}
       </Guarded>
     );
   };

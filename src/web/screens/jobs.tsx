@@ -52,6 +52,7 @@ export function JobTable({ filters, below }: { filters: Record<string, string | 
   const chosen = open.filter((job) => ids.includes(job.id));
   const allChosen = open.length > 0 && chosen.length === open.length;
   const showsUsers = jobs.some((job) => job.user !== state.me!.user);
+  const showsSizes = state.me!.role === "operator";
   const cells = (job: Job) => [
     <span class="pick">
       <input
@@ -67,7 +68,8 @@ export function JobTable({ filters, below }: { filters: Record<string, string | 
     ...(showsUsers ? [<UserName of={job.user} />] : []),
     <State of={job.state} />,
     whyOf(job),
-    filters.only_guests ? sizeOf(job) : siteName(job.host),
+    ...(showsSizes ? [sizeOf(job)] : []),
+    ...(filters.only_guests ? [] : [siteName(job.host)]),
     moment(job.submitted),
     job.cost ? cost(job.cost.amount, job.cost.currency) : "",
   ];
@@ -95,7 +97,8 @@ export function JobTable({ filters, below }: { filters: Record<string, string | 
             ...(showsUsers ? ["user" as const] : []),
             "state",
             "details",
-            filters.only_guests ? "size" : "site",
+            ...(showsSizes ? ["size" as const] : []),
+            ...(filters.only_guests ? [] : ["site" as const]),
             "submitted",
             "cost",
           ]}

@@ -111,6 +111,10 @@ export default {
   allJobsHere: ["All jobs", "全部作业"],
   guests: ["Guests", "外来作业"],
   guestsLeft: ["Guests still here: {0}. See or cancel them first", "仍在本站的外来作业：{0} 个。可先查看或取消"],
+  cancelGuestHelp: [
+    "You forfeit the charge: a cancelled guest pays only up to its last checkpoint, and nothing without one. If its site is banned or away, its user learns of the end only when the sites connect again.",
+    "本站将放弃这笔费用：被取消的外来作业只计费到最后一个检查点，没有检查点则不计费。若其站点已被封禁或离线，用户要等站点重新连接后才会得知作业结束。",
+  ],
   cancelReason: ["Reason, which the user reads", "原因（用户可见）"],
   gpusOfJob: ["accelerators: {0}", "{0} 张加速卡"],
   coresOfJob: ["cores: {0}", "{0} 个核心"],

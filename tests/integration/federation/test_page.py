@@ -11,13 +11,15 @@ from sites import DEADLINE_S, PROGRAMS, free_ports
 from web_site import WebSite
 
 
-class Page(WebSite):
+class PageSite(WebSite):
     def node(self, script, **world):
         world.update(port=self.port, build=str(Path(PROGRAMS).parent))
         done = subprocess.run(["node", Path(__file__).with_name(script)], check=False,
                               env=dict(os.environ, WORLD=json.dumps(world)))
         self.assertEqual(done.returncode, 0)
 
+
+class Page(PageSite):
     def test_logs_times_and_reasons_are_read_and_written_for_people(self):
         self.node("page_texts.mjs")
 
@@ -28,10 +30,14 @@ class Page(WebSite):
                   home=self.home.process.pid, away=self.sites.taihu.process.pid,
                   chromium=shutil.which("chromium"), deadline=DEADLINE_S * 1000)
 
+
+class GuestsPage(PageSite):
+    home_pool = "name=gpu,model=nvidia-a100,nodes=1,accelerators=8,cpus=8,memory_gb=64,price=5"
+
     @unittest.skipUnless(shutil.which("chromium"), "needs chromium")
     def test_an_operator_cancels_a_guest_with_a_reason(self):
         origin = self.sites.taihu
-        job = origin.submit("--sites", self.home.name, "-c", "2", "--wrap", self.sites.until_released("a"))
+        job = origin.submit("--sites", self.home.name, "--gpus", "8", "--wrap", self.sites.until_released("a"))
         origin.wait_for(job, "RUNNING")
         self.node("page_guests.mjs", operator=self.hansa_web().geturl(), job=job,
                   chromium=shutil.which("chromium"), deadline=DEADLINE_S * 1000)

@@ -36,10 +36,12 @@ class Client:
 
 
 class WebSite(unittest.TestCase):
+    home_pool = "name=cpu,nodes=1,cpus=4,memory_gb=8,price=0.1,watts=10"
+
     @classmethod
     def setUpClass(cls):
         cls.sites = Federation(
-            wujiang="name=cpu,nodes=1,cpus=4,memory_gb=8,price=0.1,watts=10",
+            wujiang=cls.home_pool,
             taihu=["name=gpu,model=nvidia-a100,nodes=1,accelerators=8,cpus=8,memory_gb=64,tflops=312,price=6.8,watts=400",
                    "name=cpu,nodes=1,cpus=2,memory_gb=4,price=0.25,watts=10"])
         cls.addClassCleanup(cls.sites.close)
