@@ -12,8 +12,21 @@ bool is_final(const Origin::Job& job) {
   return std::holds_alternative<Ended>(job.record.state);
 }
 
-Error already_ended(const SiteName& self, const Origin::Job& job) {
-  const auto& outcome = *std::get<Ended>(job.record.state).outcome;
+// An array's own record completes when its last task is split off. As in its view, the worst task stands for it.
+const Outcome& outcome_of(const Origin& origin, const JobRecord& record) {
+  const auto rank = [](const Outcome& each) { return std::pair(each.state != FinalState::completed, each.exit.code); };
+  const auto* worst = &*std::get<Ended>(record.state).outcome;
+  if (record.id.task != JobId::no_task) return *worst;
+  const auto& jobs = origin.jobs();
+  for (auto task = jobs.upper_bound(record.id); task != jobs.end() && task->first.number == record.id.number; ++task) {
+    const auto* ended = std::get_if<Ended>(&task->second.record.state);
+    if (ended != nullptr && rank(*ended->outcome) > rank(*worst)) worst = &*ended->outcome;
+  }
+  return *worst;
+}
+
+Error already_ended(const Origin& origin, const SiteName& self, const Origin::Job& job) {
+  const auto& outcome = outcome_of(origin, job.record);
   return refusal(
       {ReasonCode::job_ended, {{"job", format_job(self, job.record.id)}, {"state", to_word(outcome.state)}}});
 }
@@ -78,11 +91,11 @@ Status Origin::cancel(Now now, const JobId& id, Effects& out, const Reason& why)
   if (id.task == JobId::no_task && is_array(*job)) {
     const auto tasks = for_tasks(id, [&](Job& task) { (void)cancel(now, task.record.id, out, why); });
     arrays_.erase(id);
-    if (is_final(*job) && tasks == 0) return already_ended(self_, *job);
+    if (is_final(*job) && tasks == 0) return already_ended(*this, self_, *job);
     if (!is_final(*job)) to_cancelled(now, *job, out);
     return success();
   }
-  if (is_final(*job) && rule(Rule::final_is_final)) return already_ended(self_, *job);
+  if (is_final(*job) && rule(Rule::final_is_final)) return already_ended(*this, self_, *job);
   if (auto* delegated = std::get_if<Delegated>(&job->record.state)) {
     if (job->record.cancel_wished) return success();
     job->record.cancel_wished = true;
@@ -130,7 +143,7 @@ Status Origin::hold(Now now, const JobId& id, Effects& out) {
     hold_one(now, task, out);
     ++tasks;
   });
-  if (is_final(*job)) return tasks > 0 ? success() : Status(already_ended(self_, *job));
+  if (is_final(*job)) return tasks > 0 ? success() : Status(already_ended(*this, self_, *job));
   if (has_started(*job)) {
     return refusal({ReasonCode::job_started, {{"job", format_job(self_, id)}}});
   }
@@ -152,7 +165,7 @@ Status Origin::release(Now now, const JobId& id, Effects& out) {
   if (!job) return not_found(ReasonCode::job_forgotten);
   const auto tasks =
       for_tasks(id.task == JobId::no_task ? id : JobId{}, [&](Job& task) { release_one(now, task, out); });
-  if (is_final(*job)) return tasks > 0 ? success() : Status(already_ended(self_, *job));
+  if (is_final(*job)) return tasks > 0 ? success() : Status(already_ended(*this, self_, *job));
   release_one(now, *job, out);
   if (!job->record.array->empty()) split(now, id, out);
   return success();
@@ -188,7 +201,7 @@ Status Origin::rerun(Now now, const JobId& id, Effects& out) {
   give_up_run(*job);
   for_tasks(id.task == JobId::no_task ? id : JobId{}, give_up_run);
   if (given_up > 0) return success();
-  if (has_ended(id)) return already_ended(self_, *job);
+  if (has_ended(id)) return already_ended(*this, self_, *job);
   return refusal({ReasonCode::job_has_no_run, {{"job", format_job(self_, id)}}});
 }
 

@@ -58,7 +58,9 @@ ApiReply cancel_guest(Now now, const SiteName& self, const Caller& caller, const
   const auto runs = shown_runs_of(host, call.job);
   const auto has_ended = [](const Host::Run* run) { return has_ended_here(run->record); };
   if (call.states.empty() && std::all_of(runs.begin(), runs.end(), has_ended)) {
-    const auto state = to_word(runs.back()->record.outcome->state);
+    const auto completed = [](const Host::Run* run) { return run->record.outcome->state == FinalState::completed; };
+    const auto worst = std::find_if_not(runs.begin(), runs.end() - 1, completed);
+    const auto state = to_word((*worst)->record.outcome->state);
     return refusal({ReasonCode::job_ended, {{"job", text_of(call.job)}, {"state", state}}});
   }
   const auto why = cancelled_by_operator(self, call);

@@ -4,20 +4,32 @@
 #include <chrono>
 #include <thread>
 
+#include "hansa/types/translation.hpp"
 #include "src/client/jobs/job_list.hpp"
 #include "src/client/text/json_read.hpp"
+#include "src/client/text/output.hpp"
 #include "src/client/text/table.hpp"
 
 namespace hansa::client {
 namespace {
 
-bool is_origin_connected(Daemon& daemon, const nlohmann::json& guest) {
-  const auto answer = read_json(daemon, "/v1/sites");
-  if (!answer) return false;
-  const auto& sites = list_of(*answer, "sites");
-  return std::any_of(sites.begin(), sites.end(), [&](const nlohmann::json& site) {
-    return text_of(site, "site") == text_of(guest, "origin") && flag_of(site, "connected");
-  });
+// Those in the list at `target` that have `flag`.
+std::set<std::string> sites_with(Daemon& daemon, const char* target, const char* flag) {
+  std::set<std::string> names;
+  const auto answer = read_json(daemon, target);
+  if (!answer) return names;
+  for (const auto& site : list_of(*answer, "sites")) {
+    if (flag_of(site, flag)) names.insert(text_of(site, "site"));
+  }
+  return names;
+}
+
+bool is_connected(Daemon& daemon, const std::string& site) {
+  return sites_with(daemon, "/v1/sites", "connected").contains(site);
+}
+
+bool is_banned(Daemon& daemon, const std::string& site) {
+  return sites_with(daemon, "/v1/federation", "banned").contains(site);
 }
 
 }  // namespace
@@ -53,16 +65,46 @@ Status cancel_guests(Daemon& daemon, const nlohmann::json& guests, const Cancell
 
 bool wait_until_reported(Daemon& daemon, const nlohmann::json& guests) {
   const auto deadline = std::chrono::steady_clock::now() + std::chrono::minutes(1);
+  // A site whose ban was just lifted needs a moment.
+  const auto connects_by = std::chrono::steady_clock::now() + std::chrono::seconds(15);
+  const auto may_hear = [&](const std::string& site) {
+    return std::chrono::steady_clock::now() < connects_by ? !is_banned(daemon, site) : is_connected(daemon, site);
+  };
   const auto wait_for = [&](const nlohmann::json& guest) {
     while (std::chrono::steady_clock::now() < deadline) {
       const auto job = read_json(daemon, "/v1/jobs/" + escape(text_of(guest, "id")));
       if (!job || flag_of(*job, "outputs_home") || text_of(*job, "host") != text_of(guest, "host")) return true;
-      if (!object_of(*job, "outcome").empty() && !is_origin_connected(daemon, guest)) break;
+      if (!object_of(*job, "outcome").empty() && !may_hear(text_of(guest, "origin"))) break;
       std::this_thread::sleep_for(std::chrono::milliseconds(100));
     }
     return false;
   };
   return std::count_if(guests.begin(), guests.end(), wait_for) == std::ssize(guests);
+}
+
+std::set<std::string> origins_of(const nlohmann::json& guests) {
+  std::set<std::string> origins;
+  for (const auto& guest : guests) origins.insert(text_of(guest, "origin"));
+  return origins;
+}
+
+bool warn_of_absent(Daemon& daemon, const std::set<std::string>& origins) {
+  if (origins.empty()) return false;
+  const auto self = sites_with(daemon, "/v1/sites", "self");
+  bool warned = false;
+  for (const auto& site : origins) {
+    if (self.empty() || self.contains(site)) continue;
+    const bool banned = is_banned(daemon, site);
+    if (!banned && is_connected(daemon, site)) continue;
+    complain(banned ? tr("{} is banned here, and learns of the end only after hansa ban {} --lift; until then the job "
+                         "is not over for its user, and its money stays set aside",
+                         site, site)
+                    : tr("{} learns of the end only when the sites connect again; until then the job is not over for "
+                         "its user, and its money stays set aside",
+                         site));
+    warned = true;
+  }
+  return warned;
 }
 
 std::string guests_text(const nlohmann::json& guests) {

@@ -2,6 +2,7 @@
 #pragma once
 
 #include <nlohmann/json_fwd.hpp>
+#include <set>
 #include <string>
 
 #include "hansa/types/result.hpp"
@@ -17,6 +18,11 @@ Status cancel_guests(Daemon& daemon, const nlohmann::json& guests, const Cancell
 
 // Waits a minute at most until these have ended, and connected origins have their results. False if any is not home.
 bool wait_until_reported(Daemon& daemon, const nlohmann::json& guests);
+
+std::set<std::string> origins_of(const nlohmann::json& guests);
+
+// After a cancel: says which of these sites can't learn of it now. False if all can.
+bool warn_of_absent(Daemon& daemon, const std::set<std::string>& origins);
 
 // A table of the first ones.
 std::string guests_text(const nlohmann::json& guests);

@@ -138,7 +138,27 @@ Outcome cancel_matching_guests(Daemon& daemon, const Args& args, const Cancellat
   if (!guests) return guests.error();
   if (guests->empty()) return refusal(tr("no pending or running job matches"));
   const auto done = cancel_guests(daemon, *guests, how);
+  if (done) warn_of_absent(daemon, origins_of(*guests));
   return done ? Outcome(0) : Outcome(done.error());
+}
+
+Outcome cancel_named(Context& context, const std::vector<std::string>& jobs, const std::string& reason) {
+  std::set<std::string> origins;
+  auto outcome = on_all(context, jobs, "cancel", [&](Daemon& daemon, const std::string& job) {
+    auto done = cancel(daemon, {job, "", reason});
+    if (const auto dash = job.rfind('-'); done && dash != std::string::npos) origins.insert(job.substr(0, dash));
+    return done;
+  });
+  warn_of_absent(context.daemon, origins);
+  return outcome;
+}
+
+Error nothing_matches(Daemon& daemon, const Args& args) {
+  const auto filters = filters_of(args);
+  if (!filters) return filters.error();
+  const auto guests = list_guests(daemon, "", *filters);
+  if (!guests || guests->empty()) return refusal(tr("no pending or running job matches"));
+  return refusal(tr("no pending or running job matches, except guests: an operator cancels those with --guests"));
 }
 
 void tell_own_runs(Daemon& daemon) {
@@ -153,9 +173,7 @@ void tell_own_runs(Daemon& daemon) {
 Outcome run_cancel(Context& context, const Args& args) {
   const auto reason = args.last("reason").value_or("");
   if (std::all_of(args.given.begin(), args.given.end(), [](const auto& option) { return option.first == "reason"; })) {
-    return on_all(context, args.words, "cancel", [&](Daemon& daemon, const std::string& job) {
-      return cancel(daemon, {job, "", reason});
-    });
+    return cancel_named(context, args.words, reason);
   }
   if (!args.words.empty()) return usage_error(tr("give either ids of jobs or filters, not both"));
   const auto filter = job_filter(args);
@@ -164,7 +182,7 @@ Outcome run_cancel(Context& context, const Args& args) {
     return cancel_matching_guests(context.daemon, args, {.states = filter->states, .reason = reason});
   auto found = matching(context.daemon, "", *filter);
   if (!found) return found.error();
-  if (found->empty()) return refusal(tr("no pending or running job matches"));
+  if (found->empty()) return nothing_matches(context.daemon, args);
   for (auto& each : *found) each.reason = reason;
   return on_each(context, *found, cancel);
 }
@@ -194,7 +212,9 @@ Outcome run_drain(Context& context, const Args& args) {
   auto drained = is_planned ? plan_drain(context, args) : act_on_site(context, args, "drain");
   if (!drained || args.has("at")) return drained;
   tell_own_runs(context.daemon);
-  return after_closing(context.daemon, args, "");
+  const auto until = args.last("until");
+  return after_closing(context.daemon, args, "",
+                       advice_while_connected(until ? "drain --until '" + *until + "'" : "drain"));
 }
 Outcome run_resume(Context& context, const Args& args) {
   return act_on_site(context, args, "resume");

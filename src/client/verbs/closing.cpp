@@ -4,6 +4,7 @@
 
 #include "hansa/types/translation.hpp"
 #include "src/client/jobs/guests.hpp"
+#include "src/client/text/json_read.hpp"
 
 namespace hansa::client {
 namespace {
@@ -12,6 +13,15 @@ Status cancel_and_name(Daemon& daemon, const Args& args, const nlohmann::json& g
   auto done = cancel_guests(daemon, guests, {.reason = args.last("reason").value_or("")});
   if (done) print(tr("guests cancelled: {}", std::to_string(guests.size())) + "\n" + guests_text(guests));
   return done;
+}
+
+// Those that were cancelled while their origin was cut off.
+void add_unreported(Daemon& daemon, const std::string& origin, nlohmann::json& guests) {
+  const auto cancelled = list_guests(daemon, origin, "&history=1&state=CANCELLED");
+  if (!cancelled) return;
+  for (const auto& guest : *cancelled) {
+    if (!flag_of(guest, "outputs_home")) guests.push_back(guest);
+  }
 }
 
 }  // namespace
@@ -25,27 +35,42 @@ Status check_guest_options(const Args& args, const char* later_or_never) {
 
 Status before_closing(Daemon& daemon, const Args& args, const std::string& origin) {
   if (!args.has("cancel-guests")) return success();
-  const auto guests = list_guests(daemon, origin);
+  auto guests = list_guests(daemon, origin);
   if (!guests) return guests.error();
-  if (guests->empty()) return success();
-  if (auto done = cancel_and_name(daemon, args, *guests); !done) return done;
-  if (!wait_until_reported(daemon, *guests))
+  if (auto done = guests->empty() ? success() : cancel_and_name(daemon, args, *guests); !done) return done;
+  add_unreported(daemon, origin, *guests);
+  if (!wait_until_reported(daemon, *guests) && !warn_of_absent(daemon, origins_of(*guests)))
     complain(tr("some ends or results have not reached their origin; it gets them when the sites connect again"));
   return success();
 }
 
-Outcome after_closing(Daemon& daemon, const Args& args, const std::string& origin) {
+Outcome after_closing(Daemon& daemon, const Args& args, const std::string& origin, const std::string& advice) {
   const auto guests = list_guests(daemon, origin, "&state=PENDING,CONFIGURING,RUNNING,UNKNOWN");
   if (!guests) return guests.error();
   if (guests->empty()) return 0;
   if (args.has("cancel-guests")) {
     const auto done = cancel_and_name(daemon, args, *guests);
+    if (done) warn_of_absent(daemon, origins_of(*guests));
     return done ? Outcome(0) : Outcome(done.error());
   }
-  print(tr("guests still here: {}; hansa cancel ID ends one, hansa cancel --guests ends those of all sites",
-           std::to_string(guests->size())) +
-        "\n" + guests_text(*guests));
+  print(tr("guests still here: {}", std::to_string(guests->size())) + "\n" + guests_text(*guests) + advice + "\n");
   return 0;
+}
+
+std::string advice_while_connected(const std::string& command) {
+  return tr("hansa {} --cancel-guests ends them all, and hansa cancel ID ends one", command);
+}
+
+std::string advice_after_ban(const std::string& site) {
+  return tr("a banned site learns of no end: its users still read that their jobs run, and their money stays set "
+            "aside. To end these guests and tell it, let it connect for a moment:") +
+         "\n  hansa ban " + site + " --lift && hansa ban " + site + " --cancel-guests";
+}
+
+std::string advice_after_leave() {
+  return tr(
+      "hansa cancel --guests ends them. Their origins learn of it only if the sites connect again; hansa leave "
+      "--cancel-guests tells them before it leaves");
 }
 
 }  // namespace hansa::client

@@ -15,7 +15,12 @@ Status check_guest_options(const Args& args, const char* later_or_never = "");
 // Before the connection closes. With --cancel-guests it cancels them, and waits until their users can read why.
 Status before_closing(Daemon& daemon, const Args& args, const std::string& origin);
 
-// Once no new guest can come. Cancels what is here with --cancel-guests, and names it otherwise.
-Outcome after_closing(Daemon& daemon, const Args& args, const std::string& origin);
+// Once no new guest can come. Cancels what is here with --cancel-guests, and otherwise names it and gives `advice`.
+Outcome after_closing(Daemon& daemon, const Args& args, const std::string& origin, const std::string& advice);
+
+// How to end the guests. `command` is what the operator repeats with the option.
+std::string advice_while_connected(const std::string& command);
+std::string advice_after_ban(const std::string& site);
+std::string advice_after_leave();
 
 }  // namespace hansa::client

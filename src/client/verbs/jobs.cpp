@@ -5,6 +5,7 @@
 #include <chrono>
 #include <ctime>
 #include <map>
+#include <set>
 
 #include "hansa/types/translation.hpp"
 #include "src/client/command/local_users.hpp"
@@ -225,15 +226,33 @@ std::string job_text(const nlohmann::json& job, bool coloured) {
   return table.text(coloured);
 }
 
+// Each once, and the first few only.
+std::string operators_reasons(const std::map<int, nlohmann::json>& tasks) {
+  constexpr std::size_t reasons_max = 3;
+  std::set<std::string> seen;
+  std::string text;
+  for (const auto& [index, task] : tasks) {
+    if (seen.size() == reasons_max || text_of(task, "reason_code") != "cancelled_by_operator") continue;
+    if (seen.insert(text_of(task, "reason")).second) text += (text.empty() ? "" : "; ") + text_of(task, "reason");
+  }
+  return text;
+}
+
 // An array is in the states of its tasks: "3 RUNNING, 5 COMPLETED".
 void as_its_tasks(nlohmann::json& array, const std::map<int, nlohmann::json>& tasks) {
   std::map<std::string, std::size_t> counts;
-  for (const auto& [index, task] : tasks) ++counts[text_of(task, "state")];
+  // The daemon also counts the tasks that never became jobs of their own. That of an older release counts none.
+  const auto counted = object_of(array, "array_counts");
+  for (const auto& each : counted.items())
+    counts[each.key()] = static_cast<std::size_t>(number_of(counted, each.key().c_str()));
+  if (counted.empty()) {
+    for (const auto& [index, task] : tasks) ++counts[text_of(task, "state")];
+  }
   std::string states;
   for (const auto& [state, count] : counts)
     states += (states.empty() ? "" : ", ") + std::to_string(count) + " " + state;
   array["state"] = states;
-  if (!has_conflicts(array)) array["reason"] = "";
+  if (!has_conflicts(array)) array["reason"] = operators_reasons(tasks);
   const auto outcome = array.value("outcome", nlohmann::json());
   if (outcome.is_object()) array["outcome"] = {{"missing", outcome.value("missing", nlohmann::json())}};
 }

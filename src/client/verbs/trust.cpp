@@ -103,7 +103,7 @@ Status leave_with_guests(Context& context, const Args& args) {
   const auto trust = read_json(context.daemon, "/v1/federation");
   if (!trust || text_of(*trust, "federation").empty()) return left;
   if (!cancels) {
-    (void)after_closing(context.daemon, args, "");
+    (void)after_closing(context.daemon, args, "", advice_while_connected("leave"));
     return left;
   }
   if (auto ended = before_closing(context.daemon, args, ""); !ended) return ended;
@@ -177,7 +177,7 @@ Outcome run_leave(Context& context, const Args& args) {
   if (auto checked = check_guest_options(args); !checked) return checked.error();
   if (auto left = leave_with_guests(context, args); !left) return left.error();
   print(tr("left the federation; each member closes its connections to this site when it learns of it\n"));
-  return after_closing(context.daemon, args, "");
+  return after_closing(context.daemon, args, "", advice_after_leave());
 }
 
 Outcome run_ban(Context& context, const Args& args) {
@@ -189,7 +189,7 @@ Outcome run_ban(Context& context, const Args& args) {
   }
   const auto answer = post(context, "/v1/sites/" + escape(*site) + "/ban", {{"lift", args.has("lift")}});
   if (!answer) return answer.error();
-  return args.has("lift") ? Outcome(0) : after_closing(context.daemon, args, *site);
+  return args.has("lift") ? Outcome(0) : after_closing(context.daemon, args, *site, advice_after_ban(*site));
 }
 
 Outcome run_evict(Context& context, const Args& args) {

@@ -79,7 +79,7 @@ std::string offers_text(const nlohmann::json& sites, bool coloured) {
                           Cell::number(decimal(number_of(site, "total"))), terms_text(site)});
   }
   add_offer_figures(table, offers);
-  return table.rows.empty() ? tr("no site made a bid\n") : table.text(coloured);
+  return table.rows.empty() ? "" : "\n" + table.text(coloured);
 }
 
 std::string lacking_text(const nlohmann::json& sites) {
@@ -116,8 +116,11 @@ std::string moment_text(const nlohmann::json& note) {
 
 // Nothing is noted of a job for which no other site was asked.
 std::string unasked_text(const nlohmann::json& job) {
+  if (!object_of(job, "array_counts").empty())
+    return tr("each task of an array is placed by itself: ask for one, as in hansa why {}_TASK\n", text_of(job, "id"));
   const bool has_started = has_run(job) || !text_of(job, "started").empty();
   if (!has_started && !text_of(job, "host").empty()) return tr("no other site was asked for bids\n");
+  if (!has_started && !object_of(job, "outcome").empty()) return tr("it ended before a site was chosen for it\n");
   return has_started ? tr("its own site started it and asked no other site for bids\n")
                      : tr("no site has been chosen for it yet\n");
 }
@@ -149,9 +152,11 @@ Outcome run_why(Context& context, const Args& args) {
   if (note.is_string()) return print(harmless(note.get<std::string>()) + "\n"), 0;
   if (!note.is_object()) return print(unasked_text(job)), 0;
   print("\n" + moment_text(note));
-  if (const auto how = text_of(note, "how"); !how.empty()) print(harmless(how) + "\n");
-  print("\n" + offers_text(list_of(note, "sites"), context.coloured) + lacking_text(list_of(note, "sites")) +
-        others_text(note, context.coloured));
+  const auto how = text_of(note, "how");
+  const auto offers = offers_text(list_of(note, "sites"), context.coloured);
+  if (!how.empty()) print(harmless(how) + "\n");
+  if (how.empty() && offers.empty()) print(tr("no site made a bid\n"));
+  print(offers + lacking_text(list_of(note, "sites")) + others_text(note, context.coloured));
   return 0;
 }
 

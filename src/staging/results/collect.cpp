@@ -146,6 +146,7 @@ void Collection::note_unused(int root, const std::vector<Glob>& globs, const Wal
   for (std::size_t i = 0; i < globs.size(); ++i) {
     if (tree.glob_used[i]) continue;
     const auto& pattern = globs[i].pattern();
+    if (pattern == "*" || pattern == ".*") continue;  // "whatever it makes" expects no file
     if (!globs[i].is_plain_path()) {
       collected_.unmatched.add({ReasonCode::output_unmatched, {{"pattern", shown_path(pattern)}}});
       continue;

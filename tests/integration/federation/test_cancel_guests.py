@@ -2,7 +2,7 @@
 import unittest
 from pathlib import Path
 
-from paying_sites import PayingSites, answer, charge_of, charges, must, total
+from paying_sites import ME, PayingSites, answer, charge_of, charges, must, total
 from sites import Federation, wait_until
 
 REASON = "cancelled by the operator of away: 机房 & smoke"
@@ -26,6 +26,8 @@ class CancelGuests(PayingSites):
         wait_until(lambda: all(self.home.job(task)["expected_start"] or self.home.job(task)["started"] for task in tasks),
                    "all are confirmed")
         self.refused(self.away, ["cancel", "--state", "RUNNING"], "no pending or running job matches")
+        self.refused(self.away, ["cancel", "--user", f"{ME}@home"], "--guests")
+        self.assertNotIn("no site has been chosen", must(self.home, "why", array))
         self.refused(self.away, ["cancel", array, "--reason", "a\x1b[2J"], "reason", code=2)
         must(self.away, "cancel", array, *WHY)
         for task, state in tasks.items():
@@ -35,7 +37,9 @@ class CancelGuests(PayingSites):
         self.assertEqual((len(charges(self.away)), total(charges(self.away))), (2, 0))
         wait_until(lambda: self.budget("available") == 100_000, "nothing stays set aside")
         self.assertEqual(guests(self.away, "history"), dict.fromkeys(tasks, "CANCELLED"))
-        self.refused(self.away, ["cancel", array], "has already ended")
+        for site in (self.away, self.home):
+            self.refused(site, ["cancel", array], "has already ended (CANCELLED)")
+        self.assertEqual(must(self.home, "job", array).count(REASON), 1)
         wait_until(lambda: any("a guest of home: 机房 & smoke" in log.read_text(encoding="utf-8")
                                for log in Path(self.away.folder).glob("**/audit/*.jsonl")), "the audit log has it")
 
@@ -53,7 +57,7 @@ class CancelGuests(PayingSites):
     def test_drain_and_ban_name_what_still_runs_and_end_only_guests(self):
         own = self.away.submit("--sites", "away", "--wrap", self.sites.until_released("a"))
         job = self.start_job("a")
-        self.assertIn(job, must(self.away, "drain"))
+        self.assertRegex(must(self.away, "drain"), f"(?s){job}.*hansa drain --cancel-guests")
         self.refused(self.away, ["drain", "--at", "+2h", "--cancel-guests"], "not both", code=2)
         self.refused(self.away, ["leave", "--cancel-guests"], "federation")
         self.assertEqual(guests(self.away), {job: "RUNNING"})
@@ -63,11 +67,43 @@ class CancelGuests(PayingSites):
         must(self.away, "cancel", own, *WHY)
         self.assert_cancelled(self.away, own)
 
+    def test_the_advice_of_a_ban_tells_the_origin_and_a_plain_cancel_says_that_it_does_not(self):
+        self.open_budget(100_000)
+        jobs = [self.start_job("a"), self.start_job("a")]
+        advice = must(self.away, "ban", "home").splitlines()[-1]
+        self.refused(self.away, ["cancel", jobs[0], *WHY], "only after hansa ban home --lift", code=0)
+        for command in advice.split("&&"):
+            must(self.away, *command.split()[1:])
+        for job in jobs:
+            self.home.wait_for(job, "CANCELLED")
+        wait_until(lambda: self.budget("available") == 100_000, "nothing stays set aside")
+        self.assertIn("banned here", must(self.away, "trust"))
+
+    def test_a_cancelled_array_counts_the_tasks_that_never_began(self):
+        array = self.send("--array", "0-1000%2", script=self.sites.until_released("a"))
+        self.home.wait_for(array, "RUNNING")
+        must(self.home, "cancel", array)
+        self.home.wait_for(array, "CANCELLED")
+        self.assertIn("1001 CANCELLED", must(self.home, "job", array))
+
+    def test_a_job_that_returns_all_its_files_and_makes_none_has_no_reason(self):
+        job = self.send("--output", "*")
+        self.home.wait_for(job, "COMPLETED")
+        self.assertNotIn("names nothing", must(self.home, "history"))
+
+    def test_why_says_once_that_a_site_drains_and_that_nobody_bid(self):
+        must(self.away, "drain", "--at", "+2m")
+        job = self.send()
+        wait_until(lambda: "draining" in must(self.home, "why", job), "away has declined")
+        self.assertNotRegex(must(self.home, "why", job), "draining: draining|no site made a bid")
+
     def test_a_site_leaves_once_it_has_ended_its_guests(self):
         must(self.away, "federation", "create", "east")
         job = self.start_job("a")
         refused = self.away.hansa("leave")
         self.assertEqual((refused.returncode, job in refused.stdout), (1, True))
+        self.assertIn("hansa leave --cancel-guests", refused.stdout)
+        self.assertNotIn("1 jobs", refused.stderr)
         self.assertIn("left the federation", must(self.away, "leave", "--cancel-guests", *WHY))
         self.assert_cancelled(self.home, job)
 

@@ -150,7 +150,7 @@ class Policy(unittest.TestCase):
             self.home.submit("--hold", "--wrap", "true", **as_nobody)
         third = self.home.hansa("submit", "--hold", "--time", "5m", "--wrap", "true", **as_nobody)
         self.assertEqual(third.returncode, 75, third.stderr)
-        self.assertIn("user nobody already has 2 jobs and asks for 1 more", third.stderr)
+        self.assertIn("user nobody already has 2 and asks for 1 more", third.stderr)
         self.home.submit("--hold", "--wrap", "true")  # root is an operator
         for job in json.loads(self.home.hansa("queue", "--json").stdout)["jobs"]:
             self.cancel(job["id"])

@@ -155,8 +155,7 @@ TEST(OwnUsersUnderPolicy, AreHeldToTheirLimitsWithEachTaskOfAnArrayCountedAndOpe
   ASSERT_TRUE(site.ask<Submitted>(mei, two));
   const auto refused = site.ask<Submitted>(mei, two);
   ASSERT_FALSE(refused);
-  EXPECT_THAT(refused.error().text,
-              HasSubstr("user mei already has 2 jobs and asks for 2 more, but the limit here is 3"));
+  EXPECT_THAT(refused.error().text, HasSubstr("user mei already has 2 and asks for 2 more, but the limit here is 3"));
   EXPECT_TRUE(site.ask<Submitted>({.user = "mei", .is_operator = true}, two));
 }
 

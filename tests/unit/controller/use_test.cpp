@@ -70,7 +70,7 @@ TEST(UserUse, MoreJobsThanTheLimitAreRefusedUntilSomeHaveEnded) {
   use.put(job(1), {"ana", 2, 0});
   use.put(job(2), {"bo", 50, 0});
   EXPECT_EQ(refused(use, {}, 1, 0, limits), "");
-  EXPECT_THAT(refused(use, {}, 2, 0, limits), HasSubstr("has 2 jobs and asks for 2 more, but the limit here is 3"));
+  EXPECT_THAT(refused(use, {}, 2, 0, limits), HasSubstr("has 2 and asks for 2 more, but the limit here is 3"));
   use.erase(job(1));
   EXPECT_EQ(refused(use, {}, 3, 0, limits), "");
 }
