@@ -137,12 +137,6 @@ std::optional<RunKey> run_of_slurm_job(std::string_view name) {
   return parse_run_file_name(name.substr(name_mark.size()));
 }
 
-std::string shell_quoted(const std::string& word) {
-  std::string out = "'";
-  for (const char c : word) out += c == '\'' ? "'\\''" : std::string(1, c);
-  return out + "'";
-}
-
 SlurmCommands::SlurmCommands(SlurmSettings settings, std::string state_folder, SiteName site)
     : settings_(std::move(settings)),
       state_folder_(std::move(state_folder)),

@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "hansa/ports/backend.hpp"
+#include "src/backends/shared/shell_quoted.hpp"
 #include "src/backends/slurm/command_runner.hpp"
 #include "src/backends/slurm/slurm_settings.hpp"
 #include "src/backends/wrapper/exec_as.hpp"
@@ -73,6 +74,5 @@ std::string slurm_job_name(const RunKey& run);
 std::optional<RunKey> run_of_slurm_job(std::string_view name);
 
 // For a remote shell.
-std::string shell_quoted(const std::string& word);
 
 }  // namespace hansa

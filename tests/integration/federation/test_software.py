@@ -16,6 +16,8 @@ class Software(unittest.TestCase):
         cls.folder = Path(cls.federation.folder)
         (cls.folder / "modules/gromacs").mkdir(parents=True)
         (cls.folder / "modules/gromacs/2023.1.lua").touch()
+        (cls.folder / "modules/gmx").mkdir()
+        (cls.folder / "modules/gmx/2023").write_text("#%Module\nsetenv GMX 2023\n")
         cls.preparation = cls.folder / "taihu/job.sh"
         cls.preparation.write_text(PREPARATION)
         cls.federation.taihu.set("backend", f'environment = "job.sh"\nmodule_paths = ["{cls.folder}/modules"]')
@@ -33,6 +35,20 @@ class Software(unittest.TestCase):
         for name in ("gromacs", "gromacs/2023.1"):
             self.assertEqual(self.output(f'module load {name}\necho "$HANSA_SITE $# $1"', "a  $b", ""),
                              f"loaded {name}\ntaihu 2 a  $b\n")
+
+    def test_the_announced_folders_are_in_the_jobs_module_path(self):
+        self.assertIn(f"{self.folder}/modules", self.output("module load gmx\necho $MODULEPATH"))
+
+    @unittest.skipUnless(Path("/usr/share/modules/init/bash").exists(), "needs Environment Modules")
+    def test_a_guest_loads_an_announced_module_whatever_was_loaded_at_home(self):
+        self.addCleanup(self.preparation.write_text, PREPARATION)
+        origin = self.federation.wujiang
+        for lines in ("", ". /etc/profile.d/modules.sh\nexport MODULEPATH='/other'"):
+            self.preparation.write_text(lines)
+            self.assertEqual(self.output("module load gmx/2023\necho $GMX"), "2023\n")
+            job = origin.submit("--export", "LOADEDMODULES=gmx/2023,_LMFILES_=/gmx/2023", "--wrap", "ml gmx; echo $GMX")
+            origin.hansa("wait", job)
+            self.assertEqual(origin.hansa("logs", job).stdout, "2023\n")
 
     def test_a_choice_of_features_leads_to_a_site_that_has_one_of_them(self):
         for constraint, site in (("old|fast", "taihu"), ("[fast|old]", "taihu"), ("old|older", "wujiang")):

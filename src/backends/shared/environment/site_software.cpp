@@ -7,9 +7,33 @@
 
 #include "hansa/types/modules.hpp"
 #include "hansa/types/utf8.hpp"
+#include "src/backends/shared/shell_quoted.hpp"
 
 namespace hansa {
 namespace {
+
+// A guest's `module` calls a program of its home, and would skip the modules that were loaded there.
+constexpr const char* forget_modules_of_home = R"sh(hansa_brought=$(declare -f module ml)
+unset -f module ml
+unset LOADEDMODULES _LMFILES_ "${!__MODULES_LM@}" "${!_ModuleTable@}"
+)sh";
+
+// After the site's lines, which may define `module` and may set MODULEPATH anew.
+constexpr const char* offer_modules = R"sh(
+set +eu
+for hansa_file in /usr/share/{lmod/lmod,modules,Modules}/init/bash /etc/profile.d/modules.sh; do
+  if ! declare -F module >/dev/null && [ -r "$hansa_file" ]; then . "$hansa_file"; fi
+done
+declare -F module >/dev/null || eval "$hansa_brought"
+export -f module ml 2>/dev/null
+for hansa_folder in "${hansa_folders[@]}"; do
+  [[ :$MODULEPATH: == *:"$hansa_folder":* ]] || MODULEPATH=${MODULEPATH:+$MODULEPATH:}$hansa_folder
+done
+export MODULEPATH
+)sh";
+
+// Debian's sh takes no functions from its environment. The wrapper keeps the job's command in hansa_job.
+constexpr const char* use_bash_as_sh = R"sh(hansa_job=(/bin/bash --posix "${hansa_job[@]}"))sh";
 
 // `depth_left` ends circles of links.
 void find_modules(const std::filesystem::path& folder, const std::string& above, int depth_left,
@@ -43,6 +67,17 @@ Result<std::string> read_preparation(const std::string& path) {
     if (saved.compare(at, 2, "\r\n") != 0) text += saved[at] == '\r' ? '\n' : saved[at];
   }
   return text;
+}
+
+std::string preparation_with_modules(const std::string& preparation, const std::vector<std::string>& folders,
+                                     const std::string& script, bool is_guest) {
+  if (folders.empty()) return preparation;
+  std::string lines = is_guest ? forget_modules_of_home : "hansa_brought=\n";
+  lines += ". <(echo " + shell_quoted(preparation + "\n") + ")\nhansa_folders=(";
+  for (const auto& folder : folders) lines.append(shell_quoted(folder)).append(" ");
+  lines.append(")").append(offer_modules);
+  const bool is_for_sh = script.starts_with("#!/bin/sh\n") || script.starts_with("#!/usr/bin/env sh\n");
+  return is_for_sh && !modules_loaded_by(script).empty() ? lines + use_bash_as_sh : lines;
 }
 
 Result<std::vector<std::string>> module_labels_in(const std::vector<std::string>& folders) {

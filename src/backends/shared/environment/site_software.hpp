@@ -12,6 +12,10 @@ namespace hansa {
 // folder.
 Result<std::string> read_preparation(const std::string& path);
 
+// Adds the lines that let a job with this script load the modules in `folders`.
+std::string preparation_with_modules(const std::string& preparation, const std::vector<std::string>& folders,
+                                     const std::string& script, bool is_guest);
+
 // Labels are part of the site's record, which every member keeps.
 inline constexpr std::size_t module_labels_max = 2'000;
 
