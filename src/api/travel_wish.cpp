@@ -6,6 +6,8 @@
 #include "hansa/types/modules.hpp"
 #include "hansa/types/mount_path.hpp"
 #include "hansa/types/site_abilities.hpp"
+#include "hansa/types/translation.hpp"
+#include "hansa/types/utf8.hpp"
 
 namespace hansa::gateway {
 namespace {
@@ -27,13 +29,27 @@ std::string finding_of(const JobForm& form) {
   return ties.need.empty() ? "needs this site" : ties.need;
 }
 
-// In an image, modules are the image's.
-void read_modules_of(JobForm& form) {
+// An older command may have judged the job already.
+void keep_near_environment(const std::string& script, JobForm& form) {
+  constexpr std::size_t shown_bytes_max = 200;
+  auto& needs = form.needs;
+  if (needs.travel == TravelWish::always || !needs.paths.empty()) return;
+  if (std::ranges::count(form.request.volumes, VolumeKind::environment, &Volume::kind) > 0) return;
+  const auto command = environment_chosen_by(script);
+  if (command.empty()) return;
+  needs.home = needs.strict = true;
+  auto& need = (form.remarks ? *form.remarks : form.remarks.emplace()).ties.need;
+  if (need.empty()) need = tr("uses {}", "'" + shown_as_utf8(command.substr(0, shown_bytes_max)) + "'");
+}
+
+// In an image, modules and environments are the image's.
+void read_software_of(JobForm& form) {
   const auto& payload = form.payload;
   if (payload.variants.empty() && std::ranges::count(form.request.volumes, VolumeKind::image, &Volume::kind) > 0)
     return;
   const auto read = [&](const std::string& text) {
     for (const auto& name : modules_loaded_by(text)) add_module(name, form.needs.modules);
+    keep_near_environment(text, form);
   };
   read(payload.script);
   for (const auto& variant : payload.variants) read(variant.script);
@@ -51,10 +67,10 @@ std::string need_without_request(const std::string& need, const ScriptNeeds& nee
 
 }  // namespace
 
-void settle_modules(bool are_listed, JobForm& form) {
+void settle_software(bool are_listed, JobForm& form) {
   auto& modules = form.needs.modules;
   for (const auto& name : std::exchange(modules, {})) add_module(name, modules);
-  if (!are_listed) read_modules_of(form);
+  if (!are_listed) read_software_of(form);
   if (modules.empty()) return;
   auto& need = (form.remarks ? *form.remarks : form.remarks.emplace()).ties.need;
   if (need.empty() || !are_listed) need = with_modules(need, modules);

@@ -5,8 +5,9 @@
 
 namespace hansa::gateway {
 
-// Reads the job's texts for modules, unless its submitter has listed them: the command also knows files and variables.
-void settle_modules(bool are_listed, JobForm& form);
+// Reads the job's texts for modules and environments, unless its submitter has listed the modules: the command also
+// knows files and variables.
+void settle_software(bool are_listed, JobForm& form);
 
 // Completes the form's needs once its folder and its secrets are settled. `on_request`: only jobs leave whose users
 // ask.

@@ -1,4 +1,6 @@
 // What well-known commands use without naming it.
+#include <algorithm>
+
 #include "hansa/types/translation.hpp"
 #include "src/bundle/files.hpp"
 #include "src/job_description/need_collector.hpp"
@@ -49,6 +51,7 @@ bool conda_chooses_environment(const std::vector<std::string>& words) {
 }
 
 bool activates_by_name(const std::string& name, const std::vector<std::string>& words) {
+  if (name == "spack") return std::ranges::any_of(words, [](const auto& w) { return is_among(w, " load activate "); });
   if (!is_among(name, " source . ") || words.empty()) return name == "workon";
   return words[0] == "activate" || (words[0].ends_with("/activate") && words.size() > 1 && words[1] != "base");
 }
@@ -70,6 +73,8 @@ void note_habits(const std::string& name, const std::string& arguments, const Te
   const bool is_conda = is_among(name, " conda mamba micromamba ");
   if (is_conda ? conda_chooses_environment(words) : activates_by_name(name, words))
     note_named_environment(name + " " + arguments, scope, found);
+  if (is_conda ? std::ranges::count(words, "create") > 0 : name == "spack" && verb == "install")
+    found.needs.makes_environment = true;
   const bool calls_pip = name != "echo" && arguments.find("pip install") != arguments.npos;
   if (calls_pip || ((is_conda || name.starts_with("pip")) && verb == "install")) found.needs.installs_packages = true;
   if (name == "make") note_make(words, scope, found);

@@ -43,6 +43,7 @@ struct JobNeeds {
   std::vector<Finding> findings;
   bool same_path = false;               // it names its own folder by an absolute path
   bool installs_packages = false;       // into its Python environment
+  bool makes_environment = false;       // of conda or Spack
   std::set<std::string> environments;   // of Python, inside the folder, that it uses
   std::set<std::string> architectures;  // of the compiled programs in the folder that it calls
   unsigned glibc_minor = 0;             // that these need

@@ -3,6 +3,7 @@
 #include <filesystem>
 #include <span>
 
+#include "hansa/types/modules.hpp"
 #include "hansa/types/slurm_commands.hpp"
 #include "src/bundle/paths.hpp"
 #include "src/job_description/need_collector.hpp"
@@ -83,6 +84,8 @@ class CommandReader {
     const auto line = as_one_line(words);
     found_.note_address(line, scope_);
     read_mounts(line);
+    // A launcher's program may be missing on this machine.
+    if (is_among(words[0], launchers) || with_plain_spaces(line) != line) read_software(line);
     if (words[0] == "for" && words.size() > 3) {
       scope_.variables[words[1]] = words[3];
       found_.values_assigned[words[1]].insert(words.begin() + 3, words.end());
@@ -112,6 +115,14 @@ class CommandReader {
       value.replace(old, 1, scope_.variable(name));
     found_.values_assigned[name].insert(value);
     scope_.variables[name] = std::move(value);
+  }
+
+  // Of text that may be meant as commands.
+  void read_software(const std::string& text) {
+    for (const auto& name : modules_loaded_by(text)) add_module(name, found_.needs.modules);
+    const auto words = split_at_any(environment_chosen_by(text), " ");
+    if (!words.empty())
+      note_habits(last_name_of(words[0]), as_one_line(CommandWords(words).subspan(1)), scope_, found_);
   }
 
   void read_mounts(const std::string& line) {
@@ -249,7 +260,9 @@ class CommandReader {
   void read_document(const std::string& text, CommandWords words) {
     if (std::ranges::any_of(words, [](const auto& word) { return is_interpreter(last_name_of(word)); }))
       return read_source(expanded(text), scope_, found_);
-    if (is_among(words[0], shell_names) || words[0] == "sbatch") return read_code(text);
+    const auto is_shell = [](const std::string& word) { return is_among(last_name_of(word), shell_names); };
+    if (std::ranges::any_of(words, is_shell) || words[0] == "sbatch") return read_code(text);
+    read_software(expanded(text));  // a pipe or a file may lead it to a shell
     for (const auto& line : split_at_any(text, "\n")) read_words(expanded(line), scope_, PathUse::read, found_);
   }
 

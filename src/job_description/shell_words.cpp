@@ -67,6 +67,7 @@ class ShellSplitter {
       current_.read.emplace_back();
     } else {
       (mark.front() == '<' ? current_.read : current_.written).push_back(word());
+      if (mark == "<<<") current_.document = current_.read.back();
     }
   }
 

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <cctype>
+#include <functional>
 
 namespace hansa {
 namespace {
@@ -10,7 +11,7 @@ using ModuleWords = std::span<const std::string>;
 
 constexpr std::size_t modules_max = 64;
 
-constexpr std::string_view words_before_command = " if then else elif do while until ! { time command eval ";
+constexpr std::string_view words_before_command = " if then else elif do while until ! { time command eval ` ";
 constexpr std::string_view loading_verbs = " load lo add try-load try-add tryload load-any load_any add-any ";
 constexpr std::string_view verbs_that_load_nothing =
     " apropos av ava avail category clear config del delete describe disable display help is-avail is-loaded key"
@@ -53,16 +54,16 @@ void add_by_verb(ModuleWords operands, bool is_ml, std::vector<std::string>& mod
 }
 
 // Holds one command at a time. A quote ends with its line, so that an apostrophe in a here-document hides nothing.
-class ModuleScanner {
+class CommandScanner {
  public:
-  ModuleScanner(std::string_view text, std::vector<std::string>& modules) : rest_(text), modules_(modules) {}
+  explicit CommandScanner(std::string_view text) : rest_(text) {}
 
-  void scan(bool follows_code) {
+  void scan(const std::function<void(ModuleWords)>& read, bool follows_code = true) {
     while (!rest_.empty()) {
       const auto words = take_command();
-      add_modules_of_command(words, modules_);
+      read(words);
       for (std::size_t i = 1; follows_code && i < words.size(); ++i) {
-        if (is_listed_in(" -c -lc -ic -ec eval ", words[i - 1])) ModuleScanner(words[i], modules_).scan(false);
+        if (is_listed_in(" -c -lc -ic -ec eval <<< ", words[i - 1])) CommandScanner(words[i]).scan(read, false);
       }
     }
   }
@@ -76,6 +77,9 @@ class ModuleScanner {
     while (!rest_.empty() && !is_at(";&|()\n")) {
       if (is_at(" \t\r#")) {
         skip(is_at("#") ? rest_.find('\n') : 1);
+      } else if (words.size() < 2 * modules_max && (rest_.starts_with("<<<") || is_at("`"))) {
+        words.emplace_back(is_at("`") ? "`" : "<<<");
+        skip(words.back().size());
       } else if (is_at("<>")) {
         skip(rest_.find_first_not_of("<>& \t"));
         take_word();
@@ -103,7 +107,75 @@ class ModuleScanner {
   }
 
   std::string_view rest_;
-  std::vector<std::string>& modules_;
+};
+
+bool is_shell_script_with(std::string_view script, std::initializer_list<const char*> parts) {
+  const bool is_shell = !script.starts_with("#!") || script.find("sh") < script.find('\n');
+  return is_shell && std::ranges::any_of(parts, [&](const char* part) { return script.find(part) != script.npos; });
+}
+
+std::string program_named_by(const std::string& word) {
+  return word.substr(word.rfind('/') + 1);
+}
+
+// The programs behind `module` take the shell's name first. Scripts often call them by a variable, such as $LMOD_CMD.
+bool calls_module_program(ModuleWords words) {
+  const auto program = program_named_by(words[0]);
+  if (is_listed_in(" modulecmd modulecmd.tcl lmod ", program)) return true;
+  return program.find_first_of("$*") == 0 && words.size() > 2 && is_listed_in(" sh bash zsh ksh csh tcsh ", words[1]) &&
+         (is_module_name(words[2]) || words[2].starts_with("--"));
+}
+
+// Follows which environments a script makes, and which it takes.
+class EnvironmentChoice {
+ public:
+  void read(ModuleWords words) {
+    words = from_program_on(words);
+    if (!words.empty() && is_listed_in(" srun mpirun mpiexec env exec timeout nohup ", words[0]))
+      words = {std::ranges::find_if(words, is_conda), words.end()};
+    if (words.size() < 2 || !command_.empty()) return;
+    if (makes_one(words)) return add_module(name_in(words), made_);
+    if (!takes_one(words) || std::ranges::count(made_, unknown_module) > 0) return;
+    if (std::ranges::find_first_of(words, made_) != words.end()) return;
+    for (const auto& word : words) command_.append(command_.empty() ? "" : " ").append(word);
+  }
+
+  const std::string& command() const { return command_; }
+
+ private:
+  static bool is_conda(const std::string& word) {
+    return is_listed_in(" conda mamba micromamba $CONDA_EXE $MAMBA_EXE ", program_named_by(word));
+  }
+
+  static bool has(ModuleWords words, std::string_view list) {
+    return std::ranges::any_of(words, [&](const auto& word) { return is_listed_in(list, word); });
+  }
+
+  // Empty when a file or a path names it: then it may be any.
+  static std::string name_in(ModuleWords words) {
+    const auto option = std::ranges::find_if(words, [](const auto& word) { return is_listed_in(" -n --name ", word); });
+    return words.end() - option > 1 ? option[1] : "";
+  }
+
+  static bool makes_one(ModuleWords words) {
+    if (is_conda(words[0])) return has(words, " create ") && !has(words, " run ");
+    if (words[0] == "spack") return words[1] == "install";
+    if (is_listed_in(" virtualenv mkvirtualenv ", words[0])) return true;
+    if (has(words, " -b ") && has(words, " -p ") && words[1].ends_with(".sh")) return true;  // conda's installer
+    return has(words, " -m uv ") && has(words, " venv virtualenv ");
+  }
+
+  static bool takes_one(ModuleWords words) {
+    if (is_conda(words[0])) return has(words, " activate run ");
+    if (program_named_by(words[0]) == "spack") return has(words, " load activate ");
+    if (!is_listed_in(" source . ", words[0])) return words[0] == "workon";
+    const auto& file = words[1];
+    const bool is_at_home = file.starts_with('~') || file.starts_with("$HOME/") || file.starts_with("${HOME}/");
+    return file == "activate" || (file.ends_with("/activate") && (is_at_home || words.size() > 2));
+  }
+
+  std::vector<std::string> made_;
+  std::string command_;
 };
 
 }  // namespace
@@ -135,20 +207,37 @@ void add_module(std::string_view word, std::vector<std::string>& modules) {
 
 void add_modules_of_command(std::span<const std::string> words, std::vector<std::string>& modules) {
   words = from_program_on(words);
+  if (!words.empty() && program_named_by(words[0]).starts_with("tclsh")) words = words.subspan(1);
   if (words.size() < 2) return;
   const auto& program = words[0];
   if (program == "module" || program == "ml") add_by_verb(module_operands(words.subspan(1)), program == "ml", modules);
-  // The programs behind those two functions take the shell's name first.
-  if (is_listed_in(" modulecmd modulecmd.tcl lmod $LMOD_CMD ", program.substr(program.rfind('/') + 1)))
-    add_by_verb(module_operands(words.subspan(2)), false, modules);
+  if (!calls_module_program(words)) return;
+  auto operands = module_operands(words.subspan(2));
+  if (!operands.empty() && operands.back().ends_with('`')) operands.back().pop_back();
+  add_by_verb(operands, false, modules);
 }
 
 std::vector<std::string> modules_loaded_by(std::string_view script) {
   std::vector<std::string> modules;
-  const auto has = [&](const char* part) { return script.find(part) != script.npos; };
-  const bool is_shell = !script.starts_with("#!") || script.find("sh") < script.find('\n');
-  if (is_shell && (has("mod") || has("ml") || has("LMOD"))) ModuleScanner(script, modules).scan(true);
+  if (is_shell_script_with(script, {"mod", "ml", "MOD"}))
+    CommandScanner(with_plain_spaces(script)).scan([&](ModuleWords words) { add_modules_of_command(words, modules); });
   return modules;
+}
+
+std::string environment_chosen_by(std::string_view script) {
+  EnvironmentChoice choice;
+  if (is_shell_script_with(script, {"activate", "conda", "mamba", "_EXE", "spack", "workon"}))
+    CommandScanner(with_plain_spaces(script)).scan([&](ModuleWords words) { choice.read(words); });
+  return choice.command();
+}
+
+std::string with_plain_spaces(std::string_view text) {
+  std::string plain(text);
+  for (const std::string_view space : {"\u00a0", "\u2007", "\u202f", "\u3000"}) {
+    for (auto at = plain.find(space); at != plain.npos; at = plain.find(space, at))
+      plain.replace(at, space.size(), space.size(), ' ');
+  }
+  return plain;
 }
 
 }  // namespace hansa

@@ -1,4 +1,4 @@
-// Environment modules: which ones a script loads, and the labels by which sites announce theirs.
+// Software that a script chooses by name: modules, with the labels by which sites announce theirs, and environments.
 #pragma once
 
 #include <span>
@@ -26,7 +26,14 @@ void add_module(std::string_view word, std::vector<std::string>& modules);
 // Adds what one command loads: `module load`, `module swap`, `ml` and the like. Its words are without quotes.
 void add_modules_of_command(std::span<const std::string> words, std::vector<std::string>& modules);
 
-// By the text alone, in little memory: no variable is expanded, and no other file is read.
+// By the text alone: no variable is expanded, and no other file is read.
 std::vector<std::string> modules_loaded_by(std::string_view script);
+
+// Likewise: the first command that takes an environment which the script has not made, as "conda activate ml"; or
+// empty.
+std::string environment_chosen_by(std::string_view script);
+
+// Lines that are copied from web pages have no-break and wide spaces.
+std::string with_plain_spaces(std::string_view text);
 
 }  // namespace hansa

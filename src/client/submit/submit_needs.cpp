@@ -44,6 +44,8 @@ class NeedsOfSubmission {
     const auto environments = environments_used();
     if (environments.contains(activated_environment(around_.variables)))
       activated_ = activated_environment(around_.variables);
+    const auto is_sure = [&](const Finding& finding) { return is_beyond_doubt(finding); };
+    if (context_.has_slurms_name || std::ranges::any_of(needs_.findings, is_sure)) job_["needs"]["strict"] = true;
     keep_findings_that_count();
     survey_compiled_files();
     if (!environments.empty()) bring_environment(environments);
@@ -51,7 +53,6 @@ class NeedsOfSubmission {
       std::erase_if(needs_.findings, [&](const Finding& f) { return form_.travel == "always" || !is_left_behind(f); });
     write_findings();
     write_machine();
-    if (context_.has_slurms_name) job_["needs"]["strict"] = true;
     return gateway::with_modules(need_, needs_.modules);
   }
 
@@ -101,8 +102,11 @@ class NeedsOfSubmission {
     auto found = has_image ? needs_in_image(work, around) : find_needs(work, around);
     std::ranges::move(found.findings, std::back_inserter(needs_.findings));
     for (const auto& name : found.modules) add_module(name, needs_.modules);
+    const bool chooses_environment = !environment_chosen_by(work.script).empty();
+    if (!has_image && (chooses_environment || !found.makes_environment)) makes_own_environment_ = false;
     // Without a list, the site judges by the script's text alone.
-    if (!found.modules.empty() || !modules_loaded_by(work.script).empty()) job_["needs"]["modules"] = needs_.modules;
+    if (chooses_environment || !found.modules.empty() || !modules_loaded_by(work.script).empty())
+      job_["needs"]["modules"] = needs_.modules;
     auto text = work.script + "\n";
     for (const auto& argument : work.arguments) text.append(argument).append(" ");
     if (needs_pmi(text)) job_["needs"]["pmi"] = true;
@@ -131,9 +135,23 @@ class NeedsOfSubmission {
     return found;
   }
 
-  // The job brings the activated environment, but wants another one or a part that stays. Naming files can't help.
+  // The job wants an environment by its name, or a part of the activated one that stays. Naming files can't help.
   bool is_left_behind(const Finding& finding) const {
-    return !activated_.empty() && (finding.kind == NeedKind::environment || is_left_out_of(activated_, finding.path));
+    if (finding.kind != NeedKind::environment) return !activated_.empty() && is_left_out_of(activated_, finding.path);
+    return !activated_.empty() || (!makes_own_environment_ && !parts_.folder.is_of_parent());
+  }
+
+  // A path that this machine lacks may be the host's. A job without a folder may want just any home folder or cache.
+  bool is_beyond_doubt(const Finding& finding) const {
+    const auto& path = finding.path;
+    if (is_left_behind(finding) || (!activated_.empty() && path_is_within(path, activated_))) return true;
+    if (overrules_findings(form_) || parts_.folder.is_of_parent()) return false;
+    if (!has_own_folder()) {
+      return finding.kind == NeedKind::home && path_exists(path) && path != plain_path(around_.home) &&
+             !path_is_within(path, plain_path(around_.home + "/.cache"));
+    }
+    if (finding.kind == NeedKind::site) return !parts_.folder.stays();
+    return path_exists(path) || path_exists(path.substr(0, path.rfind('/')));
   }
 
   // A job without a folder brings the activated one only if it calls a program of it.
@@ -243,6 +261,7 @@ class NeedsOfSubmission {
   const Surroundings around_;
   JobNeeds needs_;  // of all variants
   bool runs_without_image_ = false;
+  bool makes_own_environment_ = true;  // or has that of an image, in every variant
   std::set<std::string> labels_;
   std::string activated_;  // the folder of the activated environment, if the job uses it
   std::string need_;

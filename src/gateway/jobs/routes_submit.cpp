@@ -125,7 +125,6 @@ Status add_job(json& value, const Reading& reading, Parsed& parsed) {
   auto form = read_job(value, reading.context);
   if (!form) return form.error();
   require_image_hosts(form->request);
-  settle_modules(value.contains("needs") && value["needs"].contains("modules"), *form);
   form->idempotency_key = key_of(form->idempotency_key, reading.request, parsed.many, parsed.jobs.size());
   if (reading.limits.settle_home) {
     auto notes = reading.limits.settle_home(reading.request.caller, form->request, form->needs);
@@ -136,6 +135,7 @@ Status add_job(json& value, const Reading& reading, Parsed& parsed) {
     form->request.bundle_bytes = 0;
   }
   if (is_platform_user(form->request.user)) limit_organisation_job(reading.limits.platform, *form, parsed.notes);
+  settle_software(value.contains("needs") && value["needs"].contains("modules"), *form);
   // What a job at another site passes on has left home already.
   if (!reading.request.caller.family_only)
     settle_secrets(reading.limits.withholds_secrets, form->payload, form->request, form->needs);

@@ -74,6 +74,7 @@ function Summary({ job, queue_code, queue_values }: Why) {
         {why && <p class="lead">{why}</p>}
         {job.state === "PENDING" && job.host && !job.expected_start && <p class="faint">{t("noEstimate")}</p>}
         {job.state === "PENDING" && <p class="faint">{sentence(queue_code, queue_values)}</p>}
+        {job.state === "PENDING" && job.submission.remarks?.map((remark) => <p class="faint">{remark}</p>)}
         {next.code !== "none" && <p>{t("whatNext", sentence(next.code, next.values))}</p>}
       </div>
       <div class="row">{(isMine(job) || state.me!.role === "operator") && <Steps reason={next} job={job} />}</div>

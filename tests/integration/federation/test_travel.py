@@ -60,6 +60,8 @@ class Travel(unittest.TestCase):
         findings = {"--wrap 'cat ~/in'": "by ~", "--wrap 'cat ../in'": "'../in'",
                     "--container-mounts /opt:/in --wrap 'echo 42'": "'/opt' in --container-mounts"}
         jobs = {self.me.shell(f"{sbatch} {words}"): finding for words, finding in findings.items()}
+        refused = self.me.run(f"hansa-sbatch -G 1 --container-image {image} --wrap 'cat {self.me.home}/in'")
+        self.assertIn("needs this site", refused.stderr)
         free = self.me.shell(f"{sbatch} --wrap 'ml own 2>/dev/null; cat /opt/in; echo $HANSA_SITE'")
         self.assertEqual(self.me.log(free), "7\naway")
         for job, finding in jobs.items():
@@ -75,6 +77,7 @@ class Travel(unittest.TestCase):
         for command in ("sbatch", "hansa submit", "hansa submit --input in"):
             for body in (f"{base}/envs/ml/bin/train", "conda run -n ml train"):
                 self.assert_stays(self.me.shell(f"{command} --parsable -H --wrap '{body}'"), body)
+        self.assertIn("needs this site", self.me.run("hansa-sbatch -G 1 --wrap 'conda activate ml'").stderr)
         self.me.environment["CONDA_PREFIX"] = f"{base}/envs/ml"
         self.assertEqual(self.me.output("$CONDA_PREFIX/bin/train"), "ml away")
 
@@ -89,10 +92,11 @@ class Travel(unittest.TestCase):
         for options in ("--travel always", "--sites away"):
             self.assertEqual(self.me.output("ml R 2>/dev/null; echo $HANSA_SITE", options), "away")
 
-    def test_the_site_reads_the_modules_of_a_job_that_comes_by_the_api(self):
-        job = json.dumps({"script": "#!/bin/sh\nmodule load R\n", "held": True})
-        answer = self.me.shell("curl -s --unix-socket $HANSA_SOCKET --json @- http://localhost/v1/jobs", input=job)
-        self.assert_stays(json.loads(answer)["id"], "(R)")
+    def test_the_site_reads_the_software_of_a_job_that_comes_by_the_api(self):
+        for body, finding in (("module load R", "(R)"), ("source ~/mc/bin/activate; conda activate ml", "~/mc/bin")):
+            job = json.dumps({"script": f"#!/bin/sh\n{body}\n", "held": True})
+            answer = self.me.shell("curl -s --unix-socket $HANSA_SOCKET --json @- http://localhost/v1/jobs", input=job)
+            self.assert_stays(json.loads(answer)["id"], finding)
 
     def test_a_user_overrules_this_for_a_job_or_a_folder(self):
         body = "true ../x; echo $HANSA_SITE"
@@ -103,15 +107,29 @@ class Travel(unittest.TestCase):
         self.assertIn('"home_only":true', self.me.shell("sbatch -H --json --travel never --wrap true"))
         self.assertIn("must hold one word", self.me.run("echo maybe > .hansa-travel; sbatch --wrap true").stderr)
 
-    def test_sbatch_refuses_a_job_that_needs_a_home_which_cannot_run_it_and_the_others_warn(self):
-        refused = self.me.run("sbatch -G 1 --wrap 'cat ../in'")
-        self.assertEqual(refused.returncode, 1)
-        self.assertRegex(refused.stderr, "names '../in', so it needs this site")
-        self.assertNotIn("--travel always", refused.stderr)
-        for command in ("hansa-sbatch --parsable", "hansa submit --in-place"):
-            warned = self.me.run(f"{command} -H -G 1 --wrap 'cat ../in'")
-            self.assertEqual(warned.returncode, 0)
-            self.assertIn("may run at a site that lacks this", warned.stderr)
+    def test_a_job_that_needs_a_home_which_cannot_run_it_is_refused(self):
+        self.me.shell("echo 42 > ../in")
+        for command in ("sbatch", "hansa-sbatch --parsable", "hansa submit --in-place"):
+            refused = self.me.run(f"{command} -G 1 --wrap 'cat ../in'")
+            self.assertEqual(refused.returncode, 1)
+            self.assertRegex(refused.stderr, "names '../in', so it needs this site.*copy them into the folder")
+            self.assertNotIn("--travel always", refused.stderr)
+        self.me.shell("cp ../in .")
+        self.assertEqual(self.me.output("cat in", "-G 1"), "42")
+
+    def test_a_path_that_home_lacks_too_gets_only_a_warning(self):
+        warned = self.me.run("hansa-sbatch -H -G 1 --wrap 'cat /data/of-host/in'")
+        self.assertEqual(warned.returncode, 0)
+        self.assertIn("may run at a site that lacks this", warned.stderr)
+
+    def test_a_job_that_activates_an_environment_does_not_leave_without_it(self):
+        body = "conda activate ml"
+        for command in ("hansa-sbatch", "hansa submit"):
+            self.assert_stays(self.me.shell(f"{command} --parsable -H --wrap '{body}'"), body)
+            self.assertIn("needs this site", self.me.run(f"{command} -G 1 --wrap '{body}'").stderr)
+            for options in ("--travel always", "--sites away"):
+                self.me.shell(f"{command} -H -G 1 {options} --wrap '{body}'")
+            self.me.shell(f"{command} -H -G 1 --wrap 'conda create -n ml; {body}'")
 
     def test_an_operator_lets_only_jobs_travel_whose_users_ask(self):
         person = Person(self.sites.away)

@@ -214,7 +214,9 @@ TEST_F(JobNeedsTest, TheCommandAndTheSiteFindTheSameModulesInEverySpelling) {
   for (const auto* body :
        {"module load a/1 b 2>/dev/null", "ml \"a\"/1 -c 'b' >log 2>&1 # d", "module \\\r\n add a/\\\r\n1 b\r\n",
         "if ! module -q try-load a/1; then (ml load b); fi", "module swap a/0 a/1 && X=1 ml b", "echo $# '#'; ml a/1 b",
-        "f() { ml a/1; }; function g { ml b; }", "case $1 in x) ml a/1 b;; esac",
+        "f() { ml a/1; }; function g { ml b; }", "case $1 in x) ml a/1 b;; esac", "srun bash <<E\nmodule load a/1 b\nE",
+        "cat <<E | bash\nml a/1 b\nE", "bash <<< 'ml a/1 b'", "eval \"$($LMOD_CMD bash load a/1 b)\"",
+        "eval \"$(modulecmd bash load a/1 b)\"", "eval `${MODULES_CMD} sh load a/1 b`", "module\u00a0load a/1 b",
         "srun bash -lc 'module load a/1; ml b'", "eval $(/usr/bin/modulecmd bash load a/1 b)",
         "cat <<E\nit's\nE\n# c \\\nml a/1 b"}) {
     EXPECT_THAT(needs_of(body).modules, testing::ElementsAre("a/1", "b")) << body;
@@ -224,6 +226,21 @@ TEST_F(JobNeedsTest, TheCommandAndTheSiteFindTheSameModulesInEverySpelling) {
     EXPECT_THAT(needs_of(body).modules, testing::ElementsAre(unknown_module)) << body;
     EXPECT_EQ(modules_loaded_by(body), needs_of(body).modules) << body;
   }
+}
+
+TEST_F(JobNeedsTest, TheCommandAndTheSiteFindAnEnvironmentThatIsChosenByName) {
+  for (const auto* body :
+       {"conda activate ml", "conda\u00a0activate ml", "conda activate\u00a0ml", "\u3000. activate ml",
+        "spack load gromacs", "eval $(spack env activate --sh e)", "srun -n 2 conda run -n ml train",
+        "srun bash <<E\nconda activate ml\nE", "conda create -n other; conda activate ml"}) {
+    EXPECT_THAT(needs_of(body).findings, testing::Contains(testing::Field(&Finding::kind, NeedKind::environment)))
+        << body;
+    EXPECT_NE(environment_chosen_by(body), "") << body;
+  }
+  for (const auto* body :
+       {"conda create -n ml; conda activate ml", "conda env create -f e.yml; conda activate ml",
+        "python3 -m venv ~/v; . ~/v/bin/activate", "spack install a; spack load a", "echo conda activate ml"})
+    EXPECT_EQ(environment_chosen_by(body), "") << body;
 }
 
 TEST_F(JobNeedsTest, ModulesAreFollowedThroughVariablesAndScripts) {
