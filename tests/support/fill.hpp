@@ -104,6 +104,11 @@ class Filler {
   void fill(AppendedGroup) {}
   void fill(PassedOptions& value) { value = passed_options_in(make<OptionTexts>()); }
   void fill(HomeOptions& value) { value = home_options_in(source_.text()); }
+  // Counted values lack what came after release 0.3.0, so that its recordings hold byte for byte.
+  void fill(JobHome& value) {
+    const void* later = std::is_same_v<Source, CountingSource> ? &value.run_cost_max : nullptr;
+    value.visit_fields([&](auto&... field) { ((later == &field ? void() : this->fill(field)), ...); });
+  }
   void fill(Duration& value) {
     const auto size = static_cast<std::int64_t>(source_.number() % static_cast<std::uint64_t>(forever.count() + 1));
     value = Duration(size);
