@@ -18,9 +18,12 @@ UserAsks who_serves(std::promise<std::thread::id>& served) {
 struct AskingThreadTest : ::testing::Test {
   caf::actor_system_config config;
   caf::actor_system system{config};
-  caf::actor servant = system.spawn([](caf::event_based_actor*) -> caf::behavior {
-    return {[](const UserAsks& question) { question.answer(ApiReply(ApiAnswer{})); }};
-  });
+  // The argument: without one, CAF 0.17 dereferences a null pointer.
+  caf::actor servant = system.spawn(
+      [](caf::event_based_actor*, int) -> caf::behavior {
+        return {[](const UserAsks& question) { question.answer(ApiReply(ApiAnswer{})); }};
+      },
+      0);
 
   ~AskingThreadTest() override { caf::anon_send_exit(servant, caf::exit_reason::user_shutdown); }
 

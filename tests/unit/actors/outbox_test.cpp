@@ -22,7 +22,7 @@ TEST(ActorsOutbox, TheLinkReceivesUrgentMessagesBeforeTheFramesThatWaitThere) {
   caf::actor_system_config config;
   caf::actor_system system{config};
   const auto addresses = std::make_shared<Addresses>();
-  addresses->set(Role::link, system.spawn([&](caf::event_based_actor*) -> caf::behavior {
+  const auto link = [&](caf::event_based_actor*, int) -> caf::behavior {
     return {[&](const CutOffPeer&) {
               busy.set_value();
               all_sent.get_future().wait();
@@ -31,7 +31,9 @@ TEST(ActorsOutbox, TheLinkReceivesUrgentMessagesBeforeTheFramesThatWaitThere) {
             [&](const ToPeers& message) {
               for (const auto& each : message.messages) hear(name_of(each.message));
             }};
-  }));
+  };
+  // The argument: without one, CAF 0.17 dereferences a null pointer.
+  addresses->set(Role::link, system.spawn(link, 0));
 
   addresses->tell(Role::link, CutOffPeer{huqiu});  // it is busy with that until all is in its mailbox
   busy.get_future().wait();
