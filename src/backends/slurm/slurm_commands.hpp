@@ -73,6 +73,4 @@ class SlurmCommands {
 std::string slurm_job_name(const RunKey& run);
 std::optional<RunKey> run_of_slurm_job(std::string_view name);
 
-// For a remote shell.
-
 }  // namespace hansa
