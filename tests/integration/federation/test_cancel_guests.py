@@ -77,7 +77,7 @@ class CancelGuests(PayingSites):
         for job in jobs:
             self.home.wait_for(job, "CANCELLED")
         wait_until(lambda: self.budget("available") == 100_000, "nothing stays set aside")
-        self.assertIn("banned here", must(self.away, "trust"))
+        self.assertIn("banned here", must(self.away, "sites", "--trust"))
 
     def test_a_cancelled_array_counts_the_tasks_that_never_began(self):
         array = self.send("--array", "0-1000%2", script=self.sites.until_released("a"))
