@@ -84,8 +84,9 @@ class CommandReader {
     const auto line = as_one_line(words);
     found_.note_address(line, scope_);
     read_mounts(line);
-    // A launcher's program may be missing on this machine.
-    if (is_among(words[0], launchers) || with_plain_spaces(line) != line) read_software(line);
+    // A launcher's program may be missing on this machine. The line has lost its quotes, so it ends at a separator.
+    if (is_among(words[0], launchers) || with_plain_spaces(line) != line)
+      read_software(line.substr(0, line.find_first_of(";&|(\n")));
     if (words[0] == "for" && words.size() > 3) {
       scope_.variables[words[1]] = words[3];
       found_.values_assigned[words[1]].insert(words.begin() + 3, words.end());
