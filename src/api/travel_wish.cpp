@@ -5,6 +5,7 @@
 
 #include "hansa/types/modules.hpp"
 #include "hansa/types/mount_path.hpp"
+#include "hansa/types/platform_user.hpp"
 #include "hansa/types/site_abilities.hpp"
 #include "hansa/types/translation.hpp"
 #include "hansa/types/utf8.hpp"
@@ -39,17 +40,18 @@ void keep_near_environment(const std::string& script, JobForm& form) {
   if (command.empty()) return;
   needs.home = needs.strict = true;
   auto& need = (form.remarks ? *form.remarks : form.remarks.emplace()).ties.need;
-  if (need.empty()) need = tr("uses {}", "'" + shown_as_utf8(command.substr(0, shown_bytes_max)) + "'");
+  if (need.empty()) need = tr("uses {}", "'" + shown_as_utf8(cut_to_bytes(command, shown_bytes_max)) + "'");
 }
 
 // In an image, modules and environments are the image's.
-void read_software_of(JobForm& form) {
+void read_software_of(JobForm& form, bool are_modules_listed) {
   const auto& payload = form.payload;
   if (payload.variants.empty() && std::ranges::count(form.request.volumes, VolumeKind::image, &Volume::kind) > 0)
     return;
   const auto read = [&](const std::string& text) {
-    for (const auto& name : modules_loaded_by(text)) add_module(name, form.needs.modules);
     keep_near_environment(text, form);
+    if (are_modules_listed) return;
+    for (const auto& name : modules_loaded_by(text)) add_module(name, form.needs.modules);
   };
   read(payload.script);
   for (const auto& variant : payload.variants) read(variant.script);
@@ -70,7 +72,8 @@ std::string need_without_request(const std::string& need, const ScriptNeeds& nee
 void settle_software(bool are_listed, JobForm& form) {
   auto& modules = form.needs.modules;
   for (const auto& name : std::exchange(modules, {})) add_module(name, modules);
-  if (!are_listed) read_software_of(form);
+  // The site has dropped what the command of an organisation found on its own machine.
+  if (!are_listed || is_platform_user(form.request.user)) read_software_of(form, are_listed);
   if (modules.empty()) return;
   auto& need = (form.remarks ? *form.remarks : form.remarks.emplace()).ties.need;
   if (need.empty() || !are_listed) need = with_modules(need, modules);

@@ -37,6 +37,16 @@ class Prices(PlatformSite):
         self.assertEqual(self.quoted_and_charged(self.local("mei")), ("0.00", "0.00"))
         self.assertEqual(self.quoted_and_charged(ana), ("2.501", "2.501"))
 
+    def test_no_other_site_makes_an_offer_for_a_script_whose_environment_is_on_a_laptop(self):
+        cai = self.company("Models Ltd")
+
+        def offering(line):
+            job = {"script": f"#!/bin/bash\n{line}\n", "needs": {"home": True, "modules": []}}  # as the command sends it
+            return {each["site"] for each in cai.json("/v1/jobs?test_only=1", job)["quotes"] if each["offers"]}
+
+        wait_until(lambda: "taihu" in offering("true"), "taihu offers")
+        self.assertEqual(offering("conda activate ml"), {"wujiang"})
+
     def quoted_and_charged(self, person):
         job = {"script": "#!/bin/sh\ntrue\n", "placement": {"sites": ["wujiang"]}}
         [offer] = [line for line in person.json("/v1/jobs?test_only=1", job)["quotes"] if line["offers"]]
