@@ -103,26 +103,26 @@ void add_worst_step(const RunSteps& steps, Json& outcome) {
 
 Json outcome_json(const Outcome& outcome) {
   const auto reason = outcome.reason.why();
-  Json json{{"state", to_word(outcome.state)},
-            {"exit_code", outcome.exit.code},
-            {"signal", outcome.exit.signal},
-            {"reason", outcome.reason.text()},
-            {"reason_code", to_word(reason.code)},
-            {"reason_values", reason_values_json(reason)},
-            {"elapsed_s", seconds(outcome.usage.elapsed)},
-            {"cpu_s", seconds(outcome.usage.cpu)},
-            {"memory_peak_bytes", outcome.usage.memory_peak_mib << 20},
-            {"unit_hours", outcome.usage.unit_hours},
-            {"outputs", outcome.outputs == ContentHash{} ? Json() : Json(to_hex(outcome.outputs))},
-            {"output_bytes", outcome.output_bytes},
-            {"started", time_json(outcome.started)},
-            {"ended", time_json(outcome.ended)},
-            {"where", outcome.where},
-            {"missing", missing_json(outcome.missing)},
-            {"steps", outcome.steps->size()},
-            {"conflicts", outcome.conflicts}};
-  add_worst_step(*outcome.steps, json);
-  return json;
+  Json out{{"state", to_word(outcome.state)},
+           {"exit_code", outcome.exit.code},
+           {"signal", outcome.exit.signal},
+           {"reason", outcome.reason.text()},
+           {"reason_code", to_word(reason.code)},
+           {"reason_values", reason_values_json(reason)},
+           {"elapsed_s", seconds(outcome.usage.elapsed)},
+           {"cpu_s", seconds(outcome.usage.cpu)},
+           {"memory_peak_bytes", outcome.usage.memory_peak_mib << 20},
+           {"unit_hours", outcome.usage.unit_hours},
+           {"outputs", outcome.outputs == ContentHash{} ? Json() : Json(to_hex(outcome.outputs))},
+           {"output_bytes", outcome.output_bytes},
+           {"started", time_json(outcome.started)},
+           {"ended", time_json(outcome.ended)},
+           {"where", outcome.where},
+           {"missing", missing_json(outcome.missing)},
+           {"steps", outcome.steps->size()},
+           {"conflicts", outcome.conflicts}};
+  add_worst_step(*outcome.steps, out);
+  return out;
 }
 
 Json source_json(const CheckpointSource& source) {

@@ -43,11 +43,11 @@ HttpResponse show_missing(const std::vector<ContentHash>& hashes) {
 }
 
 nlohmann::ordered_json outputs_json(const JobOutputs& outputs) {
-  auto json = manifest_json(outputs.manifest);
-  json["stdout_path"] = outputs.stdout_path;
-  json["stderr_path"] = outputs.stderr_path;
-  if (!outputs.deleted.empty()) json["deleted"] = manifest_json(outputs.deleted);
-  return json;
+  auto out = manifest_json(outputs.manifest);
+  out["stdout_path"] = outputs.stdout_path;
+  out["stderr_path"] = outputs.stderr_path;
+  if (!outputs.deleted.empty()) out["deleted"] = manifest_json(outputs.deleted);
+  return out;
 }
 
 // What is stored here and unreadable is our fault; what was just sent is the sender's.

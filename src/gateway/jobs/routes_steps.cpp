@@ -16,21 +16,21 @@ HttpResponse no_steps_here() {
 }
 
 nlohmann::ordered_json step_json(const RunStep& step) {
-  nlohmann::ordered_json json{{"step", step.number}, {"name", step.name},   {"nodes", step.nodes},
-                              {"tasks", step.tasks}, {"cores", step.cores}, {"started", time_json(step.started)}};
-  if (!step.end) return json;
+  nlohmann::ordered_json out{{"step", step.number}, {"name", step.name},   {"nodes", step.nodes},
+                             {"tasks", step.tasks}, {"cores", step.cores}, {"started", time_json(step.started)}};
+  if (!step.end) return out;
   const auto& end = *step.end;
-  json["ended"] = time_json(end.at);
-  json["state"] = end.out_of_memory ? "OUT_OF_MEMORY"
-                  : end.signal != 0 ? "CANCELLED"
-                  : end.code != 0   ? "FAILED"
-                                    : "COMPLETED";
-  json["exit_code"] = end.code;
-  json["signal"] = end.signal;
-  if (end.memory_peak_kib == 0) return json;
-  json["cpu_s"] = seconds(end.cpu);
-  json["memory_peak_bytes"] = end.memory_peak_kib << 10;
-  return json;
+  out["ended"] = time_json(end.at);
+  out["state"] = end.out_of_memory ? "OUT_OF_MEMORY"
+                 : end.signal != 0 ? "CANCELLED"
+                 : end.code != 0   ? "FAILED"
+                                   : "COMPLETED";
+  out["exit_code"] = end.code;
+  out["signal"] = end.signal;
+  if (end.memory_peak_kib == 0) return out;
+  out["cpu_s"] = seconds(end.cpu);
+  out["memory_peak_bytes"] = end.memory_peak_kib << 10;
+  return out;
 }
 
 HttpResponse show_steps(const RunSteps& steps) {

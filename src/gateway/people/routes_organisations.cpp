@@ -20,7 +20,7 @@ Complaint read_typed_line(const json& value, std::string& into, std::size_t byte
   for (auto before = std::string::npos; std::exchange(before, into.size()) != into.size();) {
     for (const std::string_view space : {" ", "\u00a0", "\u3000"}) {
       if (into.starts_with(space)) into.erase(0, space.size());
-      if (into.ends_with(space)) into.resize(into.size() - space.size());
+      if (into.ends_with(space)) into.erase(into.size() - space.size());
     }
   }
   return {};

@@ -57,7 +57,9 @@ class FolderAnswer {
         return false;
       }
       batch.add("entry", entry_of(name, facts).to_text());
-      if (batch.text().size() >= Channel::piece_bytes && !channel_.send(std::exchange(batch, {}).text())) return false;
+      if (batch.text().size() < Channel::piece_bytes) continue;
+      if (!channel_.send(batch.text())) return false;
+      batch = {};
     }
     return (batch.text().empty() || channel_.send(batch.text())) && channel_.send({});
   }
