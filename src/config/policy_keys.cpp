@@ -84,10 +84,11 @@ std::optional<HoursOfDay> parse_hours(std::string_view text) {
   return hours;
 }
 
-// A bare number is refused: "12" would be minutes, and the operator may mean hours.
+// Of Slurm's forms, those are refused that an operator may mean otherwise: "12" and "12:00" (minutes), and "1-12".
 std::optional<Duration> parse_span(std::string_view text) {
   const auto span_s = parse_duration_s(text).value_or(0);
-  if (span_s == 0 || text.find_first_not_of("0123456789") == text.npos) return std::nullopt;
+  const bool is_clear = text.find_first_of("dhms") != text.npos || text.find_first_of("-:") != text.find_last_of("-:");
+  if (span_s == 0 || !is_clear) return std::nullopt;
   return std::chrono::seconds(span_s);
 }
 

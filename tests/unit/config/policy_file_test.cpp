@@ -65,7 +65,7 @@ TEST(PolicyFile, ADurationIsWrittenAsForAJobButNotAsABareNumber) {
   for (const char* text : {"'1h30m'", "'1.5h'", "'90m'", "'5400s'", "'1:30:00'"})
     EXPECT_EQ(parse_policy(rule + text, "policy.toml").value().guests.at(0).time_max, 90min) << text;
   EXPECT_EQ(why(rule + "'4000000000d'"), "it is sound");
-  for (const char* text : {"''", "'12'", "'0h'", "'1h30'", "'-1h'", "'infh'"})
+  for (const char* text : {"''", "'12'", "'12:00'", "'1-12'", "'0h'", "'1h30'", "'-1h'", "'infh'"})
     EXPECT_THAT(why(rule + text), HasSubstr("a duration")) << text;
 }
 
