@@ -1,6 +1,7 @@
 #include "src/client/http/connections.hpp"
 
 #include <arpa/inet.h>
+#include <fcntl.h>
 #include <netinet/in.h>
 #include <netinet/tcp.h>
 #include <sys/socket.h>
@@ -8,6 +9,7 @@
 
 #include <cerrno>
 #include <chrono>
+#include <cstdlib>
 #include <cstring>
 #include <filesystem>
 #include <thread>
@@ -37,6 +39,15 @@ bool may_come_soon(const std::string& path, int error) {
   std::error_code ignored;
   return error == ENOENT &&
          std::filesystem::exists(std::filesystem::path(path).replace_filename("hansad.toml"), ignored);
+}
+
+// The inherited one that HANSA_CA_FILE names, as a shell's <(…) does; else -1.
+int descriptor_of_authorities() {
+  const char* file = std::getenv("HANSA_CA_FILE");
+  const std::filesystem::path path = file ? file : "";
+  if (path.parent_path() != "/dev/fd" && path.parent_path() != "/proc/self/fd") return -1;
+  const auto number = static_cast<int>(std::strtol(path.filename().c_str(), nullptr, 10));
+  return ::fcntl(number, F_GETFD) == 0 ? number : -1;
 }
 
 }  // namespace
@@ -84,8 +95,13 @@ int open_tls(const std::string& host, std::uint16_t port, pid_t& helper) {
   if (socketpair(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0, ends) != 0) return -1;
   Fd ours(ends[0]);
   const Fd theirs(ends[1]);
-  helper = start_subprocess({.words = {helper_path("hansa-tls"), host, std::to_string(port)},
-                             .descriptors = {theirs.get(), null_stream, STDERR_FILENO}});
+  Subprocess program{.words = {helper_path("hansa-tls"), host, std::to_string(port)},
+                     .descriptors = {theirs.get(), null_stream, STDERR_FILENO}};
+  if (const int authorities = descriptor_of_authorities(); authorities > STDERR_FILENO) {
+    program.descriptors.resize(static_cast<std::size_t>(authorities), null_stream);
+    program.descriptors.push_back(authorities);
+  }
+  helper = start_subprocess(program);
   return helper > 0 ? ours.release() : -1;
 }
 

@@ -57,6 +57,11 @@ class OverTls(unittest.TestCase):
         self.assertEqual(self.over_tls("logs", job, **trusted).stdout, "hello\n")
         self.assertEqual(self.site.job(job)["user"], "ana")
 
+    def test_the_signer_may_come_through_a_pipe_of_the_shell(self):
+        environment = {"HANSA_URL": f"https://localhost:{self.http}", "HANSA_TOKEN": self.token}
+        subprocess.run(["bash", "-c", 'env HANSA_CA_FILE=<(cat "$1") "$0" sites', f"{PROGRAMS}/hansa", self.pem],
+                       env=environment, capture_output=True, timeout=60, check=True)
+
     def test_connections_that_never_shake_hands_keep_no_user_out(self):
         resource.setrlimit(resource.RLIMIT_NOFILE, (resource.getrlimit(resource.RLIMIT_NOFILE)[1],) * 2)
         for _ in range(2100):
