@@ -17,6 +17,7 @@ struct PeerRequests::State final : AdapterState {
     AnswerTo<BulkMessage> reply;
     Instant since = boot_now();  // it was made, or last lost its link
     bool is_sent = false;
+    bool has_given_up = false;  // it stays open until its caller has heard so
   };
   struct Response {
     SiteName to;
@@ -28,7 +29,7 @@ struct PeerRequests::State final : AdapterState {
   State(BulkSender& lane, Duration wait) : sender(lane), link_patience(wait) {}
 
   void send(Request& request) {
-    if (!request.is_sent) request.is_sent = sender.send(request.host, request.get);
+    if (!request.is_sent && !request.has_given_up) request.is_sent = sender.send(request.host, request.get);
   }
 
   static void lose_link(Request& request) {
@@ -46,8 +47,8 @@ struct PeerRequests::State final : AdapterState {
     const auto now = boot_now();
     unsent.remove_if([&](const Response& one) { return sender.send(one.to, one.data) || now >= one.until; });
     for (auto& [number, request] : open) {
-      const bool gives_up = !request.is_sent && now >= request.since + link_patience;
-      gives_up ? request.reply(request.unconnected) : send(request);
+      request.has_given_up = !request.is_sent && now >= request.since + link_patience;
+      request.has_given_up ? request.reply(request.unconnected) : send(request);
     }
     return !unsent.empty() || !open.empty();
   }
