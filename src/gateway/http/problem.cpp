@@ -57,6 +57,9 @@ HttpResponse problem(unsigned status, std::string_view kind, const Reason& why) 
                               {"kind", kind},
                               {"code", to_word(why.code)},
                               {"values", reason_values_json(why)}};
+  // Most of these were `said` in 0.3.0, whose programs read the sentence here.
+  if (why.code >= first_local_code && sentence_of(why.code, Language::en).find("{?text") == std::string_view::npos)
+    body["values"].emplace("text", to_text(why));
   HttpResponse response{.status = status, .content_type = "application/problem+json", .body = to_text(body)};
   if (status == 429 || status == 503) response.headers = "Retry-After: 1\r\n";
   if (status == 401) response.headers = "WWW-Authenticate: Bearer\r\n";

@@ -367,7 +367,8 @@ TEST_F(Routes, AnErrorWithACodeIsToldAsCodeAndValuesBesideItsSentence) {
   EXPECT_EQ(response.status, 409);
   EXPECT_EQ(response.json()["detail"], "job wujiang-7 has already ended (FAILED)");
   EXPECT_EQ(response.json()["code"], "job_ended");
-  EXPECT_EQ(response.json()["values"], nlohmann::json({{"job", "wujiang-7"}, {"state", "FAILED"}}));
+  EXPECT_EQ(response.json()["values"],
+            nlohmann::json({{"job", "wujiang-7"}, {"state", "FAILED"}, {"text", response.json()["detail"]}}));
 }
 
 TEST_F(Routes, ABadParameterIsNamedByItsCodeAsWell) {
