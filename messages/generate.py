@@ -97,6 +97,10 @@ def files(messages: list[Message]) -> Iterator[tuple[str, str]]:
     yield "generated/openapi.json", json.dumps(api, ensure_ascii=False, indent=1) + "\n"
     own = {each.code: [each.page_en, each.page_zh] for each in messages if each.page_en}
     yield "web/generated/reasons.ts", f"{NOTICE}export const ownSentences: Record<string, string[]> = {literal(own)};\n"
+    commands = (HERE.parent / "src/client/text/chinese.po").read_text(encoding="utf-8")
+    pairs = re.findall(r'^#\. page\nmsgid (".+")\nmsgstr (".+")$', commands, re.M)
+    rows = "".join(f"[{en}, {zh}],\n" for en, zh in sorted(pairs, key=lambda pair: -len(pair[0])))
+    yield "web/generated/remarks.ts", f"{NOTICE}export const remarkSentences = [\n{rows}];\n"
 
 
 def generate(build: Path, folder: Path = HERE) -> None:

@@ -20,6 +20,7 @@
 #include "src/client/http/outgoing_text.hpp"
 #include "src/client/http/problem.hpp"
 #include "src/client/text/language.hpp"
+#include "src/client/text/output.hpp"
 #include "src/client/text/text_width.hpp"
 #include "src/config/advice.hpp"
 #include "src/config/init.hpp"
@@ -133,11 +134,11 @@ int verify_audit(const std::vector<std::string>& words) {
     std::fprintf(stderr, "hansa: %s\n", verified.error().text.c_str());
     return client::exit_code_of(verified.error().kind);
   }
-  const auto count = [](std::uint64_t number) { return static_cast<unsigned long long>(number); };
-  std::printf("the audit log of %s is valid: %llu lines from line %llu on, %llu seals", book->site.value.c_str(),
-              count(verified->lines), count(verified->first), count(verified->seals));
-  if (verified->unsealed > 0) std::printf("; the last %llu are not sealed yet", count(verified->unsealed));
-  if (verified->first > 1) std::printf("; lines 1 to %llu are not in this folder", count(verified->first - 1));
+  client::print(tr("the audit log of {} is valid: {} lines from line {} on, {} seals", book->site.value,
+                   std::to_string(verified->lines), std::to_string(verified->first), std::to_string(verified->seals)));
+  if (verified->unsealed > 0) client::print(tr("; the last {} are not sealed yet", std::to_string(verified->unsealed)));
+  if (verified->first > 1)
+    client::print(tr("; lines 1 to {} are not in this folder", std::to_string(verified->first - 1)));
   std::printf("\n");
   return 0;
 }
@@ -168,8 +169,8 @@ int back_up(const std::string& file, const std::string& folder) {
       std::chrono::duration_cast<std::chrono::milliseconds>(std::chrono::system_clock::now().time_since_epoch());
   const auto done = back_up_site(folder.empty() ? system_config_folder : folder, file, WallTime{now.count()});
   if (!done) return fail(done.error());
-  std::printf("%s is backed up in %s (%llu bytes). The file holds the site's keys: keep it as safe as them\n",
-              done->site.c_str(), file.c_str(), static_cast<unsigned long long>(done->bytes));
+  client::print(tr("{} is backed up in {} ({} bytes). The file holds the site's keys: keep it as safe as them\n",
+                   done->site, file, std::to_string(done->bytes)));
   return 0;
 }
 
@@ -178,16 +179,16 @@ int restore(const std::string& file, const std::string& folder) {
   if (!done) return fail(done.error());
   const auto start = done->folder == system_config_folder ? "systemctl start hansad"
                                                           : "hansad --config " + done->folder + "/hansad.toml";
-  std::printf(
-      "%s is restored in %s\nStop the original for good before you start this one.\nstart it:   %s\n"
-      "Its pending jobs wait until all sites have said that they did not run since the backup.\n",
-      done->site.c_str(), done->folder.c_str(), start.c_str());
+  client::print(
+      tr("{} is restored in {}\nStop the original for good before you start this one.\nstart it:   {}\nIts pending "
+         "jobs wait until all sites have said that they did not run since the backup.\n",
+         done->site, done->folder, start));
   return 0;
 }
 
 int accept_moved(const std::string& folder) {
   if (auto done = accept_moved_site(folder); !done) return fail(done.error());
-  std::printf("the state of %s/hansad.toml counts as moved, not copied: start the daemon\n", folder.c_str());
+  client::print(tr("the state of {}/hansad.toml counts as moved, not copied: start the daemon\n", folder));
   return 0;
 }
 
@@ -196,8 +197,8 @@ void tell_of_machine(const InitOptions& options) {
   if (!config) return;
   for (const auto& pool : options.pools.empty() ? config->pools : std::vector<Pool>()) {
     if (!pool.has_accelerators()) continue;
-    std::printf("found %u x %s, now the pool %s: check its model, and set its tflops and price, in hansad.toml\n",
-                pool.per_node.accelerators, pool.model.c_str(), pool.name.c_str());
+    client::print(tr("found {} x {}, now the pool {}: check its model, and set its tflops and price, in hansad.toml\n",
+                     std::to_string(pool.per_node.accelerators), pool.model, pool.name));
   }
   for (const auto& text : machine_warnings(*config))
     std::fprintf(stderr, "hansa: warning: %s\n", client::harmless(text).c_str());
@@ -225,14 +226,14 @@ int run(const std::vector<std::string>& arguments) {
   if (auto made = init_site(options); !made) return fail(made.error());
   tell_of_machine(options);
   if (options.is_system) {
-    std::printf("%s is ready in %s\nstart it:   systemctl start hansad\nuse it:     hansa sites\n",
-                options.site.c_str(), options.folder.c_str());
+    client::print(tr("{} is ready in {}\nstart it:   systemctl start hansad\nuse it:     hansa sites\n", options.site,
+                     options.folder));
     return 0;
   }
-  std::printf(
-      "%s is ready in %s\nstart it:   hansad --config %s/hansad.toml\nuse it:     HANSA_SOCKET=%s/hansa.sock hansa "
-      "sites\n",
-      options.site.c_str(), options.folder.c_str(), options.folder.c_str(), options.folder.c_str());
+  client::print(
+      tr("{} is ready in {}\nstart it:   hansad --config {}/hansad.toml\nuse it:     HANSA_SOCKET={}/hansa.sock hansa "
+         "sites\n",
+         options.site, options.folder, options.folder, options.folder));
   return 0;
 }
 

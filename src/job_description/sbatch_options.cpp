@@ -5,6 +5,7 @@
 #include <string_view>
 #include <utility>
 
+#include "hansa/types/translation.hpp"
 #include "messages/options.hpp"
 #include "src/job_description/other_directives.hpp"
 #include "src/job_description/sbatch_table.hpp"
@@ -145,10 +146,10 @@ bool sets_flag(std::string_view value) {
   return value.empty() || value == "yes" || value == "YES" || (is_number && number != 0);
 }
 
-std::string joined(std::string_view beginning, const std::vector<std::string>& names) {
+std::string joined(std::string_view sentence, const std::vector<std::string>& names) {
   std::string text;
-  for (const auto& name : names) text += (text.empty() ? std::string(beginning) + " " : ", ") + name;
-  return text;
+  for (const auto& name : names) text += (text.empty() ? "" : ", ") + name;
+  return text.empty() ? text : tr(sentence, text);
 }
 
 }  // namespace
@@ -217,12 +218,12 @@ std::string describe_limited_options(const SubmitForm& form) {
     if (passed == form.passed_through.words.end()) continue;
     names.push_back("--" + name + (passed->second.empty() ? "" : "=" + passed->second));
   }
-  auto some = joined("only hosts that run Slurm apply", names);
+  auto some = joined(N_("only hosts that run Slurm apply {}"), names);
   if (const auto& folder = form.passed_through.chdir; folder && !form.in_folder)
-    some += std::string(some.empty() ? "" : "; ") + "only hosts that have the folder apply --chdir=" + *folder;
+    some += std::string(some.empty() ? "" : "; ") + tr("only hosts that have the folder apply --chdir={}", *folder);
   if (form.passed_through.qos && !form.manner.parsable)
-    some += std::string(some.empty() ? "" : "; ") + "only this site's own Slurm applies --qos";
-  const auto none = joined("no host applies", form.left_out);
+    some += std::string(some.empty() ? "" : "; ") + tr("only this site's own Slurm applies --qos");
+  const auto none = joined(N_("no host applies {}"), form.left_out);
   return some + (some.empty() || none.empty() ? "" : "; ") + none;
 }
 

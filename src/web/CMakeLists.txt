@@ -18,7 +18,7 @@ add_custom_command(OUTPUT ${page}/page_files.cpp
   COMMAND ${CMAKE_COMMAND} -E copy_directory ${here} .
   COMMAND npm run --silent build
   COMMAND ${CMAKE_COMMAND} -P embed.cmake
-  DEPENDS ${page_sources} ${page}/generated/reasons.ts ${page}/generated/openapi.d.ts
+  DEPENDS ${page_sources} ${page}/generated/reasons.ts ${page}/generated/remarks.ts ${page}/generated/openapi.d.ts
   WORKING_DIRECTORY ${page})
 hansa_library(hansa_web SOURCES ${page}/page_files.cpp)
 target_compile_options(hansa_web PRIVATE -Wno-overlength-strings)

@@ -2,6 +2,7 @@
 import { chinese } from "./chinese";
 import { english } from "./english";
 import { ownSentences } from "./generated/reasons";
+import { inChinese } from "./retold";
 import { redraw, state } from "./state";
 import { areaTexts } from "./texts";
 import type { Texts } from "./texts/area";
@@ -40,6 +41,10 @@ export function t(key: Text, ...values: (string | number)[]): string {
   const common = key as keyof typeof english;
   const both = (areaTexts as Texts)[key] ?? [english[common], chinese[common]];
   return filled(both[language === "zh" ? 1 : 0], (slot) => String(values[Number(slot)]));
+}
+
+export function retold(text: string): string {
+  return language === "zh" ? inChinese(text) : text;
 }
 
 export function listed(items: string[]): string {
@@ -162,6 +167,7 @@ function labelOf(field: string): string {
 }
 
 function shownText(name: string, text: string): string {
+  if (name === "resources") return retold(text);
   if (name === "field") return labelOf(text);
   if (name === "available") return priced(...(text.split(" ") as [string, string])); // exact, so that all can be moved
   if (name === "budget" && state.me?.person) return `“${budgetName(text)}”`;

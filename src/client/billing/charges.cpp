@@ -3,6 +3,7 @@
 #include <set>
 #include <utility>
 
+#include "hansa/types/translation.hpp"
 #include "src/client/billing/billing_verbs.hpp"
 #include "src/client/billing/billing_words.hpp"
 #include "src/client/billing/charge_export.hpp"
@@ -76,7 +77,8 @@ Cell charge_cause(const nlohmann::json& charge) {
   if (const auto fault = text_of(charge, "fault"); !fault.empty())
     return {tr("{}: only {} is booked", fault, text_of(charge, "booked")), Colour::bad};
   const auto corrects = text_of(charge, "corrects");
-  return corrects.empty() ? text_of(charge, "cause") : tr("corrects charge {}: {}", corrects, text_of(charge, "text"));
+  return corrects.empty() ? tr(text_of(charge, "cause"))
+                          : tr("corrects charge {}: {}", corrects, text_of(charge, "text"));
 }
 
 std::vector<Cell> charge_row(const nlohmann::json& charge) {

@@ -22,7 +22,7 @@ void append(const std::string& task, const std::vector<std::string>& sentences, 
 }  // namespace
 
 std::string count_of(std::size_t count, const char* what) {
-  return std::to_string(count) + " " + what + (count == 1 ? "" : "s");
+  return tr(count == 1 ? N_("{} {}") : N_("{} {}s"), std::to_string(count), tr(what));
 }
 
 void say_some(const std::vector<std::string>& sentences, const std::string& before) {
@@ -41,7 +41,7 @@ void FetchTotal::add(const std::string& task, const ResultFiles& found, const Fe
 
 std::string FetchTotal::summary(const std::string& folder) const {
   return (tasks > 0 ? count_of(tasks, "task") + ", " : "") + count_of(files, "file") + ", " +
-         format_bytes(static_cast<double>(bytes)) + ", in " + folder + "\n";
+         format_bytes(static_cast<double>(bytes)) + tr(", in {}\n", folder);
 }
 
 void FetchTotal::say() const {
@@ -54,7 +54,7 @@ void LeftTasks::say(const std::string& before) const {
   for (const auto& [reason, tasks] : by_reason_) {
     std::string names;
     for (std::size_t i = 0; i < std::min(tasks.size(), named_max); ++i) names += (i > 0 ? ", " : "") + tasks[i];
-    if (tasks.size() > named_max) names += " and " + std::to_string(tasks.size() - named_max) + " more";
+    if (tasks.size() > named_max) names += tr(" and {} more", std::to_string(tasks.size() - named_max));
     complain(before + names + ": " + harmless(reason));
   }
   if (within_array_ > 0) complain(tr("{} of the array are still pending", before + count_of(within_array_, "task")));
@@ -75,8 +75,8 @@ std::string ResultTable::text(bool header, bool coloured) const {
   for (const auto& file : files_) {
     const auto size = file.contains("size_bytes") ? format_bytes(file["size_bytes"].get<double>()) : std::string("-");
     const auto target = file.contains("target") ? " -> " + file["target"].get<std::string>() : std::string();
-    table.rows.push_back(
-        {Cell::number(size), Cell(file["kind"].get<std::string>()), Cell(file["path"].get<std::string>() + target)});
+    const auto kind = file["kind"].get<std::string>();
+    table.rows.push_back({Cell::number(size), Cell(tr(kind)), Cell(file["path"].get<std::string>() + target)});
   }
   return table.text(coloured);
 }

@@ -12,6 +12,7 @@
 #include "src/bundle/manifest_size.hpp"
 #include "src/bundle/paths.hpp"
 #include "src/bundle/shared_chunks.hpp"
+#include "src/client/files/fetch_report.hpp"
 #include "src/client/text/json_read.hpp"
 #include "src/client/text/output.hpp"
 
@@ -55,22 +56,18 @@ staging::LinkPolicy link_policy(const std::string& word) {
   return word == "skip" ? staging::LinkPolicy::skip : staging::LinkPolicy::follow;
 }
 
-std::string count_of(std::size_t count, const std::string& what) {
-  return std::to_string(count) + " " + what + (count == 1 ? "" : "s");
-}
-
 // One line, however many they are.
 void tell(const staging::PackedInputs& packed) {
   const auto& links = packed.links_followed;
   const auto& left = packed.left_out;
   std::string text;
   if (!left.empty()) {
-    text = "left out: " + count_of(left.size(), "file") + (left.size() > 1 ? ", for instance: " : ": ") +
+    text = tr("left out: ") + count_of(left.size(), "file") + (left.size() > 1 ? tr(", for instance: ") : ": ") +
            to_local_text(left.front().why);
   }
   if (!links.empty()) {
-    text += (text.empty() ? "" : "; ") + count_of(links.size(), "link") + " followed" +
-            (links.size() > 1 ? ", for instance " : ": ") + staging::in_quotes(links.front());
+    text += (text.empty() ? "" : "; ") + tr("{} followed", count_of(links.size(), "link")) +
+            (links.size() > 1 ? tr(", for instance ") : ": ") + staging::in_quotes(links.front());
   }
   if (!text.empty()) remark(shown_as_utf8(text));
 }

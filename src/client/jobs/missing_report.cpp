@@ -57,7 +57,7 @@ void MissingReport::add(const nlohmann::json& job) {
   if (missing.count == 0) return;
   const auto id = text_of(job, "id");
   const auto room = std::min(missing.named.size(), lines_max - lines_.size());
-  for (std::size_t i = 0; i < room; ++i) lines_.push_back(id + ": missing: " + missing.named[i]);
+  for (std::size_t i = 0; i < room; ++i) lines_.push_back(id + ": " + tr("missing: ") + missing.named[i]);
   unnamed_ += missing.count - room;
   if (missing.host_may_have_some) to_fetch_.push_back(id);
   completed_lacks_ = completed_lacks_ || text_of(job, "state") == "COMPLETED";

@@ -75,7 +75,7 @@ std::vector<Cell> cost_row(const nlohmann::json& line) {
   return {text_of(line, "site"),
           text_of(line, "pool"),
           text_of(line, "model"),
-          offered(start_s > 0 ? format_span(start_s) : "now"),
+          offered(start_s > 0 ? format_span(start_s) : tr("now")),
           offered(decimal(number_of(line, "price_per_hour"), "%.2f")),
           known("at_most", money_of(line, "at_most")),
           known("left", text_of(line, "left")),
@@ -102,7 +102,7 @@ Result<int> print_quote(const std::string& body, bool json, bool coloured) {
     const auto model = text_of(line, "model");
     const auto start_s = number_of(line, "start_s");
     table.rows.push_back({text_of(line, "site"), text_of(line, "pool"), model.empty() ? "cpu" : model,
-                          Cell::number(start_s > 0 ? format_span(start_s) : "now"),
+                          Cell::number(start_s > 0 ? format_span(start_s) : tr("now")),
                           Cell::number(decimal(number_of(line, "price_per_hour"), "%.2f")),
                           Cell::number(decimal(number_of(line, "tflops"), "%.0f")), cost_remark(line)});
   }

@@ -13,6 +13,9 @@ Language language_of_terminal();
 // Of this process; English until it is set.
 void set_language(Language language);
 
+// For what the daemon keeps or sends as English text alone: finds its sentences in chinese.po. Others stay as they are.
+std::string retold(std::string_view english);
+
 // Rewrites the sentences in an answer of the daemon from their codes and values.
 void translate_reasons(nlohmann::json& answer);
 

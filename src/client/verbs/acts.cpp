@@ -56,21 +56,20 @@ Status rerun_one(Daemon& daemon, const std::string& job) {
 }
 
 std::string plural(double count, const char* one, const char* many) {
-  return std::to_string(static_cast<long long>(count)) + " " + (count == 1 ? one : many);
+  return tr(count == 1 ? one : many, std::to_string(static_cast<long long>(count)));
 }
 
 void tell_forgotten(const std::string& site, const nlohmann::json& answer) {
   const auto alive = number_of(answer, "runs_perhaps_alive");
-  print(site + " is forgotten: " + plural(number_of(answer, "jobs_given_up"), "job was", "jobs were") +
-        " given up there, and " +
-        plural(number_of(answer, "runs_let_go"), "run of its jobs here no longer waits",
-               "runs of its jobs here no longer wait") +
-        " for it\n");
+  print(tr("{} is forgotten: {} given up there, and {} for it\n", site,
+           plural(number_of(answer, "jobs_given_up"), N_("{} job was"), N_("{} jobs were")),
+           plural(number_of(answer, "runs_let_go"), N_("{} run of its jobs here no longer waits"),
+                  N_("{} runs of its jobs here no longer wait"))));
   if (alive == 0) return;
   complain(
-      tr("{} may still be alive at {}, so jobs may run twice; {}", plural(alive, "run", "runs"), site,
-         (flag_of(answer, "may_return") ? site + " stops them when it answers"
-                                        : "nothing will stop them, because " + site + " is no longer a known peer")));
+      tr("{} may still be alive at {}, so jobs may run twice; {}", plural(alive, N_("{} run"), N_("{} runs")), site,
+         (flag_of(answer, "may_return") ? tr("{} stops them when it answers", site)
+                                        : tr("nothing will stop them, because {} is no longer a known peer", site))));
 }
 
 Outcome forget_site(Context& context, const Args& args) {
@@ -126,8 +125,8 @@ Outcome plan_drain(Context& context, const Args& args) {
   const auto reply = context.daemon.ask({.method = "POST", .target = "/v1/site/drain", .json = &when});
   if (!reply) return reply.error();
   const auto text_of_ms = [](std::int64_t ms) { return show_moment(static_cast<double>(ms) / 1000); };
-  print("the site is drained " + (*at > 0 ? "from " + text_of_ms(*at) : std::string("now")) +
-        (*until > 0 ? " until " + text_of_ms(*until) : std::string(" until hansa resume")) + "\n");
+  print((*at > 0 ? tr("the site is drained from {}", text_of_ms(*at)) : tr("the site is drained now")) +
+        (*until > 0 ? tr(" until {}", text_of_ms(*until)) : tr(" until hansa resume")) + "\n");
   return 0;
 }
 

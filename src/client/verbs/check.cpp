@@ -107,7 +107,7 @@ Outcome run_canary(Context& context, const std::string& site, const Json& wanted
   if (!bundle) return bundle.error();
   if (auto sent = upload(context.daemon, *bundle); !sent) return sent.error();
   const auto job = submit_canary(context.daemon, wanted, *bundle);
-  if (!job) return say(site, "job: " + job.error().text, false);
+  if (!job) return say(site, tr("job") + ": " + job.error().text, false);
   const auto reply = context.daemon.ask({.target = "/v1/jobs/" + escape(*job) + "?wait=90"});
   if (!reply) return reply.error();
   const auto ended = parse_answer(reply->body);
@@ -121,7 +121,7 @@ Outcome run_canary(Context& context, const std::string& site, const Json& wanted
   }
   const auto results = results_at_home(context.daemon, *ended, {});
   const auto home = results ? bring(context.daemon, *ended, *results, scratch.path() + "/out") : results.error();
-  if (!home) return say(site, "file: " + home.error().text, false);
+  if (!home) return say(site, tr("file") + ": " + home.error().text, false);
   std::string answer;
   for (const auto& entry : std::filesystem::recursive_directory_iterator(scratch.path() + "/out")) {
     if (entry.path().filename() != "answer") continue;
@@ -143,15 +143,19 @@ Outcome run_site_check(Context& context, const Args& args) {
   const auto check = parse_answer(reply->body);
   if (!check) return check.error();
   const auto text = text_of(*check, "text");
-  if (!text_of(*check, "failed").empty()) return say(site, to_local_text(recognised(text, notes_messages)), false);
-  if (args.has("short")) return say(site, text, true);
+  if (!text_of(*check, "failed").empty()) {
+    auto why = recognised(text, notes_messages);
+    why.values.emplace_back("step_reason", tr(why.text("step")));
+    return say(site, to_local_text(why), false);
+  }
+  if (args.has("short")) return say(site, retold(text), true);
   const auto pools = pools_to_name(context.daemon, site);
   if (!pools) return pools.error();
   const auto job = canary(site, *pools);
   const auto why = no_bid(context.daemon, site, job);
-  if (!why) return say(site, "bid: " + why.error().text, false);
+  if (!why) return say(site, tr("bid") + ": " + why.error().text, false);
   if (!why->empty()) return say(site, tr("bid: {} makes no offer for one core: {}", site, *why), false);
-  return run_canary(context, site, job, text);
+  return run_canary(context, site, job, retold(text));
 }
 
 }  // namespace hansa::client

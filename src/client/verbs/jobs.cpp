@@ -140,7 +140,7 @@ void add_outcome(Table& table, const nlohmann::json& job) {
   if (!has_run(job)) return;
   add_line(table, N_("exit code"),
            text_of(outcome, "exit_code") +
-               (number_of(outcome, "signal") > 0 ? " (signal " + text_of(outcome, "signal") + ")" : ""));
+               (number_of(outcome, "signal") > 0 ? tr(" (signal {})", text_of(outcome, "signal")) : ""));
   add_line(table, N_("ran for"), format_elapsed(number_of(outcome, "elapsed_s")));
   add_line(table, N_("cpu time"), format_span(number_of(outcome, "cpu_s")));
   add_line(table, N_("peak memory"), format_bytes(number_of(outcome, "memory_peak_bytes")));
@@ -183,7 +183,7 @@ std::string staged_text(const nlohmann::json& job) {
 std::string brought_text(const nlohmann::json& volume) {
   const auto name = text_of(volume, volume.contains("mount") ? "mount" : "name");
   const auto version = volume.contains("version") ? "@" + text_of(volume, "version") : "";
-  return text_of(volume, "kind") + " " + name + version + " (" + format_bytes(number_of(volume, "bytes")) + ")";
+  return tr(text_of(volume, "kind")) + " " + name + version + " (" + format_bytes(number_of(volume, "bytes")) + ")";
 }
 
 std::string job_text(const nlohmann::json& job, bool coloured) {
@@ -212,7 +212,7 @@ std::string job_text(const nlohmann::json& job, bool coloured) {
   add_line(table, N_("may start"), show_time(text_of(job, "expected_start"), ""));
   add_line(table, N_("started"), show_time(text_of(job, "started"), ""));
   add_line(table, N_("ended"), show_time(text_of(job, "ended"), ""));
-  if (number_of(job, "age_s") > 0) add_line(table, N_("news are"), format_span(number_of(job, "age_s")) + " old");
+  if (number_of(job, "age_s") > 0) add_line(table, N_("news are"), tr("{} old", format_span(number_of(job, "age_s"))));
   if (const auto at = text_of(job, "copy_at"); !at.empty()) {
     add_line(table, N_("told by"), tr("{}, from a copy of what {} last reported", at, text_of(job, "origin")));
   }

@@ -74,12 +74,15 @@ std::string amount(double number) {
 Table table_of(const nlohmann::json& answer, bool is_guest) {
   Table table{.header = {is_guest ? N_("POOL") : N_("SITE"), N_("DECISION"), N_("RULE"), N_("HOW")}, .rows = {}};
   if (is_guest) table.header.insert(table.header.begin() + 2, "PRICE/H");
-  for (const auto& line : list_of(answer, "lines")) {
+  for (auto line : list_of(answer, "lines")) {
+    line["reason"] = text_of(line, "text");  // its code is in reason_code
+    translate_reasons(line);
     const bool accepted = flag_of(line, "accepted");
-    std::vector<Cell> row{text_of(line, "place"),
-                          Cell(accepted ? (is_guest ? "accept" : "allow") : (is_guest ? "decline" : "keep"),
-                               accepted ? Colour::good : Colour::bad),
-                          text_of(line, "rule").empty() ? "-" : text_of(line, "rule"), text_of(line, "text")};
+    std::vector<Cell> row{
+        text_of(line, "place"),
+        Cell(accepted ? (is_guest ? tr("accept") : tr("allow")) : (is_guest ? tr("decline") : tr("keep")),
+             accepted ? Colour::good : Colour::bad),
+        text_of(line, "rule").empty() ? "-" : text_of(line, "rule"), text_of(line, "reason")};
     if (is_guest) {
       row.insert(row.begin() + 2, Cell::number(accepted ? amount(number_of(line, "price_per_hour")) : "-"));
     }
@@ -109,7 +112,7 @@ Outcome show_policy(Context& context, const Args& args) {
   if (args.has("json")) return print(reply->body + "\n"), 0;
   const auto answer = parse_answer(reply->body);
   if (!answer) return answer.error();
-  print("# in force, read from " + text_of(*answer, "path") + "\n" + text_of(*answer, "text"));
+  print(tr("# in force, read from {}\n", text_of(*answer, "path")) + text_of(*answer, "text"));
   return 0;
 }
 

@@ -43,14 +43,14 @@ std::string state_text(const nlohmann::json& site) {
   const auto state = text_of(site, "state");
   const auto plan = object_of(site, "maintenance");
   const auto until = parse_utc(text_of(plan, "until"));
-  if (flag_of(site, "draining")) return state + ", draining" + (until ? " until " + show_moment(*until) : "");
+  if (flag_of(site, "draining")) return state + tr(", draining") + (until ? tr(" until {}", show_moment(*until)) : "");
   const auto from = parse_utc(text_of(plan, "from"));
-  return state + (from ? ", drained from " + show_moment(*from) : "");
+  return state + (from ? tr(", drained from {}", show_moment(*from)) : "");
 }
 
 Cell link_text(const nlohmann::json& site) {
-  if (!object_of(site, "closed_port").empty()) return Cell("no files", Colour::bad);
-  return flag_of(site, "self") || flag_of(site, "connected") ? "yes" : "no";
+  if (!object_of(site, "closed_port").empty()) return Cell(tr("no files"), Colour::bad);
+  return flag_of(site, "self") || flag_of(site, "connected") ? tr("yes") : tr("no");
 }
 
 // On standard error: the table is for scripts too.
@@ -95,8 +95,8 @@ std::vector<Cell> pool_row(const nlohmann::json& pool) {
 // A peer that this site knows by name alone, as after its start.
 std::vector<Cell> unheard_row(const nlohmann::json& site) {
   return {Cell(site.is_string() ? site.get<std::string>() : "?"),
-          Cell("not heard yet"),
-          "no",
+          Cell(tr("not heard yet")),
+          tr("no"),
           Cell::number("?"),
           Cell::number("?"),
           "?",
@@ -170,7 +170,7 @@ Outcome run_version(Context& context, const Args& args) {
   }
   print("hansa " HANSA_VERSION "\n");
   if (!answer) return answer.error();
-  print("hansad " + text_of(*answer, "version") + " at " + text_of(*answer, "site") + "\n");
+  print(tr("hansad {} at {}\n", text_of(*answer, "version"), text_of(*answer, "site")));
   return 0;
 }
 

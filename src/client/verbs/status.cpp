@@ -44,9 +44,9 @@ std::string maintenance_text(const nlohmann::json& status) {
   const auto plan = object_of(status, "maintenance");
   const auto from = parse_utc(text_of(plan, "from"));
   const auto until = parse_utc(text_of(plan, "until"));
-  const auto end = until ? " until " + show_moment(*until) : std::string(" until hansa resume");
-  if (flag_of(status, "draining")) return "drained" + end;
-  return from ? "planned from " + show_moment(*from) + end : "";
+  const auto end = until ? tr(" until {}", show_moment(*until)) : tr(" until hansa resume");
+  if (flag_of(status, "draining")) return tr("drained") + end;
+  return from ? tr("planned from {}", show_moment(*from)) + end : "";
 }
 
 Table figures_of(const nlohmann::json& status) {
@@ -61,7 +61,7 @@ Table figures_of(const nlohmann::json& status) {
   add(N_("jobs at this site"),
       tr("{} waiting, {} running", figure(status, "runs_queued_here"), figure(status, "runs_here")));
   add(N_("disk"), tr("{} free", format_bytes(number_of(status, "disk_free_bytes"))));
-  add(N_("version"), text_of(status, "version") + ", backend " + text_of(status, "backend"));
+  add(N_("version"), text_of(status, "version") + tr(", backend {}", text_of(status, "backend")));
   for (const auto& gap : list_of(status, "not_enforced")) add(N_("not enforced"), text_of(gap, "text"));
   return table;
 }

@@ -1,6 +1,5 @@
 // federation, invite, join, leave, ban, evict, key, sites --trust: whom this site trusts, and who vouched for whom.
 #include <cmath>
-#include <cstdio>
 #include <nlohmann/json.hpp>
 
 #include "hansa/types/translation.hpp"
@@ -23,7 +22,7 @@ Result<nlohmann::json> post(Context& context, const std::string& target, const J
   return parse_answer(reply->body);
 }
 
-Result<std::string> only_word(const Args& args, const char* what, const char* example) {
+Result<std::string> only_word(const Args& args, const std::string& what, const char* example) {
   if (args.words.size() != 1) return usage_error(tr("name {}, as in {}", what, example));
   return args.words.front();
 }
@@ -34,7 +33,7 @@ std::string short_key(const nlohmann::json& site) {
 }
 
 std::string standing_of(const nlohmann::json& site) {
-  auto text = text_of(site, "standing");
+  auto text = tr(text_of(site, "standing"));
   if (flag_of(site, "banned")) text += tr(", banned here");
   if (const auto votes = number_of(site, "votes_against"); votes > 0) {
     text += tr(", {} of {} votes to evict", text_of(site, "votes_against"), text_of(site, "votes_needed"));
@@ -47,23 +46,20 @@ std::string promises_of(const nlohmann::json& site) {
   const auto kept = number_of(site, "promises_kept");
   const auto broken = number_of(site, "promises_broken");
   if (kept <= 0 && broken <= 0) return "-";
-  char text[96];
-  std::snprintf(text, sizeof text, "%.0f kept", kept);
-  if (broken > 0) {
-    const auto delay = number_of(site, "expected_delay_s");
-    std::snprintf(text, sizeof text, "%.0f kept, %.0f broken: +%.0f s", kept, std::ceil(broken), delay);
-  }
-  return text;
+  const auto whole = [](double number) { return std::to_string(std::llrint(number)); };
+  if (broken <= 0) return tr("{} kept", whole(kept));
+  return tr("{} kept, {} broken: +{} s", whole(kept), whole(std::ceil(broken)),
+            whole(number_of(site, "expected_delay_s")));
 }
 
 std::vector<Cell> trust_row(const nlohmann::json& site) {
   const bool sponsors = site.contains("sponsors_within") && site["sponsors_within"].is_string();
   const auto within = text_of(site, "sponsors_within");
-  const auto vouched = flag_of(site, "founder") ? "founder" : text_of(site, "sponsor");
+  const auto vouched = flag_of(site, "founder") ? tr("founder") : text_of(site, "sponsor");
   return {Cell(text_of(site, "site") + (flag_of(site, "self") ? " *" : "")),
           standing_of(site),
-          vouched.empty() ? "its [[peer]] table" : vouched,
-          sponsors ? (within.empty() ? "anywhere" : within) : "no",
+          vouched.empty() ? tr("its [[peer]] table") : vouched,
+          sponsors ? (within.empty() ? tr("anywhere") : within) : tr("no"),
           promises_of(site),
           short_key(site),
           show_time(text_of(site, "since")),
@@ -75,7 +71,7 @@ void show_trust(Context& context, const nlohmann::json& trust, bool header) {
   if (header) {
     print(federation.empty() ? tr("in no federation\n")
                              : tr("federation {} ({}…), this site: {}\n", text_of(trust, "name"),
-                                  federation.substr(0, 16), text_of(trust, "standing")));
+                                  federation.substr(0, 16), tr(text_of(trust, "standing"))));
   }
   Table table{.header = header ? std::vector<std::string>{N_("SITE"), N_("STANDING"), N_("VOUCHED BY"), N_("MAY ADMIT"),
                                                           N_("PROMISES"), N_("KEY"), N_("SINCE"), N_("EXPIRES")}
@@ -181,7 +177,7 @@ Outcome run_leave(Context& context, const Args& args) {
 }
 
 Outcome run_ban(Context& context, const Args& args) {
-  const auto site = only_word(args, "a site", "hansa ban taihu");
+  const auto site = only_word(args, tr("a site"), "hansa ban taihu");
   if (!site) return site.error();
   if (auto checked = check_guest_options(args, "lift"); !checked) return checked.error();
   if (!site->empty()) {  // which the daemon refuses; here it would mean all sites
@@ -193,7 +189,7 @@ Outcome run_ban(Context& context, const Args& args) {
 }
 
 Outcome run_evict(Context& context, const Args& args) {
-  const auto site = only_word(args, "a site", "hansa evict taihu");
+  const auto site = only_word(args, tr("a site"), "hansa evict taihu");
   if (!site) return site.error();
   Json body{{"subtree", args.has("subtree")}, {"withdraw", args.has("withdraw")}};
   if (const auto reason = args.last("reason")) body["reason"] = *reason;

@@ -27,7 +27,7 @@ std::string decimal_or_dash(double number) {
   return number > 0 ? decimal(number) : "-";
 }
 
-std::string span_or(double seconds, const char* nothing) {
+std::string span_or(double seconds, const std::string& nothing) {
   return seconds > 0 ? format_span(seconds) : nothing;
 }
 
@@ -37,7 +37,7 @@ std::string terms_text(const nlohmann::json& site) {
   if (!site.contains("terms") || !site["terms"].is_object()) return text;
   for (const auto& [name, seconds] : site["terms"].items()) {
     if (!seconds.is_number() || seconds.get<double>() == 0) continue;
-    text += (text.empty() ? "" : ", ") + name + " " + format_span(seconds.get<double>());
+    text += (text.empty() ? "" : ", ") + tr(name) + " " + format_span(seconds.get<double>());
   }
   return text;
 }
@@ -72,7 +72,7 @@ std::string offers_text(const nlohmann::json& sites, bool coloured) {
     const bool won = number_of(site, "chosen") > 0;
     table.rows.push_back({Cell(text_of(site, "site") + (won ? " <-" : ""), won ? Colour::good : Colour::none),
                           text_of(site, "pool"), text_of(site, "model").empty() ? "cpu" : text_of(site, "model"),
-                          Cell::number(span_or(number_of(site, "start"), "now")),
+                          Cell::number(span_or(number_of(site, "start"), tr("now"))),
                           Cell::number(span_or(number_of(site, "transfer"), "-")),
                           Cell::number(decimal_or_dash(number_of(site, "tflops"))),
                           Cell::number(decimal_or_dash(number_of(site, "price_per_hour"))),
@@ -97,7 +97,7 @@ std::string others_text(const nlohmann::json& note, bool coloured) {
   Table table{.header = {N_("NO OFFER"), N_("PART"), N_("REASON")}, .rows = {}};
   for (const auto& site : list_of(note, "sites")) {
     if (made_offer(site)) continue;
-    table.rows.push_back({text_of(site, "site"), text_of(site, "part"), text_of(site, "reason")});
+    table.rows.push_back({text_of(site, "site"), tr(text_of(site, "part")), text_of(site, "reason")});
   }
   std::string text = table.rows.empty() ? "" : "\n" + table.text(coloured);
   const auto more = number_of(note, "sites_left_out");
@@ -138,9 +138,10 @@ Outcome run_why(Context& context, const Args& args) {
   const auto job = answer->contains("job") ? (*answer)["job"] : nlohmann::json();
   const auto note = answer->contains("note") ? (*answer)["note"] : nlohmann::json();
   const auto host = text_of(job, "host");
-  print(text_of(job, "id") + " is " + text_of(job, "state") +
-        (text_of(job, "reason").empty() ? "" : " (" + text_of(job, "reason") + ")") +
-        (host.empty() ? "" : " at " + host) + "\n");
+  const auto state =
+      text_of(job, "state") + (text_of(job, "reason").empty() ? "" : " (" + text_of(job, "reason") + ")");
+  print(host.empty() ? tr("{} is {}\n", text_of(job, "id"), state)
+                     : tr("{} is {} at {}\n", text_of(job, "id"), state, host));
   if (const auto next = text_of(job, "next"); !next.empty()) print(tr("next: ") + next + "\n");
   if (const auto queue = text_of(*answer, "queue"); !queue.empty())
     print(tr("may start") + ": " + show_time(text_of(job, "expected_start")) + "; " + queue + "\n");

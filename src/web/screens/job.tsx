@@ -6,7 +6,7 @@ import { Bids } from "../parts/bids";
 import { Icon } from "../parts/icon";
 import { imageOf } from "../script";
 import { state } from "../state";
-import { amount, budgetName, bytes, cost, moment, payersParts, sentence, siteName, span, t, word } from "../text";
+import { amount, budgetName, bytes, cost, moment, payersParts, retold, sentence, siteName, span, t, word } from "../text";
 import type { Bid, Entry, Job, Why } from "../types";
 import { Actions, isMine } from "./actions";
 import { JobTable, Notify, whyOf } from "./jobs";
@@ -74,7 +74,7 @@ function Summary({ job, queue_code, queue_values }: Why) {
         {why && <p class="lead">{why}</p>}
         {job.state === "PENDING" && job.host && !job.expected_start && <p class="faint">{t("noEstimate")}</p>}
         {job.state === "PENDING" && <p class="faint">{sentence(queue_code, queue_values)}</p>}
-        {job.state === "PENDING" && job.submission.remarks?.map((remark) => <p class="faint">{remark}</p>)}
+        {job.state === "PENDING" && job.submission.remarks?.map((remark) => <p class="faint">{retold(remark)}</p>)}
         {next.code !== "none" && <p>{t("whatNext", sentence(next.code, next.values))}</p>}
       </div>
       <div class="row">{(isMine(job) || state.me!.role === "operator") && <Steps reason={next} job={job} />}</div>

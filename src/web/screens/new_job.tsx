@@ -15,7 +15,7 @@ import { offersFor, option, parts, readScript, withArchive, withOptions } from "
 import { originalOf } from "../script_bytes";
 import { place, redraw, tell } from "../state";
 import { addressOf, best } from "../templates";
-import { amount, bytes, t } from "../text";
+import { amount, bytes, retold, t } from "../text";
 import type { Bid, Quote } from "../types";
 import { upload } from "../upload";
 import { JobFields, mainFields, moreFields } from "./job_fields";
@@ -227,7 +227,7 @@ function Form({ draft }: { draft: Draft }) {
       <Panel title="offers" class={offers.key === question ? "" : "stale"}>
         {offers.value ? <Offers {...offers.value} bid={bid} limit={price.limit} /> : <Pending answer={offers} />}
         {offers.value?.warnings.map((warning) => (
-          <p>{warning}</p>
+          <p>{retold(warning)}</p>
         ))}
         {lacking?.map((path) => (
           <p>{t("labelled", t("addFiles"), path)}</p>

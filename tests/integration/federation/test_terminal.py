@@ -1,4 +1,5 @@
 """The command in a real terminal: hansa top, and Chinese."""
+import json
 import os
 import shutil
 import signal
@@ -76,6 +77,27 @@ class Terminal(WebSite):
                            "join abc | cat": "this is not an invitation"}.items():
             self.type(f"hansa {line}")
             self.shows(text)
+
+    def test_reports_warnings_and_remarks_are_in_chinese(self):
+        folder = self.enterContext(tempfile.TemporaryDirectory())
+        self.type(f"cd {folder}; printf '#!/bin/sh\\n#SBATCH --nice\\n' > s; printf '[send]\\notherwise = \"keep\"' > p")
+        self.type("echo [ > bad; job=$(hansa submit --parsable --hold --travel never s); export LANG=zh_CN.UTF-8")
+        for line, text in {"submit --test-only s": "没有站点会采用 --nice",
+                           "submit --test-only -c 999 -G 2 s": "2 张加速卡, 999 核",
+                           "why $job": "的状态为 PENDING",
+                           "job $job": "1 核",
+                           "policy test --user a --policy p": "没有规则",
+                           "policy test --policy bad": "草稿",
+                           "site check taihu --short": "正常（名称、路由",
+                           "site check nowhere": "名称 检查未通过",
+                           "init new --site new": "中就绪",
+                           "job 999 >/dev/null": "没有作业"}.items():
+            self.type(f"hansa {line}")
+            self.shows(text)
+
+    def test_an_error_has_its_sentence_among_its_values(self):
+        problem = json.loads(self.user("old").ask("/v1/scripts", {"script": "#!/bin/sh\n#SBATCH -t soon\n"}).body)
+        self.assertEqual(problem["values"]["text"], problem["detail"])
 
     def test_a_mistake_in_a_script_reaches_the_page_with_codes_throughout(self):
         answer = self.user("writer").ask("/v1/scripts", {"script": "#!/bin/sh\n#SBATCH -t soon\n"}).body
