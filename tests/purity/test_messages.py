@@ -8,7 +8,7 @@ from pathlib import Path
 
 ROOT = Path(__file__).resolve().parents[2]
 sys.path.insert(0, str(ROOT / "messages"))
-import generate  # noqa: E402
+import catalogues  # noqa: E402
 
 STAYS_ENGLISH = (
     # Slurm's commands, whose words programs read.
@@ -63,7 +63,7 @@ class Catalogues(unittest.TestCase):
 
     def generate_with(self, name, entry):
         (self.folder / name).write_bytes((ROOT / "messages" / name).read_bytes() + entry.encode())
-        generate.generate(self.build, self.folder)
+        catalogues.generate(self.build, self.folder)
         return {(file.name, file.stat().st_mtime_ns, file.stat().st_size) for file in self.build.glob("**/generated/**/*.*")}
 
     def test_a_new_message_rewrites_no_header_but_that_of_its_area(self):
