@@ -21,7 +21,7 @@ Instant access_clock() {
 
 // --- What is known --------------------------------------------------------------------------------------------------
 
-// The daemon is whoever its token or its login says.
+// Slurm then knows the daemon by its token or its login.
 bool SlurmAccess::is_remote() const {
   return !settings_.ssh.empty() || std::getenv("SLURM_JWT") != nullptr;
 }
