@@ -1,7 +1,7 @@
 // Requests to the site. Addresses are relative, so that the page works below a path of a proxy.
 import { useEffect, useState } from "preact/hooks";
 import { changes, redraw, refresh, setToken, state, tell } from "./state";
-import { sentence, t } from "./text";
+import { loadSentences, sentence, t } from "./text";
 
 const usualMs = 20_000;
 
@@ -29,6 +29,7 @@ export async function request(path: string, options: RequestInit = {}): Promise<
   );
   options.signal?.throwIfAborted();
   const problem = response && !response.ok ? await response.json().catch(() => null) : null;
+  if (problem?.code || (token && response?.ok)) await loadSentences();
   const status = response?.status ?? 0;
   const lost = !problem?.code && (status === 0 || status >= 500);
   if (response?.ok || problem?.code) state.heard = Date.now();

@@ -13,11 +13,22 @@ export type Text = keyof typeof english | keyof typeof areaTexts;
 const prefersChinese = navigator.language.startsWith("zh");
 export let language = localStorage.getItem("language") ?? (prefersChinese ? "zh" : "en");
 let sentences: Record<string, string> = {};
+let loading: Promise<unknown> | undefined;
+
+function fetchSentences(wanted: string): Promise<unknown> {
+  return fetch(`v1/reasons?language=${wanted}`, { signal: AbortSignal.timeout(20_000) })
+    .then((answer) => (answer.ok ? answer.json() : Promise.reject(new Error(answer.statusText))))
+    .then((all) => (sentences = all))
+    .catch(() => (loading = undefined));
+}
+
+// They are a quarter of the page's bytes, and a visitor of the front page reads none.
+export function loadSentences(): Promise<unknown> {
+  return (loading ??= fetchSentences(language));
+}
 
 export async function speak(wanted: string): Promise<void> {
-  sentences = await fetch(`v1/reasons?language=${wanted}`)
-    .then((answer) => answer.json())
-    .catch(() => sentences);
+  if (loading || state.token) await (loading = fetchSentences(wanted));
   document.documentElement.lang = language = wanted;
   redraw();
 }

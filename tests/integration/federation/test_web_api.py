@@ -15,15 +15,17 @@ from web_site import Client, WebSite
 
 class WebApi(WebSite):
     def test_the_first_view_is_small_cached_and_runs_only_its_own_script(self):
-        anybody, size = Client(self.port), 0
+        anybody, sizes = Client(self.port), {}
         for path in ("/app.js", "/app.css", "/icon.svg", "/v1/reasons?language=zh", "/"):
             packed = anybody.ask(path, headers={"Accept-Encoding": "gzip, br"})
-            size += len(packed.body)
+            sizes[path] = len(packed.body)
             plain = gzip.decompress(packed.body) if packed.headers["Content-Encoding"] else packed.body
             self.assertEqual(plain, anybody.ask(path, headers={"Accept-Encoding": "gzip;q=0"}).body)
             self.assertEqual(anybody.ask(path, headers={"If-None-Match": packed.headers["ETag"]}).status, 304)
-        print(f"first view: {size} bytes")
-        self.assertLess(size, 100_000)
+        sentences = sizes.pop("/v1/reasons?language=zh")  # they come with the first answer that may need one
+        print(f"first view: {sum(sizes.values())} bytes, and {sentences} of sentences")
+        self.assertLess(sum(sizes.values()), 90_000)
+        self.assertLess(sentences, 35_000)
         self.assertIn("default-src 'none'; script-src 'self';", packed.headers["Content-Security-Policy"])
 
     def test_nothing_is_served_under_a_foreign_name_without_a_token(self):
