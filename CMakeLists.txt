@@ -93,7 +93,7 @@ function(hansa_library name)
   endif()
 endfunction()
 
-file(READ include/hansa/types/slurm_commands.hpp slurm_commands)
+file(READ src/os/slurm_commands.hpp slurm_commands)
 string(REGEX MATCHALL "\"[a-z]+\"" slurm_commands "${slurm_commands}")
 string(REPLACE "\"" "" slurm_commands "${slurm_commands}")
 

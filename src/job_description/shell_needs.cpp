@@ -4,10 +4,10 @@
 #include <span>
 
 #include "hansa/types/modules.hpp"
-#include "hansa/types/slurm_commands.hpp"
 #include "src/bundle/paths.hpp"
 #include "src/job_description/need_collector.hpp"
 #include "src/job_description/shell_words.hpp"
+#include "src/os/slurm_commands.hpp"
 
 namespace hansa::client {
 namespace {

@@ -2,7 +2,6 @@
 // repeated.
 #include <algorithm>
 
-#include "hansa/types/array_text.hpp"
 #include "hansa/types/dataset_choice.hpp"
 #include "hansa/types/translation.hpp"
 #include "messages/options.hpp"
@@ -15,6 +14,7 @@
 #include "src/job_description/submitter.hpp"
 #include "src/job_description/variant_options.hpp"
 #include "src/job_description/wish_options.hpp"
+#include "src/types/array_text.hpp"
 
 namespace hansa::client {
 namespace {

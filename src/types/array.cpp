@@ -1,10 +1,10 @@
 #include <algorithm>
 #include <charconv>
 
-#include "hansa/types/array_text.hpp"
 #include "hansa/types/job.hpp"
 #include "hansa/types/utf8.hpp"
 #include "messages/values.hpp"
+#include "src/types/array_text.hpp"
 
 namespace hansa {
 namespace {

@@ -8,7 +8,6 @@
 
 #include <filesystem>
 
-#include "hansa/types/slurm_commands.hpp"
 #include "src/backends/kubernetes/link/messages.hpp"
 #include "src/backends/kubernetes/link/pod_layout.hpp"
 #include "src/backends/kubernetes/link/tcp.hpp"
@@ -19,6 +18,7 @@
 #include "src/backends/wrapper/run_steps.hpp"
 #include "src/backends/wrapper/wrapper.hpp"
 #include "src/os/find_program.hpp"
+#include "src/os/slurm_commands.hpp"
 #include "src/os/step_log.hpp"
 #include "src/os/unix_socket.hpp"
 

@@ -4,9 +4,9 @@
 
 #include <filesystem>
 
-#include "hansa/types/slurm_commands.hpp"
 #include "src/backends/shared/run/run_files.hpp"
 #include "src/os/replace_file.hpp"
+#include "src/os/slurm_commands.hpp"
 
 namespace hansa {
 

@@ -3,13 +3,13 @@
 #include <cstdlib>
 
 #include "hansa/types/datasets.hpp"
-#include "hansa/types/slurm_commands.hpp"
 #include "src/backends/shared/environment/allocation_text.hpp"
 #include "src/backends/shared/environment/slurm_environment.hpp"
 #include "src/backends/shared/run/batch_environment.hpp"
 #include "src/backends/shared/run/run_spec.hpp"
 #include "src/backends/shared/run/search_paths.hpp"
 #include "src/backends/shared/run/short_tmp.hpp"
+#include "src/os/slurm_commands.hpp"
 #include "src/os/step_log.hpp"
 
 namespace hansa {
