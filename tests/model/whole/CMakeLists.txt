@@ -13,7 +13,7 @@ set_target_properties(model_whole PROPERTIES RUNTIME_OUTPUT_DIRECTORY ${CMAKE_BI
 
 add_test(NAME model.whole COMMAND model_whole --twists 1)
 add_test(NAME model.planted_money COMMAND model_whole --planted)
-set_tests_properties(model.whole model.planted_money PROPERTIES LABELS long TIMEOUT 900)
+set_tests_properties(model.whole model.planted_money PROPERTIES LABELS long TIMEOUT 900 COST 100)
 
 # Stories of two twists that once broke a promise.
 add_test(NAME model.a_site_with_room_again_says_so COMMAND model_whole --scene lease --with power-cut:1:5 --with fill-disk:1:47)
