@@ -19,6 +19,7 @@ constexpr Translation chinese[] = {
 };
 
 // What the daemon says without a code, and the command looks up.
+// NOLINTBEGIN(bugprone-suspicious-missing-comma): one sentence takes two lines
 [[maybe_unused]] constexpr std::string_view daemon_words[] = {
     N_("{} core"),
     N_("{} cores"),
@@ -77,6 +78,7 @@ constexpr Translation chinese[] = {
     N_("preempted"),
     N_("cancelled_at_host"),
     N_("sealed")};
+// NOLINTEND(bugprone-suspicious-missing-comma)
 
 // Output that goes to /dev/null leaves only the errors to read.
 bool is_read_by_person() {

@@ -70,7 +70,7 @@ TEST(ScopeName, IsAValidUnitNameForAnyRun) {
 
 TEST(Scope, IsDividedBetweenTheWrapperAndItsJob) {
   const test::TemporaryFolder folder;
-  const auto scope = folder.path();
+  const auto& scope = folder.path();
   std::filesystem::create_directory(scope + "/wrapper");
   for (const auto* file : {"/wrapper/cgroup.procs", "/cgroup.subtree_control"}) std::ofstream(scope + file) << "";
   EXPECT_EQ(to_text(divide_scope(scope, {{.folder = scope + "/job", .settings = {{"memory.max", "5"}}}})), "");

@@ -49,7 +49,7 @@ TEST(ProcessOrigin, OnlySlurmsOwnCgroupsNameAJob) {
 
 TEST(ProcessOrigin, ANumberThatSlurmGivesAgainBelongsToTheLaterRun) {
   const test::TemporaryFolder folder;
-  const std::string runs = folder.path();
+  const std::string& runs = folder.path();
   std::filesystem::create_directory(runs + "/later");
   mark_slurm_guest(runs, 7, "earlier");
   mark_slurm_guest(runs, 7, "later");

@@ -9,9 +9,10 @@ namespace hansa::kubernetes {
 
 struct Libcurl {
   void* library = ::dlopen("libcurl.so.4", RTLD_LAZY);
-// NOLINTNEXTLINE(bugprone-macro-parentheses): it declares a member
+// NOLINTBEGIN(bugprone-macro-parentheses): it declares a member
 #define HANSA_CURL(name) \
   decltype(&curl_##name) name = reinterpret_cast<decltype(&curl_##name)>(::dlsym(library, "curl_" #name))
+  // NOLINTEND(bugprone-macro-parentheses)
   HANSA_CURL(global_init);
   HANSA_CURL(version_info);
   HANSA_CURL(easy_init);
