@@ -105,6 +105,7 @@ test("no text hides another of the same key", () => {
 test("no reason is a raw code, and no next step names a command or its options", async () => {
   const codes = Object.keys(await (await fetch(`http://127.0.0.1:${world.port}/v1/reasons`)).json());
   for (const language of ["en", "zh"]) {
+    await page.loadSentences();
     await page.speak(language);
     for (const code of codes) {
       assert.doesNotMatch(page.sentence(code), /^[A-Z][a-z]+[A-Z]\w+(\(|$)/, code);
