@@ -6,9 +6,9 @@
 
 #include "src/backends/wrapper/batch_script.hpp"
 #include "src/backends/wrapper/exec_as.hpp"
-#include "src/backends/wrapper/mount_trial.hpp"
 #include "src/backends/wrapper/mounted_steps.hpp"
-#include "src/backends/wrapper/new_root.hpp"
+#include "src/backends/wrapper/root/mount_trial.hpp"
+#include "src/backends/wrapper/root/new_root.hpp"
 #include "src/backends/wrapper/wrapper.hpp"
 
 int main(int argc, char** argv) {

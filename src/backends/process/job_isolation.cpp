@@ -7,8 +7,8 @@
 #include "messages/health.hpp"
 #include "src/backends/process/logind.hpp"
 #include "src/backends/shared/run/search_paths.hpp"
-#include "src/backends/wrapper/job_view.hpp"
 #include "src/backends/wrapper/namespaces.hpp"
+#include "src/backends/wrapper/root/job_view.hpp"
 #include "src/os/find_program.hpp"
 
 namespace hansa {

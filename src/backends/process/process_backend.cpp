@@ -12,8 +12,8 @@
 #include "src/backends/process/run_supervisor.hpp"
 #include "src/backends/shared/environment/job_commands.hpp"
 #include "src/backends/shared/mount_settings.hpp"
-#include "src/backends/wrapper/new_root.hpp"
-#include "src/backends/wrapper/private_view.hpp"
+#include "src/backends/wrapper/root/new_root.hpp"
+#include "src/backends/wrapper/root/private_view.hpp"
 #include "src/os/subprocess.hpp"
 
 namespace hansa {

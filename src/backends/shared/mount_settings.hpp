@@ -32,7 +32,7 @@ std::vector<BackendKey> mount_keys();
 // Of a list of "pool=value", where "*" is every pool.
 std::vector<std::string> values_for_pool(const std::vector<std::string>& list, const std::string& pool);
 
-// The command line of the wrapper's trial (wrapper/mount_trial.hpp).
+// The command line of the wrapper's trial (wrapper/root/mount_trial.hpp).
 std::vector<std::string> mount_trial_words(const BackendSettings& settings, const Account& account);
 
 // From what the trial printed: completes the settings, and announces what works.

@@ -7,7 +7,7 @@
 
 #include <map>
 #include "src/backends/wrapper/job_launch.hpp"
-#include "src/backends/wrapper/job_view.hpp"
+#include "src/backends/wrapper/root/job_view.hpp"
 
 namespace hansa {
 namespace {

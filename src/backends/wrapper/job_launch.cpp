@@ -18,10 +18,10 @@
 #include <string_view>
 
 #include "src/backends/shared/run/search_paths.hpp"
-#include "src/backends/wrapper/job_root.hpp"
-#include "src/backends/wrapper/job_view.hpp"
 #include "src/backends/wrapper/mounted_steps.hpp"
 #include "src/backends/wrapper/namespaces.hpp"
+#include "src/backends/wrapper/root/job_root.hpp"
+#include "src/backends/wrapper/root/job_view.hpp"
 #include "src/backends/wrapper/run_cgroups.hpp"
 #include "src/clock/time_slice.hpp"
 #include "src/os/file_identity.hpp"

@@ -6,9 +6,9 @@
 #include <cstdio>
 #include <cstring>
 
-#include "src/backends/wrapper/cdi_devices.hpp"
-#include "src/backends/wrapper/job_root.hpp"
 #include "src/backends/wrapper/namespaces.hpp"
+#include "src/backends/wrapper/root/cdi_devices.hpp"
+#include "src/backends/wrapper/root/job_root.hpp"
 #include "src/os/process_limits.hpp"
 #include "src/os/unix_socket.hpp"
 #include "src/os/words.hpp"

@@ -6,9 +6,9 @@
 #include "hansa/types/mount_path.hpp"
 #include "src/backends/shared/account.hpp"
 #include "src/backends/slurm/slurm_limits.hpp"
-#include "src/backends/wrapper/cdi_devices.hpp"
-#include "src/backends/wrapper/cdi_spec.hpp"
-#include "src/backends/wrapper/mount_tree.hpp"
+#include "src/backends/wrapper/root/cdi_devices.hpp"
+#include "src/backends/wrapper/root/cdi_spec.hpp"
+#include "src/backends/wrapper/root/mount_tree.hpp"
 #include "src/os/process_limits.hpp"
 
 namespace hansa {

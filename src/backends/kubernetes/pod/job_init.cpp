@@ -13,7 +13,7 @@
 #include "src/backends/kubernetes/link/tcp.hpp"
 #include "src/backends/kubernetes/pod/container_variables.hpp"
 #include "src/backends/kubernetes/pod/pod_programs.hpp"
-#include "src/backends/wrapper/job_root.hpp"
+#include "src/backends/wrapper/root/job_root.hpp"
 #include "src/backends/wrapper/run_cgroups.hpp"
 #include "src/backends/wrapper/run_steps.hpp"
 #include "src/backends/wrapper/wrapper.hpp"

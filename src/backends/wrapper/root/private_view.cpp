@@ -1,4 +1,4 @@
-#include "src/backends/wrapper/private_view.hpp"
+#include "src/backends/wrapper/root/private_view.hpp"
 
 #include <fcntl.h>
 #include <sched.h>

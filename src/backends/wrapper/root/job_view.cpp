@@ -1,4 +1,4 @@
-#include "src/backends/wrapper/job_view.hpp"
+#include "src/backends/wrapper/root/job_view.hpp"
 
 #include <fcntl.h>
 #include <mntent.h>

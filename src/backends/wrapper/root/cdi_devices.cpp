@@ -1,4 +1,4 @@
-#include "src/backends/wrapper/cdi_devices.hpp"
+#include "src/backends/wrapper/root/cdi_devices.hpp"
 
 #include <fcntl.h>
 
@@ -7,7 +7,7 @@
 #include <set>
 #include <sstream>
 
-#include "src/backends/wrapper/cdi_spec.hpp"
+#include "src/backends/wrapper/root/cdi_spec.hpp"
 
 namespace hansa {
 namespace {

@@ -1,4 +1,4 @@
-#include "src/backends/wrapper/new_root.hpp"
+#include "src/backends/wrapper/root/new_root.hpp"
 
 #include <poll.h>
 #include <sched.h>

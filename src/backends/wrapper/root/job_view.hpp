@@ -2,7 +2,7 @@
 #pragma once
 
 #include "src/backends/shared/run/run_spec.hpp"
-#include "src/backends/wrapper/private_view.hpp"
+#include "src/backends/wrapper/root/private_view.hpp"
 
 namespace hansa {
 

@@ -1,4 +1,4 @@
-#include "src/backends/wrapper/mount_tree.hpp"
+#include "src/backends/wrapper/root/mount_tree.hpp"
 
 #include <fcntl.h>
 #include <sys/stat.h>

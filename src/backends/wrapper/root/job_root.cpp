@@ -1,4 +1,4 @@
-#include "src/backends/wrapper/job_root.hpp"
+#include "src/backends/wrapper/root/job_root.hpp"
 
 #include <fcntl.h>
 #include <sys/fsuid.h>
@@ -11,8 +11,8 @@
 #include <map>
 
 #include "hansa/types/mount_path.hpp"
-#include "src/backends/wrapper/mount_tree.hpp"
-#include "src/backends/wrapper/new_root.hpp"
+#include "src/backends/wrapper/root/mount_tree.hpp"
+#include "src/backends/wrapper/root/new_root.hpp"
 #include "src/os/machine_name.hpp"
 
 namespace hansa {

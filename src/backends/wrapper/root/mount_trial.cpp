@@ -1,4 +1,4 @@
-#include "src/backends/wrapper/mount_trial.hpp"
+#include "src/backends/wrapper/root/mount_trial.hpp"
 
 #include <grp.h>
 #include <sys/prctl.h>
@@ -10,9 +10,9 @@
 #include <filesystem>
 
 #include "src/backends/shared/run/search_paths.hpp"
-#include "src/backends/wrapper/job_root.hpp"
 #include "src/backends/wrapper/namespaces.hpp"
-#include "src/backends/wrapper/new_root.hpp"
+#include "src/backends/wrapper/root/job_root.hpp"
+#include "src/backends/wrapper/root/new_root.hpp"
 #include "src/os/find_program.hpp"
 #include "src/os/shared_with_children.hpp"
 
