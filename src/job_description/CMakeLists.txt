@@ -4,8 +4,8 @@ hansa_library(hansa_job_description LIGHT
   SOURCES args.cpp begin_time.cpp describe_script.cpp directives.cpp formats.cpp gather_form.cpp image_option.cpp other_directives.cpp
     sbatch_options.cpp sbatch_table.cpp sbatch_values.cpp script_paths.cpp submit_json.cpp submit_options.cpp
     repeated_options.cpp submit_shape.cpp submitter.cpp variant_options.cpp wish_options.cpp work.cpp
-    callback_address.cpp command_habits.cpp elf_file.cpp folder_needs.cpp
-    job_needs.cpp module_needs.cpp need_collector.cpp python_environment.cpp shell_expansion.cpp
-    shell_needs.cpp shell_words.cpp source_needs.cpp
+    needs/callback_address.cpp needs/command_habits.cpp needs/elf_file.cpp needs/folder_needs.cpp
+    needs/job_needs.cpp needs/module_needs.cpp needs/need_collector.cpp needs/python_environment.cpp needs/shell_expansion.cpp
+    needs/shell_needs.cpp shell_words.cpp needs/source_needs.cpp
   LINKS hansa_types nlohmann_json::nlohmann_json
   PRIVATE_LINKS hansa_api_json hansa_bundle hansa_images)

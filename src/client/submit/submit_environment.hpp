@@ -4,7 +4,7 @@
 #include <nlohmann/json_fwd.hpp>
 
 #include "src/client/http/daemon.hpp"
-#include "src/job_description/python_environment.hpp"
+#include "src/job_description/needs/python_environment.hpp"
 #include "src/job_description/submit_form.hpp"
 
 namespace hansa::client {

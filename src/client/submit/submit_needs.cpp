@@ -16,7 +16,7 @@
 #include "src/client/submit/submit_environment.hpp"
 #include "src/client/submit/travel_option.hpp"
 #include "src/client/text/json_read.hpp"
-#include "src/job_description/elf_file.hpp"
+#include "src/job_description/needs/elf_file.hpp"
 #include "src/job_description/script_paths.hpp"
 #include "src/os/find_program.hpp"
 

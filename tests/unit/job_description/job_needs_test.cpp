@@ -1,12 +1,12 @@
-#include "src/job_description/job_needs.hpp"
+#include "src/job_description/needs/job_needs.hpp"
 
 #include <gmock/gmock.h>
 
 #include <fstream>
 
 #include "hansa/types/modules.hpp"
-#include "src/job_description/elf_file.hpp"
-#include "src/job_description/python_environment.hpp"
+#include "src/job_description/needs/elf_file.hpp"
+#include "src/job_description/needs/python_environment.hpp"
 #include "tests/support/temporary_folder.hpp"
 
 namespace hansa::client {

@@ -6,7 +6,7 @@
 #include <string>
 #include <vector>
 
-#include "src/job_description/job_needs.hpp"
+#include "src/job_description/needs/job_needs.hpp"
 
 namespace hansa::client {
 

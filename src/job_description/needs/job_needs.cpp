@@ -1,10 +1,10 @@
-#include "src/job_description/job_needs.hpp"
+#include "src/job_description/needs/job_needs.hpp"
 
 #include <filesystem>
 
 #include "hansa/types/mount_path.hpp"
 #include "hansa/types/translation.hpp"
-#include "src/job_description/need_collector.hpp"
+#include "src/job_description/needs/need_collector.hpp"
 #include "src/job_description/script_paths.hpp"
 #include "src/job_description/shell_words.hpp"
 

@@ -1,4 +1,4 @@
-#include "src/job_description/need_collector.hpp"
+#include "src/job_description/needs/need_collector.hpp"
 
 #include <algorithm>
 #include <filesystem>
@@ -9,8 +9,8 @@
 #include "hansa/types/utf8.hpp"
 #include "src/bundle/files.hpp"
 #include "src/bundle/paths.hpp"
-#include "src/job_description/elf_file.hpp"
-#include "src/job_description/python_environment.hpp"
+#include "src/job_description/needs/elf_file.hpp"
+#include "src/job_description/needs/python_environment.hpp"
 #include "src/job_description/shell_words.hpp"
 
 namespace hansa::client {

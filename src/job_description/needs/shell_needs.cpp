@@ -5,7 +5,7 @@
 
 #include "hansa/types/modules.hpp"
 #include "src/bundle/paths.hpp"
-#include "src/job_description/need_collector.hpp"
+#include "src/job_description/needs/need_collector.hpp"
 #include "src/job_description/shell_words.hpp"
 #include "src/os/slurm_commands.hpp"
 

@@ -2,7 +2,7 @@
 #include <algorithm>
 #include <cctype>
 
-#include "src/job_description/need_collector.hpp"
+#include "src/job_description/needs/need_collector.hpp"
 #include "src/job_description/shell_words.hpp"
 
 namespace hansa::client {

@@ -8,8 +8,8 @@
 #include "src/bundle/files.hpp"
 #include "src/bundle/inputs/submission_folder.hpp"
 #include "src/bundle/paths.hpp"
-#include "src/job_description/need_collector.hpp"
-#include "src/job_description/python_environment.hpp"
+#include "src/job_description/needs/need_collector.hpp"
+#include "src/job_description/needs/python_environment.hpp"
 
 namespace hansa::client {
 namespace {

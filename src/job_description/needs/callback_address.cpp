@@ -1,4 +1,4 @@
-#include "src/job_description/callback_address.hpp"
+#include "src/job_description/needs/callback_address.hpp"
 
 #include <arpa/inet.h>
 #include <ifaddrs.h>

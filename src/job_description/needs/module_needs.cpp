@@ -2,7 +2,7 @@
 #include <utility>
 
 #include "hansa/types/modules.hpp"
-#include "src/job_description/need_collector.hpp"
+#include "src/job_description/needs/need_collector.hpp"
 
 namespace hansa::client {
 

@@ -1,4 +1,4 @@
-#include "src/job_description/python_environment.hpp"
+#include "src/job_description/needs/python_environment.hpp"
 
 #include <algorithm>
 #include <filesystem>
@@ -12,7 +12,7 @@
 #include "src/bundle/inputs/ignore_files.hpp"
 #include "src/bundle/inputs/submission_folder.hpp"
 #include "src/bundle/paths.hpp"
-#include "src/job_description/elf_file.hpp"
+#include "src/job_description/needs/elf_file.hpp"
 #include "src/job_description/shell_words.hpp"
 
 namespace hansa::client {

@@ -3,7 +3,7 @@
 
 #include "hansa/types/translation.hpp"
 #include "src/bundle/files.hpp"
-#include "src/job_description/need_collector.hpp"
+#include "src/job_description/needs/need_collector.hpp"
 #include "src/job_description/shell_words.hpp"
 
 namespace hansa::client {

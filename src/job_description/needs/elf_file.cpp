@@ -1,4 +1,4 @@
-#include "src/job_description/elf_file.hpp"
+#include "src/job_description/needs/elf_file.hpp"
 
 #include <elf.h>
 #include <fcntl.h>

@@ -5,8 +5,8 @@
 #include <string>
 #include <string_view>
 
-#include "src/job_description/callback_address.hpp"
-#include "src/job_description/job_needs.hpp"
+#include "src/job_description/needs/callback_address.hpp"
+#include "src/job_description/needs/job_needs.hpp"
 
 namespace hansa::client {
 

@@ -2,8 +2,8 @@
 #include <algorithm>
 
 #include "src/bundle/paths.hpp"
-#include "src/job_description/need_collector.hpp"
-#include "src/job_description/python_environment.hpp"
+#include "src/job_description/needs/need_collector.hpp"
+#include "src/job_description/needs/python_environment.hpp"
 #include "src/job_description/shell_words.hpp"
 
 namespace hansa::client {
