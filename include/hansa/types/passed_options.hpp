@@ -15,10 +15,23 @@ namespace hansa {
 struct LaunchOptions {
   std::optional<std::uint32_t> umask;
   std::optional<std::string> limits;  // the submitter's (src/os/process_limits.hpp)
+  std::optional<std::string> setup;   // lines of shell that run before the script
+  // Pyxis's, for a job with an image. Unless it asks, it can write there only where the host has layers.
+  std::optional<std::string> image_workdir;
+  bool writes_image = false;
+  bool keeps_image = false;
+  bool is_root_inside = false;
+  bool runs_entrypoint = false;
 
   static void visit_options(auto& self, const auto& visit) {
     visit("umask", self.umask);
     visit("limits", self.limits);
+    visit("setup", self.setup);
+    visit("container-workdir", self.image_workdir);
+    visit("container-writable", self.writes_image);
+    visit("container-readonly", self.keeps_image);
+    visit("container-remap-root", self.is_root_inside);
+    visit("container-entrypoint", self.runs_entrypoint);
   }
   bool operator==(const LaunchOptions&) const = default;
 };

@@ -13,6 +13,12 @@ inline constexpr const char* isolates_label = "hansa:isolates";  // a guest reac
 inline constexpr const char* glibc_label = "hansa:glibc";        // with "=2.36"
 inline constexpr std::string_view interpreter_prefix = "hansa:interpreter:";
 
+inline constexpr const char* setup_label = "hansa:setup";  // also --container-workdir, and the variables of a SIF file
+inline constexpr const char* writable_images_label = "hansa:writable-images";
+inline constexpr const char* root_inside_label = "hansa:root-inside";
+inline constexpr const char* entrypoint_label = "hansa:entrypoint";
+inline constexpr const char* apptainer_label = "hansa:apptainer";  // a guest can call Apptainer itself
+
 // "python", "python3", "python3.11"
 inline bool is_python_name(std::string_view name) {
   return name.starts_with("python") && name.find_first_not_of("0123456789.", 6) == name.npos;
