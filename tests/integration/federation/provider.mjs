@@ -1,5 +1,5 @@
 // npm's oidc-provider on a loopback port. Any password is right. GET /test?FAULT (in JSON) sets how it misbehaves.
-import { createHmac, generateKeyPairSync, sign } from "node:crypto";
+import { createHmac, createPrivateKey, generateKeyPairSync, sign } from "node:crypto";
 import { createServer } from "node:http";
 import { createServer as createTlsServer } from "node:https";
 import { createRequire } from "node:module";
@@ -7,8 +7,10 @@ import { createRequire } from "node:module";
 console.warn = () => {}; // that this setup is only for development
 const { build, issuer, client, tls } = JSON.parse(process.argv[2]);
 const { default: Provider } = await import(createRequire(`${build}/web/`).resolve("oidc-provider"));
-const newKey = () => generateKeyPairSync("rsa", { modulusLength: 2048 }).privateKey;
-const keys = { first: newKey(), second: newKey(), curve: generateKeyPairSync("ec", { namedCurve: "P-256" }).privateKey };
+// By way of PEM: Node 20 can deadlock when it collects garbage during the export of a key that it generated.
+const newKey = (type = "rsa", size = { modulusLength: 2048 }) =>
+  createPrivateKey(generateKeyPairSync(type, { ...size, privateKeyEncoding: { type: "pkcs8", format: "pem" } }).privateKey);
+const keys = { first: newKey(), second: newKey(), curve: newKey("ec", { namedCurve: "P-256" }) };
 const encode = (value) => Buffer.from(JSON.stringify(value)).toString("base64url");
 let fault = {};
 let hanging = 0;
