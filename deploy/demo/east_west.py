@@ -47,8 +47,7 @@ class EastWest(Story):
 
     def add_distance(self) -> None:
         """The relay runs in the federation's folder, and so ends with it."""
-        taken = {port for site in self.sites.values() for port in site.ports}
-        ports = [port for port in free_ports(2 * len(self.sites) + len(taken)) if port not in taken]
+        ports = free_ports(2 * len(self.sites))
         routes = {}
         for site in self.sites.values():
             control, bulk = ports.pop(), ports.pop()

@@ -21,16 +21,20 @@ from command import DemoError, get, hansa
 READY_S = 120
 END_S = 10
 PREFIX = "hansa-demo."
+reserved: list[socket.socket] = []
 
 
 def free_ports(count):
-    """Ports that nobody uses now, below those that Linux gives to outgoing connections."""
+    """Ports that nobody uses now, below those that Linux gives to outgoing connections.
+    Demos and tests reserve a port by holding the same one of UDP."""
     ports = []
     for port in random.sample(range(20000, 32000), 2000):
         if len(ports) == count:
             return ports
-        with socket.socket() as probe, contextlib.suppress(OSError):
+        with socket.socket() as probe, socket.socket(type=socket.SOCK_DGRAM) as hold, contextlib.suppress(OSError):
+            hold.bind(("127.0.0.1", port))
             probe.bind(("127.0.0.1", port))
+            reserved.append(hold.dup())
             ports.append(port)
     raise DemoError("no free ports between 20000 and 32000 on 127.0.0.1")
 

@@ -88,8 +88,7 @@ def start(federation: Federation) -> Platform:
         raise DemoError(f"a template's image needs {', '.join(missing_tools())}: ./dev demo --platform installs them")
     federation.make()
     folder, sites, home = federation.folder, federation.sites, federation.sites[HOME]
-    taken = {port for site in sites.values() for port in site.ports}
-    port = min(set(free_ports(len(taken) + 1)) - taken)
+    port = free_ports(1)[0]
     make_platform(home, port)
     for name in NAMED_IN_PUBLIC:
         sites[name].configure("", 'labels = ["public=yes"]')
