@@ -58,6 +58,8 @@ class VolumeHandler {
   virtual Status put_chunk(const Caller& caller, const ContentHash& hash, std::string_view zstd) = 0;
   virtual Result<Volume> commit(const Caller& caller, const ContentHash& hash) = 0;
   virtual Result<Volume> find(const Caller& caller, const ContentHash& hash) = 0;
+  // One zstd frame, of a volume that the caller has stored.
+  virtual Result<std::string> get_chunk(const Caller& caller, const ContentHash& volume, const ContentHash& hash) = 0;
   // Checks that a new job's volumes are the caller's, and turns its wishes for the caller's data sets into volumes.
   // Returns notes for the user.
   virtual Result<std::vector<std::string>> settle(const Caller& caller, JobRequest& request, bool is_quote) = 0;

@@ -106,6 +106,12 @@ Result<Volume> VolumeService::find(const Caller& caller, const ContentHash& hash
   return caller.family_only ? not_found(ReasonCode::volume_not_of_job) : store_of(caller).find(hash);
 }
 
+Result<std::string> VolumeService::get_chunk(const Caller& caller, const ContentHash& volume, const ContentHash& hash) {
+  auto chunk = caller.family_only ? not_found(ReasonCode::volume_not_of_job) : store_of(caller).read(volume, hash);
+  if (!chunk) return chunk.error();
+  return std::move(chunk->zstd);
+}
+
 Result<Volume> VolumeService::add_folder(const Caller& caller, const staging::VolumeSource& source,
                                          const OnChunk& on_chunk) {
   UserVolumesSink own(store_of(caller), on_chunk);

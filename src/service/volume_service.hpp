@@ -47,6 +47,7 @@ class VolumeService final : public VolumeHandler {
   Status put_chunk(const Caller& caller, const ContentHash& hash, std::string_view zstd) override;
   Result<Volume> commit(const Caller& caller, const ContentHash& hash) override;
   Result<Volume> find(const Caller& caller, const ContentHash& hash) override;
+  Result<std::string> get_chunk(const Caller& caller, const ContentHash& volume, const ContentHash& hash) override;
   Result<std::vector<std::string>> settle(const Caller& caller, JobRequest& request, bool is_quote) override;
 
   // In dataset_service.cpp.

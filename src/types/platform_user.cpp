@@ -29,6 +29,10 @@ std::string person_id_of(std::string_view user) {
   return is_platform_user(user) ? std::string(user.substr(user.size() - person_id_size)) : std::string();
 }
 
+std::string party_of(const std::string& user) {
+  return organisation_id_of(user).empty() ? user : user.substr(0, user.rfind(':'));
+}
+
 bool names_organisation_of(std::string_view name, std::string_view user) {
   return is_platform_user(user) && name == user.substr(0, user.rfind(':'));
 }

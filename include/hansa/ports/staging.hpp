@@ -34,6 +34,8 @@ struct CollectOutputs {
   EncodedPayload payload;  // attached by the shell: its globs say what counts
   std::string checkpoint;  // the folder that the job's next run goes on from; empty: there is no next run
   bool in_place = false;   // the run has written its streams to their files in the submission folder
+  SiteName origin{};
+  Shared<JobRequest> completed{};  // only of a run that completed and has output data sets
 
   bool operator==(const CollectOutputs&) const = default;
 };
@@ -46,8 +48,9 @@ struct PullOutputs {
   WallTime submitted{};
   // For the lines that Hansa adds to the log in that folder.
   bool failed = false;
-  MissingResults missing{};  // as known before the pull
-  Reason earlier_remark{};   // on the results of the job's earlier runs
+  MissingResults missing{};        // as known before the pull
+  Reason earlier_remark{};         // on the results of the job's earlier runs
+  std::vector<Volume> datasets{};  // by the word of the host
 
   bool operator==(const PullOutputs&) const = default;
 };
@@ -74,6 +77,7 @@ struct DropRunFiles {
 struct DropJobFiles {
   JobId job;
   bool outputs_only = false;  // the job runs again: only what its earlier runs left may go
+  bool inputs_only = false;   // it has ended, and its payload is gone
 
   bool operator==(const DropJobFiles&) const = default;
 };
@@ -130,6 +134,7 @@ struct OutputsCollected {
   MissingResults missing;
   Reason unmatched;  // patterns that matched nothing
   CheckpointState checkpoint;
+  std::vector<Volume> datasets{};
   bool operator==(const OutputsCollected&) const = default;
 };
 struct OutputsHome {
@@ -137,6 +142,7 @@ struct OutputsHome {
   MissingResults missing;  // what the host could not give, or this site not keep
   Reason remark{};         // files that were put beside those of the submission folder
   std::uint64_t conflicts = 0;
+  std::vector<Volume> datasets{};  // the new versions
   bool operator==(const OutputsHome&) const = default;
 };
 

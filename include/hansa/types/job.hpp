@@ -127,13 +127,14 @@ struct JobRequest {
   Duration begin_after{0};  // not placed before so long after its submission
   Shared<JobHome> home;
   std::vector<Volume> volumes{};
+  Shared<JobDatasets> datasets{};
 
   // Whether a host has to lay files out before the start.
   bool has_bundle(bool at_home) const { return bundle_bytes > 0 && !(at_home && home->in_place); }
   bool has_inputs(bool at_home) const { return has_bundle(at_home) || !volumes.empty(); }
 
   HANSA_FIELDS(name, user, resources, wishes, on_partition, lease, requeue, bundle_bytes, dependencies, checkpoint,
-               begin_after, appended_group, home, appended_group, volumes)
+               begin_after, appended_group, home, appended_group, volumes, appended_group, datasets)
   bool operator==(const JobRequest&) const = default;
 };
 
@@ -220,7 +221,8 @@ struct MissingResults {
 
   bool empty() const { return count == 0; }
   void add(MissingResult one) {
-    if (++count <= named_max) named.push_back(std::move(one));
+    ++count;
+    if (named.size() < named_max) named.push_back(std::move(one));
   }
   void add_all(const MissingResults& others) {
     for (const auto& one : others.named) add(one);
@@ -246,10 +248,11 @@ struct Outcome {
   Rare<CheckpointState> checkpoint;  // what the next run can go on from
   // Results that lie beside another version in the submission folder. The origin counts them.
   std::uint64_t conflicts = 0;
-  Shared<RunSteps> steps = {};  // the latest that srun started; all have ended
+  Shared<RunSteps> steps = {};           // the latest that srun started; all have ended
+  Rare<std::vector<Volume>> datasets{};  // that the host has made of the output folders
 
   HANSA_FIELDS(state, exit, usage, reason.sentence, outputs, output_bytes, started, ended, where, missing, checkpoint,
-               appended_group, reason.coded, appended_group, conflicts, appended_group, steps)
+               appended_group, reason.coded, appended_group, conflicts, appended_group, steps, appended_group, datasets)
   bool operator==(const Outcome&) const = default;
 };
 

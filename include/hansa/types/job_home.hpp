@@ -77,7 +77,8 @@ struct JobHome {
   std::uint32_t umask = 022;
   std::int64_t group = -1;
 
-  std::string folder_id{};  // tells the folder from a later one at its path; empty: unknown
+  std::string folder_id{};          // tells the folder from a later one at its path; empty: unknown
+  std::uint64_t payload_bytes = 0;  // of an organisation's job, while the journal keeps its payload
 
   bool limits_each_run() const { return run_cost_max != amount_max; }
   bool has_cost_limit() const { return limits_each_run() || !cost_caps.empty(); }
@@ -88,7 +89,7 @@ struct JobHome {
                restarts, command, stdout_path, stderr_path, comment, billing_account, qos, appended_group, options,
                appended_group, withheld, appended_group, parent, family_only, by_token, by_namesake, appended_group,
                umask, group, appended_group, folder_id, appended_group, budget, family, appended_group, cost_caps,
-               appended_group, run_cost_max)
+               appended_group, run_cost_max, appended_group, payload_bytes)
   bool operator==(const JobHome&) const = default;
 };
 

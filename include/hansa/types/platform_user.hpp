@@ -18,6 +18,8 @@ bool is_platform_user(std::string_view user);
 // Both are empty for other users.
 std::string organisation_id_of(std::string_view user);
 std::string person_id_of(std::string_view user);
+// Who counts as one in all that is shared: "org:ORGANISATION", or any other user alone.
+std::string party_of(const std::string& user);
 // In a filter, "org:ORGANISATION" stands for all its users.
 bool names_organisation_of(std::string_view name, std::string_view user);
 

@@ -13,6 +13,8 @@
 namespace hansa {
 
 inline constexpr const char* volumes_label = "hansa:volumes";  // of sites that stage volumes
+inline constexpr const char* makes_datasets_label = "hansa:makes-datasets";
+inline constexpr std::size_t output_datasets_max = 16;
 inline constexpr std::size_t volumes_per_job_max = 128;
 
 enum class VolumeKind : std::uint8_t { image, environment, dataset };
@@ -47,6 +49,25 @@ inline std::uint64_t total_bytes(const std::vector<Volume>& volumes) {
   return sum;
 }
 
+// A folder within the job's own that becomes a version of a data set when the job completes.
+struct OutputDataset {
+  std::string name;
+  std::string folder;
+
+  HANSA_FIELDS(name, folder)
+  bool operator==(const OutputDataset&) const = default;
+};
+
+// How data sets pass from a job to the jobs that depend on it.
+struct JobDatasets {
+  std::vector<OutputDataset> outputs;
+  std::vector<Volume> made;          // the versions that the origin has stored of them
+  std::vector<std::string> awaited;  // among the job's volumes: their version is open until its dependencies are met
+
+  HANSA_FIELDS(outputs, made, awaited)
+  bool operator==(const JobDatasets&) const = default;
+};
+
 // A volume in this site's cache.
 struct StagedVolume {
   Volume volume;
@@ -67,6 +88,8 @@ class VolumeEstimator {
   virtual ~VolumeEstimator() = default;
   // An Error when the volumes are beyond this site's limits.
   virtual Result<VolumeEstimate> estimate(const SiteName& origin, const std::vector<Volume>& volumes) const = 0;
+  // What it would give up on the disk of the site's state.
+  virtual std::uint64_t idle_bytes() const { return 0; }
 };
 
 }  // namespace hansa
