@@ -75,6 +75,7 @@ void Controller::ask(Now now, Ticket ticket, const Caller& caller, const QuoteJo
     return reply(out, ticket, std::move(*error));
   auto request = placement_.eligibility.narrowed(call.request, call.needs);
   mark_new_job(caller, request);
+  placement_.eligibility.settle_memory(request);
   if (auto paid = billing::choose_budget(now, *billing_, caller, request); !paid)
     return reply(out, ticket, paid.error());
   if (caller.family_only) request.edit().home.edit().budget.clear();  // another site is not told what is left

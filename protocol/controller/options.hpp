@@ -65,6 +65,10 @@ struct ControllerOptions {
   std::size_t jobs_max = 1'000'000;
   // A new job that is made of an ended one is not held to its user's limits.
   bool reruns_pass_limits = false;
+  // Jobs without --mem tell hosts how large their node at home is (ResourceRequest::home_node).
+  bool names_home_node = false;
+  // It is a platform that sends organisations' jobs also to hosts without a sandbox.
+  bool uses_hosts_without_sandbox = false;
   // A job that no known site fits is refused once every configured peer was heard, or the last one was added so long
   // ago; at the start all are added.
   Duration know_peers_within = std::chrono::seconds(15);

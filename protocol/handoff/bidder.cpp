@@ -10,8 +10,9 @@ BidId Bidder::mint(IdSource& ids, const SiteName& caller, const Shared<JobReques
   return bid;
 }
 
-void Bidder::choose_variant(const BidId& bid, const Shared<JobRequest>& variant) {
+void Bidder::choose_variant(const BidId& bid, const Shared<JobRequest>& called, const Shared<JobRequest>& variant) {
   auto& live = live_.at(bid);
+  live.request = called;
   if (!variant.same_object(live.request)) live.variant = variant;
 }
 

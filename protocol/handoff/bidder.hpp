@@ -31,7 +31,7 @@ class Bidder {
 
   BidId mint(IdSource& ids, const SiteName& caller, const Shared<JobRequest>& request, Instant valid_until);
   // A run under this live bid gets the resources and volumes of `variant` (hansa/types/variants.hpp).
-  void choose_variant(const BidId& bid, const Shared<JobRequest>& variant);
+  void choose_variant(const BidId& bid, const Shared<JobRequest>& called, const Shared<JobRequest>& variant);
   Shared<JobRequest> with_variant(const BidId& bid, const Shared<JobRequest>& awarded) const;
   // Both are for live bids only.
   void set_terms(const BidId& bid, const Shared<Terms>& terms) { live_.at(bid).terms = terms; }

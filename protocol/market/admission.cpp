@@ -9,6 +9,7 @@
 #include "hansa/types/pod_images.hpp"
 #include "hansa/types/site_abilities.hpp"
 #include "messages/access.hpp"
+#include "protocol/market/usual_memory.hpp"
 
 namespace hansa {
 namespace {
@@ -33,6 +34,7 @@ std::string missing_label(const SiteFacts& facts, const std::vector<std::string>
 
 Reason lacking_ability(const std::string& label) {
   if (label == isolates_label) return ReasonCode::host_cannot_isolate;
+  if (label == sandbox_label) return ReasonCode::host_has_no_sandbox;
   if (label == merges_label) return ReasonCode::host_cannot_merge;
   if (label == mounts_folder_label || label == mounts_environments_label) return ReasonCode::host_cannot_mount;
   if (!label.starts_with(glibc_label) && !label.starts_with(interpreter_prefix))
@@ -56,6 +58,13 @@ Reason no_pool(const std::vector<Pool>& pools, const ResourceRequest& resources)
     return {ReasonCode::pool_only_by_name, {{"pool", pool.name}}};
   }
   return ReasonCode::no_pool_fits;
+}
+
+bool lacks_memory_of_home(const ResourceRequest& resources, const SiteFacts& facts) {
+  if (facts.is_self || resources.home_node.memory_mib == 0 || !gets_memory_share(resources, facts.labels)) return false;
+  auto as_guest = resources;
+  as_guest.memory_by_share = true;
+  return std::ranges::none_of(facts.pools, [&](const Pool& pool) { return shape_in(pool, as_guest).has_value(); });
 }
 
 }  // namespace
@@ -82,9 +91,13 @@ std::optional<Reason> why_not(const JobRequest& request, const SiteFacts& facts)
     return may_use && shape_in(pool, resources).has_value();
   });
   if (!fits) return no_pool(facts.pools, resources);
+  if (lacks_memory_of_home(resources, facts)) return ReasonCode::less_memory_than_home;
   if (auto reason = against_pod_images(request, facts.labels, facts.pools)) return reason;
   if (facts.is_self && is_platform_user(request.user) && !labels_meet(facts.labels, {isolates_label}))
     return ReasonCode::host_cannot_isolate;
+  if (facts.is_self && std::ranges::count(wishes.host_labels, sandbox_label) > 0 &&
+      !labels_meet(facts.labels, {sandbox_label}))
+    return ReasonCode::host_has_no_sandbox;
   if (!facts.is_self && !labels_meet(facts.labels, wishes.host_labels))
     return lacking_ability(missing_label(facts, wishes.host_labels));
   return std::nullopt;

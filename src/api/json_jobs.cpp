@@ -223,6 +223,7 @@ Json quote_json(const Quote& quote) {
                      {"price_per_hour", line.price_per_hour},
                      {"tflops", line.tflops},
                      {"chosen", line.chosen}});
+    if (line.usual_memory_mib > 0) lines.back()["memory_bytes_per_node"] = line.usual_memory_mib << 20;
   }
   return with_costs({{"quotes", std::move(lines)}}, quote);
 }

@@ -34,6 +34,7 @@ struct PlatformConfig {
   std::uint32_t registrations_per_hour_max = 60;
   std::uint32_t members_max = 200;
   bool isolating_hosts_only = true;
+  bool sandboxing_hosts_only = false;
 
   bool operator==(const PlatformConfig&) const = default;
 };

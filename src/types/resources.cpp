@@ -57,7 +57,14 @@ NodeResources share_on_each(std::uint32_t nodes, const ResourceRequest& request)
   return share;
 }
 
+// A pool may not know its memory. Slurm then says 1 MiB.
+std::uint64_t usual_memory(const Pool& pool, const NodeResources& taken, const ResourceRequest& request) {
+  if (!request.memory_by_share || pool.per_node.memory_mib <= 1) return 0;
+  return std::max(memory_share(pool.per_node, taken), memory_share(request.home_node, taken));
+}
+
 Shape with_what_is_whole(Shape shape, const Pool& pool, const ResourceRequest& request) {
+  if (shape.per_node.memory_mib == 0) shape.per_node.memory_mib = usual_memory(pool, shape.per_node, request);
   if (request.exclusive) shape.per_node = pool.per_node;
   if (request.whole_memory) shape.per_node.memory_mib = pool.per_node.memory_mib;
   return shape;
@@ -230,7 +237,13 @@ std::optional<Shape> shape_in(const Pool& pool, const ResourceRequest& request) 
   }
   if (!shape || shape->nodes > pool.nodes || !pool.per_node.covers(shape->per_node)) return std::nullopt;
   if (lacks_a_label(pool, request)) return std::nullopt;
-  return with_what_is_whole(*shape, pool, request);
+  const auto whole = with_what_is_whole(*shape, pool, request);
+  return pool.per_node.covers(whole.per_node) ? std::optional(whole) : std::nullopt;
+}
+
+std::uint64_t memory_share(const NodeResources& node, const NodeResources& taken) {
+  return std::max(node.cores == 0 ? 0 : parts_within(taken.cores, node.cores, node.memory_mib),
+                  node.accelerators == 0 ? 0 : parts_within(taken.accelerators, node.accelerators, node.memory_mib));
 }
 
 double share_of_pool(const Pool& pool, const Shape& shape) {

@@ -284,6 +284,7 @@ export const chinese: typeof english = {
   limitCovers: "费用上限只够运行 {0}",
   budgetCovers: "预算只够运行 {0}",
   laterHour: "错峰时段",
+  usualMemory: "每节点内存 {0}",
   faster: "速度为 {0} 倍",
   mayBeLate: "可能赶不上截止时间",
   unreliable: "该站点曾未按承诺时间开始",

@@ -282,6 +282,7 @@ export const english = {
   limitCovers: "the cost limit covers {0}",
   budgetCovers: "the budget covers {0}",
   laterHour: "a later hour",
+  usualMemory: "{0} of memory a node",
   faster: "{0} times as fast",
   mayBeLate: "may miss the deadline",
   unreliable: "the site has broken promises",

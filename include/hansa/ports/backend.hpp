@@ -18,6 +18,7 @@
 #include <vector>
 
 #include "hansa/types/guest_network.hpp"
+#include "hansa/types/guests/denial.hpp"
 #include "hansa/types/ids.hpp"
 #include "hansa/types/job.hpp"
 #include "hansa/types/platform_user.hpp"
@@ -234,6 +235,8 @@ struct BackendAbilities {
   std::vector<std::string> site_folders = {};
   std::vector<std::string> shared_folders = {};
   bool isolates_guests = false;  // see isolates_label
+  bool bounds_guests = false;    // see memory_by_share_label
+  std::vector<GuestDenial> denials = {};
 
   bool offers(GuestNetwork network) const {
     return network == GuestNetwork::host || std::find(networks.begin(), networks.end(), network) != networks.end();

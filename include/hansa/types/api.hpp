@@ -16,6 +16,7 @@
 #include "hansa/policy.hpp"
 #include "hansa/types/closed_port.hpp"
 #include "hansa/types/feature_choices.hpp"
+#include "hansa/types/guests/denial.hpp"
 #include "hansa/types/ids.hpp"
 #include "hansa/types/job.hpp"
 #include "hansa/types/maintenance.hpp"
@@ -279,8 +280,9 @@ struct QuoteLine {
   Terms terms{};
   std::optional<Duration> time_covered{};  // the longest time limit that the budget and --max-cost cover there
   OfferFigures figures{};
-  std::uint32_t rank = 0;  // 1: placement takes it first; 0: no offer
-  Amount voucher_part{};   // of the most that it can cost
+  std::uint32_t rank = 0;              // 1: placement takes it first; 0: no offer
+  Amount voucher_part{};               // of the most that it can cost
+  std::uint64_t usual_memory_mib = 0;  // on each node, for a job that names none; 0: no limit
 };
 struct Quote {
   std::vector<QuoteLine> lines;
@@ -369,6 +371,7 @@ struct SiteStatus {
   std::string backend;
   std::string limits;                     // how resources are limited here
   std::vector<Reason> not_enforced = {};  // of the isolation of jobs
+  std::vector<GuestDenial> denials = {};
   bool ready = false;
   bool degraded = false;
   std::string problem;  // what is degraded and why

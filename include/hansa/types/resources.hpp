@@ -104,9 +104,12 @@ struct ResourceRequest {
   bool home_pools_only = false;                 // at the job's own site `pools` are needed, as far as it has them
   std::vector<std::string> architectures = {};  // that the job can run on; empty: any
   std::vector<Variant> variants = {};           // none, or one for each of `models`
+  // For a job that names no memory.
+  bool memory_by_share = false;  // it gets its memory_share() of each node; a host decides that for its guests
+  NodeResources home_node = {};  // and then at least its share of such a node
 
   HANSA_FIELDS(nodes, per_node, pflops, models, labels, time_limit, exclusive, pools, spread, whole_memory,
-               home_pools_only, appended_group, architectures, variants)
+               home_pools_only, appended_group, architectures, variants, appended_group, memory_by_share, home_node)
   bool operator==(const ResourceRequest&) const = default;
 };
 
@@ -126,6 +129,9 @@ struct Shape {
 // How `request` would look in `pool`, or nothing if the pool could never hold it, even when empty.
 // A job without accelerators takes a CPU pool; it enters an accelerator pool only if it names that pool or its model.
 std::optional<Shape> shape_in(const Pool& pool, const ResourceRequest& request);
+
+// The part of a node's memory that goes with the cores or the accelerators taken, and so costs nothing more.
+std::uint64_t memory_share(const NodeResources& node, const NodeResources& taken);
 
 // One in how many such jobs the empty pool can run at once: from 0 to 1.
 double share_of_pool(const Pool& pool, const Shape& shape);

@@ -63,6 +63,7 @@ ApiReply JobSubmission::take_in(Now now, const Caller& caller, const SubmitJobs&
     auto whole = completed(submission, limit, eligibility_, origin_);
     if (quotas_.keeps_at_fewest(caller, whole.request->resources)) whole.request.edit().resources.spread.grows = false;
     mark_new_job(caller, whole.request);
+    eligibility_.settle_memory(whole.request);
     if (auto warnings = billing::choose_budget(now, billing_, caller, whole.request))
       submitted.budget_warnings = std::move(*warnings);
     auto id = origin_.submit(now, whole, out);

@@ -48,6 +48,7 @@ SiteStatus SiteQueries::status() const {
                     .backend = options_.backend,
                     .limits = abilities_.limits,
                     .not_enforced = abilities_.not_enforced,
+                    .denials = abilities_.denials,
                     .ready = of_.condition.ready && !of_.condition.awaits_trial(),
                     .degraded = !of_.condition.problem().empty(),
                     .problem = of_.condition.problem(),

@@ -7,13 +7,16 @@
 #include "protocol/billing/billing.hpp"
 #include "protocol/billing/pricing.hpp"
 #include "protocol/controller/hosting/mount_check.hpp"
+#include "protocol/market/usual_memory.hpp"
 #include "protocol/wire/decline_text.hpp"
 #include "protocol/wire/limits.hpp"
 
 namespace hansa {
 
-void BidResponder::step(Now now, const SiteName& from, const CallForBids& m, const SiteCondition& condition,
+void BidResponder::step(Now now, const SiteName& from, const CallForBids& call, const SiteCondition& condition,
                         Effects& out) {
+  auto m = call;
+  m.request = as_guest_of(call.request, options_.labels);
   const auto decline = [&](DeclineReason reason, StatedReason text) {
     out.send.push_back({from, Decline{.call = m.call, .reason = reason, .text = std::move(text)}});
   };
@@ -44,7 +47,7 @@ void BidResponder::step(Now now, const SiteName& from, const CallForBids& m, con
   std::vector<Bid> kept;
   std::optional<StatedReason> against;
   for (auto& bid : bids) {
-    auto why = complete(from, m, bid);
+    auto why = complete(from, call, bid);
     if (why) {
       against = std::move(why);
     } else {
@@ -60,8 +63,9 @@ void BidResponder::step(Now now, const SiteName& from, const CallForBids& m, con
 
 // Or withdraws the bid, and says why.
 std::optional<StatedReason> BidResponder::complete(const SiteName& from, const CallForBids& m, Bid& bid) {
-  const auto variant = as_run_in(m.request, *billing::pool_named(planner_.pools(), bid.pool));
-  for (const auto& id : bid.bids) bidder_.choose_variant(id, variant);
+  const auto variant =
+      as_run_in(as_guest_of(m.request, options_.labels), *billing::pool_named(planner_.pools(), bid.pool));
+  for (const auto& id : bid.bids) bidder_.choose_variant(id, m.request, variant);
   const bool has_volumes = options_.volumes != nullptr && !variant->volumes.empty();
   const auto lacking = has_volumes ? options_.volumes->estimate(from, variant->volumes) : VolumeEstimate{};
   if (!lacking) {

@@ -35,7 +35,7 @@ class BidResponder {
         ids_(ids),
         billing_(billing) {}
 
-  void step(Now now, const SiteName& from, const CallForBids& m, const SiteCondition& condition, Effects& out);
+  void step(Now now, const SiteName& from, const CallForBids& call, const SiteCondition& condition, Effects& out);
 
  private:
   std::optional<DeclineReason> why_no_bid(const SiteName& from, const CallForBids& m) const;

@@ -3,7 +3,9 @@
 #include <algorithm>
 
 #include "hansa/types/job.hpp"
+#include "hansa/types/platform_user.hpp"
 #include "protocol/market/admission.hpp"
+#include "protocol/market/usual_memory.hpp"
 
 namespace hansa {
 
@@ -51,6 +53,31 @@ Duration Eligibility::usual_time_limit(const JobRequest& request) const {
     if (shape_in(pool, resources)) return limit_in(pool);
   }
   return resources.time_limit;
+}
+
+// Only a job that could run here overflows, and organisations have no home.
+void Eligibility::settle_memory(Shared<JobRequest>& request) const {
+  if (request->resources.per_node.memory_mib > 0) return;
+  const bool is_of_organisation = is_platform_user(request->user);
+  if (is_of_organisation || request->home->family_only) request = as_guest_of(request, options_.labels);
+  if (!options_.names_home_node || is_of_organisation || why_not_here(*request)) return;
+  const Pool* home = nullptr;
+  for (const auto& pool : planner_.pools()) {
+    if (!shape_in(pool, request->resources)) continue;
+    if (home == nullptr || preference_of(pool, request->resources) < preference_of(*home, request->resources))
+      home = &pool;
+  }
+  if (home != nullptr) request.edit().resources.home_node = home->per_node;
+}
+
+std::uint64_t Eligibility::usual_memory_in(const SiteName& site, const std::string& pool,
+                                           const Shared<JobRequest>& request) const {
+  const auto* other = site == options_.site ? nullptr : capacity_.find(site);
+  const auto& pools = other != nullptr ? other->record.pools : planner_.pools();
+  const auto found = std::ranges::find(pools, pool, &Pool::name);
+  if (found == pools.end() || request->resources.per_node.memory_mib > 0) return 0;
+  const auto there = other != nullptr ? as_guest_of(request, other->record.labels) : request;
+  return shape_in(*found, there->resources).value_or(Shape{}).per_node.memory_mib;
 }
 
 // Nothing when the job may go there and could run.

@@ -27,6 +27,10 @@ class Eligibility {
   // The request, kept to the sites that have what its script needs. A need that no fitting site meets is passed over,
   // but a module only if the user sends the job away.
   Shared<JobRequest> narrowed(Shared<JobRequest> request, const ScriptNeeds& needs) const;
+  // For a new job that names no memory: notes what it would have here.
+  void settle_memory(Shared<JobRequest>& request) const;
+  // What such a job gets on each node of a pool, in MiB; 0: it has no limit there, or names its own.
+  std::uint64_t usual_memory_in(const SiteName& site, const std::string& pool, const Shared<JobRequest>& request) const;
   // Of a job that names none: that of the first of its pools that this site has, else of the first pool that it fits,
   // else the request's own.
   Duration usual_time_limit(const JobRequest& request) const;

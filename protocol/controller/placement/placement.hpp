@@ -31,7 +31,7 @@ struct Placement {
         deadlines(options, condition, origin),
         placer(options, membership, eligibility, policy, home, deadlines, load, promises, market, origin, host,
                billing),
-        quotes(market, home, billing) {}
+        quotes(market, home, billing, eligibility) {}
   Placement(const Placement&) = delete;
   Placement& operator=(const Placement&) = delete;
 

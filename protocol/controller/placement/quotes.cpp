@@ -59,6 +59,7 @@ void Quotes::hear_market(Now now, Effects& out) {
     if (!asked) continue;
     const auto& [ticket, request] = asked.mapped();
     auto quote = quote_of(*verdict.explanation, request->wishes);
+    for (auto& line : quote.lines) line.usual_memory_mib = eligibility_.usual_memory_in(line.site, line.pool, request);
     billing::add_costs(now, billing_, *request, quote);
     reply(out, ticket, ApiAnswer{std::move(quote)});
   }

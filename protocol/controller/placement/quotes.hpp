@@ -4,6 +4,7 @@
 #include <map>
 
 #include "hansa/types/api.hpp"
+#include "protocol/controller/placement/eligibility.hpp"
 #include "protocol/controller/placement/home_offers.hpp"
 #include "protocol/effects.hpp"
 #include "protocol/market/market.hpp"
@@ -15,7 +16,8 @@ struct Billing;
 class Quotes {
  public:
   // All outlive the quotes.
-  Quotes(Market& market, HomeOffers& home, Billing& billing) : market_(market), home_(home), billing_(billing) {}
+  Quotes(Market& market, HomeOffers& home, Billing& billing, const Eligibility& eligibility)
+      : market_(market), home_(home), billing_(billing), eligibility_(eligibility) {}
 
   void ask(Now now, Ticket ticket, const Shared<JobRequest>& request, Effects& out);
   // Answers those that the market has finished.
@@ -25,6 +27,7 @@ class Quotes {
   Market& market_;
   HomeOffers& home_;
   Billing& billing_;
+  const Eligibility& eligibility_;
   std::map<QuoteId, std::pair<Ticket, Shared<JobRequest>>> asked_;
 };
 

@@ -70,6 +70,7 @@ class ResourceOptions {
     add("ntasks", request_.spread.parts);
     if (each > 1 || passed_.has("cpus-per-task")) add("cpus-per-task", each);
     if (request_.whole_memory) return add("mem", 0);
+    if (memory_mib == 0 && share_.memory_mib >= cores_) return add("mem-per-cpu", share_.memory_mib / cores_, "M");
     if (memory_mib == 0) return;
     if (request_.spread.memory) return add("mem-per-cpu", rounded_up(memory_mib * request_.nodes, cores), "M");
     add("mem", memory_mib, "M");

@@ -59,6 +59,8 @@ ControllerOptions controller_options(const SiteConfig& config, const SiteKeys& k
   options.transport_key = keys.transport;
   options.protocol = spoken_by(config);
   options.reruns_pass_limits = config.reruns_pass_limits;
+  options.names_home_node = true;
+  options.uses_hosts_without_sandbox = config.platform.enabled && !config.platform.sandboxing_hosts_only;
   return options;
 }
 

@@ -66,6 +66,16 @@ void add_figures(Table& table, const nlohmann::json& answer, bool always) {
   if (has_energy(lines)) add_energy_columns(table, lines, 1);
 }
 
+void print_usual_memory(const nlohmann::json& answer) {
+  std::string figures;
+  for (const auto& line : list_of(answer, "quotes")) {
+    if (!line.contains("memory_bytes_per_node")) continue;
+    figures.append(figures.empty() ? "" : ", ").append(format_bytes(number_of(line, "memory_bytes_per_node")));
+    figures.append(" (").append(text_of(line, "site")).append("/").append(text_of(line, "pool")).append(")");
+  }
+  if (!figures.empty()) print("\n" + tr("memory on each node without --mem: {}", figures) + "\n");
+}
+
 std::vector<Cell> cost_row(const nlohmann::json& line) {
   const auto known = [&](const char* field, const std::string& text) {
     return Cell::number(line.contains(field) ? text : "-");
@@ -108,6 +118,7 @@ Result<int> print_quote(const std::string& body, bool json, bool coloured) {
   }
   add_figures(table, *answer, false);
   print(table.text(coloured));
+  print_usual_memory(*answer);
   if (any) return 0;
   return refusal(tr("no site offers to run this job now; the last column gives the reasons"));
 }
@@ -125,6 +136,7 @@ Result<int> print_costs(const std::string& body, std::size_t tasks, bool coloure
   }
   add_figures(table, *answer, true);
   print(table.text(coloured));
+  print_usual_memory(*answer);
   for (const auto& line : list_of(*answer, "quotes")) {
     if (line.contains("voucher_part") && flag_of(line, "chosen"))
       print("\n" + tr("a voucher pays up to {} of that", money_of(line, "voucher_part")) + "\n");

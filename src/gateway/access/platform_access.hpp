@@ -21,6 +21,7 @@ struct PlatformAccess {
   platform::Provider* provider = nullptr;  // null: links of invitation sign in
   platform::Directory* directory = nullptr;
   bool isolating_hosts_only = true;
+  bool sandboxing_hosts_only = false;
 
   TemplateAccess* templates = nullptr;  // also without platform.enabled
 };

@@ -1,6 +1,6 @@
 // The offers for a job in the site's order, and folded below them the sites that made none.
 import { State, Table } from ".";
-import { amount, cost, sentence, siteName, span, t, unitPrice, wait } from "../text";
+import { amount, bytes, cost, sentence, siteName, span, t, unitPrice, wait } from "../text";
 import type { Bid } from "../types";
 import { energyColumns } from "./energy";
 
@@ -9,6 +9,7 @@ function Remark({ bid }: { bid: Bid }) {
   const lacksMoney = Number(bid.left) < 0 && Number(bid.at_most) > 0;
   const remarks = [
     bid.above_max_cost ? t("limitCovers", span(covered)) : lacksMoney && t("budgetCovers", span(covered)),
+    bid.memory_bytes_per_node && t("usualMemory", bytes(bid.memory_bytes_per_node)),
     bid.deferred && t("laterHour"),
     bid.speed! > 1 && t("faster", amount(bid.speed!, 2)),
     bid.late && t("mayBeLate"),

@@ -1,0 +1,23 @@
+// What a site denies its guests, as its trial job saw it from inside, and the labels that announce it.
+#pragma once
+
+#include <string>
+#include <string_view>
+
+#include "hansa/types/reason.hpp"
+
+namespace hansa {
+
+inline constexpr const char* sandbox_label = "hansa:sandbox";                  // a guest has only what it is given
+inline constexpr std::string_view denial_prefix = "hansa:denies:";             // with the name of each that holds
+inline constexpr const char* memory_by_share_label = "hansa:memory-by-share";  // see ResourceRequest
+
+struct GuestDenial {
+  std::string name;  // "files"
+  Reason what;
+  Reason remedy;  // empty: it holds
+
+  bool operator==(const GuestDenial&) const = default;
+};
+
+}  // namespace hansa
