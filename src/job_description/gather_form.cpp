@@ -54,7 +54,10 @@ Result<SubmitForm> gather_form(const Work& work, const std::function<Status(Subm
   if (auto applied = apply_sbatch_variables(work.environment, form); !applied) return applied.error();
   if (auto applied = apply_hansa_lines(directives->hansa, work.source, form); !applied) return applied.error();
   if (!is_utf8(work.script)) show_labels(form);
+  const auto mounts_of_script = form.mounts.size();
+  form.container_mounts_of_script = form.container_mounts.size();
   if (auto applied = command_line(form); !applied) return applied.error();
+  for (auto i = mounts_of_script; i < form.mounts.size(); ++i) form.mounts[i].has_consent = true;
   if (form.name.empty() && !form.is_named) form.name = shown_as_utf8(work.default_name);
   return form;
 }

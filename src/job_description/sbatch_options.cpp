@@ -122,7 +122,6 @@ Status apply_known(const SbatchOption& option, const std::string& value, SubmitF
       break;
     case SbatchFate::unsupported:
       leave_out("--" + name, form);
-      if (name == "container-mounts") form.container_mounts += value + ",";
       if (name == "reservation" || name == "wckey") form.as_typed[name] = value;  // squeue and scancel select by them
       break;
     case SbatchFate::ignored:

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "src/job_description/form_fields.hpp"
+#include "src/job_description/mounts/mount_option.hpp"
 #include "src/job_description/sbatch_values.hpp"
 
 namespace hansa::client {
@@ -69,7 +70,8 @@ constexpr SbatchOption table_of_sbatch[] = {
     {"container", 0, needed, unsupported, "SBATCH_CONTAINER"},
     {"container-env", 0, needed, unsupported, "", nullptr, true},
     {"container-id", 0, needed, unsupported, "", nullptr, true},
-    {"container-mounts", 0, needed, unsupported, "", nullptr, true},
+    {"container-mount-home", 0, none, honoured, "", mount_home, true},
+    {"container-mounts", 0, needed, honoured, "", add_container_mounts, true},
     {"container-name", 0, needed, unsupported, "", nullptr, true},
     {"container-workdir", 0, needed, unsupported, "", nullptr, true},
     {"context", 0, needed, unsupported},
@@ -110,6 +112,7 @@ constexpr SbatchOption table_of_sbatch[] = {
     {"mincpus", 0, needed, honoured, "", set_field<&SubmitForm::cpus_min>},
     {"network", 0, needed, slurm_only, "SBATCH_NETWORK"},
     {"nice", 0, optional, unsupported},
+    {"no-container-mount-home", 0, none, honoured, "", hide_home, true},
     {"no-kill", 'k', optional, unsupported, "SBATCH_NO_KILL"},
     {"no-requeue", 0, none, honoured, "SBATCH_NO_REQUEUE", sbatch_no_requeue},
     {"nodefile", 'F', needed, unsupported},

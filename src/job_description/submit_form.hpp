@@ -41,6 +41,18 @@ struct VariantForm {
   std::map<std::string, std::string> environment = {};
 };
 
+// A mount as its user named it.
+struct MountForm {
+  std::string source = {};   // absolute
+  std::string path = {};     // absolute; the source, unless another was named
+  std::string dataset = {};  // NAME or NAME@VERSION, in place of a source; its path may be empty
+  bool writable = false;
+  bool has_consent = false;  // to leave this site: it was named on the command line
+  bool is_of_pyxis = false;
+
+  bool operator==(const MountForm&) const = default;
+};
+
 struct SubmitForm {
   std::string name;
   bool is_named = false;  // by --job-name, whose value counts even when it is empty
@@ -86,9 +98,12 @@ struct SubmitForm {
   std::optional<double> within_s;
   std::vector<std::string> sites;
   std::vector<std::string> excluded;
-  std::vector<std::string> datasets;  // "imagenet", "imagenet:require"
-  std::string image;                  // as it was typed
-  std::string container_mounts;       // of Pyxis, with commas between them
+  std::vector<std::string> datasets;           // "imagenet", "imagenet:require"
+  std::string image;                           // as it was typed
+  std::string container_mounts;                // of Pyxis, with commas between them
+  std::size_t container_mounts_of_script = 0;  // so many bytes of them are not from the command line
+  bool mounts_home = false;                    // --container-mount-home
+  std::vector<MountForm> mounts;               // of two at one path the later counts
   std::string on_partition;
   std::optional<std::uint64_t> lease_s;
   bool requeue = false;
@@ -100,6 +115,7 @@ struct SubmitForm {
   bool held = false;
 
   bool in_folder = false;  // the current one, as with sbatch
+  bool is_remote = false;  // the site can't read the user's files, so this command sends folder and mounts
   std::vector<std::string> inputs;
   std::string workdir;
   std::string links;    // follow, keep or skip; empty: follow

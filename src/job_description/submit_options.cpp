@@ -7,6 +7,7 @@
 #include "messages/options.hpp"
 #include "src/job_description/form_fields.hpp"
 #include "src/job_description/image_option.hpp"
+#include "src/job_description/mounts/mount_option.hpp"
 #include "src/job_description/repeated_options.hpp"
 #include "src/job_description/sbatch_table.hpp"
 #include "src/job_description/sbatch_values.hpp"
@@ -190,6 +191,10 @@ const SubmitOption settings[] = {
          "repeatable")},
      add_dataset,
      repeat_datasets},
+    {{"mount", 0, "SOURCE[:PATH][:rw]",
+      N_("show a folder, a file or a data set to the job, by default at its own path; changes to :rw come home; "
+         "repeatable")},
+     add_mount},
     {{"prefer", 0, "WISH", N_("fastest (default), cheapest, greenest or local")},
      [](const std::string& v, SubmitForm& f) {
        return one_of(v, {"fastest", "cheapest", "local", "greenest"}, f.prefer);

@@ -48,4 +48,13 @@ bool may_mount_at(std::string_view path, const std::vector<std::string>& site_fo
   return !is_system_path(path) && !overlaps_any(path, site_folders) && !covers_any(path, shared_folders);
 }
 
+bool may_show_mount_at(std::string_view path, bool in_image, const std::vector<std::string>& site_folders,
+                       const std::vector<std::string>& shared_folders) {
+  constexpr std::array of_kernel{"/dev", "/proc", "/sys"};
+  constexpr std::array of_wrapper{"/etc/passwd", "/tmp", "/var/tmp"};
+  if (!is_shortest_absolute(path) || overlaps_any(path, site_folders)) return false;
+  if (in_image) return !overlaps_any(path, of_kernel) && !covers_any(path, of_wrapper);
+  return (path == "/mnt" || path == "/media" || !is_system_path(path)) && !covers_any(path, shared_folders);
+}
+
 }  // namespace hansa

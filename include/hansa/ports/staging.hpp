@@ -98,12 +98,15 @@ struct DropCheckpoint {
   bool operator==(const DropCheckpoint&) const = default;
 };
 
-// Origin: make the files of the job's submission folder its inputs. The run has no epoch. Answered by FolderRead.
+// Origin: make the job's submission folder and mounts its inputs and volumes. The run has no epoch. Answered by
+// FolderRead.
 struct ReadFolder {
   RunKey run;
   Shared<JobHome> home;
   EncodedPayload payload;    // attached by the shell
   bool only_checks = false;  // reads nothing, and answers only if the folder is gone from its path
+  // Of a remote job: those that it waited for, the oldest first. Their results are not yet in what its user sent.
+  std::vector<std::pair<JobId, Shared<JobHome>>> earlier{};
 
   bool operator==(const ReadFolder&) const = default;
 };
@@ -169,8 +172,9 @@ struct CheckpointMade {
 
 struct FolderRead {
   JobId job;
-  EncodedPayload payload;  // with the files among its inputs
-  Reason problem;          // not empty: why there is none
+  EncodedPayload payload;         // with the files among its inputs
+  Reason problem;                 // not empty: why there is none
+  std::vector<Volume> volumes{};  // of its read-only mounts
   bool operator==(const FolderRead&) const = default;
 };
 

@@ -507,6 +507,7 @@ struct JobOutputs {
   std::string stdout_path;  // as in JobPayload
   std::string stderr_path;
   Manifest deleted{};  // files of its submission folder, while they are kept
+  Manifest sent{};     // its inputs, if its user's command merges the results
 };
 
 struct LogPiece {

@@ -1,8 +1,9 @@
 // JobHome: what ties a job to the site where it was submitted: its user's account, its folder and its mail.
 //
-// Only the origin acts on it. A host takes nothing from a guest's JobHome but names for the job's environment.
+// Only the origin acts on it. A host takes nothing from a guest's JobHome but names and paths for the job's view.
 #pragma once
 
+#include <algorithm>
 #include <cstdint>
 #include <string>
 #include <vector>
@@ -33,6 +34,28 @@ struct HomeOptions {
 
   HANSA_FIELDS(repeated, array, secrets_sent, secret_named, remarks, need, obstacle, needs_met, as_read)
   bool operator==(const HomeOptions&) const = default;
+};
+
+inline constexpr const char* user_mounts_label = "hansa:mounts";
+inline constexpr std::size_t mounts_per_job_max = 48;
+
+// A folder, a file or a data set that a user shows to a job (docs/mounts.md).
+struct Mount {
+  std::string source{};   // on its user's machine: absolute, and without links
+  std::string path{};     // as the job sees it
+  std::string dataset{};  // a name, in place of a source
+  bool writable = false;
+  bool is_file = false;
+  bool is_own_path = false;  // on its user's machine, the path leads to the source
+  bool is_part = false;      // its files travel with the job's folder, or with another mount
+  bool is_copied = false;    // they travel among the job's inputs, else as a volume
+  bool stays = false;        // no other site may have them
+
+  bool has_own_files() const { return dataset.empty() && !is_part; }
+  bool is_volume() const { return has_own_files() && !is_copied; }
+
+  HANSA_FIELDS(source, path, dataset, writable, is_file, is_own_path, is_part, is_copied, stays)
+  bool operator==(const Mount&) const = default;
 };
 
 struct JobHome {
@@ -80,16 +103,36 @@ struct JobHome {
   std::string folder_id{};          // tells the folder from a later one at its path; empty: unknown
   std::uint64_t payload_bytes = 0;  // of an organisation's job, while the journal keeps its payload
 
+  std::vector<Mount> mounts{};
+  std::string users_home{};  // of a job with mounts: what ~ meant to its user
+  // Folder and mounts lie where this site can't reach them. The user's command sent them, and merges the results.
+  bool is_remote = false;
+
   bool limits_each_run() const { return run_cost_max != amount_max; }
   bool has_cost_limit() const { return limits_each_run() || !cost_caps.empty(); }
   bool has_folder() const { return !folder.empty(); }
   bool folder_travels() const { return has_folder() && !folder_stays; }
+  bool mounts_files() const { return std::ranges::any_of(mounts, &Mount::has_own_files); }
+  bool copies_mounts() const { return std::ranges::any_of(mounts, &Mount::is_copied); }
+  bool has_users_files() const { return has_folder() || mounts_files(); }
+  bool sends_users_files() const { return folder_travels() || mounts_files(); }
+  bool merges_results() const { return has_folder() || copies_mounts(); }
+  // A run at home needs no copy of anything.
+  bool sees_users_files() const { return !is_remote && (has_folder() ? in_place : runs_as_account); }
+
+  // A bidder learns only where it would have to mount.
+  JobHome for_bidders(bool with_folder) const {
+    JobHome shown{.folder = with_folder ? folder : ""};
+    for (const auto& mount : mounts) shown.mounts.push_back({.path = mount.path});
+    return shown;
+  }
 
   HANSA_FIELDS(account, runs_as_account, confined, folder, start_folder, in_place, folder_stays, mail_types, mail_user,
                restarts, command, stdout_path, stderr_path, comment, billing_account, qos, appended_group, options,
                appended_group, withheld, appended_group, parent, family_only, by_token, by_namesake, appended_group,
                umask, group, appended_group, folder_id, appended_group, budget, family, appended_group, cost_caps,
-               appended_group, run_cost_max, appended_group, payload_bytes)
+               appended_group, run_cost_max, appended_group, payload_bytes, appended_group, mounts, users_home,
+               is_remote)
   bool operator==(const JobHome&) const = default;
 };
 

@@ -27,4 +27,8 @@ bool is_system_path(std::string_view path);
 bool may_mount_at(std::string_view path, const std::vector<std::string>& site_folders,
                   const std::vector<std::string>& shared_folders);
 
+// For a user's mount. An image has no system of the host to protect.
+bool may_show_mount_at(std::string_view path, bool in_image, const std::vector<std::string>& site_folders = {},
+                       const std::vector<std::string>& shared_folders = {});
+
 }  // namespace hansa

@@ -53,6 +53,7 @@ struct PassedOptions : LaunchOptions {
   std::optional<std::string> account, qos, comment, command, mail_types, mail_user, open_mode;
   std::optional<std::string> chdir;  // a folder that does not travel
   std::optional<WarningSignal> signal;
+  bool hides_home = false;  // from a run in an image at its own site
   bool overcommit = false;
   bool tasks_implied = false;  // clients send "ntasks" also when the user gave no number
   bool cores_implied = false;  // "cpus-per-task" follows from --cpus-per-gpu and --gpus-per-task
@@ -76,6 +77,7 @@ struct PassedOptions : LaunchOptions {
     visit("open-mode", self.open_mode);
     visit("chdir", self.chdir);
     visit("signal", self.signal);
+    visit("hide-home", self.hides_home);
     visit("overcommit", self.overcommit);
     visit("ntasks-implied", self.tasks_implied);
     visit("cpus-per-task-implied", self.cores_implied);

@@ -28,7 +28,7 @@ struct Volume {
   VolumeKind kind = VolumeKind::dataset;
   ContentHash hash{};
   std::string name{};          // an image's reference, or a data set's name
-  std::string mount{};         // an environment's absolute path
+  std::string mount{};         // the absolute path of an environment, or of a user's mount
   std::string model{};         // the variant that it belongs to; empty: all
   std::string architecture{};  // empty: any
 
@@ -42,6 +42,11 @@ struct Volume {
   HANSA_FIELDS(kind, hash, name, mount, model, architecture, version, bytes, files, samples)
   bool operator==(const Volume&) const = default;
 };
+
+// A read-only mount is a data set without a name. Its hash is zero until the origin has read the files.
+inline bool is_mount_volume(const Volume& volume) {
+  return volume.kind == VolumeKind::dataset && volume.name.empty() && !volume.mount.empty();
+}
 
 inline std::uint64_t total_bytes(const std::vector<Volume>& volumes) {
   std::uint64_t sum = 0;

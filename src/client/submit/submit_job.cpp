@@ -18,6 +18,7 @@
 #include "src/client/text/amounts.hpp"
 #include "src/client/text/json_read.hpp"
 #include "src/job_description/image_option.hpp"
+#include "src/job_description/mounts/mount_option.hpp"
 #include "src/job_description/submit_json.hpp"
 #include "src/job_description/submitter.hpp"
 
@@ -158,6 +159,7 @@ Result<Reply> send_job(Context& context, const Work& work, SubmitForm form) {
   if (!shape) return shape.error();
   if (const auto warning = describe_limited_options(form); !warning.empty()) remark(warning);
   adopt_image_of_steps(context.daemon, work, form);
+  if (auto added = add_pyxis_mounts(work, form); !added) return added.error();
   tell_what_stays(form);
   if (auto settled = settle_travel_wish(form); !settled) return settled.error();
   const SubmitFolder folder(form);

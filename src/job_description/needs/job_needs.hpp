@@ -41,13 +41,14 @@ struct Finding {
 
 struct JobNeeds {
   std::vector<Finding> findings;
-  bool same_path = false;               // it names its own folder by an absolute path
-  bool installs_packages = false;       // into its Python environment
-  bool makes_environment = false;       // of conda or Spack
-  std::set<std::string> environments;   // of Python, inside the folder, that it uses
-  std::set<std::string> architectures;  // of the compiled programs in the folder that it calls
-  unsigned glibc_minor = 0;             // that these need
-  std::vector<std::string> modules;     // that it loads
+  bool same_path = false;                     // it names its own folder by an absolute path
+  bool installs_packages = false;             // into its Python environment
+  bool makes_environment = false;             // of conda or Spack
+  std::set<std::string> environments;         // of Python, inside the folder, that it uses
+  std::set<std::string> architectures;        // of the compiled programs in the folder that it calls
+  unsigned glibc_minor = 0;                   // that these need
+  std::vector<std::string> modules;           // that it loads
+  std::vector<std::string> container_mounts;  // of Pyxis, as far as their variables are known
 };
 
 JobNeeds find_needs(const Work& work, const Surroundings& around);
