@@ -11,12 +11,6 @@ namespace {
 // Unless the policy names a limit. Jobs that wait for money cost nothing, and could fill the site's queue.
 constexpr std::uint64_t organisation_jobs_max = 10'000;
 
-// An organisation counts as one user, since it can invite new members at will.
-std::string quota_holder_of(const std::string& person) {
-  const auto organisation = organisation_id_of(person);
-  return organisation.empty() ? person : "org:" + organisation;
-}
-
 std::uint64_t jobs_in(const ArraySpec& array) {
   return std::max<std::uint64_t>(1, array.tasks.size());
 }
@@ -32,7 +26,7 @@ void UserQuotas::count(const JobId& id, const Origin::Job* job) {
   const bool active = job && !std::holds_alternative<Ended>(job->record.state);
   if (!active) return use_.erase(id);
   const auto jobs = jobs_in(*job->record.array);
-  use_.put(id, {.user = quota_holder_of(person_of(*job->record.request)),
+  use_.put(id, {.user = party_of(person_of(*job->record.request)),
                 .jobs = jobs,
                 .accelerators = jobs * accelerators_of(job->record.request->resources)});
 }
@@ -50,7 +44,7 @@ std::optional<Error> UserQuotas::refuse(Now now, const Caller& caller, const Sub
     more.accelerators += jobs * accelerators_of(submission.request->resources);
   }
   if (more.jobs == 0) return std::nullopt;
-  return use_.refuse(now.instant, quota_holder_of(person_of(caller)), more, limits);
+  return use_.refuse(now.instant, party_of(person_of(caller)), more, limits);
 }
 
 bool UserQuotas::keeps_at_fewest(const Caller& caller, const ResourceRequest& resources) const {

@@ -3,7 +3,9 @@
 #include <algorithm>
 
 #include "hansa/types/job_rights.hpp"
+#include "hansa/types/platform_user.hpp"
 #include "hansa/types/utf8.hpp"
+#include "protocol/billing/voucher_rules.hpp"
 
 namespace hansa {
 namespace {
@@ -18,7 +20,10 @@ ShareFigures within_limits(const ShareFigures& told) {
   return {within(told.weight, weight_min, weight_max), within(told.usage, 0, 1e18), within(told.spread, 0, 1)};
 }
 
+// An organisation makes budgets at will, so all of them count as its main one.
 ShareName name_of(const SiteName& origin, const std::string& budget, const std::string& user) {
+  if (const auto organisation = organisation_id_of(user); !organisation.empty())
+    return {origin, billing::budget_of(organisation, billing::main_budget), user};
   return {origin, cut_to_bytes(budget, share_name_bytes_max),
           user.empty() ? "?" : cut_to_bytes(user, share_name_bytes_max)};
 }

@@ -115,8 +115,10 @@ using ShareFactors = std::map<std::vector<std::string>, double>;  // by origin, 
 
 // Of the job's user, times that of each account above. A guest's budget is not shown here.
 double factor_of(const nlohmann::json& job, const ShareFactors& factors) {
-  const auto origin = text_of(job, "origin"), budget = text_of(object_of(job, "cost"), "budget");
-  auto user = text_of(job, "user");
+  const auto origin = text_of(job, "origin");
+  auto budget = text_of(object_of(job, "cost"), "budget"), user = text_of(job, "user");
+  if (const auto colon = budget.find(':'); colon != budget.npos)
+    budget = budget.substr(0, colon) + ":main";  // an organisation's
   if (user.ends_with("@" + origin)) user.erase(user.rfind('@'));
   double factor = 1;
   for (const auto& name :
