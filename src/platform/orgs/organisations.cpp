@@ -4,6 +4,7 @@
 #include "src/identity/key_text.hpp"
 #include "src/identity/sodium.hpp"
 #include "src/platform/orgs/directory.hpp"
+#include "src/platform/orgs/similar_names.hpp"
 #include "src/platform/store/platform_store.hpp"
 
 namespace hansa::platform {
@@ -28,9 +29,12 @@ std::vector<Organisation> organisations_where(Transaction& db, const std::string
 }
 
 // Only approval takes a name: a registration neither blocks one nor learns who is a customer.
-bool is_name_taken(Transaction& db, const Organisation& wanted) {
-  return db.number("SELECT count(*) FROM organisations WHERE name = ? AND id != ? AND state NOT IN (?, ?)",
-                   {wanted.name, wanted.id, pending_state, rejected_state}) > 0;
+Status check_name_is_free(Transaction& db, const std::string& name) {
+  for (const auto& row :
+       db.rows("SELECT name FROM organisations WHERE state NOT IN (?, ?)", {pending_state, rejected_state})) {
+    if (look_alike(row.text(0), name)) return refusal({ReasonCode::organisation_exists, {{"name", row.text(0)}}});
+  }
+  return success();
 }
 
 bool may_become(const Organisation& organisation, OrgState state) {
@@ -105,8 +109,9 @@ Result<Organisation> Directory::decide(const std::string& id, OrgState state, co
     if (!found) return found.error();
     if (!may_become(*found, state))
       return refusal(found->was_approved() ? ReasonCode::organisation_approved : ReasonCode::organisation_not_approved);
-    if (state == OrgState::approved && is_name_taken(db, *found))
-      return refusal({ReasonCode::organisation_exists, {{"name", found->name}}});
+    if (state == OrgState::approved && !found->was_approved()) {
+      if (auto free = check_name_is_free(db, found->name); !free) return free.error();
+    }
     db.run("UPDATE organisations SET state = ?, reason = ? WHERE id = ?", {static_cast<int>(state), reason, id});
     return organisation(id);
   });
