@@ -154,6 +154,22 @@ Outcome org_withdraw(Context& context, const Args& args) {
   return delete_at(context, links_target(context, args, "/" + escape(args.words[1])));
 }
 
+Outcome org_sign_ins(Context& context, const Args& args) {
+  const auto target = org_target(context, args.last("org").value_or(""), "/sign-ins");
+  const auto answer = target ? read_json(context.daemon, *target) : target.error();
+  if (!answer) return answer.error();
+  if (args.has("json")) return print(answer->dump() + "\n"), 0;
+  Table table{.header = {N_("ID"), N_("MEMBER"), N_("CREATED"), N_("EXPIRES"), N_("NAME")}, .rows = {}};
+  if (args.has("noheader")) table.header.clear();
+  for (const char* kind : {"sign_ins", "tokens"}) {
+    for (const auto& each : list_of(*answer, kind)) {
+      table.rows.push_back({text_of(each, "id"), text_of(each, "member"), show_time(text_of(each, "created")),
+                            show_time(text_of(each, "expires")), text_of(each, "name")});
+    }
+  }
+  return print(table.text(context.coloured)), 0;
+}
+
 constexpr Subcommand org_commands[] = {
     {"list", org_list},
     {"show [ORG] [--org=ORG]", org_show},
@@ -168,6 +184,7 @@ constexpr Subcommand org_commands[] = {
     {"role MEMBER ROLE [--org=ORG]", org_role},
     {"link MEMBER [--expires=TIME] [--org=ORG]", org_link},
     {"remove MEMBER [--org=ORG]", org_remove},
+    {"sign-ins --org=ORG", org_sign_ins},
     {"leave", org_leave},
     {"balance [--org=ORG]", org_balance},
     {"top-up AMOUNT --reference=TEXT [--org=ORG]", org_top_up},

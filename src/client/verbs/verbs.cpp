@@ -331,7 +331,7 @@ const Verb platform_verbs[] = {
      "       hansa org balance | usage | statement [--month MONTH] [--csv]\n"
      "       hansa org budget NAME --members NAME[,NAME…] | move AMOUNT --to BUDGET\n"
      "       hansa org top-up AMOUNT --org ORG --reference TEXT\n"
-     "       hansa org approve ORG | reject ORG | suspend ORG",
+     "       hansa org approve ORG | reject ORG | suspend ORG | sign-ins --org ORG",
      "  hansa org register 'Lakeside Robotics' --contact office@example.org\n"
      "  hansa org approve 'Lakeside Robotics'\n  hansa org invite Mei\n",
      org_options, run_org, Words::amounts,

@@ -104,7 +104,7 @@ void remove_member(const RouteContext& context, HttpRequest request, const PathA
   if (caller.org_role == OrgRole::member && person_id_of(caller.user) != arguments.back())
     return respond(problem(403, "refused", ReasonCode::administrators_only));
   const auto who = member_in_path(context, arguments);
-  const auto done = who ? context.platform.directory->remove(who->id) : who.error();
+  const auto done = who ? context.platform.directory->remove(who->id, caller.is_operator) : who.error();
   if (!done) return respond(problem(done.error()));
   audit_organisation(context, caller, "remove", who->organisation, "person " + who->id + ": " + who->name);
   respond({.body = R"({"acknowledged":true})"});

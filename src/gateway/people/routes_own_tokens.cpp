@@ -6,6 +6,7 @@
 #include "src/gateway/http/request_form.hpp"
 #include "src/gateway/people/routes_sign_in.hpp"
 #include "src/gateway/routing/routes_common.hpp"
+#include "src/platform/orgs/directory.hpp"
 #include "src/platform/sign_in/credentials.hpp"
 
 namespace hansa::gateway {
@@ -63,6 +64,18 @@ Status add_credentials(const RouteContext& context, const Caller& caller, json& 
     lists[each.is_token ? "tokens" : "sign_ins"].push_back(std::move(item));
   }
   return success();
+}
+
+void list_sign_ins(const RouteContext& context, HttpRequest, const PathArguments& arguments, Respond respond) {
+  const auto all = context.platform.credentials->list_of_organisation(arguments.front());
+  if (!all) return respond(problem(all.error()));
+  json lists{{"tokens", json::array()}, {"sign_ins", json::array()}};
+  for (const auto& each : *all) {
+    auto item = credential_json(each, platform_user(arguments.front(), each.person));
+    if (const auto who = context.platform.directory->person(each.person)) item["member"] = who->name;
+    lists[each.is_token ? "tokens" : "sign_ins"].push_back(std::move(item));
+  }
+  respond({.body = to_text(lists)});
 }
 
 }  // namespace hansa::gateway

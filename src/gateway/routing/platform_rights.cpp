@@ -27,9 +27,9 @@ std::optional<HttpResponse> check_organisation(const PlatformAccess& access, con
   return found ? std::nullopt : std::optional(problem(found.error()));
 }
 
-// act_on_jobs checks its act itself.
+// act_on_jobs checks its act itself. A token may have been stolen, so it can always be revoked.
 bool is_open_while_suspended(const Route& route) {
-  return route.method == "GET" || route.method == "DELETE" || route.run == cancel_job || route.run == hold_job ||
+  return route.method == "GET" || route.path == "/v1/tokens/{}" || route.run == cancel_job || route.run == hold_job ||
          route.run == act_on_jobs;
 }
 

@@ -39,9 +39,9 @@ class Directory {
   Result<Person> sign_in(const Identity& identity);
   Result<Person> person(const std::string& id) const;
   Result<std::vector<Person>> members(const std::string& organisation) const;
-  // Both refuse to leave an organisation without an administrator.
+  // Both refuse to leave an organisation without an administrator. Only an operator may remove the last one.
   Status set_administrator(const std::string& id, bool is_administrator);
-  Status remove(const std::string& id);
+  Status remove(const std::string& id, bool by_operator = false);
   // Gives a platform user its present name and role. Fails for a person who was removed.
   Status complete(Caller& caller) const;
 
@@ -58,7 +58,7 @@ class Directory {
   // The open ones of an organisation, or those for newcomers.
   Result<std::vector<Link>> links(const std::string& organisation) const;
   Status withdraw_link(const std::string& organisation, const std::string& id);
-  // Leaves the link unused.
+  // Leaves the link unused. Refuses one of a suspended organisation.
   Result<Link> find_link(std::string_view secret) const;
   // Uses the link up for a person who is signed in. Without one it adds a person, called `name` or as the link says.
   Result<Person> redeem(std::string_view secret, const std::string& person_id = {}, const std::string& name = {});

@@ -70,6 +70,8 @@ Result<Link> Directory::find_link(std::string_view secret) const {
   return store_.transact([&](Transaction& db) -> Result<Link> {
     const auto found = open_links_where(db, options_.clock(), "secret_hash = ?", to_hex(content_hash(secret)));
     if (found.empty()) return refusal(ReasonCode::link_over);
+    if (const auto own = organisation(found.front().organisation); own && own->state == OrgState::suspended)
+      return refusal(ReasonCode::link_of_suspended);
     return found.front();
   });
 }

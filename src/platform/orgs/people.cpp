@@ -86,11 +86,11 @@ Status Directory::set_administrator(const std::string& id, bool is_administrator
   });
 }
 
-Status Directory::remove(const std::string& id) {
+Status Directory::remove(const std::string& id, bool by_operator) {
   return store_.transact([&](Transaction& db) -> Status {
     const auto who = person(id);
     if (!who) return who.error();
-    if (is_last_administrator(db, *who)) return refusal(ReasonCode::last_administrator);
+    if (!by_operator && is_last_administrator(db, *who)) return refusal(ReasonCode::last_administrator);
     db.run("DELETE FROM people WHERE id = ?", {id});
     return success();
   });

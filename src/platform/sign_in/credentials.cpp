@@ -160,7 +160,17 @@ Result<Credential> Credentials::find(std::string_view secret) const {
 Result<std::vector<Credential>> Credentials::list(const std::string& person) const {
   return store_.transact([&](Transaction& db) {
     const auto now = clock_();
-    return Result(person.empty() ? valid_where(db, now, "is_token", 1) : valid_where(db, now, "person", person));
+    if (!person.empty()) return Result(valid_where(db, now, "person", person));
+    auto all = valid_where(db, now, "is_token", true);
+    for (auto& each : valid_where(db, now, "is_token", false)) all.push_back(std::move(each));
+    return Result(std::move(all));
+  });
+}
+
+Result<std::vector<Credential>> Credentials::list_of_organisation(const std::string& organisation) const {
+  return store_.transact([&](Transaction& db) {
+    return Result(
+        valid_where(db, clock_(), "(SELECT organisation FROM people WHERE people.id = person)", organisation));
   });
 }
 

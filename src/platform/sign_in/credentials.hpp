@@ -57,8 +57,10 @@ class Credentials {
   Result<std::string> token_for_link(const std::string& id) const;
 
   Result<Credential> find(std::string_view secret) const;
-  // The newest first. Without a person: the newest 1,000 tokens of all people.
+  // The newest first. Without a person: the newest 1,000 tokens of all people, and as many sign-ins.
   Result<std::vector<Credential>> list(const std::string& person) const;
+  // The newest 1,000 tokens and sign-ins of its members.
+  Result<std::vector<Credential>> list_of_organisation(const std::string& organisation) const;
   // Without a person: anybody's.
   Status revoke(const std::string& person, const std::string& id);
   // Leaves a token as it is.

@@ -10,8 +10,10 @@ import type { OrgMember, Schemas, With } from "../types";
 
 type Link = With<Schemas["OrgLink"], "name" | "url">;
 
+const isFrozen = () => state.me!.organisation?.state === "suspended";
+
 export function managesMembers(): boolean {
-  return state.me!.role === "operator" || state.me!.organisation?.role === "administrator";
+  return state.me!.role === "operator" || (state.me!.organisation?.role === "administrator" && !isFrozen());
 }
 
 function MemberActions({ path, member, show }: { path: string; member: OrgMember; show: (link: Link) => void }) {
@@ -35,7 +37,7 @@ function MemberActions({ path, member, show }: { path: string; member: OrgMember
           run={() => change<Link>("POST", `${path}/link`).then(show)}
         />
       )}
-      {(managesMembers() || isSelf) && (
+      {(managesMembers() || (isSelf && !isFrozen())) && (
         <Guarded
           class="danger"
           label={t(isSelf ? "orgLeave" : "orgRemove")}

@@ -7,6 +7,7 @@ import { moment, t, word } from "../text";
 import type { Organisation } from "../types";
 import { Invitations, Members } from "./members";
 import { OrganisationFacts } from "./my_organisation";
+import { MembersSignIns } from "./tokens";
 
 const states = ["pending", "approved", "suspended", "rejected"];
 
@@ -94,6 +95,7 @@ export function OrganisationScreen({ id }: { id: string }) {
       </OrganisationFacts>
       <Members organisation={id} />
       <Invitations organisation={id} />
+      <MembersSignIns organisation={id} />
     </>
   );
 }

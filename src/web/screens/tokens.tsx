@@ -97,6 +97,29 @@ function SignIns({ rows }: { rows: Token[] }) {
   );
 }
 
+// For an operator.
+export function MembersSignIns({ organisation }: { organisation: string }) {
+  const answer = useAnswer<Lists>(`organisations/${organisation}/sign-ins`);
+  if (!answer.value) return <Pending answer={answer} />;
+  const { tokens, sign_ins = [] } = answer.value;
+  return (
+    <Panel title="orgSignIns">
+      <Table
+        heads={["orgPerson", "name", "tokenMade", "expires", "rowActions"]}
+        rows={[...sign_ins, ...tokens]}
+        id={(each) => each.id}
+        cells={(each) => [
+          each.member,
+          each.name || each.id,
+          moment(each.created),
+          lastDay(each),
+          <Revoke of={each} detail={t(tokens.includes(each) ? "revokeTokenDetail" : "revokeSignInDetail")} />,
+        ]}
+      />
+    </Panel>
+  );
+}
+
 export function Account() {
   const answer = useAnswer<Lists>("tokens");
   const ways = useAnswer<Ways>("sign-in").value;

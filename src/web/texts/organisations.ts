@@ -27,8 +27,8 @@ export default {
     "申请未通过审核，您可以修改后重新提交。",
   ],
   orgIsSuspended: [
-    "Your organisation is suspended. You can fetch results and cancel jobs, but not submit or upload.",
-    "企业已被停用：仍可下载结果、取消作业，但不能提交作业或上传文件。",
+    "Your organisation is suspended. You can fetch results and cancel jobs, but not submit, upload or delete.",
+    "企业已被停用：仍可下载结果、取消作业，但不能提交作业、上传或删除。",
   ],
   orgReason: ["Reason", "原因"],
   pending: ["Awaiting approval", "待审核"],
@@ -46,11 +46,12 @@ export default {
   orgSuspend: ["Suspend", "停用"],
   orgAskSuspend: ["Suspend {0}?", "停用“{0}”？"],
   orgSuspendHelp: [
-    "Its members can no longer submit or upload. Its waiting and running jobs go on until you cancel them.",
-    "停用后其成员不能提交作业或上传文件。已提交的作业不受影响，如需停止请另行取消。",
+    "Its members can no longer submit, upload or delete, and its links let nobody in. Its jobs go on until you cancel them.",
+    "其成员将不能提交作业、上传或删除，其链接也无法使用。排队和运行中的作业会继续，直到您取消。",
   ],
   orgResume: ["Resume", "恢复"],
   orgAskResume: ["End the suspension of {0}?", "恢复“{0}”的使用权限？"],
+  orgSignIns: ["Sign-ins and tokens", "登录与令牌"],
   orgJobs: ["Its jobs", "查看作业"],
 
   administrator: ["Administrator", "企业管理员"],
