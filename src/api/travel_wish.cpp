@@ -50,6 +50,7 @@ void read_software_of(JobForm& form, bool are_modules_listed) {
     return;
   const auto read = [&](const std::string& text) {
     keep_near_environment(text, form);
+    if (script_calls_apptainer(text)) form.needs.host_labels.emplace_back(apptainer_label);
     if (are_modules_listed) return;
     for (const auto& name : modules_loaded_by(text)) add_module(name, form.needs.modules);
   };
@@ -90,6 +91,9 @@ void settle_travel(const SiteName& site, bool on_request, JobForm& form) {
   }
   if (needs.travel == TravelWish::never) needs.home = needs.strict = true;
   if (needs.strict) needs.finding = finding_of(form);
+  // A job does without other abilities where no host has them.
+  if (needs.travel != TravelWish::always && std::ranges::count(needs.host_labels, apptainer_label) > 0)
+    request.wishes.host_labels.emplace_back(apptainer_label);
   if (request.home->folder_travels() && request.wishes.sites.empty())
     request.wishes.host_labels.emplace_back(merges_label);
   if (std::ranges::count(request.volumes, VolumeKind::environment, &Volume::kind) > 0)

@@ -43,6 +43,10 @@ struct BackendConfig {
   std::uint64_t run_disk_bytes_max = 0;
   std::string environment;  // a file; empty: none
   std::vector<std::string> module_paths;
+  bool offer_modules = true;
+  std::string module_home;                  // of Lmod or Environment Modules; empty: a usual one
+  std::vector<std::string> module_aliases;  // "python/3.11=Python/3.11.4"
+  std::vector<std::string> modules_kept;    // patterns
   bool trial_job = true;
   OwnSettings own;  // of each backend
 

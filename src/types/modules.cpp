@@ -231,6 +231,22 @@ std::string environment_chosen_by(std::string_view script) {
   return choice.command();
 }
 
+bool command_calls_apptainer(std::span<const std::string> words) {
+  const auto is_it = [](const auto& word) { return is_listed_in(" apptainer singularity ", program_named_by(word)); };
+  words = from_program_on(words);
+  if (words.size() < 2) return false;
+  const bool is_launched = is_listed_in(" srun mpirun mpiexec env exec time timeout nohup nice numactl xargs parallel ",
+                                        program_named_by(words[0]));
+  return std::ranges::any_of(words.first(is_launched ? words.size() - 1 : 1), is_it);
+}
+
+bool script_calls_apptainer(std::string_view script) {
+  bool calls = false;
+  if (is_shell_script_with(script, {"apptainer", "singularity"}))
+    CommandScanner(with_plain_spaces(script)).scan([&](ModuleWords words) { calls |= command_calls_apptainer(words); });
+  return calls;
+}
+
 std::string with_plain_spaces(std::string_view text) {
   std::string plain(text);
   for (const std::string_view space : {"\u00a0", "\u2007", "\u202f", "\u3000"}) {

@@ -14,6 +14,17 @@ bool is_module_name(std::string_view text);
 // "module:gcc=12.2" for "gcc/12.2".
 std::string module_label(std::string_view module);
 
+// With a pattern: the folders of these modules don't leave the site.
+inline constexpr std::string_view kept_module_prefix = "keeps-module:";
+
+// Where packages install Lmod and Environment Modules. Each has an init/bash.
+inline constexpr const char* usual_module_homes[] = {"/usr/share/lmod/lmod", "/usr/share/modules",
+                                                     "/usr/share/Modules"};
+
+// Apptainer or Singularity, also behind srun and the like.
+bool command_calls_apptainer(std::span<const std::string> words);
+bool script_calls_apptainer(std::string_view script);
+
 // Labels that may stand for what `module load` was given: its last part is a version, or a part of the name.
 std::vector<std::string> labels_for_module(std::string_view module);
 

@@ -19,6 +19,12 @@ inline constexpr const char* root_inside_label = "hansa:root-inside";
 inline constexpr const char* entrypoint_label = "hansa:entrypoint";
 inline constexpr const char* apptainer_label = "hansa:apptainer";  // a guest can call Apptainer itself
 
+// It mounts single files of an environment, and leaves a job the modules that it brings.
+inline constexpr const char* environment_files_label = "hansa:environment-files";
+inline constexpr const char* brought_modules_label = "hansa:brought-modules";
+// An environment's volume with a file of this name stands for that file.
+inline constexpr const char* single_file_name = ".hansa-file";
+
 // "python", "python3", "python3.11"
 inline bool is_python_name(std::string_view name) {
   return name.starts_with("python") && name.find_first_not_of("0123456789.", 6) == name.npos;

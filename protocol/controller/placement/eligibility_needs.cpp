@@ -3,6 +3,7 @@
 
 #include "hansa/types/modules.hpp"
 #include "hansa/types/mount_path.hpp"
+#include "hansa/types/platform_user.hpp"
 #include "hansa/types/site_abilities.hpp"
 #include "hansa/types/variants.hpp"
 #include "protocol/controller/placement/eligibility.hpp"
@@ -96,7 +97,19 @@ bool Eligibility::keep_to_able_hosts(JobRequest& request, const ScriptNeeds& nee
 bool Eligibility::keep_near_modules(JobRequest& request, const ScriptNeeds& needs, bool is_overruled) const {
   if (needs.modules.empty()) return true;
   auto kept = request;
-  const auto add = [&](const std::string& label) { return add_label(kept, label); };
+  const auto is_own = [&](const std::string& name) {
+    return std::ranges::any_of(labels_for_module(name),
+                               [&](const auto& label) { return labels_meet(options_.own_modules, {label}); });
+  };
+  const bool has_all_here = !is_overruled && !is_platform_user(request.user) && !why_not_here(request) &&
+                            std::ranges::all_of(needs.modules, is_own);
+  const auto add = [&](const std::string& label) {
+    if (!has_all_here) return add_label(kept, label);
+    kept.wishes.host_labels.push_back(label);
+    if (fits_elsewhere(kept)) return true;
+    kept.wishes.host_labels.pop_back();
+    return false;
+  };
   std::vector<std::string> missing;
   for (const auto& name : needs.modules) {
     if (std::ranges::none_of(labels_for_module(name), add)) missing.push_back(module_label(name));

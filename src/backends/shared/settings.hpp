@@ -14,6 +14,14 @@
 
 namespace hansa {
 
+// How a job gets the command `module`, and what that finds.
+struct ModuleSetup {
+  std::vector<std::string> paths;
+  std::string home;                            // holds init/bash; empty: a usual one
+  std::map<std::string, std::string> aliases;  // the module that each name stands for
+  bool is_offered = true;                      // to guests
+};
+
 struct BackendSettings {
   std::string state_folder;                     // runs live below it; made when missing
   SiteName site;                                // what jobs see as HANSA_SITE
@@ -31,7 +39,8 @@ struct BackendSettings {
   // How far the clock of a machine that runs a wrapper may differ from this one's. Leases end that much earlier there.
   Duration clock_skew = std::chrono::seconds(30);
   std::vector<std::string> hidden;        // from jobs, beside the state folder: the site's own, with its keys
-  std::vector<std::string> module_paths;  // guests see them wherever they lie
+  std::vector<std::string> module_paths;  // with their software: guests see them wherever they lie
+  ModuleSetup modules;
   std::vector<std::string> shared_paths;  // that the site declares to have in common with others
   bool takes_images = false;              // the operator allows them
   DiskRules disk;
