@@ -8,24 +8,12 @@
 #include <utility>
 
 #include "hansa/types/mount_path.hpp"
-#include "src/bundle/beneath.hpp"
+#include "src/bundle/home_caches.hpp"
 #include "src/bundle/paths.hpp"
 #include "src/staging/results/collect.hpp"
 
 namespace hansa::staging {
 namespace {
-
-// Programs make these again when they are gone.
-constexpr auto caches_in_home = std::to_array<std::string_view>(
-    {".apptainer/cache", ".cache", ".cargo/registry", ".ccache", ".conda/pkgs", ".cupy/kernel_cache", ".fontconfig",
-     ".gradle/caches", ".julia/compiled", ".lmod.d/.cache", ".m2/repository", ".npm", ".nv", ".parallel/tmp",
-     ".singularity/cache", ".triton", ".wget-hsts"});
-
-// CACHEDIR.TAG is how a program marks its cache for tar and backup tools.
-bool is_cache_in(int home, const std::string& path, bool is_folder) {
-  if (std::ranges::find(caches_in_home, path) != caches_in_home.end()) return true;
-  return is_folder && (path.ends_with("__pycache__") || open_beneath(home, path + "/CACHEDIR.TAG", O_PATH).valid());
-}
 
 bool is_link_of_host(int home, const std::string& path) {
   std::array<char, home_link_mark.size()> begin{};

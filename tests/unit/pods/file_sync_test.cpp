@@ -110,6 +110,19 @@ TEST_F(FileSync, APullOfNewerFilesKeepsWhatIsNewerOrOnlyHere) {
   EXPECT_EQ(read(here / "own") + read(here / "newer here") + read(here / "newer there"), "ownherethere");
 }
 
+TEST_F(FileSync, ALargeFolderIsListedInPagesAndArrivesWhole) {
+  for (int i = 0; i < 2'500; ++i) write(there / (std::string(240, 'n') + std::to_string(i) + (i % 500 == 0 ? "/a" : "")), "");
+  int listed = 0;
+  bool has_come_early = false;
+  const auto watch = [&](const std::string&, bool) {
+    if (++listed == 1'500) has_come_early = !files::is_empty(here);
+    return false;
+  };
+  ASSERT_TRUE(pull({.leaves_out = watch}, {.only_newer = true}).ok());
+  EXPECT_TRUE(has_come_early);
+  EXPECT_EQ(picture_of(here), picture_of(there));
+}
+
 TEST_F(FileSync, HolesStayHolesAndNoProgramBecomesSetUid) {
   write(there / "sparse", "begin");
   files::resize_file(there / "sparse", 1ull << 32);

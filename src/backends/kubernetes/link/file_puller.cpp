@@ -9,6 +9,7 @@
 
 #include "src/backends/kubernetes/link/file_entry.hpp"
 #include "src/backends/kubernetes/link/file_sync.hpp"
+#include "src/backends/kubernetes/link/folder_entries.hpp"
 #include "src/bundle/files.hpp"
 
 namespace hansa::kubernetes {
@@ -22,30 +23,6 @@ constexpr std::size_t single_syncs_max = 64;  // beyond them, one sync of the fi
 bool is_one_name(const std::string& name) {
   return !name.empty() && name.size() <= NAME_MAX && name != "." && name != ".." &&
          name.find_first_of(std::string("/\0", 2)) == name.npos;
-}
-
-// Made accessible: its mode is set last.
-Fd enter_folder(int parent, const std::string& name) {
-  struct stat facts {};
-  if (::fstatat(parent, name.c_str(), &facts, AT_SYMLINK_NOFOLLOW) != 0 || !S_ISDIR(facts.st_mode)) return {};
-  if ((facts.st_mode & S_IRWXU) != S_IRWXU) ::fchmodat(parent, name.c_str(), facts.st_mode | S_IRWXU, 0);
-  return Fd(::openat(parent, name.c_str(), O_RDONLY | O_DIRECTORY | O_NOFOLLOW | O_CLOEXEC));
-}
-
-void remove_entry(int parent, const std::string& name) {
-  const Fd folder = enter_folder(parent, name);
-  if (folder.valid()) {
-    for (const auto& inner : staging::names_in(folder.get())) remove_entry(folder.get(), inner);
-  }
-  ::unlinkat(parent, name.c_str(), folder.valid() ? AT_REMOVEDIR : 0);
-}
-
-void set_mode_and_time(int file, const FileEntry& entry) {
-  const auto rest = (entry.modified % nanoseconds_per_second + nanoseconds_per_second) % nanoseconds_per_second;
-  const timespec time{entry.modified / nanoseconds_per_second - (entry.modified < 0 && rest > 0 ? 1 : 0), rest};
-  const timespec times[] = {time, time};
-  ::fchmod(file, entry.mode & 0777);
-  ::futimens(file, times);
 }
 
 Error connection_broke() {
@@ -77,11 +54,21 @@ class FolderPull {
 
   bool sync(int file) { return !options_.is_synced || ++syncs_ > single_syncs_max || ::fsync(file) == 0; }
 
-  Result<std::vector<FileEntry>> list(const std::string& path) {
+  struct Page {
     std::vector<FileEntry> entries;
-    if (!channel_.send(request_for(path).text())) return connection_broke();
+    bool has_more = false;
+  };
+
+  // Deleting needs all names at once. An older agent sends them all in any case.
+  Result<Page> list(const std::string& path) {
+    Page page;
+    auto& entries = page.entries;
+    auto request = request_for(path);
+    request.add("in_pages", options_.only_newer);
+    if (!channel_.send(request.text())) return connection_broke();
     while (const auto batch = channel_.receive_fields()) {
-      if (batch->text().empty()) return entries;
+      if (batch->text().empty()) return page;
+      page.has_more = options_.only_newer && batch->number("more") != 0;
       if ((listed_bytes_ += batch->text().size()) > listed_bytes_max) return overloaded("a folder has too many files");
       for (auto& text : batch->all("entry")) {
         if (!is_one_name(entries.emplace_back(FileEntry::from(std::move(text))).name)) return connection_broke();
@@ -91,12 +78,23 @@ class FolderPull {
   }
 
   Status pull(int folder, const std::string& path, std::size_t depth) {
-    const auto listed_before = listed_bytes_;
-    const auto entries = list(path);
-    if (!entries) return entries.error();
-    if (!options_.only_newer) remove_others(folder, *entries);
+    bool has_entries = false;
+    for (bool has_more = true; has_more;) {
+      const auto listed_before = listed_bytes_;
+      const auto page = list(path);
+      if (!page) return page.error();
+      if (!options_.only_newer) remove_others(folder, page->entries);
+      if (auto taken = take(folder, path, page->entries, depth); !taken) return taken;
+      listed_bytes_ = listed_before;
+      has_more = page->has_more;
+      has_entries = has_entries || !page->entries.empty();
+    }
+    return !has_entries || sync(folder) ? success() : not_written(path);
+  }
+
+  Status take(int folder, const std::string& path, const std::vector<FileEntry>& entries, std::size_t depth) {
     std::vector<std::string> files;
-    for (const auto& entry : *entries) {
+    for (const auto& entry : entries) {
       if (entry.need == FileEntry::never || (!S_ISDIR(entry.mode) && !is_wanted(folder, entry))) continue;
       if (S_ISREG(entry.mode)) {
         files.push_back(entry.name);
@@ -105,9 +103,7 @@ class FolderPull {
         return made;
       }
     }
-    listed_bytes_ = listed_before;
-    if (auto fetched = fetch(folder, path, files); !fetched) return fetched;
-    return entries->empty() || sync(folder) ? success() : not_written(path);
+    return fetch(folder, path, files);
   }
 
   static void remove_others(int folder, const std::vector<FileEntry>& entries) {

@@ -7,9 +7,11 @@
 #include <climits>
 #include <cstring>
 #include <filesystem>
+#include <map>
 
 #include "src/backends/kubernetes/link/file_entry.hpp"
 #include "src/backends/kubernetes/link/file_sync.hpp"
+#include "src/backends/kubernetes/link/folder_entries.hpp"
 #include "src/bundle/beneath.hpp"
 #include "src/bundle/glob.hpp"
 
@@ -35,6 +37,10 @@ bool has_vanished(int error) {
   return error == ENOENT || error == ELOOP || error == ENOTDIR;
 }
 
+// By path: the folders of which the puller has yet to ask for a further page.
+using OpenListings = std::map<std::string, FolderNames>;
+constexpr std::size_t open_listings_max = 256;
+
 class FolderAnswer {
  public:
   FolderAnswer(Channel& channel, const ServedFolder& served, std::string path)
@@ -47,20 +53,26 @@ class FolderAnswer {
   }
 
   // A folder that can't be read must not pass for an empty one: the puller would delete its files.
-  bool send_entries() {
-    if (!is_readable_) return false;
+  bool send_entries(bool in_pages, OpenListings& listings) {
+    if (!is_readable_ || listings.size() > open_listings_max) return false;
+    if (!folder_.valid()) return channel_.send({});
+    const auto listing = listings.try_emplace(served_.path + "/" + path_, folder_.get()).first;
     FieldText batch;
-    for (const auto& name : folder_.valid() ? staging::names_in(folder_.get()) : std::vector<std::string>()) {
+    while (const char* name = listing->second.next()) {
       struct stat facts {};
-      if (::fstatat(folder_.get(), name.c_str(), &facts, AT_SYMLINK_NOFOLLOW) != 0) {
+      if (::fstatat(folder_.get(), name, &facts, AT_SYMLINK_NOFOLLOW) != 0) {
         if (has_vanished(errno)) continue;
         return false;
       }
       batch.add("entry", entry_of(name, facts).to_text());
       if (batch.text().size() < Channel::piece_bytes) continue;
+      batch.add("more", in_pages);
       if (!channel_.send(batch.text())) return false;
+      if (in_pages) return channel_.send({});
       batch = {};
     }
+    if (errno != 0 && !has_vanished(errno)) return false;
+    listings.erase(listing);
     return (batch.text().empty() || channel_.send(batch.text())) && channel_.send({});
   }
 
@@ -90,6 +102,7 @@ class FolderAnswer {
   }
 
   bool is_selected(const std::string& path, bool is_folder) const {
+    if (served_.leaves_out && served_.leaves_out(path, is_folder)) return false;
     return !served_.patterns || std::any_of(globs_.begin(), globs_.end(), [&](const staging::Glob& glob) {
       return glob.matches(path) || (is_folder && glob.may_match_beneath(path));
     });
@@ -126,6 +139,7 @@ class FolderAnswer {
 }  // namespace
 
 bool serve_files(Channel& channel, const std::function<ServedFolder(const std::string& root)>& folder_called) {
+  OpenListings listings;
   while (const auto request = channel.receive_fields()) {
     if (request->text().empty()) return true;
     const auto served = folder_called(std::string(request->find("root")));
@@ -133,7 +147,8 @@ bool serve_files(Channel& channel, const std::function<ServedFolder(const std::s
     FolderAnswer answer(channel, served, std::string(request->find("folder")));
     const auto files = request->all("file");
     const auto send = [&](const std::string& name) { return answer.send_file(name); };
-    if (files.empty() ? !answer.send_entries() : !std::all_of(files.begin(), files.end(), send)) return false;
+    const bool in_pages = request->number("in_pages") != 0;
+    if (files.empty() ? !answer.send_entries(in_pages, listings) : !std::all_of(files.begin(), files.end(), send)) return false;
   }
   return false;
 }

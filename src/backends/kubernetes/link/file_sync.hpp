@@ -3,6 +3,8 @@
 //
 // The puller trusts nothing that it is told: it follows no link, leaves no folder, and sets no set-id bit. Each file
 // takes its name only when it is whole. Holes stay holes; hard links become copies.
+//
+// The memory of the server, and of a puller of newer files, does not grow with a folder's files.
 #pragma once
 
 #include <cstdint>
@@ -21,6 +23,7 @@ struct ServedFolder {
   std::optional<std::vector<std::string>> patterns = {};  // other files stay at the puller as they are
   std::int64_t changed_since = 0;                         // so do those that changed before
   std::int64_t laid_out_at = 0;  // a file that changed later and has an earlier time is sent in any case
+  std::function<bool(const std::string& path, bool is_folder)> leaves_out = {};  // as if no pattern selected it
 };
 
 // Until the puller is done. False when the connection broke.

@@ -9,6 +9,7 @@
 #include "src/backends/kubernetes/pod/pod_programs.hpp"
 #include "src/backends/shared/run/run_call.hpp"
 #include "src/bundle/files.hpp"
+#include "src/bundle/home_caches.hpp"
 
 namespace hansa::kubernetes {
 namespace {
@@ -38,7 +39,7 @@ bool Agent::pull_inputs(Channel& channel) {
   auto pulled = pull_folder(channel, "control", in_pod::control, keeps_mount_points);
   if (pulled) pulled = pull_folder(channel, "work", in_pod::work, keeps_mount_points);
   for (int i = 0; pulled && i < std::stoi(from_environment("HANSA_POD_VOLUMES")); ++i)
-    pulled = pull_folder(channel, std::to_string(i), in_pod::volumes + ("/" + std::to_string(i)));
+    pulled = pull_folder(channel, std::to_string(i), in_pod::volumes + ("/" + std::to_string(i)), keeps_mount_points);
   if (!pulled) {
     change([&](Report& report) { report.problem = "its files do not reach the pod: " + pulled.error().text; });
     return false;
@@ -91,8 +92,10 @@ bool Agent::send_checkpoint(Channel& channel, const std::string& stamp) const {
 }
 
 bool Agent::send_results(Channel& channel) const {
-  return serve_files(channel, [this](const std::string& root) {
-    if (root == "home") return ServedFolder{in_pod::home};
+  const Fd home = open_folder(in_pod::home);
+  return serve_files(channel, [&](const std::string& root) {
+    if (root == "home")
+      return ServedFolder{.path = in_pod::home, .leaves_out = std::bind_front(staging::is_cache_in, home.get())};
     return ServedFolder{in_pod::work, spec_.results, is_first_ ? 0 : unfetched_since(), laid_out_at_};
   });
 }
