@@ -3,14 +3,12 @@
 #include <fcntl.h>
 #include <poll.h>
 
-#include <filesystem>
 #include <thread>
 
 #include "src/backends/kubernetes/link/file_sync.hpp"
 #include "src/backends/shared/run/run_signs.hpp"
 #include "src/backends/shared/run/start_claim.hpp"
 #include "src/backends/wrapper/run_socket.hpp"
-#include "src/bundle/beneath.hpp"
 
 namespace hansa::kubernetes {
 
@@ -51,7 +49,7 @@ void PodLink::serve(Channel& channel, const Hello& hello) {
   if (hello.purpose == Purpose::control) return exchange(channel, hello.instance);
   std::unique_lock<std::mutex> writes;
   if (hello.purpose == Purpose::logs) writes = std::unique_lock(writes_logs_);
-  if (hello.purpose == Purpose::checkpoint || hello.purpose == Purpose::results)
+  if (hello.purpose == Purpose::checkpoint || hello.purpose == Purpose::unchanged || hello.purpose == Purpose::results)
     writes = std::unique_lock(writes_files_);
   const auto given = orders();
   if (given.dismissed || given.granted != (hello.purpose == Purpose::inputs ? "" : hello.instance)) return;
@@ -59,6 +57,7 @@ void PodLink::serve(Channel& channel, const Hello& hello) {
   if (hello.purpose == Purpose::inputs) send_inputs(channel);
   if (hello.purpose == Purpose::logs) take_logs(channel);
   if (hello.purpose == Purpose::checkpoint) take_checkpoint(channel);
+  if (hello.purpose == Purpose::unchanged) take_confirmation(channel);
   if (hello.purpose == Purpose::results && given.wants_results) listener_.on_results(take_results(channel));
   if (hello.purpose == Purpose::call) take_call(channel);
 }
@@ -91,7 +90,8 @@ Orders PodLink::orders_for(const std::string& instance, std::int64_t pod_clock_u
     const auto left_us = std::min(*lease - boottime_us(), INT64_MAX / 4);
     given.lease_until_us = std::max<std::int64_t>(1, pod_clock_us + left_us);
   }
-  if (place_.is_first) given.signals = read_file_at(control.get(), "signals", Channel::piece_bytes).value_or("");
+  if (is_first()) given.signals = read_file_at(control.get(), "signals", Channel::piece_bytes).value_or("");
+  if (place_.shards) given.checkpoint_round = place_.shards->round_due(boottime_us());
   return given;
 }
 
@@ -117,7 +117,7 @@ void PodLink::take_logs(Channel& channel) const {
   set_patience(channel.socket(), 0);
   auto frame = channel.receive();
   for (; frame && !frame->empty(); frame = channel.receive()) {
-    if (!place_.is_first) continue;
+    if (!is_first()) continue;
     const Fd log = open_log(frame->front() == 1 ? "stdout" : "stderr", O_CREAT);
     if (!has_room(log.get(), place_.free_bytes_min) || !write_all(log.get(), frame->substr(1))) return;
   }
@@ -127,31 +127,33 @@ void PodLink::take_logs(Channel& channel) const {
 // Staging takes whatever lies still in the checkpoint's folder for a whole state. So a state arrives beside it, and the
 // two change places. The older one is what the next is compared with.
 void PodLink::take_checkpoint(Channel& channel) const {
-  const auto arriving = folder("tmp/checkpoint"), older = folder("tmp/older");
-  const auto path = std::filesystem::path(place_.checkpoint + "/").lexically_normal().parent_path();
-  if (!place_.is_first || place_.checkpoint.empty() ||
+  if (place_.shards) {
+    if (place_.shards->take(place_.index, channel, place_.free_bytes_min)) channel.send({});
+    return;
+  }
+  const auto arriving = folder("tmp/checkpoint");
+  if (!is_first() || place_.checkpoint.empty() ||
       !pull_folder(channel, "checkpoint", arriving, {.free_bytes_min = place_.free_bytes_min}) ||
       !end_pulling(channel) || !channel.receive())
     return;
-  Fd parent = open_folder(folder("work"));
-  if (path.has_parent_path()) parent = staging::open_beneath(parent.get(), path.parent_path(), O_RDONLY | O_DIRECTORY);
-  const std::string name = path.filename();
-  if (struct stat facts{};
-      ::fstatat(parent.get(), name.c_str(), &facts, AT_SYMLINK_NOFOLLOW) == 0 && S_ISDIR(facts.st_mode)) {
-    ::chmod(arriving.c_str(), facts.st_mode & 0777);
-    const bool is_exchanged = ::renameat2(AT_FDCWD, arriving.c_str(), parent.get(), name.c_str(), RENAME_EXCHANGE) == 0;
-    if (!is_exchanged && ::renameat(parent.get(), name.c_str(), AT_FDCWD, older.c_str()) == 0) {  // NFS can't exchange
-      ::renameat(AT_FDCWD, arriving.c_str(), parent.get(), name.c_str());
-      ::rename(older.c_str(), arriving.c_str());
-    }
-  }
+  exchange_checkpoint(place_.run_folder, place_.checkpoint, arriving);
   channel.send({});
 }
 
+// After a failure the round stays due.
+void PodLink::take_confirmation(Channel& channel) const {
+  const auto answer = channel.receive_fields();
+  if (answer && place_.shards && place_.shards->confirm(place_.index, answer->number("round"))) channel.send({});
+}
+
+// An agent sends its last checkpoint before its results.
 Status PodLink::take_results(Channel& channel) const {
-  const PullOptions options{.only_newer = !place_.is_first, .is_synced = true, .free_bytes_min = place_.free_bytes_min};
-  auto pulled = pull_folder(channel, "work", folder("work"), options);
-  if (pulled && place_.is_first) pulled = pull_folder(channel, "home", folder("tmp/home"), options);
+  PullOptions options{.only_newer = !is_first(), .is_synced = true, .free_bytes_min = place_.free_bytes_min};
+  auto pulled = place_.shards ? place_.shards->confirm(place_.index, last_round) : success();
+  if (place_.shards) options.kept_folder = plain_checkpoint_path(place_.checkpoint);
+  if (pulled) pulled = pull_folder(channel, "work", folder("work"), options);
+  options.kept_folder.clear();
+  if (pulled && is_first()) pulled = pull_folder(channel, "home", folder("tmp/home"), options);
   if (pulled) end_pulling(channel);
   return pulled;
 }

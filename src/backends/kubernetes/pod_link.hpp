@@ -4,12 +4,14 @@
 #include <sys/eventfd.h>
 
 #include <functional>
+#include <memory>
 #include <mutex>
 #include <optional>
 #include <string>
 #include <vector>
 
 #include "hansa/types/result.hpp"
+#include "src/backends/kubernetes/checkpoint_shards.hpp"
 #include "src/backends/kubernetes/link/channel.hpp"
 #include "src/backends/kubernetes/link/messages.hpp"
 
@@ -19,10 +21,11 @@ class PodLink {
  public:
   struct Place {
     std::string run_folder;  // with control, work and tmp
-    bool is_first = true;
+    std::size_t index = 0;
     std::vector<std::string> volumes;
     std::string checkpoint;  // within work; empty: none
     std::uint64_t free_bytes_min = 0;
+    std::shared_ptr<CheckpointShards> shards = {};  // null: the first pod has the whole checkpoint
   };
   // Called from the threads of connections.
   struct Listener {
@@ -50,8 +53,10 @@ class PodLink {
   void send_inputs(Channel& channel) const;
   void take_logs(Channel& channel) const;
   void take_checkpoint(Channel& channel) const;
+  void take_confirmation(Channel& channel) const;
   Status take_results(Channel& channel) const;
   void take_call(Channel& channel) const;
+  bool is_first() const { return place_.index == 0; }
   std::string folder(const char* part) const { return place_.run_folder + "/" + part; }
 
   const Place place_;

@@ -5,6 +5,7 @@
 
 #include "hansa/types/mount_path.hpp"
 #include "hansa/types/pod_images.hpp"
+#include "src/backends/kubernetes/checkpoint_shards.hpp"
 #include "src/backends/kubernetes/image_registry.hpp"
 #include "src/backends/kubernetes/link/channel.hpp"
 #include "src/backends/kubernetes/link/pod_layout.hpp"
@@ -26,7 +27,7 @@ class PodPlanner {
              .image = pool.default_image,
              .per_node = command_.allocation.per_node,
              .pods = command_.allocation.nodes.size(),
-             .checkpoint = command_.request->checkpoint,
+             .checkpoint = plain_checkpoint_path(command_.request->checkpoint),
              .grace = settings_.grace};
     move_spec_into_pod();
     if (auto placed = place_folder(); !placed) return placed.error();

@@ -93,6 +93,7 @@ std::string PodRun::to_text() const {
   out.add("checkpoint", checkpoint);
   out.add("time_limit_us", time_limit.count());
   out.add("grace_us", grace.count());
+  out.add("shards", has_shards);
   for (const auto& pod : pods) {
     out.add("pod", pod.name);
     out.add("instance", pod.instance);
@@ -107,6 +108,7 @@ std::optional<PodRun> PodRun::from_text(std::string text) {
   if (!in || in->find("pod").empty()) return std::nullopt;
   PodRun run{std::string(in->find("pool")), std::string(in->find("image")), std::string(in->find("checkpoint")),
              Duration(in->number("time_limit_us")), Duration(in->number("grace_us"))};
+  run.has_shards = in->number("shards") != 0;
   for (const auto& [name, value] : in->entries()) {
     if (name == "pod") run.pods.push_back({.name = std::string(value)});
     if (run.pods.empty()) continue;

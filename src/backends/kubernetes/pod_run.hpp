@@ -50,6 +50,7 @@ struct PodRun {
   Duration time_limit{0};  // 0: none
   Duration grace{0};
   std::vector<RunPod> pods = {};
+  bool has_shards = false;  // all of its agents send their checkpoints; those of older releases don't
 
   Instant placed_since = end_of_time;    // its pods are being created
   Instant hindered_since = end_of_time;  // by an obstacle

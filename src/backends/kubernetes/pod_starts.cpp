@@ -38,6 +38,7 @@ Status PodSupervisor::prepare(const StartRun& command) {
       (!spec->join_stderr && !replace_file_at(control.get(), "stderr", "", {})))
     return overloaded({ReasonCode::run_file_not_written, {{"file", "spec"}, {"error", std::strerror(errno)}}});
   PodRun run{pool->pool.name, plan->image, plan->checkpoint, Duration(spec->time_limit_us), settings_.grace};
+  run.has_shards = plan->pods > 1 && !plan->checkpoint.empty();
   const auto prefix = new_pod_prefix(command.job_name);
   for (std::size_t i = 0; i < plan->pods; ++i) {
     const auto name = prefix + "-" + std::to_string(i);

@@ -83,6 +83,8 @@ void PodSupervisor::take_up_granted_runs() {
 }
 
 void PodSupervisor::keep(const RunKey& key, PodRun run, const std::vector<std::string>& volumes) {
+  const auto shards =
+      run.has_shards ? std::make_shared<CheckpointShards>(folders_.of(key), run.checkpoint, run.pods.size()) : nullptr;
   for (std::size_t i = 0; i < run.pods.size(); ++i) {
     const auto& name = run.pods[i].name;
     run.pods[i].heard = now();
@@ -99,7 +101,7 @@ void PodSupervisor::keep(const RunKey& key, PodRun run, const std::vector<std::s
       });
     };
     auto link = std::make_shared<PodLink>(
-        PodLink::Place{folders_.of(key), i == 0, volumes, run.checkpoint, settings_.disk.free_bytes_min / 2},
+        PodLink::Place{folders_.of(key), i, volumes, run.checkpoint, settings_.disk.free_bytes_min / 2, shards},
         PodLink::Listener{reported, fetched});
     server_.add(name, link);
     known_[name] = {key, i, std::move(link)};

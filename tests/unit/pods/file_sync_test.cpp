@@ -111,7 +111,8 @@ TEST_F(FileSync, APullOfNewerFilesKeepsWhatIsNewerOrOnlyHere) {
 }
 
 TEST_F(FileSync, ALargeFolderIsListedInPagesAndArrivesWhole) {
-  for (int i = 0; i < 2'500; ++i) write(there / (std::string(240, 'n') + std::to_string(i) + (i % 500 == 0 ? "/a" : "")), "");
+  for (int i = 0; i < 2'500; ++i)
+    write(there / (std::string(240, 'n') + std::to_string(i) + (i % 500 == 0 ? "/a" : "")), "");
   int listed = 0;
   bool has_come_early = false;
   const auto watch = [&](const std::string&, bool) {

@@ -106,9 +106,11 @@ class FolderPull {
     return fetch(folder, path, files);
   }
 
-  static void remove_others(int folder, const std::vector<FileEntry>& entries) {
+  void remove_others(int folder, const std::vector<FileEntry>& entries) const {
     std::set<std::string_view> kept;
-    for (const auto& entry : entries) kept.insert(entry.name);
+    for (const auto& entry : entries) {
+      if (entry.need != FileEntry::never || !options_.drops_unselected) kept.insert(entry.name);
+    }
     for (const auto& name : staging::names_in(folder)) {
       if (!kept.contains(name)) remove_entry(folder, name);
     }
@@ -132,6 +134,7 @@ class FolderPull {
   // What lies deeper than a path can name is no result at any host.
   Status descend(int parent, const std::string& parent_path, const FileEntry& entry, std::size_t depth) {
     const auto path = parent_path.empty() ? entry.name : parent_path + "/" + entry.name;
+    if (path == options_.kept_folder) return success();
     Fd folder = enter_folder(parent, entry.name);
     if (!folder.valid()) {
       ::unlinkat(parent, entry.name.c_str(), 0);

@@ -148,12 +148,13 @@ bool serve_files(Channel& channel, const std::function<ServedFolder(const std::s
     const auto files = request->all("file");
     const auto send = [&](const std::string& name) { return answer.send_file(name); };
     const bool in_pages = request->number("in_pages") != 0;
-    if (files.empty() ? !answer.send_entries(in_pages, listings) : !std::all_of(files.begin(), files.end(), send)) return false;
+    if (files.empty() ? !answer.send_entries(in_pages, listings) : !std::all_of(files.begin(), files.end(), send))
+      return false;
   }
   return false;
 }
 
-std::string stamp_of_folder(const std::string& path) {
+std::string stamp_of_folder(const std::string& path, std::int64_t changed_since) {
   namespace files = std::filesystem;
   std::size_t count = 0, sum = 0;  // the order of names makes no difference
   std::error_code error;
@@ -161,6 +162,7 @@ std::string stamp_of_folder(const std::string& path) {
        !error && at != end; at.increment(error)) {
     struct stat facts {};
     ::lstat(at->path().c_str(), &facts);
+    if (changed_since > 0 && (S_ISDIR(facts.st_mode) || nanoseconds_of(facts.st_ctim) < changed_since)) continue;
     ++count;
     sum += std::hash<std::string>{}(FileEntry::of(at->path(), facts).to_text() +
                                     std::to_string(nanoseconds_of(facts.st_ctim)));

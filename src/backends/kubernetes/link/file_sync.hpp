@@ -33,6 +33,8 @@ struct PullOptions {
   bool only_newer = false;  // else files that the other side lacks are deleted, and older ones are taken too
   bool is_synced = false;   // what came survives a power loss
   std::uint64_t free_bytes_min = 0;
+  bool drops_unselected = false;  // files that the other side does not serve are deleted too
+  std::string kept_folder = {};   // what is in it stays as it is
 };
 
 // Into `target`, which is made. `unreachable` when the connection broke, `overloaded` when the disk has no room.
@@ -42,8 +44,8 @@ bool end_pulling(Channel& channel);
 // On the disk of this file. False with errno set.
 bool has_room(int file, std::uint64_t free_bytes_min);
 
-// Changes whenever something in the folder does.
-std::string stamp_of_folder(const std::string& path);
+// Changes whenever something in the folder does. With a time, only files count that have changed since.
+std::string stamp_of_folder(const std::string& path, std::int64_t changed_since = 0);
 std::int64_t file_clock_now();
 
 }  // namespace hansa::kubernetes

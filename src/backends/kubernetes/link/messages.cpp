@@ -24,7 +24,7 @@ std::string Hello::to_text() const {
 
 std::optional<Hello> Hello::from(const FieldText& in) {
   const auto purpose = in.number("purpose");
-  if (purpose < 0 || purpose > static_cast<int>(Purpose::call) || in.find("instance").empty()) return std::nullopt;
+  if (purpose < 0 || purpose > static_cast<int>(Purpose::unchanged) || in.find("instance").empty()) return std::nullopt;
   return Hello{static_cast<Purpose>(purpose), short_text(in.find("instance"))};
 }
 
@@ -63,6 +63,7 @@ std::string Orders::to_text() const {
   out.add("signals", signals);
   out.add("wants_results", wants_results);
   out.add("dismissed", dismissed);
+  out.add("checkpoint_round", checkpoint_round);
   return out.text();
 }
 
@@ -72,7 +73,8 @@ Orders Orders::from(const FieldText& in) {
                 .lease_until_us = in.number("lease_until_us"),
                 .signals = std::string(in.find("signals")),
                 .wants_results = in.number("wants_results") != 0,
-                .dismissed = in.number("dismissed") != 0};
+                .dismissed = in.number("dismissed") != 0,
+                .checkpoint_round = in.number("checkpoint_round")};
   if (!in.find("stop").empty()) orders.stop = static_cast<StopRequest>(in.number("stop"));
   return orders;
 }

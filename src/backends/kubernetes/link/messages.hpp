@@ -22,7 +22,10 @@ enum class Purpose : std::uint8_t {
   checkpoint,  // the daemon pulls it, and the agent then says whether it stayed the same meanwhile
   results,     // the daemon pulls `work` and `home`
   call,        // a connection of the job to $HANSA_SOCKET
+  unchanged,   // the agent names a round, in which its checkpoint was as it has last sent it
 };
+// The round of a pod whose job has ended.
+inline constexpr std::int64_t last_round = INT64_MAX;
 
 // The first frame.
 struct Hello {
@@ -61,12 +64,11 @@ struct Orders {
   std::optional<StopRequest> stop;
   std::string signals;  // the whole file (run_signs.hpp)
   bool wants_results = false;
-  bool dismissed = false;  // nothing more is wanted of this pod
+  bool dismissed = false;             // nothing more is wanted of this pod
+  std::int64_t checkpoint_round = 0;  // to be answered by Purpose::unchanged; 0: none
 
   std::string to_text() const;
   static Orders from(const FieldText& in);
 };
-
-// For the agent's file of the same name, too.
 
 }  // namespace hansa::kubernetes

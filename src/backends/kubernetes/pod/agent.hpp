@@ -43,6 +43,9 @@ class Agent {
   bool send_logs(Channel& channel);
   void keep_checkpoints();
   bool send_checkpoint(Channel& channel, const std::string& stamp) const;
+  void confirm_checkpoint(std::int64_t round) const;
+  // Of another pod than the first, only what has changed since then is its own.
+  std::int64_t own_since() const;
   bool send_results(Channel& channel) const;
   void serve_calls(const Fd& listener) const;
 

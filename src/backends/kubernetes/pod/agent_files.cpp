@@ -35,7 +35,7 @@ bool has_hung_up(const Channel& channel) {
 }  // namespace
 
 bool Agent::pull_inputs(Channel& channel) {
-  constexpr PullOptions keeps_mount_points{.only_newer = true};
+  const PullOptions keeps_mount_points{.only_newer = true};
   auto pulled = pull_folder(channel, "control", in_pod::control, keeps_mount_points);
   if (pulled) pulled = pull_folder(channel, "work", in_pod::work, keeps_mount_points);
   for (int i = 0; pulled && i < std::stoi(from_environment("HANSA_POD_VOLUMES")); ++i)
@@ -45,9 +45,9 @@ bool Agent::pull_inputs(Channel& channel) {
     return false;
   }
   spec_ = RunSpec::from_text(read_file_at(control_.get(), user_spec_file).value_or("")).value_or(RunSpec{});
-  if (const auto folder = from_environment("HANSA_POD_CHECKPOINT"); is_first_ && !folder.empty()) {
+  if (const auto folder = from_environment("HANSA_POD_CHECKPOINT"); !folder.empty()) {
     checkpoint_ = in_pod::work + ("/" + folder);
-    first_stamp_ = stamp_of_folder(checkpoint_);
+    first_stamp_ = stamp_of_folder(checkpoint_, own_since());
   }
   laid_out_at_ = file_clock_now();
   return end_pulling(channel);
@@ -73,22 +73,40 @@ void Agent::keep_checkpoints() {
   auto seen = first_stamp_, sent = first_stamp_;
   for (auto pause = look_at_checkpoint_every; !has_ended_within(pause);) {
     const auto begun = std::chrono::steady_clock::now();
-    const auto stamp = stamp_of_folder(checkpoint_);
+    std::unique_lock lock(mutex_);
+    const auto round = orders_.checkpoint_round;
+    lock.unlock();
+    const auto stamp = stamp_of_folder(checkpoint_, own_since());
     auto channel = std::exchange(seen, stamp) == stamp && stamp != sent ? dial(Purpose::checkpoint) : std::nullopt;
-    if (channel && send_checkpoint(*channel, stamp)) sent = stamp;
+    if (round > 0 && stamp == sent) confirm_checkpoint(round);
+    if (channel) sent = send_checkpoint(*channel, stamp) ? stamp : "";  // the daemon may have taken it all the same
     const auto took = std::chrono::ceil<std::chrono::milliseconds>(std::chrono::steady_clock::now() - begun);
     pause = std::max(look_at_checkpoint_every, took);
   }
   persist(Purpose::checkpoint, [&](Channel& channel) {
-    const auto stamp = stamp_of_folder(checkpoint_);
+    const auto stamp = stamp_of_folder(checkpoint_, own_since());
     return stamp == sent || send_checkpoint(channel, stamp);
   });
+  confirm_checkpoint(last_round);
+}
+
+void Agent::confirm_checkpoint(std::int64_t round) const {
+  FieldText answer;
+  answer.add("round", round);
+  if (auto channel = dial(Purpose::unchanged); channel && channel->send(answer.text())) channel->receive();
+}
+
+std::int64_t Agent::own_since() const {
+  return is_first_ ? 0 : unfetched_since();
 }
 
 bool Agent::send_checkpoint(Channel& channel, const std::string& stamp) const {
   set_patience(channel.socket(), 120);
-  return serve_files(channel, [&](const std::string&) { return ServedFolder{checkpoint_}; }) &&
-         stamp_of_folder(checkpoint_) == stamp && channel.send({}) && channel.receive();
+  return serve_files(channel,
+                     [&](const std::string&) {
+                       return ServedFolder{checkpoint_, {}, own_since()};
+                     }) &&
+         stamp_of_folder(checkpoint_, own_since()) == stamp && channel.send({}) && channel.receive();
 }
 
 bool Agent::send_results(Channel& channel) const {
@@ -96,7 +114,7 @@ bool Agent::send_results(Channel& channel) const {
   return serve_files(channel, [&](const std::string& root) {
     if (root == "home")
       return ServedFolder{.path = in_pod::home, .leaves_out = std::bind_front(staging::is_cache_in, home.get())};
-    return ServedFolder{in_pod::work, spec_.results, is_first_ ? 0 : unfetched_since(), laid_out_at_};
+    return ServedFolder{in_pod::work, spec_.results, own_since(), laid_out_at_};
   });
 }
 

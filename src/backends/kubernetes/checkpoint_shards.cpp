@@ -1,0 +1,161 @@
+#include "src/backends/kubernetes/checkpoint_shards.hpp"
+
+#include <fcntl.h>
+
+#include <algorithm>
+#include <filesystem>
+
+#include "src/backends/kubernetes/link/file_sync.hpp"
+#include "src/backends/kubernetes/link/folder_entries.hpp"
+#include "src/bundle/beneath.hpp"
+#include "src/bundle/files.hpp"
+
+namespace hansa::kubernetes {
+namespace {
+
+// How long a new shard waits for that of a pod which has written none yet, and of one whose shard is older.
+constexpr std::int64_t first_shard_patience_us = 5'000'000, next_shard_patience_us = 300'000'000;
+
+enum class EmptyFolders { kept, dropped };
+bool link_files(int from, int to, EmptyFolders empty);
+
+bool link_folder(int from, int to, const FileEntry& entry, EmptyFolders empty) {
+  const bool is_new = ::mkdirat(to, entry.name.c_str(), 0700) == 0;
+  if (!is_new && errno != EEXIST) return false;
+  const Fd target = enter_folder(to, entry.name);
+  struct stat before {};
+  if (::fstat(target.get(), &before) != 0) return !is_new;  // another pod has a file of that name
+  if (!link_files(enter_folder(from, entry.name).get(), target.get(), empty)) return false;
+  set_mode_and_time(target.get(), is_new ? entry : FileEntry::of({}, before));
+  if (is_new && empty == EmptyFolders::dropped) ::unlinkat(to, entry.name.c_str(), AT_REMOVEDIR);
+  return true;
+}
+
+// Of two versions of a file the newer stays.
+bool link_file(int from, int to, const FileEntry& entry) {
+  const char* name = entry.name.c_str();
+  if (struct stat there{}; ::fstatat(to, name, &there, AT_SYMLINK_NOFOLLOW) == 0) {
+    if (S_ISDIR(there.st_mode) || nanoseconds_of(there.st_mtim) >= entry.modified) return true;
+    ::unlinkat(to, name, 0);
+  }
+  return ::linkat(from, name, to, name, 0) == 0;
+}
+
+bool link_files(int from, int to, EmptyFolders empty) {
+  for (FolderNames names(from); const char* name = names.next();) {
+    struct stat facts {};
+    if (::fstatat(from, name, &facts, AT_SYMLINK_NOFOLLOW) != 0) return false;
+    const auto entry = FileEntry::of(name, facts);
+    if (!(S_ISDIR(entry.mode) ? link_folder(from, to, entry, empty) : link_file(from, to, entry))) return false;
+  }
+  return errno == 0;
+}
+
+// NFS can't do it in one step.
+bool exchange_folders(const std::string& path, int parent, const std::string& name) {
+  if (::renameat2(AT_FDCWD, path.c_str(), parent, name.c_str(), RENAME_EXCHANGE) == 0) return true;
+  const auto older = path + ".older";
+  ::renameat(parent, name.c_str(), AT_FDCWD, older.c_str());
+  if (::renameat(AT_FDCWD, path.c_str(), parent, name.c_str()) != 0) return false;
+  ::rename(older.c_str(), path.c_str());
+  return true;
+}
+
+bool holds_files(const std::string& folder) {
+  return stamp_of_folder(folder, 1) != stamp_of_folder({});
+}
+
+}  // namespace
+
+std::string plain_checkpoint_path(const std::string& checkpoint) {
+  return std::filesystem::path("./" + checkpoint + "/").lexically_normal().parent_path();
+}
+
+// A job that has removed the folder has no checkpoint.
+bool exchange_checkpoint(const std::string& run_folder, const std::string& checkpoint, const std::string& state) {
+  const std::filesystem::path path = plain_checkpoint_path(checkpoint);
+  Fd parent = open_folder(run_folder + "/work");
+  if (path.has_parent_path()) parent = staging::open_beneath(parent.get(), path.parent_path(), O_RDONLY | O_DIRECTORY);
+  const std::string name = path.filename();
+  struct stat facts {};
+  if (::fstatat(parent.get(), name.c_str(), &facts, AT_SYMLINK_NOFOLLOW) != 0 || !S_ISDIR(facts.st_mode)) return true;
+  ::chmod(state.c_str(), facts.st_mode & 0777);
+  return exchange_folders(state, parent.get(), name);
+}
+
+// An earlier daemon may have left states that it had not joined.
+CheckpointShards::CheckpointShards(std::string run_folder, std::string checkpoint, std::size_t pods)
+    : run_folder_(std::move(run_folder)), checkpoint_(std::move(checkpoint)), shards_(pods) {
+  if (open_folder(folder_).valid()) begin_round();
+}
+
+Fd CheckpointShards::fresh_folder(const std::string& name) const {
+  remove_entry(AT_FDCWD, folder_ + "/" + name);
+  auto made = staging::make_folder(folder_ + "/" + name);
+  return made ? std::move(*made) : Fd();
+}
+
+// The first pod begins with the checkpoint that the run was given, and the others with nothing of their own.
+Fd CheckpointShards::last_state_of(std::size_t pod) const {
+  const auto path = folder_ + "/" + std::to_string(pod);
+  if (Fd state = open_folder(path); state.valid()) return state;
+  Fd first = fresh_folder("first");
+  const Fd given = staging::open_beneath(open_folder(run_folder_ + "/work").get(), checkpoint_, O_RDONLY | O_DIRECTORY);
+  if (pod == 0 && given.valid() && !link_files(given.get(), first.get(), EmptyFolders::kept)) return {};
+  return ::rename((folder_ + "/first").c_str(), path.c_str()) == 0 ? std::move(first) : Fd();
+}
+
+// The puller replaces files and writes into none, so the links keep the last state whole.
+bool CheckpointShards::take(std::size_t pod, Channel& channel, std::uint64_t free_bytes_min) {
+  const auto name = std::to_string(pod), arriving = folder_ + "/arriving-" + name;
+  std::unique_lock lock(mutex_);
+  link_files(last_state_of(pod).get(), fresh_folder("arriving-" + name).get(), EmptyFolders::kept);
+  lock.unlock();
+  const PullOptions options{.is_synced = true, .free_bytes_min = free_bytes_min, .drops_unselected = true};
+  if (!pull_folder(channel, "checkpoint", arriving, options) || !end_pulling(channel) || !channel.receive())
+    return false;
+  const bool has_files = holds_files(arriving);
+  lock.lock();
+  if (!exchange_folders(arriving, AT_FDCWD, folder_ + "/" + name)) return false;
+  shards_[pod] = {.has_files = has_files, .is_new = true};
+  begin_round();
+  lock.unlock();
+  remove_entry(AT_FDCWD, arriving);
+  return true;
+}
+
+// Ranks don't finish at the same moment, and in many jobs only one of them writes.
+void CheckpointShards::begin_round() {
+  new_since_us_ = std::min(new_since_us_, boottime_us());
+  std::int64_t patience_us = 0;
+  for (const auto& shard : shards_) {
+    if (shard.is_new) continue;
+    patience_us = std::max(patience_us, shard.has_files ? next_shard_patience_us : first_shard_patience_us);
+  }
+  due_us_ = new_since_us_ + patience_us;
+  ++round_;
+}
+
+Status CheckpointShards::confirm(std::size_t pod, std::int64_t round) {
+  const std::lock_guard lock(mutex_);
+  shards_[pod].confirmed = round;
+  const auto is_unchanged = [this](const Shard& shard) { return shard.confirmed >= round_; };
+  if (new_since_us_ == INT64_MAX || !std::ranges::all_of(shards_, is_unchanged)) return success();
+  if (!join()) return staging::file_error(ReasonCode::path_not_written, checkpoint_, errno);
+  for (auto& shard : shards_) shard.is_new = false;
+  due_us_ = new_since_us_ = INT64_MAX;
+  return success();
+}
+
+bool CheckpointShards::join() {
+  const Fd joined = fresh_folder("joined");
+  for (std::size_t pod = 0; pod < shards_.size(); ++pod) {
+    const auto empty = pod == 0 ? EmptyFolders::kept : EmptyFolders::dropped;
+    if (!link_files(last_state_of(pod).get(), joined.get(), empty)) return false;
+  }
+  if (::fsync(joined.get()) != 0 || !exchange_checkpoint(run_folder_, checkpoint_, folder_ + "/joined")) return false;
+  remove_entry(AT_FDCWD, folder_ + "/joined");
+  return true;
+}
+
+}  // namespace hansa::kubernetes

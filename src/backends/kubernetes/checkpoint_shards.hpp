@@ -1,0 +1,58 @@
+// CheckpointShards: makes one checkpoint of the checkpoint folders of a run's pods.
+//
+// Problem: each rank writes its shard in its own pod, and a pod can vanish at any moment. Idea: each pod's last state
+// lies apart at the daemon, and each new one begins a round. When all pods have said in that round that they are
+// unchanged, these states existed at the same moment. Only then do they become the run's checkpoint, as hard links.
+//
+// Threading: any thread, but one at a time for each pod.
+#pragma once
+
+#include <atomic>
+#include <mutex>
+#include <string>
+#include <vector>
+
+#include "hansa/types/result.hpp"
+#include "src/backends/kubernetes/link/channel.hpp"
+
+namespace hansa::kubernetes {
+
+// "state" of "./state/". Empty for the job's folder itself.
+std::string plain_checkpoint_path(const std::string& checkpoint);
+
+// The folder `state` and the run's checkpoint folder change places. False with errno set.
+bool exchange_checkpoint(const std::string& run_folder, const std::string& checkpoint, const std::string& state);
+
+class CheckpointShards {
+ public:
+  CheckpointShards(std::string run_folder, std::string checkpoint, std::size_t pods);
+
+  // Pulls a pod's state, and keeps it if the pod then says that it has stayed the same.
+  bool take(std::size_t pod, Channel& channel, std::uint64_t free_bytes_min);
+  // 0: none. Never waits.
+  std::int64_t round_due(std::int64_t now_us) const { return now_us >= due_us_ ? round_.load() : 0; }
+  Status confirm(std::size_t pod, std::int64_t round);
+
+ private:
+  struct Shard {
+    std::int64_t confirmed = 0;
+    bool has_files = false;
+    bool is_new = false;  // since the last checkpoint
+  };
+
+  Fd last_state_of(std::size_t pod) const;
+  Fd fresh_folder(const std::string& name) const;
+  void begin_round();
+  bool join();
+
+  const std::string run_folder_, checkpoint_;
+  const std::string folder_ = run_folder_ + "/tmp/shards";
+  std::atomic<std::int64_t> round_ = wall_ms() * 1'000;  // above those of an earlier daemon
+  std::atomic<std::int64_t> due_us_ = INT64_MAX;
+
+  std::mutex mutex_;  // the folders of the last states, and what follows
+  std::vector<Shard> shards_;
+  std::int64_t new_since_us_ = INT64_MAX;
+};
+
+}  // namespace hansa::kubernetes
