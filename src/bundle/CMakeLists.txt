@@ -8,13 +8,13 @@ hansa_library(hansa_bundle
     manifest_check.cpp manifest_size.cpp tar.cpp tree_walk.cpp inputs/ignore_rules.cpp inputs/ignore_files.cpp
     inputs/find_inputs.cpp pack.cpp inputs/pack_inputs.cpp unpack.cpp shared_chunks.cpp inputs/submission_folder.cpp
     merge/write_back.cpp merge/self_running_files.cpp merge/git_settings.cpp buffer.cpp hash_lanes.cpp
-    merge/file_blocks.cpp merge/file_edits.cpp folder_changes.cpp merge/git_index.cpp links_and_holes.cpp
+    merge/file_blocks.cpp merge/file_edits.cpp folder_changes.cpp merge/git_index.cpp merge/tool_settings.cpp links_and_holes.cpp
     merge/open_files.cpp merge/target_folder.cpp merge/merge_changes.cpp merge/merge_commit.cpp
     merge/merge_conflicts.cpp merge/merge_decision.cpp merge/merge_drafts.cpp merge/merge_groups.cpp
     inputs/appended_names.cpp merge/unlocked_folders.cpp volumes/volume_list.cpp volumes/volume_pack.cpp
     volumes/volume_walk.cpp
   LINKS hansa_types
-  PRIVATE_LINKS ${ZSTD_LIBRARIES} ${SODIUM_LIBRARIES} Threads::Threads)
+  PRIVATE_LINKS ${ZSTD_LIBRARIES} ${SODIUM_LIBRARIES} utf8proc Threads::Threads)
 set_source_files_properties(buffer.cpp PROPERTIES COMPILE_OPTIONS -std=c++2b SKIP_UNITY_BUILD_INCLUSION ON
   SKIP_PRECOMPILE_HEADERS ON)
 # Optimised in every build: else it is a hundred times slower than libsodium.

@@ -13,6 +13,7 @@
 #include "src/bundle/files.hpp"
 #include "src/bundle/inputs/ignore_files.hpp"
 #include "src/bundle/inputs/link_rewrite.hpp"
+#include "src/bundle/inputs/submission_folder.hpp"
 #include "src/bundle/paths.hpp"
 
 namespace hansa::staging {
@@ -117,6 +118,8 @@ class Finder {
   }
 
   void add(ManifestEntry entry, const Place& place) {
+    if (entry.path.ends_with("logins") && is_sign_in_file(place.on_disk(entry.path)))
+      return found_.left_out.push_back({entry.path, about_file(entry.path, ReasonCode::input_is_sign_in)});
     if (!place.below.empty() && entry.kind == EntryKind::file) found_.followed[entry.path] = place.on_disk(entry.path);
     bytes_ += entry.size_bytes;
     found_.entries.push_back(std::move(entry));
@@ -170,6 +173,7 @@ class Finder {
   }
 
   void follow(const Link& link, const std::string& target) {
+    if (is_sign_in_file(target)) return leave_out(link, ReasonCode::input_is_sign_in);
     struct stat facts {};
     if (::stat(target.c_str(), &facts) != 0)
       return leave_out(link, {ReasonCode::input_link_unreadable, {{"error", errno_text(errno)}}});

@@ -37,6 +37,8 @@ constexpr std::string_view secret_names[] = {"/.ssh/",
                                              "/.config/gcloud/",
                                              "/.config/rclone/",
                                              "/.config/gh/",
+                                             "/.config/hansa/",
+                                             "/hansa/logins/",
                                              "huggingface/token/",
                                              "/id_rsa",
                                              "/id_dsa",
@@ -59,6 +61,12 @@ bool holds_secrets(std::string_view path) {
   const auto framed = "/" + std::string(path) + "/";
   return std::any_of(std::begin(secret_names), std::end(secret_names),
                      [&](auto name) { return framed.find(name) != std::string::npos; });
+}
+
+bool is_sign_in_file(const std::string& path) {
+  std::error_code ignored;
+  return std::filesystem::canonical(path, ignored).native().ends_with("/hansa/logins") ||
+         path.ends_with("/hansa/logins");
 }
 
 bool is_python_environment(const std::string& folder) {

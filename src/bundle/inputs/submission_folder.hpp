@@ -14,6 +14,9 @@ inline constexpr std::string_view partial_prefix = ".hansa-part-";
 // Keys and passwords, by the names under which common programs keep them. The path is relative.
 bool holds_secrets(std::string_view path);
 
+// Whether the path on this machine leads to the file of `hansa login`. That stays even where its user names the files.
+bool is_sign_in_file(const std::string& path);
+
 // A venv or a conda environment.
 bool is_python_environment(const std::string& folder);
 

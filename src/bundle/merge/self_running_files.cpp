@@ -5,38 +5,12 @@
 
 #include "hansa/types/letter_case.hpp"
 #include "src/bundle/merge/git_settings.hpp"
+#include "src/bundle/merge/tool_settings.hpp"
 
 namespace hansa::staging {
 namespace {
 
 namespace fs = std::filesystem;
-
-// In lower case, since some file systems ignore it. A slash stands where a name begins or ends.
-constexpr std::string_view self_running_names[] = {
-    // Shells and sessions.
-    "/.profile/", "/.bashrc/", "/.bashrc.d/", "/.bash_profile/", "/.bash_login/", "/.bash_logout/", "/.bash_aliases/",
-    "/.bash_completion/", "/.zshenv/", "/.zprofile/", "/.zshrc/", "/.zlogin/", "/.zlogout/", "/.cshrc/", "/.tcshrc/",
-    "/.login/", "/.logout/", "/.kshrc/", "/.xinitrc/", "/.xprofile/", "/.xsession/", "/.xsessionrc/",
-    "/.pam_environment/", "/.config/fish/", "/.config/autostart/", "/.config/systemd/",
-    // Tools that act when a shell enters the folder.
-    "/.envrc/", "/.envrc.local/", "/.direnv/", "/.autoenv.zsh/", "/.mise.toml/", "/mise.toml/",
-    // Editors.
-    "/.vscode/tasks.json/", "/.vscode/launch.json/", "/.vscode/settings.json/", ".code-workspace/", "/.devcontainer/",
-    "/.devcontainer.json/", "/.idea/", "/.zed/", "/.vimrc/", "/.exrc/", "/.lvimrc/", "/.nvimrc/", "/.nvim.lua/",
-    "/.emacs/", "/.dir-locals.el/", "/.dir-locals-2.el/",
-    // Interpreters and debuggers.
-    "/.rprofile/", "/.octaverc/", "/.gdbinit/", "/.lldbinit/", "/.pdbrc/",
-    // Version control.
-    "/.gitconfig/", "/.config/git/", "/.githooks/", "/.husky/", "/.pre-commit-config.yaml/", "/.hg/hgrc/"};
-
-// A link may also stand for the folder of a listed name.
-bool has_self_running_name(const fs::path& path, EntryKind kind) {
-  const auto framed = "/" + in_lower_case(path.native()) + "/";
-  const auto last = std::string_view(framed).substr(framed.rfind('/', framed.size() - 2));
-  return std::any_of(std::begin(self_running_names), std::end(self_running_names), [&](std::string_view name) {
-    return framed.find(name) != std::string::npos || (kind == EntryKind::link && name.starts_with(last));
-  });
-}
 
 bool makes_repository(std::string_view name) {
   return name == "head" || name == "objects" || name == "commondir";
@@ -107,7 +81,7 @@ SelfRunningFiles::Repository SelfRunningFiles::repository_at(const fs::path& fol
 }
 
 ResultRisk SelfRunningFiles::risk_of(const fs::path& path, EntryKind kind) {
-  if (is_strict_ && has_self_running_name(path, kind)) return ResultRisk::runs;
+  if (is_project_file(path) || (is_strict_ && is_read_by_tools(path, kind))) return ResultRisk::runs;
   const auto lower = in_lower_case(path.native());
   std::string_view name;
   for (std::size_t at = 0; at < lower.size(); at += name.size() + 1) {

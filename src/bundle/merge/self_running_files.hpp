@@ -23,7 +23,7 @@ enum class ResultRisk : std::uint8_t {
 
 class SelfRunningFiles {
  public:
-  // Unless it is strict, only the hooks and settings below a .git count.
+  // Unless it is strict, only hansa.toml, and the hooks and settings below a .git count.
   SelfRunningFiles(std::filesystem::path folder, bool is_strict) : folder_(std::move(folder)), is_strict_(is_strict) {}
 
   // For every result, before the first risk_of().

@@ -12,6 +12,7 @@
 #include "messages/datasets.hpp"
 #include "src/bundle/file_time.hpp"
 #include "src/bundle/files.hpp"
+#include "src/bundle/inputs/submission_folder.hpp"
 #include "src/bundle/paths.hpp"
 
 namespace hansa::staging {
@@ -92,6 +93,8 @@ struct VolumeWalk {
       const auto visited = visit(entry, facts);
       return visited ? walk(entry.path + "/", linked) : visited;
     }
+    const bool may_be_sign_ins = entry.path.ends_with("logins") || linked > entry.path.size();
+    if (may_be_sign_ins && is_sign_in_file(source.folder + "/" + entry.path)) return success();
     entry.bytes = static_cast<std::uint64_t>(facts.st_size);
     if (!S_ISREG(facts.st_mode) || entry.bytes > volume_file_bytes_max)
       return refusal(about_file(source.folder + "/" + entry.path, ReasonCode::volume_file_invalid));

@@ -1,0 +1,15 @@
+// The names of files that tools act on unasked, in each spelling that a tool or a file system takes for them.
+#pragma once
+
+#include <string>
+
+#include "hansa/types/bundle.hpp"
+
+namespace hansa::staging {
+
+// Both take a path within a submission folder.
+bool is_read_by_tools(const std::string& path, EntryKind kind);
+// hansa.toml, which says what later jobs take along and run first.
+bool is_project_file(const std::string& path);
+
+}  // namespace hansa::staging
