@@ -86,6 +86,7 @@ class Planner {
   virtual void hold_becomes(const BidId& bid, const QueueEntry& entry, Instant now, Instant until) = 0;
 
   // What a batch system says of its nodes and its queue; only planners for backends with a queue of their own listen.
+  // If it offers other pools, they replace pools(): runs keep their places, and all holds end.
   virtual void learn(const LoadReported& /*load*/, Instant /*now*/) {}
 
   // A run came to its own end after so long.

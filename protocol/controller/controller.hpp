@@ -283,6 +283,7 @@ class Controller final {
 
   void restore(Now now, StoredState stored, Effects& out);
   void follow_maintenance(Now now);
+  void follow_offer(Now now, const LoadReported::Offer& offer);
   void follow_files_links(Now now, Effects& out);
   ClosedPort closed_port(Now now, const SiteName& site) const;
 

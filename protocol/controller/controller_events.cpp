@@ -247,7 +247,10 @@ void Controller::hear_backend(Now now, const LoadReported& load, Effects& out) {
     if (load.given_up) return_stuck_guests(now, options_.site, load.problem, host_, *parts_.planner, out);
     return;
   }
+  condition_.backend_warnings = load.warnings;
+  const bool offers_else = load.offer && *load.offer != LoadReported::Offer{planner_.pools(), parts_.abilities.labels};
   parts_.planner->learn(load, now.instant);
+  if (offers_else) follow_offer(now, *load.offer);
   host_.step(now, load, out);
   const auto closed_before = std::exchange(condition_.closed_pools, ClosedPools(load));
   return_stuck_guests(now, options_.site, {}, host_, *parts_.planner, out);
@@ -260,6 +263,17 @@ void Controller::hear_backend(Now now, const LoadReported& load, Effects& out) {
   if (access_changed) queue_.put_waiting(now);
   if (!was_open || access_changed || closed_before != condition_.closed_pools) placement_.placer.look_again_at_all();
   placement_.placer.load_changed(now);
+}
+
+// Bids were for the earlier pools: an award for one of them is refused, and its origin asks again.
+void Controller::follow_offer(Now now, const LoadReported::Offer& offer) {
+  for (const auto& label : std::exchange(parts_.abilities.labels, offer.labels)) std::erase(options_.labels, label);
+  options_.labels.insert(options_.labels.end(), offer.labels.begin(), offer.labels.end());
+  publisher_ = DigestPublisher(planner_.pools(), options_.publisher);
+  host_.bidder().expire(end_of_time);
+  queue_.put_waiting(now);
+  membership_.set_own_record(own_record());
+  placement_.placer.look_again_at_all();
 }
 
 void Controller::hear_backend(Now now, const JobTried& trial, Effects& out) {

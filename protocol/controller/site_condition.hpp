@@ -26,6 +26,7 @@ struct SiteCondition {
   Reason trial;                 // the verdict of JobTried
   ClosedPorts closed_ports;     // connected sites that no files can travel to and from
   ClosedPools closed_pools;
+  std::vector<Reason> backend_warnings;
   Instant started_at{};
 
   bool has_failed_trial() const { return trial.code == ReasonCode::trial_failed; }

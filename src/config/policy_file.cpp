@@ -280,6 +280,10 @@ Status check_policy(const PolicyRules& rules, const std::vector<Pool>& pools, bo
   for (const auto& [pattern, where] : named) {
     if (auto status = check_pool(pattern, where, pools); !status) return status;
   }
+  return check_policy_accounts(rules, started_as_root);
+}
+
+Status check_policy_accounts(const PolicyRules& rules, bool started_as_root) {
   for (const auto& rule : rules.accounts) {
     if (auto status = check_account(rule.account, started_as_root); !status) return status;
   }

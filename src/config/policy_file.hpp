@@ -21,6 +21,8 @@ Result<PolicyRules> load_policy(const std::string& path);
 
 // What is wrong with it at this site: pools that there are none of, accounts that don't exist or are root.
 Status check_policy(const PolicyRules& rules, const std::vector<Pool>& pools, bool started_as_root);
+// Only the accounts.
+Status check_policy_accounts(const PolicyRules& rules, bool started_as_root);
 
 // Ready to be asked; null for rules that take in everybody.
 std::shared_ptr<const Policy> make_policy(PolicyRules rules);

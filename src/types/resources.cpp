@@ -70,6 +70,24 @@ Shape with_what_is_whole(Shape shape, const Pool& pool, const ResourceRequest& r
   return shape;
 }
 
+NodeResources room_for_one_job(const Pool& pool) {
+  return NodeResources(pool.per_node) -= pool.sizing.overhead;
+}
+
+// Of a shape that is complete otherwise. More memory than its share here is what the job had at home.
+Shape with_sizing(Shape shape, const Pool& pool, const ResourceRequest& request) {
+  const auto& sizing = pool.sizing;
+  if (sizing == JobSizing{}) return shape;
+  auto& share = shape.per_node;
+  if (request.per_node.memory_mib == 0 && !request.whole_memory && sizing.mib_per_core > 0)
+    share.memory_mib =
+        sized_memory(sizing, shape, share.memory_mib > memory_share(pool.per_node, share) ? share.memory_mib : 0);
+  const auto room = room_for_one_job(pool);
+  share.cores = std::min(std::max(share.cores, sizing.least.cores), room.cores);
+  share.memory_mib = std::min(std::max(share.memory_mib, sizing.least.memory_mib), room.memory_mib);
+  return shape;
+}
+
 // The fewest nodes that have room for all parts.
 std::optional<Shape> spread_over_nodes(const Pool& pool, const ResourceRequest& request) {
   const auto& rule = request.spread;
@@ -235,15 +253,23 @@ std::optional<Shape> shape_in(const Pool& pool, const ResourceRequest& request) 
   } else if (request.spread.parts > 0 && !pool.per_node.covers(request.per_node)) {
     shape = spread_over_nodes(pool, request);
   }
-  if (!shape || shape->nodes > pool.nodes || !pool.per_node.covers(shape->per_node)) return std::nullopt;
+  if (!shape || shape->nodes > pool.nodes || !room_for_one_job(pool).covers(shape->per_node)) return std::nullopt;
   if (lacks_a_label(pool, request)) return std::nullopt;
   const auto whole = with_what_is_whole(*shape, pool, request);
-  return pool.per_node.covers(whole.per_node) ? std::optional(whole) : std::nullopt;
+  return pool.per_node.covers(whole.per_node) ? std::optional(with_sizing(whole, pool, request)) : std::nullopt;
 }
 
 std::uint64_t memory_share(const NodeResources& node, const NodeResources& taken) {
   return std::max(node.cores == 0 ? 0 : parts_within(taken.cores, node.cores, node.memory_mib),
                   node.accelerators == 0 ? 0 : parts_within(taken.accelerators, node.accelerators, node.memory_mib));
+}
+
+std::uint64_t sized_memory(const JobSizing& sizing, const Shape& shape, std::uint64_t wished_mib) {
+  const auto share =
+      std::max(sizing.mib_per_core * shape.per_node.cores, sizing.mib_per_accelerator * shape.per_node.accelerators);
+  const auto wanted = std::max(wished_mib, share - std::min(share / 2, sizing.overhead.memory_mib));
+  const auto of_quota = sizing.quota_mib == 0 ? UINT64_MAX : sizing.quota_mib / std::max(1u, shape.nodes);
+  return std::min({wanted, sizing.node_mib_max, of_quota - std::min(of_quota, sizing.quota_overhead_mib)});
 }
 
 double share_of_pool(const Pool& pool, const Shape& shape) {
@@ -262,7 +288,8 @@ std::uint32_t nodes_wanted(const ResourceRequest& request) {
 }
 
 Shape shape_over(std::uint32_t nodes, const Pool& pool, const ResourceRequest& request) {
-  return with_what_is_whole({.nodes = nodes, .per_node = share_on_each(nodes, request)}, pool, request);
+  const Shape even{.nodes = nodes, .per_node = share_on_each(nodes, request)};
+  return with_sizing(with_what_is_whole(even, pool, request), pool, request);
 }
 
 std::vector<std::string> home_pools(const std::vector<Pool>& pools, const ResourceRequest& request) {

@@ -13,6 +13,7 @@
 #include <cstdint>
 #include <functional>
 #include <map>
+#include <optional>
 #include <string>
 #include <variant>
 #include <vector>
@@ -193,6 +194,13 @@ struct LoadReported {
 
     bool operator==(const Reserved&) const = default;
   };
+  // What takes the place of BackendAbilities' pools and labels. The rest of the report is about these pools.
+  struct Offer {
+    std::vector<Pool> pools;
+    std::vector<std::string> labels;
+
+    bool operator==(const Offer&) const = default;
+  };
   std::string problem;    // not empty: it does not answer; what was known of it stands
   bool given_up = false;  // … and has not for so long that who waits here should go elsewhere
   std::vector<Use> uses;
@@ -201,6 +209,8 @@ struct LoadReported {
   std::vector<Reserved> reserved_later;
   std::map<RunKey, std::string> troubles = {};  // of runs that have started: what a person should know
   PoolAccess access = {};
+  std::optional<Offer> offer = {};    // nothing: its pools never change
+  std::vector<Reason> warnings = {};  // for the operator
 
   bool operator==(const LoadReported&) const = default;
 };
@@ -237,6 +247,7 @@ struct BackendAbilities {
   bool isolates_guests = false;  // see isolates_label
   bool bounds_guests = false;    // see memory_by_share_label
   std::vector<GuestDenial> denials = {};
+  bool pools_come_and_go = false;  // Backend::abilities() has those of the moment, for any thread
 
   bool offers(GuestNetwork network) const {
     return network == GuestNetwork::host || std::find(networks.begin(), networks.end(), network) != networks.end();

@@ -43,6 +43,20 @@ struct NodeResources {
   auto operator<=>(const NodeResources&) const = default;
 };
 
+// How a batch system changes the size of a job on each of its nodes.
+struct JobSizing {
+  NodeResources least = {};
+  NodeResources overhead = {};  // is planned, but neither given to the job nor billed: a pod's sidecars
+  // Memory of a job that names none, with the overhead: the larger of both shares. 0: the pool has no such rule.
+  std::uint64_t mib_per_core = 0, mib_per_accelerator = 0;
+  std::uint64_t node_mib_max = 0;
+  std::uint64_t quota_mib = 0;           // on all its nodes together; 0: there is none
+  std::uint64_t quota_overhead_mib = 0;  // that each of them costs of the quota
+
+  HANSA_FIELDS(least, overhead, mib_per_core, mib_per_accelerator, node_mib_max, quota_mib, quota_overhead_mib)
+  bool operator==(const JobSizing&) const = default;
+};
+
 struct Pool {
   std::string name;   // as the operator calls it, unique within the site: "a100"
   std::string model;  // "nvidia-a100", "huawei-ascend910b"; empty for a CPU pool
@@ -55,6 +69,7 @@ struct Pool {
   Duration time_limit_usual{0};         // of jobs that name none; 0: the site's
   std::string architecture = {};        // "aarch64"; empty: x86_64
   double watts_per_unit = 0;            // under load, with its share of the node and of cooling; 0: unknown
+  JobSizing sizing = {};
 
   bool has_accelerators() const { return per_node.accelerators > 0; }
   std::uint32_t units_per_node() const { return has_accelerators() ? per_node.accelerators : per_node.cores; }
@@ -62,7 +77,7 @@ struct Pool {
   bool is_called(std::string_view word) const { return word == name || (!partition.empty() && word == partition); }
 
   HANSA_FIELDS(name, model, nodes, per_node, tflops_per_unit, price_per_unit_hour, partition, lacks, time_limit_usual,
-               appended_group, architecture, appended_group, watts_per_unit)
+               appended_group, architecture, appended_group, watts_per_unit, appended_group, sizing)
   bool operator==(const Pool&) const = default;
 };
 
@@ -132,6 +147,8 @@ std::optional<Shape> shape_in(const Pool& pool, const ResourceRequest& request);
 
 // The part of a node's memory that goes with the cores or the accelerators taken, and so costs nothing more.
 std::uint64_t memory_share(const NodeResources& node, const NodeResources& taken);
+// On each node, by the pool's sizing, for a job that names none. `wished_mib` counts as far as the bounds allow.
+std::uint64_t sized_memory(const JobSizing& sizing, const Shape& shape, std::uint64_t wished_mib = 0);
 
 // One in how many such jobs the empty pool can run at once: from 0 to 1.
 double share_of_pool(const Pool& pool, const Shape& shape);

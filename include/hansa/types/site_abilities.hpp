@@ -11,6 +11,7 @@ inline constexpr const char* merges_label = "hansa:merge";  // lists what a job 
 inline constexpr const char* variants_label = "hansa:variants";
 inline constexpr const char* isolates_label = "hansa:isolates";  // a guest reaches no files or processes of another
 inline constexpr const char* glibc_label = "hansa:glibc";        // with "=2.36"
+inline constexpr const char* separate_network_label = "hansa:separate-network";  // no guest reaches another's ports
 inline constexpr std::string_view interpreter_prefix = "hansa:interpreter:";
 
 inline constexpr const char* setup_label = "hansa:setup";  // also --container-workdir, and the variables of a SIF file

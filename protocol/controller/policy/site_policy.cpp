@@ -153,7 +153,8 @@ PoolNames SitePolicy::pools_of(Now now, const Host::Run& run) {
     keep_open(named, run.record.origin, request);
     return with_image(std::move(named), planner_.pools(), request, abilities_.labels);
   }
-  if (const auto* part = guests_.find(key)) return {part->pool};
+  const auto* part = guests_.find(key);
+  if (part != nullptr && std::ranges::count(planner_.pools(), part->pool, &Pool::name) > 0) return {part->pool};
   auto terms = terms_for(now, run.record.origin, *run.record.request);
   // Taken in is taken in: what policy says now is for those who ask now.
   const auto& pools = planner_.pools();

@@ -41,6 +41,8 @@ struct BackendKind {
   std::vector<Reason> (*machine_warnings)(const OwnSettings&, const std::vector<Pool>&) = nullptr;
   // What its batch system has against the site or its jobs, for `hansad --check`; null: it is not asked.
   std::vector<std::string> (*obstacles)(const BackendSettings&) = nullptr;
+  // What is no obstacle there, but likely a mistake; null: nothing.
+  std::vector<Reason> (*batch_warnings)(const BackendSettings&) = nullptr;
   // One trial job beside a daemon that may run, for `hansad --check`: the verdict of JobTried; null: there is none.
   Reason (*try_job)(const BackendSettings&) = nullptr;
   // Turns the OCI layout of an image into what its runs need, in the folder `target`; null: the image is unpacked.

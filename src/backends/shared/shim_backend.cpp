@@ -36,6 +36,11 @@ ShimBackend::ShimBackend(BackendSettings settings, BackendAbilities abilities, A
   for (auto& folder : folders_.left_aside()) sweeper_.sweep(std::move(folder));
 }
 
+BackendAbilities ShimBackend::abilities() const {
+  const std::lock_guard lock(abilities_mutex_);
+  return abilities_;
+}
+
 void ShimBackend::perform(const BackendCommand& command) {
   loop_.post([this, command] { std::visit([this](const auto& each) { on(each); }, command); });
 }
@@ -62,6 +67,11 @@ void ShimBackend::tell(BackendEvent event) {
   if (const auto* failed = std::get_if<StartFailed>(&event)) {
     forget_environment(failed->run);
     if (!failed->claim_lost) trials_.doubt();
+  }
+  if (const auto* load = std::get_if<LoadReported>(&event); load != nullptr && load->offer) {
+    const std::lock_guard lock(abilities_mutex_);
+    abilities_.pools = settings_.pools = load->offer->pools;
+    abilities_.labels = load->offer->labels;
   }
   settings_.handler->on_event(std::move(event));
 }

@@ -6,6 +6,7 @@
 #pragma once
 
 #include <atomic>
+#include <mutex>
 #include <string>
 #include <utility>
 
@@ -32,7 +33,7 @@ inline Error does_not_run() {
 
 class ShimBackend : public Backend {
  public:
-  BackendAbilities abilities() const final { return abilities_; }
+  BackendAbilities abilities() const final;
   void perform(const BackendCommand& command) final;
   void start_trials() final { trials_.start(); }
   void make_room(std::uint64_t bytes, const std::function<void()>& done) final { sweeper_.make_room(bytes, done); }
@@ -68,7 +69,7 @@ class ShimBackend : public Backend {
   // For every run that has ended: StopStrayRuns may wait for it.
   void stray_is_over(const RunKey& run) { strays_.ended(run); }
 
-  const BackendSettings settings_;
+  BackendSettings settings_;  // only its pools change, and only the loop reads them
   const RunFolders folders_;
   RunLayout layout_;
   EventLoop loop_;
@@ -96,7 +97,8 @@ class ShimBackend : public Backend {
   void look_at_disk();  // in the sweeper's thread
   void tell_results_deleted(const RunKey& run);
 
-  const BackendAbilities abilities_;
+  mutable std::mutex abilities_mutex_;
+  BackendAbilities abilities_;
   StrayRuns strays_{[this](StrayRunsStopped answer) { tell(std::move(answer)); }};
   std::atomic<bool> site_listens_{false};
   RunDisk disk_{folders_, settings_.disk};

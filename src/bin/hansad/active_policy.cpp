@@ -10,20 +10,25 @@
 #include "messages/billing.hpp"
 #include "messages/policy.hpp"
 #include "src/config/policy_file.hpp"
+#include "src/telemetry/log.hpp"
 
 namespace hansa {
-namespace {
 
-Result<PolicyRules> read_for(const std::string& text, const std::string& name, const SiteConfig& config) {
-  auto rules = parse_policy(text, name, config.billing.utc_offset_minutes);
-  if (!rules) return rules.error();
-  if (auto fits = check_policy(*rules, config.pools, geteuid() == 0); !fits) {
-    return make_error(fits.error().kind, concerning(name, fits.error()));
-  }
-  return rules;
+SiteConfig ActivePolicy::with_pools_of_now(SiteConfig config) const {
+  if (pools_of_now_) config.pools = pools_of_now_();
+  return config;
 }
 
-}  // namespace
+Result<PolicyRules> ActivePolicy::read_for(const std::string& text, const std::string& name,
+                                           const SiteConfig& config) const {
+  auto rules = parse_policy(text, name, config.billing.utc_offset_minutes);
+  if (!rules) return rules.error();
+  const auto fits = check_policy(*rules, with_pools_of_now(config).pools, geteuid() == 0);
+  const auto needed = pools_of_now_ ? check_policy_accounts(*rules, geteuid() == 0) : fits;
+  if (!needed) return make_error(needed.error().kind, concerning(name, needed.error()));
+  if (!fits) log_event(LogSeverity::warn, "policy", {{"path", name}, {"text", fits.error().text}});
+  return rules;
+}
 
 Status ActivePolicy::open(const SiteConfig& config) {
   auto loaded = load(config);
@@ -87,14 +92,14 @@ Result<PriceList> ActivePolicy::change_price(const SiteConfig& config, const std
                                              std::optional<PoolPrice> price) {
   const std::lock_guard one_change(changing_prices_);
   auto prices = prices_;
-  if (prices.erase(pool) == 0 && std::ranges::count(config.pools, pool, &Pool::name) == 0)
+  if (prices.erase(pool) == 0 && std::ranges::count(with_pools_of_now(config).pools, pool, &Pool::name) == 0)
     return not_found(ReasonCode::price_pool_unknown);
   if (price) prices[pool] = *price;
   if (auto saved = save_prices(prices, config); !saved) return saved.error();
   const std::lock_guard lock(mutex_);
   prices_ = std::move(prices);
   renew();
-  return price_list(in_force_.rules, prices_, config);
+  return price_list(in_force_.rules, prices_, with_pools_of_now(config));
 }
 
 PolicyAccess ActivePolicy::access(const SiteConfig& config) {
@@ -104,7 +109,7 @@ PolicyAccess ActivePolicy::access(const SiteConfig& config) {
   };
   const auto prices = [this, config] {
     const std::lock_guard lock(mutex_);
-    return price_list(in_force_.rules, prices_, config);
+    return price_list(in_force_.rules, prices_, with_pools_of_now(config));
   };
   return {.read = std::bind_front(&ActivePolicy::read_draft, this, config),
           .show = show,

@@ -25,6 +25,8 @@ class ActivePolicy {
  public:
   using Announce = std::function<void(std::shared_ptr<const Policy>)>;
 
+  // Before open(), where pools come and go. Rules may then name a pool that is away.
+  void follow_pools(std::function<std::vector<Pool>()> pools_of_now) { pools_of_now_ = std::move(pools_of_now); }
   // At the start: takes up the policy file and the changed prices.
   Status open(const SiteConfig& config);
   // Each later policy is announced, in order.
@@ -39,6 +41,8 @@ class ActivePolicy {
   PolicyAccess access(const SiteConfig& config);
 
  private:
+  SiteConfig with_pools_of_now(SiteConfig config) const;
+  Result<PolicyRules> read_for(const std::string& text, const std::string& name, const SiteConfig& config) const;
   void renew();  // under the mutex
   Result<std::shared_ptr<const Policy>> read_draft(const SiteConfig& config, const std::string& text) const;
   Result<PriceList> change_price(const SiteConfig& config, const std::string& pool, std::optional<PoolPrice> price);
@@ -49,6 +53,7 @@ class ActivePolicy {
   ChangedPrices prices_;
   std::shared_ptr<const Policy> policy_;
   Announce announce_;
+  std::function<std::vector<Pool>()> pools_of_now_;
 };
 
 }  // namespace hansa

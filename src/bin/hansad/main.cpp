@@ -184,6 +184,9 @@ int check(const std::string& config_path) {
   if (!config) return exit_config;
   auto warnings = hansa::unwise_settings(*config);
   for (const auto& text : hansa::machine_warnings(*config)) warnings.push_back(text);
+  if (obstacles.empty()) {
+    for (const auto& reason : hansa::warnings_of_batch_system(*config)) warnings.push_back(to_text(reason));
+  }
   if (trial.code == hansa::ReasonCode::trial_incomplete) warnings.push_back(to_text(trial));
   for (const auto& text : warnings) std::fprintf(stderr, "hansad: warning: %s\n", text.c_str());
   return obstacles.empty() && raise_file_limit() ? 0 : exit_config;

@@ -61,6 +61,12 @@ Reason verdict_of_trial(const SiteConfig& config) {
   return kind->try_job(backend_settings(config, 0, nullptr));
 }
 
+std::vector<Reason> warnings_of_batch_system(const SiteConfig& config) {
+  const auto* kind = find_backend(config.backend.kind);
+  if (kind == nullptr || kind->batch_warnings == nullptr) return {};
+  return kind->batch_warnings(backend_settings(config, 0, nullptr));
+}
+
 std::vector<std::string> obstacles_to_start(const SiteConfig& config) {
   std::vector<std::string> obstacles;
   const auto note = [&](const auto& result) {

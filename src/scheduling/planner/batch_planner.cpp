@@ -59,8 +59,12 @@ void BatchPlanner::remove(const RunKey& run) {
 void BatchPlanner::occupy(const RunKey& run, const Shared<JobRequest>& request, const Allocation& allocation,
                           Instant since) {
   remove(run);
-  handed_[run] = {.entry = {.run = run, .request = request, .queued_at = since}, .at = since};
-  timetable_.occupy(run, request, allocation, since);
+  handed_[run] = {.entry = {.run = run, .request = request, .queued_at = since},
+                  .at = since,
+                  .allocation = allocation,
+                  .end = end_after(since, request->resources.time_limit)};
+  handed_[run].allocation.per_node += overhead_in(allocation.pool);
+  timetable_.occupy(run, request, handed_[run].allocation, since);
 }
 
 void BatchPlanner::hold_becomes(const BidId& bid, const QueueEntry& entry, Instant now, Instant until) {
@@ -71,12 +75,32 @@ void BatchPlanner::hold_becomes(const BidId& bid, const QueueEntry& entry, Insta
 // --- What the batch system says -------------------------------------------------------------------------------------
 
 void BatchPlanner::learn(const LoadReported& load, Instant now) {
+  if (load.offer && load.offer->pools != pools()) replace_pools(load.offer->pools, now);
   outlooks_ = load.pools;
   reserved_later_ = load.reserved_later;
   for (const auto& outlook : outlooks_) timetable_.set_limits(outlook.pool, outlook.limits);
   learn_foreign(load, now);
   learn_running(load, now);
   learn_waiting(load, now);
+}
+
+void BatchPlanner::replace_pools(const std::vector<Pool>& offered, Instant now) {
+  timetable_ = EasyPlanner(offered);
+  if (shares_ != nullptr) timetable_.follow_shares(*shares_);
+  foreign_.clear();
+  for (auto& [run, handed] : handed_) {
+    if (handed.stand == Stand::in_line) {
+      stand_in_line(run, handed);
+    } else {
+      timetable_.occupy(run, until(handed.end, now), handed.allocation, now);
+    }
+  }
+  for (const auto& [run, entry] : waiting_) timetable_.put(at_its_fewest(entry));
+}
+
+NodeResources BatchPlanner::overhead_in(const std::string& pool) const {
+  const auto found = std::ranges::find(pools(), pool, &Pool::name);
+  return found == pools().end() ? NodeResources{} : found->sizing.overhead;
 }
 
 void BatchPlanner::learn_foreign(const LoadReported& load, Instant now) {
@@ -106,6 +130,7 @@ void BatchPlanner::learn_running(const LoadReported& load, Instant now) {
     if (run.stand == Stand::on_nodes && run.allocation == use.allocation) continue;
     run.stand = Stand::on_nodes;
     run.allocation = use.allocation;
+    run.end = use.end;
     timetable_.occupy(use.run, until(use.end, now), use.allocation, now);
   }
 }
@@ -166,16 +191,18 @@ Instant BatchPlanner::outlook_start(const Estimate& estimate) const {
 std::vector<StartDecision> BatchPlanner::starts(Instant now) {
   auto out = timetable_.starts(now);
   for (const auto& decision : out) {
-    if (waiting_.contains(decision.run)) hand_over(decision.run, now);
+    if (waiting_.contains(decision.run)) hand_over(decision.run, now).allocation = decision.allocation;
   }
   hand_ahead(now, out);
+  for (auto& decision : out) decision.allocation.per_node -= overhead_in(decision.allocation.pool);
   return out;
 }
 
 BatchPlanner::Handed& BatchPlanner::hand_over(const RunKey& run, Instant now) {
   auto entry = std::move(waiting_.extract(run).mapped());
   const bool is_brief = brief_kinds_.contains(RunTimes::kind_of(*entry.request));
-  return handed_[run] = {.entry = std::move(entry), .at = now, .is_brief = is_brief};
+  const auto end = end_after(now, entry.request->resources.time_limit);
+  return handed_[run] = {.entry = std::move(entry), .at = now, .is_brief = is_brief, .end = end};
 }
 
 // In every pool that the run may have.
@@ -263,6 +290,7 @@ std::optional<Estimate> BatchPlanner::hold(const BidId& bid, const Shared<JobReq
     timetable_.release(bid);
     return std::nullopt;
   }
+  if (held) held->shape.per_node -= overhead_in(held->pool);
   return held;
 }
 
@@ -277,6 +305,7 @@ std::optional<Estimate> BatchPlanner::estimate(const JobRequest& request, Instan
   }
   if (!estimated || estimated->start >= end_of_time) return std::nullopt;
   estimated->start = std::max(estimated->start, outlook_start(*estimated));
+  estimated->shape.per_node -= overhead_in(estimated->pool);
   return estimated;
 }
 

@@ -11,6 +11,8 @@
 // A batch system schedules about once a second, and a run that is handed over only when another has ended misses a
 // turn. So behind each run that is expected to end within seconds, two more stand in its line.
 //
+// The timetable and the batch system's reports count a pool's overhead with each run. Callers never see it.
+//
 // Invariants: (1) a run that was handed over is not handed over again until it is removed; (2) a run in the batch
 // system's line keeps its place in the timetable and takes no units; (3) what can never start here has no estimate.
 #pragma once
@@ -36,7 +38,10 @@ class BatchPlanner final : public Planner {
  public:
   explicit BatchPlanner(std::vector<Pool> pools, BatchOptions options = {});
 
-  void follow_shares(const ShareOrder& shares) override { timetable_.follow_shares(shares); }
+  void follow_shares(const ShareOrder& shares) override {
+    shares_ = &shares;
+    timetable_.follow_shares(shares);
+  }
   void put(const QueueEntry& entry) override;
   void remove(const RunKey& run) override;
   void occupy(const RunKey& run, const Shared<JobRequest>& request, const Allocation& allocation,
@@ -69,13 +74,16 @@ class BatchPlanner final : public Planner {
     Instant expected = end_of_time;
     bool is_held = false;
     bool is_brief = false;  // as the last of its kind was
-    Allocation allocation;  // where it runs, once it does
+    Allocation allocation;  // where it was planned, and later where it runs
+    Instant end = end_of_time;
   };
   struct Foreign {
     Allocation allocation;
     Instant end;
   };
 
+  void replace_pools(const std::vector<Pool>& offered, Instant now);
+  NodeResources overhead_in(const std::string& pool) const;
   void learn_foreign(const LoadReported& load, Instant now);
   void learn_running(const LoadReported& load, Instant now);
   void learn_waiting(const LoadReported& load, Instant now);
@@ -92,6 +100,7 @@ class BatchPlanner final : public Planner {
 
   EasyPlanner timetable_;
   BatchOptions options_;
+  const ShareOrder* shares_ = nullptr;
   std::map<RunKey, QueueEntry> waiting_;
   std::map<RunKey, Handed> handed_;
   std::map<RunKey, Foreign> foreign_;

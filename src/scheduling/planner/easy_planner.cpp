@@ -40,6 +40,7 @@ void EasyPlanner::changed() {
 
 GroupKey EasyPlanner::key_of(const ResourceRequest& request, const PoolNames& only) const {
   auto key = group_of(pool_facts_, request);
+  for (auto& choice : key.choices) choice.shape.per_node += pool_facts_[choice.pool].sizing.overhead;
   if (only.empty()) return key;
   std::erase_if(key.choices, [&](const Choice& choice) {
     return std::find(only.begin(), only.end(), pool_facts_[choice.pool].name) == only.end();

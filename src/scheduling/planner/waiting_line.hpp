@@ -119,6 +119,7 @@ class WaitingLine {
   explicit WaitingLine(std::size_t pool_count) : pools_(pool_count) {}
   WaitingLine(const WaitingLine& other);
   WaitingLine& operator=(const WaitingLine&) = delete;
+  WaitingLine& operator=(WaitingLine&&) = default;  // its nodes stay where they are
 
   // A run that waits already moves to its new place or group; it keeps its arrival.
   void put(const RunKey& run, const GroupKey& key, Instant order, bool ready, const WaitingTerms& terms = {});

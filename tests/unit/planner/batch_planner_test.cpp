@@ -35,6 +35,31 @@ TEST_F(BatchPlannerTest, WhatFitsIsHandedOverAndTheRestWaitsHere) {
   EXPECT_EQ(numbers(planner.starts(at(2))), (Numbers{3}));
 }
 
+TEST_F(BatchPlannerTest, RunsKeepTheirNodesAndPlacesWhileAPoolGoesAndReturnsLarger) {
+  for (const std::uint64_t i : {1, 2, 3, 4}) planner.put(ready(i, node));
+  ASSERT_EQ(numbers(planner.starts(at(0))), (Numbers{1, 2}));
+  planner.learn({.offer = LoadReported::Offer{}}, at(1));
+  EXPECT_TRUE(planner.starts(at(1)).empty());
+  EXPECT_FALSE(planner.expected_start(run(3), at(1)));
+  planner.learn({.offer = LoadReported::Offer{.pools = {cpu_pool(3)}}}, at(2));
+  const auto started = planner.starts(at(2));
+  ASSERT_EQ(numbers(started), (Numbers{3}));
+  EXPECT_EQ(started[0].allocation, whole_node(2));
+}
+
+TEST_F(BatchPlannerTest, APoolsOverheadTakesRoomAndIsNoPartOfTheJob) {
+  auto pool = cpu_pool(2);
+  pool.sizing.overhead.cores = 1;
+  planner.learn({.offer = LoadReported::Offer{.pools = {pool}}}, at(0));
+  const Ask half{.cores = 32};
+  EXPECT_FALSE(planner.estimate(*ask(node), at(0)));
+  EXPECT_EQ(planner.estimate(*ask(half), at(0)).value().shape.per_node.cores, 32u);
+  for (const std::uint64_t i : {1, 2, 3}) planner.put(ready(i, half));
+  const auto started = planner.starts(at(0));
+  ASSERT_EQ(numbers(started), (Numbers{1, 2}));
+  EXPECT_EQ(started[1].allocation, whole_node(1, 32));
+}
+
 TEST_F(BatchPlannerTest, BehindEachRunOfAKindThatWasBriefTwoMoreStandInLine) {
   for (std::uint64_t i = 1; i <= 9; ++i) planner.put(ready(i, node));
   ASSERT_EQ(numbers(planner.starts(at(0))), (Numbers{1, 2}));
