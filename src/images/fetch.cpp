@@ -9,6 +9,7 @@
 #include "src/images/archive.hpp"
 #include "src/images/fetch_cache.hpp"
 #include "src/images/skopeo.hpp"
+#include "src/images/squash_file.hpp"
 
 namespace hansa::images {
 namespace {
@@ -40,12 +41,7 @@ class ImageFetch {
   Result<std::vector<Volume>> run() {
     if (auto opened = open_cache(); !opened) return opened.error();
     if (auto held = still_held(); !held.empty()) return held;
-    if (image_.is_archive()) image_ = opened_archive(image_, cache_.work());
-    if (auto resolved = resolve(cache_.work()); !resolved) return resolved.error();
-    const auto manifest = parse_manifest(manifest_text_);
-    if (!manifest) return manifest.error();
-    const auto taken = manifest->manifests.empty() ? take({options_, image_, cache_.work()}, *manifest)
-                                                   : take_wanted(manifest->manifests);
+    const auto taken = image_.is_squash_file() ? take_squash_file() : take_with_skopeo();
     cache_.sweep();
     if (!taken) return taken.error();
     if (sink_ != nullptr) cache_.remember(volumes_);
@@ -53,6 +49,26 @@ class ImageFetch {
   }
 
  private:
+  Status take_with_skopeo() {
+    if (image_.is_archive()) image_ = opened_archive(image_, cache_.work());
+    if (auto resolved = resolve(cache_.work()); !resolved) return resolved;
+    const auto manifest = parse_manifest(manifest_text_);
+    if (!manifest) return manifest.error();
+    return manifest->manifests.empty() ? take({options_, image_, cache_.work()}, *manifest)
+                                       : take_wanted(manifest->manifests);
+  }
+
+  // It is named by the digest of its config, which holds that of its files.
+  Status take_squash_file() {
+    if (sink_ == nullptr) {
+      const auto bytes = check_squash_file(image_);
+      return bytes ? add({.bytes = *bytes}, platform_of_this_machine()) : bytes.error();
+    }
+    const auto layout = cache_.work() + "/layout";
+    if (auto converted = convert_squash_file(image_, layout, options_); !converted) return converted;
+    return upload(layout);
+  }
+
   // Once: from here on the image is named by its digest.
   Status resolve(const std::string& work) {
     if (!manifest_text_.empty()) return success();
@@ -125,8 +141,13 @@ class ImageFetch {
     if (!image_.is_archive()) cache_.lend_layers(manifest, layout);
     if (auto copied = skopeo.copy(manifest, layout); !copied) return copied;
     if (!image_.is_archive()) cache_.keep_layers(manifest, layout);
+    return upload(layout);
+  }
+
+  Status upload(const std::string& layout) {
     const auto copy = read_layout(layout);
     if (!copy) return copy.error();
+    if (image_.digest.empty()) image_.digest = copy->manifest.config.digest;
     const auto volume = sink_->add(layout);
     return volume ? add(*volume, copy->config.platform) : volume.error();
   }

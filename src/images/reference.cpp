@@ -83,6 +83,11 @@ std::optional<Reference> in_archive(std::string_view transport, std::string_view
                    .tag = std::string(colon == nowhere ? "" : rest.substr(colon + 1))};
 }
 
+bool names_squash_file(std::string_view text) {
+  return (text.ends_with(".sif") || text.ends_with(".sqsh") || text.ends_with(".squashfs")) && text.size() <= 4'096 &&
+         text.find("://") == nowhere && text.find('\0') == nowhere;
+}
+
 }  // namespace
 
 bool Reference::is_on_loopback() const {
@@ -94,6 +99,7 @@ bool Reference::is_on_loopback() const {
 std::string Reference::repository() const {
   if (!is_archive()) return registry + "/" + path;
   auto file = path.substr(path.rfind('/') + 1, 128);
+  if (is_squash_file() && path.ends_with(".sif") && !file.ends_with(".sif")) file += ".sif";  // hosts go by it
   const auto others = std::string(capitals) + ".-";
   std::replace_if(
       file.begin(), file.end(), [&](char letter) { return !is_allowed(letter, others); }, '_');
@@ -115,6 +121,7 @@ std::string Reference::source() const {
 
 Result<Reference> parse_reference(std::string_view text) {
   const bool is_archive = text.starts_with("oci-archive:") || text.starts_with("docker-archive:");
+  if (!is_archive && names_squash_file(text)) return Reference{.transport = "squashfs", .path = std::string(text)};
   const auto colon = text.find(':');
   const auto read = is_archive ? in_archive(text.substr(0, colon), text.substr(colon + 1)) : in_registry(text);
   if (!read) return usage_error({ReasonCode::image_name_wrong, {{"image", staging::shown_path(text)}}});

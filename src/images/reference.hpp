@@ -9,13 +9,15 @@
 namespace hansa::images {
 
 struct Reference {
-  std::string transport = "docker";  // or "oci-archive", "docker-archive", and "oci" for an unpacked archive
-  std::string registry;              // "docker.io"; empty for an archive
-  std::string path;                  // "library/python", or the archive's file
-  std::string tag;                   // in an archive: which of its images
-  std::string digest;                // "sha256:…"; it wins over the tag
+  std::string transport =
+      "docker";          // or "oci-archive", "docker-archive", "squashfs", and "oci" for an unpacked archive
+  std::string registry;  // "docker.io"; empty for an archive
+  std::string path;      // "library/python", or the archive's file
+  std::string tag;       // in an archive: which of its images
+  std::string digest;    // "sha256:…"; it wins over the tag
 
   bool is_archive() const { return registry.empty(); }
+  bool is_squash_file() const { return transport == "squashfs"; }
   bool is_on_loopback() const;
   // What policies match: "docker.io/library/python", or "archive/" and the file's name.
   std::string repository() const;
@@ -29,7 +31,8 @@ struct Reference {
   bool operator==(const Reference&) const = default;
 };
 
-// "python:3.12", "docker://nvcr.io/nvidia/pytorch@sha256:…", "nvcr.io#nvidia/pytorch:24.01", "oci-archive:FILE[:TAG]".
+// "python:3.12", "docker://nvcr.io/nvidia/pytorch@sha256:…", "nvcr.io#nvidia/pytorch:24.01", "oci-archive:FILE[:TAG]",
+// "FILE.sif", "FILE.sqsh".
 Result<Reference> parse_reference(std::string_view text);
 
 bool is_digest(std::string_view text);

@@ -12,7 +12,8 @@ namespace {
 
 Result<std::string> locate_tool(const std::string& name) {
   auto path = find_program(name, from_environment("PATH") + ":/usr/bin:/bin");
-  if (path.empty()) return refusal({ReasonCode::image_tool_missing, {{"program", name}}});
+  if (path.empty())
+    return refusal({ReasonCode::image_tool_missing, {{"program", name == "unsquashfs" ? "squashfs-tools" : name}}});
   return path;
 }
 

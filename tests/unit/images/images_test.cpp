@@ -25,8 +25,9 @@ TEST(ImageReference, DockerAndPyxisSpellTheSameImages) {
 }
 
 TEST(ImageReference, WhatIsNoNameIsRefused) {
-  for (const char* text : {"", "Python", "a b", "a:", "a@sha256:12", "hub.example/", "hub.example/team/../b", "#a",
-                           "./app", "/images/app", "app.sqsh", "oci-archive:", "dir:/etc", "https://hub.example/a"})
+  for (const char* text :
+       {"", "Python", "a b", "a:", "a@sha256:12", "hub.example/", "hub.example/team/../b", "#a", "./app", "/images/app",
+        "oras://a/app.sif", "oci-archive:", "dir:/etc", "https://hub.example/a"})
     EXPECT_FALSE(parse_reference(text).ok()) << text;
 }
 
