@@ -9,6 +9,7 @@
 #include "hansa/types/pod_images.hpp"
 #include "hansa/types/site_abilities.hpp"
 #include "messages/access.hpp"
+#include "messages/images.hpp"
 #include "protocol/market/usual_memory.hpp"
 
 namespace hansa {
@@ -81,6 +82,7 @@ std::optional<Reason> why_not(const JobRequest& request, const SiteFacts& facts)
   const auto& resources = request.resources;
   if (!labels_meet(facts.labels, resources.labels)) {
     if (missing_label(facts, resources.labels) == mounts_images_label) return ReasonCode::images_not_run;
+    if (missing_label(facts, resources.labels) == writable_images_label) return ReasonCode::images_read_only;
     return Reason(ReasonCode::label_missing, {{"label", missing_label(facts, resources.labels)}});
   }
   if (const auto dataset = missing_dataset(facts.datasets, wishes); !dataset.empty())

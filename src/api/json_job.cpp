@@ -16,6 +16,7 @@
 #include "src/api/json_variants.hpp"
 #include "src/api/json_volume.hpp"
 #include "src/api/json_wishes.hpp"
+#include "src/api/launch_labels.hpp"
 
 namespace hansa::gateway {
 namespace {
@@ -282,6 +283,8 @@ const FormField<ChangeDraft> change_fields[] = {
 Complaint read_passed_options(const json& value, Draft& draft) {
   OptionTexts texts;
   auto complaint = read_map(value, texts);
+  if (texts.contains("setup") && texts.at("setup").size() > setup_bytes_max)
+    return {ReasonCode::setup_too_long, {{"most_bytes", setup_bytes_max}}};
   draft.form.payload.passed_through = passed_options_in(std::move(texts));
   return complaint;
 }

@@ -3,6 +3,7 @@
 #include <nlohmann/json.hpp>
 
 #include "hansa/types/mount_path.hpp"
+#include "hansa/types/site_abilities.hpp"
 #include "src/api/job_remarks.hpp"
 #include "src/api/json_common.hpp"
 #include "src/api/json_cost.hpp"
@@ -18,7 +19,9 @@ using Json = nlohmann::ordered_json;
 Json request_json(const JobRequest& request) {
   const auto& resources = request.resources;
   auto labels = resources.labels;
-  std::erase(labels, mounts_images_label);  // not the user's wish
+  for (const auto* label :
+       {mounts_images_label, setup_label, writable_images_label, root_inside_label, entrypoint_label})
+    std::erase(labels, label);  // not the user's wish
   Json out{{"nodes", resources.nodes},
            {"accelerators_per_node", resources.per_node.accelerators},
            {"cores_per_node", resources.per_node.cores},

@@ -1,10 +1,14 @@
 #include "src/job_description/image_option.hpp"
 
+#include <unistd.h>
+
 #include <map>
 #include <set>
+#include <sstream>
 
 #include "src/images/reference.hpp"
 #include "src/job_description/directives.hpp"
+#include "src/os/find_program.hpp"
 
 namespace hansa::client {
 namespace {
@@ -44,12 +48,48 @@ class StepImages {
   bool wants_value_ = false;
 };
 
+// "$HOME/a.sqsh", "${IMAGES}/a.sqsh", "~/a.sqsh"
+std::string with_folder_spelled_out(const std::string& path) {
+  const auto slash = path.find('/');
+  if (slash == std::string::npos || (!path.starts_with('$') && !path.starts_with("~/"))) return path;
+  std::string name = path.starts_with('~') ? "HOME" : path.substr(1, slash - 1);
+  std::erase_if(name, [](char letter) { return letter == '{' || letter == '}'; });
+  const auto folder = name == "PWD" || name == "SLURM_SUBMIT_DIR" ? "." : from_environment(name.c_str());
+  return folder.empty() ? path : folder + path.substr(slash);
+}
+
 }  // namespace
 
 Status set_image(const std::string& value, SubmitForm& form) {
   if (const auto image = images::parse_reference(value); !image) return image.error();
   form.image = value;
   return success();
+}
+
+Status set_image_workdir(const std::string& value, SubmitForm& form) {
+  form.passed_through.image_workdir = value.empty() ? std::nullopt : std::optional(value);
+  return success();
+}
+
+Status set_setup(const std::string& value, SubmitForm& form) {
+  auto& lines = form.passed_through.setup.emplace();
+  for (std::size_t at = 0; at < value.size(); ++at) {
+    const bool ends_line = at + 1 == value.size() || value[at + 1] == '\n';
+    if (value[at] != '\r' || !ends_line) lines += value[at];
+  }
+  return success();
+}
+
+// Scripts also gather srun's options in variables and arrays.
+bool steps_have_flag(std::string_view script, std::string_view flag) {
+  if (script.find(flag) == std::string_view::npos) return false;
+  for (const auto& line : split(std::string(script), '\n')) {
+    std::istringstream words(line);
+    for (std::string word; words >> word && !word.starts_with('#') && !word.ends_with("sbatch");) {
+      if (word.substr(0, word.find_last_not_of("\"')\\") + 1).ends_with(flag)) return true;
+    }
+  }
+  return false;
 }
 
 std::string image_of_steps(std::string_view script) {
@@ -63,8 +103,10 @@ std::string image_of_steps(std::string_view script) {
       break;
     }
   }
-  const auto image = steps.only_one();
-  return image.find('$') == std::string::npos && images::parse_reference(image) ? image : "";
+  const auto image = with_folder_spelled_out(steps.only_one());
+  const auto named = images::parse_reference(image);
+  if (!named || image.find('$') != std::string::npos) return {};
+  return named->is_squash_file() && ::access(image.c_str(), R_OK) != 0 ? "" : image;  // the script may make it
 }
 
 }  // namespace hansa::client

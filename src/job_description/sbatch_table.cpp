@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "src/job_description/form_fields.hpp"
+#include "src/job_description/image_option.hpp"
 #include "src/job_description/mounts/mount_option.hpp"
 #include "src/job_description/sbatch_values.hpp"
 
@@ -68,12 +69,12 @@ constexpr SbatchOption table_of_sbatch[] = {
     {"consolidate-segments", 0, none, unsupported, "", nullptr, true},
     {"constraint", 'C', needed, honoured, "SBATCH_CONSTRAINT", sbatch_constraint},
     {"container", 0, needed, unsupported, "SBATCH_CONTAINER"},
+    {"container-entrypoint-log", 0, none, ignored, "", nullptr, true},
     {"container-env", 0, needed, unsupported, "", nullptr, true},
     {"container-id", 0, needed, unsupported, "", nullptr, true},
     {"container-mount-home", 0, none, honoured, "", mount_home, true},
     {"container-mounts", 0, needed, honoured, "", add_container_mounts, true},
     {"container-name", 0, needed, unsupported, "", nullptr, true},
-    {"container-workdir", 0, needed, unsupported, "", nullptr, true},
     {"context", 0, needed, unsupported},
     {"contiguous", 0, none, slurm_only},
     {"core-spec", 'S', needed, slurm_only, "SBATCH_CORE_SPEC"},
@@ -113,6 +114,8 @@ constexpr SbatchOption table_of_sbatch[] = {
     {"network", 0, needed, slurm_only, "SBATCH_NETWORK"},
     {"nice", 0, optional, unsupported},
     {"no-container-mount-home", 0, none, honoured, "", hide_home, true},
+    {"no-container-entrypoint", 0, none, honoured, "", clear_flag<&LaunchOptions::runs_entrypoint>, true},
+    {"no-container-remap-root", 0, none, honoured, "", clear_flag<&LaunchOptions::is_root_inside>, true},
     {"no-kill", 'k', optional, unsupported, "SBATCH_NO_KILL"},
     {"no-requeue", 0, none, honoured, "SBATCH_NO_REQUEUE", sbatch_no_requeue},
     {"nodefile", 'F', needed, unsupported},

@@ -5,6 +5,7 @@
 #include "hansa/types/host_list.hpp"
 #include "hansa/types/option_texts.hpp"
 #include "src/api/json_script.hpp"
+#include "src/api/launch_labels.hpp"
 #include "src/job_description/variant_options.hpp"
 
 namespace hansa::client {
@@ -73,6 +74,9 @@ Json resources_json(const SubmitForm& form, const NodeShape& shape) {
   if (form.architectures) json["architectures"] = *form.architectures;
   auto labels = form.labels;
   labels.insert(labels.end(), form.features.begin(), form.features.end());
+  std::vector<std::string> images;
+  if (!form.image.empty()) images.push_back(form.image);
+  gateway::add_launch_labels(form.passed_through, images, labels);  // an older daemon adds none
   if (!labels.empty()) json["labels"] = labels;
   if (form.time_s) json["time_limit_s"] = *form.time_s;
   if (form.exclusive) json["exclusive"] = true;

@@ -7,7 +7,9 @@
 
 #include "hansa/types/architecture.hpp"
 #include "hansa/types/mount_path.hpp"
+#include "hansa/types/site_abilities.hpp"
 #include "hansa/types/translation.hpp"
+#include "messages/images.hpp"
 #include "src/api/json_image.hpp"
 #include "src/bundle/files.hpp"
 #include "src/client/files/volume.hpp"
@@ -16,6 +18,7 @@
 #include "src/client/text/json_read.hpp"
 #include "src/client/text/output.hpp"
 #include "src/images/fetch.hpp"
+#include "src/job_description/image_option.hpp"
 #include "src/os/find_program.hpp"
 
 namespace hansa::client {
@@ -136,17 +139,33 @@ Status send_images(Daemon& daemon, nlohmann::ordered_json& job, bool for_quote) 
   return gateway::replace_images(job, [&](const std::string& name) { return send_image(daemon, name, for_quote); });
 }
 
-bool runs_images(Daemon& daemon) {
-  if (is_older_than_images(daemon)) return false;
+static bool some_site_has(Daemon& daemon, const char* label, ReasonId lack) {
   nlohmann::ordered_json job;
   job["arguments"].push_back("true");
-  job["resources"]["labels"].push_back(mounts_images_label);
+  job["resources"]["labels"].push_back(label);
   const auto quote = daemon.ask({.method = "POST", .target = "/v1/jobs?test_only=1", .json = &job});
   if (!quote) return quote.error().kind != ErrorKind::refused;
   const auto lines = list_of(nlohmann::json::parse(quote->body, nullptr, false), "quotes");
-  return std::any_of(lines.begin(), lines.end(), [](const nlohmann::json& line) {
-    return text_of(line, "reason_code") != to_word(ReasonCode::images_not_run);
+  return std::any_of(lines.begin(), lines.end(), [&](const nlohmann::json& line) {
+    return text_of(line, "reason_code") != to_word(lack) &&
+           text_of(line, "reason_code") != to_word(ReasonCode::label_missing);
   });
+}
+
+bool runs_images(Daemon& daemon) {
+  return !is_older_than_images(daemon) && some_site_has(daemon, mounts_images_label, ReasonCode::images_not_run);
+}
+
+void adopt_flags_of_steps(Daemon& daemon, std::string_view script, LaunchOptions& launch) {
+  const auto adopt = [&](const char* flag, const char* label, bool& field) {
+    if (field || !steps_have_flag(script, flag)) return;
+    field = some_site_has(daemon, label, ReasonCode::images_read_only);
+    if (!field) remark(tr("no host applies {}", flag));
+  };
+  adopt("--container-writable", writable_images_label, launch.writes_image);
+  adopt("--container-remap-root", root_inside_label, launch.is_root_inside);
+  adopt("--container-entrypoint", entrypoint_label, launch.runs_entrypoint);
+  launch.keeps_image = !launch.writes_image && (launch.keeps_image || steps_have_flag(script, "--container-readonly"));
 }
 
 }  // namespace hansa::client

@@ -3,6 +3,7 @@
 
 #include <nlohmann/json_fwd.hpp>
 
+#include "hansa/types/passed_options.hpp"
 #include "src/client/http/daemon.hpp"
 
 namespace hansa::client {
@@ -12,5 +13,8 @@ Status send_images(Daemon& daemon, nlohmann::ordered_json& job, bool for_quote);
 
 // Whether any site of the federation runs jobs in images.
 bool runs_images(Daemon& daemon);
+
+// Steps share their job's container, so what the script's srun lines ask of it holds for the job, if a site can do it.
+void adopt_flags_of_steps(Daemon& daemon, std::string_view script, LaunchOptions& launch);
 
 }  // namespace hansa::client

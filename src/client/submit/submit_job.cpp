@@ -160,6 +160,7 @@ Result<Reply> send_job(Context& context, const Work& work, SubmitForm form) {
   if (const auto warning = describe_limited_options(form); !warning.empty()) remark(warning);
   adopt_image_of_steps(context.daemon, work, form);
   if (auto added = add_pyxis_mounts(work, form); !added) return added.error();
+  if (!form.image.empty()) adopt_flags_of_steps(context.daemon, work.script, form.passed_through);
   tell_what_stays(form);
   if (auto settled = settle_travel_wish(form); !settled) return settled.error();
   const SubmitFolder folder(form);

@@ -14,6 +14,7 @@
 #include "src/api/json_image.hpp"
 #include "src/api/json_job.hpp"
 #include "src/api/json_views.hpp"
+#include "src/api/launch_labels.hpp"
 #include "src/api/secret_variables.hpp"
 #include "src/api/travel_wish.hpp"
 #include "src/bundle/glob.hpp"
@@ -103,10 +104,15 @@ Status fetch_images(json& job, const Reading& reading, Parsed& parsed) {
 }
 
 // A site that knows no images would run the job without one.
-void require_image_hosts(JobRequest& request) {
-  const auto is_image = [](const Volume& volume) { return volume.kind == VolumeKind::image; };
-  if (std::any_of(request.volumes.begin(), request.volumes.end(), is_image))
-    request.resources.labels.emplace_back(mounts_images_label);
+void require_able_hosts(JobRequest& request, const LaunchOptions& launch) {
+  std::vector<std::string> images;
+  for (const auto& volume : request.volumes) {
+    if (volume.kind == VolumeKind::image) images.push_back(volume.name);
+  }
+  auto& labels = request.resources.labels;
+  const auto is_ability = [](const std::string& label) { return label.starts_with(ability_prefix); };
+  if (!images.empty()) labels.emplace(std::ranges::find_if(labels, is_ability), mounts_images_label);
+  add_launch_labels(launch, images, labels);
 }
 
 // People of organisations have no files at this site that could tie a job to it. They could name any address for mail.
@@ -124,7 +130,7 @@ Status add_job(json& value, const Reading& reading, Parsed& parsed) {
   if (auto fetched = fetch_images(value, reading, parsed); !fetched) return fetched;
   auto form = read_job(value, reading.context);
   if (!form) return form.error();
-  require_image_hosts(form->request);
+  require_able_hosts(form->request, form->payload.passed_through);
   form->idempotency_key = key_of(form->idempotency_key, reading.request, parsed.many, parsed.jobs.size());
   if (reading.limits.settle_home) {
     auto notes = reading.limits.settle_home(reading.request.caller, form->request, form->needs);

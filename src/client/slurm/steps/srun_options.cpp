@@ -94,6 +94,11 @@ void spell_out_tres(Args& args) {
   }
 }
 
+bool is_honoured_by_jobs(const std::string& name) {
+  const auto* option = find_sbatch_option(name);
+  return option != nullptr && option->fate == SbatchFate::honoured;
+}
+
 }  // namespace
 
 Result<Args> parse_srun(std::span<const std::string> words) {
@@ -133,8 +138,8 @@ std::string name_of_step(const Args& args) {
 Args allocation_options(const Args& args) {
   Args options{.given = args.given};
   std::erase_if(options.given, [](const auto& given) {
-    return given.first == "chdir" ||
-           (given.first.find("container-") != std::string::npos && given.first != "container-image") ||
+    return given.first == "chdir" || given.first == "container-workdir" ||
+           (given.first.find("container-") != std::string::npos && !is_honoured_by_jobs(given.first)) ||
            find_step_option([&](const auto& option) { return option.name == given.first; }) != nullptr;
   });
   return options;

@@ -1,5 +1,6 @@
 #include "src/client/slurm/steps/step_image.hpp"
 
+#include "hansa/types/translation.hpp"
 #include "src/client/text/output.hpp"
 #include "src/images/reference.hpp"
 #include "src/os/find_program.hpp"
@@ -22,6 +23,8 @@ Status settle_step_image(Args& args, bool has_slurm) {
   }
   if (args.has("container-mounts"))
     complain("--container-mounts has no effect: a job sees its folder and its data sets");
+  if (args.has("container-remap-root") && from_environment("HANSA_STEP_SOCKET").empty() && ::geteuid() != 0)
+    complain(tr("--{} has no effect on a step: give it to the job", "container-remap-root"));
   for (auto& given : args.given) {
     if (given.first == "container-workdir") given.first = "chdir";
   }

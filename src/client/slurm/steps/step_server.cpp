@@ -141,10 +141,16 @@ uid_t peer_uid(int connection) {
   return ::getsockopt(connection, SOL_SOCKET, SO_PEERCRED, &peer, &size) == 0 ? peer.uid : static_cast<uid_t>(-1);
 }
 
+// A job that is root inside its image is another user to its clients.
+std::string uid_outside() {
+  const auto told = from_environment("HANSA_STEP_OUTER_UID");
+  return told.empty() ? std::to_string(::geteuid()) : told;
+}
+
 // salloc reads them from the job's log.
 void print_allocation() {
   auto variables = current_variables();
-  variables["HANSA_STEP_UID"] = std::to_string(::geteuid());
+  variables["HANSA_STEP_UID"] = uid_outside();
   std::erase_if(variables, [](const auto& each) {
     return !each.first.starts_with("SLURM_") && !each.first.starts_with("HANSA_SLURM_") &&
            each.first != "HANSA_STEP_UID" && each.first != "HANSA_STEPS" && each.first != "HANSA_IMAGE";
@@ -186,6 +192,7 @@ Outcome serve_steps(const std::string& socket, uid_t owner) {
   if (::listen(listener.get(), SOMAXCONN) != 0)
     return internal_error(std::string("can't listen for steps: ") + std::strerror(errno));
   print_allocation();
+  if (std::to_string(owner) == uid_outside()) owner = ::geteuid();
   ::signal(SIGCHLD, SIG_IGN);
   // Under Slurm its owner may be on another machine, and cancels the job.
   const int patience_ms = from_environment("HANSA_SLURM_JOB_ID").empty() ? 60'000 : -1;

@@ -1,0 +1,31 @@
+// What a site must announce to honour a job's launch options. Any other would ignore them.
+#pragma once
+
+#include <algorithm>
+#include <string>
+#include <vector>
+
+#include "hansa/types/passed_options.hpp"
+#include "hansa/types/site_abilities.hpp"
+
+namespace hansa::gateway {
+
+// It becomes one argument of a shell, and Linux takes 128 KiB for one.
+inline constexpr std::size_t setup_bytes_max = 64u << 10;
+
+// `images` has the names of the job's images. Without one Pyxis's options mean nothing, as with Pyxis.
+inline void add_launch_labels(const LaunchOptions& launch, const std::vector<std::string>& images,
+                              std::vector<std::string>& labels) {
+  const auto add = [&](bool is_needed, const char* label) {
+    if (is_needed && std::ranges::count(labels, label) == 0) labels.emplace_back(label);
+  };
+  add(launch.setup && !launch.setup->empty(), setup_label);
+  for (const auto& image : images) {
+    add(launch.image_workdir || image.substr(0, image.rfind("@sha256:")).ends_with(".sif"), setup_label);
+    add(launch.writes_image, writable_images_label);
+    add(launch.is_root_inside, root_inside_label);
+    add(launch.runs_entrypoint, entrypoint_label);
+  }
+}
+
+}  // namespace hansa::gateway
