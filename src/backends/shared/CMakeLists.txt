@@ -9,6 +9,7 @@ hansa_library(hansa_run_files
 hansa_library(hansa_runs LIGHT
   SOURCES environment/accelerator_chips.cpp job_trials.cpp environment/accelerators.cpp account.cpp
     environment/allocation_text.cpp disk/disk_use.cpp hidden_runs.cpp environment/job_mounts.cpp mount_settings.cpp
+    environment/image_entrypoint.cpp
     environment/host_environment.cpp environment/job_commands.cpp environment/job_environment.cpp
     environment/option_variables.cpp disk/other_files.cpp disk/run_disk.cpp disk/run_folders.cpp run_layout.cpp
     run_sight.cpp shim_backend.cpp environment/site_software.cpp environment/slurm_environment.cpp disk/sweeper.cpp

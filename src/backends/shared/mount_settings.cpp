@@ -3,6 +3,7 @@
 #include <filesystem>
 
 #include "hansa/types/mount_path.hpp"
+#include "hansa/types/site_abilities.hpp"
 #include "messages/allowed.hpp"
 #include "src/backends/shared/run/run_files.hpp"
 #include "src/os/find_program.hpp"
@@ -109,6 +110,7 @@ void announce_mounts(const std::string& trial, const Account& account, BackendSe
   abilities.site_folders = own.site_folders;
   abilities.shared_folders = own.shared_folders;
   auto& labels = abilities.labels;
+  labels.emplace_back(setup_label);
   if (own.mounts_folders) labels.insert(labels.end(), {mounts_folder_label, mounts_environments_label});
   if (!settings.takes_images) return;
   if (const auto why = closed.empty() ? why_no_images(found) : account.name + " can't enter " + closed; !why.empty()) {
@@ -116,7 +118,7 @@ void announce_mounts(const std::string& trial, const Account& account, BackendSe
     return;
   }
   own.runtime_found = found.find("runtime");
-  labels.emplace_back(mounts_images_label);
+  labels.insert(labels.end(), {mounts_images_label, entrypoint_label});
 }
 
 }  // namespace hansa

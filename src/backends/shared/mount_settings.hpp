@@ -20,6 +20,7 @@ struct MountSettings {
   bool has_private_view = false;  // for every job; else only a job that needs mounts gets a mount namespace
   bool mounts_folders = false;
   std::string runtime_found;  // empty: no images run here
+  bool has_layers = false;    // jobs can write in their images
   std::vector<std::string> guest_folders;
   std::vector<std::string> site_folders;  // as in BackendAbilities
   std::vector<std::string> shared_folders;

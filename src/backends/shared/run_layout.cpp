@@ -99,6 +99,8 @@ void set_environment(const StartRun& command, const JobPayload& payload, const J
   spec.environment = as_strings(job_environment(command, payload, place));
   if (!spec.submit_folder.empty()) spec.set_variable("PWD", spec.users_folder);
   if (!spec.mounts.empty() && spec.users_folder.empty()) spec.set_variable("PWD", spec.mounts.start);
+  if (const auto& folder = spec.launch.image_workdir; folder && !spec.mounts.image.empty())
+    spec.set_variable("PWD", std::filesystem::path(spec.variable("PWD")) / *folder);
   if (command.is_foreign_at(place.site) || !place.of_image.empty())
     spec.search_paths = search_paths_in(payload.environment);
   std::erase_if(spec.search_paths, [&](const std::string& name) { return place.of_image.contains(name); });

@@ -4,6 +4,7 @@ hansa_library(hansa_shim_core
     run_cgroups.cpp run_guard.cpp run_socket.cpp steps.cpp user_wrapper.cpp wrapper.cpp
     guest_init.cpp job_folders.cpp root/job_view.cpp namespaces.cpp outbound_network.cpp
     root/cdi_devices.cpp root/cdi_spec.cpp root/job_root.cpp root/mount_tree.cpp root/mount_trial.cpp mounted_steps.cpp root/new_root.cpp
+    image/setup_step.cpp
   LINKS hansa_run_files
   PRIVATE_LINKS yaml)
 

@@ -18,6 +18,7 @@
 #include <string_view>
 
 #include "src/backends/shared/run/search_paths.hpp"
+#include "src/backends/wrapper/image/setup_step.hpp"
 #include "src/backends/wrapper/mounted_steps.hpp"
 #include "src/backends/wrapper/namespaces.hpp"
 #include "src/backends/wrapper/root/job_root.hpp"
@@ -201,6 +202,15 @@ void run_after(const std::string& preparation, std::vector<std::string>& argumen
   ::_exit(126);
 }
 
+// The job fails, not its start: no other host would find the folder.
+void enter_image_workdir(const Child& child) {
+  const auto& folder = child.spec.launch.image_workdir;
+  if (!folder || child.spec.mounts.image.empty() || ::chdir(folder->c_str()) == 0) return;
+  const char* why = std::strerror(errno);
+  for (const char* part : {"hansa: --container-workdir=", folder->c_str(), ": ", why, "\n"}) write_all(2, part);
+  ::_exit(1);
+}
+
 // Only a new process can enter a PID namespace. It becomes the wrapper's child, and this one ends after its exec.
 void go_on_beside_init(const Child& child) {
   if (!child.init.join()) fail_setup(ReasonCode::isolation_failed, child.report);
@@ -215,6 +225,8 @@ void go_on_beside_init(const Child& child) {
   if (child.init.exists()) go_on_beside_init(child);
   if (const auto step = set_up(child)) fail_setup(*step, child.report);
   enter_users_folder(child);
+  enter_image_workdir(child);
+  choose_setup_shell(child.arguments);
   choose_tmp(child);
   reset_signals();
   if (const auto& limits = child.spec.launch.limits) set_soft_limits(*limits);
@@ -245,6 +257,7 @@ Launch launch_job(const RunSpec& spec, const JobFiles& files, FolderStreams& str
   std::vector<std::string> arguments = spec.arguments;
   if (!spec.script.empty()) arguments.insert(arguments.begin(), spec.script);
   if (arguments.empty()) return {.failed = ReasonCode::nothing_to_start};
+  run_after_setup(spec, arguments);
   if (!spec.preparation.empty()) run_after(spec.preparation, arguments);
   const PrivateView view(view_of(spec));
   const auto report = share_with_children<ChildReport>();

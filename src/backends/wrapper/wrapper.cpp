@@ -20,6 +20,7 @@
 #include "src/backends/shared/run/search_paths.hpp"
 #include "src/backends/shared/run/short_tmp.hpp"
 #include "src/backends/shared/run/start_claim.hpp"
+#include "src/backends/wrapper/image/setup_step.hpp"
 #include "src/backends/wrapper/job_launch.hpp"
 #include "src/backends/wrapper/remains.hpp"
 #include "src/backends/wrapper/root/cdi_devices.hpp"
@@ -140,6 +141,8 @@ void keep_status(int control_folder, const char* name, RunStatus status) {
 
 // The command, or the interpreter of the script.
 std::string first_program(const RunSpec& spec) {
+  if (spec.launch.setup) return "/bin/sh";
+  if (!spec.mounts.entrypoint.empty()) return spec.mounts.entrypoint.front();
   if (spec.script.empty()) return spec.arguments[0];
   auto line = read_file_at(AT_FDCWD, spec.script.c_str(), 256).value_or("");
   line.erase(0, line.find_first_not_of("#! \t"));
@@ -200,6 +203,7 @@ void run_job(int control_folder, RunSpec& spec, const std::string& refused, Fd& 
   kill_and_reap_all(spec.cgroups);
   while (streams.copy_some()) continue;
   read_usage(status);
+  settle_setup(spec, status);
   if (status.ending == RunEnding::exited) read_memory_kills(spec, status);
 }
 

@@ -6,6 +6,7 @@
 #include <sstream>
 
 #include "hansa/types/mount_path.hpp"
+#include "src/backends/shared/environment/image_entrypoint.hpp"
 #include "src/backends/shared/mount_settings.hpp"
 #include "src/backends/shared/run/search_paths.hpp"
 #include "src/os/open_volume.hpp"
@@ -114,6 +115,9 @@ class MountChoice {
     mounts_.image = folder + "/rootfs";
     mounts_.runtime = own_.runtime_found;
     mounts_.user = place_.account.user;
+    mounts_.has_layer = own_.has_layers && !spec_.launch.keeps_image;
+    if (spec_.launch.runs_entrypoint)
+      mounts_.entrypoint = entrypoint_in(read_file_at(open_folder(folder).get(), "config.json").value_or(""));
     place_.of_image = variables_of_image(folder);
     spec_.preparation.clear();  // it prepares the host's software
     show_folders_in_image();

@@ -29,6 +29,8 @@ void RunMounts::add_to(FieldText& out) const {
   for (const auto& folder : cdi.folders) out.add("cdi.folder", folder);
   out.add("cdi.kind", cdi.kind);
   for (const auto& word : cdi.words) out.add("cdi.word", word);
+  out.add("mounts.layer", has_layer);
+  for (const auto& word : entrypoint) out.add("mounts.entrypoint", word);
 }
 
 RunMounts RunMounts::from(const FieldText& in) {
@@ -42,6 +44,8 @@ RunMounts RunMounts::from(const FieldText& in) {
     }
   }
   mounts.cdi = {.folders = in.all("cdi.folder"), .kind = std::string(in.find("cdi.kind")), .words = in.all("cdi.word")};
+  mounts.has_layer = in.number("mounts.layer") != 0;
+  mounts.entrypoint = in.all("mounts.entrypoint");
   return mounts;
 }
 

@@ -41,6 +41,9 @@ struct RunMounts {
   std::vector<Bind> home_links;  // from the temporary home to what was brought from the user's
   CdiChoice cdi;
 
+  bool has_layer = false;               // above its image, into which it writes
+  std::vector<std::string> entrypoint;  // of its image, if it asked for that
+
   std::string user;      // the account's name, for an image's /etc/passwd
   std::string commands;  // the folder of Slurm's commands
 
