@@ -15,6 +15,7 @@
 #include "hansa/types/guest_network.hpp"
 #include "hansa/types/ids.hpp"
 #include "hansa/types/job.hpp"
+#include "hansa/types/platform_user.hpp"
 #include "hansa/types/reason.hpp"
 #include "hansa/types/resources.hpp"
 #include "hansa/types/shares.hpp"
@@ -81,7 +82,11 @@ class Policy {
   virtual double weight_of(ShareKind, std::string_view) const { return 1; }
   // The local account that a guest's run belongs to; empty: that of all other jobs.
   virtual std::string account_of(const SiteName&, std::string_view) const { return {}; }
-  virtual GuestNetwork network_of(const SiteName&, std::string_view) const { return GuestNetwork::host; }
+  // Nothing: the backend's usual one.
+  virtual std::optional<GuestNetwork> network_of(const SiteName&, std::string_view) const { return std::nullopt; }
+  virtual GuestRights rights_of(const SiteName&, std::string_view user) const {
+    return {.may_use_cluster = !is_platform_user(user)};
+  }
   // What a unit of this pool costs per hour when no rule says otherwise.
   virtual double price_of(const Pool& pool) const { return pool.price_per_unit_hour; }
   // What a platform's organisations pay here for a unit and hour, averaged over a run's start and length.

@@ -17,6 +17,7 @@
 #include "src/config/policy_images.hpp"
 #include "src/config/policy_keys.hpp"
 #include "src/config/policy_money.hpp"
+#include "src/config/policy_sandbox.hpp"
 #include "src/config/policy_volumes.hpp"
 #include "src/config/policy_weights.hpp"
 #include "src/scheduling/policy/matching.hpp"
@@ -52,7 +53,7 @@ class PolicyReader {
   static bool known(const std::string& name) {
     return name == "guests" || name == "send" || name == "images" || name == "datasets" || name == "environments" ||
            name == "prices" || name == "accounts" || name == "users" || name == "network" || name == "credit" ||
-           name == "weights";
+           name == "weights" || name == "sandbox";
   }
 
   Status read_table(const std::string& name, const toml::table& table) {
@@ -62,7 +63,8 @@ class PolicyReader {
     if (name == "datasets") return keys::read_volume_rule(table, file_, name, rules_.datasets);
     if (name == "environments") return keys::read_volume_rule(table, file_, name, rules_.environments);
     if (name == "users") return read_users(table);
-    if (name == "network") return read_networks(table);
+    if (name == "network") return keys::read_networks(table, file_, rules_);
+    if (name == "sandbox") return keys::read_sandbox(table, file_, rules_);
     if (name == "weights") return keys::read_weights(table, file_, rules_.weights);
     if (name == "credit") return keys::read_credit(table, file_, rules_);
     return name == "prices" ? keys::read_prices(table, file_, rules_) : read_accounts(table);
@@ -194,22 +196,6 @@ class PolicyReader {
         rules_.account_otherwise = *account;
       } else {
         rules_.accounts.push_back({guest, *account});
-      }
-    }
-    return success();
-  }
-
-  Status read_networks(const toml::table& table) {
-    const std::map<std::string, GuestNetwork> networks{
-        {"host", GuestNetwork::host}, {"outbound", GuestNetwork::outbound}, {"none", GuestNetwork::none}};
-    for (const auto& [guest, node] : keys::in_order_of_file(table)) {
-      const auto network = networks.find(node->value_exact<std::string>().value_or(""));
-      if (network == networks.end())
-        return keys::mistake(file_, *node, {ReasonCode::guest_network_invalid, {{"key", guest}}});
-      if (guest == "otherwise") {
-        rules_.network_otherwise = network->second;
-      } else {
-        rules_.networks.push_back({guest, network->second});
       }
     }
     return success();

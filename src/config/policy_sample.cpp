@@ -73,11 +73,18 @@ std::string_view sample_policy() {
 #"*@taihu" = "taihu-guests"
 #otherwise = "guests"
 
-# The network of a guest's job: "host" is this machine's, "outbound" reaches all but this machine's loopback, and
-# "none" reaches nothing. The first match counts. A guest is declined if this machine can't give it its network.
+# The network of a guest's job: "internet" reaches neither this machine nor private addresses, "outbound" all but this
+# machine's loopback, "host" is this machine's, and "none" reaches nothing. The first match counts. The default is
+# "internet" with backend.sandbox_guests, else "host".
 #[network]
 #"*@taihu" = "none"
-#otherwise = "host"
+#otherwise = "internet"
+#allow = ["10.1.2.3", "10.8.0.0/16"]   # what "internet" reaches too: a package mirror, a licence server
+
+# Exceptions to backend.sandbox_guests.
+#[sandbox]
+#unfiltered = ["ana@wujiang"]   # may make namespaces and mounts, as Apptainer does
+#cluster = ["*@wujiang"]        # under Slurm: may have several nodes or PMI, without a sandbox
 
 # Which data sets and environments guests may bring into this site's cache.
 #[datasets]

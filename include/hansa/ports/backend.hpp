@@ -34,6 +34,11 @@ namespace hansa {
 
 // --- Commands -------------------------------------------------------------------------------------------------------
 
+// Whether only a batch system's own srun can start the job's steps.
+inline bool needs_cluster(const ResourceRequest& request, std::size_t nodes) {
+  return nodes > 1 || std::find(request.labels.begin(), request.labels.end(), "pmi") != request.labels.end();
+}
+
 struct StartRun {
   RunKey run;
   std::string job_name;  // "wujiang-1042", what the job sees as HANSA_JOB_ID
@@ -46,6 +51,7 @@ struct StartRun {
   std::string account;                // the local user it belongs to; empty: the backend's own choice
   bool may_grow = false;              // a batch system may give it more nodes than these, as many as its request wants
   GuestNetwork network = GuestNetwork::host;
+  GuestRights rights{};
   std::vector<StagedVolume> volumes{};  // attached by the shell
 
   // Its user has no account at this site.
@@ -247,7 +253,9 @@ struct BackendAbilities {
   bool isolates_guests = false;  // see isolates_label
   bool bounds_guests = false;    // see memory_by_share_label
   std::vector<GuestDenial> denials = {};
-  bool pools_come_and_go = false;  // Backend::abilities() has those of the moment, for any thread
+  bool pools_come_and_go = false;                   // Backend::abilities() has those of the moment, for any thread
+  GuestNetwork usual_network = GuestNetwork::host;  // of guests for which policy names none
+  bool guards_cluster = false;                      // a guest that needs_cluster() must have the right to it
 
   bool offers(GuestNetwork network) const {
     return network == GuestNetwork::host || std::find(networks.begin(), networks.end(), network) != networks.end();

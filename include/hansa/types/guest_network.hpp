@@ -1,7 +1,10 @@
-// The network that a host's policy gives to a guest's job.
+// What a host's policy gives to a guest's job: its network, and exceptions to its sandbox.
 #pragma once
 
+#include <array>
 #include <cstdint>
+#include <string>
+#include <vector>
 
 namespace hansa {
 
@@ -10,6 +13,20 @@ enum class GuestNetwork : std::uint8_t {
   host = 0,      // the machine's own
   outbound = 1,  // a loopback of its own, and connections to other addresses
   none = 2,      // a loopback of its own only
+  internet = 3,  // as outbound, without the machine's addresses and private_ranges
+};
+
+// Private, shared, link-local and reserved addresses, and the one at which Azure serves its machines.
+inline constexpr std::array private_ranges{"0.0.0.0/8",      "10.0.0.0/8",    "100.64.0.0/10", "168.63.129.16/32",
+                                           "169.254.0.0/16", "172.16.0.0/12", "192.0.0.0/24",  "192.168.0.0/16",
+                                           "198.18.0.0/15",  "224.0.0.0/3"};
+
+struct GuestRights {
+  std::vector<std::string> reachable = {};  // "10.1.2.0/24", with the network `internet`
+  bool unfiltered = false;                  // it may make namespaces and mounts
+  bool may_use_cluster = true;              // without a sandbox, if it needs the batch system
+
+  bool operator==(const GuestRights&) const = default;
 };
 
 }  // namespace hansa

@@ -17,14 +17,29 @@ const PoolAccess::Closed* SitePolicy::closed_to(const SiteName& origin, const Jo
   return found == all.end() ? nullptr : &found->second;
 }
 
+const Policy& SitePolicy::rules() const {
+  static const Policy defaults;
+  return policy_ ? *policy_ : defaults;
+}
+
+bool SitePolicy::denies_cluster(const SiteName& origin, const JobRequest& request) const {
+  return abilities_.guards_cluster &&
+         (origin != self_ || is_platform_user(request.user) || request.home->family_only) &&
+         !rules().rights_of(origin, request.user).may_use_cluster;
+}
+
 std::optional<Reason> SitePolicy::keep_open(PoolNames& names, const SiteName& origin, const JobRequest& request) const {
   const auto* closed = closed_to(origin, request);
-  if (closed == nullptr) return std::nullopt;
+  const bool lacks_cluster = denies_cluster(origin, request);
+  if (closed == nullptr && !lacks_cluster) return std::nullopt;
   PoolNames open;
   std::optional<Reason> why;
   for (const auto& pool : planner_.pools()) {
-    if ((!names.empty() && std::ranges::count(names, pool.name) == 0) || !shape_in(pool, request.resources)) continue;
-    if (!closed->contains(pool.name)) {
+    const auto shape = shape_in(pool, request.resources);
+    if ((!names.empty() && std::ranges::count(names, pool.name) == 0) || !shape) continue;
+    if (lacks_cluster && needs_cluster(request.resources, shape->nodes)) {
+      why = ReasonCode::cluster_not_allowed;
+    } else if (closed == nullptr || !closed->contains(pool.name)) {
       open.push_back(pool.name);
     } else if (!why) {
       why = closed->at(pool.name);

@@ -69,7 +69,9 @@ std::string SitePolicy::region_of(const SiteName& site) const {
 // A guest never gets more of the network than policy gives it.
 GuestRuling SitePolicy::ruling_by(const Policy& policy, const GuestAsk& ask) const {
   auto ruling = policy.on_guest(ask);
-  if (!ruling.accepted || abilities_.offers(policy.network_of(ask.origin, ask.request.user))) return ruling;
+  if (!ruling.accepted ||
+      abilities_.offers(policy.network_of(ask.origin, ask.request.user).value_or(GuestNetwork::host)))
+    return ruling;
   return {.accepted = false, .rule = "network", .why = ReasonCode::network_not_available};
 }
 
@@ -180,6 +182,7 @@ void SitePolicy::count(const Host::Run& run) {
 
 bool SitePolicy::lets_grow(Now now, const SiteName& origin, const JobRequest& request, const PoolNames& pools) const {
   const auto wanted = nodes_wanted(request.resources);
+  if (wanted > 0 && denies_cluster(origin, request)) return false;
   if (wanted == 0 || origin == self_ || !policy_) return wanted > 0;
   const auto region = region_of(origin);
   const auto& all = planner_.pools();
@@ -201,9 +204,11 @@ void SitePolicy::complete_starts(Now now, Effects& out) const {
     const auto& request = *start->request;
     start->may_grow = request.resources.spread.grows && !start->under_lease &&
                       lets_grow(now, start->origin, request, {start->allocation.pool});
-    if (!policy_ || !start->is_foreign_at(self_)) continue;
-    start->account = policy_->account_of(start->origin, request.user);
-    start->network = policy_->network_of(start->origin, request.user);
+    const bool is_foreign = start->is_foreign_at(self_);
+    if (!is_foreign && (!start->is_guest_at(self_) || abilities_.usual_network == GuestNetwork::host)) continue;
+    if (is_foreign) start->account = rules().account_of(start->origin, request.user);
+    start->network = rules().network_of(start->origin, request.user).value_or(abilities_.usual_network);
+    start->rights = rules().rights_of(start->origin, request.user);
   }
 }
 
@@ -213,7 +218,8 @@ std::optional<Reason> SitePolicy::against_own_job(const JobRequest& request) con
   auto named = home_pools(planner_.pools(), request.resources);
   if (auto closed = keep_open(named, self_, request)) return closed;
   if (!policy_) return std::nullopt;
-  if (is_platform_user(request.user) && !abilities_.offers(policy_->network_of(self_, request.user)))
+  if (is_platform_user(request.user) &&
+      !abilities_.offers(policy_->network_of(self_, request.user).value_or(GuestNetwork::host)))
     return ReasonCode::network_not_available;
   return policy_->against_own_image(request);
 }

@@ -82,6 +82,8 @@ class SitePolicy {
   const PoolAccess::Closed* closed_to(const SiteName& origin, const JobRequest& request) const;
   // Takes the closed pools out of `names`. If none that fits would be left, it changes nothing and says why.
   std::optional<Reason> keep_open(PoolNames& names, const SiteName& origin, const JobRequest& request) const;
+  const Policy& rules() const;  // the defaults, for a site without rules
+  bool denies_cluster(const SiteName& origin, const JobRequest& request) const;
   std::string region_of(const SiteName& site) const;
   GuestRuling ruling_by(const Policy& policy, const GuestAsk& ask) const;
   GuestRuling ruling_on(Now now, const SiteName& origin, const JobRequest& request, const Pool& pool,

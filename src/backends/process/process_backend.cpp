@@ -12,6 +12,7 @@
 #include "src/backends/process/run_supervisor.hpp"
 #include "src/backends/shared/environment/job_commands.hpp"
 #include "src/backends/shared/mount_settings.hpp"
+#include "src/backends/shared/sandbox.hpp"
 #include "src/backends/wrapper/root/new_root.hpp"
 #include "src/backends/wrapper/root/private_view.hpp"
 #include "src/os/subprocess.hpp"
@@ -155,6 +156,7 @@ static Reason try_process_job(const BackendSettings& settings) {
 BackendKind process_backend() {
   auto keys = process_keys();
   for (auto& key : mount_keys()) keys.push_back(std::move(key));  // Slurm sites read them too
+  for (auto& key : sandbox_keys()) keys.push_back(std::move(key));
   return {.name = "process",
           .summary = "ordinary processes on this machine, in the pools declared below",
           .keys = std::move(keys),

@@ -173,7 +173,19 @@ std::string RulePolicy::account_of(const SiteName& origin, std::string_view user
   return rules_.account_otherwise;
 }
 
-GuestNetwork RulePolicy::network_of(const SiteName& origin, std::string_view user) const {
+// The cluster's network is more than `none` or `outbound` allow.
+GuestRights RulePolicy::rights_of(const SiteName& origin, std::string_view user) const {
+  const auto is_among = [&](const auto& guests) {
+    return !guests.empty() && is_user_meant(guests, user, origin.value);
+  };
+  const auto network = network_of(origin, user);
+  const bool is_restricted = network == GuestNetwork::none || network == GuestNetwork::outbound;
+  return {.reachable = rules_.reachable,
+          .unfiltered = is_among(rules_.unfiltered),
+          .may_use_cluster = !is_restricted && (rules_.cluster ? is_among(*rules_.cluster) : !is_platform_user(user))};
+}
+
+std::optional<GuestNetwork> RulePolicy::network_of(const SiteName& origin, std::string_view user) const {
   for (const auto& rule : rules_.networks) {
     if (is_user_meant({rule.guest}, user, origin.value)) return rule.network;
   }

@@ -144,8 +144,11 @@ struct PolicyRules {
   std::vector<AccountRule> accounts;  // the first that matches
   std::string account_otherwise;
   std::vector<NetworkRule> networks;  // the first that matches
-  GuestNetwork network_otherwise = GuestNetwork::host;
-  std::vector<UserRule> users;  // the first that matches
+  std::optional<GuestNetwork> network_otherwise;
+  std::vector<std::string> reachable;
+  std::vector<std::string> unfiltered;              // patterns of guests; empty: none
+  std::optional<std::vector<std::string>> cluster;  // likewise; nothing: all but organisations
+  std::vector<UserRule> users;                      // the first that matches
   UserLimits users_otherwise;
   std::vector<WeightRule> weights;  // the first of its kind that matches
 

@@ -11,24 +11,16 @@
 
 #include "hansa/types/passed_options.hpp"
 #include "hansa/types/stated_reason.hpp"
-#include "src/backends/shared/run/isolation.hpp"
 #include "src/backends/shared/run/run_files.hpp"
-#include "src/backends/shared/run/run_mounts.hpp"
+#include "src/backends/shared/run/run_view.hpp"
 #include "src/backends/shared/run/stop_request.hpp"
 
 namespace hansa {
 
-// One cgroup that the wrapper makes for its run, in one hierarchy, and removes afterwards.
-struct CgroupPlan {
-  std::string folder;
-  std::vector<std::pair<std::string, std::string>> settings;  // file, value; in this order
-  std::string oom_file;  // where this hierarchy counts what the OOM killer killed; empty for none
-};
-
 // By it a run's processes are known again.
 inline constexpr std::string_view run_mark = "HANSA_RUN";
 
-struct RunSpec {
+struct RunSpec : RunView {
   std::string run;   // the run folder's name; the job carries it in its environment
   std::string boot;  // the boot this was written in
   std::string work_folder;
@@ -54,10 +46,6 @@ struct RunSpec {
   std::vector<std::string> environment;   // "NAME=value"
   std::vector<std::string> search_paths;  // variables of it whose missing folders are dropped
   bool join_stderr = false;
-  bool switch_user = false;
-  uid_t uid = 0;
-  gid_t gid = 0;
-  std::vector<gid_t> groups;
   int nice = 0;
   std::int64_t open_files = 0;     // the soft limit; with it go the usual ones of core files and the stack. 0: as it is
   std::int64_t time_limit_us = 0;  // 0: none
@@ -68,13 +56,6 @@ struct RunSpec {
   bool warns_script = false;
   bool under_lease = false;
   std::string scope;  // the cgroup that systemd makes for the wrapper; empty: none
-  std::vector<CgroupPlan> cgroups;
-  std::vector<std::string> hidden;  // what the job is not shown, except its own folders
-  std::vector<std::string> shown;   // and these, which may lie below
-  std::string account_home;         // of the job's user
-  std::string hosts;                // further lines for its /etc/hosts
-  RunIsolation isolation;
-  RunMounts mounts;
   // Under a batch system: how often the wrapper shows its pulse and looks whether it shall stop (0: not under one), the
   // beginnings of the names of variables that the job has only from there, and the variables that shall hold its
   // accelerators; or, for a job without any, the variables that hide them ("NAME=value").
@@ -86,7 +67,6 @@ struct RunSpec {
   std::int64_t units = 0;
   std::int64_t units_per_node = 0;  // of a run whose units follow the nodes that a batch system gives it
   std::string where;
-  std::int64_t disk_bytes_max = 0;   // what it may take on the disk; 0: no limit
   bool names_results = false;        // older specs don't say which they are
   std::vector<std::string> results;  // patterns: all that must stay when the disk runs short
 
