@@ -1,9 +1,11 @@
 #include "src/backends/kubernetes/image_registry.hpp"
 
-#include "src/backends/kubernetes/cluster/kubernetes_settings.hpp"
+#include "messages/pod_jobs.hpp"
+#include "src/backends/kubernetes/open_image.hpp"
+#include "src/backends/kubernetes/template_wishes.hpp"
 #include "src/backends/shared/run/run_files.hpp"
 #include "src/bundle/files.hpp"
-#include "src/images/oci.hpp"
+#include "src/images/file_tree.hpp"
 #include "src/images/reference.hpp"
 #include "src/images/tool.hpp"
 #include "src/os/replace_file.hpp"
@@ -23,11 +25,9 @@ static Status run_push(std::vector<std::string> words, const std::atomic<bool>& 
   return ran->succeeded ? success() : unreachable("kubernetes.registry does not take the image: " + ran->complaint);
 }
 
-Status prepare_image_for_pods(const OwnSettings& settings, const std::string& layout, const std::string& target,
-                              const std::atomic<bool>& stop) {
-  const auto& own = settings.of<KubernetesSettings>();
-  if (own.registry.empty()) return success();
-  const auto image = images::read_layout(layout);  // it refuses layers that skopeo would fetch from elsewhere
+static Status push_image(const KubernetesSettings& own, const std::string& layout, const std::string& target,
+                         const std::atomic<bool>& stop) {
+  const auto image = images::read_layout(layout);
   if (!image) return image.error();
   const auto scheme = own.registry.find("://");
   auto repository = own.registry.substr(scheme == std::string::npos ? 0 : scheme + 3);
@@ -41,6 +41,39 @@ Status prepare_image_for_pods(const OwnSettings& settings, const std::string& la
   const auto digest = read_file_at(open_folder(target).get(), "digest").value_or("");
   if (replace_file(target + "/name", repository + "@" + digest, {})) return success();
   return staging::file_error(ReasonCode::path_not_written, target, errno);
+}
+
+static Status note_closed_software(const ImageSource& source, const std::string& target) {
+  const auto folder = closed_software_in(source);
+  if (source.stop) return overloaded(ReasonCode::image_interrupted);
+  if (!folder || replace_file(target + "/closed", std::to_string(folder->owner) + folder->path, {})) return success();
+  return staging::file_error(ReasonCode::path_not_written, target, errno);
+}
+
+// An image that can't be opened goes as it is.
+Status prepare_image_for_pods(const OwnSettings& settings, const std::string& layout, const std::string& target,
+                              const images::UnpackLimits& limits, const std::atomic<bool>& stop) {
+  const auto& own = settings.of<KubernetesSettings>();
+  const auto image = images::read_layout(layout);  // it refuses layers that skopeo would fetch from elsewhere
+  if (!image) return image.error();
+  if (!replace_file(target + "/config.json", image->config_text, {}))
+    return staging::file_error(ReasonCode::path_not_written, target, errno);
+  const ImageSource source{layout, *image, limits, stop};
+  if (own.registry.empty()) return note_closed_software(source, target);
+  const auto opened = target + "/opened";
+  const bool is_open = open_image(source, opened, usual_user_of_pods(own));
+  auto pushed = is_open ? push_image(own, opened, target, stop) : success();
+  images::remove_tree(opened);
+  if (is_open) return pushed;
+  const auto noted = note_closed_software(source, target);
+  return noted ? push_image(own, layout, target, stop) : noted;
+}
+
+Status check_image_for_user(const StagedVolume& image, std::uint32_t user) {
+  const auto closed = read_file_at(open_folder(image.folder).get(), "closed").value_or("");
+  const auto slash = closed.find('/');
+  if (user == 0 || slash == closed.npos || closed.substr(0, slash) == std::to_string(user)) return success();
+  return refusal({ReasonCode::pod_image_needs_root, {{"path", staging::shown_path(closed.substr(slash))}}});
 }
 
 std::string pushed_name_of(const StagedVolume& image) {

@@ -7,12 +7,16 @@
 #include "hansa/types/result.hpp"
 #include "hansa/types/volume.hpp"
 #include "src/backends/shared/own_settings.hpp"
+#include "src/images/unpack.hpp"
 
 namespace hansa::kubernetes {
 
-// Pushes the image, if there is a registry, and notes its name there in `target`.
+// Opens and pushes the image, if there is a registry, and notes its name there in `target`.
 Status prepare_image_for_pods(const OwnSettings& settings, const std::string& layout, const std::string& target,
-                              const std::atomic<bool>& stop);
+                              const images::UnpackLimits& limits, const std::atomic<bool>& stop);
+
+// Refuses an image whose software is closed to this user.
+Status check_image_for_user(const StagedVolume& image, std::uint32_t user);
 
 // Empty: it was not pushed.
 std::string pushed_name_of(const StagedVolume& image);

@@ -12,6 +12,7 @@
 #include "src/backends/kubernetes/link/pod_layout.hpp"
 #include "src/backends/kubernetes/pod_supervisor.hpp"
 #include "src/backends/kubernetes/site_file.hpp"
+#include "src/backends/kubernetes/template_wishes.hpp"
 #include "src/backends/shared/mount_settings.hpp"
 
 namespace hansa::kubernetes {
@@ -88,6 +89,7 @@ BackendAbilities abilities_in(const Cluster& cluster, const BackendSettings& set
                              .shared_folders = settings.shared_paths,
                              .isolates_guests = true};
   for (const auto& [name, path] : settings.datasets) abilities.site_folders.push_back(path);
+  for (const auto& label : labels_of_views(cluster.pools)) abilities.labels.push_back(label);
   if (settings.takes_images) abilities.labels.emplace_back(mounts_images_label);
   if (settings.own.of<KubernetesSettings>().registry.empty()) abilities.labels.emplace_back(pulls_images_label);
   for (const auto& each : cluster.pools) {
@@ -148,7 +150,13 @@ BackendTraits kubernetes_traits(const OwnSettings& settings) {
   BackendTraits traits{.sees_local_folders = false, .has_local_software = false, .pools_from = "Kubernetes"};
   if (settings.of<KubernetesSettings>().default_images.empty())
     traits.warnings.emplace_back("kubernetes.default_images is empty: jobs without an image are declined");
+  constexpr std::uint64_t usual_copy_speed = 200u << 20;
+  if (settings.of<KubernetesSettings>().volume_claim.empty()) traits.copy_bytes_per_second = usual_copy_speed;
   return traits;
+}
+
+std::vector<Reason> warnings_of_templates(const OwnSettings& settings, const std::vector<Pool>&) {
+  return wishes_without_effect(settings.of<KubernetesSettings>());
 }
 
 }  // namespace
@@ -161,6 +169,7 @@ BackendKind kubernetes_backend() {
           .summary = "pods in one namespace of a Kubernetes cluster; see [kubernetes]",
           .keys = kubernetes_keys(),
           .traits = kubernetes::kubernetes_traits,
+          .machine_warnings = kubernetes::warnings_of_templates,
           .obstacles = kubernetes::obstacles_in_cluster,
           .prepare_image = kubernetes::prepare_image_for_pods,
           .make = kubernetes::make_kubernetes_backend};

@@ -16,16 +16,21 @@
 
 namespace hansa {
 
+namespace images {
+struct UnpackLimits;
+}
+
 struct BackendTraits {
-  bool runs_programs = true;               // else it has no wrapper, no accounts and no submission folders
-  bool runs_on_other_machines = false;     // which share the runs' folder with the daemon's
-  bool sees_local_folders = true;          // those that this machine's users submit from
-  bool has_local_software = true;          // jobs find the programs and libraries of this machine
-  std::string runs_folder = {};            // holds the runs in place of the state folder; empty: none
-  std::string pools_from = {};             // what defines the pools where none are declared: "Slurm"; empty: nothing
-  std::uint64_t numbers_from = 0;          // jobs count from above it, clear of a batch system's own numbers
-  std::uint32_t ahead_max = 0;             // runs that may wait in its own queue beside other users' jobs
-  std::vector<std::string> warnings = {};  // of settings that are allowed but unwise
+  bool runs_programs = true;                // else it has no wrapper, no accounts and no submission folders
+  bool runs_on_other_machines = false;      // which share the runs' folder with the daemon's
+  bool sees_local_folders = true;           // those that this machine's users submit from
+  bool has_local_software = true;           // jobs find the programs and libraries of this machine
+  std::string runs_folder = {};             // holds the runs in place of the state folder; empty: none
+  std::string pools_from = {};              // what defines the pools where none are declared: "Slurm"; empty: nothing
+  std::uint64_t numbers_from = 0;           // jobs count from above it, clear of a batch system's own numbers
+  std::uint32_t ahead_max = 0;              // runs that may wait in its own queue beside other users' jobs
+  std::vector<std::string> warnings = {};   // of settings that are allowed but unwise
+  std::uint64_t copy_bytes_per_second = 0;  // of the copy of its volumes that each run gets; 0: it gets none
 };
 
 struct BackendKind {
@@ -47,7 +52,7 @@ struct BackendKind {
   Reason (*try_job)(const BackendSettings&) = nullptr;
   // Turns the OCI layout of an image into what its runs need, in the folder `target`; null: the image is unpacked.
   Status (*prepare_image)(const OwnSettings&, const std::string& layout, const std::string& target,
-                          const std::atomic<bool>& stop) = nullptr;
+                          const images::UnpackLimits& limits, const std::atomic<bool>& stop) = nullptr;
   // Settings that this machine can't honour are an error that says what to do.
   Result<std::unique_ptr<Backend>> (*make)(const BackendSettings&);
 };

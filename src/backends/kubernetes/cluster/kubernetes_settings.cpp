@@ -37,6 +37,10 @@ bool is_pool_toleration(std::string_view text) {
   return is_pool_word(text.substr(0, colon)) && !after_pool(text).starts_with('=') &&
          (effect == "NoSchedule" || effect == "NoExecute" || effect == "PreferNoSchedule");
 }
+bool is_claim_name(std::string_view text) {
+  return text.size() <= 253 && !text.starts_with('.') &&
+         text.find_first_not_of("abcdefghijklmnopqrstuvwxyz0123456789-.") == text.npos;
+}
 bool is_listen_address(std::string_view text) {
   const auto colon = text.rfind(':');
   if (colon == text.npos || colon == 0 || !has_no_space(text) || text.find('/') != text.npos) return false;
@@ -121,6 +125,10 @@ std::vector<BackendKey> kubernetes_start_keys() {
        Key::Text{&Kube::registry, ReasonCode::allows_repository, has_no_space}},
       {"kubernetes", "registry_auth_file", "The login to that registry, as `skopeo login` writes it. Empty: none.",
        Key::Text{&Kube::registry_auth_file, path_or_empty, is_one_line, with_whole_path}},
+      {"kubernetes", "volume_claim",
+       "A PersistentVolumeClaim that all nodes can mount, for data sets, environments and read-only mounts. Empty: "
+       "each pod gets a copy.",
+       Key::Text{&Kube::volume_claim, ReasonCode::allows_name, is_claim_name}},
       {"kubernetes", "programs",
        "The folder with Hansa's programs for pods, in a subfolder for each architecture. Empty: beside hansa-shim.",
        Key::Text{&Kube::programs, path_or_empty, is_one_line, with_whole_path}},

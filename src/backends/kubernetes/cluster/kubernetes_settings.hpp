@@ -25,6 +25,7 @@ struct KubernetesSettings {
 
   std::string registry;            // "hub.example/hansa" takes the images of jobs; "http://…" if it has no TLS
   std::string registry_auth_file;  // skopeo's login for it
+  std::string volume_claim;        // holds the volumes of jobs; empty: each pod gets a copy
   std::string programs;            // holds ARCHITECTURE/hansa-pod and the like; empty: beside hansa-shim
 
   Duration start_timeout = std::chrono::seconds(120);  // how long a known obstacle may keep a run from starting
