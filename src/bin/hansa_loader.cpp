@@ -2,7 +2,7 @@
 //
 //   --agent NAME=HASH…  fetches these programs from the daemon, checks them, and becomes the agent
 //   --job               waits for them, and becomes process 1 of the job's container
-//   --prepare FOLDER…   makes what the job's container mounts; else the kubelet would, and root would own it
+//   --await-files       waits until the agent has all that the job's container mounts
 #include <fcntl.h>
 #include <signal.h>
 #include <sodium.h>
@@ -89,15 +89,17 @@ int main(int argc, char** argv) {
       ::usleep(pause);
     return become_pod_program(argv[1]);
   }
-  if (part != "--agent" && part != "--prepare") {
+  if (part == "--await-files") {  // it ends with the agent
+    while (::access(in_pod::files_are_there, F_OK) != 0) ::usleep(10'000);
+    return 0;
+  }
+  if (part != "--agent") {
     std::fputs("hansad starts hansa-loader in each pod; don't start it yourself.\n", stderr);
     return 2;
   }
   make_own_folders();
   for (int i = 2; i < argc; ++i) {
-    if (part == "--prepare") ::mkdir(argv[i], 0700);
-    if (part == "--agent" && !fetch_patiently(argv[i])) return 1;
+    if (!fetch_patiently(argv[i])) return 1;
   }
-  if (part == "--agent") return become_pod_program(argv[1]);
-  return Fd(::open(in_pod::hosts, O_WRONLY | O_CREAT | O_CLOEXEC, 0644)).valid() ? 0 : 1;
+  return become_pod_program(argv[1]);
 }

@@ -1,11 +1,9 @@
 #include "src/backends/kubernetes/pod_manifest.hpp"
 
-#include <filesystem>
-
-#include "hansa/types/mount_path.hpp"
 #include "src/backends/kubernetes/cluster/pod_marks.hpp"
 #include "src/backends/kubernetes/link/channel.hpp"
 #include "src/backends/kubernetes/link/pod_layout.hpp"
+#include "src/backends/kubernetes/pod_view.hpp"
 
 namespace hansa::kubernetes {
 namespace {
@@ -93,21 +91,6 @@ Json loader_container(const char* name, const PodPlan& plan, const PodIdentity& 
   return container;
 }
 
-// With the mount points within the job's folder, each after its parent.
-Json preparation_of(const PodPlan& plan) {
-  Json words{in_pod::loader, "--prepare"};
-  for (const auto& mount : plan.mounts) {
-    words.push_back(in_pod::root + ("/" + mount.source));
-    const auto& outer = plan.mounts.front();
-    if (outer.source != "work" || !path_is_within(mount.path, outer.path)) continue;
-    std::filesystem::path walked = in_pod::work;
-    for (const auto& part : std::filesystem::path(mount.path).lexically_relative(outer.path))
-      words.push_back((walked /= part).string());
-  }
-  return words;
-}
-
-// The kubelet starts the job's container only when the hook of this one has ended.
 Json agent_container(const PodPlan& plan, const PodIdentity& pod, const PodPrograms& programs) {
   Json own{{"env",
             {pod_variable("HANSA_POD_NAME", pod.name), pod_variable("HANSA_POD_SECRET", pod.secret),
@@ -116,7 +99,6 @@ Json agent_container(const PodPlan& plan, const PodIdentity& pod, const PodProgr
              pod_field("HANSA_POD_ADDRESS", "status.podIP"), no_accelerators()}},
            {"volumeMounts", Json::array({volume_mount("hansa-daemon", in_pod::daemon_folder)})}};
   for (const auto& program : programs.fetched) own["command"].push_back(program.name + "=" + program.hash);
-  if (!plan.mounts.empty() || plan.pods > 1) own["lifecycle"]["postStart"]["exec"]["command"] = preparation_of(plan);
   return laid_over(loader_container("agent", plan, pod), own);
 }
 
@@ -124,13 +106,7 @@ Json job_container(const PodPlan& plan, const PodPool& pool, const PodIdentity& 
   auto container = loader_container("job", plan, pod);
   container["resources"] = job_resources(plan.per_node, pool);
   if (plan.per_node.accelerators == 0) container["env"].push_back(no_accelerators());
-  auto mounts = plan.mounts;
-  if (plan.pods > 1) mounts.push_back({"hosts", "/etc/hosts"});
   container["volumeMounts"].push_back(volume_mount("hansa-shm", "/dev/shm"));
-  for (const auto& mount : mounts) {
-    container["volumeMounts"].push_back(
-        laid_over(volume_mount("hansa", mount.path), {{"subPath", mount.source}, {"readOnly", mount.is_read_only}}));
-  }
   return container;
 }
 
@@ -191,14 +167,15 @@ Json pod_manifest(const PodPlan& plan, const PodPool& pool, const PodIdentity& p
                          {"hansa/job", plan.job},
                          {place_annotation, pool.pool.name + ":" + std::to_string(pod.planned_node)},
                          {daemon_annotation, pod.daemon_address}};
-  return laid_over(manifest, {{"metadata", {{"annotations", annotations}}},
-                              {"spec",
-                               {{"hostname", in_pod::host_prefix + std::to_string(pod.index)},
-                                {"terminationGracePeriodSeconds", grace_s},
-                                {"nodeSelector", pool.selector},
-                                {"tolerations", pool.tolerations},
-                                {"containers", laid_over(containers, others)},
-                                {"volumes", pod_volumes(plan, pod, programs)}}}});
+  manifest = laid_over(manifest, {{"metadata", {{"annotations", annotations}}},
+                                  {"spec",
+                                   {{"hostname", in_pod::host_prefix + std::to_string(pod.index)},
+                                    {"terminationGracePeriodSeconds", grace_s},
+                                    {"nodeSelector", pool.selector},
+                                    {"tolerations", pool.tolerations},
+                                    {"containers", laid_over(containers, others)},
+                                    {"volumes", pod_volumes(plan, pod, programs)}}}});
+  return with_view(std::move(manifest), plan, pool);
 }
 
 // Its container need not run. No queue and no scheduler of the template must hold it up.

@@ -1,14 +1,19 @@
 #include "src/backends/kubernetes/pod_plan.hpp"
 
 #include <cstring>
+#include <filesystem>
 #include <numeric>
 
 #include "hansa/types/mount_path.hpp"
 #include "hansa/types/pod_images.hpp"
+#include "hansa/types/site_abilities.hpp"
 #include "src/backends/kubernetes/checkpoint_shards.hpp"
 #include "src/backends/kubernetes/image_registry.hpp"
 #include "src/backends/kubernetes/link/channel.hpp"
 #include "src/backends/kubernetes/link/pod_layout.hpp"
+#include "src/backends/kubernetes/pod_volumes.hpp"
+#include "src/backends/kubernetes/template_wishes.hpp"
+#include "src/backends/shared/environment/image_entrypoint.hpp"
 #include "src/backends/shared/environment/job_environment.hpp"
 #include "src/backends/shared/environment/job_mounts.hpp"
 #include "src/backends/shared/mount_settings.hpp"
@@ -21,7 +26,7 @@ class PodPlanner {
   PodPlanner(StartRun command, const JobPayload& payload, const BackendSettings& settings, RunSpec& spec)
       : command_(std::move(command)), payload_(payload), settings_(settings), spec_(spec) {}
 
-  Result<PodPlan> plan(const PodPool& pool) {
+  Result<PodPlan> plan(const PodPool& pool, const PodMeans& means) {
     plan_ = {.run = spec_.run,
              .job = command_.job_name,
              .image = pool.default_image,
@@ -29,7 +34,11 @@ class PodPlanner {
              .pods = command_.allocation.nodes.size(),
              .checkpoint = plain_checkpoint_path(command_.request->checkpoint),
              .grace = settings_.grace};
+    plan_.copied_bytes = programs_bytes_max + command_.request->bundle_bytes;
+    plan_.claim = means.claim;
+    plan_.first_port = uses_host_network(pool.pod_template) ? means.free_port : 0;
     move_spec_into_pod();
+    choose_account(pool);
     if (auto placed = place_folder(); !placed) return placed.error();
     for (auto& staged : command_.volumes) {
       if (auto added = add_volume(staged); !added) return added.error();
@@ -39,7 +48,14 @@ class PodPlanner {
       plan_.disk_bytes_max = most + total_bytes(command_.request->volumes) + programs_bytes_max;
     spec_.mounts.image = plan_.image;
     spec_.start_folder = payload_.workdir.empty() ? folder_ : folder_ + "/" + payload_.workdir;
+    if (const auto& workdir = spec_.launch.image_workdir)
+      spec_.start_folder = std::filesystem::path(spec_.start_folder) / *workdir;
+    for (const auto& output : command_.request->datasets->outputs) spec_.results.push_back(output.folder);
+    if (plan_.pods > 1) spec_.mounts.of_host.push_back({Bind::read_only, in_pod::hosts, "/etc/hosts"});
+    std::ranges::sort(spec_.mounts.brought, {}, &Bind::path);
+    copy_volumes_without_mount_points(spec_.mounts.brought, plan_);
     set_environment(pool.pool);
+    plan_.view = spec_;
     return plan_;
   }
 
@@ -62,8 +78,8 @@ class PodPlanner {
     return may_mount_at(path, own.site_folders, own.shared_folders);
   }
 
-  void bring(const PodMount& mount) {
-    plan_.mounts.push_back(mount);
+  void bring(const Bind& mount) {
+    spec_.mounts.brought.push_back(mount);
     const auto home = payload_.environment.contains("HOME") ? payload_.environment.at("HOME") : "";
     if (auto link = link_from_home(home, mount.path)) spec_.mounts.home_links.push_back(std::move(*link));
   }
@@ -75,7 +91,7 @@ class PodPlanner {
     if (std::ranges::any_of(settings_.shared_paths, holds_folder)) return success();
     if (is_free(home.folder)) {
       folder_ = home.folder;
-      bring({"work", folder_, false});
+      bring({Bind::writable, in_pod::work, folder_});
     } else if (std::ranges::count(command_.request->wishes.host_labels, mounts_folder_label) > 0) {
       return refusal({ReasonCode::mount_refused, {{"path", home.folder}}});
     }
@@ -86,18 +102,34 @@ class PodPlanner {
     const auto& volume = staged.volume;
     if (staged.folder.empty()) return refusal({ReasonCode::own_files_not_opened, {{"error", std::strerror(ENOENT)}}});
     if (volume.kind == VolumeKind::image) return take_image(staged);
-    const auto number = std::to_string(plan_.volumes.size());
-    plan_.volumes.push_back(std::exchange(staged.folder, in_pod::datasets + ("/" + number)));
-    if (volume.kind == VolumeKind::dataset) {
-      plan_.mounts.push_back({"volumes/" + number, staged.folder});
-      return success();
-    }
-    if (!is_free(volume.mount)) return refusal({ReasonCode::mount_refused, {{"path", volume.mount}}});
-    bring({"volumes/" + number, volume.mount});
+    if (is_mount_volume(volume)) return success();
+    const bool is_dataset = volume.kind == VolumeKind::dataset;
+    const bool is_file = !is_dataset && ::access((staged.folder + "/" + single_file_name).c_str(), F_OK) == 0;
+    const auto source = place_volume(staged, is_file ? single_file_name : "", settings_.site, plan_);
+    if (!source) return source.error();
+    if (!is_dataset && !is_free(volume.mount)) return refusal({ReasonCode::mount_refused, {{"path", volume.mount}}});
+    staged.folder = is_dataset ? in_pod::datasets + ("/" + std::to_string(datasets_++)) : volume.mount;
+    bring({Bind::read_only, *source, staged.folder});
     return success();
   }
 
+  // Root keeps the image's own accounts, and may add to them.
+  void choose_account(const PodPool& pool) {
+    spec_.uid = user_of_pods(pool.pod_template);
+    spec_.stays_root = spec_.uid == 0;
+    spec_.mounts.user = spec_.stays_root ? "root" : "nobody";
+    if (spec_.stays_root) return;
+    spec_.mounts.of_host = {{Bind::read_only, in_pod::passwd, "/etc/passwd"},
+                            {Bind::read_only, in_pod::group, "/etc/group"}};
+  }
+
   Status take_image(const StagedVolume& staged) {
+    if (auto open = check_image_for_user(staged, spec_.uid); !open) return open;
+    if (spec_.launch.runs_entrypoint) {
+      const auto config = read_file_at(open_folder(staged.folder).get(), "config.json");
+      if (!config) return refusal({ReasonCode::own_files_not_opened, {{"error", std::strerror(ENOENT)}}});
+      spec_.mounts.entrypoint = entrypoint_in(*config);
+    }
     plan_.image = pushed_name_of(staged);
     if (!plan_.image.empty()) return success();
     if (is_archive_image(staged.volume)) return refusal(ReasonCode::image_needs_registry);
@@ -119,12 +151,13 @@ class PodPlanner {
                                       .tmp_folder = in_pod::tmp,
                                       .home_folder = in_pod::home,
                                       .model = pool.model,
-                                      .account = {.user = "nobody", .shell = "/bin/sh"},
+                                      .account = {.user = spec_.mounts.user, .shell = "/bin/sh"},
                                       .machine = host_list_of(1),
                                       .datasets = settings_.datasets,
                                       .socket = in_pod::api_socket,
                                       .commands_folder = in_pod::programs});
     variables["PWD"] = spec_.start_folder;
+    if (plan_.first_port > 0) add_ports(variables);
     if (plan_.pods > 1) add_peers(variables);
     spec_.environment.clear();
     for (const auto& [name, value] : variables) spec_.environment.push_back(name + "=" + value);
@@ -132,11 +165,19 @@ class PodPlanner {
     spec_.search_paths = search_paths_in(payload_.environment);
   }
 
+  // torchrun takes its options from variables that begin with PET_.
+  void add_ports(EnvironmentMap& variables) const {
+    variables["HANSA_POD_STEP_PORT"] = std::to_string(plan_.first_port);
+    for (const char* name : {"MASTER_PORT", "PET_MASTER_PORT"})
+      variables.emplace(name, std::to_string(plan_.first_port + 1));
+  }
+
   void add_peers(EnvironmentMap& variables) const {
     variables["SLURM_JOB_NODELIST"] = variables["SLURM_NODELIST"] = host_list_of(plan_.pods);
     variables["MASTER_ADDR"] = host_list_of(1);
     variables.emplace("MASTER_PORT", "29500");
     variables["HANSA_POD_STEP_SECRET"] = step_secret_;
+    if (spec_.launch.setup) variables["HANSA_POD_SETUP"] = "1";
   }
 
   StartRun command_;
@@ -146,13 +187,14 @@ class PodPlanner {
   PodPlan plan_;
   std::string folder_ = in_pod::work;  // as the job sees it
   std::string step_secret_;
+  int datasets_ = 0;
 };
 
 }  // namespace
 
 Result<PodPlan> plan_pods(const StartRun& command, const JobPayload& payload, const PodPool& pool,
-                          const BackendSettings& settings, RunSpec& spec) {
-  return PodPlanner(command, payload, settings, spec).plan(pool);
+                          const BackendSettings& settings, const PodMeans& means, RunSpec& spec) {
+  return PodPlanner(command, payload, settings, spec).plan(pool, means);
 }
 
 StartRun without_mounts(StartRun command) {
@@ -160,6 +202,7 @@ StartRun without_mounts(StartRun command) {
   command.account.clear();
   auto& home = command.request.edit().home.edit();
   home.folder.clear();
+  home.mounts.clear();
   home.in_place = home.runs_as_account = false;
   return command;
 }

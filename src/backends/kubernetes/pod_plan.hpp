@@ -4,18 +4,15 @@
 #include <string>
 #include <vector>
 
+#include "src/backends/kubernetes/claim_index.hpp"
 #include "src/backends/kubernetes/cluster/pod_pools.hpp"
 #include "src/backends/shared/run/run_spec.hpp"
 #include "src/backends/shared/settings.hpp"
 
 namespace hansa::kubernetes {
 
-// A folder of the pod's volume, shown in the job's container.
-struct PodMount {
-  std::string source;  // below the volume: "work"
-  std::string path;
-  bool is_read_only = true;
-};
+// On the network of its nodes, a run has ports of its own: for srun, and MASTER_PORT.
+inline constexpr int ports_per_run = 2;
 
 struct PodPlan {
   std::string run = {};
@@ -24,16 +21,26 @@ struct PodPlan {
   bool asks_registry = false;  // also for an image that the node has: another user's login may have pulled it
   NodeResources per_node;
   std::size_t pods = 1;
-  std::vector<PodMount> mounts = {};
-  std::vector<std::string> volumes = {};  // their folders at the daemon
+  RunView view = {};                      // the sources of its mounts are paths in the agent's container
+  std::vector<std::string> volumes = {};  // that each pod gets a copy of: their folders at the daemon
+  std::uint64_t copied_bytes = 0;         // of those, the job's folder and Hansa's programs
+  std::string claim = {};                 // empty: none
+  std::vector<ClaimedVolume> claimed = {};
+  int first_port = 0;  // 0: the pods have their own network
   std::string checkpoint = {};
   std::uint64_t disk_bytes_max = 0;  // 0: no limit
   Duration grace{0};
 };
 
+// What the site has for one run.
+struct PodMeans {
+  std::string claim;
+  int free_port = 0;  // the first of `ports_per_run`
+};
+
 // `spec` comes as RunLayout has made it for the daemon's machine, and becomes that of the pods.
 Result<PodPlan> plan_pods(const StartRun& command, const JobPayload& payload, const PodPool& pool,
-                          const BackendSettings& settings, RunSpec& spec);
+                          const BackendSettings& settings, const PodMeans& means, RunSpec& spec);
 
 // The run without what only a pod can mount, for RunLayout.
 StartRun without_mounts(StartRun command);

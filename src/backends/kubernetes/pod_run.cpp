@@ -94,6 +94,8 @@ std::string PodRun::to_text() const {
   out.add("time_limit_us", time_limit.count());
   out.add("grace_us", grace.count());
   out.add("shards", has_shards);
+  out.add("first_port", first_port);
+  for (const auto& volume : claim.volumes) out.add("claimed", volume.name);
   for (const auto& pod : pods) {
     out.add("pod", pod.name);
     out.add("instance", pod.instance);
@@ -109,6 +111,8 @@ std::optional<PodRun> PodRun::from_text(std::string text) {
   PodRun run{std::string(in->find("pool")), std::string(in->find("image")), std::string(in->find("checkpoint")),
              Duration(in->number("time_limit_us")), Duration(in->number("grace_us"))};
   run.has_shards = in->number("shards") != 0;
+  run.first_port = static_cast<int>(in->number("first_port"));
+  for (const auto& name : in->all("claimed")) run.claim.volumes.push_back({.name = name});
   for (const auto& [name, value] : in->entries()) {
     if (name == "pod") run.pods.push_back({.name = std::string(value)});
     if (run.pods.empty()) continue;
@@ -125,6 +129,13 @@ Hindrance hindrance_of(const PodRun& run, Instant now) {
     if (auto each = hindrance_of_pod(pod, now); each.kind > worst.kind) worst = std::move(each);
   }
   return worst;
+}
+
+// A run whose agents all answer has its nodes.
+bool holds_up(const PodRun& placed, const PodRun& next) {
+  return placed.pool == next.pool && placed.pods.size() > 1 && next.pods.size() > 1 &&
+         placed.placed_since < end_of_time &&
+         std::ranges::any_of(placed.pods, [](const RunPod& pod) { return pod.instance.empty(); });
 }
 
 bool is_dead(const PodRun& run, const RunPod& pod, Instant now) {
@@ -179,7 +190,8 @@ std::optional<RunStatus> final_status(const PodRun& run, RunStatus unheard, Inst
   status.reason = own.reason;
   if (pod != &run.pods.front() && (own.ending == RunEnding::exited || own.ending == RunEnding::never_ran)) {
     status.ending = RunEnding::wrapper_killed;
-    status.reason = said("the job's processes in the pod " + pod->name + " were killed");
+    if (own.reason.why().code != ReasonCode::setup_failed)
+      status.reason = said("the job's processes in the pod " + pod->name + " were killed");
   }
   if (status.ending == RunEnding::exited) {  // it must not pass for complete without its results
     const auto lacking = std::ranges::find(run.pods, false, &RunPod::has_results);

@@ -1,10 +1,13 @@
 // A run in pods: what is known of it, and what follows from that. Pure: time is an argument.
 #pragma once
 
+#include <memory>
 #include <optional>
 #include <string>
 #include <vector>
 
+#include "hansa/ports/backend.hpp"
+#include "src/backends/kubernetes/claim_index.hpp"
 #include "src/backends/kubernetes/link/messages.hpp"
 #include "src/backends/kubernetes/pod_state.hpp"
 
@@ -43,6 +46,22 @@ struct RunPod {
   bool is_silent(Instant now) const { return now - heard >= pod_silence; }
 };
 
+// What earlier pods of a run have found out about the site's claim.
+struct FillAttempt {
+  bool was_filled = false;
+  bool copies = false;           // the claim has no room, so each pod gets a copy
+  std::uint64_t room_bytes = 0;  // to be freed first
+};
+
+// See pod_claims.cpp.
+struct ClaimUse {
+  std::shared_ptr<const StartRun> command;  // until the grant
+  FillAttempt attempt;
+  std::vector<ClaimedVolume> volumes;
+  std::vector<ClaimedVolume> fills, removes;  // by the run's filler
+  bool waits = false;                         // for the filler of another run
+};
+
 struct PodRun {
   std::string pool;
   std::string image;
@@ -51,6 +70,8 @@ struct PodRun {
   Duration grace{0};
   std::vector<RunPod> pods = {};
   bool has_shards = false;  // all of its agents send their checkpoints; those of older releases don't
+  int first_port = 0;
+  ClaimUse claim = {};
 
   Instant placed_since = end_of_time;    // its pods are being created
   Instant hindered_since = end_of_time;  // by an obstacle
@@ -73,6 +94,9 @@ struct Hindrance {
   std::string text = {};
 };
 Hindrance hindrance_of(const PodRun& run, Instant now);
+
+// Two runs that each hold some nodes of a pool could wait for each other for ever.
+bool holds_up(const PodRun& placed, const PodRun& next);
 
 // On proof alone: a missing pod is none.
 bool is_dead(const PodRun& run, const RunPod& pod, Instant now);

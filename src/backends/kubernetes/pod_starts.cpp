@@ -21,7 +21,7 @@ void PodSupervisor::on(const StartRun& command) {
   look_at(key);
 }
 
-Status PodSupervisor::prepare(const StartRun& command) {
+Status PodSupervisor::prepare(const StartRun& command, const FillAttempt& attempt) {
   const auto payload = payload_of(command);
   if (!payload) return payload.error();
   const auto* pool = pool_called(command.allocation.pool);
@@ -30,7 +30,8 @@ Status PodSupervisor::prepare(const StartRun& command) {
   auto spec = layout_.specify(local, *payload, false);
   if (!spec) return spec.error();
   if (auto laid = layout_.lay_out(local, *payload, *spec); !laid) return laid;
-  const auto plan = plan_pods(command, *payload, *pool, settings_, *spec);
+  const auto plan =
+      plan_pods(command, *payload, *pool, settings_, {attempt.copies ? "" : own_.volume_claim, free_port()}, *spec);
   if (!plan) return plan.error();
   const auto control = control_of(command.run);
   if (!replace_file_at(control.get(), user_spec_file, spec->to_text(), {}) ||
@@ -46,18 +47,31 @@ Status PodSupervisor::prepare(const StartRun& command) {
         settings_.site, name, i, server_.secret_of(name), cluster_.daemon_address, command.allocation.nodes[i].node};
     run.pods.push_back({.name = name, .manifest = pod_manifest(*plan, *pool, identity, cluster_.programs_of(*pool))});
   }
-  keep(command.run, std::move(run), plan->volumes);
+  run.first_port = plan->first_port;
+  run.claim = {.command = std::make_shared<StartRun>(command), .attempt = attempt};
+  const auto served = put_filler_first(run, *plan, *pool);
+  keep(command.run, std::move(run), served);
   return success();
 }
 
-// Two runs that each hold some of their nodes could wait for each other for ever.
 bool PodSupervisor::may_be_placed(const PodRun& run) const {
-  return run.pods.size() == 1 || std::ranges::none_of(runs_, [](const auto& other) {
-           return other.second.pods.size() > 1 && !other.second.granted && other.second.placed_since < end_of_time;
-         });
+  return run.pods.size() == 1 ||
+         std::ranges::none_of(runs_, [&](const auto& other) { return holds_up(other.second, run); });
+}
+
+// Below the ports of Services and of outgoing connections. Drawn, since other sites may use the same nodes.
+int PodSupervisor::free_port() const {
+  constexpr int lowest = 20'000, choices = 4'500;
+  std::set<int> taken;
+  for (const auto& [key, run] : runs_) taken.insert(run.first_port);
+  while (true) {
+    const int port = lowest + ports_per_run * static_cast<int>(::arc4random_uniform(choices));
+    if (!taken.contains(port) || std::ssize(taken) >= choices) return port;
+  }
 }
 
 void PodSupervisor::look_at_unclaimed(const RunKey& key, PodRun& run) {
+  if (look_at_claim(key, run)) return;
   if (run.placed_since == end_of_time && !may_be_placed(run)) return;
   run.placed_since = std::min(run.placed_since, now());
   const auto hindrance = hindrance_of(run, now());
@@ -114,11 +128,13 @@ void PodSupervisor::grant(const RunKey& key, PodRun& run) {
     return fail_start(key, why);
   }
   run.granted = now();
+  run.claim.command.reset();
   look_at_granted(key, run);
 }
 
 // With a full disk there is no claim, but no pod of the run can get one either.
-void PodSupervisor::fail_start(const RunKey& key, const Reason& why) {
+void PodSupervisor::fail_start(const RunKey& key, const Reason& cause) {
+  const auto why = with_claim_named(key, cause);
   drop(key);
   claim_for_host(key);
   tell(StartFailed{.run = key, .why = why});

@@ -3,6 +3,7 @@
 
 #include <sys/timerfd.h>
 
+#include "messages/pod_jobs.hpp"
 #include "src/backends/shared/run/boot_timer.hpp"
 #include "src/backends/shared/run/run_signs.hpp"
 #include "src/backends/shared/run/sign_of_life.hpp"
@@ -229,6 +230,9 @@ void PodSupervisor::report_load() {
     }
     auto reason = hindrance_of(run, now()).text;
     if (run.placed_since == end_of_time) reason = "another job on several nodes is being placed";
+    if (run.claim.waits) reason.clear();
+    if (run.claim.waits || !run.claim.fills.empty())
+      reason = to_text(Reason(ReasonCode::pod_claim_is_filled)) + (reason.empty() ? "" : ": " + reason);
     if (!reason.empty()) load.waits.push_back({.run = key, .reason = std::move(reason)});
   }
   if (load == *load_) return;

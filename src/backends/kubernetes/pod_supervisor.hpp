@@ -66,13 +66,25 @@ class PodSupervisor final : public ShimBackend {
 
   // pod_starts.cpp
   void on(const StartRun& command) override;
-  Status prepare(const StartRun& command);
+  Status prepare(const StartRun& command, const FillAttempt& attempt = {});
+  int free_port() const;
   void look_at_unclaimed(const RunKey& key, PodRun& run);
   bool may_be_placed(const PodRun& run) const;
   void ask_for_pod(RunPod& pod);
   void on_created(const std::string& name, const ApiReply& reply);
   void grant(const RunKey& key, PodRun& run);
-  void fail_start(const RunKey& key, const Reason& why);
+  void fail_start(const RunKey& key, const Reason& cause);
+
+  // pod_claims.cpp
+  // Returns the folders that the run's pods may then pull.
+  std::vector<std::string> put_filler_first(PodRun& run, const PodPlan& plan, const PodPool& pool);
+  // True when the run waits, or was replaced.
+  bool look_at_claim(const RunKey& key, const PodRun& run);
+  std::optional<FillAttempt> next_attempt(const PodRun& run) const;
+  std::optional<FillAttempt> after_filler(const PodRun& run) const;
+  bool waits_for_filler(const ClaimUse& use) const;
+  std::vector<ClaimedVolume> volumes_to_remove(const ClaimUse& use, std::uint64_t room_bytes) const;
+  Reason with_claim_named(const RunKey& key, const Reason& why) const;
 
   // pod_ends.cpp
   void on(const StopRun& command) override;
@@ -109,6 +121,7 @@ class PodSupervisor final : public ShimBackend {
   static Instant now() { return Instant{Duration(boottime_us())}; }
 
   const KubernetesSettings& own_ = settings_.own.of<KubernetesSettings>();
+  const ClaimIndex claim_index_{settings_.state_folder + "/claims/" + own_.volume_claim};
   Cluster cluster_;
   std::map<RunKey, PodRun> runs_;
   std::map<std::string, KnownPod> known_;  // the pods of those

@@ -158,7 +158,7 @@ std::optional<ReasonId> set_up(Child& child) {
   if (child.spec.switch_user && !become_user(child.spec)) return ReasonCode::user_not_switched;
   if (child.spec.isolation.gains_no_rights && ::prctl(PR_SET_NO_NEW_PRIVS, 1, 0, 0, 0) != 0)
     return ReasonCode::isolation_failed;
-  if (::geteuid() == 0) return ReasonCode::root_not_dropped;
+  if (::geteuid() == 0 && !child.spec.stays_root) return ReasonCode::root_not_dropped;
   if (::prctl(PR_SET_PDEATHSIG, SIGKILL) != 0 || ::getppid() != child.wrapper) return ReasonCode::wrapper_not_bound;
   ::umask(child.spec.launch.umask.value_or(022));
   const auto& folder = child.spec.submit_folder;

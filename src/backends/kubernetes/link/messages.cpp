@@ -39,6 +39,7 @@ std::string Report::to_text(std::int64_t clock_us) const {
   out.add("terminating", is_terminating);
   out.add("status", status);
   out.add("steps", steps_as_text(steps));
+  out.add("lacks_room", lacks_room);
   return out.text();
 }
 
@@ -51,7 +52,8 @@ Report Report::from(const FieldText& in) {
           .started_ms = in.number("started_ms"),
           .is_terminating = in.number("terminating") != 0,
           .status = std::string(in.find("status").substr(0, small_file_bytes_max)),
-          .steps = steps_in_text(in.find("steps"))};
+          .steps = steps_in_text(in.find("steps")),
+          .lacks_room = in.number("lacks_room") != 0};
 }
 
 std::string Orders::to_text() const {

@@ -47,6 +47,7 @@ struct Report {
   bool is_terminating = false;  // Kubernetes ends the pod: the job is dead within its grace and `ending_margin_us`
   std::string status;           // once ended: the wrapper's RunStatus; empty: the job's container was killed
   RunSteps steps;
+  bool lacks_room = false;  // of a filler: the claim is full
 
   std::string to_text(std::int64_t clock_us) const;
   static Report from(const FieldText& in);

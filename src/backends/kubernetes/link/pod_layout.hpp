@@ -14,6 +14,9 @@ inline constexpr const char* home = "/hansa/tmp/home";
 inline constexpr const char* volumes = "/hansa/volumes";    // by their numbers in the run
 inline constexpr const char* datasets = "/hansa/datasets";  // the same, read-only
 inline constexpr const char* hosts = "/hansa/hosts";        // the /etc/hosts of a run on several nodes
+inline constexpr const char* passwd = "/hansa/passwd";
+inline constexpr const char* group = "/hansa/group";
+inline constexpr const char* files_are_there = "/hansa/laid-out";
 inline constexpr const char* api_socket = "/hansa/api.sock";
 inline constexpr const char* init_socket = "/hansa/init.sock";
 
@@ -23,8 +26,12 @@ inline constexpr const char* loader = "/hansa/loader/hansa-loader";
 inline constexpr const char* daemon_folder = "/hansa/daemon";
 inline constexpr const char* daemon_address = "/hansa/daemon/address";
 
+// The site's volume claim. A filler has all of it, an agent its run's volumes, and the job only their files.
+inline constexpr const char* claim = "/hansa/claim";
+inline constexpr const char* volume_is_missing = "the volume claim lacks data that was copied there";
+
 // Pods are called pod0, pod1, … within their run. The first runs the script.
 inline constexpr const char* host_prefix = "pod";
-inline constexpr const char* task_port = "7709";
+inline constexpr const char* task_port = "7709";  // unless HANSA_POD_STEP_PORT names another
 
 }  // namespace hansa::kubernetes::in_pod

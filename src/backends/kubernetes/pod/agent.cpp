@@ -8,6 +8,7 @@
 #include <thread>
 
 #include "src/backends/kubernetes/pod/pod_programs.hpp"
+#include "src/backends/kubernetes/pod/view_files.hpp"
 #include "src/backends/shared/run/run_signs.hpp"
 #include "src/backends/shared/run/start_claim.hpp"
 #include "src/os/step_log.hpp"
@@ -36,13 +37,6 @@ Fd listen_at(const char* path) {
   return listener;
 }
 
-// In place: the file is mounted.
-void write_hosts(const std::vector<std::string>& addresses) {
-  std::ofstream hosts(in_pod::hosts);
-  hosts << "127.0.0.1 localhost\n::1 localhost ip6-localhost\n";
-  for (std::size_t i = 0; i < addresses.size(); ++i) hosts << addresses[i] << " " << in_pod::host_prefix << i << "\n";
-}
-
 void pause_before_dialling(std::chrono::milliseconds& pause) {
   std::this_thread::sleep_for(pause);
   pause = std::min(pause * 2, 1'000ms);
@@ -59,6 +53,10 @@ void Agent::run() {
   const Fd for_init = listen_at(in_pod::init_socket), for_calls = listen_at(in_pod::api_socket);
   std::thread(&Agent::await_termination, this).detach();
   std::thread(&Agent::keep_in_touch, this).detach();
+  if (!from_environment("HANSA_POD_FILLS").empty()) {
+    persist(Purpose::inputs, std::bind_front(&Agent::pull_into_claim, this));
+    wait_until([] { return false; });  // to be dismissed
+  }
   persist(Purpose::inputs, std::bind_front(&Agent::pull_inputs, this));
   init_ = Fd(::accept4(for_init.get(), nullptr, nullptr, SOCK_CLOEXEC));
   ::unlink(in_pod::init_socket);

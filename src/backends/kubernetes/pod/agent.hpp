@@ -7,6 +7,7 @@
 #include <functional>
 #include <mutex>
 #include <optional>
+#include <set>
 #include <string>
 
 #include "src/backends/kubernetes/link/channel.hpp"
@@ -40,6 +41,7 @@ class Agent {
 
   // agent_files.cpp
   bool pull_inputs(Channel& channel);
+  bool pull_into_claim(Channel& channel);
   bool send_logs(Channel& channel);
   void keep_checkpoints();
   bool send_checkpoint(Channel& channel, const std::string& stamp) const;
@@ -59,6 +61,7 @@ class Agent {
   // Set before the pod is ready.
   Fd init_;
   RunSpec spec_;
+  std::set<std::string> mount_points_;
   std::string checkpoint_;  // its folder; empty: none
   std::string first_stamp_;
   std::int64_t laid_out_at_ = 0;

@@ -6,7 +6,9 @@
 
 #include "src/backends/kubernetes/link/file_sync.hpp"
 #include "src/backends/kubernetes/pod/agent.hpp"
+#include "src/backends/kubernetes/pod/claim_files.hpp"
 #include "src/backends/kubernetes/pod/pod_programs.hpp"
+#include "src/backends/kubernetes/pod/view_files.hpp"
 #include "src/backends/shared/run/run_call.hpp"
 #include "src/bundle/files.hpp"
 #include "src/bundle/home_caches.hpp"
@@ -35,22 +37,44 @@ bool has_hung_up(const Channel& channel) {
 }  // namespace
 
 bool Agent::pull_inputs(Channel& channel) {
-  const PullOptions keeps_mount_points{.only_newer = true};
-  auto pulled = pull_folder(channel, "control", in_pod::control, keeps_mount_points);
-  if (pulled) pulled = pull_folder(channel, "work", in_pod::work, keeps_mount_points);
+  if (!has_only_whole_volumes(in_pod::claim)) {
+    change([](Report& report) { report.problem = in_pod::volume_is_missing; });
+    return false;
+  }
+  const PullOptions adds{.only_newer = true};
+  auto pulled = pull_folder(channel, "control", in_pod::control, adds);
+  if (pulled) pulled = pull_folder(channel, "work", in_pod::work, adds);
   for (int i = 0; pulled && i < std::stoi(from_environment("HANSA_POD_VOLUMES")); ++i)
-    pulled = pull_folder(channel, std::to_string(i), in_pod::volumes + ("/" + std::to_string(i)), keeps_mount_points);
+    pulled = pull_folder(channel, std::to_string(i), in_pod::volumes + ("/" + std::to_string(i)), adds);
   if (!pulled) {
     change([&](Report& report) { report.problem = "its files do not reach the pod: " + pulled.error().text; });
     return false;
   }
   spec_ = RunSpec::from_text(read_file_at(control_.get(), user_spec_file).value_or("")).value_or(RunSpec{});
+  mount_points_.merge(make_mount_points(spec_));
+  write_account_files(spec_);
+  write_hosts({});
   if (const auto folder = from_environment("HANSA_POD_CHECKPOINT"); !folder.empty()) {
     checkpoint_ = in_pod::work + ("/" + folder);
     first_stamp_ = stamp_of_folder(checkpoint_, own_since());
   }
   laid_out_at_ = file_clock_now();
-  return end_pulling(channel);
+  return end_pulling(channel) && Fd(::creat(in_pod::files_are_there, 0600)).valid();
+}
+
+// The first pull shows that the daemon still wants this pod.
+bool Agent::pull_into_claim(Channel& channel) {
+  auto filled = pull_folder(channel, "control", in_pod::control, {.only_newer = true});
+  if (!filled) return false;
+  filled =
+      fill_claim(channel, in_pod::claim, from_environment("HANSA_POD_FILLS"), from_environment("HANSA_POD_REMOVES"));
+  if (!filled && filled.error().kind == ErrorKind::unreachable) return false;
+  change([&](Report& report) {
+    report.stage = filled ? PodStage::ready : PodStage::preparing;
+    report.problem = filled ? "" : filled.error().text;
+    report.lacks_room = !filled && filled.error().kind == ErrorKind::overloaded;
+  });
+  return filled || filled.error().kind == ErrorKind::overloaded;
 }
 
 bool Agent::send_logs(Channel& channel) {
@@ -114,7 +138,10 @@ bool Agent::send_results(Channel& channel) const {
   return serve_files(channel, [&](const std::string& root) {
     if (root == "home")
       return ServedFolder{.path = in_pod::home, .leaves_out = std::bind_front(staging::is_cache_in, home.get())};
-    return ServedFolder{in_pod::work, spec_.results, own_since(), laid_out_at_};
+    const auto is_mount_point = [this](const std::string& path, bool) {
+      return mount_points_.contains(in_pod::work + ("/" + path));
+    };
+    return ServedFolder{in_pod::work, spec_.results, own_since(), laid_out_at_, is_mount_point};
   });
 }
 

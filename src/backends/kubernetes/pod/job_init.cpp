@@ -41,6 +41,15 @@ void make_task_server(RunSpec& spec) {
   if (spec.time_limit_us > 0) spec.time_limit_us += other_pods_outlast_us;
 }
 
+// The wrapper finds the job's view made.
+void leave_view_to_kubelet(RunSpec& spec) {
+  std::error_code ignored;  // the wrapper says that it can't enter it
+  std::filesystem::create_directories(spec.start_folder, ignored);
+  spec.mounts = {.entrypoint = spec.mounts.entrypoint};
+  spec.launch.image_workdir.reset();
+  spec.launch.is_root_inside = spec.launch.writes_image = {};
+}
+
 class JobInit {
  public:
   JobInit() {
@@ -115,6 +124,7 @@ class JobInit {
     add_container_variables(::environ, spec_);
     if (from_environment("HANSA_POD_INDEX") != "0") make_task_server(spec_);
     link_into_home(spec_);
+    leave_view_to_kubelet(spec_);
     write_file_at(control_.get(), "spec", spec_.to_text(), 0600);
     wrapper_ = ::fork();
     if (wrapper_ < 0) has_ended_ = true;

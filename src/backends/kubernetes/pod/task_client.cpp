@@ -19,14 +19,15 @@ std::string address_of(const std::string& host) {
   for (std::string line; std::getline(hosts, line);) {
     if (!line.ends_with(" " + host)) continue;
     const auto number = line.substr(0, line.find(' '));
-    return (number.find(':') == number.npos ? number : "[" + number + "]") + ":" + in_pod::task_port;
+    return (number.find(':') == number.npos ? number : "[" + number + "]") + ":" + port_of_steps();
   }
   return {};
 }
 
-// The other pod's job may start a moment later than this one.
+// The other pod's job may start a moment later than this one, or much later after a setup step.
 std::optional<Channel> dial_pod(const std::string& host, const char* purpose) {
-  const auto until = std::chrono::steady_clock::now() + std::chrono::minutes(2);
+  const auto until =
+      std::chrono::steady_clock::now() + std::chrono::minutes(from_environment("HANSA_POD_SETUP").empty() ? 2 : 60);
   for (; std::chrono::steady_clock::now() < until; std::this_thread::sleep_for(std::chrono::milliseconds(50))) {
     auto channel = Channel::dial(address_of(host), purpose, secret_of_run());
     if (!channel) continue;

@@ -5,6 +5,7 @@
 #include <sys/signalfd.h>
 
 #include "src/backends/kubernetes/link/channel.hpp"
+#include "src/backends/kubernetes/link/pod_layout.hpp"
 #include "src/os/find_program.hpp"
 
 namespace hansa::kubernetes {
@@ -24,6 +25,11 @@ enum TaskFrame : char {
 
 inline std::string secret_of_run() {
   return from_environment("HANSA_POD_STEP_SECRET");
+}
+
+inline std::string port_of_steps() {
+  const auto own = from_environment("HANSA_POD_STEP_PORT");
+  return own.empty() ? in_pod::task_port : own;
 }
 
 // From here on signals are read from the descriptor.

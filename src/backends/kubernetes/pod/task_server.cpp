@@ -159,7 +159,7 @@ void serve_step_connection(Fd socket, const Fd& signals) {
 
 Fd listen_for_steps() {
   const auto on = [](const char* host) {
-    return listen_tcp(parse_tcp_address(std::string(host) + ":" + in_pod::task_port).value_or(TcpAddress()));
+    return listen_tcp(parse_tcp_address(std::string(host) + ":" + port_of_steps()).value_or(TcpAddress()));
   };
   Fd both = on("[::]");
   return both.valid() ? std::move(both) : on("0.0.0.0");

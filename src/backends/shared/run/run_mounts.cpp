@@ -19,7 +19,7 @@ static constexpr std::pair<const char*, std::vector<Bind> RunMounts::*> mount_li
     {"mounts.home_link", &RunMounts::home_links}};
 
 void RunMounts::add_to(FieldText& out) const {
-  if (empty()) return;
+  if (empty() && image.empty() && entrypoint.empty()) return;  // those of a pod have no start
   for (const auto& [name, member] : mount_texts) out.add(name, this->*member);
   for (const auto& [name, member] : mount_lists) {
     for (const auto& each : this->*member) {

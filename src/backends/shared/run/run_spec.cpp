@@ -58,6 +58,7 @@ std::string RunSpec::to_text() const {
   for (const auto& name : search_paths) out.add("search_path", name);
   out.add("join_stderr", join_stderr);
   out.add("switch_user", switch_user);
+  if (stays_root) out.add("stays_root", stays_root);
   out.add("uid", static_cast<std::int64_t>(uid));
   out.add("gid", static_cast<std::int64_t>(gid));
   for (const auto group : groups) out.add("group", std::to_string(group));
@@ -131,6 +132,7 @@ std::optional<RunSpec> RunSpec::from_text(std::string text) {
   spec.environment = in->all("environment");
   spec.search_paths = in->all("search_path");
   spec.join_stderr = in->number("join_stderr") != 0;
+  spec.stays_root = in->number("stays_root") != 0;
   spec.switch_user = in->number("switch_user") != 0;
   spec.uid = static_cast<uid_t>(in->number("uid"));
   spec.gid = static_cast<gid_t>(in->number("gid"));

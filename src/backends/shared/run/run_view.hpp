@@ -44,6 +44,7 @@ struct RunView {
 
   // Account. Its name is `mounts.user`.
   bool switch_user = false;
+  bool stays_root = false;  // only in a pod whose template allows it
   uid_t uid = 0;
   gid_t gid = 0;
   std::vector<gid_t> groups;
