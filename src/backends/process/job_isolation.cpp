@@ -6,8 +6,10 @@
 
 #include "messages/health.hpp"
 #include "src/backends/process/logind.hpp"
-#include "src/backends/shared/run/search_paths.hpp"
+#include "src/backends/shared/mount_settings.hpp"
+#include "src/backends/shared/sandbox.hpp"
 #include "src/backends/wrapper/namespaces.hpp"
+#include "src/backends/wrapper/outbound_network.hpp"
 #include "src/backends/wrapper/root/job_view.hpp"
 #include "src/os/find_program.hpp"
 
@@ -42,6 +44,7 @@ bool logout_breaks_jobs(const ProcessSettings& own) {
 
 JobIsolation::JobIsolation(const BackendSettings& settings)
     : site_(settings.site), own_(settings.own.of<ProcessSettings>()), hidden_(settings.hidden) {
+  guest_folders_ = settings.own.of<MountSettings>().guest_folders;
   of_all_.shares_socket = !own_.isolate_guests;
   if (logout_breaks_jobs(own_)) gaps_.emplace_back(ReasonCode::gap_logout);
   if (hidden_.empty()) {
@@ -93,9 +96,9 @@ void JobIsolation::probe_guests(const BackendSettings& settings) {
 
 void JobIsolation::probe_networks() {
   if (!allows(ReasonCode::gap_network, try_isolation(CLONE_NEWNET, {}, bring_up_loopback))) return;
-  networks_.push_back(GuestNetwork::none);
-  of_all_.network_helper = find_program("slirp4netns", from_environment("PATH") + ":" + std::string(default_path));
-  if (!of_all_.network_helper.empty() && ::access("/dev/net/tun", R_OK | W_OK) == 0) {
+  networks_ = {GuestNetwork::none, GuestNetwork::internet};
+  of_all_.network_helper = find_network_helper();
+  if (!of_all_.network_helper.empty()) {
     networks_.push_back(GuestNetwork::outbound);
   } else {
     gaps_.emplace_back(ReasonCode::gap_outbound);
@@ -106,16 +109,17 @@ void JobIsolation::isolate_guest(RunSpec& spec) const {
   spec.isolation = of_guests_;
   spec.isolation.is_guest = true;
   if (!spec.account_home.empty()) spec.isolation.of_account.push_back(spec.account_home);
-  spec.shown.insert(spec.shown.end(), own_.guest_folders.begin(), own_.guest_folders.end());
+  spec.shown.insert(spec.shown.end(), guest_folders_.begin(), guest_folders_.end());
 }
 
-void JobIsolation::apply(const StartRun& command, RunSpec& spec) const {
+void JobIsolation::apply(const BackendSettings& settings, const StartRun& command, RunSpec& spec) const {
   spec.hidden.insert(spec.hidden.end(), hidden_.begin(), hidden_.end());
   spec.shown = shown_;
   spec.isolation = of_all_;
   if (command.is_guest_at(site_) && own_.isolate_guests) isolate_guest(spec);
   spec.isolation.network = command.network;
   for (const auto& staged : command.volumes) spec.isolation.read_only.push_back(staged.folder);
+  describe_sandbox(settings, command, spec);
 }
 
 }  // namespace hansa

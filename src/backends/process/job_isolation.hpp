@@ -21,7 +21,7 @@ class JobIsolation {
   const std::vector<GuestNetwork>& networks() const { return networks_; }
   bool isolates_guests() const { return of_guests_.own_processes && of_guests_.own_ipc; }
 
-  void apply(const StartRun& command, RunSpec& spec) const;
+  void apply(const BackendSettings& settings, const StartRun& command, RunSpec& spec) const;
 
  private:
   bool allows(ReasonId gap, const Reason& why_not);
@@ -36,6 +36,7 @@ class JobIsolation {
   RunIsolation of_guests_;
   std::vector<std::string> hidden_;
   std::vector<std::string> shown_;
+  std::vector<std::string> guest_folders_;
   std::vector<GuestNetwork> networks_;
   std::vector<Reason> gaps_;
 };

@@ -15,6 +15,7 @@
 #include "src/backends/shared/sandbox.hpp"
 #include "src/backends/wrapper/root/new_root.hpp"
 #include "src/backends/wrapper/root/private_view.hpp"
+#include "src/backends/wrapper/sandbox/sandbox_trial.hpp"
 #include "src/os/subprocess.hpp"
 
 namespace hansa {
@@ -58,13 +59,24 @@ static BackendAbilities abilities_of(const BackendSettings& settings, const Acco
 // Without a private view, other jobs would see what a job brings.
 static void probe_mounts(BackendSettings& settings, const Account& account, BackendAbilities& abilities) {
   auto& own = settings.own.of<MountSettings>();
-  own.guest_folders = settings.own.of<ProcessSettings>().guest_folders;
   own.has_private_view = !settings.hidden.empty();
   own.mounts_folders = own.has_private_view && can_enter_mounts();
   const bool tries_images = own.has_private_view && settings.takes_images;
   announce_mounts(
       tries_images ? printed_by(mount_trial_words(settings, account), std::chrono::minutes(10)).value_or("") : "",
       account, settings, abilities);
+}
+
+// backend.run_as maps all guests to an account.
+static void probe_sandbox(BackendSettings& settings, BackendAbilities& abilities) {
+  auto& own = settings.own.of<SandboxSettings>();
+  if (!own.enabled) return;
+  FieldText trial;
+  try_sandbox(trial);
+  announce_sandbox(FieldText::parse(trial.text()).value_or(FieldText()), settings, abilities);
+  if (::geteuid() != 0 || !settings.run_as.empty()) return;
+  own.has_ids = machine_has_ids(own);
+  if (!own.has_ids) abilities.not_enforced.push_back({ReasonCode::gap_guest_ids, {{"first", own.ids_from}}});
 }
 
 static Result<std::unique_ptr<Backend>> make_process_backend(const BackendSettings& settings) {
@@ -83,8 +95,12 @@ static Result<std::unique_ptr<Backend>> make_process_backend(const BackendSettin
   const LimitChoice choice{
       .enabled = own.limits, .processes_max = own.processes_max, .cpu_quota = own.cpu_quota, .nice = own.nice};
   hide_what_is_not_theirs(resolved, *account);
+  auto& sandbox = resolved.own.of<SandboxSettings>();
+  sandbox.enabled = sandbox.enabled && own.isolate_guests && own.private_view;
   const auto hides_programs = [&](const std::string& folder) { return shim->starts_with(folder + "/"); };
-  const bool out_of_reach = !closed_folder_on_the_way(*account, *shim).empty() ||
+  const auto guest = sandbox.enabled && account->switch_user ? guest_account(sandbox.ids_from) : *account;
+  const bool out_of_reach = !closed_folder_on_the_way(guest, *shim).empty() ||
+                            !closed_folder_on_the_way(*account, *shim).empty() ||
                             std::any_of(resolved.hidden.begin(), resolved.hidden.end(), hides_programs);
   resolved.commands_folder = place_commands(folders, *shim, out_of_reach);
   const auto cgroups =
@@ -94,6 +110,7 @@ static Result<std::unique_ptr<Backend>> make_process_backend(const BackendSettin
   abilities.networks = isolation.networks();
   abilities.isolates_guests = isolation.isolates_guests();
   abilities.not_enforced = isolation.gaps();
+  probe_sandbox(resolved, abilities);
   probe_mounts(resolved, *account, abilities);
   return std::unique_ptr<Backend>(std::make_unique<RunSupervisor>(resolved, abilities, *account, folders, cgroups,
                                                                   std::move(*devices), std::move(isolation)));
@@ -157,15 +174,17 @@ BackendKind process_backend() {
   auto keys = process_keys();
   for (auto& key : mount_keys()) keys.push_back(std::move(key));  // Slurm sites read them too
   for (auto& key : sandbox_keys()) keys.push_back(std::move(key));
-  return {.name = "process",
-          .summary = "ordinary processes on this machine, in the pools declared below",
-          .keys = std::move(keys),
-          .traits = process_traits,
-          .check = check_devices,
-          .set_up_new_site = [](OwnSettings& own) { own.of<ProcessSettings>().private_ipc = true; },
-          .machine_warnings = warnings_of_machine,
-          .try_job = try_process_job,
-          .make = make_process_backend};
+  return {
+      .name = "process",
+      .summary = "ordinary processes on this machine, in the pools declared below",
+      .keys = std::move(keys),
+      .traits = process_traits,
+      .check = check_devices,
+      .set_up_new_site =
+          [](OwnSettings& own) { own.of<ProcessSettings>().private_ipc = own.of<SandboxSettings>().enabled = true; },
+      .machine_warnings = warnings_of_machine,
+      .try_job = try_process_job,
+      .make = make_process_backend};
 }
 
 }  // namespace hansa

@@ -27,11 +27,6 @@ std::vector<BackendKey> process_keys() {
        "Give each job of another site its own processes and /tmp, and hide the home and the agents of its account. A "
        "run's socket answers only that run's processes.",
        Key::Switch{&ProcessSettings::isolate_guests}},
-      {"backend", "guest_folders",
-       "Folders that guests see although they lie in /tmp or in the home of their account. Data sets and module_paths "
-       "need no entry.",
-       Key::List{&ProcessSettings::guest_folders, ReasonCode::allows_absolute_paths,
-                 [](std::string_view text) { return text.starts_with('/'); }}},
       {"backend", "hide_session",
        "Keep all jobs from the systemd and the session bus of their account, and from changing their cgroups.",
        Key::Switch{&ProcessSettings::hide_session}},

@@ -21,7 +21,6 @@ struct ProcessSettings {
 
   // Of the private view (job_isolation.hpp).
   bool isolate_guests = true;
-  std::vector<std::string> guest_folders;
   bool hide_session = true;
   bool private_ipc = false;
 

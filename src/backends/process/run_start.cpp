@@ -55,11 +55,20 @@ void RunSupervisor::hide_devices(const Allocation& allocation, RunSpec& spec) co
   spec.hidden.insert(spec.hidden.end(), nodes.begin(), nodes.end());
 }
 
+// Once its folder is gone it is wanted no more.
+void RunSupervisor::start_later(const StartRun& command) {
+  loop_.post_later([this, command] {
+    if (control_of(command.run).valid()) on(command);
+  });
+}
+
 void RunSupervisor::start_untouched(const StartRun& ordered) {
   if (!abilities().offers(ordered.network)) return fail_start(ordered.run, ReasonCode::network_not_available);
   // It was queued before a restart with less isolation.
-  if (ordered.origin == settings_.site && is_platform_user(ordered.request->user) && !isolation_.isolates_guests())
+  if (ordered.origin == settings_.site && is_platform_user(ordered.request->user) && !abilities().isolates_guests)
     return fail_start(ordered.run, ReasonCode::host_cannot_isolate);
+  if (layout_.takes_guest_id(ordered) && !layout_.account_of(ordered) && folders_.make(ordered.run))
+    return start_later(ordered);
   auto command = ordered;
   command.allocation = devices_.on_machine(std::move(command.allocation));
   const auto payload = payload_of(command);
@@ -72,7 +81,7 @@ void RunSupervisor::start_untouched(const StartRun& ordered) {
   if (!payload->passed_through.propagate)
     spec->launch.limits =
         limits_among(spec->launch.limits.value_or(""), "AS,CORE,CPU,DATA,FSIZE,NOFILE,NPROC,RSS,STACK");
-  isolation_.apply(command, *spec);
+  isolation_.apply(settings_, command, *spec);
   hide_devices(command.allocation, *spec);
   play_nodes(command.allocation, *spec);
   spec->scope = cgroups_.scope_of(spec->run);
@@ -80,12 +89,7 @@ void RunSupervisor::start_untouched(const StartRun& ordered) {
   shorten_tmp(*spec, false);
   const auto laid_out = layout_.lay_out(command, *payload, *spec);
   if (!laid_out) return fail_start(command.run, reason_of(laid_out.error()));
-  if (has_busy_device(*spec)) {
-    // Once its folder is gone it is wanted no more.
-    return loop_.post_later([this, ordered] {
-      if (control_of(ordered.run).valid()) on(ordered);
-    });
-  }
+  if (has_busy_device(*spec)) return start_later(ordered);
   auto wrapper = start_wrapper(settings_.shim_path, folders_.control_of(command.run), scopes_ != nullptr);
   if (!wrapper) return fail_start(command.run, reason_of(wrapper.error()));
   if (scopes_) {

@@ -60,6 +60,7 @@ class RunSupervisor final : public ShimBackend {
 
   // run_start.cpp
   void start_untouched(const StartRun& command);
+  void start_later(const StartRun& command);
   void fail_start(const RunKey& run, const Reason& why);
   bool has_busy_device(const RunSpec& spec) const;
   void hide_devices(const Allocation& allocation, RunSpec& spec) const;

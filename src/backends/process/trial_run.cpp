@@ -43,7 +43,9 @@ Reason why_it_failed(const Outcome& outcome, const std::string& printed, const s
 }  // namespace
 
 void RunSupervisor::try_job() {
-  start_untouched(trial_command(settings_));
+  auto command = trial_command(settings_);
+  command.network = abilities().usual_network;
+  start_untouched(command);
 }
 
 void RunSupervisor::tell(BackendEvent event) {

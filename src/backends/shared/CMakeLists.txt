@@ -8,6 +8,7 @@ hansa_library(hansa_run_files
 # What the backends share.
 hansa_library(hansa_runs LIGHT
   SOURCES environment/accelerator_chips.cpp job_trials.cpp environment/accelerators.cpp account.cpp sandbox.cpp
+    guest_ids.cpp
     environment/allocation_text.cpp disk/disk_use.cpp hidden_runs.cpp environment/job_mounts.cpp mount_settings.cpp
     environment/image_entrypoint.cpp
     environment/host_environment.cpp environment/job_commands.cpp environment/job_environment.cpp

@@ -53,6 +53,11 @@ std::string why_no_images(const FieldText& trial) {
 std::vector<BackendKey> mount_keys() {
   using Key = BackendKey;
   return {
+      {"backend", "guest_folders",
+       "Folders, files and devices of the host that guests see beside the system's. Data sets, shared paths and "
+       "module_paths need no entry.",
+       Key::List{&MountSettings::guest_folders, ReasonCode::allows_absolute_paths,
+                 [](std::string_view text) { return text.starts_with('/'); }}},
       {"backend", "image_runtime",
        "The program that mounts images: bwrap, apptainer, or the path of either. Empty: the first that works here.",
        Key::Text{&MountSettings::image_runtime, ReasonCode::allows_runtime,

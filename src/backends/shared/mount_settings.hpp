@@ -11,6 +11,7 @@
 namespace hansa {
 
 struct MountSettings {
+  std::vector<std::string> guest_folders;
   std::string image_runtime;             // empty: the first that works
   std::vector<std::string> image_paths;  // "pool=/usr/local/Ascend/driver"
   std::vector<std::string> cdi_folders{"/etc/cdi", "/var/run/cdi"};
@@ -19,9 +20,8 @@ struct MountSettings {
   // No keys: the backend fills them in.
   bool has_private_view = false;  // for every job; else only a job that needs mounts gets a mount namespace
   bool mounts_folders = false;
-  std::string runtime_found;  // empty: no images run here
-  bool has_layers = false;    // jobs can write in their images
-  std::vector<std::string> guest_folders;
+  std::string runtime_found;              // empty: no images run here
+  bool has_layers = false;                // jobs can write in their images
   std::vector<std::string> site_folders;  // as in BackendAbilities
   std::vector<std::string> shared_folders;
 

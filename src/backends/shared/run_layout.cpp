@@ -77,6 +77,7 @@ void run_in_place(const StartRun& command, const JobPayload& payload, RunSpec& s
 // Mounts need the run's folder by its path. A private view can cover a folder on the way that is `closed` to the job.
 bool clear_the_way(const BackendSettings& settings, const StartRun& command, const std::string& closed, RunSpec& spec) {
   if (closed.empty()) return true;
+  if (is_sandboxed(settings, command)) return spec.hidden.push_back(closed), true;
   const auto& home = *command.request->home;
   const bool has_copy = home.folder_travels() && (command.origin != settings.site || !home.in_place);
   if (!settings.own.of<MountSettings>().has_private_view || (command.volumes.empty() && !has_copy)) return false;
@@ -149,9 +150,15 @@ bool RunLayout::is_personal(const StartRun& command) const {
   return command.origin == settings_.site && command.request->home->runs_as_account && settings_.run_as.empty();
 }
 
+bool RunLayout::takes_guest_id(const StartRun& command) const {
+  return settings_.own.of<SandboxSettings>().has_ids && command.is_guest_at(settings_.site) && !is_personal(command) &&
+         command.account.empty();
+}
+
 // Looking one up may ask a directory across the network, so that it is asked once a minute.
 Result<Account> RunLayout::account_of(const StartRun& command) {
   const auto& name = is_personal(command) ? command.request->home->account : command.account;
+  if (takes_guest_id(command)) return guest_ids_.account_for(command);
   if (name.empty() || name == account_.name) return account_;
   if (const auto now = boottime_us(); now - mapped_since_us_ > 60'000'000) {
     mapped_.clear();

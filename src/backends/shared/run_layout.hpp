@@ -9,6 +9,7 @@
 #include "hansa/types/result.hpp"
 #include "src/backends/shared/account.hpp"
 #include "src/backends/shared/disk/run_folders.hpp"
+#include "src/backends/shared/guest_ids.hpp"
 #include "src/backends/shared/run/run_spec.hpp"
 #include "src/backends/shared/settings.hpp"
 
@@ -31,6 +32,8 @@ class RunLayout {
   // Whether the run is under the account of the person who submitted it.
   bool is_personal(const StartRun& command) const;
 
+  bool takes_guest_id(const StartRun& command) const;
+
   Result<Account> account_of(const StartRun& command);
   const Account& account() const { return account_; }
   const std::string& boot() const { return boot_; }
@@ -44,6 +47,7 @@ class RunLayout {
   std::int64_t mapped_since_us_ = 0;
   RunFolders folders_;
   std::string boot_;
+  GuestIds guest_ids_{settings_.own.of<SandboxSettings>(), folders_};
 };
 
 }  // namespace hansa

@@ -96,12 +96,12 @@ Outcome outcome_of(const RunStatus& status, const RunSpec& spec) {
   return outcome;
 }
 
-void add_steps(RunSteps steps, Outcome& outcome) {
+void add_steps(RunSteps steps, const RunSpec& spec, Outcome& outcome) {
   auto& usage = outcome.usage;
   for (auto& step : steps) {
     if (!step.end) step.end = StepEnd{.at = outcome.ended, .code = 128 + SIGTERM, .signal = SIGTERM};
     if (outcome.state == FinalState::out_of_memory && step.end->code == 128 + SIGKILL) step.end->out_of_memory = true;
-    if (usage.batch_job == 0) continue;
+    if (usage.batch_job == 0 || spec.isolation.own_steps) continue;
     usage.cpu += step.end->cpu;
     usage.memory_peak_mib = std::max(usage.memory_peak_mib, step.end->memory_peak_kib / 1024);
   }

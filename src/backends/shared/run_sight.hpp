@@ -34,6 +34,6 @@ RunSight see_run(int control_folder);
 bool by_lease(const RunStatus& status);
 Outcome outcome_of(const RunStatus& status, const RunSpec& spec);
 // Steps without an end were ended with the run. Under a batch system their use adds to what the wrapper measured.
-void add_steps(RunSteps steps, Outcome& outcome);
+void add_steps(RunSteps steps, const RunSpec& spec, Outcome& outcome);
 
 }  // namespace hansa

@@ -2,6 +2,7 @@
 
 #include "messages/health.hpp"
 #include "src/backends/shared/environment/accelerators.hpp"
+#include "src/backends/shared/guest_ids.hpp"
 #include "src/backends/shared/mount_settings.hpp"
 
 namespace hansa {
@@ -54,6 +55,7 @@ void announce_sandbox(const FieldText& trial, BackendSettings& settings, Backend
   own.has_own_sockets = trial.number("own_sockets") != 0;
   if (!own.has_root)
     abilities.not_enforced.push_back(quoting(ReasonCode::gap_sandbox, "why", said(trial.find("no_root"))));
+  if (own.has_root) abilities.isolates_guests = true;
   if (!own.has_filter) abilities.not_enforced.emplace_back(ReasonCode::gap_call_filter);
   if (abilities.offers(GuestNetwork::internet)) abilities.usual_network = GuestNetwork::internet;
 }
@@ -68,6 +70,7 @@ void describe_sandbox(const BackendSettings& settings, const StartRun& command, 
   if (!command.is_guest_at(settings.site) || leaves_sandbox(own, command)) return;
   auto& isolation = spec.isolation;
   if (own.has_filter) isolation.call_filter = command.rights.unfiltered ? CallFilter::lifted : CallFilter::usual;
+  isolation.guest = guest_name(command);
   isolation.network = command.network;
   isolation.reachable = command.rights.reachable;
   if (!own.has_root) return;

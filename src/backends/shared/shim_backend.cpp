@@ -109,12 +109,13 @@ RunEnded ShimBackend::end_of(const RunKey& run, const RunStatus& status) {
   folders_.keep_home(run);
   if (auto temporary = folders_.set_aside(run, "tmp")) sweeper_.sweep(std::move(*temporary));
   sweeper_.look_soon();
-  auto outcome = outcome_of(status, forget_environment(run));
+  const auto spec = forget_environment(run);
+  auto outcome = outcome_of(status, spec);
   if (const auto pulse = read_pulse(control_of(run).get())) {
     outcome.usage.batch_job = static_cast<std::uint32_t>(pulse->batch_job);
     outcome.usage.batch_nodes = static_cast<std::uint32_t>(status.nodes);
   }
-  add_steps(std::move(steps), outcome);
+  add_steps(std::move(steps), spec, outcome);
   return {.run = run, .outcome = std::move(outcome), .by_lease = by_lease(status)};
 }
 

@@ -74,6 +74,27 @@ BackendAbilities abilities_of(const SlurmPools& pools, const DiskRules& disk, co
           .not_enforced = {Reason(ReasonCode::gap_slurm)}};
 }
 
+// The trial ran where sbatch runs. A node that allows less starts no guest. So a login node that was out of reach frees
+// no guest from its sandbox: the site only announces none.
+void offer_sandbox(const std::string& printed, BackendSettings& settings, BackendAbilities& abilities) {
+  auto& own = settings.own.of<SandboxSettings>();
+  if (!own.enabled) return;
+  const auto trial = FieldText::parse(printed).value_or(FieldText());
+  const bool is_known = !trial.find("folders").empty();
+  own.guards_cluster = abilities.guards_cluster = !is_known || trial.number("own_root") != 0;
+  if (own.guards_cluster) {
+    own.has_root = own.has_filter = true;
+    abilities.not_enforced = {Reason(ReasonCode::gap_cluster)};
+    abilities.networks = {GuestNetwork::none, GuestNetwork::internet, GuestNetwork::outbound};
+    abilities.usual_network = GuestNetwork::internet;
+  }
+  if (!is_known) return;
+  announce_sandbox(trial, settings, abilities);
+  if (!own.has_root) own.has_filter = false;  // Slurm would start the guest's steps without it
+  if (trial.find("network_helper").empty() && std::erase(abilities.networks, GuestNetwork::outbound) > 0)
+    abilities.not_enforced.emplace_back(ReasonCode::gap_outbound);
+}
+
 }  // namespace
 
 static Result<std::unique_ptr<Backend>> make_slurm_backend(const BackendSettings& settings) {
@@ -117,7 +138,9 @@ static Result<std::unique_ptr<Backend>> make_slurm_backend(const BackendSettings
   trial.front() = own.local_shim;
   constexpr int ssh_failed = 255;
   const bool is_in_reach = own.ssh.empty() || (!nodes.timed_out && nodes.code != ssh_failed);
-  announce_mounts(is_in_reach ? run_now(commands.command(trial)).out : "", *account, resolved, abilities);
+  const auto printed = is_in_reach ? run_now(commands.command(trial)).out : "";
+  announce_mounts(printed, *account, resolved, abilities);
+  offer_sandbox(printed, resolved, abilities);
   return std::unique_ptr<Backend>(std::make_unique<SlurmSupervisor>(resolved, abilities, *account, folders, pools));
 }
 
@@ -155,6 +178,7 @@ BackendKind slurm_backend() {
           .summary = "the Slurm cluster that this user can submit to; see [slurm]",
           .keys = slurm_keys(),
           .traits = slurm_traits,
+          .set_up_new_site = [](OwnSettings& own) { own.of<SandboxSettings>().enabled = true; },
           .try_job = try_slurm_job,
           .make = make_slurm_backend};
 }

@@ -145,7 +145,10 @@ void SlurmSupervisor::start_untouched(const StartRun& command) {
 }
 
 Status SlurmSupervisor::prepare(const StartRun& command) {
-  if (command.network != GuestNetwork::host) return refusal(ReasonCode::network_not_available);
+  if (!abilities().offers(command.network)) return refusal(ReasonCode::network_not_available);
+  const bool has_own_steps = is_sandboxed(settings_, command);
+  if (abilities().guards_cluster && !has_own_steps && !command.rights.may_use_cluster)
+    return refusal(ReasonCode::cluster_not_allowed);
   const auto payload = payload_of(command);
   if (!payload) return payload.error();
   auto spec = layout_.specify(command, *payload, false);
@@ -156,13 +159,15 @@ Status SlurmSupervisor::prepare(const StartRun& command) {
                                   [&](const Pool& each) { return each.name == command.allocation.pool; });
   const auto& passed = payload->passed_through;
   drop_inherited(passed, *spec);
-  lead_to_srun(settings_, *spec);
+  if (!has_own_steps) lead_to_srun(settings_, *spec);
   if (!passed.propagate) spec->launch.limits = limits_among(spec->launch.limits.value_or(""), own_.propagated);
   const bool is_guest = own_.guard_sockets && command.is_guest_at(settings_.site);
   spec->isolation = {.is_guest = is_guest, .shares_socket = !own_.guard_sockets};
+  describe_sandbox(settings_, command, *spec);
   spec->pulse_us = own_.pulse.count();
   spec->where = command.allocation.pool;
-  if (!spec->warns_script) spec->warn_signal = 0;  // Slurm signals the job's steps, on all of its nodes
+  if (!spec->warns_script && !has_own_steps)
+    spec->warn_signal = 0;  // Slurm signals the job's steps, on all of its nodes
   if (facts != settings_.pools.end() && command.allocation.per_node.accelerators > 0) {
     name_device_variables(facts->model, *spec);
   }

@@ -8,7 +8,14 @@
 
 namespace hansa {
 
+// Slurm knows nothing of the steps in a sandbox.
+static bool starts_own_steps(const Fd& control) {
+  const auto spec = RunSpec::from_text(read_file_at(control.get(), "spec").value_or(""));
+  return spec && spec->isolation.own_steps;
+}
+
 Result<RunSteps> SlurmSupervisor::steps_of(const RunKey& run) {
+  if (starts_own_steps(control_of(run))) return read_step_log(step_log_of(run));
   const auto answer = ask_about(run, [this](std::uint64_t id) { return commands_.steps(id); });
   if (!answer) return answer.error();
   return with_ended_steps(slurm::parse_steps(*answer), step_log_of(run));
@@ -19,7 +26,7 @@ bool SlurmSupervisor::awaits_use_of_steps(const RunKey& key, SlurmRun& run) {
   if (run.asking) return true;
   if (run.id == 0 || run.step_questions_left == 0) return false;
   if (now() < run.ask_steps_at) return true;
-  if (kept_steps(key).empty()) return false;
+  if (kept_steps(key).empty() || starts_own_steps(control_of(key))) return false;
   run.asking = true;
   runner_.run(commands_.accounted_steps(run.id), [this, key](const CommandResult& result) {
     const auto found = runs_.find(key);
@@ -37,13 +44,14 @@ bool SlurmSupervisor::awaits_use_of_steps(const RunKey& key, SlurmRun& run) {
 }
 
 Status SlurmSupervisor::signal(const RunKey& run, const RunSignal& signal) {
-  if (signal.target != SignalTarget::steps) {
+  const bool is_for_wrapper = signal.target == SignalTarget::script || starts_own_steps(control_of(run));
+  if (is_for_wrapper || signal.target == SignalTarget::all) {
     if (auto left = leave_signal(run, signal); !left) return left;
     // The wrapper finds the signal at its next beat; waking it only saves that time.
     static_cast<void>(signal_in_slurm(run, {.number = wake_signal, .target = SignalTarget::script, .step = {}}));
   }
   const bool ends_all = signal.target == SignalTarget::all && signal.number == SIGKILL;
-  if (signal.target == SignalTarget::script || ends_all) return success();
+  if (is_for_wrapper || ends_all) return success();
   if (signal.step || signal.number != SIGKILL)
     return signal_in_slurm(run, {.number = signal.number, .target = SignalTarget::steps, .step = signal.step});
   // KILL to the job's number would cancel the job.

@@ -68,7 +68,10 @@ Reason SlurmSupervisor::hand_to_user(const SlurmStart& start) const {
   JobFiles files;
   if (auto problem = prepare_folder(control.get(), start.spec, files); !problem.empty()) return problem;
   auto spec = start.spec;
-  spec.isolation.gains_no_rights = !start.user.is_person;
+  // With a private view, root's wrapper would do this after its mounts.
+  if (::lchown(spec.tmp_folder.c_str(), spec.uid, spec.gid) != 0)
+    return {ReasonCode::folder_not_given, {{"error", std::strerror(errno)}}};
+  spec.isolation.gains_no_rights = !start.user.is_person || spec.isolation.own_root;
   if (share_control_folder(control.get(), std::move(spec))) return {};
   return {ReasonCode::files_not_given, {{"error", std::strerror(errno)}}};
 }

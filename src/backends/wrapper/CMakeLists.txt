@@ -5,8 +5,9 @@ hansa_library(hansa_shim_core
     guest_init.cpp job_folders.cpp root/job_view.cpp namespaces.cpp outbound_network.cpp
     root/cdi_devices.cpp root/cdi_spec.cpp root/job_root.cpp root/mount_tree.cpp root/mount_trial.cpp mounted_steps.cpp root/new_root.cpp
     image/setup_step.cpp
+    sandbox/call_filter.cpp sandbox/guest_devices.cpp sandbox/guest_routes.cpp sandbox/sandbox_trial.cpp
   LINKS hansa_run_files
-  PRIVATE_LINKS yaml)
+  PRIVATE_LINKS seccomp yaml)
 
 # Apart, as the wrapper itself needs neither this nor all of Hansa's types.
 hansa_library(hansa_run_steps LIGHT SOURCES run_steps.cpp LINKS hansa_shim_core hansa_types)

@@ -9,10 +9,12 @@
 #include <sys/socket.h>
 #include <sys/wait.h>
 
+#include <algorithm>
 #include <cstring>
 
 #include "src/backends/wrapper/namespaces.hpp"
 #include "src/backends/wrapper/outbound_network.hpp"
+#include "src/backends/wrapper/sandbox/guest_routes.hpp"
 
 namespace hansa {
 namespace {
@@ -72,7 +74,21 @@ Reason GuestInit::start(const RunSpec& spec) {
   ::close(ends[1]);
   if (::read(line_.get(), &error, sizeof error) <= 0 || error != 0) return not_isolated(error);
   if (!open_namespaces(flags)) return not_isolated(errno);
-  return spec.isolation.network == GuestNetwork::outbound ? connect_outbound(spec, pid_, network_) : Reason();
+  const auto network = spec.isolation.network;
+  if (network == GuestNetwork::host || network == GuestNetwork::none) return {};
+  const auto problem = connect_outbound(spec, pid_, network_);
+  return problem.empty() && network == GuestNetwork::internet ? close_routes(spec.isolation.reachable) : problem;
+}
+
+// In a child, since the wrapper stays outside.
+Reason GuestInit::close_routes(const std::vector<std::string>& reachable) const {
+  const auto routes = routes_for_guest(reachable);
+  if (!routes) return not_isolated(errno);
+  const pid_t child = ::fork();
+  if (child == 0) ::_exit(join() && add_routes(*routes) ? 0 : std::max(errno, EPERM));
+  int status = 0;
+  if (child < 0 || ::waitpid(child, &status, 0) != child) return not_isolated(errno);
+  return status == 0 ? Reason() : not_isolated(WIFEXITED(status) ? WEXITSTATUS(status) : EINTR);
 }
 
 // The user namespace first: it gives the right to join the others.

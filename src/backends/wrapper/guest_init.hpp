@@ -25,6 +25,7 @@ class GuestInit {
 
  private:
   bool open_namespaces(int flags);
+  Reason close_routes(const std::vector<std::string>& reachable) const;
 
   pid_t pid_ = 0;
   Fd line_;  // it ends when this is shut down

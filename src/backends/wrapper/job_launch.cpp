@@ -24,6 +24,7 @@
 #include "src/backends/wrapper/root/job_root.hpp"
 #include "src/backends/wrapper/root/job_view.hpp"
 #include "src/backends/wrapper/run_cgroups.hpp"
+#include "src/backends/wrapper/sandbox/call_filter.hpp"
 #include "src/clock/time_slice.hpp"
 #include "src/os/file_identity.hpp"
 #include "src/os/process_limits.hpp"
@@ -46,7 +47,7 @@ struct ChildReport {
 };
 
 // What the child needs, made before vfork: between vfork and exec nothing may be allocated. Only a job with
-// mounts has memory of its own there.
+// mounts or a filter has memory of its own there.
 struct Child {
   const RunSpec& spec;
   const JobFiles& files;
@@ -224,6 +225,7 @@ void go_on_beside_init(const Child& child) {
 [[noreturn]] void run_child(Child& child) {
   if (child.init.exists()) go_on_beside_init(child);
   if (const auto step = set_up(child)) fail_setup(*step, child.report);
+  if (!filter_calls(child.spec.isolation.call_filter)) fail_setup(ReasonCode::isolation_failed, child.report);
   enter_users_folder(child);
   enter_image_workdir(child);
   choose_setup_shell(child.arguments);
@@ -239,7 +241,8 @@ void go_on_beside_init(const Child& child) {
 // Not inlined: the child runs on this frame's copy of nothing but `child`.
 [[gnu::noinline]] pid_t spawn(Child& child) {
   errno = 0;
-  const pid_t pid = child.spec.mounts.empty() || child.init.exists() ? ::vfork() : fork_with(CLONE_VFORK);
+  const bool allocates = !child.spec.mounts.empty() || child.spec.isolation.call_filter != CallFilter::none;
+  const pid_t pid = !allocates || child.init.exists() ? ::vfork() : fork_with(CLONE_VFORK);
   if (pid == 0) run_child(child);
   if (pid < 0 || !child.init.exists()) return pid;
   ::waitpid(pid, nullptr, 0);

@@ -1,12 +1,15 @@
 #include "src/backends/wrapper/outbound_network.hpp"
 
+#include <fcntl.h>
 #include <poll.h>
 #include <sys/resource.h>
 #include <sys/socket.h>
 
 #include <cstring>
 
+#include "src/backends/shared/run/search_paths.hpp"
 #include "src/backends/wrapper/run_cgroups.hpp"
+#include "src/os/find_program.hpp"
 #include "src/os/words.hpp"
 
 namespace hansa {
@@ -40,6 +43,19 @@ std::vector<std::string> helper_words(const std::string& helper, pid_t init, int
 }
 
 }  // namespace
+
+std::string find_network_helper() {
+  if (!Fd(::open("/dev/net/tun", O_RDWR | O_CLOEXEC)).valid()) return {};
+  return find_program("slirp4netns", from_environment("PATH") + ":" + std::string(default_path));
+}
+
+void settle_network(RunIsolation& isolation, int log) {
+  if (isolation.network == GuestNetwork::host || isolation.network == GuestNetwork::none) return;
+  if (::access(isolation.network_helper.c_str(), X_OK) != 0) isolation.network_helper = find_network_helper();
+  if (!isolation.network_helper.empty()) return;
+  isolation.network = GuestNetwork::none;
+  write_all(log, "hansa: this job has no network: its host lacks slirp4netns, or access to /dev/net/tun\n");
+}
 
 Reason connect_outbound(const RunSpec& spec, pid_t init, Fd& line) {
   constexpr int patience_ms = 30'000;

@@ -118,7 +118,8 @@ void RunGuard::pass_signals_on() {
     signal_below(signal.number, [&](pid_t pid) {
       const std::string step(ProcessEnvironment(pid).value_of("SLURM_STEP_ID"));
       // A batch system signals its own steps, and srun would pass the signal on to them a second time.
-      if (signal.target == SignalTarget::all) return (step.empty() || spec_.pulse_us == 0) && !is_srun(pid);
+      if (signal.target == SignalTarget::all)
+        return (step.empty() || spec_.pulse_us == 0 || spec_.isolation.own_steps) && !is_srun(pid);
       return signal.step ? step == std::to_string(*signal.step) : !step.empty();
     });
   }

@@ -15,7 +15,7 @@ bool exists(const std::string& path) {
 
 // Only the user who submitted a job can start steps in it. A job that emptied its $TMPDIR removed the socket too.
 bool may_have_steps(const RunSpec& spec) {
-  if (spec.switch_user) return false;
+  if (spec.switch_user || spec.isolation.own_steps) return false;
   const bool has_stand_in = !spec.variable("HANSA_SLURM_PROLOG").empty();
   return !has_stand_in || exists(spec.variable("HANSA_STEPS")) || !exists(spec.socket);
 }

@@ -22,10 +22,12 @@
 #include "src/backends/shared/run/start_claim.hpp"
 #include "src/backends/wrapper/image/setup_step.hpp"
 #include "src/backends/wrapper/job_launch.hpp"
+#include "src/backends/wrapper/outbound_network.hpp"
 #include "src/backends/wrapper/remains.hpp"
 #include "src/backends/wrapper/root/cdi_devices.hpp"
 #include "src/backends/wrapper/run_cgroups.hpp"
 #include "src/backends/wrapper/run_guard.hpp"
+#include "src/backends/wrapper/sandbox/guest_devices.hpp"
 #include "src/backends/wrapper/steps.hpp"
 #include "src/backends/wrapper/user_wrapper.hpp"
 
@@ -74,6 +76,12 @@ bool mark_as_guest(const RunSpec& spec) {
   const auto job = static_cast<std::uint64_t>(number_in_environment("SLURM_JOB_ID"));
   mark_slurm_guest(runs, job, spec.run);
   return is_slurm_guest(runs, job);
+}
+
+// Slurm's name of the node may not be the machine's, and its plugins may leave descriptors open.
+void leave_slurm_outside(RunSpec& spec) {
+  spec.hosts += "127.0.0.1 " + spec.variable("SLURMD_NODENAME") + "\n";
+  ::close_range(3, ~0u, CLOSE_RANGE_CLOEXEC);
 }
 
 // Nothing when the daemon is gone, and with it the cgroup that it wanted to prepare.
@@ -160,6 +168,7 @@ void cannot_execute(const RunSpec& spec, int error, RunStatus& status) {
 
 Reason add_devices(RunSpec& spec) {
   const auto wrong = add_cdi_devices(spec.variable("SLURM_JOB_GPUS"), spec);
+  give_accelerators(spec);
   return wrong.empty() ? Reason() : Reason(ReasonCode::image_not_entered, {{"error", wrong}});
 }
 
@@ -178,6 +187,7 @@ void run_job(int control_folder, RunSpec& spec, const std::string& refused, Fd& 
   if (problem.empty()) problem = make_cgroups(spec.cgroups);
   FolderStreams streams(spec, files.output.get(), files.error.get());
   GuestInit init;
+  if (problem.empty()) settle_network(spec.isolation, (spec.join_stderr ? files.output : files.error).get());
   if (problem.empty()) problem = init.start(spec);
   Launch launch;
   const auto started_us = boottime_us();
@@ -234,6 +244,7 @@ int run_wrapper(const char* control_path, int notify_fd, bool waits) {
   if (spec->pulse_us > 0) {
     spec->environment = batch_environment(*spec, own_environment());
     if (spec->isolation.is_guest) mark_as_guest(*spec);
+    if (spec->isolation.own_steps) leave_slurm_outside(*spec);
     status.where = place_in(*spec);
     status.nodes = number_in_environment("SLURM_JOB_NUM_NODES");
   }

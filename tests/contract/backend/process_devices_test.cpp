@@ -1,4 +1,5 @@
 // The devices of the machine are shared among its pools, and no two jobs have the same one.
+#include "src/backends/shared/mount_settings.hpp"
 #include "src/backends/wrapper/root/private_view.hpp"
 #include "tests/contract/backend/process_site_test.hpp"
 
@@ -40,7 +41,7 @@ TEST_F(ProcessDevicesTest, EachAcceleratorOfEachPoolIsAnotherDevice) {
 
 TEST_F(ProcessDevicesTest, ADeviceIsNotGivenAwayWhileARunOfAnEarlierDaemonHasIt) {
   const test::TemporaryFolder outside{test::passable};
-  site->settings.own.of<ProcessSettings>().guest_folders = {outside.path()};
+  site->settings.own.of<MountSettings>().guest_folders = {outside.path()};
   begin_with({pool("big", "nvidia-a100"), pool("small", "nvidia-t4")});
   const auto gate = outside.path() + "/gate";
   perform(start_of(run, on("big", 0, "echo $CUDA_VISIBLE_DEVICES; until [ -e " + gate + " ]; do sleep 0.01; done")));
@@ -64,7 +65,7 @@ TEST_F(ProcessDevicesTest, AJobWithoutAcceleratorsCannotOpenThem) {
   std::ofstream(devices.path() + "/nvidia0") << "a device";
   std::ofstream(devices.path() + "/null") << "another";
   site->settings.own.of<ProcessSettings>().device_folder = devices.path();
-  site->settings.own.of<ProcessSettings>().guest_folders = {devices.path()};
+  site->settings.own.of<MountSettings>().guest_folders = {devices.path()};
   begin_with({pool("big", "nvidia-a100")});
   const auto script = "cat " + devices.path() + "/nvidia0 " + devices.path() + "/null";
   EXPECT_EQ(

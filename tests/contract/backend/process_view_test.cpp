@@ -4,6 +4,7 @@
 #include <sched.h>
 #include <sys/wait.h>
 
+#include "src/backends/shared/mount_settings.hpp"
 #include "tests/contract/backend/process_site_test.hpp"
 
 namespace hansa {
@@ -63,7 +64,7 @@ TEST_F(ProcessViewTest, AFolderWithinAClosedOneOfTheHostShowsNothingOfThat) {
   const test::TemporaryFolder homes{test::passable};
   for (const auto* path : {"/ana/private", "/tools"}) std::filesystem::create_directories(homes.path() + path);
   std::filesystem::permissions(homes.path() + "/ana", std::filesystem::perms(0700));
-  site->settings.own.of<ProcessSettings>().guest_folders = {homes.path()};
+  site->settings.own.of<MountSettings>().guest_folders = {homes.path()};
   begin_with({});
   EXPECT_EQ(output_in(homes.path() + "/ana/p", "ls ../..; ls .."),
             ::geteuid() == 0 ? "ana\ntools\np\n" : "ana\ntools\np\nprivate\n");
@@ -73,7 +74,7 @@ TEST_F(ProcessViewTest, DeclaredDataStaysInAFolderThatCannotBeListed) {
   const test::TemporaryFolder homes{test::passable};
   std::ofstream(homes.path() + "/data") << "seen";
   std::filesystem::permissions(homes.path(), std::filesystem::perms(0711));
-  site->settings.own.of<ProcessSettings>().guest_folders = {homes.path(), homes.path() + "/data"};
+  site->settings.own.of<MountSettings>().guest_folders = {homes.path(), homes.path() + "/data"};
   begin_with({});
   EXPECT_EQ(output_in(homes.path() + "/p", "cat ../data"), "seen");
 }
@@ -91,7 +92,7 @@ TEST_F(ProcessViewTest, NothingCanBeUncoveredOrWrittenOver) {
 }
 
 TEST_F(ProcessViewTest, ASecretThatLiesElsewhereIsEmptyForAJob) {
-  site->settings.own.of<ProcessSettings>().guest_folders = {site_folder_.path()};
+  site->settings.own.of<MountSettings>().guest_folders = {site_folder_.path()};
   begin_with({site_folder_.path() + "/identity.key"});
   std::filesystem::permissions(site_folder_.path() + "/identity.key", std::filesystem::perms(0644));
   EXPECT_EQ(output_of({.script = "ls " + site_folder_.path() + "; cat " + site_folder_.path() + "/identity.key"}),

@@ -9,6 +9,7 @@
 #include "src/backends/shared/environment/image_entrypoint.hpp"
 #include "src/backends/shared/mount_settings.hpp"
 #include "src/backends/shared/run/search_paths.hpp"
+#include "src/backends/shared/sandbox.hpp"
 #include "src/os/open_volume.hpp"
 
 namespace hansa {
@@ -44,11 +45,12 @@ class MountChoice {
       bring({Bind::writable, spec_.work_folder, place_.work_folder});
     }
     if (!has_mounts()) return success();
+    mounts_.user = place_.account.user;
     const bool in_place = !spec_.submit_folder.empty();
     mounts_.start =
         in_place ? spec_.submit_folder : place_.work_folder + spec_.start_folder.substr(spec_.work_folder.size());
     mounts_.commands = settings_.commands_folder;
-    if (!own_.has_private_view && mounts_.image.empty())
+    if (!own_.has_private_view && mounts_.image.empty() && !is_sandboxed(settings_, command_))
       mounts_.of_host.push_back({Bind::empty, "", settings_.state_folder + "/cache"});
     return success();
   }
@@ -62,7 +64,7 @@ class MountChoice {
   bool has_mounts() const {
     const bool guards_datasets =
         !mounts_.of_host.empty() && !own_.has_private_view && !spec_.switch_user && can_mount();
-    return guards_datasets || !mounts_.image.empty() || !mounts_.brought.empty();
+    return is_sandboxed(settings_, command_) || guards_datasets || !mounts_.image.empty() || !mounts_.brought.empty();
   }
 
   bool depends_on_path() const {
@@ -114,7 +116,6 @@ class MountChoice {
     if (own_.runtime_found.empty() || place_.tmp_folder.empty()) return refusal(ReasonCode::images_not_run);
     mounts_.image = folder + "/rootfs";
     mounts_.runtime = own_.runtime_found;
-    mounts_.user = place_.account.user;
     mounts_.has_layer = own_.has_layers && !spec_.launch.keeps_image;
     if (spec_.launch.runs_entrypoint)
       mounts_.entrypoint = entrypoint_in(read_file_at(open_folder(folder).get(), "config.json").value_or(""));

@@ -86,7 +86,11 @@ std::vector<std::string> batch_environment(const RunSpec& spec, const std::vecto
   for (const auto& [name, value] : slurms) {
     if (!job.contains(name) || !is_kept_from_spec(name)) job[name] = value;
   }
-  if (slurms.contains("SLURM_JOB_ID")) job["HANSA_SLURM_JOB_ID"] = slurms.at("SLURM_JOB_ID");
+  if (spec.isolation.own_steps) {
+    drop_launcher_variables_of_sbatch(job);
+  } else if (slurms.contains("SLURM_JOB_ID")) {
+    job["HANSA_SLURM_JOB_ID"] = slurms.at("SLURM_JOB_ID");
+  }
   name_accelerators(spec, slurms, job);
   std::vector<std::string> variables;
   variables.reserve(job.size());

@@ -36,7 +36,7 @@ struct RunIsolation {
   std::vector<std::string> read_only = {};   // shown, also below what is hidden
   std::vector<std::string> reachable = {};   // as in GuestRights
   std::string vendor = {};                   // of the accelerators in its own /dev; empty: it has none
-  std::string guest = {};                    // "ana@wujiang", if its uid is one of the range for guests
+  std::string guest = {};                    // "ana@wujiang", for GuestIds
 
   void add_to(FieldText& out) const;
   static RunIsolation from(const FieldText& in);

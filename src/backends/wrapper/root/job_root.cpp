@@ -2,6 +2,7 @@
 
 #include <fcntl.h>
 #include <sys/fsuid.h>
+#include <sys/mount.h>
 #include <sys/stat.h>
 #include <sys/syscall.h>
 
@@ -17,6 +18,8 @@
 
 namespace hansa {
 namespace {
+
+constexpr std::size_t accounts_bytes_max = 4u << 20;
 
 // Empty when it is not there.
 std::string real_source(const std::string& path) {
@@ -43,7 +46,8 @@ class JobRoot {
     const auto& mounts = spec_.mounts;
     const bool has_image = !mounts.image.empty();
     if (has_image && real_source(mounts.image).empty()) return mounts.image + ": " + std::strerror(errno);
-    if (has_image) want_system_and_run();
+    if (is_own_root_ && !begin_own_root()) return std::strerror(errno);
+    if (has_image || is_own_root_) want_system_and_run();
     for (const auto& each : mounts.of_host) want_if_there(each);
     want_in_place(Bind::read_only, spec_.tmp_folder + "/.mounts");  // a job may empty its $TMPDIR
     for (const auto& each : mounts.drivers) need(each, followed(each.path));
@@ -54,7 +58,7 @@ class JobRoot {
     if (!missing_.empty()) return missing_;
     const auto built = tree_.build(scratch_);
     if (built && has_image) return enter_container(mounts.runtime, *built, scratch_);
-    return built && enter_mounts(*built) ? "" : std::strerror(errno);
+    return built && (is_own_root_ ? enter_only_mounts(*built) : enter_mounts(*built)) ? "" : std::strerror(errno);
   }
 
  private:
@@ -67,11 +71,13 @@ class JobRoot {
   bool want(const Bind& each, const std::string& path) {
     const auto source =
         each.kind == Bind::link ? each.source : real_source(each.kind == Bind::empty ? path : each.source);
-    if (!source.empty() && path != "/") wanted_[path] = {each.kind, source, path};
+    if (!source.empty() && path.size() > 1) wanted_[path] = {each.kind, source, path};
     return !source.empty();
   }
   // An image's links, such as /home or /tmp, may give way to other mounts, so nothing is put where they lead.
+  // The host's links stay, as /etc/resolv.conf: an own root gets the file where they lead.
   void want_if_there(const Bind& each) {
+    if (is_own_root_) return void(want(each, tree_.resolved(each.path)));
     want(each, spec_.mounts.image.empty() ? followed(each.path) : shortest_spelling(each.path).string());
   }
   void want_in_place(Bind::Kind kind, const std::string& path) { want_if_there({kind, path, path}); }
@@ -79,11 +85,40 @@ class JobRoot {
     if (!want(each, path)) missing_ = each.source + ": " + std::strerror(errno);
   }
 
+  // The system comes first, so that other paths follow its links. In memory, since the run's folder may be far away.
+  bool begin_own_root() {
+    for (const std::string path : guest_system_folders) {
+      const auto source = real_source(path);
+      if (source.empty()) continue;
+      tree_.add({source != path && path_is_within(source, "/usr") ? Bind::link : Bind::read_only, source, path});
+    }
+    tree_.add({Bind::empty, "", "/run"});
+    return ::mount("none", scratch_.c_str(), "tmpfs", MS_NOSUID | MS_NODEV, "mode=0755") == 0;
+  }
+
+  // As the private view has them: /tmp is the job's own, and /dev has its devices already.
+  void want_declared() {
+    const auto want_all = [&](Bind::Kind kind, const std::vector<std::string>& paths) {
+      for (const auto& path : paths) {
+        if (path_is_within(path, "/dev")) continue;
+        for (const auto& name : {path, real_source(path)}) want_in_place(kind, name);
+      }
+    };
+    want_all(Bind::read_only, spec_.isolation.read_only);
+    want_all(Bind::writable, spec_.shown);
+    want_all(Bind::writable, {"/tmp", "/var/tmp", spec_.submit_folder});
+  }
+
   void want_system_and_run() {
-    for (const auto* path : {"/dev", "/proc", "/sys"}) want_in_place(Bind::writable, path);
+    for (const auto* path : {"/dev", "/proc"}) want_in_place(Bind::writable, path);
     for (const auto* path : {"/etc/hosts", "/etc/resolv.conf"}) want_in_place(Bind::read_only, path);
-    want_own_folder("/tmp", "/.tmp-");
-    want_own_folder("/var/tmp", "/.var-tmp-");
+    if (is_own_root_) {
+      want_declared();
+    } else {
+      want_in_place(Bind::writable, "/sys");
+      want_own_folder("/tmp", "/.tmp-");
+      want_own_folder("/var/tmp", "/.var-tmp-");
+    }
     want_account();
     for (const auto& path : {spec_.work_folder, spec_.tmp_folder}) want_in_place(Bind::writable, path);
     want_in_place(Bind::read_only, spec_.script);
@@ -102,23 +137,25 @@ class JobRoot {
   // Programs such as PyTorch and ssh fail for a user without a name.
   void want_account() {
     const auto name = spec_.mounts.user.empty() ? "hansa" : spec_.mounts.user;
-    const auto group = std::to_string(::getegid());
+    const auto group = std::to_string(spec_.switch_user ? spec_.gid : ::getegid());
     const auto& home = spec_.home_folder.empty() ? spec_.account_home : spec_.home_folder;
-    want_with_line("passwd", name + ":x:" + std::to_string(::geteuid()) + ":" + group + "::" + home + ":/bin/sh\n");
+    want_with_line("passwd", name + ":x:" + std::to_string(spec_.switch_user ? spec_.uid : ::geteuid()) + ":" + group +
+                                 "::" + home + ":/bin/sh\n");
     want_with_line("group", name + ":x:" + group + ":\n");
   }
 
   void want_with_line(const std::string& name, std::string text) {
     const auto source = tree_.source_of(tree_.resolved("/etc/" + name));
     if (std::error_code error; std::filesystem::is_regular_file(std::filesystem::symlink_status(source, error)))
-      text += read_file_at(AT_FDCWD, source.c_str(), small_file_bytes_max).value_or("");
+      text += read_file_at(AT_FDCWD, source.c_str(), accounts_bytes_max).value_or("");
     if (write_file_at(open_folder(scratch_).get(), name.c_str(), text, 0644))
       want_if_there({Bind::read_only, scratch_ + "/" + name, "/etc/" + name});
   }
 
   const RunSpec& spec_;
   const std::string scratch_;
-  MountTree tree_{spec_.mounts.image.empty() ? "/" : real_source(spec_.mounts.image),
+  const bool is_own_root_ = spec_.isolation.own_root && spec_.mounts.image.empty();
+  MountTree tree_{spec_.mounts.image.empty() && !is_own_root_ ? "/" : real_source(spec_.mounts.image),
                   {real_source(spec_.work_folder), real_source(spec_.tmp_folder), spec_.tmp_folder + "/.tmp",
                    spec_.tmp_folder + "/.var-tmp"}};
   std::map<std::string, Bind> wanted_;  // by path, so a folder comes before what lies in it

@@ -8,7 +8,7 @@
 
 namespace hansa {
 
-// The host's files, and what the job brought. As root, or in a user namespace.
+// The host's files, or those that a guest is given, and what the job brought. As root, or in a user namespace.
 std::string enter_host_root(const RunSpec& spec);
 
 // As the job's user.

@@ -84,6 +84,28 @@ void hide_other_cgroups(const std::string& own, ViewLayers& layers) {
   if (top != own) layers.insert(layers.end(), {{ViewLayer::hidden, top}, {ViewLayer::shown, own}});
 }
 
+// RDMA would pass by a network of the guest's own.
+void give_usual_devices(const RunSpec& spec, ViewChoice& choice) {
+  auto& layers = choice.layers;
+  const auto before = layers.size();
+  add_unless_declared(spec, {ViewLayer::hidden, "/dev"}, layers);
+  choice.own_devices = layers.size() > before;
+  for (const std::string name : {"null", "zero", "full", "random", "urandom", "tty", "mqueue"})
+    layers.push_back({ViewLayer::shown, "/dev/" + name});
+  if (spec.isolation.network == GuestNetwork::host) layers.push_back({ViewLayer::shown, "/dev/infiniband"});
+  if (spec.isolation.call_filter == CallFilter::lifted) layers.push_back({ViewLayer::shown, "/dev/fuse"});
+}
+
+// A nested container can mount /proc only if nothing covers a part of it.
+void hide_within_system(const RunSpec& spec, ViewLayers& layers) {
+  for (const auto* path : {"/usr/home", "/usr/local/home", "/usr/local/run", "/usr/local/var", "/usr/scratch",
+                           "/usr/var", "/etc/munge", "/sys/firmware"})
+    add_unless_declared(spec, {ViewLayer::hidden, path}, layers);
+  if (spec.isolation.call_filter == CallFilter::lifted) return;
+  for (const auto* path : {"/proc/keys", "/proc/sched_debug", "/proc/timer_list"})
+    layers.push_back({ViewLayer::hidden, path});
+}
+
 bool has_own_hosts(const RunSpec& spec) {
   return !spec.hosts.empty() || spec.isolation.network != GuestNetwork::host;
 }
@@ -145,6 +167,10 @@ ViewChoice view_of(const RunSpec& spec) {
   if (isolation.own_ipc && !(spec.submit_folder + "/").starts_with("/dev/shm/"))
     add_unless_declared(spec, {ViewLayer::in_memory, "/dev/shm", "mode=1777"}, layers);
   if (isolation.hides_account) hide_account(spec, layers);
+  if (isolation.own_root) {
+    give_usual_devices(spec, choice);
+    hide_within_system(spec, layers);
+  }
   if (isolation.hides_session && !isolation.hides_account) hide_session(spec, layers);
   if (isolation.locks_cgroups) {
     choice.read_only_mounts = cgroup_mounts();

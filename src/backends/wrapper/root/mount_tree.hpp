@@ -19,7 +19,7 @@ namespace hansa {
 
 class MountTree {
  public:
-  // `own`: the job's folders, where mount points are simply made. Any root but "/" is read-only.
+  // `own`: the job's folders, where mount points are simply made. Any root but "/" is read-only, and "" is empty.
   MountTree(const std::string& root, std::vector<std::string> own);
 
   // The way to this path stays, even through a rebuilt folder that the job may enter but not list.

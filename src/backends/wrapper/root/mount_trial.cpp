@@ -13,6 +13,7 @@
 #include "src/backends/wrapper/namespaces.hpp"
 #include "src/backends/wrapper/root/job_root.hpp"
 #include "src/backends/wrapper/root/new_root.hpp"
+#include "src/backends/wrapper/sandbox/sandbox_trial.hpp"
 #include "src/os/find_program.hpp"
 #include "src/os/shared_with_children.hpp"
 
@@ -72,6 +73,7 @@ int try_mounts(char** words) {
   if (::chdir("/") != 0 || !become_trial_user(words[0], words[1])) return 1;
   FieldText out;
   out.add("folders", can_enter_mounts());
+  try_sandbox(out);
   try_runtimes(words + 2, out);
   return write_all(1, out.text()) ? 0 : 1;
 }

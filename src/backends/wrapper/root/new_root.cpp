@@ -1,16 +1,20 @@
 #include "src/backends/wrapper/root/new_root.hpp"
 
+#include <fcntl.h>
+#include <mntent.h>
 #include <poll.h>
 #include <sched.h>
 #include <signal.h>
 #include <sys/mount.h>
 #include <sys/prctl.h>
+#include <sys/syscall.h>
 #include <sys/wait.h>
 
 #include <algorithm>
 #include <climits>
 #include <cstdio>
 #include <cstring>
+#include <memory>
 
 #include "hansa/types/mount_path.hpp"
 #include "src/backends/shared/run/search_paths.hpp"
@@ -35,6 +39,33 @@ bool mount_in_assembly(const Bind& each) {
     return each.source == each.path && each.kind == Bind::writable && each.path != "/" && errno != ENOSPC &&
            errno != ENOMEM;
   return each.kind != Bind::read_only || make_read_only(path, MS_NOSUID | MS_NODEV);
+}
+
+// Before Linux 5.12, one mount at a time.
+bool make_all_read_only(const std::string& folder) {
+  mount_attr wanted{.attr_set = MOUNT_ATTR_RDONLY | MOUNT_ATTR_NOSUID};
+  if (::mount_setattr(AT_FDCWD, folder.c_str(), AT_RECURSIVE, &wanted, sizeof wanted) == 0) return true;
+  const std::unique_ptr<FILE, int (*)(FILE*)> table(::setmntent("/proc/self/mounts", "re"), ::endmntent);
+  while (const mntent* each = table ? ::getmntent(table.get()) : nullptr) {
+    if (!path_is_within(each->mnt_dir, folder) || make_read_only(each->mnt_dir, MS_NOSUID)) continue;
+    if (errno != ENOENT && errno != EACCES && errno != EINVAL) return false;  // else it is covered or closed
+  }
+  return table != nullptr;
+}
+
+bool mount_whole_in_assembly(const Bind& each) {
+  return mount_in_assembly(each) && (each.kind != Bind::read_only || make_all_read_only(assembly_folder + each.path));
+}
+
+// The assembly is unbindable, or each mount of a folder above it would copy it.
+bool assemble(const std::vector<Bind>& mounts, bool (*mount_one)(const Bind&)) {
+  return ::mount("none", assembly_folder, "tmpfs", 0, nullptr) == 0 &&
+         ::mount(nullptr, assembly_folder, nullptr, MS_UNBINDABLE, nullptr) == 0 &&
+         std::all_of(mounts.begin(), mounts.end(), mount_one) && ::chdir(assembly_folder) == 0;
+}
+
+bool cover_root() {
+  return ::mount(".", "/", nullptr, MS_MOVE, nullptr) == 0 && ::chroot(".") == 0;
 }
 
 bool is_bubblewrap(const std::string& runtime) {
@@ -102,13 +133,15 @@ std::string complaint_of(const std::string& runtime, int output) {
 
 }  // namespace
 
-// The assembly is unbindable, or each mount of a folder above it would copy it.
 bool enter_mounts(const std::vector<Bind>& mounts) {
   return ::unshare(CLONE_NEWNS) == 0 && ::mount(nullptr, "/", nullptr, MS_REC | MS_SLAVE, nullptr) == 0 &&
-         ::mount("none", assembly_folder, "tmpfs", 0, nullptr) == 0 &&
-         ::mount(nullptr, assembly_folder, nullptr, MS_UNBINDABLE, nullptr) == 0 &&
-         std::all_of(mounts.begin(), mounts.end(), mount_in_assembly) && ::chdir(assembly_folder) == 0 &&
-         ::mount(".", "/", nullptr, MS_MOVE, nullptr) == 0 && ::chroot(".") == 0;
+         assemble(mounts, mount_in_assembly) && cover_root();
+}
+
+// A node that runs from its initial RAM disk can only cover that.
+bool enter_only_mounts(const std::vector<Bind>& mounts) {
+  if (!assemble(mounts, mount_whole_in_assembly)) return false;
+  return ::syscall(SYS_pivot_root, ".", ".") == 0 ? ::umount2(".", MNT_DETACH) == 0 : cover_root();
 }
 
 bool can_enter_mounts() {

@@ -13,6 +13,9 @@ namespace hansa {
 bool enter_mounts(const std::vector<Bind>& mounts);
 // Tries it in a child.
 bool can_enter_mounts();
+// For a guest's own root, within its private view. Read-only holds for the mounts within too, and the host's root is
+// unmounted.
+bool enter_only_mounts(const std::vector<Bind>& mounts);
 
 // For an image, without privileges. bubblewrap or Apptainer starts this program in a container. That one hands its
 // namespaces out and ends, and the caller joins them. So no process stands between a job and its wrapper or Slurm: its

@@ -61,6 +61,19 @@ bool enter_own_ipc() {
          (::mount("mqueue", "/dev/mqueue", "mqueue", tame, nullptr) == 0 || errno == ENOENT);
 }
 
+bool complete_devices() {
+  constexpr std::pair<const char*, const char*> links[] = {{"pts/ptmx", "/dev/ptmx"},
+                                                           {"/proc/self/fd", "/dev/fd"},
+                                                           {"/proc/self/fd/0", "/dev/stdin"},
+                                                           {"/proc/self/fd/1", "/dev/stdout"},
+                                                           {"/proc/self/fd/2", "/dev/stderr"}};
+  for (const auto& [target, path] : links) {
+    if (::symlink(target, path) != 0 && errno != EEXIST) return false;
+  }
+  ::mkdir("/dev/pts", 0755);
+  return ::mount("devpts", "/dev/pts", "devpts", MS_NOSUID | MS_NOEXEC, "newinstance,ptmxmode=0666,max=512") == 0;
+}
+
 }  // namespace
 
 PrivateView::PrivateView(ViewChoice choice) : choice_(std::move(choice)) {
@@ -140,6 +153,7 @@ std::optional<ReasonId> PrivateView::enter() const {
   for (const auto& mount : mounts_) {
     if (const auto step = apply(mount)) return step;
   }
+  if (choice_.own_devices && !complete_devices()) return ReasonCode::isolation_failed;
   for (const auto& mount : mounts_) {
     if (mount.kind == ViewLayer::hidden && mount.is_folder && !make_read_only(mount.path.c_str()))
       return ReasonCode::covers_not_read_only;

@@ -35,7 +35,8 @@ struct ViewChoice {
   std::vector<ViewLayer> layers = {};              // those whose path does not exist are left out
   std::vector<std::string> read_only_mounts = {};  // of the machine
   bool own_ipc = false;
-  bool own_proc = false;  // for a job in a PID namespace
+  bool own_proc = false;     // for a job in a PID namespace
+  bool own_devices = false;  // /dev is hidden, and gets terminals and the usual links
 };
 
 class PrivateView {

@@ -1,0 +1,45 @@
+// GuestIds: gives each guest's user a uid that no other user's run has at that time.
+//
+// The search begins at a hash of the name. So a user mostly gets the same id again, and two sites on one machine
+// rarely meet. The runs' specs say who has which, also to a new daemon.
+#pragma once
+
+#include <map>
+#include <set>
+#include <string>
+
+#include "src/backends/shared/account.hpp"
+#include "src/backends/shared/disk/run_folders.hpp"
+#include "src/backends/shared/sandbox.hpp"
+
+namespace hansa {
+
+// "ana@wujiang"
+std::string guest_name(const StartRun& command);
+Account guest_account(uid_t id);
+// A container may have only some ids.
+bool machine_has_ids(const SandboxSettings& settings);
+
+class GuestIds {
+ public:
+  GuestIds(const SandboxSettings& settings, RunFolders folders);
+
+  // The run has the id from when its spec is written until it has ended. An error while others have all ids.
+  Result<Account> account_for(const StartRun& command);
+
+ private:
+  struct Holder {
+    std::string guest;
+    std::set<RunKey> runs;
+  };
+  bool is_over(const RunKey& run) const;
+  void forget_ended();
+
+  uid_t first_;
+  uid_t count_;
+  RunFolders folders_;
+  std::map<uid_t, Holder> holders_;
+  std::size_t starts_ = 0;
+};
+
+}  // namespace hansa
