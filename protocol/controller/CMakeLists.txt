@@ -12,6 +12,6 @@ hansa_library(hansa_controller
     placement/home_offers.cpp placement/market_facts.cpp placement/model_speeds.cpp placement/own_load.cpp
     placement/placer.cpp placement/promise_tracker.cpp placement/quotes.cpp placement/transfer_speeds.cpp
     policy/guest_use.cpp policy/pool_access.cpp policy/site_policy.cpp policy/user_quotas.cpp policy/user_use.cpp
-    shares/fair_shares.cpp shares/share_records.cpp shares/usage_meter.cpp
+    shares/fair_shares.cpp shares/journal_shares.cpp shares/share_records.cpp shares/usage_meter.cpp
     trust/peer_directory.cpp trust/site_checks.cpp trust/trust_service.cpp
   LINKS hansa_admission hansa_billing hansa_copies hansa_handoff hansa_market hansa_membership)

@@ -372,6 +372,7 @@ void Controller::job_changed(Now now, const JobId& id, Effects& out) {
   billing_->job_changed(now, id, out);
   const auto* job = origin_.find(id);
   quotas_.count(id, job);
+  submission_.job_changed(id, out);
   promises_.follow(now, id, job);
   placement_.load.follow(id);
   policy_.shares().follow(now.instant, id, job);

@@ -64,6 +64,8 @@ struct ControllerOptions {
   bool fair_shares = true;
   // Jobs of this origin that are not final. A submission past it is refused.
   std::size_t jobs_max = 1'000'000;
+  std::uint64_t disk_free_min = 0;
+  std::uint64_t chunk_store_bytes_max = UINT64_MAX;
   // A new job that is made of an ended one is not held to its user's limits.
   bool reruns_pass_limits = false;
   // Jobs without --mem tell hosts how large their node at home is (ResourceRequest::home_node).

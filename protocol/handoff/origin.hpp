@@ -154,6 +154,8 @@ class Origin {
   void set_reason(const JobId& id, const Reason& reason);
   // Reports the job as changed, so that whoever places jobs looks at it again.
   void look_again(const JobId& id) { touch(id); }
+  // Of a job or array that has ended, with its inputs. Its record and its results stay.
+  void drop_payload(const JobId& id, Effects& out);
 
   // --- A job's submission folder is read when the job first needs a copy of it.
   bool folder_is_unread(const JobId& id) const;

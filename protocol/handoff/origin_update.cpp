@@ -93,4 +93,14 @@ void Origin::confine(const JobId& id, const std::function<void(JobHome&)>& narro
   save(*job, out);
 }
 
+void Origin::drop_payload(const JobId& id, Effects& out) {
+  auto* job = find_own(id);
+  if (job == nullptr) return;
+  job->record.request.edit().home.edit().payload_bytes = 0;
+  save(*job, out);
+  out.persist.emplace_back(PutJobPayload{id, {}});
+  out.staging.emplace_back(DropJobFiles{.job = id, .inputs_only = true});
+  touch(id);
+}
+
 }  // namespace hansa

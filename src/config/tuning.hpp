@@ -33,6 +33,8 @@ inline ControllerOptions tuned_controller(const SiteConfig& config) {
                      .carbon_by_hour = config.billing.carbon_by_hour};
   options.fair_shares = config.placement.fair_shares && config.placement.order != "fifo";
   options.jobs_max = config.limits.queue_length_max;
+  options.disk_free_min = config.limits.disk_free_bytes_min;
+  options.chunk_store_bytes_max = config.limits.chunk_store_bytes_max;
   return options;
 }
 

@@ -178,7 +178,8 @@ std::vector<Shared<JobRequest>> RunIndex::requests_with_volumes() const {
 }
 
 std::optional<EncodedPayload> RunIndex::payload_of(const JobId& job) {
-  return payload_of_job(store_, job);
+  auto payload = payload_of_job(store_, job);
+  return payload && (*payload)->empty() ? std::nullopt : payload;  // Origin::drop_payload()
 }
 
 bool RunIndex::is_host(const SiteName& site, const RunKey& run) {

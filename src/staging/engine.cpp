@@ -77,7 +77,7 @@ void Engine::start(const DropRunFiles& command) {
 }
 
 void Engine::start(const DropJobFiles& command) {
-  result_puller_.drop(command.job);
+  if (!command.inputs_only) result_puller_.drop(command.job);
   if (command.outputs_only) return;
   checkpoint_puller_.drop(command.job);
   context_.bundles.drop(job_inputs_holder(command.job));

@@ -3,6 +3,7 @@
 #include <string_view>
 #include <utility>
 
+#include "hansa/types/platform_user.hpp"
 #include "protocol/wire/codec.hpp"
 
 namespace hansa {
@@ -20,6 +21,9 @@ int RecordWriter::prepare(sqlite::Database& database) {
       {&get_run_payload_, "SELECT payload FROM run_payloads WHERE store = ? AND number = ? AND task = ? AND epoch = ?"},
       {&drop_run_, "DELETE FROM runs WHERE store = ? AND number = ? AND task = ? AND epoch = ?"},
       {&drop_run_payload_, "DELETE FROM run_payloads WHERE store = ? AND number = ? AND task = ? AND epoch = ?"},
+      {&drop_large_run_payload_,
+       "DELETE FROM run_payloads WHERE store = ? AND number = ? AND task = ? AND epoch = ? AND length(payload) > "
+       "16384"},
       {&put_note_, "REPLACE INTO notes VALUES (?,?,?,?)"},
       {&put_fact_, "REPLACE INTO facts VALUES (?,?)"},
       {&put_copy_, "REPLACE INTO copies VALUES (?,?,?,?)"},
@@ -52,7 +56,12 @@ int RecordWriter::write_one(const DropJob& drop) {
 
 int RecordWriter::write_one(const PutRun& put) {
   if (const int code = put_run_.run(put.record.key, std::string_view(encode(put.record)))) return code;
-  return put.record.answered && erases_environments_ ? erase_environment(put.record.key) : 0;
+  if (!put.record.answered) return 0;
+  if (const int code = erases_environments_ ? erase_environment(put.record.key) : 0) return code;
+  // Each task of an array brings its script again, and an organisation could fill a host's journal that way.
+  const bool is_over = put.record.state != RunState::accepted && put.record.state != RunState::confirmed &&
+                       put.record.state != RunState::started;
+  return is_over && is_platform_user(put.record.request->user) ? drop_large_run_payload_.run(put.record.key) : 0;
 }
 
 // Only a guest's run has a payload of its own. The pages that it frees are overwritten.

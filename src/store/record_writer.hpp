@@ -37,6 +37,7 @@ class RecordWriter {
 
   sqlite::Statement put_job_, put_job_payload_, drop_job_, drop_job_payload_, drop_note_;
   sqlite::Statement put_run_, put_run_payload_, get_run_payload_, drop_run_, drop_run_payload_;
+  sqlite::Statement drop_large_run_payload_;
   sqlite::Statement put_note_, put_fact_, put_copy_, drop_copy_, put_document_, drop_document_;
   ChargeWriter charges_;
   sqlite::Database* database_ = nullptr;

@@ -143,6 +143,16 @@ struct SqliteStore::Parts {
     if (blank_log(file.string() + "-wal", log_bytes_of(1, page_bytes), log_length)) erased_from_log = writer.erased();
   }
 
+  // SQLite uses free pages again, but keeps them from the file system. Only a journal that is quick to copy is
+  // rewritten.
+  void shrink_if_mostly_free() {
+    constexpr std::int64_t free_pages_min = 1'024, used_pages_max = 16'384;
+    const auto free = database.number("PRAGMA freelist_count");
+    if (free < free_pages_min) return;
+    const auto used = database.number("PRAGMA page_count") - free;
+    if (used <= used_pages_max && free >= 2 * used && database.execute("VACUUM") == SQLITE_OK) shorten_log();
+  }
+
   Error cannot_write(int code) const {
     auto text = "cannot write to the journal " + file.string() + ": " + database.message();
     return sqlite::is_damage(code) ? corrupt(text + "; restore a copy of the state folder") : internal_error(text);
@@ -242,6 +252,7 @@ void SqliteStore::forget_environments() {
 }
 
 void SqliteStore::rest() {
+  if (!parts_->failed) parts_->shrink_if_mostly_free();
   if (!parts_->failed && parts_->erased_from_log != parts_->writer.erased()) parts_->erase_from_log();
   sqlite3_db_release_memory(parts_->database.handle());
 }

@@ -20,6 +20,7 @@ static Submission completed(Submission submission, Duration limit, const Eligibi
     own.dependencies = origin.resolve(own.dependencies);
   }
   if (limit > Duration{0} && request->resources.time_limit != limit) request.edit().resources.time_limit = limit;
+  if (is_platform_user(request->user)) request.edit().home.edit().payload_bytes = submission.payload->size();
   request = eligibility.narrowed(request, submission.needs);
   return submission;
 }
@@ -54,6 +55,7 @@ ApiReply JobSubmission::take_in(Now now, const Caller& caller, const SubmitJobs&
     mark_new_job(caller, marked);
     if (auto paid = billing::choose_budget(now, billing_, caller, marked); !paid) return paid.error();
   }
+  if (auto error = journal_.refuse(caller, call)) return std::move(*error);
   if (is_new || !options_.reruns_pass_limits || is_platform_user(caller.user)) {
     if (auto error = quotas_.refuse(now, caller, call)) return std::move(*error);
   }

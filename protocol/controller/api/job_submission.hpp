@@ -7,6 +7,7 @@
 #include "protocol/controller/options.hpp"
 #include "protocol/controller/placement/eligibility.hpp"
 #include "protocol/controller/policy/user_quotas.hpp"
+#include "protocol/controller/shares/journal_shares.hpp"
 #include "protocol/controller/site_condition.hpp"
 #include "protocol/effects.hpp"
 #include "protocol/handoff/origin.hpp"
@@ -34,6 +35,7 @@ class JobSubmission {
   // Why such a job is not taken in now; a quote and an update are refused for the same reasons.
   std::optional<Error> refuse(Now now, const Caller& caller, const JobRequest& request,
                               const ScriptNeeds& needs = {}) const;
+  void job_changed(const JobId& id, Effects& out) { journal_.follow(id, out); }
 
  private:
   enum class Source : std::uint8_t { user, ended_job };
@@ -47,6 +49,7 @@ class JobSubmission {
   UserQuotas& quotas_;
   Origin& origin_;
   Billing& billing_;
+  JournalShares journal_{options_, condition_, origin_};
 };
 
 }  // namespace hansa
