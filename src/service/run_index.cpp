@@ -115,9 +115,10 @@ void RunIndex::put(const RunRecord& record) {
                     (record.state == RunState::returned && !record.stopping);
   runs_[{known(record.key.job), record.key.epoch.value}] = {
       .origin = number_of(record.origin),
-      .user_hash = static_cast<std::uint32_t>(std::hash<std::string>{}(record.request->user)),
+      .user_hash = static_cast<std::uint32_t>(std::hash<std::string>{}(party_of(record.request->user))),
       .life = over ? staging::RunLife::ended : staging::RunLife::alive,
-      .files_need = files_need_of(record, over)};
+      .files_need = files_need_of(record, over),
+      .is_of_organisation = is_platform_user(record.request->user)};
 }
 
 std::optional<RunIndex::Placed> RunIndex::find(const JobId& job) const {
@@ -210,9 +211,19 @@ std::optional<staging::ChunkOwner> RunIndex::owner_of(const JobId& job) {
 
 std::string RunIndex::user_of(const RunKey& run) {
   const std::lock_guard lock(mutex_);
-  if (const auto* own = entry_of(run.job)) return person_of(*own->request);
+  if (const auto* own = entry_of(run.job)) return party_of(person_of(*own->request));
   const auto* here = run_of(run);
   return here == nullptr ? "" : std::to_string(here->user_hash) + " of " + sites_[here->origin].value;
+}
+
+std::optional<staging::ChunkOwner> RunIndex::party_of_run(const RunKey& run) {
+  if (auto own = owner_of(run.job)) return own;
+  auto guest = staging::ChunkOwner::user("guest " + user_of(run));
+  const std::lock_guard lock(mutex_);
+  const auto* here = run_of(run);
+  if (here == nullptr) return std::nullopt;
+  if (here->is_of_organisation) guest.group = guest.id;
+  return guest;
 }
 
 FilesNeed RunIndex::files_need(const RunKey& run) const {

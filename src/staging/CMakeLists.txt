@@ -3,10 +3,10 @@ hansa_library(hansa_staging
   SOURCES
     service.cpp engine.cpp workers.cpp
     store/chunk_index.cpp store/chunk_store.cpp store/chunk_sync.cpp store/disk_sync.cpp store/local_disk.cpp
-    store/chunk_owners.cpp store/manifest_book.cpp
+    store/chunk_owners.cpp store/held_shares.cpp store/manifest_book.cpp
     transfer/chunk_receiver.cpp transfer/chunk_server.cpp transfer/downloads.cpp transfer/progress.cpp transfer/rights.cpp
     inputs/input_fetcher.cpp inputs/input_limits.cpp inputs/submission_reader.cpp inputs/uploads.cpp
-    results/log_lines.cpp results/temporary_home.cpp
+    results/log_lines.cpp results/surplus.cpp results/temporary_home.cpp
     results/collect.cpp results/recollect.cpp results/result_collector.cpp results/result_puller.cpp
     results/deleted_files.cpp results/folder_records.cpp results/submission_folder.cpp
     checkpoints/checkpoint_folder.cpp checkpoints/checkpoint_inputs.cpp checkpoints/checkpoint_outputs.cpp

@@ -33,6 +33,11 @@ struct Context : Stores {
   std::vector<ContentHash> missing_for(const SiteName& site, const std::vector<ContentHash>& hashes) const {
     return site == options.self ? chunks.missing(hashes) : owners.missing(ChunkOwner::site(site), hashes);
   }
+  // Those of an organisation count against its share until the holder is dropped.
+  void count_results(const std::string& holder, const RunKey& run, const Manifest& results) const {
+    if (const auto party = seams.directory.organisation_of_run(run))
+      owners.held().count(holder, *party, chunks_of(results));
+  }
   UserWorkers::Queue file_workers(const RunKey& run) const { return workers.files().of(seams.directory.user_of(run)); }
 };
 

@@ -45,6 +45,13 @@ class StagingDirectory {
   virtual std::optional<ChunkOwner> owner_of(const JobId& job) = 0;
   // Whose share of the workers the run takes. No guest has the name of an own user.
   virtual std::string user_of(const RunKey& run) = 0;
+  // Whose share of the disk it takes. Only an organisation has a `group`.
+  virtual std::optional<ChunkOwner> party_of_run(const RunKey& run) { return owner_of(run.job); }
+
+  std::optional<ChunkOwner> organisation_of_run(const RunKey& run) {
+    const auto party = party_of_run(run);
+    return party && party->group ? party : std::nullopt;
+  }
 };
 
 // Where runs have their files, and what runs in them; a Backend has exactly this.

@@ -155,15 +155,23 @@ void StagingService::keep_only(const std::vector<JobId>& jobs, const std::vector
   for (auto* book : {bundles_.get(), outputs_.get()}) {
     for (auto& holder : book->holders()) idle.insert(std::move(holder));
   }
+  const auto count = [this](const ManifestBook& book, const std::string& holder,
+                            const std::optional<ChunkOwner>& party) {
+    if (party) owners_->held().count(holder, *party, book.held(holder));
+  };
   for (std::size_t i = 0; i < jobs.size() && !idle.empty(); ++i) {
+    if (const auto holder = file_name(jobs[i]); idle.contains(holder))
+      count(*outputs_, holder, directory_.organisation_of_run({.job = jobs[i]}));
     if (const auto holder = job_inputs_holder(jobs[i]); idle.erase(holder) > 0) set_owner(*bundles_, holder, jobs[i]);
     if (const auto holder = file_name(jobs[i]); idle.erase(holder) > 0) set_owner(*outputs_, holder, jobs[i]);
     if (const auto holder = deleted_holder(jobs[i]); idle.erase(holder) > 0) set_owner(*outputs_, holder, jobs[i]);
     idle.erase(checkpoint_copy_holder(jobs[i]));
   }
   for (std::size_t i = 0; i < runs.size() && !idle.empty(); ++i) {
-    idle.erase(run_inputs_holder(runs[i]));
-    idle.erase(collected_holder(runs[i]));
+    if (const auto holder = run_inputs_holder(runs[i]); idle.erase(holder) > 0)
+      count(*bundles_, holder, directory_.party_of_run(runs[i]));
+    if (const auto holder = collected_holder(runs[i]); idle.erase(holder) > 0)
+      count(*bundles_, holder, directory_.organisation_of_run(runs[i]));
     for (const auto& holder : checkpoint_state_holders(runs[i])) idle.erase(holder);
   }
   keep_only_records_of(options_, jobs, runs);
@@ -187,7 +195,7 @@ void StagingService::missing_chunks(const Uploader& uploader, const std::vector<
 
 void StagingService::put_chunk(const Uploader& uploader, const ContentHash& hash, std::string zstd,
                                std::function<void(Status)> answer) {
-  const auto user = to_hex(uploader.user.id);
+  const auto user = to_hex(uploader.user.share_holder().id);
   auto memory = upload_memory_.take({user, uploader.is_operator}, zstd.size());
   if (!memory) return answer(overloaded({ReasonCode::too_many_at_once, {{"what", "uploads"}}}));
   engine_.with_upload(user, [this, uploader, hash, memory = std::move(memory), zstd = std::move(zstd),

@@ -16,12 +16,20 @@ void restate(Outcome& outcome, Reason own) {
   outcome.reason.coded = std::move(own);
 }
 
+// A folder stands for its files that stayed.
+std::uint64_t files_named_by(const MissingResult& one) {
+  const auto* value = one.why.coded->code == ReasonCode::folder_partly_home ? one.why.coded->find("count") : nullptr;
+  const auto* count = value != nullptr ? std::get_if<double>(&value->value) : nullptr;
+  return count != nullptr && *count >= 1 && *count < 1e15 ? static_cast<std::uint64_t>(*count) : 1;
+}
+
 }  // namespace
 
 std::string to_text(const MissingResults& missing) {
   std::string text;
-  const auto named = std::min(missing.named.size(), named_in_text_max);
-  for (std::size_t i = 0; i < named; ++i) {
+  std::uint64_t named = 0;
+  for (std::size_t i = 0; i < std::min(missing.named.size(), named_in_text_max); ++i) {
+    named += files_named_by(missing.named[i]);
     if (i > 0) text += separator;
     text += "'" + missing.named[i].path + "' " + missing.named[i].why.text();
   }

@@ -28,6 +28,9 @@ MissingFiles::MissingFiles(const nlohmann::json& job) {
     if (named.size() == std::min(count, lines_max)) break;
     named.push_back(harmless("'" + text_of(file, "path") + "' " + text_of(file, "why")));
     host_may_have_some = host_may_have_some || text_of(file, "why_code") != "file_not_made";
+    if (text_of(file, "why_code") != "folder_partly_home") continue;
+    const auto further = number_of(object_of(file, "why_values"), "count") - 1;  // a folder counts as one
+    count -= static_cast<std::size_t>(std::clamp(further, 0.0, static_cast<double>(count - named.size())));
   }
   host_may_have_some = host_may_have_some || count > named.size();
 }

@@ -81,6 +81,7 @@ Result<InputFetcher::Missing> InputFetcher::plan(Fetch& fetch) const {
     if (auto held = context_.bundles.put(run_inputs_holder(fetch.run), manifest); !held.ok()) return held.error();
   }
   auto missing = missing_in_order(manifest, fetch.command.origin, context_);
+  if (auto fits = reserve_inputs(context_, fetch.command, manifest, missing); !fits.ok()) return fits.error();
   fetch.progress.bytes_here = total_bytes(fetch.command.volumes) + bytes_without(manifest, missing);
   return missing;
 }
@@ -166,6 +167,7 @@ void InputFetcher::laid_out(const Op& op, const Result<bool>& done) {
   if (!done.ok() && done.error().kind != ErrorKind::corrupt) return fail(op, reason_of(done.error()));
   if (!done.ok()) return lay_out_again(op, reason_of(done.error()));
   if (*done) {
+    count_inputs(context_, op->command, op->manifest);
     downloads_.drop(op->transfer());
     fetches_.end(op);
     return context_.seams.handler.on_event(InputsReady{op->run});

@@ -35,4 +35,28 @@ Status admit_inputs(const Context& context, const FetchInputs& command, const Ma
                                        state.size_bytes() - bytes_here);
 }
 
+static std::optional<ChunkOwner> guest_of(const Context& context, const FetchInputs& command) {
+  return command.origin == context.options.self ? std::nullopt : context.seams.directory.party_of_run(command.run);
+}
+
+// Only an organisation's checkpoint has to fit into a share.
+Status reserve_inputs(const Context& context, const FetchInputs& command, const Manifest& inputs,
+                      const std::vector<ContentHash>& missing) {
+  const auto guest = guest_of(context, command);
+  if (!guest || (!guest->group && !command.checkpoint.empty())) return success();
+  std::string list;
+  for (const auto& hash : chunks_of(inputs)) list.append(hash.bytes.begin(), hash.bytes.end());
+  std::uint64_t bytes = 0;
+  auto sizes = chunk_sizes_of(inputs);
+  for (const auto& hash : missing) bytes += sizes[hash];
+  if (context.uploads.reserve({run_inputs_holder(command.run), *guest, chunk_hash(list), bytes}) == bytes)
+    return success();
+  return overloaded({ReasonCode::inputs_beyond_share, {{"site", context.options.self.value}}});
+}
+
+void count_inputs(const Context& context, const FetchInputs& command, const Manifest& inputs) {
+  if (const auto guest = guest_of(context, command))
+    context.owners.held().count(run_inputs_holder(command.run), *guest, chunks_of(inputs));
+}
+
 }  // namespace hansa::staging

@@ -9,6 +9,12 @@ namespace hansa::staging {
 // For all files together, from those that the site has for other inputs than a checkpoint.
 BundleLimits limits_of_inputs(BundleLimits limits, const FetchInputs& command);
 
+// Makes room for those of a guest in its party's share. `missing` are the chunks that are still to come.
+Status reserve_inputs(const Context& context, const FetchInputs& command, const Manifest& inputs,
+                      const std::vector<ContentHash>& missing);
+// They are all here.
+void count_inputs(const Context& context, const FetchInputs& command, const Manifest& inputs);
+
 // Checks the files, and makes room for the checkpoint among them.
 Status admit_inputs(const Context& context, const FetchInputs& command, const Manifest& inputs);
 

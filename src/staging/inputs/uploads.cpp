@@ -7,6 +7,8 @@
 
 namespace hansa::staging {
 
+static constexpr std::uint64_t reserve_divisor = 16;
+
 std::vector<ContentHash> Uploads::missing(const Uploader& uploader, const std::vector<ContentHash>& hashes) const {
   auto absent = owners_.missing(uploader.owner(), hashes);
   if (!uploader.job) return absent;
@@ -39,10 +41,9 @@ Status Uploads::put_bytes(const Uploader& uploader, const ContentHash& hash, std
 }
 
 Status Uploads::admit(const Uploader& uploader, const ContentHash& hash, std::uint64_t bytes) const {
-  constexpr std::uint64_t reserve_divisor = 16;
   const auto percent = options_.upload_share_percent;
   if (uploader.is_operator || percent >= 100 || owners_.has(uploader.owner(), hash)) return success();
-  const auto own = owners_.bytes_sent_by(uploader.user);
+  const auto own = owners_.bytes_sent_by(uploader.user) + owners_.held().use_of(uploader.user).stored;
   const auto left_for_others = (own + bytes) * (100 - percent) / percent;
   const auto wanted_of = [&](std::uint64_t capacity) { return bytes + left_for_others + capacity / reserve_divisor; };
   const auto fits = [&] {
@@ -54,6 +55,27 @@ Status Uploads::admit(const Uploader& uploader, const ContentHash& hash, std::ui
   options_.make_room(wanted + wanted / (reserve_divisor - 1));  // the reserve grows with the room
   if (fits()) return success();
   return overloaded({ReasonCode::upload_share_used, {{"bytes", own}}});
+}
+
+// A little always fits, so that a short log comes home.
+std::uint64_t Uploads::reserve(const HeldShares::Wish& wish) const {
+  constexpr std::uint64_t granted_min = 16u << 10;
+  const auto percent = options_.upload_share_percent;
+  if (percent >= 100) return wish.bytes;
+  const auto room_after = [&, sent = owners_.bytes_sent_by(wish.party)](const HeldShares::Use& use) {
+    const auto less = [](std::uint64_t from, std::uint64_t taken) { return from - std::min(from, taken); };
+    const auto capacity = chunks_.capacity(options_.disk_free_min);
+    const auto free = less(capacity - capacity / reserve_divisor, chunks_.totals().bytes);
+    const auto own = sent + use.stored;
+    return std::max(granted_min, less((free + own) / 100 * percent, own + use.coming));
+  };
+  const auto try_to = [&] { return owners_.held().reserve(wish, room_after); };
+  if (try_to() == wish.bytes) return wish.bytes;
+  chunks_.shrink_to(0);
+  if (try_to() == wish.bytes) return wish.bytes;
+  const auto wanted = (wish.bytes + owners_.held().use_of(wish.party).stored) / percent * 100;
+  options_.make_room(wanted + wanted / (reserve_divisor - 1));
+  return try_to();
 }
 
 void Uploads::note_sent(const Uploader& uploader, const ContentHash& hash, std::uint64_t bytes) const {

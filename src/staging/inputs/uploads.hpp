@@ -26,6 +26,9 @@ class Uploads {
   // As those of ChunkStore. `overloaded` beyond the share, whether or not another has stored the same.
   Status put_frame(const Uploader& uploader, const ContentHash& hash, std::string_view zstd) const;
   Status put_bytes(const Uploader& uploader, const ContentHash& hash, std::string_view bytes) const;
+  // Room in the same share for files that no user uploads. Returns how many of the bytes fit. They count until the
+  // holder is dropped, or counted by what it holds.
+  std::uint64_t reserve(const HeldShares::Wish& wish) const;
 
  private:
   std::vector<ContentHash> inputs_of(const JobId& job) const;

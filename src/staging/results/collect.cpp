@@ -5,6 +5,7 @@
 
 #include <algorithm>
 #include <cerrno>
+#include <set>
 
 #include "hansa/types/reason.hpp"
 #include "protocol/wire/codec.hpp"
@@ -15,14 +16,12 @@
 #include "src/bundle/manifest_size.hpp"
 #include "src/bundle/paths.hpp"
 #include "src/bundle/stream_path.hpp"
+#include "src/staging/results/surplus.hpp"
 #include "src/staging/results/temporary_home.hpp"
 #include "src/staging/run_files/run_stream.hpp"
 
 namespace hansa::staging {
 namespace {
-
-// How many files beyond those that may travel are counted.
-constexpr std::size_t counted_max = 100'000;
 
 bool lies_in(const std::string& folder, const std::string& path) {
   return folder.empty() || (path.starts_with(folder) && path.size() > folder.size() && path[folder.size()] == '/');
@@ -56,12 +55,15 @@ class Collection {
   }
   void note_unused(int root, const std::vector<Glob>& globs, const WalkedTree& tree);
   void leave_out_surplus(std::vector<ManifestEntry>& found);
+  std::uint64_t share_for(std::uint64_t bytes) const;
+  WalkOptions walk_options(const std::vector<Glob>& globs);
   void fit_list();
 
   const WantedOutputs& wanted_;
   const BundleLimits& limits_;
   ChunkSink& sink_;
   Collected collected_;
+  Surplus surplus_{limits_};
 };
 
 Status Collection::add_stream(const Result<Fd>& file, std::string_view entry_path, bool even_if_empty) {
@@ -76,6 +78,7 @@ Status Collection::add_stream(const Result<Fd>& file, std::string_view entry_pat
     miss(entry, {ReasonCode::file_too_large, {{"most_bytes", limits_.bytes_max}}});
     return success();
   }
+  if (share_for(size) < size) return miss(entry, wanted_.beyond_share), success();
   auto packed = pack_file(file->get(), entry, sink_);
   if (!packed.ok() && packed.error().kind != ErrorKind::refused) return packed;
   if (!packed.ok()) miss(entry, without_path(reason_of(packed.error())));
@@ -105,8 +108,8 @@ Status Collection::add_files(const Result<std::string>& folder, const std::vecto
     return success();
   }
   auto limits = limits_;
-  limits.entries_max += counted_max;
-  auto tree = walk_tree(root->get(), globs, limits);
+  limits.entries_max += Surplus::walked_max;
+  auto tree = walk_tree(root->get(), globs, limits, walk_options(globs));
   make_own_links_relative(*folder, tree.found);
   for (auto& entry : tree.found) {
     if (!wanted_.sent_from.empty())
@@ -133,11 +136,30 @@ Status Collection::add_files(const Result<std::string>& folder, const std::vecto
 
 // Before any of it is read. The streams are in already.
 void Collection::leave_out_surplus(std::vector<ManifestEntry>& found) {
-  const auto room = limits_.entries_max - std::min(limits_.entries_max, collected_.manifest.entries.size());
-  if (found.size() <= room) return;
-  const Reason why(ReasonCode::too_many_files, {{"most", limits_.entries_max}});
-  for (auto i = room; i < found.size(); ++i) miss(found[i], why);
-  found.resize(room);
+  surplus_.fit_limits(found, collected_.manifest);
+  std::uint64_t bytes = 0;
+  for (const auto& entry : found) bytes += entry.size_bytes;
+  surplus_.fit_bytes(found, share_for(bytes), wanted_.beyond_share);
+  surplus_.tell(collected_.missing, collected_.manifest.changes);
+}
+
+// How many of so many further bytes fit.
+std::uint64_t Collection::share_for(std::uint64_t bytes) const {
+  const auto taken = collected_.manifest.size_bytes();
+  return wanted_.reserve ? std::max(wanted_.reserve(taken + bytes), taken) - taken : bytes;
+}
+
+// Files that were sent are always compared.
+WalkOptions Collection::walk_options(const std::vector<Glob>& globs) {
+  std::set<std::string_view> sent;
+  if (wanted_.unless_in != nullptr) {
+    for (const auto& entry : wanted_.unless_in->entries) sent.insert(entry.path);
+  }
+  return {.ignores = [this, &globs, sent = std::move(sent)](const std::string& path, bool is_folder) {
+    if (is_folder) return false;
+    return !sent.contains(path) && std::ranges::any_of(globs, [&](const Glob& glob) { return glob.matches(path); }) &&
+           surplus_.skips(path);
+  }};
 }
 
 // A path that was named counts as missing, a pattern may match nothing. What lies in a refused folder was not looked
@@ -172,16 +194,10 @@ void Collection::fit_list() {
     changes = {.is_listed = true, .left_out = {""}};
   }
   const std::uint64_t reserve = changes.is_listed ? 65'536 : 16;  // for the names of what is left out
-  auto room = chunk_bytes_max - reserve - encoded_bytes({.shared_chunks = collected_.manifest.shared_chunks});
-  std::erase_if(entries, [&](const ManifestEntry& entry) {
-    const auto size = encode(Manifest{{entry}}).size();
-    if (size > room) {
-      miss(entry, {ReasonCode::file_list_full, {{"most_bytes", chunk_bytes_max}}});
-      return true;
-    }
-    room -= size;
-    return false;
-  });
+  const auto room = chunk_bytes_max - reserve - encoded_bytes({.shared_chunks = collected_.manifest.shared_chunks});
+  const auto listed_bytes = [](const ManifestEntry& entry) { return encode(Manifest{{entry}}).size(); };
+  surplus_.fit(entries, room, listed_bytes, {ReasonCode::file_list_full, {{"most_bytes", chunk_bytes_max}}});
+  surplus_.tell(collected_.missing, changes);
 }
 
 Result<Collected> Collection::finish() {

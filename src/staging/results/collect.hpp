@@ -36,6 +36,9 @@ struct WantedOutputs {
   std::string sent_from{};              // their folder at home
   bool has_stream_files = false;        // the run made them where its user wants them
   bool with_home = false;               // also what it left in its temporary home
+  // Of an organisation: how many of so many bytes fit into its share, and what is said of the others.
+  std::function<std::uint64_t(std::uint64_t bytes)> reserve{};
+  Reason beyond_share{};
 };
 
 WantedOutputs wanted_outputs(const JobPayload& payload);

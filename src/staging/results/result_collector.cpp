@@ -40,6 +40,12 @@ Result<Collected> ResultCollector::collect(Collection& collection) const {
   if (wanted.unless_in != nullptr) wanted.layout = layout_of(context_.options, command.run);
   if (!command.checkpoint.empty())
     collection.checkpoint = watcher_.last_state(command.run, *collection.watch, collection.cancelled);
+  if (const auto party = context_.seams.directory.organisation_of_run(command.run)) {
+    wanted.reserve = [this, party, holder = collected_holder(command.run)](std::uint64_t bytes) {
+      return context_.uploads.reserve({holder, *party, chunk_hash(holder), bytes});
+    };
+    wanted.beyond_share = {ReasonCode::file_beyond_share, {{"site", context_.options.self.value}}};
+  }
   StoreSink sink(context_.chunks, collection);
   auto found = collect_outputs(context_.seams.folders, command.run, wanted, context_.options.output_limits, sink);
   if (!found.ok()) return found;
@@ -59,6 +65,7 @@ Status ResultCollector::hold(const Collection& collection, Collected& found) con
   if (const auto& folder = collection.command.checkpoint; !folder.empty()) {
     if (auto added = add_to_outputs(context_, folder, collection.checkpoint.files, found); !added.ok()) return added;
   }
+  context_.count_results(collected_holder(collection.run), collection.run, found.manifest);
   if (found.manifest.empty()) return success();
   auto held = context_.bundles.put(collected_holder(collection.run), found.manifest);
   if (held.ok()) context_.rights.forget(collection.run);

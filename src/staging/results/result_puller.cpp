@@ -10,6 +10,7 @@
 #include "src/staging/results/folder_records.hpp"
 #include "src/staging/results/log_lines.hpp"
 #include "src/staging/results/submission_folder.hpp"
+#include "src/staging/results/surplus.hpp"
 #include "src/staging/store/sink_and_source.hpp"
 
 namespace hansa::staging {
@@ -75,9 +76,9 @@ Result<ResultPuller::Missing> ResultPuller::plan(ResultPull& pull) {
   if (!encoded.ok()) return Missing{pull.outputs};
   auto manifest = decode<Manifest>(*encoded);
   if (!manifest.ok()) return manifest.error();
-  const auto left_out = leave_out_unsound(*manifest, context_.options.output_limits, BundleUse::outputs);
-  const auto wanted = left_out.empty() ? WantedOutputs{} : wanted_by(pull.run.job);
   pull.missing = {};
+  const auto left_out = leave_out_unsound(*manifest, leave_out_surplus(pull, *manifest), BundleUse::outputs);
+  const auto wanted = left_out.empty() ? WantedOutputs{} : wanted_by(pull.run.job);
   for (const auto& one : left_out) miss_entry(pull.missing, one.path, one.why.why(), wanted);
   pull.manifest = std::move(manifest).value();
   pull.has_manifest = true;
@@ -88,6 +89,24 @@ Result<ResultPuller::Missing> ResultPuller::plan(ResultPull& pull) {
   if (missing.empty() || !is_here(pull)) return missing;
   recollector_.recollect(pull.run);
   return context_.chunks.missing(missing);
+}
+
+// Returns the limits that the rest has to keep. What ran here was counted when it was collected.
+BundleLimits ResultPuller::leave_out_surplus(ResultPull& pull, Manifest& results) const {
+  auto limits = context_.options.output_limits;
+  Surplus surplus(limits);
+  surplus.fit_limits(results.entries);
+  if (const auto party = context_.seams.directory.organisation_of_run(pull.run); party && !is_here(pull)) {
+    // What came before a restart has its room already.
+    const auto all = std::min(limits.bytes_max, results.size_bytes());
+    const auto here = std::min(all, bytes_without(results, context_.missing_for(pull.host, chunks_of(results))));
+    limits.bytes_max =
+        here + context_.uploads.reserve({pull_holder(pull.run), *party, chunk_hash(pull_holder(pull.run)), all - here});
+    surplus.fit_bytes(results.entries, limits.bytes_max,
+                      {ReasonCode::file_beyond_share, {{"site", context_.options.self.value}}});
+  }
+  surplus.tell(pull.missing, results.changes);
+  return limits;
 }
 
 void ResultPuller::refuse(const Op& op, const Error& why) {
@@ -110,6 +129,7 @@ void ResultPuller::bring_home(const Op& op) {
     leave_out_lost(*op);
     const auto holder = file_name(op->run.job);
     if (const auto owner = context_.seams.directory.owner_of(op->run.job)) context_.outputs.set_owner(holder, *owner);
+    context_.count_results(holder, op->run, op->manifest);
     return context_.outputs.put(holder, op->manifest);
   };
   pulls_.in_background(op, context_.file_workers(op->run), keep,

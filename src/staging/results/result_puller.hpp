@@ -35,6 +35,7 @@ class ResultPuller final : public Puller<ResultPull> {
   void refuse(const Op& op, const Error& why) override;
   void bring_home(const Op& op) override;
 
+  BundleLimits leave_out_surplus(ResultPull& pull, Manifest& results) const;
   WantedOutputs wanted_by(const JobId& job) const;
   void leave_out_lost(ResultPull& pull) const;
   bool take_earlier_outputs(ResultPull& pull) const;

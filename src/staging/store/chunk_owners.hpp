@@ -18,6 +18,7 @@
 
 #include "src/staging/store/chunk_owner.hpp"
 #include "src/staging/store/chunk_store.hpp"
+#include "src/staging/store/held_shares.hpp"
 
 namespace hansa::staging {
 
@@ -43,6 +44,7 @@ class ChunkOwners {
   // The disk space of what the owner, or its whole group, has sent and still has a claim to.
   std::uint64_t bytes_sent_by(const ChunkOwner& owner) const;
   void drop_expired();
+  HeldShares& held() { return held_; }
 
  private:
   struct Claim {
@@ -61,6 +63,7 @@ class ChunkOwners {
   const std::string folder_;
   ChunkStore& chunks_;
   Disk& disk_;
+  HeldShares held_{chunks_};
   mutable std::mutex mutex_;  // taken before the store's
   Claims claims_;
   std::map<ChunkOwner, std::uint64_t> bytes_sent_;

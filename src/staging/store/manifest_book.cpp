@@ -119,6 +119,7 @@ void ManifestBook::drop(const std::string& holder) {
   if (encoded.ok() || encoded.error().kind != ErrorKind::not_found) disk_.remove(path_of(holder));
   if (encoded.ok()) release(holder, *encoded);
   owner_of_.erase(holder);
+  owners_.held().drop(holder);
 }
 
 void ManifestBook::release(const std::string& holder, const std::string& encoded) {

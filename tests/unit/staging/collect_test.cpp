@@ -251,8 +251,8 @@ TEST_F(Collect, BringsAsManyFilesAsMayTravelAndCountsTheRest) {
   const auto collected = collect({"res"}, {.entries_max = 100});
   EXPECT_EQ(collected.manifest.entries.size(), 100u);
   EXPECT_EQ(collected.missing.count, 54u) << "of the log, 151 files and two folders";
-  EXPECT_EQ(collected.missing.named.size(), MissingResults::named_max);
-  EXPECT_EQ(collected.missing.named[0].why.why().code, ReasonCode::too_many_files);
+  EXPECT_EQ(collected.missing.named.size(), 1u);
+  EXPECT_EQ(collected.missing.named[0].why.why().within("why").code, ReasonCode::too_many_files);
 }
 
 TEST_F(Collect, BringsAsManyFilesAsTheListHolds) {
@@ -262,7 +262,7 @@ TEST_F(Collect, BringsAsManyFilesAsTheListHolds) {
   const auto collected = collect({"*"});
   EXPECT_GT(collected.manifest.entries.size(), 16'000u);
   EXPECT_EQ(collected.manifest.entries.size() + collected.missing.count, 18'001u);
-  EXPECT_EQ(collected.missing.named[0].why.why().code, ReasonCode::file_list_full);
+  EXPECT_EQ(collected.missing.named[0].why.why().within("why").code, ReasonCode::file_list_full);
   EXPECT_LE(encode(collected.manifest).size(), chunk_bytes_max);
 }
 
