@@ -115,7 +115,7 @@ void RunIndex::put(const RunRecord& record) {
                     (record.state == RunState::returned && !record.stopping);
   runs_[{known(record.key.job), record.key.epoch.value}] = {
       .origin = number_of(record.origin),
-      .user_hash = static_cast<std::uint32_t>(std::hash<std::string>{}(party_of(record.request->user))),
+      .user_hash = staging::hash_of_party(record.request->user),
       .life = over ? staging::RunLife::ended : staging::RunLife::alive,
       .files_need = files_need_of(record, over),
       .is_of_organisation = is_platform_user(record.request->user)};
@@ -213,7 +213,7 @@ std::string RunIndex::user_of(const RunKey& run) {
   const std::lock_guard lock(mutex_);
   if (const auto* own = entry_of(run.job)) return party_of(person_of(*own->request));
   const auto* here = run_of(run);
-  return here == nullptr ? "" : std::to_string(here->user_hash) + " of " + sites_[here->origin].value;
+  return here == nullptr ? "" : staging::guest_party(here->user_hash, sites_[here->origin]);
 }
 
 std::optional<staging::ChunkOwner> RunIndex::party_of_run(const RunKey& run) {

@@ -10,6 +10,7 @@
 #include "hansa/ports/staging.hpp"
 #include "hansa/types/ids.hpp"
 #include "hansa/types/job.hpp"
+#include "hansa/types/platform_user.hpp"
 #include "hansa/types/result.hpp"
 #include "messages/run_files.hpp"
 #include "protocol/wire/bulk_messages.hpp"
@@ -27,6 +28,14 @@ class BulkSender {
 };
 
 enum class RunLife : std::uint8_t { unknown, alive, ended };  // alive: accepted, queued or running
+
+// A host remembers only this of each guest's user.
+inline std::uint32_t hash_of_party(const std::string& user) {
+  return static_cast<std::uint32_t>(std::hash<std::string>{}(party_of(user)));
+}
+inline std::string guest_party(std::uint32_t hash, const SiteName& origin) {
+  return std::to_string(hash) + " of " + origin.value;
+}
 
 // Who may read what, from the records of the handoff.
 class StagingDirectory {

@@ -164,7 +164,10 @@ Status Daemon::Parts::open_staging(const StoredState& stored) {
   const RunFolders runs(traits.runs_folder.empty() ? config.state : traits.runs_folder);
   calls = std::make_unique<CallRelay>(config.site, runs, traits.runs_on_other_machines, *directory, bulk);
   auto options = staging_options(config);
-  options.make_room = std::bind_front(&Parts::wait_for_room, this);
+  options.make_room = [this](std::uint64_t bytes) {
+    volume_service->volumes().cache().yield_disk(bytes);
+    wait_for_room(bytes);
+  };
   auto opened = staging::StagingService::open(std::move(options), {.directory = *directory,
                                                                    .sender = bulk,
                                                                    .folders = *folders,

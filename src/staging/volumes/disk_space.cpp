@@ -59,6 +59,15 @@ std::uint64_t free_disk_bytes(const std::string& folder) {
   return ::statvfs(folder.c_str(), &space) == 0 ? std::uint64_t{space.f_bavail} * space.f_frsize : UINT64_MAX;
 }
 
+bool on_one_disk(const std::string& one, const std::string& other) {
+  const auto device_of = [](const std::string& path) {
+    struct stat facts {};
+    if (::stat(path.c_str(), &facts) != 0) ::stat(path.substr(0, path.rfind('/')).c_str(), &facts);
+    return facts.st_dev;
+  };
+  return device_of(one) == device_of(other);
+}
+
 void mark_used(const std::string& path) {
   ::utimensat(AT_FDCWD, path.c_str(), nullptr, 0);
 }

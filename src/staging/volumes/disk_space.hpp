@@ -16,6 +16,8 @@ std::uint64_t tree_bytes(const std::string& path);
 // Also where folders are read-only.
 void remove_volume_tree(const std::string& path);
 std::uint64_t free_disk_bytes(const std::string& folder);
+// A folder that is not there yet counts by its parent.
+bool on_one_disk(const std::string& one, const std::string& other);
 
 // The time of the last change is that of the last use.
 void mark_used(const std::string& path);

@@ -32,6 +32,8 @@ struct VolumeOptions {
   UnpackImage unpack_image{};
   // Asked before `bytes` are refused for lack of disk space. It may wait some seconds.
   std::function<void(std::uint64_t bytes)> make_room = [](std::uint64_t) {};
+  // Asked before that, for an upload. Volumes sets it.
+  std::function<void(std::uint64_t bytes)> shrink_cache = [](std::uint64_t) {};
 };
 
 }  // namespace hansa::staging

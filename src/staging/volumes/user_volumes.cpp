@@ -186,7 +186,8 @@ Status UserVolumes::reserve(std::uint64_t bytes, bool is_draft) {
     if (wanted > options_.quota_bytes) return over_quota();
     const auto is_short = [&] { return free_disk_bytes(folder_) < options_.disk_free_min + wanted; };
     if (!is_short()) return success();
-    options_.make_room(wanted);
+    options_.shrink_cache(wanted + file_overhead_bytes);
+    if (is_short()) options_.make_room(wanted);
     return is_short() ? Status(refusal(ReasonCode::volume_disk_full)) : success();
   };
   if (!check()) {

@@ -16,10 +16,13 @@
 namespace hansa::staging {
 namespace {
 
+// Idle volumes leave this much for new jobs, whose submission can't wait for the cache.
+constexpr std::uint64_t journal_room_bytes = 16u << 20;
+
 Status write_about(const VolumeCache::Entry& entry, const std::string& whole_in, std::uint64_t file_bytes) {
   std::ostringstream text;
   text << entry.origin << ' ' << to_hex(entry.hash) << ' ' << entry.is_image << ' ' << whole_in << ' ' << file_bytes
-       << ' ' << std::quoted(entry.name) << '\n';
+       << ' ' << std::quoted(entry.name) << ' ' << std::quoted(entry.organisation) << '\n';
   if (replace_file(entry.folder + "/about", text.str(), {})) return success();
   return file_error(ReasonCode::path_not_written, "about", errno);
 }
@@ -79,6 +82,7 @@ void VolumeCache::take_up(const std::string& folder) {
   about >> entry->origin >> hex >> entry->is_image >> entry->whole_in >> entry->file_bytes >> std::quoted(entry->name);
   const auto hash = parse_hash(hex);
   if (!about || !hash) return remove_volume_tree(folder);
+  about >> std::quoted(entry->organisation);  // release 0.3.0 wrote none
   entry->folder = folder;
   entry->hash = *hash;
   entry->used_ns = last_used_ns(folder);
@@ -161,7 +165,8 @@ void VolumeCache::note_speed(const SiteName& origin, double bytes_per_second) {
 
 // --- Filling --------------------------------------------------------------------------------------------------------
 
-Result<VolumeCache::Slot> VolumeCache::begin(const SiteName& origin, const Volume& volume) {
+Result<VolumeCache::Slot> VolumeCache::begin(const SiteName& origin, const Volume& volume,
+                                             const std::string& organisation) {
   if (auto made = make_folder(options_.cache_folder); !made) return made.error();
   ::chmod(options_.cache_folder.c_str(), 0711);
   std::unique_lock lock(mutex_);
@@ -178,6 +183,7 @@ Result<VolumeCache::Slot> VolumeCache::begin(const SiteName& origin, const Volum
               .is_image = volume.kind == VolumeKind::image,
               .name = cut_to_bytes(volume.name, 1'024)};
   }
+  entry->organisation = organisation;
   entry->is_filling = true;
   lock.unlock();
   remove_all_but_chunks(*entry);
@@ -249,7 +255,7 @@ void VolumeCache::tidy() {
     const std::lock_guard again(mutex_);
     if (entry->is_whole()) entry->whole_in = "always";
   }
-  make_room(0, 0);
+  make_room(0, is_beside_store_ ? journal_room_bytes : 0);
 }
 
 }  // namespace hansa::staging

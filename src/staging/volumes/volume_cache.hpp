@@ -16,11 +16,13 @@
 #include <map>
 #include <memory>
 #include <mutex>
+#include <set>
 #include <string>
 #include <unordered_set>
 #include <vector>
 
 #include "hansa/types/volume.hpp"
+#include "src/staging/volumes/disk_space.hpp"
 #include "src/staging/volumes/options.hpp"
 
 namespace hansa::staging {
@@ -33,6 +35,7 @@ class VolumeCache final : public VolumeEstimator {
     ContentHash hash;
     bool is_image = false;
     std::string name;
+    std::string organisation{};  // of that origin, which brought it; empty: another user did
 
     // Under the cache's lock.
     std::string whole_in = "-";  // "-": unfinished; "always": synced; else the boot in which it was written
@@ -60,11 +63,14 @@ class VolumeCache final : public VolumeEstimator {
   void note_speed(const SiteName& origin, double bytes_per_second);
 
   // --- Filling. begin() takes up an unfinished entry or makes one; complete() or abandon() gives it back.
-  Result<Slot> begin(const SiteName& origin, const Volume& volume);
+  Result<Slot> begin(const SiteName& origin, const Volume& volume, const std::string& organisation);
   // Makes room for the entry to take so much, of which `unwritten` is not on the disk yet.
   Status reserve(Entry& entry, std::uint64_t file_bytes, std::uint64_t chunk_bytes, std::uint64_t unwritten);
   // Drops what no run needs, until the disk has so much to spare. False if nothing went.
   bool free_disk(std::uint64_t bytes);
+  // The same for uploads, jobs and results, if they lie on the same disk.
+  void yield_disk(std::uint64_t bytes);
+  std::uint64_t idle_bytes() const override;
   bool has_spare_room(std::uint64_t bytes) const;
   // True when the entry has the chunk now, from an earlier attempt or from another volume.
   bool take_chunk(Entry& entry, const ContentHash& hash);
@@ -83,11 +89,14 @@ class VolumeCache final : public VolumeEstimator {
   std::uint64_t used_bytes() const;
   Error no_room() const;
   void forget_ended_runs();
+  std::set<ContentHash> pinned_volumes() const;
+  Status keep_to_share(const Entry& entry, std::uint64_t bytes, std::uint64_t unwritten);
   std::string take_victim();
   bool make_room(std::uint64_t bytes, std::uint64_t unwritten);
 
   const VolumeOptions& options_;
   const std::function<bool(const RunKey&)> is_alive_;
+  const bool is_beside_store_ = on_one_disk(options_.cache_folder, options_.store_folder);
   std::mutex room_mutex_;  // one thread makes room at a time; taken first
   mutable std::mutex mutex_;
   std::vector<Slot> entries_;

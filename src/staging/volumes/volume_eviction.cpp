@@ -34,12 +34,63 @@ void VolumeCache::forget_ended_runs() {
   std::erase_if(pins_, [this](const auto& pin) { return !is_alive_(pin.first); });
 }
 
+std::set<ContentHash> VolumeCache::pinned_volumes() const {
+  std::set<ContentHash> pinned;
+  for (const auto& pin : pins_) pinned.insert(pin.second.begin(), pin.second.end());
+  return pinned;
+}
+
+std::uint64_t VolumeCache::idle_bytes() const {
+  if (!is_beside_store_) return 0;
+  const std::lock_guard lock(mutex_);
+  const auto pinned = pinned_volumes();
+  std::uint64_t bytes = 0;
+  for (const auto& entry : entries_) {
+    if (!entry->is_filling && !pinned.contains(entry->hash)) bytes += entry->file_bytes;
+  }
+  return bytes;
+}
+
+void VolumeCache::yield_disk(std::uint64_t bytes) {
+  if (is_beside_store_) free_disk(bytes);
+}
+
+// An organisation's copies count unpacked. Beyond half of the cache its own idle ones go, and not those of others. The
+// ones in use must fit into its quota, and into half of the room that everything else leaves on the disk.
+Status VolumeCache::keep_to_share(const Entry& entry, std::uint64_t bytes, std::uint64_t unwritten) {
+  const auto free = free_disk_bytes(options_.cache_folder);
+  auto room = free - std::min(free, options_.disk_free_min) + (bytes - unwritten);
+  std::multimap<std::int64_t, Slot> idle;  // its own, the oldest first
+  std::uint64_t spare = 0;
+  std::unique_lock lock(mutex_);
+  forget_ended_runs();
+  const auto pinned = pinned_volumes();
+  for (const auto& each : entries_) {
+    const bool is_own = each->origin == entry.origin && each->organisation == entry.organisation;
+    const bool is_idle = !each->is_filling && !pinned.contains(each->hash);
+    if (!each->is_filling) room += each->chunk_bytes + (is_own || is_idle ? each->file_bytes : 0);
+    if (is_own) (is_idle ? spare : bytes) += each->file_bytes;
+    if (is_own && is_idle) idle.emplace(each->used_ns, each);
+  }
+  const auto share = std::min(options_.quota_bytes, room / 2);
+  if (bytes > share) return overloaded({ReasonCode::cache_share_used, {{"most_bytes", share}}});
+  std::vector<std::string> victims;
+  for (const auto& [used_ns, victim] : idle) {
+    if (bytes + spare <= std::min(share, options_.cache_bytes_max / 2)) break;
+    spare -= victim->file_bytes;
+    victims.push_back(victim->folder);
+    std::erase(entries_, victim);
+  }
+  lock.unlock();
+  for (const auto& victim : victims) remove_victim(victim);
+  return success();
+}
+
 // The folder to remove next; empty when all is needed. First go the chunks of data sets and environments, which double
 // their size. Then go the volumes that no run needs, and last the layers of images in use.
 std::string VolumeCache::take_victim() {
   forget_ended_runs();
-  std::set<ContentHash> pinned;
-  for (const auto& pin : pins_) pinned.insert(pin.second.begin(), pin.second.end());
+  const auto pinned = pinned_volumes();
   const auto oldest = [this](const auto& is_meant) {
     Slot found;
     for (const auto& entry : entries_) {
@@ -100,6 +151,9 @@ Status VolumeCache::reserve(Entry& entry, std::uint64_t file_bytes, std::uint64_
   };
   count_as(0, 0);
   const auto bytes = file_bytes + chunk_bytes;
+  if (!entry.organisation.empty()) {
+    if (auto fits = keep_to_share(entry, bytes, unwritten); !fits) return fits;
+  }
   if (!make_room(bytes, unwritten)) {
     if (bytes <= options_.cache_bytes_max) options_.make_room(unwritten);
     if (!make_room(bytes, unwritten)) return no_room();

@@ -120,7 +120,7 @@ class CacheFiller : private VolumeFill {
 Status fill_cache(const VolumeFill& fill) {
   if (!fill.cache.folder_of(fill.origin, fill.volume).empty()) return success();
   if (auto fits = fill.cache.estimate(fill.origin, {fill.volume}); !fits) return overloaded(reason_of(fits.error()));
-  const auto entry = fill.cache.begin(fill.origin, fill.volume);
+  const auto entry = fill.cache.begin(fill.origin, fill.volume, fill.organisation);
   if (!entry) return entry.error();
   auto filled = CacheFiller(fill, **entry).run();
   if (!filled) fill.cache.abandon(**entry);

@@ -17,6 +17,7 @@ struct VolumeFill {
   const SiteName& origin;
   const Volume& volume;
   std::function<void(std::uint64_t bytes)> on_progress;
+  std::string organisation{};
 };
 
 // Blocks. Kind `refused` or `corrupt`: the volume itself is bad.

@@ -28,6 +28,7 @@ class VolumeStager {
     std::vector<Volume> volumes;  // that are still to come
     std::function<void(std::uint64_t bytes)> on_progress;
     std::function<void(const Status&)> on_end;
+    std::string organisation{};  // whose share of the cache it takes; empty: none
     std::uint64_t bytes_done = 0;
   };
 
@@ -48,6 +49,7 @@ class VolumeStager {
     Volume volume;
     RunKey run;  // whose right it uses
     std::shared_ptr<VolumeDownload> download;
+    std::string organisation;
     std::list<Order> waiting{};
   };
   void join_transfer(Order order);

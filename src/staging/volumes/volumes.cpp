@@ -16,6 +16,7 @@ Volumes::Volumes(VolumeOptions options, VolumeSeams seams)
       cache_(options_, [this](const RunKey& run) { return seams_.directory.life_of(run) == RunLife::alive; }),
       stager_(options_, store_, cache_, seams_.sender),
       timer_([this](Instant now) { return tidy(now); }) {
+  options_.shrink_cache = std::bind_front(&VolumeCache::yield_disk, &cache_);
   timer_.post([] {});
 }
 
@@ -87,7 +88,8 @@ void Volumes::stage(const FetchInputs& command, Done done) {
                      [this, run](std::uint64_t bytes) {
                        seams_.handler.on_event(InputsProgress{run, bytes});
                      },
-                 .on_end = std::move(on_end)});
+                 .on_end = std::move(on_end),
+                 .organisation = seams_.directory.organisation_of_run(run) ? seams_.directory.user_of(run) : ""});
 }
 
 std::vector<StagedVolume> Volumes::staged(const SiteName& origin, const std::vector<Volume>& volumes) {
@@ -128,7 +130,8 @@ Status Volumes::begin_copy(const SiteName& from, const VolumeOffer& message) {
     copies_.erase(key);
     if (!status) copies_[key] = {.volume = key.second, .problem = reason_of(status.error())};
   };
-  stager_.stage({{}, from, message.user, {message.volume}, on_progress, on_end});
+  const auto party = from == options_.self ? party_of(message.user) : guest_party(hash_of_party(message.user), from);
+  stager_.stage({{}, from, party, {message.volume}, on_progress, on_end, is_platform_user(message.user) ? party : ""});
   return success();
 }
 

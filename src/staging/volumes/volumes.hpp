@@ -61,7 +61,7 @@ class Volumes final : public RunVolumes {
   Status begin_copy(const SiteName& from, const VolumeOffer& message);
   Instant tidy(Instant now);
 
-  const VolumeOptions options_;
+  VolumeOptions options_;
   const VolumeSeams seams_;
   VolumeStore store_;
   VolumeCache cache_;
