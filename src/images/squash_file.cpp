@@ -173,6 +173,7 @@ Result<std::uint64_t> squashfs_offset(std::string_view beginning) {
   constexpr std::uint64_t partition = 0x4004, squashfs = 1, primary = 2, overlay = 4;
   if (beginning.starts_with(squashfs_magic)) return std::uint64_t{0};
   if (beginning.find("SIF_MAGIC", magic_at) != magic_at) return refusal(ReasonCode::image_file_unknown);
+  if (beginning.size() < table_at + entry_bytes) return refusal(ReasonCode::image_file_cut);
   std::uint64_t offset = 0, left = number_at(beginning, count_at, 8);
   for (auto at = number_at(beginning, table_at, 8); left > 0 && at < beginning.size(); --left, at += entry_bytes) {
     const auto entry = beginning.substr(at, entry_bytes);

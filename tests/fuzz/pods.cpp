@@ -1,6 +1,7 @@
 // What a pod's agent and the API server say of a pod. The first byte says which.
 #include "src/backends/kubernetes/link/file_entry.hpp"
 #include "src/backends/kubernetes/pod_run.hpp"
+#include "src/backends/shared/environment/image_entrypoint.hpp"
 #include "tests/fuzz/fuzz.hpp"
 
 using namespace hansa;
@@ -9,6 +10,8 @@ using namespace hansa::kubernetes;
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
   if (size == 0) return 0;
   const std::string text(fuzz::text_of(data + 1, size - 1));
+  for (const auto& word : hansa::entrypoint_in(text))
+    fuzz::promise(word.find('\0') == std::string::npos, "an entrypoint's word can be an argument");
   RunPod pod{.name = "pod", .instance = "agent"};
   if (data[0] % 2 == 1) {
     pod.state = state_of_pod(Json::parse(text, nullptr, false));

@@ -13,6 +13,7 @@
 #include "src/job_description/needs/job_needs.hpp"
 #include "src/job_description/sbatch_options.hpp"
 #include "src/os/fd.hpp"
+#include "src/images/squash_file.hpp"
 #include "tests/fuzz/fuzz.hpp"
 
 using namespace hansa;
@@ -26,6 +27,10 @@ static void read_as_image(std::string_view text) {
     fuzz::promise(manifest->config.path().find('.') == std::string::npos, "a blob lies in its layout");
   (void)images::parse_image_config(text);
   client::image_of_steps(text);
+  client::steps_have_flag(text, "--container-writable");
+  (void)images::squashfs_offset(std::string(32, ' ').append("SIF_MAGIC").append(text));
+  for (const auto& variable : images::variables_of_enroot(std::string(text)))
+    fuzz::promise(variable.find('=') != std::string::npos, "a variable has a value");
 }
 
 // The text is what follows the first fields of a program for x86-64.

@@ -21,6 +21,7 @@ START_THREADS = """
 # Beside the runner: a job's wrapper, its pod and srun, whose children go on with their code or get a job's state.
 START_PROCESSES = """
     src/backends/kubernetes/pod/job_init src/backends/kubernetes/pod/task_server src/backends/wrapper/guest_init
+    src/backends/wrapper/image/image_layer src/backends/wrapper/image/setup_step
     src/backends/wrapper/job_launch src/backends/wrapper/root/mount_trial src/backends/wrapper/mounted_steps
     src/backends/wrapper/namespaces src/backends/wrapper/root/new_root src/backends/wrapper/outbound_network
     src/backends/wrapper/run_socket src/client/slurm/srun src/client/slurm/steps/local_step

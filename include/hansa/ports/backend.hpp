@@ -256,6 +256,7 @@ struct BackendAbilities {
   bool pools_come_and_go = false;                   // Backend::abilities() has those of the moment, for any thread
   GuestNetwork usual_network = GuestNetwork::host;  // of guests for which policy names none
   bool guards_cluster = false;                      // a guest that needs_cluster() must have the right to it
+  bool filters_calls = false;                       // of guests, who then make no containers
 
   bool offers(GuestNetwork network) const {
     return network == GuestNetwork::host || std::find(networks.begin(), networks.end(), network) != networks.end();

@@ -1,6 +1,8 @@
 // Of the pools that policy leaves to a job, those that the batch system opens to its account.
 #include <algorithm>
 
+#include "hansa/types/site_abilities.hpp"
+#include "messages/images.hpp"
 #include "protocol/controller/policy/site_policy.hpp"
 
 namespace hansa {
@@ -52,6 +54,9 @@ std::optional<Reason> SitePolicy::keep_open(PoolNames& names, const SiteName& or
 
 GuestTerms SitePolicy::terms_for(Now now, const SiteName& origin, const JobRequest& request) const {
   auto terms = terms_of_policy(now, origin, request);
+  if (terms.accepted && std::ranges::count(request.wishes.host_labels, apptainer_label) > 0 &&
+      abilities_.filters_calls && !rules().rights_of(origin, request.user).unfiltered)
+    return {.accepted = false, .pools = {}, .rule = "sandbox", .why = ReasonCode::apptainer_filtered};
   if (auto why = terms.accepted ? keep_open(terms.pools, origin, request) : std::nullopt)
     return {.accepted = false, .pools = {}, .rule = "slurm", .why = std::move(*why)};
   return terms;

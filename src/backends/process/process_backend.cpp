@@ -16,6 +16,7 @@
 #include "src/backends/wrapper/root/new_root.hpp"
 #include "src/backends/wrapper/root/private_view.hpp"
 #include "src/backends/wrapper/sandbox/sandbox_trial.hpp"
+#include "src/backends/wrapper/image/image_layer.hpp"
 #include "src/os/subprocess.hpp"
 
 namespace hansa {
@@ -61,9 +62,14 @@ static void probe_mounts(BackendSettings& settings, const Account& account, Back
   auto& own = settings.own.of<MountSettings>();
   own.has_private_view = !settings.hidden.empty();
   own.mounts_folders = own.has_private_view && can_enter_mounts();
-  const bool tries_images = own.has_private_view && settings.takes_images;
+  if (own.has_private_view && settings.takes_images) {
+    try_in_own_folder(settings.state_folder, [&](const std::string& folder) {
+      own.has_layers = can_mount_image_layers(folder, account.uid, account.gid);
+      return Reason();
+    });
+  }
   announce_mounts(
-      tries_images ? printed_by(mount_trial_words(settings, account), std::chrono::minutes(10)).value_or("") : "",
+      own.has_private_view ? printed_by(mount_trial_words(settings, account), std::chrono::minutes(10)).value_or("") : "",
       account, settings, abilities);
 }
 

@@ -116,6 +116,7 @@ void announce_mounts(const std::string& trial, const Account& account, BackendSe
   abilities.shared_folders = own.shared_folders;
   auto& labels = abilities.labels;
   labels.emplace_back(setup_label);
+  if (found.number("apptainer") != 0) labels.emplace_back(apptainer_label);
   if (own.mounts_folders) labels.insert(labels.end(), {mounts_folder_label, mounts_environments_label});
   if (!settings.takes_images) return;
   if (const auto why = closed.empty() ? why_no_images(found) : account.name + " can't enter " + closed; !why.empty()) {
@@ -124,6 +125,8 @@ void announce_mounts(const std::string& trial, const Account& account, BackendSe
   }
   own.runtime_found = found.find("runtime");
   labels.insert(labels.end(), {mounts_images_label, entrypoint_label});
+  if (found.number("root_inside") != 0) labels.emplace_back(root_inside_label);
+  if (own.has_layers) labels.emplace_back(writable_images_label);
 }
 
 }  // namespace hansa

@@ -51,7 +51,7 @@ std::vector<BackendKey> sandbox_keys() {
 void announce_sandbox(const FieldText& trial, BackendSettings& settings, BackendAbilities& abilities) {
   auto& own = settings.own.of<SandboxSettings>();
   own.has_root = trial.number("own_root") != 0;
-  own.has_filter = trial.number("call_filter") != 0;
+  abilities.filters_calls = own.has_filter = trial.number("call_filter") != 0;
   own.has_own_sockets = trial.number("own_sockets") != 0;
   if (!own.has_root)
     abilities.not_enforced.push_back(quoting(ReasonCode::gap_sandbox, "why", said(trial.find("no_root"))));

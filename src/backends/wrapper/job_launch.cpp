@@ -29,6 +29,7 @@
 #include "src/os/file_identity.hpp"
 #include "src/os/process_limits.hpp"
 #include "src/os/shared_with_children.hpp"
+#include "src/backends/wrapper/image/image_layer.hpp"
 #include "src/os/words.hpp"
 
 namespace hansa {
@@ -62,6 +63,7 @@ struct Child {
   const GuestInit& init;
   ChildReport& report;
   std::vector<std::string> variables = {};  // of a job with mounts
+  bool has_layer = false;
 };
 
 // Raw calls: glibc's wrappers would look for other threads.
@@ -108,10 +110,12 @@ void take_usual_limits(const RunSpec& spec) {
 }
 
 // Root mounts parts of the temporary folder, so the job's user gets that folder only afterwards.
-std::optional<ReasonId> isolate(const Child& child) {
+std::optional<ReasonId> isolate(Child& child) {
   const auto& spec = child.spec;
   if (const auto step = child.init.exists() ? std::nullopt : enter_user_namespace()) return step;
   if (const auto step = child.view.enter()) return step;
+  child.has_layer = spec.mounts.has_layer && mount_image_layer(spec);
+  if (spec.mounts.has_layer && spec.launch.writes_image && !child.has_layer) return ReasonCode::image_not_entered;
   if ((spec.isolation.locks_cgroups && !forbid_cgroup_namespaces()) ||
       (spec.isolation.own_sockets && !forbid_foreign_sockets()))
     return ReasonCode::isolation_failed;
@@ -134,11 +138,13 @@ std::optional<ReasonId> mount_on_host(const Child& child) {
 // As the job's user, whose streams are open by now: they may lie where an image does not reach.
 std::optional<ReasonId> start_in_mounts(Child& child) {
   const auto& spec = child.spec;
+  const auto outer_user = std::to_string(::geteuid());
   if (!start_step_server(spec)) return ReasonCode::process_not_created;
-  if (!spec.mounts.image.empty() && !goes_well(enter_image(spec), child.report)) return ReasonCode::image_not_entered;
+  if (!spec.mounts.image.empty() && !goes_well(enter_image(spec, child.has_layer), child.report)) return ReasonCode::image_not_entered;
   if (::chdir(spec.mounts.start.c_str()) != 0) return ReasonCode::workdir_not_entered;
   link_into_home(spec);
   child.variables = spec.environment;
+  if (spec.launch.is_root_inside) child.variables.push_back("HANSA_STEP_OUTER_UID=" + outer_user);
   drop_missing_folders(spec.search_paths, child.variables);
   child.environment = c_strings(child.variables);
   return std::nullopt;

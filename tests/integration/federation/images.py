@@ -7,6 +7,7 @@ import io
 import json
 import shutil
 import socket
+import struct
 import subprocess
 import tarfile
 import tempfile
@@ -15,7 +16,7 @@ from pathlib import Path
 
 from sites import DEADLINE_S, free_ports, wait_until
 
-TOOLS = ("skopeo", "umoci", "bwrap", "busybox", "docker-registry")
+TOOLS = ("skopeo", "umoci", "bwrap", "busybox", "docker-registry", "sqfstar")
 needs_image_tools = unittest.skipUnless(all(map(shutil.which, TOOLS)), f"needs {', '.join(TOOLS)}")
 OCI = "application/vnd.oci.image."
 
@@ -74,15 +75,17 @@ class Archivable:
 
 
 class Image(Archivable):
-    def __init__(self, files=None, env=None, architecture="amd64", base=busybox, layers=()):
+    def __init__(self, files=None, env=None, architecture="amd64", base=busybox, layers=(), **config):
         """Its layers: `base` unless None, then `layers` (lists of entries), then `files` (executable, by path)."""
         own = [[entry(*file) for file in files.items()]] if files else []
         self.layers = ([base()] if base else []) + [tar_of(layer) for layer in [*layers, *own]]
         self.env = {"PATH": "/usr/local/bin:/usr/bin:/bin", **(env or {})}
+        self.config = config
         self.platform = {"architecture": architecture, "os": "linux"}
 
     def add_to(self, blobs):
-        config = {**self.platform, "config": {"Env": [f"{name}={value}" for name, value in self.env.items()]},
+        variables = [f"{name}={value}" for name, value in self.env.items()]
+        config = {**self.platform, "config": {"Env": variables, **self.config},
                   "rootfs": {"type": "layers", "diff_ids": [digest_of(layer) for layer in self.layers]}}
         layers = [add_blob(blobs, "layer.v1.tar+gzip", gzip.compress(layer, 1, mtime=0)) for layer in self.layers]
         return add_blob(blobs, "manifest.v1+json", {"schemaVersion": 2, "mediaType": OCI + "manifest.v1+json",
@@ -98,6 +101,21 @@ class Index(Archivable):
     def add_to(self, blobs):
         manifests = [{**image.add_to(blobs), "platform": image.platform} for image in self.images]
         return add_blob(blobs, "index.v1+json", {"schemaVersion": 2, "mediaType": OCI + "index.v1+json", "manifests": manifests})
+
+
+def squash(path, files):
+    """Writes busybox, a device and these files as enroot would, or as Apptainer would if the name ends with .sif."""
+    with tarfile.open(fileobj=io.BytesIO(busybox())) as base:
+        entries = [(each, base.extractfile(each).read() if each.isfile() else b"") for each in base]
+    entries += [entry("dev/null", type=tarfile.CHRTYPE, devmajor=1, devminor=3), *(entry(*file) for file in files.items())]
+    subprocess.run(["sqfstar", "-quiet", "-no-progress", "-force", path], input=tar_of(entries), check=True)
+    if path.suffix == ".sif":
+        content = path.read_bytes()
+        header = struct.pack("<32s10s3s3s16x8q", b"#!/usr/bin/env run-singularity\n", b"SIF_MAGIC", b"01", b"02",
+                             0, 0, 0, 1, 4096, 585, 8192, len(content))
+        partition = struct.pack("<i?3I3q160x2i3s", 0x4004, True, 1, 0xf0000001, 0, 8192, len(content), len(content), 1, 2, b"02")
+        path.write_bytes(header.ljust(4096, b"\0") + partition.ljust(4096, b"\0") + content)
+    return path
 
 
 class Registry:

@@ -87,7 +87,7 @@ class ImageRuns:
     def test_a_job_has_the_images_files_and_variables_and_its_own_folder_and_commands(self):
         job = self.in_image("greet; echo $LEVEL; pwd; id -u chef; whoami > /tmp/who && cp /tmp/who who\n"
                             "[ -e /etc/debian_version ] || touch /opt/tool/new 2>/dev/null || echo apart\n"
-                            "squeue -h -j $SLURM_JOB_ID -o %j", "-J inside --export ALL,LEVEL=2")
+                            "squeue -h -j $SLURM_JOB_ID -o %j", "-J inside --container-readonly --export ALL,LEVEL=2")
         self.assertEqual(self.me.log(job).split(), ["hello", "2", str(self.me.folder), "77", "apart", "inside"])
         self.assertTrue(pwd.getpwnam(self.me.read("who")))
 

@@ -5,11 +5,12 @@ from cluster import ClusterTest
 from images import Image, needs_image_tools
 from mounted_runs import RUNTIME, FolderRuns, ImageRuns, give_driver, hand_to_ordinary_user
 from person import Person, needs_root
+from prepared_runs import PreparedRuns
 
 
 @needs_root
 @needs_image_tools
-class UnderRoot(FolderRuns, ImageRuns, ClusterTest):
+class UnderRoot(FolderRuns, ImageRuns, PreparedRuns, ClusterTest):
     away = "--sites alpha"
 
     @classmethod
@@ -26,6 +27,13 @@ class UnderRoot(FolderRuns, ImageRuns, ClusterTest):
         me = Person(self.site, "news")  # Slurm lets only the owner of a job start steps in it
         image = Image({"opt/greet": "#!/bin/sh\necho hello"}, env={"PATH": "/opt:/bin"}).archive(me.home / "image.tar")
         self.assertEqual(me.shell(f"srun -p cpu -t 5 --container-image={image} greet"), "hello")
+
+    def test_a_job_that_asks_to_write_in_its_image_goes_elsewhere(self):
+        me = Person(self.site, "news")
+        self.site.sees(self.other)
+        sbatch = f"sbatch --parsable --container-writable --container-image {Image().archive(me.home / 'image.tar')}"
+        self.assertEqual(me.log(me.shell(f"{sbatch} --wrap 'touch /bin/new && echo $HANSA_SITE'")), "beta")
+        self.assertIn("its images are read-only", me.run(f"{sbatch} --sites alpha --wrap true").stderr)
 
     def test_each_program_of_a_step_runs_in_the_image(self):
         self.me.shell("printf '# ranks\\n0 greet\\n1 echo rank%%t\\n' > tasks")

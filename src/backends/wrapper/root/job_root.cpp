@@ -14,6 +14,7 @@
 #include "hansa/types/mount_path.hpp"
 #include "src/backends/wrapper/root/mount_tree.hpp"
 #include "src/backends/wrapper/root/new_root.hpp"
+#include "src/backends/wrapper/image/root_inside.hpp"
 #include "src/os/machine_name.hpp"
 
 namespace hansa {
@@ -34,12 +35,14 @@ std::filesystem::path shortest_spelling(const std::string& path) {
 
 class JobRoot {
  public:
-  explicit JobRoot(const RunSpec& spec) : spec_(spec), scratch_(spec.tmp_folder + "/.mounts/" + random_name()) {
+  explicit JobRoot(const RunSpec& spec, bool has_layer = false) : spec_(spec), has_layer_(has_layer), scratch_(spec.tmp_folder + "/.mounts/" + random_name()) {
     std::error_code ignored;  // building the tree then fails
     std::filesystem::create_directories(scratch_, ignored);
     for (const auto& paths : {spec.shown, spec.isolation.read_only, {spec.tmp_folder, real_source(spec.tmp_folder)}}) {
       for (const auto& path : paths) tree_.keep(path);
     }
+    // Results in ../runs would vanish with the layer, so writing them fails.
+    if (has_layer) tree_.write_to_root(std::filesystem::path(spec.variable("HANSA_FOLDER")).parent_path());
   }
 
   std::string enter() {
@@ -139,6 +142,10 @@ class JobRoot {
     const auto name = spec_.mounts.user.empty() ? "hansa" : spec_.mounts.user;
     const auto group = std::to_string(spec_.switch_user ? spec_.gid : ::getegid());
     const auto& home = spec_.home_folder.empty() ? spec_.account_home : spec_.home_folder;
+    if (spec_.launch.is_root_inside && !is_own_root_) {
+      want_with_line("passwd", "root:x:0:0::" + home + ":/bin/sh\n");
+      return want_with_line("group", "root:x:0:\n");
+    }
     want_with_line("passwd", name + ":x:" + std::to_string(spec_.switch_user ? spec_.uid : ::geteuid()) + ":" + group +
                                  "::" + home + ":/bin/sh\n");
     want_with_line("group", name + ":x:" + group + ":\n");
@@ -149,10 +156,11 @@ class JobRoot {
     if (std::error_code error; std::filesystem::is_regular_file(std::filesystem::symlink_status(source, error)))
       text += read_file_at(AT_FDCWD, source.c_str(), accounts_bytes_max).value_or("");
     if (write_file_at(open_folder(scratch_).get(), name.c_str(), text, 0644))
-      want_if_there({Bind::read_only, scratch_ + "/" + name, "/etc/" + name});
+      want_if_there({has_layer_ ? Bind::writable : Bind::read_only, scratch_ + "/" + name, "/etc/" + name});
   }
 
   const RunSpec& spec_;
+  const bool has_layer_;
   const std::string scratch_;
   const bool is_own_root_ = spec_.isolation.own_root && spec_.mounts.image.empty();
   MountTree tree_{spec_.mounts.image.empty() && !is_own_root_ ? "/" : real_source(spec_.mounts.image),
@@ -177,8 +185,11 @@ std::string enter_host_root(const RunSpec& spec) {
   return JobRoot(spec).enter();
 }
 
-std::string enter_image(const RunSpec& spec) {
-  return JobRoot(spec).enter();
+std::string enter_image(const RunSpec& spec, bool has_layer) {
+  auto problem = JobRoot(spec, has_layer).enter();
+  if (problem.empty() && spec.launch.is_root_inside && !become_root_inside())
+    problem = std::string("--container-remap-root: ") + std::strerror(errno);
+  return problem;
 }
 
 // The outermost first: what lies within it is then there already.

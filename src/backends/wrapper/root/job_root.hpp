@@ -11,8 +11,8 @@ namespace hansa {
 // The host's files, or those that a guest is given, and what the job brought. As root, or in a user namespace.
 std::string enter_host_root(const RunSpec& spec);
 
-// As the job's user.
-std::string enter_image(const RunSpec& spec);
+// As the job's user. `has_layer`: mount_image_layer() has worked.
+std::string enter_image(const RunSpec& spec, bool has_layer = false);
 
 // As the job's user: "~/project" leads to what it brought from there.
 void link_into_home(const RunSpec& spec);

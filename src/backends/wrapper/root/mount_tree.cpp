@@ -42,6 +42,16 @@ MountTree::MountTree(const std::string& root, std::vector<std::string> own) : ro
   nodes_[""] = {root == "/" ? Bind::writable : Bind::read_only, root};
 }
 
+void MountTree::write_to_root(std::string closed) {
+  is_layer_ = true;
+  closed_ = std::move(closed);
+  nodes_[""].kind = Bind::writable;
+}
+
+bool MountTree::is_in_layer(const std::string& folder) const {
+  return is_layer_ && path_is_within(source_of(folder), root_);
+}
+
 MountTree::Nodes::const_iterator MountTree::around(std::string path) const {
   while (!nodes_.contains(path)) path = folder_above(path);
   return nodes_.find(path);
@@ -134,6 +144,10 @@ void MountTree::rebuild(const std::string& folder) {
 // For a new entry at this path. Rebuilding a folder of the job would lose what the job writes there.
 bool MountTree::make_room(const std::string& path) {
   const auto above = folder_above(path);
+  if (std::error_code error; is_in_layer(above)) {
+    std::filesystem::remove_all(source_of(above) + path.substr(above.size()), error);
+    return !error;
+  }
   if (is_own(above)) return type_at(source_of(path)) == 0;
   rebuild(above);
   return true;
@@ -145,6 +159,8 @@ bool MountTree::make_folder(const std::string& path) {
   const auto target = resolved(path);
   const auto node = can_enter(source_of(target)) ? Node{around(target)->second.kind, source_of(target)} : Node{};
   if (type_at(source) != S_IFDIR && !make_room(path)) return false;
+  if (node.source.empty() && !nodes_.contains(path) && path != closed_ && is_in_layer(path))
+    return make_mount_point(source, true);
   nodes_[path] = node;
   return true;
 }

@@ -22,6 +22,9 @@ class MountTree {
   // `own`: the job's folders, where mount points are simply made. Any root but "/" is read-only, and "" is empty.
   MountTree(const std::string& root, std::vector<std::string> own);
 
+  // First: the root is a layer of this job, and so writable. If it lacks the folder `closed`, that one is read-only.
+  void write_to_root(std::string closed);
+
   // The way to this path stays, even through a rebuilt folder that the job may enter but not list.
   void keep(const std::string& path) { kept_.push_back(path); }
 
@@ -49,6 +52,7 @@ class MountTree {
   std::string link_at(const std::string& path) const;
   bool has(const Bind& wanted) const;
   bool is_own(const std::string& folder) const;
+  bool is_in_layer(const std::string& folder) const;
   bool make_room(const std::string& path);
   bool make_folder(const std::string& path);
   std::vector<std::filesystem::directory_entry> entries_of(const std::string& source) const;
@@ -59,6 +63,8 @@ class MountTree {
   std::string root_;
   std::vector<std::string> own_;
   std::vector<std::string> kept_;
+  bool is_layer_ = false;
+  std::string closed_;
   Nodes nodes_;
 };
 

@@ -42,8 +42,9 @@ std::string enter_image_in_child(const RunSpec& spec) {
 }
 
 // With an image that holds nothing.
-std::string try_runtime(const std::string& runtime) {
+std::string try_runtime(const std::string& runtime, bool as_root = false) {
   RunSpec spec;
+  spec.launch.is_root_inside = as_root;
   spec.tmp_folder = "/tmp/hansa-trial-" + random_name();
   spec.mounts.image = spec.tmp_folder + "-image";
   spec.mounts.runtime = runtime;
@@ -61,7 +62,10 @@ void try_runtimes(char** names, FieldText& out) {
     const std::string name = *names;
     const auto runtime = name.starts_with('/') ? name : find_program(name, search_path);
     const auto problem = runtime.empty() ? name + " is not installed" : try_runtime(runtime);
-    if (problem.empty()) return out.add("runtime", runtime);
+    if (problem.empty()) {
+      out.add("root_inside", try_runtime(runtime, true).empty());
+      return out.add("runtime", runtime);
+    }
     problems += (problems.empty() ? "" : "; ") + problem;
   }
   out.add("problem", problems);
@@ -74,6 +78,8 @@ int try_mounts(char** words) {
   FieldText out;
   out.add("folders", can_enter_mounts());
   try_sandbox(out);
+  const auto apptainer = find_program("apptainer", std::string(default_path));  // where any job finds it
+  out.add("apptainer", !apptainer.empty() && try_runtime(apptainer).empty());
   try_runtimes(words + 2, out);
   return write_all(1, out.text()) ? 0 : 1;
 }

@@ -92,8 +92,9 @@ std::string csv_field(const std::string& text) {
 
 // With --underlay it starts no FUSE program, which would end with it.
 std::vector<std::string> apptainer_words(const std::vector<Bind>& mounts) {
-  std::vector<std::string> words{"--silent",   "exec",    "--userns",
-                                 "--underlay", "--pwd=/", "--no-mount=home,cwd,tmp,hostfs,bind-paths"};
+  std::vector<std::string> words{"--silent", "exec",
+                                 "--userns", mounts.front().kind == Bind::writable ? "--writable" : "--underlay",
+                                 "--pwd=/",  "--no-mount=home,cwd,tmp,hostfs,bind-paths"};
   for (auto each = mounts.begin() + 1; each != mounts.end(); ++each) {
     if (each->path == "/dev") continue;  // it mounts that itself, and all others with nodev
     words.push_back("--mount=type=bind," + csv_field("source=" + each->source) + "," +
