@@ -155,11 +155,14 @@ void Host::ended(Now now, Run& run, const Outcome& outcome, Effects& out) {
   run.collecting = true;
   run.since = now.instant;
   checkpoints_.erase(run.record.key);
-  out.staging.emplace_back(
-      CollectOutputs{.run = run.record.key,
-                     .payload = {},
-                     .checkpoint = goes_on_elsewhere(run) ? run.record.request->checkpoint : "",
-                     .in_place = run.record.origin == self_ && run.record.request->home->in_place});
+  const bool makes_datasets =
+      run.record.outcome->state == FinalState::completed && !run.record.request->datasets->outputs.empty();
+  out.staging.emplace_back(CollectOutputs{.run = run.record.key,
+                                          .payload = {},
+                                          .checkpoint = goes_on_elsewhere(run) ? run.record.request->checkpoint : "",
+                                          .in_place = run.record.origin == self_ && run.record.request->home->in_place,
+                                          .origin = makes_datasets ? run.record.origin : SiteName(),
+                                          .completed = makes_datasets ? run.record.request : Shared<JobRequest>()});
   arm(now, run);
   touch(run.record.key);
 }
@@ -173,6 +176,7 @@ void Host::step(Now now, const OutputsCollected& event, Effects& out) {
   outcome.outputs = event.outputs;
   outcome.output_bytes = event.bytes;
   outcome.checkpoint = event.checkpoint;
+  outcome.datasets = event.datasets;
   append_reason(outcome, event.unmatched);
   add_missing(outcome, event.missing);
   record.outputs_kept = true;

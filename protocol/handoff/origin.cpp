@@ -93,6 +93,10 @@ void Origin::recount(Job& job) {
   active_ = active_ + (active ? 1 : 0) - (std::exchange(job.counted_active, active) ? 1 : 0);
   running_ = running_ + (running ? 1 : 0) - (std::exchange(job.counted_running, running) ? 1 : 0);
 
+  without_versions_.erase(record.id);
+  if (active && record.array->empty() && !record.request->datasets->awaited.empty())
+    without_versions_.insert(record.id);
+
   std::vector<SiteName> sites;
   if (const auto* host = host_of(record.state); host && *host != self_) sites.push_back(*host);
   for (const auto& duty : record.duties) {
@@ -140,10 +144,11 @@ void Origin::tick(Now now, Effects& out) {
   }
   split_arrays(now, out);
   announce_blocked(now, out);
+  choose_versions(now, out);
 }
 
 std::optional<Instant> Origin::deadline() const {
-  if (!arrays_.empty() || !maybe_blocked_.empty()) return Instant{};
+  if (!arrays_.empty() || !maybe_blocked_.empty() || !versions_due_.empty()) return Instant{};
   return timers_.next();
 }
 

@@ -280,7 +280,10 @@ class Origin {
   void check_repeats(Now now, const Job& job) const;
   void recount(Job& job);
   std::vector<JobId> known_at(const SiteName& site) const;
-  void touch(const JobId& id) { changed_.insert(id); }
+  void touch(const JobId& id) {
+    changed_.insert(id);
+    if (without_versions_.contains(id)) versions_due_.insert(id);
+  }
   void index(Job& job);
   void index_dependencies(const Job& job);
   void index_namesake(const Job& job);
@@ -289,6 +292,9 @@ class Origin {
   void wake(const JobId& id);
   void watch_for_block(const Job& job);
   void announce_blocked(Now now, Effects& out);
+  // origin_datasets.cpp
+  void choose_versions(Now now, Effects& out);
+  const Volume* version_for(const JobRecord& record, const std::string& name) const;
   void wake_dependents(const JobId& id);
   void wake_namesakes(const Job& job);
 
@@ -368,6 +374,8 @@ class Origin {
   Job* take_from_array(Now now, const JobId& task, Effects& out);
   std::set<JobId> arrays_;  // with tasks not yet split off
   std::set<JobId> maybe_blocked_;
+  std::set<JobId> without_versions_;  // that await data sets
+  std::set<JobId> versions_due_;      // those of them that have changed
 };
 
 const SiteName* host_of(const JobState& state);

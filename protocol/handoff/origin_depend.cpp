@@ -185,7 +185,7 @@ Origin::DependencyState Origin::dependency_state(const Job& job) const {
 bool Origin::is_placeable(const JobId& id) const {
   const auto* job = find(id);
   if (!job || job->record.held || !job->record.array->empty() || awaited_host(job->record)) return false;
-  if (is_withheld(id) || begins_.contains(id)) return false;
+  if (is_withheld(id) || begins_.contains(id) || without_versions_.contains(id)) return false;
   return std::holds_alternative<Pending>(job->record.state) && dependency_state(*job) == DependencyState::met;
 }
 

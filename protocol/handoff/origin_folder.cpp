@@ -12,7 +12,9 @@ namespace hansa {
 
 bool is_done(const JobRecord& record) {
   const auto* ended = std::get_if<Ended>(&record.state);
-  return ended != nullptr && (ended->outputs_home || !record.request->home->has_folder());
+  const auto& request = *record.request;
+  return ended != nullptr &&
+         (ended->outputs_home || (!request.home->has_folder() && request.datasets->outputs.empty()));
 }
 
 // The tasks of an array share one copy, unless each waits for another task, or one has run before.

@@ -26,6 +26,7 @@ void Origin::pull_outputs(const Job& job, Effects& out) {
   PullOutputs pull{.run = {.job = record.id, .epoch = ended ? record.epoch : earlier.epoch},
                    .host = ended ? ended->host : earlier.host,
                    .outputs = ended ? ended->outcome->outputs : earlier.outputs};
+  if (ended != nullptr && ended->outcome->state == FinalState::completed) pull.datasets = *ended->outcome->datasets;
   if (writes_back(*record.request->home, pull.host == self_)) {
     pull.request = record.request;
     pull.submitted = record.submitted;
@@ -53,6 +54,7 @@ void Origin::last_files_home(Now now, Job& job, const OutputsHome& event, Effect
   auto& ended = std::get<Ended>(job.record.state);
   const bool was_done = is_done(job.record);
   ended.outputs_home = true;
+  if (!event.datasets.empty()) job.record.request.edit().datasets.edit().made = event.datasets;
   was_done ? wake_dependents(job.record.id) : ended_changes_others(job);
   if (!event.remark.empty() || !event.missing.empty() || event.conflicts > 0) {
     auto& outcome = ended.outcome.edit();

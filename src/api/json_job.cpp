@@ -199,14 +199,27 @@ Complaint read_array(const json& value, Draft& draft) {
 }
 
 // A folder within the job's own, as its inputs and outputs are named.
-Complaint read_checkpoint(const json& value, Draft& draft) {
-  auto& folder = draft.form.request.checkpoint;
+Complaint read_inner_folder(const json& value, std::string& folder) {
   if (auto complaint = read_word(value, folder, 1'024); !complaint.empty()) return complaint;
   const auto framed = "/" + folder + "/";
   for (const auto* bad : {"/../", "/./", "//", "/.hansa/"}) {
     if (!folder.empty() && framed.find(bad) != std::string::npos) return Reason(ReasonCode::must_be_inner_folder);
   }
   return {};
+}
+
+const FormField<OutputDataset> output_dataset_fields[] = {
+    {"name", [](const json& v, OutputDataset& o) { return read_word(v, o.name); }},
+    {"folder", [](const json& v, OutputDataset& o) { return read_inner_folder(v, o.folder); }},
+};
+
+Complaint read_output_datasets(const json& value, Draft& draft) {
+  if (value.size() > output_datasets_max) return {ReasonCode::must_have_fewer, {{"most", output_datasets_max}}};
+  return read_list(value, [&](const json& item) {
+    auto& output = draft.form.request.datasets.edit().outputs.emplace_back();
+    const auto complaint = read_form(item, output, output_dataset_fields);
+    return complaint.empty() && output.folder.empty() ? in_field("folder", ReasonCode::must_be_given) : complaint;
+  });
 }
 
 Complaint read_inputs(const json& value, Draft& draft) {
@@ -303,7 +316,8 @@ const FormField<Draft> job_fields[] = {
      }},
     {"lease_s", [](const json& v, Draft& d) { return read_time_limit(v, d.form.request.lease); }},
     {"requeue", [](const json& v, Draft& d) { return read_flag(v, d.form.request.requeue); }},
-    {"checkpoint", read_checkpoint},
+    {"checkpoint", [](const json& v, Draft& d) { return read_inner_folder(v, d.form.request.checkpoint); }},
+    {"output_datasets", read_output_datasets},
     {"dependencies", read_dependencies},
     {"begin_after_s", [](const json& v, Draft& d) { return read_seconds(v, d.form.request.begin_after); }},
     {"array", read_array},

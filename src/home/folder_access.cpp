@@ -110,6 +110,18 @@ Result<Manifest> FolderAccess::read(const JobHome& home, const staging::BundleLi
   return decode_long_manifest(result->find("files"));
 }
 
+Result<ContentHash> FolderAccess::pack(const JobHome& home, const std::string& path,
+                                       const staging::VolumeLimits& limits, staging::ChunkSink& sink) {
+  FieldText order;
+  order.add("output", path);
+  order.add("bytes_max", static_cast<std::int64_t>(limits.bytes_max));
+  order.add("entries_max", static_cast<std::int64_t>(limits.files_max));
+  const auto result = ask_helper(home, order, [&](const FieldText& message, const Channel&) {
+    return sink.put(staging::chunk_hash(message.find("chunk")), message.find("chunk"));
+  });
+  return result ? parse_hash(result->find("volume")) : result.error();
+}
+
 Result<staging::WrittenBack> FolderAccess::write(const JobHome& home, const staging::WriteBack& plan,
                                                  staging::ChunkSource& source) {
   auto order = write_order(plan);

@@ -27,6 +27,8 @@ class FolderAccess final : public staging::UserFolders {
   Result<Manifest> read(const JobHome& home, const staging::BundleLimits& limits, staging::ChunkSink& sink) override;
   Result<staging::WrittenBack> write(const JobHome& home, const staging::WriteBack& plan,
                                      staging::ChunkSource& source) override;
+  Result<ContentHash> pack(const JobHome& home, const std::string& path, const staging::VolumeLimits& limits,
+                           staging::ChunkSink& sink) override;
   void stop() override { stopping_ = true; }
   bool is_gone(const JobHome& home) override;
   // For JobHome::folder_id. An error when the folder is gone, or its file system is silent for some seconds.

@@ -13,6 +13,7 @@
 #include "src/bundle/links_and_holes.hpp"
 #include "src/bundle/merge/open_files.hpp"
 #include "src/bundle/paths.hpp"
+#include "src/bundle/volumes/volume_pack.hpp"
 #include "src/home/folder_access.hpp"
 #include "src/home/helper_process.hpp"
 #include "src/home/write_order.hpp"
@@ -72,6 +73,17 @@ Result<FieldText> read_files(const FieldText& order, const std::string& folder) 
   return result;
 }
 
+Result<FieldText> pack_output(const FieldText& order, const std::string& folder) {
+  const staging::VolumeLimits limits{static_cast<std::uint64_t>(order.number("bytes_max")),
+                                     static_cast<std::uint64_t>(order.number("entries_max"))};
+  DaemonStore store;
+  const auto hash = staging::pack_job_output(folder, std::string(order.find("output")), limits, store);
+  if (!hash) return hash.error();
+  FieldText result;
+  result.add("volume", to_hex(*hash));
+  return result;
+}
+
 Result<FieldText> write_files(const FieldText& order, bool streams_only) {
   auto plan = read_write_order(order);
   if (!plan) return plan.error();
@@ -112,6 +124,7 @@ Result<FieldText> carry_out(const FieldText& order) {
   if (folder_is_gone(folder, order.find("folder_id")))
     return refusal({ReasonCode::folder_gone, {{"path", staging::in_quotes(folder)}}});
   if (order.number("identify") != 0) return identify_folder(folder);
+  if (!order.find("output").empty()) return pack_output(order, folder);
   const auto why = staging::why_folder_stays(folder, account->home);
   if (!order.find("results").empty()) return write_files(order, !why.empty() || order.number("folder_stays") != 0);
   if (!why.empty()) return refusal(staging::in_quotes(folder) + " " + why);

@@ -77,8 +77,15 @@ OptionValues repeat_datasets(const JobRequest& request, const JobPayload&) {
   OptionValues values;
   for (const auto& wish : request.wishes.datasets) values.push_back(wish.name + (wish.required ? ":require" : ""));
   for (const auto& volume : request.volumes) {
-    if (volume.kind == VolumeKind::dataset) values.push_back(volume.name + "@" + std::to_string(volume.version));
+    if (volume.kind == VolumeKind::dataset)
+      values.push_back(volume.name + (volume.version == 0 ? "" : "@" + std::to_string(volume.version)));
   }
+  return values;
+}
+
+OptionValues repeat_output_datasets(const JobRequest& request, const JobPayload&) {
+  OptionValues values;
+  for (const auto& output : request.datasets->outputs) values.push_back(output.name + "=" + output.folder);
   return values;
 }
 

@@ -108,6 +108,7 @@ struct SubmitForm {
   std::optional<std::uint64_t> lease_s;
   bool requeue = false;
   std::string checkpoint;
+  std::map<std::string, std::string> output_datasets;  // folders, by the name of their data set
 
   std::string array;
   std::vector<DependencyWord> dependencies;

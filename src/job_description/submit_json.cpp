@@ -124,6 +124,8 @@ Json job_json(const Work& work, const SubmitForm& form, const NodeShape& shape) 
   if (form.lease_s) json["lease_s"] = *form.lease_s;
   if (form.requeue) json["requeue"] = true;
   if (!form.checkpoint.empty()) json["checkpoint"] = form.checkpoint;
+  for (const auto& [name, folder] : form.output_datasets)
+    json["output_datasets"].push_back({{"name", name}, {"folder", folder}});
   if (!form.dependencies.empty()) json["dependencies"] = dependencies_json(form);
   if (!form.array.empty()) json["array"] = form.array;
   if (form.begin_after_s > 0) json["begin_after_s"] = form.begin_after_s;

@@ -1,6 +1,7 @@
 // Each option of a job has one row here: its flag and #HANSA line, its help, its form in sbatch, and how it is
 // repeated.
 #include <algorithm>
+#include <filesystem>
 
 #include "hansa/types/dataset_choice.hpp"
 #include "hansa/types/translation.hpp"
@@ -99,6 +100,17 @@ Status set_checkpoint(const std::string& value, SubmitForm& form) {
     return usage_error({ReasonCode::not_inside_folder, {{"text", value}}});
   form.checkpoint = value.ends_with('/') ? value.substr(0, value.size() - 1) : value;
   form.requeue = true;
+  return success();
+}
+
+Status add_output_dataset(const std::string& value, SubmitForm& form) {
+  const auto name = value.substr(0, value.find('='));
+  const auto folder = (std::filesystem::path(value.substr(std::min(value.size(), name.size() + 1))) / "")
+                          .lexically_normal()
+                          .parent_path();
+  if (!is_dataset_name(name) || folder.empty() || folder.is_absolute() || *folder.begin() == "..")
+    return usage_error({ReasonCode::not_output_dataset, {{"text", value}}});
+  form.output_datasets[name] = folder;
   return success();
 }
 
@@ -215,6 +227,10 @@ const SubmitOption settings[] = {
          "repeatable")},
      add_dataset,
      repeat_datasets},
+    {{"output-dataset", 0, "NAME=FOLDER",
+      N_("when the job completes, make this folder of it a new version of your data set; repeatable")},
+     add_output_dataset,
+     repeat_output_datasets},
     {{"mount", 0, "SOURCE[:PATH][:rw]",
       N_("show a folder, a file or a data set to the job, by default at its own path; changes to :rw come home; "
          "repeatable")},

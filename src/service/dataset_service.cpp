@@ -83,7 +83,7 @@ Result<VolumeService::Chosen> VolumeService::choose(const Caller& caller, const 
 Result<std::vector<std::string>> VolumeService::settle_datasets(const Caller& caller, JobRequest& request) {
   std::vector<std::string> notes;
   for (const auto& wish : std::exchange(request.wishes.datasets, {})) {
-    const auto own = choose(caller, wish.name);
+    const auto own = choose_or_await(caller, request, wish.name);
     if (!own && (own.error().kind != ErrorKind::not_found || !is_dataset_name(wish.name))) return own.error();
     const auto declaring = own && is_dataset_name(wish.name) ? site_declaring(wish.name) : SiteName{};
     if (!declaring) return declaring.error();

@@ -26,13 +26,16 @@ inline staging::Uploader uploader_of(const Caller& caller) {
 
 // The members of an organisation share their volumes, their data sets and one quota.
 inline std::string volume_owner_name(const Caller& caller) {
-  const auto organisation = organisation_id_of(caller.user);
-  return organisation.empty() ? caller.user : "org:" + std::string(organisation);
+  return party_of(caller.user);
 }
 
 inline ContentHash volume_owner_of(const Caller& caller) {
   const auto name = volume_owner_name(caller);
   return name == caller.user ? uploader_of(caller).user.id : chunk_owner(name, true).id;
+}
+
+inline ContentHash volume_owner_of_job(const JobRequest& request) {
+  return chunk_owner(party_of(request.user), request.home->by_token || is_platform_user(request.user)).id;
 }
 
 }  // namespace hansa

@@ -10,20 +10,6 @@
 namespace hansa {
 namespace {
 
-class UserVolumesSink final : public staging::ChunkSink {
- public:
-  UserVolumesSink(staging::UserVolumes& store, const VolumeService::OnChunk& on_chunk)
-      : store_(store), on_chunk_(on_chunk) {}
-  Status put(const ContentHash& hash, std::string_view bytes) override {
-    if (auto wanted = on_chunk_ ? on_chunk_(bytes.size()) : success(); !wanted) return wanted;
-    return store_.missing({hash}).empty() ? success() : store_.put(hash, staging::seal_chunk(bytes));
-  }
-
- private:
-  staging::UserVolumes& store_;
-  const VolumeService::OnChunk& on_chunk_;
-};
-
 bool names_volume(const JobRequest& request, const ContentHash& hash) {
   return std::any_of(request.volumes.begin(), request.volumes.end(),
                      [&](const auto& each) { return each.hash == hash; });
@@ -41,10 +27,17 @@ VolumeService::VolumeService(staging::VolumeOptions options, Parts parts)
                 .needed = std::bind_front(&VolumeService::needed_by, this),
                 .job_names = [this](const JobId& job,
                                     const ContentHash& hash) { return names_volume(*request_of(job), hash); },
-                .admits = std::bind_front(&VolumeService::admits, this)}) {}
+                .admits = std::bind_front(&VolumeService::admits, this),
+                .request_of = std::bind_front(&VolumeService::request_of, this),
+                .owner_of = volume_owner_of_job,
+                .add_version = std::bind_front(&VolumeService::add_made_version, this)}) {}
 
 Status VolumeService::restore(const std::vector<RunRecord>& runs) {
-  for (const auto& run : runs) volumes_.cache().pin(run.key, run.request->volumes);
+  for (const auto& run : runs) {
+    volumes_.cache().pin(run.key, run.request->volumes);
+    if (!run.outputs_kept) continue;
+    for (const auto& made : *run.outcome->datasets) volumes_.outputs().keep(run.key, made);
+  }
   return catalogue_.load();
 }
 
@@ -114,7 +107,7 @@ Result<std::string> VolumeService::get_chunk(const Caller& caller, const Content
 
 Result<Volume> VolumeService::add_folder(const Caller& caller, const staging::VolumeSource& source,
                                          const OnChunk& on_chunk) {
-  UserVolumesSink own(store_of(caller), on_chunk);
+  staging::UserVolumesSink own(store_of(caller), on_chunk);
   staging::NullSink none;
   staging::KnownChunks known;
   auto& sink = caller.family_only ? static_cast<staging::ChunkSink&>(none) : own;
@@ -133,6 +126,7 @@ Result<std::vector<std::string>> VolumeService::settle(const Caller& caller, Job
     volume.files = stored->files;
     volume.samples = std::move(stored->samples);
   }
+  if (auto settled = settle_outputs(caller, request); !settled) return settled.error();
   auto notes = settle_datasets(caller, request);
   if (!request.volumes.empty()) request.wishes.host_labels.emplace_back(volumes_label);
   return notes;

@@ -93,6 +93,12 @@ class VolumeService final : public VolumeHandler {
   Status admits(const SiteName& from, const VolumeOffer& offer) const;
   Status check_own_name(const Caller& caller, const std::string& name) const;
   Result<Dataset> add_version(const Caller& caller, const NewDataset& added, const Volume& volume);
+  // In output_datasets.cpp.
+  Status settle_outputs(const Caller& caller, JobRequest& request) const;
+  bool is_made_before(const Caller& caller, const JobRequest& request, const std::string& name) const;
+  Result<Chosen> choose_or_await(const Caller& caller, JobRequest& request, const std::string& which);
+  Result<std::uint32_t> add_made_version(const JobRequest& request, const Volume& volume);
+
   Result<UploadProgress> store_upload(const Caller& caller, const UploadName& upload, std::uint64_t files,
                                       std::atomic<std::uint64_t>& stored_bytes);
   std::shared_ptr<Storing> start_or_join(const Caller& caller, const UploadName& upload, std::uint64_t files);

@@ -16,6 +16,7 @@
 #include "protocol/wire/bulk_messages.hpp"
 #include "src/bundle/merge/write_back.hpp"
 #include "src/bundle/pack.hpp"
+#include "src/bundle/volumes/volume_list.hpp"
 #include "src/staging/store/chunk_owner.hpp"
 
 namespace hansa::staging {
@@ -81,6 +82,10 @@ class UserFolders {
   virtual ~UserFolders() = default;
   virtual Result<Manifest> read(const JobHome& home, const BundleLimits& limits, ChunkSink& sink) = 0;
   virtual Result<WrittenBack> write(const JobHome& home, const WriteBack& plan, ChunkSource& source) = 0;
+  // A folder within it, as a volume.
+  virtual Result<ContentHash> pack(const JobHome&, const std::string&, const VolumeLimits&, ChunkSink&) {
+    return refusal(ReasonCode::nothing_runs_here);
+  }
   // Whether its path leads to no folder any more, or to another.
   virtual bool is_gone(const JobHome&) { return false; }
   // What is under way fails soon.
@@ -95,6 +100,8 @@ class RunCalls {
   virtual void on_data(const SiteName& from, ApiData data) = 0;
 };
 
+class OutputVolumes;
+
 // The site's volumes (volumes/volumes.hpp). All return at once, but for stop().
 class RunVolumes {
  public:
@@ -104,6 +111,7 @@ class RunVolumes {
   // Calls `done` once, also after give_up().
   virtual void stage(const FetchInputs& command, Done done) = 0;
   virtual void give_up(const RunKey& run) = 0;
+  virtual OutputVolumes& outputs() = 0;
   virtual std::vector<StagedVolume> staged(const SiteName& origin, const std::vector<Volume>& volumes) = 0;
   // False, and the message is untouched, when it is not about volumes.
   virtual bool take(const SiteName& from, BulkMessage& message) = 0;

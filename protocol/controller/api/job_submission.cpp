@@ -31,6 +31,7 @@ ApiReply JobSubmission::submit(Now now, const Caller& caller, const SubmitJobs& 
 
 ApiReply JobSubmission::submit_again(Now now, const Caller& caller, const Submission& submission, Effects& out) {
   auto again = submission;
+  if (!again.request->datasets->made.empty()) again.request.edit().datasets.edit().made.clear();
   if (refuse_deadline(now, *again.request, again.request->resources.time_limit)) {  // it was for the first job
     auto& wishes = again.request.edit().wishes;
     if (wishes.is_patient()) wishes.prefer = Prefer::cheapest;

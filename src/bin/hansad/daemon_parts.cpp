@@ -145,6 +145,7 @@ Status Daemon::Parts::open_backend() {
 // After the backend: rules may name pools that only the batch system knows.
 Status Daemon::Parts::open_volumes(const StoredState& stored) {
   config.labels.emplace_back(volumes_label);
+  if (config.backend.traits().runs_programs) config.labels.emplace_back(makes_datasets_label);
   auto options = volume_options(config, clock.boot());
   options.make_room = std::bind_front(&Parts::wait_for_room, this);
   volume_service = std::make_unique<VolumeService>(std::move(options),

@@ -8,6 +8,7 @@
 #include <utility>
 
 #include "src/bundle/chunk.hpp"
+#include "src/bundle/inputs/submission_folder.hpp"
 
 namespace hansa::staging {
 namespace {
@@ -94,8 +95,8 @@ class VolumePacker {
     return hash;
   }
 
-  static Status read_piece(const File& file, std::uint64_t offset, std::string& out) {
-    const Fd fd(::open(file.path.c_str(), O_RDONLY | O_CLOEXEC | O_NONBLOCK));
+  Status read_piece(const File& file, std::uint64_t offset, std::string& out) const {
+    const Fd fd = source_.open(file.path, O_RDONLY | O_NONBLOCK);
     const auto size = std::min(chunk_bytes_max, file.bytes - offset);
     struct stat facts {};
     if (!fd.valid() || !read_at(fd.get(), offset, size, out) || ::fstat(fd.get(), &facts) != 0)
@@ -159,6 +160,16 @@ Result<ContentHash> pack_volume(const VolumeSource& source, const VolumeLimits& 
   VolumePacker packer(source, limits, sink, known);
   if (auto walked = walk_volume(source, std::bind_front(&VolumePacker::add, &packer)); !walked) return walked.error();
   return packer.finish();
+}
+
+Result<ContentHash> pack_job_output(const std::string& job_folder, const std::string& path, const VolumeLimits& limits,
+                                    ChunkSink& sink) {
+  if (auto plain = check_volume_path(path); !plain) return plain.error();
+  const auto root = open_folder(job_folder);
+  if (!root) return root.error();
+  const auto has_keys = [&](const std::string& below, bool) { return holds_secrets(path + "/" + below); };
+  KnownChunks known;
+  return pack_volume({.folder = path, .ignores = has_keys, .root = root->get()}, limits, sink, known);
 }
 
 }  // namespace hansa::staging

@@ -10,6 +10,7 @@
 #include <memory>
 
 #include "messages/datasets.hpp"
+#include "src/bundle/beneath.hpp"
 #include "src/bundle/file_time.hpp"
 #include "src/bundle/files.hpp"
 #include "src/bundle/inputs/submission_folder.hpp"
@@ -53,7 +54,10 @@ struct VolumeWalk {
 
   // `prefix` is empty or ends with a slash. Its first `linked` bytes name a link that was followed.
   Status walk(const std::string& prefix, std::size_t linked) const {
-    const std::unique_ptr<DIR, int (*)(DIR*)> folder(::opendir((source.folder + "/" + prefix).c_str()), ::closedir);
+    auto opened =
+        source.open(prefix.empty() ? source.folder : source.folder + "/" + parent_of(prefix), O_RDONLY | O_DIRECTORY);
+    const std::unique_ptr<DIR, int (*)(DIR*)> folder(opened.valid() ? ::fdopendir(opened.release()) : nullptr,
+                                                     ::closedir);
     std::vector<std::string> names;
     do {
       if (!folder || !list_next_names(folder.get(), names)) return unreadable(prefix);
@@ -65,6 +69,7 @@ struct VolumeWalk {
   }
 
   bool keeps_link(const VolumeEntry& link, std::size_t linked) const {
+    if (source.root >= 0) return true;
     if (source.kind != VolumeKind::dataset) return source.kind == VolumeKind::environment;
     const auto target = std::filesystem::path(link.path.substr(linked)).parent_path() / link.target;
     return target.is_relative() && !leads_out(target.lexically_normal().native());
@@ -98,6 +103,8 @@ struct VolumeWalk {
     entry.bytes = static_cast<std::uint64_t>(facts.st_size);
     if (!S_ISREG(facts.st_mode) || entry.bytes > volume_file_bytes_max)
       return refusal(about_file(source.folder + "/" + entry.path, ReasonCode::volume_file_invalid));
+    if (source.root >= 0 && is_foreign_hard_link(source.root, facts))
+      return refusal(about_file(entry.path, ReasonCode::file_of_another_user));
     if (source.kind != VolumeKind::image) {
       entry.is_executable = (facts.st_mode & 0111) != 0;
       entry.modified_ns = modified_ns(facts).value_or(0);
@@ -107,6 +114,10 @@ struct VolumeWalk {
 };
 
 }  // namespace
+
+Fd VolumeSource::open(const std::string& path, int flags) const {
+  return root >= 0 ? open_beneath(root, path, flags) : Fd(::open(path.c_str(), flags | O_CLOEXEC));
+}
 
 Status walk_volume(const VolumeSource& source, const VisitVolumeEntry& visit) {
   return VolumeWalk{source, visit}.walk("", 0);

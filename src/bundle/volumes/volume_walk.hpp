@@ -11,6 +11,7 @@
 
 #include "hansa/types/volume.hpp"
 #include "src/bundle/volumes/volume_list.hpp"
+#include "src/os/fd.hpp"
 
 namespace hansa::staging {
 
@@ -19,6 +20,10 @@ struct VolumeSource {
   std::string folder;
   // Leaves out a relative path, and all that is in it.
   std::function<bool(const std::string& path, bool is_folder)> ignores = {};
+  // For a folder that a job wrote: `folder` lies below this open one, and no link is ever followed.
+  int root = -1;
+
+  Fd open(const std::string& path, int flags) const;
 };
 
 using VisitVolumeEntry = std::function<Status(VolumeEntry entry, const struct stat& facts)>;

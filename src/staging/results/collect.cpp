@@ -53,6 +53,10 @@ class Collection {
     note_left_out(collected_.manifest.changes, entry.path);
     miss_entry(collected_.missing, entry.path, why, wanted_);
   }
+  bool is_of_dataset(const std::string& path) const {
+    return std::ranges::any_of(wanted_.dataset_folders,
+                               [&](const auto& folder) { return lies_in(folder, path + "/"); });
+  }
   void note_unused(int root, const std::vector<Glob>& globs, const WalkedTree& tree);
   void leave_out_surplus(std::vector<ManifestEntry>& found);
   std::uint64_t share_for(std::uint64_t bytes) const;
@@ -120,6 +124,7 @@ Status Collection::add_files(const Result<std::string>& folder, const std::vecto
   } else if (!wanted_.has_stream_files) {  // else the run had no copy
     collected_.manifest.changes = find_changes(root->get(), *wanted_.unless_in, wanted_.layout, tree.found);
   }
+  std::erase_if(collected_.manifest.changes.deleted, [this](const std::string& path) { return is_of_dataset(path); });
   leave_out_surplus(tree.found);
   auto packed = pack_found(root->get(), std::move(tree), limits, sink_, true);
   if (!packed.ok()) return packed.error();
@@ -156,7 +161,7 @@ WalkOptions Collection::walk_options(const std::vector<Glob>& globs) {
     for (const auto& entry : wanted_.unless_in->entries) sent.insert(entry.path);
   }
   return {.ignores = [this, &globs, sent = std::move(sent)](const std::string& path, bool is_folder) {
-    if (is_folder) return false;
+    if (is_folder) return std::ranges::count(wanted_.dataset_folders, path) > 0;
     return !sent.contains(path) && std::ranges::any_of(globs, [&](const Glob& glob) { return glob.matches(path); }) &&
            surplus_.skips(path);
   }};
@@ -166,7 +171,7 @@ WalkOptions Collection::walk_options(const std::vector<Glob>& globs) {
 // at, and the folder is named.
 void Collection::note_unused(int root, const std::vector<Glob>& globs, const WalkedTree& tree) {
   for (std::size_t i = 0; i < globs.size(); ++i) {
-    if (tree.glob_used[i]) continue;
+    if (tree.glob_used[i] || is_of_dataset(globs[i].pattern())) continue;
     const auto& pattern = globs[i].pattern();
     if (pattern == "*" || pattern == ".*") continue;  // "whatever it makes" expects no file
     if (!globs[i].is_plain_path()) {
@@ -203,7 +208,7 @@ void Collection::fit_list() {
 Result<Collected> Collection::finish() {
   auto& manifest = collected_.manifest;
   // A manifest without entries is not sent.
-  if (manifest.empty() && !manifest.changes.deleted.empty())
+  if (manifest.empty() && (!manifest.changes.deleted.empty() || !wanted_.dataset_folders.empty()))
     manifest.entries.push_back({.path = std::string(stdout_entry)});
   fit_list();
   for (const auto& one : leave_out_unsound(manifest, limits_, BundleUse::outputs)) miss(one.path, one.why.why());

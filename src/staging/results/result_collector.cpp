@@ -1,6 +1,7 @@
 #include "src/staging/results/result_collector.hpp"
 
 #include "protocol/wire/codec.hpp"
+#include "src/bundle/volumes/volume_pack.hpp"
 #include "src/staging/checkpoints/checkpoint_outputs.hpp"
 #include "src/staging/results/folder_records.hpp"
 #include "src/staging/store/holders.hpp"
@@ -46,9 +47,11 @@ Result<Collected> ResultCollector::collect(Collection& collection) const {
     };
     wanted.beyond_share = {ReasonCode::file_beyond_share, {{"site", context_.options.self.value}}};
   }
+  make_datasets(collection, wanted);
   StoreSink sink(context_.chunks, collection);
   auto found = collect_outputs(context_.seams.folders, command.run, wanted, context_.options.output_limits, sink);
   if (!found.ok()) return found;
+  found->missing.add_all(collection.datasets.missing);
   if (!decoded.ok()) found->missing.add({"*", quoting(ReasonCode::file_refused, "why", reason_of(decoded.error()))});
   const auto held = hold(collection, *found);
   if (held.ok()) return found;
@@ -58,6 +61,23 @@ Result<Collected> ResultCollector::collect(Collection& collection) const {
   found->hash = {};
   found->bytes = 0;
   return found;
+}
+
+// A folder that becomes no volume comes home as any result does, as far as it can.
+void ResultCollector::make_datasets(Collection& collection, WantedOutputs& wanted) const {
+  const auto& command = collection.command;
+  const auto& seams = context_.seams;
+  const auto& outputs = command.completed->datasets->outputs;
+  if (outputs.empty() || seams.volumes == nullptr) return;
+  const auto pack = [&](const std::string& path, const VolumeLimits& limits, ChunkSink& sink) -> Result<ContentHash> {
+    if (command.in_place) return seams.users->pack(*command.completed->home, path, limits, sink);
+    const auto folder = seams.folders.folder_of(command.run);
+    return folder ? pack_job_output(*folder, path, limits, sink) : folder.error();
+  };
+  auto& made = collection.datasets;
+  if (made.volumes.empty()) made = seams.volumes->outputs().make(command, pack, collection.cancelled);
+  for (const auto& volume : made.volumes)
+    wanted.dataset_folders.push_back(std::ranges::find(outputs, volume.name, &OutputDataset::name)->folder);
 }
 
 // For the run's origin, until it has them.
@@ -79,8 +99,8 @@ void ResultCollector::collected(const Op& op, const Result<Collected>& result) {
     return collections_.retry(op, [this, op] { try_to_collect(op); });
   }
   collections_.end(op);
-  context_.seams.handler.on_event(
-      OutputsCollected{op->run, result->hash, result->bytes, result->missing, result->unmatched, op->checkpoint.state});
+  context_.seams.handler.on_event(OutputsCollected{op->run, result->hash, result->bytes, result->missing,
+                                                   result->unmatched, op->checkpoint.state, op->datasets.volumes});
 }
 
 void ResultCollector::release(const RunKey& run) {
@@ -88,6 +108,7 @@ void ResultCollector::release(const RunKey& run) {
   watcher_.drop_states(run);
   context_.rights.forget(run);
   recollector_.forget(run);
+  if (context_.seams.volumes != nullptr) context_.seams.volumes->outputs().release(run);
   drop_layout(context_.options, run);
 }
 

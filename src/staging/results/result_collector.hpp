@@ -11,6 +11,7 @@
 #include "src/staging/operations.hpp"
 #include "src/staging/results/collect.hpp"
 #include "src/staging/results/recollect.hpp"
+#include "src/staging/volumes/output_volumes.hpp"
 
 namespace hansa::staging {
 
@@ -29,11 +30,13 @@ class ResultCollector {
     CollectOutputs command;
     std::shared_ptr<CheckpointWatch> watch;  // if the job goes on from a checkpoint
     LastState checkpoint;
+    MadeDatasets datasets;
   };
   using Op = std::shared_ptr<Collection>;
 
   void try_to_collect(const Op& op);
   Result<Collected> collect(Collection& collection) const;
+  void make_datasets(Collection& collection, WantedOutputs& wanted) const;
   Status hold(const Collection& collection, Collected& found) const;
   void collected(const Op& op, const Result<Collected>& result);
   void release(const RunKey& run);

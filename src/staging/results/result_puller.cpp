@@ -12,6 +12,7 @@
 #include "src/staging/results/submission_folder.hpp"
 #include "src/staging/results/surplus.hpp"
 #include "src/staging/store/sink_and_source.hpp"
+#include "src/staging/volumes/output_volumes.hpp"
 
 namespace hansa::staging {
 namespace {
@@ -58,7 +59,10 @@ void ResultPuller::start(const PullOutputs& command) {
 }
 
 void ResultPuller::drop(const JobId& job) {
-  for (const auto& run : pulls_.runs_of(job)) give_up(run);
+  for (const auto& run : pulls_.runs_of(job)) {
+    give_up(run);
+    if (context_.seams.volumes != nullptr) context_.seams.volumes->outputs().give_up(run);
+  }
   context_.outputs.drop(file_name(job));
   context_.outputs.drop(deleted_holder(job));
   drop_merge_journal(context_.options, job);
@@ -216,10 +220,24 @@ void ResultPuller::written(const Op& op, const Result<WrittenBack>& result) {
   finish(op);
 }
 
+// Last, because they may take hours.
+void ResultPuller::bring_datasets(const Op& op) {
+  const auto brought = [this, op](const MadeDatasets& made) {
+    op->datasets = made.volumes;
+    op->missing.add_all(made.missing);
+    for (const auto& each : made.volumes)
+      op->remark.add({ReasonCode::dataset_made, {{"dataset", each.name}, {"version", each.version}}});
+    finish(op);
+  };
+  context_.seams.volumes->outputs().bring(op->command, pulls_.hand_over(op, brought));
+}
+
 void ResultPuller::finish(const Op& op) {
+  if (!op->datasets && !op->command.datasets.empty() && context_.seams.volumes != nullptr) return bring_datasets(op);
   pulls_.end(op);
   context_.bundles.drop(pull_holder(op->run));
-  context_.seams.handler.on_event(OutputsHome{op->run, op->missing, op->remark, op->conflicts});
+  context_.seams.handler.on_event(
+      OutputsHome{op->run, op->missing, op->remark, op->conflicts, op->datasets.value_or(std::vector<Volume>())});
 }
 
 }  // namespace hansa::staging

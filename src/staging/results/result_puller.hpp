@@ -19,7 +19,8 @@ struct ResultPull : Pull {
   PullOutputs command;
   MissingResults missing;
   std::uint64_t conflicts = 0;
-  Reason remark;  // on files that were put beside those of the submission folder
+  std::optional<std::vector<Volume>> datasets;  // once they were brought
+  Reason remark;                                // on files that were put beside those of the submission folder
 };
 
 class ResultPuller final : public Puller<ResultPull> {
@@ -43,6 +44,7 @@ class ResultPuller final : public Puller<ResultPull> {
   void write_to_folder(const Op& op);
   bool awaits_interrupted(const ResultPull& pull);
   void written(const Op& op, const Result<WrittenBack>& result);
+  void bring_datasets(const Op& op);
   void finish(const Op& op);
 
   Recollector& recollector_;

@@ -146,6 +146,10 @@ bool UserVolumes::has(const ContentHash& volume) const {
   return ::access((folder_of(volume) + "/about").c_str(), F_OK) == 0;
 }
 
+bool UserVolumes::has_chunk(const ContentHash& volume, const ContentHash& hash) const {
+  return ::access((folder_of(volume) + "/" + to_hex(hash)).c_str(), F_OK) == 0;
+}
+
 Result<UserVolumes::StoredChunk> UserVolumes::read(const ContentHash& volume, const ContentHash& hash) const {
   const auto path = folder_of(volume) + "/" + to_hex(hash);
   auto frame = read_file(path, 2 * chunk_bytes_max);

@@ -20,6 +20,8 @@
 
 #include "hansa/types/folder_upload.hpp"
 #include "hansa/types/volume.hpp"
+#include "src/bundle/chunk.hpp"
+#include "src/bundle/pack.hpp"
 #include "src/staging/volumes/options.hpp"
 
 namespace hansa::staging {
@@ -39,6 +41,7 @@ class UserVolumes {
   // Counts as a use.
   Result<Volume> find(const ContentHash& hash);
   bool has(const ContentHash& volume) const;
+  bool has_chunk(const ContentHash& volume, const ContentHash& hash) const;
 
   struct StoredChunk {
     std::string zstd;
@@ -94,6 +97,21 @@ class UserVolumes {
   std::uint64_t chunk_bytes_ = 0;
   std::uint64_t draft_bytes_ = 0;
   bool may_have_loose_chunks_ = true;
+};
+
+// An error of `on_chunk` ends the packing.
+class UserVolumesSink final : public ChunkSink {
+ public:
+  using OnChunk = std::function<Status(std::uint64_t bytes)>;
+  UserVolumesSink(UserVolumes& store, OnChunk on_chunk) : store_(store), on_chunk_(std::move(on_chunk)) {}
+  Status put(const ContentHash& hash, std::string_view bytes) override {
+    if (auto wanted = on_chunk_ ? on_chunk_(bytes.size()) : success(); !wanted) return wanted;
+    return store_.missing({hash}).empty() ? success() : store_.put(hash, seal_chunk(bytes));
+  }
+
+ private:
+  UserVolumes& store_;
+  const OnChunk on_chunk_;
 };
 
 Error volume_gone(const ContentHash& volume);

@@ -17,7 +17,7 @@ class CacheFiller : private VolumeFill {
   CacheFiller(const VolumeFill& fill, VolumeCache::Entry& entry) : VolumeFill(fill), entry_(entry) {}
 
   Status run() {
-    if (origin == options.self) {
+    if (is_in_store || origin == options.self) {
       at_home_ = store.holder_of(volume.hash);
       if (at_home_ == nullptr) return volume_gone(volume.hash);
     }

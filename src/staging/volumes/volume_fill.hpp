@@ -18,6 +18,7 @@ struct VolumeFill {
   const Volume& volume;
   std::function<void(std::uint64_t bytes)> on_progress;
   std::string organisation{};
+  bool is_in_store = false;  // though it counts for another origin: a guest made it here
 };
 
 // Blocks. Kind `refused` or `corrupt`: the volume itself is bad.

@@ -29,8 +29,8 @@ class VolumeStore {
   }
 
   // For jobs on record, whose right to the volume was checked at their submission. Null: nobody has it.
-  const UserVolumes* holder_of(const ContentHash& volume) {
-    for (const auto* user : all()) {
+  UserVolumes* holder_of(const ContentHash& volume) {
+    for (auto* user : all()) {
       if (user->has(volume)) return user;
     }
     return nullptr;

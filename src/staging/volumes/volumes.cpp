@@ -12,7 +12,7 @@ namespace hansa::staging {
 Volumes::Volumes(VolumeOptions options, VolumeSeams seams)
     : options_(std::move(options)),
       seams_(std::move(seams)),
-      store_(options_, seams_.needed),
+      store_(options_, [this](const ContentHash& user) { return outputs_.with_kept(seams_.needed(user)); }),
       cache_(options_, [this](const RunKey& run) { return seams_.directory.life_of(run) == RunLife::alive; }),
       stager_(options_, store_, cache_, seams_.sender),
       timer_([this](Instant now) { return tidy(now); }) {
@@ -29,12 +29,14 @@ void Volumes::stop() {
   timer_.stop();
   servers_.stop();
   stager_.stop();
+  outputs_.stop();
 }
 
 // Not at the start: the runs on record are pinned first.
 Instant Volumes::tidy(Instant now) {
   if (now < tidy_due_) return tidy_due_;
   store_.collect_garbage();
+  outputs_.collect_garbage();
   cache_.tidy();
   const std::lock_guard lock(mutex_);
   std::erase_if(grants_, [&](const auto& grant) { return grant.second.used + grant.second.lasts < now; });
@@ -49,7 +51,8 @@ bool Volumes::take(const SiteName& from, BulkMessage& message) {
   if (data != nullptr || missing != nullptr) {
     const auto request = data != nullptr ? data->request : missing->request;
     if ((request & volume_request_bit) == 0) return false;
-    if (const auto download = stager_.download_for(from, request))
+    if (const auto download = (request & output_request_bit) != 0 ? outputs_.download_for(from, request)
+                                                                  : stager_.download_for(from, request))
       data != nullptr ? download->on_data(std::move(*data)) : download->on_missing(*missing);
   } else if (const auto* get = std::get_if<VolumeGet>(&message)) {
     (void)servers_.post({from.value}, [this, from, copy = *get] { serve(from, copy); });
@@ -139,6 +142,7 @@ Status Volumes::begin_copy(const SiteName& from, const VolumeOffer& message) {
 
 // The grant outlasts the run that earned it, because other tasks may wait for the same transfer.
 Result<const UserVolumes*> Volumes::holder_for(const SiteName& from, const VolumeGet& get) {
+  if (const auto* made_here = outputs_.holder_for(from, get)) return made_here;
   const bool is_host = seams_.directory.is_host(from, get.run) && seams_.job_names(get.run.job, get.volume);
   const std::lock_guard lock(mutex_);
   if (!is_host && !grants_.contains({from, get.volume})) return not_found(ReasonCode::chunk_not_of_run);

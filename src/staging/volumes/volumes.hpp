@@ -11,20 +11,10 @@
 
 #include "src/os/event_loop.hpp"
 #include "src/staging/clock.hpp"
+#include "src/staging/volumes/output_volumes.hpp"
 #include "src/staging/volumes/volume_stager.hpp"
 
 namespace hansa::staging {
-
-// All outlive Volumes.
-struct VolumeSeams {
-  StagingDirectory& directory;
-  BulkSender& sender;
-  StagingHandler& handler;
-  VolumeStore::NeededBy needed;
-  std::function<bool(const JobId& job, const ContentHash& volume)> job_names;
-  // What this site's policy says. It may block.
-  std::function<Status(const SiteName& from, const VolumeOffer& offer)> admits;
-};
 
 class Volumes final : public RunVolumes {
  public:
@@ -39,9 +29,13 @@ class Volumes final : public RunVolumes {
 
   void stage(const FetchInputs& command, Done done) override;
   void give_up(const RunKey& run) override { stager_.give_up(run); }
+  OutputVolumes& outputs() override { return outputs_; }
   std::vector<StagedVolume> staged(const SiteName& origin, const std::vector<Volume>& volumes) override;
   bool take(const SiteName& from, BulkMessage& message) override;
-  void on_link(const SiteName& peer, bool up) override { stager_.on_link(peer, up); }
+  void on_link(const SiteName& peer, bool up) override {
+    stager_.on_link(peer, up);
+    outputs_.on_link(peer, up);
+  }
   void stop() override;
 
  private:
@@ -66,6 +60,7 @@ class Volumes final : public RunVolumes {
   VolumeStore store_;
   VolumeCache cache_;
   VolumeStager stager_;
+  OutputVolumes outputs_{options_, seams_, store_, cache_};
   std::mutex mutex_;
   std::condition_variable changed_;
   std::map<SiteVolume, Grant> grants_;        // as an origin
