@@ -12,7 +12,7 @@ hansa_library(hansa_bundle
     merge/open_files.cpp merge/target_folder.cpp merge/merge_changes.cpp merge/merge_commit.cpp
     merge/merge_conflicts.cpp merge/merge_decision.cpp merge/merge_drafts.cpp merge/merge_groups.cpp
     inputs/appended_names.cpp merge/unlocked_folders.cpp volumes/volume_list.cpp volumes/volume_pack.cpp
-    volumes/volume_walk.cpp
+    volumes/volume_walk.cpp volumes/volume_layout.cpp
   LINKS hansa_types
   PRIVATE_LINKS ${ZSTD_LIBRARIES} ${SODIUM_LIBRARIES} utf8proc Threads::Threads)
 set_source_files_properties(buffer.cpp PROPERTIES COMPILE_OPTIONS -std=c++2b SKIP_UNITY_BUILD_INCLUSION ON

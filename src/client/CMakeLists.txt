@@ -24,7 +24,7 @@ hansa_library(hansa_client LIGHT
     verbs/acts.cpp verbs/audit.cpp verbs/backup.cpp verbs/check.cpp verbs/fetch.cpp verbs/init.cpp verbs/jobs.cpp
     verbs/login.cpp verbs/logs.cpp verbs/policy.cpp verbs/sites.cpp verbs/status.cpp verbs/submit.cpp verbs/token.cpp
     verbs/top_screen.cpp verbs/trust.cpp verbs/verbs.cpp verbs/wait.cpp verbs/web.cpp verbs/why.cpp
-    files/volume.cpp verbs/closing.cpp verbs/dataset.cpp verbs/template.cpp
+    files/volume.cpp files/volume_copy.cpp verbs/closing.cpp verbs/dataset.cpp verbs/template.cpp
     dispatch.cpp
   LINKS hansa_client_http
   PRIVATE_LINKS hansa_api_json hansa_bundle hansa_images hansa_step_log)

@@ -14,7 +14,7 @@ hansa_library(hansa_staging
     run_files/log_reader.cpp run_files/peer_requests.cpp
     run_files/run_files.cpp run_files/run_folder.cpp run_files/run_stream.cpp
     volumes/disk_space.cpp volumes/user_volumes.cpp volumes/volume_cache.cpp volumes/volume_download.cpp
-    volumes/volume_eviction.cpp volumes/volume_fill.cpp volumes/volume_layout.cpp volumes/volume_stager.cpp
+    volumes/volume_eviction.cpp volumes/volume_fill.cpp volumes/volume_stager.cpp
     volumes/volumes.cpp volumes/folder_uploads.cpp volumes/output_pull.cpp volumes/output_volumes.cpp
   LINKS hansa_bundle hansa_event_loop hansa_shares hansa_types
   PRIVATE_LINKS hansa_wire PkgConfig::SODIUM Threads::Threads)

@@ -1,10 +1,13 @@
-// dataset add, list, remove, copy.
+// dataset add, get, list, remove, copy.
 #include <algorithm>
 #include <sstream>
 #include <thread>
 
-#include "hansa/types/datasets.hpp"
+#include "hansa/types/dataset_choice.hpp"
+#include "hansa/types/platform_user.hpp"
+#include "messages/datasets.hpp"
 #include "src/client/files/volume.hpp"
+#include "src/client/files/volume_copy.hpp"
 #include "src/client/text/amounts.hpp"
 #include "src/client/text/json_read.hpp"
 #include "src/client/text/table.hpp"
@@ -30,6 +33,13 @@ Result<std::vector<std::string>> parse_dataset_sites(const std::string& text) {
   return sites;
 }
 
+Outcome print_dataset_version(const Args& args, const nlohmann::json& dataset) {
+  if (args.has("json")) return print(dataset.dump() + "\n"), 0;
+  print(tr("data set {}, version {}: {} in {} files and folders\n", text_of(dataset, "name"),
+           text_of(dataset, "version"), format_bytes(number_of(dataset, "bytes")), text_of(dataset, "files")));
+  return 0;
+}
+
 Outcome add_own_dataset(Context& context, const Args& args) {
   const auto& name = args.words[1];
   if (!is_dataset_name(name))
@@ -46,10 +56,32 @@ Outcome add_own_dataset(Context& context, const Args& args) {
   wanted["volume"] = to_hex(volume->hash);
   const auto added = ask_about_datasets(context, {.method = "POST", .target = "/v1/datasets", .json = &wanted});
   if (!added) return added.error();
-  if (args.has("json")) return print(added->dump() + "\n"), 0;
-  print(tr("data set {}, version {}: {} in {} files and folders\n", name, text_of(*added, "version"),
-           format_bytes(number_of(*added, "bytes")), text_of(*added, "files")));
-  return 0;
+  return print_dataset_version(args, *added);
+}
+
+// An operator's list has those of all users.
+Result<nlohmann::json> find_own_dataset(Context& context, const std::string& which) {
+  const auto me = ask_about_datasets(context, {.target = "/v1/me"});
+  const auto all = me ? ask_about_datasets(context, {.target = "/v1/datasets"}) : me;
+  if (!all) return all.error();
+  const auto choice = parse_dataset_choice(which).value_or(DatasetChoice{});
+  nlohmann::json found;
+  for (const auto& each : list_of(*all, "datasets")) {
+    if (text_of(each, "name") == choice.name && text_of(each, "owner") == party_of(text_of(*me, "user")) &&
+        (choice.version == 0 || number_of(each, "version") == choice.version))
+      found = each;
+  }
+  if (found.is_null()) return not_found({ReasonCode::dataset_not_found, {{"dataset", staging::shown_path(which)}}});
+  return found;
+}
+
+Outcome get_own_dataset(Context& context, const Args& args) {
+  const auto dataset = find_own_dataset(context, args.words[1]);
+  const auto hash = dataset ? parse_hash(text_of(*dataset, "hash")) : dataset.error();
+  if (!hash) return hash.error();
+  const auto copied =
+      copy_volume(context.daemon, *hash, args.words.size() > 2 ? args.words[2] : text_of(*dataset, "name"));
+  return copied ? print_dataset_version(args, *dataset) : copied.error();
 }
 
 std::vector<Cell> dataset_row(const nlohmann::json& dataset) {
@@ -121,10 +153,13 @@ Outcome run_dataset(Context& context, const Args& args) {
   if ((args.has("sites") && !is("add", 3)) || (args.has("user") && !is("remove", 2)))
     return usage_error(tr("--sites belongs to dataset add NAME FOLDER, and --user to dataset remove NAME"));
   if (is("add", 3)) return add_own_dataset(context, args);
+  if (is("get", 2) || is("get", 3)) return get_own_dataset(context, args);
   if (is("list", 1)) return list_own_datasets(context, args);
   if (is("remove", 2)) return remove_own_dataset(context, args);
   if (is("copy", 3)) return copy_own_dataset(context, args);
-  return usage_error(tr("write dataset add NAME FOLDER, dataset list, dataset remove NAME or dataset copy NAME SITE"));
+  return usage_error(
+      tr("write dataset add NAME FOLDER, dataset get NAME [FOLDER], dataset list, dataset remove NAME or dataset copy "
+         "NAME SITE"));
 }
 
 }  // namespace hansa::client

@@ -269,8 +269,9 @@ const Verb job_verbs[] = {
      "list | show NAME | submit NAME [FIELD=VALUE…] [options]",
      "  hansa template show train\n  hansa template submit train data=scans epochs=30 --wait\n", template_options,
      run_template},
-    {"dataset", N_("add, list, remove or copy data sets that travel with jobs"),
-     "add NAME FOLDER [--sites LIST] | list | remove NAME | copy NAME SITE",
+    {"dataset", N_("add, get, list, remove or copy data sets that travel with jobs"),
+     "add NAME FOLDER [--sites LIST] | get NAME [FOLDER]\n"
+     "       hansa dataset list | remove NAME | copy NAME SITE",
      "  hansa dataset add scans ~/scans --sites taihu\n  hansa dataset copy scans taihu\n"
      "  hansa dataset remove scans@1\n",
      dataset_options, run_dataset, Words::anywhere,

@@ -89,6 +89,14 @@ void get_or_put_volume(const RouteContext& context, HttpRequest request, const P
   respond({.body = to_text({{"hash", to_hex(*hash)}, {"bytes", volume->bytes}, {"files", volume->files}})});
 }
 
+void get_volume_chunk(const RouteContext& context, HttpRequest request, const PathArguments& arguments,
+                      Respond respond) {
+  const auto volume = parse_hash(arguments.front());
+  const auto hash = volume ? parse_hash(arguments.back()) : volume;
+  auto frame = hash ? context.volumes->get_chunk(request.caller, *volume, *hash) : hash.error();
+  respond(frame ? HttpResponse{.content_type = "application/zstd", .body = std::move(*frame)} : problem(frame.error()));
+}
+
 void list_datasets(const RouteContext& context, HttpRequest request, const PathArguments&, Respond respond) {
   auto rows = nlohmann::ordered_json::array();
   for (const auto& dataset : context.volumes->list_datasets(request.caller)) {

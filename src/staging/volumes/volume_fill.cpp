@@ -4,10 +4,10 @@
 #include <unistd.h>
 
 #include "messages/transfers.hpp"
+#include "src/bundle/volumes/volume_layout.hpp"
 #include "src/staging/clock.hpp"
 #include "src/staging/transfer/progress.hpp"
 #include "src/staging/volumes/disk_space.hpp"
-#include "src/staging/volumes/volume_layout.hpp"
 
 namespace hansa::staging {
 namespace {

@@ -1,4 +1,4 @@
-#include "src/staging/volumes/volume_layout.hpp"
+#include "src/bundle/volumes/volume_layout.hpp"
 
 #include <fcntl.h>
 #include <sys/stat.h>
@@ -19,7 +19,8 @@ VolumeLayout::~VolumeLayout() {
 }
 
 void VolumeLayout::close_folder() {
-  ::fchmod(open_.back().fd.get(), is_image_ ? 0755 : 0555);
+  const bool is_users_folder = open_.size() == 1 && (mode_ & S_IWUSR) != 0;
+  if (!is_users_folder) ::fchmod(open_.back().fd.get(), is_image_ ? 0755 : mode_);
   open_.pop_back();
 }
 
@@ -52,8 +53,9 @@ Status VolumeLayout::create(const VolumeEntry& entry) {
   }
   if (auto written = write_content(made.get(), entry); !written) return written;
   set_modified(made.get(), entry.modified_ns);
-  return ::fchmod(made.get(), entry.is_executable ? 0555 : 0444) == 0 && ::close(made.release()) == 0 ? success()
-                                                                                                      : failed();
+  return ::fchmod(made.get(), entry.is_executable ? mode_ : mode_ & 0666) == 0 && ::close(made.release()) == 0
+             ? success()
+             : failed();
 }
 
 // decode_part() has checked that the chunks are exactly as long as the files.

@@ -4,6 +4,8 @@
 // this layout has made and still holds open. So no list can write through a link.
 #pragma once
 
+#include <sys/types.h>
+
 #include <string>
 #include <vector>
 
@@ -19,6 +21,8 @@ class VolumeLayout {
   VolumeLayout(Fd folder, VolumeKind kind, ReadChunk read);
   ~VolumeLayout();
 
+  // Before the first add(): the copy is a user's own, with the usual modes.
+  void leave_writable(mode_t umask) { mode_ = 0777 & ~umask; }
   Status add(const VolumePart& part);
 
  private:
@@ -32,6 +36,7 @@ class VolumeLayout {
 
   const bool is_image_;
   const ReadChunk read_;
+  mode_t mode_ = 0555;
   std::vector<OpenFolder> open_;  // from the top down
   std::vector<SizedChunk>::const_iterator next_;
   std::string chunk_;
