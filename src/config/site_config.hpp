@@ -103,7 +103,7 @@ struct BillingConfig {
 struct LimitsConfig {
   std::uint64_t bundle_bytes_max = 10ull << 30;
   std::uint64_t bundle_files_max = 20'000;
-  std::uint64_t folder_bytes_max = 1ull << 30;
+  std::uint64_t folder_bytes_max = 10ull << 30;
   std::uint64_t output_bytes_max = 16ull << 30;
   std::uint64_t chunk_store_bytes_max = 100ull << 30;
   std::uint32_t upload_share_percent = 50;
