@@ -1,7 +1,6 @@
 // An operator's kubeconfig and pod template, and what a plugin and the API server answer. The first byte says which.
 #include "src/backends/kubernetes/cluster/cluster_load.hpp"
 #include "src/backends/kubernetes/cluster/exec_plugin.hpp"
-#include "src/backends/kubernetes/cluster/pool_discovery.hpp"
 #include "src/backends/kubernetes/cluster/pool_settings.hpp"
 #include "tests/fuzz/fuzz.hpp"
 
@@ -42,9 +41,12 @@ void read_as_objects(const Json& objects) {
   for (const auto& [name, pod] : object_at(objects, {"pods"})) {
     if (const auto kept = pod_facts(pod, "hansa", "taihu")) facts.pods[name] = *kept;
   }
-  const auto apply = [](PodPool& pool) { return apply_pool_settings({}, pool); };
-  check_load(pools_of_nodes(facts, {}, apply).value(), facts);
-  check_load(pools_of_quota(facts, {}, apply).value(), facts);
+  for (const auto& [name, range] : object_at(objects, {"ranges"})) facts.ranges[name] = range_facts(range);
+  PoolFinder finder({}, {}, "/nonexistent", PoolFinder::to_check);
+  finder.learn_admitted("cpu", json_at(objects, {"admitted"}));
+  check_load(finder.find_in(facts).value().pools, facts);
+  facts.nodes.reset();
+  check_load(finder.find_in(facts).value().pools, facts);
 }
 
 }  // namespace

@@ -1,11 +1,13 @@
 #include "src/backends/kubernetes/kubernetes_backend.hpp"
 
 #include <cstring>
+#include <sstream>
 #include <thread>
 
 #include "hansa/types/architecture.hpp"
 #include "hansa/types/mount_path.hpp"
 #include "hansa/types/pod_images.hpp"
+#include "hansa/types/site_abilities.hpp"
 #include "src/backends/kubernetes/cluster/pod_marks.hpp"
 #include "src/backends/kubernetes/cluster/rights.hpp"
 #include "src/backends/kubernetes/image_registry.hpp"
@@ -18,22 +20,30 @@
 namespace hansa::kubernetes {
 namespace {
 
-Result<Cluster> reach_cluster(const BackendSettings& settings, const std::string& state_folder) {
+// Nodes of any architecture may come later.
+Status open_all_programs(const BackendSettings& settings, Cluster& cluster) {
+  const auto shim = find_shim(settings.shim_path);
+  if (!shim) return shim.error();
+  std::istringstream names{std::string(architecture_names)};
+  for (std::string architecture; std::getline(names >> std::ws, architecture, ',');) {
+    auto programs = open_programs(settings.own.of<KubernetesSettings>().programs, *shim, architecture);
+    const auto declared = std::ranges::find(settings.pools, architecture, architecture_of);
+    if (!programs && declared != settings.pools.end())
+      return usage_error("pool " + declared->name + ": " + programs.error().text);
+    if (programs) cluster.programs.emplace(architecture, std::move(*programs));
+  }
+  return success();
+}
+
+Result<Cluster> reach_cluster(const BackendSettings& settings, PoolFinder::Use use) {
   const auto& own = settings.own.of<KubernetesSettings>();
   auto client = ApiClient::open(own);
   if (!client) return client.error();
-  auto pools = find_pools(**client, own, settings.pools, state_folder);
-  if (!pools) return pools.error();
-  const auto shim = find_shim(settings.shim_path);
-  if (!shim) return shim.error();
-  Cluster cluster{.client = std::move(*client), .pools = std::move(*pools)};
-  for (const auto& each : cluster.pools) {
-    const std::string architecture(architecture_of(each.pool));
-    if (cluster.programs.contains(architecture)) continue;
-    auto programs = open_programs(own.programs, *shim, architecture);
-    if (!programs) return usage_error("pool " + each.pool.name + ": " + programs.error().text);
-    cluster.programs.emplace(architecture, std::move(*programs));
-  }
+  Cluster cluster{.client = std::move(*client), .finder = PoolFinder(own, settings.pools, settings.state_folder, use)};
+  auto found = cluster.finder.ask(*cluster.client, settings.site);
+  if (!found) return found.error();
+  if (const auto opened = open_all_programs(settings, cluster); !opened) return opened.error();
+  cluster.take_pools(std::move(*found));
   return cluster;
 }
 
@@ -80,6 +90,15 @@ Result<std::string> address_for_pods(const KubernetesSettings& own, const ApiCli
                      "': set kubernetes.advertise to an IP address of this machine that they reach");
 }
 
+// No NetworkPolicy holds for a pod in its node's network.
+void offer_networks(const Cluster& cluster, BackendAbilities& abilities) {
+  const auto is_open = [](const PodPool& pool) { return json_at(pool.pod_template, {"spec", "hostNetwork"}) == true; };
+  if (std::ranges::any_of(cluster.pools, is_open)) return;
+  abilities.labels.emplace_back(separate_network_label);
+  abilities.networks = {GuestNetwork::outbound, GuestNetwork::none, GuestNetwork::internet};
+  abilities.usual_network = GuestNetwork::internet;
+}
+
 BackendAbilities abilities_in(const Cluster& cluster, const BackendSettings& settings) {
   BackendAbilities abilities{.holds_leases = true,
                              .has_own_queue = true,
@@ -96,6 +115,9 @@ BackendAbilities abilities_in(const Cluster& cluster, const BackendSettings& set
     abilities.pools.push_back(each.pool);
     if (each.default_image.empty()) abilities.labels.push_back(needs_image_label(each.pool.name));
   }
+  abilities.bounds_guests = true;
+  abilities.pools_come_and_go = settings.pools.empty();
+  if (settings.own.of<KubernetesSettings>().network_policies_enforced) offer_networks(cluster, abilities);
   return abilities;
 }
 
@@ -118,7 +140,7 @@ Status open_site(const BackendSettings& settings, const RunFolders& folders, Clu
 }
 
 Result<std::unique_ptr<Backend>> make_kubernetes_backend(const BackendSettings& settings) {
-  auto cluster = reach_cluster(settings, settings.state_folder);
+  auto cluster = reach_cluster(settings, PoolFinder::to_run);
   if (!cluster) return cluster.error();
   const RunFolders folders(settings.state_folder);
   if (auto opened = open_site(settings, folders, *cluster); !opened) return opened.error();
@@ -135,15 +157,23 @@ std::vector<std::string> obstacles_in_cluster(const BackendSettings& settings) {
   const auto& own = settings.own.of<KubernetesSettings>();
   const auto client = ApiClient::open(own);
   if (!client) return {client.error().text};
-  auto obstacles = missing_rights(**client);
+  auto obstacles = missing_rights(**client, own);
   if (!obstacles.empty()) return obstacles;
   if (const auto address = address_for_pods(own, **client, 1); !address) obstacles.push_back(address.error().text);
-  const auto cluster = reach_cluster(settings, {});
+  const auto cluster = reach_cluster(settings, PoolFinder::to_check);
   if (!cluster) return {cluster.error().text};
+  if (cluster->pools.empty()) {
+    for (const auto& warning : cluster->warnings) obstacles.push_back(to_text(warning));
+  }
   for (const auto& pool : cluster->pools) {
     if (const auto reply = try_pod(*cluster, pool, settings.site); !reply.ok()) obstacles.push_back(reply.problem);
   }
   return obstacles;
+}
+
+std::vector<Reason> warnings_of_cluster(const BackendSettings& settings) {
+  const auto cluster = reach_cluster(settings, PoolFinder::to_check);
+  return cluster ? cluster->warnings : std::vector<Reason>();
 }
 
 BackendTraits kubernetes_traits(const OwnSettings& settings) {
@@ -160,6 +190,12 @@ std::vector<Reason> warnings_of_templates(const OwnSettings& settings, const std
 }
 
 }  // namespace
+
+LoadReported::Offer offer_of(const Cluster& cluster, const BackendSettings& settings) {
+  auto abilities = abilities_in(cluster, settings);
+  return {std::move(abilities.pools), std::move(abilities.labels)};
+}
+
 }  // namespace hansa::kubernetes
 
 namespace hansa {
@@ -171,6 +207,7 @@ BackendKind kubernetes_backend() {
           .traits = kubernetes::kubernetes_traits,
           .machine_warnings = kubernetes::warnings_of_templates,
           .obstacles = kubernetes::obstacles_in_cluster,
+          .batch_warnings = kubernetes::warnings_of_cluster,
           .prepare_image = kubernetes::prepare_image_for_pods,
           .make = kubernetes::make_kubernetes_backend};
 }

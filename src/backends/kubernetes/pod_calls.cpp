@@ -6,8 +6,8 @@
 
 namespace hansa::kubernetes {
 
-static ApiReply create_object(ApiClient& client, const char* resource, const Json& object) {
-  auto reply = client.call("POST", client.path_of(resource), object);
+ApiReply create_object(ApiClient& client, const std::string& path, const Json& object) {
+  auto reply = client.call("POST", path, object);
   const bool exists = reply.status == 409 && reply.problem.find("already exists") != std::string::npos;
   return exists ? ApiReply{.status = 200} : reply;
 }
@@ -40,17 +40,18 @@ ApiReply PodCalls::provide_loaders() {
   for (const auto& [architecture, programs] : programs_) {
     const auto loader = loader_manifest(site_, programs);
     if (others.erase(pod_name(loader)) > 0) continue;
-    if (auto created = create_object(client_, "configmaps", loader); !created.ok()) return created;
+    if (auto created = create_object(client_, path, loader); !created.ok()) return created;
   }
   for (const auto& name : others) client_.call("DELETE", path + "/" + name);
   check_loaders_at_us_ = boottime_us() + check_every_us;
   return {.status = 200};
 }
 
-void PodCalls::create(const Json& pod, Answer answer) {
-  const auto request = [this, pod] {
-    const auto provided = provide_loaders();
-    return provided.ok() ? create_object(client_, "pods", pod) : provided;
+void PodCalls::create(const Json& pod, Answer answer, const std::function<ApiReply()>& before) {
+  const auto request = [this, pod, before] {
+    auto provided = provide_loaders();
+    if (provided.ok() && before) provided = before();
+    return provided.ok() ? create_object(client_, client_.path_of("pods"), pod) : provided;
   };
   ask("create " + pod_name(pod), request, std::move(answer));
 }

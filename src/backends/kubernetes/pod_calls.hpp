@@ -15,6 +15,9 @@
 
 namespace hansa::kubernetes {
 
+// One that exists already counts as created.
+ApiReply create_object(ApiClient& client, const std::string& path, const Json& object);
+
 class PodCalls {
  public:
   using Answer = std::function<void(const ApiReply&)>;
@@ -24,8 +27,8 @@ class PodCalls {
            EventLoop& answers);
   void stop() { requests_.stop(); }
 
-  // A pod that exists already counts as created.
-  void create(const Json& pod, Answer answer);
+  // Only if the request `before` it succeeds.
+  void create(const Json& pod, Answer answer, const std::function<ApiReply()>& before = nullptr);
   void remove(const std::string& pod, bool by_force);
   void tell_address(const std::string& pod, const std::string& address);
   void ask_warnings(const std::string& pod, Answer answer);

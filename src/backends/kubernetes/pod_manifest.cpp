@@ -1,8 +1,11 @@
 #include "src/backends/kubernetes/pod_manifest.hpp"
 
 #include "src/backends/kubernetes/cluster/pod_marks.hpp"
+#include "src/backends/kubernetes/cluster/pod_size.hpp"
 #include "src/backends/kubernetes/link/channel.hpp"
 #include "src/backends/kubernetes/link/pod_layout.hpp"
+#include "src/backends/kubernetes/pod_steering.hpp"
+#include "src/backends/kubernetes/pod_tenancy.hpp"
 #include "src/backends/kubernetes/pod_view.hpp"
 
 namespace hansa::kubernetes {
@@ -39,38 +42,8 @@ Json pod_field(const char* name, const char* field) {
   return {{"name", name}, {"valueFrom", {{"fieldRef", {{"fieldPath", field}}}}}};
 }
 
-// Images of NVIDIA ask its runtime for all devices of the node.
-Json no_accelerators() {
-  return pod_variable("NVIDIA_VISIBLE_DEVICES", "void");
-}
-
 Json volume_mount(const char* volume, const std::string& path) {
   return {{"name", volume}, {"mountPath", path}};
-}
-
-Json amounts(std::uint64_t millicores, std::uint64_t mib) {
-  Json listed{{"cpu", std::to_string(millicores) + "m"}};
-  if (mib > 0) listed["memory"] = std::to_string(mib) + "Mi";
-  return listed;
-}
-
-Json agent_resources() {
-  return {{"requests", amounts(agent_request_millicores, agent_request_mib)},
-          {"limits", amounts(agent_limit_millicores, agent_limit_mib)}};
-}
-
-Json job_resources(const NodeResources& asked, const PodPool& pool) {
-  const std::uint64_t cores = std::max(1u, asked.cores);
-  const auto requested_mib = std::max(asked.memory_mib, least_request_mib);
-  // A job that names no memory may use its share of the node's.
-  const auto& node = pool.pool.per_node;
-  const auto share_mib = std::max(node.memory_mib * cores / std::max(1u, node.cores),
-                                  node.memory_mib * asked.accelerators / std::max(1u, node.accelerators));
-  const auto limit_mib = asked.memory_mib > 0 ? asked.memory_mib : share_mib;
-  Json resources{{"requests", amounts(cores * 1'000 - agent_request_millicores, requested_mib - agent_request_mib)},
-                 {"limits", amounts(cores * 1'000, limit_mib > 0 ? std::max(limit_mib, requested_mib) : 0)}};
-  if (asked.accelerators > 0) resources["limits"][pool.resource] = std::to_string(asked.accelerators);
-  return resources;
 }
 
 Json restricted_container(const char* name, const std::string& image) {
@@ -96,16 +69,17 @@ Json agent_container(const PodPlan& plan, const PodIdentity& pod, const PodProgr
             {pod_variable("HANSA_POD_NAME", pod.name), pod_variable("HANSA_POD_SECRET", pod.secret),
              pod_variable("HANSA_POD_VOLUMES", std::to_string(plan.volumes.size())),
              pod_variable("HANSA_POD_CHECKPOINT", plan.checkpoint), pod_field("HANSA_POD_NODE", "spec.nodeName"),
-             pod_field("HANSA_POD_ADDRESS", "status.podIP"), no_accelerators()}},
+             pod_field("HANSA_POD_ADDRESS", "status.podIP")}},
            {"volumeMounts", Json::array({volume_mount("hansa-daemon", in_pod::daemon_folder)})}};
+  own["env"] = laid_over(own["env"], hidden_devices());
   for (const auto& program : programs.fetched) own["command"].push_back(program.name + "=" + program.hash);
   return laid_over(loader_container("agent", plan, pod), own);
 }
 
 Json job_container(const PodPlan& plan, const PodPool& pool, const PodIdentity& pod) {
   auto container = loader_container("job", plan, pod);
-  container["resources"] = job_resources(plan.per_node, pool);
-  if (plan.per_node.accelerators == 0) container["env"].push_back(no_accelerators());
+  container["resources"] = job_resources(plan.per_node, plan.copied_bytes, pool);
+  container["env"] = laid_over(container["env"], hidden_devices(plan.per_node.accelerators > 0 ? &pool : nullptr));
   container["volumeMounts"].push_back(volume_mount("hansa-shm", "/dev/shm"));
   return container;
 }
@@ -140,12 +114,10 @@ Json restricted_pod(const SiteName& site, const std::string& name, const Json& p
                       {"securityContext", {{"runAsNonRoot", true}}}}}});
 }
 
-// Takes it out of the template's. One without an image can only mean the job's.
+// Takes it out of the template's.
 Json take_container(Json& containers, const std::string& name) {
   for (auto each = containers.begin(); each != containers.end(); ++each) {
-    if (!each->is_object()) continue;
-    const bool is_meant = each->value("name", Json()) == name || (name == "job" && !each->contains("image"));
-    if (!is_meant) continue;
+    if (!each->is_object() || role_of_container(*each) != name) continue;
     auto taken = *each;
     containers.erase(each);
     for (const char* key : {"command", "args"}) taken.erase(key);
@@ -158,8 +130,10 @@ Json take_container(Json& containers, const std::string& name) {
 
 Json pod_manifest(const PodPlan& plan, const PodPool& pool, const PodIdentity& pod, const PodPrograms& programs) {
   auto manifest = restricted_pod(pod.site, pod.name, pool.pod_template);
+  add_tenant_labels(manifest, {plan.job, plan.payer, group_of_pod(pod.name), plan.pods});
+  manifest["metadata"]["labels"][place_label] = place_in(pool.pool.name, pod.planned_node);
   auto others = laid_over(Json::array(), std::exchange(manifest["spec"]["containers"], nullptr));
-  const auto agent = laid_over({{"resources", agent_resources()}}, take_container(others, "agent"));
+  const auto agent = laid_over(take_container(others, "agent"), {{"resources", agent_resources(pool)}});
   const Json containers{laid_over(agent, agent_container(plan, pod, programs)),
                         laid_over(take_container(others, "job"), job_container(plan, pool, pod))};
   const auto grace_s = std::chrono::ceil<std::chrono::seconds>(plan.grace + results_grace).count();
@@ -184,8 +158,8 @@ Json witness_manifest(const SiteName& site, const std::string& name, const std::
   const auto user = pool.pod_template.value("/spec/securityContext"_json_pointer, Json::object());
   auto container = restricted_container("witness", image);
   container["command"] = Json::array({"/nonexistent"});
-  container["resources"] = {{"requests", amounts(agent_request_millicores, agent_request_mib)},
-                            {"limits", amounts(agent_request_millicores, agent_request_mib)}};
+  container["resources"] = witness_resources(pool);
+  container["env"] = hidden_devices();
   return restricted_pod(site, name,
                         {{"spec",
                           {{"nodeName", node},

@@ -11,6 +11,7 @@
 #include "src/backends/kubernetes/image_registry.hpp"
 #include "src/backends/kubernetes/link/channel.hpp"
 #include "src/backends/kubernetes/link/pod_layout.hpp"
+#include "src/backends/kubernetes/pod_tenancy.hpp"
 #include "src/backends/kubernetes/pod_volumes.hpp"
 #include "src/backends/kubernetes/template_wishes.hpp"
 #include "src/backends/shared/environment/image_entrypoint.hpp"
@@ -29,6 +30,7 @@ class PodPlanner {
   Result<PodPlan> plan(const PodPool& pool, const PodMeans& means) {
     plan_ = {.run = spec_.run,
              .job = command_.job_name,
+             .payer = payer_of_run(command_),
              .image = pool.default_image,
              .per_node = command_.allocation.per_node,
              .pods = command_.allocation.nodes.size(),

@@ -17,6 +17,7 @@ inline constexpr int ports_per_run = 2;
 struct PodPlan {
   std::string run = {};
   std::string job = {};
+  std::string payer = {};
   std::string image;
   bool asks_registry = false;  // also for an image that the node has: another user's login may have pulled it
   NodeResources per_node;

@@ -82,6 +82,11 @@ struct PodRun {
   Instant answer_look_by = end_of_time;  // a LookForRun waits for its agents
   bool is_forgotten = false;
 
+  // Before the grant.
+  std::vector<std::uint32_t> planned = {};  // the nodes of its pool
+  bool needs_new_node = false;              // the cluster lacks one of them
+  Json network_policy = {};
+
   // What outlasts the daemon: written with the grant.
   std::string to_text() const;
   static std::optional<PodRun> from_text(std::string text);

@@ -3,6 +3,7 @@
 
 #include <cstring>
 
+#include "hansa/types/site_abilities.hpp"
 #include "src/backends/kubernetes/pod_supervisor.hpp"
 #include "src/backends/shared/run/start_claim.hpp"
 #include "src/os/replace_file.hpp"
@@ -26,6 +27,9 @@ Status PodSupervisor::prepare(const StartRun& command, const FillAttempt& attemp
   if (!payload) return payload.error();
   const auto* pool = pool_called(command.allocation.pool);
   if (pool == nullptr || command.allocation.nodes.empty()) return refusal(ReasonCode::no_pool_fits);
+  // A template may have been changed since the site said which networks it gives.
+  if (command.network != GuestNetwork::host && json_at(pool->pod_template, {"spec", "hostNetwork"}) == true)
+    return refusal({ReasonCode::label_missing, {{"label", separate_network_label}}});
   const auto local = without_mounts(command);
   auto spec = layout_.specify(local, *payload, false);
   if (!spec) return spec.error();
@@ -41,6 +45,8 @@ Status PodSupervisor::prepare(const StartRun& command, const FillAttempt& attemp
   PodRun run{pool->pool.name, plan->image, plan->checkpoint, Duration(spec->time_limit_us), settings_.grace};
   run.has_shards = plan->pods > 1 && !plan->checkpoint.empty();
   const auto prefix = new_pod_prefix(command.job_name);
+  run.network_policy = network_policy_manifest(settings_.site, prefix, command, cluster_.daemon_address);
+  for (const auto& share : command.allocation.nodes) run.planned.push_back(share.node);
   for (std::size_t i = 0; i < plan->pods; ++i) {
     const auto name = prefix + "-" + std::to_string(i);
     const PodIdentity identity{
@@ -78,18 +84,19 @@ void PodSupervisor::look_at_unclaimed(const RunKey& key, PodRun& run) {
   if (hindrance.kind == Hindrance::none) return grant(key, run);
   run.hindered_since = hindrance.kind == Hindrance::obstacle ? std::min(run.hindered_since, now()) : end_of_time;
   const bool takes_files = std::ranges::none_of(run.pods, [](const RunPod& pod) { return pod.instance.empty(); });
-  const bool is_late = (run.hindered_since < end_of_time && now() - run.hindered_since > own_.start_timeout) ||
+  const bool is_late = (run.hindered_since < end_of_time && now() - run.hindered_since > start_timeout_of(run)) ||
                        (!takes_files && now() - run.placed_since > own_.pull_timeout);
-  if (hindrance.kind == Hindrance::failure || is_late)
+  if (hindrance.kind == Hindrance::failure || is_late) {
+    blame_nodes(key, run);
     return fail_start(key, said(hindrance.text.empty() ? "the pod did not come up in time" : hindrance.text));
+  }
   for (auto& pod : run.pods) ask_for_pod(pod);
 }
 
 // Only events say why a container is not created: a volume that can't be mounted, a network that is not set up.
 void PodSupervisor::ask_for_pod(RunPod& pod) {
   const auto& name = pod.name;
-  if (!pod.manifest.is_null() && now() >= pod.create_at)
-    return calls_.create(pod.manifest, [this, name](const ApiReply& reply) { on_created(name, reply); });
+  if (!pod.manifest.is_null() && now() >= pod.create_at) return create_pod(pod);
   if (!pod.instance.empty() || now() < pod.ask_warnings_at) return;
   pod.ask_warnings_at = now() + std::chrono::minutes(2) + pod_silence;  // the kubelet tries again within two
   calls_.ask_warnings(name, [this, name](const ApiReply& reply) {
@@ -128,6 +135,7 @@ void PodSupervisor::grant(const RunKey& key, PodRun& run) {
     return fail_start(key, why);
   }
   run.granted = now();
+  failing_.started(key.job, run);
   run.claim.command.reset();
   look_at_granted(key, run);
 }

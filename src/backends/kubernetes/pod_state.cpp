@@ -1,6 +1,7 @@
 #include "src/backends/kubernetes/pod_state.hpp"
 
 #include "hansa/types/utf8.hpp"
+#include "src/backends/kubernetes/cluster/pod_marks.hpp"
 #include "src/backends/kubernetes/pod_manifest.hpp"
 
 namespace hansa::kubernetes {
@@ -60,6 +61,9 @@ std::optional<PodState::Cause> cause_of_end(const Json& status, const Json& job_
     return PodState::Cause{lost_node ? RunEnding::machine_restarted : RunEnding::preempted,
                            reason_and_message(disruption)};
   }
+  const auto& by_kueue = item_where(part_of(status, {"conditions"}), "type", "TerminationTarget");
+  if (text_at(by_kueue, {"status"}) == "True")
+    return PodState::Cause{RunEnding::preempted, reason_and_message(by_kueue)};
   if (const auto reason = text_at(status, {"reason"}); !reason.empty()) {
     const bool is_own_doing = reason == "Evicted" && text_at(status, {"message"}).find("exceed") != std::string::npos;
     const auto ending = is_own_doing          ? RunEnding::wrapper_killed
@@ -82,6 +86,8 @@ PodState state_of_pod(const Json& pod) {
   const auto &agent_end = part_of(agent, {"terminated"}), &job_end = part_of(job, {"terminated"});
   const bool is_declared_dead = text_at(pod, {"metadata", "annotations", ended_annotation}) == "yes";
   PodState state{.daemon_address = text_at(pod, {"metadata", "annotations", daemon_annotation}),
+                 .node = text_at(pod, {"spec", "nodeName"}),
+                 .place = text_at(pod, {"metadata", "labels", place_label}),
                  .is_deleted = !text_at(pod, {"metadata", "deletionTimestamp"}).empty(),
                  .is_taken_up = !text_at(status, {"startTime"}).empty(),
                  .job_has_ended = job_end.is_object() || is_declared_dead,

@@ -19,6 +19,8 @@ struct PodState {
   };
 
   std::string daemon_address;
+  std::string node = {};     // empty: it is not scheduled
+  std::string place = {};    // its place_label
   bool is_deleted = false;   // it may live on for its grace, or on a node that is cut off
   bool is_taken_up = false;  // by a kubelet
 

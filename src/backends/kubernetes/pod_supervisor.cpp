@@ -24,7 +24,7 @@ PodSupervisor::PodSupervisor(BackendSettings settings, BackendAbilities abilitie
             loop_.post([this, one = std::move(pod), gone] { on_pod(pod_name(one), one, gone); });
           },
       .on_load_changed = [this] { load_has_changed_ = true; }};
-  view_ = std::make_unique<ClusterView>(*cluster_.client, settings_.site, cluster_.pools, std::move(listener));
+  view_ = std::make_unique<ClusterView>(*cluster_.client, settings_.site, std::move(listener));
   constexpr timespec every{.tv_sec = 0, .tv_nsec = 500'000'000};
   const itimerspec ticks{every, every};
   ::timerfd_settime(timer_.get(), 0, &ticks, nullptr);
@@ -180,6 +180,7 @@ void PodSupervisor::tick() {
   for (const auto& key : keys) look_at(key);
   for (auto& [name, pod] : seen_) tend(name, pod);
   report_load();
+  if (load_ && load_->problem.empty()) policies_.sweep(std::bind_front(&PodSupervisor::has_pods_of, this));
 }
 
 void PodSupervisor::look_at(const RunKey& key) {
@@ -213,10 +214,10 @@ void PodSupervisor::site_listens() {
 void PodSupervisor::report_load() {
   if (!load_) return;
   if (load_has_changed_.exchange(false) || now() >= ask_load_at_) {  // a silent API server tells of no change
-    cluster_load_ = view_->load();
+    look_at_cluster();
     ask_load_at_ = now() + std::chrono::seconds(5);
   }
-  auto load = cluster_load_;
+  LoadReported load = cluster_load_;
   std::erase_if(load.uses, [this](const auto& use) { return !use.foreign && !runs_.contains(use.run); });
   for (auto& use : load.uses) {
     const auto* run = use.foreign ? nullptr : &runs_.at(use.run);

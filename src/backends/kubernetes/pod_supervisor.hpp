@@ -19,26 +19,36 @@
 
 #include "hansa/types/architecture.hpp"
 #include "src/backends/kubernetes/cluster/cluster_view.hpp"
+#include "src/backends/kubernetes/failing_nodes.hpp"
+#include "src/backends/kubernetes/network_policies.hpp"
 #include "src/backends/kubernetes/pod_calls.hpp"
 #include "src/backends/kubernetes/pod_manifest.hpp"
 #include "src/backends/kubernetes/pod_run.hpp"
 #include "src/backends/kubernetes/pod_server.hpp"
+#include "src/backends/kubernetes/pod_steering.hpp"
+#include "src/backends/kubernetes/pod_tenancy.hpp"
 #include "src/backends/shared/shim_backend.hpp"
 
 namespace hansa::kubernetes {
 
 struct Cluster {
   std::unique_ptr<ApiClient> client;
-  std::vector<PodPool> pools;
+  PoolFinder finder;
+  std::vector<PodPool> pools = {};  // they change, in the loop's thread
+  std::vector<Reason> warnings = {};
   std::map<std::string, PodPrograms> programs = {};  // by architecture
   Fd listener = {};
   std::string daemon_address = {};
   std::string key = {};
 
+  // Those that it has programs for.
+  void take_pools(FoundPools found);
   const PodPrograms& programs_of(const PodPool& pool) const {
     return programs.at(std::string(architecture_of(pool.pool)));
   }
 };
+
+LoadReported::Offer offer_of(const Cluster& cluster, const BackendSettings& settings);
 
 // The cluster looks at a pod as at a real one, and stores nothing. A full quota passes.
 ApiReply try_pod(const Cluster& cluster, const PodPool& pool, const SiteName& site);
@@ -100,7 +110,19 @@ class PodSupervisor final : public ShimBackend {
   std::optional<RunStatus> status_on_disk(const RunKey& key) const;
   WallTime start_of(const RunKey& key) const;
 
-  void try_job() override;  // pod_trial.cpp
+  // pod_places.cpp
+  void look_at_cluster();
+  void follow_pools();
+  Steering steering_of(const RunKey& key) const;
+  bool waits_for_ended_pods(const PodRun& run, const Steering& steering) const;
+  void create_pod(const RunPod& pod);
+  Duration start_timeout_of(const PodRun& run) const;
+  void blame_nodes(const RunKey& key, const PodRun& run);
+  bool has_pods_of(const std::string& group) const;
+
+  // pod_trial.cpp
+  void try_job() override;
+  void ask_admission(const PodPool& pool);
 
   // pod_supervisor.cpp
   void site_listens() override;
@@ -128,7 +150,9 @@ class PodSupervisor final : public ShimBackend {
   std::map<std::string, SeenPod> seen_;    // all that the API server has of this site
   std::optional<LoadReported> load_;       // as last told; nothing: the site does not listen yet
   std::atomic<bool> load_has_changed_ = true;
-  LoadReported cluster_load_;
+  ClusterLoad cluster_load_;
+  FailingNodes failing_;
+  std::map<std::string, std::pair<Json, RangeFacts>> admission_asked_;  // by pool: with this template and range
   Instant ask_load_at_{};
   Fd timer_;
 
@@ -137,6 +161,7 @@ class PodSupervisor final : public ShimBackend {
 
   PodServer server_{std::move(cluster_.listener), cluster_.key, cluster_.programs};
   PodCalls calls_{*cluster_.client, settings_.site, cluster_.programs, loop_};
+  NetworkPolicies policies_{*cluster_.client, calls_, settings_.site, own_.network_policies_enforced};
   std::unique_ptr<ClusterView> view_;
 };
 

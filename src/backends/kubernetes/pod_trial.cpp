@@ -4,22 +4,43 @@
 namespace hansa::kubernetes {
 
 ApiReply try_pod(const Cluster& cluster, const PodPool& pool, const SiteName& site) {
-  const PodPlan plan{.image = pool.default_image.empty() ? "image.invalid/trial" : pool.default_image,
-                     .per_node = {.accelerators = pool.pool.has_accelerators() ? 1u : 0u, .cores = 1}};
+  const PodPlan plan{.job = "trial",
+                     .payer = site.value,
+                     .image = pool.default_image.empty() ? "image.invalid/trial" : pool.default_image,
+                     .per_node = {.accelerators = pool.pool.has_accelerators() ? 1u : 0u,
+                                  .cores = 1,
+                                  .memory_mib = pool.pool.sizing.least.memory_mib}};
   const auto pod =
       pod_manifest(plan, pool, {.site = site, .name = "hansa-trial-" + random_name()}, cluster.programs_of(pool));
   auto reply =
       cluster.client->call("POST", cluster.client->path_of("pods") + "?dryRun=All&fieldValidation=Strict", pod);
-  if (reply.ok() || is_over_quota(reply)) return {.status = 200};
+  if (reply.ok() || is_over_quota(reply)) return {.status = 200, .body = reply.body};
   if (reply.status != 0)
     reply.problem.insert(0, "the cluster would refuse the pods of the pool " + pool.pool.name + ": ");
   return reply;
 }
 
+// Shows the sidecars that the cluster injects before the first job does.
+void PodSupervisor::ask_admission(const PodPool& pool) {
+  const auto name = pool.pool.name;
+  const auto asked = std::pair(pool.pod_template, pool.range);
+  if (std::exchange(admission_asked_[name], asked) == asked) return;
+  const auto request = [this, pool] { return try_pod(cluster_, pool, settings_.site); };
+  calls_.ask("admit " + name, request, [this, name](const ApiReply& reply) {
+    if (cluster_.finder.learn_admitted(name, reply.body)) load_has_changed_ = true;
+    if (!reply.ok()) trials_.doubt();
+  });
+}
+
 void PodSupervisor::try_job() {
-  const auto try_pools = [this] {
+  const auto try_pools = [this, pools = cluster_.pools] {
+    if (own_.network_policies_enforced) {
+      const auto policy = network_policy_manifest(settings_.site, "hansa-trial", {}, {});
+      auto tried = create_object(*cluster_.client, path_of_policies(*cluster_.client) + "?dryRun=All", policy);
+      if (!tried.ok()) return tried;
+    }
     ApiReply reply{.problem = "the cluster has no pool"};
-    for (const auto& pool : cluster_.pools) {
+    for (const auto& pool : pools) {
       reply = try_pod(cluster_, pool, settings_.site);
       if (reply.ok() || is_passing_refusal(reply)) break;
     }

@@ -226,10 +226,10 @@ TEST_F(ClientOfApi, EachMissingRightIsNamed) {
     const auto asked = Json::parse(request.body)["spec"]["resourceAttributes"];
     return MockReply{201, asked["verb"] == "watch" ? R"({"status": {}})" : R"({"status": {"allowed": true}})"};
   });
-  EXPECT_THAT(missing_rights(*api.client()), ElementsAre(HasSubstr("may not watch pods in the namespace hansa"),
-                                                         HasSubstr("may not watch resourcequotas")));
+  EXPECT_THAT(missing_rights(*api.client(), {}), ElementsAre(HasSubstr("may not watch pods in the namespace hansa"),
+                                                             HasSubstr("may not watch resourcequotas")));
   accept_only("another");
-  EXPECT_THAT(missing_rights(*api.client()), ElementsAre(HasSubstr("can't be checked: Unauthorized")));
+  EXPECT_THAT(missing_rights(*api.client(), {}), ElementsAre(HasSubstr("can't be checked: Unauthorized")));
 }
 
 }  // namespace

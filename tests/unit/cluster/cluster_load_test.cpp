@@ -23,7 +23,7 @@ class LoadOfCluster : public ::testing::Test {
   }
   void set_quota(const Json& quota) { facts.quotas["team"] = quota_facts(quota); }
 
-  LoadReported load() const { return cluster_load({pool}, facts, Instant{}); }
+  ClusterLoad load() const { return cluster_load({pool}, facts, Instant{}, avoided); }
 
   std::vector<NodeResources> free_on_nodes() const {
     std::vector<NodeResources> left(pool.pool.nodes, pool.pool.per_node);
@@ -64,6 +64,7 @@ class LoadOfCluster : public ::testing::Test {
   const RunKey run{.job = {.number = 7}, .epoch = {1}};
   PodPool pool{.pool = {.name = "gpu", .nodes = 2, .per_node = {4, 16, 65'536}}, .resource = "nvidia.com/gpu"};
   ClusterFacts facts;
+  AvoidedNodes avoided;
 };
 
 TEST(Quantity, EachSuffixHasItsFactor) {
@@ -110,6 +111,31 @@ TEST_F(LoadOfCluster, ACordonedOrMissingNodeIsTakenWithoutAnEnd) {
   EXPECT_EQ(load().pools.at(0).nodes_usable, 1u);
   EXPECT_EQ(why_never(1, {4, 16}), "");
   EXPECT_EQ(why_never(2, {1, 1}), "node(s) were unschedulable");
+}
+
+TEST_F(LoadOfCluster, ADeclaredPoolOffersTheNodesThatItLacksUntilNoneCame) {
+  pool.may_grow = true;
+  add_node("a");
+  EXPECT_EQ(room(), "4/16/64 4/16/64");
+  EXPECT_THAT(load().places.at("gpu").nodes, ElementsAre("a", ""));
+  avoided[missing_nodes_of("gpu")] = "Unschedulable";
+  EXPECT_EQ(room(), "4/16/64 0/0/0");
+}
+
+TEST_F(LoadOfCluster, AnAvoidedNodeIsClosedUnlessAllAre) {
+  for (const char* name : {"a", "b"}) add_node(name);
+  avoided["a"] = "StartError";
+  EXPECT_EQ(room(), "0/0/0 4/16/64");
+  EXPECT_THAT(load().places.at("gpu").barred, ElementsAre("a"));
+  avoided["b"] = "StartError";
+  EXPECT_EQ(room(), "4/16/64 4/16/64");
+}
+
+TEST_F(LoadOfCluster, ADeclaredPoolOfA100sIsKeptOffSlices) {
+  pool.pool.model = "a100";
+  for (const char* name : {"a", "b"}) add_node(name);
+  facts.nodes->at("a").labels["nvidia.com/gpu.product"] = "A100-MIG-1g.5gb";
+  EXPECT_THAT(load().places.at("gpu").barred, ElementsAre("a"));
 }
 
 TEST_F(LoadOfCluster, ANodeThatTheTemplateExcludesByNameIsNotOffered) {

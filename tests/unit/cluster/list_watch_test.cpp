@@ -108,7 +108,7 @@ class ViewOfCluster : public ::testing::Test {
     std::mutex mutex;
     std::condition_variable changed;
     const PodPool pool{.pool = {.name = "cpu", .nodes = 1, .per_node = {.cores = 8}}};
-    const ClusterView view(*client, SiteName{"taihu"}, {pool},
+    const ClusterView view(*client, SiteName{"taihu"},
                            {.on_pods = [&](std::map<std::string, Json> pods) { own = std::move(pods); },
                             .on_pod = [](const Json&, bool) {},
                             .on_load_changed =
@@ -119,7 +119,7 @@ class ViewOfCluster : public ::testing::Test {
                            {Duration{0}, std::chrono::hours(1)});
     std::unique_lock lock(mutex);
     LoadReported load;
-    changed.wait(lock, [&] { return is_awaited(load = view.load()); });
+    changed.wait(lock, [&] { return is_awaited(load = view.load({pool})); });
     return load;
   }
 

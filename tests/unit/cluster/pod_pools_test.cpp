@@ -15,10 +15,14 @@ class PoolsOfCluster : public ::testing::Test {
       if (nodes.empty()) return mock_refusal(403, "forbidden");
       return mock_list(request.target.starts_with("/api/v1/nodes") ? nodes : pods);
     });
-    return find_pools(*api.client(), settings, declared, api.folder.path());
+    const auto all = PoolFinder(settings, declared, api.folder.path()).ask(*api.client(), SiteName{"taihu"});
+    if (!all) return all.error();
+    warnings.clear();
+    for (const auto& each : all->warnings) warnings.push_back(to_text(each));
+    return all->pools;
   }
 
-  // Each as "name model architecture nodes×accelerators/cores/GiB"; or the error.
+  // Each as "name model architecture nodes×accelerators/cores/GiB"; then the warnings. Or the error.
   std::vector<std::string> found() {
     const auto pools = find();
     if (!pools) return {pools.error().text};
@@ -30,6 +34,7 @@ class PoolsOfCluster : public ::testing::Test {
       lines.push_back(line + std::to_string(pool.nodes) + "×" + std::to_string(pool.per_node.accelerators) + "/" +
                       std::to_string(pool.per_node.cores) + "/" + std::to_string(pool.per_node.memory_mib / 1'024));
     }
+    lines.insert(lines.end(), warnings.begin(), warnings.end());
     return lines;
   }
 
@@ -37,6 +42,7 @@ class PoolsOfCluster : public ::testing::Test {
   KubernetesSettings settings;
   std::vector<Pool> declared;
   std::vector<Json> nodes, pods, quotas;
+  std::vector<std::string> warnings;
   bool is_down = false;
   const std::string small = "cpu: 8, memory: 32Gi", with_gpus = "cpu: 64, memory: 512Gi, nvidia.com/gpu: 8";
   const Json control_plane =
@@ -51,6 +57,47 @@ TEST_F(PoolsOfCluster, EachKindOfNodeIsAPool) {
            mock_node("n", "cpu: 192, memory: 1Ti, huawei.com/Ascend910: 8", "kubernetes.io/arch: arm64")};
   EXPECT_THAT(found(), ::testing::UnorderedElementsAre("cpu 1×0/8/32", "a100 nvidia-a100 2×8/64/512",
                                                        "ascend910 huawei-ascend910 aarch64 1×8/192/1024"));
+}
+
+TEST_F(PoolsOfCluster, ASliceOrASharedAcceleratorHasAModelOfItsOwnAndAscendsChipsAreKnown) {
+  const std::string a100 = "nvidia.com/gpu.product: NVIDIA-A100-SXM4-40GB";
+  for (const auto& [resource, labels, model] : std::vector<std::array<std::string, 3>>{
+           {"nvidia.com/gpu", a100 + ", nvidia.com/gpu.replicas: '1', nvidia.com/gpu.count: '8'", "nvidia-a100"},
+           {"nvidia.com/gpu", a100 + "-MIG-1g.5gb", "nvidia-a100-mig-1g-5gb"},
+           {"nvidia.com/mig-3g.20gb", a100, "nvidia-a100-mig-3g-20gb"},
+           {"nvidia.com/gpu", a100 + "-SHARED", "nvidia-a100-shared"},
+           {"nvidia.com/gpu", a100 + ", nvidia.com/gpu.replicas: '4'", "nvidia-a100-shared"},
+           {"nvidia.com/gpu", a100 + ", nvidia.com/gpu.count: '2'", "nvidia-a100-shared"},
+           {"nvidia.com/gpu.shared", a100, "nvidia-a100-shared"},
+           {"huawei.com/Ascend910", "node.kubernetes.io/npu.chip.name: 910B3", "huawei-ascend910b"},
+           {"huawei.com/Ascend910", "accelerator-type: module-910b-8", "huawei-ascend910b"},
+           {"huawei.com/ascend-1980", "accelerator/huawei-npu: ascend-snt9c", "huawei-ascend910c"}}) {
+    nodes = {mock_node("n", small + ", " + resource + ": 8", labels)};
+    const auto pool = find().value().at(0);
+    EXPECT_EQ(std::pair(pool.pool.model, pool.resource), std::pair(model, resource)) << labels;
+  }
+}
+
+TEST_F(PoolsOfCluster, AnUnknownAcceleratorIsReportedUntilItIsNamed) {
+  nodes = {mock_node("n", small + ", example.com/xpu: 8, rdma/hca: 100")};
+  EXPECT_THAT(found(), ElementsAre("cpu 1×0/8/32", HasSubstr("offers example.com/xpu")));
+  settings.resources = {"xpu=example.com/xpu"};
+  EXPECT_THAT(found(), ElementsAre("xpu example-xpu 1×8/8/32", "cpu 1×0/8/32"));
+}
+
+TEST_F(PoolsOfCluster, ANodeWithAcceleratorsIsNoPartOfAPoolOfCoresOfItsSize) {
+  nodes = {mock_node("c", small), mock_node("g", small + ", nvidia.com/gpu: 8")};
+  EXPECT_THAT(found(), ElementsAre("cpu 1×0/8/32", "gpu nvidia-gpu 1×8/8/32"));
+}
+
+TEST_F(PoolsOfCluster, APoolKeepsItsNameBesideNewcomersAndWhileItsNodesAreTainted) {
+  settings.default_images = {"cpu=base:1"};
+  nodes = {mock_node("a", small)};
+  EXPECT_THAT(found(), ElementsAre("cpu 1×0/8/32"));
+  for (const char* name : {"b", "c"}) nodes.push_back(mock_node(name, "cpu: 4, memory: 8Gi"));
+  EXPECT_THAT(found(), ElementsAre("cpu-2 2×0/4/8", "cpu 1×0/8/32"));
+  nodes[0] = mock_node("a", small, "", "taints: [{key: repair, effect: NoSchedule}]");
+  EXPECT_THAT(found(), ElementsAre("cpu-2 2×0/4/8", HasSubstr("the pool cpu, which has no usable node")));
 }
 
 TEST_F(PoolsOfCluster, WhatDaemonSetsRequestIsNoPartOfANode) {
@@ -98,7 +145,8 @@ TEST_F(PoolsOfCluster, WhileTheServerIsDownThePoolsOfLastTimeStay) {
   }
 }
 
-TEST_F(PoolsOfCluster, ADeclaredPoolGetsItsSettingsWithoutARequest) {
+TEST_F(PoolsOfCluster, ADeclaredPoolGetsItsSettingsWhileTheServerIsDown) {
+  is_down = true;
   declared = {{.name = "npu", .model = "huawei-ascend910b", .nodes = 2, .per_node = {8, 64, 0}}};
   settings.selectors = {"npu=zone=a"};
   settings.default_images = {"npu=own:1", "*=any:1"};
@@ -109,7 +157,6 @@ TEST_F(PoolsOfCluster, ADeclaredPoolGetsItsSettingsWithoutARequest) {
   EXPECT_EQ(pool.tolerations,
             json_of_yaml("[{key: k}, {key: huawei.com/Ascend910, operator: Exists, effect: NoSchedule}]"));
   EXPECT_EQ(pool.default_image, "own:1");
-  EXPECT_TRUE(api.requests().empty());
 }
 
 TEST_F(PoolsOfCluster, SettingsThatFitNoPoolAreRefused) {

@@ -8,9 +8,13 @@ namespace hansa::kubernetes {
 namespace {
 
 RunSpec in_container(RunSpec spec) {
-  const std::vector<std::string> container{
-      "PATH=/opt/conda/bin", "LANG=C", "MODE=image", "HOME=/root", "NVIDIA_VISIBLE_DEVICES=GPU-7",
-      "KUBERNETES_PORT=443"};
+  const std::vector<std::string> container{"PATH=/opt/conda/bin",
+                                           "LANG=C",
+                                           "MODE=image",
+                                           "HOME=/root",
+                                           "NVIDIA_VISIBLE_DEVICES=GPU-7",
+                                           "KUBERNETES_PORT=443",
+                                           "ASCEND_RT_VISIBLE_DEVICES=0,1"};
   spec.environment.insert(spec.environment.end(), {"PATH=/hansa/bin:/venv/bin", "LANG=zh_CN", "MODE=user", "HOME=/h",
                                                    "NVIDIA_VISIBLE_DEVICES=all"});
   add_container_variables(c_strings(container).data(), spec);
@@ -25,6 +29,11 @@ TEST(ContainerVariables, AJobsOwnImageWinsOverAllThatItsUserDidNotName) {
   EXPECT_EQ(spec.variable("HOME"), "/h");
   EXPECT_EQ(spec.variable("NVIDIA_VISIBLE_DEVICES"), "GPU-7");
   EXPECT_EQ(spec.variable("KUBERNETES_PORT"), "");
+}
+
+TEST(ContainerVariables, AnImageDoesNotChooseTheJobsDevices) {
+  const auto spec = in_container({.environment = {"HANSA_IMAGE=app", "ASCEND_RT_VISIBLE_DEVICES=-1"}});
+  EXPECT_EQ(spec.variable("ASCEND_RT_VISIBLE_DEVICES"), "-1");
 }
 
 TEST(ContainerVariables, ADefaultImageOnlyAddsToTheUsers) {

@@ -21,21 +21,31 @@ class ManifestOfPod : public ::testing::Test {
 
 TEST_F(ManifestOfPod, BothContainersTogetherRequestWhatTheJobAskedFor) {
   EXPECT_EQ(container(0)["resources"]["requests"], Json({{"cpu", "10m"}, {"memory", "16Mi"}}));
-  EXPECT_EQ(container(1)["resources"]["requests"], Json({{"cpu", "3990m"}, {"memory", "1008Mi"}}));
+  EXPECT_EQ(container(1)["resources"]["requests"],
+            Json({{"cpu", "3990m"}, {"memory", "1008Mi"}, {"ephemeral-storage", "1024Mi"}}));
   EXPECT_EQ(container(1)["resources"]["limits"],
             Json({{"cpu", "4000m"}, {"memory", "1024Mi"}, {"huawei.com/Ascend910", "2"}}));
 }
 
-TEST_F(ManifestOfPod, AJobThatNamesNoMemoryMayUseItsShareOfTheNode) {
-  plan.per_node.memory_mib = 0;
-  EXPECT_EQ(container(1)["resources"]["limits"]["memory"], "2048Mi");
+TEST_F(ManifestOfPod, OnlyAJobWithAcceleratorsSeesAnyAndOnlyThoseOfItsVendor) {
+  const Json no_ascend{{"name", "ASCEND_VISIBLE_DEVICES"}, {"value", ""}};
+  EXPECT_THAT(container(0)["env"], Contains(no_ascend));
+  EXPECT_THAT(container(1)["env"], Contains(no_devices));
+  EXPECT_THAT(container(1)["env"], ::testing::Not(Contains(no_ascend)));
+  plan.per_node.accelerators = 0;
+  EXPECT_THAT(container(1)["env"], Contains(no_ascend));
 }
 
-TEST_F(ManifestOfPod, OnlyAJobWithAcceleratorsSeesAny) {
-  EXPECT_THAT(container(0)["env"], Contains(no_devices));
-  EXPECT_THAT(container(1)["env"], ::testing::Not(Contains(no_devices)));
-  plan.per_node.accelerators = 0;
-  EXPECT_THAT(container(1)["env"], Contains(no_devices));
+TEST_F(ManifestOfPod, AnyPayerBecomesALabelOfItsOwnThatTemplatesCanUse) {
+  pool.pod_template["metadata"]["annotations"]["queue"] = "${payer} ${group}/${pods}";
+  std::set<std::string> labels;
+  for (const auto& payer : {std::string(99, 'x'), {"taihu.物理"}, {"taihu.化学"}, {"${job}"}, {"-"}}) {
+    plan.payer = payer;
+    const auto label = string_at(manifest(), {"metadata", "labels", "hansa/payer"});
+    EXPECT_THAT(label, ::testing::MatchesRegex("[a-z0-9][-._a-z0-9]{0,61}[a-z0-9]"));
+    EXPECT_EQ(manifest()["metadata"]["annotations"]["queue"], label + " hansa-1/1");
+    EXPECT_TRUE(labels.insert(label).second);
+  }
 }
 
 TEST_F(ManifestOfPod, ATemplateAddsToThePodButCantMakeItStartTwiceOrHoldAToken) {
@@ -44,7 +54,8 @@ TEST_F(ManifestOfPod, ATemplateAddsToThePodButCantMakeItStartTwiceOrHoldAToken) 
       "securityContext": {"runAsUser": 1000}, "volumes": [{"name": "data", "persistentVolumeClaim": {"claimName": "d"}}],
       "containers": [{"name": "main", "command": ["sh"], "volumeMounts": [{"name": "data", "mountPath": "/data"}]}]}})");
   auto pod = manifest();
-  EXPECT_EQ(pod["metadata"]["labels"], Json({{"kueue.x-k8s.io/queue-name", "guests"}, {"hansa/site", "taihu"}}));
+  EXPECT_EQ(pod["metadata"]["labels"]["kueue.x-k8s.io/queue-name"], "guests");
+  EXPECT_EQ(pod["metadata"]["labels"]["hansa/site"], "taihu");
   EXPECT_EQ(pod["spec"]["schedulerName"], "volcano");
   EXPECT_EQ(pod["spec"]["securityContext"]["runAsUser"], 1000);
   EXPECT_EQ(pod["spec"]["restartPolicy"], "Never");

@@ -20,6 +20,13 @@ void raise_amounts(Amounts& most, const Amounts& other) {
   for (const auto& [name, amount] : other) most[name] = std::max(most[name], amount);
 }
 
+void lower_amounts(Amounts& least, const Amounts& other) {
+  for (const auto& [name, amount] : other) {
+    auto& kept = least.try_emplace(name, amount).first->second;
+    kept = std::min(kept, amount);
+  }
+}
+
 // `kind` is "requests" or "limits". Init containers run one after the other; those that restart stay to the end.
 Amounts pod_amounts(const Json& spec, const char* kind) {
   Amounts staying, most;
@@ -52,7 +59,9 @@ std::optional<PodFacts::Own> own_of(const Json& metadata) {
 Amounts with_one_name(const Amounts& amounts) {
   Amounts named;
   for (const auto& [name, amount] : amounts) {
-    const auto usual = name == "cpu" || name == "memory" ? "requests." + name : name == "count/pods" ? "pods" : name;
+    const auto usual = name == "cpu" || name == "memory" || name == disk_resource ? "requests." + name
+                       : name == "count/pods"                                     ? "pods"
+                                                                                  : name;
     auto& kept = named.try_emplace(usual, amount).first->second;
     kept = std::min(kept, amount);
   }
@@ -91,6 +100,37 @@ NodeResources whole_resources(const Amounts& amounts, const std::string& acceler
           .memory_mib = whole("memory", one_mib)};
 }
 
+Demand& Demand::operator+=(const Demand& other) {
+  add_amounts(requests, other.requests);
+  add_amounts(limits, other.limits);
+  return *this;
+}
+
+std::string role_of_container(const Json& container) {
+  const auto name = string_at(container, {"name"});
+  return name == "agent" || container.contains("image") ? name : "job";
+}
+
+Demand demand_of_container(const Json& container) {
+  return {amounts_at(container, {"resources", "requests"}), amounts_at(container, {"resources", "limits"})};
+}
+
+Demand sidecars_of(const Json& pod) {
+  Demand all{amounts_at(pod, {"spec", "overhead"}), amounts_at(pod, {"spec", "overhead"})};
+  const auto add = [&](const Json& container) {
+    auto own = demand_of_container(container);
+    own.requests.insert(own.limits.begin(), own.limits.end());  // as the API server completes them
+    all += own;
+  };
+  for (const auto& each : array_at(pod, {"spec", "containers"})) {
+    if (const auto role = role_of_container(each); role != "job" && role != "agent") add(each);
+  }
+  for (const auto& each : array_at(pod, {"spec", "initContainers"})) {
+    if (string_at(each, {"restartPolicy"}) == "Always") add(each);
+  }
+  return all;
+}
+
 std::string NodeFacts::label(const std::string& key) const {
   const auto found = labels.find(key);
   return found == labels.end() ? "" : found->second;
@@ -113,7 +153,8 @@ std::optional<PodFacts> pod_facts(const Json& pod, const std::string& namespace_
   facts.is_resident = std::ranges::any_of(array_at(metadata, {"ownerReferences"}), [](const Json& owner) {
     return string_at(owner, {"kind"}) == "DaemonSet" || string_at(owner, {"kind"}) == "Node";
   });
-  if (is_pod_of_site(pod, namespace_name, site)) facts.own = own_of(metadata);
+  facts.is_of_site = is_pod_of_site(pod, namespace_name, site);
+  if (facts.is_of_site) facts.own = own_of(metadata);
   return facts;
 }
 
@@ -139,6 +180,27 @@ QuotaFacts quota_facts(const Json& quota) {
                    .scopes = array_at(quota, {"spec", "scopeSelector", "matchExpressions"})};
   for (const auto& scope : array_at(quota, {"spec", "scopes"}))
     facts.scopes.push_back({{"scopeName", scope}, {"operator", "Exists"}});
+  return facts;
+}
+
+void RangeFacts::narrow(const RangeFacts& other) {
+  raise_amounts(least, other.least);
+  raise_amounts(least_of_pod, other.least_of_pod);
+  lower_amounts(most, other.most);
+  lower_amounts(most_of_pod, other.most_of_pod);
+  lower_amounts(usual_limit, other.usual_limit);
+  lower_amounts(ratio, other.ratio);
+}
+
+RangeFacts range_facts(const Json& range) {
+  RangeFacts facts;
+  for (const auto& each : array_at(range, {"spec", "limits"})) {
+    const auto type = string_at(each, {"type"});
+    const auto least = amounts_at(each, {"min"}), most = amounts_at(each, {"max"});
+    const auto ratio = amounts_at(each, {"maxLimitRequestRatio"});
+    if (type == "Container") facts.narrow({least, most, amounts_at(each, {"default"}), ratio});
+    if (type == "Pod") facts.narrow({.ratio = ratio, .least_of_pod = least, .most_of_pod = most});
+  }
   return facts;
 }
 

@@ -18,12 +18,28 @@ namespace hansa::kubernetes {
 using Amounts = std::map<std::string, double>;
 inline constexpr double one_unit = 1'000, one_mib = one_unit * 1'048'576;
 
+inline constexpr const char *disk_resource = "ephemeral-storage", *disk_quota = "requests.ephemeral-storage";
+
 // The thousandths of "100m", "4Gi" or "1e3"; 0 for what is no quantity.
 double thousandths_of(std::string_view quantity);
 double amount_of(const Amounts& amounts, const std::string& name);
 void add_amounts(Amounts& sum, const Amounts& more, double factor = 1);
 // Rounded down, and not below 0.
 NodeResources whole_resources(const Amounts& amounts, const std::string& accelerator);
+
+// Of some containers.
+struct Demand {
+  Amounts requests = {}, limits = {};
+
+  Demand& operator+=(const Demand& other);
+  bool operator==(const Demand&) const = default;
+};
+
+// Its name. In a template, one without an image can only mean "agent" or "job".
+std::string role_of_container(const Json& container);
+Demand demand_of_container(const Json& container);
+// What runs beside job and agent in a pod or a template, with the overhead of its runtime.
+Demand sidecars_of(const Json& pod);
 
 struct PodFacts {
   // A pod of this site that is not being deleted.
@@ -39,6 +55,7 @@ struct PodFacts {
   Amounts limits;    // only in the site's namespace
   bool in_namespace = false;
   bool is_resident = false;  // of a DaemonSet, or static: it stays as long as its node
+  bool is_of_site = false;
   std::optional<Own> own;
 
   bool operator==(const PodFacts&) const = default;
@@ -68,11 +85,21 @@ struct QuotaFacts {
   bool operator==(const QuotaFacts&) const = default;
 };
 
+// What LimitRanges allow.
+struct RangeFacts {
+  Amounts least = {}, most = {}, usual_limit = {}, ratio = {};  // of a container; `ratio` is of limit to request
+  Amounts least_of_pod = {}, most_of_pod = {};
+
+  void narrow(const RangeFacts& other);
+  bool operator==(const RangeFacts&) const = default;
+};
+
 // Each by name; pods by "namespace/name".
 struct ClusterFacts {
   std::map<std::string, PodFacts> pods;
   std::optional<std::map<std::string, NodeFacts>> nodes;  // nothing: they may not be read
   std::map<std::string, QuotaFacts> quotas;
+  std::map<std::string, RangeFacts> ranges = {};
 };
 
 bool is_pod_of_site(const Json& pod, const std::string& namespace_name, const std::string& site);
@@ -80,5 +107,6 @@ bool is_pod_of_site(const Json& pod, const std::string& namespace_name, const st
 std::optional<PodFacts> pod_facts(const Json& pod, const std::string& namespace_name, const std::string& site);
 NodeFacts node_facts(const Json& node);
 QuotaFacts quota_facts(const Json& quota);
+RangeFacts range_facts(const Json& range);
 
 }  // namespace hansa::kubernetes

@@ -5,6 +5,7 @@
 #include <set>
 
 #include "src/backends/kubernetes/cluster/node_match.hpp"
+#include "src/backends/kubernetes/cluster/node_models.hpp"
 #include "src/backends/kubernetes/cluster/pod_marks.hpp"
 #include "src/backends/kubernetes/cluster/quota_room.hpp"
 
@@ -38,6 +39,7 @@ struct PoolNode {
   NodeResources offered;  // if the site had no pod on it
   NodeResources free;
   NodeResources own;
+  bool has_accelerators = false;
 };
 
 class PoolLoad {
@@ -45,10 +47,16 @@ class PoolLoad {
   PoolLoad(const PodPool& pool, std::size_t number, Instant guessed_end)
       : pool_(pool), size_(pool.pool.per_node), number_(number), guessed_end_(guessed_end) {}
 
-  void add(const ClusterFacts& facts, NodeUses& uses, LoadReported& report) {
-    if (facts.nodes) find_nodes(*facts.nodes, uses);
+  void add(const ClusterFacts& facts, const AvoidedNodes& avoided, NodeUses& uses, ClusterLoad& report) {
+    auto& places = report.places[pool_.pool.name];
+    places.sees_nodes = facts.nodes.has_value();
+    if (facts.nodes) find_nodes(*facts.nodes, accelerator_resources(facts, {}), uses, places.barred);
+    close_avoided(avoided, places.barred);
+    choose_nodes();
+    const bool may_come = !facts.nodes || (pool_.may_grow && !avoided.contains(missing_nodes_of(pool_.pool.name)));
     const PoolNode missing{.closed = "node(s) didn't match Pod's node affinity/selector"};
-    nodes_.resize(pool_.pool.nodes, facts.nodes ? missing : PoolNode{.offered = size_, .free = size_});
+    nodes_.resize(pool_.pool.nodes, may_come ? PoolNode{.offered = size_, .free = size_} : missing);
+    for (const auto& node : nodes_) places.nodes.push_back(node.name);
     add_runs(facts, report);
     for (std::uint32_t node = 0; node < nodes_.size(); ++node) add_foreign(node, report);
     report.pools.push_back(outlook(facts));
@@ -63,20 +71,40 @@ class PoolLoad {
     return is_full ? NodeResources{} : lesser(size_, whole_resources(left, pool_.resource));
   }
 
-  // Of more nodes than the pool has, the emptiest count. The site's own pods do not change that choice.
-  void find_nodes(const std::map<std::string, NodeFacts>& all, NodeUses& uses) {
+  void find_nodes(const std::map<std::string, NodeFacts>& all, const std::vector<std::string>& accelerators,
+                  NodeUses& uses, std::vector<std::string>& barred) {
     for (const auto& [name, node] : all) {
-      if (!is_node_of(pool_, node)) continue;
+      if (!is_node_of(pool_, node)) {
+        if (is_selected(pool_, node) && why_closed(node, pool_).empty()) barred.push_back(name);
+        continue;
+      }
       auto& added = nodes_.emplace_back(PoolNode{.name = name, .closed = why_closed(node, pool_)});
+      added.has_accelerators = !resources_of_node(node, accelerators).empty();
       if (!added.closed.empty()) continue;
       added.offered = left_on(node, uses[name].of_others);
       added.free = left_on(node, uses[name].all);
     }
-    std::ranges::stable_sort(nodes_, [](const PoolNode& a, const PoolNode& b) {
-      return std::pair(a.closed.empty(), a.offered) > std::pair(b.closed.empty(), b.offered);
+  }
+
+  void close_avoided(const AvoidedNodes& avoided, std::vector<std::string>& barred) {
+    const auto is_sound = [&](const PoolNode& node) { return node.closed.empty() && !avoided.contains(node.name); };
+    if (std::ranges::none_of(nodes_, is_sound)) return;
+    for (auto& node : nodes_) {
+      if (!avoided.contains(node.name)) continue;
+      node.closed = node.name + ": " + avoided.at(node.name);
+      node.offered = node.free = {};
+      barred.insert(barred.begin(), node.name);
+    }
+  }
+
+  // Of more nodes than the pool has, the emptiest count. The site's own pods do not change that choice. A pool of cores
+  // takes nodes with accelerators last.
+  void choose_nodes() {
+    std::ranges::stable_sort(nodes_, std::greater{}, [](const PoolNode& node) {
+      return std::tuple(node.closed.empty(), !node.has_accelerators, node.offered);
     });
     nodes_.resize(std::min<std::size_t>(nodes_.size(), pool_.pool.nodes));
-    std::ranges::sort(nodes_, {}, &PoolNode::name);
+    std::ranges::sort(nodes_, {}, [](const PoolNode& node) { return std::tie(node.has_accelerators, node.name); });
   }
 
   NodeResources share_of(const PodFacts& pod) const {
@@ -157,13 +185,14 @@ class PoolLoad {
 
 }  // namespace
 
-LoadReported cluster_load(const std::vector<PodPool>& pools, const ClusterFacts& facts, Instant now) {
+ClusterLoad cluster_load(const std::vector<PodPool>& pools, const ClusterFacts& facts, Instant now,
+                         const AvoidedNodes& avoided) {
   constexpr Duration step = std::chrono::minutes(10);  // so that the report stays the same for a while
   const Instant guessed_end = Instant{now.time_since_epoch() / step * step} + std::chrono::hours(1);
   auto uses = uses_by_node(facts);
-  LoadReported report;
+  ClusterLoad report;
   for (std::size_t pool = 0; pool < pools.size(); ++pool)
-    PoolLoad(pools[pool], pool, guessed_end).add(facts, uses, report);
+    PoolLoad(pools[pool], pool, guessed_end).add(facts, avoided, uses, report);
   return report;
 }
 

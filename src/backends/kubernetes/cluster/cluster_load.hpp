@@ -12,7 +12,26 @@
 
 namespace hansa::kubernetes {
 
+// Why starts have failed there, by node.
+using AvoidedNodes = std::map<std::string, std::string>;
+// Stands for the nodes that a declared pool lacks. No node has such a name.
+inline std::string missing_nodes_of(const std::string& pool) {
+  return "/" + pool;
+}
+
+struct PoolPlaces {
+  std::vector<std::string> nodes;        // as the planner counts them; empty: not known, or not there yet
+  std::vector<std::string> barred = {};  // that the scheduler might choose: avoided ones, then those of other pools
+  bool sees_nodes = false;
+};
+
+struct ClusterLoad : LoadReported {
+  std::map<std::string, PoolPlaces> places;  // by pool
+};
+
+// An avoided node counts as closed, unless its pool has no other.
 // Pods do not say when they end: those of others are taken to end in about an hour from `now`.
-LoadReported cluster_load(const std::vector<PodPool>& pools, const ClusterFacts& facts, Instant now);
+ClusterLoad cluster_load(const std::vector<PodPool>& pools, const ClusterFacts& facts, Instant now,
+                         const AvoidedNodes& avoided = {});
 
 }  // namespace hansa::kubernetes

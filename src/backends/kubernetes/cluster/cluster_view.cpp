@@ -23,7 +23,7 @@ struct ViewState {
 
   mutable std::mutex mutex;  // of the rest
   ClusterFacts facts;
-  std::array<WatchHealth, 3> health;
+  std::array<WatchHealth, 4> health;
 
   bool is_listed() const { return std::ranges::all_of(health, &WatchHealth::is_listed); }
   const WatchHealth& longest_silent() const {
@@ -140,20 +140,24 @@ class KeptNodes final : public KeptKind<NodeFacts> {
   }
 };
 
-class KeptQuotas final : public KeptKind<QuotaFacts> {
+// Of the namespace. Those that may not be read count as none.
+template <class Facts, Facts (*facts_from)(const Json&), std::map<std::string, Facts> ClusterFacts::*member>
+class KeptRules final : public KeptKind<Facts> {
  public:
-  using KeptKind::KeptKind;
+  using KeptKind<Facts>::KeptKind;
 
   bool do_without() override {
-    begin_list();
-    end_list();
+    this->begin_list();
+    this->end_list();
     return true;
   }
 
  private:
-  std::optional<QuotaFacts> facts_of(const Json& quota) const override { return quota_facts(quota); }
-  std::map<std::string, QuotaFacts>& kept() override { return state_.facts.quotas; }
+  std::optional<Facts> facts_of(const Json& object) const override { return facts_from(object); }
+  std::map<std::string, Facts>& kept() override { return this->state_.facts.*member; }
 };
+using KeptQuotas = KeptRules<QuotaFacts, quota_facts, &ClusterFacts::quotas>;
+using KeptRanges = KeptRules<RangeFacts, range_facts, &ClusterFacts::ranges>;
 
 }  // namespace
 
@@ -166,17 +170,14 @@ struct ClusterView::Parts {
     });
   }
 
-  std::vector<PodPool> pools;
   Patience patience{};
   ViewState state;
   StopFlag stop;
   std::vector<std::thread> threads;
 };
 
-ClusterView::ClusterView(ApiClient& client, const SiteName& site, std::vector<PodPool> pools, Listener listener,
-                         Patience patience)
+ClusterView::ClusterView(ApiClient& client, const SiteName& site, Listener listener, Patience patience)
     : parts_(std::make_unique<Parts>()) {
-  parts_->pools = std::move(pools);
   parts_->patience = patience;
   parts_->state.namespace_name = client.namespace_name();
   parts_->state.site = site.value;
@@ -184,6 +185,7 @@ ClusterView::ClusterView(ApiClient& client, const SiteName& site, std::vector<Po
   parts_->follow<KeptPods>(client, 0, {"/api/v1/pods", client.path_of("pods")});
   parts_->follow<KeptNodes>(client, 1, {"/api/v1/nodes"});
   parts_->follow<KeptQuotas>(client, 2, {client.path_of("resourcequotas")});
+  parts_->follow<KeptRanges>(client, 3, {client.path_of("limitranges")});
 }
 
 ClusterView::~ClusterView() {
@@ -191,10 +193,16 @@ ClusterView::~ClusterView() {
   for (auto& thread : parts_->threads) thread.join();
 }
 
-LoadReported ClusterView::load() const {
+std::optional<Result<FoundPools>> ClusterView::find_pools(PoolFinder& finder) const {
+  const std::lock_guard lock(parts_->state.mutex);
+  if (!parts_->state.is_listed()) return std::nullopt;
+  return finder.find_in(parts_->state.facts);
+}
+
+ClusterLoad ClusterView::load(const std::vector<PodPool>& pools, const AvoidedNodes& avoided) const {
   const auto& state = parts_->state;
   const std::lock_guard lock(state.mutex);
-  auto report = cluster_load(parts_->pools, state.facts, Instant{Duration(boottime_us())});
+  auto report = cluster_load(pools, state.facts, Instant{Duration(boottime_us())}, avoided);
   const auto& worst = state.longest_silent();
   const auto now = SteadyClock::now();
   if (worst.silent_since <= now - parts_->patience.problem) report.problem = worst.problem;

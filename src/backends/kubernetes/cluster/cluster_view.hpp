@@ -8,7 +8,7 @@
 #include <vector>
 
 #include "hansa/ports/backend.hpp"
-#include "src/backends/kubernetes/cluster/pod_pools.hpp"
+#include "src/backends/kubernetes/cluster/cluster_load.hpp"
 
 namespace hansa::kubernetes {
 
@@ -28,13 +28,15 @@ class ClusterView {
     Duration problem, give_up;
   };
 
-  ClusterView(ApiClient& client, const SiteName& site, std::vector<PodPool> pools, Listener listener,
+  ClusterView(ApiClient& client, const SiteName& site, Listener listener,
               Patience patience = {std::chrono::seconds(5), std::chrono::minutes(5)});
   ~ClusterView();  // nothing is told afterwards
 
   // Any thread. Others' pods, closed nodes and the quota as foreign uses; this site's pods as uses of their runs,
   // without an end; `problem` while the API server does not answer, or has not yet. It has no waits.
-  LoadReported load() const;
+  ClusterLoad load(const std::vector<PodPool>& pools, const AvoidedNodes& avoided = {}) const;
+  // Any thread. Nothing until the cluster is listed.
+  std::optional<Result<FoundPools>> find_pools(PoolFinder& finder) const;
 
  private:
   struct Parts;

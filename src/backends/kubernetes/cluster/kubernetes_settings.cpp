@@ -132,6 +132,10 @@ std::vector<BackendKey> kubernetes_start_keys() {
       {"kubernetes", "programs",
        "The folder with Hansa's programs for pods, in a subfolder for each architecture. Empty: beside hansa-shim.",
        Key::Text{&Kube::programs, path_or_empty, is_one_line, with_whole_path}},
+      {"kubernetes", "network_policies_enforced",
+       "Your word that the cluster enforces NetworkPolicies. The site then announces that each job has a separate "
+       "network.",
+       Key::Switch{&Kube::network_policies_enforced}},
       {"kubernetes", "start_timeout_s",
        "How long a known obstacle, such as a full quota or a missing image, may keep a run from starting.",
        Key::Seconds{&Kube::start_timeout, 1, 86'400}},

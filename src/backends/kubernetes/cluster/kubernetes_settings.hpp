@@ -28,6 +28,8 @@ struct KubernetesSettings {
   std::string volume_claim;        // holds the volumes of jobs; empty: each pod gets a copy
   std::string programs;            // holds ARCHITECTURE/hansa-pod and the like; empty: beside hansa-shim
 
+  bool network_policies_enforced = false;  // by the operator's word
+
   Duration start_timeout = std::chrono::seconds(120);  // how long a known obstacle may keep a run from starting
   Duration pull_timeout = std::chrono::minutes(30);    // how long a node may take to start a pod's containers
 

@@ -3,6 +3,9 @@
 #include <algorithm>
 #include <cmath>
 
+#include "hansa/types/letter_case.hpp"
+#include "src/backends/kubernetes/cluster/node_models.hpp"
+
 namespace hansa::kubernetes {
 namespace {
 
@@ -34,6 +37,14 @@ bool meets_affinity(const NodeFacts& node, const Json& pod_template) {
          });
 }
 
+// A declared pool has slices only by the operator's word: its model, its resource, or a selector of the product.
+bool takes_slices(const PodPool& pool) {
+  const auto model = in_lower_case(pool.pool.model);
+  return model.find("mig") != model.npos || model.find("shared") != model.npos ||
+         model.find_first_of("0123456789") == model.npos || !slice_of_node({}, pool.resource).empty() ||
+         pool.selector.contains(pool.resource + ".product");
+}
+
 }  // namespace
 
 std::string size_of_node(const NodeFacts& node, const std::string& resource) {
@@ -42,13 +53,19 @@ std::string size_of_node(const NodeFacts& node, const std::string& resource) {
   return std::to_string(size.accelerators) + "/" + std::to_string(size.cores) + "/" + std::to_string(memory_step);
 }
 
-bool is_node_of(const PodPool& pool, const NodeFacts& node) {
+bool is_selected(const PodPool& pool, const NodeFacts& node) {
   for (const auto& [name, value] : object_at(pool.selector, {})) {
     if (!node.labels.contains(name) || value != node.label(name)) return false;
   }
-  if (!meets_affinity(node, pool.pod_template)) return false;
-  if (!pool.node_size.empty()) return pool.node_size == size_of_node(node, pool.resource);
-  return pool.resource.empty() || amount_of(node.capacity, pool.resource) > 0;
+  return meets_affinity(node, pool.pod_template) &&
+         (pool.resource.empty() || amount_of(node.capacity, pool.resource) > 0);
+}
+
+bool is_node_of(const PodPool& pool, const NodeFacts& node) {
+  if (!is_selected(pool, node)) return false;
+  if (pool.node_size.empty()) return takes_slices(pool) || slice_of_node(node, pool.resource).empty();
+  return pool.node_size == size_of_node(node, pool.resource) && pool.pool.model == model_of_node(node, pool.resource) &&
+         resources_of_node(node, pool.other_resources).empty();
 }
 
 bool is_tolerated(const Taint& taint, const PodPool& pool) {

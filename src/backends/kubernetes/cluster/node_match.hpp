@@ -12,6 +12,8 @@ inline constexpr const char* architecture_label = "kubernetes.io/arch";
 
 // The same for nodes of one size. Memory counts in steps of a fifth, since like machines differ by some MiB.
 std::string size_of_node(const NodeFacts& node, const std::string& resource);
+// Whether selector, template and resource let the cluster's scheduler choose it. No label tells some kinds apart.
+bool is_selected(const PodPool& pool, const NodeFacts& node);
 bool is_node_of(const PodPool& pool, const NodeFacts& node);
 bool is_tolerated(const Taint& taint, const PodPool& pool);
 // Why it takes no pod of the pool now, in the scheduler's words; empty if it does.

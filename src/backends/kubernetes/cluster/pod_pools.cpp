@@ -3,8 +3,11 @@
 #include <fstream>
 
 #include "hansa/types/architecture.hpp"
+#include "messages/cluster.hpp"
 #include "src/backends/kubernetes/cluster/list_watch.hpp"
 #include "src/backends/kubernetes/cluster/node_match.hpp"
+#include "src/backends/kubernetes/cluster/node_models.hpp"
+#include "src/backends/kubernetes/cluster/pod_size.hpp"
 #include "src/backends/kubernetes/cluster/pool_discovery.hpp"
 #include "src/backends/kubernetes/cluster/pool_settings.hpp"
 #include "src/os/replace_file.hpp"
@@ -12,37 +15,43 @@
 namespace hansa::kubernetes {
 namespace {
 
-// What pools are made of, without the operator's settings: "nodes", "resident" and "quotas".
+// What pools are made of, without the operator's settings: "nodes", "resident", "quotas" and "ranges".
 using Survey = Json;
 
 Json surveyed_node(const Json& node) {
-  return {{"metadata", {{"labels", json_at(node, {"metadata", "labels"})}}},
-          {"spec", {{"taints", json_at(node, {"spec", "taints"})}}},
-          {"status",
-           {{"capacity", json_at(node, {"status", "capacity"})},
-            {"allocatable", json_at(node, {"status", "allocatable"})}}}};
+  return {
+      {"metadata", {{"name", json_at(node, {"metadata", "name"})}, {"labels", json_at(node, {"metadata", "labels"})}}},
+      {"spec", {{"taints", json_at(node, {"spec", "taints"})}}},
+      {"status",
+       {{"capacity", json_at(node, {"status", "capacity"})},
+        {"allocatable", json_at(node, {"status", "allocatable"})}}}};
 }
 
-// Of the pods, it has what the resident ones request on each node. What may not be read is left out.
-Result<Survey> ask_for_survey(ApiClient& client) {
+// What may not be read is left out. Of `pods`, the survey has only what the resident ones request on each node.
+Result<Survey> ask_for_survey(ApiClient& client, const SiteName& site, std::map<std::string, PodFacts>& pods) {
   const StopFlag never;
   Survey survey = Json::object();
-  const auto name_of = [](const Json& object) { return string_at(object, {"metadata", "name"}); };
-  const auto has_failed = [](const ApiReply& reply) { return !reply.ok() && reply.status != status_forbidden; };
-  auto reply = list_objects(client, "/api/v1/nodes", never,
-                            [&](const Json& node) { survey["nodes"][name_of(node)] = surveyed_node(node); });
-  if (has_failed(reply)) return unreachable(reply.problem);
+  std::optional<Error> failure;
+  const auto list = [&](const std::string& path, const std::function<void(Json)>& add) {
+    if (failure) return;
+    const auto reply = list_objects(client, path, never, add);
+    if (!reply.ok() && reply.status != status_forbidden) failure = unreachable(reply.problem);
+  };
+  const auto entry = [&](const char* kind, const Json& object) -> Json& {
+    return survey[kind][string_at(object, {"metadata", "name"})];
+  };
+  list("/api/v1/nodes", [&](const Json& node) { entry("nodes", node) = surveyed_node(node); });
+  list(client.path_of("resourcequotas"),
+       [&](const Json& quota) { entry("quotas", quota)["spec"] = json_at(quota, {"spec"}); });
+  list(client.path_of("limitranges"),
+       [&](const Json& range) { entry("ranges", range)["spec"] = json_at(range, {"spec"}); });
   std::map<std::string, Amounts> resident;
-  const auto add_pod = [&](const Json& pod) {
-    if (const auto facts = pod_facts(pod, {}, {}); facts && facts->is_resident)
-      add_amounts(resident[facts->node], facts->requests);
-  };
-  const auto add_quota = [&](const Json& quota) {
-    survey["quotas"][name_of(quota)]["spec"] = json_at(quota, {"spec"});
-  };
-  reply = survey.contains("nodes") ? list_objects(client, "/api/v1/pods", never, add_pod)
-                                   : list_objects(client, client.path_of("resourcequotas"), never, add_quota);
-  if (has_failed(reply)) return unreachable(reply.problem);
+  list(survey.contains("nodes") ? "/api/v1/pods" : client.path_of("pods"), [&](const Json& pod) {
+    const auto facts = pod_facts(pod, client.namespace_name(), site.value);
+    if (facts) pods.emplace(std::to_string(pods.size()), *facts);
+    if (facts && facts->is_resident) add_amounts(resident[facts->node], facts->requests);
+  });
+  if (failure) return *failure;
   survey["resident"] = resident;
   return survey;
 }
@@ -52,6 +61,7 @@ ClusterFacts facts_of_survey(const Survey& survey) {
   for (const auto& [name, node] : object_at(survey, {"nodes"}))
     (facts.nodes ? *facts.nodes : facts.nodes.emplace())[name] = node_facts(node);
   for (const auto& [name, quota] : object_at(survey, {"quotas"})) facts.quotas[name] = quota_facts(quota);
+  for (const auto& [name, range] : object_at(survey, {"ranges"})) facts.ranges[name] = range_facts(range);
   for (const auto& [node, amounts] : object_at(survey, {"resident"})) {
     auto& pod = facts.pods[node] = {.node = node, .is_resident = true};
     for (const auto& [name, amount] : object_at(amounts, {}))
@@ -60,36 +70,15 @@ ClusterFacts facts_of_survey(const Survey& survey) {
   return facts;
 }
 
-// The state folder is not made here: `hansad --check` changes nothing.
-Result<Survey> survey_now_or_before(ApiClient& client, const std::string& state_folder) {
-  const auto file = state_folder + "/kubernetes-pools.json";
-  auto survey = ask_for_survey(client);
-  if (state_folder.empty()) return survey;
-  if (survey) return replace_file(file, dumped(*survey), {}), survey;
-  std::ifstream kept(file);
-  auto before = Json::parse(kept, nullptr, false);
-  return before.is_object() ? before : survey;
+Json json_of_file(const std::string& path) {
+  std::ifstream file(path);
+  return Json::parse(file, nullptr, false);
 }
 
-Result<std::vector<PodPool>> discover_pools(ApiClient& client, const KubernetesSettings& settings,
-                                            const std::string& state_folder) {
-  const auto survey = survey_now_or_before(client, state_folder);
-  if (!survey) return unreachable("the site's pools can't be found: " + survey.error().text);
-  const auto facts = facts_of_survey(*survey);
-  const auto apply = [&](PodPool& pool) { return apply_pool_settings(settings, pool); };
-  auto pools = (facts.nodes ? pools_of_nodes : pools_of_quota)(facts, settings.resources, apply);
-  if (!pools || !pools->empty()) return pools;
-  if (facts.nodes)
-    return usage_error(
-        "no node of the cluster takes the site's pods; check kubernetes.selectors and kubernetes.tolerations");
-  return usage_error("the login sees no nodes, and no quota of cores or accelerators in the namespace " +
-                     client.namespace_name() + "; declare a [[pool]] in hansad.toml");
-}
-
-Result<std::vector<PodPool>> complete_pools(const std::vector<Pool>& declared, const KubernetesSettings& settings) {
+Result<FoundPools> complete_pools(const std::vector<Pool>& declared, const KubernetesSettings& settings) {
   std::vector<PodPool> pools;
   for (const auto& pool : declared) {
-    auto& made = pools.emplace_back(PodPool{.pool = pool});
+    auto& made = pools.emplace_back(PodPool{.pool = pool, .may_grow = true});
     if (pool.has_accelerators()) {
       made.resource = last_for_pool(settings.resources, pool.name).value_or(usual_resource(pool.model));
       if (made.resource.empty()) {
@@ -103,16 +92,67 @@ Result<std::vector<PodPool>> complete_pools(const std::vector<Pool>& declared, c
                        ", but its selector names another " + architecture_label +
                        "; declare the pool with that architecture");
   }
-  return pools;
+  if (const auto named = check_pool_names(settings, pools); !named) return named.error();
+  return FoundPools{std::move(pools)};
 }
 
 }  // namespace
 
-Result<std::vector<PodPool>> find_pools(ApiClient& client, const KubernetesSettings& settings,
-                                        const std::vector<Pool>& declared, const std::string& state_folder) {
-  auto pools = declared.empty() ? discover_pools(client, settings, state_folder) : complete_pools(declared, settings);
-  if (const auto named = pools ? check_pool_names(settings, *pools) : success(); !named) return named.error();
-  return pools;
+PoolFinder::PoolFinder(KubernetesSettings settings, std::vector<Pool> declared, std::string state_folder, Use use)
+    : settings_(std::move(settings)), declared_(std::move(declared)), state_folder_(std::move(state_folder)) {
+  const auto kept = json_of_file(names_file());
+  for (const auto& [kind, name] : object_at(kept, {})) {
+    if (name.is_string()) names_[kind] = string_at(name, {});
+  }
+  if (use == to_check) state_folder_.clear();
+}
+
+Result<FoundPools> PoolFinder::ask(ApiClient& client, const SiteName& site) {
+  const auto file = state_folder_ + "/kubernetes-pools.json";
+  std::map<std::string, PodFacts> pods;
+  const auto survey = ask_for_survey(client, site, pods);
+  if (!survey) {
+    const auto before = state_folder_.empty() ? Json() : json_of_file(file);
+    if (before.is_object() || !declared_.empty()) return find_in(facts_of_survey(before));
+    return unreachable("the site's pools can't be found: " + survey.error().text);
+  }
+  if (!state_folder_.empty()) replace_file(file, dumped(*survey), {});
+  auto facts = facts_of_survey(*survey);
+  facts.pods = std::move(pods);
+  return find_in(facts);
+}
+
+Result<FoundPools> PoolFinder::discover(const ClusterFacts& facts) {
+  const auto apply = [&](PodPool& pool) { return apply_pool_settings(settings_, pool); };
+  const auto names_before = names_;
+  auto pools = facts.nodes ? pools_of_nodes(facts, settings_.resources, apply, names_)
+                           : pools_of_quota(facts, settings_.resources, apply);
+  if (names_ != names_before && !state_folder_.empty()) replace_file(names_file(), dumped(names_), {});
+  if (!pools) return pools.error();
+  FoundPools found{std::move(*pools)};
+  if (found.pools.empty())
+    found.warnings.emplace_back(facts.nodes ? ReasonCode::no_node_takes_pods : ReasonCode::no_nodes_and_no_quota);
+  for (const auto& [pool, key] : missing_pools(settings_, found.pools))
+    found.warnings.push_back({ReasonCode::pool_is_away, {{"key", key}, {"pool", pool}}});
+  for (const auto& resource : unknown_resources(facts, settings_.resources))
+    found.warnings.push_back({ReasonCode::resource_unknown, {{"resource", resource}}});
+  return found;
+}
+
+Result<FoundPools> PoolFinder::find_in(const ClusterFacts& facts) {
+  auto found = declared_.empty() ? discover(facts) : complete_pools(declared_, settings_);
+  if (!found) return found;
+  for (auto& each : found->pools) {
+    if (sidecars_.contains(each.pool.name)) each.admitted_sidecars = sidecars_.at(each.pool.name);
+    size_pool(facts, each);
+  }
+  return found;
+}
+
+bool PoolFinder::learn_admitted(const std::string& pool, const Json& pod) {
+  if (array_at(pod, {"spec", "containers"}).empty()) return false;
+  const auto sidecars = sidecars_of(pod);
+  return std::exchange(sidecars_[pool], sidecars) != sidecars;
 }
 
 }  // namespace hansa::kubernetes

@@ -6,22 +6,57 @@
 
 #include "hansa/types/resources.hpp"
 #include "src/backends/kubernetes/cluster/api_client.hpp"
+#include "src/backends/kubernetes/cluster/cluster_facts.hpp"
 
 namespace hansa::kubernetes {
 
+// The disk that a pod requests beside the files that it is sent.
+inline constexpr double usual_scratch = 1'024 * one_mib;
+
 struct PodPool {
   Pool pool;
-  std::string resource;                // of its accelerators: "nvidia.com/gpu"; empty: it has none
-  Json selector = Json::object();      // spec.nodeSelector, with kubernetes.io/arch and os
-  Json tolerations = Json::array();    // spec.tolerations
-  Json pod_template = Json::object();  // the operator's: `metadata` and `spec`
-  std::string default_image = {};      // empty: its jobs must bring one
-  std::string node_size = {};          // size_of_node(), if the pool was made of nodes; empty: any
+  std::string resource;                           // of its accelerators: "nvidia.com/gpu"; empty: it has none
+  Json selector = Json::object();                 // spec.nodeSelector, with kubernetes.io/arch and os
+  Json tolerations = Json::array();               // spec.tolerations
+  Json pod_template = Json::object();             // the operator's: `metadata` and `spec`
+  std::string default_image = {};                 // empty: its jobs must bring one
+  std::string node_size = {};                     // size_of_node(), if the pool was made of nodes; empty: any
+  std::vector<std::string> other_resources = {};  // of accelerators that its nodes don't have
+  bool may_grow = false;                          // it is declared, and an autoscaler may add the nodes that it lacks
+  RangeFacts range = {};
+  double scratch = usual_scratch;
+  std::optional<Demand> admitted_sidecars = {};  // nothing: the cluster has not admitted a pod of it yet
 };
 
-// The declared pools, or else those of the nodes, or else of the namespace's quota. While the API server does not
-// answer: the declared ones, or those that were found last time, which `state_folder` keeps.
-Result<std::vector<PodPool>> find_pools(ApiClient& client, const KubernetesSettings& settings,
-                                        const std::vector<Pool>& declared, const std::string& state_folder);
+// Prices and settings go by a pool's name, so a kind of node keeps its name while the cluster has any of it.
+using NamesOfKinds = std::map<std::string, std::string>;
+
+struct FoundPools {
+  std::vector<PodPool> pools;
+  std::vector<Reason> warnings = {};  // without pools, the first says why
+};
+
+// The declared pools, or else those of the nodes, or else of the namespace's quota. Errors are those of the settings.
+class PoolFinder {
+ public:
+  enum Use : std::uint8_t { to_run, to_check };  // a check writes nothing
+  PoolFinder(KubernetesSettings settings, std::vector<Pool> declared, std::string state_folder, Use use = to_run);
+
+  // While the API server does not answer: the declared pools, or those of the last start.
+  Result<FoundPools> ask(ApiClient& client, const SiteName& site);
+  Result<FoundPools> find_in(const ClusterFacts& facts);
+  // As the API server has returned it. True if it changes the pool.
+  bool learn_admitted(const std::string& pool, const Json& pod);
+
+ private:
+  Result<FoundPools> discover(const ClusterFacts& facts);
+  std::string names_file() const { return state_folder_ + "/kubernetes-pool-names.json"; }
+
+  KubernetesSettings settings_;
+  std::vector<Pool> declared_;
+  std::string state_folder_;  // empty: nothing is kept
+  NamesOfKinds names_;
+  std::map<std::string, Demand> sidecars_;  // by pool
+};
 
 }  // namespace hansa::kubernetes

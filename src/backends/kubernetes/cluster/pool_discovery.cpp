@@ -1,89 +1,47 @@
 #include "src/backends/kubernetes/cluster/pool_discovery.hpp"
 
 #include <algorithm>
-#include <sstream>
+#include <set>
 
 #include "hansa/types/architecture.hpp"
-#include "hansa/types/letter_case.hpp"
 #include "src/backends/kubernetes/cluster/node_match.hpp"
+#include "src/backends/kubernetes/cluster/node_models.hpp"
 #include "src/backends/kubernetes/cluster/quota_room.hpp"
-#include "src/backends/shared/environment/accelerators.hpp"
 
 namespace hansa::kubernetes {
 namespace {
 
-// As the vendors' device plugins name them. The first of a vendor is its usual one.
-struct KnownResource {
-  std::string_view vendor, resource, model;
-};
-constexpr KnownResource known_resources[] = {{"NVIDIA", "nvidia.com/gpu", "nvidia-gpu"},
-                                             {"AMD", "amd.com/gpu", "amd-gpu"},
-                                             {"Huawei Ascend", "huawei.com/Ascend910", "huawei-ascend910"},
-                                             {"Huawei Ascend", "huawei.com/Ascend310P", "huawei-ascend310p"},
-                                             {"Huawei Ascend", "huawei.com/Ascend310", "huawei-ascend310"},
-                                             {"Hygon", "hygon.com/dcu", "hygon-dcu"},
-                                             {"Intel Gaudi", "habana.ai/gaudi", "habana-gaudi"},
-                                             {"Intel", "gpu.intel.com/i915", "intel-gpu"},
-                                             {"Cambricon", "cambricon.com/mlu", "cambricon-mlu"}};
-
-// The operator's come first.
-std::vector<std::string> accelerator_resources(const std::vector<std::string>& named) {
-  std::vector<std::string> all;
-  const auto add = [&](std::string_view resource) {
-    if (std::ranges::count(all, resource) == 0) all.emplace_back(resource);
-  };
-  for (const auto& each : named) add(each.substr(each.find('=') + 1));
-  for (const auto& known : known_resources) add(known.resource);
-  return all;
-}
-
-// "a100" of "NVIDIA-A100-SXM4-80GB", "rtx4090" of "NVIDIA-GeForce-RTX-4090".
-std::string short_product(const std::string& product) {
-  auto lower = in_lower_case(product);
-  std::ranges::replace(lower, '_', '-');
-  std::istringstream words(lower);
-  for (std::string word, last; std::getline(words, word, '-'); last = word) {
-    const auto digit = word.find_first_of("0123456789");
-    if (digit != std::string::npos) return digit == 0 ? last + word : word;
-  }
-  return lower;
-}
-
-// "example-npu" of "example.com/npu".
-std::string model_of(const std::string& resource, const std::string& product) {
-  const auto* known = std::ranges::find(known_resources, resource, &KnownResource::resource);
-  const auto model = known != std::end(known_resources)
-                         ? std::string(known->model)
-                         : in_lower_case(resource.substr(0, resource.find_first_of(".-/")) + "-" +
-                                         resource.substr(resource.find('/') + 1));
-  return product.empty() ? model : model.substr(0, model.find('-') + 1) + short_product(product);
-}
-
-PodPool pool_for(const std::string& resource, const std::string& product, const std::vector<std::string>& named) {
+PodPool pool_for(const NodeFacts& node, const std::string& resource, const std::vector<std::string>& named) {
   if (resource.empty()) return {.pool = {.name = "cpu"}};
-  const auto model = model_of(resource, product);
+  const auto model = model_of_node(node, resource);
   PodPool made{.pool = {.name = model.substr(model.find('-') + 1), .model = model}, .resource = resource};
   const auto has_name = [&](const auto& each) { return each.ends_with("=" + resource) && !each.starts_with("*="); };
-  if (const auto given = std::ranges::find_if(named, has_name); product.empty() && given != named.end())
+  if (const auto label = product_label(node, resource); !label.empty()) {
+    made.selector[label] = node.label(label);
+  } else if (const auto given = std::ranges::find_if(named, has_name); given != named.end()) {
     made.pool.name = given->substr(0, given->find('='));
+  }
   return made;
 }
 
-void make_name_unique(Pool& pool, const std::vector<PodPool>& others) {
-  const auto plain = pool.name;
-  const auto has_its_name = [&](const PodPool& other) { return other.pool.name == pool.name; };
-  for (int number = 2; std::ranges::any_of(others, has_its_name); ++number)
-    pool.name = plain + "-" + std::to_string(number);
+std::string unique_name(const std::string& plain, const std::set<std::string>& taken) {
+  auto name = plain;
+  for (int number = 2; taken.contains(name); ++number) name = plain + "-" + std::to_string(number);
+  return name;
 }
 
 PodPool pool_of_node(const NodeFacts& node, const std::string& resource, const std::vector<std::string>& named) {
-  const auto label = resource + (node.labels.contains(resource + ".product") ? ".product" : ".product-name");
-  auto made = pool_for(resource, node.label(label), named);
-  if (node.labels.contains(label)) made.selector[label] = node.label(label);
+  auto made = pool_for(node, resource, named);
   if (const auto own = architecture_named(node.label(architecture_label)); own != usual_architecture)
     made.pool.architecture = own;
   made.node_size = size_of_node(node, resource);
   return made;
+}
+
+// Before the operator's settings are added.
+std::string kind_of_pool(const PodPool& made) {
+  return dumped(Json::array({made.resource, made.pool.model, made.selector, made.pool.architecture, made.node_size,
+                             made.other_resources.empty()}));
 }
 
 // Kubernetes sets these itself, and takes them away again.
@@ -93,37 +51,60 @@ bool is_passing(const Taint& taint) {
 
 class NodeSurvey {
  public:
-  NodeSurvey(const ClusterFacts& facts, const std::vector<std::string>& named, const ApplySettings& apply)
-      : nodes_(facts.nodes.value_or(std::map<std::string, NodeFacts>())), named_(named), apply_(apply) {
+  NodeSurvey(const ClusterFacts& facts, const std::vector<std::string>& named, const ApplySettings& apply,
+             NamesOfKinds& names)
+      : nodes_(facts.nodes.value_or(std::map<std::string, NodeFacts>())), named_(named), apply_(apply), names_(names) {
     for (const auto& [name, pod] : facts.pods) {
+      if (pod.own) busy_.emplace(pod.own->pool, pod.node);
       if (pod.is_resident && nodes_.contains(pod.node)) add_amounts(nodes_[pod.node].allocatable, pod.requests, -1);
     }
   }
 
   // Nodes that have none of `resources` count as nodes without accelerators.
   Status add_pools(const std::vector<std::string>& resources) {
-    for (auto& made : kinds(resources)) {
-      make_name_unique(made.pool, pools);
+    auto all = kinds(resources);
+    for (const auto& each : all) {
+      const auto known = names_.find(kind_of_pool(each));
+      if (known == names_.end()) continue;
+      taken_.insert(known->second);
+      if (each.resource.empty() && each.pool.nodes == 0) has_cpu_nodes = true;
+    }
+    for (auto& made : all) {
+      const auto kind = kind_of_pool(made);
+      made.pool.name = names_.contains(kind) ? names_.at(kind) : unique_name(made.pool.name, taken_);
       if (auto applied = apply_(made); !applied) return applied;
       if (selected_architecture(made) != architecture_of(made.pool)) continue;
       count_nodes(made);
-      if (made.pool.nodes > 0) pools.push_back(std::move(made));
+      if (made.pool.nodes > 0) add_pool(kind, std::move(made));
     }
     return success();
   }
 
+  bool has_cpu_nodes = false;  // also such as are tainted since
   std::vector<PodPool> pools;
 
  private:
+  void add_pool(const std::string& kind, PodPool made) {
+    taken_.insert(made.pool.name);
+    if (made.resource.empty()) has_cpu_nodes = true;
+    std::erase_if(names_, [&](const auto& each) { return each.second == made.pool.name; });
+    names_[kind] = made.pool.name;
+    pools.push_back(std::move(made));
+  }
+
   // Those with most untainted nodes first, so that they get the plain names.
   std::vector<PodPool> kinds(const std::vector<std::string>& resources) const {
     std::map<std::string, PodPool> by_kind;
     for (const auto& entry : nodes_) {
       const auto& node = entry.second;
-      const auto has = std::ranges::find_if(resources, [&](auto& each) { return amount_of(node.capacity, each) > 0; });
-      const auto made = pool_of_node(node, has == resources.end() ? "" : *has, named_);
-      const auto kind = made.resource + dumped(made.selector) + made.pool.architecture + made.node_size;
-      by_kind.try_emplace(kind, made).first->second.pool.nodes += std::ranges::all_of(node.taints, is_passing) ? 1 : 0;
+      auto own = resources_of_node(node, resources);
+      if (own.empty()) own.emplace_back();
+      for (const auto& resource : own) {
+        auto made = pool_of_node(node, resource, named_);
+        if (resource.empty()) made.other_resources = resources;
+        by_kind.try_emplace(kind_of_pool(made), made).first->second.pool.nodes +=
+            std::ranges::all_of(node.taints, is_passing) ? 1 : 0;
+      }
     }
     std::vector<PodPool> all;
     for (auto& [kind, made] : by_kind) all.push_back(std::move(made));
@@ -131,12 +112,15 @@ class NodeSurvey {
     return all;
   }
 
-  // A node has all its accelerators in the pool, also one that is broken now.
+  // A node has all its accelerators in the pool, also one that is broken now. A tainted node stays for its runs.
   void count_nodes(PodPool& made) const {
     auto& pool = made.pool;
     pool.nodes = 0;
     for (const auto& [name, node] : nodes_) {
-      const auto may_pass = [&](const Taint& taint) { return is_passing(taint) || is_tolerated(taint, made); };
+      const bool is_busy = busy_.contains({pool.name, name});
+      const auto may_pass = [&](const Taint& taint) {
+        return is_busy || is_passing(taint) || is_tolerated(taint, made);
+      };
       const auto size = whole_resources(node.allocatable, made.resource);
       if (!is_node_of(made, node) || !std::ranges::all_of(node.taints, may_pass) || size.cores == 0) continue;
       if (pool.nodes++ == 0) pool.per_node = size;
@@ -149,6 +133,9 @@ class NodeSurvey {
   std::map<std::string, NodeFacts> nodes_;  // without what their resident pods take
   const std::vector<std::string>& named_;
   const ApplySettings& apply_;
+  NamesOfKinds& names_;
+  std::set<std::string> taken_;                         // names of pools
+  std::set<std::pair<std::string, std::string>> busy_;  // pool and node
 };
 
 // Nodes of at most 8 accelerators or 32 cores. A pool of cores has two or more, so that jobs on several nodes fit.
@@ -164,17 +151,6 @@ void guess_nodes(NodeResources all, Pool& pool) {
 
 }  // namespace
 
-std::string usual_resource(const std::string& model) {
-  std::string usual;
-  for (const auto& known : known_resources) {
-    if (known.vendor != vendor_of(model).name) continue;
-    if (in_lower_case(model).find(known.model.substr(known.model.find('-') + 1)) != std::string::npos)
-      return std::string(known.resource);
-    if (usual.empty()) usual = known.resource;
-  }
-  return usual;
-}
-
 std::string cluster_architecture(const Pool& pool) {
   const std::string own(architecture_of(pool));
   return own == "x86_64" ? "amd64" : own == "aarch64" ? "arm64" : own == "loongarch64" ? "loong64" : own;
@@ -185,10 +161,10 @@ std::string_view selected_architecture(const PodPool& pool) {
 }
 
 Result<std::vector<PodPool>> pools_of_nodes(const ClusterFacts& facts, const std::vector<std::string>& named,
-                                            const ApplySettings& apply) {
-  NodeSurvey survey(facts, named, apply);
-  auto added = survey.add_pools(accelerator_resources(named));
-  if (added && std::ranges::count(survey.pools, "", &PodPool::resource) == 0) added = survey.add_pools({});
+                                            const ApplySettings& apply, NamesOfKinds& names) {
+  NodeSurvey survey(facts, named, apply, names);
+  auto added = survey.add_pools(accelerator_resources(facts, named));
+  if (added && !survey.has_cpu_nodes) added = survey.add_pools({});
   if (!added) return added.error();
   return std::move(survey.pools);
 }
@@ -197,12 +173,13 @@ Result<std::vector<PodPool>> pools_of_quota(const ClusterFacts& facts, const std
                                             const ApplySettings& apply) {
   constexpr std::uint32_t no_limit = 1'000'000'000, cores_an_accelerator = 4, mib_a_core = 4'096;
   std::vector<PodPool> pools;
+  std::set<std::string> taken;
   std::uint64_t accelerators = 0;
-  auto resources = accelerator_resources(named);
+  auto resources = accelerator_resources(facts, named);
   resources.emplace_back();
   for (const auto& resource : resources) {
-    auto made = pool_for(resource, "", named);
-    make_name_unique(made.pool, pools);
+    auto made = pool_for({}, resource, named);
+    made.pool.name = unique_name(made.pool.name, taken);
     if (const auto applied = apply(made); !applied) return applied.error();
     if (const auto own = selected_architecture(made); own != usual_architecture) made.pool.architecture = own;
     auto all = whole_quota(facts, made).for_job(resource);
@@ -212,6 +189,7 @@ Result<std::vector<PodPool>> pools_of_quota(const ClusterFacts& facts, const std
     if (all.memory_mib == no_limit) all.memory_mib = std::uint64_t{mib_a_core} * all.cores;
     if (all.cores == 0 || (!resource.empty() && all.accelerators == 0)) continue;
     guess_nodes(all, made.pool);
+    taken.insert(made.pool.name);
     pools.push_back(std::move(made));
   }
   return pools;

@@ -10,8 +10,6 @@
 
 namespace hansa::kubernetes {
 
-// The extended resource that the model's vendor uses; empty: not known.
-std::string usual_resource(const std::string& model);
 // The value of the label kubernetes.io/arch.
 std::string cluster_architecture(const Pool& pool);
 // That of the pool's selector, by Hansa's name for it; empty: not known.
@@ -23,7 +21,7 @@ using ApplySettings = std::function<Status(PodPool&)>;
 // One pool for each kind of node: its accelerators and their product, its size and its architecture. If all nodes have
 // accelerators, jobs without any get pools on the same nodes. `named`: kubernetes.resources.
 Result<std::vector<PodPool>> pools_of_nodes(const ClusterFacts& facts, const std::vector<std::string>& named,
-                                            const ApplySettings& apply);
+                                            const ApplySettings& apply, NamesOfKinds& names);
 // One pool for each kind of accelerator in the quota, and one without. The size of their nodes is a guess.
 Result<std::vector<PodPool>> pools_of_quota(const ClusterFacts& facts, const std::vector<std::string>& named,
                                             const ApplySettings& apply);

@@ -123,9 +123,9 @@ Status apply_pool_settings(const KubernetesSettings& settings, PodPool& pool) {
   return success();
 }
 
-Status check_pool_names(const KubernetesSettings& settings, const std::vector<PodPool>& pools) {
-  std::string known;
-  for (const auto& each : pools) known += (known.empty() ? "" : ", ") + each.pool.name;
+std::map<std::string, std::string> missing_pools(const KubernetesSettings& settings,
+                                                 const std::vector<PodPool>& pools) {
+  std::map<std::string, std::string> missing;
   for (const auto& [key, list] : {std::pair("resources", &settings.resources),
                                   {"selectors", &settings.selectors},
                                   {"tolerations", &settings.tolerations},
@@ -134,10 +134,19 @@ Status check_pool_names(const KubernetesSettings& settings, const std::vector<Po
     for (const auto& each : *list) {
       const auto name = each.substr(0, each.find('='));
       if (name == "*" || std::ranges::any_of(pools, [&](auto& pool) { return pool.pool.name == name; })) continue;
-      return usage_error(std::string("kubernetes.") + key + ": there is no pool '" + name + "'; the site has " + known);
+      missing.emplace(name, key);
     }
   }
-  return success();
+  return missing;
+}
+
+Status check_pool_names(const KubernetesSettings& settings, const std::vector<PodPool>& pools) {
+  const auto missing = missing_pools(settings, pools);
+  if (missing.empty()) return success();
+  std::string known;
+  for (const auto& each : pools) known += (known.empty() ? "" : ", ") + each.pool.name;
+  const auto& [name, key] = *missing.begin();
+  return usage_error("kubernetes." + key + ": there is no pool '" + name + "'; the site has " + known);
 }
 
 }  // namespace hansa::kubernetes

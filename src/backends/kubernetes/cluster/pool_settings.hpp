@@ -18,6 +18,8 @@ Result<Json> parse_pod_template(std::string_view text);
 
 // The template's nodeSelector and tolerations move to the pool's own, so that the site counts with them.
 Status apply_pool_settings(const KubernetesSettings& settings, PodPool& pool);
+// Those that only the settings name, each with a key that does.
+std::map<std::string, std::string> missing_pools(const KubernetesSettings& settings, const std::vector<PodPool>& pools);
 // Every pool that the settings name must exist.
 Status check_pool_names(const KubernetesSettings& settings, const std::vector<PodPool>& pools);
 

@@ -5,6 +5,7 @@
 #include <sstream>
 
 #include "src/backends/kubernetes/cluster/pod_marks.hpp"
+#include "src/backends/kubernetes/cluster/pod_size.hpp"
 
 namespace hansa::kubernetes {
 namespace {
@@ -29,7 +30,7 @@ std::string exceeded(const std::string& quota, const std::string& resource) {
 }
 
 std::string quantity_text(const std::string& resource, double thousandths) {
-  const bool is_memory = resource.ends_with("memory");
+  const bool is_memory = resource.ends_with("memory") || resource == disk_quota;
   std::ostringstream text;
   text << std::setprecision(12) << thousandths / (is_memory ? one_mib : one_unit) << (is_memory ? "Mi" : "");
   return text.str();
@@ -47,11 +48,16 @@ Amounts use_of_namespace(const ClusterFacts& facts) {
 }
 
 Amounts smallest_pod(const PodPool& pool) {
-  Amounts least{{"pods", one_unit},
-                {"requests.cpu", one_unit},
-                {"requests.memory", least_request_mib * one_mib},
-                {"limits.cpu", one_unit + agent_limit_millicores},
-                {"limits.memory", (least_request_mib + agent_limit_mib) * one_mib}};
+  const auto& sizing = pool.pool.sizing;
+  auto size = sizing.overhead;
+  size +=
+      {.cores = std::max(1u, sizing.least.cores), .memory_mib = std::max(least_request_mib, sizing.least.memory_mib)};
+  Amounts least{{"pods", one_unit}, {disk_quota, pool.scratch}};
+  for (const std::string kind : {"requests.", "limits."}) {
+    if (kind == "limits.") size += limits_beyond_plan(pool);
+    least[kind + "cpu"] = size.cores * one_unit;
+    least[kind + "memory"] = static_cast<double>(size.memory_mib) * one_mib;
+  }
   if (!pool.resource.empty()) least["requests." + pool.resource] = one_unit;
   return least;
 }
@@ -67,14 +73,18 @@ NodeResources resources_left(const QuotaRoom& room, const std::string& kind, con
   return whole_resources(left, accelerator);
 }
 
-std::uint32_t pods_left(const QuotaRoom& room) {
-  if (!room.full.empty()) return 0;
-  return static_cast<std::uint32_t>(room.left.contains("pods") ? std::min(1e9, room.left.at("pods") / one_unit) : 1e9);
+std::uint32_t pods_left(const QuotaRoom& room, const PodPool& pool) {
+  double pods = room.full.empty() ? 1e9 : 0;
+  const auto disk = pool.scratch + amount_of(beside_job(pool).requests, disk_resource);
+  for (const auto& [name, each] : Amounts{{"pods", one_unit}, {disk_quota, disk}}) {
+    if (room.left.contains(name) && each > 0) pods = std::min(pods, room.left.at(name) / each);
+  }
+  return static_cast<std::uint32_t>(pods);
 }
 
 PoolLimit limit_of(const QuotaRoom& room, const std::string& kind, const PodPool& pool) {
-  return {.most = {resources_left(room, kind, pool.resource), pods_left(room)},
-          .overhead = kind == "limits." ? agent_limits : NodeResources{}};
+  return {.most = {resources_left(room, kind, pool.resource), pods_left(room, pool)},
+          .overhead = kind == "limits." ? limits_beyond_plan(pool) : NodeResources{}};
 }
 
 void add_limits(const QuotaRoom& room, const PodPool& pool, const PoolUse& own, Instant until,

@@ -9,6 +9,6 @@
 namespace hansa::kubernetes {
 
 // One sentence for each right that is missing; or one that says why the API server could not be asked.
-std::vector<std::string> missing_rights(ApiClient& client);
+std::vector<std::string> missing_rights(ApiClient& client, const KubernetesSettings& settings);
 
 }  // namespace hansa::kubernetes

@@ -1,0 +1,24 @@
+// What the containers of a pool's pods request, and the same for the planner.
+//
+// A pod requests its job's share and the pool's overhead, which is what the planner counts. The overhead is what agent
+// and sidecars request, less a small part that is taken out of the job's request.
+#pragma once
+
+#include "src/backends/kubernetes/cluster/pod_pools.hpp"
+
+namespace hansa::kubernetes {
+
+// All of a pod but its job's container.
+Demand beside_job(const PodPool& pool);
+// What a pod's limits exceed the planned size by.
+NodeResources limits_beyond_plan(const PodPool& pool);
+
+// Sets what follows from the namespace's LimitRanges and quotas, and from the nodes.
+void size_pool(const ClusterFacts& facts, PodPool& pool);
+
+// The `resources` of containers.
+Json agent_resources(const PodPool& pool);
+Json witness_resources(const PodPool& pool);
+Json job_resources(const NodeResources& given, std::uint64_t copied_bytes, const PodPool& pool);
+
+}  // namespace hansa::kubernetes
