@@ -6,10 +6,11 @@
 
 #include "src/backends/wrapper/batch_script.hpp"
 #include "src/backends/wrapper/exec_as.hpp"
+#include "src/backends/wrapper/image/root_inside.hpp"
+#include "src/backends/wrapper/limits/guest_disk.hpp"
 #include "src/backends/wrapper/mounted_steps.hpp"
 #include "src/backends/wrapper/root/mount_trial.hpp"
 #include "src/backends/wrapper/root/new_root.hpp"
-#include "src/backends/wrapper/image/root_inside.hpp"
 #include "src/backends/wrapper/wrapper.hpp"
 
 int main(int argc, char** argv) {
@@ -18,6 +19,7 @@ int main(int argc, char** argv) {
   if (argc > 3 && argv[1] == hansa::mount_trial_option) return hansa::try_mounts(argv + 2);
   if (argc == 2 && argv[1] == hansa::hand_out_option) return hansa::hand_out_namespaces();
   if (argc == 2 && argv[1] == hansa::hand_out_root_option) return hansa::hand_out_root();
+  if (argc == 3 && argv[1] == hansa::recover_disk_option) return hansa::recover_guest_disk(argv[2]);
   if (argc == 3 && argv[1] == hansa::batch_option)
     return hansa::run_wrapper(hansa::control_folder_in(argv[2]).c_str(), -1, false);
   if (argc < 2 || argc > 4) {

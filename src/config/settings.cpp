@@ -237,6 +237,10 @@ std::vector<Setting> backend_settings() {
                     "The most disk space for the files of one run, with its temporary files and its log; 0: no limit. "
                     "The daemon measures it every few seconds and ends a run that uses more."},
                    HANSA_AT(backend.run_disk_bytes_max), 0, 1ull << 50),
+      size_setting({"backend", "guest_disk_bytes_max",
+                    "With sandbox_guests: the most disk space that one guest may add to its inputs; 0: "
+                    "run_disk_bytes_max if that is set, else its share of the free space."},
+                   HANSA_AT(backend.guest_disk_bytes_max), 0, 1ull << 43),
       optional_path_setting(
           {"backend", "environment",
            "A file that bash reads before each job, as the job's user. The job finds what it exports: "

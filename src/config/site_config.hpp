@@ -41,6 +41,7 @@ struct BackendConfig {
   Duration grace = std::chrono::seconds(10);
   std::string shim;  // empty: hansa-shim beside the daemon
   std::uint64_t run_disk_bytes_max = 0;
+  std::uint64_t guest_disk_bytes_max = 0;
   std::string environment;  // a file; empty: none
   std::vector<std::string> module_paths;
   bool offer_modules = true;

@@ -136,7 +136,7 @@ CgroupSlice Cgroups::probe_scopes(const std::string& mount, const std::string& m
     const auto has = [&](const char* controller) { return has_cgroup_word(scope + "/cgroup.controllers", controller); };
     slice.memory = has("memory");
     slice.swap = is_there(scope + "/memory.swap.max");
-    slice.processes = choice_.processes_max > 0 && has("pids");
+    slice.processes = choice_.counts_processes() && has("pids");
     slice.cpu = choice_.cpu_quota && has("cpu");
     scope_manager_ = manager;
     scopes_folder_ = scope.substr(0, scope.rfind('/'));
@@ -160,7 +160,7 @@ CgroupSlice Cgroups::probe_own_group(const std::string& group, const std::string
     const std::vector<std::string> levels{group, common, slice.folder};
     slice.memory = hand_down(levels, "memory") && trial(slice.folder, "memory.max", "max");
     slice.swap = is_there(slice.folder + "/memory.swap.max");
-    slice.processes = choice_.processes_max > 0 && hand_down(levels, "pids") && trial(slice.folder, "pids.max", "max");
+    slice.processes = choice_.counts_processes() && hand_down(levels, "pids") && trial(slice.folder, "pids.max", "max");
     slice.cpu = choice_.cpu_quota && hand_down(levels, "cpu") && trial(slice.folder, "cpu.max", "max 100000");
   }
   if (slice.sets_limits()) return slice;
@@ -186,7 +186,7 @@ Cgroups Cgroups::probe(const LimitChoice& choice, const std::string& site_mark, 
     found.slices_.push_back(slice);
   };
   own(true, unified.memory, "memory", "memory.limit_in_bytes", "1073741824", &CgroupSlice::memory);
-  own(choice.processes_max > 0, unified.processes, "pids", "pids.max", "max", &CgroupSlice::processes);
+  own(choice.counts_processes(), unified.processes, "pids", "pids.max", "max", &CgroupSlice::processes);
   own(choice.cpu_quota, unified.cpu, "cpu", "cpu.cfs_quota_us", "-1", &CgroupSlice::cpu);
   for (const auto& slice : found.slices_)
     if (!slice.in_scopes) weigh_slice(slice, cpu_weight_of(choice.nice));
@@ -215,12 +215,14 @@ std::string Cgroups::describe() const {
   return text;
 }
 
-std::vector<CgroupPlan> Cgroups::plan(const std::string& run, const Allocation& allocation) const {
+std::vector<CgroupPlan> Cgroups::plan(const std::string& run, const Allocation& allocation,
+                                      const RunLimits& of_guest) const {
+  const auto processes_max = of_guest.apply() ? of_guest.processes_max : choice_.processes_max;
   std::vector<CgroupPlan> plans;
   for (const auto& slice : slices_) {
     CgroupPlan plan{.folder = slice.in_scopes ? scope_of(run) + "/job" : slice.folder + "/" + run};
     if (slice.memory && memory_bytes(allocation) > 0) plan_memory(slice, allocation, plan);
-    if (slice.processes) plan.settings.emplace_back("pids.max", std::to_string(choice_.processes_max));
+    if (slice.processes && processes_max > 0) plan.settings.emplace_back("pids.max", std::to_string(processes_max));
     if (slice.cpu && allocation.per_node.cores > 0) plan_cpu(slice, allocation, plan);
     if (!plan.settings.empty()) plans.push_back(std::move(plan));
   }

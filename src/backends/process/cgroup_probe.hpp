@@ -18,6 +18,9 @@ struct LimitChoice {
   std::uint32_t processes_max = 0;
   bool cpu_quota = false;
   std::uint32_t nice = 0;
+  bool bounds_guests = false;
+
+  bool counts_processes() const { return processes_max > 0 || bounds_guests; }
 };
 
 // One hierarchy in which this site has a slice.
@@ -42,7 +45,8 @@ class Cgroups {
   // "cgroup v1: memory, pids", or why there are none.
   std::string describe() const;
   // What to set for a run on this allocation, all of whose nodes this machine plays. Nothing when nothing is limited.
-  std::vector<CgroupPlan> plan(const std::string& run, const Allocation& allocation) const;
+  std::vector<CgroupPlan> plan(const std::string& run, const Allocation& allocation,
+                               const RunLimits& of_guest = {}) const;
   // The socket of the systemd that makes a scope for each run, and the run's cgroup there. Empty: none does.
   const std::string& scope_manager() const { return scope_manager_; }
   std::string scope_of(const std::string& run) const;

@@ -48,6 +48,8 @@ static std::string describe_view(const BackendSettings& settings, const Account&
 static BackendAbilities abilities_of(const BackendSettings& settings, const Account& account, const Cgroups& cgroups,
                                      const RunFolders& folders) {
   BackendAbilities abilities{.holds_leases = true};
+  abilities.bounds_guests =
+      settings.own.of<SandboxSettings>().enabled && settings.own.of<ProcessSettings>().isolate_guests;
   abilities.limits = cgroups.describe() + describe_disk_limit(settings.disk) + describe_view(settings, account);
   const auto closed = closed_folder_on_the_way(account, folders.root());
   if (!closed.empty())
@@ -98,8 +100,11 @@ static Result<std::unique_ptr<Backend>> make_process_backend(const BackendSettin
   const RunFolders folders(settings.state_folder);
   const auto made = folders.make_root();
   if (!made) return made.error();
-  const LimitChoice choice{
-      .enabled = own.limits, .processes_max = own.processes_max, .cpu_quota = own.cpu_quota, .nice = own.nice};
+  const LimitChoice choice{.enabled = own.limits,
+                           .processes_max = own.processes_max,
+                           .cpu_quota = own.cpu_quota,
+                           .nice = own.nice,
+                           .bounds_guests = own.isolate_guests && settings.own.of<SandboxSettings>().enabled};
   hide_what_is_not_theirs(resolved, *account);
   auto& sandbox = resolved.own.of<SandboxSettings>();
   sandbox.enabled = sandbox.enabled && own.isolate_guests && own.private_view;

@@ -17,8 +17,13 @@ std::vector<BackendKey> process_keys() {
        Key::Number{&ProcessSettings::nice, 0, 19}},
       {"backend", "limits", "Limit each job to its memory and cores with cgroups, where the machine allows it.",
        Key::Switch{&ProcessSettings::limits}},
-      {"backend", "processes_max", "The most processes and threads of one run; 0: no limit.",
+      {"backend", "processes_max",
+       "The most processes and threads of one run; 0: no limit, but its share for a guest in a sandbox.",
        Key::Number{&ProcessSettings::processes_max, 0, 1'000'000}},
+      {"backend", "guest_disks",
+       "Under root, with sandbox_guests: keep each guest's files in a loop file, so that the kernel bounds them. "
+       "Inputs and results are then copied once more.",
+       Key::Switch{&ProcessSettings::guest_disks}},
       {"backend", "private_view",
        "Hide this folder, its keys and other jobs' folders from jobs, where the machine allows it. If an ordinary user "
        "starts the daemon, set-uid programs then have no effect in jobs.",

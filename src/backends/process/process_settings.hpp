@@ -17,7 +17,8 @@ struct ProcessSettings {
   bool cpu_quota = false;           // hold a run to its cores even when others idle
   std::vector<std::string> devices;  // which devices of this machine the pools have (machine_devices.hpp)
   std::string device_folder = "/dev";
-  bool pretend = false;  // the pools are made up, as in the demo
+  bool pretend = false;     // the pools are made up, as in the demo
+  bool guest_disks = true;  // loop files (guest_disk.hpp)
 
   // Of the private view (job_isolation.hpp).
   bool isolate_guests = true;

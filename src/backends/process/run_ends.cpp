@@ -6,7 +6,9 @@
 #include "src/backends/process/run_supervisor.hpp"
 #include "src/backends/shared/run/process_handle.hpp"
 #include "src/backends/shared/run/sign_of_life.hpp"
+#include "src/backends/wrapper/limits/guest_disk.hpp"
 #include "src/backends/wrapper/remnants.hpp"
+#include "src/os/subprocess.hpp"
 
 namespace hansa {
 
@@ -23,6 +25,13 @@ void RunSupervisor::bury(const RunKey& run, RunSight& sight) {
   const auto control = control_of(run);
   const auto spec = RunSpec::from_text(read_file_at(control.get(), "spec").value_or("")).value_or(RunSpec{});
   kill_remnants({.run = file_name(run), .wrapper = sight.claim.wrapper, .cgroups = spec.cgroups});
+  if (const auto disk = folders_.of(run) + disk_file; ::access(disk.c_str(), F_OK) == 0) {
+    const bool has_ended = printed_by({settings_.shim_path, std::string(recover_disk_option), folders_.control_of(run)},
+                                      std::chrono::minutes(10))
+                               .has_value();
+    if (!has_ended) delete_folder(folders_.work_of(run));  // half of the results must not pass for all
+    ::unlink(disk.c_str());
+  }
   const bool same_boot = sight.claim.wrapper.boot == layout_.boot();
   auto& status = sight.status;
   status.ending = same_boot ? RunEnding::wrapper_killed : RunEnding::machine_restarted;

@@ -71,6 +71,7 @@ void RunSupervisor::start_untouched(const StartRun& ordered) {
     return start_later(ordered);
   auto command = ordered;
   command.allocation = devices_.on_machine(std::move(command.allocation));
+  complete_memory(command);
   const auto payload = payload_of(command);
   if (!payload) return fail_start(command.run, reason_of(payload.error()));
   auto spec = layout_.specify(command, *payload, true);
@@ -85,10 +86,12 @@ void RunSupervisor::start_untouched(const StartRun& ordered) {
   hide_devices(command.allocation, *spec);
   play_nodes(command.allocation, *spec);
   spec->scope = cgroups_.scope_of(spec->run);
-  spec->cgroups = cgroups_.plan(spec->run, command.allocation);
+  bound_guest(command, *spec);
+  spec->cgroups = cgroups_.plan(spec->run, command.allocation, spec->limits);
   shorten_tmp(*spec, false);
   const auto laid_out = layout_.lay_out(command, *payload, *spec);
   if (!laid_out) return fail_start(command.run, reason_of(laid_out.error()));
+  watch_disk_of(command.run, *spec);
   if (has_busy_device(*spec)) return start_later(ordered);
   auto wrapper = start_wrapper(settings_.shim_path, folders_.control_of(command.run), scopes_ != nullptr);
   if (!wrapper) return fail_start(command.run, reason_of(wrapper.error()));

@@ -65,6 +65,10 @@ class RunSupervisor final : public ShimBackend {
   bool has_busy_device(const RunSpec& spec) const;
   void hide_devices(const Allocation& allocation, RunSpec& spec) const;
 
+  // guest_bounds.cpp
+  void complete_memory(StartRun& command) const;
+  void bound_guest(const StartRun& command, RunSpec& spec) const;
+
   // trial_run.cpp
   void try_job() override;
   void tell(BackendEvent event) override;
@@ -87,7 +91,8 @@ class RunSupervisor final : public ShimBackend {
   Cgroups cgroups_;
   MachineDevices devices_;
   JobIsolation isolation_;
-  Fd root_;  // of all folders
+  Fd root_;                     // of all folders
+  std::string disk_formatter_;  // empty: guests get no disks of their own
   LiveRuns live_;
   std::unordered_map<std::uint64_t, RunKey> by_token_;
   std::uint64_t next_token_ = 2;        // even: the wrapper's handle; odd: its notify socket

@@ -59,12 +59,19 @@ static FinalState state_of(const RunStatus& status) {
     case RunEnding::never_ran:
     case RunEnding::told_to_end:
     case RunEnding::disk_limit:
+    case RunEnding::process_limit:
       break;
   }
   return FinalState::failed;
 }
 
 static Reason reason_of(const RunStatus& status, const RunSpec& spec) {
+  const auto code = status.reason.coded->code;
+  if (status.ending == RunEnding::out_of_memory && code != ReasonCode::memory_shortage &&
+      spec.limits.memory_share_mib > 0)
+    return {ReasonCode::memory_share_exceeded,
+            {{"size", size_text(static_cast<std::uint64_t>(spec.limits.memory_share_mib) << 20)}}};
+  if (code == ReasonCode::disk_reserve_taken || code == ReasonCode::file_limit_of_site) return status.reason.why();
   if (status.ending == RunEnding::disk_limit && spec.disk_bytes_max > 0)
     return {ReasonCode::disk_limit_of_site, {{"size", size_text(static_cast<std::uint64_t>(spec.disk_bytes_max))}}};
   if (!status.reason.empty()) return status.reason.why();

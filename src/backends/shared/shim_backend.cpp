@@ -52,7 +52,15 @@ Result<std::string> ShimBackend::folder_of(const RunKey& run) {
     if (const auto made = folders_.make(run); !made) return made.error();
   }
   if (folders_.lacks_work(run)) return not_found(ReasonCode::file_no_room);
-  return folders_.work_of(run);
+  return files_of(run) + "/work";
+}
+
+// The link names a process, which must still be the run's wrapper.
+std::string ShimBackend::files_of(const RunKey& run) const {
+  const auto link = folders_.of(run) + live_link;
+  const bool is_live =
+      ::access(link.c_str(), F_OK) == 0 && see_run(control_of(run).get()).standing == Standing::running;
+  return is_live ? link : folders_.of(run);
 }
 
 Status ShimBackend::leave_signal(const RunKey& run, const RunSignal& signal) const {
@@ -66,6 +74,7 @@ Status ShimBackend::leave_signal(const RunKey& run, const RunSignal& signal) con
 void ShimBackend::tell(BackendEvent event) {
   if (const auto* failed = std::get_if<StartFailed>(&event)) {
     forget_environment(failed->run);
+    ::unlink((folders_.of(failed->run) + live_link).c_str());
     if (!failed->claim_lost) trials_.doubt();
   }
   if (const auto* load = std::get_if<LoadReported>(&event); load != nullptr && load->offer) {
@@ -89,7 +98,7 @@ RunSpec ShimBackend::forget_environment(const RunKey& run) const {
 }
 
 std::string ShimBackend::step_log_of(const RunKey& run) const {
-  return step_log_beside(folders_.tmp_of(run) + steps_file);
+  return step_log_beside(files_of(run) + "/tmp" + steps_file);
 }
 
 RunSteps ShimBackend::kept_steps(const RunKey& run) const {
@@ -106,6 +115,8 @@ void ShimBackend::keep_steps(const RunKey& run, const RunSteps& steps) const {
 
 RunEnded ShimBackend::end_of(const RunKey& run, const RunStatus& status) {
   auto steps = kept_steps(run);
+  ::unlink((folders_.of(run) + live_link).c_str());
+  guest_room_.release(run);
   folders_.keep_home(run);
   if (auto temporary = folders_.set_aside(run, "tmp")) sweeper_.sweep(std::move(*temporary));
   sweeper_.look_soon();
@@ -152,8 +163,15 @@ void ShimBackend::drop_folder(const RunKey& run) {
   if (auto folder = folders_.set_aside(run)) sweeper_.sweep(std::move(*folder));
 }
 
+void ShimBackend::watch_disk_of(const RunKey& run, const RunSpec& spec) {
+  guest_room_.watch(run, spec);
+  if (spec.limits.apply()) sweeper_.look_soon();
+}
+
 void ShimBackend::look_at_disk() {
   if (!site_listens_) return;  // nobody would learn which results are gone
+  for (const auto& each : guest_room_.overdrawn()) loop_.post([this, each] { end_run(each.first, each.second); });
+  sweeper_.look_often(guest_room_.has_guests());
   for (const auto& run : disk_.make_room()) loop_.post([this, run] { tell_results_deleted(run); });
   for (const auto& run : disk_.too_large()) loop_.post([this, run] { end_run(run, StopRequest::disk_limit); });
 }

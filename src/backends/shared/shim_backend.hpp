@@ -15,6 +15,7 @@
 #include "src/backends/shared/disk/run_disk.hpp"
 #include "src/backends/shared/disk/run_folders.hpp"
 #include "src/backends/shared/disk/sweeper.hpp"
+#include "src/backends/shared/guests/guest_room.hpp"
 #include "src/backends/shared/job_trials.hpp"
 #include "src/backends/shared/run/run_files.hpp"
 #include "src/backends/shared/run/run_spec.hpp"
@@ -39,8 +40,8 @@ class ShimBackend : public Backend {
   void make_room(std::uint64_t bytes, const std::function<void()>& done) final { sweeper_.make_room(bytes, done); }
   Result<std::string> folder_of(const RunKey& run) final;
   std::string home_of(const RunKey& run) const final { return folders_.kept_home_of(run); }
-  std::string stdout_file(const RunKey& run) const final { return folders_.control_of(run) + "/stdout"; }
-  std::string stderr_file(const RunKey& run) const final { return folders_.control_of(run) + "/stderr"; }
+  std::string stdout_file(const RunKey& run) const final { return files_of(run) + "/control/stdout"; }
+  std::string stderr_file(const RunKey& run) const final { return files_of(run) + "/control/stderr"; }
 
  protected:
   ShimBackend(BackendSettings settings, BackendAbilities abilities, Account account, RunFolders folders);
@@ -66,12 +67,18 @@ class ShimBackend : public Backend {
   HostClaim claim_for_host(const RunKey& run);
   Fd control_of(const RunKey& run) const { return open_folder(folders_.control_of(run)); }
   void drop_folder(const RunKey& run);
+  bool is_bounded(const StartRun& command) const {
+    return abilities_.bounds_guests && command.is_guest_at(settings_.site);
+  }
+  // Once it is laid out.
+  void watch_disk_of(const RunKey& run, const RunSpec& spec);
   // For every run that has ended: StopStrayRuns may wait for it.
   void stray_is_over(const RunKey& run) { strays_.ended(run); }
 
   BackendSettings settings_;  // only its pools change, and only the loop reads them
   const RunFolders folders_;
   RunLayout layout_;
+  GuestRoom guest_room_{settings_, folders_};
   EventLoop loop_;
   JobTrials trials_{loop_, settings_.handler, [this] { try_job(); }};
 
@@ -94,6 +101,8 @@ class ShimBackend : public Backend {
 
   // Of a run that is over or will never start. Returns the rest of its spec.
   RunSpec forget_environment(const RunKey& run) const;
+  // Its folder, or while it runs on a disk of its own, that disk. Any thread.
+  std::string files_of(const RunKey& run) const;
   void look_at_disk();  // in the sweeper's thread
   void tell_results_deleted(const RunKey& run);
 

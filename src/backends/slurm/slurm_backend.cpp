@@ -12,6 +12,7 @@
 #include "src/backends/shared/environment/job_commands.hpp"
 #include "src/backends/shared/mount_settings.hpp"
 #include "src/backends/shared/run/process_origin.hpp"
+#include "src/backends/shared/sandbox.hpp"
 #include "src/backends/slurm/slurm_limits.hpp"
 #include "src/backends/slurm/slurm_supervisor.hpp"
 #include "src/backends/slurm/slurm_trial.hpp"
@@ -133,6 +134,7 @@ static Result<std::unique_ptr<Backend>> make_slurm_backend(const BackendSettings
                        "; declare [[pool]] tables, or make sinfo work here");
   resolved.pools = pools.pools;
   auto abilities = abilities_of(pools, settings.disk, problem);
+  abilities.bounds_guests = settings.own.of<SandboxSettings>().enabled;
   if (nodes.ok()) own.propagated = propagated_limits(run_now(commands.configuration()).out);
   auto trial = mount_trial_words(resolved, *account);
   trial.front() = own.local_shim;

@@ -166,6 +166,7 @@ Status SlurmSupervisor::prepare(const StartRun& command) {
   describe_sandbox(settings_, command, *spec);
   spec->pulse_us = own_.pulse.count();
   spec->where = command.allocation.pool;
+  if (is_bounded(command)) guest_room_.bound(command, *spec);
   if (!spec->warns_script && !has_own_steps)
     spec->warn_signal = 0;  // Slurm signals the job's steps, on all of its nodes
   if (facts != settings_.pools.end() && command.allocation.per_node.accelerators > 0) {
@@ -175,6 +176,7 @@ Status SlurmSupervisor::prepare(const StartRun& command) {
   shorten_tmp(*spec, command.allocation.nodes.size() > 1 || command.may_grow);
   const auto laid_out = layout_.lay_out(command, *payload, *spec);
   if (!laid_out) return laid_out.error();
+  watch_disk_of(command.run, *spec);
   const auto account = layout_.account_of(command);
   if (!account) return account.error();
   const auto& home = *command.request->home;

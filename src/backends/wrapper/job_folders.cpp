@@ -59,6 +59,10 @@ Reason prepare_folder(int control_folder, const RunSpec& spec, JobFiles& files) 
     if (!spec.script.empty() && ::fchownat(control_folder, "script", spec.uid, spec.gid, AT_SYMLINK_NOFOLLOW) != 0)
       return not_prepared(ReasonCode::script_not_given);
   }
+  return open_streams(control_folder, spec, files);
+}
+
+Reason open_streams(int control_folder, const RunSpec& spec, JobFiles& files) {
   files.null_input = Fd(::open("/dev/null", O_RDONLY | O_CLOEXEC));
   files.output = open_output(control_folder, "stdout", spec);
   if (!spec.join_stderr) files.error = open_output(control_folder, "stderr", spec);

@@ -18,7 +18,9 @@
 #include <string_view>
 
 #include "src/backends/shared/run/search_paths.hpp"
+#include "src/backends/wrapper/image/image_layer.hpp"
 #include "src/backends/wrapper/image/setup_step.hpp"
+#include "src/backends/wrapper/limits/limit_watch.hpp"
 #include "src/backends/wrapper/mounted_steps.hpp"
 #include "src/backends/wrapper/namespaces.hpp"
 #include "src/backends/wrapper/root/job_root.hpp"
@@ -29,7 +31,6 @@
 #include "src/os/file_identity.hpp"
 #include "src/os/process_limits.hpp"
 #include "src/os/shared_with_children.hpp"
-#include "src/backends/wrapper/image/image_layer.hpp"
 #include "src/os/words.hpp"
 
 namespace hansa {
@@ -140,7 +141,8 @@ std::optional<ReasonId> start_in_mounts(Child& child) {
   const auto& spec = child.spec;
   const auto outer_user = std::to_string(::geteuid());
   if (!start_step_server(spec)) return ReasonCode::process_not_created;
-  if (!spec.mounts.image.empty() && !goes_well(enter_image(spec, child.has_layer), child.report)) return ReasonCode::image_not_entered;
+  if (!spec.mounts.image.empty() && !goes_well(enter_image(spec, child.has_layer), child.report))
+    return ReasonCode::image_not_entered;
   if (::chdir(spec.mounts.start.c_str()) != 0) return ReasonCode::workdir_not_entered;
   link_into_home(spec);
   child.variables = spec.environment;
@@ -238,6 +240,7 @@ void go_on_beside_init(const Child& child) {
   choose_tmp(child);
   reset_signals();
   if (const auto& limits = child.spec.launch.limits) set_soft_limits(*limits);
+  limit_processes(child.spec);
   ::environ = child.environment.data();  // also where execvp finds the job's own PATH
   ::execvp(child.arguments[0], child.arguments.data());
   child.report.exec_error = errno;

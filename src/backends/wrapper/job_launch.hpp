@@ -24,6 +24,7 @@ void take_limits_of_jobs(std::uint64_t open_files);
 
 // Gives work, tmp and script to the job's user and opens its output files. Empty when all is well.
 Reason prepare_folder(int control_folder, const RunSpec& spec, JobFiles& files);
+Reason open_streams(int control_folder, const RunSpec& spec, JobFiles& files);  // its last step
 
 struct Launch {
   pid_t pid = -1;      // the leader of the job's own process group; -1: there is none

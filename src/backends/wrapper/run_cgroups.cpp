@@ -63,8 +63,8 @@ bool enter_cgroups(const std::vector<std::string>& files) {
   return true;
 }
 
-// The number after `label` at the start of a line; `otherwise` without one. The files of cgroups have no size.
-static std::int64_t cgroup_number(const std::string& path, const std::string& label = "", std::int64_t otherwise = 0) {
+// The files of cgroups have no size.
+std::int64_t cgroup_number(const std::string& path, const std::string& label, std::int64_t otherwise) {
   const Fd file(::open(path.c_str(), O_RDONLY | O_CLOEXEC));
   char text[512] = "\n";
   if (!file.valid() || ::read(file.get(), text + 1, sizeof text - 2) <= 0) return 0;

@@ -10,6 +10,8 @@
 namespace hansa {
 
 bool write_cgroup_file(const std::string& path, const std::string& value);
+// The number after `label` at the start of a line; `otherwise` without one.
+std::int64_t cgroup_number(const std::string& path, const std::string& label = "", std::int64_t otherwise = 0);
 
 // In a scope that systemd made for this run: moves the calling process out of the way of the job's own cgroup. Empty
 // when all is well, else what went wrong.

@@ -128,7 +128,8 @@ void RunGuard::pass_signals_on() {
 void RunGuard::begin_ending(RunEnding why, RunStatus& status) {
   status.ending = why;
   ending_ = true;
-  kill_at_ = boottime_us() + spec_.grace_us;
+  // A guest would go on filling the disk meanwhile.
+  kill_at_ = boottime_us() + (why == RunEnding::disk_limit && spec_.limits.apply() ? 0 : spec_.grace_us);
   if (leader_ == 0) return;
   ::kill(-leader_, SIGTERM);
   ::kill(-leader_, SIGCONT);  // a stopped process can't hear TERM
@@ -178,7 +179,7 @@ void RunGuard::on_time(std::int64_t now, RunStatus& status) {
 }
 
 void RunGuard::watch(pid_t leader, std::int64_t started_us, RunSocket& socket, FolderStreams& streams,
-                     RunStatus& status) {
+                     LimitWatch& limits, RunStatus& status) {
   leader_ = leader;
   if (spec_.time_limit_us > 0) limit_at_ = started_us + spec_.time_limit_us;
   if (spec_.time_limit_us > 0 && spec_.warn_signal > 0) warn_at_ = limit_at_ - spec_.warn_before_us;
@@ -197,6 +198,10 @@ void RunGuard::watch(pid_t leader, std::int64_t started_us, RunSocket& socket, F
     keep_tmp_link(spec_);
     if (waits[2].revents != 0) socket.accept();
     on_signals(status);
+    if (!ending_ && limits.must_end(leader_)) {
+      limits.blame(status);
+      begin_ending(status.ending, status);
+    }
     const auto now = boottime_us();
     if (now >= next_deadline()) on_time(now, status);
   }
@@ -204,6 +209,7 @@ void RunGuard::watch(pid_t leader, std::int64_t started_us, RunSocket& socket, F
   // the job may have died of it first.
   if (spec_.pulse_us > 0 || leader_died_of_term()) on_signals(status);
   status.elapsed_us = boottime_us() - started_us;
+  limits.must_end(leader_);
 }
 
 }  // namespace hansa

@@ -178,11 +178,15 @@ void run_job(int control_folder, RunSpec& spec, const std::string& refused, Fd& 
   Pulse pulse{.batch_job = number_in_environment("SLURM_JOB_ID"), .where = status.where};
   if (spec.pulse_us > 0) guard.beat(pulse);
   if (guard.must_not_start(status)) return;
+  GuestDisk disk(spec);
+  auto problem = refused.empty() ? Reason() : Reason(ReasonCode::scope_refused, {{"said", refused}});
+  if (problem.empty()) problem = disk.enter();
+  if (disk.logs_folder() >= 0 && guard.must_not_start(status)) return;  // large inputs take a while
   JobFiles files;
   RunSocket socket(spec);
-  auto problem = refused.empty() ? Reason() : Reason(ReasonCode::scope_refused, {{"said", refused}});
   if (problem.empty()) problem = add_devices(spec);
   if (problem.empty()) problem = prepare_folder(control_folder, spec, files);
+  if (problem.empty() && disk.logs_folder() >= 0) problem = open_streams(disk.logs_folder(), spec, files);
   if (problem.empty()) problem = divide_scope(spec.scope, spec.cgroups);
   if (problem.empty()) problem = make_cgroups(spec.cgroups);
   FolderStreams streams(spec, files.output.get(), files.error.get());
@@ -206,7 +210,8 @@ void run_job(int control_folder, RunSpec& spec, const std::string& refused, Fd& 
   pulse.started_ms = status.started_ms;
   if (spec.pulse_us > 0) guard.beat(pulse);
   if (launch.exec_error != 0) return cannot_execute(spec, launch.exec_error, status);
-  guard.watch(launch.pid, started_us, socket, streams, status);
+  LimitWatch limits(spec, disk);
+  guard.watch(launch.pid, started_us, socket, streams, limits, status);
   kill_group(launch.pid);
   read_exit(launch.pid, status);
   init.end();
@@ -215,6 +220,7 @@ void run_job(int control_folder, RunSpec& spec, const std::string& refused, Fd& 
   read_usage(status);
   settle_setup(spec, status);
   if (status.ending == RunEnding::exited) read_memory_kills(spec, status);
+  if (status.ending == RunEnding::exited) limits.blame(status);
 }
 
 }  // namespace

@@ -85,6 +85,7 @@ BackendSettings backend_settings(const SiteConfig& config, std::uint64_t open_fi
   settings.disk = {.free_bytes_min = config.limits.disk_free_bytes_min,
                    .run_files_free_percent = config.limits.run_files_free_percent,
                    .run_bytes_max = config.backend.run_disk_bytes_max,
+                   .guest_bytes_max = config.backend.guest_disk_bytes_max,
                    .need = {}};
   settings.hidden = {config.folder, config.keys.identity, config.keys.transport, config.api_token,
                      config.tokens, config.audit,         config.tls_key,        config.socket};

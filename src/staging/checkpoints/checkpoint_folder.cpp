@@ -10,6 +10,7 @@
 #include "messages/transfers.hpp"
 #include "src/bundle/beneath.hpp"
 #include "src/bundle/inputs/link_rewrite.hpp"
+#include "src/os/live_folder.hpp"
 #include "src/staging/checkpoints/checkpoint_inputs.hpp"
 
 namespace hansa::staging {
@@ -102,7 +103,7 @@ CheckpointFolder::Listing CheckpointFolder::list(int folder, const WalkedTree& t
 Result<WholeState> CheckpointFolder::pack_found_files(const std::string& run_folder, Found found, ChunkSink& sink) {
   auto& [folder, mode, tree, listing] = found;
   if (!tree.refused.empty()) return why_not_whole(tree.refused.front());
-  make_own_links_relative(run_folder + "/" + name_, tree.found);
+  make_own_links_relative(work_folder_in_job(run_folder) + "/" + name_, tree.found);
   const auto bytes = size_of(tree.found);
   auto files = take_unchanged(listing, tree);
   if (auto room = make_room_(bytes, size_of(tree.found)); !room.ok()) return room.error();

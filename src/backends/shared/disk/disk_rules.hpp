@@ -21,6 +21,7 @@ struct DiskRules {
   std::uint64_t free_bytes_min = 0;                  // with less free space the site takes in nothing new
   std::uint32_t run_files_free_percent = 10;         // with less free space nothing stays that nobody needs
   std::uint64_t run_bytes_max = 0;                   // of one run; 0: no limit
+  std::uint64_t guest_bytes_max = 0;                 // of a guest in a sandbox; 0: that of any run, or else its share
   Duration full_patience = std::chrono::minutes(1);  // before the results that fill the disk are given up
   std::function<FilesNeed(const RunKey&)> need;      // any thread; empty: no run is on record
 };

@@ -134,6 +134,7 @@ std::vector<RunKey> RunDisk::too_large() const {
   if (rules_.run_bytes_max == 0) return found;
   for (const auto& run : folders_.all()) {
     if (::access((folders_.control_of(run) + "/status").c_str(), F_OK) == 0) continue;
+    if (const auto spec = read_text<RunSpec>(folders_, run, "spec"); spec && spec->limits.apply()) continue;
     if (bytes_used(folders_.of(run)) > rules_.run_bytes_max) found.push_back(run);
   }
   return found;

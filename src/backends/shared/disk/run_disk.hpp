@@ -34,7 +34,7 @@ class RunDisk {
   std::vector<RunKey> make_room();
   // Until `bytes` fit above free_bytes_min. No result is lost by it.
   void make_room_for(std::uint64_t bytes) const;
-  // Runs that are under way and take more than one run may.
+  // Runs that are under way and take more than one run may. Not those that GuestRoom watches.
   std::vector<RunKey> too_large() const;
 
  private:

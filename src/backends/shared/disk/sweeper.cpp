@@ -96,7 +96,6 @@ void Sweeper::serve_requests(std::unique_lock<std::mutex>& lock) {
 }
 
 void Sweeper::look(std::unique_lock<std::mutex>& lock) {
-  constexpr auto interval = std::chrono::seconds(2);
   look_wanted_ = false;
   lock.unlock();
   const auto began = Clock::now();
@@ -104,7 +103,7 @@ void Sweeper::look(std::unique_lock<std::mutex>& lock) {
   const auto ended = Clock::now();
   lock.lock();
   earliest_ = ended + 9 * (ended - began);
-  latest_ = std::max(earliest_, ended + interval);
+  latest_ = std::max(earliest_, ended + std::chrono::milliseconds(looks_often_ ? 200 : 2'000));
 }
 
 }  // namespace hansa

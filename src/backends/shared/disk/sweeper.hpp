@@ -2,6 +2,7 @@
 // disk in between.
 #pragma once
 
+#include <atomic>
 #include <chrono>
 #include <condition_variable>
 #include <cstdint>
@@ -28,6 +29,8 @@ class Sweeper {
   void sweep(std::string folder);
   // Something has changed: no need to wait for two seconds.
   void look_soon();
+  // Ten times as often, or as usual.
+  void look_often(bool often) { looks_often_ = often; }
   // Once all folders are swept: calls `free_space`, then `done`. Requests that wait together share one call, for the
   // most bytes.
   void make_room(std::uint64_t bytes, std::function<void()> done);
@@ -48,6 +51,7 @@ class Sweeper {
   std::uint64_t requested_bytes_ = 0;
   bool stopping_ = false;
   bool look_wanted_ = false;
+  std::atomic<bool> looks_often_{false};
   Clock::time_point earliest_{}, latest_{};  // the next look
   std::thread thread_;
 };

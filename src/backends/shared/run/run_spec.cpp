@@ -88,6 +88,7 @@ std::string RunSpec::to_text() const {
   out.add("account_home", account_home);
   isolation.add_to(out);
   mounts.add_to(out);
+  limits.add_to(out);
   return out.text();
 }
 
@@ -164,11 +165,13 @@ std::optional<RunSpec> RunSpec::from_text(std::string text) {
   spec.account_home = in->find("account_home");
   spec.isolation = RunIsolation::from(*in);
   spec.mounts = RunMounts::from(*in);
+  spec.limits = RunLimits::from(*in);
   return spec;
 }
 
 RunEnding ending_for(StopRequest request) {
   if (request == StopRequest::lease_out) return RunEnding::lease_out;
+  if (request == StopRequest::disk_reserve) return RunEnding::disk_limit;
   return request == StopRequest::disk_limit ? RunEnding::disk_limit : RunEnding::stopped;
 }
 

@@ -91,6 +91,7 @@ enum class RunEnding : std::uint8_t {
   told_to_end = 8,  // by the batch system, which alone knows why
   disk_limit = 9,
   preempted = 10,
+  process_limit = 11,
 };
 
 RunEnding ending_for(StopRequest request);

@@ -10,6 +10,7 @@
 #include <vector>
 
 #include "src/backends/shared/run/isolation.hpp"
+#include "src/backends/shared/run/run_limits.hpp"
 #include "src/backends/shared/run/run_mounts.hpp"
 
 namespace hansa {
@@ -57,6 +58,7 @@ struct RunView {
   // Limits.
   std::vector<CgroupPlan> cgroups;
   std::int64_t disk_bytes_max = 0;  // 0: none
+  RunLimits limits;
 };
 
 }  // namespace hansa

@@ -13,7 +13,14 @@ inline constexpr int stop_signal = SIGUSR1;
 inline constexpr int wake_signal = SIGUSR2;
 
 // 0 is what kill(1) sends.
-enum class StopRequest : int { by_hand = 0, cancelled = 1, lease_out = 2, returned = 3, disk_limit = 4 };
+enum class StopRequest : int {
+  by_hand = 0,
+  cancelled = 1,
+  lease_out = 2,
+  returned = 3,
+  disk_limit = 4,
+  disk_reserve = 5
+};
 
 inline ReasonId why_stopped(StopRequest request) {
   switch (request) {
@@ -27,6 +34,8 @@ inline ReasonId why_stopped(StopRequest request) {
       return ReasonCode::returned_to_origin;
     case StopRequest::disk_limit:
       return ReasonCode::disk_limit;
+    case StopRequest::disk_reserve:
+      return ReasonCode::disk_reserve_taken;
   }
   return ReasonCode::stopped_by_hand;
 }

@@ -1,0 +1,102 @@
+#include "src/backends/shared/guests/guest_room.hpp"
+
+#include <algorithm>
+
+#include "src/backends/shared/disk/disk_use.hpp"
+#include "src/backends/shared/guests/guest_shares.hpp"
+#include "src/backends/shared/run/start_claim.hpp"
+
+namespace hansa {
+
+GuestRoom::GuestRoom(const BackendSettings& settings, const RunFolders& folders)
+    : settings_(settings), folders_(folders) {
+  for (const auto& run : folders_.all()) {
+    if (is_over(run)) continue;
+    const auto spec =
+        RunSpec::from_text(read_file_at(open_folder(folders_.control_of(run)).get(), "spec").value_or(""));
+    if (spec) watch(run, *spec);
+  }
+}
+
+// Runs under a batch system may wait for long, so nothing is set aside for them.
+void GuestRoom::bound(const StartRun& command, RunSpec& spec) const {
+  constexpr std::uint64_t loop_bytes_max = std::uint64_t{1} << 43;
+  const auto& rules = settings_.disk;
+  const auto input_bytes = bytes_used(spec.work_folder);
+  const auto free_bytes = space_at(folders_.root()).free_bytes;
+  std::uint64_t promised = 0;
+  if (const std::lock_guard lock(mutex_); spec.pulse_us == 0) {
+    for (const auto& [run, guest] : guests_)
+      promised += run == command.run ? 0 : static_cast<std::uint64_t>(guest.bytes_max);
+  }
+  const auto room = free_bytes - std::min(free_bytes, rules.free_bytes_min + input_bytes);
+  const auto share = disk_share(share_of_site(command.allocation, settings_.pools), room, promised);
+  const auto named = rules.guest_bytes_max > 0 ? rules.guest_bytes_max : rules.run_bytes_max;
+  spec.disk_bytes_max = static_cast<std::int64_t>(named > 0 ? std::min(named, loop_bytes_max) : share.bytes_max);
+  spec.limits = {.disk_share_bytes = static_cast<std::int64_t>(share.sure_bytes),
+                 .disk_reserve_bytes = static_cast<std::int64_t>(rules.free_bytes_min),
+                 .input_bytes = static_cast<std::int64_t>(input_bytes),
+                 .processes_max = static_cast<std::int64_t>(process_share(command.allocation.per_node))};
+  const auto& asked = command.request->resources;
+  if (asked.per_node.memory_mib == 0 && !asked.exclusive && !asked.whole_memory)
+    spec.limits.memory_share_mib = static_cast<std::int64_t>(command.allocation.per_node.memory_mib);
+}
+
+void GuestRoom::watch(const RunKey& run, const RunSpec& spec) {
+  const std::lock_guard lock(mutex_);
+  if (spec.limits.apply() && !is_trial(run)) guests_[run] = {spec.disk_bytes_max, spec.limits};
+}
+
+void GuestRoom::release(const RunKey& run) {
+  const std::lock_guard lock(mutex_);
+  guests_.erase(run);
+}
+
+bool GuestRoom::has_guests() const {
+  const std::lock_guard lock(mutex_);
+  return !guests_.empty();
+}
+
+bool GuestRoom::is_over(const RunKey& run) const {
+  const auto control = open_folder(folders_.control_of(run));
+  if (!control.valid() || ::faccessat(control.get(), "status", F_OK, 0) == 0) return true;
+  const auto claim = read_claim(control.get());
+  return claim && claim->by_host;
+}
+
+std::map<RunKey, GuestRoom::Guest> GuestRoom::live_guests() {
+  const std::lock_guard lock(mutex_);
+  std::erase_if(guests_, [&](const auto& each) { return is_over(each.first); });
+  return guests_;
+}
+
+bool GuestRoom::is_time_to_measure(std::uint64_t free_bytes) {
+  constexpr std::uint64_t step_bytes = 8u << 20;
+  free_bytes_measured_ = std::max(free_bytes_measured_, free_bytes);
+  if (free_bytes_measured_ - free_bytes < step_bytes && Clock::now() < measured_at_ + std::chrono::seconds(5))
+    return false;
+  free_bytes_measured_ = free_bytes;
+  measured_at_ = Clock::now();
+  return true;
+}
+
+std::vector<std::pair<RunKey, StopRequest>> GuestRoom::overdrawn() {
+  if (!has_guests()) return {};
+  const auto free_bytes = space_at(folders_.root()).free_bytes;
+  if (!is_time_to_measure(free_bytes)) return {};
+  const bool is_short = free_bytes < settings_.disk.free_bytes_min / 2;
+  std::vector<std::pair<RunKey, StopRequest>> found;
+  std::pair<std::int64_t, RunKey> worst{};
+  for (const auto& [run, guest] : live_guests()) {
+    const bool has_disk = !guest.limits.disk_formatter.empty();
+    if (has_disk && !is_short) continue;
+    const auto used = static_cast<std::int64_t>(bytes_used(folders_.of(run) + (has_disk ? disk_file : ""))) -
+                      guest.limits.input_bytes;
+    if (!has_disk && used > guest.bytes_max) found.emplace_back(run, StopRequest::disk_limit);
+    worst = std::max(worst, {used - guest.limits.disk_share_bytes, run});
+  }
+  if (is_short && found.empty() && worst.first > 0) found.emplace_back(worst.second, StopRequest::disk_reserve);
+  return found;
+}
+
+}  // namespace hansa

@@ -1,0 +1,61 @@
+// FolderCopy: copies a folder to a guest's disk, and later makes the original what the guest left of the copy.
+//
+// Write-back knows files by their inodes (folder_changes.hpp). So an unchanged file is not touched, and one that the
+// guest renamed or wrote in place keeps its original inode. No link is followed. Nothing of the guest may be alive.
+#pragma once
+
+#include <sys/stat.h>
+
+#include <cstdint>
+#include <functional>
+#include <map>
+#include <optional>
+#include <set>
+#include <string>
+#include <utility>
+
+namespace hansa {
+
+// Gives `to` the size and the data of `from`, and skips holes. Tells of each range that is copied.
+bool copy_sparse_file(int from, int to, const std::function<void(off_t at, off_t bytes)>& copied = {});
+
+// Failures leave errno.
+class FolderCopy {
+ public:
+  using Owner = std::pair<uid_t, gid_t>;
+
+  // `spare` is a free name on the file system of the original.
+  FolderCopy(std::string spare, std::uint64_t reserve_bytes)
+      : spare_(std::move(spare)), reserve_bytes_(reserve_bytes) {}
+
+  bool copy_in(const std::string& original, const std::string& copy, Owner owner);
+  // Takes from the original all that is no longer so in the copy. Without copy_in() before, it goes by the files'
+  // times.
+  void drop_changed(const std::string& original, const std::string& copy);
+  // Adds a file or a folder. While the host has less than its reserve, the copy gives up each piece that has arrived.
+  // Another process can go on where this one was killed.
+  bool copy_back(const std::string& copy, const std::string& original);
+
+ private:
+  struct Copied {
+    std::string identity;
+    struct stat facts;
+  };
+
+  bool copy_entry(const std::string& from, const std::string& to);
+  bool copy_file(const std::string& from, const std::string& to, const struct stat& facts);
+  bool take_attributes(const std::string& path, const struct stat& facts) const;
+  void note_copies(const std::string& original, const std::string& copy);
+  void drop_entry(const std::string& original, const std::string& copy);
+  void give_up(int file, off_t at, off_t bytes);
+
+  const std::string spare_;  // holds the originals of changed files, by the identity of their copies
+  const std::uint64_t reserve_bytes_;
+  std::optional<Owner> owner_;                // on the way in
+  std::map<std::string, Copied> copies_;      // by the path of the original
+  std::set<std::string> unchanged_;           // likewise
+  std::map<ino_t, std::string> first_names_;  // of files with several
+  off_t given_up_bytes_ = 0;
+};
+
+}  // namespace hansa
