@@ -10,6 +10,7 @@
 #include "protocol/wire/codec.hpp"
 #include "src/audit/audit_folder.hpp"
 #include "src/backends/registry.hpp"
+#include "src/backends/shared/disk/disk_use.hpp"
 #include "src/backends/shared/disk/run_disk.hpp"
 #include "src/backends/shared/environment/site_software.hpp"
 #include "src/backends/shared/hidden_runs.hpp"
@@ -20,6 +21,7 @@
 #include "src/identity/sodium.hpp"
 #include "src/job_description/describe_script.hpp"
 #include "src/job_description/repeated_options.hpp"
+#include "src/os/room_to_grow.hpp"
 #include "src/os/spread_folders.hpp"
 #include "src/scheduling/placement/registry.hpp"
 #include "src/store/journal_place.hpp"
@@ -54,6 +56,9 @@ Status Daemon::Parts::open(StoredState& stored) {
   RunDisk(RunFolders(config.state), backend_settings(config, open_files, &inbox).disk).make_room();
   auto opened = SqliteStore::open(config.state, make_store_id(keys.identity, ids.draw()));
   if (!opened) return opened.error();
+  // A full disk keeps new jobs out, so this is left for the ends of runs and for operators' commands.
+  if (constexpr std::uint32_t room_bytes = 4u << 20; space_at(config.state).free_bytes / 16 > room_bytes)
+    keep_room_to_grow(config.state + "/journal.db-wal", room_bytes);
   if (!config.keep_guest_environments) (*opened)->forget_environments();
   store = std::move(*opened);
   auto state = store->load();

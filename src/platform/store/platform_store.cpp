@@ -7,6 +7,7 @@
 
 #include "messages/platform.hpp"
 #include "messages/site_files.hpp"
+#include "src/os/room_to_grow.hpp"
 #include "src/store/sqlite.hpp"
 
 namespace hansa::platform {
@@ -93,7 +94,7 @@ Result<std::unique_ptr<PlatformStore>> PlatformStore::open(const std::string& pa
   if (!database) return database.error();
   ::chmod(path.c_str(), 0600);
   const int code = database->execute(
-      "PRAGMA synchronous = EXTRA; PRAGMA foreign_keys = ON; PRAGMA secure_delete = ON;"
+      "PRAGMA journal_mode = PERSIST; PRAGMA synchronous = EXTRA; PRAGMA foreign_keys = ON; PRAGMA secure_delete = ON;"
       "CREATE TABLE IF NOT EXISTS versions (part TEXT PRIMARY KEY, version INTEGER NOT NULL)");
   if (sqlite::is_damage(code)) return corrupt({ReasonCode::platform_store_damaged, {{"path", path}}});
   if (code != SQLITE_OK)
@@ -110,6 +111,21 @@ Status PlatformStore::migrate(std::string_view part, std::initializer_list<const
     db.run("REPLACE INTO versions VALUES (?, ?)", {part, scripts.size()});
     return success();
   });
+}
+
+// The rollback journal stays for its room, but the old pages in it must go. The lock keeps other writers out.
+void PlatformStore::keep_room() {
+  constexpr off_t room_bytes = 1 << 20;
+  auto* handle = database_->handle();
+  const int changes = sqlite3_total_changes(handle);
+  if (sqlite3_get_autocommit(handle) == 0 || std::exchange(changes_, changes) == changes) return;
+  const std::string file = sqlite3_db_filename(handle, "main"), journal = file + "-journal";
+  if (file.empty() || database_->execute("BEGIN IMMEDIATE") != SQLITE_OK) return;
+  struct stat facts {};
+  if (const Fd pages(::open(journal.c_str(), O_WRONLY | O_CLOEXEC)); ::fstat(pages.get(), &facts) == 0)
+    write_all(pages.get(), std::string(static_cast<std::size_t>(facts.st_size), '\0'));
+  database_->roll_back();
+  for (const auto& path : {file, journal}) keep_room_to_grow(path, room_bytes);
 }
 
 Result<std::string> PlatformStore::snapshot() {

@@ -89,6 +89,7 @@ class PlatformStore {
     Transaction transaction(*database_, failure_);
     auto result = work(transaction);
     if (auto finished = transaction.finish(result.ok()); !finished) return finished.error();
+    keep_room();
     return result;
   }
 
@@ -97,10 +98,13 @@ class PlatformStore {
 
  private:
   explicit PlatformStore(sqlite::Database database);
+  // So that an operator can suspend an organisation while the disk is full.
+  void keep_room();
 
   std::recursive_mutex mutex_;
   std::unique_ptr<sqlite::Database> database_;
   std::optional<Error> failure_;
+  int changes_ = -1;  // at the last keep_room()
 };
 
 }  // namespace hansa::platform
