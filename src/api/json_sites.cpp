@@ -78,6 +78,8 @@ Json site_json(const SiteView& site) {
       view["title"] = label.substr(title_label.size());
     } else if (label.starts_with(currency_label)) {
       view["currency"] = label.substr(currency_label.size());
+    } else if (label == isolates_label || label == sandbox_label || label.starts_with(denial_prefix)) {
+      view["isolation"].push_back(label);
     } else if (!label.starts_with(ability_prefix)) {
       view["labels"].push_back(label);
     }
@@ -168,10 +170,22 @@ Json problems_json(const SiteStatus& status) {
   return problems;
 }
 
+Json gap_json(const Reason& gap) {
+  return {{"text", to_text(gap)}, {"code", to_word(gap.code)}, {"values", reason_values_json(gap)}};
+}
+
+Json denials_json(const SiteStatus& status) {
+  auto rows = Json::array();
+  for (const auto& denial : status.denials) {
+    rows.push_back({{"name", denial.name}, {"what", gap_json(denial.what)}, {"denied", denial.remedy.empty()}});
+    if (!denial.remedy.empty()) rows.back()["remedy"] = gap_json(denial.remedy);
+  }
+  return rows;
+}
+
 Json not_enforced_json(const SiteStatus& status) {
   auto gaps = Json::array();
-  for (const auto& gap : status.not_enforced)
-    gaps.push_back({{"text", to_text(gap)}, {"code", to_word(gap.code)}, {"values", reason_values_json(gap)}});
+  for (const auto& gap : status.not_enforced) gaps.push_back(gap_json(gap));
   return gaps;
 }
 
@@ -183,6 +197,7 @@ Json status_json(const SiteStatus& status) {
           {"backend", status.backend},
           {"limits", status.limits},
           {"not_enforced", not_enforced_json(status)},
+          {"guests", denials_json(status)},
           {"well", status.is_well()},
           {"problems", problems_json(status)},
           {"ready", status.ready},

@@ -74,6 +74,10 @@ std::vector<Setting> platform_settings() {
           {"platform", "isolating_hosts_only",
            "Send organisations' jobs only to sites that keep guests apart. For this site that always holds."},
           HANSA_AT(platform.isolating_hosts_only)),
+      switch_setting({"platform", "sandboxing_hosts_only",
+                      "With isolating_hosts_only: send them only to pods, and to sites whose trial job saw a sandbox. "
+                      "It is off if this key is left out."},
+                     HANSA_AT(platform.sandboxing_hosts_only)),
   };
 }
 

@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include "hansa/types/site_abilities.hpp"
+#include "messages/guests.hpp"
 #include "messages/health.hpp"
 #include "messages/limits.hpp"
 
@@ -43,6 +45,7 @@ std::vector<SiteProblem> SiteHealth::look(Now now) {
   look_at_memory(now, found);
   look_at_federation(now, found);
   look_at_members(now, found);
+  if (options_.uses_hosts_without_sandbox) look_at_sandboxes(found);
   decltype(since_) still;
   for (auto& problem : found) {
     const auto key = std::pair(problem.what.code, to_text(problem.what));
@@ -85,6 +88,20 @@ void SiteHealth::look_at_federation(Now now, Problems& found) const {
     found.push_back({.what = {ReasonCode::membership_expires, {{"at", format_utc_seconds(expires)}}}});
   }
   if (membership_.isolated()) found.push_back({.what = ReasonCode::no_site_reached});
+}
+
+void SiteHealth::look_at_sandboxes(Problems& found) const {
+  std::string sites;
+  const auto note = [&](const SiteName& site, const std::vector<std::string>& labels) {
+    if (labels_meet(labels, {isolates_label}) && !labels_meet(labels, {sandbox_label}))
+      sites.append(sites.empty() ? "" : ", ").append(site.value);
+  };
+  note(options_.site, options_.labels);
+  for (const auto& [site, member] : membership_.members()) {
+    if (member.state != MemberState::left) note(site, member.record->value.labels);
+  }
+  if (!sites.empty())
+    found.push_back({.what = {ReasonCode::hosts_without_sandbox, {{"sites", sites}}}, .is_warning = true});
 }
 
 void SiteHealth::look_at_members(Now now, Problems& found) const {

@@ -36,6 +36,7 @@ class SiteHealth {
   void look_at_site(Problems& found) const;
   void look_at_memory(Now now, Problems& found) const;
   void look_at_federation(Now now, Problems& found) const;
+  void look_at_sandboxes(Problems& found) const;
   void look_at_members(Now now, Problems& found) const;
 
   const ControllerOptions& options_;

@@ -13,10 +13,10 @@
 #include "src/backends/shared/environment/job_commands.hpp"
 #include "src/backends/shared/mount_settings.hpp"
 #include "src/backends/shared/sandbox.hpp"
+#include "src/backends/wrapper/image/image_layer.hpp"
 #include "src/backends/wrapper/root/new_root.hpp"
 #include "src/backends/wrapper/root/private_view.hpp"
 #include "src/backends/wrapper/sandbox/sandbox_trial.hpp"
-#include "src/backends/wrapper/image/image_layer.hpp"
 #include "src/os/subprocess.hpp"
 
 namespace hansa {
@@ -48,8 +48,7 @@ static std::string describe_view(const BackendSettings& settings, const Account&
 static BackendAbilities abilities_of(const BackendSettings& settings, const Account& account, const Cgroups& cgroups,
                                      const RunFolders& folders) {
   BackendAbilities abilities{.holds_leases = true};
-  abilities.bounds_guests =
-      settings.own.of<SandboxSettings>().enabled && settings.own.of<ProcessSettings>().isolate_guests;
+  abilities.bounds_guests = settings.own.of<SandboxSettings>().enabled;
   abilities.limits = cgroups.describe() + describe_disk_limit(settings.disk) + describe_view(settings, account);
   const auto closed = closed_folder_on_the_way(account, folders.root());
   if (!closed.empty())
@@ -70,9 +69,10 @@ static void probe_mounts(BackendSettings& settings, const Account& account, Back
       return Reason();
     });
   }
-  announce_mounts(
-      own.has_private_view ? printed_by(mount_trial_words(settings, account), std::chrono::minutes(10)).value_or("") : "",
-      account, settings, abilities);
+  announce_mounts(own.has_private_view
+                      ? printed_by(mount_trial_words(settings, account), std::chrono::minutes(10)).value_or("")
+                      : "",
+                  account, settings, abilities);
 }
 
 // backend.run_as maps all guests to an account.
@@ -123,8 +123,10 @@ static Result<std::unique_ptr<Backend>> make_process_backend(const BackendSettin
   abilities.not_enforced = isolation.gaps();
   probe_sandbox(resolved, abilities);
   probe_mounts(resolved, *account, abilities);
-  return std::unique_ptr<Backend>(std::make_unique<RunSupervisor>(resolved, abilities, *account, folders, cgroups,
-                                                                  std::move(*devices), std::move(isolation)));
+  auto supervisor = std::make_unique<RunSupervisor>(resolved, abilities, *account, folders, cgroups,
+                                                    std::move(*devices), std::move(isolation));
+  supervisor->earn_labels();
+  return std::unique_ptr<Backend>(std::move(supervisor));
 }
 
 static BackendTraits process_traits(const OwnSettings& settings) {

@@ -76,6 +76,7 @@ void RunSupervisor::start_untouched(const StartRun& ordered) {
   if (!payload) return fail_start(command.run, reason_of(payload.error()));
   auto spec = layout_.specify(command, *payload, true);
   if (!spec) return fail_start(command.run, reason_of(spec.error()));
+  if (looking_) spec->preparation.clear();  // the start of the daemon must not wait for it
   spec->nice = static_cast<int>(own_.nice);
   spec->open_files = static_cast<std::int64_t>(settings_.open_files);
   // Without MEMLOCK: a login may lock a few MiB, and RDMA needs more.

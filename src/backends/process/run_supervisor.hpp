@@ -9,6 +9,7 @@
 // undecided is tried again until there is room, and nothing is told before.
 #pragma once
 
+#include <future>
 #include <map>
 #include <memory>
 #include <string>
@@ -20,6 +21,7 @@
 #include "src/backends/process/machine_devices.hpp"
 #include "src/backends/process/process_settings.hpp"
 #include "src/backends/process/scope_queue.hpp"
+#include "src/backends/shared/guests/guest_trial.hpp"
 #include "src/backends/shared/run_sight.hpp"
 #include "src/backends/shared/shim_backend.hpp"
 #include "src/os/machine_name.hpp"
@@ -31,6 +33,9 @@ class RunSupervisor final : public ShimBackend {
   RunSupervisor(BackendSettings settings, BackendAbilities abilities, Account account, RunFolders folders,
                 Cgroups cgroups, MachineDevices devices, JobIsolation isolation);
   ~RunSupervisor() override;  // wrappers and their jobs go on
+
+  // Before any other call: runs a trial guest, and completes the abilities.
+  void earn_labels();
 
   std::string machines_of(const RunKey&) const override { return machine_name(); }
   Result<RunSteps> steps_of(const RunKey& run) override;
@@ -71,6 +76,7 @@ class RunSupervisor final : public ShimBackend {
 
   // trial_run.cpp
   void try_job() override;
+  GuestTrial look_around_as_guest();
   void tell(BackendEvent event) override;
   void end_trial(const RunKey& run, const Reason& why_failed);
 
@@ -93,6 +99,7 @@ class RunSupervisor final : public ShimBackend {
   JobIsolation isolation_;
   Fd root_;                     // of all folders
   std::string disk_formatter_;  // empty: guests get no disks of their own
+  std::optional<std::promise<GuestTrial>> looking_;
   LiveRuns live_;
   std::unordered_map<std::uint64_t, RunKey> by_token_;
   std::uint64_t next_token_ = 2;        // even: the wrapper's handle; odd: its notify socket

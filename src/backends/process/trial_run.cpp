@@ -1,29 +1,14 @@
-// The trial job: an empty script that starts as a guest's does. The site hears only the verdict.
+// Trial jobs start as a guest does: one looks around before the site opens, the others are empty scripts.
 #include <algorithm>
 
 #include "hansa/types/utf8.hpp"
-#include "protocol/wire/codec.hpp"
+#include "messages/guests.hpp"
 #include "src/backends/process/run_supervisor.hpp"
+#include "src/os/find_program.hpp"
+#include "src/os/subprocess.hpp"
 
 namespace hansa {
 namespace {
-
-// The limits leave room for backend.environment. No pool counts them.
-StartRun trial_command(const BackendSettings& settings) {
-  JobRequest request;
-  request.name = request.user = "hansa-trial";
-  request.resources.time_limit = std::chrono::minutes(1);
-  JobPayload payload;
-  payload.script = "#!/bin/sh\n";
-  return {.run = next_trial_run(),
-          .job_name = "hansa-trial",
-          .origin = SiteName{settings.site.value + "-trial"},
-          .request = Shared<JobRequest>(std::move(request)),
-          .payload = EncodedPayload(encode(payload)),
-          .allocation = {.pool = settings.pools.empty() ? "" : settings.pools.front().name,
-                         .per_node = {.cores = 1, .memory_mib = 1024},
-                         .nodes = {NodeShare{}}}};
-}
 
 std::string last_line_printed(const Fd& control) {
   auto text = read_file_at(control.get(), "stdout", 1u << 20).value_or("");
@@ -43,9 +28,37 @@ Reason why_it_failed(const Outcome& outcome, const std::string& printed, const s
 }  // namespace
 
 void RunSupervisor::try_job() {
-  auto command = trial_command(settings_);
-  command.network = abilities().usual_network;
-  start_untouched(command);
+  start_untouched(trial_command(settings_, "#!/bin/sh\n", abilities_.usual_network));
+}
+
+GuestTrial RunSupervisor::look_around_as_guest() {
+  auto seen = looking_.emplace().get_future();
+  loop_.post([this] {
+    auto command = trial_command(settings_, look_around_script(), abilities_.usual_network);
+    if (!layout_.account_of(command)) command.account = layout_.account().name;  // it can't wait for a free id
+    start_untouched(command);
+  });
+  return seen.get();
+}
+
+void RunSupervisor::earn_labels() {
+  if (!abilities_.bounds_guests) return announce_no_sandbox(abilities_);
+  if (::geteuid() == 0 && own_.limits && own_.guest_disks) {
+    disk_formatter_ = find_program("mke2fs", "/usr/sbin:/sbin");
+    if (disk_formatter_.empty()) disk_formatter_ = "mke2fs";
+  }
+  auto trial = look_around_as_guest();
+  Reason no_disk = ReasonCode::remedy_root_disk;
+  if (trial.failure.code == ReasonCode::guest_disk_not_made) {
+    no_disk = quoting(ReasonCode::remedy_loop, "why", trial.failure);
+    disk_formatter_.clear();
+    trial = look_around_as_guest();
+  }
+  trial.outside = printed_by(look_around_words(folders_.root()), std::chrono::minutes(1)).value_or("");
+  trial.shared_uid = layout_.account().uid;
+  trial.no_memory_limit = ReasonCode::remedy_cgroups;
+  trial.no_disk = no_disk;
+  announce_denials(trial, abilities_);
 }
 
 void RunSupervisor::tell(BackendEvent event) {
@@ -60,7 +73,11 @@ void RunSupervisor::tell(BackendEvent event) {
 
 // A squashed root may get through as `nobody`, but can run no job of a local user.
 void RunSupervisor::end_trial(const RunKey& run, const Reason& why_failed) {
+  const auto read = [&](const char* name) { return read_file_at(control_of(run).get(), name, 1u << 20).value_or(""); };
+  GuestTrial seen{
+      .inside = read("stdout"), .spec = RunSpec::from_text(read("spec")).value_or(RunSpec{}), .failure = why_failed};
   drop_folder(run);
+  if (auto asked = std::exchange(looking_, std::nullopt)) return asked->set_value(std::move(seen));
   const auto powerless = why_root_is_powerless(folders_.root(), layout_.account());
   const auto& why = powerless.empty() ? why_failed : powerless;
   trials_.ended(why.empty() ? why : failed_trial(why));

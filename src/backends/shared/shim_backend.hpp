@@ -78,6 +78,7 @@ class ShimBackend : public Backend {
   BackendSettings settings_;  // only its pools change, and only the loop reads them
   const RunFolders folders_;
   RunLayout layout_;
+  BackendAbilities abilities_;  // the trial of a guest completes them before the site asks
   GuestRoom guest_room_{settings_, folders_};
   EventLoop loop_;
   JobTrials trials_{loop_, settings_.handler, [this] { try_job(); }};
@@ -107,7 +108,6 @@ class ShimBackend : public Backend {
   void tell_results_deleted(const RunKey& run);
 
   mutable std::mutex abilities_mutex_;
-  BackendAbilities abilities_;
   StrayRuns strays_{[this](StrayRunsStopped answer) { tell(std::move(answer)); }};
   std::atomic<bool> site_listens_{false};
   RunDisk disk_{folders_, settings_.disk};

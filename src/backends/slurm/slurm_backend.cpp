@@ -7,11 +7,15 @@
 #include <future>
 
 #include "hansa/types/job_number.hpp"
+#include "messages/guests.hpp"
 #include "messages/health.hpp"
 #include "src/backends/shared/disk/run_disk.hpp"
 #include "src/backends/shared/environment/job_commands.hpp"
+#include "src/backends/shared/guests/guest_shares.hpp"
+#include "src/backends/shared/guests/guest_trial.hpp"
 #include "src/backends/shared/mount_settings.hpp"
 #include "src/backends/shared/run/process_origin.hpp"
+#include "src/backends/shared/run_sight.hpp"
 #include "src/backends/shared/sandbox.hpp"
 #include "src/backends/slurm/slurm_limits.hpp"
 #include "src/backends/slurm/slurm_supervisor.hpp"
@@ -96,6 +100,38 @@ void offer_sandbox(const std::string& printed, BackendSettings& settings, Backen
     abilities.not_enforced.emplace_back(ReasonCode::gap_outbound);
 }
 
+bool limits_memory(std::string configuration) {
+  std::erase(configuration, ' ');
+  const auto has = [&](const char* words) { return ::strcasestr(configuration.c_str(), words) != nullptr; };
+  return has("OverMemoryKill") || (has("task/cgroup") && has("ConstrainRAMSpace=yes"));
+}
+
+// Where sbatch runs, since a job could wait for days. A node that refuses a part of the sandbox does not start a guest.
+GuestTrial look_around_at_cluster(const BackendSettings& settings, const Account& account,
+                                  const SlurmCommands& commands, GuestNetwork network) {
+  const RunFolders folders(settings.state_folder);
+  RunLayout layout(settings, account, folders);
+  const auto command = trial_command(settings, look_around_script(), network);
+  const auto payload = payload_of(command).value();
+  auto spec = layout.specify(command, payload, false);
+  if (!spec) return {.failure = reason_of(spec.error())};
+  describe_sandbox(settings, command, *spec);
+  spec->preparation.clear();
+  spec->limits.processes_max = static_cast<std::int64_t>(process_share(command.allocation.per_node));
+  if (const auto made = layout.lay_out(command, payload, *spec); !made) return {.failure = reason_of(made.error())};
+  const auto ran =
+      run_now(commands.command({settings.own.of<SlurmSettings>().local_shim, folders.control_of(command.run)}));
+  const auto control = open_folder(folders.control_of(command.run));
+  GuestTrial trial{.outside = run_now(commands.command(look_around_words(folders.root()))).out,
+                   .inside = read_file_at(control.get(), "stdout").value_or(""),
+                   .spec = *spec,
+                   .failure = ran.ok() ? see_run(control.get()).status.reason.why() : said(ran.problem()),
+                   .shared_uid = account.uid,
+                   .no_disk = ReasonCode::remedy_quota};
+  delete_folder(folders.of(command.run));
+  return trial;
+}
+
 }  // namespace
 
 static Result<std::unique_ptr<Backend>> make_slurm_backend(const BackendSettings& settings) {
@@ -135,7 +171,8 @@ static Result<std::unique_ptr<Backend>> make_slurm_backend(const BackendSettings
   resolved.pools = pools.pools;
   auto abilities = abilities_of(pools, settings.disk, problem);
   abilities.bounds_guests = settings.own.of<SandboxSettings>().enabled;
-  if (nodes.ok()) own.propagated = propagated_limits(run_now(commands.configuration()).out);
+  const auto configuration = nodes.ok() ? run_now(commands.configuration()).out : "";
+  if (nodes.ok()) own.propagated = propagated_limits(configuration);
   auto trial = mount_trial_words(resolved, *account);
   trial.front() = own.local_shim;
   constexpr int ssh_failed = 255;
@@ -143,6 +180,14 @@ static Result<std::unique_ptr<Backend>> make_slurm_backend(const BackendSettings
   const auto printed = is_in_reach ? run_now(commands.command(trial)).out : "";
   announce_mounts(printed, *account, resolved, abilities);
   offer_sandbox(printed, resolved, abilities);
+  if (abilities.bounds_guests) {
+    auto seen = is_in_reach ? look_around_at_cluster(resolved, *account, commands, abilities.usual_network)
+                            : GuestTrial{.failure = said(problem)};
+    if (!limits_memory(configuration)) seen.no_memory_limit = ReasonCode::remedy_slurm_memory;
+    announce_denials(seen, abilities);
+  } else {
+    announce_no_sandbox(abilities);
+  }
   return std::unique_ptr<Backend>(std::make_unique<SlurmSupervisor>(resolved, abilities, *account, folders, pools));
 }
 

@@ -139,6 +139,10 @@ Status Daemon::Parts::open_backend() {
   add_machine_facts(config.pools, config.labels, config.backend.traits().has_local_software);
   if (abilities.isolates_guests || !config.backend.traits().runs_programs)
     abilities.labels.emplace_back(isolates_label);
+  if (!config.backend.traits().runs_programs) abilities.labels.emplace_back(sandbox_label);
+  // These are earned, not declared.
+  std::erase_if(config.labels,
+                [](const auto& label) { return label == sandbox_label || label.starts_with(denial_prefix); });
   if (abilities.bounds_guests) abilities.labels.emplace_back(memory_by_share_label);
   for (const auto& label : abilities.labels) {
     if (std::find(config.labels.begin(), config.labels.end(), label) == config.labels.end())

@@ -72,6 +72,7 @@ Status Daemon::Parts::open_platform(GatewayOptions& options) {
   if (!kept) return kept;
   access.directory = parts.directory.get();
   access.isolating_hosts_only = config.platform.isolating_hosts_only;
+  access.sandboxing_hosts_only = access.isolating_hosts_only && config.platform.sandboxing_hosts_only;
 
   kept = keep_part(parts.credentials, platform::Credentials::open(*parts.store, now));
   if (kept) kept = keep_part(parts.provider, provider_of(config.platform.oidc, *runtime));

@@ -66,6 +66,17 @@ Table figures_of(const nlohmann::json& status) {
   return table;
 }
 
+Table denials_of(const nlohmann::json& status) {
+  Table table{.header = {N_("GUESTS ARE DENIED"), "", N_("TO CLOSE THE GAP")}, .rows = {}};
+  for (const auto& row : list_of(status, "guests")) {
+    const bool denied = flag_of(row, "denied");
+    table.rows.push_back({text_of(object_of(row, "what"), "text"),
+                          Cell(denied ? tr("yes") : tr("no"), denied ? Colour::good : Colour::waiting),
+                          text_of(object_of(row, "remedy"), "text")});
+  }
+  return table;
+}
+
 int tries_max_for(const nlohmann::json& status) {
   for (const auto& problem : list_of(status, "problems")) {
     if (text_of(problem, "code") == "trial_running") return 100;
@@ -100,6 +111,7 @@ Outcome run_status(Context& context, const Args& args) {
   const auto problems = problems_of(*status);
   if (!problems.rows.empty()) print(problems.text(context.coloured) + "\n");
   print(figures_of(*status).text(context.coloured));
+  if (const auto denials = denials_of(*status); !denials.rows.empty()) print("\n" + denials.text(context.coloured));
   return code;
 }
 

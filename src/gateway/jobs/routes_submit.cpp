@@ -121,6 +121,7 @@ void limit_organisation_job(const PlatformAccess& access, JobForm& form, std::ve
   form.needs.home = false;
   form.needs.paths.clear();
   if (access.isolating_hosts_only) request.wishes.host_labels.emplace_back(isolates_label);
+  if (access.sandboxing_hosts_only) request.wishes.host_labels.emplace_back(sandbox_label);
   if (request.home->mail_types.empty()) return;
   request.home.edit().mail_types.clear();
   notes.push_back(to_text(Reason(ReasonCode::not_for_organisations, {{"what", "--mail-type"}})));
