@@ -65,6 +65,7 @@ await run({
     await sees(name, "h2");
     await confirm("停用", { 原因: "欠费" });
     await sees("欠费", "dd");
+    await sees("登录与令牌", "h2");
     await inspect("org-suspended");
     await confirm("恢复");
     await sees("已通过", "dd");

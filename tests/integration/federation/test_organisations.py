@@ -114,6 +114,24 @@ class Organisations(PlatformSite):
         org(self.home, "approve", "Suspended")
         self.assertIn(ana.submit(held=True), ana.hansa("queue", "--me").stdout)
 
+    def test_a_suspended_organisation_is_frozen_for_all_but_the_operator(self):
+        ana = self.company("Frozen")
+        mei = ana.invite("Mei")
+        links = [org(ana, *words, "--json") for words in (["invite"], ["link", "Mei"])]
+        org(self.home, "suspend", "Frozen")
+        for link in links:
+            self.assertRaisesRegex(AssertionError, "link_of_suspended", Member.by_link, self.port, link)
+        for who, *words in ((ana, "org", "remove", "Mei"), (mei, "org", "leave"), (mei, "dataset", "remove", "a")):
+            self.assertIn("suspended", who.hansa(*words).stderr)
+        rows = [line.split() for line in org(self.home, "sign-ins", "--org", "Frozen", "--noheader").splitlines()]
+        self.assertEqual([row[1] for row in rows], ["Mei", "Ana"])
+        self.home.hansa("token", "revoke", rows[0][0], check=True)
+        self.assertEqual(mei.ask("/v1/me").status, 401)
+        org(self.home, "approve", "Frozen")
+        self.assertEqual(Member.by_link(self.port, links[0]).org, ana.org)
+        org(self.home, "remove", "Ana", "--org", "Frozen")
+        self.assertEqual(ana.ask("/v1/me").status, 401)
+
     def test_a_members_work_is_seen_by_the_administrator_and_by_no_other_user(self):
         ana = self.company("Seen")
         self.operator.json(f"/v1/organisations/{ana.org}/top-ups", {"amount": "100", "reference": "1"})

@@ -169,5 +169,13 @@ TEST(UsageMeter, ADifferenceCountsOnlyBeyondWhatVariedRunsExplain) {
   EXPECT_TRUE(has_clearly_used_less(after({}), after({370, 10, 10, 10})));
 }
 
+TEST_F(SharesAtSite, AnOrganisationGainsNothingByBudgetsAndMembers) {
+  for (const std::string digit : {"1", "2", "3", "4"})
+    award("org:aaaaaaaa:000000000000000" + digit, 15, {.budget = "aaaaaaaa:" + digit});
+  const std::string alone = "org:bbbbbbbb:0000000000000001";
+  award(alone, 40, {.budget = "bbbbbbbb:main"});
+  EXPECT_NEAR(starts_after(40)[alone], 20, 5);
+}
+
 }  // namespace
 }  // namespace hansa::test

@@ -159,5 +159,17 @@ TEST_F(Directories, JobsStayWithTheOrganisationThatAPersonLeaves) {
   EXPECT_TRUE(completed(run).is_suspended);
 }
 
+TEST_F(Directories, NamesThatLookAlikeAreOneName) {
+  for (const auto* name : {"Alpha Mail", "太湖（苏州）", "Café"}) company(name);
+  const auto approval = [&](const char* name) {
+    return refused_as(directory_->decide(apply(name)->id, OrgState::approved, ""));
+  };
+  for (const auto* name : {"\u0410lpha Mail", "AIpha Mail", "A1pha  Mail.", "ALPHA MAIL", "Al\u200bpha Mail",
+                           "Ａｌｐｈａ Mail", "Alpha rnail", "太湖(苏州)", "CAFE\u0301"})
+    EXPECT_EQ(approval(name), ReasonCode::organisation_exists) << name;
+  for (const auto* name : {"Alpha Mall", "Alpha Mail 2", "大湖（苏州）"})
+    EXPECT_EQ(approval(name), ReasonCode::none) << name;
+}
+
 }  // namespace
 }  // namespace hansa::platform

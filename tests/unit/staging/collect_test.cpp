@@ -7,6 +7,7 @@
 #include "src/bundle/chunk.hpp"
 #include "src/bundle/paths.hpp"
 #include "src/staging/results/collect.hpp"
+#include "src/staging/results/surplus.hpp"
 #include "src/staging/store/chunk_store.hpp"
 #include "tests/support/temporary_folder.hpp"
 
@@ -264,6 +265,28 @@ TEST_F(Collect, BringsAsManyFilesAsTheListHolds) {
   EXPECT_EQ(collected.manifest.entries.size() + collected.missing.count, 18'001u);
   EXPECT_EQ(collected.missing.named[0].why.why().within("why").code, ReasonCode::file_list_full);
   EXPECT_LE(encode(collected.manifest).size(), chunk_bytes_max);
+}
+
+TEST_F(Collect, BringsSmallFoldersBeforeHugeOnesAndNamesTheFoldersThatStayed) {
+  for (const auto* folder : {"work/images/", "work/runs/all/"}) {
+    for (int i = 0; i < 150; ++i) place.write(folder + std::to_string(i), "a");
+  }
+  place.write("work/runs/best.pt", "weights");
+  for (const auto& limits : {BundleLimits{.entries_max = 100}, BundleLimits{.bytes_max = 100}}) {
+    const auto collected = collect({"images", "runs"}, limits);
+    EXPECT_EQ(std::ranges::count(paths_of(collected), "runs/best.pt"), 1);
+    ASSERT_EQ(collected.missing.named.size(), 2u);
+    EXPECT_EQ(collected.missing.named[0].path, "images/");
+    EXPECT_EQ(collected.missing.named[1].path, "runs/all/");
+  }
+}
+
+TEST(Surplus, AWalkPastAHugeFolderStillTakesASmallOne) {
+  Surplus surplus({});
+  std::size_t held = 0;
+  for (std::size_t i = 0; i < 2 * Surplus::walked_max; ++i) held += surplus.skips("images/a") ? 0 : 1;
+  EXPECT_LT(held, Surplus::walked_max);
+  EXPECT_FALSE(surplus.skips("runs/best.pt"));
 }
 
 }  // namespace

@@ -145,5 +145,25 @@ TEST(GitSettings, AFileFromWindowsKeepsItsSettings) {
   EXPECT_EQ(kept.lines_left_out, 0u);
 }
 
+TEST_F(SelfRunning, OtherSpellingsAndPathFilesStayOutAndModelsComeHome) {
+  const auto refused = {"mise.local.toml",
+                        "mise/config.toml",
+                        "_vimrc",
+                        ".zshrc.zwc",
+                        ".pre-commit-config.yml",
+                        ".ba\u017fhrc",
+                        ".pro\u200cfile.",
+                        "v/site-packages/a.pth",
+                        "dist-packages/B.PTH",
+                        ".hgrc"};
+  const auto harmless = {"model.pth", "v/site-packages/lpips/alex.pth", "promise.toml", "mise/table.csv"};
+  for (const auto& names : {refused, harmless}) {
+    for (const auto* name : names) host.write(name, "x");
+  }
+  EXPECT_EQ(come_home(host).missing.count, refused.size());
+  for (const auto* name : refused) EXPECT_FALSE(home.exists(name)) << name;
+  for (const auto* name : harmless) EXPECT_TRUE(home.exists(name)) << name;
+}
+
 }  // namespace
 }  // namespace hansa::staging
