@@ -125,8 +125,8 @@ StoredState as_restored(StoredState copy, const StoreId& fresh, JobFiles files) 
     const Epoch over{record.epoch.value - (placed && record.epoch.value > 0 ? 1 : 0)};
     take_back(record, former.copied);
     if (std::holds_alternative<Ended>(record.state)) continue;
-    const bool lacks_inputs =
-        files == JobFiles::lost && record.request->bundle_bytes > 0 && !record.request->home->has_folder();
+    const bool lacks_inputs = files == JobFiles::lost && record.request->bundle_bytes > 0 &&
+                              (!record.request->home->has_folder() || record.request->home->is_remote);
     auto& job = unchecked.try_emplace(record.id, RestoredJob{.id = record.id, .over = over}).first->second;
     job.lacks_inputs = job.lacks_inputs || lacks_inputs;
     put(document_of(job));

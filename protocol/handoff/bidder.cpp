@@ -35,7 +35,7 @@ bool Bidder::is_for(const BidId& bid, const JobRequest& request) const {
   const auto& called = *found->second.request;
   if (called.home == request.home) return called == request;
   auto without_home = request;  // as calls for bids have it
-  without_home.home = JobHome{.folder = called.home->has_folder() ? request.home->folder : ""};
+  without_home.home = request.home->for_bidders(called.home->has_folder());
   return called == without_home;
 }
 

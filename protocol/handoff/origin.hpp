@@ -342,6 +342,7 @@ class Origin {
   static void go_without_files(Job& job, Effects& out);
   static void add_earlier_runs(Job& job, Ended& ended, Effects& out);
   void outdate_folder(Job& job);
+  void take_mount_volumes(const Job& owner, const std::vector<Volume>& volumes, Effects& out);
 
   static void copy_state(const Job& job, const SiteName& host, const CheckpointState& state, Effects& out);
   static void take_copy(Job& job, const CheckpointHome& home, Effects& out);

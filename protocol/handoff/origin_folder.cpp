@@ -6,15 +6,53 @@
 // Invariant: a payload gets the folder's files only between runs. Results are compared with them, and hosts fetch them.
 #include <algorithm>
 
+#include "hansa/types/job_rights.hpp"
+#include "hansa/types/translation.hpp"
 #include "protocol/handoff/origin.hpp"
 
 namespace hansa {
+
+// What a user's command sent changes only by the results of the jobs that this one waits for.
+static bool is_read_before_a_copy(const JobRequest& request) {
+  return request.home->sends_users_files() && (!request.home->is_remote || !request.dependencies.empty());
+}
+
+// Also those that they waited for. Results of another person are not for this job.
+template <class Jobs>
+static std::vector<std::pair<JobId, Shared<JobHome>>> remote_jobs_before(const Jobs& jobs, const JobRecord& last) {
+  constexpr std::size_t jobs_max = 1'000;
+  std::map<JobId, Shared<JobHome>> found;
+  std::set<JobId> followed;
+  for (auto open = last.request->dependencies; !open.empty();) {
+    const auto named = open.back();
+    open.pop_back();
+    if (!followed.insert(named.job).second) continue;
+    const bool by_name = named.kind == DependencyKind::singleton;
+    for (auto other = jobs.lower_bound(named.job); other != jobs.end() && found.size() < jobs_max; ++other) {
+      const auto& request = *other->second.record.request;
+      if (by_name ? !(other->first < last.id) : other->first.number != named.job.number) break;
+      if (by_name && request.name != last.request->name) continue;
+      if (!request.home->is_remote || !is_done(other->second.record) || person_of(request) != person_of(*last.request))
+        continue;
+      found.emplace(other->first, request.home);
+      open.insert(open.end(), request.dependencies.begin(), request.dependencies.end());
+    }
+  }
+  return {found.begin(), found.end()};
+}
+
+static Shared<JobRequest> with_mount_volumes(Shared<JobRequest> request, const std::vector<Volume>& read) {
+  auto& volumes = request.edit().volumes;
+  std::erase_if(volumes, is_mount_volume);
+  volumes.insert(volumes.end(), read.begin(), read.end());
+  return request;
+}
 
 bool is_done(const JobRecord& record) {
   const auto* ended = std::get_if<Ended>(&record.state);
   const auto& request = *record.request;
   return ended != nullptr &&
-         (ended->outputs_home || (!request.home->has_folder() && request.datasets->outputs.empty()));
+         (ended->outputs_home || (!request.home->merges_results() && request.datasets->outputs.empty()));
 }
 
 // The tasks of an array share one copy, unless each waits for another task, or one has run before.
@@ -28,7 +66,7 @@ const Origin::Job& Origin::folder_owner(const Job& job) const {
 
 // A run is over that has changed the folder, or whose files are about to.
 void Origin::outdate_folder(Job& job) {
-  if (!job.record.request->home->folder_travels()) return;
+  if (!is_read_before_a_copy(*job.record.request)) return;
   job.record.earlier.edit().own_copy = true;
   job.record.folder_read = false;
   if (folder_waits_.contains(job.record.id)) stale_reads_.insert(job.record.id);
@@ -36,7 +74,7 @@ void Origin::outdate_folder(Job& job) {
 
 bool Origin::folder_is_unread(const JobId& id) const {
   const auto* job = find(id);
-  return job != nullptr && job->record.request->home->folder_travels() && !folder_owner(*job).record.folder_read;
+  return job != nullptr && is_read_before_a_copy(*job->record.request) && !folder_owner(*job).record.folder_read;
 }
 
 bool Origin::awaits_folder(const JobId& id) const {
@@ -49,7 +87,9 @@ void Origin::read_folder(const JobId& id, Effects& out) {
   const auto& owner = folder_owner(*find(id)).record;
   auto& waiting = folder_waits_[owner.id];
   if (waiting.empty()) {
-    out.staging.emplace_back(ReadFolder{.run = {.job = owner.id}, .home = owner.request->home});
+    ReadFolder command{.run = {.job = owner.id}, .home = owner.request->home};
+    if (command.home->is_remote && !command.home->confined) command.earlier = remote_jobs_before(jobs_, owner);
+    out.staging.emplace_back(std::move(command));
   }
   waiting.insert(id);
 }
@@ -82,6 +122,7 @@ void Origin::step(Now now, const FolderRead& event, Effects& out) {
     owner->record.folder_read = true;
     out.persist.emplace_back(PutJobPayload{event.job, event.payload});
     save(*owner, out);
+    if (!event.volumes.empty()) take_mount_volumes(*owner, event.volumes, out);
   }
   for (const auto& id : waiting.mapped()) {
     if (auto* job = find_own(id); job != nullptr && !event.problem.empty())
@@ -90,12 +131,31 @@ void Origin::step(Now now, const FolderRead& event, Effects& out) {
   }
 }
 
+// The tasks that share the owner's copy share these too.
+void Origin::take_mount_volumes(const Job& owner, const std::vector<Volume>& volumes, Effects& out) {
+  const auto before = owner.record.request;
+  const auto after = with_mount_volumes(before, volumes);
+  const auto& id = owner.record.id;
+  for (auto each = jobs_.lower_bound(id); each != jobs_.end() && each->first.number == id.number; ++each) {
+    auto& job = each->second;
+    if (&folder_owner(job) == &owner) {
+      auto& request = job.record.request;
+      request = request.same_object(before) ? after : with_mount_volumes(request, volumes);
+      save(job, out);
+      touch(each->first);
+    }
+    if (id.task != JobId::no_task) break;
+  }
+}
+
 // It stays at home if it can run there without a copy.
 void Origin::go_without_folder(Now now, Job& job, const Reason& why, Effects& out) {
   auto& record = job.record;
   if (std::holds_alternative<Ended>(record.state)) return;
   const bool fails_now = why.code == ReasonCode::folder_gone && std::holds_alternative<Pending>(record.state);
-  if (record.request->home->in_place && !fails_now) {
+  if (record.request->home->sees_users_files() && !fails_now) {
+    if (record.request->home->mounts_files())
+      record.request.edit().home.edit().options.edit().need = tr("has files that can't travel: {}", to_text(why));
     record.request.edit().wishes.sites = {self_};
     save(job, out);
   } else if (std::holds_alternative<Pending>(record.state)) {

@@ -11,7 +11,7 @@
 namespace hansa {
 
 static bool writes_back(const JobHome& home, bool ran_at_home) {
-  return home.has_folder() && !(home.in_place && ran_at_home);
+  return home.merges_results() && !(home.sees_users_files() && ran_at_home);
 }
 
 bool awaits_files_of(const JobRecord& record, const RunKey& run, const SiteName& host) {

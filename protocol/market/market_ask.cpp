@@ -148,6 +148,8 @@ Call& Market::open_call(Now now, Call call, Survey survey, Effects& out) {
   if (const auto& labels = call.request->wishes.host_labels;
       std::count(labels.begin(), labels.end(), mounts_folder_label) > 0)
     request.edit().home.edit().folder = call.request->home->folder;
+  if (!call.request->home->mounts.empty())
+    request.edit().home = call.request->home->for_bidders(request->home->has_folder());
   for (const auto& candidate : survey.candidates) {
     call.asked.push_back(ask(candidate, call.quote ? 0 : count));
     const auto defer_max = to_spare - candidate.option.transfer - candidate.option.expected_delay;

@@ -45,6 +45,7 @@ std::string encode(const JobPayload& value);
 std::string encode(const Manifest& value);
 std::string encode(const JobRecord& value);
 std::string encode(const RunRecord& value);
+std::string encode(const JobHome& value);
 std::string encode(const JobCopy& value);
 // Trust: the charter, what is signed, an invitation's line, what passes at the enrolment desk, and the journal's part.
 std::string encode(const Charter& value);
@@ -73,6 +74,8 @@ template <>
 Result<JobRecord> decode<JobRecord>(std::string_view bytes);
 template <>
 Result<RunRecord> decode<RunRecord>(std::string_view bytes);
+template <>
+Result<JobHome> decode<JobHome>(std::string_view bytes);
 template <>
 Result<JobCopy> decode<JobCopy>(std::string_view bytes);
 template <>

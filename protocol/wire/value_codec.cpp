@@ -50,6 +50,9 @@ std::string encode(const RunRecord& value) {
 std::string encode(const KeptShares& value) {
   return encode_value(value, 128 * value.shares.size());
 }
+std::string encode(const JobHome& value) {
+  return encode_value(value, 256);
+}
 std::string encode(const JobCopy& value) {
   return encode_value(value, 448);
 }
@@ -89,6 +92,10 @@ Result<RunRecord> decode<RunRecord>(std::string_view bytes) {
 template <>
 Result<KeptShares> decode<KeptShares>(std::string_view bytes) {
   return from_journal<KeptShares>(bytes);
+}
+template <>
+Result<JobHome> decode<JobHome>(std::string_view bytes) {
+  return from_journal<JobHome>(bytes);
 }
 template <>
 Result<JobCopy> decode<JobCopy>(std::string_view bytes) {

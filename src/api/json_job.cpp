@@ -12,6 +12,7 @@
 #include "src/api/job_completion.hpp"
 #include "src/api/json_fields.hpp"
 #include "src/api/json_manifest.hpp"
+#include "src/api/json_mounts.hpp"
 #include "src/api/json_script.hpp"
 #include "src/api/json_variants.hpp"
 #include "src/api/json_volume.hpp"
@@ -332,6 +333,8 @@ const FormField<Draft> job_fields[] = {
     {"inputs", read_inputs},
     {"volumes", [](const json& v, Draft& d) { return read_volumes(v, d.form.request.volumes); }},
     {"folder", [](const json& v, Draft& d) { return read_form(v, d, folder_fields); }},
+    {"mounts", [](const json& v, Draft& d) { return read_mounts(v, d.form.request); }},
+    {"remote", [](const json& v, Draft& d) { return read_flag(v, home_of(d).is_remote); }},
     {"needs", [](const json& v, Draft& d) { return read_form(v, d.form.needs, need_fields); }},
     {"workdir", [](const json& v, Draft& d) { return read_text(v, d.form.payload.workdir); }},
     {"outputs", [](const json& v, Draft& d) { return read_texts(v, d.form.payload.outputs); }},
@@ -360,8 +363,8 @@ Complaint check(const JobForm& form) {
   if (form.payload.script.empty() && form.payload.arguments.empty()) {
     return ReasonCode::nothing_to_run;
   }
-  const bool names_files =
-      !form.payload.inputs.empty() || !form.payload.outputs.empty() || !form.request.checkpoint.empty();
+  const bool names_files = (!form.payload.inputs.empty() && !form.request.home->is_remote) ||
+                           !form.payload.outputs.empty() || !form.request.checkpoint.empty();
   if (form.request.home->has_folder() && names_files) return in_field("folder", ReasonCode::must_be_without_files);
   if (resources.nodes == 0) return in_field("resources.nodes", ReasonCode::must_be_positive);
   if (resources.per_node.cores == 0 && resources.per_node.accelerators == 0 && resources.pflops == 0) {

@@ -7,6 +7,7 @@
 #include "src/api/job_remarks.hpp"
 #include "src/api/json_common.hpp"
 #include "src/api/json_cost.hpp"
+#include "src/api/json_mounts.hpp"
 #include "src/api/json_views.hpp"
 #include "src/api/json_volume.hpp"
 #include "src/api/json_wishes.hpp"
@@ -34,7 +35,10 @@ Json request_json(const JobRequest& request) {
            {"requeue", request.requeue},
            {"bundle_bytes", request.bundle_bytes}};
   add_wishes(request, out);
-  for (const auto& volume : request.volumes) out["volumes"].push_back(volume_json(volume));
+  for (const auto& volume : request.volumes) {
+    if (!is_mount_volume(volume)) out["volumes"].push_back(volume_json(volume));
+  }
+  if (!request.home->mounts.empty()) out["mounts"] = mounts_json(request);
   return out;
 }
 

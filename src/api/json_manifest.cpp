@@ -157,6 +157,37 @@ nlohmann::ordered_json shared_json(const Manifest& manifest) {
   return list;
 }
 
+// What only a merge needs.
+void add_merge_facts(const Manifest& manifest, nlohmann::ordered_json& out) {
+  for (const auto& entry : manifest.entries) {
+    if (entry.link_group != 0 || entry.has_holes)
+      out["special"].push_back({{"path", entry.path}, {"link_group", entry.link_group}, {"holes", entry.has_holes}});
+  }
+  const auto& changes = manifest.changes;
+  if (!changes.is_listed) return;
+  const std::vector<std::pair<std::string, std::string>> sent_as(changes.sent_as.begin(), changes.sent_as.end());
+  out["changes"] = {{"deleted", changes.deleted}, {"left_out", changes.left_out}, {"sent_as", sent_as}};
+}
+
+Status read_merge_facts(const json& value, Manifest& manifest) try {
+  std::map<std::string, std::pair<std::uint32_t, bool>> special;
+  for (const auto& item : value.value("special", json::array()))
+    special[item.at("path").get<std::string>()] = {item.at("link_group").get<std::uint32_t>(),
+                                                   item.at("holes").get<bool>()};
+  for (auto& entry : manifest.entries) {
+    if (special.contains(entry.path)) std::tie(entry.link_group, entry.has_holes) = special[entry.path];
+  }
+  if (!value.contains("changes")) return success();
+  auto& changes = manifest.changes = {.is_listed = true};
+  value["changes"].at("deleted").get_to(changes.deleted);
+  value["changes"].at("left_out").get_to(changes.left_out);
+  for (const auto& pair : value["changes"].at("sent_as"))
+    changes.sent_as.insert(pair.get<std::pair<std::string, std::string>>());
+  return success();
+} catch (const json::exception&) {
+  return usage_error(ReasonCode::manifest_malformed);
+}
+
 }  // namespace
 
 nlohmann::ordered_json manifest_json(const Manifest& manifest) {
@@ -180,6 +211,7 @@ nlohmann::ordered_json manifest_json(const Manifest& manifest) {
   nlohmann::ordered_json json{{"size_bytes", manifest.size_bytes()}, {"entries", std::move(entries)}};
   if (has_times) json["modified"] = std::move(times);
   if (!manifest.shared_chunks.empty()) json["shared"] = shared_json(manifest);
+  add_merge_facts(manifest, json);
   return json;
 }
 
@@ -197,6 +229,7 @@ Result<Manifest> read_manifest(const json& value) {
   }
   if (auto read = read_times(value, manifest); !read) return read.error();
   if (auto read = read_shared(value, manifest); !read) return read.error();
+  if (auto read = read_merge_facts(value, manifest); !read) return read.error();
   return manifest;
 }
 

@@ -15,7 +15,8 @@ namespace {
 
 bool asks_to_travel(const JobForm& form, const SiteName& site) {
   const auto& wishes = form.request.wishes;
-  const bool names_files = !form.payload.inputs.empty() || !form.payload.outputs.empty();
+  const bool names_files =
+      (!form.payload.inputs.empty() && !form.request.home->has_folder()) || !form.payload.outputs.empty();
   return form.needs.travel == TravelWish::always || names_files ||
          std::ranges::find(wishes.excluded, site) != wishes.excluded.end() ||
          std::ranges::any_of(wishes.sites, [&](const SiteName& named) { return named != site; });

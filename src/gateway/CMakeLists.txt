@@ -12,7 +12,7 @@ configure_file(routing/openapi.cpp.in ${CMAKE_CURRENT_BINARY_DIR}/openapi.cpp @O
 set_source_files_properties(${CMAKE_CURRENT_BINARY_DIR}/openapi.cpp PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
 hansa_library(hansa_gateway
   SOURCES gateway.cpp server.cpp session.cpp event_ring.cpp http/listen.cpp callers/callers.cpp http/http.cpp
-    http/problem.cpp routing/routes.cpp jobs/routes_submit.cpp jobs/submission_size.cpp jobs/routes_jobs.cpp
+    http/problem.cpp routing/routes.cpp jobs/mount_rules.cpp jobs/routes_submit.cpp jobs/submission_size.cpp jobs/routes_jobs.cpp
     files/routes_files.cpp files/routes_run_files.cpp site/routes_site.cpp site/routes_trust.cpp site/routes_policy.cpp
     routing/rights.cpp people/routes_tokens.cpp jobs/routes_shares.cpp jobs/routes_steps.cpp http/tls_terminator.cpp
     callers/tokens.cpp site/figures_text.cpp money/routes_budgets.cpp money/routes_bills.cpp money/routes_charges.cpp

@@ -26,6 +26,12 @@ Status serve_nothing(const FieldText&, const Channel&) {
   return success();
 }
 
+auto store_chunks_in(staging::ChunkSink& sink) {
+  return [&sink](const FieldText& message, const Channel&) {
+    return sink.put(staging::chunk_hash(message.find("chunk")), message.find("chunk"));
+  };
+}
+
 // A chunk that is lost costs its file. Trouble that may pass ends the attempt.
 Result<FieldText> serve_chunk(std::string_view name, staging::ChunkSource& source) {
   const auto hash = parse_hash(name);
@@ -63,7 +69,7 @@ Result<FieldText> FolderAccess::ask_helper(const JobHome& home, FieldText order,
   order.add("account", home.account);
   order.add("folder", home.folder);
   order.add("folder_id", home.folder_id);
-  order.add("folder_stays", home.folder_stays);
+  order.add("layout", encode(JobHome{.folder = home.folder, .folder_stays = home.folder_stays, .mounts = home.mounts}));
   channel.send(order);
   while (auto message = channel.receive()) {
     if (const auto error = reason_in(*message, "error"); !error.empty()) return refusal(error.why());
@@ -103,9 +109,7 @@ Result<Manifest> FolderAccess::read(const JobHome& home, const staging::BundleLi
   FieldText order;
   order.add("bytes_max", static_cast<std::int64_t>(limits.bytes_max));
   order.add("entries_max", static_cast<std::int64_t>(limits.entries_max));
-  const auto result = ask_helper(home, order, [&](const FieldText& message, const Channel&) {
-    return sink.put(staging::chunk_hash(message.find("chunk")), message.find("chunk"));
-  });
+  const auto result = ask_helper(home, order, store_chunks_in(sink));
   if (!result) return result.error();
   return decode_long_manifest(result->find("files"));
 }
@@ -116,9 +120,18 @@ Result<ContentHash> FolderAccess::pack(const JobHome& home, const std::string& p
   order.add("output", path);
   order.add("bytes_max", static_cast<std::int64_t>(limits.bytes_max));
   order.add("entries_max", static_cast<std::int64_t>(limits.files_max));
-  const auto result = ask_helper(home, order, [&](const FieldText& message, const Channel&) {
-    return sink.put(staging::chunk_hash(message.find("chunk")), message.find("chunk"));
-  });
+  const auto result = ask_helper(home, order, store_chunks_in(sink));
+  return result ? parse_hash(result->find("volume")) : result.error();
+}
+
+Result<ContentHash> FolderAccess::read_mount(const JobHome& home, const std::string& path,
+                                             const staging::VolumeReading& reading) {
+  FieldText order;
+  order.add("mount", path);
+  order.add("bytes_max", static_cast<std::int64_t>(reading.limits.bytes_max));
+  order.add("entries_max", static_cast<std::int64_t>(reading.limits.files_max));
+  order.add("reads_all", reading.reads_all);
+  const auto result = ask_helper(home, order, store_chunks_in(reading.sink));
   return result ? parse_hash(result->find("volume")) : result.error();
 }
 

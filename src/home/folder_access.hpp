@@ -29,6 +29,8 @@ class FolderAccess final : public staging::UserFolders {
                                      staging::ChunkSource& source) override;
   Result<ContentHash> pack(const JobHome& home, const std::string& path, const staging::VolumeLimits& limits,
                            staging::ChunkSink& sink) override;
+  Result<ContentHash> read_mount(const JobHome& home, const std::string& path,
+                                 const staging::VolumeReading& reading) override;
   void stop() override { stopping_ = true; }
   bool is_gone(const JobHome& home) override;
   // For JobHome::folder_id. An error when the folder is gone, or its file system is silent for some seconds.

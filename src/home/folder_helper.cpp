@@ -8,11 +8,11 @@
 #include "protocol/wire/codec.hpp"
 #include "src/backends/shared/account.hpp"
 #include "src/backends/shared/run/run_spec.hpp"
-#include "src/bundle/inputs/pack_inputs.hpp"
 #include "src/bundle/inputs/submission_folder.hpp"
-#include "src/bundle/links_and_holes.hpp"
 #include "src/bundle/merge/open_files.hpp"
+#include "src/bundle/mounts/mount_files.hpp"
 #include "src/bundle/paths.hpp"
+#include "src/bundle/volumes/known_chunks.hpp"
 #include "src/bundle/volumes/volume_pack.hpp"
 #include "src/home/folder_access.hpp"
 #include "src/home/helper_process.hpp"
@@ -59,15 +59,12 @@ bool become(const Account& account) {
          ::getppid() == daemon;
 }
 
-Result<FieldText> read_files(const FieldText& order, const std::string& folder) {
-  const auto options =
-      staging::travel_options(folder, {.bytes_max = static_cast<std::uint64_t>(order.number("bytes_max")),
-                                       .entries_max = static_cast<std::size_t>(order.number("entries_max"))});
+Result<FieldText> read_files(const FieldText& order, const JobHome& layout) {
+  const staging::BundleLimits limits{.bytes_max = static_cast<std::uint64_t>(order.number("bytes_max")),
+                                     .entries_max = static_cast<std::size_t>(order.number("entries_max"))};
   DaemonStore store;
-  auto packed = staging::pack_folder(folder, options, store);
+  const auto packed = staging::pack_copies(layout, limits, store);
   if (!packed) return packed.error();
-  if (const auto root = staging::open_folder(folder))
-    staging::find_links_and_holes(root->get(), packed->manifest.entries);
   FieldText result;
   result.add("files", encode(packed->manifest));
   return result;
@@ -84,10 +81,26 @@ Result<FieldText> pack_output(const FieldText& order, const std::string& folder)
   return result;
 }
 
-Result<FieldText> write_files(const FieldText& order, bool streams_only) {
+Result<FieldText> read_mounted_volume(const FieldText& order, const staging::FileRoot& root, const std::string& home) {
+  if (auto usable = staging::check_mount_source(root.mount, home); !usable) return usable.error();
+  const staging::VolumeLimits limits{static_cast<std::uint64_t>(order.number("bytes_max")),
+                                     static_cast<std::uint64_t>(order.number("entries_max"))};
+  const auto cache = staging::known_chunks_path(home + "/.cache", root.mount.source);
+  auto known = order.number("reads_all") != 0 ? staging::KnownChunks() : staging::load_known_chunks(cache);
+  DaemonStore store;
+  const auto hash = staging::pack_volume(staging::source_for_volume(root), limits, store, known);
+  if (!hash) return hash.error();
+  staging::save_known_chunks(cache, known);
+  FieldText result;
+  result.add("volume", to_hex(*hash));
+  return result;
+}
+
+Result<FieldText> write_files(const FieldText& order, const JobHome& layout) {
   auto plan = read_write_order(order);
   if (!plan) return plan.error();
-  if (streams_only) {
+  plan->layout = layout;
+  if (layout.folder_stays && layout.mounts.empty()) {
     std::erase_if(plan->results.entries, [](const auto& entry) { return !staging::is_reserved(entry.path); });
     plan->results.changes = {};
   }
@@ -98,6 +111,21 @@ Result<FieldText> write_files(const FieldText& order, bool streams_only) {
   FieldText result;
   for (const auto& record : staging::pack_written(staging::write_back(*plan, store))) result.add("written", record);
   return result;
+}
+
+Result<FieldText> read_or_write(const FieldText& order, const std::string& users_home) {
+  auto layout = decode<JobHome>(order.find("layout"));
+  if (!layout) return layout.error();
+  layout->users_home = users_home;
+  const auto why = layout->folder_travels() ? staging::why_folder_stays(layout->folder, users_home) : "";
+  layout->folder_stays = layout->folder_stays || !why.empty();
+  if (!order.find("results").empty()) return write_files(order, *layout);
+  if (!why.empty()) return refusal(staging::in_quotes(layout->folder) + " " + why);
+  for (const auto& root : staging::roots_of(*layout)) {
+    if (root.mount.is_volume() && root.mount.path == order.find("mount"))
+      return read_mounted_volume(order, root, users_home);
+  }
+  return read_files(order, *layout);
 }
 
 FieldText identify_folder(const std::string& folder) {
@@ -121,14 +149,11 @@ Result<FieldText> carry_out(const FieldText& order) {
   if (order.number("list_open_files") != 0) return open_files_text(staging::list_open_files());
   const auto account = find_account(name);
   if (!account || !become(*account)) return refusal({ReasonCode::helper_not_user, {{"user", name}}});
-  if (folder_is_gone(folder, order.find("folder_id")))
+  if (!folder.empty() && folder_is_gone(folder, order.find("folder_id")))
     return refusal({ReasonCode::folder_gone, {{"path", staging::in_quotes(folder)}}});
   if (order.number("identify") != 0) return identify_folder(folder);
   if (!order.find("output").empty()) return pack_output(order, folder);
-  const auto why = staging::why_folder_stays(folder, account->home);
-  if (!order.find("results").empty()) return write_files(order, !why.empty() || order.number("folder_stays") != 0);
-  if (!why.empty()) return refusal(staging::in_quotes(folder) + " " + why);
-  return read_files(order, folder);
+  return read_or_write(order, account->home);
 }
 
 }  // namespace

@@ -1,6 +1,7 @@
 #include "src/home/local_accounts.hpp"
 
 #include "hansa/types/platform_user.hpp"
+#include "messages/mounts.hpp"
 #include "messages/notes.hpp"
 
 namespace hansa {
@@ -16,7 +17,7 @@ std::string account_for(const Caller& caller, const std::string& user) {
 // Empty when it can be used.
 std::string why_no_folder(const Caller& caller, const JobHome& home) {
   if (home.account.empty()) return to_text(ReasonCode::folder_needs_account);
-  if (caller.confined_to && (*caller.confined_to)->folder != home.folder)
+  if (caller.confined_to && ((*caller.confined_to)->folder != home.folder || (*caller.confined_to)->is_remote))
     return to_text(ReasonCode::folder_of_other_job);
   return {};
 }
@@ -38,12 +39,13 @@ Result<std::vector<std::string>> LocalAccounts::settle(const Caller& caller, Job
   home.runs_as_account = !home.account.empty() && home.account != "root" && !home.confined && runs_see_folders &&
                          (people_run_as_themselves || is_jobs_user);
   if (home.runs_as_account && request.user != caller.user && !find_account(account)) home = *request.home;
-  if (const auto why = why_no_folder(caller, home); home.has_folder() && !why.empty()) {
+  if (home.mounts_files() && !home.is_remote && home.account.empty()) return refusal(ReasonCode::mounts_need_account);
+  if (const auto why = why_no_folder(caller, home); home.has_folder() && !home.is_remote && !why.empty()) {
     notes.push_back(to_text(Reason(ReasonCode::starts_without_folder, {{"why", why}})));
     home.folder = home.start_folder = "";
     request.bundle_bytes = 0;
   }
-  if (home.has_folder()) {
+  if (home.has_folder() && !home.is_remote) {
     if (caller.confined_to) home.folder_id = (*caller.confined_to)->folder_id;
     const auto identity = folders.identify(home);
     if (!identity) return identity.error();
@@ -51,14 +53,16 @@ Result<std::vector<std::string>> LocalAccounts::settle(const Caller& caller, Job
     const bool needs_look = runs_see_folders && !home.runs_as_account && of_jobs.switch_user;
     const auto in_place = needs_look ? folders.is_writable_by(of_jobs.name, home) : Result<bool>(runs_see_folders);
     if (!in_place) return in_place.error();
-    home.in_place = *in_place;
+    // Under another account, the job has its user's rights to the mounts only in a copy.
+    const bool has_no_sources = std::ranges::all_of(home.mounts, &std::string::empty, &Mount::source);
+    home.in_place = *in_place && (home.runs_as_account || has_no_sources);
     if (request.bundle_bytes > folder_bytes_max || (home.confined && (*caller.confined_to)->folder_stays))
       home.folder_stays = true;
     if (home.folder_stays) request.bundle_bytes = 0;
     needs.home = needs.home || home.folder_stays;
   }
   if (!home.mail_types.empty() && !has_mailer) notes.emplace_back(to_text(ReasonCode::no_mailer));
-  if (!home.runs_as_account && !home.has_folder()) home.account.clear();
+  if (!home.runs_as_account && !home.has_users_files()) home.account.clear();
   if (home != *request.home) request.home = std::move(home);
   return notes;
 }

@@ -77,7 +77,7 @@ OptionValues repeat_datasets(const JobRequest& request, const JobPayload&) {
   OptionValues values;
   for (const auto& wish : request.wishes.datasets) values.push_back(wish.name + (wish.required ? ":require" : ""));
   for (const auto& volume : request.volumes) {
-    if (volume.kind == VolumeKind::dataset)
+    if (volume.kind == VolumeKind::dataset && !is_mount_volume(volume))
       values.push_back(volume.name + (volume.version == 0 ? "" : "@" + std::to_string(volume.version)));
   }
   return values;

@@ -6,6 +6,7 @@
 #include "messages/access.hpp"
 #include "messages/jobs.hpp"
 #include "protocol/wire/codec.hpp"
+#include "src/bundle/mounts/mount_layout.hpp"
 #include "src/service/operator_audit.hpp"
 #include "src/service/uploaders.hpp"
 #include "src/staging/checkpoints/checkpoint_inputs.hpp"
@@ -177,6 +178,7 @@ void ApiService::output_manifest(const Caller& caller, const JobName& job,
     if (const auto payload = encoded ? decode<JobPayload>(**encoded) : Result<JobPayload>(JobPayload{})) {
       outputs.stdout_path = payload->stdout_path;
       outputs.stderr_path = payload->stderr_path;
+      if (payload->passed_through.has(staging::merged_by_user_option)) outputs.sent = payload->inputs;
     }
     answer(std::move(outputs));
   };

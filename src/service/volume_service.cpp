@@ -15,6 +15,11 @@ bool names_volume(const JobRequest& request, const ContentHash& hash) {
                      [&](const auto& each) { return each.hash == hash; });
 }
 
+ContentHash mounted_at(const JobRequest& request, const std::string& path) {
+  const auto found = std::ranges::find(request.volumes, path, &Volume::mount);
+  return found == request.volumes.end() ? ContentHash{} : found->hash;
+}
+
 }  // namespace
 
 VolumeService::VolumeService(staging::VolumeOptions options, Parts parts)
@@ -94,7 +99,7 @@ Result<Volume> VolumeService::commit(const Caller& caller, const ContentHash& ha
 Result<Volume> VolumeService::find(const Caller& caller, const ContentHash& hash) {
   const auto parent = request_of(caller.job);
   for (const auto& volume : parent->volumes) {
-    if (volume.hash == hash && volume.kind != VolumeKind::dataset) return volume;
+    if (volume.hash == hash && (volume.kind != VolumeKind::dataset || is_mount_volume(volume))) return volume;
   }
   return caller.family_only ? not_found(ReasonCode::volume_not_of_job) : store_of(caller).find(hash);
 }
@@ -119,6 +124,8 @@ Result<Volume> VolumeService::add_folder(const Caller& caller, const staging::Vo
 
 Result<std::vector<std::string>> VolumeService::settle(const Caller& caller, JobRequest& request, bool is_quote) {
   for (auto& volume : request.volumes) {
+    if (is_mount_volume(volume) && !request.home->is_remote) continue;  // read when the job is about to leave
+    if (is_mount_volume(volume) && caller.confined_to) volume.hash = mounted_at(*request_of(caller.job), volume.mount);
     auto stored = find(caller, volume.hash);
     if (!stored && is_quote) continue;
     if (!stored) return usage_error(reason_of(stored.error()));

@@ -76,6 +76,12 @@ class RunFolders {
   virtual Status signal(const RunKey&, const RunSignal&) { return refusal(ReasonCode::nothing_runs_here); }
 };
 
+struct VolumeReading {
+  VolumeLimits limits;
+  ChunkSink& sink;
+  bool reads_all = false;  // also the files that are as they were the last time
+};
+
 // Submission folders, read and written with the rights of a local account. Both may take long.
 class UserFolders {
  public:
@@ -84,6 +90,10 @@ class UserFolders {
   virtual Result<WrittenBack> write(const JobHome& home, const WriteBack& plan, ChunkSource& source) = 0;
   // A folder within it, as a volume.
   virtual Result<ContentHash> pack(const JobHome&, const std::string&, const VolumeLimits&, ChunkSink&) {
+    return refusal(ReasonCode::nothing_runs_here);
+  }
+  // The volume of the read-only mount at this path.
+  virtual Result<ContentHash> read_mount(const JobHome&, const std::string& /*path*/, const VolumeReading&) {
     return refusal(ReasonCode::nothing_runs_here);
   }
   // Whether its path leads to no folder any more, or to another.
@@ -102,7 +112,7 @@ class RunCalls {
 
 class OutputVolumes;
 
-// The site's volumes (volumes/volumes.hpp). All return at once, but for stop().
+// The site's volumes (volumes/volumes.hpp). All return at once, but for stop() and add().
 class RunVolumes {
  public:
   using Done = std::function<void(std::optional<InputsFailed>)>;
@@ -113,6 +123,9 @@ class RunVolumes {
   virtual void give_up(const RunKey& run) = 0;
   virtual OutputVolumes& outputs() = 0;
   virtual std::vector<StagedVolume> staged(const SiteName& origin, const std::vector<Volume>& volumes) = 0;
+  // Keeps what `pack` reads among a user's volumes.
+  using Pack = std::function<Result<ContentHash>(const VolumeReading&)>;
+  virtual Result<Volume> add(const ChunkOwner& user, const Pack& pack) = 0;
   // False, and the message is untouched, when it is not about volumes.
   virtual bool take(const SiteName& from, BulkMessage& message) = 0;
   virtual void on_link(const SiteName& peer, bool up) = 0;

@@ -10,7 +10,9 @@
 #include "messages/limits.hpp"
 #include "messages/requests.hpp"
 #include "messages/transfers.hpp"
+#include "protocol/wire/codec.hpp"
 #include "src/bundle/chunk.hpp"
+#include "src/bundle/mounts/mount_layout.hpp"
 #include "src/bundle/shared_chunks.hpp"
 #include "src/staging/checkpoints/checkpoint_inputs.hpp"
 #include "src/staging/results/deleted_files.hpp"
@@ -230,6 +232,10 @@ void StagingService::get_output_chunk(const JobId& job, const ContentHash& hash,
     const auto place = fetched_.find(job, hash, [&] {
       auto files = deleted_files(job);
       if (const auto results = outputs_->get(file_name(job))) append_entries(*results, files);
+      // A command that merges the results compares them with what was sent.
+      if (const auto payload = decode<JobPayload>(*directory_.payload_of(job).value_or(EncodedPayload()));
+          payload && payload->passed_through.has(merged_by_user_option))
+        append_entries(payload->inputs, files);
       return files.empty() ? std::nullopt : std::optional(ChunkIndex(files));
     });
     if (!place) return answer(not_found({ReasonCode::chunk_not_of_outputs, {{"hash", to_hex(hash)}}}));

@@ -8,10 +8,15 @@ bool leads_to_a_run(JobAct act) {
   return act != JobAct::cancel && act != JobAct::hold;
 }
 
+static bool has_files_of(const JobHome& run, const JobHome& other) {
+  return run.folder == other.folder && run.is_remote == other.is_remote &&
+         (other.mounts.empty() || run.mounts == other.mounts);
+}
+
 // A run that is not under the account may have changed the files that another job would run under it. Two tokens of
 // one user may have different accounts.
 Status may_use_account(const Caller& caller, JobAct act, const SiteName& site, const JobId& id, const JobHome& home) {
-  if (caller.is_operator || (!home.runs_as_account && !home.has_folder())) return success();
+  if (caller.is_operator || (!home.runs_as_account && (!home.has_users_files() || home.is_remote))) return success();
   if (caller.confined_to && home.runs_as_account && id != caller.job) {
     return refusal(
         {ReasonCode::job_of_other_account,
@@ -19,7 +24,7 @@ Status may_use_account(const Caller& caller, JobAct act, const SiteName& site, c
   }
   const bool is_token = !caller.token.empty() && caller.kind != UserKind::by_name;
   const bool needs_account = is_token || act == JobAct::rerun || act == JobAct::update;
-  const bool is_within = !caller.confined_to || (*caller.confined_to)->folder == home.folder;
+  const bool is_within = !caller.confined_to || has_files_of(**caller.confined_to, home);
   if (!needs_account || (caller.account == home.account && is_within)) return success();
   return refusal({ReasonCode::job_needs_its_account,
                   {{"job", format_job(site, id)}, {"account", home.account}, {"act", to_word(act)}}});

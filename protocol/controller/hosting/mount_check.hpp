@@ -22,6 +22,11 @@ inline std::optional<Reason> why_not_mounted(const JobRequest& request, const Ba
     if (!may_mount_at(path, abilities.site_folders, abilities.shared_folders))
       return Reason(ReasonCode::mount_refused, {{"path", shown_as_utf8(cut_to_bytes(path, 256))}});
   }
+  const bool in_image = std::ranges::count(request.volumes, VolumeKind::image, &Volume::kind) > 0;
+  for (const auto& mount : request.home->mounts) {
+    if (!may_show_mount_at(mount.path, in_image, abilities.site_folders, abilities.shared_folders))
+      return Reason(ReasonCode::mount_refused, {{"path", shown_as_utf8(cut_to_bytes(mount.path, 256))}});
+  }
   return std::nullopt;
 }
 

@@ -175,7 +175,8 @@ Shared<JobRequest> Eligibility::as_run_here(const Shared<JobRequest>& request, c
         std::ranges::find_if(pools, [&](const Pool& each) { return shape_in(each, request->resources).has_value(); });
   auto chosen = pool == pools.end() ? request : as_run_in(request, *pool);
   const auto& home = *request->home;
-  const bool sees_files = home.has_folder() ? home.in_place : home.runs_as_account;
+  const bool sees_files = home.sees_users_files();
+  if (sees_files && home.mounts_files()) std::erase_if(chosen.edit().volumes, is_mount_volume);
   if (sees_files || !labels_meet(options_.labels, {mounts_environments_label})) return without_environment(*chosen);
   return chosen;
 }

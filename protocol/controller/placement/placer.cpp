@@ -31,6 +31,7 @@ void Placer::job_changed(Now now, const JobId& id, const Origin::Job* job, Effec
   could_come_home_.erase(id);
   deadlines_.follow(now, id, job, out);
   if (follow_folder(now, id, out)) return;
+  if (job && job->record.request->home->mounts_files()) market_.remove_if_changed(id, *job->record.request);
   if (!job || std::holds_alternative<Ended>(job->record.state)) {
     drop_move(id, out);
     market_.forget(id);
@@ -112,7 +113,7 @@ void Placer::go_home(Now now, const JobId& id, const HomeOffer& offer, Effects& 
   const auto* job = origin_.find(id);
   if (!job) return;
   auto request = job->record.request;
-  if (!request->home->in_place && origin_.folder_is_unread(id)) return origin_.read_folder(id, out);
+  if (!request->home->sees_users_files() && origin_.folder_is_unread(id)) return origin_.read_folder(id, out);
   if (!request->resources.variants.empty() || !request->volumes.empty())
     request = eligibility_.as_run_here(request, offer.pool);
   if (!billing_.funding.covers(now, id, offer)) return origin_.look_again(id);
@@ -176,7 +177,10 @@ bool Placer::follow_folder(Now now, const JobId& id, Effects& out) {
   if (!postponed_.contains(id)) return false;
   if (origin_.awaits_folder(id)) return true;
   const auto [verdict, until] = std::move(postponed_.extract(id).mapped());
-  if (now.instant >= until || origin_.folder_is_unread(id)) {
+  // The bid was made before the volumes of the mounts were known.
+  const auto* job = origin_.find(id);
+  const bool is_outdated = job != nullptr && std::ranges::any_of(job->record.request->volumes, is_mount_volume);
+  if (now.instant >= until || origin_.folder_is_unread(id) || is_outdated) {
     out.send.push_back({verdict.site, Release{.bids = {verdict.bid}}});
     return false;
   }

@@ -102,7 +102,7 @@ void offer_networks(const Cluster& cluster, BackendAbilities& abilities) {
 BackendAbilities abilities_in(const Cluster& cluster, const BackendSettings& settings) {
   BackendAbilities abilities{.holds_leases = true,
                              .has_own_queue = true,
-                             .labels = {mounts_folder_label, mounts_environments_label},
+                             .labels = {mounts_folder_label, mounts_environments_label, user_mounts_label},
                              .limits = "set by Kubernetes",
                              .site_folders = {in_pod::root},
                              .shared_folders = settings.shared_paths,

@@ -17,6 +17,7 @@
 #include "src/backends/shared/environment/image_entrypoint.hpp"
 #include "src/backends/shared/environment/job_environment.hpp"
 #include "src/backends/shared/environment/job_mounts.hpp"
+#include "src/backends/shared/environment/user_mounts.hpp"
 #include "src/backends/shared/mount_settings.hpp"
 
 namespace hansa::kubernetes {
@@ -42,6 +43,7 @@ class PodPlanner {
     move_spec_into_pod();
     choose_account(pool);
     if (auto placed = place_folder(); !placed) return placed.error();
+    if (auto added = add_users_mounts(); !added) return added.error();
     for (auto& staged : command_.volumes) {
       if (auto added = add_volume(staged); !added) return added.error();
     }
@@ -82,7 +84,7 @@ class PodPlanner {
 
   void bring(const Bind& mount) {
     spec_.mounts.brought.push_back(mount);
-    const auto home = payload_.environment.contains("HOME") ? payload_.environment.at("HOME") : "";
+    const auto home = users_home_of(command_, payload_);
     if (auto link = link_from_home(home, mount.path)) spec_.mounts.home_links.push_back(std::move(*link));
   }
 
@@ -90,12 +92,32 @@ class PodPlanner {
     const auto& home = *command_.request->home;
     if (!home.folder_travels()) return success();
     const auto holds_folder = [&](const std::string& path) { return path_is_within(home.folder, path); };
-    if (std::ranges::any_of(settings_.shared_paths, holds_folder)) return success();
+    if (home.mounts.empty() && std::ranges::any_of(settings_.shared_paths, holds_folder)) return success();
     if (is_free(home.folder)) {
       folder_ = home.folder;
       bring({Bind::writable, in_pod::work, folder_});
     } else if (std::ranges::count(command_.request->wishes.host_labels, mounts_folder_label) > 0) {
       return refusal({ReasonCode::mount_refused, {{"path", home.folder}}});
+    }
+    return success();
+  }
+
+  // A data set of the operator is where the pod's template mounts it.
+  Status add_users_mounts() {
+    const auto& own = settings_.own.of<MountSettings>();
+    for (const auto& mount : command_.request->home->mounts) {
+      if (!may_show_mount_at(mount.path, /*in_image=*/true, own.site_folders))
+        return refusal({ReasonCode::mount_refused, {{"path", mount.path}}});
+    }
+    const auto placed = place_mounts(command_, {}, folder_);
+    if (!placed) return placed.error();
+    for (const auto& each : *placed) {
+      const auto source = each.volume == PlacedMount::in_work
+                              ? Result<std::string>(in_pod::work + (each.source.empty() ? "" : "/" + each.source))
+                              : place_volume(command_.volumes[static_cast<std::size_t>(each.volume)], each.source,
+                                             settings_.site, plan_);
+      if (!source) return source.error();
+      bring({each.writable ? Bind::writable : Bind::read_only, *source, each.path});
     }
     return success();
   }

@@ -117,7 +117,8 @@ void announce_mounts(const std::string& trial, const Account& account, BackendSe
   auto& labels = abilities.labels;
   labels.emplace_back(setup_label);
   if (found.number("apptainer") != 0) labels.emplace_back(apptainer_label);
-  if (own.mounts_folders) labels.insert(labels.end(), {mounts_folder_label, mounts_environments_label});
+  if (own.mounts_folders)
+    labels.insert(labels.end(), {mounts_folder_label, mounts_environments_label, user_mounts_label});
   if (!settings.takes_images) return;
   if (const auto why = closed.empty() ? why_no_images(found) : account.name + " can't enter " + closed; !why.empty()) {
     abilities.limits += "; no images run here (" + why + ")";

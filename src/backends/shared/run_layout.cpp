@@ -79,7 +79,7 @@ bool clear_the_way(const BackendSettings& settings, const StartRun& command, con
   if (closed.empty()) return true;
   if (is_sandboxed(settings, command)) return spec.hidden.push_back(closed), true;
   const auto& home = *command.request->home;
-  const bool has_copy = home.folder_travels() && (command.origin != settings.site || !home.in_place);
+  const bool has_copy = home.sends_users_files() && (command.origin != settings.site || !home.in_place);
   if (!settings.own.of<MountSettings>().has_private_view || (command.volumes.empty() && !has_copy)) return false;
   spec.hidden.push_back(closed);
   return true;

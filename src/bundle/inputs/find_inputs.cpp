@@ -79,11 +79,11 @@ class Finder {
     if (!root.ok()) return root.error();
     auto limits = options_.limits;
     limits.entries_max -= std::min(limits.entries_max, found_.entries.size());
-    auto tree =
-        walk_tree(root->get(), globs_, limits,
-                  {.below = place.below, .ignores = [this](const std::string& path, bool is_folder) {
-                     return ignore_.ignores(path, is_folder) || (options_.stays && options_.stays(path, is_folder));
-                   }});
+    auto tree = walk_tree(root->get(), globs_, limits,
+                          {.below = place.below, .ignores = [this](const std::string& path, bool is_folder) {
+                             return (options_.reads_ignore_files && ignore_.ignores(path, is_folder)) ||
+                                    (options_.stays && options_.stays(path, is_folder));
+                           }});
     ignored_ += tree.ignored;
     return tree;
   }

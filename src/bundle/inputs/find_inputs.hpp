@@ -36,6 +36,7 @@ struct InputOptions {
   bool may_share = false;  // small files may share chunks
   bool in_use = false;     // others write here: files are taken as they are found, and those that went are left out
   std::function<bool(const std::string& path, bool is_folder)> stays = {};  // whatever the ignore files say
+  bool reads_ignore_files = true;
 };
 
 struct FoundInputs {

@@ -39,6 +39,7 @@ constexpr std::string_view secret_names[] = {"/.ssh/",
                                              "/.config/gh/",
                                              "/.config/hansa/",
                                              "/hansa/logins/",
+                                             "/hansa/sent-jobs/",
                                              "huggingface/token/",
                                              "/id_rsa",
                                              "/id_dsa",
@@ -47,13 +48,6 @@ constexpr std::string_view secret_names[] = {"/.ssh/",
                                              ".pem/",
                                              ".p12/",
                                              ".keytab/"};
-
-bool is_folder_of_site(const std::string& folder) {
-  std::error_code ignored;
-  return std::filesystem::exists(folder + "/hansad.toml", ignored) ||
-         (std::filesystem::exists(folder + "/journal.db", ignored) &&
-          std::filesystem::exists(folder + "/chunks", ignored));
-}
 
 }  // namespace
 
@@ -67,6 +61,13 @@ bool is_sign_in_file(const std::string& path) {
   std::error_code ignored;
   return std::filesystem::canonical(path, ignored).native().ends_with("/hansa/logins") ||
          path.ends_with("/hansa/logins");
+}
+
+bool is_folder_of_site(const std::string& folder) {
+  std::error_code ignored;
+  return std::filesystem::exists(folder + "/hansad.toml", ignored) ||
+         (std::filesystem::exists(folder + "/journal.db", ignored) &&
+          std::filesystem::exists(folder + "/chunks", ignored));
 }
 
 bool is_python_environment(const std::string& folder) {

@@ -17,6 +17,9 @@ bool holds_secrets(std::string_view path);
 // Whether the path on this machine leads to the file of `hansa login`. That stays even where its user names the files.
 bool is_sign_in_file(const std::string& path);
 
+// It holds the settings or the state of a site of Hansa.
+bool is_folder_of_site(const std::string& folder);
+
 // A venv or a conda environment.
 bool is_python_environment(const std::string& folder);
 

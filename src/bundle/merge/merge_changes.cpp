@@ -12,6 +12,11 @@
 namespace hansa::staging {
 namespace {
 
+// A mount may begin within a guarded name: .config, .git, site-packages.
+std::string name_to_judge(const WriteBack& plan, const std::string& path) {
+  return plan.is_mount ? (std::filesystem::path(plan.folder) / path).string() : path;
+}
+
 bool is_secret_name(const std::string& path) {
   return holds_secrets(path) || path.find(partial_prefix) != path.npos;
 }
@@ -28,13 +33,13 @@ bool rules_what_is_sent(const Merge& merge, const std::string& path) {
 bool opens_repository(const Merge& merge, const PathChange& change, const ManifestEntry& result) {
   const auto allowed = ~merge.plan.umask | (change.sent != nullptr && !change.changes_kind() ? change.sent->mode : 0);
   return result.kind != EntryKind::link && (result.mode & ~allowed & S_IWOTH) != 0 &&
-         ("/" + change.path + "/").find("/.git/") != std::string::npos;
+         ("/" + name_to_judge(merge.plan, change.path) + "/").find("/.git/") != std::string::npos;
 }
 
 // What may be written of a new file with a guarded name. It is never linked to another.
 Result<ManifestEntry> harmless_part(Merge& merge, ManifestEntry entry) {
-  if (is_secret_name(entry.path)) return refusal(ReasonCode::file_is_secret);
-  const auto risk = merge.self_running.risk_of(entry.path, entry.kind);
+  if (is_secret_name(name_to_judge(merge.plan, entry.path))) return refusal(ReasonCode::file_is_secret);
+  const auto risk = merge.self_running.risk_of(name_to_judge(merge.plan, entry.path), entry.kind);
   if (risk == ResultRisk::runs || rules_what_is_sent(merge, entry.path) || merge.sent.contains(entry.path) ||
       entry.size_bytes > git_settings_bytes_max)
     return refusal(ReasonCode::file_runs_by_itself);
@@ -131,7 +136,7 @@ Merge::Merge(const WriteBack& order, Fd root, ChunkSource& source)
   reader.add(plan.results);
   reader.add(plan.sent);
   for (const auto& entry : plan.sent.entries) sent[entry.path] = &entry;
-  for (const auto& entry : plan.results.entries) self_running.expect(entry.path);
+  for (const auto& entry : plan.results.entries) self_running.expect(name_to_judge(plan, entry.path));
   for (const auto& file : {plan.stdout_file, plan.stderr_file}) self_running.expect(file);
 }
 
@@ -154,8 +159,9 @@ void Merge::miss_deletion(const std::string& path, const Error& why) {
 }
 
 Status check_harmless(Merge& merge, const std::string& path, EntryKind kind) {
-  if (is_secret_name(path)) return refusal(ReasonCode::file_is_secret);
-  if (merge.self_running.risk_of(path, kind) != ResultRisk::none || rules_what_is_sent(merge, path))
+  if (is_secret_name(name_to_judge(merge.plan, path))) return refusal(ReasonCode::file_is_secret);
+  if (merge.self_running.risk_of(name_to_judge(merge.plan, path), kind) != ResultRisk::none ||
+      rules_what_is_sent(merge, path))
     return refusal(ReasonCode::file_runs_by_itself);
   return success();
 }

@@ -9,6 +9,7 @@
 #include "src/bundle/file_time.hpp"
 #include "src/bundle/merge/merge.hpp"
 #include "src/bundle/merge/unlocked_folders.hpp"
+#include "src/bundle/mounts/mount_merge.hpp"
 #include "src/bundle/paths.hpp"
 
 namespace hansa::staging {
@@ -154,11 +155,10 @@ std::string lines_about(const WrittenBack& written) {
   return written.missing.empty() ? lines : lines + "hansa: missing: " + to_text(written.missing) + "\n";
 }
 
-}  // namespace
-
-WrittenBack write_back(const WriteBack& plan, ChunkSource& source) {
+WrittenBack write_folder_and_logs(const WriteBack& plan, ChunkSource& source, WrittenBack of_mounts) {
   auto root = open_folder(plan.folder);
   Merge merge(plan, root ? std::move(*root) : Fd(), source);
+  merge.written = std::move(of_mounts);
   list_changes(merge);
   if (root) {
     merge_listed(merge);
@@ -171,6 +171,15 @@ WrittenBack write_back(const WriteBack& plan, ChunkSource& source) {
   logs.write_stream(stderr_entry, plan.stderr_file, plan.stdout_file.empty() ? lines() : "");
   logs.write_stream(stdout_entry, plan.stdout_file, lines());
   return std::move(merge.written);
+}
+
+}  // namespace
+
+WrittenBack write_back(const WriteBack& plan, ChunkSource& source) {
+  if (plan.layout.mounts.empty()) return write_folder_and_logs(plan, source, {});
+  auto rest = plan;
+  auto written = write_back_mounts(rest, source);
+  return plan.folder.empty() ? written : write_folder_and_logs(rest, source, std::move(written));
 }
 
 }  // namespace hansa::staging

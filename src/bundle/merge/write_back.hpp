@@ -47,6 +47,8 @@ struct WriteBack {
   std::vector<std::string> notes{};
   std::function<Status(const std::string&)> keep_note = [](const std::string&) { return success(); };
   std::function<OpenFiles()> list_open_files{};  // null: those that this process can see
+  JobHome layout{};       // of a job with mounts: which of its files belong where (mounts/mount_layout.hpp)
+  bool is_mount = false;  // the folder's own path counts for the names that are guarded
 };
 
 struct WrittenBack {

@@ -79,6 +79,7 @@ struct VolumeWalk {
     struct stat facts {};
     if (::fstatat(folder, name.c_str(), &facts, AT_SYMLINK_NOFOLLOW) != 0) return unreadable(entry.path);
     if (source.ignores && source.ignores(entry.path, S_ISDIR(facts.st_mode))) return success();
+    if (auto allowed = source.may_go_on ? source.may_go_on() : success(); !allowed) return allowed;
     if (auto plain = check_volume_path(entry.path); !plain) return plain;
     if (!S_ISLNK(facts.st_mode)) return take(std::move(entry), facts, linked);
     char target[PATH_MAX];

@@ -22,6 +22,7 @@ struct VolumeSource {
   std::function<bool(const std::string& path, bool is_folder)> ignores = {};
   // For a folder that a job wrote: `folder` lies below this open one, and no link is ever followed.
   int root = -1;
+  std::function<Status()> may_go_on = {};  // asked about each entry that is not left out
 
   Fd open(const std::string& path, int flags) const;
 };

@@ -1,14 +1,13 @@
 #include "src/client/files/volume.hpp"
 
 #include <cstdlib>
-#include <cstring>
 #include <filesystem>
 #include <future>
 #include <utility>
 
 #include "src/bundle/chunk.hpp"
+#include "src/bundle/volumes/known_chunks.hpp"
 #include "src/client/text/json_read.hpp"
-#include "src/os/replace_file.hpp"
 
 namespace hansa::client {
 namespace {
@@ -19,31 +18,7 @@ std::filesystem::path known_chunks_file(const staging::VolumeSource& source) {
   const char* home = std::getenv("HOME");
   const bool has_cache = cache != nullptr && cache[0] == '/';
   if (source.kind == VolumeKind::image || (!has_cache && home == nullptr)) return {};
-  std::error_code ignored;
-  const auto name = to_hex(staging::chunk_hash(std::filesystem::canonical(source.folder, ignored).native()));
-  return (has_cache ? cache : home + std::string("/.cache")) + "/hansa/volumes/" + name;
-}
-
-// The file holds pairs of a key and a chunk's hash.
-staging::KnownChunks load_known_chunks(const std::string& file) {
-  staging::KnownChunks known;
-  const auto bytes = staging::read_file(file, 1u << 30);
-  ContentHash pair[2];
-  for (std::size_t at = 0; bytes && at + sizeof pair <= bytes->size(); at += sizeof pair) {
-    std::memcpy(pair, bytes->data() + at, sizeof pair);
-    known[pair[0]].push_back(pair[1]);
-  }
-  return known;
-}
-
-void save_known_chunks(const std::filesystem::path& file, const staging::KnownChunks& known) {
-  if (file.empty() || !staging::make_folder(file.parent_path())) return;
-  std::string bytes;
-  for (const auto& [key, hashes] : known) {
-    for (const auto& hash : hashes)
-      bytes.append(key.bytes.begin(), key.bytes.end()).append(hash.bytes.begin(), hash.bytes.end());
-  }
-  replace_file(file, bytes, {.draft = Draft::unique});
+  return staging::known_chunks_path(has_cache ? cache : home + std::string("/.cache"), source.folder);
 }
 
 // Sends one batch of chunks while the next is read.
@@ -130,14 +105,14 @@ Result<Volume> pack_and_send(Daemon& daemon, const staging::VolumeSource& source
 
 Result<Volume> send_volume(Daemon& daemon, const staging::VolumeSource& source) {
   const auto file = known_chunks_file(source);
-  auto known = load_known_chunks(file);
+  auto known = staging::load_known_chunks(file);
   auto volume = pack_and_send(daemon, source, known);
   if (!volume && volume.error().kind == ErrorKind::not_found) {  // this daemon lacks chunks of the last upload
     known.clear();
     volume = pack_and_send(daemon, source, known);
   }
   if (!volume) return volume;
-  save_known_chunks(file, known);
+  staging::save_known_chunks(file, known);
   volume->kind = source.kind;
   return volume;
 }

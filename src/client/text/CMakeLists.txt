@@ -6,7 +6,7 @@ hansa_library(hansa_client_text LIGHT
 # A marked text without a translation fails the build, and so does a translation that no source uses.
 find_program(XGETTEXT xgettext REQUIRED)
 find_program(MSGCMP msgcmp REQUIRED)
-file(GLOB_RECURSE sources_with_texts CONFIGURE_DEPENDS ${CMAKE_SOURCE_DIR}/src/*.[ch]pp)
+file(GLOB_RECURSE sources_with_texts CONFIGURE_DEPENDS ${CMAKE_SOURCE_DIR}/src/*.[ch]pp ${CMAKE_SOURCE_DIR}/protocol/*.cpp)
 set(chinese ${CMAKE_CURRENT_SOURCE_DIR}/chinese.po)
 add_custom_command(OUTPUT chinese.checked BYPRODUCTS chinese.inc hansa.pot
   COMMAND ${XGETTEXT} --c++ --from-code=UTF-8 --keyword --keyword=tr --keyword=N_ --output=hansa.pot ${sources_with_texts}

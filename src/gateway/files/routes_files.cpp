@@ -46,6 +46,7 @@ nlohmann::ordered_json outputs_json(const JobOutputs& outputs) {
   auto out = manifest_json(outputs.manifest);
   out["stdout_path"] = outputs.stdout_path;
   out["stderr_path"] = outputs.stderr_path;
+  if (!outputs.sent.empty()) out["sent"] = manifest_json(outputs.sent);
   if (!outputs.deleted.empty()) out["deleted"] = manifest_json(outputs.deleted);
   return out;
 }

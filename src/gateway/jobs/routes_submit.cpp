@@ -21,6 +21,7 @@
 #include "src/bundle/stream_path.hpp"
 #include "src/gateway/access/image_access.hpp"
 #include "src/gateway/http/reading_budget.hpp"
+#include "src/gateway/jobs/mount_rules.hpp"
 #include "src/gateway/jobs/submission_size.hpp"
 #include "src/gateway/routing/routes.hpp"
 #include "src/gateway/routing/routes_common.hpp"
@@ -133,10 +134,13 @@ Status add_job(json& value, const Reading& reading, Parsed& parsed) {
   if (!form) return form.error();
   require_able_hosts(form->request, form->payload.passed_through);
   form->idempotency_key = key_of(form->idempotency_key, reading.request, parsed.many, parsed.jobs.size());
+  if (auto inherited = inherit_mounts(reading.request.caller, *form); !inherited) return inherited;
   if (reading.limits.settle_home) {
     auto notes = reading.limits.settle_home(reading.request.caller, form->request, form->needs);
     if (!notes) return notes.error();
     parsed.notes = std::move(*notes);
+  } else if (form->request.home->mounts_files() || form->request.home->is_remote) {
+    return refusal(ReasonCode::mounts_need_account);
   } else if (form->request.home->has_folder()) {
     form->request.home.edit().folder.clear();
     form->request.bundle_bytes = 0;
@@ -147,6 +151,7 @@ Status add_job(json& value, const Reading& reading, Parsed& parsed) {
   if (!reading.request.caller.family_only)
     settle_secrets(reading.limits.withholds_secrets, form->payload, form->request, form->needs);
   settle_travel(reading.context.site, reading.limits.travel_on_request, *form);
+  if (auto settled = settle_mounts(reading.context.site, *form); !settled) return settled;
   // Only now: the sites that a data set may go to are no wish of the job to travel.
   if (auto* volumes = reading.limits.volumes) {
     const auto notes = volumes->settle(reading.request.caller, form->request, is_set(reading.request, "test_only"));
@@ -219,9 +224,10 @@ std::string with_home(const std::string& text, const SiteName& site, const JobRe
   const auto& home = *request.home;
   const auto secrets = secrets_warning(request, site);
   const auto verdict = verdict_on(request, site);
-  if (notes.empty() && secrets.empty() && !home.has_folder() && !verdict.needs_met) return text;
+  if (notes.empty() && secrets.empty() && !home.has_users_files() && !verdict.needs_met) return text;
   auto answer = nlohmann::ordered_json::parse(text);
   if (!notes.empty()) answer["notes"] = notes;
+  if (home.is_remote) answer["remote"] = true;
   if (!secrets.empty()) answer["secrets"] = secrets;
   if (verdict.needs_met) answer["needs_met"] = verdict.home_only ? "at_home" : "everywhere";
   if (home.has_folder()) {

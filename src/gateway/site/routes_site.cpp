@@ -108,10 +108,20 @@ void entrust_site(const RouteContext& context, HttpRequest request, const PathAr
                        answering<Acknowledged>(std::move(respond), show_acknowledged));
 }
 
-void get_version(const RouteContext& context, HttpRequest, const PathArguments&, Respond respond) {
+// How the caller's folder and mounts get to this site.
+static const char* way_of_files(const RouteContext& context, const Caller& caller) {
+  if (!context.settle_home) return "none";
+  if (caller.confined_to) return "inherited";
+  JobRequest probe{.user = caller.user, .home = JobHome{.mounts = {Mount{}}}};
+  ScriptNeeds needs;
+  return context.settle_home(caller, probe, needs) ? "read" : "sent";
+}
+
+void get_version(const RouteContext& context, HttpRequest request, const PathArguments&, Respond respond) {
   respond({.body = to_text({{"version", context.version},
                             {"site", context.site.value},
                             {"api", 1},
+                            {"files", way_of_files(context, request.caller)},
                             {"protocol", {{"oldest", spoken_versions.oldest}, {"newest", spoken_versions.newest}}},
                             {"limits",
                              {{"bundle_bytes_max", context.bundle_bytes_max},

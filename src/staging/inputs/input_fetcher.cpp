@@ -1,6 +1,7 @@
 #include "src/staging/inputs/input_fetcher.hpp"
 
 #include "protocol/wire/codec.hpp"
+#include "src/bundle/mounts/mount_layout.hpp"
 #include "src/staging/checkpoints/checkpoint_inputs.hpp"
 #include "src/staging/inputs/input_limits.hpp"
 #include "src/staging/results/folder_records.hpp"
@@ -66,7 +67,7 @@ Result<InputFetcher::Missing> InputFetcher::plan(Fetch& fetch) const {
   if (!decoded.ok()) return decoded.error();
   auto& manifest = fetch.manifest;
   manifest = std::move(decoded->inputs);
-  fetch.is_folder_copy = decoded->changes_only;
+  fetch.is_folder_copy = decoded->changes_only || std::ranges::any_of(manifest.entries, is_of_mounts);
   if (const auto* list = list_in(manifest)) {  // of a checkpoint: it comes before what it names
     if (auto absent = context_.missing_for(fetch.command.origin, list->chunks); !absent.empty()) return absent;
     const auto files = read_list(*list, context_.chunks);

@@ -4,6 +4,9 @@
 #include "protocol/wire/codec.hpp"
 #include "protocol/wire/limits.hpp"
 #include "src/bundle/folder_changes.hpp"
+#include "src/bundle/mounts/mount_files.hpp"
+#include "src/bundle/mounts/mount_merge.hpp"
+#include "src/bundle/shared_chunks.hpp"
 #include "src/staging/clock.hpp"
 
 namespace hansa::staging {
@@ -37,22 +40,64 @@ void check_submission_folder(const Context& context, const ReadFolder& command) 
       });
 }
 
+Result<std::vector<Volume>> read_mount_volumes(const Context& context, const ReadFolder& command) {
+  std::vector<Volume> volumes;
+  for (const auto& mount : command.home->mounts) {
+    if (!mount.is_volume() || command.home->is_remote) continue;
+    const auto owner = context.seams.directory.owner_of(command.run.job);
+    if (!owner || context.seams.volumes == nullptr) return not_found(ReasonCode::job_record_gone);
+    auto volume = context.seams.volumes->add(*owner, [&](const VolumeReading& reading) {
+      return context.seams.users->read_mount(*command.home, mount.path, reading);
+    });
+    if (!volume) return volume.error();
+    volume->kind = VolumeKind::dataset;
+    volume->mount = mount.path;
+    volumes.push_back(std::move(*volume));
+  }
+  return volumes;
+}
+
+void add_earlier_results(const Context& context, const ReadFolder& command, Manifest& inputs) {
+  for (const auto& [job, home] : command.earlier) {
+    const auto results = context.outputs.get(file_name(job));
+    const auto payload = decode<JobPayload>(*context.seams.directory.payload_of(job).value_or(EncodedPayload()));
+    if (results && payload) apply_earlier_results({*home, payload->inputs, *results}, *command.home, inputs);
+  }
+}
+
+// A job without a folder keeps the files that its user named.
+Status read_copies(const Context& context, const ReadFolder& command, JobPayload& payload) {
+  const auto& home = *command.home;
+  if (home.is_remote) return add_earlier_results(context, command, payload.inputs), success();
+  const auto owner = context.seams.directory.owner_of(command.run.job);
+  if (!owner) return not_found(ReasonCode::job_record_gone);
+  FolderSink sink(context, {.user = *owner, .is_operator = home.account == "root"});
+  const auto files = context.seams.users->read(home, context.options.input_limits, sink);
+  if (!files) return files.error();
+  if (home.has_folder()) payload.inputs = {};
+  std::erase_if(payload.inputs.entries, is_of_mounts);
+  append_entries(*files, payload.inputs);
+  ask_for_changes(home, payload);
+  return success();
+}
+
 }  // namespace
 
 void SubmissionReader::start(const ReadFolder& command) {
   if (command.only_checks) return check_submission_folder(context_, command);
-  const auto answer = [this, job = command.run.job](const Result<EncodedPayload>& payload) {
-    context_.workers.post([this, job, payload] {
-      context_.seams.handler.on_event(payload ? FolderRead{job, *payload, {}}
-                                              : FolderRead{job, {}, reason_of(payload.error())});
+  const auto answer = [this, job = command.run.job](const Result<FolderRead>& event) {
+    context_.workers.post([this, job, event] {
+      context_.seams.handler.on_event(event ? *event : FolderRead{job, {}, reason_of(event.error())});
     });
   };
   context_.workers.folders_of(command.home->account).submit([this, command, answer] {
+    const auto volumes = read_mount_volumes(context_, command);
     std::vector<ContentHash> chunks;
-    const auto payload = read(command, chunks);
-    if (!payload) return answer(payload);
+    const auto payload = volumes ? read(command, chunks) : volumes.error();
+    if (!payload) return answer(payload.error());
+    const Result<FolderRead> event = FolderRead{command.run.job, *payload, {}, *volumes};
     context_.sync.sync({.chunks = std::move(chunks)},
-                       [answer, payload](const Status& synced) { answer(synced ? payload : synced.error()); });
+                       [answer, event](const Status& synced) { answer(synced ? event : synced.error()); });
   });
 }
 
@@ -60,16 +105,8 @@ Result<EncodedPayload> SubmissionReader::read(const ReadFolder& command, std::ve
   constexpr std::size_t request_bytes_max = 64u << 10;
   auto payload = decode<JobPayload>(*command.payload);
   if (!payload) return payload.error();
-  const auto owner = context_.seams.directory.owner_of(command.run.job);
-  if (!owner) return not_found(ReasonCode::job_record_gone);
-  FolderSink sink(context_, {.user = *owner, .is_operator = command.home->account == "root"});
-  auto files = context_.seams.users->read(*command.home, context_.options.input_limits, sink);
-  if (!files) return files.error();
-  chunks = chunks_of(*files);
-  payload->inputs = std::move(*files);
-  payload->outputs = {"*", ".*"};
-  payload->changes_only = true;
-  payload->passed_through.sent_from = command.home->folder;
+  if (auto copied = read_copies(context_, command, *payload); !copied) return copied.error();
+  chunks = chunks_of(payload->inputs);
   auto encoded = encode(*payload);
   if (encoded.size() + request_bytes_max > limits::control_frame_bytes_max || !decode<JobPayload>(encoded))
     return refusal(ReasonCode::folder_list_too_long);

@@ -14,6 +14,7 @@
 #include "src/bundle/folder_changes.hpp"
 #include "src/bundle/inputs/link_rewrite.hpp"
 #include "src/bundle/manifest_size.hpp"
+#include "src/bundle/mounts/mount_files.hpp"
 #include "src/bundle/paths.hpp"
 #include "src/bundle/stream_path.hpp"
 #include "src/staging/results/surplus.hpp"
@@ -115,13 +116,13 @@ Status Collection::add_files(const Result<std::string>& folder, const std::vecto
   limits.entries_max += Surplus::walked_max;
   auto tree = walk_tree(root->get(), globs, limits, walk_options(globs));
   make_own_links_relative(*folder, tree.found);
+  make_mount_links_relative(wanted_.options, tree.found);
   for (auto& entry : tree.found) {
     if (!wanted_.sent_from.empty())
       entry.target = relative_target(wanted_.sent_from, entry.path, entry.target).value_or(entry.target);
   }
-  if (wanted_.unless_in == nullptr) {
-    note_unused(root->get(), globs, tree);
-  } else if (!wanted_.has_stream_files) {  // else the run had no copy
+  note_unused(root->get(), globs, tree);
+  if (wanted_.unless_in != nullptr && !wanted_.has_stream_files) {  // else the run had no copy
     collected_.manifest.changes = find_changes(root->get(), *wanted_.unless_in, wanted_.layout, tree.found);
   }
   std::erase_if(collected_.manifest.changes.deleted, [this](const std::string& path) { return is_of_dataset(path); });
@@ -252,7 +253,8 @@ WantedOutputs wanted_outputs(const JobPayload& payload) {
   return {.globs = payload.outputs,
           .stdout_path = payload.stdout_path,
           .stderr_path = payload.stderr_path,
-          .sent_from = payload.passed_through.sent_from.value_or("")};
+          .sent_from = payload.passed_through.sent_from.value_or(""),
+          .options = payload.passed_through.words};
 }
 
 Result<Collected> collect_outputs(RunFolders& folders, const RunKey& run, const WantedOutputs& wanted,

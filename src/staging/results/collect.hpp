@@ -39,7 +39,8 @@ struct WantedOutputs {
   // Of an organisation: how many of so many bytes fit into its share, and what is said of the others.
   std::function<std::uint64_t(std::uint64_t bytes)> reserve{};
   Reason beyond_share{};
-  std::vector<std::string> dataset_folders{};  // they travel as volumes, and their namesakes at home stay as they are
+  std::vector<std::string> dataset_folders{};    // they travel as volumes, and their namesakes at home stay as they are
+  std::map<std::string, std::string> options{};  // they name the paths of its mounts
 };
 
 WantedOutputs wanted_outputs(const JobPayload& payload);

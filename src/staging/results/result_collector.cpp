@@ -1,6 +1,7 @@
 #include "src/staging/results/result_collector.hpp"
 
 #include "protocol/wire/codec.hpp"
+#include "src/bundle/mounts/mount_layout.hpp"
 #include "src/bundle/volumes/volume_pack.hpp"
 #include "src/staging/checkpoints/checkpoint_outputs.hpp"
 #include "src/staging/results/folder_records.hpp"
@@ -37,6 +38,9 @@ Result<Collected> ResultCollector::collect(Collection& collection) const {
   auto wanted = decoded.ok() ? wanted_outputs(*decoded) : WantedOutputs{};
   wanted.with_home = !command.in_place && decoded.ok() && decoded->passed_through.returns_home;
   wanted.has_stream_files = command.in_place;
+  Manifest mounts;
+  if (decoded.ok()) std::ranges::copy_if(decoded->inputs.entries, std::back_inserter(mounts.entries), is_of_mounts);
+  if (!mounts.empty()) wanted.unless_in = &mounts;
   if (decoded.ok() && decoded->changes_only) wanted.unless_in = &decoded->inputs;
   if (wanted.unless_in != nullptr) wanted.layout = layout_of(context_.options, command.run);
   if (!command.checkpoint.empty())

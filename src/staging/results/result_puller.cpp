@@ -53,7 +53,7 @@ void ResultPuller::start(const PullOutputs& command) {
   op->host = command.host;
   op->outputs = command.outputs;
   op->command = command;
-  if (command.request->home->has_folder() && MergeJournal(context_.options, command.run).is_interrupted())
+  if (command.request->home->merges_results() && MergeJournal(context_.options, command.run).is_interrupted())
     interrupted_.insert(command.run);
   ask_for_missing(op);
 }
@@ -191,7 +191,7 @@ bool ResultPuller::awaits_interrupted(const ResultPull& pull) {
 
 void ResultPuller::write_to_folder(const Op& op) {
   const auto& home = *op->command.request->home;
-  if (!home.has_folder()) return finish(op);
+  if (!home.merges_results() || home.is_remote) return finish(op);
   if (awaits_interrupted(*op)) return pulls_.retry(op, [this, op] { write_to_folder(op); });
   const auto write = [this, op, &home]() -> Result<WrittenBack> {
     auto payload = decode<JobPayload>(*context_.seams.directory.payload_of(op->run.job).value_or(EncodedPayload()));

@@ -5,6 +5,7 @@
 #include "hansa/types/utf8.hpp"
 #include "messages/datasets.hpp"
 #include "messages/limits.hpp"
+#include "src/bundle/chunk.hpp"
 #include "src/staging/clock.hpp"
 
 namespace hansa::staging {
@@ -191,6 +192,23 @@ void Volumes::hear(const SiteName& from, const VolumeState& state) {
   grant->second.state = state;
   ++grant->second.answers;
   changed_.notify_all();
+}
+
+// The store may have dropped the chunks of files that were read before.
+Result<Volume> Volumes::add(const ChunkOwner& user, const Pack& pack) {
+  struct Sink final : ChunkSink {
+    explicit Sink(UserVolumes& own) : volumes(own) {}
+    Status put(const ContentHash& hash, std::string_view bytes) override {
+      return volumes.missing({hash}).empty() ? success() : volumes.put(hash, seal_chunk(bytes));
+    }
+    UserVolumes& volumes;
+  } sink(store_.of(user.id));
+  const auto attempt = [&](bool reads_all) {
+    const auto hash = pack({options_.limits, sink, reads_all});
+    return hash ? sink.volumes.commit(*hash) : hash.error();
+  };
+  auto volume = attempt(false);
+  return !volume && volume.error().kind == ErrorKind::not_found ? attempt(true) : volume;
 }
 
 }  // namespace hansa::staging

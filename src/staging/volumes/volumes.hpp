@@ -31,6 +31,7 @@ class Volumes final : public RunVolumes {
   void give_up(const RunKey& run) override { stager_.give_up(run); }
   OutputVolumes& outputs() override { return outputs_; }
   std::vector<StagedVolume> staged(const SiteName& origin, const std::vector<Volume>& volumes) override;
+  Result<Volume> add(const ChunkOwner& user, const Pack& pack) override;
   bool take(const SiteName& from, BulkMessage& message) override;
   void on_link(const SiteName& peer, bool up) override {
     stager_.on_link(peer, up);

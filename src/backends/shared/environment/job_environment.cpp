@@ -91,7 +91,9 @@ static void add_volumes(const StartRun& start, const JobPlace& place, std::map<s
 static void add_commands(const JobHome& home, const JobPlace& place, std::map<std::string, std::string>& out) {
   if (!place.socket.empty() && !out.contains("HANSA_URL")) out.emplace("HANSA_SOCKET", place.socket);
   if (!place.tmp_folder.empty()) out["HANSA_STEPS"] = place.tmp_folder + steps_file;
-  if (home.has_folder()) out["HANSA_FOLDER"] = home.folder;
+  if (home.has_folder() && !home.is_remote) out["HANSA_FOLDER"] = home.folder;
+  out.erase("HANSA_MOUNTS");
+  for (const auto& mount : home.mounts) out["HANSA_MOUNTS"] += mount.path + ",";
   if (place.submit_folder.empty()) out["HANSA_FOLDER_COPY"] = place.work_folder;
   if (place.commands_folder.empty()) return;
   auto& path = out["PATH"];

@@ -7,6 +7,7 @@
 
 #include "hansa/types/mount_path.hpp"
 #include "src/backends/shared/environment/image_entrypoint.hpp"
+#include "src/backends/shared/environment/user_mounts.hpp"
 #include "src/backends/shared/mount_settings.hpp"
 #include "src/backends/shared/run/search_paths.hpp"
 #include "src/backends/shared/sandbox.hpp"
@@ -44,6 +45,7 @@ class MountChoice {
       place_.work_folder = folder;
       bring({Bind::writable, spec_.work_folder, place_.work_folder});
     }
+    if (auto added = add_users_mounts(); !added) return added;
     if (!has_mounts()) return success();
     mounts_.user = place_.account.user;
     const bool in_place = !spec_.submit_folder.empty();
@@ -78,14 +80,12 @@ class MountChoice {
     const auto& home = *command_.request->home;
     const auto holds_folder = [&](const std::string& path) { return path_is_within(home.folder, path); };
     if (!spec_.submit_folder.empty() || !home.folder_travels() || !can_mount() || !is_free(home.folder) ||
-        std::any_of(settings_.shared_paths.begin(), settings_.shared_paths.end(), holds_folder))
+        (home.mounts.empty() && std::ranges::any_of(settings_.shared_paths, holds_folder)))
       return false;
-    return own_.has_private_view || has_mounts() || depends_on_path();
+    return own_.has_private_view || has_mounts() || depends_on_path() || !home.mounts.empty();
   }
 
-  std::string users_home() const {
-    return payload_.environment.contains("HOME") ? payload_.environment.at("HOME") : "";
-  }
+  std::string users_home() const { return users_home_of(command_, payload_); }
 
   void bring(const Bind& folder) {
     mounts_.brought.push_back(folder);
@@ -103,12 +103,42 @@ class MountChoice {
         (spec_.switch_user && !own_.has_private_view && !open_volume_to(staged.folder, spec_.uid)))
       return refusal({ReasonCode::own_files_not_opened, {{"error", std::strerror(errno)}}});
     if (volume.kind == VolumeKind::image) return add_image(staged.folder);
+    if (is_mount_volume(volume)) return success();
     if (volume.kind == VolumeKind::dataset) {
       show(Bind::read_only, staged.folder);
       return success();
     }
     if (!can_mount() || !is_free(volume.mount)) return refusal({ReasonCode::mount_refused, {{"path", volume.mount}}});
     bring({Bind::read_only, staged.folder, volume.mount});
+    return success();
+  }
+
+  Status add_users_mounts() {
+    const auto& home = *command_.request->home;
+    if (home.mounts.empty()) return success();
+    const bool in_image = !mounts_.image.empty();
+    const bool has_own_files = command_.origin == settings_.site && home.runs_as_account && home.sees_users_files();
+    for (const auto& mount : home.mounts) {
+      if (has_own_files && mount.is_own_path) continue;
+      if (!can_mount() || !may_show_mount_at(mount.path, in_image, own_.site_folders, own_.shared_folders))
+        return refusal({ReasonCode::mount_refused, {{"path", mount.path}}});
+    }
+    if (!has_own_files) return add_placed_mounts(command_);
+    if (!can_mount()) return success();
+    for (const auto& each : binds_at_home(home, in_image)) bring(each);
+    auto rest = command_;
+    std::erase_if(rest.request.edit().home.edit().mounts, [](const Mount& mount) { return mount.dataset.empty(); });
+    return add_placed_mounts(rest);
+  }
+
+  Status add_placed_mounts(const StartRun& command) {
+    const auto placed = place_mounts(command, settings_.datasets, place_.work_folder);
+    if (!placed) return placed.error();
+    for (const auto& each : *placed) {
+      const auto found = bind_for(each, command, spec_.work_folder);
+      if (!found) return found.error();
+      bring(*found);
+    }
     return success();
   }
 
@@ -133,7 +163,7 @@ class MountChoice {
       if (settings_.datasets.contains(wish.name)) show(Bind::read_only, settings_.datasets.at(wish.name));
     }
     const auto home = users_home().empty() ? place_.home_folder : users_home();
-    if (spec_.submit_folder.empty() || is_system_path(home)) {
+    if (spec_.submit_folder.empty() || is_system_path(home) || payload_.passed_through.hides_home) {
       place_.of_image["HOME"] = spec_.tmp_folder + "/home";
     } else {
       show(Bind::writable, home);

@@ -12,9 +12,9 @@
 #include <map>
 
 #include "hansa/types/mount_path.hpp"
+#include "src/backends/wrapper/image/root_inside.hpp"
 #include "src/backends/wrapper/root/mount_tree.hpp"
 #include "src/backends/wrapper/root/new_root.hpp"
-#include "src/backends/wrapper/image/root_inside.hpp"
 #include "src/os/machine_name.hpp"
 
 namespace hansa {
@@ -33,9 +33,25 @@ std::filesystem::path shortest_spelling(const std::string& path) {
   return plain.has_filename() ? plain : plain.parent_path();
 }
 
+// What the job writes there must last. At home that includes its user's folders, unless the site's cache lies in them.
+std::vector<std::string> folders_for_mount_points(const RunSpec& spec) {
+  const auto work = real_source(spec.work_folder);
+  std::vector folders{work, real_source(spec.tmp_folder), spec.tmp_folder + "/.tmp", spec.tmp_folder + "/.var-tmp"};
+  const auto add = [&](const std::string& folder) {
+    if (spec.mounts.image.empty() || !path_is_within(work, real_source(folder))) folders.push_back(real_source(folder));
+  };
+  for (const auto& each : spec.mounts.brought) {
+    if (each.kind == Bind::writable) add(each.source);
+  }
+  const std::string home(spec.variable("HOME"));
+  if (!spec.submit_folder.empty() && !spec.mounts.brought.empty() && !is_system_path(home)) add(home);
+  return folders;
+}
+
 class JobRoot {
  public:
-  explicit JobRoot(const RunSpec& spec, bool has_layer = false) : spec_(spec), has_layer_(has_layer), scratch_(spec.tmp_folder + "/.mounts/" + random_name()) {
+  explicit JobRoot(const RunSpec& spec, bool has_layer = false)
+      : spec_(spec), has_layer_(has_layer), scratch_(spec.tmp_folder + "/.mounts/" + random_name()) {
     std::error_code ignored;  // building the tree then fails
     std::filesystem::create_directories(scratch_, ignored);
     for (const auto& paths : {spec.shown, spec.isolation.read_only, {spec.tmp_folder, real_source(spec.tmp_folder)}}) {
@@ -125,7 +141,7 @@ class JobRoot {
     want_account();
     for (const auto& path : {spec_.work_folder, spec_.tmp_folder}) want_in_place(Bind::writable, path);
     want_in_place(Bind::read_only, spec_.script);
-    if (const auto& commands = spec_.mounts.commands; !commands.empty()) {
+    if (const auto& commands = spec_.mounts.commands; !commands.empty() && !is_own_root_) {
       for (const auto& path : {commands, commands + "/hansa"}) want_in_place(Bind::read_only, path);
     }
   }
@@ -164,8 +180,7 @@ class JobRoot {
   const std::string scratch_;
   const bool is_own_root_ = spec_.isolation.own_root && spec_.mounts.image.empty();
   MountTree tree_{spec_.mounts.image.empty() && !is_own_root_ ? "/" : real_source(spec_.mounts.image),
-                  {real_source(spec_.work_folder), real_source(spec_.tmp_folder), spec_.tmp_folder + "/.tmp",
-                   spec_.tmp_folder + "/.var-tmp"}};
+                  folders_for_mount_points(spec_)};
   std::map<std::string, Bind> wanted_;  // by path, so a folder comes before what lies in it
   std::string missing_;
 };
