@@ -25,6 +25,7 @@ hansa_library(hansa_client LIGHT
     verbs/login.cpp verbs/logs.cpp verbs/policy.cpp verbs/sites.cpp verbs/status.cpp verbs/submit.cpp verbs/token.cpp
     verbs/top_screen.cpp verbs/trust.cpp verbs/verbs.cpp verbs/wait.cpp verbs/web.cpp verbs/why.cpp
     files/volume.cpp files/volume_copy.cpp verbs/closing.cpp verbs/dataset.cpp verbs/template.cpp
+    files/merge_results.cpp files/sent_jobs.cpp submit/submit_mounts.cpp
     dispatch.cpp
   LINKS hansa_client_http
   PRIVATE_LINKS hansa_api_json hansa_bundle hansa_images hansa_step_log)

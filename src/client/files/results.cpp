@@ -17,21 +17,6 @@
 namespace hansa::client {
 namespace {
 
-class DaemonChunks final : public staging::ChunkSource {
- public:
-  DaemonChunks(Daemon& daemon, std::string job) : daemon_(daemon), job_(std::move(job)) {}
-
-  Result<std::string> read(const ContentHash& hash) override {
-    const auto reply = daemon_.ask({.target = "/v1/jobs/" + escape(job_) + "/chunks/" + to_hex(hash)});
-    if (!reply) return reply.error();
-    return staging::open_chunk(hash, reply->body);
-  }
-
- private:
-  Daemon& daemon_;
-  const std::string job_;
-};
-
 bool lies_below(const std::string& folder, const std::string& path) {
   return path.starts_with(folder) && path.size() > folder.size() && path[folder.size()] == '/';
 }
@@ -72,6 +57,12 @@ std::string name_stream(Manifest& manifest, const NamedStream& stream, const nlo
 }
 
 }  // namespace
+
+Result<std::string> DaemonChunks::read(const ContentHash& hash) {
+  const auto reply = daemon_.ask({.target = "/v1/jobs/" + escape(job_) + "/chunks/" + to_hex(hash)});
+  if (!reply) return reply.error();
+  return staging::open_chunk(hash, reply->body);
+}
 
 StreamNames name_streams(Manifest& manifest, const StreamNames& patterns, const nlohmann::json& job,
                          const std::string& folder) {

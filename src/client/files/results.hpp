@@ -11,9 +11,20 @@
 
 #include "hansa/types/bundle.hpp"
 #include "hansa/types/result.hpp"
+#include "src/bundle/unpack.hpp"
 #include "src/client/http/daemon.hpp"
 
 namespace hansa::client {
+
+class DaemonChunks final : public staging::ChunkSource {
+ public:
+  DaemonChunks(Daemon& daemon, std::string job) : daemon_(daemon), job_(std::move(job)) {}
+  Result<std::string> read(const ContentHash& hash) override;
+
+ private:
+  Daemon& daemon_;
+  std::string job_;
+};
 
 struct ResultFiles {
   Manifest manifest;     // paths as they are written below the folder; of files at the host without chunks

@@ -33,7 +33,8 @@ Outcome alias_sbatch(Context& context, const Args& args) {
   if (!form) return form.error();
   form->manner.numbers = true;
   // Over TCP this folder may be on another machine than the daemon.
-  if (!form->names_files() && !context.daemon.address().socket_path.empty()) form->in_folder = true;
+  form->is_remote = !form->names_files() && !form->in_folder && context.daemon.address().socket_path.empty();
+  if (!form->names_files()) form->in_folder = true;
   std::error_code ignored;
   if (!rest.empty())
     form->passed_through.command =

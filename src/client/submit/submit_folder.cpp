@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <filesystem>
 
+#include "hansa/types/job_home.hpp"
+#include "hansa/types/mount_path.hpp"
 #include "hansa/types/old_sentences.hpp"
 #include "hansa/types/translation.hpp"
 #include "hansa/types/utf8.hpp"
@@ -31,11 +33,25 @@ std::string largest_of(std::vector<ManifestEntry> entries) {
   return text;
 }
 
+// A link that leads into a mount becomes a mount of that part.
+bool mount_in_place_of(const std::string& link, std::vector<MountForm>& mounts) {
+  if (std::ranges::count(mounts, link, &MountForm::path) > 0) return true;
+  std::error_code error;
+  if (mounts.size() >= mounts_per_job_max || !std::filesystem::is_symlink(link, error)) return false;
+  const std::string target = std::filesystem::canonical(link, error);
+  const auto holder = std::find_if(mounts.rbegin(), mounts.rend(), [&](const MountForm& mount) {
+    return path_is_within(target, std::filesystem::canonical(mount.source, error).native());
+  });
+  if (holder == mounts.rend()) return false;
+  mounts.push_back({.source = link, .path = link, .writable = holder->writable});
+  return true;
+}
+
 }  // namespace
 
 SubmitFolder::SubmitFolder(SubmitForm& form) {
   if (!form.in_folder) return;
-  if (const auto copy = from_environment("HANSA_FOLDER_COPY"); !copy.empty()) {
+  if (const auto copy = from_environment("HANSA_FOLDER_COPY"); !copy.empty() && !form.is_remote) {
     take_parents_folder(copy, form);
     return;
   }
@@ -45,7 +61,14 @@ SubmitFolder::SubmitFolder(SubmitForm& form) {
     remark(tr("the job starts without this folder, whose name is not UTF-8: rename it"));
     path_.clear();
   }
-  if (!path_.empty()) look_at_files();
+  if (!path_.empty()) look_at_files(form);
+  if (!form.is_remote || !stays()) return;
+  remark(gateway::folder_remark({.travels = false}, {.obstacle = std::exchange(why_it_stays_, {})}));
+  path_.clear();
+}
+
+bool SubmitFolder::leaves_to_mount(const std::string& path) const {
+  return std::ranges::any_of(mounted_, [&](const std::string& source) { return path_is_within(path, source); });
 }
 
 // What the submitting job has written is in its copy until it has ended.
@@ -60,11 +83,16 @@ void SubmitFolder::take_parents_folder(const std::string& copy, SubmitForm& form
     form.dependencies.push_back({.kind = "afterany", .job = from_environment("HANSA_JOB_ID")});
 }
 
-void SubmitFolder::look_at_files() {
+void SubmitFolder::look_at_files(SubmitForm& form) {
   why_it_stays_ = staging::why_folder_stays(path_, from_environment("HOME"));
   if (!why_it_stays_.empty()) return;
+  for (const auto& mount : form.mounts) {
+    if (!mount.writable && mount.path == mount.source && mount.path.starts_with(path_ + "/"))
+      mounted_.push_back(mount.path);
+  }
   auto options = staging::travel_options(path_, {.bytes_max = UINT64_MAX});
   options.stays = [this, stays = options.stays](const std::string& path, bool is_folder) {
+    if (!mounted_.empty() && leaves_to_mount(path_ + "/" + path)) return true;
     if (!stays(path, is_folder)) return false;
     if (secret_.empty() && staging::holds_secrets(path)) secret_ = path;
     return true;
@@ -76,6 +104,8 @@ void SubmitFolder::look_at_files() {
   }
   for (const auto& entry : found->entries) bytes_ += entry.size_bytes;
   files_ = std::move(found->entries);
+  std::erase_if(found->left_out,
+                [&](const auto& one) { return mount_in_place_of(path_ + "/" + one.path, form.mounts); });
   // A link that leads outside is missing in a copy, whatever the host has.
   const auto link = std::find_if(found->left_out.begin(), found->left_out.end(), [&](const staging::Refused& one) {
     std::error_code error;

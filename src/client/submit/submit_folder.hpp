@@ -21,6 +21,8 @@ class SubmitFolder {
   bool is_of_parent() const { return is_of_parent_; }
   const std::vector<ManifestEntry>& files() const { return files_; }  // that would travel
   const std::string& link_outside() const { return link_outside_; }   // the first; a copy lacks it
+  // Whether this absolute path lies in a read-only mount that travels by itself.
+  bool leaves_to_mount(const std::string& path) const;
 
   // With the remarks for the job to keep. `need` is what ties the job to its home, if anything.
   void add_to(nlohmann::ordered_json& job, const std::string& need) const;
@@ -30,7 +32,7 @@ class SubmitFolder {
  private:
   std::string obstacle() const;
   std::string secret_remark() const;
-  void look_at_files();
+  void look_at_files(SubmitForm& form);
   void take_parents_folder(const std::string& copy, SubmitForm& form);
 
   std::string path_;  // empty: the job has no folder
@@ -40,6 +42,7 @@ class SubmitFolder {
   std::string why_it_stays_;
   std::string secret_;  // the first that is left out
   std::string link_outside_;
+  std::vector<std::string> mounted_;
 };
 
 }  // namespace hansa::client

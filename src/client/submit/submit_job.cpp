@@ -8,11 +8,15 @@
 #include "hansa/types/modules.hpp"
 #include "hansa/types/mount_path.hpp"
 #include "hansa/types/translation.hpp"
+#include "src/bundle/inputs/appended_names.hpp"
 #include "src/client/files/image.hpp"
+#include "src/client/files/merge_results.hpp"
+#include "src/client/files/sent_jobs.hpp"
 #include "src/client/files/submit_files.hpp"
 #include "src/client/jobs/job_wait.hpp"
 #include "src/client/submit/quote_table.hpp"
 #include "src/client/submit/submit_folder.hpp"
+#include "src/client/submit/submit_mounts.hpp"
 #include "src/client/submit/submit_needs.hpp"
 #include "src/client/submit/travel_option.hpp"
 #include "src/client/text/amounts.hpp"
@@ -21,6 +25,7 @@
 #include "src/job_description/mounts/mount_option.hpp"
 #include "src/job_description/submit_json.hpp"
 #include "src/job_description/submitter.hpp"
+#include "src/os/file_identity.hpp"
 
 namespace hansa::client {
 namespace {
@@ -121,6 +126,26 @@ Result<Reply> post_job(Daemon& daemon, Json job, const SubmitManner& manner) {
   return dropped > 0 ? daemon.ask(ask) : reply;
 }
 
+void remember_for_merge(const Reply& reply, const Work& work, const SubmitForm& form, JobHome home) {
+  const auto id = text_of(nlohmann::json::parse(reply.body, nullptr, false), "id");
+  const auto* usual_log = form.array.empty() ? "slurm-%j.out" : "slurm-%A_%a.out";
+  const auto start = form.passed_through.chdir.value_or(form.chdir);
+  home.folder_id = lasting_folder_identity(home.folder);
+  home.start_folder = std::filesystem::path(home.folder) / (path_exists(start) ? start : form.chdir);
+  home.stdout_path = form.stdout_path.empty() ? usual_log : form.stdout_path;
+  home.stderr_path = form.stderr_path;
+  home.umask = form.passed_through.umask.value_or(022) & 077;
+  const std::chrono::nanoseconds now = std::chrono::system_clock::now().time_since_epoch();
+  const auto kept = keep_sent_job(
+      id, {home, form.name, now.count(), form.passed_through.appends(), staging::appended_names(work.script),
+           jobs_waited_for(id.substr(0, id.rfind('-')), form.dependencies)});
+  if (!kept)
+    return remark(tr("the results can be fetched, but not merged: {}", to_local_text(reason_of(kept.error()))));
+  const auto& manner = form.manner;
+  if (home.merges_results() && !manner.wait && !manner.quiet && !manner.parsable && !manner.json)
+    remark(tr("when the job has ended, hansa fetch --merge {} brings its results here", id));
+}
+
 }  // namespace
 
 Outcome tell_submitted(Context& context, const SubmitForm& form, const Reply& reply) {
@@ -145,7 +170,10 @@ Outcome tell_submitted(Context& context, const SubmitForm& form, const Reply& re
   }
   tell_time_limit(form, answer);
   tell_budget(form, answer);
-  return manner.wait ? wait_for(context.daemon, {id}) : 0;
+  auto ended = manner.wait ? wait_for(context.daemon, {id}) : 0;
+  if (!ended || !manner.wait || !flag_of(answer, "remote")) return ended;
+  auto merged = merge_results(context.daemon, id);
+  return merged && *ended != 0 ? ended : merged;
 }
 
 Result<Reply> send_job(Context& context, const Work& work, SubmitForm form) {
@@ -163,15 +191,20 @@ Result<Reply> send_job(Context& context, const Work& work, SubmitForm form) {
   if (!form.image.empty()) adopt_flags_of_steps(context.daemon, work.script, form.passed_through);
   tell_what_stays(form);
   if (auto settled = settle_travel_wish(form); !settled) return settled.error();
+  SubmitMounts mounts(context.daemon, form);
+  if (auto asked = mounts.ask_site(); !asked) return asked.error();
   const SubmitFolder folder(form);
+  if (auto looked = mounts.look_at_files(folder); !looked) return looked.error();
   auto bundle = pack_bundle(context.daemon, form);
   if (!bundle) return bundle.error();
+  if (auto packed = mounts.pack(*bundle); !packed) return packed.error();
   if (auto fits = fit_into_message(*bundle, text_bytes(work, form)); !fits) return fits.error();
   auto job = job_json(work, form, *shape);
   if (!bundle->manifest.empty()) job["inputs"] = bundle->json();
   if (form.chdir.empty() && !bundle->workdir.empty()) job["workdir"] = bundle->workdir;
-  const auto need = add_needs(context, {work, form, folder, *bundle}, job);
+  auto need = add_needs(context, {work, form, folder, *bundle}, job);
   if (!need) return need.error();
+  mounts.add_to(job, *need);
   folder.add_to(job, *need);
   if (!form.manner.test_only && !bundle->manifest.empty()) {
     if (const auto body = context.daemon.write(job); !body) return body.error();
@@ -179,6 +212,7 @@ Result<Reply> send_job(Context& context, const Work& work, SubmitForm form) {
   }
   if (auto sent = send_images(context.daemon, job, form.manner.test_only); !sent) return sent.error();
   auto reply = post_job(context.daemon, std::move(job), form.manner);
+  if (reply && mounts.home().is_remote && !form.manner.test_only) remember_for_merge(*reply, work, form, mounts.home());
   if (reply) folder.tell(nlohmann::json::parse(reply->body, nullptr, false), form, *need);
   return reply;
 }

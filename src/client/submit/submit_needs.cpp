@@ -14,6 +14,7 @@
 #include "src/api/json_script.hpp"
 #include "src/bundle/files.hpp"
 #include "src/client/submit/submit_environment.hpp"
+#include "src/client/submit/submit_mounts.hpp"
 #include "src/client/submit/travel_option.hpp"
 #include "src/client/text/json_read.hpp"
 #include "src/job_description/needs/elf_file.hpp"
@@ -44,6 +45,7 @@ class NeedsOfSubmission {
     const auto environments = environments_used();
     if (environments.contains(activated_environment(around_.variables)))
       activated_ = activated_environment(around_.variables);
+    drop_mounted_findings(form_, needs_);
     const auto is_sure = [&](const Finding& finding) { return is_beyond_doubt(finding); };
     if (context_.has_slurms_name || std::ranges::any_of(needs_.findings, is_sure)) job_["needs"]["strict"] = true;
     keep_findings_that_count();
@@ -213,7 +215,8 @@ class NeedsOfSubmission {
     // A copy of the folder lacks an environment inside it, also at home.
     const bool is_inside =
         std::ranges::any_of(folders, [&](const auto& f) { return path_is_within(f, around.folder); });
-    if (is_inside || (!parts_.folder.is_of_parent() && may_leave(context_.daemon, form_, findings))) {
+    if (is_inside || form_.is_remote ||
+        (!parts_.folder.is_of_parent() && may_leave(context_.daemon, form_, findings))) {
       const auto sent = send_environment(context_.daemon, environment, around.folder, form_.manner.test_only, job_);
       if (sent) return;
       remark(tr("the environment {} can't travel: {}", name, sent.error().text));

@@ -7,6 +7,7 @@
 
 #include "hansa/types/translation.hpp"
 #include "src/client/files/fetch_report.hpp"
+#include "src/client/files/merge_results.hpp"
 #include "src/client/files/results.hpp"
 #include "src/client/jobs/job_list.hpp"
 #include "src/client/jobs/missing_report.hpp"
@@ -175,6 +176,11 @@ Outcome run_fetch(Context& context, const Args& args) {
     return usage_error(tr("name one job and optionally a folder, as in hansa fetch wujiang-1042 results"));
   const auto& name = args.words.front();
   if (auto named = check_jobs({name}); !named) return named.error();
+  if (args.has("merge")) {
+    if (args.words.size() > 1 || args.given.size() > 1)
+      return usage_error(tr("--merge writes where the job was submitted: name no folder and no other option"));
+    return merge_results(context.daemon, name);
+  }
   const auto wish = read_wish(args);
   if (!wish) return wish.error();
   const auto reply = context.daemon.ask({.target = "/v1/jobs/" + escape(name)});

@@ -74,6 +74,7 @@ const Option fetch_options[] = {
     {"list", 0, "", N_("list the results with their sizes, and fetch nothing")},
     {"only", 0, "GLOB", N_("only these files; repeatable")},
     {"from-host", 0, "", N_("fetch from the job's host what was not collected; with --only, any file of the job")},
+    {"merge", 0, "", N_("merge the results into the folder and the mounts that this machine sent with the job")},
     {"deleted", 0, "", N_("fetch the files that the job deleted in its submission folder")},
     {"json", 0, "", N_("list: print JSON")},
     {"noheader", 'h', "", N_("list: print no header")},
