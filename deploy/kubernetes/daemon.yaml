@@ -32,20 +32,23 @@ spec:
             - {name: files, containerPort: 7701}
             - {name: enrolment, containerPort: 7702}
           readinessProbe:
-            exec: {command: [hansa, version]}
+            exec: {command: [sh, -c, "hansa version >/dev/null 2>&1 || { cat /tmp/problem; exit 1; }"]}
             periodSeconds: 5
             timeoutSeconds: 5
           resources:
-            requests: {cpu: 500m, memory: 512Mi}
+            requests: {cpu: 500m, memory: 512Mi, ephemeral-storage: 256Mi}
+            limits: {cpu: "2", memory: 2Gi}  # a quota of limits refuses a pod without them
           securityContext:
             allowPrivilegeEscalation: false
             readOnlyRootFilesystem: true
             capabilities: {drop: [ALL]}
           volumeMounts:
             - {name: site, mountPath: /var/lib/hansa}
+            - {name: settings, mountPath: /etc/hansa}
             - {name: tmp, mountPath: /tmp}
             - {name: tmp, mountPath: /var/tmp}
       volumes:
+        - {name: settings, configMap: {name: hansad, optional: true}}  # hansad.toml, policy.toml, pod templates
         - {name: tmp, emptyDir: {}}
   volumeClaimTemplates:
     - metadata:

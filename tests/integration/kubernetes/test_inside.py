@@ -21,6 +21,7 @@ class Inside(unittest.TestCase):
         testbed("volume", self.namespace.name)
         options = ["--site", "inside", "--advertise", "tcp://127.0.0.1:7700", "--default-image", BASH_IMAGE, "--pool", POOLS[0]]
         manifest = re.sub(r"image: .*", f"image: {image}", (MANIFESTS / "daemon.yaml").read_text())
+        self.namespace.set_quota(**{"limits.cpu": 8, "limits.memory": "8Gi"})
         self.namespace.apply(re.sub(r"args: .*", f"args: {json.dumps(options)}", manifest))
         self.wait_until_ready()
 
@@ -49,6 +50,18 @@ class Inside(unittest.TestCase):
         self.hansa("wait", job)
         self.assertEqual((self.hansa("logs", job), self.witness.count("job")), ("before\nafter", 1))
         self.namespace.wait_until_empty()
+
+    def set_policy(self, text):
+        self.namespace.apply({"apiVersion": "v1", "kind": "ConfigMap", "metadata": {"name": "hansad"}, "data": {"policy.toml": text}})
+        self.namespace.kubectl("annotate", "--overwrite", "pod/hansad-0", f"policy={text}")  # else the kubelet takes a minute
+
+    def test_a_mistake_in_the_config_map_is_named_and_mended_without_a_crash(self):
+        self.set_policy("[pirces]")
+        sites.wait_until(lambda: "pirces" in self.namespace.kubectl("get", "events"), "the readiness probe says why")
+        self.set_policy("# mended")
+        sites.wait_until(lambda: "mended" in self.namespace.kubectl("exec", "hansad-0", "--", "sh", "-c", "hansa policy show || true"),
+                         "the daemon has the new policy")
+        self.assertEqual(self.namespace.kubectl("get", "pod/hansad-0", "-o", "jsonpath={..restartCount}"), "0")
 
 
 if __name__ == "__main__":
