@@ -97,9 +97,10 @@ std::optional<Reason> why_not(const JobRequest& request, const SiteFacts& facts)
   if (auto reason = against_pod_images(request, facts.labels, facts.pools)) return reason;
   if (facts.is_self && is_platform_user(request.user) && !labels_meet(facts.labels, {isolates_label}))
     return ReasonCode::host_cannot_isolate;
-  if (facts.is_self && std::ranges::count(wishes.host_labels, sandbox_label) > 0 &&
-      !labels_meet(facts.labels, {sandbox_label}))
-    return ReasonCode::host_has_no_sandbox;
+  for (const char* label : {sandbox_label, separate_network_label}) {
+    if (facts.is_self && std::ranges::count(wishes.host_labels, label) > 0 && !labels_meet(facts.labels, {label}))
+      return lacking_ability(label);
+  }
   if (!facts.is_self && !labels_meet(facts.labels, wishes.host_labels))
     return lacking_ability(missing_label(facts, wishes.host_labels));
   return std::nullopt;

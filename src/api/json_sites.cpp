@@ -78,7 +78,8 @@ Json site_json(const SiteView& site) {
       view["title"] = label.substr(title_label.size());
     } else if (label.starts_with(currency_label)) {
       view["currency"] = label.substr(currency_label.size());
-    } else if (label == isolates_label || label == sandbox_label || label.starts_with(denial_prefix)) {
+    } else if (label == isolates_label || label == sandbox_label || label == separate_network_label ||
+               label.starts_with(denial_prefix)) {
       view["isolation"].push_back(label);
     } else if (!label.starts_with(ability_prefix)) {
       view["labels"].push_back(label);

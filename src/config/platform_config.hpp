@@ -35,6 +35,7 @@ struct PlatformConfig {
   std::uint32_t members_max = 200;
   bool isolating_hosts_only = true;
   bool sandboxing_hosts_only = false;
+  bool separate_networks_only = false;
 
   bool operator==(const PlatformConfig&) const = default;
 };

@@ -71,6 +71,10 @@ std::vector<Setting> platform_settings() {
       optional_path_setting({"platform", "templates", "The catalogue of job templates. SIGHUP reloads it."},
                             HANSA_AT(platform.templates)),
       switch_setting(
+          {"platform", "separate_networks_only",
+           "Run organisations' jobs only at sites that announce a separate network for each job, also for pods."},
+          HANSA_AT(platform.separate_networks_only)),
+      switch_setting(
           {"platform", "isolating_hosts_only",
            "Send organisations' jobs only to sites that keep guests apart. For this site that always holds."},
           HANSA_AT(platform.isolating_hosts_only)),

@@ -71,6 +71,7 @@ Status Daemon::Parts::open_platform(GatewayOptions& options) {
                    platform::Directory::open(*parts.store, directory_options(config.platform, keys, now)));
   if (!kept) return kept;
   access.directory = parts.directory.get();
+  access.separate_networks_only = config.platform.separate_networks_only;
   access.isolating_hosts_only = config.platform.isolating_hosts_only;
   access.sandboxing_hosts_only = access.isolating_hosts_only && config.platform.sandboxing_hosts_only;
 

@@ -22,6 +22,7 @@ struct PlatformAccess {
   platform::Directory* directory = nullptr;
   bool isolating_hosts_only = true;
   bool sandboxing_hosts_only = false;
+  bool separate_networks_only = false;
 
   TemplateAccess* templates = nullptr;  // also without platform.enabled
 };

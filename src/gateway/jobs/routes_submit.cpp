@@ -121,6 +121,7 @@ void limit_organisation_job(const PlatformAccess& access, JobForm& form, std::ve
   auto& request = form.request;
   form.needs.home = false;
   form.needs.paths.clear();
+  if (access.separate_networks_only) request.wishes.host_labels.emplace_back(separate_network_label);
   if (access.isolating_hosts_only) request.wishes.host_labels.emplace_back(isolates_label);
   if (access.sandboxing_hosts_only) request.wishes.host_labels.emplace_back(sandbox_label);
   if (request.home->mail_types.empty()) return;

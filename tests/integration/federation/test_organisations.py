@@ -218,6 +218,19 @@ class WithoutIsolation(PlatformSite):
         self.assertEqual(ana.log_of(ana.submit("echo $HANSA_SITE", needs=of_her_laptop)), "taihu\n")
 
 
+class WithSeparateNetworksOnly(PlatformSite):
+    pools = {"wujiang": PlatformSite.pools["wujiang"]}
+
+    @classmethod
+    def configure(cls):
+        cls.home.set("platform", "isolating_hosts_only = false\nseparate_networks_only = true")
+        config = Path(cls.home.config)
+        config.write_text(config.read_text().replace("\nsandbox_guests = true", ""))
+
+    def test_no_job_runs_where_guests_share_a_network(self):
+        self.assertIn(b"hansa:separate-network", self.company("Apart").ask("/v1/jobs", JOB | {"placement": AT_HOME}).body)
+
+
 class Durability(PlatformSite):
     pools = {"wujiang": PlatformSite.pools["wujiang"]}
 
