@@ -47,6 +47,15 @@ Result<Cluster> reach_cluster(const BackendSettings& settings, PoolFinder::Use u
   return cluster;
 }
 
+// Jobs that have waited for the daemon are planned at once, and must count what the cluster adds to their pods.
+void learn_admission(Cluster& cluster, const SiteName& site) {
+  bool is_news = false;
+  for (const auto& pool : cluster.pools)
+    is_news |= cluster.finder.learn_admitted(pool.pool.name, try_pod(cluster, pool, site).body);
+  if (!is_news) return;
+  if (auto found = cluster.finder.ask(*cluster.client, site)) cluster.take_pools(std::move(*found));
+}
+
 // A site with a new state folder must not announce itself while jobs of its old one run: their origins would start
 // them again.
 Status end_earlier_pods(ApiClient& client, const BackendSettings& settings) {
@@ -115,6 +124,7 @@ BackendAbilities abilities_in(const Cluster& cluster, const BackendSettings& set
     abilities.pools.push_back(each.pool);
     if (each.default_image.empty()) abilities.labels.push_back(needs_image_label(each.pool.name));
   }
+  abilities.labels.emplace_back(sandbox_label);
   abilities.bounds_guests = true;
   abilities.pools_come_and_go = settings.pools.empty();
   if (settings.own.of<KubernetesSettings>().network_policies_enforced) offer_networks(cluster, abilities);
@@ -142,6 +152,7 @@ Status open_site(const BackendSettings& settings, const RunFolders& folders, Clu
 Result<std::unique_ptr<Backend>> make_kubernetes_backend(const BackendSettings& settings) {
   auto cluster = reach_cluster(settings, PoolFinder::to_run);
   if (!cluster) return cluster.error();
+  if (cluster->finder.was_answered()) learn_admission(*cluster, settings.site);
   const RunFolders folders(settings.state_folder);
   if (auto opened = open_site(settings, folders, *cluster); !opened) return opened.error();
   auto resolved = settings;

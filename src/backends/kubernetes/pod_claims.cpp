@@ -43,7 +43,7 @@ std::vector<std::string> PodSupervisor::put_filler_first(PodRun& run, const PodP
   if (use.fills.empty()) return plan.volumes;
   use.removes = volumes_to_remove(use, use.attempt.room_bytes);
   for (const auto& volume : use.removes) claim_index_.note(volume, false);
-  const auto name = new_pod_prefix(plan.job) + "-fill";
+  const auto name = group_of_pod(run.pods.front().name) + "-fill";
   const Filler filler{name, server_.secret_of(name), pool.default_image, use.fills, use.removes};
   run.pods = {{.name = name, .manifest = filler_manifest(run.pods.front().manifest, filler)}};
   return sources;

@@ -111,6 +111,7 @@ Result<FoundPools> PoolFinder::ask(ApiClient& client, const SiteName& site) {
   const auto file = state_folder_ + "/kubernetes-pools.json";
   std::map<std::string, PodFacts> pods;
   const auto survey = ask_for_survey(client, site, pods);
+  was_answered_ = survey.ok();
   if (!survey) {
     const auto before = state_folder_.empty() ? Json() : json_of_file(file);
     if (before.is_object() || !declared_.empty()) return find_in(facts_of_survey(before));
@@ -150,7 +151,7 @@ Result<FoundPools> PoolFinder::find_in(const ClusterFacts& facts) {
 }
 
 bool PoolFinder::learn_admitted(const std::string& pool, const Json& pod) {
-  if (array_at(pod, {"spec", "containers"}).empty()) return false;
+  if (std::ranges::count(array_at(pod, {"spec", "containers"}), "job", role_of_container) == 0) return false;
   const auto sidecars = sidecars_of(pod);
   return std::exchange(sidecars_[pool], sidecars) != sidecars;
 }

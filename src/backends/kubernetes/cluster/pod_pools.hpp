@@ -45,6 +45,7 @@ class PoolFinder {
   // While the API server does not answer: the declared pools, or those of the last start.
   Result<FoundPools> ask(ApiClient& client, const SiteName& site);
   Result<FoundPools> find_in(const ClusterFacts& facts);
+  bool was_answered() const { return was_answered_; }
   // As the API server has returned it. True if it changes the pool.
   bool learn_admitted(const std::string& pool, const Json& pod);
 
@@ -54,7 +55,8 @@ class PoolFinder {
 
   KubernetesSettings settings_;
   std::vector<Pool> declared_;
-  std::string state_folder_;  // empty: nothing is kept
+  std::string state_folder_;   // empty: nothing is kept
+  bool was_answered_ = false;  // the last ask()
   NamesOfKinds names_;
   std::map<std::string, Demand> sidecars_;  // by pool
 };
