@@ -29,6 +29,11 @@
 #include "src/identity/key_text.hpp"
 #include "src/job_description/args.hpp"
 #include "src/os/standard_output.hpp"
+#include "src/job_description/needs/module_tree.hpp"
+#include "src/job_description/needs/job_needs.hpp"
+#include "src/job_description/shell_words.hpp"
+#include "src/os/find_program.hpp"
+#include "hansa/types/utf8.hpp"
 
 namespace {
 
@@ -204,6 +209,18 @@ void tell_of_machine(const InitOptions& options) {
     std::fprintf(stderr, "hansa: warning: %s\n", client::harmless(text).c_str());
 }
 
+// Returns how many there are.
+std::size_t find_modules_of_shell(InitOptions& options) {
+  for (const auto& folder : client::split_at_any(from_environment("MODULEPATH"), ":")) {
+    if (folder.starts_with('/') && is_utf8(folder) && !client::list_modules({folder}).empty())
+      options.module_paths.push_back(client::plain_path(folder));
+  }
+  const auto home = from_environment("MODULESHOME");
+  if (home.starts_with('/') && is_utf8(home) && client::path_exists(home + "/init/bash"))
+    options.module_home = client::plain_path(home);
+  return client::list_modules(options.module_paths).size();
+}
+
 int run(const std::vector<std::string>& arguments) {
   if (arguments.size() == 2 && arguments[0] == "--check-policy") return check_policy_file(arguments[1]);
   if (arguments.size() > 1 && arguments[0] == "--verify-audit") {
@@ -222,9 +239,13 @@ int run(const std::vector<std::string>& arguments) {
   for (const auto& [name, value] : args->given) {  // the configuration is TOML, and so UTF-8
     if (auto sound = client::check_text(value, &*args); !sound) return fail(sound.error());
   }
-  const auto options = options_from(*args);
+  auto options = options_from(*args);
+  const auto modules = find_modules_of_shell(options);
   if (auto made = init_site(options); !made) return fail(made.error());
   tell_of_machine(options);
+  if (modules > 0) {
+    client::print(tr("modules found in MODULEPATH: {}; to offer them to guests, set offer_modules = true in hansad.toml\n", std::to_string(modules)));
+  }
   if (options.is_system) {
     client::print(tr("{} is ready in {}\nstart it:   systemctl start hansad\nuse it:     hansa sites\n", options.site,
                      options.folder));

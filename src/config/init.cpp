@@ -117,6 +117,9 @@ Result<SiteConfig> config_of(const InitOptions& options) {
   config.images.enabled = true;
   if (!options.backend.empty()) config.backend.kind = options.backend;
   config.backend.run_as = options.run_as;
+  config.backend.module_paths = options.module_paths;
+  config.backend.module_home = options.module_home;
+  config.backend.offer_modules = options.module_paths.empty();  // the operator has not chosen those that were found
   for (const auto& kind : backend_kinds()) {
     if (kind.name == config.backend.kind && kind.set_up_new_site != nullptr) kind.set_up_new_site(config.backend.own);
   }

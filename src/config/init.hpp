@@ -29,6 +29,8 @@ struct InitOptions {
   std::string backend;
   std::string run_as;
   std::map<std::string, std::string> backend_keys;  // by "table.key"; a list gets the value as its only entry
+  std::vector<std::string> module_paths;
+  std::string module_home;
   std::vector<std::string> labels;
   std::vector<std::string> pools;  // in short form; none: what this machine has
   bool pretends = false;           // to have those

@@ -195,8 +195,7 @@ Result<RunSpec> RunLayout::specify(const StartRun& command, const JobPayload& pa
   run_as(is_personal(command) ? with_group(*account, command.request->home->group) : *account, payload, spec);
   auto preparation = read_preparation(settings_.environment_file);
   if (!preparation) return preparation.error();
-  spec.preparation = preparation_with_modules(*preparation, settings_.module_paths, payload.script,
-                                              command.is_foreign_at(settings_.site));
+  spec.preparation = preparation_with_modules(*preparation, settings_, command, payload.script);
   spec.tmp_folder = folders_.tmp_of(command.run);
   const auto home = reachable ? spec.tmp_folder + "/home" : spec.work_folder;
   const bool has_own_home = is_personal(command) && !account->home.empty() && account->name != account_.name;

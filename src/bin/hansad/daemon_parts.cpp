@@ -30,6 +30,7 @@
 #include "src/telemetry/transport_metrics.hpp"
 #include "src/templates/catalogue_file.hpp"
 #include "src/web/page_files.hpp"
+#include "src/bin/hansad/site_modules.hpp"
 
 namespace hansa {
 
@@ -123,10 +124,12 @@ Status Daemon::Parts::open_audit() {
 
 Status Daemon::Parts::open_backend() {
   if (const auto lines = read_preparation(config.backend.environment); !lines) return lines.error();
-  const auto modules = module_labels_in(config.backend.module_paths);
-  if (!modules) return modules.error();
-  config.labels.insert(config.labels.end(), modules->begin(), modules->end());
   auto settings = backend_settings(config, open_files, &inbox);
+  const auto modules = survey_modules(config, settings);
+  if (!modules) return modules.error();
+  config.labels.insert(config.labels.end(), modules->labels.begin(), modules->labels.end());
+  own_modules = modules->own;
+  for (const auto& text : modules->withheld) log_event(LogSeverity::info, "modules", {{"text", text}});
   settings.disk.need = [this](const RunKey& run) { return directory->files_need(run); };
   auto made = make_backend(config.backend.kind, settings);
   if (!made) return made.error();

@@ -60,6 +60,7 @@ struct Daemon::Parts {
   SiteConfig config;
   std::uint64_t open_files = 0;  // the soft limit of jobs
   SiteKeys keys;
+  std::vector<std::string> own_modules;
   BootClock clock;
   SodiumIds ids;
   std::shared_ptr<Addresses> addresses = std::make_shared<Addresses>();

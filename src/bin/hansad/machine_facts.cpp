@@ -8,6 +8,7 @@
 
 #include "hansa/types/architecture.hpp"
 #include "hansa/types/site_abilities.hpp"
+#include "hansa/types/modules.hpp"
 
 namespace hansa {
 
@@ -16,10 +17,15 @@ static std::set<std::string> labels_of_this_machine() {
   for (const auto* folder : {"/bin", "/usr/bin", "/usr/local/bin"}) {
     std::error_code error;
     for (const auto& entry : std::filesystem::directory_iterator(folder, error)) {
-      if (!is_python_name(entry.path().filename().native())) continue;
+      if (const auto name = entry.path().filename(); !is_python_name(name.native()) && name != "micromamba") continue;
       const auto real = std::filesystem::canonical(entry.path(), error);
       if (!error) labels.insert(interpreter_label(entry.path().native(), real.filename().native()));
     }
+  }
+  labels.insert({environment_files_label, brought_modules_label});
+  for (const std::string home : usual_module_homes) {
+    if (std::error_code error; std::filesystem::exists(home + "/init/bash", error))
+      labels.insert(interpreter_label(home, "module"));
   }
   return labels;
 }

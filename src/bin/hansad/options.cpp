@@ -74,7 +74,7 @@ BackendSettings backend_settings(const SiteConfig& config, std::uint64_t open_fi
   settings.handler = handler;
   settings.shim_path = config.backend.shim;
   settings.environment_file = config.backend.environment;
-  settings.module_paths = config.backend.module_paths;
+  if (config.backend.offer_modules) settings.module_paths = config.backend.module_paths;
   for (const auto& label : config.labels) {
     if (label.starts_with("path:/")) settings.shared_paths.push_back(label.substr(label.find('/')));
   }

@@ -21,6 +21,7 @@
 #include "src/os/nearest_existing.hpp"
 #include "src/scheduling/placement/registry.hpp"
 #include "src/templates/catalogue_file.hpp"
+#include "src/bin/hansad/site_modules.hpp"
 
 namespace hansa {
 namespace {
@@ -88,7 +89,8 @@ std::vector<std::string> obstacles_to_start(const SiteConfig& config) {
     for (auto& text : kind->obstacles(backend_settings(config, 0, nullptr))) obstacles.push_back(std::move(text));
   }
   note(read_preparation(config.backend.environment));
-  note(module_labels_in(config.backend.module_paths));
+  auto with_modules = backend_settings(config, 0, nullptr);
+  note(survey_modules(config, with_modules));
   if (traits.pools_from.empty() || !config.pools.empty()) {
     note(ActivePolicy().open(config));
   } else if (::access(config.policy.c_str(), F_OK) == 0) {

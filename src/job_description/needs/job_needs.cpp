@@ -7,6 +7,9 @@
 #include "src/job_description/needs/need_collector.hpp"
 #include "src/job_description/script_paths.hpp"
 #include "src/job_description/shell_words.hpp"
+#include "hansa/types/utf8.hpp"
+#include "src/bundle/files.hpp"
+#include "src/bundle/paths.hpp"
 
 namespace hansa::client {
 namespace {
@@ -132,6 +135,26 @@ std::string plain_path(const std::string& path) {
 bool is_on_every_machine(const std::string& path) {
   return path.size() < 2 ||
          is_among(path.substr(1, path.find('/', 1) - 1), " bin dev etc lib lib64 proc run sbin sys usr ");
+}
+
+bool is_within_any(const std::string& path, const std::set<std::string>& folders) {
+  for (auto above = path; !above.empty() && !folders.empty(); above = staging::parent_of(above)) {
+    if (folders.contains(above)) return true;
+  }
+  return false;
+}
+
+std::string real_path(const std::string& path) {
+  std::error_code error;
+  const auto real = std::filesystem::weakly_canonical(path, error);
+  return error ? path : plain_path(real);
+}
+
+std::string small_text_file(const std::string& path) {
+  std::error_code error;
+  if (!std::filesystem::is_regular_file(path, error)) return {};
+  const auto text = staging::read_file(path, 256u << 10);
+  return text ? text_of_file(*text) : "";
 }
 
 bool path_exists(const std::string& path) {

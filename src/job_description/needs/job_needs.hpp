@@ -60,5 +60,10 @@ bool belongs_to_image(const Finding& finding, const Surroundings& around);
 std::string plain_path(const std::string& path);  // without ".", ".." and a last slash
 bool is_on_every_machine(const std::string& path);
 bool path_exists(const std::string& path);
+bool is_within_any(const std::string& path, const std::set<std::string>& folders);
+std::string real_path(const std::string& path);  // without links, as far as it exists
+
+// Empty unless it is a regular file of at most 256 KiB.
+std::string small_text_file(const std::string& path);
 
 }  // namespace hansa::client

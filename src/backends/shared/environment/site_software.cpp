@@ -3,11 +3,12 @@
 #include <filesystem>
 #include <fstream>
 #include <iterator>
-#include <set>
+#include <algorithm>
 
 #include "hansa/types/modules.hpp"
 #include "hansa/types/utf8.hpp"
 #include "src/backends/shared/shell_quoted.hpp"
+#include "hansa/types/site_abilities.hpp"
 
 namespace hansa {
 namespace {
@@ -21,7 +22,7 @@ unset LOADEDMODULES _LMFILES_ "${!__MODULES_LM@}" "${!_ModuleTable@}"
 // After the site's lines, which may define `module` and may set MODULEPATH anew.
 constexpr const char* offer_modules = R"sh(
 set +eu
-for hansa_file in /usr/share/{lmod/lmod,modules,Modules}/init/bash /etc/profile.d/modules.sh; do
+for hansa_file in "${hansa_homes[@]/%//init/bash}" /etc/profile.d/modules.sh; do
   if ! declare -F module >/dev/null && [ -r "$hansa_file" ]; then . "$hansa_file"; fi
 done
 declare -F module >/dev/null || eval "$hansa_brought"
@@ -35,17 +36,14 @@ export MODULEPATH
 // Debian's sh takes no functions from its environment. The wrapper keeps the job's command in hansa_job.
 constexpr const char* use_bash_as_sh = R"sh(hansa_job=(/bin/bash --posix "${hansa_job[@]}"))sh";
 
-// `depth_left` ends circles of links.
-void find_modules(const std::filesystem::path& folder, const std::string& above, int depth_left,
-                  std::set<std::string>& labels) {
-  std::error_code error, unused;
-  for (std::filesystem::directory_iterator entry(folder, error), end; !error && entry != end; entry.increment(error)) {
-    const auto& path = entry->path();
-    const auto name = (path.extension() == ".lua" ? path.stem() : path.filename()).string();
-    if (!is_module_name(name) || !is_module_name(above + name) || name == "default") continue;
-    if (entry->is_regular_file(unused)) labels.insert(module_label(above + name));
-    if (depth_left > 0 && entry->is_directory(unused)) find_modules(path, above + name + "/", depth_left - 1, labels);
-  }
+// Both Lmod and Environment Modules read this file.
+std::string alias_lines(const std::map<std::string, std::string>& aliases) {
+  if (aliases.empty()) return {};
+  std::string text = "#%Module";
+  for (const auto& [name, real] : aliases) text.append("\nmodule-alias ").append(name).append(" ").append(real);
+  return "hansa_file=$(mktemp) && { echo " + shell_quoted(text) + R"sh(; cat "$MODULERCFILE" 2>/dev/null; } >"$hansa_file"
+export MODULERCFILE=$hansa_file ${LMOD_MODULERCFILE:+"LMOD_MODULERCFILE=$LMOD_MODULERCFILE:$hansa_file"}
+)sh";
 }
 
 }  // namespace
@@ -69,28 +67,23 @@ Result<std::string> read_preparation(const std::string& path) {
   return text;
 }
 
-std::string preparation_with_modules(const std::string& preparation, const std::vector<std::string>& folders,
-                                     const std::string& script, bool is_guest) {
-  if (folders.empty()) return preparation;
-  std::string lines = is_guest ? forget_modules_of_home : "hansa_brought=\n";
-  lines += ". <(echo " + shell_quoted(preparation + "\n") + ")\nhansa_folders=(";
-  for (const auto& folder : folders) lines.append(shell_quoted(folder)).append(" ");
-  lines.append(")").append(offer_modules);
+std::string preparation_with_modules(const std::string& preparation, const BackendSettings& settings,
+                                     const StartRun& command, const std::string& script) {
+  const bool is_guest = command.is_foreign_at(settings.site);
+  const bool brings_own = is_guest && std::ranges::count(command.request->wishes.host_labels, brought_modules_label) > 0;
+  const auto modules = is_guest && (brings_own || !settings.modules.is_offered) ? ModuleSetup() : settings.modules;
+  if (modules.paths.empty() && !brings_own) return preparation;
+  std::string lines = brings_own ? "hansa_brought=$(declare -f module ml; declare -p MODULEPATH LMOD_CMD 2>/dev/null)\n"
+                      : is_guest ? forget_modules_of_home
+                                 : "hansa_brought=\n";
+  lines += ". <(echo " + shell_quoted(preparation + "\n") + ")\n" + (brings_own ? "eval \"$hansa_brought\"\n" : "");
+  lines += "hansa_homes=(" + (modules.home.empty() ? "" : shell_quoted(modules.home));
+  for (const auto* home : usual_module_homes) lines.append(" ").append(home);
+  lines += ") hansa_folders=(";
+  for (const auto& folder : modules.paths) lines.append(shell_quoted(folder)).append(" ");
+  lines.append(")").append(offer_modules).append(alias_lines(modules.aliases));
   const bool is_for_sh = script.starts_with("#!/bin/sh\n") || script.starts_with("#!/usr/bin/env sh\n");
   return is_for_sh && !modules_loaded_by(script).empty() ? lines + use_bash_as_sh : lines;
-}
-
-Result<std::vector<std::string>> module_labels_in(const std::vector<std::string>& folders) {
-  constexpr int depth_max = 4;
-  std::set<std::string> labels, names;
-  for (const auto& folder : folders) find_modules(folder, "", depth_max, labels);
-  for (const auto& label : labels) names.insert(label.substr(0, label.find('=')));
-  if (names.size() > module_labels_max) {
-    return refusal("backend.module_paths holds " + std::to_string(names.size()) + " modules, and a site can announce " +
-                   std::to_string(module_labels_max) + ": name fewer folders");
-  }
-  const auto& announced = labels.size() > module_labels_max ? names : labels;
-  return std::vector<std::string>(announced.begin(), announced.end());
 }
 
 }  // namespace hansa

@@ -2,9 +2,9 @@
 #pragma once
 
 #include <string>
-#include <vector>
 
 #include "hansa/types/result.hpp"
+#include "src/backends/shared/settings.hpp"
 
 namespace hansa {
 
@@ -12,15 +12,8 @@ namespace hansa {
 // folder.
 Result<std::string> read_preparation(const std::string& path);
 
-// Adds the lines that let a job with this script load the modules in `folders`.
-std::string preparation_with_modules(const std::string& preparation, const std::vector<std::string>& folders,
-                                     const std::string& script, bool is_guest);
-
-// Labels are part of the site's record, which every member keeps.
-inline constexpr std::size_t module_labels_max = 2'000;
-
-// "module:gcc=12.2" for each module file below these folders, as Environment Modules and Lmod lay them out. Where that
-// would be too many, the names without versions; an error if even those are.
-Result<std::vector<std::string>> module_labels_in(const std::vector<std::string>& folders);
+// Adds the lines that let this job load the site's modules, or those that it brings.
+std::string preparation_with_modules(const std::string& preparation, const BackendSettings& settings,
+                                     const StartRun& command, const std::string& script);
 
 }  // namespace hansa
