@@ -12,6 +12,7 @@
 #include <vector>
 
 #include "hansa/types/translation.hpp"
+#include "hansa/types/utf8.hpp"
 #include "src/audit/audit_verify.hpp"
 #include "src/backup/site_backup.hpp"
 #include "src/billing/bill_file.hpp"
@@ -28,12 +29,11 @@
 #include "src/config/site_config.hpp"
 #include "src/identity/key_text.hpp"
 #include "src/job_description/args.hpp"
-#include "src/os/standard_output.hpp"
-#include "src/job_description/needs/module_tree.hpp"
 #include "src/job_description/needs/job_needs.hpp"
+#include "src/job_description/needs/module_tree.hpp"
 #include "src/job_description/shell_words.hpp"
 #include "src/os/find_program.hpp"
-#include "hansa/types/utf8.hpp"
+#include "src/os/standard_output.hpp"
 
 namespace {
 
@@ -244,7 +244,9 @@ int run(const std::vector<std::string>& arguments) {
   if (auto made = init_site(options); !made) return fail(made.error());
   tell_of_machine(options);
   if (modules > 0) {
-    client::print(tr("modules found in MODULEPATH: {}; to offer them to guests, set offer_modules = true in hansad.toml\n", std::to_string(modules)));
+    client::print(
+        tr("modules found in MODULEPATH: {}; to offer them to guests, set offer_modules = true in hansad.toml\n",
+           std::to_string(modules)));
   }
   if (options.is_system) {
     client::print(tr("{} is ready in {}\nstart it:   systemctl start hansad\nuse it:     hansa sites\n", options.site,

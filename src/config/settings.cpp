@@ -1,9 +1,9 @@
 // The keys that say what a site is: its name, addresses, files, backend.
 #include <algorithm>
 
+#include "hansa/types/modules.hpp"
 #include "messages/allowed.hpp"
 #include "src/config/setting.hpp"
-#include "hansa/types/modules.hpp"
 
 namespace hansa {
 namespace {
@@ -256,19 +256,25 @@ std::vector<Setting> backend_settings() {
                    HANSA_AT(backend.module_paths), ReasonCode::allows_absolute_paths,
                    [](std::string_view text) { return text.starts_with('/'); }),
       switch_setting({"backend", "offer_modules",
-                      "Show these modules and their software to guests, read-only, and announce those that a guest can load. hansa init writes false if it finds modules."},
+                      "Show these modules and their software to guests, read-only, and announce those that a guest can "
+                      "load. hansa init writes false if it finds modules."},
                      HANSA_AT(backend.offer_modules)),
       optional_path_setting({"backend", "module_home",
-                             "The folder of Lmod or Environment Modules that holds init/bash. hansa init takes it from MODULESHOME; empty: the one in /usr/share."},
+                             "The folder of Lmod or Environment Modules that holds init/bash. hansa init takes it from "
+                             "MODULESHOME; empty: the one in /usr/share."},
                             HANSA_AT(backend.module_home)),
-      list_setting({"backend", "module_aliases", "Names that scripts use, each with the module of this site that stands for it."},
-                   HANSA_AT(backend.module_aliases), {ReasonCode::allows_list, {{"example", R"(["python/3.11=Python/3.11.4"])"}}},
+      list_setting({"backend", "module_aliases",
+                    "Names that scripts use, each with the module of this site that stands for it."},
+                   HANSA_AT(backend.module_aliases),
+                   {ReasonCode::allows_list, {{"example", R"(["python/3.11=Python/3.11.4"])"}}},
                    [](std::string_view text) {
                      const auto equals = text.find('=');
-                     return equals != text.npos && is_module_name(text.substr(0, equals)) && is_module_name(text.substr(equals + 1));
+                     return equals != text.npos && is_module_name(text.substr(0, equals)) &&
+                            is_module_name(text.substr(equals + 1));
                    }),
       list_setting({"backend", "modules_kept",
-                    "Modules whose folders hansa prepare must not send to other sites, such as licensed software. A * stands for any text."},
+                    "Modules whose folders hansa prepare must not send to other sites, such as licensed software. A * "
+                    "stands for any text."},
                    HANSA_AT(backend.modules_kept), {ReasonCode::allows_list, {{"example", R"(["matlab", "vasp/6*"])"}}},
                    [](std::string_view text) {
                      std::string name(text);

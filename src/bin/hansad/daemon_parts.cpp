@@ -16,6 +16,7 @@
 #include "src/backends/shared/hidden_runs.hpp"
 #include "src/bin/hansad/machine_facts.hpp"
 #include "src/bin/hansad/options.hpp"
+#include "src/bin/hansad/site_modules.hpp"
 #include "src/home/local_accounts.hpp"
 #include "src/identity/secret_file.hpp"
 #include "src/identity/sodium.hpp"
@@ -30,7 +31,6 @@
 #include "src/telemetry/transport_metrics.hpp"
 #include "src/templates/catalogue_file.hpp"
 #include "src/web/page_files.hpp"
-#include "src/bin/hansad/site_modules.hpp"
 
 namespace hansa {
 

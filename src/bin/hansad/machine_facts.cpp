@@ -7,8 +7,8 @@
 #include <set>
 
 #include "hansa/types/architecture.hpp"
-#include "hansa/types/site_abilities.hpp"
 #include "hansa/types/modules.hpp"
+#include "hansa/types/site_abilities.hpp"
 
 namespace hansa {
 

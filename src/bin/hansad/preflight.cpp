@@ -11,6 +11,7 @@
 #include "src/backends/shared/run_layout.hpp"
 #include "src/bin/hansad/active_policy.hpp"
 #include "src/bin/hansad/options.hpp"
+#include "src/bin/hansad/site_modules.hpp"
 #include "src/config/addresses.hpp"
 #include "src/config/client_secret.hpp"
 #include "src/config/policy_file.hpp"
@@ -21,7 +22,6 @@
 #include "src/os/nearest_existing.hpp"
 #include "src/scheduling/placement/registry.hpp"
 #include "src/templates/catalogue_file.hpp"
-#include "src/bin/hansad/site_modules.hpp"
 
 namespace hansa {
 namespace {

@@ -42,7 +42,8 @@ class ModuleOffer {
  public:
   ModuleOffer(const BackendConfig& backend, const BackendSettings& settings)
       : files(client::list_modules(backend.module_paths)), backend_(backend), settings_(settings), command_(backend) {
-    for (const auto* list : {&backend.module_paths, &settings.shared_paths, &settings.own.of<MountSettings>().guest_folders})
+    for (const auto* list :
+         {&backend.module_paths, &settings.shared_paths, &settings.own.of<MountSettings>().guest_folders})
       declared_.insert(list->begin(), list->end());
     if (const auto account = resolve_account(backend.run_as, backend.guest_user)) guest_ = *account;
     lack_of_command_ = lack_of_command();
@@ -64,14 +65,16 @@ class ModuleOffer {
 
   std::string lack_of_command() {
     if (!backend_.traits().has_local_software) return "this machine's software";
-    if (client::path_exists(command_.home + "/init/bash")) return show(client::folders_of_module_command(command_.home));
+    if (client::path_exists(command_.home + "/init/bash"))
+      return show(client::folders_of_module_command(command_.home));
     const bool may_be_defined = command_.is_operators || (!is_sandboxed() && !backend_.environment.empty());
     return may_be_defined ? "" : "the command module: install it, or set backend.module_home";
   }
 
   std::string lack_of(const client::InstalledModule& one) {
     if (!lack_of_command_.empty()) return lack_of_command_;
-    const bool is_tcl_only = !command_.is_operators && !command_.home.empty() && !client::path_exists(command_.home + "/libexec/lmod");
+    const bool is_tcl_only =
+        !command_.is_operators && !command_.home.empty() && !client::path_exists(command_.home + "/libexec/lmod");
     if (one.file.ends_with(".lua") && is_tcl_only) return "Lmod";
     if (!one.missing.empty()) return one.missing;
     if (one.effects.is_computed && is_sandboxed()) return "folders that the module computes";
@@ -99,7 +102,8 @@ class ModuleOffer {
   }
 
   bool is_given(const std::string& path) const {
-    return client::is_on_every_machine(path) || client::is_within_any(path, declared_) || client::is_within_any(path, shown);
+    return client::is_on_every_machine(path) || client::is_within_any(path, declared_) ||
+           client::is_within_any(path, shown);
   }
 
   bool is_readable(const std::string& path) const {
@@ -111,7 +115,9 @@ class ModuleOffer {
 
   // A line in a module file does not open a home, a whole file system or the site's own folders.
   bool is_private(const std::string& path) const {
-    const auto overlaps = [&](const std::string& own) { return path_is_within(own, path) || path_is_within(path, own); };
+    const auto overlaps = [&](const std::string& own) {
+      return path_is_within(own, path) || path_is_within(path, own);
+    };
     return path.rfind('/') == 0 || is_system_path(path) || (is_sandboxed() && path_is_within(path, "/home")) ||
            !staging::why_folder_stays(path, from_environment("HOME")).empty() || overlaps(settings_.state_folder) ||
            std::ranges::any_of(settings_.hidden, overlaps);
@@ -162,7 +168,8 @@ Result<SiteModules> survey_modules(const SiteConfig& config, BackendSettings& se
     if (!backend.offer_modules) continue;
     const auto lack = offer.lack_of(real_name);
     if (lack.empty()) found.labels.push_back(module_label(name));
-    if (!lack.empty()) found.withheld.push_back(std::string(name).append(" is not announced: a guest lacks ").append(lack));
+    if (!lack.empty())
+      found.withheld.push_back(std::string(name).append(" is not announced: a guest lacks ").append(lack));
   }
   if (auto fits = fit_module_labels(found.labels); !fits) return fits.error();
   if (!found.labels.empty()) std::ranges::copy(offer.shown, std::back_inserter(settings.module_paths));

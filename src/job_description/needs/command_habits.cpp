@@ -1,8 +1,8 @@
 // What well-known commands use without naming it.
 #include <algorithm>
 
+#include "hansa/types/letter_case.hpp"
 #include "hansa/types/translation.hpp"
-#include "src/bundle/files.hpp"
 #include "src/job_description/needs/need_collector.hpp"
 #include "src/job_description/shell_words.hpp"
 
@@ -39,40 +39,23 @@ void note_git(const std::string& verb, const TextScope& scope, NeedCollector& fo
   if (!is_among(verb, " clone init --version ")) found.note_repository(scope);
 }
 
-// `conda run -n base` needs only the installation of conda itself, which is judged as a program.
-bool conda_chooses_environment(const std::vector<std::string>& words) {
-  for (std::size_t i = 0; i < words.size(); ++i) {
-    const auto& word = words[i];
-    if (is_among(word, " activate create ")) return true;
-    if (is_among(word, " -n --name ")) return i + 1 == words.size() || words[i + 1] != "base";
-    if (word.starts_with("-n") || word.starts_with("--name=")) return !is_among(word, " -nbase --name=base ");
-  }
-  return false;
-}
-
-bool activates_by_name(const std::string& name, const std::vector<std::string>& words) {
-  if (name == "spack") return std::ranges::any_of(words, [](const auto& w) { return is_among(w, " load activate "); });
-  if (!is_among(name, " source . ") || words.empty()) return name == "workon";
-  return words[0] == "activate" || (words[0].ends_with("/activate") && words.size() > 1 && words[1] != "base");
-}
-
-// The conda of an image finds environments below the user's home too.
-void note_named_environment(const std::string& command, const TextScope& scope, NeedCollector& found) {
-  found.add({.kind = NeedKind::environment, .text = tr("uses {}", staging::in_quotes(without_marks(command)))}, scope);
-  for (const auto& word : split_at_any(command, " =")) {
-    const auto folder = scope.variable("HOME") + "/.conda/envs/" + word;
-    if (path_exists(without_marks(folder) + "/conda-meta")) found.note_path(folder, scope, PathUse::handled);
-  }
-}
-
 }  // namespace
+
+bool suggests_output(std::string_view name) {
+  return std::ranges::any_of(
+      split_at_any(in_lower_case(std::string(name)), " \t-_./=(),[]\"0123456789"), [](const auto& word) {
+        const auto stems = {"output", "result", "checkpoint", "ckpt", "save", "write", "dump", "experiment"};
+        return std::ranges::any_of(stems, [&](const char* stem) { return word.starts_with(stem); }) ||
+               is_among(word,
+                        " o out outs outdir outfile runs rundir log logs logdir workdir dest tmp tmpdir mkdir makedirs "
+                        "wandb mlruns tensorboard ");
+      });
+}
 
 void note_habits(const std::string& name, const std::string& arguments, const TextScope& scope, NeedCollector& found) {
   const auto words = found.split_paths(arguments, " ");
   const auto verb = words.empty() ? "" : words.front();
   const bool is_conda = is_among(name, " conda mamba micromamba ");
-  if (is_conda ? conda_chooses_environment(words) : activates_by_name(name, words))
-    note_named_environment(name + " " + arguments, scope, found);
   if (is_conda ? std::ranges::count(words, "create") > 0 : name == "spack" && verb == "install")
     found.needs.makes_environment = true;
   const bool calls_pip = name != "echo" && arguments.find("pip install") != arguments.npos;

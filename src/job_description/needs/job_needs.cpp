@@ -4,12 +4,13 @@
 
 #include "hansa/types/mount_path.hpp"
 #include "hansa/types/translation.hpp"
-#include "src/job_description/needs/need_collector.hpp"
-#include "src/job_description/script_paths.hpp"
-#include "src/job_description/shell_words.hpp"
 #include "hansa/types/utf8.hpp"
 #include "src/bundle/files.hpp"
 #include "src/bundle/paths.hpp"
+#include "src/job_description/needs/need_collector.hpp"
+#include "src/job_description/needs/python_environment.hpp"
+#include "src/job_description/script_paths.hpp"
+#include "src/job_description/shell_words.hpp"
 
 namespace hansa::client {
 namespace {
@@ -42,9 +43,11 @@ TextScope scope_of_job(const Surroundings& around) {
   return scope;
 }
 
-void read_settings(const std::string& text, const TextScope& scope, PathUse use, NeedCollector& found) {
+void read_settings(const std::string& text, TextScope& scope, PathUse use, NeedCollector& found) {
   for (const auto& line : split_at_any(text, "\r\n")) {
     const auto content = line.substr(0, line.find('#'));
+    scope.access = suggests_output(content.substr(0, content.find_first_of(":=/"))) ? PathAccess::may_be_written
+                                                                                    : PathAccess::read;
     if (use == PathUse::read) found.note_address(content, scope);
     for (auto word : found.split_paths(content, " \t\"'=:,;[]<>")) {
       if (word.starts_with("$(HOME)")) word.replace(0, 7, "$HOME");  // of make
@@ -55,6 +58,25 @@ void read_settings(const std::string& text, const TextScope& scope, PathUse use,
         found.note_path(expand_word(word, scope, found), scope, use);
       }
     }
+  }
+}
+
+// A folder that only leads to others is not needed itself.
+void drop_prefixes(NeedCollector& found) {
+  std::set<std::string> paths{found.around().folder};
+  for (const auto& finding : found.needs.findings) paths.insert(finding.path);
+  std::erase_if(found.needs.findings, [&](const Finding& finding) {
+    if (finding.kind == NeedKind::environment || !(finding.is_prefix || found.prefixes.contains(finding.path)))
+      return false;
+    const auto below = paths.lower_bound(finding.path + "/");
+    return below != paths.end() && path_is_within(*below, finding.path);
+  });
+}
+
+void add_named_environments(JobNeeds& needs) {
+  for (const auto& finding : needs.findings) {
+    const auto folder = finding.kind == NeedKind::environment ? finding.path : environment_of_program(finding.path);
+    if (!folder.empty()) needs.named_environments.insert(folder);
   }
 }
 
@@ -111,6 +133,8 @@ JobNeeds find_needs(const Work& work, const Surroundings& around) {
     found.note_address(scope.variable("@"), scope);
   }
   for (const auto* name : server_variables) found.note_address("server " + scope.variable(name), scope);
+  drop_prefixes(found);
+  add_named_environments(found.needs);
   return std::move(found.needs);
 }
 
@@ -120,7 +144,7 @@ bool belongs_to_image(const Finding& finding, const Surroundings& around) {
   if (finding.kind != NeedKind::path && finding.kind != NeedKind::software) return false;
   const auto parts = split_at_any(finding.path, "/");
   if (parts.empty() || (around.home.size() > 1 && path_is_within(finding.path, plain_path(around.home)))) return false;
-  if (is_among(parts[0], " app opt root workspace ")) return true;
+  if (is_among(parts[0], " app opt root usr workspace ")) return true;
   if (parts[0] == "var") return !path_is_within(finding.path, "/var/tmp");
   if (!is_among(parts[0], " home media mnt srv ")) return !path_exists("/" + parts[0]);
   return parts.size() == 1 || !path_exists("/" + parts[0] + "/" + parts[1]);

@@ -4,6 +4,7 @@
 
 #include <cstdint>
 #include <map>
+#include <optional>
 #include <set>
 #include <string>
 #include <vector>
@@ -22,6 +23,7 @@ struct Surroundings {
   JobVariables variables = {};            // that the job gets
   std::set<std::string> sent_files = {};  // relative to the folder
   std::string container_mounts = {};      // as the option of Pyxis names them
+  std::set<std::string> mounted = {};     // at their own paths: their scripts are read like the folder's
 };
 
 enum class NeedKind : std::uint8_t {
@@ -33,10 +35,15 @@ enum class NeedKind : std::uint8_t {
   site,         // anything else that only the own site has
 };
 
+enum class PathAccess : std::uint8_t { read, may_be_written, written };
+
 struct Finding {
   NeedKind kind = NeedKind::site;
   std::string text;       // follows "the job": "names '../data' in train.py"
   std::string path = {};  // absolute; empty: no other site can declare it
+  PathAccess access = PathAccess::read;
+  bool is_prefix = false;  // the job only builds other paths from it
+  bool is_cache = false;   // that a library chooses
 };
 
 struct JobNeeds {
@@ -49,12 +56,24 @@ struct JobNeeds {
   unsigned glibc_minor = 0;                   // that these need
   std::vector<std::string> modules;           // that it loads
   std::vector<std::string> container_mounts;  // of Pyxis, as far as their variables are known
+  std::vector<std::string> module_paths;      // where it looks for them
+  std::set<std::string> host_labels;
+  JobVariables variables;  // that it needs at another site, and that change nothing here
+  // Outside the folder: environments, and the user's own site-packages.
+  std::set<std::string> named_environments;
+  // That belong to these, such as micromamba. With a text, that goes in place of the file's.
+  std::map<std::string, std::optional<std::string>> single_files;
 };
 
 JobNeeds find_needs(const Work& work, const Surroundings& around);
 
 // Whether a job in an image means a part of that image by this, and no file of its user or its site.
 bool belongs_to_image(const Finding& finding, const Surroundings& around);
+
+// Whether an option, a variable or a folder of this name is likely to be for results: "--save-dir", "runs".
+bool suggests_output(std::string_view name);
+// ~/.bashrc and its kin.
+bool is_startup_file(const std::string& path, const std::string& home);
 
 // Paths as text, all absolute.
 std::string plain_path(const std::string& path);  // without ".", ".." and a last slash

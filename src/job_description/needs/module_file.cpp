@@ -57,7 +57,9 @@ class ModuleTextReader {
   }
 
   bool takes(std::string_view mark) { return rest_.starts_with(mark) && !take(mark.size()).empty(); }
-  std::string value_of(const std::string& name) const { return values_.contains(name) ? values_.at(name) : unknown_text; }
+  std::string value_of(const std::string& name) const {
+    return values_.contains(name) ? values_.at(name) : unknown_text;
+  }
 
   // Up to the closing bracket.
   std::vector<std::string> tcl_words(int depth) {
@@ -93,7 +95,8 @@ class ModuleTextReader {
 
   std::string lua_term(int depth) {
     if (rest_.starts_with('"') || rest_.starts_with('\'')) return take_through(take(1));
-    if (rest_.starts_with("[[") || rest_.starts_with("[=")) return take_through("]" + (take(1), take_through("[")) + "]");
+    if (rest_.starts_with("[[") || rest_.starts_with("[="))
+      return take_through("]" + (take(1), take_through("[")) + "]");
     takes("os.");
     std::vector words{take(name_length(rest_))};
     skip_lua_space();

@@ -2,7 +2,9 @@
 #include <utility>
 
 #include "hansa/types/modules.hpp"
+#include "src/job_description/needs/module_tree.hpp"
 #include "src/job_description/needs/need_collector.hpp"
+#include "src/job_description/shell_words.hpp"
 
 namespace hansa::client {
 
@@ -12,13 +14,25 @@ static void read_modules_with(const std::vector<std::string>& typed, const TextS
   add_modules_of_command(words, found.needs.modules);
 }
 
+// A module that goes along has the same programs everywhere.
+static void follow_module(const std::string& name, TextScope& scope, NeedCollector& found) {
+  const auto& paths = found.needs.module_paths = split_at_any(without_marks(scope.variable("MODULEPATH")), ":");
+  const auto& mounted = found.around().mounted;
+  const auto installed = mounted.empty() || !found.spend(16'384) ? std::nullopt : find_module(paths, name);
+  if (!installed || !is_within_any(installed->file, mounted)) return;
+  for (const auto& folder : installed->effects.programs) scope.variables["PATH"].insert(0, folder + ":");
+}
+
 // A variable counts with each value that the script has given it.
-void read_module_command(const std::vector<std::string>& typed, const std::vector<std::string>& words,
-                         const TextScope& scope, NeedCollector& found) {
+void read_module_command(const std::vector<std::string>& typed, const std::vector<std::string>& words, TextScope& scope,
+                         NeedCollector& found) {
+  if (words.size() > 2 && words[0] == "module" && words[1] == "use")
+    scope.variables["MODULEPATH"].insert(0, scope.path_of(words.back()) + ":");
   std::vector<std::string> loaded;
   add_modules_of_command(words, loaded);
   if (loaded.empty()) return;
   for (const auto& name : loaded) add_module(name, found.needs.modules);
+  for (const auto& name : loaded) follow_module(name, scope, found);
   const auto used_before = std::exchange(found.variables_used, {});
   read_modules_with(typed, scope, found);
   for (const auto& name : std::exchange(found.variables_used, used_before)) {

@@ -99,7 +99,8 @@ InstalledModule read_module(const std::string& name, const std::string& file) {
     if (is_own) add_software_folder(path, found.folders);
     if (!is_own && !is_system_path(path) && path_exists(path)) found.others.insert(path);
   }
-  std::erase_if(found.folders, [all = found.folders](const auto& f) { return is_within_any(staging::parent_of(f), all); });
+  std::erase_if(found.folders,
+                [all = found.folders](const auto& f) { return is_within_any(staging::parent_of(f), all); });
   std::erase_if(found.others, [&](const auto& path) { return is_within_any(path, found.folders); });
   return found;
 }
@@ -108,7 +109,8 @@ std::optional<InstalledModule> find_module(const std::vector<std::string>& paths
   if (!is_module_name(name) || name.find("..") != name.npos) return std::nullopt;
   const auto files = list_modules(paths, name);
   if (files.empty()) return std::nullopt;
-  auto chosen = std::ranges::find_if(files, [](const auto& each) { return is_default_version(each.first, each.second); });
+  auto chosen =
+      std::ranges::find_if(files, [](const auto& each) { return is_default_version(each.first, each.second); });
   if (chosen == files.end()) {
     chosen = std::ranges::max_element(
         files, [](const auto& a, const auto& b) { return ::strverscmp(a.first.c_str(), b.first.c_str()) < 0; });
@@ -116,7 +118,8 @@ std::optional<InstalledModule> find_module(const std::vector<std::string>& paths
   return read_module(chosen->first, chosen->second);
 }
 
-std::optional<std::vector<InstalledModule>> find_modules(std::vector<std::string> paths, std::vector<std::string> names) {
+std::optional<std::vector<InstalledModule>> find_modules(std::vector<std::string> paths,
+                                                         std::vector<std::string> names) {
   std::vector<InstalledModule> all;
   for (std::size_t i = 0; i < names.size(); ++i) {
     auto found = find_module(paths, names[i]);

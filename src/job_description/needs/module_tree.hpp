@@ -29,7 +29,8 @@ InstalledModule read_module(const std::string& name, const std::string& file);
 std::optional<InstalledModule> find_module(const std::vector<std::string>& paths, const std::string& name);
 
 // These and all that they load. Nothing if one is not installed, or its folders are not known.
-std::optional<std::vector<InstalledModule>> find_modules(std::vector<std::string> paths, std::vector<std::string> names);
+std::optional<std::vector<InstalledModule>> find_modules(std::vector<std::string> paths,
+                                                         std::vector<std::string> names);
 
 // The first of the usual homes of the command `module` that this machine has; empty: none.
 std::string usual_module_home();

@@ -67,6 +67,10 @@ std::string TextScope::resolve(const std::string& word) const {
   return folder + "/" + word;
 }
 
+std::string TextScope::path_of(const std::string& word) const {
+  return plain_path(without_marks(resolve(word)));
+}
+
 std::string TextScope::search(const std::vector<std::string>& folders, const std::string& name) const {
   for (const auto& each : folders) {
     auto path = resolve(each).append("/").append(name);
@@ -87,7 +91,7 @@ std::string NeedCollector::note_path(const std::string& word, const TextScope& s
     // Any word is a relative path. The folder outside in which it would lie was noted when the job went there.
     if (marked == word || word.find("..") != word.npos || is_left_out_of(scope.variable("CONDA_PREFIX"), path))
       note_outside(word, marked, scope, use);
-    return {};
+    return mounted_file(path);
   }
   const auto root = from_folder + around_.folder;
   if (!marked.starts_with(root) || staging::leads_out(plain_path("." + marked.substr(root.size()))))
@@ -95,10 +99,17 @@ std::string NeedCollector::note_path(const std::string& word, const TextScope& s
   return note_inside(path, scope, use);
 }
 
+std::string NeedCollector::mounted_file(const std::string& path) const {
+  std::error_code error;
+  const bool is_one = is_within_any(path, around_.mounted) && std::filesystem::is_regular_file(path, error);
+  return is_one && environment_of_program(path).empty() && !is_startup_file(path, around_.home) ? path : "";
+}
+
 void NeedCollector::note_outside(const std::string& word, const std::string& marked, const TextScope& scope,
                                  PathUse use) {
   const auto path = known_part(plain_path(without_marks(marked)));
   if (use == PathUse::mentioned && (word.find('/') == word.npos || !path_exists(path))) return;
+  if (scope.is_startup && (!path_exists(path) || scope.only_assigns)) return;
   const auto kind = marked.front() == from_home     ? NeedKind::home
                     : marked.front() == from_folder ? NeedKind::parent
                                                     : NeedKind::path;
@@ -111,7 +122,12 @@ void NeedCollector::note_outside(const std::string& word, const std::string& mar
     shown = tr("{} (by ${})", shown, name);
     break;
   }
-  add({.kind = kind, .text = tr("names {}", shown), .path = path}, scope);
+  add({.kind = kind,
+       .text = tr("names {}", shown),
+       .path = path,
+       .access = use == PathUse::written ? PathAccess::written : scope.access,
+       .is_prefix = scope.only_assigns},
+      scope);
 }
 
 std::string NeedCollector::note_software(const std::string& path, const std::string& name, const TextScope& scope) {
@@ -122,7 +138,7 @@ std::string NeedCollector::note_software(const std::string& path, const std::str
     const auto text = tr("takes {} from {}", staging::shown_path(name), staging::in_quotes(plain));
     add({.kind = NeedKind::software, .text = text, .path = plain}, scope);
   }
-  return {};
+  return mounted_file(plain);
 }
 
 void NeedCollector::note_mounts(const std::string& list, const TextScope& scope) {
@@ -163,10 +179,18 @@ bool NeedCollector::note_compiled(const std::string& file, const TextScope& scop
 
 void NeedCollector::add(Finding finding, const TextScope& scope) {
   auto& all = needs.findings;
-  if (scope.file.size() > around_.folder.size())
-    finding.text = tr("{} in {}", finding.text, staging::shown_path(scope.file.substr(around_.folder.size() + 1)));
+  if (!scope.file.empty()) {
+    const auto above = scope.file.starts_with(around_.folder + "/") ? around_.folder.size() + 1 : 0;
+    finding.text = tr("{} in {}", finding.text, staging::shown_path(scope.file.substr(above)));
+  }
   const auto is_same = [&](const Finding& old) { return old.kind == finding.kind && old.path == finding.path; };
-  if (all.size() > findings_max || std::ranges::any_of(all, is_same)) return;
+  if (const auto old = std::ranges::find_if(all, is_same); old != all.end()) {
+    old->access = std::max(old->access, finding.access);
+    old->is_prefix = old->is_prefix && finding.is_prefix;
+    old->is_cache = old->is_cache || finding.is_cache;
+    return;
+  }
+  if (all.size() > findings_max) return;
   if (all.size() == findings_max) finding = {.text = finding.text};  // no site can declare what is not listed
   all.push_back(std::move(finding));
 }

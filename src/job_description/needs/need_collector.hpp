@@ -23,12 +23,17 @@ struct TextScope {
   JobVariables variables;
   std::string file = {};  // that holds the text; empty: the job's script
   int depth = 0;          // of texts within texts
+  // Of the words that are being read.
+  PathAccess access = PathAccess::read;
+  bool only_assigns = false;
+  bool is_startup = false;  // such a file names much that a job never uses
 
   TextScope for_file(const std::string& path) const;
   void set_arguments(const std::vector<std::string>& arguments);
   std::string variable(const std::string& name) const;
   // The absolute path that a word means, with its mark.
   std::string resolve(const std::string& word) const;
+  std::string path_of(const std::string& word) const;  // the same, plain
   // The path of the file in the first of the folders that has it; empty: none has.
   std::string search(const std::vector<std::string>& folders, const std::string& name) const;
 };
@@ -67,7 +72,12 @@ class NeedCollector {
   // Counts text that was read or expanded. False once the limit for one job is reached.
   bool spend(std::size_t bytes);
 
+  const Surroundings& around() const { return around_; }
+
   JobNeeds needs;
+  std::set<std::string> prefixes;  // folders of which a tool takes only the parts that were noted
+  std::string conda_root;          // of the conda that the script has set up
+  bool has_conda_function = false;
   std::set<std::string> variables_used;
   std::map<std::string, std::set<std::string>> values_assigned;  // to each variable, in any branch or turn of a loop
   std::set<std::string> made_folders;                            // by the job, for its results
@@ -75,6 +85,7 @@ class NeedCollector {
 
  private:
   std::string note_inside(const std::string& path, const TextScope& scope, PathUse use);
+  std::string mounted_file(const std::string& path) const;
   std::string unsent_file_of(const std::string& relative);
   void note_outside(const std::string& word, const std::string& marked, const TextScope& scope, PathUse use);
 
@@ -89,9 +100,19 @@ class NeedCollector {
 std::string read_shell(std::string_view text, TextScope& scope, NeedCollector& found);  // returns what it prints
 void read_command(const std::vector<std::string>& words, TextScope& scope, NeedCollector& found);
 void note_habits(const std::string& name, const std::string& arguments, const TextScope& scope, NeedCollector& found);
+// The environment that a command activates becomes the scope's.
+void read_environment_command(const std::vector<std::string>& words, TextScope& scope, NeedCollector& found);
+std::string conda_root(const TextScope& scope, const NeedCollector& found);  // empty: unknown
+// False for any other file.
+bool read_startup_file(const std::string& word, TextScope& scope, NeedCollector& found);
+void read_login_files(TextScope& scope, NeedCollector& found);
+// What a program needs beside its own file, wherever that lies.
+void note_program(const std::string& marked, const TextScope& scope, NeedCollector& found);
+// `user` is a module of Python, or a command.
+void note_caches_of(const std::string& user, const TextScope& scope, NeedCollector& found);
 // `typed` are the command's words before they were expanded.
-void read_module_command(const std::vector<std::string>& typed, const std::vector<std::string>& words,
-                         const TextScope& scope, NeedCollector& found);
+void read_module_command(const std::vector<std::string>& typed, const std::vector<std::string>& words, TextScope& scope,
+                         NeedCollector& found);
 // Of a script that is not sent: a host that has the file may still lack its modules.
 void read_modules_outside(const std::string& word, const TextScope& scope, NeedCollector& found);
 void read_source(std::string_view text, const TextScope& scope, NeedCollector& found);

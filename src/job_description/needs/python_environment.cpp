@@ -69,8 +69,9 @@ class EnvironmentInspector {
 
   void add_environment(const std::string& folder) {
     add_part({.folder = folder});
+    add_part({.folder = real_path(folder)});  // its scripts may name it so
     if (const auto base = base_of_venv(folder); !is_on_every_machine(base)) add_part({.folder = base});
-    for (const auto& packages : package_folders(folder)) {
+    for (const auto& packages : folder.ends_with("/site-packages") ? std::vector{folder} : package_folders(folder)) {
       for (const auto& name : names_below(packages)) {
         for (const auto& path : editable_paths(packages, name)) {
           if (is_there_too(path)) continue;
@@ -180,6 +181,16 @@ std::string activated_environment(const JobVariables& variables) {
     const auto found = variables.find(name);
     if (found != variables.end() && found->second.starts_with('/') && path_exists(found->second))
       return plain_path(found->second);
+  }
+  return {};
+}
+
+std::string environment_of_program(const std::string& path) {
+  for (const auto& folder : {staging::parent_of(path), path}) {
+    for (const std::string_view ending : {"/bin", "/condabin", "/etc/profile.d"}) {
+      if (!folder.ends_with(ending) || is_on_every_machine(folder)) continue;
+      if (auto top = folder.substr(0, folder.size() - ending.size()); staging::is_python_environment(top)) return top;
+    }
   }
   return {};
 }

@@ -13,6 +13,8 @@ namespace hansa::client {
 struct EnvironmentPart {
   std::string folder;
   bool is_editable = false;  // a project that is installed from its sources; else an installation
+  bool is_file = false;
+  std::optional<std::string> text = {};  // that goes in place of the file's
 };
 
 struct PythonEnvironment {
@@ -30,6 +32,9 @@ bool is_left_out_of(const std::string& installation, const std::string& path);
 
 // The folder of the environment that these variables activate; empty: none.
 std::string activated_environment(const JobVariables& variables);
+
+// The environment of which this is a program, the folder of programs, or a script that activates it; empty: none.
+std::string environment_of_program(const std::string& path);
 
 // Reads the names of all its files, and the headers of those that are compiled.
 PythonEnvironment inspect_environments(const std::set<std::string>& folders, const Surroundings& around);

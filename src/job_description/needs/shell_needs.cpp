@@ -4,6 +4,7 @@
 #include <span>
 
 #include "hansa/types/modules.hpp"
+#include "hansa/types/site_abilities.hpp"
 #include "src/bundle/paths.hpp"
 #include "src/job_description/needs/need_collector.hpp"
 #include "src/job_description/shell_words.hpp"
@@ -52,6 +53,17 @@ bool is_hansas_own(const std::string& name) {
          std::ranges::find(slurm_commands, name) != slurm_commands.end();
 }
 
+// `word` is one of the command's arguments.
+PathAccess access_to(const std::string& word, CommandWords words) {
+  if (is_among(words[0], " mkdir touch tee rm mv ") || (is_among(words[0], " cp rsync ln ") && &word == &words.back()))
+    return PathAccess::written;
+  const auto& before = (&word)[-1];
+  const auto option = word.find('=') != word.npos                                ? word.substr(0, word.find('='))
+                      : before.starts_with('-') && before.find('=') == word.npos ? before
+                                                                                 : "";
+  return suggests_output(option) ? PathAccess::may_be_written : PathAccess::read;
+}
+
 class CommandReader {
  public:
   CommandReader(TextScope& scope, NeedCollector& found) : scope_(scope), found_(found) {}
@@ -65,7 +77,7 @@ class CommandReader {
     for (const auto& word : command.words) {
       if (words.empty() && is_among(word, shell_keywords)) continue;
       if (words.empty() && is_assignment(word)) {
-        assign(word);
+        assign(word, command.words.size() > 1);
       } else if (word.starts_with('$') && (words.empty() || word == "$@")) {
         std::ranges::move(found_.split_paths(expanded(word), " "), std::back_inserter(words));
       } else {
@@ -84,6 +96,7 @@ class CommandReader {
     const auto line = as_one_line(words);
     found_.note_address(line, scope_);
     read_mounts(line);
+    if (command_calls_apptainer(words)) found_.needs.host_labels.insert(apptainer_label);
     // A launcher's program may be missing on this machine. The line has lost its quotes, so it ends at a separator.
     if (is_among(words[0], launchers) || with_plain_spaces(line) != line)
       read_software(line.substr(0, line.find_first_of(";&|(\n")));
@@ -98,19 +111,26 @@ class CommandReader {
     }
     const auto code = command.empty() ? "" : start(command);
     if (!command.empty() && is_among(command[0], " awk sed grep egrep tr ")) return read_patterns(words.subspan(1));
+    if (scope_.is_startup && is_among(words[0], " [ [[ test for ")) return;
     const bool ignores_content = is_among(words[0], " chmod du ls md5sum mkdir rm sha256sum touch wc ");
     for (const auto& word : words.subspan(1)) {
+      scope_.access = access_to(word, words);
       if (word != code) read_words(word, scope_, ignores_content ? PathUse::handled : PathUse::read, found_);
     }
+    scope_.access = PathAccess::read;
   }
 
  private:
   std::string expanded(const std::string& word) { return expand_word(word, scope_, found_); }
 
-  void assign(const std::string& word) {
+  void assign(const std::string& word, bool is_exported) {
     const auto name = word.substr(0, name_length(word));
     auto value = expanded(word.substr(word.find('=') + 1));
+    scope_.access = suggests_output(name) ? PathAccess::may_be_written : PathAccess::read;
+    scope_.only_assigns = scope_.is_startup ? is_among(name, " PATH MAMBA_EXE MAMBA_ROOT_PREFIX ") : !is_exported;
     read_words(value, scope_, PathUse::read, found_);
+    scope_.access = PathAccess::read;
+    scope_.only_assigns = false;
     found_.note_address(name + "=" + value, scope_);
     if (const auto old = value.find(unknown_text); name == "PATH" && old != value.npos)
       value.replace(old, 1, scope_.variable(name));
@@ -122,8 +142,9 @@ class CommandReader {
   void read_software(const std::string& text) {
     for (const auto& name : modules_loaded_by(text)) add_module(name, found_.needs.modules);
     const auto words = split_at_any(environment_chosen_by(text), " ");
-    if (!words.empty())
-      note_habits(last_name_of(words[0]), as_one_line(CommandWords(words).subspan(1)), scope_, found_);
+    if (words.empty() || !found_.spend(text.size() + scope_.variables.size())) return;
+    auto child = scope_;
+    read_environment_command(words, child, found_);
   }
 
   void read_mounts(const std::string& line) {
@@ -154,7 +175,9 @@ class CommandReader {
     const auto target = named == words.end() ? scope_.variable("HOME")
                         : *named == "-"      ? scope_.variable("OLDPWD")
                                              : *named;
+    scope_.access = PathAccess::may_be_written;
     found_.note_path(target, scope_, PathUse::handled);
+    scope_.access = PathAccess::read;
     scope_.variables["OLDPWD"] = scope_.folder;
     scope_.folder = scope_.resolve(target).substr(0, folder_bytes_max);
     return true;
@@ -163,6 +186,8 @@ class CommandReader {
   // Of the commands with which scripts find their folders; else empty.
   std::string printed_path(CommandWords words) const {
     if (words[0] == "pwd") return scope_.folder;
+    if (as_one_line(words) == "conda info --base") return conda_root(scope_, found_);
+    if (words[0] == "which" && words.back() == "conda") return in_search_path(words.back());
     if (words[0] == "dirname") return words.back() + "/..";
     return is_among(words[0], " realpath readlink ") ? scope_.resolve(words.back()) : "";
   }
@@ -189,10 +214,12 @@ class CommandReader {
 
   // The program's file, if it is one of the folder.
   std::string locate(const std::string& word) {
-    if (word.find('/') != word.npos) return note_script(word);
+    if (word.find('/') != word.npos) return note_program(word, scope_, found_), note_script(word);
     if (is_among(word, shell_builtins) || is_hansas_own(word)) return {};
     read_code(scope_.variable("BASH_FUNC_" + word + "%%"), word);
-    return found_.note_software(in_search_path(word), word, scope_);
+    const auto path = in_search_path(word);
+    if (!is_among(word, " apptainer singularity ")) note_program(path, scope_, found_);
+    return found_.note_software(path, word, scope_);
   }
 
   // Returns the argument that was read as code.
@@ -200,6 +227,7 @@ class CommandReader {
     const auto name = last_name_of(words[0]);
     const auto arguments = words.subspan(1);
     note_habits(name, as_one_line(arguments), scope_, found_);
+    read_environment_command({words.begin(), words.end()}, scope_, found_);
     if (is_among(name, " source . ") && !arguments.empty()) return include(arguments[0]), "";
     if (const auto file = locate(words[0]); !file.empty() && !found_.note_compiled(file, scope_))
       run_script(file, arguments);
@@ -246,8 +274,12 @@ class CommandReader {
   }
 
   void include(const std::string& word) {
-    if (word.ends_with("/bin/activate"))
+    if (read_startup_file(word, scope_, found_)) return;
+    if (word.starts_with("/usr/local/")) note_program(word, scope_, found_);
+    if (word.ends_with("/bin/activate") && !path_exists(scope_.path_of(word + "/../../conda-meta"))) {
       scope_.variables["PATH"] = staging::parent_of(scope_.resolve(word)) + ":" + scope_.variable("PATH");
+      scope_.variables["VIRTUAL_ENV"] = scope_.resolve(word) + "/../..";
+    }
     const auto file = note_script(word);
     const auto text = found_.read_once(file, program_text_bytes_max);
     if (!text) return;
@@ -304,6 +336,9 @@ void read_program_text(const std::string& text, TextScope& scope, NeedCollector&
   read_command(words, scope, found);
   const auto is_shell = [](const std::string& word) { return is_among(last_name_of(word), shell_names); };
   if (words.empty() || std::ranges::any_of(words, is_shell)) {
+    if (!words.empty() && is_among(words.back(), " -l --login -le -el ") && !environment_chosen_by(text).empty() &&
+        text.find("conda activate") != text.npos && text.find("conda.sh") == text.npos)
+      read_login_files(scope, found);
     read_shell(text, scope, found);
   } else {
     read_source(text, scope, found);

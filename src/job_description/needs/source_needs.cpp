@@ -1,6 +1,8 @@
 // Reads programs in Python, R, Julia and similar languages: the texts in quotes, and the modules that Python imports.
 #include <algorithm>
+#include <utility>
 
+#include "hansa/types/mount_path.hpp"
 #include "src/bundle/paths.hpp"
 #include "src/job_description/needs/need_collector.hpp"
 #include "src/job_description/needs/python_environment.hpp"
@@ -13,6 +15,7 @@ struct QuotedText {
   std::string text;
   bool is_appended = false;  // to something else, by +
   bool may_be_path = true;
+  bool goes_on = false;  // with the path before it: by /, or as an argument of join()
 };
 
 struct SourceLine {
@@ -37,6 +40,13 @@ bool ends_with_call_for_text(std::string_view code) {
   return std::ranges::any_of(calls, [&](auto call) { return code.ends_with(call); });
 }
 
+bool continues_path(std::string_view code) {
+  if (!code.ends_with(',')) return code.ends_with('/') || code.ends_with("joinpath(");
+  for (int depth = 0; !code.empty() && depth >= 0; code.remove_suffix(1))
+    depth += code.back() == ')' ? 1 : code.back() == '(' ? -1 : 0;
+  return code.ends_with("join") || code.ends_with("Path") || code.ends_with("path");
+}
+
 // `rest` begins with the quote.
 void take_quoted_text(std::string_view& rest, SourceLine& line) {
   const std::string triple(3, rest.front());
@@ -49,7 +59,8 @@ void take_quoted_text(std::string_view& rest, SourceLine& line) {
   if (!is_documentation) {
     line.texts.push_back({.text = std::string(rest.substr(quote.size(), end - quote.size())),
                           .is_appended = before != line.code.npos && line.code[before] == '+',
-                          .may_be_path = !ends_with_call_for_text(line.code.substr(0, before + 1))});
+                          .may_be_path = !ends_with_call_for_text(line.code.substr(0, before + 1)),
+                          .goes_on = continues_path(line.code.substr(0, before + 1))});
   }
   line.code += "\"\"";
   rest.remove_prefix(std::min(rest.size(), end + quote.size()));
@@ -84,7 +95,14 @@ class SourceReader {
 
   void read(const SourceLine& line) {
     read_imports(split_at_any(line.code, " \t\r,()"));
-    read_folder_calls(line.code);
+    if (has_any_of(line.code, {"torch.hub", "model_zoo"})) note_caches_of("torch.hub", scope_, found_);
+    if (has_any_of(line.code, {"from_pretrained("})) note_caches_of("huggingface_hub", scope_, found_);
+    const auto is_mode = [](const QuotedText& quoted) { return is_among(quoted.text, " w wb a ab w+ a+ r+ "); };
+    scope_.access = !line.texts.empty() && (suggests_output(line.code) || is_mode(line.texts.back()))
+                        ? PathAccess::may_be_written
+                        : PathAccess::read;
+    auto base = folder_found_by(line.code);
+    if (line.texts.empty() || !line.texts.front().goes_on || is_in_folder(base)) note_folder(std::exchange(base, {}));
     std::vector<std::string> texts;
     auto whole = line.code;
     for (const auto& quoted : line.texts) {
@@ -95,7 +113,11 @@ class SourceReader {
     found_.note_address(whole, scope_);
     if (has_any_of(line.code,
                    {"system(", "system2(", "subprocess.", "popen(", "Popen(", "check_call(", "check_output("}))
-      return read_commands(texts);
+      return note_folder(base), read_commands(texts);
+    if (texts.size() == 2 && line.code.find("environ[\"\"] = ") != line.code.npos)
+      scope_.variables[line.texts[0].text] = texts[1];
+    if (!base.empty()) texts.front().insert(0, base + "/");
+    join_outer_paths(texts, line);
     read_paths(texts, line);
   }
 
@@ -115,12 +137,30 @@ class SourceReader {
     return (quoted.is_appended && text.starts_with('/') ? "." : "") + expand_word(text, scope_, found_);
   }
 
+  bool is_in_folder(const std::string& word) const {
+    return path_is_within(scope_.path_of(word), found_.around().folder);
+  }
+
+  void note_folder(const std::string& path) {
+    found_.note_path(path, scope_, is_in_folder(path) ? PathUse::written : PathUse::handled);
+  }
+
+  // join(home, "data") needs only that folder, not the whole home.
+  void join_outer_paths(std::vector<std::string>& texts, const SourceLine& line) const {
+    for (std::size_t i = 1; i < texts.size(); ++i) {
+      const auto& next = line.texts[i];
+      const bool is_next = next.text.starts_with('/') ? next.is_appended : next.goes_on;
+      if (is_next && line.texts[i - 1].may_be_path && !is_in_folder(texts[i - 1]))
+        texts[i].insert(0, std::exchange(texts[i - 1], {}) + "/");
+    }
+  }
+
   void read_paths(const std::vector<std::string>& texts, const SourceLine& line) {
     const auto& code = line.code;
     std::string up;  // join(here, "..", "..")
     for (const auto& text : texts) {
       if (!line.texts[&text - texts.data()].may_be_path) continue;
-      const bool is_prose = text.find(' ') != text.npos && !text.starts_with('/') && !text.starts_with("../");
+      const bool is_prose = text.find(' ') != text.npos && scope_.resolve(text) != text && !text.starts_with("../");
       const bool goes_up = !up.empty() || text.starts_with("..") || text.starts_with("./..");
       const bool is_beside_file = goes_up && knows_own_place_ && !has_any_of(code, {"open(\""});
       const auto path = is_beside_file ? own_folder().append("/").append(up).append(text) : up + text;
@@ -141,17 +181,16 @@ class SourceReader {
     read_shell(texts.front(), child, found_);
   }
 
-  // Folders that a program finds without a text.
-  void read_folder_calls(const std::string& code) {
-    if (has_any_of(code, {".home()", "homedir()", "Dir.home", "ENV{HOME}", "env.HOME"}))
-      found_.note_path(scope_.variable("HOME"), scope_, PathUse::read);
+  // One that a program finds without a text; else empty.
+  std::string folder_found_by(const std::string& code) const {
+    if (has_any_of(code, {".home()", "homedir()", "Dir.home", "ENV{HOME}", "env.HOME"})) return scope_.variable("HOME");
     const bool of_file = code.find("__file__") != code.npos && knows_own_place_;
-    if (!of_file && !has_any_of(code, {"cwd()", "pardir"})) return;
+    if (!of_file && !has_any_of(code, {"cwd()", "pardir"})) return {};
     auto steps = count_of(".parent", code) + count_of("dirname(", code) + count_of("pardir", code);
     for (std::size_t more = 1; more < 10; ++more) steps += more * count_of("parents[" + std::to_string(more), code);
     auto path = of_file ? from_folder + scope_.file : scope_.folder;
     for (steps /= std::max<std::size_t>(1, count_of("__file__", code)); steps > 0; --steps) path += "/..";
-    found_.note_path(path, scope_, PathUse::written);
+    return path;
   }
 
   void read_imports(const std::vector<std::string>& words) {
@@ -195,8 +234,13 @@ void read_python_module(const std::string& name, const TextScope& scope, NeedCol
   std::string path;
   for (const auto& part : split_at_any(name, ".")) {
     path += part;
-    for (const auto* ending : {".py", "/__init__.py", "/__main__.py"})
-      read_named_file(found.note_software(scope.search(folders, path + ending), part, scope), scope, found);
+    bool is_own = false;
+    for (const auto* ending : {".py", "/__init__.py", "/__main__.py"}) {
+      const auto file = scope.search(folders, path + ending);
+      is_own = is_own || file.starts_with(from_folder);
+      read_named_file(found.note_software(file, part, scope), scope, found);
+    }
+    if (!is_own || !is_among(part, " datasets evaluate ")) note_caches_of(name.substr(0, path.size()), scope, found);
     path += '/';
   }
 }

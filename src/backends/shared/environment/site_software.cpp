@@ -1,14 +1,14 @@
 #include "src/backends/shared/environment/site_software.hpp"
 
+#include <algorithm>
 #include <filesystem>
 #include <fstream>
 #include <iterator>
-#include <algorithm>
 
 #include "hansa/types/modules.hpp"
+#include "hansa/types/site_abilities.hpp"
 #include "hansa/types/utf8.hpp"
 #include "src/backends/shared/shell_quoted.hpp"
-#include "hansa/types/site_abilities.hpp"
 
 namespace hansa {
 namespace {
@@ -41,7 +41,8 @@ std::string alias_lines(const std::map<std::string, std::string>& aliases) {
   if (aliases.empty()) return {};
   std::string text = "#%Module";
   for (const auto& [name, real] : aliases) text.append("\nmodule-alias ").append(name).append(" ").append(real);
-  return "hansa_file=$(mktemp) && { echo " + shell_quoted(text) + R"sh(; cat "$MODULERCFILE" 2>/dev/null; } >"$hansa_file"
+  return "hansa_file=$(mktemp) && { echo " + shell_quoted(text) +
+         R"sh(; cat "$MODULERCFILE" 2>/dev/null; } >"$hansa_file"
 export MODULERCFILE=$hansa_file ${LMOD_MODULERCFILE:+"LMOD_MODULERCFILE=$LMOD_MODULERCFILE:$hansa_file"}
 )sh";
 }
@@ -70,7 +71,8 @@ Result<std::string> read_preparation(const std::string& path) {
 std::string preparation_with_modules(const std::string& preparation, const BackendSettings& settings,
                                      const StartRun& command, const std::string& script) {
   const bool is_guest = command.is_foreign_at(settings.site);
-  const bool brings_own = is_guest && std::ranges::count(command.request->wishes.host_labels, brought_modules_label) > 0;
+  const bool brings_own =
+      is_guest && std::ranges::count(command.request->wishes.host_labels, brought_modules_label) > 0;
   const auto modules = is_guest && (brings_own || !settings.modules.is_offered) ? ModuleSetup() : settings.modules;
   if (modules.paths.empty() && !brings_own) return preparation;
   std::string lines = brings_own ? "hansa_brought=$(declare -f module ml; declare -p MODULEPATH LMOD_CMD 2>/dev/null)\n"
