@@ -26,7 +26,11 @@ hansa_library(hansa_client LIGHT
     verbs/top_screen.cpp verbs/trust.cpp verbs/verbs.cpp verbs/wait.cpp verbs/web.cpp verbs/why.cpp
     files/volume.cpp files/volume_copy.cpp verbs/closing.cpp verbs/dataset.cpp verbs/template.cpp
     files/merge_results.cpp files/sent_jobs.cpp submit/submit_mounts.cpp
+    submit/brought_modules.cpp submit/job_survey.cpp submit/mount_proposal.cpp submit/project.cpp submit/project_file.cpp
+    submit/project_plan.cpp submit/settled_findings.cpp verbs/prepare.cpp
     dispatch.cpp
   LINKS hansa_client_http
   PRIVATE_LINKS hansa_api_json hansa_bundle hansa_images hansa_step_log)
+# A static program can't use the shared toml++, so this one file holds its parser.
+set_source_files_properties(submit/project_file.cpp PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
 target_compile_definitions(hansa_client PRIVATE HANSA_VERSION="${PROJECT_VERSION}")

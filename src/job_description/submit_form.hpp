@@ -88,7 +88,8 @@ struct SubmitForm {
   bool overcommit = false;  // the tasks of a node share the cores of one
   std::optional<std::uint64_t> time_s;
 
-  std::string travel;  // always, never or auto; empty: not said
+  std::string travel;         // always, never or auto; empty: not said
+  std::string unagreed_path;  // of an image that lacks its user's consent, and keeps the job at home
   std::string prefer;
   std::map<std::string, double> speeds;  // by model
   std::int64_t deadline_s = 0;           // since 1970; 0: none

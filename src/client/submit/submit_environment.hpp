@@ -9,6 +9,12 @@
 
 namespace hansa::client {
 
+// The answer to GET /v1/sites, and the own site in it. Empty if the daemon gives none.
+nlohmann::json known_sites(Daemon& daemon);
+nlohmann::json own_site(const nlohmann::json& sites);
+bool is_allowed_site(const SubmitForm& form, const std::string& name);
+bool declares_all(const nlohmann::json& site, const std::vector<Finding>& findings);
+
 // False when the job is sure to run at its own site, so that an upload would be in vain.
 bool may_leave(Daemon& daemon, const SubmitForm& form, const std::vector<Finding>& findings);
 

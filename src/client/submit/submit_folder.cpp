@@ -43,7 +43,7 @@ bool mount_in_place_of(const std::string& link, std::vector<MountForm>& mounts) 
     return path_is_within(target, std::filesystem::canonical(mount.source, error).native());
   });
   if (holder == mounts.rend()) return false;
-  mounts.push_back({.source = link, .path = link, .writable = holder->writable});
+  mounts.push_back({.source = link, .path = link, .writable = holder->writable, .has_consent = holder->has_consent});
   return true;
 }
 

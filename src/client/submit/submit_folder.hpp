@@ -24,13 +24,14 @@ class SubmitFolder {
   // Whether this absolute path lies in a read-only mount that travels by itself.
   bool leaves_to_mount(const std::string& path) const;
 
+  std::string obstacle() const;  // follows "its folder", should that not travel
+
   // With the remarks for the job to keep. `need` is what ties the job to its home, if anything.
   void add_to(nlohmann::ordered_json& job, const std::string& need) const;
   // What the site made of it, as far as its user may be surprised.
   void tell(const nlohmann::json& answer, const SubmitForm& form, const std::string& need) const;
 
  private:
-  std::string obstacle() const;
   std::string secret_remark() const;
   void look_at_files(SubmitForm& form);
   void take_parents_folder(const std::string& copy, SubmitForm& form);

@@ -18,7 +18,6 @@
 #include "src/client/submit/submit_folder.hpp"
 #include "src/client/submit/submit_mounts.hpp"
 #include "src/client/submit/submit_needs.hpp"
-#include "src/client/submit/travel_option.hpp"
 #include "src/client/text/amounts.hpp"
 #include "src/client/text/json_read.hpp"
 #include "src/job_description/image_option.hpp"
@@ -176,6 +175,12 @@ Outcome tell_submitted(Context& context, const SubmitForm& form, const Reply& re
   return merged && *ended != 0 ? ended : merged;
 }
 
+Status complete_form(Daemon& daemon, const Project& project, const Work& work, SubmitForm& form) {
+  adopt_image_of_steps(daemon, work, form);
+  const auto completed = project.complete(form);
+  return completed ? add_pyxis_mounts(work, form) : completed;
+}
+
 Result<Reply> send_job(Context& context, const Work& work, SubmitForm form) {
   if (form.in_folder && form.names_files())
     return usage_error(tr("--in-place can't be combined with --input, --workdir, --output or --checkpoint"));
@@ -186,11 +191,12 @@ Result<Reply> send_job(Context& context, const Work& work, SubmitForm form) {
   const auto shape = shape_of(form);
   if (!shape) return shape.error();
   if (const auto warning = describe_limited_options(form); !warning.empty()) remark(warning);
-  adopt_image_of_steps(context.daemon, work, form);
-  if (auto added = add_pyxis_mounts(work, form); !added) return added.error();
+  const auto project = Project::of_current_folder();
+  if (!project) return project.error();
+  if (auto completed = complete_form(context.daemon, *project, work, form); !completed) return completed.error();
+  if (auto agreed = project->enforce_consent(context.daemon, work, form); !agreed) return agreed.error();
   if (!form.image.empty()) adopt_flags_of_steps(context.daemon, work.script, form.passed_through);
   tell_what_stays(form);
-  if (auto settled = settle_travel_wish(form); !settled) return settled.error();
   SubmitMounts mounts(context.daemon, form);
   if (auto asked = mounts.ask_site(); !asked) return asked.error();
   const SubmitFolder folder(form);
@@ -202,10 +208,11 @@ Result<Reply> send_job(Context& context, const Work& work, SubmitForm form) {
   auto job = job_json(work, form, *shape);
   if (!bundle->manifest.empty()) job["inputs"] = bundle->json();
   if (form.chdir.empty() && !bundle->workdir.empty()) job["workdir"] = bundle->workdir;
-  auto need = add_needs(context, {work, form, folder, *bundle}, job);
-  if (!need) return need.error();
-  mounts.add_to(job, *need);
-  folder.add_to(job, *need);
+  auto ties = add_needs(context, {work, form, folder, *bundle}, job);
+  if (!ties) return ties.error();
+  mounts.add_to(job, ties->need);
+  folder.add_to(job, ties->need);
+  if (!ties->advice.empty()) job["remarks"]["lines"].push_back(ties->advice);
   if (!form.manner.test_only && !bundle->manifest.empty()) {
     if (const auto body = context.daemon.write(job); !body) return body.error();
     if (auto sent = upload(context.daemon, *bundle); !sent) return sent.error();
@@ -213,7 +220,9 @@ Result<Reply> send_job(Context& context, const Work& work, SubmitForm form) {
   if (auto sent = send_images(context.daemon, job, form.manner.test_only); !sent) return sent.error();
   auto reply = post_job(context.daemon, std::move(job), form.manner);
   if (reply && mounts.home().is_remote && !form.manner.test_only) remember_for_merge(*reply, work, form, mounts.home());
-  if (reply) folder.tell(nlohmann::json::parse(reply->body, nullptr, false), form, *need);
+  if (reply) folder.tell(nlohmann::json::parse(reply->body, nullptr, false), form, ties->need);
+  if (reply && !ties->advice.empty() && !form.manner.quiet && !form.manner.json && !form.manner.parsable)
+    remark(ties->advice);
   return reply;
 }
 

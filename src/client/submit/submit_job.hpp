@@ -3,10 +3,13 @@
 #pragma once
 
 #include "src/client/command/verb.hpp"
+#include "src/client/submit/project.hpp"
 #include "src/job_description/gather_form.hpp"
 
 namespace hansa::client {
 
+// Adds what the script's srun lines and the project's file say.
+Status complete_form(Daemon& daemon, const Project& project, const Work& work, SubmitForm& form);
 // Prints warnings only.
 Result<Reply> send_job(Context& context, const Work& work, SubmitForm form);
 // Prints the job's id, and waits for its end if the form says so.

@@ -18,7 +18,6 @@
 #include "src/client/files/volume.hpp"
 #include "src/client/text/json_read.hpp"
 #include "src/client/text/output.hpp"
-#include "src/job_description/needs/elf_file.hpp"
 #include "src/os/find_program.hpp"
 
 namespace hansa::client {
@@ -66,19 +65,6 @@ bool goes_with_folder(const Mount& mount, const std::string& folder) {
 }
 
 }  // namespace
-
-void drop_mounted_findings(const SubmitForm& form, JobNeeds& needs) {
-  std::erase_if(needs.findings, [&](const Finding& finding) {
-    const bool is_shown = std::ranges::any_of(form.mounts, [&](const MountForm& mount) {
-      return path_is_within(finding.path, mount.path) || (mount.is_of_pyxis && finding.path == mount.source);
-    });
-    if (!is_shown) return false;
-    needs.same_path = needs.same_path || finding.kind == NeedKind::parent;
-    if (const auto elf = finding.kind == NeedKind::software ? read_elf(finding.path) : std::nullopt)
-      needs.architectures.insert(elf->architecture);
-    return true;
-  });
-}
 
 // Over TCP, only --in-place says that the folder is on the site's machine.
 Status SubmitMounts::ask_site() {

@@ -4,15 +4,13 @@
 #include <nlohmann/json_fwd.hpp>
 
 #include "hansa/types/job.hpp"
+#include "src/bundle/manifest_check.hpp"
 #include "src/bundle/mounts/mount_layout.hpp"
 #include "src/client/files/bundle.hpp"
 #include "src/client/submit/submit_folder.hpp"
 #include "src/job_description/needs/job_needs.hpp"
 
 namespace hansa::client {
-
-// A path that a mount shows ties the job to no site.
-void drop_mounted_findings(const SubmitForm& form, JobNeeds& needs);
 
 // Its steps are in the order of their use.
 class SubmitMounts {

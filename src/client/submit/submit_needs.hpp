@@ -17,8 +17,12 @@ struct SubmitParts {
   const Bundle& bundle;
 };
 
-// Adds the needs, the scripts of variants and the environment's volumes, which it uploads. Returns the first thing that
-// ties the job to its home, as words that follow "the job"; empty: nothing does.
-Result<std::string> add_needs(Context& context, const SubmitParts& parts, nlohmann::ordered_json& job);
+struct JobTies {
+  std::string need;    // the first thing that ties the job to its home, as words that follow "the job"; empty: nothing
+  std::string advice;  // how to free it; empty: none
+};
+
+// Adds the needs, the scripts of variants and the environment's volumes, which it uploads.
+Result<JobTies> add_needs(Context& context, const SubmitParts& parts, nlohmann::ordered_json& job);
 
 }  // namespace hansa::client

@@ -213,6 +213,10 @@ Outcome run_simulate(Context& context, const Args&) {
   return run_helper(context.all, "hansa-simulate");
 }
 
+const Option prepare_options[] = {{"yes", 0, "", N_("agree without being asked")},
+                                  {"modules", 0, "", N_("send the job's modules along, also if another site has them")},
+                                  {"forget", 0, "", N_("withdraw your consent for this project")}};
+
 const Verb job_verbs[] = {
     {"submit",
      N_("submit a job"),
@@ -226,6 +230,10 @@ const Verb job_verbs[] = {
      run_submit,
      Words::end_options,
      submit_further},
+    {"prepare", N_("list what keeps a job at home, and let it go along: writes hansa.toml"),
+     "[options] [SCRIPT [arguments]]", "  hansa prepare train.sh\n  hansa prepare --yes --mount ~/extra train.sh\n",
+     prepare_options, run_prepare, Words::raw,
+     N_("It also takes the options of hansa-sbatch. Nothing is submitted or sent.\n")},
     {"queue", N_("list pending and running jobs"), "[options]",
      "  hansa queue --me\n  hansa queue --state PENDING --noheader\n", list_options, run_queue},
     {"history", N_("list ended jobs, the latest last"), "[options]",

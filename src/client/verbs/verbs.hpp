@@ -11,6 +11,7 @@ namespace hansa::client {
 std::span<const VerbGroup> verb_groups();
 
 Outcome run_submit(Context&, const Args&);
+Outcome run_prepare(Context& context, const Args& args);
 Outcome run_quote(Context&, const Args&);
 Outcome run_queue(Context&, const Args&);
 Outcome run_history(Context&, const Args&);

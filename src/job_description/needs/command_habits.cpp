@@ -59,7 +59,10 @@ void note_habits(const std::string& name, const std::string& arguments, const Te
   if (is_conda ? std::ranges::count(words, "create") > 0 : name == "spack" && verb == "install")
     found.needs.makes_environment = true;
   const bool calls_pip = name != "echo" && arguments.find("pip install") != arguments.npos;
-  if (calls_pip || ((is_conda || name.starts_with("pip")) && verb == "install")) found.needs.installs_packages = true;
+  if (calls_pip || ((is_conda || name.starts_with("pip")) && verb == "install")) {
+    found.needs.installs_packages = true;
+    found.needs.installs_for_user |= scope.variable("VIRTUAL_ENV").empty();
+  }
   if (name == "make") note_make(words, scope, found);
   if (name == "git") note_git(verb, scope, found);
   if (name == "mkdir") {

@@ -34,6 +34,7 @@ std::string NeedCollector::note_inside(const std::string& path, const TextScope&
   const auto relative = path.substr(around_.folder.size() + 1);
   if (use == PathUse::written) return settled_.insert(relative), "";
   if (around_.sent_files.contains(relative)) return path;
+  if (is_within_any(path, around_.mounted) && !is_within_any(around_.folder, around_.mounted)) return {};
   if (use == PathUse::mentioned || !settled_.insert(relative).second) return {};
   std::error_code error;
   const auto file = std::filesystem::is_regular_file(path, error) ? relative : unsent_file_of(relative);

@@ -133,6 +133,7 @@ JobNeeds find_needs(const Work& work, const Surroundings& around) {
     found.note_address(scope.variable("@"), scope);
   }
   for (const auto* name : server_variables) found.note_address("server " + scope.variable(name), scope);
+  for (auto& finding : found.needs.findings) finding.is_file &= !found.made_folders.contains(finding.path);
   drop_prefixes(found);
   add_named_environments(found.needs);
   return std::move(found.needs);

@@ -43,6 +43,7 @@ struct Finding {
   std::string path = {};  // absolute; empty: no other site can declare it
   PathAccess access = PathAccess::read;
   bool is_prefix = false;  // the job only builds other paths from it
+  bool is_file = false;    // by how it is used, should it not exist yet
   bool is_cache = false;   // that a library chooses
 };
 
@@ -50,6 +51,7 @@ struct JobNeeds {
   std::vector<Finding> findings;
   bool same_path = false;                     // it names its own folder by an absolute path
   bool installs_packages = false;             // into its Python environment
+  bool installs_for_user = false;             // outside any venv
   bool makes_environment = false;             // of conda or Spack
   std::set<std::string> environments;         // of Python, inside the folder, that it uses
   std::set<std::string> architectures;        // of the compiled programs in the folder that it calls

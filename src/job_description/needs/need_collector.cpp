@@ -122,12 +122,10 @@ void NeedCollector::note_outside(const std::string& word, const std::string& mar
     shown = tr("{} (by ${})", shown, name);
     break;
   }
-  add({.kind = kind,
-       .text = tr("names {}", shown),
-       .path = path,
-       .access = use == PathUse::written ? PathAccess::written : scope.access,
-       .is_prefix = scope.only_assigns},
-      scope);
+  const auto access = use == PathUse::written ? PathAccess::written : scope.access;
+  const bool is_file = path == scope.path_of(word) && !word.ends_with('/') &&
+                       (access == PathAccess::written || std::filesystem::path(path).has_extension());
+  add({kind, tr("names {}", shown), path, access, scope.only_assigns, is_file}, scope);
 }
 
 std::string NeedCollector::note_software(const std::string& path, const std::string& name, const TextScope& scope) {
@@ -187,6 +185,7 @@ void NeedCollector::add(Finding finding, const TextScope& scope) {
   if (const auto old = std::ranges::find_if(all, is_same); old != all.end()) {
     old->access = std::max(old->access, finding.access);
     old->is_prefix = old->is_prefix && finding.is_prefix;
+    old->is_file = old->is_file || finding.is_file;
     old->is_cache = old->is_cache || finding.is_cache;
     return;
   }

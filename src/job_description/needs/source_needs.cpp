@@ -86,6 +86,15 @@ SourceLine take_source_line(std::string_view& rest) {
   return line;
 }
 
+PathAccess access_in(const SourceLine& line) {
+  if (line.texts.empty()) return PathAccess::read;
+  const auto is_mode = [](const QuotedText& quoted) { return is_among(quoted.text, " w wb a ab w+ a+ r+ "); };
+  if (has_any_of(line.code, {"open("}) && std::ranges::any_of(line.texts, is_mode)) return PathAccess::written;
+  return suggests_output(line.code + (line.texts[0].text.starts_with("--") ? line.texts[0].text : ""))
+             ? PathAccess::may_be_written
+             : PathAccess::read;
+}
+
 class SourceReader {
  public:
   SourceReader(std::string_view text, const TextScope& scope, NeedCollector& found)
@@ -97,10 +106,7 @@ class SourceReader {
     read_imports(split_at_any(line.code, " \t\r,()"));
     if (has_any_of(line.code, {"torch.hub", "model_zoo"})) note_caches_of("torch.hub", scope_, found_);
     if (has_any_of(line.code, {"from_pretrained("})) note_caches_of("huggingface_hub", scope_, found_);
-    const auto is_mode = [](const QuotedText& quoted) { return is_among(quoted.text, " w wb a ab w+ a+ r+ "); };
-    scope_.access = !line.texts.empty() && (suggests_output(line.code) || is_mode(line.texts.back()))
-                        ? PathAccess::may_be_written
-                        : PathAccess::read;
+    scope_.access = access_in(line);
     auto base = folder_found_by(line.code);
     if (line.texts.empty() || !line.texts.front().goes_on || is_in_folder(base)) note_folder(std::exchange(base, {}));
     std::vector<std::string> texts;

@@ -6,6 +6,7 @@
 #include <sstream>
 
 #include "hansa/types/mount_path.hpp"
+#include "hansa/types/site_abilities.hpp"
 #include "src/backends/shared/environment/image_entrypoint.hpp"
 #include "src/backends/shared/environment/user_mounts.hpp"
 #include "src/backends/shared/mount_settings.hpp"
@@ -109,7 +110,10 @@ class MountChoice {
       return success();
     }
     if (!can_mount() || !is_free(volume.mount)) return refusal({ReasonCode::mount_refused, {{"path", volume.mount}}});
-    bring({Bind::read_only, staged.folder, volume.mount});
+    const auto file = staged.folder + "/" + single_file_name;
+    std::error_code error;
+    const bool is_file = std::filesystem::is_regular_file(std::filesystem::symlink_status(file, error));
+    bring({Bind::read_only, is_file ? file : staged.folder, volume.mount});
     return success();
   }
 

@@ -1,0 +1,151 @@
+#include "src/client/submit/project.hpp"
+
+#include <algorithm>
+#include <filesystem>
+
+#include "hansa/types/mount_path.hpp"
+#include "hansa/types/translation.hpp"
+#include "hansa/types/utf8.hpp"
+#include "src/bundle/chunk.hpp"
+#include "src/bundle/files.hpp"
+#include "src/bundle/inputs/ignore_files.hpp"
+#include "src/bundle/inputs/submission_folder.hpp"
+#include "src/bundle/paths.hpp"
+#include "src/client/submit/submit_environment.hpp"
+#include "src/client/submit/travel_option.hpp"
+#include "src/client/text/json_read.hpp"
+#include "src/images/reference.hpp"
+#include "src/os/find_program.hpp"
+#include "src/os/replace_file.hpp"
+
+namespace hansa::client {
+namespace {
+
+// Its site gives its children its own mounts, and no others.
+bool is_called_in_copy() {
+  return !from_environment("HANSA_FOLDER_COPY").empty();
+}
+
+// Empty for one of a registry.
+std::string file_of_image(const std::string& image) {
+  if (image.empty()) return {};
+  const auto named = images::parse_reference(image);
+  return named && named->is_archive() ? named->path : "";
+}
+
+std::string as_shell_word(const std::string& word) {
+  if (!word.empty() && word.find_first_of(" \t\"'`$&|;<>()*?[]{}~#!\\") == word.npos) return word;
+  std::string text = "'";
+  for (const char c : word) text += c == '\'' ? "'\\''" : std::string(1, c);
+  return text + "'";
+}
+
+}  // namespace
+
+Result<Project> Project::of_current_folder() {
+  Project project;
+  std::error_code error;
+  project.current_ = std::filesystem::current_path(error);
+  auto found = find_project_file(project.current_);
+  if (!found) return found.error();
+  project.file_ = std::move(*found);
+  return project;
+}
+
+Status Project::complete(SubmitForm& form) const {
+  if (auto settled = settle_travel_wish(form); !settled) return settled;
+  if (form.travel.empty()) form.travel = file_.travel;
+  if (form.image.empty()) form.image = file_.image;
+  if (!is_called_in_copy()) form.mounts.insert(form.mounts.begin(), file_.mounts.begin(), file_.mounts.end());
+  return form.passed_through.setup || file_.setup.empty() ? success() : apply_submit_option("setup", file_.setup, form);
+}
+
+std::vector<MountForm> Project::check_consent(SubmitForm& form) const {
+  const MountForm image{.source = form.image == file_.image ? file_of_image(form.image) : ""};
+  if (form.mounts.empty() && image.source.empty()) return {};
+  auto consent = recorded();
+  for (const auto& mount : form.mounts) {
+    if (mount.has_consent && mount.dataset.empty()) consent[real_path(mount.source)] |= mount.writable;
+  }
+  const auto may_leave_site = [&](const MountForm& mount) {
+    const auto real = real_path(mount.source);
+    const auto covers = [&](const auto& given) {
+      return path_is_within(real, given.first) && (given.second || !mount.writable);
+    };
+    return mount.source.empty() || is_called_in_copy() || std::ranges::any_of(consent, covers) || travels_anyway(real);
+  };
+  std::vector<MountForm> lacking;
+  for (auto mount = form.mounts.begin(); mount != form.mounts.end(); ++mount) {
+    const bool is_replaced = std::ranges::count(mount + 1, form.mounts.end(), mount->path, &MountForm::path) > 0;
+    mount->has_consent = is_replaced || may_leave_site(*mount);
+    if (!mount->has_consent) lacking.push_back(*mount);
+  }
+  if (!may_leave_site(image) && !path_is_within(real_path(image.source), current_)) lacking.push_back(image);
+  return lacking;
+}
+
+Status Project::enforce_consent(Daemon& daemon, const Work& work, SubmitForm& form) const {
+  const auto lacking = check_consent(form);
+  if (lacking.empty() || !lacking.back().path.empty()) return success();
+  form.travel = "never";
+  form.unagreed_path = lacking.back().source;
+  if (!daemon.address().socket_path.empty() && is_allowed_site(form, text_of(own_site(known_sites(daemon)), "site")))
+    return success();
+  return refusal(tr("the job would send {}, to which you have not agreed; to see it all and agree, run: {}",
+                    staging::in_quotes(form.unagreed_path), prepare_command(work)));
+}
+
+Status Project::record_consent(const std::vector<MountForm>& mounts) const {
+  auto consent = recorded();
+  for (const auto& mount : mounts) consent[shown_as_utf8(real_path(mount.source))] |= mount.writable;
+  const nlohmann::json record{{"project", shown_as_utf8(file_.folder)}, {"is_writable", consent}};
+  const auto path = record_path();
+  if (auto made = staging::make_folder(staging::parent_of(path)); !made) return made.error();
+  if (replace_file(path, record.dump(2) + "\n", {.draft = Draft::unique})) return success();
+  return refusal(tr("{} can't be written: {}", staging::in_quotes(path), staging::errno_text(errno)));
+}
+
+void Project::forget_consent() const {
+  ::unlink(record_path().c_str());
+}
+
+// A project could bring a record along in a folder of settings that lies within it.
+std::string Project::record_path() const {
+  auto folder = from_environment("XDG_CONFIG_HOME");
+  if (!folder.starts_with('/') || path_is_within(real_path(folder), file_.folder))
+    folder = from_environment("HOME") + "/.config";
+  return folder + "/hansa/consent/" + to_hex(staging::chunk_hash(file_.folder));
+}
+
+// A damaged record is no consent.
+Project::Consent Project::recorded() const {
+  Consent consent;
+  const auto paths = object_of(nlohmann::json::parse(small_text_file(record_path()), nullptr, false), "is_writable");
+  for (const auto& entry : paths.items()) {
+    if (entry.value().is_boolean()) consent[entry.key()] = entry.value().get<bool>();
+  }
+  return consent;
+}
+
+bool Project::travels_anyway(const std::string& path) const {
+  if (!path_is_within(path, current_) || !staging::why_folder_stays(current_, from_environment("HOME")).empty())
+    return false;
+  staging::IgnoreFiles ignored(current_);
+  std::error_code error;
+  for (auto part = path; part != current_; part = staging::parent_of(part)) {
+    if (ignored.ignores(part.substr(current_.size() + 1), std::filesystem::is_directory(part, error))) return false;
+  }
+  return true;
+}
+
+std::string prepare_command(const Work& work) {
+  constexpr std::size_t bytes_max = 400;
+  const auto lines = split(work.script, '\n');
+  std::string words = work.script.empty() ? "--" : path_exists(work.source) ? as_shell_word(work.source) : "SCRIPT";
+  if (lines.size() > 1 && words == "SCRIPT" && work.script == wrapped_command(lines[1]).script)
+    words = "--wrap " + as_shell_word(lines[1]);
+  for (const auto& argument : work.arguments) words.append(" ").append(as_shell_word(argument));
+  return "hansa prepare " + (words.size() > bytes_max || !is_utf8(words) ? "SCRIPT" : words);
+}
+
+}  // namespace hansa::client

@@ -1,0 +1,45 @@
+// The project of the current folder: its hansa.toml, and which files outside its user has agreed to send.
+//
+// That file and a script may have come from anybody, so the consent is kept in ~/.config/hansa/consent. It names real
+// paths: a link that is turned to other files needs it anew.
+#pragma once
+
+#include <map>
+
+#include "src/client/http/daemon.hpp"
+#include "src/client/submit/project_file.hpp"
+#include "src/job_description/work.hpp"
+
+namespace hansa::client {
+
+class Project {
+ public:
+  static Result<Project> of_current_folder();
+
+  const ProjectFile& file() const { return file_; }
+
+  // Adds what no option, directive or variable has said.
+  Status complete(SubmitForm& form) const;
+  // Marks the mounts that may leave. Returns the others, and the file of the project's image if that needs consent.
+  std::vector<MountForm> check_consent(SubmitForm& form) const;
+  // SubmitMounts keeps a job at home for a mount without that mark, or refuses it. This does the same for the image.
+  Status enforce_consent(Daemon& daemon, const Work& work, SubmitForm& form) const;
+
+  Status record_consent(const std::vector<MountForm>& mounts) const;
+  void forget_consent() const;
+
+ private:
+  using Consent = std::map<std::string, bool>;  // by real path: whether results may be written there
+
+  std::string record_path() const;
+  Consent recorded() const;
+  bool travels_anyway(const std::string& path) const;
+
+  std::string current_;
+  ProjectFile file_;
+};
+
+// "hansa prepare job.sh"
+std::string prepare_command(const Work& work);
+
+}  // namespace hansa::client

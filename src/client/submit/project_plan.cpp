@@ -1,0 +1,187 @@
+#include "src/client/submit/project_plan.hpp"
+
+#include <algorithm>
+
+#include "hansa/types/job_home.hpp"
+#include "hansa/types/modules.hpp"
+#include "hansa/types/mount_path.hpp"
+#include "hansa/types/site_abilities.hpp"
+#include "hansa/types/translation.hpp"
+#include "src/api/job_remarks.hpp"
+#include "src/bundle/files.hpp"
+#include "src/bundle/inputs/submission_folder.hpp"
+#include "src/client/submit/brought_modules.hpp"
+#include "src/client/submit/submit_environment.hpp"
+#include "src/client/submit/submit_mounts.hpp"
+#include "src/client/submit/travel_option.hpp"
+#include "src/client/text/json_read.hpp"
+#include "src/os/find_program.hpp"
+
+namespace hansa::client {
+namespace {
+
+bool includes_mount(const MountForm& outer, const MountForm& inner) {
+  return path_is_within(inner.path, outer.path) && (outer.writable || !inner.writable || outer.source != outer.path);
+}
+
+class ProjectPlanner {
+ public:
+  ProjectPlanner(Context& context, const Work& work, SubmitForm form, bool sends_modules)
+      : context_(context),
+        work_(work),
+        form_(std::move(form)),
+        sends_modules_(sends_modules),
+        sites_(known_sites(context.daemon)) {}
+
+  Result<ProjectPlan> plan(const Project& project) && {
+    constexpr int rounds_max = 24;
+    const auto declared = form_.mounts;
+    auto lacking = project.check_consent(form_);
+    const bool stays = is_asked_to_stay(form_);
+    form_.travel.clear();
+    for (int round = 0; round < rounds_max; ++round) {
+      const auto before = form_.mounts.size();
+      if (auto looked = look(); !looked) return looked.error();
+      if (round == 0) propose_declared(declared, lacking);
+      if (form_.mounts.size() == before) break;
+    }
+    check_limits();
+    plan_.obstacles.merge(lasting_);
+    if (stays) plan_.obstacles.insert(tr("was asked to stay"));
+    if (declared.size() + static_cast<std::size_t>(std::ranges::count_if(plan_.mounts, &ProposedMount::is_new)) >
+        mounts_per_job_max)
+      return refusal(tr("the job needs more than {} mounts: name a folder that holds several of its paths with --mount",
+                        std::to_string(mounts_per_job_max)));
+    return std::move(plan_);
+  }
+
+ private:
+  Status look() {
+    const SubmitFolder folder(form_);
+    nlohmann::ordered_json unused;
+    const auto survey = survey_job(context_, {work_, form_, folder, Bundle()}, unused);
+    if (!survey) return survey.error();
+    folder_ = survey->around.folder;
+    kept_ = KeptModules(own_site(sites_), survey->needs);
+    plan_.obstacles.clear();
+    plan_.environment = survey->environment.parts;
+    plan_.needs_apptainer = survey->needs.host_labels.contains(apptainer_label);
+    if (folder.stays()) plan_.obstacles.insert(tr("has a folder that {}", tr(folder.obstacle())));
+    if (!folder.link_outside().empty()) propose_target_of(folder.link_outside());
+    if (!survey->needs.modules.empty()) propose_modules(*survey);
+    for (const auto& finding : survey->needs.findings) propose_for(finding, plan_.obstacles);
+    for (const auto& finding : survey->mounted) {
+      if (const auto mount = mount_for(finding); mount && finding.access == PathAccess::written && mount->writable)
+        propose(*mount, finding.text);
+    }
+    return success();
+  }
+
+  void propose_target_of(const std::string& link) {
+    propose_for(
+        {NeedKind::path, tr("uses the link {}, which leaves the folder", staging::in_quotes(link)),
+         real_path(folder_ + "/" + link), suggests_output(link) ? PathAccess::may_be_written : PathAccess::read},
+        plan_.obstacles);
+  }
+
+  // As a submission would, once its user has agreed.
+  void check_limits() {
+    form_.manner.test_only = true;
+    for (auto& mount : form_.mounts) mount.has_consent = true;
+    SubmitMounts mounts(context_.daemon, form_);
+    if (!mounts.ask_site()) return;
+    const SubmitFolder folder(form_);
+    std::string tie;
+    nlohmann::ordered_json job;
+    const auto looked = mounts.look_at_files(folder);
+    if (looked) mounts.add_to(job, tie);
+    if (!looked) tie = tr("would be refused: {}", to_local_text(reason_of(looked.error())));
+    if (!tie.empty()) plan_.obstacles.insert(tie);
+  }
+
+  Status check_allowed(const std::string& path) const {
+    const auto name = kept_.touched_by(path);
+    return name.empty() ? success() : refusal(tr("the operator keeps the module {} at this site", name));
+  }
+
+  void propose_for(const Finding& finding, std::set<std::string>& obstacles) {
+    const auto mount = mount_for(finding);
+    const auto allowed = mount ? check_allowed(mount->source) : mount.error();
+    if (allowed) return propose(*mount, finding.text);
+    obstacles.insert(finding.text + ": " + allowed.error().text);
+  }
+
+  // Those of the command line go into the project's file.
+  void propose_declared(const std::vector<MountForm>& declared, std::vector<MountForm> mounts) {
+    std::ranges::copy_if(declared, std::back_inserter(mounts), &MountForm::has_consent);
+    for (const auto& mount : mounts) {
+      const auto why = tr("names {}", staging::in_quotes(mount.source + mount.dataset));
+      const bool is_private =
+          mount.dataset.empty() && !staging::why_folder_stays(mount.source, from_environment("HOME")).empty();
+      const auto allowed = is_private ? check_mountable(mount.source) : check_allowed(mount.source);
+      if (allowed) add({mount, why, mount.has_consent && !mount.is_of_pyxis});
+      if (!allowed) lasting_.insert(why + ": " + allowed.error().text);
+    }
+  }
+
+  // All or none.
+  void propose_modules(const JobSurvey& survey) {
+    const auto& modules = survey.needs.modules;
+    if (!sends_modules_ && is_announced_elsewhere(modules, sites_)) return;
+    const auto why = gateway::with_modules("", modules);
+    const auto give_up = [&](const std::string& text) { plan_.obstacles.insert(why + ": " + text); };
+    const auto files = files_of_modules(survey.needs, survey.around.variables);
+    if (!files) return give_up(tr("their folders were not found in MODULEPATH, or belong to the system"));
+    for (const auto& path : files->paths) {
+      for (const auto& allowed : {check_allowed(path), check_mountable(path)}) {
+        if (!allowed) return give_up(staging::in_quotes(path) + ": " + allowed.error().text);
+      }
+    }
+    for (const auto& path : files->paths) propose({.source = path, .path = path}, tr("needs it for its modules"));
+  }
+
+  void propose(MountForm mount, const std::string& why) {
+    if (std::ranges::any_of(form_.mounts, [&](const auto& old) { return includes_mount(old, mount); })) return;
+    std::erase_if(plan_.mounts, [&](const auto& old) {
+      return !old.mount.has_consent && old.is_new && includes_mount(mount, old.mount);
+    });
+    form_.mounts.push_back(mount);
+    add({std::move(mount), why});
+  }
+
+  void add(ProposedMount proposed) {
+    const auto source = proposed.mount.source;
+    if (plan_.mounts.size() <= mounts_per_job_max)
+      proposed.size = files_below(source, filter_of({.folder = source, .is_editable = true}, folder_));
+    plan_.mounts.push_back(proposed);
+    for (const auto& target : proposed.size.outside) {
+      if (!path_is_within(target, folder_))
+        propose_for({NeedKind::path,
+                     tr("reaches {} by a link in {}", staging::in_quotes(target), staging::in_quotes(source)), target},
+                    lasting_);
+    }
+  }
+
+  Context& context_;
+  const Work& work_;
+  SubmitForm form_;
+  const bool sends_modules_;
+  const nlohmann::json sites_;
+  KeptModules kept_{nlohmann::json::object(), {}};
+  std::string folder_;
+  std::set<std::string> lasting_;  // obstacles that a later round does not find again
+  ProjectPlan plan_;
+};
+
+}  // namespace
+
+// Only the site knows which modules must stay.
+Result<ProjectPlan> plan_project(Context& context, const Project& project, const Work& work, SubmitForm form,
+                                 bool sends_modules) {
+  if (!from_environment("MODULEPATH").empty() || !modules_loaded_by(work.script).empty()) {
+    if (const auto reply = context.daemon.ask({.target = "/v1/sites"}); !reply) return reply.error();
+  }
+  return ProjectPlanner(context, work, std::move(form), sends_modules).plan(project);
+}
+
+}  // namespace hansa::client
