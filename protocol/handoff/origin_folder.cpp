@@ -153,7 +153,10 @@ void Origin::go_without_folder(Now now, Job& job, const Reason& why, Effects& ou
   auto& record = job.record;
   if (std::holds_alternative<Ended>(record.state)) return;
   const bool fails_now = why.code == ReasonCode::folder_gone && std::holds_alternative<Pending>(record.state);
-  if (record.request->home->sees_users_files() && !fails_now) {
+  const auto& wishes = record.request->wishes;
+  const bool may_stay = std::ranges::count(wishes.excluded, self_) == 0 &&
+                        (wishes.sites.empty() || std::ranges::count(wishes.sites, self_) > 0);
+  if (record.request->home->sees_users_files() && may_stay && !fails_now) {
     if (record.request->home->mounts_files())
       record.request.edit().home.edit().options.edit().need = tr("has files that can't travel: {}", to_text(why));
     record.request.edit().wishes.sites = {self_};

@@ -7,13 +7,14 @@
 #include "src/client/slurm/steps/srun_options.hpp"
 #include "src/images/oci.hpp"
 #include "src/images/reference.hpp"
+#include "src/images/squash_file.hpp"
 #include "src/job_description/directives.hpp"
 #include "src/job_description/image_option.hpp"
+#include "src/job_description/mounts/mount_option.hpp"
 #include "src/job_description/needs/elf_file.hpp"
 #include "src/job_description/needs/job_needs.hpp"
 #include "src/job_description/sbatch_options.hpp"
 #include "src/os/fd.hpp"
-#include "src/images/squash_file.hpp"
 #include "tests/fuzz/fuzz.hpp"
 
 using namespace hansa;
@@ -31,6 +32,14 @@ static void read_as_image(std::string_view text) {
   (void)images::squashfs_offset(std::string(32, ' ').append("SIF_MAGIC").append(text));
   for (const auto& variable : images::variables_of_enroot(std::string(text)))
     fuzz::promise(variable.find('=') != std::string::npos, "a variable has a value");
+}
+
+static void read_as_mount(const std::string& text) {
+  for (const auto& mount :
+       {client::parse_mount(text, "/nonexistent"), client::parse_pyxis_mount(text, "/nonexistent")}) {
+    if (mount && mount->dataset.empty())
+      fuzz::promise(mount->source.starts_with('/') && mount->path.starts_with('/'), "a mount's paths are absolute");
+  }
 }
 
 // The text is what follows the first fields of a program for x86-64.
@@ -56,6 +65,7 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
   }
   for (const auto& choice : feature_choices_in(text)) fuzz::promise(!choice.empty(), "a choice has a feature");
   read_as_image(text);
+  read_as_mount(std::string(text));
   const auto step = client::parse_srun(client::split(text, ' '));
   fuzz::promise(step.ok() || !step.error().text.empty(), "a bad option of srun is named");
   const auto directives = client::read_directives(text, "job.sh");

@@ -10,7 +10,9 @@ REQUEUE = 'scontrol requeue "$SLURM_JOB_ID"; sleep 300'
 
 
 class Programs:
-    def __init__(self, seed):
+    def __init__(self, seed, roots=()):
+        """With `roots`, each step is in one of these folders, which lie side by side."""
+        self.roots = roots
         self.random = random.Random(seed)
         self.count = 0
         self.journal = self.random.choice(["wal", "delete", "truncate"])
@@ -48,13 +50,20 @@ class Programs:
         then = ["true", "git pack-refs --all", "git repack -ad", f"git checkout -b x/{self.word()}", "git status"]
         return f"{self.commit()}; {self.random.choice(then)}"
 
+    def step(self):
+        place = f"cd ../{self.random.choice(self.roots)} || exit 9; " if self.roots else ""
+        return place + self.random.choice(self.kinds)()
+
     def steps(self, most):
-        return "".join(self.random.choice(self.kinds)() + "\n" for _ in range(self.random.randint(1, most)))
+        return "".join(self.step() + "\n" for _ in range(self.random.randint(1, most)))
 
     def folder(self):
         """Makes what is submitted."""
         files = "".join(f"echo {self.word()} >{name}\n" for name in FILES if self.random.random() < 0.8)
-        return f"{HEAD}mkdir -p d/e\n{files}{self.random.choice(['', 'ln -f a d/b'])}\n{self.steps(5)}true\n"
+        made = f"mkdir -p d/e\n{files}{self.random.choice(['', 'ln -f a d/b'])}\n"
+        if self.roots:
+            made = "".join(f"(mkdir {root}; cd {root}\n{made})\n" for root in self.roots) + f"cd {self.roots[0]}\n"
+        return f"{HEAD}{made}{self.steps(5)}true\n"
 
     def alone(self):
         first = f'if [ "${{SLURM_RESTART_COUNT:-0}}" = 0 ]; then\n{self.steps(6)}{REQUEUE}\nfi\n'

@@ -1,5 +1,6 @@
 """Drawn programs run in their folder, and at a host that can't see it. No folders differ in silence.
 
+Half of them also work in writable mounts.
 HANSA_MERGE_SEEDS says how many, and HANSA_MERGE_FROM which is the first.
 """
 import collections
@@ -46,11 +47,11 @@ def contents(folder, prefix=""):
         name = prefix + path.name
         if path.is_symlink():
             found[name] = f"-> {os.readlink(path)}"
-        elif name.startswith(".git"):
+        elif path.name.startswith(".git"):
             found[name] = repository(path)
         elif path.is_dir():
             found.update({name: FOLDER, **contents(path, f"{name}/")})
-        elif not name.startswith("trials.db"):
+        elif not path.name.startswith("trials.db"):
             found[name] = re.sub(b"\0+", lambda zeros: b"<%d zeros>" % len(zeros[0]), path.read_bytes())
         elif "-" not in name:
             found[name] = database(path)
@@ -75,7 +76,10 @@ def is_within(version, merged, sent):
 
 class Trial:
     def __init__(self, test, seed):
-        self.test, self.me, self.programs = test, Person(test.home), Programs(seed)
+        roots = [(), ("own", "runs"), (), ("own", "runs", "more")][seed // 2 % 4]
+        self.start = roots[0] if roots else "."
+        self.mounts = " ".join(f"--mount ../{root}:rw" for root in roots[1:])
+        self.test, self.me, self.programs = test, Person(test.home), Programs(seed, roots)
         self.mask = self.programs.random.choice(["022", "002", "077"])
         self.scripts = [self.programs.folder()]
         self.me.shell("bash", input=self.scripts[0])
@@ -85,14 +89,15 @@ class Trial:
         (self.me.home / "job.sh").write_text(script, encoding="utf-8")
 
     def in_copy(self, name, line):
-        done = self.me.run(f"cp -a . ~/{name} && cd ~/{name} && umask {self.mask} && {line}")
+        done = self.me.run(f"cp -a . ~/{name} && cd ~/{name}/{self.start} && umask {self.mask} && {line}")
         return self.me.home / name, done
 
     def submit(self, site, options=""):
+        options = f"{self.mounts} {options}"
         line = f"job=$(sbatch --parsable --sites {site} -o ~/{site}.log%a {options} ~/job.sh) && hansa wait $job"
         folder, done = self.in_copy(site, line)
         logs = "".join(log.read_text(encoding="utf-8") for log in self.me.home.glob(f"{site}.log*"))
-        return folder, done.returncode, re.findall("(?m)^hansa: (?:'|missing|the job deleted).*", logs)
+        return folder, done.returncode, re.findall("(?m)^hansa: (?:'|in '|missing|the job deleted).*", logs)
 
     def in_order(self, order):
         return self.in_copy(order, f"for n in {' '.join(order)}; do SLURM_ARRAY_TASK_ID=$n bash ~/job.sh; done")[0]
@@ -141,7 +146,7 @@ class DrawnPrograms(AtHome):
     def play(self, seed):
         trial = Trial(self, seed)
         try:
-            return trial.alone() if seed % 2 else trial.parallel()
+            return (trial.alone() if seed % 2 else trial.parallel()) + (", with mounts" if trial.mounts else "")
         except (AssertionError, sqlite3.Error, subprocess.SubprocessError) as failure:
             print(f"HANSA_MERGE_SEEDS=1 HANSA_MERGE_FROM={seed}: {failure}", *trial.scripts, sep="\n", flush=True)
             return "failed"

@@ -58,7 +58,7 @@ class Travel(unittest.TestCase):
         self.me.shell("echo 42 > ~/in; mkdir ~/bin; cp /bin/cat ~/bin")
         sbatch = f"PATH=~/bin:$PATH sbatch --parsable --container-image {image}"
         findings = {"--wrap 'cat ~/in'": "by ~", "--wrap 'cat ../in'": "'../in'",
-                    "--container-mounts /opt:/in --wrap 'echo 42'": "'/opt' in --container-mounts"}
+                    "--wrap 'srun --container-mounts $HOME/in:/in cat /in'": "hansa prepare"}
         jobs = {self.me.shell(f"{sbatch} {words}"): finding for words, finding in findings.items()}
         refused = self.me.run(f"hansa-sbatch -G 1 --container-image {image} --wrap 'cat {self.me.home}/in'")
         self.assertIn("needs this site", refused.stderr)

@@ -6,11 +6,12 @@ from images import Image, needs_image_tools
 from mounted_runs import RUNTIME, FolderRuns, ImageRuns, give_driver, hand_to_ordinary_user
 from person import Person, needs_root
 from prepared_runs import PreparedRuns
+from user_mounts import MountRuns
 
 
 @needs_root
 @needs_image_tools
-class UnderRoot(FolderRuns, ImageRuns, PreparedRuns, ClusterTest):
+class UnderRoot(FolderRuns, ImageRuns, MountRuns, PreparedRuns, ClusterTest):
     away = "--sites alpha"
 
     @classmethod
