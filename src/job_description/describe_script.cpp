@@ -3,10 +3,12 @@
 #include <nlohmann/json.hpp>
 
 #include "hansa/types/job.hpp"
+#include "messages/mounts.hpp"
 #include "messages/scripts.hpp"
 #include "src/api/json_common.hpp"
 #include "src/job_description/directives.hpp"
 #include "src/job_description/gather_form.hpp"
+#include "src/job_description/mounts/mount_option.hpp"
 #include "src/job_description/script_paths.hpp"
 #include "src/job_description/submit_json.hpp"
 
@@ -27,6 +29,20 @@ static Result<std::size_t> count_tasks(const SubmitForm& form) {
   return array->tasks.size();
 }
 
+// Such a script comes without a folder of its user. Run without its mounts, it would find other files.
+static Status add_described_mounts(const SubmitForm& form, nlohmann::ordered_json& job) {
+  for (const auto& text : split(form.image.empty() ? "" : form.container_mounts, ',')) {
+    const auto mount = parse_pyxis_mount(text, "/");
+    if (mount && mount->source != mount->path && !is_left_to_host(*mount))
+      return usage_error(ReasonCode::mount_needs_command);
+  }
+  for (const auto& mount : form.mounts) {
+    if (mount.dataset.empty() || mount.path.empty()) return usage_error(ReasonCode::mount_needs_command);
+    job["mounts"].push_back({{"dataset", mount.dataset}, {"path", mount.path}});
+  }
+  return success();
+}
+
 Result<std::string> describe_script(std::size_t memory_bytes, std::string text) {
   const char* const no_variables[] = {nullptr};
   const auto work = script_of_text(std::move(text), {.default_name = "script", .environment = no_variables});
@@ -43,6 +59,7 @@ Result<std::string> describe_script(std::size_t memory_bytes, std::string text) 
   const auto tasks = count_tasks(*form);
   if (!tasks) return tasks.error();
   auto job = job_json(*work, *form, *shape);
+  if (auto added = add_described_mounts(*form, job); !added) return added.error();
   if (needs_pmi(work->script)) job["needs"]["pmi"] = true;
   auto warnings = nlohmann::ordered_json::array();
   if (const auto warning = describe_limited_options(*form); !warning.empty()) warnings.push_back(warning);

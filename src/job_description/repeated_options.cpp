@@ -4,6 +4,7 @@
 #include <nlohmann/json.hpp>
 
 #include "hansa/types/site_abilities.hpp"
+#include "src/job_description/mounts/mount_option.hpp"
 
 namespace hansa::client {
 
@@ -86,6 +87,17 @@ OptionValues repeat_datasets(const JobRequest& request, const JobPayload&) {
 OptionValues repeat_output_datasets(const JobRequest& request, const JobPayload&) {
   OptionValues values;
   for (const auto& output : request.datasets->outputs) values.push_back(output.name + "=" + output.folder);
+  return values;
+}
+
+// A data set keeps the version that the job had.
+OptionValues repeat_mounts(const JobRequest& request, const JobPayload&) {
+  OptionValues values;
+  for (const auto& mount : request.home->mounts) {
+    const auto own = std::ranges::find(request.volumes, mount.dataset, &Volume::name);
+    const auto version = own == request.volumes.end() || own->version == 0 ? "" : "@" + std::to_string(own->version);
+    values.push_back(mount_text({mount.source, mount.path, mount.dataset + version, mount.writable}));
+  }
   return values;
 }
 

@@ -49,6 +49,7 @@ struct MountForm {
   bool writable = false;
   bool has_consent = false;  // to leave this site: it was named on the command line
   bool is_of_pyxis = false;
+  bool is_of_folder = false;  // its consent is that of the job's folder, so the folder's .hansaignore holds
 
   bool operator==(const MountForm&) const = default;
 };

@@ -234,7 +234,8 @@ const SubmitOption settings[] = {
     {{"mount", 0, "SOURCE[:PATH][:rw]",
       N_("show a folder, a file or a data set to the job, by default at its own path; changes to :rw come home; "
          "repeatable")},
-     add_mount},
+     add_mount,
+     repeat_mounts},
     {{"prefer", 0, "WISH", N_("fastest (default), cheapest, greenest or local")},
      [](const std::string& v, SubmitForm& f) {
        return one_of(v, {"fastest", "cheapest", "local", "greenest"}, f.prefer);

@@ -78,6 +78,10 @@ std::vector<MountForm> Project::check_consent(SubmitForm& form) const {
   for (auto mount = form.mounts.begin(); mount != form.mounts.end(); ++mount) {
     const bool is_replaced = std::ranges::count(mount + 1, form.mounts.end(), mount->path, &MountForm::path) > 0;
     mount->has_consent = is_replaced || may_leave_site(*mount);
+    const auto real = real_path(mount->source);
+    mount->is_of_folder = mount->has_consent && !real.empty() && std::ranges::none_of(consent, [&](const auto& each) {
+                            return path_is_within(real, each.first);
+                          });
     if (!mount->has_consent) lacking.push_back(*mount);
   }
   if (!may_leave_site(image) && !path_is_within(real_path(image.source), current_)) lacking.push_back(image);

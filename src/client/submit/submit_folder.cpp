@@ -87,7 +87,7 @@ void SubmitFolder::look_at_files(SubmitForm& form) {
   why_it_stays_ = staging::why_folder_stays(path_, from_environment("HOME"));
   if (!why_it_stays_.empty()) return;
   for (const auto& mount : form.mounts) {
-    if (!mount.writable && mount.path == mount.source && mount.path.starts_with(path_ + "/"))
+    if (!mount.writable && !mount.is_of_folder && mount.path == mount.source && mount.path.starts_with(path_ + "/"))
       mounted_.push_back(mount.path);
   }
   auto options = staging::travel_options(path_, {.bytes_max = UINT64_MAX});

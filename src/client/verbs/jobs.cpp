@@ -18,6 +18,7 @@
 #include "src/client/text/times.hpp"
 #include "src/client/verbs/verbs.hpp"
 #include "src/job_description/formats.hpp"
+#include "src/job_description/mounts/mount_option.hpp"
 
 namespace hansa::client {
 namespace {
@@ -167,6 +168,7 @@ void add_cost(Table& table, const nlohmann::json& cost) {
 std::string staged_text(const nlohmann::json& job) {
   const auto& request = job.contains("request") ? job["request"] : job;
   auto bytes = number_of(request, "bundle_bytes");
+  for (const auto& mount : list_of(request, "mounts")) bytes += number_of(mount, "bytes");
   double image_bytes = 0;  // a host takes one image of several
   for (const auto& volume : list_of(request, "volumes")) {
     if (text_of(volume, "kind") == "image") {
@@ -202,6 +204,11 @@ std::string job_text(const nlohmann::json& job, bool coloured) {
   if (number_of(job, "staged_bytes") > 0) add_line(table, N_("files"), staged_text(job));
   for (const auto& volume : list_of(object_of(job, "request"), "volumes"))
     add_line(table, N_("brings"), brought_text(volume));
+  for (const auto& mount : list_of(object_of(job, "request"), "mounts")) {
+    add_line(table, N_("mount"),
+             mount_text({text_of(mount, "source"), text_of(mount, "path"), text_of(mount, "dataset"),
+                         flag_of(mount, "writable")}));
+  }
   add_line(table, N_("checkpoint"), checkpoint_text(job));
   add_line(table, N_("asks for"), text_of(job, "resources"));
   add_line(table, N_("time limit"), format_elapsed(number_of(job, "time_limit_s")));

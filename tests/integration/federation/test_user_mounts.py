@@ -81,6 +81,10 @@ class AtAnotherSite(MountRuns, AtHome):
         for mode in ("ro", "rw"):
             self.assertEqual(self.me.output("cat ~/huggingface/* 2>/dev/null; true", f"{self.away} --mount ~/huggingface:{mode}"), "model")
 
+    def test_a_directive_does_not_send_what_the_folder_ignores(self):
+        self.me.shell("mkdir data; touch data/{open,private}; echo data/private > .hansaignore")
+        self.assertEqual(self.me.output("#HANSA --mount ./data\nls data", self.away), "open")
+
     def test_no_file_that_runs_by_itself_comes_home_in_a_mount(self):
         self.me.shell("echo old > ~/.bashrc")
         log = self.me.output("echo new | tee ~/.bashrc ~/.config/ok > ~/.config/hansa.toml; mkdir ~/.config/fish; ln -s ../x ~/.config/up",
