@@ -67,6 +67,7 @@ struct GatewayOptions {
   std::size_t submissions_per_request_max = 20'000;
   std::size_t array_tasks_max = 100'000;
   std::uint64_t bundle_bytes_max = 10ull << 30;  // told to clients, so that they refuse before they upload
+  std::uint64_t folder_bytes_max = 0;
   std::uint64_t bundle_files_max = 20'000;
   GatewayLimits limits;
   PolicyAccess policy = {};

@@ -63,6 +63,7 @@ GatewayServer::GatewayServer(GatewayOptions options, ApiHandler& handler)
                .submissions_per_request_max = options_.submissions_per_request_max,
                .array_tasks_max = options_.array_tasks_max,
                .bundle_bytes_max = options_.bundle_bytes_max,
+               .folder_bytes_max = options_.folder_bytes_max,
                .bundle_files_max = options_.bundle_files_max,
                .policy = options_.policy,
                .run_files = options_.run_files,

@@ -172,6 +172,7 @@ GatewayOptions gateway_options(const SiteConfig& config, const StoreId& store, c
   options.submissions_per_request_max = config.limits.submissions_per_request_max;
   options.array_tasks_max = config.limits.array_tasks_max;
   options.bundle_bytes_max = config.limits.bundle_bytes_max;
+  options.folder_bytes_max = std::min(config.limits.folder_bytes_max, config.limits.bundle_bytes_max);
   options.bundle_files_max = config.limits.bundle_files_max;
   return options;
 }

@@ -8,6 +8,7 @@
 #include "hansa/types/site_abilities.hpp"
 #include "hansa/types/translation.hpp"
 #include "src/api/job_remarks.hpp"
+#include "src/api/secret_variables.hpp"
 #include "src/bundle/files.hpp"
 #include "src/bundle/inputs/submission_folder.hpp"
 #include "src/client/submit/brought_modules.hpp"
@@ -46,6 +47,7 @@ class ProjectPlanner {
       if (form_.mounts.size() == before) break;
     }
     check_limits();
+    check_secrets();
     plan_.obstacles.merge(lasting_);
     if (stays) plan_.obstacles.insert(tr("was asked to stay"));
     if (declared.size() + static_cast<std::size_t>(std::ranges::count_if(plan_.mounts, &ProposedMount::is_new)) >
@@ -91,12 +93,30 @@ class ProjectPlanner {
     SubmitMounts mounts(context_.daemon, form_);
     if (!mounts.ask_site()) return;
     const SubmitFolder folder(form_);
+    const auto told = context_.daemon.ask({.target = "/v1/version"});
+    const auto limit = number_of(object_of(nlohmann::json::parse(told ? told->body : "{}", nullptr, false), "limits"),
+                                 "folder_bytes_max");
+    if (limit > 0 && static_cast<double>(folder.bytes()) > limit)
+      plan_.obstacles.insert(tr("has a folder that {}", folder.obstacle()));
     std::string tie;
     nlohmann::ordered_json job;
     const auto looked = mounts.look_at_files(folder);
     if (looked) mounts.add_to(job, tie);
     if (!looked) tie = tr("would be refused: {}", to_local_text(reason_of(looked.error())));
     if (!tie.empty()) plan_.obstacles.insert(tie);
+  }
+
+  void check_secrets() {
+    JobPayload payload;
+    payload.script = work_.script;
+    payload.arguments = work_.arguments;
+    payload.environment = exported(form_.export_words, work_.environment);
+    payload.environment[export_variable] = export_marker(form_.export_words);
+    JobRequest request;
+    ScriptNeeds needs;
+    gateway::settle_secrets(true, payload, request, needs);
+    if (const auto name = request.home->options->secret_named; !name.empty())
+      plan_.obstacles.insert(tr("names the secret {} (--export=ALL,{} sends it)", name, name));
   }
 
   Status check_allowed(const std::string& path) const {

@@ -18,6 +18,7 @@ class SubmitFolder {
 
   const std::string& path() const { return path_; }
   bool stays() const { return !why_it_stays_.empty(); }
+  std::uint64_t bytes() const { return bytes_; }
   bool is_of_parent() const { return is_of_parent_; }
   const std::vector<ManifestEntry>& files() const { return files_; }  // that would travel
   const std::string& link_outside() const { return link_outside_; }   // the first; a copy lacks it

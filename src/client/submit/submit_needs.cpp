@@ -41,10 +41,16 @@ class NeedsOfSubmission {
     if (is_asked_to_stay(form_) || parts_.folder.is_of_parent()) return false;
     if (!std::ranges::all_of(form_.mounts, &MountForm::has_consent)) return true;
     if (form_.travel == "always") return false;
-    return !parts_.folder.link_outside().empty() ||
-           std::ranges::any_of(needs_.findings, [](const Finding& finding) { return mount_for(finding).ok(); }) ||
-           (!needs_.modules.empty() && files_of_modules(needs_, around_.variables) &&
-            !is_announced_elsewhere(needs_.modules, known_sites(context_.daemon)));
+    if (!parts_.folder.link_outside().empty()) return true;
+    auto findings = needs_.findings;
+    std::erase_if(findings, [](const Finding& finding) { return !mount_for(finding); });
+    const auto modules = needs_.modules.empty() ? std::nullopt : files_of_modules(needs_, around_.variables);
+    if (findings.empty() && !modules) return false;
+    const auto sites = known_sites(context_.daemon);
+    const KeptModules kept(own_site(sites), needs_);
+    const auto may_go = [&](const std::string& path) { return kept.touched_by(path).empty(); };
+    return std::ranges::any_of(findings, may_go, &Finding::path) ||
+           (modules && std::ranges::all_of(modules->paths, may_go) && !is_announced_elsewhere(needs_.modules, sites));
   }
 
   void bring_environment() {

@@ -42,6 +42,7 @@ struct RouteContext {
   std::size_t submissions_per_request_max = 20'000;
   std::size_t array_tasks_max = 100'000;
   std::uint64_t bundle_bytes_max = 0;
+  std::uint64_t folder_bytes_max = 0;
   std::uint64_t bundle_files_max = 0;
   PolicyAccess policy = {};
   RunFilesHandler* run_files = nullptr;

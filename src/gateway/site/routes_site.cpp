@@ -125,6 +125,7 @@ void get_version(const RouteContext& context, HttpRequest request, const PathArg
                             {"protocol", {{"oldest", spoken_versions.oldest}, {"newest", spoken_versions.newest}}},
                             {"limits",
                              {{"bundle_bytes_max", context.bundle_bytes_max},
+                              {"folder_bytes_max", context.folder_bytes_max},
                               {"bundle_files_max", context.bundle_files_max},
                               {"array_tasks_max", context.array_tasks_max}}}})});
 }
