@@ -5,6 +5,7 @@
 #include "hansa/types/host_list.hpp"
 #include "src/bundle/inputs/appended_names.hpp"
 #include "src/client/slurm/steps/srun_options.hpp"
+#include "src/client/submit/project_file.hpp"
 #include "src/images/oci.hpp"
 #include "src/images/reference.hpp"
 #include "src/images/squash_file.hpp"
@@ -13,6 +14,7 @@
 #include "src/job_description/mounts/mount_option.hpp"
 #include "src/job_description/needs/elf_file.hpp"
 #include "src/job_description/needs/job_needs.hpp"
+#include "src/job_description/needs/module_file.hpp"
 #include "src/job_description/sbatch_options.hpp"
 #include "src/os/fd.hpp"
 #include "tests/fuzz/fuzz.hpp"
@@ -59,6 +61,12 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
   }
   (void)staging::appended_names(text);
   read_as_program(text);
+  for (const bool is_lua : {false, true}) {
+    for (const auto& path : client::read_module_text(text, "gcc/12", is_lua).searched)
+      fuzz::promise(path.starts_with('/'), "a module's folders are absolute");
+  }
+  const auto project = client::parse_project_file("/nonexistent", std::string(text));
+  fuzz::promise(project.ok() || !project.error().text.empty(), "what is wrong in hansa.toml is named");
   if (const auto hosts = expand_host_list(text)) {
     const auto again = expand_host_list(compact_host_list(*hosts));
     fuzz::promise(again && *again == *hosts, "a list of hosts is read as it was written");

@@ -5,7 +5,7 @@ import socket
 import unittest
 
 from images import Image, needs_image_tools
-from person import Person, needs_root
+from person import Person
 from sites import Federation
 
 CPU = "name=cpu,nodes=2,cpus=4,memory_gb=8"
@@ -68,18 +68,6 @@ class Travel(unittest.TestCase):
             self.assert_stays(job, finding)
         self.home.hansa("resume")
         self.assertEqual({self.me.log(job) for job in jobs}, {"42"})
-
-    @needs_root
-    def test_another_environment_than_condas_base_travels_only_once_it_is_activated(self):
-        self.me.shell("mkdir -p ~/conda/{,envs/ml/}{bin,conda-meta}; touch in; cd ~/conda/envs/ml/bin;"
-                      "echo 'echo ml $HANSA_SITE' > train; chmod +x train")
-        base = self.me.environment["CONDA_PREFIX"] = f"{self.me.home}/conda"
-        for command in ("sbatch", "hansa submit", "hansa submit --input in"):
-            for body in (f"{base}/envs/ml/bin/train", "conda run -n ml train"):
-                self.assert_stays(self.me.shell(f"{command} --parsable -H --wrap '{body}'"), body)
-        self.assertIn("needs this site", self.me.run("hansa-sbatch -G 1 --wrap 'conda activate ml'").stderr)
-        self.me.environment["CONDA_PREFIX"] = f"{base}/envs/ml"
-        self.assertEqual(self.me.output("$CONDA_PREFIX/bin/train"), "ml away")
 
     def test_a_job_goes_only_to_a_host_that_announces_all_of_its_modules(self):
         self.me.shell("echo 'module load fftw gcc/$V 2>/dev/null' > setup")

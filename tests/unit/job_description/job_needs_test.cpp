@@ -276,6 +276,23 @@ TEST_F(JobNeedsTest, CondasBaseDoesNotHoldWhatIsLeftOutOfIt) {
   EXPECT_EQ(inspect_environments({conda}, around).findings.size(), 1u);
 }
 
+TEST_F(JobNeedsTest, APathThatIsBuiltFromPartsIsNeededWithoutTheFoldersAboveIt) {
+  put_in_folder("a.py",
+                "Path.home() / 'data' / 'in'\nos.path.join(os.environ['HOME'], 'data', 'in')\njoin('..', 'data/in')");
+  for (const auto* body : {"python3 a.py", "TOP=~/data; cat $TOP/in"}) {
+    EXPECT_NE(finding_in(body), "") << body;
+    EXPECT_THAT(needs_of(body).findings, testing::Each(testing::Field(&Finding::path, home + "/data/in"))) << body;
+  }
+}
+
+TEST_F(JobNeedsTest, PyTorchsCacheCountsOnlyForCodeThatLoadsModels) {
+  EXPECT_EQ(finding_in_python("import torchvision"), "");
+  put(".cache/torch/hub/checkpoints/a.pth", "");
+  EXPECT_EQ(finding_in_python("import torch"), "");
+  for (const auto* code : {"from torchvision import models", "from torch import hub", "torch.hub.load(a, b)"})
+    EXPECT_THAT(finding_in_python(code), testing::HasSubstr("/.cache/torch/hub")) << code;
+}
+
 TEST_F(JobNeedsTest, AnImageHasItsSoftwareButNeitherTheUsersFilesNorWhatIsMounted) {
   put(".conda/envs/mine/conda-meta/history", "");
   const auto has_all = [&](const char* body) {
