@@ -30,6 +30,10 @@ def entry(name, content=b"", **fields):
     return info, content
 
 
+def closed_folder(name):
+    return entry(name, type=tarfile.DIRTYPE, mode=0o700)
+
+
 def tar_of(entries):
     with io.BytesIO() as packed:
         with tarfile.open(fileobj=packed, mode="w") as tar:

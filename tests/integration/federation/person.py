@@ -17,14 +17,15 @@ needs_root = unittest.skipUnless(IS_ROOT, "only root can act as another user")
 
 
 class Person:
-    def __init__(self, site, name=USER):
+    def __init__(self, site, name=USER, at=None):
+        """`at`: the machine with the home, if that is not the site's."""
         base = Path(site.folder).parent
         programs = base / "programs"  # the build may be out of the account's reach
         if not programs.exists():
             shutil.copytree(PROGRAMS, programs, symlinks=True, ignore=shutil.ignore_patterns("hansad", "*-init"))
         assert (programs / "slurm/sbatch").exists(), f"{PROGRAMS} is incomplete: Slurm's own commands would run"
         self.account = pwd.getpwnam(name)
-        self.home = Path(tempfile.mkdtemp(dir=homes_of(base, site.name)))
+        self.home = Path(tempfile.mkdtemp(dir=homes_of(base, at or site.name)))
         self.folder = self.home / "project"
         self.folder.mkdir()
         for folder in (self.home, self.folder):

@@ -1,0 +1,164 @@
+"""What a company does from its laptop, written once. Each test_BACKEND.py gives the platform a host of that backend."""
+import json
+import re
+import sys
+from decimal import Decimal
+from pathlib import Path
+
+HERE = Path(__file__).resolve().parent
+sys.path += [str(HERE.parent / folder) for folder in ("federation", "slurm", "kubernetes")]
+from companies import PlatformSite  # noqa: E402
+from images import Image, closed_folder  # noqa: E402
+from paying_sites import charge_of, charges, must  # noqa: E402
+from person import Person  # noqa: E402
+from sites import wait_until  # noqa: E402
+
+MANUAL = HERE.parents[2] / "docs/backends.md"
+IMAGE = Image({"root/miniconda3/bin/python": "#!/bin/sh\necho trained"}, env={"PATH": "/root/miniconda3/bin:/bin"},
+              layers=[[closed_folder("root")]])
+TWO_NODES = "--nodes 2 --ntasks 2"
+# For each row of the manual's table: the options of a job, and a script that succeeds where the backend can do it.
+ABILITIES = {
+    "write anywhere in its image": ("--container-writable", "mkdir /new"),
+    "be root in its image": ("--container-remap-root", "[ $(id -u) = 0 ]"),
+    "keep its image read-only": ("--container-readonly", "! touch /root/new"),
+    "see another node's files during a step":
+        (TWO_NODES, "srun sh -c 'touch seen$SLURM_PROCID; "
+                    "for i in $(seq $PATIENCE); do [ -e seen0 -a -e seen1 ] && exit; sleep 0.1; done; exit 1'"),
+    "delete a file from any node": (TWO_NODES, "touch old; srun sh -c '[ $SLURM_PROCID = 0 ] || rm old'; [ ! -e old ]"),
+}
+
+
+def promised_by_manual(backend):
+    head, _, *rows = [re.split(r" *\| *", line)[1:-1] for line in MANUAL.read_text().splitlines() if line.startswith("|")]
+    return {row[0]: row[head.index(backend)].startswith("yes") for row in rows}
+
+
+class Stories(PlatformSite):
+    BACKEND = ""  # its column in the manual
+    pools = {"wujiang": "name=cpu,nodes=1,cpus=1,memory_gb=1"}
+
+    @classmethod
+    def make_host(cls):
+        """The site taihu, with two nodes in its pool cpu."""
+        raise NotImplementedError
+
+    @classmethod
+    def configure(cls):
+        cls.host = cls.sites.sites["taihu"] = cls.make_host()
+        cls.host.set("billing", 'currency = "CNY"')
+        cls.host.set("limits", "checkpoint_every_s = 1")
+        Path(cls.host.folder, "policy.toml").write_text('[prices]\ncpu = 360\n[sandbox]\ncluster = ["*"]\n')
+        cls.home.know(cls.host)
+        cls.host.know(cls.home)
+
+    @classmethod
+    def setUpClass(cls):
+        super().setUpClass()
+        cls.firm = cls.company("Lakeside")
+        must(cls.home, "org", "top-up", "10000", "--org", "Lakeside", "--reference", "bank 1")
+
+    def setUp(self):
+        self.me = Person(self.home, at="laptop")
+        self.me.environment.update(HANSA_SOCKET="", HANSA_URL=f"http://127.0.0.1:{self.port}", HANSA_TOKEN=self.firm.token)
+        self.image = IMAGE.archive(self.me.home / "image.tar")
+
+    def send(self, body, options):
+        return self.me.run(f"sbatch --parsable --sites taihu --image {self.image} --partition cpu {options}",
+                           input=f"#!/bin/sh\n{body}\n")
+
+    def submit(self, body, options=""):
+        sent = self.send(body, options)
+        self.assertEqual(sent.returncode, 0, sent.stderr)
+        return f"wujiang-{sent.stdout.strip()}"
+
+    def told(self, job):
+        return self.me.run(f"hansa job {job}; hansa why {job}; hansa logs {job}").stdout
+
+    def wait(self, job, condition):
+        try:
+            return wait_until(condition, job)
+        except AssertionError as error:
+            self.fail(f"{error}\n{self.told(job)}")
+
+    def job(self, job):
+        return self.firm.json(f"/v1/jobs/{job}")
+
+    def end_of(self, job):
+        self.wait(job, lambda: self.job(job)["ended"] and self.job(job)["state"] != "COMPLETING")
+        return self.job(job)["state"]
+
+    def log(self, job):
+        """Its words, without the host's own notes."""
+        return re.sub(r"(?m)^hansa: .*", "", self.me.run(f"hansa logs {job}").stdout).split()
+
+    def output(self, job, state="COMPLETED"):
+        self.assertEqual(self.end_of(job), state, self.told(job))
+        return self.log(job)
+
+    def balance(self):
+        return Decimal(json.loads(self.me.shell("hansa org balance --json"))["balance"])
+
+    def test_a_job_reads_a_data_set_in_its_image_and_the_company_gets_the_results_and_pays(self):
+        self.me.shell("mkdir ~/scans; echo scan >~/scans/a; hansa dataset add scans ~/scans; echo input >in")
+        job = self.submit("set -e; python; whoami >/dev/null; cat in $HANSA_DATASET_SCANS/a >model; sleep 1\n"
+                          "touch $HANSA_DATASET_SCANS/b 2>/dev/null || echo read-only", "--dataset scans")
+        self.assertEqual(self.output(job), ["trained", "read-only"])
+        self.me.shell(f"hansa fetch --merge {job}")
+        self.assertEqual(self.me.read("model"), "input\nscan")
+        paid, earned = charge_of(self.home, job), charge_of(self.host, job)
+        self.assertEqual(paid["amount"], earned["amount"])
+        self.assertGreater(Decimal(paid["amount"]), 0)
+        wait_until(lambda: self.balance() == 10000 - sum(Decimal(each["amount"]) for each in charges(self.home)),
+                   "the balance is the top-up less the charges")
+
+    def test_mounts_are_at_their_paths_and_the_writable_one_comes_home(self):
+        self.me.shell("mkdir ~/data ../runs; echo data >~/data/a; echo rate >~/settings; touch ../runs/old")
+        job = self.submit("cat ~/data/a /opt/settings; touch ~/data/b 2>/dev/null || echo read-only\n"
+                          "rm ../runs/old; echo best >../runs/best.pt",
+                          "--mount ~/data --mount ~/settings:/opt/settings --mount ../runs:rw")
+        self.assertEqual(self.output(job), ["data", "rate", "read-only"])
+        self.me.shell(f"hansa fetch --merge {job}")
+        self.assertEqual(self.me.shell("cd ../runs; ls; cat best.pt").split(), ["best.pt", "best"])
+
+    def test_both_nodes_have_what_the_setup_step_installed_and_their_results_come_home(self):
+        job = self.submit("srun sh -c 'tool >rank$SLURM_PROCID'",
+                          TWO_NODES + " --setup 'cp /root/miniconda3/bin/python $HANSA_SETUP_PREFIX/bin/tool'")
+        self.assertEqual(self.output(job), [])
+        self.me.shell(f"hansa fetch --merge {job}")
+        self.assertEqual([self.me.read("rank0"), self.me.read("rank1")], ["trained"] * 2)
+
+    def test_a_requeued_job_finds_the_shards_of_both_nodes_on_each(self):
+        job = self.submit('[ -z "$HANSA_CHECKPOINT_FROM" ] || exec srun sh -c "cat state/*"\n'
+                          "srun sh -c 'echo shard$SLURM_PROCID >state/$SLURM_PROCID; echo saved; exec sleep 600'",
+                          TWO_NODES + " --requeue --checkpoint state")
+        self.wait(job, lambda: self.log(job).count("saved") == 2)
+        self.me.shell(f"scontrol requeue {job}")
+        self.assertEqual(sorted(self.output(job)[-4:]), ["shard0", "shard0", "shard1", "shard1"])
+
+    def test_the_hosts_operator_cancels_a_guest_which_keeps_its_results_and_pays_nothing(self):
+        job = self.submit("echo half >model; echo begun; exec sleep 600", "--requeue")
+        self.wait(job, lambda: "begun" in self.log(job))
+        must(self.host, "cancel", job, "--reason", "a power supply fails")
+        self.assertIn("begun", self.output(job, "CANCELLED"))
+        self.assertIn("cancelled by the operator of taihu: a power supply fails", self.told(job))
+        self.me.shell(f"hansa fetch --merge {job}")
+        self.assertEqual(self.me.read("model"), "half")
+        charge = charge_of(self.home, job)
+        self.assertEqual((charge["cause"], Decimal(charge["amount"])), ("cancelled_at_host", 0))
+
+    def test_the_manuals_table_says_what_the_backend_can_do(self):
+        promised = promised_by_manual(self.BACKEND)
+        self.assertEqual(promised.keys(), ABILITIES.keys())
+        for ability, (options, script) in ABILITIES.items():
+            with self.subTest(ability):
+                patience = f"export PATIENCE={1000 if promised[ability] else 10}"
+                self.assertEqual(self.succeeds(f"{patience}; {script}", options), promised[ability])
+
+    def succeeds(self, script, options):
+        """A job that is refused must be so for an ability that the host does not announce."""
+        asked = self.send("true", f"--test-only {options}")
+        if asked.returncode != 0:
+            self.assertIn("hansa:", asked.stdout + asked.stderr)
+            return False
+        return self.output(self.submit(f"if ({script}) 2>/dev/null; then echo yes; else echo no; fi", options)) == ["yes"]
