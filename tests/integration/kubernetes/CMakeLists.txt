@@ -19,3 +19,6 @@ endforeach()
 kubernetes_test(demo FIXTURES_REQUIRED ${cluster} run sh -c
   [[exec "$0" "$1" --kubeconfig "$HANSA_TEST_CLUSTER/tenant.conf" --image "$HANSA_TEST_IMAGE"]]
   ${CMAKE_SOURCE_DIR}/deploy/demo/on_kubernetes.py ${CMAKE_BINARY_DIR})
+kubernetes_test(data FIXTURES_REQUIRED ${cluster} run ${Python3_EXECUTABLE} ${CMAKE_CURRENT_SOURCE_DIR}/test_data.py -v)
+kubernetes_test(stories FIXTURES_REQUIRED ${cluster} run
+  ${Python3_EXECUTABLE} ${CMAKE_CURRENT_SOURCE_DIR}/../stories/test_kubernetes.py -v)
