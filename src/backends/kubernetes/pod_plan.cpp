@@ -83,6 +83,7 @@ class PodPlanner {
   }
 
   void bring(const Bind& mount) {
+    std::erase_if(spec_.mounts.brought, [&](const Bind& covered) { return covered.path == mount.path; });
     spec_.mounts.brought.push_back(mount);
     const auto home = users_home_of(command_, payload_);
     if (auto link = link_from_home(home, mount.path)) spec_.mounts.home_links.push_back(std::move(*link));
@@ -109,17 +110,20 @@ class PodPlanner {
       if (!may_show_mount_at(mount.path, /*in_image=*/true, own.site_folders))
         return refusal({ReasonCode::mount_refused, {{"path", mount.path}}});
     }
-    const auto placed = place_mounts(command_, {}, folder_);
+    const auto placed = place_mounts(command_, settings_.datasets, folder_);
     if (!placed) return placed.error();
     for (const auto& each : *placed) {
-      const auto source = each.volume == PlacedMount::in_work
-                              ? Result<std::string>(in_pod::work + (each.source.empty() ? "" : "/" + each.source))
-                              : place_volume(command_.volumes[static_cast<std::size_t>(each.volume)], each.source,
-                                             settings_.site, plan_);
+      const auto source = source_in_pod(each);
       if (!source) return source.error();
       bring({each.writable ? Bind::writable : Bind::read_only, *source, each.path});
     }
     return success();
+  }
+
+  Result<std::string> source_in_pod(const PlacedMount& mount) {
+    if (mount.volume == PlacedMount::of_host) return mount.source;
+    if (mount.volume == PlacedMount::in_work) return in_pod::work + (mount.source.empty() ? "" : "/" + mount.source);
+    return place_volume(command_.volumes[static_cast<std::size_t>(mount.volume)], mount.source, settings_.site, plan_);
   }
 
   Status add_volume(StagedVolume& staged) {

@@ -31,14 +31,17 @@ Json mount_of(const Bind& bind, const Json& volumes) {
           {"readOnly", bind.kind != Bind::writable}};
 }
 
-// The template's own /etc/passwd or /etc/hosts stays.
+// An /etc/passwd or /etc/hosts of the template or the user stays.
 void add_view_mounts(const RunView& view, Json& job) {
   auto volumes = job["volumeMounts"];
   volumes.push_back(whole_claim());
-  for (const auto& bind : view.mounts.brought) job["volumeMounts"].push_back(mount_of(bind, volumes));
+  for (const auto& bind : view.mounts.brought) {
+    if (bind.source != bind.path) job["volumeMounts"].push_back(mount_of(bind, volumes));
+  }
   for (const auto& bind : view.mounts.of_host) {
     const auto is_there = [&](const Json& each) { return string_at(each, {"mountPath"}) == bind.path; };
-    if (std::ranges::none_of(array_at(volumes, {}), is_there)) job["volumeMounts"].push_back(mount_of(bind, volumes));
+    if (std::ranges::none_of(array_at(job, {"volumeMounts"}), is_there))
+      job["volumeMounts"].push_back(mount_of(bind, volumes));
   }
 }
 

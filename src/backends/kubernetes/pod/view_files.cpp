@@ -39,7 +39,7 @@ std::set<std::string> make_mount_points(const RunView& view) {
   std::set<std::string> made;
   std::error_code ignored;
   for (const auto& bind : view.mounts.brought) {
-    if (bind.kind == Bind::writable) make_if_missing(bind.source, false);
+    if (path_is_within(bind.source, in_pod::work)) make_if_missing(bind.source, false);
     const auto point = mount_point_of(bind, view.mounts.brought);
     if (point.empty() || std::filesystem::exists(point, ignored)) continue;
     make_if_missing(point, std::filesystem::is_regular_file(bind.source, ignored));
