@@ -102,9 +102,13 @@ class JobSurveyor {
     return success();
   }
 
-  // What it installs goes into a folder of the run.
+  // What it installs goes into a folder of the run, or into its temporary home.
   void read_setup(const Work& work) {
     auto found = form_.image.empty() ? find_needs(work, around_) : needs_in_image(work, around_);
+    std::erase_if(found.findings, [&](const Finding& finding) {
+      return finding.kind == NeedKind::home && !finding.path.empty() &&
+             (!path_exists(finding.path) || path_is_within(plain_path(around_.home + "/.local/bin"), finding.path));
+    });
     std::ranges::move(found.findings, std::back_inserter(needs_.findings));
   }
 
@@ -152,6 +156,10 @@ class JobSurveyor {
     found.modules.clear();
     std::erase_if(found.host_labels, [](const auto& label) { return label != apptainer_label; });
     if (!has_own_folder()) std::erase_if(found.findings, [](const Finding& f) { return f.kind != NeedKind::site; });
+    std::erase_if(found.findings, [&](const Finding& finding) {
+      std::error_code no_file;
+      return std::filesystem::equivalent(finding.path, form_.image, no_file);  // it travels as the image
+    });
     drop_findings_of_image(context_.daemon, around, found.findings);
     for (const auto& folder : found.environments)
       found.findings.push_back({.text = tr("uses the environment {}", staging::in_quotes(folder))});

@@ -39,7 +39,7 @@ class LayeredRuns(PreparedRuns):
 class UnderRoot(LayeredRuns, AtHome):
     @classmethod
     def configure(cls):
-        cls.sites.away.set("limits", "run_disk_bytes_max = 67108864")
+        cls.sites.away.set("backend", "run_disk_bytes_max = 67108864")
 
     def test_the_layer_counts_as_the_jobs_disk(self):
         fill = "dd if=/dev/zero of=/opt/large bs=1M count=100 && sleep 170"
@@ -56,7 +56,7 @@ class UnderRoot(LayeredRuns, AtHome):
         body = ("srun --container-image=$HOME/nvidia+tool.sqsh \\\n --container-remap-root --container-entrypoint "
                 "sh -c 'echo $WORD $WAY $HANSA_SITE; id -u'")
         self.assertEqual(self.said(body, ""), ["two", "words", "entered", "away", "0"])
-        self.assertIn("away", self.me.shell("hansa submit --in-place --test-only | grep -v 'not among'", input=f"#!/bin/sh\n{body}"))
+        self.assertNotIn("names '", self.me.shell(f"hansa job {self.me.sbatch(body, '--hold')}"))
 
     def test_srun_outside_a_job_can_be_root_inside(self):
         self.assertEqual(self.me.shell(f"srun {self.image} --container-remap-root --container-writable id -u"), "0")
@@ -69,7 +69,8 @@ class UnderRoot(LayeredRuns, AtHome):
 
     def test_a_workdir_that_the_image_lacks_fails_the_job(self):
         job = self.me.shell(f"sbatch --parsable {self.away} {self.image} --container-workdir /nowhere --wrap 'echo ran'")
-        self.assertEqual(self.me.log(job), "hansa: --container-workdir=/nowhere: No such file or directory")
+        self.assertIn("--container-workdir=/nowhere: No such file or directory", self.me.log(job))
+        self.assertEqual(self.me.run(f"hansa wait {job}").returncode, 1)
 
     def test_only_what_the_script_leaves_in_its_home_is_a_result(self):
         setup = "mkdir -p ~/.local/bin ~/kit; cp /bin/echo ~/.local/bin/tool; echo 1 >~/kit/part"
