@@ -44,14 +44,15 @@ std::vector<std::string> helper_words(const std::string& helper, pid_t init, int
 
 }  // namespace
 
-std::string find_network_helper() {
+std::string find_network_helper(const std::string& known) {
   if (!Fd(::open("/dev/net/tun", O_RDWR | O_CLOEXEC)).valid()) return {};
+  if (::access(known.c_str(), X_OK) == 0) return known;
   return find_program("slirp4netns", from_environment("PATH") + ":" + std::string(default_path));
 }
 
 void settle_network(RunIsolation& isolation, int log) {
   if (isolation.network == GuestNetwork::host || isolation.network == GuestNetwork::none) return;
-  if (::access(isolation.network_helper.c_str(), X_OK) != 0) isolation.network_helper = find_network_helper();
+  isolation.network_helper = find_network_helper(isolation.network_helper);
   if (!isolation.network_helper.empty()) return;
   isolation.network = GuestNetwork::none;
   write_all(log, "hansa: this job has no network: its host lacks slirp4netns, or access to /dev/net/tun\n");

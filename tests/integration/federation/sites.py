@@ -215,6 +215,7 @@ class Federation:
         self.witness = os.path.join(self.folder, "witness")
         os.mkdir(self.witness)
         os.chmod(self.witness, 0o777)
+        subprocess.run(["setfacl", "-dm", "o::rwx", self.witness], check=True)  # the runs of one job may have several uids
         self.sites = {name: Site(self.folder, name, [pool] if isinstance(pool, str) else pool,
                                  programs=RELEASED_PROGRAMS if name in released else PROGRAMS)
                       for name, pool in pools.items()}

@@ -18,6 +18,7 @@ WITHOUT_NAMESPACES = Path(PROGRAMS).parent / "tests/without_namespaces"
 
 class Host(unittest.TestCase):
     """All jobs of the site `host` run as ada. Its folder and its programs lie in her home."""
+    has_sandbox = False  # as at a site that was upgraded
 
     @classmethod
     def configure(cls):
@@ -35,6 +36,8 @@ class Host(unittest.TestCase):
         (cls.folder / "data").mkdir()
         cls.host.set("datasets", f'pictures = "{cls.folder}/data"')
         cls.host.set("backend", 'guest_user = "ada"')
+        if not cls.has_sandbox:
+            cls.host.drop_keys("sandbox_guests")
         cls.home.know(cls.host)
         cls.host.know(cls.home)
         os.chown(cls.folder, UID, UID)
@@ -184,6 +187,8 @@ class UnderAnOrdinaryUser(UnderRoot):
 
 
 class WithTheKeysOff(Host):
+    has_sandbox = True
+
     @classmethod
     def configure(cls):
         cls.host.drop_keys("private_ipc")
@@ -208,6 +213,8 @@ class WithTheKeysOff(Host):
 
 
 class WithoutNamespaces(Host):
+    has_sandbox = True
+
     @classmethod
     def configure(cls):
         cls.host.inside = [WITHOUT_NAMESPACES]

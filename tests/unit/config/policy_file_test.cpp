@@ -103,7 +103,29 @@ TEST(PolicyFile, TheFirstMatchGivesAGuestItsNetwork) {
   EXPECT_EQ(policy->network_of({"taihu"}, "ana"), GuestNetwork::host);
   EXPECT_EQ(policy->network_of({"taihu"}, "bo"), GuestNetwork::none);
   EXPECT_EQ(policy->network_of({"wujiang"}, "bo"), GuestNetwork::outbound);
-  EXPECT_THAT(why("[network]\nana = false\n"), HasSubstr("'ana' in [network] must be \"host\""));
+  EXPECT_THAT(why("[network]\nana = false\n"), HasSubstr("'ana' in [network] must be \"internet\""));
+}
+
+TEST(PolicyFile, OnlyAddressesAndWholeRangesCanBeAllowed) {
+  for (const std::string bad :
+       {"'10.0.0.1'", "[1]", "['mirror']", "['10.1.2.3/8']", "['10.0.0.0/33']", "['10.0.0.0/']", "['::1']"})
+    EXPECT_THAT(why("[network]\nallow = " + bad), HasSubstr("IPv4 addresses or ranges")) << bad;
+  const auto rules = parse_policy("[network]\nallow = ['10.1.2.3', '0.0.0.0/0']", "policy.toml");
+  ASSERT_TRUE(rules.ok());
+  EXPECT_EQ(make_policy(*rules)->rights_of({"taihu"}, "ana").reachable.size(), 2u);
+  EXPECT_FALSE(make_policy(*rules)->network_of({"taihu"}, "ana"));
+}
+
+TEST(PolicyFile, AllButOrganisationsMayUseTheClusterUnlessItSaysOtherwise) {
+  const auto may = [](const char* text, const std::string& user) {
+    return make_policy(*parse_policy(text, "policy.toml"))->rights_of({"taihu"}, user).may_use_cluster;
+  };
+  const auto member = platform_user("0123abcd", "0123456789abcdef");
+  EXPECT_TRUE(may("network.otherwise = 'internet'", "ana"));
+  EXPECT_FALSE(may("network.otherwise = 'internet'", member));
+  EXPECT_FALSE(may("network.otherwise = 'none'", "ana"));
+  EXPECT_FALSE(may("sandbox.cluster = []", "ana"));
+  EXPECT_TRUE(may("sandbox.cluster = ['org:*']", member));
 }
 
 TEST(PolicyFile, NobodyIsMappedToRoot) {
