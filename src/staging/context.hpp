@@ -38,6 +38,17 @@ struct Context : Stores {
     if (const auto party = seams.directory.organisation_of_run(run))
       owners.held().count(holder, *party, chunks_of(results));
   }
+  void count_checkpoint(const std::string& holder, const RunKey& run, const Manifest& state) const {
+    if (const auto party = seams.directory.organisation_of_run(run))
+      owners.held().count(holder, party->for_checkpoints(), chunks_of(state));
+  }
+  // An organisation leaves as much free as all its checkpoints take.
+  Status make_room_for_checkpoint(const std::string& holder, const RunKey& run, std::uint64_t bytes,
+                                  std::uint64_t missing) const {
+    if (const auto party = seams.directory.organisation_of_run(run); party && missing > 0)
+      missing += missing + owners.held().use_of(party->for_checkpoints()).stored;
+    return checkpoints.make_room(holder, bytes, missing);
+  }
   UserWorkers::Queue file_workers(const RunKey& run) const { return workers.files().of(seams.directory.user_of(run)); }
 };
 

@@ -148,6 +148,8 @@ Status StagingService::keep_checkpoint(const JobId& job, const Manifest& inputs)
   const auto* list = list_in(inputs);
   if (list == nullptr) return checkpoints_->drop(holder), success();
   auto files = read_list(*list, *chunks_);
+  if (const auto party = directory_.organisation_of_run({.job = job}); party && files.ok())
+    owners_->held().count(holder, party->for_checkpoints(), chunks_of(*files));
   return files.ok() ? checkpoints_->put(holder, std::move(files).value(), *list) : success();
 }
 

@@ -81,7 +81,8 @@ Result<CheckpointPuller::Missing> CheckpointPuller::hold(CheckpointPull& pull) c
   pull.progress.bytes_here = bytes_without(pull.manifest, missing);
   const auto bytes = pull.manifest.size_bytes();
   const auto holder = checkpoint_arrival_holder(pull.run.job);
-  if (auto room = context_.checkpoints.make_room(holder, bytes, bytes - pull.progress.bytes_here); !room.ok())
+  if (auto room = context_.make_room_for_checkpoint(holder, pull.run, bytes, bytes - pull.progress.bytes_here);
+      !room.ok())
     return room.error();
   if (auto held = context_.checkpoints.put(holder, pull.manifest, pull.list); !held.ok()) return held.error();
   pull.has_manifest = true;

@@ -20,8 +20,8 @@ void CheckpointWatcher::start(const WatchCheckpoint& command) {
 std::shared_ptr<CheckpointWatch> CheckpointWatcher::make_watch(const RunKey& run, const std::string& folder) const {
   auto& held = context_.checkpoints;
   const auto holders = checkpoint_state_holders(run);
-  auto make_room = [&held, holder = holders[0]](std::uint64_t bytes, std::uint64_t fresh) {
-    return held.make_room(holder, bytes, fresh);
+  auto make_room = [&context = context_, run, holder = holders[0]](std::uint64_t bytes, std::uint64_t fresh) {
+    return context.make_room_for_checkpoint(holder, run, bytes, fresh);
   };
   std::shared_ptr<CheckpointWatch> watch(new CheckpointWatch{
       .folder = {folder, context_.options.input_limits.entries_max, context_.chunks, std::move(make_room)}});
@@ -71,6 +71,7 @@ Result<CheckpointState> CheckpointWatcher::hold_state(const RunKey& run, Checkpo
   const auto slot = watch.slots.next();
   auto held = context_.checkpoints.put(checkpoint_state_holders(run).at(slot), whole.files, whole.list);
   if (!held.ok()) return held.error();
+  context_.count_checkpoint(checkpoint_state_holders(run).at(slot), run, whole.files);
   watch.slots.fill(slot, whole.list.chunks.front());
   context_.rights.forget(run);
   return CheckpointState{.list = whole.list.chunks,

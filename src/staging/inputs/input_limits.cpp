@@ -31,23 +31,29 @@ Status admit_inputs(const Context& context, const FetchInputs& command, const Ma
   if (auto sound = check_manifest(inputs, limits_of_inputs(limits, command), BundleUse::inputs); !sound.ok())
     return sound;
   const auto bytes_here = bytes_without(state, context.missing_for(command.origin, chunks_of(state)));
-  return context.checkpoints.make_room(checkpoint_state_holders(command.run)[0], state.size_bytes(),
-                                       state.size_bytes() - bytes_here);
+  return context.make_room_for_checkpoint(checkpoint_state_holders(command.run)[0], command.run, state.size_bytes(),
+                                          state.size_bytes() - bytes_here);
 }
 
 static std::optional<ChunkOwner> guest_of(const Context& context, const FetchInputs& command) {
   return command.origin == context.options.self ? std::nullopt : context.seams.directory.party_of_run(command.run);
 }
 
-// Only an organisation's checkpoint has to fit into a share.
+static Manifest without_checkpoint(Manifest inputs, const FetchInputs& command) {
+  std::erase_if(inputs.entries, [&](const ManifestEntry& entry) {
+    return !command.checkpoint.empty() && is_below(command.checkpoint, entry.path);
+  });
+  return inputs;
+}
+
 Status reserve_inputs(const Context& context, const FetchInputs& command, const Manifest& inputs,
                       const std::vector<ContentHash>& missing) {
   const auto guest = guest_of(context, command);
-  if (!guest || (!guest->group && !command.checkpoint.empty())) return success();
+  if (!guest) return success();
   std::string list;
   for (const auto& hash : chunks_of(inputs)) list.append(hash.bytes.begin(), hash.bytes.end());
   std::uint64_t bytes = 0;
-  auto sizes = chunk_sizes_of(inputs);
+  auto sizes = chunk_sizes_of(without_checkpoint(inputs, command));
   for (const auto& hash : missing) bytes += sizes[hash];
   if (context.uploads.reserve({run_inputs_holder(command.run), *guest, chunk_hash(list), bytes}) == bytes)
     return success();
@@ -56,7 +62,7 @@ Status reserve_inputs(const Context& context, const FetchInputs& command, const 
 
 void count_inputs(const Context& context, const FetchInputs& command, const Manifest& inputs) {
   if (const auto guest = guest_of(context, command))
-    context.owners.held().count(run_inputs_holder(command.run), *guest, chunks_of(inputs));
+    context.owners.held().count(run_inputs_holder(command.run), *guest, chunks_of(without_checkpoint(inputs, command)));
 }
 
 }  // namespace hansa::staging

@@ -21,6 +21,8 @@ struct ChunkOwner {
   static ChunkOwner site(const SiteName& name) { return {Kind::site, chunk_hash(name.value)}; }
 
   ChunkOwner share_holder() const { return {kind, group.value_or(id)}; }
+  // Checkpoints have a share of their own, since only the disk bounds them.
+  ChunkOwner for_checkpoints() const { return {Kind::job, group.value_or(id)}; }
   auto operator<=>(const ChunkOwner&) const = default;
 };
 
