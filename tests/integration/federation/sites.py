@@ -8,6 +8,7 @@ import re
 import shutil
 import signal
 import socket
+import stat
 import subprocess
 import tempfile
 import time
@@ -109,6 +110,12 @@ class Site:
             text += f"\n{header}{line}\n"
         with open(self.config, "w", encoding="utf-8") as file:
             file.write(text)
+
+    def spare_network_notice(self):
+        """Where only root may open /dev/net/tun, the log of each guest would say that it has no network."""
+        if not os.path.exists("/dev/net/tun") or not os.stat("/dev/net/tun").st_mode & stat.S_IWOTH:
+            with open(os.path.join(self.folder, "policy.toml"), "a", encoding="utf-8") as file:
+                file.write('\n[network]\notherwise = "host"\n')
 
     def show_all_jobs(self):
         """As a site does that release 0.1.0 made."""

@@ -123,7 +123,7 @@ class Folder(AtHome):
     def test_a_run_at_another_site_gets_neither_the_account_nor_another_folder(self):
         self.me.shell("mkdir ../private; touch ../private/diary")
         self.me.output(f"HANSA_FOLDER={self.me.home}/private sbatch --parsable --sites home --wrap 'id -un; ls' > child", AWAY)
-        self.assertEqual(self.me.shell("hansa logs -f $(cat child)"), "nobody")
+        self.assertEqual(self.me.shell("hansa logs -f $(cat child)"), "hansa-guest")
 
 
 if __name__ == "__main__":

@@ -86,6 +86,7 @@ class TheHostsSocket(unittest.TestCase):
 
     def test_under_an_ordinary_users_daemon_a_guest_is_no_operator(self):
         subprocess.run(["chown", "-R", "65534:65534", self.host.folder], check=True)
+        self.host.spare_network_notice()
         self.host.inside = AS_NOBODY
         self.assertEqual(self.answers_to_a_guest_after_a_restart(), ["refused", "refused"])
 

@@ -30,7 +30,7 @@ class Distribution:
         write(self.files / "var/lib/extrausers/group", "lab:x:5001:\n")
 
     def run_jobs(self, *under):
-        self.assertEqual(self.follow_readme(JOB_IN_A_FOLDER.format(AS_MEI), under), ["mei", "nobody", "mei"])
+        self.assertEqual(self.follow_readme(JOB_IN_A_FOLDER.format(AS_MEI), under), ["mei", "hansa-guest", "mei"])
 
     def test_jobs_run_also_for_a_user_from_a_directory(self):
         self.run_jobs()

@@ -37,6 +37,7 @@ class ClusterTest(unittest.TestCase):
         for site, peer in ((cls.site, cls.other), (cls.other, cls.site)):
             site.know(peer)
             cls.addClassCleanup(site.kill)
+        cls.site.spare_network_notice()
         cls.configure()
         cls.site.start()
 

@@ -16,6 +16,7 @@ class Access(ClusterTest):
 
     @classmethod
     def configure(cls):
+        cls.site.drop_keys("sandbox_guests")  # these guests ask Slurm who they are
         with open(cls.conf, "a", encoding="utf-8") as conf:
             conf.write("AccountingStorageEnforce=associations,qos\n")
         cls().shell("sacctmgr -i add account guests,physics && sacctmgr -i add user nobody account=guests")

@@ -65,7 +65,7 @@ class Accounts(ClusterTest):
         ask = f"env -i HANSA_SOCKET={self.site.folder}/hansa.sock {self.folder}/programs/hansa queue > /dev/null 2>&1; echo $?"
         self.assertEqual(Person(self.site, "nobody").shell(ask), "0")
         guest = Person(self.other)
-        plain, with_steps = (guest.sbatch(body, "--sites alpha") for body in (ask, f"{ask}; srun {ask}"))
+        plain, with_steps = (guest.sbatch(body, "-N2 --sites alpha") for body in (ask, f"{ask}; srun -N1 -n1 {ask}"))
         self.assertEqual(self.me.output(ask, "--sites alpha"), "0")
         self.assertEqual([code != "0" for job in (plain, with_steps) for code in guest.log(job).split()], [True] * 3)
 
