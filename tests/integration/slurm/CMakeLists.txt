@@ -12,6 +12,11 @@ foreach(subject IN ITEMS sandbox scripts waiting access accounts guest_runs comm
 endforeach()
 set_tests_properties(slurm.sandbox PROPERTIES SKIP_RETURN_CODE 77)
 
+# What a guest finds of its host and of other guests: under root, under an ordinary user and under Slurm.
+add_test(NAME slurm.guest_markers COMMAND ${Python3_EXECUTABLE} ${CMAKE_CURRENT_SOURCE_DIR}/test_guest_markers.py)
+set_tests_properties(slurm.guest_markers PROPERTIES LABELS "slurm;integration;long" TIMEOUT 600 RESOURCE_GROUPS slurm:1
+  COST 100 SKIP_RETURN_CODE 77 ENVIRONMENT "HANSA_PROGRAMS=${CMAKE_BINARY_DIR}/bin;PYTHONDONTWRITEBYTECODE=1")
+
 # The same Slurm behind a login node's ssh: an sshd on loopback that the test starts itself.
 add_test(NAME slurm.over_ssh COMMAND ${Python3_EXECUTABLE} ${CMAKE_CURRENT_SOURCE_DIR}/test_over_ssh.py)
 set_tests_properties(slurm.over_ssh PROPERTIES LABELS "slurm;integration;long" TIMEOUT 900 RESOURCE_GROUPS slurm:1
