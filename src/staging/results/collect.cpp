@@ -15,6 +15,7 @@
 #include "src/bundle/inputs/link_rewrite.hpp"
 #include "src/bundle/manifest_size.hpp"
 #include "src/bundle/mounts/mount_files.hpp"
+#include "src/bundle/mounts/mount_layout.hpp"
 #include "src/bundle/paths.hpp"
 #include "src/bundle/stream_path.hpp"
 #include "src/staging/results/surplus.hpp"
@@ -31,6 +32,15 @@ bool lies_in(const std::string& folder, const std::string& path) {
 bool is_dev_null(const std::string& named) {
   const auto place = place_of_stream(named);
   return place.ok() && place->empty();
+}
+
+// Its user knows a mount by its path.
+void name_by_mounts(const std::map<std::string, std::string>& options, MissingResults& missing) {
+  for (auto& one : missing.named) {
+    const auto place = one.path.substr(0, one.path.find('/', one.path.find('/') + 1));
+    const auto shown = options.find(std::string(shown_at_option) + place);
+    if (shown != options.end()) one.path.replace(0, place.size(), shown_path(shown->second));
+  }
 }
 
 class Collection {
@@ -213,6 +223,7 @@ Result<Collected> Collection::finish() {
     manifest.entries.push_back({.path = std::string(stdout_entry)});
   fit_list();
   for (const auto& one : leave_out_unsound(manifest, limits_, BundleUse::outputs)) miss(one.path, one.why.why());
+  name_by_mounts(wanted_.options, collected_.missing);
   if (manifest.empty()) return std::move(collected_);
   const auto encoded = encode(manifest);
   const auto hash = chunk_hash(encoded);

@@ -21,7 +21,8 @@ class LargeResults(AtHome):
         for version, (maker, reader) in enumerate((("away", "home"), ("home", "away")), 1):
             first = self.me.sbatch(f"{MAKE}; cd out; {DIGEST}", f"--hold --sites {maker} --output-dataset tiles=./out/")
             between = self.me.sbatch("rm -rf out", f"--sites home -d afterok:{first}")
-            second = self.me.sbatch(f"cd $HANSA_DATASET_TILES; {DIGEST}", f"--sites {reader} -d afterok:{between} --dataset tiles")
+            second = self.me.sbatch(f"cd $HANSA_DATASET_TILES; {DIGEST}",
+                                    f"--sites {reader} -d afterok:{between} --dataset tiles")
             self.me.shell(f"hansa release {first}; hansa wait {first}")
             self.assertIn(f"tiles@{version}", self.me.shell(f"hansa job {first}"))
             self.assertEqual(self.me.log(second), self.me.log(first))
@@ -78,11 +79,16 @@ class LargeResults(AtHome):
         self.assertRegex(said, r"'images/' has 20\d files that stayed")
         self.assertNotRegex(said, r"and \d+ more")
         self.assertEqual(self.me.read("runs/best.pt"), "weights")
+        self.assertEqual(self.me.shell(f"hansa fetch --from-host {job} . >&2; ls images | wc -l"), "300")
+
+    def test_what_stayed_of_a_mount_is_named_by_its_path(self):
+        job = self.me.sbatch("seq 300 | split -l1 - ../runs/", "--sites away --mount ../runs:rw")
+        self.assertIn(f"'{self.me.home}/runs/' has", self.me.run(f"hansa wait {job}").stderr)
 
     def test_a_folder_with_a_checkpoint_of_gigabytes_may_travel(self):
-        answer = self.me.shell("truncate -s 5G last.ckpt; sbatch --hold --wrap true 2>&1")
-        self.assertNotIn("too large", answer)
-        self.assertIn("too large", self.me.shell("truncate -s 11G last.ckpt; sbatch --hold --wrap true 2>&1"))
+        for size, stays in (("5G", False), ("11G", True)):
+            why = self.me.shell(f"truncate -s {size} last.ckpt; hansa why $(sbatch --parsable --hold --wrap true)")
+            self.assertEqual("too large" in why, stays, why)
 
     def test_the_file_of_sign_ins_stays_however_it_is_named(self):
         self.me.shell("mkdir -p x/hansa d; echo token > x/hansa/logins; ln -s ../x/hansa/logins d/link; echo token > d/plain")

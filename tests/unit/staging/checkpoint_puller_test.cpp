@@ -53,5 +53,18 @@ TEST_F(PullingACheckpoint, GivesWayToAStateOfAnotherRunOfItsJob) {
   EXPECT_TRUE(puller.is_ending(run));
 }
 
+struct CheckpointOfOrganisation : OnePart {
+  std::optional<ChunkOwner> party_of_run(const RunKey&) override { return party; }
+  ChunkOwner party = ChunkOwner::user("mei");
+};
+
+TEST_F(CheckpointOfOrganisation, GetsHalfOfTheDiskAtMost) {
+  const auto bytes = std::filesystem::space(state.path()).available / 3 * 2;
+  EXPECT_TRUE(context.make_room_for_checkpoint("a", run, bytes, bytes).ok());
+  party.group = party.id;
+  EXPECT_FALSE(context.make_room_for_checkpoint("a", run, bytes, bytes).ok());
+  EXPECT_TRUE(context.make_room_for_checkpoint("a", run, bytes / 2, bytes / 2).ok());
+}
+
 }  // namespace
 }  // namespace hansa::staging
