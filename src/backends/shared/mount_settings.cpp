@@ -1,11 +1,13 @@
 #include "src/backends/shared/mount_settings.hpp"
 
+#include <algorithm>
 #include <filesystem>
 
 #include "hansa/types/mount_path.hpp"
 #include "hansa/types/site_abilities.hpp"
 #include "messages/allowed.hpp"
 #include "src/backends/shared/run/run_files.hpp"
+#include "src/backends/shared/sandbox.hpp"
 #include "src/os/find_program.hpp"
 
 namespace hansa {
@@ -40,6 +42,12 @@ void reserve_folders(const BackendSettings& settings, MountSettings& own) {
   shared.insert(shared.end(), own.guest_folders.begin(), own.guest_folders.end());
   shared.push_back(settings.shim_path);
   own.shared_folders = in_both_spellings(shared);
+}
+
+bool guests_see(std::string_view program, const BackendSettings& settings) {
+  const auto holds_it = [&](const std::string& folder) { return path_is_within(program, folder); };
+  return !program.empty() && (!settings.own.of<SandboxSettings>().enabled || holds_it("/usr") ||
+                              std::ranges::any_of(settings.own.of<MountSettings>().shared_folders, holds_it));
 }
 
 std::string why_no_images(const FieldText& trial) {
@@ -116,7 +124,7 @@ void announce_mounts(const std::string& trial, const Account& account, BackendSe
   abilities.shared_folders = own.shared_folders;
   auto& labels = abilities.labels;
   labels.emplace_back(setup_label);
-  if (found.number("apptainer") != 0) labels.emplace_back(apptainer_label);
+  if (guests_see(found.find("apptainer"), settings)) labels.emplace_back(apptainer_label);
   if (own.mounts_folders)
     labels.insert(labels.end(), {mounts_folder_label, mounts_environments_label, user_mounts_label});
   if (!settings.takes_images) return;

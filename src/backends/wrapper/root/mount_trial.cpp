@@ -79,7 +79,8 @@ int try_mounts(char** words) {
   out.add("folders", can_enter_mounts());
   try_sandbox(out);
   const auto apptainer = find_program("apptainer", std::string(default_path));  // where any job finds it
-  out.add("apptainer", !apptainer.empty() && try_runtime(apptainer).empty());
+  if (std::error_code gone; !apptainer.empty() && try_runtime(apptainer).empty())
+    out.add("apptainer", std::filesystem::canonical(apptainer, gone).string());
   try_runtimes(words + 2, out);
   return write_all(1, out.text()) ? 0 : 1;
 }
