@@ -117,6 +117,17 @@ bool copy_with_line(const RunSpec& spec, const std::string& name, const std::str
   return write_file_at(open_folder(spec.tmp_folder).get(), ("." + name).c_str(), line + "\n" + text, 0644);
 }
 
+// Apptainer starts no image for an id without a name.
+bool names_guest_to_runtime(const RunSpec& spec) {
+  return !spec.mounts.image.empty() && spec.switch_user && !spec.isolation.guest.empty();
+}
+
+bool copy_accounts_with_guest(const RunSpec& spec) {
+  const auto name = spec.mounts.user + ":x:", group = std::to_string(spec.gid) + ":";
+  return copy_with_line(spec, "passwd", name + std::to_string(spec.uid) + ":" + group + ":/nonexistent:/bin/sh") &&
+         copy_with_line(spec, "group", name + group);
+}
+
 }  // namespace
 
 bool make_replacements(const RunSpec& spec) {
@@ -124,6 +135,7 @@ bool make_replacements(const RunSpec& spec) {
     if (spec.isolation.hides_account && ::mkdir((spec.tmp_folder + own).c_str(), 0700) != 0 && errno != EEXIST)
       return false;
   }
+  if (names_guest_to_runtime(spec) && !copy_accounts_with_guest(spec)) return false;
   // A job's processes find each other by the machine's name, as in MASTER_ADDR. torchrun takes the first node for
   // its own machine only if both have one address.
   const char* first_line = spec.isolation.network == GuestNetwork::host ? "127.0.0.1 " : "127.0.0.1 localhost ";
@@ -176,6 +188,10 @@ ViewChoice view_of(const RunSpec& spec) {
     choice.read_only_mounts = cgroup_mounts();
     for (const auto& plan : spec.cgroups) hide_other_cgroups(plan.folder, layers);
     if (spec.cgroups.empty()) hide_other_cgroups(spec.scope, layers);
+  }
+  for (const std::string name : {"passwd", "group"}) {
+    if (names_guest_to_runtime(spec))
+      layers.push_back({ViewLayer::replaced, "/etc/" + name, spec.tmp_folder + "/." + name});
   }
   if (has_own_hosts(spec)) layers.push_back({ViewLayer::replaced, "/etc/hosts", spec.tmp_folder + "/.hosts"});
   if (isolation.network != GuestNetwork::host)
