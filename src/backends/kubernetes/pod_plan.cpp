@@ -42,6 +42,7 @@ class PodPlanner {
     plan_.first_port = uses_host_network(pool.pod_template) ? means.free_port : 0;
     move_spec_into_pod();
     choose_account(pool);
+    if (spec_.launch.keeps_image) keep_image();
     if (auto placed = place_folder(); !placed) return placed.error();
     if (auto added = add_users_mounts(); !added) return added.error();
     for (auto& staged : command_.volumes) {
@@ -149,6 +150,12 @@ class PodPlanner {
     if (spec_.stays_root) return;
     spec_.mounts.of_host = {{Bind::read_only, in_pod::passwd, "/etc/passwd"},
                             {Bind::read_only, in_pod::group, "/etc/group"}};
+  }
+
+  void keep_image() {
+    plan_.keeps_image = true;
+    for (const std::string path : {"/tmp", "/var/tmp"})
+      spec_.mounts.of_host.push_back({Bind::writable, in_pod::root + ("/scratch" + path), path});
   }
 
   Status take_image(const StagedVolume& staged) {

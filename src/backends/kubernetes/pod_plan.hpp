@@ -27,7 +27,8 @@ struct PodPlan {
   std::uint64_t copied_bytes = 0;         // of those, the job's folder and Hansa's programs
   std::string claim = {};                 // empty: none
   std::vector<ClaimedVolume> claimed = {};
-  int first_port = 0;  // 0: the pods have their own network
+  bool keeps_image = false;  // read-only
+  int first_port = 0;        // 0: the pods have their own network
   std::string checkpoint = {};
   std::uint64_t disk_bytes_max = 0;  // 0: no limit
   Duration grace{0};

@@ -96,6 +96,7 @@ Json with_view(Json pod, const PodPlan& plan, const PodPool& pool) {
   spec["containers"][0]["lifecycle"]["postStart"]["exec"]["command"] = Json::array({in_pod::loader, "--await-files"});
   add_view_mounts(plan.view, spec["containers"][1]);
   add_claim(plan, spec);
+  if (plan.keeps_image) spec["containers"][1]["securityContext"]["readOnlyRootFilesystem"] = true;
   if (user_of_pods(pool.pod_template) == 0) run_as_root(pool.pod_template, spec);
   for (const char* key : keys_that_share_processes) spec.erase(key);
   // The scheduler puts no two pods with the same port on a machine, so a job's pods get different ones.

@@ -21,7 +21,7 @@ TWO_NODES = "--nodes 2 --ntasks 2"
 ABILITIES = {
     "write anywhere in its image": ("--container-writable", "mkdir /new"),
     "be root in its image": ("--container-remap-root", "[ $(id -u) = 0 ]"),
-    "keep its image read-only": ("--container-readonly", "! touch /root/new"),
+    "install into the folders of its image": ("", "touch /root/new"),
     "see another node's files during a step":
         (TWO_NODES, "srun sh -c 'touch seen$SLURM_PROCID; "
                     "for i in $(seq $PATIENCE); do [ -e seen0 -a -e seen1 ] && exit; sleep 0.1; done; exit 1'"),
@@ -102,7 +102,8 @@ class Stories(PlatformSite):
     def test_a_job_reads_a_data_set_in_its_image_and_the_company_gets_the_results_and_pays(self):
         self.me.shell("mkdir ~/scans; echo scan >~/scans/a; hansa dataset add scans ~/scans; echo input >in")
         job = self.submit("set -e; python; whoami >/dev/null; cat in $HANSA_DATASET_SCANS/a >model; sleep 1\n"
-                          "touch $HANSA_DATASET_SCANS/b 2>/dev/null || echo read-only", "--dataset scans")
+                          "touch /tmp/a; { touch $HANSA_DATASET_SCANS/b || touch /root/b; } 2>/dev/null || echo read-only",
+                          "--dataset scans --container-readonly")
         self.assertEqual(self.output(job), ["trained", "read-only"])
         self.me.shell(f"hansa fetch --merge {job}")
         self.assertEqual(self.me.read("model"), "input\nscan")
@@ -159,6 +160,6 @@ class Stories(PlatformSite):
         """A job that is refused must be so for an ability that the host does not announce."""
         asked = self.send("true", f"--test-only {options}")
         if asked.returncode != 0:
-            self.assertIn("hansa:", asked.stdout + asked.stderr)
+            self.assertIn("no site can run this job", asked.stdout + asked.stderr)
             return False
         return self.output(self.submit(f"if ({script}) 2>/dev/null; then echo yes; else echo no; fi", options)) == ["yes"]
