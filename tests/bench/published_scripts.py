@@ -12,6 +12,7 @@ from pathlib import Path
 
 LOADS = re.compile(r"\bmodule\s+(-\S+\s+)*(load|add|swap|switch|restore|try-load)\b|(^|[;&])\s*ml\s+(?!purge)\w", re.M)
 SYSTEM = ("usr", "bin", "sbin", "lib", "lib64", "etc", "dev", "proc", "sys")
+FREE = "has what it needs to leave"
 HOME = "/home/user"
 
 
@@ -43,7 +44,9 @@ class Machine:
             for name in re.findall(r"(?:activate|-n|--name|-p|--prefix) ([^\s*]+)(?!\S)", command):
                 above = "" if name.startswith("/") else f"{HOME}/work/job/" if "/" in name else f"{HOME}/.conda/envs/"
                 self.put(f"{above}{name}/conda-meta/history")
-        for path in re.findall(r"names '(/[^']+)'.*too wide", report):
+        for top in re.findall(r"names '(/[^'/]+)/.*no such file", report):
+            self.put(f"{top}/.there")
+        for path in re.findall(r"names '(/[^']+)'.*(?:too wide|the system)", report):
             self.put(path)
 
     def prepare(self, *words):
@@ -63,7 +66,10 @@ class Machine:
         for top in re.findall(r"""[\s="'](/[\w.-]+)/[\w$]""", text):
             self.put(f"{top}/.there")
         for _ in range(3):
-            self.put_what_is_named(self.prepare())
+            report = self.prepare()
+            if FREE in report:
+                return report
+            self.put_what_is_named(report)
         self.prepare("--yes")
         return self.prepare()
 
@@ -79,7 +85,7 @@ def main(hansa, folder, count="500", seed="1"):
     for path, text in sample:
         with tempfile.TemporaryDirectory() as root:
             report = Machine(root, Path(hansa).resolve()).report_on(text)
-        if "has what it needs to leave" in report:
+        if FREE in report:
             free += 1
             with_apptainer += "Apptainer works" in report
         else:

@@ -35,7 +35,9 @@ std::vector<std::string> in_both_spellings(const std::vector<std::string>& paths
 void reserve_folders(const BackendSettings& settings, MountSettings& own) {
   auto of_site = settings.hidden;
   of_site.push_back(settings.state_folder);
-  of_site.insert(of_site.end(), settings.module_paths.begin(), settings.module_paths.end());
+  // Not the modules' software: a job may bring its own Lmod or conda to the same path.
+  if (const auto& modules = settings.modules; modules.is_offered)
+    of_site.insert(of_site.end(), modules.paths.begin(), modules.paths.end());
   for (const auto& [name, path] : settings.datasets) of_site.push_back(path);
   own.site_folders = in_both_spellings(of_site);
   auto shared = settings.shared_paths;

@@ -2,6 +2,7 @@
 #include <algorithm>
 
 #include "hansa/types/letter_case.hpp"
+#include "hansa/types/site_abilities.hpp"
 #include "hansa/types/translation.hpp"
 #include "src/job_description/needs/need_collector.hpp"
 #include "src/job_description/shell_words.hpp"
@@ -50,6 +51,19 @@ bool suggests_output(std::string_view name) {
                         " o out outs outdir outfile runs rundir log logs logdir workdir dest tmp tmpdir mkdir makedirs "
                         "wandb mlruns tensorboard ");
       });
+}
+
+void note_apptainer(const std::string& line, NeedCollector& found) {
+  found.needs.host_labels.insert(apptainer_label);
+  const auto words = found.split_paths(line, " =");
+  for (std::size_t i = 1; i < words.size(); ++i) {
+    if (!is_among(words[i - 1], " -B --bind ")) continue;
+    for (const auto& bind : split_at_any(words[i], ",")) {
+      const auto ends = split_at_any(bind, ":");
+      if (ends.size() > 1 && ends[0] != ends[1] && !path_exists(ends[1]))
+        found.container_paths.insert(plain_path(ends[1]));
+    }
+  }
 }
 
 void note_habits(const std::string& name, const std::string& arguments, const TextScope& scope, NeedCollector& found) {

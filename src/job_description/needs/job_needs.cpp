@@ -134,6 +134,7 @@ JobNeeds find_needs(const Work& work, const Surroundings& around) {
   }
   for (const auto* name : server_variables) found.note_address("server " + scope.variable(name), scope);
   for (auto& finding : found.needs.findings) finding.is_file &= !found.made_folders.contains(finding.path);
+  std::erase_if(found.needs.findings, [&](const Finding& f) { return is_within_any(f.path, found.container_paths); });
   drop_prefixes(found);
   add_named_environments(found.needs);
   return std::move(found.needs);

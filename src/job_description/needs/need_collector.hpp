@@ -78,6 +78,8 @@ class NeedCollector {
   std::set<std::string> prefixes;  // folders of which a tool takes only the parts that were noted
   std::string conda_root;          // of the conda that the script has set up
   bool has_conda_function = false;
+  std::optional<std::string> user_packages;  // that the last Python sees; empty: none
+  std::set<std::string> container_paths;     // that the job gives to its own containers
   std::set<std::string> variables_used;
   std::map<std::string, std::set<std::string>> values_assigned;  // to each variable, in any branch or turn of a loop
   std::set<std::string> made_folders;                            // by the job, for its results
@@ -100,6 +102,7 @@ class NeedCollector {
 std::string read_shell(std::string_view text, TextScope& scope, NeedCollector& found);  // returns what it prints
 void read_command(const std::vector<std::string>& words, TextScope& scope, NeedCollector& found);
 void note_habits(const std::string& name, const std::string& arguments, const TextScope& scope, NeedCollector& found);
+void note_apptainer(const std::string& line, NeedCollector& found);
 // The environment that a command activates becomes the scope's.
 void read_environment_command(const std::vector<std::string>& words, TextScope& scope, NeedCollector& found);
 std::string conda_root(const TextScope& scope, const NeedCollector& found);  // empty: unknown

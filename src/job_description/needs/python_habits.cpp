@@ -76,10 +76,12 @@ std::string user_base_of(const TextScope& scope) {
 
 void note_user_packages(const std::string& interpreter, const TextScope& scope, NeedCollector& found) {
   const auto venv = small_text_file(plain_path(interpreter + "/../../pyvenv.cfg"));
+  found.user_packages = "";
   if (!scope.variable("PYTHONNOUSERSITE").empty() || venv.find("site-packages = false") != venv.npos) return;
   const auto version = std::filesystem::path(real_path(interpreter)).filename().string();
   const auto packages = user_base_of(scope) + "/lib/" + version + "/site-packages";
   if (!holds_files(packages)) return;
+  found.user_packages = packages;
   found.needs.named_environments.insert(packages);
   if (is_on_every_machine(interpreter)) found.needs.host_labels.insert(interpreter_label(interpreter, version));
 }

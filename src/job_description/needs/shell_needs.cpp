@@ -4,7 +4,6 @@
 #include <span>
 
 #include "hansa/types/modules.hpp"
-#include "hansa/types/site_abilities.hpp"
 #include "src/bundle/paths.hpp"
 #include "src/job_description/needs/need_collector.hpp"
 #include "src/job_description/shell_words.hpp"
@@ -96,7 +95,7 @@ class CommandReader {
     const auto line = as_one_line(words);
     found_.note_address(line, scope_);
     read_mounts(line);
-    if (command_calls_apptainer(words)) found_.needs.host_labels.insert(apptainer_label);
+    if (command_calls_apptainer(words)) note_apptainer(line, found_);
     // A launcher's program may be missing on this machine. The line has lost its quotes, so it ends at a separator.
     if (is_among(words[0], launchers) || with_plain_spaces(line) != line)
       read_software(line.substr(0, line.find_first_of(";&|(\n")));

@@ -215,13 +215,14 @@ class SourceReader {
 };
 
 // Where Python looks before it looks into its own installation.
-std::vector<std::string> module_folders(std::size_t dots, const TextScope& scope) {
+std::vector<std::string> module_folders(std::size_t dots, const TextScope& scope, const NeedCollector& found) {
   auto own = scope.file.empty() ? scope.folder : from_folder + staging::parent_of(scope.file);
   for (auto up = dots; up > 1; --up) own += "/..";
   if (dots > 0) return {own};
   std::vector folders{own, scope.folder, scope.folder + "/src"};
   std::ranges::move(split_at_any(scope.variable("PYTHONPATH"), ":"), std::back_inserter(folders));
-  if (scope.variable("VIRTUAL_ENV").empty() && scope.variable("PYTHONNOUSERSITE").empty())
+  if (found.user_packages && !found.user_packages->empty()) folders.push_back(*found.user_packages);
+  if (!found.user_packages && scope.variable("VIRTUAL_ENV").empty() && scope.variable("PYTHONNOUSERSITE").empty())
     std::ranges::move(package_folders(without_marks(scope.variable("HOME")) + "/.local"), std::back_inserter(folders));
   return folders;
 }
@@ -236,7 +237,7 @@ void read_source(std::string_view text, const TextScope& scope, NeedCollector& f
 
 void read_python_module(const std::string& name, const TextScope& scope, NeedCollector& found) {
   if (name.empty() || !found.spend(name.size() * name.size() + scope.variable("PYTHONPATH").size())) return;
-  const auto folders = module_folders(std::min(name.size(), name.find_first_not_of('.')), scope);
+  const auto folders = module_folders(std::min(name.size(), name.find_first_not_of('.')), scope, found);
   std::string path;
   for (const auto& part : split_at_any(name, ".")) {
     path += part;

@@ -102,6 +102,7 @@ TEST_F(JobNeedsTest, AScriptThatOnlyLooksLikeItHasNone) {
                            "cp x $TMPDIR/y; cd $TMPDIR",
                            "srun hostname >/dev/null 2>&1",
                            "wc README.md",
+                           "apptainer exec -B data:/data/bound a.sif cat /data/bound/in",
                            "bin/run",
                            "export HOME=$PWD; ls ~/x",
                            "export MASTER_ADDR=localhost",
