@@ -75,6 +75,10 @@ bool SubmitFolder::leaves_to_mount(const std::string& path) const {
 void SubmitFolder::take_parents_folder(const std::string& copy, SubmitForm& form) {
   is_of_parent_ = true;
   path_ = from_environment("HANSA_FOLDER");
+  if (!from_environment("HANSA_FOLDER_REMOTE").empty())
+    remark(
+        tr("the job starts without this folder and the writable mounts, which came from another machine: submit it "
+           "there, with --dependency"));
   if (path_.empty()) return;
   std::error_code error;
   const auto start = std::filesystem::relative(std::filesystem::current_path(error) / form.chdir, copy, error).string();

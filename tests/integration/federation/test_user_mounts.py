@@ -31,9 +31,20 @@ class AtTheOwnSite(MountRuns, AtHome):
         late = self.me.shell(f"{sbatch} --wrap 'srun --container-mounts=$(echo /bin | cat):/w true'")
         self.assertIn("steps have the mounts of their job", self.me.log(late))
 
+    @needs_image_tools
+    def test_srun_outside_a_job_has_its_mounts(self):
+        srun = f"srun --container-image {Image().archive(self.me.home / 'image.tar')}"
+        self.assertEqual(self.me.shell(f"echo 1 > ~/a; {srun} --container-mounts ~/a:/a cat /a"), "1")
+
+    def test_what_a_job_writes_beside_a_mount_stays(self):
+        scratch = Person(self.home).folder
+        self.me.sbatch(f"touch {scratch}/beside", f"-W {self.away} --mount .:{scratch}/new")
+        self.assertTrue((scratch / "beside").exists())
+
     def test_a_mount_that_cannot_be_is_refused_with_its_cause(self):
         self.me.shell("mkdir ~/data ~/.ssh; mkdir -m 0 ~/closed; mkfifo ~/pipe")
-        causes = {"''": "is no mount", "~/data:wr": "is no mount", "~/none": "No such file", "~/closed": "Permission denied",
+        causes = {"''": "is no mount", "~/data:wr": "is no mount", "~/none": "No such file",
+                  "~/closed": "Permission denied",
                   "~/pipe": "can't be read", "~/data:/etc/x": "belongs to its system", "~/.ssh": "holds keys",
                   "~": "home folder", "dataset:x:/x:rw": "can't be writable", "unknown:/x": "unknown",
                   "~/data --mount=.:/m{1..48}": "at most 48"}
@@ -53,12 +64,14 @@ class AtAnotherSite(MountRuns, AtHome):
         def missing_after(change):
             self.me.shell(change)
             job = self.me.sbatch("cat ~/data/a", f"-W {self.away} --mount ~/data")
-            sites = json.loads(self.me.shell(f"hansa why --json {job}"))["sites"]
+            sites = json.loads(self.me.shell(f"hansa why --json {job}"))["note"]["sites"]
             return self.me.log(job), max(site.get("missing_bytes") or 0 for site in sites) > 10 << 20
-        self.assertEqual([missing_after("echo 1 > ~/data/a"), missing_after("echo 2 > ~/data/a")], [("1", True), ("2", False)])
+        self.assertEqual([missing_after("echo 1 > ~/data/a"), missing_after("echo 2 > ~/data/a")],
+                         [("1", True), ("2", False)])
 
     def test_the_tasks_of_a_job_see_what_the_job_before_it_wrote(self):
-        first = self.me.sbatch(f"echo 1 > ../runs/a; ln -s {self.me.home}/runs/a ../runs/last", f"-H {self.away} --mount ../runs:rw")
+        first = self.me.sbatch(f"echo 1 > ../runs/a; ln -s {self.me.home}/runs/a ../runs/last",
+                               f"-H {self.away} --mount ../runs:rw")
         second = self.me.sbatch("cat ../runs/last", f"{self.away} --mount ../runs -a 1-3 -o task-%a -d afterok:{first}")
         self.me.shell(f"scontrol release {first}; hansa wait {second}")
         self.assertEqual(self.me.shell("cat task-*; readlink ~/runs/last").split(), [*"111a"])
@@ -76,10 +89,12 @@ class AtAnotherSite(MountRuns, AtHome):
         self.assertEqual(self.me.log(kept), "1 home")
 
     def test_keys_ignored_files_and_the_targets_of_links_stay(self):
-        self.me.shell("mkdir ~/huggingface; cd ~/huggingface; for f in token id_rsa big model ../out; do echo $f > $f; done;"
+        self.me.shell("mkdir ~/huggingface; cd ~/huggingface; for f in token id_rsa big model ../out; do "
+                      "echo $f > $f; done;"
                       "echo big > .hansaignore; ln -s ../out link")
         for mode in ("ro", "rw"):
-            self.assertEqual(self.me.output("cat ~/huggingface/* 2>/dev/null; true", f"{self.away} --mount ~/huggingface:{mode}"), "model")
+            self.assertEqual(self.me.output("cat ~/huggingface/* 2>/dev/null; true",
+                                            f"{self.away} --mount ~/huggingface:{mode}"), "model")
 
     def test_a_directive_does_not_send_what_the_folder_ignores(self):
         self.me.shell("mkdir data; touch data/{open,private}; echo data/private > .hansaignore")
@@ -87,7 +102,8 @@ class AtAnotherSite(MountRuns, AtHome):
 
     def test_no_file_that_runs_by_itself_comes_home_in_a_mount(self):
         self.me.shell("echo old > ~/.bashrc")
-        log = self.me.output("echo new | tee ~/.bashrc ~/.config/ok > ~/.config/hansa.toml; mkdir ~/.config/fish; ln -s ../x ~/.config/up",
+        log = self.me.output("echo new | tee ~/.bashrc ~/.config/ok > ~/.config/hansa.toml; mkdir "
+                             "~/.config/fish; ln -s ../x ~/.config/up",
                              f"{self.away} --mount ~/.bashrc:rw --mount ~/.config:rw")
         self.assertEqual(self.me.shell("cat ~/.bashrc; ls ~/.config").split(), ["old", "ok"])
         self.assertIn(f"{self.me.home}/.config/fish", log)
@@ -96,8 +112,10 @@ class AtAnotherSite(MountRuns, AtHome):
         closed = self.me.home / "closed"
         closed.mkdir(mode=0o700)
         job = {"script": "#!/bin/sh\ntrue", "placement": {"sites": ["away"]}, "mounts": [{"source": str(closed)}]}
-        answer = self.me.shell("curl -s --unix-socket $HANSA_SOCKET --json @- http://localhost/v1/jobs", input=json.dumps(job))
-        self.assertIn("Permission denied", self.me.run("hansa wait {id}; hansa job {id}".format(**json.loads(answer))).stdout)
+        answer = self.me.shell("curl -s --unix-socket $HANSA_SOCKET --json @- http://localhost/v1/jobs",
+                               input=json.dumps(job))
+        self.assertIn("Permission denied",
+                      self.me.run("hansa wait {id}; hansa job {id}".format(**json.loads(answer))).stdout)
 
     def test_mounts_may_hold_the_folder_and_each_other(self):
         self.me.shell("mkdir -p code/big runs; echo 1 > a; echo 2 > code/big/b; echo big > code/.hansaignore")
@@ -110,12 +128,14 @@ class AtAnotherSite(MountRuns, AtHome):
         for site in ("away", "home"):
             job = self.me.shell(f"hansa submit --parsable --wait --sites {site} --input in --output out --mount ~/two "
                                 f"--mount ~/{site}:/runs:rw --wrap 'cat in ~/two | tee out > /runs/a'")
-            self.assertEqual(self.me.shell(f"hansa fetch {job} {site} >&2; cat {site}/out ~/{site}/a").split(), [*"1212"])
+            self.assertEqual(self.me.shell(f"hansa fetch {job} {site} >&2; cat {site}/out ~/{site}/a").split(),
+                             [*"1212"])
 
     def test_a_job_passes_on_its_own_mounts_and_no_others(self):
         self.me.shell("mkdir ~/data ~/private; echo 1 > ~/data/a")
         log = self.me.output(f"for m in {self.me.home}/private ~/data:rw; do sbatch --mount $m --wrap true; done\n"
-                             f"echo 2 > ../runs/b; sbatch --parsable {self.away} --mount ~/data --wrap 'cat ~/data/a ../runs/b'",
+                             f"echo 2 > ../runs/b; sbatch --parsable {self.away} --mount ~/data --wrap "
+                             "'cat ~/data/a ../runs/b'",
                              f"{self.away} --mount ~/data --mount ../runs:rw")
         self.assertEqual(log.count("passes on only its own mounts"), 2, log)
         self.assertEqual(self.me.log(log.split()[-1]), "1\n2")
@@ -138,14 +158,18 @@ class FromALaptop(MountRuns, AtHome):
         self.me.environment.update(HANSA_URL=f"http://{self.address}", HANSA_TOKEN=token)
 
     def test_folder_and_environment_go_along_and_wait_merges_the_results(self):
-        self.me.shell("python3 -m venv --without-pip ~/env; echo 'import sys; print(sys.prefix)' > a.py; touch old .env")
-        done = self.me.run(". ~/env/bin/activate; hansa-sbatch -W -o log --sites home --wrap 'python a.py > new; rm old; ls -A; exit 3'")
+        self.me.shell("python3 -m venv --without-pip ~/env; echo 'import sys; print(sys.prefix)' > a.py; "
+                      "touch old .env")
+        done = self.me.run(". ~/env/bin/activate; hansa-sbatch -W -o log --sites home --wrap 'python "
+                           "a.py > new; rm old; ls -A; exit 3'")
         self.assertEqual(done.returncode, 3, done.stderr)
-        self.assertEqual(self.me.shell("cat new log; ls").split(), [f"{self.me.home}/env", "a.py", "new", "a.py", "log", "new"])
+        self.assertEqual(self.me.shell("cat new log; ls").split(),
+                         [f"{self.me.home}/env", "a.py", "new", "a.py", "log", "new"])
 
     def test_fetch_merges_each_task_once_and_names_a_conflict(self):
         self.me.shell("echo head > table; echo 0 > a")
-        job = self.me.sbatch("echo row$SLURM_ARRAY_TASK_ID >> table; echo job > a; touch .envrc", f"-H -a 1-2 {self.away}")
+        job = self.me.sbatch("echo row$SLURM_ARRAY_TASK_ID >> table; echo job > a; touch .envrc",
+                             f"-H -a 1-2 {self.away}")
         self.assertIn("has not ended", self.me.run(f"hansa fetch --merge {job}").stderr)
         self.me.shell(f"echo mine > a; scontrol release {job}; hansa wait {job}")
         first, again = (self.me.run(f"cd /; hansa fetch --merge {job}") for _ in range(2))
@@ -158,8 +182,15 @@ class FromALaptop(MountRuns, AtHome):
     def test_a_chain_of_jobs_needs_no_merge_in_between(self):
         first = self.me.sbatch("echo 1 > ../runs/a; echo 2 > b", f"{self.away} --mount ../runs:rw")
         second = self.me.sbatch("echo 3 >> b", f"{self.away} -d afterok:{first}")
-        self.assertEqual(self.me.output("cat ../runs/a b", f"-W {self.away} --mount ../runs -d afterok:{second}"), "1\n2\n3")
+        self.assertEqual(self.me.output("cat ../runs/a b", f"-W {self.away} --mount ../runs -d afterok:{second}"),
+                         "1\n2\n3")
         self.assertEqual(self.me.shell("cat ../runs/a b"), "1\n2\n3")
+
+    def test_the_job_has_a_home_and_its_own_jobs_get_its_read_only_mounts(self):
+        self.me.shell("echo 1 > ~/a")
+        log = self.me.output("mkdir ~/.cache && hansa-sbatch --wrap 'cat ~/a'", "-W --sites home --mount ~/a")
+        self.assertIn("starts without this folder", log)
+        self.assertEqual(self.me.shell(f"hansa logs -f {log.split()[-1]}"), "1")
 
     def test_a_home_folder_is_not_sent_and_the_user_is_told(self):
         self.assertIn("is a home folder", self.me.run("cd; hansa-sbatch -H --wrap true").stderr)

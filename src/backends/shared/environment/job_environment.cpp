@@ -91,7 +91,7 @@ static void add_volumes(const StartRun& start, const JobPlace& place, std::map<s
 static void add_commands(const JobHome& home, const JobPlace& place, std::map<std::string, std::string>& out) {
   if (!place.socket.empty() && !out.contains("HANSA_URL")) out.emplace("HANSA_SOCKET", place.socket);
   if (!place.tmp_folder.empty()) out["HANSA_STEPS"] = place.tmp_folder + steps_file;
-  if (home.has_folder() && !home.is_remote) out["HANSA_FOLDER"] = home.folder;
+  if (home.has_folder()) out[home.is_remote ? "HANSA_FOLDER_REMOTE" : "HANSA_FOLDER"] = home.folder;
   out.erase("HANSA_MOUNTS");
   for (const auto& mount : home.mounts) out["HANSA_MOUNTS"] += mount.path + ",";
   if (place.submit_folder.empty()) out["HANSA_FOLDER_COPY"] = place.work_folder;
@@ -118,7 +118,8 @@ std::map<std::string, std::string> job_environment(const StartRun& start, const 
   if (start.request->home->family_only) {
     for (const auto& name : start.request->home->withheld) out.erase(name);
   }
-  if (start.is_foreign_at(place.site) || start.request->home->confined) fit_to_host(place.account, out);
+  const bool is_of_laptop = start.request->home->is_remote && !start.request->home->runs_as_account;
+  if (start.is_foreign_at(place.site) || start.request->home->confined || is_of_laptop) fit_to_host(place.account, out);
   fit_to_image(place.of_image, out);
   drop_submitters_job(out);
   drop_launcher_variables_of_sbatch(out);

@@ -33,6 +33,14 @@ std::filesystem::path shortest_spelling(const std::string& path) {
   return plain.has_filename() ? plain : plain.parent_path();
 }
 
+// The nearest that exists; empty if the job may not write there.
+std::string writable_folder_above(const std::filesystem::path& path) {
+  auto folder = path.parent_path();
+  while (folder.has_relative_path() && real_source(folder).empty()) folder = folder.parent_path();
+  return folder.has_relative_path() && ::faccessat(AT_FDCWD, folder.c_str(), W_OK, AT_EACCESS) == 0 ? folder.string()
+                                                                                                    : "";
+}
+
 // What the job writes there must last. At home that includes its user's folders, unless the site's cache lies in them.
 std::vector<std::string> folders_for_mount_points(const RunSpec& spec) {
   const auto work = real_source(spec.work_folder);
@@ -42,6 +50,7 @@ std::vector<std::string> folders_for_mount_points(const RunSpec& spec) {
   };
   for (const auto& each : spec.mounts.brought) {
     if (each.kind == Bind::writable) add(each.source);
+    if (!spec.submit_folder.empty() && spec.mounts.image.empty()) add(writable_folder_above(each.path));
   }
   const std::string home(spec.variable("HOME"));
   if (!spec.submit_folder.empty() && !spec.mounts.brought.empty() && !is_system_path(home)) add(home);

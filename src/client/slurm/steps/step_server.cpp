@@ -153,7 +153,8 @@ void print_allocation() {
   variables["HANSA_STEP_UID"] = uid_outside();
   std::erase_if(variables, [](const auto& each) {
     return !each.first.starts_with("SLURM_") && !each.first.starts_with("HANSA_SLURM_") &&
-           each.first != "HANSA_STEP_UID" && each.first != "HANSA_STEPS" && each.first != "HANSA_IMAGE";
+           each.first != "HANSA_STEP_UID" && each.first != "HANSA_STEPS" && each.first != "HANSA_IMAGE" &&
+           each.first != "HANSA_MOUNTS";
   });
   write_all(1, "\n" + nlohmann::json(variables).dump() + "\n");
 }
