@@ -41,6 +41,13 @@ void Market::forget(const JobId& job) {
   drop_plan(job);
 }
 
+void Market::give_back(Instant now, const Verdict& award, Effects& out) {
+  out.send.push_back({award.site, Release{.bids = {award.bid}}});
+  capacity_.give_back(award.site, award.promise.pool, award.units);
+  if (const auto count = awards_.find(award.job); count != awards_.end() && count->second > 0) --count->second;
+  picture_improved(now);
+}
+
 void Market::picture_improved(Instant now) {
   ++news_;
   if (book_.group_count() == 0 || !is_scan_of_use(now)) return;

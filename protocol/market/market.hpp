@@ -48,6 +48,7 @@ struct Verdict {
   HomeOffer promise;         // what its bid said, files included
   bool was_at_home = false;  // it waits in a queue: to be taken back from there before the award
   SharedExplanation explanation;
+  std::uint64_t units = 0;  // of an award: counted as taken at its site
 };
 
 struct QuoteVerdict {
@@ -100,6 +101,8 @@ class Market {
 
   // How the last choice for a job that is filed here was made; null when there was none yet.
   SharedExplanation explanation(const JobId& job);
+  // The award is not made. Its host may never tell of a bid that it held only for a moment.
+  void give_back(Instant now, const Verdict& award, Effects& out);
   void remove_if_changed(const JobId& job, const JobRequest& request) {
     if (const auto* entry = book_.find(job); entry != nullptr && *book_.group(entry->group)->request != request)
       remove(job);

@@ -107,6 +107,7 @@ Verdict Market::verdict_on(Instant now, const Taken& taken, const OrderGroup& gr
   const auto& store = taken.of->asked->bid->store;
   verdict.kind = VerdictKind::award;
   verdict.store = store.is_zero() ? capacity_.find(verdict.site)->record.store : store;
+  verdict.units = taken.of->asked->units_each;
   verdict.bid = taken.bid;
   verdict.promise.order = group.order;
   verdict.was_at_home = book_.find(taken.job)->at_home;

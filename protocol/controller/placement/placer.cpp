@@ -181,7 +181,7 @@ bool Placer::follow_folder(Now now, const JobId& id, Effects& out) {
   const auto* job = origin_.find(id);
   const bool is_outdated = job != nullptr && std::ranges::any_of(job->record.request->volumes, is_mount_volume);
   if (now.instant >= until || origin_.folder_is_unread(id) || is_outdated) {
-    out.send.push_back({verdict.site, Release{.bids = {verdict.bid}}});
+    market_.give_back(now.instant, verdict, out);
     return false;
   }
   carry_out(now, verdict, out);

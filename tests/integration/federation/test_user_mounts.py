@@ -6,7 +6,7 @@ from pathlib import Path
 
 from images import Image, needs_image_tools
 from person import AtHome, Person, needs_root
-from sites import free_port_pair
+from sites import free_port_pair, wait_until
 from user_mounts import MountRuns
 
 
@@ -82,11 +82,17 @@ class AtAnotherSite(MountRuns, AtHome):
         self.addCleanup(self.me.run, f"scancel {blocker}")
         body = "#HANSA --mount ~/data\necho $(cat ~/data/a) $HANSA_SITE"
         kept = self.me.sbatch(body, "--travel always")
-        self.assertEqual(self.me.output(body, "--mount ~/data"), "1 away")
+        self.assertEqual(self.me.output(body, "--mount ~/data -N2 --exclusive"), "1 away")
         self.assertIn("hansa prepare", self.me.shell(f"hansa why {kept}"))
         self.assertIn("consent", self.me.run(f"sbatch {self.away}", input=f"#!/bin/sh\n{body}").stderr)
         self.me.shell(f"scancel {blocker}")
         self.assertEqual(self.me.log(kept), "1 home")
+
+    def test_an_array_with_a_read_only_mount_fills_both_sites(self):
+        self.me.shell("touch ~/a")
+        job = self.me.sbatch("sleep 300", "-a 1-5 --exclusive --mount ~/a")
+        self.addCleanup(self.me.run, f"scancel {job}; hansa wait {job}")
+        wait_until(lambda: len(self.me.shell(f"squeue -h -t R -j {job}").splitlines()) == 4, "four tasks run")
 
     def test_keys_ignored_files_and_the_targets_of_links_stay(self):
         self.me.shell("mkdir ~/huggingface; cd ~/huggingface; for f in token id_rsa big model ../out; do "
@@ -188,7 +194,7 @@ class FromALaptop(MountRuns, AtHome):
 
     def test_the_job_has_a_home_and_its_own_jobs_get_its_read_only_mounts(self):
         self.me.shell("echo 1 > ~/a")
-        log = self.me.output("mkdir ~/.cache && hansa-sbatch --wrap 'cat ~/a'", "-W --sites home --mount ~/a")
+        log = self.me.output("mkdir ~/.cache && hansa-sbatch -t 5 --wrap 'cat ~/a'", "-W --sites home --mount ~/a")
         self.assertIn("starts without this folder", log)
         self.assertEqual(self.me.shell(f"hansa logs -f {log.split()[-1]}"), "1")
 
