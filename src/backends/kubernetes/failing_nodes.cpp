@@ -17,7 +17,7 @@ bool says_nothing_of_node(const RunPod& pod) {
 
 bool may_be_of_job(const RunPod& pod, const Hindrance& hindrance) {
   const auto reason = hindrance.text.substr(0, hindrance.text.find(':'));
-  return hindrance.kind == Hindrance::takes_time || !pod.instance.empty() || reason.find("Image") != reason.npos;
+  return hindrance.kind == Hindrance::takes_time || !pod.report.problem.empty() || reason.find("Image") != reason.npos;
 }
 
 }  // namespace

@@ -50,9 +50,9 @@ class WithSite(WithNamespace):
 
     def wait_for_pools(self, **nodes):
         def offered():
-            site, = json.loads(self.site.hansa("sites", "--json").stdout)["sites"]
-            return {pool["name"]: pool["nodes"] for pool in site["pools"]}
-        sites.wait_until(lambda: offered() == nodes, f"the pools are {nodes}, not {offered()}")
+            found = json.loads(self.site.hansa("sites", "--json").stdout)["sites"]
+            return [{pool["pool"]: pool["nodes"] for pool in site["pools"]} for site in found]
+        sites.wait_until(lambda: offered() == [nodes], f"the pools are {nodes}, not {offered()}")
 
     def mark_node(self, verb, node, key, value):
         kubectl(verb, "node", node, f"{key}={value}")

@@ -88,9 +88,9 @@ class PoolLoad {
 
   void close_avoided(const AvoidedNodes& avoided, std::vector<std::string>& barred) {
     const auto is_sound = [&](const PoolNode& node) { return node.closed.empty() && !avoided.contains(node.name); };
-    if (std::ranges::none_of(nodes_, is_sound)) return;
+    if (2 * std::ranges::count_if(nodes_, is_sound) < std::ranges::count(nodes_, "", &PoolNode::closed)) return;
     for (auto& node : nodes_) {
-      if (!avoided.contains(node.name)) continue;
+      if (!node.closed.empty() || is_sound(node)) continue;
       node.closed = node.name + ": " + avoided.at(node.name);
       node.offered = node.free = {};
       barred.insert(barred.begin(), node.name);

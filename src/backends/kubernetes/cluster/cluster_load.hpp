@@ -29,7 +29,7 @@ struct ClusterLoad : LoadReported {
   std::map<std::string, PoolPlaces> places;  // by pool
 };
 
-// An avoided node counts as closed, unless its pool has no other.
+// Avoided nodes count as closed, unless they are most of their pool: then jobs are the likelier cause.
 // Pods do not say when they end: those of others are taken to end in about an hour from `now`.
 ClusterLoad cluster_load(const std::vector<PodPool>& pools, const ClusterFacts& facts, Instant now,
                          const AvoidedNodes& avoided = {});
