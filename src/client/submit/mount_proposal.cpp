@@ -43,9 +43,9 @@ bool seems_written(const Finding& finding) {
   if (finding.access != PathAccess::read) return true;
   if (!path_exists(path)) return !has_companions(path);
   std::error_code error;
-  return suggests_output(path.parent_path().filename().native()) ||
-         (is_existing_folder(path) &&
-          (suggests_output(path.filename().native()) || std::filesystem::is_empty(path, error)));
+  if (is_existing_folder(path) && (suggests_output(path.filename().native()) || std::filesystem::is_empty(path, error)))
+    return true;
+  return suggests_output(path.parent_path().filename().native()) && check_mountable(path.parent_path()).ok();
 }
 
 // Programs replace a file by renaming another, and software needs the files around it.

@@ -43,12 +43,13 @@ void note_git(const std::string& verb, const TextScope& scope, NeedCollector& fo
 }  // namespace
 
 bool suggests_output(std::string_view name) {
+  if (name == "-o" || name == "tmp") return true;
   return std::ranges::any_of(
       split_at_any(in_lower_case(std::string(name)), " \t-_./=(),[]\"0123456789"), [](const auto& word) {
         const auto stems = {"output", "result", "checkpoint", "ckpt", "save", "write", "dump", "experiment"};
         return std::ranges::any_of(stems, [&](const char* stem) { return word.starts_with(stem); }) ||
                is_among(word,
-                        " o out outs outdir outfile runs rundir log logs logdir workdir dest tmp tmpdir mkdir makedirs "
+                        " out outs outdir outfile runs rundir log logs logdir workdir dest tmpdir mkdir makedirs "
                         "wandb mlruns tensorboard ");
       });
 }

@@ -111,7 +111,7 @@ bool read_startup_file(const std::string& word, TextScope& scope, NeedCollector&
 void read_login_files(TextScope& scope, NeedCollector& found);
 // What a program needs beside its own file, wherever that lies.
 void note_program(const std::string& marked, const TextScope& scope, NeedCollector& found);
-// `user` is a module of Python, or a command.
+// `user` is a module of Python, a command, or a variable that the job sets.
 void note_caches_of(const std::string& user, const TextScope& scope, NeedCollector& found);
 // `typed` are the command's words before they were expanded.
 void read_module_command(const std::vector<std::string>& typed, const std::vector<std::string>& words, TextScope& scope,

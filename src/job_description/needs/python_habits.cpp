@@ -99,7 +99,7 @@ void note_user_script(const std::string& path, const TextScope& scope, NeedColle
 
 void note_caches_of(const std::string& user, const TextScope& scope, NeedCollector& found) {
   for (const auto& cache : library_caches) {
-    if (is_among(user, cache.users)) note_cache(cache, scope, found);
+    if (user == cache.variable || is_among(user, cache.users)) note_cache(cache, scope, found);
   }
 }
 

@@ -135,6 +135,7 @@ class CommandReader {
       value.replace(old, 1, scope_.variable(name));
     found_.values_assigned[name].insert(value);
     scope_.variables[name] = std::move(value);
+    if (name.ends_with("_HOME")) note_caches_of(name, scope_, found_);
   }
 
   // Of text that may be meant as commands.

@@ -131,7 +131,8 @@ class SourceReader {
   // The value of a variable for its name, and the home folder for its signs.
   std::string meaning_of(const QuotedText& quoted, const std::string& code) {
     const auto& text = quoted.text;
-    if (!text.empty() && name_length(text) == text.size() && has_any_of(code, {"environ", "getenv", "ENV"}))
+    if (!text.empty() && !quoted.goes_on && name_length(text) == text.size() &&
+        has_any_of(code, {"environ", "getenv", "ENV"}))
       return expand_word("$" + text, scope_, found_);
     if (text == "~" && !has_any_of(code, {"expand", "Path(", "setwd", "path"})) return {};
     if (const auto brace = text.find('{');

@@ -42,6 +42,7 @@ class Modules(Leaving):
         cls.home.set("backend", cls.found_by_init("a", cls.own) + 'modules_kept = ["paid"]')
         away.set("backend", cls.found_by_init("b", theirs).replace("false", "true") + 'module_aliases = ["GROMACS/2.0=gmx/2"]')
         away.set("", 'labels = ["hansa:apptainer"]')
+        Path(away.folder, "policy.toml").write_text('[sandbox]\nunfiltered = ["*"]\n', encoding="utf-8")
         cls.sites.start()
 
     @classmethod

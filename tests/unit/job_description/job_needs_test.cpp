@@ -294,6 +294,12 @@ TEST_F(JobNeedsTest, PyTorchsCacheCountsOnlyForCodeThatLoadsModels) {
     EXPECT_THAT(finding_in_python(code), testing::HasSubstr("/.cache/torch/hub")) << code;
 }
 
+TEST_F(JobNeedsTest, ACacheThatTheScriptNamesIsNeededWithoutItsToken) {
+  for (const auto* name : {"models/token", "models/hub/w"}) put(name, "");
+  EXPECT_THAT(needs_of("export HF_HOME=~/models").findings,
+              testing::ElementsAre(testing::Field(&Finding::path, home + "/models/hub")));
+}
+
 TEST_F(JobNeedsTest, AnImageHasItsSoftwareButNeitherTheUsersFilesNorWhatIsMounted) {
   put(".conda/envs/mine/conda-meta/history", "");
   const auto has_all = [&](const char* body) {
