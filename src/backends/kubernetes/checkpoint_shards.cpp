@@ -89,6 +89,10 @@ CheckpointShards::CheckpointShards(std::string run_folder, std::string checkpoin
   if (open_folder(folder_).valid()) begin_round();
 }
 
+void CheckpointShards::remove(const std::string& run_folder) {
+  remove_entry(AT_FDCWD, run_folder + place_in_run);
+}
+
 Fd CheckpointShards::fresh_folder(const std::string& name) const {
   remove_entry(AT_FDCWD, folder_ + "/" + name);
   auto made = staging::make_folder(folder_ + "/" + name);

@@ -32,8 +32,12 @@ class CheckpointShards {
   // 0: none. Never waits.
   std::int64_t round_due(std::int64_t now_us) const { return now_us >= due_us_ ? round_.load() : 0; }
   Status confirm(std::size_t pod, std::int64_t round);
+  // Before the run's end is told. Removing a link changes its file's time, and staging then refuses the checkpoint.
+  static void remove(const std::string& run_folder);
 
  private:
+  static constexpr const char* place_in_run = "/tmp/shards";
+
   struct Shard {
     std::int64_t confirmed = 0;
     bool has_files = false;
@@ -46,7 +50,7 @@ class CheckpointShards {
   bool join();
 
   const std::string run_folder_, checkpoint_;
-  const std::string folder_ = run_folder_ + "/tmp/shards";
+  const std::string folder_ = run_folder_ + place_in_run;
   std::atomic<std::int64_t> round_ = wall_ms() * 1'000;  // above those of an earlier daemon
   std::atomic<std::int64_t> due_us_ = INT64_MAX;
 

@@ -135,6 +135,7 @@ bool PodSupervisor::conclude(const RunKey& run_key, PodRun& run) {
     return false;
   const bool is_looked_for = run.answer_look_by < end_of_time, is_forgotten = run.is_forgotten;
   drop(key);
+  CheckpointShards::remove(folders_.of(key));
   if (is_looked_for) on(LookForRun{key});
   tell_status(key, *status);
   if (is_forgotten) drop_folder(key);

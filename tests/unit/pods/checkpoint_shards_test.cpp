@@ -96,6 +96,13 @@ TEST_F(ShardsOfTwoPods, TheNextDaemonJoinsWhatTheLastOneTook) {
   EXPECT_EQ(checkpoint(), "1 1");
 }
 
+TEST_F(ShardsOfTwoPods, AtTheEndTheCheckpointHasNoLinksThatASweepCouldChange) {
+  save_both("1");
+  confirm_both(last_round);
+  CheckpointShards::remove(folder.path());
+  EXPECT_EQ(std::filesystem::hard_link_count(state + "/model/1"), 1u);
+}
+
 TEST(PathOfCheckpoint, ItHasOneSpelling) {
   EXPECT_EQ(plain_checkpoint_path("./runs//state/"), "runs/state");
   EXPECT_EQ(plain_checkpoint_path(""), "");
