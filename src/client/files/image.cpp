@@ -158,7 +158,11 @@ bool runs_images(Daemon& daemon) {
 
 void adopt_flags_of_steps(Daemon& daemon, std::string_view script, LaunchOptions& launch) {
   const auto adopt = [&](const char* flag, const char* label, bool& field) {
-    if (field || !steps_have_flag(script, flag)) return;
+    const auto is_directive = [&](const std::string& line) {
+      return line.starts_with("#SBATCH") && line.find(flag) != std::string::npos;
+    };
+    if (field ? std::ranges::none_of(split(std::string(script), '\n'), is_directive) : !steps_have_flag(script, flag))
+      return;
     field = some_site_has(daemon, label, ReasonCode::images_read_only);
     if (!field) remark(tr("no host applies {}", flag));
   };

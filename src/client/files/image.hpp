@@ -15,6 +15,7 @@ Status send_images(Daemon& daemon, nlohmann::ordered_json& job, bool for_quote);
 bool runs_images(Daemon& daemon);
 
 // Steps share their job's container, so what the script's srun lines ask of it holds for the job, if a site can do it.
+// An #SBATCH line that no site can honour is left out, like any other.
 void adopt_flags_of_steps(Daemon& daemon, std::string_view script, LaunchOptions& launch);
 
 }  // namespace hansa::client

@@ -101,5 +101,27 @@ class UnderOrdinaryUser(LayeredRuns, AtHome):
         hand_to_ordinary_user(cls.sites.away)
 
 
+@needs_root
+@needs_image_tools
+class WithoutLayers(AtHome):
+    @classmethod
+    def configure(cls):
+        """The kernel maps no ids on an overlay, which is what a daemon in a container has."""
+        cls.sites.away.drop_keys("enabled")
+        folder = Path(cls.sites.folder)
+        for name in ("lower", "upper", "work", "merged"):
+            (folder / name).mkdir()
+        cls.home.keep_state_in(folder / "merged/state")
+        mount = '(cd "$0" && mount -nt overlay -o lowerdir=lower,upperdir=upper,workdir=work none merged) && exec "$@"'
+        cls.home.inside = ["sh", "-c", mount, folder]
+
+    def test_a_script_for_pyxis_still_runs_and_an_explicit_wish_to_write_is_refused(self):
+        sbatch = f"sbatch --parsable -W -o out --container-image {IMAGE.archive(self.me.home / 'image.tar')}"
+        job = self.me.shell(sbatch, input="#!/bin/sh\n#SBATCH --container-writable\n! touch /opt/new\n")
+        self.assertIn("no host applies --container-writable", self.me.shell(f"hansa job {job}"))
+        self.assertIn("Read-only file system", self.me.read("out"))
+        self.assertIn("its images are read-only", self.me.run(f"{sbatch} --container-writable --wrap true").stderr)
+
+
 if __name__ == "__main__":
     unittest.main(verbosity=2)
