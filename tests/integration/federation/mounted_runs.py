@@ -89,7 +89,7 @@ class ImageRuns:
                             "[ -e /etc/debian_version ] || touch /opt/tool/new 2>/dev/null || echo apart\n"
                             "squeue -h -j $SLURM_JOB_ID -o %j", "-J inside --container-readonly --export ALL,LEVEL=2")
         self.assertEqual(self.me.log(job).split(), ["hello", "2", str(self.me.folder), "77", "apart", "inside"])
-        self.assertTrue(pwd.getpwnam(self.me.read("who")))
+        self.assertIn(self.me.read("who"), ("hansa-guest", "nobody", "news"))
 
     def test_steps_run_in_the_image_on_every_node(self):
         job = self.in_image("ulimit -S -s 3000; srun sh -c 'echo $SLURM_NODEID:$(greet):$(ulimit -s):$PWD' | sort\n"

@@ -126,6 +126,7 @@ class UnpackingAsOrdinaryUser(Unpacking):
     @classmethod
     def configure(cls):
         super().configure()
+        cls.away.spare_network_notice()
         hand_to_ordinary_user(cls.away)
 
 

@@ -94,6 +94,7 @@ class UnderOrdinaryUser(FolderRuns, ImageRuns, Host):
     def configure(cls):
         super().configure()
         cls.home.set("backend", "image_runtime = '/nonexistent/bwrap'")
+        cls.sites.away.spare_network_notice()
         hand_to_ordinary_user(cls.sites.away)
 
     def test_a_guest_sees_no_other_volume_and_no_process_of_the_host(self):
