@@ -49,7 +49,7 @@ enum class PathUse : std::uint8_t {
 
 class NeedCollector {
  public:
-  explicit NeedCollector(const Surroundings& around) : around_(around) {}
+  explicit NeedCollector(const Surroundings& where) : around_(where) {}
 
   // Each returns the absolute path of the file if that is sent with the job, else nothing.
   std::string note_path(const std::string& word, const TextScope& scope, PathUse use);

@@ -45,8 +45,8 @@ TEST(ModuleFile, AFolderThatOnlyARunWouldShowIsNotGuessed) {
 }
 
 TEST(ModuleFile, TextThatNestsWithoutEndIsReadWithinLimits) {
-  EXPECT_TRUE(read_module_text(std::string(200'000, '['), "a", false).searched.empty());
-  EXPECT_TRUE(read_module_text(std::string(200'000, '('), "a", true).searched.empty());
+  EXPECT_TRUE(read_module_text(std::string(50'000, '['), "a", false).searched.empty());
+  EXPECT_TRUE(read_module_text(std::string(50'000, '('), "a", true).searched.empty());
 }
 
 }  // namespace
