@@ -217,6 +217,9 @@ class WithoutNamespaces(Host):
 
     @classmethod
     def configure(cls):
+        cls.addClassCleanup(HOME.chmod, 0o700)
+        for folder in (HOME, cls.folder):  # guests have their own ids
+            folder.chmod(0o711)
         cls.host.inside = [WITHOUT_NAMESPACES]
 
     def test_status_says_what_is_not_enforced(self):

@@ -17,7 +17,8 @@ KEY = re.compile(r"^[\w-]+ = ", re.MULTILINE)
 POOLS = [f"name={name},model={model},nodes=1,accelerators=2,cpus=2,memory_gb=1" for name, model in
          (("a100", "nvidia-a100"), ("t4", "nvidia-t4"), ("npu", "ascend-910b"), ("ascend", "ascend-910b"))]
 MODULES = "/usr/share/modules/modulefiles"
-FILES = {"job.sh": "", "train.py": "", "templates.toml": "", "oidc.secret": "secret\n", "pod.yaml": "metadata: {}\n"}
+FILES = {"hansa.toml": "", "job.sh": "",
+         "train.py": "", "templates.toml": "", "oidc.secret": "secret\n", "pod.yaml": "metadata: {}\n"}
 
 
 @dataclass
