@@ -60,7 +60,7 @@ Reason not_isolated(int error) {
 
 }  // namespace
 
-Reason GuestInit::start(const RunSpec& spec) {
+Reason GuestInit::start_process(const RunSpec& spec) {
   const int flags = namespaces_for(spec.isolation);
   if (flags == 0) return {};
   int ends[2];
@@ -73,11 +73,24 @@ Reason GuestInit::start(const RunSpec& spec) {
   int error = pid_ < 0 ? errno : ESRCH;
   ::close(ends[1]);
   if (::read(line_.get(), &error, sizeof error) <= 0 || error != 0) return not_isolated(error);
-  if (!open_namespaces(flags)) return not_isolated(errno);
-  const auto network = spec.isolation.network;
-  if (network == GuestNetwork::host || network == GuestNetwork::none) return {};
-  const auto problem = connect_outbound(spec, pid_, network_);
-  return problem.empty() && network == GuestNetwork::internet ? close_routes(spec.isolation.reachable) : problem;
+  return open_namespaces(flags) ? Reason() : not_isolated(errno);
+}
+
+Reason GuestInit::start(RunSpec& spec, int log) {
+  auto& isolation = spec.isolation;
+  auto problem = start_process(spec);
+  if (!problem.empty() || isolation.network == GuestNetwork::host || isolation.network == GuestNetwork::none)
+    return problem;
+  isolation.network_helper = find_network_helper(isolation.network_helper);
+  problem = connect_outbound(spec, pid_, network_);
+  if (isolation.network == GuestNetwork::outbound) return problem;
+  if (problem.empty()) return close_routes(isolation.reachable);
+  write_all(log, "hansa: this job has no network: its host lacks a working slirp4netns, or access to /dev/net/tun\n");
+  isolation.network = GuestNetwork::none;
+  if (isolation.network_helper.empty()) return {};
+  end();  // a late helper may still connect these namespaces
+  *this = {};
+  return start_process(spec);
 }
 
 // In a child, since the wrapper stays outside.

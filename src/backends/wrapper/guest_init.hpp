@@ -14,7 +14,8 @@ namespace hansa {
 class GuestInit {
  public:
   // Starts none for a job that needs neither namespace. Empty when all is well.
-  Reason start(const RunSpec& spec);
+  // Where the helper is missing or fails, the network `internet` becomes `none`, and a line in `log` says so.
+  Reason start(RunSpec& spec, int log);
   bool exists() const { return pid_ > 0; }
 
   // The caller's next children are in the namespaces. Allocates nothing; false with errno set.
@@ -24,6 +25,7 @@ class GuestInit {
   void end();
 
  private:
+  Reason start_process(const RunSpec& spec);
   bool open_namespaces(int flags);
   Reason close_routes(const std::vector<std::string>& reachable) const;
 

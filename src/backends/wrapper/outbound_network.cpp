@@ -50,16 +50,10 @@ std::string find_network_helper(const std::string& known) {
   return find_program("slirp4netns", from_environment("PATH") + ":" + std::string(default_path));
 }
 
-void settle_network(RunIsolation& isolation, int log) {
-  if (isolation.network == GuestNetwork::host || isolation.network == GuestNetwork::none) return;
-  isolation.network_helper = find_network_helper(isolation.network_helper);
-  if (!isolation.network_helper.empty()) return;
-  isolation.network = GuestNetwork::none;
-  write_all(log, "hansa: this job has no network: its host lacks slirp4netns, or access to /dev/net/tun\n");
-}
-
 Reason connect_outbound(const RunSpec& spec, pid_t init, Fd& line) {
   constexpr int patience_ms = 30'000;
+  if (spec.isolation.network_helper.empty())
+    return {ReasonCode::isolation_failed, {{"error", "slirp4netns or /dev/net/tun is missing"}}};
   int ends[2];
   if (::socketpair(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0, ends) != 0)
     return {ReasonCode::isolation_failed, {{"error", std::strerror(errno)}}};

@@ -14,9 +14,6 @@ inline constexpr std::string_view outbound_name_server = "10.0.2.3";
 // The path of slirp4netns. Empty if it is missing, or the caller may not open /dev/net/tun.
 std::string find_network_helper(const std::string& known = {});
 
-// On the job's node. Without a helper its network becomes `none`, and a line in `log` says so.
-void settle_network(RunIsolation& isolation, int log);
-
 // For the namespace of the process `init`. The connection lasts while `line` is open. Empty when all is well.
 Reason connect_outbound(const RunSpec& spec, pid_t init, Fd& line);
 

@@ -22,7 +22,6 @@
 #include "src/backends/shared/run/start_claim.hpp"
 #include "src/backends/wrapper/image/setup_step.hpp"
 #include "src/backends/wrapper/job_launch.hpp"
-#include "src/backends/wrapper/outbound_network.hpp"
 #include "src/backends/wrapper/remains.hpp"
 #include "src/backends/wrapper/root/cdi_devices.hpp"
 #include "src/backends/wrapper/run_cgroups.hpp"
@@ -191,8 +190,7 @@ void run_job(int control_folder, RunSpec& spec, const std::string& refused, Fd& 
   if (problem.empty()) problem = make_cgroups(spec.cgroups);
   FolderStreams streams(spec, files.output.get(), files.error.get());
   GuestInit init;
-  if (problem.empty()) settle_network(spec.isolation, (spec.join_stderr ? files.output : files.error).get());
-  if (problem.empty()) problem = init.start(spec);
+  if (problem.empty()) problem = init.start(spec, (spec.join_stderr ? files.output : files.error).get());
   Launch launch;
   const auto started_us = boottime_us();
   if (problem.empty()) {
