@@ -1,6 +1,7 @@
 // The tables [network] and [sandbox] of the policy file.
 #pragma once
 
+#include "messages/allowed.hpp"
 #include "messages/policy.hpp"
 #include "src/config/policy_keys.hpp"
 #include "src/os/address_range.hpp"
@@ -38,9 +39,10 @@ inline Status read_networks(const toml::table& table, const std::string& file, P
   return success();
 }
 
-// The empty list means nobody.
+// Patterns as the keys of [network], such as "org:*". The empty list means nobody.
 inline Key guests_key(const char* name, std::vector<std::string>& guests) {
-  auto key = patterns_key(name, guests);
+  auto key = texts_key(name, ReasonCode::allows_patterns, guests,
+                       [](std::string_view text) { return !text.empty() && text.find_first_of(" ,") == text.npos; });
   key.take = [take = key.take](const toml::node& node) {
     return (node.is_array() && node.as_array()->empty()) || take(node);
   };
