@@ -12,23 +12,21 @@
 
 namespace hansa {
 
-// What a user's command sent changes only by the results of the jobs that this one waits for.
-static bool is_read_before_a_copy(const JobRequest& request) {
-  return request.home->sends_users_files() && (!request.home->is_remote || !request.dependencies.empty());
-}
-
 // Also those that they waited for. Results of another person are not for this job.
 template <class Jobs>
 static std::vector<std::pair<JobId, Shared<JobHome>>> remote_jobs_before(const Jobs& jobs, const JobRecord& last) {
-  constexpr std::size_t jobs_max = 1'000;
   std::map<JobId, Shared<JobHome>> found;
   std::set<JobId> followed;
-  for (auto open = last.request->dependencies; !open.empty();) {
+  auto open = last.request->dependencies;
+  // The tasks of an array that runs one at a time wait for each other.
+  const auto array = jobs.find({.store = last.id.store, .number = last.id.number});
+  if (array != jobs.end() && array->second.record.array->parallel_max == 1) open.emplace_back().job = array->first;
+  while (!open.empty()) {
     const auto named = open.back();
     open.pop_back();
     if (!followed.insert(named.job).second) continue;
     const bool by_name = named.kind == DependencyKind::singleton;
-    for (auto other = jobs.lower_bound(named.job); other != jobs.end() && found.size() < jobs_max; ++other) {
+    for (auto other = jobs.lower_bound(named.job); other != jobs.end(); ++other) {
       const auto& request = *other->second.record.request;
       if (by_name ? !(other->first < last.id) : other->first.number != named.job.number) break;
       if (by_name && request.name != last.request->name) continue;
@@ -66,7 +64,7 @@ const Origin::Job& Origin::folder_owner(const Job& job) const {
 
 // A run is over that has changed the folder, or whose files are about to.
 void Origin::outdate_folder(Job& job) {
-  if (!is_read_before_a_copy(*job.record.request)) return;
+  if (!job.record.request->home->sends_users_files()) return;
   job.record.earlier.edit().own_copy = true;
   job.record.folder_read = false;
   if (folder_waits_.contains(job.record.id)) stale_reads_.insert(job.record.id);
@@ -74,7 +72,7 @@ void Origin::outdate_folder(Job& job) {
 
 bool Origin::folder_is_unread(const JobId& id) const {
   const auto* job = find(id);
-  return job != nullptr && is_read_before_a_copy(*job->record.request) && !folder_owner(*job).record.folder_read;
+  return job != nullptr && job->record.request->home->sends_users_files() && !folder_owner(*job).record.folder_read;
 }
 
 bool Origin::awaits_folder(const JobId& id) const {
@@ -88,7 +86,9 @@ void Origin::read_folder(const JobId& id, Effects& out) {
   auto& waiting = folder_waits_[owner.id];
   if (waiting.empty()) {
     ReadFolder command{.run = {.job = owner.id}, .home = owner.request->home};
-    if (command.home->is_remote && !command.home->confined) command.earlier = remote_jobs_before(jobs_, owner);
+    // A job that has run has their results already.
+    if (command.home->is_remote && !command.home->confined && !owner.earlier->own_copy)
+      command.earlier = remote_jobs_before(jobs_, owner);
     out.staging.emplace_back(std::move(command));
   }
   waiting.insert(id);

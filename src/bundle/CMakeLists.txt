@@ -14,6 +14,7 @@ hansa_library(hansa_bundle
     inputs/appended_names.cpp merge/unlocked_folders.cpp volumes/volume_list.cpp volumes/volume_pack.cpp
     volumes/volume_walk.cpp volumes/volume_layout.cpp
     volumes/known_chunks.cpp mounts/mount_files.cpp mounts/mount_layout.cpp mounts/mount_merge.cpp
+    mounts/unmerged_results.cpp
   LINKS hansa_types
   PRIVATE_LINKS ${ZSTD_LIBRARIES} ${SODIUM_LIBRARIES} utf8proc Threads::Threads)
 set_source_files_properties(buffer.cpp PROPERTIES COMPILE_OPTIONS -std=c++2b SKIP_UNITY_BUILD_INCLUSION ON

@@ -169,7 +169,8 @@ void ApiService::output_manifest(const Caller& caller, const JobName& job,
   const auto found = find(caller, job);
   if (!found) return answer(found.error());
   if (!found->placed.ended) return answer(refusal({ReasonCode::job_not_ended, {{"job", text_of(job)}}}));
-  if (!found->placed.has_outputs) return answer(JobOutputs{.deleted = parts_.staging->deleted_files(found->id)});
+  const auto earlier = found->placed.has_outputs ? Manifest{} : parts_.staging->results_of_all_runs(found->id);
+  if (!earlier) return answer(JobOutputs{.deleted = parts_.staging->deleted_files(found->id)});
   const auto with_names = [files = parts_.staging, directory = parts_.directory, id = found->id,
                            answer = std::move(answer)](Result<Manifest> manifest) {
     if (!manifest) return answer(manifest.error());
@@ -178,10 +179,11 @@ void ApiService::output_manifest(const Caller& caller, const JobName& job,
     if (const auto payload = encoded ? decode<JobPayload>(**encoded) : Result<JobPayload>(JobPayload{})) {
       outputs.stdout_path = payload->stdout_path;
       outputs.stderr_path = payload->stderr_path;
-      if (payload->passed_through.has(staging::merged_by_user_option)) outputs.sent = payload->inputs;
+      outputs.sent = files->first_inputs(id, *payload);
     }
     answer(std::move(outputs));
   };
+  if (!found->placed.has_outputs) return with_names(earlier);
   parts_.staging->output_manifest(found->id, with_names);
 }
 

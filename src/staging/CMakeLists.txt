@@ -8,7 +8,7 @@ hansa_library(hansa_staging
     inputs/input_fetcher.cpp inputs/input_limits.cpp inputs/submission_reader.cpp inputs/uploads.cpp
     results/log_lines.cpp results/surplus.cpp results/temporary_home.cpp
     results/collect.cpp results/recollect.cpp results/result_collector.cpp results/result_puller.cpp
-    results/deleted_files.cpp results/folder_records.cpp results/submission_folder.cpp
+    results/deleted_files.cpp results/folder_records.cpp results/submission_folder.cpp results/unmerged_runs.cpp
     checkpoints/checkpoint_folder.cpp checkpoints/checkpoint_inputs.cpp checkpoints/checkpoint_outputs.cpp
     checkpoints/checkpoint_puller.cpp checkpoints/checkpoint_watcher.cpp checkpoints/held_checkpoints.cpp
     run_files/log_reader.cpp run_files/peer_requests.cpp

@@ -17,6 +17,7 @@
 #include "src/staging/checkpoints/checkpoint_inputs.hpp"
 #include "src/staging/results/deleted_files.hpp"
 #include "src/staging/results/folder_records.hpp"
+#include "src/staging/results/unmerged_runs.hpp"
 #include "src/staging/store/holders.hpp"
 
 namespace hansa::staging {
@@ -164,11 +165,15 @@ void StagingService::keep_only(const std::vector<JobId>& jobs, const std::vector
     if (party) owners_->held().count(holder, *party, book.held(holder));
   };
   for (std::size_t i = 0; i < jobs.size() && !idle.empty(); ++i) {
-    if (const auto holder = file_name(jobs[i]); idle.contains(holder))
+    for (const auto& holder : {file_name(jobs[i]), all_results_holder(jobs[i])}) {
+      if (idle.erase(holder) == 0) continue;
       count(*outputs_, holder, directory_.organisation_of_run({.job = jobs[i]}));
+      set_owner(*outputs_, holder, jobs[i]);
+    }
     if (const auto holder = job_inputs_holder(jobs[i]); idle.erase(holder) > 0) set_owner(*bundles_, holder, jobs[i]);
-    if (const auto holder = file_name(jobs[i]); idle.erase(holder) > 0) set_owner(*outputs_, holder, jobs[i]);
-    if (const auto holder = deleted_holder(jobs[i]); idle.erase(holder) > 0) set_owner(*outputs_, holder, jobs[i]);
+    for (const auto& holder : {deleted_holder(jobs[i]), first_inputs_holder(jobs[i])}) {
+      if (idle.erase(holder) > 0) set_owner(*outputs_, holder, jobs[i]);
+    }
     idle.erase(checkpoint_copy_holder(jobs[i]));
   }
   for (std::size_t i = 0; i < runs.size() && !idle.empty(); ++i) {
@@ -219,8 +224,19 @@ void StagingService::output_manifest(const JobId& job, std::function<void(Result
     fetched_.forget(job);  // the chunks that are asked for next are those of this list
     auto manifest = outputs_->get(file_name(job));
     if (!manifest.ok()) return answer(not_found(ReasonCode::outputs_not_home));
-    answer(std::move(manifest));
+    auto all = results_of_all_runs(job);
+    answer(std::move(all ? all : manifest));
   });
+}
+
+Result<Manifest> StagingService::results_of_all_runs(const JobId& job) const {
+  return outputs_->get(all_results_holder(job));
+}
+
+Manifest StagingService::first_inputs(const JobId& job, const JobPayload& payload) const {
+  if (!payload.passed_through.has(merged_by_user_option)) return {};
+  const auto first = outputs_->get(first_inputs_holder(job));
+  return first ? *first : payload.inputs;
 }
 
 Manifest StagingService::deleted_files(const JobId& job) const {
@@ -234,10 +250,9 @@ void StagingService::get_output_chunk(const JobId& job, const ContentHash& hash,
     const auto place = fetched_.find(job, hash, [&] {
       auto files = deleted_files(job);
       if (const auto results = outputs_->get(file_name(job))) append_entries(*results, files);
-      // A command that merges the results compares them with what was sent.
-      if (const auto payload = decode<JobPayload>(*directory_.payload_of(job).value_or(EncodedPayload()));
-          payload && payload->passed_through.has(merged_by_user_option))
-        append_entries(payload->inputs, files);
+      if (const auto results = results_of_all_runs(job)) append_entries(*results, files);
+      if (const auto payload = decode<JobPayload>(*directory_.payload_of(job).value_or(EncodedPayload())))
+        append_entries(first_inputs(job, *payload), files);
       return files.empty() ? std::nullopt : std::optional(ChunkIndex(files));
     });
     if (!place) return answer(not_found({ReasonCode::chunk_not_of_outputs, {{"hash", to_hex(hash)}}}));

@@ -55,6 +55,9 @@ class StagingService {
   void output_manifest(const JobId& job, std::function<void(Result<Manifest>)> answer);
   // What the job deleted in its submission folder, while it is kept. Reads the disk.
   Manifest deleted_files(const JobId& job) const;
+  // Only of a job whose user's command merges the results, and compares them with what was sent. Both read the disk.
+  Result<Manifest> results_of_all_runs(const JobId& job) const;
+  Manifest first_inputs(const JobId& job, const JobPayload& payload) const;
   void get_output_chunk(const JobId& job, const ContentHash& hash, std::function<void(Result<std::string>)> answer);
   // `host`: where the run is; empty when nowhere yet. A run that ended without any output has no log to ask for:
   // the caller answers that from its Outcome.

@@ -8,7 +8,6 @@
 #include "src/bundle/merge/target_folder.hpp"
 #include "src/bundle/mounts/mount_files.hpp"
 #include "src/bundle/paths.hpp"
-#include "src/bundle/shared_chunks.hpp"
 
 namespace hansa::staging {
 namespace {
@@ -74,40 +73,6 @@ void merge_mount(const WriteBack& whole, const FileRoot& root, ChunkSource& sour
   all.missing.add_all(written.missing);
 }
 
-using EntriesOfCopy = std::map<std::string, ManifestEntry>;
-
-EntriesOfCopy entries_by_path(const Manifest& manifest) {
-  EntriesOfCopy entries;
-  for (const auto& entry : manifest.entries) entries[entry.path] = entry;
-  return entries;
-}
-
-void apply_results_of_root(const EarlierJob& earlier, const FileRoot& root, const std::vector<FileRoot>& later,
-                           Manifest& inputs) {
-  auto entries = entries_by_path(inputs);
-  const auto sent = entries_by_path(part_of(earlier.sent, root));
-  // Empty when the later job lacks that place, or has another version there.
-  const auto path_to_change = [&](const std::string& path) -> std::string {
-    const auto source = join_paths(root.folder(), path);
-    const auto* holder = root_holding(later, source);
-    if (holder == nullptr || !holder->mount.is_copied || holder->relative(source).empty()) return {};
-    const auto place = join_paths(holder->place, holder->relative(source));
-    if (!sent.contains(path)) return entries.contains(place) ? "" : place;
-    return entries.contains(place) && same_content(entries.at(place), sent.at(path)) ? place : "";
-  };
-  const auto results = part_of(earlier.results, root);
-  for (const auto& path : results.changes.deleted) entries.erase(path_to_change(path));
-  Manifest changed{.shared_chunks = std::move(inputs.shared_chunks)};
-  append_entries(results, changed);
-  for (auto& entry : changed.entries) {
-    entry.path = path_to_change(entry.path);
-    entry.link_group = 0;
-    if (!entry.path.empty()) entries[entry.path] = entry;
-  }
-  inputs = {.shared_chunks = std::move(changed.shared_chunks)};
-  for (auto& each : entries) inputs.entries.push_back(std::move(each.second));
-}
-
 }  // namespace
 
 WrittenBack write_back_mounts(WriteBack& plan, ChunkSource& source) {
@@ -127,13 +92,6 @@ WrittenBack write_back_mounts(WriteBack& plan, ChunkSource& source) {
   plan.results = std::move(results);
   std::erase_if(plan.notes, [](const std::string& note) { return note.starts_with(mounts_folder); });
   return written;
-}
-
-void apply_earlier_results(const EarlierJob& earlier, const JobHome& home, Manifest& inputs) {
-  for (const auto& root : roots_of(earlier.home)) {
-    if (root.mount.writable) apply_results_of_root(earlier, root, roots_of(home), inputs);
-  }
-  leave_out_unsound(inputs, counted_already, BundleUse::inputs);
 }
 
 }  // namespace hansa::staging

@@ -5,9 +5,11 @@
 #include "protocol/wire/limits.hpp"
 #include "src/bundle/folder_changes.hpp"
 #include "src/bundle/mounts/mount_files.hpp"
-#include "src/bundle/mounts/mount_merge.hpp"
+#include "src/bundle/mounts/unmerged_results.hpp"
+#include "src/bundle/paths.hpp"
 #include "src/bundle/shared_chunks.hpp"
 #include "src/staging/clock.hpp"
+#include "src/staging/results/unmerged_runs.hpp"
 
 namespace hansa::staging {
 namespace {
@@ -57,21 +59,40 @@ Result<std::vector<Volume>> read_mount_volumes(const Context& context, const Rea
   return volumes;
 }
 
-void add_earlier_results(const Context& context, const ReadFolder& command, Manifest& inputs) {
+struct StoredChunks final : ChunkSource {
+  explicit StoredChunks(ChunkStore& of_site) : store(of_site) {}
+  Result<std::string> read(const ContentHash& hash) override { return store.read(hash); }
+  ChunkStore& store;
+};
+
+// Those of the jobs that it waited for, and of its own earlier runs.
+Status add_earlier_results(const Context& context, const ReadFolder& command, Manifest& inputs, ChunkSink& sink) {
+  const auto own = context.outputs.get(all_results_holder(command.run.job));
+  if (!own && command.earlier.empty()) return success();
+  StoredChunks source(context.chunks);
+  LaterInputs later(*command.home, inputs, source, sink);
   for (const auto& [job, home] : command.earlier) {
-    const auto results = context.outputs.get(file_name(job));
+    const auto results = context.outputs.get(all_results_holder(job));
     const auto payload = decode<JobPayload>(*context.seams.directory.payload_of(job).value_or(EncodedPayload()));
-    if (results && payload) apply_earlier_results({*home, payload->inputs, *results}, *command.home, inputs);
+    if (!results || !payload) continue;
+    const auto first = context.outputs.get(first_inputs_holder(job));
+    if (auto added = later.add_job({*home, first ? *first : payload->inputs, *results}); !added) return added;
   }
+  if (own) {
+    if (auto kept = keep_first_inputs(context, command.run.job, inputs); !kept) return kept;
+    later.add_own_runs(*own);
+  }
+  inputs = later.manifest();
+  return success();
 }
 
 // A job without a folder keeps the files that its user named.
 Status read_copies(const Context& context, const ReadFolder& command, JobPayload& payload) {
   const auto& home = *command.home;
-  if (home.is_remote) return add_earlier_results(context, command, payload.inputs), success();
   const auto owner = context.seams.directory.owner_of(command.run.job);
   if (!owner) return not_found(ReasonCode::job_record_gone);
   FolderSink sink(context, {.user = *owner, .is_operator = home.account == "root"});
+  if (home.is_remote) return add_earlier_results(context, command, payload.inputs, sink);
   const auto files = context.seams.users->read(home, context.options.input_limits, sink);
   if (!files) return files.error();
   if (home.has_folder()) payload.inputs = {};

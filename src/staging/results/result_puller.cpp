@@ -11,6 +11,7 @@
 #include "src/staging/results/log_lines.hpp"
 #include "src/staging/results/submission_folder.hpp"
 #include "src/staging/results/surplus.hpp"
+#include "src/staging/results/unmerged_runs.hpp"
 #include "src/staging/store/sink_and_source.hpp"
 #include "src/staging/volumes/output_volumes.hpp"
 
@@ -64,8 +65,12 @@ void ResultPuller::drop(const JobId& job) {
     if (context_.seams.volumes != nullptr) context_.seams.volumes->outputs().give_up(run);
   }
   context_.outputs.drop(file_name(job));
-  context_.outputs.drop(deleted_holder(job));
   drop_merge_journal(context_.options, job);
+}
+
+void ResultPuller::drop_of_all_runs(const JobId& job) {
+  for (const auto& holder : {deleted_holder(job), all_results_holder(job), first_inputs_holder(job)})
+    context_.outputs.drop(holder);
 }
 
 // --- What is missing ------------------------------------------------------------------------------------------------
@@ -131,6 +136,9 @@ WantedOutputs ResultPuller::wanted_by(const JobId& job) const {
 void ResultPuller::bring_home(const Op& op) {
   const auto keep = [this, op] {
     leave_out_lost(*op);
+    if (op->command.request->home->is_remote) {
+      if (auto added = add_unmerged_run(context_, op->run, op->manifest); !added) return added;
+    }
     const auto holder = file_name(op->run.job);
     if (const auto owner = context_.seams.directory.owner_of(op->run.job)) context_.outputs.set_owner(holder, *owner);
     context_.count_results(holder, op->run, op->manifest);

@@ -30,6 +30,8 @@ class ResultPuller final : public Puller<ResultPull> {
   void start(const PullOutputs& command);
   // Its results may go, those at home and those on their way.
   void drop(const JobId& job);
+  // What is kept from one run to the next.
+  void drop_of_all_runs(const JobId& job);
 
  private:
   Result<Missing> plan(ResultPull& pull) override;

@@ -137,6 +137,11 @@ class AtAnotherSite(MountRuns, AtHome):
             self.assertEqual(self.me.shell(f"hansa fetch {job} {site} >&2; cat {site}/out ~/{site}/a").split(),
                              [*"1212"])
 
+    def test_what_an_earlier_run_deleted_can_be_fetched(self):
+        self.me.shell("echo 1 > old")
+        job = self.me.sbatch("if rm old; then scontrol requeue $SLURM_JOB_ID; sleep 60; fi", f"-W {self.away}")
+        self.assertEqual(self.me.shell(f"hansa fetch --deleted {job} back >&2; cat back/old"), "1")
+
     def test_a_job_passes_on_its_own_mounts_and_no_others(self):
         self.me.shell("mkdir ~/data ~/private; echo 1 > ~/data/a")
         log = self.me.output(f"for m in {self.me.home}/private ~/data:rw; do sbatch --mount $m --wrap true; done\n"
@@ -191,6 +196,31 @@ class FromALaptop(MountRuns, AtHome):
         self.assertEqual(self.me.output("cat ../runs/a b", f"-W {self.away} --mount ../runs -d afterok:{second}"),
                          "1\n2\n3")
         self.assertEqual(self.me.shell("cat ../runs/a b"), "1\n2\n3")
+
+    def test_the_next_job_gets_the_lines_of_all_tasks(self):
+        self.me.shell("echo head > table")
+        tasks = self.me.sbatch("echo $SLURM_ARRAY_TASK_ID >> table", f"-a 1-3 {self.away}")
+        self.assertEqual(self.me.output("echo 4 >> table; cat table", f"-W -d afterok:{tasks}"), "head\n1\n2\n3\n4")
+        self.assertEqual(self.me.shell("cat table"), "head\n1\n2\n3\n4")
+
+    def test_no_job_starts_from_results_in_conflict(self):
+        tasks = self.me.sbatch("echo $SLURM_ARRAY_TASK_ID > best", f"-a 1-2 {self.away}")
+        job = self.me.sbatch("cat best", f"-d afterok:{tasks}")
+        self.assertIn("different versions of 'best'", self.me.run(f"hansa wait {job}; hansa job {job}").stdout)
+        self.me.run(f"hansa fetch --merge {tasks}; echo 3 > best")
+        self.assertEqual(self.me.output("cat best", f"-W -d afterok:{tasks}"), "3")
+
+    def test_tasks_that_run_one_at_a_time_go_on_from_each_other(self):
+        self.me.shell("echo 0 > step")
+        self.me.sbatch("echo $(($(cat step) + 1)) > step", f"-W -a 1-3%1 {self.away}")
+        self.assertEqual(self.me.shell("cat step"), "3")
+
+    def test_a_requeued_job_goes_on_and_all_its_runs_are_merged(self):
+        self.me.shell("echo head > table; touch state0")
+        self.me.sbatch("n=${SLURM_RESTART_COUNT:-0}; echo $n >> table; touch ../runs/$n; mv state$n state$((n + 1))\n"
+                       "[ $n = 2 ] || { scontrol requeue $SLURM_JOB_ID; sleep 60; }",
+                       f"-W --requeue --mount ../runs:rw {self.away}")
+        self.assertEqual(self.me.shell("echo $(cat table; ls ../runs) state*"), "head 0 1 2 0 1 2 state3")
 
     def test_the_job_has_a_home_and_its_own_jobs_get_its_read_only_mounts(self):
         self.me.shell("echo 1 > ~/a")

@@ -1,0 +1,19 @@
+// The runs of a job whose user's command merges the results. To that command they look like one run.
+//
+// The book of outputs holds what all runs have changed, and, once a later run has other inputs, those of the first.
+#pragma once
+
+#include <string>
+
+#include "src/staging/context.hpp"
+
+namespace hansa::staging {
+
+std::string all_results_holder(const JobId& job);
+std::string first_inputs_holder(const JobId& job);
+
+// Both wait for the disk, and may be repeated.
+Status add_unmerged_run(const Context& context, const RunKey& run, const Manifest& results);
+Status keep_first_inputs(const Context& context, const JobId& job, const Manifest& inputs);
+
+}  // namespace hansa::staging
