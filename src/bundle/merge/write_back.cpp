@@ -8,6 +8,7 @@
 #include "hansa/types/missing_results.hpp"
 #include "src/bundle/file_time.hpp"
 #include "src/bundle/merge/merge.hpp"
+#include "src/bundle/merge/tool_settings.hpp"
 #include "src/bundle/merge/unlocked_folders.hpp"
 #include "src/bundle/mounts/mount_merge.hpp"
 #include "src/bundle/paths.hpp"
@@ -173,11 +174,22 @@ WrittenBack write_folder_and_logs(const WriteBack& plan, ChunkSource& source, Wr
   return std::move(merge.written);
 }
 
+// A job that saves a copy of its code has lost nothing by these, so they are no missing results.
+void leave_out_copied_project_files(WriteBack& plan) {
+  std::vector<ManifestEntry> sent;
+  std::ranges::copy_if(plan.sent.entries, std::back_inserter(sent), is_project_file, &ManifestEntry::path);
+  std::erase_if(plan.results.entries, [&](const ManifestEntry& entry) {
+    return std::ranges::any_of(sent, [&](const ManifestEntry& each) { return same_content(each, entry); }) &&
+           is_project_file(entry.path) && std::ranges::count(sent, entry.path, &ManifestEntry::path) == 0;
+  });
+}
+
 }  // namespace
 
 WrittenBack write_back(const WriteBack& plan, ChunkSource& source) {
-  if (plan.layout.mounts.empty()) return write_folder_and_logs(plan, source, {});
   auto rest = plan;
+  leave_out_copied_project_files(rest);
+  if (plan.layout.mounts.empty()) return write_folder_and_logs(rest, source, {});
   auto written = write_back_mounts(rest, source);
   return plan.folder.empty() ? written : write_folder_and_logs(rest, source, std::move(written));
 }

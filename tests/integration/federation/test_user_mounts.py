@@ -142,6 +142,11 @@ class AtAnotherSite(MountRuns, AtHome):
         job = self.me.sbatch("if rm old; then scontrol requeue $SLURM_JOB_ID; sleep 60; fi", f"-W {self.away}")
         self.assertEqual(self.me.shell(f"hansa fetch --deleted {job} back >&2; cat back/old"), "1")
 
+    def test_a_job_that_saves_its_code_misses_nothing_by_the_project_file(self):
+        self.me.shell("echo 'mounts = []' > hansa.toml; touch a.py")
+        self.me.shell(f"sbatch -W {self.away} --mount ../runs:rw --wrap 'cp hansa.toml a.py ../runs'")
+        self.assertEqual(self.me.shell("ls ../runs"), "a.py")
+
     def test_a_job_passes_on_its_own_mounts_and_no_others(self):
         self.me.shell("mkdir ~/data ~/private; echo 1 > ~/data/a")
         log = self.me.output(f"for m in {self.me.home}/private ~/data:rw; do sbatch --mount $m --wrap true; done\n"
