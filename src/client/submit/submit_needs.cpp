@@ -25,9 +25,7 @@ class NeedsOfSubmission {
       : context_(context), parts_(parts), form_(parts.form), survey_(survey), job_(job) {}
 
   JobTies add() {
-    const auto advice = can_be_prepared() ? tr("to see what keeps the job here, and to send that along, run: {}",
-                                               prepare_command(parts_.work))
-                                          : "";
+    const auto advice = can_be_prepared() ? advice_to_prepare() : "";
     if (!survey_.environment.parts.empty()) bring_environment();
     for (const auto& [name, value] : needs_.variables) job_["environment"].emplace(name, shown_as_utf8(value));
     write_findings();
@@ -36,6 +34,14 @@ class NeedsOfSubmission {
   }
 
  private:
+  std::string advice_to_prepare() const {
+    const auto command = prepare_command(parts_.work);
+    return form_.is_remote
+               ? tr("the job goes without files of this machine that it names; to send them next time, run: {}",
+                    command)
+               : tr("to see what keeps the job here, and to send that along, run: {}", command);
+  }
+
   bool can_be_prepared() const {
     if (!form_.unagreed_path.empty()) return true;
     if (is_asked_to_stay(form_) || parts_.folder.is_of_parent()) return false;

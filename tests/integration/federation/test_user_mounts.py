@@ -233,6 +233,9 @@ class FromALaptop(MountRuns, AtHome):
         self.assertIn("starts without this folder", log)
         self.assertEqual(self.me.shell(f"hansa logs -f {log.split()[-1]}"), "1")
 
+    def test_the_user_is_told_that_a_named_file_stays_behind(self):
+        self.assertIn("goes without files", self.me.run("touch ~/a; hansa-sbatch -H --wrap 'cat ~/a'").stderr)
+
     def test_a_home_folder_is_not_sent_and_the_user_is_told(self):
         self.assertIn("is a home folder", self.me.run("cd; hansa-sbatch -H --wrap true").stderr)
 
