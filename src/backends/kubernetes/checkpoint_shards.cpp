@@ -13,8 +13,8 @@
 namespace hansa::kubernetes {
 namespace {
 
-// How long a new shard waits for that of a pod which has written none yet, and of one whose shard is older.
-constexpr std::int64_t first_shard_patience_us = 5'000'000, next_shard_patience_us = 300'000'000;
+// How long a new shard waits for any other pod, and for one that may owe a shard.
+constexpr std::int64_t short_patience_us = 5'000'000, long_patience_us = 300'000'000;
 
 enum class EmptyFolders { kept, dropped };
 bool link_files(int from, int to, EmptyFolders empty);
@@ -61,8 +61,15 @@ bool exchange_folders(const std::string& path, int parent, const std::string& na
   return true;
 }
 
-bool holds_files(const std::string& folder) {
-  return stamp_of_folder(folder, 1) != stamp_of_folder({});
+// By the hash of each file's path: whether it has just arrived. The others are links into the pod's last state.
+std::map<std::size_t, bool> files_of_state(const std::string& folder) {
+  std::map<std::size_t, bool> files;
+  std::error_code error;
+  for (std::filesystem::recursive_directory_iterator at(folder, error), end; !error && at != end; at.increment(error)) {
+    if (struct stat facts{}; ::lstat(at->path().c_str(), &facts) == 0 && !S_ISDIR(facts.st_mode))
+      files[std::hash<std::string>{}(at->path())] = facts.st_nlink == 1;
+  }
+  return files;
 }
 
 }  // namespace
@@ -118,26 +125,49 @@ bool CheckpointShards::take(std::size_t pod, Channel& channel, std::uint64_t fre
   const PullOptions options{.is_synced = true, .free_bytes_min = free_bytes_min, .drops_unselected = true};
   if (!pull_folder(channel, "checkpoint", arriving, options) || !end_pulling(channel) || !channel.receive())
     return false;
-  const bool has_files = holds_files(arriving);
+  const auto files = files_of_state(arriving);
   lock.lock();
   if (!exchange_folders(arriving, AT_FDCWD, folder_ + "/" + name)) return false;
-  shards_[pod] = {.has_files = has_files, .is_new = true};
+  note_state(pod, files);
   begin_round();
   lock.unlock();
   remove_entry(AT_FDCWD, arriving);
   return true;
 }
 
-// Ranks don't finish at the same moment, and in many jobs only one of them writes.
-void CheckpointShards::begin_round() {
-  new_since_us_ = std::min(new_since_us_, boottime_us());
-  std::int64_t patience_us = 0;
-  for (const auto& shard : shards_) {
-    if (shard.is_new) continue;
-    patience_us = std::max(patience_us, shard.has_files ? next_shard_patience_us : first_shard_patience_us);
+// A new folder is no shard yet. A pod without files has handed its shard to the first, at the end of a step.
+void CheckpointShards::note_state(std::size_t pod, const std::map<std::size_t, bool>& files) {
+  auto& shard = shards_[pod];
+  shard.confirmed = 0;
+  if (pod > 0 && files.empty()) shard.is_new = true;
+  std::erase_if(shard.files, [&](const auto& file) { return !files.contains(file.first); });
+  for (const auto& [path, has_arrived] : files) {
+    if (!has_arrived) continue;
+    shard.files.insert_or_assign(path, shard.files.contains(path) ? Saved::settled : Saved::once);
+    shard.has_saved = shard.is_new = true;
   }
-  due_us_ = new_since_us_ + patience_us;
+}
+
+// Ranks don't finish at the same moment, and in many jobs only one of them saves. A pod that has saved nothing counts
+// as slow, until the others have saved each of their new files again: they have gone on without it.
+void CheckpointShards::begin_round() {
+  const auto has_new_file = [](const Shard& shard) {
+    return std::ranges::any_of(shard.files, [](const auto& file) { return file.second == Saved::once; });
+  };
+  const bool have_gone_on =
+      std::ranges::any_of(shards_, &Shard::has_saved) && std::ranges::none_of(shards_, has_new_file);
+  for (auto& shard : shards_) shard.is_awaited = !shard.is_new && (shard.has_saved || !have_gone_on);
+  new_since_us_ = std::min(new_since_us_, boottime_us());
+  due_us_ = new_since_us_ + (std::ranges::all_of(shards_, &Shard::is_new) ? 0 : short_patience_us);
+  overdue_us_ = new_since_us_ + long_patience_us;
   ++round_;
+}
+
+// The round is read first, so that a new one is never judged by the times of the last.
+std::int64_t CheckpointShards::round_due(std::int64_t now_us) const {
+  const auto round = round_.load();
+  const auto owes = [](const Shard& shard) { return shard.is_awaited && !shard.is_idle; };
+  return now_us >= (std::ranges::any_of(shards_, owes) ? overdue_us_ : due_us_) ? round : 0;
 }
 
 Status CheckpointShards::confirm(std::size_t pod, std::int64_t round) {
@@ -146,8 +176,11 @@ Status CheckpointShards::confirm(std::size_t pod, std::int64_t round) {
   const auto is_unchanged = [this](const Shard& shard) { return shard.confirmed >= round_; };
   if (new_since_us_ == INT64_MAX || !std::ranges::all_of(shards_, is_unchanged)) return success();
   if (!join()) return staging::file_error(ReasonCode::path_not_written, checkpoint_, errno);
-  for (auto& shard : shards_) shard.is_new = false;
-  due_us_ = new_since_us_ = INT64_MAX;
+  for (auto& shard : shards_) {
+    shard.is_new = false;
+    for (auto& file : shard.files) file.second = Saved::settled;
+  }
+  overdue_us_ = due_us_ = new_since_us_ = INT64_MAX;
   return success();
 }
 

@@ -8,6 +8,7 @@
 #pragma once
 
 #include <atomic>
+#include <map>
 #include <mutex>
 #include <string>
 #include <vector>
@@ -30,7 +31,8 @@ class CheckpointShards {
   // Pulls a pod's state, and keeps it if the pod then says that it has stayed the same.
   bool take(std::size_t pod, Channel& channel, std::uint64_t free_bytes_min);
   // 0: none. Never waits.
-  std::int64_t round_due(std::int64_t now_us) const { return now_us >= due_us_ ? round_.load() : 0; }
+  std::int64_t round_due(std::int64_t now_us) const;
+  void note_idle(std::size_t pod, bool is_idle) { shards_[pod].is_idle = is_idle; }
   Status confirm(std::size_t pod, std::int64_t round);
   // Before the run's end is told. Removing a link changes its file's time, and staging then refuses the checkpoint.
   static void remove(const std::string& run_folder);
@@ -38,21 +40,25 @@ class CheckpointShards {
  private:
   static constexpr const char* place_in_run = "/tmp/shards";
 
+  enum class Saved { once, settled };  // settled: saved again, or part of a checkpoint
   struct Shard {
+    std::atomic<bool> is_idle = false, is_awaited = false;
+    std::map<std::size_t, Saved> files;  // that it has saved in this run and still has, by the hash of the path
     std::int64_t confirmed = 0;
-    bool has_files = false;
+    bool has_saved = false;
     bool is_new = false;  // since the last checkpoint
   };
 
   Fd last_state_of(std::size_t pod) const;
   Fd fresh_folder(const std::string& name) const;
+  void note_state(std::size_t pod, const std::map<std::size_t, bool>& files);
   void begin_round();
   bool join();
 
   const std::string run_folder_, checkpoint_;
   const std::string folder_ = run_folder_ + place_in_run;
   std::atomic<std::int64_t> round_ = wall_ms() * 1'000;  // above those of an earlier daemon
-  std::atomic<std::int64_t> due_us_ = INT64_MAX;
+  std::atomic<std::int64_t> due_us_ = INT64_MAX, overdue_us_ = INT64_MAX;
 
   std::mutex mutex_;  // the folders of the last states, and what follows
   std::vector<Shard> shards_;

@@ -73,7 +73,9 @@ void PodLink::exchange(Channel& channel, const std::string& instance) {
       const auto report = channel.receive_fields();
       if (!report) return;
       pod_clock_us = std::clamp<std::int64_t>(Report::clock_in(*report), 0, INT64_MAX / 4);
-      listener_.on_report(instance, Report::from(*report));
+      const auto told = Report::from(*report);
+      if (place_.shards && orders().granted == instance) place_.shards->note_idle(place_.index, told.is_idle);
+      listener_.on_report(instance, told);
     }
     if (!pod_clock_us) continue;
     const auto given = orders_for(instance, *pod_clock_us);

@@ -55,7 +55,7 @@ class ShardsOfTwoPods : public ::testing::Test {
 
 TEST_F(ShardsOfTwoPods, ThereIsNoCheckpointUntilEachPodHasConfirmedTheLatestRound) {
   save(0, "1");
-  const auto earlier = round_after(60);
+  const auto earlier = round_after(600);
   save(1, "1");
   confirm(0, earlier);
   confirm(1, round_after(0));
@@ -85,8 +85,35 @@ TEST_F(ShardsOfTwoPods, ANewShardWaitsForThePodThatWroteOneBefore) {
 TEST_F(ShardsOfTwoPods, AJobInWhichOnePodWritesHasCheckpointsAndKeepsWhatItWasGiven) {
   std::ofstream(state + "/given") << "before";
   save(1, "1");
-  confirm_both(round_after(60));
+  confirm_both(round_after(600));
   EXPECT_EQ(checkpoint() + " " + read("/given"), "- 1 before");
+}
+
+TEST_F(ShardsOfTwoPods, TheFirstShardOfARunWaitsForASlowerRank) {
+  std::filesystem::create_directories(state + "/model");
+  std::ofstream(state + "/model/0") << "of the last run";
+  save(0, "1");
+  EXPECT_EQ(round_after(60), 0);
+  save(1, "1");
+  confirm_both(round_after(0));
+  EXPECT_EQ(checkpoint(), "1 1");
+}
+
+TEST_F(ShardsOfTwoPods, ARankThatSavesAgainHasGoneOnAlone) {
+  save(0, "1");
+  for (const std::string step : {"22", "333"}) {
+    save(0, step);
+    confirm_both(round_after(6));
+    EXPECT_EQ(checkpoint(), step + " -");
+  }
+}
+
+TEST_F(ShardsOfTwoPods, APodWithoutATaskOwesNoShard) {
+  shards->note_idle(1, true);
+  save(0, "1");
+  EXPECT_NE(round_after(6), 0);
+  shards->note_idle(1, false);
+  EXPECT_EQ(round_after(6), 0);
 }
 
 TEST_F(ShardsOfTwoPods, TheNextDaemonJoinsWhatTheLastOneTook) {

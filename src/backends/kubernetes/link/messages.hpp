@@ -48,6 +48,7 @@ struct Report {
   std::string status;           // once ended: the wrapper's RunStatus; empty: the job's container was killed
   RunSteps steps;
   bool lacks_room = false;  // of a filler: the claim is full
+  bool is_idle = false;     // runs neither the script nor a task, so it owes no shard
 
   std::string to_text(std::int64_t clock_us) const;
   static Report from(const FieldText& in);

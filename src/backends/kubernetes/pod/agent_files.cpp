@@ -97,7 +97,9 @@ void Agent::keep_checkpoints() {
   auto seen = first_stamp_, sent = first_stamp_;
   for (auto pause = look_at_checkpoint_every; !has_ended_within(pause);) {
     const auto begun = std::chrono::steady_clock::now();
+    const bool is_idle = own_since() == INT64_MAX;
     std::unique_lock lock(mutex_);
+    report_.is_idle = is_idle;
     const auto round = orders_.checkpoint_round;
     lock.unlock();
     const auto stamp = stamp_of_folder(checkpoint_, own_since());
