@@ -12,6 +12,23 @@
 #include "protocol/wire/limits.hpp"
 
 namespace hansa {
+namespace {
+
+// A bid has one size and one speed. Their quotient becomes the time of the fetch and of each node's copy.
+VolumeEstimate with_copies(VolumeEstimate fetch, const std::vector<Volume>& volumes, std::uint32_t nodes,
+                           std::uint64_t copy_speed) {
+  std::uint64_t copied = 0;
+  for (const auto& volume : volumes) copied += volume.kind == VolumeKind::image ? 0 : volume.bytes * nodes;
+  if (copy_speed == 0 || copied == 0) return fetch;
+  if (fetch.missing_bytes == 0) return {copied, copy_speed};
+  const auto bytes = std::max(fetch.missing_bytes, copied);
+  if (fetch.bytes_per_second == 0) return {bytes, 0};
+  const auto seconds =
+      double(fetch.missing_bytes) / double(fetch.bytes_per_second) + double(copied) / double(copy_speed);
+  return {bytes, static_cast<std::uint64_t>(double(bytes) / seconds)};
+}
+
+}  // namespace
 
 void BidResponder::step(Now now, const SiteName& from, const CallForBids& call, const SiteCondition& condition,
                         Effects& out) {
@@ -63,8 +80,8 @@ void BidResponder::step(Now now, const SiteName& from, const CallForBids& call, 
 
 // Or withdraws the bid, and says why.
 std::optional<StatedReason> BidResponder::complete(const SiteName& from, const CallForBids& m, Bid& bid) {
-  const auto variant =
-      as_run_in(as_guest_of(m.request, options_.labels), *billing::pool_named(planner_.pools(), bid.pool));
+  const auto& pool = *billing::pool_named(planner_.pools(), bid.pool);
+  const auto variant = as_run_in(as_guest_of(m.request, options_.labels), pool);
   for (const auto& id : bid.bids) bidder_.choose_variant(id, m.request, variant);
   const bool has_volumes = options_.volumes != nullptr && !variant->volumes.empty();
   const auto lacking = has_volumes ? options_.volumes->estimate(from, variant->volumes) : VolumeEstimate{};
@@ -72,8 +89,10 @@ std::optional<StatedReason> BidResponder::complete(const SiteName& from, const C
     for (const auto& id : bid.bids) bidder_.use_up(id, from);
     return policy_text("volumes", reason_of(lacking.error()));
   }
-  bid.missing_bytes = lacking->missing_bytes;
-  bid.bytes_per_second = lacking->bytes_per_second;
+  const auto shape = shape_in(pool, variant->resources);
+  const auto moved = with_copies(*lacking, variant->volumes, shape ? shape->nodes : 1, options_.copy_bytes_per_second);
+  bid.missing_bytes = moved.missing_bytes;
+  bid.bytes_per_second = moved.bytes_per_second;
   if (const auto why = keep_within_credit(from, bid)) return policy_text("credit", *why);
   bid.call = m.call;
   bid.valid_for = options_.bid_valid;

@@ -144,6 +144,7 @@ void Daemon::Parts::run(StoredState stored, std::function<void(std::string)> on_
   auto options = controller_options(config, keys);
   options.own_modules = own_modules;
   options.volumes = &volume_service->volumes().cache();
+  options.copy_bytes_per_second = config.backend.traits().copy_bytes_per_second;
   auto controller = std::make_unique<Controller>(std::move(options), std::move(brain), stored);
   system->start(std::move(controller), std::move(stored));
   system->set_peers(known_sites(config.peers));

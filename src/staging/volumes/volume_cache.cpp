@@ -48,19 +48,6 @@ void remove_all_but_chunks(const VolumeCache::Entry& entry) {
   });
 }
 
-// A bid has one size and one speed. Their quotient becomes the time of the fetch and of the copy after it.
-VolumeEstimate with_copy_for_run(VolumeEstimate fetch, const std::vector<Volume>& volumes, std::uint64_t copy_speed) {
-  std::uint64_t copied = 0;
-  for (const auto& volume : volumes) copied += volume.kind == VolumeKind::image ? 0 : volume.bytes;
-  if (copy_speed == 0 || copied == 0) return fetch;
-  if (fetch.missing_bytes == 0) return {copied, copy_speed};
-  const auto bytes = std::max(fetch.missing_bytes, copied);
-  if (fetch.bytes_per_second == 0) return {bytes, 0};
-  const auto seconds =
-      double(fetch.missing_bytes) / double(fetch.bytes_per_second) + double(copied) / double(copy_speed);
-  return {bytes, static_cast<std::uint64_t>(double(bytes) / seconds)};
-}
-
 }  // namespace
 
 std::uint64_t laid_out_bytes(const Volume& volume) {
@@ -154,7 +141,7 @@ Result<VolumeEstimate> VolumeCache::estimate(const SiteName& origin, const std::
   if (room > options_.cache_bytes_max) return no_room();
   if (const auto speed = speeds_.find(origin); speed != speeds_.end())
     sum.bytes_per_second = static_cast<std::uint64_t>(speed->second);
-  return with_copy_for_run(sum, volumes, options_.copy_bytes_per_second);
+  return sum;
 }
 
 void VolumeCache::note_speed(const SiteName& origin, double bytes_per_second) {

@@ -70,10 +70,10 @@ class WithoutClaim(WithKubernetes):
 
     def test_each_bid_counts_the_copy_and_caches_stay_in_the_pod(self):
         self.me.shell("mkdir ~/scans; head -c 3M /dev/zero >~/scans/a; hansa dataset add scans ~/scans")
-        for _ in range(2):
-            job = self.submit("mkdir ~/.cache; touch ~/.cache/model ~/note", "--dataset scans")
+        for nodes in (1, 2):
+            job = self.submit("mkdir ~/.cache; touch ~/.cache/model ~/note", f"--dataset scans --nodes {nodes}")
             self.end_of(job)
-            self.assertIn("kube lacks 3", self.story(job))
+            self.assertIn(f"kube lacks {3 * nodes}", self.story(job))
         self.assertEqual({path.name for path in Path(self.kube.folder).glob("state/runs/*/home/*")}, {"note"})
 
     def test_mounts_lie_within_each_other_and_leave_no_mount_points_behind(self):
