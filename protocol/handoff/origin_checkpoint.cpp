@@ -17,7 +17,7 @@ bool awaits_checkpoint_of(const JobRecord& record, const RunKey& run, const Site
   return checkpoint.awaited() && checkpoint.epoch == run.epoch && checkpoint.host == host;
 }
 
-// A job has a submission folder or a checkpoint folder, never both. It waits for either in the same way.
+// A job waits for files and for a checkpoint in the same way. With a writable mount it may wait for both.
 const SiteName* awaited_host(const JobRecord& record) {
   if (record.earlier->awaited()) return &record.earlier->host;
   return record.checkpoint->awaited() ? &record.checkpoint->host : nullptr;
@@ -72,7 +72,9 @@ bool Origin::await_checkpoint(Now now, Job& job, const Outcome& outcome, const S
   return true;
 }
 
+// A run has one transfer at a time, and its files come first.
 void Origin::bring_checkpoint(const Job& job, Effects& out) {
+  if (job.record.earlier->awaited()) return;
   const auto& checkpoint = *job.record.checkpoint;
   out.staging.emplace_back(BringCheckpoint{.run = {.job = job.record.id, .epoch = checkpoint.epoch},
                                            .host = checkpoint.host,
@@ -114,7 +116,8 @@ void Origin::step(Now now, const CheckpointHome& event, Effects& out) {
   const bool awaited = job && awaits_checkpoint_of(job->record, event.run, event.host) &&
                        std::holds_alternative<Pending>(job->record.state);
   const bool is_last = awaited && job->record.checkpoint->state.list == event.state.list;
-  if (!running && (is_last || !outputs_are_wanted(job, event.run, event.host))) {
+  const bool has_all = is_last && !job->record.earlier->awaited() && job->record.earlier->missing.empty();
+  if (!running && (has_all || !outputs_are_wanted(job, event.run, event.host))) {
     out.send_durable.push_back({event.host, OutputsAck{.run = event.run}});
   }
   if (!running && !awaited) return;
@@ -123,7 +126,7 @@ void Origin::step(Now now, const CheckpointHome& event, Effects& out) {
     auto& checkpoint = job->record.checkpoint.edit();
     if (!event.payload) note_unusable(*job, event.problem);
     checkpoint.stop_waiting();
-    arrivals_.erase(event.run.job);
+    if (!awaited_host(job->record)) arrivals_.erase(event.run.job);
   }
   if (event.payload || is_last) save(*job, out);
   arm(now, *job);
@@ -209,7 +212,8 @@ void Origin::end_checkpoint(Job& job, Effects& out) {
     auto& checkpoint = record.checkpoint.edit();
     const RunKey run{.job = record.id, .epoch = checkpoint.epoch};
     checkpoint.stop_waiting();
-    out.send_durable.push_back({checkpoint.host, OutputsAck{.run = run}});
+    // Files of that run may still be on their way.
+    if (record.earlier->epoch != run.epoch) out.send_durable.push_back({checkpoint.host, OutputsAck{.run = run}});
   }
   drop_checkpoint(job, out);
 }

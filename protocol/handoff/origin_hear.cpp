@@ -201,9 +201,8 @@ void Origin::run_again(Now now, Job& job, const Finished& message, const SiteNam
   if (died && record.request->home->has_folder() && !record.earlier->requeue_wished)
     ++record.request.edit().home.edit().restarts;
   outdate_folder(job);
-  const bool awaits =
-      await_files(now, job, message.outcome, host, out) ||
-      ((died || message.outcome.checkpoint->exists()) && await_checkpoint(now, job, message.outcome, host, out));
+  bool awaits = await_files(now, job, message.outcome, host, out);
+  if (died || message.outcome.checkpoint->exists()) awaits |= await_checkpoint(now, job, message.outcome, host, out);
   to_pending(now, job, died ? why_again(message.outcome, host) : at(ReasonCode::taken_back, host), out);
   if (!awaits) out.send_durable.push_back({host, OutputsAck{.run = message.run}});
 }

@@ -91,8 +91,12 @@ void Origin::earlier_files_home(Now now, Job& job, const OutputsHome& event, Eff
   if (event.conflicts > 0 || (earlier.conflicts == 0 && !event.remark.empty())) earlier.remark = event.remark;
   earlier.conflicts += event.conflicts;
   stop_awaiting_files(job, out);
-  arrivals_.erase(job.record.id);
-  if (event.missing.empty()) out.send_durable.push_back({earlier.host, OutputsAck{.run = event.run}});
+  if (job.record.checkpoint->awaited()) {
+    bring_checkpoint(job, out);
+  } else {
+    arrivals_.erase(job.record.id);
+    if (event.missing.empty()) out.send_durable.push_back({earlier.host, OutputsAck{.run = event.run}});
+  }
   save(job, out);
   arm(now, job);
   touch(job.record.id);

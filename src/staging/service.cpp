@@ -236,7 +236,9 @@ Result<Manifest> StagingService::results_of_all_runs(const JobId& job) const {
 Manifest StagingService::first_inputs(const JobId& job, const JobPayload& payload) const {
   if (!payload.passed_through.has(merged_by_user_option)) return {};
   const auto first = outputs_->get(first_inputs_holder(job));
-  return first ? *first : payload.inputs;
+  auto inputs = first ? *first : payload.inputs;
+  std::erase_if(inputs.entries, [](const ManifestEntry& entry) { return entry.path == list_entry; });
+  return inputs;
 }
 
 Manifest StagingService::deleted_files(const JobId& job) const {

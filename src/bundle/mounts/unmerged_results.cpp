@@ -99,7 +99,11 @@ void LaterInputs::add_own_runs(const Manifest& results) {
 }
 
 Manifest LaterInputs::manifest() const {
-  return sound_manifest(entries_, shared_chunks_);
+  auto inputs = sound_manifest(entries_, shared_chunks_);
+  for (const auto& [path, entry] : entries_) {
+    if (is_reserved(path)) inputs.entries.push_back(entry);  // the list of a checkpoint
+  }
+  return inputs;
 }
 
 std::string LaterInputs::place_of(const FileRoot& root, const std::string& path) const {

@@ -227,6 +227,14 @@ class FromALaptop(MountRuns, AtHome):
                        f"-W --requeue --mount ../runs:rw {self.away}")
         self.assertEqual(self.me.shell("echo $(cat table; ls ../runs) state*"), "head 0 1 2 0 1 2 state3")
 
+    def test_a_job_with_a_writable_mount_keeps_its_last_checkpoint(self):
+        job = self.me.shell(f"hansa submit --parsable {self.away} --requeue --checkpoint state --mount ~/runs:/runs:rw "
+                            "--wrap 'echo run >> state/n; wc -l < state/n >> /runs/n; echo up; "
+                            "[ $SLURM_RESTART_COUNT ] || sleep 60'")
+        self.me.shell(f"until hansa logs {job} | grep up; do sleep .2; done; scontrol requeue {job}; "
+                      f"hansa wait {job}; hansa fetch --merge {job}")
+        self.assertEqual(self.me.shell("cat ~/runs/n"), "1\n2")
+
     def test_the_job_has_a_home_and_its_own_jobs_get_its_read_only_mounts(self):
         self.me.shell("echo 1 > ~/a")
         log = self.me.output("mkdir ~/.cache && hansa-sbatch -t 5 --wrap 'cat ~/a'", "-W --sites home --mount ~/a")
