@@ -52,7 +52,7 @@ class Check(WithNamespace):
         self.assert_refused(self.check(), "watch.*pods|pods.*watch")
 
     def test_a_pod_that_the_cluster_would_refuse_is_named(self):
-        (self.folder / "pod.yaml").write_text("spec:\n  hostPID: true\n")
+        (self.folder / "pod.yaml").write_text("spec:\n  hostIPC: true\n")
         self.assert_refused(self.check(settings=f'templates = ["a100={self.folder}/pod.yaml"]'), "a100.*violates PodSecurity")
 
 
