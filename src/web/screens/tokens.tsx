@@ -105,7 +105,7 @@ export function MembersSignIns({ organisation }: { organisation: string }) {
   return (
     <Panel title="orgSignIns">
       <Table
-        heads={["orgPerson", "name", "tokenMade", "expires", "rowActions"]}
+        heads={["member", "name", "tokenMade", "expires", "rowActions"]}
         rows={[...sign_ins, ...tokens]}
         id={(each) => each.id}
         cells={(each) => [
