@@ -119,6 +119,20 @@ class UnderRoot(SmallSites):
         self.assertEqual(me.shell("cat kept changed made; test ! -e gone").split(), ["old", "old", "new", "made"])
         self.assertFalse(os.path.exists(disk))
 
+    def test_a_guest_whose_writes_a_full_host_lost_ends_as_a_node_failure(self):
+        me, host = Person(self.home), self.sites.taihu
+        me.shell("echo old > model")
+        job = me.sbatch(f"echo ready; {self.sites.until_released('lost')}", "--sites taihu --no-requeue")
+        wait_until(lambda: me.run(f"hansa logs {job}").stdout == "ready\n", "it runs")
+        disk, = Path(host.folder).glob("state/runs/*/disk")
+        subprocess.run(f"cat /dev/zero > filler; dd if=/dev/urandom of={disk.parent}/live/work/model bs=1M count=16 "
+                       "conv=fsync; rm filler", shell=True, cwd=f"{host.folder}/state",
+                       stderr=subprocess.DEVNULL, check=True)
+        self.sites.release("lost")
+        ended = self.home.wait_for(job, "NODE_FAIL", "COMPLETED", "FAILED")
+        self.assertEqual((ended["state"], ended["outcome"]["reason"].split(";")[0]), ("NODE_FAIL", "disk full"))
+        self.assertEqual(me.shell("cat model").split(), ["old"])
+
     def test_when_the_disk_is_full_an_operator_still_suspends_and_cancels(self):
         company = self.company("Gamma")
         job = self.start(company, "sleep 600")

@@ -7,6 +7,7 @@
 #include <algorithm>
 #include <cstring>
 #include <filesystem>
+#include <utility>
 
 #include "src/backends/shared/disk/disk_use.hpp"
 #include "src/backends/wrapper/limits/loop_file.hpp"
@@ -75,7 +76,7 @@ GuestDisk::GuestDisk(const RunSpec& spec)
 GuestDisk::~GuestDisk() {
   if (spec_.limits.disk_formatter.empty()) return;
   for (const auto* folder : {&spec_.work_folder, &spec_.tmp_folder}) ::umount2(folder->c_str(), MNT_DETACH);
-  if (has_results_ && !bring_back()) remove_quietly(spec_.work_folder);
+  if (has_results_ && (!bring_back() || has_lost_writes())) remove_quietly(spec_.work_folder);
   if (has_results_) point_link(run_ + live_link, ".");  // for readers that have just chosen that path
   ::unlink((run_ + disk_file).c_str());
   remove_quietly(mounted_ + leaving_work);  // else the kernel writes it out first
@@ -127,6 +128,14 @@ Reason GuestDisk::why_full() const {
   if (!has_results_ || ::fstatvfs(root_.get(), &disk) != 0) return {};
   if (disk.f_bavail * disk.f_frsize < free_bytes_min_) return ReasonCode::disk_limit;
   return disk.f_favail == 0 ? Reason(ReasonCode::file_limit_of_site) : Reason();
+}
+
+// Only the costly sync proves it, since a job can make ext4 complain too. It reports each error once.
+bool GuestDisk::has_lost_writes() {
+  if (!root_.valid() || has_lost_writes_) return has_lost_writes_;
+  const auto before = std::exchange(complaints_, complaints_of_ext4(root_.get()));
+  has_lost_writes_ = complaints_ != before && ::syncfs(root_.get()) != 0;
+  return has_lost_writes_;
 }
 
 bool GuestDisk::bring_back() {

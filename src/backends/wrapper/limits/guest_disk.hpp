@@ -24,6 +24,8 @@ class GuestDisk {
   int logs_folder() const { return logs_.get(); }
   // Empty while the job has room.
   Reason why_full() const;
+  // A full host refuses the writes to the loop file after the job was told that they worked.
+  bool has_lost_writes();
   // Takes over the disk of a wrapper that was killed.
   void recover();
 
@@ -40,6 +42,8 @@ class GuestDisk {
   Fd root_;
   Fd logs_;
   bool has_results_ = false;
+  bool has_lost_writes_ = false;
+  std::int64_t complaints_ = 0;
   std::uint64_t free_bytes_min_ = 0;
 };
 

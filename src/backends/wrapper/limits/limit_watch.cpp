@@ -44,6 +44,7 @@ bool LimitWatch::must_end(pid_t leader) {
   constexpr std::int64_t patience_us = 5'000'000;
   if (!passed_.empty()) return boottime_us() - passed_at_us_ > patience_us;
   passed_ = disk_.why_full();
+  if (passed_.empty() && disk_.has_lost_writes()) passed_ = ReasonCode::disk_full;
   if (passed_.empty() && has_too_many_processes(leader))
     passed_ = {ReasonCode::process_limit_of_site, {{"most", spec_.limits.processes_max}}};
   passed_at_us_ = boottime_us();
@@ -53,6 +54,7 @@ bool LimitWatch::must_end(pid_t leader) {
 void LimitWatch::blame(RunStatus& status) const {
   if (passed_.empty()) return;
   status.ending = passed_.code == ReasonCode::process_limit_of_site ? RunEnding::process_limit : RunEnding::disk_limit;
+  if (passed_.code == ReasonCode::disk_full) status.ending = RunEnding::machine_restarted;
   status.reason = passed_;
 }
 

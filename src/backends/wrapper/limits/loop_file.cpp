@@ -12,6 +12,7 @@
 
 #include <algorithm>
 #include <cstring>
+#include <filesystem>
 #include <fstream>
 
 #include "src/backends/wrapper/limits/folder_copy.hpp"
@@ -111,6 +112,18 @@ std::string mount_loop_file(const std::string& path, const std::string& folder) 
     if (errno != EBUSY && errno != ENXIO) return loop_problem("/dev/" + name);
   }
   return loop_problem("/dev/loop-control");
+}
+
+std::int64_t complaints_of_ext4(int folder) {
+  struct stat facts {};
+  ::fstat(folder, &facts);
+  std::error_code ignored;
+  const auto device = std::filesystem::read_symlink(
+      "/sys/dev/block/" + std::to_string(major(facts.st_dev)) + ":" + std::to_string(minor(facts.st_dev)), ignored);
+  std::int64_t warnings = 0, errors = 0;
+  std::ifstream("/sys/fs/ext4" / device.filename() / "warning_count") >> warnings;
+  std::ifstream("/sys/fs/ext4" / device.filename() / "errors_count") >> errors;
+  return warnings + errors;
 }
 
 }  // namespace hansa

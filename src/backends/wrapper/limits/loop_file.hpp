@@ -1,4 +1,4 @@
-// An ext4 file system in a sparse file. Both functions return what went wrong, or an empty text.
+// An ext4 file system in a sparse file. Making and mounting return what went wrong, or an empty text.
 #pragma once
 
 #include <cstdint>
@@ -13,5 +13,8 @@ std::string make_loop_file(const std::string& path, const std::string& formatter
 // Gives the caller a mount namespace of its own first. The kernel frees mount and loop device with that namespace,
 // however its processes end. Waits until an earlier mount of the file is gone.
 std::string mount_loop_file(const std::string& path, const std::string& folder);
+
+// How many warnings and errors the file system of `folder` has logged. Warnings count from Linux 5.10 on.
+std::int64_t complaints_of_ext4(int folder);
 
 }  // namespace hansa
