@@ -20,6 +20,13 @@ bool ends_for_scripts(const std::vector<std::string>& lines, std::size_t at) {
   return std::ranges::any_of(forms, [&](const char* form) { return text.starts_with(form); });
 }
 
+// A # in quotes begins none.
+std::string without_last_comment(const std::string& line) {
+  auto before = line.substr(0, line.find(" # "));
+  const auto next = shell_commands(before + "\n:");
+  return !next.empty() && next.back().words == std::vector<std::string>{":"} ? before : line;
+}
+
 // Without comments and aliases, which mean nothing to a script and may be private.
 std::string as_scripts_read_it(const std::string& text) {
   const auto lines = split_at_any(text, "\n");
@@ -28,7 +35,7 @@ std::string as_scripts_read_it(const std::string& text) {
     const auto commands = shell_commands(lines[i]);
     if (commands.empty()) continue;
     const bool is_alias = commands.size() == 1 && !commands[0].words.empty() && commands[0].words[0] == "alias";
-    kept.append(is_alias ? ":" : lines[i].substr(0, lines[i].find(" # "))).append("\n");
+    kept.append(is_alias ? ":" : without_last_comment(lines[i])).append("\n");
   }
   return kept;
 }

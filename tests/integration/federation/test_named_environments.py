@@ -66,6 +66,11 @@ class NamedEnvironments(Leaving):
         self.me.shell("cp ~/local/bin/solver .")
         self.assertEqual(self.result("--wrap ./solver"), "solved away")
 
+    def test_a_prompt_with_a_hash_sign_hides_no_later_line_of_a_bashrc(self):
+        self.put("~/.bashrc", "PS1='here # '\nexport HF_TOKEN=1")
+        self.script("source ~/.bashrc")
+        self.assertIn("it holds keys", self.me.shell("hansa prepare job.sh"))
+
 
 if __name__ == "__main__":
     unittest.main()
