@@ -21,6 +21,9 @@
 namespace hansa::client {
 namespace {
 
+constexpr std::pair<const char*, std::string ProjectFile::*> project_variables[] = {
+    {"HANSA_PROJECT_IMAGE", &ProjectFile::image}, {"HANSA_PROJECT_SETUP", &ProjectFile::setup}};
+
 // Its site gives its children its own mounts, and no others.
 bool is_called_in_copy() {
   return !from_environment("HANSA_FOLDER_COPY").empty();
@@ -49,7 +52,17 @@ Result<Project> Project::of_current_folder() {
   auto found = find_project_file(project.current_);
   if (!found) return found.error();
   project.file_ = std::move(*found);
+  if (is_called_in_copy() && project.file_.text.empty()) {
+    for (const auto& [name, field] : project_variables) project.file_.*field = from_environment(name);
+  }
   return project;
+}
+
+void Project::pass_on(nlohmann::ordered_json& job) const {
+  for (const auto& [name, field] : project_variables) {
+    if (!(file_.*field).empty() || !from_environment(name).empty())
+      job["environment"][name] = shown_as_utf8(file_.*field);
+  }
 }
 
 Status Project::complete(SubmitForm& form) const {

@@ -20,6 +20,8 @@ class Project {
 
   // Adds what no option, directive or variable has said.
   Status complete(SubmitForm& form) const;
+  // For the jobs that this one submits from a copy, which lacks a file above the folder.
+  void pass_on(nlohmann::ordered_json& job) const;
   // Marks the mounts that may leave. Returns the others, and the file of the project's image if that needs consent.
   std::vector<MountForm> check_consent(SubmitForm& form) const;
   // SubmitMounts keeps a job at home for a mount without that mark, or refuses it. This does the same for the image.

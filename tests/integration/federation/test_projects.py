@@ -128,6 +128,14 @@ class Projects(Leaving):
         target, = re.findall("mount ('[^']*') too", self.why_it_stays(words))
         self.assertEqual(self.result(f"--mount {target} {words}"), "1")
 
+    def test_a_job_that_a_guest_submits_has_the_setup_of_a_file_above_the_folder(self):
+        self.put("hansa.toml", "setup = 'echo prepared'")
+        self.me.shell("mkdir sub")
+        self.me.folder /= "sub"
+        self.script("sbatch --parsable --wrap 'echo $HANSA_SITE' > next")
+        self.result()
+        self.assertEqual(self.me.log(self.me.read("next")), "prepared\naway")
+
 
 if __name__ == "__main__":
     unittest.main()
