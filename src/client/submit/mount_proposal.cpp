@@ -56,6 +56,7 @@ std::string folder_around(const Finding& finding, bool is_written) {
   if (!is_written && (above.ends_with("/bin") || path.ends_with("/bin") || finding.kind == NeedKind::software)) {
     if (auto whole = installation_of(path); whole != path) return whole;
   }
+  if (is_written && finding.is_replaced && check_mountable(above)) return above;
   if (is_existing_folder(path)) return path;
   if (is_written) return finding.is_file || path_exists(path) ? above : path;
   while (path_exists(staging::parent_of(above) + "/__init__.py") && !above.empty()) above = staging::parent_of(above);

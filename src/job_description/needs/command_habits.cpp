@@ -40,6 +40,17 @@ void note_git(const std::string& verb, const TextScope& scope, NeedCollector& fo
   if (!is_among(verb, " clone init --version ")) found.note_repository(scope);
 }
 
+// Without -p, mkdir fails on a folder that is there.
+void note_replaced(const std::string& name, std::vector<std::string> words, const TextScope& scope,
+                   NeedCollector& found) {
+  const auto is_p = [](const std::string& word) { return word.starts_with('-') && word.find('p') != word.npos; };
+  if (name == "mkdir" && std::ranges::any_of(words, is_p)) return;
+  if (name == "mv" && !words.empty()) words.pop_back();
+  for (const auto& word : words) {
+    if (name != "mkdir" || !path_exists(scope.path_of(word))) found.replaced_paths.insert(scope.path_of(word));
+  }
+}
+
 }  // namespace
 
 bool suggests_output(std::string_view name) {
@@ -80,6 +91,7 @@ void note_habits(const std::string& name, const std::string& arguments, const Te
   }
   if (name == "make") note_make(words, scope, found);
   if (name == "git") note_git(verb, scope, found);
+  if (is_among(name, " rm rmdir mv mkdir ")) note_replaced(name, words, scope, found);
   if (name == "mkdir") {
     for (const auto& word : words) found.made_folders.insert(plain_path(without_marks(scope.resolve(word))));
   }

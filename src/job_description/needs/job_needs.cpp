@@ -133,7 +133,10 @@ JobNeeds find_needs(const Work& work, const Surroundings& around) {
     found.note_address(scope.variable("@"), scope);
   }
   for (const auto* name : server_variables) found.note_address("server " + scope.variable(name), scope);
-  for (auto& finding : found.needs.findings) finding.is_file &= !found.made_folders.contains(finding.path);
+  for (auto& finding : found.needs.findings) {
+    finding.is_file &= !found.made_folders.contains(finding.path);
+    finding.is_replaced = found.replaced_paths.contains(finding.path);
+  }
   std::erase_if(found.needs.findings, [&](const Finding& f) { return is_within_any(f.path, found.container_paths); });
   drop_prefixes(found);
   add_named_environments(found.needs);

@@ -42,9 +42,10 @@ struct Finding {
   std::string text;       // follows "the job": "names '../data' in train.py"
   std::string path = {};  // absolute; empty: no other site can declare it
   PathAccess access = PathAccess::read;
-  bool is_prefix = false;  // the job only builds other paths from it
-  bool is_file = false;    // by how it is used, should it not exist yet
-  bool is_cache = false;   // that a library chooses
+  bool is_prefix = false;    // the job only builds other paths from it
+  bool is_file = false;      // by how it is used, should it not exist yet
+  bool is_replaced = false;  // the job removes it, or needs it to be absent
+  bool is_cache = false;     // that a library chooses
 };
 
 struct JobNeeds {

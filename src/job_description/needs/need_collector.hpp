@@ -82,8 +82,9 @@ class NeedCollector {
   std::set<std::string> container_paths;     // that the job gives to its own containers
   std::set<std::string> variables_used;
   std::map<std::string, std::set<std::string>> values_assigned;  // to each variable, in any branch or turn of a loop
-  std::set<std::string> made_folders;                            // by the job, for its results
-  bool starts_servers = false;                                   // it may: it runs something in the background
+  std::set<std::string> replaced_paths;
+  std::set<std::string> made_folders;  // by the job, for its results
+  bool starts_servers = false;         // it may: it runs something in the background
 
  private:
   std::string note_inside(const std::string& path, const TextScope& scope, PathUse use);

@@ -54,7 +54,8 @@ bool is_hansas_own(const std::string& name) {
 
 // `word` is one of the command's arguments.
 PathAccess access_to(const std::string& word, CommandWords words) {
-  if (is_among(words[0], " mkdir touch tee rm mv ") || (is_among(words[0], " cp rsync ln ") && &word == &words.back()))
+  if (is_among(words[0], " mkdir touch tee rm rmdir mv ") ||
+      (is_among(words[0], " cp rsync ln ") && &word == &words.back()))
     return PathAccess::written;
   const auto& before = (&word)[-1];
   const auto option = word.find('=') != word.npos                                ? word.substr(0, word.find('='))

@@ -136,6 +136,14 @@ class Projects(Leaving):
         self.result()
         self.assertEqual(self.me.log(self.me.read("next")), "prepared\naway")
 
+    def test_a_folder_that_the_script_removes_or_makes_is_mounted_by_the_one_above(self):
+        self.me.shell("mkdir -p ../runs/a ../plots; touch ../runs/a/old")
+        self.script("set -e; rm -rf ../runs/a; mkdir -p ../runs/a; mkdir ../plots/b\n"
+                    "echo $HANSA_SITE | tee ../runs/a/new ../plots/b/new")
+        self.follow_advice()
+        self.assertEqual(self.result(), "away")
+        self.assertEqual(self.me.shell("cd ..; echo runs/a/* plots/b/*"), "runs/a/new plots/b/new")
+
 
 if __name__ == "__main__":
     unittest.main()
