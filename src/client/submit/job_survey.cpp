@@ -110,6 +110,11 @@ class JobSurveyor {
              (!path_exists(finding.path) || path_is_within(plain_path(around_.home + "/.local/bin"), finding.path));
     });
     std::ranges::move(found.findings, std::back_inserter(needs_.findings));
+    for (const auto& name : found.modules) add_module(name, needs_.modules);
+    if (!found.modules.empty()) job_["needs"]["modules"] = needs_.modules;
+    std::ranges::move(found.module_paths, std::back_inserter(needs_.module_paths));
+    needs_.same_path = needs_.same_path || found.same_path;
+    if (found.host_labels.contains(apptainer_label)) needs_.host_labels.insert(apptainer_label);
   }
 
   // Returns the architectures of the programs that it calls.

@@ -89,6 +89,11 @@ class Modules(Leaving):
         self.home.hansa("resume")
         self.assertIn("hansa:apptainer", Person(self.sites.away).run(f"sbatch --sites home {words}").stderr)
 
+    def test_a_module_that_only_the_setup_step_loads_is_needed_too(self):
+        self.log_in()
+        self.put("hansa.toml", "setup = 'module load base/1; base'")
+        self.assertIn("modules/base/1", self.me.shell("hansa prepare --wrap true"))
+
 
 if __name__ == "__main__":
     unittest.main()
