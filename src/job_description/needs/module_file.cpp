@@ -115,7 +115,8 @@ class ModuleTextReader {
     std::erase_if(words, [](const auto& word) { return word.starts_with('-') || word == ":"; });
     if (words.size() < 2) return unknown_text;
     const auto& verb = words[0];
-    if (is_among(verb, " load add always_load always-load depends_on depends-on ")) {
+    if (is_among(verb, " load add always_load always-load depends_on depends-on ") ||
+        (verb == "prereq" && words.size() == 2)) {
       for (std::size_t i = 1; i < words.size(); ++i) add_module(words[i], effects.modules);
     }
     if (verb == "use") add_paths(words[1], effects.module_paths);

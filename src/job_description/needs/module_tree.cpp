@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <cstring>
 #include <filesystem>
+#include <functional>
 
 #include "hansa/types/letter_case.hpp"
 #include "hansa/types/modules.hpp"
@@ -107,7 +108,11 @@ InstalledModule read_module(const std::string& name, const std::string& file) {
 
 std::optional<InstalledModule> find_module(const std::vector<std::string>& paths, const std::string& name) {
   if (!is_module_name(name) || name.find("..") != name.npos) return std::nullopt;
-  const auto files = list_modules(paths, name);
+  auto files = list_modules(paths, name);
+  const auto is_module = [](const auto& each) {
+    return each.second.ends_with(".lua") || small_text_file(each.second).starts_with("#%Module");
+  };
+  if (std::ranges::any_of(files, is_module)) std::erase_if(files, std::not_fn(is_module));
   if (files.empty()) return std::nullopt;
   auto chosen =
       std::ranges::find_if(files, [](const auto& each) { return is_default_version(each.first, each.second); });

@@ -38,6 +38,7 @@ class Modules(Leaving):
         for name, more in (("gmx/2", "module load fft"), ("fft/3", ""), ("closed/1", ""), ("above/1", "module load closed"),
                            ("gone/1", f"prepend-path PATH {theirs}/none/bin"), ("wide/1", f"setenv SCRATCH {theirs.parent}")):
             install(theirs, name, more)
+        (cls.own / "modules/solver/README").write_text("Not the newest version.\n")
         (theirs / "closed").chmod(0o700)
         cls.home.set("backend", cls.found_by_init("a", cls.own) + 'modules_kept = ["paid"]')
         away.set("backend", cls.found_by_init("b", theirs).replace("false", "true") + 'module_aliases = ["GROMACS/2.0=gmx/2"]')
@@ -93,6 +94,13 @@ class Modules(Leaving):
         self.log_in()
         self.put("hansa.toml", "setup = 'module load base/1; base'")
         self.assertIn("modules/base/1", self.me.shell("hansa prepare --wrap true"))
+
+    def test_prepare_sends_a_module_that_a_host_has_only_when_it_is_asked_to(self):
+        self.log_in()
+        self.script("module load gmx/2; command -v gmx")
+        self.assertNotIn("gmx/2", self.me.shell("hansa prepare --yes job.sh"))
+        self.me.shell("hansa prepare --modules --yes job.sh")
+        self.assertEqual(self.result(), f"{self.own}/gmx/2/bin/gmx")
 
 
 if __name__ == "__main__":

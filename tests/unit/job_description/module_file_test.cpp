@@ -39,6 +39,10 @@ TEST(ModuleFile, BothLanguagesTellTheSameFoldersAndModules) {
   }
 }
 
+TEST(ModuleFile, APrerequisiteIsNeededUnlessItHasAlternatives) {
+  EXPECT_THAT(read_module_text("prereq zlib/1\nprereq gcc intel", "a", false).modules, testing::ElementsAre("zlib/1"));
+}
+
 TEST(ModuleFile, AFolderThatOnlyARunWouldShowIsNotGuessed) {
   EXPECT_TRUE(read_module_text("prepend-path PATH /apps/[exec uname -m]/bin", "a", false).is_computed);
   EXPECT_TRUE(read_module_text("prepend_path('PATH', os.getenv('TOP') .. '/bin')", "a", true).is_computed);
