@@ -51,6 +51,9 @@ install(DIRECTORY ${CMAKE_SOURCE_DIR}/deploy/monitoring DESTINATION share/doc/ha
 foreach(component IN ITEMS hansa hansad)
   install(FILES ${CMAKE_SOURCE_DIR}/LICENSE DESTINATION share/doc/${component} RENAME copyright COMPONENT ${component})
 endforeach()
+# The static wrapper has this library inside.
+install(FILES ${CMAKE_SYSROOT}/usr/share/doc/libseccomp2/copyright DESTINATION share/doc/hansad
+  RENAME copyright.libseccomp COMPONENT hansad OPTIONAL)
 
 set(CPACK_GENERATOR DEB)
 set(CPACK_PACKAGE_NAME hansa)
@@ -65,7 +68,7 @@ set(CPACK_DEBIAN_PACKAGE_SHLIBDEPS ON)
 set(CPACK_COMPONENT_HANSA_DESCRIPTION "Submit jobs to a federation of data centres and follow them")
 set(CPACK_DEBIAN_HANSA_PACKAGE_NAME hansa)
 set(CPACK_DEBIAN_HANSA_PACKAGE_SECTION utils)
-set(CPACK_DEBIAN_HANSA_PACKAGE_RECOMMENDS skopeo, squashfs-tools)
+set(CPACK_DEBIAN_HANSA_PACKAGE_RECOMMENDS "skopeo, squashfs-tools")
 set(CPACK_COMPONENT_HANSAD_DESCRIPTION "The daemon of one site in a federation of data centres")
 set(CPACK_DEBIAN_HANSAD_PACKAGE_NAME hansad)
 set(CPACK_DEBIAN_HANSAD_PACKAGE_SECTION admin)

@@ -51,7 +51,6 @@ for program in "$own"/hansa*; do
 done
 for library in "${for_nss[@]}"; do bundle "$library"; done
 mv "$own"/glibc/ld*.so.* "$own/ld.so"
-bundle libseccomp.so.2  # the static wrapper has it inside, so its licence goes along
 cp -r /usr/share/common-licenses "$root/share"  # the libraries' licences refer to them
 mkdir -p "$out"
 tar --sort=name --owner=0 --group=0 -C "$stage" -caf "$out/$name.tar.gz" "$name"
