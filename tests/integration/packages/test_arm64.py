@@ -100,7 +100,7 @@ class Arm64(unittest.TestCase):
                           "--wrap", "{ uname -m; id -un; cat sent; } >back", cwd=self.folder)
         self.assertEqual(peer.hansa("wait", job).returncode, 0, peer.job(job))
         peer.hansa("fetch", job, self.folder / "results", check=True)
-        self.assertTrue((self.folder / "results/back").read_bytes() == b"aarch64\nhansa\n" + data)
+        self.assertTrue((self.folder / "results/back").read_bytes() == b"aarch64\nhansa-guest\n" + data)
 
     def test_each_program_and_library_is_laid_out_for_pages_of_64_kib(self):
         headers = sh("find lib/hansa -type f -exec readelf --wide --segments {} +", cwd=self.root / FOLDER)

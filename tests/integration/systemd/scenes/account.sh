@@ -14,6 +14,7 @@ say "an account with a session bus, agents, a key and a data set"
 start_huqiu
 ana sh -c 'mkdir .ssh lakes; echo secret >.ssh/id_ed25519; echo calm >lakes/taihu'
 printf '[datasets.lakes]\npath = "/home/ana/lakes"\n' >>/home/ana/huqiu/hansad.toml
+ana sed -i '/^\[backend\]/a guest_folders = ["/test"]' huqiu/hansad.toml
 ana systemctl --user restart hansad
 start_agent /tmp/ssh-ana/agent
 start_agent /run/user/1000/gnupg/S.gpg-agent
@@ -30,8 +31,11 @@ expect "outside a job" "${closed_to_guests[*]}" "$(cat /srv/signs/outside)"
 rm /srv/signs/copied
 
 say "a guest, and a job of the user"
+# This system has no slirp4netns, and a guest's log begins with that.
 expect "a guest" read_dataset \
-  "$(output_of --sites huqiu --mem 128M --dataset lakes --wrap "/test/acts ${closed_to_guests[*]} read_dataset")"
+  "$(output_of --sites huqiu --mem 128M --dataset lakes --wrap "/test/acts ${closed_to_guests[*]} read_dataset" | tail -1)"
 use_huqiu
+expect "a guest of the system's service" "hansa-guest 512" \
+  "$(output_of --sites taihu --wrap "echo \$(id -un) \$HANSA_MEMORY_MB" | tail -1)"
 expect "the user's job" read_ssh_key "$(output_of --sites huqiu --mem 128M --wrap "/test/acts ${closed_to_all[*]} read_ssh_key")"
 [ ! -e /srv/signs/copied ] || fail "a job copied the site's key"
