@@ -51,10 +51,13 @@ class Mixed:
     def __init__(self, programs):
         self.federation = Federation(Scenario("mixed", "", SITES), programs)
         self.slurm = self.federation.folder / "slurm"
+        self.signs = self.federation.folder / "signs"  # files that guests wait for
 
     def open(self):
         subprocess.run([TESTBED / "up", self.slurm, *ON_SLURM], check=True, stdout=subprocess.DEVNULL)
         self.federation.make()
+        self.signs.mkdir()
+        self.signs.chmod(0o755)
         for name in ON_SLURM:
             self.put_on_slurm(self.federation.sites[name])
         self.federation.open([plan.name for plan in SITES], wait)
@@ -64,6 +67,7 @@ class Mixed:
         text = site.config.read_text()
         text = text.replace("\n[slurm]\n", f"\n[slurm]\nconf = \"{self.slurm / site.name / 'slurm.conf'}\"\n", 1)
         site.config.write_text(text)
+        site.configure("backend", f'guest_folders = ["{self.signs}"]')
 
     def all_is_known(self):
         for site in self.federation.running():
@@ -86,7 +90,8 @@ class Mixed:
         return self.federation.sites[origin].get(f"/v1/jobs/{job}") or {"state": "", "host": ""}
 
     def log(self, origin, job):
-        return self.federation.sites[origin].hansa("logs", job).out
+        """Its last line. Before that, a host may say that it gives guests no network."""
+        return self.federation.sites[origin].hansa("logs", job).out.rpartition("\n")[2]
 
     def finish(self, origin, job, host, state="COMPLETED"):
         wait(PATIENCE_S, lambda: self.job(origin, job)["state"] in FINAL, f"the end of {job}")
@@ -125,7 +130,7 @@ def devices_of(world, origin, job, host, count):
 
 def jobs_flow_both_ways(world):
     script = f"{SEE}; echo made > made.txt"
-    over = world.federation.folder / "over"
+    over = world.signs / "over"
     four = ["--gpu", "a100", "--gpus", "4", "--output", "made.txt", "--wrap"]
     away = world.submit("gamma", *four, f"{script}; {until(over)}")
     wait(PATIENCE_S, lambda: world.job("gamma", away)["state"] == "RUNNING", f"{away} to run")
@@ -153,7 +158,7 @@ def jobs_flow_both_ways(world):
 
 def a_drained_site_gives_back(world):
     whole = ["--gpu", "a100", "--gpus", "16", "--nodes", "2"]
-    free = world.federation.folder / "beta-is-free"
+    free = world.signs / "beta-is-free"
     first = world.submit("gamma", *whole, "--sites", "alpha", "--wrap", "sleep 600")
     other = world.submit("gamma", *whole, "--sites", "beta", "--time", "20m", "--wrap", until(free))
     for job in (first, other):

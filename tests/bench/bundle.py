@@ -76,7 +76,7 @@ def start_after_release(origin, folder, words, name, size=0):
 def bundle_rate(size, wan=None):
     with tempfile.TemporaryDirectory() as folder:
         os.chmod(folder, 0o755)
-        marks = os.path.join(folder, "marks")
+        marks = os.path.join(folder, "witness")
         os.mkdir(marks)
         os.chmod(marks, 0o777)  # jobs run as another user
         make_file(os.path.join(folder, "data"), size)

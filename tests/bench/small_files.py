@@ -71,7 +71,7 @@ def main():
     args = words.parse_args()
     with tempfile.TemporaryDirectory() as folder:
         os.chmod(folder, 0o755)
-        marks = os.path.join(folder, "marks")
+        marks = os.path.join(folder, "witness")
         os.mkdir(marks)
         os.chmod(marks, 0o777)  # jobs run as another user
         tar, times = 0.0, []
