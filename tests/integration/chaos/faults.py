@@ -159,6 +159,7 @@ class Faults:
         if site is None:
             return False
         self.world.note(f"{site.name}'s disk is full")
+        self.world.disks_filled[site.name] += 1
         site.fill_disk()
         self.later(0.5, 5.0, site.empty_disk)
         return True

@@ -6,6 +6,7 @@ lost nothing and whose wrapper lived: COMPLETED, with exactly one start in the w
   cancelled                         CANCELLED, or COMPLETED if it was faster; one start at most
   `rerun`                           COMPLETED; runs at several hosts, but never at one time
   its host lost its journal         NODE_FAIL, or run again after the stray run was stopped; never at one time
+  its host's disk was full          a guest may be NODE_FAIL for that reason; only `requeue` then runs again
   its origin lost its journal       forgotten; its runs still start once each
 """
 import os
@@ -74,6 +75,8 @@ class Judge:
             if one.last_s > other.first_s + SLACK_S:
                 self.world.fail(f"{one.name} at {one.site} and {other.name} at {other.site} ran at one time", job_id, mark)
         allowed = 1 + (len(runs) if job.kind == "rerun" else self.losses_under(job, runs))
+        if job.kind == "requeue":
+            allowed += sum(self.world.disks_filled[site] for site in {run.site for run in runs[:-1]})
         if len(runs) > allowed:
             self.world.fail(f"{mark} started {len(runs)} times", job_id, mark)
 
@@ -99,6 +102,8 @@ class Judge:
         state, reason = view["state"], reason_of(view)
         if state == "CANCELLED":
             return job.kind == "cancelled"
+        if (state, reason) == ("NODE_FAIL", "disk full"):
+            return view["host"] != job.origin.name and self.world.disks_filled[view["host"]] > 0
         if state == "NODE_FAIL":
             return any(site.name == view["host"] for site, _ in self.world.losses)
         return state == "FAILED" and "wrapper was killed" in reason and self.wrapper_was_killed(view, runs)

@@ -21,6 +21,7 @@ class Case(unittest.TestCase):
         self.jobs, self.found = [], []
         self.world = types.SimpleNamespace(
             folder=self.folder, witness=self.witness, jobs_acknowledged=lambda: self.jobs, losses=[], shims_killed=[],
+            disks_filled=collections.Counter(),
             counts=collections.Counter(), fail=lambda what, job_id=None, mark=None: self.found.append(what))
         self.shown = {"home": {}}
 
@@ -72,6 +73,14 @@ class WhatIsRight(Case):
         self.world.losses.append((self.away, 11.0))
         self.judged()
 
+    def test_guests_whose_writes_a_full_disk_lost(self):
+        self.runs(self.submit(state="NODE_FAIL", reason="disk full"), 1, 10)
+        job = self.submit("requeue")
+        self.runs(job, 1, 10)
+        self.runs(job, 2, 20)
+        self.world.disks_filled["away"] = 1
+        self.judged()
+
     def test_job_that_its_origin_lost_with_its_journal(self):
         self.runs(self.submit(state=None), 1, 10)
         self.home.life = 1
@@ -119,6 +128,11 @@ class WhatIsWrong(Case):
     def test_node_failure_of_a_host_that_lost_nothing(self):
         self.runs(self.submit(state="NODE_FAIL"), 1, 10, ("start",))
         self.judged("NODE_FAIL")
+
+    def test_full_disk_at_a_host_that_had_none(self):
+        self.runs(self.submit(state="NODE_FAIL", reason="disk full"), 1, 10)
+        self.world.disks_filled["home"] = 1
+        self.judged("disk full")
 
     def test_id_handed_out_twice(self):
         job = self.submit()

@@ -43,6 +43,7 @@ class World:
         self.counts = collections.Counter()
         self.failures, self.losses, self.shims_killed, self.jobs = [], [], [], []
         self.kill_when_acknowledged = {}
+        self.disks_filled = collections.Counter()  # by site
         self.lock = threading.RLock()
         self.over, self.given_up = threading.Event(), threading.Event()
         self.events, self.order = [], itertools.count()
