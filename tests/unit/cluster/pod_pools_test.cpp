@@ -100,6 +100,17 @@ TEST_F(PoolsOfCluster, APoolKeepsItsNameBesideNewcomersAndWhileItsNodesAreTainte
   EXPECT_THAT(found(), ElementsAre("cpu-2 2×0/4/8", HasSubstr("the pool cpu, which has no usable node")));
 }
 
+TEST_F(PoolsOfCluster, AfterAnUpgradePoolsKeepTheNamesThatTheirPricesGoBy) {
+  nodes = {mock_node("c", small),
+           mock_node("n", small + ", huawei.com/Ascend910: 8", "accelerator-type: module-910b-8"),
+           mock_node("g", with_gpus, "nvidia.com/gpu.product: NVIDIA-A100-SXM4-40GB-MIG-1g.5gb")};
+  api.write("kubernetes-pools.json", Json{{"nodes", {{"c", nodes[0]}, {"n", nodes[1]}, {"g", nodes[2]}}}}.dump());
+  for (int start = 0; start < 2; ++start) {
+    EXPECT_THAT(found(), ::testing::UnorderedElementsAre("cpu 1×0/8/32", "ascend910 huawei-ascend910b 1×8/8/32",
+                                                         "a100 nvidia-a100-mig-1g-5gb 1×8/64/512"));
+  }
+}
+
 TEST_F(PoolsOfCluster, WhatDaemonSetsRequestIsNoPartOfANode) {
   nodes = {mock_node("c", small)};
   pods = {mock_pod("system", "c", "cpu: 100m, memory: 2Gi", "ownerReferences: [{kind: DaemonSet}]"),

@@ -17,6 +17,7 @@ namespace {
 
 // What pools are made of, without the operator's settings: "nodes", "resident", "quotas" and "ranges".
 using Survey = Json;
+constexpr const char* survey_file = "/kubernetes-pools.json";
 
 Json surveyed_node(const Json& node) {
   return {
@@ -104,11 +105,14 @@ PoolFinder::PoolFinder(KubernetesSettings settings, std::vector<Pool> declared, 
   for (const auto& [kind, name] : object_at(kept, {})) {
     if (name.is_string()) names_[kind] = string_at(name, {});
   }
+  const auto apply = [this](PodPool& pool) { return apply_pool_settings(settings_, pool); };
+  if (!kept.is_object())
+    names_ = earlier_names(facts_of_survey(json_of_file(state_folder_ + survey_file)), settings_.resources, apply);
   if (use == to_check) state_folder_.clear();
 }
 
 Result<FoundPools> PoolFinder::ask(ApiClient& client, const SiteName& site) {
-  const auto file = state_folder_ + "/kubernetes-pools.json";
+  const auto file = state_folder_ + survey_file;
   std::map<std::string, PodFacts> pods;
   const auto survey = ask_for_survey(client, site, pods);
   was_answered_ = survey.ok();
@@ -128,8 +132,12 @@ Result<FoundPools> PoolFinder::discover(const ClusterFacts& facts) {
   const auto names_before = names_;
   auto pools = facts.nodes ? pools_of_nodes(facts, settings_.resources, apply, names_)
                            : pools_of_quota(facts, settings_.resources, apply);
-  if (names_ != names_before && !state_folder_.empty()) replace_file(names_file(), dumped(names_), {});
-  if (!pools) return pools.error();
+  if (!pools) {
+    names_ = names_before;
+    return pools.error();
+  }
+  if (!state_folder_.empty() && (names_ != names_before || ::access(names_file().c_str(), F_OK) != 0))
+    replace_file(names_file(), dumped(names_), {});
   FoundPools found{std::move(*pools)};
   if (found.pools.empty())
     found.warnings.emplace_back(facts.nodes ? ReasonCode::no_node_takes_pods : ReasonCode::no_nodes_and_no_quota);

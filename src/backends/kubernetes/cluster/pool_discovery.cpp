@@ -44,6 +44,13 @@ std::string kind_of_pool(const PodPool& made) {
                              made.other_resources.empty()}));
 }
 
+std::string earlier_name(const PodPool& made, const NodeFacts& node, const std::vector<std::string>& named) {
+  if (made.selector.empty()) return pool_for({}, made.resource, named).pool.name;
+  const bool has_own_resource = !slice_of_node({}, made.resource).empty();
+  const auto& name = made.pool.name;
+  return has_own_resource ? name : name.substr(0, name.size() - slice_of_node(node, made.resource).size());
+}
+
 // Kubernetes sets these itself, and takes them away again.
 bool is_passing(const Taint& taint) {
   return taint.key.starts_with("node.kubernetes.io/");
@@ -80,6 +87,7 @@ class NodeSurvey {
     return success();
   }
 
+  bool gives_earlier_names = false;
   bool has_cpu_nodes = false;  // also such as are tainted since
   std::vector<PodPool> pools;
 
@@ -102,8 +110,10 @@ class NodeSurvey {
       for (const auto& resource : own) {
         auto made = pool_of_node(node, resource, named_);
         if (resource.empty()) made.other_resources = resources;
-        by_kind.try_emplace(kind_of_pool(made), made).first->second.pool.nodes +=
-            std::ranges::all_of(node.taints, is_passing) ? 1 : 0;
+        if (gives_earlier_names) made.pool.name = earlier_name(made, node, named_);
+        const auto order = made.resource + dumped(made.selector) + made.pool.architecture + made.node_size;
+        by_kind.try_emplace((gives_earlier_names ? order + " " : "") + kind_of_pool(made), made)
+            .first->second.pool.nodes += std::ranges::all_of(node.taints, is_passing) ? 1 : 0;
       }
     }
     std::vector<PodPool> all;
@@ -167,6 +177,14 @@ Result<std::vector<PodPool>> pools_of_nodes(const ClusterFacts& facts, const std
   if (added && !survey.has_cpu_nodes) added = survey.add_pools({});
   if (!added) return added.error();
   return std::move(survey.pools);
+}
+
+NamesOfKinds earlier_names(const ClusterFacts& facts, const std::vector<std::string>& named,
+                           const ApplySettings& apply) {
+  NamesOfKinds names;
+  NodeSurvey survey(facts, named, apply, names);
+  survey.gives_earlier_names = true;
+  return survey.add_pools(accelerator_resources(facts, named)) ? names : NamesOfKinds();
 }
 
 Result<std::vector<PodPool>> pools_of_quota(const ClusterFacts& facts, const std::vector<std::string>& named,

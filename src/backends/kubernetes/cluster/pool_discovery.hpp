@@ -22,6 +22,9 @@ using ApplySettings = std::function<Status(PodPool&)>;
 // accelerators, jobs without any get pools on the same nodes. `named`: kubernetes.resources.
 Result<std::vector<PodPool>> pools_of_nodes(const ClusterFacts& facts, const std::vector<std::string>& named,
                                             const ApplySettings& apply, NamesOfKinds& names);
+// Those that release 0.3.0 gave. It told neither slices nor Ascend's chips apart.
+NamesOfKinds earlier_names(const ClusterFacts& facts, const std::vector<std::string>& named,
+                           const ApplySettings& apply);
 // One pool for each kind of accelerator in the quota, and one without. The size of their nodes is a guess.
 Result<std::vector<PodPool>> pools_of_quota(const ClusterFacts& facts, const std::vector<std::string>& named,
                                             const ApplySettings& apply);
