@@ -42,6 +42,16 @@ std::uint64_t kept_chunk_bytes(const VolumeCache::Entry& entry) {
   return bytes;
 }
 
+// Of an image for pods: release 0.3.0 did not look into it, and one that was closed to them may be opened under the
+// settings of now.
+bool must_be_prepared_again(const VolumeCache::Entry& entry) {
+  const auto lacks = [&](const char* name) {
+    const auto path = entry.files_folder() + name;
+    return ::access(path.c_str(), F_OK) != 0 && errno == ENOENT;
+  };
+  return entry.is_image && lacks("/rootfs") && (lacks("/config.json") || !lacks("/closed"));
+}
+
 void remove_all_but_chunks(const VolumeCache::Entry& entry) {
   for_each_name(entry.folder, [&](const std::string& name) {
     if (name != "about" && name != "chunks") remove_volume_tree(entry.folder + "/" + name);
@@ -74,6 +84,7 @@ void VolumeCache::take_up(const std::string& folder) {
   entry->hash = *hash;
   entry->used_ns = last_used_ns(folder);
   if (entry->whole_in != "always" && entry->whole_in != options_.boot) entry->whole_in = "-";
+  if (must_be_prepared_again(*entry)) entry->whole_in = "-";
   entry->chunk_bytes = kept_chunk_bytes(*entry);
   for_each_name(entry->chunks_folder(), [&](const std::string& name) {
     if (const auto chunk = parse_hash(name)) entry->chunks.insert(sample_of(*chunk));

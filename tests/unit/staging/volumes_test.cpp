@@ -118,6 +118,22 @@ TEST_F(VolumeSites, TwoImagesShareTheirCommonLayerAfterARestart) {
   EXPECT_LT(sent_bytes_, mebibyte + 2'000);
 }
 
+TEST_F(VolumeSites, AnImageForPodsIsPreparedAgainAtEachStartUntilItIsOpen) {
+  const auto prepared = std::make_shared<std::atomic<int>>(0);
+  host_options_.unpack_image = [prepared](auto&, const std::string& target, auto&) {
+    const int time = ++*prepared;  // by release 0.3.0, without a registry, with one
+    if (time >= 2) std::ofstream(target + "/config.json") << "{}";
+    if (time == 2) std::ofstream(target + "/closed") << "0/root";
+    return std::uint64_t{1};
+  };
+  folder_.write("one/base", noise(1'000));
+  for (const int expected : {1, 2, 3, 3}) {
+    restart();
+    ASSERT_EQ(stage(*upload("one", VolumeKind::image)), ReasonCode::none);
+    EXPECT_EQ(prepared->load(), expected);
+  }
+}
+
 TEST_F(VolumeSites, AFullCacheDropsOnlyWhatNoRunNeeds) {
   host_options_.cache_bytes_max = 5 * mebibyte / 2;
   restart();
