@@ -50,7 +50,7 @@ static Status note_closed_software(const ImageSource& source, const std::string&
   return staging::file_error(ReasonCode::path_not_written, target, errno);
 }
 
-// An image that can't be opened goes as it is.
+// An image that can't be opened goes as it is. If it needs opening and only disk lacks, the cache makes room.
 Status prepare_image_for_pods(const OwnSettings& settings, const std::string& layout, const std::string& target,
                               const images::UnpackLimits& limits, const std::atomic<bool>& stop) {
   const auto& own = settings.of<KubernetesSettings>();
@@ -61,11 +61,13 @@ Status prepare_image_for_pods(const OwnSettings& settings, const std::string& la
   const ImageSource source{layout, *image, limits, stop};
   if (own.registry.empty()) return note_closed_software(source, target);
   const auto opened = target + "/opened";
-  const bool is_open = open_image(source, opened, usual_user_of_pods(own));
+  const auto opening = open_image(source, opened, usual_user_of_pods(own));
+  const bool is_open = opening && *opening;
   auto pushed = is_open ? push_image(own, opened, target, stop) : success();
   images::remove_tree(opened);
   if (is_open) return pushed;
   const auto noted = note_closed_software(source, target);
+  if (!opening && !check_image_for_user({.folder = target}, usual_user_of_pods(own))) return opening.error();
   return noted ? push_image(own, layout, target, stop) : noted;
 }
 

@@ -111,7 +111,7 @@ class ClosedSoftware {
 
 }  // namespace
 
-bool open_image(const ImageSource& source, const std::string& target, std::uint32_t owner) {
+Result<bool> open_image(const ImageSource& source, const std::string& target, std::uint32_t owner) {
   const auto is_shallow = [](int depth, Json::parse_event_t, const Json&) { return depth < 32; };  // writing recurses
   auto config = Json::parse(source.image.config_text, is_shallow, false);
   auto manifest = source.image.manifest;
@@ -123,12 +123,16 @@ bool open_image(const ImageSource& source, const std::string& target, std::uint3
     const Fd file(::open(draft.c_str(), O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, 0600));
     images::Descriptor opened{.media_type = "application/vnd.oci.image.layer.v1.tar"};
     StreamDigest digest;
+    std::optional<Error> not_written;
     const auto write = [&](std::string_view bytes) {
       digest.add(bytes);
       opened.bytes += bytes.size();
-      return has_room(file.get(), source.limits.free_bytes_min) && write_all(file.get(), bytes);
+      if (has_room(file.get(), source.limits.free_bytes_min) && write_all(file.get(), bytes)) return true;
+      not_written = staging::file_error(ReasonCode::path_not_written, draft, errno);
+      return false;
     };
     const auto read = reader.read(manifest.layers[i], {.write = write, .on_entry = [](const LayerEntry&) {}}, owner);
+    if (not_written) return *not_written;
     if (read.empty() || promised[i] != read) return false;
     config["rootfs"]["diff_ids"][i] = opened.digest = digest.finish();
     if (::rename(draft.c_str(), (target + "/" + opened.path()).c_str()) != 0) return false;

@@ -20,8 +20,8 @@ struct ImageSource {
 };
 
 // Writes the OCI layout `target`, in which all files are `owner`'s. False for layers that are neither plain nor gzip,
-// that pass the limits, or that differ from their digests.
-bool open_image(const ImageSource& source, const std::string& target, std::uint32_t owner);
+// that pass the limits, or that differ from their digests. An error when the disk does not take them.
+Result<bool> open_image(const ImageSource& source, const std::string& target, std::uint32_t owner);
 
 // A folder that only its owner enters, with a Python or a program of the image's PATH in it.
 std::optional<LayerEntry> closed_software_in(const ImageSource& source);

@@ -6,6 +6,7 @@
 #include <fstream>
 
 #include "src/backends/kubernetes/image_layer.hpp"
+#include "src/backends/kubernetes/open_image.hpp"
 #include "src/backends/kubernetes/pod_manifest.hpp"
 #include "src/backends/kubernetes/pod_run.hpp"
 #include "src/backends/kubernetes/pod_view.hpp"
@@ -87,6 +88,21 @@ TEST(RunsOnSeveralNodes, OneHoldsUpOnlyItsOwnPoolAndOnlyUntilItHasItsNodes) {
   EXPECT_FALSE(holds_up(placed, {.pool = "cpu", .pods = placed.pods}));
   for (auto& pod : placed.pods) pod.instance = "takes its files";
   EXPECT_FALSE(holds_up(placed, {.pool = "a100", .pods = placed.pods}));
+}
+
+TEST(LayerOfImage, AFullDiskIsNoVerdictOnTheImage) {
+  const test::TemporaryFolder folder;
+  const std::string layout = folder.path();
+  std::filesystem::create_directories(layout + "/blobs/sha256");
+  std::ofstream(layout + "/blobs/sha256/a") << std::string(1'024, '\0');
+  images::LayoutImage image;
+  image.manifest.layers.emplace_back().digest = "sha256:a";
+  image.config_text = R"({"rootfs": {"diff_ids": ["sha256:a"]}})";
+  const images::UnpackLimits limits{.bytes_max = 9'000, .free_bytes_min = UINT64_MAX};
+  const std::atomic<bool> stop = false;
+  const auto opened = open_image({layout, image, limits, stop}, layout + "/opened", 1);
+  ASSERT_FALSE(opened.ok());
+  EXPECT_EQ(opened.error().kind, ErrorKind::overloaded);
 }
 
 TEST(LayerOfImage, TarReadsTheOpenedLayerInEachFormat) {
