@@ -7,11 +7,13 @@
 
 #include "src/backends/kubernetes/image_layer.hpp"
 #include "src/backends/kubernetes/open_image.hpp"
+#include "src/backends/kubernetes/pod/claim_files.hpp"
 #include "src/backends/kubernetes/pod_manifest.hpp"
 #include "src/backends/kubernetes/pod_run.hpp"
 #include "src/backends/kubernetes/pod_view.hpp"
 #include "src/backends/kubernetes/pod_volumes.hpp"
 #include "tests/support/temporary_folder.hpp"
+#include "tests/unit/pods/loopback.hpp"
 
 namespace hansa::kubernetes {
 namespace {
@@ -82,6 +84,17 @@ TEST_F(VolumesInClaim, IdleOnesGoOnlyForRoomOrWithTheCacheAndThoseInUseNever) {
   EXPECT_EQ(removed_for(9'000), "evicted idle later ");
 }
 
+TEST_F(VolumesInClaim, AFillerThatLosesTheDaemonLeavesTheFilesOfTheNext) {
+  auto ends = channel_pair();
+  const auto of_next = folder.path() + "/scans/files/a";
+  const auto next = std::async(std::launch::async, [&] {
+    if (ends.first.receive()) std::ofstream(of_next) << "scan";
+    ::shutdown(ends.first.socket(), SHUT_RDWR);
+  });
+  EXPECT_FALSE(fill_claim(ends.second, folder.path(), "scans", "").ok());
+  EXPECT_TRUE(std::filesystem::exists(of_next));
+}
+
 TEST(RunsOnSeveralNodes, OneHoldsUpOnlyItsOwnPoolAndOnlyUntilItHasItsNodes) {
   PodRun placed{.pool = "a100", .pods = {{"0"}, {"1"}}, .placed_since = {}};
   EXPECT_TRUE(holds_up(placed, {.pool = "a100", .pods = placed.pods}));
@@ -92,7 +105,7 @@ TEST(RunsOnSeveralNodes, OneHoldsUpOnlyItsOwnPoolAndOnlyUntilItHasItsNodes) {
 
 TEST(LayerOfImage, AFullDiskIsNoVerdictOnTheImage) {
   const test::TemporaryFolder folder;
-  const std::string layout = folder.path();
+  const std::string& layout = folder.path();
   std::filesystem::create_directories(layout + "/blobs/sha256");
   std::ofstream(layout + "/blobs/sha256/a") << std::string(1'024, '\0');
   images::LayoutImage image;

@@ -30,7 +30,8 @@ Status fill_volume(Channel& channel, int number, const std::string& folder) {
   auto pulled =
       pull_folder(channel, std::to_string(number), folder + "/files", {.only_newer = true, .is_synced = true});
   if (pulled) return mark_as_whole(folder);
-  remove_entry(AT_FDCWD, folder);
+  // A filler that has lost the daemon may have been replaced, and would delete the files of the next.
+  if (pulled.error().kind != ErrorKind::unreachable) remove_entry(AT_FDCWD, folder);
   return pulled;
 }
 
