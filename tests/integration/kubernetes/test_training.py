@@ -76,6 +76,23 @@ class WithoutClaim(WithKubernetes):
             self.assertIn(f"kube lacks {3 * nodes}", self.story(job))
         self.assertEqual({path.name for path in Path(self.kube.folder).glob("state/runs/*/home/*")}, {"note"})
 
+    def test_the_agents_memory_does_not_grow_with_the_files_of_a_folder(self):
+        peaks_kib = []
+        for files in (10_000, 60_000):
+            name = f"files{files}"
+            (self.me.home / name).mkdir()
+            for number in range(files):
+                (self.me.home / name / f"{number:0200}").touch()
+            self.me.shell(f"hansa dataset add {name} ~/{name}")
+            job = self.submit(self.witness.holds(name), f"--dataset {name}")
+            sites.wait_until(lambda: self.witness.count(name), "the job has its files", deadline_s=300)
+            pod, _ = self.namespace.only_pod()
+            peaks_kib.append(int(self.namespace.kubectl("exec", pod, "-c", "agent", "--", "grep", "VmHWM", "/proc/1/status").split()[1]))
+            self.witness.release(name)
+            self.end_of(job)
+        print(f"the agent's peaks in KiB: {peaks_kib}")
+        self.assertLess(peaks_kib[1] - peaks_kib[0], 5_000)  # the further names alone are 10 MB
+
     def test_mounts_lie_within_each_other_and_leave_no_mount_points_behind(self):
         self.me.shell("mkdir ~/data ~/out; echo data >~/data/a; echo rate >~/settings")
         job = self.me.sbatch("cat /data/a settings >/data/out/b",
