@@ -172,12 +172,12 @@ Reason add_devices(RunSpec& spec) {
 }
 
 // From here on the claim is ours: whatever happens ends in a status.
-void run_job(int control_folder, RunSpec& spec, const std::string& refused, Fd& notify, RunStatus& status) {
+void run_job(int control_folder, RunSpec& spec, const std::string& refused, Fd& notify, GuestDisk& disk,
+             RunStatus& status) {
   RunGuard guard(control_folder, spec);
   Pulse pulse{.batch_job = number_in_environment("SLURM_JOB_ID"), .where = status.where};
   if (spec.pulse_us > 0) guard.beat(pulse);
   if (guard.must_not_start(status)) return;
-  GuestDisk disk(spec);
   auto problem = refused.empty() ? Reason() : Reason(ReasonCode::scope_refused, {{"said", refused}});
   if (problem.empty()) problem = disk.enter();
   if (disk.logs_folder() >= 0 && guard.must_not_start(status)) return;  // large inputs take a while
@@ -221,6 +221,14 @@ void run_job(int control_folder, RunSpec& spec, const std::string& refused, Fd& 
   if (status.ending == RunEnding::exited) limits.blame(status);
 }
 
+void run_on_disk(int control_folder, RunSpec& spec, const std::string& refused, Fd& notify, RunStatus& status) {
+  GuestDisk disk(spec);
+  run_job(control_folder, spec, refused, notify, disk, status);
+  if (disk.leave() || status.ending != RunEnding::exited) return;
+  status.ending = RunEnding::machine_restarted;
+  status.reason = ReasonCode::disk_full;
+}
+
 }  // namespace
 
 int run_wrapper(const char* control_path, int notify_fd, bool waits) {
@@ -253,7 +261,7 @@ int run_wrapper(const char* control_path, int notify_fd, bool waits) {
     status.nodes = number_in_environment("SLURM_JOB_NUM_NODES");
   }
   if (spec->mounts.empty()) drop_missing_folders(spec->search_paths, spec->environment);
-  run_job(control.get(), *spec, *refused, notify, status);
+  run_on_disk(control.get(), *spec, *refused, notify, status);
   if (spec->pulse_us > 0) {
     kill_steps(*spec, claim.wrapper);
     status.unsettled = is_unsettled(status);

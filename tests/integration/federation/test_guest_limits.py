@@ -133,6 +133,22 @@ class UnderRoot(SmallSites):
         self.assertEqual((ended["state"], ended["outcome"]["reason"].split(";")[0]), ("NODE_FAIL", "disk full"))
         self.assertEqual(me.shell("cat model").split(), ["old"])
 
+    def test_a_guest_whose_results_find_no_room_at_its_end_is_a_node_failure(self):
+        me, state = Person(self.home), Path(self.sites.taihu.folder, "state")
+        job = me.sbatch(f"head -c 15M /dev/urandom > model; sync -f .; echo ready; {self.sites.until_released('late')}",
+                        "--sites taihu --no-requeue")
+        wait_until(lambda: me.run(f"hansa logs {job}").stdout == "ready\n", "it runs")
+        disk, = state.glob("runs/*/disk")
+        try:
+            subprocess.run("cat /dev/zero > filler", shell=True, cwd=state, stderr=subprocess.DEVNULL, check=False)
+            self.sites.release("late")
+            wait_until(lambda: not disk.exists(), "it has left its disk")
+        finally:
+            (state / "filler").unlink()
+        ended = self.home.wait_for(job, "NODE_FAIL", "COMPLETED", "FAILED")
+        self.assertEqual((ended["state"], ended["outcome"]["reason"]), ("NODE_FAIL", "disk full"))
+        self.assertNotIn("\0", me.run(f"hansa logs {job}").stdout)
+
     def test_when_the_disk_is_full_an_operator_still_suspends_and_cancels(self):
         company = self.company("Gamma")
         job = self.start(company, "sleep 600")

@@ -50,7 +50,6 @@ bool copy_special_file(const std::string& from, const std::string& to, const str
 }  // namespace
 
 bool copy_sparse_file(int from, int to, const std::function<void(off_t, off_t)>& copied) {
-  if (::ftruncate(to, ::lseek(from, 0, SEEK_END)) != 0) return false;
   for (off_t at = ::lseek(from, 0, SEEK_DATA); at >= 0; at = ::lseek(from, at, SEEK_DATA)) {
     const auto end = ::lseek(from, at, SEEK_HOLE);
     if (end < 0 || ::lseek(to, at, SEEK_SET) < 0) return false;
@@ -60,7 +59,8 @@ bool copy_sparse_file(int from, int to, const std::function<void(off_t, off_t)>&
       if (copied) copied(at - bytes, bytes);
     }
   }
-  return errno == ENXIO;
+  // The size comes last, or a copy that failed would end in zeros.
+  return errno == ENXIO && ::ftruncate(to, ::lseek(from, 0, SEEK_END)) == 0;
 }
 
 bool FolderCopy::copy_in(const std::string& original, const std::string& copy, Owner owner) {
@@ -111,6 +111,7 @@ void FolderCopy::drop_entry(const std::string& original, const std::string& copy
 
 bool FolderCopy::copy_back(const std::string& copy, const std::string& original) {
   const bool is_whole = copy_entry(copy, original);
+  lacked_room_ = lacked_room_ || (!is_whole && (errno == ENOSPC || errno == EDQUOT));
   std::error_code ignored;
   std::filesystem::remove_all(spare_, ignored);
   return is_whole;

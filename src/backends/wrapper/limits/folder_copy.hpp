@@ -35,6 +35,8 @@ class FolderCopy {
   // Adds a file or a folder. While the host has less than its reserve, the copy gives up each piece that has arrived.
   // Another process can go on where this one was killed.
   bool copy_back(const std::string& copy, const std::string& original);
+  // Whether a copy back failed on a full disk.
+  bool lacked_room() const { return lacked_room_; }
 
  private:
   struct Copied {
@@ -56,6 +58,7 @@ class FolderCopy {
   std::set<std::string> unchanged_;           // likewise
   std::map<ino_t, std::string> first_names_;  // of files with several
   off_t given_up_bytes_ = 0;
+  bool lacked_room_ = false;
 };
 
 }  // namespace hansa

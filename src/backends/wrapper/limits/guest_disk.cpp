@@ -73,15 +73,18 @@ GuestDisk::GuestDisk(const RunSpec& spec)
       copy_(run_ + "/replaced", static_cast<std::uint64_t>(spec.limits.disk_reserve_bytes)) {}
 
 // Half of the results must never pass for all. Without a work folder, they count as lost for lack of room.
-GuestDisk::~GuestDisk() {
-  if (spec_.limits.disk_formatter.empty()) return;
+bool GuestDisk::leave() {
+  if (spec_.limits.disk_formatter.empty() || std::exchange(has_left_, true)) return true;
   for (const auto* folder : {&spec_.work_folder, &spec_.tmp_folder}) ::umount2(folder->c_str(), MNT_DETACH);
-  if (has_results_ && (!bring_back() || has_lost_writes())) remove_quietly(spec_.work_folder);
+  const bool are_lost = has_results_ && (!bring_back() || has_lost_writes());
+  const bool is_hosts_fault = are_lost && (copy_.lacked_room() || has_lost_writes());
+  if (are_lost) remove_quietly(spec_.work_folder);
   if (has_results_) point_link(run_ + live_link, ".");  // for readers that have just chosen that path
   ::unlink((run_ + disk_file).c_str());
   remove_quietly(mounted_ + leaving_work);  // else the kernel writes it out first
   ::umount2(mounted_.c_str(), MNT_DETACH);
   ::rmdir(mounted_.c_str());
+  return !is_hosts_fault;
 }
 
 Reason GuestDisk::enter() {

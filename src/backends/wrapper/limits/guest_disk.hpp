@@ -16,10 +16,12 @@ namespace hansa {
 class GuestDisk {
  public:
   explicit GuestDisk(const RunSpec& spec);
-  ~GuestDisk();  // brings the results back; nothing of the job may be alive
+  ~GuestDisk() { leave(); }
 
   // Does nothing for a run that has no such disk.
   Reason enter();
+  // Brings the results back; nothing of the job may be alive. False if a full host has lost them.
+  bool leave();
   // Where the logs are written; -1: as for any run.
   int logs_folder() const { return logs_.get(); }
   // Empty while the job has room.
@@ -42,6 +44,7 @@ class GuestDisk {
   Fd root_;
   Fd logs_;
   bool has_results_ = false;
+  bool has_left_ = false;
   bool has_lost_writes_ = false;
   std::int64_t complaints_ = 0;
   std::uint64_t free_bytes_min_ = 0;
