@@ -16,8 +16,32 @@ RunSight RunSupervisor::look(const RunKey& run) {
   const auto control = control_of(run);
   if (!control.valid()) return {};
   auto sight = see_run(control.get());
-  if (sight.standing == Standing::orphaned) bury(run, sight);
+  if (sight.standing != Standing::orphaned) return sight;
+  // A disk is only touched once the end of the process that had it was heard.
+  if (live_.contains(run) && (recoveries_.contains(run) || has_disk(run))) {
+    sight.standing = Standing::running;
+  } else {
+    bury(run, sight);
+  }
   return sight;
+}
+
+bool RunSupervisor::has_disk(const RunKey& run) const {
+  return ::access((folders_.of(run) + disk_file).c_str(), F_OK) == 0;
+}
+
+// Copying the results may take minutes, so that process is watched in the wrapper's place, deaf to requests to stop.
+// It bears the run's mark: a later daemon kills it before it mounts the disk again.
+bool RunSupervisor::start_recovery(const RunKey& run, const Claim& claim) {
+  ProcessHandle recovery(
+      start_subprocess({.file = settings_.shim_path,
+                        .words = {"hansa-shim", std::string(recover_disk_option), folders_.control_of(run)},
+                        .environment = std::vector<std::string>{std::string(run_mark) + "=" + file_name(run)},
+                        .blocks_signals = true}));
+  if (!recovery.valid()) return false;
+  recoveries_.insert(run);
+  keep(run, {.wrapper = std::move(recovery), .told_started = true, .started = WallTime{claim.made_at_ms}});
+  return true;
 }
 
 // What a dead wrapper left undone: its job is killed, and the end is written down as the wrapper would have.
@@ -25,12 +49,15 @@ void RunSupervisor::bury(const RunKey& run, RunSight& sight) {
   const auto control = control_of(run);
   const auto spec = RunSpec::from_text(read_file_at(control.get(), "spec").value_or("")).value_or(RunSpec{});
   kill_remnants({.run = file_name(run), .wrapper = sight.claim.wrapper, .cgroups = spec.cgroups});
-  if (const auto disk = folders_.of(run) + disk_file; ::access(disk.c_str(), F_OK) == 0) {
-    const bool has_ended = printed_by({settings_.shim_path, std::string(recover_disk_option), folders_.control_of(run)},
-                                      std::chrono::minutes(10))
-                               .has_value();
-    if (!has_ended) delete_folder(folders_.work_of(run));  // half of the results must not pass for all
-    ::unlink(disk.c_str());
+  const bool was_tried = recoveries_.erase(run) > 0;
+  if (has_disk(run)) {
+    if (!was_tried && start_recovery(run, sight.claim)) {
+      sight.standing = Standing::running;
+      return;
+    }
+    // A recovery that got to its end has removed the disk. Half of the results must not pass for all.
+    delete_folder(folders_.work_of(run));
+    ::unlink((folders_.of(run) + disk_file).c_str());
   }
   const bool same_boot = sight.claim.wrapper.boot == layout_.boot();
   auto& status = sight.status;
@@ -59,7 +86,7 @@ void RunSupervisor::settle(const RunKey& run, int exit_code) {
     case Standing::untouched:
       return fail_start(run, {ReasonCode::start_not_claimed, {{"code", exit_code}}});
     case Standing::running:
-      break;  // another wrapper, of an earlier daemon, was faster
+      break;  // another wrapper, of an earlier daemon, was faster; or its disk is being recovered
   }
   const WallTime started{sight.claim.made_at_ms};
   adopt(run, std::move(sight));

@@ -12,6 +12,7 @@
 #include <future>
 #include <map>
 #include <memory>
+#include <set>
 #include <string>
 #include <unordered_map>
 #include <vector>
@@ -92,6 +93,8 @@ class RunSupervisor final : public ShimBackend {
   void ask_to_stop(const RunKey& run, StopRequest request);
   RunSight look(const RunKey& run);  // as see_run(), but orphans are buried first
   void bury(const RunKey& run, RunSight& sight);
+  bool has_disk(const RunKey& run) const;
+  bool start_recovery(const RunKey& run, const Claim& claim);
 
   const ProcessSettings& own_ = settings_.own.of<ProcessSettings>();
   Cgroups cgroups_;
@@ -101,6 +104,7 @@ class RunSupervisor final : public ShimBackend {
   std::string disk_formatter_;  // empty: guests get no disks of their own
   std::optional<std::promise<GuestTrial>> looking_;
   LiveRuns live_;
+  std::set<RunKey> recoveries_;  // those of them whose process recovers the disk of a dead wrapper
   std::unordered_map<std::uint64_t, RunKey> by_token_;
   std::uint64_t next_token_ = 2;        // even: the wrapper's handle; odd: its notify socket
   std::unique_ptr<ScopeQueue> scopes_;  // null where systemd makes none

@@ -2,10 +2,12 @@
 
 Each site has a small disk of its own, and each greedy script stops by itself a little above its limit.
 """
+import fcntl
 import glob
 import json
 import os
 import shutil
+import signal
 import subprocess
 import tempfile
 import unittest
@@ -30,6 +32,15 @@ def loop_files_of(site):
     listed = subprocess.check_output(["losetup", "--noheadings", "--output", "BACK-MAJ:MIN"], text=True)
     device = os.stat(f"{site.folder}/state").st_dev
     return listed.split().count(f"{os.major(device)}:{os.minor(device)}")
+
+
+def hold_up_writers(file):
+    """Whoever opens it for writing waits until it is closed here. False while one has it open."""
+    fcntl.fcntl(file, fcntl.F_SETSIG, signal.SIGURG)
+    try:
+        return fcntl.fcntl(file, fcntl.F_SETLEASE, fcntl.F_RDLCK) == 0
+    except BlockingIOError:
+        return False
 
 
 class SmallSites(companies.PlatformSite):
@@ -114,7 +125,11 @@ class UnderRoot(SmallSites):
         disk, = glob.glob(f"{host.folder}/state/runs/*/disk")
         os.kill(int(os.readlink(f"{os.path.dirname(disk)}/control/claim").split()[1]), 9)
         wait_until(lambda: loop_files_of(host) == 0, "the kernel frees the loop device")
-        host.start().sees(self.home)
+        with open(disk, "rb") as held:
+            wait_until(lambda: hold_up_writers(held), "the disk has no writer")
+            host.start().sees(self.home)
+            host.wait_for(host.submit("--sites", "taihu", "--wrap", "true"), "COMPLETED")
+            self.assertTrue(os.path.exists(disk), "other runs don't wait for its recovery")
         self.assertIn("ready", me.log(job))
         self.assertEqual(me.shell("cat kept changed made; test ! -e gone").split(), ["old", "old", "new", "made"])
         self.assertFalse(os.path.exists(disk))
@@ -146,7 +161,7 @@ class UnderRoot(SmallSites):
         finally:
             (state / "filler").unlink()
         ended = self.home.wait_for(job, "NODE_FAIL", "COMPLETED", "FAILED")
-        self.assertEqual((ended["state"], ended["outcome"]["reason"]), ("NODE_FAIL", "disk full"))
+        self.assertEqual((ended["state"], ended["outcome"]["reason"].split(";")[0]), ("NODE_FAIL", "disk full"))
         self.assertNotIn("\0", me.run(f"hansa logs {job}").stdout)
 
     def test_when_the_disk_is_full_an_operator_still_suspends_and_cancels(self):
