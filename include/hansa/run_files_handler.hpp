@@ -36,6 +36,8 @@ class RunFilesHandler {
   virtual void list_steps(const Caller& caller, const JobName& job, std::function<void(Result<RunSteps>)> answer) = 0;
   virtual void signal_job(const Caller& caller, const JobName& job, const RunSignal& signal,
                           std::function<void(Status)> answer) = 0;
+  // Those that this site keeps of an ended job, with its log.
+  virtual void delete_results(const Caller& caller, const JobName& job, std::function<void(Status)> answer) = 0;
 };
 
 }  // namespace hansa

@@ -5,6 +5,7 @@
 #include "hansa/types/job_rights.hpp"
 #include "messages/access.hpp"
 #include "messages/jobs.hpp"
+#include "messages/run_files.hpp"
 #include "protocol/wire/codec.hpp"
 #include "src/bundle/mounts/mount_layout.hpp"
 #include "src/service/operator_audit.hpp"
@@ -149,6 +150,8 @@ void ApiService::read_log(const Caller& caller, const JobName& job, bool stderr_
                           Duration wait, std::function<void(Result<LogPiece>)> answer) {
   const auto found = find(caller, job);
   if (!found) return answer(found.error());
+  if (found->placed.ended && parts_.staging->are_results_deleted(found->id))
+    return answer(not_found(ReasonCode::results_discarded));
   if (found->placed.ended && !found->placed.has_outputs) {
     return answer(LogPiece{.offset = offset, .bytes = {}, .complete = true});
   }
@@ -169,6 +172,7 @@ void ApiService::output_manifest(const Caller& caller, const JobName& job,
   const auto found = find(caller, job);
   if (!found) return answer(found.error());
   if (!found->placed.ended) return answer(refusal({ReasonCode::job_not_ended, {{"job", text_of(job)}}}));
+  if (parts_.staging->are_results_deleted(found->id)) return answer(not_found(ReasonCode::results_discarded));
   const auto earlier = found->placed.has_outputs ? Manifest{} : parts_.staging->results_of_all_runs(found->id);
   if (!earlier) return answer(JobOutputs{.deleted = parts_.staging->deleted_files(found->id)});
   const auto with_names = [files = parts_.staging, directory = parts_.directory, id = found->id,
@@ -185,6 +189,22 @@ void ApiService::output_manifest(const Caller& caller, const JobName& job,
   };
   if (!found->placed.has_outputs) return with_names(earlier);
   parts_.staging->output_manifest(found->id, with_names);
+}
+
+// Only the controller knows whether they are still on their way, or being written to the job's folder.
+void ApiService::delete_results(const Caller& caller, const JobName& job, std::function<void(Status)> answer) {
+  const auto found = find(caller, job);
+  if (!found) return answer(found.error());
+  if (!found->placed.ended) return answer(refusal({ReasonCode::job_not_ended, {{"job", text_of(job)}}}));
+  if (auto note = note_of_job(caller, "discard", job, *parts_.directory)) parts_.audit(std::move(*note));
+  call(caller, GetJob{.job = job},
+       [files = parts_.staging, id = found->id, answer = std::move(answer)](const ApiReply& reply) {
+         if (!reply) return answer(reply.error());
+         const auto* view = std::get_if<JobView>(&*reply);
+         if (view == nullptr || !view->outputs_home) return answer(refusal(ReasonCode::outputs_not_home));
+         if (!view->array_counts.empty()) return answer(usage_error(ReasonCode::discard_needs_task));
+         files->delete_results(id, answer);
+       });
 }
 
 void ApiService::missing_chunks(const Caller& caller, std::vector<ContentHash> hashes,

@@ -41,6 +41,7 @@ class ApiService final : public ApiHandler, public RunFilesHandler {
                  std::function<void(Status)> answer) override;
   void get_output_chunk(const Caller& caller, const JobName& job, const ContentHash& hash,
                         std::function<void(Result<std::string>)> answer) override;
+  void delete_results(const Caller& caller, const JobName& job, std::function<void(Status)> answer) override;
   std::string metrics() override { return parts_.metrics(); }
   // As it was submitted. Reads the journal.
   Result<JobPayload> source_of(const Caller& caller, const JobName& job) const;

@@ -174,6 +174,7 @@ void StagingService::keep_only(const std::vector<JobId>& jobs, const std::vector
     for (const auto& holder : {deleted_holder(jobs[i]), first_inputs_holder(jobs[i])}) {
       if (idle.erase(holder) > 0) set_owner(*outputs_, holder, jobs[i]);
     }
+    idle.erase(discarded_holder(jobs[i]));
     idle.erase(checkpoint_copy_holder(jobs[i]));
   }
   for (std::size_t i = 0; i < runs.size() && !idle.empty(); ++i) {
@@ -227,6 +228,23 @@ void StagingService::output_manifest(const JobId& job, std::function<void(Result
     auto all = results_of_all_runs(job);
     answer(std::move(all ? all : manifest));
   });
+}
+
+// The mark comes first. If a full disk refuses it, it is written into the room that the lists leave.
+void StagingService::delete_results(const JobId& job, std::function<void(Status)> answer) {
+  engine_.with_chunk([this, job, answer = std::move(answer)] {
+    const auto mark = discarded_holder(job);
+    const auto marked = outputs_->put(mark, Manifest{});
+    for (const auto& holder : {file_name(job), all_results_holder(job), first_inputs_holder(job), deleted_holder(job)})
+      outputs_->drop(holder);
+    fetched_.forget(job);
+    const bool is_kept = (marked.ok() || outputs_->put(mark, Manifest{}).ok()) && outputs_->sync({mark}).empty();
+    answer(is_kept ? success() : Status(internal_error(ReasonCode::output_list_not_kept)));
+  });
+}
+
+bool StagingService::are_results_deleted(const JobId& job) const {
+  return outputs_->get_encoded(discarded_holder(job)).ok();
 }
 
 Result<Manifest> StagingService::results_of_all_runs(const JobId& job) const {

@@ -53,6 +53,9 @@ class StagingService {
   void put_chunk(const Uploader& uploader, const ContentHash& hash, std::string zstd,
                  std::function<void(Status)> answer);
   void output_manifest(const JobId& job, std::function<void(Result<Manifest>)> answer);
+  // Of results that are home. Their room is free when it answers.
+  void delete_results(const JobId& job, std::function<void(Status)> answer);
+  bool are_results_deleted(const JobId& job) const;  // reads the disk
   // What the job deleted in its submission folder, while it is kept. Reads the disk.
   Manifest deleted_files(const JobId& job) const;
   // Only of a job whose user's command merges the results, and compares them with what was sent. Both read the disk.

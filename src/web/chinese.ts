@@ -108,6 +108,8 @@ export const chinese: typeof english = {
   stderr: "标准错误",
   logCut: "……（前面的内容已省略，可搜索或下载完整日志）",
   results: "结果",
+  discardResults: "删除结果",
+  confirmDiscardResults: "永久删除 {0} 的结果和日志？",
   resultsLater: "作业结束后将列出结果。",
   resultsIn: "结果文件位于 {0}。",
   conflicts: "{0} 项结果冲突。作业的版本保存在您目录中原文件的旁边。",

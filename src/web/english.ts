@@ -106,6 +106,8 @@ export const english = {
   stderr: "Standard error",
   logCut: "… (search or download the log to see its beginning)",
   results: "Results",
+  discardResults: "Delete results",
+  confirmDiscardResults: "Delete the results and the log of {0} for good?",
   resultsLater: "Results are listed when the job has ended.",
   resultsIn: "Its files are in {0}.",
   conflicts: "Results in conflict: {0}. The job's version of each lies beside the one in your folder.",

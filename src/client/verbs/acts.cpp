@@ -1,4 +1,4 @@
-// cancel, hold, release, rerun; drain, resume and site forget.
+// cancel, hold, release, rerun, discard; drain, resume and site forget.
 #include <algorithm>
 #include <ctime>
 
@@ -52,6 +52,27 @@ Status rerun_one(Daemon& daemon, const std::string& job) {
   const auto answer = parse_answer(reply->body);
   if (!answer) return answer.error();
   if (const auto made = text_of(*answer, "new_job"); !made.empty()) print("Submitted batch job " + made + "\n");
+  return success();
+}
+
+Status discard_results(Daemon& daemon, const std::string& job) {
+  const auto reply = daemon.ask({.method = "DELETE", .target = "/v1/jobs/" + escape(job) + "/outputs"});
+  return reply ? success() : Status(reply.error());
+}
+
+Status discard_job_or_array(Daemon& daemon, const std::string& name) {
+  const auto reply = daemon.ask({.target = "/v1/jobs/" + escape(name)});
+  if (!reply) return reply.error();
+  const auto job = parse_answer(reply->body);
+  if (!job) return job.error();
+  if (has_run(*job)) return discard_results(daemon, name);
+  const auto tasks = tasks_of(daemon, *job);
+  if (!tasks) return tasks.error();
+  if (tasks->empty()) return discard_results(daemon, name);
+  for (const auto& [number, task] : *tasks) {
+    if (!flag_of(task, "outputs_home")) continue;
+    if (auto done = discard_results(daemon, text_of(task, "id")); !done) return done;
+  }
   return success();
 }
 
@@ -194,6 +215,9 @@ Outcome run_release(Context& context, const Args& args) {
 }
 Outcome run_rerun(Context& context, const Args& args) {
   return on_all(context, args.words, "rerun", rerun_one);
+}
+Outcome run_discard(Context& context, const Args& args) {
+  return on_all(context, args.words, "discard", discard_job_or_array);
 }
 Outcome run_site(Context& context, const Args& args) {
   const auto what = args.words.empty() ? std::string() : args.words.front();

@@ -266,6 +266,8 @@ const Verb job_verbs[] = {
         "--list, --only and --from-host also work while the job runs: they then show its files as they are now.\n"
         "--from-host reads the job's folder at its host, which keeps it for a while after the end. Without --only\n"
         "it leaves out what is already here and inputs that did not change.\n")},
+    {"discard", N_("delete the results and logs of ended jobs at this site"), "ID…", "  hansa discard wujiang-1042\n",
+     plain_options, run_discard},
     {"hold", N_("hold pending jobs until hansa release"), "ID…", "  hansa hold wujiang-1042\n", plain_options,
      run_hold},
     {"release", N_("release jobs that are held, or wait for missing or conflicting results"), "ID…",

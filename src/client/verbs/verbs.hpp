@@ -24,6 +24,7 @@ Outcome run_cancel(Context&, const Args&);
 Outcome run_hold(Context&, const Args&);
 Outcome run_release(Context&, const Args&);
 Outcome run_rerun(Context&, const Args&);
+Outcome run_discard(Context&, const Args&);
 Outcome run_logs(Context&, const Args&);
 Outcome run_fetch(Context&, const Args&);
 Outcome run_sites(Context&, const Args&);

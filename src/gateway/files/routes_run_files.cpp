@@ -74,4 +74,13 @@ void read_run_files(const RouteContext& context, HttpRequest request, const Path
       });
 }
 
+void delete_outputs(const RouteContext& context, HttpRequest request, const PathArguments& arguments, Respond respond) {
+  auto job = read_job_name(arguments.front(), context.site);
+  if (!job) return respond(problem(job.error()));
+  if (!context.run_files) return respond(not_here());
+  context.run_files->delete_results(request.caller, *job, [respond = std::move(respond)](const Status& deleted) {
+    respond(deleted ? HttpResponse{.status = 204} : problem(deleted.error()));
+  });
+}
+
 }  // namespace hansa::gateway

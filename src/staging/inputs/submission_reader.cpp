@@ -1,5 +1,6 @@
 #include "src/staging/inputs/submission_reader.hpp"
 
+#include "messages/run_files.hpp"
 #include "messages/transfers.hpp"
 #include "protocol/wire/codec.hpp"
 #include "protocol/wire/limits.hpp"
@@ -72,6 +73,7 @@ Status add_earlier_results(const Context& context, const ReadFolder& command, Ma
   StoredChunks source(context.chunks);
   LaterInputs later(*command.home, inputs, source, sink);
   for (const auto& [job, home] : command.earlier) {
+    if (context.outputs.get_encoded(discarded_holder(job)).ok()) return refusal(ReasonCode::earlier_results_discarded);
     const auto results = context.outputs.get(all_results_holder(job));
     const auto payload = decode<JobPayload>(*context.seams.directory.payload_of(job).value_or(EncodedPayload()));
     if (!results || !payload) continue;

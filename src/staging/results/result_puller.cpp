@@ -69,7 +69,8 @@ void ResultPuller::drop(const JobId& job) {
 }
 
 void ResultPuller::drop_of_all_runs(const JobId& job) {
-  for (const auto& holder : {deleted_holder(job), all_results_holder(job), first_inputs_holder(job)})
+  for (const auto& holder :
+       {deleted_holder(job), all_results_holder(job), first_inputs_holder(job), discarded_holder(job)})
     context_.outputs.drop(holder);
 }
 

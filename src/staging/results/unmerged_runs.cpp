@@ -22,6 +22,10 @@ std::string first_inputs_holder(const JobId& job) {
   return "first-inputs-" + file_name(job);
 }
 
+std::string discarded_holder(const JobId& job) {
+  return "discarded-" + file_name(job);
+}
+
 Status add_unmerged_run(const Context& context, const RunKey& run, const Manifest& results) {
   const auto holder = all_results_holder(run.job);
   const auto earlier = context.outputs.get(holder);

@@ -11,6 +11,8 @@ namespace hansa::staging {
 
 std::string all_results_holder(const JobId& job);
 std::string first_inputs_holder(const JobId& job);
+// Of any job: an empty manifest, which says that a user deleted the results.
+std::string discarded_holder(const JobId& job);
 
 // Both wait for the disk, and may be repeated.
 Status add_unmerged_run(const Context& context, const RunKey& run, const Manifest& results);

@@ -1,8 +1,9 @@
 // One job: why it waits and until when, its log and results, and last how its site was chosen.
-import { download, get, report, useAnswer } from "../api";
+import { change, download, get, report, useAnswer } from "../api";
 import { Figure, Panel, Pending, State, Table } from "../parts";
 import { UserName } from "../parts/user_name";
 import { Bids } from "../parts/bids";
+import { Guarded } from "../parts/guarded";
 import { Icon } from "../parts/icon";
 import { imageOf } from "../script";
 import { state } from "../state";
@@ -103,8 +104,26 @@ function Losses({ job }: { job: Job }) {
   );
 }
 
+function Discard({ job }: { job: Job }) {
+  return (
+    <div class="row end">
+      <Guarded
+        label={t("discardResults")}
+        question={t("confirmDiscardResults", job.id)}
+        class="danger"
+        run={() => change("DELETE", `jobs/${job.id}/outputs`)}
+      />
+    </div>
+  );
+}
+
+interface Outputs {
+  entries?: Entry[];
+  whyNone?: string;
+}
+
 // The log has a panel of its own.
-function Results({ job, entries }: { job: Job; entries?: Entry[] }) {
+function Results({ job, entries, whyNone }: Outputs & { job: Job }) {
   const files = entries?.filter((entry) => entry.kind === "file" && !/^\.hansa\/std(out|err)$/.test(entry.path)) ?? [];
   const saveOne = (path: string) =>
     download(`jobs/${job.id}/download?path=${encodeURIComponent(path)}`, path.split("/").pop()!).catch(report);
@@ -118,7 +137,12 @@ function Results({ job, entries }: { job: Job; entries?: Entry[] }) {
     <Panel title="results" tools={files.length > 0 && <DownloadAll job={job} />}>
       {job.submission.folder && <p>{t("resultsIn", job.submission.folder)}</p>}
       <Losses job={job} />
-      <Table heads={["file", "size"]} rows={files} cells={cells} empty={entries ? "noResults" : "resultsLater"} />
+      {whyNone ? (
+        <p class="faint">{whyNone}</p>
+      ) : (
+        <Table heads={["file", "size"]} rows={files} cells={cells} empty={entries ? "noResults" : "resultsLater"} />
+      )}
+      {!!entries?.length && <Discard job={job} />}
     </Panel>
   );
 }
@@ -162,20 +186,20 @@ function Placement({ job, note }: Why) {
 }
 
 // Only its origin knows the bids for a job.
-async function readJob(id: string): Promise<Why & { entries?: Entry[] }> {
+async function readJob(id: string): Promise<Why & Outputs> {
   const job = await get<Job>(`jobs/${id}`);
   const why = job.origin === state.me!.site ? await get<Why>(`jobs/${id}/why`) : { job, note: null };
   const hasResults = why.job.outputs_home && !job.array_counts && isMine(job);
   return {
     ...why,
-    ...(hasResults && (await get<{ entries: Entry[] }>(`jobs/${id}/outputs`).catch(() => ({ entries: [] })))),
+    ...(hasResults && (await get<Outputs>(`jobs/${id}/outputs`).catch((error: Error) => ({ whyNone: error.message })))),
   };
 }
 
 export function JobScreen({ id }: { id: string }) {
   const answer = useAnswer(encodeURIComponent(id), readJob);
   if (!answer.value) return <Pending answer={answer} />;
-  const { job, entries } = answer.value;
+  const { job, entries, whyNone } = answer.value;
   const hasErrors = entries?.some((entry) => entry.path === ".hansa/stderr" && entry.size_bytes);
   return (
     <>
@@ -192,7 +216,7 @@ export function JobScreen({ id }: { id: string }) {
                 hasEnded={Boolean(job.outcome)}
                 usualStream={job.state !== "COMPLETED" && hasErrors ? "stderr" : "stdout"}
               />
-              <Results job={job} entries={entries} />
+              <Results job={job} entries={entries} whyNone={whyNone} />
             </div>
           )}
           <Placement {...answer.value} />

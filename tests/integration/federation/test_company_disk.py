@@ -97,6 +97,36 @@ class SmallStores(Greedy):
             self.assertIn("share of the disk at wujiang", result(ana.invite("Mei"), site))
         self.assertNotIn("share", result(self.company("Next"), "wujiang"))
 
+    def test_discarded_results_are_gone_and_their_room_is_free(self):
+        ana = self.company("Tidy")
+
+        def result(site, *options):
+            job = self.submit(ana, "head -c 6M /dev/urandom > out", "--sites", site, "--output", "out", *options)
+            return job, ana.hansa("wait", job).stderr
+
+        first, _ = result("taihu")
+        self.assertIn("hansa discard", result("taihu")[1])
+        self.assertIn("has not ended", ana.hansa("discard", ana.submit(held=True)).stderr)
+        for other in (self.company("Stranger"), ana.invite("Mei")):
+            self.assertNotEqual(other.hansa("discard", first).returncode, 0)
+        self.assertEqual(ana.ask(f"/v1/jobs/{first}/outputs").status, 200)
+        self.command(ana, "discard", first, first)
+        array, said = result("wujiang", "--array", "1-1")
+        self.assertNotIn("share", said)
+        self.command(ana, "discard", array)
+        last, said = result("taihu")
+        self.assertNotIn("share", said)
+
+        self.home.hansa("org", "suspend", "Tidy", check=True)
+        self.assertIn("suspended", ana.hansa("discard", last).stderr)
+        self.home.hansa("discard", last, check=True)
+        self.home.stop()
+        self.home.start()
+        self.home.sees(self.sites.taihu, self.sites.tiny)
+        for job in (first, f"{array}_1", last):
+            self.assertIn("were deleted", ana.hansa("fetch", "--list", job).stderr)
+            self.assertEqual(refusal(ana.ask(f"/v1/jobs/{job}/logs")), (404, "results_discarded"))
+
     def test_inputs_count_at_their_host_and_once_for_all_tasks(self):
         def submit(who, line, *options):
             return self.submit(who, line, "--sites", "tiny", "--workdir", self.folder_with(RANDOM.randbytes(3 * MIB)), *options)

@@ -98,6 +98,7 @@ class FakeRunFiles final : public RunFilesHandler {
   void signal_job(const Caller&, const JobName&, const RunSignal&, std::function<void(Status)> answer) override {
     answer(success());
   }
+  void delete_results(const Caller&, const JobName&, std::function<void(Status)> answer) override { answer(success()); }
 
  private:
   struct File {

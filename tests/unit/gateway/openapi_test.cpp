@@ -181,6 +181,7 @@ TEST_F(OpenApi, AnswersAreAsDescribed) {
   expect("GET", "/v1/jobs/{job}/files/content", get("/v1/jobs/1042/files/content?slice=0,6,out/frame.png"), 200);
   expect("GET", "/v1/jobs/{job}/files/content", get("/v1/jobs/1042/files/content"), 400);
   expect("GET", "/v1/jobs/{job}/steps", get("/v1/jobs/1042/steps"), 200);
+  expect("DELETE", "/v1/jobs/{job}/outputs", probe().ask("DELETE", "/v1/jobs/1042/outputs", ""), 204);
   expect("POST", "/v1/jobs/{job}/signal", post("/v1/jobs/1042/signal?signal=10&to=3", ""), 200);
   for (const std::string wrong : {"", "?signal=0", "?signal=65", "?signal=USR1", "?signal=10&to=-1", "?signal=10&to="})
     expect("POST", "/v1/jobs/{job}/signal", post("/v1/jobs/1042/signal" + wrong, ""), 400);
