@@ -40,6 +40,19 @@ void show_labels(SubmitForm& form) {
   if (auto& comment = form.passed_through.comment) comment = shown_as_utf8(*comment);
 }
 
+std::set<std::string> images_named_in(const SubmitForm& form) {
+  std::set<std::string> names{form.image};
+  for (const auto& variant : form.variants) names.insert(variant.image);
+  return names;
+}
+
+void note_images_of_script(const std::function<Status(SubmitForm&)>& command_line, SubmitForm& form) {
+  SubmitForm typed;
+  (void)command_line(typed);
+  form.images_of_files = images_named_in(form);
+  for (const auto& name : images_named_in(typed)) form.images_of_files.erase(name);
+}
+
 }  // namespace
 
 Result<SubmitForm> gather_form(const Work& work, const std::function<Status(SubmitForm&)>& command_line) {
@@ -58,6 +71,7 @@ Result<SubmitForm> gather_form(const Work& work, const std::function<Status(Subm
   form.container_mounts_of_script = form.container_mounts.size();
   if (auto applied = command_line(form); !applied) return applied.error();
   for (auto i = mounts_of_script; i < form.mounts.size(); ++i) form.mounts[i].has_consent = true;
+  note_images_of_script(command_line, form);
   if (form.name.empty() && !form.is_named) form.name = shown_as_utf8(work.default_name);
   return form;
 }

@@ -102,6 +102,7 @@ struct SubmitForm {
   std::vector<std::string> excluded;
   std::vector<std::string> datasets;           // "imagenet", "imagenet:require"
   std::string image;                           // as it was typed
+  std::set<std::string> images_of_files;       // that a script or hansa.toml names, and the command line does not
   std::string container_mounts;                // of Pyxis, with commas between them
   std::size_t container_mounts_of_script = 0;  // so many bytes of them are not from the command line
   bool mounts_home = false;                    // --container-mount-home

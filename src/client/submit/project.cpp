@@ -29,11 +29,29 @@ bool is_called_in_copy() {
   return !from_environment("HANSA_FOLDER_COPY").empty();
 }
 
-// Empty for one of a registry.
-std::string file_of_image(const std::string& image) {
-  if (image.empty()) return {};
-  const auto named = images::parse_reference(image);
-  return named && named->is_archive() ? named->path : "";
+// An archive that a script names leaves unasked, as in release 0.3.0.
+std::vector<MountForm> image_files_to_agree_to(const SubmitForm& form, const std::string& of_project) {
+  std::vector<MountForm> files;
+  for (const auto& image : form.images_of_files) {
+    if (image.empty()) continue;
+    auto named = images::parse_reference(image);
+    if (!named || !(image == of_project ? named->is_archive() : named->is_squash_file())) continue;
+    if (named->path.starts_with("~/")) named->path.replace(0, 1, from_environment("HOME"));
+    files.push_back({.source = real_path(named->path)});
+  }
+  return files;
+}
+
+// The allowed ones that declare these files' paths as this site does, and so have them already.
+std::vector<std::string> sites_that_share(const std::vector<Finding>& files, const nlohmann::json& sites,
+                                          const SubmitForm& form) {
+  std::vector<std::string> names;
+  if (!declares_all(own_site(sites), files)) return names;
+  for (const auto& site : list_of(sites, "sites")) {
+    const auto name = text_of(site, "site");
+    if (is_allowed_site(form, name) && declares_all(site, files)) names.push_back(name);
+  }
+  return names;
 }
 
 std::string as_shell_word(const std::string& word) {
@@ -68,14 +86,17 @@ void Project::pass_on(nlohmann::ordered_json& job) const {
 Status Project::complete(SubmitForm& form) const {
   if (auto settled = settle_travel_wish(form); !settled) return settled;
   if (form.travel.empty()) form.travel = file_.travel;
-  if (form.image.empty()) form.image = file_.image;
+  if (form.image.empty()) {
+    form.image = file_.image;
+    form.images_of_files.insert(file_.image);
+  }
   if (!is_called_in_copy()) form.mounts.insert(form.mounts.begin(), file_.mounts.begin(), file_.mounts.end());
   return form.passed_through.setup || file_.setup.empty() ? success() : apply_submit_option("setup", file_.setup, form);
 }
 
 std::vector<MountForm> Project::check_consent(SubmitForm& form) const {
-  const MountForm image{.source = form.image == file_.image ? file_of_image(form.image) : ""};
-  if (form.mounts.empty() && image.source.empty()) return {};
+  const auto image_files = image_files_to_agree_to(form, file_.image);
+  if (form.mounts.empty() && image_files.empty()) return {};
   auto consent = recorded();
   for (const auto& mount : form.mounts) {
     if (mount.has_consent && mount.dataset.empty()) consent[real_path(mount.source)] |= mount.writable;
@@ -97,17 +118,30 @@ std::vector<MountForm> Project::check_consent(SubmitForm& form) const {
                           });
     if (!mount->has_consent) lacking.push_back(*mount);
   }
-  if (!may_leave_site(image) && !path_is_within(real_path(image.source), current_)) lacking.push_back(image);
+  for (const auto& image : image_files) {
+    if (path_exists(image.source) && !may_leave_site(image) && !path_is_within(image.source, current_))
+      lacking.push_back(image);
+  }
   return lacking;
 }
 
 Status Project::enforce_consent(Daemon& daemon, const Work& work, SubmitForm& form) const {
-  const auto lacking = check_consent(form);
-  if (lacking.empty() || !lacking.back().path.empty()) return success();
-  form.travel = "never";
-  form.unagreed_path = lacking.back().source;
-  if (!daemon.address().socket_path.empty() && is_allowed_site(form, text_of(own_site(known_sites(daemon)), "site")))
+  std::vector<Finding> files;
+  for (const auto& lacking : check_consent(form)) {
+    if (lacking.path.empty()) files.push_back({.path = lacking.source});
+  }
+  if (files.empty()) return success();
+  const bool is_at_site = !daemon.address().socket_path.empty();
+  const auto sites = known_sites(daemon);
+  const auto own = text_of(own_site(sites), "site");
+  const auto sharing = sites_that_share(files, sites, form);
+  if (is_at_site && std::ranges::count(sharing, own) < std::ssize(sharing)) {
+    form.sites = sharing;
     return success();
+  }
+  form.travel = "never";
+  form.unagreed_path = files.back().path;
+  if (is_at_site && is_allowed_site(form, own)) return success();
   return refusal(tr("the job would send {}, to which you have not agreed; to see it all and agree, run: {}",
                     staging::in_quotes(form.unagreed_path), prepare_command(work)));
 }

@@ -22,7 +22,7 @@ class Project {
   Status complete(SubmitForm& form) const;
   // For the jobs that this one submits from a copy, which lacks a file above the folder.
   void pass_on(nlohmann::ordered_json& job) const;
-  // Marks the mounts that may leave. Returns the others, and the file of the project's image if that needs consent.
+  // Marks the mounts that may leave. Returns the others, and the image files that lack consent, without a path.
   std::vector<MountForm> check_consent(SubmitForm& form) const;
   // SubmitMounts keeps a job at home for a mount without that mark, or refuses it. This does the same for the image.
   Status enforce_consent(Daemon& daemon, const Work& work, SubmitForm& form) const;

@@ -55,6 +55,7 @@ void adopt_image_of_steps(Daemon& daemon, const Work& work, SubmitForm& form) {
   const auto image = form.image.empty() ? image_of_steps(work.script) : "";
   if (image.empty() || !runs_images(daemon)) return;
   form.image = image;
+  form.images_of_files.insert(image);
   remark(tr("the whole script runs in the image {}, which its srun lines name", image));
 }
 

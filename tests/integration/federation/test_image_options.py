@@ -55,6 +55,7 @@ class UnderRoot(LayeredRuns, AtHome):
                                                    "etc/rc": 'export WAY=entered; exec "$@"\n'})
         body = ("srun --container-image=$HOME/nvidia+tool.sqsh \\\n --container-remap-root --container-entrypoint "
                 "sh -c 'echo $WORD $WAY $HANSA_SITE; id -u'")
+        self.me.shell("cat > job.sh; hansa prepare --yes job.sh", input=f"#!/bin/sh\n{body}\n")
         self.assertEqual(self.said(body, ""), ["two", "words", "entered", "away", "0"])
         self.assertNotIn("names '", self.me.shell(f"hansa job {self.me.sbatch(body, '--hold')}"))
 

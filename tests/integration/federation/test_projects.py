@@ -3,8 +3,9 @@ import os
 import pty
 import re
 import unittest
+from pathlib import Path
 
-from images import Image, needs_image_tools
+from images import Image, needs_image_tools, squash
 from leaving import Leaving
 from person import needs_root
 
@@ -19,6 +20,10 @@ class Projects(Leaving):
     @classmethod
     def configure(cls):
         cls.home.set("limits", 'folder_bytes_max = "2MiB"')
+        cls.shared = Path(cls.sites.folder, "shared")
+        cls.shared.mkdir()
+        for site in (cls.home, cls.sites.away):
+            site.set("", f"labels = ['path:{cls.shared}']")
 
     def test_an_unchanged_script_leaves_and_resumes_after_the_advice_of_why(self):
         self.put("~/'my data'/in", "7")
@@ -143,6 +148,26 @@ class Projects(Leaving):
         self.follow_advice()
         self.assertEqual(self.result(), "away")
         self.assertEqual(self.me.shell("cd ..; echo runs/a/* plots/b/*"), "runs/a/new plots/b/new")
+
+    @needs_image_tools
+    def test_a_sqsh_file_that_a_script_names_needs_consent_and_an_archive_does_not(self):
+        squash(self.me.home / "a.sqsh", {"word": "7\n"})
+        for body in ("srun --container-image=$HOME/a.sqsh cat /word", "#HANSA --variant cpu:image=../a.sqsh\ncat /word",
+                     "#SBATCH --container-image=~/a.sqsh\ncat /word"):
+            self.put("job.sh", f"#!/bin/sh\n{body}")
+            self.assertIn("a.sqsh', which needs your consent", self.why_it_stays("--travel always job.sh"))
+            self.assertIn("not agreed", self.me.run("sbatch --sites away job.sh").stderr)
+        self.assertEqual(self.result("--container-image '~/a.sqsh' job.sh"), "7")
+        self.follow_advice()
+        self.assertEqual(self.result(), "7")
+        archive = Image({"opt/in": "8\n"}).archive(self.me.home / "image.tar")
+        self.put("job.sh", f"#!/bin/sh\n#SBATCH --container-image={archive}\ncat /opt/in")
+        self.assertEqual(self.result(), "8")
+
+    @needs_image_tools
+    def test_a_sqsh_file_goes_unasked_to_a_site_that_shares_its_path(self):
+        image = squash(self.shared / "b.sqsh", {"word": "9\n"})
+        self.assertEqual(self.result(f"--wrap 'srun --container-image={image} cat /word'"), "9")
 
 
 if __name__ == "__main__":
