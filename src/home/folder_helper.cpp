@@ -8,6 +8,7 @@
 #include "protocol/wire/codec.hpp"
 #include "src/backends/shared/account.hpp"
 #include "src/backends/shared/run/run_spec.hpp"
+#include "src/bundle/inputs/ignored_output.hpp"
 #include "src/bundle/inputs/submission_folder.hpp"
 #include "src/bundle/merge/open_files.hpp"
 #include "src/bundle/mounts/mount_files.hpp"
@@ -70,12 +71,14 @@ Result<FieldText> read_files(const FieldText& order, const JobHome& layout) {
   return result;
 }
 
-Result<FieldText> pack_output(const FieldText& order, const std::string& folder) {
+Result<FieldText> pack_output(const FieldText& order, const std::string& folder, const std::string& users_home) {
   const staging::VolumeLimits limits{static_cast<std::uint64_t>(order.number("bytes_max")),
                                      static_cast<std::uint64_t>(order.number("entries_max"))};
   DaemonStore store;
-  const auto hash = staging::pack_job_output(folder, std::string(order.find("output")), limits, store);
+  const std::string output(order.find("output"));
+  const auto hash = staging::pack_job_output(folder, output, limits, store);
   if (!hash) return hash.error();
+  if (staging::why_folder_stays(folder, users_home).empty()) staging::ignore_crowded_output(folder, output);
   FieldText result;
   result.add("volume", to_hex(*hash));
   return result;
@@ -152,7 +155,7 @@ Result<FieldText> carry_out(const FieldText& order) {
   if (!folder.empty() && folder_is_gone(folder, order.find("folder_id")))
     return refusal({ReasonCode::folder_gone, {{"path", staging::in_quotes(folder)}}});
   if (order.number("identify") != 0) return identify_folder(folder);
-  if (!order.find("output").empty()) return pack_output(order, folder);
+  if (!order.find("output").empty()) return pack_output(order, folder, account->home);
   return read_or_write(order, account->home);
 }
 

@@ -82,6 +82,7 @@ class JobSurveyor {
     for (const auto& mount : form_.mounts) {
       if (mount.source == mount.path) around.mounted.insert(mount.path);
     }
+    for (const auto& output : form_.output_datasets) around.output_folders.insert(around.folder + "/" + output.second);
     return around;
   }
 

@@ -114,6 +114,7 @@ void read_named_file(const std::string& file, const TextScope& scope, NeedCollec
 
 JobNeeds find_needs(const Work& work, const Surroundings& around) {
   NeedCollector found(around);
+  found.made_folders = around.output_folders;
   auto scope = scope_of_job(around);
   scope.set_arguments(work.arguments);
   if (const auto tool = tool_that_needs_home(work.script + "\n" + scope.variable("@")); !tool.empty())

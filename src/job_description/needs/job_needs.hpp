@@ -20,10 +20,11 @@ struct Surroundings {
   std::string folder;
   std::string start_folder;  // as --chdir names it; empty: the folder itself
   std::string home;
-  JobVariables variables = {};            // that the job gets
-  std::set<std::string> sent_files = {};  // relative to the folder
-  std::string container_mounts = {};      // as the option of Pyxis names them
-  std::set<std::string> mounted = {};     // at their own paths: their scripts are read like the folder's
+  JobVariables variables = {};                // that the job gets
+  std::set<std::string> sent_files = {};      // relative to the folder
+  std::string container_mounts = {};          // as the option of Pyxis names them
+  std::set<std::string> mounted = {};         // at their own paths: their scripts are read like the folder's
+  std::set<std::string> output_folders = {};  // that become data sets
 };
 
 enum class NeedKind : std::uint8_t {

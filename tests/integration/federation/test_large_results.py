@@ -105,5 +105,17 @@ class LargeResults(AtHome):
         self.assertEqual(self.me.shell("find . -iname hansa.toml -printf '%h %s\n' | sort"), "./a 0\n./b 0")
 
 
+class CrowdedOutput(AtHome):
+    def test_the_files_that_a_run_in_place_leaves_do_not_hold_the_next_job(self):
+        self.me.shell("printf spare > .hansaignore; mkdir in; cd in; seq 10 | xargs touch")
+        first = self.me.sbatch("mkdir 'out[1]'; cd 'out[1]'; seq 19995 | xargs touch",
+                               "--hold --sites home --output-dataset 'many=out[1]'")
+        second = self.me.sbatch("echo $HANSA_SITE; ls | grep -c ^out; ls in | wc -l", f"--sites away -d afterok:{first}")
+        self.me.shell(f"hansa release {first}")
+        self.assertEqual(self.me.log(second).split(), ["away", "0", "10"])
+        self.assertEqual(self.me.read(".hansaignore"), "spare\n# hansa --output-dataset\n/out\\[1]/")
+        self.assertIn("has what it needs", self.me.shell("hansa prepare --output-dataset 'many=out[1]' -- ls 'out[1]'"))
+
+
 if __name__ == "__main__":
     unittest.main()
