@@ -139,6 +139,7 @@ class JobSurveyor {
     needs_.same_path = needs_.same_path || found.same_path;
     needs_.installs_packages = needs_.installs_packages || found.installs_packages;
     needs_.installs_for_user = needs_.installs_for_user || found.installs_for_user;
+    if (found.installs_packages) needs_.install_target = found.install_target;
     needs_.environments.merge(found.environments);
     needs_.host_labels.merge(found.host_labels);
     needs_.variables.merge(found.variables);

@@ -19,8 +19,11 @@ void note_installs(JobSurvey& survey) {
   const auto target = std::ranges::find_if(survey.environments, [&](const std::string& folder) {
     return folder.ends_with("/site-packages") ? needs.installs_for_user : needs.installs_packages;
   });
-  if (target != survey.environments.end())
-    needs.findings.push_back({.text = tr("installs packages into the environment {}", staging::in_quotes(*target))});
+  if (target == survey.environments.end()) return;
+  const auto& named = survey.environments.contains(needs.install_target) ? needs.install_target : *target;
+  const auto what = tr("installs packages into the environment {}", staging::in_quotes(named));
+  needs.findings.push_back(
+      {.text = tr("{} (install them beforehand, or submit with it activated and move pip's line to --setup)", what)});
 }
 
 // A site that declares the environment's folders gets no copy, and so has no link to them in the job's home folder.

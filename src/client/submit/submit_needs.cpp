@@ -59,9 +59,17 @@ class NeedsOfSubmission {
            (modules && std::ranges::all_of(modules->paths, may_go) && !is_announced_elsewhere(needs_.modules, sites));
   }
 
+  // Conda's base goes along only to activate another one.
+  std::string main_environment() const {
+    for (const auto& folder : survey_.environments) {
+      if (path_exists(folder + "/conda-meta") && !path_exists(folder + "/bin/conda")) return folder;
+    }
+    return survey_.environment.parts.front().folder;
+  }
+
   void bring_environment() {
     const auto& environment = survey_.environment;
-    const auto name = staging::in_quotes(environment.parts.front().folder);
+    const auto name = staging::in_quotes(main_environment());
     need_ = tr("uses the environment {}", name);
     // A copy of the folder lacks an environment inside it, also at home.
     const bool is_inside = std::ranges::any_of(survey_.environments,

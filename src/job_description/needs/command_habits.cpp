@@ -5,6 +5,7 @@
 #include "hansa/types/site_abilities.hpp"
 #include "hansa/types/translation.hpp"
 #include "src/job_description/needs/need_collector.hpp"
+#include "src/job_description/needs/python_environment.hpp"
 #include "src/job_description/shell_words.hpp"
 
 namespace hansa::client {
@@ -51,6 +52,13 @@ void note_replaced(const std::string& name, std::vector<std::string> words, cons
   }
 }
 
+// Empty for a program of none.
+std::string environment_of_command(const std::string& program, const TextScope& scope) {
+  const auto file =
+      program.find('/') != program.npos ? program : scope.search(split_at_any(scope.variable("PATH"), ":"), program);
+  return file.empty() ? "" : environment_of_program(scope.path_of(file));
+}
+
 }  // namespace
 
 bool suggests_output(std::string_view name) {
@@ -78,7 +86,9 @@ void note_apptainer(const std::string& line, NeedCollector& found) {
   }
 }
 
-void note_habits(const std::string& name, const std::string& arguments, const TextScope& scope, NeedCollector& found) {
+void note_habits(const std::string& program, const std::string& arguments, const TextScope& scope,
+                 NeedCollector& found) {
+  const auto name = program.substr(program.rfind('/') + 1);
   const auto words = found.split_paths(arguments, " ");
   const auto verb = words.empty() ? "" : words.front();
   const bool is_conda = is_among(name, " conda mamba micromamba ");
@@ -87,6 +97,8 @@ void note_habits(const std::string& name, const std::string& arguments, const Te
   const bool calls_pip = name != "echo" && arguments.find("pip install") != arguments.npos;
   if (calls_pip || ((is_conda || name.starts_with("pip")) && verb == "install")) {
     found.needs.installs_packages = true;
+    const auto own = is_conda ? "" : environment_of_command(program, scope);
+    found.needs.install_target = own.empty() ? scope.variable("CONDA_PREFIX") : own;
     found.needs.installs_for_user |= scope.variable("VIRTUAL_ENV").empty();
   }
   if (name == "make") note_make(words, scope, found);

@@ -135,6 +135,7 @@ void read_conda_call(const std::string& program, const CondaCall& call, const st
     auto child = scope;
     ++child.depth;
     if (!call.environment.empty()) choose_environment(program, call, true, line, child, found);
+    if (call.verb == "install") found.needs.install_target = child.variable("CONDA_PREFIX");
     if (call.verb == "run") read_command(call.operands, child, found);
   }
 }

@@ -54,6 +54,7 @@ struct JobNeeds {
   bool same_path = false;                     // it names its own folder by an absolute path
   bool installs_packages = false;             // into its Python environment
   bool installs_for_user = false;             // outside any venv
+  std::string install_target;                 // the environment of its last installation; empty: unknown
   bool makes_environment = false;             // of conda or Spack
   std::set<std::string> environments;         // of Python, inside the folder, that it uses
   std::set<std::string> architectures;        // of the compiled programs in the folder that it calls

@@ -102,7 +102,8 @@ class NeedCollector {
 // The readers. They call each other for the files and the commands that a text names.
 std::string read_shell(std::string_view text, TextScope& scope, NeedCollector& found);  // returns what it prints
 void read_command(const std::vector<std::string>& words, TextScope& scope, NeedCollector& found);
-void note_habits(const std::string& name, const std::string& arguments, const TextScope& scope, NeedCollector& found);
+void note_habits(const std::string& program, const std::string& arguments, const TextScope& scope,
+                 NeedCollector& found);
 void note_apptainer(const std::string& line, NeedCollector& found);
 // The environment that a command activates becomes the scope's.
 void read_environment_command(const std::vector<std::string>& words, TextScope& scope, NeedCollector& found);

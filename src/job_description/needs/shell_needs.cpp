@@ -227,7 +227,7 @@ class CommandReader {
   std::string start(CommandWords words) {
     const auto name = last_name_of(words[0]);
     const auto arguments = words.subspan(1);
-    note_habits(name, as_one_line(arguments), scope_, found_);
+    note_habits(words[0], as_one_line(arguments), scope_, found_);
     read_environment_command({words.begin(), words.end()}, scope_, found_);
     if (is_among(name, " source . ") && !arguments.empty()) return include(arguments[0]), "";
     if (const auto file = locate(words[0]); !file.empty() && !found_.note_compiled(file, scope_))

@@ -71,6 +71,18 @@ class NamedEnvironments(Leaving):
         self.script("source ~/.bashrc")
         self.assertIn("it holds keys", self.me.shell("hansa prepare job.sh"))
 
+    def test_pip_and_conda_are_judged_by_the_environment_that_the_script_chose(self):
+        self.install_conda()
+        self.put("~/conda/envs/ml/bin/pip", TRAIN.format("pip"))
+        activate = "source ~/conda/etc/profile.d/conda.sh; conda activate"
+        for line in ("ml; pip install a", "ml; conda install a", "other; conda install -n ml a",
+                     "other; conda run -n ml pip install a", "other; ~/conda/envs/ml/bin/pip install a"):
+            self.script(f"{activate} {line}")
+            self.assertRegex(self.why_it_stays(), "installs packages into the environment '[^']*/envs/ml'.*--setup")
+        self.script(f"{activate} ml; conda list &>/dev/null; conda info >/dev/null; pip list")
+        self.assertEqual(self.result(), "pip away")
+        self.assertRegex(self.me.shell("hansa job $(sbatch --parsable -H job.sh)"), "uses the environment '[^']*/envs/ml'")
+
 
 if __name__ == "__main__":
     unittest.main()
