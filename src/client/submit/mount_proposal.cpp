@@ -48,6 +48,12 @@ bool seems_written(const Finding& finding) {
   return suggests_output(path.parent_path().filename().native()) && check_mountable(path.parent_path()).ok();
 }
 
+// After an option such as -o, it may be a file or a folder.
+bool is_named_like_log(const std::filesystem::path& path) {
+  return is_among(path.filename().native(), " log err stdout stderr ") ||
+         is_among(path.parent_path().filename().native(), " out log logs ");
+}
+
 // Programs replace a file by renaming another, and software needs the files around it.
 std::string folder_around(const Finding& finding, bool is_written) {
   const auto& path = finding.path;
@@ -58,7 +64,8 @@ std::string folder_around(const Finding& finding, bool is_written) {
   }
   if (is_written && finding.is_replaced && check_mountable(above)) return above;
   if (is_existing_folder(path)) return path;
-  if (is_written) return finding.is_file || path_exists(path) ? above : path;
+  const bool may_be_file = is_named_like_log(path) && check_mountable(above).ok();
+  if (is_written) return finding.is_file || may_be_file || path_exists(path) ? above : path;
   while (path_exists(staging::parent_of(above) + "/__init__.py") && !above.empty()) above = staging::parent_of(above);
   return finding.kind == NeedKind::software || has_companions(path) ? above : path;
 }

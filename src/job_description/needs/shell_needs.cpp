@@ -64,6 +64,20 @@ PathAccess access_to(const std::string& word, CommandWords words) {
   return suggests_output(option) ? PathAccess::may_be_written : PathAccess::read;
 }
 
+// Whether the command puts other files in the place of those that it names.
+bool rewrites_files(CommandWords words) {
+  const auto name = words.empty() ? "" : last_name_of(words[0]);
+  const auto has_flag = [&](const char* letters, std::string_view long_ones) {
+    return std::ranges::any_of(words, [&](const std::string& word) {
+      if (word.starts_with("--")) return is_among(word.substr(0, word.find('=')), long_ones);
+      return word.starts_with('-') && word.find_first_of(letters) < word.find_first_of("./");
+    });
+  };
+  if (name == "sed") return has_flag("i", " --in-place ");
+  return is_among(name, " gzip gunzip pigz unpigz bgzip bzip2 bunzip2 xz unxz zstd unzstd ") &&
+         !has_flag("clot", " --stdout --to-stdout --list --test ");
+}
+
 class CommandReader {
  public:
   CommandReader(TextScope& scope, NeedCollector& found) : scope_(scope), found_(found) {}
@@ -110,6 +124,7 @@ class CommandReader {
       command = launched(command.subspan(1));
     }
     const auto code = command.empty() ? "" : start(command);
+    if (rewrites_files(command)) note_rewritten(command);
     if (!command.empty() && is_among(command[0], " awk sed grep egrep tr ")) return read_patterns(words.subspan(1));
     if (scope_.is_startup && is_among(words[0], " [ [[ test for ")) return;
     const bool ignores_content = is_among(words[0], " chmod du ls md5sum mkdir rm sha256sum touch wc ");
@@ -298,6 +313,19 @@ class CommandReader {
     if (std::ranges::any_of(words, is_shell) || words[0] == "sbatch") return read_code(text);
     read_software(expanded(text));  // a pipe or a file may lead it to a shell
     for (const auto& line : split_at_any(text, "\n")) read_words(expanded(line), scope_, PathUse::read, found_);
+  }
+
+  // The first operand of sed is its program.
+  void note_rewritten(CommandWords words) {
+    const bool is_sed = last_name_of(words[0]) == "sed";
+    bool is_first = true;
+    scope_.access = PathAccess::written;
+    for (std::size_t i = 1; i < words.size(); ++i) {
+      if (words[i].starts_with('-')) continue;
+      const bool is_program = is_sed && (std::exchange(is_first, false) || is_among(words[i - 1], " -e -f "));
+      if (!is_program) found_.note_path(words[i], scope_, PathUse::handled);
+    }
+    scope_.access = PathAccess::read;
   }
 
   // The first argument is a pattern or a program, in which "..", "~" and "/data/" mean something else.

@@ -169,6 +169,14 @@ class Projects(Leaving):
         image = squash(self.shared / "b.sqsh", {"word": "9\n"})
         self.assertEqual(self.result(f"--wrap 'srun --container-image={image} cat /word'"), "9")
 
+    def test_files_that_are_rewritten_or_new_are_mounted_by_their_folders(self):
+        self.me.shell("mkdir ../{a,b,c}; echo 1 | tee ../{a,b,c}/in")
+        self.script("set -e; gzip ../a/in; sed -i s/1/2/ ../b/in; gzip -c ../c/in > copy.gz; sed s/1/3/ ../c/in > ../out/log\n"
+                    "sort -o ../d/log ../c/in; echo $HANSA_SITE")
+        self.assertRegex(self.follow_advice(), r"/c/in +2 B +1 +read-only")
+        self.assertEqual(self.result(), "away")
+        self.assertEqual(self.me.shell("cd ..; ls a; cat b/in out/log d/log").split(), ["in.gz", "2", "3", "1"])
+
 
 if __name__ == "__main__":
     unittest.main()
