@@ -41,15 +41,19 @@ void reserve_folders(const BackendSettings& settings, MountSettings& own) {
   for (const auto& [name, path] : settings.datasets) of_site.push_back(path);
   own.site_folders = in_both_spellings(of_site);
   auto shared = settings.shared_paths;
-  shared.insert(shared.end(), own.guest_folders.begin(), own.guest_folders.end());
   shared.push_back(settings.shim_path);
   own.shared_folders = in_both_spellings(shared);
+  // In its own view a job may replace one of these as a whole, but no folder that holds one.
+  for (const auto& path : in_both_spellings(own.guest_folders))
+    own.shared_folders.push_back((std::filesystem::path(path) / "").parent_path().parent_path());
 }
 
 bool guests_see(std::string_view program, const BackendSettings& settings) {
   const auto holds_it = [&](const std::string& folder) { return path_is_within(program, folder); };
-  return !program.empty() && (!settings.own.of<SandboxSettings>().enabled || holds_it("/usr") ||
-                              std::ranges::any_of(settings.own.of<MountSettings>().shared_folders, holds_it));
+  return !program.empty() &&
+         (!settings.own.of<SandboxSettings>().enabled || holds_it("/usr") ||
+          std::ranges::any_of(in_both_spellings(settings.shared_paths), holds_it) ||
+          std::ranges::any_of(in_both_spellings(settings.own.of<MountSettings>().guest_folders), holds_it));
 }
 
 std::string why_no_images(const FieldText& trial) {

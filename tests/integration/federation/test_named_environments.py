@@ -1,5 +1,7 @@
 """Environments that a script names, at a host that sees none of them. real_conda.py tries the real tools."""
+import os
 import unittest
+from pathlib import Path
 
 from leaving import Leaving
 from person import needs_root
@@ -11,6 +13,13 @@ TRAIN = "#!/bin/sh\necho {} $HANSA_SITE"
 
 @needs_root
 class NamedEnvironments(Leaving):
+    @classmethod
+    def configure(cls):
+        cls.offered = Path(cls.sites.folder, "miniconda3")
+        cls.offered.mkdir()
+        cls.sites.away.drop_keys("guest_folders")
+        cls.sites.away.set("backend", f"guest_folders = ['{cls.offered}']")
+
     def install_conda(self):
         for folder in ("conda", "conda/envs/ml", "conda/envs/other", "far/big"):
             self.put(f"~/{folder}/conda-meta/history", "")
@@ -82,6 +91,16 @@ class NamedEnvironments(Leaving):
         self.script(f"{activate} ml; conda list &>/dev/null; conda info >/dev/null; pip list")
         self.assertEqual(self.result(), "pip away")
         self.assertRegex(self.me.shell("hansa job $(sbatch --parsable -H job.sh)"), "uses the environment '[^']*/envs/ml'")
+
+    def test_an_environment_takes_the_place_of_a_guest_folder_at_its_path(self):
+        os.chown(self.offered, self.me.account.pw_uid, -1)
+        for folder in (self.offered, self.offered / "envs/ml"):
+            self.put(f"{folder}/conda-meta/history", "")
+            self.put(f"{folder}/bin/train", TRAIN.format(folder.name))
+        job = self.me.shell(f"sbatch --parsable -H --wrap '{self.offered}/bin/train; {self.offered}/envs/ml/bin/train'")
+        self.me.shell(f"rm -r {self.offered}/*; hansa release {job}")
+        self.assertEqual(self.me.log(job), "miniconda3 away\nml away")
+        self.assertEqual(list(self.offered.iterdir()), [])
 
 
 if __name__ == "__main__":

@@ -83,7 +83,9 @@ class MountChoice {
     if (!spec_.submit_folder.empty() || !home.folder_travels() || !can_mount() || !is_free(home.folder) ||
         (home.mounts.empty() && std::ranges::any_of(settings_.shared_paths, holds_folder)))
       return false;
-    return own_.has_private_view || has_mounts() || depends_on_path() || !home.mounts.empty();
+    if (depends_on_path() || !home.mounts.empty()) return true;
+    const auto is_covered = [&](const std::string& path) { return path_is_within(path, home.folder); };
+    return (own_.has_private_view || has_mounts()) && std::ranges::none_of(own_.guest_folders, is_covered);
   }
 
   std::string users_home() const { return users_home_of(command_, payload_); }
