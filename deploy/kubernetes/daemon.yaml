@@ -32,7 +32,7 @@ spec:
             - {name: files, containerPort: 7701}
             - {name: enrolment, containerPort: 7702}
           readinessProbe:
-            exec: {command: [sh, -c, "hansa version >/dev/null 2>&1 || { cat /tmp/problem; exit 1; }"]}
+            exec: {command: [sh, -c, "! grep -s . /tmp/problem && hansa version"]}
             periodSeconds: 5
             timeoutSeconds: 5
           resources:
