@@ -262,7 +262,7 @@ class Durability(PlatformSite):
         self.home.start()
         self.home.hansa("backup", backup, check=True)
         self.home.stop()
-        shutil.rmtree(self.home.folder)
+        shutil.move(self.home.folder, f"{self.sites.folder}/lost")  # earlier jobs may still write there
         self.home.hansa("restore", backup, self.home.folder, check=True)
         self.home.start()
         self.assertEqual(ana.me, before)
