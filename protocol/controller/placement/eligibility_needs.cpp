@@ -97,14 +97,15 @@ bool Eligibility::keep_to_able_hosts(JobRequest& request, const ScriptNeeds& nee
 bool Eligibility::keep_near_modules(JobRequest& request, const ScriptNeeds& needs, bool is_overruled) const {
   if (needs.modules.empty()) return true;
   auto kept = request;
-  const auto is_own = [&](const std::string& name) {
-    return std::ranges::any_of(labels_for_module(name),
-                               [&](const auto& label) { return labels_meet(options_.own_modules, {label}); });
+  const auto are_among = [&](const std::vector<std::string>& labels) {
+    const auto is_met = [&](const std::string& label) { return labels_meet(labels, {label}); };
+    return std::ranges::all_of(needs.modules,
+                               [&](const auto& name) { return std::ranges::any_of(labels_for_module(name), is_met); });
   };
-  const bool has_all_here = !is_overruled && !is_platform_user(request.user) && !why_not_here(request) &&
-                            std::ranges::all_of(needs.modules, is_own);
+  const bool has_unannounced = !is_overruled && !is_platform_user(request.user) && !why_not_here(request) &&
+                               are_among(options_.own_modules) && !are_among(options_.labels);
   const auto add = [&](const std::string& label) {
-    if (!has_all_here) return add_label(kept, label);
+    if (!has_unannounced) return add_label(kept, label);
     kept.wishes.host_labels.push_back(label);
     if (fits_elsewhere(kept)) return true;
     kept.wishes.host_labels.pop_back();
