@@ -232,7 +232,7 @@ TEST_F(Inputs, ThatDoNotFitTheChunkStoreFail) {
   host.service->perform(FetchInputs{run, origin.self, payload});
   const auto failed = host.next<InputsFailed>();
   ASSERT_TRUE(failed);
-  EXPECT_NE(to_text(failed->why).find("full"), std::string::npos) << to_text(failed->why);
+  EXPECT_NE(to_text(failed->why).find("do not fit"), std::string::npos) << to_text(failed->why);
 }
 
 TEST_F(Inputs, AreNotGivenToASiteThatIsNotTheHost) {
