@@ -62,6 +62,7 @@ class Archive(InRoot):
             hansa init taihu --site taihu --listen tcp://127.0.0.1:7700 --http 127.0.0.1:8443
             sed -i '1i tls_certificate = "/srv/pem"\ntls_key = "/srv/key"' taihu/hansad.toml
             hansad --config taihu/hansad.toml &
+            until [ -S taihu/hansa.sock ]; do kill -0 $!; sleep 0.1; done
             HANSA_TOKEN=$(HANSA_SOCKET=taihu/hansa.sock hansa token create --user ana)
             export HANSA_TOKEN HANSA_URL=https://127.0.0.1:8443
             for file in /etc/pki/tls/certs/ca-bundle.crt /etc/ssl/ca-bundle.pem /etc/ssl/certs/ca-certificates.crt; do
