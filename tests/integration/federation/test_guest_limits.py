@@ -35,7 +35,7 @@ def loop_files_of(site):
 
 
 def hold_up_writers(file):
-    """Whoever opens it for writing waits until it is closed here. False while one has it open."""
+    """A writer that opens it waits until it is closed here. False while one has it open."""
     fcntl.fcntl(file, fcntl.F_SETSIG, signal.SIGURG)
     try:
         return fcntl.fcntl(file, fcntl.F_SETLEASE, fcntl.F_RDLCK) == 0
