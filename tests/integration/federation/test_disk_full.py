@@ -94,6 +94,14 @@ class SmallDisk:
                 except OSError:
                     return
 
+    def fill_by_job(self, then):
+        """The daemon removes the files of its trial job at about that time, so what the job left free is taken too."""
+        filled = os.path.join(self.federation.witness, "filled")
+        job = self.site.submit("--wrap", f"{FILLS_THE_DISK}; echo > {filled}; {then}")
+        wait_until(lambda: os.path.exists(filled), "the job has filled the disk")
+        self.fill()
+        return job
+
     def make_room(self):
         os.unlink(self.filler)
 
@@ -226,8 +234,7 @@ class DiskFull(unittest.TestCase):
         site = disk.site
         neighbour = site.submit("--wrap", f"echo hello; {disk.job_that_exits(5)}")
         site.wait_for(neighbour, "RUNNING")
-        job = site.submit("--wrap", f"{FILLS_THE_DISK}; sleep 600")
-        wait_until(lambda: disk.free_bytes() == 0, "the disk is full")
+        job = disk.fill_by_job("sleep 600")
         disk.let_jobs_end(5)
         self.assertEqual(site.wait_for(neighbour, *FINAL)["outcome"]["exit_code"], 5)
         site.hansa("cancel", job)
@@ -237,8 +244,7 @@ class DiskFull(unittest.TestCase):
     def test_a_daemon_starts_on_a_disk_that_a_job_has_filled(self):
         disk = self.start("1MiB")
         site = disk.site
-        job = site.submit("--wrap", f"{FILLS_THE_DISK}; {disk.job_that_exits(4)}")
-        wait_until(lambda: disk.free_bytes() == 0, "the disk is full")
+        job = disk.fill_by_job(disk.job_that_exits(4))
         site.kill()
         disk.let_jobs_end(4)
         wait_until(lambda: disk.statuses(), "its end is written down")
