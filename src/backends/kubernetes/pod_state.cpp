@@ -112,8 +112,10 @@ std::string pod_name(const Json& pod) {
   return text_at(pod, {"metadata", "name"});
 }
 
+// A new quota refuses every pod until its use has been counted.
 bool is_over_quota(const ApiReply& reply) {
-  return reply.status == 403 && reply.problem.find("exceeded quota") != std::string::npos;
+  const auto says = [&](const char* words) { return reply.problem.find(words) != std::string::npos; };
+  return reply.status == 403 && (says("exceeded quota") || says("status unknown for quota"));
 }
 
 std::string latest_warning(const Json& events) {

@@ -53,5 +53,10 @@ TEST(StateOfPod, AContainerThatWasKilledForMemoryHasEnded) {
   EXPECT_EQ(state.cause->ending, RunEnding::out_of_memory);
 }
 
+TEST(RefusalOfPod, AQuotaThatIsNotCountedYetPasses) {
+  EXPECT_TRUE(is_passing_refusal({.status = 403, .problem = "forbidden: status unknown for quota: share"}));
+  EXPECT_FALSE(is_passing_refusal({.status = 403, .problem = "forbidden: violates PodSecurity"}));
+}
+
 }  // namespace
 }  // namespace hansa::kubernetes
