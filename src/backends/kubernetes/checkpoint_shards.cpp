@@ -61,13 +61,14 @@ bool exchange_folders(const std::string& path, int parent, const std::string& na
   return true;
 }
 
-// By the hash of each file's path: whether it has just arrived. The others are links into the pod's last state.
-std::map<std::size_t, bool> files_of_state(const std::string& folder) {
-  std::map<std::size_t, bool> files;
+// Files that have not just arrived are links into the pod's last state.
+StateFiles files_of_state(const std::string& folder) {
+  StateFiles files;
   std::error_code error;
   for (std::filesystem::recursive_directory_iterator at(folder, error), end; !error && at != end; at.increment(error)) {
     if (struct stat facts{}; ::lstat(at->path().c_str(), &facts) == 0 && !S_ISDIR(facts.st_mode))
-      files[std::hash<std::string>{}(at->path())] = facts.st_nlink == 1;
+      files[std::hash<std::string>{}(at->path())] =
+          facts.st_nlink == 1 ? std::optional<std::uint64_t>(facts.st_size) : std::nullopt;
   }
   return files;
 }
@@ -136,13 +137,14 @@ bool CheckpointShards::take(std::size_t pod, Channel& channel, std::uint64_t fre
 }
 
 // A new folder is no shard yet. A pod without files has handed its shard to the first, at the end of a step.
-void CheckpointShards::note_state(std::size_t pod, const std::map<std::size_t, bool>& files) {
+void CheckpointShards::note_state(std::size_t pod, const StateFiles& files) {
   auto& shard = shards_[pod];
   shard.confirmed = 0;
   if (pod > 0 && files.empty()) shard.is_new = true;
   std::erase_if(shard.files, [&](const auto& file) { return !files.contains(file.first); });
-  for (const auto& [path, has_arrived] : files) {
-    if (!has_arrived) continue;
+  for (const auto& [path, arrived_bytes] : files) {
+    if (!arrived_bytes) continue;
+    shard.size.add(path, *arrived_bytes);
     shard.files.insert_or_assign(path, shard.files.contains(path) ? Saved::settled : Saved::once);
     shard.has_saved = shard.is_new = true;
   }
@@ -156,8 +158,17 @@ void CheckpointShards::begin_round() {
   };
   const bool have_gone_on =
       std::ranges::any_of(shards_, &Shard::has_saved) && std::ranges::none_of(shards_, has_new_file);
-  for (auto& shard : shards_) shard.is_awaited = !shard.is_new && (shard.has_saved || !have_gone_on);
-  new_since_us_ = std::min(new_since_us_, boottime_us());
+  double growth = 0;
+  for (const auto& shard : shards_) growth = std::max(growth, shard.size.growth());
+  for (auto& shard : shards_) {
+    shard.is_awaited =
+        shard.is_new ? !shard.files.empty() && shard.size.is_partial(growth) : shard.has_saved || !have_gone_on;
+  }
+  // Patience counts from the first shard, not from a log that came before it.
+  if (new_since_us_ == INT64_MAX || growth > ShardSize::tolerance * growth_) {
+    new_since_us_ = boottime_us();
+    growth_ = growth;
+  }
   due_us_ = new_since_us_ + (std::ranges::all_of(shards_, &Shard::is_new) ? 0 : short_patience_us);
   overdue_us_ = new_since_us_ + long_patience_us;
   ++round_;
@@ -178,6 +189,7 @@ Status CheckpointShards::confirm(std::size_t pod, std::int64_t round) {
   if (!join()) return staging::file_error(ReasonCode::path_not_written, checkpoint_, errno);
   for (auto& shard : shards_) {
     shard.is_new = false;
+    shard.size.settle();
     for (auto& file : shard.files) file.second = Saved::settled;
   }
   overdue_us_ = due_us_ = new_since_us_ = INT64_MAX;

@@ -15,6 +15,7 @@
 
 #include "hansa/types/result.hpp"
 #include "src/backends/kubernetes/link/channel.hpp"
+#include "src/backends/kubernetes/shard_size.hpp"
 
 namespace hansa::kubernetes {
 
@@ -47,11 +48,12 @@ class CheckpointShards {
     std::int64_t confirmed = 0;
     bool has_saved = false;
     bool is_new = false;  // since the last checkpoint
+    ShardSize size;
   };
 
   Fd last_state_of(std::size_t pod) const;
   Fd fresh_folder(const std::string& name) const;
-  void note_state(std::size_t pod, const std::map<std::size_t, bool>& files);
+  void note_state(std::size_t pod, const StateFiles& files);
   void begin_round();
   bool join();
 
@@ -63,6 +65,7 @@ class CheckpointShards {
   std::mutex mutex_;  // the folders of the last states, and what follows
   std::vector<Shard> shards_;
   std::int64_t new_since_us_ = INT64_MAX;
+  double growth_ = 0;  // of the largest shard at that time
 };
 
 }  // namespace hansa::kubernetes

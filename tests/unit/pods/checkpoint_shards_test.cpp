@@ -23,10 +23,10 @@ class ShardsOfTwoPods : public ::testing::Test {
 
   void restart() { shards.emplace(folder.path(), "state", 2); }
 
-  void save(std::size_t pod, const std::string& step) {
+  void save(std::size_t pod, const std::string& step, const std::string& suffix = "") {
     const auto own = folder.path() + "/pod" + std::to_string(pod);
     std::filesystem::create_directories(own + "/model");
-    std::ofstream(own + "/model/" + std::to_string(pod)) << step;
+    std::ofstream(own + "/model/" + std::to_string(pod) + suffix) << step;
     auto ends = channel_pair();
     auto agent = std::async([&] {
       return serve_files(ends.first, [&](const std::string&) { return ServedFolder{own}; }) && ends.first.send({});
@@ -106,6 +106,36 @@ TEST_F(ShardsOfTwoPods, ARankThatSavesAgainHasGoneOnAlone) {
     confirm_both(round_after(6));
     EXPECT_EQ(checkpoint(), step + " -");
   }
+}
+
+TEST_F(ShardsOfTwoPods, ASmallFileThatARankWritesFirstIsNotItsShard) {
+  for (const std::size_t bytes : {100'000, 100'001}) {
+    save(1, std::to_string(bytes), ".log" + std::to_string(bytes));
+    save(0, std::string(bytes, 'w'));
+    EXPECT_EQ(round_after(60), 0);
+    save(1, std::string(bytes, 'w'));
+    confirm_both(round_after(0));
+    EXPECT_EQ(checkpoint().size(), 2 * bytes + 1);
+  }
+}
+
+TEST_F(ShardsOfTwoPods, ARankThatSavedTwoFilesOwesTwoAgain) {
+  save(1, "1", ".optimizer");
+  save_both("1");
+  confirm_both(round_after(0));
+  save_both("22");
+  EXPECT_EQ(round_after(60), 0);
+  save(1, "22", ".optimizer");
+  EXPECT_NE(round_after(0), 0);
+}
+
+TEST_F(ShardsOfTwoPods, RanksThatSaveUnequalPartsWaitOnlyForTheFirstCheckpoint) {
+  save(0, std::string(100'000, 'w'));
+  save(1, "1");
+  confirm_both(round_after(600));
+  save(0, std::string(100'001, 'w'));
+  save(1, "22");
+  EXPECT_NE(round_after(0), 0);
 }
 
 TEST_F(ShardsOfTwoPods, APodWithoutATaskOwesNoShard) {

@@ -1,0 +1,51 @@
+// ShardSize: whether what a pod has saved since the last checkpoint looks like its whole shard.
+//
+// No job says when a rank has finished, and many write a log or a small state before their weights. But ranks save in
+// the same proportions each time, and at first they are taken to save equal parts.
+#pragma once
+
+#include <algorithm>
+#include <cstdint>
+#include <map>
+#include <optional>
+#include <set>
+
+namespace hansa::kubernetes {
+
+// By the hash of each file's path: its size, if it has just arrived.
+using StateFiles = std::map<std::size_t, std::optional<std::uint64_t>>;
+
+class ShardSize {
+ public:
+  static constexpr double tolerance = 4;
+
+  void add(std::size_t path, std::uint64_t bytes) {
+    paths_.insert(path);
+    ++saves_;
+    largest_ = std::max(largest_, bytes);
+  }
+  // Its largest new file, as a multiple of the one in its last shard.
+  double growth() const { return saves_ == 0 ? 0 : static_cast<double>(largest_) / static_cast<double>(last_largest_); }
+  // `growth_max`: among all pods.
+  bool is_partial(double growth_max) const {
+    return saves_ < fewest_files_ || tolerance * growth() < std::max(growth_max, 1.0);
+  }
+  // It has become part of a checkpoint.
+  void settle() {
+    if (saves_ == 0) return;
+    fewest_files_ = fewest_files_ == 0 ? paths_.size() : std::min(fewest_files_, paths_.size());
+    last_largest_ = largest_;
+    largest_ = small_bytes;
+    saves_ = 0;
+    paths_.clear();
+  }
+
+ private:
+  static constexpr std::uint64_t small_bytes = 1024;  // smaller files count as this
+
+  std::set<std::size_t> paths_;
+  std::size_t saves_ = 0, fewest_files_ = 0;
+  std::uint64_t largest_ = small_bytes, last_largest_ = small_bytes;
+};
+
+}  // namespace hansa::kubernetes
