@@ -183,6 +183,7 @@ class Market {
     Duration behind{0};  // the jobs that took the same offer before it
   };
   void close(Now now, CallId id, Effects& out);
+  void explain_again(const Call& call, const OrderGroup& group);
   void note_calls_in_vain(Instant now, const Call& call, OrderGroup& group) const;
   bool is_overtaken(const Call& call, const AskedSite& asked) const;
   std::vector<Standing> standings(Instant now, const Call& call) const;

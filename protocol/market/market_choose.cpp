@@ -11,6 +11,13 @@ bool is_alive(const AskedSite& asked, const MarketOptions& options, Instant now)
   return asked.received + asked.bid->valid_for >= now + options.bid_life_min;
 }
 
+bool has_new_kind_of_decline(const Explanation& now, const Explanation& before) {
+  return std::ranges::any_of(now.sites, [&](const ExplainedSite& site) {
+    const auto is_alike = [&](const ExplainedSite& earlier) { return earlier.reason.code == site.reason.code; };
+    return site.part == Part::declined && std::ranges::none_of(before.sites, is_alike);
+  });
+}
+
 }  // namespace
 
 void Market::quote(Now now, QuoteId id, const Shared<JobRequest>& request, const std::optional<HomeOffer>& home,
@@ -38,7 +45,9 @@ void Market::close(Now now, CallId id, Effects& out) {
     note_calls_in_vain(now.instant, call, *group);
     const auto awards =
         call.compares_all ? choose_by_figure(now.instant, call, bids) : choose(now.instant, call, *group, bids);
-    group->explanation = explain(now, call, bids, how_of(now.instant, call, bids));
+    const auto before = std::exchange(group->explanation, explain(now, call, bids, how_of(now.instant, call, bids)));
+    if (!group->can_stay && awards.empty() && before && has_new_kind_of_decline(*group->explanation, *before))
+      explain_again(call, *group);
     if (awards.size() == call.jobs.size()) {
       group->asked_at = Instant::min();  // there may be more where this came from
     } else {
@@ -50,6 +59,14 @@ void Market::close(Now now, CallId id, Effects& out) {
     decide(now.instant, call, *group, awards);
   }
   release_unused(call, bids, out);
+}
+
+// Jobs without a place would keep the reasons of their first call, however long they wait.
+void Market::explain_again(const Call& call, const OrderGroup& group) {
+  for (const auto& job : call.jobs) {
+    if (const auto* entry = book_.find(job); entry != nullptr && !entry->is_fresh && entry->group == group.id)
+      verdicts_.push_back({.job = job, .kind = VerdictKind::nothing, .explanation = group.explanation});
+  }
 }
 
 void Market::note_calls_in_vain(Instant now, const Call& call, OrderGroup& group) const {

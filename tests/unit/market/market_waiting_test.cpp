@@ -29,6 +29,17 @@ TEST_F(Waiting, IsAskedForWhenGossipCrossesItsNeed) {
   EXPECT_TRUE(verdict.was_at_home);
 }
 
+TEST_F(Waiting, InNoQueueAJobIsToldOnceWhyASiteThatCameLaterDeclines) {
+  place(1, gpus(8), std::nullopt);
+  tick(0);
+  EXPECT_EQ(only_verdict().explanation->how.code, ReasonCode::nobody_to_ask);
+  site("a", 4, 0, 7'200);
+  hear("a", Decline{.call = call_in(better_news(5'000)).call, .reason = DeclineReason::policy});
+  EXPECT_EQ(only_verdict().explanation->sites.at(0).part, Part::declined);
+  hear("a", Decline{.call = call_in(tick(60'000)).call, .reason = DeclineReason::policy});
+  EXPECT_TRUE(market.take_verdicts().empty());
+}
+
 TEST_F(Waiting, InNoQueueTheJobOfALighterUserAsksBeforeAnEarlierFlood) {
   site("a", 4, 0, 7'200);
   for (const std::string user : {"flood", "bo"}) {
