@@ -27,6 +27,12 @@
 
 namespace hansa {
 
+// What the offers for one job are measured by, so that the unit of money does not matter.
+struct CostBasis {
+  double cost = 0;       // in millionths: an offer that costs more has to end sooner in proportion; 0: none has to
+  Duration gain_min{0};  // that an offer with a price must bring, since a free one is at hand
+};
+
 // One way to place a job: what a site offers, or what this site itself expects.
 struct Option {
   SiteName site;
@@ -43,6 +49,7 @@ struct Option {
   Energy energy_per_hour{};      // of the whole shape
   bool deferred = false;         // `start` is a later hour, not the end of a queue
   Duration time_left = forever;  // until the job's deadline
+  CostBasis basis{};
 };
 
 // How long the job runs there if it takes all that its time limit allows.

@@ -1,6 +1,7 @@
 #include "protocol/market/aims.hpp"
 
 #include <algorithm>
+#include <limits>
 
 namespace hansa {
 namespace {
@@ -23,6 +24,7 @@ double speed_of_compute(double tflops, double pflops) {
 
 Option Aims::applied(Option option, Instant now, const JobRequest& request, const std::string& pool,
                      const std::string& model) const {
+  option.basis = basis;
   if (ends_by < end_of_time) option.time_left = ends_by - now;
   if (!speeds.empty()) {
     const Pool named{.name = pool, .model = model};
@@ -33,6 +35,34 @@ Option Aims::applied(Option option, Instant now, const JobRequest& request, cons
     option.speed = speed_of_compute(option.tflops, request.resources.pflops);
   }
   return option;
+}
+
+CostBasis cost_basis_of(const Score& score, const JobRequest& request, std::vector<Option> offers,
+                        const std::optional<Option>& home, Duration gain_min) {
+  if (home) offers.push_back(*home);
+  if (std::ranges::none_of(offers, [](const Option& offer) { return offer.price_per_hour > 0; })) return {};
+  const auto cost_of = [&](const Option& offer) {
+    return static_cast<double>(figures_of(offer, request).cost.millionths);
+  };
+  const auto time_of = [&](Option offer) {
+    offer.basis = {};
+    return score.card(offer, request).total();
+  };
+  CostBasis basis;
+  auto time_to_beat = std::numeric_limits<double>::infinity(), best = time_to_beat;
+  for (const auto& offer : offers) {
+    if (cost_of(offer) > 0) continue;
+    basis.gain_min = gain_min;
+    time_to_beat = std::min(time_to_beat, time_of(offer) - seconds(gain_min));
+  }
+  for (const auto& offer : offers) {
+    const auto cost = cost_of(offer), time = time_of(offer);
+    if (cost <= 0 || time >= time_to_beat || cost * time >= best) continue;
+    best = cost * time;
+    basis.cost = cost;
+  }
+  if (home && cost_of(*home) > 0 && (basis.cost == 0 || cost_of(*home) < basis.cost)) basis.cost = cost_of(*home);
+  return basis;
 }
 
 Instant instant_of(Now now, WallTime time) {

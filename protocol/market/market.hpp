@@ -96,6 +96,9 @@ class Market {
   Aims aims_of(Now now, const JobRequest& request) const;
   Option home_option(Instant now, const JobRequest& request, const HomeOffer& home, const Aims& aims) const;
   OfferRank total_at_home(Instant now, const JobRequest& request, const HomeOffer& home, const Aims& aims) const;
+  // Whether the job would rather wait in `queue` than pay what `offer` asks.
+  bool is_too_dear(Instant now, const JobRequest& request, const HomeOffer& offer, const HomeOffer& queue,
+                   Aims aims) const;
   // The earliest start of the job, if by all digests and `own` it may miss its deadline.
   std::optional<Duration> late_start(Now now, const JobRequest& request, const std::vector<HomeOffer>& own) const;
 
@@ -119,11 +122,11 @@ class Market {
   struct Candidate {
     Option option;
     Outlook outlook;
-    ScoreCard card;
     OfferRank total;
     std::size_t data_steps = 0;
     std::size_t pools = 1;  // that fit
     double list_price = 0;  // the lowest among those
+    OfferRank at_best{};    // if it bids less than its list price
   };
   struct Survey {
     std::vector<Candidate> candidates;  // by site
@@ -136,7 +139,10 @@ class Market {
   Survey survey(Now now, const JobRequest& request, const std::optional<HomeOffer>& home, const JobId* sole_job) const;
   std::optional<Reason> why_not_asked(Instant now, const CapacityView::Site& site, const JobRequest& request,
                                       const JobId* sole_job) const;
-  void score_candidates(Instant now, const JobRequest& request, Survey& survey) const;
+  void set_basis(Instant now, const JobRequest& request, std::vector<Option> offers,
+                 const std::optional<HomeOffer>& home, Aims& aims) const;
+  void score_candidates(Instant now, const JobRequest& request, const std::optional<HomeOffer>& home,
+                        Survey& survey) const;
   void leave_out(Survey& survey, ExplainedSite site) const;
   void keep_best(Survey& survey, std::size_t count, const OfferRank& total_max);
   Call& open_call(Now now, Call call, Survey survey, Effects& out);
@@ -186,14 +192,14 @@ class Market {
   void explain_again(const Call& call, const OrderGroup& group);
   void note_calls_in_vain(Instant now, const Call& call, OrderGroup& group) const;
   bool is_overtaken(const Call& call, const AskedSite& asked) const;
-  std::vector<Standing> standings(Instant now, const Call& call) const;
+  std::vector<Standing> standings(Instant now, Call& call) const;
   Standing* best_for(Instant now, const JobId& job, bool only_at_once, std::vector<Standing>& standings) const;
   std::vector<Taken> choose(Instant now, const Call& call, const OrderGroup& group, std::vector<Standing>& bids);
   static HomeOffer promise_of(Instant now, const Taken& taken);
   Verdict verdict_on(Instant now, const Taken& taken, const OrderGroup& group);
   void decide(Instant now, const Call& call, OrderGroup& group, const std::vector<Taken>& awards);
   void release_unused(const Call& call, const std::vector<Standing>& standings, Effects& out);
-  void finish_quote(Now now, const Call& call);
+  void finish_quote(Now now, Call& call);
 
   // market_compare.cpp: jobs that rank by cost or CO2, and are in no queue yet.
   static void compare_all(Call& call);

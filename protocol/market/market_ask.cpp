@@ -78,21 +78,43 @@ Market::Survey Market::survey(Now moment, const JobRequest& request, const std::
                     .region = site.record.region,
                     .expected_delay = delay};
       const auto data_steps = dataset_steps(site.record.datasets, request.wishes);
-      survey.candidates.push_back({std::move(option), std::move(outlook), {}, {}, data_steps});
+      survey.candidates.push_back({std::move(option), std::move(outlook), {}, data_steps});
     }
   }
-  score_candidates(now, request, survey);
+  score_candidates(now, request, home, survey);
   return survey;
 }
 
+void Market::set_basis(Instant now, const JobRequest& request, std::vector<Option> offers,
+                       const std::optional<HomeOffer>& home, Aims& aims) const {
+  const auto at_home = home ? std::optional(home_option(now, request, *home, aims)) : std::nullopt;
+  aims.basis = cost_basis_of(score_, request, std::move(offers), at_home, options_.paid_gain_min);
+}
+
+bool Market::is_too_dear(Instant now, const JobRequest& request, const HomeOffer& offer, const HomeOffer& queue,
+                         Aims aims) const {
+  const auto by_time = total_at_home(now, request, offer, aims);
+  set_basis(now, request, {home_option(now, request, offer, aims)}, queue, aims);
+  const auto weighed = total_at_home(now, request, offer, aims);
+  return weighed > by_time && weighed >= total_at_home(now, request, queue, aims);
+}
+
 // Keeps the best pool of each site.
-void Market::score_candidates(Instant now, const JobRequest& request, Survey& survey) const {
+void Market::score_candidates(Instant now, const JobRequest& request, const std::optional<HomeOffer>& home,
+                              Survey& survey) const {
+  std::vector<Option> offers;
+  offers.reserve(survey.candidates.size() + 1);
+  for (auto& each : survey.candidates) {
+    each.option = survey.aims.applied(std::move(each.option), now, request, each.outlook.pool, each.outlook.model);
+    each.total = each.at_best = score_.card(each.option, request).rank();
+    offers.push_back(each.option);
+  }
+  set_basis(now, request, std::move(offers), home, survey.aims);
   std::vector<Candidate> best;
   for (auto& candidate : survey.candidates) {
     const auto& outlook = candidate.outlook;
-    candidate.option = survey.aims.applied(std::move(candidate.option), now, request, outlook.pool, outlook.model);
-    candidate.card = score_.card(candidate.option, request);
-    candidate.total = candidate.card.rank();
+    candidate.option.basis = survey.aims.basis;
+    if (outlook.price_per_hour > 0) candidate.total = score_.card(candidate.option, request).rank();
     candidate.list_price = outlook.price_per_hour;
     if (best.empty() || best.back().option.site != candidate.option.site) {
       best.push_back(std::move(candidate));
@@ -100,6 +122,7 @@ void Market::score_candidates(Instant now, const JobRequest& request, Survey& su
     }
     candidate.pools = ++best.back().pools;
     candidate.list_price = best.back().list_price = std::min(candidate.list_price, best.back().list_price);
+    candidate.at_best = best.back().at_best = std::min(candidate.at_best, best.back().at_best);
     if (candidate.total < best.back().total) best.back() = std::move(candidate);
   }
   survey.candidates = std::move(best);
@@ -120,7 +143,7 @@ void Market::keep_best(Survey& survey, std::size_t count, const OfferRank& total
   for (const auto& [total, index] : order) {
     auto& candidate = survey.candidates[index];
     ExplainedSite line{.site = candidate.option.site};
-    if (candidate.total >= total_max) {
+    if (candidate.at_best >= total_max) {
       line.reason = ReasonCode::no_gain_expected;
     } else if (kept.size() >= count) {
       line.reason = ReasonCode::others_better;

@@ -36,7 +36,7 @@ void Market::quote(Now now, QuoteId id, const Shared<JobRequest>& request, const
 
 void Market::close(Now now, CallId id, Effects& out) {
   const auto node = calls_.extract(id);
-  const auto& call = node.mapped();
+  auto& call = node.mapped();
   calls_by_end_.erase({call.deadline, id});
   for (const auto& asked : call.asked) capacity_.give_back(asked.site, asked.expected_pool, asked.expected_units);
   if (call.quote) return finish_quote(now, call);
@@ -169,8 +169,8 @@ bool Market::is_overtaken(const Call& call, const AskedSite& asked) const {
   return queued != queued_at_.end() && call.id <= queued->second;
 }
 
-// The offers that may be taken up, best first.
-std::vector<Market::Standing> Market::standings(Instant now, const Call& call) const {
+// The offers that may be taken up, best first. They become the basis of the call's aims.
+std::vector<Market::Standing> Market::standings(Instant now, Call& call) const {
   std::vector<Standing> found;
   std::vector<Option> options;
   for (const auto& site : call.asked) {
@@ -185,6 +185,8 @@ std::vector<Market::Standing> Market::standings(Instant now, const Call& call) c
     found.emplace_back().own = &call.own[i];
     options.push_back(home_option(now, *call.request, call.own[i], call.aims));
   }
+  set_basis(now, *call.request, options, call.home, call.aims);
+  for (auto& option : options) option.basis = call.aims.basis;
   std::vector<Standing> standings;
   for (auto& ranked : rank(score_, *call.request, options)) {
     const auto& whose = found[ranked.option];
@@ -204,7 +206,7 @@ Market::Standing* Market::best_for(Instant now, const JobId& job, bool only_at_o
 }
 
 // Nothing was held, so nothing is chosen in earnest: it marks what an award would have gone to.
-void Market::finish_quote(Now now, const Call& call) {
+void Market::finish_quote(Now now, Call& call) {
   auto bids = standings(now.instant, call);
   if (call.compares_all) {
     take_best(now.instant, call, {}, bids);

@@ -208,7 +208,7 @@ std::vector<JobId> Market::who_could_gain(Instant now, const OrderGroup& group, 
   std::vector<JobId> jobs;
   if (survey.candidates.empty()) return jobs;
   auto best = worst_rank;
-  for (const auto& candidate : survey.candidates) best = std::min(best, candidate.total);
+  for (const auto& candidate : survey.candidates) best = std::min(best, candidate.at_best);
   const bool has_room = std::any_of(survey.candidates.begin(), survey.candidates.end(),
                                     [](const Candidate& each) { return each.outlook.at_once > 0; });
   auto worst_at_home = best_rank;

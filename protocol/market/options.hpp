@@ -42,6 +42,8 @@ struct MarketOptions {
   // jobs for less. Sane: 1 s–10 min.
   Duration margin = std::chrono::seconds(3);
   std::uint32_t margin_doublings_max = 10;
+  // What an offer with a price must gain over a free one, beyond that. Sane: 0–2 h.
+  Duration paid_gain_min = std::chrono::seconds(30);
 
   // How often a job is taken out of a queue for another one. The last time only for a start at once.
   std::uint32_t moves_max = 2;

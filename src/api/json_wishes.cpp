@@ -11,6 +11,7 @@ namespace hansa::gateway {
 
 Reason read_prefer(const json& value, PlacementWishes& into) {
   into.greenest = value == "greenest";
+  into.names_fastest = value == "fastest";
   for (const auto choice : {Prefer::fastest, Prefer::cheapest, Prefer::local}) {
     if (value != std::string(to_word(choice))) continue;
     into.prefer = choice;

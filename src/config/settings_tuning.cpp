@@ -70,6 +70,11 @@ std::vector<Setting> tuning_settings() {
            "A job moves to another site only if it would start there at least this much sooner, transfer included. A "
            "larger value keeps jobs at home; 0 moves them for no gain."},
           HANSA_AT(placement.margin), Milliseconds(0), Milliseconds(86'400'000)),
+      duration_setting<std::chrono::seconds>({"placement", "paid_gain_min_s",
+                                              "With the score balanced, a job leaves a free place for one that costs "
+                                              "money only if it would end at least this much sooner."},
+                                             HANSA_AT(placement.paid_gain_min), std::chrono::seconds(0),
+                                             std::chrono::seconds(2'592'000)),
       number_setting({"placement", "fan_out", "The most sites that are asked for bids at once."},
                      HANSA_AT(placement.fan_out), 1, 64),
       duration_setting<Milliseconds>({"placement", "answer_by_ms",

@@ -80,6 +80,7 @@ struct PlacementConfig {
   std::string order = "short-first";
   bool fair_shares = true;
   Duration margin = std::chrono::seconds(5);
+  Duration paid_gain_min = std::chrono::seconds(30);
   std::uint32_t fan_out = 8;
   Duration answer_by = std::chrono::milliseconds(200);
   Duration call_again = std::chrono::seconds(2);

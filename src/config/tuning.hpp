@@ -22,6 +22,7 @@ inline ControllerOptions tuned_controller(const SiteConfig& config) {
   options.market.fanout = config.placement.fan_out;
   options.market.answer_by = config.placement.answer_by;
   options.market.margin = config.placement.margin;
+  options.market.paid_gain_min = config.placement.paid_gain_min;
   options.market.call_interval = config.placement.call_again;
   options.bid_hold = config.placement.bid_hold;
   options.bid_valid = config.placement.bid_valid;

@@ -47,7 +47,7 @@ OptionValues repeat_labels(const JobRequest& request, const JobPayload&) {
 }
 
 OptionValues repeat_prefer(const JobRequest& request, const JobPayload&) {
-  if (!request.wishes.greenest && request.wishes.prefer == Prefer::fastest) return {};
+  if (!request.wishes.greenest && !request.wishes.names_fastest && request.wishes.prefer == Prefer::fastest) return {};
   return {std::string(request.wishes.greenest ? "greenest" : to_word(request.wishes.prefer))};
 }
 

@@ -236,7 +236,7 @@ const SubmitOption settings[] = {
          "repeatable")},
      add_mount,
      repeat_mounts},
-    {{"prefer", 0, "WISH", N_("fastest (default), cheapest, greenest or local")},
+    {{"prefer", 0, "WISH", N_("fastest, cheapest, greenest or local; the default weighs time against cost")},
      [](const std::string& v, SubmitForm& f) {
        return one_of(v, {"fastest", "cheapest", "local", "greenest"}, f.prefer);
      },

@@ -105,6 +105,7 @@ JobRequest request_of(const Trace& trace, std::size_t index, WallTime now) {
   wishes.prefer = job.wish == Wish::cheapest ? Prefer::cheapest
                   : job.wish == Wish::local  ? Prefer::local
                                              : Prefer::fastest;
+  wishes.names_fastest = job.wish == Wish::fastest;
   wishes.greenest = job.wish == Wish::greenest;
   wishes.region = job.region;
   wishes.within = lasting(job.within_ms / 1'000);

@@ -126,6 +126,7 @@ export const chinese: typeof english = {
   anyModel: "不限",
   limit: "时限（如 2小时）",
   prefer: "优先选择",
+  balanced: "兼顾时间与费用",
   fastest: "最快开始",
   cheapest: "价格最低",
   local: "本站",

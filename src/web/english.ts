@@ -124,6 +124,7 @@ export const english = {
   anyModel: "Any",
   limit: "Time limit (30m, 2h)",
   prefer: "Prefer",
+  balanced: "Time and cost in balance",
   fastest: "Soonest",
   cheapest: "Cheapest",
   local: "This site",

@@ -65,6 +65,7 @@ struct PlacementWishes {
   WallTime deadline = {};  // for the job's end, by its origin's clock
   // Slurm's meaning of a deadline: the job waits for no price, and is removed if it has not started by then.
   WallTime start_by = {};
+  bool names_fastest = false;  // its user wrote the word, which is also the default of `prefer`
 
   // It may wait for a cheaper or greener hour.
   bool is_patient() const { return deadline.known() && !start_by.known() && prefer != Prefer::local; }
@@ -74,7 +75,7 @@ struct PlacementWishes {
   bool tells_pools_apart() const { return ranks_by_figure() || !speeds.empty(); }
 
   HANSA_FIELDS(prefer, region, within, sites, excluded, datasets, appended_group, host_labels, appended_group, greenest,
-               speeds, deadline, start_by)
+               speeds, deadline, start_by, appended_group, names_fastest)
   bool operator==(const PlacementWishes&) const = default;
 };
 

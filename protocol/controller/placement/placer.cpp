@@ -254,7 +254,8 @@ bool Placer::take_back(Now now, const Origin::Job& job, const HomeOffer& queue, 
   const auto total = [&](const HomeOffer& offer) { return market_.total_at_home(now.instant, request, offer, aims); };
   const bool is_better = request.wishes.tells_pools_apart() ? total(*home) < total(queue)
                                                             : home->preference == 0 && speed(*home) >= speed(queue);
-  if (!is_better || !billing_.funding.covers(now, id, *home)) return false;
+  if (!is_better || market_.is_too_dear(now.instant, request, *home, queue, aims)) return false;
+  if (!billing_.funding.covers(now, id, *home)) return false;
   billing_.funding.move(now, id, *home, out);
   // It asks everybody again, and that site may promise once more what it has not kept.
   if (!queue.site.empty() && total(queue).drawback >= Drawback::unreliable) market_.failed(now.instant, id, queue.site);

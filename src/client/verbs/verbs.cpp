@@ -167,7 +167,7 @@ const Option template_options[] = {
     {"account", 'A', "NAME", N_("the budget that pays for the job (default: your default budget)")},
     {"time", 't', "TIME", N_("time limit (default: that of the template)")},
     {"sites", 0, "SITE[,SITE…]", N_("only these sites")},
-    {"prefer", 0, "WISH", N_("fastest (default), cheapest, greenest or local")},
+    {"prefer", 0, "WISH", N_("fastest, cheapest, greenest or local; the default weighs time against cost")},
     {"test-only", 0, "", N_("submit nothing; print which sites offer to run the job, when and at what price")},
     {"parsable", 0, "", N_("print only the job's id")},
     {"wait", 'W', "", N_("wait until the job has ended, and exit with its exit code")},

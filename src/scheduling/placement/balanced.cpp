@@ -1,5 +1,6 @@
-// balanced: when the job would be done, with a mild eye on the price and on the order of the user's list of models.
+// balanced: when the job would be done, weighed against its cost, with a mild eye on the user's order of models.
 //
+// An offer that costs twice as much must end the job in half the time. With --prefer fastest the price counts little.
 // --prefer local keeps the job at home unless another site ends it sooner by an hour, and then near by.
 #include "src/scheduling/placement/scores.hpp"
 #include "src/scheduling/placement/terms.hpp"
@@ -7,7 +8,7 @@
 namespace hansa {
 namespace {
 
-// Seconds that one unit of money is worth. Raising it sends jobs to cheaper sites that start later.
+// Seconds that one unit of money is worth with --prefer fastest.
 constexpr double money_seconds = 1;
 // What one step down the user's list of models counts. Raising it waits longer for the wanted model.
 constexpr double preference_step_seconds = 60;
@@ -19,19 +20,27 @@ class Balanced final : public Score {
  public:
   std::string_view name() const override { return "balanced"; }
   std::string_view summary() const override {
-    return "the earliest expected end; the price and the order of the requested models count a little";
+    return "the time to the expected end, weighed against the cost; the order of the requested models counts a little";
   }
 
   ScoreCard card(const Option& option, const JobRequest& request) const override {
     if (request.wishes.ranks_by_figure()) return card_by_figure(option, request);
     ScoreCard card{{start_term(option), reputation_term(option), transfer_term(option), run_term(option, request)}};
-    card.terms.push_back({"price", money_seconds * expected_cost(option, request)});
+    card.terms.push_back({"price", price(option, request, card.total())});
     card.terms.push_back({"preference", preference_step_seconds * static_cast<double>(option.preference)});
     if (request.wishes.prefer == Prefer::local) card.terms.push_back({"distance", distance(option)});
     return card;
   }
 
  private:
+  static double price(const Option& option, const JobRequest& request, double seconds_to_end) {
+    if (request.wishes.names_fastest) return money_seconds * expected_cost(option, request);
+    const auto cost = static_cast<double>(figures_of(option, request).cost.millionths);
+    if (cost <= 0) return 0;
+    const auto share_added = option.basis.cost > 0 ? std::max(0.0, cost / option.basis.cost - 1) : 0;
+    return seconds(option.basis.gain_min) + share_added * seconds_to_end;
+  }
+
   static double distance(const Option& option) {
     if (option.is_self) return 0;
     return away_seconds_local + rtt_ms_seconds_local * 1000 * seconds(option.rtt);

@@ -23,8 +23,8 @@ function models(chosen: string): string[][] {
 
 // With a deadline the site takes the cheapest offer that is in time.
 function preferences(_: string, script: string): string[][] {
-  const usual = t(option(script, "deadline") ? "cheapestInTime" : "fastest");
-  return [["", usual], ...["cheapest", "greenest", "local"].map((each) => [each, word(each)])];
+  const usual = t(option(script, "deadline") ? "cheapestInTime" : "balanced");
+  return [["", usual], ...["fastest", "cheapest", "greenest", "local"].map((each) => [each, word(each)])];
 }
 
 // By name or by title.

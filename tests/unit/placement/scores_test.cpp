@@ -25,6 +25,7 @@ void expect_order(std::string_view name, const std::vector<Case>& cases) {
     JobRequest request;
     request.resources.time_limit = hours(2);
     request.wishes.prefer = prefer;
+    request.wishes.names_fastest = prefer == Prefer::fastest;
     const std::vector<Option> options{worse, better};
     EXPECT_EQ(rank(*score, request, options).front().option, 1u) << name << ": " << why;
   }
@@ -40,7 +41,7 @@ TEST(Balanced, LooksAtTheExpectedEnd) {
        {"peak speed promises nothing", {.start = minutes(0), .tflops = 312}, {.start = minutes(1), .tflops = 50'000}}});
 }
 
-TEST(Balanced, MindsPriceAndTheUsersListMildly) {
+TEST(Balanced, WithTheWishFastestMindsPriceAndTheUsersListMildly) {
   expect_order("balanced",
                {{"the cheaper of equals", {.price_per_hour = 10}, {.price_per_hour = 20}},
                 {"but time is worth more", {.price_per_hour = 60}, {.start = minutes(2), .price_per_hour = 10}},
