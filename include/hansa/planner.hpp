@@ -62,6 +62,16 @@ struct Estimate {
   Instant order{};  // its place in line, as a time; the same for all where a planner does not say
 };
 
+// Nodes that no run may use between two instants.
+struct ClosedNodes {
+  std::string pool;
+  std::vector<std::uint32_t> nodes;
+  Instant from;
+  Instant until;
+
+  bool operator==(const ClosedNodes&) const = default;
+};
+
 class Planner {
  public:
   virtual ~Planner() = default;
@@ -88,6 +98,9 @@ class Planner {
   // What a batch system says of its nodes and its queue; only planners for backends with a queue of their own listen.
   // If it offers other pools, they replace pools(): runs keep their places, and all holds end.
   virtual void learn(const LoadReported& /*load*/, Instant /*now*/) {}
+
+  // Replaces the earlier ones. Nothing starts or is held there whose time limit reaches into their time.
+  virtual void close_nodes(const std::vector<ClosedNodes>& /*closed*/) {}
 
   // A run came to its own end after so long.
   virtual void learn_run_time(const JobRequest& /*request*/, Duration /*elapsed*/) {}

@@ -2,6 +2,7 @@
 #pragma once
 
 #include "hansa/types/platform_user.hpp"
+#include "messages/requests.hpp"
 #include "protocol/billing/billing.hpp"
 
 namespace hansa::billing {
@@ -46,6 +47,11 @@ struct CallHandler {
   Status operator()(const AddVoucher& call);
   Status operator()(const WithdrawVoucher& call);
   Status operator()(const ListVouchers& call);
+
+  template <class Call>
+  Status operator()(const Call&) {
+    return internal_error(ReasonCode::call_not_handled);
+  }
 
  private:
   Status apply(const SetBudget& call);

@@ -10,6 +10,7 @@ namespace hansa {
 
 // The label of sites that answer AskCharges. A restored origin waits only for these.
 inline constexpr std::string_view charges_label = "hansa:charges";
+inline constexpr std::string_view rentals_label = "hansa:rentals";
 
 struct BillingOptions {
   std::string currency;                 // empty: not named

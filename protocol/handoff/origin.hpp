@@ -204,6 +204,11 @@ class Origin {
   // --- Views.
   const Job* find(const JobId& id) const;
   const Jobs& jobs() const { return jobs_; }
+  // For a rental, whose days are billed like the tasks of a job.
+  std::uint64_t take_number(Effects& out) {
+    out.persist.emplace_back(PutFact{"job_number", ++last_number_});
+    return last_number_;
+  }
   std::uint64_t last_number() const { return last_number_; }
   // A number may be that of a task (job_number.hpp).
   std::optional<JobId> resolve(std::uint64_t number, std::int32_t task) const;

@@ -32,6 +32,16 @@ struct OpenRun {
   bool operator==(const OpenRun&) const = default;
 };
 
+// The rentals between two sites (docs/protocol/10-rentals.md).
+struct RentalNews {
+  bool listed = false;
+  std::vector<ContentHash> held{};               // of each contract with its acts, ascending
+  std::vector<Shared<std::string>> contracts{};  // some that the receiver lacks
+
+  HANSA_FIELDS(listed, held, contracts)
+  bool operator==(const RentalNews&) const = default;
+};
+
 // A part of one list. Its values (hansa/types/charges.hpp) travel encoded, as they are hashed and kept.
 struct Charges {
   static constexpr std::uint8_t tag = 64;
@@ -49,8 +59,10 @@ struct AskCharges {
   std::vector<ListHead> heads;
   std::vector<RunKey> runs;  // the sender still has money set aside for these
   StoreId restored;          // the sender's new store: it asks for the open runs of its former ones
+  Shared<RentalNews> rentals{};
+  bool leaves = false;  // the sender asks for its last bills
 
-  HANSA_FIELDS(heads, runs, restored)
+  HANSA_FIELDS(heads, runs, restored, appended_group, rentals, leaves)
   bool operator==(const AskCharges&) const = default;
 };
 
@@ -61,8 +73,10 @@ struct ChargesAck {
   StoreId restored;          // as asked, if `open` is complete
   std::vector<OpenRun> open;
   std::string legal_name;  // of the sender's owner
+  Shared<RentalNews> rentals{};
+  bool billed = false;  // answers `leaves`
 
-  HANSA_FIELDS(heads, over, restored, open, legal_name)
+  HANSA_FIELDS(heads, over, restored, open, legal_name, appended_group, rentals, billed)
   bool operator==(const ChargesAck&) const = default;
 };
 

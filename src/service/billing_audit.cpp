@@ -81,6 +81,21 @@ struct BillingActs {
         billing::format_percent(voucher) + " % up to " + format_money(voucher.cap) + " a year, by " + voucher.city);
   }
   Note operator()(const WithdrawVoucher& call) const { return note("voucher-withdraw", call.id, ""); }
+  Note operator()(const ImportBill& call) const {
+    const auto& text = call.bill.text.value;
+    return note("bill-import", text.list.host.value + "-" + text.list.origin.value, format_month(text.month));
+  }
+  Note operator()(const OfferRental& call) const {
+    return note("rental-offer", call.renter.value,
+                std::to_string(call.nodes) + " nodes of " + call.pool + " for " + std::to_string(call.days) +
+                    " days from " + call.from + " at " + format_amount(call.price));
+  }
+  Note operator()(const AcceptRental& call) const {
+    const auto& company = call.organisation;
+    return note("rental-accept", call.name, company.empty() ? call.budget : billing::budget_of(company, call.budget));
+  }
+  Note operator()(const EndRental& call) const { return note("rental-end", call.name, ""); }
+  Note operator()(const ListRentals&) const { return std::nullopt; }
   Note operator()(const ShowBalance&) const { return std::nullopt; }
   Note operator()(const ListVouchers&) const { return std::nullopt; }
   Note operator()(const ListBudgets&) const { return std::nullopt; }

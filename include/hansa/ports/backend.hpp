@@ -170,6 +170,8 @@ struct LoadReported {
     bool foreign = false;
     Allocation allocation;
     Instant end = end_of_time;
+    std::string reservation = {};  // its name, if it is one
+    bool is_down = false;          // the node takes no job
 
     bool operator==(const Use&) const = default;
   };
@@ -257,6 +259,8 @@ struct BackendAbilities {
   GuestNetwork usual_network = GuestNetwork::host;  // of guests for which policy names none
   bool guards_cluster = false;                      // a guest that needs_cluster() must have the right to it
   bool filters_calls = false;                       // of guests, who then make no containers
+  std::string reserves_for =
+      {};  // the accounts that a reservation of Slurm must admit; empty: there are no reservations
 
   bool offers(GuestNetwork network) const {
     return network == GuestNetwork::host || std::find(networks.begin(), networks.end(), network) != networks.end();

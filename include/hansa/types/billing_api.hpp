@@ -11,6 +11,7 @@
 
 #include "hansa/types/api.hpp"
 #include "hansa/types/charges.hpp"
+#include "hansa/types/lending/rental.hpp"
 #include "hansa/types/vouchers.hpp"
 
 namespace hansa {
@@ -123,6 +124,11 @@ struct RecordPayment {
   std::optional<Amount> amount;  // else all that is open
   std::string reference;
 };
+// From a file of the other site, with all its charges.
+struct ImportBill {
+  Bill bill;
+  std::vector<SignedCharge> charges;
+};
 // Answered with BillingReport::lists too.
 struct ListBills {
   std::string bill;  // empty: all
@@ -151,6 +157,7 @@ struct CreditView {
   Amount unpaid;
   Amount live;  // the most that its runs here can still cost
   std::optional<Amount> limit;
+  bool is_gone = false;  // it is no peer of this site any more
 };
 
 // --- Organisations. Each call is answered like ShowBalance. Budgets go by their names within the organisation. -------
@@ -218,7 +225,7 @@ struct VoucherView {
 struct BillingRequest {
   std::variant<SetBudget, AddToBudget, WriteOff, ListBudgets, CloseBills, SignBill, ObjectToCharge, CorrectCharge,
                RecordPayment, ListBills, ShowBalance, TopUp, SetOwnBudget, MoveMoney, SetCity, AddVoucher,
-               WithdrawVoucher, ListVouchers>
+               WithdrawVoucher, ListVouchers, ImportBill, OfferRental, AcceptRental, EndRental, ListRentals>
       call;
 };
 
@@ -236,6 +243,7 @@ struct BillingReport {
   std::vector<BudgetMove> moves;
   std::vector<VoucherView> vouchers;
   std::vector<City> cities;
+  std::vector<RentalView> rentals;
 };
 
 template <class Call>

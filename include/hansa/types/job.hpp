@@ -66,6 +66,7 @@ struct PlacementWishes {
   // Slurm's meaning of a deadline: the job waits for no price, and is removed if it has not started by then.
   WallTime start_by = {};
   bool names_fastest = false;  // its user wrote the word, which is also the default of `prefer`
+  std::string rental = {};     // only on its nodes; set in a call for bids and at the host, never in the job itself
 
   // It may wait for a cheaper or greener hour.
   bool is_patient() const { return deadline.known() && !start_by.known() && prefer != Prefer::local; }
@@ -75,7 +76,7 @@ struct PlacementWishes {
   bool tells_pools_apart() const { return ranks_by_figure() || !speeds.empty(); }
 
   HANSA_FIELDS(prefer, region, within, sites, excluded, datasets, appended_group, host_labels, appended_group, greenest,
-               speeds, deadline, start_by, appended_group, names_fastest)
+               speeds, deadline, start_by, appended_group, names_fastest, appended_group, rental)
   bool operator==(const PlacementWishes&) const = default;
 };
 

@@ -68,12 +68,13 @@ struct Terms {
   Duration time_limit{0};
   std::string pool;
   std::string model;
+  std::string rental = {};  // of a rented day, or of a run on rented nodes
 
   bool exists() const { return !pool.empty(); }
   bool involves_money() const { return !price.amount.is_zero() || !price.currency.empty(); }
   Amount most() const { return cost_of(price.amount, units, time_limit); }
 
-  HANSA_FIELDS(price, units, time_limit, pool, model)
+  HANSA_FIELDS(price, units, time_limit, pool, model, appended_group, rental)
   bool operator==(const Terms&) const = default;
 };
 
