@@ -87,6 +87,8 @@ class Policy {
   virtual GuestRights rights_of(const SiteName&, std::string_view user) const {
     return {.may_use_cluster = !is_platform_user(user)};
   }
+  // Whether this user may open streams into their jobs here.
+  virtual bool may_reach(const SiteName&, std::string_view) const { return false; }
   // What a unit of this pool costs per hour when no rule says otherwise.
   virtual double price_of(const Pool& pool) const { return pool.price_per_unit_hour; }
   // What a platform's organisations pay here for a unit and hour, averaged over a run's start and length.

@@ -20,6 +20,7 @@ inline void add_launch_labels(const LaunchOptions& launch, const std::vector<std
     if (is_needed && std::ranges::count(labels, label) == 0) labels.emplace_back(label);
   };
   add(launch.setup && !launch.setup->empty(), setup_label);
+  add(launch.reach || launch.ports, reach_label);
   for (const auto& image : images) {
     add(launch.image_workdir || image.substr(0, image.rfind("@sha256:")).ends_with(".sif"), setup_label);
     add(launch.writes_image, writable_images_label);

@@ -53,7 +53,7 @@ class PolicyReader {
   static bool known(const std::string& name) {
     return name == "guests" || name == "send" || name == "images" || name == "datasets" || name == "environments" ||
            name == "prices" || name == "accounts" || name == "users" || name == "network" || name == "credit" ||
-           name == "weights" || name == "sandbox";
+           name == "weights" || name == "sandbox" || name == "reach";
   }
 
   Status read_table(const std::string& name, const toml::table& table) {
@@ -64,6 +64,7 @@ class PolicyReader {
     if (name == "environments") return keys::read_volume_rule(table, file_, name, rules_.environments);
     if (name == "users") return read_users(table);
     if (name == "network") return keys::read_networks(table, file_, rules_);
+    if (name == "reach") return keys::read_reach(table, file_, rules_);
     if (name == "sandbox") return keys::read_sandbox(table, file_, rules_);
     if (name == "weights") return keys::read_weights(table, file_, rules_.weights);
     if (name == "credit") return keys::read_credit(table, file_, rules_);

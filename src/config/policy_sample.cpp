@@ -86,6 +86,11 @@ std::string_view sample_policy() {
 #unfiltered = ["ana@wujiang"]   # may make namespaces and mounts, as Apptainer does
 #cluster = ["*@wujiang"]        # under Slurm: may have several nodes or PMI, without a sandbox
 
+# Who may enter their own running jobs here, with hansa shell, hansa forward or a notebook. Without it nobody may.
+[reach]
+users = ["*"]
+#except = ["*@taihu"]
+
 # Which data sets and environments guests may bring into this site's cache.
 #[datasets]
 #decide = "accept"              # or "decline"

@@ -1,4 +1,4 @@
-// The tables [network] and [sandbox] of the policy file.
+// The tables [network], [sandbox] and [reach] of the policy file.
 #pragma once
 
 #include "messages/allowed.hpp"
@@ -55,6 +55,11 @@ inline Status read_sandbox(const toml::table& table, const std::string& file, Po
       read_keys(table, file, "[sandbox]", {guests_key("unfiltered", rules.unfiltered), guests_key("cluster", cluster)});
   if (table.contains("cluster")) rules.cluster = cluster;
   return status;
+}
+
+inline Status read_reach(const toml::table& table, const std::string& file, PolicyRules& rules) {
+  return read_keys(table, file, "[reach]",
+                   {guests_key("users", rules.reach_users), guests_key("except", rules.reach_except)});
 }
 
 }  // namespace hansa::policy_keys

@@ -30,6 +30,7 @@ namespace hansa {
 class VolumeHandler;
 
 class ImageAccess;
+class StreamAccess;
 
 // Connections, streams and memory are what all users may hold together; operators have an eighth more (os/shares.hpp).
 struct GatewayLimits {
@@ -85,6 +86,7 @@ struct GatewayOptions {
   gateway::CallerRules callers = {};
   std::vector<std::string> http_hosts = {};       // see is_known_host; empty: any
   std::function<bool(pid_t, uid_t)> is_job = {};  // the socket refuses such a peer; empty: none is
+  StreamAccess* streams = nullptr;                // outlives the gateway; null: no job can be entered
 };
 
 class GatewayServer;

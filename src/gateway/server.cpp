@@ -78,6 +78,7 @@ GatewayServer::GatewayServer(GatewayOptions options, ApiHandler& handler)
                .billing = options_.billing,
                .platform = options_.platform,
                .sign_ins = &sign_ins_,
+               .streams = options_.streams,
                .request_memory_bytes = options_.limits.request_memory_bytes},
       connections_(connection_shares(options_.limits), options_.limits.anonymous_max),
       bodies_(shared_by_users(options_.limits.body_bytes_total_max, options_.limits.user_share_percent)),

@@ -42,7 +42,7 @@ void Engine::run() {
 void Engine::say_goodbye() {
   const auto deadline = Clock::now() + reactor_.goodbye;
   collect_announced();
-  while (!(waiting_[0].empty() && waiting_[1].empty()) && Clock::now() < deadline) turn();
+  while (has_waiting() && Clock::now() < deadline) turn();
   reactor_.ending = true;
 }
 
@@ -61,6 +61,7 @@ void Engine::turn() {
   take_commands();
   collect_announced();
   busy_ = flush(Lane::control);
+  busy_ = flush(Lane::stream) || busy_;
   busy_ = flush(Lane::bulk) || busy_;
   run_timers();
   reactor_.graveyard.clear();
@@ -73,6 +74,7 @@ void Engine::carry_out(Command& command) {
   if (auto* set = std::get_if<SetPeers>(&command)) peers_.set(std::move(set->peers));
   if (auto* cut = std::get_if<CutOff>(&command))
     peers_.cut_off(cut->peer, std::chrono::milliseconds(cut->for_how_long_ms));
+  if (auto* keep = std::get_if<KeepStreamLane>(&command)) peers_.keep_stream_lane(keep->peer, keep->time);
   if (std::holds_alternative<Stop>(command)) stopping_ = true;
 }
 
@@ -93,6 +95,10 @@ bool Engine::flush(Lane lane) {
   return more;
 }
 
+bool Engine::has_waiting() const {
+  return std::ranges::any_of(waiting_, [](const auto& outboxes) { return !outboxes.empty(); });
+}
+
 void Engine::run_timers() {
   if (reactor_.now >= deadline_) {
     peers_.tick();
@@ -102,7 +108,7 @@ void Engine::run_timers() {
 }
 
 int Engine::sleep_ms() const {
-  if (stopping_ || !waiting_[0].empty() || !waiting_[1].empty()) return 1;
+  if (stopping_ || has_waiting()) return 1;
   if (deadline_ == never) return -1;
   const auto left = std::chrono::ceil<std::chrono::milliseconds>(deadline_ - reactor_.now).count();
   return static_cast<int>(std::clamp<long long>(left, 0, 60'000));

@@ -41,6 +41,7 @@ class Engine : public ListenerEvents {
   void carry_out(Command& command);
   void collect_announced();
   bool flush(Lane lane);
+  bool has_waiting() const;
   void run_timers();
   int sleep_ms() const;
 
@@ -49,8 +50,8 @@ class Engine : public ListenerEvents {
   Peers::Listeners listeners_;
   Peers peers_;
   Authenticator authenticator_;
-  std::array<std::set<std::shared_ptr<Outbox>>, 2> waiting_;  // with frames that are not sent yet, by lane
-  bool busy_ = false;                                         // there is more to send at once
+  std::array<std::set<std::shared_ptr<Outbox>>, lane_count> waiting_;  // with frames that are not sent yet, by lane
+  bool busy_ = false;                                                  // there is more to send at once
   Clock::time_point deadline_ = never;
   bool stopping_ = false;
 };

@@ -36,6 +36,7 @@ bool take_frame(std::string_view& rest, std::size_t bytes_max, std::vector<std::
 }  // namespace
 
 std::size_t frame_bytes_max(Lane lane) {
+  if (lane == Lane::stream) return stream_frame_bytes_max;
   return lane == Lane::control ? limits::control_frame_bytes_max : limits::bulk_frame_bytes_max;
 }
 

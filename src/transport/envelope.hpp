@@ -27,6 +27,7 @@ inline constexpr std::uint8_t envelope_version = 1;
 inline constexpr std::size_t packed_bytes_max = 64u << 10;
 // What an envelope and CURVE add to the largest frame, rounded up.
 inline constexpr std::size_t envelope_bytes_max = 256;
+inline constexpr std::size_t stream_frame_bytes_max = 256u << 10;
 
 enum class EnvelopeKind : std::uint8_t { hello = 1, welcome = 2, frames = 3, frame = 4 };
 

@@ -113,24 +113,27 @@ bool Listener::read_message() {
 
 void Listener::take(std::string_view routing_id, zmq::message_t& message) {
   if (const auto run = read_greeting(message.to_string_view(), EnvelopeKind::hello, lane_))
-    return greeted(routing_id, message, *run);
+    return greeted(routing_id, message, lane_, *run);
+  if (const auto run = read_greeting(message.to_string_view(), EnvelopeKind::hello, Lane::stream);
+      run && lane_ == Lane::bulk)
+    return greeted(routing_id, message, Lane::stream, *run);
   const auto it = connections_.find(routing_id);
   if (it == connections_.end()) return refuse(message);
   const std::string user_id = it->second.user_id;  // the connection may be cut while its message is handled
   if (property_of(message, "User-Id") != user_id && message.size() > 0) return refuse(message);
-  events_.on_accepted_message(lane_, user_id, message.to_string_view());
+  events_.on_accepted_message(it->second.lane, user_id, message.to_string_view());
 }
 
-void Listener::greeted(std::string_view routing_id, zmq::message_t& message, Run run) {
+void Listener::greeted(std::string_view routing_id, zmq::message_t& message, Lane lane, Run run) {
   if (connections_.contains(routing_id)) return;
   read_monitor();  // a connection that ended meanwhile must not be taken for a live one
   const int fd = descriptor_of(message);
   if (!open_.contains(fd)) return;
   const std::string id(routing_id), user_id(property_of(message, "User-Id"));
-  connections_[id] = {user_id, fd};
+  connections_[id] = {user_id, fd, lane};
   open_[fd] = true;
-  if (!events_.on_accepted(lane_, user_id, id, run)) return cut(id);
-  zmq::message_t welcome(make_greeting(EnvelopeKind::welcome, lane_, reactor_.run));
+  if (!events_.on_accepted(lane, user_id, id, run)) return cut(id);
+  zmq::message_t welcome(make_greeting(EnvelopeKind::welcome, lane, reactor_.run));
   if (send(id, welcome) != SendResult::sent) shutdown(fd, SHUT_RDWR);
 }
 
@@ -174,9 +177,9 @@ void Listener::forget(const std::vector<std::string>& routing_ids) {
   for (const auto& routing_id : routing_ids) {
     const auto it = connections_.find(routing_id);
     if (it == connections_.end()) continue;
-    const std::string user_id = it->second.user_id;
+    const Connection lost = it->second;
     connections_.erase(it);
-    events_.on_accepted_lost(lane_, user_id);
+    events_.on_accepted_lost(lost.lane, lost.user_id);
   }
 }
 

@@ -43,13 +43,14 @@ class Listener : public Pollable {
   struct Connection {
     std::string user_id;
     int fd = -1;
+    Lane lane = Lane::control;  // the bulk port takes streams too
   };
   using Connections = std::map<std::string, Connection, std::less<>>;
 
   bool read_message();
   bool serve_monitor();
   void take(std::string_view routing_id, zmq::message_t& message);
-  void greeted(std::string_view routing_id, zmq::message_t& message, Run run);
+  void greeted(std::string_view routing_id, zmq::message_t& message, Lane lane, Run run);
   void refuse(zmq::message_t& message);
   void read_monitor();
   void connection_ended(int fd);

@@ -55,6 +55,22 @@ void PeerLane::set_endpoints(std::vector<std::string> endpoints) {
   dial_in(DialPlan::Pause{0});
 }
 
+void PeerLane::keep_for(std::chrono::milliseconds time) {
+  wanted_until_ = std::max(is_wanted_ ? wanted_until_ : reactor_.now, reactor_.now + time);
+  reactor_.timers_changed = true;
+  if (std::exchange(is_wanted_, true)) return;
+  plan_.succeeded();
+  if (link_.preferred() == Via::accepted && listener_)
+    dial_at_ = std::max(dial_at_, reactor_.now + reactor_.dialling.yield);
+}
+
+void PeerLane::expire() {
+  if (reactor_.now < wanted_until_) return;
+  is_wanted_ = false;
+  wanted_until_ = never;
+  cut(dial_at_);
+}
+
 // --- Frames ---------------------------------------------------------------------------------------------------------
 
 FlushResult PeerLane::flush() {
@@ -205,7 +221,7 @@ void PeerLane::tell_down() {
 // --- Dialling -------------------------------------------------------------------------------------------------------
 
 bool PeerLane::wants_to_dial() const {
-  return !plan_.empty() && (link_.preferred() == Via::dialled || !link_.up(Via::accepted));
+  return is_wanted_ && !plan_.empty() && (link_.preferred() == Via::dialled || !link_.up(Via::accepted));
 }
 
 void PeerLane::dial_in(DialPlan::Pause pause) {

@@ -33,6 +33,8 @@ class PeerLane : public DiallerEvents {
   bool up() const { return link_.in_use().has_value(); }
 
   void set_endpoints(std::vector<std::string> endpoints);
+  // The stream lane is closed at all other times.
+  void keep_for(std::chrono::milliseconds time);
   // Sends what waits, as far as the connection takes it.
   FlushResult flush();
 
@@ -47,6 +49,10 @@ class PeerLane : public DiallerEvents {
 
   // Closes both connections and dials again no sooner than `until`.
   void cut(Clock::time_point until);
+
+  // Closes a lane whose keep_for() is over.
+  void expire();
+  Clock::time_point expires_at() const { return wanted_until_; }
 
   void tick();
   Clock::time_point deadline() const;
@@ -89,6 +95,8 @@ class PeerLane : public DiallerEvents {
   std::vector<std::string> endpoints_;
   DialPlan plan_;
   std::unique_ptr<Dialler> dialler_;
+  bool is_wanted_ = lane_ != Lane::stream;
+  Clock::time_point wanted_until_ = never;
   Clock::time_point dial_at_;
   Clock::time_point spare_until_ = never;  // when a dialled connection that isn't needed is closed
   std::string accepted_;                   // routing id

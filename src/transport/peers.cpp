@@ -5,7 +5,7 @@
 namespace hansa::transport {
 namespace {
 
-constexpr std::array lanes{Lane::control, Lane::bulk};
+constexpr std::array lanes{Lane::control, Lane::bulk, Lane::stream};
 
 // What a peer says of itself may come by gossip: only what can be dialled is.
 std::vector<std::string> dialable(std::vector<std::string> endpoints) {
@@ -77,7 +77,7 @@ void Peers::add(PeerAddress address) {
   for (const Lane lane : lanes) {
     auto& made = peer->lanes[index_of(lane)];
     made = std::make_unique<PeerLane>(reactor_, lane, address.site, address.key, endpoints_of(address, lane),
-                                      listeners_[index_of(lane)].get());
+                                      listeners_[index_of(lane == Lane::stream ? Lane::bulk : lane)].get());
     by_outbox_[made->outbox().get()] = made.get();
     queue_.list(address.site, lane, made->outbox());
   }
@@ -91,6 +91,10 @@ void Peers::cut_off(const SiteName& site, std::chrono::milliseconds time) {
   if (it == peers_.end()) return;
   it->second->cut_until = reactor_.now + time;
   for (auto& lane : it->second->lanes) lane->cut(it->second->cut_until);
+}
+
+void Peers::keep_stream_lane(const SiteName& site, std::chrono::milliseconds time) {
+  if (const auto it = peers_.find(site); it != peers_.end()) it->second->lanes[index_of(Lane::stream)]->keep_for(time);
 }
 
 void Peers::clear() {
@@ -116,13 +120,16 @@ PeerLane* Peers::owner_of(const Outbox& outbox) {
 
 void Peers::tick() {
   for (auto& [site, peer] : peers_)
-    for (auto& lane : peer->lanes) lane->tick();
+    for (auto& lane : peer->lanes) {
+      lane->expire();
+      lane->tick();
+    }
 }
 
 Clock::time_point Peers::deadline() const {
   auto earliest = never;
   for (const auto& [site, peer] : peers_)
-    for (const auto& lane : peer->lanes) earliest = std::min(earliest, lane->deadline());
+    for (const auto& lane : peer->lanes) earliest = std::min({earliest, lane->deadline(), lane->expires_at()});
   return earliest;
 }
 

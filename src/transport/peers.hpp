@@ -29,6 +29,7 @@ class Peers {
 
   void set(std::vector<PeerAddress> addresses);
   void cut_off(const SiteName& site, std::chrono::milliseconds time);
+  void keep_stream_lane(const SiteName& site, std::chrono::milliseconds time);
   void clear();
 
   // The lane of the peer that holds this key; null when it is not admitted, or cut off for now.
@@ -47,7 +48,7 @@ class Peers {
     PeerAddress address;
     std::string user_id;
     Clock::time_point cut_until = Clock::time_point::min();
-    std::array<std::unique_ptr<PeerLane>, 2> lanes;
+    std::array<std::unique_ptr<PeerLane>, lane_count> lanes;
   };
   using Table = std::map<SiteName, std::unique_ptr<Peer>>;
 

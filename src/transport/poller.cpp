@@ -56,6 +56,7 @@ void Poller::turn(int timeout_ms) {
   serving_.swap(listed_);
   listed_.clear();
   serve_lane(Lane::control);
+  serve_lane(Lane::stream);
   serve_lane(Lane::bulk);
   serving_.clear();
 }

@@ -41,7 +41,7 @@ struct Reactor {
   Run run = 0;  // of this process
   SocketTiming timing;
   DialTiming dialling;
-  std::array<OutboxBounds, 2> bounds;  // by lane
+  std::array<OutboxBounds, lane_count> bounds;  // by lane
   std::function<void(const std::string&)> notice;
   std::function<void(const std::string&)> remark;
   std::chrono::milliseconds goodbye;  // how long what was sent before an orderly end may take to leave
@@ -60,7 +60,7 @@ struct Reactor {
 
 // Messages read or sent for one connection before others have their turn.
 constexpr int messages_per_turn(Lane lane) {
-  return lane == Lane::control ? 64 : 1;
+  return lane == Lane::bulk ? 1 : 64;
 }
 
 constexpr std::size_t index_of(Lane lane) {

@@ -16,7 +16,7 @@ constexpr std::size_t endpoint_bytes_max = 512;
 
 // Messages that libzmq may hold for one connection and direction: of 64 KiB at most when packed, of one frame else.
 int high_water_mark(Lane lane) {
-  return lane == Lane::control ? 64 : 4;
+  return lane == Lane::bulk ? 4 : 64;
 }
 
 std::uint64_t io_thread_of(Lane lane) {

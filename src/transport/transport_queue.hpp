@@ -6,6 +6,7 @@
 
 #include <array>
 #include <atomic>
+#include <chrono>
 #include <cstdint>
 #include <map>
 #include <memory>
@@ -29,8 +30,12 @@ struct CutOff {
   SiteName peer;
   std::uint32_t for_how_long_ms = 0;
 };
+struct KeepStreamLane {
+  SiteName peer;
+  std::chrono::milliseconds time{0};
+};
 struct Stop {};
-using Command = std::variant<SetPeers, CutOff, Stop>;
+using Command = std::variant<SetPeers, CutOff, KeepStreamLane, Stop>;
 
 class TransportQueue : public Pollable {
  public:
@@ -53,7 +58,7 @@ class TransportQueue : public Pollable {
   bool serve() override;
 
  private:
-  using Outboxes = std::array<std::shared_ptr<Outbox>, 2>;
+  using Outboxes = std::array<std::shared_ptr<Outbox>, lane_count>;
   std::shared_ptr<Outbox> outbox_of(const SiteName& site, Lane lane) const;
   void tell();
 

@@ -30,7 +30,8 @@ transport::Reactor make_reactor(ZmqTransportOptions& options, TransportHandler& 
                        .pause_first = options.redial_first,
                        .pause_longest = options.redial_longest},
           .bounds = {{{options.queue.frames_max, options.queue.bytes_max},
-                      {options.bulk_queue.frames_max, options.bulk_queue.bytes_max}}},
+                      {options.bulk_queue.frames_max, options.bulk_queue.bytes_max},
+                      {options.stream_queue.frames_max, options.stream_queue.bytes_max}}},
           .notice = std::move(options.notice),
           .remark = std::move(options.remark),
           .goodbye = options.goodbye};
@@ -70,7 +71,7 @@ struct ZmqTransport::Parts {
   transport::Reactor reactor;
   transport::TransportQueue queue;
   std::unique_ptr<transport::Engine> engine;
-  std::array<std::vector<std::string>, 2> endpoints;
+  std::array<std::vector<std::string>, lane_count> endpoints;
   std::thread thread;
 };
 
@@ -122,6 +123,10 @@ void ZmqTransport::cut_off(const SiteName& peer, std::uint32_t for_how_long_ms) 
   parts_->queue.post(transport::CutOff{peer, for_how_long_ms});
 }
 
+void ZmqTransport::keep_stream_lane(const SiteName& peer, std::chrono::milliseconds time) {
+  parts_->queue.post(transport::KeepStreamLane{peer, time});
+}
+
 TransportCounters ZmqTransport::counters() const {
   const auto& counted = parts_->reactor.counters;
   return {.frames_sent_total = counted.frames_sent,
@@ -147,7 +152,7 @@ TransportKeyPair make_transport_keys() {
 }
 
 std::string transport::to_word(Lane lane) {
-  return lane == Lane::control ? "control" : "bulk";
+  return lane == Lane::control ? "control" : lane == Lane::bulk ? "bulk" : "stream";
 }
 
 }  // namespace hansa

@@ -38,6 +38,7 @@ struct ZmqTransportOptions {
 
   QueueBounds queue{.frames_max = 65'536, .bytes_max = 16u << 20};
   QueueBounds bulk_queue{.frames_max = 256, .bytes_max = 32u << 20};
+  QueueBounds stream_queue{.frames_max = 65'536, .bytes_max = 256u << 20};  // each stream has a window of its own
 
   // A connection that has not proved itself by then is cut; raise it for links slower than a second a round trip.
   std::chrono::milliseconds handshake_time{5000};
@@ -75,6 +76,9 @@ class ZmqTransport : public Transport {
   void set_peers(std::vector<PeerAddress> peers) override;
   void cut_off(const SiteName& peer, std::uint32_t for_how_long_ms) override;
   TransportCounters counters() const override;
+
+  // The stream lane is dialled and kept for at least so long. Both sites must ask, as either may be the one that dials.
+  void keep_stream_lane(const SiteName& peer, std::chrono::milliseconds time);
 
   // Where it listens, with the ports that the system chose.
   std::vector<std::string> endpoints(Lane lane) const;

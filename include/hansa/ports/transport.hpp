@@ -20,7 +20,9 @@
 namespace hansa {
 
 // Control messages and bulk data never share a queue, so that no bundle delays a probe or a renewal.
-enum class Lane : std::uint8_t { control, bulk };
+// Nor does a bundle delay a key in a shell: streams have another connection to the bulk port, while they need one.
+enum class Lane : std::uint8_t { control, bulk, stream };
+inline constexpr std::size_t lane_count = 3;
 
 // Urgent frames (probes, renewals) have room of their own in a lane's queue and leave first.
 enum class Haste : std::uint8_t { ordinary, urgent };

@@ -22,6 +22,8 @@ struct LaunchOptions {
   bool keeps_image = false;
   bool is_root_inside = false;
   bool runs_entrypoint = false;
+  bool reach = false;                // it needs a host that lets its user enter it
+  std::optional<std::string> ports;  // their names: "web,board"
 
   static void visit_options(auto& self, const auto& visit) {
     visit("umask", self.umask);
@@ -32,6 +34,8 @@ struct LaunchOptions {
     visit("container-readonly", self.keeps_image);
     visit("container-remap-root", self.is_root_inside);
     visit("container-entrypoint", self.runs_entrypoint);
+    visit("reach", self.reach);
+    visit("port", self.ports);
   }
   bool operator==(const LaunchOptions&) const = default;
 };

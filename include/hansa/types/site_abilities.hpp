@@ -20,6 +20,8 @@ inline constexpr const char* root_inside_label = "hansa:root-inside";
 inline constexpr const char* entrypoint_label = "hansa:entrypoint";
 inline constexpr const char* apptainer_label = "hansa:apptainer";  // a guest can call Apptainer itself
 
+inline constexpr const char* reach_label = "hansa:reach";  // it knows streams; its policy says into whose jobs
+
 // It mounts single files of an environment, and leaves a job the modules that it brings.
 inline constexpr const char* environment_files_label = "hansa:environment-files";
 inline constexpr const char* brought_modules_label = "hansa:brought-modules";

@@ -31,6 +31,8 @@ bool SitePolicy::denies_cluster(const SiteName& origin, const JobRequest& reques
 }
 
 std::optional<Reason> SitePolicy::keep_open(PoolNames& names, const SiteName& origin, const JobRequest& request) const {
+  if (std::ranges::count(request.resources.labels, reach_label) > 0 && !rules().may_reach(origin, request.user))
+    return ReasonCode::reach_not_allowed;
   const auto* closed = closed_to(origin, request);
   const bool lacks_cluster = denies_cluster(origin, request);
   if (closed == nullptr && !lacks_cluster) return std::nullopt;
@@ -58,7 +60,10 @@ GuestTerms SitePolicy::terms_for(Now now, const SiteName& origin, const JobReque
       abilities_.filters_calls && !rules().rights_of(origin, request.user).unfiltered)
     return {.accepted = false, .pools = {}, .rule = "sandbox", .why = ReasonCode::apptainer_filtered};
   if (auto why = terms.accepted ? keep_open(terms.pools, origin, request) : std::nullopt)
-    return {.accepted = false, .pools = {}, .rule = "slurm", .why = std::move(*why)};
+    return {.accepted = false,
+            .pools = {},
+            .rule = why->code == ReasonCode::reach_not_allowed ? "reach" : "slurm",
+            .why = std::move(*why)};
   return terms;
 }
 

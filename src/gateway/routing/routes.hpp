@@ -24,7 +24,8 @@
 
 namespace hansa {
 class ImageAccess;
-}
+class StreamAccess;
+}  // namespace hansa
 
 namespace hansa {
 class VolumeHandler;
@@ -57,6 +58,7 @@ struct RouteContext {
   BillingAccess billing = {};
   PlatformAccess platform = {};
   SignIns* sign_ins = nullptr;
+  StreamAccess* streams = nullptr;
   std::size_t request_memory_bytes = 32u << 20;  // see ReadingBudget
   std::shared_ptr<UploadParts> upload_parts = std::make_shared<UploadParts>();
 };

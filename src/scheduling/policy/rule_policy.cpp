@@ -173,6 +173,11 @@ std::string RulePolicy::account_of(const SiteName& origin, std::string_view user
   return rules_.account_otherwise;
 }
 
+bool RulePolicy::may_reach(const SiteName& origin, std::string_view user) const {
+  const auto is_among = [&](const auto& users) { return !users.empty() && is_user_meant(users, user, origin.value); };
+  return is_among(rules_.reach_users) && !is_among(rules_.reach_except);
+}
+
 // The cluster's network is more than `none` or `outbound` allow.
 GuestRights RulePolicy::rights_of(const SiteName& origin, std::string_view user) const {
   const auto is_among = [&](const auto& guests) {

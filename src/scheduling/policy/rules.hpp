@@ -148,7 +148,9 @@ struct PolicyRules {
   std::vector<std::string> reachable;
   std::vector<std::string> unfiltered;              // patterns of guests; empty: none
   std::optional<std::vector<std::string>> cluster;  // likewise; nothing: all but organisations
-  std::vector<UserRule> users;                      // the first that matches
+  std::vector<std::string> reach_users;             // who may enter their jobs here; empty: nobody
+  std::vector<std::string> reach_except;
+  std::vector<UserRule> users;  // the first that matches
   UserLimits users_otherwise;
   std::vector<WeightRule> weights;  // the first of its kind that matches
 

@@ -32,8 +32,8 @@ std::string sample_in_force() {
 TEST(PolicyFile, TheSampleAsItIsTakesInEverybody) {
   const auto rules = parse_policy(sample_policy(), "policy.toml");
   ASSERT_TRUE(rules.ok()) << rules.error().text;
-  EXPECT_EQ(*rules, PolicyRules{});
-  EXPECT_EQ(make_policy(*rules), nullptr);
+  EXPECT_EQ(*rules, PolicyRules{.reach_users = {"*"}});
+  EXPECT_TRUE(make_policy(*rules)->may_reach({"taihu"}, "ana"));
 }
 
 TEST(PolicyFile, TheSampleShowsEveryKeyAsItIsRead) {
