@@ -14,8 +14,9 @@ namespace hansa {
 // These reach the wrapper, as RunSpec::launch. Their names must differ from those of RunSpec::to_text().
 struct LaunchOptions {
   std::optional<std::uint32_t> umask;
-  std::optional<std::string> limits;  // the submitter's (src/os/process_limits.hpp)
-  std::optional<std::string> setup;   // lines of shell that run before the script
+  std::optional<std::string> limits;    // the submitter's (src/os/process_limits.hpp)
+  std::optional<std::string> setup;     // lines of shell that run before the script
+  std::optional<std::uint32_t> idle_s;  // the job is a session, and stops when it has been idle for so long; 0: never
   // Pyxis's, for a job with an image. Unless it asks, it can write there only where the host has layers.
   std::optional<std::string> image_workdir;
   bool writes_image = false;
@@ -29,6 +30,7 @@ struct LaunchOptions {
     visit("umask", self.umask);
     visit("limits", self.limits);
     visit("setup", self.setup);
+    visit("idle", self.idle_s);
     visit("container-workdir", self.image_workdir);
     visit("container-writable", self.writes_image);
     visit("container-readonly", self.keeps_image);
