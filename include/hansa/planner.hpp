@@ -11,6 +11,7 @@
 #include <string>
 #include <vector>
 
+#include "hansa/loan_planner.hpp"
 #include "hansa/ports/backend.hpp"
 #include "hansa/types/ids.hpp"
 #include "hansa/types/job.hpp"
@@ -43,6 +44,7 @@ struct QueueEntry {
   std::uint32_t load_percent = 0;
   bool may_grow = false;  // to the nodes that its request wants
   ShareId owner = 0;
+  Tenure tenure = Tenure::guest;
 
   bool may_use(const std::string& pool) const {
     return pools.empty() || std::find(pools.begin(), pools.end(), pool) != pools.end();
@@ -123,6 +125,8 @@ class Planner {
   virtual std::size_t queue_length() const = 0;
   // No node has a core free: nothing can start now.
   virtual bool is_full() const = 0;
+
+  virtual LoanPlanner& loans() = 0;
 
   virtual std::unique_ptr<Planner> clone() const = 0;
 };

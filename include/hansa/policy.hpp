@@ -95,6 +95,9 @@ class Policy {
   virtual double public_price(const Pool& pool, WallTime, Duration) const { return price_of(pool); }
   // The same for this site's other users.
   virtual double own_price(const Pool& pool, WallTime, Duration) const { return price_of(pool); }
+  // The terms on which a job with this wish borrows units of a pool. Its prices from on_guest() include their factor.
+  virtual std::optional<LendTerms> lending_in(const std::string&, const LoanWish&) const { return std::nullopt; }
+  virtual bool lends() const { return false; }
   // The moments between these two at which a price may change, ascending.
   virtual std::vector<WallTime> price_changes(WallTime, WallTime) const { return {}; }
   // The most that an origin may owe this site, in millionths of this site's currency; nothing: no limit.

@@ -39,6 +39,7 @@ std::optional<Reason> Funding::why_not_taken(Now now, const JobRequest& request,
   const auto& terms = *bid.terms;
   if (terms != Terms{} && (!terms.exists() || !are_sound(terms, request.resources, bid.price_per_hour)))
     return ReasonCode::terms_unsound;
+  if (!is_wished(terms.loan, request)) return ReasonCode::terms_unsound;
   if (const auto& own = site_.options.currency; !currencies_match(terms.price.currency, own))
     return Reason(ReasonCode::other_currency, {{"theirs", terms.price.currency}, {"ours", own}});
   if (!is_limited(request) || jobs.empty()) return std::nullopt;
@@ -125,7 +126,9 @@ Shared<Agreement> Funding::award(Now now, const JobId& id, const HomeOffer& offe
   const auto& job = origin_.find(id)->record;
   const auto* away = std::get_if<Awarding>(&job.state);
   const bool is_reserved = away != nullptr || is_limited(*job.request);
-  if (!is_reserved && !offer.terms->involves_money() && !job.request->wishes.tells_pools_apart()) return {};
+  if (!is_reserved && !offer.terms->involves_money() && !offer.terms->loan.exists() &&
+      !job.request->wishes.tells_pools_apart())
+    return {};
   if (auto agreement = agreement_on(now, job, offer); agreement != *last_) last_ = std::move(agreement);
   if (!is_reserved) return last_;
   Reservation reservation{.run = {id, job.epoch},

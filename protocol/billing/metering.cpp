@@ -96,7 +96,7 @@ void Metering::charge(Now now, const RunRecord& run, const RunMarks& marks, cons
               .billed_units = pool ? billed_units(*pool, shape) : run.agreement->terms.units,
               .cause = run.state == RunState::returned ? ChargeCause::lease_over : cause_of(outcome)};
   // A free run may use any pool, and one from an older journal has no terms.
-  if (pool && !is_shared && !line.agreement.terms.involves_money())
+  if (pool && !is_shared && !line.agreement.terms.involves_money() && !line.agreement.terms.loan.exists())
     line.agreement.terms = terms_in(*pool, shape, run.request->resources, {});
   if (const auto time = outcome.usage.elapsed; pool != nullptr && time > Duration{0})
     line.energy =

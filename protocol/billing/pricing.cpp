@@ -15,12 +15,28 @@ double share_of(std::uint64_t taken, std::uint64_t all) {
   return all == 0 ? 0 : static_cast<double>(std::min(taken, all)) / static_cast<double>(all);
 }
 
-Duration time_billed(ChargeCause cause, const Outcome& outcome, WallTime stopped, WallTime checkpoint) {
+// Up to the notice, or the last sign of life. Of a run whose result is lost, that is its last checkpoint.
+Duration time_lent(const Outcome& outcome, WallTime stopped, WallTime checkpoint) {
+  const auto until = [&](WallTime end, Duration otherwise) -> Duration {
+    if (end.unix_ms <= 0 || outcome.started.unix_ms <= 0) return otherwise;
+    return std::chrono::milliseconds(
+        std::clamp<std::int64_t>(end.unix_ms - outcome.started.unix_ms, 0, forever.count() / 1000));
+  };
+  const auto alive = outcome.usage.elapsed > Duration{0} ? outcome.usage.elapsed : until(checkpoint, {});
+  return std::min({alive, until(outcome.noticed, forever), until(stopped, forever)});
+}
+
+Duration time_billed(ChargeCause cause, const Loan& loan, const Outcome& outcome, WallTime stopped,
+                     WallTime checkpoint) {
   const auto until = [&](WallTime end) {
     return std::min<Duration>(outcome.usage.elapsed, std::chrono::milliseconds(end.unix_ms - outcome.started.unix_ms));
   };
   const bool by_host =
       cause == ChargeCause::node_failure || cause == ChargeCause::preempted || cause == ChargeCause::cancelled_at_host;
+  if (by_host && loan.by_time) {
+    const auto used = time_lent(outcome, stopped, checkpoint);
+    return used < loan.least_run ? Duration{0} : used;
+  }
   if (by_host) return checkpoint.known() ? until(checkpoint) : Duration{0};
   return stopped.known() ? until(stopped) : outcome.usage.elapsed;
 }
@@ -73,7 +89,8 @@ const Pool* pool_named(const std::vector<Pool>& pools, const std::string& name) 
 
 bool stays_in_pool(const JobRequest& request, const std::string& currency) {
   const auto& home = *request.home;
-  return !currency.empty() || !home.budget.empty() || home.has_cost_limit() || request.wishes.tells_pools_apart();
+  return !currency.empty() || !home.budget.empty() || home.has_cost_limit() || request.reclaimable.holds() ||
+         request.wishes.tells_pools_apart();
 }
 
 std::vector<std::string> pools_for(const JobRequest& request, const Agreement& agreement,
@@ -81,6 +98,20 @@ std::vector<std::string> pools_for(const JobRequest& request, const Agreement& a
   const auto& terms = agreement.terms;
   if (stays_in_pool(request, terms.price.currency) && pool_named(pools, terms.pool) != nullptr) return {terms.pool};
   return allowed;
+}
+
+bool is_wished(const Loan& loan, const JobRequest& request) {
+  const auto is_sane = [](Duration time) { return time >= Duration{0} && time <= loan_time_max; };
+  return loan == Loan{} || (request.reclaimable.takes(loan) && is_sane(loan.notice) && is_sane(loan.least_run));
+}
+
+// A run that was killed had its notice only if it lived so long. Both times are the host's word, as the charge is.
+bool keeps_loan(const Loan& loan, const Outcome& outcome) {
+  constexpr std::int32_t kill_signal = 9;
+  if (!loan.exists() || outcome.state != FinalState::preempted) return false;
+  const auto used = time_lent(outcome, {}, {});
+  const bool is_cut_short = outcome.exit.signal == kill_signal && outcome.usage.elapsed < used + loan.notice * 9 / 10;
+  return used >= loan.least_run && !is_cut_short;
 }
 
 ChargeCause cause_of(const Outcome& outcome) {
@@ -113,8 +144,9 @@ void measure(Charge& charge, const Outcome& outcome, WallTime stopped, WallTime 
   charge.started = outcome.started;
   charge.ended = outcome.ended;
   charge.usage = outcome.usage;
-  const auto time =
-      keeps(MoneyRule::measured_time_is_billed) ? time_billed(charge.cause, outcome, stopped, checkpoint) : forever;
+  const auto time = keeps(MoneyRule::measured_time_is_billed)
+                        ? time_billed(charge.cause, terms.loan, outcome, stopped, checkpoint)
+                        : forever;
   charge.billed_time = std::max(Duration{0}, std::min(time, terms.time_limit));
   charge.billed_units = std::min(charge.billed_units, terms.units);
   charge.amount = allowed_for(charge, terms);

@@ -28,6 +28,11 @@ bool stays_in_pool(const JobRequest& request, const std::string& currency);
 std::vector<std::string> pools_for(const JobRequest& request, const Agreement& agreement,
                                    const std::vector<Pool>& pools, std::vector<std::string> allowed);
 
+// Whether a peer's bid is firm, or a loan that the job takes.
+bool is_wished(const Loan& loan, const JobRequest& request);
+// Whether a run was preempted as its loan allows.
+bool keeps_loan(const Loan& loan, const Outcome& outcome);
+
 ChargeCause cause_of(const Outcome& outcome);
 // Fills in what the outcome says, the billed time and the amount, from the charge's agreement, cause and units.
 // `stopped` and `checkpoint` are unknown where there was none.

@@ -74,11 +74,21 @@ Duration wait_told(const Pool& pool, const PoolDigest& digest, std::uint64_t uni
   return Duration{static_cast<std::int64_t>(wait * 1e6)};
 }
 
+// Whether the host gives a notice for it, and on which nodes, only its bid tells.
+void count_lent_units(const PoolDigest* digest, std::uint64_t taken, const JobRequest& request, Outlook& outlook) {
+  if (digest == nullptr || request.reclaimable.holds()) return;
+  const auto& lent = digest->lent;
+  if (lent.units == 0 || request.resources.time_limit > seconds(lent.yields_to_s)) return;
+  if (less(digest->units_free + lent.units, taken) >= outlook.units)
+    outlook.start = std::min(outlook.start, std::max<Duration>(soonest, seconds(lent.notice_s)));
+}
+
 // Whether anything a request may need got easier to have.
 bool is_better(const PoolDigest& now, const PoolDigest& before) {
-  return now.units_free > before.units_free || now.largest_nodes > before.largest_nodes ||
-         now.largest_units_on_node > before.largest_units_on_node || now.wait_small_s < before.wait_small_s ||
-         now.wait_middle_s < before.wait_middle_s || now.wait_large_s < before.wait_large_s ||
+  return now.units_free > before.units_free || now.lent.units > before.lent.units ||
+         now.largest_nodes > before.largest_nodes || now.largest_units_on_node > before.largest_units_on_node ||
+         now.wait_small_s < before.wait_small_s || now.wait_middle_s < before.wait_middle_s ||
+         now.wait_large_s < before.wait_large_s ||
          (before.free_for_s > 0 && (now.free_for_s == 0 || now.free_for_s > before.free_for_s));
 }
 
@@ -187,6 +197,7 @@ std::vector<Outlook> CapacityView::outlooks(const Site& site, const JobRequest& 
     const auto age = std::max(Duration{0}, now - site.digest_at);
     outlooks.push_back(
         outlook_of(pools[i], digest_of(site, pools[i].name), age, site.taken[i], *shape, request.resources));
+    count_lent_units(digest_of(site, pools[i].name), site.taken[i], request, outlooks.back());
     outlooks.back().preference += dataset_steps(site.record.datasets, request.wishes);
   }
   return outlooks;

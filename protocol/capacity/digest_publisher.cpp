@@ -56,6 +56,7 @@ bool DigestPublisher::is_news(Instant now, const Pool& pool, const PoolDigest& d
   return level(digest.units_free, pool.units()) != level(told.units_free, pool.units()) ||
          level(digest.largest_nodes, pool.nodes) != level(told.largest_nodes, pool.nodes) ||
          level(digest.largest_units_on_node, per_node) != level(told.largest_units_on_node, per_node) ||
+         level(digest.lent.units, pool.units()) != level(told.lent.units, pool.units()) ||
          wait_moved(now, digest.free_for_s, told.free_for_s) ||
          wait_moved(now, digest.wait_small_s, told.wait_small_s) ||
          wait_moved(now, digest.wait_middle_s, told.wait_middle_s) ||

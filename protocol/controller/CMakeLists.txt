@@ -7,7 +7,7 @@ hansa_library(hansa_controller
     custody/adopted_reruns.cpp custody/custody_service.cpp custody/daemon_watch.cpp custody/journal_guard.cpp
     custody/journal_marks.cpp custody/restored_jobs.cpp
     hosting/bid_responder.cpp hosting/guest_return.cpp hosting/maintenance_planner.cpp hosting/pool_offers.cpp
-    hosting/run_queue.cpp
+    hosting/reclaimer.cpp hosting/run_queue.cpp policy/site_lending.cpp
     placement/deadlines.cpp placement/eligibility.cpp placement/eligibility_needs.cpp
     placement/home_offers.cpp placement/market_facts.cpp placement/model_speeds.cpp placement/own_load.cpp
     placement/placer.cpp placement/promise_tracker.cpp placement/quotes.cpp placement/transfer_speeds.cpp

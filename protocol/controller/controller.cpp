@@ -93,6 +93,7 @@ void Controller::restore(Now now, StoredState stored, Effects& out) {
   }
   host_.restore(now, std::move(stored.runs), out);
   queue_.recall_run_times();
+  reclaimer_.restore(now, stored.facts);
   policy_.shares().restore(now, stored.documents);
   restored_.restore(stored.documents);
   shelf_.restore(std::move(stored.copies));
@@ -205,6 +206,8 @@ void Controller::set_policy(Now now, std::shared_ptr<const Policy> policy, Effec
   quotas_.exchange(std::move(policy));
   host_.bidder().expire(end_of_time);
   count_under_policy(now);
+  if (policy_.lending().has_begun) queue_.put_waiting(now);
+  reclaimer_.follow_all(now, out);
   membership_.set_own_record(own_record());
   placement_.placer.look_again_at_all();
   settle(now, out);
@@ -278,6 +281,7 @@ std::optional<Instant> Controller::deadline() const {
   sooner(origin_.deadline());
   sooner(host_.deadline());
   sooner(queue_.deadline());
+  sooner(reclaimer_.deadline());
   if (condition_.ready) sooner(parts_.planner->deadline());
   if (condition_.ready) sooner(copier_.deadline());
   sooner(shelf_.deadline());
@@ -312,10 +316,13 @@ void Controller::settle(Now now, Effects& out, bool is_gossip) {
     if (!changes.empty()) publisher_.repeat_soon();
     if (!changes.empty() || !is_gossip) publisher_.after_event();  // gossip by itself changes no queue
     queue_.follow(now, changes);
+    reclaimer_.follow(now, changes, out);
     for (const auto& id : jobs) job_changed(now, id, out);
     if (marks_.is_in_doubt()) continue;
     if (!changes.empty() || !jobs.empty()) marks_.journal_changed(now);
     if (condition_.ready) queue_.start_runs(now, out);  // else runs of an older store may still hold the units
+    reclaimer_.give_notices(now, out);
+    if (reclaimer_.take_resumed()) placement_.placer.look_again_at_all();
     if (!changes.empty()) placement_.placer.call_home(now, out);
     placement_.market.ask_for_fresh(now, out);
     placement_.placer.hear_market(now, out);

@@ -39,6 +39,7 @@
 #include "protocol/controller/files_links.hpp"
 #include "protocol/controller/hosting/bid_responder.hpp"
 #include "protocol/controller/hosting/maintenance_planner.hpp"
+#include "protocol/controller/hosting/reclaimer.hpp"
 #include "protocol/controller/hosting/run_queue.hpp"
 #include "protocol/controller/options.hpp"
 #include "protocol/controller/placement/placement.hpp"
@@ -169,6 +170,7 @@ class Controller final {
   SitePolicy policy_;
   UserQuotas quotas_;
   RunQueue queue_;
+  Reclaimer reclaimer_{*parts_.planner, host_, policy_};
   BidResponder bids_;
   Placement placement_;
 

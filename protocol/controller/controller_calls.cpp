@@ -133,6 +133,8 @@ void Controller::ask(Now now, Ticket ticket, const Caller& caller, const ActOnSi
         if (forgotten) billing_->recovery.heard(call.site, out);
         return forgotten;
       }
+      case SiteAct::reclaim:
+        return reclaimer_.order(now, call.pool, call.pause, out);
       case SiteAct::adopt:
         return custody_.adopt(now, caller, call, out);
       case SiteAct::entrust:

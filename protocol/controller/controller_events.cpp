@@ -252,6 +252,7 @@ void Controller::hear_backend(Now now, const LoadReported& load, Effects& out) {
   parts_.planner->learn(load, now.instant);
   if (offers_else) follow_offer(now, *load.offer);
   host_.step(now, load, out);
+  reclaimer_.learn(now, load, out);
   const auto closed_before = std::exchange(condition_.closed_pools, ClosedPools(load));
   return_stuck_guests(now, options_.site, {}, host_, *parts_.planner, out);
   if (closed_before != condition_.closed_pools) {
@@ -303,8 +304,10 @@ void Controller::step(Now now, const StagingEvent& event, Effects& out) {
 
 void Controller::hear_staging(Now now, const StagingEvent& event, Effects& out) {
   placement_.speeds.hear(now, event);
-  if (const auto* made = std::get_if<CheckpointMade>(&event); made && made->state.exists())
+  if (const auto* made = std::get_if<CheckpointMade>(&event); made && made->state.exists()) {
     billing_->metering.checkpoint_made(now, made->run, out);
+    reclaimer_.checkpoint_made(now, made->run, out);
+  }
   if (const auto* home = std::get_if<OutputsHome>(&event)) {
     origin_.step(now, *home, out);
     custody_.result_home(now, *home, out);

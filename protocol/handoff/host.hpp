@@ -121,6 +121,14 @@ class Host {
   // --- This site's operator ends a run, wherever it stands. `why` has the code cancelled_by_operator.
   void cancel(Now now, const RunKey& key, const Reason& why, Effects& out);
 
+  // --- The owner takes a lent run's units back. Any other run, and one within its least run, stays.
+  void reclaim(Now now, const RunKey& key, const Reason& why, Effects& out);
+  // Under way, on the terms of a loan.
+  static bool is_lent(const Run& run);
+  static Instant reclaimable_at(const Run& run);
+  // Above zero; nothing before a notice.
+  static std::optional<Duration> notice_left(Now now, const Run& run);
+
   void tick(Now now, Effects& out);
   std::optional<Instant> deadline() const;
 
@@ -197,6 +205,9 @@ class Host {
   static bool is_cancelled(const Run& run) { return run.record.text.coded->code == ReasonCode::cancelled_by_operator; }
   void carry_out_cancel(Now now, Run& run, Effects& out);
   void cancel_unstarted(Now now, Run& run, Effects& out);
+
+  static void command_notice(const Run& run, Effects& out);
+  static Outcome after_notice(const Run& run, Outcome outcome);
 
   void revoke_waiting(Now now, Run& run, Effects& out);
   bool end_if_forgotten(Now now, Run& run, Effects& out);

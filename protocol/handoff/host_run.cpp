@@ -37,7 +37,8 @@ void Host::command_start(const Run& run, Effects& out) const {
                                     .payload = {},
                                     .allocation = *record.allocation,
                                     .under_lease = leased(run) && record.origin != self_,
-                                    .lease_until = record.lease_until});
+                                    .lease_until = record.lease_until,
+                                    .loan = record.agreement->terms.loan});
 }
 
 // A start that an earlier daemon decided is carried out again, as a stop is; whether it was before, nobody knows.
@@ -144,7 +145,7 @@ void Host::ended(Now now, Run& run, const Outcome& outcome, Effects& out) {
   if (run.collecting) return;
   run.claim = Claim::none;
   const bool stopped = run.record.stopping;
-  run.record.outcome = outcome;
+  run.record.outcome = after_notice(run, outcome);
   if (stopped) {
     auto& own = run.record.outcome.edit();
     own.state = FinalState::cancelled;
@@ -208,6 +209,7 @@ void Host::step(Now now, const RunFound& event, Effects& out) {
       if (event.started.known()) record.outcome.edit().started = event.started;
       run->since = began_at(record, now);
       if (record.stopping) out.backend.emplace_back(StopRun{.run = event.run, .reason = StopReason::cancelled});
+      if (rule(Rule::notice_is_repeated)) command_notice(*run, out);
       waiting ? to_started(now, *run, out) : watch_checkpoint(*run, out);
       carry_out_cancel(now, *run, out);
       break;
@@ -315,7 +317,8 @@ void Host::say_progress(Now now, const Run& run, Effects& out) const {
                                .where = std::move(where),
                                .staged_bytes = run.staged_bytes,
                                .checkpoint = checkpoint == checkpoints_.end() ? CheckpointState{} : checkpoint->second,
-                               .batch_reason = backend_remark(run)}});
+                               .batch_reason = backend_remark(run),
+                               .notice_left = notice_left(now, run).value_or(Duration{0})}});
 }
 
 }  // namespace hansa

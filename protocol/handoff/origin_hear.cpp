@@ -45,6 +45,16 @@ bool is_placed_again(const JobRecord& record, const Outcome& outcome) {
   return !record.cancel_wished && (undone || record.earlier->requeue_wished || runs_again(outcome, *record.request));
 }
 
+// A job that loses all its work each time would never end on lent machines.
+void count_run_in_vain(JobRecord& record, const Outcome& outcome) {
+  if (outcome.state != FinalState::preempted || !record.request->reclaimable.holds()) return;
+  const auto& known = *record.checkpoint;
+  const bool has_saved = (outcome.checkpoint->exists() && outcome.checkpoint->list != known.copied) ||
+                         (known.copy.exists() && known.copy.epoch == record.epoch);
+  auto& runs = record.request.edit().reclaimable.runs_in_vain;
+  runs = has_saved ? 0 : runs + 1;
+}
+
 Reason why_again(const Outcome& outcome, const SiteName& from) {
   auto reason = at(outcome.state == FinalState::preempted ? ReasonCode::preempted : ReasonCode::node_failed, from);
   const auto& problem = outcome.checkpoint->problem;
@@ -200,6 +210,7 @@ void Origin::run_again(Now now, Job& job, const Finished& message, const SiteNam
   const bool died = runs_again(message.outcome, *record.request);
   if (died && record.request->home->has_folder() && !record.earlier->requeue_wished)
     ++record.request.edit().home.edit().restarts;
+  count_run_in_vain(record, message.outcome);
   outdate_folder(job);
   bool awaits = await_files(now, job, message.outcome, host, out);
   if (died || message.outcome.checkpoint->exists()) awaits |= await_checkpoint(now, job, message.outcome, host, out);

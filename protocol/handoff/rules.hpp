@@ -60,6 +60,13 @@ enum class Rule : std::uint8_t {
   deadline_is_of_this_boot,
   drift_is_allowed_for,
   every_grant_counts,
+  // Lent runs.
+  firm_runs_stay,
+  least_run_is_kept,
+  notice_is_whole,
+  notice_is_recorded,
+  notice_is_repeated,
+  notice_ends_as_preempted,
 };
 
 #ifdef HANSA_PLANTED_FAULTS

@@ -319,8 +319,10 @@ struct Progress {
   Rare<CheckpointState> checkpoint;  // the newest whole state that the run has written
   std::string batch_reason = {};     // why it waits in the host's batch system, or what is wrong since its start
   QueueFacts queue = {};             // while queued
+  Duration notice_left{0};           // of a run that was told to leave
 
-  HANSA_FIELDS(run, phase, since, expected_start, where, staged_bytes, checkpoint, batch_reason, queue)
+  HANSA_FIELDS(run, phase, since, expected_start, where, staged_bytes, checkpoint, batch_reason, queue, appended_group,
+               notice_left)
   bool operator==(const Progress&) const = default;
 };
 

@@ -53,6 +53,7 @@ struct StartRun {
   GuestNetwork network = GuestNetwork::host;
   GuestRights rights{};
   std::vector<StagedVolume> volumes{};  // attached by the shell
+  Loan loan{};
 
   // Its user has no account at this site.
   bool is_foreign_at(const SiteName& site) const { return origin != site || is_platform_user(request->user); }
@@ -60,12 +61,15 @@ struct StartRun {
   bool is_guest_at(const SiteName& site) const { return is_foreign_at(site) || request->home->family_only; }
   bool operator==(const StartRun&) const = default;
 };
-enum class StopReason : std::uint8_t { cancelled, lease_out, returned };
+enum class StopReason : std::uint8_t { cancelled, lease_out, returned, reclaimed };
 // TERM, grace, KILL; answered by RunEnded once nothing of it is alive. A run not started is claimed instead: answered
 // by ClaimDecided{won}, then by a RunEnded in which no time elapsed.
 struct StopRun {
   RunKey run;
   StopReason reason = StopReason::cancelled;
+  // reclaimed: the run has so long from when it first hears of it, and ends as preempted. A repeat does not move that
+  // deadline; a stop for another reason may come sooner.
+  Duration notice{0};
 
   bool operator==(const StopRun&) const = default;
 };
@@ -202,6 +206,15 @@ struct LoadReported {
 
     bool operator==(const Reserved&) const = default;
   };
+  // A job of the batch system's own users that waits for resources, where only Hansa can make lent runs leave.
+  struct OwnerWaits {
+    RunKey key;  // of no store
+    std::string pool;
+    Shape shape;
+    std::vector<std::uint32_t> nodes = {};  // that it may use; empty: all
+
+    bool operator==(const OwnerWaits&) const = default;
+  };
   // What takes the place of BackendAbilities' pools and labels. The rest of the report is about these pools.
   struct Offer {
     std::vector<Pool> pools;
@@ -217,8 +230,9 @@ struct LoadReported {
   std::vector<Reserved> reserved_later;
   std::map<RunKey, std::string> troubles = {};  // of runs that have started: what a person should know
   PoolAccess access = {};
-  std::optional<Offer> offer = {};    // nothing: its pools never change
-  std::vector<Reason> warnings = {};  // for the operator
+  std::optional<Offer> offer = {};           // nothing: its pools never change
+  std::vector<Reason> warnings = {};         // for the operator
+  std::vector<OwnerWaits> owners_wait = {};  // in the batch system's order
 
   bool operator==(const LoadReported&) const = default;
 };

@@ -167,9 +167,9 @@ struct ActOnJob {
 struct ListSites {};
 struct GetStatus {};
 struct GetFigures {};
-enum class SiteAct : std::uint8_t { drain, resume, forget, adopt, entrust };
+enum class SiteAct : std::uint8_t { drain, resume, forget, adopt, entrust, reclaim };
 constexpr std::string_view to_word(SiteAct act) {
-  constexpr std::string_view words[] = {"drain", "resume", "forget", "adopt", "entrust"};
+  constexpr std::string_view words[] = {"drain", "resume", "forget", "adopt", "entrust", "reclaim"};
   return words[static_cast<std::size_t>(act)];
 }
 // drain and resume concern this site; forget another one that its operator holds for dead, answered by Forgotten;
@@ -180,6 +180,8 @@ struct ActOnSite {
   bool even_if_alive = false;
   SiteName custodian;
   Maintenance maintenance;  // drain: when; without times at once, and until it is resumed
+  std::string pool{};       // reclaim, answered by Reclaimed
+  Duration pause{0};        // reclaim: of lending, once the pool is free; 0 ends the pause
 };
 
 // --- Trust. All but ShowTrust are for operators; Enrol comes from the enrolment desk, on a stranger's behalf.
@@ -421,6 +423,11 @@ struct Forgotten {
   std::uint64_t runs_let_go = 0;         // here for that origin, whose records now go by time
   bool may_return = true;                // it is known still: what was given up there is a duty until it answers
 };
+struct Reclaimed {
+  std::uint64_t runs = 0;
+  WallTime free_at{};  // of them
+  WallTime lends_at{};
+};
 
 struct InvitationMade {
   InvitationLine line;
@@ -476,9 +483,9 @@ struct PolicyAnswer {
   std::vector<PolicyLine> lines;
 };
 
-#define HANSA_API_ANSWERS                                                                                              \
-  Submitted, Quote, JobList, JobView, Why, SiteList, SiteStatus, Acknowledged, SiteFigures, Forgotten, InvitationMade, \
-      TrustView, Enrolled, SiteCheck, PolicyAnswer, BillingAnswer, ShareList
+#define HANSA_API_ANSWERS                                                                                         \
+  Submitted, Quote, JobList, JobView, Why, SiteList, SiteStatus, Acknowledged, SiteFigures, Forgotten, Reclaimed, \
+      InvitationMade, TrustView, Enrolled, SiteCheck, PolicyAnswer, BillingAnswer, ShareList
 
 using ApiAnswer = OneOf<HANSA_API_ANSWERS>;
 using ApiReply = Result<ApiAnswer>;
@@ -488,7 +495,7 @@ using ApiReply = Result<ApiAnswer>;
 // One thing that happened, as /v1/events streams it. `kind` is one of: job_submitted, job_placed, job_started,
 // job_finished, job_moved, job_given_up, run_accepted, run_ended, run_overlap, site_alive, site_suspect, site_failed,
 // site_left, site_removed, site_forgotten, maintenance_began, maintenance_ended, files_port_closed,
-// budget_low, charge_objected, charges_forked, bill_changed, job_blocked, files_port_open.
+// budget_low, charge_objected, charges_forked, bill_changed, job_blocked, files_port_open, run_reclaimed.
 struct FederationEvent {
   std::string kind;
   WallTime at;

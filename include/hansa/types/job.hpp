@@ -17,6 +17,7 @@
 #include "hansa/types/fields.hpp"
 #include "hansa/types/ids.hpp"
 #include "hansa/types/job_home.hpp"
+#include "hansa/types/lending/loan.hpp"
 #include "hansa/types/passed_options.hpp"
 #include "hansa/types/resources.hpp"
 #include "hansa/types/run_steps.hpp"
@@ -130,13 +131,15 @@ struct JobRequest {
   Shared<JobHome> home;
   std::vector<Volume> volumes{};
   Shared<JobDatasets> datasets{};
+  LoanWish reclaimable{};
 
   // Whether a host has to lay files out before the start.
   bool has_bundle(bool at_home) const { return bundle_bytes > 0 && !(at_home && home->in_place); }
   bool has_inputs(bool at_home) const { return has_bundle(at_home) || !volumes.empty(); }
 
   HANSA_FIELDS(name, user, resources, wishes, on_partition, lease, requeue, bundle_bytes, dependencies, checkpoint,
-               begin_after, appended_group, home, appended_group, volumes, appended_group, datasets)
+               begin_after, appended_group, home, appended_group, volumes, appended_group, datasets, appended_group,
+               reclaimable)
   bool operator==(const JobRequest&) const = default;
 };
 
@@ -252,9 +255,11 @@ struct Outcome {
   std::uint64_t conflicts = 0;
   Shared<RunSteps> steps = {};           // the latest that srun started; all have ended
   Rare<std::vector<Volume>> datasets{};  // that the host has made of the output folders
+  WallTime noticed{};                    // when the run was told to leave
 
   HANSA_FIELDS(state, exit, usage, reason.sentence, outputs, output_bytes, started, ended, where, missing, checkpoint,
-               appended_group, reason.coded, appended_group, conflicts, appended_group, steps, appended_group, datasets)
+               appended_group, reason.coded, appended_group, conflicts, appended_group, steps, appended_group, datasets,
+               appended_group, noticed)
   bool operator==(const Outcome&) const = default;
 };
 

@@ -10,6 +10,7 @@
 
 #include "hansa/types/crypto.hpp"
 #include "hansa/types/fields.hpp"
+#include "hansa/types/lending/loan.hpp"
 #include "hansa/types/result.hpp"
 #include "hansa/types/time.hpp"
 
@@ -68,13 +69,14 @@ struct Terms {
   Duration time_limit{0};
   std::string pool;
   std::string model;
+  Loan loan{};
   std::string rental = {};  // of a rented day, or of a run on rented nodes
 
   bool exists() const { return !pool.empty(); }
   bool involves_money() const { return !price.amount.is_zero() || !price.currency.empty(); }
   Amount most() const { return cost_of(price.amount, units, time_limit); }
 
-  HANSA_FIELDS(price, units, time_limit, pool, model, appended_group, rental)
+  HANSA_FIELDS(price, units, time_limit, pool, model, appended_group, loan, appended_group, rental)
   bool operator==(const Terms&) const = default;
 };
 

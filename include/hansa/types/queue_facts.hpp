@@ -17,8 +17,10 @@ struct QueueFacts {
   bool within_share = false;  // it stands before the jobs of sites that ask for much, for their size
   bool has_turn = false;      // fair shares moved it to the front
   bool gives_way = false;     // they moved a run before it, whose owner has used less
+  bool reclaims = false;      // lent runs have got their notice for it
 
-  HANSA_FIELDS(expected_run, yields_for, is_protected, by_history, within_share, appended_group, has_turn, gives_way)
+  HANSA_FIELDS(expected_run, yields_for, is_protected, by_history, within_share, appended_group, has_turn, gives_way,
+               appended_group, reclaims)
   bool operator==(const QueueFacts&) const = default;
 };
 

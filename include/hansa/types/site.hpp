@@ -10,6 +10,7 @@
 #include "hansa/types/crypto.hpp"
 #include "hansa/types/fields.hpp"
 #include "hansa/types/ids.hpp"
+#include "hansa/types/lending/loan.hpp"
 #include "hansa/types/resources.hpp"
 #include "hansa/types/time.hpp"
 
@@ -58,9 +59,10 @@ struct PoolDigest {
   std::uint32_t wait_middle_s = 0;
   std::uint32_t wait_large_s = 0;
   std::uint32_t free_for_s = 0;  // the free units are promised to somebody after so long; 0: they are not
+  LentUnits lent{};
 
   HANSA_FIELDS(pool, units_free, largest_nodes, largest_units_on_node, queued_unit_seconds, wait_small_s, wait_middle_s,
-               wait_large_s, appended_group, free_for_s)
+               wait_large_s, appended_group, free_for_s, appended_group, lent)
   bool operator==(const PoolDigest&) const = default;
 };
 

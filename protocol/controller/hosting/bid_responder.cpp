@@ -142,8 +142,8 @@ bool BidResponder::can_hold_lease(const JobRequest& request) const {
 
 // With terms the run gets a charge that both sites keep, which also carries its energy.
 static Bid bid_of(const PoolOffer& offer, const JobRequest& request, std::vector<BidId> ids) {
-  const bool has_terms =
-      offer.terms.involves_money() || offer.energy_per_hour.kwh > 0 || request.wishes.tells_pools_apart();
+  const bool has_terms = offer.terms.involves_money() || offer.terms.loan.exists() || offer.energy_per_hour.kwh > 0 ||
+                         request.wishes.tells_pools_apart();
   return {.bids = std::move(ids),
           .earliest_start = offer.starts_in,
           .pool = offer.pool->name,
@@ -164,7 +164,9 @@ void BidResponder::add_bids(const PoolOffers& offers, const CallForBids& m, cons
   if (first) bids.push_back(bid_of(offers.at(*first), *m.request, std::move(held)));
   const auto owner = policy_.shares().hear(offers.now.instant, offers.origin, *m.request, *m.share);
   const auto later =
-      left > 0 ? planner_.estimate(*m.request, offers.now.instant, only, m.load_percent, owner) : std::nullopt;
+      left > 0 ? offers.or_by_reclaiming(planner_.estimate(*m.request, offers.now.instant, only, m.load_percent, owner),
+                                         planner_, only)
+               : std::nullopt;
   if (later && (!first || takes_more(offers, later->pool)))
     bids.push_back(bid_of(offers.at(*later), *m.request, queue(offers, m, *later, m.hold ? left : 0)));
   if (!first) first = later;
@@ -197,7 +199,7 @@ std::optional<Estimate> BidResponder::hold(const PoolOffers& offers, const CallF
     }
     if (!first) first = held;
     ids.push_back(id);
-    policy_.offered(id, offers.origin, *held);
+    policy_.offered(id, offers.origin, *held, policy_.lending_for(*m.request, held->pool).has_value());
   }
   return first;
 }
@@ -208,7 +210,7 @@ std::vector<BidId> BidResponder::queue(const PoolOffers& offers, const CallForBi
   std::vector<BidId> ids;
   while (ids.size() < count && (ids.empty() || takes_more(offers, estimate.pool))) {
     ids.push_back(bidder_.mint(ids_, offers.origin, m.request, offers.now.instant + options_.bid_valid));
-    policy_.offered(ids.back(), offers.origin, estimate);
+    policy_.offered(ids.back(), offers.origin, estimate, policy_.lending_for(*m.request, estimate.pool).has_value());
   }
   return ids;
 }

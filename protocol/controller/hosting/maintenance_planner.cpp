@@ -25,6 +25,7 @@ MaintenancePlanner::MaintenancePlanner(const MaintenancePlanner& other)
 
 void MaintenancePlanner::set_window(std::optional<MaintenanceWindow> window) {
   window_ = window;
+  loans().set_closed(window ? window->from : end_of_time, window ? window->until : end_of_time);
   waiting_.clear();
   postponed_.clear();
 }

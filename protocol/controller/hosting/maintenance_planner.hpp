@@ -59,6 +59,7 @@ class MaintenancePlanner final : public Planner {
   const std::vector<Pool>& pools() const override { return planner_->pools(); }
   std::size_t queue_length() const override { return planner_->queue_length(); }
   bool is_full() const override { return planner_->is_full(); }
+  LoanPlanner& loans() override { return planner_->loans(); }
   std::unique_ptr<Planner> clone() const override { return std::make_unique<MaintenancePlanner>(*this); }
 
  private:

@@ -33,19 +33,33 @@ PoolNames PoolOffers::fitting(const PoolNames& only) const {
   return names;
 }
 
+std::optional<Estimate> PoolOffers::or_by_reclaiming(std::optional<Estimate> waiting, Planner& planner,
+                                                     const PoolNames& only) const {
+  if (!policy.lending().has_begun || !waiting || waiting->start <= now.instant) return waiting;
+  for (const auto& pool : fitting(only)) {
+    const auto tenure = policy.tenure_of(origin, request, policy.lending_for(request, pool).has_value());
+    const auto start = planner.loans().start_by_reclaiming(request, tenure, pool, waiting->start, now.instant);
+    const auto shape = shape_in(*billing::pool_named(pools, pool), request.resources);
+    if (start && shape) waiting = Estimate{*start, pool, *shape, waiting->order};
+  }
+  return waiting;
+}
+
 PoolOffer PoolOffers::at(const Estimate& estimate) const {
   const auto& pool = *billing::pool_named(pools, estimate.pool);
   const auto& shape = estimate.shape;
   const auto starts_in = std::max(Duration{0}, estimate.start - now.instant);
   const auto price = origin.empty() ? policy.own_price(now, request, pool, starts_in)
                                     : policy.guest_price(now, origin, request, pool, starts_in);
+  auto terms = billing::terms_in(pool, shape, request.resources, {amount_of(price), site.currency});
+  if (const auto lent = policy.lending_for(request, pool.name)) terms.loan = lent->loan;
   return {.pool = &pool,
           .starts_in = starts_in,
           .tflops = static_cast<double>(shape.units(pool)) * pool.tflops_per_unit,
           .price_per_hour = billing::price_per_hour(pool, shape, price),
           .energy_per_hour = billing::energy_per_hour(site, pool, billing::billed_units(pool, shape),
                                                       wall_after(now.wall, starts_in), request.resources.time_limit),
-          .terms = billing::terms_in(pool, shape, request.resources, {amount_of(price), site.currency})};
+          .terms = std::move(terms)};
 }
 
 // An average over the run is lowest where the run begins or ends at a change, or at the last possible start. The queue

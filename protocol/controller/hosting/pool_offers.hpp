@@ -30,6 +30,9 @@ struct PoolOffers {
 
   // The names of those among `only` that could hold the job.
   PoolNames fitting(const PoolNames& only) const;
+  // `waiting`, or a sooner start in one of these pools by taking lent units back.
+  std::optional<Estimate> or_by_reclaiming(std::optional<Estimate> waiting, Planner& planner,
+                                           const PoolNames& only) const;
   PoolOffer at(const Estimate& estimate) const;
   // The earliest start within `defer_max` that is the cheapest, or the greenest; nothing when `estimate` is as good.
   std::optional<PoolOffer> at_best_hour(const Estimate& estimate, Duration defer_max) const;

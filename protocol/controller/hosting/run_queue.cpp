@@ -26,6 +26,7 @@ QueueEntry RunQueue::entry_for(Now now, const Host::Run& run) {
                    .waited = run.waited,
                    .load_percent = run.load_percent};
   entry.owner = policy_.shares().owner_of(run.record.origin, *entry.request);
+  entry.tenure = policy_.tenure_of(run.record.origin, *entry.request, run.record.agreement->terms.loan.exists());
   entry.may_grow = policy_.lets_grow(now, run.record.origin, *entry.request, entry.pools);
   return entry;
 }

@@ -39,14 +39,16 @@ std::vector<HomeOffer> HomeOffers::offers(Now now, const JobRequest& request, bo
   const auto pricing = offers_for(now, request);
   std::vector<HomeOffer> found;
   const auto add = [&](const PoolNames& only) {
-    const auto estimate =
-        planner_.estimate(request, now.instant, only, load_.percent_with(request), policy_.shares().own(request));
+    const auto estimate = pricing.or_by_reclaiming(
+        planner_.estimate(request, now.instant, only, load_.percent_with(request), policy_.shares().own(request)),
+        planner_, only);
     if (!estimate) return;
     found.push_back(home_offer(pricing, pricing.at(*estimate), *estimate));
     if (const auto later = pricing.at_best_hour(*estimate, time_to_spare(now, request)))
       found.emplace_back(home_offer(pricing, *later, *estimate)).deferred = true;
   };
-  const auto allowed = policy_.pools_at_home(request);
+  auto allowed = policy_.pools_at_home(request);
+  if (policy_.without_paused(allowed, request)) return {};
   add(allowed);
   const bool chooses = billing::stays_in_pool(request, options_.billing.currency);
   if (found.empty() || (!all && !chooses)) return found;

@@ -54,10 +54,13 @@ double MarketFacts::tasks_behind(const JobId& job) const {
 std::optional<Instant> MarketFacts::home_start(const JobId& id, Instant now) {
   const auto* job = origin_.find(id);
   if (!job) return std::nullopt;
+  // Lent runs are leaving for it, so it stays.
+  if (const auto& told = job->dealings->progress; told && (*told)->queue.reclaims && !promises_.overdue(now, id))
+    return std::nullopt;
   if (const auto away = promises_.waiting(now, id)) return away->start;
   const RunKey key{.job = id, .epoch = job->record.epoch};
   const auto* run = host_.find(key);
-  if (!run || !host_.is_queued(*run)) return std::nullopt;
+  if (!run || !host_.is_queued(*run) || planner_.facts_of(key).reclaims) return std::nullopt;
   return planner_.expected_start(key, now);
 }
 

@@ -6,6 +6,7 @@ template <class Key>
 void GuestUse::put(std::map<Key, Part>& parts, const Key& key, Part part) {
   erase(parts, key);
   sums_[part.pool][part.origin] += part.units;
+  lent_[part.pool] += part.is_lent ? part.units : 0;
   parts.emplace(key, std::move(part));
 }
 
@@ -13,6 +14,7 @@ template <class Key>
 void GuestUse::erase(std::map<Key, Part>& parts, const Key& key) {
   const auto gone = parts.extract(key);
   if (!gone) return;
+  if (gone.mapped().is_lent) lent_[gone.mapped().pool] -= gone.mapped().units;
   const auto pool = sums_.find(gone.mapped().pool);
   const auto origin = pool->second.find(gone.mapped().origin);
   origin->second -= gone.mapped().units;
@@ -43,7 +45,7 @@ std::uint64_t GuestUse::of_pool(const std::string& pool) const {
   std::uint64_t sum = 0;
   if (found == sums_.end()) return sum;
   for (const auto& [origin, units] : found->second) sum += units;
-  return sum;
+  return sum - lent_.at(pool);
 }
 
 std::uint64_t GuestUse::of_origin(const std::string& pool, const SiteName& origin) const {

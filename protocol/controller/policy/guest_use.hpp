@@ -19,6 +19,7 @@ class GuestUse {
     SiteName origin;
     std::string pool;
     std::uint64_t units = 0;
+    bool is_lent = false;
   };
 
   void offer(const BidId& bid, Part part) { put(offers_, bid, std::move(part)); }
@@ -29,6 +30,7 @@ class GuestUse {
   void erase(const RunKey& run) { erase(runs_, run); }
   const Part* find(const RunKey& run) const;
 
+  // Without lent units: the site's own users can have those.
   std::uint64_t of_pool(const std::string& pool) const;
   std::uint64_t of_origin(const std::string& pool, const SiteName& origin) const;
 
@@ -41,6 +43,7 @@ class GuestUse {
   std::map<BidId, Part> offers_;
   std::map<RunKey, Part> runs_;
   std::map<std::string, std::map<SiteName, std::uint64_t>> sums_;
+  std::map<std::string, std::uint64_t> lent_;  // by pool
 };
 
 }  // namespace hansa

@@ -64,6 +64,8 @@ GuestTerms SitePolicy::terms_for(Now now, const SiteName& origin, const JobReque
             .pools = {},
             .rule = why->code == ReasonCode::reach_not_allowed ? "reach" : "slurm",
             .why = std::move(*why)};
+  if (auto why = terms.accepted ? without_paused(terms.pools, request) : std::nullopt)
+    return {.accepted = false, .pools = {}, .rule = "lend", .why = std::move(*why)};
   return terms;
 }
 

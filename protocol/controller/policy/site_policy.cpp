@@ -44,6 +44,7 @@ SitePolicy::SitePolicy(SiteName self, std::string region, const Planner& planner
 void SitePolicy::exchange(std::shared_ptr<const Policy> policy) {
   policy_ = std::move(policy);
   guests_ = {};
+  lending_.has_begun |= rules().lends();
   shares_.set_policy(policy_);
 }
 
@@ -54,8 +55,9 @@ double SitePolicy::price_of(const Pool& pool) const {
 double SitePolicy::own_price(Now now, const JobRequest& request, const Pool& pool, Duration starts_in) const {
   const WallTime start{now.wall.unix_ms + starts_in / std::chrono::milliseconds(1)};
   if (!policy_) return pool.price_per_unit_hour;
-  if (is_platform_user(request.user)) return policy_->public_price(pool, start, request.resources.time_limit);
-  return policy_->own_price(pool, start, request.resources.time_limit);
+  const auto factor = lending_for(request, pool.name).value_or(LendTerms{}).price_factor;
+  if (is_platform_user(request.user)) return factor * policy_->public_price(pool, start, request.resources.time_limit);
+  return factor * policy_->own_price(pool, start, request.resources.time_limit);
 }
 
 // --- Guests ---------------------------------------------------------------------------------------------------------
@@ -137,9 +139,11 @@ void SitePolicy::note_award(const SiteName& from, const AwardTask& task, bool ta
                        .repeats = !taken_in});
 }
 
-void SitePolicy::offered(const BidId& bid, const SiteName& origin, const Estimate& estimate) {
+void SitePolicy::offered(const BidId& bid, const SiteName& origin, const Estimate& estimate, bool is_lent) {
   if (!policy_) return;
-  guests_.offer(bid, {.origin = origin, .pool = estimate.pool, .units = units_in(estimate.pool, estimate.shape)});
+  guests_.offer(
+      bid,
+      {.origin = origin, .pool = estimate.pool, .units = units_in(estimate.pool, estimate.shape), .is_lent = is_lent});
 }
 
 std::uint64_t SitePolicy::units_in(const std::string& pool_name, const Shape& shape) const {
@@ -165,7 +169,10 @@ PoolNames SitePolicy::pools_of(Now now, const Host::Run& run) {
     const bool wanted =
         terms.pools.empty() || std::find(terms.pools.begin(), terms.pools.end(), pool.name) != terms.pools.end();
     if (!shape || !wanted) continue;
-    guests_.put(key, {.origin = run.record.origin, .pool = pool.name, .units = shape->units(pool)});
+    guests_.put(key, {.origin = run.record.origin,
+                      .pool = pool.name,
+                      .units = shape->units(pool),
+                      .is_lent = run.record.agreement->terms.loan.exists()});
     return {pool.name};
   }
   return {};
@@ -176,8 +183,10 @@ void SitePolicy::count(const Host::Run& run) {
   const auto& allocation = *run.record.allocation;
   if (allocation.pool.empty()) return;
   const Shape shape{static_cast<std::uint32_t>(allocation.nodes.size()), allocation.per_node};
-  guests_.put(run.record.key,
-              {.origin = run.record.origin, .pool = allocation.pool, .units = units_in(allocation.pool, shape)});
+  guests_.put(run.record.key, {.origin = run.record.origin,
+                               .pool = allocation.pool,
+                               .units = units_in(allocation.pool, shape),
+                               .is_lent = run.record.agreement->terms.loan.exists()});
 }
 
 bool SitePolicy::lets_grow(Now now, const SiteName& origin, const JobRequest& request, const PoolNames& pools) const {

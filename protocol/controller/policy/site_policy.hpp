@@ -7,6 +7,7 @@
 
 #include <memory>
 #include <optional>
+#include <set>
 #include <string>
 #include <utility>
 #include <vector>
@@ -54,7 +55,7 @@ class SitePolicy {
   void note_award(const SiteName& from, const AwardTask& task, bool taken_in, Effects& out) const;
 
   // --- Guests: what they have. A bid is for one pool, and its run stays there.
-  void offered(const BidId& bid, const SiteName& origin, const Estimate& estimate);
+  void offered(const BidId& bid, const SiteName& origin, const Estimate& estimate, bool is_lent = false);
   void withdrawn(const BidId& bid) { guests_.withdraw(bid); }
   void taken_up(const BidId& bid, const RunKey& run) { guests_.taken_up(bid, run); }
   void count(const Host::Run& run);
@@ -71,6 +72,19 @@ class SitePolicy {
   bool learn(const PoolAccess& access) { return std::exchange(access_, access) != access; }
   // Those that a job of this site may use here; empty: any.
   PoolNames pools_at_home(const JobRequest& request) const;
+
+  // --- Lending. An empty origin is this site.
+  struct Lending {
+    bool has_begun = false;        // a rule lends or did, so runs may have loans
+    std::set<std::string> paused;  // pools
+  };
+  Lending& lending() { return lending_; }
+  const Lending& lending() const { return lending_; }
+  // Nothing: the job is firm there.
+  std::optional<LendTerms> lending_for(const JobRequest& request, const std::string& pool) const;
+  Tenure tenure_of(const SiteName& origin, const JobRequest& request, bool is_lent) const;
+  // Takes the pools out of `names` whose lending is paused. If none would be left, it changes nothing and says why.
+  std::optional<Reason> without_paused(PoolNames& names, const JobRequest& request) const;
 
   // With the weights of this policy. Asking for a new owner opens an account, so they are never const.
   FairShares& shares() const { return shares_; }
@@ -101,6 +115,7 @@ class SitePolicy {
   std::shared_ptr<const Policy> policy_;
   mutable FairShares shares_{self_, policy_};
   PoolAccess access_;
+  Lending lending_{.has_begun = rules().lends(), .paused = {}};
   GuestUse guests_;  // kept while there is a policy
 };
 

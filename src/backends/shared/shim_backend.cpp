@@ -19,6 +19,7 @@ namespace hansa {
 StopRequest request_for(StopReason reason) {
   switch (reason) {
     case StopReason::cancelled:
+    case StopReason::reclaimed:
       return StopRequest::cancelled;
     case StopReason::lease_out:
       return StopRequest::lease_out;

@@ -82,10 +82,26 @@ void BatchPlanner::learn(const LoadReported& load, Instant now) {
   learn_foreign(load, now);
   learn_running(load, now);
   learn_waiting(load, now);
+  learn_owners(load);
+}
+
+// An owner's run that was handed ahead claims as the batch system's own jobs do.
+void BatchPlanner::learn_owners(const LoadReported& load) {
+  auto owners = load.owners_wait;
+  for (const auto& wait : load.waits) {
+    const auto handed = wait.reason == "Resources" ? handed_.find(wait.run) : handed_.end();
+    if (handed == handed_.end() || handed->second.stand != Stand::in_line ||
+        handed->second.entry.tenure != Tenure::owner)
+      continue;
+    const auto& wanted = handed->second.allocation;
+    owners.push_back({wait.run, wanted.pool, {static_cast<std::uint32_t>(wanted.nodes.size()), wanted.per_node}});
+  }
+  timetable_.set_owners_waiting(std::move(owners));
 }
 
 void BatchPlanner::replace_pools(const std::vector<Pool>& offered, Instant now) {
-  timetable_ = EasyPlanner(offered);
+  const auto former = std::exchange(timetable_, EasyPlanner(offered));
+  timetable_.take_loans_of(former);
   if (shares_ != nullptr) timetable_.follow_shares(*shares_);
   foreign_.clear();
   for (auto& [run, handed] : handed_) {
@@ -251,6 +267,7 @@ void BatchPlanner::hand_ahead(Instant now, std::vector<StartDecision>& out) {
     Allocation allocation{.pool = estimate->pool, .per_node = estimate->shape.per_node};
     for (std::uint32_t node = 0; node < estimate->shape.nodes; ++node) allocation.nodes.push_back({.node = node});
     stand_in_line(run, hand_over(run, now));
+    handed_.at(run).allocation = allocation;
     out.push_back({run, std::move(allocation)});
   }
 }
@@ -320,7 +337,7 @@ std::optional<Instant> BatchPlanner::expected_start(const RunKey& run, Instant n
 // The rest of the order is the batch system's.
 QueueFacts BatchPlanner::facts_of(const RunKey& run) const {
   const auto facts = waiting_.contains(run) ? timetable_.facts_of(run) : QueueFacts{};
-  return {.has_turn = facts.has_turn, .gives_way = facts.gives_way};
+  return {.has_turn = facts.has_turn, .gives_way = facts.gives_way, .reclaims = facts.reclaims};
 }
 
 std::vector<PoolDigest> BatchPlanner::digest(Instant now) {

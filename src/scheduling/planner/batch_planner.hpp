@@ -62,6 +62,7 @@ class BatchPlanner final : public Planner {
   const std::vector<Pool>& pools() const override { return timetable_.pools(); }
   std::size_t queue_length() const override { return timetable_.queue_length(); }
   bool is_full() const override { return timetable_.is_full(); }
+  LoanPlanner& loans() override { return timetable_; }
   std::unique_ptr<Planner> clone() const override { return std::make_unique<BatchPlanner>(*this); }
 
  private:
@@ -87,6 +88,7 @@ class BatchPlanner final : public Planner {
   void learn_foreign(const LoadReported& load, Instant now);
   void learn_running(const LoadReported& load, Instant now);
   void learn_waiting(const LoadReported& load, Instant now);
+  void learn_owners(const LoadReported& load);
   void stand_in_line(const RunKey& run, Handed& handed);
   bool others_wait_everywhere(const QueueEntry& entry) const;
   const LoadReported::Outlook* outlook_of(const std::string& pool) const;

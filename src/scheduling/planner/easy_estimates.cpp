@@ -92,6 +92,8 @@ std::optional<Instant> EasyPlanner::expected_start(const RunKey& run, Instant no
   expire(now);
   const auto* waiting = line_.find(run);
   if (waiting == nullptr) return std::nullopt;
+  if (const auto claim = claims_.find(run); claim != claims_.end())
+    return std::max(now + options_.soonest, claim->second.start);
   if (waiting->has_hold) return now;
   return corrected(timetable(now).start_of({run, *waiting}, line_), now);
 }
@@ -121,6 +123,7 @@ PoolDigest EasyPlanner::digest_of(std::size_t pool, Instant now) {
     return seconds_until(
         wait_of(pool, shape_of_units(facts, std::max<std::uint64_t>(1, units)), now).value_or(end_of_time), now);
   };
+  digest.lent = lent_units(pool, now);
   digest.wait_small_s = wait(1);
   digest.wait_middle_s = wait(facts.units() / 4);
   digest.wait_large_s = wait(facts.units());

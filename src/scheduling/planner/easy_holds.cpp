@@ -79,6 +79,7 @@ void EasyPlanner::expire(Instant now) {
 
 std::optional<Instant> EasyPlanner::deadline() const {
   auto first = holds_by_end_.empty() ? end_of_time : holds_by_end_.begin()->first;
+  first = std::min(first, next_claim_check());
   if (line_.size() > 0) {
     for (const auto& ledger : ledgers_) first = std::min(first, ledger.next_counted_on());
   }

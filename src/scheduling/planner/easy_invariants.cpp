@@ -33,7 +33,7 @@ void EasyPlanner::check_holds(Instant now) const {
   invariant(in_time && holds_by_end_.size() == holds_.size(), "what is held is given back at its time (4)");
   std::size_t taken = 0;
   for (const auto& ledger : ledgers_) taken += ledger.commitments().size();
-  invariant(taken <= running_.size() + holds_.size(), "only what runs or is held takes units (4)");
+  invariant(taken <= running_.size() + holds_.size() + claims_.size(), "only what runs or is held takes units (4)");
 }
 
 }  // namespace hansa

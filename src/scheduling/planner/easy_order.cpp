@@ -189,6 +189,8 @@ Instant EasyPlanner::corrected(Instant start, Instant now) const {
 QueueFacts EasyPlanner::facts_of(const RunKey& run) const {
   const auto* waiting = line_.find(run);
   if (waiting == nullptr) return {};
+  if (const auto claim = claims_.find(run); claim != claims_.end() && claim->second.is_noticed)
+    return {.reclaims = true};
   const auto& terms = waiting->terms;
   const auto rank = rank_of(waiting->place.order, terms.since);
   const bool has_turn = rank == Rank::turn || rank == Rank::turn_first;

@@ -50,7 +50,11 @@ GroupKey EasyPlanner::key_of(const ResourceRequest& request, const PoolNames& on
 
 void EasyPlanner::put(const QueueEntry& entry) {
   if (running_.contains(entry.run)) return;
-  const auto key = key_of(entry.request->resources, entry.pools);
+  auto key = key_of(entry.request->resources, entry.pools);
+  key.tenure = entry.tenure;
+  const auto* claimant = claims_.contains(entry.run) ? line_.find(entry.run) : nullptr;
+  if (claimant != nullptr && entry.ready && *claimant->group->key == key) return;
+  drop_claim(entry.run);
   for (std::size_t pool = 0; pool < states_.size(); ++pool) {
     const auto& turn = states_[pool].turn;
     if (turn && turn->run == entry.run) end_turn(pool);
@@ -70,6 +74,7 @@ void EasyPlanner::put(const QueueEntry& entry) {
 }
 
 void EasyPlanner::remove(const RunKey& run) {
+  drop_claim(run);
   line_.erase(run);
   growing_.erase(run);
   drop_hold_of(run);
@@ -120,12 +125,15 @@ std::size_t EasyPlanner::pool_index(const std::string& name) const {
 std::vector<StartDecision> EasyPlanner::starts(Instant now) {
   expire(now);
   std::vector<StartDecision> out;
-  if (!starts_due_) return out;
+  if (!starts_due_ && next_claim_check() > now) return out;
   start_held_runs(now, out);
   if (!out.empty()) timetable_stale_ = true;
   do {
-    order_line(now);
-  } while (!pass(now, &out));
+    serve_claims(now, out);
+    do {
+      order_line(now);
+    } while (!pass(now, &out));
+  } while (make_claims(now));
   for (auto& decision : out) grow(decision, now);
   check_holds(now);
   starts_due_ = false;

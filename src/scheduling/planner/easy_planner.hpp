@@ -11,10 +11,11 @@
 //
 // Invariants: (1) no node is given more than it has; (2) what starts or is held out of turn never moves a head's
 // reserved start later; only an earlier place in the line, a bid that becomes a run, a run that outlasts its expected
-// end, a new limit, or what occupy() enters does; (3) after starts(), no ready run within the backfill depth could
-// start without delaying a reservation; (4) what is held is given back at `until`, release, remove or start, whichever
-// is first; (5) no clock, no randomness: same calls, same answers. pool_ledger.cpp checks (1), easy_invariants.cpp (2),
-// (3) for the heads, and (4), before anything of a step leaves. The property tests check (3) for all others, and (5).
+// end, a new limit, a claim, or what occupy() enters does; (3) after starts(), no ready run within the backfill depth
+// could start without delaying a reservation; (4) what is held is given back at `until`, release, remove or start,
+// whichever is first; (5) no clock, no randomness: same calls, same answers. pool_ledger.cpp checks (1),
+// easy_invariants.cpp (2), (3) for the heads, and (4), before anything of a step leaves. The property tests check (3)
+// for all others, and (5).
 //
 // Cost with n waiting runs: put, remove, occupy O(log n); starts() one step a group of equal requests, within the
 // backfill depth; estimates and digest from a timetable whose building is rate-limited (options.hpp).
@@ -25,6 +26,7 @@
 #include <memory>
 #include <optional>
 #include <unordered_map>
+#include <utility>
 #include <vector>
 
 #include "hansa/planner.hpp"
@@ -33,11 +35,12 @@
 #include "src/scheduling/planner/reservation.hpp"
 #include "src/scheduling/planner/run_times.hpp"
 #include "src/scheduling/planner/timetable.hpp"
+#include "src/scheduling/planner/victims.hpp"
 #include "src/scheduling/planner/waiting_line.hpp"
 
 namespace hansa {
 
-class EasyPlanner final : public Planner {
+class EasyPlanner final : public Planner, public LoanPlanner {
  public:
   explicit EasyPlanner(std::vector<Pool> pools, EasyOptions options = {});
 
@@ -69,6 +72,17 @@ class EasyPlanner final : public Planner {
   bool is_full() const override;
   std::unique_ptr<Planner> clone() const override { return std::make_unique<EasyPlanner>(*this); }
 
+  LoanPlanner& loans() override { return *this; }
+  void put_loan(const RunKey& run, const LentRun& loan) override;
+  void end_loan(const RunKey& run) override { lending_.loans.erase(run); }
+  void set_closed(Instant from, Instant until) override;
+  std::vector<RunKey> take_notices() override { return std::exchange(lending_.notices, {}); }
+  std::optional<Instant> start_by_reclaiming(const JobRequest& request, Tenure tenure, const std::string& pool,
+                                             Instant otherwise, Instant now) override;
+  // They claim before all runs of this line, and a batch system starts them.
+  void set_owners_waiting(std::vector<LoadReported::OwnerWaits> waits);
+  void take_loans_of(const EasyPlanner& former) { lending_ = former.lending_; }
+
   // What is promised to the head of a pool's line, as of the last starts(); for tests and for people who ask.
   std::optional<Instant> reserved_start(std::size_t pool) const;
 
@@ -94,6 +108,20 @@ class EasyPlanner final : public Planner {
     Instant until;
     Duration limit{0};
     std::optional<RunKey> run;
+  };
+  // Nodes that a waiting run gets when lent runs have left them.
+  struct Claim {
+    Under under;
+    Instant start;
+    Instant check_at;
+    bool is_noticed = false;
+    bool is_outside = false;
+  };
+  struct Lending {
+    std::map<RunKey, LentRun> loans;
+    std::vector<LoadReported::OwnerWaits> outside;
+    std::vector<RunKey> notices;
+    std::pair<Instant, Instant> closed{end_of_time, end_of_time};
   };
   // A reservation as it was worked out, good until the pool's ledger changes behind its back.
   struct KnownReservation {
@@ -187,6 +215,27 @@ class EasyPlanner final : public Planner {
   void review_turn(std::size_t pool, Instant now);
   void move_in_line(const RunKey& run, Instant order);
 
+  // Taking lent units back (easy_claims.cpp).
+  std::vector<Borrower> borrowers_for(std::size_t pool, Tenure tenure, Duration limit) const;
+  std::vector<bool> nodes_open_to(const GroupKey& key, const Choice& choice, Instant now) const;
+  std::optional<Vacancy> vacancy_in(const GroupKey& key, const Choice& choice, Instant now);
+  std::optional<Vacancy> vacancy_for(const GroupKey& key, Instant now);
+  LentUnits lent_units(std::size_t pool, Instant now) const;
+  bool make_claims(Instant now);
+  void claim_for_outside(const LoadReported::OwnerWaits& waits, Instant now);
+  void claim_along_line(std::size_t pool, Tenure tenure, Instant now);
+  bool claim_for(const WaitingRun& waiting, Instant now);
+  void enter_claim(const RunKey& run, const Vacancy& vacancy, Duration limit, bool is_outside, Instant now);
+  void drop_claim(const RunKey& run);
+  void stand_aside(const RunKey& run, bool has_claim);
+  void claims_changed(std::size_t pool);
+  void serve_claims(Instant now, std::vector<StartDecision>& out);
+  bool start_on_claimed_nodes(const RunKey& run, const Allocation& claimed, Instant now,
+                              std::vector<StartDecision>& out);
+  bool start_on_free_nodes(const RunKey& run, Instant now, std::vector<StartDecision>& out);
+  void start_claimant(const RunKey& run, Option option, Instant now, std::vector<StartDecision>& out);
+  Instant next_claim_check() const;
+
   // Ranges of nodes (easy_growth.cpp).
   void grow(StartDecision& decision, Instant now);
 
@@ -211,6 +260,8 @@ class EasyPlanner final : public Planner {
   WaitingLine line_;
   std::unordered_map<RunKey, Under, RunHash> running_;  // looked up only, never walked
   std::map<RunKey, Shared<JobRequest>> growing_;        // of those that wait
+  Lending lending_;
+  std::map<RunKey, Claim> claims_;
   std::map<BidId, Hold> holds_;
   std::map<RunKey, BidId> held_runs_;
   std::set<RunKey> held_and_ready_;

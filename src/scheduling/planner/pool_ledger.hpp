@@ -46,6 +46,8 @@ class PoolLedger {
   const Pool& pool() const { return pool_; }
   std::size_t node_count() const { return nodes_.size(); }
   NodeResources free_on(std::size_t node) const { return free_[node]; }
+  NodeResources used_on(std::size_t node) const { return nodes_[node].used; }
+  PoolUse quota_use() const { return quota_use_; }
 
   const Quota& quota() const { return quota_; }
   void set_quota(Quota quota);

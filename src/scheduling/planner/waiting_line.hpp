@@ -16,6 +16,7 @@
 #include <set>
 #include <vector>
 
+#include "hansa/loan_planner.hpp"
 #include "hansa/types/ids.hpp"
 #include "hansa/types/resources.hpp"
 #include "hansa/types/shares.hpp"
@@ -38,6 +39,7 @@ struct Choice {
 struct GroupKey {
   std::vector<Choice> choices;
   Duration limit{0};
+  Tenure tenure = Tenure::guest;
 
   auto operator<=>(const GroupKey&) const = default;
 };

@@ -98,10 +98,11 @@ GuestRuling RulePolicy::on_guest(const GuestAsk& ask) const {
 
 GuestRuling RulePolicy::ruling_of(const GuestRule& rule, const GuestAsk& ask) const {
   const auto usual = usual_price(ask);
-  GuestRuling ruling{.accepted = rule.accept,
-                     .rule = rule.name,
-                     .why = rule.accept ? ReasonCode::accepted_by_rule : ReasonCode::declined_by_rule,
-                     .price_per_unit_hour = rule.price.value_or(usual * rule.price_factor.value_or(1))};
+  GuestRuling ruling{
+      .accepted = rule.accept,
+      .rule = rule.name,
+      .why = rule.accept ? ReasonCode::accepted_by_rule : ReasonCode::declined_by_rule,
+      .price_per_unit_hour = loan_factor(ask) * rule.price.value_or(usual * rule.price_factor.value_or(1))};
   if (ruling.accepted) hold_to_shares(ask, &rule, ruling);
   return ruling;
 }
@@ -110,7 +111,7 @@ GuestRuling RulePolicy::without_rule(const GuestAsk& ask) const {
   GuestRuling ruling{.accepted = rules_.accept_otherwise,
                      .rule = "otherwise",
                      .why = rules_.accept_otherwise ? ReasonCode::guests_accepted : ReasonCode::guests_declined,
-                     .price_per_unit_hour = usual_price(ask)};
+                     .price_per_unit_hour = loan_factor(ask) * usual_price(ask)};
   if (ruling.accepted) hold_to_shares(ask, nullptr, ruling);
   return ruling;
 }
@@ -126,7 +127,7 @@ void RulePolicy::hold_to_shares(const GuestAsk& ask, const GuestRule* rule, Gues
                   {{"share", part}, {"promised", has}, {"room", room}, {"pool", ask.pool.name}, {"asked", ask.units}}};
   };
   const auto room = part_of(ask.pool.units(), 1 - kept);
-  if (kept > 0 && ask.units_of_guests + ask.units > room) {
+  if (kept > 0 && ask.units_of_guests + ask.units > room && !lending_in(ask.pool.name, ask.request.reclaimable)) {
     return decline("kept-for-own-users", ReasonCode::share_of_guests, 1 - kept, room, ask.units_of_guests);
   }
   const auto share =
@@ -135,6 +136,17 @@ void RulePolicy::hold_to_shares(const GuestAsk& ask, const GuestRule* rule, Gues
   if (share < 1 && ask.units_of_origin + ask.units > room_of_one) {
     decline("share-of-one-site", ReasonCode::share_of_site, share, room_of_one, ask.units_of_origin);
   }
+}
+
+std::optional<LendTerms> RulePolicy::lending_in(const std::string& pool, const LoanWish& wish) const {
+  for (const auto& rule : rules_.lend) {
+    if (wish.takes(rule.terms.loan) && is_meant(rule.pools, pool)) return rule.terms;
+  }
+  return std::nullopt;
+}
+
+double RulePolicy::loan_factor(const GuestAsk& ask) const {
+  return lending_in(ask.pool.name, ask.request.reclaimable).value_or(LendTerms{}).price_factor;
 }
 
 SendRuling RulePolicy::on_send(const SendAsk& ask) const {

@@ -31,10 +31,13 @@ class RulePolicy final : public Policy {
   std::vector<WallTime> price_changes(WallTime from, WallTime until) const override;
   std::optional<std::int64_t> credit_limit(const SiteName& origin) const override;
   std::optional<std::int64_t> descendants_cost_max() const override { return rules_.descendants_cost_max; }
+  std::optional<LendTerms> lending_in(const std::string& pool, const LoanWish& wish) const override;
+  bool lends() const override { return !rules_.lend.empty(); }
 
   const PolicyRules& rules() const { return rules_; }
 
  private:
+  double loan_factor(const GuestAsk& ask) const;
   double usual_price(const GuestAsk& ask) const;
   GuestRuling ruling_of(const GuestRule& rule, const GuestAsk& ask) const;
   GuestRuling without_rule(const GuestAsk& ask) const;

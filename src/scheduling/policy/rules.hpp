@@ -56,6 +56,13 @@ struct PriceRule {
   bool operator==(const PriceRule&) const = default;
 };
 
+struct LendRule {
+  std::vector<std::string> pools;
+  LendTerms terms;
+
+  bool operator==(const LendRule&) const = default;
+};
+
 struct WeightRule {
   ShareKind kind = ShareKind::user;
   std::string name;  // a pattern
@@ -153,6 +160,7 @@ struct PolicyRules {
   std::vector<UserRule> users;  // the first that matches
   UserLimits users_otherwise;
   std::vector<WeightRule> weights;  // the first of its kind that matches
+  std::vector<LendRule> lend;       // the first for the pool whose notice the job takes
 
   bool operator==(const PolicyRules&) const = default;
 };

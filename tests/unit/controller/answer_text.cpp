@@ -137,6 +137,10 @@ std::string text_of(const Acknowledged&) {
   return "acknowledged\n";
 }
 
+std::string text_of(const Reclaimed& reclaimed) {
+  return "reclaimed " + std::to_string(reclaimed.runs);
+}
+
 std::string text_of(const Forgotten& forgotten) {
   return Line("forgotten")
       .add("given_up", forgotten.jobs_given_up)

@@ -1,0 +1,35 @@
+// SitePolicy: which jobs get a loan, and which may take one back.
+#include "protocol/controller/policy/site_policy.hpp"
+
+namespace hansa {
+
+std::optional<LendTerms> SitePolicy::lending_for(const JobRequest& request, const std::string& pool) const {
+  return request.reclaimable.holds() ? rules().lending_in(pool, request.reclaimable) : std::nullopt;
+}
+
+// Tenure splits equal requests in a line, so a site that never lends gives all the same.
+Tenure SitePolicy::tenure_of(const SiteName& origin, const JobRequest& request, bool is_lent) const {
+  if (is_lent) return Tenure::lent;
+  const bool is_own = (origin.empty() || origin == self_) && !is_platform_user(request.user);
+  return lending_.has_begun && is_own && !request.home->family_only ? Tenure::owner : Tenure::guest;
+}
+
+// A firm bid instead would bring the same job back for good.
+std::optional<Reason> SitePolicy::without_paused(PoolNames& names, const JobRequest& request) const {
+  if (lending_.paused.empty() || !request.reclaimable.holds()) return std::nullopt;
+  PoolNames open;
+  std::optional<Reason> why;
+  for (const auto& pool : planner_.pools()) {
+    if ((!names.empty() && std::ranges::count(names, pool.name) == 0) || !shape_in(pool, request.resources)) continue;
+    if (lending_.paused.contains(pool.name) && lending_for(request, pool.name)) {
+      why = Reason(ReasonCode::lending_paused, {{"pool", pool.name}});
+    } else {
+      open.push_back(pool.name);
+    }
+  }
+  if (open.empty()) return why;
+  names = std::move(open);
+  return std::nullopt;
+}
+
+}  // namespace hansa

@@ -1,0 +1,34 @@
+// Which lent runs must leave a pool so that a shape fits.
+//
+// The soonest start comes first. Runs that leave anyway cost nothing. Of the others the fewest go, and among as many
+// those with the least work since their last checkpoint. The search is greedy, but no run of its answer can be spared.
+#pragma once
+
+#include <optional>
+#include <vector>
+
+#include "hansa/loan_planner.hpp"
+#include "src/scheduling/planner/pool_ledger.hpp"
+
+namespace hansa {
+
+struct Borrower {
+  RunKey run;
+  const Allocation* allocation = nullptr;
+  LentRun loan;
+};
+
+struct Vacancy {
+  Allocation allocation;        // names no accelerators: which ones become free is not known yet
+  std::vector<RunKey> victims;  // that need a notice
+  std::size_t victim_nodes = 0;
+  Duration notice{0};  // the longest of theirs
+  Instant notice_at;   // when all of them have had their least run
+  Instant start;       // now: it fits as the pool is
+};
+
+// `open`: for each node, whether the shape may go there. Nothing if it does not fit even without all borrowers.
+std::optional<Vacancy> find_vacancy(const PoolLedger& ledger, const Shape& shape, const std::vector<bool>& open,
+                                    const std::vector<Borrower>& borrowers, Instant now);
+
+}  // namespace hansa
