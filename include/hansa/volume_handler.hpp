@@ -28,6 +28,15 @@ struct Dataset {
   std::vector<SiteName> sites;           // that it may go to, beside its own; empty: all
   std::vector<DatasetVersion> versions;  // the oldest first
   std::uint32_t last_number = 0;         // that of a removed version is not used again
+  std::optional<RunKey> writer{};        // of a workspace: only this run and later ones of its job add versions
+};
+
+struct Workspace {
+  std::string name;
+  std::string owner;
+  std::vector<DatasetVersion> versions;
+  std::string job{};  // that has it now
+  Reason problem{};   // why that job's last save failed
 };
 
 struct NewDataset {
@@ -71,6 +80,10 @@ class VolumeHandler {
   virtual std::vector<Dataset> list_datasets(const Caller& caller) = 0;
   virtual Status remove_dataset(const Caller& caller, const std::string& which, const std::string& owner) = 0;
   virtual Result<DatasetCopy> copy_dataset(const Caller& caller, const std::string& which, const SiteName& site) = 0;
+
+  // As for data sets, but the members of an organisation share none.
+  virtual std::vector<Workspace> list_workspaces(const Caller& caller) = 0;
+  virtual Status remove_workspace(const Caller& caller, const std::string& which, const std::string& owner) = 0;
 
   // Returns how many bytes of that file have arrived.
   virtual Result<std::uint64_t> put_piece(const Caller& caller, const UploadName& upload, const FilePiece& piece) = 0;

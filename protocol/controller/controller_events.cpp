@@ -315,6 +315,8 @@ void Controller::hear_staging(Now now, const StagingEvent& event, Effects& out) 
     origin_.step(now, *checkpoint, out);
   } else if (const auto* folder = std::get_if<FolderRead>(&event)) {
     origin_.step(now, *folder, out);
+  } else if (const auto* workspace = std::get_if<WorkspaceOpened>(&event)) {
+    origin_.step(now, *workspace, out);
   } else if (const auto* progress = std::get_if<CheckpointProgress>(&event)) {
     origin_.step(now, *progress, out);
   } else {

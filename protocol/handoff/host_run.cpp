@@ -4,6 +4,7 @@
 #include "hansa/invariant.hpp"
 #include "hansa/types/missing_results.hpp"
 #include "hansa/types/reason.hpp"
+#include "hansa/types/sessions/workspace.hpp"
 #include "protocol/handoff/host.hpp"
 #include "protocol/handoff/rules.hpp"
 #include "protocol/handoff/run_start.hpp"
@@ -163,7 +164,8 @@ void Host::ended(Now now, Run& run, const Outcome& outcome, Effects& out) {
                                           .checkpoint = goes_on_elsewhere(run) ? run.record.request->checkpoint : "",
                                           .in_place = run.record.origin == self_ && run.record.request->home->in_place,
                                           .origin = makes_datasets ? run.record.origin : SiteName(),
-                                          .completed = makes_datasets ? run.record.request : Shared<JobRequest>()});
+                                          .completed = makes_datasets ? run.record.request : Shared<JobRequest>(),
+                                          .has_workspace = workspace_in(run.record.request->volumes) != nullptr});
   arm(now, run);
   touch(run.record.key);
 }

@@ -96,6 +96,7 @@ void Origin::recount(Job& job) {
   without_versions_.erase(record.id);
   if (active && record.array->empty() && !record.request->datasets->awaited.empty())
     without_versions_.insert(record.id);
+  index_workspace(record);
 
   std::vector<SiteName> sites;
   if (const auto* host = host_of(record.state); host && *host != self_) sites.push_back(*host);
@@ -145,10 +146,12 @@ void Origin::tick(Now now, Effects& out) {
   split_arrays(now, out);
   announce_blocked(now, out);
   choose_versions(now, out);
+  pass_workspaces_on(out);
 }
 
 std::optional<Instant> Origin::deadline() const {
-  if (!arrays_.empty() || !maybe_blocked_.empty() || !versions_due_.empty()) return Instant{};
+  if (!arrays_.empty() || !maybe_blocked_.empty() || !versions_due_.empty() || !workspaces_due_.empty())
+    return Instant{};
   return timers_.next();
 }
 

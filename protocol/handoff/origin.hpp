@@ -163,6 +163,9 @@ class Origin {
   void read_folder(const JobId& id, Effects& out);
   bool awaits_folder(const JobId& id) const;
   void step(Now now, const FolderRead& event, Effects& out);
+  void step(Now now, const WorkspaceOpened& event, Effects& out);
+  // The other job that has the workspace which this one waits for.
+  std::optional<JobId> workspace_holder_for(const JobId& id) const;
 
   // --- What hosts say. `from` is who sent it.
   void step(Now now, const SiteName& from, const Accepted& message, Effects& out);
@@ -288,6 +291,7 @@ class Origin {
   void touch(const JobId& id) {
     changed_.insert(id);
     if (without_versions_.contains(id)) versions_due_.insert(id);
+    if (const auto own = workspace_of_.find(id); own != workspace_of_.end()) workspaces_due_.insert(own->second);
   }
   void index(Job& job);
   void index_dependencies(const Job& job);
@@ -297,6 +301,13 @@ class Origin {
   void wake(const JobId& id);
   void watch_for_block(const Job& job);
   void announce_blocked(Now now, Effects& out);
+  bool is_ready(const JobId& id) const;  // placeable, but for its workspace
+  // origin_workspaces.cpp
+  static bool awaits_save(const JobRecord& record);
+  void index_workspace(const JobRecord& record);
+  bool lacks_workspace(const JobId& id) const;
+  void pass_workspaces_on(Effects& out);
+  void give_up_save_before(const JobId& id, Effects& out);
   // origin_datasets.cpp
   void choose_versions(Now now, Effects& out);
   const Volume* version_for(const JobRecord& record, const std::string& name) const;
@@ -382,6 +393,15 @@ class Origin {
   std::set<JobId> maybe_blocked_;
   std::set<JobId> without_versions_;  // that await data sets
   std::set<JobId> versions_due_;      // those of them that have changed
+  struct WorkspaceTurns {
+    std::set<JobId> waiting;
+    std::set<JobId> writing;    // placed, or not yet saved
+    std::optional<JobId> next;  // for which it is being opened, or is open and unchanged
+    bool is_open = false;
+  };
+  std::map<std::string, WorkspaceTurns> workspaces_;  // by person and name
+  std::map<JobId, std::string> workspace_of_;
+  std::set<std::string> workspaces_due_;
 };
 
 const SiteName* host_of(const JobState& state);

@@ -183,6 +183,10 @@ Origin::DependencyState Origin::dependency_state(const Job& job) const {
 }
 
 bool Origin::is_placeable(const JobId& id) const {
+  return is_ready(id) && !lacks_workspace(id);
+}
+
+bool Origin::is_ready(const JobId& id) const {
   const auto* job = find(id);
   if (!job || job->record.held || !job->record.array->empty() || awaited_host(job->record)) return false;
   if (is_withheld(id) || begins_.contains(id) || without_versions_.contains(id)) return false;
@@ -205,7 +209,7 @@ ReasonId Origin::waiting_reason(const JobId& id) const {
     case DependencyState::never:
       return ReasonCode::dependency_never_satisfied;
     case DependencyState::met:
-      return ReasonCode::none;
+      return workspace_holder_for(id) ? ReasonCode::workspace_in_use : ReasonCode::none;
   }
   return ReasonCode::none;
 }

@@ -7,6 +7,7 @@
 #include <algorithm>
 
 #include "hansa/types/job_rights.hpp"
+#include "hansa/types/sessions/workspace.hpp"
 #include "hansa/types/translation.hpp"
 #include "protocol/handoff/origin.hpp"
 
@@ -50,7 +51,8 @@ bool is_done(const JobRecord& record) {
   const auto* ended = std::get_if<Ended>(&record.state);
   const auto& request = *record.request;
   return ended != nullptr &&
-         (ended->outputs_home || (!request.home->merges_results() && request.datasets->outputs.empty()));
+         (ended->outputs_home || (!request.home->merges_results() && request.datasets->outputs.empty() &&
+                                  workspace_in(request.volumes) == nullptr));
 }
 
 // The tasks of an array share one copy, unless each waits for another task, or one has run before.

@@ -6,6 +6,7 @@
 // Invariants: (1) no run is placed while the files of the one before are awaited; (2) OutputsAck leaves only when they
 // are home or given up; (3) the job's outcome tells what any of its runs left missing or in conflict.
 #include "hansa/types/missing_results.hpp"
+#include "hansa/types/sessions/workspace.hpp"
 #include "protocol/handoff/origin.hpp"
 
 namespace hansa {
@@ -27,6 +28,7 @@ void Origin::pull_outputs(const Job& job, Effects& out) {
                    .host = ended ? ended->host : earlier.host,
                    .outputs = ended ? ended->outcome->outputs : earlier.outputs};
   if (ended != nullptr && ended->outcome->state == FinalState::completed) pull.datasets = *ended->outcome->datasets;
+  pull.saves_workspace = workspace_in(record.request->volumes) != nullptr;
   if (writes_back(*record.request->home, pull.host == self_)) {
     pull.request = record.request;
     pull.submitted = record.submitted;
@@ -72,7 +74,8 @@ void Origin::last_files_home(Now now, Job& job, const OutputsHome& event, Effect
 
 // Before the job becomes Pending, in one commit with it. False: there is nothing to wait for.
 bool Origin::await_files(Now now, Job& job, const Outcome& outcome, const SiteName& host, Effects& out) {
-  if (!writes_back(*job.record.request->home, host == self_)) return false;
+  const auto& request = *job.record.request;
+  if (!writes_back(*request.home, host == self_) && workspace_in(request.volumes) == nullptr) return false;
   auto& earlier = job.record.earlier.edit();
   earlier.missing.add_all(outcome.missing);
   if (outcome.outputs.is_zero()) return false;

@@ -174,6 +174,7 @@ Status Origin::release(Now now, const JobId& id, Effects& out) {
 // One thing at a time: a user who lifts a hold may not know of the results.
 void Origin::release_one(Now now, Job& job, Effects& out) {
   if (!std::exchange(job.record.held, false)) {
+    if (is_ready(job.record.id)) give_up_save_before(job.record.id, out);
     if (dependency_state(job) != DependencyState::lacks_results) return;
     job.record.accepts_results = true;
   }

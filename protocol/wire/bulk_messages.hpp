@@ -211,8 +211,29 @@ struct VolumeState {
   bool operator==(const VolumeState&) const = default;
 };
 
-using BulkMessage =
-    std::variant<ChunkGet, ChunkData, ChunkMissing, LogGet, LogData, FolderGet, FolderData, FileGet, FileData, ApiGet,
-                 ApiData, StepsGet, SignalSend, StepsData, VolumeGet, VolumeOffer, VolumeState>;
+// Asks a host to pack a run's workspace as it is now. It is repeated until WorkspaceData with the same number comes.
+struct WorkspaceGet {
+  static constexpr std::uint8_t tag = 18;
+  std::uint64_t request = 0;
+  RunKey run;
+
+  HANSA_FIELDS(request, run)
+  bool operator==(const WorkspaceGet&) const = default;
+};
+
+struct WorkspaceData {
+  static constexpr std::uint8_t tag = 19;
+  std::uint64_t request = 0;
+  RunKey run;
+  ContentHash volume{};    // zero: the run has not got its workspace
+  StatedReason problem{};  // not empty: why it was not packed
+
+  HANSA_FIELDS(request, run, volume, problem.sentence, appended_group, problem.coded)
+  bool operator==(const WorkspaceData&) const = default;
+};
+
+using BulkMessage = std::variant<ChunkGet, ChunkData, ChunkMissing, LogGet, LogData, FolderGet, FolderData, FileGet,
+                                 FileData, ApiGet, ApiData, StepsGet, SignalSend, StepsData, VolumeGet, VolumeOffer,
+                                 VolumeState, WorkspaceGet, WorkspaceData>;
 
 }  // namespace hansa

@@ -5,10 +5,13 @@
 #include <filesystem>
 
 #include "hansa/types/dataset_choice.hpp"
+#include "hansa/types/datasets.hpp"
 #include "hansa/types/option_texts.hpp"
+#include "hansa/types/sessions/workspace.hpp"
 #include "messages/access.hpp"
 #include "messages/jobs.hpp"
 #include "messages/requests.hpp"
+#include "messages/sessions.hpp"
 #include "src/api/job_completion.hpp"
 #include "src/api/json_fields.hpp"
 #include "src/api/json_manifest.hpp"
@@ -223,6 +226,14 @@ Complaint read_output_datasets(const json& value, Draft& draft) {
   });
 }
 
+Complaint read_workspace(const json& value, Draft& draft) {
+  std::string name;
+  if (auto complaint = read_word(value, name); !complaint.empty()) return complaint;
+  if (!is_dataset_name(name)) return {ReasonCode::workspace_name_invalid, {{"text", name}}};
+  draft.form.request.volumes.push_back({.name = std::string(workspace_prefix) + name});
+  return {};
+}
+
 Complaint read_inputs(const json& value, Draft& draft) {
   auto manifest = read_manifest(value);
   if (!manifest) return reason_of(manifest.error());
@@ -332,6 +343,7 @@ const FormField<Draft> job_fields[] = {
     {"variants", [](const json& v, Draft& d) { return read_variants(v, d.form); }},
     {"inputs", read_inputs},
     {"volumes", [](const json& v, Draft& d) { return read_volumes(v, d.form.request.volumes); }},
+    {"workspace", read_workspace},
     {"folder", [](const json& v, Draft& d) { return read_form(v, d, folder_fields); }},
     {"mounts", [](const json& v, Draft& d) { return read_mounts(v, d.form.request); }},
     {"remote", [](const json& v, Draft& d) { return read_flag(v, home_of(d).is_remote); }},

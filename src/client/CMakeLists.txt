@@ -24,7 +24,7 @@ hansa_library(hansa_client LIGHT
     verbs/acts.cpp verbs/audit.cpp verbs/backup.cpp verbs/check.cpp verbs/fetch.cpp verbs/init.cpp verbs/jobs.cpp
     verbs/login.cpp verbs/logs.cpp verbs/policy.cpp verbs/sites.cpp verbs/status.cpp verbs/submit.cpp verbs/token.cpp
     verbs/top_screen.cpp verbs/trust.cpp verbs/verbs.cpp verbs/wait.cpp verbs/web.cpp verbs/why.cpp
-    files/volume.cpp files/volume_copy.cpp verbs/closing.cpp verbs/dataset.cpp verbs/template.cpp
+    files/volume.cpp files/volume_copy.cpp verbs/closing.cpp verbs/dataset.cpp verbs/workspace.cpp verbs/template.cpp
     files/merge_results.cpp files/sent_jobs.cpp submit/submit_mounts.cpp
     submit/brought_modules.cpp submit/job_survey.cpp submit/mount_proposal.cpp submit/project.cpp submit/project_file.cpp
     submit/project_plan.cpp submit/settled_findings.cpp verbs/prepare.cpp

@@ -26,6 +26,9 @@ std::vector<Setting> limit_settings() {
       size_setting({"volumes", "cache_bytes_max",
                     "The most disk space for the volumes that jobs read here. The least recently used go first."},
                    HANSA_AT(volumes.cache_bytes_max), mib, 100 * tib),
+      duration_setting<Seconds>(
+          {"volumes", "workspace_save_s", "How often the workspaces of this site's running jobs are saved."},
+          HANSA_AT(volumes.workspace_save), Seconds(1), Seconds(86'400)),
       list_setting({"volumes", "public",
                     "Cached volumes that count as present for all sites, not only for the one that sent them."},
                    HANSA_AT(volumes.public_names), ReasonCode::allows_volumes,

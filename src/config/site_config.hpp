@@ -164,6 +164,7 @@ struct SiteConfig {
   std::string http;             // "127.0.0.1:7780"; empty: no TCP
   std::string tls_certificate;  // files; empty: no TLS
   std::string tls_key;
+  std::string apps_domain;              // below which the ports of jobs are served to browsers; empty: none
   bool serve_http_without_tls = false;  // also on an address that is not loopback
   std::vector<std::string> http_hosts;  // empty: any
   std::string socket;

@@ -3,6 +3,7 @@
 #include <cmath>
 #include <nlohmann/json.hpp>
 
+#include "hansa/types/sessions/workspace.hpp"
 #include "hansa/types/site_abilities.hpp"
 #include "src/job_description/mounts/mount_option.hpp"
 
@@ -78,10 +79,14 @@ OptionValues repeat_datasets(const JobRequest& request, const JobPayload&) {
   OptionValues values;
   for (const auto& wish : request.wishes.datasets) values.push_back(wish.name + (wish.required ? ":require" : ""));
   for (const auto& volume : request.volumes) {
-    if (volume.kind == VolumeKind::dataset && !is_mount_volume(volume))
+    if (volume.kind == VolumeKind::dataset && !is_mount_volume(volume) && !is_workspace(volume))
       values.push_back(volume.name + (volume.version == 0 ? "" : "@" + std::to_string(volume.version)));
   }
   return values;
+}
+
+OptionValues repeat_workspace(const JobRequest& request, const JobPayload&) {
+  return option_values(workspace_name_in(request.volumes));
 }
 
 OptionValues repeat_output_datasets(const JobRequest& request, const JobPayload&) {

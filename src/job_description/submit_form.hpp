@@ -112,6 +112,7 @@ struct SubmitForm {
   bool requeue = false;
   std::string checkpoint;
   std::map<std::string, std::string> output_datasets;  // folders, by the name of their data set
+  std::string workspace;
 
   std::string array;
   std::vector<DependencyWord> dependencies;

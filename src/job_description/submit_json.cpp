@@ -124,6 +124,7 @@ Json job_json(const Work& work, const SubmitForm& form, const NodeShape& shape) 
   if (form.lease_s) json["lease_s"] = *form.lease_s;
   if (form.requeue) json["requeue"] = true;
   if (!form.checkpoint.empty()) json["checkpoint"] = form.checkpoint;
+  if (!form.workspace.empty()) json["workspace"] = form.workspace;
   for (const auto& [name, folder] : form.output_datasets)
     json["output_datasets"].push_back({{"name", name}, {"folder", folder}});
   if (!form.dependencies.empty()) json["dependencies"] = dependencies_json(form);

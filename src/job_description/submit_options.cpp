@@ -6,6 +6,7 @@
 #include "hansa/types/dataset_choice.hpp"
 #include "hansa/types/translation.hpp"
 #include "messages/options.hpp"
+#include "messages/sessions.hpp"
 #include "src/job_description/form_fields.hpp"
 #include "src/job_description/image_option.hpp"
 #include "src/job_description/mounts/mount_option.hpp"
@@ -111,6 +112,12 @@ Status add_output_dataset(const std::string& value, SubmitForm& form) {
   if (!is_dataset_name(name) || folder.empty() || folder.is_absolute() || *folder.begin() == "..")
     return usage_error({ReasonCode::not_output_dataset, {{"text", value}}});
   form.output_datasets[name] = folder;
+  return success();
+}
+
+Status set_workspace(const std::string& value, SubmitForm& form) {
+  if (!is_dataset_name(value)) return usage_error({ReasonCode::workspace_name_invalid, {{"text", value}}});
+  form.workspace = value;
   return success();
 }
 
@@ -231,6 +238,10 @@ const SubmitOption settings[] = {
       N_("when the job completes, make this folder of it a new version of your data set; repeatable")},
      add_output_dataset,
      repeat_output_datasets},
+    {{"workspace", 0, "NAME",
+      N_("a home of yours that keeps its files between jobs, at any site; one job has it at a time")},
+     set_workspace,
+     repeat_workspace},
     {{"mount", 0, "SOURCE[:PATH][:rw]",
       N_("show a folder, a file or a data set to the job, by default at its own path; changes to :rw come home; "
          "repeatable")},

@@ -18,6 +18,7 @@ constexpr const char* dataset_suffix = ".dataset";
 std::string dataset_text(const Dataset& dataset) {
   std::ostringstream text;
   text << dataset.name << ' ' << std::quoted(dataset.owner) << ' ' << dataset.last_number << '\n';
+  if (dataset.writer) text << "writer " << file_name(*dataset.writer) << '\n';
   for (const auto& site : dataset.sites) text << "site " << site.value << '\n';
   for (const auto& each : dataset.versions) {
     text << "version " << each.number << ' ' << to_hex(each.hash) << ' ' << each.bytes << ' ' << each.files << ' '
@@ -31,7 +32,9 @@ std::optional<Dataset> read_dataset_file(const std::string& path) {
   Dataset dataset;
   file >> dataset.name >> std::quoted(dataset.owner) >> dataset.last_number;
   std::string word;
-  while (file >> word && word == "site") file >> dataset.sites.emplace_back().value;
+  if (std::string run; file >> word && word == "writer" && file >> run >> word)
+    dataset.writer = parse_run_file_name(run);
+  for (; file && word == "site"; file >> word) file >> dataset.sites.emplace_back().value;
   for (; file && word == "version"; file >> word) {
     auto& version = dataset.versions.emplace_back();
     file >> version.number >> word >> version.bytes >> version.files >> version.added.unix_ms;
@@ -84,7 +87,7 @@ std::vector<Dataset> DatasetCatalogue::list(const std::optional<ContentHash>& us
 }
 
 Result<Dataset> DatasetCatalogue::add(const ContentHash& user, const std::string& owner, const NewDataset& added,
-                                      DatasetVersion version) {
+                                      DatasetVersion version, const std::optional<RunKey>& writer) {
   constexpr std::size_t versions_per_user_max = 10'000;
   const std::lock_guard lock(mutex_);
   const auto& own = by_user_[user];
@@ -94,6 +97,7 @@ Result<Dataset> DatasetCatalogue::add(const ContentHash& user, const std::string
     return refusal({ReasonCode::datasets_limit, {{"most", versions_per_user_max}}});
   auto dataset = own.contains(added.name) ? own.at(added.name) : Dataset{.name = added.name, .owner = owner};
   if (added.sites) dataset.sites = *added.sites;
+  if (writer) dataset.writer = writer;
   if (dataset.versions.empty() || dataset.versions.back().hash != version.hash) {
     version.number = ++dataset.last_number;
     dataset.versions.push_back(version);

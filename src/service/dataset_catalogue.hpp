@@ -26,7 +26,7 @@ class DatasetCatalogue {
   std::vector<Dataset> list(const std::optional<ContentHash>& user) const;
   // The same files as in the newest version make no new one.
   Result<Dataset> add(const ContentHash& user, const std::string& owner, const NewDataset& added,
-                      DatasetVersion version);
+                      DatasetVersion version, const std::optional<RunKey>& writer = {});
   // Returns the versions that went.
   Result<std::vector<DatasetVersion>> remove(const ContentHash& user, const DatasetChoice& choice);
 

@@ -30,7 +30,8 @@ Status keep_to_sites(std::vector<SiteName>& wanted, const std::vector<SiteName>&
 Status add_once(const Volume& dataset, std::vector<Volume>& volumes) {
   for (const auto& other : volumes) {
     if (other == dataset) return success();
-    if (other.kind == VolumeKind::dataset && dataset_variable(other.name) == dataset_variable(dataset.name))
+    if (other.kind == VolumeKind::dataset && is_dataset_name(other.name) &&
+        dataset_variable(other.name) == dataset_variable(dataset.name))
       return usage_error({ReasonCode::dataset_twice, {{"variable", dataset_variable(dataset.name)}}});
   }
   volumes.push_back(dataset);
@@ -136,7 +137,9 @@ Result<Dataset> VolumeService::add_dataset(const Caller& caller, const NewDatase
 }
 
 std::vector<Dataset> VolumeService::list_datasets(const Caller& caller) {
-  return catalogue_.list(caller.is_operator ? std::nullopt : std::optional(volume_owner_of(caller)));
+  auto all = catalogue_.list(caller.is_operator ? std::nullopt : std::optional(volume_owner_of(caller)));
+  std::erase_if(all, WorkspaceCatalogue::is_workspace_entry);
+  return all;
 }
 
 Status VolumeService::remove_dataset(const Caller& caller, const std::string& which, const std::string& owner) {

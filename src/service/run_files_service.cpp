@@ -5,7 +5,9 @@
 #include <utility>
 
 #include "hansa/types/job_rights.hpp"
+#include "hansa/types/sessions/workspace.hpp"
 #include "messages/run_files.hpp"
+#include "messages/sessions.hpp"
 #include "protocol/wire/codec.hpp"
 #include "src/bundle/glob.hpp"
 #include "src/bundle/paths.hpp"
@@ -55,6 +57,12 @@ RunFilesAnswer answer_with(RunFilePage page, const PayloadFiles& known, bool res
   return answer;
 }
 
+// Operators and the administrators of an organisation read the other files of a run.
+bool is_others_workspace(const Caller& caller, const JobRequest& request, const std::string& path) {
+  return path.find(workspace_folder) != std::string::npos &&
+         (caller.family_only || !is_user_of(caller, request.user, *request.home));
+}
+
 }  // namespace
 
 Result<ApiService::Found> ApiService::find_run(const Caller& caller, const JobName& name) const {
@@ -78,18 +86,24 @@ void ApiService::list_run_files(const Caller& caller, const JobName& job, RunFil
   if (query.results && patterns.empty()) patterns = known->payload().outputs;
   // The streams are always shown: only the caller knows under which names.
   if (query.results || !patterns.empty()) patterns.emplace_back(staging::reserved_folder);
-  parts_.staging->run_files().list({.job = found->id, .epoch = found->placed.epoch}, found->placed.host, patterns,
-                                   query.after,
-                                   [known, results = query.results, answer = std::move(answer)](auto page) {
-                                     if (!page) return answer(page.error());
-                                     answer(answer_with(std::move(*page), *known, results));
-                                   });
+  parts_.staging->run_files().list(
+      {.job = found->id, .epoch = found->placed.epoch}, found->placed.host, patterns, query.after,
+      [known, caller, request = found->placed.request, results = query.results, answer = std::move(answer)](auto page) {
+        if (!page) return answer(page.error());
+        std::erase_if(page->files,
+                      [&](const RunFile& file) { return is_others_workspace(caller, *request, file.path); });
+        answer(answer_with(std::move(*page), *known, results));
+      });
 }
 
 void ApiService::read_run_files(const Caller& caller, const JobName& job, std::vector<FileSlice> slices,
                                 std::function<void(Result<FileSlices>)> answer) {
   const auto found = find_run(caller, job);
   if (!found) return answer(found.error());
+  for (const auto& slice : slices) {
+    if (is_others_workspace(caller, *found->placed.request, slice.path))
+      return answer(refusal(ReasonCode::workspace_private));
+  }
   parts_.staging->run_files().read({.job = found->id, .epoch = found->placed.epoch}, found->placed.host, slices,
                                    std::move(answer));
 }

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <future>
 
+#include "hansa/types/sessions/workspace.hpp"
 #include "messages/datasets.hpp"
 #include "messages/limits.hpp"
 #include "src/service/uploaders.hpp"
@@ -35,7 +36,9 @@ VolumeService::VolumeService(staging::VolumeOptions options, Parts parts)
                 .admits = std::bind_front(&VolumeService::admits, this),
                 .request_of = std::bind_front(&VolumeService::request_of, this),
                 .owner_of = volume_owner_of_job,
-                .add_version = std::bind_front(&VolumeService::add_made_version, this)}) {}
+                .add_version = std::bind_front(&VolumeService::add_made_version, this),
+                .workspaces = &workspaces_,
+                .folder_of = parts_.folder_of}) {}
 
 Status VolumeService::restore(const std::vector<RunRecord>& runs) {
   for (const auto& run : runs) {
@@ -101,10 +104,12 @@ Result<Volume> VolumeService::find(const Caller& caller, const ContentHash& hash
   for (const auto& volume : parent->volumes) {
     if (volume.hash == hash && (volume.kind != VolumeKind::dataset || is_mount_volume(volume))) return volume;
   }
+  if (workspaces_.hides(caller, hash)) return staging::volume_gone(hash);
   return caller.family_only ? not_found(ReasonCode::volume_not_of_job) : store_of(caller).find(hash);
 }
 
 Result<std::string> VolumeService::get_chunk(const Caller& caller, const ContentHash& volume, const ContentHash& hash) {
+  if (workspaces_.hides(caller, volume)) return staging::volume_gone(volume);
   auto chunk = caller.family_only ? not_found(ReasonCode::volume_not_of_job) : store_of(caller).read(volume, hash);
   if (!chunk) return chunk.error();
   return std::move(chunk->zstd);
@@ -124,6 +129,7 @@ Result<Volume> VolumeService::add_folder(const Caller& caller, const staging::Vo
 
 Result<std::vector<std::string>> VolumeService::settle(const Caller& caller, JobRequest& request, bool is_quote) {
   for (auto& volume : request.volumes) {
+    if (is_workspace(volume)) continue;
     if (is_mount_volume(volume) && !request.home->is_remote) continue;  // read when the job is about to leave
     if (is_mount_volume(volume) && caller.confined_to) volume.hash = mounted_at(*request_of(caller.job), volume.mount);
     auto stored = find(caller, volume.hash);
@@ -134,6 +140,9 @@ Result<std::vector<std::string>> VolumeService::settle(const Caller& caller, Job
     volume.samples = std::move(stored->samples);
   }
   if (auto settled = settle_outputs(caller, request); !settled) return settled.error();
+  if (workspace_in(request.volumes) != nullptr) {
+    if (auto settled = workspaces_.settle(caller, *request_of(caller.job), request); !settled) return settled.error();
+  }
   auto notes = settle_datasets(caller, request);
   if (!request.volumes.empty()) request.wishes.host_labels.emplace_back(volumes_label);
   return notes;

@@ -16,6 +16,7 @@
 #include "src/service/ask_controller.hpp"
 #include "src/service/dataset_catalogue.hpp"
 #include "src/service/run_index.hpp"
+#include "src/service/workspace_catalogue.hpp"
 #include "src/staging/volumes/volumes.hpp"
 
 namespace hansa {
@@ -31,6 +32,7 @@ class VolumeService final : public VolumeHandler {
     StagingHandler& handler;
     std::function<WallTime()> clock;
     std::vector<Pool> pools;
+    std::function<Result<std::string>(const RunKey& run)> folder_of{};
   };
   VolumeService(staging::VolumeOptions options, Parts parts);
   ~VolumeService() override { stopping_ = true; }
@@ -57,6 +59,11 @@ class VolumeService final : public VolumeHandler {
   std::vector<Dataset> list_datasets(const Caller& caller) override;
   Status remove_dataset(const Caller& caller, const std::string& which, const std::string& owner) override;
   Result<DatasetCopy> copy_dataset(const Caller& caller, const std::string& which, const SiteName& site) override;
+
+  std::vector<Workspace> list_workspaces(const Caller& caller) override { return workspaces_.list(caller); }
+  Status remove_workspace(const Caller& caller, const std::string& which, const std::string& owner) override {
+    return workspaces_.remove(caller, which, owner);
+  }
 
   // In upload_service.cpp.
   Result<std::uint64_t> put_piece(const Caller& caller, const UploadName& upload, const FilePiece& piece) override;
@@ -106,6 +113,7 @@ class VolumeService final : public VolumeHandler {
 
   const Parts parts_;
   DatasetCatalogue catalogue_;
+  WorkspaceCatalogue workspaces_{catalogue_, parts_.directory, &volumes_, parts_.clock};
   std::atomic<bool> stopping_ = false;
   std::mutex storing_mutex_;
   std::map<std::string, std::shared_ptr<Storing>> storing_;  // by the selection's folder

@@ -9,6 +9,7 @@
 
 #include "hansa/ports/staging.hpp"
 #include "hansa/types/rng.hpp"
+#include "hansa/types/sessions/workspace.hpp"
 #include "src/simulation/timeline.hpp"
 
 namespace hansa::sim {
@@ -87,6 +88,9 @@ class FileTransfers {
   }
   void on(const WatchCheckpoint& command) {
     if (watched_.insert(command.run).second) write_states(command.run);
+  }
+  void on(const OpenWorkspace& command) {
+    collect(WorkspaceOpened{command.run.job, *workspace_in(command.request->volumes)});
   }
   void on(const ReadFolder& command) { collect(FolderRead{.job = command.run.job, .payload = command.payload}); }
   void on(const DropCheckpoint& command) {

@@ -4,6 +4,7 @@
 
 #include "src/staging/clock.hpp"
 #include "src/staging/store/holders.hpp"
+#include "src/staging/workspaces/workspace_saves.hpp"
 
 namespace hansa::staging {
 
@@ -67,6 +68,10 @@ bool Engine::postpone_while_a_pull_ends(const RunKey& run, const StagingCommand&
   if (!result_puller_.is_ending(run) && !checkpoint_puller_.is_ending(run)) return false;
   workers_.after(worker_ends, [this, command] { std::visit([this](const auto& one) { start(one); }, command); });
   return true;
+}
+
+void Engine::start(const OpenWorkspace& command) {
+  context_.seams.volumes->workspaces().open(command);
 }
 
 void Engine::start(const DropRunFiles& command) {

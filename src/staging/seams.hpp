@@ -111,6 +111,7 @@ class RunCalls {
 };
 
 class OutputVolumes;
+class WorkspaceSaves;
 
 // The site's volumes (volumes/volumes.hpp). All return at once, but for stop() and add().
 class RunVolumes {
@@ -122,6 +123,7 @@ class RunVolumes {
   virtual void stage(const FetchInputs& command, Done done) = 0;
   virtual void give_up(const RunKey& run) = 0;
   virtual OutputVolumes& outputs() = 0;
+  virtual WorkspaceSaves& workspaces() = 0;
   virtual std::vector<StagedVolume> staged(const SiteName& origin, const std::vector<Volume>& volumes) = 0;
   // Keeps what `pack` reads among a user's volumes.
   using Pack = std::function<Result<ContentHash>(const VolumeReading&)>;

@@ -102,6 +102,8 @@ void StagingService::on_bulk_frame(const SiteName& from, BulkMessage message) {
     void operator()(VolumeGet&) const {}
     void operator()(VolumeOffer&) const {}
     void operator()(VolumeState&) const {}
+    void operator()(WorkspaceGet&) const {}
+    void operator()(WorkspaceData&) const {}
     void operator()(ApiGet& get) const {
       if (service.calls_ != nullptr) service.calls_->on_get(from, std::move(get));
     }

@@ -36,6 +36,7 @@ struct CollectOutputs {
   bool in_place = false;   // the run has written its streams to their files in the submission folder
   SiteName origin{};
   Shared<JobRequest> completed{};  // only of a run that completed and has output data sets
+  bool has_workspace = false;
 
   bool operator==(const CollectOutputs&) const = default;
 };
@@ -51,6 +52,7 @@ struct PullOutputs {
   MissingResults missing{};        // as known before the pull
   Reason earlier_remark{};         // on the results of the job's earlier runs
   std::vector<Volume> datasets{};  // by the word of the host
+  bool saves_workspace = false;
 
   bool operator==(const PullOutputs&) const = default;
 };
@@ -111,8 +113,16 @@ struct ReadFolder {
   bool operator==(const ReadFolder&) const = default;
 };
 
+// Origin: from now on only later runs of this job save its workspace. Answered by WorkspaceOpened, in order.
+struct OpenWorkspace {
+  RunKey run;  // with the last epoch that was used
+  Shared<JobRequest> request;
+
+  bool operator==(const OpenWorkspace&) const = default;
+};
+
 using StagingCommand = std::variant<FetchInputs, CollectOutputs, PullOutputs, BringCheckpoint, DropRunFiles,
-                                    DropJobFiles, WatchCheckpoint, DropCheckpoint, ReadFolder>;
+                                    DropJobFiles, WatchCheckpoint, DropCheckpoint, ReadFolder, OpenWorkspace>;
 
 struct InputsReady {
   RunKey run;
@@ -178,8 +188,15 @@ struct FolderRead {
   bool operator==(const FolderRead&) const = default;
 };
 
+struct WorkspaceOpened {
+  JobId job;
+  Volume newest;
+  Reason problem{};  // not empty: why it can't be had
+  bool operator==(const WorkspaceOpened&) const = default;
+};
+
 using StagingEvent = std::variant<InputsReady, InputsFailed, InputsProgress, OutputsCollected, OutputsHome,
-                                  CheckpointHome, CheckpointProgress, CheckpointMade, FolderRead>;
+                                  CheckpointHome, CheckpointProgress, CheckpointMade, FolderRead, WorkspaceOpened>;
 
 class StagingHandler {
  public:

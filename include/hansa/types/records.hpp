@@ -98,10 +98,12 @@ struct EarlierRuns {
   MissingResults missing;
   std::uint64_t conflicts = 0;
   Rare<Reason> remark;
+  bool save_given_up = false;  // later jobs do not wait for the workspace of its last run
 
   bool awaited() const { return !outputs.is_zero(); }
 
-  HANSA_FIELDS(requeue_wished, own_copy, epoch, host, outputs, missing, conflicts, remark)
+  HANSA_FIELDS(requeue_wished, own_copy, epoch, host, outputs, missing, conflicts, remark, appended_group,
+               save_given_up)
   bool operator==(const EarlierRuns&) const = default;
 };
 

@@ -107,6 +107,11 @@ Reason JobOutlook::of_pending(Now now, const Origin::Job& job) const {
     const auto other = origin_.lacking_results_for(job.record.id).value_or(job.record.id);
     return {ReasonCode::next_results, {{"other", format_job(self_, other)}, {"job", format_job(self_, job.record.id)}}};
   }
+  if (reason == ReasonCode::workspace_in_use) {
+    const auto other = origin_.workspace_holder_for(job.record.id).value_or(job.record.id);
+    return {origin_.has_ended(other) ? ReasonCode::next_workspace_save : ReasonCode::next_workspace,
+            {{"other", format_job(self_, other)}, {"job", format_job(self_, job.record.id)}}};
+  }
   if (reason == ReasonCode::dependency) return ReasonCode::next_dependency;
   if (reason == ReasonCode::dependency_never_satisfied) return ReasonCode::next_never;
   if (reason == ReasonCode::begin_time) return ReasonCode::next_begin;

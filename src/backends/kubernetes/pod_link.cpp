@@ -5,10 +5,12 @@
 
 #include <thread>
 
+#include "hansa/types/sessions/workspace.hpp"
 #include "src/backends/kubernetes/link/file_sync.hpp"
 #include "src/backends/shared/run/run_signs.hpp"
 #include "src/backends/shared/run/start_claim.hpp"
 #include "src/backends/wrapper/run_socket.hpp"
+#include "src/bundle/beneath.hpp"
 
 namespace hansa::kubernetes {
 
@@ -49,7 +51,8 @@ void PodLink::serve(Channel& channel, const Hello& hello) {
   if (hello.purpose == Purpose::control) return exchange(channel, hello.instance);
   std::unique_lock<std::mutex> writes;
   if (hello.purpose == Purpose::logs) writes = std::unique_lock(writes_logs_);
-  if (hello.purpose == Purpose::checkpoint || hello.purpose == Purpose::unchanged || hello.purpose == Purpose::results)
+  if (hello.purpose == Purpose::checkpoint || hello.purpose == Purpose::unchanged ||
+      hello.purpose == Purpose::results || hello.purpose == Purpose::workspace)
     writes = std::unique_lock(writes_files_);
   const auto given = orders();
   if (given.dismissed || given.granted != (hello.purpose == Purpose::inputs ? "" : hello.instance)) return;
@@ -57,6 +60,7 @@ void PodLink::serve(Channel& channel, const Hello& hello) {
   if (hello.purpose == Purpose::inputs) send_inputs(channel);
   if (hello.purpose == Purpose::logs) take_logs(channel);
   if (hello.purpose == Purpose::checkpoint) take_checkpoint(channel);
+  if (hello.purpose == Purpose::workspace && is_first() && !given.wants_results) take_workspace(channel);
   if (hello.purpose == Purpose::unchanged) take_confirmation(channel);
   if (hello.purpose == Purpose::results && given.wants_results) listener_.on_results(take_results(channel));
   if (hello.purpose == Purpose::call) take_call(channel);
@@ -140,6 +144,14 @@ void PodLink::take_checkpoint(Channel& channel) const {
     return;
   exchange_checkpoint(place_.run_folder, place_.checkpoint, arriving);
   channel.send({});
+}
+
+// Staging saves this copy. The job's inputs may have a link in its place.
+void PodLink::take_workspace(Channel& channel) const {
+  const auto work = folder("work");
+  if (staging::open_beneath(open_folder(work).get(), workspace_files, O_PATH | O_DIRECTORY).valid() &&
+      pull_folder(channel, "workspace", work + "/" + workspace_files, {.free_bytes_min = place_.free_bytes_min}))
+    end_pulling(channel);
 }
 
 // After a failure the round stays due.

@@ -53,6 +53,7 @@ class PodLink {
   void send_inputs(Channel& channel) const;
   void take_logs(Channel& channel) const;
   void take_checkpoint(Channel& channel) const;
+  void take_workspace(Channel& channel) const;
   void take_confirmation(Channel& channel) const;
   Status take_results(Channel& channel) const;
   void take_call(Channel& channel) const;

@@ -11,6 +11,7 @@
 
 #include "hansa/types/passed_options.hpp"
 #include "hansa/types/reason.hpp"
+#include "hansa/types/sessions/workspace.hpp"
 #include "hansa/types/variants.hpp"
 #include "protocol/wire/codec.hpp"
 #include "src/backends/shared/environment/allocation_text.hpp"
@@ -232,6 +233,7 @@ Result<RunSpec> RunLayout::specify(const StartRun& command, const JobPayload& pa
   spec.disk_bytes_max = static_cast<std::int64_t>(settings_.disk.run_bytes_max);
   spec.names_results = true;
   spec.results = payload.outputs;
+  if (workspace_in(command.request->volumes) != nullptr) spec.results.emplace_back(workspace_folder);
   if (!command.request->checkpoint.empty()) spec.results.push_back(command.request->checkpoint);
   return spec;
 }

@@ -160,13 +160,15 @@ Status Daemon::Parts::open_volumes(const StoredState& stored) {
   if (config.backend.traits().runs_programs) config.labels.emplace_back(makes_datasets_label);
   auto options = volume_options(config, clock.boot());
   options.make_room = std::bind_front(&Parts::wait_for_room, this);
-  volume_service = std::make_unique<VolumeService>(std::move(options),
-                                                   VolumeService::Parts{.controller = ControllerClient(addresses),
-                                                                        .directory = *directory,
-                                                                        .sender = bulk,
-                                                                        .handler = inbox,
-                                                                        .clock = [this] { return clock.now().wall; },
-                                                                        .pools = config.pools});
+  volume_service = std::make_unique<VolumeService>(
+      std::move(options),
+      VolumeService::Parts{.controller = ControllerClient(addresses),
+                           .directory = *directory,
+                           .sender = bulk,
+                           .handler = inbox,
+                           .clock = [this] { return clock.now().wall; },
+                           .pools = config.pools,
+                           .folder_of = [this](const RunKey& run) { return backend->folder_of(run); }});
   return volume_service->restore(stored.runs);
 }
 

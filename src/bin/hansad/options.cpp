@@ -111,6 +111,7 @@ staging::VolumeOptions volume_options(const SiteConfig& config, const BootId& bo
           .disk_free_min = config.limits.disk_free_bytes_min,
           .public_names = config.volumes.public_names,
           .retention = config.limits.retention,
+          .workspace_save = config.volumes.workspace_save,
           .unpack_image = [unpacked, prepare, own = config.backend.own](const auto& layout, const auto& target,
                                                                         const auto& stop) -> Result<std::uint64_t> {
             if (prepare == nullptr) return images::unpack(layout, target, unpacked, stop);

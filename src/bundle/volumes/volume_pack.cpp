@@ -7,7 +7,9 @@
 #include <ctime>
 #include <utility>
 
+#include "src/bundle/beneath.hpp"
 #include "src/bundle/chunk.hpp"
+#include "src/bundle/file_time.hpp"
 #include "src/bundle/inputs/submission_folder.hpp"
 
 namespace hansa::staging {
@@ -68,6 +70,7 @@ class VolumePacker {
     std::string path;
     std::uint64_t bytes = 0;
     FileStamp stamp{};
+    std::size_t entry = 0;  // its place in the part
   };
   // One large file, or small ones that share a chunk.
   struct Group {
@@ -83,7 +86,7 @@ class VolumePacker {
 
   void add_to_group(const VolumeEntry& entry, const struct stat& facts) {
     const auto stamp = volume_stamp(facts);
-    group_.files.push_back({source_.folder + "/" + entry.path, entry.bytes, stamp});
+    group_.files.push_back({source_.folder + "/" + entry.path, entry.bytes, stamp, part_.entries.size()});
     group_.stamps.append(entry.path).append(1, '\0').append(reinterpret_cast<const char*>(stamp.data()), sizeof stamp);
     group_.bytes += entry.bytes;
     group_.is_settled = group_.is_settled && !changed_just_now(facts);
@@ -114,11 +117,59 @@ class VolumePacker {
     return put(shared.empty() ? buffer_ : shared);
   }
 
+  Status add_chunk(std::string& bytes) {
+    if (bytes.empty()) return success();
+    const auto hash = put(bytes);
+    if (!hash) return hash.error();
+    part_.chunks.push_back({*hash, static_cast<std::uint32_t>(bytes.size())});
+    bytes.clear();
+    return success();
+  }
+
+  // Corrects its entry. That of a file which has gone loses its path.
+  Status add_as_it_is(const File& file, std::string& chunk) {
+    auto& entry = part_.entries[file.entry];
+    index_.bytes -= std::exchange(entry.bytes, 0);
+    const Fd fd = source_.open(file.path, O_RDONLY | O_NONBLOCK);
+    if (!fd.valid() && !source_.has_vanished()) return file_error(ReasonCode::path_not_read, file.path, errno);
+    struct stat facts {};
+    if (::fstat(fd.get(), &facts) != 0 || !S_ISREG(facts.st_mode) || is_foreign_hard_link(source_.root, facts))
+      return entry.path.clear(), success();
+    const auto size = static_cast<std::uint64_t>(facts.st_size);
+    if (auto fits = limits_.check(index_.bytes + size, index_.files); !fits) return fits;
+    entry.modified_ns = modified_ns(facts).value_or(0);
+    do {
+      if (!read_at(fd.get(), entry.bytes, std::min(size - entry.bytes, chunk_bytes_max - chunk.size()), buffer_))
+        return file_error(ReasonCode::path_not_read, file.path, errno);
+      chunk += buffer_;
+      entry.bytes += buffer_.size();
+      if (auto added = chunk.size() == chunk_bytes_max ? add_chunk(chunk) : success(); !added) return added;
+    } while (!buffer_.empty());
+    index_.bytes += entry.bytes;
+    return success();
+  }
+
+  // A file that has changed since the walk never has that stamp again, so its group's key is not met again either.
+  Status add_group_as_it_is(const Group& group, const ContentHash& key) {
+    const auto first = part_.chunks.size();
+    std::string chunk;
+    for (const auto& file : group.files) {
+      if (auto added = add_as_it_is(file, chunk); !added) return added;
+    }
+    if (auto added = add_chunk(chunk); !added) return added;
+    const auto gone = std::erase_if(part_.entries, [](const VolumeEntry& entry) { return entry.path.empty(); });
+    index_.files -= gone;
+    for (auto i = first; group.is_settled && gone == 0 && i < part_.chunks.size(); ++i)
+      known_[key].push_back(part_.chunks[i].hash);
+    return success();
+  }
+
   Status end_group() {
     if (group_.files.empty()) return success();
     const auto group = std::exchange(group_, {});
     const auto key = chunk_hash(group.stamps);
     auto earlier = earlier_.extract(key);
+    if (!earlier && source_.is_home) return add_group_as_it_is(group, key);
     auto hashes = earlier ? std::move(earlier.mapped()) : std::vector<ContentHash>();
     for (std::uint64_t i = 0, offset = 0; offset < group.bytes; ++i, offset += chunk_bytes_max) {
       if (i == hashes.size()) {

@@ -9,6 +9,7 @@
 #include <filesystem>
 #include <memory>
 
+#include "hansa/types/mount_path.hpp"
 #include "messages/datasets.hpp"
 #include "src/bundle/beneath.hpp"
 #include "src/bundle/file_time.hpp"
@@ -48,7 +49,8 @@ struct VolumeWalk {
   const VolumeSource& source;
   const VisitVolumeEntry& visit;
 
-  Error unreadable(const std::string& path) const {
+  Status unreadable(const std::string& path) const {
+    if (!path.empty() && source.has_vanished()) return success();
     return file_error(ReasonCode::path_not_read, source.folder + "/" + path, errno);
   }
 
@@ -87,6 +89,7 @@ struct VolumeWalk {
     if (size < 0) return unreadable(entry.path);
     entry.kind = EntryKind::link;
     entry.target.assign(target, static_cast<std::size_t>(size));
+    if (source.is_home && entry.target.starts_with(home_link_mark)) return success();  // to a mount of this run
     if (keeps_link(entry, linked)) return visit(std::move(entry), facts);
     if (source.kind == VolumeKind::dataset && ::fstatat(folder, name.c_str(), &facts, 0) != 0)
       return unreadable(entry.path);
@@ -99,8 +102,9 @@ struct VolumeWalk {
       const auto visited = visit(entry, facts);
       return visited ? walk(entry.path + "/", linked) : visited;
     }
+    if (source.is_home && !S_ISREG(facts.st_mode)) return success();
     const bool may_be_sign_ins = entry.path.ends_with("logins") || linked > entry.path.size();
-    if (may_be_sign_ins && is_sign_in_file(source.folder + "/" + entry.path)) return success();
+    if (may_be_sign_ins && !source.is_home && is_sign_in_file(source.folder + "/" + entry.path)) return success();
     entry.bytes = static_cast<std::uint64_t>(facts.st_size);
     if (!S_ISREG(facts.st_mode) || entry.bytes > volume_file_bytes_max)
       return refusal(about_file(source.folder + "/" + entry.path, ReasonCode::volume_file_invalid));
@@ -118,6 +122,10 @@ struct VolumeWalk {
 
 Fd VolumeSource::open(const std::string& path, int flags) const {
   return root >= 0 ? open_beneath(root, path, flags) : Fd(::open(path.c_str(), flags | O_CLOEXEC));
+}
+
+bool VolumeSource::has_vanished() const {
+  return is_home && (errno == ENOENT || errno == ENOTDIR || errno == ELOOP);
 }
 
 Status walk_volume(const VolumeSource& source, const VisitVolumeEntry& visit) {

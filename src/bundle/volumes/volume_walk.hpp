@@ -23,8 +23,13 @@ struct VolumeSource {
   // For a folder that a job wrote: `folder` lies below this open one, and no link is ever followed.
   int root = -1;
   std::function<Status()> may_go_on = {};  // asked about each entry that is not left out
+  // A job may be writing: each file is taken as it is when it is read. Sockets and pipes are left out, and nothing
+  // else.
+  bool is_home = false;
 
   Fd open(const std::string& path, int flags) const;
+  // After a call that failed: whether the entry has gone or changed its kind, and may do so.
+  bool has_vanished() const;
 };
 
 using VisitVolumeEntry = std::function<Status(VolumeEntry entry, const struct stat& facts)>;

@@ -71,7 +71,8 @@ class JobSurveyor {
                         .start_folder = form_.chdir.empty() ? parts_.bundle.workdir : form_.chdir,
                         .home = from_environment("HOME"),
                         .variables = exported(form_.export_words, parts_.work.environment),
-                        .container_mounts = form_.container_mounts};
+                        .container_mounts = form_.container_mounts,
+                        .has_workspace = !form_.workspace.empty()};
     std::error_code error;
     if (!parts_.bundle.manifest.empty())
       around.folder = plain_path(std::filesystem::absolute(parts_.bundle.base, error));
@@ -213,6 +214,7 @@ class JobSurveyor {
   // from a copy has no home folder anywhere.
   void keep_findings_that_count() {
     auto& findings = needs_.findings;
+    if (around_.has_workspace) std::erase_if(findings, [](const Finding& f) { return f.kind == NeedKind::home; });
     if (!has_own_folder()) {
       needs_.same_path = false;
       std::erase_if(findings, [&](const Finding& f) {

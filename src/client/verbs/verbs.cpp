@@ -183,6 +183,13 @@ const Option dataset_options[] = {
     help_option,
 };
 
+const Option workspace_options[] = {
+    {"user", 'u', "NAME", N_("remove: the owner of the workspace (operators)")},
+    json_option,
+    noheader_option,
+    help_option,
+};
+
 const Option web_options[] = {
     {"port", 0, "PORT", N_("the loopback port of the page (default: any free one)")},
     {"no-open", 0, "", N_("only print the address; start no browser")},
@@ -287,6 +294,9 @@ const Verb job_verbs[] = {
      "  hansa dataset remove scans@1\n",
      dataset_options, run_dataset, Words::anywhere,
      N_("Adding a name again makes a new version. NAME@2 names one version.\n")},
+    {"workspace", N_("list, get or remove the homes that your jobs keep"), "list | get NAME [FOLDER] | remove NAME",
+     "  hansa workspace get lab\n  hansa workspace remove lab@7\n", workspace_options, run_workspace, Words::anywhere,
+     N_("A job with --workspace NAME makes one. NAME@2 names one version.\n")},
 };
 
 const Verb money_verbs[] = {

@@ -15,7 +15,7 @@ struct LongRoute {
 // All of these block, and have workers of their own.
 bool is_about_volumes(const Route& route) {
   return route.path.starts_with("/v1/volumes") || route.path.starts_with("/v1/datasets") ||
-         route.path.starts_with("/v1/uploads");
+         route.path.starts_with("/v1/workspaces") || route.path.starts_with("/v1/uploads");
 }
 
 // Reading one small job takes less than waking a thread, unless it has an array, volumes, or a folder whose file system
@@ -25,7 +25,7 @@ bool is_one_small_job(const HttpRequest& request) {
   const auto has = [&](std::string_view text) { return request.body.find(text) != std::string::npos; };
   return request.body.size() <= bytes_max && !request.content_type.starts_with("application/x-ndjson") &&
          !has("jobs\"") && !has("array\"") && !has("folder\"") && !has("volumes\"") && !has("datasets\"") &&
-         !has("image\"") && !has("\\u00");
+         !has("workspace\"") && !has("image\"") && !has("\\u00");
 }
 
 // The field, not the value "image" of a volume's kind.

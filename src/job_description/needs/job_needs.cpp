@@ -37,6 +37,7 @@ TextScope scope_of_job(const Surroundings& around) {
   for (const auto* name : {"SLURM_SUBMIT_DIR", "PBS_O_WORKDIR"}) scope.variables[name] = scope.folder;
   scope.variables["HOME"] = from_home + (around.home.empty() ? "/home" : around.home);
   scope.variables["TMPDIR"] = std::string("/tmp/") + unknown_text;
+  if (around.has_workspace) scope.variables["HOME"] = scope.variables["TMPDIR"];
   char host[256] = {};
   ::gethostname(host, sizeof host - 1);
   scope.variables["SLURM_SUBMIT_HOST"] = host;

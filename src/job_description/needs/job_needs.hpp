@@ -25,6 +25,7 @@ struct Surroundings {
   std::string container_mounts = {};          // as the option of Pyxis names them
   std::set<std::string> mounted = {};         // at their own paths: their scripts are read like the folder's
   std::set<std::string> output_folders = {};  // that become data sets
+  bool has_workspace = false;                 // ~ means that, and nothing of this machine
 };
 
 enum class NeedKind : std::uint8_t {

@@ -1,5 +1,6 @@
 #include "src/staging/inputs/input_fetcher.hpp"
 
+#include "hansa/types/sessions/workspace.hpp"
 #include "protocol/wire/codec.hpp"
 #include "src/bundle/mounts/mount_layout.hpp"
 #include "src/staging/checkpoints/checkpoint_inputs.hpp"
@@ -7,6 +8,7 @@
 #include "src/staging/results/folder_records.hpp"
 #include "src/staging/store/holders.hpp"
 #include "src/staging/store/sink_and_source.hpp"
+#include "src/staging/workspaces/workspace_folder.hpp"
 
 namespace hansa::staging {
 namespace {
@@ -46,9 +48,9 @@ void InputFetcher::start(const FetchInputs& command) {
 }
 
 void InputFetcher::volumes_staged(const Op& op, const std::optional<InputsFailed>& failure) {
-  if (!failure && op->command.has_bundle) return ask_for_missing(op);
+  if (!failure) return op->command.has_bundle ? ask_for_missing(op) : finish(op);
   fetches_.end(op);
-  context_.seams.handler.on_event(failure ? StagingEvent(*failure) : InputsReady{op->run});
+  context_.seams.handler.on_event(*failure);
 }
 
 // --- What is missing ------------------------------------------------------------------------------------------------
@@ -170,8 +172,7 @@ void InputFetcher::laid_out(const Op& op, const Result<bool>& done) {
   if (*done) {
     count_inputs(context_, op->command, op->manifest);
     downloads_.drop(op->transfer());
-    fetches_.end(op);
-    return context_.seams.handler.on_event(InputsReady{op->run});
+    return finish(op);
   }
   if (op->arrivals) return lay_out(op);
   count_backlog(op);
@@ -183,6 +184,23 @@ void InputFetcher::lay_out_again(const Op& op, const Reason& problem) {
   const auto missing = missing_in_order(op->manifest, op->command.origin, context_);
   if (missing.empty() || ++op->rounds >= rounds_max) return fail(op, problem);
   fetch_or_lay_out(op, missing);
+}
+
+// The workspace comes last, so that no input is written into it.
+void InputFetcher::finish(const Op& op) {
+  const auto tell = [this, op](const Status& done) {
+    if (!done) return fail(op, reason_of(done.error()));
+    fetches_.end(op);
+    context_.seams.handler.on_event(InputsReady{op->run});
+  };
+  const auto* workspace = workspace_in(op->command.volumes);
+  if (workspace == nullptr) return tell(success());
+  const auto copy = [this, op, workspace]() -> Status {
+    const auto work = context_.seams.folders.folder_of(op->run);
+    const auto cached = context_.seams.volumes->staged(op->command.origin, {*workspace}).front().folder;
+    return work ? lay_out_workspace(cached, *work, op->run, op->cancelled) : work.error();
+  };
+  fetches_.in_background(op, context_.file_workers(op->run), copy, tell);
 }
 
 void InputFetcher::fail(const Op& op, const Reason& why) {

@@ -61,6 +61,7 @@ class InputFetcher final : public ChunkListener {
   void count_backlog(const Op& op);
   void laid_out(const Op& op, const Result<bool>& done);
   void lay_out_again(const Op& op, const Reason& problem);
+  void finish(const Op& op);
   void fail(const Op& op, const Reason& why);
 
   const Context& context_;

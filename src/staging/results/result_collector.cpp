@@ -1,5 +1,6 @@
 #include "src/staging/results/result_collector.hpp"
 
+#include "hansa/types/sessions/workspace.hpp"
 #include "protocol/wire/codec.hpp"
 #include "src/bundle/mounts/mount_layout.hpp"
 #include "src/bundle/volumes/volume_pack.hpp"
@@ -52,6 +53,7 @@ Result<Collected> ResultCollector::collect(Collection& collection) const {
     wanted.beyond_share = {ReasonCode::file_beyond_share, {{"site", context_.options.self.value}}};
   }
   make_datasets(collection, wanted);
+  if (command.has_workspace) wanted.dataset_folders.emplace_back(workspace_folder);
   StoreSink sink(context_.chunks, collection);
   auto found = collect_outputs(context_.seams.folders, command.run, wanted, context_.options.output_limits, sink);
   if (!found.ok()) return found;

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "hansa/types/sessions/workspace.hpp"
 #include "protocol/wire/codec.hpp"
 #include "src/bundle/chunk.hpp"
 #include "src/bundle/folder_changes.hpp"
@@ -14,6 +15,7 @@
 #include "src/staging/results/unmerged_runs.hpp"
 #include "src/staging/store/sink_and_source.hpp"
 #include "src/staging/volumes/output_volumes.hpp"
+#include "src/staging/workspaces/workspace_saves.hpp"
 
 namespace hansa::staging {
 namespace {
@@ -62,7 +64,9 @@ void ResultPuller::start(const PullOutputs& command) {
 void ResultPuller::drop(const JobId& job) {
   for (const auto& run : pulls_.runs_of(job)) {
     give_up(run);
-    if (context_.seams.volumes != nullptr) context_.seams.volumes->outputs().give_up(run);
+    if (context_.seams.volumes == nullptr) continue;
+    context_.seams.volumes->workspaces().give_up(run);
+    context_.seams.volumes->outputs().give_up(run);
   }
   context_.outputs.drop(file_name(job));
   drop_merge_journal(context_.options, job);
@@ -241,7 +245,21 @@ void ResultPuller::bring_datasets(const Op& op) {
   context_.seams.volumes->outputs().bring(op->command, pulls_.hand_over(op, brought));
 }
 
+// As a missing result, a workspace that is not saved stays at its host.
+void ResultPuller::save_workspace(const Op& op) {
+  const auto saved = [this, op](const Result<Volume>& volume) {
+    if (!volume) {
+      op->missing.add({workspace_files, quoting(ReasonCode::workspace_not_saved, "why", reason_of(volume.error()))});
+    } else if (volume->version > 0) {
+      op->remark.add({ReasonCode::workspace_saved, {{"workspace", volume->name}, {"version", volume->version}}});
+    }
+    finish(op);
+  };
+  context_.seams.volumes->workspaces().save(op->run, op->host, pulls_.hand_over(op, saved));
+}
+
 void ResultPuller::finish(const Op& op) {
+  if (std::exchange(op->command.saves_workspace, false)) return save_workspace(op);
   if (!op->datasets && !op->command.datasets.empty() && context_.seams.volumes != nullptr) return bring_datasets(op);
   pulls_.end(op);
   context_.bundles.drop(pull_holder(op->run));

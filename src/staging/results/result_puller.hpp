@@ -46,6 +46,7 @@ class ResultPuller final : public Puller<ResultPull> {
   void write_to_folder(const Op& op);
   bool awaits_interrupted(const ResultPull& pull);
   void written(const Op& op, const Result<WrittenBack>& result);
+  void save_workspace(const Op& op);
   void bring_datasets(const Op& op);
   void finish(const Op& op);
 

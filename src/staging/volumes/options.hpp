@@ -28,6 +28,7 @@ struct VolumeOptions {
   std::uint64_t disk_free_min = 0;
   std::vector<std::string> public_names{};          // hashes, and patterns of images' names
   Duration retention = std::chrono::hours(24 * 7);  // of an upload that nothing needs
+  Duration workspace_save = std::chrono::minutes(10);
   UnpackImage unpack_image{};
   // Asked before `bytes` are refused for lack of disk space. It may wait some seconds.
   std::function<void(std::uint64_t bytes)> make_room = [](std::uint64_t) {};

@@ -77,12 +77,31 @@ void OutputVolumes::bring(const PullOutputs& command, std::function<void(MadeDat
   });
 }
 
-Result<Volume> OutputVolumes::add_version(std::uint64_t number, const Transfer& transfer, const JobRequest& request) {
+Result<Volume> OutputVolumes::fetch(const RunKey& run, const SiteName& host, const ContentHash& volume,
+                                    const JobRequest& request, const std::atomic<bool>& cancelled) {
+  std::unique_lock lock(mutex_);
+  const VolumeGet pattern{.request = ++last_number_, .run = run, .volume = volume};
+  const Transfer transfer{run, host, {}, volume, std::make_shared<VolumeDownload>(seams_.sender, host, pattern)};
+  transfers_[pattern.request] = transfer;
+  lock.unlock();
+  if (cancelled) transfer.download->stop();
+  auto fetched = pull_into_store(pattern.request, transfer, request);
+  lock.lock();
+  transfers_.erase(pattern.request);
+  return fetched;
+}
+
+Result<Volume> OutputVolumes::pull_into_store(std::uint64_t number, const Transfer& transfer,
+                                              const JobRequest& request) {
   auto& store = users_.of(seams_.owner_of(request));
   OutputPull pull{*transfer.download, store, request, arrivals_folder() + "/" + std::to_string(number)};
   const auto fetched = transfer.host == options_.self ? success() : pull.fetch(transfer.volume, options_.limits);
   remove_volume_tree(pull.folder);
-  auto volume = fetched ? store.commit(transfer.volume) : fetched.error();
+  return fetched ? store.commit(transfer.volume) : fetched.error();
+}
+
+Result<Volume> OutputVolumes::add_version(std::uint64_t number, const Transfer& transfer, const JobRequest& request) {
+  auto volume = pull_into_store(number, transfer, request);
   if (!volume) return volume;
   volume->name = transfer.output.name;
   const auto version = seams_.add_version(request, *volume);

@@ -31,8 +31,8 @@ OutputVolumes::OutputVolumes(const VolumeOptions& options, const VolumeSeams& se
 }
 
 MadeDatasets OutputVolumes::make(const CollectOutputs& command, const Pack& pack, const std::atomic<bool>& cancelled) {
-  auto& store = command.origin == options_.self ? users_.of(seams_.owner_of(*command.completed))
-                                                : guests_.of(chunk_hash(seams_.directory.user_of(command.run)));
+  auto& store =
+      command.origin == options_.self ? users_.of(seams_.owner_of(*command.completed)) : store_of_guest(command.run);
   UserVolumesSink sink(store, [&](std::uint64_t) -> Status {
     return cancelled ? internal_error(ReasonCode::transfer_cancelled) : success();
   });
@@ -70,6 +70,15 @@ void OutputVolumes::copy_to_cache(const CollectOutputs& command, const Volume& v
 void OutputVolumes::keep(const RunKey& run, const Volume& volume) {
   const std::lock_guard lock(mutex_);
   kept_[run].insert(volume.hash);
+}
+
+void OutputVolumes::keep_instead(const RunKey& run, const ContentHash& older, const ContentHash& newer) {
+  const std::lock_guard lock(mutex_);
+  kept_[run].erase(older);
+  kept_[run].insert(newer);
+  workers_.of("").submit([this, older] {
+    if (auto* store = guests_.holder_of(older)) store->release(older);
+  });
 }
 
 void OutputVolumes::release(const RunKey& run) {

@@ -36,6 +36,8 @@ class OutputVolumes {
   // --- As a host. make() blocks.
   MadeDatasets make(const CollectOutputs& command, const Pack& pack, const std::atomic<bool>& cancelled);
   void keep(const RunKey& run, const Volume& volume);
+  void keep_instead(const RunKey& run, const ContentHash& older, const ContentHash& newer);
+  UserVolumes& store_of_guest(const RunKey& run) { return guests_.of(chunk_hash(seams_.directory.user_of(run))); }
   void release(const RunKey& run);
   // Null unless the run made that volume here, and its origin asks.
   const UserVolumes* holder_for(const SiteName& from, const VolumeGet& get);
@@ -45,6 +47,9 @@ class OutputVolumes {
   // --- As an origin (output_pull.cpp). bring() waits for a host that is away. It calls `done` once, also after
   // give_up().
   void bring(const PullOutputs& command, std::function<void(MadeDatasets)> done);
+  // One volume, and blocks. `cancelled` is set before give_up().
+  Result<Volume> fetch(const RunKey& run, const SiteName& host, const ContentHash& volume, const JobRequest& request,
+                       const std::atomic<bool>& cancelled);
   void give_up(const RunKey& run);
   std::shared_ptr<VolumeDownload> download_for(const SiteName& from, std::uint64_t request);
   void on_link(const SiteName& peer, bool up);
@@ -59,6 +64,7 @@ class OutputVolumes {
     std::shared_ptr<VolumeDownload> download;
   };
   void copy_to_cache(const CollectOutputs& command, const Volume& volume, const std::atomic<bool>& cancelled);
+  Result<Volume> pull_into_store(std::uint64_t number, const Transfer& transfer, const JobRequest& request);
   Result<Volume> add_version(std::uint64_t number, const Transfer& transfer, const JobRequest& request);
   std::string arrivals_folder() const { return options_.store_folder + "/arriving"; }
 

@@ -8,6 +8,19 @@
 
 namespace hansa::staging {
 
+// The versions of this site's workspaces, and which run may add one. Any thread; all may block.
+class WorkspaceVersions {
+ public:
+  virtual ~WorkspaceVersions() = default;
+  // Returns the newest.
+  virtual Result<Volume> open(const OpenWorkspace& command) = 0;
+  // With their hosts.
+  virtual std::map<RunKey, SiteName> running() const = 0;
+  virtual bool may_save(const RunKey& run) const = 0;
+  // Returns it with its workspace's name and its number.
+  virtual Result<Volume> add(const RunKey& run, Volume volume) = 0;
+};
+
 // All outlive Volumes.
 struct VolumeSeams {
   StagingDirectory& directory;
@@ -21,6 +34,9 @@ struct VolumeSeams {
   std::function<Shared<JobRequest>(const JobId& job)> request_of{};
   std::function<ContentHash(const JobRequest& request)> owner_of{};
   std::function<Result<std::uint32_t>(const JobRequest& request, const Volume& volume)> add_version{};
+  // For workspaces.
+  WorkspaceVersions* workspaces = nullptr;
+  std::function<Result<std::string>(const RunKey& run)> folder_of{};
 };
 
 }  // namespace hansa::staging

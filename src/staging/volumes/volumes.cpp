@@ -16,7 +16,7 @@ Volumes::Volumes(VolumeOptions options, VolumeSeams seams)
       store_(options_, [this](const ContentHash& user) { return outputs_.with_kept(seams_.needed(user)); }),
       cache_(options_, [this](const RunKey& run) { return seams_.directory.life_of(run) == RunLife::alive; }),
       stager_(options_, store_, cache_, seams_.sender),
-      timer_([this](Instant now) { return tidy(now); }) {
+      timer_([this](Instant now) { return std::min(tidy(now), save_workspaces(now)); }) {
   options_.shrink_cache = std::bind_front(&VolumeCache::yield_disk, &cache_);
   timer_.post([] {});
 }
@@ -30,6 +30,8 @@ void Volumes::stop() {
   timer_.stop();
   servers_.stop();
   stager_.stop();
+  guest_workspaces_.stop();
+  workspaces_.stop();
   outputs_.stop();
 }
 
@@ -43,6 +45,12 @@ Instant Volumes::tidy(Instant now) {
   std::erase_if(grants_, [&](const auto& grant) { return grant.second.used + grant.second.lasts < now; });
   std::erase_if(copies_, [](const auto& copy) { return !copy.second.problem.empty(); });
   return tidy_due_ = boot_now() + tidy_every;
+}
+
+Instant Volumes::save_workspaces(Instant now) {
+  if (now < saves_due_) return saves_due_;
+  workspaces_.save_running();
+  return saves_due_ = now + options_.workspace_save;
 }
 
 // A full queue drops a request, and the peer repeats it.
@@ -65,6 +73,10 @@ bool Volumes::take(const SiteName& from, BulkMessage& message) {
     (void)servers_.post({from.value}, [this, from, bounded] { seams_.sender.send(from, answer_offer(from, bounded)); });
   } else if (const auto* state = std::get_if<VolumeState>(&message)) {
     hear(from, *state);
+  } else if (const auto* asked = std::get_if<WorkspaceGet>(&message)) {
+    guest_workspaces_.on_get(from, *asked);
+  } else if (const auto* packed = std::get_if<WorkspaceData>(&message)) {
+    workspaces_.on_data(from, *packed);
   } else {
     return false;
   }

@@ -13,6 +13,8 @@
 #include "src/staging/clock.hpp"
 #include "src/staging/volumes/output_volumes.hpp"
 #include "src/staging/volumes/volume_stager.hpp"
+#include "src/staging/workspaces/workspace_host.hpp"
+#include "src/staging/workspaces/workspace_saves.hpp"
 
 namespace hansa::staging {
 
@@ -28,7 +30,11 @@ class Volumes final : public RunVolumes {
   Result<VolumeState> offer(const SiteName& site, const VolumeOffer& message);
 
   void stage(const FetchInputs& command, Done done) override;
-  void give_up(const RunKey& run) override { stager_.give_up(run); }
+  void give_up(const RunKey& run) override {
+    stager_.give_up(run);
+    guest_workspaces_.forget(run);
+  }
+  WorkspaceSaves& workspaces() override { return workspaces_; }
   OutputVolumes& outputs() override { return outputs_; }
   std::vector<StagedVolume> staged(const SiteName& origin, const std::vector<Volume>& volumes) override;
   Result<Volume> add(const ChunkOwner& user, const Pack& pack) override;
@@ -55,6 +61,7 @@ class Volumes final : public RunVolumes {
   VolumeState answer_offer(const SiteName& from, const VolumeOffer& message);
   Status begin_copy(const SiteName& from, const VolumeOffer& message);
   Instant tidy(Instant now);
+  Instant save_workspaces(Instant now);
 
   VolumeOptions options_;
   const VolumeSeams seams_;
@@ -62,6 +69,8 @@ class Volumes final : public RunVolumes {
   VolumeCache cache_;
   VolumeStager stager_;
   OutputVolumes outputs_{options_, seams_, store_, cache_};
+  WorkspaceHost guest_workspaces_{options_, seams_, outputs_};
+  WorkspaceSaves workspaces_{options_, seams_, store_, outputs_};
   std::mutex mutex_;
   std::condition_variable changed_;
   std::map<SiteVolume, Grant> grants_;        // as an origin
@@ -70,6 +79,7 @@ class Volumes final : public RunVolumes {
   FairWorkers servers_{{.total = 6, .per_user = 2}, 128};
   static constexpr auto tidy_every = std::chrono::minutes(1);
   Instant tidy_due_ = boot_now() + tidy_every;
+  Instant saves_due_ = boot_now() + options_.workspace_save;
   EventLoop timer_;  // last: its thread uses what is above
 };
 

@@ -24,7 +24,7 @@ std::string Hello::to_text() const {
 
 std::optional<Hello> Hello::from(const FieldText& in) {
   const auto purpose = in.number("purpose");
-  if (purpose < 0 || purpose > static_cast<int>(Purpose::unchanged) || in.find("instance").empty()) return std::nullopt;
+  if (purpose < 0 || purpose > static_cast<int>(Purpose::workspace) || in.find("instance").empty()) return std::nullopt;
   return Hello{static_cast<Purpose>(purpose), short_text(in.find("instance"))};
 }
 

@@ -23,6 +23,7 @@ enum class Purpose : std::uint8_t {
   results,     // the daemon pulls `work` and `home`
   call,        // a connection of the job to $HANSA_SOCKET
   unchanged,   // the agent names a round, in which its checkpoint was as it has last sent it
+  workspace,   // the daemon pulls it, while the job runs
 };
 // The round of a pod whose job has ended.
 inline constexpr std::int64_t last_round = INT64_MAX;

@@ -66,6 +66,7 @@ void Agent::run() {
   {
     const std::jthread logs([this] { persist(Purpose::logs, std::bind_front(&Agent::send_logs, this)); });
     const std::jthread checkpoints([this] { keep_checkpoints(); });
+    const std::jthread workspace([this] { mirror_workspace(); });
     await_end();
   }
   // A daemon that is killed before it has noted the results asks once more.

@@ -44,6 +44,7 @@ class Agent {
   bool pull_into_claim(Channel& channel);
   bool send_logs(Channel& channel);
   void keep_checkpoints();
+  void mirror_workspace();
   bool send_checkpoint(Channel& channel, const std::string& stamp) const;
   void confirm_checkpoint(std::int64_t round) const;
   // Of another pod than the first, only what has changed since then is its own.

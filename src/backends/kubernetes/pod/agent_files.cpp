@@ -4,6 +4,7 @@
 
 #include <thread>
 
+#include "hansa/types/sessions/workspace.hpp"
 #include "src/backends/kubernetes/link/file_sync.hpp"
 #include "src/backends/kubernetes/pod/agent.hpp"
 #include "src/backends/kubernetes/pod/claim_files.hpp"
@@ -114,6 +115,24 @@ void Agent::keep_checkpoints() {
     return stamp == sent || send_checkpoint(channel, stamp);
   });
   confirm_checkpoint(last_round);
+}
+
+// Looking and sending take a twentieth of the time at most. The last changes go with the results.
+void Agent::mirror_workspace() {
+  constexpr auto pause_min = std::chrono::milliseconds(2'000);
+  if (!is_first_ || !spec_.has_workspace()) return;
+  const auto home = in_pod::work + std::string("/") + workspace_files;
+  std::string sent;
+  for (auto pause = pause_min; !has_ended_within(pause);) {
+    const auto begun = std::chrono::steady_clock::now();
+    const auto stamp = stamp_of_folder(home);
+    if (auto channel = stamp != sent ? dial(Purpose::workspace) : std::nullopt) {
+      set_patience(channel->socket(), 120);
+      if (serve_files(*channel, [&](const std::string&) { return ServedFolder{home}; })) sent = stamp;
+    }
+    const auto took = std::chrono::ceil<std::chrono::milliseconds>(std::chrono::steady_clock::now() - begun);
+    pause = std::max(pause_min, 20 * took);
+  }
 }
 
 void Agent::confirm_checkpoint(std::int64_t round) const {

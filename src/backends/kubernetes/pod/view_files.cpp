@@ -51,7 +51,7 @@ std::set<std::string> make_mount_points(const RunView& view) {
 // The cluster's admission may have chosen the ids.
 void write_account_files(const RunSpec& spec) {
   const auto &name = spec.mounts.user, user = std::to_string(::geteuid()), group = std::to_string(::getegid());
-  write_before(in_pod::passwd, name + ":x:" + user + ":" + group + "::" + spec.home_folder + ":/bin/sh\n",
+  write_before(in_pod::passwd, name + ":x:" + user + ":" + group + "::" + spec.own_home() + ":/bin/sh\n",
                "/etc/passwd");
   write_before(in_pod::group, name + ":x:" + group + ":\n", "/etc/group");
 }

@@ -3,6 +3,7 @@
 #include <cstdlib>
 
 #include "hansa/types/datasets.hpp"
+#include "hansa/types/sessions/workspace.hpp"
 #include "src/backends/shared/environment/allocation_text.hpp"
 #include "src/backends/shared/environment/slurm_environment.hpp"
 #include "src/backends/shared/run/batch_environment.hpp"
@@ -87,6 +88,16 @@ static void add_volumes(const StartRun& start, const JobPlace& place, std::map<s
   }
 }
 
+// The submitter's folders for settings and packages would lead past it.
+static void add_workspace(const JobRequest& request, std::map<std::string, std::string>& out) {
+  if (out.erase(workspace_variable) > 0 && out.contains("HOME") && out.at("HOME") == workspace_path) out.erase("HOME");
+  if (workspace_in(request.volumes) == nullptr) return;
+  out[workspace_variable] = workspace_name_in(request.volumes);
+  out["HOME"] = workspace_path;
+  for (const auto* name : {"XDG_CACHE_HOME", "XDG_CONFIG_HOME", "XDG_DATA_HOME", "XDG_STATE_HOME", "PYTHONUSERBASE"})
+    out.erase(name);
+}
+
 // A daemon that the user named stays.
 static void add_commands(const JobHome& home, const JobPlace& place, std::map<std::string, std::string>& out) {
   if (!place.socket.empty() && !out.contains("HANSA_URL")) out.emplace("HANSA_SOCKET", place.socket);
@@ -125,6 +136,7 @@ std::map<std::string, std::string> job_environment(const StartRun& start, const 
   drop_launcher_variables_of_sbatch(out);
   nest_in_a_shell(out);
   out.emplace("PATH", default_path);
+  add_workspace(*start.request, out);
   out.emplace("HOME", place.home_folder);
   if (place.tmp_folder.empty()) {
     out.erase("TMPDIR");

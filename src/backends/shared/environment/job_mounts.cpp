@@ -6,6 +6,7 @@
 #include <sstream>
 
 #include "hansa/types/mount_path.hpp"
+#include "hansa/types/sessions/workspace.hpp"
 #include "hansa/types/site_abilities.hpp"
 #include "src/backends/shared/environment/image_entrypoint.hpp"
 #include "src/backends/shared/environment/user_mounts.hpp"
@@ -47,6 +48,7 @@ class MountChoice {
       bring({Bind::writable, spec_.work_folder, place_.work_folder});
     }
     if (auto added = add_users_mounts(); !added) return added;
+    if (auto added = add_workspace(); !added) return added;
     if (!has_mounts()) return success();
     mounts_.user = place_.account.user;
     const bool in_place = !spec_.submit_folder.empty();
@@ -101,6 +103,7 @@ class MountChoice {
 
   Status add_volume(const StagedVolume& staged) {
     const auto& volume = staged.volume;
+    if (is_workspace(volume)) return success();
     errno = ENOENT;
     if (staged.folder.empty() ||
         (spec_.switch_user && !own_.has_private_view && !open_volume_to(staged.folder, spec_.uid)))
@@ -139,9 +142,18 @@ class MountChoice {
 
   Status add_placed_mounts(const StartRun& command) {
     const auto placed = place_mounts(command, settings_.datasets, place_.work_folder);
-    if (!placed) return placed.error();
-    for (const auto& each : *placed) {
-      const auto found = bind_for(each, command, spec_.work_folder);
+    return placed ? bring_all(*placed) : placed.error();
+  }
+
+  Status add_workspace() {
+    const auto placed = place_workspace(command_, place_.work_folder);
+    if (placed.empty() || can_mount()) return bring_all(placed);
+    return refusal({ReasonCode::mount_refused, {{"path", workspace_path}}});
+  }
+
+  Status bring_all(const std::vector<PlacedMount>& placed) {
+    for (const auto& each : placed) {
+      const auto found = bind_for(each, command_, spec_.work_folder);
       if (!found) return found.error();
       bring(*found);
     }
@@ -201,7 +213,8 @@ class MountChoice {
 }  // namespace
 
 std::optional<Bind> link_from_home(const std::string& home, const std::string& path) {
-  if (home.size() <= 1 || path == home || !path_is_within(path, home)) return std::nullopt;
+  if (home.size() <= 1 || path == home || !path_is_within(path, home) || path.ends_with(workspace_folder))
+    return std::nullopt;
   return Bind{Bind::link, std::string(home_link_mark) + path.substr(1), path.substr(home.size())};
 }
 

@@ -33,4 +33,7 @@ std::vector<Bind> binds_at_home(const JobHome& home, bool in_image);
 
 std::string users_home_of(const StartRun& command, const JobPayload& payload);
 
+// None for a job without a workspace. `folder` is the work folder as the job sees it.
+std::vector<PlacedMount> place_workspace(const StartRun& command, const std::string& folder);
+
 }  // namespace hansa

@@ -4,6 +4,7 @@
 
 #include "hansa/types/old_sentences.hpp"
 #include "hansa/types/option_texts.hpp"
+#include "hansa/types/sessions/workspace.hpp"
 
 namespace hansa {
 
@@ -22,6 +23,14 @@ std::string RunSpec::variable(const std::string& name) const {
     if (each.starts_with(begin)) return each.substr(begin.size());
   }
   return {};
+}
+
+bool RunSpec::has_workspace() const {
+  return !variable(workspace_variable).empty();
+}
+
+std::string RunSpec::own_home() const {
+  return has_workspace() ? workspace_path : home_folder;
 }
 
 void RunSpec::set_variable(const std::string& name, const std::string& value) {

@@ -73,6 +73,9 @@ struct RunSpec : RunView {
   // Of `environment`; empty when it is not set.
   std::string variable(const std::string& name) const;
   void set_variable(const std::string& name, const std::string& value);
+  bool has_workspace() const;
+  // Its workspace or `home_folder`, as the job sees it.
+  std::string own_home() const;
 
   std::string to_text() const;
   static std::optional<RunSpec> from_text(std::string text);

@@ -166,7 +166,7 @@ class JobRoot {
   void want_account() {
     const auto name = spec_.mounts.user.empty() ? "hansa" : spec_.mounts.user;
     const auto group = std::to_string(spec_.switch_user ? spec_.gid : ::getegid());
-    const auto& home = spec_.home_folder.empty() ? spec_.account_home : spec_.home_folder;
+    const auto home = spec_.own_home().empty() ? spec_.account_home : spec_.own_home();
     if (spec_.launch.is_root_inside && !is_own_root_) {
       want_with_line("passwd", "root:x:0:0::" + home + ":/bin/sh\n");
       return want_with_line("group", "root:x:0:\n");
@@ -218,9 +218,10 @@ std::string enter_image(const RunSpec& spec, bool has_layer) {
 
 // The outermost first: what lies within it is then there already.
 void link_into_home(const RunSpec& spec) {
-  if (spec.home_folder.empty()) return;
+  const auto home = spec.own_home();
+  if (home.empty()) return;
   std::map<std::filesystem::path, std::string> links;
-  for (const auto& each : spec.mounts.home_links) links[spec.home_folder + "/" + each.path] = each.source;
+  for (const auto& each : spec.mounts.home_links) links[home + "/" + each.path] = each.source;
   std::error_code ignored;
   for (const auto& [path, target] : links) {
     std::filesystem::create_directories(path.parent_path(), ignored);

@@ -1,0 +1,159 @@
+#include "src/service/workspace_catalogue.hpp"
+
+#include "hansa/types/sessions/workspace.hpp"
+#include "messages/access.hpp"
+#include "messages/sessions.hpp"
+#include "src/bundle/files.hpp"
+#include "src/service/uploaders.hpp"
+
+namespace hansa {
+namespace {
+
+constexpr std::size_t workspace_versions_kept = 3;
+constexpr std::string_view workspace_entry_prefix = "workspace+";
+
+std::string workspace_entry(const std::string& user, const std::string& name) {
+  return std::string(workspace_entry_prefix) + person_id_of(user) + "+" + name;
+}
+
+DatasetChoice workspace_entry_of(const JobRequest& request) {
+  return {workspace_entry(request.user, workspace_name_in(request.volumes))};
+}
+
+Result<Volume> commit_empty_volume(staging::UserVolumes& store) {
+  const auto index = staging::encode_index({});
+  const auto hash = staging::chunk_hash(index);
+  const auto stored = store.put(hash, staging::seal_chunk(index));
+  return stored ? store.commit(hash) : stored.error();
+}
+
+}  // namespace
+
+bool WorkspaceCatalogue::is_workspace_entry(const Dataset& dataset) {
+  return dataset.name.starts_with(workspace_entry_prefix);
+}
+
+// --- For runs -------------------------------------------------------------------------------------------------------
+
+Result<Volume> WorkspaceCatalogue::open(const OpenWorkspace& command) {
+  const auto& request = *command.request;
+  const auto party = volume_owner_of_job(request);
+  auto& own = volumes_->store().of(party);
+  const std::lock_guard lock(mutex_);
+  const auto entry = datasets_.find(party, workspace_entry_of(request));
+  auto newest = entry ? own.find(entry->versions.back().hash) : commit_empty_volume(own);
+  if (!newest) return newest;
+  newest->name = workspace_in(request.volumes)->name;
+  return store(request, *newest, RunKey{command.run.job, command.run.epoch.next()});
+}
+
+std::optional<RunIndex::Placed> WorkspaceCatalogue::job_of(const Dataset& entry) const {
+  const auto job = entry.writer ? jobs_.find(entry.writer->job) : std::nullopt;
+  return job && !job->ended ? job : std::nullopt;
+}
+
+std::map<RunKey, SiteName> WorkspaceCatalogue::running() const {
+  std::map<RunKey, SiteName> hosts;
+  for (const auto& entry : datasets_.list(std::nullopt)) {
+    if (const auto job = job_of(entry); entry.writer && job && job->accepted)
+      hosts[{entry.writer->job, job->epoch}] = job->host;
+  }
+  return hosts;
+}
+
+bool WorkspaceCatalogue::may_save(const RunKey& run) const {
+  const auto job = jobs_.find(run.job);
+  if (!job || job->epoch != run.epoch) return false;
+  const auto entry = datasets_.find(volume_owner_of_job(*job->request), workspace_entry_of(*job->request));
+  return entry && entry->writer && entry->writer->job == run.job && entry->writer->epoch <= run.epoch;
+}
+
+Result<Volume> WorkspaceCatalogue::add(const RunKey& run, Volume volume) {
+  const std::lock_guard lock(mutex_);
+  const auto job = jobs_.find(run.job);
+  if (!job || !may_save(run)) return refusal(ReasonCode::workspace_passed_on);
+  volume.name = workspace_name_in(job->request->volumes);
+  return store(*job->request, std::move(volume), std::nullopt);
+}
+
+Result<Volume> WorkspaceCatalogue::store(const JobRequest& request, Volume volume,
+                                         const std::optional<RunKey>& writer) {
+  const auto party = volume_owner_of_job(request);
+  const auto entry =
+      datasets_.add(party, request.user, {.name = workspace_entry_of(request).name},
+                    {.hash = volume.hash, .bytes = volume.bytes, .files = volume.files, .added = clock_()}, writer);
+  if (!entry) return entry.error();
+  for (std::size_t i = 0; i + workspace_versions_kept < entry->versions.size(); ++i)
+    (void)drop(party, {entry->name, entry->versions[i].number});
+  volume.version = entry->versions.back().number;
+  return volume;
+}
+
+Status WorkspaceCatalogue::drop(const ContentHash& party, const DatasetChoice& choice) {
+  const auto removed = datasets_.remove(party, choice);
+  if (!removed) return removed.error();
+  for (const auto& version : *removed) volumes_->store().of(party).release(version.hash);
+  return success();
+}
+
+// --- For people -----------------------------------------------------------------------------------------------------
+
+// A host may speak for its guest, so such a job passes on only its own.
+Status WorkspaceCatalogue::settle(const Caller& caller, const JobRequest& parent, JobRequest& request) const {
+  const auto volume = std::ranges::find_if(request.volumes, is_workspace);
+  if (volume == request.volumes.end()) return success();
+  if ((caller.family_only || caller.confined_to) &&
+      workspace_name_in(parent.volumes) != workspace_name_in(request.volumes))
+    return refusal(ReasonCode::workspace_not_of_job);
+  if (const auto entry = datasets_.find(volume_owner_of(caller), workspace_entry_of(request))) {
+    volume->bytes = entry->versions.back().bytes;
+    volume->files = entry->versions.back().files;
+  }
+  request.resources.labels.emplace_back(workspaces_label);
+  return success();
+}
+
+bool WorkspaceCatalogue::hides(const Caller& caller, const ContentHash& volume) const {
+  if (!is_platform_user(caller.user)) return false;
+  bool is_of_colleague = false;
+  for (const auto& entry : datasets_.list(volume_owner_of(caller))) {
+    const auto version = std::ranges::find(entry.versions, volume, &DatasetVersion::hash);
+    if (version == entry.versions.end()) continue;
+    if (!is_workspace_entry(entry) || entry.owner == caller.user || version->files == 0) return false;
+    is_of_colleague = true;
+  }
+  return is_of_colleague;
+}
+
+std::vector<Workspace> WorkspaceCatalogue::list(const Caller& caller) const {
+  std::vector<Workspace> all;
+  for (const auto& entry : datasets_.list(caller.is_operator ? std::nullopt : std::optional(volume_owner_of(caller)))) {
+    if (!is_workspace_entry(entry) || (entry.owner != caller.user && !caller.is_operator)) continue;
+    all.push_back({entry.name.substr(entry.name.rfind('+') + 1), entry.owner, entry.versions});
+    if (const auto job = job_of(entry); entry.writer && job) {
+      all.back().job = format_job(volumes_->options().self, entry.writer->job);
+      all.back().problem = volumes_->workspaces().problem_of({entry.writer->job, job->epoch});
+    }
+  }
+  return all;
+}
+
+Status WorkspaceCatalogue::remove(const Caller& caller, const std::string& which, const std::string& owner) {
+  if (!owner.empty() && !caller.is_operator)
+    return refusal({ReasonCode::operators_only, {{"act", "remove others' workspaces"}}});
+  const auto choice = parse_dataset_choice(which).value_or(DatasetChoice{});
+  const auto name = workspace_entry(owner.empty() ? caller.user : owner, choice.name);
+  const auto party = owner.empty()
+                         ? volume_owner_of(caller)
+                         : chunk_owner(party_of(owner), !datasets_.find(chunk_owner(owner, false).id, {name})).id;
+  const std::lock_guard lock(mutex_);
+  const auto entry = datasets_.find(party, {name});
+  if (!entry || !datasets_.find(party, {name, choice.version}))
+    return not_found({ReasonCode::workspace_not_found, {{"workspace", staging::shown_path(which, 80)}}});
+  if (entry->writer && job_of(*entry) && (choice.version == 0 || choice.version == entry->versions.back().number))
+    return refusal({ReasonCode::workspace_has_job,
+                    {{"job", format_job(volumes_->options().self, entry->writer->job)}, {"workspace", choice.name}}});
+  return drop(party, {name, choice.version});
+}
+
+}  // namespace hansa

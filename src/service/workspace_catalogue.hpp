@@ -1,0 +1,46 @@
+// WorkspaceCatalogue: the workspaces among the data sets. Any thread.
+//
+// Each lies with the data sets of its person's party, under a name that no data set can have. Its writer is stored with
+// it, so a late save is refused also after a restart.
+#pragma once
+
+#include "src/service/dataset_catalogue.hpp"
+#include "src/service/run_index.hpp"
+#include "src/staging/volumes/volumes.hpp"
+
+namespace hansa {
+
+class WorkspaceCatalogue final : public staging::WorkspaceVersions {
+ public:
+  WorkspaceCatalogue(DatasetCatalogue& datasets, const RunIndex& jobs, staging::Volumes* volumes,
+                     std::function<WallTime()> clock)
+      : datasets_(datasets), jobs_(jobs), volumes_(volumes), clock_(std::move(clock)) {}
+
+  static bool is_workspace_entry(const Dataset& dataset);
+
+  Result<Volume> open(const OpenWorkspace& command) override;
+  std::map<RunKey, SiteName> running() const override;
+  bool may_save(const RunKey& run) const override;
+  Result<Volume> add(const RunKey& run, Volume volume) override;
+
+  // Checks a new job's workspace, and gives it today's size for policy and quotes.
+  Status settle(const Caller& caller, const JobRequest& parent, JobRequest& request) const;
+  // Whether the volume is only in the workspaces of the caller's colleagues.
+  bool hides(const Caller& caller, const ContentHash& volume) const;
+  std::vector<Workspace> list(const Caller& caller) const;
+  Status remove(const Caller& caller, const std::string& which, const std::string& owner);
+
+ private:
+  // Its writer, unless that has ended.
+  std::optional<RunIndex::Placed> job_of(const Dataset& entry) const;
+  Result<Volume> store(const JobRequest& request, Volume volume, const std::optional<RunKey>& writer);
+  Status drop(const ContentHash& party, const DatasetChoice& choice);
+
+  DatasetCatalogue& datasets_;
+  const RunIndex& jobs_;
+  staging::Volumes* volumes_;
+  const std::function<WallTime()> clock_;
+  std::mutex mutex_;  // from a look at the writer to the change that depends on it
+};
+
+}  // namespace hansa

@@ -1,0 +1,87 @@
+#include "src/staging/workspaces/workspace_folder.hpp"
+
+#include <fcntl.h>
+#include <sys/sendfile.h>
+
+#include "hansa/types/sessions/workspace.hpp"
+#include "messages/transfers.hpp"
+#include "src/bundle/beneath.hpp"
+#include "src/bundle/file_time.hpp"
+#include "src/bundle/files.hpp"
+#include "src/staging/volumes/disk_space.hpp"
+
+namespace hansa::staging {
+namespace {
+
+// It is made last, and names the run: the job's inputs may hold the copy of an earlier one.
+std::string mark_of_whole_copy(const RunKey& run) {
+  return workspace_folder + ("/" + file_name(run));
+}
+
+bool has_whole_copy(int work, const RunKey& run) {
+  return open_beneath(work, mark_of_whole_copy(run), O_PATH | O_DIRECTORY).valid();
+}
+
+// Its folder was made by an earlier call, so no link lies on its way. False with errno set.
+bool copy_workspace_entry(const VolumeSource& source, const VolumeEntry& entry, int home) {
+  const char* path = entry.path.c_str();
+  if (entry.kind == EntryKind::folder) return ::mkdirat(home, path, 0700) == 0;
+  if (entry.kind == EntryKind::link) return ::symlinkat(entry.target.c_str(), home, path) == 0;
+  const Fd from = source.open(source.folder + "/" + entry.path, O_RDONLY);
+  Fd to = open_beneath(home, entry.path, O_WRONLY | O_CREAT | O_EXCL, entry.is_executable ? 0700 : 0600);
+  if (!from.valid() || !to.valid()) return false;
+  for (auto left = entry.bytes; left > 0;) {
+    const auto count = ::sendfile(to.get(), from.get(), nullptr, left);
+    if (count <= 0) return false;
+    left -= static_cast<std::uint64_t>(count);
+  }
+  set_modified(to.get(), entry.modified_ns);
+  return ::close(to.release()) == 0;
+}
+
+}  // namespace
+
+Status lay_out_workspace(const std::string& cached, const std::string& work, const RunKey& run,
+                         const std::atomic<bool>& cancelled) {
+  const auto root = open_folder(work);
+  if (!root) return root.error();
+  if (has_whole_copy(root->get(), run)) return success();
+  ::unlinkat(root->get(), workspace_folder, 0);
+  remove_volume_tree(work + "/" + workspace_folder);
+  const auto home = make_folder(work + "/" + workspace_files);
+  if (!home) return home.error();
+  const VolumeSource source{.kind = VolumeKind::environment, .folder = cached, .is_home = true};
+  auto copied = walk_volume(source, [&](const VolumeEntry& entry, const struct stat&) -> Status {
+    if (cancelled) return internal_error(ReasonCode::transfer_cancelled);
+    if (copy_workspace_entry(source, entry, home->get())) return success();
+    return file_error(ReasonCode::path_not_written, entry.path, errno);
+  });
+  for (const auto& path : {std::string(workspace_cover), mark_of_whole_copy(run)}) {
+    if (copied && ::mkdirat(root->get(), path.c_str(), 0700) != 0)
+      copied = file_error(ReasonCode::path_not_created, path, errno);
+  }
+  return copied;
+}
+
+Result<ContentHash> WorkspacePacker::pack(const Result<std::string>& work, const RunKey& run,
+                                          const VolumeLimits& limits, UserVolumes& store) {
+  const auto root = work ? open_folder(*work) : work.error();
+  if (!root) return root.error();
+  if (!has_whole_copy(root->get(), run)) return ContentHash{};
+  UserVolumesSink sink(store, [this](std::uint64_t) -> Status {
+    return cancelled ? internal_error(ReasonCode::transfer_cancelled) : success();
+  });
+  auto hash = pack_volume({.folder = workspace_files, .root = root->get(), .is_home = true}, limits, sink, known);
+  // A work folder leaves its path before the host deletes it. Its files must not count as deleted by the job.
+  struct stat opened {
+  }, named{};
+  if (::fstat(root->get(), &opened) != 0 || ::stat(work->c_str(), &named) != 0 || opened.st_dev != named.st_dev ||
+      opened.st_ino != named.st_ino)
+    hash = refusal(about_file(workspace_files, ReasonCode::file_changed));
+  const auto volume = hash ? store.commit(*hash) : hash.error();
+  if (volume) return hash;
+  known.clear();
+  return volume.error();
+}
+
+}  // namespace hansa::staging
