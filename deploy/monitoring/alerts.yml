@@ -74,7 +74,15 @@ groups:
         labels: {severity: ticket}
         annotations:
           summary: "The TLS certificate of {{ $labels.instance }} ends in {{ $value | humanizeDuration }}."
-          action: Replace the file that tls_certificate names, and restart the daemon. Running jobs go on.
+          action: Replace the files that tls_certificate and tls_key name. New connections get them at once.
+
+      - alert: HansaBackupOld
+        expr: time() - hansa_backup_timestamp_seconds > 2 * hansa_backup_interval_seconds
+        for: 10m
+        labels: {severity: ticket}
+        annotations:
+          summary: "The newest backup of {{ $labels.instance }} is {{ $value | humanizeDuration }} old."
+          action: Run hansa status there, which says why backups fail. Then run hansa backup verify.
 
       - alert: HansaBudgetLow
         expr: hansa_budget_low == 1 or hansa_budget_jobs_waiting > 0

@@ -56,6 +56,8 @@ tests:
       - {series: 'hansa_disk_size_bytes{instance="taihu"}', values: '1e12x180'}
       - {series: 'hansa_machine_memory_available_bytes{instance="taihu"}', values: '1e9x180'}
       - {series: 'hansa_machine_memory_bytes{instance="taihu"}', values: '6e10x180'}
+      - {series: 'hansa_backup_timestamp_seconds{instance="taihu"}', values: '60x180'}
+      - {series: 'hansa_backup_interval_seconds{instance="taihu"}', values: '600x180'}
       - {series: 'hansa_store_failures_total{instance="taihu"}', values: '0+1x180'}
     promql_expr_test:
       - expr: 'count by (alertname) (ALERTS{alertstate="firing"})'
@@ -70,6 +72,7 @@ tests:
           - {labels: '{alertname="HansaQueueOld"}', value: 1}
           - {labels: '{alertname="HansaMembershipExpires"}', value: 1}
           - {labels: '{alertname="HansaTlsCertificateExpires"}', value: 1}
+          - {labels: '{alertname="HansaBackupOld"}', value: 1}
           - {labels: '{alertname="HansaBudgetLow"}', value: 1}
           - {labels: '{alertname="HansaCreditNearlyUsed"}', value: 1}
           - {labels: '{alertname="HansaChargeListsDiffer"}', value: 1}

@@ -18,7 +18,7 @@
 namespace hansa {
 
 // Whether input files and results of the jobs are there as well.
-enum class JobFiles : std::uint8_t { kept, lost };
+enum class JobFiles : std::uint8_t { kept, lost, inputs_only };
 
 StoredState as_restored(StoredState copy, const StoreId& fresh, JobFiles files);
 

@@ -211,6 +211,7 @@ Json status_json(const SiteStatus& status) {
           {"runs_here", status.runs_here},
           {"runs_queued_here", status.runs_queued_here},
           {"disk_free_bytes", status.disk_free_bytes},
+          {"last_backup", time_json(status.last_backup)},
           {"sites_connected", status.sites_connected},
           {"sites_known", status.sites_known}};
 }

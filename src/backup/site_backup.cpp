@@ -12,11 +12,15 @@
 
 #include "hansa/types/utf8.hpp"
 #include "messages/site_files.hpp"
+#include "protocol/admission/documents.hpp"
+#include "src/backup/bulk_files.hpp"
+#include "src/backup/checksum.hpp"
 #include "src/config/site_config.hpp"
 #include "src/identity/secret_file.hpp"
 #include "src/platform/store/platform_store.hpp"
 #include "src/store/backup_file.hpp"
 #include "src/store/journal_place.hpp"
+#include "src/store/sqlite_store.hpp"
 
 namespace hansa {
 namespace {
@@ -109,8 +113,8 @@ class Restore {
   std::vector<std::string> written_;
 };
 
-Status write_site(const std::string& backup, const std::vector<BackupEntry>& entries, const SiteConfig& config) {
-  Restore restore;
+Status write_site(const std::string& backup, const std::vector<BackupEntry>& entries, const SiteConfig& config,
+                  Restore& restore) {
   if (auto refused = restore.refuse_existing(config); !refused) return refused;
   if (auto made = restore.make_state_folder(config.state); !made) return made;  // it may hold the tokens
   for (const auto& file : files_of(config)) {
@@ -120,41 +124,105 @@ Status write_site(const std::string& backup, const std::vector<BackupEntry>& ent
     if (auto written = restore.write(file, entry->bytes); !written) return written;
   }
   restore.add(config.state + "/journal.db");
-  if (auto unpacked = unpack_journal(backup, config.state); !unpacked) return unpacked;
-  restore.keep();
-  return success();
+  return unpack_journal(backup, config.state);
+}
+
+struct OpenedBackup {
+  std::vector<BackupEntry> entries;
+  SiteConfig config;
+  std::optional<BulkFiles> bulk;
+};
+
+// As seen from the site's `folder`.
+Result<OpenedBackup> open_for(const std::string& file, const fs::path& folder) {
+  auto entries = read_backup(file);
+  if (!entries) return entries.error();
+  if (auto whole = check_checksum(file); !whole) return whole.error();
+  const auto text = std::ranges::find(*entries, config_name, &BackupEntry::name);
+  if (text == entries->end()) return corrupt({ReasonCode::backup_without_config, {{"path", file}}});
+  auto config = parse_config(text_of_file(text->bytes), (folder / config_name).string());
+  if (!config) return config.error();
+  OpenedBackup opened{std::move(*entries), std::move(*config), std::nullopt};
+  if (chunks_named_by(opened.entries).empty()) return opened;
+  auto bulk = BulkFiles::open(fs::canonical(file).parent_path(), opened.config.site);
+  if (!bulk) return bulk.error();
+  opened.bulk = std::move(*bulk);
+  return opened;
+}
+
+Result<StoredState> open_as_daemon(const SiteConfig& config) {
+  if (const auto keys = load_keys(config.keys); !keys) return keys.error();
+  if (const auto records = platform::PlatformStore::open(config.state + "/" + platform::store_file_name); !records)
+    return records.error();
+  const auto journal = SqliteStore::open(config.state, StoreId{});
+  return journal ? (*journal)->load() : journal.error();
 }
 
 }  // namespace
 
-Result<BackedUp> back_up_site(const std::string& folder, const std::string& file, WallTime now) {
-  const auto config = load_config(folder + "/" + config_name);
+Result<BackedUp> back_up_site(const std::string& config_path, const std::string& file, WallTime now,
+                              const EntriesFor& more) {
+  const auto config = load_config(config_path);
   if (!config) return config.error();
+  auto files = files_of(*config);
+  files.front().path = config_path;
   std::vector<BackupEntry> entries;
-  for (const auto& each : files_of(*config)) {
+  for (const auto& each : files) {
     if (!each.is_needed && !fs::exists(each.path)) continue;
     auto bytes = read_site_file(each);
     if (!bytes) return bytes.error();
     entries.push_back({each.name, std::move(*bytes)});
   }
-  if (auto written = write_backup(config->state, entries, now, file); !written) return written.error();
-  return BackedUp{.site = config->site.value, .bytes = fs::file_size(file)};
+  if (auto written = write_backup(config->state, entries, now, file, more); !written) return written.error();
+  if (auto summed = append_checksum(file); !summed) {
+    fs::remove(file);
+    return summed.error();
+  }
+  return BackedUp{.site = config->site.value, .file = file, .bytes = fs::file_size(file)};
+}
+
+Result<VerifiedBackup> verify_backup(const std::string& file) {
+  auto folder = (fs::temp_directory_path() / "hansa-XXXXXX").string();
+  if (::mkdtemp(folder.data()) == nullptr)
+    return internal_error({ReasonCode::restore_folder_not_made, {{"path", folder}, {"error", std::strerror(errno)}}});
+  Restore restore;
+  restore.add(folder);
+  auto backup = open_for(file, folder);
+  if (!backup) return backup.error();
+  if (auto sound = check_backup(file); !sound) return sound.error();
+  auto trial = default_config(folder);  // the backup's own may name absolute paths
+  trial.platform.oidc.client_secret_file = folder + "/oidc.secret";
+  if (auto written = write_site(file, backup->entries, trial, restore); !written) return written.error();
+  auto state = open_as_daemon(trial);
+  if (!state) return state.error();
+  if (backup->bulk) {
+    backup->bulk->read_all(backup->entries);
+    if (auto complete = backup->bulk->check_complete(file, backup->entries); !complete) return complete.error();
+  }
+  return VerifiedBackup{.site = backup->config.site.value,
+                        .made = {std::strtoll(state->documents[documents::copied_at].c_str(), nullptr, 10)},
+                        .jobs = state->jobs.size(),
+                        .chunks = chunks_named_by(backup->entries).size()};
 }
 
 Result<Restored> restore_site(const std::string& file, const std::string& folder) {
-  const auto entries = read_backup(file);
-  if (!entries) return entries.error();
-  const auto text = std::find_if(entries->begin(), entries->end(),
-                                 [](const BackupEntry& entry) { return std::string_view(entry.name) == config_name; });
-  if (text == entries->end()) return corrupt({ReasonCode::backup_without_config, {{"path", file}}});
   auto path = fs::absolute(folder).lexically_normal();
   if (!path.has_filename()) path = path.parent_path();  // it ended in a slash
-  const auto config = parse_config(text_of_file(text->bytes), (path / config_name).string());
-  if (!config) return config.error();
+  auto backup = open_for(file, path);
+  if (!backup) return backup.error();
+  const auto& config = backup->config;
   std::error_code failed;
   fs::create_directories(path, failed);
-  if (auto written = write_site(file, *entries, *config); !written) return written.error();
-  return Restored{.site = config->site.value, .folder = path.string()};
+  Restore restore;
+  if (auto written = write_site(file, backup->entries, config, restore); !written) return written.error();
+  Restored restored{.site = config.site.value, .folder = path.string()};
+  if (backup->bulk) {
+    for (const auto* part : {"/bundles", "/chunks", "/volumes"}) restore.add(config.state + part);
+    if (auto written = backup->bulk->restore(backup->entries, config); !written) return written.error();
+    restored.complete = backup->bulk->check_complete(file, backup->entries);
+  }
+  restore.keep();
+  return restored;
 }
 
 Status accept_moved_site(const std::string& folder) {

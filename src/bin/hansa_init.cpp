@@ -14,7 +14,7 @@
 #include "hansa/types/translation.hpp"
 #include "hansa/types/utf8.hpp"
 #include "src/audit/audit_verify.hpp"
-#include "src/backup/site_backup.hpp"
+#include "src/backup/backup_folder.hpp"
 #include "src/billing/bill_file.hpp"
 #include "src/bin/city_commands.hpp"
 #include "src/client/command/init_options.hpp"
@@ -168,19 +168,34 @@ int act_as_city(std::span<const std::string> words) {
   return done ? 0 : fail({done.error().kind, client::harmless(done.error().text)});
 }
 
-// FILE and the folder of the site; none: that of the hansad service.
-int back_up(const std::string& file, const std::string& folder) {
-  const auto now =
-      std::chrono::duration_cast<std::chrono::milliseconds>(std::chrono::system_clock::now().time_since_epoch());
-  const auto done = back_up_site(folder.empty() ? system_config_folder : folder, file, WallTime{now.count()});
+// No folder: that of the hansad service.
+std::string config_in(const std::string& folder) {
+  return (folder.empty() ? system_config_folder : folder) + "/hansad.toml";
+}
+
+WallTime wall_now() {
+  return {std::chrono::system_clock::now().time_since_epoch() / std::chrono::milliseconds(1)};
+}
+
+int tell_of_backup(const Result<BackedUp>& done) {
   if (!done) return fail(done.error());
   client::print(tr("{} is backed up in {} ({} bytes). The file holds the site's keys: keep it as safe as them\n",
-                   done->site, file, std::to_string(done->bytes)));
+                   done->site, done->file, std::to_string(done->bytes)));
   return 0;
 }
 
-int restore(const std::string& file, const std::string& folder) {
-  const auto done = restore_site(file, folder);
+int try_backup(const std::string& path, const std::string& folder) {
+  const auto file = find_backup(path, config_in(folder));
+  const auto done = file ? verify_backup(*file) : file.error();
+  if (!done) return fail(done.error());
+  client::print(tr("{} can be restored: {} as of {}, with {} jobs and {} chunks of files\n", *file, done->site,
+                   format_utc_seconds(done->made), std::to_string(done->jobs), std::to_string(done->chunks)));
+  return 0;
+}
+
+int restore(const std::string& path, const std::string& folder) {
+  const auto file = find_backup(path, config_in(folder));
+  const auto done = file ? restore_site(*file, folder) : file.error();
   if (!done) return fail(done.error());
   const auto start = done->folder == system_config_folder ? "systemctl start hansad"
                                                           : "hansad --config " + done->folder + "/hansad.toml";
@@ -188,7 +203,7 @@ int restore(const std::string& file, const std::string& folder) {
       tr("{} is restored in {}\nStop the original for good before you start this one.\nstart it:   {}\nIts pending "
          "jobs wait until all sites have said that they did not run since the backup.\n",
          done->site, done->folder, start));
-  return 0;
+  return done->complete ? 0 : fail(done->complete.error());
 }
 
 int accept_moved(const std::string& folder) {
@@ -229,7 +244,13 @@ int run(const std::vector<std::string>& arguments) {
   if (arguments.size() > 1 && arguments[0] == "--verify-bill")
     return verify_bill(arguments[1], {arguments.begin() + 2, arguments.end()});
   if (arguments.size() > 1 && arguments[0] == "--voucher") return act_as_city(std::span(arguments).subspan(1));
-  if (arguments.size() == 3 && arguments[0] == "--back-up") return back_up(arguments[1], arguments[2]);
+  if (arguments.size() == 3 && arguments[0] == "--back-up")
+    return tell_of_backup(back_up_site(config_in(arguments[2]), arguments[1], wall_now()));
+  if (arguments.size() == 2 && arguments[0] == "--back-up-now")
+    return tell_of_backup(add_backup(config_in(arguments[1]), "", wall_now()));
+  if (arguments.size() == 3 && arguments[0] == "--add-backup")
+    return tell_of_backup(add_backup(arguments[1], arguments[2], wall_now()));
+  if (arguments.size() == 3 && arguments[0] == "--verify-backup") return try_backup(arguments[1], arguments[2]);
   if (arguments.size() == 3 && arguments[0] == "--restore") return restore(arguments[1], arguments[2]);
   if (arguments.size() == 2 && arguments[0] == "--moved") return accept_moved(arguments[1]);
   const auto args = client::parse_args(client::init_options, arguments, client::Words::anywhere);

@@ -66,10 +66,12 @@ std::vector<std::string> machine_warnings(const SiteConfig& config) {
 
 std::vector<std::string> keys_awaiting_restart(const SiteConfig& started_with, const SiteConfig& now) {
   std::vector<std::string> keys;
+  const bool keeps_tls = !started_with.tls_certificate.empty() && !now.tls_certificate.empty();
   for (const auto& setting : all_settings()) {
     const auto name = setting.name();
-    const bool is_reloaded =
-        name == "log_level" || name == "log_format" || name == "policy" || name == "platform.templates";
+    const bool is_reloaded = name == "log_level" || name == "log_format" || name == "policy" ||
+                             name == "platform.templates" || setting.table == "backup" ||
+                             (keeps_tls && name.starts_with("tls_"));
     if (!is_reloaded && setting.write(started_with) != setting.write(now)) keys.push_back(name);
   }
   if (started_with.pools != now.pools) keys.emplace_back("pool");

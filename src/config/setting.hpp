@@ -46,6 +46,7 @@ std::vector<Setting> settings_of_backends();
 std::vector<Setting> image_settings();
 std::vector<Setting> tuning_settings();
 std::vector<Setting> limit_settings();
+std::vector<Setting> backup_settings();
 std::vector<Setting> billing_settings();
 std::vector<Setting> platform_settings();
 

@@ -20,6 +20,7 @@
 #include "hansa/types/time.hpp"
 #include "protocol/wire/versions.hpp"
 #include "src/backends/registry.hpp"
+#include "src/config/backup_config.hpp"
 #include "src/config/platform_config.hpp"
 #include "src/config/volumes_config.hpp"
 #include "src/identity/site_keys.hpp"
@@ -196,6 +197,7 @@ struct SiteConfig {
   PlatformConfig platform;
   LimitsConfig limits;
   VolumesConfig volumes;
+  BackupConfig backup;
   std::vector<Pool> pools;
   std::vector<DatasetConfig> datasets;
   std::vector<PeerConfig> peers;

@@ -35,6 +35,15 @@ void Gateway::stop() {
   server_->stop();
 }
 
+void Gateway::use_tls_files(const std::string& certificate, const std::string& key) {
+  if (auto* terminator = server_->tls_terminator()) terminator->use_files(certificate, key);
+}
+
+std::optional<SiteProblem> Gateway::tls_problem() {
+  auto* terminator = server_->tls_terminator();
+  return terminator != nullptr ? terminator->problem() : std::nullopt;
+}
+
 void Gateway::publish(const FederationEvent& event) {
   server_->publish(event);
 }

@@ -109,6 +109,9 @@ class Gateway {
   void publish(const FederationEvent& event);
   // Answers one whole HTTP request that came by another way. Any thread; the response comes on the gateway's.
   void serve_request(Caller caller, std::string request, std::function<void(std::string)> respond);
+  // As in TlsTerminator; they do nothing without TLS. Any thread.
+  void use_tls_files(const std::string& certificate, const std::string& key);
+  std::optional<SiteProblem> tls_problem();
   // 0 without TCP.
   std::uint16_t tcp_port() const;
 

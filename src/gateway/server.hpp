@@ -50,6 +50,7 @@ class GatewayServer : public std::enable_shared_from_this<GatewayServer> {
   void stop();  // ends it; idempotent
   void publish(const FederationEvent& event);
   void serve_request(Caller caller, std::string request, std::function<void(std::string)> respond);
+  gateway::TlsTerminator* tls_terminator() const { return tls_.get(); }
   std::uint16_t tcp_port() const { return tcp_port_; }
 
   // --- For sessions, on the loop ---

@@ -36,12 +36,14 @@ void keep_keys_apart(const Caller& caller, ApiCall& call) {
 }
 
 // For problems that the controller knows nothing of.
-std::function<void(ApiReply)> with_problems(std::vector<SiteProblem> more, std::function<void(ApiReply)> answer) {
+std::function<void(ApiReply)> with_health(DaemonHealth more, std::function<void(ApiReply)> answer) {
   return [more = std::move(more), answer = std::move(answer)](ApiReply reply) {
     if (!reply) return answer(std::move(reply));
     auto* figures = std::get_if<SiteFigures>(&*reply);
-    auto& problems = (figures != nullptr ? figures->status : std::get<SiteStatus>(*reply)).problems;
-    problems.insert(problems.end(), more.begin(), more.end());
+    auto& status = figures != nullptr ? figures->status : std::get<SiteStatus>(*reply);
+    status.last_backup = more.last_backup;
+    auto& problems = status.problems;
+    problems.insert(problems.end(), more.problems.begin(), more.problems.end());
     std::stable_partition(problems.begin(), problems.end(), [](const SiteProblem& each) { return !each.is_warning; });
     answer(std::move(reply));
   };
@@ -60,7 +62,7 @@ void ApiService::call(const Caller& caller, ApiCall call, std::function<void(Api
   if (const auto* act = std::get_if<ActOnSite>(&call)) answer = audited(caller, *act, std::move(answer));
   if (const auto* get = std::get_if<GetJob>(&call)) answer = with_machines(*get, std::move(answer));
   if (std::holds_alternative<GetStatus>(call) || std::holds_alternative<GetFigures>(call))
-    answer = with_problems(parts_.audit_problems(), std::move(answer));
+    answer = with_health(parts_.health(), std::move(answer));
   if (auto* trust = std::get_if<TrustCall>(&call))
     return parts_.trust->call(caller, std::move(*trust), std::move(answer));
   auto admitted = limit_.enter(caller, call, answer);

@@ -15,6 +15,12 @@
 
 namespace hansa {
 
+// What the controller does not know of the site's status.
+struct DaemonHealth {
+  std::vector<SiteProblem> problems;
+  WallTime last_backup;
+};
+
 class ApiService final : public ApiHandler, public RunFilesHandler {
  public:
   struct Parts {
@@ -25,7 +31,7 @@ class ApiService final : public ApiHandler, public RunFilesHandler {
     std::function<std::string()> metrics;
     SiteName site;
     std::function<void(AuditNote)> audit = [](AuditNote) {};
-    std::function<std::vector<SiteProblem>()> audit_problems = [] { return std::vector<SiteProblem>(); };
+    std::function<DaemonHealth()> health = [] { return DaemonHealth(); };
     const Backend* backend = nullptr;
   };
   explicit ApiService(Parts parts) : parts_(std::move(parts)) {}

@@ -7,6 +7,7 @@
 #include "src/store/journal_copy.hpp"
 #include "src/store/journal_file.hpp"
 #include "src/store/sqlite.hpp"
+#include "src/store/state_loader.hpp"
 
 namespace hansa {
 
@@ -44,10 +45,23 @@ Result<sqlite::Database> open_backup(const std::filesystem::path& file) {
   return refusal({ReasonCode::not_a_backup, {{"path", file.string()}}});
 }
 
+Status complete_backup(const std::filesystem::path& copy, std::vector<BackupEntry> files, WallTime now,
+                       const EntriesFor& more) {
+  auto backup = sqlite::Database::open(copy, sqlite::OpenAs::writer);
+  if (!backup) return backup.error();
+  if (more) {
+    const auto state = load_state(*backup, copy.string());
+    const auto added = state ? more(*state) : state.error();
+    if (!added) return added.error();
+    files.insert(files.end(), added->begin(), added->end());
+  }
+  return put_files(*backup, files, now) == SQLITE_OK ? success() : Status(internal_error(backup->message()));
+}
+
 }  // namespace
 
 Status write_backup(const std::filesystem::path& state_folder, const std::vector<BackupEntry>& files, WallTime now,
-                    const std::filesystem::path& to) {
+                    const std::filesystem::path& to, const EntriesFor& more) {
   const auto file = state_folder / "journal.db";
   const auto found = inspect_journal(file);
   if (!found) return found.error();
@@ -56,9 +70,9 @@ Status write_backup(const std::filesystem::path& state_folder, const std::vector
   auto journal = sqlite::Database::open(file, sqlite::OpenAs::reader);
   if (!journal) return journal.error();
   if (auto copied = copy_journal(*journal, to); !copied) return copied;
-  auto backup = sqlite::Database::open(to, sqlite::OpenAs::writer);
-  if (backup && put_files(*backup, files, now) == SQLITE_OK) return success();
-  const auto why = backup ? backup->message() : backup.error().text;
+  const auto completed = complete_backup(to, files, now, more);
+  if (completed) return success();
+  const auto& why = completed.error().text;
   std::error_code ignored;
   std::filesystem::remove(to, ignored);
   return internal_error({ReasonCode::backup_not_written, {{"path", to.string()}, {"error", why}}});
@@ -74,6 +88,13 @@ Result<std::vector<BackupEntry>> read_backup(const std::filesystem::path& file) 
   if (code == SQLITE_OK) code = rows.code();
   if (code == SQLITE_OK) return files;
   return corrupt({ReasonCode::backup_not_read, {{"path", file.string()}, {"error", backup->message()}}});
+}
+
+Status check_backup(const std::filesystem::path& file) {
+  auto backup = open_backup(file);
+  if (!backup) return backup.error();
+  if (backup->number("SELECT integrity_check = 'ok' FROM pragma_integrity_check") == 1) return success();
+  return corrupt({ReasonCode::backup_damaged, {{"path", file.string()}}});
 }
 
 Status unpack_journal(const std::filesystem::path& file, const std::filesystem::path& state_folder) {

@@ -5,9 +5,11 @@
 #pragma once
 
 #include <filesystem>
+#include <functional>
 #include <string>
 #include <vector>
 
+#include "hansa/ports/store.hpp"
 #include "hansa/types/result.hpp"
 #include "hansa/types/time.hpp"
 
@@ -18,9 +20,15 @@ struct BackupEntry {
   std::string bytes;
 };
 
+// Further files, which depend on the copied journal.
+using EntriesFor = std::function<Result<std::vector<BackupEntry>>(const StoredState&)>;
+
 // The site may be running. Refused when `to` exists; nothing is left of it after a failure.
 Status write_backup(const std::filesystem::path& state_folder, const std::vector<BackupEntry>& files, WallTime now,
-                    const std::filesystem::path& to);
+                    const std::filesystem::path& to, const EntriesFor& more = {});
+
+// Reads all of it, and checks its tables and indexes.
+Status check_backup(const std::filesystem::path& backup);
 
 Result<std::vector<BackupEntry>> read_backup(const std::filesystem::path& backup);
 

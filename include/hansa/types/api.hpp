@@ -387,6 +387,7 @@ struct SiteStatus {
   std::uint64_t sites_connected = 0;
   std::uint64_t sites_known = 0;      // other ones that may connect
   std::vector<SiteProblem> problems;  // the worst first
+  WallTime last_backup = {};          // the newest in backup.folder
 
   bool is_well() const { return problems.empty() || problems.front().is_warning; }
 };

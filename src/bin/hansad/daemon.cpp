@@ -77,6 +77,14 @@ void Daemon::Parts::publish(const FederationEvent& event) {
   if (event.kind == "journal_is_outdated") restart();
 }
 
+DaemonHealth Daemon::Parts::health() {
+  DaemonHealth found{.problems = audit->problems()};
+  backups->report(found);
+  config_changes.report(config_path, as_written, clock.now().wall, found);
+  if (const auto problem = gateway ? gateway->tls_problem() : std::nullopt) found.problems.push_back(*problem);
+  return found;
+}
+
 void Daemon::Parts::wait_for_room(std::uint64_t bytes) const {
   constexpr auto patience = std::chrono::seconds(10);
   const auto made = std::make_shared<std::promise<void>>();
@@ -151,15 +159,17 @@ void Daemon::Parts::run(StoredState stored, std::function<void(std::string)> on_
   policy.announce_to(std::bind_front(&SiteSystem::set_policy, system.get()));
   if (config.backend.trial_job) backend->start_trials();
   calls->start(std::bind_front(&Gateway::serve_request, gateway.get()), config.trusted_hosts);
+  backups->follow(config.backup);
   gateway->serve();  // who asked earlier is answered now, by a site that knows its peers
 }
 
-Result<std::unique_ptr<Daemon>> Daemon::start(SiteConfig config, std::uint64_t open_files,
-                                              std::function<void(std::string)> on_fatal,
+Result<std::unique_ptr<Daemon>> Daemon::start(const std::string& config_path, SiteConfig config,
+                                              std::uint64_t open_files, std::function<void(std::string)> on_fatal,
                                               std::function<void()> on_restart) {
   ensure_sodium();
   auto parts = std::make_unique<Parts>();
   parts->restart = std::move(on_restart);
+  parts->config_path = config_path;
   parts->as_written = config;
   parts->config = std::move(config);
   parts->open_files = open_files;
@@ -220,6 +230,8 @@ Status Daemon::take_up(const std::string& config_path) {
   parts_->catalogue.replace(std::move(*listed));
   parts_->system->set_peers(known_sites(config->peers));
   parts_->policy.take_up(std::move(*policy));
+  parts_->backups->follow(config->backup);
+  if (!config->tls_certificate.empty()) parts_->gateway->use_tls_files(config->tls_certificate, config->tls_key);
   set_log_level(to_word(config->log_level));
   set_log_style(log_style_of(*config));
   if (!waiting.empty()) {

@@ -16,8 +16,8 @@ class Daemon {
   // Running when it returns. `open_files` is the soft limit that its jobs get. `on_fatal` is called once, from any
   // thread, when the site can't go on; `on_restart` when it shall be taken down and started anew, because its keys have
   // changed.
-  static Result<std::unique_ptr<Daemon>> start(SiteConfig config, std::uint64_t open_files,
-                                               std::function<void(std::string)> on_fatal,
+  static Result<std::unique_ptr<Daemon>> start(const std::string& config_path, SiteConfig config,
+                                               std::uint64_t open_files, std::function<void(std::string)> on_fatal,
                                                std::function<void()> on_restart);
   ~Daemon();
 

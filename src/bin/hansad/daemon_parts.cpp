@@ -93,7 +93,9 @@ Status Daemon::Parts::check_place(StoredState& stored) {
     const auto former = stored.store;
     const auto fresh = make_store_id(keys.identity, ids.draw());
     const bool has_files = rename_job_files(config.state, former, fresh);
-    if (auto done = store->become_restored(fresh, has_files ? JobFiles::kept : JobFiles::lost); !done) return done;
+    // A backup has no results.
+    const auto kept = std::filesystem::exists(config.state + "/outputs") ? JobFiles::kept : JobFiles::inputs_only;
+    if (auto done = store->become_restored(fresh, has_files ? kept : JobFiles::lost); !done) return done;
     auto state = store->load();
     if (!state) return state.error();
     stored = std::move(*state);
@@ -269,16 +271,18 @@ Status Daemon::Parts::open_gateway(const StoredState& stored) {
                                                                        .advertise = std::move(enrolment.advertise),
                                                                        .restart = restart});
   trust->open_for(stored.documents);
+  backups = std::make_unique<BackupSchedule>(config.site, config_path, clock, *runtime);
   const auto note = [this](AuditNote each) { audit->note(std::move(each)); };
-  api = std::make_unique<ApiService>(ApiService::Parts{.controller = controller_with_room(),
-                                                       .directory = directory.get(),
-                                                       .staging = staging.get(),
-                                                       .trust = trust.get(),
-                                                       .metrics = [this] { return metrics.text(); },
-                                                       .site = config.site,
-                                                       .audit = note,
-                                                       .audit_problems = [this] { return audit->problems(); },
-                                                       .backend = backend.get()});
+  api =
+      std::make_unique<ApiService>(ApiService::Parts{.controller = controller_with_room(),
+                                                     .directory = directory.get(),
+                                                     .staging = staging.get(),
+                                                     .trust = trust.get(),
+                                                     .metrics = [this] { return metrics.text() + backups->metrics(); },
+                                                     .site = config.site,
+                                                     .audit = note,
+                                                     .health = [this] { return health(); },
+                                                     .backend = backend.get()});
   auto options = gateway_options(config, stored.store, token);
   auto book = TokenBook::open(config.tokens, [this] { return clock.now().wall; });
   if (!book) return book.error();

@@ -14,6 +14,8 @@
 #include "hansa/ports/ids.hpp"
 #include "src/audit/audit_log.hpp"
 #include "src/bin/hansad/active_policy.hpp"
+#include "src/bin/hansad/backup_schedule.hpp"
+#include "src/bin/hansad/config_changes.hpp"
 #include "src/bin/hansad/daemon.hpp"
 #include "src/bin/hansad/image_fetcher.hpp"
 #include "src/clock/boot_clock.hpp"
@@ -56,6 +58,8 @@ struct Daemon::Parts {
   Parts() = default;
   ~Parts();  // daemon.cpp: ends every thread, then destroys the members in reverse order
 
+  std::string config_path;
+  ConfigChanges config_changes;
   SiteConfig as_written;  // at the start, before the backend added pools and labels
   SiteConfig config;
   std::uint64_t open_files = 0;  // the soft limit of jobs
@@ -86,6 +90,7 @@ struct Daemon::Parts {
   std::unique_ptr<VolumeService> volume_service;
   std::unique_ptr<staging::StagingService> staging;
   std::unique_ptr<FederationService> trust;
+  std::unique_ptr<BackupSchedule> backups;
   std::unique_ptr<ApiService> api;
   std::unique_ptr<LoadHistory> load;
   std::unique_ptr<ImageFetcher> image_fetcher;
@@ -112,6 +117,7 @@ struct Daemon::Parts {
   void run(StoredState stored, std::function<void(std::string)> on_fatal);
   void wait_for_room(std::uint64_t bytes) const;
   AskController controller_with_room() const;
+  DaemonHealth health();
   void publish(const FederationEvent& event);
 };
 

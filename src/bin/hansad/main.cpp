@@ -35,7 +35,7 @@ constexpr std::string_view help =
     "hansad --check FILE    try a job, and print what would stop the site and what is unwise\n"
     "hansad --peer FILE     print the [[peer]] table that other sites add to their hansad.toml\n"
     "hansad --version       print the version\n"
-    "SIGHUP reloads the peers, the policy, the templates and the log level.\n"
+    "SIGHUP reloads the peers, the policy, the templates, [backup], the TLS files and the log level.\n"
     "SIGTERM returns waiting guests and stops the daemon; running jobs continue.\n";
 
 std::atomic<bool> failed{false};
@@ -150,7 +150,7 @@ int run(const std::string& config_path) {
     hansa::ask_for_slice(config->backend.traits().runs_on_other_machines ? hansa::usual_slice_ns
                                                                          : hansa::short_slice_ns);
     const auto site = config->site.value;
-    auto daemon = hansa::Daemon::start(std::move(*config), open_files, on_fatal, on_restart);
+    auto daemon = hansa::Daemon::start(config_path, std::move(*config), open_files, on_fatal, on_restart);
     if (!daemon) {
       std::fprintf(stderr, "hansad: %s\n", daemon.error().text.c_str());
       return exit_failed;

@@ -8,12 +8,20 @@
 
 namespace hansa::client {
 
-Outcome run_backup(Context&, const Args& args) {
-  if (args.words.empty() || args.words.size() > 2) return usage_error(tr("write hansa backup FILE [DIR]"));
+// Empty: that of the hansad service.
+static std::string site_folder(const std::string& named) {
   const auto* socket = std::getenv("HANSA_SOCKET");
-  std::string folder = args.words.size() == 2 ? args.words.back() : "";
-  if (folder.empty() && socket != nullptr) folder = std::filesystem::path(socket).parent_path().string();
-  return run_helper({"--back-up", args.words.front(), folder});
+  if (!named.empty() || socket == nullptr) return named;
+  return std::filesystem::path(socket).parent_path().string();
+}
+
+Outcome run_backup(Context&, const Args& args) {
+  const auto& words = args.words;
+  const auto word = [&](std::size_t at) { return at < words.size() ? words[at] : std::string(); };
+  if (args.has("now") && words.size() < 2) return run_helper({"--back-up-now", site_folder(word(0))});
+  if (args.has("now") || words.empty() || words.size() > 2) return usage_error(tr("write hansa backup FILE [DIR]"));
+  if (word(0) == "verify") return run_helper({"--verify-backup", word(1), site_folder("")});
+  return run_helper({"--back-up", word(0), site_folder(word(1))});
 }
 
 Outcome run_restore(Context&, const Args& args) {

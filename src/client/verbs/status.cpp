@@ -49,6 +49,13 @@ std::string maintenance_text(const nlohmann::json& status) {
   return from ? tr("planned from {}", show_moment(*from)) + end : "";
 }
 
+std::string backup_text(const nlohmann::json& status) {
+  const auto made = parse_utc(text_of(status, "last_backup"));
+  if (!made) return "";
+  return tr("{}, {} min ago", show_moment(*made),
+            std::to_string(std::max<std::int64_t>(0, std::time(nullptr) - static_cast<std::int64_t>(*made)) / 60));
+}
+
 Table figures_of(const nlohmann::json& status) {
   Table table;
   const auto add = [&](const char* label, const std::string& text) {
@@ -61,6 +68,7 @@ Table figures_of(const nlohmann::json& status) {
   add(N_("jobs at this site"),
       tr("{} waiting, {} running", figure(status, "runs_queued_here"), figure(status, "runs_here")));
   add(N_("disk"), tr("{} free", format_bytes(number_of(status, "disk_free_bytes"))));
+  add(N_("last backup"), backup_text(status));
   add(N_("version"), text_of(status, "version") + tr(", backend {}", text_of(status, "backend")));
   for (const auto& gap : list_of(status, "not_enforced")) add(N_("not enforced"), text_of(gap, "text"));
   return table;

@@ -196,6 +196,11 @@ const Option web_options[] = {
     help_option,
 };
 
+const Option backup_options[] = {
+    {"now", 0, "", N_("make an automatic backup now, in backup.folder")},
+    help_option,
+};
+
 const Option restore_options[] = {
     {"moved", 0, "DIR", N_("keep the site in DIR as it is: its state folder was moved, and no other copy is in use")},
     help_option,
@@ -374,9 +379,10 @@ const Verb site_verbs[] = {
      "  hansa init /srv/taihu --site taihu --region cn/east/suzhou --listen tcp://127.0.0.1:7700 \\\n"
      "    --pool name=a100,model=nvidia-a100,nodes=1,accelerators=8,cpus=128,memory_gb=1024,tflops=312,price=6.8\n",
      init_options, run_init},
-    {"backup", N_("write a backup of a site, which may be running (operators)"), "FILE [DIR]",
-     "  hansa backup /backups/taihu-monday\n  hansa backup /backups/taihu-monday /srv/taihu\n", plain_options,
-     run_backup, Words::anywhere,
+    {"backup", N_("write a backup of a site, which may be running (operators)"),
+     "FILE [DIR]\n       hansa backup --now [DIR]\n       hansa backup verify [FILE | FOLDER]",
+     "  hansa backup /backups/taihu-monday\n  hansa backup /backups/taihu-monday /srv/taihu\n  hansa backup verify\n",
+     backup_options, run_backup, Words::anywhere,
      N_("DIR is the site's folder (default: that of $HANSA_SOCKET, else /etc/hansa). FILE gets the journal, the\n"
         "configuration, the policy, the keys and the tokens, but no files of jobs. Only its owner may read it.\n")},
     {"restore", N_("restore a site from a backup (operators)"), "FILE DIR\n       hansa restore --moved DIR",

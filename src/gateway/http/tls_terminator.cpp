@@ -13,6 +13,11 @@
 #include <cstring>
 #include <ctime>
 #include <map>
+#include <mutex>
+
+#include "messages/health.hpp"
+#include "src/os/file_version.hpp"
+#include "src/telemetry/log.hpp"
 
 namespace hansa::gateway {
 namespace {
@@ -109,32 +114,60 @@ class Pump : public std::enable_shared_from_this<Pump> {
   bool closed_ = false;
 };
 
+// A connection keeps its own reference to what OpenSSL has of it.
+using TlsContext = std::shared_ptr<tls::context>;
+
+Result<TlsContext> load_tls_files(const std::string& certificate, const std::string& key) {
+  error_code error;
+  auto context = std::make_shared<tls::context>(tls::context::tls_server);
+  context->set_options(tls::context::default_workarounds | tls::context::no_sslv2 | tls::context::no_sslv3 |
+                       tls::context::no_tlsv1 | tls::context::no_tlsv1_1);
+  for (const auto& [name, path] : {std::pair{"tls_certificate ", certificate}, {"tls_key ", key}}) {
+    // OpenSSL's own error names no cause.
+    if (::access(path.c_str(), R_OK) != 0) return refusal(name + path + " can't be read: " + std::strerror(errno));
+  }
+  context->use_certificate_chain_file(certificate, error);
+  if (error) return refusal("tls_certificate " + certificate + " is no certificate in PEM form: " + error.message());
+  struct stat about {};
+  if (::stat(key.c_str(), &about) == 0 && (about.st_mode & 077) != 0) {
+    return refusal("tls_key " + key + " is a secret and open to others: run chmod 600 " + key);
+  }
+  context->use_private_key_file(key, tls::context::pem, error);
+  if (error) return refusal("tls_key " + key + " can't be used with its certificate: " + error.message());
+  if (SSL_CTX_check_private_key(context->native_handle()) != 1)
+    return refusal("tls_key " + key + " can't be used with its certificate: it is of another kind");
+  return context;
+}
+
 class Terminator final : public TlsTerminator {
  public:
   explicit Terminator(boost::asio::io_context& loop) : loop_(loop) {}
 
-  Status load(const std::string& certificate, const std::string& key) {
-    error_code error;
-    context_.set_options(tls::context::default_workarounds | tls::context::no_sslv2 | tls::context::no_sslv3 |
-                         tls::context::no_tlsv1 | tls::context::no_tlsv1_1);
-    for (const auto& [name, path] : {std::pair{"tls_certificate ", certificate}, {"tls_key ", key}}) {
-      // OpenSSL's own error names no cause.
-      if (::access(path.c_str(), R_OK) != 0) return refusal(name + path + " can't be read: " + std::strerror(errno));
-    }
-    context_.use_certificate_chain_file(certificate, error);
-    if (error) return refusal("tls_certificate " + certificate + " is no certificate in PEM form: " + error.message());
-    struct stat about {};
-    if (::stat(key.c_str(), &about) == 0 && (about.st_mode & 077) != 0) {
-      return refusal("tls_key " + key + " is a secret and open to others: run chmod 600 " + key);
-    }
-    context_.use_private_key_file(key, tls::context::pem, error);
-    if (error) return refusal("tls_key " + key + " can't be used with its certificate: " + error.message());
-    return success();
+  Status start_with(const std::string& certificate, const std::string& key) {
+    use_files(certificate, key);
+    return loaded_;
+  }
+
+  void use_files(const std::string& certificate, const std::string& key) override {
+    const std::lock_guard lock(mutex_);
+    certificate_ = certificate;
+    key_ = key;
+    version_.reset();
+    follow_files();
+  }
+
+  std::optional<SiteProblem> problem() override {
+    const std::lock_guard lock(mutex_);
+    follow_files();
+    if (loaded_) return std::nullopt;
+    return SiteProblem{.what = {ReasonCode::tls_not_renewed, {{"why", loaded_.error().text}}},
+                       .since = loaded_at_,
+                       .is_warning = true};
   }
 
   void take(tcp::socket socket, const ConnectionSlot& slot, std::function<void(Inner)> admit) override {
     const auto id = ++last_;
-    auto pump = std::make_shared<Pump>(loop_, std::move(socket), context_, [this, id, slot] { pumps_.erase(id); });
+    auto pump = std::make_shared<Pump>(loop_, std::move(socket), *current(), [this, id, slot] { pumps_.erase(id); });
     pumps_.emplace(id, pump);
     slot->close = [weak = std::weak_ptr(pump)] {
       if (const auto living = weak.lock()) living->close();
@@ -143,7 +176,8 @@ class Terminator final : public TlsTerminator {
   }
 
   std::int64_t expires_s() override {
-    const auto* certificate = SSL_CTX_get0_certificate(context_.native_handle());
+    const auto context = current();
+    const auto* certificate = SSL_CTX_get0_certificate(context->native_handle());
     std::tm end{};
     if (!certificate || ASN1_TIME_to_tm(X509_get0_notAfter(certificate), &end) != 1) return 0;
     return static_cast<std::int64_t>(timegm(&end));
@@ -157,8 +191,30 @@ class Terminator final : public TlsTerminator {
   }
 
  private:
+  TlsContext current() {
+    const std::lock_guard lock(mutex_);
+    follow_files();
+    return context_;
+  }
+
+  void follow_files() {
+    const auto version = file_version(certificate_) + file_version(key_);
+    if (std::exchange(version_, version) == version) return;
+    const auto fresh = load_tls_files(certificate_, key_);
+    loaded_ = fresh ? success() : Status(fresh.error());
+    loaded_at_ = {std::time(nullptr) * 1'000};
+    if (context_ && !fresh) log_event(LogSeverity::warn, "tls_not_renewed", {{"text", fresh.error().text}});
+    if (fresh) context_ = *fresh;
+  }
+
+  std::mutex mutex_;  // for the files and their context
+  std::string certificate_, key_;
+  std::optional<std::string> version_;
+  Status loaded_ = success();
+  WallTime loaded_at_;
+  TlsContext context_;
+
   boost::asio::io_context& loop_;
-  tls::context context_{tls::context::tls_server};
   std::map<std::uint64_t, std::weak_ptr<Pump>> pumps_;
   std::uint64_t last_ = 0;
 };
@@ -168,7 +224,7 @@ class Terminator final : public TlsTerminator {
 Result<std::unique_ptr<TlsTerminator>> TlsTerminator::make(boost::asio::io_context& loop,
                                                            const std::string& certificate, const std::string& key) {
   auto terminator = std::make_unique<Terminator>(loop);
-  if (auto loaded = terminator->load(certificate, key); !loaded) return loaded.error();
+  if (auto loaded = terminator->start_with(certificate, key); !loaded) return loaded.error();
   return std::unique_ptr<TlsTerminator>(std::move(terminator));
 }
 

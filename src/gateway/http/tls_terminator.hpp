@@ -13,8 +13,10 @@
 #include <cstdint>
 #include <functional>
 #include <memory>
+#include <optional>
 #include <string>
 
+#include "hansa/types/api.hpp"
 #include "hansa/types/result.hpp"
 #include "src/gateway/http/connections.hpp"
 
@@ -36,6 +38,11 @@ class TlsTerminator {
   virtual void close_all() = 0;
   // When the certificate ends, in seconds since 1970.
   virtual std::int64_t expires_s() = 0;
+
+  // New connections get the files as they are by then. Files that can't be used are a problem, and the former
+  // certificate stays. Any thread.
+  virtual void use_files(const std::string& certificate, const std::string& key) = 0;
+  virtual std::optional<SiteProblem> problem() = 0;
 };
 
 }  // namespace hansa::gateway

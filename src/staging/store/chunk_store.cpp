@@ -34,8 +34,12 @@ Result<std::unique_ptr<ChunkStore>> ChunkStore::open(const std::string& folder, 
 }
 
 std::string ChunkStore::path_of(const ContentHash& hash) const {
+  return chunk_file_in(folder_, hash);
+}
+
+std::string chunk_file_in(const std::string& folder, const ContentHash& hash) {
   const auto name = to_hex(hash);
-  return folder_ + '/' + name.substr(0, 2) + '/' + name + std::string(chunk_suffix);
+  return folder + '/' + name.substr(0, 2) + '/' + name + std::string(chunk_suffix);
 }
 
 void ChunkStore::take_up() {

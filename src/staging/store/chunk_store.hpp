@@ -48,6 +48,9 @@ struct ChunkStoreTotals {
   std::uint64_t evicted_total = 0;
 };
 
+// Where a store in `folder` has this chunk.
+std::string chunk_file_in(const std::string& folder, const ContentHash& hash);
+
 class ChunkStore {
  public:
   // Makes the folder when it is not there and takes up what it holds.

@@ -48,7 +48,7 @@ struct SiteBackup : ::testing::Test {
     return {std::istreambuf_iterator<char>(in), {}};
   }
   void back_up() {
-    const auto done = back_up_site(site, file, monday);
+    const auto done = back_up_site(site + "/hansad.toml", file, monday);
     ASSERT_TRUE(done.ok()) << done.error().text;
     EXPECT_EQ(done->site, "taihu");
   }
@@ -92,7 +92,7 @@ TEST_F(SiteBackup, HoldsNothingThatCameLater) {
 TEST_F(SiteBackup, IsNeverWrittenOverAFileNorASiteOverAnother) {
   back_up();
   const auto before = content(file);
-  EXPECT_FALSE(back_up_site(site, file, monday).ok());
+  EXPECT_FALSE(back_up_site(site + "/hansad.toml", file, monday).ok());
   EXPECT_EQ(content(file), before);
   const auto refused = restore_site(file, site);
   ASSERT_FALSE(refused.ok());

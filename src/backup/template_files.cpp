@@ -1,0 +1,36 @@
+#include "src/backup/template_files.hpp"
+
+#include <toml++/toml.h>
+
+#include <filesystem>
+
+#include "hansa/types/utf8.hpp"
+#include "src/bundle/files.hpp"
+#include "src/images/reference.hpp"
+
+namespace hansa {
+namespace {
+
+// A catalogue that is being edited must not hold up the backup of the journal.
+toml::table catalogue_or_empty(const std::string& path) try {
+  const auto bytes = staging::read_file(path, 1u << 20);
+  const auto text = bytes ? text_of_file(*bytes) : std::string();
+  return is_utf8(text) ? toml::parse(text) : toml::table();
+} catch (const toml::parse_error&) {
+  return {};
+}
+
+}  // namespace
+
+std::set<std::string> files_of_templates(const std::string& catalogue) {
+  std::set<std::string> files{std::filesystem::path(catalogue).filename().string()};
+  const auto root = catalogue_or_empty(catalogue);
+  for (std::size_t i = 0; const auto listed = root["template"][i]; ++i) {
+    for (std::size_t k = 0; const auto file = listed["files"][k].value<std::string>(); ++k) files.insert(*file);
+    const auto image = images::parse_reference(listed["image"].value_or(std::string()));
+    if (image && image->is_archive()) files.insert(image->path);
+  }
+  return files;
+}
+
+}  // namespace hansa

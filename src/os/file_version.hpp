@@ -1,0 +1,18 @@
+// Whether a file has changed since it was read.
+#pragma once
+
+#include <sys/stat.h>
+
+#include <string>
+
+namespace hansa {
+
+// Differs once the file was written, replaced or given another mode, also behind a link. Empty without a file.
+inline std::string file_version(const std::string& path) {
+  struct stat facts {};
+  if (::stat(path.c_str(), &facts) != 0) return "";
+  return std::to_string(facts.st_ino) + " " + std::to_string(facts.st_size) + " " +
+         std::to_string(facts.st_ctim.tv_sec) + "." + std::to_string(facts.st_ctim.tv_nsec) + ";";
+}
+
+}  // namespace hansa
