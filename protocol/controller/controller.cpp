@@ -138,7 +138,7 @@ void Controller::link(Now now, const SiteName& peer, bool up, Effects& out) {
   if (parts_.watches_files_links) files_links_.set_messages(now.instant, peer, up);
   if (!up) {
     links_.erase(peer);
-    membership_.link_lost(peer);
+    membership_.link_lost(peer, now.instant);
     stores_.link_down(peer);
     daemons_.link_down(peer);
     if (trust_.admissions) trust_.admissions->link(now, peer, false, out);
@@ -146,6 +146,7 @@ void Controller::link(Now now, const SiteName& peer, bool up, Effects& out) {
   }
   const Tally::Watch watch(tally_, out);
   links_.insert(peer);
+  membership_.link_made(peer);
   if (options_.copier.holders > 0) marks_.connected(now, peer);
   if (trust_.admissions) trust_.admissions->link(now, peer, true, out);
   when_sure(now, out, [this, peer](Now then, Effects& effects) {

@@ -332,7 +332,7 @@ void Controller::hear_membership(Now now, Effects& out) {
   const auto events = membership_.take_events();
   for (const auto& event : events) {
     std::visit([&](const auto& content) { heard(now, content, out); }, event);
-    if (std::holds_alternative<MemberChanged>(event)) copier_.set_live(now, membership_.reachable_members(), origin_);
+    if (std::holds_alternative<MemberChanged>(event)) copier_.set_live(now, membership_.linkable_members(), origin_);
   }
 }
 
@@ -358,7 +358,7 @@ void Controller::heard(Now now, const RecordLearned& event, Effects& out) {
   trust_.peers.record_learned(now, event.site, out);
   if (event.store_changed) {
     copier_.store_lost(event.site);
-    copier_.set_live(now, membership_.reachable_members(), origin_);
+    copier_.set_live(now, membership_.linkable_members(), origin_);
   }
   if (stores_.recorded(event.site, record.store, out)) stores_.await_word(event.site);
   billing_->sync.greeted(now, event.site);  // its Hello may not have been heard

@@ -57,9 +57,11 @@ struct Member {
   Instant since;     // in this state
   Instant heard_at;  // anything, from the member itself
   RoundTrip rtt;
+  std::optional<Instant> link_lost_at{};
 
   const SiteName& site() const { return record->value.site; }
   Incarnation incarnation() const { return record->value.incarnation; }
+  bool only_dials() const { return record->value.endpoints.empty(); }
   // Worth talking to: failed and left members are not.
   bool reachable() const { return state == MemberState::alive || state == MemberState::suspect; }
 };

@@ -15,6 +15,7 @@
 
 #include <map>
 #include <optional>
+#include <set>
 #include <vector>
 
 #include "hansa/ports/signatures.hpp"
@@ -75,7 +76,8 @@ class Membership {
   void step(const Now& now, const SiteName& from, const PushPullAnswer& answer, Effects& out);
   void step(const Now& now, const SiteName& from, const GossipPush& push, Effects& out);
   // Its connection broke: it is probed next, through others at once.
-  void link_lost(const SiteName& site) { lost_link_ = site; }
+  void link_lost(const SiteName& site, Instant now = {});
+  void link_made(const SiteName& site);
   void tick(const Now& now, Effects& out);
   std::optional<Instant> deadline() const;
 
@@ -90,10 +92,16 @@ class Membership {
   bool isolated() const { return isolation_.isolated(); }
   // Whether what is known of the site is what it says now.
   bool hears_of(const SiteName& site) const;
+  // While there is no link at all, everybody is tried.
+  bool has_link(const SiteName& site) const { return links_.empty() || links_.contains(site); }
+  // What to tell people of a member that is alive, but lastingly has no link to this site.
+  std::optional<Reason> missing_link(Instant now, const Member& member) const;
   // Not met, suspect, failed or left.
   bool is_absent(const SiteName& site) const;
   // Suspects among them: they may well be there still.
   std::vector<SiteName> reachable_members() const;
+  // Of these, all but those that neither side can dial.
+  std::vector<SiteName> linkable_members() const;
   Incarnation incarnation() const { return own_.incarnation(); }
   // As they may be said; null until the first incarnation is on disk.
   const SignedRecord* own_record() const { return own_.record() != nullptr ? &**own_.record() : nullptr; }
@@ -128,6 +136,11 @@ class Membership {
   void nack_silent_relays(Instant now, Effects& out);
   void probe_a_failed_member(Instant now, Effects& out);
   std::uint64_t send_probe(const SiteName& to, Effects& out);
+
+  // links.cpp
+  bool anybody_listens() const;
+  bool neither_listens(const Member& member) const;
+  std::vector<SiteName> pick_helpers(const SiteName& target);
 
   // gossip_intake.cpp
   void hear(const Now& now, const SiteName& from, const Gossip& gossip, Source source, Effects& out);
@@ -185,6 +198,7 @@ class Membership {
   std::map<SiteName, Suspicion> suspicions_;
 
   ProbeRound round_;
+  std::set<SiteName> links_;
   SiteName lost_link_;
   std::optional<ProbeInFlight> probe_;
   LateAnswers late_answers_;

@@ -35,6 +35,7 @@ void Membership::start_probe(Instant now, Effects& out) {
                          .help_at = help_at,
                          .ends_at = help_at + stretch(options_.period - options_.probe_timeout),
                          .next_at = now + stretch(options_.period)};
+  if (!is_urgent && !has_link(*target)) ask_helpers(out);
 }
 
 // A member that is always slow, or far away, is waited for longer, up to three periods; it would else be suspected, and
@@ -51,9 +52,7 @@ std::uint64_t Membership::send_probe(const SiteName& to, Effects& out) {
 
 void Membership::ask_helpers(Effects& out) {
   probe_->help_asked = true;
-  probe_->helpers = view_.pick(options_.helpers, rng_, [&](const Member& member) {
-    return member.state == MemberState::alive && member.site() != probe_->target;
-  });
+  probe_->helpers = pick_helpers(probe_->target);
   for (const auto& helper : probe_->helpers) {
     out.send.push_back({helper, IndirectProbe{probe_->sequence, probe_->target, gossip_for(helper)}});
   }

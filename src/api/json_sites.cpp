@@ -108,6 +108,7 @@ struct ModelSum {
 
 // What can be reached counts: a failed site's accelerators are nobody's.
 bool counts(const SiteView& site) {
+  if (site.lacks_link) return false;
   return site.self || site.state == MemberState::alive || site.state == MemberState::suspect;
 }
 
@@ -152,6 +153,7 @@ Json capacity_json(const SiteList& list) {
                {"self", site.self},
                {"features", features_json(site.record.value.labels, pool)},
                {"time_limit_usual_s", seconds(pool.time_limit_usual)}};
+      if (site.lacks_link) row["no_link"] = true;
       row.update(pool_json(pool, digest_of(site, pool.name)));
       pools.push_back(std::move(row));
     }

@@ -352,6 +352,7 @@ struct SiteView {
   Duration rtt{0};                        // measured; 0: unknown
   Duration age{0};                        // of the digest
   std::vector<PoolDigest> pools;
+  bool lacks_link = false;  // alive, but only other sites reach it
 };
 struct SiteList {
   std::vector<SiteView> sites;

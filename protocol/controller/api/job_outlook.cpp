@@ -3,7 +3,9 @@
 #include <algorithm>
 
 #include "messages/health.hpp"
+#include "messages/links.hpp"
 #include "messages/outlook.hpp"
+#include "protocol/market/admission.hpp"
 
 namespace hansa {
 namespace {
@@ -33,6 +35,7 @@ void JobOutlook::fill(Now now, const Origin::Job& job, JobView& view) const {
     view.next = of_delegated(now, job, *delegated);
   } else if (!ended) {
     view.next = of_pending(now, job);
+    explain_missing_link(now, view);
   }
   if (delegated && delegated->host == self_) explain_maintenance(now, job, view);
   const auto* awaited = awaited_host(job.record);
@@ -61,6 +64,24 @@ void JobOutlook::explain_files(const SiteName& other, JobView& view) const {
   if (!waits || port == condition_.closed_ports.end()) return;
   view.reason = reason_of(port->second);
   view.next = advice_on(port->second);
+}
+
+void JobOutlook::explain_missing_link(Now now, JobView& view) const {
+  const auto code = view.reason.code;
+  if (code != ReasonCode::resources && code != ReasonCode::bidding && code != ReasonCode::no_site_fits) return;
+  const auto fits = [&](const SiteRecord& at) {
+    return !why_not(*view.request, {at.site, at.site == self_, at.region, at.labels, at.pools, {}, at.datasets});
+  };
+  if (const auto* own = membership_.own_record(); own == nullptr || fits(own->value)) return;
+  std::optional<Reason> missing;
+  for (const auto& [site, member] : membership_.members()) {
+    if (!member.reachable() || !fits(member.record->value)) continue;
+    missing = membership_.missing_link(now.instant, member);
+    if (!missing) return;
+  }
+  if (!missing) return;
+  view.reason = {ReasonCode::no_link, missing->values};
+  view.next = std::move(*missing);
 }
 
 bool JobOutlook::waits_for_this_site(const JobView& view) const {

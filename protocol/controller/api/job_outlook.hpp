@@ -25,6 +25,8 @@ class JobOutlook {
   void explain_files(const SiteName& other, JobView& view) const;
   // Says so when the job waits in its host's batch system, or because this site's takes no jobs in these pools.
   void explain_batch_system(const std::vector<Pool>& pools, JobView& view) const;
+  // Says so when the job fits only sites that this one has no link to.
+  void explain_missing_link(Now now, JobView& view) const;
 
  private:
   bool waits_for_this_site(const JobView& view) const;

@@ -81,7 +81,7 @@ std::vector<Cell> pool_row(const nlohmann::json& pool) {
   const auto model = text_of(pool, "model");
   const auto state = text_of(pool, "state");
   return {text_of(pool, "site"),
-          Cell(state, colour_of_state(state)),
+          flag_of(pool, "no_link") ? Cell(tr("no link"), Colour::bad) : Cell(state, colour_of_state(state)),
           text_of(pool, "pool"),
           model.empty() ? "cpu" : model,
           Cell::number(text_of(pool, "nodes")),

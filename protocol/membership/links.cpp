@@ -1,0 +1,56 @@
+// Members that this site has no link to, as when both only dial out. They are probed through others, and told no
+// gossip.
+#include "messages/links.hpp"
+#include "protocol/membership/membership.hpp"
+
+namespace hansa {
+
+void Membership::link_made(const SiteName& site) {
+  links_.insert(site);
+}
+
+void Membership::link_lost(const SiteName& site, Instant now) {
+  lost_link_ = site;
+  links_.erase(site);
+  if (auto* member = view_.find(site)) member->link_lost_at = now;
+}
+
+bool Membership::anybody_listens() const {
+  return std::any_of(members().begin(), members().end(), [](const auto& each) { return !each.second.only_dials(); });
+}
+
+// Where no record names an endpoint, sites find each other by their configuration, and records tell nothing.
+bool Membership::neither_listens(const Member& member) const {
+  return member.only_dials() && own_record() != nullptr && own_record()->value.endpoints.empty() && anybody_listens();
+}
+
+std::vector<SiteName> Membership::linkable_members() const {
+  auto sites = reachable_members();
+  std::erase_if(sites, [this](const SiteName& site) { return !links_.contains(site) && neither_listens(*find(site)); });
+  return sites;
+}
+
+std::optional<Reason> Membership::missing_link(Instant now, const Member& member) const {
+  constexpr auto redialled_within = std::chrono::seconds(30);
+  if (member.state != MemberState::alive || has_link(member.site())) return std::nullopt;
+  const ReasonValue site("site", member.site().value);
+  const bool both_only_dial = neither_listens(member);
+  if (both_only_dial && !member.link_lost_at) return Reason(ReasonCode::both_only_dial, {site});
+  if (now < member.link_lost_at.value_or(member.since) + redialled_within) return std::nullopt;
+  return Reason(both_only_dial ? ReasonCode::both_only_dial : ReasonCode::only_others_reach, {site});
+}
+
+// A helper needs a link to both. A target that only dials out has links to those that listen.
+std::vector<SiteName> Membership::pick_helpers(const SiteName& target) {
+  const auto can_be_asked = [&](const Member& member) {
+    return member.state == MemberState::alive && member.site() != target && has_link(member.site());
+  };
+  const auto listens = [&](const Member& member) { return !member.only_dials() && can_be_asked(member); };
+  const auto* probed = view_.find(target);
+  if (probed != nullptr && probed->only_dials() &&
+      std::any_of(members().begin(), members().end(), [&](const auto& each) { return listens(each.second); }))
+    return view_.pick(options_.helpers, rng_, listens);
+  return view_.pick(options_.helpers, rng_, can_be_asked);
+}
+
+}  // namespace hansa
