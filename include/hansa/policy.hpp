@@ -100,6 +100,8 @@ class Policy {
   virtual bool lends() const { return false; }
   // The moments between these two at which a price may change, ascending.
   virtual std::vector<WallTime> price_changes(WallTime, WallTime) const { return {}; }
+  // Bytes a second, each way, for files and streams of one peer; for an empty name, of all together. 0: no cap.
+  virtual std::uint64_t bandwidth_max(const SiteName&, WallTime) const { return 0; }
   // The most that an origin may owe this site, in millionths of this site's currency; nothing: no limit.
   virtual std::optional<std::int64_t> credit_limit(const SiteName&) const { return std::nullopt; }
   // The most that all jobs submitted inside one job may cost together, likewise.

@@ -87,6 +87,7 @@ void Market::step(Now now, const SiteName& from, const Bid& bid, Effects& out) {
   asked->received = now.instant;
   asked->not_paid = view_.why_not_paid(now, found->second, from, *asked->bid);
   if (bid.missing_bytes > 0) asked->transfer += time_for_volumes(bid, view_.link(from), options_);
+  asked->transfer = std::max(asked->transfer, time_under_caps(now, from, request, &bid));
   if (found->second.is_settled(options_)) close(now, bid.call, out);
 }
 

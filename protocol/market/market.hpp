@@ -148,6 +148,8 @@ class Market {
   Call& open_call(Now now, Call call, Survey survey, Effects& out);
   AskedSite ask(const Candidate& candidate, std::uint64_t count);
   Duration transfer_time(const JobRequest& request, const LinkFacts& link) const;
+  // The least time that both sites' caps allow for the job's inputs, and for the volumes that the bidder lacks.
+  Duration time_under_caps(Now now, const SiteName& site, const JobRequest& request, const Bid* bid = nullptr) const;
 
   // market_scan.cpp: when to ask, and for which of the waiting jobs.
   void scan_waiting(Now now, Effects& out);

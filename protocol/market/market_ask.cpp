@@ -15,6 +15,15 @@ Duration Market::transfer_time(const JobRequest& request, const LinkFacts& link)
   return link.rtt + Duration{static_cast<std::int64_t>(std::min(moving, 1e8) * 1e6)};
 }
 
+Duration Market::time_under_caps(Now now, const SiteName& site, const JobRequest& request, const Bid* bid) const {
+  const auto cap = lower_cap(view_.bandwidth_to(site, now.wall), bid != nullptr ? bid->bandwidth_max : 0);
+  if (cap == 0) return Duration{0};
+  auto bytes = static_cast<double>(request.bundle_bytes);
+  if (bid != nullptr)
+    bytes += static_cast<double>(bid->missing_bytes - std::min(bid->missing_bytes, bid->copied_bytes));
+  return Duration{static_cast<std::int64_t>(std::min(bytes / static_cast<double>(cap), 1e8) * 1e6)};
+}
+
 std::optional<Reason> Market::why_not_asked(Instant now, const CapacityView::Site& site, const JobRequest& request,
                                             const JobId* sole_job) const {
   const auto& record = site.record;
@@ -70,7 +79,7 @@ Market::Survey Market::survey(Now moment, const JobRequest& request, const std::
     for (auto& outlook : capacity_.outlooks(site, request, now)) {
       Option option{.site = name,
                     .start = outlook.start,
-                    .transfer = transfer_time(request, link),
+                    .transfer = std::max(transfer_time(request, link), time_under_caps(moment, name, request)),
                     .tflops = outlook.tflops,
                     .price_per_hour = outlook.price_per_hour,
                     .preference = outlook.preference,

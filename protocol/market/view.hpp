@@ -23,11 +23,18 @@ struct LinkFacts {
   double bytes_per_second = 0;  // measured for bulk data; 0: not yet
 };
 
+// 0 is no cap.
+constexpr std::uint64_t lower_cap(std::uint64_t one, std::uint64_t other) {
+  return one == 0 || (other != 0 && other < one) ? other : one;
+}
+
 class MarketView {
  public:
   virtual ~MarketView() = default;
 
   virtual LinkFacts link(const SiteName& site) const = 0;
+  // This site's cap on transfers with a peer, in bytes a second.
+  virtual std::uint64_t bandwidth_to(const SiteName&, WallTime) const { return 0; }
   // This site reaches no peer: it asks for no bids.
   virtual bool isolated() const = 0;
   // When a job that waits in this site's own queue, or in another's, is expected to start there; nothing when it waits

@@ -227,10 +227,12 @@ struct Bid {
   Energy energy_per_hour{};            // of the whole shape there
   bool deferred = false;               // what a start at `earliest_start` would cost; it binds nobody, and has no ids
   std::uint32_t siblings = 0;          // further bids that answer this call
+  std::uint64_t bandwidth_max = 0;     // the bidder's cap for the caller, in bytes a second; 0: none
+  std::uint64_t copied_bytes = 0;      // of missing_bytes, those that are only copied at the bidder
 
   HANSA_FIELDS(call, bids, earliest_start, pool, model, tflops, price_per_hour, valid_for, store, appended_group,
                missing_bytes, bytes_per_second, appended_group, terms, appended_group, energy_per_hour, deferred,
-               siblings)
+               siblings, appended_group, bandwidth_max, copied_bytes)
   bool operator==(const Bid&) const = default;
 };
 

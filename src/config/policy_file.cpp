@@ -14,6 +14,7 @@
 #include "messages/config.hpp"
 #include "messages/policy.hpp"
 #include "messages/site_files.hpp"
+#include "src/config/policy_bandwidth.hpp"
 #include "src/config/policy_images.hpp"
 #include "src/config/policy_keys.hpp"
 #include "src/config/policy_money.hpp"
@@ -53,7 +54,7 @@ class PolicyReader {
   static bool known(const std::string& name) {
     return name == "guests" || name == "send" || name == "images" || name == "datasets" || name == "environments" ||
            name == "prices" || name == "accounts" || name == "users" || name == "network" || name == "credit" ||
-           name == "weights" || name == "sandbox" || name == "reach";
+           name == "weights" || name == "sandbox" || name == "bandwidth" || name == "reach";
   }
 
   Status read_table(const std::string& name, const toml::table& table) {
@@ -62,6 +63,7 @@ class PolicyReader {
     if (name == "send") return read_send(table);
     if (name == "datasets") return keys::read_volume_rule(table, file_, name, rules_.datasets);
     if (name == "environments") return keys::read_volume_rule(table, file_, name, rules_.environments);
+    if (name == "bandwidth") return read_bandwidth(table);
     if (name == "users") return read_users(table);
     if (name == "network") return keys::read_networks(table, file_, rules_);
     if (name == "reach") return keys::read_reach(table, file_, rules_);
@@ -137,6 +139,16 @@ class PolicyReader {
       return keys::mistake(file_, table, ReasonCode::rule_has_two_prices);
     }
     return check_decided(table, "[[guests.rule]]", rule.name);
+  }
+
+  Status read_bandwidth(const toml::table& table) {
+    return read_with_rules(
+        table, "[bandwidth]",
+        {keys::mbit_key(rules_.bandwidth_otherwise), rules_key(rules_.bandwidth, &PolicyReader::read_cap)});
+  }
+
+  Status read_cap(const toml::table& table, BandwidthRule& rule) {
+    return keys::read_bandwidth_rule(table, file_, rule);
   }
 
   Status read_send(const toml::table& table) {

@@ -121,6 +121,16 @@ users = ["*"]
 #regions = ["cn/west"]
 #with_files = true              # only jobs with input files; false: only jobs without
 
+# Caps on files, logs and streams between this site and others, in each direction.
+#[bandwidth]
+#mbit_s = 500                   # all peers together
+
+#[[bandwidth.rule]]
+#sites = ["wujiang"]            # each of these; left out: all peers together
+#hours = "08:00-18:00"
+#days = ["mon", "tue", "wed", "thu", "fri"]
+#mbit_s = 50
+
 # Limits for each user of this site. Operators have none.
 #[users]
 #jobs_max = 10000

@@ -73,6 +73,7 @@ void BidResponder::step(Now now, const SiteName& from, const CallForBids& call, 
   }
   if (kept.empty() && against) return decline(DeclineReason::policy, *against);
   for (auto& bid : kept) {
+    bid.bandwidth_max = policy_.bandwidth_to(from, now.wall);
     bid.siblings = static_cast<std::uint32_t>(kept.size() - 1);
     out.send.push_back({from, std::move(bid)});
   }
@@ -92,6 +93,7 @@ std::optional<StatedReason> BidResponder::complete(const SiteName& from, const C
   const auto shape = shape_in(pool, variant->resources);
   const auto moved = with_copies(*lacking, variant->volumes, shape ? shape->nodes : 1, options_.copy_bytes_per_second);
   bid.missing_bytes = moved.missing_bytes;
+  bid.copied_bytes = moved.missing_bytes - lacking->missing_bytes;
   bid.bytes_per_second = moved.bytes_per_second;
   if (const auto why = keep_within_credit(from, bid)) return policy_text("credit", *why);
   bid.call = m.call;

@@ -38,6 +38,9 @@ class MarketFacts final : public MarketView {
         billing_(billing) {}
 
   LinkFacts link(const SiteName& site) const override;
+  std::uint64_t bandwidth_to(const SiteName& site, WallTime at) const override {
+    return policy_.bandwidth_to(site, at);
+  }
   bool isolated() const override { return membership_.isolated(); }
   std::optional<Instant> home_start(const JobId& job, Instant now) override;
   std::optional<Reason> against_own_job(const JobRequest& request) const override {

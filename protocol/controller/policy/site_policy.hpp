@@ -21,6 +21,7 @@
 #include "protocol/controller/shares/fair_shares.hpp"
 #include "protocol/effects.hpp"
 #include "protocol/handoff/host.hpp"
+#include "protocol/market/view.hpp"
 #include "protocol/membership/membership.hpp"
 
 namespace hansa {
@@ -40,6 +41,11 @@ class SitePolicy {
     return policy_ ? policy_->price_changes(from, until) : std::vector<WallTime>();
   }
   double own_price(Now now, const JobRequest& request, const Pool& pool, Duration starts_in) const;
+
+  // Bytes a second that the caps leave to this peer at most; 0: there is none.
+  std::uint64_t bandwidth_to(const SiteName& peer, WallTime at) const {
+    return policy_ ? lower_cap(policy_->bandwidth_max({}, at), policy_->bandwidth_max(peer, at)) : 0;
+  }
 
   // --- Guests: on which terms a job is taken in.
   GuestTerms terms_for(Now now, const SiteName& origin, const JobRequest& request) const;

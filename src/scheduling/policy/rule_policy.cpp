@@ -171,6 +171,14 @@ std::optional<Reason> RulePolicy::against_own_image(const JobRequest& request) c
   return against_images(rules_.images, request.volumes, nullptr);
 }
 
+std::uint64_t RulePolicy::bandwidth_max(const SiteName& peer, WallTime at) const {
+  for (const auto& rule : rules_.bandwidth) {
+    if (rule.sites.empty() != peer.empty() || !is_meant(rule.sites, peer.value)) continue;
+    if (is_open(rule.hours, rule.days, local_time(at, rules_.utc_offset_minutes))) return rule.bytes_per_second;
+  }
+  return peer.empty() ? rules_.bandwidth_otherwise : 0;
+}
+
 UserLimits RulePolicy::limits_of(std::string_view user) const {
   for (const auto& rule : rules_.users) {
     if (is_meant(rule.users, user)) return rule.limits;

@@ -29,6 +29,7 @@ class RulePolicy final : public Policy {
   double public_price(const Pool& pool, WallTime start, Duration length) const override;
   double own_price(const Pool& pool, WallTime start, Duration length) const override;
   std::vector<WallTime> price_changes(WallTime from, WallTime until) const override;
+  std::uint64_t bandwidth_max(const SiteName& peer, WallTime at) const override;
   std::optional<std::int64_t> credit_limit(const SiteName& origin) const override;
   std::optional<std::int64_t> descendants_cost_max() const override { return rules_.descendants_cost_max; }
   std::optional<LendTerms> lending_in(const std::string& pool, const LoanWish& wish) const override;

@@ -63,6 +63,15 @@ struct LendRule {
   bool operator==(const LendRule&) const = default;
 };
 
+struct BandwidthRule {
+  std::vector<std::string> sites;  // each of these has the cap; empty: all together
+  std::vector<HoursOfDay> hours;
+  std::vector<std::uint32_t> days;
+  std::uint64_t bytes_per_second = 0;
+
+  bool operator==(const BandwidthRule&) const = default;
+};
+
 struct WeightRule {
   ShareKind kind = ShareKind::user;
   std::string name;  // a pattern
@@ -148,7 +157,9 @@ struct PolicyRules {
   std::vector<CreditRule> credit;      // the first that matches
   std::optional<std::int64_t> credit_otherwise;
   std::optional<std::int64_t> descendants_cost_max;
-  std::vector<AccountRule> accounts;  // the first that matches
+  std::vector<BandwidthRule> bandwidth;   // the first that holds
+  std::uint64_t bandwidth_otherwise = 0;  // of all together
+  std::vector<AccountRule> accounts;      // the first that matches
   std::string account_otherwise;
   std::vector<NetworkRule> networks;  // the first that matches
   std::optional<GuestNetwork> network_otherwise;
