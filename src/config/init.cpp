@@ -115,6 +115,7 @@ Result<SiteConfig> config_of(const InitOptions& options) {
   config.platform.sandboxing_hosts_only = true;
   config.labels = options.labels;
   config.images.enabled = true;
+  config.link.proxy_from_environment = true;
   if (!options.backend.empty()) config.backend.kind = options.backend;
   config.backend.run_as = options.run_as;
   config.backend.module_paths = options.module_paths;

@@ -1,6 +1,9 @@
 // The keys that trade speed against cost: gossip, connections, placement.
 #include "messages/allowed.hpp"
+#include "messages/links.hpp"
 #include "src/config/setting.hpp"
+#include "src/os/address_range.hpp"
+#include "src/os/proxy.hpp"
 #include "src/scheduling/placement/registry.hpp"
 
 namespace hansa {
@@ -52,6 +55,18 @@ std::vector<Setting> tuning_settings() {
                       "The newest protocol version to speak with other sites. Each pair of sites already agrees on the "
                       "newest that both know. Lower this to hold back a new version until every site has it."},
                      HANSA_AT(link.protocol_max), spoken_versions.oldest, spoken_versions.newest),
+      text_setting({"link", "proxy", "The proxy through which this site joins and connects to other sites."},
+                   HANSA_AT(link.proxy), ReasonCode::allows_proxy,
+                   [](std::string_view url) { return url.empty() || parse_proxy(url).has_value(); }),
+      switch_setting(
+          {"link", "proxy_from_environment",
+           "While proxy is empty, follow the daemon's variables https_proxy, all_proxy, http_proxy and no_proxy."},
+          HANSA_AT(link.proxy_from_environment)),
+      list_setting({"link", "no_proxy", "The hosts that are dialled without the proxy. A name includes all below it."},
+                   HANSA_AT(link.no_proxy), ReasonCode::allows_proxy_exemptions,
+                   [](std::string_view host) {
+                     return parse_ipv4_range(host) || (!host.empty() && host.find_first_of(" ,/") == host.npos);
+                   }),
 
       text_setting(
           {"placement", "order",

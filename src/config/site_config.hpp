@@ -72,6 +72,9 @@ struct LinkConfig {
   Duration heartbeat = std::chrono::seconds(2);
   Duration silence_max = std::chrono::seconds(6);
   ProtocolVersion protocol_max = spoken_versions.newest;
+  std::string proxy;
+  bool proxy_from_environment = false;
+  std::vector<std::string> no_proxy;
 
   bool operator==(const LinkConfig&) const = default;
 };

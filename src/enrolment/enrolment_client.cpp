@@ -11,8 +11,10 @@
 #include <cstring>
 #include <memory>
 #include <optional>
+#include <utility>
 
 #include "messages/federation.hpp"
+#include "messages/links.hpp"
 #include "protocol/wire/codec.hpp"
 #include "src/config/addresses.hpp"
 #include "src/enrolment/sealed.hpp"
@@ -32,7 +34,7 @@ class Line {
   }
   Line(const Line&) = delete;
   Line& operator=(const Line&) = delete;
-  int fd() const { return fd_; }
+  int release() { return std::exchange(fd_, -1); }
 
   bool wait(short events) const {
     const auto left = std::chrono::duration_cast<std::chrono::milliseconds>(until_ - SteadyClock::now()).count();
@@ -107,6 +109,21 @@ Result<int> connect_to(const std::string& text, int within_ms) {
   return unreachable(text + ": " + std::strerror(failed));
 }
 
+Result<int> connect_to(const std::string& endpoint, int within_ms, const Proxies& proxies) {
+  const auto* proxy = proxies.to(endpoint);
+  if (proxy == nullptr) return connect_to(endpoint, within_ms);
+  const Reason silent(ReasonCode::proxy_silent, {{"proxy", proxy->endpoint}, {"endpoint", endpoint}});
+  const auto fd = connect_to(proxy->endpoint, within_ms);
+  if (!fd) return unreachable(silent);
+  Line line(*fd, SteadyClock::now() + std::chrono::milliseconds(within_ms));
+  for (ProxyHandshake handshake(*proxy, endpoint); !handshake.is_done();) {
+    std::string byte;
+    if (!line.send(handshake.take_output()) || !line.receive(byte, 1)) return unreachable(silent);
+    if (const auto heard = handshake.hear(byte[0]); !heard) return heard.error();
+  }
+  return line.release();
+}
+
 Error cut_short(const InvitationLine& line, const std::string& endpoint) {
   return unreachable({ReasonCode::join_connection_closed, {{"site", line.sponsor.value}, {"endpoint", endpoint}}});
 }
@@ -135,17 +152,18 @@ Result<Enrolled> ask_at(const InvitationLine& line, const std::string& endpoint,
 
 }  // namespace
 
-Status can_connect(const std::string& endpoint, int within_ms) {
-  const auto fd = connect_to(endpoint, within_ms);
+Status can_connect(const std::string& endpoint, int within_ms, const Proxies& proxies) {
+  const auto fd = connect_to(endpoint, within_ms, proxies);
   if (!fd) return fd.error();
   ::close(*fd);
   return success();
 }
 
-Result<Enrolled> request_enrolment(const InvitationLine& line, const SignedEnrolment& request) {
+Result<Enrolled> request_enrolment(const InvitationLine& line, const SignedEnrolment& request, const Proxies& proxies) {
   std::string tried;
   for (const auto& endpoint : line.endpoints) {
-    const auto fd = connect_to(endpoint, 3'000);
+    const auto fd = connect_to(endpoint, 3'000, proxies);
+    if (!fd && proxies.to(endpoint) != nullptr && &endpoint == &line.endpoints.back()) return fd.error();
     if (!fd) {
       tried += (tried.empty() ? "" : "; ") + fd.error().text;
       continue;

@@ -7,13 +7,15 @@
 
 #include "hansa/types/result.hpp"
 #include "hansa/types/trust.hpp"
+#include "src/os/proxy.hpp"
 
 namespace hansa::enrolment {
 
 // Blocks, for some seconds at most. The endpoints of the invitation are tried in order.
-Result<Enrolled> request_enrolment(const InvitationLine& line, const SignedEnrolment& request);
+Result<Enrolled> request_enrolment(const InvitationLine& line, const SignedEnrolment& request,
+                                   const Proxies& proxies = {});
 
 // Whether anybody takes a connection there, within so many milliseconds; else why not.
-Status can_connect(const std::string& endpoint, int within_ms);
+Status can_connect(const std::string& endpoint, int within_ms, const Proxies& proxies = {});
 
 }  // namespace hansa::enrolment

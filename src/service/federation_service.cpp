@@ -36,10 +36,10 @@ std::string why_no_handshake(const SiteCheck& check, const std::string& endpoint
 }
 
 // The same check, with what is at the endpoints that were tried in vain.
-SiteCheck dialled(SiteCheck check) {
+SiteCheck dialled(SiteCheck check, const Proxies& proxies) {
   std::string tried;
   for (const auto& endpoint : check.endpoints) {
-    const auto there = enrolment::can_connect(endpoint, route_within_ms);
+    const auto there = enrolment::can_connect(endpoint, route_within_ms, proxies);
     if (there) {
       check.text = why_no_handshake(check, endpoint);
       if (check.failed == "route") check.failed = "key";
@@ -135,7 +135,7 @@ void FederationService::join(const Caller& caller, const JoinFederation& call, s
                                                              .transport = parts_.keys.transport,
                                                              .region = parts_.region,
                                                              .clock = parts_.clock->now().wall});
-    auto enrolled = enrolment::request_enrolment(line, request);
+    auto enrolled = enrolment::request_enrolment(line, request, parts_.proxies);
     if (!enrolled) return answer(enrolled.error());
     to_controller(caller, TakeAdmission{.line = line, .answer = std::move(*enrolled)}, answer);
   };
@@ -185,7 +185,7 @@ void FederationService::check(const Caller& caller, const CheckSite& call, std::
     const bool may_be_dialled =
         made && (made->failed == "route" || (made->failed == "files" && !made->endpoints.empty()));
     if (!may_be_dialled) return answer(std::move(reply));
-    const auto errand = [answer, found = *made] { answer(ApiAnswer{dialled(found)}); };
+    const auto errand = [this, answer, found = *made] { answer(ApiAnswer{dialled(found, parts_.proxies)}); };
     if (!run_errand(errand)) answer(busy());
   });
 }

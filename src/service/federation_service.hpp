@@ -14,6 +14,7 @@
 #include "hansa/types/api.hpp"
 #include "src/enrolment/enrolment_server.hpp"
 #include "src/identity/site_keys.hpp"
+#include "src/os/proxy.hpp"
 #include "src/service/ask_controller.hpp"
 
 namespace hansa {
@@ -31,6 +32,7 @@ class FederationService {
     std::string listen;                  // of the enrolment server; empty: this site can't be enrolled at
     std::vector<std::string> advertise;  // as invitations name it
     std::function<void()> restart;       // the daemon begins anew, with the keys that are on disk then
+    Proxies proxies{};
   };
   explicit FederationService(Parts parts);
   ~FederationService();
