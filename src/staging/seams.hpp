@@ -26,6 +26,8 @@ class BulkSender {
  public:
   virtual ~BulkSender() = default;
   virtual bool send(const SiteName& to, BulkMessage message) = 0;
+  // Whether files of this peer are arriving. An answer that is late then waits behind them, and is not lost.
+  virtual bool is_receiving_from(const SiteName&) const { return false; }
 };
 
 enum class RunLife : std::uint8_t { unknown, alive, ended };  // alive: accepted, queued or running

@@ -78,6 +78,12 @@ void Metrics::read_counter(const std::string& name, const std::string& help, std
   parts_->readings.add({name, help, prometheus::MetricType::Counter, labels, std::move(read)});
 }
 
+void Metrics::read_counters(const std::string& name, const std::string& help, const std::string& label,
+                            std::function<std::map<std::string, double>()> read) {
+  check_name(name, true);
+  parts_->readings.add({name, help, prometheus::MetricType::Counter, {}, {}, label, std::move(read)});
+}
+
 void Metrics::read_gauge(const std::string& name, const std::string& help, std::function<double()> read,
                          const MetricLabels& labels) {
   check_name(name, false);

@@ -73,6 +73,9 @@ class Metrics {
                     const MetricLabels& labels = {});
   void read_gauge(const std::string& name, const std::string& help, std::function<double()> read,
                   const MetricLabels& labels = {});
+  // One counter for each value of `label` that `read` names.
+  void read_counters(const std::string& name, const std::string& help, const std::string& label,
+                     std::function<std::map<std::string, double>()> read);
   // No read function is called after this: before what they read ends.
   void forget_read();
 

@@ -3,10 +3,9 @@
 namespace hansa {
 namespace {
 
-prometheus::ClientMetric sample(const Reading& reading) {
+prometheus::ClientMetric sample(const Reading& reading, double value) {
   prometheus::ClientMetric metric;
-  for (const auto& [name, value] : reading.labels) metric.label.push_back({name, value});
-  const double value = reading.read();
+  for (const auto& [name, text] : reading.labels) metric.label.push_back({name, text});
   if (reading.type == prometheus::MetricType::Counter)
     metric.counter.value = value;
   else
@@ -34,7 +33,12 @@ std::vector<prometheus::MetricFamily> Readings::Collect() const {
     family.name = reading.name;
     family.help = reading.help;
     family.type = reading.type;
-    family.metric.push_back(sample(reading));
+    if (reading.read) {
+      family.metric.push_back(sample(reading, reading.read()));
+      continue;
+    }
+    for (const auto& [text, value] : reading.read_each())
+      family.metric.emplace_back(sample(reading, value)).label.push_back({reading.label, text});
   }
   std::vector<prometheus::MetricFamily> found;
   for (auto& [name, family] : families) found.push_back(std::move(family));

@@ -17,6 +17,9 @@ struct Reading {
   prometheus::MetricType type = prometheus::MetricType::Gauge;
   std::map<std::string, std::string> labels;
   std::function<double()> read;
+  // In place of `read`: a sample for each value of one more label.
+  std::string label{};
+  std::function<std::map<std::string, double>()> read_each{};
 };
 
 class Readings : public prometheus::Collectable {

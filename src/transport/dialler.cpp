@@ -11,7 +11,7 @@ constexpr int endings = ZMQ_EVENT_DISCONNECTED | ZMQ_EVENT_CLOSED | ZMQ_EVENT_HA
 }  // namespace
 
 Dialler::Dialler(Reactor& reactor, Lane lane, const TransportKey& peer, const std::string& endpoint,
-                 DiallerEvents& events)
+                 const std::string& address, DiallerEvents& events)
     : reactor_(reactor),
       lane_(lane),
       events_(events),
@@ -20,8 +20,7 @@ Dialler::Dialler(Reactor& reactor, Lane lane, const TransportKey& peer, const st
       fd_(socket_.get(zmq::sockopt::fd)),
       monitor_fd_(monitor_.fd()),
       greeted_by_(reactor.now + reactor.timing.handshake) {
-  socket_.set(zmq::sockopt::ipv6, endpoint.find('[') != std::string::npos);
-  socket_.connect(endpoint);
+  tunnel_ = connect_socket(reactor, socket_, lane, endpoint, address);
   reactor_.poller.add(fd_, *this, lane_);
   reactor_.poller.add(monitor_fd_, monitor_watch_, lane_);
 }

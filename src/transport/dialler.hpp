@@ -8,6 +8,7 @@
 #include <string_view>
 
 #include "src/transport/reactor.hpp"
+#include "src/transport/tunnel.hpp"
 
 namespace hansa::transport {
 
@@ -22,7 +23,9 @@ class DiallerEvents {
 
 class Dialler : public Pollable {
  public:
-  Dialler(Reactor& reactor, Lane lane, const TransportKey& peer, const std::string& endpoint, DiallerEvents& events);
+  // `address`: the first hop to `endpoint`, in numbers.
+  Dialler(Reactor& reactor, Lane lane, const TransportKey& peer, const std::string& endpoint,
+          const std::string& address, DiallerEvents& events);
   ~Dialler() override;
 
   bool up() const { return up_; }
@@ -45,6 +48,7 @@ class Dialler : public Pollable {
   Reactor& reactor_;
   Lane lane_;
   DiallerEvents& events_;
+  std::unique_ptr<Tunnel> tunnel_;
   zmq::socket_t socket_;
   Monitor monitor_;
   PollableCall monitor_watch_{[this] { return serve_monitor(); }};

@@ -11,6 +11,7 @@ Engine::Engine(Reactor& reactor, TransportQueue& queue)
       authenticator_(
           reactor, [this](std::string_view key) { return admits(key); },
           [this](std::string_view key) { return peers_.is_stranger(key); }) {
+  reactor_.lane_of = std::bind_front(&Peers::lane_of, &peers_);
   reactor_.poller.add(queue_.fd(), queue_, Lane::control);
 }
 
@@ -43,6 +44,7 @@ void Engine::say_goodbye() {
   const auto deadline = Clock::now() + reactor_.goodbye;
   collect_announced();
   while (has_waiting() && Clock::now() < deadline) turn();
+  while (reactor_.proxies.proxy && Clock::now() < deadline) turn();  // tunnels need this thread
   reactor_.ending = true;
 }
 
@@ -65,7 +67,7 @@ void Engine::turn() {
   busy_ = flush(Lane::bulk) || busy_;
   run_timers();
   reactor_.graveyard.clear();
-  const bool may_sleep = !busy_ && queue_.may_sleep();
+  const bool may_sleep = !busy_ && reactor_.woken.empty() && queue_.may_sleep();
   reactor_.poller.turn(may_sleep ? sleep_ms() : 0);
   queue_.awake();
 }
@@ -75,11 +77,13 @@ void Engine::carry_out(Command& command) {
   if (auto* cut = std::get_if<CutOff>(&command))
     peers_.cut_off(cut->peer, std::chrono::milliseconds(cut->for_how_long_ms));
   if (auto* keep = std::get_if<KeepStreamLane>(&command)) peers_.keep_stream_lane(keep->peer, keep->time);
+  if (auto* capped = std::get_if<SetBandwidth>(&command)) reactor_.bandwidth.set(std::move(capped->caps));
   if (std::holds_alternative<Stop>(command)) stopping_ = true;
 }
 
 void Engine::collect_announced() {
-  for (auto& outbox : queue_.announced())
+  for (auto& outbox : queue_.announced()) reactor_.woken.push_back(std::move(outbox));
+  for (auto& outbox : std::exchange(reactor_.woken, {}))
     if (const PeerLane* lane = peers_.owner_of(*outbox)) waiting_[index_of(lane->lane())].insert(std::move(outbox));
 }
 
@@ -100,17 +104,17 @@ bool Engine::has_waiting() const {
 }
 
 void Engine::run_timers() {
-  if (reactor_.now >= deadline_) {
+  if (reactor_.now >= reactor_.deadline) {
     peers_.tick();
     reactor_.timers_changed = true;
   }
-  if (std::exchange(reactor_.timers_changed, false)) deadline_ = peers_.deadline();
+  if (std::exchange(reactor_.timers_changed, false)) reactor_.deadline = peers_.deadline();
 }
 
 int Engine::sleep_ms() const {
   if (stopping_ || has_waiting()) return 1;
-  if (deadline_ == never) return -1;
-  const auto left = std::chrono::ceil<std::chrono::milliseconds>(deadline_ - reactor_.now).count();
+  if (reactor_.deadline == never) return -1;
+  const auto left = std::chrono::ceil<std::chrono::milliseconds>(reactor_.deadline - reactor_.now).count();
   return static_cast<int>(std::clamp<long long>(left, 0, 60'000));
 }
 

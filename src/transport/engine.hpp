@@ -52,7 +52,6 @@ class Engine : public ListenerEvents {
   Authenticator authenticator_;
   std::array<std::set<std::shared_ptr<Outbox>>, lane_count> waiting_;  // with frames that are not sent yet, by lane
   bool busy_ = false;                                                  // there is more to send at once
-  Clock::time_point deadline_ = never;
   bool stopping_ = false;
 };
 

@@ -1,5 +1,6 @@
 #include "src/transport/envelope.hpp"
 
+#include <algorithm>
 #include <utility>
 
 #include "protocol/wire/limits.hpp"
@@ -31,6 +32,26 @@ bool take_frame(std::string_view& rest, std::size_t bytes_max, std::vector<std::
   frames.push_back(rest.substr(0, length));
   rest.remove_prefix(length);
   return true;
+}
+
+template <class... Numbers>
+std::string head_with(EnvelopeKind kind, Numbers... numbers) {
+  std::string message((head_bytes + ... + sizeof numbers), '\0');
+  message.front() = static_cast<char>(kind);
+  char* out = message.data() + head_bytes;
+  ((out = put(out, numbers)), ...);
+  return message;
+}
+
+std::optional<Piece> read_piece(std::string_view rest, std::size_t bytes_max) {
+  if (rest.size() <= 17) return std::nullopt;
+  const Piece piece{.number = read<std::uint64_t>(rest),
+                    .line = static_cast<Haste>(rest[8]),
+                    .size = read<std::uint32_t>(rest.substr(9)),
+                    .offset = read<std::uint32_t>(rest.substr(13)),
+                    .bytes = rest.substr(17)};
+  const bool fits = piece.size <= head_bytes + bytes_max && piece.offset + piece.bytes.size() <= piece.size;
+  return fits && piece.line <= Haste::background ? std::optional(piece) : std::nullopt;
 }
 
 }  // namespace
@@ -68,6 +89,21 @@ std::string pack(std::vector<std::string> frames) {
   return message;
 }
 
+std::string pack_piece(const Piece& piece) {
+  auto message =
+      head_with(EnvelopeKind::piece, piece.number, static_cast<std::uint8_t>(piece.line), piece.size, piece.offset);
+  message += piece.bytes;
+  return message;
+}
+
+std::string pack_receipt(const Receipt& receipt) {
+  return head_with(EnvelopeKind::receipt, receipt.number, receipt.at_us);
+}
+
+std::string pack_ping(Lane lane) {
+  return head_with(EnvelopeKind::ping, static_cast<std::uint8_t>(lane));
+}
+
 void stamp(char* message, Term term) {
   put(message + 1, term);
 }
@@ -82,6 +118,12 @@ std::optional<Unpacked> unpack(std::string_view message, Lane lane) {
     unpacked.frames.push_back(rest);
     return unpacked;
   }
+  if (kind == EnvelopeKind::piece && lane != Lane::control)
+    unpacked.piece = read_piece(rest, std::max(bytes_max, packed_bytes_max));
+  if (kind == EnvelopeKind::receipt && rest.size() == 16)
+    unpacked.receipt = {read<std::uint64_t>(rest), read<std::uint64_t>(rest.substr(8))};
+  if (kind == EnvelopeKind::ping && rest.size() == 1) unpacked.ping = static_cast<Lane>(rest[0]);
+  if (unpacked.piece || unpacked.receipt || unpacked.ping) return unpacked;
   if (kind != EnvelopeKind::frames) return std::nullopt;
   while (!rest.empty())
     if (!take_frame(rest, bytes_max, unpacked.frames)) return std::nullopt;

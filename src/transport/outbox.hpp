@@ -2,8 +2,8 @@
 //
 // It is open only while there is a connection: a frame for a peer that is not there is refused at once, and what waits
 // when a connection is lost is dropped, for a probe delivered late would be a false proof of life. It is bounded in
-// frames and in bytes; what does not fit is refused. Urgent frames have a line of their own, a sixteenth as long, and
-// leave first.
+// frames and in bytes; what does not fit is refused. Each haste has a line of its own. On the control lane that of
+// urgent frames is a sixteenth as long, and leaves first.
 #pragma once
 
 #include <array>
@@ -11,12 +11,15 @@
 #include <deque>
 #include <memory>
 #include <mutex>
+#include <optional>
 #include <string>
 #include <vector>
 
 #include "hansa/ports/transport.hpp"
 
 namespace hansa::transport {
+
+inline constexpr std::size_t haste_count = 3;
 
 struct OutboxBounds {
   std::size_t frames_max = 0;
@@ -27,11 +30,12 @@ enum class PushResult : std::uint8_t { refused, queued, first };  // first: nobo
 
 class Outbox {
  public:
-  explicit Outbox(OutboxBounds bounds) : lines_{Line{sixteenth(bounds)}, Line{bounds}} {}
+  explicit Outbox(OutboxBounds bounds, Lane lane = Lane::control)
+      : lines_{Line{bounds}, Line{lane == Lane::control ? sixteenth(bounds) : bounds}, Line{bounds}} {}
 
   PushResult push(std::string frame, Haste haste = Haste::ordinary);
   // As many frames as travel in one message.
-  std::vector<std::string> take();
+  std::vector<std::string> take(std::optional<Haste> only = {});
   // Says that the transport's thread has heard of what is here: the next push is `first` again.
   void heard();
 
@@ -54,7 +58,7 @@ class Outbox {
   }
 
   std::mutex mutex_;
-  std::array<Line, 2> lines_;  // urgent ones first
+  std::array<Line, haste_count> lines_;
   bool open_ = false;
   bool announced_ = false;
 };

@@ -9,8 +9,6 @@ namespace hansa::transport {
 namespace {
 
 constexpr DialPlan::Pause name_asked_again{20};
-// A socket is looked at after every try, without waiting: tried in every turn, a full one would keep a core busy.
-constexpr std::chrono::milliseconds pause_when_full{1};
 
 Via preferred_between(const TransportKey& own, const TransportKey& peer) {
   return own < peer ? Via::dialled : Via::accepted;
@@ -33,7 +31,7 @@ PeerLane::PeerLane(Reactor& reactor, Lane lane, const SiteName& site, const Tran
       key_(key),
       listener_(listener),
       link_(preferred_between(reactor.keys.own, key), reactor.last_term),
-      outbox_(std::make_shared<Outbox>(reactor.bounds[index_of(lane)])),
+      outbox_(std::make_shared<Outbox>(reactor.bounds[index_of(lane)], lane)),
       endpoints_(std::move(endpoints)),
       plan_(endpoints_, reactor.dialling.pause_first, reactor.dialling.pause_longest, seed_of(reactor.keys.own, key)) {
   const bool waits = link_.preferred() == Via::accepted && listener_;
@@ -69,66 +67,6 @@ void PeerLane::expire() {
   is_wanted_ = false;
   wanted_until_ = never;
   cut(dial_at_);
-}
-
-// --- Frames ---------------------------------------------------------------------------------------------------------
-
-FlushResult PeerLane::flush() {
-  if (reactor_.now < retry_at_) return FlushResult::blocked;
-  for (int i = 0; i < messages_per_turn(lane_); ++i) {
-    const auto via = link_.in_use();
-    if (!via || (!held_ && !hold_next())) return FlushResult::idle;
-    switch (transmit(*via)) {
-      case SendResult::full:
-        retry_at_ = reactor_.now + pause_when_full;
-        return FlushResult::blocked;
-      case SendResult::gone:
-        close(*via);
-        return FlushResult::idle;
-      case SendResult::sent:
-        count_sent();
-    }
-  }
-  return FlushResult::more;
-}
-
-bool PeerLane::hold_next() {
-  auto frames = outbox_->take();
-  if (frames.empty()) return false;
-  const auto count = frames.size();
-  auto message = message_of(pack(std::move(frames)));
-  const auto size = message.size();
-  held_.emplace(Held{std::move(message), count, size});
-  return true;
-}
-
-SendResult PeerLane::transmit(Via via) {
-  stamp(held_->message.data<char>(), link_.term());
-  return via == Via::dialled ? dialler_->send(held_->message) : listener_->send(accepted_, held_->message);
-}
-
-void PeerLane::count_sent() {
-  reactor_.counters.frames_sent += held_->frames;
-  reactor_.counters.bytes_sent += held_->bytes;
-  held_.reset();
-}
-
-void PeerLane::receive(Via via, std::string_view message) {
-  const auto unpacked = unpack(message, lane_);
-  if (!unpacked) {
-    ++reactor_.counters.frames_refused;
-    reactor_.notice("cut the " + to_word(lane_) + " connection of " + site_.value + ": it sent a malformed message");
-    return close(via);
-  }
-  const auto& frames = unpacked->frames;
-  if (!link_.takes(via, unpacked->term)) {
-    reactor_.counters.frames_dropped += frames.size();
-    return;
-  }
-  reactor_.counters.frames_received += frames.size();
-  reactor_.counters.bytes_received += message.size();
-  for (const auto frame : frames) reactor_.handler.on_frame(site_, lane_, frame);
-  if (link_.dialled_is_dead()) close(Via::dialled);
 }
 
 // --- Connections ----------------------------------------------------------------------------------------------------
@@ -173,11 +111,12 @@ void PeerLane::on_dialled_lost() {
 }
 
 void PeerLane::establish(Via via, Run run) {
-  const bool was_up = up();
+  const auto was_in_use = link_.in_use();
   link_.established(via, run);
+  if (link_.in_use() != was_in_use) begin_flow();
   spare_until_ = link_.dialled_is_spare() ? reactor_.now + reactor_.dialling.spare : never;
   reactor_.timers_changed = true;
-  if (!was_up) tell_up();
+  if (!was_in_use) tell_up();
 }
 
 void PeerLane::lose(Via via) {
@@ -191,7 +130,11 @@ void PeerLane::lose(Via via) {
     dial_in(link_.preferred() == Via::accepted ? reactor_.dialling.yield : DialPlan::Pause{0});
   }
   if (was_in_use) tell_down();
-  if (was_in_use && up()) tell_up();
+  if (was_in_use && up()) {
+    begin_flow();
+    tell_up();
+  }
+  if (via == Via::accepted && !up()) ask_peer_to_test();
   if (link_.dialled_is_retired()) close(Via::dialled);
 }
 
@@ -213,7 +156,7 @@ void PeerLane::tell_up() {
 }
 
 void PeerLane::tell_down() {
-  reactor_.counters.frames_dropped += outbox_->close() + (held_ ? held_->frames : 0);
+  reactor_.counters.frames_dropped += outbox_->close() + flow_.end() + (held_ ? held_->frames : 0);
   held_.reset();
   reactor_.handler.on_link(site_, lane_, false);
 }
@@ -230,7 +173,8 @@ void PeerLane::dial_in(DialPlan::Pause pause) {
 }
 
 void PeerLane::dial() {
-  const auto answer = reactor_.names.numeric(plan_.endpoint(), reactor_.now);
+  const auto hop = first_hop(reactor_, plan_.endpoint());
+  const auto answer = reactor_.names.numeric(hop, reactor_.now);
   switch (answer.state) {
     case Names::State::known:
       return dial(answer.endpoint);
@@ -239,13 +183,13 @@ void PeerLane::dial() {
     case Names::State::unknown:
       break;
   }
-  reactor_.notice("cannot dial " + site_.value + " at " + plan_.endpoint() + ": nobody knows an address of that name");
+  reactor_.notice("cannot dial " + site_.value + " at " + hop + ": nobody knows an address of that name");
   dial_failed();
 }
 
 void PeerLane::dial(const std::string& endpoint) {
   try {
-    dialler_ = std::make_unique<Dialler>(reactor_, lane_, key_, endpoint, *this);
+    dialler_ = std::make_unique<Dialler>(reactor_, lane_, key_, plan_.endpoint(), endpoint, *this);
     reactor_.timers_changed = true;
   } catch (const zmq::error_t& error) {
     reactor_.notice("cannot dial " + site_.value + " at " + endpoint + ": " + error.what());
@@ -266,14 +210,15 @@ void PeerLane::dial_failed() {
 }
 
 void PeerLane::tick() {
+  tick_flow();
   if (dialler_ && !dialler_->up() && reactor_.now >= dialler_->greeted_by()) dial_failed();
   if (reactor_.now >= spare_until_ && link_.dialled_is_spare()) close(Via::dialled);
   if (!dialler_ && wants_to_dial() && reactor_.now >= dial_at_) dial();
 }
 
 Clock::time_point PeerLane::deadline() const {
-  if (!dialler_) return wants_to_dial() ? dial_at_ : never;
-  return dialler_->up() ? spare_until_ : dialler_->greeted_by();
+  if (!dialler_) return std::min(flow_.deadline(), wants_to_dial() ? dial_at_ : never);
+  return std::min(flow_.deadline(), dialler_->up() ? spare_until_ : dialler_->greeted_by());
 }
 
 }  // namespace hansa::transport

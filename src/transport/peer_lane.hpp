@@ -12,6 +12,7 @@
 
 #include "src/transport/dial_plan.hpp"
 #include "src/transport/dialler.hpp"
+#include "src/transport/flow.hpp"
 #include "src/transport/link.hpp"
 #include "src/transport/listener.hpp"
 #include "src/transport/outbox.hpp"
@@ -70,10 +71,18 @@ class PeerLane : public DiallerEvents {
   void close(Via via);
   void tell_down();
   void tell_up();
+
+  // peer_lane_frames.cpp
   void receive(Via via, std::string_view message);
   bool hold_next();
   SendResult transmit(Via via);
   void count_sent();
+  void refuse(Via via);
+  void begin_flow();
+  void tick_flow();
+  void wake();
+  void doubt(Lane which);
+  void ask_peer_to_test();
 
   bool wants_to_dial() const;
   void dial();
@@ -89,6 +98,8 @@ class PeerLane : public DiallerEvents {
   Listener* listener_;
   Link link_;
   std::shared_ptr<Outbox> outbox_;
+  Flow flow_{lane_, site_, *outbox_, reactor_.bandwidth, reactor_.timing.silence};
+  Traffic::OfPeer& traffic_ = reactor_.traffic.of(site_);
   std::optional<Held> held_;      // taken from the outbox, not yet taken by the connection
   Clock::time_point retry_at_{};  // when a connection that was full is tried again
 

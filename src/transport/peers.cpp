@@ -113,6 +113,12 @@ bool Peers::is_stranger(std::string_view user_id) const {
   return former == former_.end() || former->second <= reactor_.now;
 }
 
+PeerLane* Peers::lane_of(const SiteName& site, Lane lane) {
+  const auto it = peers_.find(site);
+  if (it == peers_.end() || index_of(lane) >= it->second->lanes.size()) return nullptr;
+  return it->second->lanes[index_of(lane)].get();
+}
+
 PeerLane* Peers::owner_of(const Outbox& outbox) {
   const auto it = by_outbox_.find(&outbox);
   return it == by_outbox_.end() ? nullptr : it->second;

@@ -38,6 +38,7 @@ class Peers {
   // Whether an operator must hear that this key was refused. Not before it is known who is a peer, nor of a peer that
   // is cut off for a moment or has just changed its key.
   bool is_stranger(std::string_view user_id) const;
+  PeerLane* lane_of(const SiteName& site, Lane lane);
   PeerLane* owner_of(const Outbox& outbox);
 
   void tick();

@@ -15,8 +15,16 @@ Poller::Poller() : epoll_(epoll_create1(EPOLL_CLOEXEC)) {
 }
 
 void Poller::add(int fd, Pollable& pollable, Lane lane) {
+  watch(fd, pollable, lane, EPOLLIN);
+}
+
+void Poller::add_stream(int fd, Pollable& pollable, Lane lane) {
+  watch(fd, pollable, lane, EPOLLIN | EPOLLOUT | EPOLLET);
+}
+
+void Poller::watch(int fd, Pollable& pollable, Lane lane, std::uint32_t events) {
   pollable.lane_ = lane;
-  epoll_event event{.events = EPOLLIN, .data = {.ptr = &pollable}};
+  epoll_event event{.events = events, .data = {.ptr = &pollable}};
   if (epoll_ctl(epoll_.get(), EPOLL_CTL_ADD, fd, &event) != 0)
     throw std::system_error(errno, std::generic_category(), "epoll_ctl");
   again(pollable);  // what happened before is told to nobody else

@@ -44,6 +44,8 @@ class Poller {
   Poller& operator=(const Poller&) = delete;
 
   void add(int fd, Pollable& pollable, Lane lane);
+  // A plain socket: served once whenever it becomes readable or writable.
+  void add_stream(int fd, Pollable& pollable, Lane lane);
   void remove(int fd, Pollable& pollable);
   // To be served in the next turn, whatever its descriptor says.
   void again(Pollable& pollable);
@@ -52,6 +54,7 @@ class Poller {
   void turn(int timeout_ms);
 
  private:
+  void watch(int fd, Pollable& pollable, Lane lane, std::uint32_t events);
   void collect(int timeout_ms);
   void serve_lane(Lane lane);
 

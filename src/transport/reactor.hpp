@@ -12,16 +12,17 @@
 #include <zmq.hpp>
 
 #include "hansa/ports/transport.hpp"
+#include "src/os/proxy.hpp"
 #include "src/transport/link.hpp"
 #include "src/transport/names.hpp"
 #include "src/transport/outbox.hpp"
 #include "src/transport/poller.hpp"
 #include "src/transport/sockets.hpp"
+#include "src/transport/traffic.hpp"
 
 namespace hansa::transport {
 
-using Clock = std::chrono::steady_clock;
-inline constexpr Clock::time_point never = Clock::time_point::max();
+class PeerLane;
 
 struct Counters {
   std::atomic<std::uint64_t> frames_sent{0}, frames_received{0}, bytes_sent{0}, bytes_received{0};
@@ -50,12 +51,20 @@ struct Reactor {
   Poller poller;
   Names names;
   Counters counters;
-  Term last_term = 0;  // the highest of all links that are gone
+  Proxies proxies{};
+  Bandwidth bandwidth{};
+  Traffic traffic{};
+  std::function<PeerLane*(const SiteName&, Lane)> lane_of{};  // null when there is none
+  std::vector<std::shared_ptr<Outbox>> woken{};               // of lanes that may be able to send again
+  Clock::time_point deadline = never;                         // of the next tick
+  Term last_term = 0;                                         // the highest of all links that are gone
   Clock::time_point now = Clock::now();
   bool timers_changed = true;
   bool ending = false;  // an orderly end: sockets are closed, but connections are not cut
   // Closed in the midst of their own work; they go when the turn is over.
   std::vector<std::unique_ptr<Pollable>> graveyard;
+
+  void tick_by(Clock::time_point moment) { deadline = std::min(deadline, moment); }
 };
 
 // Messages read or sent for one connection before others have their turn.

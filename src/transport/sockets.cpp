@@ -63,7 +63,7 @@ Heartbeat heartbeat_of(const SocketTiming& timing, Lane lane) {
 zmq::socket_t make_router(zmq::context_t& context, Lane lane, const CurveKeys& keys, const SocketTiming& timing) {
   zmq::socket_t socket(context, zmq::socket_type::router);
   auto listening = timing;
-  listening.rarer = 30;  // who dials watches the connection; this only clears away what it left behind
+  listening.rarer = 300;  // who dials watches the connection; this only clears away what it left behind
   set_common(socket, lane, keys, listening);
   socket.set(zmq::sockopt::curve_server, 1);
   socket.set(zmq::sockopt::zap_domain, std::string("hansa"));

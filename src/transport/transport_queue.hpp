@@ -18,6 +18,7 @@
 
 #include "hansa/ports/transport.hpp"
 #include "src/os/fd.hpp"
+#include "src/transport/bandwidth.hpp"
 #include "src/transport/outbox.hpp"
 #include "src/transport/poller.hpp"
 
@@ -34,8 +35,11 @@ struct KeepStreamLane {
   SiteName peer;
   std::chrono::milliseconds time{0};
 };
+struct SetBandwidth {
+  BandwidthCaps caps;
+};
 struct Stop {};
-using Command = std::variant<SetPeers, CutOff, KeepStreamLane, Stop>;
+using Command = std::variant<SetPeers, SetBandwidth, CutOff, KeepStreamLane, Stop>;
 
 class TransportQueue : public Pollable {
  public:

@@ -65,6 +65,7 @@ class SignalsBlocked {
 struct ZmqTransport::Parts {
   Parts(ZmqTransportOptions& options, TransportHandler& handler) : reactor(make_reactor(options, handler)) {
     reactor.context.set(zmq::ctxopt::max_sockets, sockets_max);
+    reactor.proxies = std::move(options.proxies);
     engine = std::make_unique<transport::Engine>(reactor, queue);
   }
 
@@ -125,6 +126,18 @@ void ZmqTransport::cut_off(const SiteName& peer, std::uint32_t for_how_long_ms) 
 
 void ZmqTransport::keep_stream_lane(const SiteName& peer, std::chrono::milliseconds time) {
   parts_->queue.post(transport::KeepStreamLane{peer, time});
+}
+
+void ZmqTransport::set_bandwidth(transport::BandwidthCaps caps) {
+  parts_->queue.post(transport::SetBandwidth{std::move(caps)});
+}
+
+std::map<SiteName, std::uint64_t> ZmqTransport::bytes_by_peer(transport::Direction direction) const {
+  return parts_->reactor.traffic.bytes(direction);
+}
+
+bool ZmqTransport::is_receiving_from(const SiteName& peer) const {
+  return transport::Clock::now() < parts_->reactor.traffic.of(peer).busy_until.load();
 }
 
 TransportCounters ZmqTransport::counters() const {

@@ -20,6 +20,8 @@
 #include <vector>
 
 #include "hansa/ports/transport.hpp"
+#include "src/os/proxy.hpp"
+#include "src/transport/bandwidth.hpp"
 
 namespace hansa {
 
@@ -35,6 +37,7 @@ struct ZmqTransportOptions {
   // "tcp://192.0.2.1:7700", "tcp://*:7700", "tcp://127.0.0.1:*" (the system chooses a port). Empty: dials out only.
   std::vector<std::string> listen;
   std::vector<std::string> bulk_listen;
+  Proxies proxies{};
 
   QueueBounds queue{.frames_max = 65'536, .bytes_max = 16u << 20};
   QueueBounds bulk_queue{.frames_max = 256, .bytes_max = 32u << 20};
@@ -42,8 +45,8 @@ struct ZmqTransportOptions {
 
   // A connection that has not proved itself by then is cut; raise it for links slower than a second a round trip.
   std::chrono::milliseconds handshake_time{5000};
-  // How often an idle connection is asked for a sign of life, and how long it may be silent before it is lost. The bulk
-  // lane takes ten times as long: a large frame on a slow link is no silence.
+  // How often an idle connection is asked for a sign of life, and how long it may be silent before it is lost. On the
+  // bulk lane libzmq takes ten times as long: an older peer's large frame on a slow link is no silence.
   std::chrono::milliseconds heartbeat_interval{2000};
   std::chrono::milliseconds silence_max{6000};
   // How long the side with the larger key waits to be dialled before it dials itself.
@@ -79,6 +82,12 @@ class ZmqTransport : public Transport {
 
   // The stream lane is dialled and kept for at least so long. Both sites must ask, as either may be the one that dials.
   void keep_stream_lane(const SiteName& peer, std::chrono::milliseconds time);
+
+  // For every lane but control. `caps` is called from the transport's thread, and must not block.
+  void set_bandwidth(transport::BandwidthCaps caps);
+  std::map<SiteName, std::uint64_t> bytes_by_peer(transport::Direction direction) const;
+  // Whether large bulk frames of this peer are arriving, or wait for a cap.
+  bool is_receiving_from(const SiteName& peer) const;
 
   // Where it listens, with the ports that the system chose.
   std::vector<std::string> endpoints(Lane lane) const;

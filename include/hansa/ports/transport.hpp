@@ -25,7 +25,8 @@ enum class Lane : std::uint8_t { control, bulk, stream };
 inline constexpr std::size_t lane_count = 3;
 
 // Urgent frames (probes, renewals) have room of their own in a lane's queue and leave first.
-enum class Haste : std::uint8_t { ordinary, urgent };
+// Off the control lane the three take turns, so that a large frame in the background delays no other.
+enum class Haste : std::uint8_t { ordinary, urgent, background };
 
 // A peer that may connect, and where to reach it. Without endpoints it can only dial in.
 struct PeerAddress {

@@ -156,7 +156,10 @@ void Daemon::Parts::run(StoredState stored, std::function<void(std::string)> on_
   auto controller = std::make_unique<Controller>(std::move(options), std::move(brain), stored);
   system->start(std::move(controller), std::move(stored));
   system->set_peers(known_sites(config.peers));
-  policy.announce_to(std::bind_front(&SiteSystem::set_policy, system.get()));
+  policy.announce_to([this](const std::shared_ptr<const Policy>& rules) {
+    system->set_policy(rules);
+    cap_bandwidth(rules);
+  });
   if (config.backend.trial_job) backend->start_trials();
   calls->start(std::bind_front(&Gateway::serve_request, gateway.get()), config.trusted_hosts);
   backups->follow(config.backup);

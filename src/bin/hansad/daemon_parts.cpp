@@ -38,10 +38,6 @@ std::array<std::uint8_t, 16> SodiumIds::draw() {
   return random_key<BidId>().bytes;
 }
 
-bool BulkLane::send(const SiteName& to, BulkMessage message) {
-  return transport_ && transport_->send(to, Lane::bulk, encode_frame(spoken_versions.oldest, std::move(message)));
-}
-
 Status Daemon::Parts::open(StoredState& stored) {
   const auto known_score = find_score(config.placement.score);
   if (!known_score) return known_score.error();
@@ -202,6 +198,8 @@ Status Daemon::Parts::open_staging(const StoredState& stored) {
 
 Status Daemon::Parts::open_transport() {
   auto options = transport_options(config, keys);
+  find_proxies();
+  options.proxies = proxies;
   options.notice = [this](const std::string& text) {
     strangers.log(LogSeverity::warn, "transport", text, {{"text", text}});
   };
@@ -211,7 +209,9 @@ Status Daemon::Parts::open_transport() {
   auto started = ZmqTransport::start(std::move(options), inbox);
   if (!started) return started.error();
   transport = std::move(*started);
+  cap_bandwidth(policy.policy());
   watch(metrics, *transport);
+  watch_peers();
   watch_machine(metrics, config.state, config.limits.disk_free_bytes_min);
   metrics.read_counter("hansa_intake_frames_refused_total",
                        "Frames dropped because too many frames of the same peer waited to be read.",
@@ -269,7 +269,8 @@ Status Daemon::Parts::open_gateway(const StoredState& stored) {
                                                                        .key_files = config.keys,
                                                                        .listen = std::move(enrolment.listen),
                                                                        .advertise = std::move(enrolment.advertise),
-                                                                       .restart = restart});
+                                                                       .restart = restart,
+                                                                       .proxies = proxies});
   trust->open_for(stored.documents);
   backups = std::make_unique<BackupSchedule>(config.site, config_path, clock, *runtime);
   const auto note = [this](AuditNote each) { audit->note(std::move(each)); };

@@ -47,6 +47,9 @@ class BulkLane final : public staging::BulkSender {
  public:
   explicit BulkLane(std::unique_ptr<ZmqTransport>& transport) : transport_(transport) {}
   bool send(const SiteName& to, BulkMessage message) override;
+  bool is_receiving_from(const SiteName& peer) const override {
+    return transport_ && transport_->is_receiving_from(peer);
+  }
 
  private:
   std::unique_ptr<ZmqTransport>& transport_;
@@ -82,6 +85,7 @@ struct Daemon::Parts {
   std::unique_ptr<Backend> backend;
   std::unique_ptr<staging::BackendFolders> folders;
   RateLimitedLog strangers{10};  // whoever reaches a port can provoke a line
+  Proxies proxies;
   std::unique_ptr<ZmqTransport> transport;
   BulkLane bulk{transport};
   FolderAccess user_folders;
@@ -110,6 +114,9 @@ struct Daemon::Parts {
   Status open_volumes(const StoredState& stored);
   Status open_staging(const StoredState& stored);
   Status open_transport();
+  void find_proxies();
+  void cap_bandwidth(const std::shared_ptr<const Policy>& rules);
+  void watch_peers();
   SettleHome open_home();
   PageAccess open_page();
   Status open_platform(GatewayOptions& options);

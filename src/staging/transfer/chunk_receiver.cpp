@@ -17,7 +17,7 @@ std::uint64_t queued_bytes_max(const DownloadOptions& options) {
 }  // namespace
 
 Instant ChunkReceiver::tick(Instant now) {
-  for (const auto& ask : downloads_.due(now)) {
+  for (const auto& ask : downloads_.due(now, std::bind_front(&BulkSender::is_receiving_from, &context_.seams.sender))) {
     if (!context_.seams.sender.send(ask.peer, ask.get)) downloads_.not_sent(ask, now);
   }
   return std::min(store_gathered(now), downloads_.deadline().value_or(end_of_time));
@@ -33,12 +33,12 @@ void ChunkReceiver::on_data(const SiteName& from, ChunkData data) {
 }
 
 void ChunkReceiver::on_missing(const SiteName& from, const ChunkMissing& missing) {
-  const auto transfer = downloads_.answered(from, missing.hash, boot_now());
+  const auto transfer = downloads_.answered(from, missing.hash, boot_now(), 0);
   if (transfer) listener_of_(*transfer).on_lost(transfer->run, missing.hash, missing.reason.why());
 }
 
 void ChunkReceiver::take(const SiteName& from, const std::shared_ptr<ChunkData>& data) {
-  if (!downloads_.answered(from, data->hash, boot_now())) {
+  if (!downloads_.answered(from, data->hash, boot_now(), data->zstd.size())) {
     queued_bytes_ -= data->zstd.size();
     return;
   }

@@ -56,6 +56,17 @@ bool Downloads::has_room_for(const Peer& peer) const {
          bytes_ + backlog_ * chunk_bytes_max < options_.window_total * chunk_bytes_max;
 }
 
+bool Downloads::fits_link(const Peer& peer, const Transfer& transfer) const {
+  return peer.bytes < options_.window_per_peer_min * chunk_bytes_max + peer.window_extra || !transfer.last_asked ||
+         !in_flight_.contains({transfer.peer, *transfer.last_asked});
+}
+
+void Downloads::resize_window(Peer& peer, std::size_t wire_bytes, Duration took) const {
+  if (took > std::chrono::seconds(2)) peer.window_extra /= 2;
+  if (took < std::chrono::seconds(1))
+    peer.window_extra = std::min(peer.window_extra + 3 * wire_bytes, options_.window_per_peer * chunk_bytes_max);
+}
+
 void Downloads::link(const SiteName& name, bool up, Instant now) {
   const auto found = peers_.find(name);
   if (found == peers_.end()) return;
@@ -73,8 +84,8 @@ void Downloads::link(const SiteName& name, bool up, Instant now) {
   }
 }
 
-std::vector<Downloads::Ask> Downloads::due(Instant now) {
-  take_back_lost(now);
+std::vector<Downloads::Ask> Downloads::due(Instant now, const IsReceiving& is_receiving) {
+  take_back_lost(now, is_receiving);
   std::vector<Ask> asks;
   for (auto& [name, peer] : peers_) {
     if (peer.paused && peer.resume_at > now) continue;
@@ -93,9 +104,11 @@ void Downloads::fill(const SiteName& name, Peer& peer, Instant now, std::vector<
     peer.turns.pop_front();
     peer.turns.push_back(key);
     auto& transfer = transfers_.at(key);
-    const auto hash = has_room_for(peer) || transfer.backlog == 0 ? next_chunk(key, transfer) : std::nullopt;
+    const bool may_ask = (has_room_for(peer) || transfer.backlog == 0) && fits_link(peer, transfer);
+    const auto hash = may_ask ? next_chunk(key, transfer) : std::nullopt;
     fruitless = hash ? 0 : fruitless + 1;
     if (!hash) continue;
+    transfer.last_asked = hash;
     const auto request = ++requests_;
     const auto bytes = chunks_.at({name, *hash}).bytes;
     in_flight_[{name, *hash}] = {.transfer = key, .request = request, .bytes = bytes, .asked = now};
@@ -127,7 +140,8 @@ void Downloads::not_sent(const Ask& ask, Instant now) {
   }
 }
 
-std::optional<TransferKey> Downloads::answered(const SiteName& from, const ContentHash& hash, Instant now) {
+std::optional<TransferKey> Downloads::answered(const SiteName& from, const ContentHash& hash, Instant now,
+                                               std::size_t wire_bytes) {
   const auto flight = in_flight_.find({from, hash});
   if (flight == in_flight_.end() || flight->second.storing) return std::nullopt;
   flight->second.storing = true;
@@ -135,15 +149,17 @@ std::optional<TransferKey> Downloads::answered(const SiteName& from, const Conte
   const auto took = std::max(now - flight->second.asked, Duration{1});
   peer.latency = peer.latency == Duration{0} ? took : (peer.latency * 7 + took) / 8;
   peer.back_off = Duration{0};
-  count_overtaken(from, flight->second.request);
+  resize_window(peer, wire_bytes, took);
+  count_overtaken(from, flight->second.request, wire_bytes <= small_chunk_bytes_max);
   return flight->second.transfer;
 }
 
-void Downloads::count_overtaken(const SiteName& peer, std::uint64_t request) {
+void Downloads::count_overtaken(const SiteName& peer, std::uint64_t request, bool by_small) {
   std::vector<PeerChunk> lost;
   const auto window = std::max(options_.window_per_peer, peers_.at(peer).in_flight);
   for (auto& [id, flight] : in_flight_) {
     if (id.peer != peer || flight.storing || flight.request > request) continue;
+    if (by_small && flight.bytes > small_chunk_bytes_max / 2) continue;
     if (++flight.overtaken >= 2 * window) lost.push_back(id);
   }
   for (const auto& id : lost) take_back(id);
@@ -211,7 +227,8 @@ bool Downloads::awaits_answers() const {
 std::optional<Instant> Downloads::deadline() const {
   auto earliest = end_of_time;
   for (const auto& [id, flight] : in_flight_) {
-    if (!flight.storing) earliest = std::min(earliest, flight.asked + answer_within(peers_.at(id.peer)));
+    if (!flight.storing)
+      earliest = std::min(earliest, flight.asked + flight.excused + answer_within(peers_.at(id.peer)));
   }
   for (const auto& [name, peer] : peers_) {
     if (peer.paused && !peer.turns.empty()) earliest = std::min(earliest, peer.resume_at);
@@ -229,11 +246,15 @@ void Downloads::take_back(const PeerChunk& id) {
   if (transfer != transfers_.end()) transfer->second.queue.push_front(id.hash);
 }
 
-void Downloads::take_back_lost(Instant now) {
+void Downloads::take_back_lost(Instant now, const IsReceiving& is_receiving) {
   std::vector<PeerChunk> lost;
   std::set<SiteName> silent;
-  for (const auto& [id, flight] : in_flight_) {
-    if (flight.storing || flight.asked + answer_within(peers_.at(id.peer)) > now) continue;
+  for (auto& [id, flight] : in_flight_) {
+    if (flight.storing || flight.asked + flight.excused + answer_within(peers_.at(id.peer)) > now) continue;
+    if (now - flight.asked < options_.answer_within_max && is_receiving && is_receiving(id.peer)) {
+      flight.excused = now - flight.asked;
+      continue;
+    }
     lost.push_back(id);
     silent.insert(id.peer);
   }

@@ -10,11 +10,13 @@
 // after a back-off that doubles, without end.
 // Windows are in bytes, as many as so many whole chunks have: of small ones more are in flight, or 50,000 files over a
 // long link would wait for 6,000 round trips.
+// A peer's window follows what it answers in a second. A transfer that has nothing in flight may ask beyond it.
 // Invariants: no more than `window_total` whole chunks' bytes are in flight or being stored; a chunk is in flight at
 // most once from each peer; a transfer is complete exactly once, or dropped.
 #pragma once
 
 #include <deque>
+#include <functional>
 #include <map>
 #include <optional>
 #include <set>
@@ -44,6 +46,9 @@ struct PeerChunk {
 
 using ChunkSizes = std::map<ContentHash, std::uint64_t>;  // uncompressed
 
+// On the wire. These overtake larger ones.
+inline constexpr std::size_t small_chunk_bytes_max = 1u << 20;
+
 struct DownloadOptions {
   std::size_t window_per_peer = 8;
   std::size_t window_total = 16;                            // × 4 MiB: the memory that transfers may take
@@ -52,8 +57,9 @@ struct DownloadOptions {
   Duration answer_within_max = std::chrono::minutes(10);
   Duration back_off_min = std::chrono::milliseconds(200);
   Duration back_off_max = std::chrono::seconds(30);
-  std::size_t requests_per_peer = 48;  // of small chunks; a site answers 64 at once
-  int damaged_max = 5;                 // then a chunk counts as one that the peer does not have
+  std::size_t requests_per_peer = 48;   // of small chunks; a site answers 64 at once
+  int damaged_max = 5;                  // then a chunk counts as one that the peer does not have
+  std::size_t window_per_peer_min = 2;  // at first, and on a thin link
 };
 
 class Downloads {
@@ -81,12 +87,14 @@ class Downloads {
   void link(const SiteName& peer, bool up, Instant now);
 
   // The requests that should leave now. Each counts as sent; not_sent() takes one back.
-  std::vector<Ask> due(Instant now);
+  using IsReceiving = std::function<bool(const SiteName&)>;  // as BulkSender tells
+  std::vector<Ask> due(Instant now, const IsReceiving& is_receiving = {});
   void not_sent(const Ask& ask, Instant now);
 
   // An answer came: nothing if it was not asked of this peer (it may be late: any request number will do). The chunk
   // stays in flight until arrived(), again(), later() or give_up().
-  std::optional<TransferKey> answered(const SiteName& from, const ContentHash& hash, Instant now);
+  std::optional<TransferKey> answered(const SiteName& from, const ContentHash& hash, Instant now,
+                                      std::size_t wire_bytes = chunk_bytes_max);
 
   // It is here: whoever waited for it.
   std::vector<Arrival> arrived(const PeerChunk& id);
@@ -113,6 +121,7 @@ class Downloads {
     std::deque<ContentHash> queue;  // may name chunks that have arrived since: skipped when met
     std::size_t waiting = 0;
     std::size_t backlog = 0;
+    std::optional<ContentHash> last_asked;
   };
   struct Chunk {
     std::set<TransferKey> waiting;
@@ -126,12 +135,14 @@ class Downloads {
     Instant asked;
     bool storing = false;  // answered: no longer lost by any timeout
     std::size_t overtaken = 0;
+    Duration excused{0};  // time in which the link was busy
   };
   struct Peer {
     std::deque<TransferKey> turns;
     std::size_t in_flight = 0;
-    std::uint64_t bytes = 0;  // of those
-    std::size_t backlog = 0;  // of its transfers
+    std::uint64_t bytes = 0;         // of those
+    std::size_t backlog = 0;         // of its transfers
+    std::uint64_t window_extra = 0;  // bytes above the least window
     Instant resume_at{};
     Duration back_off{0};
     Duration latency{0};  // smoothed time from request to answer; 0: unknown
@@ -142,12 +153,14 @@ class Downloads {
   std::optional<ContentHash> next_chunk(const TransferKey& key, Transfer& transfer);
   bool has_room_for(const Peer& peer) const;
   void take_back(const PeerChunk& id);
-  void take_back_lost(Instant now);
+  void take_back_lost(Instant now, const IsReceiving& is_receiving);
   void pause(Peer& peer, Instant until);
   void back_off(Peer& peer, Instant now);
   void end_flight(const PeerChunk& id);
   void forget_if_idle(const SiteName& peer);
-  void count_overtaken(const SiteName& peer, std::uint64_t request);
+  void count_overtaken(const SiteName& peer, std::uint64_t request, bool by_small);
+  bool fits_link(const Peer& peer, const Transfer& transfer) const;
+  void resize_window(Peer& peer, std::size_t wire_bytes, Duration took) const;
   Duration answer_within(const Peer& peer) const;
 
   DownloadOptions options_;

@@ -26,7 +26,7 @@ Result<std::string> VolumeDownload::read(const std::string& folder, const Conten
 }
 
 void VolumeDownload::send_requests() {
-  for (const auto& ask : downloads_.due(boot_now())) {
+  for (const auto& ask : downloads_.due(boot_now(), std::bind_front(&BulkSender::is_receiving_from, &sender_))) {
     auto get = pattern_;
     get.hash = ask.get.hash;
     if (!sender_.send(origin_, get)) downloads_.not_sent(ask, boot_now());
@@ -50,7 +50,8 @@ Status VolumeDownload::receive(const std::string& folder) {
 Status VolumeDownload::store(const std::string& folder, const std::vector<ChunkData>& chunks) {
   std::vector<SealedChunk> sealed;
   for (const auto& chunk : chunks) {
-    if (downloads_.answered(origin_, chunk.hash, boot_now())) sealed.push_back({chunk.hash, chunk.zstd});
+    if (downloads_.answered(origin_, chunk.hash, boot_now(), chunk.zstd.size()))
+      sealed.push_back({chunk.hash, chunk.zstd});
   }
   fresh_.clear();
   auto opened = open_chunks(sealed);
