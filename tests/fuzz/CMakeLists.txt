@@ -11,6 +11,7 @@ endfunction()
 
 add_custom_target(fuzzers)
 fuzz_target(frames LINKS hansa_wire)
+fuzz_target(links LINKS hansa_transport)
 fuzz_target(records LINKS hansa_billing hansa_wire)
 fuzz_target(http_bodies LINKS hansa_gateway hansa_billing_json hansa_api_json hansa_wire)
 fuzz_target(toml LINKS hansa_config hansa_shim_core hansa_templates)

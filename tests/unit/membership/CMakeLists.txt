@@ -1,5 +1,6 @@
 hansa_test(membership_test
   SOURCES federation.cpp parts_test.cpp detection_test.cpp gossip_test.cpp refutation_test.cpp regions.cpp regions_test.cpp
+    links_test.cpp
   LINKS hansa_membership hansa_wire
   LABELS unit
   SCALE Gossip.NewsReachesTwoHundred* Gossip.AViewThatDoesNotFit* Membership.ViewsConverge*

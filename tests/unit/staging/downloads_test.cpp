@@ -24,7 +24,7 @@ TransferKey inputs(std::uint64_t job) {
 }
 
 struct Asking : ::testing::Test {
-  Downloads downloads{DownloadOptions{.window_per_peer = 4, .window_total = 6}};
+  Downloads downloads{DownloadOptions{.window_per_peer = 4, .window_total = 6, .window_per_peer_min = 4}};
   Instant now{seconds(100)};
 
   void answer(const Downloads::Ask& ask) {
@@ -40,6 +40,30 @@ TEST_F(Asking, KeepsAWindowInFlightAndFillsItAsAnswersCome) {
   EXPECT_TRUE(downloads.due(now).empty());
   answer(first[0]);
   EXPECT_EQ(downloads.due(now).size(), 1u);
+}
+
+TEST_F(Asking, KeepsLittleInFlightOnAThinLinkAndLetsANewTransferPass) {
+  downloads = Downloads({});
+  downloads.want(inputs(1), a, chunks(0, 30));
+  const auto first = downloads.due(now);
+  ASSERT_EQ(first.size(), 2u);
+  now += seconds(3);
+  answer(first[0]);
+  EXPECT_EQ(downloads.due(now).size(), 1u);
+  downloads.want(inputs(2), a, chunks(30, 32));
+  const auto passing = downloads.due(now);
+  ASSERT_EQ(passing.size(), 1u);
+  answer(passing[0]);
+  EXPECT_EQ(downloads.due(now).size(), 3u) << "a quick answer widens the window";
+}
+
+TEST_F(Asking, TakesNoRequestForLostWhileItsPeersFilesArrive) {
+  downloads.want(inputs(1), a, chunks(0, 1));
+  downloads.due(now);
+  downloads.due(now + seconds(61), [](const SiteName&) { return true; });
+  EXPECT_EQ(downloads.in_flight(), 1u);
+  downloads.due(now + seconds(122), [](const SiteName&) { return false; });
+  EXPECT_EQ(downloads.in_flight(), 0u);
 }
 
 TEST_F(Asking, NeverHasMoreInFlightThanMemoryAllows) {
