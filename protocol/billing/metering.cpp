@@ -101,7 +101,9 @@ void Metering::charge(Now now, const RunRecord& run, const RunMarks& marks, cons
   if (const auto time = outcome.usage.elapsed; pool != nullptr && time > Duration{0})
     line.energy =
         energy_per_hour(site_.options, *pool, line.billed_units, outcome.started, time).times(seconds(time) / 3600);
-  measure(line, outcome, marks.stopped, marks.checkpoint);
+  // The state that a job saves as it is ended is first seen when its outputs are collected.
+  const auto last_saved = outcome.checkpoint->exists() ? outcome.checkpoint->written : WallTime{};
+  measure(line, outcome, marks.stopped, std::max(marks.checkpoint, last_saved));
   booking_.write(now,
                  {.kind = is_shared ? ListKind::shared : ListKind::host_only,
                   .host = site_.self,
