@@ -35,6 +35,9 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
       rules.read_associations(text);
       rules.read_reservations(text);
       rules.read_default_qos(text);
+      const std::string said(text);
+      (void)slurm::lending_warnings({slurm::parse_preemption(text), said, said}, "a", {},
+                                    slurm::lend_options({said}, "a"), true);
       (void)rules.rule_against({.user = "a"}, "");
       break;
     }

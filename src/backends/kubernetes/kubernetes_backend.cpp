@@ -1,4 +1,5 @@
 #include "src/backends/kubernetes/kubernetes_backend.hpp"
+#include "messages/preemption.hpp"
 
 #include <cstring>
 #include <sstream>
@@ -179,14 +180,33 @@ std::vector<std::string> obstacles_in_cluster(const BackendSettings& settings) {
     for (const auto& warning : cluster->warnings) obstacles.push_back(to_text(warning));
   }
   for (const auto& pool : cluster->pools) {
-    if (const auto reply = try_pod(*cluster, pool, settings.site); !reply.ok()) obstacles.push_back(reply.problem);
+    auto reply = try_pod(*cluster, pool, settings.site);
+    if (reply.ok() && !own.lend_priority_class.empty())
+      reply = try_pod(*cluster, pool, settings.site, own.lend_priority_class);
+    if (!reply.ok()) obstacles.push_back(reply.problem);
   }
   return obstacles;
 }
 
+// A dry run shows the value of a class, unless the quota is full.
+bool lends_at_lower_priority(const Cluster& cluster, const PodPool& pool, const BackendSettings& settings) {
+  const auto& name = settings.own.of<KubernetesSettings>().lend_priority_class;
+  if (name.empty()) return false;
+  const auto firm = try_pod(cluster, pool, settings.site), lent = try_pod(cluster, pool, settings.site, name);
+  const auto &usual = json_at(firm.body, {"spec", "priority"}), &low = json_at(lent.body, {"spec", "priority"});
+  return !usual.is_number() || !low.is_number() || low.get<std::int64_t>() < usual.get<std::int64_t>();
+}
+
 std::vector<Reason> warnings_of_cluster(const BackendSettings& settings) {
   const auto cluster = reach_cluster(settings, PoolFinder::to_check);
-  return cluster ? cluster->warnings : std::vector<Reason>();
+  if (!cluster) return {};
+  auto warnings = cluster->warnings;
+  for (const auto& pool : cluster->pools) {
+    const bool lends = settings.loan_in && settings.loan_in(pool.pool.name).exists();
+    if (lends && !lends_at_lower_priority(*cluster, pool, settings))
+      warnings.push_back({ReasonCode::pod_lent_without_class, {{"pool", pool.pool.name}}});
+  }
+  return warnings;
 }
 
 BackendTraits kubernetes_traits(const OwnSettings& settings) {

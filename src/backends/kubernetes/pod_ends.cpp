@@ -85,7 +85,26 @@ void PodSupervisor::end_run(const RunKey& run, StopRequest why) {
   look_at(run);
 }
 
+void PodSupervisor::pass_notice_on(const RunKey& run) {
+  if (!is_granted(run)) return on(StopRun{.run = run});
+  runs_.at(run).has_notice = true;
+  for (const auto& pod : runs_.at(run).pods) known_.at(pod.name).link->wake();
+}
+
+// Kubernetes gives notice to one pod, and the whole job must save its state. A job that had ended before gets none.
+void PodSupervisor::share_notice(const RunKey& key, const PodRun& run) {
+  if (run.notice == Duration{0} || run.has_notice) return;
+  for (const auto& pod : run.pods) {
+    if (!pod.report.is_terminating) continue;
+    const auto status = RunStatus::from_text(pod.report.status);
+    if (status && status->noticed_ms == 0) continue;
+    const auto given_ms = status ? std::clamp<std::int64_t>(status->noticed_ms, 0, wall_ms()) : wall_ms();
+    if (leave_notice(key, {given_ms, given_ms + run.notice.count() / 1'000})) return pass_notice_on(key);
+  }
+}
+
 void PodSupervisor::look_at_granted(const RunKey& key, PodRun& run) {
+  share_notice(key, run);
   const auto& first = run.pods.front();
   if (first.report.started_ms > 0 && !std::exchange(run.told_started, true))
     tell(RunStarted{.run = key, .at = start_of(key)});

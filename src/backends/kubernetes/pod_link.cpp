@@ -7,6 +7,7 @@
 
 #include "hansa/types/sessions/workspace.hpp"
 #include "src/backends/kubernetes/link/file_sync.hpp"
+#include "src/backends/shared/run/notice.hpp"
 #include "src/backends/shared/run/run_signs.hpp"
 #include "src/backends/shared/run/start_claim.hpp"
 #include "src/backends/wrapper/run_socket.hpp"
@@ -97,6 +98,7 @@ Orders PodLink::orders_for(const std::string& instance, std::int64_t pod_clock_u
     given.lease_until_us = std::max<std::int64_t>(1, pod_clock_us + left_us);
   }
   if (is_first()) given.signals = read_file_at(control.get(), "signals", Channel::piece_bytes).value_or("");
+  given.notice = read_file_at(control.get(), notice_file).value_or("");
   if (place_.shards) given.checkpoint_round = place_.shards->round_due(boottime_us());
   return given;
 }

@@ -132,11 +132,16 @@ Json pod_manifest(const PodPlan& plan, const PodPool& pool, const PodIdentity& p
   auto manifest = restricted_pod(pod.site, pod.name, pool.pod_template);
   add_tenant_labels(manifest, {plan.job, plan.payer, group_of_pod(pod.name), plan.pods});
   manifest["metadata"]["labels"][place_label] = place_in(pool.pool.name, pod.planned_node);
+  if (!plan.priority_class.empty()) {
+    manifest["spec"]["priorityClassName"] = plan.priority_class;
+    for (const char* of_class : {"priority", "preemptionPolicy"}) manifest["spec"].erase(of_class);
+  }
   auto others = laid_over(Json::array(), std::exchange(manifest["spec"]["containers"], nullptr));
   const auto agent = laid_over(take_container(others, "agent"), {{"resources", agent_resources(pool)}});
   const Json containers{laid_over(agent, agent_container(plan, pod, programs)),
                         laid_over(take_container(others, "job"), job_container(plan, pool, pod))};
-  const auto grace_s = std::chrono::ceil<std::chrono::seconds>(plan.grace + results_grace).count();
+  const auto grace_s =
+      std::chrono::ceil<std::chrono::seconds>(plan.grace + plan.copy_time.value_or(results_grace)).count();
   const Json annotations{{run_annotation, plan.run},
                          {"hansa/job", plan.job},
                          {place_annotation, pool.pool.name + ":" + std::to_string(pod.planned_node)},

@@ -42,6 +42,7 @@ class PodPlanner {
     if (const auto* workspace = workspace_in(command_.request->volumes)) plan_.copied_bytes += workspace->bytes;
     plan_.claim = means.claim;
     plan_.first_port = uses_host_network(pool.pod_template) ? means.free_port : 0;
+    if (command_.loan.exists()) lend();
     move_spec_into_pod();
     choose_account(pool);
     if (spec_.launch.keeps_image) keep_image();
@@ -69,6 +70,15 @@ class PodPlanner {
 
  private:
   static constexpr std::uint64_t programs_bytes_max = 32u << 20;
+
+  // When the scheduler preempts the pod, its TERM is the notice.
+  void lend() {
+    const auto& own = settings_.own.of<KubernetesSettings>();
+    spec_.term_notice_us = command_.loan.notice.count();
+    plan_.grace = std::max(plan_.grace, command_.loan.notice);
+    plan_.copy_time = own.lend_copy;
+    plan_.priority_class = own.lend_priority_class;
+  }
 
   // The agent has the job's socket, and the daemon the secret of its calls.
   void move_spec_into_pod() {

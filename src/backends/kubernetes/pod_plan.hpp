@@ -1,6 +1,7 @@
 // From a run to what its pods are: their image, size and mounts, and the spec of their wrappers.
 #pragma once
 
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -30,8 +31,10 @@ struct PodPlan {
   bool keeps_image = false;  // read-only
   int first_port = 0;        // 0: the pods have their own network
   std::string checkpoint = {};
-  std::uint64_t disk_bytes_max = 0;  // 0: no limit
-  Duration grace{0};
+  std::uint64_t disk_bytes_max = 0;        // 0: no limit
+  Duration grace{0};                       // from Kubernetes' TERM to the job's death
+  std::optional<Duration> copy_time = {};  // after that; nothing: results_grace
+  std::string priority_class = {};         // empty: the template's
 };
 
 // What the site has for one run.

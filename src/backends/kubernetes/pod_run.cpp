@@ -93,6 +93,7 @@ std::string PodRun::to_text() const {
   out.add("checkpoint", checkpoint);
   out.add("time_limit_us", time_limit.count());
   out.add("grace_us", grace.count());
+  out.add("notice_us", notice.count());
   out.add("shards", has_shards);
   out.add("first_port", first_port);
   for (const auto& volume : claim.volumes) out.add("claimed", volume.name);
@@ -110,6 +111,7 @@ std::optional<PodRun> PodRun::from_text(std::string text) {
   if (!in || in->find("pod").empty()) return std::nullopt;
   PodRun run{std::string(in->find("pool")), std::string(in->find("image")), std::string(in->find("checkpoint")),
              Duration(in->number("time_limit_us")), Duration(in->number("grace_us"))};
+  run.notice = Duration(in->number("notice_us"));
   run.has_shards = in->number("shards") != 0;
   run.first_port = static_cast<int>(in->number("first_port"));
   for (const auto& name : in->all("claimed")) run.claim.volumes.push_back({.name = name});
@@ -199,6 +201,11 @@ std::optional<RunStatus> final_status(const PodRun& run, RunStatus unheard, Inst
     pod = &*lacking;
     status.ending = pod->no_room_since < end_of_time ? RunEnding::disk_limit : RunEnding::machine_restarted;
     status.reason = ReasonCode::disk_limit;
+  }
+  const auto ended = std::ranges::find_if(run.pods, [](const RunPod& each) { return each.report.is_terminating; });
+  if (run.has_notice && ended != run.pods.end() && !run.stop && status.ending != RunEnding::lease_out) {
+    pod = &*ended;  // only Kubernetes knows why it gave the notice
+    status.ending = RunEnding::machine_restarted;
   }
   if (status.ending != RunEnding::machine_restarted) return status;
   if (!reported_status(*pod) && (run.stop || now >= pod->dead_by)) {

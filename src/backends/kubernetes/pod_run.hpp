@@ -72,12 +72,14 @@ struct PodRun {
   bool has_shards = false;  // all of its agents send their checkpoints; those of older releases don't
   int first_port = 0;
   ClaimUse claim = {};
+  Duration notice{0};  // of a lent run
 
   Instant placed_since = end_of_time;    // its pods are being created
   Instant hindered_since = end_of_time;  // by an obstacle
   std::optional<Instant> granted = {};
   bool told_started = false;
   std::optional<StopRequest> stop = {};
+  bool has_notice = false;
   Instant settled_since = end_of_time;
   Instant answer_look_by = end_of_time;  // a LookForRun waits for its agents
   bool is_forgotten = false;

@@ -42,7 +42,8 @@ Status PodSupervisor::prepare(const StartRun& command, const FillAttempt& attemp
       !replace_file_at(control.get(), "stdout", "", {}) ||
       (!spec->join_stderr && !replace_file_at(control.get(), "stderr", "", {})))
     return overloaded({ReasonCode::run_file_not_written, {{"file", "spec"}, {"error", std::strerror(errno)}}});
-  PodRun run{pool->pool.name, plan->image, plan->checkpoint, Duration(spec->time_limit_us), settings_.grace};
+  PodRun run{pool->pool.name, plan->image, plan->checkpoint, Duration(spec->time_limit_us), plan->grace};
+  run.notice = Duration(spec->term_notice_us);
   run.has_shards = plan->pods > 1 && !plan->checkpoint.empty();
   const auto prefix = new_pod_prefix(command.job_name);
   run.network_policy = network_policy_manifest(settings_.site, prefix, command, cluster_.daemon_address);

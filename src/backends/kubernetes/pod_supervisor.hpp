@@ -51,7 +51,8 @@ struct Cluster {
 LoadReported::Offer offer_of(const Cluster& cluster, const BackendSettings& settings);
 
 // The cluster looks at a pod as at a real one, and stores nothing. A full quota passes.
-ApiReply try_pod(const Cluster& cluster, const PodPool& pool, const SiteName& site);
+ApiReply try_pod(const Cluster& cluster, const PodPool& pool, const SiteName& site,
+                 const std::string& priority_class = {});
 
 class PodSupervisor final : public ShimBackend {
  public:
@@ -102,6 +103,8 @@ class PodSupervisor final : public ShimBackend {
   void on(const LookForRun& command) override;
   void on(const ForgetRun& command) override;
   bool stop_stray(const RunKey& run) override;
+  void pass_notice_on(const RunKey& run) override;
+  void share_notice(const RunKey& key, const PodRun& run);
   void end_run(const RunKey& run, StopRequest why) override;
   void look_at_granted(const RunKey& key, PodRun& run);
   void look_for_witness(const PodRun& run, RunPod& pod);

@@ -3,13 +3,14 @@
 
 namespace hansa::kubernetes {
 
-ApiReply try_pod(const Cluster& cluster, const PodPool& pool, const SiteName& site) {
+ApiReply try_pod(const Cluster& cluster, const PodPool& pool, const SiteName& site, const std::string& priority_class) {
   const PodPlan plan{.job = "trial",
                      .payer = site.value,
                      .image = pool.default_image.empty() ? "image.invalid/trial" : pool.default_image,
                      .per_node = {.accelerators = pool.pool.has_accelerators() ? 1u : 0u,
                                   .cores = 1,
-                                  .memory_mib = pool.pool.sizing.least.memory_mib}};
+                                  .memory_mib = pool.pool.sizing.least.memory_mib},
+                     .priority_class = priority_class};
   const auto pod =
       pod_manifest(plan, pool, {.site = site, .name = "hansa-trial-" + random_name()}, cluster.programs_of(pool));
   auto reply =

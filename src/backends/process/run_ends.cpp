@@ -132,6 +132,15 @@ void RunSupervisor::end_run(const RunKey& run, StopRequest why) {
   if (live != live_.end() && live->second.stop == StopRequest::by_hand) ask_to_stop(run, why);
 }
 
+void RunSupervisor::pass_notice_on(const RunKey& run) {
+  if (!live_.contains(run)) {
+    auto sight = look(run);
+    if (sight.standing != Standing::running) return on(StopRun{.run = run});
+    adopt(run, std::move(sight));
+  }
+  live_.at(run).wrapper.signal(wake_signal);
+}
+
 bool RunSupervisor::stop_stray(const RunKey& run) {
   if (!live_.contains(run)) {
     auto sight = look(run);

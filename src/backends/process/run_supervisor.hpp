@@ -62,6 +62,7 @@ class RunSupervisor final : public ShimBackend {
   void on(const LookForRun& command) override;
   void on(const ForgetRun& command) override;
   bool stop_stray(const RunKey& run) override;
+  void pass_notice_on(const RunKey& run) override;
   void end_run(const RunKey& run, StopRequest why) override;
 
   // run_start.cpp

@@ -2,7 +2,7 @@
 hansa_library(hansa_run_files
   SOURCES run/batch_environment.cpp run/process_handle.cpp run/run_files.cpp run/run_signs.cpp run/run_spec.cpp
     run/search_paths.cpp run/isolation.cpp run/process_origin.cpp run/run_mounts.cpp run/start_claim.cpp
-    run/short_tmp.cpp run/run_limits.cpp disk/disk_use.cpp
+    run/notice.cpp run/short_tmp.cpp run/run_limits.cpp disk/disk_use.cpp
   LINKS hansa_option_texts hansa_reasons hansa_subprocess)
 
 # What the backends share.

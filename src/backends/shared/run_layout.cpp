@@ -19,6 +19,7 @@
 #include "src/backends/shared/environment/job_mounts.hpp"
 #include "src/backends/shared/environment/site_software.hpp"
 #include "src/backends/shared/mount_settings.hpp"
+#include "src/backends/shared/run/notice.hpp"
 #include "src/backends/shared/run/run_files.hpp"
 #include "src/backends/shared/run/run_signs.hpp"
 #include "src/backends/shared/run/start_claim.hpp"
@@ -118,6 +119,7 @@ Error cannot_write(std::string_view file) {
 bool reserve(int control, const RunSpec& spec) {
   constexpr std::size_t small = 4096, status_and_log = 65'536;
   if (spec.under_lease && !reserve_file_at(control, "lease", small)) return false;
+  if (spec.is_lent && !reserve_file_at(control, notice_file, small)) return false;
   if (spec.pulse_us > 0 && !reserve_file_at(control, "pulse", small)) return false;
   return reserve_file_at(control, "status", status_and_log);
 }
@@ -225,6 +227,8 @@ Result<RunSpec> RunLayout::specify(const StartRun& command, const JobPayload& pa
   spec.time_limit_us = limit_us(command.request->resources.time_limit);
   spec.grace_us = settings_.grace.count();
   read_warning(payload, spec);
+  spec.notice_signal = spec.warn_signal > 0 ? spec.warn_signal : SIGTERM;
+  spec.is_lent = command.loan.exists();
   spec.under_lease = command.under_lease;
   spec.units = static_cast<std::int64_t>(units_of(command.allocation, settings_.pools));
   if (command.may_grow && has_equal_shares(command))

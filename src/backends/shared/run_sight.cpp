@@ -99,6 +99,7 @@ Outcome outcome_of(const RunStatus& status, const RunSpec& spec) {
   outcome.reason = reason_of(status, spec);
   outcome.started = WallTime{status.started_ms};
   outcome.ended = WallTime{status.ended_ms};
+  if (status.ending == RunEnding::preempted) outcome.noticed = WallTime{status.noticed_ms};
   outcome.where = status.where.empty() ? spec.where : status.where;
   return outcome;
 }

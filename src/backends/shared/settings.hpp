@@ -3,6 +3,7 @@
 
 #include <chrono>
 #include <cstdint>
+#include <functional>
 #include <map>
 #include <string>
 #include <vector>
@@ -43,6 +44,8 @@ struct BackendSettings {
   ModuleSetup modules;
   std::vector<std::string> shared_paths;  // that the site declares to have in common with others
   bool takes_images = false;              // the operator allows them
+  // The most that [[lend]] rules promise in a pool. Only for BackendKind::batch_warnings, at a site that lends.
+  std::function<Loan(const std::string& pool)> loan_in;
   DiskRules disk;
   OwnSettings own;
 };

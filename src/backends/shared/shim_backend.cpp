@@ -43,6 +43,8 @@ BackendAbilities ShimBackend::abilities() const {
 }
 
 void ShimBackend::perform(const BackendCommand& command) {
+  if (const auto* stop = std::get_if<StopRun>(&command); stop != nullptr && stop->reason == StopReason::reclaimed)
+    return loop_.post([this, order = *stop] { reclaim(order); });
   loop_.post([this, command] { std::visit([this](const auto& each) { on(each); }, command); });
 }
 
@@ -64,11 +66,28 @@ std::string ShimBackend::files_of(const RunKey& run) const {
   return is_live ? link : folders_.of(run);
 }
 
-Status ShimBackend::leave_signal(const RunKey& run, const RunSignal& signal) const {
+bool ShimBackend::has_running_job(const RunKey& run) const {
   const auto control = control_of(run);
   const auto claim = read_claim(control.get());
-  if (!claim || claim->by_host || ::faccessat(control.get(), "status", F_OK, 0) == 0) return does_not_run();
-  if (add_signal(control.get(), signal)) return success();
+  return claim && !claim->by_host && ::faccessat(control.get(), "status", F_OK, 0) != 0;
+}
+
+bool ShimBackend::leave_notice(const RunKey& run, const RunNotice& notice) const {
+  const auto control = control_of(run);
+  return read_notice(control.get()) || write_file_at(control.get(), notice_file, notice.to_text(), 0644);
+}
+
+void ShimBackend::reclaim(const StopRun& command) {
+  if (!has_running_job(command.run)) return on(command);
+  const auto now_ms = wall_ms();
+  if (leave_notice(command.run, {now_ms, now_ms + command.notice.count() / 1'000, ReasonCode::reclaimed}))
+    return pass_notice_on(command.run);
+  loop_.post_later([this, command] { reclaim(command); });
+}
+
+Status ShimBackend::leave_signal(const RunKey& run, const RunSignal& signal) const {
+  if (!has_running_job(run)) return does_not_run();
+  if (add_signal(control_of(run).get(), signal)) return success();
   return refusal(std::string("the job's host can't note the signal: ") + std::strerror(errno));
 }
 
@@ -114,7 +133,8 @@ void ShimBackend::keep_steps(const RunKey& run, const RunSteps& steps) const {
   if (!steps.empty()) write_file_at(control_of(run).get(), "steps", steps_as_text(steps), 0600);
 }
 
-RunEnded ShimBackend::end_of(const RunKey& run, const RunStatus& status) {
+RunEnded ShimBackend::end_of(const RunKey& run, RunStatus status) {
+  if (const auto notice = read_notice(control_of(run).get())) end_by_notice(status, notice->given_ms, notice->reason);
   auto steps = kept_steps(run);
   ::unlink((folders_.of(run) + live_link).c_str());
   guest_room_.release(run);

@@ -17,6 +17,7 @@
 #include "src/backends/shared/disk/sweeper.hpp"
 #include "src/backends/shared/guests/guest_room.hpp"
 #include "src/backends/shared/job_trials.hpp"
+#include "src/backends/shared/run/notice.hpp"
 #include "src/backends/shared/run/run_files.hpp"
 #include "src/backends/shared/run/run_spec.hpp"
 #include "src/backends/shared/run/stop_request.hpp"
@@ -54,9 +55,11 @@ class ShimBackend : public Backend {
   // The steps of a run that has ended. They are kept in its control folder, as its temporary files go.
   RunSteps kept_steps(const RunKey& run) const;
   void keep_steps(const RunKey& run, const RunSteps& steps) const;
+  // For the run's wrapper. An earlier notice stands. False if the disk refuses it.
+  bool leave_notice(const RunKey& run, const RunNotice& notice) const;
   virtual void tell(BackendEvent event);
   // Nothing of it is alive: its temporary files go.
-  RunEnded end_of(const RunKey& run, const RunStatus& status);
+  RunEnded end_of(const RunKey& run, RunStatus status);
   RunFound found_ended(const RunKey& run, const RunStatus& status);
   void tell_end(const RunKey& run, const RunStatus& status) { tell(end_of(run, status)); }
   void tell_never_started(const RunKey& run);
@@ -91,6 +94,9 @@ class ShimBackend : public Backend {
   virtual void on(const ForgetRun& command) = 0;
   void on(const ExtendLease& command);
   void on(const StopStrayRuns& command);
+  void reclaim(const StopRun& command);
+  // The notice is in the run's folder: the job shall hear it at once, and its end be told.
+  virtual void pass_notice_on(const RunKey& run) = 0;
   // Keeps the run from starting. Where it runs, asks it to stop and returns true.
   virtual bool stop_stray(const RunKey& run) = 0;
   // Asks a run to stop that runs and was not asked yet.
@@ -100,6 +106,8 @@ class ShimBackend : public Backend {
   // The site hears events from now on. What it was told before, it may have missed.
   virtual void site_listens() {}
 
+  // By its folder. Any thread.
+  bool has_running_job(const RunKey& run) const;
   // Of a run that is over or will never start. Returns the rest of its spec.
   RunSpec forget_environment(const RunKey& run) const;
   // Its folder, or while it runs on a disk of its own, that disk. Any thread.

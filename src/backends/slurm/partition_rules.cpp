@@ -39,19 +39,6 @@ std::string name_in(std::string_view line, std::string_view key) {
   return in_lower_case(value.substr(0, value.find('(')));
 }
 
-// The last of "--qos=low", "--qos low", "-qlow" and "-q low".
-std::string option_among(const std::vector<std::string>& words, const std::string& name,
-                         const std::string& letter = {}) {
-  std::string value, before;
-  for (const auto& word : words) {
-    if (!before.empty() && (before == name || before == letter)) value = word;
-    if (word.starts_with(name + "=")) value = word.substr(name.size() + 1);
-    if (!letter.empty() && word.starts_with(letter)) value = word.substr(letter.size());
-    before = word;
-  }
-  return in_lower_case(value);
-}
-
 std::string broken_rule(const NameRule& rule, const NameSet& names, const std::string& kind) {
   const auto is_in = [&](const NameSet& list) { return std::ranges::find_first_of(names, list) != names.end(); };
   if (!rule.allowed.empty()) return is_in(rule.allowed) ? "" : "Allow" + kind;
@@ -103,6 +90,17 @@ std::string accounting_rule_against(const AccessRules& rules, const Applicant& j
 
 }  // namespace
 
+std::string option_among(const std::vector<std::string>& words, const std::string& name, const std::string& letter) {
+  std::string value, before;
+  for (const auto& word : words) {
+    if (!before.empty() && (before == name || before == letter)) value = word;
+    if (word.starts_with(name + "=")) value = word.substr(name.size() + 1);
+    if (!letter.empty() && word.starts_with(letter)) value = word.substr(letter.size());
+    before = word;
+  }
+  return in_lower_case(value);
+}
+
 void AccessRules::read_partitions(std::string_view text) {
   partitions.clear();
   for (const auto line : lines_of(text)) {
@@ -116,6 +114,7 @@ void AccessRules::read_partitions(std::string_view text) {
 }
 
 void AccessRules::read_configuration(std::string_view text) {
+  preemption = parse_preemption(text);
   for (const auto line : lines_of(text)) {
     const auto sides = split(line, '=');
     const auto key = sides.front(), value = sides.back();

@@ -4,12 +4,19 @@
 #pragma once
 
 #include <map>
+#include <optional>
 #include <set>
 #include <string>
 #include <string_view>
 #include <vector>
 
+#include "src/backends/slurm/preemption.hpp"
+
 namespace hansa::slurm {
+
+// The last of "--qos=low", "--qos low", "-qlow" and "-q low", in lower case.
+std::string option_among(const std::vector<std::string>& words, const std::string& name,
+                         const std::string& letter = {});
 
 // Names without an `allowed` list are allowed unless denied.
 struct NameRule {
@@ -52,6 +59,7 @@ struct AccessRules {
   int year = 0;  // of Slurm's version
   bool needs_association = false;
   bool rewrites_jobs = false;  // a plugin may change the account and the QOS
+  std::optional<Preemption> preemption;
 
   void read_partitions(std::string_view text);     // scontrol --oneliner show partition
   void read_configuration(std::string_view text);  // scontrol show config

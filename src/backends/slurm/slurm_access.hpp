@@ -40,6 +40,7 @@ class SlurmAccess {
   // Empty when the partition is open.
   Reason why_closed(const SlurmUser& user, const SiteName& origin, const std::string& partition) const;
   PoolAccess of_pools(const SlurmPools& pools, const SiteName& site) const;
+  const std::optional<slurm::Preemption>& preemption() const { return rules_.preemption; }
 
  private:
   struct Known {

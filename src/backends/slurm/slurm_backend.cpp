@@ -173,6 +173,8 @@ static Result<std::unique_ptr<Backend>> make_slurm_backend(const BackendSettings
   abilities.bounds_guests = settings.own.of<SandboxSettings>().enabled;
   const auto configuration = nodes.ok() ? run_now(commands.configuration()).out : "";
   if (nodes.ok()) own.propagated = propagated_limits(configuration);
+  own.preemption = slurm::parse_preemption(configuration);
+  abilities.holds_leases = !own.preemption.suspends;  // a suspended wrapper ends no job
   auto trial = mount_trial_words(resolved, *account);
   trial.front() = own.local_shim;
   constexpr int ssh_failed = 255;
@@ -210,6 +212,33 @@ static Reason try_slurm_job(const BackendSettings& settings) {
   });
 }
 
+// The trial job reports a Slurm that does not answer.
+static std::vector<Reason> warnings_of_lending(const BackendSettings& settings) {
+  if (!settings.loan_in) return {};
+  auto own = settings.own.of<SlurmSettings>();
+  find_commands(own);
+  const SlurmCommands commands(own, settings.state_folder, settings.site);
+  const auto nodes = run_now(commands.nodes(!settings.pools.empty()));
+  if (!nodes.ok()) return {};
+  slurm::LendingCluster cluster{.preemption = slurm::parse_preemption(run_now(commands.configuration()).out),
+                                .partitions = run_now(commands.partitions()).out,
+                                .poll_max = own.poll_max};
+  if (cluster.preemption.is_by_qos) cluster.qos = run_now(commands.preemption_of_qos()).out;
+  std::vector<Reason> warnings;
+  const auto pools = see_pools(settings.pools, slurm::parse_nodes(nodes.out), own);
+  for (const auto& pool : pools.partitions) {
+    const auto loan = settings.loan_in(pool.pool);
+    if (!loan.exists()) continue;
+    const auto added = slurm::lend_options(own.lend_arguments, pool.pool);
+    auto options = commands.policy({PoolAccess::any_guest});
+    options.insert(options.begin(), "--partition=" + pool.partition);
+    options.insert(options.end(), added.begin(), added.end());
+    for (auto& each : slurm::lending_warnings(cluster, pool.pool, loan, options, !added.empty()))
+      warnings.push_back(std::move(each));
+  }
+  return warnings;
+}
+
 static BackendTraits slurm_traits(const OwnSettings& settings) {
   const auto& own = settings.of<SlurmSettings>();
   return {.runs_on_other_machines = true,
@@ -226,6 +255,7 @@ BackendKind slurm_backend() {
           .keys = slurm_keys(),
           .traits = slurm_traits,
           .set_up_new_site = [](OwnSettings& own) { own.of<SandboxSettings>().enabled = true; },
+          .batch_warnings = warnings_of_lending,
           .try_job = try_slurm_job,
           .make = make_slurm_backend};
 }

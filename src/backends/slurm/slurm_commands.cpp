@@ -190,6 +190,11 @@ Command SlurmCommands::default_qos(const std::string& cluster, const std::string
                   "format=user,account,partition,defaultqos,qos"});
 }
 
+Command SlurmCommands::preemption_of_qos() const {
+  return command(
+      {"sacctmgr", "--noheader", "--parsable2", "show", "qos", "format=name,gracetime,preemptexempttime,preempt"});
+}
+
 Command SlurmCommands::jobs() const {
   return command({"squeue", "--all", "--local", "--noheader", "--states=all", "-O", slurm::job_columns()});
 }
@@ -291,6 +296,9 @@ Command SlurmCommands::submit(const StartRun& run, const SlurmPool& pool, const 
   if (for_person && passed.account) words.push_back("--account=" + *passed.account);
   if (for_person && passed.qos) words.push_back("--qos=" + *passed.qos);
   for (auto& word : policy(run.origin, for_person)) words.push_back(std::move(word));
+  if (run.loan.exists()) {
+    for (auto& word : slurm::lend_options(settings_.lend_arguments, pool.pool)) words.push_back(std::move(word));
+  }
   auto made = command(std::move(words));
   if (by) {
     made = run_by(by->user, std::move(made));

@@ -43,6 +43,7 @@ class SlurmCommands {
   // `users`: "ana,nobody".
   Command associations(const std::string& users) const;
   Command default_qos(const std::string& cluster, const std::string& users) const;
+  Command preemption_of_qos() const;
   Command accounted(const std::vector<std::uint64_t>& ids) const;
   // `script_folder`: the run's control folder.
   Command submit(const StartRun& run, const SlurmPool& pool, const PassedOptions& passed, const std::string& shim,

@@ -202,9 +202,12 @@ void SlurmSupervisor::settle(const RunKey& key, SlurmRun& run, RunStatus status,
     if (!pulse || static_cast<std::uint64_t>(pulse->batch_job) != job->id) continue;
     verdict.state = slurm::base_state(job->state);
     verdict.start_s = job->start_s;
+    verdict.preempted_s = job->preempted_s;
+    verdict.used_s = job->used_s;
   }
   const bool is_asked = run.stop != StopRequest::by_hand;
   if (verdict.state == "CANCELLED" && !is_asked && !run.asked_up_since) return ask_up_since(key, run);
+  if (lines.empty() && may_have_missed_notice(key)) verdict.state = "PREEMPTED";
   settle_status(status, verdict);
   if (is_asked && status.ending == RunEnding::wrapper_killed) {
     status.ending = ending_for(run.stop);

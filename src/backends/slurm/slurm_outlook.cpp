@@ -1,7 +1,9 @@
 // What Slurm says of its load and of when something would start, for the planner.
 #include <algorithm>
 
+#include "messages/preemption.hpp"
 #include "src/backends/slurm/slurm_supervisor.hpp"
+#include "src/backends/slurm/waiting_owners.hpp"
 
 namespace hansa {
 namespace {
@@ -41,6 +43,11 @@ void SlurmSupervisor::report_load() {
   clock_.update(boottime_us(), wall_ms());
   state_.now_s = wall_ms() / 1'000;
   auto report = load_of(pools_, state_, own_, ours, clock_);
+  add_waiting_owners(pools_, state_, own_, preemption().is_on, report);
+  for (const auto& job : state_.jobs) {
+    const auto run = job.state == "SUSPENDED" ? run_of_slurm_job(job.name) : std::nullopt;
+    if (run && runs_.contains(*run)) report.troubles[*run] = to_text(Reason(ReasonCode::slurm_suspended));
+  }
   report.access = access_.of_pools(pools_, settings_.site);
   for (const auto& [key, run] : runs_) {
     if (run.submission && !run.failure.empty())

@@ -88,6 +88,7 @@ void discover(SlurmPools& out, const std::vector<slurm::Node>& nodes, const Slur
       partitions.insert(node.partition_is_default ? partitions.begin() : partitions.end(), node.partition);
   }
   for (const auto& partition : partitions) {
+    if (slurm::is_for_lent_jobs(settings.lend_arguments, partition)) continue;
     const auto kinds = kinds_in(partition, nodes);
     std::size_t number = 0;
     for (const auto& [kind, members] : kinds) {

@@ -3,7 +3,9 @@
 #include <signal.h>
 
 #include <algorithm>
+#include <utility>
 
+#include "src/backends/shared/run/notice.hpp"
 #include "src/backends/wrapper/user_wrapper.hpp"
 
 namespace hansa {
@@ -63,9 +65,6 @@ static bool was_ended_by_slurm(RunStatus& status, const SlurmVerdict& verdict) {
   } else if (state == "CANCELLED") {
     status.ending = RunEnding::stopped;
     status.reason = ReasonCode::slurm_cancelled;
-  } else if (state == "PREEMPTED") {
-    status.ending = RunEnding::machine_restarted;
-    status.reason = ReasonCode::slurm_preempted;
   } else if (state == "NODE_FAIL" || state == "BOOT_FAIL") {
     status.ending = RunEnding::machine_restarted;
     status.reason = {ReasonCode::slurm_node_failed, {{"state", state}}};
@@ -75,9 +74,20 @@ static bool was_ended_by_slurm(RunStatus& status, const SlurmVerdict& verdict) {
   return true;
 }
 
+// A job can stop and continue its wrapper itself, and a wrapper that was killed has counted nothing.
+static void take_off_suspensions(RunStatus& status, const SlurmVerdict& verdict) {
+  if (!verdict.used_s || (status.suspended_us == 0 && status.ending != RunEnding::wrapper_killed)) return;
+  const auto used_us = std::max<std::int64_t>(1, *verdict.used_s) * 1'000'000;
+  status.elapsed_us = std::min(used_us, std::min(used_us, status.elapsed_us) + std::exchange(status.suspended_us, 0));
+}
+
 void settle_status(RunStatus& status, const SlurmVerdict& verdict) {
   const auto state = verdict.state, log = verdict.log;
   status.unsettled = false;
+  take_off_suspensions(status, verdict);
+  // A job that ends within its GraceTime is COMPLETED or FAILED to Slurm.
+  if ((verdict.preempted_s > 0 || state == "PREEMPTED") && status.ending != RunEnding::time_limit)
+    return end_by_notice(status, verdict.preempted_s * 1'000, ReasonCode::slurm_preempted);
   const bool killed = status.signal == SIGKILL || status.code == 128 + SIGKILL ||  // the second from a shell
                       status.ending == RunEnding::wrapper_killed;
   const bool untold = status.ending == RunEnding::told_to_end || status.ending == RunEnding::wrapper_killed;

@@ -77,6 +77,8 @@ struct SlurmRun {
 
   StopRequest stop = StopRequest::by_hand;  // asked of it; by_hand: nothing was
   Instant stop_since{}, stop_said{};
+  enum class Notice : std::uint8_t { none, due, said };  // to its wrapper and its steps
+  Notice notice = Notice::none;
   bool forget = false;
   bool is_guest = false;  // the daemon's socket refuses the processes of its jobs
 };
@@ -87,6 +89,8 @@ struct SlurmVerdict {
   std::string_view log{};                  // its own lines in the run's batch log
   std::int64_t start_s = 0;                // when it last started the job, since 1970; 0: not known
   std::optional<std::int64_t> up_since_s;  // its controller, if that was asked
+  std::int64_t preempted_s = 0;            // as in slurm::Job
+  std::optional<std::int64_t> used_s = {};
 };
 // What that means for a run that its wrapper could not tell the end of.
 void settle_status(RunStatus& status, const SlurmVerdict& verdict);

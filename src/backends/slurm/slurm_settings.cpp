@@ -68,6 +68,12 @@ std::vector<BackendKey> slurm_policy_keys() {
        BackendKey::List{&SlurmSettings::origin_arguments,
                         {ReasonCode::allows_list, {{"example", "[\"* --qos=low\", \"taihu --account=friends\"]"}}},
                         is_origin_line}},
+      {"slurm", "lend_arguments",
+       "More options of sbatch for lent jobs, such as a partition or QOS that Slurm preempts. After a pool's name they "
+       "hold for that pool alone.",
+       BackendKey::List{&SlurmSettings::lend_arguments,
+                        {ReasonCode::allows_list, {{"example", R"(["--qos=low", "a100 --partition=low"])"}}},
+                        [](std::string_view text) { return is_sbatch_option(text) || is_origin_line(text); }}},
       {"slurm", "guard_sockets",
        "The daemon's socket refuses the processes of guests, and a run's socket answers only that run's processes.",
        BackendKey::Switch{&SlurmSettings::guard_sockets}},

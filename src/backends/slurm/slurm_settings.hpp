@@ -9,6 +9,7 @@
 
 #include "hansa/types/time.hpp"
 #include "src/backends/shared/backend_key.hpp"
+#include "src/backends/slurm/preemption.hpp"
 
 namespace hansa {
 
@@ -21,6 +22,7 @@ struct SlurmSettings {
   std::string account, qos, reservation;
   std::vector<std::string> arguments;         // of every sbatch
   std::vector<std::string> origin_arguments;  // "wujiang --account=guests": of the jobs of one origin; "*": of guests
+  std::vector<std::string> lend_arguments;    // of lent jobs: "--qos=low", or "a100 --partition=low" in one pool
   Duration poll_min = std::chrono::seconds(1);
   Duration poll_max = std::chrono::seconds(10);
   Duration command_time = std::chrono::seconds(30);  // what takes longer is ended and asked again
@@ -35,6 +37,7 @@ struct SlurmSettings {
   std::map<std::string, std::string> programs = {};  // where the backend found each command when it started
   std::string local_shim = {};                       // the wrapper that starts sbatch, where that runs
   std::string propagated = "ALL";                    // the limits that jobs of this cluster inherit without --propagate
+  slurm::Preemption preemption = {};
 
   bool operator==(const SlurmSettings&) const = default;
 };

@@ -6,6 +6,7 @@
 #include <charconv>
 #include <utility>
 
+#include "messages/preemption.hpp"
 #include "src/backends/shared/environment/accelerators.hpp"
 #include "src/backends/shared/environment/slurm_environment.hpp"
 #include "src/backends/shared/run/process_origin.hpp"
@@ -146,6 +147,7 @@ void SlurmSupervisor::start_untouched(const StartRun& command) {
 
 Status SlurmSupervisor::prepare(const StartRun& command) {
   if (!abilities().offers(command.network)) return refusal(ReasonCode::network_not_available);
+  if (command.under_lease && preemption().suspends) return refusal(ReasonCode::slurm_keeps_no_lease);
   const bool has_own_steps = is_sandboxed(settings_, command);
   if (abilities().guards_cluster && !has_own_steps && !command.rights.may_use_cluster)
     return refusal(ReasonCode::cluster_not_allowed);
@@ -164,6 +166,7 @@ Status SlurmSupervisor::prepare(const StartRun& command) {
   const bool is_guest = own_.guard_sockets && command.is_guest_at(settings_.site);
   spec->isolation = {.is_guest = is_guest, .shares_socket = !own_.guard_sockets};
   describe_sandbox(settings_, command, *spec);
+  spec->may_be_preempted = preemption().is_on;
   spec->pulse_us = own_.pulse.count();
   spec->where = command.allocation.pool;
   if (is_bounded(command)) guest_room_.bound(command, *spec);

@@ -261,7 +261,9 @@ void SlurmSupervisor::look_at_claimed(const RunKey& key, SlurmRun& run, const Sl
   for (const auto* job : lines) {
     if (run.id == 0 && job->phase() == slurm::JobPhase::on_nodes) run.id = job->id;  // after a restart
     if (job->phase() == slurm::JobPhase::waiting && job->id != holder) unwanted_.insert({job->id, key});
+    if (job->id == holder && job->state == "RUNNING") hear_preemption(key, run, *job);
   }
+  say_notice(key, run);
   if (run.stop != StopRequest::by_hand) say_stop(key, run);
   if (!slurm_runs_it(lines)) look_at_orphan(key, run, sight, lines);
 }

@@ -81,6 +81,14 @@ class SlurmSupervisor final : public ShimBackend {
   void settle(const RunKey& key, SlurmRun& run, RunStatus status, const Lines& lines);
   SlurmSight see(const RunKey& run) const;
 
+  // slurm_notices.cpp
+  void pass_notice_on(const RunKey& run) override;
+  void hear_preemption(const RunKey& key, SlurmRun& run, const slurm::Job& job);
+  void say_notice(const RunKey& key, SlurmRun& run);
+  void give_steps_notice(const RunKey& key, std::uint64_t id);
+  bool may_have_missed_notice(const RunKey& key) const;
+  slurm::Preemption preemption() const;
+
   // slurm_steps.cpp. From another thread: what a command about the run's job in Slurm prints.
   Result<std::string> ask_about(const RunKey& run, std::function<Command(std::uint64_t id)> command);
   Status signal_in_slurm(const RunKey& run, const RunSignal& signal);

@@ -41,17 +41,6 @@ void read_node_gres(std::string_view text, Node& node) {
   }
 }
 
-// More than any cluster has; what names more is cut.
-// "1-12:00:00", "1:00:00", "30:00"; 0 for "n/a" and "infinite".
-std::int64_t parse_span_s(std::string_view text) {
-  const auto dash = text.find('-');
-  const auto days = dash == text.npos ? 0 : number<std::uint32_t>(text.substr(0, dash));
-  std::uint32_t span = 0;
-  for (const auto part : split(text.substr(dash == text.npos ? 0 : dash + 1), ':'))
-    span = span * 60 + number<std::uint32_t>(part);
-  return std::int64_t{std::min(days, 36'500u)} * 86'400 + span;
-}
-
 std::vector<std::string> strings(const std::vector<std::string_view>& views) {
   return {views.begin(), views.end()};
 }
@@ -92,6 +81,15 @@ std::optional<std::int64_t> parse_utc(std::string_view time) {
   const char* end = ::strptime(text.c_str(), "%Y-%m-%dT%H:%M:%S", &parts);
   if (end == nullptr) return std::nullopt;
   return ::timegm(&parts);
+}
+
+std::int64_t parse_span_s(std::string_view text) {
+  const auto dash = text.find('-');
+  const auto days = dash == text.npos ? 0 : number<std::uint32_t>(text.substr(0, dash));
+  std::uint32_t span = 0;
+  for (const auto part : split(text.substr(dash == text.npos ? 0 : dash + 1), ':'))
+    span = span * 60 + number<std::uint32_t>(part);
+  return std::int64_t{std::min(days, 36'500u)} * 86'400 + span;
 }
 
 std::uint64_t parse_memory_mib(std::string_view text) {
@@ -141,10 +139,11 @@ std::optional<std::int64_t> parse_up_since(std::string_view text) {
 
 // --- squeue ---------------------------------------------------------------------------------------------------------
 
-// Width 0: neither padded nor cut.
+// Width 0: neither padded nor cut. Columns that belong together share a cell.
 std::string job_columns() {
-  return "JobID:0|,State:0|,Partition:0|,NumNodes:0|,NumCPUs:0|,StartTime:0|,EndTime:0|,MinMemory:0|,"
-         "tres-alloc:0|,tres-per-node:0|,tres-per-job:0|,NodeList:0|,Reason:0|,Name:0|";
+  return "JobID:0|,State:0|,Partition:0|,NumNodes:0|,NumCPUs:0|,StartTime:0|,EndTime:0;,PreemptTime:0;,TimeUsed:0|,"
+         "MinMemory:0;,OverSubscribe:0;,ReqNodes:0;,Reservation:0|,"
+         "tres-alloc:0|,tres-per-node:0|,tres-per-job:0|,NodeList:0|,Reason:0|,Name:0|,Feature:0|";
 }
 
 JobPhase Job::phase() const {
@@ -158,6 +157,21 @@ JobPhase Job::phase() const {
   return JobPhase::on_nodes;
 }
 
+static void read_job_wishes(const std::vector<std::string_view>& in, Job& job) {
+  if (const auto wishes = split(in[7], ';'); wishes.size() >= 4) {
+    job.is_exclusive = wishes[1] == "NO";
+    job.wanted_nodes = hosts_in(wishes[2]);
+    job.has_reservation = !is_one_of(wishes[3], {"", "(null)"});
+  }
+  if (in.size() == 16 && in[14] != "(null)") job.features = in[14];
+  for (const auto tres : {in[9], in[10]}) {
+    for (auto item : split_items(tres)) {
+      if (item.starts_with("gres:") || item.starts_with("gres/")) item.remove_prefix(5);
+      if (const auto gres = parse_gres(item); is_accelerator(gres.name) && !gres.type.empty()) job.model = gres.type;
+    }
+  }
+}
+
 static Job read_job(const std::vector<std::string_view>& in) {
   Job job;
   job.id = number<std::uint64_t>(in[0]);
@@ -167,6 +181,11 @@ static Job read_job(const std::vector<std::string_view>& in) {
   job.cpus = number<std::uint32_t>(in[4]);
   job.start_s = parse_utc(in[5]).value_or(0);
   job.end_s = parse_utc(in[6]).value_or(0);
+  if (const auto times = split(in[6], ';'); times.size() == 3) {
+    job.preempted_s = parse_utc(times[1]).value_or(0);
+    if (times[2].find(':') != std::string_view::npos) job.used_s = parse_span_s(times[2]);
+  }
+  if (job.state == "PENDING") read_job_wishes(in, job);
   job.nodes = hosts_in(in[11]);
   if (!job.nodes.empty()) job.node_count = static_cast<std::uint32_t>(job.nodes.size());
   job.reason = in[12];

@@ -36,6 +36,14 @@ struct Job {
   std::int64_t end_s = 0;
   std::string reason;
   std::string name;
+  std::int64_t preempted_s = 0;             // when its GraceTime began; 0: it did not
+  std::optional<std::int64_t> used_s = {};  // without suspensions
+  // What it asks for, beside its size.
+  std::vector<std::string> wanted_nodes = {};
+  std::string features = {};  // "a&b"; empty also for one with '|'
+  std::string model = {};     // of its accelerators; empty: any
+  bool is_exclusive = false;
+  bool has_reservation = false;
 
   JobPhase phase() const;
 };
@@ -107,6 +115,7 @@ std::optional<std::int64_t> parse_test_only(std::string_view text);
 // Of a field that holds a host list; none when Slurm has left it unset, or it is malformed.
 std::vector<std::string> hosts_in(std::string_view list);
 std::optional<std::int64_t> parse_utc(std::string_view time);  // "2026-11-23T15:10:31"
+std::int64_t parse_span_s(std::string_view text);              // "1-12:00:00", "30:00"; 0 for "n/a" and "infinite"
 std::uint64_t parse_memory_mib(std::string_view text);         // "16G", "1.50T", "4000M"; without a unit, MiB
 // Accelerators in "cpu=8,mem=16G,gres/gpu=2,gres/gpu:a100=2", "gres:gpu:a100:2" and their like.
 std::uint32_t count_accelerators(std::string_view tres);

@@ -3,7 +3,7 @@ hansa_library(hansa_shim_core
   SOURCES limits/folder_copy.cpp limits/guest_disk.cpp limits/limit_watch.cpp limits/loop_file.cpp
     batch_script.cpp exec_as.cpp folder_streams.cpp job_launch.cpp root/private_view.cpp remains.cpp remnants.cpp
     run_cgroups.cpp run_guard.cpp run_socket.cpp steps.cpp user_wrapper.cpp wrapper.cpp
-    guest_init.cpp job_folders.cpp root/job_view.cpp namespaces.cpp outbound_network.cpp
+    guest_init.cpp job_notice.cpp job_folders.cpp root/job_view.cpp namespaces.cpp outbound_network.cpp
     root/cdi_devices.cpp root/cdi_spec.cpp root/job_root.cpp root/mount_tree.cpp root/mount_trial.cpp mounted_steps.cpp root/new_root.cpp
     image/image_layer.cpp image/root_inside.cpp image/setup_step.cpp
     sandbox/call_filter.cpp sandbox/guest_devices.cpp sandbox/guest_routes.cpp sandbox/sandbox_trial.cpp

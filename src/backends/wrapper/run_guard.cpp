@@ -8,8 +8,10 @@
 
 #include <algorithm>
 #include <array>
+#include <utility>
 
 #include "src/backends/shared/run/boot_timer.hpp"
+#include "src/backends/shared/run/notice.hpp"
 #include "src/backends/shared/run/short_tmp.hpp"
 #include "src/backends/shared/run/sign_of_life.hpp"
 #include "src/backends/shared/run/start_claim.hpp"
@@ -26,7 +28,7 @@ static constexpr std::int64_t kill_again_us = 1'000'000;
 static sigset_t watched_signals() {
   sigset_t signals;
   ::sigemptyset(&signals);
-  for (const int signal : {SIGCHLD, stop_signal, wake_signal, SIGTERM}) ::sigaddset(&signals, signal);
+  for (const int signal : {SIGCHLD, stop_signal, wake_signal, SIGTERM, SIGTSTP, SIGCONT}) ::sigaddset(&signals, signal);
   return signals;
 }
 
@@ -63,6 +65,40 @@ void RunGuard::look_for_stop(RunStatus& status) {
   begin_ending(ending_for(*request), status);
 }
 
+void RunGuard::look_for_notice(RunStatus& status) {
+  if (notice_ || ending_ || leader_ == 0) return;
+  if (const auto notice = read_notice(control_))
+    give_notice(notice->left_ms(wall_ms(), spec_.pulse_us / 1'000) * 1'000, status);
+}
+
+void RunGuard::give_notice(std::int64_t left_us, RunStatus& status) {
+  status.noticed_ms = wall_ms();
+  kill_at_ = boottime_us() + left_us;
+  notice_.emplace(spec_, marks(), leader_, status.noticed_ms + left_us / 1'000);
+}
+
+void RunGuard::on_term(RunStatus& status) {
+  if (spec_.term_notice_us > 0 && leader_ != 0) {
+    if (!notice_) give_notice(spec_.term_notice_us, status);
+    return;
+  }
+  status.reason = ReasonCode::wrapper_terminated;
+  begin_ending(spec_.pulse_us > 0 ? RunEnding::told_to_end : RunEnding::machine_restarted, status);
+}
+
+// Slurm suspends by TSTP and then STOP, which may come before the first is read. It also sends CONT before a TERM.
+void RunGuard::on_continued(RunStatus& status) {
+  const auto now = boottime_us();
+  const bool was_stopped = now - awake_at_ > std::int64_t{sign_of_life_every_ms} * 2'000;
+  const auto since = std::min(std::exchange(suspended_at_, never), was_stopped ? awake_at_ : now);
+  if (spec_.pulse_us == 0 || leader_ == 0) return;
+  awake_at_ = now;
+  status.suspended_us += now - since;
+  for (auto* at : {&limit_at_, &warn_at_}) {
+    if (*at != never) *at += now - since;
+  }
+}
+
 bool RunGuard::must_not_start(RunStatus& status) {
   if (spec_.pulse_us > 0) look_for_stop(status);
   on_signals(status);
@@ -79,7 +115,7 @@ void RunGuard::arm(std::int64_t at) const {
 
 std::int64_t RunGuard::next_deadline() const {
   if (ending_) return std::min({kill_at_, lease_kill_at_, pulse_at_});
-  return std::min({warn_at_, limit_at_, lease_term_at_, pulse_at_});
+  return std::min({warn_at_, limit_at_, lease_term_at_, pulse_at_, kill_at_});
 }
 
 bool RunGuard::leader_has_ended() const {
@@ -87,17 +123,26 @@ bool RunGuard::leader_has_ended() const {
   return ::waitid(P_PID, static_cast<id_t>(leader_), &info, WEXITED | WNOHANG | WNOWAIT) == 0 && info.si_pid != 0;
 }
 
-bool RunGuard::leader_died_of_term() const {
+bool RunGuard::leader_died_of(int signal) const {
   siginfo_t info{};
   return ::waitid(P_PID, static_cast<id_t>(leader_), &info, WEXITED | WNOHANG | WNOWAIT) == 0 &&
-         info.si_code != CLD_EXITED && info.si_status == SIGTERM;
+         info.si_code != CLD_EXITED && info.si_status == signal;
+}
+
+// A script without a trap dies of the notice's signal at once, while its program still saves its state.
+bool RunGuard::job_has_ended() const {
+  if (!leader_has_ended()) return false;
+  return !notice_ || ending_ || !leader_died_of(spec_.notice_signal) || !notice_->has_survivors();
+}
+
+RunMarks RunGuard::marks() const {
+  const auto facts = process_facts(::getpid());
+  const ProcessIdentity wrapper{.pid = ::getpid(), .start_ticks = facts ? facts->start_ticks : 0, .boot = boot_};
+  return {.run = spec_.run, .wrapper = wrapper, .cgroups = {}};
 }
 
 void RunGuard::signal_below(int signal, const std::function<bool(pid_t)>& is_wanted) const {
-  const auto facts = process_facts(::getpid());
-  const ProcessIdentity wrapper{.pid = ::getpid(), .start_ticks = facts ? facts->start_ticks : 0, .boot = boot_};
-  signal_some({.run = spec_.run, .wrapper = wrapper, .cgroups = {}}, signal,
-              [&](pid_t pid) { return pid != leader_ && is_wanted(pid); });
+  signal_some(marks(), signal, [&](pid_t pid) { return pid != leader_ && is_wanted(pid); });
 }
 
 void RunGuard::warn() {
@@ -129,7 +174,8 @@ void RunGuard::begin_ending(RunEnding why, RunStatus& status) {
   status.ending = why;
   ending_ = true;
   // A guest would go on filling the disk meanwhile.
-  kill_at_ = boottime_us() + (why == RunEnding::disk_limit && spec_.limits.apply() ? 0 : spec_.grace_us);
+  kill_at_ =
+      std::min(kill_at_, boottime_us() + (why == RunEnding::disk_limit && spec_.limits.apply() ? 0 : spec_.grace_us));
   if (leader_ == 0) return;
   ::kill(-leader_, SIGTERM);
   ::kill(-leader_, SIGCONT);  // a stopped process can't hear TERM
@@ -142,6 +188,9 @@ void RunGuard::on_signals(RunStatus& status) {
     if (bytes <= 0) return;
     for (std::size_t i = 0; i < static_cast<std::size_t>(bytes) / sizeof batch[0]; ++i) {
       if (batch[i].ssi_signo == wake_signal) pass_signals_on();
+      if (batch[i].ssi_signo == wake_signal) look_for_notice(status);
+      if (batch[i].ssi_signo == SIGTSTP) suspended_at_ = boottime_us();
+      if (batch[i].ssi_signo == SIGCONT) on_continued(status);
       if (ending_) continue;
       if (batch[i].ssi_signo == stop_signal && spec_.pulse_us > 0) look_for_stop(status);
       if (ending_) continue;
@@ -150,10 +199,7 @@ void RunGuard::on_signals(RunStatus& status) {
         status.reason = why_stopped(request);
         begin_ending(ending_for(request), status);
       }
-      if (batch[i].ssi_signo == SIGTERM) {
-        status.reason = ReasonCode::wrapper_terminated;
-        begin_ending(spec_.pulse_us > 0 ? RunEnding::told_to_end : RunEnding::machine_restarted, status);
-      }
+      if (batch[i].ssi_signo == SIGTERM) on_term(status);
     }
   }
 }
@@ -162,6 +208,7 @@ void RunGuard::on_time(std::int64_t now, RunStatus& status) {
   if (now >= pulse_at_) {
     show_pulse();
     look_for_stop(status);
+    look_for_notice(status);
     pass_signals_on();
   }
   if (spec_.under_lease) read_lease();
@@ -172,6 +219,7 @@ void RunGuard::on_time(std::int64_t now, RunStatus& status) {
   } else if (!ending_ && now >= limit_at_) {
     begin_ending(RunEnding::time_limit, status);
   }
+  if (now >= kill_at_) ending_ = true;  // the deadline of a notice
   if (ending_ && now >= std::min(kill_at_, lease_kill_at_)) {
     ::kill(-leader_, SIGKILL);
     kill_at_ = lease_kill_at_ = now + kill_again_us;
@@ -183,8 +231,9 @@ void RunGuard::watch(pid_t leader, std::int64_t started_us, RunSocket& socket, F
   leader_ = leader;
   if (spec_.time_limit_us > 0) limit_at_ = started_us + spec_.time_limit_us;
   if (spec_.time_limit_us > 0 && spec_.warn_signal > 0) warn_at_ = limit_at_ - spec_.warn_before_us;
+  awake_at_ = boottime_us();
   pass_signals_on();
-  while (!leader_has_ended()) {
+  while (!job_has_ended()) {
     arm(next_deadline());
     std::array<pollfd, 3> waits{{{.fd = signals_.get(), .events = POLLIN},
                                  {.fd = timer_.get(), .events = POLLIN},
@@ -194,7 +243,9 @@ void RunGuard::watch(pid_t leader, std::int64_t started_us, RunSocket& socket, F
            streams.empty()       ? sign_of_life_every_ms
            : streams.copy_some() ? 0
                                  : copy_every_ms);
+    const auto now = boottime_us();  // before the signals: a suspension since then has not moved the limit yet
     if (spec_.pulse_us == 0) give_sign_of_life(control_);
+    if (spec_.pulse_us == 0) look_for_notice(status);
     keep_tmp_link(spec_);
     if (waits[2].revents != 0) socket.accept();
     on_signals(status);
@@ -202,13 +253,14 @@ void RunGuard::watch(pid_t leader, std::int64_t started_us, RunSocket& socket, F
       limits.blame(status);
       begin_ending(status.ending, status);
     }
-    const auto now = boottime_us();
+    awake_at_ = std::max(awake_at_, now);
     if (now >= next_deadline()) on_time(now, status);
   }
   // A batch system, or systemd at the end of the machine's run, signals the job and its wrapper one after the other:
   // the job may have died of it first.
-  if (spec_.pulse_us > 0 || leader_died_of_term()) on_signals(status);
-  status.elapsed_us = boottime_us() - started_us;
+  if (spec_.pulse_us > 0 || leader_died_of(SIGTERM)) on_signals(status);
+  status.elapsed_us = boottime_us() - started_us - status.suspended_us;
+  if (notice_) end_by_notice(status, status.noticed_ms, {});
   limits.must_end(leader_);
 }
 

@@ -5,6 +5,8 @@
 // group, then KILL after the grace. All time is CLOCK_BOOTTIME. A lease is a promise that the run is dead by then, so
 // that TERM comes a grace and a margin before it; the lease file is read again before anything is done for it, because
 // it may have been extended since. Whether hansad runs makes no difference.
+// A notice gives the job a signal, and KILL at its deadline. The three reasons can still end it sooner.
+// Time in which a batch system suspends the job is not run time.
 // Under a batch system the daemon may be on another machine: then its word is a file, looked for at each beat of the
 // wrapper's pulse.
 #pragma once
@@ -14,12 +16,14 @@
 #include <cstdint>
 #include <functional>
 #include <limits>
+#include <optional>
 #include <string>
 
 #include "src/backends/shared/run/run_files.hpp"
 #include "src/backends/shared/run/run_signs.hpp"
 #include "src/backends/shared/run/run_spec.hpp"
 #include "src/backends/wrapper/folder_streams.hpp"
+#include "src/backends/wrapper/job_notice.hpp"
 #include "src/backends/wrapper/limits/limit_watch.hpp"
 #include "src/backends/wrapper/run_socket.hpp"
 
@@ -47,6 +51,11 @@ class RunGuard {
   void read_lease();
   void show_pulse();
   void look_for_stop(RunStatus& status);
+  void look_for_notice(RunStatus& status);
+  void give_notice(std::int64_t left_us, RunStatus& status);
+  void on_term(RunStatus& status);
+  void on_continued(RunStatus& status);
+  RunMarks marks() const;
   void arm(std::int64_t at) const;
   std::int64_t next_deadline() const;
   void on_signals(RunStatus& status);
@@ -56,7 +65,8 @@ class RunGuard {
   void pass_signals_on();
   void begin_ending(RunEnding why, RunStatus& status);
   bool leader_has_ended() const;
-  bool leader_died_of_term() const;
+  bool leader_died_of(int signal) const;
+  bool job_has_ended() const;
 
   int control_;
   const RunSpec& spec_;
@@ -69,6 +79,9 @@ class RunGuard {
   std::int64_t lease_term_at_ = never;
   std::int64_t lease_kill_at_ = never;
   std::int64_t kill_at_ = never;
+  std::optional<JobNotice> notice_;
+  std::int64_t awake_at_ = 0;
+  std::int64_t suspended_at_ = never;
   std::string boot_;
   Pulse pulse_;
   std::int64_t pulse_at_ = never;

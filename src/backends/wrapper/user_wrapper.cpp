@@ -59,7 +59,11 @@ bool accept_status(int control_folder) {
   const auto fields = read_users_file(control_folder, user_status_file, "unsettled");
   auto status = fields ? RunStatus::from_text(fields->text()) : std::nullopt;
   if (!status) return false;
-  status->elapsed_us = std::max(status->elapsed_us, least_elapsed_us(control_folder));
+  // Only Slurm can confirm a suspension, and only the daemon knows of a notice.
+  status->suspended_us = std::clamp<std::int64_t>(status->suspended_us, 0, INT64_MAX / 2);
+  status->unsettled = status->unsettled || status->suspended_us > 0;
+  status->noticed_ms = 0;
+  status->elapsed_us = std::max(status->elapsed_us, least_elapsed_us(control_folder) - status->suspended_us);
   return write_file_at(control_folder, "status", status->to_text(), 0600);
 }
 

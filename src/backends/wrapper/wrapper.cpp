@@ -130,7 +130,8 @@ void read_memory_kills(const RunSpec& spec, RunStatus& status) {
   status.reason = why;
 }
 
-bool is_unsettled(const RunStatus& status) {
+bool is_unsettled(const RunSpec& spec, const RunStatus& status) {
+  if (spec.may_be_preempted || status.suspended_us > 0) return true;
   const bool killed = status.ending == RunEnding::exited && (is_deadly(status, SIGKILL) || is_deadly(status, SIGTERM));
   return killed || status.ending == RunEnding::told_to_end || number_in_environment("SLURM_JOB_NUM_NODES") > 1;
 }
@@ -264,7 +265,7 @@ int run_wrapper(const char* control_path, int notify_fd, bool waits) {
   run_on_disk(control.get(), *spec, *refused, notify, status);
   if (spec->pulse_us > 0) {
     kill_steps(*spec, claim.wrapper);
-    status.unsettled = is_unsettled(status);
+    status.unsettled = is_unsettled(*spec, status);
   }
   remove_cgroups(spec->cgroups);
   remove_tmp_link(*spec);

@@ -21,6 +21,7 @@
 #include "src/os/fd.hpp"
 #include "src/os/nearest_existing.hpp"
 #include "src/scheduling/placement/registry.hpp"
+#include "src/scheduling/policy/matching.hpp"
 #include "src/templates/catalogue_file.hpp"
 
 namespace hansa {
@@ -54,6 +55,17 @@ Status check_writable(const std::string& key, std::filesystem::path folder) {
                  (is_squashed ? ", as on NFS with root_squash: use a local disk" : ""));
 }
 
+Loan most_promised(const std::vector<LendRule>& rules, const std::string& pool) {
+  Loan most;
+  for (const auto& rule : rules) {
+    if (!is_meant(rule.pools, pool)) continue;
+    most = {.by_time = true,
+            .notice = std::max(most.notice, rule.terms.loan.notice),
+            .least_run = std::max(most.least_run, rule.terms.loan.least_run)};
+  }
+  return most;
+}
+
 }  // namespace
 
 Reason verdict_of_trial(const SiteConfig& config) {
@@ -65,7 +77,10 @@ Reason verdict_of_trial(const SiteConfig& config) {
 std::vector<Reason> warnings_of_batch_system(const SiteConfig& config) {
   const auto* kind = find_backend(config.backend.kind);
   if (kind == nullptr || kind->batch_warnings == nullptr) return {};
-  return kind->batch_warnings(backend_settings(config, 0, nullptr));
+  auto settings = backend_settings(config, 0, nullptr);
+  if (const auto rules = load_policy(config.policy); rules && !rules->lend.empty())
+    settings.loan_in = std::bind_front(most_promised, rules->lend);
+  return kind->batch_warnings(settings);
 }
 
 std::vector<std::string> obstacles_to_start(const SiteConfig& config) {

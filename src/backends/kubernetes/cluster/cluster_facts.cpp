@@ -146,6 +146,8 @@ std::optional<PodFacts> pod_facts(const Json& pod, const std::string& namespace_
   const auto phase = string_at(pod, {"status", "phase"});
   PodFacts facts{.node = string_at(spec, {"nodeName"}),
                  .in_namespace = string_at(metadata, {"namespace"}) == namespace_name};
+  // The room that a pod has made by preemption is not free.
+  if (facts.node.empty()) facts.node = string_at(pod, {"status", "nominatedNodeName"});
   if (phase == "Succeeded" || phase == "Failed" || (facts.node.empty() && !facts.in_namespace)) return {};
   facts.requests = pod_amounts(spec, "requests");
   facts.requests["pods"] = one_unit;

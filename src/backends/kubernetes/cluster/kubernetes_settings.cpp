@@ -136,6 +136,14 @@ std::vector<BackendKey> kubernetes_start_keys() {
        "Your word that the cluster enforces NetworkPolicies. The site then announces that each job has a separate "
        "network.",
        Key::Switch{&Kube::network_policies_enforced}},
+      {"kubernetes", "lend_priority_class",
+       "The PriorityClass of lent pods, low enough for the cluster's own pods to preempt them. Empty: that of the "
+       "other "
+       "pods.",
+       Key::Text{&Kube::lend_priority_class, ReasonCode::allows_name, is_claim_name}},
+      {"kubernetes", "lend_copy_s",
+       "How long after its notice a preempted lent pod may take to copy its checkpoint and files to the daemon.",
+       Key::Seconds{&Kube::lend_copy, 1, 86'400}},
       {"kubernetes", "start_timeout_s",
        "How long a known obstacle, such as a full quota or a missing image, may keep a run from starting.",
        Key::Seconds{&Kube::start_timeout, 1, 86'400}},

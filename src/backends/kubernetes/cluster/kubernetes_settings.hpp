@@ -28,6 +28,9 @@ struct KubernetesSettings {
   std::string volume_claim;        // holds the volumes of jobs; empty: each pod gets a copy
   std::string programs;            // holds ARCHITECTURE/hansa-pod and the like; empty: beside hansa-shim
 
+  std::string lend_priority_class;               // of lent pods; empty: as the others
+  Duration lend_copy = std::chrono::minutes(2);  // after the notice of a lent pod, for its files to reach the daemon
+
   bool network_policies_enforced = false;  // by the operator's word
 
   Duration start_timeout = std::chrono::seconds(120);  // how long a known obstacle may keep a run from starting

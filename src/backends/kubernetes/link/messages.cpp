@@ -67,6 +67,7 @@ std::string Orders::to_text() const {
   out.add("signals", signals);
   out.add("wants_results", wants_results);
   out.add("dismissed", dismissed);
+  out.add("notice", notice);
   out.add("checkpoint_round", checkpoint_round);
   return out.text();
 }
@@ -79,6 +80,7 @@ Orders Orders::from(const FieldText& in) {
                 .wants_results = in.number("wants_results") != 0,
                 .dismissed = in.number("dismissed") != 0,
                 .checkpoint_round = in.number("checkpoint_round")};
+  orders.notice = in.find("notice");
   if (!in.find("stop").empty()) orders.stop = static_cast<StopRequest>(in.number("stop"));
   return orders;
 }

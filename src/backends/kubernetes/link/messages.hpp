@@ -69,6 +69,7 @@ struct Orders {
   bool wants_results = false;
   bool dismissed = false;             // nothing more is wanted of this pod
   std::int64_t checkpoint_round = 0;  // to be answered by Purpose::unchanged; 0: none
+  std::string notice = {};            // the whole file (notice.hpp)
 
   std::string to_text() const;
   static Orders from(const FieldText& in);

@@ -9,6 +9,7 @@
 
 #include "src/backends/kubernetes/pod/pod_programs.hpp"
 #include "src/backends/kubernetes/pod/view_files.hpp"
+#include "src/backends/shared/run/notice.hpp"
 #include "src/backends/shared/run/run_signs.hpp"
 #include "src/backends/shared/run/start_claim.hpp"
 #include "src/os/step_log.hpp"
@@ -154,9 +155,10 @@ void Agent::obey(const Orders& orders) {
   if (orders_.lease_until_us != before.lease_until_us)
     write_lease(control_.get(), {.until_us = orders_.lease_until_us, .boot = read_boot_id()});
   if (orders.signals != before.signals) write_file_at(control_.get(), "signals", orders.signals, 0600);
+  if (orders.notice != before.notice) write_file_at(control_.get(), notice_file, orders.notice, 0600);
   changed_.notify_all();
   if (report_.stage != PodStage::running) return;
-  if (orders.signals != before.signals) tell_init(word_of_signals);
+  if (orders.signals != before.signals || orders.notice != before.notice) tell_init(word_of_signals);
   if (orders.stop && !before.stop) tell_init(static_cast<char>(first_stop + static_cast<int>(*orders.stop)));
 }
 

@@ -37,7 +37,7 @@ void link_commands() {
 void make_task_server(RunSpec& spec) {
   spec.script.clear();
   spec.arguments = {in_pod::pod_program, "--serve-tasks"};
-  spec.warn_signal = 0;
+  spec.warn_signal = spec.notice_signal = 0;
   if (spec.time_limit_us > 0) spec.time_limit_us += other_pods_outlast_us;
 }
 
@@ -116,7 +116,8 @@ class JobInit {
 
   void terminate() {
     if (wrapper_ > 0) ::kill(wrapper_, SIGTERM);
-    dead_by_us_ = std::min(dead_by_us_, boottime_us() + (wrapper_ > 0 ? spec_.grace_us + ending_margin_us / 2 : 0));
+    const auto grace_us = std::max(spec_.grace_us, spec_.term_notice_us);
+    dead_by_us_ = std::min(dead_by_us_, boottime_us() + (wrapper_ > 0 ? grace_us + ending_margin_us / 2 : 0));
   }
 
   void start_wrapper() {

@@ -7,6 +7,7 @@
 #include "src/backends/shared/environment/allocation_text.hpp"
 #include "src/backends/shared/environment/slurm_environment.hpp"
 #include "src/backends/shared/run/batch_environment.hpp"
+#include "src/backends/shared/run/notice.hpp"
 #include "src/backends/shared/run/run_spec.hpp"
 #include "src/backends/shared/run/search_paths.hpp"
 #include "src/backends/shared/run/short_tmp.hpp"
@@ -28,7 +29,7 @@ static void drop_submitters_job(std::map<std::string, std::string>& out) {
   std::erase_if(out, [](const auto& variable) {
     const auto& name = variable.first;
     return name == export_variable || name == "HANSA_ARRAY_TASK_ID" || name == "HANSA_CHECKPOINT" ||
-           name == "HANSA_IMAGE" || name == "SLURM_STEP_ID" || name == "SLURM_STEPID" ||
+           name == "HANSA_NOTICE" || name == "HANSA_IMAGE" || name == "SLURM_STEP_ID" || name == "SLURM_STEPID" ||
            name.starts_with("HANSA_DATASET_") || name.starts_with("HANSA_SLURM_") || name.starts_with("HANSA_FOLDER") ||
            name.starts_with("HANSA_STEP") || name.starts_with("HANSA_POD_") ||
            (name.starts_with("BASH_FUNC_") && (variable.second.find("/.commands/") != std::string::npos ||
@@ -102,6 +103,7 @@ static void add_workspace(const JobRequest& request, std::map<std::string, std::
 static void add_commands(const JobHome& home, const JobPlace& place, std::map<std::string, std::string>& out) {
   if (!place.socket.empty() && !out.contains("HANSA_URL")) out.emplace("HANSA_SOCKET", place.socket);
   if (!place.tmp_folder.empty()) out["HANSA_STEPS"] = place.tmp_folder + steps_file;
+  if (!place.tmp_folder.empty()) out["HANSA_NOTICE"] = place.tmp_folder + jobs_notice_file;
   if (home.has_folder()) out[home.is_remote ? "HANSA_FOLDER_REMOTE" : "HANSA_FOLDER"] = home.folder;
   out.erase("HANSA_MOUNTS");
   for (const auto& mount : home.mounts) out["HANSA_MOUNTS"] += mount.path + ",";

@@ -78,6 +78,9 @@ std::string RunSpec::to_text() const {
   out.add("warn_signal", warn_signal);
   out.add("warn_before_us", warn_before_us);
   out.add("warns_script", warns_script);
+  out.add("notice_signal", notice_signal);
+  out.add("term_notice_us", term_notice_us);
+  out.add("may_be_preempted", may_be_preempted);
   out.add("under_lease", under_lease);
   out.add("scope", scope);
   for (const auto& plan : cgroups) add_cgroup(out, plan);
@@ -87,6 +90,7 @@ std::string RunSpec::to_text() const {
   for (const auto& name : inherited) out.add("inherited", name);
   for (const auto& name : accelerator_variables) out.add("accelerator_variable", name);
   for (const auto& each : without_accelerators) out.add("without_accelerators", each);
+  out.add("is_lent", is_lent);
   out.add("units", units);
   out.add("units_per_node", units_per_node);
   out.add("where", where);
@@ -155,6 +159,9 @@ std::optional<RunSpec> RunSpec::from_text(std::string text) {
   spec.warn_signal = static_cast<int>(in->number("warn_signal"));
   spec.warn_before_us = in->number("warn_before_us");
   spec.warns_script = in->number("warns_script") != 0;
+  spec.notice_signal = static_cast<int>(in->number("notice_signal"));
+  spec.term_notice_us = in->number("term_notice_us");
+  spec.may_be_preempted = in->number("may_be_preempted") != 0;
   spec.under_lease = in->number("under_lease") != 0;
   spec.scope = in->find("scope");
   spec.cgroups = read_cgroups(*in);
@@ -165,6 +172,7 @@ std::optional<RunSpec> RunSpec::from_text(std::string text) {
   spec.inherited = in->all("inherited");
   spec.accelerator_variables = in->all("accelerator_variable");
   spec.without_accelerators = in->all("without_accelerators");
+  spec.is_lent = in->number("is_lent") != 0;
   spec.units = in->number("units");
   spec.units_per_node = in->number("units_per_node");
   spec.where = in->find("where");
@@ -210,6 +218,8 @@ std::string RunStatus::to_text() const {
   add_reason(out, "reason", reason);
   out.add("where", where);
   out.add("nodes", nodes);
+  out.add("noticed_ms", noticed_ms);
+  out.add("suspended_us", suspended_us);
   out.add("unsettled", unsettled);
   return out.text();
 }
@@ -229,6 +239,8 @@ std::optional<RunStatus> RunStatus::from_text(std::string text) {
   status.reason = reason_in(*in, "reason");
   status.where = in->find("where");
   status.nodes = in->number("nodes");
+  status.noticed_ms = in->number("noticed_ms");
+  status.suspended_us = in->number("suspended_us");
   status.unsettled = in->number("unsettled") != 0;
   return status;
 }

@@ -54,6 +54,9 @@ struct RunSpec : RunView {
   int warn_signal = 0;  // 0: none
   std::int64_t warn_before_us = 0;
   bool warns_script = false;
+  int notice_signal = 0;            // at a notice (notice.hpp), to the same processes; 0: none
+  std::int64_t term_notice_us = 0;  // TERM to the wrapper is a notice of this length; 0: it ends the job
+  bool may_be_preempted = false;    // by the batch system, which alone knows that
   bool under_lease = false;
   std::string scope;  // the cgroup that systemd makes for the wrapper; empty: none
   // Under a batch system: how often the wrapper shows its pulse and looks whether it shall stop (0: not under one), the
@@ -64,6 +67,7 @@ struct RunSpec : RunView {
   std::vector<std::string> accelerator_variables;
   std::vector<std::string> without_accelerators;
   // Not for the wrapper: what the daemon needs for the outcome, also after a restart.
+  bool is_lent = false;
   std::int64_t units = 0;
   std::int64_t units_per_node = 0;  // of a run whose units follow the nodes that a batch system gives it
   std::string where;
@@ -118,6 +122,8 @@ struct RunStatus {
   // Under a batch system: only that knows why it ended (a kill from outside), or whether nothing of it is alive (on
   // other nodes). The daemon asks it and writes the status again.
   bool unsettled = false;
+  std::int64_t noticed_ms = 0;    // wall time; 0: it got no notice
+  std::int64_t suspended_us = 0;  // by the batch system; not part of `elapsed_us`
 
   std::string to_text() const;
   static std::optional<RunStatus> from_text(std::string text);

@@ -1,0 +1,42 @@
+// Whether a cluster preempts jobs, and whether that keeps the terms on which the site lends.
+#pragma once
+
+#include <cstdint>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "hansa/types/lending/loan.hpp"
+#include "hansa/types/reason.hpp"
+
+namespace hansa::slurm {
+
+// By default as it must be assumed of a cluster that has not answered yet.
+struct Preemption {
+  bool is_on = true;
+  bool suspends = false;
+  bool is_by_qos = false;
+  bool hides_jobs = false;  // PrivateData=jobs
+  std::int64_t exempt_s = 0;
+
+  bool operator==(const Preemption&) const = default;
+};
+// Of "scontrol show config".
+Preemption parse_preemption(std::string_view configuration);
+
+// What slurm.lend_arguments adds to sbatch for this pool.
+std::vector<std::string> lend_options(const std::vector<std::string>& lend_arguments, const std::string& pool);
+// Whether it names this partition. Firm jobs must stay out of it.
+bool is_for_lent_jobs(const std::vector<std::string>& lend_arguments, const std::string& partition);
+
+struct LendingCluster {
+  Preemption preemption;
+  std::string partitions = {};  // scontrol --oneliner show partition
+  std::string qos = {};         // sacctmgr: name|gracetime|preemptexempttime|preempt
+  Duration poll_max{0};
+};
+// `options`: of sbatch, for a lent job of this pool. `leaves_it_to_slurm`: slurm.lend_arguments has some for it.
+std::vector<Reason> lending_warnings(const LendingCluster& cluster, const std::string& pool, const Loan& loan,
+                                     const std::vector<std::string>& options, bool leaves_it_to_slurm);
+
+}  // namespace hansa::slurm

@@ -1,0 +1,68 @@
+#include "src/backends/wrapper/job_notice.hpp"
+
+#include <signal.h>
+#include <unistd.h>
+
+#include <algorithm>
+#include <cstdlib>
+#include <string>
+
+#include "src/backends/shared/run/notice.hpp"
+#include "src/backends/shared/run/process_handle.hpp"
+#include "src/os/replace_file.hpp"
+
+namespace hansa {
+namespace {
+
+// Not so the wrapper's helpers, and the tasks that a batch system starts and signals.
+bool descends_from_group(pid_t pid, pid_t group) {
+  for (; pid > 1; pid = process_facts(pid).value_or(ProcessFacts{}).parent) {
+    if (::getpgid(pid) == group) return true;
+  }
+  return false;
+}
+
+bool has_handler(pid_t pid, int signal) {
+  constexpr std::string_view key = "\nSigCgt:";
+  std::string status(small_file_bytes_max, '\0');
+  const Fd file(::open(("/proc/" + std::to_string(pid) + "/status").c_str(), O_RDONLY | O_CLOEXEC));
+  const auto at = ::read(file.get(), status.data(), status.size()) > 0 ? status.find(key) : std::string::npos;
+  return at != std::string::npos && (std::strtoull(&status[at + key.size()], nullptr, 16) >> (signal - 1) & 1) != 0;
+}
+
+// Slurm's srun answers TERM by killing its tasks, and passes other signals on a second time.
+void signal_unless_srun(const ProcessHandle& process, pid_t pid, int signal) {
+  if (!process.valid() || is_srun(pid)) return;
+  process.signal(signal);
+  process.signal(SIGCONT);
+}
+
+}  // namespace
+
+JobNotice::JobNotice(const RunSpec& spec, const RunMarks& marks, pid_t leader, std::int64_t deadline_ms) {
+  replace_file(spec.tmp_folder + jobs_notice_file, std::to_string(deadline_ms / 1'000) + "\n",
+               {.mode = 0644, .ignores_umask = true});
+  const int signal = spec.notice_signal;
+  if (signal <= 0) return;
+  for (const auto pid : processes_of(marks)) {
+    const auto facts = pid != leader && descends_from_group(pid, leader) ? process_facts(pid) : std::nullopt;
+    if (facts) processes_.push_back({.pid = pid, .start_ticks = facts->start_ticks, .boot = marks.wrapper.boot});
+  }
+  // A signal for the script's programs must not end the script. The leader comes first, or it would start the next one.
+  if (signal == SIGTERM || spec.warns_script || has_handler(leader, signal))
+    signal_unless_srun(ProcessHandle(leader), leader, signal);
+  if (spec.warns_script) {
+    if (is_srun(leader)) ::kill(leader, signal);
+    return;
+  }
+  for (const auto& each : processes_) signal_unless_srun(ProcessHandle(each), each.pid, signal);
+}
+
+bool JobNotice::has_survivors() const {
+  return std::any_of(processes_.begin(), processes_.end(), [](const ProcessIdentity& each) {
+    const auto facts = process_facts(each.pid);
+    return facts && facts->start_ticks == each.start_ticks && facts->state != 'Z' && facts->state != 'X';
+  });
+}
+
+}  // namespace hansa

@@ -1,0 +1,25 @@
+// JobNotice: how a job learns that it must leave, and which of its processes may use the time until then.
+#pragma once
+
+#include <sys/types.h>
+
+#include <cstdint>
+#include <vector>
+
+#include "src/backends/wrapper/remnants.hpp"
+
+namespace hansa {
+
+class JobNotice {
+ public:
+  // Writes $HANSA_NOTICE, then sends the signal.
+  JobNotice(const RunSpec& spec, const RunMarks& marks, pid_t leader, std::int64_t deadline_ms);
+
+  // Whether a process lives that the leader had started by then.
+  bool has_survivors() const;
+
+ private:
+  std::vector<ProcessIdentity> processes_;
+};
+
+}  // namespace hansa
