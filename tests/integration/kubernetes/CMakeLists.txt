@@ -13,7 +13,7 @@ kubernetes_test(up FIXTURES_SETUP ${cluster} up)
 kubernetes_test(down FIXTURES_CLEANUP ${cluster} down)
 kubernetes_test(backend_contract FIXTURES_REQUIRED ${cluster} run
   ${CMAKE_SOURCE_DIR}/tests/contract/backend/in_shards 3 $<TARGET_FILE:kubernetes_contract_test>)
-foreach(subject IN ITEMS setup plans jobs obstacles outages inside)
+foreach(subject IN ITEMS setup plans jobs obstacles lending outages inside)
   kubernetes_test(${subject} FIXTURES_REQUIRED ${cluster} run ${Python3_EXECUTABLE} ${CMAKE_CURRENT_SOURCE_DIR}/test_${subject}.py -v)
 endforeach()
 kubernetes_test(demo FIXTURES_REQUIRED ${cluster} run sh -c

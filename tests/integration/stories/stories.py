@@ -2,6 +2,7 @@
 import json
 import re
 import sys
+import time
 from decimal import Decimal
 from pathlib import Path
 
@@ -9,7 +10,7 @@ HERE = Path(__file__).resolve().parent
 sys.path += [str(HERE.parent / folder) for folder in ("federation", "slurm", "kubernetes")]
 from companies import PlatformSite  # noqa: E402
 from images import Image, closed_folder  # noqa: E402
-from paying_sites import charge_of, charges, must  # noqa: E402
+from paying_sites import charge_of, charges, must, set_policy  # noqa: E402
 from person import Person  # noqa: E402
 from sites import wait_until  # noqa: E402
 
@@ -136,6 +137,43 @@ class Stories(PlatformSite):
         self.wait(job, lambda: self.log(job).count("saved") == 2)
         self.me.shell(f"scontrol requeue {job}")
         self.assertEqual(sorted(self.output(job)[-4:]), ["shard0", "shard0", "shard1", "shard1"])
+
+    def lend(self, notice):
+        usual = Path(self.host.folder, "policy.toml").read_text()
+        self.addCleanup(set_policy, self.host, usual)
+        set_policy(self.host, f'{usual}[[lend]]\nprice_factor = 0.5\nnotice = "{notice}"\nleast_run = "0s"\n')
+
+    def states_of_runs(self, job):
+        self.wait(job, lambda: len(charges(self.home, job)) == 2)
+        return [each["state"] for each in sorted(charges(self.home, job), key=lambda each: each["started"])]
+
+    def test_the_owners_job_takes_lent_nodes_back_and_the_guest_goes_on_from_what_it_saved_at_the_notice(self):
+        self.lend("10m")
+        job = self.submit('[ -z "$HANSA_CHECKPOINT_FROM" ] || exec ls state\n'
+                          """srun sh -c 'trap "sleep 1; cp $HANSA_NOTICE state/shard$SLURM_PROCID; exit 0" TERM\n"""
+                          "[ -e $HANSA_NOTICE ] || echo training; while :; do sleep 0.2; done'; true",
+                          TWO_NODES + " --time 60 --reclaimable --checkpoint state")
+        self.wait(job, lambda: self.log(job).count("training") == 2)
+        own = self.host.submit("--sites", "taihu", "--partition", "cpu", "--nodes", "2", "--exclusive", "--image", self.image,
+                               "--wrap", "true")
+        self.host.wait_for(own, "COMPLETED")
+        self.assertEqual(self.output(job)[-2:], ["shard0", "shard1"])
+        self.assertEqual(self.states_of_runs(job), ["PREEMPTED", "COMPLETED"])
+
+    def test_a_job_that_outstays_its_notice_dies_at_the_deadline_without_a_daemon_and_goes_on_from_its_folder(self):
+        self.lend("5s")
+        job = self.submit("[ ! -e deadline ] || exec echo $(($(tail -n 1 alive) - $(cat deadline)))\n"
+                          "trap 'cp $HANSA_NOTICE deadline; echo heard' USR1; echo training\n"
+                          "while :; do date +%s >>alive; sleep 0.2; done", "--time 60 --reclaimable --signal B:USR1@1")
+        self.wait(job, lambda: "training" in self.log(job))
+        self.addCleanup(must, self.host, "reclaim", "cpu", "--end")
+        must(self.host, "reclaim", "cpu")
+        self.wait(job, lambda: self.log(job) != ["training"])
+        self.host.kill()
+        time.sleep(8)
+        self.host.start()
+        self.assertLessEqual(int(self.output(job)[-1]), 1)
+        self.assertEqual(self.states_of_runs(job), ["PREEMPTED", "COMPLETED"])
 
     def test_the_hosts_operator_cancels_a_guest_which_keeps_its_results_and_pays_nothing(self):
         job = self.submit("echo half >model; echo begun; exec sleep 600", "--requeue")
