@@ -6,6 +6,7 @@ from checks import CheckFailed
 from command import DemoError
 from image_job import genome_job, missing_tools
 from jobs import Jobs
+from lending import lend_and_take_back, write_rule
 from money import Money
 
 RUN_S = 600  # when to give up: jobs that compute take long on a busy machine
@@ -41,6 +42,7 @@ class Story:
         self.join_film(render)
         self.wait_for_all([job for job in self.jobs if job not in services])
         self.cancel_services(services)
+        lend_and_take_back(self)
         self.money.run_on_a_voucher()
         self.bring_home()
         self.money.settle()
@@ -48,6 +50,7 @@ class Story:
     def open_sites(self):
         self.watch.say("eight sites open and join by one line each; a ninth, gcl, is a stranger to them yet")
         self.federation.make()
+        write_rule(self.federation)
         self.federation.open([s.name for s in self.federation.sites.values() if not s.plan.opens_later], self.wait)
 
     def fill_sites(self):
