@@ -89,6 +89,8 @@ class Policy {
   }
   // Whether this user may open streams into their jobs here.
   virtual bool may_reach(const SiteName&, std::string_view) const { return false; }
+  // It has no other rule, so guests need not be counted, judged and audited one by one.
+  virtual bool rules_only_reach() const { return false; }
   // What a unit of this pool costs per hour when no rule says otherwise.
   virtual double price_of(const Pool& pool) const { return pool.price_per_unit_hour; }
   // What a platform's organisations pay here for a unit and hour, averaged over a run's start and length.

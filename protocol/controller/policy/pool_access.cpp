@@ -21,7 +21,7 @@ const PoolAccess::Closed* SitePolicy::closed_to(const SiteName& origin, const Jo
 
 const Policy& SitePolicy::rules() const {
   static const Policy defaults;
-  return policy_ ? *policy_ : defaults;
+  return whole_policy_ ? *whole_policy_ : defaults;
 }
 
 bool SitePolicy::denies_cluster(const SiteName& origin, const JobRequest& request) const {

@@ -32,6 +32,10 @@ PoolNames with_image(PoolNames names, const std::vector<Pool>& pools, const JobR
 
 }  // namespace
 
+static std::shared_ptr<const Policy> if_it_rules_jobs(const std::shared_ptr<const Policy>& policy) {
+  return policy && !policy->rules_only_reach() ? policy : nullptr;
+}
+
 SitePolicy::SitePolicy(SiteName self, std::string region, const Planner& planner, const Membership& membership,
                        const BackendAbilities& abilities, std::shared_ptr<const Policy> policy)
     : self_(std::move(self)),
@@ -39,10 +43,12 @@ SitePolicy::SitePolicy(SiteName self, std::string region, const Planner& planner
       planner_(planner),
       membership_(membership),
       abilities_(abilities),
-      policy_(std::move(policy)) {}
+      whole_policy_(std::move(policy)),
+      policy_(if_it_rules_jobs(whole_policy_)) {}
 
 void SitePolicy::exchange(std::shared_ptr<const Policy> policy) {
-  policy_ = std::move(policy);
+  whole_policy_ = std::move(policy);
+  policy_ = if_it_rules_jobs(whole_policy_);
   guests_ = {};
   lending_.has_begun |= rules().lends();
   shares_.set_policy(policy_);

@@ -118,7 +118,8 @@ class SitePolicy {
   const Planner& planner_;
   const Membership& membership_;
   const BackendAbilities& abilities_;
-  std::shared_ptr<const Policy> policy_;
+  std::shared_ptr<const Policy> whole_policy_;
+  std::shared_ptr<const Policy> policy_;  // the same, or null if it has only [reach]
   mutable FairShares shares_{self_, policy_};
   PoolAccess access_;
   Lending lending_{.has_begun = rules().lends(), .paused = {}};

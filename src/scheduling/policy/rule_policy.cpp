@@ -198,6 +198,12 @@ bool RulePolicy::may_reach(const SiteName& origin, std::string_view user) const 
   return is_among(rules_.reach_users) && !is_among(rules_.reach_except);
 }
 
+bool RulePolicy::rules_only_reach() const {
+  return rules_ == PolicyRules{.utc_offset_minutes = rules_.utc_offset_minutes,
+                               .reach_users = rules_.reach_users,
+                               .reach_except = rules_.reach_except};
+}
+
 // The cluster's network is more than `none` or `outbound` allow.
 GuestRights RulePolicy::rights_of(const SiteName& origin, std::string_view user) const {
   const auto is_among = [&](const auto& guests) {

@@ -23,6 +23,7 @@ class RulePolicy final : public Policy {
   double weight_of(ShareKind kind, std::string_view name) const override;
   std::string account_of(const SiteName& origin, std::string_view user) const override;
   bool may_reach(const SiteName& origin, std::string_view user) const override;
+  bool rules_only_reach() const override;
   GuestRights rights_of(const SiteName& origin, std::string_view user) const override;
   std::optional<GuestNetwork> network_of(const SiteName& origin, std::string_view user) const override;
   double price_of(const Pool& pool) const override;

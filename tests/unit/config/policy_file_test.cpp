@@ -33,6 +33,7 @@ TEST(PolicyFile, TheSampleAsItIsTakesInEverybody) {
   const auto rules = parse_policy(sample_policy(), "policy.toml");
   ASSERT_TRUE(rules.ok()) << rules.error().text;
   EXPECT_EQ(*rules, PolicyRules{.reach_users = {"*"}});
+  EXPECT_TRUE(make_policy(*rules)->rules_only_reach());
   EXPECT_TRUE(make_policy(*rules)->may_reach({"taihu"}, "ana"));
 }
 
