@@ -13,7 +13,7 @@
 #include <ctime>
 
 #include "src/backends/kubernetes/link/pod_layout.hpp"
-#include "src/backends/kubernetes/link/tcp.hpp"
+#include "src/backends/shared/channel/tcp.hpp"
 
 namespace {
 

@@ -10,7 +10,7 @@ PROCESS = r"\b(v?fork|fork_with|forkpty|posix_spawnp?|popen)\(|(std| )::(system|
 # Each name stands for a source and its header.
 START_THREADS = """
     src/audit/audit_log src/backends/fake/fake_backend src/backends/kubernetes/cluster/cluster_view
-    src/backends/kubernetes/link/channel src/backends/kubernetes/pod/agent src/backends/kubernetes/pod/agent_files
+    src/backends/shared/channel/channel src/backends/kubernetes/pod/agent src/backends/kubernetes/pod/agent_files
     src/backends/kubernetes/pod_link src/backends/kubernetes/pod_server src/backends/shared/disk/sweeper
     src/backends/shared/run/process_handle src/bin/hansa_top src/bundle/unpack src/client/files/bundle
     src/client/files/volume src/client/verbs/web src/enrolment/enrolment_server src/gateway/server src/home/call_relay

@@ -14,8 +14,8 @@
 #include <vector>
 
 #include "hansa/types/result.hpp"
-#include "src/backends/kubernetes/link/channel.hpp"
 #include "src/backends/kubernetes/shard_size.hpp"
+#include "src/backends/shared/channel/channel.hpp"
 
 namespace hansa::kubernetes {
 

@@ -12,8 +12,8 @@
 
 #include "hansa/types/result.hpp"
 #include "src/backends/kubernetes/checkpoint_shards.hpp"
-#include "src/backends/kubernetes/link/channel.hpp"
 #include "src/backends/kubernetes/link/messages.hpp"
+#include "src/backends/shared/channel/channel.hpp"
 
 namespace hansa::kubernetes {
 

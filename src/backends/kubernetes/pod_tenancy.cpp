@@ -1,7 +1,7 @@
 #include "src/backends/kubernetes/pod_tenancy.hpp"
 
 #include "src/backends/kubernetes/cluster/pod_marks.hpp"
-#include "src/backends/kubernetes/link/channel.hpp"
+#include "src/backends/shared/channel/channel.hpp"
 #include "src/backends/shared/environment/accelerators.hpp"
 
 namespace hansa::kubernetes {

@@ -17,3 +17,6 @@ hansa_library(hansa_runs LIGHT
     guests/guest_room.cpp guests/guest_shares.cpp guests/guest_trial.cpp
   LINKS hansa_types hansa_event_loop hansa_run_files hansa_step_log
   PRIVATE_LINKS hansa_bundle hansa_wire Threads::Threads)
+
+# Encrypted connections between the daemon and its pods or nodes.
+hansa_library(hansa_channel LIGHT SOURCES channel/channel.cpp LINKS hansa_run_files PRIVATE_LINKS sodium Threads::Threads)

@@ -7,7 +7,7 @@
 #include <sstream>
 
 #include "src/backends/kubernetes/cluster/yaml_json.hpp"
-#include "src/backends/kubernetes/link/tcp.hpp"
+#include "src/backends/shared/channel/tcp.hpp"
 
 namespace hansa::kubernetes {
 namespace {

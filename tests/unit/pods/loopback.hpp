@@ -4,7 +4,7 @@
 #include <future>
 #include <string>
 
-#include "src/backends/kubernetes/link/channel.hpp"
+#include "src/backends/shared/channel/channel.hpp"
 
 namespace hansa::kubernetes {
 

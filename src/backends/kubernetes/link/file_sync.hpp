@@ -13,7 +13,7 @@
 #include <vector>
 
 #include "hansa/types/result.hpp"
-#include "src/backends/kubernetes/link/channel.hpp"
+#include "src/backends/shared/channel/channel.hpp"
 
 namespace hansa::kubernetes {
 

@@ -10,9 +10,9 @@
 #include <set>
 #include <string>
 
-#include "src/backends/kubernetes/link/channel.hpp"
 #include "src/backends/kubernetes/link/messages.hpp"
 #include "src/backends/kubernetes/link/pod_layout.hpp"
+#include "src/backends/shared/channel/channel.hpp"
 #include "src/backends/shared/run/run_spec.hpp"
 #include "src/os/find_program.hpp"
 

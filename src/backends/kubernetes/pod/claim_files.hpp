@@ -4,7 +4,7 @@
 #include <string>
 
 #include "hansa/types/result.hpp"
-#include "src/backends/kubernetes/link/channel.hpp"
+#include "src/backends/shared/channel/channel.hpp"
 
 namespace hansa::kubernetes {
 

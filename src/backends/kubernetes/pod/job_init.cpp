@@ -10,9 +10,9 @@
 
 #include "src/backends/kubernetes/link/messages.hpp"
 #include "src/backends/kubernetes/link/pod_layout.hpp"
-#include "src/backends/kubernetes/link/tcp.hpp"
 #include "src/backends/kubernetes/pod/container_variables.hpp"
 #include "src/backends/kubernetes/pod/pod_programs.hpp"
+#include "src/backends/shared/channel/tcp.hpp"
 #include "src/backends/wrapper/root/job_root.hpp"
 #include "src/backends/wrapper/run_cgroups.hpp"
 #include "src/backends/wrapper/run_steps.hpp"

@@ -4,8 +4,8 @@
 #include <signal.h>
 #include <sys/signalfd.h>
 
-#include "src/backends/kubernetes/link/channel.hpp"
 #include "src/backends/kubernetes/link/pod_layout.hpp"
+#include "src/backends/shared/channel/channel.hpp"
 #include "src/os/find_program.hpp"
 
 namespace hansa::kubernetes {

@@ -1,4 +1,4 @@
-// TCP between the daemon and its pods. Addresses are numbers, "10.0.0.7:7702" or "[fd00::7]:7702": pods may lack DNS.
+// TCP between the daemon and its nodes. Addresses are numbers, "10.0.0.7:7702" or "[fd00::7]:7702": pods may lack DNS.
 // It needs nothing but libc, so that the loader stays small.
 #pragma once
 
@@ -13,7 +13,7 @@
 
 #include "src/os/fd.hpp"
 
-namespace hansa::kubernetes {
+namespace hansa {
 
 // The first byte of a connection to the daemon.
 inline constexpr char asks_for_program = 'P', opens_channel = 'C';
@@ -96,4 +96,4 @@ inline bool receive_exactly(int socket, void* bytes, std::size_t size) {
   return true;
 }
 
-}  // namespace hansa::kubernetes
+}  // namespace hansa

@@ -14,10 +14,10 @@
 #include <string>
 #include <string_view>
 
-#include "src/backends/kubernetes/link/tcp.hpp"
+#include "src/backends/shared/channel/tcp.hpp"
 #include "src/backends/shared/run/run_files.hpp"
 
-namespace hansa::kubernetes {
+namespace hansa {
 
 class Channel {
  public:
@@ -57,4 +57,4 @@ std::string derive_secret(std::string_view key, std::string_view purpose);
 // Passes the bytes of a socket through the channel and back, until the other side has no more to send.
 void tunnel(int socket, Channel& channel);
 
-}  // namespace hansa::kubernetes
+}  // namespace hansa

@@ -1,4 +1,4 @@
-#include "src/backends/kubernetes/link/channel.hpp"
+#include "src/backends/shared/channel/channel.hpp"
 
 #include <endian.h>
 #include <sodium.h>
@@ -6,7 +6,7 @@
 #include <cstring>
 #include <thread>
 
-namespace hansa::kubernetes {
+namespace hansa {
 namespace {
 
 constexpr std::size_t length_bytes = 4, tag_bytes = crypto_aead_chacha20poly1305_ietf_ABYTES;
@@ -117,4 +117,4 @@ void tunnel(int socket, Channel& channel) {
   ::shutdown(socket, SHUT_RDWR);
 }
 
-}  // namespace hansa::kubernetes
+}  // namespace hansa
