@@ -68,7 +68,8 @@ void add_cost(Now now, const Billing& books, JobView& view) {
   books.funding.explain(now, view);
   auto cost = view.array_counts.empty() ? cost_of_job(now, books, view) : cost_of_array(now, books, view.id);
   cost.currency = books.site.or_own(cost.terms.price.currency);
-  if (cost.terms.involves_money() || !cost.charged.is_zero() || !view.request->home->budget.empty())
+  if (cost.terms.involves_money() || cost.terms.loan.exists() || !cost.charged.is_zero() ||
+      !view.request->home->budget.empty())
     view.cost = std::move(cost);
 }
 

@@ -49,6 +49,8 @@ class Promises {
   void drop(const JobId& job);
 
   const SiteName* host(const JobId& job) const;
+  // As its bid had them; none after a restart.
+  Terms terms(const JobId& job) const { return host(job) ? *promises_.at(job).offer.terms : Terms{}; }
   // Where a job waits longer than was promised; `start` is when it may be expected there by now, for all at one host
   // the same.
   std::optional<HomeOffer> overdue(Instant now, const JobId& job) const;

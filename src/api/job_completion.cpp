@@ -70,6 +70,7 @@ void add_array_variables(const ArraySpec& array, std::int32_t step, std::map<std
 
 void complete_job(JobForm& form, std::int32_t array_step) {
   add_array_variables(form.array, array_step, form.payload.environment);
+  form.request.requeue |= form.request.reclaimable.wished;
   complete_home(form);
 }
 

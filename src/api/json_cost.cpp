@@ -3,6 +3,7 @@
 #include <nlohmann/json.hpp>
 
 #include "src/api/json_common.hpp"
+#include "src/api/json_loan.hpp"
 #include "src/api/json_wishes.hpp"
 
 namespace hansa::gateway {
@@ -35,6 +36,7 @@ nlohmann::ordered_json cost_json(const JobView& job) {
                                {"billed_units", whole_units(cost.billed_units)},
                                {"billed_s", seconds(cost.billed_time)},
                                {"runs_charged", cost.runs_charged}};
+  add_loan(cost.terms.loan, shown);
   add_parts(cost.charged, cost.voucher_part, shown);
   return shown;
 }
@@ -66,6 +68,7 @@ nlohmann::ordered_json with_costs(nlohmann::ordered_json answer, const Quote& qu
     line["unit_price"] = format_amount(terms.price.amount);
     line["billed_units"] = whole_units(terms.units);
     line["at_most"] = format_amount(terms.most());
+    add_loan(terms.loan, line);
     const auto voucher_part = quote.lines[i].voucher_part;
     add_parts(terms.most(), voucher_part, line);
     if (!quote.budget.empty()) line["left"] = format_amount(available.amount + voucher_part - terms.most());

@@ -36,6 +36,10 @@ Json request_json(const JobRequest& request) {
            {"requeue", request.requeue},
            {"bundle_bytes", request.bundle_bytes}};
   add_wishes(request, out);
+  if (request.reclaimable.wished) {
+    out["reclaimable"] = request.reclaimable.holds();
+    out["least_notice_s"] = seconds(request.reclaimable.least_notice);
+  }
   for (const auto& volume : request.volumes) {
     if (is_workspace(volume)) out["workspace"] = workspace_name_in(request.volumes);
     if (!is_mount_volume(volume) && !is_workspace(volume)) out["volumes"].push_back(volume_json(volume));

@@ -25,24 +25,29 @@ Json known(const PoolDigest* digest, Number PoolDigest::*field) {
 }
 
 Json pool_json(const Pool& pool, const PoolDigest* digest) {
-  return {{"pool", pool.name},
-          {"model", pool.model},
-          {"architecture", architecture_of(pool)},
-          {"nodes", pool.nodes},
-          {"accelerators_per_node", pool.per_node.accelerators},
-          {"cores_per_node", pool.per_node.cores},
-          {"memory_bytes_per_node", pool.per_node.memory_mib << 20},
-          {"tflops_per_unit", pool.tflops_per_unit},
-          {"price_per_unit_hour", pool.price_per_unit_hour},
-          {"watts_per_unit", pool.watts_per_unit},
-          {"units", pool.units()},
-          {"units_free", known(digest, &PoolDigest::units_free)},
-          {"nodes_free", known(digest, &PoolDigest::largest_nodes)},
-          {"largest_units_on_node", known(digest, &PoolDigest::largest_units_on_node)},
-          {"queued_unit_s", known(digest, &PoolDigest::queued_unit_seconds)},
-          {"wait_small_s", known(digest, &PoolDigest::wait_small_s)},
-          {"wait_middle_s", known(digest, &PoolDigest::wait_middle_s)},
-          {"wait_large_s", known(digest, &PoolDigest::wait_large_s)}};
+  Json shown{{"pool", pool.name},
+             {"model", pool.model},
+             {"architecture", architecture_of(pool)},
+             {"nodes", pool.nodes},
+             {"accelerators_per_node", pool.per_node.accelerators},
+             {"cores_per_node", pool.per_node.cores},
+             {"memory_bytes_per_node", pool.per_node.memory_mib << 20},
+             {"tflops_per_unit", pool.tflops_per_unit},
+             {"price_per_unit_hour", pool.price_per_unit_hour},
+             {"watts_per_unit", pool.watts_per_unit},
+             {"units", pool.units()},
+             {"units_free", known(digest, &PoolDigest::units_free)},
+             {"nodes_free", known(digest, &PoolDigest::largest_nodes)},
+             {"largest_units_on_node", known(digest, &PoolDigest::largest_units_on_node)},
+             {"queued_unit_s", known(digest, &PoolDigest::queued_unit_seconds)},
+             {"wait_small_s", known(digest, &PoolDigest::wait_small_s)},
+             {"wait_middle_s", known(digest, &PoolDigest::wait_middle_s)},
+             {"wait_large_s", known(digest, &PoolDigest::wait_large_s)}};
+  if (digest != nullptr && digest->lent.units > 0) {
+    shown["units_reclaimable"] = digest->lent.units;
+    shown["notice_s"] = digest->lent.notice_s;
+  }
+  return shown;
 }
 
 // Null when none is planned.

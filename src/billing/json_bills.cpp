@@ -3,6 +3,7 @@
 #include "protocol/billing/codec.hpp"
 #include "protocol/billing/proof.hpp"
 #include "src/api/json_common.hpp"
+#include "src/api/json_loan.hpp"
 #include "src/api/json_wishes.hpp"
 #include "src/billing/json_billing.hpp"
 #include "src/billing/signed_json.hpp"
@@ -50,6 +51,7 @@ ordered_json charge_as_written(const Charge& charge, const SiteName& host, const
                               {"slurm_job", number_or_null(charge.usage.batch_job)},
                               {"corrects", number_or_null(charge.corrects.number)},
                               {"text", charge.text}};
+  gateway::add_loan(terms.loan, line);
   if (charge.energy != Energy{}) gateway::add_energy(charge.energy, line);  // older bills lack these fields
   return line;
 }

@@ -17,6 +17,7 @@
 #include "src/config/policy_bandwidth.hpp"
 #include "src/config/policy_images.hpp"
 #include "src/config/policy_keys.hpp"
+#include "src/config/policy_lend.hpp"
 #include "src/config/policy_money.hpp"
 #include "src/config/policy_sandbox.hpp"
 #include "src/config/policy_volumes.hpp"
@@ -41,6 +42,10 @@ class PolicyReader {
     for (const auto& [word, node] : root) {
       const auto name = std::string(word.str());
       const auto* table = node.as_table();
+      if (name == "lend") {
+        if (auto status = keys::read_lend_rules(node, file_, rules_.lend); !status) return status.error();
+        continue;
+      }
       if (!known(name)) {
         return keys::mistake(file_, node, {ReasonCode::policy_table_unknown, {{"key", name}}});
       }
@@ -274,6 +279,9 @@ Status check_policy(const PolicyRules& rules, const std::vector<Pool>& pools, bo
   for (const auto& [pool, price] : rules.own_prices) named.emplace_back(pool, "[prices.own]");
   for (const auto& rule : rules.price_rules) {
     for (const auto& pool : rule.pools) named.emplace_back(pool, "[[prices.rule]]");
+  }
+  for (const auto& rule : rules.lend) {
+    for (const auto& pool : rule.pools) named.emplace_back(pool, "[[lend]]");
   }
   for (const auto& [pool, share] : rules.kept_by_pool) named.emplace_back(pool, "kept_by_pool");
   for (const auto& [pattern, where] : named) {

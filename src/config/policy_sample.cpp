@@ -54,6 +54,15 @@ std::string_view sample_policy() {
 #until = 2027-03-31             # the last day
 #price = 4.0                    # or price_factor = 0.6
 
+# Jobs with --reclaimable pay less, and leave when this site's own users need the machines.
+# The first rule for the pool whose notice the job accepts counts.
+#[[lend]]
+#pools = ["a100"]
+#price_factor = 0.4
+#notice = "2m"
+#least_run = "30m"              # no notice comes sooner
+#yields_to = "6h"               # guests' firm jobs of at most this time limit reclaim too
+
 # The most that an origin may owe: unpaid charges, and the most that its runs here can cost. The first match counts.
 #[credit]
 #wujiang = 50000

@@ -46,7 +46,8 @@ class Parser {
       if (option->value.empty()) return usage_error({ReasonCode::option_takes_no_value, {{"option", name}}});
       return keep(*option, text.substr(equals + 1));
     }
-    return option->value.empty() ? keep(*option, "") : keep_next(*option, "--" + std::string(name));
+    return option->value.empty() || option->joins_value() ? keep(*option, "")
+                                                          : keep_next(*option, "--" + std::string(name));
   }
 
   const Option* find(std::string_view name) const {

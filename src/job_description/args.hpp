@@ -22,6 +22,8 @@ struct Option {
 
   // "[LIST]": only what is joined to the option, or follows it and is no option, is its value.
   bool may_lack_value() const { return value.starts_with('['); }
+  // "[=TIME]": only what is joined to it, since a script may follow. Without one it is a flag.
+  bool joins_value() const { return value.starts_with("[="); }
   std::string_view meaning() const { return same_as.empty() ? name : same_as; }
 };
 

@@ -110,6 +110,11 @@ OptionValues repeat_on_partition(const JobRequest& request, const JobPayload&) {
   return request.on_partition == OnPartition::rerun ? OptionValues{"rerun"} : OptionValues{};
 }
 
+OptionValues repeat_reclaimable(const JobRequest& request, const JobPayload&) {
+  if (!request.reclaimable.wished) return {};
+  return {std::to_string(std::llround(seconds(request.reclaimable.least_notice))) + "s"};
+}
+
 OptionValues repeat_lease(const JobRequest& request, const JobPayload&) {
   if (request.on_partition != OnPartition::rerun) return {};
   return {std::to_string(std::llround(seconds(request.lease))) + "s"};

@@ -110,6 +110,7 @@ struct SubmitForm {
   std::string on_partition;
   std::optional<std::uint64_t> lease_s;
   bool requeue = false;
+  std::optional<std::uint64_t> least_notice_s;  // of a reclaimable job
   std::string checkpoint;
   std::map<std::string, std::string> output_datasets;  // folders, by the name of their data set
   std::string workspace;

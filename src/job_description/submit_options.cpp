@@ -104,6 +104,12 @@ Status set_checkpoint(const std::string& value, SubmitForm& form) {
   return success();
 }
 
+Status set_reclaimable(const std::string& value, SubmitForm& form) {
+  form.least_notice_s = 0;
+  return value.empty() || parse_duration_s(value) == 0u ? success()
+                                                        : set_time<&SubmitForm::least_notice_s>(value, form);
+}
+
 Status add_output_dataset(const std::string& value, SubmitForm& form) {
   const auto name = value.substr(0, value.find('='));
   const auto folder = (std::filesystem::path(value.substr(std::min(value.size(), name.size() + 1))) / "")
@@ -278,6 +284,11 @@ const SubmitOption settings[] = {
      set_field<&SubmitForm::requeue>,
      repeat_field<&JobRequest::requeue>,
      {"requeue", "SBATCH_REQUEUE"}},
+    {{"reclaimable", 0, "[=NOTICE]",
+      N_("pay less where a site lends, and leave when its owner needs the machines, after at least this notice; "
+         "implies --requeue")},
+     set_reclaimable,
+     repeat_reclaimable},
     {{"checkpoint", 0, "DIR",
       N_("a folder inside the job's folder that the next run gets back; HANSA_CHECKPOINT has its path; implies "
          "--requeue")},

@@ -81,6 +81,7 @@ std::optional<AuditNote> note_of(const Caller& caller, const ApiCall& call, cons
   std::optional<Act> act;
   if (const auto* on_site = std::get_if<ActOnSite>(&call)) {
     act = Act{to_word(on_site->act).data(), on_site->site.value.empty() ? "this site" : on_site->site.value};
+    if (!on_site->pool.empty()) act->subject = on_site->pool;
   } else if (const auto* trust = std::get_if<TrustCall>(&call)) {
     act = std::visit(TrustActs{}, *trust);
   }

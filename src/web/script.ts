@@ -14,20 +14,27 @@ export function quoted(text: string): string {
   return /^[\w.,:%/=+-]+$/.test(text) ? text : `'${text.replaceAll("'", `'"'"'`)}'`;
 }
 
+// Options that may stand alone, with the value that they then have. Any other value is joined by "=".
+const alone: Record<string, string> = { reclaimable: "0s" };
+
+function lineOf(name: string, value: string): string {
+  return `#HANSA --${name}${value && value !== alone[name] ? (name in alone ? "=" : " ") + quoted(value) : ""}\n`;
+}
+
 function line(name: string): RegExp {
-  return new RegExp(`^#HANSA --${name}[ =](?:'(.*)'|(\\S*))\n`, "m");
+  return new RegExp(`^#HANSA --${name}(?:[ =](?:'(.*)'|(\\S*)))${name in alone ? "?" : ""}\n`, "m");
 }
 
 export function option(script: string, name: string): string {
   const found = parts(script)[0].match(line(name));
-  return (found?.[1] ?? found?.[2] ?? "").replaceAll(`'"'"'`, "'");
+  return (found?.[1] ?? found?.[2] ?? (found && alone[name]) ?? "").replaceAll(`'"'"'`, "'");
 }
 
 // An empty value removes its line.
 export function withOptions(script: string, options: Record<string, string>): string {
   const [head, commands] = parts(script);
   const change = (text: string, [name, value]: [string, string]) => {
-    const written = value && `#HANSA --${name} ${quoted(value)}\n`;
+    const written = value && lineOf(name, value);
     return line(name).test(text) ? text.replace(line(name), () => written) : text + written;
   };
   return Object.entries(options).reduce(change, head) + commands;
@@ -43,7 +50,7 @@ export function withWords(script: string, words: Word[]): string {
   const [head, commands] = parts(script);
   const names = new Set(words.map((word) => word.name));
   const kept = head.replace(/^#HANSA --([\w-]+)(?:[ =](?:'.*'|\S*))?\n/gm, (all, name) => (names.has(name) ? "" : all));
-  return kept + words.map(({ name, value }) => `#HANSA --${name}${value && ` ${quoted(value)}`}\n`).join("") + commands;
+  return kept + words.map(({ name, value }) => lineOf(name, value)).join("") + commands;
 }
 
 export function imagesOf(job: Job) {

@@ -2,6 +2,7 @@
 
 #include "hansa/types/missing_results.hpp"
 #include "hansa/types/site_abilities.hpp"
+#include "messages/lending.hpp"
 #include "messages/outlook.hpp"
 #include "protocol/controller/api/guest_runs.hpp"
 
@@ -44,6 +45,7 @@ Reason reason_for(RunPhase phase, const std::string& batch_reason) {
 }
 
 Reason reason_of(const QueueFacts& facts) {
+  if (facts.reclaims) return ReasonCode::awaits_reclaimed;
   if (facts.has_turn) return ReasonCode::queue_has_turn;
   if (facts.expected_run <= Duration{0}) return facts.gives_way ? ReasonCode::queue_gives_way : ReasonCode::none;
   Reason reason = facts.is_protected ? ReasonCode::queue_protected : ReasonCode::queue_by_arrival;
@@ -67,6 +69,9 @@ void fill_from_progress(Now now, const Origin::Job& job, JobView& view) {
     view.expected_start = {now.wall.unix_ms + (progress.expected_start - view.age) / std::chrono::milliseconds(1)};
   if (progress.phase == RunPhase::staging) view.staged_bytes = progress.staged_bytes;
   if (progress.phase != RunPhase::running) return;
+  if (progress.notice_left > Duration{0})
+    view.reason = {ReasonCode::leaves_after_notice,
+                   {{"left_s", std::max(Duration{0}, progress.notice_left - view.age)}}};
   const auto since = progress.since + (now.instant - job.dealings->heard);
   view.started = {now.wall.unix_ms - std::chrono::duration_cast<std::chrono::milliseconds>(since).count()};
 }
@@ -215,6 +220,8 @@ Reason JobViews::fill_from_run(Now now, const Host::Run& run, JobView& view) con
       view.expected_start = {now.wall.unix_ms + ahead.count()};
     }
   }
+  if (const auto left = Host::notice_left(now, run); left && phase_of(run) == RunPhase::running)
+    return {ReasonCode::leaves_after_notice, {{"left_s", *left}}};
   return run.looked ? reason_for(phase_of(run), host_.backend_remark(run)) : ReasonCode::awaiting_backend;
 }
 

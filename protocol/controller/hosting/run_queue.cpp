@@ -77,6 +77,7 @@ void RunQueue::start_runs(Now now, Effects& out) {
 
 // A crash or a cancellation says nothing of how long the work takes.
 void RunQueue::learn_from(const RunRecord& run) {
+  if (run.request->reclaimable.wished) return;  // it may have done only the rest
   const auto& outcome = *run.outcome;
   const bool counts = outcome.state == FinalState::completed || outcome.state == FinalState::timeout;
   if (counts && outcome.usage.elapsed > Duration{0}) planner_.learn_run_time(*run.request, outcome.usage.elapsed);

@@ -18,7 +18,8 @@ constexpr double standard_errors = 3;
 
 // A job that goes on from a checkpoint does only a part of its work.
 bool can_show_speed(const JobRequest& request) {
-  return request.resources.per_node.accelerators > 0 && request.resources.pflops == 0 && request.checkpoint.empty();
+  return request.resources.per_node.accelerators > 0 && request.resources.pflops == 0 && request.checkpoint.empty() &&
+         !request.reclaimable.wished;
 }
 
 std::string speed_kind_of(const JobRequest& request) {

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "protocol/admission/documents.hpp"
+#include "protocol/billing/pricing.hpp"
 #include "protocol/wire/codec.hpp"
 
 namespace hansa {
@@ -46,7 +47,11 @@ void PromiseTracker::hear(Now now, const SiteName& from, const Finished& m) {
   if (!speaks_of_its_run(from, m.run)) return;
   const auto state = m.outcome.state;
   if (state == FinalState::cancelled) return promises_.drop(m.run.job);
-  const bool failed = state == FinalState::node_fail || state == FinalState::preempted;
+  const auto terms = promises_.terms(m.run.job);
+  const bool may_have_been_lent = !terms.exists() && origin_.find(m.run.job)->record.request->reclaimable.holds();
+  if (state == FinalState::preempted && may_have_been_lent) return promises_.drop(m.run.job);
+  const bool failed =
+      state == FinalState::node_fail || (state == FinalState::preempted && !billing::keeps_loan(terms.loan, m.outcome));
   if (failed) return promises_.failed(now.instant, m.run.job, from, m.outcome.usage.elapsed);
   promises_.ended(now.instant, m.run.job, from);
 }

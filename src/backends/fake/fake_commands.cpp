@@ -58,7 +58,11 @@ void FakeMachine::on(const StopRun& command) {
   }
   auto& run = runs_.at(key);
   if (run.stage == FakeStage::ended) return tell_end(key, run);
-  ask_to_stop(key, run, command.reason);
+  if (command.reason != StopReason::reclaimed) return ask_to_stop(key, run, command.reason);
+  if (run.noticed_at < end_of_time) return;
+  run.noticed_at = now_;
+  run.notice = command.notice;
+  save(key, run);
 }
 
 void FakeMachine::on(const LookForRun& command) {

@@ -9,6 +9,16 @@ namespace hansa {
 static constexpr Duration lease_margin = std::chrono::milliseconds(500);
 
 FakeEnd FakeRun::end() const {
+  auto how = end_without_notice();
+  if (how.at < noticed_at) return how;
+  const int signal = script.ignores_term ? SIGKILL : SIGTERM;
+  const auto leaves = noticed_at + (script.ignores_term ? notice : Duration{0});
+  if (leaves < how.at) how = {.at = leaves, .exit = {.code = 128 + signal, .signal = signal}};
+  if (how.ending == RunEnding::exited || how.ending == RunEnding::time_limit) how.ending = RunEnding::preempted;
+  return how;
+}
+
+FakeEnd FakeRun::end_without_notice() const {
   const Instant natural = start_at + script.duration;
   const Instant lease_kill = lease_until - lease_margin;
   FakeEnd term{.at = start_at + time_limit, .ending = RunEnding::time_limit};
@@ -39,6 +49,10 @@ void FakeRun::finish() {
   status.ended_ms = started_ms + status.elapsed_us / 1000;
   if (how.ending == RunEnding::lease_out) status.reason = ReasonCode::lease_over_here;
   if (how.ending == RunEnding::stopped) status.reason = stop_words;
+  if (how.ending == RunEnding::preempted) {
+    status.reason = ReasonCode::reclaimed;
+    status.noticed_ms = started_ms + (noticed_at - start_at) / std::chrono::milliseconds(1);
+  }
   stage = FakeStage::ended;
 }
 
@@ -65,6 +79,8 @@ std::string FakeRun::to_text() const {
   out.add("grace_us", grace.count());
   out.add("lease_until_us", lease_until.time_since_epoch().count());
   if (stop_at) out.add("stop_at_us", stop_at->time_since_epoch().count());
+  out.add("noticed_at_us", noticed_at.time_since_epoch().count());
+  out.add("notice_us", notice.count());
   out.add("stop_by_lease", stop_by_lease);
   add_reason(out, "stop_words", stop_words);
   add_reason(out, "start_failure", start_failure);
@@ -89,6 +105,8 @@ std::optional<FakeRun> FakeRun::from_text(std::string text) {
   run.grace = Duration(in->number("grace_us"));
   run.lease_until = instant("lease_until_us");
   if (!in->find("stop_at_us").empty()) run.stop_at = instant("stop_at_us");
+  if (!in->find("noticed_at_us").empty()) run.noticed_at = instant("noticed_at_us");
+  run.notice = Duration(in->number("notice_us"));
   run.stop_by_lease = in->number("stop_by_lease") != 0;
   run.stop_words = reason_in(*in, "stop_words");
   run.start_failure = reason_in(*in, "start_failure");

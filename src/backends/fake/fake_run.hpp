@@ -28,6 +28,8 @@ struct FakeRun {
   Duration grace{0};
   Instant lease_until = end_of_time;
   std::optional<Instant> stop_at;
+  Instant noticed_at = end_of_time;
+  Duration notice{0};
   bool stop_by_lease = false;
   StatedReason stop_words;
   StatedReason start_failure;  // not empty: the machine refuses it
@@ -37,6 +39,7 @@ struct FakeRun {
 
   // How it ends if nothing more happens. Only for a running one.
   FakeEnd end() const;
+  FakeEnd end_without_notice() const;
   // When something is due.
   Instant due() const;
   void finish();

@@ -54,8 +54,9 @@ constexpr LoggedEvent logged_events[] = {
     {"maintenance_ended", LogSeverity::info},  {"site_runs_twice", LogSeverity::warn},
     {"job_ran_since_copy", LogSeverity::warn}, {"journal_is_outdated", LogSeverity::warn},
     {"charge_objected", LogSeverity::warn},    {"charges_forked", LogSeverity::warn},
-    {"budget_low", LogSeverity::info},         {"bill_changed", LogSeverity::info},
-    {"isolation_began", LogSeverity::warn},    {"isolation_ended", LogSeverity::info},
+    {"run_reclaimed", LogSeverity::info},      {"budget_low", LogSeverity::info},
+    {"bill_changed", LogSeverity::info},       {"isolation_began", LogSeverity::warn},
+    {"isolation_ended", LogSeverity::info},
 };
 
 std::optional<LogSeverity> severity_of(std::string_view kind) {

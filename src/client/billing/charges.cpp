@@ -77,6 +77,8 @@ Cell charge_cause(const nlohmann::json& charge) {
   if (const auto fault = text_of(charge, "fault"); !fault.empty())
     return {tr("{}: only {} is booked", fault, text_of(charge, "booked")), Colour::bad};
   const auto corrects = text_of(charge, "corrects");
+  if (corrects.empty() && charge.contains("reclaimable"))
+    return tr("{} (reclaimable: {})", tr(text_of(charge, "cause")), loan_text(charge));
   return corrects.empty() ? tr(text_of(charge, "cause"))
                           : tr("corrects charge {}: {}", corrects, text_of(charge, "text"));
 }

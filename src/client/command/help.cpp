@@ -40,7 +40,8 @@ std::string help_of(const Verb& verb) {
                      (options_of(verb).empty() ? "" : tr("\noptions:\n"));
   for (const auto& option : options_of(verb)) {
     std::string left = option.letter ? "  -" + std::string(1, option.letter) + ", " : "      ";
-    left += "--" + std::string(option.name) + (option.value.empty() ? "" : " " + std::string(option.value));
+    left += "--" + std::string(option.name) + (option.value.empty() || option.joins_value() ? "" : " ") +
+            std::string(option.value);
     const auto width = shown_width(left);
     text += left + (width < help_column ? std::string(help_column - width, ' ') : "\n" + std::string(help_column, ' '));
     text += wrapped(tr(option.help)) + "\n";

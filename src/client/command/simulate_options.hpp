@@ -15,7 +15,8 @@ inline constexpr Option simulate_options[] = {
     {"bandwidth", 0, "MBIT|FILE", N_("Mbit/s between sites: one figure, or a table as for --rtt (default: 1000)")},
     {"speed", 0, "MODEL=FACTOR", N_("how much faster jobs run on a model than in the trace: h800=2.5; repeatable")},
     {"wish", 0, "WISH=SHARE",
-     N_("a drawn share of the jobs is cheapest, greenest, local or patient: patient=0.5; repeatable")},
+     N_("a drawn share of the jobs is cheapest, greenest, local or patient: patient=0.5; reclaimable=0.25 draws among "
+        "those over six hours, and the sites lend; repeatable")},
     {"patience", 0, "TIME", N_("how long a patient job without a deadline may wait (default: 24h)")},
     {"mode", 0, "MODE", N_("isolated, federated, central (one queue for all sites) or all (default)")},
     {"order", 0, "ORDER", N_("short-first (default) or fifo")},

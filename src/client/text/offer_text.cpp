@@ -4,6 +4,7 @@
 #include <cstdio>
 
 #include "hansa/types/translation.hpp"
+#include "src/client/text/amounts.hpp"
 #include "src/client/text/json_read.hpp"
 
 namespace hansa::client {
@@ -31,9 +32,17 @@ void add_energy_columns(Table& table, const nlohmann::json& rows, std::size_t be
   }
 }
 
+std::string loan_text(const nlohmann::json& terms) {
+  const auto loan = object_of(terms, "reclaimable");
+  if (loan.empty()) return {};
+  return tr("notice {}, least run {}", format_span(number_of(loan, "notice_s")),
+            format_span(number_of(loan, "least_run_s")));
+}
+
 std::string offer_remark(const nlohmann::json& offer) {
   std::string text;
   const auto add = [&](const std::string& part) { text += (text.empty() ? "" : ", ") + part; };
+  if (offer.contains("reclaimable")) add(tr("reclaimable: {}", loan_text(offer)));
   if (flag_of(offer, "deferred")) add(tr("a later hour"));
   if (const auto speed = number_of(offer, "speed", 1); speed > 1) add(tr("{} times as fast", estimate_text(speed)));
   if (flag_of(offer, "late")) add(tr("may miss the deadline"));

@@ -14,5 +14,7 @@ bool has_energy(const nlohmann::json& rows);
 void add_energy_columns(Table& table, const nlohmann::json& rows, std::size_t behind);
 // What sets an offer apart beside its figures, or nothing: "a later hour, 2.5 times as fast".
 std::string offer_remark(const nlohmann::json& offer);
+// Of an offer, a cost or a charge: "notice 2m, least run 30m". Empty for firm terms.
+std::string loan_text(const nlohmann::json& terms);
 
 }  // namespace hansa::client

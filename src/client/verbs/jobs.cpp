@@ -14,6 +14,7 @@
 #include "src/client/jobs/missing_report.hpp"
 #include "src/client/text/amounts.hpp"
 #include "src/client/text/json_read.hpp"
+#include "src/client/text/offer_text.hpp"
 #include "src/client/text/table.hpp"
 #include "src/client/text/times.hpp"
 #include "src/client/verbs/verbs.hpp"
@@ -155,6 +156,7 @@ void add_cost(Table& table, const nlohmann::json& cost) {
     add_line(table, N_("price"),
              tr("{} a unit-hour for {} units, at most {} a run", money_of(cost, "unit_price"),
                 text_of(cost, "billed_units"), money_of(cost, "at_most")));
+  add_line(table, N_("reclaimable"), loan_text(cost));
   add_line(table, N_("cost"), has("running") ? tr("{} so far", money_of(cost, "amount")) : money_of(cost, "amount"));
   if (cost.contains("voucher_part")) {
     add_line(table, N_("paid by voucher"), money_of(cost, "voucher_part"));

@@ -57,6 +57,12 @@ const Option site_options[] = {
     json_option,
     help_option,
 };
+const Option reclaim_options[] = {
+    {"for", 0, "TIME", N_("lend nothing there for so long once the jobs have left (default 1h)")},
+    {"end", 0, "", N_("lend again; notices that were given stand")},
+    json_option,
+    help_option,
+};
 const Option drain_options[] = {
     {"at", 0, "TIME",
      N_("drain the site then: '2026-12-20 03:00', 03:00 or +2h; local time, unless Z or +08:00 follows")},
@@ -402,6 +408,9 @@ const Verb site_verbs[] = {
      N_("DIR is a site's folder (default: that of $HANSA_SOCKET). With --site and --key, DIR is a copy of the\n"
         "audit log.\n"
         "If a line is invalid, hansa names the first one and exits with 1.\n")},
+    {"reclaim", N_("take a pool back from reclaimable jobs (operators)"), "[options] POOL",
+     "  hansa reclaim a100\n  hansa reclaim --for 2d a100\n  hansa reclaim --end a100\n", reclaim_options, run_reclaim,
+     Words::anywhere, N_("Each job gets its notice once it has had its least run. Firm jobs stay.\n")},
     {"drain", N_("stop accepting guests and new work at this site, now or at a planned time (operators)"), "[options]",
      "  hansa drain\n  hansa drain --at '2026-12-20 03:00' --until '2026-12-20 06:00'\n  hansa drain --at +2h\n",
      drain_options, run_drain, Words::anywhere,

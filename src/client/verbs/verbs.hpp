@@ -32,6 +32,7 @@ Outcome run_sites(Context&, const Args&);
 Outcome run_capacity(Context&, const Args&);
 Outcome run_site(Context&, const Args&);
 Outcome run_drain(Context&, const Args&);
+Outcome run_reclaim(Context&, const Args&);
 Outcome run_resume(Context&, const Args&);
 Outcome run_trust(Context&, const Args&);
 Outcome run_federation(Context&, const Args&);

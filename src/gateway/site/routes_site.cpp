@@ -35,6 +35,17 @@ Result<Maintenance> read_drain(const std::string& body) {
   return maintenance;
 }
 
+const FormField<ActOnSite> reclaim_fields[] = {
+    {"pool", [](const json& v, ActOnSite& order) { return read_word(v, order.pool, 256); }},
+    {"pause_s", [](const json& v, ActOnSite& order) { return read_seconds(v, order.pause); }},
+};
+
+HttpResponse show_reclaimed(const Reclaimed& answer) {
+  return {
+      .body = to_text(
+          {{"runs", answer.runs}, {"free_at", time_json(answer.free_at)}, {"lends_at", time_json(answer.lends_at)}})};
+}
+
 void act(const RouteContext& context, const HttpRequest& request, const Result<ActOnSite>& call, Respond respond) {
   if (!call) return respond(problem(call.error()));
   context.handler.call(request.caller, *call, answering<Acknowledged>(std::move(respond), show_acknowledged));
@@ -81,6 +92,14 @@ void drain_site(const RouteContext& context, HttpRequest request, const PathArgu
 
 void resume_site(const RouteContext& context, HttpRequest request, const PathArguments&, Respond respond) {
   act(context, request, ActOnSite{.act = SiteAct::resume}, std::move(respond));
+}
+
+void reclaim_pool(const RouteContext& context, HttpRequest request, const PathArguments&, Respond respond) {
+  ActOnSite order{.act = SiteAct::reclaim, .pause = std::chrono::hours(1)};
+  const auto value = json::parse(request.body, nullptr, false);
+  auto complaint = value.is_discarded() ? Complaint(ReasonCode::not_json) : read_form(value, order, reclaim_fields);
+  if (!complaint.empty()) return respond(problem(wrong_body(std::move(complaint))));
+  context.handler.call(request.caller, order, answering<Reclaimed>(std::move(respond), show_reclaimed));
 }
 
 void forget_site(const RouteContext& context, HttpRequest request, const PathArguments& arguments, Respond respond) {

@@ -3,6 +3,7 @@ import { State, Table } from ".";
 import { amount, bytes, cost, sentence, siteName, span, t, unitPrice, wait } from "../text";
 import type { Bid } from "../types";
 import { energyColumns } from "./energy";
+import { loanText } from "./lending";
 
 function Remark({ bid }: { bid: Bid }) {
   const covered = bid.time_covered_s ?? 0;
@@ -10,6 +11,7 @@ function Remark({ bid }: { bid: Bid }) {
   const remarks = [
     bid.above_max_cost ? t("limitCovers", span(covered)) : lacksMoney && t("budgetCovers", span(covered)),
     bid.memory_bytes_per_node && t("usualMemory", bytes(bid.memory_bytes_per_node)),
+    bid.reclaimable && t("labelled", t("reclaimable"), loanText(bid.reclaimable)),
     bid.deferred && t("laterHour"),
     bid.speed! > 1 && t("faster", amount(bid.speed!, 2)),
     bid.late && t("mayBeLate"),

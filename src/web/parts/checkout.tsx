@@ -5,6 +5,7 @@ import { exact, mostOf, roundedUp } from "../price";
 import { state, tell } from "../state";
 import { budgetName, cost, payersParts, sentence, siteName, t } from "../text";
 import type { Bid, Quote, Submitted } from "../types";
+import { loanText } from "./lending";
 import type { OriginalJob } from "./original";
 
 // The `key` guards a double click. The original goes last, so that a refusal leaves it in its queue.
@@ -39,6 +40,7 @@ export function Checkout({ bid, limit, budget, tasks = 1 }: Props) {
     <div class="checkout">
       <dl>
         {limit && <Figure label="checkoutMost">{total(limit)}</Figure>}
+        {bid?.reclaimable && <Figure label="reclaimable">{loanText(bid.reclaimable)}</Figure>}
         {voucher && <Figure label="checkoutVoucher">{parts ? parts[0] : total(voucher)}</Figure>}
         {parts && <Figure label="checkoutOwn">{parts[1]}</Figure>}
         {budget && <Figure label="checkoutBalance">{cost(budget.available, budget.currency)}</Figure>}

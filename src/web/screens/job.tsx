@@ -5,6 +5,7 @@ import { UserName } from "../parts/user_name";
 import { Bids } from "../parts/bids";
 import { Guarded } from "../parts/guarded";
 import { Icon } from "../parts/icon";
+import { loanText } from "../parts/lending";
 import { imageOf } from "../script";
 import { state } from "../state";
 import { amount, budgetName, bytes, cost, moment, payersParts, retold, sentence, siteName, span, t, word } from "../text";
@@ -42,6 +43,11 @@ function Facts({ job }: { job: Job }) {
         </>
       )}
       {money && <Figure label={outcome ? "cost" : "costSoFar"}>{cost(money.amount, money.currency)}</Figure>}
+      {request.reclaimable === false ? (
+        <Figure label="reclaimable">{t("firmFromNow")}</Figure>
+      ) : (
+        money?.reclaimable && <Figure label="reclaimable">{loanText(money.reclaimable)}</Figure>
+      )}
       {parts && <Figure label="voucherPart">{parts[0]}</Figure>}
       {parts && <Figure label="ownPart">{parts[1]}</Figure>}
       {Number(money?.set_aside) > 0 && <Figure label="setAside">{cost(money!.set_aside, money!.currency)}</Figure>}

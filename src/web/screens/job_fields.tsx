@@ -27,6 +27,11 @@ function preferences(_: string, script: string): string[][] {
   return [["", usual], ...["fastest", "cheapest", "greenest", "local"].map((each) => [each, word(each)])];
 }
 
+function notices(chosen: string): string[][] {
+  const least = [...new Set(["2m", "10m", "1h", chosen])].filter((each) => each && each !== "0s");
+  return [["", t("firmOnly")], ["0s", t("anyNotice")], ...least.map((each) => [each, t("leastNotice", each)])];
+}
+
 // By name or by title.
 function asSites(typed: string): string {
   const titled = [...state.sites.values()].filter((site) => site.title);
@@ -61,6 +66,8 @@ export const moreFields: JobField[] = [
   { option: "sites", label: "onlySites", read: asSites },
   { option: "pool", label: "preferredPools", read: asList },
   { option: "speed", label: "speeds", read: asList },
+  { option: "reclaimable", label: "reclaimable", choices: notices },
+  { option: "checkpoint", label: "checkpointFolder", read: plain },
   { option: "account", label: "budget" },
 ];
 

@@ -2,6 +2,7 @@
 import { useAnswer } from "../api";
 import { stateOf, takesJobs } from "../capacity";
 import { Figure, Meter, Panel, State, Table } from "../parts";
+import { Reclaim } from "../parts/lending";
 import { state } from "../state";
 import { amount, bytes, listed, moment, siteName, span, t, unitPrice, wait, word } from "../text";
 import type { Job, Pool, Site, Trust } from "../types";
@@ -17,7 +18,13 @@ interface Known {
 }
 
 function Acts({ id, site, trust }: Known) {
-  if (site?.self) return site.draining || site.maintenance ? <Resume /> : <Drain />;
+  if (site?.self)
+    return (
+      <>
+        <Reclaim site={site} />
+        {site.draining || site.maintenance ? <Resume /> : <Drain />}
+      </>
+    );
   return (
     <>
       <Check site={id} />

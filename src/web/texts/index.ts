@@ -1,8 +1,9 @@
 // The texts of single areas. A key stands in one file only; common words are in english.ts and chinese.ts.
 import operating from "./console";
+import lending from "./lending";
 import money from "./money";
 import organisations from "./organisations";
 import signIn from "./sign_in";
 import tasks from "./tasks";
 
-export const areaTexts = { ...operating, ...money, ...organisations, ...signIn, ...tasks };
+export const areaTexts = { ...operating, ...lending, ...money, ...organisations, ...signIn, ...tasks };

@@ -259,6 +259,8 @@ ApiReply FakeApi::reply(const Caller& caller, const ApiCall& asked) {
     if (!call->even_if_alive && call->site.value == "taihu") return refusal("taihu is alive");
     return ApiAnswer(Forgotten{.jobs_given_up = 3, .runs_perhaps_alive = 2, .runs_let_go = 1});
   }
+  if (const auto* call = std::get_if<ActOnSite>(&asked); call && call->act == SiteAct::reclaim)
+    return ApiAnswer(Reclaimed{.runs = 2, .free_at = {1'800'000'000'000}, .lends_at = {1'800'003'600'000}});
   if (std::holds_alternative<QuoteJob>(asked)) {
     return ApiAnswer(Quote{{{.site = here,
                              .offers = true,

@@ -207,6 +207,8 @@ TEST_F(OpenApi, AnswersAreAsDescribed) {
   expect("POST", "/v1/sites/{site}/adopt", post("/v1/sites/suzhou/adopt"), 200);
   expect("POST", "/v1/sites/{site}/entrust", post("/v1/sites/suzhou/entrust?custodian=taihu"), 200);
   expect("POST", "/v1/sites/{site}/entrust", post("/v1/sites/suzhou/entrust"), 400);
+  expect("POST", "/v1/site/reclaim", post("/v1/site/reclaim", R"({"pool":"a100"})"), 200);
+  expect("POST", "/v1/site/reclaim", post("/v1/site/reclaim", R"({"pool":"a100","pause_s":-1})"), 400);
   expect("POST", "/v1/site/drain", post("/v1/site/drain"), 200);
   expect("POST", "/v1/site/drain", post("/v1/site/drain", R"({"at_ms":1800000000000,"until_ms":null})"), 200);
   expect("POST", "/v1/site/drain", post("/v1/site/drain", R"({"at":"tonight"})"), 400);
