@@ -21,10 +21,13 @@ struct JobSum {
     wait_s += fate.wait_s();
     wait_s_max = std::max(wait_s_max, fate.wait_s());
     run_s += fate.run_s;
-    unit_hours += (job.gpus > 0 ? job.gpus : std::max(1.0, job.cpus)) * job.run_s / 3'600;
-    cost += fate.cost;
-    kwh += fate.energy.kwh;
-    co2_kg += fate.energy.co2_kg;
+    for (const auto& part : fate.runs()) add_use(job, part);
+  }
+  void add_use(const TraceJob& job, const JobPart& part) {
+    unit_hours += (job.gpus > 0 ? job.gpus : std::max(1.0, job.cpus)) * job.run_s * part.share_done / 3'600;
+    cost += part.cost;
+    kwh += part.energy.kwh;
+    co2_kg += part.energy.co2_kg;
   }
 };
 
@@ -38,7 +41,7 @@ class Accounts {
   Accounts(const Trace& trace, const std::vector<Replayed>& runs, Mode mode)
       : trace_(trace),
         repeats_(static_cast<double>(runs.size())),
-        has_files_(mode != Mode::central && trace.has_files()),
+        has_files_(mode != Mode::central && (trace.has_files() || trace.lends())),
         sites_(trace.sites.size()) {
     for (const auto& run : runs) add(run);
   }
@@ -84,10 +87,13 @@ void Accounts::add(const Replayed& run) {
       sum->add(job, fate);
     if (!fate.ran()) continue;
     knows_co2_ |= fate.energy.knows_co2;
-    sites_[fate.host].hosted.add(job, fate);
-    if (fate.host == job.home) continue;
-    sites_[fate.host].earned += fate.cost;
-    sites_[job.home].paid += fate.cost;
+    ++sites_[fate.host].hosted.ran;
+    for (const auto& part : fate.runs()) {
+      sites_[part.host].hosted.add_use(job, part);
+      if (part.host == job.home) continue;
+      sites_[part.host].earned += part.cost;
+      sites_[job.home].paid += part.cost;
+    }
   }
   for (std::size_t i = 0; i < sites_.size(); ++i) sites_[i].bytes_received += run.bytes_received[i];
 }
@@ -204,6 +210,16 @@ std::vector<std::pair<std::string, client::Table>> tables_of_accounts(const Json
                                           {"est. kWh", "kwh", 1},
                                           {"est. kg CO2", "co2_kg", 1},
                                           {"GiB in", "received_gb", 1}}));
+  if (shown.contains("lending"))
+    tables.emplace_back("What lending earned each owner, and what it added to the waits of its users' firm jobs",
+                        account_table(shown["lending"]["by_site"], nullptr,
+                                      {{"site", "site"},
+                                       {"unit-hours lent", "lent_unit_hours"},
+                                       {"runs taken back", "reclaims"},
+                                       {"earned", "earned", 2},
+                                       {"mean wait", "own_wait_mean_s", -1},
+                                       {"without lending", "own_wait_without_s", -1},
+                                       {"added, s", "own_wait_added_s"}}));
   if (shown["by_wish"].size() > 1 || shown["by_wish"][0]["wish"] != "fastest")
     tables.emplace_back("What each wish cost in money, time and CO2",
                         table("by_wish", {{"wish", "wish"},

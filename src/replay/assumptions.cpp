@@ -7,6 +7,7 @@
 #include "hansa/types/translation.hpp"
 #include "src/client/text/amounts.hpp"
 #include "src/job_description/formats.hpp"
+#include "src/replay/lending.hpp"
 #include "src/replay/requests.hpp"
 
 namespace hansa::replay {
@@ -14,27 +15,33 @@ namespace {
 
 constexpr int drawn_users = 20;
 
-// Of "patient=0.5" or "patient=50%".
-std::pair<Wish, double> share_in(const std::string& text) {
+// Of "patient=0.5" or "patient=50%". No wish: reclaimable, which goes with any of them.
+std::pair<std::optional<Wish>, double> share_in(const std::string& text) {
   const auto wish = wish_called(text.substr(0, text.find('=')));
   auto amount = text.substr(text.find('=') + 1);
   const bool is_percent = amount.ends_with('%');
   if (is_percent) amount.pop_back();
   const auto share = number_in(amount).value_or(-1) / (is_percent ? 100 : 1);
-  if (!wish || share < 0 || share > 1)
-    throw BadInput(tr("--wish {}: write cheapest, greenest, local or patient with a share, as in patient=0.5", text));
-  return {*wish, share};
+  if ((!wish && !text.starts_with("reclaimable=")) || share < 0 || share > 1)
+    throw BadInput(
+        tr("--wish {}: write cheapest, greenest, local, patient or reclaimable with a share, as in patient=0.5", text));
+  return {wish, share};
 }
 
 // Each with the sum of the shares up to its own.
-std::vector<std::pair<Wish, double>> shares_of(const client::Args& args, std::string& method) {
+std::vector<std::pair<Wish, double>> shares_of(const client::Args& args, double& reclaimable, std::string& method) {
   std::vector<std::pair<Wish, double>> shares;
   double sum = 0;
   for (const auto& [name, list] : args.given) {
     for (const auto& item : client::split(name == "wish" ? list : "", ',')) {
       const auto [wish, share] = share_in(item);
-      shares.emplace_back(wish, sum += share);
-      method += fmt::format(" {:g} % of the jobs are drawn to be {}.", 100 * share, wish_words[static_cast<int>(wish)]);
+      if (!wish) {
+        reclaimable = share;
+        continue;
+      }
+      shares.emplace_back(*wish, sum += share);
+      method +=
+          fmt::format(" {:g} % of the jobs are drawn to be {}.", 100 * share, wish_words[static_cast<int>(*wish)]);
     }
   }
   if (sum > 1.000'001) throw BadInput(tr("the shares of --wish add up to more than 1"));
@@ -63,7 +70,8 @@ void set_limits(Trace& trace, const std::optional<std::string>& limits, Rng rng,
 }
 
 void draw_wishes(Trace& trace, const client::Args& args, Rng rng, std::string& method) {
-  const auto shares = shares_of(args, method);
+  double reclaimable = 0;
+  const auto shares = shares_of(args, reclaimable, method);
   const auto patience_s = client::parse_time(args.last("patience").value_or("24h"));
   if (!patience_s) throw BadInput("--patience: " + patience_s.error().text);
   bool is_used = false;
@@ -76,6 +84,7 @@ void draw_wishes(Trace& trace, const client::Args& args, Rng rng, std::string& m
     job.deadline_s = job.limit_s + static_cast<double>(*patience_s);
     is_used = true;
   }
+  if (reclaimable > 0) draw_reclaimable(trace, reclaimable, rng, method);
   if (is_used)
     method += fmt::format(" A patient job's deadline is its time limit and {} after its submission.",
                           client::format_span(static_cast<double>(*patience_s)));

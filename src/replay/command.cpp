@@ -18,6 +18,7 @@
 #include "src/os/standard_output.hpp"
 #include "src/replay/accounts.hpp"
 #include "src/replay/job_table.hpp"
+#include "src/replay/lending.hpp"
 #include "src/replay/report.hpp"
 #include "src/replay/scenario.hpp"
 #include "src/replay/summary.hpp"
@@ -43,8 +44,8 @@ std::optional<Mode> mode_option(const client::Args& args) {
   return std::nullopt;
 }
 
-// One replay on each core.
-Replays replay_all(const Trace& trace, const std::vector<ReplayOptions>& wanted) {
+// One replay on each core. `all_firm` gets those that a trace with lending is compared to.
+Replays replay_all(const Trace& trace, const std::vector<ReplayOptions>& wanted, Replays& all_firm) {
   std::vector<Replayed> results(wanted.size());
   std::atomic<std::size_t> next = 0, progress = 0;
   std::vector<std::future<void>> workers(std::clamp(std::thread::hardware_concurrency(), 1u, 16u));
@@ -61,7 +62,8 @@ Replays replay_all(const Trace& trace, const std::vector<ReplayOptions>& wanted)
   }
   if (is_watched) fmt::print(stderr, "\r{:20}\r", "");
   Replays replays;
-  for (std::size_t i = 0; i < wanted.size(); ++i) replays[wanted[i].mode].push_back(std::move(results[i]));
+  for (std::size_t i = 0; i < wanted.size(); ++i)
+    (wanted[i].lends == trace.lends() ? replays : all_firm)[wanted[i].mode].push_back(std::move(results[i]));
   return replays;
 }
 
@@ -111,14 +113,18 @@ void simulate(const client::Args& args) {
   for (const auto mode : {Mode::federated, Mode::isolated, Mode::central}) {
     if (only && only != mode && !report) continue;
     Rng seeds(~seed);
-    for (std::uint64_t i = 0; i < repeat; ++i)
-      wanted.push_back({mode, seeds.next(), repeat > 1 ? 30.0 : 0, i == 0 ? explain.value_or("") : ""});
+    for (std::uint64_t i = 0; i < repeat; ++i) {
+      wanted.push_back({mode, seeds.next(), repeat > 1 ? 30.0 : 0, i == 0 ? explain.value_or("") : "", trace.lends()});
+      if (trace.lends()) wanted.push_back({mode, wanted.back().seed, wanted.back().moved_s_max, ""});
+    }
   }
-  const auto replays = replay_all(trace, wanted);
+  Replays all_firm;
+  const auto replays = replay_all(trace, wanted, all_firm);
   Json figures, chosen;
   for (const auto& [mode, runs] : replays) {
     auto& each = figures.emplace_back(Json{{"read", read}});
     each.update(figures_of(trace, replays, mode));
+    if (trace.lends()) each["lending"] = lending_of(trace, runs, all_firm.at(mode));
     each["method"] = method;
     if (explain) each["story"] = runs.front().story;
     if (args.has("compare")) each["compared"] = compare_jobs(trace, runs.front(), mode, other);

@@ -10,14 +10,21 @@
 namespace hansa::replay {
 namespace {
 
+double quantile_of(const std::vector<double>& ascending, double share) {
+  const auto count = static_cast<double>(ascending.size());
+  return ascending.empty() ? 0 : ascending[static_cast<std::size_t>(std::min(share * count, count - 1))];
+}
+
 // By where they stand in the JSON.
 std::vector<std::pair<const char*, double>> measure(const Trace& trace, const Replayed& run, const Replayed* isolated) {
   double slowdown = 0, away = 0, waited = 0, late = 0, moved = 0, moves = 0, moves_max = 0, worse = 0;
+  std::vector<double> delays;
   for (std::size_t i = 0; i < run.fates.size(); ++i) {
     const auto& fate = run.fates[i];
     const auto& job = trace.jobs[i];
     if (!fate.ran()) continue;
-    slowdown += std::max(1.0, (fate.wait_s() + fate.run_s) / std::max(fate.run_s, 10.0));
+    slowdown += std::max(1.0, (fate.end_s - fate.submit_s) / std::max(fate.run_s, 10.0));
+    delays.push_back(fate.delay_s(job));
     away += fate.host != job.home;
     waited += fate.wait_s() > 60;
     late += fate.start_s > fate.promised_s + 60;
@@ -29,15 +36,19 @@ std::vector<std::pair<const char*, double>> measure(const Trace& trace, const Re
   }
   const auto waits = waits_of(run);
   const auto count = static_cast<double>(waits.size());
-  const auto at = [&](double share) {
-    return waits.empty() ? 0 : waits[static_cast<std::size_t>(std::min(share * count, count - 1))];
-  };
+  const auto at = [&](double share) { return quantile_of(waits, share); };
+  std::ranges::sort(delays);
   return {{"/wait/mean", part_of(std::accumulate(waits.begin(), waits.end(), 0.0), count)},
           {"/wait/spread", 0},
           {"/wait/p50", at(0.5)},
           {"/wait/p90", at(0.9)},
           {"/wait/p99", at(0.99)},
           {"/wait/max", at(1)},
+          {"/delay/mean", part_of(std::accumulate(delays.begin(), delays.end(), 0.0), count)},
+          {"/delay/p50", quantile_of(delays, 0.5)},
+          {"/delay/p90", quantile_of(delays, 0.9)},
+          {"/delay/p99", quantile_of(delays, 0.99)},
+          {"/delay/max", quantile_of(delays, 1)},
           {"/bounded_slowdown", part_of(slowdown, count)},
           {"/away", part_of(away, count)},
           {"/worse_off", part_of(worse, count)},
@@ -108,6 +119,13 @@ client::Table table_of(const Json& figures) {
   add("90th percentile, s", "/wait/p90", 0);
   add("99th percentile, s", "/wait/p99", 0);
   add("longest wait, s", "/wait/max", 0);
+  if (figures[0].contains("lending")) {
+    add("mean delay, s", "/delay/mean", 1);
+    add("mean delay without lending, s", "/lending/delay_without_s", 1);
+    add("mean delay of reclaimable jobs, s", "/lending/reclaimable_delay_s", 0);
+    add("runs taken back", "/lending/reclaims", 0);
+    add("work lost, %", "/lending/work_lost", 2, 100);
+  }
   add("bounded slowdown", "/bounded_slowdown", 2);
   add("away from home, %", "/away", 1, 100);
   add("10 min worse off than isolated, %", "/worse_off", 2, 100);

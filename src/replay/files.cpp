@@ -2,7 +2,9 @@
 
 #include <algorithm>
 #include <cmath>
+#include <cstring>
 
+#include "src/replay/lending.hpp"
 #include "src/replay/requests.hpp"
 
 namespace hansa::replay {
@@ -154,10 +156,24 @@ void Files::drop(std::size_t host, const RunKey& run) {
   --transfers_;
 }
 
-void Files::collect(std::size_t host, const RunKey& run, std::uint64_t output_bytes) {
-  OutputsCollected collected{.run = run, .bytes = output_bytes};
+void Files::collect(std::size_t host, const CollectOutputs& command, std::uint64_t output_bytes) {
+  if (!command.checkpoint.empty()) {
+    ContentHash name;
+    std::memcpy(name.bytes.data(), &command.run.epoch.value, sizeof command.run.epoch.value);
+    return tell_(
+        host, OutputsCollected{.run = command.run, .checkpoint = {.list = {name}, .bytes = bytes_of(checkpoint_gb)}});
+  }
+  OutputsCollected collected{.run = command.run, .bytes = output_bytes};
   collected.outputs.bytes[0] = output_bytes > 0 ? 1 : 0;
   tell_(host, collected);
+}
+
+void Files::bring(std::size_t origin, std::size_t host, const BringCheckpoint& command, std::uint64_t input_bytes) {
+  CheckpointHome home{.run = command.run, .host = command.host, .payload = command.payload, .state = command.state};
+  home.bundle_bytes = input_bytes + command.state.bytes;
+  const auto arrived = [this, origin, home](double) { tell_(origin, home); };
+  if (host == origin) return arrived(0);
+  send(host, origin, command.state.bytes, arrived);
 }
 
 void Files::pull(std::size_t origin, std::size_t host, const RunKey& run, std::uint64_t output_bytes) {

@@ -78,8 +78,9 @@ class Files {
   std::uint64_t fetch(std::size_t host, std::size_t origin, const FetchInputs& command, std::uint64_t input_bytes);
   // Its inputs travel no further; its volumes do.
   void drop(std::size_t host, const RunKey& run);
-  void collect(std::size_t host, const RunKey& run, std::uint64_t output_bytes);
+  void collect(std::size_t host, const CollectOutputs& command, std::uint64_t output_bytes);
   void pull(std::size_t origin, std::size_t host, const RunKey& run, std::uint64_t output_bytes);
+  void bring(std::size_t origin, std::size_t host, const BringCheckpoint& command, std::uint64_t input_bytes);
 
   bool is_busy() const { return transfers_ > 0; }
   const std::vector<double>& bytes_received() const { return received_; }

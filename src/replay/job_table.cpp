@@ -52,7 +52,8 @@ WaitsByJob waits_in(const TextFile& file, Mode mode) {
 std::string jobs_csv(const Trace& trace, const Replays& replays) {
   std::string text = "mode,site,job,user,submit_s,run_s,limit_s,gpus,cpus,wait_s,promised_wait_s,host,moves";
   const bool has_more = trace.has_accounts() || trace.has_wishes() || !trace.speeds.empty();
-  text += has_more ? ",wish,deadline_s,pool,ran_s,cost,kwh,co2_kg\n" : "\n";
+  text += has_more ? ",wish,deadline_s,pool,ran_s,cost,kwh,co2_kg" : "";
+  text += trace.lends() ? ",reclaimable,runs,delay_s\n" : "\n";
   for (const auto& [mode, runs] : replays) {
     for (std::size_t i = 0; i < trace.jobs.size(); ++i) {
       const auto& job = trace.jobs[i];
@@ -63,7 +64,11 @@ std::string jobs_csv(const Trace& trace, const Replays& replays) {
       text += fate.ran() ? fmt::format("{:.2f},{:.2f},{},{}", fate.wait_s(), fate.promised_s - fate.submit_s,
                                        csv_cell(trace.sites[fate.host].name), fate.queues - 1)
                          : ",,,";
-      text += (has_more ? more_cells(trace, job, fate, mode) : "") + "\n";
+      if (has_more) text += more_cells(trace, job, fate, mode);
+      if (trace.lends())
+        text += fmt::format(",{:d},", job.is_reclaimable) +
+                (fate.ran() ? fmt::format("{},{:.2f}", fate.runs().size(), fate.delay_s(job)) : ",");
+      text += "\n";
     }
   }
   return text;

@@ -9,6 +9,7 @@
 #include "src/client/text/json_read.hpp"
 #include "src/config/tuning.hpp"
 #include "src/replay/files.hpp"
+#include "src/replay/job_parts.hpp"
 #include "src/replay/requests.hpp"
 #include "src/scheduling/placement/registry.hpp"
 #include "src/simulation/fake_signatures.hpp"
@@ -59,6 +60,8 @@ class World {
   void watch(const SiteName& at, const StoreRecord& record);
   void stage(const SiteName& at, const StagingCommand& command);
   void started(const SiteName& at, const StartRun& command);
+  void finished(const RunRecord& run);
+  bool is_reclaimable(std::size_t job) const { return options_.lends && trace_.jobs[job].is_reclaimable; }
   void charged(const Charge& charge);
   void tell_choice(std::size_t job, const std::string& note);
   std::pair<std::size_t, std::size_t> pool_called(std::size_t at, const std::string& name) const;
@@ -110,7 +113,8 @@ void World::add_site(const TraceSite& site, std::vector<Pool> pools) {
   core.copier.holders = 0;
   core.origin.history = core.host.retention = 1min;
   std::transform(pools.begin(), pools.end(), pools.begin(), completed);
-  const auto equip = [score = *find_score(site.config.placement.score), policy = site.policy](ControllerParts& parts) {
+  const auto equip = [score = *find_score(site.config.placement.score),
+                      policy = options_.lends ? site.lending_policy : site.policy](ControllerParts& parts) {
     parts.score = score;
     parts.policy = policy;
   };
@@ -147,7 +151,8 @@ void World::build() {
       pool.partition = std::exchange(pool.name, fmt::format("{}-{}", &site - trace_.sites.data(), pool.name));
     all.insert(all.end(), pools.begin(), pools.end());
   }
-  if (options_.mode == Mode::central) add_site({.name = "central", .config = trace_.sites.front().config}, all);
+  if (options_.mode == Mode::central)
+    add_site({.name = "central", .config = trace_.sites.front().config, .lending_policy = trace_.central_lending}, all);
   for (auto& site : sites_) {
     std::vector<KnownSite> peers;
     for (const auto& [name, at] : index_) {
@@ -169,6 +174,10 @@ void World::submit(std::size_t job) {
     request.wishes.region.clear();
     request.volumes.clear();
     request.bundle_bytes = 0;
+  }
+  if (is_reclaimable(job)) {
+    request.reclaimable.wished = request.requeue = true;
+    request.checkpoint = "state";
   }
   if (is_told(job))
     tell(job, fmt::format("submitted at {}: {}, limit {:.0f} s", trace_.sites[wanted.home].name,
@@ -203,13 +212,16 @@ void World::watch(const SiteName& at, const StoreRecord& record) {
     if (charge->row->host == at) timeline_.after({}, [this, row = charge->row] { charged(row->charge.value); });
   }
   const auto* put = std::get_if<PutRun>(&record);
+  if (put != nullptr && put->record.state == RunState::finished && put->record.request->reclaimable.wished)
+    finished(put->record);
   if (put == nullptr || put->record.state != RunState::confirmed) return;
   const auto run = put->record.key;
   if (std::exchange(queued_[run.job], run.epoch) == run.epoch) return;
   timeline_.after({}, [this, run, &site = sites_[index_.at(at)]] {
     const auto job = jobs_.at(run.job);
     const auto start = site.planner().expected_start(run, timeline_.now());
-    if (result_.fates[job].queues++ == 0) result_.fates[job].promised_s = since_begin(start.value_or(timeline_.now()));
+    if (result_.fates[job].parts.empty() && result_.fates[job].queues++ == 0)
+      result_.fates[job].promised_s = since_begin(start.value_or(timeline_.now()));
     if (start)
       tell(job, fmt::format("waits at {}, which expects to start it in {:.0f} s", site.name().value,
                             seconds(*start - timeline_.now())));
@@ -231,23 +243,43 @@ void World::tell_choice(std::size_t job, const std::string& note) {
 void World::started(const SiteName& at, const StartRun& command) {
   const auto job = jobs_.at(command.run.job);
   auto& fate = result_.fates[job];
-  fate.start_s = since_begin(timeline_.now());
-  std::tie(fate.host, fate.pool) = pool_called(index_.at(at), command.allocation.pool);
-  fate.run_s = run_s_in(trace_, trace_.jobs[job], trace_.sites[fate.host].pools[fate.pool]);
-  busy_until_ = std::max(busy_until_, timeline_.now() + lasting(fate.run_s));
+  JobPart part{.epoch = command.run.epoch, .start_s = since_begin(timeline_.now()), .is_lent = command.loan.exists()};
+  std::tie(part.host, part.pool) = pool_called(index_.at(at), command.allocation.pool);
+  part.run_s = rest_s(fate, run_s_in(trace_, trace_.jobs[job], trace_.sites[part.host].pools[part.pool]));
+  busy_until_ = std::max(busy_until_, timeline_.now() + lasting(part.run_s));
   queued_.erase(command.run.job);
-  tell(job, fmt::format("starts at {} and runs for {:.0f} s", trace_.sites[fate.host].name, fate.run_s));
-  if (!awaits_charges_) --open_;
+  tell(job, fmt::format("starts at {} and runs for {:.0f} s", trace_.sites[part.host].name, part.run_s));
+  if (is_reclaimable(job)) fate.parts.push_back(part);
+  if (fate.parts.size() > 1) return;
+  std::tie(fate.start_s, fate.run_s, fate.host, fate.pool) = std::tie(part.start_s, part.run_s, part.host, part.pool);
+  fate.end_s = part.start_s + part.run_s;
+  if (!awaits_charges_ && fate.parts.empty()) --open_;
   ++progress_;
+}
+
+// Of a reclaimable job. Its record is written again with each acknowledgement.
+void World::finished(const RunRecord& run) {
+  const auto job = jobs_.at(run.key.job);
+  auto& fate = result_.fates[job];
+  const auto& part = fate.parts.back();
+  if (part.epoch != run.key.epoch || part.is_over) return;
+  end_last_part(fate, *run.outcome, run_s_in(trace_, trace_.jobs[job], trace_.sites[part.host].pools[part.pool]));
+  if (part.is_reclaimed) return tell(job, "has saved its state and left: " + run.outcome->reason.text());
+  --open_;
 }
 
 void World::charged(const Charge& charge) {
   const auto job = jobs_.at(charge.run.job);
   auto& fate = result_.fates[job];
-  fate.cost += static_cast<double>(charge.amount.millionths) / one_million;
-  fate.energy = charge.energy;
+  const auto cost = static_cast<double>(charge.amount.millionths) / one_million;
+  fate.cost += cost;
+  fate.energy.kwh += charge.energy.kwh;
+  fate.energy.co2_kg += charge.energy.co2_kg;
+  fate.energy.knows_co2 |= charge.energy.knows_co2;
   tell(job, "ends, and is charged " + format_money({charge.amount, charge.agreement.terms.price.currency}));
-  --open_;
+  if (fate.parts.empty()) return void(--open_);
+  fate.parts.back().cost = cost;
+  fate.parts.back().energy = charge.energy;
 }
 
 // Its site and its place there. The central site has the pools of all in their order.
@@ -261,10 +293,13 @@ std::pair<std::size_t, std::size_t> World::pool_called(std::size_t at, const std
 }
 
 sim::RunPlan World::plan(std::size_t at, const RunKey& run) const {
-  return {.duration_in = [this, at, job = jobs_.at(run.job)](const std::string& name) {
-    const auto [site, pool] = pool_called(at, name);
-    return lasting(run_s_in(trace_, trace_.jobs[job], trace_.sites[site].pools[pool]));
-  }};
+  return {.duration_in =
+              [this, at, job = jobs_.at(run.job)](const std::string& name) {
+                const auto [site, pool] = pool_called(at, name);
+                return lasting(
+                    rest_s(result_.fates[job], run_s_in(trace_, trace_.jobs[job], trace_.sites[site].pools[pool])));
+              },
+          .saves_for = lasting(saving_s)};
 }
 
 // A moment later, as in watch().
@@ -273,12 +308,15 @@ void World::stage(const SiteName& name, const StagingCommand& command) {
     if (const auto* drop = std::get_if<DropRunFiles>(&command)) files_.drop(at, drop->run);
     if (const auto* fetch = std::get_if<FetchInputs>(&command)) {
       const auto job = jobs_.at(fetch->run.job);
-      const auto bytes = files_.fetch(at, index_.at(fetch->origin), *fetch, bytes_of(trace_.jobs[job].input_gb));
+      const auto gb = trace_.jobs[job].input_gb + (result_.fates[job].parts.empty() ? 0 : checkpoint_gb);
+      const auto bytes = files_.fetch(at, index_.at(fetch->origin), *fetch, bytes_of(gb));
       if (bytes > 0)
         tell(job, sites_[at].name().value + " fetches " + client::format_bytes(static_cast<double>(bytes)));
     }
     if (const auto* collect = std::get_if<CollectOutputs>(&command))
-      files_.collect(at, collect->run, bytes_of(trace_.jobs[jobs_.at(collect->run.job)].output_gb));
+      files_.collect(at, *collect, bytes_of(trace_.jobs[jobs_.at(collect->run.job)].output_gb));
+    if (const auto* bring = std::get_if<BringCheckpoint>(&command))
+      files_.bring(at, index_.at(bring->host), *bring, bytes_of(trace_.jobs[jobs_.at(bring->run.job)].input_gb));
     if (const auto* pull = std::get_if<PullOutputs>(&command))
       files_.pull(at, index_.at(pull->host), pull->run, bytes_of(trace_.jobs[jobs_.at(pull->run.job)].output_gb));
   });

@@ -22,8 +22,22 @@ struct ReplayOptions {
   std::uint64_t seed = 1;
   double moved_s_max = 0;  // of submissions
   std::string explain;     // a job's id
+  bool lends = false;      // else all jobs are firm
 };
 
+// One run of a reclaimable job.
+struct JobPart {
+  std::size_t host = 0, pool = 0;
+  Epoch epoch{};
+  double start_s = 0, run_s = 0;
+  double lost_s = 0;  // of run_s, to saving and loading
+  double share_done = 0;
+  double cost = 0;
+  Energy energy{};
+  bool is_lent = false, is_over = false, is_reclaimed = false;
+};
+
+// Start, host and queues are those of its first run.
 struct Fate {
   double submit_s = 0;
   double start_s = -1;     // never: no site could or would run it
@@ -34,10 +48,23 @@ struct Fate {
   bool has_deadline_promised = false;
   double cost = 0;  // as its host charged it; the central site charges nothing
   Energy energy;
+  double end_s = -1;             // never: also of a job that found no place after a notice
+  std::vector<JobPart> parts{};  // none for a firm job
 
-  bool ran() const { return start_s >= 0; }
+  bool ran() const { return end_s >= 0; }
+  double delay_s(const TraceJob& job) const { return end_s - submit_s - job.run_s; }
+  std::vector<JobPart> runs() const {
+    if (!parts.empty()) return parts;
+    return {{.host = host,
+             .pool = pool,
+             .start_s = start_s,
+             .run_s = run_s,
+             .share_done = 1,
+             .cost = cost,
+             .energy = energy}};
+  }
   double wait_s() const { return start_s - submit_s; }
-  bool ends_within(double span_s) const { return ran() && wait_s() + run_s <= span_s; }
+  bool ends_within(double span_s) const { return ran() && end_s - submit_s <= span_s; }
 };
 
 struct Replayed {

@@ -105,11 +105,13 @@ std::string use_html(const Trace& trace, const Replays& replays, std::size_t sit
     for (std::size_t i = 0; i < trace.jobs.size(); ++i) {
       const auto& job = trace.jobs[i];
       const auto& fate = replays.at(mode).front().fates[i];
-      if (!fate.ran() || fate.host != site) continue;
+      if (!fate.ran()) continue;
       const auto share = gpus > 0 ? job.gpus / gpus : std::max(1.0, job.cpus) / cores;
-      for (int at = 0; at < plot_points; ++at)
-        use[at] += share * std::max(0.0, std::min((fate.start_s + fate.run_s) / step, at + 1.0) -
-                                             std::max<double>(fate.start_s / step, at));
+      for (const auto& part : fate.runs()) {
+        for (int at = 0; at < plot_points && part.host == site; ++at)
+          use[at] += share * std::max(0.0, std::min((part.start_s + part.run_s) / step, at + 1.0) -
+                                               std::max<double>(part.start_s / step, at));
+      }
     }
   }
   const auto title =

@@ -74,8 +74,8 @@ void configure(const client::Args& args, TraceSite& site) {
   for (const auto& [name, path] : by_site(args, "policy")) {
     if (name.empty() || name == site.name) policy = read_text_file(path);
   }
-  if (!policy.text.empty())
-    site.policy = make_policy(or_throw(parse_policy(policy.text, policy.name, site.config.billing.utc_offset_minutes)));
+  site.rules = or_throw(parse_policy(policy.text, policy.name, site.config.billing.utc_offset_minutes));
+  site.policy = make_policy(site.rules);
 }
 
 void add_jobs(Trace& trace, const std::string& site, const std::string& path, std::string& method) {

@@ -9,6 +9,7 @@
 #include "hansa/policy.hpp"
 #include "src/config/site_config.hpp"
 #include "src/replay/records.hpp"
+#include "src/scheduling/policy/rules.hpp"
 
 namespace hansa::replay {
 
@@ -35,6 +36,7 @@ struct TraceJob {
   std::vector<std::string> models;  // that it may run on
   std::optional<Wish> wish;
   double deadline_s = 0;  // from its submission
+  bool is_reclaimable = false;
   double max_cost = 0;
   std::string region;
   double within_ms = 0;
@@ -52,7 +54,9 @@ struct TraceSite {
   std::optional<double> rtt_ms;  // to the middle of the network
   double mbit_s = 0;             // of its links to other sites
   SiteConfig config;
+  PolicyRules rules{};
   std::shared_ptr<const Policy> policy;
+  std::shared_ptr<const Policy> lending_policy{};  // instead, where jobs are reclaimable
 };
 
 using Matrix = std::vector<std::vector<double>>;  // from the site of the row to that of the column
@@ -65,7 +69,9 @@ struct Trace {
   Speeds speeds;
   double first_s = 0;  // since 1970, for the hours of policies; submissions count from here
   Notes notes;
+  std::shared_ptr<const Policy> central_lending{};
 
+  bool lends() const { return central_lending != nullptr; }
   // Whether any site may charge money or estimate energy.
   bool has_accounts() const;
   bool has_wishes() const;

@@ -80,6 +80,12 @@ void Machine::expect_end(const RunKey& key, Run& run) {
     by_lease = term == lease || (run.stop_at == term && run.stopped_by_lease);
     state = term == limit ? FinalState::timeout : FinalState::cancelled;
   }
+  if (run.noticed_at < end_of_time) {
+    const auto leaves = run.noticed_at + std::min(run.notice, run.plan.ignores_term ? forever : run.plan.saves_for);
+    by_lease = by_lease && at <= leaves;
+    at = std::min(at, leaves);
+    state = FinalState::preempted;
+  }
   const auto version = ++run.version;
   clock_.at(at, [this, key, version, state, by_lease] {
     const auto found = runs_.find(key);
@@ -96,6 +102,8 @@ void Machine::end(const RunKey& key, Run& run, FinalState state, bool by_lease) 
   run.outcome.started = run.started;
   run.outcome.ended = clock_.both().wall;
   run.outcome.usage.elapsed = ran ? clock_.now() - run.started_at : Duration{0};
+  if (state == FinalState::preempted)
+    run.outcome.noticed = {run.started.unix_ms + (run.noticed_at - run.started_at) / std::chrono::milliseconds(1)};
   run.outcome.where = run.command.allocation.pool;
   if (ran) witness_.ended(key);
   save_end(key);
@@ -145,7 +153,18 @@ void Machine::on(const StopRun& command) {
   }
   auto& run = runs_.at(key);
   if (run.stage == Stage::ended) return tell_end(key, run);
-  stop(key, run, command.reason == StopReason::lease_out);
+  if (command.reason != StopReason::reclaimed) return stop(key, run, command.reason == StopReason::lease_out);
+  if (run.stage != Stage::running || run.noticed_at < end_of_time) return;
+  run.noticed_at = clock_.now();
+  run.notice = command.notice;
+  expect_end(key, run);
+}
+
+std::optional<Machine::Notice> Machine::notice_of(const RunKey& key) const {
+  const auto found = runs_.find(key);
+  if (found == runs_.end() || found->second.noticed_at == end_of_time) return std::nullopt;
+  const auto& run = found->second;
+  return Notice{run.command, run.noticed_at - run.started_at, run.notice};
 }
 
 void Machine::stop(const RunKey& key, Run& run, bool by_lease) {

@@ -28,6 +28,7 @@ struct RunPlan {
   bool ignores_term = false;
   bool cannot_start = false;                                               // the machine refuses it
   std::function<Duration(const std::string& pool)> duration_in = nullptr;  // instead of `duration`
+  Duration saves_for{0};                                                   // after a notice
 };
 
 class Machine {
@@ -54,6 +55,13 @@ class Machine {
   void set_full(bool full) { full_ = full; }
 
   std::size_t alive() const;
+  // As a run heard it.
+  struct Notice {
+    const StartRun& start;
+    Duration after;  // its start
+    Duration length;
+  };
+  std::optional<Notice> notice_of(const RunKey& key) const;
 
  private:
   // unsaved: ended, and there is no room to write that down.
@@ -66,6 +74,8 @@ class Machine {
     WallTime started;
     Instant started_at{};
     std::optional<Instant> stop_at;
+    Instant noticed_at = end_of_time;
+    Duration notice{0};
     bool stopped_by_lease = false;
     Outcome outcome;
     bool by_lease = false;
