@@ -111,7 +111,7 @@ struct Clock {
 
 void put(Bytes& to, const RunRecord& record, const Clock& clock) {
   to.add(record.key, record.origin, record.state, record.stopping, record.answered, record.outputs_kept);
-  to.add(record.forgotten);
+  to.add(record.forgotten, record.outcome->noticed.known());
   to.add(record.allocation->pool.empty(), record.outcome->state, record.outcome->outputs.is_zero());
   if (clock.leased) to.add(clock.distance(record.lease_until), record.lease_boot->bytes[0]);
 }
@@ -168,6 +168,7 @@ void put(Bytes& to, const BackendCommand& command) {
   std::visit(
       [&](const auto& content) {
         if constexpr (requires { content.run; }) to.add(content.run);
+        if constexpr (requires { content.notice; }) to.add(content.reason);
         if constexpr (requires { content.lease_until; }) to.add(content.lease_until.time_since_epoch().count());
       },
       command);
@@ -221,7 +222,7 @@ void put(Bytes& to, const Site& site, const Disk& disk, const Clock& clock) {
 void put(Bytes& to, const Machine& machine, const Clock& clock) {
   to.add(machine.runs().size());
   for (const auto& [key, run] : machine.runs()) {
-    to.add(key, run.stage, run.stray, run.by_lease, run.outcome);
+    to.add(key, run.stage, run.stray, run.by_lease, run.noticed, run.outcome);
     if (clock.leased) to.add(clock.distance(run.lease_until));
   }
   to.add(machine.hunts(), machine.events().size());

@@ -11,6 +11,7 @@
 #include <string_view>
 #include <vector>
 
+#include "hansa/types/lending/loan.hpp"
 #include "hansa/types/time.hpp"
 
 namespace hansa::model {
@@ -38,15 +39,16 @@ enum class Fault : std::uint8_t {
   origin_freeze,  // for ever
   let_go,         // by a host's operator, of what it has for the origin
   node_failure,   // of the node that a run is on
+  reclaim,        // by a host, of any run: only a lent one may leave
   count,
 };
 inline constexpr std::size_t fault_count = static_cast<std::size_t>(Fault::count);
 
 constexpr std::string_view to_word(Fault fault) {
   constexpr std::array<std::string_view, fault_count> words = {
-      "origin crash",     "host crash",    "loss",   "disk loss",   "freeze", "refusal", "return",
-      "no start",         "reboot",        "cancel", "move",        "rerun",  "give up", "forget",
-      "origin disk loss", "origin freeze", "let go", "node failure"};
+      "origin crash",     "host crash",    "loss",   "disk loss",    "freeze", "refusal", "return",
+      "no start",         "reboot",        "cancel", "move",         "rerun",  "give up", "forget",
+      "origin disk loss", "origin freeze", "let go", "node failure", "reclaim"};
   return words[static_cast<std::size_t>(fault)];
 }
 
@@ -76,6 +78,7 @@ struct Case {
   bool is_long = false;    // for a long run only
   std::vector<Budget> faults;
   LeaseTimes times;
+  Loan loan{};  // of each run at a host
 
   bool leased() const { return times.steps > 0; }
   // An origin that lost its disk is given a new job, under the number of the first.
@@ -87,6 +90,9 @@ struct Case {
     return false;
   }
 };
+
+inline constexpr Loan usual_loan{.by_time = true, .notice = std::chrono::minutes(2)};
+inline constexpr Loan young_loan{.by_time = true, .notice = std::chrono::minutes(2), .least_run = forever};
 
 // Those that ctest exhausts, and larger ones for a long run.
 const std::vector<Case>& all_cases();

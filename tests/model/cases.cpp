@@ -66,6 +66,32 @@ std::vector<Case> make_cases() {
        .about = "a node fails, and the job goes on elsewhere with its checkpoint",
        .requeue = true,
        .faults = {{node_failure}}});
+  add({.name = "reclaim",
+       .about = "a lent run gets its notice while its host crashes, and exits with success",
+       .epochs = 1,
+       .requeue = true,
+       .faults = {{reclaim, 2}, {host_crash, 2}, {loss}},
+       .loan = usual_loan});
+  add({.name = "reclaim-cancel",
+       .about = "its user cancels a lent run around its notice",
+       .epochs = 1,
+       .requeue = true,
+       .faults = {{reclaim}, {cancel}, {host_crash}},
+       .loan = usual_loan});
+  add({.name = "reclaim-again",
+       .about = "a job goes on after a notice",
+       .requeue = true,
+       .faults = {{reclaim}},
+       .loan = usual_loan});
+  add({.name = "reclaim-firm",
+       .about = "the host would reclaim a firm run",
+       .epochs = 1,
+       .faults = {{reclaim}, {host_crash}}});
+  add({.name = "reclaim-young",
+       .about = "the host would reclaim a run within its least run",
+       .epochs = 1,
+       .faults = {{reclaim}, {host_crash}},
+       .loan = young_loan});
   add({.name = "two-hosts", .about = "two hosts, a better place is found", .sites = 3, .faults = {{move}}});
   add({.name = "two-jobs", .about = "two jobs at one host", .jobs = 2, .epochs = 1});
   add({.name = "lease",

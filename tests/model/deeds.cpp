@@ -67,6 +67,7 @@ void add_host(const Site& site, Offers& to) {
   for (const auto& [key, run] : site.host.runs()) {
     if (site.ready && site.host.is_ready(run, site.host_clock)) to.push_back({Deed::start, detail(key)});
     if (!is_over(run.record)) to.push_back({Deed::give_back, detail(key), Fault::return_});
+    if (site.world->may_strike(Fault::reclaim)) to.push_back({Deed::reclaim, detail(key), Fault::reclaim});
   }
 }
 
@@ -117,6 +118,13 @@ void command(Site& site, Outcomes& out, Act act) {
   Effects effects;
   act(effects);
   site.carry_out(std::move(effects), out);
+}
+
+void reclaim_run(Site& site, const RunKey& run, Outcomes& out) {
+  command(site, out,
+          [&](Effects& effects) { site.host.reclaim(site.host_now(), run, ReasonCode::reclaimed, effects); });
+  if (site.host.find(run)->record.outcome->noticed.known())
+    site.witness.failed = static_cast<RunSet>(site.witness.failed | bit(run));
 }
 
 void start_run(Site& site, const RunKey& run, Outcomes& out) {
@@ -193,6 +201,8 @@ void apply(Site& site, const Offer& offer, Outcomes& out) {
       return command(site, out, [&](Effects& effects) {
         site.host.give_back(site.host_now(), run(), ReturnReason::operator_order, {}, effects);
       });
+    case Deed::reclaim:
+      return reclaim_run(site, run(), out);
     case Deed::crash:
       return site.crash(out);
     case Deed::crash_at_write:
@@ -278,6 +288,8 @@ std::string describe(SiteIndex site, const Offer& offer) {
       return who + ": takes into its own queue" + job();
     case Deed::give_back:
       return who + ": its operator gives back" + run();
+    case Deed::reclaim:
+      return who + ": its owner would take back" + run();
     case Deed::crash:
       return who + " CRASHES and restarts from its disk";
     case Deed::crash_at_write:

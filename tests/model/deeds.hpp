@@ -28,6 +28,7 @@ enum class Deed : std::uint8_t {
   start,
   go_home,
   give_back,
+  reclaim,
   crash,
   crash_at_write,
   reboot,

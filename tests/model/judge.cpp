@@ -20,6 +20,11 @@ const RunRecord* run_on_disk(const Site& site, const RunKey& run) {
   return found == site.disk.runs.end() ? nullptr : &found->second;
 }
 
+bool has_heard_notice(const Site& site, const RunKey& run) {
+  const auto found = site.machine.runs().find(run);
+  return found != site.machine.runs().end() && found->second.noticed;
+}
+
 // The epoch is the current one on disk, and delegated.
 const Delegated* delegated_on_disk(const Site& site, const RunKey& run) {
   const auto* job = job_on_disk(site, run.job);
@@ -93,6 +98,9 @@ std::string write(const Site& site, const PutJob& put) {
   return was && !same ? "a final state changed" : "";
 }
 std::string write(const Site& site, const PutRun& put) {
+  const bool is_completed =
+      put.record.state == RunState::finished && put.record.outcome->state == FinalState::completed;
+  if (is_completed && has_heard_notice(site, put.record.key)) return "a run is COMPLETED after its notice";
   const auto* before = run_on_disk(site, put.record.key);
   const bool changed = before && is_over(before->state) && put.record.state != before->state;
   return changed ? "the end of a run changed" : "";
@@ -120,6 +128,24 @@ std::string judge_saying(const Site& site, const Send& send) {
 
 std::string judge_writing(const Site& site, const StoreRecord& record) {
   return std::visit([&](const auto& content) { return write(site, content); }, record);
+}
+
+std::string judge_command(const Site& site, const BackendCommand& command) {
+  const auto* stop = std::get_if<StopRun>(&command);
+  if (stop == nullptr || stop->reason != StopReason::reclaimed) return "";
+  if (!site.world->loan.exists()) return "a firm run was reclaimed";
+  if (site.world->loan == young_loan) return "a run was reclaimed within its least run";
+  return stop->notice < site.world->loan.notice ? "a run did not get its whole notice" : "";
+}
+
+std::string judge_notices(const Site& site) {
+  for (const auto& [key, run] : site.host.runs()) {
+    const bool is_due =
+        site.queue.is_clear() && run.looked && !run.record.stopping && run.record.outcome->noticed.known();
+    if (is_due && site.alive(key) && !has_heard_notice(site, key))
+      return "the owner waits for a run that never hears its notice";
+  }
+  return "";
 }
 
 void witness_saying(Site& site, const Send& send) {

@@ -64,7 +64,11 @@ void Machine::on(const StopRun& command) {
   }
   auto& run = runs_.at(command.run);
   if (run.stage == Stage::ended) return tell_end(command.run, run);
-  run.stage = Stage::stopping;
+  if (command.reason == StopReason::reclaimed) {
+    run.noticed = true;
+  } else {
+    run.stage = Stage::stopping;
+  }
 }
 
 void Machine::on(const LookForRun& command) {

@@ -24,6 +24,7 @@ class Machine {
     Stage stage = Stage::starting;
     bool stray = false;  // the hunt for strays waits for its end
     bool by_lease = false;
+    bool noticed = false;  // it may still exit with success: the host alone must know better
     FinalState outcome = FinalState::completed;
     Instant lease_until = end_of_time;
   };

@@ -42,6 +42,12 @@ std::vector<PlantedFault> plant() {
   HANSA_PLANT(forget_keeps_a_cancel, .epochs = 2, .faults = {{forget}, {cancel}});
   HANSA_PLANT(forgotten_records_go, .epochs = 1, .faults = {{origin_freeze}, {let_go}});
   HANSA_PLANT(forgotten_unconfirmed_end, .epochs = 1, .faults = {{origin_freeze}, {let_go}});
+  HANSA_PLANT(firm_runs_stay, .epochs = 1, .faults = {{reclaim}});
+  HANSA_PLANT(least_run_is_kept, .epochs = 1, .faults = {{reclaim}}, .loan = young_loan);
+  HANSA_PLANT(notice_is_whole, .epochs = 1, .faults = {{reclaim}}, .loan = usual_loan);
+  HANSA_PLANT(notice_is_recorded, .epochs = 1, .faults = {{reclaim}, {host_crash}}, .loan = usual_loan);
+  HANSA_PLANT(notice_is_repeated, .epochs = 1, .faults = {{reclaim}, {host_crash}}, .loan = usual_loan);
+  HANSA_PLANT(notice_ends_as_preempted, .epochs = 1, .faults = {{reclaim}}, .loan = usual_loan);
   // Steps of a second; a lease of four, and a second of margin at the origin.
   const auto times = [](unsigned steps, Duration origin_rate = std::chrono::seconds(1), double drift_bound = 0) {
     return LeaseTimes{.steps = steps,

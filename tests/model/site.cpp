@@ -68,7 +68,10 @@ struct Site::Performer {
   }
   void release(DurablePart part) {
     for (auto& message : part.send) send(std::move(message));
-    for (const auto& command : part.backend) site.machine.perform(command);
+    for (const auto& command : part.backend) {
+      if (out.broken.empty()) out.broken = judge_command(site, command);
+      site.machine.perform(command);
+    }
     for (const auto& command : part.staging) stage(command);
     for (const auto& reply : part.replies) answer(reply.ticket);
   }
@@ -120,6 +123,7 @@ void Site::carry_out(Effects effects, Outcomes& out) {
   host.bidder().take_dead();
   Performer performer{*this, out};
   perform(std::move(effects), queue, performer);
+  if (out.broken.empty()) out.broken = judge_notices(*this);
 }
 
 BatchNumber Site::write(Outcomes& out) {
@@ -222,7 +226,8 @@ void Site::hear(SiteIndex from, const Message& message, bool refuses, Outcomes& 
         using M = std::decay_t<decltype(content)>;
         if constexpr (std::is_same_v<M, Award>) {
           const auto refusal = refuses ? std::optional(DeclineReason::draining) : std::nullopt;
-          for (const auto& task : content.tasks) {
+          for (auto task : content.tasks) {
+            if (world->loan.exists()) task.agreement.edit().terms.loan = world->loan;
             // Controller: a store belongs to one site, and it is known which it has.
             const bool known = known_store[from] == task.run.job.store.bytes[1];
             if (!known && world->may_strike(Fault::origin_disk_loss)) continue;

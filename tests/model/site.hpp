@@ -37,7 +37,7 @@ struct Witness {
   RunSet said_over = 0;  // the host said that it does not run here
   RunSet lost = 0;       // started under a store that was lost
   RunSet let_go = 0;     // by this host's operator
-  RunSet failed = 0;     // died with its node
+  RunSet failed = 0;     // died with its node, or was reclaimed
 
   bool operator==(const Witness&) const = default;
 };
@@ -121,6 +121,9 @@ inline constexpr Duration memory = std::chrono::seconds(1'000'000'000);
 // What is wrong with saying this now, or with this coming to the disk; nothing for most.
 std::string judge_saying(const Site& site, const Send& send);
 std::string judge_writing(const Site& site, const StoreRecord& record);
+std::string judge_command(const Site& site, const BackendCommand& command);
+// After a step: a notice that is on record has reached its run.
+std::string judge_notices(const Site& site);
 // What the witness takes from it.
 void witness_saying(Site& site, const Send& send);
 void witness_writing(Site& site, const StoreRecord& record);
