@@ -15,6 +15,8 @@ hansa_test(sim_test SOURCES checkpoint_test.cpp clock_test.cpp coverage_test.cpp
            cloned_site_test.cpp false_charges_test.cpp scenario_test.cpp LINKS sim_checks LABELS unit
            SCALE ClonedSite.* HostileMember* Faults.ALease* Coverage.AStormy*)
 
+hansa_test(lending_test SOURCES lending_test.cpp LINKS sim_checks hansa_policy LABELS unit)
+
 find_package(nlohmann_json REQUIRED)
 hansa_test(wishes_test SOURCES max_cost_test.cpp wish_seeds_test.cpp wishes_test.cpp
            LINKS hansa_simulation hansa_policy nlohmann_json::nlohmann_json LABELS unit
@@ -30,6 +32,8 @@ else()
   add_test(NAME sim.restores COMMAND sim_seeds --seeds 500 --from 1 --restores)
   add_test(NAME sim.money COMMAND sim_seeds --seeds 300 --from 1 --restores --money)
   set_tests_properties(sim.restores sim.money PROPERTIES LABELS unit TIMEOUT 600 COST 90)
+  add_test(NAME sim.lending COMMAND sim_seeds --seeds 60 --from 1 --restores --money --lending)
+  set_tests_properties(sim.lending PROPERTIES LABELS unit TIMEOUT 600)
   add_test(NAME sim.fresh COMMAND sim_seeds --seeds 300 --fresh)
   # Seeds that once broke a promise: a record of a site's earlier life outranked what it said of its store itself, or made
   # its true store pass for an old one.

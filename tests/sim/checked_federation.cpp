@@ -42,6 +42,7 @@ MoneyChecker& CheckedFederation::check_money() {
 
 void CheckedFederation::on_durable(const SiteName& at, const StoreRecord& record) {
   checker_.durable(at, record);
+  loans_.durable(record);
   if (money_) money_->durable(at, record);
 }
 
@@ -57,6 +58,7 @@ void CheckedFederation::on_run_started(const SimSite& at, const StartRun& comman
 
 void CheckedFederation::on_run_ended(const SiteName& at, const RunKey& run) {
   checker_.ended(at, run);
+  loans_.ended(site(at).machine(), run);
   if (money_) money_->ended(run);
 }
 

@@ -8,6 +8,7 @@
 #include "src/simulation/federation.hpp"
 #include "tests/sim/coverage_counting.hpp"
 #include "tests/sim/invariant_checker.hpp"
+#include "tests/sim/loan_checker.hpp"
 #include "tests/sim/money_checker.hpp"
 
 namespace hansa::sim {
@@ -28,6 +29,7 @@ class CheckedFederation final : public Federation {
   InvariantChecker& checker() { return checker_; }
   // From the first call on, the invariants of billing are checked too.
   MoneyChecker& check_money();
+  const LoanChecker& loans() const { return loans_; }
   const Coverage& coverage() const { return coverage_; }
 
   // What keeps the federation from being quiet, one sentence each; empty when it is.
@@ -54,6 +56,7 @@ class CheckedFederation final : public Federation {
   void leftover_units(const SimSite& site, std::vector<std::string>& found) const;
 
   InvariantChecker checker_;
+  LoanChecker loans_{checker_};
   std::unique_ptr<MoneyChecker> money_;
   Coverage coverage_;
   std::map<SiteName, StoreId> rolled_back_;  // and the store that each had until then

@@ -191,7 +191,7 @@ void MoneyChecker::check_time(const Charge& charge, const RunFacts& run) {
   expect(billed <= ran * 1.001 + 1, 5, charge.run, "is billed for longer than it ran");
   if (charge.cause == ChargeCause::exit || charge.cause == ChargeCause::time_limit)
     expect(billed >= ran * 0.999 - 1, 5, charge.run, "is billed for less time than it ran");
-  if (charge.cause == ChargeCause::node_failure)
+  if (charge.cause == ChargeCause::node_failure && !run.agreed->terms.loan.exists())
     expect(charge.amount.is_zero(), 5, charge.run, "is billed, although its node failed before any checkpoint");
 }
 

@@ -2,6 +2,7 @@
 
 #include "tests/sim/chaos.hpp"
 #include "tests/sim/checked_federation.hpp"
+#include "tests/sim/lenders.hpp"
 #include "tests/sim/owners.hpp"
 #include "tests/sim/restores.hpp"
 #include "tests/sim/workload.hpp"
@@ -69,6 +70,7 @@ RunPlan plan_of(std::uint64_t seed, const RunKey& run) {
   Rng attempt(job.next() ^ run.epoch.value);
   plan.cannot_start = attempt.below(40) == 0;
   plan.wrapper_delay = milliseconds(static_cast<std::int64_t>(attempt.below(attempt.below(4) == 0 ? 3'000 : 50)));
+  plan.saves_for = milliseconds(static_cast<std::int64_t>(attempt.below(4'000)));
   return plan;
 }
 
@@ -105,11 +107,16 @@ class Run {
                           .backend_delay = draw_backend_delay(rng_),
                           .nameless_stores = (options_.seed + i) % 4 == 0};
       if (options_.money) owners_.equip(site, owners_.draw_finances());
+      if (options_.lending) lenders_.equip(site);
       federation_.add(std::move(site));
     }
     for (auto& site : federation_.sites()) federation_.start(*site);
     const auto trouble = seconds(90 + static_cast<std::int64_t>(rng_.below(150)));
-    workload_.plan(jobs, trouble * 3 / 4);
+    if (options_.lending) {
+      workload_.borrow(!options_.money);  // the checker of money knows nothing of checkpoints
+      lenders_.act_until(Instant{trouble});
+    }
+    workload_.plan(options_.lending ? 2 * jobs : jobs, trouble * 3 / 4);
     if (options_.faults) chaos_.reign(Instant{trouble});
     if (options_.restores) restores_.reign(Instant{trouble});
     if (options_.money) owners_.act_until(Instant{trouble});
@@ -126,6 +133,7 @@ class Run {
     chaos_.end();
     const Instant patience = healed + std::chrono::hours(2);
     while (!federation_.checker().violation() && federation_.timeline().now() < patience) {
+      if (options_.lending) lenders_.wind_up();
       federation_.run_until(federation_.timeline().now() + seconds(5));
       workload_.wind_up();
       if (options_.money) owners_.wind_up();
@@ -144,6 +152,7 @@ class Run {
                           .seen = federation_.checker().seen(),
                           .jobs = federation_.checker().promised(),
                           .rest_s = rest_s_};
+    result.seen.merge(std::map(federation_.loans().seen()));
     if (options_.money) result.seen.merge(std::map(federation_.check_money().seen()));
     if (const auto& violation = federation_.checker().violation()) {
       result.problems.push_back(*violation);
@@ -160,6 +169,7 @@ class Run {
   Chaos chaos_;
   Restores restores_;
   Owners owners_;
+  Lenders lenders_{federation_, Rng{options_.seed ^ 0x1e4d}};
   double rest_s_ = 0;
   std::vector<std::string> problems_;
 };

@@ -43,6 +43,11 @@ Submission Workload::draw(std::size_t site) {
     request.lease = some_time(seconds(40), seconds(90));
   }
   request.requeue = chance(0.2);
+  if (borrows_ && chance(0.5)) {
+    request.requeue = true;
+    request.reclaimable = {.wished = true, .least_notice = some_time(seconds(0), seconds(3))};
+    if (saves_ && chance(0.5)) request.checkpoint = "state";
+  }
   if (chance(0.3)) request.bundle_bytes = 1u << 20;
   if (chance(0.3)) add_dependency(site, request);
   Submission submission;

@@ -19,6 +19,11 @@ class Workload {
   Workload(CheckedFederation& federation, Rng rng, bool hosts_cancel)
       : federation_(federation), rng_(rng), hosts_cancel_(hosts_cancel) {}
 
+  // Half of the jobs are reclaimable.
+  void borrow(bool with_checkpoints) {
+    borrows_ = true;
+    saves_ = with_checkpoints;
+  }
   // Submissions spread over `during`.
   void plan(std::size_t jobs, Duration during);
   // What users do once nothing goes wrong any more; asked now and then until all rests.
@@ -47,6 +52,7 @@ class Workload {
   CheckedFederation& federation_;
   Rng rng_;
   bool hosts_cancel_;
+  bool borrows_ = false, saves_ = false;
   std::map<std::size_t, std::vector<JobId>> acknowledged_;  // by site
 };
 
