@@ -57,8 +57,12 @@ bool Downloads::has_room_for(const Peer& peer) const {
 }
 
 bool Downloads::fits_link(const Peer& peer, const Transfer& transfer) const {
-  return peer.bytes < options_.window_per_peer_min * chunk_bytes_max + peer.window_extra || !transfer.last_asked ||
-         !in_flight_.contains({transfer.peer, *transfer.last_asked});
+  if (peer.bytes < options_.window_per_peer_min * chunk_bytes_max + peer.window_extra) return true;
+  if (transfer.queue.empty() || (transfer.last_asked && in_flight_.contains({transfer.peer, *transfer.last_asked})))
+    return false;
+  const auto next = chunks_.find({transfer.peer, transfer.queue.front()});
+  // A list of files is asked for alone, and its size is unknown.
+  return transfer.waiting == 1 || (next != chunks_.end() && next->second.bytes <= small_chunk_bytes_max);
 }
 
 void Downloads::resize_window(Peer& peer, std::size_t wire_bytes, Duration took) const {

@@ -10,7 +10,7 @@
 // after a back-off that doubles, without end.
 // Windows are in bytes, as many as so many whole chunks have: of small ones more are in flight, or 50,000 files over a
 // long link would wait for 6,000 round trips.
-// A peer's window follows what it answers in a second. A transfer that has nothing in flight may ask beyond it.
+// A peer's window follows what it answers in a second. Each transfer may have one small chunk in flight beyond it.
 // Invariants: no more than `window_total` whole chunks' bytes are in flight or being stored; a chunk is in flight at
 // most once from each peer; a transfer is complete exactly once, or dropped.
 #pragma once

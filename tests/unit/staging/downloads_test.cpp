@@ -42,7 +42,7 @@ TEST_F(Asking, KeepsAWindowInFlightAndFillsItAsAnswersCome) {
   EXPECT_EQ(downloads.due(now).size(), 1u);
 }
 
-TEST_F(Asking, KeepsLittleInFlightOnAThinLinkAndLetsANewTransferPass) {
+TEST_F(Asking, KeepsLittleInFlightOnAThinLinkAndLetsASmallTransferPass) {
   downloads = Downloads({});
   downloads.want(inputs(1), a, chunks(0, 30));
   const auto first = downloads.due(now);
@@ -50,7 +50,8 @@ TEST_F(Asking, KeepsLittleInFlightOnAThinLinkAndLetsANewTransferPass) {
   now += seconds(3);
   answer(first[0]);
   EXPECT_EQ(downloads.due(now).size(), 1u);
-  downloads.want(inputs(2), a, chunks(30, 32));
+  downloads.want(inputs(2), a, chunks(30, 31));
+  downloads.want(inputs(3), a, chunks(40, 50));
   const auto passing = downloads.due(now);
   ASSERT_EQ(passing.size(), 1u);
   answer(passing[0]);
