@@ -12,8 +12,12 @@ void attach_payload(const SitePorts& ports, Command& command) {
   if constexpr (requires { command.payload; }) {
     const auto& run = command.run;
     const auto& store = *ports.store;
-    const bool is_own = ports.directory->origin_of(run) == ports.site;  // then no award brought it one
-    auto payload = is_own ? payload_of_job(store, run.job) : payload_of_run(store, run);
+    const auto job = ports.directory->present_id(run.job);
+    // No award brought an own run a payload. One that was spared has it without the environment, which a next run
+    // needs.
+    const bool is_own = ports.directory->origin_of(run) == ports.site;
+    const bool is_of_job = job == run.job ? is_own : !std::is_same_v<Command, CollectOutputs>;
+    auto payload = is_of_job ? payload_of_job(store, job) : payload_of_run(store, run);
     if (payload) command.payload = std::move(*payload);
   }
 }

@@ -86,6 +86,9 @@ Result<CommitResult> Committer::write(const std::vector<StoreRecord>& records) {
 bool Committer::keep_files(const std::vector<StoreRecord>& records) {
   std::map<JobId, EncodedPayload> payloads;
   for (const auto& record : records) {
+    const auto* run = std::get_if<PutRun>(&record);
+    if (run && run->record.unconfirmed && !run->record.request->volumes.empty())
+      ports_.staging->volumes()->pin(run->record.key, run->record.request->volumes);
     if (const auto* payload = std::get_if<PutJobPayload>(&record)) payloads.emplace(payload->job, payload->payload);
   }
   for (const auto& record : records) {

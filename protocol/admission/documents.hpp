@@ -23,6 +23,8 @@ inline constexpr std::string_view marks = "stores/mark/";
 inline constexpr std::string_view former_stores = "restored/store/";
 inline constexpr std::string_view restored_jobs = "restored/job/";
 inline constexpr std::string_view excused_members = "restored/without/";
+// The number of its last job, until all members have named the later ones.
+inline constexpr const char* last_copied_job = "restored/last_job";
 // When a backup was made, in milliseconds.
 inline constexpr const char* copied_at = "journal/copied_at";
 // Where the journal lies: a copy of its file lies elsewhere.

@@ -4,7 +4,7 @@ target_include_directories(hansa_charges PRIVATE ${MSGPACK_INCLUDE_DIR})
 target_compile_options(hansa_charges PRIVATE $<$<CXX_COMPILER_ID:GNU>:-Wno-maybe-uninitialized>)  # GCC 12 mistrusts a variant that it inlined
 
 hansa_library(hansa_billing
-  SOURCES array_costs.cpp billing.cpp bills.cpp booking.cpp budget_choice.cpp budgets.cpp calls.cpp calls_bills.cpp
+  SOURCES array_costs.cpp billing.cpp bills.cpp booking.cpp booking_returned.cpp budget_choice.cpp budgets.cpp calls.cpp calls_bills.cpp
     calls_budgets.cpp calls_organisations.cpp calls_vouchers.cpp
     carbon.cpp cost_caps.cpp charge_lists.cpp credit.cpp funding.cpp funding_waits.cpp job_costs.cpp list_sync.cpp
     list_sync_intake.cpp metering.cpp pricing.cpp recovery.cpp reservations.cpp vouchers.cpp

@@ -20,10 +20,25 @@ void Billing::restore(const billing::Documents& documents, Effects& out) {
   lists.restore(documents);
   budgets.restore(documents, families, out);
   recovery.restore(documents);
+  booking.restore(documents);
   reservations.restore(documents, out);
   metering.restore(documents, out);
   bills.restore(documents);
   arrays.restore();
+}
+
+std::vector<JobId> Billing::take_woken(Now now, Effects& out) {
+  const bool completes = recovery.completes(out);
+  if (completes) out.events.push_back({.kind = "records_returned", .at = now.wall, .site = site.self});
+  if (recovery.is_complete()) booking.drop_parts(out);
+  return funding.take_woken(now, completes);
+}
+
+bool Billing::can_charge_spared(const RunKey& key) const {
+  const auto* run = host.find(key);
+  if (run == nullptr) return false;
+  if (run->record.origin != site.self) return !recovery.awaits(run->record.origin);
+  return recovery.is_complete() || billing::organisation_of(run->record.agreement->budget).empty();
 }
 
 void Billing::job_changed(Now now, const JobId& id, Effects& out) {

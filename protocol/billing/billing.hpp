@@ -33,10 +33,12 @@ struct Billing {
   void hear(Now now, const SiteName& from, const Return& message, Effects& out);
   void hear_revoked(const SiteName& from, const RunKey& run, Effects& out);
   // Jobs that may have their money now.
-  std::vector<JobId> take_woken(Now now, Effects& out) { return funding.take_woken(now, recovery.completes(out)); }
+  std::vector<JobId> take_woken(Now now, Effects& out);
 
   // --- The host's side. Gives a new award the terms of its bid; false when it must be refused.
   bool admit(const SiteName& from, AwardTask& task) const;
+  // Whether a restored site knows again if this run has a charge, and which voucher pays for it.
+  bool can_charge_spared(const RunKey& key) const;
 
   // Last in each step: awards get their agreements, answers their costs, and peers the new charges.
   void complete(Now now, Effects& out);

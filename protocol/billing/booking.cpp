@@ -72,6 +72,7 @@ void Booking::receive(Now now, const SignedCharge& charge, Effects& out) {
   const auto payer = charge.value.is_of_a_run() ? judge_run(list, row, out) : judge_correction(now, list, row);
   row.budget = payer.budget;
   row.award_month = payer.month;
+  settle_part(now, row, out);
   if (row.fault != ChargeFault::none) {
     out.events.push_back({.kind = "charge_objected",
                           .at = now.wall,
@@ -165,6 +166,8 @@ void Booking::recover(Now now, const Charge& sealed, Effects& out) {
   if (const auto* move = std::get_if<BudgetMove>(&record->content)) budgets_.put(now, *move, out);
   if (const auto* city = std::get_if<City>(&record->content)) budgets_.vouchers().put(*city, out);
   if (const auto* voucher = std::get_if<VoucherRecord>(&record->content)) budgets_.vouchers().put(*voucher, out);
+  if (const auto* part = std::get_if<BookedPart>(&record->content)) keep(*part, out);
+  if (const auto* changes = std::get_if<OutsideChanges>(&record->content)) keep(now, *changes, out);
   const auto* row = std::get_if<ChargeRow>(&record->content);
   if (row == nullptr) return;
   const auto& charge = row->charge.value;

@@ -27,6 +27,12 @@ class Booking {
   // Sends it to the holders.
   void seal(Now now, const OwnRecord& record, Effects& out);
 
+  // --- booking_returned.cpp: what has come back from the holders, and waits for its use.
+  void restore(const Documents& documents);
+  // No more charges return.
+  void drop_parts(Effects& out);
+  ExchangedChanges exchange(Now now, const ExchangeChanges& call, Effects& out);
+
  private:
   bool is_former_award(const AwardText& award) const;
   Subsidy subsidy_of_own(const Charge& charge) const;
@@ -37,11 +43,17 @@ class Booking {
   Agreement judge_correction(Now now, const ChargeList& list, ChargeRow& row) const;
   std::vector<SiteName> holders() const;
   void recover(Now now, const Charge& sealed, Effects& out);
+  void keep(const BookedPart& part, Effects& out);
+  void keep(Now now, const OutsideChanges& changes, Effects& out);
+  std::optional<Subsidy> take_part(ChargeRef charge, Effects& out);
+  void settle_part(Now now, ChargeRow& row, Effects& out);
 
   const Context& site_;
   ChargeLists& lists_;
   Budgets& budgets_;
   Reservations& reservations_;
+  std::map<ChargeRef, Subsidy> parts_;
+  std::set<std::string> changes_;
 };
 
 }  // namespace hansa::billing

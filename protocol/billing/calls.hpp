@@ -41,6 +41,7 @@ struct CallHandler {
   Status operator()(const TopUp& call);
   Status operator()(const SetOwnBudget& call);
   Status operator()(const MoveMoney& call);
+  Status operator()(const ExchangeChanges& call);
 
   // calls_vouchers.cpp
   Status operator()(const SetCity& call);

@@ -104,4 +104,14 @@ Status CallHandler::operator()(const MoveMoney& call) {
   return (*this)(ShowBalance{call.organisation});
 }
 
+Status CallHandler::operator()(const ExchangeChanges& call) {
+  report.exchanged = books.booking.exchange(now, call, out);
+  if (!books.recovery.is_complete() || !call.changes.empty()) return success();
+  for (const auto& [name, record] : books.budgets.all()) {
+    if (!organisation_of(name).empty() && !books.budgets.entries_of(name).empty())
+      report.exchanged.organisations.emplace_back(organisation_of(name));
+  }
+  return success();
+}
+
 }  // namespace hansa::billing

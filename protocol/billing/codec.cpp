@@ -42,6 +42,8 @@ HANSA_BILLING_CODEC(FamilyRecord);
 HANSA_BILLING_CODEC(RunMarks);
 HANSA_BILLING_CODEC(RecoveryRecord);
 HANSA_BILLING_CODEC(AwardText);
+HANSA_BILLING_CODEC(BookedPart);
+HANSA_BILLING_CODEC(OutsideChanges);
 HANSA_BILLING_CODEC(OwnRecord);
 
 }  // namespace hansa::billing

@@ -35,7 +35,7 @@ void add_open_run(const Billing& books, const RunKey& run, WallTime started, Wal
 }
 
 WallTime start_of_task(Now now, const Billing& books, const Origin::Job& task) {
-  if (const auto* run = books.host.find({task.record.id, task.record.epoch})) return run->record.outcome->started;
+  if (const auto* run = books.host.find(run_key(task.record))) return run->record.outcome->started;
   const auto& progress = task.dealings->progress;
   if (!progress || (*progress)->phase != RunPhase::running) return {};
   const auto since = (*progress)->since + (now.instant - task.dealings->heard);
@@ -47,9 +47,9 @@ JobCost cost_of_array(Now now, const Billing& books, const JobId& array) {
   const auto& jobs = books.origin.jobs();
   for (auto at = jobs.upper_bound(array); at != jobs.end() && at->first.number == array.number; ++at) {
     const auto& [id, task] = *at;
-    add_set_aside(books, id, cost);
+    add_set_aside(books, run_key(task.record).job, cost);
     if (std::holds_alternative<Delegated>(task.record.state))
-      add_open_run(books, {id, task.record.epoch}, start_of_task(now, books, task), now.wall, cost);
+      add_open_run(books, run_key(task.record), start_of_task(now, books, task), now.wall, cost);
   }
   return cost;
 }
@@ -59,8 +59,10 @@ JobCost cost_of_job(Now now, const Billing& books, const JobView& view) {
   if (books.lists.has_money()) {
     for (const auto& row : books.lists.of_job(view.origin, view.id)) add_charge(row, view.id, view.submitted, cost);
   }
-  add_set_aside(books, view.id, cost);
-  add_open_run(books, {view.id, Epoch{view.epoch}}, view.started, view.ended.known() ? view.ended : now.wall, cost);
+  const auto* own = books.origin.find(view.id);
+  const auto run = own ? run_key(own->record, Epoch{view.epoch}) : RunKey{view.id, Epoch{view.epoch}};
+  add_set_aside(books, run.job, cost);
+  add_open_run(books, run, view.started, view.ended.known() ? view.ended : now.wall, cost);
   return cost;
 }
 

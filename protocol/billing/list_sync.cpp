@@ -121,6 +121,7 @@ void ListSync::compare(Now now, const SiteName& from, const std::vector<ListHead
     if (copy.head.bills == own.bills || copy.sent < own.count || std::exchange(copy.bills_sent, true)) continue;
     for (const auto* bill : bills_.of(own.list)) send_bill(from, *bill, out);
   }
+  if (recovery_.awaits(from)) note_sealed(now, from, theirs);
   peer.has_more = std::any_of(theirs.begin(), theirs.end(), [](const auto& each) { return each.second.count > 0; });
 }
 

@@ -73,6 +73,8 @@ class ListSync {
   bool is_between_us(const SiteName& from, const ChargeList& list) const;
   bool take(Now now, const ListId& id, const ChargeList& list, const std::string& bytes, Effects& out);
   bool must_wait(const ChargeList& list, const Charge& charge) const;
+  bool awaits_sealed() const;
+  void note_sealed(Now now, const SiteName& from, const std::map<ListId, ListHead>& ahead);
 
   const Context& site_;
   ChargeLists& lists_;
@@ -82,6 +84,8 @@ class ListSync {
   const Metering& metering_;
   Recovery& recovery_;
   std::map<SiteName, Peer> peers_;
+  std::set<SiteName> sealed_back_;  // peers that have returned all that they kept sealed for this restored site
+  std::set<SiteName> put_off_;      // hosts whose charges wait for that
   Timers<SiteName> timers_;
 };
 

@@ -58,8 +58,28 @@ bool ListSync::take(Now now, const ListId& id, const ChargeList& list, const std
     return false;
   }
   if (is_next && must_wait(list, charge)) return false;
+  // An organisation's charge waits for the vouchers, and for the part that one of them paid of it.
+  if (is_next && !lists_.is_own(list) && !organisation_of(charge.agreement.budget).empty() && awaits_sealed()) {
+    put_off_.insert(list.host);
+    return false;
+  }
   if (is_next) booking_.receive(now, *line, out);
   return true;
+}
+
+bool ListSync::awaits_sealed() const {
+  return !recovery_.is_complete() && std::ranges::any_of(recovery_.awaited(), [this](const SiteName& peer) {
+    return !sealed_back_.contains(peer);
+  });
+}
+
+// `ahead`: the lists of which the peer has more.
+void ListSync::note_sealed(Now now, const SiteName& from, const std::map<ListId, ListHead>& ahead) {
+  for (const auto& [id, head] : ahead) {
+    if (head.count > 0 && (!lists_.all().contains(id) || lists_.at(id).list.kind == ListKind::sealed)) return;
+  }
+  if (!sealed_back_.insert(from).second || awaits_sealed()) return;
+  for (const auto& peer : std::exchange(put_off_, {})) ask_now(now, peer);
 }
 
 // A correction waits for its charge, which may be in another list. And a peer may fill only so much of this disk.

@@ -24,7 +24,7 @@ bool has_run(const RunRecord& run) {
 
 void Metering::restore(const Documents& documents, Effects& out) {
   for (const auto& [key, run] : host_.runs()) {
-    if (!is_over_here(run.record)) open(run.record);
+    if (!is_over_here(run.record)) open(run.record, out);
   }
   for (const auto& marks : marks_table.load(documents)) {
     if (is_open(marks.run)) {
@@ -36,12 +36,17 @@ void Metering::restore(const Documents& documents, Effects& out) {
 }
 
 // Own runs that wait are left out: there may be a million of them.
-void Metering::open(const RunRecord& run) {
+void Metering::open(const RunRecord& run, Effects& out) {
   const bool is_guest = run.origin != site_.self;
   if (!is_guest && run.state != RunState::started) return;
   const auto key = is_guest ? site_.peers.identity_of(run.origin) : site_.crypto.identity();
   open_[run.key] = {.run = run.key, .origin_key = key};
   if (is_guest) live_[run.origin] += run.agreement->terms.most();
+  const auto& agreed = *run.agreement;
+  if (is_guest || !run.spared || (agreed.budget.empty() && agreed.cost_caps.empty())) return;
+  if (lists_.of_run(run.origin, run.key).empty())
+    reservations_.put({run.key, site_.self, key, site_.store, person_of(*run.request), agreed, agreed.terms.most()},
+                      out);
 }
 
 void Metering::save(const RunRecord& run, const RunMarks& marks, Effects& out) {
@@ -54,7 +59,7 @@ void Metering::follow(Now now, const RunKey& key, const std::vector<Pool>& pools
   const auto& run = found->record;
   if (is_over_here(run)) return close(now, run, pools, out);
   if (!is_open(key)) {
-    open(run);
+    open(run, out);
     if (run.origin != site_.self) save(run, open_.at(key), out);
   }
   if (const auto marks = open_.find(key); run.stopping && marks != open_.end() && !marks->second.stopped.known()) {
@@ -83,7 +88,9 @@ void Metering::charge(Now now, const RunRecord& run, const RunMarks& marks, cons
                       Effects& out) {
   const bool is_shared = !run.agreement->signature.is_zero();
   // A journal from the past may have got this run's charge back from the origin.
-  if (is_shared && !lists_.of_run(run.origin, run.key).empty()) return;
+  if ((run.spared ? keeps(MoneyRule::spared_run_is_charged_once) : is_shared) &&
+      !lists_.of_run(run.origin, run.key).empty())
+    return;
   const auto& outcome = *run.outcome;
   const Shape shape{std::max(static_cast<std::uint32_t>(run.allocation->nodes.size()), outcome.usage.batch_nodes),
                     run.allocation->per_node};

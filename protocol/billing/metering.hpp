@@ -29,7 +29,7 @@ class Metering {
   std::vector<OpenRun> open_of_former_stores(const SiteName& origin, const StoreId& current) const;
 
  private:
-  void open(const RunRecord& run);
+  void open(const RunRecord& run, Effects& out);
   void close(Now now, const RunRecord& run, const std::vector<Pool>& pools, Effects& out);
   void charge(Now now, const RunRecord& run, const RunMarks& marks, const std::vector<Pool>& pools, Effects& out);
   static void save(const RunRecord& run, const RunMarks& marks, Effects& out);

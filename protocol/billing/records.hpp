@@ -90,9 +90,24 @@ struct RecoveryRecord {
   HANSA_FIELDS(store, heard, complete)
 };
 
+// What a voucher paid of a host's charge. It depends on what was known then, so it can't be worked out again.
+struct BookedPart {
+  ChargeRef charge;
+  Subsidy subsidy;
+
+  HANSA_FIELDS(charge, subsidy)
+};
+
+// Of ExchangeChanges.
+struct OutsideChanges {
+  std::string bytes;
+
+  HANSA_FIELDS(bytes)
+};
+
 // What no second site has, and holders therefore keep sealed.
 struct OwnRecord {
-  std::variant<Budget, BudgetEntry, ChargeRow, BudgetMove, City, VoucherRecord> content;
+  std::variant<Budget, BudgetEntry, ChargeRow, BudgetMove, City, VoucherRecord, BookedPart, OutsideChanges> content;
 
   HANSA_FIELDS(content)
 };
@@ -133,6 +148,8 @@ inline constexpr Table<FamilyRecord> family_table{"billing/family/"};
 inline constexpr Table<FamilyRecord> cap_table{"billing/cap/"};
 inline constexpr Table<RunMarks> marks_table{"billing/run/"};
 inline constexpr Table<Bill> bill_table{"billing/bill/"};
+inline constexpr Table<BookedPart> part_table{"billing/part/"};
+inline constexpr Table<OutsideChanges> changes_table{"billing/changes/"};
 inline constexpr Table<RecoveryRecord> recovery_table{"billing/recovery"};
 
 }  // namespace hansa::billing

@@ -19,6 +19,7 @@ enum class MoneyRule : std::uint8_t {
   silent_ends_are_asked_for,
   restore_awaits_hosts,
   credit_counts_live_runs,
+  spared_run_is_charged_once,
   move_keeps_money,
 };
 

@@ -91,6 +91,7 @@ void Controller::restore(Now now, StoredState stored, Effects& out) {
     if (const auto* ended = std::get_if<Ended>(&job.record.state))
       placement_.models.learn(*job.record.request, ended->host, *ended->outcome);
   }
+  host_.set_store(store_, parts_.abilities.spares_runs && !stored.fresh);
   host_.restore(now, std::move(stored.runs), out);
   queue_.recall_run_times();
   reclaimer_.restore(now, stored.facts);
@@ -336,6 +337,7 @@ void Controller::settle(Now now, Effects& out, bool is_gossip) {
   policy_.shares().keep_if_due(now, out);
   billing_->complete(now, out);
   merge_awards(out);
+  connect_when_ready(out);
 }
 
 // The machines of the handoff know nothing of queues.

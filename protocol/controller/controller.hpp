@@ -161,8 +161,10 @@ class Controller final {
   std::vector<std::function<void(Now now, Effects& out)>> postponed_;  // until the journal is not in doubt
   std::size_t postponed_messages_ = 0;
   JournalGuard journal_{options_.site, store_, stores_, shelf_, marks_, origin_, host_, parts_.payload_of_run};
-  RestoredJobs restored_{options_.site, store_, trust_.peers, origin_,
-                         std::min(options_.host.retention, options_.origin.history)};
+  RestoredJobs restored_{
+      options_.site,  store_, trust_.peers, origin_, std::min(options_.host.retention, options_.origin.history),
+      known_of_runs()};
+  std::optional<std::vector<PeerAddress>> roster_;  // that the transport has not got yet
 
   std::unique_ptr<Billing> billing_;  // by pointer, so that few files include it
 
@@ -230,6 +232,8 @@ class Controller final {
   void store_believed(Now now, const SiteName& site, const StoreId& store, Effects& out);
   void hear_of_own_jobs(Now now, const SiteName& from, const CustodyReport& m, Effects& out);
   void open_to_peers(Now now, Effects& out);
+  KnownOfRuns known_of_runs();
+  void connect_when_ready(Effects& out);
 
   bool postpone(const SiteName& from, const Message& message);
   void await_marks(Now now, Effects& out);
@@ -249,6 +253,7 @@ class Controller final {
   void hear_backend(Now now, const RunFound& event, Effects& out);
   void hear_backend(Now now, const LoadReported& load, Effects& out);
   void hear_backend(Now now, const JobTried& trial, Effects& out);
+  void hear_backend(Now now, const FencedOut& event, Effects& out);
 
   // What membership noticed.
   void hear_membership(Now now, Effects& out);

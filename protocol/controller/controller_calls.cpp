@@ -26,6 +26,7 @@ void Controller::call(Now now, Ticket ticket, const Caller& caller, const ApiCal
 }
 
 void Controller::ask(Now now, Ticket ticket, const Caller& caller, const SubmitJobs& call, Effects& out) {
+  restored_.leave_numbers();
   auto answer = submission_.submit(now, caller, call, out);
   auto* submitted = answer ? &std::get<Submitted>(*answer) : nullptr;
   if (submitted && submitted->request->wishes.deadline.known()) {
@@ -46,6 +47,7 @@ void Controller::ask(Now now, Ticket ticket, const Caller& caller, const ListJob
   reply(out, ticket, job_queries_.list(now, caller, call));
 }
 void Controller::ask(Now now, Ticket ticket, const Caller& caller, const ActOnJob& call, Effects& out) {
+  if (call.act == JobAct::rerun) restored_.leave_numbers();
   const bool adopted = call.act == JobAct::rerun && custodian_.has_adopted(call.job.site) && sees_every_job(caller);
   if (adopted) return reruns_.ask(now, ticket, caller, call, out);
   if (cancels_guest(options_.site, caller, call, host_))

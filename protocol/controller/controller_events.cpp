@@ -138,6 +138,7 @@ void Controller::on(Now now, const SiteName& from, const Release& m, Effects&) {
   host_.step(now, from, m);
 }
 void Controller::on(Now now, const SiteName& from, const Confirm& m, Effects& out) {
+  if (m.anew && !billing_->can_charge_spared(m.run)) return;  // the host asks again
   host_.step(now, from, m, out);
 }
 void Controller::on(Now now, const SiteName& from, const Revoke& m, Effects& out) {
@@ -153,10 +154,14 @@ void Controller::on(Now now, const SiteName& from, const ReturnAck& m, Effects& 
   host_.step(now, from, m, out);
 }
 void Controller::on(Now now, const SiteName& from, const OutputsAck& m, Effects& out) {
+  const auto* run = parts_.abilities.spares_runs ? host_.find(m.run) : nullptr;
+  if (run && run->record.origin == from && run->record.outputs_kept)
+    out.backend.emplace_back(ForgetRun{.run = m.run, .only_note = true});
   host_.step(now, from, m, out);
 }
 
 void Controller::on(Now now, const SiteName& from, const Accepted& m, Effects& out) {
+  if (!m.spared_by.is_zero() && (stores_.of(from) != m.spared_by || restored_.is_undecided(m.run))) return;
   origin_.run_seen(now, from, m.run, out);
   placement_.market.succeeded(from);
   origin_.step(now, from, m, out);
@@ -174,6 +179,7 @@ void Controller::on(Now now, const SiteName& from, const Progress& m, Effects& o
   origin_.step(now, from, m, out);
 }
 void Controller::on(Now now, const SiteName& from, const Finished& m, Effects& out) {
+  if (restored_.is_undecided(m.run)) return;  // it comes again
   const auto* job = origin_.find(m.run.job);
   const auto* host = job ? host_of(job->record.state) : nullptr;
   if (host && *host == from && job->record.epoch == m.run.epoch)
@@ -217,7 +223,8 @@ void Controller::step(Now now, const BackendEvent& event, Effects& out) {
   if (is_read_only()) return;
   health_.hear(event);
   if (const auto* trial = std::get_if<JobTried>(&event)) condition_.trial = trial->verdict;
-  if (marks_.is_in_doubt() && !std::holds_alternative<StrayRunsStopped>(event)) {
+  if (marks_.is_in_doubt() && !std::holds_alternative<StrayRunsStopped>(event) &&
+      !std::holds_alternative<FencedOut>(event)) {
     postponed_.emplace_back([this, event](Now then, Effects& later) {
       std::visit([&](const auto& content) { hear_backend(then, content, later); }, event);
     });
@@ -226,11 +233,6 @@ void Controller::step(Now now, const BackendEvent& event, Effects& out) {
   const Tally::Watch watch(tally_, out);
   std::visit([&](const auto& content) { hear_backend(now, content, out); }, event);
   settle(now, out);
-}
-
-void Controller::hear_backend(Now now, const StrayRunsStopped& event, Effects& out) {
-  restored_.strays_stopped(event.stopped, out);
-  open_to_peers(now, out);
 }
 
 void Controller::hear_backend(Now now, const RunFound& event, Effects& out) {

@@ -95,11 +95,12 @@ void Custodian::step(const SiteName& from, const CustodyReport& report, Effects&
 std::optional<CustodyRun> custody_run(const Host::Run& run) {
   const auto& record = run.record;
   const bool lives = record.state == RunState::confirmed || record.state == RunState::started;
-  if (!lives && record.state != RunState::finished) return std::nullopt;
+  const bool has_ended = record.state == RunState::finished || (record.spared && record.state == RunState::revoked);
+  if (!lives && !has_ended) return std::nullopt;
   CustodyRun told{.run = record.key,
                   .request = record.request,
                   .started = record.state != RunState::confirmed,
-                  .over = record.state == RunState::finished && !record.stopping,
+                  .over = has_ended && !record.stopping,
                   .outputs_kept = record.outputs_kept,
                   .accepted = record.accepted_at};
   if (told.over) told.outcome = *record.outcome;

@@ -60,14 +60,22 @@ void rename_store(JobRecord& record, const StoreId& fresh) {
   }
 }
 
-// Results that were not home are at a host that knows the job by its former store.
-void settle_results(JobRecord& record, Ended& ended, JobFiles files) {
-  if (ended.outcome->outputs.is_zero() || (ended.outputs_home && files == JobFiles::kept)) return;
-  miss_all_results(ended.outcome.edit(), ended.outputs_home
-                                             ? Reason(ReasonCode::file_not_in_backup)
-                                             : Reason(ReasonCode::file_was_away, {{"site", ended.host.value}}));
-  ended.outputs_home = true;
+// The job's host knows it by the former store. Results that wait there still come home, and others can be fetched.
+void settle_results(JobRecord& record, Ended& ended, const StoreId& former, JobFiles files) {
+  if (!ended.host.empty() && record.former->epoch != record.epoch) {
+    record.former.edit().store = former;
+    record.former.edit().epoch = record.epoch;
+  }
+  if (ended.outcome->outputs.is_zero() || !ended.outputs_home || files == JobFiles::kept) return;
+  miss_all_results(ended.outcome.edit(), ReasonCode::file_not_in_backup);
   record.reason = ended.outcome->reason;
+}
+
+std::uint64_t last_job_in(const StoredState& copy) {
+  const auto fact = copy.facts.find("job_number");
+  std::uint64_t last = fact == copy.facts.end() ? 0 : fact->second;
+  for (const auto& job : copy.jobs) last = std::max(last, job.id.number);
+  return last;
 }
 
 void take_back(JobRecord& record, WallTime copied) {
@@ -78,6 +86,7 @@ void take_back(JobRecord& record, WallTime copied) {
     earlier->outputs = {};
     earlier->requeue_wished = false;
   }
+  if (auto* former = record.former.if_set()) former->epoch = {};
   record.state = Pending{};
   if (!record.cancel_wished) return;
   drop_waiting_tasks(record);
@@ -110,6 +119,7 @@ StoredState as_restored(StoredState copy, const StoreId& fresh, JobFiles files) 
   });
   const auto put = [&copy](PutDocument document) { copy.documents[document.name] = std::move(document.bytes); };
   put(document_of(former));
+  copy.documents.try_emplace(documents::last_copied_job, std::to_string(last_job_in(copy)));
   copy.store = fresh;
   copy.fresh = false;
   copy.runs.clear();
@@ -118,7 +128,7 @@ StoredState as_restored(StoredState copy, const StoreId& fresh, JobFiles files) 
     record.duties.clear();
     if (files == JobFiles::lost) record.folder_read = false;
     if (auto* ended = std::get_if<Ended>(&record.state)) {
-      settle_results(record, *ended, files);
+      settle_results(record, *ended, former.store, files);
       continue;
     }
     const bool placed = !std::holds_alternative<Pending>(record.state);
@@ -153,6 +163,14 @@ std::vector<RestoredJob> restored_jobs_in(const std::map<std::string, std::strin
     jobs.push_back(job);
   });
   return jobs;
+}
+
+std::optional<std::uint64_t> last_copied_job_in(const std::map<std::string, std::string>& documents) {
+  const auto kept = documents.find(documents::last_copied_job);
+  if (kept == documents.end()) return std::nullopt;
+  std::uint64_t number = 0;
+  read_number(kept->second, number);
+  return number;
 }
 
 PutDocument document_of(const FormerStore& former) {

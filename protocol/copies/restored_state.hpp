@@ -3,7 +3,7 @@
 // Problem: a copy is from the past. Jobs that are pending in it may have run since, and the original may still be in
 // use: two daemons with one store would give out the same epochs for different runs. Idea: a copy that is used gets a
 // store of its own. Its jobs keep their numbers, and each waits until it is known that it did not run since
-// (RestoredJobs). Runs for other sites are not taken over: their origins hear of the new store, as after a lost disk.
+// (RestoredJobs). Its records of runs are dropped: the backend knows which of them still go on (host_spared.cpp).
 //
 // Invariant: the result holds no run, and no job that is placed.
 #pragma once
@@ -33,6 +33,8 @@ struct RestoredJob {
 PutDocument document_of(const RestoredJob& job);
 PutDocument no_document_of(const JobId& job);  // removes it
 std::vector<RestoredJob> restored_jobs_in(const std::map<std::string, std::string>& documents, const StoreId& store);
+// Nothing once the later jobs are known.
+std::optional<std::uint64_t> last_copied_job_in(const std::map<std::string, std::string>& documents);
 
 // A store that the journal had before.
 struct FormerStore {

@@ -28,7 +28,7 @@ bool Host::operator==(const Host& other) const {
 }
 
 void Host::restore(Now now, std::vector<RunRecord> records, Effects& out) {
-  StopStrayRuns strays;
+  StopStrayRuns strays{.known = {}, .spares = spares_};
   for (auto& record : records) {
     const auto key = record.key;
     strays.known.push_back(key);
@@ -101,7 +101,7 @@ bool Host::is_ready(const Run& run, Instant now) const {
 }
 
 bool Host::occupies(const Run& run) {
-  if (run.collecting) return false;
+  if (run.collecting || (run.record.spared && run.record.outcome->ended.known())) return false;
   const bool under_way = run.start_issued && !is_over(run.record);
   return run.record.state == RunState::started || under_way || run.record.stopping;
 }
@@ -141,6 +141,7 @@ void Host::arm(Now now, const Run& run) {
   const auto sooner = [&at](Instant instant) { at = at ? std::min(*at, instant) : instant; };
   const bool owes_a_word = record.state == RunState::accepted || (is_over(record) && !record.answered);
   if (run.looked && owes_a_word && !record.stopping) sooner(now.instant + options_.resend.after(run.tries));
+  if (record.unconfirmed && !record.stopping) sooner(now.instant + options_.resend.after(2));
   if (is_over(record) && may_go(record) && !record.stopping) sooner(run.since + options_.retention);
   if (run.looked && leased(run) && record.origin != self_ && waits(run) && record.state == RunState::confirmed) {
     sooner(record.lease_until - options_.stop_time);
@@ -165,6 +166,8 @@ void Host::repeat(Now now, const RunKey& key, Effects& out) {
     give_back(now, key, ReturnReason::lease_out, ReasonCode::lease_over_before_start, out);
     return;
   }
+  if (record.unconfirmed && !record.stopping)
+    record.forgotten || is_cancelled(*run) ? discard(*run, out) : ask_to_go_on(now, *run, out);
   if (run->looked && !record.stopping && !record.answered) {
     ++run->tries;
     if (record.state == RunState::accepted && rule(Rule::accepted_is_repeated)) say_accepted(now, *run, out);

@@ -69,6 +69,14 @@ class Host {
   // --- At the start: every run that is not over is looked for. With a fresh store, strays are stopped first.
   void restore(Now now, std::vector<RunRecord> records, Effects& out);
 
+  // --- Runs that a daemon with a lost journal has started (host_spared.cpp). First of all calls: the store under
+  // which this host asks to go on with them, and whether strays are to be spared.
+  void set_store(const StoreId& store, bool spares) {
+    store_ = store;
+    spares_ = spares;
+  }
+  void take_spared(Now now, const SparedRun& spared, Effects& out);
+
   // To its origin, also unasked.
   void say_progress(Now now, const Run& run, Effects& out) const;
 
@@ -168,6 +176,8 @@ class Host {
   SiteName self_;
   DaemonId daemon_;
   BootId boot_;
+  StoreId store_;
+  bool spares_ = false;
   HostOptions options_;
   Bidder bidder_;
   Runs runs_;
@@ -208,6 +218,13 @@ class Host {
 
   static void command_notice(const Run& run, Effects& out);
   static Outcome after_notice(const Run& run, Outcome outcome);
+
+  void ask_to_go_on(Now now, const Run& run, Effects& out);
+  void go_on(Now now, Run& run, Instant asked, Effects& out);
+  // False when the usual rules apply.
+  bool answer_after_restore(Now now, Run& run, const Revoke& message, Effects& out);
+  void discard(Run& run, Effects& out);
+  void unconfirmed_found(Now now, Run& run, bool lives, Effects& out);
 
   void revoke_waiting(Now now, Run& run, Effects& out);
   bool end_if_forgotten(Now now, Run& run, Effects& out);

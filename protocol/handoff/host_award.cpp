@@ -145,6 +145,7 @@ void Host::step(Now now, const SiteName& from, const Confirm& message, Effects& 
   auto* run = find_of(from, message.run);
   const auto left = run ? take_grant(now, from, message.number) : std::nullopt;
   if (!left) return;
+  if (message.anew) return go_on(now, *run, *left, out);
   if (run->record.state != RunState::accepted || !run->looked || run->claim != Claim::none) return;
   run->record.state = RunState::confirmed;
   run->tries = 0;

@@ -16,6 +16,7 @@ void Host::step(Now now, const SiteName& from, const Revoke& message, Effects& o
     out.send.push_back({from, Revoked{.run = message.run}});
     return;
   }
+  if (run->record.origin == from && answer_after_restore(now, *run, message, out)) return;
   if (run->record.origin != from || !run->looked || run->record.stopping || run->claim != Claim::none ||
       run->collecting) {
     return;  // not its origin; or no answer yet

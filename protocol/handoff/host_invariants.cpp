@@ -5,7 +5,9 @@
 namespace hansa {
 namespace {
 
+// A restored host may find several epochs of a job, of which all but one have ended.
 bool is_alive(const RunRecord& record) {
+  if (record.spared) return false;
   return record.state == RunState::accepted || record.state == RunState::confirmed ||
          record.state == RunState::started || record.stopping;
 }

@@ -39,7 +39,8 @@ void Host::command_start(const Run& run, Effects& out) const {
                                     .allocation = *record.allocation,
                                     .under_lease = leased(run) && record.origin != self_,
                                     .lease_until = record.lease_until,
-                                    .loan = record.agreement->terms.loan});
+                                    .loan = record.agreement->terms.loan,
+                                    .agreement = record.agreement});
 }
 
 // A start that an earlier daemon decided is carried out again, as a stop is; whether it was before, nobody knows.
@@ -107,8 +108,9 @@ static bool take_over_why(const MissingResults& told, Outcome& outcome) {
 void Host::step(Now now, const RunEnded& event, Effects& out) {
   auto* run = find_run(event.run);
   if (!run || run->record.state == RunState::returned) return;
+  if (run->record.unconfirmed) return unconfirmed_found(now, *run, false, out);
   if (run->record.state == RunState::finished) {
-    if (event.outcome.missing.empty()) return;
+    if (event.outcome.missing.empty() || run->collecting) return;
     if (!take_over_why(event.outcome.missing, run->record.outcome.edit())) return;
     run->record.answered = false;
     run->tries = 0;
@@ -180,8 +182,9 @@ void Host::step(Now now, const OutputsCollected& event, Effects& out) {
   outcome.output_bytes = event.bytes;
   outcome.checkpoint = event.checkpoint;
   outcome.datasets = event.datasets;
-  append_reason(outcome, event.unmatched);
-  add_missing(outcome, event.missing);
+  const bool is_first = record.state != RunState::finished;  // a restored origin may ask for them again
+  if (is_first) append_reason(outcome, event.unmatched);
+  if (is_first || outcome.missing.empty()) add_missing(outcome, event.missing);
   record.outputs_kept = true;
   record.stopping = false;
   record.state = RunState::finished;
@@ -196,6 +199,7 @@ void Host::step(Now now, const OutputsCollected& event, Effects& out) {
 void Host::step(Now now, const RunFound& event, Effects& out) {
   auto* run = find_run(event.run);
   if (!run || run->looked) return;
+  if (run->record.unconfirmed) return unconfirmed_found(now, *run, event.state == FoundState::running, out);
   run->looked = true;
   touch(event.run);
   auto& record = run->record;
@@ -213,6 +217,7 @@ void Host::step(Now now, const RunFound& event, Effects& out) {
       if (record.stopping) out.backend.emplace_back(StopRun{.run = event.run, .reason = StopReason::cancelled});
       if (rule(Rule::notice_is_repeated)) command_notice(*run, out);
       waiting ? to_started(now, *run, out) : watch_checkpoint(*run, out);
+      if (record.spared) say_progress(now, *run, out);
       carry_out_cancel(now, *run, out);
       break;
     case FoundState::claimed:

@@ -216,10 +216,7 @@ void Origin::repeat(Now now, Job& job, Effects& out) {
 void Origin::send_award(const Job& job, Effects& out) {
   invariant(job.is_stored_as<Awarding>(), "an award names an epoch that is on disk (2)", job.record.id);
   const auto& awarding = std::get<Awarding>(job.record.state);
-  AwardTask task{.bid = awarding.bid,
-                 .run = {.job = job.record.id, .epoch = job.record.epoch},
-                 .request = job.record.request,
-                 .payload = {}};
+  AwardTask task{.bid = awarding.bid, .run = run_key(job.record), .request = job.record.request, .payload = {}};
   after_disk(Rule::award_waits_for_disk, out).push_back({awarding.host, Award{.tasks = {std::move(task)}}});
 }
 
@@ -227,17 +224,17 @@ void Origin::send_revoke(const Job& job, Effects& out) {
   const auto& delegated = std::get<Delegated>(job.record.state);
   const auto mode = delegated.wish == Wish::move ? RevokeMode::if_not_started : RevokeMode::always;
   out.send_durable.push_back(
-      {delegated.host, Revoke{.run = {.job = job.record.id, .epoch = job.record.epoch},
+      {delegated.host, Revoke{.run = run_key(job.record),
                               .bid = delegated.bid,
                               .mode = mode,
-                              .requeues = job.record.earlier->requeue_wished && !job.record.cancel_wished}});
+                              .requeues = job.record.earlier->requeue_wished && !job.record.cancel_wished,
+                              .after_restore = only_doubts_host(job.record)}});
 }
 
 void Origin::send_duties(const Job& job, Effects& out) {
   for (const auto& duty : job.record.duties) {
     out.send_durable.push_back(
-        {duty.host,
-         Revoke{.run = {.job = job.record.id, .epoch = duty.epoch}, .bid = duty.bid, .by_word = duty.by_word}});
+        {duty.host, Revoke{.run = run_key(job.record, duty.epoch), .bid = duty.bid, .by_word = duty.by_word}});
   }
 }
 
@@ -258,6 +255,8 @@ void Origin::expire(Now now, const JobId& id, Effects& out) {
   out.persist.emplace_back(PutFact{"job_number", last_number_});
   out.persist.emplace_back(DropJob{id});
   out.staging.emplace_back(DropJobFiles{id});
+  if (const auto former = run_key(job->record, job->record.former->epoch).job; former != id)
+    out.staging.emplace_back(DropJobFiles{former});
   timers_.clear(id);
   dependents_.erase(id);
   array_active_.erase(id);

@@ -187,6 +187,12 @@ class Origin {
   void let_go(const JobId& id);
   // It ran since, and ended so. The job may be a task that is still in its array.
   void end_withheld(Now now, const JobId& id, const Outcome& outcome, Effects& out);
+  // A withheld job, or a task of a withheld array, takes this run of a former store for its own. It stays withheld.
+  bool follow_former(Now now, const RunKey& run, const Delegated& where, Effects& out);
+  // A job that was submitted after the copy was made.
+  void take_lost(Now now, JobRecord record, Effects& out);
+  // The next job's number leaves room for so many that peers may still name.
+  void leave_numbers(std::uint64_t count) { last_number_ = std::max(last_number_, restored_number_ + count); }
   // Whether the job was in the journal when this daemon began.
   bool is_from_journal(const JobId& id) const { return id.number <= restored_number_; }
 
@@ -280,6 +286,8 @@ class Origin {
   std::set<JobId> stale_reads_;                    // of those, the ones that began before a run changed the folder
 
   Job* find_own(const JobId& id);
+  Job* find_of(const RunKey& run);
+  void confirm_anew(Now now, const SiteName& from, const Accepted& message, Effects& out);
   void skip_numbers(Now now, const SiteName& from, const JobId& seen, Effects& out);
   void skip_epochs(const RunKey& seen, Effects& out);
   void save(Job& job, Effects& out);
@@ -405,6 +413,8 @@ class Origin {
 };
 
 const SiteName* host_of(const JobState& state);
+// Its run is being revoked only because the host has another store.
+bool only_doubts_host(const JobRecord& record);
 // Of an array that ends: that it was one is kept, and none of the tasks that it still had.
 void drop_waiting_tasks(JobRecord& record);
 // It has ended, and its results are in its submission folder, if it has one: the jobs behind it may go on.

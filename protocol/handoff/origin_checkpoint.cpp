@@ -32,8 +32,9 @@ static bool runs_at(const JobRecord& record, const RunKey& run, const SiteName& 
 
 void Origin::copy_state(const Job& job, const SiteName& host, const CheckpointState& state, Effects& out) {
   const auto& record = job.record;
+  if (record.former->is_lost) return;  // it has no next run
   if (record.request->checkpoint.empty() || !state.exists() || state.list == record.checkpoint->copied) return;
-  out.staging.emplace_back(BringCheckpoint{.run = {.job = record.id, .epoch = record.epoch},
+  out.staging.emplace_back(BringCheckpoint{.run = run_key(record),
                                            .host = host,
                                            .outputs = {},
                                            .folder = record.request->checkpoint,
@@ -49,7 +50,7 @@ void Origin::take_copy(Job& job, const CheckpointHome& home, Effects& out) {
   checkpoint.copy = {
       .site = home.host, .epoch = home.run.epoch, .bytes = home.state.bytes, .written = home.state.written};
   checkpoint.copied = home.state.list;
-  out.persist.emplace_back(PutJobPayload{home.run.job, *home.payload});
+  out.persist.emplace_back(PutJobPayload{job.record.id, *home.payload});
 }
 
 // --- When it is over ------------------------------------------------------------------------------------------------
@@ -76,7 +77,7 @@ bool Origin::await_checkpoint(Now now, Job& job, const Outcome& outcome, const S
 void Origin::bring_checkpoint(const Job& job, Effects& out) {
   if (job.record.earlier->awaited()) return;
   const auto& checkpoint = *job.record.checkpoint;
-  out.staging.emplace_back(BringCheckpoint{.run = {.job = job.record.id, .epoch = checkpoint.epoch},
+  out.staging.emplace_back(BringCheckpoint{.run = run_key(job.record, checkpoint.epoch),
                                            .host = checkpoint.host,
                                            .outputs = checkpoint.outputs,
                                            .folder = job.record.request->checkpoint,
@@ -100,9 +101,10 @@ void Origin::resume_waiting(Now now, const Job& job, Effects& out) {
 }
 
 void Origin::step(Now now, const CheckpointProgress& event, Effects&) {
-  const auto arrival = arrivals_.find(event.run.job);
+  auto* known = find_of(event.run);
+  const auto arrival = known ? arrivals_.find(known->record.id) : arrivals_.end();
   if (arrival == arrivals_.end()) return;
-  auto& job = *find_own(event.run.job);
+  auto& job = *known;
   if (job.record.checkpoint->epoch != event.run.epoch) return;
   arrival->second.bytes = event.bytes;
   arrival->second.sign = now.instant;
@@ -111,7 +113,7 @@ void Origin::step(Now now, const CheckpointProgress& event, Effects&) {
 
 // Acknowledged even when nobody waits for it any more: its host may let go.
 void Origin::step(Now now, const CheckpointHome& event, Effects& out) {
-  auto* job = find_own(event.run.job);
+  auto* job = find_of(event.run);
   const bool running = job && runs_at(job->record, event.run, event.host);
   const bool awaited = job && awaits_checkpoint_of(job->record, event.run, event.host) &&
                        std::holds_alternative<Pending>(job->record.state);
@@ -126,11 +128,11 @@ void Origin::step(Now now, const CheckpointHome& event, Effects& out) {
     auto& checkpoint = job->record.checkpoint.edit();
     if (!event.payload) note_unusable(*job, event.problem);
     checkpoint.stop_waiting();
-    if (!awaited_host(job->record)) arrivals_.erase(event.run.job);
+    if (!awaited_host(job->record)) arrivals_.erase(job->record.id);
   }
   if (event.payload || is_last) save(*job, out);
   arm(now, *job);
-  touch(event.run.job);
+  touch(job->record.id);
   if (!running || !job->dealings->progress) return;
   const auto& newest = *(*job->dealings->progress)->checkpoint;
   if (newest.list != event.state.list) copy_state(*job, event.host, newest, out);
@@ -210,7 +212,7 @@ void Origin::end_checkpoint(Job& job, Effects& out) {
   if (record.request->checkpoint.empty() || record.epoch == Epoch{}) return;
   if (record.checkpoint->awaited()) {
     auto& checkpoint = record.checkpoint.edit();
-    const RunKey run{.job = record.id, .epoch = checkpoint.epoch};
+    const auto run = run_key(record, checkpoint.epoch);
     checkpoint.stop_waiting();
     // Files of that run may still be on their way.
     if (record.earlier->epoch != run.epoch) out.send_durable.push_back({checkpoint.host, OutputsAck{.run = run}});

@@ -37,7 +37,9 @@ static std::vector<std::pair<JobId, Shared<JobHome>>> remote_jobs_before(const J
       open.insert(open.end(), request.dependencies.begin(), request.dependencies.end());
     }
   }
-  return {found.begin(), found.end()};
+  std::vector<std::pair<JobId, Shared<JobHome>>> before(found.begin(), found.end());
+  for (auto& [id, home] : before) id = run_key(jobs.find(id)->second.record).job;
+  return before;
 }
 
 static Shared<JobRequest> with_mount_volumes(Shared<JobRequest> request, const std::vector<Volume>& read) {

@@ -108,9 +108,10 @@ bool lacks_outputs(const Origin::Job* job, const Finished& message, const SiteNa
 }  // namespace
 
 void Origin::step(Now now, const SiteName& from, const Accepted& message, Effects& out) {
-  auto* job = find_own(message.run.job);
+  if (!message.spared_by.is_zero()) return confirm_anew(now, from, message, out);
+  auto* job = find_of(message.run);
   const auto where = job ? standing(job->record, message.run, from) : Standing::other;
-  if (where == Standing::other) {
+  if (where == Standing::other || run_key(job->record).job != job->record.id) {  // a former award is never confirmed
     if (!rule(Rule::given_up_is_cleaned_up)) return;
     out.send_durable.push_back({from, Revoke{.run = message.run, .bid = {}, .mode = RevokeMode::if_not_started}});
     return;
@@ -122,7 +123,7 @@ void Origin::step(Now now, const SiteName& from, const Accepted& message, Effect
     job->first_try();
     save(*job, out);
     announce(now, *job, "job_placed", "accepted", out);
-    touch(message.run.job);
+    touch(job->record.id);
   } else if (std::get<Delegated>(job->record.state).wish != Wish::none) {
     send_revoke(*job, out);
     return;
@@ -137,7 +138,7 @@ void Origin::step(Now now, const SiteName& from, const Accepted& message, Effect
 }
 
 void Origin::step(Now now, const SiteName& from, const Refused& message, Effects& out) {
-  auto* job = find_own(message.run.job);
+  auto* job = find_of(message.run);
   if (!job) return;
   if (standing(job->record, message.run, from) == Standing::other) {
     end_duty(*job, message.run, from, out);
@@ -148,7 +149,7 @@ void Origin::step(Now now, const SiteName& from, const Refused& message, Effects
 }
 
 void Origin::step(Now now, const SiteName& from, const Progress& message, Effects& out) {
-  auto* job = find_own(message.run.job);
+  auto* job = find_of(message.run);
   if (!job || standing(job->record, message.run, from) != Standing::delegated) return;
   auto& delegated = std::get<Delegated>(job->record.state);
   if (from != self_) {  // of an own run this site knows more than it tells itself
@@ -171,11 +172,11 @@ void Origin::step(Now now, const SiteName& from, const Progress& message, Effect
     start_changes_others(now, *job);
   }
   copy_state(*job, from, *message.checkpoint, out);
-  touch(message.run.job);
+  touch(job->record.id);
 }
 
 void Origin::step(Now now, const SiteName& from, const Finished& message, Effects& out) {
-  auto* job = find_own(message.run.job);
+  auto* job = find_of(message.run);
   const auto where = job ? standing(job->record, message.run, from) : Standing::other;
   if (where == Standing::awarding) return;  // nothing runs unconfirmed: this host breaks the protocol
   if (where == Standing::other) {
@@ -187,7 +188,7 @@ void Origin::step(Now now, const SiteName& from, const Finished& message, Effect
     out.send_durable.push_back({from, FinishedAck{.run = message.run}});
     // Results of a store that was lost are kept where they are, for people to find.
     const bool are_wanted = outputs_are_wanted(job, message.run, from) || lacks_outputs(job, message, from);
-    if (message.run.job.store == store_ && !are_wanted) {
+    if ((job || message.run.job.store == store_) && !are_wanted) {
       out.send_durable.push_back({from, OutputsAck{.run = message.run}});
     }
     return;
@@ -219,7 +220,7 @@ void Origin::run_again(Now now, Job& job, const Finished& message, const SiteNam
 }
 
 void Origin::step(Now now, const SiteName& from, const Revoked& message, Effects& out) {
-  auto* job = find_own(message.run.job);
+  auto* job = find_of(message.run);
   if (!job) return;
   if (standing(job->record, message.run, from) == Standing::other) {
     end_duty(*job, message.run, from, out);
@@ -237,7 +238,7 @@ void Origin::step(Now now, const SiteName& from, const Revoked& message, Effects
 }
 
 void Origin::step(Now now, const SiteName& from, const Return& message, Effects& out) {
-  auto* job = find_own(message.run.job);
+  auto* job = find_of(message.run);
   if (job && standing(job->record, message.run, from) != Standing::other) {
     const bool needs_copy = from == self_ && message.text.why().code == ReasonCode::folder_not_entered;
     if (needs_copy) job->record.request.edit().home.edit().in_place = false;

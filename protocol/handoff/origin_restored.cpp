@@ -1,4 +1,5 @@
-// Origin: jobs of a restored journal, which may have run since it was copied. RestoredJobs finds out whether they did.
+// Origin: jobs of a restored journal, which may have run since it was copied (RestoredJobs finds out whether they did),
+// and jobs at a restored host.
 #include <algorithm>
 
 #include "protocol/handoff/origin.hpp"
@@ -22,6 +23,73 @@ void Origin::end_withheld(Now now, const JobId& id, const Outcome& outcome, Effe
   to_ended(now, *job, outcome, {}, out);
 }
 
+Origin::Job* Origin::find_of(const RunKey& run) {
+  if (auto* job = find_own(run.job)) return job;
+  auto* job = find_own({.store = store_, .number = run.job.number, .task = run.job.task});
+  return job && run_key(job->record, run.epoch) == run ? job : nullptr;
+}
+
+bool Origin::follow_former(Now now, const RunKey& run, const Delegated& where, Effects& out) {
+  const JobId id{.store = store_, .number = run.job.number, .task = run.job.task};
+  auto* job = find_own(id);
+  if (!job) job = take_from_array(now, id, out);
+  if (!job || !std::holds_alternative<Pending>(job->record.state)) return false;
+  auto& record = job->record;
+  if (run.epoch < record.epoch || awaited_host(record) || !record.array->empty()) return false;
+  auto& former = record.former.edit();
+  former.store = run.job.store;
+  record.epoch = former.epoch = run.epoch;
+  record.state = where;
+  record.held = false;
+  record.reason = {};
+  job->since = job->dealings.edit().last_grant = now.instant;
+  withhold(id, ReasonCode::restored);
+  save(*job, out);
+  if (where.started) start_changes_others(now, *job);
+  arm(now, *job);
+  touch(id);
+  return true;
+}
+
+void Origin::take_lost(Now now, JobRecord record, Effects& out) {
+  const auto id = record.id;
+  last_number_ = std::max(last_number_, id.number);
+  auto& job = jobs_[id];
+  job.record = std::move(record);
+  job.since = now.instant;
+  if (std::holds_alternative<Pending>(job.record.state)) withhold(id, ReasonCode::restored);
+  index(job);
+  save(job, out);
+  arm(now, job);
+  touch(id);
+}
+
+bool only_doubts_host(const JobRecord& record) {
+  const auto* delegated = std::get_if<Delegated>(&record.state);
+  return delegated && delegated->wish == Wish::revoke && !record.cancel_wished && !record.earlier->requeue_wished;
+}
+
+// Only the job's current epoch goes on, or one that has ended and whose results are not home yet.
+void Origin::confirm_anew(Now now, const SiteName& from, const Accepted& message, Effects& out) {
+  auto* job = find_of(message.run);
+  auto* delegated = job ? std::get_if<Delegated>(&job->record.state) : nullptr;
+  const bool is_current = delegated && delegated->host == from && run_key(job->record) == message.run;
+  if (!is_current && !outputs_are_wanted(job, message.run, from))
+    return out.send_durable.push_back({from, Revoke{.run = message.run, .bid = {}}});
+  if (is_current) {
+    if (delegated->wish == Wish::move || only_doubts_host(job->record)) delegated->wish = Wish::none;
+    delegated->host_store = message.spared_by;
+    const bool is_news = !std::exchange(delegated->started, true);
+    job->dealings.edit().heard = job->dealings.edit().last_grant = now.instant;
+    save(*job, out);
+    if (is_news) announce(now, *job, "job_started", "", out);
+    if (is_news) start_changes_others(now, *job);
+    arm(now, *job);
+    touch(job->record.id);
+  }
+  out.send_durable.push_back({from, Confirm{.run = message.run, .number = message.number, .anew = true}});
+}
+
 // The array is on disk without the task in the same commit as the task's own record.
 Origin::Job* Origin::take_from_array(Now now, const JobId& task, Effects& out) {
   const JobId array_id{.store = task.store, .number = task.number};
@@ -30,7 +98,10 @@ Origin::Job* Origin::take_from_array(Now now, const JobId& task, Effects& out) {
   const auto& waiting = array->record.array->tasks;
   if (std::find(waiting.begin(), waiting.end(), task.task) == waiting.end()) return nullptr;
   auto& job = jobs_[task];
-  job.record = {.id = task, .submitted = array->record.submitted, .request = array->record.request};
+  job.record = {.id = task,
+                .submitted = array->record.submitted,
+                .request = array->record.request,
+                .former = array->record.former};
   job.since = now.instant;
   save(job, out);
   index_namesake(job);

@@ -24,7 +24,7 @@ void Origin::pull_outputs(const Job& job, Effects& out) {
   const auto& record = job.record;
   const auto& earlier = *record.earlier;
   const auto* ended = std::get_if<Ended>(&record.state);
-  PullOutputs pull{.run = {.job = record.id, .epoch = ended ? record.epoch : earlier.epoch},
+  PullOutputs pull{.run = run_key(record, ended ? record.epoch : earlier.epoch),
                    .host = ended ? ended->host : earlier.host,
                    .outputs = ended ? ended->outcome->outputs : earlier.outputs};
   if (ended != nullptr && ended->outcome->state == FinalState::completed) pull.datasets = *ended->outcome->datasets;
@@ -40,7 +40,7 @@ void Origin::pull_outputs(const Job& job, Effects& out) {
 }
 
 void Origin::step(Now now, const OutputsHome& event, Effects& out) {
-  auto* job = find_own(event.run.job);
+  auto* job = find_of(event.run);
   if (!job) return;
   if (job->record.earlier->awaited() && job->record.earlier->epoch == event.run.epoch)
     return earlier_files_home(now, *job, event, out);
@@ -108,7 +108,7 @@ void Origin::earlier_files_home(Now now, Job& job, const OutputsHome& event, Eff
 // The stored outputs go, or they would pass for those of the next run. A pull that is under way ends.
 void Origin::stop_awaiting_files(Job& job, Effects& out) {
   job.record.earlier.edit().outputs = {};
-  out.staging.emplace_back(DropJobFiles{.job = job.record.id, .outputs_only = true});
+  out.staging.emplace_back(DropJobFiles{.job = run_key(job.record).job, .outputs_only = true});
 }
 
 void Origin::go_without_files(Job& job, Effects& out) {

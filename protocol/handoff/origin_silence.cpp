@@ -24,7 +24,7 @@ bool Origin::lease_is_out(const Job& job, Now now) const {
 void Origin::step(Now now, const SiteName& from, const Renew& message, Effects& out) {
   Renewed answer{.number = message.number};
   for (const auto& run : message.runs) {
-    auto* job = find_own(run.job);
+    auto* job = find_of(run);
     const auto* delegated = job ? std::get_if<Delegated>(&job->record.state) : nullptr;
     if (!delegated || delegated->host != from || job->record.epoch != run.epoch) continue;
     job->dealings.edit().heard = now.instant;
@@ -56,7 +56,7 @@ void Origin::host_reachable(Now now, const SiteName& host) {
   }
 }
 
-// Whatever that host's lost store held is gone: it has stopped every run of it. What it still answers is Revoked.
+// That host has stopped the runs of its lost store and answers Revoked, or it has spared one and asks to go on with it.
 void Origin::host_store_changed(Now now, const SiteName& host, const StoreId& store, Effects& out) {
   for (const auto& id : known_at(host)) {
     auto& job = *find_own(id);

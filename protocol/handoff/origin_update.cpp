@@ -68,7 +68,9 @@ Status Origin::requeue(Now now, const JobId& id, Effects& out) {
   if (job == nullptr) return not_found(ReasonCode::job_forgotten);
   auto* delegated = std::get_if<Delegated>(&job->record.state);
   if (delegated == nullptr) return refusal({ReasonCode::job_has_no_run, {{"job", format_job(self_, id)}}});
-  if (std::exchange(delegated->wish, Wish::revoke) == Wish::revoke) return success();
+  if (job->record.former->is_lost) return refusal({ReasonCode::script_gone, {{"job", format_job(self_, id)}}});
+  if (delegated->wish == Wish::revoke && !only_doubts_host(job->record)) return success();
+  delegated->wish = Wish::revoke;
   ++job->record.request.edit().home.edit().restarts;
   job->record.earlier.edit().requeue_wished = true;
   job->first_try();

@@ -186,9 +186,10 @@ void Origin::release_one(Now now, Job& job, Effects& out) {
 Status Origin::rerun(Now now, const JobId& id, Effects& out) {
   auto* job = find_own(id);
   if (!job) return not_found(ReasonCode::job_forgotten);
+  if (job->record.former->is_lost) return refusal({ReasonCode::script_gone, {{"job", format_job(self_, id)}}});
   std::size_t given_up = 0;
   const auto give_up_run = [&](Job& each) {
-    if (is_withheld(each.record.id)) {
+    if (is_withheld(each.record.id) && host_of(each.record.state) == nullptr) {
       let_go(each.record.id);
     } else if (awaited_host(each.record)) {
       go_without_checkpoint(now, each, out);

@@ -47,6 +47,8 @@ std::string encode(const JobRecord& value);
 std::string encode(const RunRecord& value);
 std::string encode(const JobHome& value);
 std::string encode(const JobCopy& value);
+struct SparedRun;
+std::string encode(const SparedRun& value);
 // Trust: the charter, what is signed, an invitation's line, what passes at the enrolment desk, and the journal's part.
 std::string encode(const Charter& value);
 std::string encode(const Statement& value);
@@ -78,6 +80,8 @@ template <>
 Result<JobHome> decode<JobHome>(std::string_view bytes);
 template <>
 Result<JobCopy> decode<JobCopy>(std::string_view bytes);
+template <>
+Result<SparedRun> decode<SparedRun>(std::string_view bytes);
 template <>
 Result<Charter> decode<Charter>(std::string_view bytes);
 template <>

@@ -286,8 +286,9 @@ struct Accepted {
   static constexpr std::uint8_t tag = 33;
   RunKey run;
   GrantNumber number;
+  StoreId spared_by{};  // the store of a restored host, which found that the run had started
 
-  HANSA_FIELDS(run, number)
+  HANSA_FIELDS(run, number, appended_group, spared_by)
   bool operator==(const Accepted&) const = default;
 };
 
@@ -305,8 +306,9 @@ struct Confirm {
   static constexpr std::uint8_t tag = 35;
   RunKey run;
   GrantNumber number;
+  bool anew = false;  // answers `spared_by`
 
-  HANSA_FIELDS(run, number)
+  HANSA_FIELDS(run, number, appended_group, anew)
   bool operator==(const Confirm&) const = default;
 };
 
@@ -358,12 +360,14 @@ struct Revoke {
   RunKey run;
   BidId bid;
   RevokeMode mode = RevokeMode::always;
-  bool by_word = false;   // a person gave the run up: if it has started, the host tells its operator
-  bool requeues = false;  // the job runs again, from the last state of this run's checkpoint folder
+  bool by_word = false;        // a person gave the run up: if it has started, the host tells its operator
+  bool requeues = false;       // the job runs again, from the last state of this run's checkpoint folder
+  bool after_restore = false;  // either site has a new store, and nobody wants the run to end
+  bool wants_outputs = false;  // the origin has lost them
 
   static constexpr std::size_t fields_in_version_1 = 3;
 
-  HANSA_FIELDS(run, bid, mode, by_word, appended_group, requeues)
+  HANSA_FIELDS(run, bid, mode, by_word, appended_group, requeues, appended_group, after_restore, wants_outputs)
   bool operator==(const Revoke&) const = default;
 };
 

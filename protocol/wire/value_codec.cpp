@@ -2,6 +2,7 @@
 //
 // What a peer wrote is bounded as its frames are. The journal's records are this site's own: there only the bytes
 // themselves bound them, since a record that was written must be readable again.
+#include "hansa/ports/backend.hpp"
 #include "protocol/wire/codec.hpp"
 #include "protocol/wire/decoder.hpp"
 #include "protocol/wire/encoder.hpp"
@@ -53,6 +54,9 @@ std::string encode(const KeptShares& value) {
 std::string encode(const JobHome& value) {
   return encode_value(value, 256);
 }
+std::string encode(const SparedRun& value) {
+  return encode_value(value, 512 + value.payload->size());
+}
 std::string encode(const JobCopy& value) {
   return encode_value(value, 448);
 }
@@ -96,6 +100,10 @@ Result<KeptShares> decode<KeptShares>(std::string_view bytes) {
 template <>
 Result<JobHome> decode<JobHome>(std::string_view bytes) {
   return from_journal<JobHome>(bytes);
+}
+template <>
+Result<SparedRun> decode<SparedRun>(std::string_view bytes) {
+  return from_journal<SparedRun>(bytes);
 }
 template <>
 Result<JobCopy> decode<JobCopy>(std::string_view bytes) {

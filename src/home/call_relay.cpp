@@ -162,7 +162,7 @@ void CallRelay::on_get(const SiteName& from, ApiGet get) {
   lock.unlock();
   if (!is_serving || !share) return reply(from, {get.request, is_serving ? too_many_calls() : silence_of(self_)});
   reply(from, {get.request, ""});
-  serve_(caller_of_run(get.run.job, *job->request, place_of(from)), std::move(get.http),
+  serve_(caller_of_run(runs_.present_id(get.run.job), *job->request, place_of(from)), std::move(get.http),
          [this, from, share, request = get.request](std::string response) {
            reply(from, {request, std::move(response)});
          });

@@ -87,7 +87,7 @@ std::function<void(ApiReply)> ApiService::with_machines(const GetJob& call,
 void ApiService::attach_payload(ActOnJob& call) const {
   const auto id = parts_.directory->resolve(call.job);
   if (!id) return;
-  auto payload = parts_.directory->payload_of(*id);
+  auto payload = parts_.directory->payload_of(parts_.directory->present_id(*id));
   if (!payload) return;
   call.payload = std::move(*payload);
   const auto decoded = decode<JobPayload>(*call.payload);

@@ -80,6 +80,7 @@ struct BillingActs {
         "voucher-add", voucher.organisation,
         billing::format_percent(voucher) + " % up to " + format_money(voucher.cap) + " a year, by " + voucher.city);
   }
+  Note operator()(const ExchangeChanges&) const { return {}; }
   Note operator()(const WithdrawVoucher& call) const { return note("voucher-withdraw", call.id, ""); }
   Note operator()(const ImportBill& call) const {
     const auto& text = call.bill.text.value;

@@ -21,7 +21,10 @@ void RunIndex::note(const std::vector<StoreRecord>& records) {
   for (const auto& record : records) {
     if (const auto* job = std::get_if<PutJob>(&record)) put(job->record);
     if (const auto* run = std::get_if<PutRun>(&record)) put(run->record);
-    if (const auto* gone = std::get_if<DropJob>(&record)) jobs_.erase(known(gone->job));
+    if (const auto* gone = std::get_if<DropJob>(&record)) {
+      jobs_.erase(known(gone->job));
+      former_.erase(gone->job);
+    }
     if (const auto* gone = std::get_if<DropRun>(&record)) runs_.erase({known(gone->run.job), gone->run.epoch.value});
     if (const auto* copy = std::get_if<PutCopy>(&record)) put(copy->copy);
     if (const auto* gone = std::get_if<DropCopy>(&record)) drop_copy(gone->job);
@@ -41,8 +44,25 @@ std::optional<RunIndex::ShortJob> RunIndex::short_of(const JobId& job) const {
   return ShortJob{.number = job.number, .task = job.task, .store = static_cast<std::uint32_t>(found - stores_.begin())};
 }
 
+const FormerRun* RunIndex::former_named(const JobId& job) const {
+  const auto found = former_.find(in_own_store(job));
+  return found != former_.end() && found->second.store == job.store ? &found->second : nullptr;
+}
+
+JobId RunIndex::present_id(const JobId& job) const {
+  const std::lock_guard lock(mutex_);
+  return former_named(job) ? in_own_store(job) : job;
+}
+
+bool RunIndex::is_own(const JobId& job) const {
+  const std::lock_guard lock(mutex_);
+  const auto former = former_.find(in_own_store(job));
+  if (former != former_.end() && former->second.is_hearsay) return false;
+  return job.store == own_store_ || former_named(job) != nullptr;
+}
+
 const RunIndex::Entry* RunIndex::entry_of(const JobId& job) const {
-  const auto key = short_of(job);
+  const auto key = short_of(former_named(job) ? in_own_store(job) : job);
   const auto found = key ? jobs_.find(*key) : jobs_.end();
   return found == jobs_.end() ? nullptr : &found->second;
 }
@@ -85,6 +105,7 @@ void RunIndex::drop_copy(const JobId& job) {
 
 void RunIndex::put(const JobRecord& record) {
   jobs_[known(record.id)] = entry_for(record);
+  if (record.former->epoch.value > 0) former_[record.id] = *record.former;
 }
 
 RunIndex::Entry RunIndex::entry_for(const JobRecord& record) {
@@ -118,7 +139,8 @@ void RunIndex::put(const RunRecord& record) {
       .user_hash = staging::hash_of_party(record.request->user),
       .life = over ? staging::RunLife::ended : staging::RunLife::alive,
       .files_need = files_need_of(record, over),
-      .is_of_organisation = is_platform_user(record.request->user)};
+      .is_of_organisation = is_platform_user(record.request->user),
+      .collects_anew = record.spared && !over && record.outcome->ended.known()};
 }
 
 std::optional<RunIndex::Placed> RunIndex::find(const JobId& job) const {
@@ -144,7 +166,11 @@ std::optional<JobId> RunIndex::resolve(const JobName& name) const {
     return adopted ? std::optional(known->second) : std::nullopt;
   }
   const JobId id{.store = own_store_, .number = name.number, .task = name.task};
-  return entry_of(id) != nullptr ? std::optional(id) : std::nullopt;
+  const auto* entry = entry_of(id);
+  if (entry == nullptr) return std::nullopt;
+  const auto former = former_.find(id);
+  if (former == former_.end() || former->second.epoch != entry->epoch) return id;
+  return JobId{former->second.store, id.number, id.task};
 }
 
 std::vector<JobId> RunIndex::jobs() const {
@@ -152,6 +178,7 @@ std::vector<JobId> RunIndex::jobs() const {
   std::vector<JobId> all;
   all.reserve(jobs_.size());
   for (const auto& [id, placed] : jobs_) all.push_back({stores_[id.store], id.number, id.task});
+  for (const auto& [id, former] : former_) all.push_back({former.store, id.number, id.task});
   for (const auto& [id, job] : adopted_) {
     if (adopted_origins_.contains(job.origin)) all.push_back(id);
   }
@@ -179,7 +206,11 @@ std::vector<Shared<JobRequest>> RunIndex::requests_with_volumes() const {
 }
 
 std::optional<EncodedPayload> RunIndex::payload_of(const JobId& job) {
-  auto payload = payload_of_job(store_, job);
+  const auto present = present_id(job);
+  auto payload = payload_of_job(store_, present);
+  // A job that is newer than the backup has only what was noted beside its run here.
+  if (const auto placed = payload || present == job ? std::nullopt : find(job))
+    payload = store_.run_payload({job, placed->epoch});
   return payload && (*payload)->empty() ? std::nullopt : payload;  // Origin::drop_payload()
 }
 
@@ -230,6 +261,12 @@ FilesNeed RunIndex::files_need(const RunKey& run) const {
   const std::lock_guard lock(mutex_);
   const auto* here = run_of(run);
   return here == nullptr ? FilesNeed::run : here->files_need;
+}
+
+bool RunIndex::collects_anew(const RunKey& run) {
+  const std::lock_guard lock(mutex_);
+  const auto* here = run_of(run);
+  return here != nullptr && here->collects_anew;
 }
 
 staging::RunLife RunIndex::life_of(const RunKey& run) {

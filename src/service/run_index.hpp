@@ -34,8 +34,11 @@ class RunIndex final : public staging::StagingDirectory {
     bool has_outputs = false;
   };
   std::optional<Placed> find(const JobId& job) const;
+  // A job whose last run is of a former store has its files under that store. Either id finds it.
   std::optional<JobId> resolve(const JobName& name) const;
-  bool is_own(const JobId& job) const { return job.store == own_store_; }
+  // As the journal calls the job.
+  JobId present_id(const JobId& job) const;
+  bool is_own(const JobId& job) const;
   // Of a run at this host; empty when there is none.
   SiteName origin_of(const RunKey& run) const;
   // Every job and run on record, for cleaning up after a restart.
@@ -48,6 +51,7 @@ class RunIndex final : public staging::StagingDirectory {
   bool is_host(const SiteName& site, const RunKey& run) override;
   bool is_origin(const SiteName& site, const RunKey& run) override;
   staging::RunLife life_of(const RunKey& run) override;
+  bool collects_anew(const RunKey& run) override;
   std::optional<staging::ChunkOwner> owner_of(const JobId& job) override;
   std::string user_of(const RunKey& run) override;
   std::optional<staging::ChunkOwner> party_of_run(const RunKey& run) override;
@@ -78,6 +82,7 @@ class RunIndex final : public staging::StagingDirectory {
     staging::RunLife life = staging::RunLife::alive;
     FilesNeed files_need = FilesNeed::run;
     bool is_of_organisation = false;
+    bool collects_anew = false;
   };
   SiteName self_;
   const Store& store_;
@@ -88,6 +93,7 @@ class RunIndex final : public staging::StagingDirectory {
   std::vector<StoreId> stores_;
   absl::btree_map<ShortJob, Entry> jobs_;
   absl::btree_map<ShortRun, RunHere> runs_;
+  std::map<JobId, FormerRun> former_;  // by the present id
   // Of lost origins: those adopted here, whose results are brought here, and to whom what is here is entrusted.
   struct Adopted {
     SiteName origin;
@@ -102,6 +108,8 @@ class RunIndex final : public staging::StagingDirectory {
   ShortJob known(const JobId& job);                          // its store is remembered
   std::optional<ShortJob> short_of(const JobId& job) const;  // nothing when its store was never heard of
   const Entry* entry_of(const JobId& job) const;
+  const FormerRun* former_named(const JobId& job) const;
+  JobId in_own_store(const JobId& job) const { return {own_store_, job.number, job.task}; }
   const RunHere* run_of(const RunKey& run) const;
   void put(const JobRecord& record);
   void put(const RunRecord& record);

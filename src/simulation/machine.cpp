@@ -198,6 +198,8 @@ void Machine::on(const ExtendLease& command) {
 void Machine::on(const ForgetRun& command) {
   const auto found = runs_.find(command.run);
   if (found == runs_.end()) return;
+  found->second.has_note = false;
+  if (command.only_note) return;
   if (found->second.stage == Stage::running) witness_.ended(command.run);
   runs_.erase(found);
   strays_.ended(command.run);
@@ -206,12 +208,24 @@ void Machine::on(const ForgetRun& command) {
 void Machine::on(const StopStrayRuns& command) {
   std::vector<RunKey> runs;
   for (const auto& [key, run] : runs_) runs.push_back(key);
-  strays_.stop(command, runs, [this](const RunKey& key) {
-    claim_for_host(key);
-    auto& run = runs_.at(key);
-    if (run.stage == Stage::running) stop(key, run, false);
-    return run.stage == Stage::running || run.stage == Stage::unsaved;
-  });
+  strays_.stop(
+      command, runs,
+      [this](const RunKey& key) {
+        claim_for_host(key);
+        auto& run = runs_.at(key);
+        run.has_note = false;
+        if (run.stage == Stage::running) stop(key, run, false);
+        return run.stage == Stage::running || run.stage == Stage::unsaved;
+      },
+      [this](const RunKey& key) { return spare(key); });
+}
+
+std::optional<SparedRun> Machine::spare(const RunKey& key) const {
+  const auto& run = runs_.at(key);
+  if (!run.has_note || !run.started.known()) return std::nullopt;
+  const auto& noted = run.command;
+  return SparedRun{key, noted.origin, noted.request,    noted.allocation, noted.agreement,
+                   {},  run.started,  run.outcome.ended};
 }
 
 void Machine::reboot() {

@@ -53,6 +53,8 @@ class Machine {
   // Its backend is gone with the daemon: what it would have tried again is not.
   void daemon_ended() { ++daemon_; }
   void set_full(bool full) { full_ = full; }
+  // A copy of the other's folder of runs, in which nothing goes on.
+  void copy_runs_of(const Machine& other) { runs_ = other.runs_; }
 
   std::size_t alive() const;
   // As a run heard it.
@@ -79,6 +81,7 @@ class Machine {
     bool stopped_by_lease = false;
     Outcome outcome;
     bool by_lease = false;
+    bool has_note = true;
     std::uint64_t version = 0;  // raised by what changes when it ends
   };
 
@@ -90,6 +93,7 @@ class Machine {
   void on(const ForgetRun& command);
   void on(const StopStrayRuns& command);
 
+  std::optional<SparedRun> spare(const RunKey& key) const;
   void try_for_marker(const RunKey& key);
   bool claim_for_host(const RunKey& key);
   bool finds_no_room(const RunKey& key);

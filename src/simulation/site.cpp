@@ -122,7 +122,7 @@ void SimSite::start(const std::vector<KnownSite>& peers) {
                         .ids = &ids_,
                         .daemon = DaemonId{ids_.draw()},
                         .boot = boot_,
-                        .abilities = {.holds_leases = true},
+                        .abilities = {.holds_leases = true, .spares_runs = options_.spares_runs},
                         .seed = rng_.next(),
                         .charges = &disk_.charges()};
   options_.equip(parts);

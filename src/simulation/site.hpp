@@ -58,6 +58,7 @@ struct SimSiteOptions {
   std::function<void(ControllerParts& parts)> equip = [](ControllerParts&) {};
   EasyOptions planner{.short_first = true};
   bool is_logged = true;
+  bool spares_runs = false;  // as a site with Slurm
 };
 
 class SimSite;

@@ -53,6 +53,8 @@ class StagingDirectory {
   virtual bool is_origin(const SiteName& site, const RunKey& run) = 0;
   // What this host knows of a run. Ended: nothing of it is alive, its streams won't grow.
   virtual RunLife life_of(const RunKey& run) = 0;
+  // It ended before this host was restored, and its outputs have not been collected since.
+  virtual bool collects_anew(const RunKey&) { return false; }
   // Who owns the files of a job of this origin. Nothing for any other job.
   virtual std::optional<ChunkOwner> owner_of(const JobId& job) = 0;
   // Whose share of the workers the run takes. No guest has the name of an own user.
@@ -124,6 +126,8 @@ class RunVolumes {
   // Calls `done` once, also after give_up().
   virtual void stage(const FetchInputs& command, Done done) = 0;
   virtual void give_up(const RunKey& run) = 0;
+  // Of a run that a former daemon has staged.
+  virtual void pin(const RunKey& run, const std::vector<Volume>& volumes) = 0;
   virtual OutputVolumes& outputs() = 0;
   virtual WorkspaceSaves& workspaces() = 0;
   virtual std::vector<StagedVolume> staged(const SiteName& origin, const std::vector<Volume>& volumes) = 0;

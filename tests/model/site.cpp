@@ -270,7 +270,8 @@ void Site::take_event(Outcomes& out) {
     if constexpr (std::is_same_v<std::decay_t<decltype(content)>, StrayRunsStopped>) {
       ready = true;
     } else if constexpr (std::is_same_v<std::decay_t<decltype(content)>, LoadReported> ||
-                         std::is_same_v<std::decay_t<decltype(content)>, JobTried>) {
+                         std::is_same_v<std::decay_t<decltype(content)>, JobTried> ||
+                         std::is_same_v<std::decay_t<decltype(content)>, FencedOut>) {
       // The explorer's machine has no queue of its own, and no trial job.
     } else if constexpr (std::is_same_v<std::decay_t<decltype(content)>, OutputsHome>) {
       origin.step(origin_now(), content, effects);

@@ -22,6 +22,7 @@
 #include "hansa/types/guests/denial.hpp"
 #include "hansa/types/ids.hpp"
 #include "hansa/types/job.hpp"
+#include "hansa/types/money.hpp"
 #include "hansa/types/platform_user.hpp"
 #include "hansa/types/pool_limit.hpp"
 #include "hansa/types/resources.hpp"
@@ -54,6 +55,7 @@ struct StartRun {
   GuestRights rights{};
   std::vector<StagedVolume> volumes{};  // attached by the shell
   Loan loan{};
+  Shared<Agreement> agreement{};  // only kept, for SparedRun
 
   // Its user has no account at this site.
   bool is_foreign_at(const SiteName& site) const { return origin != site || is_platform_user(request->user); }
@@ -94,12 +96,14 @@ struct ExtendLease {
 // Its record is gone: its folder, outputs and logs may go.
 struct ForgetRun {
   RunKey run;
+  bool only_note = false;  // it is settled, and no later daemon is to spare it. Only if the backend spares_runs
 
   bool operator==(const ForgetRun&) const = default;
 };
 // Stops every run whose key is not in `known`: those of a store that was lost. Answered by StrayRunsStopped.
 struct StopStrayRuns {
   std::vector<RunKey> known;
+  bool spares = false;  // those that have started are left alone, if the backend spares_runs
 
   bool operator==(const StopStrayRuns&) const = default;
 };
@@ -148,8 +152,29 @@ struct RunFound {
 
   bool operator==(const RunFound&) const = default;
 };
+// A stray whose wrapper holds the start claim, as it was noted beside the run before its start.
+struct SparedRun {
+  RunKey run;
+  SiteName origin;
+  Shared<JobRequest> request;
+  Allocation allocation;
+  Shared<Agreement> agreement;
+  EncodedPayload payload;  // without the environment
+  WallTime started{};
+  WallTime ended{};
+
+  HANSA_FIELDS(run, origin, request, allocation, agreement, payload)
+  bool operator==(const SparedRun&) const = default;
+};
+// Another daemon of this site is in charge of the runs. No command is carried out until that one has gone.
+struct FencedOut {
+  bool was_replaced = false;  // this daemon had them, and never gets them back
+
+  bool operator==(const FencedOut&) const = default;
+};
 struct StrayRunsStopped {
   std::vector<RunKey> stopped;
+  std::vector<SparedRun> spared = {};
 
   bool operator==(const StrayRunsStopped&) const = default;
 };
@@ -244,8 +269,8 @@ struct JobTried {
   bool operator==(const JobTried&) const = default;
 };
 
-using BackendEvent =
-    std::variant<RunStarted, StartFailed, RunEnded, ClaimDecided, RunFound, StrayRunsStopped, LoadReported, JobTried>;
+using BackendEvent = std::variant<RunStarted, StartFailed, RunEnded, ClaimDecided, RunFound, StrayRunsStopped,
+                                  LoadReported, JobTried, FencedOut>;
 
 class BackendHandler {
  public:
@@ -274,7 +299,8 @@ struct BackendAbilities {
   bool guards_cluster = false;                      // a guest that needs_cluster() must have the right to it
   bool filters_calls = false;                       // of guests, who then make no containers
   std::string reserves_for =
-      {};  // the accounts that a reservation of Slurm must admit; empty: there are no reservations
+      {};                    // the accounts that a reservation of Slurm must admit; empty: there are no reservations
+  bool spares_runs = false;  // they outlive the daemon's machine, and a former daemon is fenced
 
   bool offers(GuestNetwork network) const {
     return network == GuestNetwork::host || std::find(networks.begin(), networks.end(), network) != networks.end();

@@ -222,10 +222,22 @@ struct VoucherView {
   Amount left;           // of this year's cap, less what is promised to open runs
 };
 
+// The daemon's own call, for changes outside the journal that must outlive a restore. The holders keep them sealed.
+struct ExchangeChanges {
+  std::string changes;               // to seal; may be empty
+  std::vector<std::string> applied;  // of those that have returned
+};
+struct ExchangedChanges {
+  bool is_sealed = false;  // false while there is no holder
+  std::vector<std::string> returned;
+  std::vector<std::string> organisations;  // that have paid in; none until a restored site has heard its peers
+};
+
 struct BillingRequest {
   std::variant<SetBudget, AddToBudget, WriteOff, ListBudgets, CloseBills, SignBill, ObjectToCharge, CorrectCharge,
                RecordPayment, ListBills, ShowBalance, TopUp, SetOwnBudget, MoveMoney, SetCity, AddVoucher,
-               WithdrawVoucher, ListVouchers, ImportBill, OfferRental, AcceptRental, EndRental, ListRentals>
+               WithdrawVoucher, ListVouchers, ExchangeChanges, ImportBill, OfferRental, AcceptRental, EndRental,
+               ListRentals>
       call;
 };
 
@@ -243,6 +255,7 @@ struct BillingReport {
   std::vector<BudgetMove> moves;
   std::vector<VoucherView> vouchers;
   std::vector<City> cities;
+  ExchangedChanges exchanged;
   std::vector<RentalView> rentals;
 };
 

@@ -119,6 +119,17 @@ struct Duty {
   bool operator==(const Duty&) const = default;
 };
 
+// A run from before this site was restored. Its host, its files and its charge know the job by the store of that time.
+struct FormerRun {
+  StoreId store;
+  Epoch epoch;              // 0: only the job is from then
+  bool is_lost = false;     // the job is newer than the backup, so its script is gone
+  bool is_hearsay = false;  // and only peers tell of it: it has none of its user's rights
+
+  HANSA_FIELDS(store, epoch, is_lost, is_hearsay)
+  bool operator==(const FormerRun&) const = default;
+};
+
 struct JobRecord {
   JobId id;
   Epoch epoch;  // the last one used
@@ -135,12 +146,22 @@ struct JobRecord {
   Rare<ArraySpec> array;        // the tasks not yet split off, when this is the record of a waiting array
   Rare<Checkpoint> checkpoint;  // once a run left one
   Rare<EarlierRuns> earlier{};
+  Rare<FormerRun> former{};
 
   HANSA_FIELDS(id, epoch, state, cancel_wished, held, reason.sentence, submitted, duties, request, idempotency_key,
                array, checkpoint, appended_group, folder_read, appended_group, reason.coded, appended_group,
-               accepts_results, earlier)
+               accepts_results, earlier, appended_group, former)
   bool operator==(const JobRecord&) const = default;
 };
+
+inline RunKey run_key(const JobRecord& job, Epoch epoch) {
+  const bool is_former = epoch.value > 0 && epoch == job.former->epoch;
+  return {.job = {is_former ? job.former->store : job.id.store, job.id.number, job.id.task}, .epoch = epoch};
+}
+// Of its last run.
+inline RunKey run_key(const JobRecord& job) {
+  return run_key(job, job.epoch);
+}
 
 // --- The host's side ------------------------------------------------------------------------------------------------
 
@@ -162,6 +183,8 @@ struct RunRecord {
   bool answered = false;      // the origin acknowledged the end; or nobody waits for an answer
   bool outputs_kept = false;  // outputs wait to be pulled
   bool forgotten = false;     // the operator holds its origin for lost: it goes by time, answered or not
+  bool spared = false;        // a daemon whose journal was lost has started it
+  bool unconfirmed = false;   // spared, and its origin has not confirmed it anew
   ReturnReason return_reason = ReturnReason::drained;
   Shared<JobRequest> request;
   Rare<Allocation> allocation;  // once started
@@ -174,7 +197,7 @@ struct RunRecord {
 
   HANSA_FIELDS(key, origin, state, stopping, answered, outputs_kept, request, allocation, outcome, return_reason,
                text.sentence, accepted_at, lease_boot, lease_until, forgotten, appended_group, text.coded,
-               appended_group, agreement)
+               appended_group, agreement, appended_group, spared, unconfirmed)
   bool operator==(const RunRecord&) const = default;
 };
 

@@ -116,6 +116,8 @@ void JobOutlook::explain_batch_system(const std::vector<Pool>& pools, JobView& v
 Reason JobOutlook::of_pending(Now now, const Origin::Job& job) const {
   const auto reason = origin_.waiting_reason(job.record.id);
   if (reason == ReasonCode::held) return {ReasonCode::next_release, {{"job", format_job(self_, job.record.id)}}};
+  if (reason == ReasonCode::not_in_backup)
+    return {ReasonCode::next_not_in_backup, {{"job", format_job(self_, job.record.id)}}};
   if (reason == ReasonCode::restored || reason == ReasonCode::may_have_run) {
     const auto next = reason == ReasonCode::restored ? ReasonCode::next_restored : ReasonCode::next_may_have_run;
     return {next, {{"job", format_job(self_, job.record.id)}}};

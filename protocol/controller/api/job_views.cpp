@@ -116,7 +116,7 @@ std::string_view JobViews::state_of(const Origin::Job& job) const {
 std::string_view JobViews::state_of(const Origin::Job& job, const Delegated& delegated) const {
   if (job.record.cancel_wished) return "COMPLETING";
   if (delegated.host == self_) {
-    const auto* run = host_.find({.job = job.record.id, .epoch = job.record.epoch});
+    const auto* run = host_.find(run_key(job.record));
     return run ? state_of(*run) : "PENDING";
   }
   if (!membership_.hears_of(delegated.host)) return "UNKNOWN";
@@ -191,7 +191,7 @@ JobView JobViews::view(Now now, const Origin::Job& job) const {
 void JobViews::view_delegated(Now now, const Origin::Job& job, const Delegated& delegated, JobView& view) const {
   view.host = delegated.host;
   view.host_is_final = delegated.started;
-  const RunKey key{.job = job.record.id, .epoch = job.record.epoch};
+  const auto key = run_key(job.record);
   view.reason = delegated.started ? ReasonCode::none : ReasonCode::resources;
   if (delegated.host == self_) {
     const auto* run = host_.find(key);

@@ -59,7 +59,7 @@ void JournalGuard::name_newest(const SiteName& from, const StoreId& store, Custo
   if (after != copies.begin() && std::prev(after)->second.origin == from) report.last_copy = std::prev(after)->first;
 }
 
-// All that is known here of the asker's own jobs, a page at a time. Of copies, those that tell of a run or an end.
+// All that is known here of the asker's own jobs, a page at a time.
 void JournalGuard::hand_back(const SiteName& from, const AskCustody& m, CustodyReport& report) const {
   const auto& store = m.after_run.job.store;
   report.kept_for = host_.retention();
@@ -88,10 +88,7 @@ void JournalGuard::hand_back(const SiteName& from, const AskCustody& m, CustodyR
       break;
     }
     report.last_copy = copy->first;
-    const auto& state = copy->second.record.state;
-    const auto* delegated = std::get_if<Delegated>(&state);
-    const bool tells = std::holds_alternative<Ended>(state) || (delegated && delegated->started);
-    if (tells) report.copies.push_back(copy->second.record);
+    report.copies.push_back(copy->second.record);
   }
 }
 

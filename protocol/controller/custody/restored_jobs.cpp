@@ -14,11 +14,14 @@ namespace {
 // Members that are silent are asked again so often, and the host of a run that is still alive.
 constexpr Duration ask_every = std::chrono::seconds(30);
 constexpr Duration look_every = std::chrono::seconds(1);
+// After the first answer, runs are followed at the latest after this time.
+constexpr Duration others_awaited = std::chrono::seconds(15);
 
 }  // namespace
 
 void RestoredJobs::restore(const std::map<std::string, std::string>& documents) {
   former_ = former_stores_in(documents);
+  last_copied_ = last_copied_job_in(documents);
   for (const auto& job : restored_jobs_in(documents, store_)) {
     open_[job.id] = job;
     origin_.withhold(job.id, ReasonCode::restored);
@@ -102,8 +105,11 @@ void RestoredJobs::step(Now now, const SiteName& from, const CustodyReport& m, E
   if (!is_checking() || !m.agreed || m.kept_for <= Duration{0} || asked == answers_.end()) return;
   auto& answer = asked->second;
   if (answer.whole || m.last_run.job.store != former_[answer.stores].store) return;
-  for (const auto& told : m.runs) learn(from, told);
-  for (const auto& record : m.copies) learn(record);
+  for (const auto& told : m.runs) note_run(from, told, out);
+  for (const auto& record : m.copies) {
+    note_job(from, record);
+    learn(record);
+  }
   newest_ = std::max({newest_, m.last_run.job.number, m.last_copy.number});
   if (m.more) return ask(from, m.last_run, m.last_copy, out);
   answer.ask_again = {};
@@ -111,6 +117,7 @@ void RestoredJobs::step(Now now, const SiteName& from, const CustodyReport& m, E
   if (++answer.stores < former_.size()) return;
   answer.stores = 0;
   answer.whole = true;
+  if (!follows_at_) follows_at_ = now.instant + others_awaited;
   answer.remembers = is_remembered(now, m.kept_for) && !was_replaced_since(now, m.other_stores);
   origin_.run_seen(now, from, {.job = {.store = store_, .number = newest_}}, out);
 }
@@ -127,7 +134,8 @@ void RestoredJobs::look_for_strays(Effects& out) {
                                   [&](const FormerStore& former) { return former.store == run.job.store; });
     JobId job = run.job;
     job.store = store_;
-    if (ours && entry_of(job) && looked_for_.insert(run).second) out.backend.emplace_back(LookForRun{run});
+    if (ours && (entry_of(job) || may_be_lost(job)) && looked_for_.insert(run).second)
+      out.backend.emplace_back(LookForRun{run});
   }
 }
 
@@ -157,7 +165,7 @@ const RestoredJob* RestoredJobs::entry_of(const JobId& job) const {
 void RestoredJobs::learn(JobId job, Trace trace) {
   job.store = store_;
   const auto* open = entry_of(job);
-  if (!open || (trace.epoch <= open->over && trace.source != Trace::Source::final)) return;
+  if (open ? trace.epoch <= open->over && trace.source != Trace::Source::final : !may_be_lost(job)) return;
   const auto weight = [](const Trace& each) {
     return std::tuple(each.source == Trace::Source::final, each.epoch, each.source);
   };
@@ -194,7 +202,15 @@ void RestoredJobs::tick(Now now, Effects& out) {
   if (!is_checking() || now.instant < next_) return;
   next_ = now.instant + look_every;
   ask_members(now, out);
-  if (!have_all_answered()) return;
+  const bool is_whole = have_all_answered();
+  if (!is_whole && now.instant < follows_at_.value_or(end_of_time)) return;
+  follows_at_ = now.instant + ask_every + others_awaited;
+  note_own_runs(out);
+  enter_lost_jobs(now, out);
+  follow_runs(now, out);
+  if (!is_whole) return;
+  has_decided_ = true;
+  if (std::exchange(last_copied_, std::nullopt)) out.persist.emplace_back(PutDocument{documents::last_copied_job, {}});
   if (open_.empty()) return forget_former_stores(out);
   decide(now, out);
 }
@@ -222,6 +238,7 @@ void RestoredJobs::decide(Now now, Effects& out) {
   std::erase_if(traces_, [&](const auto& trace) {  // told again if it is still so
     return trace.second.source == Trace::Source::alive && busy.contains(trace.second.host);
   });
+  std::erase_if(runs_, [&](const auto& run) { return busy.contains(run.second.host); });
   next_ = now.instant + ask_every;
 }
 
@@ -234,6 +251,11 @@ bool RestoredJobs::do_all_remember(Now now) const {
 }
 
 void RestoredJobs::decide(Now now, const RestoredJob& job, std::set<SiteName>& busy, Effects& out) {
+  const auto* own = origin_.find(job.id);
+  if (const auto* followed = own ? std::get_if<Delegated>(&own->record.state) : nullptr) {
+    if (!followed->started) busy.insert(followed->host);
+    return;
+  }
   bool waits = false;
   const JobId last{.store = store_, .number = job.id.number, .task = std::numeric_limits<std::int32_t>::max()};
   const bool is_array = job.id.task == JobId::no_task;
@@ -247,6 +269,7 @@ void RestoredJobs::decide(Now now, const RestoredJob& job, std::set<SiteName>& b
     busy.insert(trace->second.host);
   }
   if (waits) return;
+  if (own && own->record.former->is_lost) return origin_.withhold(job.id, ReasonCode::not_in_backup);
   const bool is_known = traces_.contains(job.id) || do_all_remember(now);
   if (!is_known) return origin_.withhold(job.id, ReasonCode::may_have_run);
   if (!job.lacks_inputs) return origin_.let_go(job.id);
@@ -275,7 +298,9 @@ bool RestoredJobs::end(Now now, const JobId& job, const Trace& trace, Effects& o
 }
 
 void RestoredJobs::job_changed(const JobId& id, Effects& out) {
-  if (open_.empty() || !open_.contains(id) || origin_.is_withheld(id)) return;
+  if (open_.empty() || !open_.contains(id)) return;
+  if (origin_.is_withheld(id)) return leave_run(id, out);
+  runs_.erase(id);
   open_.erase(id);
   traces_.erase(id);
   out.persist.emplace_back(no_document_of(id));
@@ -290,6 +315,8 @@ void RestoredJobs::forget_former_stores(Effects& out) {
   }
   former_.clear();
   traces_.clear();
+  runs_.clear();
+  witnessed_.clear();
   answers_.clear();
 }
 

@@ -6,6 +6,9 @@
 // knows a run of it, it is placed. If it ran, it ends as that run did. A trace does not last for ever: a job whose
 // journal was copied longer ago than members remember is left to its user.
 //
+// A job whose run is alive, or has results to give, follows that run (restored_runs.cpp). Jobs that are newer than the
+// copy are entered from what members tell (restored_lost_jobs.cpp).
+//
 // A journal may also be an older copy without anybody having said so, as after the machine went back to a snapshot.
 // suspect() then does the same for the jobs that were pending in it.
 //
@@ -13,6 +16,7 @@
 // not decided yet is on disk. Contract: docs/protocol/04-handoff.md, "A restored site".
 #pragma once
 
+#include <functional>
 #include <map>
 #include <optional>
 #include <set>
@@ -22,17 +26,33 @@
 #include "protocol/controller/trust/peer_directory.hpp"
 #include "protocol/copies/restored_state.hpp"
 #include "protocol/effects.hpp"
+#include "protocol/handoff/host.hpp"
 #include "protocol/handoff/origin.hpp"
 
 namespace hansa {
+
+// What else a site knows of runs. With the defaults, no run is followed.
+struct KnownOfRuns {
+  const Host* host = nullptr;
+  std::function<std::optional<StoreId>(const SiteName&)> store_of = [](const SiteName&) { return std::nullopt; };
+  // By this site's own records or signature.
+  std::function<bool(const RunKey&, const SiteName&)> was_awarded = [](const RunKey&, const SiteName&) {
+    return false;
+  };
+};
 
 class RestoredJobs {
  public:
   // `remembered_here`: how long this site's backend, and the holders of its copies, keep what ended. All that is
   // referred to outlives this.
   RestoredJobs(SiteName self, const StoreId& store, const PeerDirectory& peers, Origin& origin,
-               Duration remembered_here)
-      : self_(std::move(self)), store_(store), peers_(peers), origin_(origin), remembered_here_(remembered_here) {}
+               Duration remembered_here, KnownOfRuns known = {})
+      : self_(std::move(self)),
+        store_(store),
+        peers_(peers),
+        origin_(origin),
+        remembered_here_(remembered_here),
+        known_(std::move(known)) {}
 
   // After the origin has its jobs.
   void restore(const std::map<std::string, std::string>& documents);
@@ -42,6 +62,11 @@ class RestoredJobs {
   bool is_checking() const { return !former_.empty(); }
   // The store that the journal had when it was copied; zero when this is no copy, or all is decided.
   StoreId copied_from() const;
+
+  // A job may yet follow this run, so its host must not be told that nobody wants it.
+  bool is_undecided(const RunKey& run) const;
+  // Before a submission: no new job gets the number of one that members have still to name.
+  void leave_numbers();
 
   // --- Who must answer.
   void greeted(const SiteName& site);
@@ -75,6 +100,25 @@ class RestoredJobs {
     Shared<Outcome> outcome;
   };
 
+  struct ToldRun : CustodyRun {
+    SiteName host;
+  };
+
+  // restored_runs.cpp
+  JobId present(const JobId& job) const { return {.store = store_, .number = job.number, .task = job.task}; }
+  bool is_former(const StoreId& store) const;
+  void note_run(const SiteName& from, const CustodyRun& told, Effects& out);
+  void note_own_runs(Effects& out);
+  void follow_runs(Now now, Effects& out);
+  bool is_followed(const ToldRun& told, const JobRecord& job) const;
+  bool is_credible(const ToldRun& told, const JobRecord& job) const;
+  void ask_for_state(const JobRecord& job, Effects& out) const;
+  void leave_run(const JobId& id, Effects& out);
+  // restored_lost_jobs.cpp
+  bool may_be_lost(const JobId& id) const;
+  void note_job(const SiteName& from, const JobRecord& told);
+  void enter_lost_jobs(Now now, Effects& out);
+
   void ask(const SiteName& site, const RunKey& after_run, const JobId& after_copy, Effects& out) const;
   void ask_members(Now now, Effects& out);
   void look_for_strays(Effects& out);
@@ -98,10 +142,17 @@ class RestoredJobs {
   const PeerDirectory& peers_;
   Origin& origin_;
   Duration remembered_here_;
+  KnownOfRuns known_;
 
   std::vector<FormerStore> former_;
   std::map<JobId, RestoredJob> open_;
   std::map<JobId, Trace> traces_;
+  std::map<JobId, ToldRun> runs_;                    // the last one that a host has
+  std::set<std::pair<RunKey, SiteName>> witnessed_;  // a member other than the host says that it went there
+  std::map<JobId, JobRecord> lost_;                  // not entered yet
+  std::optional<std::uint64_t> last_copied_;         // nothing: all lost jobs are entered
+  std::optional<Instant> follows_at_;                // even if some members are silent
+  bool has_decided_ = false;
   std::map<SiteName, Answer> answers_;
   std::vector<RunKey> strays_;
   std::set<RunKey> looked_for_;

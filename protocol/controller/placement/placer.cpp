@@ -38,7 +38,8 @@ void Placer::job_changed(Now now, const JobId& id, const Origin::Job* job, Effec
     home_.forget(id);
   } else if (origin_.is_placeable(id)) {
     place(now, id, out);
-  } else if (const auto* delegated = std::get_if<Delegated>(&job->record.state)) {
+  } else if (const auto* delegated = std::get_if<Delegated>(&job->record.state);
+             delegated && !origin_.is_withheld(id)) {
     delegated_changed(now, *job, *delegated, out);
   } else {
     drop_move(id, out);  // taken back, and then held

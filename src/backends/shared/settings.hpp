@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "hansa/ports/backend.hpp"
+#include "hansa/ports/signatures.hpp"
 #include "hansa/types/resources.hpp"
 #include "src/backends/shared/disk/disk_rules.hpp"
 #include "src/backends/shared/own_settings.hpp"
@@ -48,6 +49,7 @@ struct BackendSettings {
   std::function<Loan(const std::string& pool)> loan_in;
   DiskRules disk;
   OwnSettings own;
+  const Signatures* signatures = nullptr;  // seals what is noted beside a run; null: nothing is
 };
 
 }  // namespace hansa

@@ -43,9 +43,21 @@ BackendAbilities ShimBackend::abilities() const {
 }
 
 void ShimBackend::perform(const BackendCommand& command) {
-  if (const auto* stop = std::get_if<StopRun>(&command); stop != nullptr && stop->reason == StopReason::reclaimed)
-    return loop_.post([this, order = *stop] { reclaim(order); });
-  loop_.post([this, command] { std::visit([this](const auto& each) { on(each); }, command); });
+  loop_.post([this, command] {
+    waiting_.push_back(command);
+    if (in_charge()) perform_waiting();
+  });
+}
+
+void ShimBackend::perform_waiting() {
+  for (const auto& command : std::exchange(waiting_, {})) {
+    const auto* stop = std::get_if<StopRun>(&command);
+    if (stop != nullptr && stop->reason == StopReason::reclaimed) {
+      reclaim(*stop);
+    } else {
+      std::visit([this](const auto& each) { on(each); }, command);
+    }
+  }
 }
 
 Result<std::string> ShimBackend::folder_of(const RunKey& run) {
@@ -216,7 +228,9 @@ void ShimBackend::on(const ExtendLease& command) {
 
 void ShimBackend::on(const StopStrayRuns& command) {
   if (!site_listens_.exchange(true)) site_listens();
-  strays_.stop(command, folders_.all(), [this](const RunKey& run) { return stop_stray(run); });
+  strays_.stop(
+      command, folders_.all(), [this](const RunKey& run) { return stop_stray(run); },
+      [this](const RunKey& run) { return spare_stray(run); });
 }
 
 }  // namespace hansa

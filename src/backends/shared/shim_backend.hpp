@@ -77,6 +77,9 @@ class ShimBackend : public Backend {
   void watch_disk_of(const RunKey& run, const RunSpec& spec);
   // For every run that has ended: StopStrayRuns may wait for it.
   void stray_is_over(const RunKey& run) { strays_.ended(run); }
+  // Carries out the commands that came while it was not in_charge().
+  void perform_waiting();
+  bool has_waiting() const { return !waiting_.empty(); }
 
   BackendSettings settings_;  // only its pools change, and only the loop reads them
   const RunFolders folders_;
@@ -99,6 +102,9 @@ class ShimBackend : public Backend {
   virtual void pass_notice_on(const RunKey& run) = 0;
   // Keeps the run from starting. Where it runs, asks it to stop and returns true.
   virtual bool stop_stray(const RunKey& run) = 0;
+  virtual std::optional<SparedRun> spare_stray(const RunKey&) { return std::nullopt; }
+  // False while another daemon may be.
+  virtual bool in_charge() { return true; }
   // Asks a run to stop that runs and was not asked yet.
   virtual void end_run(const RunKey& run, StopRequest why) = 0;
   // Begins a trial, and later gives its verdict to `trials_`.
@@ -116,6 +122,7 @@ class ShimBackend : public Backend {
   void tell_results_deleted(const RunKey& run);
 
   mutable std::mutex abilities_mutex_;
+  std::vector<BackendCommand> waiting_;
   StrayRuns strays_{[this](StrayRunsStopped answer) { tell(std::move(answer)); }};
   std::atomic<bool> site_listens_{false};
   RunDisk disk_{folders_, settings_.disk};

@@ -14,19 +14,26 @@ class StrayRuns {
  public:
   // Keeps a run from starting. Where it runs, asks it to stop and returns true.
   using Stop = std::function<bool(const RunKey& run)>;
+  // Keeps a run from starting. Returns it if it has started, and can go on.
+  using Spare = std::function<std::optional<SparedRun>(const RunKey& run)>;
 
   explicit StrayRuns(std::function<void(StrayRunsStopped)> tell) : tell_(std::move(tell)) {}
 
   // `runs`: all that the backend has.
-  void stop(const StopStrayRuns& command, const std::vector<RunKey>& runs, const Stop& stop_run) {
+  void stop(const StopStrayRuns& command, const std::vector<RunKey>& runs, const Stop& stop_run,
+            const Spare& spare = {}) {
     const std::set<RunKey> known(command.known.begin(), command.known.end());
     Hunt hunt;
     for (const auto& run : runs) {
       if (known.contains(run)) continue;
-      hunt.found.push_back(run);
+      if (auto spared = command.spares && spare ? spare(run) : std::nullopt) {
+        hunt.found.spared.push_back(std::move(*spared));
+        continue;
+      }
+      hunt.found.stopped.push_back(run);
       if (stop_run(run)) hunt.alive.insert(run);
     }
-    if (hunt.alive.empty()) return tell_({.stopped = std::move(hunt.found)});
+    if (hunt.alive.empty()) return tell_(std::move(hunt.found));
     hunts_.push_back(std::move(hunt));
   }
 
@@ -34,7 +41,7 @@ class StrayRuns {
   void ended(const RunKey& run) {
     for (auto& hunt : hunts_) {
       hunt.alive.erase(run);
-      if (hunt.alive.empty()) tell_({.stopped = std::move(hunt.found)});
+      if (hunt.alive.empty()) tell_(std::move(hunt.found));
     }
     std::erase_if(hunts_, [](const Hunt& hunt) { return hunt.alive.empty(); });
   }
@@ -44,7 +51,7 @@ class StrayRuns {
  private:
   struct Hunt {
     std::set<RunKey> alive;
-    std::vector<RunKey> found;
+    StrayRunsStopped found;
   };
 
   std::function<void(StrayRunsStopped)> tell_;

@@ -170,6 +170,7 @@ static Result<std::unique_ptr<Backend>> make_slurm_backend(const BackendSettings
                        "; declare [[pool]] tables, or make sinfo work here");
   resolved.pools = pools.pools;
   auto abilities = abilities_of(pools, settings.disk, problem);
+  abilities.spares_runs = settings.signatures != nullptr;
   abilities.bounds_guests = settings.own.of<SandboxSettings>().enabled;
   const auto configuration = nodes.ok() ? run_now(commands.configuration()).out : "";
   if (nodes.ok()) own.propagated = propagated_limits(configuration);

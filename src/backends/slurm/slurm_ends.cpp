@@ -115,6 +115,7 @@ void SlurmSupervisor::on(const LookForRun& command) {
 }
 
 void SlurmSupervisor::on(const ForgetRun& command) {
+  if (command.only_note) return drop_note(command.run);
   const auto standing = see(command.run).standing;
   if (standing == SlurmStanding::running || standing == SlurmStanding::unsettled) {
     runs_[command.run].forget = true;
@@ -134,6 +135,7 @@ void SlurmSupervisor::end_run(const RunKey& run, StopRequest why) {
 }
 
 bool SlurmSupervisor::stop_stray(const RunKey& run) {
+  drop_note(run);
   revoke_start(run);
   const auto standing = see(run).standing;
   if (standing != SlurmStanding::running && standing != SlurmStanding::unsettled) return false;

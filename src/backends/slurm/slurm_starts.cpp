@@ -179,6 +179,7 @@ Status SlurmSupervisor::prepare(const StartRun& command) {
   shorten_tmp(*spec, command.allocation.nodes.size() > 1 || command.may_grow);
   const auto laid_out = layout_.lay_out(command, *payload, *spec);
   if (!laid_out) return laid_out.error();
+  note_run(command, *payload);
   watch_disk_of(command.run, *spec);
   const auto account = layout_.account_of(command);
   if (!account) return account.error();

@@ -19,6 +19,7 @@ SlurmSupervisor::SlurmSupervisor(BackendSettings settings, BackendAbilities abil
     if (token == Alarms::token) return alarms_.on_ready();
     runner_.on_ready(token);
   });
+  loop_.post([this] { watch_fence(); });
   loop_.post([this] { poll(); });
 }
 
@@ -67,6 +68,7 @@ static Duration usual_sum(std::vector<Duration>& looks) {
 
 // Between two answers, and while there are none: what the runs' own folders say costs Slurm nothing.
 void SlurmSupervisor::glance() {
+  if (!in_charge()) return;
   std::vector<RunKey> keys;
   std::vector<Duration> looks;
   for (const auto& [key, run] : runs_) keys.push_back(key);
@@ -144,7 +146,7 @@ void SlurmSupervisor::polled() {
   round_took_ = std::max(now() - round_.began, round_took_ / 2);
   if (!round_.trouble.empty()) {
     note_trouble(round_.trouble);
-  } else {
+  } else if (in_charge()) {
     trouble_since_.reset();
     std::map<RunKey, Lines> by_run;
     for (const auto& job : state_.jobs) {

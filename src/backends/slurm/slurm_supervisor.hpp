@@ -23,6 +23,7 @@
 #include "src/backends/shared/shim_backend.hpp"
 #include "src/backends/slurm/alarms.hpp"
 #include "src/backends/slurm/command_runner.hpp"
+#include "src/backends/slurm/fence.hpp"
 #include "src/backends/slurm/slurm_commands.hpp"
 #include "src/backends/slurm/slurm_load.hpp"
 #include "src/backends/slurm/slurm_run.hpp"
@@ -89,6 +90,13 @@ class SlurmSupervisor final : public ShimBackend {
   bool may_have_missed_notice(const RunKey& key) const;
   slurm::Preemption preemption() const;
 
+  // slurm_takeover.cpp: from one daemon to the next
+  bool in_charge() override;
+  void watch_fence();
+  void note_run(const StartRun& command, JobPayload payload) const;
+  void drop_note(const RunKey& run) const;
+  std::optional<SparedRun> spare_stray(const RunKey& run) override;
+
   // slurm_steps.cpp. From another thread: what a command about the run's job in Slurm prints.
   Result<std::string> ask_about(const RunKey& run, std::function<Command(std::uint64_t id)> command);
   Status signal_in_slurm(const RunKey& run, const RunSignal& signal);
@@ -119,6 +127,8 @@ class SlurmSupervisor final : public ShimBackend {
   const SlurmSettings& own_ = settings_.own.of<SlurmSettings>();
   SlurmCommands commands_;
   SlurmPools pools_;
+  Fence fence_{folders_.root(), layout_.boot()};
+  Fence::State fence_told_ = Fence::State::watching;
   std::map<RunKey, SlurmRun> runs_;
   // Jobs of Slurm, each with its run, because numbers come to mean other jobs.
   using JobOfRun = std::pair<std::uint64_t, RunKey>;

@@ -56,7 +56,8 @@ constexpr LoggedEvent logged_events[] = {
     {"charge_objected", LogSeverity::warn},    {"charges_forked", LogSeverity::warn},
     {"run_reclaimed", LogSeverity::info},      {"budget_low", LogSeverity::info},
     {"bill_changed", LogSeverity::info},       {"isolation_began", LogSeverity::warn},
-    {"isolation_ended", LogSeverity::info},
+    {"isolation_ended", LogSeverity::info},    {"run_taken_up", LogSeverity::info},
+    {"job_taken_up", LogSeverity::info},
 };
 
 std::optional<LogSeverity> severity_of(std::string_view kind) {

@@ -129,6 +129,7 @@ Status Daemon::Parts::open_backend() {
   own_modules = modules->own;
   for (const auto& text : modules->withheld) log_event(LogSeverity::info, "modules", {{"text", text}});
   settings.disk.need = [this](const RunKey& run) { return directory->files_need(run); };
+  settings.signatures = signatures.get();
   auto made = make_backend(config.backend.kind, settings);
   if (!made) return made.error();
   backend = std::move(*made);

@@ -21,6 +21,7 @@ void ChunkServer::serve(const SiteName& peer, const ChunkGet& get) {
 
 void ChunkServer::answer(const SiteName& peer, const ChunkGet& get) {
   auto& sender = context_.seams.sender;
+  if (context_.seams.directory.collects_anew(get.run)) return;  // the peer asks again
   const auto place = context_.rights.readable_place(peer, get);
   if (!place) {
     sender.send(peer, ChunkMissing{get.request, get.hash, ReasonCode::chunk_not_of_run});

@@ -36,6 +36,7 @@ class Volumes final : public RunVolumes {
   }
   WorkspaceSaves& workspaces() override { return workspaces_; }
   OutputVolumes& outputs() override { return outputs_; }
+  void pin(const RunKey& run, const std::vector<Volume>& volumes) override { cache_.pin(run, volumes); }
   std::vector<StagedVolume> staged(const SiteName& origin, const std::vector<Volume>& volumes) override;
   Result<Volume> add(const ChunkOwner& user, const Pack& pack) override;
   bool take(const SiteName& from, BulkMessage& message) override;

@@ -18,7 +18,7 @@ const steps: Step[] = [
   {
     codes: [
       ...["next_checkpoint", "next_files_home", "next_if_heard", "next_cancelled_if_heard"],
-      ...["next_restored", "next_may_have_run", "next_custodian"],
+      ...["next_restored", "next_may_have_run", "next_not_in_backup", "next_custodian"],
     ],
     view: ({ code }, job) =>
       job && (

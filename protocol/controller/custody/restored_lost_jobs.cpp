@@ -1,0 +1,83 @@
+// RestoredJobs: jobs that were submitted after the copy was made.
+//
+// Hosts and holders know their requests, but a script is nowhere to be had. So such a job can follow its run, and is
+// never placed. A member could also make a job up: what only members tell has no folder, account, mail or data set.
+#include <algorithm>
+
+#include "protocol/controller/custody/restored_jobs.hpp"
+
+namespace hansa {
+namespace {
+
+constexpr std::uint64_t lost_jobs_max = 100'000;
+constexpr std::uint64_t lost_numbers_max = 10'000'000;
+
+JobRequest without_rights(const JobRequest& told) {
+  JobRequest request;
+  request.name = told.name;
+  request.user = told.user;
+  request.resources = told.resources;
+  request.home.edit().budget = told.home->budget;
+  return request;
+}
+
+Ended as_split_array() {
+  return {.host = {}, .outcome = Outcome{.state = FinalState::completed, .reason = ReasonCode::tasks_split}};
+}
+
+}  // namespace
+
+void RestoredJobs::leave_numbers() {
+  if (!last_copied_) return;
+  const auto has_answered = [this](const KnownSite& member) {
+    return member.site == self_ || (answers_.contains(member.site) && answers_.at(member.site).whole);
+  };
+  const bool may_have_own = known_.host != nullptr && known_.host->has_something_of(self_);
+  if (may_have_own || !std::ranges::all_of(peers_.known(), has_answered)) origin_.leave_numbers(lost_jobs_max);
+}
+
+bool RestoredJobs::may_be_lost(const JobId& id) const {
+  if (!last_copied_ || id.number <= *last_copied_ || id.number > origin_.last_number() + lost_numbers_max) return false;
+  if (origin_.find(id) || entry_of(id) || id.task < JobId::no_task) return false;
+  return lost_.size() < lost_jobs_max || lost_.contains(id);
+}
+
+void RestoredJobs::note_job(const SiteName& from, const JobRecord& told) {
+  if (!is_former(told.id.store)) return;
+  const auto id = present(told.id);
+  const auto* ended = std::get_if<Ended>(&told.state);
+  const auto* host = ended ? &ended->host : host_of(told.state);
+  if (host && *host != from && entry_of(id) && witnessed_.size() < lost_jobs_max)
+    witnessed_.insert({run_key(told), *host});
+  if (!may_be_lost(id)) return;
+  const auto [known, is_new] = lost_.try_emplace(id);
+  auto& job = known->second;
+  job.id = id;
+  job.submitted = is_new ? told.submitted : std::min(job.submitted, told.submitted);
+  if (is_new || from == self_) {
+    job.request = from == self_ ? *told.request : without_rights(*told.request);
+    job.request.edit().dependencies.clear();
+    job.former = FormerRun{.store = told.id.store, .epoch = {}, .is_lost = true, .is_hearsay = from != self_};
+  }
+  if (id.task == JobId::no_task && (is_new || told.array->tasks.size() < job.array->tasks.size()))
+    job.array = told.array;
+}
+
+// An array comes before its tasks.
+void RestoredJobs::enter_lost_jobs(Now now, Effects& out) {
+  for (auto& [id, job] : std::exchange(lost_, {})) {
+    const JobId array_id{.store = store_, .number = id.number};
+    const auto* array = origin_.find(array_id);
+    if (origin_.find(id) || entry_of(id) || (array && !array->record.former->is_lost)) continue;
+    if (array == nullptr && id != array_id) {
+      auto whole = job;
+      whole.id = array_id;
+      whole.state = as_split_array();
+      origin_.take_lost(now, std::move(whole), out);
+    }
+    origin_.take_lost(now, std::move(job), out);
+    out.persist.emplace_back(document_of(open_[id] = {.id = id, .over = {}}));
+  }
+}
+
+}  // namespace hansa

@@ -1,0 +1,102 @@
+// Host: runs that outlived the journal of their host or of their origin.
+//
+// A restored host's backend spares the strays that have started. Each is on record as `unconfirmed`: it holds its
+// units, and nothing is said of it but the question whether it may go on. Its origin confirms the epoch anew, and the
+// run is then looked for as after a restart. Otherwise it is stopped, and ends as revoked, without a charge.
+//
+// Invariants: (1) nothing here starts a run; (2) an unconfirmed run never ends as Finished, which an origin that has
+// given it up would take for leave to place its job again. Contract: docs/protocol/04-handoff.md, H56 to H59.
+#include "protocol/handoff/host.hpp"
+#include "protocol/handoff/run_start.hpp"
+
+namespace hansa {
+
+void Host::take_spared(Now now, const SparedRun& spared, Effects& out) {
+  if (find(spared.run) != nullptr) return;
+  auto& run = runs_[spared.run];
+  run.record = {.key = spared.run,
+                .origin = spared.origin,
+                .state = RunState::started,
+                .spared = true,
+                .unconfirmed = true,
+                .request = spared.request,
+                .allocation = spared.allocation,
+                .outcome = Outcome{.started = spared.started, .ended = spared.ended},
+                .accepted_at = spared.started,
+                .agreement = spared.agreement};
+  run.looked = false;
+  run.since = began_at(run.record, now);
+  run.queued_at = now.instant;
+  out.persist.emplace_back(PutRunPayload{spared.run, spared.payload});
+  save(run, out);
+  out.backend.emplace_back(LookForRun{spared.run});
+  arm(now, run);
+  touch(spared.run);
+}
+
+void Host::ask_to_go_on(Now now, const Run& run, Effects& out) {
+  const auto& record = run.record;
+  out.send_durable.push_back(
+      {record.origin, Accepted{.run = record.key, .number = number(record.origin, now.instant), .spared_by = store_}});
+}
+
+void Host::go_on(Now now, Run& run, Instant asked, Effects& out) {
+  auto& record = run.record;
+  if (!record.unconfirmed || record.stopping) return;
+  record.unconfirmed = false;
+  run.tries = 0;
+  if (leased(run) && record.origin != self_) grant(now, run, asked, out);
+  save(run, out);
+  out.backend.emplace_back(LookForRun{record.key});
+  out.events.push_back({.kind = "run_taken_up",
+                        .at = now.wall,
+                        .job = format_job(record.origin, record.key.job),
+                        .site = record.origin});
+  arm(now, run);
+  touch(record.key);
+}
+
+// A move spares what has started. Without a bid, the same mode is how an older origin says that it knows no such run.
+bool Host::answer_after_restore(Now now, Run& run, const Revoke& message, Effects& out) {
+  const auto& record = run.record;
+  if (record.stopping || store_.is_zero()) return false;
+  if (record.unconfirmed) {
+    const bool is_move = message.mode == RevokeMode::if_not_started && !message.bid.is_zero();
+    if (message.by_word) report_overlap(now, run, out);
+    message.after_restore || is_move ? ask_to_go_on(now, run, out) : discard(run, out);
+    return true;
+  }
+  if (!message.after_restore) return false;
+  if (record.state == RunState::started && message.mode == RevokeMode::always) {
+    ask_to_go_on(now, run, out);
+    return true;
+  }
+  const bool has_let_go = record.state == RunState::finished && record.answered && !record.outputs_kept;
+  if (!message.wants_outputs || !has_let_go || run.collecting) return false;
+  run.collecting = true;
+  run.since = now.instant;
+  out.staging.emplace_back(CollectOutputs{.run = record.key, .payload = {}, .checkpoint = {}});
+  return true;
+}
+
+void Host::discard(Run& run, Effects& out) {
+  run.record.stopping = true;
+  save(run, out);
+  out.backend.emplace_back(StopRun{.run = run.record.key});
+  touch(run.record.key);
+}
+
+void Host::unconfirmed_found(Now now, Run& run, bool lives, Effects& out) {
+  auto& record = run.record;
+  if (lives) return record.stopping ? discard(run, out) : void();
+  if (!record.outcome->ended.known()) record.outcome.edit().ended = now.wall;
+  touch(record.key);
+  if (!std::exchange(record.stopping, false)) return;
+  record.unconfirmed = false;
+  record.outcome.edit().state = FinalState::node_fail;
+  run.looked = true;
+  to_revoked(now, run, out);
+  out.backend.emplace_back(ForgetRun{.run = record.key, .only_note = true});
+}
+
+}  // namespace hansa
