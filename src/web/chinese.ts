@@ -341,6 +341,8 @@ export const chinese: typeof english = {
   journal_is_older: "作业记录是较早的副本",
   journal_is_outdated: "作业记录已过时",
   job_ran_since_copy: "作业在备份之后运行过",
+  job_taken_up: "恢复后已找回作业",
+  run_taken_up: "恢复后已接管运行",
   epoch_used_again: "运行编号被重复使用",
   maintenance_began: "维护开始",
   maintenance_ended: "维护结束",

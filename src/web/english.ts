@@ -339,6 +339,8 @@ export const english = {
   journal_is_older: "Journal is an older copy",
   journal_is_outdated: "Journal is out of date",
   job_ran_since_copy: "Job ran after the backup",
+  job_taken_up: "Job found after a restore",
+  run_taken_up: "Run taken up after a restore",
   epoch_used_again: "Run number used again",
   maintenance_began: "Maintenance began",
   maintenance_ended: "Maintenance ended",

@@ -18,6 +18,7 @@
 #include "src/bin/hansad/config_changes.hpp"
 #include "src/bin/hansad/daemon.hpp"
 #include "src/bin/hansad/image_fetcher.hpp"
+#include "src/bin/hansad/sealed_changes.hpp"
 #include "src/clock/boot_clock.hpp"
 #include "src/gateway/callers/tokens.hpp"
 #include "src/gateway/gateway.hpp"
@@ -99,6 +100,7 @@ struct Daemon::Parts {
   std::unique_ptr<LoadHistory> load;
   std::unique_ptr<ImageFetcher> image_fetcher;
   std::shared_ptr<PlatformParts> platform_parts;  // null: this site is no platform
+  std::unique_ptr<SealedChanges> sealed_changes;
   std::unique_ptr<Gateway> gateway;
   std::shared_ptr<ActorRuntime> runtime = std::make_shared<ActorRuntime>();  // its actors use all above
   std::unique_ptr<SiteSystem> system;
@@ -120,6 +122,7 @@ struct Daemon::Parts {
   SettleHome open_home();
   PageAccess open_page();
   Status open_platform(GatewayOptions& options);
+  void open_sealed_changes();
   Status open_gateway(const StoredState& stored);
   void run(StoredState stored, std::function<void(std::string)> on_fatal);
   void wait_for_room(std::uint64_t bytes) const;

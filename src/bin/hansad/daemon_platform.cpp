@@ -1,8 +1,10 @@
 // The parts of the public platform, made from [platform] and handed to the gateway.
+#include "actors/controller_client.hpp"
 #include "src/bin/hansad/daemon_parts.hpp"
 #include "src/config/client_secret.hpp"
 #include "src/identity/key_text.hpp"
 #include "src/identity/sodium.hpp"
+#include "src/platform/changes/change_log.hpp"
 #include "src/platform/orgs/directory.hpp"
 #include "src/platform/sign_in/credentials.hpp"
 #include "src/platform/sign_in/provider.hpp"
@@ -15,6 +17,7 @@ struct PlatformParts {
   std::unique_ptr<platform::PlatformStore> store;
   std::unique_ptr<platform::Directory> directory;
   std::unique_ptr<platform::Credentials> credentials;
+  std::unique_ptr<platform::ChangeLog> changes;
   std::unique_ptr<platform::Provider> provider;
 };
 
@@ -76,12 +79,19 @@ Status Daemon::Parts::open_platform(GatewayOptions& options) {
   access.sandboxing_hosts_only = access.isolating_hosts_only && config.platform.sandboxing_hosts_only;
 
   kept = keep_part(parts.credentials, platform::Credentials::open(*parts.store, now));
+  if (kept) kept = keep_part(parts.changes, platform::ChangeLog::open(*parts.store));
   if (kept) kept = keep_part(parts.provider, provider_of(config.platform.oidc, *runtime));
   if (!kept) return kept;
   access.credentials = parts.credentials.get();
   access.provider = parts.provider.get();
 
   return success();
+}
+
+void Daemon::Parts::open_sealed_changes() {
+  auto* changes = platform_parts ? platform_parts->changes.get() : nullptr;
+  sealed_changes = std::make_unique<SealedChanges>(ControllerClient(addresses), *tokens, changes, *runtime);
+  if (platform_parts) platform_parts->store->on_change([this] { sealed_changes->send(); });
 }
 
 }  // namespace hansa

@@ -174,6 +174,7 @@ Status TokenBook::revoke(const std::string& id) {
   if (tokens.erase(id) == 0) return not_found({ReasonCode::token_not_found, {{"token", id}}});
   if (auto saved = save(tokens); !saved) return saved;
   tokens_ = std::move(tokens);
+  on_revoke_(id);
   return success();
 }
 

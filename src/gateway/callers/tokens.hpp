@@ -49,6 +49,8 @@ class TokenBook {
   // On disk when it returns.
   Result<Created> create(const std::string& user, TokenRole role, Duration valid_for, const std::string& account = {});
   Status revoke(const std::string& id);
+  // It must not wait. Set it before threads share the book.
+  void on_revoke(std::function<void(const std::string& id)> listener) { on_revoke_ = std::move(listener); }
   std::vector<Token> list() const;
   bool is_valid(const std::string& id) const;
 
@@ -62,6 +64,7 @@ class TokenBook {
 
   std::string path_;
   std::function<WallTime()> clock_;
+  std::function<void(const std::string&)> on_revoke_ = [](const std::string&) {};
   mutable std::mutex mutex_;
   std::map<std::string, Token> tokens_;
 };

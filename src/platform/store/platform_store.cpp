@@ -119,6 +119,7 @@ void PlatformStore::keep_room() {
   auto* handle = database_->handle();
   const int changes = sqlite3_total_changes(handle);
   if (sqlite3_get_autocommit(handle) == 0 || std::exchange(changes_, changes) == changes) return;
+  on_change_();
   const std::string file = sqlite3_db_filename(handle, "main"), journal = file + "-journal";
   if (file.empty() || database_->execute("BEGIN IMMEDIATE") != SQLITE_OK) return;
   struct stat facts {};

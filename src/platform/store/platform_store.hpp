@@ -5,6 +5,7 @@
 
 #include <concepts>
 #include <cstdint>
+#include <functional>
 #include <initializer_list>
 #include <memory>
 #include <mutex>
@@ -93,6 +94,9 @@ class PlatformStore {
     return result;
   }
 
+  // Called after each transaction that has changed something. It must not wait. Set it before threads share the store.
+  void on_change(std::function<void()> listener) { on_change_ = std::move(listener); }
+
   // The whole file at one moment, for a backup. A daemon may be writing to it.
   Result<std::string> snapshot();
 
@@ -104,6 +108,7 @@ class PlatformStore {
   std::recursive_mutex mutex_;
   std::unique_ptr<sqlite::Database> database_;
   std::optional<Error> failure_;
+  std::function<void()> on_change_ = [] {};
   int changes_ = -1;  // at the last keep_room()
 };
 

@@ -1,1 +1,1 @@
-hansa_test(organisations_test SOURCES directory_test.cpp platform_store_test.cpp LINKS hansa_platform_orgs LABELS unit)
+hansa_test(organisations_test SOURCES change_log_test.cpp directory_test.cpp platform_store_test.cpp LINKS hansa_platform LABELS unit)

@@ -1,0 +1,36 @@
+// ChangeLog: the changes of a platform's records that must outlive a restore from an older backup.
+//
+// These are decided organisations, their members, and the removals of people, sign-ins, tokens and links. Triggers note
+// each in the transaction that makes it. A batch holds the present rows, each with a version that grows with time, so
+// batches may return in any order and more than once. No secret is in them: new sign-ins and tokens do not return.
+#pragma once
+
+#include <memory>
+#include <string>
+#include <vector>
+
+#include "hansa/types/result.hpp"
+
+namespace hansa::platform {
+
+class PlatformStore;
+
+class ChangeLog {
+ public:
+  // After the directory and the credentials.
+  static Result<std::unique_ptr<ChangeLog>> open(PlatformStore& store);
+
+  // Empty when all are sent. Organisations and people come first.
+  Result<std::string> next_batch() const;
+  Status mark_sent(const std::string& batch);
+  Status apply(const std::string& batch);
+  // Each unknown one becomes a suspended organisation, so that an operator can reach its money.
+  Status add_unknown(const std::vector<std::string>& organisations);
+
+ private:
+  explicit ChangeLog(PlatformStore& store) : store_(store) {}
+
+  PlatformStore& store_;
+};
+
+}  // namespace hansa::platform
