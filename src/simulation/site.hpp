@@ -99,6 +99,7 @@ class SimSite {
   void become_restored();  // its journal proved to be from the past
   // While it is down: an older copy of its disk is put back.
   void put_back(const DiskImage& copy) { disk_.put_back(copy); }
+  void copy_runs_of(const SimSite& other) { machine_.copy_runs_of(other.machine_); }
   // What is durable, as `hansa backup` writes it.
   DiskImage back_up() const;
   // While it is down: its disk is lost, and it is restored from a backup.

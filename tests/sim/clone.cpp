@@ -3,7 +3,9 @@
 namespace hansa::sim {
 
 Clone::Clone(CheckedFederation& federation, const SimSiteOptions& options)
-    : federation_(federation), name_(options.controller.site), keys_(name_.value), site_(options, surroundings()) {}
+    : federation_(federation), name_(options.controller.site), keys_(name_.value), site_(options, surroundings()) {
+  if (options.spares_runs) site_.copy_runs_of(federation.site(name_));
+}
 
 SimSurroundings Clone::surroundings() {
   const auto ignore = [](const auto&...) {};
@@ -15,13 +17,19 @@ SimSurroundings Clone::surroundings() {
     give_all_back();
     start();
   };
+  const auto check_record = [this](const SiteName&, const StoreRecord& record) {
+    const auto* run = std::get_if<PutRun>(&record);
+    if (run == nullptr || !run->record.spared) return;
+    ++runs_spared_;
+    if (!run->record.unconfirmed || run->record.stopping) federation_.checker().broken("the clone took over a run");
+  };
   return {.timeline = federation_.timeline(),
           .log = federation_.log(),
           .signatures = keys_,
           .send = send,
           .reachable = [this](const SiteName&, const SiteName& peer) { return taken_.contains(peer); },
           .plan = [](const RunKey&) { return RunPlan{}; },
-          .durable = ignore,
+          .durable = check_record,
           .leaves = ignore,
           .started = [this](const auto&...) { federation_.checker().broken("the clone started a job"); },
           .ended = ignore,

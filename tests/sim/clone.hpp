@@ -1,5 +1,6 @@
 // Clone: a second machine with the name, the keys and an earlier journal of a site. It and its original take each
-// peer's connection from each other. It may start no job.
+// peer's connection from each other. It may start no job. A clone that spares runs has a copy of their folder, so no
+// fence holds it back. It may take none of them up.
 #pragma once
 
 #include <set>
@@ -14,6 +15,7 @@ class Clone {
   Clone(CheckedFederation& federation, const SimSiteOptions& options);
 
   SimSite& site() { return site_; }
+  std::size_t runs_spared() const { return runs_spared_; }
   void start();
   void stop();
   void take(const SiteName& peer);
@@ -30,6 +32,7 @@ class Clone {
   const SiteName name_;
   const FakeSignatures keys_;
   std::set<SiteName> taken_, greeted_;  // peers whose connection the clone has, and has greeted on
+  std::size_t runs_spared_ = 0;
   SimSite site_;
 };
 

@@ -5,6 +5,7 @@
 #include <cstdlib>
 
 #include "tests/sim/clone.hpp"
+#include "tests/sim/restores.hpp"
 #include "tests/sim/small.hpp"
 
 namespace hansa::sim {
@@ -15,7 +16,8 @@ enum class Copy { folder, machine, snapshot };
 class CloneStory {
  public:
   explicit CloneStory(std::uint64_t seed)
-      : rng_(seed),
+      : spares_runs_(seed % 2 == 0),
+        rng_(seed),
         federation_({.seed = seed,
                      .signatures = fake_signatures,
                      .plan = [this](const RunKey&) { return plan(); },
@@ -39,10 +41,14 @@ class CloneStory {
     const auto& copy = copies[rng_.below(copies.size())];
     kind == Copy::snapshot ? roll_back(copy) : run_beside(copy, kind);
     federation_.run_until(federation_.timeline().now() + std::chrono::minutes(8));
+    cancel_lost_jobs(federation_);
+    federation_.run_until(federation_.timeline().now() + std::chrono::seconds(5));
     if (const auto& violation = federation_.checker().violation()) return *violation;
     if (kind == Copy::snapshot) return federation_.unrest().empty() ? "" : federation_.unrest().front();
     return completed() == acknowledged_ && acknowledged_ > 0 ? "" : "not every acknowledged job completed";
   }
+
+  std::size_t runs_spared() const { return clone_ ? clone_->runs_spared() : 0; }
 
  private:
   SimSite& original() { return federation_.site(name_); }
@@ -50,7 +56,8 @@ class CloneStory {
   SimSiteOptions options_of(const SiteName& site) {
     return {.controller = {.site = site},
             .pools = {{.name = "cpu", .nodes = 1, .per_node = {.cores = 1}}},
-            .seed = rng_.next()};
+            .seed = rng_.next(),
+            .spares_runs = spares_runs_};
   }
 
   // Half of the jobs are the original's.
@@ -100,6 +107,7 @@ class CloneStory {
   const SiteName name_{"a"};
   const std::vector<SiteName> peers_{SiteName{"b"}, SiteName{"c"}};
   std::size_t acknowledged_ = 0;
+  const bool spares_runs_;
   Rng rng_;
   CheckedFederation federation_;
   std::optional<Clone> clone_;
@@ -108,7 +116,13 @@ class CloneStory {
 void play_stories(Copy kind) {
   const char* wanted = std::getenv("HANSA_CLONE_SEEDS");
   const auto seeds = wanted != nullptr ? std::strtoull(wanted, nullptr, 10) : 100;
-  for (std::uint64_t seed = 1; seed <= seeds; ++seed) EXPECT_EQ(CloneStory(seed).play(kind), "") << "seed " << seed;
+  std::size_t spared = 0;
+  for (std::uint64_t seed = 1; seed <= seeds; ++seed) {
+    CloneStory story(seed);
+    EXPECT_EQ(story.play(kind), "") << "seed " << seed;
+    spared += story.runs_spared();
+  }
+  EXPECT_TRUE(kind == Copy::snapshot || spared > 0) << "no clone has found a run of its original";
 }
 
 TEST(ClonedSite, ACopiedFolderRunsNothingAndItsOriginalCompletesEveryJobOnce) {

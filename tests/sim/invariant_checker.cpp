@@ -21,6 +21,7 @@ void InvariantChecker::acknowledged(const std::string& key, const JobId& id, con
 
 void InvariantChecker::disk_lost(const SiteName& site, const StoreId& old) {
   lost_stores_.insert(old);
+  std::erase_if(confirmed_anew_, [&](const At& at) { return at.first == site; });
   std::erase_if(promised_, [&](const JobId& job) { return job.store == old; });
   for (const auto& [at, facts] : runs_) {
     if (at.first != site) continue;
@@ -94,6 +95,9 @@ void InvariantChecker::put(const SiteName&, const PutJob& put) {
   const auto& record = put.record;
   auto& facts = jobs_[record.id];
   if (record.epoch < facts.epoch) broken("the epoch of job " + brief(record.id) + " went backwards");
+  if (record.former->is_lost) first_stores_[{record.id.store, record.id.number}] = record.former->store;
+  if (host_of(record.state) && run_key(record) != run_key(facts.last) && run_key(record).job != record.id)
+    saw("former runs followed");
   facts.epoch = record.epoch;
   facts.last = record;
   const RunKey run{.job = record.id, .epoch = record.epoch};
@@ -128,7 +132,18 @@ void InvariantChecker::drop(const DropJob& drop) {
   saw("jobs dropped");
 }
 
+// A run that was taken up is known again, so its job has no excuse to start twice.
+void InvariantChecker::check_spared(const SiteName& site, const RunRecord& run) {
+  if (!starts_.contains(run.key)) broken("run " + brief(run.key) + " was spared, and had not started");
+  if (run.state == RunState::revoked) return saw("spared runs given up");
+  if (run.unconfirmed) return;
+  if (!confirmed_anew_.contains({site, run.key})) broken("run " + brief(run.key) + " was taken up unconfirmed");
+  if (blurred_.erase(run.key.job) > 0) saw("runs taken up");
+  lost_at_guests_.erase(first_name(run.key.job));
+}
+
 void InvariantChecker::put(const SiteName& site, const PutRun& put) {
+  if (put.record.spared) check_spared(site, put.record);
   auto& facts = runs_[{site, put.record.key}];
   const auto is_over = [](RunState state) {
     return state == RunState::revoked || state == RunState::returned || state == RunState::finished;

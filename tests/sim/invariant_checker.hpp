@@ -73,6 +73,7 @@ class InvariantChecker {
 
   void put(const SiteName& site, const PutJob& put);
   void put(const SiteName& site, const PutRun& put);
+  void check_spared(const SiteName& site, const RunRecord& run);
   void drop(const DropJob& drop);
   void drop(const SiteName& site, const DropRun& drop);
 
@@ -111,8 +112,9 @@ class InvariantChecker {
   std::map<At, RunFacts> runs_;
   std::set<std::pair<RunKey, SiteName>> awarded_;
   std::set<std::pair<RunKey, SiteName>> delegated_;
-  std::set<RunKey> wished_;  // a wish or a duty for this epoch was durable
-  std::set<At> over_;        // the host said that it does not run there
+  std::set<RunKey> wished_;      // a wish or a duty for this epoch was durable
+  std::set<At> over_;            // the host said that it does not run there
+  std::set<At> confirmed_anew_;  // since the host last lost its disk
   std::map<RunKey, std::uint32_t> starts_;
   std::map<JobId, std::uint32_t> starts_of_job_;
   std::map<JobId, std::set<At>> alive_;

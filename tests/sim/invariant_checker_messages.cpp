@@ -15,12 +15,13 @@ void InvariantChecker::check(const SiteName&, const SiteName& to, const Award& m
 }
 
 void InvariantChecker::check(const SiteName& from, const SiteName&, const Accepted& message) {
-  if (!has(from, message.run, RunState::accepted)) {
+  if (!has(from, message.run, message.spared_by.is_zero() ? RunState::accepted : RunState::started)) {
     broken("Accepted " + brief(message.run) + " left " + from.value + " before its record was durable");
   }
 }
 
 void InvariantChecker::check(const SiteName&, const SiteName& to, const Confirm& message) {
+  if (message.anew) confirmed_anew_.insert({to, message.run});
   if (!delegated_.contains({message.run, to})) {
     broken("Confirm " + brief(message.run) + " left before Delegated(" + to.value + ") was durable");
   }

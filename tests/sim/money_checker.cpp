@@ -136,6 +136,9 @@ void MoneyChecker::check_moves(const SiteName& origin, const std::string& releas
 
 void MoneyChecker::on(const SiteName& at, const RunRecord& record) {
   auto& run = runs_[record.key];
+  // One that was taken up must have its charge, unless the lost disk had it.
+  if (record.spared && !record.unconfirmed && record.state == RunState::started && !run.cost && !run.written_off)
+    run.host_losses = sites_[at].losses;
   if (!run.host.empty()) return;
   run.origin = record.origin;
   run.host = at;

@@ -26,4 +26,7 @@ class Restores {
   std::map<SiteName, std::vector<DiskImage>> backups_;
 };
 
+// As their users would: those that wait as NotInBackup.
+void cancel_lost_jobs(Federation& federation);
+
 }  // namespace hansa::sim

@@ -106,6 +106,7 @@ class Run {
                           .seed = rng_.next(),
                           .backend_delay = draw_backend_delay(rng_),
                           .nameless_stores = (options_.seed + i) % 4 == 0};
+      site.spares_runs = options_.restores && (options_.seed + i) % 3 != 0;
       if (options_.money) owners_.equip(site, owners_.draw_finances());
       if (options_.lending) lenders_.equip(site);
       federation_.add(std::move(site));

@@ -19,6 +19,7 @@ struct Small : testing::Test {
       {.seed = 1, .signatures = fake_signatures, .plan = [this](const RunKey&) { return plan; }}};
   std::vector<JobId> submitted;
   CopierOptions copier;
+  bool spares_runs = false;
 
   void found(std::vector<std::uint32_t> nodes) {
     char name = 'a';
@@ -26,7 +27,8 @@ struct Small : testing::Test {
       ControllerOptions options{.site = SiteName{std::string(1, name++)}, .copier = copier};
       federation.add({.controller = options,
                       .pools = {{.name = "cpu", .nodes = count, .per_node = {.cores = 4}}},
-                      .seed = std::uint64_t(name)});
+                      .seed = std::uint64_t(name),
+                      .spares_runs = spares_runs});
     }
     for (auto& site : federation.sites()) federation.start(*site);
     pass(std::chrono::seconds(5));

@@ -149,7 +149,8 @@ void Workload::wind_up() {
       if (std::holds_alternative<Ended>(job.record.state)) continue;
       const auto why = origin.waiting_reason(id);
       if (job.record.held || why == ReasonCode::dependency_results) deeds.emplace_back(JobAct::release, id);
-      const bool is_stuck = why == ReasonCode::dependency_never_satisfied || why == ReasonCode::may_have_run;
+      const bool is_stuck = why == ReasonCode::dependency_never_satisfied || why == ReasonCode::may_have_run ||
+                            why == ReasonCode::not_in_backup;
       if (is_stuck) deeds.emplace_back(JobAct::cancel, id);
     }
     for (const auto& [what, id] : deeds) act(i, what, id);

@@ -27,6 +27,7 @@ inline constexpr std::array money_faults{
     HANSA_MONEY_FAULT(greeting_compares_lists, "forgotten", 7),
     HANSA_MONEY_FAULT(silent_ends_are_asked_for, "forgotten", 7),
     HANSA_MONEY_FAULT(credit_counts_live_runs, "credit", 8),
+    HANSA_MONEY_FAULT(spared_run_is_charged_once, "slurm", 3),
     HANSA_MONEY_FAULT(move_keeps_money, "move", 9),
 };
 #undef HANSA_MONEY_FAULT

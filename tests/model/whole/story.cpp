@@ -5,6 +5,7 @@
 #include "src/simulation/event_text.hpp"
 #include "src/simulation/fake_signatures.hpp"
 #include "tests/sim/clone.hpp"
+#include "tests/sim/restores.hpp"
 
 namespace hansa::model {
 namespace {
@@ -71,6 +72,7 @@ class Story {
     }
     if (now() >= patience) end_.problem = "it does not come to rest: " + unrest();
     if (end_.problem.empty() && !checker().violation()) check_views();
+    if (loses_no_run() && checker().seen().contains("ended NODE_FAIL")) checker().broken("a restore lost a run");
     if (checker().violation()) end_.problem = *checker().violation();
     return std::move(end_);
   }
@@ -103,6 +105,7 @@ class Story {
     sim::SimSiteOptions options{.controller = options_of(index),
                                 .pools = {{.name = "cpu", .nodes = 1, .per_node = {.cores = scene_.cores[index]}}},
                                 .seed = 10 + index};
+    options.spares_runs = scene_.has_slurm;
     if (scene_.finances.empty()) return options;
     options.pools.front().price_per_unit_hour = 36;
     owners_.equip(options, scene_.finances[index]);
@@ -279,9 +282,15 @@ class Story {
             [](const ApiReply&) {});
   }
 
+  bool loses_no_run() const {
+    if (!scene_.has_slurm || twists_.size() != 1) return false;
+    return twists_.front().kind != TwistKind::power_cut && twists_.front().kind != TwistKind::lose_disk;
+  }
+
   bool is_over() {
     rest_asked_ = now();
     if (now() > Instant{} + std::chrono::minutes(3)) owners_.wind_up();
+    sim::cancel_lost_jobs(federation_);
     if (busy_ > 0 || !federation_.unrest().empty()) return false;
     if (backed_up_) restore(*backed_up_);
     if (snapshot_ && busy_ == 0) roll_back();

@@ -92,5 +92,24 @@ TEST_F(OwnBudgets, ARestoredPlatformGetsPaymentsMovesAndPartsBack) {
   EXPECT_EQ(must(home(), ListVouchers{id}).vouchers.at(0).left, yuan(0));
 }
 
+TEST_F(OwnBudgets, ARestoreChangesNoPartThatAVoucherPaidOrDidNotPay) {
+  open(0);
+  const auto backup = home().back_up();
+  must(home(), TopUp{acme, yuan(1000), "first"});
+  divide(300);
+  run_as(clerk, "away");
+  const auto id = add(voucher(30, 100));
+  run_as(clerk, "away");
+  must(home(), WithdrawVoucher{id});
+  add(voucher(80, 100));
+  const auto balance = budget("vision").balance;
+  const auto left = must(home(), ListVouchers{id}).vouchers.at(0).left;
+  ASSERT_LT(left, yuan(100));
+  restore(home(), backup);
+  pass(60s);
+  EXPECT_EQ(budget("vision").balance, balance);
+  EXPECT_EQ(must(home(), ListVouchers{id}).vouchers.at(0).left, left);
+}
+
 }  // namespace
 }  // namespace hansa::test
