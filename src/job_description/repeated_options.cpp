@@ -85,6 +85,11 @@ OptionValues repeat_datasets(const JobRequest& request, const JobPayload&) {
   return values;
 }
 
+OptionValues repeat_idle(const JobRequest&, const JobPayload& payload) {
+  const auto idle_s = payload.passed_through.idle_s.value_or(0);
+  return idle_s == 0 ? OptionValues{} : OptionValues{std::to_string(idle_s) + "s"};
+}
+
 OptionValues repeat_workspace(const JobRequest& request, const JobPayload&) {
   return option_values(workspace_name_in(request.volumes));
 }

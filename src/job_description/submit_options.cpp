@@ -127,6 +127,13 @@ Status set_workspace(const std::string& value, SubmitForm& form) {
   return success();
 }
 
+Status set_idle(const std::string& value, SubmitForm& form) {
+  const auto time = value == "never" || value == "0" ? std::uint64_t{0} : parse_time(value);
+  if (!time) return time.error();
+  form.passed_through.idle_s = static_cast<std::uint32_t>(std::min<std::uint64_t>(*time, UINT32_MAX));
+  return success();
+}
+
 Status one_of(const std::string& value, std::initializer_list<const char*> known, std::string& into) {
   std::string words;
   for (const auto* word : known) {
@@ -248,6 +255,10 @@ const SubmitOption settings[] = {
       N_("a home of yours that keeps its files between jobs, at any site; one job has it at a time")},
      set_workspace,
      repeat_workspace},
+    {{"idle", 0, "TIME",
+      N_("stop the job after this time without input or work, or never (default: 30m for notebooks, else never)")},
+     set_idle,
+     repeat_idle},
     {{"mount", 0, "SOURCE[:PATH][:rw]",
       N_("show a folder, a file or a data set to the job, by default at its own path; changes to :rw come home; "
          "repeatable")},

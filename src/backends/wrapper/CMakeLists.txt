@@ -5,6 +5,7 @@ hansa_library(hansa_shim_core
     run_cgroups.cpp run_guard.cpp run_socket.cpp steps.cpp user_wrapper.cpp wrapper.cpp
     guest_init.cpp job_notice.cpp job_folders.cpp root/job_view.cpp namespaces.cpp outbound_network.cpp
     root/cdi_devices.cpp root/cdi_spec.cpp root/job_root.cpp root/mount_tree.cpp root/mount_trial.cpp mounted_steps.cpp root/new_root.cpp
+    idle/activity.cpp idle/idle_watch.cpp
     image/image_layer.cpp image/root_inside.cpp image/setup_step.cpp
     sandbox/call_filter.cpp sandbox/guest_devices.cpp sandbox/guest_routes.cpp sandbox/sandbox_trial.cpp
   LINKS hansa_run_files

@@ -30,22 +30,6 @@ std::string read_stream(const std::string& path) {
   return text;
 }
 
-// Those that take our signals, without the kernel's threads: these have no session and are most of a node's processes.
-std::vector<pid_t> all_processes() {
-  const bool has_session = ::getsid(0) > 0;
-  std::vector<pid_t> pids;
-  auto* opened = ::opendir("/proc");
-  while (opened == nullptr && paused_for_descriptors(errno)) opened = ::opendir("/proc");
-  const std::unique_ptr<DIR, int (*)(DIR*)> folder(opened, ::closedir);
-  while (const dirent* entry = folder ? ::readdir(folder.get()) : nullptr) {
-    pid_t pid = 0;
-    const auto* end = entry->d_name + std::strlen(entry->d_name);
-    if (std::from_chars(entry->d_name, end, pid).ptr != end || pid <= 0) continue;
-    if ((!has_session || ::getsid(pid) != 0) && ::kill(pid, 0) == 0) pids.push_back(pid);
-  }
-  return pids;
-}
-
 bool in_cgroups(pid_t pid, const std::vector<CgroupPlan>& plans) {
   const auto number = std::to_string(pid);
   return std::any_of(plans.begin(), plans.end(), [&](const CgroupPlan& plan) {
@@ -94,6 +78,21 @@ std::string_view ProcessEnvironment::value_of(std::string_view name) const {
 bool is_srun(pid_t pid) {
   const auto name = read_stream("/proc/" + std::to_string(pid) + "/comm");
   return name == "srun\n" || name == "hansa-srun\n";
+}
+
+std::vector<pid_t> all_processes() {
+  const bool has_session = ::getsid(0) > 0;
+  std::vector<pid_t> pids;
+  auto* opened = ::opendir("/proc");
+  while (opened == nullptr && paused_for_descriptors(errno)) opened = ::opendir("/proc");
+  const std::unique_ptr<DIR, int (*)(DIR*)> folder(opened, ::closedir);
+  while (const dirent* entry = folder ? ::readdir(folder.get()) : nullptr) {
+    pid_t pid = 0;
+    const auto* end = entry->d_name + std::strlen(entry->d_name);
+    if (std::from_chars(entry->d_name, end, pid).ptr != end || pid <= 0) continue;
+    if ((!has_session || ::getsid(pid) != 0) && ::kill(pid, 0) == 0) pids.push_back(pid);
+  }
+  return pids;
 }
 
 std::vector<pid_t> processes_of(const RunMarks& marks) {

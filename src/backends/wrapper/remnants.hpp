@@ -32,6 +32,8 @@ class ProcessEnvironment {
 
 bool is_srun(pid_t pid);
 
+// Those that take our signals, without the kernel's threads: these have no session and are most of a node's processes.
+std::vector<pid_t> all_processes();
 // Those that live now, without the caller.
 std::vector<pid_t> processes_of(const RunMarks& marks);
 // Sends a signal to those of them that are wanted.

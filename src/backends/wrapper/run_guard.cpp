@@ -227,7 +227,7 @@ void RunGuard::on_time(std::int64_t now, RunStatus& status) {
 }
 
 void RunGuard::watch(pid_t leader, std::int64_t started_us, RunSocket& socket, FolderStreams& streams,
-                     LimitWatch& limits, RunStatus& status) {
+                     LimitWatch& limits, IdleWatch& idle, RunStatus& status) {
   leader_ = leader;
   if (spec_.time_limit_us > 0) limit_at_ = started_us + spec_.time_limit_us;
   if (spec_.time_limit_us > 0 && spec_.warn_signal > 0) warn_at_ = limit_at_ - spec_.warn_before_us;
@@ -249,6 +249,7 @@ void RunGuard::watch(pid_t leader, std::int64_t started_us, RunSocket& socket, F
     keep_tmp_link(spec_);
     if (waits[2].revents != 0) socket.accept();
     on_signals(status);
+    if (!ending_ && idle.is_over()) begin_ending(RunEnding::exited, status);
     if (!ending_ && limits.must_end(leader_)) {
       limits.blame(status);
       begin_ending(status.ending, status);

@@ -23,6 +23,7 @@
 #include "src/backends/shared/run/run_signs.hpp"
 #include "src/backends/shared/run/run_spec.hpp"
 #include "src/backends/wrapper/folder_streams.hpp"
+#include "src/backends/wrapper/idle/idle_watch.hpp"
 #include "src/backends/wrapper/job_notice.hpp"
 #include "src/backends/wrapper/limits/limit_watch.hpp"
 #include "src/backends/wrapper/run_socket.hpp"
@@ -43,7 +44,7 @@ class RunGuard {
   // Returns when the leader, started at this boottime, has ended; it is not reaped yet. Fills ending, reason,
   // elapsed_us. Serves the socket and copies the streams meanwhile.
   void watch(pid_t leader, std::int64_t started_us, RunSocket& socket, FolderStreams& streams, LimitWatch& limits,
-             RunStatus& status);
+             IdleWatch& idle, RunStatus& status);
 
  private:
   static constexpr std::int64_t never = std::numeric_limits<std::int64_t>::max();

@@ -210,9 +210,11 @@ void run_job(int control_folder, RunSpec& spec, const std::string& refused, Fd& 
   if (spec.pulse_us > 0) guard.beat(pulse);
   if (launch.exec_error != 0) return cannot_execute(spec, launch.exec_error, status);
   LimitWatch limits(spec, disk);
-  guard.watch(launch.pid, started_us, socket, streams, limits, status);
+  IdleWatch idle(spec, files.output.get());
+  guard.watch(launch.pid, started_us, socket, streams, limits, idle, status);
   kill_group(launch.pid);
   read_exit(launch.pid, status);
+  idle.settle(status);
   init.end();
   kill_and_reap_all(spec.cgroups);
   while (streams.copy_some()) continue;

@@ -4,6 +4,7 @@
 #include <filesystem>
 
 #include "actors/controller_client.hpp"
+#include "hansa/types/sessions/idle.hpp"
 #include "hansa/types/site_abilities.hpp"
 #include "hansa/types/store_id.hpp"
 #include "protocol/admission/documents.hpp"
@@ -156,7 +157,8 @@ Status Daemon::Parts::open_backend() {
 // After the backend: rules may name pools that only the batch system knows.
 Status Daemon::Parts::open_volumes(const StoredState& stored) {
   config.labels.emplace_back(volumes_label);
-  if (config.backend.traits().runs_programs) config.labels.emplace_back(makes_datasets_label);
+  if (config.backend.traits().runs_programs)
+    config.labels.insert(config.labels.end(), {makes_datasets_label, idle_stop_label});
   auto options = volume_options(config, clock.boot());
   options.make_room = std::bind_front(&Parts::wait_for_room, this);
   volume_service = std::make_unique<VolumeService>(

@@ -129,6 +129,8 @@ Result<StartedWrapper> start_wrapper(const std::string& shim, const std::string&
                      .environment = std::vector<std::string>(),
                      .descriptors = {null_stream, null_stream, null_stream, of_wrapper.get()},
                      .blocks_signals = true};
+  if (const char* path = std::getenv("PATH"))
+    wrapper.environment = std::vector{std::string("PATH=") + path};  // for nvidia-smi
   if (waits) wrapper.words.emplace_back("wait");
   started.pid = start_subprocess(wrapper);
   const int error = started.pid < 0 ? errno : 0;

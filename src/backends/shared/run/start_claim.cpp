@@ -53,10 +53,13 @@ std::optional<ProcessFacts> process_facts(pid_t pid) {
   const auto name_end = whole.rfind(')');
   if (name_end == whole.npos) return std::nullopt;
   ProcessFacts facts;
-  const auto fields = std::sscanf(text.data() + name_end + 1,
-                                  " %c %d %*d %d %*d %*d %*u %*u %*u %*u %*u %*u %*u %*d %*d %*d %*d %d %*d %" SCNu64,
-                                  &facts.state, &facts.parent, &facts.session, &facts.threads, &facts.start_ticks);
-  if (fields != 5) return std::nullopt;
+  std::array<unsigned long long, 4> cpu{};
+  const auto fields = std::sscanf(
+      text.data() + name_end + 1,
+      " %c %d %*d %d %*d %*d %*u %*u %*u %*u %*u %llu %llu %llu %llu %*d %*d %d %*d %" SCNu64, &facts.state,
+      &facts.parent, &facts.session, &cpu[0], &cpu[1], &cpu[2], &cpu[3], &facts.threads, &facts.start_ticks);
+  if (fields != 9) return std::nullopt;
+  for (const auto ticks : cpu) facts.cpu_ticks += ticks;
   return facts;
 }
 

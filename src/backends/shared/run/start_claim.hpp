@@ -39,6 +39,7 @@ struct ProcessFacts {
   pid_t session = 0;
   int threads = 0;
   std::uint64_t start_ticks = 0;
+  std::uint64_t cpu_ticks = 0;  // with the children that it has reaped
 };
 std::optional<ProcessFacts> process_facts(pid_t pid);
 
