@@ -66,6 +66,7 @@ def make_platform(site: Site, port: int) -> None:
     shutil.copy(HERE / "templates.toml", catalogue)
     build_image(catalogue / "image")
     site.configure("", f'http = "127.0.0.1:{port}"')
+    site.configure("", 'apps_domain = "apps.localhost"')
     for key, value in SETTINGS.items():
         site.configure("platform", f"{key} = {json.dumps(value, ensure_ascii=False)}")
 
@@ -116,6 +117,8 @@ def instructions(platform: Platform, programs: Path) -> str:
 
 3. As the company, upload this folder under "Data sets". Then choose the task "Train a classifier".
   {platform.sample}
+
+4. Choose the task "Jupyter notebook", and press "Open notebook". The next session has your files, at any site.
 
 The operator's and the city's commands; ORG is the company's id:
   export PATH={shlex.quote(str(programs))}:"$PATH" HANSA_SOCKET={shlex.quote(platform.sockets[HOME])}

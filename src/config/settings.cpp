@@ -1,8 +1,10 @@
 // The keys that say what a site is: its name, addresses, files, backend.
 #include <algorithm>
+#include <charconv>
 
 #include "hansa/types/modules.hpp"
 #include "messages/allowed.hpp"
+#include "messages/sessions.hpp"
 #include "src/config/setting.hpp"
 
 namespace hansa {
@@ -48,6 +50,16 @@ bool is_title(std::string_view text) {
 
 bool is_host_name(std::string_view text) {
   return !text.empty() && text.find_first_of(":/* \t\n") == std::string_view::npos;
+}
+
+// A numeric address has no names below it.
+bool is_apps_domain(std::string_view text) {
+  const auto name = text.substr(0, text.find(':'));
+  std::uint16_t port = 0;
+  const bool port_fits =
+      name == text || (std::from_chars(text.begin() + name.size() + 1, text.end(), port).ptr == text.end() && port > 0);
+  return text.empty() || (port_fits && is_host_name(name) && !name.starts_with('.') &&
+                          name.find_first_not_of("0123456789.") != name.npos);
 }
 
 bool is_user(std::string_view text) {
@@ -143,6 +155,10 @@ std::vector<Setting> address_settings() {
            "The host names under which the web page and /metrics are served without TLS. Numeric addresses always "
            "work. Empty: any name."},
           HANSA_AT(http_hosts), ReasonCode::allows_host_names, is_host_name),
+      text_setting({"", "apps_domain",
+                    "Browsers reach the named ports of jobs below this domain, each under a name of its own. Empty: "
+                    "only by hansa forward."},
+                   HANSA_AT(apps_domain), ReasonCode::allows_apps_domain, is_apps_domain),
       word_setting({"", "show_jobs", "Whose jobs users and readers see: their own, or all. Operators see all."},
                    HANSA_AT(show_jobs),
                    std::vector<std::pair<std::string, std::string>>{{"own", "own"}, {"all", "all"}}),

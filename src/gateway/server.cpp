@@ -78,6 +78,7 @@ GatewayServer::GatewayServer(GatewayOptions options, ApiHandler& handler)
                .billing = options_.billing,
                .platform = options_.platform,
                .sign_ins = &sign_ins_,
+               .apps = &apps_,
                .streams = options_.streams,
                .request_memory_bytes = options_.limits.request_memory_bytes},
       connections_(connection_shares(options_.limits), options_.limits.anonymous_max),
@@ -105,6 +106,7 @@ Status GatewayServer::listen() {
                                                                    : gateway::Reach::loopback_only);
     if (!listener) return listener.error();
     tcp_port_ = listener->port;
+    apps_.listens_at(tcp_port_, with_tls);
     tcp_acceptor_.assign(listener->v6 ? asio::ip::tcp::v6() : asio::ip::tcp::v4(), listener->socket.release(), error);
   }
   if (!options_.socket_path.empty() && !error) {
@@ -247,6 +249,11 @@ void GatewayServer::refuse(Socket socket, const gateway::HttpResponse& response)
 
 void GatewayServer::forget(SessionId id) {
   sessions_.erase(id);
+}
+
+void GatewayServer::replace(SessionId id, const std::shared_ptr<Session>& session) {
+  sessions_[id] = session;
+  session->start();
 }
 
 // One commit answers many: the loop is told once for all that it has not taken yet.

@@ -21,6 +21,7 @@
 #include <unordered_map>
 #include <vector>
 
+#include "src/gateway/apps/app_origins.hpp"
 #include "src/gateway/callers/callers.hpp"
 #include "src/gateway/event_ring.hpp"
 #include "src/gateway/gateway.hpp"
@@ -56,9 +57,12 @@ class GatewayServer : public std::enable_shared_from_this<GatewayServer> {
   // --- For sessions, on the loop ---
   const GatewayOptions& options() const { return options_; }
   gateway::RouteRunner& routes() { return routes_; }
+  gateway::AppOrigins& apps() { return apps_; }
   // What a route answers with: finds the session again from any thread.
   gateway::Respond responder(SessionId session);
   void forget(SessionId session);
+  // Starts a session that has taken over the connection of this one.
+  void replace(SessionId id, const std::shared_ptr<gateway::Session>& session);
   Result<Caller> authenticate(std::string_view authorization, const gateway::Route& route);
   // Completes the caller by this site's rules. Nothing when it may make the request.
   std::optional<gateway::HttpResponse> authorize(Caller& caller, const gateway::RouteMatch& match);
@@ -89,6 +93,7 @@ class GatewayServer : public std::enable_shared_from_this<GatewayServer> {
 
   const GatewayOptions options_;
   gateway::SignIns sign_ins_;
+  gateway::AppOrigins apps_{options_.page.apps_domain, options_.page.session_key};
   gateway::RouteContext context_;
   gateway::Connections connections_;  // before the loop, whose handlers hold slots
   Shares bodies_;

@@ -11,6 +11,7 @@
 #include "messages/gateway.hpp"
 #include "messages/limits.hpp"
 #include "messages/requests.hpp"
+#include "src/gateway/apps/app_session.hpp"
 #include "src/gateway/http/browsers.hpp"
 #include "src/gateway/http/problem.hpp"
 #include "src/gateway/routing/rights.hpp"
@@ -65,6 +66,7 @@ class HttpSession final : public Session {
   std::optional<HttpResponse> check_access();
   std::optional<HttpResponse> check_person_again();
   void choose_route();
+  void pass_to_app();
   std::optional<HttpResponse> take_shares(std::size_t body_bytes);
   bool reserve_for(const HttpResponse& response);
   void continue_then_read_body();
@@ -177,11 +179,22 @@ void HttpSession::on_header(error_code error) {
     return refuse(
         problem(400, "usage", {ReasonCode::host_header_needed, {{"count", header.count(http::field::host)}}}));
   }
+  if (!server_.apps().label_in(header_value(http::field::host)).empty()) return pass_to_app();
   if (!parse_target(view(header.target()), request_)) {
     return refuse(problem(400, "usage", ReasonCode::address_malformed));
   }
   match_ = find_route(request_.method, request_.path);
   choose_route();
+}
+
+void HttpSession::pass_to_app() {
+  const auto& header = parser_->get();
+  AppRequest request{request_.method, std::string(view(header.target())), header.version() < 11};
+  for (const auto& field : header) request.fields.emplace_back(view(field.name_string()), view(field.value()));
+  std::string received(static_cast<const char*>(buffer_.data().data()), buffer_.size());
+  phase_ = Phase::closed;
+  server_.replace(id_,
+                  make_app_session(server_, {id_, std::move(socket_), slot_, std::move(request), std::move(received)}));
 }
 
 // Nothing when the request may go on; its caller is known then.
@@ -201,6 +214,7 @@ std::optional<HttpResponse> HttpSession::check_access() {
   if (!caller && caller.error().kind == ErrorKind::internal) return problem(caller.error());
   if (!caller) return problem(401, "refused", reason_of(caller.error()));
   request_.caller = std::move(*caller);
+  request_.authorization = authorization;
   if (const auto token = bearer_token(authorization); SignIns::is_session(token)) request_.session = token;
   return server_.authorize(request_.caller, match_);
 }

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "hansa/types/sessions/idle.hpp"
 #include "messages/requests.hpp"
 #include "src/api/json_common.hpp"
 #include "src/api/json_fields.hpp"
@@ -15,8 +16,8 @@ namespace {
 using nlohmann::json;
 
 // Of hansa submit: where, when and from which budget, but not what runs.
-constexpr std::string_view users_options[] = {"name",     "account", "time",  "prefer", "deadline",
-                                              "max-cost", "region",  "sites", "pool",   "gpu"};
+constexpr std::string_view users_options[] = {"name",   "account", "time", "prefer", "deadline",  "max-cost",
+                                              "region", "sites",   "pool", "gpu",    "workspace", "idle"};
 
 struct Typed {
   Values values;
@@ -70,6 +71,7 @@ Result<Values> checked_values(const std::vector<Field>& fields, Values values, b
 Result<client::SubmitForm> form_with(const Template& chosen, const Values& values, const Values& options) {
   auto form = chosen.form;
   form.name = chosen.name;
+  if (form.passed_through.ports && !form.passed_through.idle_s) form.passed_through.idle_s = usual_idle_s;
   for (const auto& [name, value] : options) {
     if (std::find(std::begin(users_options), std::end(users_options), name) == std::end(users_options))
       return usage_error(in_field("options", unknown_name(name)));

@@ -252,7 +252,14 @@ PageAccess Daemon::Parts::open_page() {
           .load = [this] { return load->samples(); },
           .read_audit = std::bind_front(audit::read_backwards, config.audit),
           .front = front_page_of(config),
-          .faces_public = config.platform.enabled || config.platform.front_page};
+          .faces_public = config.platform.enabled || config.platform.front_page,
+          .apps_domain = config.apps_domain,
+          .run_of =
+              [this](const JobName& name) {
+                const auto id = directory->resolve(name);
+                const auto job = id ? directory->find(*id) : std::nullopt;
+                return id && job ? std::optional(RunKey{*id, job->epoch}) : std::nullopt;
+              }};
 }
 
 Status Daemon::Parts::open_gateway(const StoredState& stored) {

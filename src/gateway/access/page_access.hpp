@@ -27,6 +27,8 @@ struct PageAccess {
   std::shared_ptr<FrontPage> front;  // null: it is turned off
   bool faces_public = false;         // callers without a token learn nothing of peers, budgets or faults
   std::string sign_outs_file = {};   // empty: they are kept in memory only
+  std::string apps_domain = {};
+  std::function<std::optional<RunKey>(const JobName&)> run_of = {};  // the latest; it never blocks
 };
 
 }  // namespace hansa

@@ -24,7 +24,8 @@ struct HttpRequest {
   std::string last_event_id;    // likewise
   std::string body;
   Caller caller;
-  std::string session = {};  // its token, if the caller showed one
+  std::string session = {};        // its token, if the caller showed one
+  std::string authorization = {};  // the header by which the caller is known
 
   // The last value given for `name`, or nothing.
   std::optional<std::string_view> parameter(std::string_view name) const;

@@ -33,6 +33,8 @@ class VolumeHandler;
 
 namespace hansa::gateway {
 
+class AppOrigins;
+
 struct RouteContext {
   ApiHandler& handler;
   SiteName site;
@@ -58,6 +60,7 @@ struct RouteContext {
   BillingAccess billing = {};
   PlatformAccess platform = {};
   SignIns* sign_ins = nullptr;
+  AppOrigins* apps = nullptr;
   StreamAccess* streams = nullptr;
   std::size_t request_memory_bytes = 32u << 20;  // see ReadingBudget
   std::shared_ptr<UploadParts> upload_parts = std::make_shared<UploadParts>();

@@ -10,6 +10,7 @@ import { redraw, refresh, state, tell } from "../state";
 import { amount, bytes, moment, t, type Text } from "../text";
 import { plain } from "../typed";
 import type { Reply } from "../types";
+import { Workspaces } from "./workspaces";
 
 interface Picked {
   user: string;
@@ -189,6 +190,7 @@ export function Datasets() {
       <Panel title="datasetsKept" tools={used}>
         {quota ? <Table heads={heads} rows={datasets} cells={cells} empty="noDatasets" /> : <Pending answer={answer} />}
       </Panel>
+      <Workspaces />
       {datasets.some(isOwn) && (
         <a class="button" href="#/platform">
           {t("chooseTemplate")}

@@ -14,6 +14,7 @@ import { Actions, isMine } from "./actions";
 import { JobTable, Notify, whyOf } from "./jobs";
 import { Log } from "./log";
 import { Phases, TaskCounts } from "./phases";
+import { Ports } from "./ports";
 import { Steps } from "./steps";
 
 function Facts({ job }: { job: Job }) {
@@ -35,6 +36,7 @@ function Facts({ job }: { job: Job }) {
       {request.max_cost && <Figure label="maxCost">{cost(request.max_cost, money?.currency)}</Figure>}
       {request.max_run_cost && <Figure label="maxRunCost">{cost(request.max_run_cost, money?.currency)}</Figure>}
       {imageOf(job) && <Figure label="image">{imageOf(job).replace(/(@sha256:.{12}).*/, "$1")}</Figure>}
+      {request.workspace && <Figure label="workspace">{request.workspace}</Figure>}
       {outcome && job.started && (
         <>
           <Figure label="ranFor">{span(outcome.elapsed_s)}</Figure>
@@ -214,6 +216,7 @@ export function JobScreen({ id }: { id: string }) {
         <Tasks job={job} />
       ) : (
         <>
+          {isMine(job) && job.state === "RUNNING" && <Ports job={job} />}
           {isMine(job) && (
             <div class="columns wide-narrow">
               <Log

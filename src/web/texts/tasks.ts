@@ -2,6 +2,21 @@
 import type { Texts } from "./area";
 
 export default {
+  jobSession: ["Session", "会话"],
+  openPort: ["Open {0}", "打开 {0}"],
+  forwardPort: [
+    "Run this on your computer after hansa login, and open the address that it prints:",
+    "请在您的电脑上先运行 hansa login，再运行以下命令，然后打开它给出的地址：",
+  ],
+  stopsWhenIdle: [
+    "Stops after {0} without input or work. An open tab does not keep it running.",
+    "连续 {0}没有输入或计算就会停止，仅打开标签页不算使用。",
+  ],
+  workspace: ["Workspace", "工作区"],
+  workspaces: ["Your workspaces", "您的工作区"],
+  workspaceSaved: ["Saved", "保存时间"],
+  workspaceUnsaved: ["The latest save failed: {0}", "最近一次保存失败：{0}"],
+  confirmWorkspaceRemove: ["Remove the workspace {0} with all its files?", "删除工作区 {0} 及其全部文件？"],
   chooseTemplate: ["Choose a task", "选择任务模板"],
   ownScriptHelp: [
     "Run any command or Slurm script, with your own files or image.",

@@ -1,0 +1,36 @@
+// What a running job serves, such as a notebook. It opens under an origin of its own, with no way back to this page.
+import { useEffect, useState } from "preact/hooks";
+import { get, post, report } from "../api";
+import { Panel } from "../parts";
+import { span, t } from "../text";
+import type { Job, Reply } from "../types";
+
+async function openPort(job: Job, port: string) {
+  const { url } = await post<Reply<"make_port_ticket">>(`jobs/${job.id}/ports/${encodeURIComponent(port)}/ticket`, {});
+  open(url, "_blank", "noopener");
+}
+
+export function Ports({ job }: { job: Job }) {
+  const [answer, setAnswer] = useState<Reply<"list_ports">>();
+  useEffect(() => void get<Reply<"list_ports">>(`jobs/${job.id}/ports`).then(setAnswer, report), [job.id, job.epoch]);
+  if (!answer?.ports.length) return null;
+  return (
+    <Panel title="jobSession">
+      {answer.in_browser ? (
+        <div class="row">
+          {answer.ports.map((port) => (
+            <button class="primary" onClick={() => openPort(job, port).catch(report)}>
+              {t("openPort", port)}
+            </button>
+          ))}
+        </div>
+      ) : (
+        <>
+          <p>{t("forwardPort")}</p>
+          <pre>{answer.ports.map((port) => `hansa forward ${job.id} ${port}`).join("\n")}</pre>
+        </>
+      )}
+      {answer.idle_s > 0 && <p class="faint">{t("stopsWhenIdle", span(answer.idle_s))}</p>}
+    </Panel>
+  );
+}
