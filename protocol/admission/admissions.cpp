@@ -49,6 +49,10 @@ void Admissions::restore(const Now& now, const std::map<std::string, std::string
     std::erase_if(waiting, [&](const auto& one) { return book_.take(now.wall, one) == Taken::news; });
   }
   standings_ = reckon(book_, options_, now.wall);
+  for_each(stored, documents::expiries, [&](const std::string& name, const std::string& bytes) {
+    witnessed_[std::string(documents::expiries) + name] = bytes;
+  });
+  find_doubted(now);
   changed_ = true;
   next_summary_at_ = now.instant + options_.summary_every;
   schedule(now);
@@ -82,7 +86,7 @@ Status Admissions::create(const Now& now, const std::string& name, const StoreId
 Result<InvitationLine> Admissions::invite(const Now& now, const Invite& call, const InvitationId& id,
                                           const InvitationSecret& secret, Effects& out) {
   if (!is_member()) return refusal(ReasonCode::invite_needs_membership);
-  const auto& right = own()->certificate.sponsor;
+  const auto& right = own()->right;
   // Who may admit to one region means that one, unless another within it is named.
   const auto& region = call.region.empty() ? right.within : call.region;
   if (!right.granted)
@@ -154,7 +158,7 @@ Status Admissions::ban(const Now& now, const SiteName& site, const std::optional
   out.persist.emplace_back(
       PutDocument{std::string(documents::bans) + site.value, std::string(key.bytes.begin(), key.bytes.end())});
   changed_ = true;
-  static_cast<void>(now);
+  find_doubted(now);
   return success();
 }
 
@@ -162,7 +166,7 @@ Status Admissions::lift_ban(const Now& now, const SiteName& site, Effects& out) 
   if (bans_.erase(site) == 0) return not_found({ReasonCode::site_not_banned, {{"site", site.value}}});
   out.persist.emplace_back(PutDocument{std::string(documents::bans) + site.value, {}});
   changed_ = true;
-  static_cast<void>(now);
+  find_doubted(now);
   return success();
 }
 
@@ -194,6 +198,19 @@ Status Admissions::evict(const Now& now, const EvictSite& call, Effects& out, Pr
       now,
       statement(now, Departure{.subject = *key, .kept = std::move(kept), .reason = cut_to_bytes(call.reason, 200)}),
       out);
+  return success();
+}
+
+Status Admissions::name_sponsor(const Now& now, const SiteName& site, Effects& out) {
+  const Reason what = ReasonCode::act_vote_on_sponsor;
+  if (!is_member()) return refusal({ReasonCode::federation_members_only, {{"act", what}}});
+  const auto* named = find(site);
+  if (!named) return not_found({ReasonCode::act_on_unknown_site, {{"act", what}, {"site", site.value}}});
+  const auto& standing = named->second;
+  if (standing.kind != StandingKind::member)
+    return refusal({ReasonCode::no_longer_member, {{"site", site.value}, {"state", to_word(standing.kind)}}});
+  if (!standing.right.granted || !standing.right.within.empty())
+    learn_own(now, statement(now, SponsorVote{standing.admission}), out);
   return success();
 }
 
@@ -289,6 +306,7 @@ void Admissions::reckon_anew(const Now& now, Effects& out) {
   if (!book_.is_open()) return;
   auto before = std::exchange(standings_, reckon(book_, options_, now.wall));
   note_changes(now, before, out);
+  find_doubted(now);
   changed_ = true;
   schedule(now);
 }
@@ -300,6 +318,7 @@ void Admissions::note_changes(const Now& now, const Standings& before, Effects& 
     if (kind_before == standing.kind) continue;
     const auto word = std::string(to_word(standing.kind));
     if (kind_before == StandingKind::member) parting_[key] = now.instant + options_.parting;
+    if (standing.kind == StandingKind::expired) witness_expiry(now, standing, before, out);
     if (!is_out(standing.kind)) parting_.erase(key);
     out.events.push_back({.kind = is_out(standing.kind) ? "site_out" : "site_admitted",
                           .at = now.wall,
@@ -319,6 +338,8 @@ void Admissions::clear(Effects& out) {
   }
   book_ = TrustBook(signatures_, options_);
   invitations_.clear();
+  for (const auto& seen : std::exchange(witnessed_, {})) out.persist.emplace_back(PutDocument{seen.first, {}});
+  doubted_.clear();
   standings_.clear();
   parting_.clear();
   due_.reset();

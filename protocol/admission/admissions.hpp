@@ -65,6 +65,8 @@ class Admissions {
   Status lift_ban(const Now& now, const SiteName& site, Effects& out);
   // `agreed`: the newest protocol version that all members speak, the subject apart.
   Status evict(const Now& now, const EvictSite& call, Effects& out, ProtocolVersion agreed = 1);
+  // Only once all members can read such a vote.
+  Status name_sponsor(const Now& now, const SiteName& site, Effects& out);
 
   // --- Strangers. Whether the site is let in; an Enrolled with a refusal changed nothing. ----------------------------
 
@@ -78,6 +80,12 @@ class Admissions {
   void step(const Now& now, const SiteName& from, const AskRenewal& ask, Effects& out);
   void tick(const Now& now, Effects& out);
   std::optional<Instant> deadline() const;
+
+  // --- Sites that look expired, but may have been renewed while this site was away. They are asked for statements. ---
+
+  const std::vector<AdmittedSite>& doubted() const { return doubted_; }
+  void greet_doubted(const SiteName& peer, Effects& out) const;
+  void hear_doubted(const Now& now, const SiteName& from, const Message& message, Effects& out);
 
   // --- What is known -------------------------------------------------------------------------------------------------
 
@@ -133,6 +141,10 @@ class Admissions {
   void renew_if_due(const Now& now, Effects& out);
   void schedule(const Now& now);
 
+  // admissions_absence.cpp
+  void witness_expiry(const Now& now, const Standing& expired, const Standings& before, Effects& out);
+  void find_doubted(const Now& now);
+
   OwnIdentity self_;
   AdmissionOptions options_;
   const Signatures& signatures_;
@@ -143,6 +155,8 @@ class Admissions {
   std::map<SiteName, IdentityKey> bans_;
   std::map<SiteName, IdentityKey> reserved_;
   std::set<SiteName> links_;
+  std::map<std::string, std::string> witnessed_;  // expiries, as their documents
+  std::vector<AdmittedSite> doubted_;
   std::vector<AdmittedSite> farewell_;  // the members of a federation just left, until they have heard of it
   Instant farewell_until_{-forever};
   std::map<IdentityKey, Instant> parting_;  // put out, and until when they may still hear of it

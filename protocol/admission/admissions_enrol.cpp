@@ -95,6 +95,8 @@ std::optional<Reason> Admissions::why_not(const Now& now, const SignedEnrolment&
                                                        {"peer", self_.site.value},
                                                        {"limit", in_words(options_.skew.count() / 1000)}});
   }
+  if (book_.has_sponsor_votes() && !value.reads_sponsor_votes)
+    return Reason(ReasonCode::newcomer_too_old, {{"site", value.site.value}});
   return invitation.used_by.is_zero() ? why_not_named(value) : std::nullopt;
 }
 
@@ -145,7 +147,11 @@ std::optional<Reason> Admissions::why_not_named(const EnrolmentRequest& request)
 Enrolled Admissions::welcome(const Now& now, const IdentityKey& newcomer) const {
   Enrolled answer;
   answer.charter = encode(book_.charter());
-  answer.chain = book_.with_chain(book_.admissions_of(newcomer));
+  auto needed = book_.admissions_of(newcomer);
+  if (book_.has_sponsor_votes()) {  // to count them, it must know who the members were
+    for (const auto& held : book_.statements()) needed.push_back(held.first);
+  }
+  answer.chain = book_.with_chain(needed);
   answer.sponsor = self_.site;
   answer.sponsor_key = self_.transport;
   answer.endpoints = self_.endpoints;

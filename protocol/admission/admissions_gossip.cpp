@@ -189,6 +189,8 @@ void Admissions::schedule(const Now& now) {
   };
   for (const auto& [key, standing] : standings_) {
     if (standing.kind == StandingKind::member) consider(later(standing.expires, options_.skew).unix_ms);
+    // A voter's clock may be ahead.
+    for (const auto& vote : book_.sponsor_votes_for(standing.admission)) consider(book_.signed_at(vote).unix_ms);
   }
   if (const auto* standing = own()) {
     const auto begun = book_.renewed_at(standing->admission);

@@ -12,6 +12,7 @@ inline constexpr const char* charter = "trust/charter";
 inline constexpr std::string_view statements = "trust/statement/";
 inline constexpr std::string_view invitations = "trust/invitation/";
 inline constexpr std::string_view bans = "trust/ban/";
+inline constexpr std::string_view expiries = "trust/expired/";
 inline constexpr std::string_view addresses = "trust/address/";
 inline constexpr std::string_view reputations = "trust/reputation/";
 inline constexpr std::string_view stores = "stores/known/";

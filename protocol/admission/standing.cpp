@@ -26,6 +26,7 @@ class Reckoning {
     Standings standings;
     for (const auto& key : keys_) standings.emplace(key, standing_of(key));
     for (auto& [key, standing] : standings) count_votes(key, standing);
+    for (auto& [key, standing] : standings) settle_right(standing);
     settle_names(standings);
     return standings;
   }
@@ -49,7 +50,16 @@ class Reckoning {
     for (const auto& id : book_.admissions_of(signer)) {
       if (book_.covers(id, at) && (!by || rank(id) > rank(*by)) && counts(id)) by = id;
     }
-    return by && !is_closed(signer, *by, admission);
+    return by && !is_closed(signer, *by, admission) && (!book_.has_sponsor_votes() || had_right(admission));
+  }
+
+  // The book takes certificates from a site with a single vote.
+  bool had_right(const StatementId& admission) {
+    const auto at = book_.signed_at(admission);
+    return std::ranges::any_of(book_.admissions_of(book_.signer_of(admission)), [&](const StatementId& held) {
+      return book_.covers(held, at) && counts(held) &&
+             (book_.entitles(held, book_.certificate(admission)) || is_named_sponsor(held, at));
+    });
   }
 
   // Whether the signer is gone from the membership under which it signed, and this admission was not kept.
@@ -189,6 +199,32 @@ class Reckoning {
       admission = *above;
     }
     return false;
+  }
+
+  // --- Sponsors by vote ----------------------------------------------------------------------------------------------
+
+  // Members just before each vote count, so no site that the sponsor admits has a part in naming it.
+  bool is_named_sponsor(const StatementId& admission, WallTime by) {
+    auto votes = book_.sponsor_votes_for(admission);
+    std::sort(votes.begin(), votes.end(), [&](const auto& a, const auto& b) { return rank(a) < rank(b); });
+    for (std::size_t count = 1; count <= votes.size() && book_.signed_at(votes[count - 1]) <= by; ++count) {
+      const auto members = electorate({book_.signed_at(votes[count - 1]).unix_ms - 1}, {});
+      if (2 * valid_votes(votes, count, members).size() > members.size()) return true;
+    }
+    return false;
+  }
+
+  void settle_right(Standing& standing) {
+    const bool is_named = is_named_sponsor(standing.admission, now_);
+    standing.right = is_named ? SponsorRight{.granted = true, .within = {}} : standing.certificate.sponsor;
+    const auto votes = book_.sponsor_votes_for(standing.admission);
+    if (is_named || votes.empty() || standing.kind != StandingKind::member) return;
+    auto members = electorate(now_, {});
+    standing.sponsor_votes_needed = static_cast<std::uint32_t>(members.size() / 2 + 1);
+    for (const auto& id : votes) {
+      if (later(book_.signed_at(id), options_.votes_within) >= now_ && members.erase(book_.signer_of(id)) > 0)
+        ++standing.sponsor_votes;
+    }
   }
 
   // --- Results -------------------------------------------------------------------------------------------------------

@@ -31,6 +31,9 @@ struct Standing {
   WallTime expires;
   std::uint32_t votes = 0;  // that it be put out, by members
   std::uint32_t votes_needed = 0;
+  SponsorRight right;               // by its certificate, or by votes
+  std::uint32_t sponsor_votes = 0;  // while they are too few
+  std::uint32_t sponsor_votes_needed = 0;
 };
 using Standings = std::map<IdentityKey, Standing>;
 

@@ -68,12 +68,16 @@ const Founder* TrustBook::founder(const IdentityKey& key) const {
   return found == all.end() ? nullptr : &*found;
 }
 
+bool TrustBook::entitles(const StatementId& admission, const AdmissionCertificate& what) const {
+  const auto& right = certificate(admission).sponsor;
+  return right.granted && within_region(what.region, right.within) &&
+         (!what.sponsor.granted || within_region(what.sponsor.within, right.within));
+}
+
 bool TrustBook::may_admit(const IdentityKey& signer, WallTime at, const AdmissionCertificate& what) const {
   // Any that it held then will do: what is learned later must not change the verdict.
   const auto allows = [&](const StatementId& id) {
-    const auto& right = certificate(id).sponsor;
-    return covers(id, at) && right.granted && within_region(what.region, right.within) &&
-           (!what.sponsor.granted || within_region(what.sponsor.within, right.within));
+    return covers(id, at) && (entitles(id, what) || sponsor_votes_.contains(id));  // reckon() counts the votes
   };
   const auto& held = admissions_of(signer);
   return std::any_of(held.begin(), held.end(), allows);
@@ -124,6 +128,12 @@ Taken TrustBook::judge(const Statement& statement, const EvictionVote& what) con
   return both_known ? Taken::news : Taken::early;
 }
 
+Taken TrustBook::judge(const Statement& statement, const SponsorVote& what) const {
+  const auto* admission = find(what.admission);
+  if (!admission || !standing_at(statement.signer, statement.at)) return Taken::early;
+  return std::holds_alternative<AdmissionCertificate>(admission->value.what) ? Taken::news : Taken::unfit;
+}
+
 // --- What is held ---------------------------------------------------------------------------------------------------
 
 const StatementId* TrustBook::rival(const Statement& statement) const {
@@ -134,6 +144,10 @@ const StatementId* TrustBook::rival(const Statement& statement) const {
   if (const auto* renewal = std::get_if<Renewal>(&statement.what)) {
     const auto held = renewals_.find(renewal->admission);
     return held == renewals_.end() ? nullptr : in(held->second, slot_of(statement));
+  }
+  if (const auto* vote = std::get_if<SponsorVote>(&statement.what)) {
+    const auto held = sponsor_votes_.find(vote->admission);
+    return held == sponsor_votes_.end() ? nullptr : in(held->second, slot_of(statement));
   }
   if (const auto* gone = std::get_if<Departure>(&statement.what)) {
     return in(departures_, std::pair(gone->subject, statement.signer));
@@ -148,7 +162,8 @@ bool TrustBook::is_replaced(const StatementId& id, const Statement& statement) c
   const auto* held = rival(statement);
   if (!held) return false;
   const auto at = signed_at(*held);
-  if (std::holds_alternative<Renewal>(statement.what)) return !beats(*held, at, id, statement.at);
+  if (std::holds_alternative<Renewal>(statement.what) || std::holds_alternative<SponsorVote>(statement.what))
+    return !beats(*held, at, id, statement.at);
   return !beats(id, statement.at, *held, at);
 }
 
@@ -171,6 +186,8 @@ std::optional<StatementId> TrustBook::put(const StatementId& id, const SignedSta
     departures_[{gone->subject, value.signer}] = id;
   } else if (const auto* vote = std::get_if<EvictionVote>(&value.what)) {
     votes_[{vote->subject, value.signer, vote->admission}] = id;
+  } else if (const auto* naming = std::get_if<SponsorVote>(&value.what)) {
+    sponsor_votes_[naming->admission][slot_of(value)] = id;
   }
   statements_.emplace(id, statement);
   summary_.reset();
@@ -240,6 +257,13 @@ std::vector<StatementId> TrustBook::votes_against(const IdentityKey& key) const 
   for (auto at = votes_.lower_bound({key, {}, {}}); at != votes_.end() && std::get<0>(at->first) == key; ++at) {
     ids.push_back(at->second);
   }
+  return ids;
+}
+
+std::vector<StatementId> TrustBook::sponsor_votes_for(const StatementId& admission) const {
+  std::vector<StatementId> ids;
+  if (!sponsor_votes_.contains(admission)) return ids;
+  for (const auto& [slot, id] : sponsor_votes_.at(admission)) ids.push_back(id);
   return ids;
 }
 

@@ -68,6 +68,10 @@ class TrustBook {
   std::pair<WallTime, WallTime> last_span(const StatementId& admission) const;
   std::vector<StatementId> departures_of(const IdentityKey& key) const;
   std::vector<StatementId> votes_against(const IdentityKey& key) const;
+  std::vector<StatementId> sponsor_votes_for(const StatementId& admission) const;
+  bool has_sponsor_votes() const { return !sponsor_votes_.empty(); }
+  // Whether the right in that certificate reaches to this one.
+  bool entitles(const StatementId& admission, const AdmissionCertificate& what) const;
   std::vector<StatementId> signed_admissions(const IdentityKey& signer) const;
   // The certificate that gave this key its membership at that time; nothing when it was no member.
   std::optional<StatementId> standing_at(const IdentityKey& key, WallTime at) const;
@@ -85,6 +89,7 @@ class TrustBook {
   Taken judge(const Statement& statement, const Renewal& what) const;
   Taken judge(const Statement& statement, const Departure& what) const;
   Taken judge(const Statement& statement, const EvictionVote& what) const;
+  Taken judge(const Statement& statement, const SponsorVote& what) const;
   bool may_admit(const IdentityKey& signer, WallTime at, const AdmissionCertificate& what) const;
   static Slot slot_of(const Statement& statement);
   bool is_replaced(const StatementId& id, const Statement& statement) const;
@@ -101,6 +106,7 @@ class TrustBook {
   // Of each signer the first in a span of thirty days. Later ones rest on it: were it replaced, two who renew each
   // other would soon have nothing left that leads back to a founder.
   std::map<StatementId, std::map<Slot, StatementId>> renewals_;
+  std::map<StatementId, std::map<Slot, StatementId>> sponsor_votes_;  // likewise
   BySigner departures_;
   std::map<std::tuple<IdentityKey, IdentityKey, StatementId>, StatementId> votes_;  // subject, signer, admission
   mutable std::optional<ContentHash> summary_;

@@ -136,6 +136,7 @@ std::optional<Hello> Controller::hello() const {
 
 void Controller::link(Now now, const SiteName& peer, bool up, Effects& out) {
   if (is_read_only()) return;
+  if (up && trust_.peers.is_doubted(peer)) return trust_.admissions->greet_doubted(peer, out);
   if (parts_.watches_files_links) files_links_.set_messages(now.instant, peer, up);
   if (!up) {
     links_.erase(peer);

@@ -23,6 +23,10 @@ void Controller::step(Now now, const SiteName& from, const Message& message, Eff
   if (!condition_.ready) return;  // it will be sent again
   const Tally::Watch watch(tally_, out);
   tally_.heard(from, message);
+  if (trust_.peers.is_doubted(from)) {
+    trust_.admissions->hear_doubted(now, from, message, out);
+    return settle(now, out);
+  }
   if (const auto greeting = daemons_.take_greeting(now, from)) on(now, from, *greeting, out);
   if (daemons_.hears(now, from, message, out)) {
     if (marks_.is_in_doubt() && postpone(from, message)) return;
@@ -73,6 +77,12 @@ void Controller::on(Now now, const SiteName& from, const TrustSummary& m, Effect
   if (trust_.admissions) trust_.admissions->step(now, from, m, out);
 }
 void Controller::on(Now now, const SiteName& from, const TrustNews& m, Effects& out) {
+  if (!m.retired_key.is_zero() && m.retired_key == options_.transport_key) {
+    out.events.push_back({.kind = "transport_key_retired",
+                          .at = now.wall,
+                          .site = from,
+                          .text = "this site had replaced the transport key that it has now"});
+  }
   if (trust_.admissions) trust_.admissions->step(now, from, m, out);
 }
 void Controller::on(Now now, const SiteName& from, const AskRenewal& m, Effects& out) {

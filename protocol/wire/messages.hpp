@@ -153,8 +153,9 @@ struct TrustNews {
   static constexpr std::uint8_t tag = 10;
   std::vector<SignedStatement> statements;
   std::vector<StatementId> wanted;
+  TransportKey retired_key = {};  // the receiver's record names it, but the receiver had replaced it
 
-  HANSA_FIELDS(statements, wanted)
+  HANSA_FIELDS(statements, wanted, appended_group, retired_key)
   bool operator==(const TrustNews&) const = default;
 };
 

@@ -43,6 +43,8 @@ Json site_json(const TrustedSite& site) {
           {"expires", time_json(site.expires)},
           {"votes_against", site.votes_against},
           {"votes_needed", site.votes_needed},
+          {"sponsor_votes", site.sponsor_votes},
+          {"sponsor_votes_needed", site.sponsor_votes_needed},
           {"promises_kept", one_decimal(site.promises.kept)},
           {"promises_broken", one_decimal(site.promises.broken)},
           {"expected_delay_s", one_decimal(seconds(site.expected_delay))}};
@@ -152,6 +154,11 @@ Result<BanSite> read_ban(std::string_view body, const SiteName& site) {
   const auto read = read_fields(body, {{"lift", [&](const json& value) { return read_flag(value, call.lift); }}});
   if (!read) return read.error();
   return call;
+}
+
+Result<NameSponsor> read_sponsor(std::string_view body, const SiteName& site) {
+  if (const auto read = read_fields(body, {}); !read) return read.error();
+  return NameSponsor{site};
 }
 
 Result<EvictSite> read_eviction(std::string_view body, const SiteName& site) {

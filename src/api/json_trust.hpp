@@ -19,6 +19,7 @@ Result<Invite> read_invite(std::string_view body);
 Result<JoinFederation> read_join(std::string_view body);
 Result<LeaveFederation> read_leave(std::string_view body);
 Result<BanSite> read_ban(std::string_view body, const SiteName& site);
+Result<NameSponsor> read_sponsor(std::string_view body, const SiteName& site);
 Result<EvictSite> read_eviction(std::string_view body, const SiteName& site);
 
 }  // namespace hansa::gateway

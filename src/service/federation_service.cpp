@@ -134,7 +134,8 @@ void FederationService::join(const Caller& caller, const JoinFederation& call, s
                                                              .identity = parts_.keys.identity,
                                                              .transport = parts_.keys.transport,
                                                              .region = parts_.region,
-                                                             .clock = parts_.clock->now().wall});
+                                                             .clock = parts_.clock->now().wall,
+                                                             .reads_sponsor_votes = true});
     auto enrolled = enrolment::request_enrolment(line, request, parts_.proxies);
     if (!enrolled) return answer(enrolled.error());
     to_controller(caller, TakeAdmission{.line = line, .answer = std::move(*enrolled)}, answer);

@@ -28,6 +28,7 @@ struct TrustActs {
   std::optional<Act> operator()(const EvictSite& call) const {
     return Act{call.withdraw ? "withdraw" : "evict", call.site.value};
   }
+  std::optional<Act> operator()(const NameSponsor& call) const { return Act{"name_sponsor", call.site.value}; }
   std::optional<Act> operator()(const RotateTransportKey&) const { return Act{"rotate_key", "this site"}; }
   std::optional<Act> operator()(const TakeAdmission&) const { return std::nullopt; }
   std::optional<Act> operator()(const Enrol&) const { return std::nullopt; }

@@ -51,6 +51,7 @@ void Engine::say_goodbye() {
 // A peer that was named since this turn began may be connecting already.
 bool Engine::admits(std::string_view key) {
   take_commands();
+  spare_keys_.offer(key);
   return peers_.admits(key);
 }
 
@@ -73,7 +74,7 @@ void Engine::turn() {
 }
 
 void Engine::carry_out(Command& command) {
-  if (auto* set = std::get_if<SetPeers>(&command)) peers_.set(std::move(set->peers));
+  if (auto* set = std::get_if<SetPeers>(&command)) spare_keys_.set(std::move(set->peers));
   if (auto* cut = std::get_if<CutOff>(&command))
     peers_.cut_off(cut->peer, std::chrono::milliseconds(cut->for_how_long_ms));
   if (auto* keep = std::get_if<KeepStreamLane>(&command)) peers_.keep_stream_lane(keep->peer, keep->time);
@@ -105,10 +106,12 @@ bool Engine::has_waiting() const {
 
 void Engine::run_timers() {
   if (reactor_.now >= reactor_.deadline) {
+    spare_keys_.tick();
     peers_.tick();
     reactor_.timers_changed = true;
   }
-  if (std::exchange(reactor_.timers_changed, false)) reactor_.deadline = peers_.deadline();
+  if (std::exchange(reactor_.timers_changed, false))
+    reactor_.deadline = std::min(peers_.deadline(), spare_keys_.deadline());
 }
 
 int Engine::sleep_ms() const {

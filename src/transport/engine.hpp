@@ -13,6 +13,7 @@
 #include "src/transport/listener.hpp"
 #include "src/transport/peers.hpp"
 #include "src/transport/reactor.hpp"
+#include "src/transport/spare_keys.hpp"
 #include "src/transport/transport_queue.hpp"
 
 namespace hansa::transport {
@@ -25,6 +26,7 @@ class Engine : public ListenerEvents {
   // Before run(): any number of endpoints a lane.
   Status listen(Lane lane, const std::vector<std::string>& endpoints);
   std::vector<std::string> endpoints(Lane lane) const;
+  SpareKeys& spare_keys() { return spare_keys_; }
 
   // Returns when it is ordered to stop.
   void run();
@@ -49,6 +51,7 @@ class Engine : public ListenerEvents {
   TransportQueue& queue_;
   Peers::Listeners listeners_;
   Peers peers_;
+  SpareKeys spare_keys_{reactor_, peers_, listeners_};
   Authenticator authenticator_;
   std::array<std::set<std::shared_ptr<Outbox>>, lane_count> waiting_;  // with frames that are not sent yet, by lane
   bool busy_ = false;                                                  // there is more to send at once

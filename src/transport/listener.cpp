@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include <optional>
+#include <thread>
 
 #include "src/transport/envelope.hpp"
 #include "src/transport/names.hpp"
@@ -60,6 +61,24 @@ Status Listener::bind(const std::string& endpoint) {
     return usage_error("cannot listen on " + endpoint + " (" + to_word(lane_) + " lane): " + bind_problem(error));
   }
   endpoints_.push_back(socket_.get(zmq::sockopt::last_endpoint));
+  return success();
+}
+
+// libzmq reads the keys when it binds, and frees a port a moment after it is told to.
+Status Listener::take_new_keys() {
+  constexpr int tries_max = 1'000;
+  socket_.set(zmq::sockopt::curve_secretkey, zmq::buffer(reactor_.keys.secret));
+  socket_.set(zmq::sockopt::curve_publickey, zmq::buffer(reactor_.keys.own.bytes));
+  read_monitor();
+  open_.clear();
+  reactor_.poller.again(*this);
+  for (const auto& endpoint : endpoints_) {
+    zmq_unbind(socket_.handle(), endpoint.c_str());
+    for (int tries = 0; zmq_bind(socket_.handle(), endpoint.c_str()) != 0; ++tries) {
+      if (tries == tries_max) return internal_error("cannot listen on " + endpoint + ": " + bind_problem(zmq_errno()));
+      std::this_thread::sleep_for(std::chrono::milliseconds(5));
+    }
+  }
   return success();
 }
 

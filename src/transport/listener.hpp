@@ -30,6 +30,8 @@ class Listener : public Pollable {
   ~Listener() override;
 
   Status bind(const std::string& endpoint);
+  // The reactor's keys have changed. All connections end.
+  Status take_new_keys();
   // As bound: with the port that the system chose, where that was left to it.
   const std::vector<std::string>& endpoints() const { return endpoints_; }
 

@@ -46,7 +46,8 @@ void Peers::set(std::vector<PeerAddress> addresses) {
 void Peers::remove_unless_in(const std::map<SiteName, PeerAddress>& wanted) {
   for (auto it = peers_.begin(); it != peers_.end();) {
     const auto stays = wanted.find(it->first);
-    const bool same = stays != wanted.end() && stays->second.key == it->second->address.key;
+    const bool same = stays != wanted.end() && stays->second.key == it->second->address.key &&
+                      stays->second.control_only == it->second->address.control_only;
     it = same ? std::next(it) : remove(it);
   }
 }
@@ -104,6 +105,7 @@ void Peers::clear() {
 PeerLane* Peers::admitted(std::string_view user_id, Lane lane) {
   const auto it = by_user_id_.find(user_id);
   if (it == by_user_id_.end() || reactor_.now < it->second->cut_until) return nullptr;
+  if (it->second->address.control_only && lane != Lane::control) return nullptr;
   return it->second->lanes[index_of(lane)].get();
 }
 

@@ -67,6 +67,7 @@ struct ZmqTransport::Parts {
     reactor.context.set(zmq::ctxopt::max_sockets, sockets_max);
     reactor.proxies = std::move(options.proxies);
     engine = std::make_unique<transport::Engine>(reactor, queue);
+    engine->spare_keys().configure(std::move(options.spare));
   }
 
   transport::Reactor reactor;

@@ -16,6 +16,7 @@
 #include <cstdint>
 #include <functional>
 #include <memory>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -30,9 +31,17 @@ struct QueueBounds {
   std::size_t bytes_max = 0;
 };
 
+// See spare_keys.hpp.
+struct SpareKeyOptions {
+  std::optional<std::array<std::uint8_t, 32>> identity_secret;  // given when peers may expect another transport key
+  std::function<void()> key_works = [] {};                      // the doubt is over; from the transport's thread
+  std::chrono::milliseconds patience{10'000};                   // without a link, before the other key is tried
+};
+
 struct ZmqTransportOptions {
   TransportKey public_key;
   std::array<std::uint8_t, 32> secret_key{};
+  SpareKeyOptions spare = {};
 
   // "tcp://192.0.2.1:7700", "tcp://*:7700", "tcp://127.0.0.1:*" (the system chooses a port). Empty: dials out only.
   std::vector<std::string> listen;

@@ -348,6 +348,7 @@ export const chinese: typeof english = {
   maintenance_ended: "维护结束",
   files_port_closed: "文件端口不通",
   files_port_open: "文件端口已恢复",
+  transport_key_retired: "传输密钥已停用",
   isolation_began: "其他站点均无响应",
   isolation_ended: "已有其他站点恢复响应",
 };

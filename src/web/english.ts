@@ -346,6 +346,7 @@ export const english = {
   maintenance_ended: "Maintenance ended",
   files_port_closed: "Port for files is closed",
   files_port_open: "Port for files is open",
+  transport_key_retired: "Transport key was retired",
   isolation_began: "No other site answers",
   isolation_ended: "Another site answers again",
 };

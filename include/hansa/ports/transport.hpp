@@ -34,6 +34,8 @@ struct PeerAddress {
   TransportKey key;
   std::vector<std::string> endpoints;
   std::vector<std::string> bulk_endpoints;
+  IdentityKey identity = {};  // gives its spare key (A28); zero: it has none
+  bool control_only = false;
 
   bool operator==(const PeerAddress&) const = default;
 };

@@ -222,6 +222,9 @@ struct EvictSite {
   bool withdraw = false;  // only take back that this site admitted it
   std::string reason;
 };
+struct NameSponsor {
+  SiteName site;
+};
 struct ShowTrust {};
 struct AnnounceTransportKey {
   TransportKey key;
@@ -232,7 +235,7 @@ struct CheckSite {
 };
 using TrustCall =
     std::variant<CreateFederation, Invite, WithdrawInvitation, JoinFederation, TakeAdmission, Enrol, LeaveFederation,
-                 BanSite, EvictSite, ShowTrust, AnnounceTransportKey, RotateTransportKey, CheckSite>;
+                 BanSite, EvictSite, ShowTrust, AnnounceTransportKey, RotateTransportKey, CheckSite, NameSponsor>;
 
 // What policy says of a guest's job: the one in force, or a draft of another; nothing is held.
 struct TestPolicy {
@@ -451,6 +454,8 @@ struct TrustedSite {
   std::uint32_t votes_needed = 0;
   PromiseCounts promises;      // kept and broken to this site, of late
   Duration expected_delay{0};  // what a promise of it costs this site on average
+  std::uint32_t sponsor_votes = 0;
+  std::uint32_t sponsor_votes_needed = 0;
 };
 struct TrustView {
   std::string federation_name;

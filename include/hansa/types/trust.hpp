@@ -96,11 +96,19 @@ struct EvictionVote {
   bool operator==(const EvictionVote&) const = default;
 };
 
+// One member's vote that the holder of this admission may admit others, anywhere.
+struct SponsorVote {
+  StatementId admission;
+
+  HANSA_FIELDS(admission)
+  bool operator==(const SponsorVote&) const = default;
+};
+
 struct Statement {
   FederationId federation;
   IdentityKey signer;
   WallTime at;
-  std::variant<AdmissionCertificate, Renewal, Departure, EvictionVote> what;
+  std::variant<AdmissionCertificate, Renewal, Departure, EvictionVote, SponsorVote> what;
 
   HANSA_FIELDS(federation, signer, at, what)
   bool operator==(const Statement&) const = default;
@@ -149,8 +157,10 @@ struct EnrolmentRequest {
   TransportKey transport;
   std::string region;
   WallTime clock;
+  bool reads_sponsor_votes = false;
 
-  HANSA_FIELDS(federation, invitation, secret, site, identity, transport, region, clock)
+  HANSA_FIELDS(federation, invitation, secret, site, identity, transport, region, clock, appended_group,
+               reads_sponsor_votes)
   bool operator==(const EnrolmentRequest&) const = default;
 };
 using SignedEnrolment = Signed<EnrolmentRequest>;
@@ -177,8 +187,12 @@ struct KeptAddress {
   TransportKey instead_of;  // the key that certificate or configuration name; another one there, and this is void
   std::vector<std::string> endpoints;
   std::vector<std::string> bulk_endpoints;
+  std::vector<TransportKey> retired = {};  // that it had before, the latest last
+  Incarnation key_incarnation = {};        // of the first record that named `key`
+  std::uint64_t key_version = 0;
 
-  HANSA_FIELDS(identity, key, instead_of, endpoints, bulk_endpoints)
+  HANSA_FIELDS(identity, key, instead_of, endpoints, bulk_endpoints, appended_group, retired, key_incarnation,
+               key_version)
   bool operator==(const KeptAddress&) const = default;
 };
 

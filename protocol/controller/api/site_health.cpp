@@ -46,6 +46,7 @@ std::vector<SiteProblem> SiteHealth::look(Now now) {
   look_at_federation(now, found);
   look_at_members(now, found);
   if (options_.uses_hosts_without_sandbox) look_at_sandboxes(found);
+  if (const auto problem = trust_.problem_of_members()) found.push_back(*problem);
   decltype(since_) still;
   for (auto& problem : found) {
     const auto key = std::pair(problem.what.code, to_text(problem.what));

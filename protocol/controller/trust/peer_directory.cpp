@@ -7,6 +7,25 @@
 #include "protocol/wire/codec.hpp"
 
 namespace hansa {
+namespace {
+
+// False for a key that the site has retired. An older record, which may come first after a restart, retires none.
+bool take_key(const SiteRecord& record, KeptAddress& kept) {
+  constexpr std::size_t retired_max = 256;
+  const bool is_same = record.transport == kept.key;
+  if (is_same && (kept.key_version != 0 || kept.key == kept.instead_of)) return true;
+  if (record.transport == kept.instead_of || std::ranges::count(kept.retired, record.transport) > 0) return false;
+  if (std::tie(record.incarnation, record.version) > std::tie(kept.key_incarnation, kept.key_version)) {
+    if (kept.key_version != 0) kept.retired.push_back(kept.key);  // else no record gave it, so it may be the newer one
+    if (kept.retired.size() > retired_max) kept.retired.erase(kept.retired.begin());
+    kept.key_incarnation = record.incarnation;
+    kept.key_version = record.version;
+  }
+  kept.key = record.transport;
+  return true;
+}
+
+}  // namespace
 
 void PeerDirectory::restore(const std::map<std::string, std::string>& stored) {
   for (auto at = stored.lower_bound(std::string(documents::addresses)); at != stored.end(); ++at) {
@@ -63,6 +82,32 @@ std::string PeerDirectory::why_removed(const KnownSite& site) const {
   return "neither configured nor admitted any more";
 }
 
+bool PeerDirectory::announces(const SiteName& site, const char* label) const {
+  const auto* member = membership_.find(site);
+  return member != nullptr && std::ranges::count(member->record->value.labels, label) > 0;
+}
+
+std::vector<PeerAddress> PeerDirectory::make_roster(const std::vector<KnownSite>& known, std::set<SiteName> names) {
+  std::vector<PeerAddress> roster;
+  // Nobody takes another's key by claiming it: the first to have it keeps it.
+  std::set<TransportKey> keys{own_key_};
+  const auto add = [&](PeerAddress address, const IdentityKey& identity) {
+    address.identity = identity;
+    if (!address.key.is_zero() && keys.insert(address.key).second) roster.push_back(std::move(address));
+  };
+  for (const auto& peer : known) add(peer.address, peer.identity);
+  doubted_.clear();
+  if (!admissions_) return roster;
+  for (const auto& one : admissions_->doubted()) {
+    if (!names.insert(one.site).second) continue;
+    doubted_.insert(one.site);
+    auto address = address_of(one.site, one.identity, {.site = one.site, .key = one.transport, .control_only = true});
+    address.bulk_endpoints.clear();
+    add(std::move(address), one.identity);
+  }
+  return roster;
+}
+
 void PeerDirectory::refresh(Now now, Effects& out) {
   std::vector<KnownSite> known;
   std::set<SiteName> names{self_};
@@ -78,12 +123,7 @@ void PeerDirectory::refresh(Now now, Effects& out) {
       add(one.site, one.identity, {.site = one.site, .key = one.transport, .endpoints = {}, .bulk_endpoints = {}});
     }
   }
-  std::vector<PeerAddress> roster;
-  // Nobody takes another's key by claiming it: the first to have it, in the order above, keeps it.
-  std::set<TransportKey> keys{own_key_};
-  for (const auto& peer : known) {
-    if (!peer.address.key.is_zero() && keys.insert(peer.address.key).second) roster.push_back(peer.address);
-  }
+  auto roster = make_roster(known, names);
   for (const auto& one : known_) {
     if (names.contains(one.site)) continue;
     out.events.push_back({.kind = "site_removed", .at = now.wall, .site = one.site, .text = why_removed(one)});
@@ -116,11 +156,13 @@ void PeerDirectory::record_learned(Now now, const SiteName& site, Effects& out) 
   } else if (const auto* member_of = admissions_->find(site)) {
     base = member_of->second.certificate.transport;
   }
-  const KeptAddress kept{.identity = record.identity,
-                         .key = record.transport,
-                         .instead_of = base,
-                         .endpoints = record.endpoints,
-                         .bulk_endpoints = record.bulk_endpoints};
+  KeptAddress kept{.identity = record.identity, .key = base, .instead_of = base};
+  const auto held = addresses_.find(site);
+  if (held != addresses_.end() && held->second.identity == record.identity && held->second.instead_of == base)
+    kept = held->second;
+  kept.endpoints = record.endpoints;
+  kept.bulk_endpoints = record.bulk_endpoints;
+  if (!take_key(record, kept)) out.send.push_back({site, TrustNews{.retired_key = record.transport}});
   put_address(site, kept, out);
   refresh(now, out);
 }

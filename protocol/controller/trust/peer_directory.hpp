@@ -10,6 +10,7 @@
 
 #include <map>
 #include <optional>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -44,6 +45,10 @@ class PeerDirectory {
   const IdentityKey* identity_of(const SiteName& site) const;
   // By its name, whether it may speak to this site or not.
   bool knows(const SiteName& site) const;
+  // It may connect, but only to show statements (Admissions::doubted).
+  bool is_doubted(const SiteName& site) const { return doubted_.contains(site); }
+  // Whether its record is known, and has this label.
+  bool announces(const SiteName& site, const char* label) const;
   // Until it is, the views may lack peers.
   bool is_configured() const { return is_configured_; }
   const std::vector<KnownSite>& configured() const { return configured_; }
@@ -54,6 +59,7 @@ class PeerDirectory {
 
  private:
   void refresh(Now now, Effects& out);
+  std::vector<PeerAddress> make_roster(const std::vector<KnownSite>& known, std::set<SiteName> names);
   std::string why_removed(const KnownSite& site) const;
   PeerAddress address_of(const SiteName& site, const IdentityKey& identity, const PeerAddress& base) const;
 
@@ -64,6 +70,7 @@ class PeerDirectory {
   bool is_configured_ = false;
   std::vector<KnownSite> configured_;
   std::vector<KnownSite> known_;  // the configured and the admitted, without the banned
+  std::set<SiteName> doubted_;
   Instant last_added_{};
   std::optional<std::vector<PeerAddress>> roster_;
   std::map<SiteName, KeptAddress> addresses_;

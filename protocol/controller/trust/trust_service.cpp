@@ -2,8 +2,10 @@
 
 #include <algorithm>
 
+#include "hansa/types/site_abilities.hpp"
 #include "messages/access.hpp"
 #include "messages/federation.hpp"
+#include "messages/health.hpp"
 #include "messages/requests.hpp"
 
 namespace hansa {
@@ -83,6 +85,17 @@ ApiReply TrustService::act(Now now, const EvictSite& call, Effects& out) {
   }
   return view_or_error(now, admissions_->evict(now, call, out, agreed));
 }
+ApiReply TrustService::act(Now now, const NameSponsor& call, Effects& out) {
+  std::string older;
+  for (const auto& [key, standing] : admissions_->standings()) {
+    const auto& member = standing.certificate.site;
+    if (standing.kind == StandingKind::member && key != identity_ && !peers_.announces(member, sponsor_votes_label))
+      older += (older.empty() ? "" : ", ") + member.value;
+  }
+  if (!older.empty() && lost_standing().empty())
+    return refusal({ReasonCode::sponsor_vote_too_early, {{"sites", older}}});
+  return view_or_error(now, admissions_->name_sponsor(now, call.site, out));
+}
 ApiReply TrustService::act(Now now, const ShowTrust&, Effects&) {
   return ApiAnswer{view(now)};
 }
@@ -118,6 +131,24 @@ WallTime TrustService::membership_expires() const {
   return own ? own->expires : WallTime{};
 }
 
+std::optional<SiteProblem> TrustService::problem_of_members() const {
+  if (!admissions_ || !admissions_->in_federation() || !lost_standing().empty()) return std::nullopt;
+  std::size_t members = 0;
+  std::vector<std::string> sponsors;
+  for (const auto& [key, standing] : admissions_->standings()) {
+    if (standing.kind != StandingKind::member) continue;
+    ++members;
+    if (standing.right.granted) sponsors.push_back(standing.certificate.site.value);
+  }
+  std::string doubted;
+  for (const auto& one : admissions_->doubted()) doubted += (doubted.empty() ? "" : ", ") + one.site.value;
+  if (members == 1 && !doubted.empty())
+    return SiteProblem{.what = {ReasonCode::members_look_expired, {{"sites", doubted}}}};
+  if (sponsors.empty()) return SiteProblem{.what = ReasonCode::no_sponsor, .is_warning = true};
+  if (sponsors.size() > 1 || members == 1) return std::nullopt;
+  return SiteProblem{.what = {ReasonCode::only_sponsor, {{"site", sponsors.front()}}}, .is_warning = true};
+}
+
 TrustView TrustService::view(const Now& now) const {
   TrustView view;
   view.standing = admissions_->own() ? std::string(to_word(admissions_->own()->kind)) : "in no federation";
@@ -138,12 +169,14 @@ TrustView TrustService::view(const Now& now) const {
                           .founder = admissions_->book().is_founder(key),
                           .self = key == identity_,
                           .banned = admissions_->is_banned(standing.certificate.site, key),
-                          .right = standing.certificate.sponsor,
+                          .right = standing.right,
                           .region = standing.certificate.region,
                           .since = standing.since,
                           .expires = standing.expires,
                           .votes_against = standing.votes,
-                          .votes_needed = standing.votes_needed});
+                          .votes_needed = standing.votes_needed,
+                          .sponsor_votes = standing.sponsor_votes,
+                          .sponsor_votes_needed = standing.sponsor_votes_needed});
   }
   for (const auto& peer : peers_.configured()) {
     if (peer.site == self_) continue;

@@ -47,6 +47,8 @@ class TrustService {
   std::string lost_standing() const;
   // When this site's certificate ends; unknown in no federation.
   WallTime membership_expires() const;
+  // Too few sponsors, or no other member.
+  std::optional<SiteProblem> problem_of_members() const;
 
  private:
   ApiReply act(Now now, const CreateFederation& call, Effects& out);
@@ -57,6 +59,7 @@ class TrustService {
   ApiReply act(Now now, const LeaveFederation& call, Effects& out);
   ApiReply act(Now now, const BanSite& call, Effects& out);
   ApiReply act(Now now, const EvictSite& call, Effects& out);
+  ApiReply act(Now now, const NameSponsor& call, Effects& out);
   ApiReply act(Now now, const ShowTrust& call, Effects& out);
   ApiReply act(Now now, const AnnounceTransportKey& call, Effects& out);
   ApiReply view_or_error(const Now& now, const Status& done) const;

@@ -78,6 +78,17 @@ void Daemon::Parts::publish(const FederationEvent& event) {
   gateway->publish(event);
   if (mail) mail->hear(event);
   if (event.kind == "journal_is_outdated") restart();
+  if (event.kind == "transport_key_retired" && may_have_retired_key.exchange(false)) replace_retired_key();
+}
+
+void Daemon::Parts::replace_retired_key() {
+  log_event(LogSeverity::warn, "transport_key_retired",
+            {{"text", "the restored transport key was retired since: making a new one"}});
+  api->call({.user = "hansad", .is_operator = true}, TrustCall{RotateTransportKey{}}, [this](const ApiReply& reply) {
+    if (reply) return;
+    log_event(LogSeverity::error, "transport_key_retired", {{"text", reply.error().text}});
+    may_have_retired_key = true;
+  });
 }
 
 DaemonHealth Daemon::Parts::health() {

@@ -87,6 +87,7 @@ Status Daemon::Parts::check_place(StoredState& stored) {
   const bool is_copy = is_known && is_copied(recorded->second, now);
   if (!is_copy && (now.empty() || (is_known && recorded->second == now))) return success();
   if (is_copy) {
+    KeyDoubt(config.state).note_restore();
     const auto former = stored.store;
     const auto fresh = make_store_id(keys.identity, ids.draw());
     const bool has_files = rename_job_files(config.state, former, fresh);
@@ -209,6 +210,10 @@ Status Daemon::Parts::open_transport() {
   options.remark = [this](const std::string& text) {
     strangers.log(LogSeverity::info, "transport", text, {{"text", text}});
   };
+  const KeyDoubt doubt(config.state);
+  may_have_retired_key = doubt.may_be_retired();
+  if (doubt.exists())
+    options.spare = {.identity_secret = keys.identity_secret.bytes, .key_works = [doubt] { doubt.clear(); }};
   auto started = ZmqTransport::start(std::move(options), inbox);
   if (!started) return started.error();
   transport = std::move(*started);
@@ -269,6 +274,10 @@ Status Daemon::Parts::open_gateway(const StoredState& stored) {
     if (!read) return read.error();
     token = *read;
   }
+  const auto after_rotation = [this] {
+    KeyDoubt(config.state).note_rotation();
+    restart();
+  };
   auto enrolment = enrolment_endpoints(config);
   trust = std::make_unique<FederationService>(FederationService::Parts{.controller = ControllerClient(addresses),
                                                                        .clock = &clock,
@@ -279,7 +288,7 @@ Status Daemon::Parts::open_gateway(const StoredState& stored) {
                                                                        .key_files = config.keys,
                                                                        .listen = std::move(enrolment.listen),
                                                                        .advertise = std::move(enrolment.advertise),
-                                                                       .restart = restart,
+                                                                       .restart = after_rotation,
                                                                        .proxies = proxies});
   trust->open_for(stored.documents);
   backups = std::make_unique<BackupSchedule>(config.site, config_path, clock, *runtime);

@@ -25,6 +25,7 @@
 #include "src/home/call_relay.hpp"
 #include "src/home/folder_access.hpp"
 #include "src/home/job_mail.hpp"
+#include "src/identity/key_doubt.hpp"
 #include "src/identity/sodium_signatures.hpp"
 #include "src/service/api_service.hpp"
 #include "src/service/failed_invariants.hpp"
@@ -68,6 +69,7 @@ struct Daemon::Parts {
   SiteConfig config;
   std::uint64_t open_files = 0;  // the soft limit of jobs
   SiteKeys keys;
+  std::atomic<bool> may_have_retired_key = false;
   std::vector<std::string> own_modules;
   BootClock clock;
   SodiumIds ids;
@@ -127,6 +129,7 @@ struct Daemon::Parts {
   void run(StoredState stored, std::function<void(std::string)> on_fatal);
   void wait_for_room(std::uint64_t bytes) const;
   AskController controller_with_room() const;
+  void replace_retired_key();
   DaemonHealth health();
   void publish(const FederationEvent& event);
 };

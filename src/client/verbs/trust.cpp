@@ -38,6 +38,9 @@ std::string standing_of(const nlohmann::json& site) {
   if (const auto votes = number_of(site, "votes_against"); votes > 0) {
     text += tr(", {} of {} votes to evict", text_of(site, "votes_against"), text_of(site, "votes_needed"));
   }
+  if (number_of(site, "sponsor_votes") > 0) {
+    text += tr(", {} of {} votes as a sponsor", text_of(site, "sponsor_votes"), text_of(site, "sponsor_votes_needed"));
+  }
   return text;
 }
 
@@ -106,6 +109,17 @@ Status leave_with_guests(Context& context, const Args& args) {
   return ask_to_leave(context, args.has("now"));
 }
 
+Outcome vote_for_sponsor(Context& context, const std::string& site) {
+  const auto answer = post(context, "/v1/sites/" + escape(site) + "/sponsor", Json::object());
+  if (!answer) return answer.error();
+  for (const auto& one : list_of(*answer, "sites")) {
+    if (text_of(one, "site") != site || text_of(one, "standing") != "member") continue;
+    print(number_of(one, "sponsor_votes") > 0 ? site + ": " + standing_of(one) + "\n"
+                                              : tr("{} may admit new sites\n", site));
+  }
+  return 0;
+}
+
 }  // namespace
 
 Outcome run_trust(Context& context, const Args& args) {
@@ -119,6 +133,10 @@ Outcome run_trust(Context& context, const Args& args) {
 }
 
 Outcome run_federation(Context& context, const Args& args) {
+  if (!args.words.empty() && args.words.front() == "sponsor") {
+    if (args.words.size() != 2) return usage_error(tr("write hansa federation sponsor SITE"));
+    return vote_for_sponsor(context, args.words[1]);
+  }
   if (args.words.size() != 2 || args.words.front() != "create") {
     return usage_error(tr("write hansa federation create NAME"));
   }

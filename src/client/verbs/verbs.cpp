@@ -421,8 +421,8 @@ const Verb site_verbs[] = {
 };
 
 const Verb federation_verbs[] = {
-    {"federation", N_("create a federation (operators)"), "create NAME", "  hansa federation create east-china\n",
-     plain_options, run_federation},
+    {"federation", N_("create a federation, or vote on a sponsor (operators)"), "create NAME | sponsor SITE",
+     "  hansa federation create east-china\n  hansa federation sponsor wujiang\n", plain_options, run_federation},
     {"invite", N_("print an invitation for one new site (operators)"), "[options]",
      "  hansa invite --site changshu --region cn/east/suzhou --expires 24h\n  hansa invite --region cn/west "
      "--sponsor\n",

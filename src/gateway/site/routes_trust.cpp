@@ -80,6 +80,10 @@ void evict_site(const RouteContext& context, HttpRequest request, const PathArgu
   change_site(context, request, arguments, read_eviction, std::move(respond));
 }
 
+void name_sponsor(const RouteContext& context, HttpRequest request, const PathArguments& arguments, Respond respond) {
+  change_site(context, request, arguments, read_sponsor, std::move(respond));
+}
+
 void rotate_key(const RouteContext& context, HttpRequest request, const PathArguments&, Respond respond) {
   const auto render = [](const Acknowledged&) { return HttpResponse{.body = R"({"acknowledged":true})"}; };
   context.handler.call(request.caller, TrustCall{RotateTransportKey{}},

@@ -65,7 +65,8 @@ Enrolled Town::enrol(const std::string& newcomer, const InvitationLine& line, Du
                                                         .identity = site.signatures.identity(),
                                                         .transport = site.own.transport,
                                                         .region = site.own.region,
-                                                        .clock = later(now().wall, clock_ahead)});
+                                                        .clock = later(now().wall, clock_ahead),
+                                                        .reads_sponsor_votes = at(newcomer).reads_sponsor_votes});
   return act(line.sponsor.value, [&](Admissions& a, Effects& out) { return a.enrol(now(), request, out); });
 }
 
@@ -107,7 +108,13 @@ void Town::cut(const std::string& a, const std::string& b, bool apart) {
   if (!apart) apart_.erase(pair);
 }
 
+static bool doubts(const TownSite& site, const SiteName& other) {
+  return std::ranges::count(site.admissions->doubted(), other, &AdmittedSite::site) > 0 &&
+         std::ranges::count(site.admissions->admitted(), other, &AdmittedSite::site) == 0;
+}
+
 bool Town::lets_in(const TownSite& site, const TownSite& other) const {
+  if (doubts(site, other.name)) return true;
   const auto admitted = site.admissions->admitted();
   return std::any_of(admitted.begin(), admitted.end(),
                      [&](const auto& one) { return one.site == other.name && one.transport == other.own.transport; });
@@ -119,11 +126,14 @@ void Town::refresh_links() {
       if (name == other_name) continue;
       const bool connected = site->up && other->up && !apart_.contains(std::minmax(name, other_name)) &&
                              lets_in(*site, *other) && lets_in(*other, *site);
-      if (connected == site->linked.contains(other_name)) continue;
+      const bool in_doubt = connected && doubts(*site, other_name);
+      const bool was_in_doubt = std::exchange(site->in_doubt[other_name], in_doubt);
+      if (connected == site->linked.contains(other_name) && in_doubt == was_in_doubt) continue;
       if (connected) site->linked.insert(other_name);
       if (!connected) site->linked.erase(other_name);
       Effects out;
-      site->admissions->link(now(), other_name, connected, out);
+      site->admissions->link(now(), other_name, connected && !in_doubt, out);
+      if (in_doubt) site->admissions->greet_doubted(other_name, out);
       perform(*site, std::move(out));
     }
   }
@@ -145,6 +155,11 @@ void Town::deliver() {
     auto& to = *sites_.at(mail.to);
     if (!to.linked.contains(mail.from) || rng_.below(100) < loss_) continue;
     Effects out;
+    if (doubts(to, mail.from)) {
+      to.admissions->hear_doubted(now(), mail.from, mail.message, out);
+      perform(to, std::move(out));
+      continue;
+    }
     if (const auto* summary = std::get_if<TrustSummary>(&mail.message)) {
       to.admissions->step(now(), mail.from, *summary, out);
     }
@@ -186,7 +201,7 @@ std::string Town::seen(const std::string& by, const std::string& site) {
 }
 
 bool Town::admits(const std::string& by, const std::string& site) {
-  return lets_in(at(by), at(site));
+  return lets_in(at(by), at(site)) && !doubts(at(by), SiteName{site});
 }
 
 }  // namespace hansa::test

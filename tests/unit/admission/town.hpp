@@ -24,6 +24,8 @@ struct TownSite {
   std::unique_ptr<Admissions> admissions;
   std::map<std::string, std::string> documents;
   std::set<SiteName> linked;
+  std::map<SiteName, bool> in_doubt;  // of those
+  bool reads_sponsor_votes = true;
   bool up = true;
   AdmissionOptions options;
   OwnIdentity own;

@@ -225,6 +225,7 @@ TEST_F(OpenApi, AnswersAreAsDescribed) {
   const auto withdraw = "/v1/federation/invitations/" + std::string(32, 'a') + "/withdraw";
   expect("POST", "/v1/federation/invitations/{invitation}/withdraw", post(withdraw), 200);
   expect("POST", "/v1/sites/{site}/ban", post("/v1/sites/taihu/ban", R"({"lift":true})"), 200);
+  expect("POST", "/v1/sites/{site}/sponsor", post("/v1/sites/taihu/sponsor", "{}"), 200);
   expect("POST", "/v1/sites/{site}/evict", post("/v1/sites/taihu/evict", R"({"subtree":true,"reason":"harm"})"), 200);
   expect("POST", "/v1/sites/{site}/evict", post("/v1/sites/taihu/evict", R"({"everybody":true})"), 400);
   expect("GET", "/v1/sites/{site}/check", get("/v1/sites/taihu/check"), 200);
