@@ -74,7 +74,7 @@ std::vector<std::string> keys_awaiting_restart(const SiteConfig& started_with, c
                              (keeps_tls && name.starts_with("tls_"));
     if (!is_reloaded && setting.write(started_with) != setting.write(now)) keys.push_back(name);
   }
-  if (started_with.pools != now.pools) keys.emplace_back("pool");
+  if (started_with.pools != now.pools && !started_with.backend.traits().reloads_pools) keys.emplace_back("pool");
   if (started_with.datasets != now.datasets) keys.emplace_back("datasets");
   return keys;
 }

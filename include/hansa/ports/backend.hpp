@@ -313,6 +313,8 @@ class Backend {
   virtual ~Backend() = default;
 
   virtual BackendAbilities abilities() const = 0;
+  // The operator's [[pool]] tables after a reload, for a backend that can follow them (LoadReported::offer).
+  virtual void declare_pools(const std::vector<Pool>& /*declared*/) {}
   virtual void perform(const BackendCommand& command) = 0;
   // Tries whether a job can run: now, again until one passes, and after a start has failed. Tells trial_running before
   // it returns, then each new verdict. A trial causes no other event.

@@ -27,6 +27,7 @@ struct BackendTraits {
   bool has_local_software = true;           // jobs find the programs and libraries of this machine
   std::string runs_folder = {};             // holds the runs in place of the state folder; empty: none
   std::string pools_from = {};              // what defines the pools where none are declared: "Slurm"; empty: nothing
+  bool reloads_pools = false;               // Backend::declare_pools()
   std::uint64_t numbers_from = 0;           // jobs count from above it, clear of a batch system's own numbers
   std::uint32_t ahead_max = 0;              // runs that may wait in its own queue beside other users' jobs
   std::vector<std::string> warnings = {};   // of settings that are allowed but unwise

@@ -163,8 +163,10 @@ static Result<std::unique_ptr<Backend>> make_slurm_backend(const BackendSettings
   const auto nodes = run_now(commands.nodes(!settings.pools.empty()));
   const auto problem = nodes.ok() ? std::string() : nodes.problem();
   auto known = slurm::parse_nodes(nodes.ok() ? nodes.out : "");
+  const auto layout = layout_of(known);
   if (nodes.ok()) slurm::subtract_specialized(run_now(commands.node_details()).out, known);
-  const auto pools = see_pools(settings.pools, known, own);
+  auto pools = see_pools(settings.pools, known, own);
+  pools.layout = layout;
   if (pools.pools.empty())
     return unreachable("no pools are declared, and sinfo lists no nodes" + (problem.empty() ? "" : ": " + problem) +
                        "; declare [[pool]] tables, or make sinfo work here");
@@ -246,6 +248,7 @@ static BackendTraits slurm_traits(const OwnSettings& settings) {
           .sees_local_folders = own.ssh.empty(),
           .runs_folder = own.runs,
           .pools_from = "Slurm",
+          .reloads_pools = true,
           .numbers_from = numbers_beside_slurm,
           .ahead_max = own.ahead_max};
 }

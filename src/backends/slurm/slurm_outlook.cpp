@@ -32,8 +32,6 @@ std::string first_error(std::string_view problem) {
 }  // namespace
 
 void SlurmSupervisor::report_load() {
-  if (std::all_of(pools_.partitions.begin(), pools_.partitions.end(), [](const auto& p) { return p.nodes.empty(); }))
-    pools_.partitions = see_pools(settings_.pools, state_.nodes, own_).partitions;
   std::set<RunKey> ours;
   for (const auto& [key, run] : runs_) ours.insert(key);
   for (const auto& job : state_.jobs) {  // whose end Slurm is about to notice: the next run may be submitted
@@ -48,6 +46,7 @@ void SlurmSupervisor::report_load() {
     const auto run = job.state == "SUSPENDED" ? run_of_slurm_job(job.name) : std::nullopt;
     if (run && runs_.contains(*run)) report.troubles[*run] = to_text(Reason(ReasonCode::slurm_suspended));
   }
+  report.offer = offer_;
   report.access = access_.of_pools(pools_, settings_.site);
   for (const auto& [key, run] : runs_) {
     if (run.submission && !run.failure.empty())
@@ -61,7 +60,7 @@ void SlurmSupervisor::report_load() {
   if (load_told_ && report == load_) return;
   load_ = report;
   load_told_ = true;
-  settings_.handler->on_event(std::move(report));
+  ShimBackend::tell(std::move(report));
 }
 
 // Only of pools where somebody waits: in an idle one our own timetable knows.
@@ -92,6 +91,7 @@ void SlurmSupervisor::ask_next_outlook(std::vector<std::pair<std::size_t, int>> 
   runner_.run(commands_.when(pools_.partitions[pool], shape_of(pools_.pools[pool], size), settings_.site,
                              std::chrono::hours(1)),
               [this, pool = pool, size = size, rest = std::move(questions)](const CommandResult& result) {
+                if (pool >= outlooks_.size()) return ask_next_outlook({});  // the pools have changed
                 const auto start = slurm::parse_test_only(result.err + result.out);
                 auto& outlook = outlooks_.at(pool);
                 auto& place = size == 0 ? outlook.small : size == 1 ? outlook.middle : outlook.large;

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <iterator>
+#include <sstream>
 #include <tuple>
 
 namespace hansa {
@@ -105,8 +106,34 @@ void note_features(SlurmPools& out) {
   out.labels.assign(all.begin(), all.end());
   for (std::size_t i = 0; i < out.pools.size(); ++i) {
     const auto& own = out.partitions[i].features;
+    out.pools[i].lacks.clear();
     if (out.partitions[i].nodes.empty()) continue;  // not known yet
     std::set_difference(all.begin(), all.end(), own.begin(), own.end(), std::back_inserter(out.pools[i].lacks));
+  }
+}
+
+std::size_t common_nodes(const SlurmPool& one, const SlurmPool& other) {
+  if (one.partition != other.partition) return 0;
+  const std::set<std::string> names(one.nodes.begin(), one.nodes.end());
+  return static_cast<std::size_t>(
+      std::ranges::count_if(other.nodes, [&](const auto& name) { return names.contains(name); }));
+}
+
+void keep_names(SlurmPools& fresh, const SlurmPools& former) {
+  for (auto& pool : fresh.partitions) pool.pool.clear();
+  for (const auto& old : former.partitions) {
+    const auto likeness = [&](const SlurmPool& pool) { return pool.pool.empty() ? common_nodes(pool, old) : 0; };
+    const auto heir = std::ranges::max_element(fresh.partitions, {}, likeness);
+    if (heir != fresh.partitions.end() && likeness(*heir) > 0) heir->pool = old.pool;
+  }
+  for (std::size_t i = 0; i < fresh.pools.size(); ++i) {
+    auto& known = fresh.partitions[i];
+    auto name = fresh.pools[i].name;
+    for (int number = 2; fresh.find(name) != nullptr; ++number)
+      name = fresh.pools[i].name + "-" + std::to_string(number);
+    if (known.pool.empty()) known.pool = name;
+    fresh.pools[i].name = known.pool;
+    fresh.pools[i].partition = known.partition == known.pool ? "" : known.partition;
   }
 }
 
@@ -121,6 +148,7 @@ const SlurmPool* SlurmPools::find(const std::string& pool) const {
 SlurmPools see_pools(const std::vector<Pool>& declared, const std::vector<slurm::Node>& nodes,
                      const SlurmSettings& settings) {
   SlurmPools out;
+  out.declared = declared;
   for (const auto& pool : declared) {
     const auto partition = partition_of(pool.name, settings);
     const auto kinds = kinds_in(partition, nodes);
@@ -130,6 +158,39 @@ SlurmPools see_pools(const std::vector<Pool>& declared, const std::vector<slurm:
   if (declared.empty()) discover(out, nodes, settings);
   note_features(out);
   return out;
+}
+
+std::size_t layout_of(const std::vector<slurm::Node>& nodes) {
+  std::size_t sum = 0;  // in whatever order
+  for (const auto& node : nodes) {
+    std::ostringstream facts;
+    facts << node.name << ' ' << node.partition << ' ' << node.partition_is_default << ' ' << node.time_limit_usual_s
+          << ' ' << node.cpus << ' ' << node.memory_mib << ' ' << node.gres << ' ' << node.accelerators;
+    for (const auto& feature : node.features) facts << ' ' << feature;
+    sum += std::hash<std::string>{}(facts.str());
+  }
+  return sum;
+}
+
+SlurmPools continued(SlurmPools fresh, const SlurmPools& former) {
+  const bool are_discovered = fresh.declared.empty() && former.declared.empty();
+  if (are_discovered) keep_names(fresh, former);
+  for (std::size_t i = 0; i < former.pools.size(); ++i) {
+    const auto& old = former.partitions[i];
+    const auto same = std::ranges::find(fresh.partitions, old.pool, &SlurmPool::pool);
+    if (same == fresh.partitions.end()) {
+      if (!are_discovered ||
+          std::ranges::any_of(fresh.partitions, [&](const auto& pool) { return common_nodes(pool, old) > 0; }))
+        continue;
+      fresh.pools.push_back(former.pools[i]);
+      fresh.partitions.push_back(old);
+    } else if (same->nodes.empty() && !old.nodes.empty()) {
+      *same = old;
+      *std::ranges::find(fresh.pools, old.pool, &Pool::name) = former.pools[i];
+    }
+  }
+  note_features(fresh);
+  return fresh;
 }
 
 }  // namespace hansa

@@ -15,6 +15,8 @@ struct SlurmPools {
   std::vector<Pool> pools;
   std::vector<SlurmPool> partitions;
   std::vector<std::string> labels;  // the nodes' features; what a pool lacks of them is kept with it
+  std::vector<Pool> declared = {};
+  std::size_t layout = 0;  // of the nodes that they were made from
 
   const SlurmPool* find(const std::string& pool) const;
 };
@@ -23,5 +25,12 @@ struct SlurmPools {
 // partition, the default one first. A pool whose partition Slurm does not know stays as it was declared.
 SlurmPools see_pools(const std::vector<Pool>& declared, const std::vector<slurm::Node>& nodes,
                      const SlurmSettings& settings);
+
+// A hash of all that pools are made from. Jobs and the states of nodes leave it as it is.
+std::size_t layout_of(const std::vector<slurm::Node>& nodes);
+
+// Runs and prices name pools, so a pool keeps its name when nodes of another kind join its partition. One whose nodes
+// have all gone stays as it was, and counts as closed.
+SlurmPools continued(SlurmPools fresh, const SlurmPools& former);
 
 }  // namespace hansa

@@ -53,6 +53,8 @@ void SlurmSupervisor::submit_if_admitted(const RunKey& key) {
   run.submitting = false;
   if (const auto why = access_.why_closed(start.user, start.command.origin, start.partition); !why.empty())
     return fail_start(key, why);
+  if (const auto& pool = start.command.allocation.pool; pools_.find(pool) == nullptr)
+    return fail_start(key, {ReasonCode::no_partition, {{"pool", pool}}});
   // Once handed over, the run's folders are the user's to change, and root must not prepare them again.
   const bool is_handed = ::faccessat(control_of(key).get(), user_spec_file, F_OK, 0) == 0;
   if (start.spec.switch_user && (is_handed || access_.submits_itself(start.user, start.command.origin))) {

@@ -124,6 +124,7 @@ void SlurmSupervisor::poll() {
   state_.nodes_asked_s = wall_ms() / 1'000;
   ask_in_round("sinfo", commands_.nodes(), [this](const std::string& nodes) {
     state_.nodes = slurm::parse_nodes(nodes);
+    survey_if_changed();
     ask_in_round("squeue", commands_.jobs(),
                  [this](const std::string& jobs) { state_.jobs = slurm::parse_jobs(jobs); });
   });

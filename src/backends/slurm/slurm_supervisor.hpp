@@ -36,6 +36,7 @@ class SlurmSupervisor final : public ShimBackend {
                   SlurmPools pools);
   ~SlurmSupervisor() override;  // what Slurm has goes on
 
+  void declare_pools(const std::vector<Pool>& declared) override;
   std::string machines_of(const RunKey& run) const override;
   Result<RunSteps> steps_of(const RunKey& run) override;
   Status signal(const RunKey& run, const RunSignal& signal) override;
@@ -101,6 +102,10 @@ class SlurmSupervisor final : public ShimBackend {
   Result<std::string> ask_about(const RunKey& run, std::function<Command(std::uint64_t id)> command);
   Status signal_in_slurm(const RunKey& run, const RunSignal& signal);
 
+  // slurm_survey.cpp
+  void survey_if_changed();
+  void offer_pools(SlurmPools pools);
+
   // slurm_supervisor.cpp: asking Slurm, and what its answer means for each run
   void poll();
   void poll_soon() { poll_within(own_.poll_min); }  // something waits for the answer
@@ -129,6 +134,8 @@ class SlurmSupervisor final : public ShimBackend {
   SlurmPools pools_;
   Fence fence_{folders_.root(), layout_.boot()};
   Fence::State fence_told_ = Fence::State::watching;
+  std::vector<Pool> declared_ = pools_.declared;
+  std::optional<LoadReported::Offer> offer_;  // once it differs from that of the start
   std::map<RunKey, SlurmRun> runs_;
   // Jobs of Slurm, each with its run, because numbers come to mean other jobs.
   using JobOfRun = std::pair<std::uint64_t, RunKey>;

@@ -23,8 +23,12 @@ Result<PolicyRules> ActivePolicy::read_for(const std::string& text, const std::s
                                            const SiteConfig& config) const {
   auto rules = parse_policy(text, name, config.billing.utc_offset_minutes);
   if (!rules) return rules.error();
-  const auto fits = check_policy(*rules, with_pools_of_now(config).pools, geteuid() == 0);
-  const auto needed = pools_of_now_ ? check_policy_accounts(*rules, geteuid() == 0) : fits;
+  auto pools = with_pools_of_now(config).pools;
+  for (const auto& declared : config.pools) {  // the same reload may bring it
+    if (!pools_come_and_go_ && std::ranges::count(pools, declared.name, &Pool::name) == 0) pools.push_back(declared);
+  }
+  const auto fits = check_policy(*rules, pools, geteuid() == 0);
+  const auto needed = pools_come_and_go_ ? check_policy_accounts(*rules, geteuid() == 0) : fits;
   if (!needed) return make_error(needed.error().kind, concerning(name, needed.error()));
   if (!fits) log_event(LogSeverity::warn, "policy", {{"path", name}, {"text", fits.error().text}});
   return rules;

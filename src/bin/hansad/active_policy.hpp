@@ -25,8 +25,11 @@ class ActivePolicy {
  public:
   using Announce = std::function<void(std::shared_ptr<const Policy>)>;
 
-  // Before open(), where pools come and go. Rules may then name a pool that is away.
-  void follow_pools(std::function<std::vector<Pool>()> pools_of_now) { pools_of_now_ = std::move(pools_of_now); }
+  // Before open(), where pools change. If they `come_and_go`, rules may name a pool that is away.
+  void follow_pools(std::function<std::vector<Pool>()> pools_of_now, bool come_and_go) {
+    pools_of_now_ = std::move(pools_of_now);
+    pools_come_and_go_ = come_and_go;
+  }
   // At the start: takes up the policy file and the changed prices.
   Status open(const SiteConfig& config);
   // Each later policy is announced, in order.
@@ -54,6 +57,7 @@ class ActivePolicy {
   std::shared_ptr<const Policy> policy_;
   Announce announce_;
   std::function<std::vector<Pool>()> pools_of_now_;
+  bool pools_come_and_go_ = false;
 };
 
 }  // namespace hansa

@@ -239,7 +239,7 @@ Status Daemon::take_up(const std::string& config_path) {
   std::string waiting;
   for (const auto& key : keys_awaiting_restart(parts_->as_written, *config))
     waiting += (waiting.empty() ? "" : ",") + key;
-  config->pools = parts_->config.pools;  // what the rules are for: those that this daemon began with
+  if (!parts_->config.backend.traits().reloads_pools) config->pools = parts_->config.pools;  // what the rules are for
   config->billing = parts_->config.billing;
   auto policy = parts_->policy.load(*config);
   if (!policy) return policy.error();
@@ -248,6 +248,7 @@ Status Daemon::take_up(const std::string& config_path) {
   parts_->catalogue.replace(std::move(*listed));
   parts_->system->set_peers(known_sites(config->peers));
   parts_->policy.take_up(std::move(*policy));
+  if (config->backend.kind == parts_->config.backend.kind) parts_->backend->declare_pools(config->pools);
   parts_->backups->follow(config->backup);
   if (!config->tls_certificate.empty()) parts_->gateway->use_tls_files(config->tls_certificate, config->tls_key);
   set_log_level(to_word(config->log_level));

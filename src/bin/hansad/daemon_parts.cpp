@@ -139,7 +139,8 @@ Status Daemon::Parts::open_backend() {
   // A batch system knows its nodes better than the file.
   auto abilities = backend->abilities();
   if (!abilities.pools.empty()) config.pools = abilities.pools;
-  if (abilities.pools_come_and_go) policy.follow_pools([this] { return backend->abilities().pools; });
+  if (abilities.pools_come_and_go || config.backend.traits().reloads_pools)
+    policy.follow_pools([this] { return backend->abilities().pools; }, abilities.pools_come_and_go);
   add_machine_facts(config.pools, config.labels, config.backend.traits().has_local_software);
   if (abilities.isolates_guests || !config.backend.traits().runs_programs)
     abilities.labels.emplace_back(isolates_label);

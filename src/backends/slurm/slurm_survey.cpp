@@ -1,0 +1,43 @@
+// The pools follow Slurm's nodes and partitions, and the operator's [[pool]] tables.
+#include "src/backends/slurm/slurm_supervisor.hpp"
+
+namespace hansa {
+
+void SlurmSupervisor::declare_pools(const std::vector<Pool>& declared) {
+  loop_.post([this, declared] {
+    declared_ = declared;
+    poll_soon();
+  });
+}
+
+// With the questions of the start: a round's sinfo lists hidden partitions too, and cores that are kept for the system.
+void SlurmSupervisor::survey_if_changed() {
+  const auto layout = layout_of(state_.nodes);
+  if (layout == pools_.layout && declared_ == pools_.declared) return;
+  ask_in_round("sinfo", commands_.nodes(!declared_.empty()),
+               [this, layout, declared = declared_](const std::string& listed) {
+                 ++round_.open;
+                 runner_.run(commands_.node_details(), [this, layout, declared, listed](const CommandResult& details) {
+                   auto nodes = slurm::parse_nodes(listed);
+                   slurm::subtract_specialized(details.out, nodes);  // a site may forbid the question
+                   if (!details.timed_out) {
+                     offer_pools(continued(see_pools(declared, nodes, own_), pools_));
+                     pools_.layout = layout;
+                   }
+                   if (--round_.open == 0) polled();
+                 });
+               });
+}
+
+void SlurmSupervisor::offer_pools(SlurmPools pools) {
+  const auto former = std::exchange(pools_, std::move(pools));
+  if (former.pools == pools_.pools && former.labels == pools_.labels) return;
+  auto labels = offer_ ? offer_->labels : abilities().labels;
+  for (const auto& feature : former.labels) std::erase(labels, feature);
+  labels.insert(labels.begin(), pools_.labels.begin(), pools_.labels.end());
+  offer_ = LoadReported::Offer{.pools = pools_.pools, .labels = std::move(labels)};
+  outlooks_.clear();
+  reservations_due_ = {};  // with the rules of new partitions
+}
+
+}  // namespace hansa
