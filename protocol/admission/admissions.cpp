@@ -55,7 +55,7 @@ void Admissions::restore(const Now& now, const std::map<std::string, std::string
   find_doubted(now);
   changed_ = true;
   next_summary_at_ = now.instant + options_.summary_every;
-  schedule(now);
+  due_ = now.instant;  // a renewal may be due
 }
 
 // --- What the operator does ------------------------------------------------------------------------------------------

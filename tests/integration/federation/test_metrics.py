@@ -1,6 +1,7 @@
 """/metrics of real daemons: what the federation does is what they count."""
 import os
 import re
+import signal
 import unittest
 
 from sites import Federation, UnixConnection, wait_until
@@ -59,6 +60,9 @@ class MetricsOfAFederation(unittest.TestCase):
             self.assertIn(name, types)
 
     def test_every_metric_of_the_alert_rules_and_the_dashboard_is_there(self):
+        self.home.set("backup", "folder = 'backups'")
+        self.home.process.send_signal(signal.SIGHUP)
+        wait_until(lambda: "hansa_backup" in scrape(self.home), "backups are on")
         self.home.hansa("federation", "create", "east")
         used = set()
         for name in ("alerts.yml", "dashboard.json"):

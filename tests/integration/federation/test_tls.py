@@ -57,6 +57,19 @@ class OverTls(unittest.TestCase):
         self.assertEqual(self.over_tls("logs", job, **trusted).stdout, "hello\n")
         self.assertEqual(self.site.job(job)["user"], "ana")
 
+    def test_a_renewed_certificate_is_served_as_soon_as_its_key_is_there_too(self):
+        pem, key, former = (os.path.join(self.federation.folder, name) for name in ("new.pem", "new.key", "former.pem"))
+        subprocess.run(["openssl", "req", "-x509", "-newkey", "ed25519", "-nodes", "-days", "1", "-subj", "/CN=renewed",
+                        "-addext", "subjectAltName=DNS:localhost", "-keyout", key, "-out", pem],
+                       check=True, capture_output=True)
+        shutil.copy(self.pem, former)
+        os.replace(pem, self.pem)
+        self.assertEqual(self.over_tls("sites", HANSA_CA_FILE=former).returncode, 0)
+        self.assertIn("former certificate is still served", self.site.hansa("status").stdout)
+        os.replace(key, os.path.join(self.federation.folder, "tls.key"))
+        self.assertEqual(self.over_tls("sites", HANSA_CA_FILE=self.pem).returncode, 0)
+        self.assertNotIn("former certificate", self.site.hansa("status").stdout)
+
     def test_the_signer_may_come_through_a_pipe_of_the_shell(self):
         environment = {"HANSA_URL": f"https://localhost:{self.http}", "HANSA_TOKEN": self.token}
         subprocess.run(["bash", "-c", 'env HANSA_CA_FILE=<(cat "$1") "$0" sites', f"{PROGRAMS}/hansa", self.pem],

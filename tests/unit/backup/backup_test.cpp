@@ -7,6 +7,7 @@
 #include <iterator>
 
 #include "protocol/admission/documents.hpp"
+#include "src/backup/backup_names.hpp"
 #include "src/backup/site_backup.hpp"
 #include "src/config/init.hpp"
 #include "src/store/journal_place.hpp"
@@ -109,6 +110,19 @@ TEST_F(SiteBackup, IsNoJournalAndAJournalIsNoBackup) {
   ASSERT_FALSE(refused.ok());
   EXPECT_THAT(refused.error().text, HasSubstr("is not a backup"));
   EXPECT_FALSE(restore_site((folder / "nowhere").string(), folder / "third").ok());
+}
+
+TEST(AutomaticBackups, AreThinnedToHoursAndThenToDays) {
+  constexpr std::int64_t step_ms = 300'000, day_ms = 86'400'000, end_ms = 40 * day_ms - step_ms;
+  std::vector<DatedBackup> kept;
+  for (WallTime at; at.unix_ms <= end_ms; at.unix_ms += step_ms) {
+    kept.push_back({.made = at});
+    for (const auto& old : surplus_backups(kept, at, 30))
+      kept.erase(std::ranges::find(kept, old.made, &DatedBackup::made));
+  }
+  EXPECT_EQ(kept.front().made.unix_ms, 10 * day_ms);
+  EXPECT_EQ(kept.size(), 29u + 24u + 6u);
+  EXPECT_TRUE(surplus_backups(kept, WallTime{day_ms}, 30).empty()) << "the clock was set back";
 }
 
 TEST(JournalPlace, TellsACopyFromAFileThatWasMoved) {

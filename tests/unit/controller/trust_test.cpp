@@ -46,6 +46,29 @@ TEST_F(TrustTest, APeersNewKeyIsKnownAfterARestart) {
   EXPECT_EQ(after.out.roster->front().key, record.transport);
 }
 
+TEST_F(TrustTest, ARetiredKeyStaysRefusedAndItsSiteIsTold) {
+  Incarnation life{1};
+  const auto is_taken = [&](const TransportKey& key) {
+    life = life.next();
+    const SiteRecord record{.site = wujiang,
+                            .incarnation = life,
+                            .version = 1,
+                            .store = store_of(1),
+                            .identity = theirs.identity(),
+                            .transport = key};
+    membership.step(now, wujiang, Hello{.daemon = daemon_of(7), .record = theirs.sign(record)}, out);
+    did([&] { trust.peers.record_learned(now, wujiang, out); });
+    return trust.peers.find(wujiang)->address.key == key;
+  };
+  const TransportKey second_key{{2, 2}}, third_key{{3, 3}};
+  ASSERT_TRUE(is_taken(second_key) && is_taken(third_key));
+  for (const auto& retired : {peer(wujiang).address.key, second_key}) {
+    EXPECT_FALSE(is_taken(retired));
+    EXPECT_EQ(std::ranges::count(out.send, Send{wujiang, TrustNews{.retired_key = retired}}), 1);
+  }
+  EXPECT_TRUE(is_taken(TransportKey{{4, 4}}));
+}
+
 TEST_F(TrustTest, ABannedSiteIsNoPeerUntilTheBanIsLifted) {
   ASSERT_TRUE(call(BanSite{.site = wujiang}));
   EXPECT_FALSE(trust.peers.find(wujiang));
