@@ -1,5 +1,5 @@
 # By themselves, because the store and the command need no more.
-hansa_library(hansa_charges SOURCES codec.cpp proof.cpp voucher_rules.cpp LINKS hansa_wire)
+hansa_library(hansa_charges SOURCES codec.cpp proof.cpp voucher_rules.cpp ../rentals/contract.cpp LINKS hansa_wire)
 target_include_directories(hansa_charges PRIVATE ${MSGPACK_INCLUDE_DIR})
 target_compile_options(hansa_charges PRIVATE $<$<CXX_COMPILER_ID:GNU>:-Wno-maybe-uninitialized>)  # GCC 12 mistrusts a variant that it inlined
 
@@ -8,4 +8,6 @@ hansa_library(hansa_billing
     calls_budgets.cpp calls_organisations.cpp calls_vouchers.cpp
     carbon.cpp cost_caps.cpp charge_lists.cpp credit.cpp funding.cpp funding_waits.cpp job_costs.cpp list_sync.cpp
     list_sync_intake.cpp metering.cpp pricing.cpp recovery.cpp reservations.cpp vouchers.cpp
+    calls_import.cpp ../rentals/calls_rentals.cpp ../rentals/rental_host.cpp ../rentals/rental_views.cpp
+    ../rentals/rentals.cpp ../rentals/rented_nodes.cpp
   LINKS hansa_charges hansa_copies hansa_handoff)

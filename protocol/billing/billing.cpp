@@ -5,6 +5,8 @@
 
 #include "protocol/billing/job_costs.hpp"
 #include "protocol/billing/pricing.hpp"
+#include "protocol/rentals/rental_views.hpp"
+#include "protocol/rentals/rented_runs.hpp"
 
 namespace hansa {
 
@@ -24,6 +26,7 @@ void Billing::restore(const billing::Documents& documents, Effects& out) {
   reservations.restore(documents, out);
   metering.restore(documents, out);
   bills.restore(documents);
+  rentals.restore(documents);
   arrays.restore();
 }
 
@@ -110,8 +113,19 @@ bool Billing::admit(const SiteName& from, AwardTask& task) const {
   const auto& terms = host.bidder().terms_of(task.bid);
   if (task.agreement->signature.is_zero() || !terms.exists())
     task.agreement = terms.exists() ? Shared(Agreement{.terms = terms}) : Shared<Agreement>();
+  if (const auto* rental = terms.rental.empty() ? nullptr : rentals.named(terms.rental))
+    if (rental->acceptance.budget != task.agreement->budget || billing::days_of(rental->contract) == 0) return false;
   return task.agreement->terms == terms && task.agreement->budget.size() <= budget_bytes_max &&
          task.agreement->cost_caps.size() <= cost_caps_max && !credit.refuse(from, terms.most());
+}
+
+std::optional<Reason> Billing::against_renter(Now now, const SiteName& from, const JobRequest& request) const {
+  const auto& name = request.wishes.rental;
+  if (name.empty()) return std::nullopt;
+  const auto* rental = rentals.named(name);
+  if (rental == nullptr || rental->offer().renter != from || !rentals.has_peer(*rental))
+    return Reason(ReasonCode::rental_not_held, {{"rental", name}});
+  return billing::why_not_on(*rental, rented_nodes.pool_named(rental->offer().day.pool), request, now.wall);
 }
 
 void Billing::complete(Now now, Effects& out) {
@@ -121,6 +135,7 @@ void Billing::complete(Now now, Effects& out) {
     for (auto& task : award->tasks) {
       const auto* reserved = reservations.find(task.run);
       if (reserved && reserved->is_shared()) task.agreement = reserved->agreement;
+      if (reserved) task.request = sent_to_rental(task.request, reserved->agreement.terms.rental);
     }
   }
   arrays.add_new_charges();

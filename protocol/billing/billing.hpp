@@ -14,6 +14,7 @@
 #include "protocol/billing/credit.hpp"
 #include "protocol/billing/funding.hpp"
 #include "protocol/billing/list_sync.hpp"
+#include "protocol/rentals/rented_nodes.hpp"
 
 namespace hansa {
 
@@ -40,6 +41,9 @@ struct Billing {
   // Whether a restored site knows again if this run has a charge, and which voucher pays for it.
   bool can_charge_spared(const RunKey& key) const;
 
+  // Why a guest gets no bid for the rental that it asks for.
+  std::optional<Reason> against_renter(Now now, const SiteName& from, const JobRequest& request) const;
+
   // Last in each step: awards get their agreements, answers their costs, and peers the new charges.
   void complete(Now now, Effects& out);
 
@@ -55,8 +59,10 @@ struct Billing {
   billing::Funding funding{site, origin, budgets, reservations, booking, recovery};
   billing::Metering metering{site, host, lists, reservations, booking};
   billing::Bills bills{site, lists};
-  billing::Credit credit{site, lists, bills, metering, recovery};
-  billing::ListSync sync{site, lists, bills, reservations, booking, metering, recovery};
+  billing::Rentals rentals{site, lists, reservations};
+  billing::RentedNodes rented_nodes{host, rentals};
+  billing::Credit credit{site, lists, bills, metering, recovery, rentals};
+  billing::ListSync sync{site, lists, bills, reservations, booking, metering, recovery, rentals};
 
  private:
   void charge_for_host(Now now, const billing::Reservation& reserved, const Outcome& outcome, ChargeCause cause,

@@ -5,6 +5,7 @@
 #include "messages/billing.hpp"
 #include "messages/health.hpp"
 #include "protocol/billing/calls.hpp"
+#include "protocol/rentals/rental_views.hpp"
 
 namespace hansa::billing {
 
@@ -48,6 +49,19 @@ Result<const Budget*> named_budget(const Budgets& budgets, const Caller& caller,
   return refusal({ReasonCode::budget_not_yours, {{"budget", named->name}, {"user", person}}});
 }
 
+// A job that names a rental and no budget takes the rental's, if its user may.
+Result<const Budget*> own_budget(const Billing& books, const Caller& caller, const JobRequest& request) {
+  const auto* rental = rental_named_by(books, request);
+  const auto& home = *request.home;
+  if (rental && home.budget.empty() &&
+      !selected_for(books.budgets, organisation_id_of(request.user), home.billing_account)) {
+    auto paid_by_renter = request;
+    paid_by_renter.home.edit().budget = rental->acceptance.budget;
+    if (auto budget = named_budget(books.budgets, caller, paid_by_renter)) return budget;
+  }
+  return named_budget(books.budgets, caller, request);
+}
+
 // A member's job is never without a budget.
 std::string payer_of(const Budget* chosen, const std::string& organisation) {
   if (chosen != nullptr) return chosen->name;
@@ -70,10 +84,11 @@ Result<std::vector<CostCap>> caps_for(const Origin::Job* parent, const std::vect
 
 Result<std::vector<Reason>> choose_budget(Now now, const Billing& books, const Caller& caller,
                                           Shared<JobRequest>& request) {
+  note_named_rental(books, request);
   const auto& budgets = books.budgets;
   const auto* parent = caller.job.number == 0 ? nullptr : books.origin.find(caller.job);
-  const auto chosen = parent ? inherited_budget(budgets, *parent->record.request->home, *request)
-                             : named_budget(budgets, caller, *request);
+  const auto chosen =
+      parent ? inherited_budget(budgets, *parent->record.request->home, *request) : own_budget(books, caller, *request);
   if (!chosen) return chosen.error();
   const auto* budget = *chosen;
   const auto organisation = organisation_id_of(request->user);

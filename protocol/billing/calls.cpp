@@ -11,7 +11,7 @@ static bool is_call_among(const BillingRequest& request) {
 }
 
 bool only_reads(const BillingRequest& request) {
-  return is_call_among<ListBudgets, ListBills, ShowBalance, ListVouchers>(request);
+  return is_call_among<ListBudgets, ListRentals, ListBills, ShowBalance, ListVouchers>(request);
 }
 
 bool manages(const Caller& caller, const std::string& organisation) {
@@ -21,7 +21,7 @@ bool manages(const Caller& caller, const std::string& organisation) {
 
 static bool may_call(const Caller& caller, const BillingRequest& request) {
   const auto own = organisation_id_of(caller.user);
-  if (caller.is_operator || is_call_among<ListBudgets>(request)) return true;
+  if (caller.is_operator || is_call_among<ListBudgets, ListRentals>(request)) return true;
   if (own.empty()) return caller.reads_only && is_call_among<ListBills>(request);
   if (const auto* call = std::get_if<ShowBalance>(&request.call)) return call->organisation == own;
   if (const auto* call = std::get_if<SetOwnBudget>(&request.call)) return manages(caller, call->organisation);

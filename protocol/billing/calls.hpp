@@ -2,7 +2,6 @@
 #pragma once
 
 #include "hansa/types/platform_user.hpp"
-#include "messages/requests.hpp"
 #include "protocol/billing/billing.hpp"
 
 namespace hansa::billing {
@@ -11,6 +10,9 @@ bool only_reads(const BillingRequest& request);
 // An operator, or that organisation's administrator.
 bool manages(const Caller& caller, const std::string& organisation);
 ApiReply answer(Now now, Billing& books, const Caller& caller, const BillingRequest& request, Effects& out);
+bool sees_budget(const Budgets& budgets, const Caller& caller, const Budget& budget);
+// Up to now, because one of the two sites leaves.
+void close_last_bills(Now now, Billing& books, const SiteName& peer, Effects& out);
 // Forked lists, and peers that a restored site waits for.
 void add_problems(Now now, const Billing& books, std::vector<SiteProblem>& problems);
 
@@ -49,10 +51,14 @@ struct CallHandler {
   Status operator()(const WithdrawVoucher& call);
   Status operator()(const ListVouchers& call);
 
-  template <class Call>
-  Status operator()(const Call&) {
-    return internal_error(ReasonCode::call_not_handled);
-  }
+  // calls_import.cpp
+  Status operator()(const ImportBill& call);
+
+  // rentals/calls_rentals.cpp
+  Status operator()(const OfferRental& call);
+  Status operator()(const AcceptRental& call);
+  Status operator()(const EndRental& call);
+  Status operator()(const ListRentals& call);
 
  private:
   Status apply(const SetBudget& call);
@@ -63,6 +69,8 @@ struct CallHandler {
   Status add(const Bill& bill, BillAct act);
   Status show(const Bill& bill);
   Status show_repeated(const Bill& bill);
+  Status show(const Rental& rental, bool is_repeated = false);
+  Result<const Rental*> rental_to_change(const std::string& name) const;
 };
 
 Error no_budget(const std::string& name);

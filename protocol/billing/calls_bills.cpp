@@ -93,6 +93,11 @@ Status CallHandler::operator()(const CloseBills& call) {
   return success();
 }
 
+void close_last_bills(Now now, Billing& books, const SiteName& peer, Effects& out) {
+  const Caller daemon;
+  (void)CallHandler{now, books, daemon, out}(CloseBills{.peer = peer, .until = {now.wall.unix_ms + 1}});
+}
+
 Status CallHandler::operator()(const SignBill& call) {
   const auto found = bill_to_change(call.bill);
   if (!found) return found.error();

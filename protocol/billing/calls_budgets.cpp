@@ -69,14 +69,6 @@ Budget with_changes(Budget budget, const SetBudget& call, WallTime now) {
   return budget;
 }
 
-bool sees_budget(const Budgets& budgets, const Caller& caller, const Budget& budget) {
-  const auto organisation = organisation_of(budget.name);
-  if (manages(caller, organisation)) return true;
-  if (organisation != organisation_id_of(caller.user)) return false;
-  if (!organisation.empty()) return budgets.is_granted(budget, person_of(caller));
-  return caller.reads_only || is_member(budget, person_of(caller));
-}
-
 void add_details(const Billing& books, BudgetView& view) {
   for (const auto& [reference, entry] : books.budgets.entries_of(view.budget.name)) view.entries.push_back(entry);
   std::stable_sort(view.entries.begin(), view.entries.end(), [](const auto& a, const auto& b) { return a.at < b.at; });
@@ -88,6 +80,14 @@ void add_details(const Billing& books, BudgetView& view) {
 }
 
 }  // namespace
+
+bool sees_budget(const Budgets& budgets, const Caller& caller, const Budget& budget) {
+  const auto organisation = organisation_of(budget.name);
+  if (manages(caller, organisation)) return true;
+  if (organisation != organisation_id_of(caller.user)) return false;
+  if (!organisation.empty()) return budgets.is_granted(budget, person_of(caller));
+  return caller.reads_only || is_member(budget, person_of(caller));
+}
 
 Status CallHandler::operator()(const SetBudget& call) {
   if (!organisation_of(call.name).empty())

@@ -98,6 +98,7 @@ ChargeRow ChargeLists::keep(ChargeRow row, Effects& out) {
   out.persist.emplace_back(PutCharge{recent_.emplace_back(std::make_shared<const ChargeRow>(row))});
   if (row.origin == site_.self && charge.run.job.task != JobId::no_task && !counts_for_no_job(row))
     of_own_tasks_.push_back(recent_.back());
+  if (!charge.agreement.terms.rental.empty() && !counts_for_no_job(row)) on_rented(row, out);
   list_table.put(to_hex(charge.id.list), record, out);
   return row;
 }

@@ -42,6 +42,9 @@ class ChargeLists {
   // What of_job() has gained since the last call, for the tasks of this site's arrays.
   std::vector<std::shared_ptr<const ChargeRow>> take_of_own_tasks() { return std::exchange(of_own_tasks_, {}); }
 
+  // Hears each new charge that names a rental.
+  std::function<void(const ChargeRow&, Effects&)> on_rented = [](const ChargeRow&, Effects&) {};
+
   const std::map<ListId, ListRecord>& all() const { return lists_; }
   const ListRecord& at(const ListId& id) const { return lists_.at(id); }
   const std::vector<ListId>& with(const IdentityKey& peer) const;

@@ -1,6 +1,7 @@
 #include "protocol/billing/codec.hpp"
 
 #include "protocol/billing/records.hpp"
+#include "protocol/rentals/rental_records.hpp"
 #include "protocol/wire/decoder.hpp"
 #include "protocol/wire/encoder.hpp"
 
@@ -37,6 +38,11 @@ HANSA_BILLING_CODEC(City);
 HANSA_BILLING_CODEC(Voucher);
 HANSA_BILLING_CODEC(Signed<Voucher>);
 HANSA_BILLING_CODEC(VoucherRecord);
+HANSA_BILLING_CODEC(RentalOffer);
+HANSA_BILLING_CODEC(RentalAct);
+HANSA_BILLING_CODEC(RentalContract);
+HANSA_BILLING_CODEC(Rental);
+HANSA_BILLING_CODEC(RentalTally);
 HANSA_BILLING_CODEC(Reservation);
 HANSA_BILLING_CODEC(FamilyRecord);
 HANSA_BILLING_CODEC(RunMarks);

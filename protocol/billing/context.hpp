@@ -10,6 +10,7 @@
 #include "hansa/ports/charge_reader.hpp"
 #include "hansa/ports/signatures.hpp"
 #include "protocol/billing/options.hpp"
+#include "protocol/effects.hpp"
 
 namespace hansa::billing {
 
@@ -34,14 +35,16 @@ struct Context {
   const ChargeLookup* journal = nullptr;  // null: charges stay in memory
   std::shared_ptr<const Policy> policy;   // may be null
   Peers peers;
+  std::function<std::uint64_t(Effects&)> take_job_number{};
 
   Month month_at(WallTime time) const { return month_of(time, options.utc_offset_minutes); }
   const std::string& or_own(const std::string& currency) const {
     return currency.empty() ? options.currency : currency;
   }
-  bool keeps_charges(const SiteName& site) const {
+  bool keeps_charges(const SiteName& site) const { return announces(site, charges_label); }
+  bool announces(const SiteName& site, std::string_view label) const {
     const auto* record = peers.record_of(site);
-    return record != nullptr && labels_meet(record->labels, {std::string(charges_label)});
+    return record != nullptr && labels_meet(record->labels, {std::string(label)});
   }
 };
 

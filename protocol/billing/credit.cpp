@@ -9,15 +9,16 @@ std::optional<Amount> Credit::limit_of(const SiteName& origin) const {
   return limit ? std::optional(Amount{*limit}) : std::nullopt;
 }
 
-CreditView Credit::view(const SiteName& origin) const {
-  CreditView credit{.origin = origin, .limit = limit_of(origin)};
-  for (const auto& id : lists_.with(site_.peers.identity_of(origin))) {
+CreditView Credit::view(const SiteName& origin, const IdentityKey& key) const {
+  CreditView credit{.origin = origin, .limit = limit_of(origin), .is_gone = site_.peers.identity_of(origin) != key};
+  for (const auto& id : lists_.with(key)) {
     const auto& record = lists_.at(id);
     if (lists_.is_host(record.list) && currencies_match(record.list.currency, site_.options.currency))
       credit.unpaid += record.sum - bills_.totals(id).paid;
   }
   const auto live = metering_.live().find(origin);
   if (live != metering_.live().end() && keeps(MoneyRule::credit_counts_live_runs)) credit.live = live->second;
+  credit.live += rentals_.still_due(key);
   return credit;
 }
 
@@ -25,18 +26,26 @@ CreditView Credit::view(const SiteName& origin) const {
 std::optional<Reason> Credit::refuse(const SiteName& origin, Amount more) const {
   const auto limit = limit_of(origin);
   if (!limit || more.is_zero()) return std::nullopt;
-  const auto credit = view(origin);
+  const auto credit = view(origin, site_.peers.identity_of(origin));
   const auto left = recovery_.awaits(origin) ? Amount{} : std::max(Amount{}, *limit - credit.unpaid - credit.live);
   if (more <= left) return std::nullopt;
   const auto text = [this](Amount amount) { return format_money({amount, site_.options.currency}); };
   return Reason(ReasonCode::credit_limit, {{"most", text(more)}, {"left", text(left)}, {"limit", text(*limit)}});
 }
 
+// A debt stays listed after its debtor has gone, also if another site has its name by now.
 std::vector<CreditView> Credit::views() const {
   std::vector<CreditView> credits;
-  for (const auto& origin : site_.peers.all().value_or(std::vector<SiteName>())) {
-    auto credit = view(origin);
-    if (credit.limit || !credit.unpaid.is_zero() || !credit.live.is_zero()) credits.push_back(std::move(credit));
+  std::set<std::pair<SiteName, IdentityKey>> origins;
+  for (const auto& origin : site_.peers.all().value_or(std::vector<SiteName>()))
+    origins.emplace(origin, site_.peers.identity_of(origin));
+  for (const auto& [id, record] : lists_.all()) {
+    if (record.list.origin != site_.self) origins.emplace(record.list.origin, record.list.origin_key);
+  }
+  for (const auto& [origin, key] : origins) {
+    auto credit = view(origin, key);
+    if ((credit.limit && !credit.is_gone) || !credit.unpaid.is_zero() || !credit.live.is_zero())
+      credits.push_back(std::move(credit));
   }
   return credits;
 }

@@ -7,6 +7,7 @@
 #include "protocol/billing/bills.hpp"
 #include "protocol/billing/metering.hpp"
 #include "protocol/billing/recovery.hpp"
+#include "protocol/rentals/rentals.hpp"
 
 namespace hansa::billing {
 
@@ -14,8 +15,8 @@ class Credit {
  public:
   // All that is referred to outlives it.
   Credit(const Context& site, const ChargeLists& lists, const Bills& bills, const Metering& metering,
-         const Recovery& recovery)
-      : site_(site), lists_(lists), bills_(bills), metering_(metering), recovery_(recovery) {}
+         const Recovery& recovery, const Rentals& rentals)
+      : site_(site), lists_(lists), bills_(bills), metering_(metering), recovery_(recovery), rentals_(rentals) {}
 
   // Why the origin's limit leaves no room for so much more; nothing when it does.
   std::optional<Reason> refuse(const SiteName& origin, Amount more) const;
@@ -23,13 +24,14 @@ class Credit {
 
  private:
   std::optional<Amount> limit_of(const SiteName& origin) const;
-  CreditView view(const SiteName& origin) const;
+  CreditView view(const SiteName& origin, const IdentityKey& key) const;
 
   const Context& site_;
   const ChargeLists& lists_;
   const Bills& bills_;
   const Metering& metering_;
   const Recovery& recovery_;
+  const Rentals& rentals_;
 };
 
 }  // namespace hansa::billing

@@ -40,6 +40,8 @@ std::optional<Reason> Funding::why_not_taken(Now now, const JobRequest& request,
   if (terms != Terms{} && (!terms.exists() || !are_sound(terms, request.resources, bid.price_per_hour)))
     return ReasonCode::terms_unsound;
   if (!is_wished(terms.loan, request)) return ReasonCode::terms_unsound;
+  if (terms.rental != request.wishes.rental || (!terms.rental.empty() && !terms.price.amount.is_zero()))
+    return ReasonCode::terms_unsound;
   if (const auto& own = site_.options.currency; !currencies_match(terms.price.currency, own))
     return Reason(ReasonCode::other_currency, {{"theirs", terms.price.currency}, {"ours", own}});
   if (!is_limited(request) || jobs.empty()) return std::nullopt;

@@ -34,14 +34,6 @@ void add_open_run(const Billing& books, const RunKey& run, WallTime started, Wal
   cost.running += cost_of(terms->price.amount, terms->units, std::chrono::milliseconds(static_cast<std::int64_t>(ms)));
 }
 
-WallTime start_of_task(Now now, const Billing& books, const Origin::Job& task) {
-  if (const auto* run = books.host.find(run_key(task.record))) return run->record.outcome->started;
-  const auto& progress = task.dealings->progress;
-  if (!progress || (*progress)->phase != RunPhase::running) return {};
-  const auto since = (*progress)->since + (now.instant - task.dealings->heard);
-  return {now.wall.unix_ms - since / std::chrono::milliseconds(1)};
-}
-
 JobCost cost_of_array(Now now, const Billing& books, const JobId& array) {
   auto cost = books.arrays.of(array);
   const auto& jobs = books.origin.jobs();
@@ -93,6 +85,14 @@ void choose_covered(Quote& quote) {
 }
 
 }  // namespace
+
+WallTime start_of_task(Now now, const Billing& books, const Origin::Job& task) {
+  if (const auto* run = books.host.find(run_key(task.record))) return run->record.outcome->started;
+  const auto& progress = task.dealings->progress;
+  if (!progress || (*progress)->phase != RunPhase::running) return {};
+  const auto since = (*progress)->since + (now.instant - task.dealings->heard);
+  return {now.wall.unix_ms - since / std::chrono::milliseconds(1)};
+}
 
 void add_costs(Now now, const Billing& books, ApiAnswer& answer) {
   if (auto* job = std::get_if<JobView>(&answer)) add_cost(now, books, *job);

@@ -12,6 +12,9 @@ namespace hansa::billing {
 Result<std::vector<Reason>> choose_budget(Now now, const Billing& books, const Caller& caller,
                                           Shared<JobRequest>& request);
 
+// Unknown unless it runs.
+WallTime start_of_task(Now now, const Billing& books, const Origin::Job& task);
+
 // Completes the terms of each line, and says what the request's budget covers.
 void add_costs(Now now, const Billing& books, const JobRequest& request, Quote& quote);
 // To each job in the answer.

@@ -17,6 +17,7 @@ std::vector<ListHead> ListSync::heads_for(const SiteName& peer) const {
 }
 
 bool ListSync::is_settled(const SiteName& peer) {
+  if (!rentals_.is_settled(peer) || asked_to_bill_.contains(peer)) return false;
   for (const auto& own : heads_for(peer)) {
     const auto& theirs = peers_[peer].copies[own.list].head;
     if (own != theirs && !(own.forked && theirs.forked)) return false;
@@ -29,7 +30,14 @@ bool ListSync::is_settled(const SiteName& peer) {
 void ListSync::greeted(Now now, const SiteName& peer) {
   if (!keeps(MoneyRule::greeting_compares_lists)) return;
   peers_.erase(peer);
+  rentals_.greeted(peer);
   if (!is_settled(peer)) timers_.set(peer, now.instant);
+}
+
+void ListSync::ask_for_last_bills(Now now, const SiteName& peer) {
+  if (peer == site_.self || !site_.announces(peer, rentals_label)) return;
+  asked_to_bill_.insert(peer);
+  ask_now(now, peer);
 }
 
 void ListSync::watch(Now now, const SiteName& peer) {
@@ -47,7 +55,9 @@ void ListSync::tick(Now now, Effects& out) {
     state.asked = true;
     out.send_durable.push_back({peer, AskCharges{.heads = heads_for(peer),
                                                  .runs = reservations_.given_up_at(peer),
-                                                 .restored = recovery_.awaits(peer) ? site_.store : StoreId{}}});
+                                                 .restored = recovery_.awaits(peer) ? site_.store : StoreId{},
+                                                 .rentals = rentals_.news_for(peer),
+                                                 .leaves = asked_to_bill_.contains(peer)}});
   }
 }
 
@@ -59,6 +69,7 @@ bool ListSync::is_reachable(const ChargeList& list) const {
 
 // Charges leave first, so that a job has its cost when its user hears of its end.
 void ListSync::send_news(Now now, Effects& out) {
+  for (const auto& peer : rentals_.take_peers_to_tell()) ask_now(now, peer);
   const auto others = static_cast<std::ptrdiff_t>(out.send_durable.size());
   for (const auto& id : lists_.take_grown()) {
     const auto& record = lists_.at(id);

@@ -14,6 +14,7 @@
 #include "protocol/billing/metering.hpp"
 #include "protocol/billing/recovery.hpp"
 #include "protocol/handoff/timers.hpp"
+#include "protocol/rentals/rentals.hpp"
 
 namespace hansa::billing {
 
@@ -21,14 +22,15 @@ class ListSync {
  public:
   // All that is referred to outlives it.
   ListSync(const Context& site, ChargeLists& lists, Bills& bills, Reservations& reservations, Booking& booking,
-           const Metering& metering, Recovery& recovery)
+           const Metering& metering, Recovery& recovery, Rentals& rentals)
       : site_(site),
         lists_(lists),
         bills_(bills),
         reservations_(reservations),
         booking_(booking),
         metering_(metering),
-        recovery_(recovery) {}
+        recovery_(recovery),
+        rentals_(rentals) {}
 
   void step(Now now, const SiteName& from, const Charges& message, Effects& out);
   void step(Now now, const SiteName& from, const AskCharges& message, Effects& out);
@@ -36,6 +38,11 @@ class ListSync {
   // A new connection: the peer may have been restored.
   void greeted(Now now, const SiteName& peer);
   void ask_now(Now now, const SiteName& peer) { timers_.set(peer, now.instant); }
+  // Before this site leaves. An older peer closes its bills only when its operator does.
+  void ask_for_last_bills(Now now, const SiteName& peer);
+  void stop_asking_for_bills() { asked_to_bill_.clear(); }
+  // Both are known to have the same.
+  bool is_settled(const SiteName& peer);
   // Sends what this site has written in this step.
   void send_news(Now now, Effects& out);
 
@@ -62,7 +69,6 @@ class ListSync {
   std::vector<ListHead> heads_for(const SiteName& peer) const;
   // Asks the peer soon, unless nothing is open with it.
   void watch(Now now, const SiteName& peer);
-  bool is_settled(const SiteName& peer);
   bool is_reachable(const ChargeList& list) const;
   void compare(Now now, const SiteName& from, const std::vector<ListHead>& heads, bool resend, Effects& out);
   bool contradicts(const ListHead& theirs) const;
@@ -83,6 +89,8 @@ class ListSync {
   Booking& booking_;
   const Metering& metering_;
   Recovery& recovery_;
+  Rentals& rentals_;
+  std::set<SiteName> asked_to_bill_;
   std::map<SiteName, Peer> peers_;
   std::set<SiteName> sealed_back_;  // peers that have returned all that they kept sealed for this restored site
   std::set<SiteName> put_off_;      // hosts whose charges wait for that

@@ -46,6 +46,10 @@ bool ListSync::take(Now now, const ListId& id, const ChargeList& list, const std
   const bool is_sealed = list.kind == ListKind::sealed;
   if (bytes.size() > (is_sealed ? 256u << 10 : 8u << 10)) return false;
   const auto line = from_bytes<SignedCharge>(bytes);
+  // The peer has it from a bill's file, and can't prove it to a restored host. That file restores it here too.
+  if (line && line->signature.is_zero() && lists_.is_own(list) && lists_.admit(id, list) &&
+      line->value.id.number == lists_.at(id).count + 1)
+    lists_.report_fork(now, id, out);
   if (!line || !site_.crypto.verify(charge_kind, line->bytes, line->signature, list.writer())) return false;
   const auto& charge = line->value;
   if (charge.id.list != id || is_sealed != (charge.cause == ChargeCause::sealed) || !lists_.admit(id, list))
@@ -99,7 +103,11 @@ bool ListSync::must_wait(const ChargeList& list, const Charge& charge) const {
 void ListSync::step(Now now, const SiteName& from, const AskCharges& message, Effects& out) {
   if (recovery_.awaits(from)) peers_[from].tries = 0;  // it listens to this restored site now
   compare(now, from, message.heads, true, out);
-  ChargesAck answer{.heads = heads_for(from), .legal_name = site_.options.legal_name};
+  rentals_.hear(now, from, *message.rentals, !peers_[from].has_more, out);
+  ChargesAck answer{.heads = heads_for(from),
+                    .legal_name = site_.options.legal_name,
+                    .rentals = rentals_.news_for(from),
+                    .billed = message.leaves};
   for (const auto& run : message.runs) {
     if (!metering_.is_open(run) && answer.over.size() < open_runs_max) answer.over.push_back(run);
   }
@@ -118,6 +126,8 @@ void ListSync::step(Now now, const SiteName& from, const ChargesAck& message, Ef
   auto& peer = peers_[from];
   if (message.legal_name.size() <= 4 * line_bytes_max) peer.legal_name = message.legal_name;
   compare(now, from, message.heads, std::exchange(peer.asked, false), out);
+  if (message.rentals->listed) rentals_.hear(now, from, *message.rentals, !peer.has_more, out);
+  if (message.billed) asked_to_bill_.erase(from);
   if (recovery_.awaits(from)) {
     for (const auto& open : message.open) booking_.reopen(from, open, out);
   }
@@ -130,7 +140,8 @@ void ListSync::step(Now now, const SiteName& from, const ChargesAck& message, Ef
     const auto has_bills = [&](const ListHead& own) {
       return own.forked || peer.copies[own.list].head.bills == own.bills;
     };
-    if (message.restored == site_.store && std::all_of(heads.begin(), heads.end(), has_bills))
+    if (message.restored == site_.store && rentals_.is_settled(from) &&
+        std::all_of(heads.begin(), heads.end(), has_bills))
       recovery_.heard(from, out);
   }
   watch(now, from);

@@ -10,6 +10,7 @@ void Reservations::restore(const Documents& documents, Effects& out) {
   const auto kept = reservation_table.load(documents);
   for (const auto& each : kept) {
     all_[each.run] = each;
+    count_rented(each, +1);
     budgets_.set_aside(each.agreement, each.amount);
     budgets_.caps().hold(each);
     budgets_.vouchers().promise(each.promised);
@@ -25,7 +26,9 @@ void Reservations::put(const Reservation& reservation, Effects& out) {
   budgets_.set_aside(kept.agreement, Amount{} - kept.amount);
   budgets_.caps().release(kept);
   budgets_.vouchers().release(kept.promised);
+  count_rented(kept, -1);
   kept = reservation;
+  count_rented(kept, +1);
   budgets_.vouchers().promise(kept.promised);
   budgets_.caps().hold(kept);
   budgets_.open_month(kept.agreement, out);
@@ -41,6 +44,7 @@ void Reservations::awarded(const Reservation& reservation, Effects& out) {
 void Reservations::release(const RunKey& run, Effects& out) {
   const auto gone = all_.extract(run);
   if (!gone) return;
+  count_rented(gone.mapped(), -1);
   budgets_.set_aside(gone.mapped().agreement, Amount{} - gone.mapped().amount);
   budgets_.caps().release(gone.mapped());
   budgets_.vouchers().release(gone.mapped().promised);
@@ -65,6 +69,7 @@ void Reservations::release_unused(const RunKey& run, Effects& out) {
 std::vector<SiteName> Reservations::follow(const JobId& id, Effects& out) {
   std::vector<SiteName> hosts;
   for (const auto* each : of_job(id)) {
+    if (is_rented_day(each->run)) continue;  // its contract decides
     const auto* job = origin_.find(id);
     if (job && std::holds_alternative<Delegated>(job->record.state)) unconfirmed_.erase({id, job->record.epoch});
     if (is_free(*each, job)) {
@@ -89,6 +94,12 @@ bool Reservations::is_free(const Reservation& reservation, const Origin::Job* jo
   return !reservation.is_shared() && reservation.amount.is_zero() && (!job || job->record.duties.empty());
 }
 
+void Reservations::count_rented(const Reservation& reservation, double sign) {
+  const auto& terms = reservation.agreement.terms;
+  if (!terms.rental.empty() && !is_rented_day(reservation.run))
+    rented_[terms.rental] += sign * static_cast<double>(terms.units);
+}
+
 const Reservation* Reservations::find(const RunKey& run) const {
   const auto found = all_.find(run);
   return found == all_.end() ? nullptr : &found->second;
@@ -110,6 +121,7 @@ std::vector<const Reservation*> Reservations::passed_on_by(const JobRecord& job)
 
 bool Reservations::is_given_up(const Reservation& reservation) const {
   if (reservation.host.empty() || reservation.host == site_.self) return false;
+  if (is_rented_day(reservation.run)) return !site_.peers.is_connected(reservation.host);
   const auto* job = origin_.find(reservation.run.job);
   return !job || job->record.epoch != reservation.run.epoch || host_of(job->record.state) == nullptr;
 }

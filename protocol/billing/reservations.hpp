@@ -39,8 +39,11 @@ class Reservations {
   bool is_given_up(const Reservation& reservation) const;
   // Those of shared lists, up to 4,096.
   std::vector<RunKey> given_up_at(const SiteName& host) const;
+  // The MicroUnits of all runs that were awarded to a rental.
+  double units_in(const std::string& rental) const { return rented_.contains(rental) ? rented_.at(rental) : 0; }
 
  private:
+  void count_rented(const Reservation& reservation, double sign);
   bool is_free(const Reservation& reservation, const Origin::Job* job) const;
 
   const Context& site_;
@@ -49,6 +52,7 @@ class Reservations {
   std::map<RunKey, Reservation> all_;
   std::set<RunKey> unconfirmed_;
   std::set<RunKey> given_up_;
+  std::map<std::string, double> rented_;
 };
 
 }  // namespace hansa::billing

@@ -21,6 +21,9 @@ enum class MoneyRule : std::uint8_t {
   credit_counts_live_runs,
   spared_run_is_charged_once,
   move_keeps_money,
+  offers_hold_their_nodes,
+  rented_nodes_are_closed,
+  restore_awaits_renters,
 };
 
 #ifdef HANSA_PLANTED_MONEY_FAULTS

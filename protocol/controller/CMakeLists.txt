@@ -11,6 +11,8 @@ hansa_library(hansa_controller
     placement/deadlines.cpp placement/eligibility.cpp placement/eligibility_needs.cpp
     placement/home_offers.cpp placement/market_facts.cpp placement/model_speeds.cpp placement/own_load.cpp
     placement/placer.cpp placement/promise_tracker.cpp placement/quotes.cpp placement/transfer_speeds.cpp
+    controller_leave.cpp hosting/rental_planner.cpp hosting/rental_service.cpp placement/placer_rentals.cpp
+    placement/rental_choice.cpp
     policy/guest_use.cpp policy/pool_access.cpp policy/site_policy.cpp policy/user_quotas.cpp policy/user_use.cpp
     shares/fair_shares.cpp shares/journal_shares.cpp shares/share_records.cpp shares/usage_meter.cpp
     trust/peer_directory.cpp trust/site_checks.cpp trust/trust_service.cpp

@@ -18,7 +18,7 @@ WallTime time_fact(const StoredState& stored, const std::string& name) {
 }
 
 ControllerParts with_maintenance(ControllerParts parts) {
-  parts.planner = std::make_unique<MaintenancePlanner>(std::move(parts.planner));
+  parts.planner = std::make_unique<MaintenancePlanner>(std::make_unique<RentalPlanner>(std::move(parts.planner)));
   return parts;
 }
 
@@ -293,6 +293,9 @@ std::optional<Instant> Controller::deadline() const {
   if (condition_.ready) sooner(restored_.deadline());
   if (condition_.ready) sooner(billing_->sync.deadline());
   sooner(billing_->funding.deadline());
+  sooner(rentals_.deadline());
+  sooner(placement_.placer.rentals().deadline());
+  if (!leaving_.empty()) sooner(leaving_.front().until);
   sooner(site_actions_.deadline());
   sooner(placement_.market.deadline());
   sooner(promises_.deadline());
@@ -305,17 +308,21 @@ std::optional<Instant> Controller::deadline() const {
 // Lets what one machine decided reach the others, until nothing changes any more.
 void Controller::settle(Now now, Effects& out, bool is_gossip) {
   constexpr int rounds_max = 16;
+  leave_once_settled(now, out);
   trust_.peers.follow_admissions(now, out);
   follow_maintenance(now);
   if (marks_.is_in_doubt()) await_marks(now, out);
   for (int round = 0; round < rounds_max; ++round) {
     hear_membership(now, out);
+    if (!marks_.is_in_doubt()) rentals_.follow(now, out);
+    for (const auto& id : placement_.placer.rentals().take_due(now)) origin_.look_again(id);
     const auto changes = host_.take_changed();
     for (const auto& change : changes) billing_->metering.follow(now, change.run, planner_.pools(), out);
     wake_funded_jobs(now, out);
     origin_.check_changed(now);
     const auto jobs = origin_.take_changed();
     if (round > 0 && changes.empty() && jobs.empty()) break;
+    if (!changes.empty()) rentals_.runs_changed(now);
     if (!changes.empty()) publisher_.repeat_soon();
     if (!changes.empty() || !is_gossip) publisher_.after_event();  // gossip by itself changes no queue
     queue_.follow(now, changes);

@@ -40,6 +40,7 @@
 #include "protocol/controller/hosting/bid_responder.hpp"
 #include "protocol/controller/hosting/maintenance_planner.hpp"
 #include "protocol/controller/hosting/reclaimer.hpp"
+#include "protocol/controller/hosting/rental_service.hpp"
 #include "protocol/controller/hosting/run_queue.hpp"
 #include "protocol/controller/options.hpp"
 #include "protocol/controller/placement/placement.hpp"
@@ -173,6 +174,9 @@ class Controller final {
   UserQuotas quotas_;
   RunQueue queue_;
   Reclaimer reclaimer_{*parts_.planner, host_, policy_};
+  RentalService rentals_{parts_.abilities, condition_, static_cast<RentalPlanner&>(planner_.inner()),
+                         queue_,           reclaimer_, host_,
+                         *billing_};
   BidResponder bids_;
   Placement placement_;
 
@@ -280,6 +284,15 @@ class Controller final {
   void ask(Now now, Ticket ticket, const Caller& caller, const GetShares& call, Effects& out);
 
   TrustService::Site for_trust();
+
+  struct Leaving {
+    Ticket ticket;
+    LeaveFederation call;
+    Instant until;
+  };
+  std::vector<Leaving> leaving_;
+  void begin_to_leave(Now now, Ticket ticket, const Caller& caller, const LeaveFederation& call, Effects& out);
+  void leave_once_settled(Now now, Effects& out);
 
   std::unique_ptr<Billing> make_billing();
   void take_award(Now now, const SiteName& from, AwardTask task, Effects& out);

@@ -28,6 +28,7 @@ std::unique_ptr<Billing> Controller::make_billing() {
     return peers;
   };
   site.peers.holders = [this] { return copier_.holders(); };
+  site.take_job_number = [this](Effects& out) { return origin_.take_number(out); };
   return std::make_unique<Billing>(std::move(site), origin_, host_);
 }
 
@@ -41,6 +42,7 @@ void Controller::on(Now now, const SiteName& from, const AskCharges& m, Effects&
   const auto* member = membership_.find(from);
   const bool names_new_store = member && member->record->value.store == m.restored && stores_.of(from) != m.restored;
   if (names_new_store && stores_.said(from, m.restored, out)) store_believed(now, from, m.restored, out);
+  if (m.leaves) billing::close_last_bills(now, *billing_, from, out);
   billing_->sync.step(now, from, m, out);
 }
 void Controller::on(Now now, const SiteName& from, const ChargesAck& m, Effects& out) {

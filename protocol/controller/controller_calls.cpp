@@ -8,6 +8,8 @@
 #include "protocol/controller/api/guest_runs.hpp"
 #include "protocol/controller/controller.hpp"
 #include "protocol/controller/reply.hpp"
+#include "protocol/rentals/rental_views.hpp"
+#include "protocol/rentals/rented_runs.hpp"
 
 namespace hansa {
 
@@ -80,6 +82,8 @@ void Controller::ask(Now now, Ticket ticket, const Caller& caller, const QuoteJo
   placement_.eligibility.settle_memory(request);
   if (auto paid = billing::choose_budget(now, *billing_, caller, request); !paid)
     return reply(out, ticket, paid.error());
+  if (auto fits = billing::check_named_rental(now, *billing_, *request); !fits) return reply(out, ticket, fits.error());
+  request = sent_to_rental(request, placement_.placer.rentals().choose(now, {}, request).rental);
   if (caller.family_only) request.edit().home.edit().budget.clear();  // another site is not told what is left
   placement_.quotes.ask(now, ticket, request, out);
 }
@@ -95,6 +99,11 @@ void Controller::ask(Now now, Ticket ticket, const Caller& caller, const GetShar
 void Controller::ask(Now now, Ticket ticket, const Caller& caller, const TrustCall& call, Effects& out) {
   if (auto error = trust_.service.refuse(caller, call)) return reply(out, ticket, std::move(*error));
   if (const auto* check = std::get_if<CheckSite>(&call)) return trust_.checks.begin(now, ticket, *check, out);
+  if (const auto* leave = std::get_if<LeaveFederation>(&call); leave && trust_.admissions->in_federation()) {
+    return when_sure(now, out, [this, ticket, caller, wish = *leave](Now then, Effects& effects) {
+      begin_to_leave(then, ticket, caller, wish, effects);
+    });
+  }
   auto answer = trust_.service.call(now, call, out);
   trust_.peers.follow_admissions(now, out);
   reply(out, ticket, std::move(answer));

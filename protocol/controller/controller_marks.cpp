@@ -25,6 +25,7 @@ void Controller::await_marks(Now now, Effects& out) {
   }
   marks_.await(now, peers);
   if (marks_.is_in_doubt()) return;
+  rentals_.follow(now, out);
   for (const auto& event : std::exchange(postponed_, {})) event(now, out);
 }
 

@@ -11,6 +11,7 @@
 #include "messages/access.hpp"
 #include "messages/images.hpp"
 #include "protocol/market/usual_memory.hpp"
+#include "protocol/rentals/rented_runs.hpp"
 
 namespace hansa {
 namespace {
@@ -74,6 +75,7 @@ std::optional<Reason> why_not(const JobRequest& request, const SiteFacts& facts)
   const auto& wishes = request.wishes;
   if (contains(wishes.excluded, facts.site)) return ReasonCode::excluded;
   if (!wishes.sites.empty() && !contains(wishes.sites, facts.site)) return ReasonCode::not_named;
+  if (!wishes.rental.empty() && !is_rental_at(wishes.rental, facts.site)) return ReasonCode::not_named;
   if (!wishes.region.empty() && !within_region(facts.region, wishes.region)) {
     if (facts.region.empty()) return Reason(ReasonCode::without_region, {{"wanted", wishes.region}});
     return Reason(ReasonCode::outside_region, {{"region", facts.region}, {"wanted", wishes.region}});

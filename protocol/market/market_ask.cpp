@@ -185,16 +185,17 @@ Call& Market::open_call(Now now, Call call, Survey survey, Effects& out) {
   for (const auto& candidate : survey.candidates) {
     call.asked.push_back(ask(candidate, call.quote ? 0 : count));
     const auto defer_max = to_spare - candidate.option.transfer - candidate.option.expected_delay;
-    out.send.push_back({candidate.option.site, CallForBids{.call = call.id,
-                                                           .request = request,
-                                                           .count = count,
-                                                           .answer_by = patience - candidate.option.rtt,
-                                                           .hold = !call.quote,
-                                                           .load_percent = load_percent,
-                                                           .each_pool = candidate.pools > 1,
-                                                           .each_task = call.compares_all && count > 1,
-                                                           .defer_max = std::max(Duration{0}, defer_max),
-                                                           .share = share}});
+    out.send.push_back({candidate.option.site,
+                        CallForBids{.call = call.id,
+                                    .request = request,
+                                    .count = count,
+                                    .answer_by = patience - candidate.option.rtt,
+                                    .hold = !call.quote,
+                                    .load_percent = load_percent,
+                                    .each_pool = candidate.pools > 1,
+                                    .each_task = (call.compares_all || !request->wishes.rental.empty()) && count > 1,
+                                    .defer_max = std::max(Duration{0}, defer_max),
+                                    .share = share}});
   }
   call.not_asked = std::move(survey.not_asked);
   call.left_out = survey.left_out;

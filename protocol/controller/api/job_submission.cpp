@@ -8,6 +8,7 @@
 #include "protocol/controller/api/confinement.hpp"
 #include "protocol/controller/api/job_lookup.hpp"
 #include "protocol/controller/placement/deadlines.hpp"
+#include "protocol/rentals/rental_views.hpp"
 
 namespace hansa {
 
@@ -55,6 +56,10 @@ ApiReply JobSubmission::take_in(Now now, const Caller& caller, const SubmitJobs&
     auto marked = submission.request;
     mark_new_job(caller, marked);
     if (auto paid = billing::choose_budget(now, billing_, caller, marked); !paid) return paid.error();
+    if (marked->home->rental.empty()) continue;
+    if (!submission.names_time_limit) marked.edit().resources.time_limit = eligibility_.usual_time_limit(request);
+    if (auto fits = billing::check_named_rental(now, billing_, *eligibility_.narrowed(marked, submission.needs)); !fits)
+      return fits.error();
   }
   if (auto error = journal_.refuse(caller, call)) return std::move(*error);
   if (is_new || !options_.reruns_pass_limits || is_platform_user(caller.user)) {

@@ -45,6 +45,7 @@ void BidResponder::step(Now now, const SiteName& from, const CallForBids& call, 
   if (!closed) closed = why_no_bid(from, m);
   if (closed) return decline(*closed, code_of(*closed));
   if (const auto why = why_not_mounted(*m.request, abilities_)) return decline(DeclineReason::policy, *why);
+  if (const auto why = billing_.against_renter(now, from, *m.request)) return decline(DeclineReason::never_fits, *why);
   const auto terms = policy_.terms_for(now, from, *m.request);
   policy_.note_terms(from, *m.request, terms, out);
   if (!terms.accepted) return decline(DeclineReason::policy, policy_text(terms.rule, terms.why));
@@ -145,7 +146,7 @@ bool BidResponder::can_hold_lease(const JobRequest& request) const {
 // With terms the run gets a charge that both sites keep, which also carries its energy.
 static Bid bid_of(const PoolOffer& offer, const JobRequest& request, std::vector<BidId> ids) {
   const bool has_terms = offer.terms.involves_money() || offer.terms.loan.exists() || offer.energy_per_hour.kwh > 0 ||
-                         request.wishes.tells_pools_apart();
+                         request.wishes.tells_pools_apart() || !offer.terms.rental.empty();
   return {.bids = std::move(ids),
           .earliest_start = offer.starts_in,
           .pool = offer.pool->name,
@@ -201,7 +202,8 @@ std::optional<Estimate> BidResponder::hold(const PoolOffers& offers, const CallF
     }
     if (!first) first = held;
     ids.push_back(id);
-    policy_.offered(id, offers.origin, *held, policy_.lending_for(*m.request, held->pool).has_value());
+    if (m.request->wishes.rental.empty())
+      policy_.offered(id, offers.origin, *held, policy_.lending_for(*m.request, held->pool).has_value());
   }
   return first;
 }
@@ -212,7 +214,8 @@ std::vector<BidId> BidResponder::queue(const PoolOffers& offers, const CallForBi
   std::vector<BidId> ids;
   while (ids.size() < count && (ids.empty() || takes_more(offers, estimate.pool))) {
     ids.push_back(bidder_.mint(ids_, offers.origin, m.request, offers.now.instant + options_.bid_valid));
-    policy_.offered(ids.back(), offers.origin, estimate, policy_.lending_for(*m.request, estimate.pool).has_value());
+    if (m.request->wishes.rental.empty())
+      policy_.offered(ids.back(), offers.origin, estimate, policy_.lending_for(*m.request, estimate.pool).has_value());
   }
   return ids;
 }

@@ -19,7 +19,8 @@ void return_stuck_guests(Now now, const SiteName& self, const std::string& probl
     const auto state = run.record.state;
     const bool unstarted = state == RunState::accepted || state == RunState::confirmed;
     if (!unstarted || run.record.origin == self) continue;
-    if (problem.empty() && planner.estimate(*run.record.request, now.instant)) continue;
+    const auto& request = *run.record.request;
+    if (problem.empty() && (!request.wishes.rental.empty() || planner.estimate(request, now.instant))) continue;
     stuck.push_back(key);
   }
   const auto why = problem.empty() ? Reason(ReasonCode::no_pool_fits) : said(problem);

@@ -35,6 +35,7 @@ class MaintenancePlanner final : public Planner {
 
   // Another window, or none. Every run that waits must be put again after this.
   void set_window(std::optional<MaintenanceWindow> window);
+  Planner& inner() { return *planner_; }
 
   void follow_shares(const ShareOrder& shares) override { planner_->follow_shares(shares); }
   void put(const QueueEntry& entry) override;

@@ -6,6 +6,7 @@
 
 #include "protocol/billing/carbon.hpp"
 #include "protocol/billing/pricing.hpp"
+#include "protocol/rentals/rented_runs.hpp"
 
 namespace hansa {
 namespace {
@@ -35,7 +36,8 @@ PoolNames PoolOffers::fitting(const PoolNames& only) const {
 
 std::optional<Estimate> PoolOffers::or_by_reclaiming(std::optional<Estimate> waiting, Planner& planner,
                                                      const PoolNames& only) const {
-  if (!policy.lending().has_begun || !waiting || waiting->start <= now.instant) return waiting;
+  if (!policy.lending().has_begun || !waiting || waiting->start <= now.instant || !request.wishes.rental.empty())
+    return waiting;
   for (const auto& pool : fitting(only)) {
     const auto tenure = policy.tenure_of(origin, request, policy.lending_for(request, pool).has_value());
     const auto start = planner.loans().start_by_reclaiming(request, tenure, pool, waiting->start, now.instant);
@@ -53,6 +55,8 @@ PoolOffer PoolOffers::at(const Estimate& estimate) const {
                                     : policy.guest_price(now, origin, request, pool, starts_in);
   auto terms = billing::terms_in(pool, shape, request.resources, {amount_of(price), site.currency});
   if (const auto lent = policy.lending_for(request, pool.name)) terms.loan = lent->loan;
+  terms.rental = request.wishes.rental;
+  if (!terms.rental.empty()) terms.loan = loan_in_rental(request);
   return {.pool = &pool,
           .starts_in = starts_in,
           .tflops = static_cast<double>(shape.units(pool)) * pool.tflops_per_unit,

@@ -20,8 +20,10 @@ bool holds_loan(const Host::Run& run) {
   return run.record.agreement->terms.loan.exists() && run.record.state <= RunState::started && !run.collecting;
 }
 
-const std::string& lending_pool(const Host::Run& run) {
-  return run.record.agreement->terms.pool;
+// None on rented nodes, which their owner can't take back.
+std::string lending_pool(const Host::Run& run) {
+  const auto& terms = run.record.agreement->terms;
+  return terms.rental.empty() ? terms.pool : "";
 }
 
 }  // namespace
@@ -52,7 +54,7 @@ void Reclaimer::follow(Now now, const RunKey& key, Effects& out) {
     return planner_.loans().end_loan(key);
   }
   const auto& tenant = tenants_[key];
-  if (Host::is_lent(*run)) {
+  if (Host::is_lent(*run) && !lending_pool(*run).empty()) {
     planner_.loans().put_loan(key, loan_of(now, *run, tenant));
   } else if (const auto& pool = lending_pool(*run); policy_.lending().paused.contains(pool)) {
     host_.give_back(now, key, ReturnReason::drained, {ReasonCode::lending_paused, {{"pool", pool}}}, out);

@@ -29,6 +29,7 @@ bool failed_at_last_host(const JobRecord& record) {
 void Placer::job_changed(Now now, const JobId& id, const Origin::Job* job, Effects& out) {
   without_home_offer_.erase(id);
   could_come_home_.erase(id);
+  rentals_.follow(id, job ? &job->record : nullptr);
   deadlines_.follow(now, id, job, out);
   if (follow_folder(now, id, out)) return;
   if (job && job->record.request->home->mounts_files()) market_.remove_if_changed(id, *job->record.request);
@@ -51,7 +52,7 @@ void Placer::job_changed(Now now, const JobId& id, const Origin::Job* job, Effec
 void Placer::delegated_changed(Now now, const Origin::Job& job, const Delegated& delegated, Effects& out) {
   const auto& id = job.record.id;
   const auto* run = delegated.host == options_.site ? host_.find({.job = id, .epoch = job.record.epoch}) : nullptr;
-  if (delegated.wish == Wish::move) return;
+  if (delegated.wish == Wish::move || waits_for_rental(now, job, delegated, out)) return;
   if (run && host_.is_queued(*run) && delegated.wish == Wish::none) {
     const auto request = job.record.request;
     const bool by_figure = request->wishes.ranks_by_figure();
@@ -88,6 +89,7 @@ void Placer::place(Now now, const JobId& id, Effects& out) {
   }
   drop_move(id, out);  // the bid is too old by now
   if (deadlines_.is_deferred(now, *origin_.find(id)) || !billing_.funding.may_ask(now, id)) return market_.remove(id);
+  if (place_in_rental(now, origin_.find(id)->record)) return;
   const auto request = origin_.find(id)->record.request;
   auto offers = home_.is_passed_over(now, id) ? std::vector<HomeOffer>() : home_.offers(now, *request);
   if (offers.empty() && !eligibility_.why_not_here(*request)) without_home_offer_.insert(id);

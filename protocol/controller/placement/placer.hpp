@@ -14,6 +14,7 @@
 #include "protocol/controller/placement/home_offers.hpp"
 #include "protocol/controller/placement/own_load.hpp"
 #include "protocol/controller/placement/promise_tracker.hpp"
+#include "protocol/controller/placement/rental_choice.hpp"
 #include "protocol/effects.hpp"
 #include "protocol/handoff/host.hpp"
 #include "protocol/handoff/origin.hpp"
@@ -56,6 +57,9 @@ class Placer {
   // A host refused the run or gave it back: it is asked for this job again only after a while.
   void not_kept(Now now, const SiteName& host, const RunKey& run);
 
+  RentalChoice& rentals() { return rentals_; }
+  const RentalChoice& rentals() const { return rentals_; }
+
   // Bids of others that are held while a waiting job is taken back.
   std::size_t moves_held() const { return moves_.size(); }
 
@@ -69,6 +73,8 @@ class Placer {
 
   void delegated_changed(Now now, const Origin::Job& job, const Delegated& delegated, Effects& out);
   void place(Now now, const JobId& id, Effects& out);
+  bool place_in_rental(Now now, const JobRecord& job);
+  bool waits_for_rental(Now now, const Origin::Job& job, const Delegated& delegated, Effects& out);
   void go_home(Now now, const JobId& id, const HomeOffer& offer, Effects& out);
   void award(Now now, const JobId& id, const AwardTarget& target, const HomeOffer& promise, Effects& out);
   void carry_out(Now now, const Verdict& verdict, Effects& out);
@@ -92,6 +98,7 @@ class Placer {
   Origin& origin_;
   Host& host_;
   Billing& billing_;
+  RentalChoice rentals_{membership_, eligibility_, billing_};
   std::map<JobId, std::pair<Verdict, Instant>> postponed_;  // awards that wait for a folder, and until when they hold
   std::set<JobId> without_home_offer_;                      // though they fit here
   std::set<JobId> could_come_home_;                         // they wait elsewhere

@@ -4,6 +4,7 @@
 namespace hansa {
 
 std::optional<LendTerms> SitePolicy::lending_for(const JobRequest& request, const std::string& pool) const {
+  if (!request.wishes.rental.empty()) return std::nullopt;
   return request.reclaimable.holds() ? rules().lending_in(pool, request.reclaimable) : std::nullopt;
 }
 

@@ -99,6 +99,7 @@ GuestRuling SitePolicy::ruling_on(Now now, const SiteName& origin, const JobRequ
 
 double SitePolicy::guest_price(Now now, const SiteName& origin, const JobRequest& request, const Pool& pool,
                                Duration starts_in) const {
+  if (!request.wishes.rental.empty()) return 0;
   return policy_ ? ruling_on(now, origin, request, pool, 0, starts_in).price_per_unit_hour : pool.price_per_unit_hour;
 }
 
@@ -159,6 +160,7 @@ std::uint64_t SitePolicy::units_in(const std::string& pool_name, const Shape& sh
 }
 
 PoolNames SitePolicy::pools_of(Now now, const Host::Run& run) {
+  if (const auto& terms = run.record.agreement->terms; !terms.rental.empty()) return {terms.pool};
   const auto& key = run.record.key;
   if (const auto& request = *run.record.request; run.record.origin == self_ || !policy_) {
     auto named = run.record.origin == self_ ? home_pools(planner_.pools(), request.resources) : PoolNames();
@@ -185,7 +187,7 @@ PoolNames SitePolicy::pools_of(Now now, const Host::Run& run) {
 }
 
 void SitePolicy::count(const Host::Run& run) {
-  if (!policy_ || run.record.origin == self_) return;
+  if (!policy_ || run.record.origin == self_ || !run.record.request->wishes.rental.empty()) return;
   const auto& allocation = *run.record.allocation;
   if (allocation.pool.empty()) return;
   const Shape shape{static_cast<std::uint32_t>(allocation.nodes.size()), allocation.per_node};

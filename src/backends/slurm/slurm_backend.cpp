@@ -173,6 +173,7 @@ static Result<std::unique_ptr<Backend>> make_slurm_backend(const BackendSettings
   resolved.pools = pools.pools;
   auto abilities = abilities_of(pools, settings.disk, problem);
   abilities.spares_runs = settings.signatures != nullptr;
+  abilities.reserves_for = account->switch_user ? "root," + account->name : account->name;
   abilities.bounds_guests = settings.own.of<SandboxSettings>().enabled;
   const auto configuration = nodes.ok() ? run_now(commands.configuration()).out : "";
   if (nodes.ok()) own.propagated = propagated_limits(configuration);

@@ -296,7 +296,9 @@ Command SlurmCommands::submit(const StartRun& run, const SlurmPool& pool, const 
   if (for_person && passed.account) words.push_back("--account=" + *passed.account);
   if (for_person && passed.qos) words.push_back("--qos=" + *passed.qos);
   for (auto& word : policy(run.origin, for_person)) words.push_back(std::move(word));
-  if (run.loan.exists()) {
+  if (const auto& rental = run.request->wishes.rental; !rental.empty()) {
+    words.push_back("--reservation=" + rental);
+  } else if (run.loan.exists()) {
     for (auto& word : slurm::lend_options(settings_.lend_arguments, pool.pool)) words.push_back(std::move(word));
   }
   auto made = command(std::move(words));

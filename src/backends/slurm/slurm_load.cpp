@@ -82,6 +82,7 @@ class Builder {
     for (const auto& [pool, nodes] : by_pool(reservation.nodes)) {
       auto use = whole(foreign_key(Taker::reservation, pool, number), pool, nodes);
       use.end = clock_.instant_of(reservation.end_s);
+      use.reservation = reservation.name;
       if (reservation.cpus > 0 && reservation.cpus < cores_of(reservation.nodes)) {
         use.allocation.per_node = {.cores = std::min(cores, use.allocation.per_node.cores)};
         for (auto& node : use.allocation.nodes) node.accelerators.clear();
@@ -166,6 +167,7 @@ class Builder {
                     Instant until = end_of_time) {
     report.uses.push_back(whole(foreign_key(Taker::closed_node, pool, number), pool, {number}));
     report.uses.back().end = until;
+    report.uses.back().is_down = reason != "Reservation";
     return reason;
   }
 

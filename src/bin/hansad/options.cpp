@@ -51,6 +51,7 @@ ControllerOptions controller_options(const SiteConfig& config, const SiteKeys& k
   options.backend = config.backend.kind;
   options.labels = config.labels;
   options.labels.emplace_back(charges_label);
+  options.labels.emplace_back(rentals_label);
   if (!config.billing.currency.empty()) options.labels.push_back(std::string(currency_label) + config.billing.currency);
   if (!config.title.empty()) options.labels.push_back(std::string(title_label) + config.title);
   for (const auto& dataset : config.datasets) options.datasets.push_back(dataset.name);

@@ -103,6 +103,7 @@ void BatchPlanner::replace_pools(const std::vector<Pool>& offered, Instant now) 
   const auto former = std::exchange(timetable_, EasyPlanner(offered));
   timetable_.take_loans_of(former);
   if (shares_ != nullptr) timetable_.follow_shares(*shares_);
+  timetable_.close_nodes(closed_);
   foreign_.clear();
   for (auto& [run, handed] : handed_) {
     if (handed.stand == Stand::in_line) {
@@ -260,7 +261,7 @@ void BatchPlanner::hand_ahead(Instant now, std::vector<StartDecision>& out) {
     const auto run = *next;
     const auto& entry = waiting_.at(run);
     const auto estimate = timetable_.estimate(*entry.request, now, entry.pools);
-    if (!estimate || estimate->start >= end_of_time) {
+    if (!estimate || estimate->start >= end_of_time || timetable_.has_closed_nodes(estimate->pool)) {
       hopeless.insert(run);
       continue;
     }

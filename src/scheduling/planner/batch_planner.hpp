@@ -51,6 +51,7 @@ class BatchPlanner final : public Planner {
   void release(const BidId& bid) override { timetable_.release(bid); }
   void hold_becomes(const BidId& bid, const QueueEntry& entry, Instant now, Instant until) override;
   void learn(const LoadReported& load, Instant now) override;
+  void close_nodes(const std::vector<ClosedNodes>& closed) override { timetable_.close_nodes(closed_ = closed); }
   void learn_run_time(const JobRequest& request, Duration elapsed) override;
   std::vector<StartDecision> starts(Instant now) override;
   std::optional<Estimate> estimate(const JobRequest& request, Instant now, const PoolNames& only = {},
@@ -109,6 +110,7 @@ class BatchPlanner final : public Planner {
   std::set<std::string> brief_kinds_;
   std::vector<LoadReported::Outlook> outlooks_;
   std::vector<LoadReported::Reserved> reserved_later_;
+  std::vector<ClosedNodes> closed_;
 };
 
 }  // namespace hansa

@@ -59,8 +59,15 @@ std::vector<Borrower> EasyPlanner::borrowers_for(std::size_t pool, Tenure tenure
   return found;
 }
 
-std::vector<bool> EasyPlanner::nodes_open_to(const GroupKey&, const Choice& choice, Instant) const {
-  return std::vector<bool>(ledgers_[choice.pool].node_count(), true);
+std::vector<bool> EasyPlanner::nodes_open_to(const GroupKey& key, const Choice& choice, Instant now) const {
+  std::vector<bool> open(ledgers_[choice.pool].node_count(), true);
+  if (closed_.empty()) return open;
+  auto latest = now;
+  for (const auto& [run, loan] : lending_.loans)
+    latest = std::max(latest, std::max(now, loan.reclaimable_at) + loan.notice);
+  for (const auto& [node, until] : closed_before(choice.pool, end_after(latest + claim_checked_every, key.limit)))
+    open[node] = false;
+  return open;
 }
 
 // A run that is free to start is kept waiting by a reservation, and passes only that of a lent run. The nodes that a
@@ -241,7 +248,8 @@ bool EasyPlanner::start_on_claimed_nodes(const RunKey& run, const Allocation& cl
   const auto pool = claims_.at(run).under.pool;
   std::vector<NodeResources> within(ledgers_[pool].node_count());
   for (const auto& share : claimed.nodes) within[share.node] = claimed.per_node;
-  auto allocation = ledgers_[pool].place({static_cast<std::uint32_t>(claimed.nodes.size()), claimed.per_node}, &within);
+  auto allocation = place_on_open(pool, {static_cast<std::uint32_t>(claimed.nodes.size()), claimed.per_node},
+                                  end_after(now, line_.find(run)->group->key->limit), &within);
   if (allocation) start_claimant(run, {pool, std::move(*allocation)}, now, out);
   return allocation.has_value();
 }

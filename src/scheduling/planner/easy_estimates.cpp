@@ -33,7 +33,8 @@ std::uint64_t units_of(const Pool& pool, const Shape& shape) {
 const Timetable& EasyPlanner::timetable(Instant now) {
   constexpr auto credit = std::chrono::milliseconds(20);
   if (!timetable_ || (timetable_stale_ && timetables_paid_at_ <= now + credit)) {
-    timetable_.emplace(ledgers_, line_, options_, now);
+    const auto with_closed = closed_.empty() ? std::vector<PoolLedger>() : ledgers_until(now);
+    timetable_.emplace(closed_.empty() ? ledgers_ : with_closed, line_, options_, now);
     const auto cost = static_cast<std::int64_t>(timetable_->steps() * 1'000'000 / options_.timetable_steps_per_second);
     timetables_paid_at_ = std::max(timetables_paid_at_, now) + Duration{cost};
     timetable_stale_ = false;
@@ -82,7 +83,8 @@ Estimate EasyPlanner::estimate_later(const GroupKey& key, Duration expected_run,
   const auto& table = timetable(now);
   Estimate best{.start = Instant::max()};
   for (const auto& choice : key.choices) {
-    const auto start = std::max(now + options_.soonest, table.start_behind(order, choice, expected_run, line_));
+    const auto start = start_on_open(
+        choice, key.limit, std::max(now + options_.soonest, table.start_behind(order, choice, expected_run, line_)));
     if (start < best.start || best.pool.empty()) best = {start, pool_facts_[choice.pool].name, choice.shape, order};
   }
   return best;
@@ -95,17 +97,24 @@ std::optional<Instant> EasyPlanner::expected_start(const RunKey& run, Instant no
   if (const auto claim = claims_.find(run); claim != claims_.end())
     return std::max(now + options_.soonest, claim->second.start);
   if (waiting->has_hold) return now;
-  return corrected(timetable(now).start_of({run, *waiting}, line_), now);
+  const auto start = corrected(timetable(now).start_of({run, *waiting}, line_), now);
+  if (closed_.empty()) return start;
+  auto first = end_of_time;
+  for (const auto& choice : waiting->group->key->choices)
+    first = std::min(first, start_on_open(choice, waiting->group->key->limit, start));
+  return first;
 }
 
 std::optional<Instant> EasyPlanner::wait_of(std::size_t pool, const Shape& shape, Instant now) {
   const Choice choice{static_cast<std::uint32_t>(pool), shape, units_of(pool_facts_[pool], shape)};
   if (!pool_facts_[pool].per_node.covers(shape.per_node) || shape.nodes > pool_facts_[pool].nodes) return std::nullopt;
   // A digest is made twice a second, so nodes are chosen only where a reservation may be in the way.
-  if (ledgers_[pool].has_room(shape) && (!states_[pool].has_head || place(choice, now + options_.typical_limit)))
+  if (ledgers_[pool].has_room(shape) &&
+      ((!states_[pool].has_head && closed_.empty()) || place(choice, now + options_.typical_limit)))
     return now;
   const auto& ends = ledgers_[pool].by_end();
-  const bool waits_for_all = line_.size() == 0 && choice.units == pool_facts_[pool].units() && !ends.empty();
+  const bool waits_for_all =
+      closed_.empty() && line_.size() == 0 && choice.units == pool_facts_[pool].units() && !ends.empty();
   const auto start =
       waits_for_all ? ends.rbegin()->first : timetable(now).start_behind(now, choice, options_.typical_limit, line_);
   return std::max({now + options_.soonest, start, ledgers_[pool].quota_allows_from(shape)});
@@ -113,10 +122,12 @@ std::optional<Instant> EasyPlanner::wait_of(std::size_t pool, const Shape& shape
 
 PoolDigest EasyPlanner::digest_of(std::size_t pool, Instant now) {
   const auto& facts = pool_facts_[pool];
-  const auto largest = ledgers_[pool].largest_free();
+  const auto with_closed = has_closed_nodes(facts.name) ? std::optional(ledger_until(pool, now)) : std::nullopt;
+  const auto& ledger = with_closed ? *with_closed : ledgers_[pool];
+  const auto largest = ledger.largest_free();
   PoolDigest digest{.pool = facts.name,
-                    .units_free = ledgers_[pool].units_free(),
-                    .largest_nodes = ledgers_[pool].nodes_wholly_free(),
+                    .units_free = ledger.units_free(),
+                    .largest_nodes = ledger.nodes_wholly_free(),
                     .largest_units_on_node = facts.has_accelerators() ? largest.accelerators : largest.cores,
                     .queued_unit_seconds = line_.queued_unit_seconds(pool)};
   const auto wait = [&](std::uint64_t units) {

@@ -15,7 +15,8 @@ void EasyPlanner::grow(StartDecision& decision, Instant now) {
   auto fits = static_cast<std::uint32_t>(decision.allocation.nodes.size());
   auto most = std::min(nodes_wanted(request), ledger.pool().nodes);
   for (auto nodes = most; fits < most; nodes = fits + (most - fits + 1) / 2) {
-    if (auto allocation = ledger.place(shape_over(nodes, ledger.pool(), request))) {
+    if (auto allocation =
+            place_on_open(under.pool, shape_over(nodes, ledger.pool(), request), end_after(now, request.time_limit))) {
       decision.allocation = std::move(*allocation);
       fits = nodes;
     } else {

@@ -69,6 +69,7 @@ void EasyPlanner::hold_becomes(const BidId& bid, const QueueEntry& entry, Instan
 }
 
 void EasyPlanner::expire(Instant now) {
+  follow_closings(now);
   while (!holds_by_end_.empty() && holds_by_end_.begin()->first <= now) release(holds_by_end_.begin()->second);
   for (std::size_t pool = 0; pool < ledgers_.size(); ++pool) {
     if (!ledgers_[pool].extend_overdue(now)) continue;
@@ -79,7 +80,7 @@ void EasyPlanner::expire(Instant now) {
 
 std::optional<Instant> EasyPlanner::deadline() const {
   auto first = holds_by_end_.empty() ? end_of_time : holds_by_end_.begin()->first;
-  first = std::min(first, next_claim_check());
+  first = std::min({first, next_claim_check(), next_closing_change()});
   if (line_.size() > 0) {
     for (const auto& ledger : ledgers_) first = std::min(first, ledger.next_counted_on());
   }

@@ -161,7 +161,9 @@ void EasyPlanner::reserve_behind_head(const Group& group) {
   const bool is_protected = rank_of(group.ready.begin()->place().order, terms.since) > Rank::within_share;
   for (const auto& choice : group.key->choices) {
     auto& state = states_[choice.pool];
-    if (!is_large(choice, pool_facts_) || !state.open || state.followers.size() >= followers_max) continue;
+    if (!is_large(choice, pool_facts_) || !state.open || !state.has_head ||
+        waits_for_closed(choice, group.key->limit) || state.followers.size() >= followers_max)
+      continue;
     return state.followers.add(ledgers_[choice.pool], state.known->reservation, {state.known->shape, state.head_run},
                                {choice.shape, terms.expected_run}, is_protected ? Instant::min() : terms.latest);
   }

@@ -156,7 +156,7 @@ void EasyPlanner::start_held_runs(Instant now, std::vector<StartDecision>& out) 
     const bool sound = ledgers_[under.pool].is_sound(under.id);
     const auto allocation = ledgers_[under.pool].commitment(under.id).allocation;
     drop_hold(hold);
-    if (!sound) continue;
+    if (!sound || reaches_closed(under.pool, allocation, end_after(now, limit))) continue;
     leave_line(run, {under.pool, ledgers_[under.pool].take_free(allocation, end_after(now, limit), run.job)}, now);
     out.push_back({run, allocation});
   }
@@ -221,8 +221,8 @@ void EasyPlanner::reserve_for(const Group& group) {
   PoolState* best = nullptr;
   for (const auto& choice : group.key->choices) {
     auto& state = states_[choice.pool];
-    if (!state.open || state.has_head) continue;
-    const auto& reservation = reservation_for(choice);
+    if (!state.open || state.has_head || waits_for_closed(choice, group.key->limit)) continue;
+    const auto& reservation = reservation_for(choice, group.key->limit);
     if (best == nullptr || reservation.start < best->known->reservation.start) best = &state;
   }
   if (best == nullptr) return reserve_behind_head(group);
@@ -231,11 +231,15 @@ void EasyPlanner::reserve_for(const Group& group) {
   best->head = group.ready.begin()->run->first;
 }
 
-const Reservation& EasyPlanner::reservation_for(const Choice& choice) {
+const Reservation& EasyPlanner::reservation_for(const Choice& choice, Duration limit) {
   auto& known = states_[choice.pool].known;
   const auto& ledger = ledgers_[choice.pool];
-  if (!known || known->shape != choice.shape || known->ledger_version != ledger.version()) {
-    known = KnownReservation{choice.shape, ledger.version(), reserve(ledger, choice.shape)};
+  if (has_closed_nodes(ledger.pool().name)) {
+    known = KnownReservation{choice.shape, ledger.version(), reserve_on_open(choice, limit, now_), closings_};
+    states_[choice.pool].promise.reset();  // the later it gets, the more closed nodes are within its time limit
+  } else if (!known || known->shape != choice.shape || known->ledger_version != ledger.version() ||
+             known->closings != closings_) {
+    known = KnownReservation{choice.shape, ledger.version(), reserve(ledger, choice.shape), closings_};
   }
   return known->reservation;
 }
@@ -259,10 +263,11 @@ std::optional<EasyPlanner::Option> EasyPlanner::place(const Choice& choice, Inst
   const auto& quota = ledgers_[choice.pool].quota();
   if (!in_time && quota.allows_from(reservation->quota_use + PoolUse::of(choice.shape)) > reservation->start)
     return std::nullopt;
-  auto allocation = ledgers_[choice.pool].place(choice.shape, in_time ? nullptr : &reservation->spare, expected_end);
+  auto allocation =
+      place_on_open(choice.pool, choice.shape, end, in_time ? nullptr : &reservation->spare, expected_end);
   if (const auto& followers = states_[choice.pool].followers; allocation && !in_time && followers.size() > 0) {
     const auto spare = followers.leave_of(reservation->spare, choice.shape.per_node, end);
-    allocation = ledgers_[choice.pool].place(choice.shape, &spare, expected_end);
+    allocation = place_on_open(choice.pool, choice.shape, end, &spare, expected_end);
   }
   if (!allocation) return std::nullopt;
   return Option{choice.pool, std::move(*allocation)};

@@ -51,6 +51,8 @@ class EasyPlanner final : public Planner, public LoanPlanner {
               Instant since) override;
   // Units that others than this site's runs take, until remove(). They do not count against the pool's limits.
   void occupy_for_others(const RunKey& key, const Allocation& allocation, Instant end);
+  void close_nodes(const std::vector<ClosedNodes>& closed) override;
+  bool has_closed_nodes(const std::string& pool) const;
   void set_limits(const std::string& pool_name, const std::vector<PoolLimit>& limits);
 
   std::optional<Estimate> hold(const BidId& bid, const Shared<JobRequest>& request, Instant now, Instant until,
@@ -128,6 +130,7 @@ class EasyPlanner final : public Planner, public LoanPlanner {
     Shape shape;
     std::uint64_t ledger_version = 0;
     Reservation reservation;
+    std::uint64_t closings = 0;
   };
   // What the head of a pool's line was told last.
   struct Promise {
@@ -178,7 +181,7 @@ class EasyPlanner final : public Planner, public LoanPlanner {
   bool pass(Instant now, std::vector<StartDecision>* out);
   bool start_front(const Group& group, Instant now, std::vector<StartDecision>& out);
   void reserve_for(const Group& group);
-  const Reservation& reservation_for(const Choice& choice);
+  const Reservation& reservation_for(const Choice& choice, Duration limit);
   void count_trial(const GroupKey& key);
   void refresh_reservations(Instant now);
   std::optional<Option> place(const Choice& choice, Instant end, std::optional<Instant> expected_end = {}) const;
@@ -236,6 +239,21 @@ class EasyPlanner final : public Planner, public LoanPlanner {
   void start_claimant(const RunKey& run, Option option, Instant now, std::vector<StartDecision>& out);
   Instant next_claim_check() const;
 
+  // Nodes that are closed for a time (easy_closed.cpp).
+  void closings_changed();
+  void follow_closings(Instant now);
+  Instant next_closing_change() const;
+  std::map<std::uint32_t, Instant> closed_before(std::size_t pool, Instant end) const;
+  bool reaches_closed(std::size_t pool, const Allocation& allocation, Instant end) const;
+  std::optional<Allocation> place_on_open(std::size_t pool, const Shape& shape, Instant end,
+                                          const std::vector<NodeResources>* within = nullptr,
+                                          std::optional<Instant> expected_end = {}) const;
+  PoolLedger ledger_until(std::size_t pool, Instant end) const;
+  std::vector<PoolLedger> ledgers_until(Instant end) const;
+  Reservation reserve_on_open(const Choice& choice, Duration limit, Instant not_before) const;
+  Instant start_on_open(const Choice& choice, Duration limit, Instant estimated) const;
+  bool waits_for_closed(const Choice& choice, Duration limit) const;
+
   // Ranges of nodes (easy_growth.cpp).
   void grow(StartDecision& decision, Instant now);
 
@@ -257,6 +275,9 @@ class EasyPlanner final : public Planner, public LoanPlanner {
   const ShareOrder* shares_ = nullptr;
   std::vector<PoolLedger> ledgers_;
   std::vector<PoolState> states_;
+  std::vector<ClosedNodes> closed_;
+  std::uint64_t closings_ = 0;  // counts their changes
+  Instant now_{};               // of the last call
   WaitingLine line_;
   std::unordered_map<RunKey, Under, RunHash> running_;  // looked up only, never walked
   std::map<RunKey, Shared<JobRequest>> growing_;        // of those that wait

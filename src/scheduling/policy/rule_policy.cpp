@@ -78,6 +78,15 @@ GuestRuling RulePolicy::on_guest(const GuestAsk& ask) const {
     if (auto why = against_volume(rules_, volume, ask.origin); !why.empty())
       return {.accepted = false, .rule = std::string(to_word(volume.kind)) + "s", .why = std::move(why)};
   }
+  // A rental's contract takes the place of prices, shares and limits. A rule against named users still holds.
+  if (!ask.request.wishes.rental.empty()) {
+    const auto about_user = std::ranges::find_if(rules_.guests, [&](const GuestRule& rule) {
+      return !rule.users.empty() && is_about(rule, ask) &&
+             (rule.accept || what_fails(rule, ask, rules_.utc_offset_minutes).empty());
+    });
+    return about_user == rules_.guests.end() || about_user->accept ? GuestRuling{.rule = "rental"}
+                                                                   : ruling_of(*about_user, ask);
+  }
   const GuestRule* closest = nullptr;
   Reason failed;
   for (const auto& rule : rules_.guests) {

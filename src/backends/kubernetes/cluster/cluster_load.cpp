@@ -159,7 +159,8 @@ class PoolLoad {
          .allocation = {.pool = pool_.pool.name,
                         .per_node = taken,
                         .nodes = {share_on(number, size_.accelerators - taken.accelerators, taken.accelerators)}},
-         .end = node.closed.empty() ? guessed_end_ : end_of_time});
+         .end = node.closed.empty() ? guessed_end_ : end_of_time,
+         .is_down = !node.closed.empty()});
   }
 
   // A quota that the site's own runs fill closes nothing: jobs wait for those as at any site.

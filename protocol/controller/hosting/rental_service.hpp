@@ -1,0 +1,47 @@
+// RentalService: makes a host's queues and runs follow its rentals.
+//
+// Rentals go by the wall clock, and planners by instants. So it looks at all of them again whenever a contract changes,
+// a day ends or the clock is set, and a second after runs have changed.
+#pragma once
+
+#include "protocol/controller/hosting/reclaimer.hpp"
+#include "protocol/controller/hosting/rental_planner.hpp"
+#include "protocol/controller/hosting/run_queue.hpp"
+#include "protocol/controller/site_condition.hpp"
+
+namespace hansa {
+
+struct Billing;
+
+class RentalService {
+ public:
+  // All that is referred to outlives it.
+  RentalService(const BackendAbilities& abilities, const SiteCondition& condition, RentalPlanner& planner,
+                RunQueue& queue, Reclaimer& reclaimer, Host& host, Billing& billing);
+
+  // Before anything starts.
+  void follow(Now now, Effects& out);
+  void runs_changed(Now now);
+  std::optional<Instant> deadline() const { return look_at_; }
+
+ private:
+  bool has_news(Now now);
+  Instant instant_at(WallTime time) const;
+  void look_by(Instant at) { look_at_ = std::min(at, look_at_.value_or(at)); }
+  void plan(Now now);
+  void clear_nodes(Now now);
+  void return_late_runs(Now now, Effects& out);
+
+  const SiteCondition& condition_;
+  RentalPlanner& planner_;
+  RunQueue& queue_;
+  Reclaimer& reclaimer_;
+  Host& host_;
+  Billing& billing_;
+  Now clocks_{};  // both at one moment, so that a rental keeps its instants
+  std::uint64_t changes_ = 0;
+  std::size_t peers_ready_ = 0;
+  std::optional<Instant> look_at_;  // nothing: no rental is open
+};
+
+}  // namespace hansa
