@@ -152,6 +152,14 @@ Result<Bill> read_bill(std::istream& file, const Signatures& crypto, const TakeC
   }
 }
 
+Result<ImportBill> bill_to_import(std::istream& file) {
+  const SodiumSignatures crypto(generate_keys());  // it signs nothing
+  std::vector<SignedCharge> charges;
+  auto bill = read_bill(file, crypto, [&](const SignedCharge& charge) { charges.push_back(charge); });
+  if (!bill) return bill.error();
+  return ImportBill{std::move(*bill), std::move(charges)};
+}
+
 Result<std::vector<std::string>> verify_bill(std::istream& file, const std::vector<std::string>& keys) {
   const SodiumSignatures crypto(generate_keys());  // it signs nothing
   const auto bill = read_bill(file, crypto, [](const SignedCharge&) {});

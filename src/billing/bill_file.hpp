@@ -7,7 +7,7 @@
 #include <vector>
 
 #include "hansa/ports/signatures.hpp"
-#include "hansa/types/charges.hpp"
+#include "hansa/types/billing_api.hpp"
 
 namespace hansa::billing {
 
@@ -16,6 +16,8 @@ using TakeCharge = std::function<void(const SignedCharge&)>;
 // Checks the signatures, the chain of charges, their sum, and that each readable field says what was signed. Holds one
 // charge in memory at a time.
 Result<Bill> read_bill(std::istream& file, const Signatures& crypto, const TakeCharge& take);
+// The same, with all its charges.
+Result<ImportBill> bill_to_import(std::istream& file);
 // Who signed it, when, and with which key.
 std::string signature_line(const Bill& bill, bool of_host);
 

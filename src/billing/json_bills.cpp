@@ -53,6 +53,7 @@ ordered_json charge_as_written(const Charge& charge, const SiteName& host, const
                               {"text", charge.text}};
   gateway::add_loan(terms.loan, line);
   if (charge.energy != Energy{}) gateway::add_energy(charge.energy, line);  // older bills lack these fields
+  if (!terms.rental.empty()) line["rental"] = terms.rental;
   return line;
 }
 
@@ -129,6 +130,7 @@ ordered_json list_json(const ListView& view) {
 
 ordered_json credit_json(const CreditView& view) {
   return {{"origin", view.origin.value},
+          {"gone", view.is_gone},
           {"unpaid", format_amount(view.unpaid)},
           {"live", format_amount(view.live)},
           {"limit", view.limit ? ordered_json(format_amount(*view.limit)) : ordered_json()}};

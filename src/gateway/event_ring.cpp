@@ -31,7 +31,8 @@ EventRing::EventRing(std::size_t events_max, std::uint32_t life) : life_(hex_of(
 
 static bool sees_event(const Caller& reader, const FederationEvent& event) {
   if (event.kind == "budget_low") return reader.is_operator || person_of(reader) == event.user;
-  if (event.kind.starts_with("charge") || event.kind == "bill_changed") return reader.is_operator;
+  if (event.kind.starts_with("charge") || event.kind == "bill_changed" || event.kind == "rental_changed")
+    return reader.is_operator;
   if (event.job.empty()) return !is_platform_user(reader.user);
   return sees_work_of(reader, event.user) || is_user_of(reader, event.user, *event.home);
 }

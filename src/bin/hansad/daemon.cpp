@@ -57,7 +57,7 @@ constexpr LoggedEvent logged_events[] = {
     {"run_reclaimed", LogSeverity::info},      {"budget_low", LogSeverity::info},
     {"bill_changed", LogSeverity::info},       {"isolation_began", LogSeverity::warn},
     {"isolation_ended", LogSeverity::info},    {"run_taken_up", LogSeverity::info},
-    {"job_taken_up", LogSeverity::info},
+    {"job_taken_up", LogSeverity::info},       {"rental_changed", LogSeverity::info},
 };
 
 std::optional<LogSeverity> severity_of(std::string_view kind) {

@@ -1,12 +1,14 @@
-// bill close, list, show, sign, object, correct, paid, export, print, verify.
+// bill close, list, show, sign, object, correct, paid, export, import, print, verify.
 #include <cmath>
 #include <ctime>
+#include <filesystem>
 
 #include "src/client/billing/bill_tables.hpp"
 #include "src/client/billing/billing_verbs.hpp"
 #include "src/client/billing/billing_words.hpp"
 #include "src/client/billing/charge_export.hpp"
 #include "src/client/command/helper.hpp"
+#include "src/client/command/named_file.hpp"
 #include "src/client/jobs/job_list.hpp"
 #include "src/client/text/json_read.hpp"
 #include "src/client/text/times.hpp"
@@ -101,8 +103,31 @@ Outcome show_bill(Context& context, const Args& args) {
   return written ? Outcome(0) : written.error();
 }
 
+Result<nlohmann::json> send_bill_file(Daemon& daemon, const std::string& path) {
+  const auto file = read_named_file(path, std::size_t{64} << 20);
+  const auto reply = file ? daemon.ask({.method = "POST", .target = "/v1/bill-imports", .body = *file}) : file.error();
+  return reply ? parse_answer(reply->body) : reply.error();
+}
+
+Outcome import_bill(Context& context, const Args& args) {
+  const auto answer = send_bill_file(context.daemon, args.words[1]);
+  if (!answer) return answer.error();
+  print_bills(context, args, *answer);
+  if (flag_of(*answer, "repeated")) complain(tr("this was recorded before: nothing changed"));
+  return 0;
+}
+
+// The name of a bill has neither a dot nor a slash.
 Outcome sign_bill(Context& context, const Args& args) {
-  return post_bill(context, args, "/sign", nlohmann::ordered_json::object());
+  auto named = args;
+  std::error_code unknown;
+  if (args.words[1].find_first_of("./") != std::string::npos &&
+      std::filesystem::is_regular_file(args.words[1], unknown)) {
+    const auto answer = send_bill_file(context.daemon, args.words[1]);
+    if (!answer) return answer.error();
+    for (const auto& bill : list_of(*answer, "bills")) named.words[1] = text_of(bill, "id");
+  }
+  return post_bill(context, named, "/sign", nlohmann::ordered_json::object());
 }
 
 Outcome object_or_correct(Context& context, const Args& args) {
@@ -143,6 +168,7 @@ constexpr Subcommand bill_subcommands[] = {
     {"correct BILL CHARGE AMOUNT --reason=TEXT", object_or_correct},
     {"paid BILL [AMOUNT] --reference=TEXT", record_payment},
     {"export BILL", show_bill},
+    {"import FILE", import_bill},
     {"print BILL [--language=en|zh]", show_bill},
     {"verify FILE [--key=KEY]", verify_bill},
 };

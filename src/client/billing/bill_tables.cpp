@@ -57,8 +57,9 @@ Table lists_table(const nlohmann::json& answer) {
 Table credits_table(const nlohmann::json& answer) {
   Table table{.header = {N_("ORIGIN"), N_("UNPAID"), N_("RUNS AT MOST"), N_("CREDIT LIMIT")}, .rows = {}};
   for (const auto& credit : list_of(answer, "credits"))
-    table.rows.push_back({text_of(credit, "origin"), number_cell(credit, "unpaid"), number_cell(credit, "live"),
-                          number_cell(credit, "limit")});
+    table.rows.push_back(
+        {flag_of(credit, "gone") ? tr("{} (gone)", text_of(credit, "origin")) : text_of(credit, "origin"),
+         number_cell(credit, "unpaid"), number_cell(credit, "live"), number_cell(credit, "limit")});
   return table;
 }
 

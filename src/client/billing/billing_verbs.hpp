@@ -10,6 +10,8 @@ Outcome run_budget(Context&, const Args&);
 Outcome run_charges(Context&, const Args&);
 Outcome run_usage(Context&, const Args&);
 Outcome run_bill(Context&, const Args&);
+// Open charges and bills in both directions; nothing if there are none.
+void print_open_accounts(Daemon& daemon);
 
 inline constexpr Option budget_options[] = {
     {"members", 0, "USER[,USER…]", N_("create, change: the users who may spend it")},
@@ -98,6 +100,7 @@ inline constexpr Verb bill_verb{
     "       hansa bill correct BILL CHARGE AMOUNT --reason TEXT\n"
     "       hansa bill paid BILL [AMOUNT] --reference TEXT\n"
     "       hansa bill export BILL | print BILL [--language en|zh]\n"
+    "       hansa bill import FILE | sign FILE\n"
     "       hansa bill verify FILE [--key KEY]…",
     "  hansa bill close wujiang --contract SZ-2026-07\n"
     "  hansa bill sign taihu-wujiang-2026-03-1f2e3d\n"

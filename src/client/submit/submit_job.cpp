@@ -126,6 +126,13 @@ Result<Reply> post_job(Daemon& daemon, Json job, const SubmitManner& manner) {
   return dropped > 0 ? daemon.ask(ask) : reply;
 }
 
+bool names_rental(Daemon& daemon, const SubmitForm& form) {
+  const auto name = form.as_typed.find("reservation");
+  if (name == form.as_typed.end() || name->second.find("-r") == std::string::npos) return false;
+  const auto rental = daemon.ask({.target = "/v1/rentals/" + escape(name->second)});
+  return rental && !flag_of(nlohmann::json::parse(rental->body, nullptr, false), "is_host");
+}
+
 void remember_for_merge(const Reply& reply, const Work& work, const SubmitForm& form, JobHome home) {
   const auto id = text_of(nlohmann::json::parse(reply.body, nullptr, false), "id");
   const auto* usual_log = form.array.empty() ? "slurm-%j.out" : "slurm-%A_%a.out";
@@ -191,6 +198,7 @@ Result<Reply> send_job(Context& context, const Work& work, SubmitForm form) {
   inherit_from_this_process(form);
   const auto shape = shape_of(form);
   if (!shape) return shape.error();
+  if (names_rental(context.daemon, form)) std::erase(form.left_out, "--reservation");
   if (const auto warning = describe_limited_options(form); !warning.empty()) remark(warning);
   const auto project = Project::of_current_folder();
   if (!project) return project.error();

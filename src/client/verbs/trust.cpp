@@ -3,6 +3,8 @@
 #include <nlohmann/json.hpp>
 
 #include "hansa/types/translation.hpp"
+#include "messages/rentals.hpp"
+#include "src/client/billing/billing_verbs.hpp"
 #include "src/client/jobs/job_list.hpp"
 #include "src/client/text/json_read.hpp"
 #include "src/client/text/table.hpp"
@@ -99,6 +101,7 @@ Status leave_with_guests(Context& context, const Args& args) {
   const bool cancels = args.has("cancel-guests");
   auto left = ask_to_leave(context, args.has("now") && !cancels);
   if (left || left.error().kind != ErrorKind::refused) return left;
+  if (reason_of(left.error()).code == ReasonCode::rental_under_way && !args.has("now")) return left;
   const auto trust = read_json(context.daemon, "/v1/federation");
   if (!trust || text_of(*trust, "federation").empty()) return left;
   if (!cancels) {
@@ -189,7 +192,9 @@ Outcome run_join(Context& context, const Args& args) {
 Outcome run_leave(Context& context, const Args& args) {
   if (!args.words.empty()) return usage_error(tr("unexpected argument '{}'", args.words.front()));
   if (auto checked = check_guest_options(args); !checked) return checked.error();
-  if (auto left = leave_with_guests(context, args); !left) return left.error();
+  const auto left = leave_with_guests(context, args);
+  if (left || left.error().kind == ErrorKind::refused) print_open_accounts(context.daemon);
+  if (!left) return left.error();
   print(tr("left the federation; each member closes its connections to this site when it learns of it\n"));
   return after_closing(context.daemon, args, "", advice_after_leave());
 }

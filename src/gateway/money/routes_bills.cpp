@@ -1,4 +1,8 @@
 // /v1/bills: what two owners close, sign, object to, correct and pay.
+#include <sstream>
+
+#include "messages/billing.hpp"
+#include "src/billing/bill_file.hpp"
 #include "src/billing/json_billing.hpp"
 #include "src/gateway/money/routes_billing.hpp"
 
@@ -45,6 +49,13 @@ void list_bills(const RouteContext& context, HttpRequest request, const PathArgu
 void close_bills(const RouteContext& context, HttpRequest request, const PathArguments&, Respond respond) {
   const auto call = form_in(request, closing_fields);
   ask_billing(context, request.caller, call, std::move(respond), billing::bills_json);
+}
+
+void import_bill(const RouteContext& context, HttpRequest request, const PathArguments&, Respond respond) {
+  std::istringstream file(std::move(request.body));
+  auto call = billing::bill_to_import(file);
+  if (!call) return respond(problem(refusal({ReasonCode::bill_file_invalid, {{"why", call.error().text}}})));
+  ask_billing(context, request.caller, billing_call(std::move(*call)), std::move(respond), billing::bills_json);
 }
 
 void sign_bill(const RouteContext& context, HttpRequest request, const PathArguments& arguments, Respond respond) {

@@ -18,6 +18,7 @@ import { Organisations, OrganisationScreen } from "./organisations";
 import { Overview } from "./overview";
 import { Platform } from "./platform";
 import { Prices } from "./prices";
+import { Rentals } from "./rentals";
 import { SiteScreen } from "./site";
 import { Join, SignIn } from "./sign_in";
 import { Sites } from "./sites";
@@ -109,6 +110,7 @@ const business: Screen[] = [
   { path: "vouchers", title: "vouchers", icon: "ticket", roles: ["operator"], platform: true, View: Vouchers },
   { path: "money", title: "money", icon: "wallet", roles: ["operator"], View: Money },
   { path: "bills", title: "bills", icon: "page", roles: ["operator"], View: Bills, Detail: BillScreen, nameOf: String },
+  { path: "rentals", title: "rentals", icon: "home", roles: ["operator"], View: Rentals },
   { path: "earnings", title: "earnings", icon: "chart", roles: ["operator"], View: Earnings },
 ];
 
@@ -117,6 +119,7 @@ const account: Screen[] = [
   { path: "statement", title: "statement", icon: "page", roles: ["administrator"], View: MyStatement },
   { path: "money", title: "money", icon: "wallet", roles: ["user"], View: Money },
   { path: "money", title: "usage", icon: "chart", roles: ["member"], View: Money },
+  { path: "rentals", title: "rentals", icon: "home", roles: ["user", ...company], View: Rentals },
   { path: "organisation", title: "orgMine", icon: "building", roles: ["newcomer"], View: Registration },
   { path: "organisation", title: "orgMine", icon: "building", roles: company, View: MyOrganisation },
   { path: "account", title: "myAccount", icon: "key", roles: ["newcomer", ...company], View: Account },

@@ -3,7 +3,8 @@ import operating from "./console";
 import lending from "./lending";
 import money from "./money";
 import organisations from "./organisations";
+import rentals from "./rentals";
 import signIn from "./sign_in";
 import tasks from "./tasks";
 
-export const areaTexts = { ...operating, ...lending, ...money, ...organisations, ...signIn, ...tasks };
+export const areaTexts = { ...operating, ...lending, ...money, ...organisations, ...rentals, ...signIn, ...tasks };
