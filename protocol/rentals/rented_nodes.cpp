@@ -35,6 +35,10 @@ bool RunOnNodes::uses_any(const NodeNumbers& ascending) const {
                              [&](const NodeShare& share) { return std::ranges::binary_search(ascending, share.node); });
 }
 
+bool RentedNodes::are_kept_by_planner() const {
+  return !needs_reservation() && keeps(MoneyRule::rented_nodes_are_closed);
+}
+
 // Slurm chooses the nodes itself, so only its report says where a run is.
 std::vector<RunOnNodes> RentedNodes::runs_in(WallTime now, const std::string& pool) const {
   std::vector<RunOnNodes> found;

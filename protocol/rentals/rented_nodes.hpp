@@ -18,7 +18,7 @@ struct RunOnNodes {
   WallTime end;  // by its time limit
 
   bool is_firm() const { return !record->agreement->terms.loan.exists(); }
-  const std::string& rental() const { return record->request->wishes.rental; }
+  const std::string& rental() const { return record->agreement->terms.rental; }
   bool uses_any(const NodeNumbers& ascending) const;
 };
 
@@ -37,6 +37,8 @@ class RentedNodes {
   bool needs_reservation() const { return !reserves_for.empty(); }
   // Kubernetes chooses among all nodes of a pool.
   bool rents_whole_pools() const { return has_batch_system && !needs_reservation(); }
+  // Slurm keeps them itself, and its report tells the planner.
+  bool are_kept_by_planner() const;
   bool is_known() const { return !has_batch_system || load != nullptr; }
 
   std::vector<RunOnNodes> runs_in(WallTime now, const std::string& pool) const;

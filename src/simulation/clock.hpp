@@ -23,7 +23,7 @@ class SiteClock {
   Instant now() const { return shown_at(timeline_.now()); }
   Now both() const {
     auto wall = timeline_.both().wall;
-    wall.unix_ms += wall_error_.count() / 1000;
+    wall.unix_ms += (wall_error_ + skipped_).count() / 1000;
     return {now(), wall};
   }
 
@@ -44,6 +44,8 @@ class SiteClock {
   }
   std::int64_t rate() const { return ppm_; }
   void set_wall_error(Duration error) { wall_error_ = error; }
+  // The calendar goes on, and nothing else does.
+  void skip(Duration time) { skipped_ += time; }
   // The machine starts anew.
   void restart() {
     shown_ = Instant{};
@@ -70,6 +72,7 @@ class SiteClock {
   Instant since_{};  // … at this true time
   std::int64_t ppm_ = 0;
   Duration wall_error_{0};
+  Duration skipped_{0};
   std::uint64_t boot_ = 0;
 };
 

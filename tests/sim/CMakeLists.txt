@@ -2,7 +2,7 @@
 hansa_library(sim_checks
   SOURCES chaos.cpp checked_federation.cpp clone.cpp coverage.cpp coverage_counting.cpp coverage_gaps.cpp coverage_table.cpp
           invariant_checker.cpp invariant_checker_messages.cpp money_checker.cpp money_checker_rest.cpp owners.cpp
-          restores.cpp scenario.cpp workload.cpp
+          rental_checker.cpp renters.cpp restores.cpp scenario.cpp workload.cpp
   LINKS hansa_simulation)
 
 # Seeded runs of a whole federation in one thread. A failing seed prints the command that repeats it.
@@ -31,7 +31,8 @@ else()
   add_test(NAME sim.seeds COMMAND sim_seeds --seeds 1000 --from 1)
   add_test(NAME sim.restores COMMAND sim_seeds --seeds 500 --from 1 --restores)
   add_test(NAME sim.money COMMAND sim_seeds --seeds 300 --from 1 --restores --money)
-  set_tests_properties(sim.restores sim.money PROPERTIES LABELS unit TIMEOUT 600 COST 90)
+  add_test(NAME sim.rentals COMMAND sim_seeds --seeds 100 --from 1 --restores --money --rentals)
+  set_tests_properties(sim.rentals sim.restores sim.money PROPERTIES LABELS unit TIMEOUT 600 COST 90)
   add_test(NAME sim.lending COMMAND sim_seeds --seeds 60 --from 1 --restores --money --lending)
   set_tests_properties(sim.lending PROPERTIES LABELS unit TIMEOUT 600)
   add_test(NAME sim.fresh COMMAND sim_seeds --seeds 300 --fresh)

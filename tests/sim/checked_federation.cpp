@@ -44,6 +44,7 @@ void CheckedFederation::on_durable(const SiteName& at, const StoreRecord& record
   checker_.durable(at, record);
   loans_.durable(record);
   if (money_) money_->durable(at, record);
+  rentals_->durable(at, record);
 }
 
 void CheckedFederation::on_send(const SiteName& from, const Send& send) {
@@ -54,6 +55,7 @@ void CheckedFederation::on_send(const SiteName& from, const Send& send) {
 void CheckedFederation::on_run_started(const SimSite& at, const StartRun& command) {
   checker_.started(at.name(), command, at.pools());
   if (money_) money_->started(command.run);
+  rentals_->started(at.name(), command);
 }
 
 void CheckedFederation::on_run_ended(const SiteName& at, const RunKey& run) {
@@ -75,6 +77,7 @@ void CheckedFederation::crash(SimSite& site, void (SimSite::*how)()) {
   Federation::crash(site, how);
   count_crash(site, how, struck);
   if (money_ && how == &SimSite::lose_disk) money_->disk_lost(site.name(), DiskLoss::wiped);
+  if (how == &SimSite::lose_disk) rentals_->wiped(site.name());
   if (how != &SimSite::become_restored) return;
   const auto lost = rolled_back_.extract(site.name());
   if (!lost) return checker_.broken(site.name().value + " took its own journal for a copy");
@@ -114,6 +117,7 @@ std::vector<std::string> CheckedFederation::unrest() const {
   std::vector<std::string> found;
   for (const auto& id : checker_.unfinished()) found.push_back("job " + brief(id) + " has no end");
   for (const auto& site : sites()) leftovers(*site, found);
+  if (found.empty()) found = rentals_->unrest();
   return found.empty() && money_ ? money_->unrest() : found;
 }
 

@@ -10,6 +10,7 @@
 #include "tests/sim/invariant_checker.hpp"
 #include "tests/sim/loan_checker.hpp"
 #include "tests/sim/money_checker.hpp"
+#include "tests/sim/rental_checker.hpp"
 
 namespace hansa::sim {
 
@@ -29,6 +30,7 @@ class CheckedFederation final : public Federation {
   InvariantChecker& checker() { return checker_; }
   // From the first call on, the invariants of billing are checked too.
   MoneyChecker& check_money();
+  const RentalChecker& rentals() const { return *rentals_; }
   const LoanChecker& loans() const { return loans_; }
   const Coverage& coverage() const { return coverage_; }
 
@@ -58,6 +60,7 @@ class CheckedFederation final : public Federation {
   InvariantChecker checker_;
   LoanChecker loans_{checker_};
   std::unique_ptr<MoneyChecker> money_;
+  std::unique_ptr<RentalChecker> rentals_ = std::make_unique<RentalChecker>(*this, checker_);
   Coverage coverage_;
   std::map<SiteName, StoreId> rolled_back_;  // and the store that each had until then
 };

@@ -83,7 +83,7 @@ void MoneyChecker::on(const SiteName& at, const billing::Reservation& reservatio
   run.agreed = reservation.agreement;
   const auto most = millionths_for(run.agreed->terms, run.agreed->terms.time_limit);
   expect(static_cast<double>(reservation.amount.millionths) > most - 1, 2, reservation.run, "has too little set aside");
-  if (!run.agreed->budget.empty()) check_budget(at, reservation.run);
+  if (!run.agreed->budget.empty() && most > 0) check_budget(at, reservation.run);
 }
 
 // By what the origin's disk knows.
@@ -145,7 +145,7 @@ void MoneyChecker::on(const SiteName& at, const RunRecord& record) {
   run.host_losses = sites_[at].losses;
   if (record.origin == at) {
     if (record.request->home->budget.empty()) run.agreed = *record.agreement;
-  } else if (sites_[at].credit_limit) {
+  } else if (sites_[at].credit_limit && record.agreement->terms.rental.empty()) {
     check_credit(at, record);
   }
 }
@@ -167,7 +167,7 @@ void MoneyChecker::on(const SiteName& at, const ChargeRow& row) {
   expect(first->second == row.charge.bytes || sites_[row.host].was_rolled_back, 6, charge.run,
          "has a charge under the number of another");
   expect(disk_of(at).charges().lists().at(charge.id.list).size() == charge.id.number, 6, charge.run, "follows a gap");
-  if (row.kind == ListKind::sealed) return;
+  if (row.kind == ListKind::sealed || is_rented_day(charge.run)) return;
   auto& run = runs_[charge.run];
   if (is_new) ++seen_["money: charges for " + std::string(billing::word_of(charge.cause))];
   if (!charge.is_of_a_run()) {

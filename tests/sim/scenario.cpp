@@ -4,6 +4,7 @@
 #include "tests/sim/checked_federation.hpp"
 #include "tests/sim/lenders.hpp"
 #include "tests/sim/owners.hpp"
+#include "tests/sim/renters.hpp"
 #include "tests/sim/restores.hpp"
 #include "tests/sim/workload.hpp"
 
@@ -109,6 +110,7 @@ class Run {
       site.spares_runs = options_.restores && (options_.seed + i) % 3 != 0;
       if (options_.money) owners_.equip(site, owners_.draw_finances());
       if (options_.lending) lenders_.equip(site);
+      if (options_.rentals) site.controller.labels.emplace_back(rentals_label);
       federation_.add(std::move(site));
     }
     for (auto& site : federation_.sites()) federation_.start(*site);
@@ -121,6 +123,7 @@ class Run {
     if (options_.faults) chaos_.reign(Instant{trouble});
     if (options_.restores) restores_.reign(Instant{trouble});
     if (options_.money) owners_.act_until(Instant{trouble});
+    if (options_.rentals) renters_.act_until(Instant{trouble});
     federation_.run_until(Instant{trouble});
     come_to_rest();
     return result();
@@ -138,6 +141,7 @@ class Run {
       federation_.run_until(federation_.timeline().now() + seconds(5));
       workload_.wind_up();
       if (options_.money) owners_.wind_up();
+      if (options_.rentals) renters_.wind_up();
       if (federation_.unrest().empty()) break;
     }
     rest_s_ = hansa::seconds(federation_.timeline().now() - healed);
@@ -155,6 +159,7 @@ class Run {
                           .rest_s = rest_s_};
     result.seen.merge(std::map(federation_.loans().seen()));
     if (options_.money) result.seen.merge(std::map(federation_.check_money().seen()));
+    result.seen.merge(std::map(federation_.rentals().seen()));
     if (const auto& violation = federation_.checker().violation()) {
       result.problems.push_back(*violation);
     } else {
@@ -170,6 +175,7 @@ class Run {
   Chaos chaos_;
   Restores restores_;
   Owners owners_;
+  Renters renters_{federation_, Rng{options_.seed ^ 0x4e27}};
   Lenders lenders_{federation_, Rng{options_.seed ^ 0x1e4d}};
   double rest_s_ = 0;
   std::vector<std::string> problems_;

@@ -23,6 +23,7 @@ struct ScenarioOptions {
   bool restores = false;  // besides, sites lose their disks and are restored from backups of any earlier moment
   bool money = false;     // besides, sites have budgets, credit limits and bills, and some hosts lie
   bool lending = false;   // besides, sites lend to half of the jobs, and take their machines back
+  bool rentals = false;   // besides, sites rent nodes to each other, and days pass
   bool trace = false;
   std::function<std::unique_ptr<Signatures>(const SiteName& site)> signatures;
 };

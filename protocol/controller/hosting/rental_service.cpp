@@ -1,7 +1,6 @@
 #include "protocol/controller/hosting/rental_service.hpp"
 
 #include "protocol/billing/pricing.hpp"
-#include "protocol/billing/rules.hpp"
 #include "protocol/rentals/rental_host.hpp"
 #include "protocol/rentals/rented_runs.hpp"
 
@@ -52,7 +51,6 @@ void RentalService::follow(Now now, Effects& out) {
   return_late_runs(now, out);
 }
 
-// Slurm keeps the nodes itself, and its report tells the planner.
 void RentalService::plan(Now now) {
   std::vector<ClosedNodes> closed;
   std::map<std::string, ClosedNodes> rented;
@@ -65,8 +63,7 @@ void RentalService::plan(Now now) {
     if (billing::is_binding(rental.contract))
       rented[rental.name()] = {pool, nodes, from, instant_at(billing::last_use_of(rental.contract, now.wall))};
   }
-  if (!billing_.rented_nodes.needs_reservation() && billing::keeps(billing::MoneyRule::rented_nodes_are_closed))
-    planner_.close_nodes(closed);
+  if (billing_.rented_nodes.are_kept_by_planner()) planner_.close_nodes(closed);
   const bool is_new = planner_.set_rentals(rented, now.instant);
   if (is_new) queue_.put_waiting(now);
   for (auto run = host_.runs().begin(); is_new && run != host_.runs().end(); ++run) {

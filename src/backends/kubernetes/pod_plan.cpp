@@ -77,7 +77,7 @@ class PodPlanner {
     spec_.term_notice_us = command_.loan.notice.count();
     plan_.grace = std::max(plan_.grace, command_.loan.notice);
     plan_.copy_time = own.lend_copy;
-    plan_.priority_class = own.lend_priority_class;
+    if (command_.request->wishes.rental.empty()) plan_.priority_class = own.lend_priority_class;
   }
 
   // The agent has the job's socket, and the daemon the secret of its calls.

@@ -23,9 +23,10 @@ constexpr std::pair<std::string_view, const char*> withdrawal_texts[] = {
 };
 
 std::string rental_state(const nlohmann::json& rental) {
-  static constexpr const char* known[] = {N_("preparing"), N_("offered"), N_("accepted"), N_("confirmed"),
-                                          N_("active"),    N_("ended"),   N_("withdrawn")};
+  static constexpr const char* known[] = {N_("preparing"), N_("offered"), N_("accepted"),
+                                          N_("confirmed"), N_("active"),  N_("withdrawn")};
   auto state = text_of(rental, "state");
+  if (state == "ended") return tr("has ended");
   return std::ranges::count(known, state) > 0 ? tr(state) : state;
 }
 

@@ -29,8 +29,11 @@ inline constexpr std::array money_faults{
     HANSA_MONEY_FAULT(credit_counts_live_runs, "credit", 8),
     HANSA_MONEY_FAULT(spared_run_is_charged_once, "slurm", 3),
     HANSA_MONEY_FAULT(move_keeps_money, "move", 9),
+    HANSA_MONEY_FAULT(offers_hold_their_nodes, "rental", 11),
+    HANSA_MONEY_FAULT(rented_nodes_are_closed, "rental", 12),
+    HANSA_MONEY_FAULT(restore_awaits_renters, "rental", 13),
 };
 #undef HANSA_MONEY_FAULT
-static_assert(money_faults.size() == static_cast<std::size_t>(billing::MoneyRule::move_keeps_money) + 1);
+static_assert(money_faults.size() == static_cast<std::size_t>(billing::MoneyRule::restore_awaits_renters) + 1);
 
 }  // namespace hansa::model

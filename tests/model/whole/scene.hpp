@@ -69,6 +69,7 @@ struct Scene {
   std::vector<Duration> run_times;          // by job; else 5 s
   std::vector<sim::Finances> finances;      // by site; empty: nothing has a price
   std::optional<Submission> after_restore;  // as soon as the first site is back
+  bool rents = false;                       // the first site, from the second
   bool has_slurm = false;                   // at both sites: runs outlive a restore
 };
 

@@ -5,6 +5,7 @@
 #include "src/simulation/event_text.hpp"
 #include "src/simulation/fake_signatures.hpp"
 #include "tests/sim/clone.hpp"
+#include "tests/sim/renters.hpp"
 #include "tests/sim/restores.hpp"
 
 namespace hansa::model {
@@ -82,6 +83,7 @@ class Story {
   std::span<const Twist> twists_;
   sim::CheckedFederation federation_;
   sim::Owners owners_{federation_, Rng{1}};
+  sim::Renters renters_{federation_, Rng{1}};
   std::vector<JobId> jobs_;
   StoryEnd end_;
   std::uint64_t first_line_ = 0;
@@ -108,6 +110,7 @@ class Story {
     options.spares_runs = scene_.has_slurm;
     if (scene_.finances.empty()) return options;
     options.pools.front().price_per_unit_hour = 36;
+    if (scene_.rents) options.controller.labels.emplace_back(rentals_label);
     owners_.equip(options, scene_.finances[index]);
     return options;
   }
@@ -122,6 +125,10 @@ class Story {
     federation_.network().set_fate([this](const auto&, const auto&, const Message& m) { return fate_of(m); });
     for (auto& each : federation_.sites()) backups_[each->name()] = each->back_up();
     first_line_ = federation_.log().lines();
+    if (scene_.rents) {
+      renters_.play(site(1), site(0));
+      passes(seconds(17), [] {});
+    }
     for (std::size_t i = 0; i < scene_.story.size(); ++i) submit(i);
     rest_asked_ = now();
   }
@@ -290,6 +297,7 @@ class Story {
   bool is_over() {
     rest_asked_ = now();
     if (now() > Instant{} + std::chrono::minutes(3)) owners_.wind_up();
+    if (scene_.rents && busy_ == 0) renters_.wind_up();
     sim::cancel_lost_jobs(federation_);
     if (busy_ > 0 || !federation_.unrest().empty()) return false;
     if (backed_up_) restore(*backed_up_);

@@ -1,0 +1,218 @@
+// `home` rents two of the four nodes of `away`. A day of their eight cores costs 192 CNY.
+#include "protocol/billing/billing.hpp"
+#include "tests/unit/billing/paying_sites.hpp"
+
+namespace hansa::test {
+namespace {
+
+struct LendsAll final : Policy {
+  bool lends() const override { return true; }
+  std::optional<LendTerms> lending_in(const std::string&, const LoanWish& wish) const override {
+    return wish.holds() ? std::optional(LendTerms{.loan = {.by_time = true, .notice = 20s}}) : std::nullopt;
+  }
+};
+
+struct Renting : PayingSites {
+  const Caller li{.user = "li"};
+  OfferRental offer{{"home"}, "cpu", 2, "tomorrow", 3, yuan(1)};
+
+  void SetUp() override {
+    for (auto* site : {&home_options, &away_options}) site->controller.labels.emplace_back(rentals_label);
+    start();
+    skip_to(12h);
+  }
+  // The next time that the clocks show so long after midnight.
+  void skip_to(Duration time) {
+    const Duration shown = std::chrono::milliseconds(home().clock().both().wall.unix_ms) % 24h;
+    for (auto& site : federation.sites()) site->clock().skip((time - shown + 24h) % 24h);
+    pass(5s);
+  }
+  void rent() {
+    const auto name = must(away(), offer).rentals.at(0).contract.offer.value.day.rental;
+    pass(1s);
+    must(home(), AcceptRental{name, "lab"});
+    pass(1s);
+  }
+  void rent_and_begin() {
+    rent();
+    skip_to(0h);
+  }
+  RentalView rental(sim::SimSite& site) { return must(site, ListRentals{"away-r1"}).rentals.at(0); }
+  static JobRequest on_nodes(std::uint32_t nodes, Duration limit = 100s, const std::string& user = "mei") {
+    return {.name = "job", .user = user, .resources = {.nodes = nodes, .per_node = {.cores = 4}, .time_limit = limit}};
+  }
+  static JobRequest named(JobRequest request) {
+    request.home.edit().options.edit().repeated = {{"reservation", "away-r1"}};
+    return request;
+  }
+  JobId submit_other(JobRequest request) {
+    request.user = "li";
+    request.wishes.sites = {away().name()};
+    const auto id = as<Submitted>(try_submit(li, request)).jobs.at(0);
+    pass(2s);
+    return id;
+  }
+  const RunRecord& first_run(const JobId& id) { return away().disk().runs().at({id, {1}}); }
+};
+
+TEST_F(Renting, TheWholeSumIsSetAsideAndEachDayIsChargedAtItsEnd) {
+  rent_and_begin();
+  EXPECT_EQ(lab().set_aside, yuan(576));
+  EXPECT_EQ(must(away(), ListBills{}).credits.at(0).live, yuan(576));
+  skip_to(0h);
+  EXPECT_EQ(lab().charged, yuan(192));
+  for (int day = 0; day < 3; ++day) skip_to(0h);
+  EXPECT_EQ(lab().charged, yuan(576));
+  EXPECT_EQ(lab().set_aside, yuan(0));
+  EXPECT_EQ(rental(home()).state, RentalState::ended);
+  EXPECT_EQ(close_bill(away()).bill.text.value.sum, yuan(576));
+}
+
+TEST_F(Renting, HoursBeforeTheContractAndHoursOfADrainedHostAreFree) {
+  offer.from = "today";
+  rent();
+  skip_to(18h);
+  ASSERT_TRUE(ask(away(), root, ActOnSite{SiteAct::drain}).ok());
+  skip_to(0h);
+  EXPECT_NEAR(lab().charged.millionths, yuan(48).millionths, 50'000);
+}
+
+TEST_F(Renting, TheBudgetsJobsQueueThereByThemselvesAndCostNothing) {
+  rent_and_begin();
+  const auto first = submit(on_nodes(2));
+  auto second = on_nodes(2);
+  second.wishes.sites = {away().name()};
+  const auto id = submit(second);
+  pass(30s);
+  EXPECT_GE(first_run(id).outcome->started, first_run(first).outcome->ended);
+  EXPECT_EQ(charges(home(), id).at(0).charge.value.agreement.terms.rental, "away-r1");
+  EXPECT_EQ(lab().charged, yuan(0));
+  for (auto* site : {&home(), &away()}) EXPECT_NEAR(rental(*site).unit_hours_used, 8 * 20 / 3600.0, 0.001);
+}
+
+TEST_F(Renting, AnArrayThatNamesTheRentalWaitsForItsFirstDay) {
+  rent();
+  ASSERT_TRUE(ask(home(), mei, SubmitJobs{{{.request = named(on_nodes(1)), .array = {{1, 2, 3, 4, 5}}}}}).ok());
+  pass(1min);
+  EXPECT_EQ(away().disk().runs().size(), 5u);
+  EXPECT_EQ(rental(home()).unit_hours_used, 0);
+  skip_to(0h);
+  pass(40s);
+  EXPECT_NEAR(rental(home()).unit_hours_used, 4 * 50 / 3600.0, 0.001);
+}
+
+TEST_F(Renting, OthersUseTheNodesOnlyIfTheyEndBeforeTheFirstDay) {
+  rent();
+  const auto too_long = submit_other(on_nodes(3, 13h));
+  const auto in_time = submit_other(on_nodes(4, 11h));
+  EXPECT_EQ(first_run(in_time).state, RunState::started);
+  pass(20s);
+  for (int day = 0; day < 3; ++day) skip_to(0h);
+  EXPECT_EQ(first_run(too_long).state, RunState::confirmed);
+  EXPECT_EQ(first_run(submit_other(on_nodes(2, 90h))).state, RunState::started);
+  pass(20s);
+  skip_to(0h);
+  EXPECT_EQ(first_run(too_long).state, RunState::started);
+}
+
+TEST_F(Renting, AJobThatCannotUseTheRentalIsRefusedWhenItNamesIt) {
+  rent_and_begin();
+  EXPECT_EQ(refusal_in(try_submit(li, named(on_nodes(1, 1h, "li")))), "rental_not_yours");
+  EXPECT_EQ(refusal_in(try_submit(mei, named(on_nodes(3)))), "rental_not_held");
+  EXPECT_EQ(refusal_in(try_submit(mei, named(on_nodes(1, 73h)))), "rental_too_short");
+  EXPECT_TRUE(as<BillingAnswer>(ask(home(), li, billing_call(ListRentals{}))).report->rentals.empty());
+}
+
+TEST_F(Renting, NoOfferTakesTheNodesOfAnotherOfferOrOfAFirmRun) {
+  plan.duration = 1h;
+  submit_other(on_nodes(1, 13h));
+  offer.valid_s = 30;
+  must(away(), offer);
+  EXPECT_EQ(refusal_of(away(), offer), "rental_nodes_taken");
+  pass(31s);
+  EXPECT_EQ(refusal_of(home(), AcceptRental{"away-r1", "lab"}), "rental_offer_over");
+  EXPECT_EQ(refusal_of(away(), offer), "none");
+}
+
+TEST_F(Renting, BudgetAndCreditLimitMustCoverAllDays) {
+  limits->credit = yuan(575).millionths;
+  rent();
+  EXPECT_EQ(rental(home()).state, RentalState::withdrawn);
+  EXPECT_EQ(lab().set_aside, yuan(0));
+  offer.days = 6;
+  must(away(), offer);
+  EXPECT_EQ(refusal_of(home(), AcceptRental{"away-r2", "lab"}), "rental_not_covered");
+}
+
+TEST_F(Renting, AnEarlyEndTakesBothOwnersAndWaitsForFirmRuns) {
+  rent_and_begin();
+  must(home(), EndRental{"away-r1"});
+  submit(on_nodes(1, 30h));
+  pass(1s);
+  must(away(), EndRental{"away-r1"});
+  EXPECT_EQ(rental(away()).days, 3u);
+  pass(15s);
+  EXPECT_EQ(rental(home()).days, 1u);
+  EXPECT_EQ(lab().set_aside, yuan(192));
+}
+
+TEST_F(Renting, ALentRunLeavesBeforeTheFirstDay) {
+  plan.duration = 40h;
+  away().set_policy(std::make_shared<LendsAll>());
+  auto request = on_nodes(4, 50h);
+  request.reclaimable.wished = true;
+  const auto id = submit_other(request);
+  rent();
+  skip_to(24h - 1min);
+  EXPECT_FALSE(first_run(id).outcome->noticed.known());
+  pass(54s);
+  EXPECT_EQ(first_run(id).outcome->state, FinalState::preempted);
+}
+
+TEST_F(Renting, TheRentersReclaimableJobGetsNoticeOnlyBeforeTheEnd) {
+  plan.duration = 40h;
+  offer.days = 1;
+  rent_and_begin();
+  auto request = named(on_nodes(2, 50h));
+  request.reclaimable.wished = true;
+  const auto id = submit(request);
+  auto owners = on_nodes(4);
+  owners.wishes.sites = {away().name()};
+  ASSERT_TRUE(ask(away(), mei, SubmitJobs{{{.request = owners}}}).ok());
+  pass(5s);
+  skip_to(24h - 3min);
+  EXPECT_FALSE(first_run(id).outcome->noticed.known());
+  pass(174s);
+  EXPECT_EQ(first_run(id).outcome->state, FinalState::preempted);
+}
+
+TEST_F(Renting, EitherSiteGetsTheContractBackAfterARestore) {
+  const auto of_home = home().back_up(), of_away = away().back_up();
+  rent_and_begin();
+  skip_to(0h);
+  restore(away(), of_away);
+  offer.nodes = 3;
+  EXPECT_EQ(refusal_of(away(), offer), "rental_nodes_taken");
+  restore(home(), of_home);
+  EXPECT_EQ(lab().set_aside, yuan(384));
+  skip_to(0h);
+  EXPECT_EQ(lab().charged, yuan(384));
+  EXPECT_EQ(rental(away()).days_charged, 2u);
+}
+
+TEST_F(Renting, AContractThatWasChangedOnItsWayIsIgnored) {
+  on_the_way = [](Message& message) {
+    const auto change = [](Shared<RentalNews>& news) {
+      for (auto& bytes : news.edit().contracts) bytes.edit().at(bytes->find("CNY")) = 'X';
+    };
+    if (auto* question = std::get_if<AskCharges>(&message)) change(question->rentals);
+    if (auto* answer = std::get_if<ChargesAck>(&message)) change(answer->rentals);
+    return true;
+  };
+  must(away(), offer);
+  pass(10s);
+  EXPECT_TRUE(must(home(), ListRentals{}).rentals.empty());
+}
+
+}  // namespace
+}  // namespace hansa::test
