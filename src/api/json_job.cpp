@@ -12,6 +12,7 @@
 #include "messages/jobs.hpp"
 #include "messages/requests.hpp"
 #include "messages/sessions.hpp"
+#include "messages/streams.hpp"
 #include "src/api/job_completion.hpp"
 #include "src/api/json_fields.hpp"
 #include "src/api/json_manifest.hpp"
@@ -21,6 +22,7 @@
 #include "src/api/json_volume.hpp"
 #include "src/api/json_wishes.hpp"
 #include "src/api/launch_labels.hpp"
+#include "src/streams/frames/port_names.hpp"
 
 namespace hansa::gateway {
 namespace {
@@ -310,6 +312,8 @@ Complaint read_passed_options(const json& value, Draft& draft) {
   auto complaint = read_map(value, texts);
   if (texts.contains("setup") && texts.at("setup").size() > setup_bytes_max)
     return {ReasonCode::setup_too_long, {{"most_bytes", setup_bytes_max}}};
+  if (texts.contains("port") && streams::port_names_in(texts.at("port")).empty())
+    return {ReasonCode::port_names_invalid, {{"detail", texts.at("port")}}};
   draft.form.payload.passed_through = passed_options_in(std::move(texts));
   return complaint;
 }

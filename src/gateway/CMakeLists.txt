@@ -14,7 +14,7 @@ hansa_library(hansa_gateway
   SOURCES gateway.cpp server.cpp session.cpp event_ring.cpp http/listen.cpp callers/callers.cpp http/http.cpp
     http/problem.cpp routing/routes.cpp jobs/mount_rules.cpp jobs/routes_submit.cpp jobs/submission_size.cpp jobs/routes_jobs.cpp
     files/routes_files.cpp files/routes_run_files.cpp site/routes_site.cpp site/routes_trust.cpp site/routes_policy.cpp
-    routing/rights.cpp people/routes_tokens.cpp jobs/routes_shares.cpp jobs/routes_steps.cpp http/tls_terminator.cpp
+    routing/rights.cpp people/routes_tokens.cpp jobs/routes_shares.cpp jobs/routes_steps.cpp jobs/stream_socket.cpp http/tls_terminator.cpp
     callers/tokens.cpp site/figures_text.cpp money/routes_budgets.cpp money/routes_bills.cpp money/routes_charges.cpp
     money/billing_figures.cpp money/routes_balance.cpp money/routes_rentals.cpp money/routes_vouchers.cpp routing/platform_rights.cpp
     people/routes_members.cpp people/routes_organisations.cpp people/routes_sign_in.cpp people/routes_own_tokens.cpp
@@ -25,4 +25,4 @@ hansa_library(hansa_gateway
     apps/app_heads.cpp apps/app_origins.cpp apps/app_session.cpp apps/routes_apps.cpp
     ${CMAKE_CURRENT_BINARY_DIR}/openapi.cpp
   LINKS hansa_types hansa_shares
-  PRIVATE_LINKS hansa_api_json hansa_billing_json hansa_bundle hansa_identity hansa_platform hansa_telemetry hansa_wire Boost::headers OpenSSL::SSL sodium Threads::Threads ZLIB::ZLIB)
+  PRIVATE_LINKS hansa_stream_frames hansa_api_json hansa_billing_json hansa_bundle hansa_identity hansa_platform hansa_telemetry hansa_wire Boost::headers OpenSSL::SSL sodium Threads::Threads ZLIB::ZLIB)

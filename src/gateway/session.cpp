@@ -11,9 +11,11 @@
 #include "messages/gateway.hpp"
 #include "messages/limits.hpp"
 #include "messages/requests.hpp"
+#include "messages/streams.hpp"
 #include "src/gateway/apps/app_session.hpp"
 #include "src/gateway/http/browsers.hpp"
 #include "src/gateway/http/problem.hpp"
+#include "src/gateway/jobs/stream_socket.hpp"
 #include "src/gateway/routing/rights.hpp"
 
 namespace hansa::gateway {
@@ -79,6 +81,8 @@ class HttpSession final : public Session {
   void send(std::string head, std::string body);
   void on_written(error_code error);
   void begin_stream();
+  bool asks_for_websocket() const;
+  void begin_websocket();
   std::optional<EventPlace> wanted_place() const;
   void write_stream(std::string text);
   void watch_for_hangup();
@@ -111,6 +115,8 @@ class HttpSession final : public Session {
   std::uint64_t further_bytes_ = 0;  // of a long body
   std::function<void(Respond)> more_;
 
+  std::shared_ptr<StreamSocket> websocket_;  // it has taken the connection
+
   EventPlace place_;  // of a stream: told up to here
   std::string events_text_;
   bool writing_events_ = false;
@@ -131,6 +137,10 @@ steady_clock::duration HttpSession::allowance(std::size_t bytes) const {
 }
 
 void HttpSession::sweep(Time now) {
+  if (const auto websocket = websocket_) {
+    if (check_access()) websocket->fail(ReasonCode::stream_access_ended);
+    return websocket->sweep(now);
+  }
   if (phase_ == Phase::idle && parser_ && (parser_->got_some() || buffer_.size() > 0)) {
     enter(Phase::header, server_.options().limits.header_max);
   }
@@ -148,6 +158,7 @@ void HttpSession::close() {
   if (phase_ == Phase::closed) return;
   if (phase_ == Phase::streaming) server_.leave_stream(id_);
   phase_ = Phase::closed;
+  if (websocket_) std::exchange(websocket_, {})->close();
   memory_.reset();
   error_code ignored;
   socket_.close(ignored);
@@ -284,6 +295,7 @@ void HttpSession::on_body(error_code error) {
 
 void HttpSession::dispatch() {
   if (match_.route->runs == Runs::as_stream) return begin_stream();
+  if (match_.route->run == open_stream && asks_for_websocket()) return begin_websocket();
   if (match_.route->run == begin_relay) needs_token_ = is_relayed_ = true;
   enter(Phase::answering, server_.options().limits.answer_max);
   request_.caller.asks_alone = server_.asks_again(id_);
@@ -382,6 +394,24 @@ void HttpSession::drain() {
     if (error || self->phase_ == Phase::closed || self->drained_bytes_ > linger_bytes_max) return self->close();
     self->drain();
   });
+}
+
+// --- Streams into jobs ----------------------------------------------------------------------------------------------
+
+bool HttpSession::asks_for_websocket() const {
+  return !head_only_ && boost::beast::iequals(parser_->get()[http::field::upgrade], "websocket") &&
+         header_value(http::field::sec_websocket_version) == "13" &&
+         !header_value(http::field::sec_websocket_key).empty();
+}
+
+void HttpSession::begin_websocket() {
+  auto stream = open_job_stream(server_.options(), request_.caller, match_.arguments.front());
+  if (!stream) return refuse(problem(stream.error()));
+  const auto websocket =
+      std::make_shared<StreamSocket>(std::move(socket_), std::move(*stream), [self = self()] { self->close(); });
+  websocket_ = websocket;
+  websocket->start(header_value(http::field::sec_websocket_key),
+                   {static_cast<const char*>(buffer_.data().data()), buffer_.size()});
 }
 
 // --- Streams of events ----------------------------------------------------------------------------------------------

@@ -7,6 +7,7 @@
 #include "hansa/types/translation.hpp"
 #include "messages/options.hpp"
 #include "messages/sessions.hpp"
+#include "messages/streams.hpp"
 #include "src/job_description/form_fields.hpp"
 #include "src/job_description/image_option.hpp"
 #include "src/job_description/mounts/mount_option.hpp"
@@ -17,6 +18,7 @@
 #include "src/job_description/submitter.hpp"
 #include "src/job_description/variant_options.hpp"
 #include "src/job_description/wish_options.hpp"
+#include "src/streams/frames/port_names.hpp"
 #include "src/types/array_text.hpp"
 
 namespace hansa::client {
@@ -92,6 +94,14 @@ Status add_dataset(const std::string& value, SubmitForm& form) {
       (colon != std::string::npos && value.substr(colon) != ":require" && value.substr(colon) != ":prefer"))
     return usage_error({ReasonCode::not_a_dataset, {{"text", value}}});
   form.datasets.push_back(value);
+  return success();
+}
+
+Status add_port(const std::string& value, SubmitForm& form) {
+  auto& ports = form.passed_through.ports;
+  const auto all = ports ? *ports + "," + value : value;
+  if (streams::port_names_in(all).empty()) return usage_error({ReasonCode::port_names_invalid, {{"detail", all}}});
+  ports = all;
   return success();
 }
 
@@ -224,6 +234,12 @@ const SubmitOption settings[] = {
     {{"setup", 0, "COMMAND", N_("run this shell command before the script: 'pip install -r requirements.txt'")},
      set_setup,
      repeat_field<&LaunchOptions::setup>},
+    {{"reach", 0, "", N_("run only where hansa shell and hansa forward may enter the job")},
+     set_field<&LaunchOptions::reach>,
+     repeat_field<&LaunchOptions::reach>},
+    {{"port", 0, "NAME", N_("as --reach, and give the job a free port in $HANSA_PORT_NAME; repeatable")},
+     add_port,
+     repeat_field<&LaunchOptions::ports>},
     {{"label", 0, "LABEL", N_("a label that the site must have: apptainer, 'cuda>=12'; repeatable")},
      add_item<&SubmitForm::labels>,
      repeat_labels},

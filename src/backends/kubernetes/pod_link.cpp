@@ -65,6 +65,7 @@ void PodLink::serve(Channel& channel, const Hello& hello) {
   if (hello.purpose == Purpose::unchanged) take_confirmation(channel);
   if (hello.purpose == Purpose::results && given.wants_results) listener_.on_results(take_results(channel));
   if (hello.purpose == Purpose::call) take_call(channel);
+  if (hello.purpose == Purpose::door) take_door(channel);
 }
 
 void PodLink::exchange(Channel& channel, const std::string& instance) {
@@ -100,6 +101,7 @@ Orders PodLink::orders_for(const std::string& instance, std::int64_t pod_clock_u
   if (is_first()) given.signals = read_file_at(control.get(), "signals", Channel::piece_bytes).value_or("");
   given.notice = read_file_at(control.get(), notice_file).value_or("");
   if (place_.shards) given.checkpoint_round = place_.shards->round_due(boottime_us());
+  given.doors = waiting_doors();
   return given;
 }
 
@@ -172,6 +174,34 @@ Status PodLink::take_results(Channel& channel) const {
   if (pulled && is_first()) pulled = pull_folder(channel, "home", folder("tmp/home"), options);
   if (pulled) end_pulling(channel);
   return pulled;
+}
+
+void PodLink::ask_for_door(Fd stream) {
+  const std::lock_guard lock(mutex_);
+  doors_.emplace_back(random_name(), std::move(stream));
+  wake();
+}
+
+// Without those whose users have given up.
+std::vector<std::string> PodLink::waiting_doors() {
+  const std::lock_guard lock(mutex_);
+  std::erase_if(doors_, [](const auto& door) {
+    pollfd hangup{door.second.get(), 0};
+    return ::poll(&hangup, 1, 0) > 0;
+  });
+  std::vector<std::string> names;
+  names.reserve(doors_.size());
+  for (const auto& door : doors_) names.push_back(door.first);
+  return names;
+}
+
+void PodLink::take_door(Channel& channel) {
+  std::unique_lock lock(mutex_);
+  if (doors_.empty()) return;
+  const Fd stream = std::move(doors_.front().second);
+  doors_.erase(doors_.begin());
+  lock.unlock();
+  carry_stream(stream.get(), channel);
 }
 
 void PodLink::take_call(Channel& channel) const {

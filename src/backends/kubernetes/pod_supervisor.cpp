@@ -4,6 +4,7 @@
 #include <sys/timerfd.h>
 
 #include "messages/pod_jobs.hpp"
+#include "messages/streams.hpp"
 #include "src/backends/shared/run/boot_timer.hpp"
 #include "src/backends/shared/run/run_signs.hpp"
 #include "src/backends/shared/run/sign_of_life.hpp"
@@ -57,6 +58,18 @@ Status PodSupervisor::signal(const RunKey& run, const RunSignal& signal) {
     if (runs_.contains(run)) known_.at(runs_.at(run).pods.front().name).link->wake();
   });
   return left;
+}
+
+Result<int> PodSupervisor::open_door(const RunKey& run) {
+  const auto claim = read_claim(control_of(run).get());
+  if (!claim || claim->by_host) return refusal(ReasonCode::stream_job_not_running);
+  int ends[2];
+  if (::socketpair(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0, ends) != 0)
+    return overloaded({ReasonCode::stream_too_many, {{"detail", settings_.site.value}}});
+  loop_.post([this, run, far = std::make_shared<Fd>(ends[1])] {
+    if (runs_.contains(run)) known_.at(runs_.at(run).pods.front().name).link->ask_for_door(std::move(*far));
+  });
+  return ends[0];
 }
 
 const PodPool* PodSupervisor::pool_called(const std::string& name) const {

@@ -6,10 +6,13 @@
 
 #include <cerrno>
 
+#include "messages/streams.hpp"
 #include "src/backends/shared/environment/accelerators.hpp"
 #include "src/backends/shared/run/process_handle.hpp"
+#include "src/backends/wrapper/door/doors.hpp"
 #include "src/backends/wrapper/run_steps.hpp"
 #include "src/os/step_log.hpp"
+#include "src/os/unix_socket.hpp"
 
 namespace hansa {
 
@@ -45,6 +48,13 @@ Status RunSupervisor::signal(const RunKey& run, const RunSignal& signal) {
   auto left = leave_signal(run, signal);
   if (left) sight.wrapper.signal(wake_signal);
   return left;
+}
+
+Result<int> RunSupervisor::open_door(const RunKey& run) {
+  if (Fd door = unix_socket_at(folders_.control_of(run) + "/" + door_file, ::connect); door.valid())
+    return door.release();
+  const bool is_running = see_run(control_of(run).get()).standing == Standing::running;
+  return refusal(is_running ? ReasonCode::stream_wrapper_unable : ReasonCode::stream_job_not_running);
 }
 
 void RunSupervisor::keep(const RunKey& run, LiveRun live) {

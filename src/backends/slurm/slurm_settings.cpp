@@ -1,12 +1,17 @@
 #include "src/backends/slurm/slurm_settings.hpp"
 
 #include "messages/allowed.hpp"
+#include "messages/streams.hpp"
+#include "src/backends/slurm/node_doors.hpp"
 
 namespace hansa {
 namespace {
 
 bool is_ssh_host(std::string_view text) {
   return text.empty() || (text.front() != '-' && text.find_first_of(" \t\n'\"") == text.npos);
+}
+bool is_reach_address(std::string_view text) {
+  return ReachAddress::parse(text).has_value();
 }
 bool is_slurm_path(std::string_view text) {
   return text.empty() || text.starts_with('/');
@@ -42,6 +47,11 @@ std::vector<BackendKey> slurm_place_keys() {
        "The folder that holds the jobs' folders. Every node must see it under the same path. Empty: in "
        "the state folder.",
        BackendKey::Text{&SlurmSettings::runs, ReasonCode::allows_absolute_path, is_slurm_path}},
+      {"slurm", "reach_address",
+       "The address of this machine that a node dials while a user is inside its job, with a range of ports or "
+       "without: "
+       "10.0.0.5:60001-60100. Empty: any IPv4 address and any port.",
+       BackendKey::Text{&SlurmSettings::reach_address, ReasonCode::allows_reach_address, is_reach_address}},
       {"slurm", "partitions",
        "The partition of each pool whose name differs from it. Without any [[pool]], each partition is a "
        "pool, or several if its nodes differ. Slurm counts the nodes of declared pools too.",

@@ -31,6 +31,7 @@ struct SlurmSettings {
   Duration give_up = std::chrono::minutes(2);  // Slurm away for so long: guests that wait go home
   std::uint32_t ahead_max = 16;
   bool guard_sockets = true;
+  std::string reach_address = {};  // a ReachAddress
 
   // No keys: the backend fills them in.
   std::uint64_t open_files = 0;                      // the soft limit that sbatch hands on to jobs; 0: the daemon's own

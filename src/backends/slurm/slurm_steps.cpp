@@ -65,6 +65,12 @@ Status SlurmSupervisor::signal(const RunKey& run, const RunSignal& signal) {
   return success();
 }
 
+Result<int> SlurmSupervisor::open_door(const RunKey& run) {
+  return doors_.open(control_of(run).get(), [&] {
+    static_cast<void>(signal_in_slurm(run, {.number = wake_signal, .target = SignalTarget::script, .step = {}}));
+  });
+}
+
 Status SlurmSupervisor::signal_in_slurm(const RunKey& run, const RunSignal& signal) {
   const auto answer = ask_about(run, [this, signal](std::uint64_t id) { return commands_.signal(id, signal); });
   return answer ? success() : Status(answer.error());

@@ -265,6 +265,16 @@ void take_limits_of_jobs(std::uint64_t open_files) {
   set_soft_limit(RLIMIT_CORE, 0);
 }
 
+bool take_share_of_job(const RunSpec& spec) {
+  stand_back(spec.nice);
+  take_usual_limits(spec);
+  return enter_cgroups(process_files(spec.cgroups));
+}
+
+bool become_user_of_job(const RunSpec& spec) {
+  return become_user(spec);
+}
+
 Launch launch_job(const RunSpec& spec, const JobFiles& files, FolderStreams& streams, const GuestInit& init) {
   std::vector<std::string> arguments = spec.arguments;
   if (!spec.script.empty()) arguments.insert(arguments.begin(), spec.script);

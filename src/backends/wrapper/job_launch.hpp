@@ -26,6 +26,10 @@ void take_limits_of_jobs(std::uint64_t open_files);
 Reason prepare_folder(int control_folder, const RunSpec& spec, JobFiles& files);
 Reason open_streams(int control_folder, const RunSpec& spec, JobFiles& files);  // its last step
 
+// Two steps of a job's start that a door repeats: cgroups, niceness and usual limits; and its user. False with errno.
+bool take_share_of_job(const RunSpec& spec);
+bool become_user_of_job(const RunSpec& spec);
+
 struct Launch {
   pid_t pid = -1;      // the leader of the job's own process group; -1: there is none
   int exec_error = 0;  // errno of what could not be executed

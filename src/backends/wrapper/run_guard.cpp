@@ -67,8 +67,11 @@ void RunGuard::look_for_stop(RunStatus& status) {
 
 void RunGuard::look_for_notice(RunStatus& status) {
   if (notice_ || ending_ || leader_ == 0) return;
-  if (const auto notice = read_notice(control_))
-    give_notice(notice->left_ms(wall_ms(), spec_.pulse_us / 1'000) * 1'000, status);
+  const auto notice = read_notice(control_);
+  if (!notice) return;
+  // Slurm keeps its own deadline. Any other notice is whole from when the job hears it.
+  const bool is_slurms = notice->reason.why().code == ReasonCode::slurm_preempted;
+  give_notice(notice->left_ms(wall_ms(), is_slurms ? spec_.pulse_us / 1'000 : 0) * 1'000, status);
 }
 
 void RunGuard::give_notice(std::int64_t left_us, RunStatus& status) {
@@ -157,6 +160,7 @@ void RunGuard::warn() {
 // Those that came before the job began wait for it.
 void RunGuard::pass_signals_on() {
   if (leader_ == 0) return;
+  doors_.answer_call(leader_);
   for (const auto& signal : read_signals(control_, signal_bytes_read_)) {
     if (signal.target != SignalTarget::steps) ::kill(leader_, signal.number);
     if (signal.target == SignalTarget::script) continue;
@@ -235,9 +239,10 @@ void RunGuard::watch(pid_t leader, std::int64_t started_us, RunSocket& socket, F
   pass_signals_on();
   while (!job_has_ended()) {
     arm(next_deadline());
-    std::array<pollfd, 3> waits{{{.fd = signals_.get(), .events = POLLIN},
+    std::array<pollfd, 4> waits{{{.fd = signals_.get(), .events = POLLIN},
                                  {.fd = timer_.get(), .events = POLLIN},
-                                 {.fd = socket.listener(), .events = POLLIN}}};
+                                 {.fd = socket.listener(), .events = POLLIN},
+                                 {.fd = doors_.listener(), .events = POLLIN}}};
     constexpr int copy_every_ms = 250;
     ::poll(waits.data(), waits.size(),
            streams.empty()       ? sign_of_life_every_ms
@@ -248,6 +253,7 @@ void RunGuard::watch(pid_t leader, std::int64_t started_us, RunSocket& socket, F
     if (spec_.pulse_us == 0) look_for_notice(status);
     keep_tmp_link(spec_);
     if (waits[2].revents != 0) socket.accept();
+    if (waits[3].revents != 0) doors_.accept(leader_);
     on_signals(status);
     if (!ending_ && idle.is_over()) begin_ending(RunEnding::exited, status);
     if (!ending_ && limits.must_end(leader_)) {

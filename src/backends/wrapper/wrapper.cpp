@@ -20,6 +20,7 @@
 #include "src/backends/shared/run/search_paths.hpp"
 #include "src/backends/shared/run/short_tmp.hpp"
 #include "src/backends/shared/run/start_claim.hpp"
+#include "src/backends/wrapper/door/door_port.hpp"
 #include "src/backends/wrapper/image/setup_step.hpp"
 #include "src/backends/wrapper/job_launch.hpp"
 #include "src/backends/wrapper/remains.hpp"
@@ -184,6 +185,7 @@ void run_job(int control_folder, RunSpec& spec, const std::string& refused, Fd& 
   if (disk.logs_folder() >= 0 && guard.must_not_start(status)) return;  // large inputs take a while
   JobFiles files;
   RunSocket socket(spec);
+  give_named_ports(spec);
   if (problem.empty()) problem = add_devices(spec);
   if (problem.empty()) problem = prepare_folder(control_folder, spec, files);
   if (problem.empty() && disk.logs_folder() >= 0) problem = open_streams(disk.logs_folder(), spec, files);

@@ -214,6 +214,7 @@ Daemon::Parts::~Parts() {
   if (image_fetcher) image_fetcher->stop();
   if (gateway) gateway->stop();
   load.reset();
+  if (job_streams) job_streams->stop();
   runtime->stop_adapters();
   if (system) system->stop();  // says goodbye over the transport
   trust.reset();

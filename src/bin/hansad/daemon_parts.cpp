@@ -215,7 +215,18 @@ Status Daemon::Parts::open_transport() {
   may_have_retired_key = doubt.may_be_retired();
   if (doubt.exists())
     options.spare = {.identity_secret = keys.identity_secret.bytes, .key_works = [doubt] { doubt.clear(); }};
-  auto started = ZmqTransport::start(std::move(options), inbox);
+  if (config.backend.traits().runs_programs) config.labels.emplace_back(reach_label);
+  job_streams = std::make_unique<StreamService>(
+      StreamService::Parts{.site = config.site,
+                           .adapters = *runtime,
+                           .directory = *directory,
+                           .backend = *backend,
+                           .transport = transport,
+                           .other_lanes = inbox,
+                           .controller = ControllerClient(addresses),
+                           .policy = [this] { return policy.policy(); },
+                           .audit = [this](AuditNote note) { audit->note(std::move(note)); }});
+  auto started = ZmqTransport::start(std::move(options), *job_streams);
   if (!started) return started.error();
   transport = std::move(*started);
   cap_bandwidth(policy.policy());
@@ -324,6 +335,7 @@ Status Daemon::Parts::open_gateway(const StoredState& stored) {
                      .signatures = signatures.get()};
   options.policy = policy.access(config);
   options.run_files = api.get();
+  options.streams = job_streams.get();
   auto listed = templates::load_templates(config.platform.templates);
   if (!listed) return listed.error();
   catalogue.replace(std::move(*listed));

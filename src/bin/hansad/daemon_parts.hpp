@@ -33,6 +33,7 @@
 #include "src/service/run_index.hpp"
 #include "src/service/volume_service.hpp"
 #include "src/store/sqlite_store.hpp"
+#include "src/streams/relay/stream_service.hpp"
 #include "src/telemetry/counted_store.hpp"
 #include "src/telemetry/log.hpp"
 #include "src/transport/zmq_transport.hpp"
@@ -89,6 +90,7 @@ struct Daemon::Parts {
   std::unique_ptr<staging::BackendFolders> folders;
   RateLimitedLog strangers{10};  // whoever reaches a port can provoke a line
   Proxies proxies;
+  std::unique_ptr<StreamService> job_streams;
   std::unique_ptr<ZmqTransport> transport;
   BulkLane bulk{transport};
   FolderAccess user_folders;

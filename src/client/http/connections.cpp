@@ -14,6 +14,7 @@
 #include <filesystem>
 #include <thread>
 
+#include "hansa/types/translation.hpp"
 #include "src/os/helper_path.hpp"
 #include "src/os/socket_machine.hpp"
 #include "src/os/subprocess.hpp"
@@ -88,6 +89,24 @@ int open_tcp(const std::string& host, std::uint16_t port) {
   if (fd >= 0) close(fd);
   errno = why;
   return -1;
+}
+
+Result<Fd> listen_on_loopback(std::uint16_t& port) {
+  Fd listener(::socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC, 0));
+  const int on = 1;
+  const timeval patience{.tv_sec = 60};
+  ::setsockopt(listener.get(), SOL_SOCKET, SO_REUSEADDR, &on, sizeof on);
+  ::setsockopt(listener.get(), SOL_SOCKET, SO_SNDTIMEO, &patience, sizeof patience);
+  ::setsockopt(listener.get(), IPPROTO_TCP, TCP_NODELAY, &on, sizeof on);
+  sockaddr_in address{.sin_family = AF_INET, .sin_port = htons(port), .sin_addr = {htonl(INADDR_LOOPBACK)}};
+  auto* plain = reinterpret_cast<sockaddr*>(&address);
+  socklen_t size = sizeof address;
+  if (::bind(listener.get(), plain, size) != 0 || ::listen(listener.get(), SOMAXCONN) != 0 ||
+      ::getsockname(listener.get(), plain, &size) != 0)
+    return refusal(
+        tr("can't listen on port {} ({}): choose another one with --port", std::to_string(port), std::strerror(errno)));
+  port = ntohs(address.sin_port);
+  return listener;
 }
 
 int open_tls(const std::string& host, std::uint16_t port, pid_t& helper) {

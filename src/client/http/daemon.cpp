@@ -201,6 +201,10 @@ std::string Daemon::head_of(const Ask& what, std::size_t body_bytes) const {
   head.append("Host: ").append(has_host ? address_.authority : "hansa").append("\r\n");
   if (!address_.token.empty()) head.append("Authorization: Bearer ").append(address_.token).append("\r\n");
   if (!what.idempotency_key.empty()) head.append("Idempotency-Key: ").append(what.idempotency_key).append("\r\n");
+  if (what.wants_websocket) {
+    head.append("Upgrade: websocket\r\nConnection: Upgrade\r\nSec-WebSocket-Version: 13\r\nSec-WebSocket-Key: ");
+    head.append(random_key().substr(0, 21)).append("A==\r\n");  // 16 bytes in base64
+  }
   if (body_bytes > 0) head.append("Content-Type: ").append(what.content_type).append("\r\n");
   if (what.method != "GET") head.append("Content-Length: ").append(std::to_string(body_bytes)).append("\r\n");
   head.append("\r\n");
@@ -221,7 +225,7 @@ Result<Reply> Daemon::exchange(const Ask& what, std::string_view body) {
     // A proxy needs its name. A daemon behind a plain tunnel may not know that name, and always knows "hansa".
     if (reply.status == 421 && address_.path.empty() && std::exchange(names_host_, false)) return exchange(what, body);
     if (is_proxys_failure(reply)) return unreachable_now(tr("its proxy answers {}", std::to_string(reply.status)));
-    if (reply.status < 200 || reply.status > 299) return problem_of(reply);
+    if ((reply.status < 200 && !what.wants_websocket) || reply.status > 299) return problem_of(reply);
     has_answered_ = true;
     return reply;
   }

@@ -47,6 +47,7 @@ struct Ask {
   std::string_view body = {};
   std::string_view content_type = "application/json";
   std::string idempotency_key = {};
+  bool wants_websocket = false;  // the reply 101 then has its first bytes as its body
 };
 
 struct Reply {
@@ -69,6 +70,7 @@ class Daemon {
   Result<Reply> ask(const Ask& what);
   // The same check alone, for a request that much work precedes.
   Result<std::string> write(const nlohmann::ordered_json& json) const;
+  int socket() const { return fd_; }  // of a WebSocket
   bool has_answered() const { return has_answered_; }
 
  private:

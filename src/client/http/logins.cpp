@@ -13,11 +13,6 @@ namespace {
 
 constexpr off_t logins_bytes_max = 64 << 10;
 
-std::string logins_path() {
-  const auto folder = from_environment("XDG_CONFIG_HOME");
-  return (folder.starts_with('/') ? folder : from_environment("HOME") + "/.config") + "/hansa/logins";
-}
-
 Error damaged_logins() {
   return refusal(tr("{} is not as hansa login wrote it: remove it, and sign in again", logins_path()));
 }
@@ -37,6 +32,11 @@ Result<Logins> parse_logins(std::istream& file) {
 }
 
 }  // namespace
+
+std::string logins_path() {
+  const auto folder = from_environment("XDG_CONFIG_HOME");
+  return (folder.starts_with('/') ? folder : from_environment("HOME") + "/.config") + "/hansa/logins";
+}
 
 bool is_token_text(std::string_view text) {
   const auto is_plain = [](unsigned char c) { return c > ' ' && c <= '~'; };

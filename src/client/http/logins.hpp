@@ -11,6 +11,8 @@ namespace hansa::client {
 
 using Logins = std::vector<DaemonAddress>;
 
+std::string logins_path();
+
 // Whether a header and this file can hold it.
 bool is_token_text(std::string_view text);
 

@@ -56,6 +56,7 @@ void ResponseReader::reset() {
 bool ResponseReader::read(Reply& reply) {
   do {
     if (!read_head(reply)) return false;
+    if (reply.status == 101) return reply.body.swap(buffer_), true;
   } while (reply.status < 200);  // "100 Continue" and its like come before the answer
   over_ = header(reply, "connection") == "close";
   return read_body(reply);

@@ -7,6 +7,7 @@
 #include "src/client/command/helper.hpp"
 #include "src/client/command/init_options.hpp"
 #include "src/client/command/simulate_options.hpp"
+#include "src/client/reach/reach_verbs.hpp"
 
 namespace hansa::client {
 namespace {
@@ -264,6 +265,9 @@ const Verb job_verbs[] = {
      "  hansa why wujiang-1042\n", json_options, run_why},
     {"logs", N_("print a job's output, wherever it runs"), "ID [-f]", "  hansa logs -f wujiang-1042\n", logs_options,
      run_logs},
+    shell_verb,
+    forward_verb,
+    ssh_config_verb,
     {"wait", N_("wait until jobs have ended, and exit with their exit code"), "ID…",
      "  hansa wait wujiang-1042 wujiang-1043 && echo both are done\n", plain_options, run_wait, Words::anywhere,
      N_("If all jobs completed but results are missing or in conflict, hansa names them and exits with 74.\n")},

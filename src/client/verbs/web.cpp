@@ -4,7 +4,6 @@
 // the identity that the socket lent it: from then on only a token counts.
 #include <arpa/inet.h>
 #include <fcntl.h>
-#include <netinet/tcp.h>
 #include <poll.h>
 #include <unistd.h>
 
@@ -67,25 +66,6 @@ void relay_browser(int browser, const std::string& socket_path) {
       --open;
     }).detach();
   }
-}
-
-// Port 0 becomes the one that was free. Accepted connections inherit the options.
-Result<Fd> listen_on_loopback(std::uint16_t& port) {
-  Fd listener(::socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC, 0));
-  const int on = 1;
-  const timeval patience{.tv_sec = 60};
-  ::setsockopt(listener.get(), SOL_SOCKET, SO_REUSEADDR, &on, sizeof on);
-  ::setsockopt(listener.get(), SOL_SOCKET, SO_SNDTIMEO, &patience, sizeof patience);
-  ::setsockopt(listener.get(), IPPROTO_TCP, TCP_NODELAY, &on, sizeof on);
-  sockaddr_in address{.sin_family = AF_INET, .sin_port = htons(port), .sin_addr = {htonl(INADDR_LOOPBACK)}};
-  auto* plain = reinterpret_cast<sockaddr*>(&address);
-  socklen_t size = sizeof address;
-  if (::bind(listener.get(), plain, size) != 0 || ::listen(listener.get(), SOMAXCONN) != 0 ||
-      ::getsockname(listener.get(), plain, &size) != 0)
-    return refusal(
-        tr("can't listen on port {} ({}): choose another one with --port", std::to_string(port), std::strerror(errno)));
-  port = ntohs(address.sin_port);
-  return listener;
 }
 
 // Other users can read a command line, so the browser gets the code from a private file.

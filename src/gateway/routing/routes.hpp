@@ -119,6 +119,7 @@ RouteMatch find_route(std::string_view method, std::string_view path);
 std::span<const Route> all_routes();
 
 // The routes that other code names. The table declares all others itself.
-RouteFunction submit_jobs, submit_template, act_on_jobs, cancel_job, hold_job, begin_session, begin_relay, get_metrics;
+RouteFunction submit_jobs, open_stream, submit_template, act_on_jobs, cancel_job, hold_job, begin_session, begin_relay,
+    get_metrics;
 
 }  // namespace hansa::gateway

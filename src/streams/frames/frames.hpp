@@ -65,6 +65,7 @@ struct StreamRequest {
   std::vector<std::string> variables = {};    // "NAME=value", beside the job's
   std::optional<TerminalSize> terminal = {};  // nothing: pipes
   bool for_sshd = false;                      // needs an account that may log in
+  bool only_looks = false;                    // whether the job listens on the port
 
   // Words "NAME=value", each ended by a NUL.
   std::string to_text() const;

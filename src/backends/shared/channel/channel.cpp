@@ -102,19 +102,36 @@ std::string derive_secret(std::string_view key, std::string_view purpose) {
 }
 
 // An empty frame is the end of one direction.
-void tunnel(int socket, Channel& channel) {
-  set_patience(channel.socket(), 0);
-  const std::jthread outgoing([&] {
-    std::string piece(65'536, '\0');
-    for (ssize_t count = 0; (count = ::read(socket, piece.data(), piece.size())) > 0;) {
-      if (!channel.send({piece.data(), static_cast<std::size_t>(count)})) return;
-    }
-    channel.send({});
-  });
+static void pass_to_channel(int socket, Channel& channel) {
+  std::string piece(65'536, '\0');
+  for (ssize_t count = 0; (count = ::read(socket, piece.data(), piece.size())) > 0;) {
+    if (!channel.send({piece.data(), static_cast<std::size_t>(count)})) return;
+  }
+  channel.send({});
+}
+
+static void pass_to_socket(int socket, Channel& channel) {
   for (auto frame = channel.receive(); frame && !frame->empty(); frame = channel.receive()) {
     if (!send_exactly(socket, frame->data(), frame->size())) break;
   }
   ::shutdown(socket, SHUT_RDWR);
+}
+
+void tunnel(int socket, Channel& channel) {
+  set_patience(channel.socket(), 0);
+  const std::jthread outgoing([&] { pass_to_channel(socket, channel); });
+  pass_to_socket(socket, channel);
+}
+
+void carry_stream(int socket, Channel& channel) {
+  set_patience(channel.socket(), 0);
+  const std::jthread outgoing([&] {
+    pass_to_channel(socket, channel);
+    ::shutdown(socket, SHUT_RDWR);
+    ::shutdown(channel.socket(), SHUT_RDWR);
+  });
+  pass_to_socket(socket, channel);
+  ::shutdown(channel.socket(), SHUT_RDWR);
 }
 
 }  // namespace hansa

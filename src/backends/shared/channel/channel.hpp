@@ -56,5 +56,7 @@ std::string derive_secret(std::string_view key, std::string_view purpose);
 
 // Passes the bytes of a socket through the channel and back, until the other side has no more to send.
 void tunnel(int socket, Channel& channel);
+// Likewise for a stream into a job, which marks its own end: when either direction ends, the other is cut.
+void carry_stream(int socket, Channel& channel);
 
 }  // namespace hansa

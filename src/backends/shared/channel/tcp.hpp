@@ -58,9 +58,9 @@ inline void set_patience(int socket, int seconds) {
 }
 
 // These two are invalid with errno set.
-inline Fd connect_tcp(const TcpAddress& address) {
+inline Fd connect_tcp(const TcpAddress& address, int patience_s = 3) {
   Fd socket(::socket(address.any.sa_family, SOCK_STREAM | SOCK_CLOEXEC, 0));
-  set_patience(socket.get(), 3);
+  set_patience(socket.get(), patience_s);
   if (::connect(socket.get(), &address.any, address.size()) != 0) return {};
   set_patience(socket.get(), 20);
   return socket;

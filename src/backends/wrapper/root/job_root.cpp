@@ -173,7 +173,8 @@ class JobRoot {
     }
     want_with_line("passwd", name + ":x:" + std::to_string(spec_.switch_user ? spec_.uid : ::geteuid()) + ":" + group +
                                  "::" + home + ":/bin/sh\n");
-    want_with_line("group", name + ":x:" + group + ":\n");
+    // sshd gives each terminal to the group tty, and a job can give files only to its own.
+    want_with_line("group", name + ":x:" + group + ":\ntty:x:" + group + ":\n");
   }
 
   void want_with_line(const std::string& name, std::string text) {
@@ -224,6 +225,9 @@ void link_into_home(const RunSpec& spec) {
   for (const auto& each : spec.mounts.home_links) links[home + "/" + each.path] = each.source;
   std::error_code ignored;
   for (const auto& [path, target] : links) {
+    // In a workspace, the job's folder would pass for a part of it.
+    if (spec.has_workspace() && target.substr(home_link_mark.size() - 1) == spec.variable("HANSA_FOLDER_COPY"))
+      continue;
     std::filesystem::create_directories(path.parent_path(), ignored);
     std::filesystem::create_symlink(target, path, ignored);
   }

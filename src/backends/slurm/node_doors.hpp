@@ -1,0 +1,54 @@
+// NodeDoors: connections from the wrappers on Slurm's nodes, one for each stream (src/backends/wrapper/door/doors.hpp).
+//
+// As for srun, the node dials. A run has a port here only while it has streams, and proves itself by its secret.
+// Any thread. Each stream has two threads of its own, as those of pods have.
+#pragma once
+
+#include <list>
+#include <map>
+#include <mutex>
+#include <thread>
+
+#include "hansa/types/result.hpp"
+#include "src/backends/shared/channel/channel.hpp"
+
+namespace hansa {
+
+// "10.0.0.5", or "10.0.0.5:60001-60100" with the ports that a firewall lets through.
+struct ReachAddress {
+  std::string host;  // empty: all of this machine
+  unsigned first_port = 0, last_port = 0;
+
+  static std::optional<ReachAddress> parse(std::string_view text);
+};
+
+class NodeDoors {
+ public:
+  explicit NodeDoors(std::string_view address) : address_(ReachAddress::parse(address).value_or(ReachAddress{})) {}
+  ~NodeDoors();
+
+  // Blocks until the wrapper has dialled. `wake` makes it look into its control folder.
+  Result<int> open(int control_folder, const std::function<void()>& wake);
+
+ private:
+  struct Port {
+    std::timed_mutex turn;
+    Fd listener;
+  };
+  struct Carried {
+    Fd socket;
+    Channel channel;
+  };
+
+  std::shared_ptr<Port> port_of(const std::string& run);
+  Fd listen() const;
+  std::vector<std::string> addresses_of(const Fd& listener, bool is_same_machine) const;
+  Result<int> carry(Channel channel, std::shared_ptr<Port> port);
+
+  const ReachAddress address_;
+  std::mutex mutex_;  // what follows
+  std::map<std::string, std::weak_ptr<Port>> ports_;
+  std::list<std::pair<std::weak_ptr<Carried>, std::jthread>> carried_;
+};
+
+}  // namespace hansa

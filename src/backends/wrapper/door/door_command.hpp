@@ -1,0 +1,12 @@
+// A door's command, on pipes or on a terminal.
+#pragma once
+
+#include "src/backends/wrapper/door/door_stream.hpp"
+
+namespace hansa {
+
+// Inside the job. Of two variables with one name the later holds. Returns only when the user is gone: the command
+// has then got SIGHUP.
+void serve_command(DoorStream& stream, const streams::StreamRequest& request, std::vector<std::string> variables);
+
+}  // namespace hansa

@@ -1,0 +1,130 @@
+#include "src/backends/wrapper/door/door_port.hpp"
+
+#include <sys/stat.h>
+
+#include <filesystem>
+
+#include "messages/streams.hpp"
+#include "src/backends/shared/channel/tcp.hpp"
+#include "src/backends/shared/run/process_origin.hpp"
+#include "src/os/unix_socket.hpp"
+#include "src/streams/frames/port_names.hpp"
+
+namespace hansa {
+namespace {
+
+void for_each_entry(const std::filesystem::path& folder, const std::function<void(const std::filesystem::path&)>& act) {
+  std::error_code error;
+  for (std::filesystem::directory_iterator entry(folder, error), end; !error && entry != end; entry.increment(error))
+    act(entry->path());
+}
+
+// All of a run lies below its wrapper, but for the steps that Slurm starts.
+bool is_process_of_job(pid_t pid, pid_t wrapper, const char* slurm_job) {
+  const auto above = pid > 0 && ::getsid(pid) != 0 ? ancestors_of(pid) : std::nullopt;
+  return above && (std::find(above->begin(), above->end(), wrapper) != above->end() ||
+                   (slurm_job != nullptr && std::to_string(slurm_job_of(pid, *above)) == slurm_job));
+}
+
+std::set<std::uint64_t> sockets_of_job(const RunSpec& spec, pid_t wrapper) {
+  constexpr std::string_view mark = "socket:[";
+  std::set<std::uint64_t> inodes;
+  for_each_entry("/proc", [&](const auto& process) {
+    const auto pid = static_cast<pid_t>(std::strtol(process.filename().c_str(), nullptr, 10));
+    if (!is_process_of_job(pid, wrapper, spec.pulse_us > 0 ? std::getenv("SLURM_JOB_ID") : nullptr)) return;
+    for_each_entry(process / "fd", [&](const auto& descriptor) {
+      std::error_code gone;
+      const std::string name = std::filesystem::read_symlink(descriptor, gone);
+      if (name.starts_with(mark)) inodes.insert(std::strtoull(&name[mark.size()], nullptr, 10));
+    });
+  });
+  return inodes;
+}
+
+// Linux takes the wildcard address for the loopback.
+TcpAddress address_of_listener(const TcpSocket::End& end) {
+  TcpAddress address;
+  address.any.sa_family = end.is_v6 ? AF_INET6 : AF_INET;
+  address.set_port(end.port);
+  if (end.is_v6) std::memcpy(&address.v6.sin6_addr, end.address.data(), sizeof end.address);
+  if (!end.is_v6) address.v4.sin_addr.s_addr = end.address[0];
+  return address;
+}
+
+// A socket's path has 107 bytes. Where /tmp is shared, the name can't be guessed, and its owner is checked.
+std::string socket_for_port(const RunSpec& spec, const std::string& name) {
+  const auto own = spec.tmp_folder + "/.port-" + name;
+  return own.size() < 100 && !spec.socket.empty() && spec.pulse_us == 0 ? own : "/tmp/.hansa-port-" + random_name();
+}
+
+bool is_own_socket(const std::string& path) {
+  struct stat facts {};
+  return ::lstat(path.c_str(), &facts) == 0 && S_ISSOCK(facts.st_mode) && facts.st_uid == ::geteuid();
+}
+
+}  // namespace
+
+void give_named_ports(RunSpec& spec) {
+  std::vector<Fd> held;
+  for (const auto& name : streams::port_names_in(spec.launch.ports.value_or(""))) {
+    auto address = address_of_listener({});
+    socklen_t size = address.size();
+    const int probe = held.emplace_back(::socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC, 0)).get();
+    if (::bind(probe, &address.any, size) == 0) ::getsockname(probe, &address.any, &size);
+    spec.set_variable(streams::variable_of_port(name), std::to_string(address.port()));
+    spec.set_variable(streams::variable_of_port(name) + "_SOCKET", socket_for_port(spec, name));
+  }
+}
+
+JobPort::JobPort(const RunSpec& spec, pid_t wrapper, std::string port)
+    : port_(std::move(port)), has_own_network_(spec.isolation.network != GuestNetwork::host) {
+  const auto names = streams::port_names_in(spec.launch.ports.value_or(""));
+  const bool is_named = std::find(names.begin(), names.end(), port_) != names.end();
+  if (is_named) socket_ = spec.variable(streams::variable_of_port(port_) + "_SOCKET");
+  number_ = std::strtoul((is_named ? spec.variable(streams::variable_of_port(port_)) : port_).c_str(), nullptr, 10);
+  if (number_ != 0 && !has_own_network_) own_sockets_ = sockets_of_job(spec, wrapper);
+}
+
+std::optional<TcpSocket> JobPort::own_listener() const {
+  std::optional<TcpSocket> found;
+  for (const auto& each : tcp_sockets(true)) {
+    if (each.local.port != number_) continue;
+    if (!has_own_network_ && !own_sockets_.contains(each.inode)) return std::nullopt;
+    if (!found) found = each;
+  }
+  return found;
+}
+
+// The second look shows that the port did not change hands meanwhile. A server may have stopped listening by then.
+Fd JobPort::connect() const {
+  if (is_own_socket(socket_)) return unix_socket_at(socket_, ::connect);
+  const auto listener = own_listener();
+  if (!listener) return {};
+  Fd connection = connect_tcp(address_of_listener(listener->local), 20);
+  if (!connection.valid() && listener->local.is_v6 && listener->local.address == TcpSocket::End{}.address)
+    connection = connect_tcp(address_of_listener({.port = listener->local.port}), 20);  // the loopback lacks IPv6
+  if (has_own_network_) return connection;
+  for (const auto& each : tcp_sockets(true)) {
+    if (each.local.port == number_ && !own_sockets_.contains(each.inode)) return {};
+  }
+  return connection;
+}
+
+void JobPort::serve(DoorStream& stream, bool only_looks) const {
+  if (number_ == 0) stream.fail(ReasonCode::stream_port_unknown, port_);
+  DoorTarget target{.input = only_looks ? Fd() : connect()};
+  if (!(only_looks ? is_own_socket(socket_) || own_listener() : target.input.valid()))
+    stream.fail(ReasonCode::stream_port_closed, port_);
+  ::fcntl(target.input.get(), F_SETFL, O_NONBLOCK);
+  target.output = Fd(::dup(target.input.get()));
+  target.on_control = [&](streams::Frame frame) {
+    if (frame.kind == streams::FrameKind::end) ::shutdown(target.input.get(), SHUT_WR);
+  };
+  stream.send(streams::FrameKind::opened);
+  while (stream.move(target)) {
+    if (stream.was_output_reset()) stream.fail(ReasonCode::stream_broken);
+    if (!target.input.valid() && !target.output.valid()) stream.exit(0);
+  }
+}
+
+}  // namespace hansa

@@ -1,0 +1,37 @@
+// A job's ports: those that --port names, and a door's connection to one.
+//
+// A job may share its network with others and with the machine's own services. A door connects only to a port on which
+// nothing but processes of its job listen.
+#pragma once
+
+#include <set>
+
+#include "src/backends/shared/run/run_spec.hpp"
+#include "src/backends/wrapper/door/door_stream.hpp"
+#include "src/os/tcp_sockets.hpp"
+
+namespace hansa {
+
+// Before the job starts: a free number and a socket's path for each name, in its variables.
+void give_named_ports(RunSpec& spec);
+
+class JobPort {
+ public:
+  // With the wrapper's rights, before enter_job().
+  JobPort(const RunSpec& spec, pid_t wrapper, std::string port);
+
+  // Inside the job. Returns only when the user is gone.
+  void serve(DoorStream& stream, bool only_looks) const;
+
+ private:
+  std::optional<TcpSocket> own_listener() const;
+  Fd connect() const;
+
+  const std::string port_;
+  const bool has_own_network_;
+  std::string socket_;
+  unsigned long number_ = 0;
+  std::set<std::uint64_t> own_sockets_;
+};
+
+}  // namespace hansa

@@ -1,0 +1,35 @@
+// Doors: how a job's user gets into the running job. A door is a process in the job that serves one stream.
+//
+// No door exists until a stream asks for it. On the daemon's machine and in a pod that is a connection to the socket
+// `door` in the control folder. Under a batch system `door` is a file with the daemon's addresses, which a child dials.
+// The wrapper only forks: it reads nothing of a stream and waits for none.
+#pragma once
+
+#include <vector>
+
+#include "src/backends/shared/run/run_spec.hpp"
+
+namespace hansa {
+
+inline constexpr const char* door_file = "door";
+
+class Doors {
+ public:
+  Doors(int control_folder, const RunSpec& spec);
+  ~Doors();
+
+  // To wait at; -1 while there is no room for another door.
+  int listener();
+  void accept(pid_t leader);
+  // Under a batch system: dials the daemon if that has asked anew.
+  void answer_call(pid_t leader);
+
+ private:
+  int control_;
+  const RunSpec& spec_;
+  Fd listener_;
+  std::string last_call_;
+  std::vector<pid_t> children_;
+};
+
+}  // namespace hansa

@@ -1,0 +1,18 @@
+// Makes a child of the wrapper a part of the running job, with the job's rights and no others.
+//
+// It joins what the job's leader has. A job may have shaped that, so nothing in it is opened before root is given up.
+#pragma once
+
+#include "src/backends/shared/run/run_spec.hpp"
+
+namespace hansa {
+
+bool is_login_shell(std::string_view path);
+
+// Those of its spec, then the leader's, which the site's lines and the setup step have completed. Before enter_job().
+std::vector<std::string> variables_of_job(const RunSpec& spec, pid_t leader);
+
+// Null, or the step that failed, with errno. The job's PID namespace holds for children only.
+const char* enter_job(const RunSpec& spec, pid_t leader, bool for_sshd);
+
+}  // namespace hansa

@@ -1,0 +1,40 @@
+// JobStream: one stream into a job, over a connection of its own to the daemon. Calls block.
+#pragma once
+
+#include <functional>
+
+#include "src/client/http/daemon.hpp"
+#include "src/streams/frames/websocket.hpp"
+
+namespace hansa::client {
+
+class JobStream {
+ public:
+  // Gets each frame from the job but the first and the last. False ends the stream, as SIGPIPE would.
+  using Sink = std::function<bool(streams::Frame)>;
+
+  explicit JobStream(const DaemonAddress& address) : daemon_(address) {}
+
+  // Returns once the command runs, or the port is connected.
+  Status open(const std::string& job, const streams::StreamRequest& request);
+  // Until the stream ends, with its exit code. `input` and `signals`, a signalfd, may be -1.
+  Result<int> carry(int input, int signals, const Sink& sink);
+
+ private:
+  Result<streams::Frame> receive();
+  Result<int> receive_all(const Sink& sink);
+  void send_all(int input, int signals) const;
+  bool send(streams::FrameKind kind, std::string_view payload = {}) const;
+  bool send_bytes(std::string_view bytes) const;
+
+  Daemon daemon_;
+  int socket_ = -1;
+  streams::WebSocketReader messages_{streams::Sender::server};
+  streams::WebSocketReader::Message last_;
+};
+
+streams::TerminalSize size_of_terminal();
+// Also to a descriptor that does not block, as rsync passes them.
+bool write_patiently(int descriptor, std::string_view bytes);
+
+}  // namespace hansa::client

@@ -1,0 +1,44 @@
+// StreamSocket: a connection that has become a WebSocket, and passes frames between its client and a stream.
+//
+// Each direction reads only when its last write is done. Lives on the gateway's loop.
+#pragma once
+
+#include "src/gateway/server.hpp"
+#include "src/os/fd.hpp"
+#include "src/streams/frames/websocket.hpp"
+
+namespace hansa::gateway {
+
+Result<Fd> open_job_stream(const GatewayOptions& options, const Caller& caller, const std::string& job);
+
+class StreamSocket : public std::enable_shared_from_this<StreamSocket> {
+ public:
+  using Time = std::chrono::steady_clock::time_point;
+
+  StreamSocket(GatewayServer::Socket client, Fd stream, std::function<void()> on_closed);
+
+  // `key` is the request's Sec-WebSocket-Key, and `early` what came behind the request.
+  void start(std::string_view key, std::string_view early);
+  // Ends the stream at once, and tells the client why.
+  void fail(ReasonId why);
+  void sweep(Time now);
+  void close();
+
+ private:
+  void read_client();
+  void take_from_client(std::string_view bytes);
+  void read_stream();
+  void take_from_stream(std::string_view bytes);
+  void send(std::string_view bytes);
+  void end();
+
+  GatewayServer::Socket client_, stream_;
+  std::function<void()> on_closed_;
+  streams::WebSocketReader messages_{streams::Sender::client};
+  std::array<char, 65'536> from_client_{}, from_stream_{};
+  std::string to_stream_, incomplete_, sending_, unsent_;
+  bool reads_stream_ = false;
+  Time heard_ = std::chrono::steady_clock::now(), pinged_ = heard_;
+};
+
+}  // namespace hansa::gateway

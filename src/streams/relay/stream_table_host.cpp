@@ -1,0 +1,43 @@
+// From an origin's question to a door in its job.
+#include "messages/streams.hpp"
+#include "src/streams/relay/stream_table.hpp"
+
+namespace hansa::streams {
+
+void StreamTable::host(const SiteName& origin, const LaneMessage& message) {
+  auto rest = message.body;
+  const auto run = parse_run_file_name(take_word(rest));
+  const StreamRoute route{origin, run.value_or(RunKey{}), std::string(take_word(rest).substr(0, 512))};
+  const auto request = StreamRequest::from_text(rest);
+  const auto handle = hosted_[{origin, message.stream}] = next_handle_++;
+  auto& stream = streams_[handle] = {
+      .handle = handle, .is_hosted = true, .number = message.stream, .route = route, .phase = Phase::opening};
+  auto objection = run && request ? world_.objection_to(route) : ReasonCode::stream_malformed;
+  // Made-up runs and names would fill the audit log.
+  if (request && run && objection != ReasonCode::stream_job_not_running) stream.purpose = request->purpose();
+  const std::pair shares{of_guests_.take({route.user + "@" + origin.value}), of_origins_.take({origin.value})};
+  if (objection == ReasonCode::none && !(shares.first && shares.second)) objection = ReasonCode::stream_too_many;
+  if (objection == ReasonCode::none) {
+    stream.share = std::make_shared<std::pair<Share, Share>>(shares);
+    stream.end.add(frame_of(FrameKind::open, rest));
+    world_.open_door(route, handle);
+  } else {
+    fail(stream, failure_text(objection, self_.value));
+  }
+  settle(stream);
+}
+
+void StreamTable::on_door(Handle handle, Result<Fd> door) {
+  auto* stream = find(handle);
+  if (stream == nullptr) return;
+  if (door) {
+    stream->end.attach(std::move(*door));
+  } else if (const auto why = reason_of(door.error()); to_word(why.code).starts_with("stream_")) {
+    fail(*stream, failure_text(why.code, why.text("detail")));
+  } else {
+    fail(*stream, failure_text(ReasonCode::stream_not_entered, door.error().text));
+  }
+  settle(*stream);
+}
+
+}  // namespace hansa::streams
