@@ -13,6 +13,16 @@
 #include "src/scheduling/planner/easy_planner.hpp"
 
 namespace hansa {
+namespace {
+
+// Usage shows a burst of long runs only hours after they have started. Until then its owner would get every turn.
+bool is_longer_burst(const Group::Line& rival, Duration first_run, std::size_t first_count) {
+  const auto run = rival.begin()->run->second.terms.expected_run;
+  return rival.size() > 1 && run > first_run + std::chrono::hours(1) &&
+         seconds(run) * static_cast<double>(rival.size()) > seconds(first_run) * static_cast<double>(first_count);
+}
+
+}  // namespace
 
 const WaitingRun* EasyPlanner::first_ready(std::size_t pool) const {
   const auto& fronts = line_.fronts(pool, true);
@@ -45,7 +55,11 @@ bool EasyPlanner::give_turn(std::size_t pool, Instant now) {
   const auto* first = holder != nullptr ? holder : first_ready(pool);
   if (first == nullptr) return false;
   std::vector<Queued> rivals;
-  for (const auto& [owner, line] : line_.by_owner(pool)) {
+  const auto& lines = line_.by_owner(pool);
+  const auto of_first = lines.find(first->second.terms.owner);
+  const auto first_count = of_first == lines.end() ? 1 : of_first->second.size();
+  for (const auto& [owner, line] : lines) {
+    if (is_longer_burst(line, first->second.terms.expected_run, first_count)) continue;
     if (shares_->goes_before(owner, first->second.terms.owner, now)) rivals.push_back(*line.begin());
   }
   if (rivals.empty()) return false;

@@ -89,6 +89,19 @@ TEST_F(Turns, ALongRunWaitsUntilTheBoundsOfTheOthersHaveRoomForIt) {
   EXPECT_LT(second, 6 * 3'600);
 }
 
+TEST(TurnsInLine, LongRunsOfALightUserPassShortOnesUnlessTheyAreMoreWork) {
+  for (const std::uint64_t count : {2, 200}) {
+    const GivenUsage shares;
+    EasyPlanner planner({cpu_pool(1, 8)}, {.short_first = true});
+    planner.follow_shares(shares);
+    for (std::uint64_t number = 1; number <= 100; ++number) planner.put(owned(flood, number, minutes(10)));
+    planner.starts(at(0));
+    for (std::uint64_t i = 0; i < count; ++i) planner.put(owned(light, 2'000 + i, hours(2), at(5)));
+    planner.starts(at(5));
+    EXPECT_EQ(planner.facts_of(run(2'000)).has_turn, count == 2);
+  }
+}
+
 TEST(TurnsInLine, EachCoreThatIsFreeAtOneInstantGoesByTurn) {
   GivenUsage shares;
   EasyPlanner planner({cpu_pool(1, 3)}, {.short_first = true});
