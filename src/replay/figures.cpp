@@ -15,6 +15,16 @@ double quantile_of(const std::vector<double>& ascending, double share) {
   return ascending.empty() ? 0 : ascending[static_cast<std::size_t>(std::min(share * count, count - 1))];
 }
 
+// Each user counts once, however many jobs they have.
+double mean_wait_over_users(const Json& users) {
+  double sum = 0, count = 0;
+  for (const auto& user : users) {
+    sum += user["wait_mean_s"].get<double>();
+    count += user["jobs_run"] > 0;
+  }
+  return part_of(sum, count);
+}
+
 // By where they stand in the JSON.
 std::vector<std::pair<const char*, double>> measure(const Trace& trace, const Replayed& run, const Replayed* isolated) {
   double slowdown = 0, away = 0, waited = 0, late = 0, moved = 0, moves = 0, moves_max = 0, worse = 0;
@@ -93,6 +103,7 @@ Json figures_of(const Trace& trace, const Replays& replays, Mode mode) {
   figures["wait"]["spread"] = std::sqrt(std::max(0.0, part_of(squares - count * mean * mean, count - 1)));
   if (!compares) figures["worse_off"] = nullptr;
   figures.update(accounts_of(trace, runs, mode));
+  figures["wait"]["mean_over_users"] = mean_wait_over_users(figures["by_user"]);
   return figures;
 }
 
@@ -115,6 +126,7 @@ client::Table table_of(const Json& figures) {
   add("jobs that ran", "/jobs", 0);
   add("jobs that no site would run", "/never_ran", 0);
   add("mean wait, s", "/wait/mean", 1);
+  add("mean over users, s", "/wait/mean_over_users", 1);
   add("median wait, s", "/wait/p50", 0);
   add("90th percentile, s", "/wait/p90", 0);
   add("99th percentile, s", "/wait/p99", 0);

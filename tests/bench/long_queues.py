@@ -39,15 +39,17 @@ def draw(folder, seed, jobs, sites):
         f"site{site},{math.ceil(count / 32)},{count}\n" for site, count in enumerate(cores)))
 
 
-def measure(folder, programs):
+def measure(folder, programs, options):
     before = resource.getrusage(resource.RUSAGE_CHILDREN)
     figures = json.loads(subprocess.check_output([
         f"{programs}/hansa", "simulate", "--jobs", folder / "jobs.csv", "--capacity", folder / "capacity.csv",
-        "--mode", "federated", "--json"]))
+        "--mode", "federated", "--json", *options]))
     after = resource.getrusage(resource.RUSAGE_CHILDREN)
     cpu_s = after.ru_utime + after.ru_stime - before.ru_utime - before.ru_stime
     wait = figures["wait"]
-    print(f"{programs}: {cpu_s:.1f} s of CPU; waits: mean {wait['mean']:,.0f} s, longest {wait['max']:,.0f} s", flush=True)
+    over_users = sum(user["wait_mean_s"] for user in figures["by_user"]) / len(figures["by_user"])
+    print(f"{programs}: {cpu_s:.1f} s of CPU; waits: mean {wait['mean']:,.0f} s, over users {over_users:,.0f} s, "
+          f"99th percentile {wait['p99']:,.0f} s, longest {wait['max']:,.0f} s", flush=True)
 
 
 def main():
@@ -57,6 +59,7 @@ def main():
     parser.add_argument("--jobs", type=int, default=48_000)
     parser.add_argument("--sites", type=int, default=35)
     parser.add_argument("--seed", type=int, default=1)
+    parser.add_argument("--no-shares", action="store_true", help="turn fair shares off")
     parser.add_argument("--write", type=Path, metavar="FOLDER", help="only write jobs.csv and capacity.csv there")
     asked = parser.parse_args()
     if asked.write:
@@ -65,7 +68,7 @@ def main():
     with tempfile.TemporaryDirectory() as folder:
         draw(Path(folder), asked.seed, asked.jobs, asked.sites)
         for programs in asked.programs:
-            measure(Path(folder), programs)
+            measure(Path(folder), programs, ["--set", "placement.fair_shares=false"] if asked.no_shares else [])
 
 
 if __name__ == "__main__":

@@ -32,6 +32,11 @@ class Accounts(test_simulate.Simulation):
                          [("fastest", 20, 0.6), ("cheapest", 8, 0.7), ("greenest", 24, 0.2)])
         self.assertAlmostEqual(run["kwh"], 4, 2)
 
+    def test_the_mean_over_users_counts_a_user_with_many_jobs_once(self):
+        jobs = "user,submit_s,run_s,gpus\n" + 3 * "ana,0,600,8\n" + "bo,5000,600,8\n"
+        wait = self.federated(jobs, "--mode", "isolated")["wait"]
+        self.assertEqual((round(wait["mean"], -1), round(wait["mean_over_users"], -1)), (450, 300))
+
     def test_a_faster_model_ends_sooner_and_may_be_the_cheapest(self):
         run = self.federated("wish,submit_s,run_s,gpus\ncheapest,0,3600,1\n", "--speed", "h800=4")
         self.assertEqual((round(run["by_wish"][0]["run_mean_s"]), round(run["cost"])), (900, 3))
