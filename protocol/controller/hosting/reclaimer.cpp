@@ -3,7 +3,6 @@
 #include <algorithm>
 
 #include "messages/lending.hpp"
-#include "protocol/controller/site_condition.hpp"
 #include "protocol/market/aims.hpp"
 
 namespace hansa {
