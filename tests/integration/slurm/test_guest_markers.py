@@ -62,6 +62,7 @@ class UnderRoot(companies.PlatformSite):
         job = done.stdout.strip()
         self.addCleanup(company.hansa, "wait", job)
         self.addCleanup(company.hansa, "cancel", job)
+        self.last_job = job
         return json.loads(sites.wait_until(lambda: company.hansa("logs", job).stdout, f"{job} prints"))
 
     def as_ada(self, act, where):
@@ -84,6 +85,22 @@ class UnderRoot(companies.PlatformSite):
             "process", "root of a process", "terminal"}
         self.assertEqual(own - set(planted["found"]), set(), "the control")
         self.assertEqual(self.as_guest(self.beta, "find", planted["where"])["found"], [])
+
+    def test_no_marker_crosses_through_a_stream(self):
+        of_host = self.places()
+        self.addCleanup(subprocess.run, [*AS_ADA, "keyctl", "purge", "-p", "user", of_host["word"]], capture_output=True)
+        self.as_ada("plant", of_host)
+        planted, alphas = self.as_guest(self.alpha, "plant", self.places("/tmp", "$PWD", "$HOME")), self.last_job
+        _, betas = self.as_guest(self.beta, "plant", self.places()), self.last_job
+
+        def search(person, job, where):
+            return person.hansa("shell", "-n", job, "/usr/bin/python3", "-Ic", SCRIPT.read_text(), "find", json.dumps(where))
+        self.assertEqual(json.loads(search(self.alpha, alphas, planted["where"]).stdout)["found"], planted["found"], "control")
+        for where in of_host, planted["where"]:
+            self.assertEqual(json.loads(search(self.beta, betas, where).stdout)["found"], [])
+        for other in self.beta, self.alpha.invite("Chief", "administrator"), self.home, self.host:
+            for done in search(other, alphas, planted["where"]), other.hansa("forward", alphas, str(planted["where"]["number"])):
+                self.assertEqual((done.returncode, done.stdout), (1, ""), done.stderr)
 
     def test_the_host_announces_what_its_trial_saw_and_names_a_remedy_for_the_rest(self):
         rows = json.loads(self.host.hansa("status", "--json").stdout)["guests"]

@@ -9,6 +9,7 @@ from pathlib import Path
 HERE = Path(__file__).resolve().parent
 sys.path += [str(HERE.parent / folder) for folder in ("federation", "slurm", "kubernetes")]
 from companies import PlatformSite  # noqa: E402
+from entering import Entering  # noqa: E402
 from images import Image, closed_folder  # noqa: E402
 from paying_sites import charge_of, charges, must, set_policy  # noqa: E402
 from person import Person  # noqa: E402
@@ -35,7 +36,7 @@ def promised_by_manual(backend):
     return {row[0]: row[head.index(backend)].startswith("yes") for row in rows}
 
 
-class Stories(PlatformSite):
+class Stories(Entering, PlatformSite):
     BACKEND = ""  # its column in the manual
     pools = {"wujiang": "name=cpu,nodes=1,cpus=1,memory_gb=1"}
 
@@ -49,7 +50,7 @@ class Stories(PlatformSite):
         cls.host = cls.sites.sites["taihu"] = cls.make_host()
         cls.host.set("billing", 'currency = "CNY"')
         cls.host.set("limits", "checkpoint_every_s = 1")
-        Path(cls.host.folder, "policy.toml").write_text('[prices]\ncpu = 360\n[sandbox]\ncluster = ["*"]\n')
+        Path(cls.host.folder, "policy.toml").write_text('[reach]\nusers = ["*"]\n[prices]\ncpu = 360\n[sandbox]\ncluster = ["*"]\n')
         cls.home.know(cls.host)
         cls.host.know(cls.home)
 
