@@ -20,7 +20,7 @@ hansa_library(hansa_client LIGHT
     slurm/accounting_table.cpp slurm/commands.cpp slurm/format.cpp slurm/job_facts.cpp slurm/sacct.cpp
     slurm/sshare.cpp slurm/sacctmgr.cpp slurm/sbatch.cpp slurm/scancel.cpp slurm/scontrol.cpp slurm/scontrol_show.cpp
     slurm/seff.cpp slurm/sinfo.cpp slurm/sinfo_columns.cpp slurm/squeue.cpp slurm/squeue_columns.cpp
-    slurm/squeue_filter.cpp slurm/squeue_steps.cpp slurm/srun.cpp slurm/variables.cpp
+    slurm/squeue_filter.cpp slurm/squeue_steps.cpp slurm/srun.cpp slurm/streamed_allocation.cpp slurm/variables.cpp
     verbs/reclaim.cpp
     verbs/acts.cpp verbs/audit.cpp verbs/backup.cpp verbs/check.cpp verbs/fetch.cpp verbs/init.cpp verbs/jobs.cpp
     verbs/login.cpp verbs/logs.cpp verbs/policy.cpp verbs/sites.cpp verbs/status.cpp verbs/submit.cpp verbs/token.cpp

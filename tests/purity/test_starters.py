@@ -29,7 +29,7 @@ START_PROCESSES = """
     src/backends/wrapper/run_socket src/client/slurm/srun src/client/slurm/steps/local_step
     src/client/slurm/steps/pod_step src/client/slurm/steps/slurm_step src/client/slurm/steps/step_server
     src/client/slurm/steps/task_group src/os/subprocess
-    src/backends/wrapper/idle/idle_watch
+    src/backends/wrapper/idle/idle_watch src/client/slurm/streamed_allocation
 """
 
 

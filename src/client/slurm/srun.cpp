@@ -1,4 +1,4 @@
-// srun and salloc: steps in a job, and allocations at this site for steps that are started from outside.
+// srun and salloc: steps in a job, and allocations for steps that are started from outside.
 #include <poll.h>
 #include <signal.h>
 #include <sys/signalfd.h>
@@ -11,9 +11,11 @@
 #include "src/client/slurm/steps/step_image.hpp"
 #include "src/client/slurm/steps/steps.hpp"
 #include "src/client/slurm/steps/task_group.hpp"
+#include "src/client/slurm/streamed_allocation.hpp"
 #include "src/client/submit/submit_job.hpp"
 #include "src/client/text/json_read.hpp"
 #include "src/job_description/sbatch_options.hpp"
+#include "src/job_description/shell_words.hpp"
 #include "src/os/find_program.hpp"
 #include "src/os/helper_path.hpp"
 #include "src/os/unix_socket.hpp"
@@ -36,9 +38,8 @@ class HeldAllocation {
  public:
   HeldAllocation(Context& context, bool talks) : context_(context), talks_(talks) {}
 
-  Outcome run(const Args& options, const std::string& name, const std::vector<std::string>& command) {
-    if (auto submitted = submit(options, name); !submitted) return submitted.error();
-    const auto variables = await_start(options.has("immediate"));
+  Outcome run(bool at_once, const std::vector<std::string>& command) {
+    const auto variables = await_start(at_once);
     const Fd owner = unix_socket_at(socket_, ::connect);
     auto code = variables ? run_command_in(command, *variables) : variables.error();
     if (variables && talks_) complain("Relinquishing job allocation " + job_);
@@ -50,17 +51,8 @@ class HeldAllocation {
     return code;
   }
 
- private:
-  Status submit(const Args& options, const std::string& name) {
-    if (context_.daemon.address().socket_path.empty())
-      return refusal("an allocation needs the socket of a site: log in there");
-    const auto version = read_json(context_.daemon, "/v1/version");
-    if (!version) return version.error();
-    SubmitForm form{.name = name};
-    const auto words = as_words(allocation_options(options));
-    std::span<const std::string> rest = words;
-    if (auto read = apply_sbatch_words(rest, form); !read) return read;
-    form.sites = {text_of(*version, "site")};
+  Status submit(SubmitForm form, const std::string& site) {
+    form.sites = {site};
     if (!form.image.empty() && ::access(".", W_OK) == 0) {  // an image shows the folder only to a job that runs in it
       form.in_folder = true;
       form.stdout_path = log_ = ".hansa-allocation-" + random_key();
@@ -72,6 +64,7 @@ class HeldAllocation {
     return job_.empty() ? usage_error("--test-only is for sbatch") : success();
   }
 
+ private:
   // 0 when none has come that ends a program; -1 for a key of the terminal.
   int take_signal() const {
     for (signalfd_siginfo signal{}; ::read(signals_.get(), &signal, sizeof signal) > 0;) {
@@ -127,6 +120,72 @@ class HeldAllocation {
   std::string log_;  // in the current folder; empty: the site keeps it
 };
 
+// Whether one of these sites would let this user enter the smallest job there.
+bool offers_sessions(Daemon& daemon, const std::vector<std::string>& sites, const std::vector<std::string>& pools) {
+  const nlohmann::ordered_json job{{"script", "#!/bin/sh\n"},
+                                   {"resources", {{"pools", pools}, {"time_limit_s", 60}}},
+                                   {"placement", {{"sites", sites}}},
+                                   {"passed_through", {{"reach", ""}}}};
+  const auto reply = daemon.ask({.method = "POST", .target = "/v1/jobs?test_only=1", .json = &job});
+  return reply && std::ranges::any_of(list_of(nlohmann::json::parse(reply->body, nullptr, false), "quotes"),
+                                      [](const auto& line) { return flag_of(line, "offers"); });
+}
+
+// Those of -M, or else those that have a partition which this site lacks. Empty: any.
+std::vector<std::string> sites_for_allocation(Daemon& daemon, const Args& options, const SubmitForm& form,
+                                              const std::string& home) {
+  if (const auto named = options.last("clusters"))
+    return *named == "all" ? std::vector<std::string>() : split(*named, ',');
+  if (form.pools.empty() || !form.sites.empty()) return form.sites;
+  std::vector<std::string> sites;
+  const auto known = read_json(daemon, "/v1/sites");
+  if (!known) return sites;
+  const auto is_named = [&](const auto& pool) { return std::ranges::count(form.pools, text_of(pool, "pool")) > 0; };
+  for (const auto& site : list_of(*known, "sites")) {
+    if (std::ranges::any_of(list_of(site, "pools"), is_named)) sites.push_back(text_of(site, "site"));
+  }
+  const bool leaves =
+      !sites.empty() && std::ranges::count(sites, home) == 0 && offers_sessions(daemon, sites, form.pools);
+  return leaves ? sites : std::vector<std::string>();
+}
+
+// Without what only chooses the allocation. Another site's Slurm knows none of this site's names.
+std::vector<std::string> srun_in_allocation(const std::string& srun, Args args, bool may_be_elsewhere) {
+  std::erase_if(args.given, [&](const auto& given) {
+    return is_among(given.first, " clusters idle travel workspace sites ") ||
+           (may_be_elsewhere && is_among(given.first, " account constraint dependency partition qos reservation "));
+  });
+  args.words = {"--"};
+  auto words = as_words(args);
+  words.insert(words.begin(), srun);
+  return words;
+}
+
+// On this machine if its site takes the job; `local` is the command for that case.
+Outcome run_in_allocation(Context& context, const Args& options, StreamedAllocation wanted,
+                          const std::vector<std::string>& local) {
+  const auto version = read_json(context.daemon, "/v1/version");
+  if (!version) return version.error();
+  const auto home = text_of(*version, "site");
+  auto& form = wanted.form;
+  const auto words = as_words(allocation_options(options));
+  std::span<const std::string> rest = words;
+  if (auto read = apply_sbatch_words(rest, form); !read) return read.error();
+  form.sites = sites_for_allocation(context.daemon, options, form, home);
+  wanted.at_once = options.has("immediate");
+  const bool may_stay = form.sites == std::vector{home} || (form.sites.empty() && !options.has("clusters"));
+  if (may_stay && !context.daemon.address().socket_path.empty() && form.workspace.empty() && !options.has("idle")) {
+    sigset_t blocked;
+    ::sigprocmask(SIG_BLOCK, nullptr, &blocked);
+    HeldAllocation here(context, wanted.talks);
+    const auto submitted = here.submit(form, home);
+    if (submitted) return here.run(wanted.at_once, local);
+    if (submitted.error().kind != ErrorKind::refused || !form.sites.empty()) return submitted.error();
+    ::sigprocmask(SIG_SETMASK, &blocked, nullptr);
+  }
+  return run_streamed_allocation(context, wanted);
+}
+
 }  // namespace
 
 Outcome alias_srun(Context& context, const Args& given) {
@@ -134,6 +193,8 @@ Outcome alias_srun(Context& context, const Args& given) {
   if (words.size() == 3 && words[0] == serve_option)
     return serve_steps(words[1], static_cast<uid_t>(std::stoul(words[2])));
   if (words.size() == 1 && words[0] == "--serve-image-steps") return serve_image_steps();
+  if (!words.empty() && words[0] == hold_option) return hold_allocation();
+  if (!words.empty() && words[0] == own_option) return own_allocation();
   auto args = parse_srun(words);
   if (!args) return args.error();
   if (words.size() == 1 && args->has("version")) return run_slurm_step(*args);
@@ -142,9 +203,14 @@ Outcome alias_srun(Context& context, const Args& given) {
   if (args->last("jobid").value_or(job) != job)
     return refusal("--jobid: steps can be started only from within their job");
   if (job.empty()) {
-    auto command = words;
-    command.insert(command.begin(), helper_path("hansa-srun"));
-    return HeldAllocation(context, false).run(with_srun_variables(*args, false), name_of_step(*args), command);
+    auto local = srun_in_allocation(helper_path("hansa-srun"), *args, false);
+    local.insert(local.end(), args->words.begin(), args->words.end());
+    return run_in_allocation(context, with_srun_variables(*args, false),
+                             {.form = {.name = name_of_step(*args)},
+                              .program = args->words,
+                              .starter = srun_in_allocation("hansa-srun", *args, true),
+                              .is_session = args->has("pty")},
+                             local);
   }
   const bool has_slurm = !from_environment("HANSA_SLURM_JOB_ID").empty() || from_environment("HANSA_RUN").empty();
   if (auto settled = settle_step_image(*args, has_slurm); !settled) return settled.error();
@@ -159,8 +225,10 @@ Outcome alias_salloc(Context& context, const Args& given) {
   const auto args = parse_srun(given.words);
   if (!args) return args.error();
   const auto shell = from_environment("SHELL");
-  return HeldAllocation(context, !args->has("quiet"))
-      .run(*args, "interactive", args->words.empty() ? std::vector{shell.empty() ? "/bin/sh" : shell} : args->words);
+  return run_in_allocation(
+      context, *args,
+      {.form = {.name = "interactive"}, .program = args->words, .is_session = true, .talks = !args->has("quiet")},
+      args->words.empty() ? std::vector{shell.empty() ? "/bin/sh" : shell} : args->words);
 }
 
 }  // namespace hansa::client

@@ -46,6 +46,10 @@ const SbatchOption step_options[] = {
     {"x11", 0, SbatchValue::optional},
 };
 
+// Hansa's own, for the allocation.
+const SbatchOption session_options[] = {
+    {"idle", 0, SbatchValue::needed}, {"travel", 0, SbatchValue::needed}, {"workspace", 0, SbatchValue::needed}};
+
 template <class Matches>
 const SbatchOption* find_step_option(Matches matches) {
   const auto* found = std::find_if(std::begin(step_options), std::end(step_options), matches);
@@ -53,6 +57,9 @@ const SbatchOption* find_step_option(Matches matches) {
 }
 
 const SbatchOption* srun_option(const std::string& name) {
+  for (const auto& option : session_options) {
+    if (option.name == name) return &option;
+  }
   if (const auto* own = find_step_option([&](const auto& option) { return option.name == name; })) return own;
   if (const auto* shared = find_sbatch_option(name)) return shared;
   return find_step_option([&](const auto& option) { return option.name.starts_with(name); });
@@ -138,7 +145,7 @@ std::string name_of_step(const Args& args) {
 Args allocation_options(const Args& args) {
   Args options{.given = args.given};
   std::erase_if(options.given, [](const auto& given) {
-    return given.first == "chdir" || given.first == "container-workdir" ||
+    return given.first == "chdir" || given.first == "clusters" || given.first == "container-workdir" ||
            (given.first.find("container-") != std::string::npos && !is_honoured_by_jobs(given.first)) ||
            find_step_option([&](const auto& option) { return option.name == given.first; }) != nullptr;
   });
