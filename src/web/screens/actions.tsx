@@ -62,7 +62,8 @@ export function Actions({ jobs }: { jobs: Job[] }) {
     if (counts.size === 0) return null;
     if (act !== "cancel" && counts.size === 1) return <button onClick={run}>{t(act)}</button>;
     const count = sum(meant, concerned[act]);
-    const question = count === 1 ? t("confirmCancelOne") : t(`confirm_${act}`, amount(count));
+    const ofOne = meant[0]?.request.workspace ? "confirmCancelSession" : "confirmCancelOne";
+    const question = count === 1 ? t(ofOne) : t(`confirm_${act}`, amount(count));
     return (
       <Guarded label={t(act)} question={question} detail={listed([...counts.keys()])} run={run}>
         {asksWhy && (

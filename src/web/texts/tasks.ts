@@ -12,6 +12,7 @@ export default {
     "Stops after {0} without input or work. An open tab does not keep it running.",
     "连续 {0}没有输入或计算就会停止，仅打开标签页不算使用。",
   ],
+  confirmCancelSession: ["Cancel this job? The files in its workspace are kept.", "取消此作业？工作区中的文件会保留。"],
   workspace: ["Workspace", "工作区"],
   workspaces: ["Your workspaces", "您的工作区"],
   workspaceSaved: ["Saved", "保存时间"],

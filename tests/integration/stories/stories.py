@@ -51,6 +51,7 @@ class Stories(Entering, PlatformSite):
         cls.host.set("billing", 'currency = "CNY"')
         cls.host.set("limits", "checkpoint_every_s = 1")
         Path(cls.host.folder, "policy.toml").write_text('[reach]\nusers = ["*"]\n[prices]\ncpu = 360\n[sandbox]\ncluster = ["*"]\n')
+        cls.home.set("volumes", "workspace_save_s = 1")
         cls.home.know(cls.host)
         cls.host.know(cls.home)
 
@@ -123,6 +124,23 @@ class Stories(Entering, PlatformSite):
         self.assertEqual(self.output(job), ["data", "rate", "read-only"])
         self.me.shell(f"hansa fetch --merge {job}")
         self.assertEqual(self.me.shell("cd ../runs; ls; cat best.pt").split(), ["best.pt", "best"])
+
+    def test_a_workspace_is_saved_while_its_job_runs_and_when_it_stops_for_being_idle(self):
+        first = self.submit("mkdir ~/.cache; echo early >~/.cache/a; ln -s /bin/sh ~/shell; exec sleep 600", "--workspace lab")
+        self.wait(first, lambda: any(each["files"] == 3 for each in self.firm.json("/v1/workspaces")["workspaces"]))
+        idle = self.submit("trap 'mv ~/.cache/a ~/b; exit 1' TERM; sleep 600 & wait", "--workspace lab --idle 3s")
+        last = self.submit("ls ~/.cache; ~/shell -c 'cat ~/b; echo $HOME'", "--workspace lab")
+        self.me.shell(f"scancel {first}")
+        self.assertEqual(self.output(last), ["early", "/hansa-home"])
+        self.assertEqual(self.end_of(idle), "COMPLETED")
+        self.assertIn("this session is idle", self.told(idle))
+        self.assertGreater(Decimal(charge_of(self.home, idle)["amount"]), 0)
+
+    def test_srun_runs_at_the_host_with_the_laptops_folder(self):
+        done = self.me.run(f"echo input >in; srun -M taihu -p cpu -t 5 --container-image {self.image} sh -c 'python; cat - in >out; exit 3'",
+                           input="typed\n")
+        self.assertEqual((done.returncode, done.stdout), (3, "trained\n"), done.stderr)
+        self.assertEqual(self.me.read("out"), "typed\ninput")
 
     def test_both_nodes_have_what_the_setup_step_installed_and_their_results_come_home(self):
         job = self.submit("srun sh -c 'tool >rank$SLURM_PROCID'",

@@ -59,6 +59,55 @@ TEST_F(OriginResults, APreemptedJobWaitsForItsFilesAcrossARestartAndThenReadsIts
   EXPECT_EQ(record(id).request->home->restarts, 1u);
 }
 
+struct OriginWorkspaces : OriginResults {
+  OriginWorkspaces() {
+    request.home = JobHome{};
+    request.volumes = {{.name = "workspace:lab"}};
+  }
+  // Answers as staging would. True if that was asked for.
+  bool opens(const JobId& id, std::uint32_t version) {
+    did([&] { origin.tick(now, out); });
+    EXPECT_FALSE(origin.is_placeable(id));
+    did([&] { origin.step(now, WorkspaceOpened{id, {.name = "workspace:lab", .version = version}}, out); });
+    return origin.is_placeable(id) && record(id).request->volumes.at(0).version == version;
+  }
+};
+
+TEST_F(OriginWorkspaces, TheNextJobWaitsForTheLastSaveAlsoAcrossARestart) {
+  const auto first = submit(), second = submit();
+  ASSERT_TRUE(opens(first, 1));
+  EXPECT_FALSE(opens(second, 1));
+  ran(first, FinalState::timeout);
+  restart();
+  EXPECT_TRUE(all_of_type<PullOutputs>(out.staging).at(0).saves_workspace);
+  EXPECT_FALSE(opens(second, 1));
+  EXPECT_EQ(origin.waiting_reason(second), ReasonCode::workspace_in_use);
+  arrive({.run = run(first)});
+  EXPECT_TRUE(opens(second, 2));
+}
+
+TEST_F(OriginWorkspaces, AUserMayGiveUpTheSaveOfAJobThatHasEndedButNotOfOneThatRuns) {
+  const auto first = submit(), second = submit();
+  ASSERT_TRUE(opens(first, 1));
+  start(first);
+  release(second);
+  hear(taihu, Finished{.run = run(first), .outcome = with_files(FinalState::completed)});
+  EXPECT_FALSE(opens(second, 1));
+  release(second);
+  restart();
+  EXPECT_TRUE(opens(second, 1));
+}
+
+TEST_F(OriginWorkspaces, APreemptedJobGoesOnFromItsOwnSaveAndAHeldOneBlocksNobody) {
+  submit({.request = request, .held = true});
+  const auto id = submit();
+  ASSERT_TRUE(opens(id, 1));
+  ran(id, FinalState::preempted);
+  EXPECT_FALSE(opens(id, 1));
+  arrive({.run = run(id)});
+  EXPECT_TRUE(opens(id, 2));
+}
+
 TEST_F(OriginResults, ARequeuedJobRunsOnceMoreHoweverItsRunEnds) {
   for (const auto how : {FinalState::cancelled, FinalState::completed, FinalState::failed, FinalState::timeout}) {
     const auto id = submit();

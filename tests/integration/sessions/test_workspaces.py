@@ -1,0 +1,95 @@
+"""A home that lasts between jobs, has one writer, and is its person's alone."""
+import json
+import unittest
+
+from fixtures import AtHome, PlatformSite, refusal, wait_until
+
+FILL = """set -e; shopt -s dotglob; (cd; mkdir -p .ssh .cache/pip .config/hansa empty
+echo key >.ssh/id_rsa; echo 'alias l=ls' >.bashrc; echo wheel >.cache/pip/w; echo token >.config/hansa/logins
+head -c 5M /dev/urandom >大; touch $'odd\\xff\\n'; mkfifo pipe; python3 -m venv --without-pip venv
+echo 'print("installed")' >$(echo venv/lib/*/site-packages)/tool.py); rm -rf * 2>/dev/null || true"""
+DIGEST = """cd; { find . ! -type p -printf '%y %p %l\\n'; find . -type f -printf '%T@ %p\\n' -exec md5sum {} +; } | sort | md5sum
+venv/bin/python -B -m tool"""
+
+
+class Workspaces(AtHome):
+    @classmethod
+    def configure(cls):
+        cls.home.set("volumes", "workspace_save_s = 1\nquota_bytes = 20_000_000")
+
+    def versions(self, name):
+        return [each for each in json.loads(self.me.shell("hansa workspace list --json"))["workspaces"] if each["name"] == name]
+
+    def saved(self, name, file):
+        return self.me.run(f"rm -rf ~/copy; hansa workspace get {name} ~/copy && cat ~/copy/{file}").stdout.strip()
+
+    def test_all_files_and_packages_last_from_site_to_site_and_the_real_home_is_untouched(self):
+        first = self.me.output(f"{FILL}\n{DIGEST}", "--workspace lab --sites away")
+        self.assertTrue(first.endswith("installed"), first)
+        for site in ("home", "away"):
+            self.assertEqual(self.me.output(f"{DIGEST}; stat -c %a .ssh/id_rsa", f"--workspace lab --sites {site}"), first + "\n600")
+        self.assertEqual(self.me.shell("ls -A ~ | grep -c 'venv\\|bashrc'; ls -A | grep -vc 'out$'; hansa dataset list -h"), "0\n0")
+        self.me.shell("hansa workspace remove lab")
+        self.assertEqual(self.me.output("ls -A ~", "--workspace lab"), "")
+
+    def test_jobs_and_tasks_take_turns_whatever_their_end_and_three_versions_stay(self):
+        count = "echo $(($(cat ~/n 2>/dev/null) + 1)) >~/next; mv ~/next ~/n"
+        first = self.me.sbatch(f"{count}; sleep 600", "--workspace turns --sites away")
+        wait_until(lambda: self.saved("turns", "n") == "1", "a save of the running job")
+        others = [self.me.sbatch(f"{count}; exit 1", f"--workspace turns {how}") for how in ("--sites home", "--sites away -a 1-3")]
+        self.assertIn(f"home-{first}, which has its workspace", self.me.shell(f"hansa why {others[0]}"))
+        self.assertIn("end it first", self.me.run("hansa workspace remove turns").stderr)
+        self.me.shell(f"scontrol requeue {first}")
+        wait_until(lambda: self.saved("turns", "n") == "2", "the second run has the first one's files")
+        self.me.run(f"scancel {first}; hansa wait {' '.join(others)}")
+        self.assertEqual((self.saved("turns", "n"), len(self.versions("turns"))), ("6", 3))
+
+    def test_a_late_save_replaces_nothing_newer_even_after_a_restart(self):
+        busy = "while :; do echo x >>~/log; mkdir ~/t; echo y >~/t/a; rm -r ~/t; sleep 0.01; done &"
+        first = self.me.sbatch(f"trap '' TERM; {busy} echo early >~/a; {self.sites.until_released('late')}; echo late >~/a",
+                               "--workspace late --sites away")
+        wait_until(lambda: self.saved("late", "a") == "early", "a save of a busy folder")
+        self.sites.away.kill()
+        self.sites.release("late")
+        self.me.shell(f"scancel {first}; hansa rerun {first}")
+        self.assertEqual(self.me.output("cat ~/a; echo newer >~/a", "--workspace late --sites home"), "early")
+        self.home.stop()
+        self.home.start()
+        self.sites.away.start()
+        self.assertEqual(self.me.output("cat ~/a", "--workspace late --sites away"), "newer")
+
+    def test_a_save_beyond_the_quota_is_reported_and_its_files_stay_at_the_host(self):
+        job = self.me.sbatch(f"head -c 21M /dev/urandom >/tmp/big; mv /tmp/big ~; {self.sites.until_released('big')}",
+                             "--workspace big --sites away")
+        wait_until(lambda: "quota" in self.me.run("hansa workspace list").stderr, "the failed save is told")
+        self.sites.release("big")
+        done = self.me.run(f"hansa wait {job}")
+        self.assertEqual(done.returncode, 74)
+        self.assertIn("was not saved as the workspace", done.stderr)
+        self.me.shell(f"hansa workspace remove big; hansa fetch --from-host --only .hansa-workspace/home {job} .")
+        self.assertEqual((self.me.folder / ".hansa-workspace/home/big").stat().st_size, 21 << 20)
+        self.assertEqual(self.me.output("ls ~", "--workspace big --sites away"), "")
+
+    def test_a_bad_name_is_refused(self):
+        for name in ("''", "../a", "A", "a@2", "a+b", "a" * 64):
+            self.assertIn("not a name for a workspace", self.me.run(f"sbatch --workspace {name} --wrap true").stderr)
+
+
+class AmongColleagues(PlatformSite):
+    def test_neither_a_colleague_nor_an_administrator_reads_a_persons_workspace(self):
+        boss = self.company("Lakeside")
+        ben = boss.invite("Ben")
+        job = ben.submit("echo private >~/diary", workspace="lab", placement={"sites": ["taihu"]}, outputs=["*", ".*"])
+        self.assertEqual(ben.hansa("wait", job).returncode, 0)
+        volume = ben.json("/v1/workspaces")["workspaces"][-1]["hash"]
+        self.assertEqual(boss.json("/v1/workspaces"), {"workspaces": []})
+        self.assertEqual([each.ask(f"/v1/volumes/{volume}/chunks/{volume}").status for each in (ben, boss)], [200, 404])
+        self.assertEqual([b"diary" in each.ask(f"/v1/jobs/{job}/files").body for each in (ben, boss)], [True, False])
+        self.assertNotIn(b"diary", boss.ask(f"/v1/jobs/{job}/outputs").body)
+        self.assertEqual(refusal(boss.ask("/v1/workspaces/lab", method="DELETE")), (404, "workspace_not_found"))
+        self.assertNotIn("diary", boss.log_of(boss.submit("ls ~", workspace="lab")))
+        self.assertGreater(boss.json("/v1/volumes")["used_bytes"], 0)
+
+
+if __name__ == "__main__":
+    unittest.main()
