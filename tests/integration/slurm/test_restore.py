@@ -1,0 +1,21 @@
+"""A platform and a Slurm site lose their daemons at once. drill.py has the other orders, and compares the days."""
+import unittest
+
+from drill_day import Day, sites
+from test_backup import RestoredSite
+
+
+class BothAtOnce(Day):
+    def test_a_clone_touches_no_run_and_the_restored_sites_lose_none(self):
+        self.morning()
+        clone = RestoredSite(str(self.folder), self.site, f"{self.folder}/backups-alpha")
+        self.addCleanup(clone.kill)
+        clone.start()
+        sites.wait_until(lambda: "another daemon of this site" in clone.hansa("status").stdout, "the clone is fenced out")
+        clone.stop()
+        self.lose_and_restore(self.site, self.platform)
+        self.evening()
+
+
+if __name__ == "__main__":
+    unittest.main(verbosity=2)
