@@ -4,6 +4,7 @@
 #include "hansa/types/charges.hpp"
 #include "protocol/billing/codec.hpp"
 #include "protocol/billing/pricing.hpp"
+#include "protocol/rentals/contract.hpp"
 #include "protocol/wire/codec.hpp"
 #include "tests/fuzz/fuzz.hpp"
 
@@ -36,12 +37,34 @@ void read_amount(std::string_view text) {
   fuzz::promise(!amount || *parse_amount(format_amount(*amount)) == *amount, "an amount is written exactly");
 }
 
+void read_day(std::string_view text) {
+  const auto day = billing::parse_day(std::string(text), {1}, 0);
+  fuzz::promise(!day || day->unix_ms % billing::rental_day_ms == 0, "a day begins at midnight");
+}
+
 // Their places are in tests/fuzz/run and in the corpus: append only.
-constexpr void (*readers[])(std::string_view) = {
-    read<SiteRecord>,     read<CapacityDigest>,   read<JobPayload>, read<Manifest>,    read<JobRecord>,
-    read<RunRecord>,      read<JobCopy>,          read<Charter>,    read<Statement>,   read<SignedStatement>,
-    read<Invitation>,     read<EnrolmentRequest>, read<Enrolled>,   read<KeptAddress>, read_billing<ChargeList>,
-    read_billing<Charge>, read_billing<Bill>,     read_amount};
+constexpr void (*readers[])(std::string_view) = {read<SiteRecord>,
+                                                 read<CapacityDigest>,
+                                                 read<JobPayload>,
+                                                 read<Manifest>,
+                                                 read<JobRecord>,
+                                                 read<RunRecord>,
+                                                 read<JobCopy>,
+                                                 read<Charter>,
+                                                 read<Statement>,
+                                                 read<SignedStatement>,
+                                                 read<Invitation>,
+                                                 read<EnrolmentRequest>,
+                                                 read<Enrolled>,
+                                                 read<KeptAddress>,
+                                                 read_billing<ChargeList>,
+                                                 read_billing<Charge>,
+                                                 read_billing<Bill>,
+                                                 read_amount,
+                                                 read_billing<RentalContract>,
+                                                 read_billing<RentalOffer>,
+                                                 read_billing<RentalAct>,
+                                                 read_day};
 
 }  // namespace
 

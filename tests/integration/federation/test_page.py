@@ -45,5 +45,12 @@ class GuestsPage(PageSite):
         self.assertEqual(origin.job(job)["reason_values"]["why"], "a fan fails")
 
 
+class RentalsPage(PageSite):
+    @unittest.skipUnless(shutil.which("chromium"), "needs chromium")
+    def test_an_operator_accepts_makes_and_withdraws_offers(self):
+        self.sites.taihu.hansa(*"rental offer --to wujiang --pool gpu --nodes 1 --from tomorrow --days 30 --price 6".split())
+        self.node("page_rentals.mjs", operator=self.hansa_web().geturl(), chromium=shutil.which("chromium"), deadline=DEADLINE_S * 1000)
+
+
 if __name__ == "__main__":
     unittest.main()

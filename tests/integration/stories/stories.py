@@ -36,7 +36,7 @@ def promised_by_manual(backend):
     return {row[0]: row[head.index(backend)].startswith("yes") for row in rows}
 
 
-class Stories(Entering, PlatformSite):
+class HostedCompany(PlatformSite):
     BACKEND = ""  # its column in the manual
     pools = {"wujiang": "name=cpu,nodes=1,cpus=1,memory_gb=1"}
 
@@ -102,6 +102,8 @@ class Stories(Entering, PlatformSite):
     def balance(self):
         return Decimal(json.loads(self.me.shell("hansa org balance --json"))["balance"])
 
+
+class Stories(Entering, HostedCompany):
     def test_a_job_reads_a_data_set_in_its_image_and_the_company_gets_the_results_and_pays(self):
         self.me.shell("mkdir ~/scans; echo scan >~/scans/a; hansa dataset add scans ~/scans; echo input >in")
         job = self.submit("set -e; python; whoami >/dev/null; cat in $HANSA_DATASET_SCANS/a >model; sleep 1\n"
@@ -126,10 +128,10 @@ class Stories(Entering, PlatformSite):
         self.assertEqual(self.me.shell("cd ../runs; ls; cat best.pt").split(), ["best.pt", "best"])
 
     def test_a_workspace_is_saved_while_its_job_runs_and_when_it_stops_for_being_idle(self):
-        first = self.submit("mkdir ~/.cache; echo early >~/.cache/a; ln -s /bin/sh ~/shell; exec sleep 600", "--workspace lab")
+        first = self.submit("mkdir ~/.cache; echo early >~/.cache/a; ln -s /bin/sh ~/sh; exec sleep 600", "--workspace lab")
         self.wait(first, lambda: any(each["files"] == 3 for each in self.firm.json("/v1/workspaces")["workspaces"]))
         idle = self.submit("trap 'mv ~/.cache/a ~/b; exit 1' TERM; sleep 600 & wait", "--workspace lab --idle 3s")
-        last = self.submit("ls ~/.cache; ~/shell -c 'cat ~/b; echo $HOME'", "--workspace lab")
+        last = self.submit("ls ~/.cache; ~/sh -c 'cat ~/b; echo $HOME'", "--workspace lab")
         self.me.shell(f"scancel {first}")
         self.assertEqual(self.output(last), ["early", "/hansa-home"])
         self.assertEqual(self.end_of(idle), "COMPLETED")
@@ -171,9 +173,9 @@ class Stories(Entering, PlatformSite):
         job = self.submit('[ -z "$HANSA_CHECKPOINT_FROM" ] || exec ls state\n'
                           """srun sh -c 'trap "sleep 1; cp $HANSA_NOTICE state/shard$SLURM_PROCID; exit 0" TERM\n"""
                           "[ -e $HANSA_NOTICE ] || echo training; while :; do sleep 0.2; done'; true",
-                          TWO_NODES + " --time 60 --reclaimable --checkpoint state")
+                          TWO_NODES + " --time 60 --reclaimable=5s --checkpoint state")
         self.wait(job, lambda: self.log(job).count("training") == 2)
-        own = self.host.submit("--sites", "taihu", "--partition", "cpu", "--nodes", "2", "--exclusive", "--image", self.image,
+        own = self.host.submit("--sites", "taihu", "--pool", "cpu", "--nodes", "2", "--exclusive", "--image", self.image,
                                "--wrap", "true")
         self.host.wait_for(own, "COMPLETED")
         self.assertEqual(self.output(job)[-2:], ["shard0", "shard1"])
@@ -183,14 +185,14 @@ class Stories(Entering, PlatformSite):
         self.lend("5s")
         job = self.submit("[ ! -e deadline ] || exec echo $(($(tail -n 1 alive) - $(cat deadline)))\n"
                           "trap 'cp $HANSA_NOTICE deadline; echo heard' USR1; echo training\n"
-                          "while :; do date +%s >>alive; sleep 0.2; done", "--time 60 --reclaimable --signal B:USR1@1")
+                          "while :; do date +%s >>alive; sleep 0.2; done", "--time 60 --reclaimable=5s --signal B:USR1@1")
         self.wait(job, lambda: "training" in self.log(job))
-        self.addCleanup(must, self.host, "reclaim", "cpu", "--end")
         must(self.host, "reclaim", "cpu")
         self.wait(job, lambda: self.log(job) != ["training"])
         self.host.kill()
         time.sleep(8)
         self.host.start()
+        must(self.host, "reclaim", "cpu", "--end")
         self.assertLessEqual(int(self.output(job)[-1]), 1)
         self.assertEqual(self.states_of_runs(job), ["PREEMPTED", "COMPLETED"])
 

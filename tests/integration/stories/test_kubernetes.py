@@ -1,12 +1,13 @@
 """The stories in a "restricted" namespace with a volume claim."""
 import unittest
 
+import rental_story
 import stories
 from kube import REGISTRY, Namespace, testbed
 from kube_sites import make_site
 
 
-class InPods(stories.Stories):
+class KubernetesHost:
     BACKEND = "Kubernetes"
 
     @classmethod
@@ -20,6 +21,14 @@ class InPods(stories.Stories):
     @classmethod
     def tearDownClass(cls):
         cls.namespace.wait_until_empty()
+
+
+class InPods(KubernetesHost, stories.Stories):
+    pass
+
+
+class RentedInPods(KubernetesHost, rental_story.RentalStory):
+    pass
 
 
 if __name__ == "__main__":

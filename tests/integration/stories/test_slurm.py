@@ -2,6 +2,7 @@
 import subprocess
 import unittest
 
+import rental_story
 import stories
 from cluster import TESTBED
 from images import needs_image_tools
@@ -11,7 +12,7 @@ from sites import Site, at_site
 
 @needs_root
 @needs_image_tools
-class AtSlurm(stories.Stories):
+class SlurmHost:
     BACKEND = "Slurm"
 
     @classmethod
@@ -22,6 +23,14 @@ class AtSlurm(stories.Stories):
         host = Site(cls.sites.folder, "taihu", [], ["--backend", "slurm"])
         host.set("slurm", f'conf = "{slurm}/alpha/slurm.conf"\npoll_max_ms = 500')
         return host
+
+
+class AtSlurm(SlurmHost, stories.Stories):
+    pass
+
+
+class RentedAtSlurm(SlurmHost, rental_story.RentalStory):
+    pass
 
 
 if __name__ == "__main__":
