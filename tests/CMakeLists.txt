@@ -9,4 +9,6 @@ if(HANSA_OPTIMISED)
   add_subdirectory(integration)
   add_subdirectory(released)
   add_subdirectory(bench EXCLUDE_FROM_ALL)
+else()
+  add_subdirectory(model EXCLUDE_FROM_ALL)  # to trace one story
 endif()

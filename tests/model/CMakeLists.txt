@@ -13,7 +13,11 @@ target_link_libraries(model_explore PRIVATE model_handoff)
 hansa_compile(full model_handoff model_explore)
 set_target_properties(model_explore PROPERTIES RUNTIME_OUTPUT_DIRECTORY ${CMAKE_BINARY_DIR}/tests)
 
+add_subdirectory(whole)
+
+if(NOT HANSA_OPTIMISED)
+  return()
+endif()
 add_test(NAME model.cases COMMAND model_explore --at-least 1000000)
 add_test(NAME model.planted COMMAND model_explore --planted)
 set_tests_properties(model.cases model.planted PROPERTIES LABELS long TIMEOUT 1800 COST 100)
-add_subdirectory(whole)
