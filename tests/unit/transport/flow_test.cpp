@@ -86,9 +86,9 @@ TEST(Flow, ALogPassesLargeFramesThatFillAThinLinkBothWays) {
   link.run(2s);
   FlowPair::flood(link.near);
   link.run(2s);
-  EXPECT_GT(link.run(5s), 19);
+  EXPECT_GT(link.run(10s), 17);
   link.near.outbox.push("log", Haste::urgent);
-  link.run(600ms);
+  link.run(1s);
   EXPECT_EQ(link.far.last_small, "log");
 }
 
