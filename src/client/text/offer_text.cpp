@@ -4,7 +4,6 @@
 #include <cstdio>
 
 #include "hansa/types/translation.hpp"
-#include "src/client/text/amounts.hpp"
 #include "src/client/text/json_read.hpp"
 
 namespace hansa::client {
@@ -32,11 +31,18 @@ void add_energy_columns(Table& table, const nlohmann::json& rows, std::size_t be
   }
 }
 
+// Terms are not rounded.
+static std::string agreed_span(double seconds) {
+  const auto whole = static_cast<std::int64_t>(std::clamp(seconds, 0.0, 1e15));
+  if (whole == 0 || whole % 60 != 0) return std::to_string(whole) + "s";
+  return whole % 3'600 != 0 ? std::to_string(whole / 60) + "m" : std::to_string(whole / 3'600) + "h";
+}
+
 std::string loan_text(const nlohmann::json& terms) {
   const auto loan = object_of(terms, "reclaimable");
   if (loan.empty()) return {};
-  return tr("notice {}, least run {}", format_span(number_of(loan, "notice_s")),
-            format_span(number_of(loan, "least_run_s")));
+  return tr("notice {}, least run {}", agreed_span(number_of(loan, "notice_s")),
+            agreed_span(number_of(loan, "least_run_s")));
 }
 
 std::string offer_remark(const nlohmann::json& offer) {

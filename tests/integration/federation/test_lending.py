@@ -81,7 +81,8 @@ class Lending(PayingSites):
                             ("[[lend]]\nnotice = 120", "with its unit"), ('[[lend]]\nleast_run = "31d"', "30 days"),
                             ("[[lend]]\nprice_factor = 4", "price_factor"), ('[[lend]]\npools = "gpu"', "gpu")):
             Path(self.away.folder, "policy.toml").write_text(text, encoding="utf-8")
-            done = subprocess.run([*self.away.daemon_command(), "--check"], capture_output=True, text=True, check=False)
+            done = subprocess.run([f"{PROGRAMS}/hansad", "--check", self.away.config],
+                                  capture_output=True, text=True, check=False)
             self.assertEqual((done.returncode != 0, cause in done.stderr), (True, True), done.stderr)
 
 
