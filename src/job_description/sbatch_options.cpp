@@ -101,7 +101,7 @@ class OptionReader {
   // An option that is not known takes what follows, if that is no option itself.
   bool wants_value(const Taken& taken) const {
     if (taken.option) return taken.option->value == SbatchValue::needed;
-    if (taken.own) return !taken.own->value.empty();
+    if (taken.own) return !taken.own->value.empty() && !taken.own->joins_value();
     return !words_.empty() && !words_.front().starts_with('-');
   }
 
