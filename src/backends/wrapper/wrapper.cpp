@@ -220,6 +220,7 @@ void run_job(int control_folder, RunSpec& spec, const std::string& refused, Fd& 
   init.end();
   kill_and_reap_all(spec.cgroups);
   while (streams.copy_some()) continue;
+  remove_named_ports(spec);
   read_usage(status);
   settle_setup(spec, status);
   if (status.ending == RunEnding::exited) read_memory_kills(spec, status);

@@ -3,13 +3,16 @@ import contextlib
 import fcntl
 import os
 import pty
+import re
 import select
 import shlex
 import socket
 import struct
 import subprocess
 import termios
+from pathlib import Path
 
+from images import Image
 from linked_sites import end_group
 from person import IS_ROOT
 from sites import DEADLINE_S, wait_until
@@ -19,6 +22,14 @@ OPEN_TO_ALL = '[reach]\nusers = ["*"]\n'
 FACTS = ("id; pwd; umask; ulimit -n; echo $HANSA_JOB_ID $HOME $TMPDIR $PATH $CUDA_VISIBLE_DEVICES; ls /dev /; "
          "cat /proc/self/cgroup; grep -E '^(Cap[PE]|NoNewPrivs|Seccomp|Cpus_allowed:)' /proc/self/status; "
          "for each in pid net ipc mnt user; do readlink /proc/self/ns/$each; done")
+
+
+def image_with_openssh():
+    """With this machine's server and rsync."""
+    programs = ["/usr/sbin/sshd", "/usr/bin/ssh-keygen", "/usr/bin/rsync", "/usr/lib/openssh/sftp-server",
+                *Path("/usr/lib/openssh").glob("sshd-*")]
+    files = set(re.findall(r"/[^\s:]+", subprocess.check_output(["ldd", *programs], text=True)))
+    return Image({path[1:]: Path(path).read_bytes() for path in sorted(files)}, env={"PATH": "/usr/bin:/bin"})
 
 
 @contextlib.contextmanager
@@ -110,10 +121,10 @@ class Entering:
             terminal.write(b"PS1=at$((1+1)); stty size\n")
             read_until(terminal, "31 101")
             terminal.write(b"sh -c 'echo $((5*5))-on; until stty size | grep 40; do sleep 0.1; done >/dev/null; "
-                           b"exec sed s/ping/PONG/'\n")
+                           b"while read line; do echo PO$line; done'\n")
             read_until(terminal, "25-on")
             resize(terminal, 40, 120)
-            terminal.write(b"ping\n")
+            terminal.write(b"NG\n")
             read_until(terminal, "PONG")
             terminal.write(b"\x03")
             read_until(terminal, "at2")

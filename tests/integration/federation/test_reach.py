@@ -119,11 +119,19 @@ class AsInitMakesThem(TwoSites, unittest.TestCase):
         self.assertIn("no port named other", self.refusal(f"hansa forward {job} other"))
 
     def test_a_revoked_token_ends_its_streams(self):
+        self.me = self.with_token("bo")
         job = self.running()
-        waiting = self.waiting_in(job, self.with_token(USER))
+        self.addCleanup(self.home.hansa, "cancel", job)
+        waiting = self.waiting_in(job)
         for token in json.loads(self.home.hansa("token", "list", "--json").stdout)["tokens"]:
             must(self.home, "token", "revoke", token["id"])
         self.assert_breaks(waiting, "your token or your membership has ended")
+
+    def test_a_ban_ends_the_streams_of_that_site(self):
+        waiting = self.waiting_in(self.running())
+        must(self.away, "ban", "home")
+        self.addCleanup(must, self.away, "ban", "home", "--lift")
+        self.assert_breaks(waiting, "the connection to the job broke")
 
     def test_a_stalled_reader_holds_back_only_its_own_writer(self):
         job = self.running()
@@ -176,11 +184,21 @@ class AsInitMakesThem(TwoSites, unittest.TestCase):
 
 @needs_root
 class WithoutASandbox(TwoSites, unittest.TestCase):
-    """Guests are `nobody`, without a shell, in the machine's network."""
+    """Guests are `nobody`, without a shell, in the machine's network. Their user has signed in over TLS."""
 
     @classmethod
     def configure(cls):
         cls.away.drop_keys("sandbox_guests")
+        cls.pem, key = f"{cls.sites.folder}/site.pem", f"{cls.home.folder}/tls.key"
+        subprocess.run(["openssl", "req", "-x509", "-newkey", "ed25519", "-nodes", "-subj", "/CN=home", "-addext",
+                        "subjectAltName=IP:127.0.0.1", "-keyout", key, "-out", cls.pem], check=True, capture_output=True)
+        cls.home.set("", f'tls_certificate = "{cls.pem}"\ntls_key = "{key}"')
+
+    def setUp(self):
+        self.me = Person(self.home, at="laptop")
+        self.me.environment.update(HANSA_SOCKET="", HANSA_CA_FILE=self.pem)
+        self.me.shell(f"hansa login https://127.0.0.1:{self.port} --with-token",
+                      input=self.home.hansa("token", "create", "--user", "ana").stdout)
 
 
 @needs_root

@@ -78,6 +78,15 @@ class Versions(unittest.TestCase):
         self.fails(self.old, self.new)
         self.fails(self.new, self.old)
 
+    def test_a_job_is_entered_only_where_its_host_knows_streams(self):
+        job = self.new.submit("--sites", "old", "--wrap", self.federation.until_released("entered"))
+        self.new.wait_for(job, "RUNNING")
+        done = self.new.hansa("shell", "-n", job, "echo inside")
+        knows_streams = "ssh-config" in subprocess.check_output([f"{RELEASED_PROGRAMS}/hansa", "--help"], text=True)
+        self.assertIn("inside" if knows_streams else "older release", done.stdout + done.stderr)
+        self.federation.release("entered")
+        self.new.wait_for(job, "COMPLETED")
+
     def test_a_folder_goes_to_a_release_before_0_3_only_by_name_and_with_a_warning(self):
         person = Person(self.new)
         self.assertEqual("name it with --sites" in person.run("hansa submit -H --in-place -x new,other -- true").stderr, IS_BEFORE_0_3)

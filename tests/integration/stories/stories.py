@@ -9,11 +9,11 @@ from pathlib import Path
 HERE = Path(__file__).resolve().parent
 sys.path += [str(HERE.parent / folder) for folder in ("federation", "slurm", "kubernetes")]
 from companies import PlatformSite  # noqa: E402
-from entering import Entering  # noqa: E402
+from entering import Entering, image_with_openssh  # noqa: E402
 from images import Image, closed_folder  # noqa: E402
 from paying_sites import charge_of, charges, must, set_policy  # noqa: E402
 from person import Person  # noqa: E402
-from sites import wait_until  # noqa: E402
+from sites import DEADLINE_S, wait_until  # noqa: E402
 
 MANUAL = HERE.parents[2] / "docs/backends.md"
 IMAGE = Image({"root/miniconda3/bin/python": "#!/bin/sh\necho trained"}, env={"PATH": "/root/miniconda3/bin:/bin"},
@@ -104,6 +104,18 @@ class HostedCompany(PlatformSite):
 
 
 class Stories(Entering, HostedCompany):
+    def test_a_member_uses_the_sshd_of_an_image_and_is_cut_off_when_the_company_removes_them(self):
+        member = self.firm.invite("Bo")
+        self.me.environment["HANSA_TOKEN"] = member.token
+        self.image = image_with_openssh().archive(self.me.home / "ssh.tar")
+        job = self.running()
+        self.addCleanup(self.firm.hansa, "wait", job)
+        self.addCleanup(self.firm.hansa, "cancel", job)
+        self.check_ssh(job)
+        waiting = self.waiting_in(job)
+        self.firm.ask(f"/v1/organisations/{self.firm.org}/members/{member.me['person']['id']}", method="DELETE")
+        self.assertNotEqual(waiting.wait(DEADLINE_S), 0)
+
     def test_a_job_reads_a_data_set_in_its_image_and_the_company_gets_the_results_and_pays(self):
         self.me.shell("mkdir ~/scans; echo scan >~/scans/a; hansa dataset add scans ~/scans; echo input >in")
         job = self.submit("set -e; python; whoami >/dev/null; cat in $HANSA_DATASET_SCANS/a >model; sleep 1\n"
@@ -173,13 +185,24 @@ class Stories(Entering, HostedCompany):
         job = self.submit('[ -z "$HANSA_CHECKPOINT_FROM" ] || exec ls state\n'
                           """srun sh -c 'trap "sleep 1; cp $HANSA_NOTICE state/shard$SLURM_PROCID; exit 0" TERM\n"""
                           "[ -e $HANSA_NOTICE ] || echo training; while :; do sleep 0.2; done'; true",
-                          TWO_NODES + " --time 60 --reclaimable=5s --checkpoint state")
+                          TWO_NODES + " --time 60 --reclaimable --checkpoint state")
         self.wait(job, lambda: self.log(job).count("training") == 2)
         own = self.host.submit("--sites", "taihu", "--pool", "cpu", "--nodes", "2", "--exclusive", "--image", self.image,
                                "--wrap", "true")
         self.host.wait_for(own, "COMPLETED")
         self.assertEqual(self.output(job)[-2:], ["shard0", "shard1"])
         self.assertEqual(self.states_of_runs(job), ["PREEMPTED", "COMPLETED"])
+
+    def test_a_cancel_cuts_a_notice_short(self):
+        self.lend("10m")
+        job = self.submit("trap 'echo heard' USR1; echo training; while :; do sleep 0.2; done",
+                          "--time 60 --reclaimable --signal USR1@1")
+        self.wait(job, lambda: "training" in self.log(job))
+        self.addCleanup(must, self.host, "reclaim", "cpu", "--end")
+        must(self.host, "reclaim", "cpu")
+        self.wait(job, lambda: "heard" in self.log(job))
+        self.me.shell(f"scancel {job}")
+        self.assertEqual(self.output(job, "CANCELLED").count("heard"), 1)
 
     def test_a_job_that_outstays_its_notice_dies_at_the_deadline_without_a_daemon_and_goes_on_from_its_folder(self):
         self.lend("5s")
@@ -189,10 +212,10 @@ class Stories(Entering, HostedCompany):
         self.wait(job, lambda: "training" in self.log(job))
         must(self.host, "reclaim", "cpu")
         self.wait(job, lambda: self.log(job) != ["training"])
+        must(self.host, "reclaim", "cpu", "--end")
         self.host.kill()
         time.sleep(8)
         self.host.start()
-        must(self.host, "reclaim", "cpu", "--end")
         self.assertLessEqual(int(self.output(job)[-1]), 1)
         self.assertEqual(self.states_of_runs(job), ["PREEMPTED", "COMPLETED"])
 

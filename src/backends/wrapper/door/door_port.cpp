@@ -13,6 +13,8 @@
 namespace hansa {
 namespace {
 
+constexpr const char* short_socket_prefix = "/tmp/.hansa-port-";
+
 void for_each_entry(const std::filesystem::path& folder, const std::function<void(const std::filesystem::path&)>& act) {
   std::error_code error;
   for (std::filesystem::directory_iterator entry(folder, error), end; !error && entry != end; entry.increment(error))
@@ -54,7 +56,7 @@ TcpAddress address_of_listener(const TcpSocket::End& end) {
 // A socket's path has 107 bytes. Where /tmp is shared, the name can't be guessed, and its owner is checked.
 std::string socket_for_port(const RunSpec& spec, const std::string& name) {
   const auto own = spec.tmp_folder + "/.port-" + name;
-  return own.size() < 100 && !spec.socket.empty() && spec.pulse_us == 0 ? own : "/tmp/.hansa-port-" + random_name();
+  return own.size() < 100 && !spec.socket.empty() && spec.pulse_us == 0 ? own : short_socket_prefix + random_name();
 }
 
 bool is_own_socket(const std::string& path) {
@@ -73,6 +75,13 @@ void give_named_ports(RunSpec& spec) {
     if (::bind(probe, &address.any, size) == 0) ::getsockname(probe, &address.any, &size);
     spec.set_variable(streams::variable_of_port(name), std::to_string(address.port()));
     spec.set_variable(streams::variable_of_port(name) + "_SOCKET", socket_for_port(spec, name));
+  }
+}
+
+void remove_named_ports(const RunSpec& spec) {
+  for (const auto& name : streams::port_names_in(spec.launch.ports.value_or(""))) {
+    const auto path = spec.variable(streams::variable_of_port(name) + "_SOCKET");
+    if (path.starts_with(short_socket_prefix)) ::unlink(path.c_str());
   }
 }
 

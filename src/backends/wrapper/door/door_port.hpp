@@ -14,6 +14,8 @@ namespace hansa {
 
 // Before the job starts: a free number and a socket's path for each name, in its variables.
 void give_named_ports(RunSpec& spec);
+// After its end: the sockets that it left outside its own folders.
+void remove_named_ports(const RunSpec& spec);
 
 class JobPort {
  public:

@@ -82,13 +82,12 @@ class LeaderPlace {
 // sshd refuses an account without a shell. As root it wants other users, and for a terminal it wants the group `tty`.
 bool suits_sshd(const RunSpec& spec, bool has_other_users) {
   if (::geteuid() == 0) return !has_other_users;
-  if (spec.isolation.own_root || !spec.mounts.image.empty()) return true;
-  if (has_other_users) return false;
+  if (has_other_users && !spec.isolation.own_root && spec.mounts.image.empty()) return false;
   std::ifstream accounts("/etc/passwd");
   for (std::string line; std::getline(accounts, line);) {
     if (line.find(":x:" + std::to_string(::geteuid()) + ":") != line.npos) return is_login_shell(line);
   }
-  return !spec.isolation.is_guest;
+  return !spec.isolation.is_guest;  // a guest loses its line when the host replaces that file
 }
 
 bool cover_with_text(const char* path, const std::string& text) {
