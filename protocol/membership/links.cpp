@@ -43,7 +43,7 @@ std::optional<Reason> Membership::missing_link(Instant now, const Member& member
 // A helper needs a link to both. A target that only dials out has links to those that listen.
 std::vector<SiteName> Membership::pick_helpers(const SiteName& target) {
   const auto can_be_asked = [&](const Member& member) {
-    return member.state == MemberState::alive && member.site() != target && has_link(member.site());
+    return member.state == MemberState::alive && member.site() != target && !missing_link(probe_->sent_at, member);
   };
   const auto listens = [&](const Member& member) { return !member.only_dials() && can_be_asked(member); };
   const auto* probed = view_.find(target);

@@ -151,7 +151,7 @@ std::optional<Instant> Membership::deadline() const {
 void Membership::push_gossip(Instant now, Effects& out) {
   next_gossip_at_ = now + options_.gossip_every;
   if (queue_.empty()) return;
-  const auto reachable = [this](const Member& member) { return member.reachable() && has_link(member.site()); };
+  const auto reachable = [&](const Member& member) { return member.reachable() && !missing_link(now, member); };
   std::size_t pushed = 0;
   for (const auto& peer : view_.pick(options_.gossip_fanout, rng_, reachable)) {
     auto gossip = gossip_for(peer, Oversize::alone);

@@ -35,7 +35,7 @@ void Membership::start_probe(Instant now, Effects& out) {
                          .help_at = help_at,
                          .ends_at = help_at + stretch(options_.period - options_.probe_timeout),
                          .next_at = now + stretch(options_.period)};
-  if (!is_urgent && !has_link(*target)) ask_helpers(out);
+  if (!is_urgent && missing_link(now, *view_.find(*target))) ask_helpers(out);
 }
 
 // A member that is always slow, or far away, is waited for longer, up to three periods; it would else be suspected, and
