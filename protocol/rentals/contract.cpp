@@ -4,6 +4,9 @@
 #include <array>
 #include <tuple>
 
+#include "hansa/types/platform_user.hpp"
+#include "protocol/billing/voucher_rules.hpp"
+
 namespace hansa::billing {
 namespace {
 
@@ -35,6 +38,12 @@ bool is_sound_act(const RentalOffer& offer, const RentalAct& act, const Signatur
     if (!is_awarded_by(offer.renter_key, award_of_day(offer, act, day), crypto)) return false;
   }
   return true;
+}
+
+// Statements and claims find an organisation's charges by their users. No member has this id.
+std::string user_of_days(const RentalAct& acceptance) {
+  const auto organisation = organisation_of(acceptance.budget);
+  return organisation.empty() ? acceptance.user : platform_user(organisation, std::string(person_id_size, '0'));
 }
 
 }  // namespace
@@ -124,7 +133,7 @@ AwardText award_of_day(const RentalOffer& offer, const RentalAct& acceptance, st
   task.task = static_cast<std::int32_t>(day + 1);
   return {.run = {task, Epoch{0}},
           .host_key = offer.host_key,
-          .user = acceptance.user,
+          .user = user_of_days(acceptance),
           .agreement = {.terms = offer.day,
                         .budget = acceptance.budget,
                         .month = acceptance.month,

@@ -50,6 +50,7 @@ struct Spending {
 // A person who has left goes by the id.
 std::string member_name(const Customer& customer, const std::string& user) {
   if (const auto found = customer.members.find(user); found != customer.members.end()) return found->second;
+  if (person_id_of(user) == std::string(person_id_size, '0')) return customer.name;  // a rented day
   return is_platform_user(user) ? person_id_of(user) : user;
 }
 

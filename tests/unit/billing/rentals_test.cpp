@@ -1,6 +1,6 @@
 // `home` rents two of the four nodes of `away`. A day of their eight cores costs 192 CNY.
 #include "protocol/billing/billing.hpp"
-#include "tests/unit/billing/paying_sites.hpp"
+#include "tests/unit/billing/companies.hpp"
 
 namespace hansa::test {
 namespace {
@@ -12,7 +12,7 @@ struct LendsAll final : Policy {
   }
 };
 
-struct Renting : PayingSites {
+struct Renting : Companies {
   const Caller li{.user = "li"};
   OfferRental offer{{"home"}, "cpu", 2, "tomorrow", 3, yuan(1)};
 
@@ -66,6 +66,17 @@ TEST_F(Renting, TheWholeSumIsSetAsideAndEachDayIsChargedAtItsEnd) {
   EXPECT_EQ(lab().set_aside, yuan(0));
   EXPECT_EQ(rental(home()).state, RentalState::ended);
   EXPECT_EQ(close_bill(away()).bill.text.value.sum, yuan(576));
+}
+
+TEST_F(Renting, ACompanysDaysAreAmongItsChargesAndItsVoucherPaysItsPart) {
+  must(home(), SetCity{{.key = city.identity(), .name = "Suzhou"}});
+  must(home(), TopUp{acme, yuan(600), "first"});
+  add(voucher(50, 1000));
+  must(away(), offer);
+  const auto job = must(home(), AcceptRental{.name = "away-r1", .organisation = acme}).rentals.at(0).job;
+  for (int day = 0; day < 2; ++day) skip_to(0h);
+  EXPECT_EQ(organisation_id_of(charges(home(), {.number = job, .task = 1}).at(0).user), acme);
+  EXPECT_EQ(budget().charged, yuan(96));
 }
 
 TEST_F(Renting, HoursBeforeTheContractAndHoursOfADrainedHostAreFree) {
