@@ -159,6 +159,7 @@ void InvariantChecker::drop(const SiteName& site, const DropRun& drop) {
   const auto run = runs_.find({site, drop.run});
   if (run == runs_.end()) return;
   saw("runs dropped");
+  run->second.states.insert(RunState::revoked);  // what a host says to a late Revoke of a run that it no longer knows
   const auto last = run->second.last;
   if (last == RunState::accepted || last == RunState::confirmed || last == RunState::started) {
     broken("run " + brief(drop.run) + " was dropped at " + site.value + " while it was alive");
