@@ -80,7 +80,7 @@ class Belongings:
             for method, path in ROUTES:
                 if "{job}" in path:
                     body = {"name": "taken"} if path.endswith("update") else None
-                    yield request(method, path.format(job=job, hash=self.hashes[1]), body)
+                    yield request(method, path.format(job=job, hash=self.hashes[1], port="web"), body)
             yield request("POST", "/v1/jobs/actions", {"act": "cancel", "jobs": [job]})
             for query in ("", "?test_only=1"):
                 yield request("POST", "/v1/jobs" + query, HELD | {"dependencies": [{"kind": "afterok", "job": job}]})
