@@ -2,6 +2,8 @@
 
 #include <fcntl.h>
 #include <poll.h>
+#include <sched.h>
+#include <sys/mount.h>
 #include <sys/resource.h>
 #include <sys/socket.h>
 
@@ -33,9 +35,15 @@ std::vector<std::string> helper_words(const std::string& helper, pid_t init, int
   return words;
 }
 
+// The sandbox of slirp4netns 1.2 unmounts all that it sees. Below a shared mount, that would reach the machine.
+bool stop_mount_propagation() {
+  return ::unshare(CLONE_NEWNS) == 0 && ::mount(nullptr, "/", nullptr, MS_REC | MS_SLAVE, nullptr) == 0;
+}
+
 // It works within the job's limits. Its own session keeps the signals for the job away from it.
 [[noreturn]] void become_network_helper(const RunSpec& spec, pid_t init, int line) {
   const auto words = helper_words(spec.isolation.network_helper, init, line);
+  if (::geteuid() == 0 && !stop_mount_propagation()) ::_exit(127);
   ::setsid();
   ::setpriority(PRIO_PROCESS, 0, spec.nice);
   if (enter_cgroups(process_files(spec.cgroups))) ::execv(words[0].c_str(), c_strings(words).data());

@@ -13,6 +13,7 @@ from linked_sites import Machines, peer_bytes, set_policy
 from sites import wait_until
 
 MANUAL = pathlib.Path(__file__).resolve().parents[3] / "docs/operators/links.md"
+NESTED_MOUNTS = 'for at in "$0" "$0/inner"; do mkdir "$at" && mount --make-shared -t tmpfs none "$at"; done; exec "$@"'
 
 
 class BehindProxies(unittest.TestCase):
@@ -31,6 +32,8 @@ class BehindProxies(unittest.TestCase):
         cls.bank.inside += ["env", "-i", f"PATH={os.environ['PATH']}", f"HTTPS_PROXY=http://ana:secret@{cls.third}:3128/"]
         cls.bank.set("link", "proxy_from_environment = true")
         cls.lab.set("link", f'proxy = "socks5://ana:se%40cret@{cls.third}"')
+        cls.bank.inside += ["unshare", "-m", "sh", "-c", NESTED_MOUNTS, str(machines.folder / "outer")]
+        cls.bank.set("backend", "guest_disks = false")  # with one, the wrapper has mounts of its own
         machines.network.cut("bank", "lab")
         for site in (cls.bank, cls.lab):
             machines.network.cut(site.name, "east")
@@ -63,6 +66,10 @@ class BehindProxies(unittest.TestCase):
         self.east.wait_for(job, "RUNNING")
         entered = self.east.hansa("shell", job, "cat", input="there and back")
         self.assertEqual(entered.stdout, "there and back", entered.stderr)
+
+    def test_a_guests_network_unmounts_nothing_at_its_host(self):
+        self.send(self.east, self.bank, 10)
+        self.assertTrue("/outer/inner " in pathlib.Path(f"/proc/{self.bank.process.pid}/mounts").read_text())
 
     def test_a_missing_password_is_named(self):
         site = self.machines.site("late", listens=False)
