@@ -156,6 +156,10 @@ void PeerLane::tell_up() {
 }
 
 void PeerLane::tell_down() {
+  if (lane_ == Lane::stream && !up()) {  // its streams are broken, and the next one asks anew
+    is_wanted_ = false;
+    wanted_until_ = never;
+  }
   reactor_.counters.frames_dropped += outbox_->close() + flow_.end() + (held_ ? held_->frames : 0);
   held_.reset();
   reactor_.handler.on_link(site_, lane_, false);
