@@ -76,9 +76,13 @@ std::vector<ContentHash> chunks_named_by(const std::vector<BackupEntry>& entries
   return {all.begin(), all.end()};
 }
 
+std::string BulkFiles::folder_in(const std::string& folder, const SiteName& site) {
+  return fs::path(folder) / (site.value + ".files");
+}
+
 Result<BulkFiles> BulkFiles::open(const std::string& folder, const SiteName& site) {
   BulkFiles files;
-  files.folder_ = fs::path(folder) / (site.value + ".files");
+  files.folder_ = folder_in(folder, site);
   if (const auto made = staging::make_folder(files.folder_); !made) return made.error();
   files.lock_ = Fd(::open((files.folder_ + "/lock").c_str(), O_RDWR | O_CREAT | O_CLOEXEC, 0600));
   ::flock(files.lock_.get(), LOCK_EX);  // a read-only folder needs none
@@ -207,11 +211,17 @@ void BulkFiles::keep_only(const std::vector<std::string>& backups) {
 // --- Checking and restoring ------------------------------------------------------------------------------------------
 
 void BulkFiles::read_all(const Entries& entries) {
-  for (const auto& hash : chunks_named_by(entries)) (void)chunks_->read_frame(hash);
+  for (const auto& hash : chunks_named_by(entries)) {
+    if (!chunks_->read_frame(hash)) unreadable_.insert(hash);
+  }
+}
+
+std::size_t BulkFiles::count_missing(const std::vector<ContentHash>& hashes) const {
+  return static_cast<std::size_t>(std::ranges::count_if(hashes, [this](const auto& hash) { return !has(hash); }));
 }
 
 Status BulkFiles::check_complete(const std::string& backup, const Entries& entries) {
-  const auto missing = chunks_->missing(chunks_named_by(entries)).size();
+  const auto missing = count_missing(chunks_named_by(entries));
   if (missing == 0) return success();
   return corrupt({ReasonCode::backup_lacks_chunks, {{"path", backup}, {"count", missing}, {"folder", folder_}}});
 }
@@ -241,7 +251,7 @@ Status BulkFiles::restore_entry(const BackupEntry& entry, const SiteConfig& conf
 
 Status BulkFiles::restore_inputs(const std::string& state, const std::vector<ContentHash>& hashes) {
   for (const auto& hash : hashes) {
-    if (!chunks_->has(hash)) continue;
+    if (!has(hash)) continue;
     const auto frame = chunks_->load(hash);
     if (!frame) return frame.error();
     if (auto written = write_with_folder(staging::chunk_file_in(state + "/chunks", hash), *frame); !written)
@@ -253,7 +263,7 @@ Status BulkFiles::restore_inputs(const std::string& state, const std::vector<Con
 // As UserVolumes lays it out. Without `about`, the next upload brings what is missing.
 Status BulkFiles::restore_volume(const std::string& folder, const std::vector<ContentHash>& hashes) {
   for (const auto& hash : hashes) {
-    if (!chunks_->has(hash)) {
+    if (!has(hash)) {
       ::unlink((folder + "/about").c_str());
       continue;
     }
@@ -270,7 +280,7 @@ Status BulkFiles::restore_volume(const std::string& folder, const std::vector<Co
 }
 
 Status BulkFiles::restore_template(const std::string& path, const std::vector<ContentHash>& hashes) {
-  if (fs::exists(path) || !chunks_->missing(hashes).empty()) return success();
+  if (fs::exists(path) || count_missing(hashes) > 0) return success();
   std::error_code ignored;
   fs::create_directories(fs::path(path).parent_path(), ignored);
   const bool is_written = replacing::replace(path, {.is_synced = true}, [&](int file) {

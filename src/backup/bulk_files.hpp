@@ -8,6 +8,7 @@
 #pragma once
 
 #include <memory>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -25,6 +26,7 @@ class BulkFiles {
  public:
   using Entries = std::vector<BackupEntry>;
 
+  static std::string folder_in(const std::string& folder, const SiteName& site);
   // `folder` holds the backups. Waits while another process uses those of this site.
   static Result<BulkFiles> open(const std::string& folder, const SiteName& site);
 
@@ -32,13 +34,15 @@ class BulkFiles {
   Result<Entries> save(const SiteConfig& config, const StoredState& journal);
   // Leaves out what needs a missing chunk, and files of templates that exist.
   Status restore(const Entries& entries, const SiteConfig& config);
-  // Removes the damaged chunks, so that the next backup copies them again.
+  // Removes the damaged chunks, so that the next backup copies them again. Unreadable ones count as missing.
   void read_all(const Entries& entries);
   Status check_complete(const std::string& backup, const Entries& entries);
   // Removes the chunks that none of these backups names; none if one of them can't be read.
   void keep_only(const std::vector<std::string>& backups);
 
  private:
+  bool has(const ContentHash& hash) const { return chunks_->has(hash) && !unreadable_.contains(hash); }
+  std::size_t count_missing(const std::vector<ContentHash>& hashes) const;
   Status save_chunk(const std::string& path, const ContentHash& hash, BackupEntry& list);
   Status save_inputs(const std::string& state, const StoredState& journal, Entries& entries);
   Status save_volumes(const SiteConfig& config, const StoredState& journal, Entries& entries);
@@ -52,6 +56,7 @@ class BulkFiles {
   std::string folder_;
   Fd lock_;
   std::unique_ptr<staging::ChunkStore> chunks_;
+  std::set<ContentHash> unreadable_;
 };
 
 }  // namespace hansa

@@ -131,6 +131,7 @@ struct OpenedBackup {
   std::vector<BackupEntry> entries;
   SiteConfig config;
   std::optional<BulkFiles> bulk;
+  Status has_files = success();  // not if it was copied without them
 };
 
 // As seen from the site's `folder`.
@@ -143,8 +144,15 @@ Result<OpenedBackup> open_for(const std::string& file, const fs::path& folder) {
   auto config = parse_config(text_of_file(text->bytes), (folder / config_name).string());
   if (!config) return config.error();
   OpenedBackup opened{std::move(*entries), std::move(*config), std::nullopt};
-  if (chunks_named_by(opened.entries).empty()) return opened;
-  auto bulk = BulkFiles::open(fs::canonical(file).parent_path(), opened.config.site);
+  const auto chunks = chunks_named_by(opened.entries).size();
+  if (chunks == 0) return opened;
+  const auto beside = fs::canonical(file).parent_path();
+  if (const auto files = BulkFiles::folder_in(beside, opened.config.site); !is_taken(files)) {
+    opened.has_files =
+        corrupt({ReasonCode::backup_lacks_chunks, {{"path", file}, {"count", chunks}, {"folder", files}}});
+    return opened;
+  }
+  auto bulk = BulkFiles::open(beside, opened.config.site);
   if (!bulk) return bulk.error();
   opened.bulk = std::move(*bulk);
   return opened;
@@ -195,6 +203,7 @@ Result<VerifiedBackup> verify_backup(const std::string& file) {
   if (auto written = write_site(file, backup->entries, trial, restore); !written) return written.error();
   auto state = open_as_daemon(trial);
   if (!state) return state.error();
+  if (!backup->has_files) return backup->has_files.error();
   if (backup->bulk) {
     backup->bulk->read_all(backup->entries);
     if (auto complete = backup->bulk->check_complete(file, backup->entries); !complete) return complete.error();
@@ -215,7 +224,7 @@ Result<Restored> restore_site(const std::string& file, const std::string& folder
   fs::create_directories(path, failed);
   Restore restore;
   if (auto written = write_site(file, backup->entries, config, restore); !written) return written.error();
-  Restored restored{.site = config.site.value, .folder = path.string()};
+  Restored restored{.site = config.site.value, .folder = path.string(), .complete = backup->has_files};
   if (backup->bulk) {
     for (const auto* part : {"/bundles", "/chunks", "/volumes"}) restore.add(config.state + part);
     if (auto written = backup->bulk->restore(backup->entries, config); !written) return written.error();

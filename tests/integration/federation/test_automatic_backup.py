@@ -1,12 +1,14 @@
 """The daemon makes backups by itself, and a site comes back from them with its files."""
 import json
+import os
 import random
 import shutil
 import signal
+import subprocess
 import unittest
 from pathlib import Path
 
-from sites import Federation, UnixConnection, wait_until
+from sites import PROGRAMS, Federation, UnixConnection, wait_until
 from strangers import must
 
 CATALOGUE = '[[template]]\nname = "greet"\ntitle = "Greet"\nfiles = ["scripts/greet.sh"]\ncommand = ["sh", "greet.sh"]\n'
@@ -79,6 +81,23 @@ class AutomaticBackup(unittest.TestCase):
         newest = max(self.backups.glob("*.backup"))
         newest.write_bytes(newest.read_bytes().replace(b"Allowed", b"ALLOWED"))
         self.assertIn("is damaged", self.site.hansa("backup", "verify", str(newest)).stderr)
+
+    def test_chunks_that_are_unreadable_or_left_behind_fail_verify_and_stop_no_restore(self):
+        self.start()
+        self.add_dataset()
+        must(self.site, "backup", "--now")
+        max(self.chunks()).chmod(0)
+        read_only = self.top / "read-only"
+        read_only.mkdir()
+        shutil.copy(max(self.backups.glob("*.backup")), read_only)
+        read_only.chmod(0o500)
+        self.addCleanup(read_only.chmod, 0o700)
+        bound_by_modes = ["setpriv", "--bounding-set=-all", "--inh-caps=-all"] if os.geteuid() == 0 else []
+        for folder in (self.backups, read_only):
+            for words in (["backup", "verify", folder], ["restore", folder, f"{folder}.site"]):
+                done = subprocess.run([*bound_by_modes, f"{PROGRAMS}/hansa", *words], capture_output=True, text=True)
+                self.assertRegex(done.stderr, r"lacks \d+ chunks")
+            self.assertTrue(Path(f"{folder}.site/state/journal.db").exists())
 
     def test_old_backups_go_with_the_chunks_that_only_they_need(self):
         self.start()
