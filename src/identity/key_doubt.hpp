@@ -14,9 +14,11 @@ class KeyDoubt {
 
   void note_restore() const { replace_file(path_, "restored\n", {.is_synced = true}); }
   void note_rotation() const { replace_file(path_, "rotated\n", {.is_synced = true}); }
-  void clear() const { ::unlink(path_.c_str()); }
+  void note_settled() const { replace_file(path_, "settled\n", {}); }
 
   bool exists() const { return !cause().empty(); }
+  // Some peer accepts the key. Others may still lack it.
+  bool is_settled() const { return cause() == "settled"; }
   // Only then a peer's word makes this site change its key.
   bool may_be_retired() const { return cause() == "restored"; }
 

@@ -8,6 +8,11 @@ namespace {
 constexpr int endings = ZMQ_EVENT_DISCONNECTED | ZMQ_EVENT_CLOSED | ZMQ_EVENT_HANDSHAKE_FAILED_NO_DETAIL |
                         ZMQ_EVENT_HANDSHAKE_FAILED_PROTOCOL | ZMQ_EVENT_HANDSHAKE_FAILED_AUTH;
 
+const CurveKeys& keys_shown_to(const TransportKey& peer, const Reactor& reactor) {
+  const auto other = reactor.dials_as.find(peer);
+  return other != reactor.dials_as.end() ? other->second : reactor.keys;
+}
+
 }  // namespace
 
 Dialler::Dialler(Reactor& reactor, Lane lane, const TransportKey& peer, const std::string& endpoint,
@@ -15,7 +20,7 @@ Dialler::Dialler(Reactor& reactor, Lane lane, const TransportKey& peer, const st
     : reactor_(reactor),
       lane_(lane),
       events_(events),
-      socket_(make_dealer(reactor.context, lane, reactor.keys, peer, reactor.timing)),
+      socket_(make_dealer(reactor.context, lane, keys_shown_to(peer, reactor), peer, reactor.timing)),
       monitor_(reactor.context, socket_, endings | ZMQ_EVENT_HANDSHAKE_SUCCEEDED),
       fd_(socket_.get(zmq::sockopt::fd)),
       monitor_fd_(monitor_.fd()),

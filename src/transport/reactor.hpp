@@ -5,6 +5,7 @@
 #include <chrono>
 #include <cstdint>
 #include <functional>
+#include <map>
 #include <memory>
 #include <string>
 #include <vector>
@@ -51,6 +52,7 @@ struct Reactor {
   Poller poller;
   Names names;
   Counters counters;
+  std::map<TransportKey, CurveKeys> dials_as{};  // by the peer's key, in place of `keys`
   Proxies proxies{};
   Bandwidth bandwidth{};
   Traffic traffic{};

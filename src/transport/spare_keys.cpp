@@ -26,7 +26,9 @@ CurveKeys spare_keys_of(const std::array<std::uint8_t, 32>& identity_secret) {
 
 void SpareKeys::configure(SpareKeyOptions options) {
   options_ = std::move(options);
-  if (options_.identity_secret) unused_keys_ = spare_keys_of(*options_.identity_secret);
+  if (!options_.identity_secret) return;
+  own_spare_ = spare_keys_of(*options_.identity_secret);
+  if (options_.is_in_doubt) unused_keys_ = own_spare_;
 }
 
 void SpareKeys::set(std::vector<PeerAddress> addresses) {
@@ -46,7 +48,11 @@ void SpareKeys::set(std::vector<PeerAddress> addresses) {
 void SpareKeys::pass_on() {
   std::vector<PeerAddress> addresses;
   addresses.reserve(sites_.size());
-  for (const auto& [name, site] : sites_) addresses.emplace_back(site.address).key = site.key(site.uses_spare);
+  reactor_.dials_as.clear();
+  for (const auto& [name, site] : sites_) {
+    addresses.emplace_back(site.address).key = site.key(site.uses_spare);
+    if (site.is_shown_spare) reactor_.dials_as[addresses.back().key] = own_spare_;
+  }
   peers_.set(std::move(addresses));
   reactor_.timers_changed = true;
 }
@@ -56,11 +62,20 @@ const PeerLane* SpareKeys::lane_of(const Site& site) const {
 }
 
 // Each endpoint before the last may take a handshake's time to fail.
-void SpareKeys::begin_turn(Site& site, bool uses_spare) const {
+void SpareKeys::begin_turn(Site& site, bool uses_spare, bool is_shown_spare) const {
   const auto slow = std::max<std::ptrdiff_t>(0, std::ssize(site.address.endpoints) - 1);
   site.uses_spare = uses_spare;
-  site.turn_ends = reactor_.now + slow * reactor_.timing.handshake +
-                   (uses_spare ? options_.patience / 4 : options_.patience + reactor_.timing.handshake);
+  site.is_shown_spare = is_shown_spare;
+  site.turn_ends =
+      reactor_.now + slow * reactor_.timing.handshake +
+      (uses_spare || is_shown_spare ? options_.patience / 4 : options_.patience + reactor_.timing.handshake);
+}
+
+// Both of the peer's keys with this site's usual key, then with its spare one. Each turn makes the connections anew.
+void SpareKeys::next_turn(Site& site) const {
+  if (!site.uses_spare) return begin_turn(site, true, site.is_shown_spare);
+  begin_turn(site, false,
+             !site.is_shown_spare && options_.has_rotated && !uses_spare_ && !site.address.endpoints.empty());
 }
 
 // The usual key takes the place of the spare one at once.
@@ -83,10 +98,10 @@ void SpareKeys::tick() {
     const auto* lane = lane_of(site);
     const bool is_up = lane != nullptr && lane->up();
     has_link = has_link || is_up;
-    if (is_up || (lane == nullptr && !site.uses_spare)) {
+    if (!site.is_shown_spare && (is_up || (lane == nullptr && !site.uses_spare))) {
       begin_turn(site, site.uses_spare);
     } else if (reactor_.now >= site.turn_ends && !site.spare.is_zero()) {
-      begin_turn(site, !site.uses_spare);
+      next_turn(site);
       has_changed = true;
     }
   }

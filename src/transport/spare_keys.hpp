@@ -3,7 +3,7 @@
 // Problem: a site from a backup has a key that its peers have retired, and lacks the newer one. Idea: each site has a
 // spare key, the Curve25519 form of its identity key, which peers can compute. A site that doubts its key and reaches
 // nobody uses the spare one for a while. Peers accept it while they have no link to that site, and now and then dial
-// it.
+// it. A site that has rotated its key also dials with its spare key now and then: its greeting names the new one.
 #pragma once
 
 #include <map>
@@ -34,6 +34,7 @@ class SpareKeys {
     PeerAddress address;
     TransportKey spare;
     bool uses_spare = false;
+    bool is_shown_spare = false;  // of this site; such a turn ends even with a link
     Clock::time_point turn_ends;  // of the key in use, if there is no link by then
 
     const TransportKey& key(bool of_spare) const { return of_spare ? spare : address.key; }
@@ -41,7 +42,8 @@ class SpareKeys {
 
   // Null while the site is cut off.
   const PeerLane* lane_of(const Site& site) const;
-  void begin_turn(Site& site, bool uses_spare) const;
+  void begin_turn(Site& site, bool uses_spare, bool is_shown_spare = false) const;
+  void next_turn(Site& site) const;
   void pass_on();
   void look_at_own_key(bool has_link);
   void swap_own_keys();
@@ -53,6 +55,7 @@ class SpareKeys {
   std::map<SiteName, Site> sites_;
   Clock::time_point next_look_;
 
+  CurveKeys own_spare_;
   std::optional<CurveKeys> unused_keys_;  // of this site, while it doubts its key
   bool uses_spare_ = false;
   bool had_link_ = false;

@@ -34,6 +34,8 @@ struct QueueBounds {
 // See spare_keys.hpp.
 struct SpareKeyOptions {
   std::optional<std::array<std::uint8_t, 32>> identity_secret;  // given when peers may expect another transport key
+  bool is_in_doubt = true;                                      // perhaps all of them do
+  bool has_rotated = false;                                     // one that was away, or restored, may do so at any time
   std::function<void()> key_works = [] {};                      // the doubt is over; from the transport's thread
   std::chrono::milliseconds patience{10'000};                   // without a link, before the other key is tried
 };

@@ -213,8 +213,12 @@ Status Daemon::Parts::open_transport() {
   };
   const KeyDoubt doubt(config.state);
   may_have_retired_key = doubt.may_be_retired();
-  if (doubt.exists())
-    options.spare = {.identity_secret = keys.identity_secret.bytes, .key_works = [doubt] { doubt.clear(); }};
+  if (doubt.exists()) {
+    options.spare = {.identity_secret = keys.identity_secret.bytes,
+                     .is_in_doubt = !doubt.is_settled(),
+                     .has_rotated = !doubt.may_be_retired(),
+                     .key_works = [doubt] { doubt.note_settled(); }};
+  }
   if (config.backend.traits().runs_programs) config.labels.emplace_back(reach_label);
   job_streams = std::make_unique<StreamService>(
       StreamService::Parts{.site = config.site,
