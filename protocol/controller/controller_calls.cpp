@@ -1,6 +1,7 @@
 // Controller: whom each call of a user concerns.
 #include "hansa/types/job_rights.hpp"
 #include "messages/access.hpp"
+#include "messages/links.hpp"
 #include "messages/outlook.hpp"
 #include "protocol/billing/calls.hpp"
 #include "protocol/billing/job_costs.hpp"
@@ -12,6 +13,19 @@
 #include "protocol/rentals/rented_runs.hpp"
 
 namespace hansa {
+namespace {
+
+// Only the operator knows whether there was a link after the backup, by which a job may have gone there.
+void add_unheard_since_restore(Now now, const std::vector<SiteName>& awaited, const Membership& membership,
+                               std::vector<SiteProblem>& problems) {
+  for (const auto& site : awaited) {
+    if (const auto* member = membership.find(site); member != nullptr && membership.missing_link(now.instant, *member))
+      problems.push_back(
+          {.what = {ReasonCode::restore_lacks_link, {{"site", site.value}}}, .since = now.wall, .is_warning = true});
+  }
+}
+
+}  // namespace
 
 void Controller::call(Now now, Ticket ticket, const Caller& caller, const ApiCall& call, Effects& out) {
   if (is_read_only()) return call_read_only(now, ticket, caller, call, out);
@@ -57,17 +71,21 @@ void Controller::ask(Now now, Ticket ticket, const Caller& caller, const ActOnJo
   reply(out, ticket, job_actions_.act(now, caller, call, out));
 }
 void Controller::ask(Now now, Ticket ticket, const Caller&, const ListSites&, Effects& out) {
-  reply(out, ticket, ApiAnswer{site_queries_.list(now)});
+  auto list = site_queries_.list(now);
+  if (!membership_.own_record()) list.sites.front().record.value = own_record();  // signed only after the first commit
+  reply(out, ticket, ApiAnswer{std::move(list)});
 }
 void Controller::ask(Now now, Ticket ticket, const Caller&, const GetStatus&, Effects& out) {
   auto status = site_queries_.status();
   status.problems = health_.look(now);
+  add_unheard_since_restore(now, billing_->recovery.awaited(), membership_, status.problems);
   billing::add_problems(now, *billing_, status.problems);
   reply(out, ticket, ApiAnswer{std::move(status)});
 }
 void Controller::ask(Now now, Ticket ticket, const Caller&, const GetFigures&, Effects& out) {
   auto figures = site_queries_.figures(now);
   figures.status.problems = health_.look(now);
+  add_unheard_since_restore(now, billing_->recovery.awaited(), membership_, figures.status.problems);
   billing::add_problems(now, *billing_, figures.status.problems);
   reply(out, ticket, ApiAnswer{std::move(figures)});
 }

@@ -6,14 +6,12 @@ namespace hansa {
 
 SiteList SiteQueries::list(Now now) const {
   SiteList list;
-  if (of_.membership.own_record()) {
-    list.sites.push_back({.record = *of_.membership.own_record(),
-                          .self = true,
-                          .connected = true,
-                          .draining = of_.condition.draining,
-                          .maintenance = of_.condition.maintenance,
-                          .pools = of_.planner.digest(now.instant)});
-  }
+  list.sites.push_back({.self = true,
+                        .connected = true,
+                        .draining = of_.condition.draining,
+                        .maintenance = of_.condition.maintenance,
+                        .pools = of_.planner.digest(now.instant)});
+  if (const auto* own = of_.membership.own_record()) list.sites.front().record = *own;
   for (const auto& [site, member] : of_.membership.members()) {
     SiteView view{.record = *member.record,
                   .state = member.state,
@@ -36,8 +34,6 @@ SiteList SiteQueries::list(Now now) const {
     all_said = all_said && member && member->digest;
   }
   list.expects_news = !all_said && now.instant < of_.peers.last_added() + options_.greet_peers_within;
-  if (!of_.membership.own_record())  // its first commit is under way
-    list.expects_news = now.instant < of_.condition.started_at + options_.greet_peers_within;
   return list;
 }
 

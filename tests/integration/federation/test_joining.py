@@ -1,4 +1,5 @@
 """Joining and parting of real daemons: one line on each side, and nobody else is touched."""
+import os
 import time
 import unittest
 
@@ -144,6 +145,7 @@ class Joining(unittest.TestCase):
         site = self.world.make("wujiang")
         site.set("limits", 'disk_free_bytes_min = "100T"')
         site.launch()
+        wait_until(lambda: os.path.exists(f"{site.folder}/hansa.sock"), "it has a socket")  # a command waits only 5 s
         self.assertIn("wujiang", site.hansa("sites").stdout)
         self.assertNotEqual(site.hansa("submit", "--wrap", "true").returncode, 0)
         self.assertNotRegex(site.hansa("status").stdout, r"disk +0 B free")

@@ -1,5 +1,6 @@
 """Real daemons come back after a month, and from a backup whose transport key was retired."""
 import glob
+import re
 import shutil
 import unittest
 from pathlib import Path
@@ -72,8 +73,8 @@ class Absence(Founded):
         runs(self.founder, kunshan)
 
 
-class RetiredKey(Founded):
-    """Takes a minute: ./dev long years."""
+class KeysAndRestores(Founded):
+    """Takes three minutes: ./dev long years."""
 
     def test_a_backup_with_a_retired_key_rejoins_a_peer_that_only_dials(self):
         hub, spoke = self.founder, self.world.join("spoke", self.founder, dials_out_only=True)
@@ -93,6 +94,32 @@ class RetiredKey(Founded):
         self.assertNotIn(key.read_text(), known)
         runs(hub, spoke)
         runs(spoke, hub)
+
+    def test_a_restored_site_that_only_dials_is_told_how_to_stop_waiting_for_another(self):
+        bank, lab = (self.world.join(name, self.founder, dials_out_only=True) for name in ("bank", "lab"))
+        wait_until(lambda: standing(bank, lab.name) == "member", "it has heard of the other")
+        job = bank.submit("--hold", "--wrap", "true")
+        must(bank, "backup", f"{bank.folder}.backup")
+        bank.kill()
+        shutil.rmtree(bank.folder)
+        must(bank, "restore", f"{bank.folder}.backup", bank.folder)
+        must(bank.start(), "release", job)
+        advice = wait_until(lambda: re.search("since the backup: hansa (.*)", bank.hansa("status").stdout), "it says so")
+        must(bank, *advice[1].split())
+        bank.wait_for(job, "COMPLETED")
+        self.assertNotIn("restored", bank.hansa("status").stdout)
+
+    def test_a_site_comes_back_after_all_others_have_rotated_their_keys(self):
+        taihu, late = self.world.join("taihu", self.founder), self.world.join("late", self.founder)
+        all_connected(self.founder, taihu, late)
+        late.stop()
+        for site in (self.founder, taihu):
+            must(site, "key", "rotate")
+            wait_until(lambda: site.log().count("event=ready") == 2, "it has restarted")
+            all_connected(self.founder, taihu)
+        late.start()
+        runs(late, taihu)
+        runs(self.founder, late)
 
 
 if __name__ == "__main__":

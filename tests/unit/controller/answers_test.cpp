@@ -85,6 +85,23 @@ TEST(AJobThatNobodyCouldRun, WaitsWhileAPeerThatWasJustAddedMayStillHaveRoomForI
   EXPECT_THAT(trouble_with_job(site, 65, {}), HasSubstr("(1 known, 1 not heard from yet); hansa capacity"));
 }
 
+TEST(TheListOfSites, NamesThisSiteBeforeDiskAndBackendHaveAnswered) {
+  PolicySite site;
+  const sim::FakeSignatures signatures("taihu");
+  StoredState stored{.store = store_of(2), .fresh = true};
+  CountingIds ids;
+  Controller brain({.site = taihu},
+                   {.planner = std::make_unique<EasyPlanner>(site.pools),
+                    .score = *find_score(default_score),
+                    .signatures = &signatures,
+                    .ids = &ids},
+                   stored);
+  Effects out;
+  brain.start(site.now, stored, out);
+  brain.call(site.now, Ticket{1}, ana, ListSites{}, out);
+  EXPECT_EQ(std::get<SiteList>(*out.replies.at(0).reply).sites.at(0).record.value.site, taihu);
+}
+
 TEST(AQuestionWhoWouldTakeAJob, IsRefusedAsItsSubmissionWouldBe) {
   PolicySite site;
   const auto request = PolicySite::nodes(1);
