@@ -97,7 +97,9 @@ Market::Survey Market::survey(Now moment, const JobRequest& request, const std::
 void Market::set_basis(Instant now, const JobRequest& request, std::vector<Option> offers,
                        const std::optional<HomeOffer>& home, Aims& aims) const {
   const auto at_home = home ? std::optional(home_option(now, request, *home, aims)) : std::nullopt;
-  aims.basis = cost_basis_of(score_, request, std::move(offers), at_home, options_.paid_gain_min);
+  // Rented nodes are paid for: no gain of time is worth paying once more.
+  const auto gain_min = home && !home->terms->rental.empty() ? forever : options_.paid_gain_min;
+  aims.basis = cost_basis_of(score_, request, std::move(offers), at_home, gain_min);
 }
 
 bool Market::is_too_dear(Instant now, const JobRequest& request, const HomeOffer& offer, const HomeOffer& queue,
@@ -124,6 +126,7 @@ void Market::score_candidates(Instant now, const JobRequest& request, const std:
     const auto& outlook = candidate.outlook;
     candidate.option.basis = survey.aims.basis;
     if (outlook.price_per_hour > 0) candidate.total = score_.card(candidate.option, request).rank();
+    if (survey.aims.basis.gain_min == forever) candidate.at_best = candidate.total;  // no discount would do
     candidate.list_price = outlook.price_per_hour;
     if (best.empty() || best.back().option.site != candidate.option.site) {
       best.push_back(std::move(candidate));

@@ -16,7 +16,8 @@ std::uint64_t hash_of(const JobRequest& request, bool can_stay, const SiteName& 
 }
 
 std::string queue_terms_of(const PlaceOrder& order) {
-  if (!order.waits_at_home || !order.request->wishes.ranks_by_figure()) return {};
+  if (!order.waits_at_home) return {};
+  if (!order.request->wishes.ranks_by_figure()) return order.home ? order.home->terms->rental : "";
   return order.home ? order.home->pool + ' ' + format_amount(amount_of(order.home->price_per_hour)) : " ";
 }
 

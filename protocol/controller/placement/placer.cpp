@@ -1,6 +1,7 @@
 #include "protocol/controller/placement/placer.hpp"
 
 #include "protocol/billing/billing.hpp"
+#include "protocol/controller/placement/queue_terms.hpp"
 
 namespace hansa {
 namespace {
@@ -66,7 +67,7 @@ void Placer::delegated_changed(Now now, const Origin::Job& job, const Delegated&
                         .just_compared = by_figure && !market_.is_filed(id)});
     return;
   }
-  const auto away = promises_.waiting(now.instant, id);
+  const auto away = with_agreed_terms(now, billing_, job.record, promises_.waiting(now.instant, id));
   if (away && delegated.wish == Wish::none && !delegated.started && membership_.hears_of(delegated.host)) {
     const auto& request = job.record.request;
     if (!eligibility_.why_not_here(*request)) could_come_home_.insert(id);
@@ -236,8 +237,9 @@ void Placer::call_home(Now now, Effects& out) {
   for (const auto& id : could_come_home_) {
     if (++looks > looks_max) return;
     const auto* job = origin_.find(id);
-    const auto away = promises_.waiting(now.instant, id);
-    if (job && away && membership_.hears_of(away->site) && take_back(now, *job, *away, out)) return;
+    if (!job) continue;
+    const auto away = with_agreed_terms(now, billing_, job->record, promises_.waiting(now.instant, id));
+    if (away && membership_.hears_of(away->site) && take_back(now, *job, *away, out)) return;
   }
 }
 

@@ -101,6 +101,34 @@ TEST_F(Renting, TheBudgetsJobsQueueThereByThemselvesAndCostNothing) {
   for (auto* site : {&home(), &away()}) EXPECT_NEAR(rental(*site).unit_hours_used, 8 * 20 / 3600.0, 0.001);
 }
 
+TEST_F(Renting, AJobLeavesTheirQueueAndPaysOnlyIfItNamesFastestAlsoAfterARestart) {
+  plan.duration = 1h;
+  rent_and_begin();
+  submit(on_nodes(2, 2h));
+  auto request = on_nodes(1);
+  const auto stays = submit(request);
+  pass(1min);
+  crash_home();
+  request.wishes.names_fastest = true;
+  must(home(), AddToBudget{"lab", yuan(1000), "second"});
+  const auto hurries = submit(request);
+  pass(5min);
+  EXPECT_EQ(charges(home(), hurries).back().host, home().name());
+  EXPECT_TRUE(charges(home(), stays).empty());
+}
+
+TEST_F(Renting, AJobWhoseTurnWouldComeAfterTheEndRunsElsewhere) {
+  plan.duration = 1h;
+  offer.days = 1;
+  rent_and_begin();
+  must(home(), AddToBudget{"lab", yuan(20'000), "second"});
+  skip_to(22h + 50min);
+  submit(on_nodes(2, 1h));
+  const auto id = submit(on_nodes(1, 1h));
+  pass(1min);
+  EXPECT_TRUE(home().disk().runs().contains({id, {2}}));
+}
+
 TEST_F(Renting, AnArrayThatNamesTheRentalWaitsForItsFirstDay) {
   rent();
   ASSERT_TRUE(ask(home(), mei, SubmitJobs{{{.request = named(on_nodes(1)), .array = {{1, 2, 3, 4, 5}}}}}).ok());

@@ -1,0 +1,29 @@
+// What a job without a wish pays in the queue of another site, against which it weighs other offers.
+#pragma once
+
+#include "protocol/billing/billing.hpp"
+#include "protocol/market/order_book.hpp"
+#include "protocol/rentals/rental_views.hpp"
+
+namespace hansa {
+
+// A restart forgets the bid, but not the agreement. A rental keeps only the jobs whose turn comes before its end.
+inline std::optional<HomeOffer> with_agreed_terms(Now now, const Billing& billing, const JobRecord& job,
+                                                  std::optional<HomeOffer> queue) {
+  const auto& request = *job.request;
+  const auto* reserved = queue ? billing.reservations.find(run_key(job)) : nullptr;
+  if (reserved == nullptr || request.wishes.ranks_by_figure() || request.wishes.names_fastest) return queue;
+  const auto& terms = reserved->agreement.terms;
+  if (queue->pool.empty()) {
+    const auto units = static_cast<double>(terms.units) / one_million;
+    queue->price_per_hour = units * static_cast<double>(terms.price.amount.millionths) / one_million;
+    queue->terms = terms;
+  }
+  if (const auto* rental = terms.rental.empty() ? nullptr : billing.rentals.named(terms.rental)) {
+    const WallTime turn{now.wall.unix_ms + (queue->start - now.instant) / std::chrono::milliseconds(1)};
+    if (billing::why_not_on(*rental, nullptr, request, turn)) queue->terms.edit().rental.clear();
+  }
+  return queue;
+}
+
+}  // namespace hansa
