@@ -16,7 +16,13 @@ void Controller::begin_to_leave(Now now, Ticket ticket, const Caller& caller, co
       return reply(out, ticket, refusal({ReasonCode::rental_under_way, {{"rental", rental.name()}}}));
   }
   if (auto ready = site_actions_.wind_down(now, call.at_once, out); !ready) return reply(out, ticket, ready.error());
-  for (const auto& [id, rental] : billing_->rentals.all()) (void)handler(EndRental{rental.name()});
+  for (const auto& [id, rental] : billing_->rentals.all()) {
+    if (!handler(EndRental{rental.name()}) || !billing_->rentals.is_host(rental)) continue;
+    // The renter frees the money of the later days, if it hears of that while there is a link.
+    const auto days = billing::days_begun(rental.offer(), now.wall);
+    if (billing::is_binding(rental.contract) && rental.holds_nodes(now.wall))
+      billing_->rentals.add(now, rental, {.kind = RentalActKind::close, .why = Withdrawal::by_host, .days = days}, out);
+  }
   std::set<SiteName> peers;
   for (const auto& [id, record] : billing_->lists.all()) peers.insert(billing_->lists.peer_of(record.list));
   for (const auto& peer : peers) {

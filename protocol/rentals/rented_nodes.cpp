@@ -122,7 +122,10 @@ NodeNumbers RentedNodes::of(WallTime now, const Rental& rental) const {
 
 std::uint32_t RentedNodes::missing_of(WallTime now, const Rental& rental) const {
   const auto& pool = rental.offer().day.pool;
-  auto nodes = is_closed ? NodeNumbers() : of(now, rental);
+  const bool has_left = std::ranges::any_of(rental.contract.acts, [](const Signed<RentalAct>& act) {
+    return act.value.kind == RentalActKind::close && act.value.why == Withdrawal::by_host;
+  });
+  auto nodes = is_closed || has_left ? NodeNumbers() : of(now, rental);
   for (const auto& run : runs_in(now, pool)) {
     if (run.rental() != rental.name()) take_nodes_out(nodes, numbers_in(*run.allocation));
   }

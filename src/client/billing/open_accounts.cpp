@@ -34,11 +34,23 @@ std::vector<std::string> open_accounts_in(const nlohmann::json& answer) {
   return lines;
 }
 
+void add_open_rentals(const nlohmann::json& answer, std::vector<std::string>& lines) {
+  for (const auto& rental : list_of(answer, "rentals")) {
+    const bool binds = list_of(rental, "signed_by").size() == 2 && text_of(rental, "state") != "withdrawn";
+    if (!binds || flag_of(rental, "is_host") || number_of(rental, "days_charged") >= number_of(rental, "days"))
+      continue;
+    lines.push_back(tr(
+        "{} has days without a charge, at {} each: once this site has left, hansa budget write-off frees their money",
+        text_of(rental, "id"), with_currency(rental, "day_price")));
+  }
+}
+
 }  // namespace
 
 void print_open_accounts(Daemon& daemon) {
   const auto answer = read_json(daemon, "/v1/bills");
-  const auto lines = answer ? open_accounts_in(*answer) : std::vector<std::string>();
+  auto lines = answer ? open_accounts_in(*answer) : std::vector<std::string>();
+  if (const auto rentals = read_json(daemon, "/v1/rentals")) add_open_rentals(*rentals, lines);
   for (const auto& line : lines) print(line + "\n");
   if (!lines.empty())
     print(tr("without a link, the two owners exchange a bill as a file: hansa bill export, import and sign") + "\n");

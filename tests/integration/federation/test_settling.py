@@ -1,4 +1,5 @@
 """A site that leaves closes its bills, and two owners finish them as files."""
+import time
 import unittest
 from pathlib import Path
 
@@ -34,7 +35,9 @@ class Settling(unittest.TestCase):
         wait_until(lambda: "away-r1" in must(self.home, "rental"), "the offer has come")
         must(self.home, "rental", "accept", "away-r1")
         wait_until(lambda: "waits for" not in must(self.home, "rental"), "the host has confirmed")
-        self.assertIn("hansa rental end", self.home.hansa("leave").stderr)
+        refused = self.home.hansa("leave")
+        self.assertIn("hansa rental end", refused.stderr)
+        self.assertIn("away-r1 has days without a charge, at 48.00 CNY each", refused.stdout)
         said = must(self.home, "leave", "--now")
         bills = {bill["origin"]: bill for bill in answer(self.away, "bill", "list")["bills"]}
         for origin, host in (("home", "away"), ("away", "home")):
@@ -44,6 +47,22 @@ class Settling(unittest.TestCase):
         self.away.stop()
         self.away.start()
         self.assertEqual(answer(self.away, "bill", "list")["credits"][0]["unpaid"], bills["home"]["sum"])
+
+    def test_a_host_that_leaves_charges_no_hour_more_and_frees_the_later_days(self):
+        def rental(site):
+            return next(iter(answer(site, "rental", "list")["rentals"]), {})
+
+        self.away.stop()
+        self.away.set("billing", f'utc_offset = "{12 - time.gmtime().tm_hour:+03d}:00"')  # far from midnight
+        self.away.start()
+        self.away.sees(self.home)
+        must(self.away, *"rental offer --to home --pool cpu --nodes 1 --from today --days 30 --price 1".split())
+        wait_until(lambda: rental(self.home), "the offer has come")
+        must(self.home, "rental", "accept", "away-r1")
+        wait_until(lambda: rental(self.home)["state"] == "active", "the host has confirmed")
+        must(self.away, "leave", "--now")
+        wait_until(lambda: rental(self.home)["days"] == 1, "the renter knows the last day")
+        self.assertEqual(rental(self.away)["nodes_missing"], 1)
 
     def test_a_bill_with_charges_that_never_travelled_is_signed_and_paid_as_a_file(self):
         jobs = [self.home.submit("--sites", "away", "--wrap", "sleep 600") for _ in range(2)]
