@@ -298,6 +298,11 @@ bool RestoredJobs::end(Now now, const JobId& job, const Trace& trace, Effects& o
 }
 
 void RestoredJobs::job_changed(const JobId& id, Effects& out) {
+  // A job whose history is over must not return as a lost one, when a member answers that late.
+  if (last_copied_ && id.store == store_ && id.number > *last_copied_ && origin_.find(id) == nullptr) {
+    last_copied_ = id.number;
+    out.persist.emplace_back(PutDocument{documents::last_copied_job, std::to_string(id.number)});
+  }
   if (open_.empty() || !open_.contains(id)) return;
   if (origin_.is_withheld(id)) return leave_run(id, out);
   runs_.erase(id);

@@ -68,7 +68,7 @@ void RestoredJobs::enter_lost_jobs(Now now, Effects& out) {
   for (auto& [id, job] : std::exchange(lost_, {})) {
     const JobId array_id{.store = store_, .number = id.number};
     const auto* array = origin_.find(array_id);
-    if (origin_.find(id) || entry_of(id) || (array && !array->record.former->is_lost)) continue;
+    if (!may_be_lost(id) || (array && !array->record.former->is_lost)) continue;
     if (array == nullptr && id != array_id) {
       auto whole = job;
       whole.id = array_id;
