@@ -5,6 +5,7 @@
 
 #include <algorithm>
 #include <cstdlib>
+#include <iterator>
 #include <string>
 
 #include "src/backends/shared/run/notice.hpp"
@@ -37,6 +38,11 @@ void signal_unless_srun(const ProcessHandle& process, pid_t pid, int signal) {
   process.signal(SIGCONT);
 }
 
+bool is_at_work(const ProcessIdentity& process) {
+  const auto facts = process_facts(process.pid);
+  return facts && facts->start_ticks == process.start_ticks && facts->state != 'Z' && facts->state != 'X';
+}
+
 }  // namespace
 
 JobNotice::JobNotice(const RunSpec& spec, const RunMarks& marks, pid_t leader, std::int64_t deadline_ms) {
@@ -48,6 +54,8 @@ JobNotice::JobNotice(const RunSpec& spec, const RunMarks& marks, pid_t leader, s
     const auto facts = pid != leader && descends_from_group(pid, leader) ? process_facts(pid) : std::nullopt;
     if (facts) processes_.push_back({.pid = pid, .start_ticks = facts->start_ticks, .boot = marks.wrapper.boot});
   }
+  std::ranges::copy_if(processes_, std::back_inserter(savers_),
+                       [&](const auto& each) { return has_handler(each.pid, signal); });
   // A signal for the script's programs must not end the script. The leader comes first, or it would start the next one.
   if (signal == SIGTERM || spec.warns_script || has_handler(leader, signal))
     signal_unless_srun(ProcessHandle(leader), leader, signal);
@@ -59,10 +67,11 @@ JobNotice::JobNotice(const RunSpec& spec, const RunMarks& marks, pid_t leader, s
 }
 
 bool JobNotice::has_survivors() const {
-  return std::any_of(processes_.begin(), processes_.end(), [](const ProcessIdentity& each) {
-    const auto facts = process_facts(each.pid);
-    return facts && facts->start_ticks == each.start_ticks && facts->state != 'Z' && facts->state != 'X';
-  });
+  return std::ranges::any_of(processes_, is_at_work);
+}
+
+bool JobNotice::has_savers() const {
+  return std::ranges::any_of(savers_, is_at_work);
 }
 
 }  // namespace hansa

@@ -17,9 +17,11 @@ class JobNotice {
 
   // Whether a process lives that the leader had started by then.
   bool has_survivors() const;
+  // Whether one of them lives that has a handler for the signal.
+  bool has_savers() const;
 
  private:
-  std::vector<ProcessIdentity> processes_;
+  std::vector<ProcessIdentity> processes_, savers_;
 };
 
 }  // namespace hansa

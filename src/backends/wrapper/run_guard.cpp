@@ -132,10 +132,12 @@ bool RunGuard::leader_died_of(int signal) const {
          info.si_code != CLD_EXITED && info.si_status == signal;
 }
 
-// A script without a trap dies of the notice's signal at once, while its program still saves its state.
+// A script without a trap dies of the notice's signal at once, while its program still saves its state. A trap
+// ends the script's `wait` just as early.
 bool RunGuard::job_has_ended() const {
   if (!leader_has_ended()) return false;
-  return !notice_ || ending_ || !leader_died_of(spec_.notice_signal) || !notice_->has_survivors();
+  if (!notice_ || ending_) return true;
+  return leader_died_of(spec_.notice_signal) ? !notice_->has_survivors() : !notice_->has_savers();
 }
 
 RunMarks RunGuard::marks() const {

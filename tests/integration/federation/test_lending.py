@@ -49,6 +49,15 @@ class Lending(PayingSites):
         for verb in ("charges", "job"):
             self.assertIn("notice 2m, least run 0s", must(self.home, verb, job))
 
+    def test_a_program_may_save_after_a_trap_has_ended_its_script(self):
+        script = """[ ! -e state/saved ] || exec echo went on
+trap 'echo told' TERM
+sh -c 'trap "sleep 1; date >state/saved; exit" TERM; echo training; while :; do sleep 0.1; done' & wait"""
+        job = self.send("--reclaimable", "--checkpoint", "state", "--time", "1h", script=script)
+        self.await_log(job, "training")
+        self.owner_runs()
+        self.await_log(job, "went on")
+
     def test_a_job_that_saves_nothing_new_becomes_firm(self):
         script = "mkdir -p state; [ -e state/a ] || echo a >state/a; " + self.sites.witnessed("a", "sleep 600")
         job = self.send("--reclaimable", "--checkpoint", "state", "--time", "1h", script=script)
