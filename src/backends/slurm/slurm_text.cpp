@@ -142,7 +142,8 @@ std::optional<std::int64_t> parse_up_since(std::string_view text) {
 // Width 0: neither padded nor cut. Columns that belong together share a cell.
 std::string job_columns() {
   return "JobID:0|,State:0|,Partition:0|,NumNodes:0|,NumCPUs:0|,StartTime:0|,EndTime:0;,PreemptTime:0;,TimeUsed:0|,"
-         "MinMemory:0;,OverSubscribe:0;,ReqNodes:0;,Reservation:0|,"
+         "MinMemory:0;,OverSubscribe:0;,ReqNodes:0;,Reservation:0;,"
+         "ArrayTaskID:0;,NumTasks:0;,cpus-per-tres:0;,tres-per-task:0|,"
          "tres-alloc:0|,tres-per-node:0|,tres-per-job:0|,NodeList:0|,Reason:0|,Name:0|,Feature:0|";
 }
 
@@ -157,14 +158,34 @@ JobPhase Job::phase() const {
   return JobPhase::on_nodes;
 }
 
-static void read_job_wishes(const std::vector<std::string_view>& in, Job& job) {
-  if (const auto wishes = split(in[7], ';'); wishes.size() >= 4) {
-    job.is_exclusive = wishes[1] == "NO";
-    job.wanted_nodes = hosts_in(wishes[2]);
-    job.has_reservation = !is_one_of(wishes[3], {"", "(null)"});
+// "1,4,7-20:2", or "N/A". Of "1-9%3" only the first is sure to start.
+static std::uint32_t count_array_tasks(std::string_view text) {
+  if (text.find('%') != text.npos) return 1;
+  std::uint64_t count = 0;
+  for (const auto range : split(text, ',')) {
+    const auto after = [&](char sign) {
+      const auto at = range.find(sign);
+      return at == range.npos ? 0 : number<std::uint32_t>(range.substr(at + 1));
+    };
+    const auto first = number<std::uint32_t>(range);
+    count += (std::max(first, after('-')) - first) / std::max(1u, after(':')) + 1;
   }
+  return static_cast<std::uint32_t>(std::clamp<std::uint64_t>(count, 1, INT32_MAX));
+}
+
+// While a job waits, its sums lack what it asks for by the task or by the GPU.
+static void read_job_wishes(const std::vector<std::string_view>& in, Job& job) {
+  auto wishes = split(in[7], ';');
+  wishes.resize(8);
+  job.is_exclusive = wishes[1] == "NO";
+  if (!wishes[2].empty()) job.wanted_nodes = hosts_in(wishes[2]);
+  job.has_reservation = !is_one_of(wishes[3], {"", "(null)"});
+  job.array_tasks = count_array_tasks(wishes[4]);
+  const auto tasks = std::max(job.node_count, number<std::uint32_t>(wishes[5]));
+  job.accelerators = std::max(job.accelerators, tasks * count_accelerators(wishes[7]));
+  job.cpus = std::max(job.cpus, job.accelerators * count_accelerators(wishes[6]));
   if (in.size() == 16 && in[14] != "(null)") job.features = in[14];
-  for (const auto tres : {in[9], in[10]}) {
+  for (const auto tres : {in[9], in[10], wishes[7]}) {
     for (auto item : split_items(tres)) {
       if (item.starts_with("gres:") || item.starts_with("gres/")) item.remove_prefix(5);
       if (const auto gres = parse_gres(item); is_accelerator(gres.name) && !gres.type.empty()) job.model = gres.type;
@@ -185,7 +206,6 @@ static Job read_job(const std::vector<std::string_view>& in) {
     job.preempted_s = parse_utc(times[1]).value_or(0);
     if (times[2].find(':') != std::string_view::npos) job.used_s = parse_span_s(times[2]);
   }
-  if (job.state == "PENDING") read_job_wishes(in, job);
   job.nodes = hosts_in(in[11]);
   if (!job.nodes.empty()) job.node_count = static_cast<std::uint32_t>(job.nodes.size());
   job.reason = in[12];
@@ -196,6 +216,7 @@ static Job read_job(const std::vector<std::string_view>& in) {
   job.accelerators = count_accelerators(in[8]);
   if (job.accelerators == 0) job.accelerators = count_accelerators(in[9]) * std::max(1u, job.node_count);
   if (job.accelerators == 0) job.accelerators = count_accelerators(in[10]);
+  if (job.state == "PENDING") read_job_wishes(in, job);
   return job;
 }
 

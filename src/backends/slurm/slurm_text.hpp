@@ -44,6 +44,7 @@ struct Job {
   std::string model = {};     // of its accelerators; empty: any
   bool is_exclusive = false;
   bool has_reservation = false;
+  std::uint32_t array_tasks = 1;  // that this line stands for, and that may all start
 
   JobPhase phase() const;
 };

@@ -1,13 +1,31 @@
 #include "src/backends/slurm/waiting_owners.hpp"
 
 #include <algorithm>
+#include <span>
 
 namespace hansa {
 namespace {
 
-// Slurm names the first job of each partition so; those behind it wait for Priority.
-bool waits_for_resources(const slurm::Job& job) {
-  return job.state == "PENDING" && job.reason == "Resources" && !job.has_reservation && !run_of_slurm_job(job.name);
+constexpr std::size_t lines_max = 64, line_length_max = 64;
+
+bool is_owners(const slurm::Job& job) {
+  return !job.has_reservation && !run_of_slurm_job(job.name);
+}
+
+// The first job of a partition waits for Resources, and those behind it for Priority; squeue lists them in that order.
+// An array stands in the line once for each task.
+std::vector<const slurm::Job*> line_from(std::span<const slurm::Job> jobs) {
+  const auto& first = jobs.front();
+  if (first.state != "PENDING" || first.reason != "Resources") return {};
+  std::vector<const slurm::Job*> line;
+  for (const auto& job : jobs) {
+    if (job.partition != first.partition || job.state != "PENDING") break;
+    if (&job != &first && job.reason == "Resources") break;
+    if (&job != &first && job.reason != "Priority") continue;
+    if (!is_owners(job) || line.size() == line_length_max) break;
+    line.resize(std::min(line.size() + job.array_tasks, line_length_max), &job);
+  }
+  return line;
 }
 
 // An expression other than "a&b" is taken to hold everywhere.
@@ -63,28 +81,40 @@ std::vector<std::size_t> pools_to_vacate(const SlurmPools& pools, const SlurmSet
   return numbers;
 }
 
+// In the first of these pools that could run it; without a key.
+std::optional<LoadReported::OwnerWaits> need_of(const slurm::Job& job, const SlurmPools& pools,
+                                                const std::vector<std::size_t>& numbers, const SlurmState& state) {
+  const auto open = nodes_open_to(job, state);
+  if (slurm_makes_room_on(open, state)) return std::nullopt;
+  for (const auto pool : numbers) {
+    const auto& names = pools.partitions[pool].nodes;
+    std::vector<std::uint32_t> nodes;
+    for (std::uint32_t node = 0; node < std::min<std::size_t>(names.size(), pools.pools[pool].nodes); ++node) {
+      if (open.contains(names[node])) nodes.push_back(node);
+    }
+    const auto shape = shape_in(pools.pools[pool], job);
+    if (shape && shape->nodes <= nodes.size())
+      return LoadReported::OwnerWaits{{}, pools.pools[pool].name, *shape, std::move(nodes)};
+  }
+  return std::nullopt;
+}
+
 }  // namespace
 
+// The keys of a line share a job, which changes whenever its first one starts. Their epochs are the places in it.
 void add_waiting_owners(const SlurmPools& pools, const SlurmState& state, const SlurmSettings& settings,
                         bool slurm_preempts, LoadReported& report) {
-  constexpr std::size_t jobs_max = 64;
   const auto numbers = pools_to_vacate(pools, settings, slurm_preempts, report);
-  std::size_t jobs = 0;
-  for (const auto& job : state.jobs) {
-    if (!waits_for_resources(job) || ++jobs > jobs_max) continue;
-    const auto open = nodes_open_to(job, state);
-    if (slurm_makes_room_on(open, state)) continue;
-    for (const auto pool : numbers) {
-      const auto& names = pools.partitions[pool].nodes;
-      std::vector<std::uint32_t> nodes;
-      for (std::uint32_t node = 0; node < std::min<std::size_t>(names.size(), pools.pools[pool].nodes); ++node) {
-        if (open.contains(names[node])) nodes.push_back(node);
-      }
-      const auto shape = shape_in(pools.pools[pool], job);
-      if (!shape || shape->nodes > nodes.size()) continue;
-      const RunKey key{.job = {.store = {}, .number = job.id}, .epoch = {1}};
-      report.owners_wait.push_back({key, pools.pools[pool].name, *shape, std::move(nodes)});
-      break;
+  for (std::size_t at = 0, lines = 0; at < state.jobs.size() && lines < lines_max; ++at) {
+    const auto line = line_from(std::span(state.jobs).subspan(at));
+    if (line.empty()) continue;
+    ++lines;
+    const JobId id{.store = {}, .number = line[0]->id, .task = static_cast<std::int32_t>(line[0]->array_tasks)};
+    for (std::uint32_t place = 0; place < line.size(); ++place) {
+      auto need = need_of(*line[place], pools, numbers, state);
+      if (!need) break;
+      need->key = {.job = id, .epoch = {place + 1}};
+      report.owners_wait.push_back(std::move(*need));
     }
   }
 }

@@ -240,7 +240,13 @@ void EasyPlanner::serve_claims(Instant now, std::vector<StartDecision>& out) {
     if (!taken.foreign) claim_for(*line_.entry_of(run), now);
   }
   if (lending_.loans.empty()) return;
-  for (const auto& waits : lending_.outside) claim_for_outside(waits, now);
+  // Keys with one job are a line of the batch system, where nobody passes one that does not fit.
+  std::optional<JobId> blocked;
+  for (const auto& waits : lending_.outside) {
+    if (waits.key.job == blocked) continue;
+    claim_for_outside(waits, now);
+    if (!claims_.contains(waits.key)) blocked = waits.key.job;
+  }
 }
 
 bool EasyPlanner::start_on_claimed_nodes(const RunKey& run, const Allocation& claimed, Instant now,

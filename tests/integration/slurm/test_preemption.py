@@ -128,6 +128,8 @@ class SlurmSuspends(Lender):
 
 
 class HansaVacates(Lender):
+    POLICY = LEND.replace('"cpu"', '"cpu", "a100"')
+
     def test_a_guest_leaves_for_a_waiting_job_that_then_fits_and_for_no_other(self):
         blocker = self.owner_comes("-w alpha-c1 --exclusive", "sleep 600")
         self.in_slurm(blocker, "RUNNING")
@@ -140,6 +142,24 @@ class HansaVacates(Lender):
             self.shell(f"/usr/bin/scancel {in_vain}")
         self.in_slurm(self.owner_comes("--exclusive"), "COMPLETED")
         self.assertGreater(self.preempted_charge(job), 0)
+
+    def test_guests_get_notice_together_for_a_line_of_jobs_but_not_for_those_behind_one_that_does_not_fit(self):
+        def noticed():
+            return sum("told" in self.logs(job) for job in jobs)
+
+        stays = "trap 'echo told' TERM; echo training; while :; do sleep 1; done"
+        self.in_slurm(self.owner_comes("-p a100 --gpus 4", "sleep 600"), "RUNNING")
+        jobs = [self.train(stays, "--reclaimable --gpus a100:4 --mem 1G") for _ in range(3)]
+        too_wide = self.owner_comes("-p a100 --gpus 16")
+        self.owner_comes("-p a100 --ntasks 2 --gpus-per-task 2 --array 1-2")
+        self.in_slurm(too_wide, "Resources")
+        self.output(self.site.submit("--sites", "alpha", "--pool", "cpu", "--wrap", "sleep 1"))  # a poll later
+        self.assertEqual(noticed(), 0)
+        self.shell(f"/usr/bin/scancel {too_wide}")
+        sites.wait_until(lambda: noticed() == 2, "one guest is told for each task")
+        self.owner_comes("-p a100 --gpus 4")
+        sites.wait_until(lambda: noticed() == 3, "one more is told for the job behind them")
+        self.me.run("scancel --me --full --signal KILL")
 
 
 if __name__ == "__main__":
