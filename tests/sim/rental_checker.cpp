@@ -28,6 +28,14 @@ std::vector<billing::Rental> RentalChecker::rentals_at(const SiteName& site) {
   return billing::rental_table.load(federation_.site(site).disk().documents());
 }
 
+bool RentalChecker::knows_end_before(const SiteName& site, const JobId& day) {
+  return std::ranges::any_of(rentals_at(site), [&](const billing::Rental& rental) {
+    const auto* acceptance = billing::acceptance_of(rental.contract, FakeSignatures(site.value));
+    return acceptance && acceptance->value.job.store == day.store && acceptance->value.job.number == day.number &&
+           std::cmp_less(billing::days_of(rental.contract), day.task);
+  });
+}
+
 void RentalChecker::durable(const SiteName& at, const StoreRecord& record) {
   const auto* document = std::get_if<PutDocument>(&record);
   if (document && document->name.starts_with(billing::rental_table.prefix))
@@ -39,6 +47,9 @@ void RentalChecker::durable(const SiteName& at, const StoreRecord& record) {
   if (put == nullptr || put->row->charge.value.agreement.terms.rental.empty()) return;
   const auto& charge = put->row->charge.value;
   if (at == put->row->origin) ++seen_[is_rented_day(charge.run) ? "rentals: days charged" : "rentals: runs charged"];
+  if (is_rented_day(charge.run) && at == put->row->host && !end_was_known_.contains(charge.run))
+    end_was_known_[charge.run] =
+        knows_end_before(at, charge.run.job) || knows_end_before(put->row->origin, charge.run.job);
   if (!is_rented_day(charge.run) && !charge.amount.is_zero())
     verdict_.broken("money 13: " + brief(charge.run) + " is charged on rented nodes");
 }
@@ -114,6 +125,8 @@ void RentalChecker::count_days(const SiteName& at, const RentalContract& contrac
       if (row.booked.amount != row.charge.value.amount || row.booked.amount > offer.day.most())
         found.push_back("money 13: a day of " + offer.day.rental + " is booked wrongly at " + at.value);
     }
+    // Both sites had lost the early end when the day was charged, and a later backup brought it back.
+    if (count == 1 && end_was_known_.contains(key) && !end_was_known_.at(key)) continue;
     if (count != (day <= billing::days_of(contract) ? 1 : 0))
       found.push_back("money 13: a day of " + offer.day.rental + " has " + std::to_string(count) + " charges at " +
                       at.value);
