@@ -53,9 +53,10 @@ void ListSync::tick(Now now, Effects& out) {
     timers_.set(peer, now.instant + Backoff{}.after(state.tries++));
     if (!site_.peers.is_connected(peer)) continue;
     state.asked = true;
+    const bool names_store = recovery_.awaits(peer) || !rentals_.is_settled(peer);
     out.send_durable.push_back({peer, AskCharges{.heads = heads_for(peer),
                                                  .runs = reservations_.given_up_at(peer),
-                                                 .restored = recovery_.awaits(peer) ? site_.store : StoreId{},
+                                                 .restored = names_store ? site_.store : StoreId{},
                                                  .rentals = rentals_.news_for(peer),
                                                  .leaves = asked_to_bill_.contains(peer)}});
   }

@@ -6,6 +6,19 @@
 #include "protocol/billing/proof.hpp"
 
 namespace hansa::billing {
+namespace {
+
+// A host that has lost a contract takes it only from an answer to its present store: a message that was long on its way
+// does not tell of the days that were charged meanwhile.
+bool has_lost_contract(const RentalNews& news, const Rentals& rentals, const Signatures& crypto) {
+  return std::ranges::any_of(news.contracts, [&](const auto& bytes) {
+    const auto contract = from_bytes<RentalContract>(*bytes);
+    return contract && contract->offer.value.host_key == crypto.identity() &&
+           !rentals.all().contains(crypto.hash(contract->offer.bytes));
+  });
+}
+
+}  // namespace
 
 bool ListSync::is_between_us(const SiteName& from, const ChargeList& list) const {
   constexpr std::size_t currency_bytes_max = 64;
@@ -103,7 +116,8 @@ bool ListSync::must_wait(const ChargeList& list, const Charge& charge) const {
 void ListSync::step(Now now, const SiteName& from, const AskCharges& message, Effects& out) {
   if (recovery_.awaits(from)) peers_[from].tries = 0;  // it listens to this restored site now
   compare(now, from, message.heads, true, out);
-  rentals_.hear(now, from, *message.rentals, !peers_[from].has_more, out);
+  const bool is_sure = !has_lost_contract(*message.rentals, rentals_, site_.crypto);
+  rentals_.hear(now, from, *message.rentals, is_sure && !peers_[from].has_more, out);
   ChargesAck answer{.heads = heads_for(from),
                     .legal_name = site_.options.legal_name,
                     .rentals = rentals_.news_for(from),
@@ -126,7 +140,8 @@ void ListSync::step(Now now, const SiteName& from, const ChargesAck& message, Ef
   auto& peer = peers_[from];
   if (message.legal_name.size() <= 4 * line_bytes_max) peer.legal_name = message.legal_name;
   compare(now, from, message.heads, std::exchange(peer.asked, false), out);
-  if (message.rentals->listed) rentals_.hear(now, from, *message.rentals, !peer.has_more, out);
+  const bool is_sure = message.restored == site_.store || !has_lost_contract(*message.rentals, rentals_, site_.crypto);
+  if (message.rentals->listed) rentals_.hear(now, from, *message.rentals, is_sure && !peer.has_more, out);
   if (message.billed) asked_to_bill_.erase(from);
   if (recovery_.awaits(from)) {
     for (const auto& open : message.open) booking_.reopen(from, open, out);

@@ -97,7 +97,7 @@ void Rentals::count(const ChargeRow& row, Effects& out) {
   tally.charged += row.booked.amount;
   if (!is_rented_day(charge.run)) {
     tally.unit_hours_used += static_cast<double>(charge.billed_units) / 1e6 * seconds(charge.usage.elapsed) / 3600;
-  } else if (charge.is_of_a_run()) {
+  } else if (charge.is_of_a_run() && !std::ranges::binary_search(tally.days, charge.run.job)) {
     tally.days.insert(std::ranges::lower_bound(tally.days, charge.run.job), charge.run.job);
   }
   rental_tally_table.put(key, tally, out);
