@@ -149,14 +149,16 @@ void add_outcome(Table& table, const nlohmann::json& job) {
   add_line(table, N_("outputs"), format_bytes(number_of(outcome, "output_bytes")));
 }
 
-void add_cost(Table& table, const nlohmann::json& cost) {
+void add_cost(Table& table, const nlohmann::json& cost, const nlohmann::json& request) {
   const auto has = [&](const char* field) { return text_of(cost, field).find_first_not_of("0.") != std::string::npos; };
   add_line(table, N_("budget"), text_of(cost, "budget"));
   if (has("unit_price"))
     add_line(table, N_("price"),
              tr("{} a unit-hour for {} units, at most {} a run", money_of(cost, "unit_price"),
                 text_of(cost, "billed_units"), money_of(cost, "at_most")));
-  add_line(table, N_("reclaimable"), loan_text(cost));
+  const bool turned_firm = request.contains("reclaimable") && request["reclaimable"] == false;
+  add_line(table, N_("reclaimable"),
+           turned_firm ? std::string(tr("no longer: three runs left no new checkpoint")) : loan_text(cost));
   add_line(table, N_("cost"), has("running") ? tr("{} so far", money_of(cost, "amount")) : money_of(cost, "amount"));
   if (cost.contains("voucher_part")) {
     add_line(table, N_("paid by voucher"), money_of(cost, "voucher_part"));
@@ -228,7 +230,7 @@ std::string job_text(const nlohmann::json& job, bool coloured) {
   if (number_of(job, "array_tasks_waiting") > 0)
     add_line(table, N_("tasks waiting"), text_of(job, "array_tasks_waiting"));
   add_outcome(table, job);
-  add_cost(table, object_of(job, "cost"));
+  add_cost(table, object_of(job, "cost"), object_of(job, "request"));
   for (const auto& line : list_of(object_of(job, "submission"), "remarks")) {
     if (line.is_string()) add_line(table, N_("remark"), line.get<std::string>());
   }

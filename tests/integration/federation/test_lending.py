@@ -66,6 +66,7 @@ sh -c 'trap "sleep 1; date >state/saved; exit" TERM; echo training; while :; do 
             self.owner_runs()
         wait_until(lambda: self.sites.starts_of("a") == 5, "the last run starts")
         self.assertEqual(self.home.job(job)["cost"]["unit_price"], "3600.00")
+        self.assertIn("no longer: three runs", must(self.home, "job", job))
 
     def test_quotes_show_the_terms_and_an_operator_takes_the_pool_back(self):
         def quote(*words):
