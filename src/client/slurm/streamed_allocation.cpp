@@ -5,6 +5,8 @@
 #include <sys/signalfd.h>
 #include <sys/wait.h>
 
+#include <set>
+
 #include "hansa/types/sessions/idle.hpp"
 #include "src/client/files/merge_results.hpp"
 #include "src/client/http/patience.hpp"
@@ -62,7 +64,7 @@ class AllocationClient {
     if (!host || ::send(owner_.get(), &byte, 1, MSG_NOSIGNAL) != 1) cancel_unless_ended(host ? "?wait=3" : "");
     if (!host) return code;
     auto results = await_results();
-    if (code && *code == exit_stream_broken) tell_reason();
+    if (code && *code == exit_stream_broken) tell_why_it_ended();
     return code && *code == 0 ? results : code;
   }
 
@@ -85,10 +87,26 @@ class AllocationClient {
 
   Error revoked() const { return refusal("Job allocation " + job_ + " has been revoked"); }
 
-  // Why it waits, or why it has ended.
-  void tell_reason() const {
-    const auto job = read_json(context_.daemon, "/v1/jobs/" + job_);
-    if (job && !text_of(*job, "reason").empty()) complain(text_of(*job, "reason"));
+  void tell_once(const std::string& text) {
+    if (!text.empty() && told_.insert(text).second) complain(text);
+  }
+
+  void tell_why_it_ended() {
+    if (const auto job = read_json(context_.daemon, "/v1/jobs/" + job_)) tell_once(text_of(*job, "reason"));
+  }
+
+  // Sites may answer long after the wait has begun.
+  void tell_why_it_waits() {
+    tell_once("job " + job_ + " queued and waiting for resources");
+    const auto why = read_json(context_.daemon, "/v1/jobs/" + job_ + "/why");
+    if (!why) return;
+    const auto job = object_of(*why, "job"), note = object_of(*why, "note");
+    tell_once(text_of(job, "reason"));
+    if (text_of(job, "reason_code") == "workspace_in_use") tell_once(text_of(job, "next"));
+    if (text_of(note, "how_code") != "no_usable_bid") return;
+    for (const auto& site : list_of(note, "sites")) {
+      if (text_of(site, "part") == "declined") tell_once(text_of(site, "site") + ": " + text_of(site, "reason"));
+    }
   }
 
   // Returns the host.
@@ -107,9 +125,8 @@ class AllocationClient {
       }
       if (std::chrono::steady_clock::now() < tell_at) continue;
       if (wanted_.at_once) return refusal("Unable to allocate resources: Requested nodes are busy");
-      complain("job " + job_ + " queued and waiting for resources");
-      tell_reason();
-      tell_at = std::chrono::steady_clock::time_point::max();
+      tell_why_it_waits();
+      tell_at = std::chrono::steady_clock::now() + std::chrono::seconds(2);
     }
     return revoked();
   }
@@ -183,6 +200,7 @@ class AllocationClient {
   nlohmann::json answer_;  // to the submission
   std::string job_;
   Fd owner_;
+  std::set<std::string> told_;
 };
 
 }  // namespace

@@ -60,7 +60,7 @@ class Allocations(unittest.TestCase):
         self.sites.home.wait_for(job, "FAILED")
 
     def test_a_wait_tells_its_reason_and_leaves_no_job_when_it_is_interrupted(self):
-        self.me.run("salloc -M closed 2>~/said & until grep -q closed ~/said; do sleep 0.1; done; kill $!; wait")
+        self.me.run("salloc -M closed 2>~/said & until grep -q 'closed: .*operator' ~/said; do sleep 0.1; done; kill $!; wait")
         wait_until(lambda: self.me.shell("squeue -h") == "", "the job is cancelled")
 
     def test_only_a_session_elsewhere_stops_when_it_is_idle(self):
