@@ -1,6 +1,7 @@
 #include "src/service/run_index.hpp"
 
 #include "hansa/types/job_rights.hpp"
+#include "hansa/types/sessions/workspace.hpp"
 #include "protocol/copies/custodian.hpp"
 #include "src/service/uploaders.hpp"
 #include "src/store/payload_lookup.hpp"
@@ -128,7 +129,9 @@ static FilesNeed files_need_of(const RunRecord& record, bool over) {
   if (!over) return FilesNeed::run;
   if (record.state != RunState::finished) return FilesNeed::none;
   if (!record.outcome->missing.empty()) return FilesNeed::people;
-  return record.outputs_kept ? FilesNeed::delivery : FilesNeed::none;
+  if (!record.outputs_kept) return FilesNeed::none;
+  // A workspace is not among the collected results: until it is saved, the run's folder has the only copy.
+  return workspace_in(record.request->volumes) != nullptr ? FilesNeed::people : FilesNeed::delivery;
 }
 
 void RunIndex::put(const RunRecord& record) {

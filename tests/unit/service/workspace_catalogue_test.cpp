@@ -55,5 +55,14 @@ TEST_F(WorkspaceWriters, ASaveIsRefusedOnceALaterRunOrJobHasTheWorkspace) {
   EXPECT_TRUE(saves(place(second)));
 }
 
+TEST_F(WorkspaceWriters, AHostDoesNotTakeAnUnsavedWorkspaceForSpareRoom) {
+  RunRecord run{.key = {.job = {.number = 1}}, .state = RunState::finished, .outputs_kept = true, .request = request};
+  jobs.note({PutRun{run}});
+  EXPECT_EQ(jobs.files_need(run.key), FilesNeed::people);
+  run.outputs_kept = false;
+  jobs.note({PutRun{run}});
+  EXPECT_EQ(jobs.files_need(run.key), FilesNeed::none);
+}
+
 }  // namespace
 }  // namespace hansa::test
