@@ -20,6 +20,12 @@ bool awaits_files_of(const JobRecord& record, const RunKey& run, const SiteName&
   return earlier.awaited() && earlier.epoch == run.epoch && earlier.host == host;
 }
 
+// A job that only peers told of has kept just the label. Its save is refused, so its user learns where the files are.
+static bool had_workspace(const JobRecord& record) {
+  return workspace_in(record.request->volumes) != nullptr ||
+         (record.former->is_hearsay && std::ranges::count(record.request->resources.labels, workspaces_label) > 0);
+}
+
 void Origin::pull_outputs(const Job& job, Effects& out) {
   const auto& record = job.record;
   const auto& earlier = *record.earlier;
@@ -28,7 +34,7 @@ void Origin::pull_outputs(const Job& job, Effects& out) {
                    .host = ended ? ended->host : earlier.host,
                    .outputs = ended ? ended->outcome->outputs : earlier.outputs};
   if (ended != nullptr && ended->outcome->state == FinalState::completed) pull.datasets = *ended->outcome->datasets;
-  pull.saves_workspace = workspace_in(record.request->volumes) != nullptr;
+  pull.saves_workspace = had_workspace(record);
   if (writes_back(*record.request->home, pull.host == self_)) {
     pull.request = record.request;
     pull.submitted = record.submitted;

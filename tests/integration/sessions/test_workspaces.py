@@ -1,5 +1,6 @@
 """A home that lasts between jobs, has one writer, and is its person's alone."""
 import json
+import shutil
 import unittest
 
 from fixtures import AtHome, PlatformSite, refusal, wait_until
@@ -73,6 +74,25 @@ class Workspaces(AtHome):
     def test_a_bad_name_is_refused(self):
         for name in ("''", "../a", "A", "a@2", "a+b", "a" * 64):
             self.assertIn("not a name for a workspace", self.me.run(f"sbatch --workspace {name} --wrap true").stderr)
+
+
+class AfterARestore(AtHome):
+    def test_a_job_that_is_newer_than_the_backup_tells_where_its_unsaved_files_are(self):
+        backup = f"{self.sites.folder}/backup"
+        self.home.hansa("backup", backup, self.home.folder)
+        job = self.me.sbatch(f"echo precious >~/a; {self.sites.until_released('restored')}", "--workspace lab --sites away")
+        self.home.wait_for(job, "RUNNING")
+        self.home.kill()
+        shutil.rmtree(self.home.folder)
+        self.home.hansa("restore", backup, self.home.folder)
+        self.home.start()
+        wait_until(lambda: "RUNNING" in self.me.run("hansa queue").stdout, "the job is taken up")
+        self.sites.release("restored")
+        done = self.me.run(f"hansa wait {job}")
+        self.assertEqual(done.returncode, 74)
+        self.assertRegex(done.stderr, "(?s)was not saved as the workspace.*hansa fetch --from-host")
+        self.me.shell(f"hansa fetch --from-host {job} .")
+        self.assertEqual(self.me.read(".hansa-workspace/home/a"), "precious")
 
 
 class AmongColleagues(PlatformSite):
