@@ -37,7 +37,8 @@ class IdleSessions(AtHome):
         self.addCleanup(self.me.shell, "scancel --me")
         for job in kept.values():
             self.home.wait_for(job, "RUNNING")
-        talking = self.start("while sleep 1; do echo polled; done", "--idle 7s")
+        talking = self.start("mkdir -p ~/.jupyter/lab; while sleep 1; do echo polled; echo >~/.jupyter/lab/layout; done",
+                             "--idle 7s --workspace tab")
         silent = self.start(TERMINAL.format('print("shown", os.read(terminal, 999))'))
         self.me.shell(f"hansa wait {talking} {silent}")
         self.assertRegex(self.me.log(talking), "this session is idle.*\n.*空闲.*\npolled")

@@ -35,6 +35,12 @@ std::map<pid_t, ProcessFacts> facts_of_run(const RunMarks& marks) {
   return own;
 }
 
+// Programs write there by themselves: an untouched tab of JupyterLab stores its layout every ten seconds.
+bool holds_state_of_programs(std::string_view path) {
+  const auto folders = {"/.config", "/.jupyter", "/.local/share", "/.local/state", "/.vscode-server"};
+  return std::ranges::any_of(folders, [path](const char* folder) { return path.ends_with(folder); });
+}
+
 }  // namespace
 
 bool Activity::has_worked() {
@@ -103,7 +109,9 @@ std::int64_t Activity::last_change() const {
   if (files::is_symlink(top, error)) return last;
   for (files::recursive_directory_iterator at(top, files::directory_options::skip_permission_denied, error), end;
        !error && at != end; at.increment(error)) {
-    if (struct stat facts{}; ::lstat(at->path().c_str(), &facts) == 0)
+    if (holds_state_of_programs(at->path().native()))
+      at.disable_recursion_pending();
+    else if (struct stat facts{}; ::lstat(at->path().c_str(), &facts) == 0)
       last = std::max<std::int64_t>(last, facts.st_ctim.tv_sec * 1'000 + facts.st_ctim.tv_nsec / 1'000'000);
   }
   return last;
