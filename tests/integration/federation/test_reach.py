@@ -1,5 +1,6 @@
 """Shells and ports in a job at a blind host that only dials out."""
 import json
+import re
 import shutil
 import socket
 import subprocess
@@ -212,7 +213,16 @@ class UnderAnOrdinaryUser(TwoSites, unittest.TestCase):
 
 @needs_root
 class AtTheOwnSite(TwoSites, unittest.TestCase):
+    """The user has a login shell, and terminals lack the group `tty`, as in some small virtual machines."""
     HOST = "home"
+
+    @classmethod
+    def configure(cls):
+        accounts = Path(cls.sites.folder) / "passwd"
+        accounts.write_text(re.sub(rf"(?m)^({USER}:.*:).*$", r"\1/bin/bash", Path("/etc/passwd").read_text()))
+        accounts.chmod(0o644)
+        mounts = 'mount --bind "$0" /etc/passwd && mount -t devpts -o ptmxmode=666 none /dev/pts && exec "$@"'
+        cls.home.inside = ["unshare", "-m", "sh", "-c", mounts, str(accounts)]
 
 
 if __name__ == "__main__":

@@ -11,6 +11,7 @@
 #include <sys/stat.h>
 #include <sys/syscall.h>
 
+#include <cstdlib>
 #include <fstream>
 
 #include "src/backends/wrapper/image/root_inside.hpp"
@@ -79,10 +80,25 @@ class LeaderPlace {
   Fd users_, root_, folder_;
 };
 
+// So it is where /dev/pts was mounted without `gid`. Only root could give them that group.
+bool terminals_lack_their_group() {
+  const Fd terminal(::open("/dev/ptmx", O_RDWR | O_NOCTTY | O_CLOEXEC));
+  char name[64];
+  struct stat facts {};
+  if (!terminal.valid() || ::ptsname_r(terminal.get(), name, sizeof name) != 0 || ::stat(name, &facts) != 0)
+    return false;
+  std::ifstream groups("/etc/group");
+  for (std::string line; std::getline(groups, line);) {
+    if (line.starts_with("tty:")) return line.find(":" + std::to_string(facts.st_gid) + ":") == line.npos;
+  }
+  return false;
+}
+
 // sshd refuses an account without a shell. As root it wants other users, and for a terminal it wants the group `tty`.
 bool suits_sshd(const RunSpec& spec, bool has_other_users) {
   if (::geteuid() == 0) return !has_other_users;
   if (has_other_users && !spec.isolation.own_root && spec.mounts.image.empty()) return false;
+  if (terminals_lack_their_group()) return false;
   std::ifstream accounts("/etc/passwd");
   for (std::string line; std::getline(accounts, line);) {
     if (line.find(":x:" + std::to_string(::geteuid()) + ":") != line.npos) return is_login_shell(line);
