@@ -81,6 +81,11 @@ class AsInitMakesThem(TwoSites, unittest.TestCase):
             self.assertEqual(self.me.run(f"hansa shell {job} {words}").returncode, code, words)
         self.assertEqual(self.me.shell(f"hansa shell {job}", input="echo 你好"), "你好")
 
+    def test_a_command_is_killed_for_memory_before_the_jobs_own_programs(self):
+        job = self.running("echo $$ >$TMPDIR/first")
+        own, jobs = map(int, self.inside(job, "cat /proc/$$/oom_score_adj /proc/$(cat $TMPDIR/first)/oom_score_adj").split())
+        self.assertEqual((own, jobs), (1000, int(Path("/proc/self/oom_score_adj").read_text())))
+
     @needs_image_tools
     def test_a_shell_is_root_in_an_image_only_as_far_as_its_job(self):
         image = Image({}).archive(self.me.home / "image.tar")

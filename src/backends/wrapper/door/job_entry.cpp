@@ -162,6 +162,8 @@ std::vector<std::string> variables_of_job(const RunSpec& spec, pid_t leader) {
 }
 
 const char* enter_job(const RunSpec& spec, pid_t leader, bool for_sshd) {
+  // When memory runs out, the kernel would kill the largest process, which is the job's work.
+  write_all(Fd(::open("/proc/self/oom_score_adj", O_WRONLY | O_CLOEXEC)).get(), "1000");
   LeaderPlace place;
   if (!place.find(spec, leader)) return "/proc";
   if (!take_share_of_job(spec)) return "cgroup";
