@@ -5,6 +5,10 @@
 #include <sys/signalfd.h>
 #include <termios.h>
 
+#include <cerrno>
+#include <cstring>
+
+#include "hansa/types/translation.hpp"
 #include "src/client/reach/job_stream.hpp"
 #include "src/client/text/output.hpp"
 #include "src/os/fd.hpp"
@@ -58,8 +62,14 @@ Result<int> carry_own_streams(JobStream& stream, RunInJob how) {
   const Fd signals(::signalfd(-1, &passed, SFD_CLOEXEC | SFD_NONBLOCK));
   if (how.has_terminal) ::kill(::getpid(), SIGWINCH);  // it may have changed while the stream opened
   const KeysPassed keys(how.has_terminal && how.reads_input);
-  auto code = stream.carry(how.reads_input ? 0 : -1, signals.get(), write_to_own_streams);
+  int lost = 0;
+  auto code = stream.carry(how.reads_input ? 0 : -1, signals.get(), [&](streams::Frame frame) {
+    if (!write_to_own_streams(frame)) lost = errno;
+    return lost == 0;
+  });
   ::pthread_sigmask(SIG_SETMASK, &before, nullptr);
+  if (lost != 0 && lost != EPIPE)
+    return refusal(tr("the answer could not be written to standard output: {}", std::strerror(lost)));
   return code;
 }
 

@@ -80,6 +80,9 @@ class AsInitMakesThem(TwoSites, unittest.TestCase):
         for words, code in ("exit 9", 9), ("no-such-program x", 127), ("'kill -9 $$'", 137), ("-- test 'a b' = 'a b'", 0):
             self.assertEqual(self.me.run(f"hansa shell {job} {words}").returncode, code, words)
         self.assertEqual(self.me.shell(f"hansa shell {job}", input="echo 你好"), "你好")
+        full = self.me.run(f"hansa shell {job} echo lost >/dev/full")
+        self.assertEqual(full.returncode, 255)
+        self.assertIn("No space left", full.stderr)
 
     def test_a_command_is_killed_for_memory_before_the_jobs_own_programs(self):
         job = self.running("echo $$ >$TMPDIR/first")
