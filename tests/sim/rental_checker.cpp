@@ -36,6 +36,15 @@ bool RentalChecker::knows_end_before(const SiteName& site, const JobId& day) {
   });
 }
 
+bool RentalChecker::has_other_charge(const SiteName& site, const ChargeRow& day) {
+  const auto& charge = day.charge.value;
+  const auto rows =
+      federation_.site(site).disk().charges().of_job({day.origin, charge.run.job.number, charge.run.job.task});
+  return std::ranges::any_of(rows, [&](const ChargeRow& row) {
+    return row.charge.value.run == charge.run && row.charge.value.id != charge.id;
+  });
+}
+
 void RentalChecker::durable(const SiteName& at, const StoreRecord& record) {
   const auto* document = std::get_if<PutDocument>(&record);
   if (document && document->name.starts_with(billing::rental_table.prefix))
@@ -50,6 +59,9 @@ void RentalChecker::durable(const SiteName& at, const StoreRecord& record) {
   if (is_rented_day(charge.run) && at == put->row->host && !end_was_known_.contains(charge.run))
     end_was_known_[charge.run] =
         knows_end_before(at, charge.run.job) || knows_end_before(put->row->origin, charge.run.job);
+  if (is_rented_day(charge.run) && charge.is_of_a_run() && days_written_.insert(charge.id).second &&
+      (has_other_charge(put->row->host, *put->row) || has_other_charge(put->row->origin, *put->row)))
+    verdict_.broken("money 13: a day of " + charge.agreement.terms.rental + " is charged twice");
   if (!is_rented_day(charge.run) && !charge.amount.is_zero())
     verdict_.broken("money 13: " + brief(charge.run) + " is charged on rented nodes");
 }
@@ -121,6 +133,9 @@ void RentalChecker::count_days(const SiteName& at, const RentalContract& contrac
     int count = 0;
     for (const auto& row : federation_.site(at).disk().charges().of_job({offer.renter, job.number, key.job.task})) {
       if (row.charge.value.run != key || !row.charge.value.is_of_a_run()) continue;
+      // A later backup may bring back a charge that both sites had lost. The renter books only one.
+      if (at == offer.host ? count > 0 : row.fault == ChargeFault::charged_twice && row.booked.amount.is_zero())
+        continue;
       ++count;
       if (row.booked.amount != row.charge.value.amount || row.booked.amount > offer.day.most())
         found.push_back("money 13: a day of " + offer.day.rental + " is booked wrongly at " + at.value);

@@ -31,6 +31,7 @@ class RentalChecker {
 
   std::vector<billing::Rental> rentals_at(const SiteName& site);
   bool knows_end_before(const SiteName& site, const JobId& day);
+  bool has_other_charge(const SiteName& site, const ChargeRow& day);
   void on(const SiteName& at, const RentalContract& contract);
   void check_alone(const RentalContract& confirmed);
   void count_days(const SiteName& at, const RentalContract& contract, std::vector<std::string>& found);
@@ -40,6 +41,7 @@ class RentalChecker {
   std::map<std::string, RentalContract> contracts_;  // by the offer's bytes, with the acts of all disks ever
   std::map<RunKey, Arrival> arrivals_;
   std::map<RunKey, bool> end_was_known_;  // to host or renter, when a day beyond it was charged
+  std::set<ChargeRef> days_written_;
   std::set<SiteName> wiped_;
   std::map<std::string, std::uint64_t> seen_;
 };
