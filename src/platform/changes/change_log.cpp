@@ -9,6 +9,7 @@ namespace {
 // The kinds of changes, as the SQL below numbers them. Its states of organisations are those of OrgState.
 enum class Changed : std::uint8_t { organisation, person, credential, link };
 
+// Rows from before the log get the lowest version: they may be those of a backup, which every change must outrank.
 constexpr const char* change_tables = R"(
 CREATE TABLE changes (
   kind INTEGER NOT NULL, id TEXT NOT NULL, version INTEGER NOT NULL, is_sent INTEGER NOT NULL, PRIMARY KEY (kind, id));
@@ -30,8 +31,8 @@ CREATE TRIGGER member_removed AFTER DELETE ON people WHEN old.organisation IS NO
   BEGIN INSERT INTO changed VALUES (1, old.id); END;
 CREATE TRIGGER credential_ended AFTER DELETE ON credentials BEGIN INSERT INTO changed VALUES (2, old.id); END;
 CREATE TRIGGER link_ended AFTER DELETE ON links BEGIN INSERT INTO changed VALUES (3, old.id); END;
-INSERT INTO changed SELECT 0, id FROM organisations WHERE state IN (1, 3);
-INSERT INTO changed SELECT 1, id FROM people WHERE organisation IN (SELECT id FROM changes WHERE kind = 0);
+INSERT INTO changes SELECT 0, id, 1, 0 FROM organisations WHERE state IN (1, 3);
+INSERT INTO changes SELECT 1, id, 1, 0 FROM people WHERE organisation IN (SELECT id FROM changes WHERE kind = 0);
 )";
 
 // Each as [kind, id, version, row]. The row of what was removed is null.

@@ -14,7 +14,9 @@ namespace hansa::platform {
 namespace {
 
 struct LoggedPlatform {
-  explicit LoggedPlatform(const std::string& path) : store(*PlatformStore::open(path)) {}
+  explicit LoggedPlatform(const std::string& path, bool has_log = true) : store(*PlatformStore::open(path)) {
+    if (has_log) log = *ChangeLog::open(*store);
+  }
   static WallTime now() { return {1'000'000'000}; }
 
   Credential sign_in(const std::string& subject) const {
@@ -37,7 +39,7 @@ struct LoggedPlatform {
   std::unique_ptr<PlatformStore> store;
   std::unique_ptr<Directory> directory = *Directory::open(*store, {.key = "", .clock = now});
   std::unique_ptr<Credentials> credentials = *Credentials::open(*store, now);
-  std::unique_ptr<ChangeLog> log = *ChangeLog::open(*store);
+  std::unique_ptr<ChangeLog> log;
 };
 
 TEST(ChangeLogTest, ChangesSinceTheBackupReturnInAnyOrder) {
@@ -74,6 +76,21 @@ TEST(ChangeLogTest, ChangesSinceTheBackupReturnInAnyOrder) {
     EXPECT_FALSE(restored.credentials->find(stolen.secret).ok());
     EXPECT_TRUE(restored.credentials->find(kept.secret).ok());
   } while (std::next_permutation(batches.begin(), batches.end()));
+}
+
+TEST(ChangeLogTest, ChangesOutrankABackupFromBeforeTheLog) {
+  const test::TemporaryFolder folder;
+  LoggedPlatform lost(folder / "lost", false);
+  const auto early = lost.company("early");
+  std::ofstream(folder / "restored", std::ios::binary) << *lost.store->snapshot();
+  const auto later = lost.company("later");
+  lost.log = *ChangeLog::open(*lost.store);
+  ASSERT_TRUE(lost.directory->decide(early, OrgState::suspended, "unpaid").ok());
+
+  const LoggedPlatform restored(folder / "restored");
+  ASSERT_TRUE(restored.log->apply(lost.send()).ok());
+  EXPECT_EQ(restored.directory->organisation(early)->state, OrgState::suspended);
+  EXPECT_EQ(restored.directory->members(later)->size(), 1u);
 }
 
 }  // namespace
