@@ -54,7 +54,7 @@ void close_bills(const RouteContext& context, HttpRequest request, const PathArg
 void import_bill(const RouteContext& context, HttpRequest request, const PathArguments&, Respond respond) {
   std::istringstream file(std::move(request.body));
   auto call = billing::bill_to_import(file);
-  if (!call) return respond(problem(refusal({ReasonCode::bill_file_invalid, {{"why", call.error().text}}})));
+  if (!call) return respond(problem(usage_error({ReasonCode::bill_file_invalid, {{"why", call.error().text}}})));
   ask_billing(context, request.caller, billing_call(std::move(*call)), std::move(respond), billing::bills_json);
 }
 
