@@ -72,6 +72,8 @@ void Placer::delegated_changed(Now now, const Origin::Job& job, const Delegated&
     const auto& request = job.record.request;
     if (!eligibility_.why_not_here(*request)) could_come_home_.insert(id);
     if (request->wishes.is_patient() && market_.is_filed(id) && take_back(now, job, *away, out)) return;
+    // It went to its rental without a look at home.
+    if (rentals_.is_in_rental(job.record) && take_back(now, job, *away, out)) return;
     const bool is_overdue = promises_.overdue(now.instant, id).has_value();
     if (market_.is_filed(id) && !is_overdue) return;
     market_.place(now,
