@@ -21,6 +21,14 @@ bool has_ended(const RunRecord& record) {
   return record.state == RunState::revoked || record.state == RunState::returned || record.state == RunState::finished;
 }
 
+// A job that was not in the backup is never placed (H61), and a member that ran it tells of that run itself. But a run
+// that it followed at home leaves no other trace.
+bool shows_work(const JobRecord& copy, const SiteName& origin) {
+  const auto* ended = std::get_if<Ended>(&copy.state);
+  const auto* host = ended ? &ended->host : host_of(copy.state);
+  return !copy.former->is_lost || (host != nullptr && *host == origin);
+}
+
 }  // namespace
 
 bool JournalGuard::is_same_job(const RunRecord& record, const AwardTask& task) const {
@@ -99,7 +107,7 @@ std::vector<StoreUse> JournalGuard::stores_used_by(Now now, const SiteName& orig
     if (run.record.origin == origin) note(key.job.store, run.record.accepted_at);
   }
   for (const auto& [job, copy] : shelf_.copies()) {
-    if (copy.origin == origin) note(job.store, copy.as_of);
+    if (copy.origin == origin && shows_work(copy.record, origin)) note(job.store, copy.as_of);
   }
   std::vector<StoreUse> uses;
   for (const auto& [store, at] : last) {
