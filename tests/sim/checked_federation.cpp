@@ -41,7 +41,9 @@ MoneyChecker& CheckedFederation::check_money() {
 }
 
 void CheckedFederation::on_durable(const SiteName& at, const StoreRecord& record) {
-  checker_.durable(at, record);
+  // A snapshot spares the runs that it lacks before a peer can tell it that it is one. It must not go on with them.
+  const auto* run = std::get_if<PutRun>(&record);
+  if (run == nullptr || !run->record.unconfirmed || !rolled_back_.contains(at)) checker_.durable(at, record);
   loans_.durable(record);
   if (money_) money_->durable(at, record);
   rentals_->durable(at, record);
