@@ -7,6 +7,46 @@
 #include "protocol/billing/rules.hpp"
 
 namespace hansa::billing {
+namespace {
+
+// Origins know a withdrawal by this text (B25a).
+constexpr std::string_view withdrawal_text = "charged again after a restore";
+
+bool is_withdrawal(const Charge& line) {
+  return line.cause == ChargeCause::correction && line.amount < Amount{} && line.text == withdrawal_text;
+}
+
+// Takes back what `store` has charged for a run whose earlier charge returns. A former store's charge is left alone:
+// its withdrawal may exist already, and return later.
+std::optional<Charge> withdrawal_for(const SignedCharge& returned, const ChargeLists& lists, const StoreId& store) {
+  const auto& earlier = returned.value;
+  const auto& list = lists.at(earlier.id.list).list;
+  if (!earlier.is_of_a_run() || returned.signature.is_zero() || list.store == store ||
+      !earlier.agreement.terms.rental.empty())
+    return std::nullopt;
+  const auto rows = lists.of_run(list.origin, earlier.run);
+  if (rows.empty()) return std::nullopt;
+  const auto& again = rows.front().charge.value;
+  if (lists.at(again.id.list).list.store != store || again.agreement != earlier.agreement) return std::nullopt;
+  Amount left = again.amount;
+  for (const auto& row : rows) {
+    if (row.charge.value.corrects == again.id) left += row.charge.value.amount;
+  }
+  if (left <= Amount{}) return std::nullopt;
+  return Charge{.run = again.run,
+                .job_name = again.job_name,
+                .user = again.user,
+                .agreement = again.agreement,
+                .amount = Amount{} - left,
+                .cause = ChargeCause::correction,
+                .state = again.state,
+                .started = again.started,
+                .ended = again.ended,
+                .corrects = again.id,
+                .text = std::string(withdrawal_text)};
+}
+
+}  // namespace
 
 Signature Booking::sign_award(const Reservation& reservation) const {
   return site_.crypto.sign(
@@ -64,8 +104,15 @@ void Booking::write(Now now, const ChargeList& list, const Charge& charge, const
 void Booking::receive(Now now, const SignedCharge& charge, Effects& out) {
   const auto& list = lists_.at(charge.value.id.list).list;
   if (lists_.is_own(list) || list.kind == ListKind::sealed) {
+    const auto withdrawal = withdrawal_for(charge, lists_, site_.store);
     lists_.keep(as_written(list, charge), out);
+    if (withdrawal) write(now, list, *withdrawal, out);
     if (lists_.is_own(list) && list.kind == ListKind::sealed) recover(now, charge.value, out);
+    return;
+  }
+  // Only one of the two charges is booked, whichever came first, and that one stays.
+  if (is_withdrawal(charge.value)) {
+    lists_.keep({.charge = charge, .fault = ChargeFault::charged_twice}, out);
     return;
   }
   ChargeRow row{.charge = charge, .fault = ChargeFault::not_awarded};

@@ -171,7 +171,8 @@ void MoneyChecker::on(const SiteName& at, const ChargeRow& row) {
   auto& run = runs_[charge.run];
   if (is_new) ++seen_["money: charges for " + std::string(billing::word_of(charge.cause))];
   if (!charge.is_of_a_run()) {
-    if (is_new && run.cost) *run.cost += std::min(charge.amount, Amount{});
+    if (is_new && run.cost && charge.text != "charged again after a restore")
+      *run.cost += std::min(charge.amount, Amount{});
     return;
   }
   if (!run.started || !run.ended) return expect(false, 3, charge.run, "is charged, and has not run");
@@ -205,6 +206,7 @@ void MoneyChecker::check_booked(const ChargeRow& row, const RunFacts& run) {
   expect(booked < due + 1, 4, charge.run, "is booked beyond its terms");
   if (row.fault != ChargeFault::none) ++seen_["money: objected as " + std::string(billing::word_of(row.fault))];
   if (sites_[run.host].lies || (is_lost(run) && row.fault == ChargeFault::not_awarded)) return;
+  if (is_lost(run) && row.fault == ChargeFault::charged_twice) return;  // at rest, it must be withdrawn
   expect(booked > due - 1 && row.fault == ChargeFault::none && row.budget == run.agreed->budget, 3, charge.run,
          "has a true charge that is not booked to its budget");
 }

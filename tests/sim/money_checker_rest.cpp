@@ -62,6 +62,7 @@ void MoneyChecker::count_charges(const RunKey& key, const RunFacts& run, Finding
     Amount booked;
     for (const auto& row : lines_of_run(disk_of(at), run.origin, key)) {
       count += row.charge.value.is_of_a_run() ? 1 : 0;
+      count -= row.charge.value.text == "charged again after a restore" ? 1 : 0;
       booked += row.booked.amount;
     }
     if (count > 1 || (count == 0 && !is_lost(run)))

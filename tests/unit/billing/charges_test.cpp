@@ -112,5 +112,46 @@ TEST_F(RunCharges, ALongListReturnsToARestoredHost) {
   EXPECT_EQ(close_bill(away()).bill.text.value.sum, yuan(300));
 }
 
+struct DoubledCharge : PayingSites {};
+
+TEST_F(DoubledCharge, TheHostWithdrawsItOnceAndTheBudgetPaysOnce) {
+  away_options.spares_runs = true;
+  on_the_way = [](Message& message) { return !std::holds_alternative<OutputsAck>(message); };
+  start();
+  const auto empty_host = away().back_up();
+  const auto id = submit(job_at("away"));
+  pass(5s);
+  const auto uncharged = home().back_up();
+  pass(15s);
+  const auto charged = home().back_up();
+  const auto cost = charges(home(), id).at(0).booked.amount;
+  ASSERT_GT(cost, Amount{});
+  const auto restore_and_expect = [&](sim::SimSite& site, const sim::DiskImage& backup, std::size_t lines) {
+    restore(site, backup);
+    pass(2min);
+    for (auto* each : {&home(), &away()}) {
+      Amount asked, booked;
+      for (const auto& row : charges(*each, id)) {
+        asked += row.charge.value.amount;
+        booked += row.booked.amount;
+      }
+      EXPECT_EQ(charges(*each, id).size(), lines);
+      EXPECT_EQ(asked, cost);
+      EXPECT_EQ(booked, cost);
+    }
+  };
+  federation.crash(away(), &sim::SimSite::crash);
+  away().restore(empty_host);
+  restore(home(), uncharged);
+  federation.start(away());
+  pass(2min);
+  ASSERT_EQ(charges(home(), id).size(), 1u);
+  const auto charged_again = home().back_up();
+
+  restore_and_expect(home(), charged, 3);
+  restore_and_expect(home(), charged_again, 3);
+  restore_and_expect(away(), empty_host, 3);
+}
+
 }  // namespace
 }  // namespace hansa::test
