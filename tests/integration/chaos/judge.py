@@ -102,7 +102,7 @@ class Judge:
         state, reason = view["state"], reason_of(view)
         if state == "CANCELLED":
             return job.kind == "cancelled"
-        if (state, reason) == ("NODE_FAIL", "disk full"):
+        if state == "NODE_FAIL" and reason.startswith("disk full"):
             return view["host"] != job.origin.name and self.world.disks_filled[view["host"]] > 0
         if state == "NODE_FAIL":
             return any(site.name == view["host"] for site, _ in self.world.losses)

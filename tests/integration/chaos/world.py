@@ -267,7 +267,7 @@ class World:
         for site in self.sites:
             if keep and site.own_disk:
                 shutil.copytree(site.state, site.state + ".kept", dirs_exist_ok=True, symlinks=True,
-                                ignore=shutil.ignore_patterns(".socket"))
+                                ignore=shutil.ignore_patterns(".socket", "door"))
             site.remove()
         self.network.close()
         if not keep:
