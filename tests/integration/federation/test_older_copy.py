@@ -43,13 +43,13 @@ class OlderCopy(unittest.TestCase):
         self.assertEqual(self.federation.starts_of(mark), 1)
         self.assertEqual(self.home.hansa("logs", job).stdout.strip(), mark)
 
-    def runs_under_the_number_of(self, old):
-        """A new job gets it, because the peer that knows the old one is away."""
+    def runs_beside(self, old):
+        """A new job skips numbers (H61), because the peer that knows the old one is away."""
         self.put_copy_back()
         self.away.stop()
         self.home.start()
         new = self.submit_away("new")
-        self.assertEqual(new, old)
+        self.assertNotEqual(new, old)
         self.away.start()
         self.has_run(new, "new")
 
@@ -65,17 +65,17 @@ class OlderCopy(unittest.TestCase):
         self.assertNotEqual(new, old)
         self.has_run(new, "new")
 
-    def test_a_job_that_got_the_old_number_before_the_peer_was_heard_runs_under_it(self):
+    def test_a_job_that_comes_before_the_peer_was_heard_leaves_the_old_number_free(self):
         self.take_copy()
         old = self.submit_away("old")
         self.has_run(old, "old")
-        self.runs_under_the_number_of(old)
+        self.runs_beside(old)
 
     def test_a_run_that_is_still_alive_is_not_taken_for_the_new_job(self):
         self.take_copy()
         old = self.submit_away("old", "sleep 5")
         self.home.wait_for(old, "RUNNING")
-        self.runs_under_the_number_of(old)
+        self.runs_beside(old)
 
 
 if __name__ == "__main__":
