@@ -28,6 +28,12 @@ bool is_worth_it(const Vacancy& vacancy, Tenure tenure, Instant otherwise) {
   return vacancy.start + (needs_gain ? least_gain_of_guest(vacancy) : Duration{0}) < otherwise;
 }
 
+// If every run takes its whole time limit.
+Instant surely_fits_at(PoolLedger ledger, const Shape& shape) {
+  ledger.extend_overdue(end_of_time);
+  return when_fits(ledger, shape);
+}
+
 }  // namespace
 
 void EasyPlanner::put_loan(const RunKey& run, const LentRun& loan) {
@@ -160,14 +166,19 @@ void EasyPlanner::claim_along_line(std::size_t pool, Tenure tenure, Instant now)
   }
 }
 
-// An owner's job relies on no estimate, only on its reservation.
+// An owner's job relies on no estimate, not even on the learned run times that its reservation counts on.
 bool EasyPlanner::claim_for(const WaitingRun& waiting, Instant now) {
   const auto& key = *waiting.second.group->key;
   const auto found = vacancy_for(key, now);
   if (!found) return false;
   auto otherwise = key.tenure == Tenure::guest ? corrected(timetable(now).start_of(waiting, line_), now) : end_of_time;
-  for (const auto& state : states_) {
-    if (state.has_head && state.head == waiting.first) otherwise = std::min(otherwise, state.reservation()->start);
+  for (std::size_t pool = 0; pool < states_.size(); ++pool) {
+    const auto& state = states_[pool];
+    if (!state.has_head || state.head != waiting.first) continue;
+    auto reserved = state.reservation()->start;
+    if (key.tenure == Tenure::owner && reserved <= found->start)
+      reserved = std::max(reserved, surely_fits_at(ledgers_[pool], state.known->shape));
+    otherwise = std::min(otherwise, reserved);
   }
   if (!is_worth_it(*found, key.tenure, otherwise)) return false;
   enter_claim(waiting.first, *found, key.limit, false, now);
