@@ -25,7 +25,7 @@ class Platform(unittest.TestCase):
 
     def test_a_company_joins_and_runs_every_template_and_the_end_leaves_nothing(self):
         said = subprocess.check_output([DEMO / "public_platform.py", Path(PROGRAMS).parent], text=True)
-        address, invitation, operator, sample, commands, end = said.strip().split("\n\n")
+        address, invitation, operator, sample, _notebook, commands, end = said.strip().split("\n\n")
         port, sample = int(re.search(r":(\d+)/", address)[1]), Path(sample.splitlines()[-1].strip())
         try:
             self.assertEqual(Client(port).json("/v1/front")["sites"], 4)
