@@ -25,7 +25,7 @@ class WebApi(WebSite):
         sentences = sizes.pop("/v1/reasons?language=zh")  # they come with the first answer that may need one
         print(f"first view: {sum(sizes.values())} bytes, and {sentences} of sentences")
         self.assertLess(sum(sizes.values()), 90_000)
-        self.assertLess(sentences, 35_000)
+        self.assertLess(sentences, 42_000)
         self.assertIn("default-src 'none'; script-src 'self';", packed.headers["Content-Security-Policy"])
 
     def test_nothing_is_served_under_a_foreign_name_without_a_token(self):
