@@ -1,7 +1,7 @@
 # One target a box of docs/contributors/architecture.md: the link graph is the architecture. Arrows point one way:
 # bin -> actors -> adapters -> protocol -> include.
 cmake_minimum_required(VERSION 3.25)
-project(hansa VERSION 0.4.0 LANGUAGES CXX)
+project(hansa VERSION 0.5.0 LANGUAGES CXX)
 
 set(CMAKE_CXX_STANDARD 20)
 set(CMAKE_CXX_STANDARD_REQUIRED ON)
@@ -25,7 +25,12 @@ option(HANSA_UNITY "Compile the sources of a target together" ON)
 set(CMAKE_UNITY_BUILD ${HANSA_UNITY})
 set(CMAKE_UNITY_BUILD_BATCH_SIZE 32)
 
-add_compile_options(-Wall -Wextra -Wpedantic -Wshadow -Werror -Wno-missing-field-initializers)
+add_compile_options(-Wall -Wextra -Wpedantic -Wshadow)
+# Warnings are errors only with the compiler of CI. Another compiler's new warning must not stop a newcomer's build.
+if(CMAKE_CXX_COMPILER_ID STREQUAL GNU AND CMAKE_CXX_COMPILER_VERSION MATCHES "^12[.]2[.]")
+  add_compile_options(-Werror)
+endif()
+add_compile_options(-Wno-missing-field-initializers)
 # An index past the end, or an empty optional that is read, ends the program: also in packages, which are what is tested.
 add_compile_definitions(_GLIBCXX_ASSERTIONS)
 # __FILE__ does not name the checkout, so that a second one finds its objects in the compiler cache.

@@ -9,8 +9,9 @@ import sys
 from concurrent.futures import ThreadPoolExecutor
 
 from selection import all_files, changed_files, with_includes
+from versions import is_usable
 
-COMPILER = ["clang++-14", "-std=c++20", "-fsyntax-only", "-Wall", "-Wextra", "-Wpedantic", "-Wshadow", "-Werror",
+COMPILER = ["clang++", "-std=c++20", "-fsyntax-only", "-Wall", "-Wextra", "-Wpedantic", "-Wshadow", "-Werror",
             "-Wno-missing-field-initializers", "-I.", "-Iinclude", "-xc++", "-"]
 
 
@@ -20,6 +21,8 @@ def compile_alone(header: str, build: str) -> subprocess.CompletedProcess[str]:
 
 
 def main() -> int:
+    if not is_usable(COMPILER[0]):
+        return 0
     build = next((word for word in sys.argv[1:] if word != "--all"), "build")
     changed = all_files() if "--all" in sys.argv else changed_files(rules=set())
     headers = sorted(name for name in all_files() if name.startswith(("include/", "protocol/")) and name.endswith(".hpp"))

@@ -4,6 +4,7 @@ import subprocess
 import sys
 
 from selection import all_files, checked_files
+from versions import is_usable
 
 
 def written_in(language: str, files: set[str]) -> list[str]:
@@ -18,7 +19,7 @@ def main() -> int:
     checked = checked_files()
     python = written_in("py", checked)
     checks = [
-        (["clang-format", "--dry-run", "--Werror"], sorted(name for name in all_files() if name.endswith((".cpp", ".hpp")))),
+        (["clang-format-14", "--dry-run", "--Werror"], sorted(name for name in all_files() if name.endswith((".cpp", ".hpp")))),
         (["shellcheck", "--external-sources"], written_in("sh", checked)),
         (["flake8", "--select=E4,E7,E9,F"], python),
         (["mypy", "--cache-dir=/dev/null", "--ignore-missing-imports", "--follow-imports=silent", "--disallow-untyped-defs"],
@@ -26,6 +27,8 @@ def main() -> int:
     ]
     failed = False
     for command, files in checks:
+        if not is_usable(command[0]):
+            continue
         passed = not files or subprocess.run([*command, *files], check=False).returncode == 0
         print(f"{command[0]}: {len(files)} files" + ("" if passed else ", with findings"), flush=True)
         failed |= not passed

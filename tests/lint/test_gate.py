@@ -2,15 +2,20 @@
 """The checks of ./dev test find what they are there for. Each test has a small repository of its own."""
 import json
 import os
+import re
 import shutil
 import subprocess
 import tempfile
 import unittest
 from pathlib import Path
 
+from versions import VERSIONS, version_of
+
 LINT = Path(__file__).resolve().parent
 ROOT = LINT.parents[1]
 FAULTY = "int twice(int a) {\n  if (a > 0);\n  {\n    return a;\n  }\n}\n"
+needs_linters = unittest.skipUnless(all(version_of(name) == version for name, version in VERSIONS.items()),
+                                    "needs the linters of Debian 12")
 
 
 class Repository(unittest.TestCase):
@@ -25,6 +30,13 @@ class Repository(unittest.TestCase):
         for name, text in files.items():
             (self.root / name).parent.mkdir(parents=True, exist_ok=True)
             (self.root / name).write_text(text, encoding="utf-8")
+
+    def write_programs(self, **scripts):
+        """The PATH in which these lines of shell stand in for programs."""
+        for name, script in scripts.items():
+            self.write({f"bin/{name}": f"#!/bin/sh\n{script}\n"})
+            (self.root / "bin" / name).chmod(0o755)
+        return f"{self.root}/bin:{os.environ['PATH']}"
 
     def run_here(self, *words, **variables):
         return subprocess.run(words, cwd=self.root, env=dict(os.environ, **variables), text=True, check=False,
@@ -43,6 +55,7 @@ class Repository(unittest.TestCase):
         self.assertIn(naming, done.stdout)
 
 
+@needs_linters
 class ClangTidy(Repository):
     def tidy(self, *words):
         self.write({"build/compile_commands.json": json.dumps([
@@ -81,6 +94,7 @@ class ClangTidy(Repository):
         self.fails(self.tidy(), "old.cpp:2")
 
 
+@needs_linters
 class OtherChecks(Repository):
     def test_a_header_is_read_when_one_that_it_includes_changes(self):
         self.write({"include/a.hpp": "#include <cstddef>\n", "protocol/b.hpp": '#include "a.hpp"\nstd::size_t b();\n'})
@@ -96,6 +110,14 @@ class OtherChecks(Repository):
         self.fails(self.run_here(LINT / "quick.py"), "F401")
         self.write({"tests/lint/exempt.txt": "tool\ntests/unused.py\n"})
         self.passes(self.run_here(LINT / "quick.py"))
+
+    def test_a_linter_of_another_version_is_skipped_with_a_message_but_not_in_ci(self):
+        self.write({"tool": "#!/usr/bin/env bash\ntrue\n"})
+        path = self.write_programs(shellcheck="echo version: 0.10.0; exit 1")
+        done = self.run_here(LINT / "quick.py", PATH=path, CI="")
+        self.passes(done)
+        self.assertIn("skipped: the check with shellcheck needs version 0.9, and this machine has 0.10", done.stdout)
+        self.fails(self.run_here(LINT / "quick.py", PATH=path, CI="true"), "needs version 0.9")
 
     def test_the_list_of_exempt_files_names_none_that_is_gone(self):
         self.write({"tests/lint/exempt.txt": "moved.cpp\n"})
@@ -135,11 +157,9 @@ class Packages(Repository):
     def installed_by(self, *words):
         """What ./dev asks of apt on a machine that has nothing. The installation fails, which ends it."""
         shutil.copy(ROOT / "dev", self.root)
-        self.write({"bin/dpkg-query": "#!/bin/sh\nexit 1\n", "bin/sudo": '#!/bin/sh\nexec "$@"\n',
-                    "bin/apt-get": '#!/bin/sh\n[ "$1" = update ] || { echo "$@" >asked; exit 1; }\n'})
-        for program in (self.root / "bin").iterdir():
-            program.chmod(0o755)
-        self.run_here("./dev", *words, PATH=f"{self.root}/bin:{os.environ['PATH']}")
+        path = self.write_programs(**{"dpkg-query": "exit 1", "sudo": 'exec "$@"',
+                                      "apt-get": '[ "$1" = update ] || { echo "$@" >asked; exit 1; }'})
+        self.run_here("./dev", *words, PATH=path, HANSA_SKIP_PACKAGES="")
         return (self.root / "asked").read_text(encoding="utf-8")
 
     def test_the_demo_installs_neither_slurm_nor_what_tests_need(self):
@@ -147,6 +167,23 @@ class Packages(Repository):
         self.assertNotRegex(self.installed_by("demo"), "slurm|munge|gtest|gmock|rapidcheck|benchmark|clang-tidy|chromium")
         self.assertIn("slurm-wlm", self.installed_by("demo", "--slurm"))
         self.assertIn("libgtest-dev", self.installed_by("test"))
+
+    def test_every_demo_installs_what_the_package_of_the_daemon_recommends(self):
+        settings = (ROOT / "deploy/packages/CMakeLists.txt").read_text(encoding="utf-8")
+        recommended = set(re.search(r'HANSAD_PACKAGE_RECOMMENDS "(.+)"', settings)[1].split(", "))
+        for form in ("--plain", "--keep", "--platform", "--slurm", "--kubernetes"):
+            self.assertEqual(recommended - set(self.installed_by("demo", form).split()), set(), form)
+
+    def test_no_required_compiler_or_linter_has_a_version_that_later_distributions_lack(self):
+        self.assertNotRegex(self.installed_by("test"), r"clang\S*-\d")
+
+    def test_without_apt_the_packages_are_listed(self):
+        shutil.copy(ROOT / "dev", self.root)
+        for program in ("bash", "dirname", "readlink", "realpath", "grep"):
+            (self.root / program).symlink_to(shutil.which(program))
+        done = self.run_here("./dev", "demo", PATH=str(self.root), HANSA_SKIP_PACKAGES="")
+        self.fails(done, "HANSA_SKIP_PACKAGES=1")
+        self.assertRegex(done.stdout, "libcaf-dev .* clang slirp4netns")
 
 
 class Demo(Repository):

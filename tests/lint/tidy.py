@@ -14,9 +14,10 @@ import sys
 from concurrent.futures import ThreadPoolExecutor
 
 from selection import changed_files, checked_files, with_includes
+from versions import is_usable
 
 # The files of a unit count as headers. Warnings are the compilers' business, and g++ has options that clang lacks.
-CLANG_TIDY = ["clang-tidy-14", "--quiet", "--header-filter=.*", "--extra-arg=-w"]
+CLANG_TIDY = ["clang-tidy", "--quiet", "--header-filter=.*", "--extra-arg=-w"]
 
 
 def units_of(build: str) -> dict[str, list[str]]:
@@ -47,6 +48,8 @@ def main() -> int:
     parser.add_argument("--all", action="store_true", help="also the files that did not change")
     parser.add_argument("build", help="a configured build folder")
     asked = parser.parse_args()
+    if not is_usable(CLANG_TIDY[0]):
+        return 0
     files = {name for name in checked_files() if name.endswith((".cpp", ".hpp"))}
     if not asked.all:
         files &= changed_files(rules={".clang-tidy"})

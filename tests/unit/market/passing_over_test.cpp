@@ -11,13 +11,13 @@ Instant at(std::int64_t s) {
 
 const SiteName taihu{"taihu"};
 const JobId passed_over{.number = 1};
-const JobId other{.number = 2};
+const JobId other_job{.number = 2};
 
 TEST(PassingOver, TheJobAvoidsTheHostAtOnceAndLongerEachTime) {
   PassingOver passing(MarketOptions{});
   passing.failed(at(0), passed_over, taihu);
   EXPECT_TRUE(passing.passes_over(at(1), taihu, passed_over));
-  EXPECT_FALSE(passing.passes_over(at(1), taihu, other));
+  EXPECT_FALSE(passing.passes_over(at(1), taihu, other_job));
   EXPECT_FALSE(passing.passes_over(at(2), taihu, passed_over));
   passing.failed(at(2), passed_over, taihu);
   EXPECT_TRUE(passing.passes_over(at(5), taihu, passed_over));

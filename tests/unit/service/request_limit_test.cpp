@@ -8,7 +8,7 @@ namespace hansa {
 namespace {
 
 const Caller user{.user = "liwei"};
-const Caller other{.user = "wangfang"};
+const Caller colleague{.user = "wangfang"};
 const Caller chief{.user = "root", .is_operator = true};
 const Caller daemon_itself{.user = "", .is_operator = true};
 
@@ -43,9 +43,9 @@ TEST_F(RequestLimitTest, AUserWhoTakesAllLeavesRoomForAnother) {
   while (enters(user, ListJobs{})) continue;
   const auto followed = gate.follow_log(user, {});
   EXPECT_FALSE(gate.follow_log(user, {}));
-  EXPECT_TRUE(enters(other, submission(5)));
-  EXPECT_TRUE(enters(other, ListJobs{}));
-  EXPECT_TRUE(gate.follow_log(other, {}));
+  EXPECT_TRUE(enters(colleague, submission(5)));
+  EXPECT_TRUE(enters(colleague, ListJobs{}));
+  EXPECT_TRUE(gate.follow_log(colleague, {}));
 }
 
 TEST_F(RequestLimitTest, TakesARequestOfAnySizeWhenNoneWaits) {
