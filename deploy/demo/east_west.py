@@ -15,7 +15,6 @@ from watch import Watch
 
 WEST = "cn/west"
 NEAR_MS = 10
-EPOCHS = 8
 A100 = ("--gpu", "a100", "--gpus", "8")
 
 
@@ -85,7 +84,7 @@ class EastWest(Story):
         options = [*resources("--name", "live", *A100, "--prefer", "cheapest", "--within", f"{NEAR_MS}ms"),
                    *service.options[service.options.index("--workdir"):]]
         live = self.submit(dataclasses.replace(service, options=options, hosts=set(self.east)))
-        self.submit(self.make.train("urgent", "taihu", *A100, "--prefer", "fastest", hosts=["taihu"], epochs=EPOCHS))
+        self.submit(self.make.train("urgent", "taihu", *A100, "--prefer", "fastest", hosts=["taihu"]))
         self.submit(Job("audit: data-heavy", "wujiang",
                         [*resources("--name", "data-heavy", *A100, "--deadline", "8h", "--dataset", "ledgers:require"),
                          "--workdir", ".", "--output", "total-*.json", "--wrap",
@@ -101,7 +100,7 @@ class EastWest(Story):
                 ("patient", "taihu", (*A100, "--deadline", "8h"), "gansu"),
                 ("patient-npu", "taihu", ("--gpu", "ascend910b", "--gpus", "8", "--deadline", "8h"), "guizhou"),
                 ("green", "wujiang", (*A100, "--prefer", "greenest"), "sichuan")):
-            self.submit(self.make.train(name, origin, *words, hosts=[host], epochs=EPOCHS))
+            self.submit(self.make.train(name, origin, *words, hosts=[host]))
 
     def has_charge(self, job: Job) -> bool:
         for charge in json.loads(self.at(job).must("charges", "--format", "json"))["charges"]:

@@ -102,6 +102,10 @@ class Site:
                                             stderr=log, stdin=subprocess.DEVNULL, start_new_session=True)
         (self.folder / "pid").write_text(str(self.process.pid))
 
+    def stop(self):
+        self.process.terminate()
+        self.process.wait()
+
     def is_ready(self):
         if self.process.poll() is not None:
             raise DemoError(f"{self.name}'s daemon ended with {self.process.returncode}: {self.last_words()}")

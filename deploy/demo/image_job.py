@@ -34,7 +34,8 @@ def build_image(folder: Path) -> None:
 
 
 def check(results: Path) -> str:
-    printed = found(results, "stdout", 1)[0].read_text().strip()
+    """The log may begin with the host's notice that its guests have no network."""
+    printed = found(results, "stdout", 1)[0].read_text().strip().rpartition("\n")[2]
     need(printed == "gc-content: 2000 of 7000", f"it printed '{printed}'")
     return "a program of its own image counted 2000 of 7000 bases"
 

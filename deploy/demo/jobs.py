@@ -8,7 +8,7 @@ import checks
 FRAMES = 24
 ARCHIVES = 3
 MONTHS = 12
-EPOCHS = 100
+EPOCHS = 12
 HERE = Path(__file__).parent / "workloads"
 
 
@@ -76,12 +76,12 @@ class Jobs:
                     "film.png", "--wrap", "python3 assemble.py film.png frame*.png"],
                    folder, lambda results: checks.film(results, FRAMES))
 
-    def train(self, name, origin, *words, hosts=(), epochs=EPOCHS, ends="COMPLETED"):
+    def train(self, name, origin, *words, hosts=(), epochs=EPOCHS, ends="COMPLETED", pause_after=0):
         folder = copied(self.desk / name, "train.py", "digits.py")
         check = checks.training if ends == "COMPLETED" else checks.cut_short
         return Job(f"{name}: training", origin,
                    [*resources("--name", name, *words), "--workdir", ".", "--output", "*.json", "--", "python3",
-                    "train.py", str(epochs), "7"],
+                    "train.py", str(epochs), "7", str(pause_after)],
                    folder, check, ends=ends, hosts=set(hosts))
 
     def archive(self, origin):

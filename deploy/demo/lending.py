@@ -9,7 +9,7 @@ from jobs import Job
 if TYPE_CHECKING:
     from story import Story
 
-WAIT_S = 600
+NOTICE_AFTER_EPOCH = 5
 OWNER, OTHER = "guoke", "wujiang"
 RULE = '\n[[lend]]\npools = ["a100"]\nprice_factor = 0.4\nnotice = "2m"\nleast_run = "0s"\n'
 NODE = ("--gpu", "a100", "--gpus", "8")
@@ -32,12 +32,13 @@ def lend_and_take_back(story: "Story") -> None:
     story.watch.say(f"{OWNER} lends its idle accelerators at 40 % of their price")
     undisturbed: Job = next(job for job in story.jobs if job.name == "cars")
     guest = story.make.train("thrifty", "kunshan", *NODE, "--reclaimable", "--checkpoint", "state",
-                             "--sites", f"{OWNER},{OTHER}", hosts=[OTHER])
+                             "--sites", f"{OWNER},{OTHER}", hosts=[OTHER], pause_after=NOTICE_AFTER_EPOCH)
     guest.check = lambda results: check(results, story.fetch(undisturbed))
     story.submit(guest)
-    story.wait(WAIT_S, lambda: "epoch 1 of" in story.at(guest).hansa("logs", guest.id).out, f"{guest.id} to get somewhere")
+    story.wait_for_log(guest, f"epoch {NOTICE_AFTER_EPOCH} of")
     story.watch.say(f"a user of {OWNER} needs them: {guest.id} gets notice, saves its state and goes on elsewhere")
     service = story.submit(story.make.service(OWNER, "owner", *NODE))
     story.wait_for_all([guest])
+    story.wait_for_log(service, "ready")
     story.cancel(service)
     story.wait_for_all([service])

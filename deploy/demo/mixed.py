@@ -19,6 +19,7 @@ sys.dont_write_bytecode = True
 
 from command import DemoError  # noqa: E402
 from federation import Federation  # noqa: E402
+from isolation import note_on_guests  # noqa: E402
 from scenario import Scenario, SitePlan  # noqa: E402
 
 TESTBED = HERE.parent / "slurm-testbed"
@@ -189,6 +190,8 @@ def main():
     try:
         say("two sites on Slurm (alpha, beta), two on processes (gamma, delta)")
         world.open()
+        if note := note_on_guests(world.federation.sites["gamma"]):
+            say(note)
         say("jobs go where what they need is:")
         jobs_flow_both_ways(world)
         say("a site is drained in Slurm:")

@@ -13,6 +13,7 @@ sys.dont_write_bytecode = True
 
 from command import Answer, DemoError, hansa  # noqa: E402
 from federation import Federation, Site  # noqa: E402
+from isolation import note_on_guests  # noqa: E402
 from mixed import FINAL, PATIENCE_S, TESTBED as SLURM, say, wait  # noqa: E402
 from scenario import Scenario, SitePlan  # noqa: E402
 
@@ -96,6 +97,8 @@ def show(programs: Path, kubeconfig: Path, image: str) -> int:
     try:
         say("campus runs on Slurm, cloud on Kubernetes, lab on processes")
         open_sites(federation, kubeconfig, image)
+        if note := note_on_guests(federation.sites["lab"]):
+            say(note)
         say("a script that is submitted at campus runs in two pods:")
         a_script_runs_in_pods(federation.sites["campus"], federation.folder / "project")
         say("jobs from cloud go where their accelerators are:")

@@ -17,6 +17,7 @@ sys.dont_write_bytecode = True
 from command import DemoError  # noqa: E402
 from federation import Federation, Site, free_ports  # noqa: E402
 from image_job import build_image, missing_tools  # noqa: E402
+from isolation import has_sandbox, note_on_guests  # noqa: E402
 from scenario import Scenario, load  # noqa: E402
 
 HERE = Path(__file__).resolve().parent
@@ -86,6 +87,15 @@ def knows_capacity(site: Site) -> bool:
     return bool(answer) and all(pool["units_free"] is not None for each in answer["sites"] for pool in each["pools"])
 
 
+def run_companies_without_sandbox(site: Site) -> None:
+    """Otherwise no site would take their jobs. The only companies are those that the demo's user approves."""
+    site.stop()
+    for key in ("sandboxing_hosts_only", "isolating_hosts_only"):
+        site.configure("platform", f"{key} = false")
+    site.start()
+    wait(120, site.is_ready, f"{site.name} to start again")
+
+
 def start(federation: Federation) -> Platform:
     if missing_tools():
         raise DemoError(f"a template's image needs {', '.join(missing_tools())}: ./dev demo --platform installs them")
@@ -97,6 +107,10 @@ def start(federation: Federation) -> Platform:
         sites[name].configure("", 'labels = ["public=yes"]')
     write_sample(folder / "parts")
     federation.open(list(sites), wait)
+    if note := note_on_guests(home):
+        print(f"{note}\n", file=sys.stderr)
+    if not has_sandbox(home):
+        run_companies_without_sandbox(home)
     wait(120, lambda: knows_capacity(home), "the capacity of all sites")
     home.must("voucher", "trust", CITY, home.must("voucher", "key", folder / "city.key"))
     return Platform(folder=str(folder), url=f"http://127.0.0.1:{port}/",

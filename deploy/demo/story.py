@@ -78,13 +78,13 @@ class Story:
         self.submit(self.make.archive("guoke"))
         books = self.submit(self.make.books("changshu"))
         self.submit(self.make.year("changshu", books.id))
-        self.cancel_one(self.submit(train("sweep", "kunshan", "--pflops", "2", epochs=100_000, ends="CANCELLED")))
+        self.cancel_one(self.submit(train("sweep", "kunshan", "--pflops", "2", pause_after=1, ends="CANCELLED")))
         self.wait(RUN_S, lambda: self.state(self.moving) == "PENDING", "the large model to wait for accelerators")
         self.wait(RUN_S, lambda: self.ended(render) * 2 >= render.tasks, "half of the frames")
         return render
 
     def cancel_one(self, job):
-        self.wait(RUN_S, lambda: "epoch 1 of" in self.at(job).hansa("logs", job.id).out, f"{job.id} to get somewhere")
+        self.wait_for_log(job, "epoch 1 of")
         self.cancel(job)
 
     def open_gcl(self, moving):
@@ -122,6 +122,7 @@ class Story:
     def cancel_services(self, services):
         self.watch.say("the services are told to end")
         for job in services:
+            self.wait_for_log(job, "ready")
             self.cancel(job)
         self.wait_for_all(services)
 
@@ -184,6 +185,9 @@ class Story:
     def wait_for_all(self, jobs):
         names = ", ".join(job.id for job in jobs)
         self.wait(RUN_S, lambda: all(self.is_over(job) for job in jobs), f"the end of {names}")
+
+    def wait_for_log(self, job, words):
+        self.wait(RUN_S, lambda: words in self.at(job).hansa("logs", job.id).out, f"{job.id} to print '{words}'")
 
     def wait(self, seconds, holds, what):
         deadline = time.monotonic() + seconds

@@ -7,7 +7,7 @@ import struct
 import sys
 import zlib
 
-WIDTH, HEIGHT = 400, 240
+WIDTH, HEIGHT = 320, 192
 LIGHT = (0.45, 0.80, -0.40)
 COLOURS = ((230, 70, 60), (70, 160, 235), (245, 190, 60))
 

@@ -19,7 +19,8 @@ def main():
     for field, digit in samples(300, 1) * 3:
         network.learn(field, digit, 0.05)
     served = right = 0
-    while not ended:
+    print("ready", flush=True)
+    while not ended or not served:
         for _ in range(5):
             digit = rng.randrange(10)
             right += network.reads(draw(digit, rng)) == digit

@@ -2,12 +2,15 @@
 
 With a checkpoint folder it saves its state at TERM, and the next run goes on from there.
 
-usage: train.py EPOCHS SEED
+usage: train.py EPOCHS SEED [PAUSE_AFTER]
+
+After PAUSE_AFTER epochs the first run waits for TERM, so that the demo can interrupt it on a machine of any speed.
 """
 import json
 import os
 import signal
 import sys
+import time
 
 from digits import Network, accuracy, samples
 
@@ -30,12 +33,15 @@ def save(network, losses):
 
 def main():
     epochs, seed = int(sys.argv[1]), int(sys.argv[2])
+    pause_after = int(sys.argv[3]) if len(sys.argv) > 3 else 0
     training, tests = samples(800, seed), samples(200, seed + 1)
     network, losses = load(seed)
     done_before, notices = len(losses), []
     if STATE:
         signal.signal(signal.SIGTERM, lambda number, _: notices.append(number))
     for epoch in range(done_before, epochs):
+        while pause_after and epoch == pause_after and not done_before and not notices:
+            time.sleep(0.05)
         if notices:
             return save(network, losses)
         losses.append(sum(network.learn(field, digit, 0.02) for field, digit in training) / len(training))
