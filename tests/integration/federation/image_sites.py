@@ -50,7 +50,7 @@ class WithRegistry(AtHome):
 
     def set_policy(self, site, rules):
         text = f"[images]\n{rules}\n# end"
-        Path(site.folder, "policy.toml").write_text(text)
+        site.write_policy(text)
         site.process.send_signal(signal.SIGHUP)
         wait_until(lambda: text in site.hansa("policy", "show").stdout, "the policy is in force")
         if rules:

@@ -37,7 +37,7 @@ def charge_of(site, job):
 
 def set_policy(site, text):
     reloads = site.log().count("event=reloaded")
-    Path(site.folder, "policy.toml").write_text(text, encoding="utf-8")
+    site.write_policy(text)
     site.process.send_signal(signal.SIGHUP)
     wait_until(lambda: site.log().count("event=reloaded") > reloads, f"{site.name} takes up its policy")
 

@@ -12,6 +12,7 @@ import stat
 import subprocess
 import tempfile
 import time
+from pathlib import Path
 
 from homes import at_site
 
@@ -20,6 +21,7 @@ PROGRAMS = os.path.abspath(os.environ.get("HANSA_PROGRAMS", "build/bin"))  # com
 RELEASED_PROGRAMS = os.path.abspath(os.environ.get("HANSA_RELEASED_PROGRAMS", PROGRAMS))
 # When to give up. Nothing is expected to take so long, but a machine that also compiles may be very slow.
 DEADLINE_S = float(os.environ.get("HANSA_TEST_DEADLINE_S", "180"))
+TUN = "/dev/net/tun"
 
 
 def wait_until(condition, what, deadline_s=DEADLINE_S):
@@ -113,10 +115,22 @@ class Site:
             file.write(text)
 
     def spare_network_notice(self):
-        """Where only root may open /dev/net/tun, the log of each guest would say that it has no network."""
-        if not os.path.exists("/dev/net/tun") or not os.stat("/dev/net/tun").st_mode & stat.S_IWOTH:
-            with open(os.path.join(self.folder, "policy.toml"), "a", encoding="utf-8") as file:
+        """For guests that an ordinary user starts. Where only root may open /dev/net/tun, the log of each would say
+        that it has no network. A policy that names another network avoids that notice."""
+        policy = Path(self.folder, "policy.toml")
+        is_open_to_all = os.path.exists(TUN) and os.stat(TUN).st_mode & stat.S_IWOTH
+        if not is_open_to_all and policy.exists() and b"\n[network]" not in b"\n" + policy.read_bytes():
+            with policy.open("a", encoding="utf-8") as file:
                 file.write('\n[network]\notherwise = "host"\n')
+
+    def fit_policy_to_machine(self):
+        """Spares that notice where this process can't open /dev/net/tun. Guests then get the network of the host."""
+        if not os.access(TUN, os.W_OK):
+            self.spare_network_notice()
+
+    def write_policy(self, text):
+        Path(self.folder, "policy.toml").write_text(text, encoding="utf-8")
+        self.fit_policy_to_machine()
 
     def show_all_jobs(self):
         """As a site does that release 0.1.0 made."""
@@ -152,6 +166,7 @@ class Site:
                 f"{self.programs}/hansad", "--config", self.config]
 
     def launch(self):
+        self.fit_policy_to_machine()
         with open(os.path.join(self.folder, "log"), "ab") as log:
             self.process = subprocess.Popen(self.daemon_command(), stdout=log, stderr=log)
         return self
